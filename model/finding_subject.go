@@ -162,6 +162,7 @@ func ReadZnodes(execute func(*Call) Result, purpose string, paths ...string) ([]
 
 		err := fmt.Errorf("get %s: ZooKeeper answered %s", z.Path, code)
 		z.Err = err.Error()
+		z.Code = code
 		if firstErr == nil {
 			firstErr = err
 		}

@@ -20,6 +20,7 @@ type Znode struct {
 
 	Missing bool   // the znode doesn't exist
 	Err     string // why the znode couldn't be read
+	Code    Code   // ZooKeeper's code for that error, such as CodeNoAuth; CodeOK if there is none
 }
 
 // An Inspection is the result of an Inspect command.

@@ -196,7 +196,7 @@ func inspectedFrame() *model.Frame {
 		deleteRequest,
 		{Path: "/config/topics/orders", Data: []byte("\x00\x01binary\xff")},
 		{Path: "/brokers/ids/2", Missing: true},
-		{Path: "/controller", Err: "NOAUTH"},
+		{Path: "/controller", Err: "NOAUTH", Code: model.CodeNoAuth},
 	}
 	tree := znodes.New()
 	for i := range all {

@@ -32,6 +32,7 @@ func (z *Znode) Model() model.Znode {
 		out.Err = z.Err.Error()
 		if pathErr, ok := errors.AsType[*PathError](z.Err); ok {
 			out.Err = pathErr.Code.String()
+			out.Code = pathErr.Code
 		}
 	}
 	return out

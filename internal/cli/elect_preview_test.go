@@ -89,7 +89,7 @@ func TestElectPreviewExplainsWhyNoControllerStarts(t *testing.T) {
 func TestPreviewAndPlanNameTheirAssumptions(t *testing.T) {
 	t.Parallel()
 	snap := labtest.LoadSnapshot(t, uncleanTopicTree).Fork()
-	snap.Apply(model.Znode{Path: model.TopicConfigPath("events"), Err: "NoAuth"})
+	snap.Apply(model.Znode{Path: model.TopicConfigPath("events"), Err: "NoAuth", Code: model.CodeNoAuth})
 	tree := encodeTree(t, snap.File())
 
 	preview := runOnTreeText(t, tree, "elect preview").wantExit(exitFound)

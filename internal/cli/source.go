@@ -174,7 +174,6 @@ func loadCluster(inv *invocation, extent source.Extent) (*loadedCluster, error) 
 	}
 	if _, live := from.(source.Live); live {
 		loaded.mode = string(model.ObserveMode)
-		snap = snap.WithCodes()
 	}
 
 	loaded.unreadTopics = snap.Unread

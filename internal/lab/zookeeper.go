@@ -146,6 +146,7 @@ func (l *Lab) Read(path string) model.Znode {
 	z := model.Znode{Path: path, Data: data, Stat: stat.Stat, Missing: code == server.NoNode}
 	if code != server.OK && !z.Missing {
 		z.Err = fmt.Sprintf("get %s: %s", path, code)
+		z.Code = code
 	}
 	return z
 }

@@ -165,7 +165,7 @@ func deleteZnode(path string) edit {
 
 // denyRead makes reading a znode fail with NOAUTH.
 func denyRead(path string) edit {
-	return func(f *fixture) { f.znodes[path] = model.Znode{Err: "NOAUTH"} }
+	return func(f *fixture) { f.znodes[path] = model.Znode{Err: "NOAUTH", Code: model.CodeNoAuth} }
 }
 
 // observeOnly makes kstate observe another controller, so it knows only what the znodes show.

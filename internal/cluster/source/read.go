@@ -50,7 +50,7 @@ func ReadCluster(ctx context.Context, conn *zkwatch.Conn, given *config.Broker) 
 	if err != nil {
 		return nil, err
 	}
-	return state.Decode(ctx, snap.With(given).WithCodes()), nil
+	return state.Decode(ctx, snap.With(given)), nil
 }
 
 // controllerOf returns a state.Cluster that contains only snap's controller and controller epoch.

@@ -95,7 +95,7 @@ func (r *reader) store(read zkwatch.Znode) {
 	r.znodesRead++
 
 	z := read.Model()
-	if z.Err != "" && z.Err == model.CodeNoAuth.String() {
+	if z.Code == model.CodeNoAuth {
 		z.Err = "NoAuth" // tree files spell it this way
 	}
 	r.snap.Apply(z)

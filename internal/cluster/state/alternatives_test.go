@@ -51,8 +51,11 @@ func TestAlternatives(t *testing.T) {
 			znodes: []model.Znode{uncleanConfig(model.BrokerDefaultConfigPath(), "true")},
 		},
 		{
-			name:        "topic config is unreadable",
-			znodes:      []model.Znode{disabledByDefault, {Path: model.TopicConfigPath("t"), Err: "NoAuth"}},
+			name: "topic config is unreadable",
+			znodes: []model.Znode{
+				disabledByDefault,
+				{Path: model.TopicConfigPath("t"), Err: "NoAuth", Code: model.CodeNoAuth},
+			},
 			wantAssumed: "false",
 		},
 		{

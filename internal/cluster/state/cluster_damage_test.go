@@ -36,7 +36,7 @@ var damagedPartitions = []struct {
 	{
 		name:      "kstate may not read it",
 		partition: 2,
-		znode:     model.Znode{Err: "NOAUTH"},
+		znode:     model.Znode{Err: "NOAUTH", Code: model.CodeNoAuth},
 		wantState: "unreadable",
 		wantWhy:   nil, // the partition may well be online
 	},
@@ -126,7 +126,7 @@ func TestClusterIsRefusedIfNothingIsReadable(t *testing.T) {
 	s := NewCluster(DefaultConfig())
 	s.Apply(model.Znode{Path: "/"})
 	for _, path := range []string{"/brokers", "/brokers/ids", "/brokers/topics", "/controller"} {
-		s.Apply(model.Znode{Path: path, Err: "NOAUTH"})
+		s.Apply(model.Znode{Path: path, Err: "NOAUTH", Code: model.CodeNoAuth})
 	}
 
 	checkEqual(t, "Refused", s.Refused(), true)

@@ -79,7 +79,7 @@ func (s *Cluster) recordRead(kind model.ZnodeKind, z *model.Znode) {
 			Path:    z.Path,
 			Err:     "znode " + z.Path + " cannot be read: " + z.Err,
 			Refused: true,
-			Failed:  !strings.Contains(strings.ToUpper(z.Err), model.CodeNoAuth.String()),
+			Failed:  z.Code != model.CodeNoAuth,
 		}
 	case !isContainer(kind):
 		s.readAnyContent = true

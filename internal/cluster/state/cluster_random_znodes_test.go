@@ -46,7 +46,7 @@ func drawZnode(t *rapid.T) model.Znode {
 	case damageEmptyJSON:
 		z.Data = []byte("{}")
 	case damageUnreadable:
-		return model.Znode{Path: z.Path, Err: "NOAUTH"}
+		return model.Znode{Path: z.Path, Err: "NOAUTH", Code: model.CodeNoAuth}
 	}
 	return z
 }

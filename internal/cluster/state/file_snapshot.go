@@ -15,8 +15,8 @@ const fileSession = 1
 // A treeBuilder builds a snapshot from a tree file's znodes, which arrive one at a time in any
 // order. The file's other fields may arrive after them.
 type treeBuilder struct {
-	tree       znodes.Tree       // by full path, including the chroot
-	readErrors map[string]string // by full path
+	tree       znodes.Tree          // by full path, including the chroot
+	readErrors map[string]readError // by full path
 
 	// defaultACL is shared by the znodes that have no ACL of their own. Its entries are filled in at
 	// the end, because the file may list them after the znodes.
@@ -24,7 +24,7 @@ type treeBuilder struct {
 }
 
 func newTreeBuilder() *treeBuilder {
-	return &treeBuilder{tree: znodes.New(), readErrors: map[string]string{}, defaultACL: &znodes.ACL{}}
+	return &treeBuilder{tree: znodes.New(), readErrors: map[string]readError{}, defaultACL: &znodes.ACL{}}
 }
 
 // add adds z to the tree, creating any missing parents with null data.
@@ -49,9 +49,18 @@ func (b *treeBuilder) add(z *Znode) error {
 	}
 	if z.Error != "" {
 		n.Code = model.CodeNoAuth // marks the node as unreadable; readErrors has the actual error
-		b.readErrors[z.Path] = z.Error
+		b.readErrors[z.Path] = parseReadError(z.Error)
 	}
 	return nil
+}
+
+// parseReadError interprets the "error" of a znode in a tree file. It is free text, and other tools that
+// write such files spell a permission error in their own ways.
+func parseReadError(text string) readError {
+	if strings.Contains(strings.ToUpper(text), model.CodeNoAuth.String()) {
+		return readError{text: text, code: model.CodeNoAuth}
+	}
+	return readError{text: text}
 }
 
 // snapshot returns the finished snapshot, taking everything except the znodes from f.

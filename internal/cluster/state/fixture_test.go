@@ -111,7 +111,7 @@ func (tree *testTree) nextStat() model.Stat {
 // denyRead makes a znode unreadable for kstate.
 func (tree *testTree) denyRead(path string) {
 	tree.Znodes.Remove(path)
-	tree.Apply(model.Znode{Path: path, Err: model.CodeNoAuth.String()})
+	tree.Apply(model.Znode{Path: path, Err: model.CodeNoAuth.String(), Code: model.CodeNoAuth})
 }
 
 // denyWrite makes a znode read-only for the controller, which is the user kafka.

@@ -17,7 +17,7 @@ func TestLookup(t *testing.T) {
 		{Path: "/brokers/topics/t/partitions/1/state", Data: []byte("no"), Stat: model.Stat{Version: 8}}, // malformed
 		{Path: "/brokers/topics/t/partitions/9/state", Data: state, Stat: model.Stat{Version: 9}},        // not assigned
 		{Path: "/admin/delete_topics/t", Stat: model.Stat{Version: 2}},
-		{Path: "/brokers/ids", Err: "NoAuth"},
+		{Path: "/brokers/ids", Err: "NoAuth", Code: model.CodeNoAuth},
 	}
 	s := NewCluster(DefaultConfig())
 	for _, z := range znodes {

@@ -48,10 +48,16 @@ type Snapshot struct {
 	// ObservedChanges is empty unless the source has been following the cluster.
 	ObservedChanges ObservedChanges
 
-	defaultACL *znodes.ACL       // in a tree file, the ACL shared by the znodes that have none of their own
-	readErrors map[string]string // the source's own wording of each read error, by full path
+	defaultACL *znodes.ACL          // in a tree file, the ACL shared by the znodes that have none of their own
+	readErrors map[string]readError // by full path
 
 	decoded *atomic.Pointer[Cluster] // see WithAnswersFor; nil after any change
+}
+
+// A readError is a failure to read a znode, as the source reported it. A tree only marks the znode as unreadable.
+type readError struct {
+	text string
+	code model.Code
 }
 
 // NewSnapshot returns an empty snapshot of a cluster at chroot.
@@ -113,18 +119,9 @@ func (s *Snapshot) Apply(z model.Znode) {
 	}
 
 	if s.readErrors == nil {
-		s.readErrors = map[string]string{}
+		s.readErrors = map[string]readError{}
 	}
-	s.readErrors[model.JoinChroot(s.Chroot, z.Path)] = z.Err
-}
-
-// WithCodes returns a copy of s that spells read errors as ZooKeeper codes (NOAUTH) rather than as
-// tree files do (NoAuth). It is used for live clusters, because scripts may search the output of
-// "kstate state" for those codes.
-func (s *Snapshot) WithCodes() *Snapshot {
-	f := s.Fork()
-	f.readErrors = nil
-	return f
+	s.readErrors[model.JoinChroot(s.Chroot, z.Path)] = readError{text: z.Err, code: z.Code}
 }
 
 // All iterates over the cluster's znodes, visiting parents before their children.
@@ -165,12 +162,17 @@ func (s *Snapshot) States(yield func(model.TopicPartition, *znodes.Node) bool) {
 	}
 }
 
-// znode converts n to a model.Znode, keeping the source's wording of any read error. path is
+// znode converts n to a model.Znode, keeping the source's report of any read error. path is
 // relative to chroot.
 func (s *Snapshot) znode(chroot, path string, n *znodes.Node) model.Znode {
 	z := n.Znode(path)
-	if z.Err != "" {
-		z.Err = cmp.Or(s.readErrors[model.JoinChroot(chroot, path)], z.Err)
+	if z.Err == "" {
+		return z
+	}
+
+	if reported, ok := s.readErrors[model.JoinChroot(chroot, path)]; ok {
+		z.Err = reported.text
+		z.Code = reported.code
 	}
 	return z
 }

@@ -76,7 +76,9 @@ func (b *Bundle) copyZnodes(ctx context.Context, dst *state.Snapshot, m *mask) {
 
 	forEachZnode(&b.Snapshot.Znodes, func(z model.Znode) {
 		if masked, ok := m.znode(z); ok {
-			dst.Apply(masked.toModel())
+			copied := masked.toModel()
+			copied.Code = z.Code
+			dst.Apply(copied)
 		}
 		copying.Add(1)
 	})

@@ -99,7 +99,7 @@ func inDualWrite(c *cluster) {
 func withNoAuth(path string) func(*cluster) {
 	return func(c *cluster) {
 		c.Znodes.Remove(path)
-		c.Apply(model.Znode{Path: path, Err: model.CodeNoAuth.String()})
+		c.Apply(model.Znode{Path: path, Err: model.CodeNoAuth.String(), Code: model.CodeNoAuth})
 	}
 }
 

@@ -86,7 +86,7 @@ func TestUnknownSubjectSuggestsSimilarNames(t *testing.T) {
 func TestForbiddenZnodeIsReportedAsUnknown(t *testing.T) {
 	topic := persistentZnode("/brokers/topics/t", `{"partitions":{"0":[1]}}`)
 	broker := ephemeralZnode("/brokers/ids/1", `{"version":1,"host":"h","port":1}`)
-	forbidden := func(path string) model.Znode { return model.Znode{Path: path, Err: "NoAuth"} }
+	forbidden := func(path string) model.Znode { return model.Znode{Path: path, Err: "NoAuth", Code: model.CodeNoAuth} }
 
 	tests := []struct {
 		kind    model.SubjectKind

@@ -87,7 +87,7 @@ func withSetting(snap *state.Snapshot, name, value string) *state.Snapshot {
 // withUnreadable denies kstate access to the znode at path.
 func withUnreadable(snap *state.Snapshot, path string) *state.Snapshot {
 	snap.Znodes.Remove(path)
-	snap.Apply(model.Znode{Path: path, Err: model.CodeNoAuth.String()})
+	snap.Apply(model.Znode{Path: path, Err: model.CodeNoAuth.String(), Code: model.CodeNoAuth})
 	return snap
 }
 

@@ -157,7 +157,7 @@ func (g *clusterGenerator) addTopicOddity(topic string) {
 		}},
 		{name: "unreadable znode", weight: 1, add: func() {
 			path := pickOne(g.rand, configPath, statePath, model.TopicPartitionsPath(topic))
-			g.snap.Apply(model.Znode{Path: path, Err: "NoAuth"})
+			g.snap.Apply(model.Znode{Path: path, Err: "NoAuth", Code: model.CodeNoAuth})
 		}},
 		{name: "nothing", weight: 41, add: func() {}},
 	})

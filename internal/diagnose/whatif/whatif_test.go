@@ -134,7 +134,7 @@ func TestNewFailoverFailsIfControllerNeedsUnreadableZnode(t *testing.T) {
 	}
 	for _, tt := range tests {
 		snap := state.NewSnapshot("")
-		snap.Apply(model.Znode{Path: tt.unreadable, Err: "NoAuth"})
+		snap.Apply(model.Znode{Path: tt.unreadable, Err: "NoAuth", Code: model.CodeNoAuth})
 
 		c, err := NewFailover(snap)
 		if err == nil {

@@ -68,7 +68,7 @@ func checkNoSaferWithUnreadableZnode(t *testing.T, snap *state.Snapshot, path st
 	t.Helper()
 	partial := snap.Fork()
 	partial.Znodes.Remove(path)
-	partial.Apply(model.Znode{Path: path, Err: "NoAuth"})
+	partial.Apply(model.Znode{Path: path, Err: "NoAuth", Code: model.CodeNoAuth})
 
 	plan, err := prepare(t, partial, change)
 	if _, lacksFacts := errors.AsType[*state.MissingFacts](err); lacksFacts || isUnknownError(err) {

@@ -91,6 +91,7 @@ func (n *Node) Znode(path string) model.Znode {
 	}}
 	if n.Code != model.CodeOK {
 		z.Err = n.Code.String()
+		z.Code = n.Code
 	}
 	return z
 }

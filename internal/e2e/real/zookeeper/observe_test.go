@@ -153,7 +153,7 @@ func checkReportsDeniedZnodes(c *recordedCluster) {
 	// One denied znode causes a warning.
 	c.requireLogin("/brokers/topics/clicks/partitions/0/state")
 	c.kstate("state").Check(t, clitest.ExitOK, "clicks-0",
-		"kstate: znode /brokers/topics/clicks/partitions/0/state cannot be read: NOAUTH")
+		"kstate: znode /brokers/topics/clicks/partitions/0/state cannot be read: NoAuth")
 	c.kstate("state --json --zookeeper-digest kafka:secret").Check(t, clitest.ExitOK,
 		`"topic": "clicks", "partition": 0, "state": "OnlinePartition"`, "")
 
