@@ -170,3 +170,14 @@ func (f *Frame) SteppedTopics() []string {
 func (f *Frame) StopsToErase() bool {
 	return f.Pace > 0 || slices.ContainsFunc(f.Breakpoints, Breakpoint.Stops)
 }
+
+// Screen returns what a Continue command has to say about f.
+func (f *Frame) Screen() *Screen {
+	return &Screen{
+		Past:          f.Past != nil,
+		Position:      f.Position,
+		HasStepped:    f.Stepped != nil,
+		SteppedTopics: f.SteppedTopics(),
+		StopsToErase:  f.StopsToErase(),
+	}
+}

@@ -22,10 +22,9 @@ type (
 
 	// Continue resumes the controller, which runs until it is paused again.
 	Continue struct {
-		// Seen is the frame that the operator was looking at, or nil. If it is set, the command
-		// deletes no more of the topics in Frame.Stepped than that frame showed. If Seen is a past
-		// frame, the command only plays back the history.
-		Seen *Frame `json:"-"`
+		// Seen is what the operator was looking at, or nil. If it is set, the command deletes no more
+		// topics than the screen showed. If that was the past, it only plays back the history.
+		Seen *Screen `json:"-"`
 	}
 
 	// StepBy executes the pending step and pauses again at the next boundary of the given Grain
@@ -76,6 +75,16 @@ type (
 		Remove bool
 	}
 )
+
+// A Screen is what the operator knew about the controller when sending a Continue command.
+type Screen struct {
+	Past     bool   // it showed an earlier moment
+	Position uint64 // of the pending step
+
+	HasStepped    bool     // it showed deletions that the operator is stepping through
+	SteppedTopics []string // their topics, sorted
+	StopsToErase  bool     // it promised a pause before each destructive phase of those deletions
+}
 
 // RequestEnded is the value of Frame.ContinuedBecause when a pause has ended because its plan was
 // carried out (see Pause.ForPlan).

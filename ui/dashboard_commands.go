@@ -78,7 +78,7 @@ func (d *dashboard) guardRun(c model.Command) model.Command {
 	}
 
 	// The frame may be out of date, so let the controller check it.
-	return model.Continue{Seen: d.frame}
+	return model.Continue{Seen: d.frame.Screen()}
 }
 
 // showDeletion opens the Step view for a deletion that has begun. Home and Inspect show its

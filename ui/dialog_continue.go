@@ -147,7 +147,7 @@ func (q *continueQuestion) nextPauseText(f *model.Frame) string {
 // answer returns the command that ctrl+y sends.
 func (q *continueQuestion) answer() model.Command {
 	if q.stepSize == resumes {
-		return model.Continue{Seen: q.seen}
+		return model.Continue{Seen: q.seen.Screen()}
 	}
 	return model.StepBy{Grain: q.stepSize, Position: q.seen.Position, Confirms: true}
 }

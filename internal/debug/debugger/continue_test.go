@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// The operator's screen may lag behind the controller, so the Continue command carries the frame that the
-// operator saw. It must not let a topic deletion erase data that this frame didn't show to be at stake.
+// The operator's screen may lag behind the controller, so the Continue command carries what the
+// operator saw. It must not let a topic deletion erase data that this screen didn't show to be at stake.
 //
 // Each case is a script: a list of actions and checks (see rig_test.go). startSteppedDeletion pauses the
 // controller and requests the deletion of t0. operatorStepsIntoDeletion also steps until its logs are about
@@ -18,7 +18,7 @@ import (
 func drawScreen(r *rig) { r.screen = *r.frame() }
 
 // resumeFromScreen resumes the controller as an operator who is looking at the last drawn screen.
-func resumeFromScreen(r *rig) { r.do(command(model.Continue{Seen: &r.screen})) }
+func resumeFromScreen(r *rig) { r.do(command(model.Continue{Seen: r.screen.Screen()})) }
 
 func TestContinueErasesOnlyWhatOperatorSaw(t *testing.T) {
 	endSlowMotion := command(model.SetPace{Pace: fullSpeedPace})

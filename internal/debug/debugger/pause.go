@@ -51,10 +51,10 @@ func (s *Session) pauseOnRequest(c model.Pause) {
 	}
 }
 
-// continueFrom resumes a paused controller. seen is the frame that was on the operator's screen, or
-// nil. If that frame has outdated information about topic deletions requested during the pause,
+// continueFrom resumes a paused controller. seen is what was on the operator's screen, or
+// nil. If that has outdated information about topic deletions requested during the pause,
 // continueFrom warns the operator instead of resuming.
-func (s *Session) continueFrom(ctx context.Context, seen *model.Frame) {
+func (s *Session) continueFrom(ctx context.Context, seen *model.Screen) {
 	fromScreen := seen != nil
 	if fromScreen && !s.showsSteppedDeletions(seen) {
 		s.notify(model.Warn, "can't continue: the screen was out of date")
@@ -72,7 +72,7 @@ func (s *Session) continueFrom(ctx context.Context, seen *model.Frame) {
 	}
 
 	s.releaseHold(hold.ByKeypress)
-	promisedToStop := fromScreen && seen.StopsToErase()
+	promisedToStop := fromScreen && seen.StopsToErase
 	s.writeMarkers(ctx, s.confirmByResuming(promisedToStop))
 
 	s.resume()

@@ -99,12 +99,12 @@ func (s *Session) RetractWrite(created []string) {
 	})
 }
 
-// showsSteppedDeletions reports whether the given frame, a snapshot of the screen, shows the current
-// stepped deletions. If there are any, the frame must also show the current pending step.
-func (s *Session) showsSteppedDeletions(seen *model.Frame) bool {
+// showsSteppedDeletions reports whether the operator's screen showed the current stepped deletions.
+// If there are any, it must also show the current pending step.
+func (s *Session) showsSteppedDeletions(seen *model.Screen) bool {
 	stepped := s.hold.Stepped()
 	if stepped == nil {
-		return seen.Stepped == nil
+		return !seen.HasStepped
 	}
-	return seen.Position == s.position() && slices.Equal(seen.SteppedTopics(), stepped.Withdrawal.Deletions)
+	return seen.Position == s.position() && slices.Equal(seen.SteppedTopics, stepped.Withdrawal.Deletions)
 }

@@ -21,7 +21,7 @@ func (t *timeline) handleCommand(c model.Command) (forSession bool) {
 		if t.showsPresent() {
 			// The screen may lag behind. A key that was meant to play back the past must not resume
 			// the controller.
-			operatorSawPast := c.Seen != nil && c.Seen.Past != nil
+			operatorSawPast := c.Seen != nil && c.Seen.Past
 			return !operatorSawPast
 		}
 		t.advancePlayback()

@@ -11,12 +11,12 @@ import (
 func TestContinueFromPastFrameIsNotForwarded(t *testing.T) {
 	tests := []struct {
 		name          string
-		seen          *model.Frame
+		seen          *model.Screen
 		wantForwarded bool
 	}{
 		{"no frame given", nil, true},
-		{"frame of the present", &model.Frame{}, true},
-		{"frame of the past", &model.Frame{Past: &model.Past{}}, false},
+		{"frame of the present", new(model.Frame).Screen(), true},
+		{"frame of the past", (&model.Frame{Past: &model.Past{}}).Screen(), false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
