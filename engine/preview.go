@@ -43,28 +43,28 @@ func PartitionsIn(v *model.View, scope model.Scope) []model.TopicPartition {
 	})
 }
 
-// PreviewScope runs [Preview] on the partitions in request.Scope and summarizes the results. If
-// request.Strategy is zero, PreviewScope looks for a strategy that would change a leader, and may
+// PreviewScope runs [Preview] on the partitions in scope and summarizes the results. If
+// strategy is zero, PreviewScope looks for a strategy that would change a leader, and may
 // widen the scope to all partitions.
 //
 // brokerConfig is the controller's broker-level config. readConfig must return the topic config
 // znode at the given path. If it is nil, the topics are assumed to have no configs.
 func PreviewScope(
-	v *model.View, ibp model.InterBrokerProtocol, request model.PreviewElection,
+	v *model.View, ibp model.InterBrokerProtocol, strategy model.Strategy, scope model.Scope,
 	brokerConfig map[string]string, readConfig func(path string) model.Znode,
 ) *model.ElectionPreview {
 	previewer := &scopePreviewer{
 		view:         v,
 		ibp:          ibp,
-		scope:        request.Scope,
-		partitions:   PartitionsIn(v, request.Scope),
+		scope:        scope,
+		partitions:   PartitionsIn(v, scope),
 		brokerConfig: brokerConfig,
 		readConfig:   readConfig,
 		previews:     map[model.Strategy]*model.ElectionPreview{},
 	}
 
-	if request.Strategy != 0 {
-		return previewer.preview(request.Strategy)
+	if strategy != 0 {
+		return previewer.preview(strategy)
 	}
 	return previewer.mostUsefulPreview()
 }
@@ -134,8 +134,7 @@ func (sp *scopePreviewer) mostUsefulPreview() *model.ElectionPreview {
 	// If nothing in the scope needs a preferred election, try the whole cluster.
 	isWholeCluster := sp.scope == model.Scope{}
 	if !isWholeCluster && preferred.Tally[model.CannotChange] == 0 {
-		request := model.PreviewElection{Strategy: model.PreferredStrategy}
-		wholeCluster := PreviewScope(sp.view, sp.ibp, request, sp.brokerConfig, sp.readConfig)
+		wholeCluster := PreviewScope(sp.view, sp.ibp, model.PreferredStrategy, model.Scope{}, sp.brokerConfig, sp.readConfig)
 		if wholeCluster.Tally.Changes() > 0 {
 			return wholeCluster
 		}

@@ -85,7 +85,7 @@ func (v *View) ShowsWhoIsDown() bool { return !v.KRaft && !v.Unlisted }
 // BrokerStatuses returns the status of each broker that is registered or has replicas assigned, sorted by ID.
 func (v *View) BrokerStatuses() []BrokerStatus {
 	var statuses []BrokerStatus
-	for _, id := range sortedUnion(v.LiveOrShuttingDown(), v.Assigned()) {
+	for _, id := range v.KnownBrokers() {
 		statuses = append(statuses, v.BrokerStatus(id))
 	}
 	return statuses

@@ -178,7 +178,7 @@ type (
 
 		// Move previews the election that would complete this reassignment. The caller must not
 		// modify it afterwards. See ElectionPreview.Move.
-		Move *Reassign `json:"-"`
+		Move *ReassignmentTarget `json:"-"`
 	}
 
 	// Inspect selects what the dashboard's inspector shows. The result appears in Frame.Inspection.

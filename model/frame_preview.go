@@ -47,7 +47,7 @@ type ElectionPreview struct {
 	// Move is the PreviewElection.Move that this preview answers, or nil. MoveOutcome describes whether
 	// that reassignment will change the leader, and to which broker. If it could not be simulated,
 	// Results is empty.
-	Move        *Reassign
+	Move        *ReassignmentTarget
 	MoveOutcome string
 }
 
@@ -193,8 +193,8 @@ func (p *ElectionPreview) Summarize(v *View, results []PreviewResult) {
 		}
 	}
 
-	for _, b := range v.BrokerStatuses() {
-		count := LeaderCount{Broker: b.ID, Before: b.Leads, Gains: gains[b.ID], Loses: losses[b.ID]}
+	for _, id := range v.KnownBrokers() {
+		count := LeaderCount{Broker: id, Before: v.Leads(id), Gains: gains[id], Loses: losses[id]}
 		p.Leaders = append(p.Leaders, count)
 	}
 }

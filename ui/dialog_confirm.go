@@ -114,7 +114,8 @@ func (q *reassignQuestion) follow(d *dashboard) {
 		q.requested = true
 		q.historyEnd = f.History.End()
 		q.oldPreview = f.Preview
-		d.sendCommand(model.PreviewElection{Strategy: model.ReassignStrategy, Move: &q.reassignment})
+		move := model.ReassignmentTarget(q.reassignment)
+		d.sendCommand(model.PreviewElection{Strategy: model.ReassignStrategy, Move: &move})
 	}
 }
 

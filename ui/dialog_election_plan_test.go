@@ -195,7 +195,7 @@ func TestElectionWarnsOnceOfLessEvenLeaders(t *testing.T) {
 
 	// The preview arrives with its warning, and then the plan with the same one.
 	previewed := *f
-	previewed.Preview = engine.PreviewScope(f.View, model.NoIBP, model.PreviewElection{}, nil, nil)
+	previewed.Preview = engine.PreviewScope(f.View, model.NoIBP, 0, model.Scope{}, nil, nil)
 	previewed.Preview.Uneven = true
 	s.setFrame(&previewed)
 	warning := "leadership will be less balanced: 0 to 12 leaders per broker"

@@ -21,7 +21,7 @@ type reassignChoice struct {
 
 	// move is the reassignment that is previewed, or nil while the choices don't amount to one. Its
 	// address identifies the preview that answers it.
-	move *model.Reassign
+	move *model.ReassignmentTarget
 }
 
 // newReassignChoice puts the cursor on the selected partition, or on the first one of the selected topic.
@@ -89,7 +89,7 @@ func (e *leaderElectionDialog) paste(text string) {
 
 // typedMove returns the reassignment that the choices amount to. It returns nil if they leave the
 // replicas as they are.
-func (r *reassignChoice) typedMove(d *dashboard) (*model.Reassign, error) {
+func (r *reassignChoice) typedMove(d *dashboard) (*model.ReassignmentTarget, error) {
 	// The operator may be about to type another broker after a comma.
 	text := strings.TrimRight(r.target.value(), ", ")
 	if text == "" {
@@ -105,7 +105,7 @@ func (r *reassignChoice) typedMove(d *dashboard) (*model.Reassign, error) {
 	if slices.Equal(target, d.frame.Cluster().Assignment(tp).Target()) {
 		return nil, nil
 	}
-	return &model.Reassign{TopicPartition: tp, Target: target}, nil
+	return &model.ReassignmentTarget{TopicPartition: tp, Target: target}, nil
 }
 
 // followReassignChoice discards the preview once the partition or its new replicas have changed. Until
@@ -125,7 +125,7 @@ func (e *leaderElectionDialog) followReassignChoice(d *dashboard) {
 }
 
 // previewedMove returns the reassignment that the current tab previews, or nil.
-func (e *leaderElectionDialog) previewedMove() *model.Reassign {
+func (e *leaderElectionDialog) previewedMove() *model.ReassignmentTarget {
 	if e.method != reassignMethod {
 		return nil
 	}

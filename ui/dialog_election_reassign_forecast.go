@@ -38,7 +38,7 @@ func forecastOfReassignment(f *model.Frame, p *model.ElectionPreview) *forecast 
 	}
 
 	fc.outcome = line{{strong, p.MoveOutcome + " "}}
-	fc.command = *p.Move
+	fc.command = model.Reassign(*p.Move)
 	fc.verb = "reassign"
 
 	// A list that is only half typed is a valid target too.

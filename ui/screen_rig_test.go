@@ -172,7 +172,7 @@ func (s *screen) commandsWithoutPreviews() []model.Command {
 func (s *screen) answerElectionPreview() *screen {
 	request := s.lastCommand().(model.PreviewElection)
 	f := *s.frame
-	f.Preview = engine.PreviewScope(f.View, model.NoIBP, request, nil, nil)
+	f.Preview = engine.PreviewScope(f.View, model.NoIBP, request.Strategy, request.Scope, nil, nil)
 	s.setFrame(&f)
 	return s
 }

@@ -36,7 +36,7 @@ func (w *Worker) updateElectionPreview(j *job, s *Snapshot) {
 // previewElection computes what the controller would do if it held election c now.
 func previewElection(f *model.Frame, s *Snapshot, c model.PreviewElection) *model.ElectionPreview {
 	if f.Mode.Beside() { // kstate only observes the controller.
-		return engine.PreviewScope(f.View, model.NoIBP, c, observedBrokerConfig(f, s), s.reader(f))
+		return engine.PreviewScope(f.View, model.NoIBP, c.Strategy, c.Scope, observedBrokerConfig(f, s), s.reader(f))
 	}
 
 	// kstate's paused controller may not know yet that a broker has started or stopped. It would learn
@@ -47,7 +47,7 @@ func previewElection(f *model.Frame, s *Snapshot, c model.PreviewElection) *mode
 	if hasUnhandledBrokerChange && s.Err == nil && c.Strategy != model.ControlledShutdownStrategy {
 		view = s.Decode.clusterOf(&s.Snapshot).View()
 	}
-	return engine.PreviewScope(view, s.Controller.IBP, c, s.Controller.BrokerConfig, s.reader(f))
+	return engine.PreviewScope(view, s.Controller.IBP, c.Strategy, c.Scope, s.Controller.BrokerConfig, s.reader(f))
 }
 
 // observedBrokerConfig returns the broker configs that decide whether an observed controller holds
@@ -85,7 +85,7 @@ func previewMove(f *model.Frame, s *Snapshot, request *model.PreviewElection) mo
 		return preview
 	}
 
-	simulated, err := whatif.PreviewReassignment(&s.Snapshot, *request.Move)
+	simulated, err := whatif.PreviewReassignment(&s.Snapshot, model.Reassign(*request.Move))
 	if err != nil {
 		preview.MoveOutcome = unknown + err.Error() + "."
 		return preview
