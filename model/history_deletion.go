@@ -4,24 +4,18 @@ package model
 // neither the partition and replica states of a topic deletion nor two of the three sets in which
 // the controller tracks deletions (see DeletionSet).
 //
-// kstate does infer the controller's steps, so the history applies those steps to a small Cluster
-// that holds only the topics being deleted. WithDeletions then lays these topics over the View from
-// the znodes. The history stores states rather than steps, so the data does not grow with retries
-// and outlives the records it was derived from.
+// kstate does infer the controller's steps, so the history applies those steps to a DeletionOverlay.
+// WithDeletions then lays its topics over the View from the znodes. The history stores states rather
+// than steps, so the data does not grow with retries and outlives the records it was derived from.
 //
 // To show the past, the history freezes the tracked state at the start of each chunk of records,
 // and applies the chunk's records again from there.
 
-// deletionTrackerGeneration keeps the copy-on-write generations of a deletionTracker distinct from
-// those of any cluster that its topics are added to.
-const deletionTrackerGeneration = 1 << 62
-
 // A deletionTracker tracks the progress of an observed controller's topic deletions, up to a given
 // history record.
 type deletionTracker struct {
-	*Cluster // holds only the tracked topics, all of which are queued for deletion
+	*DeletionOverlay
 
-	znodes  *View         // the view from which their leaders and assignments were last copied
 	started trackingStart // whether tracking of a topic started during the running event
 }
 
@@ -36,7 +30,7 @@ const (
 )
 
 func newDeletionTracker() *deletionTracker {
-	return &deletionTracker{Cluster: &Cluster{gen: deletionTrackerGeneration}, znodes: emptyView}
+	return &deletionTracker{DeletionOverlay: NewDeletionOverlay()}
 }
 
 // startedInThisEvent reports whether d started to track a topic during the running event.
@@ -44,8 +38,7 @@ func (d *deletionTracker) startedInThisEvent() bool { return d.started != noTrac
 
 // frozenDeletions is an immutable copy of a deletionTracker. The zero value tracks no deletions.
 type frozenDeletions struct {
-	tracked *View
-	znodes  *View
+	overlay FrozenOverlay
 	started trackingStart
 }
 
@@ -54,15 +47,12 @@ func (d *deletionTracker) freeze() frozenDeletions {
 	if d == nil || d.TopicsToBeDeleted.Len()+d.TopicsIneligibleForDeletion.Len() == 0 {
 		return frozenDeletions{}
 	}
-	return frozenDeletions{tracked: d.Freeze(), znodes: d.znodes, started: d.started}
+	return frozenDeletions{overlay: d.Snapshot(), started: d.started}
 }
 
 // thaw returns a new tracker that continues from f.
 func (f frozenDeletions) thaw() *deletionTracker {
-	if f.tracked == nil {
-		return newDeletionTracker()
-	}
-	return &deletionTracker{Cluster: f.tracked.Thaw(), znodes: f.znodes, started: f.started}
+	return &deletionTracker{DeletionOverlay: f.overlay.Thaw(), started: f.started}
 }
 
 // trackDeletions applies r to the tracked deletions.
@@ -83,9 +73,7 @@ func (d *deletionTracker) takeCopiedBytes() int64 {
 	if d == nil {
 		return 0
 	}
-	bytes := d.copiedBytes
-	d.copiedBytes = 0
-	return bytes
+	return d.TakeCopiedBytes()
 }
 
 // WithDeletions returns a copy of an observed cluster's current view, adding the inferred state of
@@ -98,11 +86,10 @@ func (h *History) WithDeletions(znodes *View) *View {
 	if h.deletions == nil {
 		return znodes
 	}
-	h.deletions.syncWith(znodes)
 
 	// The znodes show the end of a deletion before the inferred steps do, and the present should be
 	// up to date.
-	return h.deletions.overlay(znodes, h.deletions.finishedTopics(znodes))
+	return h.deletions.ApplyUnfinished(znodes)
 }
 
 // WithDeletions is like History.WithDeletions, but adds the deletion state from just before record
@@ -123,8 +110,7 @@ func (v HistoryView) WithDeletions(znodes *View, n int) *View {
 	}
 
 	// The past follows the steps, so it omits no topic, even if the znodes show that it is gone.
-	d.syncWith(znodes)
-	return d.overlay(znodes, nil)
+	return d.ApplyAll(znodes)
 }
 
 // undoRestOfEvent reverts the transitions from record n to the end of the running event. This

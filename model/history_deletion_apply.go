@@ -1,10 +1,6 @@
 package model
 
-import (
-	"slices"
-
-	"kstate/internal/util/cow"
-)
+import "slices"
 
 // This file applies the history's records to a deletionTracker, which follows the topic deletions
 // of a controller that kstate only observes.
@@ -16,7 +12,7 @@ import (
 // apply updates the tracked deletions with the next record.
 func (d *deletionTracker) apply(r *Record) {
 	if r.Untraced != "" {
-		d.stopTracking(r.Untraced)
+		d.Untrack(r.Untraced)
 	}
 	if isEventBoundary(r.Step) {
 		d.started = noTrackingStarted
@@ -32,7 +28,11 @@ func (d *deletionTracker) apply(r *Record) {
 			d.Reset()
 		}
 	case *Mark:
-		d.applyMark(s, r.Before)
+		var before *View
+		if r.Before != nil {
+			before = r.Before.View
+		}
+		d.applyMark(s, before)
 	case *MovePartition:
 		d.movePartition(s.TopicPartition, s.To)
 	case *MoveReplica:
@@ -73,7 +73,7 @@ func (d *deletionTracker) applyZnodeChange(path string, created bool) {
 	case ref.Kind == ControllerEpochZnode:
 		d.Reset()
 	case ref.Kind == TopicZnode && created:
-		d.stopTracking(ref.Topic)
+		d.Untrack(ref.Topic)
 	}
 }
 
@@ -85,17 +85,17 @@ func (s *Mark) resumesDeletion() bool { return s.Set == IneligibleForDeletion &&
 
 // applyMark applies a step that adds a topic to one of the controller's deletion sets or removes it
 // from one. before is the state before the step, and may be nil.
-func (d *deletionTracker) applyMark(s *Mark, before *Moment) {
+func (d *deletionTracker) applyMark(s *Mark, before *View) {
 	isTracked := d.IsQueued(s.Topic)
 
 	switch {
 	case s.queuesTopic():
-		d.startTracking(s.Topic, before)
+		d.Track(s.Topic, before)
 		d.started = trackedFromStart
 
 	case !isTracked && s.resumesDeletion():
 		// The controller takes every replica through its states again, so tracking can start here too.
-		d.startTracking(s.Topic, before)
+		d.Track(s.Topic, before)
 		d.started = trackedFromResume
 		d.ClearIneligible(s.Topic)
 
@@ -103,7 +103,7 @@ func (d *deletionTracker) applyMark(s *Mark, before *Moment) {
 		// The deletion's earlier steps are unknown, so it can't be followed.
 
 	case s.Set == ToBeDeleted: // the topic leaves the queue
-		d.stopTracking(s.Topic)
+		d.Untrack(s.Topic)
 
 	case s.Set == DeletionStarted:
 		d.markStarted(s.Topic)
@@ -112,48 +112,12 @@ func (d *deletionTracker) applyMark(s *Mark, before *Moment) {
 		d.MarkIneligible(s.Topic, s.Why)
 		if d.started == trackedFromResume {
 			// A broker that is still down may have responded before tracking started.
-			d.markDoubted(s.Topic)
+			d.MarkDoubted(s.Topic)
 		}
 
 	default: // the topic becomes eligible again
 		d.ClearIneligible(s.Topic)
 	}
-}
-
-// startTracking starts tracking a topic's deletion. It takes the initial states from before or, if
-// that is nil, from the last known znodes.
-func (d *deletionTracker) startTracking(topic string, before *Moment) {
-	znodes := d.znodes
-	if before != nil {
-		znodes = before.View
-	}
-
-	d.stopTracking(topic) // discard any earlier deletion of the same topic
-	d.AddTopic(topic)
-	d.QueueTopicDeletion(topic)
-
-	t := znodes.Topic(topic)
-	if t == nil {
-		return
-	}
-	d.PutTopicID(topic, t.ID)
-	for n, p := range t.Partitions() {
-		tp := TP(topic, n)
-		d.copyPartition(tp, p)
-		d.PutPartitionState(tp, p.State)
-		for _, r := range p.Replicas {
-			d.PutReplicaState(Replica{tp, r.Broker}, r.State)
-		}
-	}
-}
-
-// stopTracking forgets a topic. Like Kafka, it leaves the topic in topicsIneligibleForDeletion.
-func (d *deletionTracker) stopTracking(topic string) {
-	cow.Remove(&d.TopicsToBeDeleted.names, d.gen, topic)
-	cow.Remove(&d.TopicsWithDeletionStarted.names, d.gen, topic)
-	cow.Remove(&d.DoubtedDeletions.names, d.gen, topic)
-	cow.Remove(&d.topics, d.gen, topic)
-	d.lastTopic = nil // the Cluster may have cached the topic
 }
 
 // markStarted records that the controller has started to delete a topic.
@@ -162,7 +126,7 @@ func (d *deletionTracker) stopTracking(topic string) {
 // then takes too long, kstate repeats the DeletionStarted step to retract the assumed responses.
 func (d *deletionTracker) markStarted(topic string) {
 	if d.TopicsWithDeletionStarted.Has(topic) {
-		d.markDoubted(topic)
+		d.MarkDoubted(topic)
 	}
 	d.BeginTopicDeletion(topic)
 
@@ -173,11 +137,6 @@ func (d *deletionTracker) markStarted(topic string) {
 			}
 		}
 	}
-}
-
-// markDoubted records that kstate can't tell which brokers have deleted their replicas of a topic.
-func (d *deletionTracker) markDoubted(topic string) {
-	cow.Put(&d.DoubtedDeletions.names, d.gen, topic, struct{}{})
 }
 
 // movePartition sets a partition's state if its topic is tracked.

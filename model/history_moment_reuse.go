@@ -11,7 +11,7 @@ import (
 
 // reuseUnchanged replaces each part of m that hasn't changed with the previous Moment's copy.
 func (m *Moment) reuseUnchanged(previous *Moment) {
-	if m.View.isUnchangedFrom(previous.View) {
+	if m.View.IsUnchangedFrom(previous.View) {
 		m.View = previous.View
 	}
 	if slices.EqualFunc(m.Brokers, previous.Brokers, BrokerStatus.isUnchangedFrom) {
@@ -38,20 +38,18 @@ func (b BrokerStatus) isUnchangedFrom(old BrokerStatus) bool {
 		len(b.BrokenBy) == len(old.BrokenBy)
 }
 
-// isUnchangedFrom reports whether nothing was modified between the frozen views old and v. It mostly
+// IsUnchangedFrom reports whether nothing was modified between the frozen views old and v. It mostly
 // checks that the two share their storage. It skips the counts, which follow from the topics.
-func (v *View) isUnchangedFrom(old *View) bool {
+func (v *View) IsUnchangedFrom(old *View) bool {
 	sameController := v.Epoch == old.Epoch && v.EpochZkVersion == old.EpochZkVersion && v.KRaft == old.KRaft
 	sameTopics := cow.Shares(&v.topics, &old.topics) && v.editCount == old.editCount
 	sameDeletions := cow.Shares(&v.TopicsToBeDeleted.names, &old.TopicsToBeDeleted.names) &&
 		cow.Shares(&v.TopicsWithDeletionStarted.names, &old.TopicsWithDeletionStarted.names) &&
 		cow.Shares(&v.ineligibleReasons, &old.ineligibleReasons)
-	sameBrokers := isSameSlice(v.brokers, old.brokers) && slices.Equal(v.shuttingDown, old.shuttingDown)
+	sameBrokers := cow.SharesSlice(v.brokers, old.brokers) && slices.Equal(v.shuttingDown, old.shuttingDown)
 
 	return sameController && sameTopics && sameDeletions && sameBrokers
 }
 
-// isSameSlice reports whether a and b are the same elements in memory, or are both empty.
-func isSameSlice[T any](a, b []T) bool {
-	return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0])
-}
+// CopiedBytes returns the approximate number of bytes that all the edits up to v have copied.
+func (v *View) CopiedBytes() int64 { return v.copiedBytes }

@@ -11,6 +11,11 @@ func Shares[V any](m, o *Map[V]) bool {
 	return m.n == o.n && (m.n == 0 || &m.chunks[0] == &o.chunks[0])
 }
 
+// SharesSlice reports whether a and b are the same elements in memory, or are both empty.
+func SharesSlice[T any](a, b []T) bool {
+	return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0])
+}
+
 // Cost estimates how many bytes a write to key would copy, assuming that the values are pointers.
 func Cost[V any](m *Map[V], gen uint64, key string) (bytes int64) {
 	const (
