@@ -46,7 +46,7 @@ func (r *ReplicaVerdict) tableRow() LineParts {
 	return LineParts{
 		Down: !r.Live,
 		Cells: []string{
-			itoa(r.Broker),
+			strconv.Itoa(int(r.Broker)),
 			YesNo(r.Live),
 			stopping,
 			logDir,
@@ -120,7 +120,7 @@ func (b *BrokerBalance) tableRow(balancingOff bool) LineParts {
 	return LineParts{
 		Down: !b.Live && !b.Unknown,
 		Cells: []string{
-			itoa(b.Broker),
+			strconv.Itoa(int(b.Broker)),
 			up,
 			strconv.Itoa(b.Leads),
 			strconv.Itoa(b.Preferring),

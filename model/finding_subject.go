@@ -71,7 +71,7 @@ func (s Subject) Name() string {
 	case ReplicaSubject:
 		return Replica{TopicPartition: tp, Broker: s.Broker}.String()
 	case BrokerSubject:
-		return itoa(s.Broker)
+		return strconv.Itoa(int(s.Broker))
 	}
 	return ""
 }

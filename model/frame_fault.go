@@ -227,7 +227,7 @@ func (f *Fault) String() string { return f.Match.String() + " " + f.Effect.Strin
 func (m *FaultMatch) String() string {
 	broker := "any broker"
 	if m.Broker != AnyBroker {
-		broker = "broker " + itoa(m.Broker)
+		broker = "broker " + strconv.Itoa(int(m.Broker))
 	}
 	request := "request"
 	if m.Request != 0 {

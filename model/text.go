@@ -46,7 +46,7 @@ func isUnprintableRune(r rune) bool { return r == utf8.RuneError || !strconv.IsP
 func JoinIDs(ids []int32) string {
 	words := make([]string, len(ids))
 	for i, id := range ids {
-		words[i] = itoa(id)
+		words[i] = strconv.Itoa(int(id))
 	}
 	return strings.Join(words, ",")
 }
@@ -108,7 +108,7 @@ func LeaderName(id int32) string {
 	if id == NoLeader {
 		return "none"
 	}
-	return itoa(id)
+	return strconv.Itoa(int(id))
 }
 
 // YesNo returns "yes" if b is true and "no" otherwise.
