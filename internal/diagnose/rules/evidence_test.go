@@ -14,7 +14,7 @@ import (
 )
 
 func TestEvidenceMatchesZnodes(t *testing.T) {
-	forEachReport(t, func(t *testing.T, r *report) {
+	forEachReport(t, func(t *testing.T, r *recordedReport) {
 		for _, e := range explainAndCheckEvidence(t, r.tree, r.cluster) {
 			checkJSONLists(t, e)
 		}
@@ -30,7 +30,7 @@ func TestEvidenceMatchesDamagedZnodes(t *testing.T) {
 	sampleEvery := rounds.Tiered(29, 7, 1)
 	combinations := 0
 
-	forEachReport(t, func(t *testing.T, r *report) {
+	forEachReport(t, func(t *testing.T, r *recordedReport) {
 		if r.isLarge() {
 			return
 		}

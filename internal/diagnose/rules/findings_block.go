@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"kstate/internal/cluster/report"
 	"kstate/internal/util/term"
 	"kstate/model"
 )
@@ -51,7 +52,7 @@ func (b *Block) Print(p *term.Printer) {
 	topLabel := term.Plain.Sprintf("%-9s", b.Severity)
 	indent := "         "
 	if p.OnTerminal() {
-		topLabel = p.Sign(term.StyleOf(b.Severity))
+		topLabel = p.Sign(report.StyleOf(b.Severity))
 		indent = "  "
 	}
 
@@ -63,7 +64,7 @@ func (b *Block) Print(p *term.Printer) {
 		p.Item(topLabel, b.Cause...)
 		for _, line := range b.Lines {
 			// Where the printer has no symbols, two spaces take the symbol's place.
-			label := p.Sign(term.StyleOf(line.Severity))
+			label := p.Sign(report.StyleOf(line.Severity))
 			label.Text = indent + cmp.Or(label.Text, "  ")
 			p.Item(label, line.Text...)
 		}

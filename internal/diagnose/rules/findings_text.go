@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 
+	"kstate/internal/cluster/report"
 	"kstate/internal/cluster/state"
 	"kstate/internal/util/term"
 	"kstate/model"
@@ -22,12 +23,12 @@ import (
 // their causes. Each line lists at most maxNames subjects, with 0 meaning no limit.
 func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, maxNames int, to Target) error {
 	out := term.NewPrinter(w)
-	report := asOneOutage(paragraphs(list))
+	sections := asOneOutage(paragraphs(list))
 
 	// The header. On a terminal, a report with several paragraphs starts with a summary.
-	if out.OnTerminal() && len(report) > 1 {
+	if out.OnTerminal() && len(sections) > 1 {
 		if summary, _ := Summary(list, model.SeverityWarning); summary != "" {
-			style := term.StyleOf(report[0].severity)
+			style := report.StyleOf(sections[0].severity)
 			out.Verdict(style, style.Of(summary))
 		}
 	}
@@ -37,11 +38,11 @@ func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, maxNames
 	}
 
 	// The paragraphs, each followed by its remedies.
-	remedies := chooseAll(report)
+	remedies := chooseAll(sections)
 	remedyWriter := &model.RemedyWriter{Flags: to.Flags, WhyFlags: to.WhyFlags, Whole: maxNames == 0}
 	isTruncated := func(b bundle) bool { return maxNames > 0 && len(b.findings) > maxNames }
 	anyTruncated := false
-	for i, p := range report {
+	for i, p := range sections {
 		if out.OnTerminal() {
 			out.Line()
 		}

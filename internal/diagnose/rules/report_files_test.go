@@ -1,6 +1,6 @@
 package rules
 
-// A report is a numbered JSON file in reportsDir, such as 20-isr-only-member-dead.json. It holds the
+// A recordedReport is a numbered JSON file in reportsDir, such as 20-isr-only-member-dead.json. It holds the
 // znodes of a cluster with a known problem, and under "expect" what a correct diagnosis must say.
 // This file loads the reports for the tests of this package.
 
@@ -17,7 +17,7 @@ import (
 
 const reportsDir = "../../cluster/state/testdata/reports/"
 
-type report struct {
+type recordedReport struct {
 	number  string         // the two digits that start the file's name
 	tree    *state.File    // the raw znodes
 	cluster *state.Cluster // the same, decoded
@@ -60,16 +60,16 @@ type expectedProblem struct {
 }
 
 // isLarge reports whether r has too many znodes for the tests that mutate each of them.
-func (r *report) isLarge() bool { return len(r.tree.Znodes) > 100 }
+func (r *recordedReport) isLarge() bool { return len(r.tree.Znodes) > 100 }
 
-func loadReport(t testing.TB, path string) *report {
+func loadReport(t testing.TB, path string) *recordedReport {
 	t.Helper()
 	data, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	r := &report{number: filepath.Base(path)[:2]}
+	r := &recordedReport{number: filepath.Base(path)[:2]}
 	if err := json.Unmarshal(data, r); err != nil {
 		t.Fatalf("%s: %v", path, err)
 	}
@@ -87,7 +87,7 @@ func clusterOfReport(t testing.TB, name string) *state.Cluster {
 	return loadReport(t, reportsDir+name+".json").cluster
 }
 
-func loadAllReports(t testing.TB) []*report {
+func loadAllReports(t testing.TB) []*recordedReport {
 	t.Helper()
 	paths, err := filepath.Glob(reportsDir + "*.json")
 	if err != nil {
@@ -97,7 +97,7 @@ func loadAllReports(t testing.TB) []*report {
 		t.Fatalf("got %d reports in %s, want at least 40", len(paths), reportsDir)
 	}
 
-	var reports []*report
+	var reports []*recordedReport
 	for _, path := range paths {
 		reports = append(reports, loadReport(t, path))
 	}
@@ -105,7 +105,7 @@ func loadAllReports(t testing.TB) []*report {
 }
 
 // forEachReport runs test as a subtest for every report.
-func forEachReport(t *testing.T, test func(t *testing.T, r *report)) {
+func forEachReport(t *testing.T, test func(t *testing.T, r *recordedReport)) {
 	for _, r := range loadAllReports(t) {
 		t.Run(r.number, func(t *testing.T) { test(t, r) })
 	}

@@ -1,6 +1,6 @@
 package rules
 
-// A report is a saved cluster with a known problem (see report_files_test.go). It also records how a
+// A recordedReport is a saved cluster with a known problem (see report_files_test.go). It also records how a
 // controller that has just taken over that cluster responds to preferred and unclean elections.
 // The explanation of each partition, as "kstate why" gives it, must account for those responses.
 //
@@ -17,7 +17,7 @@ import (
 )
 
 func TestPartitionExplanationsAccountForElectionResults(t *testing.T) {
-	forEachReport(t, func(t *testing.T, r *report) {
+	forEachReport(t, func(t *testing.T, r *recordedReport) {
 		checker := OfCluster(r.cluster)
 		reassigned := requestedReassignments(r.cluster)
 

@@ -1,6 +1,6 @@
 package rules
 
-// A report is a saved cluster with a known problem, plus what a correct diagnosis must say about it
+// A recordedReport is a saved cluster with a known problem, plus what a correct diagnosis must say about it
 // (r.Expect; see report_files_test.go). These tests ask for an explanation of each report's controller,
 // topics and partitions, as "kstate why" does, and compare it with those expectations.
 
@@ -27,7 +27,7 @@ func checkFindsProblem(t *testing.T, e *model.Explanation) {
 }
 
 func TestControllerExplanationsMatchReports(t *testing.T) {
-	forEachReport(t, func(t *testing.T, r *report) {
+	forEachReport(t, func(t *testing.T, r *recordedReport) {
 		if r.Expect.Controller == nil {
 			return
 		}
@@ -42,7 +42,7 @@ func TestControllerExplanationsMatchReports(t *testing.T) {
 }
 
 func TestTopicExplanationsMatchReports(t *testing.T) {
-	forEachReport(t, func(t *testing.T, r *report) {
+	forEachReport(t, func(t *testing.T, r *recordedReport) {
 		checker := OfCluster(r.cluster)
 		for _, name := range slices.Sorted(maps.Keys(r.Expect.Topics)) {
 			checkTopic(t, mustExplain(t, checker, model.TopicSubject, name), r.Expect.Topics[name])
@@ -79,7 +79,7 @@ func checkTopic(t *testing.T, e *model.Explanation, want expectedTopic) {
 }
 
 func TestPartitionExplanationsMatchReports(t *testing.T) {
-	forEachReport(t, func(t *testing.T, r *report) {
+	forEachReport(t, func(t *testing.T, r *recordedReport) {
 		checker := OfCluster(r.cluster)
 		for _, name := range slices.Sorted(maps.Keys(r.Expect.Partitions)) {
 			checkPartition(t, mustExplain(t, checker, model.PartitionSubject, name), r.Expect.Partitions[name])
@@ -138,7 +138,7 @@ var subjectByProblemKind = map[string]model.SubjectKind{
 
 func TestReportedProblemsAreCausesOfTheirSubjects(t *testing.T) {
 	checkedKinds := map[string]bool{}
-	forEachReport(t, func(t *testing.T, r *report) {
+	forEachReport(t, func(t *testing.T, r *recordedReport) {
 		checker := OfCluster(r.cluster)
 		for _, problem := range r.Expect.Problems {
 			subjectKind, ok := subjectByProblemKind[problem.Kind]

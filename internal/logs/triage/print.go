@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/cluster/report"
 	"kstate/internal/util/term"
 	"kstate/model"
 )
@@ -27,7 +28,7 @@ func Print(p *term.Printer, entries []model.SummaryEntry) {
 			p.Line(term.Strong.Of(e.Text))
 			continue
 		}
-		p.Item(term.StyleOf(e.Severity).Of("  "+bullet(p, e.Severity)), term.Plain.Of(e.Text))
+		p.Item(report.StyleOf(e.Severity).Of("  "+bullet(p, e.Severity)), term.Plain.Of(e.Text))
 		for _, detail := range e.Details {
 			p.Line(term.Plain.Of("      " + detail))
 		}
@@ -40,7 +41,7 @@ func isHeading(e model.SummaryEntry) bool { return e.Severity == "" }
 // bullet returns the sign for a severity on a terminal, and a dash elsewhere.
 func bullet(p *term.Printer, s model.Severity) string {
 	if p.OnTerminal() {
-		return p.Sign(term.StyleOf(s)).Text
+		return p.Sign(report.StyleOf(s)).Text
 	}
 	return "- "
 }

@@ -7,8 +7,6 @@ import (
 
 	"github.com/charmbracelet/colorprofile"
 	"github.com/charmbracelet/x/ansi"
-
-	"kstate/model"
 )
 
 // A Style describes the role of a piece of text, which determines how it is displayed. Colour is
@@ -50,17 +48,6 @@ func (s Style) Each(texts ...string) []Span {
 		out[i] = s.Of(text)
 	}
 	return out
-}
-
-// StyleOf returns the style for messages of severity s.
-func StyleOf(s model.Severity) Style {
-	switch s {
-	case model.SeverityError:
-		return Bad
-	case model.SeverityWarning:
-		return Warn
-	}
-	return Faint
 }
 
 // Sign returns the Unicode symbol that conveys the style's meaning without colour, such as "✓" for Good.
