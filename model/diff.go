@@ -29,13 +29,13 @@ type PartitionDiff struct {
 func DiffViews(before, after *View) *ViewDiff {
 	d := &ViewDiff{}
 
-	for _, id := range sortedUnion(before.LiveOrShuttingDown(), after.LiveOrShuttingDown()) {
+	for _, id := range SortedUnion(before.LiveOrShuttingDown(), after.LiveOrShuttingDown()) {
 		if before.IsLiveOrShuttingDown(id) != after.IsLiveOrShuttingDown(id) {
 			d.Brokers = append(d.Brokers, id)
 		}
 	}
 
-	for _, name := range sortedUnion(before.knownTopicNames(), after.knownTopicNames()) {
+	for _, name := range SortedUnion(before.knownTopicNames(), after.knownTopicNames()) {
 		topic := TopicDiff{Name: name, Before: before.knownTopic(name), After: after.knownTopic(name)}
 		if topic.Before == nil || topic.After == nil {
 			d.Topics = append(d.Topics, topic)
@@ -111,8 +111,8 @@ func (v *View) knownTopicNames() []string {
 	return names
 }
 
-// sortedUnion returns the values that are in a or b, sorted and without duplicates.
-func sortedUnion[T int32 | string](a, b []T) []T {
+// SortedUnion returns the values that are in a or b, sorted and without duplicates.
+func SortedUnion[T int32 | string](a, b []T) []T {
 	all := slices.Concat(a, b)
 	slices.Sort(all)
 	return slices.Compact(all)

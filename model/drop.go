@@ -131,7 +131,7 @@ func (r *HeldRequest) Withdrawn(drop DropStep) Withdrawal {
 
 // WithStepped returns a copy of w that also cancels the topic deletions that the operator is
 // stepping through (see Frame.Stepped). If the argument is nil, it returns w unchanged.
-func (w Withdrawal) WithStepped(stepped *HeldRequest) Withdrawal {
+func WithStepped(w Withdrawal, stepped *HeldRequest) Withdrawal {
 	if stepped == nil {
 		return w
 	}
@@ -143,7 +143,7 @@ func (w Withdrawal) WithStepped(stepped *HeldRequest) Withdrawal {
 	})
 	w.Leaders = append(otherLeaders, stepped.Withdrawal.Leaders...)
 
-	w.Deletions = sortedUnion(w.Deletions, steppedTopics)
+	w.Deletions = SortedUnion(w.Deletions, steppedTopics)
 	return w
 }
 

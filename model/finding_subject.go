@@ -29,8 +29,8 @@ type Subject struct {
 	Broker    int32  // for a replica or broker
 }
 
-// Paths returns the paths of the znodes that describe the subject.
-func (s Subject) Paths() []string {
+// PathsOf returns the paths of the znodes that describe the subject.
+func PathsOf(s Subject) []string {
 	tp := TP(s.Topic, s.Partition)
 	switch s.Kind {
 	case TopicSubject:

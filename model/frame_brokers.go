@@ -53,9 +53,9 @@ type BrokerStatus struct {
 	Lost []TopicPartition
 }
 
-// BrokerStatus returns the status of the broker with the given ID. An unregistered broker has state
+// BrokerStatusOf returns the status of the broker with the given ID. An unregistered broker has state
 // BrokerDead, or BrokerUnknown if it may still be up (see ShowsWhoIsDown).
-func (v *View) BrokerStatus(id int32) BrokerStatus {
+func BrokerStatusOf(v *View, id int32) BrokerStatus {
 	status := BrokerStatus{ID: id, Leads: v.Leads(id), Replicas: v.Hosts(id)}
 
 	switch {
@@ -83,10 +83,10 @@ func (v *View) BrokerStatus(id int32) BrokerStatus {
 func (v *View) ShowsWhoIsDown() bool { return !v.KRaft && !v.Unlisted }
 
 // BrokerStatuses returns the status of each broker that is registered or has replicas assigned, sorted by ID.
-func (v *View) BrokerStatuses() []BrokerStatus {
+func BrokerStatuses(v *View) []BrokerStatus {
 	var statuses []BrokerStatus
 	for _, id := range v.KnownBrokers() {
-		statuses = append(statuses, v.BrokerStatus(id))
+		statuses = append(statuses, BrokerStatusOf(v, id))
 	}
 	return statuses
 }

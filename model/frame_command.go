@@ -28,7 +28,7 @@ type (
 	}
 
 	// StepBy executes the pending step and pauses again at the next boundary of the given Grain
-	// (see Grain.StopsAt). Position identifies the step that the operator saw. The command is
+	// (see StopsAt). Position identifies the step that the operator saw. The command is
 	// rejected if the engine has already moved past that step.
 	StepBy struct {
 		Grain    Grain

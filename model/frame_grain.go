@@ -49,7 +49,7 @@ func (g Grain) String() string { return grainNames[g] }
 
 // StopsAt reports whether the debugger pauses before r when its step size is g. The second argument
 // is the phase of the preceding transition.
-func (g Grain) StopsAt(r *Record, before Phase) bool {
+func StopsAt(g Grain, r *Record, before Phase) bool {
 	if r.Step == nil {
 		return false
 	}

@@ -57,7 +57,7 @@ func (f *Frame) AsObserved() *Frame {
 	observed := *f
 	observed.Mode = ObserveMode
 	observed.View = analysis.View
-	observed.Brokers = analysis.View.BrokerStatuses()
+	observed.Brokers = BrokerStatuses(analysis.View)
 	return &observed
 }
 

@@ -194,7 +194,7 @@ func (h *History) SetResult(call Step, res Result) {
 		records[i].Overtaken = h.retained - 1 - n
 
 		h.chunks[chunk] = records
-		h.addBytes(chunk, res.estimateBytes())
+		h.addBytes(chunk, estimateResultBytes(&res))
 		return
 	}
 }

@@ -102,7 +102,7 @@ func (v HistoryView) WithDeletions(znodes *View, n int) *View {
 	}
 
 	// If record n queues a topic, track that topic already so that its initial states are shown.
-	if mark, ok := v.Record(n).Step.(*Mark); ok && mark.queuesTopic() {
+	if mark, ok := v.Record(n).Step.(*Mark); ok && queuesTopic(mark) {
 		d.apply(v.Record(n))
 	}
 	if d.startedInThisEvent() {

@@ -78,10 +78,10 @@ func (d *deletionTracker) applyZnodeChange(path string, created bool) {
 }
 
 // queuesTopic reports whether s queues a topic for deletion.
-func (s *Mark) queuesTopic() bool { return s.Set == ToBeDeleted && s.On }
+func queuesTopic(s *Mark) bool { return s.Set == ToBeDeleted && s.On }
 
 // resumesDeletion reports whether s makes a topic eligible for deletion again.
-func (s *Mark) resumesDeletion() bool { return s.Set == IneligibleForDeletion && !s.On }
+func resumesDeletion(s *Mark) bool { return s.Set == IneligibleForDeletion && !s.On }
 
 // applyMark applies a step that adds a topic to one of the controller's deletion sets or removes it
 // from one. before is the state before the step, and may be nil.
@@ -89,11 +89,11 @@ func (d *deletionTracker) applyMark(s *Mark, before *View) {
 	isTracked := d.IsQueued(s.Topic)
 
 	switch {
-	case s.queuesTopic():
+	case queuesTopic(s):
 		d.Track(s.Topic, before)
 		d.started = trackedFromStart
 
-	case !isTracked && s.resumesDeletion():
+	case !isTracked && resumesDeletion(s):
 		// The controller takes every replica through its states again, so tracking can start here too.
 		d.Track(s.Topic, before)
 		d.started = trackedFromResume

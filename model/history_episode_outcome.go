@@ -135,36 +135,36 @@ func (t *outcomeTracker) compareISRs(e *Episode, tp TopicPartition, oldISR, newI
 	if t.viewBefore != nil {
 		adding = t.viewBefore.Assignment(tp).Adding
 	}
-	for _, change := range mergeISRDiff(nil, oldISR, newISR, adding) {
+	for _, change := range MergeISRDiff(nil, oldISR, newISR, adding) {
 		e.addISRChange(change)
 	}
 }
 
 func (e *Episode) addISRChange(change ISRChange) {
-	e.ISRChanges = mergeISRChange(slices.Clone(e.ISRChanges), change) // a snapshot may share the old slice
+	e.ISRChanges = MergeISRChange(slices.Clone(e.ISRChanges), change) // a snapshot may share the old slice
 }
 
 // AddISRChange adds one partition's ISR change to x.ISRs. The arguments are the old ISR, the new
 // ISR and the replicas that a reassignment is adding.
 func (x *Intent) AddISRChange(was, is, adding []int32) {
-	x.ISRs = mergeISRDiff(x.ISRs, was, is, adding)
+	x.ISRs = MergeISRDiff(x.ISRs, was, is, adding)
 }
 
-// mergeISRDiff merges a change into list for each broker that joined or left one partition's ISR,
+// MergeISRDiff merges a change into list for each broker that joined or left one partition's ISR,
 // and returns the updated list. adding holds the replicas that a reassignment is adding.
-func mergeISRDiff(list []ISRChange, oldISR, newISR, adding []int32) []ISRChange {
+func MergeISRDiff(list []ISRChange, oldISR, newISR, adding []int32) []ISRChange {
 	for _, id := range Without(newISR, oldISR) {
-		list = mergeISRChange(list, ISRChange{Broker: id, Adding: slices.Contains(adding, id), Count: 1})
+		list = MergeISRChange(list, ISRChange{Broker: id, Adding: slices.Contains(adding, id), Count: 1})
 	}
 	for _, id := range Without(oldISR, newISR) {
-		list = mergeISRChange(list, ISRChange{Broker: id, Left: true, Count: 1})
+		list = MergeISRChange(list, ISRChange{Broker: id, Left: true, Count: 1})
 	}
 	return list
 }
 
-// mergeISRChange adds change's count to the matching entry in list, or appends change if there is
+// MergeISRChange adds change's count to the matching entry in list, or appends change if there is
 // none. It returns the updated list.
-func mergeISRChange(list []ISRChange, change ISRChange) []ISRChange {
+func MergeISRChange(list []ISRChange, change ISRChange) []ISRChange {
 	for i := range list {
 		entry := &list[i]
 		if entry.Broker == change.Broker && entry.Left == change.Left && entry.Adding == change.Adding {

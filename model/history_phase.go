@@ -42,8 +42,8 @@ func (v HistoryView) BeginsPhase(next Step) bool { return v.phase.wouldBegin(nex
 // pass it each record that comes after v's last one, in order.
 func (v HistoryView) PhaseTracker() func(*Record) bool { return v.phase.advance }
 
-// DeletedTopic returns the topic whose znodes c deletes, or "" if c does something else.
-func (c *Call) DeletedTopic() string {
+// TopicDeletedIn returns the topic whose znodes c deletes, or "" if c does something else.
+func TopicDeletedIn(c *Call) string {
 	if len(c.Ops) == 0 || c.Ops[0].Kind != OpDelete {
 		return ""
 	}

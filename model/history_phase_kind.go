@@ -40,9 +40,9 @@ func phaseKindOfWrite(write *Call) phaseKind {
 	isPartitionZnode := znode == TopicPartitionsZnode || znode == TopicPartitionZnode || znode == PartitionStateZnode
 
 	switch {
-	case write.DeletedTopic() != "":
+	case TopicDeletedIn(write) != "":
 		return topicRemovalPhase
-	case write.reordersReplicas():
+	case reordersReplicas(write):
 		return reorderPhase
 	case op.Kind == OpSet && znode == PartitionStateZnode:
 		return stateWritePhase
@@ -53,7 +53,7 @@ func phaseKindOfWrite(write *Call) phaseKind {
 }
 
 // reordersReplicas reports whether c changes the order of a partition's replicas, and nothing else.
-func (c *Call) reordersReplicas() bool {
+func reordersReplicas(c *Call) bool {
 	if c.Intent == nil || c.Intent.Is == nil {
 		return false
 	}
@@ -76,7 +76,7 @@ func movesReplicaTo(s Step, state ReplicaState) bool {
 // topicDeletedBy returns the topic whose znodes s deletes, or "" if s does something else.
 func topicDeletedBy(s Step) string {
 	if call, ok := s.(*Call); ok {
-		return call.DeletedTopic()
+		return TopicDeletedIn(call)
 	}
 	return ""
 }

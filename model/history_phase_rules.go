@@ -39,7 +39,7 @@ func (p *runningPhase) add(effect Step) {
 	case *Send:
 		p.batchClosed = true
 	case *Call:
-		if s.reordersReplicas() {
+		if reordersReplicas(s) {
 			p.reordered = s.Intent.First
 		}
 	}
@@ -94,7 +94,7 @@ func (p *runningPhase) acceptsWhileReordering(next Step) bool {
 		// After it reorders a partition's replicas, Kafka also increments the leader epoch and
 		// writes the assignment once more.
 		samePartition := s.Intent != nil && s.Intent.First == p.reordered
-		return samePartition || s.reordersReplicas()
+		return samePartition || reordersReplicas(s)
 	case *RefusePartition:
 		// Kafka has looked for a leader for a reordered offline partition, and has found none.
 		return true

@@ -9,7 +9,7 @@ package model
 func (r *Record) estimateBytes() int64 {
 	const recordBytes = 202
 	bytes := recordBytes + estimateStepBytes(r.Step) + estimateInputBytes(r.Input)
-	return int64(bytes) + r.Changed.estimateBytes() + r.Result.estimateBytes()
+	return int64(bytes) + r.Changed.estimateBytes() + estimateResultBytes(r.Result)
 }
 
 // estimateStepBytes returns the size that a step adds to its record, or 0 if its type isn't counted.
@@ -73,8 +73,8 @@ func (z *StepZnodes) estimateBytes() int64 {
 	return int64(bytes)
 }
 
-// estimateBytes returns the size of r, or 0 if r is nil.
-func (r *Result) estimateBytes() int64 {
+// estimateResultBytes returns the size of r, or 0 if r is nil.
+func estimateResultBytes(r *Result) int64 {
 	if r == nil {
 		return 0
 	}

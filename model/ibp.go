@@ -138,7 +138,7 @@ func ParseInterBrokerProtocol(s string) (InterBrokerProtocol, error) {
 	v, ok := ibpByName[name]
 	if !ok {
 		known := strings.Join(ibpNames[1:], ", ")
-		return NoIBP, fmt.Errorf("inter-broker protocol version %q is unknown; use one of %s", shortenForError(s), known)
+		return NoIBP, fmt.Errorf("inter-broker protocol version %q is unknown; use one of %s", ShortenForError(s), known)
 	}
 	return v, nil
 }

@@ -35,13 +35,13 @@ func ValidateTopicName(topic string) error {
 		return fmt.Errorf("topic name cannot be %q", topic)
 	case len(topic) > MaxTopicNameLength:
 		return fmt.Errorf("topic name %q has %d characters; at most %d are allowed",
-			shortenForError(topic), len(topic), MaxTopicNameLength)
+			ShortenForError(topic), len(topic), MaxTopicNameLength)
 	}
 
 	for _, r := range topic {
 		if !isLegalInTopicName(r) {
 			return fmt.Errorf("topic name %q has the character %q; only ASCII letters, digits, '.', '_' and '-' are allowed",
-				shortenForError(topic), r)
+				ShortenForError(topic), r)
 		}
 	}
 	return nil

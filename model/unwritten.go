@@ -25,7 +25,7 @@ func IsUnwritten(path string, version int32) bool {
 // r.Data, which a listing doesn't use, so that a journal's reader can tell them from real markers.
 func (r *OpResult) AddUnwritten(topics []string) {
 	if len(topics) > 0 {
-		r.Children = sortedUnion(r.Children, topics)
+		r.Children = SortedUnion(r.Children, topics)
 		r.Data = []byte(strings.Join(topics, "/"))
 	}
 }

@@ -40,7 +40,7 @@ const (
 // decode to 16 bytes.
 func ParseUuid(s string) (Uuid, error) {
 	if len(s) > maxUuidTextLength {
-		return Uuid{}, invalidUuidError(shortenForError(s), "longer than the 24 characters of a base64 UUID")
+		return Uuid{}, invalidUuidError(ShortenForError(s), "longer than the 24 characters of a base64 UUID")
 	}
 
 	var buf [maxUuidDecodedBytes]byte

@@ -134,7 +134,7 @@ func DecodeControllerEpoch(path string, data []byte) (int32, error) {
 	if problem != "" {
 		return 0, &DecodeError{
 			Path:     path,
-			Value:    shortenForError(string(data)),
+			Value:    ShortenForError(string(data)),
 			Category: problem,
 			Reason:   "the epoch is not a decimal number of 32 bits",
 		}

@@ -85,18 +85,18 @@ func (e *DecodeError) Problem() string {
 	return b.String()
 }
 
-// Maximum lengths of the value and the field name in a DecodeError.
-const (
-	maxShownValueBytes = 80
-	maxShownFieldBytes = 160
-)
+// maxShownFieldBytes is the maximum length of the field name in a DecodeError.
+const maxShownFieldBytes = 160
 
-// shortenForError truncates a value for use in an error message.
-func shortenForError(s string) string { return truncateWithEllipsis(s, maxShownValueBytes) }
+// maxShownValueBytes is the maximum length of a value in an error message.
+const maxShownValueBytes = 80
 
-// truncateWithEllipsis returns s if it fits in maxBytes. Otherwise it cuts s at a character boundary
+// ShortenForError truncates a value for use in an error message.
+func ShortenForError(s string) string { return Truncate(s, maxShownValueBytes) }
+
+// Truncate returns s if it fits in maxBytes. Otherwise it cuts s at a character boundary
 // and appends an ellipsis, so that the result fits.
-func truncateWithEllipsis(s string, maxBytes int) string {
+func Truncate(s string, maxBytes int) string {
 	if len(s) <= maxBytes {
 		return s
 	}

@@ -16,7 +16,7 @@ func readJSON(path string, data []byte) (jsonNode, *DecodeError) {
 }
 
 func notJSONError(path string, data []byte, cause *jsonSyntaxError) *DecodeError {
-	return &DecodeError{Path: path, Value: shortenForError(string(data)), Category: NotJSON, Reason: cause.Error()}
+	return &DecodeError{Path: path, Value: ShortenForError(string(data)), Category: NotJSON, Reason: cause.Error()}
 }
 
 // readLenientJSON is like readJSON, but for znodes that Kafka treats as empty if they hold invalid
@@ -78,7 +78,7 @@ func newFieldReader(path string, root *jsonNode) *fieldReader {
 		r.obj = &jsonNode{}
 		r.err = &DecodeError{
 			Path:     path,
-			Value:    shortenForError(root.raw),
+			Value:    ShortenForError(root.raw),
 			Category: NotObject,
 			Reason:   "the payload is " + root.kind.String() + ", not an object",
 		}
@@ -108,8 +108,8 @@ func (r *fieldReader) recordError(err *DecodeError) {
 func (r *fieldReader) newError(field, value string, category DecodeCategory, reason string) *DecodeError {
 	return &DecodeError{
 		Path:     r.path,
-		Field:    truncateWithEllipsis(r.prefix+field, maxShownFieldBytes),
-		Value:    shortenForError(value),
+		Field:    Truncate(r.prefix+field, maxShownFieldBytes),
+		Value:    ShortenForError(value),
 		Category: category,
 		Reason:   reason,
 	}

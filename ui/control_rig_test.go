@@ -170,7 +170,7 @@ func (r *controlRig) EventEnded(model.Event, *model.View, bool)  {}
 func (r *controlRig) ExpireSession() error                       { return nil }
 func (r *controlRig) Connection() model.Connection               { return model.Connection{Connected: true} }
 func (r *controlRig) Channels() []model.Channel                  { return nil }
-func (r *controlRig) Brokers(v *model.View) []model.BrokerStatus { return v.BrokerStatuses() }
+func (r *controlRig) Brokers(v *model.View) []model.BrokerStatus { return model.BrokerStatuses(v) }
 
 // erasedData lists the two things that brokers erase when a topic is deleted.
 type erasedData struct {

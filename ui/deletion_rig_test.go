@@ -243,7 +243,7 @@ func (r *deletionRig) Channels() []model.Channel {
 func (r *deletionRig) EventEnded(model.Event, *model.View, bool)  {}
 func (r *deletionRig) ExpireSession() error                       { return nil }
 func (r *deletionRig) Connection() model.Connection               { return model.Connection{Connected: true} }
-func (r *deletionRig) Brokers(v *model.View) []model.BrokerStatus { return v.BrokerStatuses() }
+func (r *deletionRig) Brokers(v *model.View) []model.BrokerStatus { return model.BrokerStatuses(v) }
 
 // A manualScreen receives frames from another goroutine, but shows one only in showNewestFrame.
 type manualScreen struct {

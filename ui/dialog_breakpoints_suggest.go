@@ -40,7 +40,7 @@ const maxSuggestedZnodes = 3
 // selectedSubjectAndZnodes returns what the selected row is about, and the paths of its znodes.
 func (d *dashboard) selectedSubjectAndZnodes() (subject model.Subject, paths []string) {
 	subject = d.chosen()
-	paths = subject.Paths()
+	paths = model.PathsOf(subject)
 
 	switch d.view {
 	case &d.inspector:

@@ -25,7 +25,7 @@ func znodeMenu(*dashboard) *menu {
 // selectedZnode returns the first znode of the selected row. The data is empty if a text field couldn't hold it
 // unchanged.
 func selectedZnode(d *dashboard) (path, data string) {
-	paths := d.chosen().Paths()
+	paths := model.PathsOf(d.chosen())
 	if len(paths) == 0 {
 		return "", ""
 	}

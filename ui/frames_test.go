@@ -63,7 +63,7 @@ func frameWithCluster(c *model.Cluster) *model.Frame {
 	c.Epoch = 1
 	f := labFrame()
 	f.View = c.Freeze()
-	f.Brokers = f.View.BrokerStatuses()
+	f.Brokers = model.BrokerStatuses(f.View)
 	return f
 }
 

@@ -61,7 +61,7 @@ func TestListsShowUnknownStateAfterKRaftMigration(t *testing.T) {
 	cluster.PutPartitionState(model.TP("orders", 0), model.NoPartitionState)
 	f := disconnectedFrame()
 	f.View = cluster.Freeze()
-	f.Brokers = []model.BrokerStatus{cluster.BrokerStatus(1)}
+	f.Brokers = []model.BrokerStatus{model.BrokerStatusOf(&cluster.View, 1)}
 
 	checkContains(t, "Home", newScreen(f, 160, 50).text(), "Partitions 1 unknown")
 	s := newScreen(f, 80, 24)

@@ -151,7 +151,7 @@ func (s *simCluster) frameWithoutFindings() *model.Frame {
 	f := labFrame()
 	f.Now = s.Now
 	f.View = s.engine.View()
-	f.Brokers = f.View.BrokerStatuses()
+	f.Brokers = model.BrokerStatuses(f.View)
 	f.History = s.history.Snapshot()
 	f.Position = s.stepCount + 1
 	f.At = s.engine.At()

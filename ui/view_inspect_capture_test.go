@@ -100,5 +100,5 @@ func pausesBefore(record *model.Record, size model.Grain) bool {
 		return false // the debugger skips the pause for a leader's ISR update
 	}
 	var previousPhase model.Phase // matters only for model.PhaseGrain, which is not a size of these tests
-	return size.StopsAt(record, previousPhase)
+	return model.StopsAt(size, record, previousPhase)
 }

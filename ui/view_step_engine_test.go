@@ -118,7 +118,7 @@ func TestEnginePanesNameLastZnodesOfLargeTopic(t *testing.T) {
 	cluster := newOrdersCluster(slices.Repeat([][]int32{{1, 2}}, 100)...)
 	defer cluster.engine.Close()
 	cluster.deleteTopic("orders").runUntil(func(next model.Step) bool {
-		return isWrite(next) && next.(*model.Call).DeletedTopic() != ""
+		return isWrite(next) && model.TopicDeletedIn(next.(*model.Call)) != ""
 	})
 
 	s := newScreen(cluster.frame(), 120, 36).pressKeys("4")

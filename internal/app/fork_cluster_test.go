@@ -56,7 +56,7 @@ func (c clusterShape) observe() (*model.Frame, snapshotFunc) {
 	frame := &model.Frame{
 		Mode:    model.ObserveMode,
 		View:    view,
-		Brokers: view.BrokerStatuses(),
+		Brokers: model.BrokerStatuses(view),
 		History: model.NewHistory(0).Snapshot(),
 	}
 	return frame, func(context.Context) (*state.Snapshot, error) { return snap, nil }

@@ -127,13 +127,13 @@ func (l *Lab) Brokers(v *model.View) []model.BrokerStatus {
 	simulated := l.brokers.Statuses()
 	out := make([]model.BrokerStatus, 0, len(simulated)+1)
 	for _, b := range simulated {
-		out = append(out, l.statusOf(b, v.BrokerStatus(b.ID)))
+		out = append(out, l.statusOf(b, model.BrokerStatusOf(v, b.ID)))
 	}
 
 	// The controller may know brokers that the lab doesn't simulate.
 	for _, b := range v.Brokers() {
 		if !slices.ContainsFunc(simulated, func(s broker.Status) bool { return s.ID == b.ID }) {
-			out = append(out, v.BrokerStatus(b.ID))
+			out = append(out, model.BrokerStatusOf(v, b.ID))
 		}
 	}
 

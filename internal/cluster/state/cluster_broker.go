@@ -143,7 +143,7 @@ func (s *Cluster) Brokers() []model.BrokerStatus {
 
 	var statuses []model.BrokerStatus
 	for _, id := range ids {
-		status := s.cluster.BrokerStatus(id)
+		status := model.BrokerStatusOf(&s.cluster.View, id)
 
 		// If the broker's znode is unreadable or malformed, the controller may be unable to use it too.
 		if s.CheckZnode(model.BrokerIDPath(id)) != nil || slices.Contains(s.unparsable, id) {

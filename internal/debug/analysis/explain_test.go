@@ -112,7 +112,7 @@ func checkAllExplained(t *testing.T, controller *engine.Engine, tree znodes.Tree
 // allSubjects returns the controller, the leadership, and each broker, topic, partition and replica.
 func allSubjects(view *model.View) []model.Subject {
 	all := []model.Subject{{Kind: model.ControllerSubject}, {Kind: model.LeadershipSubject}}
-	for _, broker := range view.BrokerStatuses() {
+	for _, broker := range model.BrokerStatuses(view) {
 		all = append(all, model.Subject{Kind: model.BrokerSubject, Broker: broker.ID})
 	}
 	for topic := range view.Entries() {

@@ -44,7 +44,7 @@ func (w *Worker) updateInspection(j *job) {
 func Inspect(f *model.Frame, s *Snapshot, c model.Inspect, previous *model.Inspection) *model.Inspection {
 	in := &model.Inspection{Subject: c.Subject}
 	read := s.reader(f)
-	for _, path := range c.Subject.Paths() {
+	for _, path := range model.PathsOf(c.Subject) {
 		in.Znodes = append(in.Znodes, read(path))
 	}
 	if s.Disk != nil && c.Subject.Kind == model.BrokerSubject {

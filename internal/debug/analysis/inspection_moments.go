@@ -92,7 +92,7 @@ func lastStepStart(f *model.Frame, grain model.Grain) int {
 		record := f.History.Record(n)
 		beginsStep := n == eventStart
 		if isStepped {
-			beginsStep = !record.Passed && grain.StopsAt(record, model.Phase{})
+			beginsStep = !record.Passed && model.StopsAt(grain, record, model.Phase{})
 		}
 		if beginsStep || record.Stop {
 			return n

@@ -33,7 +33,7 @@ func (a *advance) endsBefore(next *model.Record, position uint64, lastPhase mode
 		return "a new event has arrived", true
 
 	default:
-		return "", a.grain.StopsAt(next, lastPhase)
+		return "", model.StopsAt(a.grain, next, lastPhase)
 	}
 }
 

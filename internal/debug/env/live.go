@@ -168,7 +168,7 @@ func (o *Live) Channels() []model.Channel {
 
 // Brokers returns the status of every broker in v that is registered or has replicas assigned.
 func (o *Live) Brokers(v *model.View) []model.BrokerStatus {
-	return v.BrokerStatuses()
+	return model.BrokerStatuses(v)
 }
 
 // Close stops the timers and closes the ZooKeeper session, the broker connections and the listeners.

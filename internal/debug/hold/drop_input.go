@@ -78,7 +78,7 @@ func (h *Hold) prepareDrop(cause dropCause) *Drop {
 
 	// Withdraw the abandoned requests and reject their clients. Without the controller role, kstate
 	// can't withdraw anything, and the next controller will carry the requests out.
-	in.Withdraw = d.Request.Withdrawn(d.command).WithStepped(requests.stepped.shown())
+	in.Withdraw = model.WithStepped(d.Request.Withdrawn(d.command), requests.stepped.shown())
 	in.Withdraw.Gone = h.DepartedBrokers()
 	if d.exit != ByLosingRole {
 		for _, abandoned := range d.abandoned {

@@ -43,7 +43,7 @@ func (c *journalController) annotateFromEngine(r *model.Record, needsMoment bool
 	}
 
 	moment := debugger.MomentOf(e)
-	moment.Brokers = moment.View.BrokerStatuses()
+	moment.Brokers = model.BrokerStatuses(moment.View)
 	moment.Channels = c.external.Channels()
 	c.external.Checkpoint(moment, e)
 	r.Before = moment

@@ -35,7 +35,7 @@ func (c *partialCluster) annotate(r *model.Record, needsMoment bool) {
 
 	// Without a list of the live brokers, a broker that was never mentioned may well be up.
 	c.Unlisted = !c.brokersKnown
-	r.Before = &model.Moment{View: c.Freeze(), Controller: c.controller, Brokers: c.BrokerStatuses()}
+	r.Before = &model.Moment{View: c.Freeze(), Controller: c.controller, Brokers: model.BrokerStatuses(&c.View)}
 	if !c.brokersKnown {
 		for i := range r.Before.Brokers {
 			r.Before.Brokers[i].State = model.BrokerUnknown

@@ -14,7 +14,7 @@ import (
 // The operator may be following one topic's deletion. Steps by phase or by transition then skip the
 // other topics, and the record that queues the deletion counts as the start of a phase.
 
-// isStepBoundary reports whether the step c should stop at record n. It is like Grain.StopsAt, but
+// isStepBoundary reports whether the step c should stop at record n. It is like StopsAt, but
 // also stops at observed changes if kstate is only observing the controller.
 func (t *timeline) isStepBoundary(c model.Travel, n int) bool {
 	h := t.history
@@ -37,7 +37,7 @@ func (t *timeline) isStepBoundary(c model.Travel, n int) bool {
 			return true
 		}
 	}
-	return c.Grain.StopsAt(record, model.Phase{})
+	return model.StopsAt(c.Grain, record, model.Phase{})
 }
 
 // beginsTransitionPhase reports whether record n begins a phase of model.PhaseGrain that involves the
@@ -55,7 +55,7 @@ func beginsTransitionPhase(h model.HistoryView, n int, topic string) bool {
 	if record.IsTransition() {
 		previous = phaseBefore(h, n, topic)
 	}
-	return model.PhaseGrain.StopsAt(record, previous)
+	return model.StopsAt(model.PhaseGrain, record, previous)
 }
 
 // phaseBefore returns the phase of the last transition before record n that involves the given
@@ -84,7 +84,7 @@ func beginsEffectPhase(h model.HistoryView, n int, topic string) bool {
 	}
 
 	// The phase involves the topic if it deletes the topic's znodes or has one of its transitions.
-	if call, ok := first.Step.(*model.Call); ok && call.DeletedTopic() == topic {
+	if call, ok := first.Step.(*model.Call); ok && model.TopicDeletedIn(call) == topic {
 		return true
 	}
 	for i := n; i < h.End(); i++ {

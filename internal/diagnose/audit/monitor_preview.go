@@ -40,7 +40,7 @@ func (m *Monitor) whyPreviewIsUnreliable(f *model.Frame, broker int32) string {
 	if others := model.Without(stopping, []int32{broker}); len(others) > 0 {
 		return fmt.Sprintf("broker %d is stopping too", others[0])
 	}
-	for _, b := range m.cluster.View().BrokerStatuses() {
+	for _, b := range model.BrokerStatuses(m.cluster.View()) {
 		if b.State == model.BrokerDead && b.Leads > 0 {
 			return fmt.Sprintf("broker %d is down but has not been replaced as leader", b.ID)
 		}

@@ -23,7 +23,7 @@ import (
 // resulting failover. Frame f holds the pending step. The snap argument is the cluster's snapshot,
 // and whole is its decoded state.
 func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state.Snapshot, whole *state.Cluster) *model.Plan {
-	withdrawal := f.Request.Withdrawn(c).WithStepped(f.Stepped)
+	withdrawal := model.WithStepped(f.Request.Withdrawn(c), f.Stepped)
 	withdrawal.Gone = f.Gone
 	p := &Plan{
 		effects:  newEffects(),

@@ -194,7 +194,7 @@ func (h *Held) Connection() model.Connection {
 func (h *Held) Brokers(v *model.View) []model.BrokerStatus {
 	var out []model.BrokerStatus
 	for id := int32(1); int(id) <= h.s.plan.brokers; id++ {
-		out = append(out, v.BrokerStatus(id))
+		out = append(out, model.BrokerStatusOf(v, id))
 	}
 	return out
 }

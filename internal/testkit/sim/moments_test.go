@@ -135,7 +135,7 @@ func viewAsJSON(v *model.View) string {
 		"view":                  v,
 		"brokers":               v.Brokers(),
 		"shuttingDown":          v.ShuttingDown(),
-		"brokerStatuses":        v.BrokerStatuses(),
+		"brokerStatuses":        model.BrokerStatuses(v),
 		"toBeDeleted":           v.TopicsToBeDeleted.Slice(),
 		"deletionStarted":       v.TopicsWithDeletionStarted.Slice(),
 		"ineligibleForDeletion": v.TopicsIneligibleForDeletion.Slice(),

@@ -49,7 +49,7 @@ func (in *Inspector) detailLines(id statetree.ID, w int) []line {
 		}
 	}
 
-	for _, path := range subject.Paths() {
+	for _, path := range model.PathsOf(subject) {
 		lines = append(lines, sectionHeading(path, w))
 		lines = append(lines, in.cachedLines(statetree.ID(path), w)...)
 	}

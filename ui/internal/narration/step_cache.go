@@ -95,7 +95,7 @@ func (n *Narrator) lastStepRange(phase *story.Phase) (first, end int) {
 // stopsBefore reports whether the debugger pauses before r at the current step size.
 func (n *Narrator) stopsBefore(r *model.Record) bool {
 	// StopsAt uses its second argument only for PhaseGrain, which isn't one of the dashboard's step sizes.
-	return n.StepSize.StopsAt(r, model.Phase{})
+	return model.StopsAt(n.StepSize, r, model.Phase{})
 }
 
 // NextStep returns a summary of everything that the step key (→) will do. The summary comes from the

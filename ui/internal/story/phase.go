@@ -72,7 +72,7 @@ func (p *Phase) Exists() bool { return p.Count > 0 || p.Effect != nil }
 func (p *Phase) accepts(topic string, change queueChange) bool {
 	// A topic leaves the deletion queue in the phase that deletes its znodes.
 	if call, ok := p.Effect.(*model.Call); ok && change.Deleted {
-		return call.DeletedTopic() == topic
+		return model.TopicDeletedIn(call) == topic
 	}
 	return change == p.QueueChange
 }

@@ -109,7 +109,7 @@ func (l *phaseList) addRecord(r *model.Record, n, times int) {
 // deletesZnodesOf reports whether step is a ZooKeeper call that deletes znodes of topic.
 func deletesZnodesOf(step model.Step, topic string) bool {
 	call, ok := step.(*model.Call)
-	return ok && call.DeletedTopic() == topic
+	return ok && model.TopicDeletedIn(call) == topic
 }
 
 // startPhase replaces the current phase with an empty one that starts at record n.
