@@ -28,10 +28,5 @@ func Word(word string) string {
 	return Quote(word)
 }
 
-// Split splits a command line into words and removes the quoting that [Quote] adds.
-func Split(line string) []string {
-	if isWindows {
-		return splitWindows(line)
-	}
-	return splitPOSIX(line)
-}
+// quotePOSIX puts word in single quotes. A single quote within word has to be escaped outside them.
+func quotePOSIX(word string) string { return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'" }

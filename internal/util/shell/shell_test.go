@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"kstate/internal/testkit/shelltest"
 )
 
 func TestQuoteWindows(t *testing.T) {
@@ -40,9 +42,9 @@ func TestSplitUndoesQuote(t *testing.T) {
 		quote func(word string) string
 		split func(line string) []string
 	}{
-		{"POSIX", quotePOSIX, splitPOSIX},
-		{"Windows", quoteWindows, splitWindows},
-		{"this system", Word, Split},
+		{"POSIX", quotePOSIX, shelltest.SplitPOSIX},
+		{"Windows", quoteWindows, shelltest.SplitWindows},
+		{"this system", Word, shelltest.Split},
 	}
 	pieces := strings.Split(`ab \()=@;主`+activeInDoubleQuotes+activeInSingleQuotes, "")
 	pieces = append(pieces, "+[char]38+") // looks like the output of quoteWindows

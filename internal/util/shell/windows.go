@@ -2,8 +2,6 @@ package shell
 
 import (
 	"fmt"
-	"regexp"
-	"strconv"
 	"strings"
 	"unicode"
 )
@@ -36,30 +34,4 @@ func quoteWindows(word string) string {
 		word = strings.ReplaceAll(word, string(r), fmt.Sprintf("'+[char]%d+'", r))
 	}
 	return "('" + word + "')"
-}
-
-var (
-	// windowsWord matches a word, in which spaces must be quoted, such as --file="a b".
-	windowsWord = regexp.MustCompile(`(?:"[^"]*"|'[^']*'|[^ ])+`)
-	// windowsPart matches a quoted part of a word: "text", 'text' with or without an adjacent
-	// parenthesis, or a character code such as +[char]38+.
-	windowsPart = regexp.MustCompile(`"([^"]*)"|\(?'([^']*)'\)?|\+\[char\](\d+)\+`)
-)
-
-// splitWindows splits line into words and undoes quoteWindows.
-func splitWindows(line string) (words []string) {
-	for _, word := range windowsWord.FindAllString(line, -1) {
-		words = append(words, windowsPart.ReplaceAllStringFunc(word, unquoteWindowsPart))
-	}
-	return words
-}
-
-// unquoteWindowsPart returns the text that a match of windowsPart stands for.
-func unquoteWindowsPart(part string) string {
-	groups := windowsPart.FindStringSubmatch(part)
-	doubleQuoted, singleQuoted, charCode := groups[1], groups[2], groups[3]
-	if code, err := strconv.Atoi(charCode); err == nil {
-		return string(rune(code))
-	}
-	return doubleQuoted + singleQuoted // at least one of them is empty
 }
