@@ -17,16 +17,34 @@ const (
 
 var severities = []Severity{Error, Warning, Note}
 
+// A subjectKind says what a kind of finding is about. The documentation shows its value.
+type subjectKind string
+
+const (
+	aboutTopic        subjectKind = "topic"
+	aboutPartition    subjectKind = "partition"
+	aboutPath         subjectKind = "path"
+	aboutBroker       subjectKind = "broker"
+	aboutBrokerOrFile subjectKind = "broker or file"
+	aboutFile         subjectKind = "file"
+	aboutControllers  subjectKind = "controllers"
+	aboutIdentity     subjectKind = "identity"
+	aboutVersion      subjectKind = "version"
+)
+
+// mayBeFile reports whether the subject can be a properties file.
+func (k subjectKind) mayBeFile() bool { return k == aboutFile || k == aboutBrokerOrFile }
+
 // A rule defines a kind of finding. In its texts, %s stands for the subject.
 type rule struct {
 	kind        string
 	severity    Severity
-	stage       stage  // the default; a finding may override it
-	subject     string // describes the subject, for the documentation
-	textForOne  string // describes the finding for one subject
-	textForMany string // describes the finding for several subjects, which %s lists
-	effect      string // the effect on the migration
-	fix         string // what to do before migrating
+	stage       stage       // the default; a finding may override it
+	subject     subjectKind // what the finding is about
+	textForOne  string      // describes the finding for one subject
+	textForMany string      // describes the finding for several subjects, which %s lists
+	effect      string      // the effect on the migration
+	fix         string      // what to do before migrating
 }
 
 // kinds lists all kinds of findings, in the order in which they are reported. The table in
@@ -56,7 +74,7 @@ var rulesAfterTakeover = buildRulesAfterTakeover()
 func buildRulesAfterTakeover() map[string]*rule {
 	byKind := map[string]*rule{}
 	for _, r := range kinds {
-		if !strings.HasSuffix(r.subject, "file") {
+		if !r.subject.mayBeFile() {
 			r.fix = ""
 		}
 		byKind[r.kind] = &r
