@@ -83,13 +83,14 @@ func (p *planner) checkDrainedBrokers(drained []int32) {
 // describeDrain sets the plan's descriptions, such as "drain broker 1" and "broker 1 drained".
 func (p *planner) describeDrain(drained []int32) {
 	command := &p.plan.Command
-	p.plan.What = drainVerb + state.NameBrokers(drained)
+	target := state.NameBrokers(drained)
 	if len(command.Brokers) == 0 && command.Rack != "" {
-		p.plan.What = drainVerb + "rack " + command.Rack
+		target = "rack " + command.Rack
 	}
 
+	p.plan.What = drainVerb + target
 	if command.Scope.Subject.Kind == model.NoSubject {
-		p.plan.Done = drainTarget(p.plan.What) + " drained"
+		p.plan.Done = target + " drained"
 	} else {
 		p.plan.What += ofScope + describeScope(command)
 	}
