@@ -163,7 +163,10 @@ func (w *RemedyWriter) commandLines(indent string, action Action) []ExplanationL
 	var lines []ExplanationLine
 	for _, step := range action.Steps() {
 		if step.Command != nil {
-			lines = append(lines, remedyLine(indent, RemedyCommand, w.commandWithFlags(step).String()))
+			command := w.commandWithFlags(step)
+			line := remedyLine(indent, RemedyCommand, command.String())
+			line.Parts.Command = command
+			lines = append(lines, line)
 		}
 	}
 	return lines

@@ -1,10 +1,10 @@
 package panes
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
+	"kstate/internal/util/shell"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 )
@@ -57,7 +57,7 @@ func (p *whyPage) addRemedyInFull(sign string, lines whyLines) {
 		switch part.Kind {
 		case model.RemedyCommand:
 			p.commands = append(p.commands, canvas.Clean(part.Text))
-			rows := wrapCommand(text, p.width-l.Indent)
+			rows := wrapCommand(l.Parts.Command, p.width-l.Indent)
 			p.rows = append(p.rows, canvas.Indented(prefix.Text(), rows)...)
 
 		case model.RemedyPrice:
@@ -150,19 +150,17 @@ func summarizeSteps(steps []model.Action, w int) string {
 	return text[:lastSpace+1] + canvas.Ellipsis
 }
 
-// shellWord matches one word of a shell command, including any quoted or escaped spaces.
-var shellWord = regexp.MustCompile(`(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|\S)+`)
-
 // wrapCommand breaks a command into rows of w columns, with backslashes as in a shell. It never
-// breaks a word, so a row can be too wide for the screen. In that case, a last row names the key
-// that copies the command.
-func wrapCommand(command string, w int) []line {
+// breaks an argument, so a row can be too wide for the screen. In that case, a last row names the
+// key that copies the command.
+func wrapCommand(command shell.Args, w int) []line {
 	const continuation = ` \`
 
 	var rows []line
 	row := ""
 	overflows := false
-	for _, word := range shellWord.FindAllString(command, -1) {
+	for _, arg := range command {
+		word := model.Printable(arg.String())
 		switch {
 		case row == "":
 			row = word
