@@ -29,19 +29,15 @@ type Plan struct {
 	Nothing string         // why there is nothing to do; if set, Writes and Request are empty
 
 	// Explanations for the operator.
-	Expect   []string // the expected results, by partition
-	Notes    []string // explanations of the choices that kstate made
-	Warnings []string // consequences and unknowns to consider
-	Follow   string   // what kstate will monitor afterwards; empty if nothing
+	Expect   []string  // the expected results, by partition
+	Notes    []string  // explanations of the choices that kstate made
+	Warnings []Warning // consequences and unknowns to consider
+	Follow   string    // what kstate will monitor afterwards; empty if nothing
 
 	// Leaders lists all the changes that an election or a replica reordering will make. If it is
 	// set, the Writes and Request fields cover only the first step.
 	Leaders   *LeaderPlan
 	OrderFile string // file that stores the previous replica order; empty if none is saved
-
-	// UnknownSettings identifies the warnings that are only about an unknown config value. It maps
-	// the text of each such warning to the config's name.
-	UnknownSettings map[string]string `json:"-"`
 
 	// Erases reports whether deleting data is the purpose of the change.
 	Erases bool `json:"-"`
@@ -55,6 +51,46 @@ type Plan struct {
 	// to discard a step (see DropStep). Resuming the controller would delete them too. The field is
 	// set only if the plan loses no other data.
 	DeletedAnyway []string `json:"-"`
+}
+
+// A Warning is a consequence or an unknown that the operator should consider before making a change.
+type Warning struct {
+	Kind    WarningKind
+	Text    string
+	Setting string // the config's name, for an UnknownSettingWarning
+	Rank    int    // lower ranks come first, because the screen may have room for only a few warnings
+}
+
+// A WarningKind identifies the warnings that the dashboard merges or shortens.
+type WarningKind uint8
+
+// The kinds of warning.
+const (
+	OtherWarning          WarningKind = iota
+	UnknownSettingWarning             // says only that a config's value is unknown
+	UnknownLogsWarning                // the replicas' logs could not be compared
+	BetterReplicaWarning              // electing another replica would lose fewer records
+	LessEvenWarning                   // leadership will be less balanced
+)
+
+// String returns the warning's text.
+func (w Warning) String() string { return w.Text }
+
+// OtherWarnings returns an OtherWarning for each text.
+func OtherWarnings(texts ...string) (warnings []Warning) {
+	for _, text := range texts {
+		warnings = append(warnings, Warning{Text: text})
+	}
+	return warnings
+}
+
+// WarningTexts returns the text of each of the plan's warnings. The result is never nil.
+func (p *Plan) WarningTexts() []string {
+	texts := make([]string, len(p.Warnings))
+	for i, warning := range p.Warnings {
+		texts[i] = warning.Text
+	}
+	return texts
 }
 
 // A Risk says whether a plan can lose data.
@@ -192,10 +228,6 @@ func IsPlanned(c Command) bool {
 	}
 	return false
 }
-
-// WarnBetterReplica is the prefix of a warning used in plans and election previews. The warning
-// says that electing another replica would lose fewer records.
-const WarnBetterReplica = "another replica would lose less of "
 
 // Prefixes of the summary lines in Plan.Expect. The dashboard omits these lines when it shows its
 // own summary.

@@ -35,7 +35,7 @@ func TestPlanTextStartsWithOutcomeAndRisks(t *testing.T) {
 		What:     "elect",
 		Outcome:  "1 leader will change.",
 		Risk:     NoDataLoss,
-		Warnings: []string{"w"},
+		Warnings: OtherWarnings("w"),
 		Expect:   []string{"e"},
 		Writes:   []PlannedWrite{{Op: Op{Kind: OpCreate, Path: "/a"}}},
 	}

@@ -95,7 +95,7 @@ func (e *leaderElectionDialog) summaryLines(d *dashboard, risk line, hasWarnings
 
 // fitWarnings returns as many warnings as fit into a below its first usedRows, followed by a line that
 // counts the rest. It also returns that count.
-func (e *leaderElectionDialog) fitWarnings(warnings []string, a area, usedRows int) (lines []line, hidden int) {
+func (e *leaderElectionDialog) fitWarnings(warnings []model.Warning, a area, usedRows int) (lines []line, hidden int) {
 	const hangingIndent = len("! ")
 
 	// Leave half of the height to the panes, unless the warnings are about a real cluster's plan.
@@ -107,7 +107,7 @@ func (e *leaderElectionDialog) fitWarnings(warnings []string, a area, usedRows i
 	}
 
 	for i, warning := range warnings {
-		wrapped := canvas.WrapText(warn, "! "+strings.TrimSuffix(warning, ".")+".", a.W, hangingIndent)
+		wrapped := canvas.WrapText(warn, "! "+strings.TrimSuffix(warning.Text, ".")+".", a.W, hangingIndent)
 		if usedRows+len(lines)+len(wrapped) > maxLines {
 			hidden = len(warnings) - i
 			return append(lines, line{{warn, "and " + model.Plural(hidden, "more warning") + howToSeeAll}}), hidden

@@ -131,7 +131,7 @@ func plannedElectionScreen(edits ...func(*model.Frame)) *screen {
 		Number:   1,
 		Confirm:  "all",
 		Risk:     model.NoDataLoss,
-		Warnings: []string{"broker 11 is slow"},
+		Warnings: model.OtherWarnings("broker 11 is slow"),
 		Leaders:  &model.LeaderPlan{Changes: []model.LeaderChange{leaderChange}},
 	}
 	planned := withPlan(s.frame, plan, nil)

@@ -19,7 +19,7 @@ type forecast struct {
 	// What the dialog shows.
 	outcome  line // how many leaders change
 	risk     line // what could be lost or break
-	warnings []string
+	warnings []model.Warning
 	groups   []forecastGroup
 	leaders  []model.LeaderCount // for each broker, before and after
 
@@ -32,6 +32,10 @@ type forecast struct {
 	objections    leaderObjections
 	atRisk        []model.TopicPartition // a few of the partitions that an unclean election would make lose records
 	betterReplica *model.PreviewResult   // the first result for which another replica would lose less, or nil
+}
+
+func (fc *forecast) warn(kind model.WarningKind, text string) {
+	fc.warnings = append(fc.warnings, model.Warning{Kind: kind, Text: text})
 }
 
 func (fc *forecast) isReordering() bool { return fc.preview == nil }

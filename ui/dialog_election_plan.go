@@ -2,7 +2,6 @@ package ui
 
 import (
 	"slices"
-	"strings"
 
 	"kstate/model"
 	"kstate/ui/internal/panes"
@@ -109,7 +108,7 @@ func plannedLeaderCounts(f *model.Frame, plan *model.LeaderPlan) []model.LeaderC
 
 // riskAndWarnings returns the risk of the change, and what to consider before running it. If the
 // change needs a plan, these combine the forecast with that plan.
-func (e *leaderElectionDialog) riskAndWarnings(d *dashboard) (risk line, warnings []string) {
+func (e *leaderElectionDialog) riskAndWarnings(d *dashboard) (risk line, warnings []model.Warning) {
 	fc := e.forecast
 	if !e.hasRequestedPlan() {
 		return fc.risk, fc.warnings
@@ -141,25 +140,25 @@ func (e *leaderElectionDialog) riskAndWarnings(d *dashboard) (risk line, warning
 }
 
 // mergeWarnings returns the warnings of the plan and then those of the forecast, without repeats.
-// Warnings are plain text, so it recognizes them by their prefixes.
-func (fc *forecast) mergeWarnings(f *model.Frame, plan *model.Plan) []string {
+func (fc *forecast) mergeWarnings(f *model.Frame, plan *model.Plan) []model.Warning {
 	// Where both warn of the same thing, keep the forecast's text, which says how to act in the dialog.
-	planWarnings := slices.DeleteFunc(slices.Clone(plan.Warnings), func(text string) bool {
-		repeatsBetterReplica := fc.betterReplica != nil && strings.HasPrefix(text, model.WarnBetterReplica)
-		repeatsUneven := !fc.isReordering() && fc.preview.Uneven && strings.HasPrefix(text, lessEvenPrefix)
+	planWarnings := slices.DeleteFunc(slices.Clone(plan.Warnings), func(w model.Warning) bool {
+		repeatsBetterReplica := fc.betterReplica != nil && w.Kind == model.BetterReplicaWarning
+		repeatsUneven := !fc.isReordering() && fc.preview.Uneven && w.Kind == model.LessEvenWarning
 		return repeatsBetterReplica || repeatsUneven
 	})
 
-	var merged []string
-	for _, text := range slices.Concat(planWarnings, fc.warnings) {
+	var merged []model.Warning
+	for _, w := range slices.Concat(planWarnings, fc.warnings) {
 		// A plan queries the brokers, so it may know the logs that the preview didn't.
-		if strings.HasPrefix(text, unknownLogsPrefix) && knowsAllLosses(plan.Leaders) {
+		if w.Kind == model.UnknownLogsWarning && knowsAllLosses(plan.Leaders) {
 			continue
 		}
 
-		text = panes.WithAskKey(f, text, panes.AskKeyFromDialog)
-		if !slices.Contains(merged, text) {
-			merged = append(merged, text)
+		w.Text = panes.WithAskKey(f, w.Text, panes.AskKeyFromDialog)
+		hasSameText := func(other model.Warning) bool { return other.Text == w.Text }
+		if !slices.ContainsFunc(merged, hasSameText) {
+			merged = append(merged, w)
 		}
 	}
 	return merged

@@ -58,7 +58,7 @@ func TestYConfirmsOnlySafePlanShownInFull(t *testing.T) {
 		"plan of another command":   func(f *model.Frame) { f.Planned = model.MoveController{} },
 		"failed check":              func(f *model.Frame) { f.Plan.Checks = []model.PlanCheck{failedCheck} },
 		"safety is only assumed":    func(f *model.Frame) { f.Plan.Risk = model.NoDataLossAssumed },
-		"warning that does not fit": func(f *model.Frame) { f.Plan.Warnings = []string{tooLongElectionWarning} },
+		"warning that does not fit": func(f *model.Frame) { f.Plan.Warnings = model.OtherWarnings(tooLongElectionWarning) },
 	}
 	for name, change := range changes {
 		t.Run(name, func(t *testing.T) {
@@ -108,7 +108,7 @@ func TestYDoesNotConfirmReplacedElectionPlan(t *testing.T) {
 // If a warning doesn't fit, y opens the whole plan. That y may be held down, and must not also confirm it.
 func TestHeldYDoesNotConfirmPlanThatItOpened(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := plannedElectionScreen(func(f *model.Frame) { f.Plan.Warnings = []string{tooLongElectionWarning} })
+		s := plannedElectionScreen(func(f *model.Frame) { f.Plan.Warnings = model.OtherWarnings(tooLongElectionWarning) })
 
 		s.pressKeys("y", "y")
 		checkElectionNotConfirmed(t, s)
@@ -199,7 +199,7 @@ func TestElectionWarnsOnceOfLessEvenLeaders(t *testing.T) {
 	previewed.Preview.Uneven = true
 	s.setFrame(&previewed)
 	warning := "leadership will be less balanced: 0 to 12 leaders per broker"
-	s.answerPlanRequest(&model.Plan{Number: 1, Confirm: "all", Risk: model.NoDataLoss, Warnings: []string{warning}})
+	s.answerPlanRequest(&model.Plan{Number: 1, Confirm: "all", Risk: model.NoDataLoss, Warnings: model.OtherWarnings(warning)})
 
 	checkContains(t, "the dialog", s.text(), "[1 preferred]", "Tested on a copy", "choose balance")
 	checkPhraseCount(t, s.text(), "less balanced", 1)

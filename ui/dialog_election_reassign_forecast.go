@@ -44,7 +44,7 @@ func forecastOfReassignment(f *model.Frame, p *model.ElectionPreview) *forecast 
 	// A list that is only half typed is a valid target too.
 	from := len(f.Cluster().Assignment(p.Move.TopicPartition).Target())
 	if to := len(p.Move.Target); to < from {
-		fc.warnings = []string{fmt.Sprintf("The replication factor will drop from %d to %d", from, to)}
+		fc.warnings = model.OtherWarnings(fmt.Sprintf("The replication factor will drop from %d to %d", from, to))
 	}
 
 	// The preview covers only the leader, so it can find harm but not rule it out.

@@ -14,7 +14,7 @@ import (
 
 // forecastOfLeaderPlan formats a plan for the election dialog.
 func forecastOfLeaderPlan(f *model.Frame, plan *model.LeaderPlan) *forecast {
-	fc := &forecast{description: plan.What, warnings: plan.Warnings}
+	fc := &forecast{description: plan.What, warnings: model.OtherWarnings(plan.Warnings...)}
 	if plan.Refused != "" {
 		fc.outcome = line{{bad, "Not possible: " + plan.Refused + "."}}
 		return fc

@@ -74,7 +74,7 @@ func forecastOfStop(f *model.Frame, p *model.ElectionPreview) *forecast {
 	}
 
 	for _, unknown := range p.Stop.Unknown {
-		fc.warnings = append(fc.warnings, panes.WithAskKey(f, unknown, panes.AskKeyFromDialog))
+		fc.warn(model.OtherWarning, panes.WithAskKey(f, unknown, panes.AskKeyFromDialog))
 	}
 
 	// After a crash, writes stall until the controller notices that the broker is gone.
@@ -85,7 +85,7 @@ func forecastOfStop(f *model.Frame, p *model.ElectionPreview) *forecast {
 		fc.outcome = line{{bad, "Not safe: " + strings.Join(harms, "; ") + ". "}}
 	case fc.warnings != nil:
 		// It is unknown whether stopping is safe, so the first warning becomes the outcome.
-		fc.outcome = line{{warn, words.Sentence(fc.warnings[0]) + " "}}
+		fc.outcome = line{{warn, words.Sentence(fc.warnings[0].Text) + " "}}
 		fc.warnings = fc.warnings[1:]
 	case stallsWrites:
 		// Green would hide the difference from a controlled shutdown.
@@ -94,7 +94,7 @@ func forecastOfStop(f *model.Frame, p *model.ElectionPreview) *forecast {
 		fc.outcome = line{{good, words.Sentence(p.Stop.Safe) + " "}}
 	}
 	if stallsWrites {
-		fc.warnings = append(fc.warnings, words.Capitalized(p.Stop.Stall))
+		fc.warn(model.OtherWarning, words.Capitalized(p.Stop.Stall))
 	}
 
 	// There are no leader counts if the elections could not be simulated.

@@ -13,9 +13,6 @@ import (
 // This file turns the preview of one of Kafka's election strategies into a forecast, which is what the
 // election dialog shows: an outcome, warnings, and a row for each partition that explains its result.
 
-// lessEvenPrefix begins the warning that an election worsens the balance, both in a forecast and in a plan.
-const lessEvenPrefix = "leadership will be less balanced"
-
 // forecastOfElection formats the preview of one of Kafka's election strategies.
 func forecastOfElection(f *model.Frame, p *model.ElectionPreview) *forecast {
 	if p.Stop != nil {
@@ -42,7 +39,7 @@ func forecastOfElection(f *model.Frame, p *model.ElectionPreview) *forecast {
 		fc.outcome = append(fc.outcome, span{plain, text})
 	}
 	if p.Uneven {
-		fc.warnings = append(fc.warnings, words.Capitalized(lessEvenPrefix)+". To even it out, choose balance instead")
+		fc.warn(model.LessEvenWarning, "Leadership will be less balanced. To even it out, choose balance instead")
 	}
 
 	fc.checkUncleanElections(f, p)
@@ -84,7 +81,7 @@ func (fc *forecast) addPreviewGroup(p *model.ElectionPreview, source model.Previ
 func (fc *forecast) warnOfOfflinePartitions(v *model.View, p *model.ElectionPreview) {
 	offline := findUnelectable(v, p.Scope.Subject)
 	if text := offline.noReplicaWarning(v); text != "" {
-		fc.warnings = append(fc.warnings, text)
+		fc.warn(model.OtherWarning, text)
 	}
 
 	isUnclean := p.Strategy == model.OfflineUncleanStrategy || p.Tally[model.ChangesUncleanly] > 0
@@ -92,7 +89,7 @@ func (fc *forecast) warnOfOfflinePartitions(v *model.View, p *model.ElectionPrev
 	if text == "" || isUnclean {
 		return
 	}
-	fc.warnings = append(fc.warnings, text)
+	fc.warn(model.OtherWarning, text)
 
 	// The dialog opens on the offline strategy in this case, so name the way out that loses nothing there.
 	if p.Strategy == model.OfflineStrategy {

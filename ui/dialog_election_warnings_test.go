@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/probe"
-	"kstate/internal/diagnose/leaders"
 	"kstate/internal/kafka/security"
 	"kstate/internal/ops/admin"
 	"kstate/model"
@@ -14,28 +13,20 @@ import (
 )
 
 // On a real cluster, the election dialog has two sources of warnings: its own preview (a forecast), and the
-// plan. forecast.mergeWarnings joins them, and drops three warnings, which it recognizes by their prefixes:
+// plan. forecast.mergeWarnings joins them, and drops three warnings:
 //
 //   - the plan's "leadership will be less balanced", if the preview says so too;
 //   - the plan's advice to elect a replica with more records, if the preview gives it too;
 //   - the preview's warning that it can't compare the replicas, if the plan knows what is lost.
-//
-// These tests get each warning from the code that writes it, so that they fail if it is reworded.
 
 func TestMergeWarningsRecognizesLessEvenLeaders(t *testing.T) {
 	f := labFrame()
-	sentence := leaders.LessEven(f.View, []model.LeaderCount{
-		{Broker: 1, Before: 6, Gains: 6},
-		{Broker: 2, Before: 6, Loses: 6},
-	})
-	if sentence == "" {
-		t.Fatal("got no warning for moving all leaders to one broker, want one")
-	}
+	lessEven := model.Warning{Kind: model.LessEvenWarning, Text: "leadership will be less balanced"}
 
 	// A preview that is marked Uneven has its own warning about the balance.
 	unevenForecast := &forecast{preview: &model.ElectionPreview{Uneven: true}}
 
-	got := unevenForecast.mergeWarnings(f, &model.Plan{Warnings: []string{sentence}})
+	got := unevenForecast.mergeWarnings(f, &model.Plan{Warnings: []model.Warning{lessEven}})
 
 	if len(got) != 0 {
 		t.Errorf("got %q, want the plan's warning about the balance to be dropped", got)
@@ -55,8 +46,8 @@ func TestMergeWarningsRecognizesBetterReplica(t *testing.T) {
 	plan := planUncleanElectionAsAdmin(t, lab.Cluster().Addr(), uncleanForecast.betterReplica.Topic)
 
 	// Only the plan's version of the warning names the command that elects the better replica.
-	namesCommand := func(text string) bool {
-		return strings.Contains(text, "kstate elect run --strategy unclean --leader 2")
+	namesCommand := func(w model.Warning) bool {
+		return strings.Contains(w.Text, "kstate elect run --strategy unclean --leader 2")
 	}
 	if !slices.ContainsFunc(plan.Warnings, namesCommand) {
 		t.Fatalf("got the plan's warnings %q, want one that advises broker 2", plan.Warnings)
@@ -98,7 +89,7 @@ func planUncleanElectionAsAdmin(t *testing.T, zooKeeperAddr, topic string) *mode
 func TestMergeWarningsRecognizesUnknownLogs(t *testing.T) {
 	const unknownLogs = "kstate can't tell which replica has the most records for orders-0"
 	s := previewElectionTab(twoUncleanCandidatesFrame(), uncleanTab)
-	warningsWith := func(change model.LeaderChange) []string {
+	warningsWith := func(change model.LeaderChange) []model.Warning {
 		plan := &model.Plan{Leaders: &model.LeaderPlan{Changes: []model.LeaderChange{change}}}
 		return electionDialogOf(s).forecast.mergeWarnings(s.frame, plan)
 	}
@@ -107,7 +98,7 @@ func TestMergeWarningsRecognizesUnknownLogs(t *testing.T) {
 	t.Run("the plan doesn't know the loss either", func(t *testing.T) {
 		got := warningsWith(model.LeaderChange{TopicPartition: orders0, Unclean: true})
 
-		if len(got) != 1 || !strings.HasPrefix(got[0], unknownLogs) {
+		if len(got) != 1 || !strings.HasPrefix(got[0].Text, unknownLogs) {
 			t.Errorf("got the warnings %q, want only %q", got, unknownLogs)
 		}
 	})

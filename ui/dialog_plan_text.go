@@ -26,13 +26,12 @@ func planTexts(f *model.Frame, p *model.Plan) (summary, details []model.PlanText
 	short.Warnings = nil
 	var unknownConfigs []string
 	for _, warning := range p.Warnings {
-		config := p.UnknownSettings[warning]
-		if config == "" {
+		if warning.Kind != model.UnknownSettingWarning {
 			short.Warnings = append(short.Warnings, warning)
 			continue
 		}
-		unknownConfigs = append(unknownConfigs, config)
-		text := panes.WithAskKey(f, warning, panes.AskKeyFromDialog)
+		unknownConfigs = append(unknownConfigs, warning.Setting)
+		text := panes.WithAskKey(f, warning.Text, panes.AskKeyFromDialog)
 		details = append(details, model.PlanText{Kind: model.PlanWarning, Text: text})
 	}
 	if unknownConfigs != nil {

@@ -58,7 +58,7 @@ func samplePlan(number uint64) *model.Plan {
 			},
 		},
 		Checks:   []model.PlanCheck{{What: "topic orders exists", OK: true, Saw: "3 partitions"}},
-		Warnings: []string{"the topic's records are lost, on all brokers"},
+		Warnings: model.OtherWarnings("the topic's records are lost, on all brokers"),
 		Follow:   "the marker",
 	}
 }

@@ -97,7 +97,7 @@ func dropEffectsLine(f *model.Frame) line {
 	message = append(message, span{plain, strings.ReplaceAll(effects, " -> ", " → ")})
 
 	for _, warning := range plan.Warnings {
-		message = append(message, span{warn, " " + words.Sentence(warning)})
+		message = append(message, span{warn, " " + words.Sentence(warning.Text)})
 	}
 	return message
 }

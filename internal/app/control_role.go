@@ -105,7 +105,7 @@ func (c *Control) showTakeover(p *model.Plan) error {
 	if !c.headless {
 		c.Session().Notify(model.Info, fmt.Sprintf("%s %s", p.Outcome, p.Risk))
 		for _, warning := range p.Warnings {
-			c.Session().Notify(model.Warn, model.Printable("WARNING: "+warning))
+			c.Session().Notify(model.Warn, model.Printable("WARNING: "+warning.Text))
 		}
 	}
 	return nil

@@ -30,11 +30,11 @@ func TestDecisionFitsForPlanOfAnySize(t *testing.T) {
 				plan.Outcome,
 				plan.Risk.String(),
 			},
-			warnings: plan.Warnings,
+			warnings: plan.WarningTexts(),
 		})
 
 		all := stripSpace(renderPrompt(t, plan, noLimit))
-		for _, text := range slices.Concat(plan.Warnings, plan.Notes, plan.Expect) {
+		for _, text := range slices.Concat(plan.WarningTexts(), plan.Notes, plan.Expect) {
 			if !strings.Contains(all, stripSpace(text)) {
 				t.Fatalf("seed %d: --limit 0 lacks %s", seed, text)
 			}
@@ -66,7 +66,7 @@ func randomDeletionPlan(seed uint64) *model.Plan {
 		Confirm:   name,
 		Outcome:   "This will delete 12 partitions.",
 		Risk:      model.MayLoseData,
-		Warnings:  randomPlanLines(r, "warning", name, warningLimit),
+		Warnings:  model.OtherWarnings(randomPlanLines(r, "warning", name, warningLimit)...),
 		Notes:     randomPlanLines(r, "note", name, 60),
 		Expect:    randomPlanLines(r, "line", name, 200),
 	}

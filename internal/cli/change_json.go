@@ -58,7 +58,7 @@ func planAsJSON(plan *model.Plan) *planJSON {
 		Nothing:   plan.Nothing,
 		Expect:    append([]string{}, plan.Expect...),
 		Notes:     append([]string{}, plan.Notes...),
-		Warnings:  append([]string{}, plan.Warnings...),
+		Warnings:  plan.WarningTexts(),
 	}
 	for i := range plan.Writes {
 		j.Writes = append(j.Writes, admin.RecordOf(&plan.Writes[i]))

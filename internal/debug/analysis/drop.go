@@ -75,7 +75,7 @@ func planDrop(f *model.Frame, s *Snapshot, c model.DropStep) *model.Plan {
 			What:     what,
 			Source:   f.Source,
 			Confirm:  "drop",
-			Warnings: []string{"kstate can't tell what it would do in the new controller epoch: " + s.Err.Error()},
+			Warnings: model.OtherWarnings("kstate can't tell what it would do in the new controller epoch: " + s.Err.Error()),
 		}
 	}
 

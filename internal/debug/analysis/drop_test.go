@@ -95,8 +95,8 @@ func TestDropPlanForAbandonedDeletionWarnsOfWhatIsAlreadyLost(t *testing.T) {
 		plan := w.planForRequest(t, deletion, abandon)
 
 		checkEqual(t, "risk if the deletion is abandoned", plan.Risk, model.NoDataLoss)
-		if !slices.Contains(plan.Warnings, alreadyLost) {
-			t.Errorf("got warnings %q, want them to include %q", plan.Warnings, alreadyLost)
+		if !slices.Contains(plan.WarningTexts(), alreadyLost) {
+			t.Errorf("got warnings %q, want them to include %q", plan.WarningTexts(), alreadyLost)
 		}
 	})
 }

@@ -173,8 +173,8 @@ func (d *draft) grants(path string) []zkwatch.Grant {
 
 // warnOnce adds a warning unless the plan already has it.
 func (d *draft) warnOnce(format string, args ...any) {
-	if text := fmt.Sprintf(format, args...); !slices.Contains(d.plan.Warnings, text) {
-		d.plan.Warnings = append(d.plan.Warnings, text)
+	if text := fmt.Sprintf(format, args...); !slices.Contains(d.plan.WarningTexts(), text) {
+		d.warn("%s", text)
 	}
 }
 

@@ -34,7 +34,7 @@ func TestNewZnodeGetsACLFromBrokerConfig(t *testing.T) {
 			// The config shows which ACL the operator wants, so there is nothing to warn of.
 			settings.Identity = true
 			plan = mustPlan(t, newPlannerWith(testCluster(), settings), planDeletion("t"))
-			checkOmits(t, "warnings", joinLines(plan.Warnings), openACLWarning)
+			checkOmits(t, "warnings", joinLines(plan.WarningTexts()), openACLWarning)
 		})
 	}
 }
@@ -42,7 +42,7 @@ func TestNewZnodeGetsACLFromBrokerConfig(t *testing.T) {
 func TestAuthenticatedPlanWithoutBrokerConfigWarnsOfOpenACL(t *testing.T) {
 	plan := mustPlan(t, newPlannerWith(testCluster(), Settings{Identity: true}), planDeletion("t"))
 
-	checkContains(t, "warnings", joinLines(plan.Warnings), openACLWarning)
+	checkContains(t, "warnings", joinLines(plan.WarningTexts()), openACLWarning)
 }
 
 func TestExplainDenialNamesWhoMayWrite(t *testing.T) {

@@ -226,9 +226,10 @@ func (d *draft) warnOfBetterLogs(changes []model.LeaderChange) {
 	}
 
 	first := affected[0]
-	d.warnOf(lossOfRecords, warnBetterReplica,
+	text := fmt.Sprintf(warnBetterReplica,
 		model.FirstOf(affected, maxListed, ", "), first, firstLogs, firstLogs.Best(),
 		model.QuoteTopic(first.Topic), first.Partition)
+	d.plan.warnOfKind(lossOfRecords, model.BetterReplicaWarning, text)
 }
 
 // warnOfOldLogs warns of brokers that still have logs of an earlier topic with a new topic's name.
@@ -264,8 +265,8 @@ const (
 	warnUncheckableLeaders = "kstate can't query %s between batches (--ask-brokers). " +
 		"A broker that dies or hangs in the meantime can still be elected until ZooKeeper shows it as down or " +
 		"out of sync"
-	warnBetterReplica = model.WarnBetterReplica +
-		"%s. For %s, %s. To elect broker %d: kstate elect run --strategy unclean --leader %[4]d --topic %s --partition %d"
+	warnBetterReplica = "another replica would lose less of %s. " +
+		"For %s, %s. To elect broker %d: kstate elect run --strategy unclean --leader %[4]d --topic %s --partition %d"
 	warnOldLogs = "broker %d still has logs from an earlier topic %s, " +
 		"so it would reject the new partitions or serve the old records. See: kstate why broker %[1]d"
 )

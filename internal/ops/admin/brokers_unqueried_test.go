@@ -47,7 +47,7 @@ func TestUnattendedChangeNeedsTheBrokers(t *testing.T) {
 				t.Errorf("got the error %v, and wrote: %t; want a refusal: %t", err, wrote, tt.wantRefusal)
 			}
 			saysSo := func(warning string) bool { return strings.Contains(warning, "rests on the znodes alone") }
-			if warnings := operation.Plan().Warnings; !slices.ContainsFunc(warnings, saysSo) {
+			if warnings := operation.Plan().WarningTexts(); !slices.ContainsFunc(warnings, saysSo) {
 				t.Errorf("got the warnings %q, want one that the plan rests on the znodes", warnings)
 			}
 		})

@@ -111,7 +111,7 @@ func TestCancellationWarnsIfSeveralReplicasAreDown(t *testing.T) {
 	)
 	warningsFor := func(t *testing.T, tree *state.File) string {
 		plan := mustPrepare(t, withUncleanElection(tree.Snapshot(), "false"), planCancelDeletion("t"))
-		return joinLines(plan.Warnings)
+		return joinLines(plan.WarningTexts())
 	}
 
 	t.Run("broker 3 is down", func(t *testing.T) {

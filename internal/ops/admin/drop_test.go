@@ -72,8 +72,8 @@ func TestDropWarnsOfBalancerUnlessItIsStopped(t *testing.T) {
 
 			plan := planDropStep(t, snap, frame, model.DropStep{Abandon: true})
 
-			if got := slices.Contains(plan.Warnings, balancerWarning(1)); got != tt.wantWarning {
-				t.Errorf("warns of the balancer = %t, want %t: %q", got, tt.wantWarning, plan.Warnings)
+			if got := slices.Contains(plan.WarningTexts(), balancerWarning(1)); got != tt.wantWarning {
+				t.Errorf("warns of the balancer = %t, want %t: %q", got, tt.wantWarning, plan.WarningTexts())
 			}
 		})
 	}

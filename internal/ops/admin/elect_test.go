@@ -61,12 +61,11 @@ func TestElectionWarnsIfLeadershipGetsLessBalanced(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			plan := mustPlan(t, newPlanner(testCluster(topic)), tt.election)
 
-			// The dashboard's election dialog recognizes the warning by this prefix.
-			warns := slices.ContainsFunc(plan.Warnings, func(warning string) bool {
-				return strings.HasPrefix(warning, "leadership will be less balanced")
+			warns := slices.ContainsFunc(plan.Warnings, func(w model.Warning) bool {
+				return w.Kind == model.LessEvenWarning && strings.HasPrefix(w.Text, "leadership will be less balanced")
 			})
 			if warns != tt.wantWarning {
-				t.Errorf("warns of imbalance = %t, want %t: %q", warns, tt.wantWarning, plan.Warnings)
+				t.Errorf("warns of imbalance = %t, want %t: %q", warns, tt.wantWarning, plan.WarningTexts())
 			}
 		})
 	}
@@ -75,7 +74,7 @@ func TestElectionWarnsIfLeadershipGetsLessBalanced(t *testing.T) {
 func TestElectionWarnsIfPreferredReplicaIsDown(t *testing.T) {
 	plan := mustPlan(t, newPlanner(testCluster(brokerDown(1))), planElection("t"))
 
-	checkContains(t, "warnings", joinLines(plan.Warnings), "no new leader can be elected right now for 1 partition: t-0")
+	checkContains(t, "warnings", joinLines(plan.WarningTexts()), "no new leader can be elected right now for 1 partition: t-0")
 }
 
 // A countingSource counts the calls to a Source. Each would be a round trip to ZooKeeper.

@@ -31,7 +31,7 @@ func TestFailoverMayLoseDataOfRecreatedTopic(t *testing.T) {
 	if len(plan.Warnings) == 0 {
 		t.Fatal("got no warnings, want one about the recreated topic")
 	}
-	checkContains(t, "first warning", plan.Warnings[0], "if t was removed by hand and recreated")
+	checkContains(t, "first warning", plan.WarningTexts()[0], "if t was removed by hand and recreated")
 }
 
 // Whether or not the deletion can finish, the next controller tells the brokers to delete their logs.
@@ -46,7 +46,7 @@ func TestFailoverWarnsOfPendingDeletion(t *testing.T) {
 			plan := mustPrepare(t, snap, planControllerMove)
 
 			checkRisk(t, plan.Risk, model.MayLoseData)
-			checkContains(t, "warnings", joinLines(plan.Warnings), "deletion")
+			checkContains(t, "warnings", joinLines(plan.WarningTexts()), "deletion")
 		})
 	}
 }
@@ -70,7 +70,7 @@ func TestFailoverWarnsOfLeaderBalancer(t *testing.T) {
 
 			plan := mustPrepare(t, snap, planControllerMove)
 
-			checkContains(t, "outcome and warnings", plan.Outcome+joinLines(plan.Warnings)+"\n", tt.want)
+			checkContains(t, "outcome and warnings", plan.Outcome+joinLines(plan.WarningTexts())+"\n", tt.want)
 		})
 	}
 }
@@ -88,9 +88,9 @@ func TestFailoverWarnsIfOnlyOneBrokerIsUp(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			plan := mustPrepare(t, testCluster(tt.cluster).Snapshot(), planControllerMove)
 
-			got := strings.Contains(joinLines(plan.Warnings), "the same controller may take over again")
+			got := strings.Contains(joinLines(plan.WarningTexts()), "the same controller may take over again")
 			if got != tt.wantWarning {
-				t.Errorf("warns that the same controller may return: got %v, want %v; warnings: %q", got, tt.wantWarning, plan.Warnings)
+				t.Errorf("warns that the same controller may return: got %v, want %v; warnings: %q", got, tt.wantWarning, plan.WarningTexts())
 			}
 		})
 	}
@@ -123,5 +123,5 @@ func TestTakeoverDoesNotWarnOfBrokersOwnACLs(t *testing.T) {
 
 	plan := operation.Plan()
 	checkRisk(t, plan.Risk, model.NoDataLoss)
-	checkOmits(t, "warnings", joinLines(plan.Warnings), "sasl:kafka")
+	checkOmits(t, "warnings", joinLines(plan.WarningTexts()), "sasl:kafka")
 }

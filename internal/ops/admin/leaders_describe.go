@@ -74,7 +74,7 @@ func (d *draft) warnOfWorseBalance(v *model.View, counts []model.LeaderCount, sc
 	if scope.topic != "" || scope.namesPartitions() {
 		warning += ", not counting other topics"
 	}
-	d.warn("%s. To even it out instead, run kstate elect balance", warning)
+	d.plan.warnOfKind(hindrance, model.LessEvenWarning, warning+". To even it out instead, run kstate elect balance")
 }
 
 // warnOfFailingElections warns of the elections that are predicted to fail, and returns their number.

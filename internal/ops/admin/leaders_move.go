@@ -84,7 +84,7 @@ const changesShown = 10
 
 // describeLeaders adds the warnings, skipped partitions and expected results of a leader plan.
 func (d *draft) describeLeaders(plan *model.LeaderPlan) {
-	d.plan.Warnings = append(d.plan.Warnings, plan.Warnings...)
+	d.plan.Warnings = append(d.plan.Warnings, model.OtherWarnings(plan.Warnings...)...)
 	for i := range plan.Skips {
 		if skip := &plan.Skips[i]; skip.Unmet {
 			d.warn("%s", skip)

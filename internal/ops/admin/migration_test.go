@@ -199,8 +199,8 @@ func TestRollbackWarnsOfDataLoss(t *testing.T) {
 	plan := mustPlan(t, newPlanner(testCluster(kraftInCharge)), planRollback(Migration{Warnings: []string{warning}}))
 
 	checkRisk(t, plan.Risk, model.MayLoseData)
-	if !slices.Contains(plan.Warnings, warning) {
-		t.Errorf("got the warnings %q, want them to include %q", plan.Warnings, warning)
+	if !slices.Contains(plan.WarningTexts(), warning) {
+		t.Errorf("got the warnings %q, want them to include %q", plan.WarningTexts(), warning)
 	}
 }
 

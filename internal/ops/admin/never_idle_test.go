@@ -30,5 +30,5 @@ func TestTakeoverWarnsIfItWouldNeverBeIdle(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	checkContains(t, "warnings", joinLines(operation.Plan().Warnings), whatif.NeverIdle)
+	checkContains(t, "warnings", joinLines(operation.Plan().WarningTexts()), whatif.NeverIdle)
 }

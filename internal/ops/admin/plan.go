@@ -19,12 +19,11 @@ type Plan struct {
 	Watch  []string          // subtrees that the Follower needs in addition to the default ones
 	ACLs   map[string]string // maps each new znode to the znode whose ACL it copies
 
-	batches      *batches            // nil unless the plan has elections or replica reorders
-	newFollower  func() Follower     // nil if there is nothing to follow
-	auditRequest []string            // like Request, but with every partition listed, for the audit log
-	effects      effects             // the predicted consequences, which must still hold right before the write
-	severities   map[string]severity // by the text of each warning
-	namesLoss    bool                // the request itself asks for a loss; see checkLossIsNamed
+	batches      *batches        // nil unless the plan has elections or replica reorders
+	newFollower  func() Follower // nil if there is nothing to follow
+	auditRequest []string        // like Request, but with every partition listed, for the audit log
+	effects      effects         // the predicted consequences, which must still hold right before the write
+	namesLoss    bool            // the request itself asks for a loss; see checkLossIsNamed
 
 	// Details that only some kinds of change need.
 	failover     failoverDetails

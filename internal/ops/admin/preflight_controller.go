@@ -93,6 +93,6 @@ func (c *successorCheck) report() {
 		return
 	}
 	c.plan.pass("the current controller will still work", "tested on a copy")
-	c.plan.Warnings = append(c.plan.Warnings, "with or without this change, no other broker can become the controller: "+
-		"startup fails on "+c.oldBlocker+". See: kstate why controller")
+	c.plan.warn("with or without this change, no other broker can become the controller: "+
+		"startup fails on %s. See: kstate why controller", c.oldBlocker)
 }

@@ -149,7 +149,7 @@ func TestAssumptionIsAddedIfBeingWrongDoesMoreHarm(t *testing.T) {
 				t.Errorf("got %v at risk, want %v", plan.effects.atRisk, tt.wantAtRisk)
 			}
 			if len(plan.Warnings) != tt.wantWarnings {
-				t.Errorf("got the warnings %q, want %d", plan.Warnings, tt.wantWarnings)
+				t.Errorf("got the warnings %q, want %d", plan.WarningTexts(), tt.wantWarnings)
 			}
 		})
 	}

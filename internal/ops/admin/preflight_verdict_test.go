@@ -217,7 +217,7 @@ func TestSimulatedHarmSetsRiskAndWarning(t *testing.T) {
 			plan.setRisk(&tt.diff, nil)
 
 			checkRisk(t, plan.Risk, tt.wantRisk)
-			checkContains(t, "warnings", joinLines(plan.Warnings), tt.wantWarning)
+			checkContains(t, "warnings", joinLines(plan.WarningTexts()), tt.wantWarning)
 		})
 	}
 }

@@ -55,7 +55,7 @@ func TestReassignmentGetsSameChecksByZnodeAndByRequest(t *testing.T) {
 				plan := mustPlan(t, newPlanner(testCluster(tt.cluster)), change)
 
 				checkRefused(t, plan.Refused(), tt.wantRefused)
-				checkContains(t, "plan's text", plan.Refused()+joinLines(slices.Concat(plan.Warnings, plan.Notes)), tt.want)
+				checkContains(t, "plan's text", plan.Refused()+joinLines(slices.Concat(plan.WarningTexts(), plan.Notes)), tt.want)
 			})
 		}
 	}
@@ -93,7 +93,7 @@ func TestReassignmentCannotBeCancelledBeforeKafka24(t *testing.T) {
 	t.Run("reassignment warns", func(t *testing.T) {
 		plan := mustPlan(t, newPlanner(testCluster(oldFormats)), planReassignment(moveTo("u-0", 2, 3)))
 
-		checkContains(t, "warnings", joinLines(plan.Warnings), "cannot cancel a reassignment, and yours is 0.11")
+		checkContains(t, "warnings", joinLines(plan.WarningTexts()), "cannot cancel a reassignment, and yours is 0.11")
 	})
 
 	t.Run("cancellation is refused", func(t *testing.T) {

@@ -115,7 +115,7 @@ func TestRepairNamesUnknownBroker(t *testing.T) {
 
 		plan := mustPlanAccepted(t, newPlanner(testCluster()), planRepair(goal))
 
-		checkContains(t, "warnings", joinLines(plan.Warnings), want)
+		checkContains(t, "warnings", joinLines(plan.WarningTexts()), want)
 		if len(plan.Writes) == 0 {
 			t.Error("got no writes, want broker 1 to be replaced")
 		}

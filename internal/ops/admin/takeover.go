@@ -37,8 +37,9 @@ func (d *draft) planTakeover(e Engine) {
 	p.failover.fixes = e.Fixes()
 
 	// The engine's terms replace the draft's warning that nothing happens without a controller.
-	var refusal error
-	p.Notes, p.Warnings, refusal = e.Terms()
+	notes, warnings, refusal := e.Terms()
+	p.Notes = notes
+	p.Warnings = model.OtherWarnings(warnings...)
 
 	p.failover.oldController = engine.NoController
 	firstWrite := "create " + model.ControllerPath

@@ -19,7 +19,7 @@ func TestCreateTopicSaysThatItBypassesBrokerPolicies(t *testing.T) {
 
 		checkContains(t, "notes", joinLines(plan.Notes), "bypasses the brokers' policies and Kafka's ACLs")
 		if len(plan.Warnings) > 0 {
-			t.Errorf("got the warnings %q, want none", plan.Warnings)
+			t.Errorf("got the warnings %q, want none", plan.WarningTexts())
 		}
 	})
 
@@ -28,7 +28,7 @@ func TestCreateTopicSaysThatItBypassesBrokerPolicies(t *testing.T) {
 
 		plan := mustPlan(t, newPlannerWith(testCluster(), settings), creation)
 
-		checkContains(t, "warnings", joinLines(plan.Warnings), "policy com.example.Rules")
+		checkContains(t, "warnings", joinLines(plan.WarningTexts()), "policy com.example.Rules")
 	})
 }
 
@@ -75,7 +75,7 @@ func TestAddPartitionsKeepsUnknownFields(t *testing.T) {
 	plan := mustPlan(t, newPlanner(tree), planAddPartitions("u", 2, []int32{1}))
 
 	checkContains(t, "writes", joinLines(writesOf(plan)), want)
-	checkContains(t, "warnings", joinLines(plan.Warnings), "observers")
+	checkContains(t, "warnings", joinLines(plan.WarningTexts()), "observers")
 }
 
 // Before Kafka 2.4, the topic znode doesn't show a reassignment. Only the request does.

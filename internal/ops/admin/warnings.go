@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"kstate/model"
 )
 
-// A severity ranks a plan's warnings, because the screen may have room for only the first few.
+// A severity is the rank of a plan's warning.
 type severity int8
 
 // The severities, worst first. The zero value is hindrance, so that is the severity of a warning
@@ -18,14 +20,14 @@ const (
 	sideEffect    severity = 1  // extra load, or something that may not apply at all
 )
 
+// warnOfKind adds a warning that the dashboard needs to recognize.
+func (p *Plan) warnOfKind(s severity, kind model.WarningKind, text string) {
+	p.Warnings = append(p.Warnings, model.Warning{Kind: kind, Text: text, Rank: int(s)})
+}
+
 // warnOf adds a warning with the given severity.
 func (p *Plan) warnOf(s severity, format string, args ...any) {
-	text := fmt.Sprintf(format, args...)
-	p.Warnings = append(p.Warnings, text)
-	if p.severities == nil {
-		p.severities = map[string]severity{}
-	}
-	p.severities[text] = s
+	p.warnOfKind(s, model.OtherWarning, fmt.Sprintf(format, args...))
 }
 
 // warn adds a warning of a hindrance.
@@ -33,7 +35,7 @@ func (p *Plan) warn(format string, args ...any) { p.warnOf(hindrance, format, ar
 
 // rankWarnings sorts the warnings by severity, worst first.
 func (p *Plan) rankWarnings() {
-	slices.SortStableFunc(p.Warnings, func(a, b string) int { return cmp.Compare(p.severities[a], p.severities[b]) })
+	slices.SortStableFunc(p.Warnings, func(a, b model.Warning) int { return cmp.Compare(a.Rank, b.Rank) })
 }
 
 func (d *draft) warn(format string, args ...any) { d.plan.warn(format, args...) }
@@ -42,10 +44,10 @@ func (d *draft) warnOf(s severity, format string, args ...any) { d.plan.warnOf(s
 
 // warnOfUnknown adds a warning that only says that a setting is unknown, and marks it as such.
 func (d *draft) warnOfUnknown(s severity, setting, format string, args ...any) {
-	text := fmt.Sprintf(format, args...)
-	d.warnOf(s, "%s", text)
-	if d.plan.UnknownSettings == nil {
-		d.plan.UnknownSettings = map[string]string{}
-	}
-	d.plan.UnknownSettings[text] = setting
+	d.plan.Warnings = append(d.plan.Warnings, model.Warning{
+		Kind:    model.UnknownSettingWarning,
+		Text:    fmt.Sprintf(format, args...),
+		Setting: setting,
+		Rank:    int(s),
+	})
 }

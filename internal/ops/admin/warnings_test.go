@@ -38,7 +38,7 @@ func TestWarningsAreSortedBySeverity(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			migrating := testCluster(znodes{"/migration": "{}"})
 
-			warnings := mustPrepare(t, migrating.Snapshot(), tt.change).Warnings
+			warnings := mustPrepare(t, migrating.Snapshot(), tt.change).WarningTexts()
 
 			var positions []int
 			for _, part := range tt.want {
@@ -92,8 +92,8 @@ func TestReassignmentPutsWorstWarningFirst(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			plan := mustPrepare(t, tt.tree.Snapshot(), tt.change)
 
-			if len(plan.Warnings) == 0 || plan.Warnings[0] != tt.want {
-				t.Errorf("got the warnings %q, want %q first; refusal: %q", plan.Warnings, tt.want, plan.Refused())
+			if len(plan.Warnings) == 0 || plan.WarningTexts()[0] != tt.want {
+				t.Errorf("got the warnings %q, want %q first; refusal: %q", plan.WarningTexts(), tt.want, plan.Refused())
 			}
 		})
 	}
@@ -102,8 +102,8 @@ func TestReassignmentPutsWorstWarningFirst(t *testing.T) {
 func TestReassignmentWarnsOfFewerReplicasButNotOfMore(t *testing.T) {
 	plan := mustPlan(t, newPlanner(testCluster()), planReassignment(moveTo("t-0", 1, 2, 3), moveTo("t-1", 2)))
 
-	if want := []string{"t-1 has 2 replicas and will have 1"}; !slices.Equal(plan.Warnings, want) {
-		t.Errorf("got the warnings %q, want %q", plan.Warnings, want)
+	if want := []string{"t-1 has 2 replicas and will have 1"}; !slices.Equal(plan.WarningTexts(), want) {
+		t.Errorf("got the warnings %q, want %q", plan.WarningTexts(), want)
 	}
 }
 
