@@ -110,8 +110,11 @@ func (c *LeaderChange) Reorders() bool { return !slices.Equal(c.From, c.To) }
 func (c *LeaderChange) Moves() bool { return c.Leader != c.OldLeader }
 
 // String formats the change as one line of a plan.
-func (c *LeaderChange) String() string {
-	text := fmt.Sprintf("%s: leader %s", c.TopicPartition, LeaderName(c.OldLeader))
+func (c *LeaderChange) String() string { return c.TopicPartition.String() + ": " + c.Result() }
+
+// Result describes the change without naming its partition.
+func (c *LeaderChange) Result() string {
+	text := "leader " + LeaderName(c.OldLeader)
 	if c.Moves() {
 		text += " -> " + LeaderName(c.Leader)
 	} else {

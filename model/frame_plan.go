@@ -29,10 +29,10 @@ type Plan struct {
 	Nothing string         // why there is nothing to do; if set, Writes and Request are empty
 
 	// Explanations for the operator.
-	Expect   []string  // the expected results, by partition
-	Notes    []string  // explanations of the choices that kstate made
-	Warnings []Warning // consequences and unknowns to consider
-	Follow   string    // what kstate will monitor afterwards; empty if nothing
+	Expect   []Expectation // the expected results, by partition
+	Notes    []string      // explanations of the choices that kstate made
+	Warnings []Warning     // consequences and unknowns to consider
+	Follow   string        // what kstate will monitor afterwards; empty if nothing
 
 	// Leaders lists all the changes that an election or a replica reordering will make. If it is
 	// set, the Writes and Request fields cover only the first step.
@@ -51,6 +51,46 @@ type Plan struct {
 	// to discard a step (see DropStep). Resuming the controller would delete them too. The field is
 	// set only if the plan loses no other data.
 	DeletedAnyway []string `json:"-"`
+}
+
+// An Expectation is one line of a plan's expected results.
+type Expectation struct {
+	Kind      ExpectationKind
+	Partition TopicPartition // the subject of a PartitionExpectation
+	Text      string         // without the partition's name
+}
+
+// An ExpectationKind identifies the expectations that the dashboard sums up or leaves out.
+type ExpectationKind uint8
+
+// The kinds of expectation.
+const (
+	OtherExpectation     ExpectationKind = iota
+	PartitionExpectation                 // the result for one partition
+	OnlineExpectation                    // sums up which partitions get a leader
+	OmittedExpectation                   // stands for the lines that didn't fit
+)
+
+// ExpectationFor returns the expectation that tp has the given result.
+func ExpectationFor(tp TopicPartition, result string) Expectation {
+	return Expectation{Kind: PartitionExpectation, Partition: tp, Text: result}
+}
+
+// String returns the line as a plan shows it.
+func (e Expectation) String() string {
+	if e.Kind == PartitionExpectation {
+		return e.Partition.String() + ": " + e.Text
+	}
+	return e.Text
+}
+
+// ExpectedLines returns the line of each of the plan's expectations. The result is never nil.
+func (p *Plan) ExpectedLines() []string {
+	lines := make([]string, len(p.Expect))
+	for i, expectation := range p.Expect {
+		lines[i] = expectation.String()
+	}
+	return lines
 }
 
 // A Warning is a consequence or an unknown that the operator should consider before making a change.
@@ -228,10 +268,3 @@ func IsPlanned(c Command) bool {
 	}
 	return false
 }
-
-// Prefixes of the summary lines in Plan.Expect. The dashboard omits these lines when it shows its
-// own summary.
-const (
-	ExpectOnline = "these partitions get a leader: " // followed by the partition names
-	ExpectRest   = "and "                            // followed by the number of remaining partitions
-)

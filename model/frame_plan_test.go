@@ -36,7 +36,7 @@ func TestPlanTextStartsWithOutcomeAndRisks(t *testing.T) {
 		Outcome:  "1 leader will change.",
 		Risk:     NoDataLoss,
 		Warnings: OtherWarnings("w"),
-		Expect:   []string{"e"},
+		Expect:   []Expectation{{Text: "e"}},
 		Writes:   []PlannedWrite{{Op: Op{Kind: OpCreate, Path: "/a"}}},
 	}
 

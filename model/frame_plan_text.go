@@ -85,7 +85,7 @@ func (p *Plan) Summary() []PlanText {
 	for _, warning := range p.Warnings {
 		out.add(PlanWarning, "WARNING: %s", warning)
 	}
-	out.addList("expected:", PlanFact, p.Expect)
+	out.addList("expected:", PlanFact, p.ExpectedLines())
 	out.addList("notes:", PlanFact, p.Notes)
 	return out
 }

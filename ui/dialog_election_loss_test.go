@@ -87,7 +87,7 @@ func TestUncleanPlanStatesEachResultOnce(t *testing.T) {
 		tp := model.TP("orders", int32(n))
 		change := model.LeaderChange{TopicPartition: tp, OldLeader: model.NoLeader, Leader: leader, Unclean: true}
 		plan.Leaders.Changes = append(plan.Leaders.Changes, change)
-		plan.Expect = append(plan.Expect, change.String())
+		plan.Expect = append(plan.Expect, model.ExpectationFor(change.TopicPartition, change.Result()))
 	}
 	f := needsUncleanElectionFrame()
 	f.Mode = model.ControlMode

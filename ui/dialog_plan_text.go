@@ -48,7 +48,7 @@ func planTexts(f *model.Frame, p *model.Plan) (summary, details []model.PlanText
 	if shortened != nil {
 		short.Expect = shortened
 		details = append(details, model.PlanText{Kind: model.PlanHeading, Text: "expected:"})
-		for _, expected := range p.Expect {
+		for _, expected := range p.ExpectedLines() {
 			details = append(details, model.PlanText{Kind: model.PlanFact, Text: "  " + expected})
 		}
 	}

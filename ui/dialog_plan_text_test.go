@@ -111,13 +111,13 @@ func TestPlanDialogGroupsManyLeaderChangesByTopic(t *testing.T) {
 	plan := &model.Plan{
 		Risk:    model.NoDataLoss,
 		Leaders: &model.LeaderPlan{},
-		Expect:  []string{"broker 1: 20 -> 0 leaders"},
+		Expect:  []model.Expectation{{Text: "broker 1: 20 -> 0 leaders"}},
 	}
 	for _, topic := range []string{"__consumer_offsets", "orders"} {
 		for n := range int32(10) {
 			change := model.LeaderChange{TopicPartition: model.TP(topic, n), OldLeader: 1, Leader: 2}
 			plan.Leaders.Changes = append(plan.Leaders.Changes, change)
-			plan.Expect = append(plan.Expect, change.String())
+			plan.Expect = append(plan.Expect, model.ExpectationFor(change.TopicPartition, change.Result()))
 		}
 	}
 	s := newScreen(adminFrame(), 120, 40)

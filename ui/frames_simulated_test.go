@@ -115,7 +115,7 @@ func outdatedFrame(risk model.Risk) *model.Frame {
 			What:    "drop the outdated step",
 			Confirm: "drop",
 			Risk:    risk,
-			Expect:  []string{"orders-0: leader 3 -> 2"},
+			Expect:  []model.Expectation{model.ExpectationFor(model.TP("orders", 0), "leader 3 -> 2")},
 		},
 	}
 	return f

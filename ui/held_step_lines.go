@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"slices"
 	"strings"
 
 	"kstate/model"
@@ -90,8 +89,12 @@ func dropEffectsLine(f *model.Frame) line {
 	effects := plan.Outcome
 	if len(plan.Expect) > 0 && len(plan.Expect) <= maxListedDropEffects {
 		// Leave out the entry that only sums up the entries after it.
-		isSummary := func(entry string) bool { return strings.HasPrefix(entry, model.ExpectOnline) }
-		details := slices.DeleteFunc(slices.Clone(plan.Expect), isSummary)
+		var details []string
+		for _, expectation := range plan.Expect {
+			if expectation.Kind != model.OnlineExpectation {
+				details = append(details, expectation.String())
+			}
+		}
 		effects = "Then " + strings.Join(details, "; ") + "."
 	}
 	message = append(message, span{plain, strings.ReplaceAll(effects, " -> ", " → ")})

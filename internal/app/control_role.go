@@ -87,7 +87,8 @@ func (c *Control) takeOver() error {
 func (c *Control) showTakeover(p *model.Plan) error {
 	short := *p
 	if len(p.Expect) > maxExpected {
-		short.Expect = append(slices.Clone(p.Expect[:maxExpected]), "and more: kstate failover lists them all")
+		more := model.Expectation{Kind: model.OmittedExpectation, Text: "and more: kstate failover lists them all"}
+		short.Expect = append(slices.Clone(p.Expect[:maxExpected]), more)
 	}
 
 	// A summary names the cluster and the warnings before its lists, which begin at the first

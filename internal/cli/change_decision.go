@@ -54,7 +54,7 @@ func writeShortPlan(w io.Writer, plan *model.Plan, limit int) error {
 
 	warnings := screen.overflow
 	notes := indentedFacts(plan.Notes)
-	expected := indentedFacts(plan.Expect)
+	expected := indentedFacts(plan.ExpectedLines())
 	if limit == fitToScreen {
 		const (
 			blankRows       = 2 // around the line about the checks

@@ -34,7 +34,7 @@ func TestDecisionFitsForPlanOfAnySize(t *testing.T) {
 		})
 
 		all := stripSpace(renderPrompt(t, plan, noLimit))
-		for _, text := range slices.Concat(plan.WarningTexts(), plan.Notes, plan.Expect) {
+		for _, text := range slices.Concat(plan.WarningTexts(), plan.Notes, plan.ExpectedLines()) {
 			if !strings.Contains(all, stripSpace(text)) {
 				t.Fatalf("seed %d: --limit 0 lacks %s", seed, text)
 			}
@@ -58,7 +58,7 @@ func randomDeletionPlan(seed uint64) *model.Plan {
 	// A power of two up to 128, so that plans with few warnings are as common as plans with many.
 	warningLimit := 1 << r.IntN(8)
 
-	return &model.Plan{
+	plan := &model.Plan{
 		What:      "delete topic " + name,
 		Source:    "zk1:2181,zk2:2181,zk3:2181/kafka",
 		Context:   "prod-eu",
@@ -68,8 +68,11 @@ func randomDeletionPlan(seed uint64) *model.Plan {
 		Risk:      model.MayLoseData,
 		Warnings:  model.OtherWarnings(randomPlanLines(r, "warning", name, warningLimit)...),
 		Notes:     randomPlanLines(r, "note", name, 60),
-		Expect:    randomPlanLines(r, "line", name, 200),
 	}
+	for _, line := range randomPlanLines(r, "line", name, 200) {
+		plan.Expect = append(plan.Expect, model.Expectation{Text: line})
+	}
+	return plan
 }
 
 // randomPlanLines returns fewer than limit lines, such as "note 3 of nn-0, nn-0, : the reason". Each names

@@ -56,7 +56,7 @@ func planAsJSON(plan *model.Plan) *planJSON {
 		Request:   plan.Request,
 		Checks:    []checkJSON{},
 		Nothing:   plan.Nothing,
-		Expect:    append([]string{}, plan.Expect...),
+		Expect:    plan.ExpectedLines(),
 		Notes:     append([]string{}, plan.Notes...),
 		Warnings:  plan.WarningTexts(),
 	}

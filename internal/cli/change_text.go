@@ -30,7 +30,8 @@ func writeFullPlan(w io.Writer, whole *model.Plan, limit int) error {
 	plan := *whole
 	shown := term.First(plan.Expect, limit)
 	if omitted := len(plan.Expect) - len(shown); omitted > 0 && plan.Risk != model.MayLoseData {
-		plan.Expect = append(slices.Clone(shown), term.MoreText(omitted))
+		more := model.Expectation{Kind: model.OmittedExpectation, Text: term.MoreText(omitted)}
+		plan.Expect = append(slices.Clone(shown), more)
 	}
 
 	p := term.NewPrinter(w)

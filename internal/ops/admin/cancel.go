@@ -176,16 +176,16 @@ func (d *draft) expectOffline(tp model.TopicPartition, c state.Cancellation, liv
 	down := model.Without(c.Holders, live)
 	switch {
 	case c.NeedsElection() && len(down) > 0:
-		d.expect("%s: offline until you start %s and elect the replica with the most records",
-			tp, state.NameBrokers(down))
+		d.plan.expectFor(tp, "offline until you start %s and elect the replica with the most records",
+			state.NameBrokers(down))
 	case c.NeedsElection():
-		d.expect("%s: offline until you elect the replica with the most records", tp)
+		d.plan.expectFor(tp, "offline until you elect the replica with the most records")
 	case len(down) > 0:
-		d.expect("%s: offline until you start broker %s, which may still have its records; "+
-			"the others may have been told to delete them", tp, model.JoinIDs(c.ISR))
+		d.plan.expectFor(tp, "offline until you start broker %s, which may still have its records; "+
+			"the others may have been told to delete them", model.JoinIDs(c.ISR))
 	default:
-		d.expect("%s: offline until broker %s can lead, which alone may still have its records",
-			tp, model.JoinIDs(c.ISR))
+		d.plan.expectFor(tp, "offline until broker %s can lead, which alone may still have its records",
+			model.JoinIDs(c.ISR))
 	}
 }
 

@@ -58,7 +58,7 @@ func describeFailover(p *Plan, before *model.View) {
 		newLeader := p.effects.partitions[tp].leader
 		if newLeader != nil && *newLeader != oldLeader {
 			work.elections++
-			p.expect("%s: leader %s -> %s", tp, model.LeaderName(oldLeader), model.LeaderName(*newLeader))
+			p.expectFor(tp, "leader %s -> %s", model.LeaderName(oldLeader), model.LeaderName(*newLeader))
 		}
 	}
 
@@ -78,10 +78,10 @@ func describeFailover(p *Plan, before *model.View) {
 			}
 			if e := p.effects.partitions[tp]; !slices.Equal(e.from, e.to) {
 				work.reassignments++
-				p.expect("%s", reassignmentLine(tp, e.from, e.to))
+				p.addExpectation(reassignmentResult(tp, e.from, e.to))
 			} else if partition.Assignment.IsBeingReassigned() {
 				work.reassignments++
-				p.expect("%s: the reassignment to %s will continue", tp, model.IDsOrNone(partition.Assignment.Target()))
+				p.expectFor(tp, "the reassignment to %s will continue", model.IDsOrNone(partition.Assignment.Target()))
 			}
 		}
 	}

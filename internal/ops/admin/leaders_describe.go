@@ -39,7 +39,7 @@ func (d *draft) expectElections(v *model.View, elections []model.PreviewResult) 
 	sorted := slices.Clone(elections)
 	slices.SortStableFunc(sorted, func(a, b model.PreviewResult) int { return model.InternalLast(a.Topic, b.Topic) })
 	for i := range sorted {
-		d.expect("%s: %s", sorted[i].TopicPartition, d.electionResultText(&sorted[i]))
+		d.plan.expectFor(sorted[i].TopicPartition, "%s", d.electionResultText(&sorted[i]))
 	}
 
 	var preview model.ElectionPreview

@@ -112,13 +112,14 @@ func (d *draft) describeLeaders(plan *model.LeaderPlan) {
 	omitted := 0
 	for i := range changes {
 		if i < changesShown || changes[i].Unclean {
-			d.expect("%s", &changes[i])
+			d.plan.expectFor(changes[i].TopicPartition, "%s", changes[i].Result())
 		} else {
 			omitted++
 		}
 	}
 	if omitted > 0 {
-		d.expect("%s%s", model.ExpectRest, model.Plural(omitted, "more partition"))
+		text := "and " + model.Plural(omitted, "more partition")
+		d.plan.addExpectation(model.Expectation{Kind: model.OmittedExpectation, Text: text})
 	}
 }
 

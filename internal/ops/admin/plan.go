@@ -85,13 +85,22 @@ func (p *Plan) clearActions() {
 // maxExpectLines limits the length of Plan.Expect.
 const maxExpectLines = 1000
 
-// expect adds a line to the plan's expected results. Past the limit, a last line says that there are
-// more.
+// expect adds a line to the plan's expected results.
 func (p *Plan) expect(format string, args ...any) {
+	p.addExpectation(model.Expectation{Text: fmt.Sprintf(format, args...)})
+}
+
+// expectFor adds the expected result for one partition.
+func (p *Plan) expectFor(tp model.TopicPartition, format string, args ...any) {
+	p.addExpectation(model.ExpectationFor(tp, fmt.Sprintf(format, args...)))
+}
+
+// addExpectation adds e unless the list is full. Past the limit, a last line says that there are more.
+func (p *Plan) addExpectation(e model.Expectation) {
 	if len(p.Expect) < maxExpectLines {
-		p.Expect = append(p.Expect, fmt.Sprintf(format, args...))
+		p.Expect = append(p.Expect, e)
 	} else if len(p.Expect) == maxExpectLines {
-		p.Expect = append(p.Expect, model.ExpectRest+"more")
+		p.Expect = append(p.Expect, model.Expectation{Kind: model.OmittedExpectation, Text: "and more"})
 	}
 }
 

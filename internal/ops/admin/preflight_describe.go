@@ -29,7 +29,8 @@ func describeTrial(p *Plan, diff *whatif.Difference, before, after decodedSnapsh
 	}
 
 	if len(diff.Online) > 0 {
-		p.Expect = append(p.Expect, model.ExpectOnline+model.FirstOf(diff.Online, namesShown, ", "))
+		text := "these partitions get a leader: " + model.FirstOf(diff.Online, namesShown, ", ")
+		p.Expect = append(p.Expect, model.Expectation{Kind: model.OnlineExpectation, Text: text})
 		if !before.snap.Brokers.Informative() {
 			p.Notes = append(p.Notes, "a partition will stay offline if its log directory has failed (pass --ask-brokers)")
 		}
@@ -64,7 +65,7 @@ func describeErasedTopics(p *Plan, diff *whatif.Difference, before decodedSnapsh
 	for _, topic := range diff.Erased {
 		getsStuck := !slices.Contains(diff.Gone, topic)
 		if getsStuck {
-			p.Expect = append(p.Expect, describeLogDeletion(before.cluster, topic))
+			p.Expect = append(p.Expect, model.Expectation{Text: describeLogDeletion(before.cluster, topic)})
 		}
 
 		if consequence := rules.IfDeleted(topic); consequence != "" {
@@ -82,7 +83,7 @@ func describeCompletedDeletions(p *Plan, topics []string) {
 		marker := model.DeleteTopicPath(topic)
 		switch {
 		case hasOp(p, model.OpCreate, marker):
-			p.Expect = append(p.Expect, "nothing is blocking the deletion")
+			p.Expect = append(p.Expect, model.Expectation{Text: "nothing is blocking the deletion"})
 		case hasOp(p, model.OpDelete, marker):
 			p.warnOf(lossOfRecords, warnMayFinishFirst, topic)
 		case p.wouldDeleteWithoutDrop(topic):

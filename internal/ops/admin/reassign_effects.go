@@ -23,7 +23,7 @@ type moveSummary struct {
 // promotes can lead.
 func (d *draft) expectMove(tp model.TopicPartition, current model.ReplicaAssignment, target []int32) {
 	change := describeReplicaChange(current.Replicas, target)
-	d.expect("%s: %s -> %s%s", tp, model.JoinIDs(current.Replicas), model.JoinIDs(target), change)
+	d.plan.expectFor(tp, "%s -> %s%s", model.JoinIDs(current.Replicas), model.JoinIDs(target), change)
 	d.plan.effects.partitions[tp] = effect{from: current.Replicas, to: target}
 	d.moves.tally.add(current, target)
 

@@ -134,7 +134,7 @@ func (d *draft) planTarget(target *model.ReassignmentTarget, assignment *model.T
 		if !d.checkCancellable(tp, assignment) {
 			return nil, false
 		}
-		d.expect("%s: back to %s", tp, model.JoinIDs(current.Origin()))
+		d.plan.expectFor(tp, "back to %s", model.JoinIDs(current.Origin()))
 		d.moves.tally.add(current, current.Origin())
 		return current.Origin(), true
 	}

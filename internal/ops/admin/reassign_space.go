@@ -38,12 +38,13 @@ func (d *draft) checkSpace() {
 		return
 	}
 
-	var lines, shortages []string
+	var lines []model.Expectation
+	var shortages []string
 	for _, in := range d.intakes(cluster) {
 		if in.planned == 0 && in.unknown == 0 {
 			continue
 		}
-		lines = append(lines, in.String())
+		lines = append(lines, model.Expectation{Text: in.String()})
 
 		if shortage := in.shortage(); shortage != "" {
 			shortages = append(shortages, shortage)

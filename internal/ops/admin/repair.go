@@ -102,7 +102,7 @@ func (d *draft) planRepair(repair *Repair, skipped []string, via string) (*Plan,
 	}
 
 	plan.reassignment.repair = repair
-	plan.Expect = slices.Insert(plan.Expect, 0, copySummary(plan.reassignment.copies))
+	plan.Expect = slices.Insert(plan.Expect, 0, model.Expectation{Text: copySummary(plan.reassignment.copies)})
 	if len(repair.Running) > 0 && plan.newFollower != nil {
 		plan.Outcome += fmt.Sprintf(" It will also wait for %s.", model.Plural(len(repair.Running), "running reassignment"))
 		plan.Notes = append(plan.Notes, stillMoving(repair.Running))

@@ -98,7 +98,11 @@ func (p *Plan) SameCluster(id, via string) {
 }
 
 func reassignmentLine(tp model.TopicPartition, from, to []int32) string {
-	return fmt.Sprintf("%s: replicas %s -> %s", tp, model.JoinIDs(from), model.JoinIDs(to))
+	return reassignmentResult(tp, from, to).String()
+}
+
+func reassignmentResult(tp model.TopicPartition, from, to []int32) model.Expectation {
+	return model.ExpectationFor(tp, fmt.Sprintf("replicas %s -> %s", model.JoinIDs(from), model.JoinIDs(to)))
 }
 
 // topicsOf returns the topics of the partitions, sorted and without duplicates.

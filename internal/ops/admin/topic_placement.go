@@ -113,7 +113,7 @@ func (d *draft) expectNewPartition(topic string, p *model.PartitionAssignment) {
 	tp := model.TP(topic, p.Partition)
 	d.checkPreferred(tp, p.Replicas, "Choose the brokers with --replica-assignment")
 	d.plan.effects.partitions[tp] = effect{from: p.Replicas, to: p.Replicas}
-	d.expect("%s: replicas %s", tp, model.JoinIDs(p.Replicas))
+	d.plan.expectFor(tp, "replicas %s", model.JoinIDs(p.Replicas))
 }
 
 // numberPartitions turns replica lists into partitions that are numbered from first.

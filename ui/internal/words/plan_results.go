@@ -13,37 +13,39 @@ import (
 //	  orders-0, orders-1
 //
 // It returns nil if no two of them share a result.
-func ExpectedByResult(p *model.Plan) []string {
+func ExpectedByResult(p *model.Plan) []model.Expectation {
 	if p.Leaders == nil {
 		return nil
 	}
 
-	isUnclean := map[string]bool{}
+	unclean := map[model.TopicPartition]bool{}
 	for i := range p.Leaders.Changes {
 		if change := &p.Leaders.Changes[i]; change.Unclean {
-			isUnclean[change.TopicPartition.String()] = true
+			unclean[change.TopicPartition] = true
 		}
 	}
+	isUnclean := func(e model.Expectation) bool { return e.Kind == model.PartitionExpectation && unclean[e.Partition] }
 
 	partitionsByResult := map[string][]string{}
-	for _, line := range p.Expect {
-		if partition, result, _ := strings.Cut(line, ": "); isUnclean[partition] {
-			partitionsByResult[result] = append(partitionsByResult[result], partition)
+	for _, e := range p.Expect {
+		if isUnclean(e) {
+			partitionsByResult[e.Text] = append(partitionsByResult[e.Text], e.Partition.String())
 		}
 	}
 
 	// A shared result takes the place of its first partition.
-	var lines []string
+	var lines []model.Expectation
 	anyShared := false
-	for _, line := range p.Expect {
-		partition, result, _ := strings.Cut(line, ": ")
-		sharing := partitionsByResult[result]
+	for _, e := range p.Expect {
+		sharing := partitionsByResult[e.Text]
 		switch {
-		case !isUnclean[partition] || len(sharing) == 1:
-			lines = append(lines, line)
-		case partition == sharing[0]:
+		case !isUnclean(e) || len(sharing) == 1:
+			lines = append(lines, e)
+		case e.Partition.String() == sharing[0]:
 			anyShared = true
-			lines = append(lines, model.Plural(len(sharing), "partition")+": "+result, "  "+strings.Join(sharing, ", "))
+			lines = append(lines,
+				model.Expectation{Text: model.Plural(len(sharing), "partition") + ": " + e.Text},
+				model.Expectation{Text: "  " + strings.Join(sharing, ", ")})
 		}
 	}
 	if !anyShared {

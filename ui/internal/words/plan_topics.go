@@ -16,7 +16,7 @@ const (
 
 // ExpectedByTopic returns p.Expect with the per-partition leader changes summarized as one line per topic. It
 // returns nil if there are few enough changes to list individually or if the plan could lose records.
-func ExpectedByTopic(p *model.Plan) []string {
+func ExpectedByTopic(p *model.Plan) []model.Expectation {
 	if p.Leaders == nil || len(p.Leaders.Changes) <= maxPlanPartitions || p.Risk == model.MayLoseData {
 		return nil
 	}
@@ -35,13 +35,10 @@ func ExpectedByTopic(p *model.Plan) []string {
 		}
 	}
 
-	// Drop the lines that the summary replaces: those about one partition, such as
-	// "orders-1: leader 1 -> 2", and the one that counts the unlisted partitions.
-	lines := slices.DeleteFunc(slices.Clone(p.Expect), func(line string) bool {
-		subject, _, _ := strings.Cut(line, ": ")
-		tp, err := model.ParseTopicPartition(subject)
-		isAboutPartition := err == nil && partitions[tp.Topic] > 0
-		return isAboutPartition || strings.HasPrefix(line, model.ExpectRest)
+	// Drop the lines that the summary replaces.
+	lines := slices.DeleteFunc(slices.Clone(p.Expect), func(e model.Expectation) bool {
+		isSummarized := e.Kind == model.PartitionExpectation && partitions[e.Partition.Topic] > 0
+		return isSummarized || e.Kind == model.OmittedExpectation
 	})
 
 	topics := slices.SortedFunc(maps.Keys(partitions), func(a, b string) int {
@@ -49,14 +46,15 @@ func ExpectedByTopic(p *model.Plan) []string {
 	})
 	for i, topic := range topics {
 		if i == maxPlanTopics {
-			return append(lines, "and "+model.Plural(len(topics)-i, "more topic"))
+			text := "and " + model.Plural(len(topics)-i, "more topic")
+			return append(lines, model.Expectation{Kind: model.OmittedExpectation, Text: text})
 		}
 
 		line := topic + ": " + model.Plural(newLeaders[topic], "new leader")
 		if unchanged := partitions[topic] - newLeaders[topic]; unchanged > 0 {
 			line += ", " + itoa(unchanged) + " unchanged"
 		}
-		lines = append(lines, line)
+		lines = append(lines, model.Expectation{Text: line})
 	}
 	return lines
 }

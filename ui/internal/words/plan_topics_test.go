@@ -11,7 +11,11 @@ import (
 // remains the leader of partition 0, and hands the others over to broker 2.
 func newLeaderPlan(partitions int32) *model.Plan {
 	plan := &model.Plan{Leaders: &model.LeaderPlan{}}
-	plan.Expect = []string{"no data is copied", "orders-1: leader 1 -> 2", model.ExpectRest + "more"}
+	plan.Expect = []model.Expectation{
+		{Text: "no data is copied"},
+		model.ExpectationFor(model.TP("orders", 1), "leader 1 -> 2"),
+		{Kind: model.OmittedExpectation, Text: "and more"},
+	}
 	for n := range partitions {
 		change := model.LeaderChange{TopicPartition: model.TP("orders", n), OldLeader: 1, Leader: 2}
 		plan.Leaders.Changes = append(plan.Leaders.Changes, change)
@@ -21,7 +25,7 @@ func newLeaderPlan(partitions int32) *model.Plan {
 }
 
 func TestExpectedByTopicSummarizesManyPartitions(t *testing.T) {
-	want := []string{"no data is copied", "orders: 10 new leaders, 1 unchanged"}
+	want := []model.Expectation{{Text: "no data is copied"}, {Text: "orders: 10 new leaders, 1 unchanged"}}
 	if got := ExpectedByTopic(newLeaderPlan(11)); !slices.Equal(got, want) {
 		t.Errorf("ExpectedByTopic() = %q, want %q", got, want)
 	}
