@@ -54,11 +54,13 @@ func TestFailureOfConfirmedElectionIsShown(t *testing.T) {
 func TestYConfirmsOnlySafePlanShownInFull(t *testing.T) {
 	failedCheck := model.PlanCheck{OK: false, Saw: "no"}
 	changes := map[string]func(*model.Frame){
-		"no plan yet":               func(f *model.Frame) { f.Plan = nil },
-		"plan of another command":   func(f *model.Frame) { f.Planned = model.MoveController{} },
-		"failed check":              func(f *model.Frame) { f.Plan.Checks = []model.PlanCheck{failedCheck} },
-		"safety is only assumed":    func(f *model.Frame) { f.Plan.Risk = model.NoDataLossAssumed },
-		"warning that does not fit": func(f *model.Frame) { f.Plan.Warnings = model.OtherWarnings(tooLongElectionWarning) },
+		"no plan yet":             func(f *model.Frame) { f.Plan = nil },
+		"plan of another command": func(f *model.Frame) { f.Planned = model.MoveController{} },
+		"failed check":            func(f *model.Frame) { f.Plan.Checks = []model.PlanCheck{failedCheck} },
+		"safety is only assumed":  func(f *model.Frame) { f.Plan.Risk = model.NoDataLossAssumed },
+		"warning that does not fit": func(f *model.Frame) {
+			f.Plan.Warnings = model.OtherWarnings(tooLongElectionWarning)
+		},
 	}
 	for name, change := range changes {
 		t.Run(name, func(t *testing.T) {
@@ -108,7 +110,9 @@ func TestYDoesNotConfirmReplacedElectionPlan(t *testing.T) {
 // If a warning doesn't fit, y opens the whole plan. That y may be held down, and must not also confirm it.
 func TestHeldYDoesNotConfirmPlanThatItOpened(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := plannedElectionScreen(func(f *model.Frame) { f.Plan.Warnings = model.OtherWarnings(tooLongElectionWarning) })
+		s := plannedElectionScreen(func(f *model.Frame) {
+			f.Plan.Warnings = model.OtherWarnings(tooLongElectionWarning)
+		})
 
 		s.pressKeys("y", "y")
 		checkElectionNotConfirmed(t, s)
@@ -199,7 +203,8 @@ func TestElectionWarnsOnceOfLessEvenLeaders(t *testing.T) {
 	previewed.Preview.Uneven = true
 	s.setFrame(&previewed)
 	warning := "leadership will be less balanced: 0 to 12 leaders per broker"
-	s.answerPlanRequest(&model.Plan{Number: 1, Confirm: "all", Risk: model.NoDataLoss, Warnings: model.OtherWarnings(warning)})
+	warnings := model.OtherWarnings(warning)
+	s.answerPlanRequest(&model.Plan{Number: 1, Confirm: "all", Risk: model.NoDataLoss, Warnings: warnings})
 
 	checkContains(t, "the dialog", s.text(), "[1 preferred]", "Tested on a copy", "choose balance")
 	checkPhraseCount(t, s.text(), "less balanced", 1)

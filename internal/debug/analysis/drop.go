@@ -72,10 +72,11 @@ func planDrop(f *model.Frame, s *Snapshot, c model.DropStep) *model.Plan {
 			what += " and abandon " + f.Stepped.What
 		}
 		return &model.Plan{
-			What:     what,
-			Source:   f.Source,
-			Confirm:  "drop",
-			Warnings: model.OtherWarnings("kstate can't tell what it would do in the new controller epoch: " + s.Err.Error()),
+			What:    what,
+			Source:  f.Source,
+			Confirm: "drop",
+			Warnings: model.OtherWarnings(
+				"kstate can't tell what it would do in the new controller epoch: " + s.Err.Error()),
 		}
 	}
 

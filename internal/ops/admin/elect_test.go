@@ -74,7 +74,8 @@ func TestElectionWarnsIfLeadershipGetsLessBalanced(t *testing.T) {
 func TestElectionWarnsIfPreferredReplicaIsDown(t *testing.T) {
 	plan := mustPlan(t, newPlanner(testCluster(brokerDown(1))), planElection("t"))
 
-	checkContains(t, "warnings", joinLines(plan.WarningTexts()), "no new leader can be elected right now for 1 partition: t-0")
+	checkContains(t, "warnings", joinLines(plan.WarningTexts()),
+		"no new leader can be elected right now for 1 partition: t-0")
 }
 
 // A countingSource counts the calls to a Source. Each would be a round trip to ZooKeeper.

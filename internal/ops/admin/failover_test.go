@@ -90,7 +90,8 @@ func TestFailoverWarnsIfOnlyOneBrokerIsUp(t *testing.T) {
 
 			got := strings.Contains(joinLines(plan.WarningTexts()), "the same controller may take over again")
 			if got != tt.wantWarning {
-				t.Errorf("warns that the same controller may return: got %v, want %v; warnings: %q", got, tt.wantWarning, plan.WarningTexts())
+				t.Errorf("warns that the same controller may return: got %v, want %v; warnings: %q",
+					got, tt.wantWarning, plan.WarningTexts())
 			}
 		})
 	}

@@ -268,7 +268,8 @@ func TestPlanExplainsChange(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			plan := mustPlanAccepted(t, newPlanner(tt.tree), tt.change)
 
-			checkContains(t, "plan's text", joinLines(slices.Concat(plan.ExpectedLines(), plan.Notes, plan.WarningTexts())), tt.want...)
+			lines := slices.Concat(plan.ExpectedLines(), plan.Notes, plan.WarningTexts())
+			checkContains(t, "plan's text", joinLines(lines), tt.want...)
 		})
 	}
 }

@@ -55,7 +55,8 @@ func TestReassignmentGetsSameChecksByZnodeAndByRequest(t *testing.T) {
 				plan := mustPlan(t, newPlanner(testCluster(tt.cluster)), change)
 
 				checkRefused(t, plan.Refused(), tt.wantRefused)
-				checkContains(t, "plan's text", plan.Refused()+joinLines(slices.Concat(plan.WarningTexts(), plan.Notes)), tt.want)
+				lines := slices.Concat(plan.WarningTexts(), plan.Notes)
+				checkContains(t, "plan's text", plan.Refused()+joinLines(lines), tt.want)
 			})
 		}
 	}
