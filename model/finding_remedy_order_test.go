@@ -34,8 +34,8 @@ func TestHarmlessRetreatOfAnEffectComesBeforeHarmfulFixOfItsCause(t *testing.T) 
 	}
 
 	var got []string
-	for _, advice := range group.advice() {
-		got = append(got, advice.Do)
+	for _, remedy := range group.remedies() {
+		got = append(got, remedy.Do)
 	}
 
 	if want := []string{"cancel", "restart", "otherwise"}; !slices.Equal(got, want) {

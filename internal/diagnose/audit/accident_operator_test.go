@@ -14,7 +14,7 @@ import (
 // simulation of the whole cluster:
 //
 //	acc := newAccident(seed, numberedTopic)
-//	advice := rules.Advice(acc.runAudit(t).Findings)
+//	advice := rules.AllRemedies(acc.runAudit(t).Findings)
 //	after := acc.followRemedy(t, acc.applicableBranch(&advice[0]), startInListedOrder)
 //
 // An accident holds what kstate can't see: acc.actual is the cluster with the brokers' real configs, and

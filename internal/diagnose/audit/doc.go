@@ -3,8 +3,8 @@
 // cluster. Based on the results, this package decides which remedies to show, which precautions
 // they need and what harm they can do.
 //
-// A finding is one problem. A remedy is advice on how to fix it, and a plan (rules.Plan) is the list
-// of actions behind a remedy.
+// A finding is one problem. A plan (rules.Plan) is what a rule proposes for it, and a remedy
+// (model.Remedy) is what the operator reads.
 //
 // The entry points are:
 //   - Audit.Check and Audit.AddRemedies, for kstate audit.

@@ -23,7 +23,7 @@ func evaluatePlan(a *Audit, plan rules.Plan) (string, error) {
 	if evaluated.err != nil {
 		return "", evaluated.err
 	}
-	advice := evaluated.advice()
+	advice := evaluated.remedy()
 	return advice.Label() + ": " + advice.Text(nil), nil
 }
 

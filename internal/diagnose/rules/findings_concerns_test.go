@@ -18,7 +18,7 @@ func TestFixesOfSeveralFindingsBeginWithTheLeastHarmful(t *testing.T) {
 	}
 
 	order := ""
-	for _, fix := range distinctFixes(findings) {
+	for _, fix := range concernRemedies(findings) {
 		order += fix.Do + "; "
 	}
 

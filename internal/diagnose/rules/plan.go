@@ -52,7 +52,7 @@ func (a *action) startsBrokers() bool {
 // isReadOnly reports whether the action only inspects the cluster without changing it.
 func (a *action) isReadOnly() bool { return a.verb == model.ActionLook && a.changes == nil }
 
-// A Plan is a remedy that hasn't been tested yet. It consists of a sequence of actions and the condition
+// A Plan is what a rule proposes for a finding. It consists of a sequence of actions and the condition
 // under which they apply. Its methods return modified copies instead of changing the receiver.
 type Plan struct {
 	actions []action
