@@ -17,7 +17,7 @@ type planner struct {
 func (pl *planner) Bootstrap() string { return pl.bootstrap() }
 
 // An adviser proposes remedies for findings and adds the precautions they need. Its methods are in
-// remedy_*.go and advice_*.go.
+// remedy_*.go and adviser_*.go.
 type adviser struct {
 	*planner
 
