@@ -146,7 +146,7 @@ func (w *RemedyWriter) bodyLines(r *Remedy, describeSteps bool) []ExplanationLin
 		lines = append(lines, w.commandLines(indent, action)...)
 	}
 
-	for _, caveat := range splitRemedyClauses(r.Caveat) {
+	for _, caveat := range r.Caveat {
 		lines = append(lines, remedyLine("", RemedyWords, "("+caveat+")"))
 	}
 	return lines
@@ -194,7 +194,7 @@ func remedyLine(prefix string, kind RemedyPartKind, text string) ExplanationLine
 // labelledSideEffects returns a line of text for each of r's side effects. The first line gets the
 // label of the worst harm, so Remedy.Price must list its worst side effect first.
 func (r *Remedy) labelledSideEffects() []string {
-	lines := splitRemedyClauses(r.sideEffectsText())
+	lines := slices.Clone(r.statedSideEffects())
 	for i, clause := range lines {
 		switch {
 		case i > 0:
@@ -206,14 +206,6 @@ func (r *Remedy) labelledSideEffects() []string {
 		}
 	}
 	return lines
-}
-
-// splitRemedyClauses splits a remedy's side effects or caveats at the semicolons that separate them.
-func splitRemedyClauses(text string) []string {
-	if text == "" {
-		return nil
-	}
-	return strings.Split(text, "; ")
 }
 
 // labelAfter returns the label for r in a list of alternative remedies, given the one before it, or

@@ -3,7 +3,6 @@ package audit
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
@@ -18,12 +17,12 @@ const maxNamedLosses = 10
 //
 //	the newest records in t-0 will be lost (stored on broker 2); acks=all writes to t-1 will then be rejected
 type price struct {
-	clauses []string
+	clauses model.Clauses
 	worst   model.Harm
 }
 
-func (p *price) add(level model.Harm, clause string) {
-	p.clauses = append(p.clauses, clause)
+func (p *price) add(level model.Harm, clauses ...string) {
+	p.clauses = append(p.clauses, clauses...)
 	p.worst = max(p.worst, level)
 }
 
@@ -37,7 +36,7 @@ func (p *price) addAbout(level model.Harm, prefix string, partitions []model.Top
 
 // describeIn fills in r's Price, Harm and loss fields with a description of h, worst harm first.
 // The plan behind r deliberately accepts data loss in the intended partitions. If the plan has
-// already stated a price in r, that becomes one of the clauses.
+// already stated a price in r, its clauses are kept.
 func (h *harm) describeIn(r *model.Remedy, intended []model.TopicPartition) {
 	p := &price{worst: r.Harm}
 	for _, topic := range h.erasedTopics {
@@ -49,7 +48,7 @@ func (h *harm) describeIn(r *model.Remedy, intended []model.TopicPartition) {
 	planStatesLoss := r.Harm >= model.LosesRecords
 	var unconfirmed []model.TopicPartition
 	if planStatesLoss {
-		p.add(r.Harm, r.Price)
+		p.add(r.Harm, r.Price...)
 	} else {
 		unconfirmed = distinctExcept(intended, partitionsOf(h.losses))
 	}
@@ -58,12 +57,12 @@ func (h *harm) describeIn(r *model.Remedy, intended []model.TopicPartition) {
 	lost := distinct(slices.Concat(partitionsOf(h.losses), intended, partitionsOf(h.lossesUnlessAssumed)))
 	p.addDamagedInternalTopics(lost)
 
-	if !planStatesLoss && r.Price != "" {
-		p.add(r.Harm, r.Price)
+	if !planStatesLoss {
+		p.add(r.Harm, r.Price...)
 	}
 	p.addReplicationProblems(h)
 
-	r.Price = strings.Join(p.clauses, "; ")
+	r.Price = p.clauses
 	r.Harm = p.worst
 	r.AllLosses = whatif.Names(lost)
 	r.Loses = r.AllLosses[:min(len(lost), maxNamedLosses)]

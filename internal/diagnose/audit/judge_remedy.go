@@ -1,8 +1,6 @@
 package audit
 
 import (
-	"strings"
-
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
@@ -34,7 +32,7 @@ func (j *judge) simulatedRemedy(p rules.Plan, h *harm, part *whatif.Part) model.
 // markNotTestedOn clears remedy.Tested, and adds a caveat that says what the simulation omitted.
 func markNotTestedOn(remedy *model.Remedy, omitted string) {
 	remedy.Tested = false
-	remedy.Caveat = strings.TrimPrefix(remedy.Caveat+"; not tested on "+omitted, "; ")
+	remedy.Caveat = remedy.Caveat.With("not tested on " + omitted)
 }
 
 // unsimulatedRemedy returns the remedy for a plan that hasn't been simulated, with precautions added.

@@ -38,7 +38,7 @@ func TestRestartWarningsAgreeWithIfDown(t *testing.T) {
 }
 
 // warningsOf returns a remedy's side effects, followed by its caveat.
-func warningsOf(remedy model.Remedy) string { return remedy.Price + remedy.Caveat }
+func warningsOf(remedy model.Remedy) string { return remedy.Price.String() + remedy.Caveat.String() }
 
 // needsWarning reports whether the remedy must warn, given the simulated stop.
 func needsWarning(result *Result, outage *Outage, remedy model.Remedy) bool {

@@ -113,7 +113,7 @@ func TestEveryHarmHasWarning(t *testing.T) {
 			tt.harm.describeIn(&remedy, intendedLosses)
 
 			wantEqual(t, "Harm", remedy.Harm, tt.wantLevel)
-			wantContains(t, remedy.Price, tt.wantWarning)
+			wantContains(t, remedy.Price.String(), tt.wantWarning)
 		})
 	}
 }

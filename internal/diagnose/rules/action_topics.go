@@ -106,10 +106,11 @@ func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
 			leadership.ISR = cancellation.ISR
 			data := model.EncodePartitionState(leadership)
 			a.changes = append(a.changes, writeChange(znodeSet, model.TopicPartitionStatePath(tp), data))
-			plan.caveat = "the deletion has started, so only brokers that are down may still have the records"
+			caveat := "the deletion has started, so only brokers that are down may still have the records"
 			if pl.doubtfulOutages()[topic] {
-				plan.caveat = "a deletion request was removed, perhaps after some of these replicas had deleted their logs"
+				caveat = "a deletion request was removed, perhaps after some of these replicas had deleted their logs"
 			}
+			plan.caveats = model.Clauses{caveat}
 		}
 
 		// A topic that is half-deleted has already lost its deletion request.

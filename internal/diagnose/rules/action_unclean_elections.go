@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -115,7 +114,9 @@ func (pl *planner) markRecordsAtRisk(list []model.TopicPartition) (plan Plan) {
 		replicas := model.Distinct(slices.Concat(p.Assignment.Replicas, p.ISR()))
 		if len(replicas) > 1 {
 			plan.loses = append(plan.loses, tp)
-			plan.caveat = cmp.Or(plan.caveat, pl.unknownLogsCaveat(tp))
+			if plan.caveats == nil {
+				plan = plan.withCaveat(pl.unknownLogsCaveat(tp))
+			}
 		}
 	}
 	return plan

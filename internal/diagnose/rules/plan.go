@@ -68,8 +68,8 @@ type Plan struct {
 	// The side effects that are known without a simulation. Package audit adds those that it finds.
 	loses       []model.TopicPartition // the partitions that may lose records
 	harm        model.Harm             // the severity of the side effects
-	sideEffects string                 // their description
-	caveat      string                 // limitations that a simulation can't check, separated by "; "
+	sideEffects model.Clauses          // their description
+	caveats     model.Clauses          // limitations that a simulation can't check
 
 	retreat    bool // it undoes the operator's work or reduces durability
 	implied    bool // it is an alternative that the preceding plan already covers
@@ -107,10 +107,8 @@ func then(parts ...Plan) Plan {
 
 		whole.loses = append(whole.loses, p.loses...)
 		whole.harm = max(whole.harm, p.harm)
-		whole.sideEffects = joinDistinct(whole.sideEffects, "; ", p.sideEffects)
-		for clause := range strings.SplitSeq(p.caveat, "; ") {
-			whole.caveat = joinDistinct(whole.caveat, "; ", clause)
-		}
+		whole.sideEffects = whole.sideEffects.With(p.sideEffects...)
+		whole.caveats = whole.caveats.With(p.caveats...)
 
 		whole.retreat = whole.retreat || p.retreat
 		whole.implied = whole.implied || p.implied
@@ -176,12 +174,12 @@ func (p Plan) without(other Plan) Plan {
 	return p
 }
 
-// withCaveat returns a copy of p with another caveat.
-func (p Plan) withCaveat(caveat string) Plan { return then(p, Plan{caveat: caveat}) }
+// withCaveat returns a copy of p with more caveats, each of which gets a line of its own. It ignores empty ones.
+func (p Plan) withCaveat(caveats ...string) Plan { return then(p, Plan{caveats: caveats}) }
 
 // withSideEffect returns a copy of p with another side effect.
 func (p Plan) withSideEffect(harm model.Harm, description string) Plan {
-	return then(p, Plan{harm: harm, sideEffects: description})
+	return then(p, Plan{harm: harm, sideEffects: model.Clauses{description}})
 }
 
 // asRetreat returns a copy of p that is ranked after other plans that do the same harm.

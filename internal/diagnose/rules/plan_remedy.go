@@ -21,7 +21,7 @@ func (p Plan) Remedy(to Target) model.Remedy {
 		Act:     p.dashboardCommands(),
 		Harm:    p.harm,
 		Price:   p.sideEffects,
-		Caveat:  p.caveat,
+		Caveat:  p.caveats,
 		Retreat: p.retreat,
 		Implied: p.implied,
 	}

@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"cmp"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -37,8 +36,8 @@ func anotherController(adv *adviser, findings []*model.Finding) []Proposal {
 		if f.Is(StaleDeleteMarker) {
 			plan = plan.withCaveat(adv.logsMayRemain(f.Topic))
 		}
-		if f.Is(OfflinePartition) {
-			plan.caveat = cmp.Or(plan.caveat, adv.failedDirCaveat(adv.view.Partition(partitionOf(f))))
+		if f.Is(OfflinePartition) && plan.caveats == nil {
+			plan = plan.withCaveat(adv.failedDirCaveat(adv.view.Partition(partitionOf(f))))
 		}
 	}
 	return []Proposal{{Plan: plan}}
@@ -62,7 +61,7 @@ func (adv *adviser) decideControllerMove(p Plan, findings []*model.Finding) (_ P
 
 	if len(adv.tasks(state.Stuck, state.Neglected)) > 0 {
 		if adv.isOwnController(adv.controllerStatus().ID) {
-			p = p.withCaveat(mayBePausedCaveat)
+			p = p.withCaveat(mayBePausedCaveats...)
 		}
 		return p, true
 	}
@@ -84,5 +83,5 @@ func (adv *adviser) decideControllerMove(p Plan, findings []*model.Finding) (_ P
 // harmless even if the work is recent.
 func ifItLasts(p Plan) Plan { return then(Plan{condition: "if this has lasted for two minutes"}, p) }
 
-// mayBePausedCaveat goes with advice to move kstate's own controller, which the operator can pause.
-const mayBePausedCaveat = "the controller is kstate; if it is only paused, let it continue instead"
+// mayBePausedCaveats go with a plan to move kstate's own controller, which the operator can pause.
+var mayBePausedCaveats = []string{"the controller is kstate", "if it is only paused, let it continue instead"}

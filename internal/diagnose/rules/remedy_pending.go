@@ -143,7 +143,7 @@ func (adv *adviser) diagnoseOverdueDeletion() []Plan {
 
 	move := then(Plan{condition: "if no broker is blocking the deletion"}, moveController()).withoutTrial()
 	if adv.isOwnController(adv.controllerStatus().ID) {
-		move = move.withCaveat(mayBePausedCaveat)
+		move = move.withCaveat(mayBePausedCaveats...)
 	}
 	return []Plan{diagnose, move}
 }

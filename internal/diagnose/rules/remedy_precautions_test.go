@@ -27,7 +27,7 @@ func TestStoppingOnlyReplicaHasSideEffect(t *testing.T) {
 	plan := OfCluster(newSingleReplicaCluster()).WithPrecautions(stop(2))
 
 	checkEqual(t, "harm", plan.harm, model.HarmsWrites)
-	checkEqual(t, "side effects", plan.sideEffects, "t-0 will be offline while broker 2 is stopped")
+	checkEqual(t, "side effects", plan.sideEffects.String(), "t-0 will be offline while broker 2 is stopped")
 }
 
 func TestBrokerWithInvalidRegistrationCountsAsRunning(t *testing.T) {

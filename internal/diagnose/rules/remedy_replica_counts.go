@@ -97,5 +97,6 @@ func (adv *adviser) dropSurplus(gone []int32, list []model.TopicPartition) Plan 
 	}
 
 	return series(steps, "reassign %s to their other replicas", NamePartitions(list)).
-		withCaveat("this leaves the usual number of replicas; if you want more, add them with kstate reassign --replication-factor")
+		withCaveat("this leaves the usual number of replicas",
+			"if you want more, add them with kstate reassign --replication-factor")
 }

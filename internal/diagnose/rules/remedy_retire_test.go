@@ -25,21 +25,21 @@ func TestRetirementWarningNamesEveryLoss(t *testing.T) {
 	// A partition that never had a leader has no records to lose.
 	r.add(model.TP("empty", 0), partition(nil, retired), false, brokersLeft)
 	warning := r.dataLossWarning()
-	checkEqual(t, "side effects", warning.sideEffects, "")
+	checkEqual(t, "side effects", warning.sideEffects.String(), "")
 	checkEqual(t, "harm", warning.harm, model.Harmless)
 
 	// A partition whose only replica is retired loses everything.
 	alone := model.TP("alone", 0)
 	r.add(alone, partition(hadLeader, retired), false, brokersLeft)
 	warning = r.dataLossWarning()
-	checkEqual(t, "side effects", warning.sideEffects, "all records in alone-0 will be lost")
+	checkEqual(t, "side effects", warning.sideEffects.String(), "all records in alone-0 will be lost")
 	checkEqual(t, "harm", warning.harm, model.LosesAll)
 	checkEqual(t, "alone-0 is listed as lost", slices.Contains(warning.loses, alone), true)
 
 	// A partition whose other replica is out of sync loses its newest records.
 	const needsUncleanElection = true
 	r.add(model.TP("behind", 0), partition(hadLeader, retired, 1), needsUncleanElection, brokersLeft)
-	checkEqual(t, "side effects", r.dataLossWarning().sideEffects,
+	checkEqual(t, "side effects", r.dataLossWarning().sideEffects.String(),
 		"all records in alone-0 will be lost; the newest records in behind-0 will be lost")
 }
 

@@ -109,9 +109,9 @@ func findTopicOnlyOnBrokers(r *finder) {
 }
 
 func fixTopicOnlyOnBrokers(adv *adviser, _ *model.Finding) Plan {
-	const caveat = "a broker that restarts before the znodes exist will stop serving the topic; " +
-		"if nobody needs the topic, delete it afterwards"
-	return adv.finishRollForward().withCaveat(caveat)
+	return adv.finishRollForward().withCaveat(
+		"a broker that restarts before the znodes exist will stop serving the topic",
+		"if nobody needs the topic, delete it afterwards")
 }
 
 func findZombieBroker(r *finder) {

@@ -75,7 +75,7 @@ func (p *whyPage) addRemedyInFull(sign string, lines whyLines) {
 
 // remedyStyle returns the style for a remedy's text. It is green only for a tested fix that gives nothing up.
 func remedyStyle(r *model.Remedy) style {
-	if r.Tested && !r.Retreat && r.Worst() == model.Harmless && r.Price == "" {
+	if r.Tested && !r.Retreat && r.Worst() == model.Harmless && len(r.Price) == 0 {
 		return good
 	}
 	return plain
