@@ -70,7 +70,7 @@ func (a *Result) checkTakeover(brokers []int32) error {
 // wouldn't be notified. A simulation can't show either problem, because its controller always works
 // and its brokers always respond.
 func (a *Result) checkControllerWorks(brokers []int32) error {
-	if doubt := a.doubtAboutController(); doubt != "" {
+	if doubt := a.doubtAboutController().String(); doubt != "" {
 		return errors.New(doubt)
 	}
 
@@ -94,14 +94,16 @@ func (a *Result) checkControllerWorks(brokers []int32) error {
 	return nil
 }
 
-// doubtAboutController describes pending work that suggests that the controller has stopped. It
-// returns "" if there is none.
-func (a *Audit) doubtAboutController() string {
+// doubtAboutController describes pending work that suggests that the controller has stopped.
+func (a *Audit) doubtAboutController() objection {
 	task, found := a.Cluster.Backlog().ControllerInDoubt()
 	if !found {
-		return ""
+		return objection{}
 	}
-	return fmt.Sprintf("the controller has not %s, so it may have stopped. See kstate why controller", task)
+	return objection{
+		summary: fmt.Sprintf("the controller has not %s, so it may have stopped", task),
+		details: ". See kstate why controller",
+	}
 }
 
 // checkFactsWereRead returns an error if any of the required facts couldn't be read. It also returns

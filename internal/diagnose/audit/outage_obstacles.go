@@ -3,6 +3,7 @@ package audit
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"sync"
 
 	"kstate/internal/cluster/state"
@@ -10,45 +11,66 @@ import (
 	"kstate/model"
 )
 
+// An objection is a reason not to stop some brokers. The zero value means that there is none.
+type objection struct {
+	summary string // one clause, short enough for a remedy to quote
+	details string // the rest of the text, including the punctuation that follows summary
+}
+
+func (o objection) String() string { return o.summary + o.details }
+
+// objectionWith returns an objection that has f's text as its details.
+func objectionWith(summary string, f *model.Finding) objection {
+	return objection{summary: summary, details: ": " + f.Text}
+}
+
+// objectionBecause returns an objection whose summary gives f's headline as the reason for an effect.
+func objectionBecause(effect string, f *model.Finding) objection {
+	headline := cmp.Or(f.Headline, f.Text)
+	return objection{summary: effect + ", because " + headline, details: strings.TrimPrefix(f.Text, headline)}
+}
+
 // failoverObstacle returns the reason why the cluster wouldn't fail over properly if the given live
-// brokers stopped, regardless of their partitions. It returns "" if there is none.
-func (a *Result) failoverObstacle(brokers []int32) string {
+// brokers stopped, regardless of their partitions.
+func (a *Result) failoverObstacle(brokers []int32) objection {
 	wouldStop := func(id int32) bool { return slices.Contains(brokers, id) }
 
 	// The controller must be working, and must notice that the brokers are gone.
 	if f := rules.First(a.Findings, rules.ControllerOutOfAction...); f != nil {
-		return "no new leaders would be elected, because " + f.Text + a.nextStepForController(f)
+		o := objectionBecause("no new leaders would be elected", f)
+		o.details += a.nextStepForController(f)
+		return o
 	}
 	for _, f := range a.Findings {
 		if f.Kind == rules.BrokerZnodePersistent && wouldStop(*f.Broker) {
-			return "the controller wouldn't notice, because " + f.Text
+			return objectionBecause("the controller wouldn't notice", &f)
 		}
 	}
 
 	// The remaining brokers must be able to take over.
 	for _, f := range a.Findings {
 		if f.Is(rules.BrokerOutOfAction...) && !wouldStop(*f.Broker) {
-			return "another broker is already in trouble: " + f.Text
+			return objectionWith("another broker is already in trouble", &f)
 		}
 		if f.Is(rules.FollowerNotFetching, rules.ISRNotExpanding) && connectionRemains(f.Brokers, brokers) {
-			return "the brokers that would take over are not replicating properly: " + f.Text
+			return objectionWith("the brokers that would take over are not replicating properly", &f)
 		}
 	}
 	for _, f := range a.Findings {
 		isrIsUnreliable := f.Is(rules.StateDiffers, rules.HighWatermarkStuck, rules.LeaderNotServing)
 		if isrIsUnreliable && (f.Broker == nil || !wouldStop(*f.Broker)) {
-			return "ZooKeeper does not show which replicas are in sync: " + f.Text
+			return objectionWith("ZooKeeper does not show which replicas are in sync", &f)
 		}
 	}
 	if len(model.Without(a.Cluster.View().LiveOrShuttingDown(), brokers)) == 0 {
-		return "no other broker is up"
+		return objection{summary: "no other broker is up"}
 	}
 
 	// If the controller stops too, its successor must not make things worse.
 	if f := rules.First(a.Findings, rules.HarmByNextController...); f != nil && wouldStop(a.Cluster.Controller().ID) {
-		return "the resulting controller failover would do harm: " + f.Text
+		return objectionWith("the resulting controller failover would do harm", f)
 	}
-	return ""
+	return objection{}
 }
 
 // nextStepForController returns a sentence to append to f, a finding that the controller is out of
@@ -88,6 +110,6 @@ func (a *Audit) objectionToStop(facts rules.Facts) func(id int32) string {
 		if a.Cluster.Pasted() || a.Cluster.CheckFacts(state.ZooKeeperMode) != nil {
 			return ""
 		}
-		return cmp.Or(separateResult().failoverObstacle([]int32{id}), a.doubtAboutController())
+		return cmp.Or(separateResult().failoverObstacle([]int32{id}), a.doubtAboutController()).summary
 	}
 }

@@ -93,8 +93,8 @@ type Facts struct {
 	Written func(path string) int64
 	Created func(path string) int64
 
-	// ObjectionToStop returns the reason that kstate check --if-down rejects stopping a broker
-	// regardless of its partitions, or "" if there is none.
+	// ObjectionToStop says in one clause why kstate check --if-down rejects stopping a broker
+	// regardless of its partitions. It returns "" if there is no such reason.
 	ObjectionToStop func(id int32) string
 
 	// Only the dashboard knows these.

@@ -3,7 +3,6 @@ package rules
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -126,16 +125,13 @@ func (adv *adviser) WithCostOfStops(p Plan) Plan {
 		p = p.withCaveat(caveat)
 	}
 
-	// A plan that still looks harmless must not contradict "kstate check --if-down". Quote the first
-	// clause of any objection that the command would raise.
+	// A plan that still looks harmless must not contradict "kstate check --if-down".
 	id, objection := adv.objectionToStop(p)
 	if objection == "" || p.harm != model.Harmless {
 		return p
 	}
-	headline, _, _ := strings.Cut(objection, ": ")
-	headline, _, _ = strings.Cut(headline, ". ")
 	return p.withSideEffect(model.HarmsWrites, fmt.Sprintf(
-		"writes may fail until broker %d is back (kstate check --if-down %[1]d warns that %s)", id, headline))
+		"writes may fail until broker %d is back (kstate check --if-down %[1]d warns that %s)", id, objection))
 }
 
 // objectionToStop checks whether p's first change stops a broker that isn't safe to stop. If so, it
