@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"kstate/internal/util/userfile"
 )
 
 // Kafka's container images generate server.properties from environment variables such as
@@ -96,9 +98,15 @@ func (p Properties) Processes() ([]Process, error) {
 		return []Process{p.asProcess()}, nil
 	}
 
-	containers, err := containersInYAML(p.text)
+	// Unlike a properties file, a manifest or the output of env is in UTF-8.
+	text, err := userfile.Decode(p.saved)
+	if err != nil {
+		return nil, err
+	}
+
+	containers, err := containersInYAML(text)
 	if err == nil && containers == nil { // it is not YAML, or YAML without a container
-		containers, err = containerInLines(p.text)
+		containers, err = containerInLines(text)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%w. %s", err, GiveSettings)

@@ -2,11 +2,14 @@ package config
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"kstate/internal/util/userfile"
 )
 
-// A EncodingProblem describes an encoding problem in a properties file, such as a byte order mark or a
+// An EncodingProblem describes an encoding problem in a properties file, such as a byte order mark or a
 // no-break space. kstate tolerates these, but Kafka would misread the line. Java treats each byte
 // as a character and accepts only spaces, tabs and form feeds as white space.
 type EncodingProblem struct {
@@ -29,12 +32,29 @@ var invisibles = []struct{ bytes, name string }{
 	{latin1NoBreakSpace, "a no-break space"},
 }
 
+// pastedCharacters come with text from a web page or a chat, and are then saved in UTF-8.
+const pastedCharacters = "\u00a0\u202f\u2003\u3000“”„‘’"
+
+// restorePasted restores the pastedCharacters in text that was read as ISO 8859-1. Otherwise such a
+// space would silently become part of a name, and no message could point out such a quote. It also
+// removes the byte order marks of concatenated files.
+func restorePasted(text string) string {
+	const misreadByteOrderMark = "ï»¿"
+	text = strings.ReplaceAll(text, "\n"+misreadByteOrderMark, "\n")
+
+	for _, char := range strings.Split(pastedCharacters, "") {
+		misread, _ := userfile.DecodeLatin1([]byte(char))
+		text = strings.ReplaceAll(text, misread, char)
+	}
+	return text
+}
+
 var lineEnd = regexp.MustCompile(`\r\n?|\n`)
 
 // findEncodingProblems returns the problems in the undecoded bytes of a file, at most one per line.
 func findEncodingProblems(raw []byte) []EncodingProblem {
-	// NUL bytes indicate UTF-16, unless they only pad the end of the file.
-	if strings.Contains(strings.TrimRight(string(raw), "\x00"), "\x00") {
+	// NUL bytes indicate UTF-16.
+	if slices.Contains(raw, 0) {
 		return []EncodingProblem{{What: "UTF-16"}}
 	}
 

@@ -10,17 +10,23 @@ import (
 	"unicode/utf16"
 	"unicode/utf8"
 
+	"kstate/internal/util/limit"
 	"kstate/internal/util/userfile"
 )
 
 // ReadProperties parses a Java properties file, whose lines have the form KEY=VALUE, KEY:VALUE or
 // KEY VALUE. Comments begin with # or !. A trailing backslash continues a line, and \t, \n, \r, \f
-// and \uXXXX are escape sequences. If a key is repeated, the last value wins. Unlike Java,
-// ReadProperties detects the file's encoding.
+// and \uXXXX are escape sequences. If a key is repeated, the last value wins. The text must be
+// UTF-8, which is how Kafka's FileConfigProvider reads it.
 //
-// Java: java.util.Properties.load.
+// Java: java.util.Properties.load(Reader).
 func ReadProperties(r io.Reader) (map[string]string, error) {
-	p, err := ParseProperties(userfile.Stream("", r))
+	text, err := userfile.Read(userfile.Stream("", r), limit.SmallFile)
+	if err != nil {
+		return nil, err
+	}
+
+	p, err := parsePropertiesText(text)
 	return p.Values, err
 }
 
@@ -31,7 +37,9 @@ type Properties struct {
 	ContinuedLines   []ContinuedLine
 	EncodingProblems []EncodingProblem
 
-	text string // the whole file, which Processes examines in case it has another format
+	// Processes examines the whole file, in case it has another format.
+	text  string
+	saved []byte // before decoding
 }
 
 // A ContinuedLine is a line that looks like a setting but was parsed as a continuation of the previous
@@ -42,14 +50,28 @@ type ContinuedLine struct {
 }
 
 // ParseProperties is like ReadProperties but also records line numbers and any lines that are
-// probably mistakes (see ContinuedLines and EncodingProblems).
+// probably mistakes (see ContinuedLines and EncodingProblems). It reads the file as ISO 8859-1, as
+// Kafka's brokers and tools do, unless a byte order mark says otherwise.
+//
+// Java: java.util.Properties.load(InputStream).
 func ParseProperties(file userfile.Source) (Properties, error) {
-	text, raw, err := userfile.ReadAsSaved(file)
+	saved, err := userfile.ReadAsSaved(file)
+	if err != nil {
+		return Properties{}, err
+	}
+	text, err := userfile.DecodeLatin1(saved)
 	if err != nil {
 		return Properties{}, err
 	}
 
-	p := Properties{Values: map[string]string{}, Lines: map[string]int{}, EncodingProblems: findEncodingProblems(raw), text: text}
+	p, err := parsePropertiesText(restorePasted(text))
+	p.saved = saved
+	p.EncodingProblems = findEncodingProblems(saved)
+	return p, err
+}
+
+func parsePropertiesText(text string) (Properties, error) {
+	p := Properties{Values: map[string]string{}, Lines: map[string]int{}, text: text}
 	lines := strings.Split(text, "\n")
 	for i := 0; i < len(lines); i++ {
 		line := strings.TrimLeftFunc(lines[i], unicode.IsSpace)

@@ -129,6 +129,32 @@ func TestParsePropertiesReportsEncodingProblems(t *testing.T) {
 	}
 }
 
+// A password must come out as Kafka reads it, but what comes with a paste must stay recognizable.
+func TestParsePropertiesDecodesAsKafkaDoes(t *testing.T) {
+	tests := []struct{ name, text, want string }{
+		{"ISO 8859-1", "a=p\xe4ss", "päss"},
+		{"UTF-8", "a=päss", "pÃ¤ss"},
+		{"UTF-8 with a byte order mark", "\ufeffa=päss", "päss"},
+		{"concatenated files", "b=2\n\ufeffa=1", "1"},
+		{"pasted spaces and quotes", "\u00a0a\u202f=“x”", "“x”"},
+	}
+	for _, tt := range tests {
+		checkEqual(t, tt.name, mustParseProperties(t, tt.text).Values["a"], tt.want)
+	}
+}
+
+// As ISO 8859-1, the dash would include a control character, which YAML forbids.
+func TestProcessesReadsManifestAsUTF8(t *testing.T) {
+	const compose = "services:\n  kafka: # the broker — only one\n    environment:\n      KAFKA_BROKER_RACK: zürich\n"
+
+	processes, err := mustParseProperties(t, compose).Processes()
+
+	if err != nil || len(processes) != 1 {
+		t.Fatalf("got %v, %v; want one process", processes, err)
+	}
+	checkEqual(t, "rack", processes[0].Values["broker.rack"], "zürich")
+}
+
 // These texts parse as properties, but give wrong values. The error must name the tool that printed them.
 func TestProcessesRejectsLookalikesOfProperties(t *testing.T) {
 	tests := []struct{ tool, text string }{

@@ -104,7 +104,7 @@ func TestUpdateRejectsInvalidFileAndLeavesItAlone(t *testing.T) {
 		{"second document", withContexts(`{}`) + " {}", "line 1 is not valid JSON"},
 		{"newer version", `{"version": 2, "clusters": []}`, `"version" is 2, but this kstate reads version 1`},
 		{"array", `[]`, "must be an object"},
-		{"binary", "ab\x00c", "not a text file"},
+		{"binary", "ab\x00c", "NUL bytes"},
 		{"unknown field", withContexts(`{"a": {"readonly": true}}`), `unknown field "readonly"`},
 		{"wrong type", withContexts(`{"a": {"read_only": "hush"}}`), "read_only must be true or false"},
 		{"repeated field", withContexts(`{"a": {"read_only": true, "READ_ONLY": false}}`), `"READ_ONLY" appears twice`},

@@ -26,7 +26,7 @@ type pemBlock struct {
 
 // findPEMBlocks returns the blocks in data whose kind ends with kindSuffix.
 func findPEMBlocks(data []byte, kindSuffix string) ([]pemBlock, error) {
-	text, err := userfile.Decode(data)
+	text, err := userfile.DecodeLatin1(data) // the blocks are ASCII, and comments may be in any encoding
 	if err != nil {
 		return nil, errors.New("it is not a store in JKS, PKCS12 or PEM")
 	}

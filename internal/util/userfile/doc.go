@@ -2,7 +2,7 @@
 // by content rather than by file name and streams its input, so it also works with pipes. It
 // transparently handles:
 //   - compression and archives: gzip, bzip2, zstd, snappy-java, zip and tar, which may be nested
-//   - encodings: UTF-8, UTF-16, UTF-32 and ISO 8859-1, with or without a byte order mark
+//   - encodings: UTF-8, and UTF-16 with a byte order mark; for ISO 8859-1, see [DecodeLatin1]
 //   - any platform's line endings, and terminal colour codes
 //
 // A [Source] is a path or a stream. The function to call depends on the kind of input:

@@ -3,6 +3,9 @@ package userfile
 import (
 	"bufio"
 	"bytes"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // A Format is a file's type, as detected from its first bytes.
@@ -64,7 +67,7 @@ var signatures = []struct {
 	{format: "LZ4", magic: lz4Magic},
 }
 
-// headSize is how many bytes at the start of a file determine its format and encoding.
+// headSize is how many bytes at the start of a file determine its format.
 const headSize = 512
 
 // peekHead returns up to headSize bytes without consuming them. It ignores errors, because a walk's
@@ -92,9 +95,7 @@ func formatOf(head []byte) Format {
 // isBinary reports whether head has several control characters that don't occur in text. Zeros
 // don't count, because logrotate's copytruncate leaves them at the beginning of a log.
 func isBinary(head []byte) bool {
-	if wide := wideEncoding(head); wide != nil {
-		head, _ = wide.NewDecoder().Bytes(head)
-	}
+	head, _, _ = transform.Bytes(unicode.BOMOverride(transform.Nop), head)
 
 	const tolerated = 2
 	controls := 0

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/text/transform"
+
 	"kstate/internal/util/limit"
 )
 
@@ -22,7 +24,7 @@ func Parse[T any](s Source, maxSize limit.Limit, parse func(io.Reader) (T, error
 			return result, err
 		}
 
-		in := &boundedReader{in: newTextReader(f.in, zerosRefused), maxBytes: maxSize}
+		in := &boundedReader{in: newTextReader(f.in, transform.Nop, refuseFlaws), maxBytes: maxSize}
 		result, err = parse(in)
 		if in.err != nil {
 			return result, in.err
@@ -40,18 +42,14 @@ func Read(s Source, maxSize limit.Limit) (string, error) {
 	})
 }
 
-// ReadAsSaved returns the text of a small file along with the bytes that it was decoded from.
-func ReadAsSaved(s Source) (text string, saved []byte, err error) {
-	saved, err = readSingle(s, func(f *File) ([]byte, error) {
+// ReadAsSaved returns the unpacked bytes of a small text file, for a caller that decodes them itself.
+func ReadAsSaved(s Source) ([]byte, error) {
+	return readSingle(s, func(f *File) ([]byte, error) {
 		if err := f.NotText(); err != nil {
 			return nil, err
 		}
 		return io.ReadAll(&boundedReader{in: f, maxBytes: limit.SmallFile})
 	})
-	if err == nil {
-		text, err = Decode(saved)
-	}
-	return text, saved, err
 }
 
 // ReadFile returns the text of the named file, which must not exceed limit.SmallFile.

@@ -3,37 +3,46 @@ package userfile
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"errors"
+	"fmt"
 	"io"
+	"slices"
 	"strings"
+	"unicode/utf8"
 
-	"golang.org/x/text/encoding"
+	"github.com/charmbracelet/x/ansi"
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/encoding/unicode/utf32"
 	"golang.org/x/text/transform"
 
 	"kstate/internal/util/limit"
 )
 
+const (
+	escape        = '\x1b'
+	dosEOF        = '\x1a' // Ctrl-Z, which ends a text file under DOS
+	byteOrderMark = "\ufeff"
+	replacement   = "\ufffd" // stands for bytes that can't be decoded
+)
+
 var (
-	errNotText = errors.New("it is not a text file in UTF-8 or UTF-16")
-	errOddSize = errors.New("it is in UTF-16, but cut off or mixed with another encoding: save it as UTF-8")
+	errNotText = errors.New("it is not a text file, or it has an unusual encoding: save it as UTF-8")
+	errZeros   = errors.New("it has NUL bytes, as text in UTF-16 or UTF-32 does: save it as UTF-8")
+	errCutOff  = errors.New("it is cut off within a character, or mixes encodings: save it as UTF-8")
 )
 
 // Decode converts data, such as the result of [ReadBytes], to text in the same way as [ReadFile].
-func Decode(data []byte) (string, error) {
-	return Read(Stream("", bytes.NewReader(data)), limit.SmallFile)
+func Decode(data []byte) (string, error) { return decode(data, transform.Nop) }
+
+// DecodeLatin1 is like [Decode], but takes data without a byte order mark for ISO 8859-1.
+func DecodeLatin1(data []byte) (string, error) {
+	return decode(data, charmap.ISO8859_1.NewDecoder())
 }
 
-// Plain normalizes line endings and removes terminal escape sequences and NUL bytes, as is done for
-// log files. It is meant for embedded text, such as a log line in a JSON string.
-func Plain(text string) string {
-	if !strings.ContainsAny(text, "\r\x1b\x00") {
-		return text
-	}
-	plain, _, _ := transform.String(newCleaner(zerosDropped), text) // it fails only past limit.Line
-	return plain
+func decode(data []byte, unmarked transform.Transformer) (string, error) {
+	text, err := io.ReadAll(newTextReader(bytes.NewReader(data), unmarked, refuseFlaws))
+	return string(text), err
 }
 
 // Latin1 encodes text as ISO 8859-1. If text has characters outside that character set, ok is false.
@@ -42,101 +51,160 @@ func Latin1(text string) (data []byte, ok bool) {
 	return data, err == nil
 }
 
-// newTextReader returns a reader that converts in to UTF-8 and cleans it up (see cleaner).
-func newTextReader(in *bufio.Reader, zeros zeroRule) io.Reader {
-	var r io.Reader = in
-	if wide := wideEncoding(peekHead(in)); wide != nil {
-		r = transform.NewReader(&evenReader{in: in}, wide.NewDecoder())
+// Plain normalizes line endings and removes terminal escape sequences and NUL bytes, as is done for
+// log files. It is meant for embedded text, such as a log line in a JSON string.
+func Plain(text string) string {
+	text = strings.Trim(text, "\x00") // much faster than ReplaceAll for a long run
+	text = strings.ReplaceAll(text, "\x00", "")
+	text = strings.ReplaceAll(text, string(dosEOF), "")
+	text = strings.ToValidUTF8(text, replacement)
+
+	// Strip each line by itself, so that a sequence without an end can't swallow the following lines.
+	if strings.ContainsRune(text, escape) {
+		lines := strings.Split(text, "\n")
+		for i, line := range lines {
+			lines[i] = ansi.Strip(line)
+		}
+		text = strings.ToValidUTF8(strings.Join(lines, "\n"), "") // a sequence can end within a character
 	}
-	return transform.NewReader(r, newCleaner(zeros))
+
+	// The first of these is in a file that was converted to Windows line endings twice.
+	for _, ending := range []string{"\r\r\n", "\r\n", "\r"} {
+		text = strings.ReplaceAll(text, ending, "\n")
+	}
+
+	// Concatenated files have marks on later lines.
+	return strings.ReplaceAll(text, "\n"+byteOrderMark, "\n")
 }
 
-// wideEncoding returns the variant of UTF-16 or UTF-32 that head is in, or nil if it is in neither.
-func wideEncoding(head []byte) encoding.Encoding {
-	// UTF-16 without a byte order mark is recognized by the zero halves of its first two characters.
-	looksLittleEndian := len(head) >= 4 && head[0] != 0 && head[1] == 0 && head[2] != 0 && head[3] == 0
-	looksBigEndian := len(head) >= 4 && head[0] == 0 && head[1] != 0 && head[2] == 0 && head[3] != 0
+// A flawPolicy says what a textReader does about NUL bytes and invalid UTF-8.
+type flawPolicy uint8
 
-	hasMark := func(mark string) bool { return bytes.HasPrefix(head, []byte(mark)) }
-	switch {
-	case hasMark("\xff\xfe\x00\x00"):
-		return utf32.UTF32(utf32.LittleEndian, utf32.IgnoreBOM)
-	case hasMark("\x00\x00\xfe\xff"):
-		return utf32.UTF32(utf32.BigEndian, utf32.IgnoreBOM)
-	case hasMark("\xff\xfe") || looksLittleEndian:
-		return unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM)
-	case hasMark("\xfe\xff") || looksBigEndian:
-		return unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM)
+const (
+	refuseFlaws flawPolicy = iota
+	repairFlaws            // for logs, in which a crash or a rotation can leave zeros
+)
+
+// A textReader decodes a file to UTF-8, and cleans it up with Plain, a few lines at a time.
+type textReader struct {
+	pieces *bufio.Scanner // see splitPieces
+	policy flawPolicy
+	unread []byte // the rest of the current piece, cleaned up
+
+	linesBefore  int   // the number of lines before the next piece
+	withinLine   bool  // the next piece continues a line
+	endsBadly    bool  // the text so far ends with an undecodable character
+	droppedBytes int64 // the size of the latest run of pieces of which nothing was left
+}
+
+// newTextReader returns a reader for the text of in. A byte order mark selects UTF-8 or UTF-16. Any
+// other file goes through unmarked, which is transform.Nop for UTF-8.
+func newTextReader(in io.Reader, unmarked transform.Transformer, policy flawPolicy) io.Reader {
+	pieces := bufio.NewScanner(transform.NewReader(in, unicode.BOMOverride(unmarked)))
+	pieces.Split(splitPieces)
+	return &textReader{pieces: pieces, policy: policy}
+}
+
+func (r *textReader) Read(p []byte) (int, error) {
+	for len(r.unread) == 0 {
+		if err := r.nextPiece(); err != nil {
+			return 0, err
+		}
+	}
+
+	n := copy(p, r.unread)
+	r.unread = r.unread[n:]
+	return n, nil
+}
+
+func (r *textReader) nextPiece() error {
+	if !r.pieces.Scan() {
+		if r.endsBadly {
+			return cmp.Or(r.pieces.Err(), errCutOff)
+		}
+		return cmp.Or(r.pieces.Err(), io.EOF)
+	}
+
+	piece := r.pieces.Bytes()
+	if r.policy == refuseFlaws {
+		if err := r.checkEncoding(piece); err != nil {
+			return err
+		}
+	}
+
+	r.unread = piece
+	if !isPlain(piece) {
+		r.unread = []byte(Plain(string(piece)))
+	}
+	if !r.withinLine {
+		r.unread = bytes.TrimPrefix(r.unread, []byte(byteOrderMark))
+	}
+	r.withinLine = !bytes.HasSuffix(piece, []byte("\n"))
+	r.endsBadly = bytes.HasSuffix(piece, []byte(replacement))
+
+	// A run of zeros is a line too, although no caller gets to see it.
+	r.droppedBytes += int64(len(piece))
+	if len(r.unread) > 0 {
+		r.droppedBytes = 0
+	}
+	return limit.Line.Check(r.droppedBytes)
+}
+
+// checkEncoding returns an error if piece has a NUL byte or invalid UTF-8.
+func (r *textReader) checkEncoding(piece []byte) error {
+	if bytes.IndexByte(piece, 0) >= 0 {
+		return errZeros
+	}
+
+	for line := range bytes.Lines(piece) {
+		if !utf8.Valid(line) {
+			return fmt.Errorf("it has another encoding than UTF-8 in line %d: save it as UTF-8", r.linesBefore+1)
+		}
+		if bytes.HasSuffix(line, []byte("\n")) {
+			r.linesBefore++
+		}
 	}
 	return nil
 }
 
-// An evenReader returns an error at EOF if it has read an odd number of bytes, which is invalid for
-// UTF-16 and UTF-32.
-type evenReader struct {
-	in io.Reader
-	n  int
+// isPlain reports whether Plain would surely leave text as it is. That saves copying most of a log.
+func isPlain(text []byte) bool {
+	suspects := []byte{0, dosEOF, escape, '\r', byteOrderMark[0]}
+	occurs := func(b byte) bool { return bytes.IndexByte(text, b) >= 0 }
+	return !slices.ContainsFunc(suspects, occurs) && utf8.Valid(text)
 }
 
-func (r *evenReader) Read(p []byte) (int, error) {
-	n, err := r.in.Read(p)
-	r.n += n
-	if err == io.EOF && r.n%2 == 1 {
-		err = errOddSize
-	}
-	return n, err
-}
+// longLineBytes is the length from which splitPieces cuts a line, so that none has to fit in memory.
+const longLineBytes = 4096
 
-// Lines reads a text file line by line.
-type Lines struct {
-	Number  int  // the number of the line that Next returned last, starting at 1
-	Unended bool // that line ended at the end of the file, without a line ending
-
-	in       *bufio.Reader
-	keep     int    // the most bytes of a line that Next returns
-	longLine []byte // reused for lines that don't fit in the buffer of in
-}
-
-// Lines returns a line reader for the log file f. Lines longer than keep bytes are truncated.
-func (f *File) Lines(keep int) *Lines {
-	return &Lines{in: bufio.NewReader(newTextReader(f.in, zerosDropped)), keep: keep}
-}
-
-// Next returns the next line without its line ending, or io.EOF after the last line. The slice is
-// valid only until the next call. A partial line that is cut short by a read error is not returned.
-func (l *Lines) Next() ([]byte, error) {
-	line, err := l.in.ReadSlice('\n')
-	if err == bufio.ErrBufferFull {
-		line, err = l.readLongLine(line)
-	}
-	unended := err == io.EOF && len(line) > 0
-	if err != nil && !unended {
-		return nil, err
+// splitPieces is a bufio.SplitFunc for pieces of text that can be cleaned up independently. A piece
+// is some whole lines, or a part of a long line.
+func splitPieces(data []byte, atEOF bool) (advance int, piece []byte, err error) {
+	end := bytes.LastIndexByte(data, '\n') + 1
+	switch {
+	case atEOF:
+		end = len(data)
+	case end == 0 && len(data) >= longLineBytes:
+		end = cutInLongLine(data)
 	}
 
-	l.Number++
-	l.Unended = unended
-	line = line[:min(len(line), l.keep)]
-	return bytes.TrimSuffix(line, []byte{'\n'}), nil
+	if end == 0 {
+		return 0, nil, nil
+	}
+	return end, data[:end], nil
 }
 
-// readLongLine reads the rest of the line that begins with start, and returns the line. It stops
-// storing the line once it has l.keep bytes.
-func (l *Lines) readLongLine(start []byte) ([]byte, error) {
-	l.longLine = append(l.longLine[:0], start...)
-	size := len(start)
-	for {
-		piece, err := l.in.ReadSlice('\n')
-		size += len(piece)
-		if err := limit.Line.Check(int64(size)); err != nil {
-			return nil, err
-		}
+// cutInLongLine returns an offset in line that is not within an escape sequence, a character or a
+// line ending.
+func cutInLongLine(line []byte) int {
+	if lastEscape := bytes.LastIndexByte(line, escape); lastEscape > 0 {
+		return lastEscape
+	}
 
-		if len(l.longLine) < l.keep {
-			l.longLine = append(l.longLine, piece...)
-		}
-		if err != bufio.ErrBufferFull {
-			return l.longLine, err
+	for end := len(line) - 1; end > 0; end-- {
+		if utf8.RuneStart(line[end]) && line[end-1] != '\r' {
+			return end
 		}
 	}
+	return len(line)
 }

@@ -2,6 +2,8 @@ package userfile
 
 import (
 	"encoding/binary"
+	"io"
+	"slices"
 	"strings"
 	"testing"
 	"unicode/utf16"
@@ -17,63 +19,99 @@ func encodeUTF16(order binary.AppendByteOrder, text string) string {
 	return string(data)
 }
 
-// Editors, terminals and transfers change how a text is stored. Decode must undo those changes.
-func TestDecodeNormalizesText(t *testing.T) {
+// Editors, terminals and transfers change how a text is stored. Read must undo those changes.
+func TestReadNormalizesText(t *testing.T) {
 	const want = "a=päss\nb=2\n"
 	windows := strings.ReplaceAll(want, "\n", "\r\n")
 	tests := map[string]string{
-		"clean":                want,
-		"CRLF":                 windows,
-		"CR":                   strings.ReplaceAll(want, "\n", "\r"),
-		"byte order mark":      "\ufeff" + windows,
-		"two files with BOMs":  "\ufeffa=päss\n\ufeffb=2\n",
-		"ISO 8859-1":           "a=p\xe4ss\nb=2\n",
-		"UTF-16":               encodeUTF16(binary.LittleEndian, "\ufeff"+windows),
-		"UTF-16, big-endian":   encodeUTF16(binary.BigEndian, "\ufeff"+want),
-		"UTF-16 without a BOM": encodeUTF16(binary.LittleEndian, want),
-		"converted twice":      strings.ReplaceAll(want, "\n", "\r\r\n"),
-		"terminal escapes":     "\x1b]0;title\a\x1b[01;31m\x1b[Ka\x1b(B\x1b[m=päss\nb=2\x1b[0m\n",
-		"Ctrl-Z":               want + "\x1a",
+		"clean":               want,
+		"CRLF":                windows,
+		"CR":                  strings.ReplaceAll(want, "\n", "\r"),
+		"byte order mark":     "\ufeff" + windows,
+		"two files with BOMs": "\ufeffa=päss\n\ufeffb=2\n",
+		"UTF-16":              encodeUTF16(binary.LittleEndian, "\ufeff"+windows),
+		"UTF-16, big-endian":  encodeUTF16(binary.BigEndian, "\ufeff"+want),
+		"converted twice":     strings.ReplaceAll(want, "\n", "\r\r\n"),
+		"terminal escapes":    "\x1b]0;title\a\x1b[01;31m\x1b[Ka\x1b(B\x1b[m=päss\nb=2\x1b[0m\n",
+		"unended escape":      "a=päss\x1b]0;title\nb=2\n",
+		"Ctrl-Z":              want + "\x1a",
 	}
 	for name, saved := range tests {
-		if got, err := Decode([]byte(saved)); err != nil || got != want {
+		if got, err := Read(streamOf(saved), limit.SmallFile); err != nil || got != want {
 			t.Errorf("%s: got %q, %v; want %q", name, got, err, want)
 		}
 	}
 }
 
 // The file may hold a password, so the error must not quote it.
-func TestDecodeRejectsBadDataWithoutQuotingIt(t *testing.T) {
+func TestReadRejectsBadDataWithoutQuotingIt(t *testing.T) {
 	const secret = "hush"
 	tests := []struct{ data, wantErr string }{
-		{"a\x00\x00" + secret, "not a text file"},
+		{"\x01\x02\x03" + secret, "not a text file"},
+		{"a\x00\x00" + secret, "NUL bytes"},
+		{encodeUTF16(binary.LittleEndian, secret), "save it as UTF-8"},
+		{"\xff\xfe\x00\x00a\x00\x00\x00", "save it as UTF-8"}, // UTF-32
+		{"a=1\nb=\xe4" + secret, "in line 2: save it as UTF-8"},
+		{"\ufeff" + strings.Repeat("a=1\n", 5000) + "b=\xe4" + secret, "in line 5001: save it as UTF-8"},
 		{encodeUTF16(binary.LittleEndian, "\ufeff"+secret) + "x", "cut off"},
 		{strings.Repeat(secret, int(limit.SmallFile.Max)/len(secret)+1), "too large"},
 	}
 	for _, tt := range tests {
-		_, err := Decode([]byte(tt.data))
+		_, err := Read(streamOf(tt.data), limit.SmallFile)
 		if err == nil || !strings.Contains(err.Error(), tt.wantErr) {
-			t.Errorf("Decode(%.40q): got error %v, want one that contains %q", tt.data, err, tt.wantErr)
+			t.Errorf("Read(%.40q): got error %v, want one that contains %q", tt.data, err, tt.wantErr)
 		} else if strings.Contains(err.Error(), secret) {
 			t.Errorf("the error quotes the data: %v", err)
 		}
 	}
 }
 
-// plainRun must agree with isPlain for every byte value, at many positions in a plain text.
-func TestPlainRunEndsAtFirstOtherByte(t *testing.T) {
-	for value := range 256 {
-		for position := range 40 {
-			text := []byte("some words\tand\nmore of them, in two lines, to the end")
-			text[position] = byte(value)
-
-			want := len(text)
-			if !isPlain(byte(value)) {
-				want = position
-			}
-			if got := plainRun(text); got != want {
-				t.Fatalf("plainRun(%q) = %d, want %d", text, got, want)
-			}
+func TestDecodeLatin1ObeysByteOrderMark(t *testing.T) {
+	const want = "a=päss\n"
+	for _, saved := range []string{"a=p\xe4ss\r\n", "\ufeff" + want, encodeUTF16(binary.BigEndian, "\ufeff"+want)} {
+		if got, err := DecodeLatin1([]byte(saved)); err != nil || got != want {
+			t.Errorf("DecodeLatin1(%q) = %q, %v; want %q", saved, got, err, want)
 		}
 	}
+}
+
+// A long line is cleaned up in pieces. The result must not depend on where they are cut.
+func TestLongLineIsCutSafely(t *testing.T) {
+	const saved, want = "€\x1b[01;31m\ufeff😀\r\r\nb", "€\ufeff😀\nb"
+	for length := longLineBytes - len(saved); length <= longLineBytes; length++ {
+		start := strings.Repeat("a", length)
+
+		got, err := Decode([]byte(start + saved))
+
+		if err != nil || got != start+want {
+			t.Errorf("after %d bytes: got %q, %v; want %q", length, strings.TrimLeft(got, "a"), err, want)
+		}
+	}
+}
+
+// A log is still worth reading if a crash or a client has put other bytes into it.
+func TestLinesKeepGoingAfterFlaws(t *testing.T) {
+	log := strings.Repeat("\x00", 10_000) + "one\r\nt\xe4o\nth\x00\x00ree\xc3"
+	want := []string{"one", "t\ufffdo", "three\ufffd"}
+
+	got, err := readLines(log)
+
+	if err != io.EOF || !slices.Equal(got, want) {
+		t.Errorf("got %q, %v; want %q", got, err, want)
+	}
+}
+
+// readLines returns the lines of a log, and the error that ends them.
+func readLines(log string) (all []string, err error) {
+	err = Walk(streamOf(log), func(f *File) error {
+		lines := f.Lines(100)
+		for {
+			line, err := lines.Next()
+			if err != nil {
+				return err
+			}
+			all = append(all, string(line))
+		}
+	})
+	return all, err
 }

@@ -47,10 +47,10 @@ func (w *walk) walkPart(at place, in *bufio.Reader, seekable *io.SectionReader) 
 		return false, nil
 	}
 
-	// Text in a byte-oriented encoding ends where packed data begins. Any other file takes up the
+	// Text ends where packed data begins. Any other file takes up the
 	// rest of the stream.
 	file := &File{Name: at.name, Format: format, in: in, packed: at.depth > 0, origin: at.origin, walk: w}
-	if format != Text || wideEncoding(head) != nil {
+	if format != Text {
 		return false, w.visit(file)
 	}
 	text := &textPart{in: in}

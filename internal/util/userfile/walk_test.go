@@ -138,8 +138,8 @@ func TestWalkLeavesNoTempFiles(t *testing.T) {
 
 	// A kept file can be read repeatedly after the walk.
 	for range 2 {
-		if got, err := Read(kept[0], limit.SmallFile); got != "text" {
-			t.Errorf(`Read = %q, %v; want "text"`, got, err)
+		if got, err := ReadAsSaved(kept[0]); string(got) != "text\x00\x00" {
+			t.Errorf(`ReadAsSaved = %q, %v; want "text" and two zeros`, got, err)
 		}
 	}
 
