@@ -29,10 +29,9 @@ func FuzzPackings(f *testing.F) {
 
 	f.Fuzz(func(t *testing.T, data string) {
 		userfile.Walk(stream(data), func(file *userfile.File) error {
-			// The source is named "file", so every name must begin with that or with one of its parts.
+			// The source is named "file", so every name must begin with that.
 			outermost, _, _ := strings.Cut(file.Name, "/")
-			startsInSource := outermost == "file" || strings.HasPrefix(outermost, "file (part ")
-			if !startsInSource || strings.Contains(file.Name, "/../") {
+			if outermost != "file" || strings.Contains(file.Name, "/../") {
 				t.Errorf("%q is outside its archive", file.Name)
 			}
 

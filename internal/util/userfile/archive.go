@@ -4,6 +4,7 @@ import (
 	"archive/tar"
 	"archive/zip"
 	"bufio"
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -30,9 +31,8 @@ func (w *walk) visitLink(at place) error {
 	return w.visit(&File{Name: at.name, Format: Link, in: bufio.NewReader(strings.NewReader("")), walk: w})
 }
 
-// walkTar walks the members of a tar archive, treating concatenated archives as one. more is true
-// if data in another format follows, which the caller walks as the next part of the stream.
-func (w *walk) walkTar(at place, in *bufio.Reader) (more bool, err error) {
+// walkTar walks the members of a tar archive, treating concatenated archives as one.
+func (w *walk) walkTar(at place, in *bufio.Reader) error {
 	at.origin = nil
 	blocks := &noEOFReader{in}
 	archive := tar.NewReader(blocks)
@@ -43,25 +43,25 @@ func (w *walk) walkTar(at place, in *bufio.Reader) (more bool, err error) {
 			// Reading past the padding also makes a decompressor verify its final checksum.
 			err = skipZeros(in)
 			if err == io.EOF {
-				return false, nil
+				return nil
 			}
 		}
 		if err != nil {
-			return false, w.reportError(at, damaged(tarFormat, err))
+			return w.reportError(at, damaged(tarFormat, err))
 		}
 		if err := w.countFile(); err != nil {
-			return false, err
+			return err
 		}
 
 		if atEndMarker {
 			if formatOf(peekHead(in)) != tarFormat {
-				return true, nil
+				return w.reportError(at, errMixed)
 			}
 			archive = tar.NewReader(blocks)
 			continue
 		}
 		if err := w.walkTarMember(at.member(header.Name), header, archive); err != nil {
-			return false, err
+			return err
 		}
 	}
 }
@@ -74,6 +74,21 @@ func (w *walk) walkTarMember(at place, header *tar.Header, content io.Reader) er
 		return w.visitLink(at)
 	}
 	return w.walkContent(at, &unpackLimiter{in: content, format: tarFormat, walk: w}, nil)
+}
+
+// skipZeros skips padding. It returns io.EOF if nothing else follows.
+func skipZeros(in *bufio.Reader) error {
+	for {
+		if _, err := in.Peek(1); err != nil {
+			return err
+		}
+		data, _ := in.Peek(in.Buffered())
+		rest := bytes.TrimLeft(data, "\x00")
+		in.Discard(len(data) - len(rest))
+		if len(rest) > 0 {
+			return nil
+		}
+	}
 }
 
 // A noEOFReader converts io.EOF to io.ErrUnexpectedEOF. A tar archive has its own end marker,
@@ -139,7 +154,7 @@ func areJoinedZips(data *io.SectionReader, comment string) bool {
 	)
 	var record [endRecordSize]byte
 	recordOffset := data.Size() - int64(endRecordSize+len(comment))
-	if _, err := data.ReadAt(record[:], recordOffset); err != nil || !hasPattern(record[:], zipEndMagic) {
+	if _, err := data.ReadAt(record[:], recordOffset); err != nil || !bytes.HasPrefix(record[:], []byte(zipEndMagic)) {
 		return false
 	}
 

@@ -10,20 +10,55 @@ import (
 	"io"
 	"syscall"
 
+	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/snappy"
 	"github.com/klauspost/compress/zstd"
 
 	"kstate/internal/util/limit"
 )
 
-// This file has the decompressors, except for that of gzip (see joined.go), and their errors.
+// This file has the decompressors and their errors.
 
 // decompressors holds, for each compressed format, a function that returns the decompressed stream.
 var decompressors = map[Format]func(*bufio.Reader) (io.Reader, error){
-	gzipFormat:   newGzipPart,
+	gzipFormat:   newGzipReader,
 	bzip2Format:  func(r *bufio.Reader) (io.Reader, error) { return bzip2.NewReader(r), nil },
 	zstdFormat:   newZstdReader,
 	snappyFormat: newSnappyReader,
+}
+
+// A gzipReader decompresses consecutive gzip members. Unlike gzip.Reader, it accepts the zeros with
+// which macOS's tar pads its output to a pipe.
+type gzipReader struct {
+	in     *bufio.Reader
+	member gzip.Reader
+}
+
+func newGzipReader(in *bufio.Reader) (io.Reader, error) {
+	g := &gzipReader{in: in}
+	return g, g.nextMember()
+}
+
+func (g *gzipReader) nextMember() error {
+	err := g.member.Reset(g.in)
+	g.member.Multistream(false)
+	return err
+}
+
+func (g *gzipReader) Read(p []byte) (int, error) {
+	n, err := g.member.Read(p)
+	if err != io.EOF {
+		return n, err
+	}
+	if err := skipZeros(g.in); err != nil {
+		return n, err
+	}
+
+	// Unrecognized binary data is probably a damaged member, so read it as one to report the damage.
+	if head := peekHead(g.in); head[0] == gzipMagic[0] || formatOf(head) == Binary {
+		return n, g.nextMember()
+	}
+	return n, errMixed
 }
 
 // maxZstdWindow is the largest window that the zstd command accepts by default.
@@ -46,7 +81,7 @@ type damageError struct {
 func (e *damageError) Error() string {
 	_, isSystemError := errors.AsType[syscall.Errno](e.cause)
 	switch {
-	case isSystemError:
+	case isSystemError, e.cause == errMixed:
 		return e.cause.Error()
 	case errors.Is(e.cause, io.ErrUnexpectedEOF), e.cause == io.EOF:
 		return fmt.Sprintf("its %s data is cut off", e.format)

@@ -3,6 +3,7 @@ package userfile
 import (
 	"bufio"
 	"bytes"
+	"errors"
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
@@ -85,11 +86,22 @@ func formatOf(head []byte) Format {
 		}
 	}
 
-	// A short text may be followed by a packed file, which must not make it look binary.
+	// A short text may be followed by a packed file, which deserves errMixed rather than errNotText.
 	if isBinary(head[:packedStart(head)]) {
 		return Binary
 	}
 	return Text
+}
+
+// errMixed is the error for a stream such as the output of `cat server.log server.log.1.gz`.
+var errMixed = errors.New("it joins plain and compressed files: give each separately")
+
+// packedStart returns the offset at which compressed data begins in text, or len(text) if there is none.
+func packedStart(text []byte) int {
+	for _, magic := range []string{gzipMagic, bzip2Magic, zstdMagic, zipMagic, xzMagic, lz4Magic} {
+		text, _, _ = bytes.Cut(text, []byte(magic))
+	}
+	return len(text)
 }
 
 // isBinary reports whether head has several control characters that don't occur in text. Zeros

@@ -90,6 +90,7 @@ type textReader struct {
 	pieces *bufio.Scanner // see splitPieces
 	policy flawPolicy
 	unread []byte // the rest of the current piece, cleaned up
+	err    error  // returned once unread is empty
 
 	linesBefore  int   // the number of lines before the next piece
 	withinLine   bool  // the next piece continues a line
@@ -107,9 +108,10 @@ func newTextReader(in io.Reader, unmarked transform.Transformer, policy flawPoli
 
 func (r *textReader) Read(p []byte) (int, error) {
 	for len(r.unread) == 0 {
-		if err := r.nextPiece(); err != nil {
-			return 0, err
+		if r.err != nil {
+			return 0, r.err
 		}
+		r.err = r.nextPiece()
 	}
 
 	n := copy(p, r.unread)
@@ -126,12 +128,30 @@ func (r *textReader) nextPiece() error {
 	}
 
 	piece := r.pieces.Bytes()
+	isMixed := false
+	if bytes.IndexByte(piece, 0) >= 0 || !utf8.Valid(piece) {
+		// Compressed data would pass for some damaged lines, and a whole file would be lost unnoticed.
+		textEnd := packedStart(piece)
+		isMixed = textEnd < len(piece)
+		piece = piece[:textEnd]
+	}
 	if r.policy == refuseFlaws {
 		if err := r.checkEncoding(piece); err != nil {
 			return err
 		}
 	}
 
+	if err := r.cleanUp(piece); err != nil {
+		return err
+	}
+	if isMixed {
+		return errMixed
+	}
+	return nil
+}
+
+// cleanUp sets r.unread to the plain text of piece.
+func (r *textReader) cleanUp(piece []byte) error {
 	r.unread = piece
 	if !isPlain(piece) {
 		r.unread = []byte(Plain(string(piece)))

@@ -101,6 +101,27 @@ func TestLinesKeepGoingAfterFlaws(t *testing.T) {
 	}
 }
 
+// A log tolerates other bytes, but must not skip a whole compressed file as if it were some of them.
+func TestLinesEndAtCompressedData(t *testing.T) {
+	packedFiles := map[string]string{
+		"gzip":  gzipped("b\n"),
+		"zip":   zipped("x", "b\n"),
+		"zstd":  zstdPrefix + "b",
+		"bzip2": "BZh9" + bzip2Magic + "\xf1\x80",
+		"xz":    xzMagic,
+	}
+	for name, packed := range packedFiles {
+		// In the longer log, the signature spans two buffers.
+		for _, lineCount := range []int{1, 16<<10 - 1} {
+			got, err := readLines(strings.Repeat("a\n", lineCount) + packed)
+
+			if err != errMixed || len(got) != lineCount {
+				t.Errorf("%s: got %d lines and error %v; want %d and errMixed", name, len(got), err, lineCount)
+			}
+		}
+	}
+}
+
 // readLines returns the lines of a log, and the error that ends them.
 func readLines(log string) (all []string, err error) {
 	err = Walk(streamOf(log), func(f *File) error {

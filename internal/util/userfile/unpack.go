@@ -8,12 +8,11 @@ import (
 )
 
 // This file is the half of Walk that looks inside a file or stream. "Packed" means compressed or
-// archived. A stream may consist of several files that were concatenated, which are called its
-// parts (see joined.go). A packed part is unpacked and walked in turn if kstate can read its format.
-// macOS metadata is skipped, and all other parts are visited.
+// archived. A packed file is unpacked and walked in turn if kstate can read its format. macOS
+// metadata is skipped, and all other files are visited.
 
-// walkContent walks each of the concatenated parts of r. Most streams have only one. If seekable
-// is not nil, it provides random access to the same bytes, which saves copying a zip archive.
+// walkContent walks the file that r holds. If seekable is not nil, it provides random access to the
+// same bytes, which saves copying a zip archive.
 func (w *walk) walkContent(at place, r io.Reader, seekable *io.SectionReader) error {
 	if err := limit.Nesting.Check(at.depth); err != nil {
 		return err
@@ -21,57 +20,28 @@ func (w *walk) walkContent(at place, r io.Reader, seekable *io.SectionReader) er
 
 	const bufferBytes = 32 << 10
 	in := bufio.NewReaderSize(&stickyReader{in: r}, bufferBytes)
-	more, err := w.walkPart(at, in, seekable)
-	for number := 2; more && err == nil; number++ {
-		if err := w.countFile(); err != nil {
-			return err
-		}
-		more, err = w.walkPart(at.part(number), in, nil)
-	}
-	return err
-}
-
-// walkPart walks the next part of a stream. more is true if the part was read to its end and
-// another one follows.
-func (w *walk) walkPart(at place, in *bufio.Reader, seekable *io.SectionReader) (more bool, err error) {
-	head := peekHead(in)
-	format := formatOf(head)
+	format := formatOf(peekHead(in))
 	switch {
 	case decompressors[format] != nil:
 		return w.walkCompressed(at, in, format)
 	case format == tarFormat:
 		return w.walkTar(at, in)
 	case format == zipFormat:
-		return false, w.walkZip(at, in, seekable)
+		return w.walkZip(at, in, seekable)
 	case format == macMetadataFormat:
-		return false, nil
+		return nil
 	}
-
-	// Text ends where packed data begins. Any other file takes up the
-	// rest of the stream.
-	file := &File{Name: at.name, Format: format, in: in, packed: at.depth > 0, origin: at.origin, walk: w}
-	if format != Text {
-		return false, w.visit(file)
-	}
-	text := &textPart{in: in}
-	file.in = bufio.NewReaderSize(text, headSize)
-	err = w.visit(file)
-	return text.atNextPart, err
+	return w.visit(&File{Name: at.name, Format: format, in: in, packed: at.depth > 0, origin: at.origin, walk: w})
 }
 
-// walkCompressed is walkPart for a compressed part.
-func (w *walk) walkCompressed(at place, in *bufio.Reader, format Format) (more bool, err error) {
+func (w *walk) walkCompressed(at place, in *bufio.Reader, format Format) error {
 	content, err := decompressors[format](in)
 	if err != nil {
-		return false, w.reportError(at, damaged(format, err))
+		return w.reportError(at, damaged(format, err))
 	}
 
 	at.depth++
-	err = w.walkContent(at, &unpackLimiter{in: content, format: format, walk: w}, nil)
-
-	// Of the decompressors, only gzip's stops at the beginning of another part.
-	gzip, isGzip := content.(*gzipPart)
-	return isGzip && gzip.atNextPart, err
+	return w.walkContent(at, &unpackLimiter{in: content, format: format, walk: w}, nil)
 }
 
 // An inputCounter counts the bytes read from a source before unpacking.

@@ -102,6 +102,7 @@ func TestReadExplainsWhatItCannotUnpack(t *testing.T) {
 		{"nested too deeply", tooDeep, "8 levels"},
 		{"truncated gzip", longGzip[:len(longGzip)-10], "gzip data is cut off"},
 		{"truncated zip", zipped("x", "a")[:40], "zip data is cut off"},
+		{"text, gzip", "a\n" + longGzip, "joins plain and compressed files"},
 		{"xz", "\xfd7zXZ\x00\x00", "compressed with xz"},
 		{"ZooKeeper's data directory", tarred("myid", "1", "snapshot.0", "ZKSN\x00\x00\x00\x02"), "--zookeeper-data"},
 	}
@@ -185,12 +186,12 @@ func TestUnpackRejectsUnsupportedCompression(t *testing.T) {
 	}
 }
 
-// Walk must either deliver each part of its input or report why it can't.
+// Walk must either deliver all of its input or report why it can't.
 func TestWalkSkipsNothingSilently(t *testing.T) {
 	tarX := tarred("x", "a")
 	tarY := tarred("y", "b")
-	long := strings.Repeat("a", 32<<10-1)
 	const zstdWithHugeWindow = "\x28\xb5\x2f\xfd\x00\xa8\x09\x00\x00b"
+	const mixedError = "<it joins plain and compressed files>"
 	const linkError = "in/x=<it is a link whose target is not stored with it>"
 
 	tests := []struct {
@@ -199,10 +200,8 @@ func TestWalkSkipsNothingSilently(t *testing.T) {
 		want string // describeFile of each file, separated by "; "
 	}{
 		// Compressed data.
-		{"text, gzip, text", "a" + gzipped("b") + gzipped("c") + "d", "in=a; in (part 2)=bc; in (part 3)=d"},
-		{"gzip header spans two buffers", long + gzipped("b"), "in=" + long + "; in (part 2)=b"},
-		{"text, zstd", "a" + zstdPrefix + "b", "in=a; in (part 2)=b"},
-		{"text, xz", "a" + xzMagic, "in=a; in (part 2)=<it is compressed with xz>"},
+		{"two gzip members", gzipped("a") + gzipped("b"), "in=ab"},
+		{"gzip, text", gzipped("a") + "b", "in=a" + mixedError},
 		{"padded gzip", gzipped("a") + "\x00\x00", "in=a"},
 		{"damaged second gzip member", gzipped("a") + "\x1e" + gzipped("b")[1:], "in=a<its gzip data is damaged>"},
 		{"zstd --long", zstdWithHugeWindow, "in=<it takes more than 128 MB of memory to decompress>"},
@@ -210,7 +209,7 @@ func TestWalkSkipsNothingSilently(t *testing.T) {
 		// Tar archives.
 		{"two tars", tarX + tarY, "in/x=a; in/y=b"},
 		{"two gzipped tars", gzipped(tarX) + gzipped(tarY), "in/x=a; in/y=b"},
-		{"tar, text", tarX + "b", "in/x=a; in (part 2)=b"},
+		{"tar, text", tarX + "b", "in/x=a; in=" + mixedError},
 		{"tar without its end", tarX[:1024], "in/x=a; in=<its tar data is cut off>"},
 		{"link in a tar", tarredSymlink("x", "/y"), linkError},
 
