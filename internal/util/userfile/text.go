@@ -57,15 +57,11 @@ func Plain(text string) string {
 	text = strings.Trim(text, "\x00") // much faster than ReplaceAll for a long run
 	text = strings.ReplaceAll(text, "\x00", "")
 	text = strings.ReplaceAll(text, string(dosEOF), "")
-	text = strings.ToValidUTF8(text, replacement)
-
-	// Strip each line by itself, so that a sequence without an end can't swallow the following lines.
 	if strings.ContainsRune(text, escape) {
-		lines := strings.Split(text, "\n")
-		for i, line := range lines {
-			lines[i] = ansi.Strip(line)
-		}
-		text = strings.ToValidUTF8(strings.Join(lines, "\n"), "") // a sequence can end within a character
+		text = stripEscapes(text)
+	}
+	if !utf8.ValidString(text) { // much faster than ToValidUTF8
+		text = strings.ToValidUTF8(text, replacement)
 	}
 
 	// The first of these is in a file that was converted to Windows line endings twice.
@@ -75,6 +71,33 @@ func Plain(text string) string {
 
 	// Concatenated files have marks on later lines.
 	return strings.ReplaceAll(text, "\n"+byteOrderMark, "\n")
+}
+
+// stripEscapes removes terminal escape sequences. It gives ansi.Strip only short stretches of text,
+// because that is slow, and would let a sequence without an end swallow the following lines.
+func stripEscapes(text string) string {
+	var plain strings.Builder
+	plain.Grow(len(text))
+	for {
+		start := strings.IndexByte(text, escape)
+		if start < 0 {
+			plain.WriteString(text)
+			return plain.String()
+		}
+
+		// A colour code ends with m, and any other sequence within its line.
+		stretch := text[start:]
+		if end := strings.IndexByte(stretch, '\n'); end >= 0 {
+			stretch = stretch[:end]
+		}
+		if end := strings.IndexByte(stretch, 'm'); end >= 0 && strings.HasPrefix(stretch, "\x1b[") {
+			stretch = stretch[:end+1]
+		}
+
+		plain.WriteString(text[:start])
+		plain.WriteString(ansi.Strip(stretch))
+		text = text[start+len(stretch):]
+	}
 }
 
 // A flawPolicy says what a textReader does about NUL bytes and invalid UTF-8.
