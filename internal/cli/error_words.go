@@ -11,6 +11,8 @@ import (
 	"regexp/syntax"
 	"strconv"
 	"strings"
+
+	"kstate/internal/util/limit"
 )
 
 // errorText returns an error's message for the operator. The standard library's errors mention Go's
@@ -81,6 +83,8 @@ var (
 func rewordJSONSyntaxError(message string) string {
 	char := quotedChar.FindString(message)
 	switch {
+	case strings.Contains(message, "exceeded max depth"):
+		return (&limit.Error{Limit: limit.JSONDepth}).Error()
 	case trailingCommaError.MatchString(message):
 		return "JSON cannot have " + char + " there (look for a trailing comma before it)"
 	case quotedNonASCII.MatchString(char):

@@ -111,3 +111,10 @@ func TestTypographicQuotesInJSONAreNamed(t *testing.T) {
 
 	runOnTreeText(t, `{“format”:1}`, "state").wantExit(exitError).wantInStderr("typographic quotation mark")
 }
+
+// encoding/json reports its limit on nesting as a syntax error.
+func TestDeeplyNestedJSONNamesTheLimit(t *testing.T) {
+	deep := `{"x":` + strings.Repeat("[", 20_000)
+
+	runOnTreeText(t, deep, "state").wantExit(exitError).wantInStderr("limit for nested JSON is 10,000 levels")
+}
