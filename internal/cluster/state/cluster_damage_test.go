@@ -134,6 +134,29 @@ func TestClusterIsRefusedIfNothingIsReadable(t *testing.T) {
 	checkEqual(t, "controller status", s.Controller().Status, model.ControllerUnknown)
 }
 
+func TestPermissionErrorIsRecognizedByItsCode(t *testing.T) {
+	snap := NewSnapshot("")
+	snap.Apply(model.Znode{Path: model.ConfigUsersPath, Err: "access denied", Code: model.CodeNoAuth})
+	snap.Apply(model.Znode{Path: model.TopicPath("noauth"), Err: "get noauth: lost", Code: model.CodeConnectionLoss})
+	s := ClusterOf(snap)
+
+	denied, _ := s.ZnodeError(model.ConfigUsersPath)
+	checkEqual(t, "the denial is harmless", denied.HiddenByKafka(), true)
+	lost, _ := s.ZnodeError(model.TopicPath("noauth"))
+	checkEqual(t, "the lost connection is a failure", lost.Failed, true)
+}
+
+func TestTreeFileMaySpellPermissionErrorInAnyWay(t *testing.T) {
+	isDenial := map[string]bool{"NoAuth": true, "NOAUTH": true, "KeeperErrorCode = NoAuth": true, "ConnectionLoss": false}
+	for text, want := range isDenial {
+		file := &File{Znodes: []Znode{{Path: model.ConfigUsersPath, Error: text}}}
+
+		got, _ := ClusterOf(file.Snapshot()).ZnodeError(model.ConfigUsersPath)
+
+		checkEqual(t, text+" is harmless", got.HiddenByKafka(), want)
+	}
+}
+
 // A controller fails with a NumberFormatException if it finds such a name under /brokers/ids.
 func TestInvalidBrokerIDsAreReported(t *testing.T) {
 	invalid := []string{"/brokers/ids/foo", "/brokers/ids/99999999999", "/brokers/ids/1x", "/brokers/ids/2\u009b"}
