@@ -203,7 +203,7 @@ func TestElectionWarnsOnceOfLessEvenLeaders(t *testing.T) {
 	previewed.Preview.Uneven = true
 	s.setFrame(&previewed)
 	warning := "leadership will be less balanced: 0 to 12 leaders per broker"
-	warnings := model.OtherWarnings(warning)
+	warnings := []model.Warning{{Kind: model.LessEvenWarning, Text: warning}}
 	s.answerPlanRequest(&model.Plan{Number: 1, Confirm: "all", Risk: model.NoDataLoss, Warnings: warnings})
 
 	checkContains(t, "the dialog", s.text(), "[1 preferred]", "Tested on a copy", "choose balance")

@@ -96,7 +96,7 @@ func TestReadingProtectedZnodes(t *testing.T) {
 	})
 	t.Run("nothing is readable", func(t *testing.T) {
 		protectZnodes(tree, "/")
-		checkStderr(t, runKstate(t, "state --zookeeper", clitest.Serve(t, tree)), clitest.ExitUnknown, "NoAuth")
+		checkStderr(t, runKstate(t, "state --zookeeper", clitest.Serve(t, tree)), clitest.ExitUnknown, "NOAUTH")
 	})
 }
 
