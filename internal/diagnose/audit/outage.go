@@ -88,7 +88,7 @@ func (a *Result) assessOutage(ctx context.Context, brokers []int32, simulate sto
 		o.setAlreadyDown()
 		return o, nil
 	}
-	if obstacle := a.failoverObstacle(live).String(); obstacle != "" {
+	if obstacle := a.failoverObstacle(live).text; obstacle != "" {
 		o.Reason = obstacle
 		return o, nil
 	}

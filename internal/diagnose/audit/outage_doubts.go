@@ -70,7 +70,7 @@ func (a *Result) checkTakeover(brokers []int32) error {
 // wouldn't be notified. A simulation can't show either problem, because its controller always works
 // and its brokers always respond.
 func (a *Result) checkControllerWorks(brokers []int32) error {
-	if doubt := a.doubtAboutController().String(); doubt != "" {
+	if doubt := a.doubtAboutController().text; doubt != "" {
 		return errors.New(doubt)
 	}
 
@@ -100,10 +100,9 @@ func (a *Audit) doubtAboutController() objection {
 	if !found {
 		return objection{}
 	}
-	return objection{
-		summary: fmt.Sprintf("the controller has not %s, so it may have stopped", task),
-		details: ". See kstate why controller",
-	}
+
+	doubt := fmt.Sprintf("the controller has not %s, so it may have stopped", task)
+	return objection{summary: doubt, text: doubt + ". See kstate why controller"}
 }
 
 // checkFactsWereRead returns an error if any of the required facts couldn't be read. It also returns

@@ -3,7 +3,6 @@ package audit
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"sync"
 
 	"kstate/internal/cluster/state"
@@ -14,20 +13,24 @@ import (
 // An objection is a reason not to stop some brokers. The zero value means that there is none.
 type objection struct {
 	summary string // one clause, short enough for a remedy to quote
-	details string // the rest of the text, including the punctuation that follows summary
+	text    string // the whole reason
 }
 
-func (o objection) String() string { return o.summary + o.details }
-
-// objectionWith returns an objection that has f's text as its details.
+// objectionWith returns an objection whose text adds f to the summary.
 func objectionWith(summary string, f *model.Finding) objection {
-	return objection{summary: summary, details: ": " + f.Text}
+	return objection{summary: summary, text: summary + ": " + f.Text}
 }
 
-// objectionBecause returns an objection whose summary gives f's headline as the reason for an effect.
+// shortReasons replaces the text of findings that are too long to quote and may have no headline.
+var shortReasons = map[rules.Kind]string{
+	rules.ControllerEpochMissing: "/controller_epoch is missing",
+	rules.ControllerNotAnswering: "the controller keeps changing",
+}
+
+// objectionBecause returns an objection that gives f as the reason for an effect.
 func objectionBecause(effect string, f *model.Finding) objection {
-	headline := cmp.Or(f.Headline, f.Text)
-	return objection{summary: effect + ", because " + headline, details: strings.TrimPrefix(f.Text, headline)}
+	reason := cmp.Or(f.Headline, shortReasons[f.Kind], f.Text)
+	return objection{summary: effect + ", because " + reason, text: effect + ", because " + f.Text}
 }
 
 // failoverObstacle returns the reason why the cluster wouldn't fail over properly if the given live
@@ -38,7 +41,7 @@ func (a *Result) failoverObstacle(brokers []int32) objection {
 	// The controller must be working, and must notice that the brokers are gone.
 	if f := rules.First(a.Findings, rules.ControllerOutOfAction...); f != nil {
 		o := objectionBecause("no new leaders would be elected", f)
-		o.details += a.nextStepForController(f)
+		o.text += a.nextStepForController(f)
 		return o
 	}
 	for _, f := range a.Findings {
@@ -63,7 +66,8 @@ func (a *Result) failoverObstacle(brokers []int32) objection {
 		}
 	}
 	if len(model.Without(a.Cluster.View().LiveOrShuttingDown(), brokers)) == 0 {
-		return objection{summary: "no other broker is up"}
+		const reason = "no other broker is up"
+		return objection{summary: reason, text: reason}
 	}
 
 	// If the controller stops too, its successor must not make things worse.

@@ -117,3 +117,17 @@ func TestDeadBrokerStartsBeforeAnotherIsRepaired(t *testing.T) {
 	wantContains(t, beforeRepair, "start [3]")
 	wantAbsent(t, beforeRepair, "restart")
 }
+
+func TestObjectionToStopHasAShortSummary(t *testing.T) {
+	tests := map[string]model.Finding{
+		"it is gone":                   {Kind: rules.NoController, Text: "it is gone"},
+		"it hangs":                     {Kind: rules.ControllerNotDraining, Text: "it hangs now", Headline: "it hangs"},
+		"/controller_epoch is missing": {Kind: rules.ControllerEpochMissing, Text: "a long sentence"},
+	}
+	for wantReason, finding := range tests {
+		got := objectionBecause("it fails", &finding)
+
+		wantEqual(t, "summary", got.summary, "it fails, because "+wantReason)
+		wantEqual(t, "text", got.text, "it fails, because "+finding.Text)
+	}
+}
