@@ -92,7 +92,7 @@ func TestWorkStopsWhenTheClientHasGone(t *testing.T) {
 		t.Errorf("got %d topics, want 3 or 4", created)
 	}
 	wantEqual(t, "response", c.response(id), nil)
-	wantEqual(t, "running admin requests", len(c.engine.Asides()), 0)
+	wantEqual(t, "running admin requests", len(c.engine.AdminSteps()), 0)
 }
 
 // A client disconnects while its request only waits for the deletion to take effect.

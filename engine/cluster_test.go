@@ -33,15 +33,15 @@ func newCluster(t testing.TB, brokers ...int32) *cluster {
 	return c
 }
 
-// newOutsiderCluster is like newCluster, but the controller is an outsider (see startOutsider).
-func newOutsiderCluster(t testing.TB, brokers ...int32) *cluster {
+// newBrokerlessCluster is like newCluster, but the controller is an outsider (see startBrokerless).
+func newBrokerlessCluster(t testing.TB, brokers ...int32) *cluster {
 	c := newClusterWithoutController(t, brokers...)
-	c.startOutsider()
+	c.startBrokerless()
 	return c
 }
 
 // newClusterWithoutController returns a cluster with the given brokers, in which a test can prepare
-// znodes before it calls startController or startOutsider.
+// znodes before it calls startController or startBrokerless.
 func newClusterWithoutController(t testing.TB, brokers ...int32) *cluster {
 	store := server.NewStore(server.Options{FirstZxid: 1})
 	c := &cluster{testbed: testbed{t: t, store: store}, session: map[int32]int64{}}
@@ -76,14 +76,14 @@ func (c *cluster) startController(changes ...func(*engine.Config)) {
 	c.run()
 }
 
-const outsiderPort = 9999
+const brokerlessPort = 9999
 
-// startOutsider is like startController for an outsider, which is a controller that is not a broker.
-func (c *cluster) startOutsider(changes ...func(*engine.Config)) {
-	asOutsider := func(cfg *engine.Config) {
-		cfg.Self = &model.Broker{ID: engineID, Endpoints: engine.LocalEndpoints(outsiderPort)}
+// startBrokerless is like startController for an outsider, which is a controller that is not a broker.
+func (c *cluster) startBrokerless(changes ...func(*engine.Config)) {
+	asBrokerless := func(cfg *engine.Config) {
+		cfg.Self = &model.Broker{ID: engineID, Endpoints: engine.LocalEndpoints(brokerlessPort)}
 	}
-	c.startController(slices.Insert(changes, 0, asOutsider)...)
+	c.startController(slices.Insert(changes, 0, asBrokerless)...)
 }
 
 // run runs the controller until it is idle, and records its steps.
@@ -200,9 +200,9 @@ func (c *cluster) call(request model.Request) model.Response {
 func (c *cluster) callWithoutEventLoop(request model.Request) model.Response {
 	id := c.send(request)
 	c.deliverInputs()
-	for len(c.engine.Asides()) > 0 {
-		aside := c.engine.Asides()[0]
-		c.engine.SettleAside(aside.ID, c.world.Perform(aside.Step))
+	for len(c.engine.AdminSteps()) > 0 {
+		adminStep := c.engine.AdminSteps()[0]
+		c.engine.SettleAdminStep(adminStep.ID, c.world.Perform(adminStep.Step))
 	}
 	return c.response(id)
 }

@@ -141,7 +141,7 @@ func (kc *controller) handleNewBrokers(brokers []model.Broker) error {
 	}
 
 	// If this controller is not a broker, old brokers may still look for it in /brokers/ids.
-	return kc.registerOutsider()
+	return kc.registerBrokerless()
 }
 
 // handleDeadBrokers removes brokers from the in-memory state and takes their replicas offline.

@@ -52,7 +52,7 @@ func (kc *controller) onControllerFailover() error {
 		return err
 	}
 	// If this controller is not a broker, old brokers may still look for it in /brokers/ids.
-	if err := kc.registerOutsider(); err != nil {
+	if err := kc.registerBrokerless(); err != nil {
 		return err
 	}
 

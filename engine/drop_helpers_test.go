@@ -14,7 +14,7 @@ var partitionT0 = model.TP("t", 0)
 
 // newDropCluster returns a cluster with brokers 1 to 3, in which t-0 has the replicas 1,2 and the leader 1.
 func newDropCluster(t *testing.T) *cluster {
-	c := newOutsiderCluster(t, 1, 2, 3)
+	c := newBrokerlessCluster(t, 1, 2, 3)
 	c.putTopic("t", []int32{1, 2})
 	c.run()
 	return c
@@ -51,7 +51,7 @@ func (c *cluster) runUntil(prefix string) {
 // queue. It leaves the queued events waiting.
 func (c *cluster) startTopicRequests() {
 	c.world.TakeStep(c.engine) // this also delivers the requests
-	for len(c.engine.Asides()) > 0 {
+	for len(c.engine.AdminSteps()) > 0 {
 		c.world.TakeStep(c.engine)
 	}
 }

@@ -80,7 +80,7 @@ func TestWithdrawnReassignmentRemovesOnlyAddedReplica(t *testing.T) {
 
 func TestWithdrawalKeepsNewTermFromRepeatingElection(t *testing.T) {
 	c := newClusterWithoutController(t, 1, 2)
-	c.startOutsider(withAutoRebalance)
+	c.startBrokerless(withAutoRebalance)
 	allowUnclean := map[string]string{"unclean.leader.election.enable": "true"}
 	c.putZnode(model.TopicConfigPath("t"), model.EncodeConfig(allowUnclean))
 	c.putTopic("t", []int32{1, 2})

@@ -64,7 +64,7 @@ func (r *replayer) replayNext() error {
 	}
 
 	if entry.isAdminStep() {
-		r.engine.SettleAside(entry.aside, entry.result)
+		r.engine.SettleAdminStep(entry.aside, entry.result)
 	} else {
 		r.engine.Settle(entry.result)
 	}
@@ -76,9 +76,9 @@ func (r *replayer) proposedStep(entry tapeEntry) model.Step {
 	if !entry.isAdminStep() {
 		return r.engine.At()
 	}
-	for _, aside := range r.engine.Asides() {
-		if aside.ID == entry.aside {
-			return aside.Step
+	for _, adminStep := range r.engine.AdminSteps() {
+		if adminStep.ID == entry.aside {
+			return adminStep.Step
 		}
 	}
 	return nil

@@ -26,7 +26,7 @@ var historyConfigs = map[string]func(*engine.Config){
 	"protocol 1.0":      func(cfg *engine.Config) { cfg.IBP = model.IBP_1_0_IV0 },
 	"deletion disabled": func(cfg *engine.Config) { cfg.DeleteTopicEnable = false },
 	"balancer":          withAutoRebalance,
-	"not a broker":      runningAsOutsider,
+	"not a broker":      runningAsBrokerless,
 }
 
 // A history has these brokers and topics, with the partitions 0 to 2.

@@ -16,7 +16,7 @@ const TieredStorageSetting = "remote.log.storage.system.enable"
 
 // BrokerTraits describes a cluster's brokers for the purpose of validating topic configs.
 type BrokerTraits struct {
-	Release  model.Release
+	Releases model.ReleaseRange
 	Protocol model.InterBrokerProtocol // inter-broker protocol version, or NoIBP if unknown
 	Settings map[string]string         // values from server.properties; a missing key means unknown
 }
@@ -49,7 +49,7 @@ type TopicConfigProblem struct {
 // brokers' version and config allow the setting. Kafka: LogConfig.validate.
 func TopicConfigProblems(config map[string]string, brokers BrokerTraits) []TopicConfigProblem {
 	// The brokers must be at least as new as the protocol that they speak.
-	brokers.Release = brokers.Release.Since(brokers.Protocol)
+	brokers.Releases = brokers.Releases.Since(brokers.Protocol)
 	check := &configCheck{brokers: brokers, valid: map[string]string{}}
 
 	// Check each setting by itself first. The later checks see only the settings that pass.
@@ -80,9 +80,9 @@ func (c *configCheck) report(problem TopicConfigProblem) {
 // version, or a newer one. The answer is Perhaps if their release isn't known precisely enough.
 func (c *configCheck) brokersAtLeast(version model.InterBrokerProtocol) Certainty {
 	switch {
-	case c.brokers.Release.Has(version):
+	case c.brokers.Releases.Has(version):
 		return Certainly
-	case c.brokers.Release.Lacks(version):
+	case c.brokers.Releases.Lacks(version):
 		return CertainlyNot
 	}
 	return Perhaps

@@ -28,7 +28,7 @@ var (
 
 var (
 	latestBrokers  = BrokerTraits{Protocol: model.LatestIBP}
-	oldBrokers     = BrokerTraits{Release: model.Release{}.Until(model.IBP_1_1_IV0)} // Kafka 1.1 or older
+	oldBrokers     = BrokerTraits{Releases: model.ReleaseRange{}.Until(model.IBP_1_1_IV0)} // Kafka 1.1 or older
 	unknownBrokers = BrokerTraits{}
 )
 

@@ -37,8 +37,8 @@ func runningInBroker(cfg *engine.Config) {
 	cfg.Registration = engine.BrokerZnode(model.Broker{ID: engineID, Endpoints: []model.Endpoint{localEndpoint(engineID)}})
 }
 
-// runningAsOutsider makes the engine a controller that is not a broker.
-func runningAsOutsider(cfg *engine.Config) {
+// runningAsBrokerless makes the engine a controller that is not a broker.
+func runningAsBrokerless(cfg *engine.Config) {
 	cfg.Self = &model.Broker{ID: engineID, Endpoints: []model.Endpoint{localEndpoint(engineID)}}
 }
 

@@ -185,17 +185,17 @@ func (s *simulation) deliverInputs() {
 // takeAdminStep performs one step of an "aside", which is an admin request that runs outside the
 // event queue. It returns false if there is none.
 func (s *simulation) takeAdminStep() bool {
-	asides := s.engine.Asides()
-	if len(asides) == 0 {
+	adminSteps := s.engine.AdminSteps()
+	if len(adminSteps) == 0 {
 		return false
 	}
-	aside := asides[0]
-	result := s.world.Perform(aside.Step)
-	s.engine.SettleAside(aside.ID, result)
+	adminStep := adminSteps[0]
+	result := s.world.Perform(adminStep.Step)
+	s.engine.SettleAdminStep(adminStep.ID, result)
 
-	s.transcribe("aside", aside.Step, result)
-	s.tape = append(s.tape, tapeEntry{aside: aside.ID, step: aside.Step, result: result})
-	s.recordStep(aside.Step)
+	s.transcribe("aside", adminStep.Step, result)
+	s.tape = append(s.tape, tapeEntry{aside: adminStep.ID, step: adminStep.Step, result: result})
+	s.recordStep(adminStep.Step)
 	return true
 }
 

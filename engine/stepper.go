@@ -21,12 +21,12 @@ type stepper struct {
 	pendingStep    model.Step // the step at which it is paused
 	eventCoroutine *coroutine
 
-	running *coroutine // the coroutine that is executing, or nil while all are paused
-	asides  []*aside   // the admin requests in progress, which run outside the event queue
+	running       *coroutine      // the coroutine that is executing, or nil while all are paused
+	adminRequests []*adminRequest // the admin requests in progress, which run outside the event queue
 
-	// origins caches the Kafka call stack that corresponds to each place where a step is taken. It
-	// is nil unless Engine.TraceOrigins was called.
-	origins map[callSite]*model.Origin
+	// stacks caches the Kafka call stack that corresponds to each place where a step is taken. It
+	// is nil unless Engine.TraceCallStacks was called.
+	stacks map[callSite]*model.CallStack
 }
 
 // The names of the loggers that Kafka's controller writes to.

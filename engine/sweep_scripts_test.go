@@ -68,7 +68,7 @@ var runningClusterScripts = []script{
 	},
 	{
 		name:      "a topic on a controller that is no broker",
-		configure: runningAsOutsider,
+		configure: runningAsBrokerless,
 		action: func(s *simulation) {
 			s.putTopic("orders", []int32{engineID, 1, 2}, []int32{engineID})
 			s.run()

@@ -42,15 +42,15 @@ func (c *Cluster) SetUnreadable(tp TopicPartition, why string) {
 	_, p := c.editPartition(tp)
 	c.unreadablePartitions += unreadableCountDelta(p.Unreadable, why)
 	p.Unreadable = why
-	p.unseen = false
+	p.readFailed = false
 }
 
-// SetUnseen records why ZooKeeper didn't return the state znode of tp, for example because access
+// SetReadFailed records why ZooKeeper didn't return the state znode of tp, for example because access
 // was denied. It is like SetUnreadable, except that the partition may still be healthy.
-func (c *Cluster) SetUnseen(tp TopicPartition, why string) {
+func (c *Cluster) SetReadFailed(tp TopicPartition, why string) {
 	c.SetUnreadable(tp, why)
 	_, p := c.editPartition(tp)
-	p.unseen = true
+	p.readFailed = true
 }
 
 // SetTopicUnreadable records the reason why a topic's znode can't be read. An empty reason marks

@@ -146,7 +146,7 @@ func (o *DeletionOverlay) copyPartition(tp TopicPartition, from *Partition) {
 	_, p := o.editPartition(tp)
 	p.Leadership = from.Leadership
 	p.Unreadable = from.Unreadable
-	p.unseen = from.unseen
+	p.readFailed = from.readFailed
 	p.observers = from.observers
 }
 

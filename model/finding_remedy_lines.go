@@ -41,7 +41,7 @@ const SeeAbove = "(see the remedy above)"
 const remedyIndent = "     "
 
 // Lines formats r and its alternatives (see Remedy.Else) under the given label. Every line has kind
-// ResumesLine. It returns nil if w has already formatted r.
+// RemedyLine. It returns nil if w has already formatted r.
 func (w *RemedyWriter) Lines(label string, r *Remedy) []ExplanationLine {
 	if w.seenRemedies == nil {
 		w.seenRemedies = map[RemedyKey]bool{}
@@ -131,7 +131,7 @@ func (w *RemedyWriter) Details(r *Remedy) []ExplanationLine {
 func (w *RemedyWriter) bodyLines(r *Remedy, describeSteps bool) []ExplanationLine {
 	var lines []ExplanationLine
 	for _, sideEffect := range r.labelledSideEffects() {
-		lines = append(lines, remedyLine("", RemedyPrice, sideEffect))
+		lines = append(lines, remedyLine("", RemedySideEffects, sideEffect))
 	}
 
 	for i, action := range r.Actions() {
@@ -184,7 +184,7 @@ func (w *RemedyWriter) commandWithFlags(action Action) shell.Args {
 // start of the text.
 func remedyLine(prefix string, kind RemedyPartKind, text string) ExplanationLine {
 	return ExplanationLine{
-		Kind:   ResumesLine,
+		Kind:   RemedyLine,
 		Text:   prefix + Printable(text),
 		Indent: len(prefix),
 		Parts:  &LineParts{Remedy: []RemedyPart{{kind, text}}},
@@ -192,7 +192,7 @@ func remedyLine(prefix string, kind RemedyPartKind, text string) ExplanationLine
 }
 
 // labelledSideEffects returns a line of text for each of r's side effects. The first line gets the
-// label of the worst harm, so Remedy.Price must list its worst side effect first.
+// label of the worst harm, so Remedy.SideEffects must list its worst side effect first.
 func (r *Remedy) labelledSideEffects() []string {
 	lines := slices.Clone(r.statedSideEffects())
 	for i, clause := range lines {

@@ -16,8 +16,8 @@ func TestRemedyTextAddsFlagsOnlyToKstateCommands(t *testing.T) {
 			{Do: "b"},
 			{Do: "c", Command: shell.Literals("c.sh", "--bootstrap-server", "b1:9092")},
 		},
-		Price:  Clauses{"it costs"},
-		Caveat: Clauses{"it assumes"},
+		SideEffects: Clauses{"it costs"},
+		Caveat:      Clauses{"it assumes"},
 	}
 
 	got := remedy.Text(shell.Literals("--zookeeper", "z"))
@@ -30,7 +30,7 @@ func TestRemedyTextAddsFlagsOnlyToKstateCommands(t *testing.T) {
 }
 
 func TestClausesAreOneStringInJSON(t *testing.T) {
-	remedy := Remedy{Do: "do it", Price: Clauses{"a", "b < c"}, Caveat: Clauses{}}
+	remedy := Remedy{Do: "do it", SideEffects: Clauses{"a", "b < c"}, Caveat: Clauses{}}
 
 	wantJSON(t, remedy, `{"tested":false,"do":"do it","price":"a; b < c"}`)
 }
@@ -44,7 +44,7 @@ func TestClausesSkipOnlyEmptyAndRepeatedOnes(t *testing.T) {
 }
 
 func TestEachClauseGetsOneLineWhateverItsPunctuation(t *testing.T) {
-	remedy := Remedy{Do: "do it", Harm: LosesRecords, Price: Clauses{"a; b", "c"}, Caveat: Clauses{"d; e"}}
+	remedy := Remedy{Do: "do it", Harm: LosesRecords, SideEffects: Clauses{"a; b", "c"}, Caveat: Clauses{"d; e"}}
 
 	var got []string
 	for _, line := range new(RemedyWriter).Details(&remedy) {

@@ -12,9 +12,9 @@ const (
 	TraceMode   Mode = "trace"   // replay reconstructed from another controller's logs or other traces
 )
 
-// Beside reports whether kstate only observes the cluster's controller in mode m, instead of
+// Observes reports whether kstate only observes the cluster's controller in mode m, instead of
 // running its own.
-func (m Mode) Beside() bool { return m == ObserveMode || m == AdminMode || m == TraceMode }
+func (m Mode) Observes() bool { return m == ObserveMode || m == AdminMode || m == TraceMode }
 
 // Replays reports whether mode m shows recorded history instead of a running cluster.
 func (m Mode) Replays() bool { return m == ReplayMode || m == TraceMode }
@@ -24,7 +24,7 @@ type RunState uint8
 
 const (
 	Running RunState = iota + 1
-	Paused           // paused before the step in Frame.At, or between events
+	Paused           // paused before the step in Frame.PendingStep, or between events
 	Waiting          // waiting for a step's result
 )
 
@@ -52,11 +52,11 @@ type Frame struct {
 	// The state of the debugger.
 
 	Run         RunState
-	StopReason  string  // why the controller is paused
-	Origin      *Origin // Kafka's call stack for the next step; nil if unknown
-	Pace        Pace    // the controller's speed limit
+	StopReason  string     // why the controller is paused
+	CallStack   *CallStack // Kafka's call stack for the next step; nil if unknown
+	Pace        Pace       // the controller's speed limit
 	Breakpoints []Breakpoint
-	Methods     []string // the methods that can appear in an Origin; nil if the source has no call stacks
+	Methods     []string // the methods that can appear in a CallStack; nil if the source has no call stacks
 	Past        *Past    // the point in history being shown; nil for the present
 
 	// The timeout of a pause. Real brokers depend on their controller, so a pause may be cut short.
@@ -121,11 +121,11 @@ type Frame struct {
 
 	Connection Connection
 	Controller ControllerStatus
-	Progress   *Progress      // nil if nothing is being loaded
-	Alert      string         // a current problem, such as an unresponsive controller; empty if there is none
-	Following  *Following     // how well kstate is tracking an observed controller; nil for its own
-	Migration  *Migration     // the observed KRaft migration, used to build Attention; nil if there is none
-	Journal    *JournalStatus // nil if no journal is being recorded
+	Progress   *Progress        // nil if nothing is being loaded
+	Alert      string           // a current problem, such as an unresponsive controller; empty if there is none
+	Inference  *InferenceStatus // how well kstate is tracking an observed controller; nil for its own
+	Migration  *Migration       // the observed KRaft migration, used to build Attention; nil if there is none
+	Journal    *JournalStatus   // nil if no journal is being recorded
 
 	// The state of the cluster.
 
@@ -145,10 +145,10 @@ type Frame struct {
 
 	// The controller's current and past work.
 
-	Event    *QueuedEvent  // the event being processed
-	Queue    []QueuedEvent // the first few queued events; QueueLen counts them all
-	QueueLen int
-	At       Step // the next step; nil if there is none
+	Event       *QueuedEvent  // the event being processed
+	Queue       []QueuedEvent // the first few queued events; QueueLen counts them all
+	QueueLen    int
+	PendingStep Step // the next step; nil if there is none
 
 	LastReplicaEdge *ReplicaEdge // nil if no replica has changed state
 
@@ -203,8 +203,8 @@ type Frame struct {
 
 	// Further state that the inspector can show.
 
-	Znodes Znodes // the znodes that correspond to View; nil in a past frame or if unknown
-	Term   *Term  // the controller state that isn't in View; nil unless the controller is kstate's own
+	Znodes            Znodes             // the znodes that correspond to View; nil in a past frame or if unknown
+	ControllerDetails *ControllerDetails // the controller state that isn't in View; nil unless the controller is kstate's own
 }
 
 // A SettingValue holds the name and value of a config that applies to the controller and its

@@ -15,33 +15,33 @@ const (
 	NoteGrain                        // log lines, topic deletion marks and election results
 	IOGrain                          // ZooKeeper calls, requests to brokers, timers and other I/O
 
-	// PhaseGrain steps over a run of consecutive transitions to the same state within one event.
+	// TransitionRunGrain steps over a run of consecutive transitions to the same state within one event.
 	// Step.Grain never returns this value.
-	PhaseGrain
+	TransitionRunGrain
 
 	// StopGrain makes the Travel command jump between stopping points. These are the records at
 	// which the controller paused or a breakpoint matches.
 	StopGrain
 
-	// EffectGrain steps over a whole phase (see Phase), including its writes and requests. It
+	// EffectGrain steps over a whole phase (see TransitionRun), including its writes and requests. It
 	// pauses just before a phase first changes anything (see Record.IsEffect), once the reads and
-	// decisions are done. PhaseGrain pauses at the first transition instead, by which time the
+	// decisions are done. TransitionRunGrain pauses at the first transition instead, by which time the
 	// controller may already have written to ZooKeeper.
 	//
 	// Consecutive changes to the replica order within one event count as one phase. A StepBy with
-	// this grain doesn't pause for ISR changes reported by leaders (see Record.Passed).
+	// this grain doesn't pause for ISR changes reported by leaders (see Record.SteppedOver).
 	EffectGrain
 )
 
 var grainNames = [...]string{
-	EventGrain:      "event",
-	BatchGrain:      "batch",
-	TransitionGrain: "transition",
-	NoteGrain:       "note",
-	IOGrain:         "I/O",
-	PhaseGrain:      "phase",
-	StopGrain:       "stop",
-	EffectGrain:     "phase",
+	EventGrain:         "event",
+	BatchGrain:         "batch",
+	TransitionGrain:    "transition",
+	NoteGrain:          "note",
+	IOGrain:            "I/O",
+	TransitionRunGrain: "phase",
+	StopGrain:          "stop",
+	EffectGrain:        "phase",
 }
 
 // String returns the grain's name as shown on the dashboard.
@@ -49,7 +49,7 @@ func (g Grain) String() string { return grainNames[g] }
 
 // StopsAt reports whether the debugger pauses before r when its step size is g. The second argument
 // is the phase of the preceding transition.
-func StopsAt(g Grain, r *Record, before Phase) bool {
+func StopsAt(g Grain, r *Record, before TransitionRun) bool {
 	if r.Step == nil {
 		return false
 	}
@@ -59,8 +59,8 @@ func StopsAt(g Grain, r *Record, before Phase) bool {
 		return false // this grain applies only to the Travel command
 	case EffectGrain:
 		return r.BeginsPhase
-	case PhaseGrain:
-		return r.IsTransition() && r.Phase() != before
+	case TransitionRunGrain:
+		return r.IsTransition() && r.TransitionRun() != before
 	case TransitionGrain, NoteGrain:
 		return r.Step.Grain() == g
 	default:
@@ -69,10 +69,10 @@ func StopsAt(g Grain, r *Record, before Phase) bool {
 	}
 }
 
-// A Phase identifies a group of transitions that move partitions or replicas to the same state in
+// A TransitionRun identifies a group of transitions that move partitions or replicas to the same state in
 // one event. The states that they move from don't matter. The controller processes a batch in name
 // order, so grouping by those states would split the batch into many small phases.
-type Phase struct {
+type TransitionRun struct {
 	eventSeq   uint64
 	transition effectKind // without the old state
 }
@@ -80,9 +80,9 @@ type Phase struct {
 // IsTransition reports whether r is a partition or replica state transition, including a rejected one.
 func (r *Record) IsTransition() bool { return r.Step != nil && r.Step.Grain() == TransitionGrain }
 
-// Phase returns the phase of r, which should be a transition.
-func (r *Record) Phase() Phase {
-	return Phase{eventSeq: r.EventSeq, transition: transitionOf(r.Step)}
+// TransitionRun returns the phase of r, which should be a transition.
+func (r *Record) TransitionRun() TransitionRun {
+	return TransitionRun{eventSeq: r.EventSeq, transition: transitionOf(r.Step)}
 }
 
 // transitionOf returns the kind of transition that s is, without the state that it starts from.
@@ -90,7 +90,7 @@ func transitionOf(s Step) effectKind {
 	kind := effectKindOf(s)
 	kind.from = 0
 
-	// Record.Phase also accepts other steps, and doesn't tell them apart by these details.
+	// Record.TransitionRun also accepts other steps, and doesn't tell them apart by these details.
 	kind.failed = false
 	kind.set = 0
 	return kind

@@ -2,7 +2,7 @@ package model
 
 import "testing"
 
-// Users can compare the results of Record.Phase, even for steps that aren't transitions.
+// Users can compare the results of Record.TransitionRun, even for steps that aren't transitions.
 func TestRecordPhaseEquality(t *testing.T) {
 	tests := []struct {
 		differIn  string
@@ -22,7 +22,7 @@ func TestRecordPhaseEquality(t *testing.T) {
 	for _, tt := range tests {
 		a := Record{Step: tt.a}
 		b := Record{Step: tt.b}
-		if got := a.Phase() == b.Phase(); got != tt.wantEqual {
+		if got := a.TransitionRun() == b.TransitionRun(); got != tt.wantEqual {
 			t.Errorf("steps that differ in %s: got equal phases = %v, want %v", tt.differIn, got, tt.wantEqual)
 		}
 	}

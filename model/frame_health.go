@@ -16,15 +16,15 @@ type Health struct {
 // under a KRaft controller.
 func (p *Partition) IsUnknown() bool { return p.State == NoPartitionState && p.Unreadable == "" }
 
-// IsUnseen reports whether ZooKeeper didn't return the partition's state znode, for example because
+// ReadFailed reports whether ZooKeeper didn't return the partition's state znode, for example because
 // access was denied.
-func (p *Partition) IsUnseen() bool { return p.unseen }
+func (p *Partition) ReadFailed() bool { return p.readFailed }
 
 // IsOnline reports whether the partition is online and can serve producers and consumers.
 func (p *Partition) IsOnline() bool { return p.State == OnlinePartition && p.Leadership != nil }
 
 // IsOffline reports whether the partition is known not to be online.
-func (p *Partition) IsOffline() bool { return !p.IsOnline() && !p.IsUnknown() && !p.IsUnseen() }
+func (p *Partition) IsOffline() bool { return !p.IsOnline() && !p.IsUnknown() && !p.ReadFailed() }
 
 // IsUnderReplicated reports whether the partition is online but has replicas missing from its ISR.
 // Observers and replicas that a reassignment is still adding don't count.

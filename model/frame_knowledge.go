@@ -22,8 +22,8 @@ func (f *Frame) IsRegistered(broker int32) bool {
 	return registered
 }
 
-// Moment returns the number of the first history record after the state shown in f.
-func (f *Frame) Moment() int {
+// NextRecord returns the number of the first history record after the state shown in f.
+func (f *Frame) NextRecord() int {
 	if f.Past != nil {
 		return f.Past.Record
 	}
@@ -34,23 +34,23 @@ func (f *Frame) Moment() int {
 // has no cluster state, so callers must not present its empty view as an empty cluster.
 func (f *Frame) OnStandby() bool { return f.Mode == ControlMode && !f.Controller.Self }
 
-// Unaware reports whether the frame's controller has no in-memory state to show. This is the case
+// HasNoControllerState reports whether the frame's controller has no in-memory state to show. This is the case
 // if it is on standby, has resigned or hasn't started yet.
-func (f *Frame) Unaware() bool {
+func (f *Frame) HasNoControllerState() bool {
 	if f.OnStandby() {
 		return true
 	}
-	showsOwnController := !f.Mode.Beside()
+	showsOwnController := !f.Mode.Observes()
 	return showsOwnController && !f.Controller.Self && f.Cluster().TopicCount == 0
 }
 
 // AsObserved returns a copy of an unaware frame that shows the cluster as the znodes describe it, as observe mode
-// would. The znodes' state comes from the background analysis in f.Attention. If f is not Unaware, or the analysis is
+// would. The znodes' state comes from the background analysis in f.Attention. If f is not HasNoControllerState, or the analysis is
 // missing or unreliable, AsObserved returns f itself.
 func (f *Frame) AsObserved() *Frame {
 	analysis := f.Attention
 	isReliable := analysis != nil && analysis.View != nil && analysis.Unknown == ""
-	if !f.Unaware() || !isReliable {
+	if !f.HasNoControllerState() || !isReliable {
 		return f
 	}
 
@@ -61,6 +61,6 @@ func (f *Frame) AsObserved() *Frame {
 	return &observed
 }
 
-// Plans reports whether changes in mode m affect a real cluster and so require a Plan and the
+// NeedsConfirmation reports whether changes in mode m affect a real cluster and so require a Plan and the
 // operator's confirmation.
-func (m Mode) Plans() bool { return m == AdminMode || m == ControlMode }
+func (m Mode) NeedsConfirmation() bool { return m == AdminMode || m == ControlMode }

@@ -61,7 +61,7 @@ func (f *Frame) lossesIn(side *Frame, firstAfterFork, eventStart int) *Losses {
 	l.scan(f.Original.History, eventStart, f.ForkedAt)
 	clear(l.Replicas)
 
-	l.scan(side.History, firstAfterFork, side.Moment())
+	l.scan(side.History, firstAfterFork, side.NextRecord())
 
 	// A controller may stop after it writes an election's result, but before the partition's
 	// transition. In that case only the current leader shows that the election took effect.

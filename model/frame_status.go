@@ -45,8 +45,8 @@ type Progress struct {
 	What        string
 }
 
-// A Term holds the parts of a controller's state that aren't in its View.
-type Term struct {
+// A ControllerDetails holds the parts of a controller's state that aren't in its View.
+type ControllerDetails struct {
 	Settings []string // configs that affect the controller's behaviour, as key=value
 	Watches  []WatchGroup
 
@@ -69,9 +69,9 @@ type JournalStatus struct {
 	Failing string // why writes are currently failing; empty if they aren't
 }
 
-// Following describes how well kstate is tracking a controller in another process, whose in-memory
+// InferenceStatus describes how well kstate is tracking a controller in another process, whose in-memory
 // state it has to infer.
-type Following struct {
+type InferenceStatus struct {
 	On       bool   // kstate is tracking the controller
 	Why      string // why kstate isn't tracking the controller, if the On field is false
 	Diverged int    // number of partitions and znodes that the controller recently changed in unexpected ways

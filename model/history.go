@@ -20,20 +20,20 @@ type Record struct {
 	Inferred bool // deduced by observing another controller, and therefore uncertain
 	Stop     bool // the controller was paused before this record
 
-	// Passed reports whether the debugger skipped a pause at this record because the record results
+	// SteppedOver reports whether the debugger skipped a pause at this record because the record results
 	// from a leader's ISR update. The debugger does this only when its step size is EffectGrain.
-	Passed bool
+	SteppedOver bool
 
 	// BeginsPhase reports whether the record is the first step in its phase that changes anything
 	// (see EffectGrain and IsEffect). History.Append sets it.
 	BeginsPhase bool
 
-	Digest uint32  // View.Digest of the controller's state before the record; 0 if unknown
-	Origin *Origin // the step's call stack; nil if unknown
-	Before *Moment // the state before this record; if nil, HistoryView.Moment reconstructs it
+	Digest    uint32     // View.Digest of the controller's state before the record; 0 if unknown
+	CallStack *CallStack // the step's call stack; nil if unknown
+	Before    *Moment    // the state before this record; if nil, HistoryView.Moment reconstructs it
 
-	Aside     uint64 // ID of the admin request that the step belongs to, or 0
-	Overtaken int    // number of records appended while the step waited for its Result
+	AdminRequestID uint64 // ID of the admin request that the step belongs to, or 0
+	Overtaken      int    // number of records appended while the step waited for its Result
 
 	// Changed holds the old and new contents of each znode, if the record describes a change observed
 	// in ZooKeeper. It is limited to the first 40 znodes. It is nil if no contents were kept.

@@ -93,7 +93,7 @@ func (h *History) continuesRun(r *Record) bool {
 			return false
 		}
 	}
-	return r.IsTransition() && last.IsTransition() && r.Phase() == last.Phase()
+	return r.IsTransition() && last.IsTransition() && r.TransitionRun() == last.TransitionRun()
 }
 
 // Moment returns the state just before record n, which must still be in the history. If that state

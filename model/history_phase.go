@@ -14,7 +14,7 @@ package model
 // partition or replica. Only steps that run on the controller's event thread qualify. Rejected
 // transitions count as effects, but reads, decisions and log lines don't.
 func (r *Record) IsEffect() bool {
-	if r.Aside != 0 {
+	if r.AdminRequestID != 0 {
 		return false
 	}
 
@@ -67,7 +67,7 @@ func (t *phaseTracker) wouldBegin(next Step) bool {
 
 // advance updates t with the next record and reports whether that record begins a phase.
 func (t *phaseTracker) advance(r *Record) bool {
-	if r.Step == nil || r.Aside != 0 {
+	if r.Step == nil || r.AdminRequestID != 0 {
 		return false
 	}
 

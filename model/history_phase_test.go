@@ -20,7 +20,7 @@ func TestPhaseBoundaries(t *testing.T) {
 // An admin request runs outside the event queue. Its writes neither begin a phase nor end one.
 func TestAdminWritesDoNotAffectPhases(t *testing.T) {
 	const adminRequestID = 7
-	adminWrite := Record{EventSeq: 1, Aside: adminRequestID, Step: zooKeeperCall(OpSet, TopicPath("orders"))}
+	adminWrite := Record{EventSeq: 1, AdminRequestID: adminRequestID, Step: zooKeeperCall(OpSet, TopicPath("orders"))}
 
 	for _, tt := range phaseCases() {
 		t.Run(tt.name, func(t *testing.T) {

@@ -67,10 +67,10 @@ func (g *Group) Add(r Replica) {
 	}
 }
 
-// An Origin is the call stack that Kafka's own controller would have at a step, innermost call
+// A CallStack is the call stack that Kafka's own controller would have at a step, innermost call
 // first. Each entry has the form "Class.method". The entry for handleStateChanges ends with the
 // target state, as in "(OfflineReplica)".
-type Origin []string
+type CallStack []string
 
 // CloseBatch is the step just before a batch's requests are queued for the brokers.
 type CloseBatch struct {
@@ -297,10 +297,10 @@ type Result struct {
 	ID Uuid // for a Draw step, the random bytes
 }
 
-// An Aside holds the next step of an admin request that runs outside the event queue, such as a
+// An AdminStep holds the next step of an admin request that runs outside the event queue, such as a
 // topic creation. As in Kafka, these requests don't use the event thread, so they continue while an
 // event is paused. ID identifies the request.
-type Aside struct {
+type AdminStep struct {
 	ID   uint64
 	Step Step
 }

@@ -9,7 +9,7 @@ type ControllerRegistration struct {
 	Timestamp     string // Unix time in milliseconds, or ""; ignored by Kafka
 	KRaftEpoch    int32  // the KRaft controller's epoch during a migration; otherwise -1
 	HasKRaftEpoch bool   // the znode has a kraftControllerEpoch field
-	Outsider      bool   // the controller is kstate, running without a broker
+	Brokerless    bool   // the controller is kstate, running without a broker
 }
 
 // noKRaftEpoch is the KRaft epoch that a ZooKeeper-mode controller writes.
@@ -35,10 +35,10 @@ func EncodeController(version, broker int32, timestampMs int64, kraftEpoch int32
 	return w.close('}').buf
 }
 
-// EncodeOutsider is like EncodeController, but for a controller that is not a broker. It adds the
+// EncodeBrokerless is like EncodeController, but for a controller that is not a broker. It adds the
 // field "by":"kstate" so that the controller isn't mistaken for a broker that is down. Kafka
 // ignores the field.
-func EncodeOutsider(id int32, timestampMs int64) []byte {
+func EncodeBrokerless(id int32, timestampMs int64) []byte {
 	var w jsonWriter
 	w.open('{')
 	w.int("version", 2)
@@ -97,7 +97,7 @@ func DecodeControllerRegistration(path string, data []byte) (ControllerRegistrat
 	// Kafka doesn't read the remaining fields, so they can't cause an error.
 	reg.Version = int32FieldOrZero(&root, "version")
 	reg.Timestamp = stringFieldOrEmpty(&root, "timestamp")
-	reg.Outsider = stringFieldOrEmpty(&root, "by") == "kstate"
+	reg.Brokerless = stringFieldOrEmpty(&root, "by") == "kstate"
 	return reg, nil
 }
 

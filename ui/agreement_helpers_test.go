@@ -19,7 +19,7 @@ func allGraphStates() []graph.State {
 
 // graphCountInTopic returns how many of a topic's partitions or replicas the graphs show in a state.
 func (s *screen) graphCountInTopic(topic string, state graph.State) int {
-	counts := s.following.Census(s.frame, topic)
+	counts := s.index.Census(s.frame, topic)
 	inState, _ := counts.Count(state) // the second result is the total of all states
 	return inState
 }

@@ -39,7 +39,7 @@ type shownElections struct {
 }
 
 func (s *randomStepper) readElections(rejectedPath string) shownElections {
-	isIdle := s.frame.At == nil
+	isIdle := s.frame.PendingStep == nil
 	return shownElections{
 		screen:                 s.textAt(roomyTerminal),
 		rejectedPath:           rejectedPath,
@@ -49,14 +49,14 @@ func (s *randomStepper) readElections(rejectedPath string) shownElections {
 
 // showsRequestedElection reports whether the Step view is about a plain election that the operator asked for.
 func (s *randomStepper) showsRequestedElection() bool {
-	request := s.shownRequest()
-	if request == nil || request.Cause == nil {
+	job := s.shownJob()
+	if job == nil || job.Cause == nil {
 		return false
 	}
-	if request.IsLeaderChange {
+	if job.IsLeaderChange {
 		return false // a plan that moves leaders, in which an election is only one part
 	}
-	return request.Cause.State() == model.StateManualLeaderBalance
+	return job.Cause.State() == model.StateManualLeaderBalance
 }
 
 // checkElections compares the screen with the znodes in tree.

@@ -23,7 +23,7 @@ func (w writeSabotage) happened() bool { return w != writeSabotage{} }
 // maybeSabotageWrite sometimes arranges for one write of the next step to fail. The sentences are the
 // screen's description of that step.
 func (s *randomStepper) maybeSabotageWrite(sentences string) writeSabotage {
-	call, ok := s.frame.At.(*model.Call)
+	call, ok := s.frame.PendingStep.(*model.Call)
 	if !ok || call.Purpose != "update_state" {
 		return writeSabotage{}
 	}

@@ -24,12 +24,12 @@ func (s *randomStepper) resetBoxPositions() {
 // have late effects.
 func (s *randomStepper) graphsSubject() string {
 	if s.showsDeletionQueue() {
-		return fmt.Sprintf("deletion, topic %q", s.following.Topic())
+		return fmt.Sprintf("deletion, topic %q", s.index.Topic())
 	}
-	if request := s.shownRequest(); request != nil {
-		return fmt.Sprintf("request of kind %v, topic %q", request.Kind, s.following.Topic())
+	if job := s.shownJob(); job != nil {
+		return fmt.Sprintf("request of kind %v, topic %q", job.Kind, s.index.Topic())
 	}
-	return fmt.Sprintf("no request, topic %q", s.following.Topic())
+	return fmt.Sprintf("no request, topic %q", s.index.Topic())
 }
 
 // checkBoxPositions checks that the boxes are where they were when the operation first showed the same subject.
@@ -56,7 +56,7 @@ func (s *randomStepper) checkBoxPositionsInHistory() {
 			break
 		}
 		s.pressKeys(keyStepBack)
-		s.waitFor("an earlier phase", func() bool { return s.frame.Moment() <= start })
+		s.waitFor("an earlier phase", func() bool { return s.frame.NextRecord() <= start })
 		s.checkBoxPositions(s.captureGraphsAtEachSize())
 	}
 
@@ -100,7 +100,7 @@ func (s *randomStepper) checkPanePositions() {
 
 	for _, size := range []terminalSize{{120, 36}, {200, 50}} {
 		screen := s.textAt(size)
-		layout := stepLayout{width: size.w, graphs: graphsFor(s.shownRequest())}
+		layout := stepLayout{width: size.w, graphs: graphsFor(s.shownJob())}
 		got := fmt.Sprint(paneCorners(newRuneGrid(screen), graphsColumnWidth(drawingFor(size.w, size.h))))
 
 		want, seen := s.panePositions[layout]

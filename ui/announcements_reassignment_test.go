@@ -19,7 +19,7 @@ func TestReassignmentInOneEventIsNotLoss(t *testing.T) {
 
 	s.startOperation(model.Reassign{TopicPartition: tp, Target: target})
 	for !slices.Equal(s.frame.Cluster().Assignment(tp).Replicas, target) {
-		s.waitFor("the next event", func() bool { return s.frame.At != nil })
+		s.waitFor("the next event", func() bool { return s.frame.PendingStep != nil })
 		s.finishWithSizes(model.EventGrain) // takes a whole event at a time, and runs the oracles
 	}
 

@@ -43,7 +43,7 @@ func (s *randomStepper) readAnnouncement(size model.Grain) stepAnnouncement {
 		warnings:              s.readWarnings(screen, withoutForecast),
 		panes:                 s.readPanes(),
 		graphs:                s.captureGraphsAtEachSize(),
-		topic:                 s.following.Topic(),
+		topic:                 s.index.Topic(),
 		receivedSoFar:         s.received.snapshot(),
 	}
 }
@@ -87,7 +87,7 @@ func (s *randomStepper) takePhaseStep(announced stepAnnouncement, sabotage write
 		firstRecord: firstRecord,
 		elections:   s.readElections(sabotage.rejectedPath),
 		graphsAfter: s.captureGraphsAtEachSize(),
-		topicAfter:  s.following.Topic(),
+		topicAfter:  s.index.Topic(),
 	}
 }
 
@@ -108,7 +108,7 @@ func (s *randomStepper) znodesAfterStep(firstRecord int) znodes.Tree {
 	return current
 }
 
-func isFromLeadersISRChange(r *model.Record) bool { return r.Passed }
+func isFromLeadersISRChange(r *model.Record) bool { return r.SteppedOver }
 
 // recordsFrom returns the history's records from the given index on.
 func recordsFrom(history model.HistoryView, first int) []*model.Record {

@@ -46,7 +46,7 @@ func (s *randomStepper) readWarnings(withForecast, withoutForecast string) lossW
 	return lossWarnings{
 		shownWithForecast:    strings.Contains(withForecast, "NO WAY BACK"),
 		shownWithoutForecast: strings.Contains(withoutForecast, "NO WAY BACK"),
-		lossWouldBeEvident:   revealsAnyLoss(s.frame.At, s.stepSize),
+		lossWouldBeEvident:   revealsAnyLoss(s.frame.PendingStep, s.stepSize),
 	}
 }
 

@@ -104,7 +104,7 @@ func BenchmarkSteppedDeath100000(b *testing.B) {
 	cluster := newLargeCluster(100_000)
 	defer cluster.engine.Close()
 	cluster.recorder.disabled = false // a forecast needs the recording
-	cluster.engine.TraceOrigins()
+	cluster.engine.TraceCallStacks()
 
 	stop := 0
 	cluster.killBroker(1).runUntil(func(next model.Step) bool {

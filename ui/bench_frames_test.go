@@ -66,7 +66,7 @@ func busyFrames(n int) []*model.Frame {
 		f.View = cluster.Freeze()
 		f.History = history.Snapshot()
 		f.Position = position
-		f.At = &model.MoveReplica{Replica: model.Replica{TopicPartition: tp, Broker: 1}, From: edge.From, To: edge.To}
+		f.PendingStep = &model.MoveReplica{Replica: model.Replica{TopicPartition: tp, Broker: 1}, From: edge.From, To: edge.To}
 		frames = append(frames, f)
 	}
 	return frames
@@ -94,7 +94,7 @@ func framesOfDeletion(topics, partitionsPerTopic int) []*model.Frame {
 			f := labFrame()
 			f.View = cluster.Freeze()
 			f.History = history.Snapshot()
-			f.At = step
+			f.PendingStep = step
 			frames = append(frames, f)
 		}
 	}

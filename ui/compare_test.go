@@ -94,7 +94,7 @@ func TestComparisonFindsNoDifferenceAfterSameElection(t *testing.T) {
 
 			o.sendToCopy(model.Continue{})
 			o.waitFor("both controllers to finish", func() bool {
-				return o.frame.At == nil && o.frame.Original.At == nil
+				return o.frame.PendingStep == nil && o.frame.Original.PendingStep == nil
 			})
 			o.waitForText("are the same")
 		})

@@ -31,9 +31,9 @@ type dashboard struct {
 	// The newest frame, and what has been derived from the frames so far. See dashboard_frames.go.
 	frame        *model.Frame // noFrame until the first one arrives
 	observed     observedFrames
-	pace         narration.Pace  // whether the controller is paused or slow enough to show single steps
-	following    story.Following // the topic or election whose progress the Step tab shows
-	motion       motion          // the animation of the state diagrams
+	pace         narration.Pace // whether the controller is paused or slow enough to show single steps
+	index        story.Index    // the topic or election whose progress the Step tab shows
+	motion       motion         // the animation of the state diagrams
 	charts       healthCharts
 	listenerWait listenerWait
 

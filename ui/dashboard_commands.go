@@ -38,7 +38,7 @@ func (d *dashboard) sendCommand(c model.Command) {
 	case model.DeleteTopic:
 		// Without a plan, the deletion starts now, so show its progress.
 		if !needsPlan(d, c) {
-			d.following.AwaitDeletion(d.frame, c.Topic)
+			d.index.AwaitDeletion(d.frame, c.Topic)
 			d.showDeletion()
 		}
 	case model.Travel, model.LookAt, model.Continue:

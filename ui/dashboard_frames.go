@@ -31,7 +31,7 @@ func (d *dashboard) setFrame(f *model.Frame) {
 	// Update the state that is derived from frames.
 	d.pace.Update(f)
 	d.listenerWait.update(liveFrame(f))
-	d.following.Update(f)
+	d.index.Update(f)
 	d.updateMotion()
 	d.syncInspector()
 
@@ -69,7 +69,7 @@ func (d *dashboard) anticipateLateKeys(next *model.Frame) {
 // updateMotion updates the animation in the graphs. It is called for each new frame, and when another
 // view is shown.
 func (d *dashboard) updateMotion() {
-	d.motion.observeFrame(d.frame, &d.following, d.shownStory(), d.pace.IsPaused(d.frame))
+	d.motion.observeFrame(d.frame, &d.index, d.shownPhaseLog(), d.pace.IsPaused(d.frame))
 }
 
 // resetForNewCluster drops the state that belongs to the previous cluster, after a switch between a
@@ -86,7 +86,7 @@ func (d *dashboard) resetForNewCluster() {
 	}
 
 	// Forget what was derived from the previous cluster's frames.
-	d.following.Restart()
+	d.index.Restart()
 	d.shownSteps = narration.StepCache{}
 	d.charts.forgetCopy()
 	d.motion.stop()

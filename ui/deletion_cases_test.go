@@ -54,7 +54,7 @@ var moveController = removeZnode(model.ControllerPath)
 
 // deletionOf returns a topic's row in the dashboard's deletion queue.
 func (s *manualScreen) deletionOf(topic string) *story.Deletion {
-	deletion, _ := s.following.Deletion(s.frame, topic)
+	deletion, _ := s.index.Deletion(s.frame, topic)
 	return &deletion
 }
 

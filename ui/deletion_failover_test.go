@@ -30,7 +30,7 @@ func (c *deletionChecker) stepThroughFailover(ops []server.Op) {
 	c.advance(time.Second)
 	c.deleteControllerZnode(ops)
 
-	for c.lab.frame.At != nil { // until the controller is idle
+	for c.lab.frame.PendingStep != nil { // until the controller is idle
 		for topic := range rigTopics {
 			c.checkQueueDuringFailover(topic, oldEpoch)
 		}
@@ -56,7 +56,7 @@ func (c *deletionChecker) deleteControllerZnode(ops []server.Op) {
 // shows no stage as done too early, and no count that the controller can't know.
 func (c *deletionChecker) checkQueueDuringFailover(topic string, oldEpoch int32) {
 	f := c.lab.frame
-	deletion, found := c.lab.following.Deletion(f, topic)
+	deletion, found := c.lab.index.Deletion(f, topic)
 	if !found || !f.View.IsQueued(topic) {
 		return
 	}
@@ -64,18 +64,18 @@ func (c *deletionChecker) checkQueueDuringFailover(topic string, oldEpoch int32)
 
 	partitionsShownDone := deletion.Stage == story.DeletesReplicas || deletion.Stage == story.RemovesZnodes
 	if partitionsShownDone && actual.PartitionCounts[model.NonExistentPartition] != actual.PartitionCount() {
-		c.violationf("before %v, the partitions of %s are shown as done, but some still exist", f.At, topic)
+		c.violationf("before %v, the partitions of %s are shown as done, but some still exist", f.PendingStep, topic)
 	}
 
 	replicasShownDone := deletion.Stage == story.RemovesZnodes
 	if replicasShownDone && hasUndeletedReplicas(actual.ReplicaCounts[:]) {
-		c.violationf("before %v, the replicas of %s are shown as done, but some remain", f.At, topic)
+		c.violationf("before %v, the replicas of %s are shown as done, but some remain", f.PendingStep, topic)
 	}
 
 	// The new controller can't know how many replicas the old one has deleted.
 	isNewController := f.Controller.Epoch > oldEpoch
 	if isNewController && claimsNoReplicaDeleted(&deletion) {
-		c.violationf("before %v, the queue claims that no replica of %s is deleted", f.At, topic)
+		c.violationf("before %v, the queue claims that no replica of %s is deleted", f.PendingStep, topic)
 	}
 }
 

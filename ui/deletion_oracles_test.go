@@ -73,11 +73,11 @@ func readDeletionViews(s *manualScreen, topic string) deletionViews {
 		inspect:     inspectTopic(f, topic),
 	}
 
-	deletion, found := s.following.Deletion(f, topic)
+	deletion, found := s.index.Deletion(f, topic)
 	if v.topicExists && found && deletion.Stage != story.Deleted {
 		v.isQueued = true
 		v.queue = deletion
-		v.graphs = s.following.Census(f, topic)
+		v.graphs = s.index.Census(f, topic)
 	}
 	return v
 }

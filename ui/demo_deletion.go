@@ -68,7 +68,7 @@ func (s *deletionScript) advance(d *dashboard) {
 
 	// Go by the controller's steps and not by its list of topics, because a controller that loses its
 	// session forgets all topics too.
-	deletion, ok := d.following.Deletion(d.frame, s.topic)
+	deletion, ok := d.index.Deletion(d.frame, s.topic)
 	if ok && deletion.Stage == story.Deleted {
 		d.finishDemo()
 	}
@@ -83,7 +83,7 @@ func (s *deletionScript) hint(d *dashboard) line {
 	}
 
 	// The step just before the replicas are deleted changes the most, so it is the one to inspect.
-	if move, ok := d.frame.At.(*model.MoveReplica); ok && move.To == model.ReplicaDeletionStarted {
+	if move, ok := d.frame.PendingStep.(*model.MoveReplica); ok && move.To == model.ReplicaDeletionStarted {
 		return d.demoKeyHint("→", "for the next step, or 6 to inspect this one")
 	}
 	return d.demoKeyHint("→", "to step until the topic is deleted")

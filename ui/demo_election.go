@@ -61,7 +61,7 @@ func (s *electionScript) advance(d *dashboard) {
 func (s *electionScript) brokerHasCaughtUp(f *model.Frame) bool {
 	b := f.Cluster().Broker(s.broker)
 	hasRestarted := b != nil && b.Epoch != s.oldBrokerEpoch
-	return hasRestarted && f.At == nil && isInSync(f)
+	return hasRestarted && f.PendingStep == nil && isInSync(f)
 }
 
 // isInSync reports whether no partition is under-replicated. The findings (f.Attention) must agree,

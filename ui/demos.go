@@ -89,7 +89,7 @@ func (d *dashboard) awaitDemo(x demo) {
 	// Restore the defaults of the Step tab.
 	d.steps = stepQueue{}
 	d.stepSize = model.EffectGrain
-	d.following.Follow(d.frame, "", false)
+	d.index.Follow(d.frame, "", false)
 	d.graphs.selected = panes.GraphItem{}
 
 	if x == productionDemo {
@@ -147,7 +147,7 @@ func (d *dashboard) beginDemoIfReady() {
 
 // demoClusterIsOnline reports whether the lab's controller has brought all partitions online and is idle.
 func demoClusterIsOnline(f *model.Frame) bool {
-	if !f.Controller.Self || f.At != nil || awaitsBrokerResponse(f) {
+	if !f.Controller.Self || f.PendingStep != nil || awaitsBrokerResponse(f) {
 		return false
 	}
 	cluster := f.Cluster()

@@ -111,5 +111,5 @@ func TestRunUntilSetsLastingBreakpoint(t *testing.T) {
 	if got, want := o.frame.StopReason, "breakpoint 1: ReplicaDeletionStarted"; got != want {
 		t.Errorf("got the stop reason %q, want %q", got, want)
 	}
-	checkContains(t, "the next step", o.frame.At.String(), "-> ReplicaDeletionStarted")
+	checkContains(t, "the next step", o.frame.PendingStep.String(), "-> ReplicaDeletionStarted")
 }

@@ -51,10 +51,10 @@ func topicDefaults(f *model.Frame) (partitions, factor string) {
 	}
 
 	// The controller's configs are known only if the controller is kstate's own.
-	if f.Term == nil {
+	if f.ControllerDetails == nil {
 		return partitions, factor
 	}
-	for _, setting := range f.Term.Settings {
+	for _, setting := range f.ControllerDetails.Settings {
 		name, value, _ := strings.Cut(setting, "=")
 		switch name {
 		case "num.partitions":
@@ -184,7 +184,7 @@ func placeableBrokers(f *model.Frame) []model.Broker {
 // command, so that the topic is created exactly as previewed. It returns nil for a very large topic, and on a real
 // cluster, where the plan has the assignment.
 func assignReplicas(f *model.Frame, c model.CreateTopic) [][]int32 {
-	if f.Mode.Plans() || c.Partitions > maxFormAssignedPartitions {
+	if f.Mode.NeedsConfirmation() || c.Partitions > maxFormAssignedPartitions {
 		return nil
 	}
 

@@ -305,7 +305,7 @@ func (c grammarCase) canAct(steps bool) bool {
 // so for a change that follows a cursor.
 func (c grammarCase) needsConfirmation() bool {
 	followsCursor := c.tab == reassignTab || c.tab == drainTab || c.tab == namedLeaderTab
-	return c.action != runsHarmlessChange || (followsCursor && c.mode.Plans())
+	return c.action != runsHarmlessChange || (followsCursor && c.mode.NeedsConfirmation())
 }
 
 // confirm answers the question or the plan that key has opened.
@@ -313,7 +313,7 @@ func (c grammarCase) confirm(s *screen, key string) {
 	c.answerAnyPlan(s)
 	s.draw()
 	letGoOfKey()
-	if c.action == losesRecords && c.mode.Plans() {
+	if c.action == losesRecords && c.mode.NeedsConfirmation() {
 		s.typeText("all").pressKeys("enter")
 	} else {
 		s.pressKeys(key)

@@ -27,7 +27,7 @@ func (e *leaderElectionDialog) whyOnlyPreview(f *model.Frame) string {
 	switch {
 	case e.whatIf && f.Mode != model.LabMode:
 		return "this is only a simulation. Press L to try it on a copy"
-	case e.method != offlineMethod || !f.Mode.Beside(): // in the other modes, kstate is the controller
+	case e.method != offlineMethod || !f.Mode.Observes(): // in the other modes, kstate is the controller
 		return ""
 	case f.ReadOnly:
 		return onlyController

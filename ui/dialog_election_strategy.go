@@ -173,7 +173,7 @@ func uncleanConfigNote(f *model.Frame, p *model.ElectionPreview, r *model.Previe
 	setting := p.Settings[r.Topic]
 
 	// If kstate is not the controller, it can't see the default in the controller's server.properties.
-	if f.Mode.Beside() && p.ByDefault[r.Topic] {
+	if f.Mode.Observes() && p.ByDefault[r.Topic] {
 		setting = model.UncleanSetting + "=false, unless set in server.properties"
 	}
 	return cmp.Or(dump.NoUncleanNeeded(&r.Verdict), setting)

@@ -18,15 +18,15 @@ func faultMenu(d *dashboard) *menu {
 	inLab := f.Mode == model.LabMode
 
 	m := &menu{chooseLabel: "apply", emptyText: "no faults available"}
-	if isPaused && f.At != nil {
-		m.about = []line{{{faint, "next step: "}, {plain, f.At.String()}}}
+	if isPaused && f.PendingStep != nil {
+		m.about = []line{{{faint, "next step: "}, {plain, f.PendingStep.String()}}}
 	} else {
 		m.about = []line{{{faint, "A fault applies to the next matching step."}}}
 	}
 
 	if isPaused {
 		forPendingStep := faultMenuBuilder{menu: m, inLab: inLab, position: f.Position}
-		switch step := f.At.(type) {
+		switch step := f.PendingStep.(type) {
 		case *model.Call:
 			forPendingStep.addCallFaults(step)
 		case *model.Send:

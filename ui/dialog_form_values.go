@@ -77,7 +77,7 @@ const continueLabel = "continue"
 // plannedChangeLabel returns the key legend's words for enter in a form whose change, on a real cluster, is first
 // shown as a plan.
 func plannedChangeLabel(d *dashboard) string {
-	if d.frame.Mode.Plans() {
+	if d.frame.Mode.NeedsConfirmation() {
 		return "show the plan"
 	}
 	return continueLabel

@@ -112,7 +112,7 @@ func brokerChoice(f *model.Frame, b *facts.BrokerRow) choice {
 	location := strings.TrimSpace(b.Rack + "  " + facts.EndpointsText(b))
 
 	// While kstate has no controller state, it can't tell how many partitions a running broker leads.
-	if f.Unaware() && b.State == model.BrokerRunning {
+	if f.HasNoControllerState() && b.State == model.BrokerRunning {
 		return choice{value: itoa(b.ID), note: span{faint, "running  " + location}}
 	}
 

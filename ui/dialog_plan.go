@@ -100,7 +100,7 @@ func (c *planDialog) dropsStep() bool {
 
 // needsPlan reports whether a command changes a real cluster, and so must be planned and confirmed first.
 func needsPlan(d *dashboard, c model.Command) bool {
-	return d.frame.Mode.Plans() && model.IsPlanned(c)
+	return d.frame.Mode.NeedsConfirmation() && model.IsPlanned(c)
 }
 
 // newPlanDialog returns a dialog that waits for the plan of command c. The caller must request that plan.

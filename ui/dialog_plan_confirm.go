@@ -173,7 +173,7 @@ func (c *planDialog) confirm(d *dashboard, how answer) outcome {
 		d.pausedForStep = true
 	}
 	if deletion, ok := c.command.(model.DeleteTopic); ok {
-		d.following.AwaitDeletion(d.frame, deletion.Topic)
+		d.index.AwaitDeletion(d.frame, deletion.Topic)
 		if isPaused {
 			o.then = (*dashboard).openStepView
 		}

@@ -38,7 +38,7 @@ func newRecordDetail(d *dashboard) dialog {
 			p.addLine(span{warn, "no response yet"})
 		}
 		stepLines := dump.StepLines(record.Step, record.Result, &d.payloads)
-		p.lines = append(p.lines, dump.WithOrigin(stepLines, record.Origin)...)
+		p.lines = append(p.lines, dump.WithCallStack(stepLines, record.CallStack)...)
 
 	case record.Input != nil:
 		p.addLine(span{good, "» "}, span{good, record.Input.String()})

@@ -48,7 +48,7 @@ func TestStepDetailFollowsController(t *testing.T) {
 	// It then shows the next step.
 	next := pausedFrame()
 	next.Position = 4712
-	next.At = &model.Mark{Topic: "clicks", Set: model.ToBeDeleted, Reason: "it is gone"}
+	next.PendingStep = &model.Mark{Topic: "clicks", Set: model.ToBeDeleted, Reason: "it is gone"}
 	s.setFrame(next)
 	checkContains(t, "the second step", s.text(), "mark clicks -topicsToBeDeleted")
 	checkOmits(t, "the second step", s.text(), firstStepReason)
@@ -76,7 +76,7 @@ func TestStepDetailListsCandidatesOfElection(t *testing.T) {
 		{Broker: 1, Registered: true, ShuttingDown: true},
 	}
 	f := pausedFrame()
-	f.At = &model.Elect{
+	f.PendingStep = &model.Elect{
 		TopicPartition: model.TP("orders", 1),
 		Verdict:        model.Verdict{Strategy: model.OfflineStrategy, Leader: 3, Candidates: candidates},
 	}

@@ -73,7 +73,7 @@ func labCopyLabel(d *dashboard) string {
 // then leaves the key out.
 func isLabCopyUnneeded(d *dashboard) bool {
 	f := d.frame
-	return !f.Mode.Beside() && f.Past == nil && f.Original == nil
+	return !f.Mode.Observes() && f.Past == nil && f.Original == nil
 }
 
 // cannotCopyToLab returns why the key that makes a copy is disabled, or "" if it works.
@@ -89,7 +89,7 @@ func cannotCopyToLab(d *dashboard) string {
 	// A moment in the history may have no znodes. That matters only if kstate merely observes the controller, because
 	// its own controller would be about to read them.
 	lacksZnodes := f.Original == nil && f.Past != nil && f.Past.NoZnodes
-	if lacksZnodes && f.Mode.Beside() {
+	if lacksZnodes && f.Mode.Observes() {
 		return "there are no znodes to copy at this moment"
 	}
 	return ""

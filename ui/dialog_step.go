@@ -44,7 +44,7 @@ func replacesController(c model.Command) bool {
 }
 
 // canStepThrough reports whether the controller is kstate's own, and so can be paused.
-func canStepThrough(d *dashboard) bool { return !d.frame.Mode.Beside() && !d.frame.Mode.Replays() }
+func canStepThrough(d *dashboard) bool { return !d.frame.Mode.Observes() && !d.frame.Mode.Replays() }
 
 // offersStep reports whether a dialog that confirms c should accept s.
 func (d *dashboard) offersStep(c model.Command) bool { return canStepThrough(d) && startsWork(c) }
@@ -156,7 +156,7 @@ func (d *dashboard) stepThrough(c model.Command) {
 // followWorkOf chooses whether the Step view shows one topic or all of them while the operator steps through c.
 func (d *dashboard) followWorkOf(c model.Command) {
 	if topic := d.topicDeletedBy(c); topic != "" {
-		d.following.AwaitDeletion(d.frame, topic)
+		d.index.AwaitDeletion(d.frame, topic)
 		return
 	}
 
@@ -164,13 +164,13 @@ func (d *dashboard) followWorkOf(c model.Command) {
 	// An admin request, such as an election, is work of its own.
 	_, confirmsPlan := c.(model.Consent)
 	isAdminRequest := confirmsPlan || model.IsPlanned(c)
-	if !isAdminRequest && d.narratesSteps() && d.frame.Cluster().IsQueued(d.following.Topic()) {
-		d.following.Follow(d.frame, d.following.Topic(), false)
+	if !isAdminRequest && d.narratesSteps() && d.frame.Cluster().IsQueued(d.index.Topic()) {
+		d.index.Follow(d.frame, d.index.Topic(), false)
 		return
 	}
 
 	// Show all topics. This counts as the operator's own choice, so that no deletion takes over the view.
-	d.following.Follow(d.frame, "", true)
+	d.index.Follow(d.frame, "", true)
 }
 
 // resumeIdleLab is called before a command that the operator doesn't step through. If the lab (the simulated cluster) is
@@ -178,7 +178,7 @@ func (d *dashboard) followWorkOf(c model.Command) {
 // would seem to do nothing. On a real cluster, such a pause ends by itself.
 func (d *dashboard) resumeIdleLab(next model.Command) {
 	f := d.frame
-	isPausedAndIdle := f.Run == model.Paused && f.At == nil
+	isPausedAndIdle := f.Run == model.Paused && f.PendingStep == nil
 	isLeftoverPause := d.pausedForStep && f.Mode == model.LabMode && isPausedAndIdle
 	if isLeftoverPause && (startsWork(next) || replacesController(next)) {
 		d.sendCommand(model.Continue{})

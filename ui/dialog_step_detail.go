@@ -63,8 +63,8 @@ func (s *stepDetail) follow(d *dashboard) {
 	if step.Total > 0 && (!narrator.StepsWholePhases() || !step.Records[0].IsEffect()) {
 		s.addSection("Starts with", dump.StepLines(step.Records[0].Step, nil, &d.payloads))
 	}
-	if step.Origin != nil {
-		s.addSection(panes.StackTitle, panes.StackLines(*step.Origin, step, detailWidth))
+	if step.CallStack != nil {
+		s.addSection(panes.StackTitle, panes.StackLines(*step.CallStack, step, detailWidth))
 	}
 	s.addSection("Requests", slices.Concat(
 		stepRequestLines(step),

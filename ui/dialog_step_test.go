@@ -129,7 +129,7 @@ func stepDeletionToEnd(o *operator, topic string) {
 		o.pressKeys("right")
 	}
 	o.waitForInOrder(topic+" was deleted", "PAUSED")
-	o.waitFor("the last step", func() bool { return o.frame.At == nil && len(o.steps.queued) == 0 })
+	o.waitFor("the last step", func() bool { return o.frame.PendingStep == nil && len(o.steps.queued) == 0 })
 }
 
 // If the controller stayed paused, y in the next question would seem to do nothing.
@@ -197,7 +197,7 @@ func screenPausedForStepping(mode model.Mode, nextStep model.Step) *screen {
 	paused := *s.frame
 	paused.Mode = mode
 	paused.Run = model.Paused
-	paused.At = nextStep
+	paused.PendingStep = nextStep
 	s.setFrame(&paused)
 	return s
 }

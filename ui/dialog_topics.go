@@ -12,7 +12,7 @@ import (
 
 // This file has the forms that add partitions, delete a topic and reassign a partition.
 //
-// On a real cluster, submitting a form only requests a plan, which the operator then confirms (Mode.Plans is true). The
+// On a real cluster, submitting a form only requests a plan, which the operator then confirms (Mode.NeedsConfirmation is true). The
 // lab, which is kstate's simulated cluster, has no plans.
 
 func newAddPartitions(d *dashboard) dialog {
@@ -81,7 +81,7 @@ func deleteTopic(d *dashboard) {
 	switch {
 	case d.frame.Mode == model.AdminMode && d.frame.Cluster().IsQueued(topic):
 		d.applyOutcome(outcome{command: model.CancelDeletion{Topic: topic}})
-	case topic != "" && !d.frame.Mode.Plans():
+	case topic != "" && !d.frame.Mode.NeedsConfirmation():
 		d.applyOutcome(outcome{command: model.DeleteTopic{Topic: topic}})
 	default:
 		d.applyOutcome(outcome{open: deleteTopicForm(d, topic)})

@@ -27,9 +27,9 @@ func TestParseTopicConfigsAcceptsListValue(t *testing.T) {
 }
 
 func TestNewTopicGetsControllersDefaults(t *testing.T) {
-	term := &model.Term{Settings: []string{"num.partitions=6", "default.replication.factor=2"}}
+	details := &model.ControllerDetails{Settings: []string{"num.partitions=6", "default.replication.factor=2"}}
 
-	partitions, factor := topicDefaults(&model.Frame{Mode: model.ControlMode, Term: term})
+	partitions, factor := topicDefaults(&model.Frame{Mode: model.ControlMode, ControllerDetails: details})
 
 	if partitions != "6" || factor != "2" {
 		t.Errorf("got %s partitions with %s replicas, want 6 with 2", partitions, factor)

@@ -13,8 +13,8 @@ func TestDrainOfDownBrokerSaysThatItLeadsNothing(t *testing.T) {
 	cluster.killBroker(1).runUntilIdle()
 
 	// This release is too old to reorder the replicas of a broker that is down.
-	oldRelease := model.Release{}.Until(model.IBP_2_2_IV0)
-	oldCluster := leaders.Cluster{View: cluster.frame().View, Release: oldRelease}
+	oldReleases := model.ReleaseRange{}.Until(model.IBP_2_2_IV0)
+	oldCluster := leaders.Cluster{View: cluster.frame().View, Releases: oldReleases}
 	plan := leaders.Plan(oldCluster, model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
 
 	if want := "no partition is led by broker 1 now"; plan.Outcome != want {

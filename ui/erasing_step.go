@@ -23,7 +23,7 @@ func needsConfirmation(f *model.Frame) bool { return f.Unconfirmed != nil && !st
 // elect a leader that lacks records.
 func (d *dashboard) needsStepView(size model.Grain) bool {
 	f := d.frame
-	hasStepToTake := f.Mode == model.ControlMode && f.At != nil && !story.MustDrop(f)
+	hasStepToTake := f.Mode == model.ControlMode && f.PendingStep != nil && !story.MustDrop(f)
 	if !hasStepToTake || d.showsWholeStepView() {
 		return false
 	}

@@ -172,8 +172,8 @@ func TestPausedIdleControllerIsNotCalledRunning(t *testing.T) {
 // However long a topic's name is, the status row keeps the step's action and the partition's number.
 func TestStatusShortensOnlyTopicOfNextStep(t *testing.T) {
 	f := pausedFrame() // its next step records that broker 2 has deleted its replica of partition 0
-	f.At.(*model.MoveReplica).Topic = "an.extremely.long.topic.name." + strings.Repeat("x", 200)
-	f.Forecast = &model.Forecast{Step: model.StepBy{Grain: model.EffectGrain}, Records: []model.Record{{Step: f.At}}}
+	f.PendingStep.(*model.MoveReplica).Topic = "an.extremely.long.topic.name." + strings.Repeat("x", 200)
+	f.Forecast = &model.Forecast{Step: model.StepBy{Grain: model.EffectGrain}, Records: []model.Record{{Step: f.PendingStep}}}
 
 	s := newScreen(f, 80, 24)
 

@@ -101,11 +101,11 @@ func observedDeletionFrame() *model.Frame {
 	f.Mode = model.ObserveMode
 	f.ReadOnly = true
 	f.Connection.Connected = true
-	f.Following = &model.Following{On: true}
+	f.Inference = &model.InferenceStatus{On: true}
 
 	// An observer can neither pause the controller nor see its event queue.
 	f.Run = model.Running
-	f.At = nil
+	f.PendingStep = nil
 	f.Event = nil
 	f.Queue = nil
 	f.QueueLen = 0

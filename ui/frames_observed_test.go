@@ -11,7 +11,7 @@ import (
 func seenByObserver(f *model.Frame) *model.Frame {
 	observed := *f
 	observed.Mode = model.ObserveMode
-	observed.Following = &model.Following{On: true}
+	observed.Inference = &model.InferenceStatus{On: true}
 	return &observed
 }
 

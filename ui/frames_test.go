@@ -162,7 +162,7 @@ func hostileNamesFrame() *model.Frame {
 	f.Source = "host\x1b[2Jname:2181/" + nameWithWideRunes
 	f.Run = model.Paused
 	f.StopReason = "break\x1b[7mpoint"
-	f.At = &model.MovePartition{
+	f.PendingStep = &model.MovePartition{
 		TopicPartition: model.TP(nameWithEscapes, 0),
 		From:           model.OnlinePartition,
 		To:             model.OfflinePartition,
@@ -213,13 +213,13 @@ func inspectedFrame() *model.Frame {
 		Data: []byte(`{"controller_epoch":1,"leader":3,"version":1,"leader_epoch":1,"isr":[3,1]}`),
 	}
 	removeRequest := model.Op{Kind: model.OpDelete, Path: deleteRequest.Path, Version: model.AnyVersion}
-	f.At = &model.Call{Fenced: true, Epoch: 1, Ops: []model.Op{setState, removeRequest}}
+	f.PendingStep = &model.Call{Fenced: true, Epoch: 1, Ops: []model.Op{setState, removeRequest}}
 	changed := &model.StepZnodes{
 		Changes: []model.ZnodeChange{{Op: setState, Before: partitionState}, {Op: removeRequest, Before: deleteRequest}},
 	}
 	f.Forecast = &model.Forecast{
 		Step:    model.StepBy{Grain: model.EffectGrain, Position: f.Position},
-		Records: []model.Record{{Step: f.At, Changed: changed}},
+		Records: []model.Record{{Step: f.PendingStep, Changed: changed}},
 	}
 	return f
 }

@@ -21,7 +21,7 @@ import (
 func drawStateGraphs(f *model.Frame, size terminalSize) (partitions, replicas runeGrid) {
 	const allTopics = ""
 	s := newScreen(f, size.w, size.h).openPage("Step")
-	s.following.Follow(f, allTopics, story.ByOperator)
+	s.index.Follow(f, allTopics, story.ByOperator)
 	if size.h == 24 {
 		s.pressKeys("z") // a small screen has room for every edge only when zoomed
 	}
@@ -88,7 +88,7 @@ func TestGraphsHighlightOnlyEdgeOfStep(t *testing.T) {
 			checkOnlyEdgeHighlighted(t, afterStep, size, edge, heavyGlyphs)
 
 			beforeStep := frameAfterSteps()
-			beforeStep.At = step
+			beforeStep.PendingStep = step
 			checkOnlyEdgeHighlighted(t, beforeStep, size, edge, doubleGlyphs)
 		}
 	}

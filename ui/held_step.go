@@ -39,7 +39,7 @@ func cannotAbandon(d *dashboard) string {
 	switch {
 	case f.Past != nil:
 		return needsPresent(d)
-	case f.Mode.Beside() || f.Mode.Replays():
+	case f.Mode.Observes() || f.Mode.Replays():
 		return "only kstate's own controller can abandon a step"
 	case f.Run != model.Paused:
 		return "the controller is not paused"

@@ -10,7 +10,7 @@ import (
 
 // This file says what will become of the paused controller's work if the pause times out, or if kstate quits.
 //
-// That work is the held step (Frame.At) and the request that it belongs to (Frame.Request), such as an
+// That work is the held step (Frame.PendingStep) and the request that it belongs to (Frame.Request), such as an
 // election. There may also be a stepped deletion (Frame.Stepped): a topic deletion that the operator has
 // requested during the pause. kstate abandons that instead of letting it finish unattended.
 
@@ -58,7 +58,7 @@ func quitConsequence(f *model.Frame) string {
 	switch {
 	case stepsDeletion && (f.Request == nil || f.Request == f.Stepped):
 		return discardedWorkText(f)
-	case !stepsDeletion && f.At == nil:
+	case !stepsDeletion && f.PendingStep == nil:
 		return ""
 	case runsAtFullSpeed:
 		return "Quitting cancels nothing. " + leftoverRequestsText

@@ -66,7 +66,7 @@ func outdatedStepLines(f *model.Frame, width int) []line {
 func (d *dashboard) isPausedAfterRequest() bool {
 	f := d.frame
 	isPaused := d.pausedForStep && f.Mode == model.ControlMode && f.Run == model.Paused && f.Past == nil
-	hasWork := f.At != nil || f.Stepped != nil
+	hasWork := f.PendingStep != nil || f.Stepped != nil
 	return isPaused && !hasWork && f.Outcome != nil && f.Outcome.Done
 }
 

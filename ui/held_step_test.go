@@ -39,7 +39,7 @@ func stepUntilNextIs(o *operator, text string) {
 		position := o.frame.Position
 		o.pressKeys("right")
 		o.waitFor("the next step", func() bool {
-			return o.frame.Position > position && o.frame.Run == model.Paused && o.frame.At != nil
+			return o.frame.Position > position && o.frame.Run == model.Paused && o.frame.PendingStep != nil
 		})
 	}
 }

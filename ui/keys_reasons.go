@@ -24,7 +24,7 @@ func cannotPause(d *dashboard) string {
 		return ""
 	case f.OnStandby():
 		return standbyText(f)
-	case f.Mode.Beside(): // kstate only observes the cluster's own controller
+	case f.Mode.Observes(): // kstate only observes the cluster's own controller
 		return fmt.Sprintf("only lab and control mode can pause the controller; this is %s mode", f.Mode)
 	}
 	return ""
@@ -92,7 +92,7 @@ func cannotMoveController(d *dashboard) string {
 	switch {
 	case f.Past != nil:
 		return needsPresent(d)
-	case !f.Mode.Plans():
+	case !f.Mode.NeedsConfirmation():
 		return fmt.Sprintf("works only in admin and control mode; this is %s mode", f.Mode)
 	case f.Controller.Self && f.Mode == model.ControlMode:
 		return "kstate is the controller; a broker will take over when you quit"

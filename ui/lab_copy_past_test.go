@@ -34,7 +34,7 @@ func TestPastAndItsCopyKeepTheirOwnSettings(t *testing.T) {
 	o.waitForText("COPY")
 	o.onCommand(model.Continue{})
 	o.onCommand(model.RestartController{})
-	o.waitFor("the new controller to be idle", func() bool { return o.frame.View.Epoch == 2 && o.frame.At == nil })
+	o.waitFor("the new controller to be idle", func() bool { return o.frame.View.Epoch == 2 && o.frame.PendingStep == nil })
 	if got := o.frame.View.PartitionCounts[model.OfflinePartition]; got != 2 {
 		t.Errorf("got %d offline partitions, want 2", got)
 	}
@@ -68,7 +68,7 @@ start:
 	o.pressKeys(keyCompareCopy)
 	o.waitForText("orders-0")
 	o.waitFor("the write to fail", func() bool {
-		return o.frame.At == nil && len(o.frame.Faults) == 1 && o.frame.Faults[0].Hit == 1
+		return o.frame.PendingStep == nil && len(o.frame.Faults) == 1 && o.frame.Faults[0].Hit == 1
 	})
 
 	if isr := o.frame.View.Leadership(model.TP("orders", 0)).ISR; len(isr) != 1 {

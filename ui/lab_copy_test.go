@@ -84,7 +84,7 @@ start:
 
 			o.pressKeys(keyCompareCopy)
 			o.waitForText("are the same")
-			if got := o.frame.At.String(); !tt.pauseBefore.In(got) {
+			if got := o.frame.PendingStep.String(); !tt.pauseBefore.In(got) {
 				t.Errorf("the copy is paused before %q, want %q", got, tt.pauseBefore)
 			}
 		})
@@ -193,7 +193,7 @@ func TestCopyKeepsBrokerFailures(t *testing.T) {
 			waitsOnlyForBroker3 := func() bool {
 				const replicasOnOtherBrokers = 6
 				deleted := o.frame.View.ReplicaCounts[model.ReplicaDeletionSuccessful]
-				return o.frame.At == nil && deleted >= replicasOnOtherBrokers
+				return o.frame.PendingStep == nil && deleted >= replicasOnOtherBrokers
 			}
 
 			// The failure blocks the deletion of orders.

@@ -105,7 +105,7 @@ func (d *dashboard) drawBrokers(a area) {
 	// controller that it only observes.
 	listHeight := listPaneHeight(len(d.frame.Brokers))
 	bothListsHeight := 2 * listHeight
-	if !d.frame.Mode.Beside() && a.H >= bothListsHeight {
+	if !d.frame.Mode.Observes() && a.H >= bothListsHeight {
 		d.drawDetailsBelow(&a, bothListsHeight)
 		d.drawView(a.TakeLast(a.H-listHeight), &d.requests)
 	} else {
@@ -120,7 +120,7 @@ func (d *dashboard) drawDetailsBelow(a *area, listHeight int) {
 	const minDetailsHeight = 6
 	subject := d.chosen()
 	spareRows := a.H - listHeight
-	if subject.Kind == model.NoSubject || spareRows < minDetailsHeight || d.frame.Unaware() {
+	if subject.Kind == model.NoSubject || spareRows < minDetailsHeight || d.frame.HasNoControllerState() {
 		return
 	}
 

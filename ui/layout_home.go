@@ -157,7 +157,7 @@ func (d *dashboard) drawHome(a area) {
 
 	// The remaining panes need the cluster's state. On a standby, that comes from the znodes.
 	f := d.observedFrame()
-	if f.Unaware() || f.View == nil {
+	if f.HasNoControllerState() || f.View == nil {
 		l.leaders.Title(panes.LeadersTitle, false, "unknown")
 		return
 	}

@@ -28,11 +28,11 @@ func (d *dashboard) drawStepView(a area, remarks []line) {
 }
 
 // graphsFor returns which parts of the state diagrams are needed to follow r, which may be nil.
-func graphsFor(r *story.Request) graph.Need {
-	if r == nil {
+func graphsFor(job *story.Job) graph.Need {
+	if job == nil {
 		return graph.AllStates
 	}
-	switch r.Kind {
+	switch job.Kind {
 	case story.Elects, story.MovesLeaders:
 		return graph.PartitionsOnly
 	case story.BrokerKilled, story.BrokerFails, story.BrokerShutsDown, story.BrokerStarts, story.ChangesISRs:
@@ -48,8 +48,8 @@ func reservesElectionPane(need graph.Need) bool { return need != graph.AllStates
 // isElecting reports whether e is still the main subject of the view. It stops being so when the brokers
 // have been told the result and the request, if it is more than an election, turns to other work.
 func (d *dashboard) isElecting(e *story.Election) bool {
-	r := d.shownRequest()
-	return r == nil || r.Kind == story.Elects || e.Stage(d.frame) < story.BrokersNotified
+	job := d.shownJob()
+	return job == nil || job.Kind == story.Elects || e.Stage(d.frame) < story.BrokersNotified
 }
 
 // drawElectionOrGrid fills an area that has too few rows for both the election and the grid.
@@ -65,15 +65,15 @@ func (d *dashboard) drawElectionOrGrid(a area) {
 // follows, or else those of the request, or else those of the cluster's worst partitions.
 func (d *dashboard) drawStepGrid(a area) {
 	f := d.frame
-	request := d.shownRequest()
-	topicName := d.following.Topic()
+	job := d.shownJob()
+	topicName := d.index.Topic()
 	topic := f.Cluster().Topic(topicName)
 	failed := d.narrator().FailedReplicas()
 
 	switch {
 	case a.H < listChrome:
 		// There isn't even room for the title and the column headings.
-	case f.Unaware():
+	case f.HasNoControllerState():
 		a.Title(panes.GridTitle, false, "unknown")
 	case f.Cluster().KnowsTopic(topicName) && facts.ReplicaCount(topic) > 0:
 		panes.DrawTopicGrid(a, f, topic, failed...)
@@ -84,8 +84,8 @@ func (d *dashboard) drawStepGrid(a area) {
 			text += d.narrator().DisplayedStep().DeletedZnodesText()
 		}
 		a.PutLines(canvas.CutLines(panes.NoteLines(text, a.W), a.H))
-	case request != nil && len(request.Partitions) > 0:
-		panes.DrawRequestGrid(a, f, request, d.election(), failed...)
+	case job != nil && len(job.Partitions) > 0:
+		panes.DrawRequestGrid(a, f, job, d.election(), failed...)
 	default:
 		panes.DrawWorstPartitions(a, f, failed...)
 	}
@@ -93,7 +93,7 @@ func (d *dashboard) drawStepGrid(a area) {
 
 // drawElection draws an election. If it covers several partitions, a click lists them.
 func (d *dashboard) drawElection(a area, e *story.Election) {
-	panes.DrawElection(a, d.frame, e, d.shownRequest())
+	panes.DrawElection(a, d.frame, e, d.shownJob())
 	if d.listsElection() {
 		onClick(a, open(newElectionPartitionsMenu))
 	}

@@ -15,24 +15,24 @@ const (
 	stepHeaderDetailRows = maxDeletionDetails - 1
 )
 
-// shownRequest returns the request in the Step view's header. It returns nil if the header shows the
+// shownJob returns the request in the Step view's header. It returns nil if the header shows the
 // deletion queue, or if the history has no request.
-func (d *dashboard) shownRequest() *story.Request {
+func (d *dashboard) shownJob() *story.Job {
 	if d.showsDeletionQueue() {
 		return nil
 	}
-	return d.following.Request(d.frame)
+	return d.index.Job(d.frame)
 }
 
 // showsDeletionQueue reports whether the Step view's header shows the deletion queue instead of a request.
 func (d *dashboard) showsDeletionQueue() bool {
 	f := d.frame
-	if d.view == &d.deletion || d.following.FollowsDeletion(f) {
+	if d.view == &d.deletion || d.index.FollowsDeletion(f) {
 		return true
 	}
 
-	r := d.following.Request(f)
-	hasNotableRequest := r != nil && r.Kind != story.OtherWork
+	job := d.index.Job(f)
+	hasNotableRequest := job != nil && job.Kind != story.OtherWork
 	return !hasNotableRequest && d.deletion.count(f) > 0
 }
 
@@ -40,7 +40,7 @@ func (d *dashboard) drawStepHeader(a area) {
 	if d.showsDeletionQueue() {
 		d.drawView(a, &d.deletion)
 	} else {
-		panes.DrawRequest(a, d.frame, &d.following, d.shownRequest(), d.formatTime)
+		panes.DrawRequest(a, d.frame, &d.index, d.shownJob(), d.formatTime)
 	}
 }
 

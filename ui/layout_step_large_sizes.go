@@ -134,7 +134,7 @@ func measureEngineColumn(width, height, reasonHeight int) engineColumnSizes {
 
 func (d *dashboard) measureGraphsColumn(width, columnHeight, changesHeight int) graphsColumnSizes {
 	height := columnHeight - changesHeight
-	need := graphsFor(d.shownRequest())
+	need := graphsFor(d.shownJob())
 	header := d.largeStepHeaderHeight(height)
 
 	graphs := stepGraphs(d.drawing(), need, height-header)

@@ -29,7 +29,7 @@ func (d *dashboard) measureSmallStepView(height int) smallStepSizes {
 	}
 	s.header = d.smallStepHeaderHeight(height - s.summary)
 
-	s.graphs = stepGraphs(d.drawing(), graphsFor(d.shownRequest()), height-s.summary-s.header)
+	s.graphs = stepGraphs(d.drawing(), graphsFor(d.shownJob()), height-s.summary-s.header)
 	return s
 }
 
@@ -44,7 +44,7 @@ func (d *dashboard) drawSmallStepView(a area, remarks []line) {
 	a.TakeLast(len(remarks)).PutLines(remarks)
 	d.drawGraphs(a.Take(sizes.graphs.height), sizes.graphs.diagrams)
 
-	if graphsFor(d.shownRequest()) == graph.PartitionsOnly && a.H > panes.MinElectionHeight {
+	if graphsFor(d.shownJob()) == graph.PartitionsOnly && a.H > panes.MinElectionHeight {
 		panes.DrawElectionLeadersRow(a.Take(1), d.frame, d.election())
 	}
 	d.drawBelowSmallGraphs(a)

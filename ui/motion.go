@@ -10,7 +10,7 @@ import (
 )
 
 // motion animates partition and replica transitions as markers that travel along the edges of the
-// state diagrams. The diagrams show a story.Story, which is the history of the cluster or of one topic
+// state diagrams. The diagrams show a story.PhaseLog, which is the history of the cluster or of one topic
 // as a series of phases, or batches of transitions. Each new frame queues an animation for each phase
 // since the previous frame, and these play one at a time.
 //
@@ -37,12 +37,12 @@ type diagramState struct {
 	counts    story.Census // the number of partitions and replicas in each state
 }
 
-// A storyID identifies the story.Story that the state diagrams are showing, so that a switch to
+// A storyID identifies the story.PhaseLog that the state diagrams are showing, so that a switch to
 // another story can be detected. It is the zero value if the diagrams aren't on screen.
 type storyID struct {
-	story *story.Story
-	topic string
-	from  int
+	phaseLog *story.PhaseLog
+	topic    string
+	from     int
 }
 
 // An animation is a phase that is being animated or waiting its turn.
@@ -73,23 +73,23 @@ func (m *motion) stop() { *m = motion{enabled: m.enabled, now: m.now} }
 // observeFrame queues the animations that lead from the previous frame to f. The diagrams show the story s,
 // which is nil if they aren't on the screen. While the operator is stepping, each step's animations
 // replace those of the step before.
-func (m *motion) observeFrame(f *model.Frame, following *story.Following, s *story.Story, isStepping bool) {
-	if !m.enabled || s == nil {
+func (m *motion) observeFrame(f *model.Frame, index *story.Index, phases *story.PhaseLog, isStepping bool) {
+	if !m.enabled || phases == nil {
 		m.stop()
 		return
 	}
 
-	id := storyID{story: s, topic: s.Topic, from: s.From}
-	counts := following.Census(f, s.Topic)
+	id := storyID{phaseLog: phases, topic: phases.Topic, from: phases.From}
+	counts := index.Census(f, phases.Topic)
 	if counts != m.shown.counts {
 		m.countsChangedAt = m.now
 	}
-	lastPhase, _ := s.Around(f)
+	lastPhase, _ := phases.Around(f)
 	lastPhase.Edges = slices.Clone(lastPhase.Edges) // the story may still add to this phase
 
 	// There is something to animate only if the previous frame showed the same story.
 	if id == m.shown.story && m.shown.counts.Known {
-		animations := animationsBetween(s, &m.shown.lastPhase, &lastPhase)
+		animations := animationsBetween(phases, &m.shown.lastPhase, &lastPhase)
 		m.enqueue(m.withDeadlines(f, animations), isStepping)
 	} else {
 		m.stop()
@@ -100,14 +100,14 @@ func (m *motion) observeFrame(f *model.Frame, following *story.Following, s *sto
 
 // animationsBetween returns the animations that lead from one point in s to another, forwards or
 // backwards. Each point is given as the phase that precedes it.
-func animationsBetween(s *story.Story, from, to *story.Phase) []animation {
+func animationsBetween(phases *story.PhaseLog, from, to *story.Phase) []animation {
 	backwards := to.Last < from.Last || !to.Exists()
 	if backwards {
 		from, to = to, from
 	}
 
 	var animations []animation
-	for _, phase := range s.Between(from, to) {
+	for _, phase := range phases.Between(from, to) {
 		animations = append(animations, animation{Phase: phase, backwards: backwards})
 	}
 	if backwards {
@@ -120,7 +120,7 @@ func animationsBetween(s *story.Story, from, to *story.Phase) []animation {
 func (m *motion) withDeadlines(f *model.Frame, animations []animation) []animation {
 	// When kstate only observes a controller, it sees the counts change before it can infer the
 	// transitions. The allowed delay has then been running since that change.
-	isObservingLive := f.Mode.Beside() && f.Past == nil
+	isObservingLive := f.Mode.Observes() && f.Past == nil
 	changesCounts := func(e story.EdgeCount) bool { return e.From != e.To }
 
 	var timely []animation

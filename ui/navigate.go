@@ -88,7 +88,7 @@ func (d *dashboard) back() {
 		d.zoomed = false
 	case d.escLeavesTopic():
 		// Make the Step view show the whole cluster instead of one topic.
-		d.following.Follow(d.frame, "", operatorsChoice)
+		d.index.Follow(d.frame, "", operatorsChoice)
 	case d.escReturnsToNow():
 		// Leave the recorded history.
 		d.sendCommand(model.LookAt{Record: model.Now})

@@ -63,7 +63,7 @@ func (d *dashboard) shortenNotice(text string, width int) string {
 
 	// The Step view already shows the topic's name.
 	if d.showsSteps() {
-		text = words.WithoutTopic(line{{plain, text}}, d.following.Topic(), width).Text()
+		text = words.WithoutTopic(line{{plain, text}}, d.index.Topic(), width).Text()
 	}
 
 	// Shorten the lists of names only if that makes the text fit.

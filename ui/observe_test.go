@@ -88,10 +88,10 @@ func observedBlockedDeletionFrame(options ...func(*model.Frame)) *model.Frame {
 	return f
 }
 
-func withTwoUnexpectedWrites(f *model.Frame) { f.Following.Diverged = 2 }
+func withTwoUnexpectedWrites(f *model.Frame) { f.Inference.Diverged = 2 }
 
 func withNoControllerToFollow(f *model.Frame) {
-	f.Following = &model.Following{Why: "nobody holds the role"}
+	f.Inference = &model.InferenceStatus{Why: "nobody holds the role"}
 }
 
 func withNotAnsweringAlert(f *model.Frame) {
@@ -137,7 +137,7 @@ func TestObserverCountsOnlyTopicLikeWholeCluster(t *testing.T) {
 	t.Parallel()
 	observeBlockedDeletionOfOrders(t, func(_, observer *operator) {
 		const allTopics = ""
-		census := func(topic string) story.Census { return observer.following.Census(observer.frame, topic) }
+		census := func(topic string) story.Census { return observer.index.Census(observer.frame, topic) }
 		want := census(allTopics)
 		want.Deleting = true // not a count: a topic's census also says that the topic is being deleted
 
@@ -156,7 +156,7 @@ func observeBlockedDeletionOfOrders(t *testing.T, use func(labOperator, observer
 	observeLabWithOptions(t, l, app.ObserveOptions{Source: "zk1:2181"}, func(observer *operator) {
 		observer.resize(160, 50)
 		observer.waitFor("the observer to follow the controller", func() bool {
-			status := observer.frame.Following
+			status := observer.frame.Inference
 			return status != nil && status.On
 		})
 
@@ -177,7 +177,7 @@ func TestDeletionIsReportedEvenWithoutInferredSteps(t *testing.T) {
 		return &model.Frame{Mode: model.AdminMode, View: f.View, Connection: f.Connection}
 	}
 	s := newStepViewScreen(withoutHistory(cluster.frame()), 80, 24)
-	s.following.AwaitDeletion(s.frame, "clicks") // the Step view tracks it, as after the operator's confirmation
+	s.index.AwaitDeletion(s.frame, "clicks") // the Step view tracks it, as after the operator's confirmation
 
 	s.setFrame(withoutHistory(cluster.deleteTopic("clicks").frameWhenIdle()))
 

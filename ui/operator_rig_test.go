@@ -122,7 +122,7 @@ func observeLab(t *testing.T, l *app.Lab, use func(*operator)) {
 		o := newOperator(t, backend)
 		o.resize(120, 36)
 		o.waitFor("the observer to follow the controller", func() bool {
-			return o.frame.Following != nil && o.frame.Following.On
+			return o.frame.Inference != nil && o.frame.Inference.On
 		})
 		use(o)
 		return nil
@@ -212,6 +212,6 @@ func (o *operator) waitFor(what string, done func() bool) {
 }
 
 func awaitsForecast(f *model.Frame) bool {
-	isPausedBeforeStep := f.Run == model.Paused && f.At != nil && f.Past == nil
-	return isPausedBeforeStep && !f.Mode.Beside() && f.Forecast == nil
+	isPausedBeforeStep := f.Run == model.Paused && f.PendingStep != nil && f.Past == nil
+	return isPausedBeforeStep && !f.Mode.Observes() && f.Forecast == nil
 }

@@ -43,7 +43,7 @@ func (o *operator) resumeController() {
 func (o *operator) submitCommand(command model.Command) { o.onCommand(command) }
 
 // hasPendingStep reports whether the frame shows a step that the controller is about to take.
-func (o *operator) hasPendingStep() bool { return o.frame.At != nil }
+func (o *operator) hasPendingStep() bool { return o.frame.PendingStep != nil }
 
 func (o *operator) controllerIsPaused() bool { return o.frame.Run == model.Paused }
 

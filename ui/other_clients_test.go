@@ -76,7 +76,7 @@ func busyFrameWithProgress(progress model.PlanProgress) *model.Frame {
 // idleFrameWithProgress is like busyFrameWithProgress, but the paused controller has no step to take.
 func idleFrameWithProgress(progress model.PlanProgress) *model.Frame {
 	f := busyFrameWithProgress(progress)
-	f.At = nil
+	f.PendingStep = nil
 	return f
 }
 

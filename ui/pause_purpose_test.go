@@ -14,7 +14,7 @@ func TestSteppingThroughPlanPausesOnlyForThatPlan(t *testing.T) {
 	running := pausedFrame()
 	running.Mode = model.ControlMode
 	running.Run = model.Running
-	running.At = nil
+	running.PendingStep = nil
 
 	// Ask to delete orders, confirm the plan by typing the name again, and press s to step through it.
 	s := newScreen(running, 80, 24).pressKeys("D").typeText("orders").pressKeys("enter")
@@ -69,7 +69,7 @@ func screenAfterPauseEndedWithRequest() *screen {
 
 	resumed := *paused
 	resumed.Run = model.Running
-	resumed.At = nil
+	resumed.PendingStep = nil
 	resumed.ContinuedAt = resumed.Now
 	resumed.ContinuedBecause = model.RequestEnded
 	s.setFrame(&resumed)

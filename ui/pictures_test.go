@@ -92,7 +92,7 @@ func recordDeletion() []screenshot {
 	cluster := newSimCluster()
 	defer cluster.engine.Close()
 	r := newStepRecorder(cluster, 1400*time.Millisecond)
-	r.screen.following.AwaitDeletion(r.screen.frame, "orders") // as when the operator confirms the deletion
+	r.screen.index.AwaitDeletion(r.screen.frame, "orders") // as when the operator confirms the deletion
 
 	cluster.deleteTopic("orders")
 	r.recordUntilIdle()

@@ -12,10 +12,10 @@ const ampleHistoryBytes = 1 << 30
 // A recordingEngine records each input and step result that its engine gets. A forecast replays them.
 type recordingEngine struct {
 	*engine.Engine
-	history    *model.History
-	external   *debugger.ExternalState // what a rerun needs to know about the world outside the controller
-	lastOrigin *model.Origin           // the call stack of the last step
-	disabled   bool                    // set by benchmarks, which must not measure the recording
+	history   *model.History
+	external  *debugger.ExternalState // what a rerun needs to know about the world outside the controller
+	lastStack *model.CallStack        // the call stack of the last step
+	disabled  bool                    // set by benchmarks, which must not measure the recording
 }
 
 func newRecordingEngine(e *engine.Engine) *recordingEngine {
@@ -28,7 +28,7 @@ func (e *recordingEngine) Accept(in model.TimedInput) {
 }
 
 func (e *recordingEngine) Settle(result model.Result) {
-	e.lastOrigin = eventThreadCallStack(e.Engine)
+	e.lastStack = eventThreadCallStack(e.Engine)
 	e.record(model.Record{At: result.At, Step: e.At(), Result: &result})
 	e.Engine.Settle(result)
 }
@@ -50,7 +50,7 @@ func (e *recordingEngine) record(r model.Record) {
 }
 
 // eventThreadCallStack returns the stack of Kafka methods that the controller's next step is made from.
-func eventThreadCallStack(e *engine.Engine) *model.Origin {
+func eventThreadCallStack(e *engine.Engine) *model.CallStack {
 	const noAdminRequest = 0 // an admin request has a stack of its own
-	return e.Origin(noAdminRequest)
+	return e.CallStack(noAdminRequest)
 }

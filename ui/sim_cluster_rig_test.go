@@ -98,7 +98,7 @@ func newSimClusterWith(populate func(*simCluster)) *simCluster {
 	populate(s)
 
 	if !s.recorder.disabled {
-		s.engine.TraceOrigins()
+		s.engine.TraceCallStacks()
 	}
 	s.Push(&model.Started{Session: s.Session})
 	s.frameWhenIdle()         // the monitor's first check

@@ -26,13 +26,13 @@ func (s *simCluster) runUntil(stop func(next model.Step) bool) {
 		}
 		s.stepCount++
 		s.history.Append(model.Record{
-			Position: s.stepCount,
-			At:       s.Now,
-			EventSeq: s.engine.EventSeq(),
-			Step:     step,
-			Result:   &result,
-			Origin:   s.recorder.lastOrigin,
-			Before:   before,
+			Position:  s.stepCount,
+			At:        s.Now,
+			EventSeq:  s.engine.EventSeq(),
+			Step:      step,
+			Result:    &result,
+			CallStack: s.recorder.lastStack,
+			Before:    before,
 		})
 	}
 }
@@ -118,7 +118,7 @@ func (s *simCluster) frame() *model.Frame {
 	f := s.frameWithoutFindings()
 	addChannelsToExtraBrokers(f)
 	f.Attention = s.updateFindings(f)
-	if f.At != nil {
+	if f.PendingStep != nil {
 		f.Forecast = s.forecast(*f)
 	}
 	return f
@@ -154,11 +154,11 @@ func (s *simCluster) frameWithoutFindings() *model.Frame {
 	f.Brokers = model.BrokerStatuses(f.View)
 	f.History = s.history.Snapshot()
 	f.Position = s.stepCount + 1
-	f.At = s.engine.At()
-	if f.At != nil {
+	f.PendingStep = s.engine.At()
+	if f.PendingStep != nil {
 		f.Run = model.Paused
 		f.Event = s.engine.Current()
-		f.Origin = eventThreadCallStack(s.engine)
+		f.CallStack = eventThreadCallStack(s.engine)
 	}
 	return f
 }

@@ -57,7 +57,7 @@ func drawStatusBadges(a area, f *model.Frame) int {
 		mode = model.ReplayMode
 	}
 	modeStyle := badge
-	if mode.Plans() && !f.ReadOnly { // this mode can change a real cluster
+	if mode.NeedsConfirmation() && !f.ReadOnly { // this mode can change a real cluster
 		modeStyle = alarm
 	}
 	x := a.Put(0, 0, modeStyle, " "+strings.ToUpper(string(mode))+" ")
@@ -188,7 +188,7 @@ func controllerText(f *model.Frame, noun string) string {
 	}
 
 	switch {
-	case f.Unaware(): // without in-memory state, the epoch is unknown
+	case f.HasNoControllerState(): // without in-memory state, the epoch is unknown
 		return text
 	case c.Epoch < 0:
 		return text + " no epoch"

@@ -11,15 +11,15 @@ import (
 )
 
 // This file has the part of the run status (the row above the footer) that says what the controller is
-// doing: its next step, which is Frame.At, or why it has none.
+// doing: its next step, which is Frame.PendingStep, or why it has none.
 //
-// kstate can pause and step its own controller, but it can only observe a broker's (Mode.Beside). If
+// kstate can pause and step its own controller, but it can only observe a broker's (Mode.Observes). If
 // Frame.Past is set, the screen shows the history.
 
 // drawActivity says from column x on what the controller is doing, and returns the column after that.
 func (d *dashboard) drawActivity(a area, x int) int {
 	f := d.frame
-	runsOwnController := !f.Mode.Beside() && !f.OnStandby()
+	runsOwnController := !f.Mode.Observes() && !f.OnStandby()
 
 	switch {
 	case f.Past != nil && f.Past.Differs != "":
@@ -37,7 +37,7 @@ func (d *dashboard) drawActivity(a area, x int) int {
 		x = d.drawStepSizes(a, x)
 		return d.drawTreeKeys(a, x)
 
-	case f.At != nil:
+	case f.PendingStep != nil:
 		return d.drawStepSentence(a, x)
 	case f.Past != nil:
 		x = a.Put(x, 0, faint, "next: ")
@@ -45,19 +45,19 @@ func (d *dashboard) drawActivity(a area, x int) int {
 	}
 
 	idle := d.idleText()
-	showsInferredSteps := f.Mode.Beside() && (d.showsSteps() || d.view == &d.episodes || d.view == &d.records)
+	showsInferredSteps := f.Mode.Observes() && (d.showsSteps() || d.view == &d.episodes || d.view == &d.records)
 	if idle.Text == "" && showsInferredSteps {
 		idle = span{faint, "~ = inferred"} // use the free room to explain their mark
 	}
 	return a.Put(x, 0, idle.Style, idle.Text)
 }
 
-// drawStepSentence describes the step in Frame.At from column x on, and returns the column after that.
+// drawStepSentence describes the step in Frame.PendingStep from column x on, and returns the column after that.
 func (d *dashboard) drawStepSentence(a area, x int) int {
 	f := d.frame
 
 	// An observed controller's step is inferred from its writes, so it has already happened.
-	if f.Mode.Beside() && f.Origin != nil {
+	if f.Mode.Observes() && f.CallStack != nil {
 		x = a.Put(x, 0, faint, "last step: ")
 		return d.drawSentenceIn(narration.PastTense, a, x)
 	}
@@ -93,8 +93,8 @@ func (d *dashboard) idleText() span {
 		return span{} // drawRunStatus has already said so
 	case f.Alert != "":
 		return span{alarm, " " + f.Alert + " "}
-	case f.Mode.Beside():
-		return span{faint, observerStatusText(f.Following)}
+	case f.Mode.Observes():
+		return span{faint, observerStatusText(f.Inference)}
 	case f.OnStandby():
 		return span{warn, standbyText(f)}
 	case f.Mode == model.ControlMode:
@@ -105,14 +105,14 @@ func (d *dashboard) idleText() span {
 
 // observerStatusText says why kstate can't account for the actions of the controller that it observes.
 // It returns "" while that controller behaves as expected.
-func observerStatusText(following *model.Following) string {
+func observerStatusText(inference *model.InferenceStatus) string {
 	switch {
-	case following == nil:
+	case inference == nil:
 		return "showing the znodes"
-	case !following.On:
-		return "showing the znodes; not following the controller: " + following.Why
-	case following.Diverged > 0:
-		return "the controller just made " + model.Plural(following.Diverged, "unexpected change") + "; N for details"
+	case !inference.On:
+		return "showing the znodes; not following the controller: " + inference.Why
+	case inference.Diverged > 0:
+		return "the controller just made " + model.Plural(inference.Diverged, "unexpected change") + "; N for details"
 	}
 	return ""
 }

@@ -16,7 +16,7 @@ import (
 // reason for a pause. Later parts are left out if earlier ones need the room.
 //
 // What the row says depends on whose controller is shown. kstate can pause and step its own, but it
-// can only observe a broker's (Mode.Beside). If Frame.Past is set, the screen shows the history.
+// can only observe a broker's (Mode.Observes). If Frame.Past is set, the screen shows the history.
 
 const (
 	// minRunStatusRoom is how many free columns the row needs to show anything after a notice, or to
@@ -117,9 +117,9 @@ func (d *dashboard) runBadge() span {
 		return span{state.Style, " PAST "}
 	case f.Past != nil:
 		return pacedBadge(f, state.Style, "PLAYING")
-	case f.Mode.Beside() && facts.IsStale(f) && f.Progress == nil:
+	case f.Mode.Observes() && facts.IsStale(f) && f.Progress == nil:
 		return span{alarm, " STALE "}
-	case f.Mode.Beside():
+	case f.Mode.Observes():
 		return pacedBadge(f, state.Style, "LIVE")
 	}
 	return pacedBadge(f, state.Style, state.Text)
@@ -131,7 +131,7 @@ func (d *dashboard) runState() span {
 	waitsBriefly := f.Run == model.Waiting && !d.pace.ShowsWaitingStep(f) // for a step's result
 
 	switch {
-	case f.OnStandby() && f.Run == model.Running && f.At == nil:
+	case f.OnStandby() && f.Run == model.Running && f.PendingStep == nil:
 		return span{alarm, "STANDBY"}
 	case f.Run == model.Running || waitsBriefly:
 		return span{badge, "RUNNING"}

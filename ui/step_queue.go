@@ -95,7 +95,7 @@ func (q *stepQueue) next(f *model.Frame) (decision stepDecision, size model.Grai
 	if narration.NextRecord(f).IsEffect() || f.Erases || story.MustDrop(f) {
 		q.fastForwarding = false
 	}
-	hasNextStep := f.At != nil
+	hasNextStep := f.PendingStep != nil
 	if q.fastForwarding && hasNextStep {
 		return fastForward, model.EffectGrain
 	}

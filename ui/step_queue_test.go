@@ -16,7 +16,7 @@ func TestWaitingKeyStepsOnlyInPresentOfLab(t *testing.T) {
 	idle := func(f *model.Frame) { f.Run = model.Paused }
 	beforeStep := func(f *model.Frame) {
 		f.Run = model.Paused
-		f.At = deletionFrame().At
+		f.PendingStep = deletionFrame().PendingStep
 	}
 
 	tests := []struct {
@@ -168,7 +168,7 @@ func frameAwaitingBroker(position uint64) *model.Frame {
 
 func frameWithStepReady(position uint64) *model.Frame {
 	f := frameWithNothingToStep(position)
-	f.At = &model.Log{} // any step will do, and logging a line is the simplest
+	f.PendingStep = &model.Log{} // any step will do, and logging a line is the simplest
 	return f
 }
 
@@ -217,14 +217,14 @@ func TestFastForwardSkipsOnlyReadsInPresent(t *testing.T) {
 func frameBeforeRead() *model.Frame {
 	f := frameInMode(model.ControlMode)
 	f.Run = model.Paused
-	f.At = &model.Call{Ops: []model.Op{{Kind: model.OpGet, Path: "/controller"}}}
+	f.PendingStep = &model.Call{Ops: []model.Op{{Kind: model.OpGet, Path: "/controller"}}}
 	return f
 }
 
 // frameBeforePastRead shows the past moment between two reads.
 func frameBeforePastRead() *model.Frame {
 	f := frameBeforeRead()
-	read := f.At
+	read := f.PendingStep
 	inHistory(f) // goes to just after the history's first record
 	f.History = frameAfterSteps(read, read).History
 	return f

@@ -14,7 +14,7 @@ import (
 // the present lets the paused controller do more work. A step back, or any step in the past, only moves the screen
 // through the recorded history.
 //
-// The controller's state comes from the current frame (snapshot): At is its next step, or nil if it is idle, and
+// The controller's state comes from the current frame (snapshot): PendingStep is its next step, or nil if it is idle, and
 // Past is set while the screen shows the history. The lab is kstate's simulated cluster.
 //
 // The controller runs in another goroutine, so the result of a key arrives only with a later frame. d.steps keeps
@@ -84,7 +84,7 @@ func cannotStepForward(d *dashboard) string {
 		return ""
 	}
 
-	if d.frame.Mode.Beside() { // kstate only observes Kafka's own controller, and can't step it
+	if d.frame.Mode.Observes() { // kstate only observes Kafka's own controller, and can't step it
 		why = "no newer events; " + d.historyHint()
 	}
 	return cmp.Or(d.deletionOutcome().Text(), why)
@@ -94,8 +94,8 @@ func cannotStepForward(d *dashboard) string {
 // steps of other topics are skipped.
 func (d *dashboard) stepInHistory(travel model.Travel) {
 	if d.showsSteps() {
-		travel.Topic = d.following.Topic()
-		travel.Earliest = d.following.DeletionStartRecord()
+		travel.Topic = d.index.Topic()
+		travel.Earliest = d.index.DeletionStartRecord()
 	}
 	d.sendCommand(travel)
 }
@@ -106,7 +106,7 @@ func (d *dashboard) stepBack(size model.Grain) {
 	d.steps.cancelForward()
 
 	// The Step view goes back no further than the request that began what it shows, such as a topic's deletion.
-	followed := d.following.Story()
+	followed := d.index.PhaseLog()
 	hasRequest := followed.From > 0
 	phasesDone := followed.PhasesDone(d.frame)
 	atRequest := d.showsSteps() && hasRequest && phasesDone == 0
@@ -147,7 +147,7 @@ func (d *dashboard) stepForward(size model.Grain) {
 // advanceController lets the controller take the next step of f, or queues the key if it isn't ready for that.
 func (d *dashboard) advanceController(f *model.Frame, size model.Grain) {
 	waitsForZooKeeper := f.Run == model.Waiting
-	isIdle := f.At == nil && !d.steps.hasInFlight() && !waitsForZooKeeper
+	isIdle := f.PendingStep == nil && !d.steps.hasInFlight() && !waitsForZooKeeper
 	isFinishingStep := d.steps.hasInFlight() || (waitsForZooKeeper && d.pace.Held)
 
 	switch {
@@ -171,7 +171,7 @@ func (d *dashboard) advanceController(f *model.Frame, size model.Grain) {
 // runQueuedStep is called for each new frame. It takes the next queued step if the controller is ready for it.
 func (d *dashboard) runQueuedStep() {
 	d.steps.confirmBackSteps(d.frame)
-	if d.frame.At != nil && d.notices.current().text == idleNotice {
+	if d.frame.PendingStep != nil && d.notices.current().text == idleNotice {
 		d.notices.dismiss()
 	}
 

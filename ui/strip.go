@@ -107,7 +107,7 @@ func (d *dashboard) fitHealthLabels(counts []healthCount, width int) []string {
 // loading, or if kstate runs a controller that isn't the active one.
 func clusterSizeText(f *model.Frame) string {
 	isLoading := f.View == nil || f.Progress != nil
-	isInactive := !f.Mode.Beside() && !f.Controller.Self
+	isInactive := !f.Mode.Observes() && !f.Controller.Self
 	if isLoading || isInactive {
 		return ""
 	}
@@ -125,7 +125,7 @@ func clusterSizeText(f *model.Frame) string {
 // doesn't, because their topics are being deleted.
 func (d *dashboard) offlineBeingDeleted() int {
 	health := d.frame.Attention
-	census := d.following.Census(d.frame, "")
+	census := d.index.Census(d.frame, "")
 	inDiagram, _ := census.Count(graph.OfPartitions(model.OfflinePartition))
 
 	// The diagram may lack these partitions too, because a controller has them as NonExistentPartition.
@@ -136,9 +136,9 @@ func (d *dashboard) offlineBeingDeleted() int {
 // isPausedMidEvent reports whether the screen shows kstate's own controller partway through an event. The state
 // diagrams then show its in-memory state, which may be ahead of or behind the znodes that the strip counts.
 func (d *dashboard) isPausedMidEvent() bool {
-	switch d.frame.At.(type) {
+	switch d.frame.PendingStep.(type) {
 	case nil, *model.End: // the controller is idle, or has done the event's work
 		return false
 	}
-	return d.pace.IsPaused(d.frame) && !d.frame.Mode.Beside()
+	return d.pace.IsPaused(d.frame) && !d.frame.Mode.Observes()
 }

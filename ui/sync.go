@@ -45,7 +45,7 @@ func (d *dashboard) isIdleAfter(unixMillis int64) bool {
 		return false
 	}
 
-	hasNextStep := f.At != nil
+	hasNextStep := f.PendingStep != nil
 	hasNoWork := f.Run == model.Running && !hasNextStep && f.QueueLen == 0
 	return f.Run == model.Paused || hasNoWork
 }

@@ -30,7 +30,7 @@ func standbyText(f *model.Frame) string {
 func nameNotFoundError(f *model.Frame, noun, name string) error {
 	isIn := func(v *model.View) bool { return v != nil && subjectNamed(v, name).Kind != model.NoSubject }
 	isInZooKeeper := f.Attention != nil && isIn(f.Attention.View)
-	runsOwnController := !f.Mode.Beside()
+	runsOwnController := !f.Mode.Observes()
 
 	if isInZooKeeper && !isIn(f.View) && runsOwnController {
 		return fmt.Errorf("%s is in ZooKeeper, but the controller hasn't read it yet", canvas.Clean(name))
@@ -65,12 +65,12 @@ func (d *dashboard) whyNoData(v view) string {
 		// These views have something to show even without the controller's state.
 		return ""
 	case &d.requests:
-		if d.frame.Mode.Beside() { // kstate only observes the controller
+		if d.frame.Mode.Observes() { // kstate only observes the controller
 			return "Only the controller knows which requests it sends to the brokers."
 		}
 	}
 
-	if !d.frameFor(v).Unaware() {
+	if !d.frameFor(v).HasNoControllerState() {
 		return ""
 	}
 	if d.frame.OnStandby() {

@@ -16,7 +16,7 @@ func standbyBehindBroker3Frame() *model.Frame {
 	f := emptyFrame()
 	f.Mode = model.ControlMode
 	f.Controller = model.ControllerStatus{Status: model.ControllerActive, ID: 3, Epoch: -1}
-	f.Term = &model.Term{}
+	f.ControllerDetails = &model.ControllerDetails{}
 	return f
 }
 
@@ -107,7 +107,7 @@ func TestLabWithoutControllerShowsZnodes(t *testing.T) {
 	o.waitForText("no other broker can become the controller")
 
 	o.waitForText("Deletion queue ─ 1 topic")
-	if census := o.following.Census(o.frame, ""); !census.Known {
+	if census := o.index.Census(o.frame, ""); !census.Known {
 		t.Error("the graphs have no counts")
 	}
 

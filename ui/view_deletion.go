@@ -19,7 +19,7 @@ import (
 // it enters the queue and after it has left it.
 type deletionList struct {
 	filteredList[string, deletionRow]
-	following *story.Following
+	index *story.Index
 
 	// In the Step tab, the followed topic's details take precedence over other topics' rows,
 	// and include the controller's deletion sets that contain the topic, such as topicsToBeDeleted.
@@ -79,7 +79,7 @@ func isAboutBlockedDeletion(f *model.Frame, c *model.Concern) bool {
 // returns "" if the deletion isn't blocked, or if its fix would leave nothing to step through.
 func (d *dashboard) blockedDeletionHint() string {
 	f := d.frame
-	topic := d.following.Topic()
+	topic := d.index.Topic()
 	fix := facts.BestFix(f, topic)
 	if f.Past != nil || fix == nil || !isDeletionBlocked(f, topic) {
 		return ""
@@ -87,15 +87,15 @@ func (d *dashboard) blockedDeletionHint() string {
 
 	// Once the request is gone from ZooKeeper, the fix is to cancel the deletion.
 	isRequestGone := f.Attention.View != nil && !f.Attention.View.IsQueued(topic)
-	startsNoWork := len(fix.Act) > 0 && !slices.ContainsFunc(fix.Act, startsWork)
+	startsNoWork := len(fix.DashboardCommands) > 0 && !slices.ContainsFunc(fix.DashboardCommands, startsWork)
 	if isRequestGone || startsNoWork {
 		return ""
 	}
 
 	switch {
-	case f.Mode.Beside() || f.OnStandby(): // kstate is not the controller
+	case f.Mode.Observes() || f.OnStandby(): // kstate is not the controller
 		return "To keep stepping on a copy, press L, then f and s."
-	case cannotAct(d, fix.Act) == "": // kstate can apply the fix itself
+	case cannotAct(d, fix.DashboardCommands) == "": // kstate can apply the fix itself
 		return "To keep stepping, press f, then s."
 	case d.pace.Held: // the controller is already paused
 		return "To keep stepping, " + words.FixTitle(&fix.Remedy) + " now."

@@ -22,16 +22,16 @@ const maxDeletionDetails = 3
 
 // height returns the number of lines needed for the title, up to maxTopics topics and the followed topic's details.
 func (l *deletionList) height(f *model.Frame, maxTopics, detailLines int) int {
-	if _, ok := l.following.Deletion(f, l.following.Topic()); !ok {
+	if _, ok := l.index.Deletion(f, l.index.Topic()); !ok {
 		detailLines = 0
 	}
-	_, deleted := l.following.RecentlyDeleted(f, 0)
+	_, deleted := l.index.RecentlyDeleted(f, 0)
 	return 1 + min(l.count(f)+deleted, maxTopics) + detailLines
 }
 
 // count returns the number of queued topics, including the followed topic if it is outside the queue.
 func (l *deletionList) count(f *model.Frame) int {
-	return f.Cluster().TopicsToBeDeleted.Len() + len(l.following.UnqueuedDeletion(f))
+	return f.Cluster().TopicsToBeDeleted.Len() + len(l.index.UnqueuedDeletion(f))
 }
 
 // deletionPaneSizes says how the pane's lines are shared.
@@ -61,7 +61,7 @@ type deletionLayout struct {
 func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 	// Unless the operator is choosing a topic, the cursor stays on the followed one.
 	source, listFrame := l.refreshedRows(f)
-	if followed := l.following.Topic(); source.Has(followed) && !focused {
+	if followed := l.index.Topic(); source.Has(followed) && !focused {
 		l.choose(followed)
 	}
 
@@ -83,13 +83,13 @@ func (l *deletionList) layOut(
 	a area, f, listFrame *model.Frame, source rowSource[string], focused bool,
 ) deletionLayout {
 	queued := listFrame.Cluster().TopicsToBeDeleted.Len()
-	deletions := l.following.UnqueuedDeletion(f)
+	deletions := l.index.UnqueuedDeletion(f)
 	unqueued := len(deletions)
 
 	var deleted []story.Deletion
 	deletedCount := 0
 	if l.query == "" {
-		deleted, deletedCount = l.following.RecentlyDeleted(f, a.H)
+		deleted, deletedCount = l.index.RecentlyDeleted(f, a.H)
 	}
 
 	// A deletion that is under way keeps its details, even if a finished one then has no row.
@@ -102,7 +102,7 @@ func (l *deletionList) layOut(
 
 	queuedRows := max(0, sizes.maxRows-unqueued-sizes.maxDetails)
 	for _, topic := range l.rows(source, queuedRows) {
-		if deletion, ok := l.following.Deletion(f, topic); ok {
+		if deletion, ok := l.index.Deletion(f, topic); ok {
 			deletions = append(deletions, deletion)
 		}
 	}
@@ -125,7 +125,7 @@ func (l *deletionList) layOut(
 
 // shownDetailCount returns the number of lines that the followed topic's details take.
 func (l *deletionList) shownDetailCount(f *model.Frame, sizes deletionPaneSizes) int {
-	followed, ok := l.following.Deletion(f, l.following.Topic())
+	followed, ok := l.index.Deletion(f, l.index.Topic())
 	if !ok {
 		return 0
 	}
@@ -162,7 +162,7 @@ func (l *deletionList) drawDeletions(a area, f *model.Frame, layout *deletionLay
 
 	for i := range listed {
 		deletion := &listed[i]
-		isFollowed := deletion.Topic == l.following.Topic()
+		isFollowed := deletion.Topic == l.index.Topic()
 
 		row := a.Take(1)
 		if layout.twoLines {
@@ -200,7 +200,7 @@ func (l *deletionList) detailLines(f *model.Frame, deletion *story.Deletion) []l
 // emptyQueueText explains an empty queue. ZooKeeper may hold requests that a busy or inactive controller hasn't read.
 func emptyQueueText(f *model.Frame) string {
 	hasRequests := f.Attention != nil && len(f.Attention.Deletions) > 0
-	if hasRequests && (f.At != nil || f.Unaware()) {
+	if hasRequests && (f.PendingStep != nil || f.HasNoControllerState()) {
 		return model.Plural(len(f.Attention.Deletions), "request") + " not read yet."
 	}
 	return "No topics are being deleted."

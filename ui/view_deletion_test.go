@@ -146,17 +146,17 @@ func TestDeletionKeepsItsStageWhileNewControllerStarts(t *testing.T) {
 	tests := []struct {
 		name       string
 		failoverAt func(model.Step) bool
-		want       []story.Stage
+		want       []story.DeletionStage
 	}{
 		{
 			name:       "the leaders are intact",
 			failoverAt: isStepOfType[*model.MovePartition],
-			want:       []story.Stage{story.Queued, story.RemovesPartitions, story.DeletesReplicas},
+			want:       []story.DeletionStage{story.Queued, story.RemovesPartitions, story.DeletesReplicas},
 		},
 		{
 			name:       "the leaders are gone",
 			failoverAt: startsReplicaDeletion,
-			want:       []story.Stage{story.Inherited, story.RemovesPartitions, story.DeletesReplicas},
+			want:       []story.DeletionStage{story.Inherited, story.RemovesPartitions, story.DeletesReplicas},
 		},
 	}
 	for _, tt := range tests {
@@ -169,12 +169,12 @@ func TestDeletionKeepsItsStageWhileNewControllerStarts(t *testing.T) {
 			cluster.write(server.Set(model.ControllerEpochPath, []byte("2"), server.AnyVersion))
 			cluster.write(server.Delete(model.ControllerPath, server.AnyVersion))
 
-			var following story.Following
-			var got []story.Stage
+			var index story.Index
+			var got []story.DeletionStage
 			cluster.forEachStep(func(model.Step) {
 				f := cluster.frameWithoutFindings()
-				following.Update(f)
-				deletion, ok := following.Deletion(f, "orders")
+				index.Update(f)
+				deletion, ok := index.Deletion(f, "orders")
 				isNewController := f.Cluster().Epoch > 2
 				if ok && isNewController && deletion.Stage != story.RemovesZnodes && deletion.Stage != story.Deleted {
 					got = append(got, deletion.Stage)

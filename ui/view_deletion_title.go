@@ -31,7 +31,7 @@ func (l *deletionList) titleInfo(a area, f *model.Frame, layout *deletionLayout,
 	}
 
 	// If the followed topic's deletion sets don't fit below its row, name them here.
-	followed, ok := l.following.Deletion(f, l.following.Topic())
+	followed, ok := l.index.Deletion(f, l.index.Topic())
 	if ok && l.inStepTab && len(l.detailLines(f, &followed)) > layout.maxDetails {
 		return panes.DeletionSetsTitle(count, &followed, roomBesideTitle(a, deletionQueueTitle))
 	}
@@ -72,7 +72,7 @@ func (l *deletionList) commonBlockerText(f *model.Frame) string {
 
 	common := ""
 	for _, topic := range queue.Slice() {
-		deletion, _ := l.following.Deletion(f, topic)
+		deletion, _ := l.index.Deletion(f, topic)
 		blockers := words.BlockersText(deletion.BlockedBy)
 		if blockers == "" || (common != "" && blockers != common) {
 			return ""

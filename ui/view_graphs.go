@@ -27,7 +27,7 @@ func (d *dashboard) litEvent() (event *model.Episode, transitions story.Moves) {
 	if d.showsSteps() || d.pace.IsPaused(f) || f.Past != nil {
 		return nil, story.Moves{}
 	}
-	return d.following.LastMoves(f.History.Episodes)
+	return d.index.LastMoves(f.History.Episodes)
 }
 
 // atFullSpeed reports whether the screen shows a running controller that is not in slow motion.
@@ -57,14 +57,14 @@ func litEventTitle(event *model.Episode) string {
 	return narration.EpisodeTitle(event)
 }
 
-// shownStory returns the story that the graphs show, or nil if they are not on the screen. Home shows the whole
+// shownPhaseLog returns the story that the graphs show, or nil if they are not on the screen. Home shows the whole
 // cluster, while Step may follow a single topic.
-func (d *dashboard) shownStory() *story.Story {
+func (d *dashboard) shownPhaseLog() *story.PhaseLog {
 	switch {
 	case d.view == &d.home:
-		return &d.following.Cluster
+		return &d.index.Cluster
 	case d.showsSteps():
-		return d.following.Story()
+		return d.index.PhaseLog()
 	default:
 		return nil
 	}
@@ -73,8 +73,8 @@ func (d *dashboard) shownStory() *story.Story {
 // drawGraphs draws the given pair of graphs. If pair is nil, it draws only the count for each state.
 func (d *dashboard) drawGraphs(a area, pair *graph.Pair) {
 	f := d.frame
-	shown := d.shownStory()
-	scene := &panes.Scene{Topic: shown.Topic, View: f.Cluster(), Census: d.following.Census(f, shown.Topic)}
+	shown := d.shownPhaseLog()
+	scene := &panes.Scene{Topic: shown.Topic, View: f.Cluster(), Census: d.index.Census(f, shown.Topic)}
 	if shown.Topic == "" {
 		scene.Remark = panes.PartitionRemark(f.Cluster())
 	}
@@ -95,7 +95,7 @@ func (d *dashboard) drawGraphs(a area, pair *graph.Pair) {
 
 // lightLastEdges lights the transitions that have just happened. While the operator is stepping, these are the ones
 // of the last step. At full speed, single steps can't be followed, so a whole event or deletion is lit instead.
-func (d *dashboard) lightLastEdges(scene *panes.Scene, shown *story.Story) {
+func (d *dashboard) lightLastEdges(scene *panes.Scene, shown *story.PhaseLog) {
 	f := d.frame
 	isPaused := d.pace.IsPaused(f)
 	event, eventTransitions := d.litEvent()
@@ -104,7 +104,7 @@ func (d *dashboard) lightLastEdges(scene *panes.Scene, shown *story.Story) {
 	switch {
 	case event != nil:
 		scene.LightMoves(&eventTransitions, lastEdge)
-	case shown.Topic != "" && d.following.FollowsDeletion(f) && d.atFullSpeed():
+	case shown.Topic != "" && d.index.FollowsDeletion(f) && d.atFullSpeed():
 		scene.LightMoves(new(shown.AllMoves()), lastEdge)
 	case animation != nil && !isPaused && !d.narrator().SummarizesRequest:
 		scene.Light(&animation.Phase, lastEdge)
@@ -119,7 +119,7 @@ func (d *dashboard) lightLastEdges(scene *panes.Scene, shown *story.Story) {
 }
 
 // lightNextEdges lights the transitions of the next step, if the controller is paused or in slow motion.
-func (d *dashboard) lightNextEdges(scene *panes.Scene, shown *story.Story) {
+func (d *dashboard) lightNextEdges(scene *panes.Scene, shown *story.PhaseLog) {
 	isPaused := d.pace.IsPaused(d.frame)
 	isSlowMotion := d.frame.Pace > 0
 

@@ -46,7 +46,7 @@ func (s *randomStepper) hasCurrentInspection() bool {
 }
 
 // nextRecordNumber returns the number of the record just after the state on the screen.
-func (s *randomStepper) nextRecordNumber() int { return s.frame.Moment() }
+func (s *randomStepper) nextRecordNumber() int { return s.frame.NextRecord() }
 
 // inspectionHasZnodes reports whether the frame's Inspect data has each znode of tree, unchanged.
 func (s *randomStepper) inspectionHasZnodes(tree *znodes.Tree) bool {
@@ -96,9 +96,9 @@ func pausesBefore(record *model.Record, size model.Grain) bool {
 	if record.Stop {
 		return true // it did pause there
 	}
-	if record.Passed {
+	if record.SteppedOver {
 		return false // the debugger skips the pause for a leader's ISR update
 	}
-	var previousPhase model.Phase // matters only for model.PhaseGrain, which is not a size of these tests
-	return model.StopsAt(size, record, previousPhase)
+	var previousRun model.TransitionRun // matters only for model.TransitionRunGrain, which is not a size of these tests
+	return model.StopsAt(size, record, previousRun)
 }

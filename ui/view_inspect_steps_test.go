@@ -81,7 +81,7 @@ func (s *randomStepper) inspectStepForward() {
 	selectedRow := pickOne(s.random, rows)
 	s.inspector.Reveal(selectedRow)
 
-	step := s.frame.At
+	step := s.frame.PendingStep
 	historyEnd := s.frame.History.End()
 	s.pressKeys(keyStepByLetter)
 	stepRecord := s.waitForRecordOf(step, historyEnd)

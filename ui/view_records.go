@@ -90,7 +90,7 @@ func (l *recordList) draw(a area, f *model.Frame, focused bool) {
 
 	// If kstate only observes the controller, an empty queue means that the queue is unknown.
 	const minHeightForQueue = 8
-	isQueueKnown := !f.Mode.Beside() || f.Event != nil || f.QueueLen > 0
+	isQueueKnown := !f.Mode.Observes() || f.Event != nil || f.QueueLen > 0
 	if a.H >= minHeightForQueue && isQueueKnown && l.scope == nil {
 		a = drawLogQueue(a, f)
 	}

@@ -38,8 +38,8 @@ func (d *dashboard) initViews(onSearchDone func()) {
 	// A view is drawn without access to the dashboard, so it is given the state that it shares.
 	d.episodes.zone = d.zone
 	d.records.zone = d.zone
-	d.graphs.Following = &d.following
-	d.deletion.following = &d.following
+	d.graphs.Index = &d.index
+	d.deletion.index = &d.index
 	d.why.flags = &d.flags
 }
 

@@ -17,9 +17,9 @@ import (
 // Step tab that has keyboard focus. The surrounding panes are laid out in layout_step.go.
 //
 // The tab shows the controller's work on either the whole cluster or a single topic, which is
-// called the followed topic. Following.Topic returns its name, or "" for the whole cluster.
+// called the followed topic. Index.Topic returns its name, or "" for the whole cluster.
 type graphsView struct {
-	*story.Following
+	*story.Index
 	selected panes.GraphItem // a state or an edge; see hasSelection
 
 	// dashboard.drawGraphs sets these before each call of draw.
@@ -27,7 +27,7 @@ type graphsView struct {
 	pair  *graph.Pair  // the two diagrams, in a size that fits; nil if there is room only for the counts
 }
 
-// operatorsChoice tells Following.Follow that the operator has picked the topic. The tab then stays with that topic
+// operatorsChoice tells Index.Follow that the operator has picked the topic. The tab then stays with that topic
 // when another deletion starts.
 const operatorsChoice = true
 
@@ -66,7 +66,7 @@ func graphsEnterLabel(d *dashboard) string {
 func graphsEnter(d *dashboard) {
 	switch {
 	case d.graphs.hasSelection():
-		d.listGraphItem(d.graphs.selected, d.following.Topic())
+		d.listGraphItem(d.graphs.selected, d.index.Topic())
 	case d.offersNextDemo():
 		d.startDemo(d.demo.demo + 1)
 	default:
@@ -82,7 +82,7 @@ func (d *dashboard) listsElection() bool {
 
 // cannotOpenStep returns why enter is disabled, or "" if it has a step or anything else to open.
 func cannotOpenStep(d *dashboard) string {
-	hasStep := d.frame.At != nil || d.narrator().DisplayedStep().Total != 0 // the next step, or a recorded one
+	hasStep := d.frame.PendingStep != nil || d.narrator().DisplayedStep().Total != 0 // the next step, or a recorded one
 	if hasStep || d.graphs.hasSelection() || d.offersNextDemo() || d.listsElection() {
 		return ""
 	}
@@ -144,7 +144,7 @@ func (d *dashboard) topicToFollow() string {
 	}
 
 	queue := &d.frame.Cluster().TopicsToBeDeleted
-	next, _ := queue.After(d.following.Topic())
+	next, _ := queue.After(d.index.Topic())
 	first, _ := queue.After("")
 	return cmp.Or(next, first)
 }
@@ -158,25 +158,25 @@ func nothingToFollow(d *dashboard) string {
 
 // followTopic opens the Step tab on the result of topicToFollow.
 func (d *dashboard) followTopic() {
-	d.following.Follow(d.frame, d.topicToFollow(), operatorsChoice)
+	d.index.Follow(d.frame, d.topicToFollow(), operatorsChoice)
 	d.show(&d.graphs)
 }
 
 // followQueueCursor follows the topic that is selected in the deletion queue.
 func (d *dashboard) followQueueCursor() {
 	topic := d.deletion.chosen(d.observedFrame()).Topic
-	if topic != "" && topic != d.following.Topic() {
-		d.following.Follow(d.frame, topic, operatorsChoice)
+	if topic != "" && topic != d.index.Topic() {
+		d.index.Follow(d.frame, topic, operatorsChoice)
 	}
 }
 
 // escLeavesTopic reports whether esc would switch from the followed topic to the whole cluster.
 func (d *dashboard) escLeavesTopic() bool {
-	return d.view == &d.graphs && d.following.Topic() != "" && !d.graphs.hasSelection() && !d.zoomed
+	return d.view == &d.graphs && d.index.Topic() != "" && !d.graphs.hasSelection() && !d.zoomed
 }
 
 // election returns the leader election that the Step tab shows, or nil.
-func (d *dashboard) election() *story.Election { return d.following.Election(d.frame) }
+func (d *dashboard) election() *story.Election { return d.index.Election(d.frame) }
 
 // newElectionPartitionsMenu returns a menu of the partitions in the current election, grouped by outcome.
 // The Step tab then explains the election for the partition that the operator picks.

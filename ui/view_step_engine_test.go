@@ -128,7 +128,7 @@ func TestEnginePanesNameLastZnodesOfLargeTopic(t *testing.T) {
 
 func TestEnginePanesHideSecrets(t *testing.T) {
 	f := pausedFrame()
-	f.At = &model.Call{Ops: []model.Op{{
+	f.PendingStep = &model.Call{Ops: []model.Op{{
 		Kind: model.OpCreate,
 		Path: "/config/brokers/1",
 		Data: []byte(`{"version":1,"config":{"ssl.key.password":"hunter2"}}`),

@@ -26,7 +26,7 @@ const (
 
 // drawSteps lists the phases around the moment on the screen. Clicking a recorded phase goes to its start.
 func (d *dashboard) drawSteps(a area) {
-	followed := d.following.Story()
+	followed := d.index.PhaseLog()
 
 	const title = "Steps"
 	info := followed.Topic
@@ -70,13 +70,13 @@ func (r *phaseRange) at(index int) *story.Phase {
 
 // listedPhases returns the phases of s to list. They end with the upcoming one if the controller is paused or in
 // slow motion.
-func (d *dashboard) listedPhases(s *story.Story) phaseRange {
+func (d *dashboard) listedPhases(phases *story.PhaseLog) phaseRange {
 	f := d.frame
-	r := phaseRange{recorded: s.Phases, first: d.firstListedPhase(s), end: len(s.Phases), next: s.PhasesDone(f)}
+	r := phaseRange{recorded: phases.Phases, first: d.firstListedPhase(phases), end: len(phases.Phases), next: phases.PhasesDone(f)}
 
 	isAtEnd := f.Past == nil && r.next == r.end
 	if isAtEnd && (d.pace.Held || f.Pace > 0) {
-		r.upcoming = s.Upcoming(f)
+		r.upcoming = phases.Upcoming(f)
 	}
 	if r.upcoming.Exists() {
 		r.end++
@@ -112,12 +112,12 @@ func (d *dashboard) fittingStepEntries(phases *phaseRange, width, height int) []
 
 // firstListedPhase returns the index in s.Phases at which the list starts. If the tab shows the whole cluster and a
 // request, such as a reassignment, the list omits the phases before that request.
-func (d *dashboard) firstListedPhase(s *story.Story) int {
-	request := d.shownRequest()
-	if request == nil || request.Kind == story.OtherWork || s.Topic != "" {
+func (d *dashboard) firstListedPhase(phases *story.PhaseLog) int {
+	job := d.shownJob()
+	if job == nil || job.Kind == story.OtherWork || phases.Topic != "" {
 		return 0
 	}
-	return sort.Search(len(s.Phases), func(i int) bool { return s.Phases[i].First >= request.First })
+	return sort.Search(len(phases.Phases), func(i int) bool { return phases.Phases[i].First >= job.First })
 }
 
 // drawEmptyStepList explains why there are no phases to list.
@@ -125,9 +125,9 @@ func (d *dashboard) drawEmptyStepList(a area) {
 	const indent = 3 // lines up with the text after an entry's mark
 
 	// If kstate only observes the controller, it can't infer the steps of a change of leaders.
-	request := d.shownRequest()
-	changesLeaders := request != nil && request.IsLeaderChange
-	if changesLeaders && d.frame.Mode.Beside() {
+	job := d.shownJob()
+	changesLeaders := job != nil && job.IsLeaderChange
+	if changesLeaders && d.frame.Mode.Observes() {
 		a.Put(indent, 0, faint, "kstate can only see their results")
 	} else {
 		a.Put(indent, 0, faint, "none so far")
@@ -162,7 +162,7 @@ func (d *dashboard) stepEntry(p *story.Phase, offset, width int) []line {
 	if offset >= 0 {
 		tense = narration.Imperative
 	}
-	text := line{{st, narration.PhaseBrief(p, tense, d.following.Topic(), textWidth)}}
+	text := line{{st, narration.PhaseBrief(p, tense, d.index.Topic(), textWidth)}}
 	text = words.FitNames(d.frame.Cluster(), text, maxStepEntryRows*textWidth)
 
 	rows := canvas.Wrap(append(prefix, text...), width, prefixWidth+1)

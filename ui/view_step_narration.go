@@ -25,16 +25,16 @@ import (
 func (d *dashboard) narrator() *narration.Narrator {
 	n := &narration.Narrator{
 		Frame:      d.frame,
-		Following:  &d.following,
+		Index:      &d.index,
 		Pace:       &d.pace,
 		StepSize:   d.stepSize,
 		ShowsSteps: d.narratesSteps(),
-		Request:    d.shownRequest(),
+		Job:        d.shownJob(),
 		Cache:      &d.shownSteps,
 	}
 
 	// Nobody is stepping at full speed, so sum up the request's main event and ignore the chosen step size.
-	if d.showsSteps() && d.atFullSpeed() && d.following.Topic() == "" {
+	if d.showsSteps() && d.atFullSpeed() && d.index.Topic() == "" {
 		n.SummarizesRequest = true
 		n.StepSize = model.EffectGrain
 	}
@@ -50,14 +50,14 @@ var narrationLabelWidth = canvas.Width(" Last ━  ")
 // making progress, or if there is none.
 func (d *dashboard) deletionOutcome() line {
 	f := d.frame
-	topic := d.following.Topic()
+	topic := d.index.Topic()
 
-	deletion, ok := d.following.Deletion(f, topic)
+	deletion, ok := d.index.Deletion(f, topic)
 	if !ok {
-		if d.following.Vanished(f) {
+		if d.index.Vanished(f) {
 			return line{{good, topic + " was deleted"}}
 		}
-		knowsCluster := f.View != nil && !f.Unaware()
+		knowsCluster := f.View != nil && !f.HasNoControllerState()
 		if topic != "" && knowsCluster && !f.View.KnowsTopic(topic) {
 			return line{{plain, "there is no topic " + topic + " at this moment"}}
 		}
@@ -87,7 +87,7 @@ func (d *dashboard) deletionFixHint(topic string) line {
 		return nil
 	}
 
-	commands := fix.Act
+	commands := fix.DashboardCommands
 	startsBrokers := len(commands) > 0 && cannotAct(d, commands) == ""
 	for _, command := range commands {
 		if _, ok := command.(model.StartBroker); !ok {
@@ -108,7 +108,7 @@ func (d *dashboard) deletionFixHint(topic string) line {
 // historyHint says how to see the earlier work of a controller that kstate only observes. It points to the log if
 // there are no steps to go back through, as after a change of leaders, whose steps kstate doesn't infer.
 func (d *dashboard) historyHint() string {
-	last := d.narrator().LastPhase(d.following.Story())
+	last := d.narrator().LastPhase(d.index.PhaseLog())
 	if !last.Exists() && last.Edges == nil {
 		return "press 5 for past events"
 	}
@@ -163,7 +163,7 @@ func (d *dashboard) drawNarrationRow(row area, labelStyle style, label string, t
 	row.Put(canvas.Margin, 0, labelStyle, label)
 
 	rest := row.Sub(narrationLabelWidth, 0, row.W, 1)
-	text = words.WithoutTopic(text, d.following.Topic(), rest.W)
+	text = words.WithoutTopic(text, d.index.Topic(), rest.W)
 	rest.PutLine(0, words.FitNames(d.frame.Cluster(), text, rest.W))
 }
 
@@ -180,7 +180,7 @@ func (d *dashboard) noNextStepText(narrator *narration.Narrator) string {
 	if hint := d.blockedDeletionHint(); hint != "" {
 		return "Nothing yet. " + hint
 	}
-	if d.frame.Mode.Beside() { // kstate only observes the controller
+	if d.frame.Mode.Observes() { // kstate only observes the controller
 		return "Not known yet. " + words.Capitalized(d.historyHint()) + "."
 	}
 	if d.frame.OnStandby() {

@@ -129,9 +129,9 @@ func TestObserverStepsBackThroughDeletion(t *testing.T) {
 
 func stepBackAndWait(o *operator) {
 	o.t.Helper()
-	from := o.frame.Moment()
+	from := o.frame.NextRecord()
 	o.pressKeys(keyStepBack).draw()
-	o.waitFor("an earlier moment", func() bool { return o.frame.Moment() < from })
+	o.waitFor("an earlier moment", func() bool { return o.frame.NextRecord() < from })
 }
 
 func TestObserverShowsInferredWrites(t *testing.T) {

@@ -103,7 +103,7 @@ start:
 
 // lastStepIsStyledAsFailure reports whether the sentence about the last step has the color of a failure.
 func lastStepIsStyledAsFailure(o *operator) bool {
-	lastPhase := o.narrator().LastPhase(o.following.Story())
+	lastPhase := o.narrator().LastPhase(o.index.PhaseLog())
 	return narration.PhaseStyle(&lastPhase) == bad
 }
 

@@ -11,7 +11,7 @@ import (
 // A partition whose state can't be read doesn't count as leaderless, so its topic would look healthy.
 func TestTopicWithUnreadablePartitionHasNote(t *testing.T) {
 	cluster := sampleCluster()
-	cluster.SetUnseen(model.TP("orders", 0), "NOAUTH")
+	cluster.SetReadFailed(model.TP("orders", 0), "NOAUTH")
 	f := labFrame()
 	f.View = cluster.Freeze()
 

@@ -24,7 +24,7 @@ type whyView struct {
 	pausedForSubject bool // that step concerns the subject
 }
 
-// pauseCause is the value of model.Cause.What and model.Concern.Kind that blames a paused controller.
+// pauseCause is the value of model.Cause.Kind and model.Concern.Kind that blames a paused controller.
 const pauseCause = "controller-paused"
 
 func (v *whyView) keys() []binding {
@@ -89,7 +89,7 @@ func (v *whyView) explanation(f *model.Frame) *model.Explanation {
 
 	// The operator has paused in order to look at this subject, so don't list the pause as a cause of its problems.
 	filtered := *f.Explanation
-	isPause := func(c model.Cause) bool { return c.What == pauseCause }
+	isPause := func(c model.Cause) bool { return c.Kind == pauseCause }
 	filtered.Causes = slices.DeleteFunc(slices.Clone(filtered.Causes), isPause)
 	return &filtered
 }
@@ -103,7 +103,7 @@ func (d *dashboard) describeStep() {
 	f := d.frame
 	previous := d.backStack.lastViewExcept(&d.why)
 	cameFromSteps := previous == &d.graphs || previous == &d.deletion || previous == &d.inspector
-	isReadable := d.pace.IsPaused(f) || f.Mode.Beside() || f.Mode.Replays() // paused, only observed, or replayed
+	isReadable := d.pace.IsPaused(f) || f.Mode.Observes() || f.Mode.Replays() // paused, only observed, or replayed
 	if !cameFromSteps || !isReadable {
 		return
 	}

@@ -100,7 +100,7 @@ func (t *tab) nextPages(d *dashboard) []page {
 	pages := slices.Concat(t.pages[openIndex+1:], t.pages[:max(openIndex, 0)])
 
 	// kstate can't see the requests of a controller that it only observes.
-	isUnavailable := func(p page) bool { return p.view == &d.requests && d.frame.Mode.Beside() }
+	isUnavailable := func(p page) bool { return p.view == &d.requests && d.frame.Mode.Observes() }
 	return slices.DeleteFunc(pages, isUnavailable)
 }
 

@@ -31,7 +31,7 @@ func offersWelcomeMenu(f *model.Frame) bool {
 	}
 
 	isUntouched := f.History.Episodes.Len() <= 1 // the first event is the controller's election
-	isPausedAtStep := f.Run == model.Paused && f.At != nil && f.Controller.Self
+	isPausedAtStep := f.Run == model.Paused && f.PendingStep != nil && f.Controller.Self
 	hasFindings := hasConcerns(f) || (f.Attention != nil && f.Attention.Unknown != "")
 	return isUntouched && !isPausedAtStep && !hasFindings
 }

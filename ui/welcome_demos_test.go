@@ -132,7 +132,7 @@ func TestDemosAreNotOfferedWhilePausedBeforeStep(t *testing.T) {
 	f.Run = model.Paused
 	checkContains(t, "paused while idle", newScreen(f, 120, 36).text(), offer)
 
-	f.At = &model.Begin{Event: model.QueuedEvent{Event: &model.TopicDeletion{}}}
+	f.PendingStep = &model.Begin{Event: model.QueuedEvent{Event: &model.TopicDeletion{}}}
 	s := newScreen(f, 120, 36).pressKeys("enter")
 	checkOmits(t, "paused before a step", s.text(), offer)
 	checkScreenSentNothing(t, "paused before a step", s)

@@ -74,7 +74,7 @@ func (d *delivery) add(change Change, isNew bool) {
 func (d *delivery) updateIndexLocked() {
 	for i := d.indexed; i < len(d.pending); i++ {
 		change := &d.pending[i]
-		if change.Mark != NoMark {
+		if change.SyncStatus != NoSyncStatus {
 			continue
 		}
 		if earlier, ok := d.indexByPath[change.Path]; ok {
@@ -90,11 +90,11 @@ func (d *delivery) updateIndexLocked() {
 func (d *delivery) compactLocked() {
 	kept := d.pending[:0]
 	for _, change := range d.pending {
-		isSuperseded := change.Mark == NoMark && change.Path == ""
+		isSuperseded := change.SyncStatus == NoSyncStatus && change.Path == ""
 		if isSuperseded {
 			continue
 		}
-		if change.Mark == NoMark {
+		if change.SyncStatus == NoSyncStatus {
 			d.indexByPath[change.Path] = len(kept)
 		}
 		kept = append(kept, change)

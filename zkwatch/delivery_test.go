@@ -28,20 +28,20 @@ func TestSlowReceiverGetsLatestChanges(t *testing.T) {
 	for i := range changes {
 		queue.post(Change{Path: fmt.Sprintf("/%d", i%paths), Zxid: int64(i)})
 		if i == changes/2 {
-			queue.post(Change{Mark: Lost})
-			queue.post(Change{Mark: Synced})
+			queue.post(Change{SyncStatus: Lost})
+			queue.post(Change{SyncStatus: Synced})
 		}
 	}
 
 	go queue.run()
 	received := <-queue.out
 
-	var marks []Mark
+	var syncStatus []SyncStatus
 	var previousZxid int64
 	latestZxid := map[string]int64{}
 	for _, change := range received {
-		if change.Mark != NoMark {
-			marks = append(marks, change.Mark)
+		if change.SyncStatus != NoSyncStatus {
+			syncStatus = append(syncStatus, change.SyncStatus)
 			continue
 		}
 		if change.Zxid < previousZxid {
@@ -56,8 +56,8 @@ func TestSlowReceiverGetsLatestChanges(t *testing.T) {
 			t.Errorf("%s: got zxid %d, want %d", path, got, want)
 		}
 	}
-	if want := []Mark{Lost, Synced}; !slices.Equal(marks, want) {
-		t.Errorf("got marks %v, want %v", marks, want)
+	if want := []SyncStatus{Lost, Synced}; !slices.Equal(syncStatus, want) {
+		t.Errorf("got marks %v, want %v", syncStatus, want)
 	}
 
 	// Now that the receiver has caught up, a further change arrives alone.

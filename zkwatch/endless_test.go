@@ -63,7 +63,7 @@ func TestEndlessTreeIsAnError(t *testing.T) {
 func reportsEndless(mirror *Mirror) bool {
 	for changes := range mirror.Changes() {
 		for _, change := range changes {
-			if change.Mark == Lost && errors.Is(change.Err, ErrEndless) {
+			if change.SyncStatus == Lost && errors.Is(change.Err, ErrEndless) {
 				return true
 			}
 		}

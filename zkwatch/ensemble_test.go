@@ -140,7 +140,7 @@ func TestControllerKeepsSessionThroughLostQuorum(t *testing.T) {
 			conn, err := Dial(t.Context(), Options{
 				Servers: "zk:1",
 				Dialer:  dial,
-				Gate:    Outsider(1000),
+				Gate:    Brokerless(1000),
 				OnInput: func(model.Input) { expired.Store(true) }, // there are no watches to fire
 			})
 			must(t, err)

@@ -15,7 +15,7 @@ import (
 // write. The zero Gate allows no writes.
 type Gate struct {
 	mode       gateMode
-	brokerPath string // for Outsider, the broker registration that it may write
+	brokerPath string // for Brokerless, the broker registration that it may write
 
 	mu      sync.Mutex
 	permits [][]model.Op // for Admin, the transactions that may be sent, each once
@@ -40,10 +40,10 @@ func ReadOnly() *Gate { return &Gate{} }
 // persistent paths and deletes the request znodes that it has handled.
 func Controller() *Gate { return &Gate{mode: gateController} }
 
-// Outsider returns a gate for a controller that is not a broker. In addition to the writes that
+// Brokerless returns a gate for a controller that is not a broker. In addition to the writes that
 // [Controller] allows, it permits registering under /brokers/ids with the given ID, because brokers
 // look up the controller's address there.
-func Outsider(id int32) *Gate {
+func Brokerless(id int32) *Gate {
 	return &Gate{mode: gateController, brokerPath: model.BrokerIDPath(id)}
 }
 

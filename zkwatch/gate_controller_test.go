@@ -181,27 +181,27 @@ func TestControllerGateRejectsInvalidTopicNames(t *testing.T) {
 	}
 }
 
-// The Outsider gate is for a controller that is not a broker. It adds one permission to those of the
+// The Brokerless gate is for a controller that is not a broker. It adds one permission to those of the
 // Controller gate: an ephemeral registration under its own ID.
-func TestOutsiderGate(t *testing.T) {
+func TestBrokerlessGate(t *testing.T) {
 	const ownID, otherID = 1000, 1
-	outsider := Outsider(ownID)
+	brokerless := Brokerless(ownID)
 	registration := func(kind model.OpKind, id int32) model.Op {
 		return model.Op{Kind: kind, Path: model.BrokerIDPath(id), Ephemeral: true, Version: anyVersion}
 	}
 
 	for _, kind := range []model.OpKind{model.OpCreate, model.OpSet, model.OpDelete} {
-		wantAllowed(t, outsider, registration(kind, ownID))
-		if outsider.Allow(registration(kind, otherID)) == nil {
+		wantAllowed(t, brokerless, registration(kind, ownID))
+		if brokerless.Allow(registration(kind, otherID)) == nil {
 			t.Errorf("%s of another broker's registration is allowed, want an error", kind)
 		}
 		wantControllerGateRejects(t, registration(kind, otherID))
 	}
 
-	if outsider.Allow(createNullOp(model.BrokerIDPath(ownID))) == nil {
+	if brokerless.Allow(createNullOp(model.BrokerIDPath(ownID))) == nil {
 		t.Error("a persistent registration is allowed, want an error")
 	}
-	wantAllowed(t, outsider, model.Op{Kind: model.OpSet, Path: model.ControllerEpochPath})
+	wantAllowed(t, brokerless, model.Op{Kind: model.OpSet, Path: model.ControllerEpochPath})
 }
 
 func wantAllowed(t *testing.T, gate *Gate, op model.Op) {

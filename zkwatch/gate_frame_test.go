@@ -101,11 +101,11 @@ func TestGateChecksPathsRelativeToChroot(t *testing.T) {
 }
 
 // The registration must be ephemeral, but only a create has flags in its frame to show that.
-func TestOutsiderGateAdmitsSetAndDeleteOfOwnRegistration(t *testing.T) {
+func TestBrokerlessGateAdmitsSetAndDeleteOfOwnRegistration(t *testing.T) {
 	const id = 1000
 	for _, op := range []int32{opSetData, opDelete} {
 		body := requestBody(op, model.BrokerIDPath(id))
-		if err := Outsider(id).admitFrame(op, body, noChroot); err != nil {
+		if err := Brokerless(id).admitFrame(op, body, noChroot); err != nil {
 			t.Errorf("%s: got %v, want no error", opName(op), err)
 		}
 	}

@@ -40,11 +40,11 @@ func startMirror(t testing.TB, conn *Conn, opt MirrorOptions) *mirrorCopy {
 
 func (c *mirrorCopy) apply(change Change) {
 	switch {
-	case change.Mark == Synced:
+	case change.SyncStatus == Synced:
 		c.synced = true
 		c.syncedZxid = change.Zxid
 		c.log = append(c.log, "synced")
-	case change.Mark == Lost:
+	case change.SyncStatus == Lost:
 		c.synced = false
 		c.log = append(c.log, "lost")
 	case change.Deleted:

@@ -11,25 +11,25 @@ import (
 	"kstate/model"
 )
 
-// A Mark is a status update in a Mirror's change stream. It applies to the whole mirrored tree
+// A SyncStatus is a status update in a Mirror's change stream. It applies to the whole mirrored tree
 // rather than to one znode.
-type Mark uint8
+type SyncStatus uint8
 
 // The marks that a [Change] can carry:
-//   - NoMark: the Change describes a single znode.
+//   - NoSyncStatus: the Change describes a single znode.
 //   - Synced: the changes delivered so far form a complete copy as of Change.Zxid.
 //   - Lost: the copy may be stale until the next Synced, for example because the connection was
 //     lost or a read keeps failing. If the cause is [ErrEndless], no Synced will follow.
 const (
-	NoMark Mark = iota
+	NoSyncStatus SyncStatus = iota
 	Synced
 	Lost
 )
 
-// A Change reports either the new state of a znode or a [Mark].
+// A Change reports either the new state of a znode or a [SyncStatus].
 type Change struct {
-	Mark Mark
-	Path string
+	SyncStatus SyncStatus
+	Path       string
 	// Data is the znode's data, which the receiver may retain. It is nil if the data is null,
 	// Deleted is true or Err is set.
 	Data    []byte
@@ -40,7 +40,7 @@ type Change struct {
 	Zxid int64 // the server's latest transaction ID at the time of the read
 }
 
-// Znode converts c to a model.Znode. c.Mark must be NoMark.
+// Znode converts c to a model.Znode. c.Mark must be NoSyncStatus.
 func (c *Change) Znode() model.Znode {
 	z := (&Znode{Path: c.Path, Data: c.Data, Stat: c.Stat, Err: c.Err}).Model()
 	z.Missing = c.Deleted
@@ -300,7 +300,7 @@ func (m *Mirror) run() {
 
 // abandonTree tells the receiver that the tree is endless, and frees the memory that it occupies.
 func (m *Mirror) abandonTree() {
-	m.delivery.post(Change{Mark: Lost, Err: m.endlessErr, Zxid: m.sess.zxid()})
+	m.delivery.post(Change{SyncStatus: Lost, Err: m.endlessErr, Zxid: m.sess.zxid()})
 	m.bulk.takeQueued()
 	m.known = knownZnodes{}
 	m.listings = nil
@@ -348,7 +348,7 @@ func (m *Mirror) handleMessage(msg mirrorMessage) {
 func (m *Mirror) markStale(cause error) {
 	if m.state == copySynced {
 		m.state = copyStale
-		m.delivery.post(Change{Mark: Lost, Err: cause, Zxid: m.sess.zxid()})
+		m.delivery.post(Change{SyncStatus: Lost, Err: cause, Zxid: m.sess.zxid()})
 	}
 }
 

@@ -216,5 +216,5 @@ func (m *Mirror) finishPassIfDone() {
 
 	m.state = copySynced
 	m.watchdog.stop()
-	m.delivery.post(Change{Mark: Synced, Zxid: zxid})
+	m.delivery.post(Change{SyncStatus: Synced, Zxid: zxid})
 }

@@ -97,7 +97,7 @@ func readTopicsWithMirror(conn *Conn) error {
 			if change.Path == model.TopicPath("a") {
 				result = nil
 			}
-			if change.Mark == Synced {
+			if change.SyncStatus == Synced {
 				return result
 			}
 		}

@@ -44,7 +44,7 @@ func countInitialChanges(mirror *Mirror) int {
 	count := 0
 	for changes := range mirror.Changes() {
 		for _, change := range changes {
-			if change.Mark == Synced {
+			if change.SyncStatus == Synced {
 				return count
 			}
 			count++

@@ -33,7 +33,7 @@ func (s roleScene) waitUntilIdle() {
 			return false
 		}
 		frame, err := s.control.Session().Frame(s.t.Context())
-		return err == nil && frame.Connection.Connected && frame.At == nil && frame.QueueLen == 0
+		return err == nil && frame.Connection.Connected && frame.PendingStep == nil && frame.QueueLen == 0
 	})
 }
 

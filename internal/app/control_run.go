@@ -166,7 +166,7 @@ func (c *Control) connectionOptions(ctx context.Context) env.Options {
 	settings := c.opt.Settings
 	staticConfig := c.settings.current.Load().Engine.BrokerConfig
 	zk := c.opt.ZooKeeper
-	zk.Gate = zkwatch.Outsider(c.id) // allows the writes of a controller that is not a broker
+	zk.Gate = zkwatch.Brokerless(c.id) // allows the writes of a controller that is not a broker
 	zk.OnResend = c.resent
 
 	opt := env.Options{

@@ -130,7 +130,7 @@ func (zr *znodeReader) registeredBrokers() ([]model.Broker, error) {
 		isController := hasController && b.ID == controller.Broker
 		if !isController {
 			brokers = append(brokers, b)
-		} else if !controller.Outsider {
+		} else if !controller.Brokerless {
 			brokers = slices.Insert(brokers, 0, b)
 		}
 	}

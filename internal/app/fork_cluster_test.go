@@ -121,7 +121,7 @@ func executeAndWait(t *testing.T, l *Lab, command model.Command, done func(*mode
 	for {
 		select {
 		case frame := <-l.Session().Frames():
-			idle := frame.At == nil && frame.QueueLen == 0
+			idle := frame.PendingStep == nil && frame.QueueLen == 0
 			if done(frame.View) && idle && countCaughtUp(&frame) == len(frame.Channels) {
 				return
 			}

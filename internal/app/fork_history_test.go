@@ -58,7 +58,7 @@ func compareForkWithHistory(history model.HistoryView, n int) error {
 	}
 
 	record := history.Record(fork.Record)
-	ofAdminRequest := record.Aside != 0 // these run outside the event queue
+	ofAdminRequest := record.AdminRequestID != 0 // these run outside the event queue
 	isEventStep := record.Step != nil && !ofAdminRequest
 	if isEventStep && fork.Engine.At().String() != record.Step.String() {
 		return fmt.Errorf("next step: got %v, want %v", fork.Engine.At(), record.Step)

@@ -64,7 +64,7 @@ func hasControllerToFork(f *model.Frame) bool {
 	otherIsController := !f.Controller.Self && f.Controller.ID >= 0
 	lacksRole := otherIsController || f.OnStandby()
 	onStandby := f.Mode != model.LabMode && lacksRole && isBetweenEvents(f)
-	return !f.Mode.Beside() && !onStandby
+	return !f.Mode.Observes() && !onStandby
 }
 
 // makeFork forks the controller and finds the znodes that go with it. If it fails, o has no fork.

@@ -111,7 +111,7 @@ func firstRecordInside(t *testing.T, played playedIncident, event string) int {
 // checkForkStartsLike ends the test unless the prepared copy's controller has the state and the next
 // step of the past frame.
 func checkForkStartsLike(t *testing.T, prepared *forkPoint, past *model.Frame) {
-	wantNextStep := past.At // nil if the controller was idle
+	wantNextStep := past.PendingStep // nil if the controller was idle
 	if prepared.fork == nil {
 		t.Fatalf("got no fork before step %v: %v", wantNextStep, prepared.forkErr)
 	}
@@ -135,7 +135,7 @@ func waitForState(t *testing.T, l *Lab, wantView *model.View) {
 	for {
 		frame := currentFrame(t, l)
 		got := describeState(frame.View)
-		hasNextStep := frame.At != nil
+		hasNextStep := frame.PendingStep != nil
 		idle := !hasNextStep && !slices.ContainsFunc(frame.Channels, hasRequests)
 		if idle && got == want {
 			return

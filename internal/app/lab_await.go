@@ -113,7 +113,7 @@ func (l *Lab) awaitTakeover(ctx context.Context) bool {
 }
 
 // isBetweenEvents reports whether the controller has no step to take.
-func isBetweenEvents(f *model.Frame) bool { return f.At == nil }
+func isBetweenEvents(f *model.Frame) bool { return f.PendingStep == nil }
 
 // countCaughtUp counts the brokers that have responded to all of the controller's requests. It
 // includes unresponsive brokers, which aren't worth waiting for.

@@ -97,7 +97,7 @@ func checkDeletionSets(t *testing.T, frames []model.Frame) {
 
 	var changes []string
 	for _, frame := range beforeSteps {
-		mark, changesSet := frame.At.(*model.Mark) // At is the next step
+		mark, changesSet := frame.PendingStep.(*model.Mark) // At is the next step
 		if changesSet {
 			changes = append(changes, mark.String())
 		}

@@ -76,5 +76,5 @@ func (l electionLab) stepToElection() model.Frame {
 
 // isPausedAt reports whether the text of the controller's next step contains part.
 func isPausedAt(f *model.Frame, part string) bool {
-	return f.At != nil && strings.Contains(f.At.String(), part)
+	return f.PendingStep != nil && strings.Contains(f.PendingStep.String(), part)
 }

@@ -152,7 +152,7 @@ func (l *Lab) connectionOptions(cluster *lab.Lab, cfg *engine.Config) env.Option
 		OnResend:       l.resent,
 	}
 	if cfg.RegisterForOldBrokers {
-		zk.Gate = zkwatch.Outsider(cfg.ID) // also lets the controller register like a broker
+		zk.Gate = zkwatch.Brokerless(cfg.ID) // also lets the controller register like a broker
 	}
 	if l.host != nil {
 		zk.Dialer = l.host.Options().Dialer

@@ -63,10 +63,10 @@ func (methodRecorder) Begin(script.Line)  {}
 func (methodRecorder) End(script.Outcome) {}
 
 func (m methodRecorder) Record(record model.Record) {
-	if record.Origin == nil {
+	if record.CallStack == nil {
 		return
 	}
-	for _, method := range *record.Origin {
+	for _, method := range *record.CallStack {
 		m[method] = true
 	}
 }

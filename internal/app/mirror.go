@@ -51,7 +51,7 @@ func startMirror(ctx context.Context, opt zkwatch.Options, paths []string, setti
 
 	go func() {
 		err := m.watch(ctx, opt, paths)
-		m.apply(zkwatch.Change{Mark: zkwatch.Lost, Err: err})
+		m.apply(zkwatch.Change{SyncStatus: zkwatch.Lost, Err: err})
 	}()
 	return m
 }
@@ -83,7 +83,7 @@ func (m *mirror) apply(changes ...zkwatch.Change) {
 
 	for i := range changes {
 		change := &changes[i]
-		switch change.Mark {
+		switch change.SyncStatus {
 		case zkwatch.Synced:
 			m.working.err = nil
 		case zkwatch.Lost:

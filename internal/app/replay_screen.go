@@ -72,7 +72,7 @@ func ReplayScreen(ctx context.Context, opt replay.PastOptions, t TimeOptions) (S
 // there are none in Kafka's logs or in an observer's journal.
 func hasStacks(h model.HistoryView) bool {
 	for i := range h.N {
-		if h.At(i).Origin != nil {
+		if h.At(i).CallStack != nil {
 			return true
 		}
 	}

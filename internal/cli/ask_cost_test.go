@@ -96,7 +96,7 @@ func startLargeLab(b *testing.B) *app.Lab {
 		}
 		allOnline := frame.View.PartitionCounts[model.OnlinePartition] >= scaleTopics*scalePartitions
 		sending := slices.ContainsFunc(frame.Channels, func(c model.Channel) bool { return c.Depth > 0 })
-		hasNextStep := frame.At != nil
+		hasNextStep := frame.PendingStep != nil
 		if allOnline && !sending && !hasNextStep {
 			peak, _ := cost.Peak(os.Getpid())
 			b.Logf("the lab is up after %v, peak %d MB", time.Since(start).Round(time.Millisecond), peak)

@@ -53,7 +53,7 @@ func recordTakeover(b *testing.B, cluster *state.File) string {
 
 	frames := running.Session().Frames()
 	for frame := range frames {
-		if frame.View.PartitionCount() > 0 && frame.At == nil {
+		if frame.View.PartitionCount() > 0 && frame.PendingStep == nil {
 			break
 		}
 	}

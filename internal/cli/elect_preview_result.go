@@ -99,11 +99,11 @@ func changeText(e *whatif.Election) string {
 		if pending.Unclean {
 			text += ", which is not in sync, so any records it is missing will be LOST"
 		}
-		text += pending.Prospect.Text()
+		text += pending.ElectionWarnings.Text()
 	} else if e.Unclean {
 		text = "unclean: any records it is missing will be lost"
 	}
-	text += e.Prospect.Text()
+	text += e.ElectionWarnings.Text()
 
 	for _, candidate := range candidates {
 		if candidate.Unfit == notAdvised { // the text already gives this reason

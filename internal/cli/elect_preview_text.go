@@ -244,7 +244,7 @@ func (p *previewPrinter) printCaveats() {
 	case p.cluster.Pasted(): // the input is another tool's output, which may not list the live brokers
 		p.Line()
 		notSeenLive := model.Without(view.Assigned(), view.Live())
-		if view.Unlisted && len(notSeenLive) > 0 {
+		if view.BrokersUnknown && len(notSeenLive) > 0 {
 			p.Line(term.Faint.Of("Assuming " + state.NameBrokers(notSeenLive) + " cannot lead."))
 		}
 	case p.summary.Tally.Changes() > 0 && !p.cluster.BrokerAnswers().Asked():

@@ -87,7 +87,7 @@ func pausedLabChild(job childJob) error {
 	}
 	load.Paused = settledLoad()
 
-	if f := latest.Load(); f.Run != model.Paused || f.At == nil || f.View.TopicsToBeDeleted.Len() == 0 {
+	if f := latest.Load(); f.Run != model.Paused || f.PendingStep == nil || f.View.TopicsToBeDeleted.Len() == 0 {
 		return errors.New("the lab is not paused in a deletion")
 	}
 	return json.NewEncoder(os.Stdout).Encode(load)

@@ -153,7 +153,7 @@ func (m *observerMeter) observeWithDashboard(ctx context.Context, conn *zkwatch.
 	})
 }
 
-func isFollowing(f *model.Frame) bool { return f.Following != nil && f.Following.On }
+func isFollowing(f *model.Frame) bool { return f.Inference != nil && f.Inference.On }
 
 func isFollowingWithRemedies(f *model.Frame) bool {
 	stillTestingRemedies := f.Attention == nil || f.Attention.Trying

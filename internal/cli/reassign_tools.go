@@ -60,7 +60,7 @@ func repairInstructions(repair *admin.Repair, file, connection string) []string 
 	}
 
 	lines = append(lines, stepVerify, tool+" --verify")
-	if repair.ToolAsksBrokers() && !repair.Cluster.Release().Has(model.IBP_2_6_IV0) {
+	if repair.ToolAsksBrokers() && !repair.Cluster.Releases().Has(model.IBP_2_6_IV0) {
 		lines = append(lines, oldToolsNote)
 	}
 	return lines

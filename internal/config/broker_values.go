@@ -53,8 +53,8 @@ func (b *Broker) Listener() string {
 }
 
 // Traits returns the broker properties needed to validate a topic config on the given Kafka release.
-func (b *Broker) Traits(release model.Release) engine.BrokerTraits {
-	t := engine.BrokerTraits{Release: release, Protocol: b.Protocol(), Settings: map[string]string{}}
+func (b *Broker) Traits(releases model.ReleaseRange) engine.BrokerTraits {
+	t := engine.BrokerTraits{Releases: releases, Protocol: b.Protocol(), Settings: map[string]string{}}
 	for name, text := range b.Texts() {
 		if engine.IsTopicDefault(name) {
 			t.Settings[name] = text

@@ -9,7 +9,7 @@ import (
 	"kstate/model"
 )
 
-// Each step of kstate's controller has an Origin: the call stack that Kafka's controller would have
+// Each step of kstate's controller has a CallStack: the call stack that Kafka's controller would have
 // at that step. A condition such as method=onBrokerFailure matches the step at which that method
 // enters the stack, so that a breakpoint stops once per call instead of at every step within it.
 
@@ -32,24 +32,24 @@ func RecordsWith(methods []string) Fields[Record] {
 // RecordAt returns record n of h as a row that queries can match.
 func RecordAt(h *model.HistoryView, n int) Record {
 	r := Record{Record: h.Record(n), Number: n}
-	if r.Origin != nil {
-		r.Previous = previousOrigin(h, n)
+	if r.CallStack != nil {
+		r.Previous = previousStack(h, n)
 	}
 	return r
 }
 
-// previousOrigin returns the call stack of the last step before record n on the same thread, or nil
+// previousStack returns the call stack of the last step before record n on the same thread, or nil
 // if there is none. The event thread is one thread, and each admin request that runs outside the
 // event queue (an aside) is another.
-func previousOrigin(h *model.HistoryView, n int) *model.Origin {
-	aside := h.Record(n).Aside // the ID of the admin request, or 0 on the event thread
+func previousStack(h *model.HistoryView, n int) *model.CallStack {
+	aside := h.Record(n).AdminRequestID // the ID of the admin request, or 0 on the event thread
 	for i := n - 1; i >= h.First; i-- {
 		earlier := h.Record(i)
 		if asked, ok := earlier.Input.(*model.Asked); ok && aside != 0 && asked.ID == aside {
 			return nil // the request arrived here, so it has no earlier step
 		}
-		if earlier.Origin != nil && earlier.Aside == aside {
-			return earlier.Origin
+		if earlier.CallStack != nil && earlier.AdminRequestID == aside {
+			return earlier.CallStack
 		}
 	}
 	return nil
@@ -60,16 +60,16 @@ func previousOrigin(h *model.HistoryView, n int) *model.Origin {
 func (r Record) enteredMethods() []string {
 	_, beginsEvent := r.Step.(*model.Begin)
 	switch {
-	case r.Origin == nil:
+	case r.CallStack == nil:
 		return nil
 	case r.Previous == nil || beginsEvent:
-		return spellings(*r.Origin)
-	case r.Previous == r.Origin: // a shortcut for most steps of a large batch
+		return spellings(*r.CallStack)
+	case r.Previous == r.CallStack: // a shortcut for most steps of a large batch
 		return nil
 	}
 
 	before := spellings(*r.Previous)
-	return slices.DeleteFunc(spellings(*r.Origin), func(name string) bool { return slices.Contains(before, name) })
+	return slices.DeleteFunc(spellings(*r.CallStack), func(name string) bool { return slices.Contains(before, name) })
 }
 
 // spellings returns the sorted names by which a query can refer to the calls. The call
@@ -109,7 +109,7 @@ var methodTerm = regexp.MustCompile(`(?i)\bmethod[=:]"?[\w.]+`)
 
 // CallNamedIn returns the call in stack that is named by a method term in condition, or "" if there
 // is none. If the term matches several calls, it returns the innermost one.
-func CallNamedIn(condition string, stack model.Origin) string {
+func CallNamedIn(condition string, stack model.CallStack) string {
 	for _, term := range methodTerm.FindAllString(condition, -1) {
 		matches, err := Records.Compile(strings.ReplaceAll(term, `"`, ""))
 		if err != nil {
@@ -118,7 +118,7 @@ func CallNamedIn(condition string, stack model.Origin) string {
 
 		// Try the term on a step that has nothing but one call on its stack.
 		for _, call := range stack {
-			step := &model.Record{Origin: &model.Origin{call}}
+			step := &model.Record{CallStack: &model.CallStack{call}}
 			if matches(Record{Record: step}) {
 				return call
 			}

@@ -1,6 +1,6 @@
 package query
 
-// A breakpoint can name one of Kafka's methods, as in "method=resumeDeletions". Each step's Origin
+// A breakpoint can name one of Kafka's methods, as in "method=resumeDeletions". Each step's CallStack
 // holds its call stack, innermost method first.
 
 import (
@@ -12,20 +12,20 @@ import (
 
 // These are call stacks. The first is that of the event thread between two calls.
 var (
-	inEventLoop   = model.Origin{"EventThread.doWork"}
-	inMoveOnline  = model.Origin{"StateMachine.move(Online)", "EventThread.doWork"}
-	inMoveOffline = model.Origin{"StateMachine.move(Offline)", "EventThread.doWork"}
-	inNestedRead  = model.Origin{"ZkClient.read", "StateMachine.move(Online)", "EventThread.doWork"}
-	inAdminRead   = model.Origin{"ZkClient.read"}
+	inEventLoop   = model.CallStack{"EventThread.doWork"}
+	inMoveOnline  = model.CallStack{"StateMachine.move(Online)", "EventThread.doWork"}
+	inMoveOffline = model.CallStack{"StateMachine.move(Offline)", "EventThread.doWork"}
+	inNestedRead  = model.CallStack{"ZkClient.read", "StateMachine.move(Online)", "EventThread.doWork"}
+	inAdminRead   = model.CallStack{"ZkClient.read"}
 )
 
 // A method condition matches the first step of each call, and not the later steps of that call.
 func TestMethodMatchesWhereItIsEntered(t *testing.T) {
 	// An admin request runs outside the event queue, so it has a call stack of its own.
 	const adminRequestID = 7
-	adminStep := model.Record{Step: &model.Log{}, Aside: adminRequestID, Origin: &inAdminRead}
-	eventStep := func(stack model.Origin) model.Record { return model.Record{Step: &model.Log{}, Origin: &stack} }
-	beginEvent := model.Record{Step: &model.Begin{Event: model.QueuedEvent{Event: &model.Startup{}}}, Origin: &inEventLoop}
+	adminStep := model.Record{Step: &model.Log{}, AdminRequestID: adminRequestID, CallStack: &inAdminRead}
+	eventStep := func(stack model.CallStack) model.Record { return model.Record{Step: &model.Log{}, CallStack: &stack} }
+	beginEvent := model.Record{Step: &model.Begin{Event: model.QueuedEvent{Event: &model.Startup{}}}, CallStack: &inEventLoop}
 
 	// All cases search this one history, and refer to its steps by name.
 	steps := []struct {
@@ -107,12 +107,12 @@ func TestMethodMatchesWhereItIsEntered(t *testing.T) {
 // A breakpoint can stop only at a step, and isTopicEligibleForDeletion takes none for an ineligible topic.
 // A breakpoint on it therefore stops in its caller, resumeDeletions.
 func TestEligibilityBreakpointStopsInCaller(t *testing.T) {
-	origin := model.Origin{"TopicDeletionManager.resumeDeletions"}
-	matches := mustCompile(t, RecordsWith(origin), "method=isTopicEligibleForDeletion")
+	stack := model.CallStack{"TopicDeletionManager.resumeDeletions"}
+	matches := mustCompile(t, RecordsWith(stack), "method=isTopicEligibleForDeletion")
 
-	stepInCaller := Record{Record: &model.Record{Step: &model.Log{}, Origin: &origin}}
+	stepInCaller := Record{Record: &model.Record{Step: &model.Log{}, CallStack: &stack}}
 	if !matches(stepInCaller) {
-		t.Errorf("the breakpoint doesn't match a step in %s", origin[0])
+		t.Errorf("the breakpoint doesn't match a step in %s", stack[0])
 	}
 }
 

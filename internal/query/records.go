@@ -18,7 +18,7 @@ type Record struct {
 
 	// Previous is the call stack of the previous step of the event thread, or of the same admin
 	// request. It may be nil.
-	Previous *model.Origin
+	Previous *model.CallStack
 }
 
 // Records are the fields of records, for the log's filter and for breakpoints.

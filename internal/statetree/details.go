@@ -142,8 +142,8 @@ func (m *moment) controllerCounts() (v values) {
 		v = append(v, Named("offlinePartitionCount", itoa(m.view.OfflinePartitionCount)))
 		v = append(v, Named("preferredReplicaImbalanceCount", itoa(m.view.PreferredReplicaImbalanceCount)))
 	}
-	if m.term != nil {
-		v = append(v, Named("unclean elections", itoa(m.term.UncleanElections)))
+	if m.details != nil {
+		v = append(v, Named("unclean elections", itoa(m.details.UncleanElections)))
 	}
 	return v
 }

@@ -226,7 +226,7 @@ func makeBusy(f *fixture) {
 			{Broker: -1, Kind: model.UpdateMetadataKind, Text: "orders-0"}, // not for one particular broker
 		},
 	}
-	f.frame.Term = &model.Term{
+	f.frame.ControllerDetails = &model.ControllerDetails{
 		Settings: []string{"delete.topic.enable=true"},
 		Watches: []model.WatchGroup{
 			{Path: "/brokers/ids", Child: true, Count: 1, Events: "BrokerChange"},

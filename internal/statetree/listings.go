@@ -104,10 +104,10 @@ func channelEntry(c model.Channel) listEntry {
 }
 
 func listSettings(m *moment) listing {
-	if m.term == nil {
+	if m.details == nil {
 		return listing{total: unknown}
 	}
-	settings := m.term.Settings
+	settings := m.details.Settings
 	return listing{
 		total:  textOf(model.Plural(len(settings), "setting")),
 		listed: len(settings),
@@ -119,10 +119,10 @@ func listSettings(m *moment) listing {
 }
 
 func listWatches(m *moment) listing {
-	if m.term == nil {
+	if m.details == nil {
 		return listing{total: unknown}
 	}
-	groups := m.term.Watches
+	groups := m.details.Watches
 	return listing{
 		total:  textOf(model.Plural(len(groups), "kind")),
 		listed: len(groups),

@@ -9,10 +9,10 @@ type moment struct {
 	// data must never be shown: use maskedZnodes.
 	recorded *model.Moment
 
-	view               *model.View // the controller's in-memory state; never nil
-	source             viewSource  // where view comes from
-	controllerInactive bool        // kstate's own controller isn't active, so view has nothing to show
-	term               *model.Term // nil unless the frame shows the present of kstate's own controller
+	view               *model.View              // the controller's in-memory state; never nil
+	source             viewSource               // where view comes from
+	controllerInactive bool                     // kstate's own controller isn't active, so view has nothing to show
+	details            *model.ControllerDetails // nil unless the frame shows the present of kstate's own controller
 
 	// maskedZnodes backs the rows of the znodes. It is nil unless recorded.Znodes has its secrets masked.
 	maskedZnodes Znodes
@@ -34,8 +34,8 @@ func newMoment(f *model.Frame, recorded *model.Moment) *moment {
 		recorded:           recorded,
 		view:               frameAtMoment.Cluster(),
 		source:             viewSourceOf(f),
-		controllerInactive: frameAtMoment.Unaware(),
-		term:               f.Term,
+		controllerInactive: frameAtMoment.HasNoControllerState(),
+		details:            f.ControllerDetails,
 		maskedZnodes:       maskedZnodes,
 		cache:              momentCache{members: map[*field]Children{}, groups: groupsByField{}},
 	}

@@ -57,7 +57,7 @@ func momentWithZnodes(f *model.Frame) *model.Moment {
 	now := MomentOf(f)
 
 	// A frame of the past has no znodes, but the history may have them.
-	record := f.Moment()
+	record := f.NextRecord()
 	if FollowsZnodes(f) && record >= f.History.First && record < f.History.End() {
 		if recorded, _ := f.History.Moment(record); recorded != nil {
 			now.Znodes = recorded.Znodes
@@ -69,7 +69,7 @@ func momentWithZnodes(f *model.Frame) *model.Moment {
 // FollowsZnodes reports whether f's view of the cluster was inferred from znodes rather than taken
 // from a controller's in-memory state or from logs.
 func FollowsZnodes(f *model.Frame) bool {
-	return f.Mode.Beside() && (f.Past == nil || !f.Past.NoZnodes)
+	return f.Mode.Observes() && (f.Past == nil || !f.Past.NoZnodes)
 }
 
 // MomentOf returns the parts of f that are needed to build a tree.

@@ -16,7 +16,7 @@ const (
 )
 
 func viewSourceOf(f *model.Frame) viewSource {
-	observesOnly := f.Mode.Beside()
+	observesOnly := f.Mode.Observes()
 	switch {
 	case !observesOnly:
 		return fromController

@@ -29,13 +29,13 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 
 	var forShadow []shadow.Update
 	for i := range changes {
-		switch c := &changes[i]; c.Mark {
+		switch c := &changes[i]; c.SyncStatus {
 		case zkwatch.Synced:
 			o.handleSynced(now)
-			forShadow = append(forShadow, shadow.Update{Mark: shadow.Synced, Tree: new(o.tree.Fork())})
+			forShadow = append(forShadow, shadow.Update{SyncStatus: shadow.Synced, Tree: new(o.tree.Fork())})
 		case zkwatch.Lost:
 			o.beginGap(now, c.Err)
-			forShadow = append(forShadow, shadow.Update{Mark: shadow.Lost})
+			forShadow = append(forShadow, shadow.Update{SyncStatus: shadow.Lost})
 		default:
 			if sendToShadow := o.handleChange(c, now); sendToShadow {
 				forShadow = append(forShadow, shadow.Update{Znode: c.Znode(), Zxid: c.Zxid})
@@ -147,7 +147,7 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	// A different czxid, the transaction that created the znode, means a new topic.
 	topicCreated := ref.Kind == model.TopicZnode && !z.Missing && z.Stat.Czxid != o.cluster.TopicCzxid(ref.Topic)
 	oldError, hadError := o.cluster.ZnodeError(c.Path)
-	wasInvalid := hadError && !oldError.Refused
+	wasInvalid := hadError && !oldError.ReadFailed
 
 	o.cluster.Apply(z)
 	o.tree.ApplyWatched(&z, o.conn.isCurrent())

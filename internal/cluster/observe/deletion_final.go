@@ -26,7 +26,7 @@ func (d *Deletion) finalStatus(cluster *state.Cluster, now int64) DeletionStatus
 		status.State = DeletionRefused
 		status.Why = "the controller's " + setting + " is false"
 	case d.vanishedRequest(cluster, now).MayBeRefusal():
-		status.State = DeletionDropped
+		status.State = DeletionRequestVanished
 		status.Inferred = true
 		status.Why = WhyDropped
 	default:

@@ -5,7 +5,7 @@ import "kstate/model"
 // reportDeletion emits an event for a deletion's new status. It also shows a notice, unless the
 // dashboard reports the status in another way.
 func (o *Observer) reportDeletion(status DeletionStatus, now int64) {
-	o.changeRecorder.NoteDeletion(o.cluster, status.Topic, status.State == DeletionDropped)
+	o.changeRecorder.NoteDeletion(o.cluster, status.Topic, status.State == DeletionRequestVanished)
 
 	// A deletion that was requested from this dashboard shows its progress in the plan. A blocked
 	// one is left to the dashboard's diagnosis, which knows more than the znodes.

@@ -14,19 +14,19 @@ import (
 type DeletionState string
 
 const (
-	DeletionQueued    DeletionState = "queued"    // requested, but the controller hasn't started
-	DeletionRunning   DeletionState = "running"   // the controller is working on it
-	DeletionWaiting   DeletionState = "waiting"   // blocked (see BlockedBy), or a broker isn't responding
-	DeletionRetrying  DeletionState = "retrying"  // no longer blocked, but not finished yet
-	DeletionDone      DeletionState = "done"      // the topic and the request are gone
-	DeletionRefused   DeletionState = "refused"   // the controller removed the request
-	DeletionWithdrawn DeletionState = "withdrawn" // somebody else removed the request
-	DeletionDropped   DeletionState = "dropped"   // either refused or withdrawn; see WhyDropped
+	DeletionQueued          DeletionState = "queued"    // requested, but the controller hasn't started
+	DeletionRunning         DeletionState = "running"   // the controller is working on it
+	DeletionWaiting         DeletionState = "waiting"   // blocked (see BlockedBy), or a broker isn't responding
+	DeletionRetrying        DeletionState = "retrying"  // no longer blocked, but not finished yet
+	DeletionDone            DeletionState = "done"      // the topic and the request are gone
+	DeletionRefused         DeletionState = "refused"   // the controller removed the request
+	DeletionWithdrawn       DeletionState = "withdrawn" // somebody else removed the request
+	DeletionRequestVanished DeletionState = "dropped"   // either refused or withdrawn; see WhyDropped
 )
 
 // Over reports whether the deletion has ended, successfully or not.
 func (s DeletionState) Over() bool {
-	return s == DeletionDone || s == DeletionRefused || s == DeletionWithdrawn || s == DeletionDropped
+	return s == DeletionDone || s == DeletionRefused || s == DeletionWithdrawn || s == DeletionRequestVanished
 }
 
 // needsAttention reports whether the deletion has been delayed or has failed.

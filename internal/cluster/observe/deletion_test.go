@@ -238,11 +238,11 @@ func TestVanishedRequestIsWithdrawnIfDeletionIsEnabled(t *testing.T) {
 		deletionEnabledEpoch int32 // the current controller epoch is 3
 		want                 DeletionState
 	}{
-		{name: "no evidence", want: DeletionDropped},
+		{name: "no evidence", want: DeletionRequestVanished},
 		{name: "older request is still there", otherRequestCtime: requestCtime - 10_000, want: DeletionWithdrawn},
-		{name: "another request came at the same time", otherRequestCtime: requestCtime - 1, want: DeletionDropped},
+		{name: "another request came at the same time", otherRequestCtime: requestCtime - 1, want: DeletionRequestVanished},
 		{name: "this controller has deleted a topic", deletionEnabledEpoch: 3, want: DeletionWithdrawn},
-		{name: "earlier controller has deleted a topic", deletionEnabledEpoch: 2, want: DeletionDropped},
+		{name: "earlier controller has deleted a topic", deletionEnabledEpoch: 2, want: DeletionRequestVanished},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

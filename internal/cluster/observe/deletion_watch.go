@@ -175,7 +175,7 @@ func (w *deletionWatch) poll(topic string, now int64) {
 	if status.State.Over() {
 		delete(w.followed, topic)
 	}
-	if status.State == DeletionWithdrawn || status.State == DeletionDropped {
+	if status.State == DeletionWithdrawn || status.State == DeletionRequestVanished {
 		w.unrequested[topic] = deletion
 	}
 	w.report(status, now)

@@ -44,5 +44,5 @@ func (o *Observer) reportDivergences(divergences []shadow.Divergence) {
 // mayPredateKafka24 reports whether the cluster could be running a release older than Kafka 2.4.
 // Those releases handle reassignments and deletions differently from kstate's shadow controller.
 func (o *Observer) mayPredateKafka24() bool {
-	return !state.InferTree(&o.tree).Release().Has(model.IBP_2_4_IV0)
+	return !state.InferTree(&o.tree).Releases().Has(model.IBP_2_4_IV0)
 }

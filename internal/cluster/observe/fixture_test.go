@@ -52,7 +52,7 @@ const (
 )
 
 // synced is the change with which a connection reports that it has delivered all znodes.
-var synced = zkwatch.Change{Mark: zkwatch.Synced}
+var synced = zkwatch.Change{SyncStatus: zkwatch.Synced}
 
 // created returns the change that delivers a znode which was created by transaction czxid.
 func created(path, data string, czxid int64) zkwatch.Change {

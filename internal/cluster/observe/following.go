@@ -127,8 +127,8 @@ func (l *shadowLink) evidenceOf(r *model.Record, tp model.TopicPartition) string
 const divergenceDisplayTime = 30 * time.Second
 
 // summary returns the shadow controller's status for display on the dashboard.
-func (l *shadowLink) summary() *model.Following {
-	summary := &model.Following{On: l.status.Following, Why: l.status.Why}
+func (l *shadowLink) summary() *model.InferenceStatus {
+	summary := &model.InferenceStatus{On: l.status.Following, Why: l.status.Why}
 
 	for _, d := range l.status.Diverged {
 		if time.Since(time.UnixMilli(d.At)) < divergenceDisplayTime {

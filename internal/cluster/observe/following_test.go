@@ -22,7 +22,7 @@ func failBroker2(live *liveObserver) {
 
 func TestTransitionsReachEventsFramesAndHistory(t *testing.T) {
 	live, events := startWithIdleController(t)
-	live.waitForFrame("the controller is followed", func(f *model.Frame) bool { return f.Following.On })
+	live.waitForFrame("the controller is followed", func(f *model.Frame) bool { return f.Inference.On })
 
 	failBroker2(live)
 
@@ -64,7 +64,7 @@ func TestChangeStartsWaitingShadow(t *testing.T) {
 	}
 	live := startObserverWith(t, configure, server.Create("/controller", []byte(controllerIsBroker1), server.Ephemeral))
 	live.waitForFrame("the shadow is waiting", func(f *model.Frame) bool {
-		return strings.Contains(f.Following.Why, "catching up")
+		return strings.Contains(f.Inference.Why, "catching up")
 	})
 
 	failBroker2(live)

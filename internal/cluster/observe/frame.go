@@ -63,7 +63,7 @@ func (o *Observer) frame() model.Frame {
 		Notices:    o.out.notices,
 		Alert:      o.controller.alert(o.cluster),
 		Migration:  o.migration.reported,
-		Following:  o.shadowLink.summary(), // how well the controller's steps can be inferred
+		Inference:  o.shadowLink.summary(), // how well the controller's steps can be inferred
 
 		LastReplicaEdge: o.shadowLink.lastReplicaEdge,
 	}

@@ -19,7 +19,7 @@ const (
 )
 
 // connectionLost is the change with which a connection reports that it has begun to miss changes.
-var connectionLost = zkwatch.Change{Mark: zkwatch.Lost}
+var connectionLost = zkwatch.Change{SyncStatus: zkwatch.Lost}
 
 // newLoadedObserver returns an Observer that has read testCluster, but is not running.
 func newLoadedObserver(t *testing.T) *Observer {

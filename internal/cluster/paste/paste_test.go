@@ -164,7 +164,7 @@ func FuzzRead(f *testing.F) {
 		exported := mustRead(t, file.String()).Snapshot
 		checkEqual(t, "summary after the export", summarize(exported), summarize(pasted))
 		checkEqual(t, "Paste after the export", exported.Config.Paste, pasted.Config.Paste)
-		checkEqual(t, "release after the export", exported.Config.Release(), model.Release{})
+		checkEqual(t, "release after the export", exported.Config.Releases(), model.ReleaseRange{})
 
 		Staged(pasted) // must not panic
 	})

@@ -209,9 +209,9 @@ func (r *round) greet(ctx context.Context, b *broker) {
 	case err == nil:
 		b.setContact(state.Answered, "")
 		b.versions = versions.ApiKeys
-		release := releaseOf(versions)
-		b.Oldest = release.Oldest
-		b.Newest = release.Newest
+		releases := releasesOf(versions)
+		b.Oldest = releases.Oldest
+		b.Newest = releases.Newest
 	case isTimeout(err) && b.node.HasConnected():
 		b.setContact(state.Silent, fmt.Sprintf("no answer within %v", r.contactTimeout()))
 	case isTimeout(err) || isDialFailure(err):

@@ -21,9 +21,9 @@ func TestReleaseIsInferredFromAPIVersions(t *testing.T) {
 
 		want := release
 		if release == "3.5" || release == "3.6" {
-			want = "3.5 to 3.6" // releaseOf can't tell these apart
+			want = "3.5 to 3.6" // releasesOf can't tell these apart
 		}
-		checkEqual(t, "release inferred for "+release, releaseOf(versions).String(), want)
+		checkEqual(t, "release inferred for "+release, releasesOf(versions).String(), want)
 	}
 }
 

@@ -35,16 +35,16 @@ var firstAPIVersions = []struct {
 	{model.IBP_3_9_IV0, kmsg.Fetch, 17},
 }
 
-// releaseOf infers a broker's range of possible Kafka releases from its supported API versions.
+// releasesOf infers a broker's range of possible Kafka releases from its supported API versions.
 // APIs missing from the response are ignored, because a listener or proxy may hide them.
-func releaseOf(versions *kmsg.ApiVersionsResponse) model.Release {
+func releasesOf(versions *kmsg.ApiVersionsResponse) model.ReleaseRange {
 	maxVersions := map[kmsg.Key]int16{}
 	for _, api := range versions.ApiKeys {
 		maxVersions[kmsg.Key(api.ApiKey)] = api.MaxVersion
 	}
 
 	// The broker is at least as new as each release whose request version it supports.
-	possible := model.Release{}
+	possible := model.ReleaseRange{}
 	for _, first := range firstAPIVersions {
 		if maxVersions[first.request] >= first.version {
 			possible = possible.Since(first.release)

@@ -120,7 +120,7 @@ func BuildState(s *state.Cluster, mode, source string) *State {
 
 		// If a broker's registration was read but can't be parsed, its replicas still have a state.
 		znodeErr, failed := s.ZnodeError(model.BrokerIDPath(b.ID))
-		unparsable := failed && !znodeErr.Refused
+		unparsable := failed && !znodeErr.ReadFailed
 		if b.State == model.BrokerUnknown && !unparsable {
 			st.Counts.Replicas.Unknown += b.Replicas
 		}

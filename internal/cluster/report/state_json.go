@@ -45,7 +45,7 @@ func (st *State) writePartitions(o *jsonStream, next func()) {
 func (st *State) writeReplicas(o *jsonStream, next func()) {
 	// Without a list of the live brokers, a replica's state can only be inferred.
 	evidence := "observed"
-	if st.cluster.View().Unlisted {
+	if st.cluster.View().BrokersUnknown {
 		evidence = "inferred"
 	}
 

@@ -177,7 +177,7 @@ func partitionFields(s *state.Cluster, tp model.TopicPartition, p *model.Partiti
 	switch {
 	case p.IsUnknown():
 		status.Style = term.Warn
-	case p.IsUnseen():
+	case p.ReadFailed():
 		leader.Text = "Leader: " + model.UnknownCell
 		isr.Text = "Isr: " + model.UnknownCell
 		status.Style = term.Warn

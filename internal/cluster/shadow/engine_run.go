@@ -14,9 +14,9 @@ import (
 // the tracker's znode tree and runs until the cluster elects another controller or the engine loses
 // track of the real one. The zero value means that no engine is running.
 type engineRun struct {
-	engine  *engine.Engine
-	watches znodes.Watches // the watches that the engine has set on the tree
-	release model.Release  // what the znodes showed of the Kafka release when the engine started
+	engine   *engine.Engine
+	watches  znodes.Watches     // the watches that the engine has set on the tree
+	releases model.ReleaseRange // what the znodes showed of the Kafka release when the engine started
 
 	// electing is true until the engine has won its election. Until then it is shown the znodes as
 	// they were before the real controller won: no /controller, and the previous epoch.
@@ -61,7 +61,7 @@ func (tr *tracker) startEngine(mode startMode) {
 		tr.reportLostDeletions(tr.cannotResume)
 	}
 	tr.startEngineWith(cfg, epoch, mode)
-	tr.run.release = inferred.Release()
+	tr.run.releases = inferred.Releases()
 }
 
 // startEngineWith starts an engine with the given config as the controller for the given epoch.
@@ -132,7 +132,7 @@ func (tr *tracker) finishCatchingUp() {
 
 	tr.run.catchingUp = false
 	if tr.traceOrigins {
-		tr.run.engine.TraceOrigins()
+		tr.run.engine.TraceCallStacks()
 	}
 }
 

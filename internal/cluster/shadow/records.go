@@ -32,11 +32,11 @@ func (tr *tracker) recordStep(step model.Step) {
 	}
 
 	event.records = append(event.records, model.Record{
-		At:       tr.clock.now,
-		EventSeq: tr.run.engine.EventSeq(),
-		Step:     step,
-		Origin:   tr.run.engine.Origin(0),
-		Inferred: tr.isInferredStep(step),
+		At:        tr.clock.now,
+		EventSeq:  tr.run.engine.EventSeq(),
+		Step:      step,
+		CallStack: tr.run.engine.CallStack(0),
+		Inferred:  tr.isInferredStep(step),
 	})
 	if !isEventBoundary(step) {
 		event.noteworthy = true

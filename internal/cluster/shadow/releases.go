@@ -18,23 +18,23 @@ const optionalWriteGraceMillis = 1_000
 // isOptional reports whether the real controller might skip the writes in call because it runs an
 // older Kafka release.
 func (tr *tracker) isOptional(call *model.Call) bool {
-	release := tr.run.release
+	releases := tr.run.releases
 	switch call.Purpose {
 	case "write_feature", "set_topic_ids":
 		// These exist since 2.7 and 2.8, but they also depend on the inter-broker protocol, which
 		// kstate can only guess.
 		return true
 	case "delete_notifications":
-		return tr.run.event.takeover && !release.Has(model.IBP_1_1_IV0)
+		return tr.run.event.takeover && !releases.Has(model.IBP_1_1_IV0)
 	case "set_topic_assignment", "set_reassign_partitions":
-		return !release.Has(model.IBP_2_4_IV0)
+		return !releases.Has(model.IBP_2_4_IV0)
 	}
 
 	// Older releases ignore a reassignment to the same replicas, which only raises the leader epoch.
 	if call.Intent != nil && call.Intent.RaisesEpoch {
-		return !release.Has(model.IBP_2_4_IV0)
+		return !releases.Has(model.IBP_2_4_IV0)
 	}
-	return tr.removesDeadReplicas(call) && !release.Has(model.IBP_2_3_IV0)
+	return tr.removesDeadReplicas(call) && !releases.Has(model.IBP_2_3_IV0)
 }
 
 // removesDeadReplicas reports whether call is the write in which a new controller removes dead

@@ -18,14 +18,14 @@ func TestTrackerResumesAfterLostConnection(t *testing.T) {
 	rig.createTopic("t", []int32{1, 2})
 	rig.attachTracker()
 
-	rig.feed(Update{Mark: Lost})
+	rig.feed(Update{SyncStatus: Lost})
 	rig.advanceTracker()
 	checkEqual(t, "Following while disconnected", rig.tracker.status().Following, false)
 
 	// The tracker learns the result of what it has missed, but reports no transitions for it.
 	rig.killBroker(2)
 	rig.runController()
-	rig.feed(Update{Mark: Synced})
+	rig.feed(Update{SyncStatus: Synced})
 	rig.elapse(time.Second)
 	rig.checkTrackerIsActive()
 	checkEqual(t, "broker 2 is live in the tracker", rig.trackerView().IsLive(2), false)
@@ -41,7 +41,7 @@ func TestReconnectEndsRestartBackoff(t *testing.T) {
 	rig.attachTracker()
 	failEngineWithLongestBackoff(rig)
 
-	rig.feed(Update{Mark: Lost}, Update{Mark: Synced})
+	rig.feed(Update{SyncStatus: Lost}, Update{SyncStatus: Synced})
 	checkEqual(t, "Why", rig.tracker.status().Why, whyCatchingUp)
 
 	rig.elapse(2 * time.Second)

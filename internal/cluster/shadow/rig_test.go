@@ -114,7 +114,7 @@ func (r *testRig) attachTracker() {
 		}
 		return true
 	})
-	updates = append(updates, Update{Mark: Synced, View: r.decodeStore()})
+	updates = append(updates, Update{SyncStatus: Synced, View: r.decodeStore()})
 	r.feed(updates...)
 	r.elapse(time.Second)
 
@@ -136,7 +136,7 @@ func (r *testRig) attachTrackerUnchecked() {
 		return true
 	})
 	r.deliverChanges()
-	r.feed(Update{Mark: Synced})
+	r.feed(Update{SyncStatus: Synced})
 }
 
 func (r *testRig) resetResults() {

@@ -97,9 +97,9 @@ func (tr *tracker) feed(updates []Update, now int64) {
 		c.View = nil // a queued change would keep the whole view in memory
 
 		switch {
-		case c.Mark == Synced:
+		case c.SyncStatus == Synced:
 			tr.handleSynced(c.Tree)
-		case c.Mark == Lost:
+		case c.SyncStatus == Lost:
 			tr.handleLost()
 		case !tr.synced:
 			// The tree is still being loaded, so there is no engine to keep in step with it.

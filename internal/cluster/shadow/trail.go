@@ -15,7 +15,7 @@ type Trail struct{ tr *tracker }
 func NewTrail(t znodes.Tree, at int64, origins bool) Trail {
 	tr := newTracker()
 	tr.traceOrigins = origins
-	tr.feed([]Update{{Mark: Synced, Tree: &t}}, at)
+	tr.feed([]Update{{SyncStatus: Synced, Tree: &t}}, at)
 	tr.advance(at)
 	return Trail{tr}
 }

@@ -5,20 +5,20 @@ import (
 	"kstate/model"
 )
 
-// A Mark signals whether the caller's copy of the znodes is in sync with ZooKeeper.
-type Mark uint8
+// A SyncStatus signals whether the caller's copy of the znodes is in sync with ZooKeeper.
+type SyncStatus uint8
 
 const (
-	NoMark Mark = iota // the Update describes a znode
-	Synced             // the copy is complete and current
-	Lost               // changes may be missed until the next Synced
+	NoSyncStatus SyncStatus = iota // the Update describes a znode
+	Synced                         // the copy is complete and current
+	Lost                           // changes may be missed until the next Synced
 )
 
 // An Update is the shadow's input. The caller watches ZooKeeper and passes on each change as an
-// Update, which carries either the current state of one znode or a Mark.
+// Update, which carries either the current state of one znode or a SyncStatus.
 type Update struct {
-	Mark  Mark
-	Znode model.Znode
+	SyncStatus SyncStatus
+	Znode      model.Znode
 
 	// Zxid is the zxid of the change. It is zero or negative if the znode was deleted and the
 	// deletion's zxid is unknown.

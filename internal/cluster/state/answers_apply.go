@@ -16,8 +16,8 @@ func (s *Snapshot) WithAnswers(a BrokerAnswers) *Snapshot {
 
 	controller, _, _ := model.DecodeController(model.ControllerPath, s.Znodes.Znode(model.ControllerPath).Data)
 	fork.Config.Settings = fork.Config.Settings.WithReported(a.settings(controller))
-	if release, known := a.release(); known {
-		fork.Config.Inferred.Release = release
+	if releases, known := a.releases(); known {
+		fork.Config.Inferred.Releases = releases
 	}
 	return fork
 }
@@ -43,21 +43,21 @@ func (a BrokerAnswers) settings(controller int32) map[string]string {
 	return merged
 }
 
-// release returns the range of Kafka releases that covers every broker that responded.
-func (a BrokerAnswers) release() (release model.Release, known bool) {
+// releases returns the range of Kafka releases that covers every broker that responded.
+func (a BrokerAnswers) releases() (releases model.ReleaseRange, known bool) {
 	for _, b := range a.Brokers {
 		switch {
 		case b.Newest == model.NoIBP:
 			// This broker's release is unknown.
 		case !known:
-			release = model.Release{Oldest: b.Oldest, Newest: b.Newest}
+			releases = model.ReleaseRange{Oldest: b.Oldest, Newest: b.Newest}
 			known = true
 		default:
-			release.Oldest = min(release.Oldest, b.Oldest)
-			release.Newest = max(release.Newest, b.Newest)
+			releases.Oldest = min(releases.Oldest, b.Oldest)
+			releases.Newest = max(releases.Newest, b.Newest)
 		}
 	}
-	return release, known
+	return releases, known
 }
 
 // SetBrokerAnswers replaces the cluster's broker responses and marks replicas in failed log

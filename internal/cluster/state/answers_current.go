@@ -10,7 +10,7 @@ import (
 // the broker stops, and its report on a partition until that partition's state changes.
 
 // BrokerAnswers returns all the broker responses. They may be older than the znodes, so use
-// Cluster.Answer and Cluster.Holds to check that they still apply.
+// Cluster.Answer and Cluster.IsCurrent to check that they still apply.
 func (s *Cluster) BrokerAnswers() BrokerAnswers { return s.answers }
 
 // Answer returns the responses from broker id. It returns nil if the broker was not queried or has
@@ -24,9 +24,9 @@ func (s *Cluster) Answer(id int32) *BrokerAnswer {
 	return b
 }
 
-// Holds reports whether an observation is still valid, meaning that the partition's state znode is
+// IsCurrent reports whether an observation is still valid, meaning that the partition's state znode is
 // unchanged and its topic is not queued for deletion.
-func (s *Cluster) Holds(o Observed) bool {
+func (s *Cluster) IsCurrent(o Observed) bool {
 	l := s.cluster.Leadership(o.TopicPartition())
 	return l != nil && l.PartitionEpoch == o.Version && !s.cluster.IsQueued(o.Topic)
 }
@@ -38,7 +38,7 @@ func (s *Cluster) Disputes() []ReportedPartition {
 	if s.controllerChanged() {
 		return nil
 	}
-	isOutdated := func(p ReportedPartition) bool { return !s.Holds(p.Observed) }
+	isOutdated := func(p ReportedPartition) bool { return !s.IsCurrent(p.Observed) }
 	return slices.DeleteFunc(slices.Clone(s.answers.Disputes), isOutdated)
 }
 
@@ -52,7 +52,7 @@ func (s *Cluster) controllerChanged() bool {
 func (s *Cluster) StaleOn(id int32) (list []ReportedPartition) {
 	if b := s.Answer(id); b != nil {
 		for _, reported := range b.Stale {
-			if s.Holds(reported.Observed) {
+			if s.IsCurrent(reported.Observed) {
 				list = append(list, reported)
 			}
 		}
@@ -77,7 +77,7 @@ func (s *Cluster) IsStale(id int32) bool {
 	}
 
 	b := s.Answer(id)
-	return b != nil && slices.ContainsFunc(b.Stale, func(p ReportedPartition) bool { return s.Holds(p.Observed) })
+	return b != nil && slices.ContainsFunc(b.Stale, func(p ReportedPartition) bool { return s.IsCurrent(p.Observed) })
 }
 
 // IsStray reports whether tp is not assigned to the given broker, so that any log the broker has

@@ -112,7 +112,7 @@ func (s *Cluster) ReplicaMayLead(tp model.TopicPartition, id int32) Fitness {
 	switch {
 	case s.IsDisputed(tp):
 		return unfit(Disputed, "%s", WhyDisputed)
-	case stalled && s.Holds(stall):
+	case stalled && s.IsCurrent(stall):
 		return unfit(NotFetching, "broker %d is in the ISR but is not fetching", id)
 	case log.Unserved && p.IsOnline() && slices.Contains(p.Assignment.Replicas, id):
 		// The assignment matters because it is normal for a broker not to serve a stray log.
@@ -146,7 +146,7 @@ const WhyDisputed = "the brokers disagree with the partition's znodes"
 // IsDisputed reports whether every broker's metadata for tp disagrees with ZooKeeper. See Disputes.
 func (s *Cluster) IsDisputed(tp model.TopicPartition) bool {
 	seen, disputed := s.replicaProblems.disputed[tp]
-	return disputed && !s.controllerChanged() && s.Holds(seen)
+	return disputed && !s.controllerChanged() && s.IsCurrent(seen)
 }
 
 // mayBeOwnFailure reports whether the query to b failed in a way that may be kstate's problem rather

@@ -100,7 +100,7 @@ func (b *BrokerAnswer) ReleaseText() string {
 	if b.Newest == model.NoIBP {
 		return ""
 	}
-	return model.Release{Oldest: b.Oldest, Newest: b.Newest}.String()
+	return model.ReleaseRange{Oldest: b.Oldest, Newest: b.Newest}.String()
 }
 
 // LogEnd returns the log end offset that a broker reported for tp. It returns false if the broker

@@ -29,7 +29,7 @@ func TestMissedReturnCastsDoubtAtEveryAge(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.age.String(), func(t *testing.T) {
 			tree := newTestTree()
-			tree.Config.Inferred.Release = model.Release{}.Since(model.IBP_2_8_IV0)
+			tree.Config.Inferred.Releases = model.ReleaseRange{}.Since(model.IBP_2_8_IV0)
 			tree.setLeaderAndISR("t", 3, "3,1")
 			tree.writeTime = ago(tt.age)
 			tree.registerBroker(3)
@@ -81,7 +81,7 @@ func TestMissedReturnOutlastsISRWritesOfOtherLeaders(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			tree := newTestTree()
-			tree.Config.Inferred = Inferred{Release: model.Release{}.Since(model.IBP_2_4_IV0), Protocol: "2.6"}
+			tree.Config.Inferred = Inferred{Releases: model.ReleaseRange{}.Since(model.IBP_2_4_IV0), Protocol: "2.6"}
 			tree.setLeaderAndISR("t", 3, "3,1")
 			tree.writeTime = ago(30 * time.Second)
 			tree.registerBroker(3)
@@ -111,7 +111,7 @@ func TestMissedReturnRequiresSignThatControllerHadStarted(t *testing.T) {
 	denyReadingState := func(tree *testTree) { tree.denyRead(model.TopicPartitionStatePath(model.TP("u", 0))) }
 	addTopicWithoutState := func(tree *testTree) { tree.assign("a", `"0":[4]`) }
 	letLeadersWriteStates := func(tree *testTree) { tree.Config.Inferred.Protocol = "2.6" }
-	useKafka21 := func(tree *testTree) { tree.Config.Inferred.Release = model.Release{}.Until(model.IBP_2_1_IV0) }
+	useKafka21 := func(tree *testTree) { tree.Config.Inferred.Releases = model.ReleaseRange{}.Until(model.IBP_2_1_IV0) }
 
 	tests := []struct {
 		name       string

@@ -18,7 +18,7 @@ const (
 // Kafka: KafkaController.maybeResign, elect.
 func (s *Cluster) detectRoleEdit() RoleEdit {
 	registration, found := s.Znode(model.BrokerIDPath(s.controllerReg.Broker))
-	if s.controllerReg.Outsider || !found || registration.Err != "" {
+	if s.controllerReg.Brokerless || !found || registration.Err != "" {
 		return RoleUnedited
 	}
 

@@ -87,7 +87,7 @@ func (s *Cluster) unassign(entry *topicEntry, n int32) {
 	state := decodedState{
 		leadership:     p.Leadership,
 		whyUnreadable:  p.Unreadable,
-		readFailed:     p.IsUnseen(),
+		readFailed:     p.ReadFailed(),
 		ignoredByKafka: p.Unreadable != "" && p.State == model.NewPartition,
 	}
 	if state != (decodedState{}) && state != entry.stateIfNotFound() {

@@ -80,8 +80,8 @@ func (s *Cluster) setUnparsable(id int32, unparsable bool) {
 // znodes is unreadable, kstate can't tell which brokers are down.
 func (s *Cluster) applyBrokerList() {
 	unlisted := s.CheckZnode(model.BrokerIDsPath) != nil
-	if unlisted != s.cluster.Unlisted && !s.Pasted() {
-		s.cluster.Unlisted = unlisted
+	if unlisted != s.cluster.BrokersUnknown && !s.Pasted() {
+		s.cluster.BrokersUnknown = unlisted
 		s.recomputeAll()
 	}
 }
@@ -90,7 +90,7 @@ func (s *Cluster) applyBrokerList() {
 func (s *Cluster) updateLiveness(id int32) bool {
 	wasLive := s.cluster.IsLive(id)
 	broker, isRegistered := s.registered[id]
-	isLive := isRegistered && id != s.outsider()
+	isLive := isRegistered && id != s.brokerless()
 
 	// If the registration can't show whether the broker is up, infer that from the partition states.
 	// The broker counts as live while they name it as a leader or an in-sync follower.

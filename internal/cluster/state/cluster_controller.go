@@ -32,9 +32,9 @@ func (s *Cluster) Controller() model.ControllerStatus {
 		controller.Status = model.ControllerKRaft
 	case z.Stat.EphemeralOwner == 0:
 		controller.Status = model.ControllerPersistent
-	case !reg.Outsider && s.CheckZnode(model.BrokerIDsPath) != nil:
+	case !reg.Brokerless && s.CheckZnode(model.BrokerIDsPath) != nil:
 		controller.Status = model.ControllerUnknown
-	case !reg.Outsider && !s.cluster.IsLive(reg.Broker):
+	case !reg.Brokerless && !s.cluster.IsLive(reg.Broker):
 		controller.Status = model.ControllerNotRegistered
 	default:
 		controller.Status = model.ControllerActive
@@ -65,13 +65,13 @@ func (s *Cluster) KRaftController() (reg model.ControllerRegistration, ok bool) 
 }
 
 // KstateControls reports whether a kstate in control mode is the active controller.
-func (s *Cluster) KstateControls() bool { return s.outsider() >= 0 }
+func (s *Cluster) KstateControls() bool { return s.brokerless() >= 0 }
 
-// outsider returns the active controller's ID if kstate itself is the controller, and -1 otherwise.
+// brokerless returns the active controller's ID if kstate itself is the controller, and -1 otherwise.
 // As the controller, kstate registers as a broker so that brokers older than Kafka 3.0 can find it.
 // Unlike a real broker, it can't host replicas.
-func (s *Cluster) outsider() int32 {
-	if s.controllerReg != nil && s.controllerReg.Outsider {
+func (s *Cluster) brokerless() int32 {
+	if s.controllerReg != nil && s.controllerReg.Brokerless {
 		return s.controllerReg.Broker
 	}
 	return model.NoLeader
@@ -80,12 +80,12 @@ func (s *Cluster) outsider() int32 {
 // applyController applies a change to /controller. The controller's status is computed later, on
 // demand, because it depends on which brokers are live.
 func (s *Cluster) applyController(z *model.Znode) {
-	previousOutsider := s.outsider()
+	previousBrokerless := s.brokerless()
 	s.storeController(z)
 	s.setKRaftOwned(s.Controller().Status == model.ControllerKRaft)
 
 	// An ID doesn't count as a live broker while kstate holds it as the controller (see outsider).
-	for _, id := range []int32{previousOutsider, s.outsider()} {
+	for _, id := range []int32{previousBrokerless, s.brokerless()} {
 		if id < 0 {
 			continue
 		}

@@ -13,15 +13,15 @@ import (
 
 // A ZnodeError describes a znode that can't be read or decoded.
 type ZnodeError struct {
-	Path    string
-	Err     string // what failed and why, including the path
-	Problem string // the same without the path; set if the content is at fault
-	Field   string // the field that has the problem, or empty if it is the whole content
-	Refused bool   // reading the znode failed, for example with NoAuth
-	Failed  bool   // Refused, but not for lack of permission; only a tree file has such znodes
-	Version int32  // the znode's data version, unless Refused
-	NotJSON bool   // the content is not JSON, which Kafka often treats like an empty znode
-	Ignored bool   // the znode is a config that Kafka treats as empty instead of failing
+	Path       string
+	Err        string // what failed and why, including the path
+	Problem    string // the same without the path; set if the content is at fault
+	Field      string // the field that has the problem, or empty if it is the whole content
+	ReadFailed bool   // reading the znode failed, for example with NoAuth
+	Failed     bool   // Refused, but not for lack of permission; only a tree file has such znodes
+	Version    int32  // the znode's data version, unless Refused
+	NotJSON    bool   // the content is not JSON, which Kafka often treats like an empty znode
+	Ignored    bool   // the znode is a config that Kafka treats as empty instead of failing
 }
 
 // NewZnodeError returns a ZnodeError for an error caused by the znode at path.
@@ -39,7 +39,7 @@ func NewZnodeError(path string, err error) ZnodeError {
 // need. Such errors are normal with zookeeper.set.acl, which lets only the brokers read znodes such
 // as /config/brokers and /config/users.
 func (e ZnodeError) HiddenByKafka() bool {
-	return e.Refused && !e.Failed && FactsAt(e.Path)&AllFacts == 0
+	return e.ReadFailed && !e.Failed && FactsAt(e.Path)&AllFacts == 0
 }
 
 // Short returns the error message for use where the path is already shown.
@@ -64,7 +64,7 @@ func (s *Cluster) Refused() bool { return s.unreadableCount > 0 && !s.readAnyCon
 // recordRead clears any earlier error for z and records a new one if z could not be read.
 func (s *Cluster) recordRead(kind model.ZnodeKind, z *model.Znode) {
 	if old, ok := s.znodeErrors[z.Path]; ok {
-		if old.Refused {
+		if old.ReadFailed {
 			s.unreadableCount--
 		}
 		delete(s.znodeErrors, z.Path)
@@ -76,10 +76,10 @@ func (s *Cluster) recordRead(kind model.ZnodeKind, z *model.Znode) {
 	case z.Err != "":
 		s.unreadableCount++
 		s.znodeErrors[z.Path] = ZnodeError{
-			Path:    z.Path,
-			Err:     "znode " + z.Path + " cannot be read: " + z.Err,
-			Refused: true,
-			Failed:  z.Code != model.CodeNoAuth,
+			Path:       z.Path,
+			Err:        "znode " + z.Path + " cannot be read: " + z.Err,
+			ReadFailed: true,
+			Failed:     z.Code != model.CodeNoAuth,
 		}
 	case !isContainer(kind):
 		s.readAnyContent = true

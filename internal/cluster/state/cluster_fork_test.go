@@ -67,7 +67,7 @@ func TestForkSharesNoMap(t *testing.T) {
 func TestSetConfigMatchesDecodingWithThatConfig(t *testing.T) {
 	deletionDisabled := DefaultConfig().With(config.OfFile("", map[string]string{config.DeleteTopicEnable: "false"}))
 	since24 := DefaultConfig()
-	since24.Inferred.Release = model.Release{}.Since(model.IBP_2_4_IV0)
+	since24.Inferred.Releases = model.ReleaseRange{}.Since(model.IBP_2_4_IV0)
 	dualWrite := DefaultConfig()
 	dualWrite.DualWrite = true
 	configs := []Config{DefaultConfig(), deletionDisabled, since24, dualWrite, DefaultConfig()}

@@ -46,7 +46,7 @@ func TestReassignmentBeforeKafka24IsDerivedFromRequest(t *testing.T) {
 	for i, order := range orders {
 		t.Run(fmt.Sprint("order ", i), func(t *testing.T) {
 			mayBeOld := NewCluster(DefaultConfig())
-			since24 := NewCluster(Config{Inferred: Inferred{Release: model.Release{}.Since(model.IBP_2_4_IV0)}})
+			since24 := NewCluster(Config{Inferred: Inferred{Releases: model.ReleaseRange{}.Since(model.IBP_2_4_IV0)}})
 			for _, z := range order {
 				mayBeOld.Apply(z)
 				since24.Apply(z)

@@ -15,7 +15,7 @@ import (
 // because the registrations don't show it.
 func (s *Cluster) infersLivenessFromStates() bool {
 	isDualWrite := s.cluster.KRaft && s.config.DualWrite
-	isPasteWithoutBrokers := s.cluster.Unlisted && s.Pasted()
+	isPasteWithoutBrokers := s.cluster.BrokersUnknown && s.Pasted()
 	return isDualWrite || isPasteWithoutBrokers
 }
 

@@ -11,7 +11,7 @@ func (s *Cluster) applyState(tp model.TopicPartition, z *model.Znode) {
 
 	// A state that seems to be missing may just be hidden by an unreadable parent.
 	exists := !z.Missing
-	if z.Missing && s.znodeErrors[model.ParentPath(z.Path)].Refused {
+	if z.Missing && s.znodeErrors[model.ParentPath(z.Path)].ReadFailed {
 		state = decodedState{whyUnreadable: hiddenByPartition, readFailed: true}
 		exists = true
 	}
@@ -71,7 +71,7 @@ func (s *Cluster) setAssignedState(entry *topicEntry, tp model.TopicPartition, s
 	case p.Unreadable == state.whyUnreadable:
 		// The partition's error, if any, is up to date.
 	case state.readFailed:
-		s.cluster.SetUnseen(tp, state.whyUnreadable)
+		s.cluster.SetReadFailed(tp, state.whyUnreadable)
 	default:
 		s.cluster.SetUnreadable(tp, state.whyUnreadable)
 	}

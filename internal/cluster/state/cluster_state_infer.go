@@ -43,7 +43,7 @@ func (s *Cluster) inferPartitionState(p *model.Partition) model.PartitionState {
 	case s.znodesMayBeStale() && p.Unreadable == "":
 		// A KRaft controller has taken over, so the znode may be stale.
 		return model.NoPartitionState
-	case hasLeader && s.cluster.Unlisted && !s.infersLivenessFromStates():
+	case hasLeader && s.cluster.BrokersUnknown && !s.infersLivenessFromStates():
 		// The list of brokers is unavailable, so the leader may well be up.
 		return model.NoPartitionState
 	case p.Leadership == nil:

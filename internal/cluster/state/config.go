@@ -29,9 +29,9 @@ type Config struct {
 }
 
 // Inferred holds estimates, most of which come from the znodes' formats. Known settings override
-// Protocol and Listener. Settings and the brokers' responses can also narrow down Release.
+// Protocol and Listener. Settings and the brokers' responses can also narrow down ReleaseRange.
 type Inferred struct {
-	Release  model.Release
+	Releases model.ReleaseRange
 	Protocol string // a guess at the inter-broker protocol, good enough for a simulated controller
 	Listener string // a guess at the name of the inter-broker listener
 }
@@ -57,8 +57,10 @@ func (c Config) Equal(other Config) bool {
 	return sameSettings && c == other
 }
 
-// Release returns the range of Kafka releases that the brokers may be running.
-func (c Config) Release() model.Release { return c.Inferred.Release.Since(c.Settings.Protocol()) }
+// ReleaseRange returns the range of Kafka releases that the brokers may be running.
+func (c Config) Releases() model.ReleaseRange {
+	return c.Inferred.Releases.Since(c.Settings.Protocol())
+}
 
 // DeleteTopicEnable returns the value of delete.topic.enable. If it is unknown, the result is true,
 // which has been the default since Kafka 1.0.

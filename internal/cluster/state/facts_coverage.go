@@ -136,7 +136,7 @@ func firstMissing(list []*MissingFacts, facts Facts) *MissingFacts {
 // missingFacts returns the facts that are unknown because the znode could not be read. It returns
 // nil if the znode was read or holds no facts.
 func (e ZnodeError) missingFacts() *MissingFacts {
-	if !e.Refused || FactsAt(e.Path) == 0 {
+	if !e.ReadFailed || FactsAt(e.Path) == 0 {
 		return nil
 	}
 
@@ -158,7 +158,7 @@ func (s *Cluster) CheckZnode(path string) *MissingFacts {
 	// itself was seen.
 	for current := path; current != ""; current = model.ParentPath(current) {
 		e := s.znodeErrors[current]
-		if e.Refused && (current == path || !s.lookup(path).Exists) {
+		if e.ReadFailed && (current == path || !s.lookup(path).Exists) {
 			return e.missingFacts()
 		}
 	}

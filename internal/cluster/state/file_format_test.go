@@ -42,7 +42,7 @@ func TestFileSnapshotInfersRelease(t *testing.T) {
 	f := &File{Config: DefaultConfig(), Znodes: []Znode{{Path: model.FeaturePath}}}
 	check := func(source string, want model.InterBrokerProtocol) {
 		t.Helper()
-		if got := f.Snapshot().Config.Inferred.Release.Oldest; got != want {
+		if got := f.Snapshot().Config.Inferred.Releases.Oldest; got != want {
 			t.Errorf("%s: got oldest release %v, want %v", source, got, want)
 		}
 	}

@@ -86,15 +86,15 @@ func (f *File) completeConfig(fromZnodes Inferred) Config {
 		c.Inferred.Protocol = fromZnodes.Protocol
 	}
 
-	reported, known := f.Brokers.release()
+	reported, known := f.Brokers.releases()
 	switch {
 	case known:
-		c.Inferred.Release = reported
+		c.Inferred.Releases = reported
 	case c.Pasted():
 		// kstate made up the znodes of a paste, so their formats say nothing about the release.
-		c.Inferred.Release = model.Release{}
+		c.Inferred.Releases = model.ReleaseRange{}
 	default:
-		c.Inferred.Release = fromZnodes.Release
+		c.Inferred.Releases = fromZnodes.Releases
 	}
 	return c
 }

@@ -18,7 +18,7 @@ func Infer(znodes iter.Seq2[string, []byte]) Config {
 
 	c := DefaultConfig()
 	c.Inferred = Inferred{
-		Release:  evidence.release(),
+		Releases: evidence.releases(),
 		Listener: model.CommonListener(evidence.brokers),
 		Protocol: evidence.protocol().String(),
 	}
@@ -119,7 +119,7 @@ func (f *formatEvidence) addFeatures(path string, data []byte) {
 func (f *formatEvidence) addController(path string, data []byte) {
 	// A controller that is not a broker, such as kstate itself, says nothing about the brokers.
 	registration, err := model.DecodeControllerRegistration(path, data)
-	if err != nil || registration.Outsider {
+	if err != nil || registration.Brokerless {
 		return
 	}
 	f.controllerVersion = registration.Version
@@ -164,11 +164,11 @@ func (f *formatEvidence) protocol() model.InterBrokerProtocol {
 	return model.LatestIBP
 }
 
-// release returns the range of Kafka releases that is consistent with the znode formats. Only znodes written
+// releases returns the range of Kafka releases that is consistent with the znode formats. Only znodes written
 // by the current controller can set an upper bound. Controllers create /feature from Kafka 2.7 on and write
 // version 2 of /controller from 3.4 on, whatever their inter-broker protocol.
-func (f *formatEvidence) release() model.Release {
-	r := model.Release{}.Since(f.minRelease)
+func (f *formatEvidence) releases() model.ReleaseRange {
+	r := model.ReleaseRange{}.Since(f.minRelease)
 	if f.controllerVersion == 1 {
 		r = r.Until(model.IBP_3_3_IV0)
 		if !f.hasFeatureZnode {

@@ -38,7 +38,7 @@ func (z sampleZnodes) infer() Config {
 }
 
 func TestInferRelease(t *testing.T) {
-	kstateAsController := string(model.EncodeOutsider(7, 1))
+	kstateAsController := string(model.EncodeBrokerless(7, 1))
 	tests := []struct {
 		znodes sampleZnodes
 		want   string
@@ -51,7 +51,7 @@ func TestInferRelease(t *testing.T) {
 		{sampleZnodes{controller: controllerV2, topic: topicV3WithID}, "3.4 to 3.9"},
 	}
 	for _, tt := range tests {
-		if got := tt.znodes.infer().Release().String(); got != tt.want {
+		if got := tt.znodes.infer().Releases().String(); got != tt.want {
 			t.Errorf("%+v: got release %s, want %s", tt.znodes, got, tt.want)
 		}
 	}
@@ -96,7 +96,7 @@ func TestGuessedProtocolDoesNotProveRelease(t *testing.T) {
 		text := `{"format":1,"config":` + tt.config + `,"znodes":[]}`
 		for range 2 {
 			file := mustLoad(t, text)
-			if got := file.Config.Release().Has(model.IBP_3_7_IV0); got != tt.wantSince37 {
+			if got := file.Config.Releases().Has(model.IBP_3_7_IV0); got != tt.wantSince37 {
 				t.Errorf("%s: release is 3.7 or later: got %t, want %t", text, got, tt.wantSince37)
 			}
 			text = mustWrite(t, file)

@@ -33,7 +33,7 @@ func (s *Cluster) Leftover(tp model.TopicPartition) Leftover {
 	v := s.View()
 	p := v.Partition(tp)
 	switch {
-	case p == nil || p.Assignment == nil || p.Leadership != nil || p.IsUnseen() || v.IsQueued(tp.Topic):
+	case p == nil || p.Assignment == nil || p.Leadership != nil || p.ReadFailed() || v.IsQueued(tp.Topic):
 		// The partition doesn't exist, has or may have a valid state, or is being deleted anyway.
 		return NoLeftover
 	case p.Unreadable != "":

@@ -10,7 +10,7 @@ import (
 // logs from an earlier topic with the same name.
 func (s *Cluster) MayReplaceEarlierTopic(tp model.TopicPartition) bool {
 	p := s.View().Partition(tp)
-	if p == nil || p.Assignment == nil || p.Leadership != nil || p.IsUnseen() || s.View().IsQueued(tp.Topic) {
+	if p == nil || p.Assignment == nil || p.Leadership != nil || p.ReadFailed() || s.View().IsQueued(tp.Topic) {
 		return false
 	}
 	if leftover := s.Leftover(tp); leftover != NoLeftover {

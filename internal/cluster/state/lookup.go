@@ -19,7 +19,7 @@ func (s *Cluster) Lookup(path string) ZnodeInfo {
 	// A znode with an error exists. Its version is known if it could be read but not decoded.
 	if e, ok := s.znodeErrors[path]; ok {
 		info := ZnodeInfo{Exists: true, Err: e.Err}
-		if !e.Refused {
+		if !e.ReadFailed {
 			info.Version = &e.Version
 		}
 		return info
@@ -32,7 +32,7 @@ func (s *Cluster) Lookup(path string) ZnodeInfo {
 
 	// The znode was not seen, but it may be hidden below an unreadable ancestor.
 	for ancestor := model.ParentPath(path); ancestor != ""; ancestor = model.ParentPath(ancestor) {
-		if e, ok := s.znodeErrors[ancestor]; ok && e.Refused {
+		if e, ok := s.znodeErrors[ancestor]; ok && e.ReadFailed {
 			return ZnodeInfo{Err: e.Err}
 		}
 	}

@@ -49,7 +49,7 @@ func minISROf(s Setting) minISR {
 func (s Settings) MinISR() *MinISR {
 	return &MinISR{
 		settings: s,
-		capped:   !s.cluster.Release().Lacks(model.IBP_3_7_IV0),
+		capped:   !s.cluster.Releases().Lacks(model.IBP_3_7_IV0),
 		faults:   s.cluster.writeFaults(),
 		byBroker: map[int32]minISR{},
 	}

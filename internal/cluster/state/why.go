@@ -64,7 +64,7 @@ func (s *Cluster) CannotTell(reason, topic string) bool {
 // failed. The callback reports whether unclean.leader.election.enable is set for a topic.
 func Why(v *model.View, tp model.TopicPartition, uncleanEnabled func(topic string) bool) []string {
 	p := v.Partition(tp)
-	if p == nil || p.Assignment == nil || p.State == model.OnlinePartition || p.IsUnknown() || p.IsUnseen() {
+	if p == nil || p.Assignment == nil || p.State == model.OnlinePartition || p.IsUnknown() || p.ReadFailed() {
 		return nil
 	}
 

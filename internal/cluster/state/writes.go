@@ -34,7 +34,7 @@ type Writable struct {
 // view or that of a simulation based on it. Kafka: Partition.appendRecordsToLeader,
 // Partition.checkEnoughReplicasReachOffset.
 func (m *MinISR) TakesWrites(v *model.View, tp model.TopicPartition, p *model.Partition) Writable {
-	if p.IsUnknown() || p.IsUnseen() {
+	if p.IsUnknown() || p.ReadFailed() {
 		return Writable{Verdict: Undecided}
 	}
 	if obstacle := m.obstacle(v, tp, p); obstacle != NoObstacle {
@@ -45,7 +45,7 @@ func (m *MinISR) TakesWrites(v *model.View, tp model.TopicPartition, p *model.Pa
 	// replicas, assume that it is met, because the topic would otherwise never have worked. A single
 	// replica is certainly enough only from Kafka 3.7 on, which caps the setting at the replica count.
 	atRisk := p.IsUnderReplicated() ||
-		(len(p.ISR()) == 1 && !m.settings.cluster.Release().Has(model.IBP_3_7_IV0))
+		(len(p.ISR()) == 1 && !m.settings.cluster.Releases().Has(model.IBP_3_7_IV0))
 	if missing := m.find(tp.Topic, p.Leader()).missing; missing != nil && atRisk {
 		return Writable{Verdict: Undecided, Missing: missing}
 	}

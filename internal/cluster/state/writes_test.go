@@ -49,7 +49,7 @@ func TestTakesWritesDependsOnMinISR(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			configure := func(tree *testTree) {
-				tree.Config.Inferred.Release = model.Release{Oldest: tt.release, Newest: tt.release}
+				tree.Config.Inferred.Releases = model.ReleaseRange{Oldest: tt.release, Newest: tt.release}
 				if tt.minISR != 0 {
 					tree.setMinISR("t", tt.minISR)
 				}

@@ -111,9 +111,9 @@ func (d *diagnosis) publishFindings(j *job, findings *model.Attention) {
 
 // isControllerBusy reports whether kstate's own controller is running at full speed and has work to do.
 func isControllerBusy(f *model.Frame) bool {
-	isOwnAndLive := f.Past == nil && !f.Mode.Beside()
+	isOwnAndLive := f.Past == nil && !f.Mode.Observes()
 	isAtFullSpeed := f.Run != model.Paused && f.Pace == 0
-	hasWork := f.At != nil || f.QueueLen > 0
+	hasWork := f.PendingStep != nil || f.QueueLen > 0
 	return isOwnAndLive && isAtFullSpeed && hasWork
 }
 

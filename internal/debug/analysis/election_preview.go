@@ -35,7 +35,7 @@ func (w *Worker) updateElectionPreview(j *job, s *Snapshot) {
 
 // previewElection computes what the controller would do if it held election c now.
 func previewElection(f *model.Frame, s *Snapshot, c model.PreviewElection) *model.ElectionPreview {
-	if f.Mode.Beside() { // kstate only observes the controller.
+	if f.Mode.Observes() { // kstate only observes the controller.
 		return engine.PreviewScope(f.View, model.NoIBP, c.Strategy, c.Scope, observedBrokerConfig(f, s), s.reader(f))
 	}
 

@@ -44,7 +44,7 @@ func (e *explanationState) isDue(j *job) bool {
 		return true
 	case f.Past != nil || time.Now().Before(e.restsUntil):
 		return false
-	case f.Mode.Beside(): // kstate can't see an observed controller's in-memory state.
+	case f.Mode.Observes(): // kstate can't see an observed controller's in-memory state.
 		return e.outdated
 	}
 	return e.outdated || f.History.End() != e.historyEnd || f.Now-e.nowMillis >= maxExplanationAgeMillis
@@ -52,7 +52,7 @@ func (e *explanationState) isDue(j *job) bool {
 
 // updateExplanation computes and publishes the explanation that j requests.
 func (d *diagnosis) updateExplanation(j *job, s *Snapshot) {
-	if j.frame.Mode.Beside() && errors.Is(s.Err, ErrLoading) {
+	if j.frame.Mode.Observes() && errors.Is(s.Err, ErrLoading) {
 		return
 	}
 
@@ -113,7 +113,7 @@ func (d *diagnosis) publishExplanation(j *job, e *model.Explanation) {
 // controller if possible, and the znodes otherwise. If tryRemedies is set, it also simulates the
 // suggested remedies. Unless s.Err is set, a.monitor must already have checked f and s.
 func (a *Auditor) explain(f *model.Frame, s *Snapshot, subject model.Subject, tryRemedies bool) *model.Explanation {
-	isOwnController := !f.Mode.Beside()
+	isOwnController := !f.Mode.Observes()
 
 	// A controller that isn't the active one has no memory of the cluster. f.Registered is set if it has yet to
 	// learn that a broker has started or stopped.

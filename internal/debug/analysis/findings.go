@@ -32,7 +32,7 @@ func (a *Auditor) check(f *model.Frame, s *Snapshot) *model.Attention {
 	case errors.Is(s.Err, ErrNoZnodes):
 		// Without znodes, the controller's state transitions are the only evidence.
 		findings := rules.OfTransitions(f)
-		if !f.Mode.Beside() {
+		if !f.Mode.Observes() {
 			findings.Unknown = s.Err.Error()
 		}
 		return findings

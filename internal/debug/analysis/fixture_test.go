@@ -120,7 +120,7 @@ func (w *workerFixture) requestDeletionOfT() { w.setZnode("/admin/delete_topics/
 // presentFrame returns a frame of the cluster as it is now.
 func (w *workerFixture) presentFrame() *model.Frame {
 	controller := w.cluster.Controller()
-	controller.Self = !w.mode.Beside()
+	controller.Self = !w.mode.Observes()
 	return &model.Frame{Mode: w.mode, View: w.cluster.Freeze(), Controller: controller}
 }
 

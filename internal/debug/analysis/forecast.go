@@ -31,7 +31,7 @@ func (w *Worker) PreviewStep(c model.PreviewStep) {
 // isPausedAtStep reports whether f is a live frame in which kstate's own controller is paused at a
 // pending step.
 func isPausedAtStep(f *model.Frame) bool {
-	return f.Past == nil && f.Run == model.Paused && f.At != nil && !f.Mode.Beside()
+	return f.Past == nil && f.Run == model.Paused && f.PendingStep != nil && !f.Mode.Observes()
 }
 
 // updateForecast predicts everything that the controller would do if the operator stepped once, and

@@ -22,7 +22,7 @@ func addCurrentMoment(in *model.Inspection, f *model.Frame, s *Snapshot) {
 		}
 	}
 
-	in.Record = f.Moment()
+	in.Record = f.NextRecord()
 	in.Now = maskedMoment(f, now, in.Record, f.Now)
 
 	// A step that is waiting for its result already has a record, but hasn't changed the state yet.
@@ -52,7 +52,7 @@ func addMomentBefore(in *model.Inspection, f *model.Frame, grain model.Grain) {
 
 	in.Since = history.Record(start).At
 	in.Before = maskedMoment(f, before, start, in.Since)
-	if f.Mode.Beside() { // The znodes of an observed cluster don't show the progress of deletions.
+	if f.Mode.Observes() { // The znodes of an observed cluster don't show the progress of deletions.
 		in.Before.View = history.WithDeletions(before.View, start)
 	}
 }
@@ -88,11 +88,11 @@ func lastStepStart(f *model.Frame, grain model.Grain) int {
 
 	isStepped := f.Run == model.Paused || f.Pace > 0
 	eventStart := lastEpisodeStart(f, func(e *model.Episode) bool { return e.Event != nil })
-	for n := f.Moment() - 1; n >= f.History.First; n-- {
+	for n := f.NextRecord() - 1; n >= f.History.First; n-- {
 		record := f.History.Record(n)
 		beginsStep := n == eventStart
 		if isStepped {
-			beginsStep = !record.Passed && model.StopsAt(grain, record, model.Phase{})
+			beginsStep = !record.SteppedOver && model.StopsAt(grain, record, model.TransitionRun{})
 		}
 		if beginsStep || record.Stop {
 			return n
@@ -105,7 +105,7 @@ func lastStepStart(f *model.Frame, grain model.Grain) int {
 // An episode is a run of related records, such as those of one event.
 func lastEpisodeStart(f *model.Frame, matches func(*model.Episode) bool) int {
 	episodes := f.History.Episodes
-	for i := episodes.Search(f.Moment()) - 1; i >= 0; i-- {
+	for i := episodes.Search(f.NextRecord()) - 1; i >= 0; i-- {
 		if episode := episodes.At(i); matches(episode) {
 			return episode.First
 		}

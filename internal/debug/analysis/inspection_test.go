@@ -196,10 +196,10 @@ func TestInspectionDuringCallIsNotReusedForItsResult(t *testing.T) {
 	frame.Run = model.Paused
 	afterCall := analysis.Inspect(frame, emptySnapshot(), model.Inspect{Tree: true}, duringCall)
 
-	if duringCall.Record == frame.Moment() {
+	if duringCall.Record == frame.NextRecord() {
 		t.Errorf("the inspection during the call is for record %d, want it to differ from the result's", duringCall.Record)
 	}
-	checkEqual(t, "record of the inspection after the call", afterCall.Record, frame.Moment())
+	checkEqual(t, "record of the inspection after the call", afterCall.Record, frame.NextRecord())
 }
 
 // Each snapshot has a root of its own, because it leaves out ZooKeeper's znodes.

@@ -94,7 +94,7 @@ func sameMoment(previous, f *model.Frame) bool {
 // was observing a cluster. It compares connection times because the frames from the outage itself
 // may have been dropped.
 func hasReconnected(previous, f *model.Frame) bool {
-	onlyObserves := f.Mode.Beside()
+	onlyObserves := f.Mode.Observes()
 	isPresent := f.Past == nil
 	hasNewConnection := f.Connection.Connected && f.Connection.Since != previous.Connection.Since
 	return onlyObserves && isPresent && hasNewConnection

@@ -103,7 +103,7 @@ func (p *Poller) See(f *model.Frame) {
 	p.lastFrame = frameSummary{
 		resets:      f.Resets,
 		goalReached: f.Scenario != nil && f.Scenario.Reached,
-		stale:       f.Mode.Beside() && !f.Connection.Connected,
+		stale:       f.Mode.Observes() && !f.Connection.Connected,
 		unsettled:   isUnsettled(f),
 	}
 	if p.lastFrame.unsettled {
@@ -136,7 +136,7 @@ func (p *Poller) SeeFindings(a *model.Attention) {
 // kstate's own controller is paused or slowed, because it may have written to ZooKeeper without
 // notifying the brokers yet.
 func isUnsettled(f *model.Frame) bool {
-	isInOwnEvent := !f.Mode.Beside() && f.Event != nil
+	isInOwnEvent := !f.Mode.Observes() && f.Event != nil
 	isPausedOrSlowed := f.Run == model.Paused || f.Pace != 0
 	return !f.Connection.Connected || (isInOwnEvent && isPausedOrSlowed)
 }

@@ -61,7 +61,7 @@ func planningCluster(f *model.Frame, s *Snapshot) leaders.Cluster {
 	hasBrokerResponses := s.Err == nil && s.Brokers.Asked()
 
 	// kstate's own controller is described by its in-memory state.
-	if !f.Mode.Beside() {
+	if !f.Mode.Observes() {
 		cluster := leaders.OfEngine(f.View)
 		if hasBrokerResponses {
 			cluster.Asked = s.Decode.clusterOf(&s.Snapshot)
@@ -73,5 +73,5 @@ func planningCluster(f *model.Frame, s *Snapshot) leaders.Cluster {
 	if hasBrokerResponses {
 		return leaders.Of(s.Decode.clusterOf(&s.Snapshot))
 	}
-	return leaders.Cluster{View: f.View, Release: s.Config.Release()}
+	return leaders.Cluster{View: f.View, Releases: s.Config.Releases()}
 }

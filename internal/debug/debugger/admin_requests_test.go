@@ -49,7 +49,7 @@ func TestListReassignmentsDuringPause(t *testing.T) {
 // beforeEachStep takes single steps until the controller is idle, and runs check before each of them.
 func beforeEachStep(check action) action {
 	return func(r *rig) {
-		for r.frame().At != nil {
+		for r.frame().PendingStep != nil {
 			r.do(check, takeOneStep)
 		}
 	}
@@ -63,7 +63,7 @@ func listAndWantReassignment(r *rig) {
 	response := r.listReassignments()
 
 	if response == nil || len(response.Partitions) != 1 {
-		r.t.Fatalf("at %v: got response %+v, want one reassignment", before.At, response)
+		r.t.Fatalf("at %v: got response %+v, want one reassignment", before.PendingStep, response)
 	}
 	checkEqual(r.t, "listed partition", response.Partitions[0].TopicPartition, extraPartition)
 	after := r.frame()

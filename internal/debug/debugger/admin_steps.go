@@ -15,9 +15,9 @@ func (s *Session) takeAdminSteps(ctx context.Context) (more bool) {
 	if s.isReplacingEngine() {
 		return false
 	}
-	requests := s.opt.Engine.Asides()
+	requests := s.opt.Engine.AdminSteps()
 	if len(requests) == 0 {
-		clear(s.latest.adminOrigins)
+		clear(s.latest.adminStacks)
 	}
 
 	for _, request := range requests {
@@ -26,15 +26,15 @@ func (s *Session) takeAdminSteps(ctx context.Context) (more bool) {
 			continue
 		}
 
-		r := s.record(model.Record{At: s.opt.Clock(), Step: step, Aside: id, Origin: s.opt.Engine.Origin(id)})
-		s.checkBreakpoints(&r, s.latest.adminOrigins[id])
-		s.latest.adminOrigins[id] = r.Origin
+		r := s.record(model.Record{At: s.opt.Clock(), Step: step, AdminRequestID: id, CallStack: s.opt.Engine.CallStack(id)})
+		s.checkBreakpoints(&r, s.latest.adminStacks[id])
+		s.latest.adminStacks[id] = r.CallStack
 		s.dirty = true
 
 		if call, ok := step.(*model.Call); ok {
 			s.startAdminCall(ctx, id, call)
 		} else {
-			s.opt.Engine.SettleAside(id, s.performNow(step, 0, id))
+			s.opt.Engine.SettleAdminStep(id, s.performNow(step, 0, id))
 			more = true
 		}
 	}
@@ -55,7 +55,7 @@ func (s *Session) startAdminCall(ctx context.Context, requestID uint64, call *mo
 			if s.generation == job.generation {
 				s.inFlight.finishAdminStep(requestID)
 				s.recordResult(journalSeq, call, result)
-				s.opt.Engine.SettleAside(requestID, result)
+				s.opt.Engine.SettleAdminStep(requestID, result)
 			}
 		})
 	}()

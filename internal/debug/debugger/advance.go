@@ -16,7 +16,7 @@ type advance struct {
 }
 
 // endsBefore implements stepper.stopsBefore while stepping.
-func (a *advance) endsBefore(next *model.Record, position uint64, lastPhase model.Phase) (reason string, stop bool) {
+func (a *advance) endsBefore(next *model.Record, position uint64, lastRun model.TransitionRun) (reason string, stop bool) {
 	switch {
 	case position == a.firstPosition:
 		// The keypress was meant for this step, which couldn't be taken right away.
@@ -26,14 +26,14 @@ func (a *advance) endsBefore(next *model.Record, position uint64, lastPhase mode
 		// An operator who steps by effects from a read or a log line has not been shown the coming
 		// effect. Stop before it, even in the middle of a phase.
 		unseenEffect := !a.firstWasEffect && next.IsEffect()
-		return "", !next.Passed && (unseenEffect || next.BeginsPhase)
+		return "", !next.SteppedOver && (unseenEffect || next.BeginsPhase)
 
 	case a.queueEmptied && !beginsBrokerResponse(next.Step):
 		// A broker's response follows from what was stepped through. Any other event is new to the operator.
 		return "a new event has arrived", true
 
 	default:
-		return "", model.StopsAt(a.grain, next, lastPhase)
+		return "", model.StopsAt(a.grain, next, lastRun)
 	}
 }
 

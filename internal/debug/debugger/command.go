@@ -55,7 +55,7 @@ func (s *Session) admitCommand(c model.Command) bool {
 	}
 
 	// Changes to a real cluster must go through a plan that the operator reviews first.
-	if s.opt.Mode.Plans() && model.IsPlanned(c) {
+	if s.opt.Mode.NeedsConfirmation() && model.IsPlanned(c) {
 		s.notify(model.Warn, "nothing was done: changing a real cluster requires a plan")
 		return false
 	}

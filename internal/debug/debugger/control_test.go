@@ -127,12 +127,12 @@ func TestStepEndsWhenQueueIsEmpty(t *testing.T) {
 	session.Input(childrenChanged(model.TopicsPath))
 	start := session.waitFor("a pause before an event without transitions", isPausedAtStep)
 
-	session.Do(model.StepBy{Grain: model.PhaseGrain, Position: start.Position})
-	session.waitFor("an empty queue", func(f *model.Frame) bool { return f.Position > start.Position && f.At == nil })
+	session.Do(model.StepBy{Grain: model.TransitionRunGrain, Position: start.Position})
+	session.waitFor("an empty queue", func(f *model.Frame) bool { return f.Position > start.Position && f.PendingStep == nil })
 	cluster.createTopics("extra")
 
 	frame := session.waitFor("a pause at the next event", isPausedAtStep)
 	if frame.Event != nil || frame.View.KnowsTopic("extra") {
-		t.Errorf("the controller ran on to %v, want a pause before the event begins", frame.At)
+		t.Errorf("the controller ran on to %v, want a pause before the event begins", frame.PendingStep)
 	}
 }

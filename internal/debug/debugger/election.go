@@ -74,7 +74,7 @@ func (s *Session) electionToReport(event model.Event) *model.OperatorElection {
 		return event
 	case *model.ReplicaLeaderElection:
 		// On a real cluster, the request is part of a plan, which reports its own result.
-		if isOperatorRequest(event.RequestID) && !s.opt.Mode.Plans() {
+		if isOperatorRequest(event.RequestID) && !s.opt.Mode.NeedsConfirmation() {
 			return &model.OperatorElection{Strategy: model.PreferredStrategy, Partitions: event.Request.Partitions}
 		}
 	}

@@ -124,8 +124,8 @@ func TestDoFirstFaultRunsCommandBeforeStep(t *testing.T) {
 	var waitingSteps []string // the step that was waiting during each command
 	failCommand := func(ctx context.Context, _ model.Command) (string, error) {
 		frame, err := session.Frame(ctx)
-		if err == nil && frame.Run == model.Waiting && frame.At != nil {
-			waitingSteps = append(waitingSteps, frame.At.String())
+		if err == nil && frame.Run == model.Waiting && frame.PendingStep != nil {
+			waitingSteps = append(waitingSteps, frame.PendingStep.String())
 		}
 		return "", errors.New("no such process")
 	}

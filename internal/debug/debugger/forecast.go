@@ -34,7 +34,7 @@ func Forecast(f *model.Frame, grain model.Grain, tree *znodes.Tree) *model.Forec
 
 	// Even without a simulation, the pending step is known.
 	if forecast.Records == nil {
-		pending := model.Record{Step: f.At, Origin: f.Origin}
+		pending := model.Record{Step: f.PendingStep, CallStack: f.CallStack}
 		if tree != nil {
 			pending.Before = &model.Moment{Znodes: tree}
 		}
@@ -66,13 +66,13 @@ func fillForecast(forecast *model.Forecast, f *model.Frame, tree *znodes.Tree) e
 	hasRead := false // steps after a simulated read are uncertain, since the real read may differ
 
 	for position := uint64(0); e.At() != nil; position++ {
-		r := model.Record{Step: e.At(), EventSeq: e.EventSeq(), Origin: e.Origin(0), Inferred: hasRead, Before: before}
+		r := model.Record{Step: e.At(), EventSeq: e.EventSeq(), CallStack: e.CallStack(0), Inferred: hasRead, Before: before}
 		r.BeginsPhase = beginsPhase(&r)
 
 		// The keypress itself takes the first step, so only later ones can be stopping points.
 		if position > 0 {
 			stops.markIfPassed(&r)
-			_, stop := stops.stopsBefore(&r, position, model.Phase{})
+			_, stop := stops.stopsBefore(&r, position, model.TransitionRun{})
 			if stop || (f.Mode == model.ControlMode && beginsErasure(f, e, &r)) {
 				return nil
 			}

@@ -57,7 +57,7 @@ func wantForecast(want ...model.Pattern) action {
 			}
 		}
 		if !slices.Equal(got, want) {
-			r.t.Errorf("forecast at %v: got %q, want %q", frame.At, got, want)
+			r.t.Errorf("forecast at %v: got %q, want %q", frame.PendingStep, got, want)
 		}
 	}
 }

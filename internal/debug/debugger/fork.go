@@ -81,7 +81,7 @@ func forkFromCheckpoint(history model.HistoryView, start, end int) (*Fork, error
 // replay advances the fork's engine from record f.From to f.Record by replaying the recorded inputs
 // and results in their original order.
 func (f *Fork) replay() error {
-	f.Engine.TraceOrigins()
+	f.Engine.TraceCallStacks()
 
 	// Other records may come between a step and its result. finishedAfter holds the unfinished steps,
 	// by the index of the last record before their result.
@@ -107,7 +107,7 @@ func (f *Fork) replay() error {
 		for _, finished := range slices.Backward(finishedAfter[n]) {
 			result := cmp.Or(finished.Result, &model.Result{At: finished.At})
 			f.RecordWatches(finished.Step, result)
-			settleStep(f.Engine, finished.Aside, *result)
+			settleStep(f.Engine, finished.AdminRequestID, *result)
 		}
 		delete(finishedAfter, n)
 	}
@@ -120,7 +120,7 @@ func (f *Fork) agreesWith(r *model.Record) bool {
 	if f.Engine.Digest() != r.Digest {
 		return false
 	}
-	return r.Step == nil || reflect.TypeOf(pendingStep(f.Engine, r.Aside)) == reflect.TypeOf(r.Step)
+	return r.Step == nil || reflect.TypeOf(pendingStep(f.Engine, r.AdminRequestID)) == reflect.TypeOf(r.Step)
 }
 
 // pendingStep returns e's pending step for the admin request with the given ID, or for the current
@@ -129,7 +129,7 @@ func pendingStep(e *engine.Engine, requestID uint64) model.Step {
 	if requestID == 0 {
 		return e.At()
 	}
-	for _, request := range e.Asides() {
+	for _, request := range e.AdminSteps() {
 		if request.ID == requestID {
 			return request.Step
 		}
@@ -142,7 +142,7 @@ func settleStep(e *engine.Engine, requestID uint64, result model.Result) {
 	if requestID == 0 {
 		e.Settle(result)
 	} else {
-		e.SettleAside(requestID, result)
+		e.SettleAdminStep(requestID, result)
 	}
 }
 

@@ -84,17 +84,17 @@ func (s *Session) frame() model.Frame {
 		Address: s.opt.Address,
 		Now:     s.opt.Clock(),
 
-		Position: s.position(),
-		View:     view,
-		Event:    e.Current(),
-		At:       e.At(),
-		Origin:   e.Origin(0),
-		Pace:     s.pace,
-		History:  s.history.Snapshot(),
-		Resets:   s.resets,
-		Open:     e.OpenRequests(maxFrameUnsent),
-		Term:     e.Term(),
-		Notices:  s.notices,
+		Position:          s.position(),
+		View:              view,
+		Event:             e.Current(),
+		PendingStep:       e.At(),
+		CallStack:         e.CallStack(0),
+		Pace:              s.pace,
+		History:           s.history.Snapshot(),
+		Resets:            s.resets,
+		Open:              e.OpenRequests(maxFrameUnsent),
+		ControllerDetails: e.ControllerDetails(),
+		Notices:           s.notices,
 	}
 	f.Run, f.StopReason = s.runState()
 	s.addPauseLimit(&f)

@@ -124,7 +124,7 @@ func (s *testSession) waitFor(what string, condition func(*model.Frame) bool) mo
 		case <-frameArrived:
 		case <-deadline:
 			s.t.Fatalf("timed out waiting for %s; the last frame is %s at position %d, step %v, notices %v",
-				what, frame.Run, frame.Position, frame.At, frame.Notices)
+				what, frame.Run, frame.Position, frame.PendingStep, frame.Notices)
 		}
 	}
 }
@@ -162,12 +162,14 @@ func (s *testSession) pause() model.Frame {
 	return s.waitFor("a pause", isPaused)
 }
 
-// Frame.At is the step that the controller will take next, or nil if it has nothing to do.
+// Frame.PendingStep is the step that the controller will take next, or nil if it has nothing to do.
 
-func isIdle(f *model.Frame) bool          { return f.At == nil && f.QueueLen == 0 && f.Run != model.Waiting }
+func isIdle(f *model.Frame) bool {
+	return f.PendingStep == nil && f.QueueLen == 0 && f.Run != model.Waiting
+}
 func isActiveAndIdle(f *model.Frame) bool { return isIdle(f) && f.Controller.Self }
 func isPaused(f *model.Frame) bool        { return f.Run == model.Paused }
-func isPausedAtStep(f *model.Frame) bool  { return f.Run == model.Paused && f.At != nil }
+func isPausedAtStep(f *model.Frame) bool  { return f.Run == model.Paused && f.PendingStep != nil }
 
 func onlinePartitions(f *model.Frame) int { return f.View.PartitionCounts[model.OnlinePartition] }
 

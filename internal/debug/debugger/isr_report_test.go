@@ -14,7 +14,7 @@ import (
 func TestSteppingSkipsISRChangeNotifications(t *testing.T) {
 	reportISRChange := notifyISRChange(t0Partition)
 	wantPausedAndIdle := wantFrame("a paused controller without work", func(f *model.Frame) bool {
-		return isPaused(f) && f.At == nil
+		return isPaused(f) && f.PendingStep == nil
 	})
 
 	runScripts(t, labMode(), scripts{

@@ -32,8 +32,8 @@ func (s *Session) resetState() {
 // attachEngine prepares the session for the new engine in s.opt.Engine and starts the engine unless
 // it is already running.
 func (s *Session) attachEngine() {
-	s.latest.origin = s.opt.Engine.Origin(0) // a forked engine may be in the middle of an event
-	s.latest.adminOrigins = map[uint64]*model.Origin{}
+	s.latest.stack = s.opt.Engine.CallStack(0) // a forked engine may be in the middle of an event
+	s.latest.adminStacks = map[uint64]*model.CallStack{}
 	s.dirty = true
 
 	s.hold = hold.New(hold.Options{
@@ -45,7 +45,7 @@ func (s *Session) attachEngine() {
 	})
 	s.faults.attach(labOf(s.opt.Env))
 	if s.opt.HistoryBytes > 0 {
-		s.opt.Engine.TraceOrigins()
+		s.opt.Engine.TraceCallStacks()
 		s.external = NewExternalState()
 	}
 

@@ -69,9 +69,9 @@ func TestStepOverPhaseTakesNoUnseenEffect(t *testing.T) {
 	runScript(t, controlMode(), func(r *rig) {
 		r.do(pause, createExtraTopic, wantPausedWithPendingStep)
 
-		for r.frame().At != nil {
+		for r.frame().PendingStep != nil {
 			before := r.frame()
-			if isEffect(before.At) {
+			if isEffect(before.PendingStep) {
 				r.do(takeOneStep) // the operator has seen this effect, so there is nothing to check
 				continue
 			}
@@ -79,7 +79,7 @@ func TestStepOverPhaseTakesNoUnseenEffect(t *testing.T) {
 			r.do(stepOverPhase)
 
 			if effects := effectsBetween(before, r.frame()); len(effects) > 0 {
-				r.t.Fatalf("stepping from %v took the effects %v, want a stop before them", before.At, effects)
+				r.t.Fatalf("stepping from %v took the effects %v, want a stop before them", before.PendingStep, effects)
 			}
 		}
 	})

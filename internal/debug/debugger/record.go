@@ -13,20 +13,20 @@ type latestRecords struct {
 
 	// Slow motion and stepping depend on the newest state transition.
 	transitionAt int64
-	phase        model.Phase // the group of transitions to which it belongs
+	run          model.TransitionRun // the group of transitions to which it belongs
 
 	replicaMove model.Step // the newest transition of a replica
 
 	// Breakpoints on methods compare each step's call stack with that of the step before it.
-	origin       *model.Origin            // of the newest step of an event
-	adminOrigins map[uint64]*model.Origin // of the newest step of each admin request, by request ID
+	stack       *model.CallStack            // of the newest step of an event
+	adminStacks map[uint64]*model.CallStack // of the newest step of each admin request, by request ID
 }
 
 // addStep updates l for r, the record of an event's step.
 func (l *latestRecords) addStep(r *model.Record) {
-	l.origin = r.Origin
+	l.stack = r.CallStack
 	if r.IsTransition() {
-		l.phase = r.Phase()
+		l.run = r.TransitionRun()
 		l.transitionAt = r.At
 	}
 
@@ -39,13 +39,13 @@ func (l *latestRecords) addStep(r *model.Record) {
 // recordStep adds an event's step to the history, just before the step is performed.
 func (s *Session) recordStep(step model.Step) {
 	// A step that stepping would have passed over doesn't count as passed if a breakpoint stopped there.
-	passed := s.nextRecord.Passed && !s.nextRecord.Stop
+	passed := s.nextRecord.SteppedOver && !s.nextRecord.Stop
 	r := s.record(model.Record{
-		At:     s.opt.Clock(),
-		Step:   step,
-		Stop:   s.nextRecord.Stop,
-		Passed: passed,
-		Origin: s.opt.Engine.Origin(0),
+		At:          s.opt.Clock(),
+		Step:        step,
+		Stop:        s.nextRecord.Stop,
+		SteppedOver: passed,
+		CallStack:   s.opt.Engine.CallStack(0),
 	})
 	s.latest.addStep(&r)
 	s.nextRecord = model.Record{}

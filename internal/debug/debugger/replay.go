@@ -32,7 +32,7 @@ type Replay struct {
 // NewReplay returns a Replay that reads from reader. It returns an error if the journal's beginning is
 // missing or it was recorded while kstate was only observing the controller.
 func NewReplay(reader *journal.Reader) (*Replay, error) {
-	if reader.Header.Mode.Beside() {
+	if reader.Header.Mode.Observes() {
 		return nil, fmt.Errorf("%s was recorded from outside (observe or admin mode), and cannot be replayed",
 			reader.Paths()[0])
 	}
@@ -169,12 +169,12 @@ func (p *Replay) callBefore(rec *journal.Record, step model.Step) {
 		return
 	}
 	p.Before(model.Record{
-		At:       rec.At,
-		EventSeq: p.Engine.EventSeq(),
-		Input:    rec.Input,
-		Step:     step,
-		Aside:    rec.Aside,
-		Origin:   p.Engine.Origin(rec.Aside),
+		At:             rec.At,
+		EventSeq:       p.Engine.EventSeq(),
+		Input:          rec.Input,
+		Step:           step,
+		AdminRequestID: rec.Aside,
+		CallStack:      p.Engine.CallStack(rec.Aside),
 	})
 }
 

@@ -92,7 +92,7 @@ func wantDebuggerStopped(r *rig) {
 func wantLastFrameCleared(r *rig) {
 	frame := r.session.lastPublished()
 	if !isIdle(&frame) {
-		r.t.Fatalf("got %s at %v after the shutdown, want an idle controller", frame.Run, frame.At)
+		r.t.Fatalf("got %s at %v after the shutdown, want an idle controller", frame.Run, frame.PendingStep)
 	}
 	if brokers := frame.View.Brokers(); len(brokers) > 0 {
 		r.t.Fatalf("got brokers %v in memory after the shutdown, want none", brokers)
@@ -103,7 +103,7 @@ func wantLastFrameCleared(r *rig) {
 func wantPendingStepWithoutTimeLimit(r *rig) {
 	const never = 0
 	frame := r.session.lastPublished()
-	if frame.At == nil {
+	if frame.PendingStep == nil {
 		r.t.Fatal("got no pending step, want the queued event")
 	}
 	checkEqual(r.t, "time at which the controller resumes", frame.ContinuesAt, never)

@@ -167,7 +167,7 @@ func TestRestartKeepsHistoryAndPause(t *testing.T) {
 	session.mustExecute(model.ChangeSetting{Name: "delete.topic.enable", Value: "false"})
 	checkEqual(t, "restarts after a valid setting", restarts, 2)
 	if frame := session.currentFrame(); !isPausedAtStep(&frame) {
-		t.Errorf("got %s at %v after the restart, want a pause before a step", frame.Run, frame.At)
+		t.Errorf("got %s at %v after the restart, want a pause before a step", frame.Run, frame.PendingStep)
 	}
 }
 

@@ -51,7 +51,7 @@ var (
 	stepToEventBoundary = stepBy(model.EventGrain)
 
 	// stepToTransition runs to the next group of state transitions.
-	stepToTransition = stepBy(model.PhaseGrain)
+	stepToTransition = stepBy(model.TransitionRunGrain)
 
 	// stepOverPhase runs until the next phase of the controller's work is about to change something.
 	stepOverPhase = stepBy(model.EffectGrain)

@@ -16,7 +16,7 @@ func wantFrame(what string, condition func(*model.Frame) bool) action {
 	return func(r *rig) {
 		if f := r.frame(); !condition(f) {
 			r.t.Fatalf("got %s (%q) at step %v, urgent %q, notices %v; want %s",
-				f.Run, f.StopReason, f.At, f.Urgent, f.Notices, what)
+				f.Run, f.StopReason, f.PendingStep, f.Urgent, f.Notices, what)
 		}
 	}
 }
@@ -52,7 +52,7 @@ func wantNextStep(step model.Pattern) action {
 }
 
 func isAtStep(f *model.Frame, step model.Pattern) bool {
-	return f.At != nil && step.In(f.At.String())
+	return f.PendingStep != nil && step.In(f.PendingStep.String())
 }
 
 func wantNotice(text model.Pattern) action {
@@ -106,7 +106,7 @@ func wantLeader(id int32) action {
 func wantDeleted(topic string) action {
 	return func(r *rig) {
 		if !r.readZnode(model.TopicPath(topic)).Missing {
-			r.t.Fatalf("topic %s exists, want it deleted; the controller is at %v", topic, r.frame().At)
+			r.t.Fatalf("topic %s exists, want it deleted; the controller is at %v", topic, r.frame().PendingStep)
 		}
 	}
 }

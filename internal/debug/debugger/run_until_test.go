@@ -8,7 +8,7 @@ import (
 )
 
 // The RunUntil command searches for a step: it lets the controller run, and pauses it before the next step
-// whose text matches a pattern. In a pattern, * matches any text. A frame's At is the pending step.
+// whose text matches a pattern. In a pattern, * matches any text. A frame's PendingStep is the pending step.
 // See testSession in helpers_test.go.
 
 const noTopics = 0
@@ -26,9 +26,9 @@ func runUntilTopicBGoesOnline(t *testing.T) (*testSession, model.Frame) {
 func TestRunUntil(t *testing.T) {
 	_, frame := runUntilTopicBGoesOnline(t)
 
-	move, ok := frame.At.(*model.MovePartition)
+	move, ok := frame.PendingStep.(*model.MovePartition)
 	if !ok {
-		t.Fatalf("paused at %v, want a partition's transition", frame.At)
+		t.Fatalf("paused at %v, want a partition's transition", frame.PendingStep)
 	}
 	checkEqual(t, "topic of the transition", move.Topic, "b")
 	checkEqual(t, "target state", move.To, model.OnlinePartition)
@@ -41,8 +41,8 @@ func TestRunUntilSkipsPendingStep(t *testing.T) {
 	session.mustExecute(model.RunUntil{Step: "move"}) // the pending step matches this too
 
 	frame = session.waitForPauseAfter(frame.Position)
-	if _, ok := frame.At.(*model.MoveReplica); !ok {
-		t.Errorf("paused at %v, want a replica transition", frame.At)
+	if _, ok := frame.PendingStep.(*model.MoveReplica); !ok {
+		t.Errorf("paused at %v, want a replica transition", frame.PendingStep)
 	}
 }
 
@@ -89,5 +89,5 @@ func TestRunUntilFindsStepThatArrivedDuringPause(t *testing.T) {
 	firstBatch := session.currentFrame().Position
 	session.mustExecute(model.RunUntil{Step: "open batch"})
 	frame := session.waitForPauseAfter(firstBatch)
-	checkContains(t, "pending step", frame.At.String(), "open batch")
+	checkContains(t, "pending step", frame.PendingStep.String(), "open batch")
 }

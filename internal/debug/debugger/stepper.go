@@ -100,7 +100,7 @@ func (p *stepper) stepTaken(idle bool) { p.advance.queueEmptied = idle }
 func (p *stepper) markIfPassed(next *model.Record) {
 	if p.mode == stepping && p.advance.grain == model.EffectGrain {
 		p.advance.isrReport.track(next.Step)
-		next.Passed = p.advance.isrReport.includes(next.Step)
+		next.SteppedOver = p.advance.isrReport.includes(next.Step)
 	}
 }
 
@@ -115,10 +115,10 @@ func (p *stepper) controllerRestarted() {
 
 // stopsBefore reports whether stepping or seeking should stop before the given step. It also
 // returns the reason to show in the UI. lastPhase is the phase of the most recent state transition.
-func (p *stepper) stopsBefore(next *model.Record, position uint64, lastPhase model.Phase) (reason string, stop bool) {
+func (p *stepper) stopsBefore(next *model.Record, position uint64, lastRun model.TransitionRun) (reason string, stop bool) {
 	switch p.mode {
 	case stepping:
-		return p.advance.endsBefore(next, position, lastPhase)
+		return p.advance.endsBefore(next, position, lastRun)
 	case seeking:
 		// The step at pausedAt is skipped, so that repeating a search finds the next match.
 		if position != p.pausedAt && p.pattern.InLine(next.Step) {

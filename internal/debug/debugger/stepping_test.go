@@ -8,7 +8,7 @@ import (
 )
 
 // These tests cover the commands Pause, Continue and StepBy. A step is one action of the controller. A frame
-// is a snapshot of the controller: At is the step that it will take next, and Position is that step's number
+// is a snapshot of the controller: PendingStep is the step that it will take next, and Position is that step's number
 // among all inputs and steps.
 // See testSession in helpers_test.go.
 
@@ -20,12 +20,12 @@ func TestPauseHoldsEventUntilContinue(t *testing.T) {
 	if frame.StopReason == "" {
 		t.Error("got no stop reason for the pause, want one")
 	}
-	checkEqual(t, "pending step of an idle controller", frame.At, nil)
+	checkEqual(t, "pending step of an idle controller", frame.PendingStep, nil)
 
 	cluster.createTopics("extra")
 	frame = session.waitFor("a pause before the event", isPausedAtStep)
-	if begin, ok := frame.At.(*model.Begin); !ok || begin.Event.Event.String() != "TopicChange" {
-		t.Fatalf("paused at %v, want the beginning of TopicChange", frame.At)
+	if begin, ok := frame.PendingStep.(*model.Begin); !ok || begin.Event.Event.String() != "TopicChange" {
+		t.Fatalf("paused at %v, want the beginning of TopicChange", frame.PendingStep)
 	}
 	if frame.View.KnowsTopic("extra") {
 		t.Error("the paused controller already knows the new topic")
@@ -90,7 +90,7 @@ func stepThroughStartup(t *testing.T, grain model.Grain) []model.Frame {
 	session, frame := startPausedAtFirstStep(t)
 
 	pauses := []model.Frame{frame}
-	for i := 0; i < maxSteps && frame.At != nil; i++ {
+	for i := 0; i < maxSteps && frame.PendingStep != nil; i++ {
 		from := frame.Position
 		session.Do(model.StepBy{Grain: grain, Position: from})
 		frame = session.waitFor("the next pause", func(f *model.Frame) bool { return isPaused(f) && f.Position > from })
@@ -110,7 +110,7 @@ func grainsOfStepsAndStops(pauses []model.Frame) (allSteps, stops []model.Grain)
 		allSteps = append(allSteps, step.Grain())
 	}
 	for _, pause := range pauses[1:last] {
-		stops = append(stops, pause.At.Grain())
+		stops = append(stops, pause.PendingStep.Grain())
 	}
 	return allSteps, stops
 }
@@ -141,8 +141,8 @@ func startPausedAtFirstStep(t *testing.T) (*testSession, model.Frame) {
 	session := startSession(t, cluster, options)
 
 	frame := session.waitFor("a pause at the first step", isPausedAtStep)
-	if _, ok := frame.At.(*model.Begin); !ok || frame.Position != 1 {
-		t.Fatalf("paused at %v, position %d; want the beginning of an event, position 1", frame.At, frame.Position)
+	if _, ok := frame.PendingStep.(*model.Begin); !ok || frame.Position != 1 {
+		t.Fatalf("paused at %v, position %d; want the beginning of an event, position 1", frame.PendingStep, frame.Position)
 	}
 	return session, frame
 }

@@ -58,10 +58,10 @@ func (s *Session) examineNewStep(step model.Step) {
 		EventSeq:    s.opt.Engine.EventSeq(),
 		Step:        step,
 		BeginsPhase: s.history.BeginsPhase(step),
-		Origin:      s.opt.Engine.Origin(0),
+		CallStack:   s.opt.Engine.CallStack(0),
 	}
 	s.stepper.markIfPassed(&s.nextRecord)
-	s.checkBreakpoints(&s.nextRecord, s.latest.origin)
+	s.checkBreakpoints(&s.nextRecord, s.latest.stack)
 }
 
 // pauseIfDue pauses the controller before step if there is a reason to, other than a breakpoint.
@@ -70,7 +70,7 @@ func (s *Session) pauseIfDue(step model.Step) {
 	s.pauseBeforeRequest(step)
 
 	// The operator may have asked to run only this far.
-	if reason, stop := s.stepper.stopsBefore(&s.nextRecord, s.position(), s.latest.phase); stop {
+	if reason, stop := s.stepper.stopsBefore(&s.nextRecord, s.position(), s.latest.run); stop {
 		s.pause(reason)
 	}
 
@@ -84,7 +84,7 @@ func (s *Session) pauseIfDue(step model.Step) {
 // checkBreakpoints tests the input or step in r against the breakpoints. A match pauses the
 // controller, or adds a note to the history if the breakpoint is log-only. previous is the call stack
 // of the preceding step, if any (see query.Record).
-func (s *Session) checkBreakpoints(r *model.Record, previous *model.Origin) {
+func (s *Session) checkBreakpoints(r *model.Record, previous *model.CallStack) {
 	stopReason, logMessages := s.opt.Breakpoints.Hit(query.Record{Record: r, Previous: previous})
 	for _, text := range logMessages {
 		s.acceptNow(&model.Remarked{Text: text})

@@ -37,7 +37,7 @@ func startWithBreakpoints(t *testing.T, breakpoints ...model.Breakpoint) *breakp
 	options.DeadMan = breakpointTimeout
 	options.Clock = fx.clock.now
 	options.Breakpoints = &fx.breakpoints
-	options.Engine.TraceOrigins() // for breakpoints on methods
+	options.Engine.TraceCallStacks() // for breakpoints on methods
 	fx.session = startSession(t, fx.cluster, options)
 	fx.session.waitUntilActive()
 
@@ -81,7 +81,7 @@ func TestBreakpointStopsBeforeMatchingStep(t *testing.T) {
 
 			frame := fx.session.waitFor("a stop at the breakpoint", isPausedAtStep)
 			if !isAtStep(&frame, tt.wantStep) {
-				t.Errorf("stopped at %q, want %q", frame.At, tt.wantStep)
+				t.Errorf("stopped at %q, want %q", frame.PendingStep, tt.wantStep)
 			}
 			checkEqual(t, "stop reason", frame.StopReason, "breakpoint 3: "+tt.when)
 			if want := "breakpoint 2, hit 1: begin TopicChange"; !historyHasRemark(&frame, want) {

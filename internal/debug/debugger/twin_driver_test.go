@@ -96,7 +96,7 @@ func (tw *twin) debuggerOptions() debugger.Options {
 	c := tw.cluster
 	options := c.sessionOptions()
 	options.Engine = c.newEngine(debuggerID)
-	options.Engine.TraceOrigins() // for breakpoints on methods
+	options.Engine.TraceCallStacks() // for breakpoints on methods
 	options.Env = c
 	options.Mode = model.ControlMode
 	options.Breakpoints = &tw.breakpoints

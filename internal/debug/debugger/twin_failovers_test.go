@@ -101,7 +101,7 @@ func (tw *twin) pauseInFailover() {
 
 	tw.apply(controllerSessionExpiry)
 	if frame := tw.frame(); !isPausedAtStep(frame) {
-		tw.t.Fatalf("got %s at %v, want a stop in %s", frame.Run, frame.At, method)
+		tw.t.Fatalf("got %s at %v, want a stop in %s", frame.Run, frame.PendingStep, method)
 	}
 	tw.tracef("the failover stops in %s", method)
 

@@ -73,7 +73,7 @@ func (tw *twin) stepRandomly() {
 	} else {
 		tw.stepToRandomWrite()
 	}
-	tw.tracef("paused at %v", tw.frame().At)
+	tw.tracef("paused at %v", tw.frame().PendingStep)
 	tw.readScreen()
 }
 
@@ -97,7 +97,7 @@ func (tw *twin) stepToRandomWrite() {
 // stepToWrite steps until the next step is a ZooKeeper write, or no step can be taken.
 func (tw *twin) stepToWrite() {
 	for {
-		if call, ok := tw.frame().At.(*model.Call); ok && call.Writes() {
+		if call, ok := tw.frame().PendingStep.(*model.Call); ok && call.Writes() {
 			return
 		}
 		if !tw.tryOneStep() {

@@ -28,7 +28,7 @@ func (tw *twin) expectAbandoned(requestName string, toUndo model.Withdrawal) {
 	}
 
 	tw.promise = &promise{requestName: requestName, toUndo: toUndo}
-	if !rejectsReassignment(tw.frame().At) {
+	if !rejectsReassignment(tw.frame().PendingStep) {
 		tw.promise.mustRefuseClient = tw.isClientWaitingFor(requestName)
 	}
 }

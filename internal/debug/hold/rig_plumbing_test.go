@@ -22,13 +22,13 @@ func (r *rig) deliverInputs() {
 			r.inject(in.Of)
 		}
 
-		adminRequests := r.engine.Asides()
+		adminRequests := r.engine.AdminSteps()
 		if len(adminRequests) == 0 {
 			return
 		}
 		request := adminRequests[0]
 		result := r.perform(request.Step)
-		r.engine.SettleAside(request.ID, result)
+		r.engine.SettleAdminStep(request.ID, result)
 	}
 }
 

@@ -117,7 +117,7 @@ func keepNumericFields(data []byte) ([]byte, error) {
 	}
 
 	maps.DeleteFunc(fields, func(name string, value json.RawMessage) bool {
-		isKstateMarker := string(value) == `"kstate"` // see model.EncodeOutsider
+		isKstateMarker := string(value) == `"kstate"` // see model.EncodeBrokerless
 		hasSafeValue := numericJSON.Match(value) || name == "topic_id" || isKstateMarker
 		return !simpleFieldName.MatchString(name) || !hasSafeValue
 	})

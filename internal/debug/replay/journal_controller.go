@@ -128,7 +128,7 @@ func (c *journalController) startProcess() {
 	}
 
 	engine := c.rerun.replay.Engine
-	engine.TraceOrigins()
+	engine.TraceCallStacks()
 	c.settings = config.ChangeableSettings(engine.Config())
 	c.player.settings = c.settings
 	c.memory.dropsGhosts = engine.Config().Fix.GhostStates

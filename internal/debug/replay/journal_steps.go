@@ -47,11 +47,11 @@ func (c *journalController) playInputOrStep(r model.Record) {
 // decodeStep returns the i'th step of rec, completed from the memory instead of by an engine.
 func (c *journalController) decodeStep(rec *journal.Record, i int) model.Record {
 	r := model.Record{
-		At:       rec.At,
-		EventSeq: rec.Event,
-		Aside:    rec.Aside,
-		Inferred: rec.Inferred,
-		Step:     rec.StepAt(i),
+		At:             rec.At,
+		EventSeq:       rec.Event,
+		AdminRequestID: rec.Aside,
+		Inferred:       rec.Inferred,
+		Step:           rec.StepAt(i),
 	}
 	if isAdminRequest(&r) {
 		r.EventSeq = c.memory.eventSeq()
@@ -62,7 +62,7 @@ func (c *journalController) decodeStep(rec *journal.Record, i int) model.Record 
 }
 
 // isAdminRequest reports whether r is a step of an admin request that runs outside the event queue.
-func isAdminRequest(r *model.Record) bool { return r.Aside != 0 }
+func isAdminRequest(r *model.Record) bool { return r.AdminRequestID != 0 }
 
 // restoreRequest puts the request back into rec's input, if that is a broker's response. A journal
 // stores only the kind of the request there.

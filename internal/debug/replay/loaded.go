@@ -29,7 +29,7 @@ type Loaded struct {
 // recorded controller's own settings.
 func (l *Loaded) Snapshot(f *model.Frame, t *znodes.Tree, given *config.Broker) *state.Snapshot {
 	snap := state.SnapshotOf(*t, config.OfSettingValues(f.Settings)).With(l.bundleSettings).With(given)
-	if !f.Mode.Beside() {
+	if !f.Mode.Observes() {
 		return snap.With(config.OfSettingValues(f.Settings))
 	}
 	return snap

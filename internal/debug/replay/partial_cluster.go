@@ -34,7 +34,7 @@ func (c *partialCluster) annotate(r *model.Record, needsMoment bool) {
 	}
 
 	// Without a list of the live brokers, a broker that was never mentioned may well be up.
-	c.Unlisted = !c.brokersKnown
+	c.BrokersUnknown = !c.brokersKnown
 	r.Before = &model.Moment{View: c.Freeze(), Controller: c.controller, Brokers: model.BrokerStatuses(&c.View)}
 	if !c.brokersKnown {
 		for i := range r.Before.Brokers {

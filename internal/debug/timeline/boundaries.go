@@ -8,7 +8,7 @@ import (
 // This file finds the records at which a step through the history ends. That depends on the step's
 // size, which is called its grain. Two grains step by phases:
 //
-//   - For model.PhaseGrain, a phase is a run of transitions to the same state within one event.
+//   - For model.TransitionRunGrain, a phase is a run of transitions to the same state within one event.
 //   - For model.EffectGrain, the history marks the first record of each phase.
 //
 // The operator may be following one topic's deletion. Steps by phase or by transition then skip the
@@ -23,7 +23,7 @@ func (t *timeline) isStepBoundary(c model.Travel, n int) bool {
 	switch c.Grain {
 	case model.EffectGrain:
 		return beginsEffectPhase(h, n, c.Topic)
-	case model.PhaseGrain:
+	case model.TransitionRunGrain:
 		return beginsTransitionPhase(h, n, c.Topic)
 	case model.TransitionGrain:
 		if !involvesTopic(record, c.Topic) {
@@ -31,16 +31,16 @@ func (t *timeline) isStepBoundary(c model.Travel, n int) bool {
 		}
 	}
 
-	if t.present.Mode.Beside() {
+	if t.present.Mode.Observes() {
 		isCoarse := c.Grain <= model.BatchGrain
 		if c.Grain == model.IOGrain || (isCoarse && beginsEpisode(h.Episodes, n)) {
 			return true
 		}
 	}
-	return model.StopsAt(c.Grain, record, model.Phase{})
+	return model.StopsAt(c.Grain, record, model.TransitionRun{})
 }
 
-// beginsTransitionPhase reports whether record n begins a phase of model.PhaseGrain that involves the
+// beginsTransitionPhase reports whether record n begins a phase of model.TransitionRunGrain that involves the
 // given topic. If the topic is empty, any phase qualifies.
 func beginsTransitionPhase(h model.HistoryView, n int, topic string) bool {
 	record := h.Record(n)
@@ -51,22 +51,22 @@ func beginsTransitionPhase(h model.HistoryView, n int, topic string) bool {
 		return queuesDeletion(mark)
 	}
 
-	var previous model.Phase
+	var previous model.TransitionRun
 	if record.IsTransition() {
-		previous = phaseBefore(h, n, topic)
+		previous = runBefore(h, n, topic)
 	}
-	return model.StopsAt(model.PhaseGrain, record, previous)
+	return model.StopsAt(model.TransitionRunGrain, record, previous)
 }
 
-// phaseBefore returns the phase of the last transition before record n that involves the given
-// topic, or the zero Phase if there is none.
-func phaseBefore(h model.HistoryView, n int, topic string) model.Phase {
+// runBefore returns the phase of the last transition before record n that involves the given
+// topic, or the zero TransitionRun if there is none.
+func runBefore(h model.HistoryView, n int, topic string) model.TransitionRun {
 	for i := n - 1; i >= h.First; i-- {
 		if r := h.Record(i); r.IsTransition() && involvesTopic(r, topic) {
-			return r.Phase()
+			return r.TransitionRun()
 		}
 	}
-	return model.Phase{}
+	return model.TransitionRun{}
 }
 
 // beginsEffectPhase reports whether record n begins a phase of model.EffectGrain that involves the
@@ -74,7 +74,7 @@ func phaseBefore(h model.HistoryView, n int, topic string) model.Phase {
 func beginsEffectPhase(h model.HistoryView, n int, topic string) bool {
 	first := h.Record(n)
 	if topic == "" {
-		return first.BeginsPhase && !first.Passed
+		return first.BeginsPhase && !first.SteppedOver
 	}
 	if mark, ok := first.Step.(*model.Mark); ok {
 		return queuesDeletion(mark) && mark.Topic == topic

@@ -75,7 +75,7 @@ func (t *timeline) checkLiveRecord(r query.Record) {
 		return
 	}
 
-	canPause := !t.present.Mode.Beside()
+	canPause := !t.present.Mode.Observes()
 	if canPause {
 		t.Do(model.Pause{Why: breakpoint, AtBreakpoint: true})
 		t.notify(model.Info, "stopped at "+breakpoint)

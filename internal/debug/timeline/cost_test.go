@@ -126,7 +126,7 @@ func reportSlowestMoment(b *testing.B, c *recordedCluster, from int) {
 				frame := FrameAt(&model.Frame{}, history, record)
 				bestOfThree = min(bestOfThree, time.Since(start))
 				if frame.Past.Differs != "" {
-					b.Fatalf("the state rebuilt at %v differs from the recorded one: %s", frame.At, frame.Past.Differs)
+					b.Fatalf("the state rebuilt at %v differs from the recorded one: %s", frame.PendingStep, frame.Past.Differs)
 				}
 			}
 			slowest = max(slowest, bestOfThree)

@@ -20,7 +20,7 @@ func FrameAt(present *model.Frame, h model.HistoryView, n int) *model.Frame {
 		settings = present.Settings
 	}
 	view := moment.View
-	if present.Mode.Beside() {
+	if present.Mode.Observes() {
 		view = h.WithDeletions(view, n)
 	}
 
@@ -37,12 +37,12 @@ func FrameAt(present *model.Frame, h model.HistoryView, n int) *model.Frame {
 		Summary:  present.Summary,
 
 		// The past looks like a controller that is paused before the record's step.
-		Run:        model.Paused,
-		Connection: model.Connection{Connected: true},
-		Position:   pastPositionOffset + uint64(n),
-		Now:        record.At,
-		At:         record.Step,
-		Origin:     record.Origin,
+		Run:         model.Paused,
+		Connection:  model.Connection{Connected: true},
+		Position:    pastPositionOffset + uint64(n),
+		Now:         record.At,
+		PendingStep: record.Step,
+		CallStack:   record.CallStack,
 
 		// The controller and the cluster at that moment.
 		Settings:   settings,

@@ -34,7 +34,7 @@ func (t *timeline) lookAt(c model.LookAt) {
 	// In a controller's history, the znodes just before a record already include the change that
 	// causes the record. At c.Time, that change was still to come.
 	n := c.Record
-	if !t.present.Mode.Beside() && n < t.lastPosition(t.history) {
+	if !t.present.Mode.Observes() && n < t.lastPosition(t.history) {
 		n--
 	}
 	t.goTo(n, "")

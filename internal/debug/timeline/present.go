@@ -32,12 +32,12 @@ func (t *timeline) setPresent(f model.Frame) {
 	}
 
 	// kstate's own controller checks its records against the breakpoints, but an observer doesn't.
-	if f.Mode.Beside() {
+	if f.Mode.Observes() {
 		t.checkNewRecords(previous.History.End())
 	}
 	t.analysePresent()
 
-	pausedAtNewStep := f.Run == model.Paused && f.At != nil && f.Position != previous.Position
+	pausedAtNewStep := f.Run == model.Paused && f.PendingStep != nil && f.Position != previous.Position
 	if pausedAtNewStep && t.showsPresent() && t.present.Forecast == nil {
 		t.delayRedraw()
 	}

@@ -52,7 +52,7 @@ func (o *Options) snapshot(f *model.Frame) analysis.Snapshot {
 	}
 
 	// If kstate only observed the controller, it has no settings of its own to restore.
-	if f.Mode.Beside() {
+	if f.Mode.Observes() {
 		return past
 	}
 

@@ -123,7 +123,7 @@ func (acc accident) checkLosses(t *testing.T, remedy *model.Remedy, before *stat
 		}
 		if !slices.Contains(remedy.AllLosses, partition) {
 			t.Errorf("with lost disks %v, %q loses records of %s, but its only warning is %q",
-				acc.lostDisks, remedy.Do, partition, remedy.Price)
+				acc.lostDisks, remedy.Do, partition, remedy.SideEffects)
 		}
 	}
 }

@@ -130,7 +130,7 @@ func withoutController(c *cluster) { c.Znodes.Remove(model.ControllerPath) }
 
 // withKstateAsController makes kstate's own controller, which is not a broker, hold /controller.
 func withKstateAsController(id int32) func(*cluster) {
-	return func(c *cluster) { c.putEphemeral(model.ControllerPath, string(model.EncodeOutsider(id, 0))) }
+	return func(c *cluster) { c.putEphemeral(model.ControllerPath, string(model.EncodeBrokerless(id, 0))) }
 }
 
 // withoutIDOfU removes the topic ID from u's znode, so the next controller would assign a new one.

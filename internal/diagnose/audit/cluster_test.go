@@ -223,7 +223,7 @@ func (c *cluster) setStaticMinISR(n int) {
 
 // setRelease sets the range of Kafka releases that the brokers may be running.
 func (c *cluster) setRelease(oldest, newest model.InterBrokerProtocol) {
-	c.Config.Inferred.Release = model.Release{}.Since(oldest).Until(newest)
+	c.Config.Inferred.Releases = model.ReleaseRange{}.Since(oldest).Until(newest)
 }
 
 // freeze returns a snapshot that later edits to c's znodes don't affect. A Monitor needs that, because

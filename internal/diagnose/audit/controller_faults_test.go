@@ -28,8 +28,8 @@ func TestMissedBrokerRestartNeedsEveryCondition(t *testing.T) {
 	controllerElectedAt := func(zxid int64) func(*cluster) {
 		return func(c *cluster) { c.Znodes.Edit(model.ControllerPath).Czxid = zxid }
 	}
-	running := func(release model.Release) func(*cluster) {
-		return func(c *cluster) { c.Config.Inferred.Release = release }
+	running := func(releases model.ReleaseRange) func(*cluster) {
+		return func(c *cluster) { c.Config.Inferred.Releases = releases }
 	}
 
 	tests := []struct {
@@ -38,7 +38,7 @@ func TestMissedBrokerRestartNeedsEveryCondition(t *testing.T) {
 		wantFound bool
 	}{
 		{name: "all conditions hold", change: noChange, wantFound: true},
-		{name: "release is unknown", change: running(model.Release{}), wantFound: true},
+		{name: "release is unknown", change: running(model.ReleaseRange{}), wantFound: true},
 		{name: "release is before 2.2", change: running(releasesUntil(model.IBP_2_1_IV2)), wantFound: false},
 		{name: "controller has written another state since", change: stateWrittenAt(afterRestart), wantFound: false},
 		{name: "controller is newer than the restart", change: controllerElectedAt(afterRestart), wantFound: false},

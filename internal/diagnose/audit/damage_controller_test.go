@@ -17,7 +17,7 @@ const (
 // withMissedRestart registers broker 2 again after the states were last written. A working controller
 // would have rewritten u-0, which broker 2 led before it restarted.
 func withMissedRestart(c *cluster) {
-	c.Config.Inferred.Release = releasesSince(model.IBP_2_8_IV0) // before 2.2, any controller can miss a restart
+	c.Config.Inferred.Releases = releasesSince(model.IBP_2_8_IV0) // before 2.2, any controller can miss a restart
 	c.Znodes.Edit(statePath("t-0")).Mzxid = statesWrittenZxid
 	c.Znodes.Edit(statePath("u-0")).Mzxid = statesWrittenZxid
 	c.Znodes.Edit(model.BrokerIDPath(2)).Czxid = broker2RestartZxid
@@ -28,12 +28,12 @@ func withMissedRestart10SecondsAgo(c *cluster) {
 	c.Snapshot = c.snapshotAfter(10 * time.Second)
 }
 
-func releasesSince(oldest model.InterBrokerProtocol) model.Release {
-	return model.Release{}.Since(oldest)
+func releasesSince(oldest model.InterBrokerProtocol) model.ReleaseRange {
+	return model.ReleaseRange{}.Since(oldest)
 }
 
-func releasesUntil(newest model.InterBrokerProtocol) model.Release {
-	return model.Release{}.Until(newest)
+func releasesUntil(newest model.InterBrokerProtocol) model.ReleaseRange {
+	return model.ReleaseRange{}.Until(newest)
 }
 
 // The ZooKeeper sessions that may own /controller.

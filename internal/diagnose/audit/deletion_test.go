@@ -61,7 +61,7 @@ func TestWhyExplainsPartitionOfTopicBeingDeleted(t *testing.T) {
 
 	causes := runWhy(t, c.Snapshot, "partition t-0").Causes
 
-	if !slices.ContainsFunc(causes, func(cause model.Cause) bool { return cause.What == string(rules.UnderReplicated) }) {
+	if !slices.ContainsFunc(causes, func(cause model.Cause) bool { return cause.Kind == string(rules.UnderReplicated) }) {
 		t.Errorf("got the causes %+v, want %s among them", causes, rules.UnderReplicated)
 	}
 }

@@ -60,7 +60,7 @@ func TestConfigCorrectionRunsOnlyAfterPlaceholderIsFilledIn(t *testing.T) {
 
 			// Neither a script, the dashboard nor a shell can run the command as it is printed.
 			wantEqual(t, "step is runnable", step.Kind == model.ActionRun, false)
-			wantEqual(t, "remedy has a dashboard action", remedy.Act != nil, false)
+			wantEqual(t, "remedy has a dashboard action", remedy.DashboardCommands != nil, false)
 			if data, err := dataWrittenBy(t, step.Command.String()); err == nil {
 				t.Errorf("%s writes %s, want it to fail", step.Command, data)
 			}

@@ -34,7 +34,7 @@ func (p *price) addAbout(level model.Harm, prefix string, partitions []model.Top
 	}
 }
 
-// describeIn fills in r's Price, Harm and loss fields with a description of h, worst harm first.
+// describeIn fills in r's SideEffects, Harm and loss fields with a description of h, worst harm first.
 // The plan behind r deliberately accepts data loss in the intended partitions. If the plan has
 // already stated a price in r, its clauses are kept.
 func (h *harm) describeIn(r *model.Remedy, intended []model.TopicPartition) {
@@ -48,7 +48,7 @@ func (h *harm) describeIn(r *model.Remedy, intended []model.TopicPartition) {
 	planStatesLoss := r.Harm >= model.LosesRecords
 	var unconfirmed []model.TopicPartition
 	if planStatesLoss {
-		p.add(r.Harm, r.Price...)
+		p.add(r.Harm, r.SideEffects...)
 	} else {
 		unconfirmed = distinctExcept(intended, partitionsOf(h.losses))
 	}
@@ -58,11 +58,11 @@ func (h *harm) describeIn(r *model.Remedy, intended []model.TopicPartition) {
 	p.addDamagedInternalTopics(lost)
 
 	if !planStatesLoss {
-		p.add(r.Harm, r.Price...)
+		p.add(r.Harm, r.SideEffects...)
 	}
 	p.addReplicationProblems(h)
 
-	r.Price = p.clauses
+	r.SideEffects = p.clauses
 	r.Harm = p.worst
 	r.AllLosses = whatif.Names(lost)
 	r.Loses = r.AllLosses[:min(len(lost), maxNamedLosses)]

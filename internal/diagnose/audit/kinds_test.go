@@ -95,7 +95,7 @@ func checkWhyReports(t *testing.T, checker *rules.Checker, finding *model.Findin
 		return
 	}
 	isItsCause := func(cause model.Cause) bool {
-		return cause.What == string(finding.Kind) || rules.Explains(&cause, finding)
+		return cause.Kind == string(finding.Kind) || rules.Explains(&cause, finding)
 	}
 	if !slices.ContainsFunc(explanation.Causes, isItsCause) {
 		t.Errorf("the answer %q has no cause for the finding %q", explanation.Answer, finding.Text)

@@ -114,7 +114,7 @@ func (t *trackedCluster) applyZnode(ref model.ZnodeRef, z model.Znode, now int64
 // any findings.
 func (t *trackedCluster) advanceClock(f *model.Frame, timeouts state.Timeouts) (changed bool) {
 	// While an observer is disconnected, it doesn't see what the controller does.
-	if f.Mode.Beside() && !f.Connection.Connected {
+	if f.Mode.Observes() && !f.Connection.Connected {
 		t.cluster.Interrupt()
 	}
 
@@ -137,7 +137,7 @@ func (t *trackedCluster) advanceClock(f *model.Frame, timeouts state.Timeouts) (
 // of the znodes may lag behind the controller there.
 func isSupervised(f *model.Frame) bool {
 	held := f.Past != nil || f.Run == model.Paused || f.Pace > 0
-	idle := f.At == nil && f.QueueLen == 0
+	idle := f.PendingStep == nil && f.QueueLen == 0
 	switch f.Mode {
 	case model.LabMode, model.ReplayMode:
 		return held || idle

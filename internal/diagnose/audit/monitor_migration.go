@@ -21,7 +21,7 @@ func (m *Monitor) currentMigration(f *model.Frame, inputsChanged bool) *model.Mi
 
 // knowsMigration reports whether f shows the present state of an observed cluster. Such a frame
 // knows more about a KRaft migration than the znodes do.
-func knowsMigration(f *model.Frame) bool { return f.Mode.Beside() && f.Past == nil }
+func knowsMigration(f *model.Frame) bool { return f.Mode.Observes() && f.Past == nil }
 
 // demoteKRaftController lowers the KRaftController finding from an error to a warning, because a
 // KRaft controller is expected during a migration. It does so only if the migration's phase is

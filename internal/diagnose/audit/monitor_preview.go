@@ -30,8 +30,8 @@ func (m *Monitor) whyPreviewIsUnreliable(f *model.Frame, broker int32) string {
 	}
 
 	pausedOrSlowed := f.Run == model.Paused || f.Pace > 0
-	isOwnController := !f.Mode.Beside()
-	hasWork := f.At != nil || f.QueueLen > 0
+	isOwnController := !f.Mode.Observes()
+	hasWork := f.PendingStep != nil || f.QueueLen > 0
 	if pausedOrSlowed && isOwnController && hasWork {
 		return "the controller has unfinished work, which this preview leaves out"
 	}

@@ -107,7 +107,7 @@ func servicesFromOwnController(findings []model.Finding) map[model.TopicPartitio
 		case f.Because == string(rules.ControllerPaused) && f.Severity == model.SeverityInfo:
 			// The controller is paused before the partition's first election.
 			services[tp] = model.ServiceUnknown
-		case f.OfFrame:
+		case f.DashboardOnly:
 			// The controller missed that the partition already has a leader.
 			services[tp] = model.ServiceOffline
 		}

@@ -118,16 +118,16 @@ func checkExplanationsWithout(t *testing.T, hidden hiddenZnode, full, partial di
 		}
 
 		for _, cause := range got.Causes {
-			kind := rules.Kind(cause.What)
+			kind := rules.Kind(cause.Kind)
 			if !mentionsKind(want, kind) && !hidden.mayReveal(kind) {
-				t.Errorf("%v: why %s %s has the new cause %s: %s", hidden, subject.Kind, subject.Name(), kind, cause.Subject)
+				t.Errorf("%v: why %s %s has the new cause %s: %s", hidden, subject.Kind, subject.Name(), kind, cause.Text)
 			}
 		}
 	}
 }
 
 func mentionsKind(explanation *model.Explanation, kind rules.Kind) bool {
-	hasKind := func(cause model.Cause) bool { return rules.Kind(cause.What) == kind }
+	hasKind := func(cause model.Cause) bool { return rules.Kind(cause.Kind) == kind }
 	return slices.ContainsFunc(explanation.Causes, hasKind) || rules.First(explanation.Problems, kind) != nil
 }
 

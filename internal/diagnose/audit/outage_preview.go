@@ -76,9 +76,9 @@ func describeSessionTimeout(c *state.Cluster, broker int32) string {
 	switch {
 	case err == nil:
 		return fmt.Sprintf("%g s", float64(millis)/1000)
-	case c.Release().Has(model.IBP_2_5_IV0):
+	case c.Releases().Has(model.IBP_2_5_IV0):
 		return "by default 18 s"
-	case c.Release().Lacks(model.IBP_2_5_IV0):
+	case c.Releases().Lacks(model.IBP_2_5_IV0):
 		return "by default 6 s"
 	default:
 		return "by default 18 s, or 6 s before Kafka 2.5"

@@ -38,7 +38,9 @@ func TestRestartWarningsAgreeWithIfDown(t *testing.T) {
 }
 
 // warningsOf returns a remedy's side effects, followed by its caveat.
-func warningsOf(remedy model.Remedy) string { return remedy.Price.String() + remedy.Caveat.String() }
+func warningsOf(remedy model.Remedy) string {
+	return remedy.SideEffects.String() + remedy.Caveat.String()
+}
 
 // needsWarning reports whether the remedy must warn, given the simulated stop.
 func needsWarning(result *Result, outage *Outage, remedy model.Remedy) bool {

@@ -10,7 +10,7 @@ import (
 )
 
 // These tests check how the harm that a simulation finds becomes a remedy's warning, which is stored
-// in Remedy.Price, and when such harm disqualifies the plan.
+// in Remedy.SideEffects, and when such harm disqualifies the plan.
 
 // harmInHealthyCluster returns the harm among the effects that a simulation found in healthyCluster.
 func harmInHealthyCluster(effects whatif.Difference) harm {
@@ -113,7 +113,7 @@ func TestEveryHarmHasWarning(t *testing.T) {
 			tt.harm.describeIn(&remedy, intendedLosses)
 
 			wantEqual(t, "Harm", remedy.Harm, tt.wantLevel)
-			wantContains(t, remedy.Price.String(), tt.wantWarning)
+			wantContains(t, remedy.SideEffects.String(), tt.wantWarning)
 		})
 	}
 }

@@ -183,10 +183,10 @@ func TestControllerBefore27MayKeepRecreatedTopicQueuedForDeletion(t *testing.T) 
 	const hint = "the controller keeps the name queued"
 	c := clusterWith(withT0UnknownToBrokers)
 
-	c.Config.Inferred.Release = releasesUntil(model.IBP_2_6_IV0)
+	c.Config.Inferred.Releases = releasesUntil(model.IBP_2_6_IV0)
 	wantContains(t, commandText(t, c.Snapshot, "audit"), hint)
 
-	c.Config.Inferred.Release = releasesSince(model.IBP_2_7_IV0)
+	c.Config.Inferred.Releases = releasesSince(model.IBP_2_7_IV0)
 	wantAbsent(t, commandText(t, c.Snapshot, "audit"), hint)
 }
 

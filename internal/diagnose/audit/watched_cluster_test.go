@@ -77,7 +77,7 @@ func newWatchedCluster(t *testing.T, seed int) *watchedCluster {
 // has no partition states, because the first controller writes them.
 func (w *watchedCluster) clusterBeforeFirstController() *state.Snapshot {
 	c := healthyCluster()
-	c.Config.Inferred.Release = model.Release{}.Since(model.IBP_2_8_IV0)
+	c.Config.Inferred.Releases = model.ReleaseRange{}.Since(model.IBP_2_8_IV0)
 	c.Znodes.Remove(model.ControllerPath)
 	c.Znodes.Remove(model.TopicPartitionsPath("t"))
 	c.Znodes.Remove(model.TopicPartitionsPath("u"))

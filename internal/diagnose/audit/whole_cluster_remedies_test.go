@@ -105,7 +105,7 @@ func distinctWithSteps(all []model.Remedy) []model.Remedy {
 	var kept []model.Remedy
 	seen := map[string]bool{}
 	for _, advice := range all {
-		text := advice.Do + advice.Price.String() // the instruction and its warning
+		text := advice.Do + advice.SideEffects.String() // the instruction and its warning
 		if advice.Steps != nil && !seen[text] {
 			seen[text] = true
 			kept = append(kept, advice)

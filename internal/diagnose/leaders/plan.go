@@ -13,8 +13,8 @@ const noElection model.Strategy = 0
 
 // A Cluster holds the cluster state that a plan is based on.
 type Cluster struct {
-	View    *model.View
-	Release model.Release
+	View     *model.View
+	Releases model.ReleaseRange
 
 	// Asked is the same cluster with the brokers' responses to kstate's queries. It may be nil.
 	Asked *state.Cluster
@@ -25,12 +25,12 @@ type Cluster struct {
 }
 
 // Of returns the Cluster for s, which was read from ZooKeeper.
-func Of(s *state.Cluster) Cluster { return Cluster{View: s.View(), Release: s.Release(), Asked: s} }
+func Of(s *state.Cluster) Cluster { return Cluster{View: s.View(), Releases: s.Releases(), Asked: s} }
 
 // OfEngine returns a Cluster for use when kstate itself is the controller. That controller behaves
 // like the latest Kafka release, regardless of the brokers' version.
 func OfEngine(v *model.View) Cluster {
-	return Cluster{View: v, Release: model.Release{}.Since(model.LatestIBP)}
+	return Cluster{View: v, Releases: model.ReleaseRange{}.Since(model.LatestIBP)}
 }
 
 // Plan computes the reorders and elections that carry out command. A restore command must have its Order set.

@@ -219,7 +219,7 @@ func TestPlanNamedLeader(t *testing.T) {
 // Before Kafka 2.4, even a mere reorder waits until all replicas are in sync.
 func TestOldControllerGetsNoReorderThatWouldWait(t *testing.T) {
 	cluster := newCluster(t, "replicas=1,2,3 leader=1 isr=1,2", "replicas=1,2 leader=1 isr=1,2")
-	cluster.Release = model.Release{}.Until(model.IBP_2_3_IV1)
+	cluster.Releases = model.ReleaseRange{}.Until(model.IBP_2_3_IV1)
 
 	plan := Plan(cluster, drainBroker1)
 

@@ -120,7 +120,7 @@ func (pl *planner) alterConfig(a action, path string, changeArgs ...string) Plan
 	}
 
 	a.command = command{configsByBroker, append(pl.bootstrapOption(), args...)}
-	if pl.release().Has(model.IBP_2_5_IV0) {
+	if pl.releases().Has(model.IBP_2_5_IV0) {
 		return planOf(a)
 	}
 	return planOf(a).withCaveat("before Kafka 2.5, pass --zookeeper to kafka-configs.sh instead of --bootstrap-server")
@@ -144,15 +144,15 @@ func configEntityArgs(path string) []string {
 // Kafka: ConfigCommand.
 func (pl *planner) configToolUsesZooKeeper(path string) bool {
 	// Has and Lacks are both false if it is unknown whether the release has reached a version.
-	release := pl.release()
+	releases := pl.releases()
 	switch {
-	case pl.predates24() || release.Lacks(model.IBP_2_5_IV0):
+	case pl.predates24() || releases.Lacks(model.IBP_2_5_IV0):
 		return true
-	case release.Has(model.IBP_2_5_IV0):
+	case releases.Has(model.IBP_2_5_IV0):
 		return false
 	}
 
 	// The release may be on either side of 2.5. For a topic, --zookeeper works on all of them before 3.0.
 	isTopicConfig := model.ParsePath(path).Topic != ""
-	return isTopicConfig && release.Lacks(model.IBP_3_0_IV0)
+	return isTopicConfig && releases.Lacks(model.IBP_3_0_IV0)
 }

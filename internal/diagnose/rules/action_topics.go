@@ -41,8 +41,8 @@ func (pl *planner) mayPredate24() bool {
 	if pl.predates24() {
 		return true
 	}
-	release := pl.release()
-	return !release.Has(model.IBP_2_4_IV0) && release.Lacks(model.IBP_3_0_IV0)
+	releases := pl.releases()
+	return !releases.Has(model.IBP_2_4_IV0) && releases.Lacks(model.IBP_3_0_IV0)
 }
 
 // reassignRequest returns a simulated request to reassign tp to target. A nil target cancels the

@@ -71,7 +71,7 @@ func (pl *planner) requestUnclean(list []model.TopicPartition, scope []string) P
 		}
 	}
 
-	if !pl.release().Has(model.IBP_2_4_IV0) {
+	if !pl.releases().Has(model.IBP_2_4_IV0) {
 		return planOf(a).withCaveat("before Kafka 2.4, enable unclean election for the topic and move the controller instead")
 	}
 	return planOf(a)

@@ -51,7 +51,7 @@ func (pl *planner) versionedCommand(verb, path string, data ...string) command {
 	switch version := pl.lookup(path).Version; {
 	case version == nil:
 		// The znode's version is unknown, so there is nothing to check.
-	case !pl.release().Has(model.IBP_2_4_IV0):
+	case !pl.releases().Has(model.IBP_2_4_IV0):
 		args = append(args, fmt.Sprint(*version))
 	default:
 		args = slices.Insert(args, 1, "-v", fmt.Sprint(*version))
@@ -62,7 +62,7 @@ func (pl *planner) versionedCommand(verb, path string, data ...string) command {
 // shellCaveat returns a warning that the shell may skip the version check in a command built by
 // versionedCommand. It returns "" if the Kafka release is known well enough to choose the right syntax.
 func (pl *planner) shellCaveat() string {
-	if pl.release().Has(model.IBP_2_4_IV0) || pl.predates24() {
+	if pl.releases().Has(model.IBP_2_4_IV0) || pl.predates24() {
 		return ""
 	}
 	return "in Kafka 2.4 and later, zookeeper-shell.sh checks the trailing version only if you pass it with -v"
@@ -199,7 +199,7 @@ func (pl *planner) deleteZnodeCommand(path string, hasChildren bool) (cmd comman
 	if pl.mayPredate24() {
 		return command{zookeeperShell, []string{"rmr", path}}, ""
 	}
-	if !pl.release().Has(model.IBP_2_4_IV0) {
+	if !pl.releases().Has(model.IBP_2_4_IV0) {
 		caveat = "before Kafka 2.4, deleteall is called rmr"
 	}
 	return command{zookeeperShell, []string{"deleteall", path}}, caveat

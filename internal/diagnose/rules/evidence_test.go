@@ -91,7 +91,7 @@ func explainAndCheckEvidence(t *testing.T, tree *state.File, cluster *state.Clus
 		checkAnswer(t, e)
 		checkEvidence(t, e, e.Facts, znodes)
 		for _, cause := range e.Causes {
-			if cause.Subject == "" || len(cause.Evidence) == 0 {
+			if cause.Text == "" || len(cause.Evidence) == 0 {
 				t.Errorf("%s %s: got cause %+v, want one with text and evidence", e.Kind, e.Name, cause)
 			}
 			checkEvidence(t, e, cause.Evidence, znodes)
@@ -107,7 +107,7 @@ func checkAnswer(t *testing.T, e *model.Explanation) {
 		t.Errorf("%s %s: got answer %q and state %q, want both", e.Kind, e.Name, e.Answer, e.State)
 	}
 	if e.Found && !e.Undecided {
-		firstCause := e.Causes[0].Subject
+		firstCause := e.Causes[0].Text
 		if !strings.HasSuffix(strings.ToLower(e.Answer), strings.ToLower(firstCause)) {
 			t.Errorf("%s %s: got answer %q, want it to end with %q", e.Kind, e.Name, e.Answer, firstCause)
 		}

@@ -155,7 +155,7 @@ func (e *explainer) explainState() opening {
 		// The in-memory state is that of kstate's own controller, which is inactive.
 		e.State = notKnown
 		e.Causes = e.inactiveControllerCauses()
-		return undecided("%s", capitalizeFirst(e.Causes[0].Subject))
+		return undecided("%s", capitalizeFirst(e.Causes[0].Text))
 	}
 
 	// These two special cases return noSuchSubject if they don't apply.

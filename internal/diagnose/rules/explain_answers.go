@@ -67,7 +67,7 @@ func (e *explainer) addBrokerFault(id int32) answerEffects {
 		return answerEffects{}
 	}
 	e.Causes = append(e.Causes, cause)
-	return answerEffects{faults: []string{cause.Subject}}
+	return answerEffects{faults: []string{cause.Text}}
 }
 
 // brokerFaultCause returns the cause that explains why a registered broker isn't working. It
@@ -99,7 +99,7 @@ func (e *explainer) addReplicaAnswers(r model.Replica) answerEffects {
 
 	// The replica's lag has been explained already. What remains is whether it will catch up, which
 	// it won't on a broker that is shutting down.
-	if cause, _ := e.brokerFaultCause(r.Broker); Kind(cause.What) == BrokerStopping {
+	if cause, _ := e.brokerFaultCause(r.Broker); Kind(cause.Kind) == BrokerStopping {
 		e.Causes = append(e.Causes, cause)
 		return answerEffects{}
 	}
@@ -136,7 +136,7 @@ func (e *explainer) addLeaderFaults(topic string) answerEffects {
 	for _, id := range leaders {
 		if cause, faulty := e.brokerFaultCause(id); faulty && e.brokerFault(id) != BrokerMetadataStale {
 			e.Causes = append(e.Causes, cause)
-			faults = append(faults, cause.Subject)
+			faults = append(faults, cause.Text)
 		}
 	}
 

@@ -30,7 +30,7 @@ func (e *explainer) reconcileAvailability(tp model.TopicPartition) opening {
 
 	// Look for a cause that shows that the leader isn't serving the partition. The fault that was
 	// just added counts only if the leader didn't respond at all.
-	i := slices.IndexFunc(e.Causes, func(c model.Cause) bool { return Kind(c.What) == LeaderNotServing })
+	i := slices.IndexFunc(e.Causes, func(c model.Cause) bool { return Kind(c.Kind) == LeaderNotServing })
 	if i < 0 && leaderIsFaulty && !e.answers().HasAnswered(leader) {
 		i = len(e.Causes) - 1
 	}
@@ -48,5 +48,5 @@ func (e *explainer) reconcileAvailability(tp model.TopicPartition) opening {
 		// A firewall may block kstate and still let the leader's clients through.
 		e.Availability = notKnown
 	}
-	return unwell("%s has a leader in ZooKeeper, but %s", tp, cause.Subject)
+	return unwell("%s has a leader in ZooKeeper, but %s", tp, cause.Text)
 }

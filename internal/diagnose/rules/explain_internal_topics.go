@@ -17,8 +17,8 @@ func (e *explainer) coordinatorCauses(tp model.TopicPartition) []model.Cause {
 		return nil
 	}
 	return []model.Cause{{
-		What: string(CoordinatorUnavailable),
-		Subject: fmt.Sprintf("the %ss that map to this partition have no coordinator and %s",
+		Kind: string(CoordinatorUnavailable),
+		Text: fmt.Sprintf("the %ss that map to this partition have no coordinator and %s",
 			internal.client, internal.stalled),
 		Evidence: []model.Evidence{e.stateEvidence(tp)},
 	}}

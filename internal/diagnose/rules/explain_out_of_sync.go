@@ -16,7 +16,7 @@ import (
 
 // explainUnderMinISR fills in the cause for a partition whose ISR is smaller than min.insync.replicas.
 func (e *explainer) explainUnderMinISR(tp model.TopicPartition, p *model.Partition, cause *model.Cause) {
-	cause.Subject = "acks=all writes are being rejected: it " + e.tooFewInSync(tp, p)
+	cause.Text = "acks=all writes are being rejected: it " + e.tooFewInSync(tp, p)
 
 	blockedBy, evidence := e.outOfSyncEvidence(tp, p)
 	cause.BlockedBy = blockedBy
@@ -43,9 +43,9 @@ func (e *explainer) explainUnderReplicated(tp model.TopicPartition, p *model.Par
 	if !explained || e.writeObstacle(tp, p) == state.TooFewInSync {
 		return
 	}
-	cause.Subject = "it " + inSyncCountPhrase(p) + becauseClause(reasons)
+	cause.Text = "it " + inSyncCountPhrase(p) + becauseClause(reasons)
 	if progress := e.Progress(tp, outOfSync(p)); progress != nil {
-		cause.Subject += " (" + progress.String() + ")"
+		cause.Text += " (" + progress.String() + ")"
 	}
 }
 
@@ -69,8 +69,8 @@ func (e *explainer) outOfSyncReasons(tp model.TopicPartition, p *model.Partition
 		lag, _ := e.lagCause(tp, p, id)
 		if lag == nil {
 			unexplained = append(unexplained, id)
-		} else if !slices.Contains(reasons, lag.Subject) {
-			reasons = append(reasons, lag.Subject)
+		} else if !slices.Contains(reasons, lag.Text) {
+			reasons = append(reasons, lag.Text)
 		}
 	}
 	explained = reasons != nil
@@ -95,7 +95,7 @@ func (e *explainer) outageReasons(tp model.TopicPartition, ids []int32) (reasons
 		if outage == BrokerNotRegistered && !e.hasUnparsableRegistration(id) {
 			unregistered = append(unregistered, id)
 		} else {
-			reasons = append(reasons, e.outageCause(outage, id).Subject)
+			reasons = append(reasons, e.outageCause(outage, id).Text)
 		}
 	}
 	if unregistered == nil {

@@ -31,7 +31,7 @@ func explainByLogEnds(e *explainer, tp model.TopicPartition, _ *model.Partition,
 // by adding the state that the brokers report.
 func (e *explainer) explainDispute(tp model.TopicPartition, _ *model.Partition, cause *model.Cause) {
 	reported := e.disputeOf(tp)
-	cause.Holds = reported.Leader == model.NoLeader
+	cause.Blocking = reported.Leader == model.NoLeader
 
 	// Attribute the report to the controller's broker, unless that broker isn't working.
 	source := e.controllerStatus().ID
@@ -44,7 +44,7 @@ func (e *explainer) explainDispute(tp model.TopicPartition, _ *model.Partition, 
 // explainStall completes the cause for a follower that holds back a partition's high watermark, by
 // adding the offsets that the leader and the follower report.
 func (e *explainer) explainStall(f *model.Finding, cause *model.Cause) {
-	cause.Holds = true
+	cause.Blocking = true
 
 	tp := partitionOf(f)
 	for _, leader := range e.answers().IDs() {
@@ -75,12 +75,12 @@ func explainByPartition(
 
 // showControllerZnode is a Rule.Explain that marks the cause as blocking and cites /controller.
 func showControllerZnode(e *explainer, _ *model.Finding, cause *model.Cause) {
-	cause.Holds = true
+	cause.Blocking = true
 	cause.Evidence = []model.Evidence{e.controllerEvidence()}
 }
 
 // markBlocking is a Rule.Explain for findings that are enough on their own to make the subject unavailable.
-func markBlocking(_ *explainer, _ *model.Finding, cause *model.Cause) { cause.Holds = true }
+func markBlocking(_ *explainer, _ *model.Finding, cause *model.Cause) { cause.Blocking = true }
 
 // citeReassignmentRequest is a Rule.Explain that cites the reassignment request as the only evidence.
 func citeReassignmentRequest(e *explainer, _ *model.Finding, cause *model.Cause) {
@@ -91,8 +91,8 @@ func citeReassignmentRequest(e *explainer, _ *model.Finding, cause *model.Cause)
 func (e *explainer) explainPendingElection(f *model.Finding, cause *model.Cause) {
 	cause.Evidence = []model.Evidence{e.citeZnode(f.Path, "a preferred election request", "")}
 	if tp, found := e.neverLedInElection(); found {
-		cause.Subject += fmt.Sprintf("; a new controller cannot start, because %s never had a leader", tp)
-		cause.Holds = true
+		cause.Text += fmt.Sprintf("; a new controller cannot start, because %s never had a leader", tp)
+		cause.Blocking = true
 		cause.Evidence = append(cause.Evidence, e.stateEvidence(tp))
 	}
 }

@@ -155,18 +155,18 @@ func TestMinISRAboveReplicaCountDependsOnRelease(t *testing.T) {
 
 	tests := []struct {
 		name         string
-		release      model.Release
+		releases     model.ReleaseRange
 		wantRejected bool
 		wantWarning  bool
 	}{
-		{name: "3.3 or older", release: model.Release{}.Until(model.IBP_3_3_IV0), wantRejected: true, wantWarning: true},
-		{name: "unknown release", release: model.Release{}, wantWarning: true},
-		{name: "3.7 or newer", release: model.Release{}.Since(model.IBP_3_7_IV0)},
+		{name: "3.3 or older", releases: model.ReleaseRange{}.Until(model.IBP_3_3_IV0), wantRejected: true, wantWarning: true},
+		{name: "unknown release", releases: model.ReleaseRange{}, wantWarning: true},
+		{name: "3.7 or newer", releases: model.ReleaseRange{}.Since(model.IBP_3_7_IV0)},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			config := state.DefaultConfig()
-			config.Inferred.Release = tt.release
+			config.Inferred.Releases = tt.releases
 			cluster := state.NewCluster(config)
 			for path, data := range znodes {
 				cluster.Apply(persistentZnode(path, data))

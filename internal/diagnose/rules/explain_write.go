@@ -98,11 +98,11 @@ func printLine(p *term.Printer, line *model.ExplanationLine, e *model.Explanatio
 	case model.AnswerLine:
 		style := answerStyle(e)
 		p.Verdict(style, style.Of(line.Text))
-	case model.HoldsLine: // a blocking cause
+	case model.BlockingLine: // a blocking cause
 		printCause(p, line, term.Bad)
 	case model.RemarkLine: // any other cause
 		printCause(p, line, term.Warn)
-	case model.ResumesLine: // a remedy
+	case model.RemedyLine: // a remedy
 		label := line.Text[:line.Indent]
 		p.Item(labelStyle(line.Parts.Case).Of(label), remedySpans(line.Parts.Remedy)...)
 	case model.HeadingLine:

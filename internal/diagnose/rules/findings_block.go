@@ -83,9 +83,9 @@ func PrintNamesCut(p *term.Printer, maxNames int) {
 // remedySpans converts the parts of a remedy into styled spans, highlighting its commands and side effects.
 func remedySpans(parts []model.RemedyPart) []term.Span {
 	styles := [...]term.Style{
-		model.RemedyWords:   term.Plain,
-		model.RemedyCommand: term.Command,
-		model.RemedyPrice:   term.Removed,
+		model.RemedyWords:       term.Plain,
+		model.RemedyCommand:     term.Command,
+		model.RemedySideEffects: term.Removed,
 	}
 
 	spans := make([]term.Span, len(parts))

@@ -106,7 +106,7 @@ func Size(s *state.Cluster) string {
 
 	brokerCount := model.Plural(up+down, "broker")
 	switch {
-	case view.Unlisted:
+	case view.BrokersUnknown:
 		// The source doesn't list the live brokers, so only those with replicas are known.
 		brokerCount = "replicas on " + model.Plural(len(s.Brokers()), "broker")
 	case down > 0:

@@ -45,18 +45,18 @@ func mustExplain(t *testing.T, c *Checker, kind model.SubjectKind, name string) 
 	return e
 }
 
-// causeKinds returns Cause.What for each of e's causes.
+// causeKinds returns Cause.Kind for each of e's causes.
 func causeKinds(e *model.Explanation) []string {
 	var kinds []string
 	for i := range e.Causes {
-		kinds = append(kinds, e.Causes[i].What)
+		kinds = append(kinds, e.Causes[i].Kind)
 	}
 	return kinds
 }
 
 // hasCause reports whether e has a cause of any of the given kinds.
 func hasCause(e *model.Explanation, kinds ...string) bool {
-	return slices.ContainsFunc(e.Causes, func(c model.Cause) bool { return slices.Contains(kinds, c.What) })
+	return slices.ContainsFunc(e.Causes, func(c model.Cause) bool { return slices.Contains(kinds, c.Kind) })
 }
 
 func checkCause(t *testing.T, e *model.Explanation, kind string) {

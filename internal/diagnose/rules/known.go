@@ -12,7 +12,7 @@ import (
 	"kstate/model"
 )
 
-// Values of Cause.What, in addition to the finding kinds and the keywords of package state.
+// Values of Cause.Kind, in addition to the finding kinds and the keywords of package state.
 const (
 	ReplicaDeletionUnanswered = "replica-deletion-unanswered" // the broker never confirmed the deletion
 	DeletionInterrupted       = "deletion-interrupted"        // an error ended the event that was deleting the topic

@@ -161,7 +161,7 @@ func deletionMemoryOf(f *model.Frame) deletionMemory {
 // broker's response is just arriving.
 func quietTime(f *model.Frame) int64 {
 	history := f.History
-	position := f.Moment()
+	position := f.NextRecord()
 	if position <= history.First || position > history.End() {
 		return f.Now // there is no previous record
 	}

@@ -144,10 +144,10 @@ func (c *knownCluster) blameHalfDeletion(cause *model.Cause, tp model.TopicParti
 	verdict, listed := c.suspectsDeletion(tp.Topic)
 	switch {
 	case verdict == state.Yes:
-		cause.Subject = "the live brokers no longer have its records, " +
+		cause.Text = "the live brokers no longer have its records, " +
 			"probably because the topic was being deleted and the request was removed by hand"
 	case listed || c.doubtfulOutages()[tp.Topic]:
-		cause.Subject += ". Its log may be gone if the topic was being deleted and the request was removed by hand"
+		cause.Text += ". Its log may be gone if the topic was being deleted and the request was removed by hand"
 	}
 }
 

@@ -50,10 +50,10 @@ func (in *input) controllerStatus() model.ControllerStatus { return in.role }
 // brokerConfigs returns the known broker configs.
 func (in *input) brokerConfigs() *config.Broker { return in.znodes.Config().Settings }
 
-// release returns the range of Kafka releases that the brokers may be running.
-func (in *input) release() model.Release { return in.znodes.Release() }
+// releases returns the range of Kafka releases that the brokers may be running.
+func (in *input) releases() model.ReleaseRange { return in.znodes.Releases() }
 
-func (in *input) brokerTraits() engine.BrokerTraits { return in.brokerConfigs().Traits(in.release()) }
+func (in *input) brokerTraits() engine.BrokerTraits { return in.brokerConfigs().Traits(in.releases()) }
 
 // predates24 reports whether the controller is known to be older than Kafka 2.4.
 func (in *input) predates24() bool { return in.znodes.Predates24() }

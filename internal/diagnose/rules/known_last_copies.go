@@ -53,7 +53,7 @@ func (c *knownCluster) findLastCopies() map[model.TopicPartition][]int32 {
 		for _, refusal := range c.answers().Brokers[leader].Refusals {
 			tp := refusal.TopicPartition()
 			longer := c.replicasWithLongerLog(tp, leader)
-			if longer != nil && c.znodes.Holds(refusal.Observed) && !c.justWonCleanElection(tp, leader) {
+			if longer != nil && c.znodes.IsCurrent(refusal.Observed) && !c.justWonCleanElection(tp, leader) {
 				holders[tp] = model.Distinct(append(holders[tp], longer...))
 			}
 		}
@@ -83,12 +83,12 @@ func (c *knownCluster) findForgottenDeletions() []state.Loss {
 // whose log ends before a consumer group's committed offset. It ignores out-of-date observations.
 func (c *knownCluster) partitionsWithShortenedLog() (partitions []model.TopicPartition) {
 	for _, emptyStart := range c.answers().Symptoms.EmptyStarts {
-		if c.znodes.Holds(emptyStart) {
+		if c.znodes.IsCurrent(emptyStart) {
 			partitions = append(partitions, emptyStart.TopicPartition())
 		}
 	}
 	for _, overrun := range c.answers().Symptoms.Overruns {
-		if c.znodes.Holds(overrun.Observed) && c.leaderMayHaveChanged(overrun.TopicPartition()) {
+		if c.znodes.IsCurrent(overrun.Observed) && c.leaderMayHaveChanged(overrun.TopicPartition()) {
 			partitions = append(partitions, overrun.TopicPartition())
 		}
 	}

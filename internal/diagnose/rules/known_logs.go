@@ -25,8 +25,8 @@ func (c *knownCluster) oldLogCause(id int32, tp model.TopicPartition, log state.
 	}
 
 	return model.Cause{
-		What:     string(StrayReplica),
-		Subject:  text + ", or the controller has not told the broker about this replica",
+		Kind:     string(StrayReplica),
+		Text:     text + ", or the controller has not told the broker about this replica",
 		Evidence: []model.Evidence{brokerSays(id, "it is not serving its log: %s", c.describeLog(id, log))},
 	}
 }

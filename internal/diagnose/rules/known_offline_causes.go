@@ -10,52 +10,52 @@ import (
 )
 
 // This file puts into words why a partition isn't online. notOnlineCause has one case for each keyword from
-// state.Why, and turns it into a model.Cause: a sentence (Subject) with its evidence.
+// state.Why, and turns it into a model.Cause: a sentence (Text) with its evidence.
 
 // notOnlineCause returns a cause, with evidence, that explains why a partition isn't online. The keyword
 // selects the reason and is one of those from state.Why.
 func (c *knownCluster) notOnlineCause(tp model.TopicPartition, p *model.Partition, keyword string) model.Cause {
-	cause := model.Cause{What: keyword, Holds: true, Evidence: []model.Evidence{c.stateEvidence(tp)}}
+	cause := model.Cause{Kind: keyword, Blocking: true, Evidence: []model.Evidence{c.stateEvidence(tp)}}
 
 	switch keyword {
 	case state.NoStateZnode:
-		cause.Subject = c.whyNotCreated(tp)
+		cause.Text = c.whyNotCreated(tp)
 		if c.overlooksStateZnode(tp) {
 			inMemory := memoryEvidence("partition %s is %s, without a leader", tp, c.view.PartitionState(tp))
 			cause.Evidence = append(cause.Evidence, inMemory)
 		}
 
 	case state.StateZnodeUnparsable:
-		cause.Subject = "its state znode cannot be read"
+		cause.Text = "its state znode cannot be read"
 
 	case state.AssignmentEmpty:
-		cause.Subject = "no broker has a replica of it"
+		cause.Text = "no broker has a replica of it"
 		cause.Evidence = []model.Evidence{c.assignmentEvidence(tp, p)}
 
 	case state.NoLiveReplica:
-		cause.Subject = "all its replicas are offline"
+		cause.Text = "all its replicas are offline"
 		cause.Evidence = []model.Evidence{c.assignmentEvidence(tp, p)}
 		cause.Evidence = append(cause.Evidence, c.offlineReplicaEvidence(tp, p.Assignment.Replicas)...)
 		cause.BlockedBy, _ = c.outages(tp, c.cleanCandidates(p))
 
 	case state.LeaderNone:
-		cause.Subject = "it has no leader"
+		cause.Text = "it has no leader"
 
 	case state.LeaderNotLive:
-		cause.Subject = fmt.Sprintf("its last leader, broker %d, is offline", p.Leadership.Leader)
+		cause.Text = fmt.Sprintf("its last leader, broker %d, is offline", p.Leadership.Leader)
 		cause.Evidence = append(cause.Evidence, c.offlineReplicaEvidence(tp, []int32{p.Leadership.Leader})...)
 
 	case state.IsrEmpty:
-		cause.Subject = "no replica is in sync"
+		cause.Text = "no replica is in sync"
 
 	case state.NoLiveIsrMember:
-		cause.Subject = c.describeLostISR(p.Leadership.ISR)
+		cause.Text = c.describeLostISR(p.Leadership.ISR)
 		c.blameHalfDeletion(&cause, tp)
 		cause.Evidence = append(cause.Evidence, c.offlineReplicaEvidence(tp, p.Leadership.ISR)...)
 		cause.BlockedBy, _ = c.outages(tp, c.cleanCandidates(p))
 
 	case state.LiveIsrNotAssigned:
-		cause.Subject = "its ISR lists only brokers that are not in its assignment"
+		cause.Text = "its ISR lists only brokers that are not in its assignment"
 		cause.Evidence = append(cause.Evidence, c.assignmentEvidence(tp, p))
 		cause.BlockedBy, _ = c.outages(tp, c.cleanCandidates(p))
 
@@ -70,7 +70,7 @@ func (c *knownCluster) notOnlineCause(tp model.TopicPartition, p *model.Partitio
 		c.blameUncleanSetting(&cause, tp)
 
 	case state.TopicDeleting:
-		cause.Subject = topicIsMarked
+		cause.Text = topicIsMarked
 		cause.Evidence = []model.Evidence{c.markerEvidence(tp.Topic)}
 	}
 	return cause
@@ -103,7 +103,7 @@ func (c *knownCluster) isrIsOnlyOffline(isr []int32) bool {
 
 // blameNewerEpoch fills in the cause for a partition whose state was written in a later controller epoch.
 func (c *knownCluster) blameNewerEpoch(cause *model.Cause, p *model.Partition) {
-	cause.Subject = fmt.Sprintf("its state was written in controller epoch %d, so a controller in epoch %d cannot change it",
+	cause.Text = fmt.Sprintf("its state was written in controller epoch %d, so a controller in epoch %d cannot change it",
 		p.Leadership.ControllerEpoch, c.view.Epoch)
 	cause.Evidence = append(cause.Evidence, c.epochEvidence())
 }
@@ -111,22 +111,22 @@ func (c *knownCluster) blameNewerEpoch(cause *model.Cause, p *model.Partition) {
 // blameMissingElection fills in the cause for a partition that could have a leader but doesn't. It names the
 // obstacle to the election if one is known.
 func (c *knownCluster) blameMissingElection(cause *model.Cause, tp model.TopicPartition) {
-	cause.Subject = "a leader could be elected, but the controller has not elected one"
+	cause.Text = "a leader could be elected, but the controller has not elected one"
 	cause.Evidence = append(cause.Evidence, c.controllerEvidence())
 	if verdict := c.elected(tp, model.OfflineStrategy); verdict != nil {
-		cause.Subject = fmt.Sprintf("broker %d could lead it but has not been elected", verdict.Leader)
+		cause.Text = fmt.Sprintf("broker %d could lead it but has not been elected", verdict.Leader)
 	}
 
 	// An ACL on the state znode keeps the controller out, or may do so.
 	path := model.TopicPartitionStatePath(tp)
 	if identities := c.znodes.Writers(path); identities != nil {
 		writers := strings.Join(identities, ", ")
-		cause.Subject = fmt.Sprintf("the controller has no permission to write its state (only %s can)", writers)
+		cause.Text = fmt.Sprintf("the controller has no permission to write its state (only %s can)", writers)
 		cause.Evidence = append(cause.Evidence, c.citeZnode(path, "its ACL lets only "+writers+" write", ""))
 		return
 	}
 	if writers := model.Printable(strings.Join(c.doubtfulWriters(tp), ", ")); writers != "" {
-		cause.Subject = "only " + writers + " may write its state; " +
+		cause.Text = "only " + writers + " may write its state; " +
 			"unless the brokers authenticate as that identity, the controller cannot elect a leader"
 		cause.Evidence = append(cause.Evidence, c.citeZnode(path, "its ACL lets only "+writers+" write", ""))
 		return
@@ -134,7 +134,7 @@ func (c *knownCluster) blameMissingElection(cause *model.Cause, tp model.TopicPa
 
 	// An invalid config, possibly on another topic, makes the election fail.
 	if culprit, err := c.electionFailure(); err != nil {
-		cause.Subject = "the controller elects leaders for all offline partitions in one batch, " +
+		cause.Text = "the controller elects leaders for all offline partitions in one batch, " +
 			"which fails because of a setting on " + culprit.Topic
 		configEvidence := c.citeZnode(model.TopicConfigPath(culprit.Topic), err.Error(), "")
 		cause.Evidence = append(cause.Evidence, configEvidence, c.stateEvidence(culprit))
@@ -144,9 +144,9 @@ func (c *knownCluster) blameMissingElection(cause *model.Cause, tp model.TopicPa
 // blameUncleanSetting fills in the cause for a partition that only an unclean election could bring online.
 func (c *knownCluster) blameUncleanSetting(cause *model.Cause, tp model.TopicPartition) {
 	cause.Evidence = append(cause.Evidence, c.settingEvidence(tp.Topic, c.controllerStatus().ID, model.UncleanSetting))
-	cause.Subject = "its other replicas are not in sync, and unclean election is off"
+	cause.Text = "its other replicas are not in sync, and unclean election is off"
 	if c.mayBeUnclean(tp.Topic) {
-		cause.Subject += " by default (kstate can't see the actual setting)"
+		cause.Text += " by default (kstate can't see the actual setting)"
 	}
 }
 
@@ -178,9 +178,9 @@ func (c *knownCluster) leaderlessCause(tp model.TopicPartition, p *model.Partiti
 	}
 
 	return model.Cause{
-		What:     state.LeaderNone,
-		Subject:  text,
-		Holds:    true,
+		Kind:     state.LeaderNone,
+		Text:     text,
+		Blocking: true,
 		Evidence: []model.Evidence{c.stateEvidence(tp)},
 	}
 }

@@ -64,7 +64,7 @@ func (c *knownCluster) whyNotOnline(tp model.TopicPartition, p *model.Partition,
 			return c.describeLostISR(p.Leadership.ISR)
 		}
 	}
-	return c.notOnlineCause(tp, p, keyword).Subject
+	return c.notOnlineCause(tp, p, keyword).Text
 }
 
 // preview returns the result that an election with the given strategy would have for tp.

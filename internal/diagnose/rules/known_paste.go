@@ -30,7 +30,7 @@ func (c *knownCluster) findTopicsWithoutISRs() map[string]bool {
 		// If the paste doesn't list the live brokers, a host may only seem to be down. Assume that a
 		// single such host is dead, but not that several are.
 		down := c.downOf(c.topicHosts(t.Name))
-		deathsAreUnlikely := len(down) > 1 && c.view.Unlisted
+		deathsAreUnlikely := len(down) > 1 && c.view.BrokersUnknown
 		if len(down) == 0 || deathsAreUnlikely {
 			topics[t.Name] = true
 		}

@@ -76,10 +76,10 @@ func (c *knownCluster) tooOldToReplicate(p *model.Partition, follower int32) (ol
 // The result of tooNewFor must not be empty.
 func (c *knownCluster) protocolText(oldBroker int32) string {
 	answer := c.answer(oldBroker)
-	release := model.Release{Oldest: answer.Oldest, Newest: answer.Newest}
+	releases := model.ReleaseRange{Oldest: answer.Oldest, Newest: answer.Newest}
 
 	newer := c.tooNewFor(oldBroker)
 	protocol := c.answer(newer[0]).Settings[config.Protocol]
 	return fmt.Sprintf("broker %d's release (%s) is too old for %s=%s on %s",
-		oldBroker, release, config.Protocol, protocol, nameBrokers(newer))
+		oldBroker, releases, config.Protocol, protocol, nameBrokers(newer))
 }

@@ -33,38 +33,38 @@ func (c *knownCluster) whyRefused(id int32, refusal *state.Refusal) (reason refu
 	switch {
 	case c.znodes.IsStale(id):
 		reason = electionNotHeard
-		cause.Subject = "it has not been notified of its election"
+		cause.Text = "it has not been notified of its election"
 
 	case c.znodes.IsDisputed(tp) && !c.isCredible(c.disputeOf(tp)):
 		reason = outdatedISR
-		cause.Subject = "the controller has an outdated ISR"
+		cause.Text = "the controller has an outdated ISR"
 
 	case c.awaitsRole(id, tp):
 		reason = stillStarting
-		cause.Subject = "it has only just registered and may still be starting"
+		cause.Text = "it has only just registered and may still be starting"
 
 	case hasLog && log.Unserved:
 		reason = oldLog
 		logCause := c.oldLogCause(id, tp, log)
-		cause.Subject = logCause.Subject
+		cause.Text = logCause.Text
 		cause.Evidence = append(cause.Evidence, logCause.Evidence...)
 
 	case refusal.Code == model.ErrKafkaStorageError:
 		reason = failedLogDir
-		cause.Subject = "its log directory has failed"
+		cause.Text = "its log directory has failed"
 
 	case refusal.Code == model.ErrFencedLeaderEpoch:
 		reason = higherLeaderEpoch
-		cause.Subject = "the broker is ignoring the controller because it remembers a higher leader epoch " +
+		cause.Text = "the broker is ignoring the controller because it remembers a higher leader epoch " +
 			"than the state znode, which was recreated or restored from a backup"
 
 	case c.mayBeInTransit(tp):
 		reason = onlyBusy
-		cause.Subject = "it was elected only seconds ago and may just be busy"
+		cause.Text = "it was elected only seconds ago and may just be busy"
 
 	default:
 		reason = requestNotApplied
-		cause.Subject = "it has not applied the controller's request"
+		cause.Text = "it has not applied the controller's request"
 	}
 	return reason, cause
 }

@@ -35,7 +35,7 @@ func (c *knownCluster) downOf(ids []int32) []int32 {
 	return down
 }
 
-// outage returns the Cause.What value that explains why the broker's replica of tp is offline, or
+// outage returns the Cause.Kind value that explains why the broker's replica of tp is offline, or
 // "" if it is online.
 func (c *knownCluster) outage(id int32, tp model.TopicPartition) string {
 	switch {
@@ -53,9 +53,9 @@ func (c *knownCluster) outage(id int32, tp model.TopicPartition) string {
 // item in its evidence shows the outage itself.
 func (c *knownCluster) outageCause(outage string, id int32) model.Cause {
 	cause := model.Cause{
-		What:      outage,
-		Subject:   c.describeDown(id),
-		Holds:     true,
+		Kind:      outage,
+		Text:      c.describeDown(id),
+		Blocking:  true,
 		BlockedBy: []string{downBrokerRoot(id)},
 		Evidence:  []model.Evidence{c.brokerEvidence(id)},
 	}
@@ -66,11 +66,11 @@ func (c *knownCluster) outageCause(outage string, id int32) model.Cause {
 			cause.Evidence = []model.Evidence{c.registrationEvidence(id, nil)}
 		}
 	case OfflineLogDir:
-		cause.Subject = fmt.Sprintf("broker %d has a failed log directory", id)
+		cause.Text = fmt.Sprintf("broker %d has a failed log directory", id)
 		cause.BlockedBy = []string{logDirRoot(id)}
 		cause.Evidence = append(cause.Evidence, c.logDirEvidence(id))
 	case BrokerShuttingDown:
-		cause.Subject = fmt.Sprintf("broker %d is shutting down", id)
+		cause.Text = fmt.Sprintf("broker %d is shutting down", id)
 		cause.Evidence = append(cause.Evidence, memoryEvidence("broker %d requested a controlled shutdown", id))
 	}
 	return cause

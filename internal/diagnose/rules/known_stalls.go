@@ -126,7 +126,7 @@ func (c *knownCluster) findStalls() replicationStalls {
 // may explain it.
 func (c *knownCluster) classifyStall(stalled state.StalledFollower) *replicationStall {
 	tp, follower := stalled.TopicPartition(), stalled.Follower
-	if !c.znodes.Holds(stalled.Observed) || c.znodes.IsDisputed(tp) {
+	if !c.znodes.IsCurrent(stalled.Observed) || c.znodes.IsDisputed(tp) {
 		return nil
 	}
 	p := c.view.Partition(tp)

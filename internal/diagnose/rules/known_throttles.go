@@ -101,7 +101,7 @@ func (c *knownCluster) rateLimitOn(tp model.TopicPartition, side throttleSide, b
 
 	limit.rate = rate
 	limit.path = setting.Path
-	limit.mayBeIgnored = setting.Path == model.BrokerDefaultConfigPath() && !c.release().Has(model.IBP_3_9_IV0)
+	limit.mayBeIgnored = setting.Path == model.BrokerDefaultConfigPath() && !c.releases().Has(model.IBP_3_9_IV0)
 	return limit, true
 }
 

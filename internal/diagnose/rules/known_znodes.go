@@ -21,7 +21,7 @@ func (c *knownCluster) isKnownToBeAbsent(path string) bool {
 // isUnparsableZnode reports whether the znode at path was read but couldn't be decoded.
 func (c *knownCluster) isUnparsableZnode(path string) bool {
 	znodeErr, ok := c.znodes.ZnodeError(path)
-	return ok && !znodeErr.Refused
+	return ok && !znodeErr.ReadFailed
 }
 
 // readZnode returns the znode at path, including its contents. It returns false if the znode is missing
@@ -78,10 +78,10 @@ func (c *knownCluster) znodesOf(kind model.ZnodeKind) []*model.Znode {
 	return c.indexedZnodes().byKind[kind]
 }
 
-// undecodable returns the errors for znodes of the given kind that were read but couldn't be decoded.
-func (c *knownCluster) undecodable(kind model.ZnodeKind) (errs []state.ZnodeError) {
+// unparsable returns the errors for znodes of the given kind that were read but couldn't be decoded.
+func (c *knownCluster) unparsable(kind model.ZnodeKind) (errs []state.ZnodeError) {
 	for _, znodeErr := range c.indexedZnodes().errors {
-		if !znodeErr.Refused && model.ParsePath(znodeErr.Path).Kind == kind {
+		if !znodeErr.ReadFailed && model.ParsePath(znodeErr.Path).Kind == kind {
 			errs = append(errs, znodeErr)
 		}
 	}
@@ -103,7 +103,7 @@ func (c *knownCluster) isEmpty() bool {
 // describeUnreadable describes what is wrong with the znode at path. It returns the decoding error, without the path,
 // if there is one. Otherwise it returns the given reason, which callers take from the model.View.
 func (c *knownCluster) describeUnreadable(path, reason string) string {
-	if znodeErr, ok := c.znodes.ZnodeError(path); ok && !znodeErr.Refused {
+	if znodeErr, ok := c.znodes.ZnodeError(path); ok && !znodeErr.ReadFailed {
 		return znodeErr.Short()
 	}
 	return model.Printable(reason)

@@ -13,17 +13,17 @@ import (
 // depend on a simulation are left unset.
 func (p Plan) Remedy(to Target) model.Remedy {
 	r := model.Remedy{
-		Key:     p.Key(),
-		Kind:    p.Kind(),
-		Do:      p.Words(),
-		If:      p.condition,
-		When:    p.facts,
-		Act:     p.dashboardCommands(),
-		Harm:    p.harm,
-		Price:   p.sideEffects,
-		Caveat:  p.caveats,
-		Retreat: p.retreat,
-		Implied: p.implied,
+		Key:               p.Key(),
+		Kind:              p.Kind(),
+		Do:                p.Words(),
+		If:                p.condition,
+		When:              p.facts,
+		DashboardCommands: p.dashboardCommands(),
+		Harm:              p.harm,
+		SideEffects:       p.sideEffects,
+		Caveat:            p.caveats,
+		Retreat:           p.retreat,
+		Implied:           p.implied,
 	}
 	for i := range p.actions {
 		r.Order = append(r.Order, p.actions[i].step(to))

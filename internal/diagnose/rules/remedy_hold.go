@@ -43,7 +43,7 @@ func canAbandonRequest(request *model.HeldRequest) bool {
 // hasWork reports whether kstate runs the controller, rather than only observing it, and the
 // controller has an event in progress or in its queue.
 func hasWork(f *model.Frame) bool {
-	return !f.Mode.Beside() && (f.Event != nil || f.At != nil || f.QueueLen > 0)
+	return !f.Mode.Observes() && (f.Event != nil || f.PendingStep != nil || f.QueueLen > 0)
 }
 
 // isPausedWithWork reports whether f shows the present, with kstate's controller paused although it has work.

@@ -66,7 +66,7 @@ func (adv *adviser) makeControllerHeard() []Plan {
 // Kafka 2.7, the controller keeps a topic name queued for deletion even after the topic and its
 // deletion request are removed by hand. Kafka: KafkaController.processTopicChange.
 func (adv *adviser) forgetEarlierDeletion(topic string) []Plan {
-	if !adv.release().Lacks(model.IBP_2_7_IV0) || adv.epochIsTooLow() {
+	if !adv.releases().Lacks(model.IBP_2_7_IV0) || adv.epochIsTooLow() {
 		return nil
 	}
 

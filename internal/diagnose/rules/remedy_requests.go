@@ -51,7 +51,7 @@ func (adv *adviser) neverLedInElection() (model.TopicPartition, bool) {
 			continue
 		}
 
-		neverLed := p.Leadership == nil && !p.IsUnseen()
+		neverLed := p.Leadership == nil && !p.ReadFailed()
 		controllerIsDeletingIt := adv.view.IsQueued(tp.Topic) && adv.knows(state.ControllerMemory)
 		if neverLed && !controllerIsDeletingIt {
 			return tp, true

@@ -145,7 +145,7 @@ func (adv *adviser) hostsOfFenced(topic string) []int32 {
 	for _, response := range adv.answers().Brokers {
 		for _, refusal := range response.Refusals {
 			fenced := refusal.Topic == topic && refusal.Code == model.ErrFencedLeaderEpoch
-			if !fenced || !adv.znodes.Holds(refusal.Observed) {
+			if !fenced || !adv.znodes.IsCurrent(refusal.Observed) {
 				continue
 			}
 			for _, id := range adv.liveReplicas(refusal.TopicPartition()) {

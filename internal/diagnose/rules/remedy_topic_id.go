@@ -115,7 +115,7 @@ func (adv *adviser) unservedLogs(id int32, topic string) (partitions []model.Top
 // partitions identical.
 func (adv *adviser) firstRefused(id int32, tp model.TopicPartition) model.TopicPartition {
 	for _, refusal := range adv.answer(id).Refusals {
-		if refusal.Topic == tp.Topic && adv.znodes.Holds(refusal.Observed) {
+		if refusal.Topic == tp.Topic && adv.znodes.IsCurrent(refusal.Observed) {
 			return refusal.TopicPartition()
 		}
 	}

@@ -71,8 +71,8 @@ func checkTopic(t *testing.T, e *model.Explanation, want expectedTopic) {
 			checkFindsProblem(t, e)
 		}
 		for _, cause := range e.Causes {
-			if cause.Holds && len(cause.Evidence) == 0 {
-				t.Errorf("%s: cause %s has no evidence", e.Name, cause.What)
+			if cause.Blocking && len(cause.Evidence) == 0 {
+				t.Errorf("%s: cause %s has no evidence", e.Name, cause.Kind)
 			}
 		}
 	}

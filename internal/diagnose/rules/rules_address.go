@@ -46,7 +46,7 @@ func explainAddressNotRoutable(e *explainer, f *model.Finding, cause *model.Caus
 	*cause = e.addressCause(e.localAddresses()[*f.Broker])
 
 	// Only at this severity does the address cut the broker off from the rest of the cluster.
-	cause.Holds = f.Severity == model.SeverityError
+	cause.Blocking = f.Severity == model.SeverityError
 }
 
 // IsLocalHost reports whether host is a loopback, wildcard or link-local address. See

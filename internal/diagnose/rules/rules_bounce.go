@@ -66,7 +66,7 @@ func (r *finder) ledWithoutLog(id int32, response *state.BrokerAnswer) (partitio
 	for _, refusal := range response.Refusals {
 		tp := refusal.TopicPartition()
 		_, hasLog := response.FindLog(tp)
-		upToDate := r.znodes.Holds(refusal.Observed)
+		upToDate := r.znodes.IsCurrent(refusal.Observed)
 		if hasLog || !upToDate {
 			continue
 		}

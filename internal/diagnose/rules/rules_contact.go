@@ -90,7 +90,7 @@ func findBrokerSilentInFrame(r *finder, frame *model.Frame) {
 }
 
 func explainBrokerSilent(_ *explainer, id int32, response *state.BrokerAnswer, cause *model.Cause) {
-	cause.Holds = true
+	cause.Blocking = true
 	cause.Evidence = append(cause.Evidence, brokerSays(id, "%s at %s", response.Err, response.Address))
 }
 
@@ -131,7 +131,7 @@ func findListenerUnreachable(r *finder, id int32, response *state.BrokerAnswer) 
 }
 
 func explainListenerUnreachable(_ *explainer, id int32, response *state.BrokerAnswer, cause *model.Cause) {
-	cause.Holds = true
+	cause.Blocking = true
 	cause.Evidence = append(cause.Evidence, brokerSays(id, "no connection to %s: %s", response.Address, response.Err))
 }
 
@@ -192,7 +192,7 @@ func brokerMetadataStaleRoot(f *model.Finding) string {
 
 // explainBrokerMetadataStale pairs the broker's outdated claims with the znodes that contradict them.
 func explainBrokerMetadataStale(e *explainer, id int32, _ *state.BrokerAnswer, cause *model.Cause) {
-	cause.Holds = true
+	cause.Blocking = true
 	cause.Evidence = nil
 
 	if believed, differs := e.znodes.OtherController(id); differs {

@@ -243,14 +243,14 @@ func explainDeletionNotBlocked(e *explainer, f *model.Finding, cause *model.Caus
 
 	switch {
 	case f.InProgress:
-		cause.Subject = "nothing in ZooKeeper is blocking it"
+		cause.Text = "nothing in ZooKeeper is blocking it"
 	case e.workStatus(f) == state.Overdue:
-		cause.Subject = e.whyOverdue(e.deletionTask(f.Topic))
+		cause.Text = e.whyOverdue(e.deletionTask(f.Topic))
 	case e.workStatus(f) == state.AgeUnknown && e.controllerTrouble() == "":
-		cause.Subject = "kstate can't tell how long it has been waiting for the controller"
+		cause.Text = "kstate can't tell how long it has been waiting for the controller"
 	default:
 		// Leave the cause out, because the explanation's summary already covers it.
-		cause.Subject = ""
+		cause.Text = ""
 	}
 }
 
@@ -303,8 +303,8 @@ func findDeleteMarkerNotRemovable(r *finder) {
 }
 
 func explainDeleteMarkerNotRemovable(e *explainer, f *model.Finding, cause *model.Cause) {
-	cause.Subject = "the controller cannot remove its deletion request because that znode has children"
-	cause.Holds = true
+	cause.Text = "the controller cannot remove its deletion request because that znode has children"
+	cause.Blocking = true
 
 	cause.Evidence = []model.Evidence{e.citeZnode(f.Path, model.Plural(e.countChildren(f.Path), "znode")+" below it", "")}
 	for _, child := range e.indexedZnodes().byParent[f.Path] {

@@ -77,7 +77,7 @@ func findBrokerStopping(r *finder, id int32, response *state.BrokerAnswer) {
 
 func explainBrokerStopping(e *explainer, f *model.Finding, cause *model.Cause) {
 	evidence := brokerSays(e.firstResponder(), "broker %d is registered but has offline replicas", *f.Broker)
-	cause.Holds = true
+	cause.Blocking = true
 	cause.Evidence = append(cause.Evidence, evidence)
 }
 

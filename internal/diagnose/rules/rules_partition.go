@@ -115,7 +115,7 @@ func findOfflinePartition(r *finder, tp model.TopicPartition, p *model.Partition
 
 	// Under KRaft, or in pasted kafka-topics output, there is only the partition's state to go by.
 	if r.view.KRaft || r.pasted() {
-		appendDetails(f, ": %s", r.leaderlessCause(tp, p).Subject)
+		appendDetails(f, ": %s", r.leaderlessCause(tp, p).Text)
 		f.Because = r.offlineRoot(tp, p)
 		return
 	}
@@ -193,7 +193,7 @@ func findPartitionNotInitialized(r *finder, tp model.TopicPartition, p *model.Pa
 // of these leaders.
 func findPartitionNotInitializedInMemory(r *finder, frame *model.Frame) {
 	// A controller that is still busy may be about to catch up.
-	busy := frame.At != nil || frame.QueueLen > 0
+	busy := frame.PendingStep != nil || frame.QueueLen > 0
 	if !frame.Controller.Self || busy || frame.View.PartitionCounts[model.NewPartition] == 0 {
 		return
 	}
@@ -232,8 +232,8 @@ func findUncleanElectionImminent(r *finder, tp model.TopicPartition, p *model.Pa
 }
 
 func explainUncleanElectionImminent(e *explainer, tp model.TopicPartition, p *model.Partition, cause *model.Cause) {
-	cause.Subject = "the next election will lose records" + e.uncleanLossClause(tp, p)
-	cause.Holds = true
+	cause.Text = "the next election will lose records" + e.uncleanLossClause(tp, p)
+	cause.Blocking = true
 	cause.Evidence = []model.Evidence{
 		e.stateEvidence(tp),
 		e.settingEvidence(tp.Topic, e.controllerStatus().ID, model.UncleanSetting),

@@ -63,7 +63,7 @@ func findBrokerSuspect(r *finder) {
 // it isn't known to be live and some partition is waiting for its replica.
 func (r *finder) suspects() []int32 {
 	// There is nothing to guess if the live brokers are listed.
-	if !r.view.Unlisted || !r.pasted() {
+	if !r.view.BrokersUnknown || !r.pasted() {
 		return nil
 	}
 

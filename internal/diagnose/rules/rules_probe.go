@@ -82,7 +82,7 @@ func partitionsOfReports(reports []state.ReportedPartition) (list []model.TopicP
 
 // explainZooKeeperRolledBack shows the brokers' and ZooKeeper's versions of the first few partitions.
 func explainZooKeeperRolledBack(e *explainer, _ *model.Finding, cause *model.Cause) {
-	cause.Holds = true
+	cause.Blocking = true
 	cause.Evidence = nil
 	for _, reported := range term.First(e.rolledBack(), FewLines) {
 		onBrokers := brokerSays(e.firstResponder(), "%s", describeReported(&reported))
@@ -131,7 +131,7 @@ func findZombieBroker(r *finder) {
 }
 
 func explainZombieBroker(_ *explainer, f *model.Finding, cause *model.Cause) {
-	cause.Holds = true
+	cause.Blocking = true
 	cause.Evidence = append(cause.Evidence, brokerSays(*f.Broker, "responding at %s", f.Address))
 }
 

@@ -98,7 +98,7 @@ var recordRules = []Rule{
 
 func findOffsetBeyondLogEnd(r *finder) {
 	for _, overrun := range r.answers().Symptoms.Overruns {
-		if r.znodes.Holds(overrun.Observed) {
+		if r.znodes.IsCurrent(overrun.Observed) {
 			r.addOverrun(&overrun)
 		}
 	}
@@ -158,7 +158,7 @@ func findLeaderStartedEmpty(r *finder) {
 	for _, observed := range r.answers().Symptoms.EmptyStarts {
 		tp := observed.TopicPartition()
 		holders := r.lastCopies()[tp]
-		if !r.znodes.Holds(observed) || len(holders) == 0 {
+		if !r.znodes.IsCurrent(observed) || len(holders) == 0 {
 			continue
 		}
 
@@ -254,7 +254,7 @@ func (r *finder) survivingCopiesClause(tp model.TopicPartition) string {
 
 func findHangingTransaction(r *finder) {
 	for _, txn := range r.answers().Symptoms.Hanging {
-		if !r.znodes.Holds(txn.Observed) {
+		if !r.znodes.IsCurrent(txn.Observed) {
 			continue
 		}
 

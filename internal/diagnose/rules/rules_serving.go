@@ -57,21 +57,21 @@ var servingRules = []Rule{
 
 func findLeaderNotServing(r *finder, leader int32, response *state.BrokerAnswer) {
 	for _, refusal := range response.Refusals {
-		if !r.znodes.Holds(refusal.Observed) {
+		if !r.znodes.IsCurrent(refusal.Observed) {
 			continue
 		}
 
 		tp := refusal.TopicPartition()
 		f := r.add(ofReplica(tp, leader), "%s is not being served by its leader, broker %d", tp, leader)
 		_, reason := r.whyRefused(leader, &refusal)
-		appendDetails(f, ": %s", reason.Subject)
+		appendDetails(f, ": %s", reason.Text)
 		f.Because = r.firstFaultRoot(leader)
 	}
 }
 
 func explainLeaderNotServing(e *explainer, f *model.Finding, cause *model.Cause) {
 	_, reason := e.whyRefused(*f.Broker, e.refusalOf(f))
-	cause.Holds = true
+	cause.Blocking = true
 	cause.Evidence = append(reason.Evidence, cause.Evidence...)
 }
 
@@ -137,7 +137,7 @@ func describeStateDifference(p *model.Partition, reported *state.ReportedPartiti
 // of the leader's partitions.
 func findHighWatermarkStuck(r *finder, leader int32, response *state.BrokerAnswer) {
 	for _, stall := range response.Stalls {
-		if !r.znodes.Holds(stall.Observed) {
+		if !r.znodes.IsCurrent(stall.Observed) {
 			continue
 		}
 

@@ -177,13 +177,13 @@ func findOrphanedSettingMayStopBrokers(r *finder) {
 // Brokers read such configs only in Kafka 3.6 and later. Kafka: LogManager.updateTopicConfig.
 func (r *finder) fatalOrphanedSettings(topic string) fatalSettings {
 	fatal := r.fatalSettings(topic)
-	release := r.release()
-	if release.Lacks(model.IBP_3_6_IV0) {
+	releases := r.releases()
+	if releases.Lacks(model.IBP_3_6_IV0) {
 		return fatalSettings{}
 	}
 
 	// If the release isn't known to be older or newer, the failure is only a possibility.
-	if !release.Has(model.IBP_3_6_IV0) {
+	if !releases.Has(model.IBP_3_6_IV0) {
 		fatal.certainty = min(fatal.certainty, engine.Perhaps)
 	}
 	return fatal
@@ -198,7 +198,7 @@ func (r *finder) warnIfABrokerIsDown(f *model.Finding) {
 }
 
 func findConfigUnparsable(r *finder) {
-	for _, bad := range r.undecodable(model.ConfigEntityZnode) {
+	for _, bad := range r.unparsable(model.ConfigEntityZnode) {
 		r.add(ofZnode(bad.Path), "the configuration in %s cannot be read", bad.Path)
 	}
 }

@@ -57,7 +57,7 @@ func findingsBehind(cause *model.Cause, findings []*model.Finding, subject model
 	for _, f := range candidates {
 		// A cause with no finding of its own stands in for the more general findings that it explains.
 		standsIn := !hasOwnFinding && isAbout(f, subject) && Explains(cause, f)
-		if standsIn || f.Is(summarizedKinds[cause.What]...) || isCause(f, cause) || isBlockerOfCause(f, cause) {
+		if standsIn || f.Is(summarizedKinds[cause.Kind]...) || isCause(f, cause) || isBlockerOfCause(f, cause) {
 			underlying = append(underlying, f)
 		}
 	}

@@ -48,7 +48,7 @@ func spareHeldRequest(list []model.Finding) {
 		}
 
 		offered := f.Remedies.Fixes()
-		if f.OfFrame { // its remedies can't be simulated, so none is a fix
+		if f.DashboardOnly { // its remedies can't be simulated, so none is a fix
 			offered = f.Remedies
 		}
 		if slices.ContainsFunc(offered, abandons) {
@@ -117,11 +117,11 @@ func BlamePause(e *model.Explanation, findings, frameFindings []model.Finding) [
 
 	// The explanation's answer is about its worst problem, which is the first finding.
 	causesWorstProblem := len(e.Problems) > 0 && marked[0].Because == string(pause.Kind)
-	e.Causes = slices.DeleteFunc(e.Causes, func(c model.Cause) bool { return c.What == string(pause.Kind) })
+	e.Causes = slices.DeleteFunc(e.Causes, func(c model.Cause) bool { return c.Kind == string(pause.Kind) })
 	e.Causes = slices.Insert(e.Causes, 0, model.Cause{
-		What:       string(pause.Kind),
-		Subject:    pause.Text,
-		Holds:      true,
+		Kind:       string(pause.Kind),
+		Text:       pause.Text,
+		Blocking:   true,
 		Underlying: causesWorstProblem,
 		BlockedBy:  []string{},
 		Evidence:   []model.Evidence{},

@@ -26,11 +26,11 @@ func makesRedundant(r, other *model.Remedy) bool {
 	}
 
 	// If both start brokers, r must start all of other's brokers and do no more harm.
-	if !onlyStarts(r) || !onlyStarts(other) || len(other.Act) == 0 || r.Worst() > other.Worst() {
+	if !onlyStarts(r) || !onlyStarts(other) || len(other.DashboardCommands) == 0 || r.Worst() > other.Worst() {
 		return false
 	}
-	for _, start := range other.Act {
-		if !slices.Contains(r.Act, start) {
+	for _, start := range other.DashboardCommands {
+		if !slices.Contains(r.DashboardCommands, start) {
 			return false
 		}
 	}

@@ -17,7 +17,7 @@ func (c *Checker) Related(e *model.Explanation, ofFrame []model.Finding) (relate
 				return true
 			}
 			// Without a path, isCause compares only the kinds, so the text must match as well.
-			return isCause(&f, &cause) && (f.Path != "" || f.Text == cause.Subject)
+			return isCause(&f, &cause) && (f.Path != "" || f.Text == cause.Text)
 		}
 		if !isAbout(&f, e.Subject) && slices.ContainsFunc(e.Causes, underlies) {
 			related = append(related, f)
@@ -37,7 +37,7 @@ func (c *Checker) Related(e *model.Explanation, ofFrame []model.Finding) (relate
 // partitions. It checks only the first partition in the cause's evidence and omits findings about
 // the given subject. It returns nil for other kinds of causes.
 func (c *Checker) summarizedFindings(cause *model.Cause, subject model.Subject) []model.Finding {
-	kinds := summarizedKinds[cause.What]
+	kinds := summarizedKinds[cause.Kind]
 	i := slices.IndexFunc(cause.Evidence, func(e model.Evidence) bool {
 		return model.ParsePath(e.Path).Kind == model.PartitionStateZnode
 	})
@@ -50,7 +50,7 @@ func (c *Checker) summarizedFindings(cause *model.Cause, subject model.Subject) 
 	return slices.DeleteFunc(findings, func(f model.Finding) bool { return !f.Is(kinds...) || isAbout(&f, subject) })
 }
 
-// summarizedKinds maps the keyword of a cause (Cause.What) to the kinds of partition findings that
+// summarizedKinds maps the keyword of a cause (Cause.Kind) to the kinds of partition findings that
 // the cause summarizes when it explains another subject, such as a broker.
 var summarizedKinds = map[string][]Kind{
 	NotInISR:                    {UnderReplicated, ReassignmentInProgress},
@@ -71,5 +71,5 @@ func isBlockerOfCause(f *model.Finding, cause *model.Cause) bool {
 // isCause reports whether the cause directly represents the finding f, rather than being a more
 // specific reason for it.
 func isCause(f *model.Finding, cause *model.Cause) bool {
-	return cause.What == string(f.Kind) && Explains(cause, f)
+	return cause.Kind == string(f.Kind) && Explains(cause, f)
 }

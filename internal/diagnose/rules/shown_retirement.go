@@ -45,8 +45,8 @@ func (adv *adviser) MentionRetirement(e *model.Explanation) {
 // The summary includes the worst data loss that r would cause.
 func briefRetirement(r *model.Remedy, broker int32) string {
 	loss := ""
-	if r.Worst() >= model.LosesRecords && len(r.Price) > 0 {
-		loss = ". DATA LOSS: " + r.Price[0]
+	if r.Worst() >= model.LosesRecords && len(r.SideEffects) > 0 {
+		loss = ". DATA LOSS: " + r.SideEffects[0]
 	}
 
 	how := "edit the replica lists in ZooKeeper"

@@ -32,7 +32,7 @@ type Election struct {
 	OldLeader  *int32      `json:"old_leader"`
 	Unclean    bool        `json:"unclean,omitempty"`
 	Candidates []Candidate `json:"candidates"` // in the order in which the strategy considered them
-	Prospect
+	ElectionWarnings
 
 	// Pending is the election that the controller will hold by itself, if the partition is leaderless now.
 	Pending *PendingElection `json:"pending,omitempty"`

@@ -39,8 +39,8 @@ func candidatesOf(verdict *model.Verdict) (candidates []Candidate) {
 	return candidates
 }
 
-// A Prospect describes the risks of electing a particular leader, based on the brokers' responses.
-type Prospect struct {
+// An ElectionWarnings describes the risks of electing a particular leader, based on the brokers' responses.
+type ElectionWarnings struct {
 	NotAdvised string `json:"not_advised,omitempty"` // the reason not to elect this leader, if any
 
 	// These fields are set for an unclean election if the logs' lengths are known.
@@ -50,7 +50,7 @@ type Prospect struct {
 }
 
 // Text returns p's warnings as clauses to append to a sentence about the election, or "" if there are none.
-func (p *Prospect) Text() (text string) {
+func (p *ElectionWarnings) Text() (text string) {
 	if p.lossText != "" {
 		text += "; " + p.lossText
 	}
@@ -77,7 +77,7 @@ func AddBrokerDetails(elections []Election, cluster *state.Cluster, strategy mod
 
 		annotateCandidates(e.Candidates, cluster, tp)
 		if e.Leader != nil {
-			e.Prospect = prospectOf(cluster, tp, *e.Leader, e.Unclean)
+			e.ElectionWarnings = warningsOf(cluster, tp, *e.Leader, e.Unclean)
 		}
 
 		if pending := e.Pending; pending != nil {
@@ -85,7 +85,7 @@ func AddBrokerDetails(elections []Election, cluster *state.Cluster, strategy mod
 
 			// Keep AddPendingElections's warning unless the brokers' responses give another.
 			earlierWarning := pending.NotAdvised
-			pending.Prospect = prospectOf(cluster, tp, pending.Leader, pending.Unclean)
+			pending.ElectionWarnings = warningsOf(cluster, tp, pending.Leader, pending.Unclean)
 			pending.NotAdvised = cmp.Or(pending.NotAdvised, earlierWarning)
 		}
 	}
@@ -121,9 +121,9 @@ func annotateCandidates(candidates []Candidate, cluster *state.Cluster, tp model
 	}
 }
 
-// prospectOf returns the risks of electing leader for tp in a clean or unclean election.
-func prospectOf(cluster *state.Cluster, tp model.TopicPartition, leader int32, unclean bool) Prospect {
-	p := Prospect{NotAdvised: cluster.ReplicaMayLead(tp, leader).Objection()}
+// warningsOf returns the risks of electing leader for tp in a clean or unclean election.
+func warningsOf(cluster *state.Cluster, tp model.TopicPartition, leader int32, unclean bool) ElectionWarnings {
+	p := ElectionWarnings{NotAdvised: cluster.ReplicaMayLead(tp, leader).Objection()}
 
 	longest, known := cluster.LongestLog(tp, leader)
 	if !known || !unclean {

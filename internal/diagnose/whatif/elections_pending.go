@@ -16,7 +16,7 @@ type PendingElection struct {
 	LosesRecords bool        `json:"loses_records"` // also if that depends on the condition in NotAdvised
 	Unclean      bool        `json:"-"`             // the leader is not in the ISR
 	Candidates   []Candidate `json:"candidates"`    // in their current state
-	Prospect
+	ElectionWarnings
 }
 
 // AddPendingElections sets Election.Pending for each offline partition that will get a leader
@@ -53,11 +53,11 @@ func pendingElections(cluster *state.Cluster, tps []model.TopicPartition) map[mo
 
 		whyAtRisk := possibleLoss(preview.TopicPartition, elected.Leader)
 		pending[preview.TopicPartition] = &PendingElection{
-			Leader:       elected.Leader,
-			LosesRecords: preview.Verdict.Unclean || whyAtRisk != "",
-			Unclean:      preview.Verdict.Unclean,
-			Candidates:   candidatesOf(&preview.Verdict),
-			Prospect:     Prospect{NotAdvised: whyAtRisk},
+			Leader:           elected.Leader,
+			LosesRecords:     preview.Verdict.Unclean || whyAtRisk != "",
+			Unclean:          preview.Verdict.Unclean,
+			Candidates:       candidatesOf(&preview.Verdict),
+			ElectionWarnings: ElectionWarnings{NotAdvised: whyAtRisk},
 		}
 	}
 	return pending

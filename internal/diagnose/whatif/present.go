@@ -81,7 +81,7 @@ func (c *Copy) checkControllerIsUp() error {
 	}
 
 	controller, err := model.DecodeControllerRegistration(model.ControllerPath, data)
-	isBroker := err == nil && !controller.Outsider && !controller.IsKRaft()
+	isBroker := err == nil && !controller.Brokerless && !controller.IsKRaft()
 	if isBroker && !c.znodeExists(model.BrokerIDPath(controller.Broker)) {
 		return fmt.Errorf("the controller, broker %d, is down", controller.Broker)
 	}

@@ -77,7 +77,7 @@ func (c *Copy) balanceLeaders() {
 	cluster := leaders.OfEngine(c.engine.View())
 	if c.simulatesBrokers() {
 		cluster.Asked = c.brokers.original
-		cluster.Release = c.brokers.original.Release()
+		cluster.Releases = c.brokers.original.Releases()
 	}
 	plan := leaders.Plan(cluster, model.MoveLeaders{Goal: model.BalanceLeaders})
 

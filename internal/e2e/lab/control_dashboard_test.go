@@ -124,7 +124,7 @@ func (d dashboard) confirm(plan *model.Plan) string {
 func (d dashboard) waitForPausedStep() *model.Frame {
 	d.t.Helper()
 	d.requestFrame()
-	return d.waitFor("a paused step", func(f *model.Frame) bool { return f.Run == model.Paused && f.At != nil })
+	return d.waitFor("a paused step", func(f *model.Frame) bool { return f.Run == model.Paused && f.PendingStep != nil })
 }
 
 // step advances the paused controller from the given frame, and waits until it has paused again.

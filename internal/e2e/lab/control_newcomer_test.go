@@ -71,7 +71,7 @@ func testRestartDuringDeletion(t *testing.T, tc restartCase) {
 	// function returns.
 	runPausedDeletion(t, cluster, func(dash dashboard) {
 		for range tc.phasesTaken {
-			dash.step(dash.waitForPausedStep(), model.PhaseGrain)
+			dash.step(dash.waitForPausedStep(), model.TransitionRunGrain)
 		}
 		if err := restarted.Start(t.Context()); err != nil {
 			t.Fatal(err)

@@ -171,7 +171,7 @@ func pauseDuringTopicCreation(dash dashboard, topics *autoTopics, random *rand.R
 	})
 
 	for range random.IntN(10) {
-		if frame.At == nil { // the creation has no more steps
+		if frame.PendingStep == nil { // the creation has no more steps
 			break
 		}
 		frame = dash.step(frame, model.IOGrain)

@@ -71,10 +71,10 @@ type atStep struct{ step model.Pattern }
 func (c atStep) String() string { return "at " + model.QuoteWord(string(c.step)) }
 
 func (c atStep) Holds(f *model.Frame, _ Surroundings) (bool, string) {
-	if f.At == nil {
+	if f.PendingStep == nil {
 		return false, "there is no next step"
 	}
-	return c.step.InLine(f.At), f.At.String()
+	return c.step.InLine(f.PendingStep), f.PendingStep.String()
 }
 
 // answersHeld asserts that a fault is holding back one of a broker's responses.

@@ -117,8 +117,8 @@ func (r *Runner) executeUntilPaused(ctx context.Context, command model.Command) 
 	lastStatus := ""
 	err := r.await(ctx, func(f *model.Frame) bool {
 		lastStatus = "it is " + f.Run.String()
-		if f.At != nil {
-			lastStatus += " at " + f.At.String()
+		if f.PendingStep != nil {
+			lastStatus += " at " + f.PendingStep.String()
 		}
 		return f.Run == model.Paused
 	})
@@ -219,7 +219,7 @@ func (d *idleDetector) observe(f *model.Frame) bool {
 
 // isIdle reports whether the controller has nothing to do and is not waiting for any healthy broker.
 func isIdle(f *model.Frame) bool {
-	if f.At != nil || f.QueueLen > 0 || f.Run == model.Waiting {
+	if f.PendingStep != nil || f.QueueLen > 0 || f.Run == model.Waiting {
 		return false
 	}
 

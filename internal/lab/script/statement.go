@@ -52,7 +52,7 @@ func parseWait(t *tokens) Statement {
 var grains = map[string]model.Grain{
 	"event":      model.EventGrain,
 	"batch":      model.BatchGrain,
-	"phase":      model.PhaseGrain,
+	"phase":      model.TransitionRunGrain,
 	"transition": model.TransitionGrain,
 	"note":       model.NoteGrain,
 	"io":         model.IOGrain,

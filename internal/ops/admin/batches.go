@@ -17,7 +17,7 @@ type batches struct {
 	list          [][]model.LeaderChange
 	via           string        // the route to the controller, or viaZooKeeper
 	pause         time.Duration // between two batches
-	release       model.Release
+	releases      model.ReleaseRange
 	simulated     []model.LeaderChange // the changes that the preflight simulates
 	findRemaining remainingFunc
 }
@@ -33,7 +33,7 @@ func (d *draft) planBatches(cluster leaders.Cluster, changes []model.LeaderChang
 		list:          leaders.Batches(changes, pace.BatchSize),
 		via:           via,
 		pause:         pace.Pause,
-		release:       cluster.Release,
+		releases:      cluster.Releases,
 		simulated:     d.changesToSimulate(changes),
 		findRemaining: remaining,
 	}

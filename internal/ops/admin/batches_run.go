@@ -213,7 +213,7 @@ func (r *batchRun) newStep() *draft {
 		step.What += fmt.Sprintf(" (batch %d of %d)", r.rollout.Progress().Batch+1, len(r.batches.list))
 	}
 
-	d := &draft{planner: r.planner, plan: step, cachedRelease: &r.batches.release}
+	d := &draft{planner: r.planner, plan: step, cachedReleases: &r.batches.releases}
 	d.err = catchUp(context.WithoutCancel(r.workCtx), r.admin.Conn)
 	d.checkController()
 	return d

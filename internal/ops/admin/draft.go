@@ -18,10 +18,10 @@ type draft struct {
 	err     error // the first read that failed
 
 	// Results of earlier reads. Each is zero until it has been read.
-	cachedBrokers []model.Broker // see brokers
-	cachedRelease *model.Release // the Kafka release, for survey
-	epochZnode    *model.Znode   // /controller_epoch, as read by checkController
-	lastSurvey    surveyResult
+	cachedBrokers  []model.Broker      // see brokers
+	cachedReleases *model.ReleaseRange // the Kafka release, for survey
+	epochZnode     *model.Znode        // /controller_epoch, as read by checkController
+	lastSurvey     surveyResult
 
 	reading *progress.Task // shows the progress of a survey's reads; may be nil
 	moves   moveSummary    // collected while a reassignment is planned

@@ -95,7 +95,7 @@ func (d *draft) brokers() []model.Broker {
 	var brokers []model.Broker
 	for _, name := range d.children(model.BrokerIDsPath) {
 		id, isValid := model.ParseID(name)
-		isKstate := controller.Outsider && id == controller.Broker
+		isKstate := controller.Brokerless && id == controller.Broker
 		if isValid && !isKstate {
 			paths = append(paths, model.BrokerIDPath(id))
 			brokers = append(brokers, model.Broker{ID: id})
@@ -169,11 +169,11 @@ func (d *draft) checkNotBeingDeleted(topic string) bool {
 	return d.err == nil
 }
 
-// release returns the range of Kafka releases that the brokers may run. Unless the brokers were
+// releases returns the range of Kafka releases that the brokers may run. Unless the brokers were
 // queried, it infers the range from the formats of some znodes.
-func (d *draft) release() model.Release {
+func (d *draft) releases() model.ReleaseRange {
 	if d.planner.queried != nil {
-		return d.planner.queried.Release()
+		return d.planner.queried.Releases()
 	}
 
 	paths := []string{model.ControllerPath, model.FeaturePath}
@@ -190,5 +190,5 @@ func (d *draft) release() model.Release {
 			dataByPath[z.Path] = z.Data
 		}
 	}
-	return state.Infer(maps.All(dataByPath)).With(d.planner.Settings.Broker).Release()
+	return state.Infer(maps.All(dataByPath)).With(d.planner.Settings.Broker).Releases()
 }

@@ -172,7 +172,7 @@ func (f *deletionFollower) Poll(s *state.Cluster, now time.Time) Progress {
 		p.Text = "requested; the controller has not started yet"
 	case status.State == observe.DeletionDone:
 		p.Result = Done
-	case status.State == observe.DeletionDropped:
+	case status.State == observe.DeletionRequestVanished:
 		p.State = string(observe.DeletionRefused)
 		p.Result = Refused
 	case status.State.Over():

@@ -44,7 +44,7 @@ func (m *Move) String() string {
 // deadTargets returns the brokers that are down, and without which a partition's reassignment can't finish.
 // Kafka: KafkaController.isReassignmentComplete.
 func deadTargets(v *model.View, a model.ReplicaAssignment) []int32 {
-	if !a.IsBeingReassigned() || v.Unlisted {
+	if !a.IsBeingReassigned() || v.BrokersUnknown {
 		return nil
 	}
 	if dead := slices.DeleteFunc(slices.Clone(a.Target()), v.IsLiveOrShuttingDown); len(dead) > 0 {

@@ -41,9 +41,9 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 		d.requireUnchanged(z)
 	}
 
-	release := d.release()
+	releases := d.releases()
 	sizeAdvice := splitTheChange + ", for example with --topic"
-	if !release.Lacks(model.IBP_2_4_IV0) {
+	if !releases.Lacks(model.IBP_2_4_IV0) {
 		sizeAdvice = "pass --bootstrap-server so that kstate asks the controller instead, or " + sizeAdvice
 	}
 	d.checkSize(sizeAdvice)
@@ -52,8 +52,8 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 	d.plan.Outcome = d.moves.tally.String()
 	d.warnOfShrinking()
 	d.warnOfOtherMoves(list)
-	if len(d.plan.reassignment.copies) > 0 && !release.Has(model.IBP_2_4_IV0) {
-		d.warn("Kafka before 2.4 cannot cancel a reassignment, and yours is %s", release)
+	if len(d.plan.reassignment.copies) > 0 && !releases.Has(model.IBP_2_4_IV0) {
+		d.warn("Kafka before 2.4 cannot cancel a reassignment, and yours is %s", releases)
 	}
 	d.plan.followMoves("the request and each partition until the controller has removed the old replicas", list)
 	return d.finish()
@@ -107,7 +107,7 @@ func (d *draft) planMoves(
 	requested map[model.TopicPartition][]int32,
 ) (unchanged int) {
 	// Since Kafka 2.4, a reorder completes even if a replica is down. An older controller waits for it.
-	reorderNeedsAllUp := !d.release().Has(model.IBP_2_4_IV0)
+	reorderNeedsAllUp := !d.releases().Has(model.IBP_2_4_IV0)
 	var mustBeLive [][]int32
 	seen := map[model.TopicPartition]bool{}
 	for _, move := range list {

@@ -185,7 +185,7 @@ func (d *draft) isMovingBefore24(tp model.TopicPartition, assignment *model.Topi
 		return false // Kafka 2.4 or later has written the topic's znode
 	}
 
-	cluster := state.NewCluster(state.Config{Inferred: state.Inferred{Release: d.release()}})
+	cluster := state.NewCluster(state.Config{Inferred: state.Inferred{Releases: d.releases()}})
 	for _, z := range d.getAll(model.TopicPath(tp.Topic), model.TopicPartitionStatePath(tp), model.ReassignPartitionsPath) {
 		cluster.Apply(z)
 	}

@@ -38,8 +38,8 @@ func (p *Planner) repairByTool(goal placement.Goal, via string) (*Plan, error) {
 // ToolAsksBrokers reports whether kafka-reassign-partitions should be run with --bootstrap-server.
 // The tool can work without ZooKeeper as of Kafka 2.6, and requires --bootstrap-server as of 3.0.
 func (r *Repair) ToolAsksBrokers() bool {
-	release := r.Cluster.Release()
-	return release.Has(model.IBP_2_6_IV0) || !release.Lacks(model.IBP_3_0_IV0)
+	releases := r.Cluster.Releases()
+	return releases.Has(model.IBP_2_6_IV0) || !releases.Lacks(model.IBP_3_0_IV0)
 }
 
 // ToolCanThrottle reports whether the --throttle flag of kafka-reassign-partitions will work. With

@@ -53,36 +53,36 @@ func (d *draft) checkRequestSupported(via, purpose, alternative string) bool {
 		return true
 	}
 
-	release := d.controllerRelease()
-	if release.Lacks(model.IBP_2_4_IV0) {
+	releases := d.controllerReleases()
+	if releases.Lacks(model.IBP_2_4_IV0) {
 		d.refuse("the controller supports the request", "Kafka before 2.4 has no request %s, and the controller runs %s: %s",
-			purpose, release, alternative)
+			purpose, releases, alternative)
 		return false
 	}
-	if !release.Has(model.IBP_2_4_IV0) {
+	if !releases.Has(model.IBP_2_4_IV0) {
 		d.warn("the request %s needs Kafka 2.4, and the controller's release is unknown (%s). If it is older, %s",
-			purpose, release, alternative)
+			purpose, releases, alternative)
 	}
 	return true
 }
 
-// controllerRelease returns the range of releases that the controller may run. It can be narrower
+// controllerReleases returns the range of releases that the controller may run. It can be narrower
 // than that of the whole cluster, for example in the middle of an upgrade.
-func (d *draft) controllerRelease() model.Release {
+func (d *draft) controllerReleases() model.ReleaseRange {
 	z := d.get(model.ControllerPath)
 	controller, err := model.DecodeControllerRegistration(z.Path, z.Data)
 	if err != nil || z.Missing {
-		return d.release()
+		return d.releases()
 	}
 
 	// Another kstate accepts every request, whatever the brokers run.
-	if controller.Outsider {
-		return model.Release{}.Since(model.LatestIBP)
+	if controller.Brokerless {
+		return model.ReleaseRange{}.Since(model.LatestIBP)
 	}
 	if b := d.planner.brokerResponses().Brokers[controller.Broker]; b != nil && b.Newest != model.NoIBP {
-		return model.Release{Oldest: b.Oldest, Newest: b.Newest}
+		return model.ReleaseRange{Oldest: b.Oldest, Newest: b.Newest}
 	}
-	return d.release()
+	return d.releases()
 }
 
 // SameCluster refuses p unless the brokers and ZooKeeper belong to the same cluster. The id argument

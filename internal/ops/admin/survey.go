@@ -27,14 +27,14 @@ type surveyResult struct {
 //
 // The znodes also remain available in d.lastSurvey.
 func (d *draft) survey(topics []string, wanted func(model.TopicPartition) bool) leaders.Cluster {
-	if d.cachedRelease == nil {
-		d.cachedRelease = new(d.release())
+	if d.cachedReleases == nil {
+		d.cachedReleases = new(d.releases())
 	}
 	if topics == nil {
 		topics = d.children(model.TopicsPath)
 	}
 
-	cluster := state.NewCluster(state.Config{Inferred: state.Inferred{Release: *d.cachedRelease}})
+	cluster := state.NewCluster(state.Config{Inferred: state.Inferred{Releases: *d.cachedReleases}})
 	d.readBrokersAndRequests(cluster)
 	topicZnodes := d.readTopics(cluster, topics)
 	d.readPartitionStates(cluster, wanted)
@@ -43,7 +43,7 @@ func (d *draft) survey(topics []string, wanted func(model.TopicPartition) bool) 
 	d.lastSurvey = surveyResult{cluster: cluster, topicZnodes: topicZnodes}
 	return leaders.Cluster{
 		View:      cluster.View(),
-		Release:   cluster.Release(),
+		Releases:  cluster.Releases(),
 		Asked:     d.planner.queried,
 		Confirmed: d.planner.confirmed,
 	}

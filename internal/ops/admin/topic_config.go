@@ -20,8 +20,8 @@ func (d *draft) checkConfig(config map[string]string) {
 
 	const what = "the settings are valid"
 	brokerSettings := d.planner.Settings.Broker
-	release := d.release()
-	problems := engine.TopicConfigProblems(config, brokerSettings.Traits(release))
+	releases := d.releases()
+	problems := engine.TopicConfigProblems(config, brokerSettings.Traits(releases))
 	for _, problem := range problems {
 		if problem.Invalid == engine.Certainly {
 			quotesHint := security.QuotesHint(problem.Setting, config[problem.Setting])
@@ -31,7 +31,7 @@ func (d *draft) checkConfig(config map[string]string) {
 		if problem.StopsBrokers == engine.Perhaps {
 			const reason = "%s, and older brokers would fail to restart. Yours run Kafka %s; " +
 				"confirm that they are new enough with --properties or --override inter.broker.protocol.version=..."
-			d.refuse(what, reason, problem.Text, release)
+			d.refuse(what, reason, problem.Text, releases)
 			return
 		}
 	}
@@ -47,7 +47,7 @@ func (d *draft) checkConfig(config map[string]string) {
 		advice = "check which release it is"
 	}
 	for _, problem := range problems {
-		d.warn("%s. Yours run Kafka %s: %s", problem.Text, release, advice)
+		d.warn("%s. Yours run Kafka %s: %s", problem.Text, releases, advice)
 	}
 }
 

@@ -75,7 +75,7 @@ func (d *draft) checkDeletionEnabled() {
 		d.check(what, enabled, "%s is %v in %s", config.DeleteTopicEnable, enabled, given.Source)
 		return
 	}
-	if settings.Complete() && d.release().Has(model.IBP_1_0_IV0) {
+	if settings.Complete() && d.releases().Has(model.IBP_1_0_IV0) {
 		d.pass(what, "%s is not set and has defaulted to true since Kafka 1.0", config.DeleteTopicEnable)
 		return
 	}

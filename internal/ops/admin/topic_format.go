@@ -41,7 +41,7 @@ func (d *draft) clusterTopicFormat() topicFormat {
 
 	if protocol := settings.Protocol(); protocol != model.NoIBP {
 		given, _ := settings.Lookup(config.Protocol)
-		format := topicFormat{version: topicVersion(model.Release{}.Since(protocol)), hasID: protocol.TopicIDs()}
+		format := topicFormat{version: topicVersion(model.ReleaseRange{}.Since(protocol)), hasID: protocol.TopicIDs()}
 		d.addNote("topic id: %s, based on inter-broker protocol %s from %s", model.YesNo(format.hasID), protocol, given.Source)
 		return format
 	}
@@ -54,7 +54,7 @@ func (d *draft) clusterTopicFormat() topicFormat {
 
 	z := d.get(model.FeaturePath)
 	features, err := model.DecodeFeatures(z.Path, z.Data)
-	format := topicFormat{version: topicVersion(d.release()), hasID: !z.Missing && err == nil && features.Version >= 2}
+	format := topicFormat{version: topicVersion(d.releases()), hasID: !z.Missing && err == nil && features.Version >= 2}
 	if format.hasID {
 		d.addNote(noteIDByFeature, model.FeaturePath)
 	} else {
@@ -92,7 +92,7 @@ func (d *draft) sampleTopicPaths() (paths []string) {
 
 // topicVersion returns the newest znode version that all releases in r write. A newer one would do
 // the brokers no harm, but would later be taken for a sign of a newer release.
-func topicVersion(r model.Release) int32 {
+func topicVersion(r model.ReleaseRange) int32 {
 	switch {
 	case r.Has(model.IBP_2_8_IV0):
 		return 3

@@ -97,7 +97,7 @@ func (s *sentWrite) tryVerdict(ctx context.Context) (v verdict, isFinal bool) {
 	session := s.conn.State().SessionID
 
 	// The draft serves only for reading. An empty release spares its surveys from inferring one.
-	d := &draft{planner: &Planner{Source: s.conn}, plan: s.plan, cachedRelease: &model.Release{}}
+	d := &draft{planner: &Planner{Source: s.conn}, plan: s.plan, cachedReleases: &model.ReleaseRange{}}
 	d.err = catchUp(ctx, s.conn) // the new connection may be to a server that lags
 	v = s.readVerdict(d)
 
@@ -162,7 +162,7 @@ func (s *sentWrite) isUntouched(d *draft, w *model.PlannedWrite, current model.Z
 // outage may have ended that kstate's session, which would have removed the znode too.
 func (s *sentWrite) mayHaveExpired(w *model.PlannedWrite) bool {
 	owner, _ := model.DecodeControllerRegistration(w.Op.Path, w.Before.Data)
-	return owner.Outsider && !s.hasSameSession()
+	return owner.Brokerless && !s.hasSameSession()
 }
 
 // showsWrite reports whether a znode that has been touched is as the write left it, or as the

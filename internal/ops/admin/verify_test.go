@@ -228,7 +228,7 @@ func TestVerdictWaitsForWriteThatMayStillArrive(t *testing.T) {
 // That would also have removed /controller.
 func TestVerdictIsUnclearIfKstateControllerMayHaveExpired(t *testing.T) {
 	const kstateID, electedAt = 1000, 1
-	kstateAsController := string(model.EncodeOutsider(kstateID, electedAt))
+	kstateAsController := string(model.EncodeBrokerless(kstateID, electedAt))
 	zk := startServer(t, testCluster(znodes{model.ControllerPath: kstateAsController}))
 	write := unansweredWriteOfOtherSession(zk, zk.mustPlan(planControllerMove))
 	write.session.Timeout = 0 // that session has expired

@@ -51,10 +51,10 @@ func (w *Watcher) Follow(f Follower, stop <-chan struct{}, report func(Progress)
 				return last, w.mirror.Err()
 			}
 			for i := range changes {
-				if change := &changes[i]; change.Mark == zkwatch.NoMark {
+				if change := &changes[i]; change.SyncStatus == zkwatch.NoSyncStatus {
 					w.cluster.Apply(change.Znode())
 				} else {
-					synced = change.Mark == zkwatch.Synced
+					synced = change.SyncStatus == zkwatch.Synced
 				}
 			}
 		case <-ticker.C:

@@ -205,7 +205,7 @@ func decodeProblem(err error) string {
 // isHidden reports whether kstate can't know what a znode contains or whether it exists.
 func (c *checker) isHidden(path string) bool {
 	if t, ok := c.cluster.ZnodeError(path); ok {
-		return t.Refused
+		return t.ReadFailed
 	}
 	return c.cluster.Lookup(path).Err != ""
 }

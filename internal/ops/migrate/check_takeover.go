@@ -64,7 +64,7 @@ func (c *checker) hasTopicsToKeep() bool {
 // because audit reports only the worst fault in these two znodes and a migration needs all of them.
 func (c *checker) checkControllerZnodes() {
 	kraftOwnsController := false
-	if bad, ok := c.undecodable(model.ControllerPath); ok {
+	if bad, ok := c.unparsable(model.ControllerPath); ok {
 		c.add("controller-znode-unreadable", bad.Path).because(bad.Short())
 	} else if owner, ok := c.cluster.KRaftController(); ok {
 		why := fmt.Sprintf("id %d, epoch %d", owner.Broker, owner.KRaftEpoch)
@@ -76,7 +76,7 @@ func (c *checker) checkControllerZnodes() {
 	if c.isHidden(model.ControllerEpochPath) {
 		return
 	}
-	_, unparsable := c.undecodable(model.ControllerEpochPath)
+	_, unparsable := c.unparsable(model.ControllerEpochPath)
 	switch {
 	case unparsable || c.audit.EpochMissing():
 		c.add("controller-epoch-missing", model.ControllerEpochPath)
@@ -86,10 +86,10 @@ func (c *checker) checkControllerZnodes() {
 	}
 }
 
-// undecodable returns the error for a znode that could be read but not decoded, if path is one.
-func (c *checker) undecodable(path string) (state.ZnodeError, bool) {
+// unparsable returns the error for a znode that could be read but not decoded, if path is one.
+func (c *checker) unparsable(path string) (state.ZnodeError, bool) {
 	bad, ok := c.cluster.ZnodeError(path)
-	return bad, ok && !bad.Refused
+	return bad, ok && !bad.ReadFailed
 }
 
 // maxStaticID is the highest ID that a broker can have in its server.properties, unless

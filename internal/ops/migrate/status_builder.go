@@ -168,7 +168,7 @@ func (b *statusBuilder) addUnreadableZnode(z *model.Znode, decodeErr error) {
 // the controller epochs of all partitions.
 func (b *statusBuilder) findDeniedTopicZnode() {
 	for _, e := range b.Cluster.ZnodeErrors() {
-		if e.Refused && strings.HasPrefix(e.Path, model.TopicsPath+"/") {
+		if e.ReadFailed && strings.HasPrefix(e.Path, model.TopicsPath+"/") {
 			b.deniedPath = e.Path
 			b.addUnknown("the controller epochs of all partitions: permission denied on %s", e.Path)
 			return

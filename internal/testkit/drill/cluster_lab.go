@@ -149,7 +149,7 @@ func (c *labCluster) holdController(steps int, request func()) (release func()) 
 	request()
 	frame := c.lab.AwaitPendingStep()
 	for range steps {
-		if frame.At == nil { // the controller has no next step
+		if frame.PendingStep == nil { // the controller has no next step
 			break
 		}
 		frame = c.lab.Step(model.IOGrain)

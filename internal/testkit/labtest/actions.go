@@ -12,7 +12,9 @@ import (
 // that return a frame return one that shows the state.
 
 // Idle reports whether the controller has nothing to do.
-func Idle(f *model.Frame) bool { return f.At == nil && f.QueueLen == 0 && f.Run != model.Waiting }
+func Idle(f *model.Frame) bool {
+	return f.PendingStep == nil && f.QueueLen == 0 && f.Run != model.Waiting
+}
 
 // AwaitSettled waits until the controller has handled everything that happened before the call, is active
 // and idle, and has a response to each of its requests.
@@ -88,7 +90,7 @@ func (l *Lab) Step(grain model.Grain) model.Frame {
 // AwaitPendingStep waits until the controller is paused before a step.
 func (l *Lab) AwaitPendingStep() model.Frame {
 	l.T.Helper()
-	return l.Await("a step is pending", func(f *model.Frame) bool { return f.Run == model.Paused && f.At != nil })
+	return l.Await("a step is pending", func(f *model.Frame) bool { return f.Run == model.Paused && f.PendingStep != nil })
 }
 
 // Pause pauses the controller.

@@ -67,25 +67,25 @@ func (c *controller) startCall(call *model.Call) {
 // takeAsideStep takes a step of the first aside that isn't waiting for ZooKeeper. It reports whether
 // there was one.
 func (c *controller) takeAsideStep() bool {
-	for _, aside := range c.eng.Asides() {
-		if waiting := c.asideCalls[aside.ID] == aside.Step; waiting {
+	for _, adminStep := range c.eng.AdminSteps() {
+		if waiting := c.asideCalls[adminStep.ID] == adminStep.Step; waiting {
 			continue
 		}
-		c.s.tracef("%s #%d: %s", c, aside.ID, aside.Step)
+		c.s.tracef("%s #%d: %s", c, adminStep.ID, adminStep.Step)
 
-		call, ok := aside.Step.(*model.Call)
+		call, ok := adminStep.Step.(*model.Call)
 		if !ok {
-			result := c.performAndRecord(aside.Step, noEvent, aside.ID)
-			c.eng.SettleAside(aside.ID, result)
+			result := c.performAndRecord(adminStep.Step, noEvent, adminStep.ID)
+			c.eng.SettleAdminStep(adminStep.ID, result)
 			return true
 		}
 
-		c.asideCalls[aside.ID] = call
-		entry := c.journal.Step(c.s.unixMillis(), noEvent, aside.ID, call)
+		c.asideCalls[adminStep.ID] = call
+		entry := c.journal.Step(c.s.unixMillis(), noEvent, adminStep.ID, call)
 		c.zk.submit(call, func(_ *zkCall, result model.Result) {
-			delete(c.asideCalls, aside.ID)
+			delete(c.asideCalls, adminStep.ID)
 			c.journal.Settled(entry, call, result)
-			c.eng.SettleAside(aside.ID, result)
+			c.eng.SettleAdminStep(adminStep.ID, result)
 		})
 		return true
 	}

@@ -126,7 +126,7 @@ func passTimeWhenIdle(ctx context.Context, session *debugger.Session, held *Held
 		case <-ctx.Done():
 			return
 		case frame := <-session.Frames():
-			if frame.At == nil && frame.QueueLen == 0 {
+			if frame.PendingStep == nil && frame.QueueLen == 0 {
 				held.Pass()
 			}
 		}

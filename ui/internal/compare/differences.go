@@ -56,7 +56,7 @@ type Differences struct {
 
 // Frames compares the latest frame of the original cluster with the latest frame of its copy.
 func Frames(original, copied *model.Frame) *Differences {
-	onlyObserves := original.Mode.Beside()
+	onlyObserves := original.Mode.Observes()
 	standsByForAnother := original.OnStandby() && original.Controller.ID >= 0
 	d := &Differences{
 		frames:               [2]*model.Frame{original, copied},
@@ -114,15 +114,15 @@ func (d *Differences) loadSide(s side, name string) {
 
 // isMidEvent reports whether kstate's own controller has started an event and has more to do for it.
 func isMidEvent(f *model.Frame) bool {
-	_, isAboutToEnd := f.At.(*model.End)
-	return f.Event != nil && !isAboutToEnd && !f.Mode.Beside()
+	_, isAboutToEnd := f.PendingStep.(*model.End)
+	return f.Event != nil && !isAboutToEnd && !f.Mode.Observes()
 }
 
 // hasLoadedController reports whether kstate is the active controller in f and has finished taking
 // over. Only then is f.View a controller's complete in-memory state.
 func hasLoadedController(f *model.Frame) bool {
 	isTakingOver := isMidEvent(f) && f.Event.Event.State() == model.StateControllerChange
-	return !f.Mode.Beside() && f.Controller.Self && !isTakingOver
+	return !f.Mode.Observes() && f.Controller.Self && !isTakingOver
 }
 
 // add describes the named item on both sides, and records a difference if the two texts differ.

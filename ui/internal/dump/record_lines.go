@@ -75,9 +75,9 @@ func batchLines(batch *model.OpenBatch) []line {
 	return lines
 }
 
-// WithOrigin adds a step's Kafka call stack to its formatted lines. The innermost method goes below
+// WithCallStack adds a step's Kafka call stack to its formatted lines. The innermost method goes below
 // the title, and its callers go at the end.
-func WithOrigin(lines []line, origin *model.Origin) []line {
+func WithCallStack(lines []line, origin *model.CallStack) []line {
 	if origin == nil || len(*origin) == 0 {
 		return lines
 	}

@@ -24,7 +24,7 @@ func (in *Inspector) isUpdating() bool {
 	if !in.hasInspection() {
 		return true
 	}
-	return in.frame.Run == model.Paused && in.inspection.Record != in.frame.Moment()
+	return in.frame.Run == model.Paused && in.inspection.Record != in.frame.NextRecord()
 }
 
 // DrawChanges draws the pane that summarizes recent changes, with one entry per kind of change. If

@@ -113,7 +113,7 @@ func (in *Inspector) memoryLines(id statetree.ID, w int) []line {
 		addText(warn, "Just removed from "+id.Parent().Name()+".")
 	case !in.tree.Has(id):
 		addText(warn, "Not in "+id.Parent().Name()+".")
-	case id == statetree.Controller && in.frame.Mode.Beside():
+	case id == statetree.Controller && in.frame.Mode.Observes():
 		addText(faint, "kstate cannot read the real controller's memory. Inferred values are marked with ~.")
 	}
 

@@ -47,7 +47,7 @@ func detailsTitle(f *model.Frame, tree *statetree.Tree, id statetree.ID, paneWid
 
 // isInferred reports whether a row's values are deduced rather than read. That is the case for the
 // in-memory state of a controller that kstate only observes.
-func isInferred(f *model.Frame, id statetree.ID) bool { return f.Mode.Beside() && !id.IsZnode() }
+func isInferred(f *model.Frame, id statetree.ID) bool { return f.Mode.Observes() && !id.IsZnode() }
 
 // inferredNote returns the note for the title bar of an inferred row, or "" for any other row.
 func inferredNote(f *model.Frame, id statetree.ID) string {
@@ -67,7 +67,7 @@ func DrawSubject(a area, f *model.Frame, subject model.Subject) {
 
 	// The list above may be more up to date than a paused controller, so name the source.
 	info := inferredNote(f, id)
-	if f.Run == model.Paused && !f.Mode.Beside() {
+	if f.Run == model.Paused && !f.Mode.Observes() {
 		info = "controller's memory"
 	}
 	a = a.Pane(detailsTitle(f, tree, id, a.W), false, info)

@@ -46,7 +46,7 @@ func (n *Narrator) Consequence() string {
 
 // seesAllEffects reports whether a step's writes and requests are all known. They aren't if kstate only observes
 // another controller, in which case no sentence may claim that nothing is written or sent.
-func (n *Narrator) seesAllEffects() bool { return !n.Frame.Mode.Beside() }
+func (n *Narrator) seesAllEffects() bool { return !n.Frame.Mode.Observes() }
 
 // requestsOnlyConsequence describes a step that sends requests but has no writes.
 func (n *Narrator) requestsOnlyConsequence(step *ShownStep) string {

@@ -10,26 +10,26 @@ import (
 
 // This file describes the debugger's last step. Depending on the step size, that is one record (IOGrain), one
 // transition (TransitionGrain), one controller event (EventGrain) or, by default, one phase: a batch of transitions
-// with its writes and requests. A story.Story lists the phases of one topic or of the whole cluster.
+// with its writes and requests. A story.PhaseLog lists the phases of one topic or of the whole cluster.
 
 // LastPhase returns the part of story s that the most recent step executed. The result depends on
 // the current step size. The dashboard describes this phase in its "Last" row and highlights it in
 // the state diagrams. It is the zero Phase if there is nothing to describe.
-func (n *Narrator) LastPhase(s *story.Story) story.Phase {
+func (n *Narrator) LastPhase(phases *story.PhaseLog) story.Phase {
 	f := n.Frame
 	if n.SummarizesRequest {
-		if mainEvent, ok := n.Following.MainEvent(f, n.Request); ok {
+		if mainEvent, ok := n.Index.MainEvent(f, n.Job); ok {
 			return mainEvent
 		}
 	}
 
 	// If the operator has just stepped through a phase about another topic, describe that one instead.
-	last, _ := s.Around(f)
-	cluster := &n.Following.Cluster
+	last, _ := phases.Around(f)
+	cluster := &n.Index.Cluster
 	lastInCluster, _ := cluster.Around(f)
-	otherTopicIsNewer := s.Topic != "" && lastInCluster.First > last.Last && lastInCluster.First >= s.From
+	otherTopicIsNewer := phases.Topic != "" && lastInCluster.First > last.Last && lastInCluster.First >= phases.From
 	if otherTopicIsNewer && n.isSteppingLive() {
-		s = cluster
+		phases = cluster
 		last = lastInCluster
 		last.OfOtherTopic = true
 	}
@@ -40,28 +40,28 @@ func (n *Narrator) LastPhase(s *story.Story) story.Phase {
 	}
 
 	// Don't present the work of an observed controller's predecessor as its last step.
-	if n.isObservingLive() && s.IsOfEarlierTerm(&last) {
+	if n.isObservingLive() && phases.IsOfEarlierTerm(&last) {
 		return story.Phase{}
 	}
-	return n.fitToStepSize(s, &last)
+	return n.fitToStepSize(phases, &last)
 }
 
 // fitToStepSize narrows or widens last, the latest phase of story s, to the last step of the current size.
-func (n *Narrator) fitToStepSize(s *story.Story, last *story.Phase) story.Phase {
+func (n *Narrator) fitToStepSize(phases *story.PhaseLog, last *story.Phase) story.Phase {
 	switch n.StepSize {
 	case model.IOGrain:
-		return s.Single(lastRecord(n.Frame))
+		return phases.Single(lastRecord(n.Frame))
 	case model.EventGrain:
-		return n.transitionsOfLastEvent(s, last)
+		return n.transitionsOfLastEvent(phases, last)
 	}
 
-	if s.Topic == "" && n.isStale(last) {
+	if phases.Topic == "" && n.isStale(last) {
 		return story.Phase{}
 	}
 
 	if n.StepSize == model.TransitionGrain {
-		if record := s.LastMember(n.Frame, last); record != nil {
-			single := s.Single(record)
+		if record := phases.LastMember(n.Frame, last); record != nil {
+			single := phases.Single(record)
 			single.OfOtherTopic = last.OfOtherTopic
 			return single
 		}
@@ -73,19 +73,19 @@ func (n *Narrator) fitToStepSize(s *story.Story, last *story.Phase) story.Phase 
 func (n *Narrator) isSteppingLive() bool { return n.Frame.Past == nil && n.Pace.Held }
 
 // isObservingLive reports whether the frame shows the present state of a controller that kstate only observes.
-func (n *Narrator) isObservingLive() bool { return n.Frame.Past == nil && n.Frame.Mode.Beside() }
+func (n *Narrator) isObservingLive() bool { return n.Frame.Past == nil && n.Frame.Mode.Observes() }
 
 // isStale reports whether the controller has moved on to other work since last, the cluster's latest phase, so that
 // it would be misleading to present that phase as the last step.
 func (n *Narrator) isStale(last *story.Phase) bool {
 	// If the latest pause was at the start of the phase or within it, the last key press executed the phase.
-	cluster := &n.Following.Cluster
+	cluster := &n.Index.Cluster
 	pausedAfter := cluster.WasPaused(last.Last + 1)
 	if cluster.WasPaused(last.First) && !pausedAfter {
 		return false
 	}
 
-	if endedBeforeRequest(last, n.Request) {
+	if endedBeforeRequest(last, n.Job) {
 		return true
 	}
 
@@ -95,13 +95,13 @@ func (n *Narrator) isStale(last *story.Phase) bool {
 
 // endedBeforeRequest reports whether phase was over before request arrived. It returns false if request is nil or
 // of no particular kind.
-func endedBeforeRequest(phase *story.Phase, request *story.Request) bool {
-	if request == nil || request.Kind == story.OtherWork {
+func endedBeforeRequest(phase *story.Phase, job *story.Job) bool {
+	if job == nil || job.Kind == story.OtherWork {
 		return false
 	}
 
-	endedAfterQueueing := request.QueuedAt != 0 && phase.At > request.QueuedAt
-	return phase.Last < request.First && !endedAfterQueueing
+	endedAfterQueueing := job.QueuedAt != 0 && phase.At > job.QueuedAt
+	return phase.Last < job.First && !endedAfterQueueing
 }
 
 // isInLaterEvent reports whether the controller is in the middle of an event that began after phase. It returns
@@ -117,13 +117,13 @@ func isInLaterEvent(f *model.Frame, phase *story.Phase) bool {
 
 // transitionsOfLastEvent merges the transitions that the last event has made in story s, up to and including those
 // of the phase last. Only the Moves of the result are set.
-func (n *Narrator) transitionsOfLastEvent(s *story.Story, last *story.Phase) story.Phase {
+func (n *Narrator) transitionsOfLastEvent(phases *story.PhaseLog, last *story.Phase) story.Phase {
 	history := n.Frame.History
 	event, _ := lastEvent(n.Frame)
 	eventStart := story.Phase{First: lastEpisode(n.Frame, event).First}
 
 	var merged story.Phase
-	for _, phase := range s.Between(&eventStart, last) {
+	for _, phase := range phases.Between(&eventStart, last) {
 		if phase.First >= history.First && history.Record(phase.First).EventSeq == event.Seq {
 			merged.Include(&phase.Moves)
 		}
@@ -133,7 +133,7 @@ func (n *Narrator) transitionsOfLastEvent(s *story.Story, last *story.Phase) sto
 
 // FailedReplicas returns the replicas and partitions whose transition has failed in the last step.
 func (n *Narrator) FailedReplicas() []model.Replica {
-	last := n.LastPhase(n.Following.Story())
+	last := n.LastPhase(n.Index.PhaseLog())
 
 	// Kafka records a failed transition only after the write that caused it. If the last step was that write,
 	// the failures are part of the next step.
@@ -157,7 +157,7 @@ func (n *Narrator) LastSentence() span {
 		return lastEventSentence(n.Frame)
 	}
 
-	if last := n.LastPhase(n.Following.Story()); last.Exists() {
+	if last := n.LastPhase(n.Index.PhaseLog()); last.Exists() {
 		return styledPhaseSentence(&last, PastTense)
 	}
 	return n.lastSentenceWithoutPhase()
@@ -168,15 +168,15 @@ func (n *Narrator) lastSentenceWithoutPhase() span {
 	f := n.Frame
 
 	// An election chooses its leaders before its phase begins with the write.
-	if election := n.Following.Election(f); election != nil && election.Stage(f) == story.Chosen {
+	if election := n.Index.Election(f); election != nil && election.Stage(f) == story.Chosen {
 		text := "Read the state of " + PartitionsText(election, election.Count()) + " and looked for a leader"
 		return span{plain, words.MarkInferred(text, election.Inferred)}
 	}
 
 	// An observer can't follow the steps of a change of leaders, such as a drain, so name the change as a whole.
-	changesLeaders := n.Request != nil && n.Request.IsLeaderChange
+	changesLeaders := n.Job != nil && n.Job.IsLeaderChange
 	if changesLeaders && n.isObservingLive() {
-		episode := EpisodeAt(f, n.Request.First, nil)
+		episode := EpisodeAt(f, n.Job.First, nil)
 		return span{plain, words.Capitalized(EpisodeTitle(episode))}
 	}
 
@@ -185,7 +185,7 @@ func (n *Narrator) lastSentenceWithoutPhase() span {
 	}
 
 	// An event that is over counts as a step only if the operator has paused at some point.
-	if n.Following.Cluster.WasPaused(0) {
+	if n.Index.Cluster.WasPaused(0) {
 		return lastEventSentence(f)
 	}
 	return span{}
@@ -202,7 +202,7 @@ func lastEventSentence(f *model.Frame) span {
 	switch {
 	case !running:
 		return span{plain, "Finished event: " + title}
-	case EndsEvent(f.At):
+	case EndsEvent(f.PendingStep):
 		return span{plain, "Handled event: " + title}
 	default:
 		return span{plain, "Handling event: " + title}
@@ -212,15 +212,15 @@ func lastEventSentence(f *model.Frame) span {
 // lastEvent returns the event that the controller is handling in frame f, or else the one that has just ended. It
 // returns the zero value if there is neither.
 func lastEvent(f *model.Frame) (event model.QueuedEvent, running bool) {
-	_, isAboutToBegin := f.At.(*model.Begin)
+	_, isAboutToBegin := f.PendingStep.(*model.Begin)
 	if f.Event != nil && !isAboutToBegin {
 		return *f.Event, true
 	}
 
 	// Inputs may have been recorded since the event ended, so search a little way back.
 	const maxRecordsSearched = 64
-	oldest := max(f.History.First, f.Moment()-maxRecordsSearched)
-	for i := f.Moment() - 1; i >= oldest; i-- {
+	oldest := max(f.History.First, f.NextRecord()-maxRecordsSearched)
+	for i := f.NextRecord() - 1; i >= oldest; i-- {
 		if end, ok := f.History.Record(i).Step.(*model.End); ok {
 			return end.Event, false
 		}
@@ -230,14 +230,14 @@ func lastEvent(f *model.Frame) (event model.QueuedEvent, running bool) {
 
 // lastEpisode returns the history's summary of event, which is the result of lastEvent. See EpisodeAt.
 func lastEpisode(f *model.Frame, event model.QueuedEvent) *model.Episode {
-	return EpisodeAt(f, f.Moment()-1, event.Event)
+	return EpisodeAt(f, f.NextRecord()-1, event.Event)
 }
 
 // lastRecord returns the last record before frame f that counts as a step, or an empty record if there is none.
 // Inputs count only if kstate is observing another controller.
 func lastRecord(f *model.Frame) *model.Record {
-	for i := f.Moment() - 1; i >= f.History.First; i-- {
-		if record := f.History.Record(i); record.Step != nil || f.Mode.Beside() {
+	for i := f.NextRecord() - 1; i >= f.History.First; i-- {
+		if record := f.History.Record(i); record.Step != nil || f.Mode.Observes() {
 			return record
 		}
 	}

@@ -11,7 +11,7 @@ import (
 
 // This file warns the operator before a step that loses data. The best evidence is the forecast, a simulation of
 // everything that the step key will execute. But the forecast may be late or fail, and a warning must not wait for
-// it. So these functions also examine the pending step (model.Frame.At), which is the controller's very next action.
+// it. So these functions also examine the pending step (model.Frame.PendingStep), which is the controller's very next action.
 // A forecast can add a warning, but can't take one away.
 
 // NoWayBackBadge is the badge for a step after which records are gone.
@@ -48,7 +48,7 @@ func (n *Narrator) LossWarning() string {
 		return uncleanElectionWarning(n.Frame, phase.Election, step.notifiedBrokersText())
 	}
 
-	runsWholeUncleanElection := n.StepSize == model.EventGrain && beginsUncleanElection(n.Frame.At)
+	runsWholeUncleanElection := n.StepSize == model.EventGrain && beginsUncleanElection(n.Frame.PendingStep)
 	if step.ElectsUncleanly || runsWholeUncleanElection {
 		return "Records missing from the new leaders will be lost"
 	}
@@ -86,7 +86,7 @@ func (n *Narrator) pendingStepDeletesLogs() bool {
 	switch {
 	case f.ErasesLogs:
 		return true
-	case f.At == nil || EndsEvent(f.At):
+	case f.PendingStep == nil || EndsEvent(f.PendingStep):
 		return false
 	case sendsLogDeletion(f) || startsLogDeletion(f) || hasUnsentLogDeletions(f):
 		return true
@@ -97,7 +97,7 @@ func (n *Narrator) pendingStepDeletesLogs() bool {
 // sendsLogDeletion reports whether the pending step sends a StopReplica request that deletes a log of a topic in
 // the deletion queue. Other topics don't count, because a reassignment deletes its old replicas in the same way.
 func sendsLogDeletion(f *model.Frame) bool {
-	send, ok := f.At.(*model.Send)
+	send, ok := f.PendingStep.(*model.Send)
 	if !ok {
 		return false
 	}
@@ -114,7 +114,7 @@ func sendsLogDeletion(f *model.Frame) bool {
 
 // startsLogDeletion reports whether the pending step starts deleting a replica of a topic in the deletion queue.
 func startsLogDeletion(f *model.Frame) bool {
-	move, ok := f.At.(*model.MoveReplica)
+	move, ok := f.PendingStep.(*model.MoveReplica)
 	return ok && move.To == model.ReplicaDeletionStarted && f.Cluster().IsQueued(move.Topic)
 }
 
@@ -127,7 +127,7 @@ func hasUnsentLogDeletions(f *model.Frame) bool {
 	}
 
 	// If the pending step can't be part of the batch with that transition, the batch has already been sent.
-	batchIsOpen := f.Open != nil && fitsDeletionBatch(f.At)
+	batchIsOpen := f.Open != nil && fitsDeletionBatch(f.PendingStep)
 	return batchIsOpen && f.Cluster().IsQueued(lastMove.Subject.Topic)
 }
 
@@ -148,7 +148,7 @@ func fitsDeletionBatch(step model.Step) bool {
 // newly requested topic deletion.
 func eventDeletesTopic(f *model.Frame) bool {
 	event := f.Event
-	if begin, ok := f.At.(*model.Begin); ok {
+	if begin, ok := f.PendingStep.(*model.Begin); ok {
 		event = &begin.Event
 	}
 	if event == nil || facts.DeletionOff(f) {

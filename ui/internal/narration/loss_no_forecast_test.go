@@ -244,12 +244,12 @@ func TestLossWarningForWholeDeletionEvent(t *testing.T) {
 			name: "in its middle",
 			change: func(n *Narrator) {
 				n.Frame.Event = &model.QueuedEvent{Event: &model.TopicDeletion{}}
-				n.Frame.At = logLine
+				n.Frame.PendingStep = logLine
 			},
 			want: deletionWarning,
 		},
-		{"no event", func(n *Narrator) { n.Frame.At = logLine }, noWarning},
-		{"another event", func(n *Narrator) { n.Frame.At = beginBrokerChange }, noWarning},
+		{"no event", func(n *Narrator) { n.Frame.PendingStep = logLine }, noWarning},
+		{"another event", func(n *Narrator) { n.Frame.PendingStep = beginBrokerChange }, noWarning},
 		{"a smaller step", func(n *Narrator) { n.StepSize = onePhase }, noWarning},
 		{"no request is left", func(n *Narrator) { n.Frame.Znodes = fakeZnodes{} }, noWarning},
 		{"control mode stops before it erases", func(n *Narrator) { n.Frame.Mode = model.ControlMode }, noWarning},

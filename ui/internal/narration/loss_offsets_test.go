@@ -72,13 +72,13 @@ func TestErasesOffsets(t *testing.T) {
 	}{
 		{"real brokers erase offsets", model.Frame{Erases: true}, true},
 		{"real brokers erase logs", model.Frame{Erases: true, ErasesLogs: true}, false},
-		{"partition is removed", model.Frame{At: removePartition}, true},
-		{"partition goes offline", model.Frame{At: partitionOffline}, false},
-		{"brokers have yet to be notified", model.Frame{At: sendMetadata, Request: deleting("orders", "")}, true},
-		{"brokers have been notified", model.Frame{At: sendMetadata, Request: deleting("orders", "the offsets")}, false},
-		{"no partition is removed yet", model.Frame{At: sendMetadata, Request: deleting("clicks", "")}, false},
-		{"topic is gone", model.Frame{At: sendMetadata, Request: deleting("gone", "")}, false},
-		{"request is not a deletion", model.Frame{At: sendMetadata, Request: &model.HeldRequest{}}, false},
+		{"partition is removed", model.Frame{PendingStep: removePartition}, true},
+		{"partition goes offline", model.Frame{PendingStep: partitionOffline}, false},
+		{"brokers have yet to be notified", model.Frame{PendingStep: sendMetadata, Request: deleting("orders", "")}, true},
+		{"brokers have been notified", model.Frame{PendingStep: sendMetadata, Request: deleting("orders", "the offsets")}, false},
+		{"no partition is removed yet", model.Frame{PendingStep: sendMetadata, Request: deleting("clicks", "")}, false},
+		{"topic is gone", model.Frame{PendingStep: sendMetadata, Request: deleting("gone", "")}, false},
+		{"request is not a deletion", model.Frame{PendingStep: sendMetadata, Request: &model.HeldRequest{}}, false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -10,18 +10,18 @@ import (
 // A Narrator describes what the debugger's last step did and what its next one will do. It is valid for a single
 // frame. The methods for those two steps are in last_step.go and next_step.go.
 type Narrator struct {
-	Frame     *model.Frame
-	Following *story.Following // the history, grouped into phases for the cluster and for the followed topic
-	Pace      *Pace            // knows whether the display is paused
-	StepSize  model.Grain      // how far one press of the step key (→) goes
+	Frame    *model.Frame
+	Index    *story.Index // the history, grouped into phases for the cluster and for the followed topic
+	Pace     *Pace        // knows whether the display is paused
+	StepSize model.Grain  // how far one press of the step key (→) goes
 
 	// ShowsSteps is set if the Step or Inspect view is open. These views have the "Last" and "Next" rows.
 	ShowsSteps bool
-	// SummarizesRequest is set if the main event of Request should be described in place of the last step. The Step view
+	// SummarizesRequest is set if the main event of Job should be described in place of the last step. The Step view
 	// does that while the controller runs at full speed.
 	SummarizesRequest bool
-	// Request is the work that the Step view's heading names, such as draining a broker. It may be nil.
-	Request *story.Request
+	// Job is the work that the Step view's heading names, such as draining a broker. It may be nil.
+	Job *story.Job
 
 	// Cache holds the summaries of both steps. The caller must keep it from one frame to the next, and reset it
 	// when StepSize changes.
@@ -36,17 +36,17 @@ func (n *Narrator) StepsWholePhases() bool {
 // Retries returns the transitions that the controller is about to retry because their write has just failed. They
 // count as refusals in the result. It considers only the given topic, or all topics if that is "".
 func (n *Narrator) Retries(topic string) story.Moves {
-	return n.Following.Cluster.Retries(n.Frame, topic)
+	return n.Index.Cluster.Retries(n.Frame, topic)
 }
 
 // AwaitedText describes what the displayed request is waiting for, such as "for the broker to
 // stop". It returns "" if the request isn't waiting.
 func (n *Narrator) AwaitedText() string {
-	if n.Request == nil {
+	if n.Job == nil {
 		return ""
 	}
 
-	switch n.Request.AwaitedTask(n.Frame) {
+	switch n.Job.AwaitedStage(n.Frame) {
 	case story.Copies:
 		return "for the new replicas to catch up"
 	case story.AwaitsExit:
@@ -60,7 +60,7 @@ func (n *Narrator) AwaitedText() string {
 // recordSentence describes the single record r, regardless of the phase that it belongs to.
 func (n *Narrator) recordSentence(r *model.Record, tense Tense) span {
 	// A transition or a change to the deletion queue is worded like a phase that consists of nothing else.
-	if phase := n.Following.Cluster.Single(r); phase.Count > 0 {
+	if phase := n.Index.Cluster.Single(r); phase.Count > 0 {
 		return styledPhaseSentence(&phase, tense)
 	}
 	if r.Step != nil {

@@ -15,25 +15,25 @@ func NextRecord(f *model.Frame) *model.Record {
 	if f.Past != nil {
 		return f.History.Record(f.Past.Record)
 	}
-	return &model.Record{Step: f.At}
+	return &model.Record{Step: f.PendingStep}
 }
 
 // NextPhase returns the phase that the step key (→) would execute at the current step size. It
 // returns the zero Phase if the next record isn't part of a phase.
-func (n *Narrator) NextPhase() story.Phase { return n.NextPhaseOf(n.Following.Story()) }
+func (n *Narrator) NextPhase() story.Phase { return n.NextPhaseOf(n.Index.PhaseLog()) }
 
 // NextPhaseOf is like NextPhase, but takes the story to follow, which lists the phases of one topic or of the whole
 // cluster. If the next phase is about another topic, the result has its OfOtherTopic field set.
-func (n *Narrator) NextPhaseOf(followed *story.Story) story.Phase {
+func (n *Narrator) NextPhaseOf(followed *story.PhaseLog) story.Phase {
 	record := NextRecord(n.Frame)
 	if !story.InPhase(record) {
 		return story.Phase{}
 	}
 
 	phase := n.upcomingPhase(followed, record)
-	comesNext := phase.Exists() && phase.First <= n.Frame.Moment()
+	comesNext := phase.Exists() && phase.First <= n.Frame.NextRecord()
 	if !comesNext {
-		phase = n.upcomingPhase(&n.Following.Cluster, record)
+		phase = n.upcomingPhase(&n.Index.Cluster, record)
 		phase.OfOtherTopic = followed.Topic != ""
 	}
 	return phase
@@ -41,14 +41,14 @@ func (n *Narrator) NextPhaseOf(followed *story.Story) story.Phase {
 
 // upcomingPhase returns the first phase of story s after the frame. If the step size is smaller than a phase, it
 // returns only the part for the next record.
-func (n *Narrator) upcomingPhase(s *story.Story, next *model.Record) story.Phase {
-	_, phase := s.Around(n.Frame)
+func (n *Narrator) upcomingPhase(phases *story.PhaseLog, next *model.Record) story.Phase {
+	_, phase := phases.Around(n.Frame)
 
 	// An election writes all of its leaders in one call, which even the smallest step can't divide.
 	if n.StepsWholePhases() || beginsElection(&phase) {
 		return phase
 	}
-	return s.Single(next)
+	return phases.Single(next)
 }
 
 // An ending is text that can be appended to a sentence. It has two forms, either of which may be empty.
@@ -131,8 +131,8 @@ func (n *Narrator) beginsReorder() bool {
 		return false
 	}
 
-	request := n.Following.Request(n.Frame)
-	return request != nil && request.Kind == story.MovesLeaders
+	job := n.Index.Job(n.Frame)
+	return job != nil && job.Kind == story.MovesLeaders
 }
 
 // furtherPhasesText returns a clause about the phases that step executes after its first action, or "" if there
@@ -147,7 +147,7 @@ func (n *Narrator) furtherPhasesText(step *ShownStep, first *story.Phase) string
 	}
 
 	if n.StepSize == model.EventGrain {
-		if _, beginsEvent := n.Frame.At.(*model.Begin); beginsEvent {
+		if _, beginsEvent := n.Frame.PendingStep.(*model.Begin); beginsEvent {
 			return "" // "Handle event" already covers all of the event's phases
 		}
 		return ", then " + model.Plural(further, "more phase")
@@ -171,7 +171,7 @@ func (n *Narrator) erasedOffsetsWarning() ending {
 // zero value if there is none.
 func (n *Narrator) nextPhaseDetail(phase *story.Phase, tense Tense) ending {
 	// Kafka writes to ZooKeeper before it records the transitions, so a small step can fall between the two.
-	if tense == Imperative && n.Following.Cluster.ContinuesAfterWrite(n.Frame) {
+	if tense == Imperative && n.Index.Cluster.ContinuesAfterWrite(n.Frame) {
 		return alreadyWrittenDetail(phase)
 	}
 
@@ -182,8 +182,8 @@ func (n *Narrator) nextPhaseDetail(phase *story.Phase, tense Tense) ending {
 		return ending{long: ", retrying the write", short: " on retry"}
 	case !phase.Exists():
 		return ending{long: partitionStateDetail(NextRecord(n.Frame).Step)}
-	case phase.HasTransitions() && !phase.FirstMember.Refused && n.Request != nil:
-		return ending{long: transitionCauses[n.Request.Kind][phase.FirstMember.To]}
+	case phase.HasTransitions() && !phase.FirstMember.Refused && n.Job != nil:
+		return ending{long: transitionCauses[n.Job.Kind][phase.FirstMember.To]}
 	}
 	return ending{}
 }

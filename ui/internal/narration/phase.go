@@ -117,7 +117,7 @@ func templateFor(p *story.Phase) wording {
 
 // transitionCauses holds optional endings for the sentence about the next phase. Each says why a kind of request
 // moves partitions or replicas to a state.
-var transitionCauses = map[story.RequestKind]map[graph.State]string{
+var transitionCauses = map[story.JobKind]map[graph.State]string{
 	story.BrokerFails: {
 		graph.OfPartitions(model.OfflinePartition): ": the leader is down",
 		graph.OfReplicas(model.OfflineReplica):     ": the broker is down",

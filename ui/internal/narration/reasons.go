@@ -43,12 +43,12 @@ func partitionsTo(s model.PartitionState) action { return action{targetState: gr
 func replicasTo(s model.ReplicaState) action { return action{targetState: graph.OfReplicas(s)} }
 
 // reasonAt returns the reason for an action, from the innermost method in origin that has one, or "" if none has.
-func reasonAt(origin *model.Origin, a action) string {
-	if origin == nil {
+func reasonAt(stack *model.CallStack, a action) string {
+	if stack == nil {
 		return ""
 	}
 
-	for _, method := range *origin {
+	for _, method := range *stack {
 		if reason := reasons[method][a]; reason != "" {
 			return reason
 		}
@@ -61,7 +61,7 @@ func actionOf(r *model.Record) action {
 	if transition, ok := graph.TransitionOf(r.Step); ok {
 		return action{targetState: transition.To}
 	}
-	if target, found := targetStateIn(r.Origin); found {
+	if target, found := targetStateIn(r.CallStack); found {
 		return action{targetState: target}
 	}
 
@@ -79,12 +79,12 @@ func actionOf(r *model.Record) action {
 }
 
 // targetStateIn returns the target state of the innermost call of a state machine in origin, which may be nil.
-func targetStateIn(origin *model.Origin) (graph.State, bool) {
-	if origin == nil {
+func targetStateIn(stack *model.CallStack) (graph.State, bool) {
+	if stack == nil {
 		return graph.State{}, false
 	}
 
-	for _, call := range *origin {
+	for _, call := range *stack {
 		// Only a state machine's call has an argument, as in "handleStateChanges(OfflineReplica)".
 		_, stateName, isStateMachine := strings.Cut(strings.TrimSuffix(call, ")"), "(")
 		if !isStateMachine {

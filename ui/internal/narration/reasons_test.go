@@ -42,9 +42,9 @@ func (c *reasonChecker) Record(record model.Record) {
 		return
 	}
 
-	inEventQueue := record.Aside == 0 // some admin requests run outside it
+	inEventQueue := record.AdminRequestID == 0 // some admin requests run outside it
 	if story.InPhase(&record) && inEventQueue {
-		c.check(reasonFor(&record, c.event), fmt.Sprintf("%T at %v", record.Step, record.Origin))
+		c.check(reasonFor(&record, c.event), fmt.Sprintf("%T at %v", record.Step, record.CallStack))
 	}
 }
 

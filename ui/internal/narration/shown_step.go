@@ -11,8 +11,8 @@ import (
 //
 // A step can have thousands of records, so its summary is cached between frames. See StepCache.
 type ShownStep struct {
-	story.Effects // the step's writes and requests
-	story.Outlook // its transitions and any data loss; set only for the next step
+	story.StepIO          // the step's writes and requests
+	story.StepTransitions // its transitions and any data loss; set only for the next step
 
 	Source        StepSource
 	Strategy      model.Strategy // the strategy of the step's election; 0 if there is no election
@@ -36,7 +36,7 @@ type writeTexts struct {
 type StepSource struct {
 	Tense         Tense // PastTense for the last step, and Imperative for the next
 	kind          sourceKind
-	followedTopic string // the topic that the Outlook counts separately; set only for the next step
+	followedTopic string // the topic that the StepTransitions counts separately; set only for the next step
 
 	firstRecord int             // set for fromHistory
 	forecast    *model.Forecast // set for fromForecast
@@ -86,10 +86,10 @@ func awaitsResult(call *model.Record) bool {
 // addRecord adds r to the summary. A long forecast keeps only one record for a run of similar transitions, and
 // omitted is the number of others that r stands for.
 func (s *ShownStep) addRecord(r *model.Record, omitted int) {
-	s.Effects.Add(r)
-	s.Effects.Total += omitted
+	s.StepIO.Add(r)
+	s.StepIO.Total += omitted
 	if s.isNextStep() {
-		s.Outlook.Count(r, 1+omitted)
+		s.StepTransitions.Count(r, 1+omitted)
 	}
 }
 

@@ -120,7 +120,7 @@ func (s *ShownStep) SendsNote(f *model.Frame) string {
 		return "The rest is unknown: " + s.WhyIncomplete
 	case s.Total == 0:
 		return "" // there is no step
-	case f.Mode.Beside():
+	case f.Mode.Observes():
 		return "Only StopReplica is inferred for another controller"
 	case s.Sends != nil:
 		return ""

@@ -22,7 +22,7 @@ type StepCache struct {
 // has no records.
 func (n *Narrator) DisplayedStep() *ShownStep {
 	f := n.Frame
-	runsOwnController := !f.Mode.Beside() && !f.Mode.Replays()
+	runsOwnController := !f.Mode.Observes() && !f.Mode.Replays()
 	if !runsOwnController || !n.isPausedBeforeStep() {
 		return n.lastStep()
 	}
@@ -37,7 +37,7 @@ func (n *Narrator) DisplayedStep() *ShownStep {
 // controller's pending step or the next one in the history.
 func (n *Narrator) isPausedBeforeStep() bool {
 	f := n.Frame
-	return n.Pace.IsPaused(f) && (f.At != nil || f.Past != nil)
+	return n.Pace.IsPaused(f) && (f.PendingStep != nil || f.Past != nil)
 }
 
 // strategyOf returns the strategy of e, or 0 if e is nil.
@@ -50,7 +50,7 @@ func strategyOf(e *story.Election) model.Strategy {
 
 // lastStep brings the cached summary of the last step up to date, and returns it.
 func (n *Narrator) lastStep() *ShownStep {
-	phase := n.LastPhase(n.Following.Story())
+	phase := n.LastPhase(n.Index.PhaseLog())
 	first, end := n.lastStepRange(&phase)
 	source := StepSource{Tense: PastTense, kind: fromHistory, firstRecord: first}
 
@@ -76,7 +76,7 @@ func (n *Narrator) lastStepRange(phase *story.Phase) (first, end int) {
 	}
 
 	// At other sizes, it ends at the displayed frame. If the cached step ends there too, it is the same step.
-	end = n.Frame.Moment()
+	end = n.Frame.NextRecord()
 	if cached := &n.Cache.last; cached.firstUnread == end {
 		return cached.Source.firstRecord, end
 	}
@@ -94,8 +94,8 @@ func (n *Narrator) lastStepRange(phase *story.Phase) (first, end int) {
 
 // stopsBefore reports whether the debugger pauses before r at the current step size.
 func (n *Narrator) stopsBefore(r *model.Record) bool {
-	// StopsAt uses its second argument only for PhaseGrain, which isn't one of the dashboard's step sizes.
-	return model.StopsAt(n.StepSize, r, model.Phase{})
+	// StopsAt uses its second argument only for TransitionRunGrain, which isn't one of the dashboard's step sizes.
+	return model.StopsAt(n.StepSize, r, model.TransitionRun{})
 }
 
 // NextStep returns a summary of everything that the step key (→) will do. The summary comes from the
@@ -111,7 +111,7 @@ func (n *Narrator) NextStep() *ShownStep {
 		*next = ShownStep{}
 	case source.kind == droppedStep:
 		*next = ShownStep{Source: source, WhyIncomplete: "the step will be dropped and a new epoch will begin"}
-		next.Origin = n.Frame.Origin
+		next.CallStack = n.Frame.CallStack
 	case source != next.Source:
 		n.startNextStep(source)
 	}
@@ -126,18 +126,18 @@ func (n *Narrator) NextStep() *ShownStep {
 // nextStepSource returns the source from which the next step should be summarized in the current frame.
 func (n *Narrator) nextStepSource() StepSource {
 	f := n.Frame
-	source := StepSource{Tense: Imperative, followedTopic: n.Following.Topic()}
+	source := StepSource{Tense: Imperative, followedTopic: n.Index.Topic()}
 	switch {
 	case !n.isPausedBeforeStep():
 		source.kind = noStep
 	case f.Past != nil:
 		source.kind = fromHistory
-		source.firstRecord = f.Moment()
+		source.firstRecord = f.NextRecord()
 	case story.MustDrop(f):
 		source.kind = droppedStep
 	case f.Forecast == nil:
 		source.kind = fromPendingStep
-		source.pendingStep = f.At
+		source.pendingStep = f.PendingStep
 	default:
 		source.kind = fromForecast
 		source.forecast = f.Forecast
@@ -150,12 +150,12 @@ func (n *Narrator) nextStepSource() StepSource {
 func (n *Narrator) startNextStep(source StepSource) {
 	f := n.Frame
 	next := &n.Cache.next
-	*next = ShownStep{Source: source, Outlook: n.Following.NewOutlook(f), firstUnread: source.firstRecord}
+	*next = ShownStep{Source: source, StepTransitions: n.Index.NewStepTransitions(f), firstUnread: source.firstRecord}
 
 	switch source.kind {
 	case fromPendingStep:
 		next.WhyIncomplete = "still calculating"
-		next.addRecord(&model.Record{Step: f.At, Origin: f.Origin, Before: &model.Moment{Znodes: f.Znodes}}, 0)
+		next.addRecord(&model.Record{Step: f.PendingStep, CallStack: f.CallStack, Before: &model.Moment{Znodes: f.Znodes}}, 0)
 	case fromForecast:
 		next.WhyIncomplete = f.Forecast.Unknown
 		for i := range f.Forecast.Records {
@@ -169,7 +169,7 @@ func (n *Narrator) nextStepEnd() int {
 	history := n.Frame.History
 
 	// A step has at least one record, and the records that are already summarized needn't be searched again.
-	end := max(n.Frame.Moment()+1, n.Cache.next.firstUnread)
+	end := max(n.Frame.NextRecord()+1, n.Cache.next.firstUnread)
 	for end < history.End() && !n.stopsBefore(history.Record(end)) {
 		end++
 	}

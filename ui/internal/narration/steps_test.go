@@ -106,13 +106,13 @@ func newPausedNarrator(stepSize model.Grain, taken, ahead steps) *Narrator {
 	}
 
 	frame := &model.Frame{
-		Mode:    model.LabMode,
-		Run:     model.Paused,
-		View:    cluster.Freeze(),
-		History: history.Snapshot(),
-		At:      ahead[0],
+		Mode:        model.LabMode,
+		Run:         model.Paused,
+		View:        cluster.Freeze(),
+		History:     history.Snapshot(),
+		PendingStep: ahead[0],
 	}
-	frame.LastReplicaEdge = frame.History.LastReplicaEdge(frame.Moment())
+	frame.LastReplicaEdge = frame.History.LastReplicaEdge(frame.NextRecord())
 	if len(ahead) > 1 {
 		frame.Forecast = &model.Forecast{}
 		beginsPhase := frame.History.PhaseTracker()
@@ -123,9 +123,9 @@ func newPausedNarrator(stepSize model.Grain, taken, ahead steps) *Narrator {
 		}
 	}
 
-	following := &story.Following{}
-	following.Update(frame)
-	return &Narrator{Frame: frame, Following: following, Pace: &Pace{Held: true}, StepSize: stepSize, Cache: &StepCache{}}
+	index := &story.Index{}
+	index.Update(frame)
+	return &Narrator{Frame: frame, Index: index, Pace: &Pace{Held: true}, StepSize: stepSize, Cache: &StepCache{}}
 }
 
 func checkText(t *testing.T, got, want string) {

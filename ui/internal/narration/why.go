@@ -12,7 +12,7 @@ import (
 
 // This file explains a debugger step for the Why view. A step can span many records, so the code first picks the
 // record that the step is mainly about. It then looks up that record's reason (see reasonAt), by the call stack that
-// Kafka's controller would have at that point (model.Origin).
+// Kafka's controller would have at that point (model.CallStack).
 
 // A Paragraph is a heading with the texts that explain it, each of which starts on a new row.
 type Paragraph struct {
@@ -44,7 +44,7 @@ func (n *Narrator) Why() []Paragraph {
 	} else {
 		label = "Last: "
 		sentence = n.LastSentence()
-		phase = n.LastPhase(n.Following.Story())
+		phase = n.LastPhase(n.Index.PhaseLog())
 	}
 	if sentence.Text == "" {
 		return paragraphs
@@ -89,7 +89,7 @@ func mainRecord(step *ShownStep, phase *story.Phase) *model.Record {
 		return step.Records[i]
 	}
 
-	if _, inStateMachine := targetStateIn(step.Origin); inStateMachine {
+	if _, inStateMachine := targetStateIn(step.CallStack); inStateMachine {
 		return step.Records[0]
 	}
 	return nil
@@ -104,7 +104,7 @@ func reasonFor(r *model.Record, event model.Event) string {
 		return failedTransitionReason
 	}
 
-	reason := reasonAt(r.Origin, actionOf(r))
+	reason := reasonAt(r.CallStack, actionOf(r))
 	if reason == "" && takesStepsDirectly(event) {
 		return eventReason(event)
 	}

@@ -42,7 +42,7 @@ func TestExplanationOfFailedWrite(t *testing.T) {
 
 // Kafka also initializes a partition whose state znode has been deleted, as if it were new.
 func TestReasonForInitialLeaderWarnsOfLostState(t *testing.T) {
-	afterFailover := &model.Origin{
+	afterFailover := &model.CallStack{
 		"ZkPartitionStateMachine.initializeLeaderAndIsrForPartitions",
 		"KafkaController.onControllerFailover",
 	}

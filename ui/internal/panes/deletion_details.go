@@ -26,7 +26,7 @@ func DeletionLines(f *model.Frame, d *story.Deletion) []line {
 
 // deletionStagesLine returns the row of a deletion's stages, or a sentence if the deletion is
 // outside their usual sequence.
-func deletionStagesLine(stage story.Stage) line {
+func deletionStagesLine(stage story.DeletionStage) line {
 	indent := span{plain, deletionDetailIndent}
 	switch stage {
 	case story.StageUnknown:
@@ -73,7 +73,7 @@ func WithIneligibleCount(text string, f *model.Frame, deletions []story.Deletion
 	} else if ineligible == 2 {
 		howMany = "both"
 	}
-	inferred := f.Mode.Beside() // kstate can't see the sets of a controller that it only observes
+	inferred := f.Mode.Observes() // kstate can't see the sets of a controller that it only observes
 	return text + ", " + words.MarkInferred(howMany+" in topicsIneligibleForDeletion", inferred)
 }
 

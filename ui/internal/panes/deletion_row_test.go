@@ -102,7 +102,7 @@ func TestNarrowDeletionHasBarIfItFits(t *testing.T) {
 
 func TestDeletionStages(t *testing.T) {
 	tests := []struct {
-		stage story.Stage
+		stage story.DeletionStage
 		want  string
 	}{
 		{story.Requested, "   ○ queued ─ ○ partitions gone ─ ○ replicas deleted ─ ○ znodes removed"},

@@ -25,11 +25,11 @@ const MinElectionHeight = 5
 // DrawElection draws the election pane, which explains why each replica was elected or skipped. The
 // title shows the election's stages, unless another pane is already showing the stages of request
 // r. The request may be nil.
-func DrawElection(a area, f *model.Frame, e *story.Election, r *story.Request) {
+func DrawElection(a area, f *model.Frame, e *story.Election, job *story.Job) {
 	title := words.MarkInferred("Election for "+narration.PartitionsText(e, e.Count()), e.Inferred)
 
 	// Without the stages, the title bar has room for the strategy. Prefer Kafka's class name for it.
-	suffix := titleBarStages(f, e, r)
+	suffix := titleBarStages(f, e, job)
 	if suffix == nil {
 		class := StrategyClass(e.Strategy)
 		if class != "" && canvas.Width(title+class)+2*frameWidth <= a.W {

@@ -69,7 +69,7 @@ func leadersInElection(f *model.Frame, e *story.Election) (counts []model.Leader
 	// The frame's counts include the election once it is written. If kstate only observes the
 	// controller, it has seen the write before it infers the election.
 	isWritten := e.Stage(f) >= story.Written
-	countsIncludeElection := isWritten || f.Mode.Beside()
+	countsIncludeElection := isWritten || f.Mode.Observes()
 
 	counts = LeadersNow(f)
 	for i, current := range counts {

@@ -85,7 +85,7 @@ func candidateReason(f *model.Frame, c *model.Candidate, verdict *model.Verdict)
 // was chosen. It returns "" if neither is known to have happened.
 func changeSinceElection(f *model.Frame, c *model.Candidate) string {
 	// The comparison is made only while kstate runs the controller itself.
-	if f.Mode.Beside() || f.Mode.Replays() || c.Unknown {
+	if f.Mode.Observes() || f.Mode.Replays() || c.Unknown {
 		return ""
 	}
 

@@ -45,7 +45,7 @@ func electionStages(f *model.Frame, e *story.Election, writeLabel string) line {
 	if brokers := unresponsiveBrokers(f); brokers != nil {
 		return joinStages(chosen, written, line{{warn, "● no response from " + words.BrokersText(brokers)}})
 	}
-	notified := words.MarkInferred(notifyLabel, f.Mode.Beside())
+	notified := words.MarkInferred(notifyLabel, f.Mode.Observes())
 	if e.Unwritten > 0 {
 		return joinStages(chosen, written, doneStage(notified))
 	}
@@ -54,8 +54,8 @@ func electionStages(f *model.Frame, e *story.Election, writeLabel string) line {
 
 // titleBarStages returns the election's stages for the pane's title bar, or nil if the pane of
 // request r already shows the progress. r may be nil.
-func titleBarStages(f *model.Frame, e *story.Election, r *story.Request) line {
-	if r != nil && r.Kind == story.Elects {
+func titleBarStages(f *model.Frame, e *story.Election, job *story.Job) line {
+	if job != nil && job.Kind == story.Elects {
 		return nil
 	}
 
@@ -65,7 +65,7 @@ func titleBarStages(f *model.Frame, e *story.Election, r *story.Request) line {
 		// The last stage names those brokers, which leaves no room for the other stages.
 		return line{space, stages[len(stages)-1], space}
 	}
-	if r != nil && r.Tasks() != nil {
+	if job != nil && job.Stages() != nil {
 		return nil
 	}
 

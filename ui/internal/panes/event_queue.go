@@ -12,7 +12,7 @@ import (
 // Each gets one line, which also counts the events of the same name that follow it.
 func DrawEventQueue(a area, f *model.Frame) {
 	const title = "Event queue"
-	if f.Mode.Beside() { // kstate only observes the controller
+	if f.Mode.Observes() { // kstate only observes the controller
 		a.Title(title, false, "").Put(canvas.Margin, 0, faint, "only the controller can see it")
 		return
 	}

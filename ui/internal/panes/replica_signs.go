@@ -87,7 +87,7 @@ func GridRowOf(f *model.Frame, p query.Partition) GridRow {
 	cluster := f.Cluster()
 	topic := p.Name.Topic
 	isInferred := cluster.InferredDeletions.Has(topic) && !cluster.DoubtedDeletions.Has(topic)
-	return GridRow{Partition: p, deletionUntracked: p.Deleting && f.Mode.Beside() && !isInferred}
+	return GridRow{Partition: p, deletionUntracked: p.Deleting && f.Mode.Observes() && !isInferred}
 }
 
 // sign returns the sign for the partition's replica on the given broker. If several signs apply,

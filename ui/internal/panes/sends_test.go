@@ -10,7 +10,7 @@ import (
 
 // newStopReplicaStep returns a step that tells brokers 1 and 2 to delete their replicas of three partitions.
 func newStopReplicaStep() *narration.ShownStep {
-	callStack := &model.Origin{ // innermost first
+	callStack := &model.CallStack{ // innermost first
 		"ControllerBrokerRequestBatch.sendRequestsToBrokers",
 		"ZkReplicaStateMachine.handleStateChanges",
 		"TopicDeletionManager.onTopicDeletion",
@@ -24,7 +24,7 @@ func newStopReplicaStep() *narration.ShownStep {
 
 	step := &narration.ShownStep{Source: narration.StepSource{Tense: narration.Imperative}}
 	for _, broker := range []int32{1, 2} {
-		step.Add(&model.Record{Step: &model.Send{Broker: broker, Request: request}, Origin: callStack})
+		step.Add(&model.Record{Step: &model.Send{Broker: broker, Request: request}, CallStack: callStack})
 	}
 	return step
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // This file draws the call stack that Kafka's own controller would have at a debugger step. A stack
-// (model.Origin) lists its calls as "Class.method", innermost first. The pane reverses that order,
+// (model.CallStack) lists its calls as "Class.method", innermost first. The pane reverses that order,
 // groups the calls by class and highlights one of them:
 //
 //	KafkaController
@@ -58,7 +58,7 @@ const StackTitle = "Call stack"
 // DrawStack draws the step's Kafka call stack, outermost method first. If it doesn't fit, the least
 // important calls are omitted.
 func DrawStack(a area, step *narration.ShownStep) {
-	if step.Origin == nil {
+	if step.CallStack == nil {
 		text := "no step to show"
 		if step.Total > 0 {
 			text = "unknown for this step"
@@ -71,9 +71,9 @@ func DrawStack(a area, step *narration.ShownStep) {
 
 	// Show the event loop's calls only if one of them is highlighted.
 	highlighted := highlightedMethod(step)
-	calls := withoutEventLoop(*step.Origin)
+	calls := withoutEventLoop(*step.CallStack)
 	if !slices.Contains(calls, highlighted) {
-		calls = slices.Clone(*step.Origin)
+		calls = slices.Clone(*step.CallStack)
 	}
 
 	// Omit one call at a time until the stack fits, and count the omissions in the first row.
@@ -89,7 +89,7 @@ func DrawStack(a area, step *narration.ShownStep) {
 
 // withoutEventLoop returns a copy of a stack without the outer calls that every event has. It keeps
 // the innermost call even if that is one of them.
-func withoutEventLoop(calls model.Origin) model.Origin {
+func withoutEventLoop(calls model.CallStack) model.CallStack {
 	if i := slices.Index(calls, "KafkaController.process"); i >= 0 {
 		calls = calls[:max(1, i)]
 	}
@@ -98,7 +98,7 @@ func withoutEventLoop(calls model.Origin) model.Origin {
 
 // leastImportantCall returns the index of the call to omit first. This is a call made within
 // handleStateChanges, or else the outermost call. It is never the highlighted one.
-func leastImportantCall(calls model.Origin, highlighted string) int {
+func leastImportantCall(calls model.CallStack, highlighted string) int {
 	keep := slices.Index(calls, highlighted)
 
 	isStateChange := func(call string) bool { return strings.Contains(call, ".handleStateChanges") }
@@ -118,11 +118,11 @@ func leastImportantCall(calls model.Origin, highlighted string) int {
 
 // ShownMethods returns the methods that the call stack pane would list given enough room, outermost first.
 func ShownMethods(step *narration.ShownStep) []string {
-	if step.Origin == nil {
+	if step.CallStack == nil {
 		return nil
 	}
 
-	calls := withoutEventLoop(*step.Origin)
+	calls := withoutEventLoop(*step.CallStack)
 	slices.Reverse(calls)
 	if method := returnedElectionMethod(calls, step.Strategy); method != "" {
 		calls = append(calls, method)
@@ -132,7 +132,7 @@ func ShownMethods(step *narration.ShownStep) []string {
 
 // returnedElectionMethod returns the method that chose the leaders under the given strategy. It
 // returns "" if there is no such method or it is still among the calls.
-func returnedElectionMethod(calls model.Origin, strategy model.Strategy) string {
+func returnedElectionMethod(calls model.CallStack, strategy model.Strategy) string {
 	method := ElectionMethods[strategy]
 	if slices.Contains(calls, method) {
 		return ""
@@ -142,7 +142,7 @@ func returnedElectionMethod(calls model.Origin, strategy model.Strategy) string 
 
 // StackLines formats the given calls as a call stack, grouped by class. It highlights the method
 // that highlightedMethod returns for the step.
-func StackLines(calls model.Origin, step *narration.ShownStep, w int) []line {
+func StackLines(calls model.CallStack, step *narration.ShownStep, w int) []line {
 	highlighted := highlightedMethod(step)
 
 	var lines []line
@@ -203,7 +203,7 @@ func wrapName(prefix, name span, w int) []line {
 // highlightedMethod returns the method to highlight in the step's call stack. This is the method named
 // by the breakpoint that was hit, if any, and otherwise the DecidingMethod.
 func highlightedMethod(step *narration.ShownStep) string {
-	calls := *step.Origin
+	calls := *step.CallStack
 	if len(calls) == 0 {
 		return ""
 	}
@@ -212,7 +212,7 @@ func highlightedMethod(step *narration.ShownStep) string {
 
 // DecidingMethod returns the innermost method that explains why a step is taken, as opposed to the
 // deeper calls that merely carry it out. The stack must not be empty.
-func DecidingMethod(calls model.Origin) string {
+func DecidingMethod(calls model.CallStack) string {
 	for _, call := range calls {
 		class, method, _ := strings.Cut(call, ".")
 		classDecides := class == "KafkaController" || class == "TopicDeletionManager" || class == "Election"

@@ -50,22 +50,22 @@ func TestStackKeepsDecidingMethod(t *testing.T) {
 func TestDecidingMethod(t *testing.T) {
 	tests := []struct {
 		name  string
-		stack model.Origin // innermost first
+		stack model.CallStack // innermost first
 		want  string
 	}{
 		{
 			name:  "innermost method decides",
-			stack: model.Origin{"Election.leaderForOffline", "KafkaController.onBrokerFailure"},
+			stack: model.CallStack{"Election.leaderForOffline", "KafkaController.onBrokerFailure"},
 			want:  "Election.leaderForOffline",
 		},
 		{
 			name:  "innermost method only sends",
-			stack: model.Origin{"KafkaController.sendUpdateMetadataRequest", "KafkaController.onBrokerFailure"},
+			stack: model.CallStack{"KafkaController.sendUpdateMetadataRequest", "KafkaController.onBrokerFailure"},
 			want:  "KafkaController.onBrokerFailure",
 		},
 		{
 			name:  "innermost method only writes",
-			stack: model.Origin{"KafkaZkClient.updateLeaderAndIsr", "ZkPartitionStateMachine.elect", "KafkaController.process"},
+			stack: model.CallStack{"KafkaZkClient.updateLeaderAndIsr", "ZkPartitionStateMachine.elect", "KafkaController.process"},
 			want:  "ZkPartitionStateMachine.elect",
 		},
 	}
@@ -80,9 +80,9 @@ func TestDecidingMethod(t *testing.T) {
 
 func TestEmptyStackHasNoLines(t *testing.T) {
 	step := &narration.ShownStep{}
-	step.Origin = &model.Origin{}
+	step.CallStack = &model.CallStack{}
 
-	if got := StackLines(*step.Origin, step, 40); got != nil {
+	if got := StackLines(*step.CallStack, step, 40); got != nil {
 		t.Errorf("got lines %v, want none", got)
 	}
 }

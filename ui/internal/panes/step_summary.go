@@ -15,7 +15,7 @@ import (
 //
 //	TopicDeletionManager.onTopicDeletion: no writes; StopReplica delete=true to 1,2
 func StepSummaryLine(f *model.Frame, step *narration.ShownStep, w int) line {
-	if step.Origin == nil || len(*step.Origin) == 0 {
+	if step.CallStack == nil || len(*step.CallStack) == 0 {
 		return nil
 	}
 
@@ -60,7 +60,7 @@ func stepSummary(f *model.Frame, step *narration.ShownStep, name string, withRec
 
 	if step.Sends == nil {
 		// kstate can't see the requests of a controller that it only observes.
-		if !isFullyKnown || f.Mode.Beside() {
+		if !isFullyKnown || f.Mode.Observes() {
 			return append(summary, span{faint, "requests unknown"})
 		}
 		return append(summary, span{faint, "no requests"})

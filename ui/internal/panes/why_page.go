@@ -140,7 +140,7 @@ var whyLinePrefix = regexp.MustCompile(`^(-|/\S*|[\w ]+:) `)
 
 // whyLineStyles holds the style for each kind of line that isn't plain.
 var whyLineStyles = map[model.LineKind]style{
-	model.HoldsLine:    bad,  // a cause that makes the subject unavailable or stuck
+	model.BlockingLine: bad,  // a cause that makes the subject unavailable or stuck
 	model.RemarkLine:   warn, // a cause that is only informational
 	model.HeadingLine:  faint,
 	model.EvidenceLine: jsonName,

@@ -101,7 +101,7 @@ func (lines whyLines) cutRemedyAndAlternatives() (head, rest whyLines) {
 	return lines[:len(lines)-len(rest)], rest
 }
 
-func isRemedy(l model.ExplanationLine) bool { return l.Kind == model.ResumesLine }
+func isRemedy(l model.ExplanationLine) bool { return l.Kind == model.RemedyLine }
 
 func isBlank(l model.ExplanationLine) bool { return l.Kind == model.BlankLine }
 

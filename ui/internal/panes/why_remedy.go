@@ -60,7 +60,7 @@ func (p *whyPage) addRemedyInFull(sign string, lines whyLines) {
 			rows := wrapCommand(l.Parts.Command, p.width-l.Indent)
 			p.rows = append(p.rows, canvas.Indented(prefix.Text(), rows)...)
 
-		case model.RemedyPrice:
+		case model.RemedySideEffects:
 			p.addWrapped(append(prefix, span{bad, text}), l.Indent)
 
 		default:
@@ -75,7 +75,7 @@ func (p *whyPage) addRemedyInFull(sign string, lines whyLines) {
 
 // remedyStyle returns the style for a remedy's text. It is green only for a tested fix that gives nothing up.
 func remedyStyle(r *model.Remedy) style {
-	if r.Tested && !r.Retreat && r.Worst() == model.Harmless && len(r.Price) == 0 {
+	if r.Tested && !r.Retreat && r.Worst() == model.Harmless && len(r.SideEffects) == 0 {
 		return good
 	}
 	return plain
@@ -120,7 +120,7 @@ func collapsedRemedy(lines whyLines, w int) line {
 func sideEffectsText(lines whyLines) string {
 	joined := ""
 	for _, l := range lines {
-		if l.Parts.Remedy[0].Kind == model.RemedyPrice {
+		if l.Parts.Remedy[0].Kind == model.RemedySideEffects {
 			_, text := splitRemedyLine(l)
 			joined += text + " "
 		}

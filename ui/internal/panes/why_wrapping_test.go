@@ -35,7 +35,7 @@ func randomHarmfulRemedy(r *rand.Rand) model.Remedy {
 	remedy := newLossyRemedy()
 	remedy.If = "if " + randomSentence(r)
 	remedy.Do = remedy.If + ", do it"
-	remedy.Price = model.Clauses{randomSentence(r), randomSentence(r)}
+	remedy.SideEffects = model.Clauses{randomSentence(r), randomSentence(r)}
 	remedy.Harm = model.Harm(1 + r.IntN(3)) // HarmsWrites, LosesRecords or LosesAll
 	remedy.Order[1].Do = randomSentence(r)
 	remedy.Order = remedy.Order[r.IntN(2):]
@@ -46,7 +46,7 @@ func TestWhyNeverCutsConditionOrSideEffects(t *testing.T) {
 	for seed := range rounds.Of(200, 2000) {
 		r := rand.New(rand.NewPCG(uint64(seed), 1))
 		remedy := randomHarmfulRemedy(r)
-		sideEffects := strings.Join(remedy.Price, " and ")
+		sideEffects := strings.Join(remedy.SideEffects, " and ")
 
 		var why Why
 		for _, state := range []string{"closed", "open"} {

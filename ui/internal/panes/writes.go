@@ -39,7 +39,7 @@ func DrawWrites(a area, step *narration.ShownStep) {
 	size := [2]int{a.W, a.H}
 	if step.WriteRows == nil || step.WritePaneSize != size {
 		step.WritePaneSize = size
-		step.WriteRows = fitWrites(&step.Effects, a.W, a.H)
+		step.WriteRows = fitWrites(&step.StepIO, a.W, a.H)
 	}
 	a.PutLines(step.WriteRows)
 }
@@ -69,23 +69,23 @@ func onlyDeletesMissingZnodes(writes []story.Write) bool {
 }
 
 // fitWrites formats the writes in the most detailed form that fits in h rows.
-func fitWrites(effects *story.Effects, w, h int) []line {
+func fitWrites(stepIO *story.StepIO, w, h int) []line {
 	for _, foldTopics := range []bool{false, true} {
-		if rows, complete := WriteLines(effects, foldTopics, w, h); complete {
+		if rows, complete := WriteLines(stepIO, foldTopics, w, h); complete {
 			return rows
 		}
 	}
 
 	// Even the folded list is too long. Use the last row to say where the rest is.
-	rows, _ := WriteLines(effects, true, w, h-1)
+	rows, _ := WriteLines(stepIO, true, w, h-1)
 	return append(rows, line{{faint, " " + canvas.Ellipsis + " enter shows more"}})
 }
 
 // WriteLines formats as many of a step's writes as fit in h rows and reports whether the list is
 // complete. If foldTopics is true, it omits the znodes under a deleted topic.
-func WriteLines(effects *story.Effects, foldTopics bool, w, h int) (rows []line, complete bool) {
-	folds := foldTopics && slices.ContainsFunc(effects.Writes, deletesTopicZnode)
-	for _, write := range effects.Writes {
+func WriteLines(stepIO *story.StepIO, foldTopics bool, w, h int) (rows []line, complete bool) {
+	folds := foldTopics && slices.ContainsFunc(stepIO.Writes, deletesTopicZnode)
+	for _, write := range stepIO.Writes {
 		if folds && write.Op.Kind == model.OpDelete && story.IsBelowTopic(write.Op.Path) {
 			continue
 		}
@@ -107,7 +107,7 @@ func WriteLines(effects *story.Effects, foldTopics bool, w, h int) (rows []line,
 
 	// A large step keeps only its first writes. In a folded list, the others are taken to be among
 	// the omitted znodes.
-	return rows, effects.Unlisted == 0 || folds
+	return rows, stepIO.Unlisted == 0 || folds
 }
 
 func deletesTopicZnode(write story.Write) bool {

@@ -78,7 +78,7 @@ func TestWriteLines(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			const foldTopics, width, height = false, 60, 10
-			lines, _ := WriteLines(&story.Effects{Writes: []story.Write{tt.write}}, foldTopics, width, height)
+			lines, _ := WriteLines(&story.StepIO{Writes: []story.Write{tt.write}}, foldTopics, width, height)
 			checkScreen(t, renderLines(lines), tt.want)
 		})
 	}
@@ -100,7 +100,7 @@ func TestRefusedWriteIsNotCountedAsWritten(t *testing.T) {
 func TestWritesMentionPassedISRUpdates(t *testing.T) {
 	step := &narration.ShownStep{Source: narration.StepSource{Tense: narration.Imperative}}
 	step.Add(&model.Record{Step: &model.Log{}})
-	step.Add(&model.Record{Step: &model.Call{Ops: []model.Op{{Kind: model.OpSet}}}, Passed: true, EventSeq: 2})
+	step.Add(&model.Record{Step: &model.Call{Ops: []model.Op{{Kind: model.OpSet}}}, SteppedOver: true, EventSeq: 2})
 
 	checkScreen(t, render(24, 2, func(a area) { DrawWrites(a, step) }), `
 ─ Writes ───────────────

@@ -113,7 +113,7 @@ func DeletionFrame() *model.Frame {
 		EnqueuedAt: Now - 1300,
 		Cause:      "broker 2 answered StopReplica",
 	}
-	f.At = &model.MoveReplica{
+	f.PendingStep = &model.MoveReplica{
 		Replica: replica(orders0, 2),
 		From:    model.ReplicaDeletionStarted,
 		To:      model.ReplicaDeletionSuccessful,
@@ -260,6 +260,6 @@ func OfflineFrame() *model.Frame {
 	// The controller is waiting for ZooKeeper to return the state of orders-1.
 	read := model.Op{Kind: model.OpGet, Path: model.TopicPartitionStatePath(model.TP("orders", 1))}
 	f.Run = model.Waiting
-	f.At = &model.Call{Ops: []model.Op{read}}
+	f.PendingStep = &model.Call{Ops: []model.Op{read}}
 	return f
 }

@@ -68,21 +68,21 @@ func (c *Census) Undo(edges ...EdgeCount) {
 
 // Census returns the number of partitions and replicas in each state for topic, or for the whole
 // cluster if topic is "".
-func (w *Following) Census(f *model.Frame, topic string) Census {
+func (ix *Index) Census(f *model.Frame, topic string) Census {
 	// A controller that isn't active has no in-memory state, but the findings include a view of the znodes.
 	if observed := f.AsObserved(); observed != f {
 		return censusOfZnodes(observed.View, topic)
 	}
-	if f.View == nil || f.Unaware() {
+	if f.View == nil || f.HasNoControllerState() {
 		return Census{}
 	}
 	if topic != "" {
-		return w.topicCensus(f, topic)
+		return ix.topicCensus(f, topic)
 	}
 
 	c := Census{partitions: f.View.PartitionCounts, replicas: f.View.ReplicaCounts, Known: true}
 	c.hasUncertainDeletion = f.View.DoubtedDeletions.Len() > 0
-	w.undoStepsAhead(f, &w.Cluster, &c)
+	ix.undoStepsAhead(f, &ix.Cluster, &c)
 	return c
 }
 
@@ -98,11 +98,11 @@ func censusOfZnodes(v *model.View, topic string) Census {
 }
 
 // topicCensus returns the census of one topic. f.View must not be nil.
-func (w *Following) topicCensus(f *model.Frame, topic string) Census {
+func (ix *Index) topicCensus(f *model.Frame, topic string) Census {
 	// A deletion has its own counts. If those are unknown, a frame that was built from Kafka's logs
 	// still has the states that were logged.
 	isFromLogs := f.Past != nil && f.Past.NoZnodes
-	if d, ok := w.Deletion(f, topic); ok && (d.Census.Known || !isFromLogs) {
+	if d, ok := ix.Deletion(f, topic); ok && (d.Census.Known || !isFromLogs) {
 		return d.Census
 	}
 	if !f.View.KnowsTopic(topic) {
@@ -111,8 +111,8 @@ func (w *Following) topicCensus(f *model.Frame, topic string) Census {
 
 	t := f.View.Topic(topic)
 	c := Census{partitions: t.PartitionCounts, replicas: t.ReplicaCounts, Known: true}
-	if topic == w.Topic() {
-		w.undoStepsAhead(f, &w.topicStory, &c)
+	if topic == ix.Topic() {
+		ix.undoStepsAhead(f, &ix.topicPhaseLog, &c)
 	}
 	return c
 }
@@ -126,24 +126,24 @@ const maxUndonePhases = 1000
 // When kstate observes another controller, it first sees a znode change and then infers the steps
 // that caused it. In the history those steps follow the change, so a frame in the middle of them
 // has znodes that show the result of them all.
-func (w *Following) undoStepsAhead(f *model.Frame, s *Story, c *Census) {
-	if f.Past == nil || !f.Mode.Beside() || s.znodeChanges == 0 || f.History.Record(f.Past.Record).Step == nil {
+func (ix *Index) undoStepsAhead(f *model.Frame, phases *PhaseLog, c *Census) {
+	if f.Past == nil || !f.Mode.Observes() || phases.znodeChanges == 0 || f.History.Record(f.Past.Record).Step == nil {
 		return
 	}
 
 	// Undo the phases from f up to the next znode change that kstate observed.
-	_, next := s.Around(f)
-	first := s.PhasesDone(f)
-	end := min(len(s.Phases), first+maxUndonePhases)
-	for i := first; i < end && s.Phases[i].znodeChanges == s.Phases[first].znodeChanges; i++ {
-		p := &s.Phases[i]
+	_, next := phases.Around(f)
+	first := phases.PhasesDone(f)
+	end := min(len(phases.Phases), first+maxUndonePhases)
+	for i := first; i < end && phases.Phases[i].znodeChanges == phases.Phases[first].znodeChanges; i++ {
+		p := &phases.Phases[i]
 		if i == first {
 			p = &next // only the part that comes after f
 		}
 
 		// For a topic that is being deleted, the view already has the states as of f.
 		topic := p.FirstMember.Subject.Topic
-		deletion := w.deletions.byTopic[topic]
+		deletion := ix.deletions.byTopic[topic]
 		isPartOfDeletion := deletion != nil && deletion.firstRecord <= p.First && p.First <= deletion.deletedRecord
 		if !isPartOfDeletion && !f.View.InferredDeletions.Has(topic) {
 			c.Undo(p.Edges...)

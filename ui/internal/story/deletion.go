@@ -14,7 +14,7 @@ import (
 // milestones that a deletionLog has collected from the history.
 type Deletion struct {
 	Topic    string
-	Stage    Stage
+	Stage    DeletionStage
 	Census   Census // the replica states are unknown while kstate can't track an observed controller
 	Inferred bool   // kstate deduced the progress by observing another controller
 
@@ -39,10 +39,10 @@ func (d *Deletion) isIn(set model.DeletionSet) bool { return slices.Contains(d.S
 
 // Deletion returns the progress of a topic's deletion as of frame f. ok is false if the topic is
 // neither being deleted nor already deleted at that point.
-func (w *Following) Deletion(f *model.Frame, topic string) (d Deletion, ok bool) {
+func (ix *Index) Deletion(f *model.Frame, topic string) (d Deletion, ok bool) {
 	v := f.Cluster()
 	exists := v.KnowsTopic(topic)
-	milestones := w.deletions.byTopic[topic]
+	milestones := ix.deletions.byTopic[topic]
 	findings := DeletionFindings(f.Attention, topic)
 	hasFindings := findings != model.Deletion{}
 
@@ -54,7 +54,7 @@ func (w *Following) Deletion(f *model.Frame, topic string) (d Deletion, ok bool)
 		d.describeQueued(f, milestones)
 	case exists && hasFindings:
 		d.describeRequested(f)
-	case !exists && milestones != nil && (milestones.deletedRecord < f.Moment() || isGoneFromZooKeeper(f, topic)):
+	case !exists && milestones != nil && (milestones.deletedRecord < f.NextRecord() || isGoneFromZooKeeper(f, topic)):
 		d = finishedDeletion(f, topic, milestones)
 	default:
 		return Deletion{}, false
@@ -69,8 +69,8 @@ const (
 
 // RecentlyDeleted returns the deletions that finished in the minute before frame f, newest first, and their number.
 // The list has at most limit entries. It leaves out the followed topic, and topics that exist again.
-func (w *Following) RecentlyDeleted(f *model.Frame, limit int) (list []Deletion, total int) {
-	entries := w.deletions.finished[:w.deletions.finishedBefore(f.Moment())]
+func (ix *Index) RecentlyDeleted(f *model.Frame, limit int) (list []Deletion, total int) {
+	entries := ix.deletions.finished[:ix.deletions.finishedBefore(f.NextRecord())]
 	firstRecent := sort.Search(len(entries), func(i int) bool { return f.Now-entries[i].at < finishedListedMillis })
 	recent := entries[firstRecent:]
 
@@ -80,9 +80,9 @@ func (w *Following) RecentlyDeleted(f *model.Frame, limit int) (list []Deletion,
 			return list, total + i + 1
 		}
 
-		m := w.deletions.byTopic[entry.topic]
+		m := ix.deletions.byTopic[entry.topic]
 		isLatest := m != nil && m.deletedRecord == entry.record
-		if !isLatest || entry.topic == w.Topic() || f.Cluster().KnowsTopic(entry.topic) {
+		if !isLatest || entry.topic == ix.Topic() || f.Cluster().KnowsTopic(entry.topic) {
 			continue
 		}
 
@@ -109,7 +109,7 @@ func (d *Deletion) describeRequested(f *model.Frame) {
 func (d *Deletion) describeQueued(f *model.Frame, m *deletionMilestones) {
 	v := f.Cluster()
 	t := v.Topic(d.Topic)
-	observing := f.Mode.Beside()
+	observing := f.Mode.Observes()
 
 	d.Inferred = observing
 	d.Census = Census{
@@ -119,16 +119,16 @@ func (d *Deletion) describeQueued(f *model.Frame, m *deletionMilestones) {
 		Deleting:             true,
 		hasUncertainDeletion: v.DoubtedDeletions.Has(d.Topic),
 	}
-	d.addMilestones(m, f.Moment())
+	d.addMilestones(m, f.NextRecord())
 	d.setProgress(f, m)
 }
 
 // finishedDeletion describes a topic that is gone. The controller has forgotten it, so the counts come
 // from the history alone.
 func finishedDeletion(f *model.Frame, topic string, m *deletionMilestones) Deletion {
-	d := Deletion{Topic: topic, Stage: Deleted, Census: Census{Known: true, Deleting: true}, Inferred: f.Mode.Beside()}
+	d := Deletion{Topic: topic, Stage: Deleted, Census: Census{Known: true, Deleting: true}, Inferred: f.Mode.Observes()}
 	d.Census.partitions[model.NonExistentPartition] = m.partitionsRemoved
-	d.addMilestones(m, f.Moment())
+	d.addMilestones(m, f.NextRecord())
 	return d
 }
 
@@ -149,14 +149,14 @@ func deletionSetsOf(v *model.View, topic string) (sets []model.DeletionSet) {
 // isDeletionCancelled reports whether a deletion that was under way has been cancelled. This is the
 // case if, in the present, the controller is idle and still has the topic but no longer has it queued.
 func isDeletionCancelled(f *model.Frame, topic string) bool {
-	isIdle := f.At == nil && f.Event == nil
+	isIdle := f.PendingStep == nil && f.Event == nil
 	return f.Past == nil && isIdle && f.Cluster().KnowsTopic(topic) && !f.Cluster().IsQueued(topic)
 }
 
 // isGoneFromZooKeeper reports whether an observed cluster now has neither the topic nor the request
 // to delete it. The znodes can show this before kstate has inferred the deletion's last steps.
 func isGoneFromZooKeeper(f *model.Frame, topic string) bool {
-	return f.Mode.Beside() && f.Past == nil && f.View != nil && !f.View.KnowsTopic(topic) && !f.View.IsQueued(topic)
+	return f.Mode.Observes() && f.Past == nil && f.View != nil && !f.View.KnowsTopic(topic) && !f.View.IsQueued(topic)
 }
 
 // addMilestones adds to d what the history shows before record n. It does nothing if m is nil.

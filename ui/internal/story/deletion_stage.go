@@ -5,12 +5,12 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// A Stage indicates how far a topic deletion has progressed.
-type Stage uint8
+// A DeletionStage indicates how far a topic deletion has progressed.
+type DeletionStage uint8
 
 const (
 	// The stages that a deletion goes through, in order.
-	Queued Stage = iota
+	Queued DeletionStage = iota
 	RemovesPartitions
 	DeletesReplicas
 	RemovesZnodes
@@ -40,7 +40,7 @@ type deletionEvidence struct {
 }
 
 // stage returns the furthest stage that the evidence shows.
-func (e deletionEvidence) stage() Stage {
+func (e deletionEvidence) stage() DeletionStage {
 	switch {
 	case e.isStarted && e.allReplicasDeleted:
 		return RemovesZnodes
@@ -86,8 +86,8 @@ func (d *Deletion) setProgress(f *model.Frame, m *deletionMilestones) {
 
 // isInherited reports whether an earlier controller left the deletion unfinished. m may be nil.
 func (d *Deletion) isInherited(f *model.Frame, m *deletionMilestones) bool {
-	if m != nil && m.firstRecord <= f.Moment() {
-		return m.inheritedRecord <= f.Moment()
+	if m != nil && m.firstRecord <= f.NextRecord() {
+		return m.inheritedRecord <= f.NextRecord()
 	}
 
 	// The history doesn't say. Assume so if the topic is ineligible before its deletion has started,

@@ -9,15 +9,15 @@ import (
 
 // The topic is absent, as it would be after a deletion, but its deletion request is still in ZooKeeper.
 func TestLeftBehindDeletionRequestIsNotReportedAsDeleted(t *testing.T) {
-	var following Following
-	following.deletions.byTopic = map[string]*deletionMilestones{"t": {}}
+	var index Index
+	index.deletions.byTopic = map[string]*deletionMilestones{"t": {}}
 	frame := &model.Frame{
 		Mode:      model.ObserveMode,
 		View:      state.NewCluster(state.DefaultConfig()).View(),
 		Attention: &model.Attention{Deletions: map[string]model.Deletion{"t": {LeftBehind: true}}},
 	}
 
-	deletion, ok := following.Deletion(frame, "t")
+	deletion, ok := index.Deletion(frame, "t")
 
 	if !ok {
 		t.Fatal("got no deletion for the topic, want one")
@@ -29,7 +29,7 @@ func TestLeftBehindDeletionRequestIsNotReportedAsDeleted(t *testing.T) {
 
 // A new controller takes the partitions of an unfinished deletion through several states before it resumes it.
 func TestInheritedDeletionKeepsItsStageDuringFailover(t *testing.T) {
-	for hasLeaderlessZnode, want := range map[bool]Stage{true: Inherited, false: Queued} {
+	for hasLeaderlessZnode, want := range map[bool]DeletionStage{true: Inherited, false: Queued} {
 		for _, hasLostLeaders := range []bool{true, false} {
 			evidence := deletionEvidence{
 				isInherited:        true,

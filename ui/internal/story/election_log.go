@@ -47,8 +47,8 @@ func (l *electionLog) update(h model.HistoryView, requests *requestLog) {
 
 // isPartOfReorder reports whether Kafka ran election e only because request r, which may be nil,
 // was reordering replicas. The election that is meant to change the leaders comes later.
-func isPartOfReorder(e *Election, r *Request) bool {
-	return r != nil && r.Kind == MovesLeaders && e.Strategy == model.ReassignStrategy
+func isPartOfReorder(e *Election, job *Job) bool {
+	return job != nil && job.Kind == MovesLeaders && e.Strategy == model.ReassignStrategy
 }
 
 // newest returns the latest election, or nil if there is none.
@@ -115,7 +115,7 @@ func (l *electionLog) readRecord(h model.HistoryView, n int, requests *requestLo
 	}
 
 	// Skip inputs, and the steps of admin requests that run outside the event queue.
-	if r.Step == nil || r.Aside != 0 {
+	if r.Step == nil || r.AdminRequestID != 0 {
 		return
 	}
 
@@ -134,8 +134,8 @@ func (l *electionLog) readRecord(h model.HistoryView, n int, requests *requestLo
 		choice := e.addDecision(step)
 
 		// A request lists only its first partitions, so don't search it for all of a large election.
-		if request := requests.at(n); request != nil && e.Count() <= maxRunRecords {
-			request.linkElection(e, choice)
+		if job := requests.at(n); job != nil && e.Count() <= maxRunRecords {
+			job.linkElection(e, choice)
 		}
 	case *model.OpenBatch, *model.Begin, *model.End:
 		l.endOngoing()

@@ -35,15 +35,15 @@ func progressFrom(n int) electionProgress {
 
 // Stage returns the election's stage as of frame f.
 func (e *Election) Stage(f *model.Frame) ElectionStage {
-	beforeFirstEffect := f.Moment() <= e.firstEffectRecord
-	beforeLastEffect := f.Moment() <= e.lastEffectRecord
+	beforeFirstEffect := f.NextRecord() <= e.firstEffectRecord
+	beforeLastEffect := f.NextRecord() <= e.lastEffectRecord
 
-	_, nextStepDecides := f.At.(*model.Elect)
-	_, nextStepSends := f.At.(*model.Send)
+	_, nextStepDecides := f.PendingStep.(*model.Elect)
+	_, nextStepSends := f.PendingStep.(*model.Send)
 	stillSending := f.Past == nil && nextStepSends && !e.ended
 
 	// kstate can't see the requests of a controller that it only observes, so it assumes them.
-	assumeSent := f.Mode.Beside() && e.elected > 0
+	assumeSent := f.Mode.Observes() && e.elected > 0
 
 	switch {
 	case beforeLastEffect && e.outcomeOnly:
@@ -72,7 +72,7 @@ func (e *Election) hasWriteIn(h model.HistoryView) bool {
 // isWriteInFlight reports whether f shows the present and ZooKeeper has yet to respond to the
 // election's write. The write is then in the history, but is also still the next step.
 func (e *Election) isWriteInFlight(f *model.Frame) bool {
-	return f.Past == nil && f.At != nil && e.hasWriteIn(f.History) && f.History.Record(e.writeRecord).Step == f.At
+	return f.Past == nil && f.PendingStep != nil && e.hasWriteIn(f.History) && f.History.Record(e.writeRecord).Step == f.PendingStep
 }
 
 // isNext reports whether f shows the present and the election's first effect is yet to come or is

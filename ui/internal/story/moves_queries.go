@@ -20,21 +20,21 @@ const maxEpisodesSearched = 500
 // history tried to change the state of a partition or replica.
 //
 // The thing is a whole Request, such as a controlled shutdown, which may take several events.
-func (w *Following) LastMoves(episodes model.Episodes) (cause *model.Episode, moves Moves) {
+func (ix *Index) LastMoves(episodes model.Episodes) (cause *model.Episode, moves Moves) {
 	last, moves := lastEventWithMoves(episodes)
 	if last == nil {
 		return nil, moves
 	}
 
-	cause = w.includeEarlier(episodes, last, &moves)
+	cause = ix.includeEarlier(episodes, last, &moves)
 	return cause, moves
 }
 
 // includeEarlier adds the transitions of the earlier events that form one thing with last to moves. It
 // returns the first of all those events.
-func (w *Following) includeEarlier(episodes model.Episodes, last *model.Episode, moves *Moves) *model.Episode {
+func (ix *Index) includeEarlier(episodes model.Episodes, last *model.Episode, moves *Moves) *model.Episode {
 	first := last
-	for earlier := range w.requests.episodesBefore(episodes, last) {
+	for earlier := range ix.requests.episodesBefore(episodes, last) {
 		if attempted := transitionsOf(earlier); !attempted.isEmpty() {
 			moves.Include(&attempted)
 			first = earlier
@@ -81,13 +81,13 @@ func shutdownsBefore(episodes model.Episodes, event *model.Episode) (shutdowns [
 // first. It yields none unless last has the request's last transition.
 func (l *requestLog) episodesBefore(episodes model.Episodes, last *model.Episode) iter.Seq[*model.Episode] {
 	return func(yield func(*model.Episode) bool) {
-		r := l.at(last.Last)
-		if r == nil || r.milestones.lastTransitionRecord < last.First {
+		job := l.at(last.Last)
+		if job == nil || job.milestones.lastTransitionRecord < last.First {
 			return
 		}
 
 		end := episodes.Search(last.First)
-		start := max(episodes.Search(r.First), end-maxEpisodesSearched)
+		start := max(episodes.Search(job.First), end-maxEpisodesSearched)
 		for i := end - 1; i >= start; i-- {
 			if !yield(episodes.At(i)) {
 				return
@@ -135,13 +135,13 @@ func startsReplicaDeletion(e EdgeCount) bool { return e.To.Replica == model.Repl
 // returns the phase that contains that transition, but its Edges and Refusals cover the whole
 // request. Routine work that follows, such as the ISR updates after a broker restarts, is ignored. ok
 // is false if the transition isn't in the history.
-func (w *Following) MainEvent(f *model.Frame, r *Request) (summary Phase, ok bool) {
-	if r == nil || r.milestones.lastTransitionRecord <= f.History.First {
+func (ix *Index) MainEvent(f *model.Frame, job *Job) (summary Phase, ok bool) {
+	if job == nil || job.milestones.lastTransitionRecord <= f.History.First {
 		return Phase{}, false
 	}
-	record := r.milestones.lastTransitionRecord
+	record := job.milestones.lastTransitionRecord
 
-	phases := w.Cluster.Phases
+	phases := ix.Cluster.Phases
 	i := sort.Search(len(phases), func(i int) bool { return phases[i].Last >= record })
 	episode := episodeContaining(f.History.Episodes, record)
 	if i == len(phases) || episode == nil {
@@ -149,7 +149,7 @@ func (w *Following) MainEvent(f *model.Frame, r *Request) (summary Phase, ok boo
 	}
 
 	attempted := transitionsOf(episode)
-	w.includeEarlier(f.History.Episodes, episode, &attempted)
+	ix.includeEarlier(f.History.Episodes, episode, &attempted)
 
 	summary = phases[i]
 	summary.Edges = attempted.Edges
@@ -193,9 +193,9 @@ func transitionsOf(e *model.Episode) (attempted Moves) {
 
 // AllMoves adds up all of the story's transitions in the current controller epoch. It leaves
 // RefusedMembers empty.
-func (s *Story) AllMoves() (moves Moves) {
-	for i := range s.Phases {
-		if p := &s.Phases[i]; !s.IsOfEarlierTerm(p) {
+func (phases *PhaseLog) AllMoves() (moves Moves) {
+	for i := range phases.Phases {
+		if p := &phases.Phases[i]; !phases.IsOfEarlierTerm(p) {
 			moves.Edges.Add(p.Edges...)
 			moves.Refusals.Add(p.Refusals...)
 		}

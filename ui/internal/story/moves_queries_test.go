@@ -64,8 +64,8 @@ func TestShutdownIsLitTogetherWithItsExit(t *testing.T) {
 				episodes.At(0).Gone = []int32{tt.exiting}
 			}
 
-			var following Following
-			_, moves := following.LastMoves(episodes)
+			var index Index
+			_, moves := index.LastMoves(episodes)
 
 			if got := slices.Contains(moves.Edges, EdgeCount{leaderMoved.Edge, 1}); got != tt.want {
 				t.Errorf("got %v, want the shutdown's transition: %t", moves.Edges, tt.want)

@@ -13,32 +13,32 @@ type forecastPhase struct {
 //
 // A forecast lists the records that the controller is expected to produce next. Upcoming groups them
 // into phases just like real records, but in a scratch phaseList.
-func (s *Story) Upcoming(f *model.Frame) Phase {
-	pending := model.Record{Step: f.At}
+func (phases *PhaseLog) Upcoming(f *model.Frame) Phase {
+	pending := model.Record{Step: f.PendingStep}
 	if !pending.IsEffect() {
-		return s.Single(&pending)
+		return phases.Single(&pending)
 	}
 
 	var p Phase
 	switch {
 	case f.Forecast == nil || f.Forecast.Unknown != "":
-		scratch := phaseList{Topic: s.Topic, isrReportStarted: s.isrReportStarted}
+		scratch := phaseList{Topic: phases.Topic, isrReportStarted: phases.isrReportStarted}
 		p = scratch.readFirstPhase(&model.Forecast{Records: []model.Record{pending}})
-	case f.Forecast == s.upcoming.forecast:
-		p = s.upcoming.phase
+	case f.Forecast == phases.upcoming.forecast:
+		p = phases.upcoming.phase
 	default:
-		p = s.continuation(f).readFirstPhase(f.Forecast)
-		s.upcoming = forecastPhase{forecast: f.Forecast, phase: p}
+		p = phases.continuation(f).readFirstPhase(f.Forecast)
+		phases.upcoming = forecastPhase{forecast: f.Forecast, phase: p}
 	}
 
 	// An election's decisions precede its first effect, so they are in the history, not the forecast.
-	if s.newestElection.isNext(f) {
-		p.Election = s.newestElection
+	if phases.newestElection.isNext(f) {
+		p.Election = phases.newestElection
 	}
 
 	// Elections and replica reorders are described with counts for all topics, so they don't belong
 	// in the story of one topic.
-	if s.Topic != "" && (p.Election != nil || p.Reorders > 0) {
+	if phases.Topic != "" && (p.Election != nil || p.Reorders > 0) {
 		return Phase{}
 	}
 	return p
@@ -46,18 +46,18 @@ func (s *Story) Upcoming(f *model.Frame) Phase {
 
 // continuation returns a scratch list for the records from the pending step on. If that step is in
 // the middle of an election or a reorder, the list starts with an open phase for the remainder.
-func (s *Story) continuation(f *model.Frame) *phaseList {
-	scratch := &phaseList{Topic: s.Topic, isrReportStarted: s.isrReportStarted}
-	if f.History.BeginsPhase(f.At) || isReorder(f.At) {
+func (phases *PhaseLog) continuation(f *model.Frame) *phaseList {
+	scratch := &phaseList{Topic: phases.Topic, isrReportStarted: phases.isrReportStarted}
+	if f.History.BeginsPhase(f.PendingStep) || isReorder(f.PendingStep) {
 		return scratch
 	}
 
 	remainder := &scratch.unlisted
-	switch current := s.current(); {
+	switch current := phases.current(); {
 	case current.Reorders > 0:
-		remainder.Effect = f.At
+		remainder.Effect = f.PendingStep
 		remainder.Reorders = 1
-	case current.Election != nil && f.At.Grain() == model.TransitionGrain:
+	case current.Election != nil && f.PendingStep.Grain() == model.TransitionGrain:
 		remainder.Election = current.Election
 	default:
 		return scratch
@@ -72,7 +72,7 @@ func (s *Story) continuation(f *model.Frame) *phaseList {
 func (l *phaseList) readFirstPhase(forecast *model.Forecast) Phase {
 	for i := range forecast.Records {
 		r := &forecast.Records[i]
-		if r.Passed {
+		if r.SteppedOver {
 			// This record belongs to an ISR report that the debugger will run through.
 			break
 		}

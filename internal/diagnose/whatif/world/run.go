@@ -5,8 +5,8 @@ import "kstate/model"
 // Controller is the subset of *engine.Engine's methods that TakeStep needs.
 type Controller interface {
 	Accept(model.TimedInput)
-	Asides() []model.Aside
-	SettleAside(id uint64, r model.Result)
+	AdminSteps() []model.AdminStep
+	SettleAdminStep(id uint64, r model.Result)
 	At() model.Step      // returns the next step, or nil
 	Settle(model.Result) // completes that step with its result
 }
@@ -20,11 +20,11 @@ func (w *World) TakeStep(c Controller) (model.Step, model.Result) {
 
 	// An aside is an admin request, such as CreateTopics, that runs outside the controller's event
 	// queue. Its steps go first.
-	if asides := c.Asides(); len(asides) > 0 {
-		aside := asides[0]
-		result := w.Perform(aside.Step)
-		c.SettleAside(aside.ID, result)
-		return aside.Step, result
+	if adminSteps := c.AdminSteps(); len(adminSteps) > 0 {
+		adminStep := adminSteps[0]
+		result := w.Perform(adminStep.Step)
+		c.SettleAdminStep(adminStep.ID, result)
+		return adminStep.Step, result
 	}
 
 	step := c.At()

@@ -47,7 +47,7 @@ func proveRemovedState(op *realtest.Operator) {
 	if _, isr, _ := op.Partition0("meters"); len(isr) != 1 {
 		op.T.Fatalf("ISR = %v, want only the leader", isr)
 	}
-	sideEffects := remedy.Price.String()
+	sideEffects := remedy.SideEffects.String()
 	if want := "will stay out of sync until"; !strings.Contains(sideEffects, want) {
 		op.T.Fatalf("announced side effects = %q, want them to contain %q", sideEffects, want)
 	}

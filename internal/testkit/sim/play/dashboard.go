@@ -69,7 +69,7 @@ func forwardFrames(ctx context.Context, session *debugger.Session, held *sim.Hel
 			}
 			frames <- frame
 
-			idle := frame.At == nil && frame.QueueLen == 0 && frame.Run != model.Waiting
+			idle := frame.PendingStep == nil && frame.QueueLen == 0 && frame.Run != model.Waiting
 			if idle {
 				held.Pass()
 			}

@@ -1,0 +1,124 @@
+package story
+
+import "kstate/model"
+
+// This file chooses the Request that the dashboard names as the controller's current job. Usually
+// that is one from the requestLog. For the present, it may also be one that the log doesn't have yet:
+// the work that an event is about to start, or the failure of a broker that has just been killed.
+
+// Job returns the request to display for frame f, or nil if the history has none. This is the
+// request that the controller is working on, is about to start or has most recently finished.
+func (ix *Index) Job(f *model.Frame) *Job {
+	job := ix.requests.pending(f)
+	if job == nil {
+		job = ix.requests.at(f.NextRecord())
+	}
+	if f.Past != nil {
+		return job
+	}
+
+	// Don't show a request from before an observed failover, unless it is a leader change. kstate
+	// hasn't inferred the new controller's first steps, and may never do so.
+	if job != nil && !job.IsLeaderChange && job.First < ix.Cluster.epochStartRecord && f.Mode.Observes() {
+		return nil
+	}
+
+	// The controller doesn't notice a killed broker until its session expires. Show the kill in the
+	// meantime, unless the controller is busy with something other than ISR reports.
+	if f.PendingStep == nil || isHandlingISRReport(f) {
+		if killed := killedBrokersJob(f, job); killed != nil {
+			return killed
+		}
+	}
+	return job
+}
+
+// killedBrokersJob returns a request that stands for the killed brokers in f, or nil if there are
+// none. latest is the request that it would replace on the screen, and may be nil.
+func killedBrokersJob(f *model.Frame, latest *Job) *Job {
+	var brokers []int32
+	for _, b := range f.Brokers {
+		if b.State == model.BrokerKilled {
+			brokers = append(brokers, b.ID)
+		}
+	}
+	if brokers == nil {
+		return nil
+	}
+	killed := &Job{Kind: BrokerKilled, First: f.NextRecord(), Brokers: brokers}
+
+	// Leaders may already be dropping the brokers from their ISRs. Show that as part of the kill.
+	if latest != nil && latest.Kind == ChangesISRs && (latest.LeavesISRs || latest.Brokers == nil) {
+		killed.First = latest.First
+		killed.At = latest.At
+		killed.PartitionList = latest.PartitionList
+	}
+	return killed
+}
+
+// pending returns the request that the current event is about to start, if f shows the present and
+// that event has done no work yet. Otherwise it returns nil. The request isn't added to the log.
+func (l *requestLog) pending(f *model.Frame) *Job {
+	event := eventOfNextStep(f)
+	if f.Past != nil || f.PendingStep == nil || event == nil || event.Seq == l.lastAddedEvent {
+		return nil
+	}
+	if !isWork(f.PendingStep) && !isLikelyToWork(f, event.Event) {
+		return nil
+	}
+	job := l.jobStartedBy(event, f.PendingStep)
+	if job == nil {
+		return nil
+	}
+
+	job.First = f.History.End()
+	if job.Kind == BrokerFails && job.Brokers == nil {
+		job.classifyByRegistrations(f)
+	}
+	job.readEvent(event.Event, job.First)
+	job.readStep(f.PendingStep, job.First)
+	return job
+}
+
+// isLikelyToWork reports whether an event can be expected to do some work. It is false for those that
+// usually change nothing, such as broker responses and timers.
+func isLikelyToWork(f *model.Frame, event model.Event) bool {
+	switch event.(type) {
+	case *model.ZkPartitionReassignment, *model.ReplicaLeaderElection, *model.TopicDeletion:
+		// These watches also fire when the controller itself removes a request from ZooKeeper.
+		return f.Request != nil
+	case *model.BrokerChange, *model.ControlledShutdownEvent, *model.OperatorElection,
+		*model.ApiPartitionReassignment, *model.AlterPartitionReceived, *model.TopicChange,
+		*model.LogDirEventNotification:
+		return true
+	}
+	return event.State() == model.StateControllerChange
+}
+
+// isRunning reports whether the controller is in the middle of one of r's events, or is about to
+// begin the first. Frame f must show the present, and r must be the request displayed for it.
+func (l *requestLog) isRunning(f *model.Frame, job *Job) bool {
+	// Unless r is the newest request, it isn't in the log (see pending and killedBrokersJob).
+	if job != l.newest() {
+		return true
+	}
+
+	// An ISR report counts as work only for a reassignment.
+	isInEvent := f.PendingStep != nil && f.Event != nil && f.Event.Seq == l.lastAddedEvent
+	return isInEvent && (job.Kind == Reassigns || !isHandlingISRReport(f))
+}
+
+// isHandlingISRReport reports whether the event that is running in f, or is about to, is a leader's
+// report of ISR changes.
+func isHandlingISRReport(f *model.Frame) bool {
+	event := eventOfNextStep(f)
+	return event != nil && event.Event.State() == model.StateIsrChange
+}
+
+// eventOfNextStep returns the event that the next step in f starts or belongs to, or nil.
+func eventOfNextStep(f *model.Frame) *model.QueuedEvent {
+	if begin, ok := f.PendingStep.(*model.Begin); ok {
+		return &begin.Event
+	}
+	return f.Event
+}

@@ -1,0 +1,131 @@
+package story
+
+import (
+	"slices"
+
+	"kstate/model"
+)
+
+// A PhaseLog is the sequence of phases for one topic or for the whole cluster. A phase is a group of
+// history records that do one piece of work, such as taking a set of replicas offline.
+//
+// A PhaseLog is built incrementally, so only new records are processed for each frame.
+type PhaseLog struct {
+	phaseList     // provides Topic and Phases
+	From      int // number of the first record that the story may include
+
+	// What has been read so far. A number is 0 if there has been no such record or event.
+	nextRecord       int       // the first record that hasn't been read
+	lastPauseRecord  int       // the last record before which the controller was paused
+	epochStartRecord int       // the last record that started a new controller epoch
+	abandoningEvent  uint64    // sequence number of the last event, if it abandons a request
+	newestElection   *Election // nil if there has been none
+
+	split    splitPhase    // cached by Around
+	upcoming forecastPhase // cached by Upcoming
+}
+
+// newPhaseLog returns an empty story of topic that starts at record number from.
+func newPhaseLog(topic string, from int) PhaseLog {
+	return PhaseLog{phaseList: phaseList{Topic: topic}, From: from}
+}
+
+// update reads the new records in h, and forgets the phases whose records the history has dropped.
+// The caller must update elections first.
+func (phases *PhaseLog) update(h model.HistoryView, elections *electionLog) {
+	phases.takeLateResult(h)
+
+	for n := max(phases.nextRecord, phases.From, h.First); n < h.End(); n++ {
+		r := h.Record(n)
+		phases.readCircumstances(r, n)
+		phases.readWork(r, n, elections)
+	}
+	phases.nextRecord = max(phases.nextRecord, h.End())
+	phases.newestElection = elections.newest()
+
+	phases.forgetBefore(h.First)
+}
+
+// readCircumstances notes what r, which is record number n, says about the surroundings of the phases.
+func (phases *PhaseLog) readCircumstances(r *model.Record, n int) {
+	if r.Step == nil && r.ChangesZnodes() {
+		phases.znodeChanges++
+	}
+	if begin, ok := r.Step.(*model.Begin); ok {
+		phases.isrReportStarted = begin.Event.Event.State() == model.StateIsrChange
+	}
+	if startsEpoch(r) {
+		phases.epochStartRecord = n
+	}
+	if r.Stop {
+		phases.lastPauseRecord = n
+	}
+}
+
+// startsEpoch reports whether r raises the controller epoch, or shows that another controller has.
+func startsEpoch(r *model.Record) bool {
+	if seen, ok := r.Input.(*model.ZnodeSeen); ok {
+		return seen.Path == model.ControllerEpochPath
+	}
+	setsEpoch := func(op model.Op) bool { return op.Kind == model.OpSet && op.Path == model.ControllerEpochPath }
+	call, ok := r.Step.(*model.Call)
+	return ok && slices.ContainsFunc(call.Ops, setsEpoch)
+}
+
+// readWork adds r, which is record number n, to the phase that it belongs to, if any.
+func (phases *PhaseLog) readWork(r *model.Record, n int, elections *electionLog) {
+	// An ISR report that the debugger ran through without pausing gets no phase. If a pause
+	// interrupts the report, its remaining steps must not join the phase before it.
+	if r.SteppedOver {
+		phases.isrReportStarted = false
+		phases.state.open = false
+		return
+	}
+
+	begin, beginsEvent := r.Step.(*model.Begin)
+	if beginsEvent {
+		phases.abandoningEvent = 0
+	}
+
+	switch {
+	case beginsEvent && phases.Topic == "" && abandonsRequest(begin.Event.Event):
+		phases.startAbandonment(begin, n, r.At)
+
+	case phases.continuesAbandonment(r):
+		phases.Phases[len(phases.Phases)-1].Last = n
+		phases.split.invalidate()
+
+	case InPhase(r):
+		phases.addRecord(r, n, 1)
+		if phases.startedAt(n) {
+			phases.current().Election = elections.withEffect(n)
+		}
+		phases.split.invalidate()
+	}
+}
+
+// abandonsRequest reports whether event starts a new controller epoch because the operator has
+// abandoned a request.
+func abandonsRequest(event model.Event) bool {
+	term, ok := event.(*model.NewTerm)
+	return ok && term.Abandons != ""
+}
+
+// startAbandonment adds a single phase for the whole of an event that abandons a request. The event
+// is a failover, whose individual steps say nothing about that request. It begins in record number n.
+func (phases *PhaseLog) startAbandonment(begin *model.Begin, n int, atMillis int64) {
+	phases.abandoningEvent = begin.Event.Seq
+	phases.Phases = append(phases.Phases, Phase{
+		First:         n,
+		Last:          n,
+		At:            atMillis,
+		Effect:        begin,
+		Circumstances: Circumstances{znodeChanges: phases.znodeChanges},
+	})
+	phases.leaveCurrent()
+}
+
+// continuesAbandonment reports whether r belongs to a phase that startAbandonment has added.
+func (phases *PhaseLog) continuesAbandonment(r *model.Record) bool {
+	return phases.abandoningEvent != 0 && r.EventSeq == phases.abandoningEvent && len(phases.Phases) > 0
+}

@@ -1,0 +1,31 @@
+package story
+
+import (
+	"testing"
+
+	"kstate/model"
+)
+
+// The debugger doesn't stop for the work that a leader's ISR update causes, and marks it as SteppedOver.
+// If a pause interrupts that work, the next step takes the rest of it, which must then be a phase
+// of its own.
+func TestRestOfInterruptedISRUpdateIsOwnPhase(t *testing.T) {
+	statePath := model.TopicPartitionStatePath(model.TP("orders", 0))
+	write := &model.Call{Ops: []model.Op{{Kind: model.OpSet, Path: statePath}}}
+	send := &model.Send{Broker: 1, Request: &model.UpdateMetadataRequest{}}
+
+	history := model.NewHistory(1 << 20)
+	history.Append(model.Record{Step: &model.MoveReplica{From: model.OfflineReplica, To: model.OnlineReplica}})
+	history.Append(model.Record{Step: write, SteppedOver: true})
+	history.Append(model.Record{Step: send, Stop: true})
+
+	var phaseLog PhaseLog
+	phaseLog.update(history.Snapshot(), &electionLog{})
+
+	if len(phaseLog.Phases) != 2 {
+		t.Fatalf("got phases %+v, want one for the transition and one for the request", phaseLog.Phases)
+	}
+	if got := phaseLog.Phases[1].Effect; got != send {
+		t.Errorf("effect of the second phase = %v, want %v", got, send)
+	}
+}
