@@ -185,7 +185,7 @@ type (
 	Inspect struct {
 		Subject Subject
 		Tree    bool   // also load the controller's whole in-memory state, all znodes and the last step's changes
-		Grain   Grain  // the step size used to find those changes; 0 for EffectGrain
+		Grain   Grain  // the step size used to find those changes; 0 for PhaseGrain
 		Find    string // text to search for in the tree
 	}
 

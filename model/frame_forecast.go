@@ -1,6 +1,6 @@
 package model
 
-// PreviewStep is the command that sets the step size for Frame.Forecast. The default is EffectGrain.
+// PreviewStep is the command that sets the step size for Frame.Forecast. The default is PhaseGrain.
 type PreviewStep struct{ Grain Grain }
 
 func (PreviewStep) command() {}

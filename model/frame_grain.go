@@ -23,14 +23,14 @@ const (
 	// which the controller paused or a breakpoint matches.
 	StopGrain
 
-	// EffectGrain steps over a whole phase (see TransitionRun), including its writes and requests. It
+	// PhaseGrain steps over a whole phase (see TransitionRun), including its writes and requests. It
 	// pauses just before a phase first changes anything (see Record.IsEffect), once the reads and
 	// decisions are done. TransitionRunGrain pauses at the first transition instead, by which time the
 	// controller may already have written to ZooKeeper.
 	//
 	// Consecutive changes to the replica order within one event count as one phase. A StepBy with
 	// this grain doesn't pause for ISR changes reported by leaders (see Record.SteppedOver).
-	EffectGrain
+	PhaseGrain
 )
 
 var grainNames = [...]string{
@@ -41,7 +41,7 @@ var grainNames = [...]string{
 	IOGrain:            "I/O",
 	TransitionRunGrain: "phase",
 	StopGrain:          "stop",
-	EffectGrain:        "phase",
+	PhaseGrain:         "phase",
 }
 
 // String returns the grain's name as shown on the dashboard.
@@ -57,7 +57,7 @@ func StopsAt(g Grain, r *Record, before TransitionRun) bool {
 	switch g {
 	case StopGrain:
 		return false // this grain applies only to the Travel command
-	case EffectGrain:
+	case PhaseGrain:
 		return r.BeginsPhase
 	case TransitionRunGrain:
 		return r.IsTransition() && r.TransitionRun() != before

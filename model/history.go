@@ -21,11 +21,11 @@ type Record struct {
 	Stop     bool // the controller was paused before this record
 
 	// SteppedOver reports whether the debugger skipped a pause at this record because the record results
-	// from a leader's ISR update. The debugger does this only when its step size is EffectGrain.
+	// from a leader's ISR update. The debugger does this only when its step size is PhaseGrain.
 	SteppedOver bool
 
 	// BeginsPhase reports whether the record is the first step in its phase that changes anything
-	// (see EffectGrain and IsEffect). History.Append sets it.
+	// (see PhaseGrain and IsEffect). History.Append sets it.
 	BeginsPhase bool
 
 	Digest    uint32     // View.Digest of the controller's state before the record; 0 if unknown

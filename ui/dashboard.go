@@ -85,7 +85,7 @@ func newDashboard(onCommand func(model.Command), zone *time.Location, onSearchDo
 		zone = time.Local
 	}
 	d := &dashboard{onCommand: onCommand, frame: noFrame, zone: zone}
-	d.stepSize = model.EffectGrain
+	d.stepSize = model.PhaseGrain
 	d.canvas.Theme = canvas.NewTheme("", false)
 	d.dirty = true
 

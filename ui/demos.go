@@ -88,7 +88,7 @@ func (d *dashboard) awaitDemo(x demo) {
 
 	// Restore the defaults of the Step tab.
 	d.steps = stepQueue{}
-	d.stepSize = model.EffectGrain
+	d.stepSize = model.PhaseGrain
 	d.index.Follow(d.frame, "", false)
 	d.graphs.selected = panes.GraphItem{}
 

@@ -42,7 +42,7 @@ func TestStepDetailFollowsController(t *testing.T) {
 	s.setFrame(inspectedFrame())
 	s.setFrame(pausedFrame())
 	s.pressKeys("right")
-	takeStep := model.StepBy{Grain: model.EffectGrain, Position: 4711}
+	takeStep := model.StepBy{Grain: model.PhaseGrain, Position: 4711}
 	checkSentExactly(t, s.commands, takeStep)
 
 	// It then shows the next step.

@@ -33,7 +33,7 @@ func (d *dashboard) needsStepView(size model.Grain) bool {
 
 	// For a phase or a single call, the frame itself says whether it loses records. Any other step size needs a forecast
 	// of what the step will do.
-	isPhaseOrCall := size == model.EffectGrain || size == model.IOGrain
+	isPhaseOrCall := size == model.PhaseGrain || size == model.IOGrain
 	hasForecast := size == d.stepSize && f.Forecast != nil && next.WhyIncomplete == ""
 	if !isPhaseOrCall && !hasForecast {
 		return true

@@ -218,7 +218,7 @@ func inspectedFrame() *model.Frame {
 		Changes: []model.ZnodeChange{{Op: setState, Before: partitionState}, {Op: removeRequest, Before: deleteRequest}},
 	}
 	f.Forecast = &model.Forecast{
-		Step:    model.StepBy{Grain: model.EffectGrain, Position: f.Position},
+		Step:    model.StepBy{Grain: model.PhaseGrain, Position: f.Position},
 		Records: []model.Record{{Step: f.PendingStep, Changed: changed}},
 	}
 	return f

@@ -59,7 +59,7 @@ func TestLossWarningEndsOnceLeaderIsWritten(t *testing.T) {
 	o.switchStepSizeTo(model.IOGrain)
 	o.pressKeys("right")
 	o.waitForInOrder("already written", "PAUSED")
-	o.switchStepSizeTo(model.EffectGrain)
+	o.switchStepSizeTo(model.PhaseGrain)
 	o.waitForText("Next") // the row that describes the next step
 
 	// The narrator is the source of that description.

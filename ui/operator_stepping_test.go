@@ -113,6 +113,6 @@ const oneBreakpointBadge = "*1"
 
 // Sizes of a step.
 const (
-	phaseStepSize = model.EffectGrain // the default: a group of state transitions, with their writes and requests
+	phaseStepSize = model.PhaseGrain // the default: a group of state transitions, with their writes and requests
 	callStepSize  = model.IOGrain
 )

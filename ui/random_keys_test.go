@@ -96,7 +96,7 @@ func pressRandomKeys(t *testing.T, seed int, bug plantedBug) map[keyViolation]st
 		o.requestDeletion()
 		for range random.IntN(stopsBeforeLogsAreDeleted) {
 			f := o.controllerFrame()
-			o.session.Do(model.StepBy{Grain: model.EffectGrain, Position: f.Position, Confirms: !f.ErasesLogs})
+			o.session.Do(model.StepBy{Grain: model.PhaseGrain, Position: f.Position, Confirms: !f.ErasesLogs})
 			o.advance(time.Second)
 		}
 		o.resetConsent()

@@ -27,7 +27,7 @@ func TestRunDrawsFramesAndSendsCommands(t *testing.T) {
 
 	// l takes a step.
 	program.press("l")
-	if got, want := program.waitForCommand(), (model.StepBy{Grain: model.EffectGrain, Position: f.Position}); got != want {
+	if got, want := program.waitForCommand(), (model.StepBy{Grain: model.PhaseGrain, Position: f.Position}); got != want {
 		t.Errorf("after l: got %#v, want %#v", got, want)
 	}
 

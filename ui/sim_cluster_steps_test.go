@@ -168,5 +168,5 @@ func (s *simCluster) frameWithoutFindings() *model.Frame {
 func (s *simCluster) forecast(shown model.Frame) *model.Forecast {
 	rerunnable := shown
 	rerunnable.History = s.recorder.history.Snapshot()
-	return debugger.Forecast(&rerunnable, model.EffectGrain, new(s.Store.Znodes()))
+	return debugger.Forecast(&rerunnable, model.PhaseGrain, new(s.Store.Znodes()))
 }

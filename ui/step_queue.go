@@ -97,7 +97,7 @@ func (q *stepQueue) next(f *model.Frame) (decision stepDecision, size model.Grai
 	}
 	hasNextStep := f.PendingStep != nil
 	if q.fastForwarding && hasNextStep {
-		return fastForward, model.EffectGrain
+		return fastForward, model.PhaseGrain
 	}
 
 	if len(q.queued) == 0 {

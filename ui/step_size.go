@@ -13,7 +13,7 @@ import (
 // stepSizes lists the sizes of the steps that ← and → can take, largest first.
 var stepSizes = []model.Grain{
 	model.EventGrain,      // a whole controller event
-	model.EffectGrain,     // a phase: state transitions that happen together, with their writes and requests
+	model.PhaseGrain,      // a phase: state transitions that happen together, with their writes and requests
 	model.TransitionGrain, // one state transition of a partition or replica
 	model.IOGrain,         // one call to ZooKeeper or a broker
 }
@@ -34,7 +34,7 @@ var namedSteps = []struct {
 }{
 	{model.EventGrain, "event"},
 	{model.BatchGrain, "batch of broker requests being collected or sent"},
-	{model.EffectGrain, "phase: a group of transitions to one state, with its writes and requests"},
+	{model.PhaseGrain, "phase: a group of transitions to one state, with its writes and requests"},
 	{model.TransitionGrain, "transition"},
 	{model.IOGrain, "call: a read, write or request"},
 	{model.NoteGrain, "note: a log line, a mark or an election"},
@@ -51,7 +51,7 @@ func (d *dashboard) cycleStepSize() {
 	d.adoptStepSize(stepSizes[next])
 
 	// Announce the new size in the cases where drawStepSizes doesn't show it.
-	if !d.narratesSteps() || d.stepSize == model.EffectGrain {
+	if !d.narratesSteps() || d.stepSize == model.PhaseGrain {
 		d.notify(model.Info, "step size: "+stepSizeName(d.stepSize))
 	}
 }
@@ -91,7 +91,7 @@ func (d *dashboard) requestForecast() {
 // drawStepSizes draws the step sizes from column x on, with the current one marked, and returns the column after them.
 // It draws nothing while the size is the default.
 func (d *dashboard) drawStepSizes(a area, x int) int {
-	if d.stepSize == model.EffectGrain {
+	if d.stepSize == model.PhaseGrain {
 		return x
 	}
 

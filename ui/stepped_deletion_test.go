@@ -82,7 +82,7 @@ func TestStepKeyAsksBeforeNoWayBackInAnyView(t *testing.T) {
 
 			time.Sleep(minReadingTime)
 			s.pressKeys(continueKey)
-			var want model.Command = model.StepBy{Grain: model.EffectGrain, Position: f.Position, Confirms: true}
+			var want model.Command = model.StepBy{Grain: model.PhaseGrain, Position: f.Position, Confirms: true}
 			if !slices.Contains(s.commands, want) {
 				t.Errorf("%s, after time to read: got commands %#v, want %#v", name, s.commands, want)
 			}

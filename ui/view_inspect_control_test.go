@@ -74,7 +74,7 @@ func checkInspectRefusesStep(t *testing.T, f *model.Frame) {
 		s.pressKeys("4").draw()
 		time.Sleep(minReadingTime)
 		s.pressKeys("right")
-		if got, want := s.lastCommand(), (model.StepBy{Grain: model.EffectGrain, Position: f.Position}); got != want {
+		if got, want := s.lastCommand(), (model.StepBy{Grain: model.PhaseGrain, Position: f.Position}); got != want {
 			t.Errorf("right arrow in Step: got %#v, want %#v", got, want)
 		}
 	})

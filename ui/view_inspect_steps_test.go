@@ -53,7 +53,7 @@ func (s *randomStepper) inspectOperation() {
 	)
 
 	// The model calls a step size a grain.
-	const defaultSize = model.EffectGrain
+	const defaultSize = model.PhaseGrain
 	size := pickOne(s.random, []model.Grain{
 		model.EventGrain, defaultSize, defaultSize, model.TransitionGrain, model.IOGrain,
 	})

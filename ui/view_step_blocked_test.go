@@ -172,7 +172,7 @@ func TestStepSizeChangesNarrationOfPast(t *testing.T) {
 	o.waitForText("Removed orders-0.\n Next ═  Remove orders-1")
 
 	// Back at the default size, the next step is what remains of the phase.
-	o.switchStepSizeTo(model.EffectGrain)
+	o.switchStepSizeTo(model.PhaseGrain)
 	o.waitForInOrder("Removed orders-0.\n Next ═  Remove 2 partitions", "step size: phase")
 }
 

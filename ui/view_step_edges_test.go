@@ -106,7 +106,7 @@ func TestNextEdgeHasSameCountAsNextSentence(t *testing.T) {
 	cluster.deleteTopic("orders").forEachTransition(func() {
 		s := newStepViewScreen(cluster.frame(), 120, 36)
 
-		const wholePhase, oneTransition = model.EffectGrain, model.TransitionGrain
+		const wholePhase, oneTransition = model.PhaseGrain, model.TransitionGrain
 		for _, stepSize := range []model.Grain{wholePhase, oneTransition} {
 			s.switchStepSizeTo(stepSize)
 			match := countOnNextEdge.FindStringSubmatch(s.text())

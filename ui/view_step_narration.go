@@ -36,7 +36,7 @@ func (d *dashboard) narrator() *narration.Narrator {
 	// Nobody is stepping at full speed, so sum up the request's main event and ignore the chosen step size.
 	if d.showsSteps() && d.atFullSpeed() && d.index.Topic() == "" {
 		n.SummarizesRequest = true
-		n.StepSize = model.EffectGrain
+		n.StepSize = model.PhaseGrain
 	}
 	return n
 }

@@ -83,7 +83,7 @@ func pausedLabChild(job childJob) error {
 	}
 	for range pausedLabKeypresses {
 		time.Sleep(time.Second)
-		screen.Do(model.StepBy{Grain: model.EffectGrain, Position: latest.Load().Position})
+		screen.Do(model.StepBy{Grain: model.PhaseGrain, Position: latest.Load().Position})
 	}
 	load.Paused = settledLoad()
 

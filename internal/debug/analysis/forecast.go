@@ -39,7 +39,7 @@ func isPausedAtStep(f *model.Frame) bool {
 func (w *Worker) updateForecast(j *job, s *Snapshot) {
 	f := j.frame
 	basis := forecastBasis{
-		step:       model.StepBy{Grain: cmp.Or(j.grain, model.EffectGrain), Position: f.Position},
+		step:       model.StepBy{Grain: cmp.Or(j.grain, model.PhaseGrain), Position: f.Position},
 		historyEnd: f.History.End(),
 	}
 

@@ -52,7 +52,7 @@ func Inspect(f *model.Frame, s *Snapshot, c model.Inspect, previous *model.Inspe
 	}
 	if c.Tree {
 		addCurrentMoment(in, f, s)
-		addMomentBefore(in, f, cmp.Or(c.Grain, model.EffectGrain))
+		addMomentBefore(in, f, cmp.Or(c.Grain, model.PhaseGrain))
 	}
 
 	// Compare before indexing and searching the tree, which is the slow part.

@@ -12,7 +12,7 @@ type advance struct {
 	firstPosition  uint64      // of the step that the keypress itself takes
 	firstWasEffect bool
 	queueEmptied   bool      // the latest step left the controller without events
-	isrReport      isrReport // tracked only for model.EffectGrain
+	isrReport      isrReport // tracked only for model.PhaseGrain
 }
 
 // endsBefore implements stepper.stopsBefore while stepping.
@@ -22,7 +22,7 @@ func (a *advance) endsBefore(next *model.Record, position uint64, lastRun model.
 		// The keypress was meant for this step, which couldn't be taken right away.
 		return "", false
 
-	case a.grain == model.EffectGrain:
+	case a.grain == model.PhaseGrain:
 		// An operator who steps by effects from a read or a log line has not been shown the coming
 		// effect. Stop before it, even in the middle of a phase.
 		unseenEffect := !a.firstWasEffect && next.IsEffect()

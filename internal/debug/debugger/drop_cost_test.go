@@ -67,10 +67,10 @@ func pauseAtOutdatedElection(b *testing.B, partitions int) *testSession {
 	session := takeOver(b, cluster)
 	session.pause()
 
-	// A step by EffectGrain stops before the first change: the new leaders are chosen, but not yet written.
+	// A step by PhaseGrain stops before the first change: the new leaders are chosen, but not yet written.
 	session.Input(&model.Asked{ID: 1, Request: &model.ElectLeaders{Type: model.PreferredElection}})
 	frame := session.waitFor("a pause before the request", isPausedAtStep)
-	session.Do(model.StepBy{Grain: model.EffectGrain, Position: frame.Position})
+	session.Do(model.StepBy{Grain: model.PhaseGrain, Position: frame.Position})
 	session.waitForPauseAfter(frame.Position)
 
 	cluster.killBroker(preferredBroker)

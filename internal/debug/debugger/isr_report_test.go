@@ -19,15 +19,15 @@ func TestSteppingSkipsISRChangeNotifications(t *testing.T) {
 
 	runScripts(t, labMode(), scripts{
 		"notification after the last step is skipped": {
-			pause, stepBy(model.EffectGrain), reportISRChange, waitASecond,
+			pause, stepBy(model.PhaseGrain), reportISRChange, waitASecond,
 			wantPausedAndIdle,
 		},
 		"notification before other work is skipped": {
-			pause, stepBy(model.EffectGrain), reportISRChange, clientDeletes("t0"),
+			pause, stepBy(model.PhaseGrain), reportISRChange, clientDeletes("t0"),
 			wantNextStep("OnlinePartition -> OfflinePartition"),
 		},
 		"notification at which stepping begins is not skipped": {
-			pause, reportISRChange, stepBy(model.EffectGrain),
+			pause, reportISRChange, stepBy(model.PhaseGrain),
 			wantNextStep("send to broker 0 UpdateMetadata"),
 		},
 		"step by I/O doesn't skip it": {
@@ -38,7 +38,7 @@ func TestSteppingSkipsISRChangeNotifications(t *testing.T) {
 
 	// The deletion waits for the dead brokers, which keeps the pause's timer running.
 	pauseInBlockedDeletion := inOrder(
-		killAllBrokers, startSteppedDeletion, stepTo("end TopicDeletion"), stepBy(model.EffectGrain),
+		killAllBrokers, startSteppedDeletion, stepTo("end TopicDeletion"), stepBy(model.PhaseGrain),
 		wantPausedAndIdle,
 	)
 	runScripts(t, controlMode(), scripts{

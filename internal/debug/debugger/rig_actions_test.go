@@ -54,7 +54,7 @@ var (
 	stepToTransition = stepBy(model.TransitionRunGrain)
 
 	// stepOverPhase runs until the next phase of the controller's work is about to change something.
-	stepOverPhase = stepBy(model.EffectGrain)
+	stepOverPhase = stepBy(model.PhaseGrain)
 )
 
 // stepBy takes a step, and confirms it if it erases data.

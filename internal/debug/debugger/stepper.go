@@ -98,7 +98,7 @@ func (p *stepper) stepTaken(idle bool) { p.advance.queueEmptied = idle }
 // stopping at them would make the stopping points depend on the operator's pace. If the controller
 // was paused in the middle of an ISR change event, that event is stepped through as usual.
 func (p *stepper) markIfPassed(next *model.Record) {
-	if p.mode == stepping && p.advance.grain == model.EffectGrain {
+	if p.mode == stepping && p.advance.grain == model.PhaseGrain {
 		p.advance.isrReport.track(next.Step)
 		next.SteppedOver = p.advance.isrReport.includes(next.Step)
 	}

@@ -41,7 +41,7 @@ var endings = []struct {
 func (tw *twin) stepUntilIdle() {
 	tw.excuseUncleanElections()
 	for screen := tw.frame(); isPausedAtStep(screen); screen = tw.frame() {
-		tw.executeOrDrop(screen, confirmedStep(model.EffectGrain, screen))
+		tw.executeOrDrop(screen, confirmedStep(model.PhaseGrain, screen))
 		tw.wait(time.Second)
 	}
 }

@@ -63,7 +63,7 @@ func (tw *twin) tryStep(grain model.Grain) bool {
 func (tw *twin) tryOneStep() bool { return tw.tryStep(model.IOGrain) }
 
 // tryStepOverPhase takes a whole phase of its work, such as putting a topic's replicas offline.
-func (tw *twin) tryStepOverPhase() bool { return tw.tryStep(model.EffectGrain) }
+func (tw *twin) tryStepOverPhase() bool { return tw.tryStep(model.PhaseGrain) }
 
 // stepRandomly takes a few steps, and then reads the screen. Half of the time it stops just before a
 // ZooKeeper write, where most is at stake.
@@ -79,7 +79,7 @@ func (tw *twin) stepRandomly() {
 
 func (tw *twin) stepByRandomGrain() {
 	const stepLimit = 24
-	grain := pick(tw.random, model.EventGrain, model.EffectGrain, model.IOGrain, model.TransitionGrain)
+	grain := pick(tw.random, model.EventGrain, model.PhaseGrain, model.IOGrain, model.TransitionGrain)
 	for range tw.fewBelow(stepLimit) {
 		tw.tryStep(grain)
 	}

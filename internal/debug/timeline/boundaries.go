@@ -9,7 +9,7 @@ import (
 // size, which is called its grain. Two grains step by phases:
 //
 //   - For model.TransitionRunGrain, a phase is a run of transitions to the same state within one event.
-//   - For model.EffectGrain, the history marks the first record of each phase.
+//   - For model.PhaseGrain, the history marks the first record of each phase.
 //
 // The operator may be following one topic's deletion. Steps by phase or by transition then skip the
 // other topics, and the record that queues the deletion counts as the start of a phase.
@@ -21,7 +21,7 @@ func (t *timeline) isStepBoundary(c model.Travel, n int) bool {
 	record := h.Record(n)
 
 	switch c.Grain {
-	case model.EffectGrain:
+	case model.PhaseGrain:
 		return beginsEffectPhase(h, n, c.Topic)
 	case model.TransitionRunGrain:
 		return beginsTransitionPhase(h, n, c.Topic)
@@ -69,7 +69,7 @@ func runBefore(h model.HistoryView, n int, topic string) model.TransitionRun {
 	return model.TransitionRun{}
 }
 
-// beginsEffectPhase reports whether record n begins a phase of model.EffectGrain that involves the
+// beginsEffectPhase reports whether record n begins a phase of model.PhaseGrain that involves the
 // given topic. If the topic is empty, it accepts any phase that the debugger didn't skip.
 func beginsEffectPhase(h model.HistoryView, n int, topic string) bool {
 	first := h.Record(n)

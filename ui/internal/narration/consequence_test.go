@@ -57,7 +57,7 @@ func TestConsequence(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			narrator := newPausedNarrator(model.EffectGrain, tt.taken, tt.ahead)
+			narrator := newPausedNarrator(model.PhaseGrain, tt.taken, tt.ahead)
 			checkText(t, narrator.Consequence(), tt.want)
 		})
 	}
@@ -72,7 +72,7 @@ func TestConsequenceDependsOnResultOfWrite(t *testing.T) {
 		{model.CodeBadVersion, "Fails to write"},
 	}
 	for _, tt := range tests {
-		narrator := newPausedNarrator(model.EffectGrain, nil, steps{writeState, &model.Log{}})
+		narrator := newPausedNarrator(model.PhaseGrain, nil, steps{writeState, &model.Log{}})
 		narrator.Frame.Forecast.Records[0].Result = &model.Result{Ops: []model.OpResult{{Code: tt.result}}}
 
 		if got := narrator.Consequence(); !strings.HasPrefix(got, tt.wantPrefix) {
@@ -119,7 +119,7 @@ func TestConsequenceDescribesChangeOfPartitionState(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			narrator := newPausedNarrator(model.EffectGrain, nil, steps{writeState, replicaOffline})
+			narrator := newPausedNarrator(model.PhaseGrain, nil, steps{writeState, replicaOffline})
 			before := model.Znode{Data: encode(tt.before)}
 			after := model.Znode{Path: writeState.Ops[0].Path, Data: encode(tt.after)}
 			narrator.Frame.Forecast.Records[0].Keep(before, after)

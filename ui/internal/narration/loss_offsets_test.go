@@ -21,13 +21,13 @@ func TestLossOnRealBrokers(t *testing.T) {
 		wantWarning         string
 		wantTransactionRisk bool
 	}{
-		{name: "nothing", stepSize: model.EffectGrain},
-		{name: "offsets", stepSize: model.EffectGrain, erases: true, wantTransactionRisk: true},
-		{name: "offsets, but the step is dropped", stepSize: model.EffectGrain, erases: true, outdated: &model.Outdated{}},
-		{name: "logs", stepSize: model.EffectGrain, erases: true, erasesLogs: true, wantWarning: deletionWarning},
+		{name: "nothing", stepSize: model.PhaseGrain},
+		{name: "offsets", stepSize: model.PhaseGrain, erases: true, wantTransactionRisk: true},
+		{name: "offsets, but the step is dropped", stepSize: model.PhaseGrain, erases: true, outdated: &model.Outdated{}},
+		{name: "logs", stepSize: model.PhaseGrain, erases: true, erasesLogs: true, wantWarning: deletionWarning},
 		{
 			name:     "logs, but the step is dropped",
-			stepSize: model.EffectGrain, erases: true, erasesLogs: true, outdated: &model.Outdated{},
+			stepSize: model.PhaseGrain, erases: true, erasesLogs: true, outdated: &model.Outdated{},
 		},
 		{name: "logs, but the step sends nothing", stepSize: model.IOGrain, erases: true, erasesLogs: true},
 	}

@@ -17,7 +17,7 @@ import (
 const (
 	oneAction     = model.IOGrain
 	oneTransition = model.TransitionGrain
-	onePhase      = model.EffectGrain // a group of transitions, with their writes and requests
+	onePhase      = model.PhaseGrain // a group of transitions, with their writes and requests
 	wholeEvent    = model.EventGrain
 )
 

@@ -30,7 +30,7 @@ type Narrator struct {
 
 // StepsWholePhases reports whether the step size is a phase or larger.
 func (n *Narrator) StepsWholePhases() bool {
-	return n.StepSize == model.EffectGrain || n.StepSize == model.EventGrain
+	return n.StepSize == model.PhaseGrain || n.StepSize == model.EventGrain
 }
 
 // Retries returns the transitions that the controller is about to retry because their write has just failed. They

@@ -7,7 +7,7 @@ import (
 )
 
 // These tests check how the narration depends on the step size, the width and the mode. From small
-// to large, the step sizes are IOGrain, TransitionGrain, EffectGrain (one phase) and EventGrain.
+// to large, the step sizes are IOGrain, TransitionGrain, PhaseGrain (one phase) and EventGrain.
 // The steps and newPausedNarrator are defined in steps_test.go.
 
 func TestLastSentenceFollowsStepSize(t *testing.T) {
@@ -19,7 +19,7 @@ func TestLastSentenceFollowsStepSize(t *testing.T) {
 	}{
 		{model.IOGrain, "Sent UpdateMetadata to broker 1"},
 		{model.TransitionGrain, "Took clicks-1 offline"},
-		{model.EffectGrain, "Took 2 partitions in clicks offline"}, // names clicks, since orders is being followed
+		{model.PhaseGrain, "Took 2 partitions in clicks offline"}, // names clicks, since orders is being followed
 		{model.EventGrain, "Handling event: the broker list changed"},
 	}
 	for _, tt := range tests {
@@ -41,7 +41,7 @@ func TestNextSentenceSaysHowFarStepGoes(t *testing.T) {
 	}{
 		{
 			name:     "no forecast",
-			stepSize: model.EffectGrain,
+			stepSize: model.PhaseGrain,
 			ahead:    steps{partitionOffline},
 			want:     "Take clicks-0 offline; the rest of the step is unknown",
 		},
@@ -74,7 +74,7 @@ func TestNextSentenceSaysHowFarStepGoes(t *testing.T) {
 
 func TestNextSentenceFitsWheneverItsShortestFormDoes(t *testing.T) {
 	const shortest = "Remove orders-0: erases committed offsets; rest unknown"
-	narrator := newPausedNarrator(model.EffectGrain, nil, steps{removePartition})
+	narrator := newPausedNarrator(model.PhaseGrain, nil, steps{removePartition})
 	checkText(t, narrator.NextSentence(Imperative, 0).Text, shortest)
 
 	// The sentence must leave room for a full stop.
@@ -87,7 +87,7 @@ func TestNextSentenceFitsWheneverItsShortestFormDoes(t *testing.T) {
 
 // On a real cluster, an outdated step is discarded, so its writes and requests must not be shown.
 func TestOutdatedStepIsAnnouncedAsDropped(t *testing.T) {
-	narrator := newPausedNarrator(model.EffectGrain, nil, steps{writeState, sendMetadata})
+	narrator := newPausedNarrator(model.PhaseGrain, nil, steps{writeState, sendMetadata})
 	narrator.Frame.Mode = model.ControlMode
 	narrator.Frame.Outdated = &model.Outdated{}
 
@@ -113,7 +113,7 @@ func TestDisplayedStepIsLastStepForObserver(t *testing.T) {
 		{model.ObserveMode, "wrote 1 znode"},
 	}
 	for _, tt := range tests {
-		narrator := newPausedNarrator(model.EffectGrain, taken, ahead)
+		narrator := newPausedNarrator(model.PhaseGrain, taken, ahead)
 		narrator.Frame.Mode = tt.mode
 
 		step := narrator.DisplayedStep()

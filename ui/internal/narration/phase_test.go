@@ -13,10 +13,10 @@ import (
 // checkSentences pauses before and after the phase, and checks the sentence at each point.
 func checkSentences(t *testing.T, earlier, phase steps, wantNext, wantLast string) {
 	t.Helper()
-	before := newPausedNarrator(model.EffectGrain, earlier, append(phase, logLine))
+	before := newPausedNarrator(model.PhaseGrain, earlier, append(phase, logLine))
 	checkText(t, before.NextSentence(Imperative, 100).Text, wantNext)
 
-	after := newPausedNarrator(model.EffectGrain, slices.Concat(earlier, phase), steps{logLine})
+	after := newPausedNarrator(model.PhaseGrain, slices.Concat(earlier, phase), steps{logLine})
 	checkText(t, after.LastSentence().Text, wantLast)
 }
 
@@ -194,7 +194,7 @@ func TestSentencesOfWritesAndRequests(t *testing.T) {
 }
 
 func TestPhaseBriefNamesBrokersIfTheyFit(t *testing.T) {
-	phase := newPausedNarrator(model.EffectGrain, nil, steps{startDeletion}).NextPhase()
+	phase := newPausedNarrator(model.PhaseGrain, nil, steps{startDeletion}).NextPhase()
 	wantByWidth := map[int]string{
 		40: "1 replica → DeletionStarted, broker 1",
 		30: "1 replica → DeletionStarted",

@@ -68,7 +68,7 @@ func (n *Narrator) lastStep() *ShownStep {
 // lastStepRange returns the range [first, end) of the last step's records. The argument is the result of LastPhase.
 func (n *Narrator) lastStepRange(phase *story.Phase) (first, end int) {
 	// At the default step size, the step is the phase.
-	if n.StepSize == model.EffectGrain {
+	if n.StepSize == model.PhaseGrain {
 		if !phase.Exists() {
 			return 0, 0
 		}

@@ -12,7 +12,7 @@ import (
 //
 //	taken := steps{cleanElection}
 //	ahead := steps{writeState, partitionOnline}
-//	narrator := newPausedNarrator(model.EffectGrain, taken, ahead)
+//	narrator := newPausedNarrator(model.PhaseGrain, taken, ahead)
 //
 // The steps involve broker 1 and two topics: orders, which is queued for deletion, and clicks,
 // which is not.

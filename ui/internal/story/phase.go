@@ -8,7 +8,7 @@ import (
 )
 
 // A Phase is the work that the controller does in one debugger step of the default size
-// (model.EffectGrain). It is one of the following:
+// (model.PhaseGrain). It is one of the following:
 //   - a batch of transitions to the same state, with their writes and requests
 //   - a leader election
 //   - a series of changes to the order of replicas, each of which is called a reorder

@@ -55,7 +55,7 @@ func (s *phaseStepper) advance() {
 	}
 
 	forecast := s.forecastPhase()
-	s.show(s.cluster.Step(model.EffectGrain))
+	s.show(s.cluster.Step(model.PhaseGrain))
 	s.taken = append(s.taken, takenPhase{forecast: forecast, actual: s.lastPhase()})
 }
 
@@ -76,7 +76,7 @@ func checkForecasts(t *testing.T, phases []takenPhase) {
 // forecastPhase predicts the next phase. Around returns the phases just before and just after a frame.
 func (s *phaseStepper) forecastPhase() Phase {
 	znodes := s.cluster.Cluster().Store().Znodes()
-	s.frame.Forecast = debugger.Forecast(&s.frame, model.EffectGrain, &znodes)
+	s.frame.Forecast = debugger.Forecast(&s.frame, model.PhaseGrain, &znodes)
 	_, next := s.index.Cluster.Around(&s.frame)
 	return next
 }

@@ -114,7 +114,7 @@ func TestJournalOfAbandonedDeletion(t *testing.T) {
 		cluster.Do(model.DeleteTopic{Topic: "orders"})
 		frame := cluster.AwaitPendingStep()
 		for frame.View.ReplicaCounts[model.OfflineReplica] == 0 {
-			frame = cluster.Step(model.EffectGrain)
+			frame = cluster.Step(model.PhaseGrain)
 		}
 		cluster.Session().Do(model.DropStep{Abandon: true})
 		cluster.Await("the pause in the new epoch", func(f *model.Frame) bool {
