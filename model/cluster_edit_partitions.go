@@ -223,3 +223,23 @@ func (c *Cluster) updateImbalanceCount(topic string, wasImbalanced, nowImbalance
 		c.PreferredReplicaImbalanceCount--
 	}
 }
+
+// Apply performs the state change that a MovePartition or MoveReplica step describes. It ignores
+// all other steps.
+func (c *Cluster) Apply(s Step) {
+	switch s := s.(type) {
+	case *MovePartition:
+		c.PutPartitionState(s.TopicPartition, s.To)
+	case *MoveReplica:
+		c.PutReplicaState(s.Replica, s.To)
+		if s.To == NonExistentReplica {
+			c.RemoveReplicaState(s.Replica)
+		}
+	}
+}
+
+// Unassign removes r from its partition's replica assignment.
+func (c *Cluster) Unassign(r Replica) {
+	a := c.Assignment(r.TopicPartition)
+	c.UpdateAssignment(r.TopicPartition, a.RemoveReplica(r.Broker))
+}

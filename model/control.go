@@ -36,19 +36,6 @@ type (
 func (*SettingsChange) State() ControllerState   { return StateControllerChange }
 func (*OperatorTakeover) State() ControllerState { return StateControllerChange }
 
-type (
-	// TakeOver is the command that makes kstate the controller in place of a broker.
-	TakeOver struct{}
-
-	// KeepPaused is the command that says that the operator is still present. A paused controller
-	// resumes by itself after a timeout, and this command postpones that. It doesn't postpone the
-	// timeout while Frame.Urgent or Frame.ClientWaits is set.
-	KeepPaused struct{}
-)
-
-func (TakeOver) command()   {}
-func (KeepPaused) command() {}
-
 // RequestName implements Request, so that a Plan can treat an operator's election like a Kafka
 // request. OperatorElects has no matching Response.
 func (*OperatorElects) RequestName() string { return "OperatorElects" }

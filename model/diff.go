@@ -1,6 +1,10 @@
 package model
 
-import "slices"
+import (
+	"slices"
+
+	"kstate/internal/util/cow"
+)
 
 // A ViewDiff lists the differences between two views of a cluster.
 type ViewDiff struct {
@@ -111,9 +115,43 @@ func (v *View) knownTopicNames() []string {
 	return names
 }
 
-// SortedUnion returns the values that are in a or b, sorted and without duplicates.
-func SortedUnion[T int32 | string](a, b []T) []T {
-	all := slices.Concat(a, b)
-	slices.Sort(all)
-	return slices.Compact(all)
+// Digest returns a nonzero checksum of v. The checksum covers only counts, namely the numbers of
+// partitions, replicas, topics, brokers and partition updates.
+func (v *View) Digest() uint32 {
+	const fnvPrime = 16777619
+
+	totals := []int{
+		v.TopicCount,
+		v.OfflinePartitionCount,
+		v.PreferredReplicaImbalanceCount,
+		len(v.brokers),
+		len(v.shuttingDown),
+		v.TopicsToBeDeleted.Len(),
+		v.TopicsWithDeletionStarted.Len(),
+		v.TopicsIneligibleForDeletion.Len(),
+	}
+
+	sum := v.editCount
+	for _, counts := range [][]int{v.PartitionCounts[:], v.ReplicaCounts[:], totals} {
+		for _, n := range counts {
+			sum = sum*fnvPrime + uint32(n)
+		}
+	}
+	return max(sum, 1)
 }
+
+// IsUnchangedFrom reports whether nothing was modified between the frozen views old and v. It mostly
+// checks that the two share their storage. It skips the counts, which follow from the topics.
+func (v *View) IsUnchangedFrom(old *View) bool {
+	sameController := v.Epoch == old.Epoch && v.EpochZkVersion == old.EpochZkVersion && v.KRaft == old.KRaft
+	sameTopics := cow.Shares(&v.topics, &old.topics) && v.editCount == old.editCount
+	sameDeletions := cow.Shares(&v.TopicsToBeDeleted.names, &old.TopicsToBeDeleted.names) &&
+		cow.Shares(&v.TopicsWithDeletionStarted.names, &old.TopicsWithDeletionStarted.names) &&
+		cow.Shares(&v.ineligibleReasons, &old.ineligibleReasons)
+	sameBrokers := cow.SharesSlice(v.brokers, old.brokers) && slices.Equal(v.shuttingDown, old.shuttingDown)
+
+	return sameController && sameTopics && sameDeletions && sameBrokers
+}
+
+// CopiedBytes returns the approximate number of bytes that all the edits up to v have copied.
+func (v *View) CopiedBytes() int64 { return v.copiedBytes }

@@ -12,77 +12,10 @@ import "slices"
 // So the operator can also abandon the request. A HeldRequest describes that request, and a
 // Withdrawal lists what must be undone before the new epoch begins.
 
-type (
-	// DropStep is a command that discards the pending step instead of executing it. The controller
-	// ends its current epoch, starts a new one and pauses again. The command also cancels any topic
-	// deletions that the operator is stepping through (see Frame.Stepped).
-	DropStep struct {
-		Position uint64 // position of the step that the operator saw; 0 for whichever step is pending
-		Abandon  bool   // also cancel Frame.Request
-		Prevent  bool   // with Abandon, also apply the request's Prevention
-	}
-
-	// PreviewDrop is the command that simulates a DropStep on a copy of the cluster. The result
-	// appears in Frame.Drop. The zero value ends the preview.
-	PreviewDrop DropStep
-)
-
-func (DropStep) command()    {}
-func (PreviewDrop) command() {}
-
 // A DropPlan describes what a DropStep command would do. It is immutable.
 type DropPlan struct {
 	Command DropStep
 	Plan    *Plan
-}
-
-// A Withdrawal lists the changes to undo when the operator discards a pending step (see DropStep).
-// The controller undoes them before it reloads the cluster's state, so that it won't resume a
-// cancelled request in its next epoch.
-type Withdrawal struct {
-	Deletions []string `json:",omitempty"` // the topics whose deletion to cancel
-
-	// Leaders holds the leaders and ISRs to restore in ZooKeeper because a topic deletion overwrote them.
-	Leaders []FormerLeader `json:",omitempty"`
-
-	// Gone lists the brokers to remove from the ISRs, in order. These brokers failed, and the
-	// controller hasn't finished handling the failures. They are removed even if they have since
-	// restarted, because their logs may be missing the latest records.
-	Gone []int32 `json:",omitempty"`
-
-	// Reassignments lists the reassignments to undo, each with the replicas to restore.
-	Reassignments []ReassignmentTarget `json:",omitempty"`
-
-	// PreferredElection is set to delete the election request at PreferredReplicaElectionPath.
-	PreferredElection bool `json:",omitempty"`
-
-	// These two changes keep the controller from repeating the cancelled work of its own accord.
-	// They are made only if DropStep.Prevent is set.
-	StopBalancer  bool     `json:",omitempty"` // turn off auto.leader.rebalance.enable for this process
-	ForbidUnclean []string `json:",omitempty"` // topics for which to set UncleanSetting to false
-}
-
-// A FormerLeader holds the leader and ISR to restore for a partition.
-type FormerLeader struct {
-	TopicPartition
-	Leader int32
-	ISR    []int32
-}
-
-// WithoutBrokers returns a copy of l with the given brokers removed from the ISR one by one. It
-// never removes the last ISR member. If it removes the leader, the Leader field becomes NoLeader.
-// The epochs are unchanged.
-func (l LeaderAndIsr) WithoutBrokers(gone []int32) LeaderAndIsr {
-	for _, id := range gone {
-		if len(l.ISR) < 2 || !slices.Contains(l.ISR, id) {
-			continue
-		}
-		l.ISR = Without(l.ISR, []int32{id})
-		if l.Leader == id {
-			l.Leader = NoLeader
-		}
-	}
-	return l
 }
 
 // A HeldRequest describes the election, deletion or reassignment that a paused controller is

@@ -78,21 +78,33 @@ type LogOnDisk struct {
 	Bytes     int64  `json:"bytes"`
 }
 
-// ByteSize formats n as a human-readable size in decimal units, such as "1.5 MB".
-func ByteSize(n int64) string {
-	if n < 1000 {
-		return fmt.Sprintf("%d B", n)
-	}
+// A BrokerReport summarizes the results of querying one broker.
+type BrokerReport struct {
+	Answers string // whether the broker responds, e.g. "yes", "stale", "silent", "denied" or "unreachable"
+	Unfit   string // why the broker must not be made a leader; empty if there is no objection
+	Disks   []Disk // nil if unknown
+	Stopped bool   // the broker used to respond at its address but no longer accepts connections
 
-	// From this size up, rounding to one decimal would print "1000.0", so the next unit is used.
-	const roundsTo1000 = 999.95
-	const unitPrefixes = "kMGTPE"
+	// UnfitFor gives the reason why the broker must not lead a particular partition.
+	UnfitFor map[TopicPartition]string `json:"-"`
+}
 
-	size := float64(n) / 1000
-	unit := 0
-	for size >= roundsTo1000 {
-		size /= 1000
-		unit++
+// A Disk describes the disk that holds one of a broker's log directories.
+type Disk struct {
+	Failed        bool
+	Total, Usable int64 // in bytes; Total is zero or negative if the sizes are unknown
+}
+
+// TopicSize is the total size of a topic's replicas when the brokers were queried.
+type TopicSize struct {
+	Bytes int64
+	Exact bool // if false, some replicas' sizes are unknown and Bytes is a lower bound
+}
+
+// String returns the size for use in a sentence, such as "at least 1.5 MB".
+func (s TopicSize) String() string {
+	if s.Exact {
+		return ByteSize(s.Bytes)
 	}
-	return fmt.Sprintf("%.1f %cB", size, unitPrefixes[unit])
+	return "at least " + ByteSize(s.Bytes)
 }

@@ -29,24 +29,6 @@ type Subject struct {
 	Broker    int32  // for a replica or broker
 }
 
-// PathsOf returns the paths of the znodes that describe the subject.
-func PathsOf(s Subject) []string {
-	tp := TP(s.Topic, s.Partition)
-	switch s.Kind {
-	case TopicSubject:
-		return []string{TopicPath(s.Topic), TopicConfigPath(s.Topic), DeleteTopicPath(s.Topic)}
-	case PartitionSubject:
-		return []string{TopicPartitionStatePath(tp), TopicPath(s.Topic)}
-	case ReplicaSubject:
-		return []string{TopicPartitionStatePath(tp), BrokerIDPath(s.Broker)}
-	case BrokerSubject:
-		return []string{BrokerIDPath(s.Broker)}
-	case ControllerSubject:
-		return []string{ControllerPath, ControllerEpochPath}
-	}
-	return nil
-}
-
 var subjectKindNames = [...]string{
 	TopicSubject:      "topic",
 	PartitionSubject:  "partition",
@@ -125,47 +107,4 @@ func parseBrokerID(text string) (int32, error) {
 		return 0, fmt.Errorf("%q is not a broker id", text)
 	}
 	return int32(id), nil
-}
-
-// ReadZnodes reads the znodes at the given paths. It builds a single Call and passes it to execute.
-// In the result, the Missing field marks znodes that don't exist, and Err is set for those that
-// can't be read. ReadZnodes also returns the first read error.
-func ReadZnodes(execute func(*Call) Result, purpose string, paths ...string) ([]Znode, error) {
-	znodes := make([]Znode, len(paths))
-	if len(paths) == 0 {
-		return znodes, nil
-	}
-
-	call := &Call{Purpose: purpose, Ops: make([]Op, len(paths))}
-	for i, path := range paths {
-		znodes[i].Path = path
-		call.Ops[i] = Op{Kind: OpGet, Path: path}
-	}
-	result := execute(call)
-
-	var firstErr error
-	for i := range znodes {
-		z := &znodes[i]
-
-		// If the call failed as a whole, the read has no result of its own and gets the call's code.
-		code := result.Code
-		hasResult := i < len(result.Ops)
-		if hasResult {
-			code = result.Ops[i].Code
-			z.Data = result.Ops[i].Data
-			z.Stat = result.Ops[i].Stat
-		}
-		z.Missing = code == CodeNoNode
-		if hasResult && (code == CodeOK || z.Missing) {
-			continue
-		}
-
-		err := fmt.Errorf("get %s: ZooKeeper answered %s", z.Path, code)
-		z.Err = err.Error()
-		z.Code = code
-		if firstErr == nil {
-			firstErr = err
-		}
-	}
-	return znodes, firstErr
 }

@@ -207,13 +207,6 @@ type Frame struct {
 	ControllerDetails *ControllerDetails // the controller state that isn't in View; nil unless the controller is kstate's own
 }
 
-// A SettingValue holds the name and value of a config that applies to the controller and its
-// brokers. AtStart is set if brokers read the config only at startup.
-type SettingValue struct {
-	Name, Value string
-	AtStart     bool
-}
-
 // A Scenario describes a lab exercise and the operator's progress in it.
 type Scenario struct {
 	Name, Title string
@@ -234,4 +227,13 @@ type GoalCheck struct {
 	Text  string // the condition in words
 	Holds bool   // the condition is met
 	Found string // what the check actually found; empty for a yes-or-no condition
+}
+
+// Past describes which earlier moment in the history a Frame shows.
+type Past struct {
+	Record  int    // the frame shows the moment just before this record; see HistoryView.Record
+	Present *Frame // the frame for the present
+
+	Differs  string // how the frame differs from the actual state at the time; empty if it is exact
+	NoZnodes bool   // the znodes at that moment are unknown
 }

@@ -78,10 +78,6 @@ func BrokerStatusOf(v *View, id int32) BrokerStatus {
 	return status
 }
 
-// ShowsWhoIsDown reports whether the brokers missing from v can be assumed to be down. If they
-// can't, their state is unknown.
-func (v *View) ShowsWhoIsDown() bool { return !v.KRaft && !v.BrokersUnknown }
-
 // BrokerStatuses returns the status of each broker that is registered or has replicas assigned, sorted by ID.
 func BrokerStatuses(v *View) []BrokerStatus {
 	var statuses []BrokerStatus

@@ -152,16 +152,6 @@ type (
 	}
 )
 
-// A Scope selects the partitions for an election: a single partition, a topic's partitions, the
-// partitions with a replica on a given broker, or all partitions.
-type Scope struct {
-	Subject Subject // a Subject of kind NoSubject selects all partitions
-
-	// OnlyOffline restricts the scope to offline partitions, the ones for which Kafka would use
-	// OfflineStrategy.
-	OnlyOffline bool `json:"-"`
-}
-
 // Commands that request information and change nothing in the cluster.
 type (
 	// PreviewElection computes the result of an election without running it. If Strategy is zero,

@@ -1,10 +1,5 @@
 package model
 
-// PreviewStep is the command that sets the step size for Frame.Forecast. The default is PhaseGrain.
-type PreviewStep struct{ Grain Grain }
-
-func (PreviewStep) command() {}
-
 // A Forecast predicts the effects of a StepBy command by running it on a copy of the paused
 // controller and its znodes.
 type Forecast struct {

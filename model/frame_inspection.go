@@ -12,17 +12,6 @@ type LogDir struct {
 	Deleting []string         // logs renamed to topic-partition.<id>-delete but not yet deleted
 }
 
-// A Znode is the result of reading one znode.
-type Znode struct {
-	Path string
-	Data []byte // nil if the znode's data is null
-	Stat Stat
-
-	Missing bool   // the znode doesn't exist
-	Err     string // why the znode couldn't be read
-	Code    Code   // ZooKeeper's code for that error, such as CodeNoAuth; CodeOK if there is none
-}
-
 // An Inspection is the result of an Inspect command.
 type Inspection struct {
 	Subject Subject
@@ -51,15 +40,4 @@ type Inspection struct {
 	// Index holds the inspector's rows grouped by state, along with change counts. Like
 	// Moment.Checkpoint, it is opaque outside kstate.
 	Index any
-}
-
-// StepZnodes lists the znodes that a step changes, with their contents before and after.
-type StepZnodes struct {
-	Changes []ZnodeChange
-}
-
-// A ZnodeChange is one write to a znode, along with the znode's previous contents.
-type ZnodeChange struct {
-	Op     Op
-	Before Znode
 }

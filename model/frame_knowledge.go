@@ -64,3 +64,11 @@ func (f *Frame) AsObserved() *Frame {
 // NeedsConfirmation reports whether changes in mode m affect a real cluster and so require a Plan and the
 // operator's confirmation.
 func (m Mode) NeedsConfirmation() bool { return m == AdminMode || m == ControlMode }
+
+// Present returns the frame for the present. This is f itself unless f shows a past moment.
+func (f *Frame) Present() *Frame {
+	if f.Past != nil {
+		return f.Past.Present
+	}
+	return f
+}

@@ -245,3 +245,21 @@ func (r *PreviewResult) groupKey() previewGroupKey {
 	}
 	return key
 }
+
+// A Scope selects the partitions for an election: a single partition, a topic's partitions, the
+// partitions with a replica on a given broker, or all partitions.
+type Scope struct {
+	Subject Subject // a Subject of kind NoSubject selects all partitions
+
+	// OnlyOffline restricts the scope to offline partitions, the ones for which Kafka would use
+	// OfflineStrategy.
+	OnlyOffline bool `json:"-"`
+}
+
+// LogEnds holds the log end offsets of a partition's replicas at the time the brokers were queried.
+type LogEnds struct {
+	ByBroker map[int32]int64 // log end offset by broker ID
+
+	Loss string // describes what an unclean election would lose; empty if unknown
+	Best int32  // the replica to elect for the smallest data loss; valid only if the Loss field is set
+}

@@ -256,3 +256,14 @@ type ReplayEnd struct{}
 
 // String returns "end of the replay".
 func (*ReplayEnd) String() string { return "end of the replay" }
+
+// StepZnodes lists the znodes that a step changes, with their contents before and after.
+type StepZnodes struct {
+	Changes []ZnodeChange
+}
+
+// A ZnodeChange is one write to a znode, along with the znode's previous contents.
+type ZnodeChange struct {
+	Op     Op
+	Before Znode
+}

@@ -7,16 +7,6 @@ import "slices"
 // kstate adds a note to the history when a leader change begins and another when it ends, and this
 // file recognizes the episodes that belong between them.
 
-// A Bracket marks a note in the history (see Remarked) as the start or end of a leader change. The
-// replica reorderings and elections between the two notes are merged into one Episode.
-type Bracket uint8
-
-// Values for Remarked.Leaders.
-const (
-	Begins Bracket = iota + 1
-	Ends
-)
-
 // Leaders returns the status of the leader change that e describes. The result is the constant
 // Begins while the change is in progress, and Ends once it has finished. It is 0 if e isn't a
 // leader change.

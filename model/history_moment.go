@@ -37,15 +37,6 @@ type Znodes interface {
 	Copied() int64
 }
 
-// Past describes which earlier moment in the history a Frame shows.
-type Past struct {
-	Record  int    // the frame shows the moment just before this record; see HistoryView.Record
-	Present *Frame // the frame for the present
-
-	Differs  string // how the frame differs from the actual state at the time; empty if it is exact
-	NoZnodes bool   // the znodes at that moment are unknown
-}
-
 // Most of a large cluster's records come in long runs of similar records, such as one transition
 // for each partition. To save memory, only the first records in a run each get a Moment. Later ones
 // get one only at intervals, and HistoryView.Moment fills the gaps from the nearest earlier Moment.
@@ -158,60 +149,3 @@ func (v HistoryView) rebuildMoment(from, n int) *Moment {
 // NotKept is the value of OpenRequests.Total when the unsent requests are unknown because the
 // Moment was reconstructed.
 const NotKept = -1
-
-// Thaw returns a mutable copy of the frozen view v. The copy does not index the view's topics by
-// ID, so Cluster.TopicName won't find them.
-func (v *View) Thaw() *Cluster { return &Cluster{View: *v, gen: v.frozenGen + 1} }
-
-// Apply performs the state change that a MovePartition or MoveReplica step describes. It ignores
-// all other steps.
-func (c *Cluster) Apply(s Step) {
-	switch s := s.(type) {
-	case *MovePartition:
-		c.PutPartitionState(s.TopicPartition, s.To)
-	case *MoveReplica:
-		c.PutReplicaState(s.Replica, s.To)
-		if s.To == NonExistentReplica {
-			c.RemoveReplicaState(s.Replica)
-		}
-	}
-}
-
-// Unassign removes r from its partition's replica assignment.
-func (c *Cluster) Unassign(r Replica) {
-	a := c.Assignment(r.TopicPartition)
-	c.UpdateAssignment(r.TopicPartition, a.RemoveReplica(r.Broker))
-}
-
-// Digest returns a nonzero checksum of v. The checksum covers only counts, namely the numbers of
-// partitions, replicas, topics, brokers and partition updates.
-func (v *View) Digest() uint32 {
-	const fnvPrime = 16777619
-
-	totals := []int{
-		v.TopicCount,
-		v.OfflinePartitionCount,
-		v.PreferredReplicaImbalanceCount,
-		len(v.brokers),
-		len(v.shuttingDown),
-		v.TopicsToBeDeleted.Len(),
-		v.TopicsWithDeletionStarted.Len(),
-		v.TopicsIneligibleForDeletion.Len(),
-	}
-
-	sum := v.editCount
-	for _, counts := range [][]int{v.PartitionCounts[:], v.ReplicaCounts[:], totals} {
-		for _, n := range counts {
-			sum = sum*fnvPrime + uint32(n)
-		}
-	}
-	return max(sum, 1)
-}
-
-// Present returns the frame for the present. This is f itself unless f shows a past moment.
-func (f *Frame) Present() *Frame {
-	if f.Past != nil {
-		return f.Past.Present
-	}
-	return f
-}

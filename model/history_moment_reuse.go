@@ -1,10 +1,6 @@
 package model
 
-import (
-	"slices"
-
-	"kstate/internal/util/cow"
-)
+import "slices"
 
 // A History stores a Moment, which is a snapshot of the cluster, for many of its records. Little
 // changes from one to the next, so it saves memory by letting them share their unchanged parts.
@@ -37,19 +33,3 @@ func (b BrokerStatus) isUnchangedFrom(old BrokerStatus) bool {
 		len(b.Lost) == len(old.Lost) &&
 		len(b.BrokenBy) == len(old.BrokenBy)
 }
-
-// IsUnchangedFrom reports whether nothing was modified between the frozen views old and v. It mostly
-// checks that the two share their storage. It skips the counts, which follow from the topics.
-func (v *View) IsUnchangedFrom(old *View) bool {
-	sameController := v.Epoch == old.Epoch && v.EpochZkVersion == old.EpochZkVersion && v.KRaft == old.KRaft
-	sameTopics := cow.Shares(&v.topics, &old.topics) && v.editCount == old.editCount
-	sameDeletions := cow.Shares(&v.TopicsToBeDeleted.names, &old.TopicsToBeDeleted.names) &&
-		cow.Shares(&v.TopicsWithDeletionStarted.names, &old.TopicsWithDeletionStarted.names) &&
-		cow.Shares(&v.ineligibleReasons, &old.ineligibleReasons)
-	sameBrokers := cow.SharesSlice(v.brokers, old.brokers) && slices.Equal(v.shuttingDown, old.shuttingDown)
-
-	return sameController && sameTopics && sameDeletions && sameBrokers
-}
-
-// CopiedBytes returns the approximate number of bytes that all the edits up to v have copied.
-func (v *View) CopiedBytes() int64 { return v.copiedBytes }

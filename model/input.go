@@ -196,3 +196,13 @@ func (s *ZnodeSeen) String() string {
 }
 
 func (s *Remarked) String() string { return s.Text }
+
+// A Bracket marks a note in the history (see Remarked) as the start or end of a leader change. The
+// replica reorderings and elections between the two notes are merged into one Episode.
+type Bracket uint8
+
+// Values for Remarked.Leaders.
+const (
+	Begins Bracket = iota + 1
+	Ends
+)

@@ -252,3 +252,21 @@ func StripChroot(chroot, path string) (string, bool) {
 	}
 	return rest, true
 }
+
+// PathsOf returns the paths of the znodes that describe the subject.
+func PathsOf(s Subject) []string {
+	tp := TP(s.Topic, s.Partition)
+	switch s.Kind {
+	case TopicSubject:
+		return []string{TopicPath(s.Topic), TopicConfigPath(s.Topic), DeleteTopicPath(s.Topic)}
+	case PartitionSubject:
+		return []string{TopicPartitionStatePath(tp), TopicPath(s.Topic)}
+	case ReplicaSubject:
+		return []string{TopicPartitionStatePath(tp), BrokerIDPath(s.Broker)}
+	case BrokerSubject:
+		return []string{BrokerIDPath(s.Broker)}
+	case ControllerSubject:
+		return []string{ControllerPath, ControllerEpochPath}
+	}
+	return nil
+}

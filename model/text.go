@@ -5,42 +5,10 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 )
 
 // This file formats names, numbers and lists for the operator, and parses the ones that the
 // operator types.
-
-// Printable returns s with unprintable characters, including newlines, escaped so that a terminal
-// can display it safely. Use it for names and znode data, which may contain any bytes.
-func Printable(s string) string {
-	// Every line of output passes through here, and nearly all of it is printable ASCII, so skip
-	// over that without decoding runes.
-	asciiLen := 0
-	for asciiLen < len(s) && s[asciiLen] >= ' ' && s[asciiLen] <= '~' {
-		asciiLen++
-	}
-	if !strings.ContainsFunc(s[asciiLen:], isUnprintableRune) {
-		return s
-	}
-
-	var b strings.Builder
-	for len(s) > 0 {
-		r, size := utf8.DecodeRuneInString(s)
-		char := s[:size]
-		if isUnprintableRune(r) {
-			// Use Go's escape sequence, without the surrounding quotes.
-			quoted := strconv.Quote(char)
-			char = quoted[1 : len(quoted)-1]
-		}
-		b.WriteString(char)
-		s = s[size:]
-	}
-	return b.String()
-}
-
-// isUnprintableRune reports whether r is unprintable or stands for invalid UTF-8.
-func isUnprintableRune(r rune) bool { return r == utf8.RuneError || !strconv.IsPrint(r) }
 
 // JoinIDs returns ids as a comma-separated list, such as "1,2,3".
 func JoinIDs(ids []int32) string {
@@ -117,32 +85,6 @@ func YesNo(b bool) string {
 		return "yes"
 	}
 	return "no"
-}
-
-// Plural returns n followed by the given noun, adding an "s" unless n is 1, as in "1 partition" and
-// "2 partitions".
-func Plural(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
-}
-
-// FirstOf joins the first n elements of list with separator and appends a count of any others, as
-// in "a, b and 3 more".
-func FirstOf[T any](list []T, n int, separator string) string {
-	var b strings.Builder
-	for i, x := range list[:min(n, len(list))] {
-		if i > 0 {
-			b.WriteString(separator)
-		}
-		fmt.Fprint(&b, x)
-	}
-
-	if omitted := len(list) - n; omitted > 0 {
-		fmt.Fprintf(&b, " and %d more", omitted)
-	}
-	return b.String()
 }
 
 // CheckPath returns an error explaining why ZooKeeper would reject path, or nil if path is valid.

@@ -1,7 +1,5 @@
 package model
 
-import "strings"
-
 // The marker of a stepped deletion (see Frame.Stepped) is not written to ZooKeeper until the operator has
 // confirmed the loss of the records. Until then, the controller and the dashboard get a stand-in for it.
 
@@ -19,21 +17,4 @@ func UnwrittenMarker(topic string, at int64) Znode {
 // IsUnwritten reports whether the znode with the given path and version is a stand-in.
 func IsUnwritten(path string, version int32) bool {
 	return version == UnwrittenVersion && ParentPath(path) == DeleteTopicsPath
-}
-
-// AddUnwritten adds topics to r, a listing of DeleteTopicsPath that lacks them. It also names them in
-// r.Data, which a listing doesn't use, so that a journal's reader can tell them from real markers.
-func (r *OpResult) AddUnwritten(topics []string) {
-	if len(topics) > 0 {
-		r.Children = SortedUnion(r.Children, topics)
-		r.Data = []byte(strings.Join(topics, "/"))
-	}
-}
-
-// Unwritten returns the topics that AddUnwritten has added to r.
-func (r *OpResult) Unwritten() []string {
-	if len(r.Data) == 0 {
-		return nil
-	}
-	return strings.Split(string(r.Data), "/")
 }

@@ -3,7 +3,6 @@ package model
 import (
 	"strconv"
 	"strings"
-	"unicode/utf8"
 )
 
 // A DecodeCategory classifies a DecodeError.
@@ -87,26 +86,6 @@ func (e *DecodeError) Problem() string {
 
 // maxShownFieldBytes is the maximum length of the field name in a DecodeError.
 const maxShownFieldBytes = 160
-
-// maxShownValueBytes is the maximum length of a value in an error message.
-const maxShownValueBytes = 80
-
-// ShortenForError truncates a value for use in an error message.
-func ShortenForError(s string) string { return Truncate(s, maxShownValueBytes) }
-
-// Truncate returns s if it fits in maxBytes. Otherwise it cuts s at a character boundary
-// and appends an ellipsis, so that the result fits.
-func Truncate(s string, maxBytes int) string {
-	if len(s) <= maxBytes {
-		return s
-	}
-
-	end := maxBytes - len("…")
-	for end > 0 && !utf8.RuneStart(s[end]) {
-		end--
-	}
-	return s[:end] + "…"
-}
 
 // quotePayload quotes a payload so that the reader can see if it is empty or ends in spaces. A
 // printable payload that starts like a JSON string, object or array is left as it is.

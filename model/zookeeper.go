@@ -1,6 +1,9 @@
 package model
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
 // A Code is a ZooKeeper result code.
 type Code int32
@@ -155,3 +158,74 @@ var watchKindNames = [...]string{
 
 // String returns ZooKeeper's name for the event type, such as "NodeCreated".
 func (k WatchKind) String() string { return watchKindNames[k] }
+
+// A Znode is the result of reading one znode.
+type Znode struct {
+	Path string
+	Data []byte // nil if the znode's data is null
+	Stat Stat
+
+	Missing bool   // the znode doesn't exist
+	Err     string // why the znode couldn't be read
+	Code    Code   // ZooKeeper's code for that error, such as CodeNoAuth; CodeOK if there is none
+}
+
+// ReadZnodes reads the znodes at the given paths. It builds a single Call and passes it to execute.
+// In the result, the Missing field marks znodes that don't exist, and Err is set for those that
+// can't be read. ReadZnodes also returns the first read error.
+func ReadZnodes(execute func(*Call) Result, purpose string, paths ...string) ([]Znode, error) {
+	znodes := make([]Znode, len(paths))
+	if len(paths) == 0 {
+		return znodes, nil
+	}
+
+	call := &Call{Purpose: purpose, Ops: make([]Op, len(paths))}
+	for i, path := range paths {
+		znodes[i].Path = path
+		call.Ops[i] = Op{Kind: OpGet, Path: path}
+	}
+	result := execute(call)
+
+	var firstErr error
+	for i := range znodes {
+		z := &znodes[i]
+
+		// If the call failed as a whole, the read has no result of its own and gets the call's code.
+		code := result.Code
+		hasResult := i < len(result.Ops)
+		if hasResult {
+			code = result.Ops[i].Code
+			z.Data = result.Ops[i].Data
+			z.Stat = result.Ops[i].Stat
+		}
+		z.Missing = code == CodeNoNode
+		if hasResult && (code == CodeOK || z.Missing) {
+			continue
+		}
+
+		err := fmt.Errorf("get %s: ZooKeeper answered %s", z.Path, code)
+		z.Err = err.Error()
+		z.Code = code
+		if firstErr == nil {
+			firstErr = err
+		}
+	}
+	return znodes, firstErr
+}
+
+// AddUnwritten adds topics to r, a listing of DeleteTopicsPath that lacks them. It also names them in
+// r.Data, which a listing doesn't use, so that a journal's reader can tell them from real markers.
+func (r *OpResult) AddUnwritten(topics []string) {
+	if len(topics) > 0 {
+		r.Children = SortedUnion(r.Children, topics)
+		r.Data = []byte(strings.Join(topics, "/"))
+	}
+}
+
+// Unwritten returns the topics that AddUnwritten has added to r.
+func (r *OpResult) Unwritten() []string {
+	if len(r.Data) == 0 {
+		return nil
+	}
+	return strings.Split(string(r.Data), "/")
+}
