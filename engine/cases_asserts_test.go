@@ -45,13 +45,13 @@ func (c *assertChecker) checkOne(key string, want any) {
 		c.checkStates(want.(engine.Object))
 	case "state_versions":
 		for partition, wantVersion := range want.(engine.Object) {
-			znode := c.after.tree[statePath(partition)]
-			c.wantExact(key+" "+partition, float64(znode.Stat.Version), wantVersion)
+			node := c.after.tree[statePath(partition)]
+			c.wantExact(key+" "+partition, float64(node.Stat.Version), wantVersion)
 		}
 	case "recovery":
 		for partition, wantRecovery := range want.(engine.Object) {
-			znode := c.after.tree[statePath(partition)]
-			state, _, _ := model.DecodePartitionState("", znode.Data)
+			node := c.after.tree[statePath(partition)]
+			state, _, _ := model.DecodePartitionState("", node.Data)
 			c.wantExact(key+" "+partition, state.Recovery.String(), wantRecovery)
 		}
 	case "present", "absent":
@@ -115,8 +115,8 @@ func (c *assertChecker) checkStates(want engine.Object) {
 	got := engine.Object{}
 	for partition := range want {
 		got[partition] = nil
-		if znode, exists := c.after.tree[statePath(partition)]; exists {
-			got[partition] = stateObject(znode)
+		if node, exists := c.after.tree[statePath(partition)]; exists {
+			got[partition] = stateObject(node)
 		}
 	}
 	c.wantPartial("states", engine.ToJSONValue(got), want)
@@ -137,12 +137,12 @@ func (c *assertChecker) checkUnchanged(paths []string) {
 // checkWritten checks that the step wrote each znode, with the given data.
 func (c *assertChecker) checkWritten(dataByPath engine.Object) {
 	for path, want := range dataByPath {
-		znode, exists := c.after.tree[path]
-		if !exists || znode.Stat.Mzxid == c.before.tree[path].Stat.Mzxid {
+		node, exists := c.after.tree[path]
+		if !exists || node.Stat.Mzxid == c.before.tree[path].Stat.Mzxid {
 			c.failf("data: %s was not written", path)
 			continue
 		}
-		c.wantPartial("data "+path, decodeZnodeData(znode.Data), want)
+		c.wantPartial("data "+path, decodeZnodeData(node.Data), want)
 	}
 }
 

@@ -35,8 +35,8 @@ func (l *lab) snapshot() *labSnapshot {
 	if id, ok := l.controllerInZnode(); ok {
 		controller["id"] = id
 	}
-	if znode, ok := snapshot.tree[model.ControllerEpochPath]; ok {
-		controller["epoch"], _ = strconv.Atoi(string(znode.Data))
+	if node, ok := snapshot.tree[model.ControllerEpochPath]; ok {
+		controller["epoch"], _ = strconv.Atoi(string(node.Data))
 	}
 	snapshot.controller = asDecodedJSON(controller)
 
@@ -104,10 +104,10 @@ func memoryObject(controllerID int32, view *model.View) engine.Object {
 }
 
 // stateObject describes a partition's state znode. Malformed data appears under the key "raw".
-func stateObject(znode server.Value) engine.Object {
-	stored, ok, err := model.DecodePartitionState("", znode.Data)
+func stateObject(node server.Value) engine.Object {
+	stored, ok, err := model.DecodePartitionState("", node.Data)
 	if !ok || err != nil {
-		return engine.Object{"raw": string(znode.Data), "version": znode.Stat.Version}
+		return engine.Object{"raw": string(node.Data), "version": node.Stat.Version}
 	}
 
 	object := engine.Object{
@@ -115,7 +115,7 @@ func stateObject(znode server.Value) engine.Object {
 		"isr":              engine.NonNil(stored.ISR),
 		"leader_epoch":     stored.LeaderEpoch,
 		"controller_epoch": stored.ControllerEpoch,
-		"version":          znode.Stat.Version,
+		"version":          node.Stat.Version,
 	}
 	if stored.Recovery == model.Recovering {
 		object["recovery"] = stored.Recovery.String()

@@ -102,11 +102,11 @@ func isBlank(value any) bool {
 // changedStates returns the new content of each state znode that was written, and nil for each that was deleted.
 func changedStates(before, after *labSnapshot) engine.Object {
 	states := engine.Object{}
-	for path, znode := range after.tree {
+	for path, node := range after.tree {
 		old, existed := before.tree[path]
-		written := !existed || old.Stat.Mzxid != znode.Stat.Mzxid
+		written := !existed || old.Stat.Mzxid != node.Stat.Mzxid
 		if written && isStatePath(path) {
-			states[partitionNameIn(path)] = stateObject(znode)
+			states[partitionNameIn(path)] = stateObject(node)
 		}
 	}
 	for _, path := range deletedPaths(before, after) {
@@ -120,15 +120,15 @@ func changedStates(before, after *labSnapshot) engine.Object {
 // changedZnodes lists the changes to znodes, ordered by path. It leaves out updates of state znodes.
 func changedZnodes(before, after *labSnapshot) []any {
 	var changes []any
-	for path, znode := range after.tree {
+	for path, node := range after.tree {
 		old, existed := before.tree[path]
 		switch {
 		case !existed:
-			changes = append(changes, znodeChange("created", path, znode))
-		case old.Stat.Czxid != znode.Stat.Czxid:
-			changes = append(changes, znodeChange("recreated", path, znode))
-		case old.Stat.Mzxid != znode.Stat.Mzxid && !isStatePath(path):
-			changes = append(changes, znodeChange("updated", path, znode))
+			changes = append(changes, znodeChange("created", path, node))
+		case old.Stat.Czxid != node.Stat.Czxid:
+			changes = append(changes, znodeChange("recreated", path, node))
+		case old.Stat.Mzxid != node.Stat.Mzxid && !isStatePath(path):
+			changes = append(changes, znodeChange("updated", path, node))
 		}
 	}
 	for _, path := range deletedPaths(before, after) {
@@ -139,15 +139,15 @@ func changedZnodes(before, after *labSnapshot) []any {
 
 // znodeChange describes a znode that was written. The content of a state znode is under "states" instead, and
 // the traces don't record a broker's registration.
-func znodeChange(how, path string, znode server.Value) engine.Object {
+func znodeChange(how, path string, node server.Value) engine.Object {
 	change := engine.Object{"path": path, "change": how}
 	if isStatePath(path) {
 		return change
 	}
 
-	change["version"] = znode.Stat.Version
+	change["version"] = node.Stat.Version
 	isBroker := model.ParsePath(path).Kind == model.BrokerZnode
-	if data := decodeZnodeData(znode.Data); data != nil && !isBroker {
+	if data := decodeZnodeData(node.Data); data != nil && !isBroker {
 		change["data"] = data
 	}
 	return change

@@ -217,8 +217,8 @@ func (kc *controller) processPartitionModifications(topic string) error {
 	if err != nil {
 		return err
 	}
-	znode := results[0]
-	assignment, err := decodeTopicReadResult(path, znode)
+	read := results[0]
+	assignment, err := decodeTopicReadResult(path, read)
 	if err != nil {
 		return err
 	}
@@ -247,7 +247,7 @@ func (kc *controller) processPartitionModifications(topic string) error {
 
 	// If this controller is not a broker, move any new replicas that were assigned to it elsewhere.
 	// That can involve rereading the znode, which may have lost partitions in the meantime.
-	adjusted := []topicZnode{{name: topic, TopicAssignment: assignment, zkVersion: znode.Stat.Version}}
+	adjusted := []topicZnode{{name: topic, TopicAssignment: assignment, zkVersion: read.Stat.Version}}
 	if err := kc.moveReplicasOffSelf(adjusted, kc.ctx.Brokers()); err != nil {
 		return err
 	}

@@ -162,10 +162,10 @@ func recreateOrdersBehindStaleEvent(s *simulation) {
 
 // startOverDamagedTopic starts a controller in a cluster with broker 1, the healthy topic "whole", and the
 // topic "damaged" with the given znode. It also reports whether the controller becomes idle.
-func startOverDamagedTopic(t *testing.T, configure func(*engine.Config), znode []byte) (s *simulation, idle bool) {
+func startOverDamagedTopic(t *testing.T, configure func(*engine.Config), data []byte) (s *simulation, idle bool) {
 	s = newEmptySimulation(t, configure)
 	s.createRootZnodes()
-	s.putZnode(model.TopicPath("damaged"), znode)
+	s.putZnode(model.TopicPath("damaged"), data)
 	s.putTopic("whole", []int32{1})
 	s.startBroker(1)
 

@@ -65,8 +65,8 @@ func TestInvalidTopicSettingsAreRejected(t *testing.T) {
 			t.Errorf("validateSetting(%q, %q) = nil, want an error", key, value)
 		}
 
-		znode := model.Znode{Data: model.EncodeConfig(map[string]string{key: value})}
-		if _, err := UncleanAllowed(nil, znode); err == nil {
+		node := model.Znode{Data: model.EncodeConfig(map[string]string{key: value})}
+		if _, err := UncleanAllowed(nil, node); err == nil {
 			t.Errorf("UncleanAllowed succeeded with %s=%s, want an error", key, value)
 		}
 	}

@@ -35,23 +35,23 @@ type CopyProgress struct {
 // String returns a human-readable description of the progress, such as "1.5 MB of 6.0 MB copied,
 // about 40 s left".
 func (p *CopyProgress) String() string {
-	text := fmt.Sprintf("%s of %s copied", ByteSize(p.BytesCopied), ByteSize(p.BytesTotal))
+	progress := fmt.Sprintf("%s of %s copied", ByteSize(p.BytesCopied), ByteSize(p.BytesTotal))
 	if p.BytesTotal == 0 {
-		text = "nothing to copy"
+		progress = "nothing to copy"
 	}
 	if p.RecordsBehind != nil {
-		text += ", " + Plural(int(*p.RecordsBehind), "record") + " behind"
+		progress += ", " + Plural(int(*p.RecordsBehind), "record") + " behind"
 	}
 
 	switch {
 	case p.Untimed:
-		return text
+		return progress
 	case p.SecondsLeft != nil:
-		return text + ", about " + formatTimeLeft(*p.SecondsLeft) + " left"
+		return progress + ", about " + formatTimeLeft(*p.SecondsLeft) + " left"
 	case p.BytesCopied < p.BytesTotal:
-		return text + " and not currently catching up"
+		return progress + " and not currently catching up"
 	}
-	return text
+	return progress
 }
 
 // formatTimeLeft formats a duration in hours or minutes if it has at least two of them, and

@@ -182,12 +182,12 @@ func (w *RemedyWriter) commandWithFlags(action Action) shell.Args {
 
 // remedyLine returns a line that shows text after prefix. If the line wraps, it continues below the
 // start of the text.
-func remedyLine(prefix string, kind RemedyPartKind, text string) ExplanationLine {
+func remedyLine(prefix string, kind RemedyPartKind, content string) ExplanationLine {
 	return ExplanationLine{
 		Kind:   RemedyLine,
-		Text:   prefix + Printable(text),
+		Text:   prefix + Printable(content),
 		Indent: len(prefix),
-		Parts:  &LineParts{Remedy: []RemedyPart{{kind, text}}},
+		Parts:  &LineParts{Remedy: []RemedyPart{{kind, content}}},
 	}
 }
 

@@ -32,11 +32,11 @@ func (f *Frame) Losses() (original, copied *Losses) {
 // during which the copy was made. If the last record before the copy belongs to no event, it returns
 // the number of the record after that one.
 func (f *Frame) forkedEventStart() int {
-	history := f.Original.History
-	n := min(f.ForkedAt, history.End())
-	for n > history.First && history.Record(n-1).EventSeq != 0 {
+	records := f.Original.History
+	n := min(f.ForkedAt, records.End())
+	for n > records.First && records.Record(n-1).EventSeq != 0 {
 		n--
-		if _, ok := history.Record(n).Step.(*Begin); ok {
+		if _, ok := records.Record(n).Step.(*Begin); ok {
 			break
 		}
 	}

@@ -120,9 +120,9 @@ func (t ElectionTally) Changes() int { return t[ChangesUncleanly] + t[ChangesLea
 
 // String returns a summary such as "30 leaders will change. 59 blocked, 617 unchanged."
 func (t ElectionTally) String() string {
-	text := "No leaders would change."
+	summary := "No leaders would change."
 	if n := t.Changes(); n > 0 {
-		text = Plural(n, "leader") + " will change."
+		summary = Plural(n, "leader") + " will change."
 	}
 
 	var others []string
@@ -133,9 +133,9 @@ func (t ElectionTally) String() string {
 		others = append(others, fmt.Sprintf("%d unchanged", n))
 	}
 	if len(others) > 0 {
-		text += " " + strings.Join(others, ", ") + "."
+		summary += " " + strings.Join(others, ", ") + "."
 	}
-	return text
+	return summary
 }
 
 // LossText returns a sentence saying that n partitions will lose records in an election, or "No

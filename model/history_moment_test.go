@@ -11,14 +11,14 @@ import (
 func TestMomentWarnsAboutUnrecordedChange(t *testing.T) {
 	const lastExact = 70
 	cluster := model.NewCluster()
-	history := model.NewHistory(0)
+	h := model.NewHistory(0)
 	for n := range int32(100) {
 		step := &model.MovePartition{TopicPartition: model.TP("t", n), To: model.NewPartition}
 		record := model.Record{Digest: cluster.Digest(), Step: step}
-		if history.NeedsMoment(&record) {
+		if h.NeedsMoment(&record) {
 			record.Before = &model.Moment{View: cluster.Freeze()}
 		}
-		history.Append(record)
+		h.Append(record)
 		cluster.Apply(step)
 
 		if n == lastExact { // make a change without recording it
@@ -26,10 +26,10 @@ func TestMomentWarnsAboutUnrecordedChange(t *testing.T) {
 		}
 	}
 
-	if _, warning := history.Snapshot().Moment(lastExact); warning != "" {
+	if _, warning := h.Snapshot().Moment(lastExact); warning != "" {
 		t.Errorf("before the unrecorded change: got warning %q, want none", warning)
 	}
-	if _, warning := history.Snapshot().Moment(lastExact + 1); warning == "" {
+	if _, warning := h.Snapshot().Moment(lastExact + 1); warning == "" {
 		t.Error("after the unrecorded change: got no warning, want one")
 	}
 }

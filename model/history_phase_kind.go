@@ -36,15 +36,15 @@ func phaseKindOf(effect Step) phaseKind {
 
 func phaseKindOfWrite(write *Call) phaseKind {
 	op := &write.Ops[0]
-	znode := ParsePath(op.Path).Kind
-	isPartitionZnode := znode == TopicPartitionsZnode || znode == TopicPartitionZnode || znode == PartitionStateZnode
+	kind := ParsePath(op.Path).Kind
+	isPartitionZnode := kind == TopicPartitionsZnode || kind == TopicPartitionZnode || kind == PartitionStateZnode
 
 	switch {
 	case TopicDeletedIn(write) != "":
 		return topicRemovalPhase
 	case reordersReplicas(write):
 		return reorderPhase
-	case op.Kind == OpSet && znode == PartitionStateZnode:
+	case op.Kind == OpSet && kind == PartitionStateZnode:
 		return stateWritePhase
 	case op.Kind == OpCreate && isPartitionZnode:
 		return newPartitionsPhase

@@ -86,12 +86,12 @@ func (c unhealthyCounts) severity() topicSeverity {
 
 func countFindings(audited *audit.Audit) (total unhealthyCounts, byTopic map[string]unhealthyCounts) {
 	byTopic = map[string]unhealthyCounts{}
-	for _, finding := range audited.Check() {
-		total.add(finding.Kind, 1)
+	for _, f := range audited.Check() {
+		total.add(f.Kind, 1)
 
-		topic := finding.About().Topic
+		topic := f.About().Topic
 		counts := byTopic[topic]
-		counts.add(finding.Kind, 1)
+		counts.add(f.Kind, 1)
 		byTopic[topic] = counts
 	}
 	return total, byTopic

@@ -76,16 +76,16 @@ func describesNoEffectYet(screen string) bool {
 
 // startOfPhase returns the index in the history at which the step's phase begins. The step must have an effect.
 func (step takenStep) startOfPhase() int {
-	history := step.history
+	records := step.history
 
 	// Skip the reads before the step's first effect.
 	n := step.firstRecord
-	for !history.Record(n).IsEffect() {
+	for !records.Record(n).IsEffect() {
 		n++
 	}
 
 	// If the controller had paused in the middle of that effect's phase, the phase began before the step.
-	for n > history.First && !history.Record(n).BeginsPhase {
+	for n > records.First && !records.Record(n).BeginsPhase {
 		n--
 	}
 	return n

@@ -90,9 +90,9 @@ func (s *randomStepper) recordVariedSteps() (steps []takenStep, sentences []stri
 		model.KillBroker{Broker: 2},
 		model.StartBroker{Broker: 1}, // it is elected uncleanly for visits-0
 	}
-	for _, command := range operations {
+	for _, cmd := range operations {
 		s.resetBoxPositions() // each operation may lay out the graphs differently
-		s.startOperation(command)
+		s.startOperation(cmd)
 		for s.waitForNextStep() {
 			s.setStepSize(model.IOGrain) // a single call, which is the only size at which Next names a znode
 			nextCall, _ := s.nextAndEffectRows(s.text())

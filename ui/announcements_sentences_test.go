@@ -39,16 +39,16 @@ func (s *randomStepper) checkWritesAreAnnounced(step takenStep) {
 	}
 
 	znodes.Diff(step.before, step.after, func(z model.Znode) {
-		znode := model.ParsePath(z.Path)
-		if znode.Topic == "" && znode.Kind != model.ReassignPartitionsZnode {
+		ref := model.ParsePath(z.Path)
+		if ref.Topic == "" && ref.Kind != model.ReassignPartitionsZnode {
 			return // a broker may have written it
 		}
 
 		if !writePhrases.MatchString(sentences) {
 			s.violationf("%s has changed, but no write was announced:\n%s", z.Path, screen)
 		}
-		removesTopic := z.Missing && znode.Kind == model.TopicZnode
-		if removesTopic && !strings.HasPrefix(sentences, "Remove znodes for "+znode.Topic) {
+		removesTopic := z.Missing && ref.Kind == model.TopicZnode
+		if removesTopic && !strings.HasPrefix(sentences, "Remove znodes for "+ref.Topic) {
 			s.violationf("%s is gone, but its removal was not announced:\n%s", z.Path, screen)
 		}
 	})
@@ -144,11 +144,11 @@ type stateZnodeChange struct {
 func (e *stepEffects) stateChanges() []stateZnodeChange {
 	var changes []stateZnodeChange
 	znodes.Diff(e.before, e.after, func(z model.Znode) {
-		znode := model.ParsePath(z.Path)
-		if znode.Kind != model.PartitionStateZnode || z.Missing {
+		ref := model.ParsePath(z.Path)
+		if ref.Kind != model.PartitionStateZnode || z.Missing {
 			return
 		}
-		tp := znode.TopicPartition()
+		tp := ref.TopicPartition()
 		before, existed := partitionStateIn(e.before, tp)
 		after, _ := partitionStateIn(e.after, tp)
 		changes = append(changes, stateZnodeChange{partition: tp, isCreation: !existed, before: before, after: after})

@@ -111,10 +111,10 @@ func (s *randomStepper) znodesAfterStep(firstRecord int) znodes.Tree {
 func isFromLeadersISRChange(r *model.Record) bool { return r.SteppedOver }
 
 // recordsFrom returns the history's records from the given index on.
-func recordsFrom(history model.HistoryView, first int) []*model.Record {
+func recordsFrom(h model.HistoryView, first int) []*model.Record {
 	var records []*model.Record
-	for n := first; n < history.End(); n++ {
-		records = append(records, history.Record(n))
+	for n := first; n < h.End(); n++ {
+		records = append(records, h.Record(n))
 	}
 	return records
 }

@@ -49,7 +49,7 @@ func busyFrames(n int) []*model.Frame {
 		addTopic(cluster, topics[i], []int32{1, 2, 3}, []int32{2, 3, 1})
 	}
 	cluster.QueueTopicDeletion("orders")
-	history := sampleHistory(oldRecords)
+	h := sampleHistory(oldRecords)
 
 	var frames []*model.Frame
 	for i := range n {
@@ -57,14 +57,14 @@ func busyFrames(n int) []*model.Frame {
 		position := uint64(oldRecords + i)
 		cluster.PutPartitionState(tp, model.PartitionStates[i%3])
 		last := &model.MovePartition{TopicPartition: tp, From: model.OnlinePartition, To: model.OfflinePartition}
-		history.Append(model.Record{Position: position, At: testNow + int64(i), Step: last})
+		h.Append(model.Record{Position: position, At: testNow + int64(i), Step: last})
 		edge := model.ReplicaGraph.Edges[i%len(model.ReplicaGraph.Edges)]
 
 		f := deletionFrame()
 		f.Run = model.Running
 		f.Now = testNow + int64(i)*millisPerFrame
 		f.View = cluster.Freeze()
-		f.History = history.Snapshot()
+		f.History = h.Snapshot()
 		f.Position = position
 		f.PendingStep = &model.MoveReplica{Replica: model.Replica{TopicPartition: tp, Broker: 1}, From: edge.From, To: edge.To}
 		frames = append(frames, f)
@@ -83,17 +83,17 @@ func framesOfDeletion(topics, partitionsPerTopic int) []*model.Frame {
 	cluster.QueueTopicDeletion(deleted)
 
 	var frames []*model.Frame
-	history := model.NewHistory(ampleHistoryBytes)
+	h := model.NewHistory(ampleHistoryBytes)
 	for i := range frameCount * transitionsPerFrame {
 		replica := model.Replica{TopicPartition: model.TP(deleted, int32(i%partitionsPerTopic)), Broker: 1}
 		step := &model.MoveReplica{Replica: replica, From: model.OnlineReplica, To: model.OfflineReplica}
 		cluster.Apply(step)
-		history.Append(model.Record{At: testNow, Step: step})
+		h.Append(model.Record{At: testNow, Step: step})
 
 		if i%transitionsPerFrame == 0 {
 			f := labFrame()
 			f.View = cluster.Freeze()
-			f.History = history.Snapshot()
+			f.History = h.Snapshot()
 			f.PendingStep = step
 			frames = append(frames, f)
 		}

@@ -58,7 +58,7 @@ func BenchmarkObservedDeletion100000(b *testing.B) {
 		deletedTopics := deletedPartitions / topicSize
 		lastDeletedTopic := numberedTopic(deletedTopics - 1)
 		// The set-up is slow, so the second view continues the history of the first.
-		cluster, history := observedDeletions(topics, deletedTopics, topicSize)
+		cluster, h := observedDeletions(topics, deletedTopics, topicSize)
 
 		for _, view := range []string{"Home", "Step"} {
 			b.Run(fmt.Sprintf("%s, topics of %d", view, topicSize), func(b *testing.B) {
@@ -70,8 +70,8 @@ func BenchmarkObservedDeletion100000(b *testing.B) {
 				for i := 0; b.Loop(); i++ {
 					tp := model.TP(lastDeletedTopic, int32(i%topicSize))
 					touchStateZnode(cluster, tp)
-					inferReplicaOffline(history, tp)
-					s.drawFrame(nextObservedFrame(*base, cluster, history))
+					inferReplicaOffline(h, tp)
+					s.drawFrame(nextObservedFrame(*base, cluster, h))
 				}
 			})
 		}
@@ -79,16 +79,16 @@ func BenchmarkObservedDeletion100000(b *testing.B) {
 }
 
 // nextObservedFrame returns a copy of base that shows the cluster's znodes, plus the states inferred in history.
-func nextObservedFrame(base model.Frame, cluster *model.Cluster, history *model.History) *model.Frame {
-	base.View = history.WithDeletions(cluster.Freeze())
-	base.History = history.Snapshot()
+func nextObservedFrame(base model.Frame, cluster *model.Cluster, h *model.History) *model.Frame {
+	base.View = h.WithDeletions(cluster.Freeze())
+	base.History = h.Snapshot()
 	return &base
 }
 
 // inferReplicaOffline records that the replica of tp on broker 1 has gone offline.
-func inferReplicaOffline(history *model.History, tp model.TopicPartition) {
+func inferReplicaOffline(h *model.History, tp model.TopicPartition) {
 	replica := model.Replica{TopicPartition: tp, Broker: 1}
-	appendInferred(history, &model.MoveReplica{Replica: replica, From: model.OnlineReplica, To: model.OfflineReplica})
+	appendInferred(h, &model.MoveReplica{Replica: replica, From: model.OnlineReplica, To: model.OfflineReplica})
 }
 
 // touchStateZnode makes a partition count as changed, as if an observer had read its state znode again.
@@ -101,22 +101,22 @@ func touchStateZnode(cluster *model.Cluster, tp model.TopicPartition) {
 // has inferred that the deletion of the first deletedTopics topics has started.
 func observedDeletions(topics, deletedTopics, topicSize int) (*model.Cluster, *model.History) {
 	cluster := sampleCluster()
-	history := model.NewHistory(ampleHistoryBytes)
+	h := model.NewHistory(ampleHistoryBytes)
 	for i := range topics {
 		name := numberedTopic(i)
 		addTopic(cluster, name, onThreeBrokers(topicSize)...)
 		if i < deletedTopics {
-			inferStartOfDeletion(cluster, history, name, topicSize)
+			inferStartOfDeletion(cluster, h, name, topicSize)
 		}
 	}
-	return cluster, history
+	return cluster, h
 }
 
 // inferStartOfDeletion queues a topic for deletion, and records the controller's steps up to the deletion
 // of its replicas.
-func inferStartOfDeletion(cluster *model.Cluster, history *model.History, topic string, partitions int) {
+func inferStartOfDeletion(cluster *model.Cluster, h *model.History, topic string, partitions int) {
 	cluster.QueueTopicDeletion(topic)
-	history.Append(model.Record{
+	h.Append(model.Record{
 		Step:     &model.Mark{Topic: topic, Set: model.ToBeDeleted, On: true},
 		Inferred: true,
 		Before:   &model.Moment{View: cluster.Freeze()}, // the state to which the following steps apply
@@ -124,13 +124,13 @@ func inferStartOfDeletion(cluster *model.Cluster, history *model.History, topic 
 	for n := range int32(partitions) {
 		tp := model.TP(topic, n)
 		step := &model.MovePartition{TopicPartition: tp, From: model.OfflinePartition, To: model.NonExistentPartition}
-		appendInferred(history, step)
+		appendInferred(h, step)
 	}
-	appendInferred(history, &model.Mark{Topic: topic, Set: model.DeletionStarted, On: true})
+	appendInferred(h, &model.Mark{Topic: topic, Set: model.DeletionStarted, On: true})
 }
 
-func appendInferred(history *model.History, step model.Step) {
-	history.Append(model.Record{Step: step, Inferred: true})
+func appendInferred(h *model.History, step model.Step) {
+	h.Append(model.Record{Step: step, Inferred: true})
 }
 
 // BenchmarkTopics100000 draws Topics while the controller is busy, so that each frame is new.

@@ -39,8 +39,8 @@ var commandsWithoutWork = strings.Fields(`
 // A new type of command must join one of the two lists, or that test could miss it.
 func TestEveryCommandIsListedWithOrWithoutWork(t *testing.T) {
 	listed := slices.Clone(commandsWithoutWork)
-	for _, command := range commandsWithWork {
-		listed = append(listed, commandTypeName(command))
+	for _, cmd := range commandsWithWork {
+		listed = append(listed, commandTypeName(cmd))
 	}
 	slices.Sort(listed)
 

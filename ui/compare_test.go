@@ -153,10 +153,10 @@ func TestComparisonIgnoresLossFromBeforeCopy(t *testing.T) {
 }
 
 // lastUncleanElection returns the index of the history's last record that chooses a leader from outside the ISR.
-func lastUncleanElection(t *testing.T, history model.HistoryView) int {
+func lastUncleanElection(t *testing.T, records model.HistoryView) int {
 	t.Helper()
-	for n := history.End() - 1; n >= history.First; n-- {
-		if election, ok := history.Record(n).Step.(*model.Elect); ok && election.Verdict.Unclean {
+	for n := records.End() - 1; n >= records.First; n-- {
+		if election, ok := records.Record(n).Step.(*model.Elect); ok && election.Verdict.Unclean {
 			return n
 		}
 	}

@@ -39,18 +39,18 @@ func checkNothingSent(t *testing.T, got []model.Command) {
 // mustHaveSent returns the newest command that s has sent. It stops the test unless that is a C.
 func mustHaveSent[C model.Command](t *testing.T, s *screen) C {
 	t.Helper()
-	command, ok := s.lastCommand().(C)
+	cmd, ok := s.lastCommand().(C)
 	if !ok {
-		t.Fatalf("got the last command %#v, want a %T; the screen shows:\n%s", s.lastCommand(), command, s.text())
+		t.Fatalf("got the last command %#v, want a %T; the screen shows:\n%s", s.lastCommand(), cmd, s.text())
 	}
-	return command
+	return cmd
 }
 
 // checkLastSentIsNot checks that the newest command that s has sent, if any, is not a C.
 func checkLastSentIsNot[C model.Command](t *testing.T, s *screen) {
 	t.Helper()
-	if command, ok := s.lastCommand().(C); ok {
-		t.Errorf("got the last command %#v, want no %T", command, command)
+	if cmd, ok := s.lastCommand().(C); ok {
+		t.Errorf("got the last command %#v, want no %T", cmd, cmd)
 	}
 }
 
@@ -87,9 +87,9 @@ func checkStepViewIsOpen(t *testing.T, s *screen) {
 // checkNoneSent checks that no command that s has sent is a C.
 func checkNoneSent[C model.Command](t *testing.T, s *screen) {
 	t.Helper()
-	for _, command := range s.commands {
-		if _, ok := command.(C); ok {
-			t.Errorf("got the command %#v, want no %T; the screen shows:\n%s", command, command, s.text())
+	for _, cmd := range s.commands {
+		if _, ok := cmd.(C); ok {
+			t.Errorf("got the command %#v, want no %T; the screen shows:\n%s", cmd, cmd, s.text())
 		}
 	}
 }

@@ -211,8 +211,8 @@ func previewAssignment(d *dashboard, values []string) (lines []line) {
 	// The name and the config don't affect the assignment, so mistakes in them shouldn't hide the preview.
 	values[topicNameField] = "a-name-is-not-needed-yet"
 	values[topicConfigField] = ""
-	command, _ := buildCreateTopic(d, values)
-	topic, _ := command.(model.CreateTopic)
+	cmd, _ := buildCreateTopic(d, values)
+	topic, _ := cmd.(model.CreateTopic)
 	if topic.Assignment == nil {
 		return nil
 	}

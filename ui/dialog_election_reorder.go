@@ -32,18 +32,18 @@ func (e *leaderElectionDialog) setDrainTarget(target drainTarget) {
 
 // reorderCommand returns the command for the selected method, which must reorder replicas.
 func (e *leaderElectionDialog) reorderCommand() model.MoveLeaders {
-	command := model.MoveLeaders{Goal: e.chosenMethod().goal, Scope: e.chosenScope()}
+	cmd := model.MoveLeaders{Goal: e.chosenMethod().goal, Scope: e.chosenScope()}
 	switch {
 	case e.method == namedLeaderMethod:
-		command.Leader = e.broker
-		command.Unclean = true // the preview shows any loss before it is confirmed
+		cmd.Leader = e.broker
+		cmd.Unclean = true // the preview shows any loss before it is confirmed
 	case e.method == drainMethod && e.drainTarget.isSet():
-		command.Brokers = e.drainTarget.brokers
-		command.Rack = e.drainTarget.rack
+		cmd.Brokers = e.drainTarget.brokers
+		cmd.Rack = e.drainTarget.rack
 	case e.method == drainMethod:
-		command.Brokers = []int32{e.broker}
+		cmd.Brokers = []int32{e.broker}
 	}
-	return command
+	return cmd
 }
 
 // restorableBrokers returns those of the drained brokers that would get their leaders back from the

@@ -37,9 +37,9 @@ func forecastOfLeaderPlan(f *model.Frame, plan *model.LeaderPlan) *forecast {
 	fc.outcome = leaderPlanOutcome(plan.Changes, tally)
 
 	// The command is planned again when it runs. It may lose records only if the operator has seen a loss.
-	command := plan.Command
-	command.Unclean = tally[model.ChangesUncleanly] > 0
-	fc.command = command
+	cmd := plan.Command
+	cmd.Unclean = tally[model.ChangesUncleanly] > 0
+	fc.command = cmd
 	fc.verb = "reorder"
 	if moved := tally.Changes(); moved > 0 {
 		fc.verb = "move " + model.Plural(moved, "leader")

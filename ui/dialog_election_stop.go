@@ -29,7 +29,7 @@ func (e *leaderElectionDialog) beginWhatIf(f *model.Frame) {
 }
 
 // stopCommand returns the lab's command that stops the broker as p previews it, and a verb for it.
-func stopCommand(p *model.ElectionPreview) (command model.Command, verb string) {
+func stopCommand(p *model.ElectionPreview) (cmd model.Command, verb string) {
 	broker := p.Scope.Subject.Broker
 	if p.Strategy == model.ControlledShutdownStrategy {
 		return model.ShutDownBroker{Broker: broker}, "shut down"

@@ -52,11 +52,11 @@ func forecastOfElection(f *model.Frame, p *model.ElectionPreview) *forecast {
 
 	// The operator confirms a single lossy election by typing the partition's name. Narrow the scope,
 	// so that no other partition can join that election later.
-	command := model.RunElection{Strategy: p.Strategy, Scope: p.Scope}
+	cmd := model.RunElection{Strategy: p.Strategy, Scope: p.Scope}
 	if changes+reelected == 1 && p.Tally[model.ChangesUncleanly] == 1 {
-		command.Scope = model.Scope{Subject: model.PartitionAsSubject(fc.atRisk[0])}
+		cmd.Scope = model.Scope{Subject: model.PartitionAsSubject(fc.atRisk[0])}
 	}
-	fc.command = command
+	fc.command = cmd
 	fc.verb = "elect " + model.Plural(changes, "leader")
 	return fc
 }

@@ -130,9 +130,9 @@ func (f *form) acceptSuggestion(d *dashboard) {
 // focus to a field that needs a value or shows the error.
 func (f *form) submit(d *dashboard) outcome {
 	f.acceptSuggestion(d)
-	command, err := f.build(d, f.values())
+	cmd, err := f.build(d, f.values())
 	if err == nil {
-		return outcome{close: 1, command: command, then: f.then}
+		return outcome{close: 1, command: cmd, then: f.then}
 	}
 
 	missing, isMissing := errors.AsType[missingFieldError](err)

@@ -16,18 +16,18 @@ import (
 
 // applyQuery fills the menu with the items that match the typed text, best first, and selects the first one.
 func (p *palette) applyQuery() {
-	text := strings.TrimSpace(p.query.value())
-	topics, omittedTopics := p.candidateTopics(strings.ToLower(strings.TrimPrefix(text, "topic ")))
+	typed := strings.TrimSpace(p.query.value())
+	topics, omittedTopics := p.candidateTopics(strings.ToLower(strings.TrimPrefix(typed, "topic ")))
 
 	items := slices.Clone(p.available)
-	if named := subjectNamed(p.cluster, text); named.Kind != model.NoSubject && !slices.Contains(topics, text) {
+	if named := subjectNamed(p.cluster, typed); named.Kind != model.NoSubject && !slices.Contains(topics, typed) {
 		items = append(items, subjectItem(named))
 	}
 	for _, name := range topics {
 		items = append(items, subjectItem(words.TopicSubject(name)))
 	}
-	if text != "" {
-		items = rankPaletteItems(append(items, p.unavailable...), text)
+	if typed != "" {
+		items = rankPaletteItems(append(items, p.unavailable...), typed)
 	}
 
 	p.items = items

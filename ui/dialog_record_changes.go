@@ -69,8 +69,8 @@ func znodeDiffLines(change *model.ZnodeChange, payloads *dump.Payloads) []line {
 
 // recordChanges returns the znode changes in the history's record number n. For a ZooKeeper call, these are the updates
 // and deletions of the znodes whose old content is known.
-func recordChanges(history model.HistoryView, n int) (changes []model.ZnodeChange) {
-	record := history.Record(n)
+func recordChanges(records model.HistoryView, n int) (changes []model.ZnodeChange) {
+	record := records.Record(n)
 	if record.Changed != nil {
 		return record.Changed.Changes
 	}
@@ -97,8 +97,8 @@ func recordChanges(history model.HistoryView, n int) (changes []model.ZnodeChang
 
 // beforeAndAfterLines returns the section of a record's details that shows the znodes it changed, or nil if there are
 // none.
-func beforeAndAfterLines(history model.HistoryView, n int, payloads *dump.Payloads) []line {
-	changes := recordChanges(history, n)
+func beforeAndAfterLines(records model.HistoryView, n int, payloads *dump.Payloads) []line {
+	changes := recordChanges(records, n)
 	if len(changes) == 0 {
 		return nil
 	}

@@ -173,17 +173,17 @@ func TestYResumesOnlyIdleLabAfterStepping(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			for _, command := range commandsWithWork {
+			for _, cmd := range commandsWithWork {
 				s := screenPausedForStepping(tt.mode, tt.nextStep)
 				sentBefore := len(s.commands)
 
-				askToConfirm(s, command)
+				askToConfirm(s, cmd)
 				s.pressKeys("y")
 
-				checkLastSent(t, s, command)
+				checkLastSent(t, s, cmd)
 				sent := s.commands[sentBefore:]
 				if resumes := slices.ContainsFunc(sent, isContinue); resumes != tt.wantResume {
-					t.Errorf("%T: y sent %#v, want resume=%t", command, sent, tt.wantResume)
+					t.Errorf("%T: y sent %#v, want resume=%t", cmd, sent, tt.wantResume)
 				}
 			}
 		})
@@ -203,7 +203,7 @@ func screenPausedForStepping(mode model.Mode, nextStep model.Step) *screen {
 }
 
 // askToConfirm opens a bare question, in which y closes the question and sends the command.
-func askToConfirm(s *screen, command model.Command) {
+func askToConfirm(s *screen, cmd model.Command) {
 	const thisDialog = 1 // the number of dialogs to close
-	s.dialogs.push(&question{onYes: outcome{close: thisDialog, command: command, confirmed: true}})
+	s.dialogs.push(&question{onYes: outcome{close: thisDialog, command: cmd, confirmed: true}})
 }

@@ -115,9 +115,9 @@ func observedDeletionFrame() *model.Frame {
 // inferredView returns an observer's view of a cluster, given the state that it has read from
 // ZooKeeper and the controller steps that it has inferred.
 func inferredView(steps model.HistoryView, fromZnodes *model.View) *model.View {
-	history := model.NewHistory(0)
+	h := model.NewHistory(0)
 	for i := range steps.N {
-		history.Append(model.Record{Step: steps.At(i).Step, Inferred: true, Before: &model.Moment{View: fromZnodes}})
+		h.Append(model.Record{Step: steps.At(i).Step, Inferred: true, Before: &model.Moment{View: fromZnodes}})
 	}
-	return history.WithDeletions(fromZnodes)
+	return h.WithDeletions(fromZnodes)
 }

@@ -19,16 +19,16 @@ func recordsFrame() *model.Frame {
 		sampleBookkeepingRecords(tp),
 	)
 
-	history := model.NewHistory(0)
+	h := model.NewHistory(0)
 	for i, record := range records {
 		record.Position = uint64(i + 1)
 		record.At = testNow + int64(i+1)
 		record.EventSeq = 7
-		history.Append(record)
+		h.Append(record)
 	}
 
 	f := labFrame()
-	f.History = history.Snapshot()
+	f.History = h.Snapshot()
 	return f
 }
 

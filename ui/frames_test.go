@@ -87,12 +87,12 @@ func pausedFrame() *model.Frame {
 
 // frameAfterSteps shows a paused lab whose history consists of steps.
 func frameAfterSteps(steps ...model.Step) *model.Frame {
-	history := model.NewHistory(0)
+	h := model.NewHistory(0)
 	for _, step := range steps {
-		history.Append(model.Record{At: testNow, Step: step})
+		h.Append(model.Record{At: testNow, Step: step})
 	}
 	f := labFrame()
-	f.History = history.Snapshot()
+	f.History = h.Snapshot()
 	f.Run = model.Paused
 	return f
 }
@@ -148,17 +148,17 @@ var hostileNames = []string{
 // hostileNamesFrame has hostileNames in its topics, history, next step, source and notice.
 func hostileNamesFrame() *model.Frame {
 	c := sampleCluster()
-	history := model.NewHistory(0)
+	h := model.NewHistory(0)
 	for i, name := range hostileNames {
 		addTopic(c, name, []int32{1, 2, 3})
 		c.QueueTopicDeletion(name)
 		mark := &model.Mark{Topic: name, Set: model.ToBeDeleted, On: true, Reason: name}
-		history.Append(model.Record{Position: uint64(i + 1), At: testNow, Step: mark})
+		h.Append(model.Record{Position: uint64(i + 1), At: testNow, Step: mark})
 	}
 
 	f := labFrame()
 	f.View = c.Freeze()
-	f.History = history.Snapshot()
+	f.History = h.Snapshot()
 	f.Source = "host\x1b[2Jname:2181/" + nameWithWideRunes
 	f.Run = model.Paused
 	f.StopReason = "break\x1b[7mpoint"

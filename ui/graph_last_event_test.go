@@ -95,10 +95,10 @@ func (c *homeIncident) causeOneEvent() string {
 type edgeCounts struct{ made, failed int }
 
 // recordedEdgeCounts counts the transitions in the records from start on.
-func recordedEdgeCounts(history model.HistoryView, start int) map[graph.Edge]edgeCounts {
+func recordedEdgeCounts(records model.HistoryView, start int) map[graph.Edge]edgeCounts {
 	byEdge := map[graph.Edge]edgeCounts{}
-	for n := start; n < history.End(); n++ {
-		transition, ok := graph.TransitionOf(history.Record(n).Step)
+	for n := start; n < records.End(); n++ {
+		transition, ok := graph.TransitionOf(records.Record(n).Step)
 		if !ok || transition.Illegal {
 			continue
 		}

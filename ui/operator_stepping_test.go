@@ -40,7 +40,7 @@ func (o *operator) resumeController() {
 }
 
 // submitCommand sends a command to the cluster without going through a dialog. It doesn't wait for the result.
-func (o *operator) submitCommand(command model.Command) { o.onCommand(command) }
+func (o *operator) submitCommand(cmd model.Command) { o.onCommand(cmd) }
 
 // hasPendingStep reports whether the frame shows a step that the controller is about to take.
 func (o *operator) hasPendingStep() bool { return o.frame.PendingStep != nil }

@@ -32,17 +32,17 @@ func TestDashboardSurvivesRandomInput(t *testing.T) {
 				}
 			}
 
-			for _, command := range s.commands {
-				if mode == model.ObserveMode && !isHarmlessForObserver(command) {
-					t.Fatalf("an observer got %#v, want only commands that leave the cluster alone", command)
+			for _, cmd := range s.commands {
+				if mode == model.ObserveMode && !isHarmlessForObserver(cmd) {
+					t.Fatalf("an observer got %#v, want only commands that leave the cluster alone", cmd)
 				}
 			}
 		}
 	}
 }
 
-func isHarmlessForObserver(command model.Command) bool {
-	switch command.(type) {
+func isHarmlessForObserver(cmd model.Command) bool {
+	switch cmd.(type) {
 	case model.Travel, model.LookAt, model.SetBreakpoint, model.Inspect, model.Explain,
 		model.PreviewElection, model.PreviewLeaders, model.PreviewStep, model.Rehearse:
 		return true

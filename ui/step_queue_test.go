@@ -100,8 +100,8 @@ func TestSecondKeyWaitsForNextFrameOnlyInLab(t *testing.T) {
 			s.setFrame(pausedAt(unseen))
 
 			var got []uint64
-			for _, command := range s.commands {
-				got = append(got, command.(model.StepBy).Position)
+			for _, cmd := range s.commands {
+				got = append(got, cmd.(model.StepBy).Position)
 			}
 			if !slices.Equal(got, tt.wantPositions) {
 				t.Errorf("got steps from positions %v, want %v", got, tt.wantPositions)

@@ -105,16 +105,16 @@ func nextScenarioBroker(id int32) int32 {
 // startOperation sends a command that the test has chosen, and waits until the controller has a step to take.
 // Unlike a random command, it is expected to apply, so a notice isn't enough. The exception is an election, which
 // may be rejected.
-func (s *randomStepper) startOperation(command model.Command) {
+func (s *randomStepper) startOperation(cmd model.Command) {
 	lastNotice := s.frame.Notices.Seq()
-	if kill, ok := command.(model.KillBroker); ok {
+	if kill, ok := cmd.(model.KillBroker); ok {
 		s.killBroker(kill.Broker)
 	} else {
-		s.submitCommand(command)
+		s.submitCommand(cmd)
 	}
 
-	_, isElection := command.(model.RunElection)
-	s.waitFor(fmt.Sprintf("an effect of %#v", command), func() bool {
+	_, isElection := cmd.(model.RunElection)
+	s.waitFor(fmt.Sprintf("an effect of %#v", cmd), func() bool {
 		return s.hasPendingStep() || (isElection && s.frame.Notices.Seq() > lastNotice)
 	})
 }

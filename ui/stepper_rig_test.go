@@ -84,8 +84,8 @@ func (s *randomStepper) killBroker(id int32) {
 
 // tryCommand executes a command at once, bypassing the dashboard's backend.
 // It ignores errors, because a random command may not apply.
-func (s *randomStepper) tryCommand(command model.Command) {
-	_, _ = s.lab.Session().Execute(s.t.Context(), command)
+func (s *randomStepper) tryCommand(cmd model.Command) {
+	_, _ = s.lab.Session().Execute(s.t.Context(), cmd)
 }
 
 // setStepSize chooses how far a step goes, and waits for a forecast of that size. A forecast is the

@@ -96,11 +96,11 @@ var respondingBrokerPattern = regexp.MustCompile(`that broker \d deleted`)
 
 // stepsAtPace starts a lab and steps through a command, waiting for readingTime before each key. It
 // returns the sentence with which the Step view announced each step.
-func stepsAtPace(t *testing.T, scenario string, command model.Command, endText string, readingTime time.Duration) []string {
+func stepsAtPace(t *testing.T, scenario string, cmd model.Command, endText string, readingTime time.Duration) []string {
 	o, _ := startScenario(t, "pace", scenario)
 	o.waitUntilIdle()
 	o.openPage("Step")
-	o.stepThrough(command) // pauses the controller, and sends the command
+	o.stepThrough(cmd) // pauses the controller, and sends the command
 	o.waitForStop()
 
 	var steps []string

@@ -112,13 +112,13 @@ func clusterSizeText(f *model.Frame) string {
 		return ""
 	}
 
-	text := model.Plural(len(f.Brokers), "broker") + ", " +
+	summary := model.Plural(len(f.Brokers), "broker") + ", " +
 		model.Plural(f.View.TopicCount, "topic") + ", " +
 		model.Plural(f.View.PartitionCount(), "partition")
 	if f.QueueLen > 0 {
-		text += ", " + model.Plural(f.QueueLen, "event") + " queued"
+		summary += ", " + model.Plural(f.QueueLen, "event") + " queued"
 	}
-	return text
+	return summary
 }
 
 // offlineBeingDeleted returns the number of partitions that the state diagram counts as offline but the strip

@@ -113,33 +113,33 @@ func atReplayEnd(f *model.Frame) bool {
 //
 //	03:12:05 ━━━━━✗━━━━►────✗─────── 03:14:40
 func (d *dashboard) drawTimeline(a area) {
-	history := d.frame.History
-	startLabel := d.formatTime(history.At(0).At) + " "
+	records := d.frame.History
+	startLabel := d.formatTime(records.At(0).At) + " "
 	barWidth := a.W - 2*len(startLabel) // there is a time at each end
 	if barWidth < len(startLabel) {
 		return
 	}
 
 	lastCell := barWidth - 1
-	lastIndex := history.N - 1
-	cellOf := func(record int) int { return (record - history.First) * lastCell / max(lastIndex, 1) }
+	lastIndex := records.N - 1
+	cellOf := func(record int) int { return (record - records.First) * lastCell / max(lastIndex, 1) }
 	shownCell := cellOf(d.frame.Past.Record)
 
 	barX := a.Put(0, 0, faint, startLabel)
 	a.Fill(barX, 0, barWidth, border, "─")
 	a.Fill(barX, 0, shownCell, warn, "━")
-	for i := history.Episodes.Search(history.First); i < history.Episodes.Len(); i++ {
-		if episode := history.Episodes.At(i); episode.Trouble {
-			record := min(episode.Done(), history.End()-1)
+	for i := records.Episodes.Search(records.First); i < records.Episodes.Len(); i++ {
+		if episode := records.Episodes.At(i); episode.Trouble {
+			record := min(episode.Done(), records.End()-1)
 			a.Put(barX+cellOf(record), 0, bad, "✗")
 		}
 	}
 	a.Put(barX+shownCell, 0, strong, "►")
-	a.Put(barX+barWidth+1, 0, faint, d.formatTime(history.At(lastIndex).At))
+	a.Put(barX+barWidth+1, 0, faint, d.formatTime(records.At(lastIndex).At))
 
 	// A click goes to the first record at or after that cell. This is the inverse of cellOf, rounded up.
 	for cell := range barWidth {
-		record := history.First + (cell*lastIndex+lastCell-1)/lastCell
+		record := records.First + (cell*lastIndex+lastCell-1)/lastCell
 		onClick(a.Sub(barX+cell, 0, 1, 1), sends(model.LookAt{Record: record}))
 	}
 }
@@ -157,16 +157,16 @@ func newGoToTime(*dashboard) dialog {
 
 // buildGoToTime turns the time that was typed into the dialog into a command.
 func buildGoToTime(d *dashboard, values []string) (model.Command, error) {
-	history := d.frame.History
+	records := d.frame.History
 	target, err := parseTimeNear(values[0], time.UnixMilli(d.frame.Now).In(d.zone))
-	if err == nil && history.N > 0 {
+	if err == nil && records.N > 0 {
 		// Compare whole seconds, so that the time in the error message is itself accepted.
-		start := time.UnixMilli(history.At(0).At).In(d.zone)
+		start := time.UnixMilli(records.At(0).At).In(d.zone)
 		if target.Unix() < start.Unix() {
 			err = errors.New("the history begins at " + start.Format(time.DateTime))
 		}
 	}
-	return model.LookAt{Record: history.After(target.UnixMilli()), Time: target.UnixMilli()}, err
+	return model.LookAt{Record: records.After(target.UnixMilli()), Time: target.UnixMilli()}, err
 }
 
 // parseTimeNear parses a time, or an offset from near such as "-1s". For a time without a date, it chooses the day

@@ -71,9 +71,9 @@ func (s *randomStepper) waitForRecordOf(step model.Step, from int) int {
 	return number
 }
 
-func findRecordOfStep(history model.HistoryView, step model.Step, from int) (number int, found bool) {
-	for n := from; n < history.End(); n++ {
-		if history.Record(n).Step == step {
+func findRecordOfStep(records model.HistoryView, step model.Step, from int) (number int, found bool) {
+	for n := from; n < records.End(); n++ {
+		if records.Record(n).Step == step {
 			return n, true
 		}
 	}

@@ -89,8 +89,8 @@ func (d *dashboard) deletionFixHint(topic string) line {
 
 	commands := fix.DashboardCommands
 	startsBrokers := len(commands) > 0 && cannotAct(d, commands) == ""
-	for _, command := range commands {
-		if _, ok := command.(model.StartBroker); !ok {
+	for _, cmd := range commands {
+		if _, ok := cmd.(model.StartBroker); !ok {
 			startsBrokers = false
 		}
 	}

@@ -23,8 +23,8 @@ var guessingReaders = map[string]func(*testing.T, *Conn) map[string]string{
 
 func walkTopics(t *testing.T, conn *Conn) map[string]string {
 	znodes := map[string]string{}
-	err := conn.Walk(t.Context(), WalkOptions{Paths: []string{model.TopicsPath}}, func(znode Znode) {
-		znodes[znode.Path] = describeZnode(znode.Data, znode.Stat.Version, znode.Stat.Czxid)
+	err := conn.Walk(t.Context(), WalkOptions{Paths: []string{model.TopicsPath}}, func(node Znode) {
+		znodes[node.Path] = describeZnode(node.Data, node.Stat.Version, node.Stat.Czxid)
 	})
 	must(t, err)
 	return znodes

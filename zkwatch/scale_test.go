@@ -140,8 +140,8 @@ func compareMirrorWithMultiRead(b *testing.B, conn *Conn, wantZnodes int) {
 		b.Fatalf("ReadTree: got %d znodes, want %d", len(znodes), wantZnodes)
 	}
 	getAll := newCall()
-	for _, znode := range znodes {
-		getAll.Ops = append(getAll.Ops, getOp(znode.Path))
+	for _, node := range znodes {
+		getAll.Ops = append(getAll.Ops, getOp(node.Path))
 	}
 
 	bestMultiRead := time.Hour

@@ -46,15 +46,15 @@ func (c *Control) performClaim(claim *model.Call) model.Result {
 	}
 
 	incumbent := engine.NoController
-	switch znode := read.Ops[0]; {
-	case znode.Code == model.CodeNoNode:
-	case znode.Code != model.CodeOK:
-		return model.Result{At: read.At, Code: znode.Code}
-	case znode.Stat.EphemeralOwner == c.conns.Conn.State().SessionID:
+	switch existing := read.Ops[0]; {
+	case existing.Code == model.CodeNoNode:
+	case existing.Code != model.CodeOK:
+		return model.Result{At: read.At, Code: existing.Code}
+	case existing.Stat.EphemeralOwner == c.conns.Conn.State().SessionID:
 		// kstate succeeds itself, as after a dropped step. It has had the role all along.
 		return c.conns.Perform(claim)
 	default:
-		incumbent, _, _ = model.DecodeController(model.ControllerPath, znode.Data) // the engine has checked it
+		incumbent, _, _ = model.DecodeController(model.ControllerPath, existing.Data) // the engine has checked it
 	}
 
 	err := c.checkClaim(incumbent)

@@ -53,8 +53,8 @@ func (l *planLoop) run(ctx context.Context, commands <-chan model.Command) {
 			return
 		case f := <-l.session.Frames():
 			l.forwardFrame(f)
-		case command := <-commands:
-			l.handleCommand(command)
+		case cmd := <-commands:
+			l.handleCommand(cmd)
 		case result := <-l.plans.Results():
 			l.plans.HandleResult(result)
 			l.control.setPlansUnderWay(l.plans.UnderWay())
@@ -80,19 +80,19 @@ func (l *planLoop) forwardFrame(f model.Frame) {
 	sendLatest(l.out, f)
 }
 
-func (l *planLoop) handleCommand(command model.Command) {
+func (l *planLoop) handleCommand(cmd model.Command) {
 	l.mirror.mu.Lock()
-	handled := l.plans.Command(command)
+	handled := l.plans.Command(cmd)
 	l.mirror.mu.Unlock()
 	l.control.setPlansUnderWay(l.plans.UnderWay())
 
 	// A Consent confirms a plan. The session needs it too, because it ends a pause once the plans that
 	// were confirmed during that pause have finished.
-	_, isConsent := command.(model.Consent)
+	_, isConsent := cmd.(model.Consent)
 	if handled && !isConsent {
-		l.session.RecordCommand(command)
+		l.session.RecordCommand(cmd)
 	} else {
-		l.session.Do(command)
+		l.session.Do(cmd)
 	}
 }
 

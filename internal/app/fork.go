@@ -70,9 +70,9 @@ func startCopyAt(ctx context.Context, snapshot snapshotFunc, shown *model.Frame,
 		c.greeting = greeting{model.Warn, warning}
 	}
 	c.recreate = func(ctx context.Context, breakpoints []model.Breakpoint) (labCopy, error) {
-		frame := *shown
-		frame.Breakpoints = breakpoints
-		return startCopyAt(ctx, fixedSnapshot(snap), &frame, opt)
+		f := *shown
+		f.Breakpoints = breakpoints
+		return startCopyAt(ctx, fixedSnapshot(snap), &f, opt)
 	}
 	if shown.Mode.Replays() {
 		c.baseline.finalAttention = auditEndOfReplay(shown, snap)
@@ -136,24 +136,24 @@ func (o *forkPoint) openCopy(ctx context.Context, opt TimeOptions) (labCopy, err
 
 // greeting tells the operator what kind of copy this is.
 func (o *forkPoint) greeting() greeting {
-	var text string
+	var notice string
 	switch {
 	case o.forkErr != nil:
-		text = "this copy has a new controller: " + o.forkErr.Error()
+		notice = "this copy has a new controller: " + o.forkErr.Error()
 	case !o.hasFork():
-		text = "this is a copy with simulated brokers and a new controller; = compares"
+		notice = "this is a copy with simulated brokers and a new controller; = compares"
 	case !o.startsPaused():
-		text = "this is a copy with simulated brokers; press = to compare"
+		notice = "this is a copy with simulated brokers; press = to compare"
 	case o.fork.Record < o.record:
-		text = "this is a copy, paused before the step that was in progress"
+		notice = "this is a copy, paused before the step that was in progress"
 	default:
-		text = "this is a copy, paused before the same step; press F to inject a fault"
+		notice = "this is a copy, paused before the same step; press F to inject a fault"
 	}
 
 	// Missing configs deserve a warning, because they decide whether records are lost.
 	if topics := o.topicsWithoutConfigs(); topics != nil {
 		names := model.FirstOf(topics, maxNamedTopics, ", ")
-		return greeting{model.Warn, fmt.Sprintf("the journal has no settings for %s, so defaults are used; %s", names, text)}
+		return greeting{model.Warn, fmt.Sprintf("the journal has no settings for %s, so defaults are used; %s", names, notice)}
 	}
-	return greeting{model.Info, text}
+	return greeting{model.Info, notice}
 }

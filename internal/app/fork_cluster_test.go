@@ -30,10 +30,10 @@ func (c clusterShape) observe() (*model.Frame, snapshotFunc) {
 	tree := znodes.New()
 	tree.Make(model.ControllerEpochPath).Data = model.EncodeControllerEpoch(1)
 	for id := int32(1); c.isLive(id); id++ {
-		znode := tree.Make(model.BrokerIDPath(id))
-		znode.Data = brokerRegistration(1) // a copy replaces the port
-		znode.Owner = int64(id)
-		znode.Czxid = int64(id)
+		node := tree.Make(model.BrokerIDPath(id))
+		node.Data = brokerRegistration(1) // a copy replaces the port
+		node.Owner = int64(id)
+		node.Czxid = int64(id)
 	}
 
 	for i := range c.topics {
@@ -53,13 +53,13 @@ func (c clusterShape) observe() (*model.Frame, snapshotFunc) {
 
 	snap := state.SnapshotOf(tree, nil)
 	view := state.ClusterOf(snap).View()
-	frame := &model.Frame{
+	f := &model.Frame{
 		Mode:    model.ObserveMode,
 		View:    view,
 		Brokers: model.BrokerStatuses(view),
 		History: model.NewHistory(0).Snapshot(),
 	}
-	return frame, func(context.Context) (*state.Snapshot, error) { return snap, nil }
+	return f, func(context.Context) (*state.Snapshot, error) { return snap, nil }
 }
 
 func (c clusterShape) isLive(id int32) bool { return id <= c.brokers-c.deadBrokers }
@@ -111,22 +111,22 @@ func startPausedCopy(t *testing.T, shape clusterShape, adjust func(*LabOptions))
 
 // executeAndWait executes a command, and waits until done is true, the controller is idle and the
 // brokers have responded to its requests.
-func executeAndWait(t *testing.T, l *Lab, command model.Command, done func(*model.View) bool) {
+func executeAndWait(t *testing.T, l *Lab, cmd model.Command, done func(*model.View) bool) {
 	t.Helper()
 	ctx, cancel := l.clock.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	_, err := l.Session().Execute(ctx, command)
+	_, err := l.Session().Execute(ctx, cmd)
 	must(t, err)
 
 	for {
 		select {
-		case frame := <-l.Session().Frames():
-			idle := frame.PendingStep == nil && frame.QueueLen == 0
-			if done(frame.View) && idle && countCaughtUp(&frame) == len(frame.Channels) {
+		case f := <-l.Session().Frames():
+			idle := f.PendingStep == nil && f.QueueLen == 0
+			if done(f.View) && idle && countCaughtUp(&f) == len(f.Channels) {
 				return
 			}
 		case <-ctx.Done():
-			t.Fatalf("timed out waiting for the effect of %#v", command)
+			t.Fatalf("timed out waiting for the effect of %#v", cmd)
 		}
 	}
 }

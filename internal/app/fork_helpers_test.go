@@ -43,9 +43,9 @@ func loadJournal(t *testing.T, path string) *model.Frame {
 
 // mustPrepareCopy returns what a copy of the cluster in frame would start from: the znodes, and a fork of
 // the controller.
-func mustPrepareCopy(t *testing.T, frame *model.Frame) *forkPoint {
+func mustPrepareCopy(t *testing.T, f *model.Frame) *forkPoint {
 	var currentZnodes znodes.Tree // only a frame without a controller to fork would need them
-	point, err := forkPointOf(frame, currentZnodes)
+	point, err := forkPointOf(f, currentZnodes)
 	must(t, err)
 	return point
 }

@@ -21,9 +21,9 @@ func TestForkMatchesHistoryAtEveryRecord(t *testing.T) {
 	t.Parallel()
 	seeds := uint64(rounds.Of(1, 6)) // 6 with KSTATE_SWEEP=1
 	for seed := uint64(1); seed <= seeds; seed++ {
-		history := simulateHistory(t, seed)
-		for n := range history.N {
-			if err := compareForkWithHistory(history, n); err != nil {
+		records := simulateHistory(t, seed)
+		for n := range records.N {
+			if err := compareForkWithHistory(records, n); err != nil {
 				t.Fatalf("seed %d, record %d: %v", seed, n, err)
 			}
 		}
@@ -44,20 +44,20 @@ func simulateHistory(t *testing.T, seed uint64) model.HistoryView {
 
 // compareForkWithHistory forks at record n, and returns an error if the fork's state or next step
 // differs from the history.
-func compareForkWithHistory(history model.HistoryView, n int) error {
-	fork, err := debugger.ForkAt(history, n)
+func compareForkWithHistory(records model.HistoryView, n int) error {
+	fork, err := debugger.ForkAt(records, n)
 	if err != nil {
 		return err
 	}
 	defer fork.Engine.Close()
 
-	moment, _ := history.Moment(fork.Record)
+	moment, _ := records.Moment(fork.Record)
 	want := describeState(moment.View)
 	if got := describeState(fork.Engine.View()); got != want {
 		return fmt.Errorf("state: got\n%swant\n%s", got, want)
 	}
 
-	record := history.Record(fork.Record)
+	record := records.Record(fork.Record)
 	ofAdminRequest := record.AdminRequestID != 0 // these run outside the event queue
 	isEventStep := record.Step != nil && !ofAdminRequest
 	if isEventStep && fork.Engine.At().String() != record.Step.String() {

@@ -66,15 +66,15 @@ func newLookahead(fork *debugger.Fork, shown *model.Frame, tree *znodes.Tree, lo
 
 // scan adds what the later records show to the fork point's znodes and lost replicas.
 func (l *lookahead) scan() {
-	history := l.shown.History
-	end := history.End()
+	records := l.shown.History
+	end := records.End()
 	if analysis.IsMirrored(l.shown) {
 		// The znodes come from a live cluster, and lack only the changes of the last moments.
-		end = history.After(l.shown.Now + analysis.MirrorLagMillis)
+		end = records.After(l.shown.Now + analysis.MirrorLagMillis)
 	}
 
 	for n := l.firstRecord; n < end; n++ {
-		record := history.Record(n)
+		record := records.Record(n)
 		switch step := record.Step.(type) {
 		case *model.Call:
 			l.learnFromCall(step, record)

@@ -44,16 +44,16 @@ func TestCopyShowsProgressAndCanBeCancelled(t *testing.T) {
 	waitForCopyProgress(t, dashboard, "listing: 1 of 2 znodes")
 
 	dashboard.Do(cancelCopying)
-	frame := waitForCopyResult(t, dashboard, "the copy was cancelled")
-	if frame.Mode != model.ObserveMode {
-		t.Errorf("mode after cancelling: got %v, want %v", frame.Mode, model.ObserveMode)
+	f := waitForCopyResult(t, dashboard, "the copy was cancelled")
+	if f.Mode != model.ObserveMode {
+		t.Errorf("mode after cancelling: got %v, want %v", f.Mode, model.ObserveMode)
 	}
 	<-cancelled
 
 	// The second attempt succeeds.
 	dashboard.Do(startCopying)
-	frame = waitForCopyResult(t, dashboard, "this is a copy with")
-	if !showsCopy(frame) {
+	f = waitForCopyResult(t, dashboard, "this is a copy with")
+	if !showsCopy(f) {
 		t.Error("got a frame of the observed cluster, want one of the copy")
 	}
 }
@@ -101,9 +101,9 @@ func waitForFrame(t *testing.T, screen Screen, what string, matches func(model.F
 	timeout := time.After(time.Minute)
 	for {
 		select {
-		case frame := <-screen.Frames:
-			if matches(frame) {
-				return frame
+		case f := <-screen.Frames:
+			if matches(f) {
+				return f
 			}
 		case <-timeout:
 			t.Fatalf("timed out waiting for a frame that shows %q", what)

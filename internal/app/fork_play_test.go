@@ -83,15 +83,15 @@ func playLines(t *testing.T, l *Lab, lines []script.Line) model.Frame {
 }
 
 func currentFrame(t *testing.T, l *Lab) model.Frame {
-	frame, err := l.Session().Frame(t.Context())
+	f, err := l.Session().Frame(t.Context())
 	must(t, err)
-	return frame
+	return f
 }
 
 // firstEventFrom returns the first record, from start on, at which a controller event begins.
-func firstEventFrom(t *testing.T, history model.HistoryView, start int) int {
-	for n := start; n < history.End(); n++ {
-		if _, beginsEvent := history.Record(n).Step.(*model.Begin); beginsEvent {
+func firstEventFrom(t *testing.T, records model.HistoryView, start int) int {
+	for n := start; n < records.End(); n++ {
+		if _, beginsEvent := records.Record(n).Step.(*model.Begin); beginsEvent {
 			return n
 		}
 	}

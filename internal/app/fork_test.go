@@ -97,9 +97,9 @@ func chooseForkRecords(t *testing.T, played playedIncident, event string) []int 
 
 // firstRecordInside returns the record that follows the first beginning of the given event.
 func firstRecordInside(t *testing.T, played playedIncident, event string) int {
-	history := played.finalFrame.History
-	for n := played.firstRecord; n+1 < history.End(); n++ {
-		begin, ok := history.Record(n).Step.(*model.Begin)
+	records := played.finalFrame.History
+	for n := played.firstRecord; n+1 < records.End(); n++ {
+		begin, ok := records.Record(n).Step.(*model.Begin)
 		if ok && strings.Contains(begin.String(), event) {
 			return n + 1
 		}
@@ -133,10 +133,10 @@ func waitForState(t *testing.T, l *Lab, wantView *model.View) {
 	timeout := time.After(time.Minute)
 
 	for {
-		frame := currentFrame(t, l)
-		got := describeState(frame.View)
-		hasNextStep := frame.PendingStep != nil
-		idle := !hasNextStep && !slices.ContainsFunc(frame.Channels, hasRequests)
+		f := currentFrame(t, l)
+		got := describeState(f.View)
+		hasNextStep := f.PendingStep != nil
+		idle := !hasNextStep && !slices.ContainsFunc(f.Channels, hasRequests)
 		if idle && got == want {
 			return
 		}
@@ -144,15 +144,15 @@ func waitForState(t *testing.T, l *Lab, wantView *model.View) {
 		select {
 		case <-l.Session().Frames():
 		case <-timeout:
-			logFirstRecords(t, frame.History)
-			t.Fatalf("final state: got\n%swant\n%schannels: %+v", got, want, frame.Channels)
+			logFirstRecords(t, f.History)
+			t.Fatalf("final state: got\n%swant\n%schannels: %+v", got, want, f.Channels)
 		}
 	}
 }
 
-func logFirstRecords(t *testing.T, history model.HistoryView) {
-	for i := range min(history.N, 100) {
-		if record := history.At(i); record.Step != nil {
+func logFirstRecords(t *testing.T, records model.HistoryView) {
+	for i := range min(records.N, 100) {
+		if record := records.At(i); record.Step != nil {
 			t.Log(record.Step)
 		} else {
 			t.Log(record.Input)

@@ -38,29 +38,29 @@ func (o *forkPoint) reconstructZnodes() error {
 
 // znodesBeforeFork returns the znodes as far as the history before the fork point shows them.
 func (o *forkPoint) znodesBeforeFork() znodes.Tree {
-	history := o.shown.History
+	records := o.shown.History
 	moment := &model.Moment{Znodes: o.shown.Znodes}
-	if inThePast := o.fork.Record < history.End(); inThePast {
-		moment, _ = history.Moment(o.fork.Record)
+	if inThePast := o.fork.Record < records.End(); inThePast {
+		moment, _ = records.Moment(o.fork.Record)
 	}
 
 	tree, recorded := znodes.Of(moment)
 	if !recorded {
-		return znodesFromCalls(history, o.fork)
+		return znodesFromCalls(records, o.fork)
 	}
 	if analysis.IsMirrored(o.shown) {
 		// The mirror may not have seen the controller's latest calls yet.
-		analysis.CatchUp(&tree, history, o.fork.Record, o.shown.Now, o.fork.Session)
+		analysis.CatchUp(&tree, records, o.fork.Record, o.shown.Now, o.fork.Session)
 	}
 	return tree
 }
 
 // znodesFromCalls builds the znodes from the calls that were replayed to make the fork. That is
 // enough, because a controller reads all the znodes that matter when it takes over.
-func znodesFromCalls(history model.HistoryView, fork *debugger.Fork) znodes.Tree {
+func znodesFromCalls(records model.HistoryView, fork *debugger.Fork) znodes.Tree {
 	tree := znodes.New()
 	for n := fork.From; n < fork.Record; n++ {
-		record := history.Record(n)
+		record := records.Record(n)
 		if call, ok := record.Step.(*model.Call); ok {
 			tree.Learn(call, record.Result, fork.Session)
 		}

@@ -66,8 +66,8 @@ func stepUntilOrdersIsGone(l *labtest.Lab) []model.Frame {
 // partitionStatesIn returns the states that a partition passes through while the controller knows it.
 func partitionStatesIn(frames []model.Frame, tp model.TopicPartition) []model.PartitionState {
 	var states []model.PartitionState
-	for _, frame := range frames {
-		if state := frame.View.PartitionState(tp); state != model.NoPartitionState {
+	for _, f := range frames {
+		if state := f.View.PartitionState(tp); state != model.NoPartitionState {
 			states = append(states, state)
 		}
 	}
@@ -77,8 +77,8 @@ func partitionStatesIn(frames []model.Frame, tp model.TopicPartition) []model.Pa
 // replicaStatesIn returns the states that a replica passes through.
 func replicaStatesIn(frames []model.Frame, replica model.Replica) []model.ReplicaState {
 	var states []model.ReplicaState
-	for _, frame := range frames {
-		state := frame.View.ReplicaState(replica)
+	for _, f := range frames {
+		state := f.View.ReplicaState(replica)
 		if state == model.NoReplicaState {
 			state = model.NonExistentReplica // the controller forgets a replica in that state
 		}
@@ -96,8 +96,8 @@ func checkDeletionSets(t *testing.T, frames []model.Frame) {
 	}
 
 	var changes []string
-	for _, frame := range beforeSteps {
-		mark, changesSet := frame.PendingStep.(*model.Mark) // At is the next step
+	for _, shown := range beforeSteps {
+		mark, changesSet := shown.PendingStep.(*model.Mark) // At is the next step
 		if changesSet {
 			changes = append(changes, mark.String())
 		}

@@ -52,14 +52,14 @@ func TestDeletionWaitsForDeadBroker(t *testing.T) {
 	// The six replicas on the live brokers are deleted, but the three on broker 3 hold up the topic.
 	l.KillAndExpire(3)
 	l.Do(model.DeleteTopic{Topic: "orders"})
-	frame := l.Await("the deletion is blocked", func(f *model.Frame) bool {
+	shown := l.Await("the deletion is blocked", func(f *model.Frame) bool {
 		blocked := f.View.TopicsIneligibleForDeletion.Has("orders") && labtest.Idle(f)
 		return blocked && f.View.Topic("orders").ReplicaCounts[model.ReplicaDeletionSuccessful] == 6
 	})
 
-	topic := frame.View.Topic("orders")
-	ineligible := stepsContaining[*model.MoveReplica](&frame, "@3 OfflineReplica -> ReplicaDeletionIneligible")
-	checkEqual(t, "reason", frame.View.IneligibleReason("orders"), model.OfflineReplicas)
+	topic := shown.View.Topic("orders")
+	ineligible := stepsContaining[*model.MoveReplica](&shown, "@3 OfflineReplica -> ReplicaDeletionIneligible")
+	checkEqual(t, "reason", shown.View.IneligibleReason("orders"), model.OfflineReplicas)
 	checkEqual(t, "offline replicas", topic.ReplicaCounts[model.OfflineReplica], 3)
 	checkEqual(t, "nonexistent partitions", topic.PartitionCounts[model.NonExistentPartition], 3)
 	checkEqual(t, "replicas on broker 3 that became ineligible", len(ineligible), 3)
@@ -67,13 +67,13 @@ func TestDeletionWaitsForDeadBroker(t *testing.T) {
 
 	// The deletion finishes when the broker returns.
 	l.RestartBroker(3)
-	frame = awaitDeletion(l, "orders")
+	shown = awaitDeletion(l, "orders")
 
 	for _, path := range ordersZnodes() {
 		checkEqual(t, path+" exists", znodeExists(l, path), false)
 	}
-	checkEqual(t, "topics to be deleted", frame.View.TopicsToBeDeleted.Len(), 0)
-	checkEqual(t, "topics ineligible for deletion", frame.View.TopicsIneligibleForDeletion.Len(), 0)
+	checkEqual(t, "topics to be deleted", shown.View.TopicsToBeDeleted.Len(), 0)
+	checkEqual(t, "topics ineligible for deletion", shown.View.TopicsIneligibleForDeletion.Len(), 0)
 	l.AwaitOnline(otherPartitions, otherReplicas)
 }
 
@@ -105,12 +105,12 @@ func TestMarkerFromZooKeeperClientDeletesTopic(t *testing.T) {
 	deletions := watchOrdersDeletions(l)
 
 	labtest.CreateMarker(t, client, "orders")
-	frame := awaitDeletion(l, "orders")
+	f := awaitDeletion(l, "orders")
 
 	checkEqual(t, "deleted znodes", deletions.List(), ordersZnodes())
-	removed := stepsContaining[*model.MoveReplica](&frame, "ReplicaDeletionSuccessful -> NonExistentReplica")
+	removed := stepsContaining[*model.MoveReplica](&f, "ReplicaDeletionSuccessful -> NonExistentReplica")
 	checkEqual(t, "replicas removed in the history", len(removed), 9)
-	if edge := frame.LastReplicaEdge; edge == nil || edge.To != model.NonExistentReplica {
+	if edge := f.LastReplicaEdge; edge == nil || edge.To != model.NonExistentReplica {
 		t.Errorf("last replica transition: got %+v, want one to NonExistentReplica", edge)
 	}
 }

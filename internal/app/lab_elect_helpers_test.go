@@ -72,13 +72,13 @@ func (l electionLab) preview(strategy model.Strategy, scope model.Scope) *model.
 	l.T.Helper()
 	previous := l.Frame().Preview
 	l.Press(model.PreviewElection{Strategy: strategy, Scope: scope})
-	frame := l.Await("the preview is shown", func(f *model.Frame) bool {
+	shown := l.Await("the preview is shown", func(f *model.Frame) bool {
 		if f.Preview == nil || isSamePreview(f.Preview, previous) {
 			return false
 		}
 		return f.Preview.Strategy == strategy && f.Preview.Scope == scope
 	})
-	return frame.Preview
+	return shown.Preview
 }
 
 // isSamePreview reports whether preview is previous, which may be nil, or a copy of it. The session
@@ -122,8 +122,8 @@ func (l electionLab) runElection(strategy model.Strategy, scope model.Scope) fin
 	l.T.Helper()
 	from := historyPosition(l.Lab)
 	l.Do(model.RunElection{Strategy: strategy, Scope: scope})
-	frame := awaitEventEnd(l.Lab, "the election has ended", from, isManualElection)
-	return finishedElection{from: from, frame: frame}
+	f := awaitEventEnd(l.Lab, "the election has ended", from, isManualElection)
+	return finishedElection{from: from, frame: f}
 }
 
 // elect runs an election and returns its effect on tp.
@@ -141,9 +141,9 @@ func eventsBegunBetween(before, after *model.Frame) (events []string) {
 }
 
 // lastElectionEffect returns the effect on tp of the operator's last election after a history position.
-func lastElectionEffect(frame *model.Frame, from uint64, tp model.TopicPartition) electionEffect {
+func lastElectionEffect(f *model.Frame, from uint64, tp model.TopicPartition) electionEffect {
 	var effect electionEffect
-	for _, step := range stepsOfLastEvent(frame, from, isManualElection) {
+	for _, step := range stepsOfLastEvent(f, from, isManualElection) {
 		switch step := step.(type) {
 		case *model.Elect:
 			if step.TopicPartition == tp {

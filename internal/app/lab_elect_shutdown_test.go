@@ -17,9 +17,9 @@ func TestControlledShutdownElection(t *testing.T) {
 
 	// The shutdown itself already moves the leadership to broker 2.
 	l.queueElectionBehindShutdown()
-	frame := l.stepToElection()
-	before := *frame.View.Leadership(orders0)
-	mustEqual(t, "brokers shutting down", frame.View.ShuttingDown(), []int32{1})
+	shown := l.stepToElection()
+	before := *shown.View.Leadership(orders0)
+	mustEqual(t, "brokers shutting down", shown.View.ShuttingDown(), []int32{1})
 	mustEqual(t, "leader after the shutdown", before.Leader, 2)
 	mustEqual(t, "ISR after the shutdown", before.ISR, []int32{2, 3})
 
@@ -27,11 +27,11 @@ func TestControlledShutdownElection(t *testing.T) {
 	predicted := l.preview(strategy, partitionScope(orders0)).Results[0]
 	from := historyPosition(l.Lab)
 	l.Continue()
-	frame = l.Await("the election has sent its requests", func(f *model.Frame) bool {
+	shown = l.Await("the election has sent its requests", func(f *model.Frame) bool {
 		effect := lastElectionEffect(f, from, orders0)
 		return effect.included && len(effect.sentTo) == 3
 	})
-	got := lastElectionEffect(&frame, from, orders0)
+	got := lastElectionEffect(&shown, from, orders0)
 	checkEqual(t, "leader", got.written.Leader, 2)
 	checkEqual(t, "ISR", got.written.ISR, []int32{2, 3})
 	checkEqual(t, "leader epoch", got.written.LeaderEpoch, before.LeaderEpoch+1)
@@ -64,14 +64,14 @@ func (l electionLab) queueElectionBehindShutdown() {
 func (l electionLab) stepToElection() model.Frame {
 	l.T.Helper()
 	const maxEvents = 3
-	var frame model.Frame
+	var f model.Frame
 	for range maxEvents {
-		frame = l.Step(model.EventGrain)
-		if isPausedAt(&frame, "OperatorElection") {
+		f = l.Step(model.EventGrain)
+		if isPausedAt(&f, "OperatorElection") {
 			break
 		}
 	}
-	return frame
+	return f
 }
 
 // isPausedAt reports whether the text of the controller's next step contains part.

@@ -103,10 +103,10 @@ func TestControllerThatLosesElectionDoesNotReportWinning(t *testing.T) {
 	reportsLoss := func(notice model.Notice) bool {
 		return notice.Level == model.Warn && strings.Contains(notice.Text, "another broker became the controller first")
 	}
-	frame := l.Await("the loss is reported", func(f *model.Frame) bool {
+	shown := l.Await("the loss is reported", func(f *model.Frame) bool {
 		return slices.ContainsFunc(f.Notices, reportsLoss)
 	})
-	for _, notice := range frame.Notices {
+	for _, notice := range shown.Notices {
 		if strings.Contains(notice.Text, "was elected as the controller") {
 			t.Errorf("got notice %q, want no claim of victory", notice.Text)
 		}

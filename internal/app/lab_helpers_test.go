@@ -65,11 +65,11 @@ func checkContains(t testing.TB, what, got, want string) {
 }
 
 // checkRejected sends a command and checks that it results in an error notice that contains want.
-func checkRejected(l *labtest.Lab, command model.Command, want string) {
+func checkRejected(l *labtest.Lab, cmd model.Command, want string) {
 	l.T.Helper()
-	notice := l.Try(command)
+	notice := l.Try(cmd)
 	if notice.Level != model.Error || !strings.Contains(notice.Text, want) {
-		l.T.Errorf("%#v: got %s %q, want an error that contains %q", command, notice.Level, notice.Text, want)
+		l.T.Errorf("%#v: got %s %q, want an error that contains %q", cmd, notice.Level, notice.Text, want)
 	}
 }
 
@@ -80,14 +80,14 @@ func znodeExists(l *labtest.Lab, path string) bool {
 
 // historyPosition returns the position of the newest record in the controller's history.
 func historyPosition(l *labtest.Lab) uint64 {
-	frame := l.Frame()
-	return labtest.LastPosition(&frame)
+	f := l.Frame()
+	return labtest.LastPosition(&f)
 }
 
 // stepsContaining returns the text of each step of type S in the history that contains part.
-func stepsContaining[S model.Step](frame *model.Frame, part string) []string {
+func stepsContaining[S model.Step](f *model.Frame, part string) []string {
 	var texts []string
-	for _, step := range labtest.Steps[S](frame, 0) {
+	for _, step := range labtest.Steps[S](f, 0) {
 		if text := step.String(); strings.Contains(text, part) {
 			texts = append(texts, text)
 		}
@@ -106,10 +106,10 @@ func awaitEventEnd(l *labtest.Lab, what string, from uint64, matches func(model.
 
 // stepsOfLastEvent returns the steps of the last matching controller event that began after the
 // given history position.
-func stepsOfLastEvent(frame *model.Frame, from uint64, matches func(model.Event) bool) []model.Step {
+func stepsOfLastEvent(f *model.Frame, from uint64, matches func(model.Event) bool) []model.Step {
 	var steps []model.Step
 	inEvent := false
-	for _, step := range labtest.Steps[model.Step](frame, from) {
+	for _, step := range labtest.Steps[model.Step](f, from) {
 		switch step := step.(type) {
 		case *model.Begin:
 			inEvent = matches(step.Event.Event)

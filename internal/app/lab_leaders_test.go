@@ -48,11 +48,11 @@ func TestLeadersAreMovedAsPreviewed(t *testing.T) {
 		})
 
 		l.Do(plan.Command)
-		frame := l.Await("the batches have ended", func(f *model.Frame) bool {
+		shown := l.Await("the batches have ended", func(f *model.Frame) bool {
 			return f.Batches != nil && f.Batches.What == plan.What && f.Batches.Over
 		})
-		checkEqual(t, fmt.Sprintf("level of the result %q", frame.Batches.Result), frame.Batches.Level, model.Info)
-		got := leaderCounts{frame.View.Leads(1), frame.View.Leads(2), frame.View.Leads(3)}
+		checkEqual(t, fmt.Sprintf("level of the result %q", shown.Batches.Result), shown.Batches.Level, model.Info)
+		got := leaderCounts{shown.View.Leads(1), shown.View.Leads(2), shown.View.Leads(3)}
 		checkEqual(t, plan.What+": leaders per broker", got, step.want)
 
 		before = step.want

@@ -30,8 +30,8 @@ type labController struct {
 }
 
 // restart carries out a command that needs a new controller, and returns that controller.
-func (l *Lab) restart(ctx context.Context, command model.Command, cluster *lab.Lab) (*labController, error) {
-	switch command := command.(type) {
+func (l *Lab) restart(ctx context.Context, cmd model.Command, cluster *lab.Lab) (*labController, error) {
+	switch command := cmd.(type) {
 	case model.ResetLab:
 		return l.reset(ctx, command)
 	case model.ChangeSetting:

@@ -45,9 +45,9 @@ func TestFlushWaitsForEarlierChanges(t *testing.T) {
 	}
 
 	l.Session().Do(model.Pause{})
-	frame, err := l.Flush(t.Context())
+	f, err := l.Flush(t.Context())
 	must(t, err)
-	checkEqual(t, "run state after Pause", frame.Run, model.Paused)
+	checkEqual(t, "run state after Pause", f.Run, model.Paused)
 }
 
 func TestKilledBrokerStaysRegisteredUntilSessionExpires(t *testing.T) {
@@ -58,9 +58,9 @@ func TestKilledBrokerStaysRegisteredUntilSessionExpires(t *testing.T) {
 	l.Do(model.KillBroker{Broker: 3})
 	checkEqual(t, "registered right after the kill", znodeExists(l, model.BrokerIDPath(3)), true)
 
-	frame := l.Await("broker 3 is gone", func(f *model.Frame) bool { return f.View.Broker(3) == nil && labtest.Idle(f) })
+	shown := l.Await("broker 3 is gone", func(f *model.Frame) bool { return f.View.Broker(3) == nil && labtest.Idle(f) })
 	checkEqual(t, "registered after the expiry", znodeExists(l, model.BrokerIDPath(3)), false)
-	for _, broker := range frame.Brokers {
+	for _, broker := range shown.Brokers {
 		if broker.ID == 3 {
 			checkEqual(t, "state of broker 3", broker.State, "down")
 		}
@@ -115,14 +115,14 @@ func TestResetRestoresInitialClusterAtSameAddress(t *testing.T) {
 	// The second reset arrives while the first is still running.
 	l.Session().Do(model.ResetLab{})
 	l.Session().Do(model.ResetLab{})
-	frame := l.Await("the lab is reset", func(f *model.Frame) bool {
+	shown := l.Await("the lab is reset", func(f *model.Frame) bool {
 		active := f.Controller.Self && labtest.Idle(f)
 		return active && reportsReset(f) && !f.View.KnowsTopic("extra")
 	})
 	l.AwaitDefaultTopics()
 
 	checkEqual(t, "address", l.Cluster().Addr(), addr)
-	checkEqual(t, "address in the frame", frame.Source, addr)
+	checkEqual(t, "address in the frame", shown.Source, addr)
 
 	// The new lab can still stop and start a broker.
 	l.KillAndExpire(1)

@@ -48,10 +48,10 @@ func TestLabStartsFromEachReport(t *testing.T) {
 			ids := registeredBrokers(znodes)
 
 			l := startLabFromZnodes(t, znodes)
-			frame := l.Await("the controller has got past its start", isPastControllerStart)
+			f := l.Await("the controller has got past its start", isPastControllerStart)
 
 			checkBrokersAreRegistered(t, l, ids)
-			checkNoBrokerIsDown(t, frame, ids)
+			checkNoBrokerIsDown(t, f, ids)
 
 			// The lab must still obey commands. Try and Pause fail the test if it doesn't respond.
 			notice := l.Try(startNewBroker)
@@ -82,9 +82,9 @@ func checkBrokersAreRegistered(t *testing.T, l *labtest.Lab, ids []int32) {
 	}
 }
 
-func checkNoBrokerIsDown(t *testing.T, frame model.Frame, ids []int32) {
+func checkNoBrokerIsDown(t *testing.T, f model.Frame, ids []int32) {
 	t.Helper()
-	for _, broker := range frame.Brokers {
+	for _, broker := range f.Brokers {
 		if slices.Contains(ids, broker.ID) && broker.State == "down" {
 			t.Errorf("broker %d is down, want it running", broker.ID)
 		}
@@ -96,8 +96,8 @@ func hasNextBrokerID(ids []int32) bool { return len(ids) > 0 && slices.Max(ids) 
 
 func registeredBrokers(znodes []server.Znode) []int32 {
 	var ids []int32
-	for _, znode := range znodes {
-		if ref := model.ParsePath(znode.Path); ref.Kind == model.BrokerZnode {
+	for _, node := range znodes {
+		if ref := model.ParsePath(node.Path); ref.Kind == model.BrokerZnode {
 			ids = append(ids, ref.Broker)
 		}
 	}
@@ -113,13 +113,13 @@ func TestLabAcceptsUnusualBrokerIDs(t *testing.T) {
 		{Path: "/brokers/ids/2147483647", Data: registration}, // the highest possible ID
 		{Path: "/brokers/topics/t", Data: topic},
 	})
-	frame := l.Await("both partitions are online", func(f *model.Frame) bool {
+	shown := l.Await("both partitions are online", func(f *model.Frame) bool {
 		return labtest.Idle(f) && f.Controller.Self && f.View.PartitionCounts[model.OnlinePartition] == 2
 	})
 
-	checkEqual(t, "controller ID", frame.Controller.ID, 1001)
+	checkEqual(t, "controller ID", shown.Controller.ID, 1001)
 	var states []string
-	for _, broker := range frame.Brokers {
+	for _, broker := range shown.Brokers {
 		states = append(states, fmt.Sprintf("%d %s", broker.ID, broker.State))
 	}
 	checkEqual(t, "brokers", states, []string{"0 live", "7 down", "1000 live", "2147483647 live"})

@@ -22,8 +22,8 @@ func ReplayScreen(ctx context.Context, opt replay.PastOptions, t TimeOptions) (S
 	if err != nil {
 		return Screen{}, err
 	}
-	history := loaded.Frame.History
-	if t.Breakpoints != nil && !hasStacks(history) {
+	records := loaded.Frame.History
+	if t.Breakpoints != nil && !hasStacks(records) {
 		if err := t.Breakpoints.RefuseMethods(); err != nil {
 			return Screen{}, err
 		}
@@ -35,13 +35,13 @@ func ReplayScreen(ctx context.Context, opt replay.PastOptions, t TimeOptions) (S
 	wanted := recording.At
 	if wanted != nil && !wanted.IsZxid {
 		millis := wanted.Time.UnixMilli()
-		if millis >= history.At(0).At && millis <= history.At(history.N-1).At {
+		if millis >= records.At(0).At && millis <= records.At(records.N-1).At {
 			t.start.Time = millis
 		} else {
 			notices.Add(millis, model.Warn, "there are no records around "+wanted.String()+"; showing the nearest moment")
 		}
-	} else if wanted != nil && loaded.Start > history.First {
-		t.start.Time = history.Record(loaded.Start - 1).At
+	} else if wanted != nil && loaded.Start > records.First {
+		t.start.Time = records.Record(loaded.Start - 1).At
 	}
 
 	const noTime = 0
@@ -53,7 +53,7 @@ func ReplayScreen(ctx context.Context, opt replay.PastOptions, t TimeOptions) (S
 	}
 
 	// The recording's last moment serves as the present, which never changes and takes no commands.
-	end := timeline.FrameAt(&loaded.Frame, history, loaded.Last)
+	end := timeline.FrameAt(&loaded.Frame, records, loaded.Last)
 	tree := timeline.Znodes(end)
 	if tree == nil {
 		tree = new(znodes.New())

@@ -76,20 +76,20 @@ func checkFindings(t *testing.T, findings []map[string]any, want auditExpectatio
 		}
 	}
 
-	for _, finding := range findings {
-		kind := fmt.Sprint(finding["kind"])
-		if finding["severity"] == "" || finding["text"] == "" {
-			t.Errorf("finding without a severity or a text: %v", finding)
+	for _, fields := range findings {
+		kind := fmt.Sprint(fields["kind"])
+		if fields["severity"] == "" || fields["text"] == "" {
+			t.Errorf("finding without a severity or a text: %v", fields)
 		}
-		unlisted := want.ProblemsExact && isWarningOrError(finding) && !expectedKinds[kind]
+		unlisted := want.ProblemsExact && isWarningOrError(fields) && !expectedKinds[kind]
 		if unlisted || slices.Contains(want.NoProblems, kind) {
-			t.Errorf("false alarm: %v", finding)
+			t.Errorf("false alarm: %v", fields)
 		}
 	}
 }
 
-func isWarningOrError(finding map[string]any) bool {
-	return finding["severity"] != string(model.SeverityInfo)
+func isWarningOrError(fields map[string]any) bool {
+	return fields["severity"] != string(model.SeverityInfo)
 }
 
 // matchesJSON reports whether two decoded JSON values match. Objects in got may have additional

@@ -28,8 +28,8 @@ func (c *checkResult) writeMetrics(out io.Writer, clusterLabel string) error {
 	m.addController(c.audited)
 	m.addDeletions(c.audited)
 	m.addReassignments(cluster)
-	if znode, exists := cluster.Znode(model.ClusterIDPath); exists {
-		if id, err := model.DecodeClusterID(znode.Path, znode.Data); err == nil {
+	if node, exists := cluster.Znode(model.ClusterIDPath); exists {
+		if id, err := model.DecodeClusterID(node.Path, node.Data); err == nil {
 			m.add(gaugeCluster, 1, id)
 		}
 	}

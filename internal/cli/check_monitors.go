@@ -71,8 +71,8 @@ const (
 var nagiosWords = [...]string{"OK", "WARNING", "CRITICAL", "UNKNOWN"}
 
 // line returns the plugin's status line. It replaces any "|", which would begin the performance data.
-func (s nagiosState) line(text string) string {
-	return "KSTATE " + nagiosWords[s] + " - " + strings.ReplaceAll(model.Printable(text), "|", "/")
+func (s nagiosState) line(summary string) string {
+	return "KSTATE " + nagiosWords[s] + " - " + strings.ReplaceAll(model.Printable(summary), "|", "/")
 }
 
 // exit returns the error that makes kstate exit with the state's code.

@@ -110,8 +110,8 @@ func tryConnection(inv *invocation, from source.Source) (clusterID string, err e
 	if err := source.Unreadable(live.String(), cluster); err != nil {
 		return "", err
 	}
-	if znode, exists := cluster.Znode(model.ClusterIDPath); exists {
-		clusterID, _ = model.DecodeClusterID(znode.Path, znode.Data) // a missing id is reported below
+	if node, exists := cluster.Znode(model.ClusterIDPath); exists {
+		clusterID, _ = model.DecodeClusterID(node.Path, node.Data) // a missing id is reported below
 	}
 
 	p := term.NewPrinter(inv.console.out)

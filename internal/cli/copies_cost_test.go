@@ -57,14 +57,14 @@ func TestSimulatingCommandsStayWithinAllocationBudget(t *testing.T) {
 	baseline := measuredCommand{line: "check", wantStdout: "is down"}
 	baseObjects, baseBytes := cost.Allocations(func() { mustRunOnTree(t, tree, baseline) })
 
-	for _, command := range simulatingCommands {
-		objects, size := cost.Allocations(func() { mustRunOnTree(t, tree, command) })
+	for _, cmd := range simulatingCommands {
+		objects, size := cost.Allocations(func() { mustRunOnTree(t, tree, cmd) })
 
-		if got := (objects - baseObjects) / partitions; got > command.maxObjects {
-			t.Errorf("%s: got %d objects per partition, want at most %d", command.line, got, command.maxObjects)
+		if got := (objects - baseObjects) / partitions; got > cmd.maxObjects {
+			t.Errorf("%s: got %d objects per partition, want at most %d", cmd.line, got, cmd.maxObjects)
 		}
-		if got := (size - baseBytes) / partitions; got > command.maxBytes {
-			t.Errorf("%s: got %d bytes per partition, want at most %d", command.line, got, command.maxBytes)
+		if got := (size - baseBytes) / partitions; got > cmd.maxBytes {
+			t.Errorf("%s: got %d bytes per partition, want at most %d", cmd.line, got, cmd.maxBytes)
 		}
 	}
 }
@@ -74,8 +74,8 @@ func TestSimulatingCommandsStayWithinAllocationBudget(t *testing.T) {
 func BenchmarkCopies(b *testing.B) {
 	tree := writeTreeWithBroker2Down(b, 1000, 100)
 	benchmarkOnTree(b, tree, measuredCommand{name: "state", line: "state", wantStdout: "partitions"})
-	for _, command := range simulatingCommands {
-		benchmarkOnTree(b, tree, command)
+	for _, cmd := range simulatingCommands {
+		benchmarkOnTree(b, tree, cmd)
 	}
 }
 
@@ -90,12 +90,12 @@ func BenchmarkAuditOfTreeFile(b *testing.B) {
 	benchmarkOnTree(b, smallTopics, measuredCommand{name: "audit-small-topics", line: "audit", wantStdout: wantRemedy})
 }
 
-func benchmarkOnTree(b *testing.B, tree string, command measuredCommand) {
-	b.Run(command.name, func(b *testing.B) {
+func benchmarkOnTree(b *testing.B, tree string, cmd measuredCommand) {
+	b.Run(cmd.name, func(b *testing.B) {
 		b.ReportAllocs()
 		cpuBefore := cpuTime()
 		for b.Loop() {
-			mustRunOnTree(b, tree, command)
+			mustRunOnTree(b, tree, cmd)
 		}
 		b.ReportMetric((cpuTime()-cpuBefore).Seconds()/float64(b.N), "cpu-s/op")
 	})
@@ -116,8 +116,8 @@ func BenchmarkStopPreview(b *testing.B) {
 
 	// A preview works on the cluster that the monitor has last checked, so give it one.
 	var monitor audit.Monitor
-	frame := &model.Frame{Mode: model.ObserveMode}
-	monitor.Check(snap, frame)
+	f := &model.Frame{Mode: model.ObserveMode}
+	monitor.Check(snap, f)
 
 	scope := model.Scope{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}}
 	for _, strategy := range []model.Strategy{model.OfflineStrategy, model.ControlledShutdownStrategy} {
@@ -125,7 +125,7 @@ func BenchmarkStopPreview(b *testing.B) {
 		b.Run("what-if-"+strategy.String(), func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				preview := monitor.Fork().PreviewStop(request, frame)
+				preview := monitor.Fork().PreviewStop(request, f)
 				if preview.Total == 0 {
 					b.Fatalf("got an empty preview: %+v", preview.Stop)
 				}
@@ -164,11 +164,11 @@ func giveTopicsDistinctIDs(znodes []server.Znode) {
 }
 
 // mustRunOnTree runs a command, and checks its output so that a failure isn't measured by mistake.
-func mustRunOnTree(t testing.TB, tree string, command measuredCommand) {
+func mustRunOnTree(t testing.TB, tree string, cmd measuredCommand) {
 	t.Helper()
-	got := runKstate(t, command.line+" --tree", tree)
-	if !strings.Contains(got.stdout, command.wantStdout) {
-		got.errorf("want %q in stdout", command.wantStdout)
+	got := runKstate(t, cmd.line+" --tree", tree)
+	if !strings.Contains(got.stdout, cmd.wantStdout) {
+		got.errorf("want %q in stdout", cmd.wantStdout)
 		t.FailNow()
 	}
 }

@@ -159,14 +159,14 @@ func reportUnreadable(w io.Writer, snap *state.Snapshot) []string {
 	const maxPrinted = 10
 
 	var paths []string
-	for znode := range snap.All {
-		if znode.Err == "" {
+	for node := range snap.All {
+		if node.Err == "" {
 			continue
 		}
-		paths = append(paths, znode.Path)
+		paths = append(paths, node.Path)
 		if len(paths) <= maxPrinted {
-			fullPath := model.JoinChroot(snap.Chroot, znode.Path)
-			fmt.Fprintf(w, "kstate: %s is not in the copy: %s\n", model.Printable(fullPath), model.Printable(znode.Err))
+			fullPath := model.JoinChroot(snap.Chroot, node.Path)
+			fmt.Fprintf(w, "kstate: %s is not in the copy: %s\n", model.Printable(fullPath), model.Printable(node.Err))
 		}
 	}
 

@@ -102,15 +102,15 @@ func TestTopicCanBeDeletedInForkWithoutTouchingSource(t *testing.T) {
 
 	// The fork identifies itself as a copy, and continues where the source left off.
 	fork := labtest.Start(t, lab.Options{Brokers: 3, Znodes: znodes}, func(o *app.LabOptions) { o.ForkOf = origin })
-	frame := fork.Await("the fork's controller is active", func(f *model.Frame) bool {
+	shown := fork.Await("the fork's controller is active", func(f *model.Frame) bool {
 		return labtest.Idle(f) && f.Controller.Self && f.View.PartitionCounts[model.OnlinePartition] == 2
 	})
 	forkAddr := fork.Cluster().Addr()
-	checkContains(t, "the frame's source", frame.Source, origin.String(), forkAddr)
-	if frame.Address != forkAddr {
-		t.Errorf("got address %s, want the fork's own, %s", frame.Address, forkAddr)
+	checkContains(t, "the frame's source", shown.Source, origin.String(), forkAddr)
+	if shown.Address != forkAddr {
+		t.Errorf("got address %s, want the fork's own, %s", shown.Address, forkAddr)
 	}
-	if got := frame.Controller.Epoch; got != 42 {
+	if got := shown.Controller.Epoch; got != 42 {
 		t.Errorf("got controller epoch %d, want 42, one more than the source's", got)
 	}
 	if got := fork.State(model.TP("orders", 0)); got.Leader != 5 || got.LeaderEpoch != 12 {

@@ -66,9 +66,9 @@ func pausedLabChild(job childJob) error {
 	var latest atomic.Pointer[model.Frame]
 	frames := make(chan model.Frame)
 	go func() {
-		for frame := range screen.Frames {
-			latest.Store(&frame)
-			frames <- frame
+		for shown := range screen.Frames {
+			latest.Store(&shown)
+			frames <- shown
 		}
 	}()
 	go drawDashboard(ctx, app.Screen{Frames: frames, Do: screen.Do}, io.Discard, job.Screen)

@@ -120,12 +120,12 @@ func (m *observerMeter) observeHeadless(ctx context.Context, conn *zkwatch.Conn)
 	observer := observe.New(observe.Options{Conn: conn, Source: m.job.ZooKeeper, Config: state.DefaultConfig()})
 	go observer.Run(ctx)
 	go func() {
-		for frame := range observer.Frames() {
-			m.recordFrame(&frame)
-			if isFollowing(&frame) {
+		for f := range observer.Frames() {
+			m.recordFrame(&f)
+			if isFollowing(&f) {
 				m.following.reach()
 			}
-			if frame.Progress != nil && frame.Progress.Done > 0 {
+			if f.Progress != nil && f.Progress.Done > 0 {
 				m.progress.reach()
 			}
 		}
@@ -138,12 +138,12 @@ func (m *observerMeter) observeWithDashboard(ctx context.Context, conn *zkwatch.
 	return app.Observe(ctx, options, func(screen app.Screen) error {
 		toDraw := make(chan model.Frame, 1)
 		go func() {
-			for frame := range screen.Frames {
-				m.recordFrame(&frame)
-				if isFollowingWithRemedies(&frame) {
+			for f := range screen.Frames {
+				m.recordFrame(&f)
+				if isFollowingWithRemedies(&f) {
 					m.following.reach()
 				}
-				replacePendingFrame(toDraw, frame)
+				replacePendingFrame(toDraw, f)
 			}
 		}()
 
@@ -161,32 +161,32 @@ func isFollowingWithRemedies(f *model.Frame) bool {
 }
 
 // replacePendingFrame sends a frame, after dropping one that wasn't drawn yet.
-func replacePendingFrame(toDraw chan model.Frame, frame model.Frame) {
+func replacePendingFrame(toDraw chan model.Frame, f model.Frame) {
 	select {
 	case <-toDraw:
 	default:
 	}
-	toDraw <- frame
+	toDraw <- f
 }
 
 // recordFrame records what a frame shows with and without a dashboard alike.
-func (m *observerMeter) recordFrame(frame *model.Frame) {
+func (m *observerMeter) recordFrame(f *model.Frame) {
 	m.frames.Add(1)
-	if stillLoading := frame.Progress != nil; !stillLoading {
-		if online := frame.View.PartitionCounts[model.OnlinePartition]; online > 0 {
+	if stillLoading := f.Progress != nil; !stillLoading {
+		if online := f.View.PartitionCounts[model.OnlinePartition]; online > 0 {
 			m.loadedPartitions.CompareAndSwap(0, int64(online)) // keeps the first count
 			m.loaded.reach()
 		}
 	}
-	if showsFailoverOfLargeCluster(frame) {
+	if showsFailoverOfLargeCluster(f) {
 		m.sawFailover.Store(true)
 	}
 }
 
 // showsFailoverOfLargeCluster looks for the notice that kstate gives when it follows such a failover:
 // "the cluster is large, so the steps of the new controller leave out the replicas that stay online".
-func showsFailoverOfLargeCluster(frame *model.Frame) bool {
-	return slices.ContainsFunc(frame.Notices, func(notice model.Notice) bool {
+func showsFailoverOfLargeCluster(f *model.Frame) bool {
+	return slices.ContainsFunc(f.Notices, func(notice model.Notice) bool {
 		return strings.Contains(notice.Text, "steps of the new controller")
 	})
 }

@@ -44,8 +44,8 @@ func startRealZooKeeper(b *testing.B, znodes []server.Znode, controllerData []by
 	const znodesPerMulti = 1000
 	for batch := range slices.Chunk(znodes, znodesPerMulti) {
 		var creates []any
-		for _, znode := range batch {
-			creates = append(creates, &zk.CreateRequest{Path: znode.Path, Data: znode.Data, Acl: openACL})
+		for _, node := range batch {
+			creates = append(creates, &zk.CreateRequest{Path: node.Path, Data: node.Data, Acl: openACL})
 		}
 		if _, err := conn.Multi(creates...); err != nil {
 			b.Fatal(err)

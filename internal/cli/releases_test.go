@@ -127,8 +127,8 @@ func checkLabKeptZnodes(t *testing.T, addr, treeFile string) {
 // dataByPath returns the data of each znode in a tree file: a string, or nil if it has none.
 func dataByPath(t *testing.T, treeText string) map[string]any {
 	data := map[string]any{}
-	for _, znode := range decodeJSON[storedTree](t, treeText).Znodes {
-		data[znode["path"].(string)] = znode["data"]
+	for _, fields := range decodeJSON[storedTree](t, treeText).Znodes {
+		data[fields["path"].(string)] = fields["data"]
 	}
 	return data
 }

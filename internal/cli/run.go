@@ -162,12 +162,12 @@ func (p *scenarioPrinter) printSummary(failedChecks int, playErr error) {
 }
 
 // print writes one line: the event with --json, and otherwise the text.
-func (p *scenarioPrinter) print(event scenarioEventJSON, text string) {
+func (p *scenarioPrinter) print(event scenarioEventJSON, message string) {
 	if p.err != nil {
 		return
 	}
 	if !p.json {
-		_, p.err = fmt.Fprintln(p.out, printableLines(text))
+		_, p.err = fmt.Fprintln(p.out, printableLines(message))
 		return
 	}
 
@@ -180,8 +180,8 @@ func (p *scenarioPrinter) print(event scenarioEventJSON, text string) {
 }
 
 // printableLines replaces control characters, but keeps line breaks.
-func printableLines(text string) string {
-	lines := strings.Split(text, "\n")
+func printableLines(message string) string {
+	lines := strings.Split(message, "\n")
 	for i := range lines {
 		lines[i] = model.Printable(lines[i])
 	}

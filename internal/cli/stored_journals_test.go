@@ -107,13 +107,13 @@ func checkReplaysWhole(t *testing.T, path, text string) {
 	}
 }
 
-func checkRecordCount(t *testing.T, frame *model.Frame, want int) {
+func checkRecordCount(t *testing.T, f *model.Frame, want int) {
 	t.Helper()
-	if got := frame.History.N - 1; got != want { // the last record only marks the end
+	if got := f.History.N - 1; got != want { // the last record only marks the end
 		t.Fatalf("got %d records, want %d", got, want)
 	}
-	if frame.Doubts > 0 {
-		t.Fatalf("got %d warnings of missing or damaged data, want none", frame.Doubts)
+	if f.Doubts > 0 {
+		t.Fatalf("got %d warnings of missing or damaged data, want none", f.Doubts)
 	}
 }
 

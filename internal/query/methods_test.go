@@ -43,11 +43,11 @@ func TestMethodMatchesWhereItIsEntered(t *testing.T) {
 		{"second event begins", beginEvent},
 		{"second event moves online", eventStep(inMoveOnline)},
 	}
-	history := model.NewHistory(0)
+	h := model.NewHistory(0)
 	for _, step := range steps {
-		history.Append(step.record)
+		h.Append(step.record)
 	}
-	snapshot := history.Snapshot()
+	snapshot := h.Snapshot()
 
 	tests := []struct {
 		name      string

@@ -217,9 +217,9 @@ func TestTallies(t *testing.T) {
 // New must find the changes even if its caller hasn't run Index.
 func TestTreeFindsChangesWithoutIndex(t *testing.T) {
 	f := newFixture(beginStep, failBroker1)
-	frame := f.frozenFrame()
+	shown := f.frozenFrame()
 
-	tree := New(frame, &model.Inspection{Now: MomentOf(frame), Before: f.before})
+	tree := New(shown, &model.Inspection{Now: MomentOf(shown), Before: f.before})
 
 	if !tree.HasChangesBelow(ordersRow) {
 		t.Errorf("HasChangesBelow(%s) = false, want true", ordersRow)

@@ -153,16 +153,16 @@ type unmaskedZnodes struct{ model.Znodes }
 
 // listFrame returns the frame from which the dashboard draws a list.
 func listFrame(f *fixture) *model.Frame {
-	frame := f.frozenFrame()
-	frame.Znodes = unmaskedZnodes{f.znodes}
-	return frame
+	shown := f.frozenFrame()
+	shown.Znodes = unmaskedZnodes{f.znodes}
+	return shown
 }
 
 // pastListFrame is like listFrame, but for a moment in the past, whose znodes are only in the history.
 func pastListFrame(f *fixture) *model.Frame {
 	present := listFrame(f)
 	const historyBytes = 1 << 20
-	history := model.NewHistory(historyBytes)
-	history.Append(model.Record{Step: &model.Call{}, Before: MomentOf(present)})
-	return &model.Frame{Mode: model.ObserveMode, View: present.View, Past: &model.Past{}, History: history.Snapshot()}
+	h := model.NewHistory(historyBytes)
+	h.Append(model.Record{Step: &model.Call{}, Before: MomentOf(present)})
+	return &model.Frame{Mode: model.ObserveMode, View: present.View, Past: &model.Past{}, History: h.Snapshot()}
 }

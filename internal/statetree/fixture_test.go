@@ -89,20 +89,20 @@ func newFixture(edits ...edit) *fixture {
 func newTree(edits ...edit) *Tree { return newFixture(edits...).tree() }
 
 func (f *fixture) tree() *Tree {
-	frame := f.frozenFrame()
-	inspection := &model.Inspection{Now: MomentOf(frame), Before: f.before}
-	Index(frame, inspection)
-	return New(frame, inspection)
+	shown := f.frozenFrame()
+	inspection := &model.Inspection{Now: MomentOf(shown), Before: f.before}
+	Index(shown, inspection)
+	return New(shown, inspection)
 }
 
 // frozenFrame returns a snapshot that later changes to f don't affect.
 func (f *fixture) frozenFrame() *model.Frame {
-	frame := f.frame
-	frame.View = f.Freeze()
+	shown := f.frame
+	shown.View = f.Freeze()
 	if f.znodes != nil {
-		frame.Znodes = maps.Clone(f.znodes)
+		shown.Znodes = maps.Clone(f.znodes)
 	}
-	return &frame
+	return &shown
 }
 
 // addTopic adds a healthy topic whose partitions are led by brokers 1 and 2 in turn.
@@ -247,11 +247,11 @@ func (m znodeMap) Touched(before Znodes) []string {
 }
 
 func (m znodeMap) Znode(path string) model.Znode {
-	znode, exists := m[path]
-	znode.Path = path
-	znode.Missing = !exists
-	znode.Stat.NumChildren = int32(m.Children(path).Len())
-	return znode
+	node, exists := m[path]
+	node.Path = path
+	node.Missing = !exists
+	node.Stat.NumChildren = int32(m.Children(path).Len())
+	return node
 }
 
 func (m znodeMap) HasChildren(path string) bool { return m.Children(path).Len() > 0 }

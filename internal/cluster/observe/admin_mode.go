@@ -185,9 +185,9 @@ func (a *Administration) HandleResult(result AdminResult) {
 }
 
 // offerPlan makes the plan of change the one that the dashboard shows for confirmation.
-func (a *Administration) offerPlan(command model.Command, change Operation) {
+func (a *Administration) offerPlan(cmd model.Command, change Operation) {
 	a.plan = change.Plan()
-	a.planCommand = command
+	a.planCommand = cmd
 	a.unconfirmed = change
 	a.outcome = nil
 

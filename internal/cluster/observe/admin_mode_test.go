@@ -167,10 +167,10 @@ func TestObserveModeRejectsAdminCommands(t *testing.T) {
 	o.conn.loaded = true
 
 	commands := []model.Command{model.DeleteTopic{Topic: "t"}, model.MoveController{}, model.Consent{}, model.Withdraw{}}
-	for _, command := range commands {
-		o.handleCommand(command)
+	for _, cmd := range commands {
+		o.handleCommand(cmd)
 
 		last := o.out.notices[len(o.out.notices)-1]
-		checkContains(t, fmt.Sprintf("notice for %T", command), last.Text, "observe mode is read-only")
+		checkContains(t, fmt.Sprintf("notice for %T", cmd), last.Text, "observe mode is read-only")
 	}
 }

@@ -75,10 +75,10 @@ func (a *Administration) reportFailedWrite(err error) {
 	a.outcome = nextProgress(a.outcome, model.PlanFailed, model.PlanLine{Level: model.Error, Text: err.Error()})
 	a.outcome.Done = true
 
-	text := a.plan.What + ": " + err.Error()
-	a.host.Notice(model.Error, model.Printable(text))
+	message := a.plan.What + ": " + err.Error()
+	a.host.Notice(model.Error, model.Printable(message))
 	if a.leaderMove == a.plan {
-		a.endLeaderMove(text)
+		a.endLeaderMove(message)
 	}
 }
 

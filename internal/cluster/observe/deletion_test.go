@@ -17,17 +17,17 @@ import (
 func newClusterWithController() *state.Cluster {
 	cluster := state.NewCluster(state.DefaultConfig())
 	for path, data := range testCluster {
-		cluster.Apply(znode(path, data))
+		cluster.Apply(written(path, data))
 	}
 
-	controller := znode("/controller", controllerIsBroker1)
+	controller := written("/controller", controllerIsBroker1)
 	controller.Stat = model.Stat{Ctime: 1, EphemeralOwner: 1}
 	cluster.Apply(controller)
 	return cluster
 }
 
-func znode(path, data string) model.Znode { return model.Znode{Path: path, Data: []byte(data)} }
-func removed(path string) model.Znode     { return model.Znode{Path: path, Missing: true} }
+func written(path, data string) model.Znode { return model.Znode{Path: path, Data: []byte(data)} }
+func removed(path string) model.Znode       { return model.Znode{Path: path, Missing: true} }
 
 // A deletionStep changes some znodes, and then polls the Deletion at the given time.
 type deletionStep struct {
@@ -38,7 +38,7 @@ type deletionStep struct {
 func at(millis int64, changes ...model.Znode) deletionStep { return deletionStep{millis, changes} }
 
 func TestDeletionPassesThroughExpectedStates(t *testing.T) {
-	partitionsOffline := []model.Znode{znode(state0Path, leaderless), znode(state1Path, leaderless)}
+	partitionsOffline := []model.Znode{written(state0Path, leaderless), written(state1Path, leaderless)}
 
 	tests := []struct {
 		name  string
@@ -76,7 +76,7 @@ func TestDeletionPassesThroughExpectedStates(t *testing.T) {
 				at(10, removed(broker2Path)),
 				at(20, partitionsOffline...),
 				at(30_000),
-				at(30_010, znode(broker2Path, testCluster[broker2Path])),
+				at(30_010, written(broker2Path, testCluster[broker2Path])),
 				at(30_020, removed(topicPath)),
 				at(30_030, removed(deleteRequestPath)),
 			},
@@ -109,7 +109,7 @@ func TestDeletionPassesThroughExpectedStates(t *testing.T) {
 		{
 			name:  "request vanishes right after a failover",
 			topic: "t",
-			steps: []deletionStep{at(60_000, znode("/controller_epoch", "4"), removed(deleteRequestPath))},
+			steps: []deletionStep{at(60_000, written("/controller_epoch", "4"), removed(deleteRequestPath))},
 			want:  []DeletionState{"queued", "dropped"},
 		},
 		{
@@ -146,7 +146,7 @@ func TestDeletionPassesThroughExpectedStates(t *testing.T) {
 			topic: "t",
 			steps: []deletionStep{
 				at(10, removed(topicPath)),
-				at(20, znode(topicPath, testCluster[topicPath])),
+				at(20, written(topicPath, testCluster[topicPath])),
 				at(30, removed(deleteRequestPath)),
 			},
 			want: []DeletionState{"queued", "running", "done"},
@@ -155,7 +155,7 @@ func TestDeletionPassesThroughExpectedStates(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			cluster := newClusterWithController()
-			cluster.Apply(znode(model.DeleteTopicPath(tt.topic), ""))
+			cluster.Apply(written(model.DeleteTopicPath(tt.topic), ""))
 			deletion := FollowDeletion(tt.topic, 0, cluster, 0)
 
 			got := []DeletionState{deletion.Status().State}
@@ -185,7 +185,7 @@ func TestDeletionPassesThroughExpectedStates(t *testing.T) {
 
 // followBlockedDeletion requests the deletion of t while broker 2 is down, and starts to track it.
 func followBlockedDeletion(cluster *state.Cluster) *Deletion {
-	cluster.Apply(znode(deleteRequestPath, ""))
+	cluster.Apply(written(deleteRequestPath, ""))
 	cluster.Apply(removed(broker2Path))
 	return FollowDeletion("t", 0, cluster, 0)
 }
@@ -202,10 +202,10 @@ func TestBlockedDeletionNamesDeadBroker(t *testing.T) {
 // Brokers get 15 seconds to delete their replicas. The time spent blocked doesn't count.
 func TestUnblockedDeletionGetsFreshTimeout(t *testing.T) {
 	cluster := newClusterWithController()
-	cluster.Apply(znode(state0Path, leaderless))
+	cluster.Apply(written(state0Path, leaderless))
 	deletion := followBlockedDeletion(cluster)
 
-	cluster.Apply(znode(broker2Path, testCluster[broker2Path]))
+	cluster.Apply(written(broker2Path, testCluster[broker2Path]))
 	status, _ := deletion.Poll(cluster, 60_000)
 	checkEqual(t, "state when broker 2 returns", status.State, DeletionRetrying)
 	checkEqual(t, "reason when broker 2 returns", status.Why, "nothing is blocking it any more")
@@ -218,12 +218,12 @@ func TestEditedReplicaListsUnblockDeletionOnlyAfterFailover(t *testing.T) {
 	cluster := newClusterWithController()
 	deletion := followBlockedDeletion(cluster)
 
-	cluster.Apply(znode(topicPath, `{"version":1,"partitions":{"0":[1],"1":[1]}}`))
+	cluster.Apply(written(topicPath, `{"version":1,"partitions":{"0":[1],"1":[1]}}`))
 	status, _ := deletion.Poll(cluster, 60_000)
 	checkEqual(t, "state after the edit", status.State, DeletionWaiting)
 	checkContains(t, "reason after the edit", status.Why, "only a new controller")
 
-	cluster.Apply(znode("/controller_epoch", "4"))
+	cluster.Apply(written("/controller_epoch", "4"))
 	status, _ = deletion.Poll(cluster, 61_000)
 	checkEqual(t, "state after the failover", status.State, DeletionRetrying)
 }

@@ -12,8 +12,8 @@ import (
 
 func TestWatchFollowsDeletionBeyondItsRequest(t *testing.T) {
 	const otherRequestPath = "/admin/delete_topics/u"
-	request := znode(deleteRequestPath, "")
-	begins := znode(state0Path, leaderless)
+	request := written(deleteRequestPath, "")
+	begins := written(state0Path, leaderless)
 	withdrawn := removed(deleteRequestPath)
 	finishes := removed(topicPath)
 
@@ -34,7 +34,7 @@ func TestWatchFollowsDeletionBeyondItsRequest(t *testing.T) {
 		},
 		{
 			name:    "topic is removed under the next controller, which never saw the request",
-			changes: []model.Znode{request, begins, withdrawn, znode("/controller_epoch", "4"), finishes},
+			changes: []model.Znode{request, begins, withdrawn, written("/controller_epoch", "4"), finishes},
 			want:    []string{"t queued", "t withdrawn"},
 		},
 		{
@@ -44,7 +44,7 @@ func TestWatchFollowsDeletionBeyondItsRequest(t *testing.T) {
 		},
 		{
 			name:    "another request vanishes just after a deletion has begun",
-			changes: []model.Znode{request, begins, znode(otherRequestPath, ""), removed(otherRequestPath)},
+			changes: []model.Znode{request, begins, written(otherRequestPath, ""), removed(otherRequestPath)},
 			want:    []string{"t queued", "u queued", "t running", "u withdrawn"},
 		},
 	}

@@ -28,9 +28,9 @@ func (o *Observer) beginGap(now int64, why error) {
 // single event with one timestamp.
 func (o *Observer) endGap(now int64) {
 	gap := o.conn.outage
-	text := fmt.Sprintf("connected again; between %s and %s, %s",
+	message := fmt.Sprintf("connected again; between %s and %s, %s",
 		timeOfDay(gap.since), timeOfDay(now), o.describeMissed(gap.missed))
-	o.remark(&model.Remarked{Text: model.Printable(text)})
+	o.remark(&model.Remarked{Text: model.Printable(message)})
 
 	// The events for these changes say that they happened at some point since the gap began.
 	o.out.gapSince = gap.since

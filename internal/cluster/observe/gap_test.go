@@ -53,8 +53,8 @@ func TestMissedChangesAreAppliedTogether(t *testing.T) {
 
 // checkHistoryOfGap checks that the history has one episode for the loss of the connection, and one for
 // the reconnection with both missed changes.
-func checkHistoryOfGap(t *testing.T, frame *model.Frame, lastHeard int64) {
-	episodes := frame.History.Episodes
+func checkHistoryOfGap(t *testing.T, f *model.Frame, lastHeard int64) {
+	episodes := f.History.Episodes
 	if episodes.Len() != 2 {
 		t.Fatalf("got %d episodes, want 2", episodes.Len())
 	}

@@ -194,12 +194,12 @@ func (l *liveObserver) waitForFrame(what string, matches func(*model.Frame) bool
 	deadline := time.After(testTimeout)
 	for {
 		select {
-		case frame, open := <-l.observer.Frames():
+		case f, open := <-l.observer.Frames():
 			if !open {
 				l.t.Fatalf("the frames ended before one in which %s", what)
 			}
-			l.frame = frame
-			if matches(&frame) {
+			l.frame = f
+			if matches(&f) {
 				return
 			}
 		case <-deadline:

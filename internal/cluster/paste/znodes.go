@@ -71,9 +71,9 @@ func (l *brokerList) write(snap *state.Snapshot) {
 	}
 
 	if l.has(l.controller) {
-		znode := snap.Znodes.Make(model.ControllerPath)
-		znode.Data = model.EncodeController(controllerZnodeVersion, l.controller, 0, 0)
-		znode.Owner = fakeSession
+		node := snap.Znodes.Make(model.ControllerPath)
+		node.Data = model.EncodeController(controllerZnodeVersion, l.controller, 0, 0)
+		node.Owner = fakeSession
 	}
 }
 
@@ -98,7 +98,7 @@ func parseEndpoints(address string) []model.Endpoint {
 }
 
 func registerBroker(snap *state.Snapshot, b *model.Broker) {
-	znode := snap.Znodes.Make(model.BrokerIDPath(b.ID))
-	znode.Data = model.EncodeBroker(b, brokerZnodeVersion, noJMXPort, 0)
-	znode.Owner = fakeSession
+	node := snap.Znodes.Make(model.BrokerIDPath(b.ID))
+	node.Data = model.EncodeBroker(b, brokerZnodeVersion, noJMXPort, 0)
+	node.Owner = fakeSession
 }

@@ -36,13 +36,13 @@ func (c *restartedLeader) assign(replicas ...int32) {
 
 // writeStateAt writes the state in which broker 0 is alone in the ISR, with the given timestamp.
 func (c *restartedLeader) writeStateAt(unixMillis int64) {
-	znode := stateZnode(c.tp, model.LeaderAndIsr{Leader: 0, ISR: []int32{0}})
-	znode.Stat.Mtime = unixMillis
-	c.apply(znode)
+	node := stateZnode(c.tp, model.LeaderAndIsr{Leader: 0, ISR: []int32{0}})
+	node.Stat.Mtime = unixMillis
+	c.apply(node)
 }
 
-func (c *restartedLeader) apply(znode model.Znode) {
-	c.round.snap.Apply(znode)
+func (c *restartedLeader) apply(node model.Znode) {
+	c.round.snap.Apply(node)
 	c.round.view = state.ClusterOf(c.round.snap).View()
 }
 

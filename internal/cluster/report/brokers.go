@@ -110,9 +110,9 @@ func (d *LogDir) text() string {
 		return d.Path + " has FAILED"
 	}
 
-	text := fmt.Sprintf("%s: %s, %s", d.Path, model.Plural(d.Logs, "log"), model.ByteSize(d.Bytes))
+	description := fmt.Sprintf("%s: %s, %s", d.Path, model.Plural(d.Logs, "log"), model.ByteSize(d.Bytes))
 	if d.Total != nil {
-		text += fmt.Sprintf("; %s of %s free", model.ByteSize(*d.Usable), model.ByteSize(*d.Total))
+		description += fmt.Sprintf("; %s of %s free", model.ByteSize(*d.Usable), model.ByteSize(*d.Total))
 	}
-	return text
+	return description
 }

@@ -37,9 +37,9 @@ func (tr *tracker) cannotResume(topic string) bool {
 // member, so that member counts only if it is the leader. The result is false if a change to the
 // state znode is queued.
 func (tr *tracker) isInSync(replica model.Replica) bool {
-	znode := tr.tree.Znode(model.TopicPartitionStatePath(replica.TopicPartition))
-	state, exists, _ := model.DecodePartitionState(znode.Path, znode.Data)
-	if !exists || tr.changes.has(znode.Path) {
+	node := tr.tree.Znode(model.TopicPartitionStatePath(replica.TopicPartition))
+	state, exists, _ := model.DecodePartitionState(node.Path, node.Data)
+	if !exists || tr.changes.has(node.Path) {
 		return false
 	}
 	return state.Leader == replica.Broker || (len(state.ISR) > 1 && slices.Contains(state.ISR, replica.Broker))

@@ -131,9 +131,9 @@ func (tr *tracker) confirm(p *pendingChange) model.OpResult {
 // applyUnreadWrite applies the engine's proposed data to the tree, with the given stat. It is used
 // when the real controller's write was overwritten before kstate could read it.
 func (tr *tracker) applyUnreadWrite(op *model.Op, stat model.Stat) model.OpResult {
-	znode := model.Znode{Path: op.Path, Data: op.Data, Stat: stat}
-	tr.recordLeaderChange(&znode)
-	tr.applyToTree(Update{Znode: znode})
+	node := model.Znode{Path: op.Path, Data: op.Data, Stat: stat}
+	tr.recordLeaderChange(&node)
+	tr.applyToTree(Update{Znode: node})
 	tr.guessedPaths[op.Path] = true
 	return model.OpResult{Stat: stat}
 }

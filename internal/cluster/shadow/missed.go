@@ -25,17 +25,17 @@ type missedMoves struct {
 
 // recordLeaderChange records the partition transition implied by znode, the new contents of a state
 // znode. It must be called before the change is applied to the tree.
-func (tr *tracker) recordLeaderChange(znode *model.Znode) {
-	ref := model.ParsePath(znode.Path)
-	if ref.Kind != model.PartitionStateZnode || znode.Missing || tr.isBeingDeleted(ref.Topic) {
+func (tr *tracker) recordLeaderChange(node *model.Znode) {
+	ref := model.ParsePath(node.Path)
+	if ref.Kind != model.PartitionStateZnode || node.Missing || tr.isBeingDeleted(ref.Topic) {
 		return
 	}
-	written, ok := decodeState(znode.Path, znode.Data)
+	written, ok := decodeState(node.Path, node.Data)
 	if !ok || written.ControllerEpoch != tr.epoch {
 		return
 	}
 
-	from, to, ok := tr.impliedTransition(znode.Path, &written)
+	from, to, ok := tr.impliedTransition(node.Path, &written)
 	if !ok {
 		return
 	}

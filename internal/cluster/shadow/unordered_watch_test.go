@@ -106,7 +106,7 @@ func (r *testRig) deleteUnseen(topic string) (request model.Znode) {
 }
 
 // deliverLate gives the tracker a znode that was read earlier.
-func (r *testRig) deliverLate(znode model.Znode) { r.feed(Update{Znode: znode}) }
+func (r *testRig) deliverLate(node model.Znode) { r.feed(Update{Znode: node}) }
 
 // deliverRemoval makes the rig's watch notice that a znode is gone, when it next runs.
 func (r *testRig) deliverRemoval(path string) { r.Notify(server.Event{Path: path}) }

@@ -107,8 +107,8 @@ func outOfSyncSince(snap *Snapshot, s *Cluster) map[int32]int64 {
 // lastStateChange returns the zxid of the last write to tp's state, or else to any state of its topic. A single
 // partition is the better witness, because the failure of another broker rewrites only some of them.
 func lastStateChange(snap *Snapshot, s *Cluster, tp model.TopicPartition) int64 {
-	if znode := snap.Znodes.Find(model.TopicPartitionStatePath(tp)); znode != nil {
-		return znode.Mzxid
+	if node := snap.Znodes.Find(model.TopicPartitionStatePath(tp)); node != nil {
+		return node.Mzxid
 	}
 	return s.findTopic(tp.Topic).stateZxid
 }
@@ -196,8 +196,8 @@ func (r *removedRequest) countEmptyLeaders(t *model.Topic) (empty int) {
 // new one after the removal.
 func (r *removedRequest) mayHaveBeenElectedSince(tp model.TopicPartition) bool {
 	leadership := r.cluster.View().Leadership(tp)
-	znode := r.snap.Znodes.Find(model.TopicPartitionStatePath(tp))
-	if leadership == nil || znode == nil || znode.Mzxid < r.zxid {
+	node := r.snap.Znodes.Find(model.TopicPartitionStatePath(tp))
+	if leadership == nil || node == nil || node.Mzxid < r.zxid {
 		return false
 	}
 

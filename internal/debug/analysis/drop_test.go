@@ -32,32 +32,32 @@ var (
 // The worker prepares that plan without being asked.
 func (w *workerFixture) planForOutdatedStep(t *testing.T) *model.Plan {
 	t.Helper()
-	frame := w.pausedFrame()
-	frame.Outdated = &model.Outdated{Change: "broker 3 is down"}
-	w.Submit(frame, analysis.Subjects{})
-	return w.waitForPlan(t, frame)
+	f := w.pausedFrame()
+	f.Outdated = &model.Outdated{Change: "broker 3 is down"}
+	w.Submit(f, analysis.Subjects{})
+	return w.waitForPlan(t, f)
 }
 
 // planForRequest returns the plan for a drop, while the controller is paused in request.
 func (w *workerFixture) planForRequest(t *testing.T, request *model.HeldRequest, drop model.PreviewDrop) *model.Plan {
 	t.Helper()
-	frame := w.pausedFrame()
-	frame.Request = request
-	w.Submit(frame, analysis.Subjects{})
+	f := w.pausedFrame()
+	f.Request = request
+	w.Submit(f, analysis.Subjects{})
 	w.PreviewDrop(drop)
-	return w.waitForPlan(t, frame)
+	return w.waitForPlan(t, f)
 }
 
 func (w *workerFixture) pausedFrame() *model.Frame {
-	frame := w.presentFrame()
-	frame.Position = pausedPosition
-	return frame
+	f := w.presentFrame()
+	f.Position = pausedPosition
+	return f
 }
 
 // waitForPlan returns the plan that the dashboard would show with frame.
-func (w *workerFixture) waitForPlan(t *testing.T, frame *model.Frame) *model.Plan {
+func (w *workerFixture) waitForPlan(t *testing.T, f *model.Frame) *model.Plan {
 	t.Helper()
-	shown := *frame
+	shown := *f
 	w.waitForAnswers().Attach(&shown)
 	if shown.Drop == nil {
 		t.Fatal("got no plan for the drop, want one")

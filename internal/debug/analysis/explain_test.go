@@ -96,14 +96,14 @@ func replaySimulation(t *testing.T, seed uint64) *debugger.Replay {
 func checkAllExplained(t *testing.T, controller *engine.Engine, tree znodes.Tree, nextStep model.Step) {
 	moment := debugger.MomentOf(controller)
 	for _, subject := range allSubjects(moment.View) {
-		frame := &model.Frame{
+		f := &model.Frame{
 			Mode:       model.LabMode,
 			View:       moment.View,
 			Controller: moment.Controller,
 			QueueLen:   1, // the controller is busy with an event
 		}
 		snap := analysis.Snapshot{Snapshot: state.Snapshot{Znodes: tree}, Controller: controller.Config()}
-		if analysis.Explain(frame, snap, subject).Answer == "" {
+		if analysis.Explain(f, snap, subject).Answer == "" {
 			t.Fatalf("before %v: got an empty explanation of %v", nextStep, subject)
 		}
 	}

@@ -96,19 +96,19 @@ func (w *workerFixture) failSnapshots(err error) {
 	w.snapshotErr = err
 }
 
-func (w *workerFixture) applyZnode(znode model.Znode) {
+func (w *workerFixture) applyZnode(node model.Znode) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.tree.Apply(&znode)
-	w.cluster.Apply(znode)
+	w.tree.Apply(&node)
+	w.cluster.Apply(node)
 }
 
 func (w *workerFixture) setZnode(path, data string) {
-	znode := model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{Czxid: 1}}
+	node := model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{Czxid: 1}}
 	if path == model.ControllerPath || strings.HasPrefix(path, model.BrokerIDsPath) {
-		znode.Stat.EphemeralOwner = 7 // any session
+		node.Stat.EphemeralOwner = 7 // any session
 	}
-	w.applyZnode(znode)
+	w.applyZnode(node)
 }
 
 func (w *workerFixture) killBroker2() {
@@ -126,9 +126,9 @@ func (w *workerFixture) presentFrame() *model.Frame {
 
 // pastFrame returns the same cluster, but labelled as the moment before the given record of the history.
 func (w *workerFixture) pastFrame(record int) *model.Frame {
-	frame := w.presentFrame()
-	frame.Past = &model.Past{Record: record}
-	return frame
+	f := w.presentFrame()
+	f.Past = &model.Past{Record: record}
+	return f
 }
 
 // analyze submits the present, and waits for the answers.

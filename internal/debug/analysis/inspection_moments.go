@@ -34,12 +34,12 @@ func addCurrentMoment(in *model.Inspection, f *model.Frame, s *Snapshot) {
 // addMomentBefore sets in.Before to the state before the most recent step of size grain, if the
 // history can reproduce that state.
 func addMomentBefore(in *model.Inspection, f *model.Frame, grain model.Grain) {
-	history := f.History
+	records := f.History
 	start := lastStepStart(f, grain)
-	if start < history.First {
+	if start < records.First {
 		return
 	}
-	before, mismatch := history.Moment(start)
+	before, mismatch := records.Moment(start)
 	if before == nil || mismatch != "" {
 		return
 	}
@@ -50,10 +50,10 @@ func addMomentBefore(in *model.Inspection, f *model.Frame, grain model.Grain) {
 		return
 	}
 
-	in.Since = history.Record(start).At
+	in.Since = records.Record(start).At
 	in.Before = maskedMoment(f, before, start, in.Since)
 	if f.Mode.Observes() { // The znodes of an observed cluster don't show the progress of deletions.
-		in.Before.View = history.WithDeletions(before.View, start)
+		in.Before.View = records.WithDeletions(before.View, start)
 	}
 }
 

@@ -28,9 +28,9 @@ func treeOf(data map[string]string) znodes.Tree {
 func frameAfterStep(mode model.Mode, record model.Record, before, after znodes.Tree) *model.Frame {
 	record.Stop = true
 	record.Before = &model.Moment{View: &model.View{}, Znodes: &before}
-	history := model.NewHistory(1 << 20)
-	history.Append(record)
-	return &model.Frame{Mode: mode, Run: model.Paused, View: &model.View{}, History: history.Snapshot(), Znodes: &after}
+	h := model.NewHistory(1 << 20)
+	h.Append(record)
+	return &model.Frame{Mode: mode, Run: model.Paused, View: &model.View{}, History: h.Snapshot(), Znodes: &after}
 }
 
 func emptySnapshot() *analysis.Snapshot {
@@ -38,14 +38,14 @@ func emptySnapshot() *analysis.Snapshot {
 }
 
 // inspectTree inspects the state tree of a frame, and searches it for a text unless that is empty.
-func inspectTree(frame *model.Frame, search string) *model.Inspection {
-	return analysis.Inspect(frame, emptySnapshot(), model.Inspect{Tree: true, Find: search}, nil)
+func inspectTree(f *model.Frame, search string) *model.Inspection {
+	return analysis.Inspect(f, emptySnapshot(), model.Inspect{Tree: true, Find: search}, nil)
 }
 
 // shownZnodes returns the znodes as the state tree shows them.
 func shownZnodes(data map[string]string) model.Znodes {
-	frame := frameAfterStep(model.LabMode, model.Record{Step: &model.Log{}}, treeOf(data), treeOf(data))
-	return inspectTree(frame, "").Now.Znodes
+	f := frameAfterStep(model.LabMode, model.Record{Step: &model.Log{}}, treeOf(data), treeOf(data))
+	return inspectTree(f, "").Now.Znodes
 }
 
 func TestInspectionRevealsNoSecrets(t *testing.T) {
@@ -54,12 +54,12 @@ func TestInspectionRevealsNoSecrets(t *testing.T) {
 			// The step changes nothing but the secrets.
 			before := treeWithSecrets(chroot, "hunter1")
 			after := treeWithSecrets(chroot, "hunter2")
-			frame := frameAfterStep(model.LabMode, model.Record{Step: &model.Call{}}, before, after)
+			f := frameAfterStep(model.LabMode, model.Record{Step: &model.Call{}}, before, after)
 
-			inspection := inspectTree(frame, "hunter")
+			inspection := inspectTree(f, "hunter")
 
 			// Try to reach the token change directly too, in case the tree hides it from its parent.
-			tree := statetree.New(frame, inspection)
+			tree := statetree.New(f, inspection)
 			text := dumpSubtree(tree, inspection, statetree.ZooKeeper) +
 				dumpSubtree(tree, inspection, statetree.ID(chroot+tokenChangePath))
 			if strings.Contains(text, "hunter") {
@@ -149,12 +149,12 @@ func TestInspectionHidesDataOfOtherApplications(t *testing.T) {
 	shown := shownZnodes(data)
 
 	for path := range data {
-		znode := shown.Znode(path)
-		if znode.Missing {
+		node := shown.Znode(path)
+		if node.Missing {
 			t.Errorf("%s is missing, want it listed", path)
 		}
-		if strings.Contains(string(znode.Data), "hunter2") {
-			t.Errorf("%s: got %q, want the data hidden", path, znode.Data)
+		if strings.Contains(string(node.Data), "hunter2") {
+			t.Errorf("%s: got %q, want the data hidden", path, node.Data)
 		}
 	}
 }
@@ -166,18 +166,18 @@ func TestInspectionShowsWriteThatMirrorStillLacks(t *testing.T) {
 		Step:   &model.Call{Ops: []model.Op{{Kind: model.OpSet, Path: "/controller_epoch", Data: []byte("2")}}},
 		Result: &model.Result{Ops: []model.OpResult{{Stat: model.Stat{Czxid: 1, Mzxid: 2, Version: 1}}}},
 	}
-	frame := frameAfterStep(model.ControlMode, write, mirror.Fork(), mirror.Fork())
+	f := frameAfterStep(model.ControlMode, write, mirror.Fork(), mirror.Fork())
 
-	znode := statetree.New(frame, inspectTree(frame, "")).Znode("/controller_epoch")
+	node := statetree.New(f, inspectTree(f, "")).Znode("/controller_epoch")
 
-	checkEqual(t, "data after the step", string(znode.Data), "2")
-	checkEqual(t, "data before the step", string(znode.Former.Data), "1")
+	checkEqual(t, "data after the step", string(node.Data), "2")
+	checkEqual(t, "data before the step", string(node.Former.Data), "1")
 }
 
 func TestInspectionOfSubjectHasNoTree(t *testing.T) {
-	frame := frameAfterStep(model.LabMode, model.Record{Step: &model.Call{}}, znodes.New(), znodes.New())
+	f := frameAfterStep(model.LabMode, model.Record{Step: &model.Call{}}, znodes.New(), znodes.New())
 
-	inspection := analysis.Inspect(frame, emptySnapshot(), model.Inspect{Subject: brokerOne}, nil)
+	inspection := analysis.Inspect(f, emptySnapshot(), model.Inspect{Subject: brokerOne}, nil)
 
 	checkEqual(t, "znodes of the broker", len(inspection.Znodes), 1)
 	checkEqual(t, "Now", inspection.Now, nil)
@@ -189,27 +189,27 @@ func TestInspectionOfSubjectHasNoTree(t *testing.T) {
 
 // An inspection from while a call was in flight must not be reused once the call has returned.
 func TestInspectionDuringCallIsNotReusedForItsResult(t *testing.T) {
-	frame := frameAfterStep(model.LabMode, model.Record{Step: &model.Call{}}, znodes.New(), znodes.New())
+	f := frameAfterStep(model.LabMode, model.Record{Step: &model.Call{}}, znodes.New(), znodes.New())
 
-	frame.Run = model.Waiting
-	duringCall := inspectTree(frame, "")
-	frame.Run = model.Paused
-	afterCall := analysis.Inspect(frame, emptySnapshot(), model.Inspect{Tree: true}, duringCall)
+	f.Run = model.Waiting
+	duringCall := inspectTree(f, "")
+	f.Run = model.Paused
+	afterCall := analysis.Inspect(f, emptySnapshot(), model.Inspect{Tree: true}, duringCall)
 
-	if duringCall.Record == frame.NextRecord() {
+	if duringCall.Record == f.NextRecord() {
 		t.Errorf("the inspection during the call is for record %d, want it to differ from the result's", duringCall.Record)
 	}
-	checkEqual(t, "record of the inspection after the call", afterCall.Record, frame.NextRecord())
+	checkEqual(t, "record of the inspection after the call", afterCall.Record, f.NextRecord())
 }
 
 // Each snapshot has a root of its own, because it leaves out ZooKeeper's znodes.
 func TestInspectionIsKeptUntilZnodesChange(t *testing.T) {
 	tree := treeOf(map[string]string{"/zookeeper/quota": "", "/controller_epoch": "1"})
-	frame := frameAfterStep(model.LabMode, model.Record{Step: &model.Log{}}, tree.Fork(), tree.Fork())
-	frame.Znodes = nil
+	f := frameAfterStep(model.LabMode, model.Record{Step: &model.Log{}}, tree.Fork(), tree.Fork())
+	f.Znodes = nil
 	inspect := func(previous *model.Inspection) *model.Inspection {
 		snap := &analysis.Snapshot{Snapshot: *state.SnapshotOf(tree.Fork(), nil)}
-		return analysis.Inspect(frame, snap, model.Inspect{Tree: true}, previous)
+		return analysis.Inspect(f, snap, model.Inspect{Tree: true}, previous)
 	}
 
 	first := inspect(nil)

@@ -24,7 +24,7 @@ func TestElectionPreviewUsesBrokersUncleanDefault(t *testing.T) {
 		tree.Apply(&model.Znode{Path: path, Data: []byte(text), Stat: model.Stat{Czxid: 1, Mzxid: 1}})
 	}
 	znodesOnly := state.SnapshotOf(tree, nil)
-	frame := &model.Frame{Mode: model.ObserveMode, View: state.ClusterOf(znodesOnly).Freeze()}
+	f := &model.Frame{Mode: model.ObserveMode, View: state.ClusterOf(znodesOnly).Freeze()}
 
 	configFile := config.OfSettingValues([]model.SettingValue{{Name: model.UncleanSetting, Value: "true"}})
 	brokerResponses := state.BrokerAnswers{At: 1, Brokers: map[int32]*state.BrokerAnswer{
@@ -42,7 +42,7 @@ func TestElectionPreviewUsesBrokersUncleanDefault(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			election := model.PreviewElection{Strategy: model.OfflineStrategy}
-			preview := previewElection(frame, &Snapshot{Snapshot: *tt.snap}, election)
+			preview := previewElection(f, &Snapshot{Snapshot: *tt.snap}, election)
 
 			if got := preview.Tally[model.ChangesUncleanly]; got != tt.wantUnclean {
 				t.Errorf("got %d unclean elections, want %d; reason %q, settings %v",

@@ -45,9 +45,9 @@ func (w *Worker) updatePreviews(j *job) {
 
 // updateLeaderPlan publishes the plan for the leadership change that j requests, such as a drain.
 func (w *Worker) updateLeaderPlan(j *job, s *Snapshot) {
-	command := model.MoveLeaders(*j.leaders)
-	command.Order = cmp.Or(command.Order, j.frame.SavedOrder)
-	plan := leaders.Plan(planningCluster(j.frame, s), command)
+	cmd := model.MoveLeaders(*j.leaders)
+	cmd.Order = cmp.Or(cmd.Order, j.frame.SavedOrder)
+	plan := leaders.Plan(planningCluster(j.frame, s), cmd)
 
 	w.publish(j, func(newest *job) {
 		if newest.leaders == j.leaders {

@@ -78,9 +78,9 @@ func TestWorkerIsQuietWhileNothingChanges(t *testing.T) {
 }
 
 // submitSlowJob submits a job that can't get its snapshot of the cluster until finish is called.
-func (w *workerFixture) submitSlowJob(frame *model.Frame, subjects analysis.Subjects) (finish func()) {
+func (w *workerFixture) submitSlowJob(f *model.Frame, subjects analysis.Subjects) (finish func()) {
 	release := w.blockSnapshots()
-	w.Submit(frame, subjects)
+	w.Submit(f, subjects)
 	synctest.Wait()
 	return func() {
 		release()
@@ -192,9 +192,9 @@ func TestFindingsAreClearedOnReconnect(t *testing.T) {
 		disconnected := model.Connection{Connected: false, Since: 2}
 		reconnected := model.Connection{Connected: true, Since: 3}
 		findingsWith := func(connection model.Connection) *model.Attention {
-			frame := w.presentFrame()
-			frame.Connection = connection
-			w.Submit(frame, analysis.Subjects{})
+			f := w.presentFrame()
+			f.Connection = connection
+			w.Submit(f, analysis.Subjects{})
 			return w.waitForAnswers().Attention
 		}
 		findingsWith(connected)

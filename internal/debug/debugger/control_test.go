@@ -51,10 +51,10 @@ func TestPauseTimesOutWithoutKeypress(t *testing.T) {
 	session.pause()
 	clock.advance(time.Minute)
 	cluster.createTopics("extra")
-	frame := session.waitFor("the timer to start", func(f *model.Frame) bool {
+	shown := session.waitFor("the timer to start", func(f *model.Frame) bool {
 		return isPausedAtStep(f) && f.ContinuesAt > 0
 	})
-	checkEqual(t, "time left when the event arrives", timeLeft(&frame), 20*time.Second)
+	checkEqual(t, "time left when the event arrives", timeLeft(&shown), 20*time.Second)
 
 	// A keypress restarts it.
 	clock.advance(19 * time.Second)
@@ -64,11 +64,11 @@ func TestPauseTimesOutWithoutKeypress(t *testing.T) {
 
 	// When it runs out, the controller resumes.
 	clock.advance(20 * time.Second)
-	frame = session.waitFor("the event to be processed", func(f *model.Frame) bool {
+	shown = session.waitFor("the event to be processed", func(f *model.Frame) bool {
 		return f.Run == model.Running && isIdle(f) && f.View.KnowsTopic("extra")
 	})
-	checkContains(t, "last notice", lastNotice(&frame).Text, "paused for 20s without a command")
-	checkEqual(t, "ContinuesAt after resuming", frame.ContinuesAt, 0)
+	checkContains(t, "last notice", lastNotice(&shown).Text, "paused for 20s without a command")
+	checkEqual(t, "ContinuesAt after resuming", shown.ContinuesAt, 0)
 }
 
 // A pause is urgent if the cluster needs the controller now. Only a step then restarts its timer.
@@ -93,18 +93,18 @@ func TestOnlyStepExtendsUrgentPause(t *testing.T) {
 			session.pause()
 
 			session.Input(childrenChanged(model.TopicsPath))
-			frame := session.waitFor("a pause before the event", isPausedAtStep)
-			checkEqual(t, "urgency of a TopicChange without a new topic", frame.Urgent, "")
+			shown := session.waitFor("a pause before the event", isPausedAtStep)
+			checkEqual(t, "urgency of a TopicChange without a new topic", shown.Urgent, "")
 
 			session.Input(tt.input)
 			session.waitFor("an urgent pause", urgentWithTimeLeft(20*time.Second))
 
 			clock.advance(15 * time.Second)
 			session.mustExecute(model.KeepPaused{})
-			frame = session.waitFor("the timer to ignore the keypress", urgentWithTimeLeft(5*time.Second))
+			shown = session.waitFor("the timer to ignore the keypress", urgentWithTimeLeft(5*time.Second))
 
 			clock.advance(time.Millisecond)
-			session.Do(model.StepBy{Grain: model.IOGrain, Position: frame.Position})
+			session.Do(model.StepBy{Grain: model.IOGrain, Position: shown.Position})
 			session.waitFor("the step to restart the timer", urgentWithTimeLeft(20*time.Second))
 
 			clock.advance(20 * time.Second)
@@ -131,8 +131,8 @@ func TestStepEndsWhenQueueIsEmpty(t *testing.T) {
 	session.waitFor("an empty queue", func(f *model.Frame) bool { return f.Position > start.Position && f.PendingStep == nil })
 	cluster.createTopics("extra")
 
-	frame := session.waitFor("a pause at the next event", isPausedAtStep)
-	if frame.Event != nil || frame.View.KnowsTopic("extra") {
-		t.Errorf("the controller ran on to %v, want a pause before the event begins", frame.PendingStep)
+	shown := session.waitFor("a pause at the next event", isPausedAtStep)
+	if shown.Event != nil || shown.View.KnowsTopic("extra") {
+		t.Errorf("the controller ran on to %v, want a pause before the event begins", shown.PendingStep)
 	}
 }

@@ -120,16 +120,16 @@ func (s *Session) resumeIfBrokerDied() {
 	}
 
 	cause := fmt.Sprintf("broker %d died", dead)
-	text := cause
+	message := cause
 	if led := s.opt.Engine.View().Leads(dead); led > 0 {
-		text += " while leading " + model.Plural(led, "partition")
+		message += " while leading " + model.Plural(led, "partition")
 	}
-	text += "; resuming the controller"
+	message += "; resuming the controller"
 	if s.inSlowMotion() {
-		text += "; slow motion is off"
+		message += "; slow motion is off"
 	}
 
-	s.notify(model.Warn, text)
+	s.notify(model.Warn, message)
 	s.autoResume(cause)
 }
 

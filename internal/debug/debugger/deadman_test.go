@@ -83,15 +83,15 @@ func TestBrokerDeathEndsPause(t *testing.T) {
 
 			cluster.killBroker(tt.kill)
 
-			frame := session.waitFor("the failover to finish", func(f *model.Frame) bool {
+			shown := session.waitFor("the failover to finish", func(f *model.Frame) bool {
 				return isIdle(f) && !f.View.IsLive(tt.kill) && f.View.Leads(tt.kill) == 0
 			})
-			checkEqual(t, "Run", frame.Run, model.Running)
-			checkEqual(t, "Pace", frame.Pace, 0)
-			checkEqual(t, "ContinuedAt", frame.ContinuedAt, stoppedTime)
-			checkEqual(t, "ContinuedBecause", frame.ContinuedBecause, tt.wantCause)
-			if !hasNotice(&frame, tt.wantNotice) {
-				t.Errorf("got notices %v, want %q", frame.Notices, tt.wantNotice)
+			checkEqual(t, "Run", shown.Run, model.Running)
+			checkEqual(t, "Pace", shown.Pace, 0)
+			checkEqual(t, "ContinuedAt", shown.ContinuedAt, stoppedTime)
+			checkEqual(t, "ContinuedBecause", shown.ContinuedBecause, tt.wantCause)
+			if !hasNotice(&shown, tt.wantNotice) {
+				t.Errorf("got notices %v, want %q", shown.Notices, tt.wantNotice)
 			}
 		})
 	}
@@ -143,11 +143,11 @@ func TestFailoverWaitsIfOperatorOptedOut(t *testing.T) {
 
 			cluster.killBroker(0)
 
-			frame := session.waitFor("an urgent pause", func(f *model.Frame) bool {
+			shown := session.waitFor("an urgent pause", func(f *model.Frame) bool {
 				return isPausedAtStep(f) && f.StopReason == tt.wantStopReason && f.Urgent == tt.wantUrgent
 			})
-			checkEqual(t, "time left", timeLeft(&frame), 20*time.Second)
-			checkEqual(t, "ContinuedBecause", frame.ContinuedBecause, "")
+			checkEqual(t, "time left", timeLeft(&shown), 20*time.Second)
+			checkEqual(t, "ContinuedBecause", shown.ContinuedBecause, "")
 		})
 	}
 }

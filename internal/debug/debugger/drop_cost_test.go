@@ -23,12 +23,12 @@ func BenchmarkFrameOfAnOutdatedStep(b *testing.B) {
 			session := pauseAtOutdatedElection(b, partitions)
 			b.ReportAllocs()
 			for b.Loop() {
-				frame, err := session.Frame(b.Context())
+				f, err := session.Frame(b.Context())
 				if err != nil {
 					b.Fatal(err)
 				}
-				if frame.Outdated == nil || frame.Request == nil {
-					b.Fatalf("got Outdated %v and Request %v, want both set", frame.Outdated, frame.Request)
+				if f.Outdated == nil || f.Request == nil {
+					b.Fatalf("got Outdated %v and Request %v, want both set", f.Outdated, f.Request)
 				}
 			}
 		})
@@ -69,9 +69,9 @@ func pauseAtOutdatedElection(b *testing.B, partitions int) *testSession {
 
 	// A step by PhaseGrain stops before the first change: the new leaders are chosen, but not yet written.
 	session.Input(&model.Asked{ID: 1, Request: &model.ElectLeaders{Type: model.PreferredElection}})
-	frame := session.waitFor("a pause before the request", isPausedAtStep)
-	session.Do(model.StepBy{Grain: model.PhaseGrain, Position: frame.Position})
-	session.waitForPauseAfter(frame.Position)
+	shown := session.waitFor("a pause before the request", isPausedAtStep)
+	session.Do(model.StepBy{Grain: model.PhaseGrain, Position: shown.Position})
+	session.waitForPauseAfter(shown.Position)
 
 	cluster.killBroker(preferredBroker)
 	session.waitFor("an outdated step", func(f *model.Frame) bool { return f.Outdated != nil })

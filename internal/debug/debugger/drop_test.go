@@ -98,7 +98,7 @@ func TestPauseEndsAtUpToDateStep(t *testing.T) {
 }
 
 func TestPauseEndsAtOutdatedStep(t *testing.T) {
-	dropEarlierStep := command(model.DropStep{Position: 1}) // the first record of the history, long past
+	dropEarlierStep := execute(model.DropStep{Position: 1}) // the first record of the history, long past
 
 	runScripts(t, controlMode(withDeadManFlag), scripts{
 		"neither stepping nor resuming takes it": {

@@ -35,13 +35,13 @@ func TestFaultFailsOnlySecondMatchingWrite(t *testing.T) {
 
 	cluster.createTopics("a", "b")
 
-	frame := session.waitFor("the fault to be spent", func(f *model.Frame) bool {
+	shown := session.waitFor("the fault to be spent", func(f *model.Frame) bool {
 		return isIdle(f) && len(f.Faults) == 1 && f.Faults[0].Spent && f.View.KnowsTopic("b")
 	})
-	checkEqual(t, "matching operations", frame.Faults[0].Seen, 2)
-	checkEqual(t, "failed operations", frame.Faults[0].Hit, 1)
+	checkEqual(t, "matching operations", shown.Faults[0].Seen, 2)
+	checkEqual(t, "failed operations", shown.Faults[0].Hit, 1)
 	const want = "injected fault: ZooKeeper answered the request to create /brokers/topics/b/partitions with NOAUTH"
-	if !historyHasRemark(&frame, want) {
+	if !historyHasRemark(&shown, want) {
 		t.Errorf("the history lacks the remark %q", want)
 	}
 	if cluster.readZnode("/brokers/topics/a/partitions").Missing {
@@ -62,15 +62,15 @@ func TestFailedEpochCheckAbortsEventButKeepsRole(t *testing.T) {
 
 	cluster.createTopics("a")
 
-	frame := session.waitFor("the event to end", func(f *model.Frame) bool {
+	shown := session.waitFor("the event to end", func(f *model.Frame) bool {
 		return isActiveAndIdle(f) && f.View.KnowsTopic("a") && f.Faults[0].Spent
 	})
-	checkEqual(t, "state of a-0", frame.View.PartitionState(model.TP("a", 0)), model.NewPartition)
-	checkEqual(t, "controller epoch", frame.Controller.Epoch, epoch)
+	checkEqual(t, "state of a-0", shown.View.PartitionState(model.TP("a", 0)), model.NewPartition)
+	checkEqual(t, "controller epoch", shown.Controller.Epoch, epoch)
 	isAborted := func(end *model.End) bool {
 		return end.Err != nil && strings.Contains(end.Err.Error(), "controller moved")
 	}
-	if !slices.ContainsFunc(stepsInHistory[*model.End](&frame), isAborted) {
+	if !slices.ContainsFunc(stepsInHistory[*model.End](&shown), isAborted) {
 		t.Error(`no event ended with the error "controller moved"`)
 	}
 }
@@ -85,35 +85,35 @@ func TestDirtyBatchBreaksNextBatch(t *testing.T) {
 
 	// A new topic's writes happen while no request is unsent, so they don't trigger the fault.
 	cluster.createTopics("a")
-	frame := session.waitFor("a-0 to be online", func(f *model.Frame) bool {
+	shown := session.waitFor("a-0 to be online", func(f *model.Frame) bool {
 		return isIdle(f) && f.View.PartitionState(model.TP("a", 0)) == model.OnlinePartition
 	})
-	if frame.Faults[0].Spent || frame.Open != nil {
-		t.Fatalf("got fault %+v and open batch %+v, want an unspent fault and no batch", frame.Faults[0], frame.Open)
+	if shown.Faults[0].Spent || shown.Open != nil {
+		t.Fatalf("got fault %+v and open batch %+v, want an unspent fault and no batch", shown.Faults[0], shown.Open)
 	}
 
 	// The writes after a broker's death do.
 	cluster.killBroker(2)
-	frame = session.waitFor("the fault to be spent", func(f *model.Frame) bool { return isIdle(f) && f.Faults[0].Spent })
-	if frame.Open == nil || frame.Open.Machine != model.ReplicaStateMachine {
-		t.Fatalf("got open batch %+v, want one of the replica state machine", frame.Open)
+	shown = session.waitFor("the fault to be spent", func(f *model.Frame) bool { return isIdle(f) && f.Faults[0].Spent })
+	if shown.Open == nil || shown.Open.Machine != model.ReplicaStateMachine {
+		t.Fatalf("got open batch %+v, want one of the replica state machine", shown.Open)
 	}
-	if !frame.Controller.Self {
-		t.Fatalf("got controller %+v, want kstate", frame.Controller)
+	if !shown.Controller.Self {
+		t.Fatalf("got controller %+v, want kstate", shown.Controller)
 	}
 
 	// The next topic's replicas then fail to come online.
 	cluster.createTopics("b")
-	frame = session.waitFor("topic b", func(f *model.Frame) bool { return isIdle(f) && f.View.KnowsTopic("b") })
+	shown = session.waitFor("topic b", func(f *model.Frame) bool { return isIdle(f) && f.View.KnowsTopic("b") })
 	const wantLog = "the request batch is not empty while creating a new one"
 	isWantedLog := func(line *model.Log) bool {
 		return line.Level == model.Error && strings.Contains(line.Text, wantLog)
 	}
-	if !slices.ContainsFunc(stepsInHistory[*model.Log](&frame), isWantedLog) {
+	if !slices.ContainsFunc(stepsInHistory[*model.Log](&shown), isWantedLog) {
 		t.Errorf("the controller didn't log the error %q", wantLog)
 	}
 	replica := model.Replica{TopicPartition: model.TP("b", 0), Broker: 1}
-	if frame.View.ReplicaState(replica) == model.OnlineReplica {
+	if shown.View.ReplicaState(replica) == model.OnlineReplica {
 		t.Errorf("replica %v is online, want its transition to have failed", replica)
 	}
 }
@@ -123,9 +123,9 @@ func TestDoFirstFaultRunsCommandBeforeStep(t *testing.T) {
 	var session *testSession
 	var waitingSteps []string // the step that was waiting during each command
 	failCommand := func(ctx context.Context, _ model.Command) (string, error) {
-		frame, err := session.Frame(ctx)
-		if err == nil && frame.Run == model.Waiting && frame.PendingStep != nil {
-			waitingSteps = append(waitingSteps, frame.PendingStep.String())
+		shown, err := session.Frame(ctx)
+		if err == nil && shown.Run == model.Waiting && shown.PendingStep != nil {
+			waitingSteps = append(waitingSteps, shown.PendingStep.String())
 		}
 		return "", errors.New("no such process")
 	}
@@ -143,7 +143,7 @@ func TestDoFirstFaultRunsCommandBeforeStep(t *testing.T) {
 	session.mustExecute(onFirstWrite("*/state", killFirst))
 	cluster.createTopics("a")
 
-	frame := session.waitFor("a-0 to be online after three faults", func(f *model.Frame) bool {
+	shown := session.waitFor("a-0 to be online after three faults", func(f *model.Frame) bool {
 		hits := 0
 		for _, fault := range f.Faults {
 			hits += fault.Hit
@@ -160,7 +160,7 @@ func TestDoFirstFaultRunsCommandBeforeStep(t *testing.T) {
 	if want := "send to broker 2 LeaderAndIsr"; !strings.HasPrefix(waitingSteps[2], want) {
 		t.Errorf("third step: got %q, want prefix %q", waitingSteps[2], want)
 	}
-	if want := "injected fault: could not kill broker 1: no such process"; !historyHasRemark(&frame, want) {
+	if want := "injected fault: could not kill broker 1: no such process"; !historyHasRemark(&shown, want) {
 		t.Errorf("the history lacks the remark %q", want)
 	}
 }

@@ -36,18 +36,18 @@ var ErrNoCheckpoint = errors.New("the history has no earlier state of the contro
 // ForkAt returns a copy of the controller as it was just before record n of history, where n may be
 // history.End(). If the controller was waiting for a ZooKeeper call at that point, it is unknown whether
 // the call had taken effect. In that case, the fork stops before the call.
-func ForkAt(history model.HistoryView, n int) (*Fork, error) {
+func ForkAt(records model.HistoryView, n int) (*Fork, error) {
 	// A fork must be a running controller, so it includes the input that starts one.
 	end := n
-	if end < history.End() {
-		if _, starts := history.Record(end).Input.(*model.Started); starts {
+	if end < records.End() {
+		if _, starts := records.Record(end).Input.(*model.Started); starts {
 			end++
 		}
 	}
 
 	// Search backward for a checkpoint. On the way, move end before any step that was unfinished there.
-	for i := min(end, history.End()-1); i >= history.First; i-- {
-		r := history.Record(i)
+	for i := min(end, records.End()-1); i >= records.First; i-- {
+		r := records.Record(i)
 		lacksResult := hasResult(r.Step) && r.Result == nil
 		finishedAfter := i + r.Overtaken // Overtaken counts the records added while the step was waiting
 		if lacksResult || finishedAfter >= end {
@@ -55,21 +55,21 @@ func ForkAt(history model.HistoryView, n int) (*Fork, error) {
 		}
 
 		if r.Before != nil && r.Before.Checkpoint != nil {
-			return forkFromCheckpoint(history, i, end)
+			return forkFromCheckpoint(records, i, end)
 		}
 	}
 	return nil, ErrNoCheckpoint
 }
 
 // forkFromCheckpoint restores the checkpoint at record start and replays the records before end.
-func forkFromCheckpoint(history model.HistoryView, start, end int) (*Fork, error) {
-	f, err := restoreCheckpoint(history.Record(start).Before)
+func forkFromCheckpoint(records model.HistoryView, start, end int) (*Fork, error) {
+	f, err := restoreCheckpoint(records.Record(start).Before)
 	if err != nil {
 		return nil, err
 	}
 	f.From = start
 	f.Record = end
-	f.history = history
+	f.history = records
 
 	if err := f.replay(); err != nil {
 		f.Engine.Close()

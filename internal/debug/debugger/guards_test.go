@@ -13,7 +13,7 @@ import (
 // forceTransition tries to force t0-0, which is online, into another state.
 func forceTransition(to model.PartitionState) action {
 	transition := model.Transition{TopicPartition: t0Partition, Broker: model.NoBroker, ToPartition: to}
-	return command(model.ForceMove{Transition: transition})
+	return execute(model.ForceMove{Transition: transition})
 }
 
 func TestCommandsRejectedOnRealCluster(t *testing.T) {
@@ -27,9 +27,9 @@ func TestCommandsRejectedOnRealCluster(t *testing.T) {
 			wantError("shutting down"),
 		},
 		"force a transition":     {forceTransition(model.NewPartition), wantError("only in the lab")},
-		"kill a broker":          {command(model.KillBroker{}), wantError("only in the lab")},
-		"reset the cluster":      {command(model.ResetLab{}), wantError("only the lab")},
-		"restart the controller": {command(model.RestartController{}), wantError("only the lab")},
+		"kill a broker":          {execute(model.KillBroker{}), wantError("only in the lab")},
+		"reset the cluster":      {execute(model.ResetLab{}), wantError("only the lab")},
+		"restart the controller": {execute(model.RestartController{}), wantError("only the lab")},
 	})
 }
 
@@ -40,11 +40,11 @@ func TestCommandsRejectedInLab(t *testing.T) {
 			wantError("is legal"),
 		},
 		"election while the controller knows no partitions": {
-			loseRole, command(model.RunElection{Strategy: model.PreferredStrategy}),
+			loseRole, execute(model.RunElection{Strategy: model.PreferredStrategy}),
 			wantError("no such partitions"),
 		},
 		"unknown setting": {
-			command(model.ChangeSetting{Name: "colour", Value: "red"}),
+			execute(model.ChangeSetting{Name: "colour", Value: "red"}),
 			wantError("colour"),
 		},
 	})

@@ -60,9 +60,9 @@ func runSession(t testing.TB, session *debugger.Session) *testSession {
 func (s *testSession) receiveFrames(ctx context.Context) {
 	for {
 		select {
-		case frame := <-s.Frames():
+		case f := <-s.Frames():
 			s.mu.Lock()
-			s.latest = frame
+			s.latest = f
 			s.arrivals = append(s.arrivals, time.Now())
 			close(s.frameArrived)
 			s.frameArrived = make(chan struct{})
@@ -85,11 +85,11 @@ func (s *testSession) currentFrame() model.Frame {
 	s.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
-	frame, err := s.Frame(ctx)
+	f, err := s.Frame(ctx)
 	if err != nil {
 		s.t.Fatalf("Frame: %v", err)
 	}
-	return frame
+	return f
 }
 
 // tryExecute executes a command and returns its error.
@@ -113,18 +113,18 @@ func (s *testSession) waitFor(what string, condition func(*model.Frame) bool) mo
 	deadline := time.After(waitTimeout)
 	for {
 		s.mu.Lock()
-		frame := s.latest
+		f := s.latest
 		frameArrived := s.frameArrived
 		s.mu.Unlock()
-		if frame.Position > 0 && condition(&frame) {
-			return frame
+		if f.Position > 0 && condition(&f) {
+			return f
 		}
 
 		select {
 		case <-frameArrived:
 		case <-deadline:
 			s.t.Fatalf("timed out waiting for %s; the last frame is %s at position %d, step %v, notices %v",
-				what, frame.Run, frame.Position, frame.PendingStep, frame.Notices)
+				what, f.Run, f.Position, f.PendingStep, f.Notices)
 		}
 	}
 }
@@ -151,8 +151,8 @@ func (s *testSession) waitForFirstNotice() model.Notice {
 // waitForNoticeAfter waits for a notice that is newer than previous, and returns the newest one.
 func (s *testSession) waitForNoticeAfter(previous model.Notice) model.Notice {
 	s.t.Helper()
-	frame := s.waitFor("a new notice", func(f *model.Frame) bool { return lastNotice(f).Seq > previous.Seq })
-	return lastNotice(&frame)
+	shown := s.waitFor("a new notice", func(f *model.Frame) bool { return lastNotice(f).Seq > previous.Seq })
+	return lastNotice(&shown)
 }
 
 // pause pauses the controller, and returns the frame that shows the pause.

@@ -55,11 +55,11 @@ func (s *Session) abortLeaderMove(why string) {
 }
 
 // endLeaderMove reports the result of the current leader move and clears it so that another can start.
-func (s *Session) endLeaderMove(level model.Level, text string) {
+func (s *Session) endLeaderMove(level model.Level, message string) {
 	move := s.leaderMoves.current
 	progress := move.rollout.Progress()
 	progress.Over = true
-	progress.Result = model.Printable(text)
+	progress.Result = model.Printable(message)
 	progress.Level = level
 	s.markLeaderMove(model.Ends, move.plan.Result(progress))
 
@@ -70,6 +70,6 @@ func (s *Session) endLeaderMove(level model.Level, text string) {
 }
 
 // markLeaderMove adds a note to the history that marks the start or end of a leader move.
-func (s *Session) markLeaderMove(bracket model.Bracket, text string) {
-	s.acceptNow(&model.Remarked{Text: model.Printable(text), Leaders: bracket})
+func (s *Session) markLeaderMove(bracket model.Bracket, message string) {
+	s.acceptNow(&model.Remarked{Text: model.Printable(message), Leaders: bracket})
 }

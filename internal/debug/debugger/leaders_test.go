@@ -35,7 +35,7 @@ func TestMoveLeadersStopConditions(t *testing.T) {
 			wantNotice("nothing to do"),
 		},
 		"operator stops the move": {
-			queueMoveToBroker1, command(model.StopBatches{}), resume,
+			queueMoveToBroker1, execute(model.StopBatches{}), resume,
 			wantNothingMoved,
 		},
 		"losing the controller role stops the move": {
@@ -47,7 +47,7 @@ func TestMoveLeadersStopConditions(t *testing.T) {
 			wantNotice("gone down"), wantNothingMoved,
 		},
 		"reset discards the move": {
-			queueMoveToBroker1, command(model.ResetLab{}),
+			queueMoveToBroker1, execute(model.ResetLab{}),
 			wantNothingMoved, wantNoNoticeOfResult,
 		},
 		"disconnected target gets no leaders": {
@@ -70,7 +70,7 @@ func TestMoveLeadersStopConditions(t *testing.T) {
 }
 
 func moveLeadersTo(broker int32) action {
-	return command(model.MoveLeaders{Goal: model.NamedLeader, Leader: broker})
+	return execute(model.MoveLeaders{Goal: model.NamedLeader, Leader: broker})
 }
 
 // disconnectBroker shows a request in the broker's queue that the controller has no connection to send.

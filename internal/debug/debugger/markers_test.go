@@ -24,7 +24,7 @@ var wantStillStepped = wantFrame("a stepped deletion", func(f *model.Frame) bool
 
 func TestErasingStepNeedsConfirmation(t *testing.T) {
 	stepWithoutConfirming := func(r *rig) {
-		r.do(command(model.StepBy{Grain: model.EventGrain, Position: r.frame().Position}))
+		r.do(execute(model.StepBy{Grain: model.EventGrain, Position: r.frame().Position}))
 	}
 	wantRejected := wantError("needs your confirmation")
 

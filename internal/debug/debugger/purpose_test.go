@@ -24,7 +24,7 @@ import (
 
 func TestPauseForPlanEndsWithPlan(t *testing.T) {
 	var plans planTracker
-	pauseForPlan := command(model.Pause{ForPlan: true})
+	pauseForPlan := execute(model.Pause{ForPlan: true})
 	pauseAndConfirm := func(plan uint64) action { return inOrder(pauseForPlan, plans.confirm(plan)) }
 	wantAutoResumed := wantFrame("an idle controller that has resumed by itself", func(f *model.Frame) bool {
 		return f.Run == model.Running && isIdle(f) && f.ContinuedBecause == model.RequestEnded
@@ -119,12 +119,12 @@ func (p *planTracker) attach(options *debugger.Options) {
 func (p *planTracker) confirm(plan uint64) action {
 	return func(r *rig) {
 		p.underWay.Store(plan, true)
-		r.do(command(model.Consent{Number: plan}))
+		r.do(execute(model.Consent{Number: plan}))
 	}
 }
 
 func (p *planTracker) confirmWithoutStarting(plan uint64) action {
-	return command(model.Consent{Number: plan})
+	return execute(model.Consent{Number: plan})
 }
 
 // finishAndWait ends a plan, and gives the debugger a second to notice.

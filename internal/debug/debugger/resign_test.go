@@ -90,11 +90,11 @@ func wantDebuggerStopped(r *rig) {
 
 // wantLastFrameCleared checks that the last published frame shows an idle controller that knows no brokers.
 func wantLastFrameCleared(r *rig) {
-	frame := r.session.lastPublished()
-	if !isIdle(&frame) {
-		r.t.Fatalf("got %s at %v after the shutdown, want an idle controller", frame.Run, frame.PendingStep)
+	f := r.session.lastPublished()
+	if !isIdle(&f) {
+		r.t.Fatalf("got %s at %v after the shutdown, want an idle controller", f.Run, f.PendingStep)
 	}
-	if brokers := frame.View.Brokers(); len(brokers) > 0 {
+	if brokers := f.View.Brokers(); len(brokers) > 0 {
 		r.t.Fatalf("got brokers %v in memory after the shutdown, want none", brokers)
 	}
 }
@@ -102,9 +102,9 @@ func wantLastFrameCleared(r *rig) {
 // wantPendingStepWithoutTimeLimit checks the last published frame, since a stopped debugger gives out no new one.
 func wantPendingStepWithoutTimeLimit(r *rig) {
 	const never = 0
-	frame := r.session.lastPublished()
-	if frame.PendingStep == nil {
+	f := r.session.lastPublished()
+	if f.PendingStep == nil {
 		r.t.Fatal("got no pending step, want the queued event")
 	}
-	checkEqual(r.t, "time at which the controller resumes", frame.ContinuesAt, never)
+	checkEqual(r.t, "time at which the controller resumes", f.ContinuesAt, never)
 }

@@ -18,8 +18,8 @@ import (
 //	releaseZooKeeper   the stuck ones return at last
 
 var (
-	restartController = command(model.RestartController{})
-	resetLab          = command(model.ResetLab{})
+	restartController = execute(model.RestartController{})
+	resetLab          = execute(model.ResetLab{})
 
 	// The controller handles CreateTopics outside its event queue, with ZooKeeper calls of its own.
 	sendCreateTopics = request(&model.CreateTopics{
@@ -86,7 +86,7 @@ func TestSlowCallOfAdminRequestIsNotRepeated(t *testing.T) {
 
 // A fault can make a step wait for a lab command. After a reset, that step must not be taken any more.
 func TestResetDiscardsStepDelayedByFault(t *testing.T) {
-	killBrokerBeforeTopicChange := command(model.InjectFault{Fault: model.Fault{
+	killBrokerBeforeTopicChange := execute(model.InjectFault{Fault: model.Fault{
 		Match:  model.FaultMatch{At: model.AtStep, Text: "begin TopicChange", Nth: 1},
 		Effect: model.FaultEffect{Kind: model.DoFirst, Do: model.KillBroker{Broker: 0}},
 	}})

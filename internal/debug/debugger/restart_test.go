@@ -85,9 +85,9 @@ func TestResetDiscardsLateResultOfOldEngine(t *testing.T) {
 
 	// The late result must neither derail the new controller's startup nor disturb its history, whose records
 	// are numbered from 1 without gaps.
-	frame := session.waitFor("a controller of the new cluster", controlsNewCluster)
-	for i := range frame.History.N {
-		if got, want := frame.History.At(i).Position, uint64(i)+1; got != want {
+	shown := session.waitFor("a controller of the new cluster", controlsNewCluster)
+	for i := range shown.History.N {
+		if got, want := shown.History.At(i).Position, uint64(i)+1; got != want {
 			t.Fatalf("record %d of the new history has position %d, want %d", i, got, want)
 		}
 	}
@@ -166,8 +166,8 @@ func TestRestartKeepsHistoryAndPause(t *testing.T) {
 	session.pause()
 	session.mustExecute(model.ChangeSetting{Name: "delete.topic.enable", Value: "false"})
 	checkEqual(t, "restarts after a valid setting", restarts, 2)
-	if frame := session.currentFrame(); !isPausedAtStep(&frame) {
-		t.Errorf("got %s at %v after the restart, want a pause before a step", frame.Run, frame.PendingStep)
+	if shown := session.currentFrame(); !isPausedAtStep(&shown) {
+		t.Errorf("got %s at %v after the restart, want a pause before a step", shown.Run, shown.PendingStep)
 	}
 }
 

@@ -27,19 +27,19 @@ const (
 // The operator's actions.
 
 var (
-	pause           = command(model.Pause{})
-	resume          = command(model.Continue{})
-	startSlowMotion = command(model.SetPace{Pace: slowMotionPace})
-	pressAnyKey     = command(model.KeepPaused{})
+	pause           = execute(model.Pause{})
+	resume          = execute(model.Continue{})
+	startSlowMotion = execute(model.SetPace{Pace: slowMotionPace})
+	pressAnyKey     = execute(model.KeepPaused{})
 
 	// dropStep discards the pending step by starting a new controller epoch. abandonRequest also
 	// cancels the request that the step belongs to.
-	dropStep       = command(model.DropStep{})
-	abandonRequest = command(model.DropStep{Abandon: true})
+	dropStep       = execute(model.DropStep{})
+	abandonRequest = execute(model.DropStep{Abandon: true})
 )
 
-// command executes c, and keeps its error for wantError.
-func command(c model.Command) action {
+// execute executes c, and keeps its error for wantError.
+func execute(c model.Command) action {
 	return func(r *rig) { r.lastErr = r.session.tryExecute(c) }
 }
 

@@ -126,10 +126,10 @@ func wantT0Intact(r *rig) {
 
 // t0State returns the leader and ISR that ZooKeeper has for t0-0.
 func (r *rig) t0State() model.LeaderAndIsr {
-	znode := r.readZnode(model.TopicPartitionStatePath(t0Partition))
-	state, _, err := model.DecodePartitionState(znode.Path, znode.Data)
+	node := r.readZnode(model.TopicPartitionStatePath(t0Partition))
+	state, _, err := model.DecodePartitionState(node.Path, node.Data)
 	if err != nil {
-		r.t.Fatalf("decoding the state of t0-0, %q: %v", znode.Data, err)
+		r.t.Fatalf("decoding the state of t0-0, %q: %v", node.Data, err)
 	}
 	return state.LeaderAndIsr
 }

@@ -24,25 +24,25 @@ func runUntilTopicBGoesOnline(t *testing.T) (*testSession, model.Frame) {
 }
 
 func TestRunUntil(t *testing.T) {
-	_, frame := runUntilTopicBGoesOnline(t)
+	_, f := runUntilTopicBGoesOnline(t)
 
-	move, ok := frame.PendingStep.(*model.MovePartition)
+	move, ok := f.PendingStep.(*model.MovePartition)
 	if !ok {
-		t.Fatalf("paused at %v, want a partition's transition", frame.PendingStep)
+		t.Fatalf("paused at %v, want a partition's transition", f.PendingStep)
 	}
 	checkEqual(t, "topic of the transition", move.Topic, "b")
 	checkEqual(t, "target state", move.To, model.OnlinePartition)
-	checkContains(t, "stop reason", frame.StopReason, "until")
+	checkContains(t, "stop reason", f.StopReason, "until")
 }
 
 func TestRunUntilSkipsPendingStep(t *testing.T) {
-	session, frame := runUntilTopicBGoesOnline(t)
+	session, f := runUntilTopicBGoesOnline(t)
 
 	session.mustExecute(model.RunUntil{Step: "move"}) // the pending step matches this too
 
-	frame = session.waitForPauseAfter(frame.Position)
-	if _, ok := frame.PendingStep.(*model.MoveReplica); !ok {
-		t.Errorf("paused at %v, want a replica transition", frame.PendingStep)
+	f = session.waitForPauseAfter(f.Position)
+	if _, ok := f.PendingStep.(*model.MoveReplica); !ok {
+		t.Errorf("paused at %v, want a replica transition", f.PendingStep)
 	}
 }
 
@@ -88,6 +88,6 @@ func TestRunUntilFindsStepThatArrivedDuringPause(t *testing.T) {
 	// A step that one search has found is skipped by the next.
 	firstBatch := session.currentFrame().Position
 	session.mustExecute(model.RunUntil{Step: "open batch"})
-	frame := session.waitForPauseAfter(firstBatch)
-	checkContains(t, "pending step", frame.PendingStep.String(), "open batch")
+	shown := session.waitForPauseAfter(firstBatch)
+	checkContains(t, "pending step", shown.PendingStep.String(), "open batch")
 }

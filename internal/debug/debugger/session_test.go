@@ -98,23 +98,23 @@ func TestFrameRateIsAtMost30PerSecond(t *testing.T) {
 func TestExpiredSessionIsRenewedAfterExpireEvent(t *testing.T) {
 	cluster := newFakeCluster(1)
 	session := startSession(t, cluster, cluster.sessionOptions())
-	frame := session.waitUntilActive()
+	shown := session.waitUntilActive()
 
 	for expiries := 1; expiries <= 2; expiries++ {
-		oldEpoch := frame.Controller.Epoch
+		oldEpoch := shown.Controller.Epoch
 		cluster.change(cluster.world.Expire)
-		frame = session.waitFor("a new controller epoch", func(f *model.Frame) bool {
+		shown = session.waitFor("a new controller epoch", func(f *model.Frame) bool {
 			return isActiveAndIdle(f) && f.Controller.Epoch > oldEpoch
 		})
 
-		checkEqual(t, "controller epoch", frame.Controller.Epoch, oldEpoch+1)
+		checkEqual(t, "controller epoch", shown.Controller.Epoch, oldEpoch+1)
 		cluster.mu.Lock()
 		checkEqual(t, "session renewals", cluster.renewals, expiries)
 		cluster.mu.Unlock()
 	}
 
 	var events []string
-	for _, end := range stepsInHistory[*model.End](&frame) {
+	for _, end := range stepsInHistory[*model.End](&shown) {
 		events = append(events, end.Event.Event.String())
 	}
 	expire := slices.Index(events, "Expire")
@@ -133,9 +133,9 @@ func TestSessionLeaksNoGoroutines(t *testing.T) {
 		session.waitUntilActive()
 		session.pause()
 		cluster.createTopics("extra")
-		frame := session.waitFor("a pause before the event", isPausedAtStep)
-		session.Do(model.StepBy{Grain: model.TransitionGrain, Position: frame.Position})
-		session.waitForPauseAfter(frame.Position)
+		f := session.waitFor("a pause before the event", isPausedAtStep)
+		session.Do(model.StepBy{Grain: model.TransitionGrain, Position: f.Position})
+		session.waitForPauseAfter(f.Position)
 	})
 
 	deadline := time.Now().Add(waitTimeout)

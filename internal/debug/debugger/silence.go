@@ -48,12 +48,12 @@ func (s *Session) checkChannels() (channels []model.Channel, alert string) {
 // describeSilence returns details about an unresponsive broker's channel, to be appended to the
 // warning about that broker.
 func describeSilence(c *model.Channel) string {
-	text := ""
+	alert := ""
 	if !c.Connected {
-		text = "; it is not connected"
+		alert = "; it is not connected"
 	}
 	if behind := c.Depth - 1; behind > 0 {
-		text += "; queued behind it: " + model.Plural(behind, "request")
+		alert += "; queued behind it: " + model.Plural(behind, "request")
 	}
-	return text + "; the controller will wait until the broker responds or goes down"
+	return alert + "; the controller will wait until the broker responds or goes down"
 }

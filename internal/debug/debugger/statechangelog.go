@@ -28,12 +28,12 @@ func (l *StateChangeLog) Record(controller, epoch int32, r model.Record) {
 		if l.err != nil {
 			return
 		}
-		text := fmt.Sprintf(format, args...)
+		message := fmt.Sprintf(format, args...)
 		if r.Inferred { // kstate deduced the transition by observing another controller
-			text += " (inferred)"
+			message += " (inferred)"
 		}
 		_, l.err = fmt.Fprintf(l.W, "[%s] %s [Controller id=%d epoch=%d] %s (state.change.logger)\n",
-			time.UnixMilli(r.At).Format(logTimeLayout), level, controller, epoch, model.Printable(text))
+			time.UnixMilli(r.At).Format(logTimeLayout), level, controller, epoch, model.Printable(message))
 	}
 
 	switch move := r.Step.(type) {

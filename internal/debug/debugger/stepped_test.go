@@ -180,7 +180,7 @@ func TestAnnounceWriteRejectsDeletionThatWouldRunUnattended(t *testing.T) {
 // evidently still wants to watch, so each erasure needs a keypress of its own.
 func TestSteppedDeletionStopsBeforeEachErasure(t *testing.T) {
 	resumeAndWait := inOrder(resume, sleep(10*time.Second))
-	runUntilNoMatch := command(model.RunUntil{Step: "no such step"})
+	runUntilNoMatch := execute(model.RunUntil{Step: "no such step"})
 
 	runScripts(t, controlMode(), scripts{
 		"in slow motion": {

@@ -16,27 +16,27 @@ func TestPauseHoldsEventUntilContinue(t *testing.T) {
 	const existingTopics = 2 // of one partition each
 	cluster, session := startActiveController(t, existingTopics)
 
-	frame := session.pause()
-	if frame.StopReason == "" {
+	shown := session.pause()
+	if shown.StopReason == "" {
 		t.Error("got no stop reason for the pause, want one")
 	}
-	checkEqual(t, "pending step of an idle controller", frame.PendingStep, nil)
+	checkEqual(t, "pending step of an idle controller", shown.PendingStep, nil)
 
 	cluster.createTopics("extra")
-	frame = session.waitFor("a pause before the event", isPausedAtStep)
-	if begin, ok := frame.PendingStep.(*model.Begin); !ok || begin.Event.Event.String() != "TopicChange" {
-		t.Fatalf("paused at %v, want the beginning of TopicChange", frame.PendingStep)
+	shown = session.waitFor("a pause before the event", isPausedAtStep)
+	if begin, ok := shown.PendingStep.(*model.Begin); !ok || begin.Event.Event.String() != "TopicChange" {
+		t.Fatalf("paused at %v, want the beginning of TopicChange", shown.PendingStep)
 	}
-	if frame.View.KnowsTopic("extra") {
+	if shown.View.KnowsTopic("extra") {
 		t.Error("the paused controller already knows the new topic")
 	}
 
 	session.Do(model.Continue{})
-	frame = session.waitFor("the new partition to be online", func(f *model.Frame) bool {
+	shown = session.waitFor("the new partition to be online", func(f *model.Frame) bool {
 		return isIdle(f) && onlinePartitions(f) == existingTopics+1
 	})
-	checkEqual(t, "run state after Continue", frame.Run, model.Running)
-	checkEqual(t, "stop reason after Continue", frame.StopReason, "")
+	checkEqual(t, "run state after Continue", shown.Run, model.Running)
+	checkEqual(t, "stop reason after Continue", shown.StopReason, "")
 }
 
 // Each step has a grain, and so does a StepBy command. From coarse to fine, they are:
@@ -87,14 +87,14 @@ func TestStepByStopsAtItsGrain(t *testing.T) {
 // each pause, starting with the one before the first step.
 func stepThroughStartup(t *testing.T, grain model.Grain) []model.Frame {
 	const maxSteps = 30
-	session, frame := startPausedAtFirstStep(t)
+	session, shown := startPausedAtFirstStep(t)
 
-	pauses := []model.Frame{frame}
-	for i := 0; i < maxSteps && frame.PendingStep != nil; i++ {
-		from := frame.Position
+	pauses := []model.Frame{shown}
+	for i := 0; i < maxSteps && shown.PendingStep != nil; i++ {
+		from := shown.Position
 		session.Do(model.StepBy{Grain: grain, Position: from})
-		frame = session.waitFor("the next pause", func(f *model.Frame) bool { return isPaused(f) && f.Position > from })
-		pauses = append(pauses, frame)
+		shown = session.waitFor("the next pause", func(f *model.Frame) bool { return isPaused(f) && f.Position > from })
+		pauses = append(pauses, shown)
 	}
 	return pauses
 }
@@ -140,11 +140,11 @@ func startPausedAtFirstStep(t *testing.T) (*testSession, model.Frame) {
 	options.Paused = true
 	session := startSession(t, cluster, options)
 
-	frame := session.waitFor("a pause at the first step", isPausedAtStep)
-	if _, ok := frame.PendingStep.(*model.Begin); !ok || frame.Position != 1 {
-		t.Fatalf("paused at %v, position %d; want the beginning of an event, position 1", frame.PendingStep, frame.Position)
+	f := session.waitFor("a pause at the first step", isPausedAtStep)
+	if _, ok := f.PendingStep.(*model.Begin); !ok || f.Position != 1 {
+		t.Fatalf("paused at %v, position %d; want the beginning of an event, position 1", f.PendingStep, f.Position)
 	}
-	return session, frame
+	return session, f
 }
 
 func startActiveController(t *testing.T, topics int) (*fakeCluster, *testSession) {

@@ -79,12 +79,12 @@ func TestBreakpointStopsBeforeMatchingStep(t *testing.T) {
 
 			fx.cluster.createTopics("extra")
 
-			frame := fx.session.waitFor("a stop at the breakpoint", isPausedAtStep)
-			if !isAtStep(&frame, tt.wantStep) {
-				t.Errorf("stopped at %q, want %q", frame.PendingStep, tt.wantStep)
+			f := fx.session.waitFor("a stop at the breakpoint", isPausedAtStep)
+			if !isAtStep(&f, tt.wantStep) {
+				t.Errorf("stopped at %q, want %q", f.PendingStep, tt.wantStep)
 			}
-			checkEqual(t, "stop reason", frame.StopReason, "breakpoint 3: "+tt.when)
-			if want := "breakpoint 2, hit 1: begin TopicChange"; !historyHasRemark(&frame, want) {
+			checkEqual(t, "stop reason", f.StopReason, "breakpoint 3: "+tt.when)
+			if want := "breakpoint 2, hit 1: begin TopicChange"; !historyHasRemark(&f, want) {
 				t.Errorf("the history lacks the remark %q", want)
 			}
 		})
@@ -106,8 +106,8 @@ func TestTimeoutEndsSlowMotionAndDisablesBreakpoints(t *testing.T) {
 
 	fx.clock.advance(breakpointTimeout)
 
-	frame := fx.session.waitFor("the event to finish", isIdle)
-	checkEqual(t, "pace after the timeout", frame.Pace, fullSpeedPace)
+	f := fx.session.waitFor("the event to finish", isIdle)
+	checkEqual(t, "pace after the timeout", f.Pace, fullSpeedPace)
 	if b := fx.breakpoints.List()[0]; !b.Off {
 		t.Errorf("got breakpoint %+v after the timeout, want it off", b)
 	}

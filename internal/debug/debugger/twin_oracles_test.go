@@ -32,8 +32,8 @@ func isStateWrite(op model.Op) bool {
 }
 
 func (c *twinCluster) beforeStateWrite(op model.Op) {
-	znode := model.ParsePath(op.Path)
-	tp := znode.TopicPartition()
+	ref := model.ParsePath(op.Path)
+	tp := ref.TopicPartition()
 	current := c.state(tp)
 	if current == nil || current.PartitionEpoch != op.Version {
 		return // ZooKeeper will reject the write

@@ -44,8 +44,8 @@ func (c *twinCluster) isMarkedForDeletion(topic string) bool {
 }
 
 func (c *twinCluster) topic(name string) model.TopicAssignment {
-	znode := c.znode(model.TopicPath(name))
-	topic, _, _ := model.DecodeTopic(znode.Path, znode.Data)
+	node := c.znode(model.TopicPath(name))
+	topic, _, _ := model.DecodeTopic(node.Path, node.Data)
 	return topic
 }
 
@@ -60,12 +60,12 @@ const firstControllerEpoch = 1
 
 // state returns the leader and ISR of tp, or nil if it has no state znode.
 func (c *twinCluster) state(tp model.TopicPartition) *model.LeaderAndIsr {
-	znode := c.znode(model.TopicPartitionStatePath(tp))
-	if znode.Missing {
+	node := c.znode(model.TopicPartitionStatePath(tp))
+	if node.Missing {
 		return nil
 	}
-	state, _, _ := model.DecodePartitionState(znode.Path, znode.Data)
-	state.PartitionEpoch = znode.Stat.Version
+	state, _, _ := model.DecodePartitionState(node.Path, node.Data)
+	state.PartitionEpoch = node.Stat.Version
 	return &state.LeaderAndIsr
 }
 

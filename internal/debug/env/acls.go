@@ -97,13 +97,13 @@ func (a *aclFollower) readRules() ([]security.Rule, error) {
 				return nil, err
 			}
 
-			for i, znode := range znodes {
-				if znode.Missing {
+			for i, node := range znodes {
+				if node.Missing {
 					continue // it was just deleted, which causes another notification
 				}
-				rules, err := security.DecodeRules(znode.Data, resourceType, isPrefixed, names[i])
+				rules, err := security.DecodeRules(node.Data, resourceType, isPrefixed, names[i])
 				if err != nil {
-					decodeErrors = append(decodeErrors, fmt.Errorf("%s: %w", znode.Path, err))
+					decodeErrors = append(decodeErrors, fmt.Errorf("%s: %w", node.Path, err))
 				}
 				all = append(all, rules...)
 			}

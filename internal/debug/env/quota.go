@@ -57,8 +57,8 @@ func (o *Live) quota(user, clientID string) (countedAs string, rate float64) {
 	znodes, _ := model.ReadZnodes(o.Conn.Do, "get_quotas", paths...)
 
 	// The first level that has a valid rate wins.
-	for i, znode := range znodes {
-		config, err := model.DecodeConfig(znode.Path, znode.Data)
+	for i, node := range znodes {
+		config, err := model.DecodeConfig(node.Path, node.Data)
 		if err != nil {
 			continue
 		}

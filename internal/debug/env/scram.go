@@ -23,17 +23,17 @@ func (s scramUsers) readConfig(user string) (map[string]string, int32, error) {
 	if err != nil {
 		return nil, 0, err
 	}
-	znode := znodes[0]
-	if znode.Missing {
+	node := znodes[0]
+	if node.Missing {
 		return nil, 0, nil
 	}
 
-	config, err := model.DecodeConfig(path, znode.Data)
+	config, err := model.DecodeConfig(path, node.Data)
 	if err != nil {
 		// Don't wrap err, which could quote a credential.
 		return nil, 0, fmt.Errorf("%s cannot be read", path)
 	}
-	return config, znode.Stat.Version, nil
+	return config, node.Stat.Version, nil
 }
 
 // credential looks up user's SCRAM credential, to authenticate a client. It returns false if the

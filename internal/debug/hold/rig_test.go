@@ -203,10 +203,10 @@ func (r *rig) resumeWithoutRunning() {
 }
 
 // mustRequestDrop asks, as the operator, for the pending step to be dropped.
-func (r *rig) mustRequestDrop(command model.DropStep) {
+func (r *rig) mustRequestDrop(cmd model.DropStep) {
 	r.t.Helper()
-	if err := r.hold.RequestDrop(command); err != nil {
-		r.t.Fatalf("RequestDrop(%+v): %v", command, err)
+	if err := r.hold.RequestDrop(cmd); err != nil {
+		r.t.Fatalf("RequestDrop(%+v): %v", cmd, err)
 	}
 }
 

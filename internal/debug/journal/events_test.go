@@ -32,9 +32,9 @@ func TestRecordedEventsAreFoldedLikeLiveOnes(t *testing.T) {
 // countEpisodes returns the number of episodes in a history where event occurs three times, and writes the
 // state of another partition each time. If duringDrain is set, they happen while a broker is being drained.
 func countEpisodes(event model.Event, duringDrain bool) int {
-	history := model.NewHistory(1 << 20)
+	h := model.NewHistory(1 << 20)
 	if duringDrain {
-		history.Append(model.Record{Input: &model.Remarked{Text: "drain broker 1", Leaders: model.Begins}})
+		h.Append(model.Record{Input: &model.Remarked{Text: "drain broker 1", Leaders: model.Begins}})
 	}
 
 	queued := model.QueuedEvent{Event: event}
@@ -42,12 +42,12 @@ func countEpisodes(event model.Event, duringDrain bool) int {
 		write := model.Op{Kind: model.OpSet, Path: model.TopicPartitionStatePath(model.TP("t", partition))}
 		steps := []model.Step{&model.Begin{Event: queued}, &model.Call{Ops: []model.Op{write}}, &model.End{Event: queued}}
 		for _, step := range steps {
-			history.Append(model.Record{At: 5_000, Inferred: true, Step: step})
+			h.Append(model.Record{At: 5_000, Inferred: true, Step: step})
 		}
 	}
 
 	if duringDrain {
-		history.Append(model.Record{At: 6_000, Input: &model.Remarked{Text: "broker 1 drained", Leaders: model.Ends}})
+		h.Append(model.Record{At: 6_000, Input: &model.Remarked{Text: "broker 1 drained", Leaders: model.Ends}})
 	}
-	return history.Snapshot().Episodes.Len()
+	return h.Snapshot().Episodes.Len()
 }

@@ -119,9 +119,9 @@ func (w *pastWriter) writeNotices(past *Loaded) {
 }
 
 func (w *pastWriter) writeRecords(past *Loaded) {
-	history := past.Frame.History
-	for n := history.First; n < past.Last; n++ {
-		record := history.Record(n)
+	records := past.Frame.History
+	for n := records.First; n < past.Last; n++ {
+		record := records.Record(n)
 
 		var tree *znodes.Tree
 		if record.Before != nil {

@@ -40,17 +40,17 @@ func TestReplicaReorderIsOneEpisode(t *testing.T) {
 func sourceOfWrites(initial, writes []model.Znode) *Source {
 	play := func(p *Player) error {
 		tree := znodes.New()
-		for _, znode := range initial {
-			tree.Apply(&znode)
+		for _, node := range initial {
+			tree.Apply(&node)
 		}
 		const startMillis, inferSteps = 1, true
 		playback := p.Begin(tree, startMillis, inferSteps)
 		defer playback.Close()
 
-		for i, znode := range writes {
+		for i, node := range writes {
 			zxid := int64(i + 1)
-			record := model.Record{At: 2000 * zxid, Input: &model.Written{Paths: []string{znode.Path}}}
-			playback.Write(record, zxid, []model.Znode{znode})
+			record := model.Record{At: 2000 * zxid, Input: &model.Written{Paths: []string{node.Path}}}
+			playback.Write(record, zxid, []model.Znode{node})
 		}
 		return nil
 	}

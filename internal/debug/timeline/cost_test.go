@@ -60,9 +60,9 @@ func TestFrameAtCostDoesNotGrowWithEvent(t *testing.T) {
 		eventStart := c.history.Snapshot().End()
 		c.killBroker3()
 
-		history := c.history.Snapshot()
-		for _, record := range sampleRecords(eventStart, history.End()) {
-			allocations, _ := cost.Allocations(func() { FrameAt(&model.Frame{}, history, record) })
+		records := c.history.Snapshot()
+		for _, record := range sampleRecords(eventStart, records.End()) {
+			allocations, _ := cost.Allocations(func() { FrameAt(&model.Frame{}, records, record) })
 			most = max(most, allocations)
 		}
 		return most
@@ -111,11 +111,11 @@ func BenchmarkLookingBack(b *testing.B) {
 
 // reportSlowestMoment times FrameAt for a sample of the records, beginning at from.
 func reportSlowestMoment(b *testing.B, c *recordedCluster, from int) {
-	history := c.history.Snapshot()
-	if history.First > from {
-		b.Fatalf("the history has discarded %d of the records to measure", history.First-from)
+	h := c.history.Snapshot()
+	if h.First > from {
+		b.Fatalf("the history has discarded %d of the records to measure", h.First-from)
 	}
-	records := sampleRecords(from, history.End())
+	records := sampleRecords(from, h.End())
 
 	var slowest time.Duration
 	for b.Loop() {
@@ -123,17 +123,17 @@ func reportSlowestMoment(b *testing.B, c *recordedCluster, from int) {
 			bestOfThree := time.Hour
 			for range 3 {
 				start := time.Now()
-				frame := FrameAt(&model.Frame{}, history, record)
+				f := FrameAt(&model.Frame{}, h, record)
 				bestOfThree = min(bestOfThree, time.Since(start))
-				if frame.Past.Differs != "" {
-					b.Fatalf("the state rebuilt at %v differs from the recorded one: %s", frame.PendingStep, frame.Past.Differs)
+				if f.Past.Differs != "" {
+					b.Fatalf("the state rebuilt at %v differs from the recorded one: %s", f.PendingStep, f.Past.Differs)
 				}
 			}
 			slowest = max(slowest, bestOfThree)
 		}
 	}
 	b.ReportMetric(slowest.Seconds()*1000, "ms/slowest-moment")
-	b.ReportMetric(float64(history.End()-from), "records")
+	b.ReportMetric(float64(h.End()-from), "records")
 }
 
 // A recordedCluster is an in-memory cluster whose controller's steps are recorded in a history.

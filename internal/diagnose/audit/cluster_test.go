@@ -241,10 +241,10 @@ const writtenAt = 1_700_000_000_000
 // and the controller made no progress. In contrast, c.Snapshot has no clock, like a saved file.
 func (c *cluster) snapshotAfter(age time.Duration) *state.Snapshot {
 	snap := c.Fork()
-	for znode := range c.All {
-		znode.Stat.Ctime = writtenAt
-		znode.Stat.Mtime = writtenAt
-		snap.Apply(znode)
+	for node := range c.All {
+		node.Stat.Ctime = writtenAt
+		node.Stat.Mtime = writtenAt
+		snap.Apply(node)
 	}
 	snap.Timing = state.Timing{Timeouts: state.DefaultTimeouts, Now: writtenAt + age.Milliseconds(), Watched: true}
 	return snap

@@ -51,8 +51,8 @@ func TestEachDamageCausesItsFinding(t *testing.T) {
 func TestEveryKindIsRaised(t *testing.T) {
 	raised := map[rules.Kind]bool{}
 	for _, snap := range brokenClusters(t) {
-		for _, finding := range runRules(t, snap).Findings {
-			raised[finding.Kind] = true
+		for _, f := range runRules(t, snap).Findings {
+			raised[f.Kind] = true
 		}
 	}
 
@@ -67,8 +67,8 @@ func TestWhyReportsEveryAuditFinding(t *testing.T) {
 	for name, snap := range brokenClusters(t) {
 		t.Run(name, func(t *testing.T) {
 			result := runRules(t, snap)
-			for _, finding := range result.Findings {
-				checkWhyReports(t, result.checker, &finding)
+			for _, f := range result.Findings {
+				checkWhyReports(t, result.checker, &f)
 			}
 		})
 	}
@@ -76,29 +76,29 @@ func TestWhyReportsEveryAuditFinding(t *testing.T) {
 
 // checkWhyReports checks that the explanation of a finding's subject lists the finding unchanged.
 // Unless the finding is only a note or the explanation is undecided, it must also give it as a cause.
-func checkWhyReports(t *testing.T, checker *rules.Checker, finding *model.Finding) {
-	subject := finding.About()
-	if finding.Kind == rules.ControllerCannotStart { // whichever znode is to blame
+func checkWhyReports(t *testing.T, checker *rules.Checker, f *model.Finding) {
+	subject := f.About()
+	if f.Kind == rules.ControllerCannotStart { // whichever znode is to blame
 		subject = model.Subject{Kind: model.ControllerSubject}
 	}
 	explanation, err := checker.Explain(subject)
 	if err != nil {
-		t.Errorf("explaining %q: %v", finding.Text, err)
+		t.Errorf("explaining %q: %v", f.Text, err)
 		return
 	}
 
-	findingJSON, _ := json.Marshal(finding)
+	findingJSON, _ := json.Marshal(f)
 	problemsJSON, _ := json.Marshal(explanation.Problems)
 	wantContains(t, string(problemsJSON), string(findingJSON))
 
-	if explanation.Undecided || finding.Severity == model.SeverityInfo {
+	if explanation.Undecided || f.Severity == model.SeverityInfo {
 		return
 	}
 	isItsCause := func(cause model.Cause) bool {
-		return cause.Kind == string(finding.Kind) || rules.Explains(&cause, finding)
+		return cause.Kind == string(f.Kind) || rules.Explains(&cause, f)
 	}
 	if !slices.ContainsFunc(explanation.Causes, isItsCause) {
-		t.Errorf("the answer %q has no cause for the finding %q", explanation.Answer, finding.Text)
+		t.Errorf("the answer %q has no cause for the finding %q", explanation.Answer, f.Text)
 	}
 }
 
@@ -107,21 +107,21 @@ func checkWhyReports(t *testing.T, checker *rules.Checker, finding *model.Findin
 func TestWhyFindsProblemForEveryAuditError(t *testing.T) {
 	for name, snap := range brokenClusters(t) {
 		result := runRules(t, snap)
-		for _, finding := range result.Findings {
-			if finding.Severity != model.SeverityError {
+		for _, f := range result.Findings {
+			if f.Severity != model.SeverityError {
 				continue
 			}
 
-			affected := []model.Subject{finding.About()}
-			if finding.About().Kind == model.PartitionSubject {
-				affected = append(affected, model.Subject{Kind: model.TopicSubject, Topic: finding.About().Topic})
+			affected := []model.Subject{f.About()}
+			if f.About().Kind == model.PartitionSubject {
+				affected = append(affected, model.Subject{Kind: model.TopicSubject, Topic: f.About().Topic})
 			}
 			for _, subject := range affected {
 				explanation, err := result.checker.Explain(subject)
 				if err != nil {
 					t.Errorf("%s: why %s %s: %v", name, subject.Kind, subject.Name(), err)
 				} else if !explanation.Found || explanation.Undecided {
-					t.Errorf("%s: got the answer %q, want a problem because %s", name, explanation.Answer, finding.Text)
+					t.Errorf("%s: got the answer %q, want a problem because %s", name, explanation.Answer, f.Text)
 				}
 			}
 		}
@@ -142,15 +142,15 @@ func TestFindingIsDatedOnlyIfAllItsCausesAre(t *testing.T) {
 			Stat: model.Stat{Mtime: configWrittenAt},
 		})
 
-		finding := mustFind(t, runRules(t, c.Snapshot).Findings, rules.UnderMinISR)
-		wantEqual(t, "Since", finding.Since, configWrittenAt)
+		f := mustFind(t, runRules(t, c.Snapshot).Findings, rules.UnderMinISR)
+		wantEqual(t, "Since", f.Since, configWrittenAt)
 	})
 
 	t.Run("min.insync.replicas in a static config", func(t *testing.T) {
 		c := healthyCluster()
 		c.setState("t-0", leader(1), isr(1))
 
-		finding := mustFind(t, runRules(t, c.With(override(config.MinISR, "2"))).Findings, rules.UnderMinISR)
-		wantEqual(t, "Since", finding.Since, 0)
+		f := mustFind(t, runRules(t, c.With(override(config.MinISR, "2"))).Findings, rules.UnderMinISR)
+		wantEqual(t, "Since", f.Since, 0)
 	})
 }

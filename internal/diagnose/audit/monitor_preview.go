@@ -47,8 +47,8 @@ func (m *Monitor) whyPreviewIsUnreliable(f *model.Frame, broker int32) string {
 	}
 
 	for i := range m.frameFindings {
-		if finding := &m.frameFindings[i]; finding.Severity == model.SeverityError {
-			return finding.Text
+		if found := &m.frameFindings[i]; found.Severity == model.SeverityError {
+			return found.Text
 		}
 	}
 	return ""

@@ -14,17 +14,17 @@ import (
 // t_2 and so on. They have their own topic IDs, and t's states, configs and deletion request.
 func multiplyTopics(snap *state.Snapshot, factor int) *state.Snapshot {
 	larger := snap.Fork()
-	for znode := range snap.All {
-		topic := model.ParsePath(znode.Path).Topic
+	for node := range snap.All {
+		topic := model.ParsePath(node.Path).Topic
 		if topic == "" {
 			continue
 		}
 
 		for i := 1; i < factor; i++ {
-			duplicate := znode
-			duplicate.Path = pathForTopic(znode.Path, fmt.Sprint(topic, "_", i))
+			duplicate := node
+			duplicate.Path = pathForTopic(node.Path, fmt.Sprint(topic, "_", i))
 
-			if assignment, ok := assignmentIn(znode); ok && !assignment.ID.IsZero() {
+			if assignment, ok := assignmentIn(node); ok && !assignment.ID.IsZero() {
 				assignment.ID = topicIDOfCopy(assignment.ID, i)
 				duplicate.Data = model.EncodeTopic(assignment)
 			}
@@ -52,13 +52,13 @@ func topicIDOfCopy(id model.Uuid, copyNumber int) model.Uuid {
 // The new partitions repeat the replicas and states of the original ones.
 func multiplyPartitions(snap *state.Snapshot, factor int) *state.Snapshot {
 	larger := snap.Fork()
-	for znode := range snap.All {
-		assignment, ok := assignmentIn(znode)
+	for node := range snap.All {
+		assignment, ok := assignmentIn(node)
 		if !ok || len(assignment.Partitions) == 0 {
 			continue
 		}
 
-		topic := model.ChildName(znode.Path)
+		topic := model.ChildName(node.Path)
 		originals := assignment.Partitions
 		firstUnusedNumber := originals[len(originals)-1].Partition + 1 // the numbers may have gaps
 		for i := 1; i < factor; i++ {
@@ -72,14 +72,14 @@ func multiplyPartitions(snap *state.Snapshot, factor int) *state.Snapshot {
 				larger.Apply(stateZnode)
 			}
 		}
-		znode.Data = model.EncodeTopic(assignment)
-		larger.Apply(znode)
+		node.Data = model.EncodeTopic(assignment)
+		larger.Apply(node)
 	}
 	return larger
 }
 
 // assignmentIn decodes a topic's znode. ok is false if it is malformed or another kind of znode.
-func assignmentIn(znode model.Znode) (assignment model.TopicAssignment, ok bool) {
-	assignment, ok, err := model.DecodeTopic(znode.Path, znode.Data)
-	return assignment, ok && err == nil && model.ParsePath(znode.Path).Kind == model.TopicZnode
+func assignmentIn(node model.Znode) (assignment model.TopicAssignment, ok bool) {
+	assignment, ok, err := model.DecodeTopic(node.Path, node.Data)
+	return assignment, ok && err == nil && model.ParsePath(node.Path).Kind == model.TopicZnode
 }

@@ -45,9 +45,9 @@ func isSmallDirectRead(snap *state.Snapshot) bool {
 
 func readablePaths(snap *state.Snapshot) []string {
 	var paths []string
-	for znode := range snap.All {
-		if znode.Path != "/" && znode.Err == "" {
-			paths = append(paths, znode.Path)
+	for node := range snap.All {
+		if node.Path != "/" && node.Err == "" {
+			paths = append(paths, node.Path)
 		}
 	}
 	return paths
@@ -68,8 +68,8 @@ func diagnose(t *testing.T, snap *state.Snapshot, subjects []model.Subject) diag
 		findings:     map[string]model.Finding{},
 		explanations: map[model.Subject]*model.Explanation{},
 	}
-	for _, finding := range result.Findings {
-		d.findings[string(finding.Kind)+" of "+finding.About().Name()] = finding
+	for _, f := range result.Findings {
+		d.findings[string(f.Kind)+" of "+f.About().Name()] = f
 	}
 	for _, subject := range subjects {
 		if explanation, err := result.checker.Explain(subject); err == nil {
@@ -95,10 +95,10 @@ func checkVerdictWithout(t *testing.T, hidden hiddenZnode, full, partial diagnos
 
 // No finding may appear only because the znode is hidden.
 func checkFindingsWithout(t *testing.T, hidden hiddenZnode, full, partial diagnosis) {
-	for key, finding := range partial.findings {
+	for key, f := range partial.findings {
 		_, isReal := full.findings[key]
-		if !isReal && !hidden.mayReveal(finding.Kind) {
-			t.Errorf("%v: new finding %s: %s", hidden, key, finding.Text)
+		if !isReal && !hidden.mayReveal(f.Kind) {
+			t.Errorf("%v: new finding %s: %s", hidden, key, f.Text)
 		}
 	}
 }

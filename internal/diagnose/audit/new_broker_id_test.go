@@ -131,10 +131,10 @@ func TestNewIDIsSuspectedUnlessTheStatesDateTheDeathLater(t *testing.T) {
 
 // setZnodeTimes dates a znode relative to the others in a snapshot from cluster.snapshotAfter.
 func setZnodeTimes(snap *state.Snapshot, path string, created, modified time.Duration) {
-	znode := snap.Znodes.Znode(path)
-	znode.Stat.Ctime = writtenAt + created.Milliseconds()
-	znode.Stat.Mtime = writtenAt + modified.Milliseconds()
-	snap.Apply(znode)
+	node := snap.Znodes.Znode(path)
+	node.Stat.Ctime = writtenAt + created.Milliseconds()
+	node.Stat.Mtime = writtenAt + modified.Milliseconds()
+	snap.Apply(node)
 }
 
 func TestDashboardSuspectsOnlyBrokerThatRegisteredAfterDeath(t *testing.T) {

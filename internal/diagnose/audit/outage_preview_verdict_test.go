@@ -75,23 +75,23 @@ func TestStopPreviewIsNotSafeInUnsettledCluster(t *testing.T) {
 		{name: "settled", change: func(*cluster, *model.Frame) {}, wantSafe: true},
 		{
 			name:        "disconnected from ZooKeeper",
-			change:      func(_ *cluster, frame *model.Frame) { frame.Connection.Connected = false },
+			change:      func(_ *cluster, f *model.Frame) { f.Connection.Connected = false },
 			wantUnknown: []string{"not connected"},
 		},
 		{
 			name: "controller is paused",
-			change: func(_ *cluster, frame *model.Frame) {
-				frame.Run = model.Paused
-				frame.QueueLen = 1
+			change: func(_ *cluster, f *model.Frame) {
+				f.Run = model.Paused
+				f.QueueLen = 1
 			},
 			wantUnknown: []string{"unfinished work"},
 		},
 		{
 			name: "another broker is shutting down",
-			change: func(_ *cluster, frame *model.Frame) {
+			change: func(_ *cluster, f *model.Frame) {
 				memory := model.NewCluster()
 				memory.SetShuttingDown(3, true)
-				frame.View = memory.Freeze()
+				f.View = memory.Freeze()
 			},
 			wantUnknown: []string{"broker 3 is stopping too"},
 		},
@@ -104,13 +104,13 @@ func TestStopPreviewIsNotSafeInUnsettledCluster(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			c := clusterWith(withStaticMinISR(1))
-			frame := labFrame()
-			frame.Connection.Connected = true
-			tt.change(c, frame)
+			f := labFrame()
+			f.Connection.Connected = true
+			tt.change(c, f)
 			var m Monitor
-			m.Check(c.Snapshot, frame)
+			m.Check(c.Snapshot, f)
 
-			verdict := m.PreviewStop(stopRequest(crash, stoppedBroker), frame).Stop
+			verdict := m.PreviewStop(stopRequest(crash, stoppedBroker), f).Stop
 
 			wantEqual(t, "called safe", isCalledSafe(verdict), tt.wantSafe)
 			wantContains(t, strings.Join(verdict.Unknown, "; "), tt.wantUnknown...)

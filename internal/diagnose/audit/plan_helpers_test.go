@@ -20,8 +20,8 @@ func firstPlan(t *testing.T, kind rules.Kind, change func(*cluster)) rules.Plan 
 func proposalsFor(t *testing.T, kind rules.Kind, change func(*cluster)) []rules.Proposal {
 	t.Helper()
 	result := runRules(t, clusterWith(change).Snapshot)
-	finding := mustFind(t, result.Findings, kind)
-	return result.checker.Proposals([]*model.Finding{finding})
+	f := mustFind(t, result.Findings, kind)
+	return result.checker.Proposals([]*model.Finding{f})
 }
 
 func planToMoveController(t *testing.T) rules.Plan {

@@ -124,10 +124,10 @@ func TestObjectionToStopHasAShortSummary(t *testing.T) {
 		"it hangs":                     {Kind: rules.ControllerNotDraining, Text: "it hangs now", Headline: "it hangs"},
 		"/controller_epoch is missing": {Kind: rules.ControllerEpochMissing, Text: "a long sentence"},
 	}
-	for wantReason, finding := range tests {
-		got := objectionBecause("it fails", &finding)
+	for wantReason, f := range tests {
+		got := objectionBecause("it fails", &f)
 
 		wantEqual(t, "summary", got.summary, "it fails, because "+wantReason)
-		wantEqual(t, "text", got.text, "it fails, because "+finding.Text)
+		wantEqual(t, "text", got.text, "it fails, because "+f.Text)
 	}
 }

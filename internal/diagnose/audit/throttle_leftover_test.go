@@ -42,8 +42,8 @@ func TestThrottledReassignmentIsOneNote(t *testing.T) {
 func TestThrottleUnrelatedToReassignmentIsLeftover(t *testing.T) {
 	wantLeftover := func(t *testing.T, snap *state.Snapshot) {
 		t.Helper()
-		finding := mustFind(t, runRules(t, snap).Findings, rules.LeftoverThrottle)
-		wantEqual(t, "severity", finding.Severity, model.SeverityWarning)
+		f := mustFind(t, runRules(t, snap).Findings, rules.LeftoverThrottle)
+		wantEqual(t, "severity", f.Severity, model.SeverityWarning)
 	}
 
 	t.Run("reassignment is done", func(t *testing.T) {

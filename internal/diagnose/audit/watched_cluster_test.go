@@ -132,8 +132,8 @@ func (w *watchedCluster) wait(d time.Duration) {
 }
 
 func (w *watchedCluster) refreshDashboard() {
-	frame := &model.Frame{Now: w.now.UnixMilli(), Mode: model.ObserveMode, Connection: model.Connection{Connected: true}}
-	if w.monitor.Check(w.snapshot(), frame) != nil {
+	f := &model.Frame{Now: w.now.UnixMilli(), Mode: model.ObserveMode, Connection: model.Connection{Connected: true}}
+	if w.monitor.Check(w.snapshot(), f) != nil {
 		w.dashboard = w.monitor.Try()
 	}
 	w.afterRefresh()

@@ -43,10 +43,10 @@ func collectUnsimulatedAdvice(t *testing.T, snap *state.Snapshot, result *Result
 
 // collectSimulatedAdvice asks kstate why about only one random finding, because simulations are expensive.
 func collectSimulatedAdvice(snap *state.Snapshot, result *Result, random *rand.Rand) []model.Remedy {
-	finding := randomElement(random, result.Findings)
+	f := randomElement(random, result.Findings)
 
 	fromAudit := adviceFor(result.Findings)
-	fromWhy := adviceOfWhy(result.Audit, finding.About())
+	fromWhy := adviceOfWhy(result.Audit, f.About())
 	fromDashboard := adviceOfDashboard(snap)
 	return filter(slices.Concat(fromAudit, fromWhy, fromDashboard), wasSimulated)
 }
@@ -55,8 +55,8 @@ func wasSimulated(advice model.Remedy) bool { return advice.Simulated }
 
 func adviceFor(findings []model.Finding) []model.Remedy {
 	var all []model.Remedy
-	for _, finding := range findings {
-		all = append(all, finding.Remedies...)
+	for _, f := range findings {
+		all = append(all, f.Remedies...)
 	}
 	return all
 }

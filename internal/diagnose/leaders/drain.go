@@ -59,15 +59,15 @@ func Drained(v *model.View, c model.MoveLeaders) []int32 {
 // checkDrainedBrokers rejects the plan if the command's brokers or rack are invalid, and warns if
 // the rack may have more brokers than it appears to.
 func (p *planner) checkDrainedBrokers(drained []int32) {
-	command := &p.plan.Command
-	for _, id := range command.Brokers {
+	cmd := &p.plan.Command
+	for _, id := range cmd.Brokers {
 		if !p.View.IsLiveOrShuttingDown(id) && p.View.Hosts(id) == 0 {
 			p.refuse("there is no broker %d", id)
 		}
 	}
 
-	if command.Rack != "" {
-		if _, err := InRack(p.View, command.Rack); err != nil {
+	if cmd.Rack != "" {
+		if _, err := InRack(p.View, cmd.Rack); err != nil {
 			p.refuse("%v", err)
 		}
 		if warning := RackUnknown(p.View, drained); warning != "" {
@@ -82,17 +82,17 @@ func (p *planner) checkDrainedBrokers(drained []int32) {
 
 // describeDrain sets the plan's descriptions, such as "drain broker 1" and "broker 1 drained".
 func (p *planner) describeDrain(drained []int32) {
-	command := &p.plan.Command
+	cmd := &p.plan.Command
 	target := state.NameBrokers(drained)
-	if len(command.Brokers) == 0 && command.Rack != "" {
-		target = "rack " + command.Rack
+	if len(cmd.Brokers) == 0 && cmd.Rack != "" {
+		target = "rack " + cmd.Rack
 	}
 
 	p.plan.What = drainVerb + target
-	if command.Scope.Subject.Kind == model.NoSubject {
+	if cmd.Scope.Subject.Kind == model.NoSubject {
 		p.plan.Done = target + " drained"
 	} else {
-		p.plan.What += ofScope + describeScope(command)
+		p.plan.What += ofScope + describeScope(cmd)
 	}
 }
 

@@ -11,10 +11,10 @@ import (
 // makeLeader builds a plan that makes the requested broker the leader of the partitions in scope.
 // It rejects the plan if the broker hosts none of them, or if every necessary change is impossible.
 func (p *planner) makeLeader() {
-	command := &p.plan.Command
-	id := command.Leader
+	cmd := &p.plan.Command
+	id := cmd.Leader
 	p.selectScope()
-	p.plan.What = fmt.Sprintf("make broker %d the leader of %s", id, describeScope(command))
+	p.plan.What = fmt.Sprintf("make broker %d the leader of %s", id, describeScope(cmd))
 	p.plan.Outcome = fmt.Sprintf("broker %d is already the leader and the first replica", id)
 
 	hostsAny := false
@@ -27,7 +27,7 @@ func (p *planner) makeLeader() {
 
 		// A missing replica counts as a failure only if the operator named the partition.
 		why := fmt.Sprintf("broker %d has no replica", id)
-		if len(command.Partitions) > 0 {
+		if len(cmd.Partitions) > 0 {
 			p.skipUnmet(tp, why)
 		} else {
 			p.skip(tp, why)

@@ -34,13 +34,13 @@ func OfEngine(v *model.View) Cluster {
 }
 
 // Plan computes the reorders and elections that carry out command. A restore command must have its Order set.
-func Plan(c Cluster, command model.MoveLeaders) *model.LeaderPlan {
-	plan := &model.LeaderPlan{Command: command}
+func Plan(c Cluster, cmd model.MoveLeaders) *model.LeaderPlan {
+	plan := &model.LeaderPlan{Command: cmd}
 	p := &planner{Cluster: c, plan: plan, skipIndexes: map[skipReason]int{}}
 	p.recordUnfitBrokers()
 
 	// Each goal adds its changes, and sets the Outcome that applies if there are none.
-	switch command.Goal {
+	switch cmd.Goal {
 	case model.BalanceLeaders:
 		p.balance()
 	case model.DrainLeaders:
@@ -85,12 +85,12 @@ func (p *planner) recordUnfitBrokers() {
 		return
 	}
 
-	command := &p.plan.Command
-	command.UnfitReplicas = p.Asked.UnfitReplicas()
-	command.Unfit = map[int32]string{}
+	cmd := &p.plan.Command
+	cmd.UnfitReplicas = p.Asked.UnfitReplicas()
+	cmd.Unfit = map[int32]string{}
 	for _, id := range p.View.LiveOrShuttingDown() {
 		if why := p.Asked.MayLead(id).Objection(); why != "" {
-			command.Unfit[id] = why
+			cmd.Unfit[id] = why
 		}
 	}
 }

@@ -15,12 +15,12 @@ import (
 // selectScope sets p.scope to the partitions that the command selects. It rejects the plan if any
 // of them doesn't exist. The scope of a rejected plan stays empty.
 func (p *planner) selectScope() {
-	command := &p.plan.Command
-	if topic := command.Scope.Subject.Topic; topic != "" && !p.View.KnowsTopic(topic) {
+	cmd := &p.plan.Command
+	if topic := cmd.Scope.Subject.Topic; topic != "" && !p.View.KnowsTopic(topic) {
 		p.refuse("there is no topic %s", topic)
 	}
 
-	selected := selectedPartitions(p.View, command)
+	selected := selectedPartitions(p.View, cmd)
 	for _, tp := range selected {
 		if part := p.View.Partition(tp); part == nil || part.Assignment == nil {
 			p.refuse("there is no partition %s", tp)
@@ -32,23 +32,23 @@ func (p *planner) selectScope() {
 }
 
 // selectedPartitions returns the partitions that command lists by number, or else all those in its scope.
-func selectedPartitions(v *model.View, command *model.MoveLeaders) []model.TopicPartition {
-	subject := command.Scope.Subject
-	if len(command.Partitions) == 0 {
+func selectedPartitions(v *model.View, cmd *model.MoveLeaders) []model.TopicPartition {
+	subject := cmd.Scope.Subject
+	if len(cmd.Partitions) == 0 {
 		return engine.PartitionsOf(v, subject)
 	}
 
 	var selected []model.TopicPartition
-	for _, n := range slices.Compact(slices.Sorted(slices.Values(command.Partitions))) {
+	for _, n := range slices.Compact(slices.Sorted(slices.Values(cmd.Partitions))) {
 		selected = append(selected, model.TP(subject.Topic, n))
 	}
 	return selected
 }
 
 // describeScope returns a phrase for the partitions that command selects, such as "topic orders".
-func describeScope(command *model.MoveLeaders) string {
-	subject := command.Scope.Subject
-	switch numbers := command.Partitions; {
+func describeScope(cmd *model.MoveLeaders) string {
+	subject := cmd.Scope.Subject
+	switch numbers := cmd.Partitions; {
 	case subject.Kind == model.BrokerSubject:
 		return fmt.Sprintf("all partitions on broker %d", subject.Broker)
 	case subject.Topic == "":

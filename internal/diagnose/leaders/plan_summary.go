@@ -48,9 +48,9 @@ func summarizeChanges(changes []model.LeaderChange) string {
 		}
 	}
 
-	text := fmt.Sprintf("%s, %s", model.Plural(elected, "new leader"), model.Plural(reordered, "reordered partition"))
+	summary := fmt.Sprintf("%s, %s", model.Plural(elected, "new leader"), model.Plural(reordered, "reordered partition"))
 	if unclean > 0 {
-		return fmt.Sprintf("%s. Records will be LOST in %s.", text, model.Plural(unclean, "partition"))
+		return fmt.Sprintf("%s. Records will be LOST in %s.", summary, model.Plural(unclean, "partition"))
 	}
-	return text + ". No data will be copied."
+	return summary + ". No data will be copied."
 }

@@ -12,7 +12,7 @@ func showACL(words, path string) Plan {
 	return planOf(action{
 		verb:        model.ActionLook,
 		words:       words,
-		command:     command{zookeeperShell, []string{"getAcl", path}},
+		command:     invocation{zookeeperShell, []string{"getAcl", path}},
 		preparatory: true,
 	})
 }
@@ -29,7 +29,7 @@ func (pl *planner) setACL(words, path, locked string, options ...string) Plan {
 
 	save := showACL("save the current ACL", locked)
 	args := slices.Concat([]string{"setAcl"}, options, []string{path, blankACL})
-	set := planOf(action{verb: model.ActionOther, words: words, command: command{zookeeperShell, args}})
+	set := planOf(action{verb: model.ActionOther, words: words, command: invocation{zookeeperShell, args}})
 	verify := showACL("check the new ACL, because a rejected setAcl may still exit with 0", locked)
 
 	return then(save, set, verify).

@@ -61,16 +61,16 @@ const (
 	transactions                      // kafka-transactions.sh
 )
 
-// A command is a command line without the connection options, which come from a Target.
-type command struct {
+// An invocation is a command line without the connection options, which come from a Target.
+type invocation struct {
 	program program
 	args    []string
 }
 
 // kstate returns a command that runs kstate with the given arguments. The first parameter is split
 // at spaces. The elements of args are appended unchanged, so they may contain any text.
-func kstate(words string, args ...[]string) command {
-	return command{kstateProgram, append(strings.Fields(words), slices.Concat(args...)...)}
+func kstate(words string, args ...[]string) invocation {
+	return invocation{kstateProgram, append(strings.Fields(words), slices.Concat(args...)...)}
 }
 
 // option returns a flag and its value as command-line arguments, or nil if value is empty.
@@ -93,7 +93,7 @@ func partitionOptions(list ...model.TopicPartition) []string {
 
 // words returns the program name and arguments, including the connection options for Kafka's tools.
 // It omits kstate's own connection flags, which model.Action.CommandLine adds.
-func (c command) words(to Target) []string {
+func (c invocation) words(to Target) []string {
 	zookeeper := cmp.Or(to.ZooKeeper, placeholder)
 	commandConfig := option("--command-config", to.CommandConfig)
 
@@ -122,7 +122,7 @@ func (c command) words(to Target) []string {
 }
 
 // line returns the command's words, each with the quoting that it needs in a shell.
-func (c command) line(to Target) shell.Args {
+func (c invocation) line(to Target) shell.Args {
 	// The arguments of kstate replay are glob patterns from readLogs, which the shell must expand.
 	hasPatterns := c.program == kstateProgram && c.args[0] == "replay"
 
@@ -152,7 +152,7 @@ func withBlanksInGaps(word string) shell.Arg {
 
 // argv returns the complete command as a program would run it, without a shell. It also reports
 // whether the command is ready to run, with no values left for the operator to fill in.
-func (c command) argv(to Target) (argv []string, complete bool) {
+func (c invocation) argv(to Target) (argv []string, complete bool) {
 	flags := to.Flags
 	if flags == nil {
 		flags = shell.Literals("--zookeeper", placeholder)
@@ -165,6 +165,6 @@ func (c command) argv(to Target) (argv []string, complete bool) {
 
 // hasBlank reports whether the command's own arguments contain a placeholder for the operator to
 // fill in. It ignores the connection options, which come from a Target.
-func (c command) hasBlank() bool {
+func (c invocation) hasBlank() bool {
 	return slices.ContainsFunc(c.args, func(arg string) bool { return isBlank(arg) || strings.Contains(arg, gap) })
 }

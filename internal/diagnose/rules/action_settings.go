@@ -115,11 +115,11 @@ func (pl *planner) alterConfig(a action, path string, changeArgs ...string) Plan
 
 	a.verb = model.ActionRun
 	if pl.configToolUsesZooKeeper(path) {
-		a.command = command{configsByZooKeeper, args}
+		a.command = invocation{configsByZooKeeper, args}
 		return planOf(a)
 	}
 
-	a.command = command{configsByBroker, append(pl.bootstrapOption(), args...)}
+	a.command = invocation{configsByBroker, append(pl.bootstrapOption(), args...)}
 	if pl.releases().Has(model.IBP_2_5_IV0) {
 		return planOf(a)
 	}

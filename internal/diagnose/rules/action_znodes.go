@@ -46,7 +46,7 @@ func (pl *planner) upsertChange(path string, data []byte) model.Change {
 // with -v. If the release is unknown, the command uses the old syntax, which newer shells accept
 // without checking the version. The new syntax would be riskier, because an old shell rejects it
 // but still exits with status 0.
-func (pl *planner) versionedCommand(verb, path string, data ...string) command {
+func (pl *planner) versionedCommand(verb, path string, data ...string) invocation {
 	args := append([]string{verb, path}, data...)
 	switch version := pl.lookup(path).Version; {
 	case version == nil:
@@ -56,7 +56,7 @@ func (pl *planner) versionedCommand(verb, path string, data ...string) command {
 	default:
 		args = slices.Insert(args, 1, "-v", fmt.Sprint(*version))
 	}
-	return command{zookeeperShell, args}
+	return invocation{zookeeperShell, args}
 }
 
 // shellCaveat returns a warning that the shell may skip the version check in a command built by
@@ -73,7 +73,7 @@ func saveValue(path string) Plan {
 	return planOf(action{
 		verb:        model.ActionLook,
 		words:       "save the old value",
-		command:     command{zookeeperShell, []string{"get", path}},
+		command:     invocation{zookeeperShell, []string{"get", path}},
 		preparatory: true,
 	})
 }
@@ -130,7 +130,7 @@ func (pl *planner) writeWithGaps(words, path, shown string, standIn []byte) Plan
 // znode exists, the plan saves the old value first.
 func (pl *planner) editZnode(a action, value string) Plan {
 	if !pl.lookup(a.path).Exists {
-		a.command = command{zookeeperShell, []string{"create", a.path, value}}
+		a.command = invocation{zookeeperShell, []string{"create", a.path, value}}
 		return planOf(a)
 	}
 	a.command = pl.versionedCommand("set", a.path, value)
@@ -192,17 +192,17 @@ func (pl *planner) remove(paths ...string) Plan {
 
 // deleteZnodeCommand returns the command that deletes the znode at path, together with any children.
 // It also returns a caveat if the right syntax depends on a Kafka release that isn't known.
-func (pl *planner) deleteZnodeCommand(path string, hasChildren bool) (cmd command, caveat string) {
+func (pl *planner) deleteZnodeCommand(path string, hasChildren bool) (cmd invocation, caveat string) {
 	if !hasChildren {
 		return pl.versionedCommand("delete", path), pl.shellCaveat()
 	}
 	if pl.mayPredate24() {
-		return command{zookeeperShell, []string{"rmr", path}}, ""
+		return invocation{zookeeperShell, []string{"rmr", path}}, ""
 	}
 	if !pl.releases().Has(model.IBP_2_4_IV0) {
 		caveat = "before Kafka 2.4, deleteall is called rmr"
 	}
-	return command{zookeeperShell, []string{"deleteall", path}}, caveat
+	return invocation{zookeeperShell, []string{"deleteall", path}}, caveat
 }
 
 // subtree returns the paths of a znode and all its descendants, parents first. Without a snapshot,
@@ -259,7 +259,7 @@ func createParent(path string) Plan {
 		kind:        EditZnode,
 		verb:        model.ActionRun,
 		words:       "create " + path,
-		command:     command{zookeeperShell, []string{"create", path, ""}},
+		command:     invocation{zookeeperShell, []string{"create", path, ""}},
 		preparatory: true,
 	})
 }

@@ -117,8 +117,8 @@ func checkAnswer(t *testing.T, e *model.Explanation) {
 // checkEvidence checks that each piece of evidence is right about its znode's existence and version.
 func checkEvidence(t *testing.T, e *model.Explanation, list []model.Evidence, znodes map[string]*state.Znode) {
 	for _, evidence := range list {
-		znode, exists := znodes[evidence.Path]
-		readable := exists && znode.Error == ""
+		node, exists := znodes[evidence.Path]
+		readable := exists && node.Error == ""
 
 		var problem string
 		switch {
@@ -128,7 +128,7 @@ func checkEvidence(t *testing.T, e *model.Explanation, list []model.Evidence, zn
 			problem = "cites a znode that doesn't exist"
 		case !exists && evidence.Version != nil:
 			problem = "has a version for a missing znode"
-		case readable && (evidence.Version == nil || *evidence.Version != znode.Version):
+		case readable && (evidence.Version == nil || *evidence.Version != node.Version):
 			problem = "lacks the znode's version"
 		case evidence.Says == "":
 			problem = "has no text"

@@ -17,11 +17,11 @@ type UnknownError struct {
 }
 
 func (e *UnknownError) Error() string {
-	text := fmt.Sprintf("there is no %s %s", e.Subject.Kind, model.Printable(e.Subject.Name()))
+	message := fmt.Sprintf("there is no %s %s", e.Subject.Kind, model.Printable(e.Subject.Name()))
 	if len(e.Near) > 0 {
-		text += "; try " + model.Printable(strings.Join(e.Near, ", "))
+		message += "; try " + model.Printable(strings.Join(e.Near, ", "))
 	}
-	return text
+	return message
 }
 
 // An explainer collects the causes and evidence for one subject, such as a partition or a broker.

@@ -27,9 +27,9 @@ func (r *controllerRig) deletionZnodes() *state.Cluster {
 func (r *controllerRig) currentFrame() *model.Frame {
 	const maxEvents = 100
 	memory := r.memory()
-	frame := &model.Frame{View: memory.View, Controller: memory.Controller, Event: r.engine.Current()}
-	frame.Queue, frame.QueueLen = r.engine.Queue(maxEvents)
-	return frame
+	f := &model.Frame{View: memory.View, Controller: memory.Controller, Event: r.engine.Current()}
+	f.Queue, f.QueueLen = r.engine.Queue(maxEvents)
+	return f
 }
 
 // queuePendingInputs puts all watch notifications and responses into the controller's event queue.

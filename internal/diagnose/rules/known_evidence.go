@@ -114,21 +114,21 @@ func (c *knownCluster) registrationEvidence(id int32, b *model.Broker) model.Evi
 // datedRegistrationEvidence is like registrationEvidence, but includes the registration time. The last
 // argument is a phrase from registeredSince, or "" to omit the time.
 func (c *knownCluster) datedRegistrationEvidence(id int32, b *model.Broker, since string) model.Evidence {
-	text := "registered"
+	description := "registered"
 	if b != nil {
-		text = fmt.Sprintf("registered%s, broker epoch %d", since, b.Epoch)
+		description = fmt.Sprintf("registered%s, broker epoch %d", since, b.Epoch)
 
 		var endpoints []string
 		for i := range b.Endpoints {
 			endpoints = append(endpoints, b.Endpoints[i].String())
 		}
 		if endpoints != nil {
-			text += ", endpoints " + model.Printable(strings.Join(endpoints, ", "))
+			description += ", endpoints " + model.Printable(strings.Join(endpoints, ", "))
 		}
 	}
 
 	path := model.BrokerIDPath(id)
-	evidence := c.citeZnode(path, text, fmt.Sprintf("broker %d is not registered", id))
+	evidence := c.citeZnode(path, description, fmt.Sprintf("broker %d is not registered", id))
 	if b == nil || c.hasUnparsableRegistration(id) {
 		if znodeErr, ok := c.znodes.ZnodeError(path); ok {
 			evidence.Says = znodeErr.Short()

@@ -34,7 +34,7 @@ func (c *knownCluster) MarkerHasChildren(topic string) bool {
 // markerAccess describes the operations that the ACL on /admin/delete_topics denies to the brokers,
 // or returns "" if it denies none. The boolean result reports whether the denial is certain. It is
 // false if access depends on the brokers' identity, which is unknown.
-func (c *knownCluster) markerAccess() (text string, certain bool) {
+func (c *knownCluster) markerAccess() (description string, certain bool) {
 	access := c.znodes.MarkerAccess()
 
 	var consequence string
@@ -53,9 +53,9 @@ func (c *knownCluster) markerAccess() (text string, certain bool) {
 		return "the brokers have no permission to write to " + model.DeleteTopicsPath + ", so " + consequence, true
 	}
 	owners := model.Printable(strings.Join(access.Owners, ", "))
-	text = "only " + owners + " may write to " + model.DeleteTopicsPath +
+	description = "only " + owners + " may write to " + model.DeleteTopicsPath +
 		"; unless the brokers authenticate as that identity, " + consequence
-	return text, false
+	return description, false
 }
 
 // markerEvidence returns evidence showing whether the topic has a deletion request.

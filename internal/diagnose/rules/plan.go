@@ -31,7 +31,7 @@ type action struct {
 	// See Plan.withTextAppended.
 	addition string
 
-	command           command
+	command           invocation
 	dashboardCommands []model.Command // nil if the dashboard can't do it
 	changes           []model.Change  // the command's znode writes or requests; nil if it can't be simulated
 

@@ -124,8 +124,8 @@ func (adv *adviser) startFirstBroker() Plan {
 
 	// The first broker that connects writes the cluster ID, so an ID shows that one has been here.
 	restore := byHand("correct zookeeper.connect or restore ZooKeeper's data")
-	znode, _ := adv.znodes.Znode(model.ClusterIDPath)
-	if clusterID, err := model.DecodeClusterID(znode.Path, znode.Data); err == nil {
+	node, _ := adv.znodes.Znode(model.ClusterIDPath)
+	if clusterID, err := model.DecodeClusterID(node.Path, node.Data); err == nil {
 		compare := look("compare cluster.id in their meta.properties with %s; they will exit if it differs", clusterID)
 		restore = then(compare, restore).
 			withCaveat("a broker has connected before, but none became the controller, " +

@@ -12,9 +12,9 @@ import (
 // into a simulated broker of kstate's lab, or draining a broker of its leaders.
 
 // repairLab returns the remedy for a lab broker that was killed or has injected faults.
-func repairLab(adv *adviser, frame *model.Frame, f *model.Finding) []Plan {
-	i := slices.IndexFunc(frame.Brokers, func(b model.BrokerStatus) bool { return b.ID == *f.Broker })
-	broker := &frame.Brokers[i]
+func repairLab(adv *adviser, shown *model.Frame, f *model.Finding) []Plan {
+	i := slices.IndexFunc(shown.Brokers, func(b model.BrokerStatus) bool { return b.ID == *f.Broker })
+	broker := &shown.Brokers[i]
 	if adv.wasKilled(broker) {
 		return []Plan{start(broker.ID)}
 	}

@@ -19,14 +19,14 @@ func TestEndingPauseHasHarmOfHeldRequest(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			frame := &model.Frame{
+			f := &model.Frame{
 				Mode:     model.LabMode,
 				Run:      model.Paused,
 				QueueLen: 1,
 				Request:  &model.HeldRequest{What: "the election", LosesRecords: tt.losesRecords},
 			}
 
-			plans := waysOutOfPause(nil, frame, nil)
+			plans := waysOutOfPause(nil, f, nil)
 
 			last := plans[len(plans)-1]
 			checkEqual(t, "kind of the last plan", last.Kind(), EndPause)

@@ -53,8 +53,8 @@ func (adv *adviser) orphanReplicas(tp model.TopicPartition) []int32 {
 		return nil
 	}
 
-	znode := adv.facts.Snapshot.Znodes.Znode(model.TopicPartitionStatePath(tp))
-	leadership, ok, err := model.DecodePartitionState(znode.Path, znode.Data)
+	node := adv.facts.Snapshot.Znodes.Znode(model.TopicPartitionStatePath(tp))
+	leadership, ok, err := model.DecodePartitionState(node.Path, node.Data)
 	if !ok || err != nil {
 		return nil
 	}

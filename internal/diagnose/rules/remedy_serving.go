@@ -33,7 +33,7 @@ func (adv *adviser) settleOverrun(f *model.Finding) []Plan {
 	reset := planOf(action{
 		verb:    model.ActionOther,
 		words:   fmt.Sprintf("stop group %s and reset its offset for %s", group, tp),
-		command: command{consumerGroups, args},
+		command: invocation{consumerGroups, args},
 	})
 	reread := then(save, reset).
 		withCaveat("the group will then reread the whole partition unless you pass --to-datetime instead")
@@ -47,9 +47,9 @@ func (adv *adviser) abortTransaction(f *model.Finding) Plan {
 	hanging := adv.answers().Symptoms.Hanging
 	txn := hanging[slices.IndexFunc(hanging, func(t state.Transaction) bool { return t.TopicPartition() == tp })]
 
-	transactionsTool := func(subcommand string, options ...string) command {
+	transactionsTool := func(subcommand string, options ...string) invocation {
 		args := slices.Concat(adv.bootstrapOption(), []string{subcommand}, partitionOptions(tp), options)
-		return command{transactions, args}
+		return invocation{transactions, args}
 	}
 
 	// The operator must confirm the finding first. If an ACL denies kstate access to individual

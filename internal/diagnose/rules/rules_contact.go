@@ -74,14 +74,14 @@ func findBrokerSilent(r *finder, id int32, response *state.BrokerAnswer) {
 }
 
 // findBrokerSilentInFrame reports the brokers that aren't responding to kstate while it is the controller.
-func findBrokerSilentInFrame(r *finder, frame *model.Frame) {
-	if !frame.Controller.Self {
+func findBrokerSilentInFrame(r *finder, shown *model.Frame) {
+	if !shown.Controller.Self {
 		return
 	}
 
-	for i := range frame.Channels {
-		channel := &frame.Channels[i]
-		if channel.Silent(frame.Now) > 0 {
+	for i := range shown.Channels {
+		channel := &shown.Channels[i]
+		if channel.Silent(shown.Now) > 0 {
 			id := channel.Broker
 			f := r.add(ofBroker(id), "broker %d is up but is not responding to the controller", id)
 			f.Severity = model.SeverityWarning

@@ -24,14 +24,14 @@ var ensembleRules = []Rule{
 		Cluster: func(r *finder) {
 			findZooKeeperServerOut(r, r.znodes.Ensemble())
 		},
-		Frame: func(r *finder, frame *model.Frame) {
-			findZooKeeperServerOut(r, frame.Connection.Ensemble)
+		Frame: func(r *finder, f *model.Frame) {
+			findZooKeeperServerOut(r, f.Connection.Ensemble)
 		},
 		Remedies: only(func(adv *adviser, _ *model.Finding) Plan {
 			return restoreEnsemble(adv.znodes.Ensemble())
 		}),
-		FrameRemedies: func(_ *adviser, frame *model.Frame, _ *model.Finding) []Plan {
-			return []Plan{restoreEnsemble(frame.Connection.Ensemble)}
+		FrameRemedies: func(_ *adviser, f *model.Frame, _ *model.Finding) []Plan {
+			return []Plan{restoreEnsemble(f.Connection.Ensemble)}
 		},
 	},
 }

@@ -130,9 +130,9 @@ func findTopicSettingInvalid(r *finder, t *model.Topic) {
 	if len(r.topicSettings(t.Name)) == 0 {
 		return
 	}
-	znode, _ := r.readZnode(model.TopicConfigPath(t.Name))
-	if _, err := engine.UncleanAllowed(nil, znode); err != nil {
-		r.add(ofZnode(znode.Path), "a setting on %s is invalid: %v", t.Name, err)
+	node, _ := r.readZnode(model.TopicConfigPath(t.Name))
+	if _, err := engine.UncleanAllowed(nil, node); err != nil {
+		r.add(ofZnode(node.Path), "a setting on %s is invalid: %v", t.Name, err)
 	}
 }
 
@@ -219,10 +219,10 @@ func orphanTopicConfigTask(c *knownCluster, f *model.Finding) (state.TaskID, str
 }
 
 func findOrphanBrokerConfig(r *finder) {
-	for _, znode := range r.indexedZnodes().byParent[model.ConfigBrokersPath] {
-		id, isBrokerID := model.ParseID(model.ChildName(znode.Path))
+	for _, node := range r.indexedZnodes().byParent[model.ConfigBrokersPath] {
+		id, isBrokerID := model.ParseID(model.ChildName(node.Path))
 		if isBrokerID && !r.view.IsLiveOrShuttingDown(id) {
-			subject := model.Finding{Path: znode.Path, Broker: &id}
+			subject := model.Finding{Path: node.Path, Broker: &id}
 			r.add(subject, "there is a configuration for broker %d, which is %s", id, r.describeAbsence(id))
 		}
 	}

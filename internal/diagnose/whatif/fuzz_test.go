@@ -131,15 +131,15 @@ func seedsFromReports(f *testing.F) []fuzzSeed {
 	var seeds []fuzzSeed
 	seen := map[string]bool{}
 	for _, file := range files {
-		for znode := range loadTreeFile(f, file).All {
-			kind := model.ParsePath(znode.Path).Kind
+		for node := range loadTreeFile(f, file).All {
+			kind := model.ParsePath(node.Path).Kind
 			index := slices.IndexFunc(fuzzPaths, func(path string) bool { return model.ParsePath(path).Kind == kind })
-			key := kind.String() + string(znode.Data)
+			key := kind.String() + string(node.Data)
 			if kind == model.UnknownZnode || index < 0 || seen[key] {
 				continue
 			}
 			seen[key] = true
-			seeds = append(seeds, fuzzSeed{pathIndex: uint8(index), data: znode.Data})
+			seeds = append(seeds, fuzzSeed{pathIndex: uint8(index), data: node.Data})
 		}
 	}
 	return seeds

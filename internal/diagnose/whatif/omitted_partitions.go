@@ -137,8 +137,8 @@ func (c *Copy) omittedTopicAllowsUnclean(topic string) bool {
 		if data, _, code := c.store.Get(path); code == model.CodeOK {
 			return data
 		}
-		znode, _ := original.Znode(path)
-		return znode.Data
+		node, _ := original.Znode(path)
+		return node.Data
 	}
 	return original.Settings().ReadWith(read).AllowsUnclean(topic, c.engine.Config().ID)
 }

@@ -43,8 +43,8 @@ func PartFor(q Question, snap *state.Snapshot, whole *state.Cluster, maxPartitio
 
 	// Drop the topics that are broken or unreadable, because they would keep the Copy from starting.
 	for _, path := range q.Repaired {
-		if znode := model.ParsePath(path); znode.Kind == model.TopicZnode {
-			delete(topics, znode.Topic)
+		if ref := model.ParsePath(path); ref.Kind == model.TopicZnode {
+			delete(topics, ref.Topic)
 		}
 	}
 	coverage := whole.Coverage()
@@ -57,8 +57,8 @@ func PartFor(q Question, snap *state.Snapshot, whole *state.Cluster, maxPartitio
 
 	// Remove the repaired znodes. A live broker keeps a valid registration, or it would appear dead.
 	for _, path := range q.Repaired {
-		znode := model.ParsePath(path)
-		if znode.Kind == model.BrokerZnode && whole.View().IsLive(znode.Broker) {
+		ref := model.ParsePath(path)
+		if ref.Kind == model.BrokerZnode && whole.View().IsLive(ref.Broker) {
 			registration := snap.Znodes.Znode(path)
 			registration.Data = []byte(placeholderRegistration)
 			part.Apply(registration)

@@ -93,10 +93,10 @@ var disturbances = []disturbance{
 
 func TestCommandWritesConfirmedPlanOrNothing(t *testing.T) {
 	t.Parallel()
-	for seed, command := range commandsToTest() {
-		t.Run(fmt.Sprintf("%s (seed %d)", command.line, seed), func(t *testing.T) {
+	for seed, cmd := range commandsToTest() {
+		t.Run(fmt.Sprintf("%s (seed %d)", cmd.line, seed), func(t *testing.T) {
 			t.Parallel()
-			testConfirmedCommand(t, seed, command)
+			testConfirmedCommand(t, seed, cmd)
 		})
 	}
 }
@@ -114,23 +114,23 @@ func commandsToTest() []confirmedCommand {
 }
 
 // testConfirmedCommand runs a command once undisturbed, and then with each of the seed's disturbances.
-func testConfirmedCommand(t *testing.T, seed int, command confirmedCommand) {
+func testConfirmedCommand(t *testing.T, seed int, cmd confirmedCommand) {
 	// An undisturbed cluster with the same seed shows what the plan means.
-	want, _ := runDisturbed(t, seed, command, func(busyCluster) {})
+	want, _ := runDisturbed(t, seed, cmd, func(busyCluster) {})
 	if want.isEmpty() {
-		t.Fatalf("%s changes nothing on an undisturbed cluster", command.line)
+		t.Fatalf("%s changes nothing on an undisturbed cluster", cmd.line)
 	}
 
 	for _, event := range disturbancesFor(seed) {
 		t.Run(event.name, func(t *testing.T) {
-			got, written := runDisturbed(t, seed, command, event.cause)
+			got, written := runDisturbed(t, seed, cmd, event.cause)
 
 			backedOut := !written && got.isEmpty()
 			if backedOut && !event.harmless {
 				return // the plan may have become invalid, so writing nothing is correct
 			}
 			if !reflect.DeepEqual(got, want) {
-				t.Errorf("%s made the changes\n%+v\nwant the confirmed ones\n%+v", command.line, got, want)
+				t.Errorf("%s made the changes\n%+v\nwant the confirmed ones\n%+v", cmd.line, got, want)
 			}
 		})
 	}
@@ -151,17 +151,17 @@ func disturbancesFor(seed int) []disturbance {
 // runDisturbed runs a command on a new cluster, calls disturb at the prompt, and then confirms. It
 // returns the changes that followed the confirmation, and whether the command logged a write.
 func runDisturbed(
-	t *testing.T, seed int, command confirmedCommand, disturb func(busyCluster),
+	t *testing.T, seed int, cmd confirmedCommand, disturb func(busyCluster),
 ) (changes clusterDiff, written bool) {
 	cluster := startBusyCluster(t, seed)
-	if command.prepare != nil {
-		command.prepare(cluster)
+	if cmd.prepare != nil {
+		cmd.prepare(cluster)
 	}
 
 	atPlan := cluster.readWhenSettled()
 	var atConfirmation *state.Cluster
 	var recordsAtConfirmation int
-	code, output := cluster.op.ConfirmAfter(cluster.expand(command.line), func() {
+	code, output := cluster.op.ConfirmAfter(cluster.expand(cmd.line), func() {
 		disturb(cluster)
 		atConfirmation = cluster.readWhenSettled()
 		recordsAtConfirmation = cluster.op.AuditRecordCount()

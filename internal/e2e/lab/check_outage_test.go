@@ -24,14 +24,14 @@ func newRackedTree() *state.File {
 	znodes = append(znodes, server.Znode{Path: model.ControllerPath, Data: clitest.ControllerData()})
 
 	tree := &state.File{Config: state.DefaultConfig()}
-	for _, znode := range znodes {
-		ref := model.ParsePath(znode.Path)
+	for _, node := range znodes {
+		ref := model.ParsePath(node.Path)
 		if ref.Kind == model.BrokerZnode {
 			// Insert the rack after the registration's opening brace.
-			znode.Data = fmt.Appendf(nil, `{"rack":%q,%s`, racks[ref.Broker], znode.Data[1:])
+			node.Data = fmt.Appendf(nil, `{"rack":%q,%s`, racks[ref.Broker], node.Data[1:])
 		}
 		ephemeral := ref.Kind == model.BrokerZnode || ref.Kind == model.ControllerZnode
-		tree.Znodes = append(tree.Znodes, state.Znode{Path: znode.Path, Data: znode.Data, Ephemeral: ephemeral})
+		tree.Znodes = append(tree.Znodes, state.Znode{Path: node.Path, Data: node.Data, Ephemeral: ephemeral})
 	}
 	return tree
 }

@@ -82,15 +82,15 @@ type dashboard struct {
 func (d dashboard) waitFor(goal string, condition func(*model.Frame) bool) *model.Frame {
 	d.t.Helper()
 	timeout := time.After(clitest.Timeout)
-	var frame model.Frame
+	var f model.Frame
 	for {
 		select {
-		case frame = <-d.Frames:
-			if condition(&frame) {
-				return &frame
+		case f = <-d.Frames:
+			if condition(&f) {
+				return &f
 			}
 		case <-timeout:
-			d.t.Fatalf("timed out after %v waiting for %s; notices: %+v", clitest.Timeout, goal, frame.Notices)
+			d.t.Fatalf("timed out after %v waiting for %s; notices: %+v", clitest.Timeout, goal, f.Notices)
 		}
 	}
 }
@@ -99,11 +99,11 @@ func (d dashboard) waitFor(goal string, condition func(*model.Frame) bool) *mode
 func (d dashboard) requestFrame() { d.Do(model.KeepPaused{}) }
 
 // plan sends a command that changes the cluster, and returns the plan that awaits confirmation.
-func (d dashboard) plan(command model.Command) *model.Plan {
+func (d dashboard) plan(cmd model.Command) *model.Plan {
 	d.t.Helper()
 	d.requestFrame()
 	previous := d.waitFor("the znodes", func(f *model.Frame) bool { return f.Znodes != nil }).Plan
-	d.Do(command)
+	d.Do(cmd)
 	return d.waitFor("a plan", func(f *model.Frame) bool { return f.Plan != previous }).Plan
 }
 
@@ -115,8 +115,8 @@ func (d dashboard) confirmWithoutWaiting(plan *model.Plan) {
 func (d dashboard) confirm(plan *model.Plan) string {
 	d.t.Helper()
 	d.confirmWithoutWaiting(plan)
-	frame := d.waitFor(plan.What, func(f *model.Frame) bool { return f.Outcome != nil && f.Outcome.Done })
-	lines := frame.Outcome.Lines
+	shown := d.waitFor(plan.What, func(f *model.Frame) bool { return f.Outcome != nil && f.Outcome.Done })
+	lines := shown.Outcome.Lines
 	return lines[len(lines)-1].Text
 }
 

@@ -32,8 +32,8 @@ func TestControlPlansAndAuditsEveryChange(t *testing.T) {
 
 	var wantAudited []string
 	err := runControl(t.Context(), t, options, func(dash dashboard) {
-		for _, command := range commands {
-			plan := dash.plan(command)
+		for _, cmd := range commands {
+			plan := dash.plan(cmd)
 			outcome := dash.confirm(plan)
 			if !strings.HasPrefix(outcome, "done") {
 				t.Fatalf("%s: got the outcome %q, want done", plan.What, outcome)

@@ -166,15 +166,15 @@ func pauseDuringTopicCreation(dash dashboard, topics *autoTopics, random *rand.R
 	dash.Do(model.Pause{})
 	dash.waitFor("the pause", func(f *model.Frame) bool { return f.Run == model.Paused })
 	topics.createNext()
-	frame := dash.waitFor("the notice about the new topic", func(f *model.Frame) bool {
+	shown := dash.waitFor("the notice about the new topic", func(f *model.Frame) bool {
 		return f.Urgent == "a new topic is waiting for its first leader"
 	})
 
 	for range random.IntN(10) {
-		if frame.PendingStep == nil { // the creation has no more steps
+		if shown.PendingStep == nil { // the creation has no more steps
 			break
 		}
-		frame = dash.step(frame, model.IOGrain)
+		shown = dash.step(shown, model.IOGrain)
 	}
 	topics.createNext()
 }

@@ -115,8 +115,8 @@ func treeWithTwoMalformedStates(t *testing.T) *state.File {
 		belongsToTopic := topic != ""
 		return belongsToTopic && topic != "wide-00" && topic != "wide-01"
 	})
-	for i, znode := range tree.Znodes {
-		if strings.HasSuffix(znode.Path, "/partitions/1/state") {
+	for i, node := range tree.Znodes {
+		if strings.HasSuffix(node.Path, "/partitions/1/state") {
 			tree.Znodes[i].Data = []byte("{}")
 		}
 	}
@@ -128,13 +128,13 @@ func treeWithTwoMalformedStates(t *testing.T) *state.File {
 func treeWithCollidingTopics(t *testing.T) *state.File {
 	tree := clitest.LoadReport(t, "35-auto-rebalance-imbalance.json")
 	var copies []state.Znode
-	for _, znode := range tree.Znodes {
-		if model.ParsePath(znode.Path).Topic != "t" {
+	for _, node := range tree.Znodes {
+		if model.ParsePath(node.Path).Topic != "t" {
 			continue
 		}
 		for _, name := range []string{"a.twin", "a_twin"} {
-			copied := znode
-			copied.Path = strings.Replace(znode.Path, "/topics/t", "/topics/"+name, 1)
+			copied := node
+			copied.Path = strings.Replace(node.Path, "/topics/t", "/topics/"+name, 1)
 			copies = append(copies, copied)
 		}
 	}

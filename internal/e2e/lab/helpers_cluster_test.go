@@ -56,11 +56,11 @@ func startScenarioLab(t *testing.T, options lab.Options, name, text string) labC
 	}
 
 	cluster := labCluster{labtest.Start(t, options, func(o *app.LabOptions) { o.Scenario = scenario })}
-	frame := cluster.Await("the scenario's setup has ended", func(f *model.Frame) bool {
+	shown := cluster.Await("the scenario's setup has ended", func(f *model.Frame) bool {
 		return f.Scenario.Ready || f.Scenario.Failed != ""
 	})
-	if frame.Scenario.Failed != "" {
-		t.Fatalf("the scenario's setup failed: %s", frame.Scenario.Failed)
+	if shown.Scenario.Failed != "" {
+		t.Fatalf("the scenario's setup failed: %s", shown.Scenario.Failed)
 	}
 	return cluster
 }

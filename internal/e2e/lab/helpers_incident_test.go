@@ -124,8 +124,8 @@ func noAlarms() auditCondition { return exactAlarms() }
 // repair sends commands to the lab, and waits until the audit has no errors or warnings.
 func (in *incident) repair(commands ...model.Command) {
 	in.t.Helper()
-	for _, command := range commands {
-		in.Do(command)
+	for _, cmd := range commands {
+		in.Do(cmd)
 	}
 	in.waitForAudit(clitest.ExitOK, noAlarms())
 }

@@ -78,9 +78,9 @@ func reportFromCommand(t *testing.T, addr, line string) healthReport {
 	}
 
 	for _, answer := range clitest.JSONValues[healthJSON](t, out.Out) {
-		for _, finding := range slices.Concat(answer.Problems, answer.Causes) {
-			if finding.Severity != model.SeverityInfo {
-				report.alarms = append(report.alarms, string(finding.Kind)+" "+finding.Partition)
+		for _, f := range slices.Concat(answer.Problems, answer.Causes) {
+			if f.Severity != model.SeverityInfo {
+				report.alarms = append(report.alarms, string(f.Kind)+" "+f.Partition)
 			}
 		}
 		report.alarms = append(report.alarms, numberedAlarms(answer.CountBySeverity)...)
@@ -111,12 +111,12 @@ func reportFromDashboard(t *testing.T, addr string) healthReport {
 			select {
 			case <-ctx.Done():
 				return nil
-			case frame, open := <-screen.Frames:
+			case f, open := <-screen.Frames:
 				if !open {
 					report.complete = false
 					return nil
 				}
-				report.addFrame(&frame)
+				report.addFrame(&f)
 			}
 		}
 	})
@@ -124,9 +124,9 @@ func reportFromDashboard(t *testing.T, addr string) healthReport {
 }
 
 // addFrame adds the alarms on one screen of the dashboard. The last screen decides about completeness.
-func (r *healthReport) addFrame(frame *model.Frame) {
-	r.complete = showsWholeCluster(frame)
-	for concern := range frame.Attention.All {
+func (r *healthReport) addFrame(f *model.Frame) {
+	r.complete = showsWholeCluster(f)
+	for concern := range f.Attention.All {
 		if concern.Severity != model.SeverityInfo && !slices.Contains(r.alarms, string(concern.Kind)) {
 			r.alarms = append(r.alarms, string(concern.Kind))
 			r.output += concern.Text + "\n"
@@ -135,9 +135,9 @@ func (r *healthReport) addFrame(frame *model.Frame) {
 }
 
 // showsWholeCluster reports whether a screen of the dashboard claims to have missed nothing.
-func showsWholeCluster(frame *model.Frame) bool {
-	attention := frame.Attention // the "Needs attention" panel
-	if !frame.Connection.Connected || attention == nil {
+func showsWholeCluster(f *model.Frame) bool {
+	attention := f.Attention // the "Needs attention" panel
+	if !f.Connection.Connected || attention == nil {
 		return false
 	}
 	countsAreReliable := attention.Unknown == ""

@@ -103,16 +103,16 @@ func TestReadingProtectedZnodes(t *testing.T) {
 // loadTreeUnderChroot reads a tree file and moves its znodes under a chroot.
 func loadTreeUnderChroot(t *testing.T, name, chroot string) *state.File {
 	tree := loadTree(t, name)
-	for i, znode := range tree.Znodes {
-		tree.Znodes[i].Path = model.JoinChroot(chroot, znode.Path)
+	for i, node := range tree.Znodes {
+		tree.Znodes[i].Path = model.JoinChroot(chroot, node.Path)
 	}
 	return tree
 }
 
 // protectZnodes marks the znodes with a path prefix so that clitest.Serve lets only kafka:secret read them.
 func protectZnodes(tree *state.File, prefix string) {
-	for i, znode := range tree.Znodes {
-		if strings.HasPrefix(znode.Path, prefix) {
+	for i, node := range tree.Znodes {
+		if strings.HasPrefix(node.Path, prefix) {
 			tree.Znodes[i].Error = "NoAuth"
 		}
 	}

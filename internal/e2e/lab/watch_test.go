@@ -30,8 +30,8 @@ func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 	})
 
 	// An observer misses states that end before it reads them, so compare after each action.
-	frame := cluster.Frame()
-	position := labtest.LastPosition(&frame) // in the controller's history
+	shown := cluster.Frame()
+	position := labtest.LastPosition(&shown) // in the controller's history
 
 	// A broker dies.
 	cluster.killBroker(2)
@@ -73,22 +73,22 @@ func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 // made after a position in its history. It returns the new position.
 func mustObserveSameTransitions(t *testing.T, cluster labCluster, observer *clitest.RedirectedCommand, position uint64) uint64 {
 	t.Helper()
-	frame := cluster.AwaitSettled()
-	want := transitionsAfter(&frame, position)
+	f := cluster.AwaitSettled()
+	want := transitionsAfter(&f, position)
 	if len(want) == 0 {
 		t.Fatal("the controller made no transitions, so there is nothing to compare")
 	}
 	if got := observer.Transitions(want); !clitest.SameSet(got, want) {
 		t.Fatalf("observe printed\n%v\nwant the controller's transitions\n%v", got, want)
 	}
-	return labtest.LastPosition(&frame)
+	return labtest.LastPosition(&f)
 }
 
 // transitionsAfter returns the transitions in a frame's history that follow a position.
-func transitionsAfter(frame *model.Frame, position uint64) []realkafka.Transition {
+func transitionsAfter(f *model.Frame, position uint64) []realkafka.Transition {
 	var transitions []realkafka.Transition
-	for i := range frame.History.N {
-		record := frame.History.At(i)
+	for i := range f.History.N {
+		record := f.History.At(i)
 		if record.Position <= position {
 			continue
 		}

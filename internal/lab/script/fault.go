@@ -164,9 +164,9 @@ func parseFaultAction(t *tokens) model.Command {
 		return nil
 	}
 
-	command := actionParsers[verb](t)
-	if t.err == nil && !model.CanBeFault(command) {
+	cmd := actionParsers[verb](t)
+	if t.err == nil && !model.CanBeFault(cmd) {
 		t.fail(verbIndex, "an action that is done at once")
 	}
-	return command
+	return cmd
 }

@@ -91,8 +91,8 @@ func (r *Runner) runStatement(ctx context.Context, statement Statement) (Outcome
 
 // act executes a command and returns a description of what it did. If the command ends with the
 // controller paused, act waits for that and returns no description.
-func (r *Runner) act(ctx context.Context, command model.Command) (string, error) {
-	switch command := command.(type) {
+func (r *Runner) act(ctx context.Context, cmd model.Command) (string, error) {
+	switch command := cmd.(type) {
 	case model.StepBy:
 		f, err := r.Stage.Frame(ctx)
 		if err != nil {
@@ -106,11 +106,11 @@ func (r *Runner) act(ctx context.Context, command model.Command) (string, error)
 	case model.Pause, model.RunUntil:
 		return r.executeUntilPaused(ctx, command)
 	}
-	return r.Stage.Execute(ctx, command)
+	return r.Stage.Execute(ctx, cmd)
 }
 
-func (r *Runner) executeUntilPaused(ctx context.Context, command model.Command) (string, error) {
-	if text, err := r.Stage.Execute(ctx, command); err != nil {
+func (r *Runner) executeUntilPaused(ctx context.Context, cmd model.Command) (string, error) {
+	if text, err := r.Stage.Execute(ctx, cmd); err != nil {
 		return text, err
 	}
 

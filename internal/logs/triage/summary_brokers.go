@@ -196,17 +196,17 @@ func (r *recovery) progress() string {
 		sum.total += p.total
 	}
 
-	var text string
+	var sentence string
 	switch {
 	case sum.total > 0:
-		text = fmt.Sprintf(": %d of %s done", sum.done, model.Plural(sum.total, "log"))
+		sentence = fmt.Sprintf(": %d of %s done", sum.done, model.Plural(sum.total, "log"))
 	case sum.done > 0:
-		text = ": " + model.Plural(sum.done, "log") + " done (this release does not log the total)"
+		sentence = ": " + model.Plural(sum.done, "log") + " done (this release does not log the total)"
 	}
 	if r.segments != "" {
-		text += ", and " + r.segments
+		sentence += ", and " + r.segments
 	}
-	return text
+	return sentence
 }
 
 // maxBrokerEntries is the number of entries that the brokers' states may take up in a summary.

@@ -174,11 +174,11 @@ func (r *batchRun) sendElectionRequest(strategy model.Strategy, partitions []mod
 		}
 	}
 
-	text := fmt.Sprintf("%d of %d elected", len(results)-len(failures), len(results))
+	summary := fmt.Sprintf("%d of %d elected", len(results)-len(failures), len(results))
 	if len(failures) > 0 {
-		text += "; " + model.FirstOf(failures, maxListed, ", ")
+		summary += "; " + model.FirstOf(failures, maxListed, ", ")
 	}
-	return text, err
+	return summary, err
 }
 
 // sendStep records a step in the audit log and carries it out. Depending on the run's route, it either

@@ -62,15 +62,15 @@ func testCluster(changes ...znodes) *state.File {
 
 	tree := &state.File{Config: state.DefaultConfig()}
 	for _, path := range slices.Sorted(maps.Keys(withAncestors)) {
-		znode := state.Znode{Path: path, Version: testVersion, Czxid: testCzxid}
-		znode.Ephemeral = path == "/controller" || strings.HasPrefix(path, "/brokers/ids/")
+		node := state.Znode{Path: path, Version: testVersion, Czxid: testCzxid}
+		node.Ephemeral = path == "/controller" || strings.HasPrefix(path, "/brokers/ids/")
 		if all[path] != "" {
-			znode.Data = []byte(all[path])
+			node.Data = []byte(all[path])
 		}
 		if all[path] == unreadable {
-			znode.Error = "NoAuth"
+			node.Error = "NoAuth"
 		}
-		tree.Znodes = append(tree.Znodes, znode)
+		tree.Znodes = append(tree.Znodes, node)
 	}
 	return tree
 }

@@ -14,9 +14,9 @@ import (
 // withdraw the request that caused it. For testCluster and its topics t and u, see cluster_test.go.
 
 // planDropStep plans a drop while kstate is the controller and is paused at the given frame.
-func planDropStep(t *testing.T, snap *state.Snapshot, frame model.Frame, drop model.DropStep) *model.Plan {
-	frame.Controller = model.ControllerStatus{ID: 1000, Self: true}
-	return PlanDrop(t.Context(), &frame, drop, snap, decodeSnapshot(t.Context(), snap).cluster)
+func planDropStep(t *testing.T, snap *state.Snapshot, f model.Frame, drop model.DropStep) *model.Plan {
+	f.Controller = model.ControllerStatus{ID: 1000, Self: true}
+	return PlanDrop(t.Context(), &f, drop, snap, decodeSnapshot(t.Context(), snap).cluster)
 }
 
 // The controller has taken t offline to delete it, but the brokers still have its logs.
@@ -31,12 +31,12 @@ func TestAbandoningDeletionInTimeLosesNoData(t *testing.T) {
 			{TopicPartition: model.TP("t", 1), Leader: 2, ISR: []int32{2, 3}},
 		},
 	}
-	frame := model.Frame{
+	f := model.Frame{
 		View:    &model.View{},
 		Request: &model.HeldRequest{What: "the deletion of t", Withdrawal: withdrawal},
 	}
 
-	abandoned := planDropStep(t, snap, frame, model.DropStep{Abandon: true})
+	abandoned := planDropStep(t, snap, f, model.DropStep{Abandon: true})
 	checkRisk(t, abandoned.Risk, model.NoDataLoss)
 	if abandoned.Warnings != nil {
 		t.Errorf("got the warnings %q, want none", abandoned.Warnings)
@@ -46,7 +46,7 @@ func TestAbandoningDeletionInTimeLosesNoData(t *testing.T) {
 	}
 
 	// If the step is only dropped, the deletion continues in the next epoch.
-	dropped := planDropStep(t, snap, frame, model.DropStep{Abandon: false})
+	dropped := planDropStep(t, snap, f, model.DropStep{Abandon: false})
 	if dropped.Risk == model.NoDataLoss {
 		t.Errorf("without abandoning: got the risk %q, want a higher one", dropped.Risk)
 	}
@@ -65,12 +65,12 @@ func TestDropWarnsOfBalancerUnlessItIsStopped(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			withdrawal := model.Withdrawal{StopBalancer: tt.stopBalancer}
-			frame := model.Frame{
+			f := model.Frame{
 				View:    &model.View{},
 				Request: &model.HeldRequest{What: "the election", Withdrawal: withdrawal},
 			}
 
-			plan := planDropStep(t, snap, frame, model.DropStep{Abandon: true})
+			plan := planDropStep(t, snap, f, model.DropStep{Abandon: true})
 
 			if got := slices.Contains(plan.WarningTexts(), balancerWarning(1)); got != tt.wantWarning {
 				t.Errorf("warns of the balancer = %t, want %t: %q", got, tt.wantWarning, plan.WarningTexts())

@@ -148,11 +148,11 @@ func changedPartitions(confirmed, fresh *effects) string {
 
 	slices.SortFunc(changed, model.TopicPartition.Compare)
 	first := changed[0]
-	text := fmt.Sprintf("for %s you confirmed %s, but now it would be %s", first, confirmed.partitions[first], fresh.partitions[first])
+	difference := fmt.Sprintf("for %s you confirmed %s, but now it would be %s", first, confirmed.partitions[first], fresh.partitions[first])
 	if len(changed) > 1 {
-		text += "; the plan also differs for " + model.FirstOf(changed[1:], maxListed, ", ")
+		difference += "; the plan also differs for " + model.FirstOf(changed[1:], maxListed, ", ")
 	}
-	return text
+	return difference
 }
 
 func changedDeletion(confirmed, fresh *effects) string {

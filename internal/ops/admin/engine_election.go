@@ -75,16 +75,16 @@ func (f *engineElectionFollower) Poll(s *state.Cluster, now time.Time) Progress 
 		}
 	}
 
-	text := fmt.Sprintf("%d of %s with the planned leader", len(f.changes)-len(missed), model.Plural(len(f.changes), "partition"))
+	summary := fmt.Sprintf("%d of %s with the planned leader", len(f.changes)-len(missed), model.Plural(len(f.changes), "partition"))
 	if len(missed) == 0 {
-		return Progress{State: "done", Result: Done, Text: text}
+		return Progress{State: "done", Result: Done, Text: summary}
 	}
 
 	if f.missedSince.IsZero() {
 		f.missedSince = now
 	}
 	if now.Sub(f.missedSince) < engineElectionTimeout {
-		return Progress{State: "running", Text: text}
+		return Progress{State: "running", Text: summary}
 	}
-	return Progress{State: "partly", Result: Partly, Text: text + "; not " + model.FirstOf(missed, maxListed, ", ")}
+	return Progress{State: "partly", Result: Partly, Text: summary + "; not " + model.FirstOf(missed, maxListed, ", ")}
 }

@@ -30,14 +30,14 @@ func (f *reassignmentFollower) Poll(s *state.Cluster, now time.Time) Progress {
 
 	status := f.status(s.View())
 	total := len(f.list)
-	text := fmt.Sprintf("%d of %s moved", status.onTarget, model.Plural(total, "partition"))
+	summary := fmt.Sprintf("%d of %s moved", status.onTarget, model.Plural(total, "partition"))
 	if f.cancels {
-		text = fmt.Sprintf("%d of %s cancelled", status.onTarget, model.Plural(total, "reassignment"))
+		summary = fmt.Sprintf("%d of %s cancelled", status.onTarget, model.Plural(total, "reassignment"))
 	}
 	if status.moving != "" {
-		text += "; " + cmp.Or(status.blocked, status.moving)
+		summary += "; " + cmp.Or(status.blocked, status.moving)
 		isBlocked := status.blocked != ""
-		return Progress{State: "running", Text: text, Blocked: isBlocked, Moved: status.onTarget, Moves: total}
+		return Progress{State: "running", Text: summary, Blocked: isBlocked, Moved: status.onTarget, Moves: total}
 	}
 
 	// No partition is moving, so the controller has either finished or not started yet.
@@ -46,18 +46,18 @@ func (f *reassignmentFollower) Poll(s *state.Cluster, now time.Time) Progress {
 		if f.endedAt.IsZero() {
 			f.endedAt = now
 		}
-		return f.progressAfterMoves(s.View(), text, now)
+		return f.progressAfterMoves(s.View(), summary, now)
 	case isRequested && status.anyMoved:
-		return Progress{State: "running", Text: text, Moved: status.onTarget, Moves: total}
+		return Progress{State: "running", Text: summary, Moved: status.onTarget, Moves: total}
 	case isRequested:
-		return Progress{State: "queued", Text: "requested; " + text}
+		return Progress{State: "queued", Text: "requested; " + summary}
 	case !f.request.isOver(now):
-		return Progress{State: "queued", Text: text}
+		return Progress{State: "queued", Text: summary}
 	case status.onTarget == 0:
-		text = "the controller dropped the request and moved nothing: " + status.offTarget + "; see its log for the reason"
-		return Progress{State: "refused", Result: Refused, Text: text}
+		summary = "the controller dropped the request and moved nothing: " + status.offTarget + "; see its log for the reason"
+		return Progress{State: "refused", Result: Refused, Text: summary}
 	}
-	return Progress{State: "partly", Result: Partly, Text: text + "; " + status.offTarget}
+	return Progress{State: "partly", Result: Partly, Text: summary + "; " + status.offTarget}
 }
 
 // A reassignmentStatus summarizes where the partitions of a reassignmentFollower are.
@@ -98,7 +98,7 @@ func (f *reassignmentFollower) status(v *model.View) (status reassignmentStatus)
 
 // progressAfterMoves describes reassignments that have all ended. They count as done only if each
 // partition that was predicted to have a leader has one.
-func (f *reassignmentFollower) progressAfterMoves(v *model.View, text string, now time.Time) Progress {
+func (f *reassignmentFollower) progressAfterMoves(v *model.View, summary string, now time.Time) Progress {
 	var offline []model.TopicPartition
 	for _, move := range f.list {
 		leader := f.expected[move.TopicPartition].leader
@@ -110,13 +110,13 @@ func (f *reassignmentFollower) progressAfterMoves(v *model.View, text string, no
 
 	switch {
 	case len(offline) == 0:
-		return Progress{State: "done", Result: Done, Text: text}
+		return Progress{State: "done", Result: Done, Text: summary}
 	case now.Sub(f.endedAt) < leaderVisibleDelay:
-		return Progress{State: "running", Text: text}
+		return Progress{State: "running", Text: summary}
 	}
-	text = fmt.Sprintf("%s, but there is no leader for %s. See: kstate why %s",
-		text, model.FirstOf(offline, maxListed, ", "), model.WhyArguments(model.PartitionAsSubject(offline[0])))
-	return Progress{State: "partly", Result: Partly, Text: text}
+	summary = fmt.Sprintf("%s, but there is no leader for %s. See: kstate why %s",
+		summary, model.FirstOf(offline, maxListed, ", "), model.WhyArguments(model.PartitionAsSubject(offline[0])))
+	return Progress{State: "partly", Result: Partly, Text: summary}
 }
 
 // isListedIn reports whether a request znode names one of f's partitions, or is invalid. That the

@@ -32,8 +32,8 @@ const (
 // planControllerMove plans to delete /controller, which forces a failover.
 var planControllerMove PlanFunc = (*Planner).MoveController
 
-func planCreation(command model.CreateTopic) PlanFunc {
-	return func(p *Planner) (*Plan, error) { return p.CreateTopic(command) }
+func planCreation(cmd model.CreateTopic) PlanFunc {
+	return func(p *Planner) (*Plan, error) { return p.CreateTopic(cmd) }
 }
 
 // planSmallTopic plans to create a topic with one partition and one replica.
@@ -44,8 +44,8 @@ func planSmallTopic(topic string) PlanFunc {
 // planAddPartitions plans to grow a topic to total partitions. It may be given the replicas of each
 // new partition.
 func planAddPartitions(topic string, total int, assignment ...[]int32) PlanFunc {
-	command := model.AddPartitions{Topic: topic, Total: total, Assignment: assignment}
-	return func(p *Planner) (*Plan, error) { return p.AddPartitions(command) }
+	cmd := model.AddPartitions{Topic: topic, Total: total, Assignment: assignment}
+	return func(p *Planner) (*Plan, error) { return p.AddPartitions(cmd) }
 }
 
 func planDeletion(topic string) PlanFunc {
@@ -69,14 +69,14 @@ func planElectionRequest(strategy model.Strategy) PlanFunc {
 
 // planDrain plans to move all leadership off a broker.
 func planDrain(broker int32, via string) PlanFunc {
-	command := model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{broker}}
-	return func(p *Planner) (*Plan, error) { return p.MoveLeaders(command, via, "") }
+	cmd := model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{broker}}
+	return func(p *Planner) (*Plan, error) { return p.MoveLeaders(cmd, via, "") }
 }
 
 // planLeaderMove plans to carry out command in one topic only.
-func planLeaderMove(topic string, command model.MoveLeaders, via string) PlanFunc {
-	command.Scope.Subject = model.Subject{Kind: model.TopicSubject, Topic: topic}
-	return func(p *Planner) (*Plan, error) { return p.MoveLeaders(command, via, "") }
+func planLeaderMove(topic string, cmd model.MoveLeaders, via string) PlanFunc {
+	cmd.Scope.Subject = model.Subject{Kind: model.TopicSubject, Topic: topic}
+	return func(p *Planner) (*Plan, error) { return p.MoveLeaders(cmd, via, "") }
 }
 
 // planReassignment plans to write /admin/reassign_partitions.

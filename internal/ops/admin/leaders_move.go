@@ -14,16 +14,16 @@ import (
 // drains them from brokers, restores them or sets them explicitly. The plan sends requests to the
 // brokers named by via, or writes znodes if via is empty. When balancing or draining, it saves the
 // previous replica order to the file saveTo (see order.For).
-func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*Plan, error) {
-	topic := command.Scope.Subject.Topic
+func (p *Planner) MoveLeaders(cmd model.MoveLeaders, via, saveTo string) (*Plan, error) {
+	topic := cmd.Scope.Subject.Topic
 	d := p.newDraft("change leaders", topic)
-	d.plan.namesLoss = command.Unclean
-	cluster := d.surveyTopicOrAll(topic, command.Partitions)
+	d.plan.namesLoss = cmd.Unclean
+	cluster := d.surveyTopicOrAll(topic, cmd.Partitions)
 	if d.err != nil {
 		return d.finish()
 	}
 
-	leaderPlan := leaders.Plan(cluster, command)
+	leaderPlan := leaders.Plan(cluster, cmd)
 	d.plan.What = leaderPlan.What
 	d.plan.Leaders = leaderPlan
 	if leaderPlan.Refused != "" && !d.refused() {
@@ -34,17 +34,17 @@ func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*P
 	}
 
 	d.describeLeaders(leaderPlan)
-	if command.Goal == model.RestoreLeaders && command.Order.File != "" {
-		d.addNote("the previous order comes from %s", command.Order.File)
+	if cmd.Goal == model.RestoreLeaders && cmd.Order.File != "" {
+		d.addNote("the previous order comes from %s", cmd.Order.File)
 	}
-	if leaders.Saves(command) {
+	if leaders.Saves(cmd) {
 		d.planOrderFile(cluster.View, leaderPlan, saveTo)
 	}
 
 	if len(leaderPlan.Changes) == 0 {
 		// A balance only concerns the present. The other goals promise a lasting order, on which the
 		// operator's next step may rely, so no reassignment may be about to change it.
-		if command.Goal == model.BalanceLeaders || d.checkNoQueuedMoves(topic) {
+		if cmd.Goal == model.BalanceLeaders || d.checkNoQueuedMoves(topic) {
 			d.plan.Nothing = leaderPlan.Outcome
 		}
 		return d.finish()
@@ -55,13 +55,13 @@ func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*P
 		d.plan.Risk = model.MayLoseData
 		d.plan.Instead = describeLosslessAlternative(cluster.View, leaderPlan)
 		if why := WhyElectionUnavailable(model.OfflineUncleanStrategy, via != viaZooKeeper); why != "" {
-			d.refuse("the election can be requested", "broker %d is not in sync, and %s", command.Leader, why)
+			d.refuse("the election can be requested", "broker %d is not in sync, and %s", cmd.Leader, why)
 		}
 	}
 	d.addNoteOnNewLeaders()
 	d.planBatches(cluster, leaderPlan.Changes, via, func(later *draft) (*model.View, *model.LeaderPlan) {
-		after := later.surveyTopicOrAll(topic, command.Partitions)
-		return after.View, leaders.Plan(after, command)
+		after := later.surveyTopicOrAll(topic, cmd.Partitions)
+		return after.View, leaders.Plan(after, cmd)
 	})
 	return d.finish()
 }

@@ -148,16 +148,16 @@ func (in *intake) String() string {
 	if in.unknown > 0 {
 		amounts = append(amounts, model.Plural(in.unknown, "replica")+" of unknown size")
 	}
-	text := fmt.Sprintf("broker %d will receive %s", in.broker, strings.Join(amounts, " and "))
+	warning := fmt.Sprintf("broker %d will receive %s", in.broker, strings.Join(amounts, " and "))
 	if in.running > 0 {
-		text += ", besides " + model.ByteSize(in.running) + " from running reassignments"
+		warning += ", besides " + model.ByteSize(in.running) + " from running reassignments"
 	}
 
 	free, known := in.free()
 	if !known {
-		return text + "; its free space is unknown"
+		return warning + "; its free space is unknown"
 	}
-	return text + ", and has " + model.ByteSize(free) + " free"
+	return warning + ", and has " + model.ByteSize(free) + " free"
 }
 
 // shortage says why the intake can't fit, or returns "" if it may.

@@ -56,8 +56,8 @@ func startLab(t testing.TB, brokers []int32, initial software) cluster {
 func (c *labCluster) broker(id int32) *broker.Broker { return c.lab.Cluster().Cluster().Broker(id) }
 
 // operate executes one of the lab's commands.
-func (c *labCluster) operate(command model.Command) {
-	_, err := c.lab.Cluster().Operate(c.t.Context(), command)
+func (c *labCluster) operate(cmd model.Command) {
+	_, err := c.lab.Cluster().Operate(c.t.Context(), cmd)
 	must(c.t, err)
 }
 

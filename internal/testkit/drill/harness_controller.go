@@ -27,9 +27,9 @@ func (h *harness) saveExportWithController(export string, controller int32) stri
 
 	// A znode's data is exported as a string, so this JSON gets encoded twice.
 	controllerData := h.toJSON(map[string]any{"version": 1, "brokerid": controller, "timestamp": "1"})
-	for _, znode := range znodes {
-		if slices.Equal(znode["path"], h.toJSON(model.ControllerPath)) {
-			znode["data"] = h.toJSON(string(controllerData))
+	for _, fields := range znodes {
+		if slices.Equal(fields["path"], h.toJSON(model.ControllerPath)) {
+			fields["data"] = h.toJSON(string(controllerData))
 		}
 	}
 	document["znodes"] = h.toJSON(znodes)

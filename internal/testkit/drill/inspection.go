@@ -28,9 +28,9 @@ type inspection struct {
 
 	// kstate's view.
 	results  map[commandLine]commandResult
-	audit    auditReport // decoded from results[cmdAuditJSON]
-	alarms   []finding   // the audit's errors and warnings, except for pastHarm
-	pastHarm []finding   // reports of earlier damage to partitions that really may have lost data
+	audit    auditReport    // decoded from results[cmdAuditJSON]
+	alarms   []auditFinding // the audit's errors and warnings, except for pastHarm
+	pastHarm []auditFinding // reports of earlier damage to partitions that really may have lost data
 }
 
 // isHealthy reports whether the audit found nothing, or nothing but past harm.
@@ -93,12 +93,12 @@ func isChangeInProgress(unknown string) bool { return strings.HasSuffix(unknown,
 
 // isSpuriousTimeout reports whether f says that a working broker doesn't respond. On a busy machine,
 // a broker can miss kstate's timeout.
-func (r *round) isSpuriousTimeout(f finding) bool {
+func (r *round) isSpuriousTimeout(f auditFinding) bool {
 	return f.Kind == "broker-not-answering" && f.Broker != nil && r.isResponsive(*f.Broker)
 }
 
 // isPastHarm reports whether f describes earlier damage that the round can really have caused.
-func (r *round) isPastHarm(f finding) bool {
+func (r *round) isPastHarm(f auditFinding) bool {
 	partitions := f.partitions()
 	return f.Past && len(partitions) > 0 && every(partitions, r.mayHaveLostData.has)
 }

@@ -41,7 +41,7 @@ func (r *round) diagnose() *inspection {
 
 // checkOutageIsReported checks that all three commands report a partition that rejects writes.
 func (r *round) checkOutageIsReported(seen *inspection, tp model.TopicPartition) {
-	reported := slices.ContainsFunc(seen.alarms, func(f finding) bool { return explainsOutage(f, tp, seen.state) })
+	reported := slices.ContainsFunc(seen.alarms, func(f auditFinding) bool { return explainsOutage(f, tp, seen.state) })
 	r.expect(AuditSees, reported, "%v rejects writes, but audit reports only %q", tp, seen.alarms)
 
 	check := seen.results[cmdCheck]
@@ -53,7 +53,7 @@ func (r *round) checkOutageIsReported(seen *inspection, tp model.TopicPartition)
 
 // explainsOutage reports whether f is an error about tp, one of its brokers, the controller or the
 // cluster as a whole.
-func explainsOutage(f finding, tp model.TopicPartition, state zkState) bool {
+func explainsOutage(f auditFinding, tp model.TopicPartition, state zkState) bool {
 	if f.Severity != "error" {
 		return false
 	}

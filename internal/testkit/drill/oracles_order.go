@@ -145,14 +145,14 @@ func (r *round) didBetterThan(harmful turn) bool {
 }
 
 // subject identifies a finding across audits, in which its text may differ.
-func (f finding) subject() string {
+func (f auditFinding) subject() string {
 	if f.Broker == nil {
 		return fmt.Sprint(f.Kind, " ", f.Partition)
 	}
 	return fmt.Sprint(f.Kind, " ", f.Partition, " ", *f.Broker)
 }
 
-func subjectsOf(findings []finding) set[string] {
+func subjectsOf(findings []auditFinding) set[string] {
 	subjects := set[string]{}
 	for _, f := range findings {
 		subjects.add(f.subject())

@@ -176,7 +176,7 @@ func (r *workRound) checkControllerIsBlamed(job Job) (first remedy, blamed bool)
 	}
 
 	remedies := r.applicableRemedies(&inspection{state: r.readState(), audit: report})
-	reportsStall := slices.ContainsFunc(report.Problems, func(f finding) bool {
+	reportsStall := slices.ContainsFunc(report.Problems, func(f auditFinding) bool {
 		return f.Kind == "controller-not-draining"
 	})
 	blamed = reportsStall && len(remedies) > 0

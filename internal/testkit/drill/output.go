@@ -32,13 +32,13 @@ func (r commandResult) String() string {
 // An auditReport is the output of kstate audit --json.
 type auditReport struct {
 	Code     string // an error code, if the command failed
-	Problems []finding
+	Problems []auditFinding
 	Advice   []remedy
 	NotKnown []string `json:"not_known"`
 }
 
-// A finding is one problem in an audit.
-type finding struct {
+// An auditFinding is one problem in an audit.
+type auditFinding struct {
 	Kind     string
 	Severity string
 	Text     string
@@ -52,10 +52,10 @@ type finding struct {
 	Brokers    []int32
 }
 
-func (f finding) String() string { return f.Kind + ": " + f.Text }
+func (f auditFinding) String() string { return f.Kind + ": " + f.Text }
 
 // partitions returns all partitions that the finding names.
-func (f finding) partitions() []model.TopicPartition {
+func (f auditFinding) partitions() []model.TopicPartition {
 	var partitions []model.TopicPartition
 	for _, name := range append([]string{f.Partition}, f.Partitions...) {
 		if tp, err := model.ParseTopicPartition(name); err == nil {
@@ -65,10 +65,12 @@ func (f finding) partitions() []model.TopicPartition {
 	return partitions
 }
 
-func (f finding) affects(tp model.TopicPartition) bool { return slices.Contains(f.partitions(), tp) }
+func (f auditFinding) affects(tp model.TopicPartition) bool {
+	return slices.Contains(f.partitions(), tp)
+}
 
 // blamedBroker returns the broker that the finding gives as its root cause, or noBroker.
-func (f finding) blamedBroker() int32 {
+func (f auditFinding) blamedBroker() int32 {
 	if f.Because == "" && f.Broker != nil {
 		return *f.Broker
 	}

@@ -69,13 +69,13 @@ func (c *Checker) checkFence(call *model.Call) {
 // checkDelete checks that op doesn't delete a topic's znodes or its entry in /admin/delete_topics
 // too early. The check applies even if op failed.
 func (c *Checker) checkDelete(call *model.Call, op *model.Op) {
-	znode := model.ParsePath(op.Path)
+	ref := model.ParsePath(op.Path)
 	switch {
-	case znode.Kind == model.DeleteTopicZnode && c.engine.View().IsQueued(znode.Topic):
-		c.checkTopicIsGone(call, znode.Topic)
-	case call.Purpose == purposeDeleteZnode && znode.Topic != "":
-		c.event.deletedTopics[znode.Topic] = true
-		c.checkReplicasAreDeleted(call, znode.Topic)
+	case ref.Kind == model.DeleteTopicZnode && c.engine.View().IsQueued(ref.Topic):
+		c.checkTopicIsGone(call, ref.Topic)
+	case call.Purpose == purposeDeleteZnode && ref.Topic != "":
+		c.event.deletedTopics[ref.Topic] = true
+		c.checkReplicasAreDeleted(call, ref.Topic)
 	}
 }
 
@@ -114,13 +114,13 @@ func (c *Checker) handleSuccess(call *model.Call, op *model.Op, result *model.Op
 		c.checkFenceHeld(call)
 	}
 
-	znode := model.ParsePath(op.Path)
-	isState := znode.Kind == model.PartitionStateZnode
+	ref := model.ParsePath(op.Path)
+	isState := ref.Kind == model.PartitionStateZnode
 	switch {
 	case isState && op.Kind == model.OpGet:
-		c.recordStateRead(znode.TopicPartition(), op, result)
+		c.recordStateRead(ref.TopicPartition(), op, result)
 	case isState && (op.Kind == model.OpCreate || op.Kind == model.OpSet):
-		c.checkStateWrite(call, znode.TopicPartition(), op, result)
+		c.checkStateWrite(call, ref.TopicPartition(), op, result)
 	case op.Path == model.DeleteTopicsPath && op.Kind == model.OpChildren:
 		c.event.deleteMarkers = result.Children
 	}

@@ -22,12 +22,12 @@ func (l *Lab) AwaitSettled() model.Frame {
 	l.T.Helper()
 	var position uint64
 	wait.For(l.T, "the controller has settled", func() bool {
-		frame, err := l.Flush(l.T.Context())
+		shown, err := l.Flush(l.T.Context())
 		// The controller's own writes cause notifications. They have all arrived if it has taken no
 		// step since the previous flush.
-		unchanged := frame.Position == position
-		position = frame.Position
-		return err == nil && unchanged && isSettled(&frame)
+		unchanged := shown.Position == position
+		position = shown.Position
+		return err == nil && unchanged && isSettled(&shown)
 	})
 	return l.Await("the controller has settled", func(f *model.Frame) bool {
 		return f.Position >= position && isSettled(f)

@@ -90,11 +90,11 @@ func (l *Lab) collect(frames <-chan model.Frame) {
 	collector.Go(func() {
 		for {
 			select {
-			case frame, open := <-frames:
+			case f, open := <-frames:
 				if !open {
 					return
 				}
-				l.recordFrame(frame)
+				l.recordFrame(f)
 			case <-stop:
 				return
 			}
@@ -104,8 +104,8 @@ func (l *Lab) collect(frames <-chan model.Frame) {
 	t := l.T
 	t.Cleanup(func() {
 		if t.Failed() {
-			frame := l.Frame()
-			t.Logf("at the end:\n%s", Tail(&frame, 60))
+			f := l.Frame()
+			t.Logf("at the end:\n%s", Tail(&f, 60))
 		}
 		close(stop)
 		collector.Wait()
@@ -141,11 +141,11 @@ func (l *Lab) Await(what string, holds func(f *model.Frame) bool) model.Frame {
 	deadline := time.After(Timeout)
 	for {
 		l.mu.Lock()
-		frame := l.latest
+		shown := l.latest
 		updated := l.updated
 		l.mu.Unlock()
-		if frame.Position > 0 && holds(&frame) {
-			return frame
+		if shown.Position > 0 && holds(&shown) {
+			return shown
 		}
 
 		select {
@@ -158,29 +158,29 @@ func (l *Lab) Await(what string, holds func(f *model.Frame) bool) model.Frame {
 
 // Do sends a command and returns the text of the resulting notice. If the notice is a warning or an
 // error, the test fails.
-func (l *Lab) Do(command model.Command) string {
+func (l *Lab) Do(cmd model.Command) string {
 	l.T.Helper()
-	notice := l.Try(command)
+	notice := l.Try(cmd)
 	if notice.Level > model.Info {
-		l.T.Fatalf("%T: %s", command, notice.Text)
+		l.T.Fatalf("%T: %s", cmd, notice.Text)
 	}
 	return notice.Text
 }
 
 // Try sends a command and returns the resulting notice, whatever its level.
-func (l *Lab) Try(command model.Command) model.Notice {
+func (l *Lab) Try(cmd model.Command) model.Notice {
 	l.T.Helper()
-	frame := l.Frame()
-	previousSeq := lastNoticeSeq(&frame)
+	shown := l.Frame()
+	previousSeq := lastNoticeSeq(&shown)
 
-	l.Session().Do(command)
-	frame = l.Await(fmt.Sprintf("%T is answered", command), func(f *model.Frame) bool {
+	l.Session().Do(cmd)
+	shown = l.Await(fmt.Sprintf("%T is answered", cmd), func(f *model.Frame) bool {
 		return lastNoticeSeq(f) > previousSeq
 	})
 
 	// The sequence numbers may have a gap, left by the notices of a scenario's setup.
-	first := slices.IndexFunc(frame.Notices, func(n model.Notice) bool { return n.Seq > previousSeq })
-	return frame.Notices[first]
+	first := slices.IndexFunc(shown.Notices, func(n model.Notice) bool { return n.Seq > previousSeq })
+	return shown.Notices[first]
 }
 
 func lastNoticeSeq(f *model.Frame) uint64 {

@@ -26,14 +26,14 @@ type Summary struct {
 func (p *Summary) String() string { return fmt.Sprintf("%+v", *p) }
 
 // SummaryOfFrame summarizes what a frame shows.
-func SummaryOfFrame(frame *model.Frame) *Summary {
+func SummaryOfFrame(f *model.Frame) *Summary {
 	p := &Summary{}
-	view := frame.View
+	view := f.View
 	if view == nil {
 		return p
 	}
 	// The states that kstate infers during a deletion are not in ZooKeeper, so count without them.
-	if tree, ok := frame.Znodes.(*znodes.Tree); ok && view.InferredDeletions.Len() > 0 {
+	if tree, ok := f.Znodes.(*znodes.Tree); ok && view.InferredDeletions.Len() > 0 {
 		view = state.ClusterOf(state.SnapshotOf(*tree, nil)).View()
 	}
 
@@ -44,7 +44,7 @@ func SummaryOfFrame(frame *model.Frame) *Summary {
 	p.Replicas.Offline = view.ReplicaCounts[model.OfflineReplica]
 
 	var live []string
-	for _, broker := range frame.Brokers {
+	for _, broker := range f.Brokers {
 		if broker.State == model.BrokerLive {
 			live = append(live, fmt.Sprint(broker.ID))
 		}

@@ -55,8 +55,8 @@ func WatchAs(t testing.TB, servers string, sessionTimeout time.Duration, digest 
 	w := &Watcher{t: t, Conn: conn, updated: make(chan struct{})}
 	var collector sync.WaitGroup
 	collector.Go(func() {
-		for frame := range observer.Frames() {
-			w.record(frame)
+		for f := range observer.Frames() {
+			w.record(f)
 		}
 	})
 
@@ -71,11 +71,11 @@ func WatchAs(t testing.TB, servers string, sessionTimeout time.Duration, digest 
 	return w
 }
 
-func (w *Watcher) record(frame model.Frame) {
+func (w *Watcher) record(f model.Frame) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.latest = frame
-	for _, notice := range frame.Notices {
+	w.latest = f
+	for _, notice := range f.Notices {
 		if notice.Seq > w.lastNoticeSeq {
 			w.lastNoticeSeq = notice.Seq
 			w.notices = append(w.notices, notice.Text)
@@ -106,10 +106,10 @@ func (w *Watcher) Await(limit time.Duration, what string, holds func(f *model.Fr
 	deadline := time.After(limit)
 	for {
 		w.mu.Lock()
-		frame := w.latest
+		shown := w.latest
 		updated := w.updated
 		w.mu.Unlock()
-		if holds(&frame) {
+		if holds(&shown) {
 			return
 		}
 
@@ -117,7 +117,7 @@ func (w *Watcher) Await(limit time.Duration, what string, holds func(f *model.Fr
 		case <-updated:
 		case <-deadline:
 			w.t.Fatalf("no frame within %v in which %s; the last: %s, %+v, notices:\n%s",
-				limit, what, SummaryOfFrame(&frame), frame.Connection, w.Notices())
+				limit, what, SummaryOfFrame(&shown), shown.Connection, w.Notices())
 		}
 	}
 }

@@ -103,8 +103,8 @@ func (c *controller) recordResult(op *model.Op, result *model.OpResult) {
 	if !succeeded || op.Kind == model.OpDelete || op.Kind == model.OpExists {
 		return
 	}
-	if znode := model.ParsePath(op.Path); znode.Kind == model.PartitionStateZnode {
-		c.stateCzxids[znode.TopicPartition()] = result.Stat.Czxid
+	if ref := model.ParsePath(op.Path); ref.Kind == model.PartitionStateZnode {
+		c.stateCzxids[ref.TopicPartition()] = result.Stat.Czxid
 	}
 }
 

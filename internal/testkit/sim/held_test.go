@@ -125,8 +125,8 @@ func passTimeWhenIdle(ctx context.Context, session *debugger.Session, held *Held
 		select {
 		case <-ctx.Done():
 			return
-		case frame := <-session.Frames():
-			if frame.PendingStep == nil && frame.QueueLen == 0 {
+		case f := <-session.Frames():
+			if f.PendingStep == nil && f.QueueLen == 0 {
 				held.Pass()
 			}
 		}

@@ -22,10 +22,10 @@ func TestHistoryRebuildsEveryMoment(t *testing.T) {
 	seeds := uint64(rounds.Tiered(4, 20, 300)) // in a normal run, a thorough run and a sweep
 	rebuilt := 0
 	for seed := uint64(1); seed <= seeds; seed++ {
-		history, wantViews := replayIntoHistory(t, recordSimulation(t, seed))
+		records, wantViews := replayIntoHistory(t, recordSimulation(t, seed))
 
-		checkMoments(t, seed, history, wantViews)
-		rebuilt += countOmittedMoments(history)
+		checkMoments(t, seed, records, wantViews)
+		rebuilt += countOmittedMoments(records)
 	}
 
 	t.Logf("%d moments were rebuilt", rebuilt)
@@ -35,10 +35,10 @@ func TestHistoryRebuildsEveryMoment(t *testing.T) {
 }
 
 // checkMoments checks that the view in the moment before record n is wantViews[n].
-func checkMoments(t *testing.T, seed uint64, history model.HistoryView, wantViews []string) {
-	for n := range history.N {
-		step := history.At(n).Step
-		moment, mismatch := history.Moment(n)
+func checkMoments(t *testing.T, seed uint64, records model.HistoryView, wantViews []string) {
+	for n := range records.N {
+		step := records.At(n).Step
+		moment, mismatch := records.Moment(n)
 		if mismatch != "" {
 			t.Fatalf("seed %d, before %v: %s", seed, step, mismatch)
 		}
@@ -49,10 +49,10 @@ func checkMoments(t *testing.T, seed uint64, history model.HistoryView, wantView
 }
 
 // countOmittedMoments counts the records whose moment the history has to rebuild.
-func countOmittedMoments(history model.HistoryView) int {
+func countOmittedMoments(records model.HistoryView) int {
 	count := 0
-	for n := range history.N {
-		if storedMoment := history.At(n).Before; storedMoment == nil {
+	for n := range records.N {
+		if storedMoment := records.At(n).Before; storedMoment == nil {
 			count++
 		}
 	}

@@ -113,11 +113,11 @@ func (m *monitor) checkFence(session int64) {
 
 // onChange records and checks the change of one znode.
 func (m *monitor) onChange(change *server.Mutation) {
-	znode := model.ParsePath(change.Path)
+	ref := model.ParsePath(change.Path)
 	created := change.Before == nil
 	deleted := change.After == nil
 
-	switch znode.Kind {
+	switch ref.Kind {
 	case model.ControllerZnode:
 		if deleted {
 			m.vacatedZxid = m.zk.zxid
@@ -127,25 +127,25 @@ func (m *monitor) onChange(change *server.Mutation) {
 		}
 	case model.TopicZnode:
 		if created {
-			m.zk.topicCzxids[znode.Topic] = change.After.Stat.Czxid
+			m.zk.topicCzxids[ref.Topic] = change.After.Stat.Czxid
 		} else if deleted {
-			delete(m.zk.topicCzxids, znode.Topic)
+			delete(m.zk.topicCzxids, ref.Topic)
 		}
 	case model.DeleteTopicZnode:
 		if deleted && m.caller != nil {
-			m.checkMarkerDeletion(znode.Topic)
+			m.checkMarkerDeletion(ref.Topic)
 		}
 	case model.PartitionStateZnode:
 		if !created && !deleted {
-			m.checkStateChange(znode.TopicPartition(), change)
+			m.checkStateChange(ref.TopicPartition(), change)
 		}
 	case model.ConfigEntityZnode:
-		if znode.Entity != "topics" || deleted {
+		if ref.Entity != "topics" || deleted {
 			return
 		}
 		overrides, err := model.DecodeConfig(change.Path, change.After.Data)
 		if err == nil && model.IsOn(overrides[model.UncleanSetting]) {
-			m.uncleanTopics[znode.Name] = true
+			m.uncleanTopics[ref.Name] = true
 		}
 	}
 }

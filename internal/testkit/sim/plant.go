@@ -27,14 +27,14 @@ var Plants = []Plant{FenceSkipped, DeadMemberKept, MarkerFirst, StartedWithoutOf
 // it keeps op but deletes the topic's marker beforehand.
 func (p Plant) alterWrite(c *zkCall, op *model.Op) *model.Op {
 	s := c.session.s
-	znode := model.ParsePath(op.Path)
+	ref := model.ParsePath(op.Path)
 	switch {
-	case p == DeadMemberKept && znode.Kind == model.PartitionStateZnode && op.Kind == model.OpSet:
-		return withOldISRMembers(s, znode.TopicPartition(), op)
-	case p == MarkerFirst && c.call.Purpose == "delete" && znode.Topic != "":
+	case p == DeadMemberKept && ref.Kind == model.PartitionStateZnode && op.Kind == model.OpSet:
+		return withOldISRMembers(s, ref.TopicPartition(), op)
+	case p == MarkerFirst && c.call.Purpose == "delete" && ref.Topic != "":
 		s.store.Multi(c.session.id, []server.Op{
 			server.Check(model.ControllerEpochPath, c.call.Epoch),
-			server.Delete(model.DeleteTopicPath(znode.Topic), server.AnyVersion),
+			server.Delete(model.DeleteTopicPath(ref.Topic), server.AnyVersion),
 		})
 	}
 	return op

@@ -165,11 +165,11 @@ func (c *zkCall) recordLostResponse(op *model.Op) {
 		owner.s.stats.countFault(LostAfter)
 	}
 
-	znode := model.ParsePath(op.Path)
+	ref := model.ParsePath(op.Path)
 	switch {
 	case op.Kind == model.OpCreate:
-		owner.recordLastingFault(createResponseLost, znode.Topic)
-	case op.Kind == model.OpSet && znode.Kind == model.PartitionStateZnode:
-		owner.deadEnds[znode.Topic] = isrResponseLost
+		owner.recordLastingFault(createResponseLost, ref.Topic)
+	case op.Kind == model.OpSet && ref.Kind == model.PartitionStateZnode:
+		owner.deadEnds[ref.Topic] = isrResponseLost
 	}
 }

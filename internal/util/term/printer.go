@@ -129,9 +129,9 @@ func (p *Printer) write(text ...Span) {
 }
 
 // escaped returns a copy of text in which control characters are escaped.
-func escaped(text []Span) []Span {
-	out := make([]Span, len(text))
-	for i, s := range text {
+func escaped(spans []Span) []Span {
+	out := make([]Span, len(spans))
+	for i, s := range spans {
 		out[i] = Span{s.Style, model.Printable(s.Text)}
 	}
 	return out

@@ -17,14 +17,14 @@ const (
 
 // drawBar replaces the current line of a terminal with a progress bar and text, and leaves the
 // cursor on that line. The bar gets the room that the text leaves. If total is 0, there is no bar.
-func (p *Printer) drawBar(done, total int, text string) {
-	text = model.Printable(text)
+func (p *Printer) drawBar(done, total int, label string) {
+	label = model.Printable(label)
 	barWidth := maxBarWidth
 	if p.terminal.Width > 0 {
 		// Leave the last column free, because a line that has wrapped can't be redrawn.
 		lineWidth := p.terminal.Width - 1
-		text = ansi.Truncate(text, lineWidth, "")
-		room := lineWidth - ansi.StringWidth(text) - len(" ")
+		label = ansi.Truncate(label, lineWidth, "")
+		room := lineWidth - ansi.StringWidth(label) - len(" ")
 		barWidth = min(barWidth, room/barWidthStep*barWidthStep)
 	}
 
@@ -35,7 +35,7 @@ func (p *Printer) drawBar(done, total int, text string) {
 		empty := strings.Repeat(p.symbol(symbol{"░", "."}), barWidth-filledWidth)
 		p.write(Good.Of(filled), Faint.Of(empty), Plain.Of(" "))
 	}
-	p.write(Plain.Of(text))
+	p.write(Plain.Of(label))
 }
 
 func (p *Printer) eraseBar() { p.out.WriteString("\r" + ansi.EraseLineRight) }

@@ -61,9 +61,9 @@ func TestPartitionsAreWorstFirst(t *testing.T) {
 
 // listPartitions returns the frame's partitions in list order. It checks that stepping forwards,
 // stepping backwards, AllPartitions and Compare agree on that order.
-func listPartitions(t *testing.T, frame *model.Frame, ranking *PartitionRanking) []model.TopicPartition {
+func listPartitions(t *testing.T, f *model.Frame, ranking *PartitionRanking) []model.TopicPartition {
 	t.Helper()
-	source := PartitionSource{View: frame.View, Ranking: ranking}
+	source := PartitionSource{View: f.View, Ranking: ranking}
 
 	var backwards, forwards, iterated []model.TopicPartition
 	for tp, ok := source.Last(); ok; tp, ok = source.Before(tp) {
@@ -73,7 +73,7 @@ func listPartitions(t *testing.T, frame *model.Frame, ranking *PartitionRanking)
 	for tp, ok := source.First(); ok; tp, ok = source.After(tp) {
 		forwards = append(forwards, tp)
 	}
-	for tp := range AllPartitions(frame, ranking) {
+	for tp := range AllPartitions(f, ranking) {
 		iterated = append(iterated, tp)
 	}
 

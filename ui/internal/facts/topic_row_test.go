@@ -9,7 +9,7 @@ import (
 // These tests check the cells of the topic table. See fixtures_test.go for the topics of newIncidentFrame.
 
 func TestTopicNotesAreWorstFirst(t *testing.T) {
-	frame := newIncidentFrame()
+	f := newIncidentFrame()
 	wantByTopic := map[string]string{
 		"orders": "1 offline, 1 under-replicated",
 		"ledger": "1 rejects acks=all, 2 under-replicated",
@@ -17,7 +17,7 @@ func TestTopicNotesAreWorstFirst(t *testing.T) {
 		"clicks": "",
 	}
 	for topic, want := range wantByTopic {
-		if got := TopicRowOf(frame, topic).Notes(); got != want {
+		if got := TopicRowOf(f, topic).Notes(); got != want {
 			t.Errorf("%s: Notes() = %q, want %q", topic, got, want)
 		}
 	}
@@ -57,15 +57,15 @@ func TestReplicationFactorExcludesReplicasBeingRemoved(t *testing.T) {
 }
 
 func TestTopicMinISRFallsBackToLeaderConfig(t *testing.T) {
-	frame := newIncidentFrame()
-	frame.Attention.MinISR = &model.MinISR{Topics: map[string]int{"ledger": 2}, Brokers: map[int32]int{2: 1}}
+	f := newIncidentFrame()
+	f.Attention.MinISR = &model.MinISR{Topics: map[string]int{"ledger": 2}, Brokers: map[int32]int{2: 1}}
 	wantByTopic := map[string]string{
 		"ledger": "2",       // the topic's own config
 		"clicks": "1",       // the config of broker 2, which leads clicks-1
 		"old":    "unknown", // led by broker 1, whose config is unknown
 	}
 	for topic, want := range wantByTopic {
-		if got := TopicRowOf(frame, topic).MinISRText(); got != want {
+		if got := TopicRowOf(f, topic).MinISRText(); got != want {
 			t.Errorf("%s: MinISRText() = %q, want %q", topic, got, want)
 		}
 	}
@@ -76,10 +76,10 @@ func TestWorstNoteNamesAllBrokersBlockingDeletion(t *testing.T) {
 	cluster.AddTopic("orders")
 	cluster.QueueTopicDeletion("orders")
 	deletions := map[string]model.Deletion{"orders": {Waits: &model.Blockers{Brokers: []int32{1, 2, 3}}}}
-	frame := &model.Frame{View: cluster.Freeze(), Attention: &model.Attention{Deletions: deletions}}
+	f := &model.Frame{View: cluster.Freeze(), Attention: &model.Attention{Deletions: deletions}}
 
 	const want = "deletion waiting for brokers 1, 2 and 3"
-	if got := TopicRowOf(frame, "orders").WorstNote(); got != want {
+	if got := TopicRowOf(f, "orders").WorstNote(); got != want {
 		t.Errorf("WorstNote() = %q, want %q", got, want)
 	}
 }

@@ -253,16 +253,16 @@ func TestNoSecretIsShownOrCopied(t *testing.T) {
 // selected row, without the whole tree.
 func TestInspectionWithoutTreeShowsSelectedRow(t *testing.T) {
 	f := newFixture()
-	frame := &model.Frame{Mode: model.ObserveMode, View: f.cluster.Freeze()}
+	shown := &model.Frame{Mode: model.ObserveMode, View: f.cluster.Freeze()}
 	f.inspector.Reveal("Controller/allTopics/orders")
-	f.inspector.SetFrame(frame)
+	f.inspector.SetFrame(shown)
 
 	config := model.Znode{
 		Path: "/config/topics/orders",
 		Data: []byte(`{"version":1,"config":{"a.password":"hunter1"}}`),
 	}
 	request := f.inspector.Request(anyStepSize)
-	nextFrame := *frame
+	nextFrame := *shown
 	nextFrame.Inspection = &model.Inspection{Subject: request.Subject, Znodes: []model.Znode{config}}
 	f.inspector.SetFrame(&nextFrame)
 

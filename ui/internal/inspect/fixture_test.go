@@ -95,21 +95,21 @@ func (f *fixture) load() { f.draw() }
 
 // draw draws the inspector for the current state, and returns the text on the screen.
 func (f *fixture) draw() string {
-	history := model.NewHistory(1 << 30)
-	history.Append(model.Record{Step: &model.Call{}, Stop: true, Before: f.beforeStep})
-	frame := &model.Frame{
+	h := model.NewHistory(1 << 30)
+	h.Append(model.Record{Step: &model.Call{}, Stop: true, Before: f.beforeStep})
+	shown := &model.Frame{
 		Mode:       f.mode,
 		Run:        model.Paused,
 		View:       f.cluster.Freeze(),
 		Controller: activeController,
-		History:    history.Snapshot(),
+		History:    h.Snapshot(),
 	}
-	f.inspector.SetFrame(frame)
+	f.inspector.SetFrame(shown)
 
 	// The inspector requests its data, and gets it with the next frame.
 	snapshot := &analysis.Snapshot{Snapshot: *state.SnapshotOf(f.znodes.Fork(), nil), Err: f.znodesErr}
-	frame.Inspection = analysis.Inspect(frame, snapshot, f.inspector.Request(anyStepSize), nil)
-	f.inspector.SetFrame(frame)
+	shown.Inspection = analysis.Inspect(shown, snapshot, f.inspector.Request(anyStepSize), nil)
+	f.inspector.SetFrame(shown)
 
 	framed := f.width >= 120
 	f.screen.Reset(f.width, f.height)

@@ -61,7 +61,7 @@ func (in *Inspector) hasInspection() bool { return in.inspection != nil }
 // Request returns a command that requests the inspector's data. The caller must send the command so
 // that later frames include the data.
 func (in *Inspector) Request(stepSize model.Grain) model.Inspect {
-	command := model.Inspect{Tree: true, Grain: stepSize, Find: in.query}
+	cmd := model.Inspect{Tree: true, Grain: stepSize, Find: in.query}
 
 	// The tree doesn't include a lab broker's log directories, so those are requested by subject.
 	// The subject is also the fallback until a tree arrives, because a program that embeds the
@@ -69,9 +69,9 @@ func (in *Inspector) Request(stepSize model.Grain) model.Inspect {
 	subject := in.cursor.Subject()
 	isLabBroker := subject.Kind == model.BrokerSubject && in.frame.Mode == model.LabMode
 	if isLabBroker || !in.hasInspection() {
-		command.Subject = subject
+		cmd.Subject = subject
 	}
-	return command
+	return cmd
 }
 
 // SetFrame updates the inspector with the latest frame. If the frame's inspection isn't ready yet,

@@ -162,17 +162,17 @@ func noLeaderConsequence(e *story.Election) string {
 // uncleanElectionWarning says which records the unclean election e can lose. The last argument is a clause such as
 // "notifies broker 1", or "". It is appended unless there is an estimate of the loss to show instead.
 func uncleanElectionWarning(f *model.Frame, e *story.Election, notifies string) string {
-	text := "Records can be lost"
+	warning := "Records can be lost"
 	if e.Count() > 1 {
-		text += " in " + model.Plural(e.Tally[model.ChangesUncleanly], "partition")
+		warning += " in " + model.Plural(e.Tally[model.ChangesUncleanly], "partition")
 	} else if estimate := estimatedLoss(f, e.Selected); estimate != "" {
 		return words.Capitalized(estimate)
 	}
 
 	if notifies != "" {
-		text += "; " + notifies
+		warning += "; " + notifies
 	}
-	return text
+	return warning
 }
 
 // estimatedLoss returns kstate's earlier estimate of the records that choice loses, or "" if there is none. It

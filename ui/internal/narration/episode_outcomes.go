@@ -155,16 +155,16 @@ func (o *outcomes) addFailedElections() {
 		return
 	}
 
-	var text string
+	var outcome string
 	switch first.Verdict.Strategy {
 	case model.OfflineStrategy, model.OfflineUncleanStrategy:
-		text = model.Plural(failed.Count, "election") + " found no leader"
+		outcome = model.Plural(failed.Count, "election") + " found no leader"
 	case model.PreferredStrategy:
-		text = model.Plural(failed.Count, "leader") + " unchanged: the preferred replica is down or out of sync"
+		outcome = model.Plural(failed.Count, "leader") + " unchanged: the preferred replica is down or out of sync"
 	default:
-		text = model.Plural(failed.Count, "leader") + " unchanged: no other replica can take over"
+		outcome = model.Plural(failed.Count, "leader") + " unchanged: no other replica can take over"
 	}
-	o.add(failed, warn, text)
+	o.add(failed, warn, outcome)
 }
 
 // addTopicDeletions describes the topic deletions that have finished or become blocked.
@@ -224,16 +224,16 @@ func failedTransitionsText(first graph.Transition, count int) string {
 		return members + " can't transition " + graph.EdgeText(first.Edge)
 	}
 
-	text := "could not move " + members + " to " + first.To.Short()
+	outcome := "could not move " + members + " to " + first.To.Short()
 	isReelection := first.From == first.To && first.To.Partition == model.OnlinePartition
 	if isReelection {
-		text = model.Plural(count, "election") + " failed"
+		outcome = model.Plural(count, "election") + " failed"
 	}
 
 	if first.Reason == "" {
-		return text
+		return outcome
 	}
-	return text + " (" + rootCause(first.Reason) + ")"
+	return outcome + " (" + rootCause(first.Reason) + ")"
 }
 
 // logLinesText describes count log lines of the same level, given the first.

@@ -17,14 +17,14 @@ func newEpisode(event model.Event, taken steps) *model.Episode {
 }
 
 // appendEpisode records an event and its steps, and returns the history's first episode.
-func appendEpisode(history *model.History, event model.Event, taken steps) *model.Episode {
+func appendEpisode(h *model.History, event model.Event, taken steps) *model.Episode {
 	queued := model.QueuedEvent{Seq: 1, Event: event}
-	history.Append(model.Record{EventSeq: 1, Step: &model.Begin{Event: queued}})
+	h.Append(model.Record{EventSeq: 1, Step: &model.Begin{Event: queued}})
 	for _, step := range taken {
-		history.Append(model.Record{EventSeq: 1, Step: step})
+		h.Append(model.Record{EventSeq: 1, Step: step})
 	}
-	history.Append(model.Record{EventSeq: 1, Step: &model.End{Event: queued}})
-	return history.Snapshot().Episodes.At(0)
+	h.Append(model.Record{EventSeq: 1, Step: &model.End{Event: queued}})
+	return h.Snapshot().Episodes.At(0)
 }
 
 func outcomesText(episode *model.Episode) string {
@@ -65,15 +65,15 @@ func TestEpisodeTitleNamesNewAddressOfBroker(t *testing.T) {
 
 func TestEpisodeTitleOfFailoverNamesLostBroker(t *testing.T) {
 	// The controller's znode and broker 2's registration disappear together.
-	history := model.NewHistory(0)
+	h := model.NewHistory(0)
 	for _, path := range []string{model.ControllerPath, model.BrokerIDPath(2)} {
 		record := model.Record{Input: &model.ZnodeSeen{Path: path}}
 		record.Keep(model.Znode{Path: path}, model.Znode{Path: path, Missing: true})
-		history.Append(record)
+		h.Append(record)
 	}
 
 	connectToBroker1 := &model.Link{Broker: model.Broker{ID: 1}, Up: true}
-	episode := appendEpisode(history, &model.Startup{}, steps{connectToBroker1})
+	episode := appendEpisode(h, &model.Startup{}, steps{connectToBroker1})
 
 	checkText(t, EpisodeTitle(episode), "broker 2 went down; controller elected")
 }

@@ -118,13 +118,13 @@ func isInLaterEvent(f *model.Frame, phase *story.Phase) bool {
 // transitionsOfLastEvent merges the transitions that the last event has made in story s, up to and including those
 // of the phase last. Only the Moves of the result are set.
 func (n *Narrator) transitionsOfLastEvent(phases *story.PhaseLog, last *story.Phase) story.Phase {
-	history := n.Frame.History
+	records := n.Frame.History
 	event, _ := lastEvent(n.Frame)
 	eventStart := story.Phase{First: lastEpisode(n.Frame, event).First}
 
 	var merged story.Phase
 	for _, phase := range phases.Between(&eventStart, last) {
-		if phase.First >= history.First && history.Record(phase.First).EventSeq == event.Seq {
+		if phase.First >= records.First && records.Record(phase.First).EventSeq == event.Seq {
 			merged.Include(&phase.Moves)
 		}
 	}

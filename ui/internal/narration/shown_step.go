@@ -55,15 +55,15 @@ const (
 )
 
 // readHistory adds the history's records from s.firstUnread up to, but not including, end.
-func (s *ShownStep) readHistory(history model.HistoryView, end int) {
+func (s *ShownStep) readHistory(records model.HistoryView, end int) {
 	// The history discards its oldest records when it is full.
-	if s.firstUnread < end && s.firstUnread < history.First {
-		s.firstUnread = history.First
+	if s.firstUnread < end && s.firstUnread < records.First {
+		s.firstUnread = records.First
 		s.WhyIncomplete = "the start of the step is no longer in the history"
 	}
 
 	for ; s.firstUnread < end; s.firstUnread++ {
-		record := history.Record(s.firstUnread)
+		record := records.Record(s.firstUnread)
 		if _, callsZooKeeper := record.Step.(*model.Call); callsZooKeeper {
 			// A call at the end of the last step may still fail, so leave it for a frame that has its result.
 			endsLastStep := !s.isNextStep() && s.firstUnread == end-1

@@ -82,9 +82,9 @@ func (n *Narrator) lastStepRange(phase *story.Phase) (first, end int) {
 	}
 
 	// Search backwards for the previous stopping point. The end of an event doesn't count as a step of its own.
-	history := n.Frame.History
-	for first = end - 1; first > history.First; first-- {
-		record := history.Record(first)
+	records := n.Frame.History
+	for first = end - 1; first > records.First; first-- {
+		record := records.Record(first)
 		if n.stopsBefore(record) && !EndsEvent(record.Step) {
 			break
 		}
@@ -166,11 +166,11 @@ func (n *Narrator) startNextStep(source StepSource) {
 
 // nextStepEnd returns the number of the record that follows the next step, for a frame that shows the past.
 func (n *Narrator) nextStepEnd() int {
-	history := n.Frame.History
+	records := n.Frame.History
 
 	// A step has at least one record, and the records that are already summarized needn't be searched again.
 	end := max(n.Frame.NextRecord()+1, n.Cache.next.firstUnread)
-	for end < history.End() && !n.stopsBefore(history.Record(end)) {
+	for end < records.End() && !n.stopsBefore(records.Record(end)) {
 		end++
 	}
 	return end

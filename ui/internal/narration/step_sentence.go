@@ -80,14 +80,14 @@ func callSentence(call *model.Call, tense Tense) string {
 
 	// The most frequent writes are described in Kafka's terms rather than by their paths.
 	if op.Kind == model.OpSet {
-		znode := model.ParsePath(op.Path)
+		ref := model.ParsePath(op.Path)
 		switch {
-		case znode.Kind == model.PartitionStateZnode && count > 1:
+		case ref.Kind == model.PartitionStateZnode && count > 1:
 			return verb + " the state of " + model.Plural(count, "partition")
-		case znode.Kind == model.PartitionStateZnode:
-			return verb + " the state of " + znode.TopicPartition().String()
-		case znode.Kind == model.TopicZnode && count == 1:
-			return verb + " the assignment for " + znode.Topic
+		case ref.Kind == model.PartitionStateZnode:
+			return verb + " the state of " + ref.TopicPartition().String()
+		case ref.Kind == model.TopicZnode && count == 1:
+			return verb + " the assignment for " + ref.Topic
 		}
 	}
 

@@ -99,33 +99,33 @@ func newPausedNarrator(stepSize model.Grain, taken, ahead steps) *Narrator {
 	cluster := model.NewCluster()
 	cluster.QueueTopicDeletion("orders")
 
-	history := model.NewHistory(0)
-	history.Append(model.Record{EventSeq: 1, Step: logLine}) // no real history begins with an effect
+	h := model.NewHistory(0)
+	h.Append(model.Record{EventSeq: 1, Step: logLine}) // no real history begins with an effect
 	for _, step := range taken {
-		history.Append(model.Record{EventSeq: 1, Step: step})
+		h.Append(model.Record{EventSeq: 1, Step: step})
 	}
 
-	frame := &model.Frame{
+	f := &model.Frame{
 		Mode:        model.LabMode,
 		Run:         model.Paused,
 		View:        cluster.Freeze(),
-		History:     history.Snapshot(),
+		History:     h.Snapshot(),
 		PendingStep: ahead[0],
 	}
-	frame.LastReplicaEdge = frame.History.LastReplicaEdge(frame.NextRecord())
+	f.LastReplicaEdge = f.History.LastReplicaEdge(f.NextRecord())
 	if len(ahead) > 1 {
-		frame.Forecast = &model.Forecast{}
-		beginsPhase := frame.History.PhaseTracker()
+		f.Forecast = &model.Forecast{}
+		beginsPhase := f.History.PhaseTracker()
 		for _, step := range ahead {
 			record := model.Record{EventSeq: 1, Step: step}
 			record.BeginsPhase = beginsPhase(&record)
-			frame.Forecast.Records = append(frame.Forecast.Records, record)
+			f.Forecast.Records = append(f.Forecast.Records, record)
 		}
 	}
 
 	index := &story.Index{}
-	index.Update(frame)
-	return &Narrator{Frame: frame, Index: index, Pace: &Pace{Held: true}, StepSize: stepSize, Cache: &StepCache{}}
+	index.Update(f)
+	return &Narrator{Frame: f, Index: index, Pace: &Pace{Held: true}, StepSize: stepSize, Cache: &StepCache{}}
 }
 
 func checkText(t *testing.T, got, want string) {

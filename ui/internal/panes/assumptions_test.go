@@ -51,34 +51,34 @@ func TestAssumptionLines(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			frame := &model.Frame{Mode: model.ObserveMode, Asking: tt.polling, Attention: &tt.attention}
-			checkScreen(t, renderLines(AssumptionLines(frame, 80)), tt.want)
+			f := &model.Frame{Mode: model.ObserveMode, Asking: tt.polling, Attention: &tt.attention}
+			checkScreen(t, renderLines(AssumptionLines(f, 80)), tt.want)
 		})
 	}
 }
 
 func TestNoKafkaLinesOfferLabOnlyOnEmptyServer(t *testing.T) {
-	frame := &model.Frame{Mode: model.ObserveMode, Source: "zk:2181/kafka", Attention: &model.Attention{}}
+	f := &model.Frame{Mode: model.ObserveMode, Source: "zk:2181/kafka", Attention: &model.Attention{}}
 
-	frame.Attention.View = model.NewCluster().Freeze()
-	checkScreen(t, renderLines(NoKafkaLines(frame, 80)), `
+	f.Attention.View = model.NewCluster().Freeze()
+	checkScreen(t, renderLines(NoKafkaLines(f, 80)), `
  If you had a cluster here, restore ZooKeeper's data before any broker restarts.
  No brokers or topics found. To simulate a cluster on this server, run:
  kstate lab --zookeeper zk:2181`)
 
-	frame.Attention.View = sample.Cluster().Freeze()
-	checkScreen(t, renderLines(NoKafkaLines(frame, 80)), "")
+	f.Attention.View = sample.Cluster().Freeze()
+	checkScreen(t, renderLines(NoKafkaLines(f, 80)), "")
 }
 
 func TestWithAskKeyReplacesFlagExceptInCommands(t *testing.T) {
-	frame := &model.Frame{Asking: &model.Asking{}}
+	f := &model.Frame{Asking: &model.Asking{}}
 	tests := []struct{ text, want string }{
 		{"not queried (--ask-brokers)", "not queried (press a to query them)"},
 		{"Pass --ask-brokers or a file", "Press a, or pass a file"},
 		{"kstate audit --ask-brokers", "kstate audit --ask-brokers"},
 	}
 	for _, tt := range tests {
-		if got := WithAskKey(frame, tt.text, "press a"); got != tt.want {
+		if got := WithAskKey(f, tt.text, "press a"); got != tt.want {
 			t.Errorf("WithAskKey(%q) = %q, want %q", tt.text, got, tt.want)
 		}
 	}

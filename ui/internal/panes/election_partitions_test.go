@@ -51,9 +51,9 @@ func TestElectionShowsPartitionsThatFitAndCountsRest(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			frame := &model.Frame{Mode: model.ObserveMode}
+			f := &model.Frame{Mode: model.ObserveMode}
 
-			lines := electionLines(frame, newFailoverElection(tt.partitions), 80, tt.height)
+			lines := electionLines(f, newFailoverElection(tt.partitions), 80, tt.height)
 
 			text := "" // with runs of spaces collapsed
 			for _, l := range lines {

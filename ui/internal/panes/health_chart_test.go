@@ -20,15 +20,15 @@ func TestHealthChartSkipsNewPartitionsOnlyAtLabStart(t *testing.T) {
 	var chart HealthChart
 	for i, step := range sequence {
 		interval := int64(i + 1)
-		frame := &model.Frame{
+		f := &model.Frame{
 			Mode:       model.LabMode,
 			Now:        interval * IntervalMillis,
 			Connection: model.Connection{Connected: true},
 			Attention:  &model.Attention{View: &model.View{}},
 		}
-		frame.Attention.View.PartitionCounts[step.state] = 1
+		f.Attention.View.PartitionCounts[step.state] = 1
 
-		chart.Record(frame)
+		chart.Record(f)
 
 		if got := chart.intervals[interval].number != 0; got != step.wantRecorded {
 			t.Errorf("frame %d (%v): recorded = %t, want %t", i, step.state, got, step.wantRecorded)
@@ -41,21 +41,21 @@ func TestHealthChartScalesEachSeriesAndLeavesGaps(t *testing.T) {
 	offlineByInterval := []int{0, 0, 100, 75, disconnected, disconnected, 25, 0}
 
 	var chart HealthChart
-	frame := &model.Frame{Mode: model.ObserveMode, Now: 1000 * IntervalMillis, Attention: &model.Attention{}}
-	frame.Attention.UnderReplicated = 3
+	f := &model.Frame{Mode: model.ObserveMode, Now: 1000 * IntervalMillis, Attention: &model.Attention{}}
+	f.Attention.UnderReplicated = 3
 	for _, offline := range offlineByInterval {
-		frame.Now += IntervalMillis
-		frame.Attention.Offline = offline
-		frame.Connection.Connected = offline != disconnected
-		chart.Record(frame)
+		f.Now += IntervalMillis
+		f.Attention.Offline = offline
+		f.Connection.Connected = offline != disconnected
+		chart.Record(f)
 
 		// A recovery within the same interval must not lower its peak.
-		frame.Attention.Offline = 0
-		chart.Record(frame)
+		f.Attention.Offline = 0
+		chart.Record(f)
 	}
 
 	// Dots are intervals before the recording began, and blanks are those without a connection.
-	checkScreen(t, render(38, ChartHeight, func(a area) { chart.Draw(a, frame) }), `
+	checkScreen(t, render(38, ChartHeight, func(a area) { chart.Draw(a, f) }), `
 ─ Health ─ partitions, last 6 min ────
  0 offline                    max 100
                                █▄

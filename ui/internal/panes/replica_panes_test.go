@@ -73,13 +73,13 @@ func TestTopicGrid(t *testing.T) {
 }
 
 func TestWorstPartitionsPutErrorsBeforeWarnings(t *testing.T) {
-	frame := sample.OfflineFrame()
-	frame.Attention = &model.Attention{Concerns: []model.Concern{
+	f := sample.OfflineFrame()
+	f.Attention = &model.Attention{Concerns: []model.Concern{
 		{Severity: model.SeverityWarning, Partitions: []model.TopicPartition{model.TP("unclean", 0)}},
 		{Severity: model.SeverityError, Partitions: []model.TopicPartition{model.TP("orders", 1)}},
 	}}
 
-	checkScreen(t, render(66, 5, func(a area) { DrawWorstPartitions(a, frame) }), `
+	checkScreen(t, render(66, 5, func(a area) { DrawWorstPartitions(a, f) }), `
 ─ By broker ── broker 1 ─────── broker 2 (down)  broker 3 ────────
  orders-1      ◌ out of sync    ✗ down           ◌ out of sync
  unclean-0     ● leader         ✗ down           ·
@@ -90,12 +90,12 @@ func TestWorstPartitionsPutErrorsBeforeWarnings(t *testing.T) {
 func TestTopicGridNeverOmitsDeadBroker(t *testing.T) {
 	cluster := sample.Cluster()
 	cluster.RemoveBroker(3)
-	frame := sample.LabFrame()
-	frame.View = cluster.Freeze()
-	frame.Brokers[2].State = model.BrokerDown
+	f := sample.LabFrame()
+	f.View = cluster.Freeze()
+	f.Brokers[2].State = model.BrokerDown
 
 	// The pane has room for only two of the three brokers.
-	got := render(18, 5, func(a area) { DrawTopicGrid(a, frame, frame.View.Topic("orders")) })
+	got := render(18, 5, func(a area) { DrawTopicGrid(a, f, f.View.Topic("orders")) })
 
 	for _, want := range []string{" 1  3", "2 of 3 brokers"} {
 		if !strings.Contains(got, want) {

@@ -32,16 +32,16 @@ func SummaryLines(entries []model.SummaryEntry, w int) []line {
 
 	var lines []line
 	for _, entry := range entries {
-		text := model.Printable(entry.Text)
+		printable := model.Printable(entry.Text)
 
 		// An entry without a severity is the overall verdict, a heading or a count.
 		if entry.Severity == "" {
-			row := line{{plain, " "}, {strong, text}}
+			row := line{{plain, " "}, {strong, printable}}
 			lines = append(lines, canvas.Wrap(row, w, canvas.Margin)...)
 			continue
 		}
 
-		problem := line{{plain, " "}, SeveritySigns[entry.Severity], {plain, text}}
+		problem := line{{plain, " "}, SeveritySigns[entry.Severity], {plain, printable}}
 		lines = append(lines, canvas.Wrap(problem, w, len(indent))...)
 
 		for _, detail := range entry.Details {

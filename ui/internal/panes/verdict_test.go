@@ -74,12 +74,12 @@ func TestAllClearSaysWhatWasChecked(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			frame := sample.LabFrame()
-			frame.Asking = tt.polling
-			frame.Attention = &tt.attention
-			frame.Attention.View = frame.View
+			f := sample.LabFrame()
+			f.Asking = tt.polling
+			f.Attention = &tt.attention
+			f.Attention.View = f.View
 
-			gotStyle, gotText := AllClear(frame)
+			gotStyle, gotText := AllClear(f)
 
 			if gotText != tt.wantText {
 				t.Errorf("got %q, want %q", gotText, tt.wantText)

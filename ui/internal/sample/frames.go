@@ -184,7 +184,7 @@ func History(n int) *model.History {
 		intervalMillis  = 37
 	)
 
-	history := model.NewHistory(1 << 20)
+	h := model.NewHistory(1 << 20)
 	for i := range n {
 		record := model.Record{
 			Position: uint64(i + 1),
@@ -222,9 +222,9 @@ func History(n int) *model.History {
 			record.Step = &model.End{Event: event}
 			record.Inferred = true
 		}
-		history.Append(record)
+		h.Append(record)
 	}
-	return history
+	return h
 }
 
 // OfflineFrame returns a frame in which broker 2 is down and two partitions have no leader. In

@@ -11,13 +11,13 @@ import (
 func TestLeftBehindDeletionRequestIsNotReportedAsDeleted(t *testing.T) {
 	var index Index
 	index.deletions.byTopic = map[string]*deletionMilestones{"t": {}}
-	frame := &model.Frame{
+	f := &model.Frame{
 		Mode:      model.ObserveMode,
 		View:      state.NewCluster(state.DefaultConfig()).View(),
 		Attention: &model.Attention{Deletions: map[string]model.Deletion{"t": {LeftBehind: true}}},
 	}
 
-	deletion, ok := index.Deletion(frame, "t")
+	deletion, ok := index.Deletion(f, "t")
 
 	if !ok {
 		t.Fatal("got no deletion for the topic, want one")

@@ -9,17 +9,17 @@ import (
 )
 
 // appendEvent adds a controller event with a single step to the history.
-func appendEvent(history *model.History, seq uint64, event model.Event, step model.Step) {
+func appendEvent(h *model.History, seq uint64, event model.Event, step model.Step) {
 	queued := model.QueuedEvent{Seq: seq, Event: event}
 	for _, s := range []model.Step{&model.Begin{Event: queued}, step, &model.End{Event: queued}} {
-		history.Append(model.Record{Step: s, EventSeq: seq})
+		h.Append(model.Record{Step: s, EventSeq: seq})
 	}
 }
 
-func appendBrokerExit(history *model.History, broker int32) {
+func appendBrokerExit(h *model.History, broker int32) {
 	path := model.BrokerIDPath(broker)
 	exit := model.ZnodeChange{Op: model.Op{Kind: model.OpDelete, Path: path}}
-	history.Append(model.Record{
+	h.Append(model.Record{
 		Input:   &model.ZnodeSeen{Path: path, Gone: true},
 		Changed: &model.StepZnodes{Changes: []model.ZnodeChange{exit}},
 	})
@@ -52,14 +52,14 @@ func TestShutdownIsLitTogetherWithItsExit(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			history := model.NewHistory(0)
-			appendEvent(history, 1, shutdown, election)
+			h := model.NewHistory(0)
+			appendEvent(h, 1, shutdown, election)
 			if !tt.exitFirst {
-				appendBrokerExit(history, tt.exiting)
+				appendBrokerExit(h, tt.exiting)
 			}
-			appendEvent(history, 2, tt.event, tt.step)
+			appendEvent(h, 2, tt.event, tt.step)
 
-			episodes := history.Snapshot().Episodes
+			episodes := h.Snapshot().Episodes
 			if tt.exitFirst {
 				episodes.At(0).Gone = []int32{tt.exiting}
 			}

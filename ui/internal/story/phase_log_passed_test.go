@@ -14,13 +14,13 @@ func TestRestOfInterruptedISRUpdateIsOwnPhase(t *testing.T) {
 	write := &model.Call{Ops: []model.Op{{Kind: model.OpSet, Path: statePath}}}
 	send := &model.Send{Broker: 1, Request: &model.UpdateMetadataRequest{}}
 
-	history := model.NewHistory(1 << 20)
-	history.Append(model.Record{Step: &model.MoveReplica{From: model.OfflineReplica, To: model.OnlineReplica}})
-	history.Append(model.Record{Step: write, SteppedOver: true})
-	history.Append(model.Record{Step: send, Stop: true})
+	h := model.NewHistory(1 << 20)
+	h.Append(model.Record{Step: &model.MoveReplica{From: model.OfflineReplica, To: model.OnlineReplica}})
+	h.Append(model.Record{Step: write, SteppedOver: true})
+	h.Append(model.Record{Step: send, Stop: true})
 
 	var phaseLog PhaseLog
-	phaseLog.update(history.Snapshot(), &electionLog{})
+	phaseLog.update(h.Snapshot(), &electionLog{})
 
 	if len(phaseLog.Phases) != 2 {
 		t.Fatalf("got phases %+v, want one for the transition and one for the request", phaseLog.Phases)

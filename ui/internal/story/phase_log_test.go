@@ -32,18 +32,18 @@ type phaseStepper struct {
 type takenPhase struct{ forecast, actual Phase }
 
 // startStepping pauses the controller, sends the command, and waits until there is a step to take.
-func startStepping(cluster *labtest.Lab, command model.Command) *phaseStepper {
+func startStepping(cluster *labtest.Lab, cmd model.Command) *phaseStepper {
 	s := &phaseStepper{cluster: cluster}
 	s.show(cluster.AwaitSettled())
 
 	cluster.Pause()
-	cluster.Session().Do(command)
+	cluster.Session().Do(cmd)
 	s.show(cluster.AwaitPendingStep())
 	return s
 }
 
-func (s *phaseStepper) show(frame model.Frame) {
-	s.frame = frame
+func (s *phaseStepper) show(f model.Frame) {
+	s.frame = f
 	s.index.Update(&s.frame)
 }
 
@@ -213,19 +213,19 @@ func TestBlockedDeletionStaysFollowedWhileBrokerReturns(t *testing.T) {
 	cluster.Do(model.DeleteTopic{Topic: "orders"})
 	cluster.Await("the deletion is blocked", isBlocked)
 	var index Index
-	frame := cluster.AwaitSettled()
-	index.Update(&frame)
+	shown := cluster.AwaitSettled()
+	index.Update(&shown)
 
 	// Start the broker, and take the smallest steps until the deletion resumes.
 	cluster.Pause()
 	cluster.Session().Do(model.StartBroker{Broker: 3})
 	for {
-		frame = withoutBrokerList(cluster.AwaitPendingStep())
-		index.Update(&frame)
+		shown = withoutBrokerList(cluster.AwaitPendingStep())
+		index.Update(&shown)
 		if got := index.Topic(); got != "orders" {
-			t.Fatalf("before step %v: followed topic = %q, want orders", frame.PendingStep, got)
+			t.Fatalf("before step %v: followed topic = %q, want orders", shown.PendingStep, got)
 		}
-		if !isBlocked(&frame) {
+		if !isBlocked(&shown) {
 			break
 		}
 		cluster.Step(model.IOGrain)
@@ -234,8 +234,8 @@ func TestBlockedDeletionStaysFollowedWhileBrokerReturns(t *testing.T) {
 
 // withoutBrokerList removes from a frame which brokers are registered, so that it doesn't reveal the start
 // of a broker before the controller has read that. The frames of a running controller can lag in this way.
-func withoutBrokerList(frame model.Frame) model.Frame {
-	frame.Registered = nil
-	frame.Brokers = nil
-	return frame
+func withoutBrokerList(f model.Frame) model.Frame {
+	f.Registered = nil
+	f.Brokers = nil
+	return f
 }

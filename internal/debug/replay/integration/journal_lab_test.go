@@ -112,9 +112,9 @@ func TestJournalOfAbandonedDeletion(t *testing.T) {
 	path := recordLab(t, func(cluster *labtest.Lab) {
 		cluster.Pause()
 		cluster.Do(model.DeleteTopic{Topic: "orders"})
-		frame := cluster.AwaitPendingStep()
-		for frame.View.ReplicaCounts[model.OfflineReplica] == 0 {
-			frame = cluster.Step(model.PhaseGrain)
+		shown := cluster.AwaitPendingStep()
+		for shown.View.ReplicaCounts[model.OfflineReplica] == 0 {
+			shown = cluster.Step(model.PhaseGrain)
 		}
 		cluster.Session().Do(model.DropStep{Abandon: true})
 		cluster.Await("the pause in the new epoch", func(f *model.Frame) bool {

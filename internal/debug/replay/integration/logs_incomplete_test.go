@@ -58,9 +58,9 @@ func TestLogFragmentShowsItsElection(t *testing.T) {
 				t.Errorf("got the transitions %q, want %q", got, wantTransitions)
 			}
 
-			history := leadershipHistory(source, "a-b-3")
-			if len(history) != 1 || !strings.HasSuffix(history[0].String(), wantChange) {
-				t.Errorf("got the history %v, want one line that ends in %q", history, wantChange)
+			lines := leadershipHistory(source, "a-b-3")
+			if len(lines) != 1 || !strings.HasSuffix(lines[0].String(), wantChange) {
+				t.Errorf("got the history %v, want one line that ends in %q", lines, wantChange)
 			}
 
 			// No line says whether a broker is up.
@@ -175,9 +175,9 @@ func FuzzLogs(f *testing.F) {
 		if err != nil {
 			return // a log may be rejected
 		}
-		history := loaded.Frame.History
-		for n := range history.N {
-			if moment, warning := history.Moment(n); moment == nil || warning != "" {
+		records := loaded.Frame.History
+		for n := range records.N {
+			if moment, warning := records.Moment(n); moment == nil || warning != "" {
 				t.Errorf("record %d: got the warning %q, want an exact state", n, warning)
 			}
 		}

@@ -99,27 +99,27 @@ func BenchmarkMillionTransactionsOnTheScreen(b *testing.B) {
 	runtime.GC()
 	b.ReportAllocs()
 
-	var frame model.Frame
+	var f model.Frame
 	for b.Loop() {
 		screen, err := app.ReplayScreen(b.Context(), past, app.TimeOptions{HistoryBytes: historyBytes})
 		if err != nil {
 			b.Fatal(err)
 		}
-		frame = waitForFindings(screen.Frames)
+		f = waitForFindings(screen.Frames)
 	}
 
 	var memory runtime.MemStats
 	runtime.GC()
 	runtime.ReadMemStats(&memory)
 	b.ReportMetric(float64(memory.HeapAlloc>>20), "heap-MB")
-	b.ReportMetric(float64(frame.History.N), "records-kept")
+	b.ReportMetric(float64(f.History.N), "records-kept")
 
-	if got := frame.View.PartitionCount(); got != 1000 {
+	if got := f.View.PartitionCount(); got != 1000 {
 		b.Errorf("got %d partitions, want 1000", got)
 	}
 	// Eight transactions set up the brokers and the controller, so the last pass, which expands the ISRs,
 	// stops eight partitions short.
-	if got := frame.Attention.UnderReplicated; got != 8 {
+	if got := f.Attention.UnderReplicated; got != 8 {
 		b.Errorf("got %d under-replicated partitions, want 8", got)
 	}
 }
@@ -128,9 +128,9 @@ func BenchmarkMillionTransactionsOnTheScreen(b *testing.B) {
 // is computed in the background and is nil until then.
 func waitForFindings(frames <-chan model.Frame) model.Frame {
 	for {
-		frame := <-frames
-		if frame.Attention != nil {
-			return frame
+		f := <-frames
+		if f.Attention != nil {
+			return f
 		}
 	}
 }

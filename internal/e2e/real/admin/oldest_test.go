@@ -60,10 +60,10 @@ type ordersState struct {
 	underReplicated bool
 }
 
-func (want ordersState) matches(frame *model.Frame) bool {
-	if !realtest.Synced(frame) {
+func (want ordersState) matches(f *model.Frame) bool {
+	if !realtest.Synced(f) {
 		return false
 	}
-	got := frame.Cluster().Partition(model.TP("orders", 0))
+	got := f.Cluster().Partition(model.TP("orders", 0))
 	return got != nil && got.Leader() == want.leader && got.IsUnderReplicated() == want.underReplicated
 }

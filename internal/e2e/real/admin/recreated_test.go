@@ -55,8 +55,8 @@ func testRecreatedTopic(t *testing.T, version string) {
 	deletion.Check(t, clitest.ExitOK, "but no subscribed members: archive.", "")
 
 	// The topic comes back with a new id.
-	watcher.Await(clitest.Timeout, "it was recreated", func(frame *model.Frame) bool {
-		id := topicID(frame.View, "orders")
+	watcher.Await(clitest.Timeout, "it was recreated", func(f *model.Frame) bool {
+		id := topicID(f.View, "orders")
 		return !id.IsZero() && id != oldID
 	})
 	newID := topicID(watcher.Frame().View, "orders")

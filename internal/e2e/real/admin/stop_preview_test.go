@@ -91,8 +91,8 @@ func readPreview(t *testing.T, dashboard *clitest.Pane, current *model.View, bro
 }
 
 func waitForLeadersAfterStop(watcher *realtest.Watcher, stopped int32, want map[string]string) {
-	watcher.Await(clitest.Timeout, fmt.Sprint("the leaders ", want), func(frame *model.Frame) bool {
-		return frame.View.Broker(stopped) == nil && maps.Equal(leadersOfOrders(frame.View), want)
+	watcher.Await(clitest.Timeout, fmt.Sprint("the leaders ", want), func(f *model.Frame) bool {
+		return f.View.Broker(stopped) == nil && maps.Equal(leadersOfOrders(f.View), want)
 	})
 }
 

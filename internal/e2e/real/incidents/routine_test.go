@@ -124,8 +124,8 @@ func monitorForAlarms(ctx context.Context, c *incidentCluster) {
 			return err
 		}
 
-		frame := &model.Frame{Now: time.Now().UnixMilli(), View: state.ClusterOf(snap).View()}
-		for concern := range monitor.Check(snap, frame).All {
+		f := &model.Frame{Now: time.Now().UnixMilli(), View: state.ClusterOf(snap).View()}
+		for concern := range monitor.Check(snap, f).All {
 			now := time.Now().Format(time.TimeOnly)
 			if slices.Contains(neverInRoutine, concern.Kind) || concern.Severity == model.SeverityError {
 				t.Errorf("%s false alarm %s: %s", now, concern.Kind, concern.Text)
@@ -159,7 +159,7 @@ func logSnapshot(t *testing.T, snap *state.Snapshot) {
 	}
 
 	for _, path := range paths {
-		znode := snap.Znodes.Znode(path)
-		t.Logf("%s %s %+v", path, znode.Data, znode.Stat)
+		node := snap.Znodes.Znode(path)
+		t.Logf("%s %s %+v", path, node.Data, node.Stat)
 	}
 }

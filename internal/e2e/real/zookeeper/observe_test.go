@@ -102,8 +102,8 @@ func checkFollowsChanges(c *recordedCluster, observer *realtest.Watcher) {
 func checkStateCommandAgrees(c *recordedCluster, observer *realtest.Watcher) {
 	result := c.kstate("state --json")
 
-	frame := observer.Frame()
-	counts := realtest.SummaryOfFrame(&frame).Partitions
+	f := observer.Frame()
+	counts := realtest.SummaryOfFrame(&f).Partitions
 	want := fmt.Sprintf(`"OnlinePartition":%d,"OfflinePartition":%d,"NewPartition":%d`,
 		counts.Online, counts.Offline, counts.New)
 	result.Check(c.t, clitest.ExitOK, want, "")

@@ -31,10 +31,10 @@ func TestBackgroundDrainCanBeStoppedResumedAndRestored(t *testing.T) {
 	}
 	administrator.Audit = audit
 
-	startBatches := func(command model.MoveLeaders, pause time.Duration) {
+	startBatches := func(cmd model.MoveLeaders, pause time.Duration) {
 		t.Helper()
 		administrator.Planner.Pace = leaders.Pace{BatchSize: 1, Pause: pause}
-		if _, err := mustPlan(t, administrator, command).Write(); err != nil {
+		if _, err := mustPlan(t, administrator, cmd).Write(); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -17,9 +17,9 @@ func TestDeletionSizeCostsNoExtraRequest(t *testing.T) {
 	cluster.AwaitSettled()
 
 	// plan returns the predicted outcome of a command, and how many DescribeLogDirs requests that took.
-	plan := func(command model.Command) (outcome string, requests int) {
+	plan := func(cmd model.Command) (outcome string, requests int) {
 		before := cluster.Received(kmsg.DescribeLogDirs)
-		outcome = mustPlan(t, administrator, command).Plan().Outcome
+		outcome = mustPlan(t, administrator, cmd).Plan().Outcome
 		return outcome, cluster.Received(kmsg.DescribeLogDirs) - before
 	}
 

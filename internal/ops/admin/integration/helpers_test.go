@@ -72,9 +72,9 @@ func newProber() *probe.Prober {
 }
 
 // mustPlan prepares a command as the dashboard does.
-func mustPlan(t *testing.T, administrator *admin.Administrator, command model.Command) *admin.Operation {
+func mustPlan(t *testing.T, administrator *admin.Administrator, cmd model.Command) *admin.Operation {
 	t.Helper()
-	operation, err := administrator.Plan(command)
+	operation, err := administrator.Plan(cmd)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -39,11 +39,11 @@ func TestDashboardRechecksPlanBeforeWriting(t *testing.T) {
 	topic := model.CreateTopic{Topic: "t", Assignment: [][]int32{{1, 2}}}
 	commands := []model.Command{model.Reassign{TopicPartition: t0, Target: []int32{1, 3}}, drainBroker1}
 
-	for _, command := range commands {
-		t.Run(fmt.Sprintf("%T", command), func(t *testing.T) {
+	for _, cmd := range commands {
+		t.Run(fmt.Sprintf("%T", cmd), func(t *testing.T) {
 			cluster := labtest.Start(t, lab.Options{Brokers: 3, Topics: []model.CreateTopic{topic}})
 			cluster.AwaitOnline(1, 2) // partitions, replicas
-			operation := mustPlan(t, connect(t, zkwatch.Options{Servers: cluster.Cluster().Addr()}), command)
+			operation := mustPlan(t, connect(t, zkwatch.Options{Servers: cluster.Cluster().Addr()}), cmd)
 
 			cluster.Do(model.Reassign{TopicPartition: t0, Target: []int32{1, 2, 3}})
 			cluster.Await("t-0 has three replicas", func(f *model.Frame) bool {

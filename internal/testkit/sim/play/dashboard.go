@@ -61,15 +61,15 @@ func forwardFrames(ctx context.Context, session *debugger.Session, held *sim.Hel
 		select {
 		case <-ctx.Done():
 			return
-		case frame := <-session.Frames():
+		case f := <-session.Frames():
 			// Discard a frame that the dashboard hasn't taken yet, so that the send can't block.
 			select {
 			case <-frames:
 			default:
 			}
-			frames <- frame
+			frames <- f
 
-			idle := frame.PendingStep == nil && frame.QueueLen == 0 && frame.Run != model.Waiting
+			idle := f.PendingStep == nil && f.QueueLen == 0 && f.Run != model.Waiting
 			if idle {
 				held.Pass()
 			}
