@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The engine's caller authorizes each client, and puts the result in the request. This test uses a cluster
@@ -21,7 +22,7 @@ func TestDeniedTopicsAreRefused(t *testing.T) {
 	c.sendAndRun(2, createRequest(denied, smallTopic("d")))
 	wantTopicErrors(t, c.response(2), model.ErrTopicAuthorizationFailed, model.ErrNone)
 
-	c.wantNoZnode(model.TopicPath("denied"))
+	c.wantNoZnode(znode.TopicPath("denied"))
 
 	c.sendAndRun(3, &model.CreatePartitions{
 		Mutation: oneSecond,
@@ -57,6 +58,6 @@ func TestDeniedTopicsAreRefused(t *testing.T) {
 	}
 
 	for _, topic := range []string{"a", "b", "c", "d"} {
-		c.wantNoZnode(model.DeleteTopicPath(topic))
+		c.wantNoZnode(znode.DeleteTopicPath(topic))
 	}
 }

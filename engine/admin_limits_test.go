@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/testkit/cost"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check that a client can't make the controller work for minutes or run out of memory.
@@ -51,7 +52,7 @@ func TestNamesAreReadOncePerRequest(t *testing.T) {
 	listings := 0
 	c.observeCalls(func(call *model.Call) {
 		op := call.Ops[0]
-		listsTopics := op.Kind == model.OpChildren && op.Path == model.TopicsPath
+		listsTopics := op.Kind == model.OpChildren && op.Path == znode.TopicsPath
 		if listsTopics && !op.Watch { // the listings with a watch belong to TopicChange events
 			listings++
 		}
@@ -81,7 +82,7 @@ func TestWorkStopsWhenTheClientHasGone(t *testing.T) {
 	}
 	id := c.send(request)
 	c.observeCalls(func(call *model.Call) {
-		if call.Purpose == "create_topic" && call.Ops[0].Path == model.TopicPath("t2") {
+		if call.Purpose == "create_topic" && call.Ops[0].Path == znode.TopicPath("t2") {
 			c.world.Push(&model.ClientLeft{ID: id})
 		}
 	})

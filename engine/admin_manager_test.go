@@ -7,6 +7,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests cover the requests that create, grow and delete topics. newCluster takes broker IDs, and
@@ -87,7 +88,7 @@ func TestCreateTopicsRejectsInvalidTopics(t *testing.T) {
 
 		wantEqual(t, tt.name, response.Topics[0].Error, tt.want)
 		if tt.want != model.ErrTopicAlreadyExists {
-			c.wantNoZnode(model.TopicPath(tt.topic.Topic))
+			c.wantNoZnode(znode.TopicPath(tt.topic.Topic))
 		}
 	}
 
@@ -100,8 +101,8 @@ func TestValidateOnlyWritesNothing(t *testing.T) {
 	c := newCluster(t, 1)
 	response := c.call(&model.CreateTopics{ValidateOnly: true, Topics: []model.NewTopic{smallTopic("a")}})
 	wantTopicErrors(t, response, model.ErrNone)
-	c.wantNoZnode(model.TopicPath("a"))
-	c.wantNoZnode(model.TopicConfigPath("a"))
+	c.wantNoZnode(znode.TopicPath("a"))
+	c.wantNoZnode(znode.TopicConfigPath("a"))
 }
 
 func TestCreateTopicsWithZeroTimeoutTimesOutButCreates(t *testing.T) {
@@ -143,7 +144,7 @@ func TestDeleteTopicsRespondsOnceMetadataIsGone(t *testing.T) {
 	response := c.call(&model.DeleteTopics{Version: deleteByNameOrIDVersion, Mutation: oneSecond, Topics: topics})
 
 	wantTopicErrors(t, response, model.ErrNone, model.ErrNone, model.ErrUnknownTopicOrPartition, model.ErrUnknownTopicID)
-	c.wantZnode(model.DeleteTopicPath("a"))
+	c.wantZnode(znode.DeleteTopicPath("a"))
 }
 
 func TestFailoverForgetsTopicsThatAnotherControllerDeleted(t *testing.T) {
@@ -153,9 +154,9 @@ func TestFailoverForgetsTopicsThatAnotherControllerDeleted(t *testing.T) {
 	// While the engine has no session, both topics are deleted, and one comes back with fewer partitions.
 	c.expireControllerSession()
 	c.run()
-	c.deleteTree(model.TopicPath("gone"))
-	c.deleteTree(model.TopicPath("smaller"))
-	c.putZnode(model.TopicPath("smaller"), []byte(`{"version":1,"partitions":{"0":[1]}}`))
+	c.deleteTree(znode.TopicPath("gone"))
+	c.deleteTree(znode.TopicPath("smaller"))
+	c.putZnode(znode.TopicPath("smaller"), []byte(`{"version":1,"partitions":{"0":[1]}}`))
 	c.renewControllerSession()
 	c.run()
 
@@ -203,8 +204,8 @@ func TestCreatePartitions(t *testing.T) {
 
 func TestInactiveEngineRespondsNotController(t *testing.T) {
 	c := newCluster(t, 1)
-	c.deleteZnode(model.ControllerPath)
-	c.putZnode(model.ControllerPath, engine.ControllerZnode(1)) // broker 1 takes over
+	c.deleteZnode(znode.ControllerPath)
+	c.putZnode(znode.ControllerPath, engine.ControllerZnode(1)) // broker 1 takes over
 	c.run()
 
 	response := c.call(&model.CreateTopics{Topics: []model.NewTopic{smallTopic("a")}})
@@ -244,7 +245,7 @@ func TestTopicRequestsDoNotWaitForTheEventThread(t *testing.T) {
 	c := newCluster(t, 1)
 
 	// Queue an event, but don't take its first step.
-	c.putZnode(model.IsrChangeNotificationPath+"/isr_change_0000000000", nil)
+	c.putZnode(znode.IsrChangeNotificationPath+"/isr_change_0000000000", nil)
 	c.deliverInputs()
 	pausedAt := c.engine.At()
 	if pausedAt == nil {
@@ -255,7 +256,7 @@ func TestTopicRequestsDoNotWaitForTheEventThread(t *testing.T) {
 
 	wantEqual(t, "next step of the paused event", c.engine.At(), pausedAt)
 	wantEqual(t, "the request got a response", response != nil, true)
-	c.wantZnode(model.TopicPath("a"))
+	c.wantZnode(znode.TopicPath("a"))
 }
 
 // Each partition's replicas are spread over all racks, and the preferred leaders over all brokers.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file supports an outsider: a controller that is not a broker (Config.Self is set). Kafka has
@@ -25,13 +26,13 @@ func (s *settings) isBrokerless() bool { return s.Self != nil }
 // controllerZnodeData returns the data that this process writes to /controller when it is elected.
 func (zk *zkClient) controllerZnodeData() []byte {
 	if zk.cfg.isBrokerless() {
-		return model.EncodeBrokerless(zk.cfg.ID, zk.nowMillis)
+		return znode.EncodeBrokerless(zk.cfg.ID, zk.nowMillis)
 	}
 	const (
 		formatVersion = 2
 		noKRaftEpoch  = -1
 	)
-	return model.EncodeController(formatVersion, zk.cfg.ID, zk.nowMillis, noKRaftEpoch)
+	return znode.EncodeController(formatVersion, zk.cfg.ID, zk.nowMillis, noKRaftEpoch)
 }
 
 // An idTaken error reports that a broker has registered with the same ID as this controller. It
@@ -126,7 +127,7 @@ func (kc *controller) knownTopicsWithoutID() []topicZnode {
 		unread := kc.cfg.Fix.HalfDeletedTopics && topic.PartitionCount() == 0
 		withoutID := topicZnode{name: topic.Name, unreadable: unread}
 		for number, p := range topic.Partitions() {
-			assignment := model.PartitionAssignment{Partition: number, ReplicaAssignment: *p.Assignment}
+			assignment := znode.PartitionAssignment{Partition: number, ReplicaAssignment: *p.Assignment}
 			withoutID.Partitions = append(withoutID.Partitions, assignment)
 		}
 		topics = append(topics, withoutID)
@@ -150,14 +151,14 @@ func (kc *controller) registerBrokerless() error {
 
 	// Decoding fails if there is no registration yet.
 	self := kc.cfg.selfWithRack(kc.ctx.Brokers())
-	registered, err := model.DecodeBroker(model.BrokerIDPath(kc.cfg.ID), kc.cfg.Registration)
+	registered, err := znode.DecodeBroker(znode.BrokerIDPath(kc.cfg.ID), kc.cfg.Registration)
 	if err == nil && registered.Rack == self.Rack {
 		return nil
 	}
 	kc.unregisterBrokerless()
 
 	const noJMXPort = -1
-	kc.cfg.Registration = model.EncodeBroker(&self, kc.cfg.IBP.BrokerZnodeVersion(), noJMXPort, kc.nowMillis)
+	kc.cfg.Registration = znode.EncodeBroker(&self, kc.cfg.IBP.BrokerZnodeVersion(), noJMXPort, kc.nowMillis)
 	err = kc.zk.registerBroker()
 	if keeperCode(err) == model.CodeNodeExists {
 		return &idTaken{id: kc.cfg.ID}
@@ -180,7 +181,7 @@ func (kc *controller) unregisterBrokerless() {
 
 // deleteOwnRegistration deletes /brokers/ids/ID if this process's ZooKeeper session owns it.
 func (kc *controller) deleteOwnRegistration() error {
-	path := model.BrokerIDPath(kc.cfg.ID)
+	path := znode.BrokerIDPath(kc.cfg.ID)
 	_, stat, exists, err := kc.zk.get("get_broker", path)
 	if err != nil {
 		return err
@@ -237,7 +238,7 @@ func (kc *controller) processOperatorTakeover() error {
 // takeOver replaces the controller with the ID currentID. It returns the new controller epoch and
 // the version of the /controller_epoch znode.
 func (kc *controller) takeOver(currentID int32) (epoch, epochZkVersion int32, err error) {
-	data, controllerStat, exists, err := kc.zk.get("get_controller", model.ControllerPath)
+	data, controllerStat, exists, err := kc.zk.get("get_controller", znode.ControllerPath)
 	if err != nil {
 		return 0, 0, err
 	}
@@ -246,7 +247,7 @@ func (kc *controller) takeOver(currentID int32) (epoch, epochZkVersion int32, er
 		return kc.zk.registerControllerAndIncrementControllerEpoch()
 	}
 
-	registration, err := model.DecodeControllerRegistration(model.ControllerPath, data)
+	registration, err := znode.DecodeControllerRegistration(znode.ControllerPath, data)
 	if err != nil {
 		return 0, 0, err
 	}
@@ -256,7 +257,7 @@ func (kc *controller) takeOver(currentID int32) (epoch, epochZkVersion int32, er
 	}
 	if registration.IsKRaft() {
 		return 0, 0, illegalStatef("%s belongs to the KRaft controller %d, which is not replaced",
-			model.ControllerPath, registration.Broker)
+			znode.ControllerPath, registration.Broker)
 	}
 
 	oldEpoch, oldZkVersion, err := kc.zk.getControllerEpoch()
@@ -268,12 +269,12 @@ func (kc *controller) takeOver(currentID int32) (epoch, epochZkVersion int32, er
 
 	// Replace /controller in one transaction, so that no broker gets a chance to be elected. The
 	// transaction fails if another controller has been elected since the epoch was read.
-	epochData := model.EncodeControllerEpoch(epoch)
+	epochData := znode.EncodeControllerEpoch(epoch)
 	ops := []model.Op{
-		{Kind: model.OpCheck, Path: model.ControllerEpochPath, Version: oldZkVersion},
-		{Kind: model.OpDelete, Path: model.ControllerPath, Version: controllerStat.Version},
-		{Kind: model.OpCreate, Path: model.ControllerPath, Ephemeral: true, Data: kc.zk.controllerZnodeData()},
-		{Kind: model.OpSet, Path: model.ControllerEpochPath, Version: oldZkVersion, Data: epochData},
+		{Kind: model.OpCheck, Path: znode.ControllerEpochPath, Version: oldZkVersion},
+		{Kind: model.OpDelete, Path: znode.ControllerPath, Version: controllerStat.Version},
+		{Kind: model.OpCreate, Path: znode.ControllerPath, Ephemeral: true, Data: kc.zk.controllerZnodeData()},
+		{Kind: model.OpSet, Path: znode.ControllerEpochPath, Version: oldZkVersion, Data: epochData},
 	}
 	results, err := kc.zk.perform(&model.Call{Purpose: "take_over", Atomic: true, Ops: ops})
 	if err != nil {
@@ -289,6 +290,6 @@ func (kc *controller) takeOver(currentID int32) (epoch, epochZkVersion int32, er
 		// because its response was lost.
 		return kc.zk.checkOwnRegistration(epoch)
 	default:
-		return 0, 0, &keeperError{code: code, operation: "replace " + model.ControllerPath}
+		return 0, 0, &keeperError{code: code, operation: "replace " + znode.ControllerPath}
 	}
 }

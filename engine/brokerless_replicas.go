@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file keeps replicas off a controller that is not a broker (see brokerless.go). Kafka has no
@@ -24,7 +25,7 @@ func (kc *controller) repairAssignments() error {
 	}
 
 	// Ignore changes to the brokers before unregistering, because no event may follow the shutdown.
-	kc.zk.unregisterZNodeChildChangeHandler(model.BrokerIDsPath)
+	kc.zk.unregisterZNodeChildChangeHandler(znode.BrokerIDsPath)
 	kc.unregisterBrokerless()
 
 	// Read the brokers again, because a BrokerChange event may have been discarded too.
@@ -32,7 +33,7 @@ func (kc *controller) repairAssignments() error {
 	if err != nil {
 		return err
 	}
-	topics, err := kc.zk.getChildren(model.TopicsPath, false)
+	topics, err := kc.zk.getChildren(znode.TopicsPath, false)
 	if err != nil {
 		return err
 	}
@@ -66,7 +67,7 @@ func (kc *controller) repairTopics(names []string, brokers []model.Broker) error
 func (kc *controller) readValidTopics(names []string) ([]topicZnode, error) {
 	ops := make([]model.Op, len(names))
 	for i, name := range names {
-		ops[i] = model.Op{Kind: model.OpGet, Path: model.TopicPath(name)}
+		ops[i] = model.Op{Kind: model.OpGet, Path: znode.TopicPath(name)}
 	}
 	results, err := kc.zk.retryRequestsUntilConnected("get_topic", ops)
 	if err != nil {
@@ -75,7 +76,7 @@ func (kc *controller) readValidTopics(names []string) ([]topicZnode, error) {
 
 	var topics []topicZnode
 	for i, result := range results {
-		assignment, _, err := model.DecodeTopic(ops[i].Path, result.Data)
+		assignment, _, err := znode.DecodeTopic(ops[i].Path, result.Data)
 		if result.Code != model.CodeOK || err != nil {
 			continue
 		}
@@ -112,9 +113,9 @@ func (kc *controller) moveReplicasOffSelf(topics []topicZnode, brokers []model.B
 				changed = append(changed, topic)
 				writes = append(writes, model.Op{
 					Kind:    model.OpSet,
-					Path:    model.TopicPath(topic.name),
+					Path:    znode.TopicPath(topic.name),
 					Version: topic.zkVersion,
-					Data:    model.EncodeTopic(topic.TopicAssignment),
+					Data:    znode.EncodeTopic(topic.TopicAssignment),
 				})
 			}
 		}
@@ -148,7 +149,7 @@ func (kc *controller) moveReplicasOffSelf(topics []topicZnode, brokers []model.B
 // readTopicAgain replaces t with the current contents of its znode. If the znode is gone, t is left
 // without partitions.
 func (kc *controller) readTopicAgain(t *topicZnode) error {
-	path := model.TopicPath(t.name)
+	path := znode.TopicPath(t.name)
 	data, stat, exists, err := kc.zk.get("get_topic", path)
 	if err != nil {
 		return err
@@ -159,7 +160,7 @@ func (kc *controller) readTopicAgain(t *topicZnode) error {
 		return nil
 	}
 	t.zkVersion = stat.Version
-	t.TopicAssignment, _, err = model.DecodeTopic(path, data)
+	t.TopicAssignment, _, err = znode.DecodeTopic(path, data)
 	return err
 }
 
@@ -171,7 +172,7 @@ func (kc *controller) newPartitionsOnSelf(t *topicZnode) (map[int32]bool, error)
 	var ops []model.Op // ops[i] is for onSelf[i]
 	for _, p := range t.Partitions {
 		if slices.Contains(p.Replicas, kc.cfg.ID) && !p.IsBeingReassigned() {
-			statePath := model.TopicPartitionStatePath(model.TP(t.name, p.Partition))
+			statePath := znode.TopicPartitionStatePath(model.TP(t.name, p.Partition))
 			onSelf = append(onSelf, p.Partition)
 			ops = append(ops, model.Op{Kind: model.OpExists, Path: statePath})
 		}

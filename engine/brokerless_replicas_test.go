@@ -6,6 +6,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // An outsider is a controller that isn't a broker. It lists itself among the live brokers, under engineID, so
@@ -59,7 +60,7 @@ func TestBrokerlessHoldsNoReplicasOfAddedPartition(t *testing.T) {
 
 	grown := c.storedTopic("t")
 	appendPartitions(&grown, [][]int32{{engineID, 2}})
-	c.setZnode(model.TopicPath("t"), model.EncodeTopic(grown))
+	c.setZnode(znode.TopicPath("t"), znode.EncodeTopic(grown))
 	c.run()
 
 	added := c.storedTopic("t").Partitions[1].Replicas
@@ -90,7 +91,7 @@ func TestBrokerlessRereadsTopicAfterConcurrentWrite(t *testing.T) {
 			raced = true
 			topic := c.storedTopic("t")
 			topic.Partitions[0].Replicas = []int32{engineID, 1}
-			c.setZnode(model.TopicPath("t"), model.EncodeTopic(topic))
+			c.setZnode(znode.TopicPath("t"), znode.EncodeTopic(topic))
 		}
 	})
 

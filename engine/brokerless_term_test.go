@@ -6,6 +6,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // An outsider is a controller that isn't a broker. It lists itself among the live brokers, under engineID, so
@@ -20,15 +21,15 @@ func forOldBrokers(cfg *engine.Config) {
 
 func (c *cluster) registerBrokerInRack(id int32, rack string) {
 	broker := model.Broker{ID: id, Endpoints: []model.Endpoint{localEndpoint(id)}, Rack: rack}
-	c.putZnode(model.BrokerIDPath(id), engine.BrokerZnode(broker))
+	c.putZnode(znode.BrokerIDPath(id), engine.BrokerZnode(broker))
 }
 
 // brokerlessRegistration returns the content of the outsider's broker znode, and the session that owns it.
-func (c *cluster) brokerlessRegistration() (model.BrokerRegistration, int64) {
+func (c *cluster) brokerlessRegistration() (znode.BrokerRegistration, int64) {
 	c.t.Helper()
-	path := model.BrokerIDPath(engineID)
+	path := znode.BrokerIDPath(engineID)
 	data, stat, code := c.store.Get(path)
-	registration, err := model.DecodeBroker(path, data)
+	registration, err := znode.DecodeBroker(path, data)
 	if code != server.OK || err != nil {
 		c.t.Fatalf("reading %s: code %v, error %v", path, code, err)
 	}
@@ -38,14 +39,14 @@ func (c *cluster) brokerlessRegistration() (model.BrokerRegistration, int64) {
 // oldControllerZnode returns the data that a broker from before KRaft writes to /controller.
 func oldControllerZnode(broker int32) []byte {
 	const version, timestamp, noKRaftEpoch = 1, 1, -1
-	return model.EncodeController(version, broker, timestamp, noKRaftEpoch)
+	return znode.EncodeController(version, broker, timestamp, noKRaftEpoch)
 }
 
 // electBroker1 writes the znodes that broker 1 writes when it becomes the controller in epoch 2.
 func (c *cluster) electBroker1() {
-	c.deleteZnode(model.ControllerPath)
-	c.putZnode(model.ControllerPath, oldControllerZnode(1))
-	c.setZnode(model.ControllerEpochPath, []byte("2"))
+	c.deleteZnode(znode.ControllerPath)
+	c.putZnode(znode.ControllerPath, oldControllerZnode(1))
+	c.setZnode(znode.ControllerEpochPath, []byte("2"))
 }
 
 func (c *cluster) stopController() { c.world.Push(&model.Stopping{}) }
@@ -105,7 +106,7 @@ func TestBrokerlessRegistrationEndsWithItsTerm(t *testing.T) {
 			tt.endTerm(c)
 			c.run()
 
-			c.wantNoZnode(model.BrokerIDPath(engineID))
+			c.wantNoZnode(znode.BrokerIDPath(engineID))
 		})
 	}
 }
@@ -144,9 +145,9 @@ func newClusterWithUnhandledChanges(t *testing.T) *cluster {
 	c.startBrokerless()
 
 	// An unreadable topic must not prevent the repair of the others.
-	c.putZnode(model.TopicPath("broken"), []byte(`{"partitions":7}`))
+	c.putZnode(znode.TopicPath("broken"), []byte(`{"partitions":7}`))
 	c.putTopic("t", []int32{engineID, 1})
-	c.deleteZnode(model.BrokerIDPath(3))
+	c.deleteZnode(znode.BrokerIDPath(3))
 	return c
 }
 
@@ -155,7 +156,7 @@ func TestBrokerlessDoesNotRewritePartitionWithLeader(t *testing.T) {
 	c := newClusterWithoutController(t, 1, 2)
 	c.putTopic("t", []int32{1, engineID}, []int32{1, engineID})
 	const ledByBroker1 = `{"controller_epoch":0,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`
-	c.putZnode(model.TopicPartitionStatePath(model.TP("t", 0)), []byte(ledByBroker1))
+	c.putZnode(znode.TopicPartitionStatePath(model.TP("t", 0)), []byte(ledByBroker1))
 
 	c.startBrokerless()
 	c.stopController()

@@ -8,6 +8,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // An outsider is a controller that isn't a broker. It lists itself among the live brokers, under engineID, so
@@ -28,7 +29,7 @@ func TestBrokerlessLearnsProtocolFromBrokers(t *testing.T) {
 	c := newClusterWithoutController(t)
 	c.startBrokerless(withUnknownProtocol, withRegistration)
 	c.wantActive()
-	c.wantNoZnode(model.FeaturePath) // whether it is needed depends on the protocol
+	c.wantNoZnode(znode.FeaturePath) // whether it is needed depends on the protocol
 
 	// Until the brokers have answered, they get no requests.
 	c.startBroker(1)
@@ -127,7 +128,7 @@ func TestBrokerlessResignsIfBrokerTakesItsID(t *testing.T) {
 	c.run()
 
 	c.wantInactive()
-	c.wantNoZnode(model.ControllerPath)
+	c.wantNoZnode(znode.ControllerPath)
 	wantContains(t, "Disqualified()", fmt.Sprint(c.engine.Disqualified()), "a broker with id 1000 has registered")
 }
 
@@ -151,8 +152,8 @@ func TestBrokerlessTakeOver(t *testing.T) {
 
 		c.wantActive()
 		c.wantEpoch(8)
-		data, stat, _ := c.store.Get(model.ControllerPath)
-		id, _, err := model.DecodeController(model.ControllerPath, data)
+		data, stat, _ := c.store.Get(znode.ControllerPath)
+		id, _, err := znode.DecodeController(znode.ControllerPath, data)
 		wantEqual(t, "error from decoding /controller", err, nil)
 		wantEqual(t, "ID in /controller", id, engineID)
 		wantEqual(t, "owner of /controller", stat.EphemeralOwner, c.world.Session)
@@ -160,7 +161,7 @@ func TestBrokerlessTakeOver(t *testing.T) {
 
 	t.Run("leaves a KRaft controller", func(t *testing.T) {
 		const version, nodeID, timestamp, kraftEpoch = 2, 3000, 1, 5
-		c := newClusterInEpoch7(t, model.EncodeController(version, nodeID, timestamp, kraftEpoch))
+		c := newClusterInEpoch7(t, znode.EncodeController(version, nodeID, timestamp, kraftEpoch))
 
 		c.startBrokerless(withTakeOver)
 
@@ -171,8 +172,8 @@ func TestBrokerlessTakeOver(t *testing.T) {
 // newClusterInEpoch7 returns a cluster with broker 1, in which another session holds /controller.
 func newClusterInEpoch7(t *testing.T, controllerZnode []byte) *cluster {
 	c := newClusterWithoutController(t, 1)
-	c.putZnode(model.ControllerEpochPath, []byte("7"))
+	c.putZnode(znode.ControllerEpochPath, []byte("7"))
 	session, _ := c.store.CreateSession(time.Hour)
-	c.store.Apply(session, server.Create(model.ControllerPath, controllerZnode, server.Ephemeral))
+	c.store.Apply(session, server.Create(znode.ControllerPath, controllerZnode, server.Ephemeral))
 	return c
 }

@@ -9,6 +9,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file checks the "assert" object of a step in a recorded scenario (see cases_trace_test.go).
@@ -51,7 +52,7 @@ func (c *assertChecker) checkOne(key string, want any) {
 	case "recovery":
 		for partition, wantRecovery := range want.(engine.Object) {
 			node := c.after.tree[statePath(partition)]
-			state, _, _ := model.DecodePartitionState("", node.Data)
+			state, _, _ := znode.DecodePartitionState("", node.Data)
 			c.wantExact(key+" "+partition, state.Recovery.String(), wantRecovery)
 		}
 	case "present", "absent":
@@ -230,7 +231,7 @@ func statePath(partition string) string {
 	if err != nil {
 		return ""
 	}
-	return model.TopicPartitionStatePath(tp)
+	return znode.TopicPartitionStatePath(tp)
 }
 
 func stringList(jsonList any) []string {

@@ -6,6 +6,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file implements the brokers of a lab, the simulated cluster of cases_lab_test.go.
@@ -62,7 +63,7 @@ func (l *lab) stopBroker(id int32) {
 
 // register creates and sets the broker's znode in one transaction, as Kafka does.
 func (l *lab) register(b *fakeBroker, session int64) {
-	path := model.BrokerIDPath(b.id)
+	path := znode.BrokerIDPath(b.id)
 	results, _ := l.store.Multi(session, []server.Op{
 		server.Create(path, nil, server.Ephemeral),
 		server.Set(path, b.registration(), server.AnyVersion),
@@ -79,7 +80,7 @@ func (l *lab) register(b *fakeBroker, session int64) {
 // refreshBrokerEpoch reads a broker's epoch from its registration, saves it and returns it. A broker
 // that is down keeps its last epoch.
 func (l *lab) refreshBrokerEpoch(id int32) int64 {
-	if stat, code := l.store.Exists(model.BrokerIDPath(id)); code == server.OK {
+	if stat, code := l.store.Exists(znode.BrokerIDPath(id)); code == server.OK {
 		l.brokerEpochs[id] = stat.Czxid
 	}
 	return l.brokerEpochs[id]

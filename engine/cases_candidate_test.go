@@ -7,6 +7,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file runs the engines of a lab, the simulated cluster of cases_lab_test.go. An engine does no
@@ -164,7 +165,7 @@ func (c *candidate) injectFaults(call *model.Call) *model.Result {
 // applyConcurrentWrites lets leaders write the state znodes that call is about to update.
 func (c *candidate) applyConcurrentWrites(call *model.Call) {
 	for _, write := range c.concurrentWrites {
-		path := model.TopicPartitionStatePath(write.tp)
+		path := znode.TopicPartitionStatePath(write.tp)
 		conflicts := slices.ContainsFunc(call.Ops, func(op model.Op) bool { return op.Path == path })
 		if conflicts && write.remaining > 0 {
 			write.remaining--

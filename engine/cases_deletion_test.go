@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file runs the cases of testdata/scenarios/topic_deletion.json that have the level "manager".
@@ -69,7 +70,7 @@ func RunDeletionCase(t *testing.T, text []byte) {
 // that an earlier action has muted.
 func watchTopics(f *fixture, topics []string) {
 	for _, topic := range topics {
-		f.addChangeHandler(model.TopicPath(topic))
+		f.addChangeHandler(znode.TopicPath(topic))
 	}
 }
 
@@ -101,7 +102,7 @@ func (c *deletionCase) setUp(t *testing.T) *fixture {
 		leadership := &leadershipSpec{Leader: replicas[0], ISR: replicas}
 		f.addPartition(tp, partitionSpec{Replicas: replicas, State: "Online", Znode: leadership, Cached: leadership})
 		f.setReplicaStates(tp, model.OnlineReplica)
-		f.addChangeHandler(model.TopicPath(tp.Topic))
+		f.addChangeHandler(znode.TopicPath(tp.Topic))
 	}
 	return f
 }
@@ -161,12 +162,12 @@ func deletionClientCalls(f *fixture) []string {
 			laterSteps := f.steps[i+1:] // a batch sends its requests after it is closed
 			calls = append(calls, metadataCall(laterSteps))
 		case changesHandler(step): // the deletion manager only removes handlers
-			calls = append(calls, "mute "+model.ChildName(step.(*model.Watch).Path))
+			calls = append(calls, "mute "+znode.ChildName(step.(*model.Watch).Path))
 		case isCallFor(step, "delete_topic_config"):
-			calls = append(calls, "delete_topic "+model.ChildName(step.(*model.Call).Ops[0].Path))
+			calls = append(calls, "delete_topic "+znode.ChildName(step.(*model.Call).Ops[0].Path))
 		case isCallFor(step, "delete_topic_deletions") && !f.cfg.DeleteTopicEnable:
 			for _, op := range step.(*model.Call).Ops {
-				calls = append(calls, "remove_requests "+model.ChildName(op.Path))
+				calls = append(calls, "remove_requests "+znode.ChildName(op.Path))
 			}
 		}
 	}

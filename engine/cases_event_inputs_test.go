@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file makes a fixture (see fixture_test.go) queue any of Kafka's controller events. An event comes from
@@ -17,15 +18,15 @@ func newInactiveEventFixture(t *testing.T) *fixture {
 	f.ctx.BeginTopicDeletion("t")
 
 	znodes := []string{
-		model.ControllerPath, model.BrokerIDPath(1), model.TopicPath("t"), model.TopicPartitionStatePath(t0),
-		model.ReassignPartitionsPath, model.PreferredReplicaElectionPath,
+		znode.ControllerPath, znode.BrokerIDPath(1), znode.TopicPath("t"), znode.TopicPartitionStatePath(t0),
+		znode.ReassignPartitionsPath, znode.PreferredReplicaElectionPath,
 	}
 	for _, path := range znodes {
 		f.addChangeHandler(path)
 	}
 	parents := []string{
-		model.BrokerIDsPath, model.TopicsPath, model.DeleteTopicsPath,
-		model.LogDirEventNotificationPath, model.IsrChangeNotificationPath,
+		znode.BrokerIDsPath, znode.TopicsPath, znode.DeleteTopicsPath,
+		znode.LogDirEventNotificationPath, znode.IsrChangeNotificationPath,
 	}
 	for _, path := range parents {
 		f.addChildChangeHandler(path)
@@ -54,17 +55,17 @@ func inputForEvent(t *testing.T, name string) model.Input {
 		"ShutdownEventThread":      &model.Stopping{},
 
 		// Watches.
-		"ControllerChange":               watch(model.ControllerPath, model.NodeCreated),
-		"Reelect":                        watch(model.ControllerPath, model.NodeDeleted),
-		"BrokerChange":                   watch(model.BrokerIDsPath, model.NodeChildrenChanged),
-		"BrokerModifications":            watch(model.BrokerIDPath(1), model.NodeDataChanged),
-		"TopicChange":                    watch(model.TopicsPath, model.NodeChildrenChanged),
-		"PartitionModifications":         watch(model.TopicPath("t"), model.NodeDataChanged),
-		"TopicDeletion":                  watch(model.DeleteTopicsPath, model.NodeChildrenChanged),
-		"LogDirEventNotification":        watch(model.LogDirEventNotificationPath, model.NodeChildrenChanged),
-		"IsrChangeNotification":          watch(model.IsrChangeNotificationPath, model.NodeChildrenChanged),
-		"ZkPartitionReassignment":        watch(model.ReassignPartitionsPath, model.NodeCreated),
-		"PartitionReassignmentIsrChange": watch(model.TopicPartitionStatePath(t0), model.NodeDataChanged),
+		"ControllerChange":               watch(znode.ControllerPath, model.NodeCreated),
+		"Reelect":                        watch(znode.ControllerPath, model.NodeDeleted),
+		"BrokerChange":                   watch(znode.BrokerIDsPath, model.NodeChildrenChanged),
+		"BrokerModifications":            watch(znode.BrokerIDPath(1), model.NodeDataChanged),
+		"TopicChange":                    watch(znode.TopicsPath, model.NodeChildrenChanged),
+		"PartitionModifications":         watch(znode.TopicPath("t"), model.NodeDataChanged),
+		"TopicDeletion":                  watch(znode.DeleteTopicsPath, model.NodeChildrenChanged),
+		"LogDirEventNotification":        watch(znode.LogDirEventNotificationPath, model.NodeChildrenChanged),
+		"IsrChangeNotification":          watch(znode.IsrChangeNotificationPath, model.NodeChildrenChanged),
+		"ZkPartitionReassignment":        watch(znode.ReassignPartitionsPath, model.NodeCreated),
+		"PartitionReassignmentIsrChange": watch(znode.TopicPartitionStatePath(t0), model.NodeDataChanged),
 
 		// Timers and config changes.
 		"AutoPreferredReplicaLeaderElection": &model.AlarmRang{Name: rebalanceAlarm},

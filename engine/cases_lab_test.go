@@ -12,6 +12,7 @@ import (
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A lab is a simulated cluster on which TestCases replays scenarios that were recorded with Kafka's
@@ -70,7 +71,7 @@ func newLab(t labReporter) *lab {
 	}
 	t.Cleanup(l.close)
 
-	for _, path := range model.PersistentPaths() {
+	for _, path := range znode.PersistentPaths() {
 		l.putZnode(path, nil)
 	}
 	return l
@@ -141,9 +142,9 @@ func (l *lab) deleteTree(path string) {
 // writeStateAsLeader rewrites a partition's state znode, as its leader would. A nil isr keeps the
 // ISR, so that only the znode's version changes.
 func (l *lab) writeStateAsLeader(tp model.TopicPartition, isr []int32) {
-	path := model.TopicPartitionStatePath(tp)
+	path := znode.TopicPartitionStatePath(tp)
 	data, _, _ := l.store.Get(path)
-	state, ok, err := model.DecodePartitionState(path, data)
+	state, ok, err := znode.DecodePartitionState(path, data)
 	if !ok || err != nil {
 		l.t.Fatalf("decoding the state of %s from %q: %v", tp, data, err)
 	}
@@ -151,16 +152,16 @@ func (l *lab) writeStateAsLeader(tp model.TopicPartition, isr []int32) {
 	if isr != nil {
 		state.ISR = isr
 	}
-	l.store.Apply(0, server.Set(path, model.EncodePartitionState(state), server.AnyVersion))
+	l.store.Apply(0, server.Set(path, znode.EncodePartitionState(state), server.AnyVersion))
 }
 
 // controllerInZnode returns the broker ID in /controller, or false if there is none.
 func (l *lab) controllerInZnode() (int32, bool) {
-	data, _, code := l.store.Get(model.ControllerPath)
+	data, _, code := l.store.Get(znode.ControllerPath)
 	if code != server.OK {
 		return 0, false
 	}
-	id, ok, err := model.DecodeController(model.ControllerPath, data)
+	id, ok, err := znode.DecodeController(znode.ControllerPath, data)
 	return id, ok && err == nil
 }
 

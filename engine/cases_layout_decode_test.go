@@ -7,6 +7,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file checks that package model decodes znodes exactly as Kafka does. cases_layout_test.go loads the cases.
@@ -24,7 +25,7 @@ type decodeCase struct {
 	Expect struct {
 		Value  json.RawMessage      `json:"value"`  // see cases_layout_values_test.go
 		Absent bool                 `json:"absent"` // the decoder finds no value, but doesn't fail
-		Error  model.DecodeCategory `json:"error"`
+		Error  znode.DecodeCategory `json:"error"`
 	} `json:"expect"`
 
 	// ControllerReadsAs is {} if the controller ignores the error, and uses an empty value instead.
@@ -56,7 +57,7 @@ func (c *decodeCase) check(t *testing.T) {
 }
 
 func (c *decodeCase) checkError(t *testing.T, err error) {
-	var decodeErr *model.DecodeError
+	var decodeErr *znode.DecodeError
 	if !errors.As(err, &decodeErr) {
 		t.Fatalf("got the error %v, want a DecodeError of category %s", err, c.Expect.Error)
 	}
@@ -80,12 +81,12 @@ func (c *decodeCase) decode(t *testing.T, data []byte) decodeResult {
 	case "controller":
 		return c.decodeController(t, data)
 	case "controller_epoch":
-		epoch, err := model.DecodeControllerEpoch(c.Path, data)
+		epoch, err := znode.DecodeControllerEpoch(c.Path, data)
 		return decodeResult{err: err, checkValue: func() {
 			wantEqual(t, "epoch", epoch, c.want(t).Epoch)
 		}}
 	case "broker":
-		registration, err := model.DecodeBroker(c.Path, data)
+		registration, err := znode.DecodeBroker(c.Path, data)
 		return decodeResult{err: err, checkValue: func() {
 			want := c.want(t)
 			wantEqual(t, "broker", comparableBroker(registration.Broker), comparableBroker(*want.broker(t)))
@@ -94,59 +95,59 @@ func (c *decodeCase) decode(t *testing.T, data []byte) decodeResult {
 			}
 		}}
 	case "topic":
-		topic, _, err := model.DecodeTopic(c.Path, data) // invalid JSON is a topic without partitions
+		topic, _, err := znode.DecodeTopic(c.Path, data) // invalid JSON is a topic without partitions
 		return decodeResult{err: err, checkValue: func() {
 			wantEqual(t, "topic", comparableTopic(topic), comparableTopic(c.want(t).topic(t)))
 		}}
 	case "state":
-		state, found, err := model.DecodePartitionState(c.Path, data)
+		state, found, err := znode.DecodePartitionState(c.Path, data)
 		state.ISR = engine.NonNil(state.ISR)
 		return decodeResult{err: err, absent: !found, checkValue: func() {
 			wantEqual(t, "state", state, c.want(t).state())
 		}}
 	case "isr_change":
-		tps, err := model.DecodeIsrChange(c.Path, data)
+		tps, err := znode.DecodeIsrChange(c.Path, data)
 		return decodeResult{err: err, checkValue: func() {
 			wantEqual(t, "partitions", engine.NonNil(tps), partitionNames(t, c.Expect.Value))
 		}}
 	case "preferred_replica_election":
-		tps, err := model.DecodePreferredReplicaElection(c.Path, data)
+		tps, err := znode.DecodePreferredReplicaElection(c.Path, data)
 		return decodeResult{err: err, checkValue: func() {
 			wantEqual(t, "partitions", engine.NonNil(tps), partitionNames(t, c.Expect.Value))
 		}}
 	case "log_dir_event":
-		broker, found, err := model.DecodeLogDirEvent(c.Path, data)
+		broker, found, err := znode.DecodeLogDirEvent(c.Path, data)
 		return decodeResult{err: err, absent: !found, checkValue: func() {
 			wantEqual(t, "broker", broker, c.want(t).Broker)
 		}}
 	case "reassign_partitions":
-		list, err := model.DecodeReassignPartitions(c.Path, data)
+		list, err := znode.DecodeReassignPartitions(c.Path, data)
 		return decodeResult{err: err, checkValue: func() {
 			wantEqual(t, "reassignments", engine.NonNil(list), reassignments(t, c.Expect.Value))
 		}}
 	case "config":
-		settings, err := model.DecodeConfig(c.Path, data)
+		settings, err := znode.DecodeConfig(c.Path, data)
 		return decodeResult{err: err, checkValue: func() {
 			wantEqual(t, "settings", settings, configSettings(t, c.Expect.Value))
 		}}
 	case "config_change":
-		change, found, err := model.DecodeConfigChange(c.Path, data)
+		change, found, err := znode.DecodeConfigChange(c.Path, data)
 		return decodeResult{err: err, absent: !found, checkValue: func() {
 			wantEqual(t, "entity path", change.EntityPath, c.want(t).EntityPath)
 		}}
 	case "cluster_id":
-		id, err := model.DecodeClusterID(c.Path, data)
+		id, err := znode.DecodeClusterID(c.Path, data)
 		return decodeResult{err: err, checkValue: func() {
 			wantEqual(t, "cluster ID", id, c.want(t).ID)
 		}}
 	case "producer_id_block":
-		block, err := model.DecodeProducerIDBlock(c.Path, data)
+		block, err := znode.DecodeProducerIDBlock(c.Path, data)
 		return decodeResult{err: err, checkValue: func() {
 			wantEqual(t, "block", block, c.want(t).producerIDBlock())
 			wantEqual(t, "last ID of the block", block.Last(), c.want(t).Last)
 		}}
 	case "feature":
-		features, err := model.DecodeFeatures(c.Path, data)
+		features, err := znode.DecodeFeatures(c.Path, data)
 		return decodeResult{err: err, checkValue: func() {
 			wantEqual(t, "features", features, c.want(t).finalized(t))
 		}}
@@ -162,13 +163,13 @@ func (c *decodeCase) want(t *testing.T) *layoutValue { return parseLayoutValue(t
 // broker ID alone.
 func (c *decodeCase) decodeController(t *testing.T, data []byte) decodeResult {
 	if c.Reader == "registration" {
-		registration, err := model.DecodeControllerRegistration(c.Path, data)
+		registration, err := znode.DecodeControllerRegistration(c.Path, data)
 		return decodeResult{err: err, checkValue: func() {
 			wantEqual(t, "controller", registration.Broker, c.want(t).BrokerID)
 		}}
 	}
 
-	id, found, err := model.DecodeController(c.Path, data)
+	id, found, err := znode.DecodeController(c.Path, data)
 	return decodeResult{err: err, absent: !found, checkValue: func() {
 		wantEqual(t, "controller", id, c.want(t).BrokerID)
 	}}
@@ -176,11 +177,11 @@ func (c *decodeCase) decodeController(t *testing.T, data []byte) decodeResult {
 
 // checkControllerDecodersAgree checks that whenever /controller has a broker ID, its registration has the same.
 func checkControllerDecodersAgree(t *testing.T, path string, data []byte) {
-	id, found, err := model.DecodeController(path, data)
+	id, found, err := znode.DecodeController(path, data)
 	if err != nil || !found {
 		return
 	}
-	registration, err := model.DecodeControllerRegistration(path, data)
+	registration, err := znode.DecodeControllerRegistration(path, data)
 	wantEqual(t, "error of DecodeControllerRegistration", err, nil)
 	wantEqual(t, "broker in the registration", registration.Broker, id)
 }
@@ -195,8 +196,8 @@ func comparableBroker(broker model.Broker) model.Broker {
 }
 
 // comparableTopic does the same for a topic. It also drops the format version, which Kafka never reads.
-func comparableTopic(topic model.TopicAssignment) model.TopicAssignment {
-	result := model.TopicAssignment{ID: topic.ID}
+func comparableTopic(topic znode.TopicAssignment) znode.TopicAssignment {
+	result := znode.TopicAssignment{ID: topic.ID}
 	for _, partition := range topic.Partitions {
 		partition.Replicas = engine.NonNil(partition.Replicas)
 		partition.Adding = engine.NonNil(partition.Adding)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file checks that package model encodes znodes exactly as Kafka does. cases_layout_test.go loads the cases.
@@ -43,11 +44,11 @@ func (c *encodeCase) check(t *testing.T) {
 // checkACLChangePath checks where an ACL change is announced. kstate only watches for these notifications,
 // so it has no encoder for them.
 func (c *encodeCase) checkACLChangePath(t *testing.T) {
-	watched := model.ACLChangesPath
-	if parseLayoutValue(t, c.Value).Pattern == model.PrefixedPattern {
-		watched = model.ExtendedACLChangesPath
+	watched := znode.ACLChangesPath
+	if parseLayoutValue(t, c.Value).Pattern == znode.PrefixedPattern {
+		watched = znode.ExtendedACLChangesPath
 	}
-	wantEqual(t, "parent of the notification", watched, model.ParentPath(c.Path))
+	wantEqual(t, "parent of the notification", watched, znode.ParentPath(c.Path))
 }
 
 // encode passes the case's value to the encoder for its type of znode.
@@ -55,13 +56,13 @@ func (c *encodeCase) encode(t *testing.T) []byte {
 	// These values are lists, or objects with arbitrary keys.
 	switch c.Znode {
 	case "isr_change":
-		return model.EncodeIsrChange(partitionNames(t, c.Value))
+		return znode.EncodeIsrChange(partitionNames(t, c.Value))
 	case "preferred_replica_election":
-		return model.EncodePreferredReplicaElection(partitionNames(t, c.Value))
+		return znode.EncodePreferredReplicaElection(partitionNames(t, c.Value))
 	case "reassign_partitions":
-		return model.EncodeReassignPartitions(reassignments(t, c.Value))
+		return znode.EncodeReassignPartitions(reassignments(t, c.Value))
 	case "config":
-		return model.EncodeConfig(configSettings(t, c.Value))
+		return znode.EncodeConfig(configSettings(t, c.Value))
 	}
 
 	value := parseLayoutValue(t, c.Value)
@@ -69,23 +70,23 @@ func (c *encodeCase) encode(t *testing.T) []byte {
 	case "controller":
 		return encodeLayoutController(value)
 	case "controller_epoch":
-		return model.EncodeControllerEpoch(value.Epoch)
+		return znode.EncodeControllerEpoch(value.Epoch)
 	case "broker":
 		return encodeLayoutBroker(t, value)
 	case "topic":
-		return model.EncodeTopic(value.topic(t))
+		return znode.EncodeTopic(value.topic(t))
 	case "state":
-		return model.EncodePartitionState(value.state())
+		return znode.EncodePartitionState(value.state())
 	case "log_dir_event":
-		return model.EncodeLogDirEvent(value.Broker)
+		return znode.EncodeLogDirEvent(value.Broker)
 	case "config_change":
-		return model.EncodeConfigChange(value.EntityPath)
+		return znode.EncodeConfigChange(value.EntityPath)
 	case "cluster_id":
-		return model.EncodeClusterID(value.ID)
+		return znode.EncodeClusterID(value.ID)
 	case "producer_id_block":
-		return model.EncodeProducerIDBlock(value.producerIDBlock())
+		return znode.EncodeProducerIDBlock(value.producerIDBlock())
 	case "feature":
-		return model.EncodeFeatures(value.finalized(t))
+		return znode.EncodeFeatures(value.finalized(t))
 	}
 	t.Fatalf("no encoder for %q", c.Znode)
 	return nil
@@ -94,14 +95,14 @@ func (c *encodeCase) encode(t *testing.T) []byte {
 func encodeLayoutController(value *layoutValue) []byte {
 	const version, noKRaftEpoch = 2, -1
 	if value.KRaftEpoch == nil {
-		return model.EncodeController(version, value.BrokerID, layoutTimestamp, noKRaftEpoch)
+		return znode.EncodeController(version, value.BrokerID, layoutTimestamp, noKRaftEpoch)
 	}
-	return model.EncodeController(version, value.BrokerID, layoutTimestamp, *value.KRaftEpoch)
+	return znode.EncodeController(version, value.BrokerID, layoutTimestamp, *value.KRaftEpoch)
 }
 
 func encodeLayoutBroker(t *testing.T, value *layoutValue) []byte {
 	broker := value.broker(t)
-	payload := model.EncodeBroker(broker, value.Version, *value.JMXPort, layoutTimestamp)
+	payload := znode.EncodeBroker(broker, value.Version, *value.JMXPort, layoutTimestamp)
 
 	// Kafka's encoder takes the top-level "host" and "port" as arguments. EncodeBroker takes them from the
 	// PLAINTEXT endpoint, as a real broker does. If a case gives them without such an endpoint, insert them.

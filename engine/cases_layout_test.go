@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file runs the cases of testdata/scenarios/zk_layout.json, which check that package model uses the same
@@ -52,10 +53,10 @@ func (c *pathCase) check(t *testing.T) {
 		wantEqual(t, "path that package model builds", built, path)
 	}
 
-	switch kind := model.ParsePath(path).Kind; kind {
-	case model.UnknownZnode:
+	switch kind := znode.ParsePath(path).Kind; kind {
+	case znode.UnknownZnode:
 		t.Errorf("ParsePath(%q) doesn't recognize the path", path)
-	case model.ACLZnode, model.DelegationTokenZnode:
+	case znode.ACLZnode, znode.DelegationTokenZnode:
 		// Each of these kinds covers a whole subtree, whose znodes may differ in mode.
 	default:
 		wantEqual(t, "creation mode of "+path, kind.Mode().String(), c.Mode)
@@ -73,34 +74,34 @@ var (
 
 // pathsByTemplate has the path that package model builds for each template. Any other path is only parsed.
 var pathsByTemplate = map[string]string{
-	"/controller":               model.ControllerPath,
-	"/controller_epoch":         model.ControllerEpochPath,
-	"/feature":                  model.FeaturePath,
-	"/cluster/id":               model.ClusterIDPath,
-	"/latest_producer_id_block": model.ProducerIDBlockPath,
-	"/migration":                model.MigrationPath,
+	"/controller":               znode.ControllerPath,
+	"/controller_epoch":         znode.ControllerEpochPath,
+	"/feature":                  znode.FeaturePath,
+	"/cluster/id":               znode.ClusterIDPath,
+	"/latest_producer_id_block": znode.ProducerIDBlockPath,
+	"/migration":                znode.MigrationPath,
 
-	"/brokers/ids/<id>":                            model.BrokerIDPath(7),
-	"/brokers/topics/<topic>":                      model.TopicPath("<topic>"),
-	"/brokers/seqid":                               model.BrokerSequenceIDPath,
-	"/brokers/topics/<topic>/partitions/<n>":       model.TopicPartitionPath(examplePartition),
-	"/brokers/topics/<topic>/partitions":           model.TopicPartitionsPath("<topic>"),
-	"/brokers/topics/<topic>/partitions/<n>/state": model.TopicPartitionStatePath(examplePartition),
+	"/brokers/ids/<id>":                            znode.BrokerIDPath(7),
+	"/brokers/topics/<topic>":                      znode.TopicPath("<topic>"),
+	"/brokers/seqid":                               znode.BrokerSequenceIDPath,
+	"/brokers/topics/<topic>/partitions/<n>":       znode.TopicPartitionPath(examplePartition),
+	"/brokers/topics/<topic>/partitions":           znode.TopicPartitionsPath("<topic>"),
+	"/brokers/topics/<topic>/partitions/<n>/state": znode.TopicPartitionStatePath(examplePartition),
 
-	"/admin/reassign_partitions":        model.ReassignPartitionsPath,
-	"/admin/preferred_replica_election": model.PreferredReplicaElectionPath,
-	"/admin/delete_topics/<topic>":      model.DeleteTopicPath("<topic>"),
+	"/admin/reassign_partitions":        znode.ReassignPartitionsPath,
+	"/admin/preferred_replica_election": znode.PreferredReplicaElectionPath,
+	"/admin/delete_topics/<topic>":      znode.DeleteTopicPath("<topic>"),
 
-	"/config/changes/config_change_<seq>": model.ConfigChangePath(exampleSequence),
-	"/config/brokers/<id>":                model.BrokerConfigPath(7),
-	"/config/brokers/<default>":           model.BrokerDefaultConfigPath(),
-	"/config/<type>/<name>":               model.ConfigEntityPath("<type>", "<name>"),
-	"/config/topics/<topic>":              model.TopicConfigPath("<topic>"),
+	"/config/changes/config_change_<seq>": znode.ConfigChangePath(exampleSequence),
+	"/config/brokers/<id>":                znode.BrokerConfigPath(7),
+	"/config/brokers/<default>":           znode.BrokerDefaultConfigPath(),
+	"/config/<type>/<name>":               znode.ConfigEntityPath("<type>", "<name>"),
+	"/config/topics/<topic>":              znode.TopicConfigPath("<topic>"),
 
-	"/log_dir_event_notification/log_dir_event_<seq>": model.LogDirEventPath(exampleSequence),
-	"/delegation_token/tokens/<id>":                   model.DelegationTokensPath + "/7",
-	"/isr_change_notification/isr_change_<seq>":       model.IsrChangePath(exampleSequence),
-	"/kafka-acl/<Type>/<name>":                        model.ACLTypePath(model.LiteralPattern, "<Type>") + "/<name>",
+	"/log_dir_event_notification/log_dir_event_<seq>": znode.LogDirEventPath(exampleSequence),
+	"/delegation_token/tokens/<id>":                   znode.DelegationTokensPath + "/7",
+	"/isr_change_notification/isr_change_<seq>":       znode.IsrChangePath(exampleSequence),
+	"/kafka-acl/<Type>/<name>":                        znode.ACLTypePath(znode.LiteralPattern, "<Type>") + "/<name>",
 }
 
 // A pathListCase gives one of Kafka's lists of paths. No field says which, but the ID may:
@@ -113,9 +114,9 @@ type pathListCase struct {
 
 func (c *pathListCase) check(t *testing.T) {
 	listsByCaseID := map[string][]string{
-		"zk-secure-roots":       model.SecureRootPaths(),
-		"zk-sensitive-roots":    model.SensitiveRootPaths(),
-		"zk-acl-extended-paths": layoutACLPaths(model.PrefixedPattern, model.ExtendedACLChangesPath),
+		"zk-secure-roots":       znode.SecureRootPaths(),
+		"zk-sensitive-roots":    znode.SensitiveRootPaths(),
+		"zk-acl-extended-paths": layoutACLPaths(znode.PrefixedPattern, znode.ExtendedACLChangesPath),
 	}
 	if list, ok := listsByCaseID[c.ID]; ok {
 		wantEqual(t, "paths", list, c.Paths)
@@ -124,7 +125,7 @@ func (c *pathListCase) check(t *testing.T) {
 
 	// A case with another ID doesn't say which list it means, so any of package model's lists will do.
 	lists := slices.Collect(maps.Values(listsByCaseID))
-	lists = append(lists, model.PersistentPaths(), layoutACLPaths(model.LiteralPattern, model.ACLChangesPath))
+	lists = append(lists, znode.PersistentPaths(), layoutACLPaths(znode.LiteralPattern, znode.ACLChangesPath))
 	if !slices.ContainsFunc(lists, func(list []string) bool { return slices.Equal(list, c.Paths) }) {
 		t.Errorf("got the lists %q, want one of them to be %q", lists, c.Paths)
 	}
@@ -132,8 +133,8 @@ func (c *pathListCase) check(t *testing.T) {
 
 // layoutACLPaths returns the parents of a pattern type's ACLs, of its ACLs for topics, and of its notifications.
 func layoutACLPaths(pattern, notifications string) []string {
-	topicACLs := model.ACLTypePath(pattern, "TOPIC")
-	return []string{model.ParentPath(topicACLs), topicACLs, notifications}
+	topicACLs := znode.ACLTypePath(pattern, "TOPIC")
+	return []string{znode.ParentPath(topicACLs), topicACLs, notifications}
 }
 
 // A versionCase gives the format version that Kafka writes under an inter-broker protocol:

@@ -12,6 +12,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file converts the "value" objects of testdata/scenarios/zk_layout.json, which describe the content of a
@@ -90,13 +91,13 @@ func (value *layoutValue) state() model.LeaderIsrAndControllerEpoch {
 }
 
 // producerIDBlock returns the block, which a case may give by its size or by its last ID.
-func (value *layoutValue) producerIDBlock() model.ProducerIDBlock {
+func (value *layoutValue) producerIDBlock() znode.ProducerIDBlock {
 	size := cmp.Or(value.Size, int32(value.Last-value.First+1))
-	return model.ProducerIDBlock{Broker: value.Broker, First: value.First, Size: size}
+	return znode.ProducerIDBlock{Broker: value.Broker, First: value.First, Size: size}
 }
 
-func (value *layoutValue) topic(t *testing.T) model.TopicAssignment {
-	var topic model.TopicAssignment
+func (value *layoutValue) topic(t *testing.T) znode.TopicAssignment {
+	var topic znode.TopicAssignment
 	if value.TopicID != nil {
 		id, err := model.ParseUuid(*value.TopicID)
 		if err != nil {
@@ -106,7 +107,7 @@ func (value *layoutValue) topic(t *testing.T) model.TopicAssignment {
 	}
 
 	for _, number := range slices.Sorted(maps.Keys(value.Partitions)) {
-		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+		topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{
 			Partition:         number,
 			ReplicaAssignment: model.ReplicaAssignment(value.Partitions[number]),
 		})
@@ -154,10 +155,10 @@ func (value *layoutValue) endpoint(t *testing.T, raw json.RawMessage) model.Endp
 	return model.Endpoint{Listener: listener, Protocol: protocol, Host: host, Port: int32(port)}
 }
 
-func (value *layoutValue) finalized(t *testing.T) model.FinalizedFeatures {
-	f := model.FinalizedFeatures{Version: value.Version, Features: map[string]int16{}}
+func (value *layoutValue) finalized(t *testing.T) znode.FinalizedFeatures {
+	f := znode.FinalizedFeatures{Version: value.Version, Features: map[string]int16{}}
 	if value.Status == "enabled" {
-		f.Status = model.FeaturesEnabled
+		f.Status = znode.FeaturesEnabled
 	}
 
 	for name, raw := range value.Features {
@@ -169,16 +170,16 @@ func (value *layoutValue) finalized(t *testing.T) model.FinalizedFeatures {
 }
 
 // reassignments reads {"topic-partition": [ids]} and sorts by partition.
-func reassignments(t *testing.T, raw json.RawMessage) []model.PartitionReassignment {
+func reassignments(t *testing.T, raw json.RawMessage) []znode.PartitionReassignment {
 	var m map[string][]int32
 	unmarshal(t, raw, &m)
-	out := []model.PartitionReassignment{}
+	out := []znode.PartitionReassignment{}
 	for _, name := range slices.Sorted(maps.Keys(m)) {
 		tp, err := model.ParseTopicPartition(name)
 		if err != nil {
 			t.Fatal(err)
 		}
-		out = append(out, model.PartitionReassignment{TopicPartition: tp, Replicas: m[name]})
+		out = append(out, znode.PartitionReassignment{TopicPartition: tp, Replicas: m[name]})
 	}
 	return out
 }

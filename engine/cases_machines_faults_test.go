@@ -1,6 +1,9 @@
 package engine
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/znode"
+)
 
 // This file injects the faults that a case of a state machine may list (see cases_machines_test.go).
 
@@ -32,7 +35,7 @@ func (fault transitionFault) inject(f *fixture) {
 	case faultConcurrentWrite:
 		fault.runBeforeCalls(f, func() { f.editStateZnode(f.parsePartition(fault.Partition), fault.editState) })
 	case faultConcurrentDelete:
-		fault.runBeforeCalls(f, func() { f.deleteZnode(model.TopicPartitionStatePath(f.parsePartition(fault.Partition))) })
+		fault.runBeforeCalls(f, func() { f.deleteZnode(znode.TopicPartitionStatePath(f.parsePartition(fault.Partition))) })
 	default:
 		fault.failCalls(f)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file defines the JSON form of a step in a recorded scenario (see cases_trace_test.go), and
@@ -66,15 +67,15 @@ func (s *traceStep) times() int {
 
 // parseAssignment reads an object whose keys are partition numbers. The values are lists of
 // replicas, or objects with replicas, adding and removing.
-func parseAssignment(raw json.RawMessage) ([]model.PartitionAssignment, error) {
+func parseAssignment(raw json.RawMessage) ([]znode.PartitionAssignment, error) {
 	var byNumber map[int32]json.RawMessage
 	if err := json.Unmarshal(raw, &byNumber); err != nil {
 		return nil, err
 	}
 
-	var out []model.PartitionAssignment
+	var out []znode.PartitionAssignment
 	for _, n := range slices.Sorted(maps.Keys(byNumber)) {
-		p := model.PartitionAssignment{Partition: n}
+		p := znode.PartitionAssignment{Partition: n}
 		if json.Unmarshal(byNumber[n], &p.Replicas) != nil {
 			if err := json.Unmarshal(byNumber[n], &p.ReplicaAssignment); err != nil {
 				return nil, err

@@ -9,6 +9,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The steps of a recorded scenario (see cases_trace_test.go) act on a lab, which is a simulated
@@ -105,7 +106,7 @@ func opUpdateBrokerInfo(l *lab, s *traceStep) error {
 	if s.Rack != nil {
 		broker.rack = *s.Rack
 	}
-	l.store.Apply(broker.session, server.Set(model.BrokerIDPath(s.Broker), broker.registration(), server.AnyVersion))
+	l.store.Apply(broker.session, server.Set(znode.BrokerIDPath(s.Broker), broker.registration(), server.AnyVersion))
 	return nil
 }
 
@@ -153,16 +154,16 @@ func opStopCandidate(l *lab, s *traceStep) error {
 // opMoveController writes the znodes of a newly elected controller, without running an engine for it.
 func opMoveController(l *lab, s *traceStep) error {
 	session, _ := l.store.CreateSession(time.Hour)
-	data, _, _ := l.store.Get(model.ControllerEpochPath)
-	epoch, err := model.DecodeControllerEpoch(model.ControllerEpochPath, data)
+	data, _, _ := l.store.Get(znode.ControllerEpochPath)
+	epoch, err := znode.DecodeControllerEpoch(znode.ControllerEpochPath, data)
 	if err != nil {
 		return err
 	}
 
 	results, _ := l.store.Multi(session, []server.Op{
-		server.Delete(model.ControllerPath, server.AnyVersion),
-		server.Create(model.ControllerPath, engine.ControllerZnode(s.Broker), server.Ephemeral),
-		server.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(epoch+1), server.AnyVersion),
+		server.Delete(znode.ControllerPath, server.AnyVersion),
+		server.Create(znode.ControllerPath, engine.ControllerZnode(s.Broker), server.Ephemeral),
+		server.Set(znode.ControllerEpochPath, znode.EncodeControllerEpoch(epoch+1), server.AnyVersion),
 	})
 	for _, result := range results {
 		if result.Code != server.OK {
@@ -173,7 +174,7 @@ func opMoveController(l *lab, s *traceStep) error {
 }
 
 func opDeleteControllerZnode(l *lab, _ *traceStep) error {
-	l.deleteTree(model.ControllerPath)
+	l.deleteTree(znode.ControllerPath)
 	return nil
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file implements the steps of recorded scenarios in which an admin tool or a broker writes to
@@ -23,11 +24,11 @@ func opCreateTopic(l *lab, s *traceStep) error {
 		}
 	}
 
-	topic := model.TopicAssignment{Version: 3, Partitions: partitions}
+	topic := znode.TopicAssignment{Version: 3, Partitions: partitions}
 	if s.TopicID {
 		topic.ID = l.newTopicID()
 	}
-	l.putZnode(model.TopicPath(s.Topic), model.EncodeTopic(topic))
+	l.putZnode(znode.TopicPath(s.Topic), znode.EncodeTopic(topic))
 	return nil
 }
 
@@ -37,18 +38,18 @@ func opSetTopicZnode(l *lab, s *traceStep) error {
 	if err != nil {
 		return err
 	}
-	path := model.TopicPath(s.Topic)
+	path := znode.TopicPath(s.Topic)
 	data, _, _ := l.store.Get(path)
-	old, _, err := model.DecodeTopic(path, data)
+	old, _, err := znode.DecodeTopic(path, data)
 	if err != nil {
 		return err
 	}
 
-	topic := model.TopicAssignment{Version: 3, Partitions: partitions}
+	topic := znode.TopicAssignment{Version: 3, Partitions: partitions}
 	if !s.DropTopicID {
 		topic.ID = old.ID
 	}
-	l.putZnode(path, model.EncodeTopic(topic))
+	l.putZnode(path, znode.EncodeTopic(topic))
 	return nil
 }
 
@@ -57,13 +58,13 @@ func opSetTopicConfig(l *lab, s *traceStep) error {
 	if err != nil {
 		return err
 	}
-	l.putZnode(model.TopicConfigPath(s.Topic), model.EncodeConfig(settings))
+	l.putZnode(znode.TopicConfigPath(s.Topic), znode.EncodeConfig(settings))
 	return nil
 }
 
 // opDeleteTopic marks a topic for deletion.
 func opDeleteTopic(l *lab, s *traceStep) error {
-	l.putZnode(model.DeleteTopicPath(s.Topic), nil)
+	l.putZnode(znode.DeleteTopicPath(s.Topic), nil)
 	return nil
 }
 
@@ -97,7 +98,7 @@ func opWriteElectionZnode(l *lab, s *traceStep) error {
 	if err != nil {
 		return err
 	}
-	l.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(tps))
+	l.putZnode(znode.PreferredReplicaElectionPath, znode.EncodePreferredReplicaElection(tps))
 	return nil
 }
 
@@ -107,11 +108,11 @@ func opWriteReassignmentZnode(l *lab, s *traceStep) error {
 		return err
 	}
 
-	var request []model.PartitionReassignment
+	var request []znode.PartitionReassignment
 	for _, p := range targets {
-		request = append(request, model.PartitionReassignment{TopicPartition: p.TopicPartition, Replicas: p.Target})
+		request = append(request, znode.PartitionReassignment{TopicPartition: p.TopicPartition, Replicas: p.Target})
 	}
-	l.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions(request))
+	l.putZnode(znode.ReassignPartitionsPath, znode.EncodeReassignPartitions(request))
 	return nil
 }
 
@@ -129,13 +130,13 @@ func opChangeISR(l *lab, s *traceStep) error {
 		changed = append(changed, p.TopicPartition)
 	}
 	if s.Notify == nil || *s.Notify {
-		l.store.Apply(0, server.Create(model.IsrChangePath(""), model.EncodeIsrChange(changed), server.Sequential))
+		l.store.Apply(0, server.Create(znode.IsrChangePath(""), znode.EncodeIsrChange(changed), server.Sequential))
 	}
 	return nil
 }
 
 // opLogDirEvent makes a broker report a failed log directory.
 func opLogDirEvent(l *lab, s *traceStep) error {
-	l.store.Apply(0, server.Create(model.LogDirEventPath(""), model.EncodeLogDirEvent(s.Broker), server.Sequential))
+	l.store.Apply(0, server.Create(znode.LogDirEventPath(""), znode.EncodeLogDirEvent(s.Broker), server.Sequential))
 	return nil
 }

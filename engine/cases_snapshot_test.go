@@ -9,6 +9,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A lab (see cases_lab_test.go) is the simulated cluster on which the recorded scenarios run. This file captures
@@ -35,7 +36,7 @@ func (l *lab) snapshot() *labSnapshot {
 	if id, ok := l.controllerInZnode(); ok {
 		controller["id"] = id
 	}
-	if node, ok := snapshot.tree[model.ControllerEpochPath]; ok {
+	if node, ok := snapshot.tree[znode.ControllerEpochPath]; ok {
 		controller["epoch"], _ = strconv.Atoi(string(node.Data))
 	}
 	snapshot.controller = asDecodedJSON(controller)
@@ -105,7 +106,7 @@ func memoryObject(controllerID int32, view *model.View) engine.Object {
 
 // stateObject describes a partition's state znode. Malformed data appears under the key "raw".
 func stateObject(node server.Value) engine.Object {
-	stored, ok, err := model.DecodePartitionState("", node.Data)
+	stored, ok, err := znode.DecodePartitionState("", node.Data)
 	if !ok || err != nil {
 		return engine.Object{"raw": string(node.Data), "version": node.Stat.Version}
 	}

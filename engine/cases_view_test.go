@@ -3,7 +3,7 @@ package engine_test
 import (
 	"kstate/engine"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Each step of a recorded scenario (see cases_trace_test.go) has a "trace" with everything that Kafka did. This
@@ -146,7 +146,7 @@ func znodeChange(how, path string, node server.Value) engine.Object {
 	}
 
 	change["version"] = node.Stat.Version
-	isBroker := model.ParsePath(path).Kind == model.BrokerZnode
+	isBroker := znode.ParsePath(path).Kind == znode.BrokerZnode
 	if data := decodeZnodeData(node.Data); data != nil && !isBroker {
 		change["data"] = data
 	}
@@ -163,6 +163,6 @@ func deletedPaths(before, after *labSnapshot) []string {
 	return paths
 }
 
-func isStatePath(path string) bool { return model.ParsePath(path).Kind == model.PartitionStateZnode }
+func isStatePath(path string) bool { return znode.ParsePath(path).Kind == znode.PartitionStateZnode }
 
-func partitionNameIn(path string) string { return model.ParsePath(path).TopicPartition().String() }
+func partitionNameIn(path string) string { return znode.ParsePath(path).TopicPartition().String() }

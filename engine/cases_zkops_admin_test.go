@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file has the operations of testdata/scenarios/zk_operations.json that Kafka's AdminZkClient performs.
@@ -24,8 +25,8 @@ var (
 )
 
 // sortedAssignments converts replicas by partition number into a list in that order.
-func sortedAssignments(replicas map[int32][]int32) []model.PartitionAssignment {
-	var partitions []model.PartitionAssignment
+func sortedAssignments(replicas map[int32][]int32) []znode.PartitionAssignment {
+	var partitions []znode.PartitionAssignment
 	for _, number := range slices.Sorted(maps.Keys(replicas)) {
 		partitions = append(partitions, AssignPartition(number, replicas[number]...))
 	}
@@ -49,18 +50,18 @@ func zkValidateTopicCreation(f *fixture, c *zkCase) (Object, error) {
 	}{Topic: "t"}
 	c.readGiven(f.t, &given)
 	for _, other := range given.Existing {
-		f.putZnode(model.TopicPath(other), nil)
+		f.putZnode(znode.TopicPath(other), nil)
 	}
 	if given.Exists || given.ExistsAtFirstCheck {
-		f.putZnode(model.TopicPath(given.Topic), nil)
+		f.putZnode(znode.TopicPath(given.Topic), nil)
 	}
 	if given.MarkedForDeletion {
-		f.putZnode(model.DeleteTopicPath(given.Topic), nil)
+		f.putZnode(znode.DeleteTopicPath(given.Topic), nil)
 	}
 	if given.ListedAtSecondCheck {
 		f.intercept = func(call *model.Call) *model.Result {
 			if call.Ops[0].Kind == model.OpChildren {
-				f.putZnode(model.TopicPath(given.Topic), nil)
+				f.putZnode(znode.TopicPath(given.Topic), nil)
 			}
 			return nil
 		}
@@ -82,8 +83,8 @@ func zkAddPartitions(f *fixture, c *zkCase) (Object, error) {
 		Assignment [][]int32         // the replicas of the new partitions, unless the controller places them
 	}{Brokers: []int32{0, 1, 2, 3, 4}}
 	c.readGiven(f.t, &given)
-	path := model.TopicPath("t")
-	f.putZnode(path, model.EncodeTopic(model.TopicAssignment{Version: 3, Partitions: sortedAssignments(given.Existing)}))
+	path := znode.TopicPath("t")
+	f.putZnode(path, znode.EncodeTopic(znode.TopicAssignment{Version: 3, Partitions: sortedAssignments(given.Existing)}))
 	var brokers []model.Broker
 	for _, id := range given.Brokers {
 		brokers = append(brokers, model.Broker{ID: id})
@@ -98,7 +99,7 @@ func zkAddPartitions(f *fixture, c *zkCase) (Object, error) {
 	}
 
 	data, _, _ := f.store.Get(path)
-	grown, _, err := model.DecodeTopic(path, data)
+	grown, _, err := znode.DecodeTopic(path, data)
 	leaders := []int32{}
 	replicaSets := [][]int32{}
 	for _, partition := range grown.Partitions {
@@ -126,23 +127,23 @@ func zkRequestDeletion(f *fixture, c *zkCase) (Object, error) {
 	}{Exists: true}
 	c.readGiven(f.t, &given)
 	if given.Exists {
-		f.putZnode(model.TopicPath("t"), nil)
+		f.putZnode(znode.TopicPath("t"), nil)
 	}
 	if given.MarkedForDeletion {
-		f.putZnode(model.DeleteTopicPath("t"), nil)
+		f.putZnode(znode.DeleteTopicPath("t"), nil)
 	}
 
 	err := createDeletionMarker(f, "t")
 
 	absent := []string{}
-	if !f.exists(model.DeleteTopicPath("t")) {
-		absent = append(absent, model.DeleteTopicPath("<topic>")) // the cases write this in place of a name
+	if !f.exists(znode.DeleteTopicPath("t")) {
+		absent = append(absent, znode.DeleteTopicPath("<topic>")) // the cases write this in place of a name
 	}
 	return Object{"absent": absent}, err
 }
 
 func createDeletionMarker(f *fixture, topic string) error {
-	exists, err := f.zk.existsUnwatched(model.TopicPath(topic))
+	exists, err := f.zk.existsUnwatched(znode.TopicPath(topic))
 	if err != nil {
 		return err
 	}
@@ -150,7 +151,7 @@ func createDeletionMarker(f *fixture, topic string) error {
 		return kafkaFailuref(model.ErrUnknownTopicOrPartition, "topic %s does not exist", topic)
 	}
 
-	code, err := f.zk.createRecursive("create_delete_marker", model.DeleteTopicPath(topic), nil)
+	code, err := f.zk.createRecursive("create_delete_marker", znode.DeleteTopicPath(topic), nil)
 	if err == nil && code == model.CodeNodeExists {
 		return errAlreadyMarked
 	}

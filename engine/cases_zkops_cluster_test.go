@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file has the operations of testdata/scenarios/zk_operations.json on the brokers and the cluster ID.
@@ -20,7 +21,7 @@ func zkListBrokers(f *fixture, c *zkCase) (Object, error) {
 	var given struct{ Registered []int32 }
 	c.readGiven(f.t, &given)
 	for _, id := range given.Registered {
-		f.putZnode(model.BrokerIDPath(id), BrokerZnode(model.Broker{ID: id}))
+		f.putZnode(znode.BrokerIDPath(id), BrokerZnode(model.Broker{ID: id}))
 	}
 
 	brokers, err := f.zk.getAllBrokerAndEpochsInCluster()
@@ -54,7 +55,7 @@ func registerForFirstTime(f *fixture) (Object, error) {
 	}
 
 	brokers, err := f.zk.getAllBrokerAndEpochsInCluster()
-	stat, _ := f.store.Exists(model.BrokerIDPath(1))
+	stat, _ := f.store.Exists(znode.BrokerIDPath(1))
 	if len(brokers) != 1 {
 		f.t.Errorf("got the brokers %v, want one", brokers)
 		return nil, err
@@ -64,7 +65,7 @@ func registerForFirstTime(f *fixture) (Object, error) {
 	if brokers[0].Epoch == stat.Czxid {
 		epoch = "creation zxid" // the cases can't know the number
 	}
-	return Object{"changed": f.exists(model.BrokerIDPath(1)), "broker_epoch": epoch}, err
+	return Object{"changed": f.exists(znode.BrokerIDPath(1)), "broker_epoch": epoch}, err
 }
 
 // registerOverExistingZnode reports whether the znode has "changed". The broker's epoch is "new" if the znode
@@ -73,7 +74,7 @@ func registerForFirstTime(f *fixture) (Object, error) {
 //	given:  {"exists": true, "owner": "own expired session"}
 //	expect: {"error": null, "broker_epoch": "new"}
 func registerOverExistingZnode(f *fixture, owner string) (Object, error) {
-	path := model.BrokerIDPath(1)
+	path := znode.BrokerIDPath(1)
 	otherSession, _ := f.store.CreateSession(time.Hour)
 	switch owner {
 	case "same session":
@@ -112,7 +113,7 @@ func (f *fixture) putEphemeral(path string, session int64) {
 func zkUpdateBroker(f *fixture, c *zkCase) (Object, error) {
 	given := struct{ Exists bool }{Exists: true}
 	c.readGiven(f.t, &given)
-	path := model.BrokerIDPath(1)
+	path := znode.BrokerIDPath(1)
 	if given.Exists {
 		otherSession, _ := f.store.CreateSession(time.Hour)
 		f.putEphemeral(path, otherSession)
@@ -139,7 +140,7 @@ func zkGenerateBrokerID(f *fixture, c *zkCase) (Object, error) {
 	var given struct{ Calls int }
 	c.readGiven(f.t, &given)
 
-	write := model.Op{Kind: model.OpSet, Path: model.BrokerSequenceIDPath, Version: model.AnyVersion}
+	write := model.Op{Kind: model.OpSet, Path: znode.BrokerSequenceIDPath, Version: model.AnyVersion}
 	var ids []int32
 	for range given.Calls {
 		result, err := f.performOp("broker_id", write)
@@ -159,10 +160,10 @@ func zkGenerateBrokerID(f *fixture, c *zkCase) (Object, error) {
 func zkCreateOrGetClusterID(f *fixture, c *zkCase) (Object, error) {
 	var given struct{ Proposed string }
 	c.readGiven(f.t, &given)
-	f.putZnode(model.ClusterPath, nil)
+	f.putZnode(znode.ClusterPath, nil)
 
 	for _, proposed := range []string{given.Proposed, "later"} {
-		create := model.Op{Kind: model.OpCreate, Path: model.ClusterIDPath, Data: model.EncodeClusterID(proposed)}
+		create := model.Op{Kind: model.OpCreate, Path: znode.ClusterIDPath, Data: znode.EncodeClusterID(proposed)}
 		result, err := f.performOp("cluster_id", create)
 		if err != nil {
 			return nil, err
@@ -172,10 +173,10 @@ func zkCreateOrGetClusterID(f *fixture, c *zkCase) (Object, error) {
 		}
 	}
 
-	data, _, _, err := f.zk.get("cluster_id", model.ClusterIDPath)
+	data, _, _, err := f.zk.get("cluster_id", znode.ClusterIDPath)
 	if err != nil {
 		return nil, err
 	}
-	id, err := model.DecodeClusterID(model.ClusterIDPath, data)
+	id, err := znode.DecodeClusterID(znode.ClusterIDPath, data)
 	return Object{"id": id}, err
 }

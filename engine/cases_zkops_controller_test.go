@@ -1,6 +1,9 @@
 package engine
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/znode"
+)
 
 // This file has the operations of testdata/scenarios/zk_operations.json on /controller and /controller_epoch.
 // Each zkX function prepares the znodes that a case gives, calls the engine's ZooKeeper client (f.zk), and
@@ -20,14 +23,14 @@ func zkSetControllerEpoch(f *fixture, c *zkCase) (Object, error) {
 	}{Exists: true} // unless the case says otherwise
 	c.readGiven(f.t, &given)
 	if !given.Exists {
-		f.deleteZnode(model.ControllerEpochPath)
+		f.deleteZnode(znode.ControllerEpochPath)
 	}
 
 	write := model.Op{
 		Kind:    model.OpSet,
-		Path:    model.ControllerEpochPath,
+		Path:    znode.ControllerEpochPath,
 		Version: given.ExpectedVersion,
-		Data:    model.EncodeControllerEpoch(given.Value),
+		Data:    znode.EncodeControllerEpoch(given.Value),
 	}
 	first, second, err := performTwice(f, write)
 	if err != nil {
@@ -36,7 +39,7 @@ func zkSetControllerEpoch(f *fixture, c *zkCase) (Object, error) {
 
 	codes := []string{describeWrite(first.Code, first.Stat.Version), describeWrite(second.Code, second.Stat.Version)}
 	results := Object{"code": codes[0], "codes": codes}
-	if f.exists(model.ControllerEpochPath) {
+	if f.exists(znode.ControllerEpochPath) {
 		results["value"], _, err = f.zk.getControllerEpoch()
 	}
 	return results, err
@@ -53,10 +56,10 @@ func zkCreateControllerEpoch(f *fixture, c *zkCase) (Object, error) {
 	}{Exists: true} // unless the case says otherwise
 	c.readGiven(f.t, &given)
 	if !given.Exists {
-		f.deleteZnode(model.ControllerEpochPath)
+		f.deleteZnode(znode.ControllerEpochPath)
 	}
 
-	create := model.Op{Kind: model.OpCreate, Path: model.ControllerEpochPath, Data: model.EncodeControllerEpoch(given.Value)}
+	create := model.Op{Kind: model.OpCreate, Path: znode.ControllerEpochPath, Data: znode.EncodeControllerEpoch(given.Value)}
 	first, second, err := performTwice(f, create)
 	if err != nil {
 		return nil, err
@@ -94,13 +97,13 @@ func zkRegisterController(f *fixture, c *zkCase) (Object, error) {
 
 	f.cfg.ID = given.ID
 	if given.Epoch == nil {
-		f.deleteZnode(model.ControllerEpochPath)
+		f.deleteZnode(znode.ControllerEpochPath)
 	} else {
-		f.putZnodeWithVersion(model.ControllerEpochPath, model.EncodeControllerEpoch(*given.Epoch), given.EpochVersion)
+		f.putZnodeWithVersion(znode.ControllerEpochPath, znode.EncodeControllerEpoch(*given.Epoch), given.EpochVersion)
 	}
 	if given.ControllerExists {
 		rival := given.ID + 1
-		f.putZnode(model.ControllerPath, ControllerZnode(rival))
+		f.putZnode(znode.ControllerPath, ControllerZnode(rival))
 	}
 	if given.TransactionError != "" {
 		takesEffect := given.HolderAfterError == "self"
@@ -141,9 +144,9 @@ func zkDeleteController(f *fixture, c *zkCase) (Object, error) {
 		ExpectedVersion int32 `json:"expected_version"`
 	}
 	c.readGiven(f.t, &given)
-	f.putZnode(model.ControllerPath, ControllerZnode(1))
+	f.putZnode(znode.ControllerPath, ControllerZnode(1))
 
 	err := f.zk.deleteController(given.ExpectedVersion)
 
-	return Object{"exists": f.exists(model.ControllerPath)}, err
+	return Object{"exists": f.exists(znode.ControllerPath)}, err
 }

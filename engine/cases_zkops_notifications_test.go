@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file has the operations of testdata/scenarios/zk_operations.json on notifications and admin znodes.
@@ -20,7 +21,7 @@ import (
 //	given:  {"present": ["isr_change_0000000000", "isr_change_0000000001"], "names": ["isr_change_0000000001"]}
 //	expect: {"left": ["isr_change_0000000000"]}
 func zkDeleteNotifications(f *fixture, c *zkCase) (Object, error) {
-	const parent = model.IsrChangeNotificationPath
+	const parent = znode.IsrChangeNotificationPath
 	var given struct{ Present, Names []string }
 	c.readGiven(f.t, &given)
 	for _, name := range given.Present {
@@ -39,7 +40,7 @@ func zkDeleteNotifications(f *fixture, c *zkCase) (Object, error) {
 //	given:  {"parent_exists": false}
 //	expect: {"names": [], "partitions": []}
 func zkListNotifications(f *fixture, c *zkCase) (Object, error) {
-	const parent = model.IsrChangeNotificationPath
+	const parent = znode.IsrChangeNotificationPath
 	given := struct {
 		ParentExists bool `json:"parent_exists"`
 	}{ParentExists: true}
@@ -88,18 +89,18 @@ func zkReadNotifications(f *fixture, c *zkCase) (Object, error) {
 
 // putISRChange writes a notification for some partitions, and returns its name.
 func (f *fixture) putISRChange(sequence string, partitions []string) string {
-	path := model.IsrChangePath(sequence)
-	f.putZnode(path, model.EncodeIsrChange(f.parsePartitions(partitions)))
-	return model.ChildName(path)
+	path := znode.IsrChangePath(sequence)
+	f.putZnode(path, znode.EncodeIsrChange(f.parsePartitions(partitions)))
+	return znode.ChildName(path)
 }
 
 // putLogDirEvent writes a notification for a broker ID in JSON, and returns its name.
 func (f *fixture) putLogDirEvent(sequence string, content json.RawMessage) string {
 	var broker int32
 	mustReadCase(f.t, json.Unmarshal, content, &broker)
-	path := model.LogDirEventPath(sequence)
-	f.putZnode(path, model.EncodeLogDirEvent(broker))
-	return model.ChildName(path)
+	path := znode.LogDirEventPath(sequence)
+	f.putZnode(path, znode.EncodeLogDirEvent(broker))
+	return znode.ChildName(path)
 }
 
 // The steps that a case can take on /admin/reassign_partitions.
@@ -128,7 +129,7 @@ func zkSetOrCreateReassignment(f *fixture, c *zkCase) (Object, error) {
 		case setWithThreePartitions:
 			err = f.zk.setOrCreatePartitionReassignment(sampleReassignments(3))
 		case deleteReassignments:
-			err = f.zk.deleteRecursive(model.ReassignPartitionsPath)
+			err = f.zk.deleteRecursive(znode.ReassignPartitionsPath)
 		case readReassignments:
 			results["read"], err = readReassignmentTargets(f)
 		default:
@@ -141,11 +142,11 @@ func zkSetOrCreateReassignment(f *fixture, c *zkCase) (Object, error) {
 	return results, nil
 }
 
-func sampleReassignments(partitions int32) []model.PartitionReassignment {
-	var list []model.PartitionReassignment
+func sampleReassignments(partitions int32) []znode.PartitionReassignment {
+	var list []znode.PartitionReassignment
 	for number := range partitions {
 		tp := model.TP("topic_a", number)
-		list = append(list, model.PartitionReassignment{TopicPartition: tp, Replicas: []int32{0, 1}})
+		list = append(list, znode.PartitionReassignment{TopicPartition: tp, Replicas: []int32{0, 1}})
 	}
 	return list
 }
@@ -166,8 +167,8 @@ func readReassignmentTargets(f *fixture) (Object, error) {
 //	given:  {"controller_epoch_version": 0, "expected_version": 1}
 //	expect: {"error": "CONTROLLER_MOVED", "exists": true}
 func zkDeletePreferredElection(f *fixture, _ *zkCase) (Object, error) {
-	const path = model.PreferredReplicaElectionPath
-	f.putZnode(path, model.EncodePreferredReplicaElection(nil))
+	const path = znode.PreferredReplicaElectionPath
+	f.putZnode(path, znode.EncodePreferredReplicaElection(nil))
 
 	err := f.zk.deleteFenced("delete_preferred_election", []string{path}, ignoreFailures)
 
@@ -179,10 +180,10 @@ func zkDeletePreferredElection(f *fixture, _ *zkCase) (Object, error) {
 //	given:  {"exists": true}
 //	expect: {"error": "NODEEXISTS"}
 func zkCreatePreferredElection(f *fixture, c *zkCase) (Object, error) {
-	const path = model.PreferredReplicaElectionPath
+	const path = znode.PreferredReplicaElectionPath
 	given := struct{ Exists bool }{Exists: true}
 	c.readGiven(f.t, &given)
-	data := model.EncodePreferredReplicaElection(nil)
+	data := znode.EncodePreferredReplicaElection(nil)
 	if given.Exists {
 		f.putZnode(path, data)
 	}

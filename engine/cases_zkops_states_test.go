@@ -10,6 +10,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file has the operations of testdata/scenarios/zk_operations.json on partition state znodes.
@@ -50,8 +51,8 @@ func (v *stateVersions) UnmarshalJSON(text []byte) error {
 
 func (f *fixture) putSampleStates(states stateVersions) {
 	for name, state := range states {
-		path := model.TopicPartitionStatePath(f.parsePartition(name))
-		f.putZnodeWithVersion(path, model.EncodePartitionState(sampleState), state.Version)
+		path := znode.TopicPartitionStatePath(f.parsePartition(name))
+		f.putZnodeWithVersion(path, znode.EncodePartitionState(sampleState), state.Version)
 	}
 }
 
@@ -99,7 +100,7 @@ func zkCreateStates(f *fixture, c *zkCase) (Object, error) {
 	tps := sortUniquePartitions(f.parsePartitions(given.Create))
 	var contents []*model.LeaderIsrAndControllerEpoch
 	for _, tp := range tps {
-		f.putZnode(model.TopicPath(tp.Topic), nil)
+		f.putZnode(znode.TopicPath(tp.Topic), nil)
 		contents = append(contents, &sampleState)
 	}
 
@@ -109,7 +110,7 @@ func zkCreateStates(f *fixture, c *zkCase) (Object, error) {
 	present := []string{}
 	for i, result := range results {
 		codes[tps[i].String()] = result.Code.String()
-		if path := model.TopicPartitionStatePath(tps[i]); f.exists(path) {
+		if path := znode.TopicPartitionStatePath(tps[i]); f.exists(path) {
 			present = append(present, path)
 		}
 	}
@@ -141,7 +142,7 @@ func zkSetStates(f *fixture, c *zkCase) (Object, error) {
 	var given struct{ Steps []string }
 	c.readGiven(f.t, &given)
 	tp := model.TP("topic1", 0)
-	f.putZnode(model.TopicPath(tp.Topic), nil)
+	f.putZnode(znode.TopicPath(tp.Topic), nil)
 
 	var outcomes []string
 	for _, step := range given.Steps {
@@ -169,7 +170,7 @@ func performStateStep(f *fixture, tp model.TopicPartition, step string) (outcome
 		return "", fmt.Errorf("unknown step %q", step)
 	}
 	if strings.HasSuffix(step, " from another client") {
-		write := server.Set(model.TopicPartitionStatePath(tp), model.EncodePartitionState(sampleState), version)
+		write := server.Set(znode.TopicPartitionStatePath(tp), znode.EncodePartitionState(sampleState), version)
 		result := f.applyAsOtherClient(write)
 		return describeWrite(model.Code(result.Code), result.Stat.Version), nil
 	}
@@ -210,14 +211,14 @@ func zkLeaderUpdatesState(f *fixture, c *zkCase) (Object, error) {
 		StoredEqualsWanted bool  `json:"stored_equals_wanted"`
 	}
 	c.readGiven(f.t, &given)
-	path := model.TopicPartitionStatePath(model.TP("topic1", 0))
+	path := znode.TopicPartitionStatePath(model.TP("topic1", 0))
 	stored := sampleState
 	if !given.StoredEqualsWanted {
 		stored.ISR = []int32{1}
 	}
-	f.putZnodeWithVersion(path, model.EncodePartitionState(stored), given.Version)
+	f.putZnodeWithVersion(path, znode.EncodePartitionState(stored), given.Version)
 
-	wanted := model.EncodePartitionState(sampleState)
+	wanted := znode.EncodePartitionState(sampleState)
 	write := model.Op{Kind: model.OpSet, Path: path, Version: given.ExpectedVersion, Data: wanted}
 	result, err := f.performOp("leader_update", write)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file has the operations of testdata/scenarios/zk_operations.json on topics and their configs.
@@ -22,11 +23,11 @@ func zkListTopics(f *fixture, c *zkCase) (Object, error) {
 	var given struct{ Watch bool }
 	c.readGiven(f.t, &given)
 
-	f.zk.registerZNodeChildChangeHandler(model.TopicsPath)
-	if _, err := f.zk.getChildren(model.TopicsPath, given.Watch); err != nil {
+	f.zk.registerZNodeChildChangeHandler(znode.TopicsPath)
+	if _, err := f.zk.getChildren(znode.TopicsPath, given.Watch); err != nil {
 		return nil, err
 	}
-	f.applyAsOtherClient(server.Create(model.TopicPath("new"), nil, server.Persistent))
+	f.applyAsOtherClient(server.Create(znode.TopicPath("new"), nil, server.Persistent))
 
 	kind, fired := f.firedWatch()
 	if fired && kind != model.NodeChildrenChanged {
@@ -43,11 +44,11 @@ func zkListPartitions(f *fixture, c *zkCase) (Object, error) {
 	var given struct{ Topics map[string][]int32 }
 	c.readGiven(f.t, &given)
 	for name, numbers := range given.Topics {
-		topic := model.TopicAssignment{Version: 3}
+		topic := znode.TopicAssignment{Version: 3}
 		for _, number := range numbers {
 			topic.Partitions = append(topic.Partitions, AssignPartition(number, onBrokers(1)...))
 		}
-		f.putZnode(model.TopicPath(name), model.EncodeTopic(topic))
+		f.putZnode(znode.TopicPath(name), znode.EncodeTopic(topic))
 	}
 
 	// Despite its name, this is how the controller reads the topics' znodes: the same call sets its watches.
@@ -81,7 +82,7 @@ func zkGetLogConfigs(f *fixture, c *zkCase) (Object, error) {
 	}
 	f.cfg.BrokerConfig = given.Defaults
 	if given.TopicConfig != nil {
-		f.putZnode(model.TopicConfigPath("t"), model.EncodeConfig(given.TopicConfig))
+		f.putZnode(znode.TopicConfigPath("t"), znode.EncodeConfig(given.TopicConfig))
 	}
 
 	configs, err := f.zk.getLogConfigs([]string{"t"})
@@ -133,7 +134,7 @@ func zkSetConfig(f *fixture, c *zkCase) (Object, error) {
 	}
 	c.readGiven(f.t, &given)
 	if given.ControllerExists {
-		f.putZnode(model.ControllerPath, ControllerZnode(1))
+		f.putZnode(znode.ControllerPath, ControllerZnode(1))
 	}
 
 	return nil, f.zk.setOrCreateEntityConfigs("t", map[string]string{"cleanup.policy": "compact"})
@@ -147,16 +148,16 @@ func zkDeleteDeletionMarkers(f *fixture, c *zkCase) (Object, error) {
 	var given struct{ Present []string }
 	c.readGiven(f.t, &given)
 	for _, topic := range given.Present {
-		f.putZnode(model.DeleteTopicPath(topic), nil)
+		f.putZnode(znode.DeleteTopicPath(topic), nil)
 	}
 
-	topics, err := f.zk.getChildren(model.DeleteTopicsPath, withoutWatch)
+	topics, err := f.zk.getChildren(znode.DeleteTopicsPath, withoutWatch)
 	if err != nil {
 		return nil, err
 	}
 	err = f.zk.deleteTopicDeletions(topics)
 
-	return Object{"left": f.children(model.DeleteTopicsPath)}, err
+	return Object{"left": f.children(znode.DeleteTopicsPath)}, err
 }
 
 // zkDeleteTopicZnode deletes a topic's znode.
@@ -167,8 +168,8 @@ func zkDeleteTopicZnode(f *fixture, c *zkCase) (Object, error) {
 	given := struct{ Exists bool }{Exists: true}
 	c.readGiven(f.t, &given)
 	if given.Exists {
-		f.putZnode(model.TopicPath("t"), nil)
+		f.putZnode(znode.TopicPath("t"), nil)
 	}
 
-	return nil, f.zk.deleteRecursive(model.TopicPath("t"))
+	return nil, f.zk.deleteRecursive(znode.TopicPath("t"))
 }

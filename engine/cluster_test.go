@@ -10,6 +10,7 @@ import (
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A cluster is a controller with an in-memory ZooKeeper, and with brokers that accept every request at
@@ -51,7 +52,7 @@ func newClusterWithoutController(t testing.TB, brokers ...int32) *cluster {
 		}
 	})
 
-	for _, path := range model.PersistentPaths() {
+	for _, path := range znode.PersistentPaths() {
 		c.putZnode(path, nil)
 	}
 	c.world = world.New(world.Options{Store: store, Respond: world.Obey})
@@ -130,7 +131,7 @@ func (c *cluster) apply(op server.Op) server.Code {
 // putZnode creates a znode and its parents, unless they exist.
 func (c *cluster) putZnode(path string, data []byte) {
 	c.t.Helper()
-	if parent := model.ParentPath(path); parent != "/" {
+	if parent := znode.ParentPath(path); parent != "/" {
 		c.putZnode(parent, nil)
 	}
 
@@ -170,7 +171,7 @@ func (c *cluster) startBrokerAs(broker model.Broker) {
 	session, _ := c.store.CreateSession(time.Hour)
 	c.session[broker.ID] = session
 
-	path := model.BrokerIDPath(broker.ID)
+	path := znode.BrokerIDPath(broker.ID)
 	c.store.Multi(session, []server.Op{
 		server.Create(path, nil, server.Ephemeral),
 		server.Set(path, engine.BrokerZnode(broker), 0),
@@ -181,10 +182,10 @@ func (c *cluster) killBroker(id int32) { c.store.Expire(c.session[id]) }
 
 // putTopic creates the znode of a topic, with one partition for each list of replicas.
 func (c *cluster) putTopic(topic string, replicaLists ...[]int32) {
-	c.putZnode(model.TopicPath(topic), model.EncodeTopic(topicAssignment(topic, replicaLists...)))
+	c.putZnode(znode.TopicPath(topic), znode.EncodeTopic(topicAssignment(topic, replicaLists...)))
 }
 
-func (c *cluster) markForDeletion(topic string) { c.putZnode(model.DeleteTopicPath(topic), nil) }
+func (c *cluster) markForDeletion(topic string) { c.putZnode(znode.DeleteTopicPath(topic), nil) }
 
 // Requests.
 

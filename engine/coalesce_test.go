@@ -11,6 +11,7 @@ import (
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The random actions use the first two topics of a cluster (see large_cluster_test.go), which has
@@ -54,7 +55,7 @@ func TestCoalescedWritesGiveTheSameResult(t *testing.T) {
 
 // coalescableZnodes returns the data of the znodes whose writes may be coalesced.
 func coalescableZnodes(c *largeCluster) []string {
-	paths := []string{model.ReassignPartitionsPath, model.TopicPath("topic-00000"), model.TopicPath("topic-00001")}
+	paths := []string{znode.ReassignPartitionsPath, znode.TopicPath("topic-00000"), znode.TopicPath("topic-00001")}
 	var contents []string
 	for _, path := range paths {
 		data, _, _ := c.store.Get(path)
@@ -91,12 +92,12 @@ func reassignByRequest(c *largeCluster, r *rand.Rand) {
 }
 
 func reassignByZnode(c *largeCluster, r *rand.Rand) {
-	var request []model.PartitionReassignment
+	var request []znode.PartitionReassignment
 	for _, tp := range randomPartitions(r) {
-		request = append(request, model.PartitionReassignment{TopicPartition: tp, Replicas: randomTarget(c, r, tp)})
+		request = append(request, znode.PartitionReassignment{TopicPartition: tp, Replicas: randomTarget(c, r, tp)})
 	}
-	data := model.EncodeReassignPartitions(request)
-	c.store.Apply(0, server.Create(model.ReassignPartitionsPath, data, server.Persistent))
+	data := znode.EncodeReassignPartitions(request)
+	c.store.Apply(0, server.Create(znode.ReassignPartitionsPath, data, server.Persistent))
 }
 
 // catchUpSomeReplicas proposes a full ISR for some partitions, which lets their reassignments complete.
@@ -121,9 +122,9 @@ func disruptCluster(c *largeCluster, r *rand.Rand) {
 	tp := randomPartitions(r)[0]
 	broker := 2 + r.Int32N(5)
 	disruptions := []server.Op{
-		server.Delete(model.TopicPartitionStatePath(tp), server.AnyVersion),
-		server.Delete(model.BrokerIDPath(broker), server.AnyVersion),
-		server.Create(model.DeleteTopicPath(tp.Topic), nil, server.Persistent),
+		server.Delete(znode.TopicPartitionStatePath(tp), server.AnyVersion),
+		server.Delete(znode.BrokerIDPath(broker), server.AnyVersion),
+		server.Create(znode.DeleteTopicPath(tp.Topic), nil, server.Persistent),
 	}
 	c.store.Apply(0, disruptions[r.IntN(len(disruptions))])
 }

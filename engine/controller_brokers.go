@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file handles brokers that start, fail, shut down or lose a log directory.
@@ -202,7 +203,7 @@ func (kc *controller) onBrokerStartup(started []int32) error {
 func (kc *controller) registerBrokerModificationsHandler(ids []int32) error {
 	for _, id := range ids {
 		// Registering a handler doesn't set the watch. The read that follows does.
-		path := model.BrokerIDPath(id)
+		path := znode.BrokerIDPath(id)
 		kc.zk.registerZNodeChangeHandler(path)
 		if _, err := kc.zk.pathExists(path); err != nil {
 			return err
@@ -225,7 +226,7 @@ func (kc *controller) onBrokerFailure(dead []int32) error {
 	}
 
 	for _, id := range dead {
-		kc.zk.unregisterZNodeChangeHandler(model.BrokerIDPath(id))
+		kc.zk.unregisterZNodeChangeHandler(znode.BrokerIDPath(id))
 	}
 	return nil
 }
@@ -276,12 +277,12 @@ func (kc *controller) onReplicasBecomeOffline(replicas []model.Replica, reason s
 // have changed, all brokers get the new registration.
 // Kafka: KafkaController.processBrokerModification.
 func (kc *controller) processBrokerModification(id int32) error {
-	path := model.BrokerIDPath(id)
+	path := znode.BrokerIDPath(id)
 	data, _, exists, err := kc.zk.get("get_broker", path)
 	if err != nil || !exists {
 		return err
 	}
-	registration, err := model.DecodeBroker(path, data)
+	registration, err := znode.DecodeBroker(path, data)
 	if err != nil {
 		return err
 	}
@@ -392,13 +393,13 @@ func (cc *controllerContext) checkShutdownRequest(id int32, epoch int64) error {
 // /log_dir_event_notification. The notifications are deleted even if handling them fails.
 // Kafka: KafkaController.processLogDirEventNotification.
 func (kc *controller) processLogDirEventNotification() error {
-	notifications, err := kc.zk.listNotifications(model.LogDirEventNotificationPath)
+	notifications, err := kc.zk.listNotifications(znode.LogDirEventNotificationPath)
 	if err != nil {
 		return err
 	}
 
 	handleErr := kc.onBrokerLogDirFailure(notifications)
-	if err := kc.zk.deleteNotifications(model.LogDirEventNotificationPath, notifications); err != nil {
+	if err := kc.zk.deleteNotifications(znode.LogDirEventNotificationPath, notifications); err != nil {
 		return err
 	}
 	return handleErr

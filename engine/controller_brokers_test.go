@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests cover the controller's handling of broker changes and failed log directories. They call its
@@ -15,13 +16,13 @@ import (
 
 // registerBroker creates a broker's znode.
 func (f *fixture) registerBroker(broker model.Broker) {
-	f.putZnode(model.BrokerIDPath(broker.ID), BrokerZnode(broker))
+	f.putZnode(znode.BrokerIDPath(broker.ID), BrokerZnode(broker))
 }
 
 // As in Kafka (KafkaZkClient.getSortedBrokerList), one stray znode among the brokers fails the whole event.
 func TestBrokerChangeFailsOnNonNumericID(t *testing.T) {
 	f := newThreeBrokerFixture(t)
-	f.putZnode(model.BrokerIDsPath+"/typo", nil)
+	f.putZnode(znode.BrokerIDsPath+"/typo", nil)
 
 	if err := f.runEvent(f.controller.processBrokerChange); err == nil {
 		t.Error("processBrokerChange succeeded, want an error")
@@ -123,7 +124,7 @@ func TestLogDirNotificationIsDeletedEvenIfMalformed(t *testing.T) {
 			f := newThreeBrokerFixture(t)
 			f.addBrokers(0)
 			f.addOnline(t0, onBrokers(0), withISR(0))
-			path := model.LogDirEventPath("0000000001")
+			path := znode.LogDirEventPath("0000000001")
 			f.putZnode(path, []byte(tt.data))
 
 			err := f.runEvent(f.controller.processLogDirEventNotification)
@@ -137,7 +138,7 @@ func TestLogDirNotificationIsDeletedEvenIfMalformed(t *testing.T) {
 
 func TestLogDirNotificationReturnsZooKeeperErrors(t *testing.T) {
 	f := newThreeBrokerFixture(t)
-	f.putZnode(model.LogDirEventPath("0000000001"), []byte(`{"version":1,"broker":1,"event":1}`))
+	f.putZnode(znode.LogDirEventPath("0000000001"), []byte(`{"version":1,"broker":1,"event":1}`))
 
 	// The first event can't list the notifications, so it leaves this one in place.
 	f.failFirstOp("children", noAuthResult)
@@ -157,7 +158,7 @@ func TestNotificationNameIgnoresTextBeforePrefix(t *testing.T) {
 	f := newThreeBrokerFixture(t)
 	const strayLetter = "ä"
 
-	got, err := f.zk.notificationNames(model.LogDirEventNotificationPath, []string{strayLetter + "log_dir_event_12"})
+	got, err := f.zk.notificationNames(znode.LogDirEventNotificationPath, []string{strayLetter + "log_dir_event_12"})
 
 	wantEqual(t, "error", err, nil)
 	wantEqual(t, "names", got, []string{"log_dir_event_12"})

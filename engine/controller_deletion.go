@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file handles the two events of a topic's deletion, and leaves the work to topicDeletionManager.
@@ -18,7 +19,7 @@ func (kc *controller) processTopicDeletion() error {
 		return err
 	}
 	kc.logf(controllerLogger, model.Debug,
-		"the watch on %s brought the topics %v", model.DeleteTopicsPath, markedTopics)
+		"the watch on %s brought the topics %v", znode.DeleteTopicsPath, markedTopics)
 
 	// Reject the requests that can't be carried out, by removing their markers.
 	unknownTopics := keep(markedTopics, func(topic string) bool { return !kc.ctx.KnowsTopic(topic) })

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file handles the leader elections that somebody asks for, as opposed to those that follow a
@@ -72,7 +73,7 @@ func (kc *controller) readElectionScope(
 		return kc.ctx.scopeOfElectLeaders(ev.Request), true, nil
 	}
 
-	exists, err := kc.zk.pathExists(model.PreferredReplicaElectionPath)
+	exists, err := kc.zk.pathExists(znode.PreferredReplicaElectionPath)
 	if err != nil || !exists {
 		return electionScope{}, false, err
 	}
@@ -293,7 +294,7 @@ func (kc *controller) removePartitionsFromPreferredReplicaElection(
 		return nil
 	}
 
-	const path = model.PreferredReplicaElectionPath
+	const path = znode.PreferredReplicaElectionPath
 	if err := kc.zk.deleteFenced("delete_preferred_election", []string{path}, ignoreFailures); err != nil {
 		return err
 	}
@@ -322,7 +323,7 @@ func (kc *controller) fetchPendingPreferredReplicaElections() ([]model.TopicPart
 		if leadership == nil {
 			kc.logf(controllerLogger, model.Warn,
 				"%s names %s, which never had a leader: no controller can start until that znode is deleted",
-				model.PreferredReplicaElectionPath, tp)
+				znode.PreferredReplicaElectionPath, tp)
 			return nil, neverLedf(tp, "the leadership of %s", tp)
 		}
 		if leadership.Leader != replicas[0] && !kc.deletion.isTopicQueuedUpForDeletion(tp.Topic) {

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests cover the elections that clients, admin znodes and the automatic leader rebalance trigger.
@@ -126,7 +127,7 @@ func TestUncleanElectionByZnodeObeysTopicConfig(t *testing.T) {
 			f := newThreeBrokerFixture(t)
 			f.addOnline(t0, onBrokers(4, 1), withISR(4))
 			config := map[string]string{model.UncleanSetting: tt.uncleanEnable}
-			f.putZnode(model.TopicConfigPath("t"), model.EncodeConfig(config))
+			f.putZnode(znode.TopicConfigPath("t"), znode.EncodeConfig(config))
 
 			err := f.electByZnode(model.UncleanElection, t0)
 
@@ -140,7 +141,7 @@ func TestAutoRebalanceElectsOnlyWhereItCanSucceed(t *testing.T) {
 	f := newImbalancedFixture(t)
 	f.addOnline(model.TP("doomed", 0), onBrokers(1, 2), withISR(2, 1))
 	f.ctx.QueueTopicDeletion("doomed")
-	f.putZnode(model.PreferredReplicaElectionPath, nil)
+	f.putZnode(znode.PreferredReplicaElectionPath, nil)
 
 	f.mustRunEvent(f.controller.checkAndTriggerAutoLeaderRebalance)
 
@@ -148,7 +149,7 @@ func TestAutoRebalanceElectsOnlyWhereItCanSucceed(t *testing.T) {
 	if len(elections) != 1 || elections[0].TopicPartition != t0 {
 		t.Errorf("got the elections %v, want one for t-0", elections)
 	}
-	if !f.exists(model.PreferredReplicaElectionPath) {
+	if !f.exists(znode.PreferredReplicaElectionPath) {
 		t.Error("the rebalance deleted an operator's election request")
 	}
 }

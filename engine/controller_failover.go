@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // onControllerFailover turns this process, which has just won the election, into a working
@@ -22,16 +23,16 @@ func (kc *controller) onControllerFailover() error {
 	// watch is set by the next read of its znode.
 	kc.logf(controllerLogger, model.Info, "registering handlers")
 	watchedParents := []string{
-		model.BrokerIDsPath,
-		model.TopicsPath,
-		model.DeleteTopicsPath,
-		model.LogDirEventNotificationPath,
-		model.IsrChangeNotificationPath,
+		znode.BrokerIDsPath,
+		znode.TopicsPath,
+		znode.DeleteTopicsPath,
+		znode.LogDirEventNotificationPath,
+		znode.IsrChangeNotificationPath,
 	}
 	for _, path := range watchedParents {
 		kc.zk.registerZNodeChildChangeHandler(path)
 	}
-	for _, path := range []string{model.PreferredReplicaElectionPath, model.ReassignPartitionsPath} {
+	for _, path := range []string{znode.PreferredReplicaElectionPath, znode.ReassignPartitionsPath} {
 		kc.zk.registerZNodeChangeHandler(path)
 		if _, err := kc.zk.pathExists(path); err != nil {
 			return err
@@ -41,7 +42,7 @@ func (kc *controller) onControllerFailover() error {
 	// Old notifications aren't needed, because the failover reads all partition states and
 	// contacts all brokers anyway.
 	kc.logf(controllerLogger, model.Info, "deleting log dir event notifications and isr change notifications")
-	for _, path := range []string{model.LogDirEventNotificationPath, model.IsrChangeNotificationPath} {
+	for _, path := range []string{znode.LogDirEventNotificationPath, znode.IsrChangeNotificationPath} {
 		if err := kc.zk.dropNotifications(path); err != nil {
 			return err
 		}
@@ -154,7 +155,7 @@ func (kc *controller) initializeControllerContext() error {
 	kc.ctx.replaceBrokers(compatible)
 
 	// Load the topics and their assignments.
-	topicNames, err := kc.zk.getChildren(model.TopicsPath, true)
+	topicNames, err := kc.zk.getChildren(znode.TopicsPath, true)
 	if err != nil {
 		return err
 	}

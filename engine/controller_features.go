@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file maintains two cluster-wide znodes: /feature, which holds the finalized feature levels
@@ -20,28 +21,28 @@ func (kc *controller) maybeSetupFeatureVersioning() error {
 		return nil // processProtocolSettled calls this again once the protocol is known
 	}
 
-	want := model.FinalizedFeatures{
+	want := znode.FinalizedFeatures{
 		Version:  kc.cfg.IBP.FeatureZnodeVersion(),
-		Status:   model.FeaturesDisabled,
+		Status:   znode.FeaturesDisabled,
 		Features: map[string]int16{},
 	}
-	data, _, exists, err := kc.zk.get("get_feature", model.FeaturePath)
+	data, _, exists, err := kc.zk.get("get_feature", znode.FeaturePath)
 	if err != nil {
 		return err
 	}
 	if kc.cfg.IBP.FeatureVersioning() {
-		want.Status = model.FeaturesEnabled
+		want.Status = znode.FeaturesEnabled
 	}
 
-	write := model.Op{Kind: model.OpCreate, Path: model.FeaturePath}
+	write := model.Op{Kind: model.OpCreate, Path: znode.FeaturePath}
 	if exists {
-		have, err := model.DecodeFeatures(model.FeaturePath, data)
+		have, err := znode.DecodeFeatures(znode.FeaturePath, data)
 		if err != nil {
 			return err
 		}
 
 		// The finalized levels survive only if feature versioning was enabled and stays enabled.
-		if have.Status == model.FeaturesEnabled && want.Status == model.FeaturesEnabled {
+		if have.Status == znode.FeaturesEnabled && want.Status == znode.FeaturesEnabled {
 			want.Features = have.Features
 		}
 		upToDate := have.Version == want.Version &&
@@ -51,10 +52,10 @@ func (kc *controller) maybeSetupFeatureVersioning() error {
 			kc.updateFeaturesOrThrow(want.Features)
 			return nil
 		}
-		write = model.Op{Kind: model.OpSet, Path: model.FeaturePath, Version: model.AnyVersion}
+		write = model.Op{Kind: model.OpSet, Path: znode.FeaturePath, Version: model.AnyVersion}
 	}
 
-	write.Data = model.EncodeFeatures(want)
+	write.Data = znode.EncodeFeatures(want)
 	if err := kc.zk.writeOneUnfenced("write_feature", write); err != nil {
 		return err
 	}
@@ -128,12 +129,12 @@ func (kc *controller) processFeatureUpdates(ev *model.UpdateFeaturesEvent) error
 	}
 
 	if !maps.Equal(levels, kc.finalizedFeatures) {
-		data := model.EncodeFeatures(model.FinalizedFeatures{
+		data := znode.EncodeFeatures(znode.FinalizedFeatures{
 			Version:  kc.cfg.IBP.FeatureZnodeVersion(),
-			Status:   model.FeaturesEnabled,
+			Status:   znode.FeaturesEnabled,
 			Features: levels,
 		})
-		write := model.Op{Kind: model.OpSet, Path: model.FeaturePath, Version: model.AnyVersion, Data: data}
+		write := model.Op{Kind: model.OpSet, Path: znode.FeaturePath, Version: model.AnyVersion, Data: data}
 		if err := kc.zk.writeOneUnfenced("write_feature", write); err != nil {
 			kc.logf(controllerLogger, model.Error, "processing of feature updates failed: %v", err)
 			failAcceptedFeatureUpdates(response, accepted, err)
@@ -243,30 +244,30 @@ func (kc *controller) processAllocateProducerIds(ev *model.AllocateProducerIDsEv
 
 // reserveProducerIDBlock reserves the block of producer IDs that follows the one in
 // /latest_producer_id_block. If somebody else reserves that block first, it tries again.
-func (kc *controller) reserveProducerIDBlock(broker int32) (model.ProducerIDBlock, error) {
+func (kc *controller) reserveProducerIDBlock(broker int32) (znode.ProducerIDBlock, error) {
 	for {
-		data, stat, exists, err := kc.zk.get("get_producer_id_block", model.ProducerIDBlockPath)
+		data, stat, exists, err := kc.zk.get("get_producer_id_block", znode.ProducerIDBlockPath)
 		if err != nil {
-			return model.ProducerIDBlock{}, err
+			return znode.ProducerIDBlock{}, err
 		}
 
 		// The znode has no data until the first block, which starts at 0, has been reserved.
-		block := model.ProducerIDBlock{Broker: broker, Size: model.ProducerIDBlockSize}
+		block := znode.ProducerIDBlock{Broker: broker, Size: znode.ProducerIDBlockSize}
 		if exists && data != nil {
 			block.First, err = firstProducerIDAfter(data)
 			if err != nil {
-				return model.ProducerIDBlock{}, err
+				return znode.ProducerIDBlock{}, err
 			}
 		}
 
 		results, err := kc.zk.retryRequestsUntilConnected("set_producer_id_block", []model.Op{{
 			Kind:    model.OpSet,
-			Path:    model.ProducerIDBlockPath,
+			Path:    znode.ProducerIDBlockPath,
 			Version: stat.Version,
-			Data:    model.EncodeProducerIDBlock(block),
+			Data:    znode.EncodeProducerIDBlock(block),
 		}})
 		if err != nil {
-			return model.ProducerIDBlock{}, err
+			return znode.ProducerIDBlock{}, err
 		}
 		switch code := results[0].Code; code {
 		case model.CodeOK:
@@ -274,7 +275,7 @@ func (kc *controller) reserveProducerIDBlock(broker int32) (model.ProducerIDBloc
 		case model.CodeBadVersion:
 			continue
 		default:
-			return model.ProducerIDBlock{}, &keeperError{code, "set " + model.ProducerIDBlockPath}
+			return znode.ProducerIDBlock{}, &keeperError{code, "set " + znode.ProducerIDBlockPath}
 		}
 	}
 }
@@ -282,11 +283,11 @@ func (kc *controller) reserveProducerIDBlock(broker int32) (model.ProducerIDBloc
 // firstProducerIDAfter decodes the data of /latest_producer_id_block and returns the ID that follows
 // that block. It returns an error if there is no room for another block.
 func firstProducerIDAfter(data []byte) (int64, error) {
-	latest, err := model.DecodeProducerIDBlock(model.ProducerIDBlockPath, data)
+	latest, err := znode.DecodeProducerIDBlock(znode.ProducerIDBlockPath, data)
 	if err != nil {
 		return 0, err
 	}
-	if latest.Last() > math.MaxInt64-model.ProducerIDBlockSize {
+	if latest.Last() > math.MaxInt64-znode.ProducerIDBlockSize {
 		return 0, fmt.Errorf("exhausted all producer ids: the last block ends at %d", latest.Last())
 	}
 	return latest.Last() + 1, nil

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file handles the ISR changes that partition leaders make. With an old inter-broker protocol, a
@@ -20,13 +21,13 @@ const firstAlterPartitionWithTopicIDs = 2
 // are deleted even if handling them fails.
 // Kafka: KafkaController.processIsrChangeNotification.
 func (kc *controller) processIsrChangeNotification() error {
-	notifications, err := kc.zk.listNotifications(model.IsrChangeNotificationPath)
+	notifications, err := kc.zk.listNotifications(znode.IsrChangeNotificationPath)
 	if err != nil {
 		return err
 	}
 
 	handleErr := kc.propagateIsrChanges(notifications)
-	if err := kc.zk.deleteNotifications(model.IsrChangeNotificationPath, notifications); err != nil {
+	if err := kc.zk.deleteNotifications(znode.IsrChangeNotificationPath, notifications); err != nil {
 		return err
 	}
 	return handleErr

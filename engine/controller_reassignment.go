@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file carries out partition reassignments. The requests that start them are handled in
@@ -39,7 +40,7 @@ func (kc *controller) initializePartitionReassignments() error {
 	if missing, ok := errors.AsType[*stateMissing](err); ok {
 		kc.logf(controllerLogger, model.Warn,
 			"the reassignment of %s in %s cannot be taken up, since %s does not exist: no controller can start, this one and the next ones, until a replica of it starts, or that topic znode is written without adding_replicas and removing_replicas; --fix half-deleted-topics passes over it",
-			missing.tp, model.TopicPath(missing.tp.Topic), model.TopicPartitionStatePath(missing.tp))
+			missing.tp, znode.TopicPath(missing.tp.Topic), znode.TopicPartitionStatePath(missing.tp))
 	}
 	return err
 }
@@ -195,7 +196,7 @@ func (kc *controller) updateCurrentReassignment(tp model.TopicPartition, reassig
 	// Without AlterPartition, leaders write their ISRs to ZooKeeper themselves. The controller then
 	// watches the state znode to learn when the new replicas have caught up.
 	if !kc.cfg.IBP.AlterPartition() {
-		kc.zk.registerZNodeChangeHandler(model.TopicPartitionStatePath(tp))
+		kc.zk.registerZNodeChangeHandler(znode.TopicPartitionStatePath(tp))
 	}
 	kc.ctx.SetReassigning(tp, true)
 	return nil
@@ -214,7 +215,7 @@ func (kc *controller) updateReplicaAssignmentForPartition(
 	tp model.TopicPartition, before, after model.ReplicaAssignment,
 ) error {
 	changed := assignmentsByPartition{tp.Partition: after}
-	if kc.deferredWrites.canDefer(model.TopicPath(tp.Topic)) {
+	if kc.deferredWrites.canDefer(znode.TopicPath(tp.Topic)) {
 		kc.deferredWrites.topics[tp.Topic] = changed
 		return nil
 	}
@@ -224,13 +225,13 @@ func (kc *controller) updateReplicaAssignmentForPartition(
 // writeTopicAssignment rewrites a topic's znode with the changed assignments and, for all other
 // partitions, the assignments in memory. The intent, which may be nil, describes the write to the operator.
 func (kc *controller) writeTopicAssignment(topic string, changed assignmentsByPartition, intent *model.Intent) error {
-	var partitions []model.PartitionAssignment
+	var partitions []znode.PartitionAssignment
 	for _, n := range slices.Sorted(maps.Keys(changed)) {
-		partitions = append(partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: changed[n]})
+		partitions = append(partitions, znode.PartitionAssignment{Partition: n, ReplicaAssignment: changed[n]})
 	}
 	for n, p := range kc.ctx.Topic(topic).Partitions() {
 		if _, isChanged := changed[n]; !isChanged {
-			partitions = append(partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: *p.Assignment})
+			partitions = append(partitions, znode.PartitionAssignment{Partition: n, ReplicaAssignment: *p.Assignment})
 		}
 	}
 
@@ -240,12 +241,12 @@ func (kc *controller) writeTopicAssignment(topic string, changed assignmentsByPa
 	}
 	switch result.Code {
 	case model.CodeOK:
-		kc.deferredWrites.markWritable(model.TopicPath(topic))
+		kc.deferredWrites.markWritable(znode.TopicPath(topic))
 		return nil
 	case model.CodeNoNode:
 		return illegalStatef("topic %s doesn't exist", topic)
 	}
-	return &keeperError{result.Code, "set " + model.TopicPath(topic)}
+	return &keeperError{result.Code, "set " + znode.TopicPath(topic)}
 }
 
 // isReassignmentComplete reports whether all target replicas are in the ISR, which it reads from
@@ -367,7 +368,7 @@ func (kc *controller) removePartitionFromReassigningPartitions(
 		return illegalStatef("cannot remove a reassigning partition that is not being reassigned: %s", tp)
 	}
 
-	kc.zk.unregisterZNodeChangeHandler(model.TopicPartitionStatePath(tp))
+	kc.zk.unregisterZNodeChangeHandler(znode.TopicPartitionStatePath(tp))
 	if err := kc.removeReassignmentRequest(tp, final.Replicas); err != nil {
 		return err
 	}
@@ -378,18 +379,18 @@ func (kc *controller) removePartitionFromReassigningPartitions(
 // removeReassignmentRequest removes tp from /admin/reassign_partitions, provided that its entry there
 // has the given target. If writes are being coalesced, it may defer the removal (see coalesce.go).
 func (kc *controller) removeReassignmentRequest(tp model.TopicPartition, targetReplicas []int32) error {
-	if kc.deferredWrites.canDefer(model.ReassignPartitionsPath) {
+	if kc.deferredWrites.canDefer(znode.ReassignPartitionsPath) {
 		kc.deferredWrites.completed[tp] = targetReplicas
 		return nil
 	}
 
-	err := kc.maybeRemoveFromZkReassignment(func(r model.PartitionReassignment) bool {
+	err := kc.maybeRemoveFromZkReassignment(func(r znode.PartitionReassignment) bool {
 		return r.TopicPartition == tp && slices.Equal(r.Replicas, targetReplicas)
 	})
 	if err != nil {
 		return err
 	}
-	kc.deferredWrites.markWritable(model.ReassignPartitionsPath)
+	kc.deferredWrites.markWritable(znode.ReassignPartitionsPath)
 	return nil
 }
 
@@ -407,8 +408,8 @@ func (kc *controller) maybeCompleteReassignment(tp model.TopicPartition) error {
 // maybeRemoveFromZkReassignment removes the matching entries from /admin/reassign_partitions. If no
 // entry is left, it deletes the znode.
 // Kafka: KafkaController.maybeRemoveFromZkReassignment.
-func (kc *controller) maybeRemoveFromZkReassignment(shouldRemove func(model.PartitionReassignment) bool) error {
-	exists, err := kc.zk.pathExists(model.ReassignPartitionsPath)
+func (kc *controller) maybeRemoveFromZkReassignment(shouldRemove func(znode.PartitionReassignment) bool) error {
+	exists, err := kc.zk.pathExists(znode.ReassignPartitionsPath)
 	if err != nil || !exists {
 		return err
 	}
@@ -417,7 +418,7 @@ func (kc *controller) maybeRemoveFromZkReassignment(shouldRemove func(model.Part
 		return err
 	}
 
-	var remaining []model.PartitionReassignment
+	var remaining []znode.PartitionReassignment
 	for _, entry := range entries {
 		if !shouldRemove(entry) {
 			remaining = append(remaining, entry)
@@ -427,10 +428,10 @@ func (kc *controller) maybeRemoveFromZkReassignment(shouldRemove func(model.Part
 		return kc.zk.setOrCreatePartitionReassignment(remaining)
 	}
 
-	if err := kc.zk.deleteRecursive(model.ReassignPartitionsPath); err != nil {
+	if err := kc.zk.deleteRecursive(znode.ReassignPartitionsPath); err != nil {
 		return err
 	}
 	// The deletion uses up the watch. This event sets it again, so that the next request is noticed.
-	kc.events.put(&model.ZkPartitionReassignment{}, "the controller deleted "+model.ReassignPartitionsPath)
+	kc.events.put(&model.ZkPartitionReassignment{}, "the controller deleted "+znode.ReassignPartitionsPath)
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file handles the requests to start, cancel and list partition reassignments. They arrive
@@ -81,7 +82,7 @@ func (kc *controller) startReassignments(targets []targetAssignment, results rea
 // the partitions for which that succeeded. The others are removed from the znode.
 // Kafka: KafkaController.processZkPartitionReassignment.
 func (kc *controller) processZkPartitionReassignment() ([]model.TopicPartition, error) {
-	exists, err := kc.zk.pathExists(model.ReassignPartitionsPath)
+	exists, err := kc.zk.pathExists(znode.ReassignPartitionsPath)
 	if err != nil || !exists {
 		return nil, err
 	}
@@ -89,7 +90,7 @@ func (kc *controller) processZkPartitionReassignment() ([]model.TopicPartition, 
 	if err != nil {
 		return nil, err
 	}
-	slices.SortFunc(entries, func(a, b model.PartitionReassignment) int { return a.Compare(b.TopicPartition) })
+	slices.SortFunc(entries, func(a, b znode.PartitionReassignment) int { return a.Compare(b.TopicPartition) })
 
 	var targets []targetAssignment
 	for _, entry := range entries {
@@ -124,7 +125,7 @@ func (kc *controller) processZkPartitionReassignment() ([]model.TopicPartition, 
 		kc.logf(controllerLogger, model.Warn, "failed reassignment of %s through ZooKeeper: %s", t.tp, results[t.tp])
 	}
 	if len(failed) > 0 {
-		hasFailed := func(r model.PartitionReassignment) bool { return failed[r.TopicPartition] }
+		hasFailed := func(r znode.PartitionReassignment) bool { return failed[r.TopicPartition] }
 		if err := kc.maybeRemoveFromZkReassignment(hasFailed); err != nil {
 			return nil, err
 		}
@@ -163,7 +164,7 @@ func (kc *controller) processApiPartitionReassignment(ev *model.ApiPartitionReas
 	}
 
 	// This request overrides any entries for the same partitions in /admin/reassign_partitions.
-	isOverridden := func(r model.PartitionReassignment) bool { return hasTarget[r.TopicPartition] }
+	isOverridden := func(r znode.PartitionReassignment) bool { return hasTarget[r.TopicPartition] }
 	if err := kc.maybeRemoveFromZkReassignment(isOverridden); err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file handles changes under /brokers/topics: topics that appear or disappear, and partitions
@@ -13,7 +14,7 @@ import (
 // controller's in-memory state.
 type topicZnode struct {
 	name string
-	model.TopicAssignment
+	znode.TopicAssignment
 	zkVersion  int32 // the znode's data version
 	unreadable bool  // the znode's data can't be decoded, so the controller must not rewrite it
 }
@@ -25,7 +26,7 @@ type topicZnode struct {
 func (kc *controller) registerPartitionModificationsHandlers(names []string) ([]topicZnode, error) {
 	reads := make([]model.Op, len(names))
 	for i, name := range names {
-		path := model.TopicPath(name)
+		path := znode.TopicPath(name)
 		kc.zk.registerZNodeChangeHandler(path)
 		reads[i] = kc.zk.getOp(path)
 	}
@@ -44,7 +45,7 @@ func (kc *controller) registerPartitionModificationsHandlers(names []string) ([]
 			continue
 		}
 		if result.Code != model.CodeOK {
-			return nil, &keeperError{result.Code, "get " + model.TopicPath(name)}
+			return nil, &keeperError{result.Code, "get " + znode.TopicPath(name)}
 		}
 
 		assignment, err := kc.failoverCache.decodeTopic(name, result.Data)
@@ -81,7 +82,7 @@ func (kc *controller) processTopicIds(topics []topicZnode) error {
 			t.ID = kc.step(&model.Draw{For: t.name}).ID
 			writes = append(writes, model.Op{
 				Kind:    model.OpSet,
-				Path:    model.TopicPath(t.name),
+				Path:    znode.TopicPath(t.name),
 				Version: model.AnyVersion,
 				Data:    encodeTopicZnode(t.ID, t.Partitions),
 			})
@@ -106,7 +107,7 @@ func (kc *controller) processTopicIds(topics []topicZnode) error {
 // partitions of new topics, and forgets the topics whose znodes somebody else has deleted.
 // Kafka: KafkaController.processTopicChange.
 func (kc *controller) processTopicChange() error {
-	names, err := kc.zk.getChildren(model.TopicsPath, true)
+	names, err := kc.zk.getChildren(znode.TopicsPath, true)
 	if err != nil {
 		return err
 	}
@@ -173,7 +174,7 @@ func (kc *controller) forgetDeletedOutside(topic string) {
 		}
 		kc.logf(controllerLogger, model.Warn,
 			"%s was deleted from outside, not by a marker in %s: the states of %d partitions stay in memory: %s",
-			model.TopicPath(topic), model.DeleteTopicsPath, leftoverStates, consequence)
+			znode.TopicPath(topic), znode.DeleteTopicsPath, leftoverStates, consequence)
 	}
 	kc.ctx.RemoveTopic(topic)
 }
@@ -212,7 +213,7 @@ func (kc *controller) onNewPartitionCreation(partitions []model.TopicPartition) 
 // partitions that have no replicas in memory, and ignores all other changes.
 // Kafka: KafkaController.processPartitionModifications.
 func (kc *controller) processPartitionModifications(topic string) error {
-	path := model.TopicPath(topic)
+	path := znode.TopicPath(topic)
 	results, err := kc.zk.retryRequestsUntilConnected("get_topic", []model.Op{kc.zk.getOp(path)})
 	if err != nil {
 		return err
@@ -269,35 +270,35 @@ func (kc *controller) processPartitionModifications(topic string) error {
 }
 
 // decodeTopicReadResult decodes the result of reading a topic znode. A missing znode has no partitions.
-func decodeTopicReadResult(path string, result model.OpResult) (model.TopicAssignment, error) {
+func decodeTopicReadResult(path string, result model.OpResult) (znode.TopicAssignment, error) {
 	switch result.Code {
 	case model.CodeOK:
-		assignment, _, err := model.DecodeTopic(path, result.Data)
+		assignment, _, err := znode.DecodeTopic(path, result.Data)
 		return assignment, err
 	case model.CodeNoNode:
-		return model.TopicAssignment{}, nil
+		return znode.TopicAssignment{}, nil
 	}
-	return model.TopicAssignment{}, &keeperError{result.Code, "get " + path}
+	return znode.TopicAssignment{}, &keeperError{result.Code, "get " + path}
 }
 
 // restorePartitionReplicaAssignment undoes an attempt to add partitions to a topic that is being
 // deleted. It rewrites the topic's znode with only those partitions of modified that have a znode of
 // their own, and gives them their assignments from memory.
 // Kafka: KafkaController.processPartitionModifications (restorePartitionReplicaAssignment).
-func (kc *controller) restorePartitionReplicaAssignment(topic string, modified model.TopicAssignment) error {
+func (kc *controller) restorePartitionReplicaAssignment(topic string, modified znode.TopicAssignment) error {
 	kc.logf(controllerLogger, model.Info, "restoring the partition replica assignment for topic %s", topic)
-	children, err := kc.zk.getChildren(model.TopicPartitionsPath(topic), false)
+	children, err := kc.zk.getChildren(znode.TopicPartitionsPath(topic), false)
 	if err != nil {
 		return err
 	}
 	hasZnode := setOf(children)
 
-	var restored []model.PartitionAssignment
+	var restored []znode.PartitionAssignment
 	for _, p := range modified.Partitions {
 		tp := model.TP(topic, p.Partition)
-		znodeName := model.ChildName(model.TopicPartitionPath(tp))
+		znodeName := znode.ChildName(znode.TopicPartitionPath(tp))
 		if hasZnode[znodeName] {
-			restored = append(restored, model.PartitionAssignment{
+			restored = append(restored, znode.PartitionAssignment{
 				Partition:         p.Partition,
 				ReplicaAssignment: kc.ctx.Assignment(tp),
 			})
@@ -309,7 +310,7 @@ func (kc *controller) restorePartitionReplicaAssignment(topic string, modified m
 		return err
 	}
 	if result.Code != model.CodeOK {
-		return &keeperError{result.Code, "set " + model.TopicPath(topic)}
+		return &keeperError{result.Code, "set " + znode.TopicPath(topic)}
 	}
 	return nil
 }

@@ -3,15 +3,15 @@ package engine
 import (
 	"testing"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // As in Kafka, the write that gives a topic its ID is unconditional, so it undoes a change that was
 // made after the controller read the topic's znode. For the fixture, see fixture_test.go.
 func TestAddingTopicIDOverwritesConcurrentChange(t *testing.T) {
-	path := model.TopicPath("t")
-	topicWithoutID := func(partitions ...model.PartitionAssignment) []byte {
-		return model.EncodeTopic(model.TopicAssignment{Version: 3, Partitions: partitions})
+	path := znode.TopicPath("t")
+	topicWithoutID := func(partitions ...znode.PartitionAssignment) []byte {
+		return znode.EncodeTopic(znode.TopicAssignment{Version: 3, Partitions: partitions})
 	}
 	first := AssignPartition(0, onBrokers(1)...)
 	second := AssignPartition(1, onBrokers(1)...)
@@ -32,7 +32,7 @@ func TestAddingTopicIDOverwritesConcurrentChange(t *testing.T) {
 	})
 
 	data, _, _ := f.store.Get(path)
-	topic, _, err := model.DecodeTopic(path, data)
+	topic, _, err := znode.DecodeTopic(path, data)
 	if err != nil {
 		t.Fatalf("decoding %s: %v", data, err)
 	}

@@ -4,22 +4,23 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // watchedKinds lists the kinds of znodes that a controller can watch, in the order in which a
 // failover sets the watches.
-var watchedKinds = []model.ZnodeKind{
-	model.ControllerZnode,
-	model.BrokerIDsZnode,
-	model.TopicsZnode,
-	model.DeleteTopicsZnode,
-	model.LogDirEventsZnode,
-	model.IsrChangesZnode,
-	model.PreferredReplicaElectionZnode,
-	model.ReassignPartitionsZnode,
-	model.TopicZnode,
-	model.BrokerZnode,
-	model.PartitionStateZnode,
+var watchedKinds = []znode.ZnodeKind{
+	znode.ControllerZnode,
+	znode.BrokerIDsZnode,
+	znode.TopicsZnode,
+	znode.DeleteTopicsZnode,
+	znode.LogDirEventsZnode,
+	znode.IsrChangesZnode,
+	znode.PreferredReplicaElectionZnode,
+	znode.ReassignPartitionsZnode,
+	znode.TopicZnode,
+	znode.BrokerZnode,
+	znode.PartitionStateZnode,
 }
 
 // ControllerDetails returns a summary of the controller's settings and ZooKeeper watches. Watches are counted by

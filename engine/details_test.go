@@ -6,6 +6,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The active controller has the watches that its failover has set. Any other has only the
@@ -20,8 +21,8 @@ func TestTermNamesItsWatches(t *testing.T) {
 	s.run()
 	details := s.engine.ControllerDetails()
 	for _, want := range []model.WatchGroup{
-		{Path: model.ControllerPath, Events: "ControllerChange, Reelect", Count: 1},
-		{Path: model.DeleteTopicsPath, Child: true, Events: "TopicDeletion", Count: 1},
+		{Path: znode.ControllerPath, Events: "ControllerChange, Reelect", Count: 1},
+		{Path: znode.DeleteTopicsPath, Child: true, Events: "TopicDeletion", Count: 1},
 		{Path: "/brokers/topics/<topic>", Events: "PartitionModifications", Count: 2},
 		{Path: "/brokers/ids/<id>", Events: "BrokerModifications", Count: 3},
 	} {
@@ -37,7 +38,7 @@ func TestTermNamesItsWatches(t *testing.T) {
 	}
 	s.electRival()
 	s.run()
-	if w := s.engine.ControllerDetails().Watches; len(w) != 1 || w[0].Path != model.ControllerPath {
+	if w := s.engine.ControllerDetails().Watches; len(w) != 1 || w[0].Path != znode.ControllerPath {
 		t.Errorf("without the role: %+v", w)
 	}
 }

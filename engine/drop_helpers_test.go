@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file holds the helpers of drop_test.go and drop_requests_test.go.
@@ -86,9 +87,9 @@ func (c *cluster) proposeISR(tp model.TopicPartition, isr []int32) uint64 {
 
 // storedState returns the content of a partition's state znode. Its partition epoch is the znode's version.
 func (c *cluster) storedState(tp model.TopicPartition) model.LeaderAndIsr {
-	path := model.TopicPartitionStatePath(tp)
+	path := znode.TopicPartitionStatePath(tp)
 	data, stat, _ := c.store.Get(path)
-	stored, _, _ := model.DecodePartitionState(path, data)
+	stored, _, _ := znode.DecodePartitionState(path, data)
 	return stored.WithPartitionEpoch(stat.Version)
 }
 

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // When an operator drops the controller's next step (model.StepDropped), the engine abandons the event and
@@ -82,7 +83,7 @@ func TestDropRefusesOnlyRequestsForItsPartitions(t *testing.T) {
 
 	// The deletion fails for t, and goes ahead for the other topic.
 	wantTopicErrors(t, c.response(deleteBoth), model.ErrPolicyViolation, model.ErrNone)
-	c.wantNoZnode(model.TopicPath("other"))
+	c.wantNoZnode(znode.TopicPath("other"))
 }
 
 // A drop may refuse a partition because of another request, such as a waiting unclean election. A

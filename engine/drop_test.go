@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // An operator who has paused the controller can drop its next step (model.StepDropped). The engine then
@@ -35,13 +36,13 @@ func TestDropLeavesRoleWithOtherController(t *testing.T) {
 	c := newDropCluster(t)
 	c.markForDeletion("t")
 	c.runUntil(deletionEventStep)
-	c.setZnode(model.ControllerPath, oldControllerZnode(2))
+	c.setZnode(znode.ControllerPath, oldControllerZnode(2))
 
 	c.dropStep(model.StepDropped{Withdraw: model.Withdrawal{Deletions: []string{"t"}}})
 
 	c.wantInactive()
 	wantEqual(t, "active controller", c.engine.ActiveController(), 2)
-	c.wantZnode(model.DeleteTopicPath("t"))
+	c.wantZnode(znode.DeleteTopicPath("t"))
 }
 
 // leadersBeforeDeletion has the leader and ISR of t-0, which a deletion overwrites before replicaDeletionStep.
@@ -57,7 +58,7 @@ func TestWithdrawnDeletionRestoresLeaderAndISR(t *testing.T) {
 	c.wantLeader(partitionT0, 1)
 	c.wantISR(partitionT0, []int32{1, 2})
 	wantEqual(t, "brokers told to delete their logs", c.brokersToldToDelete(), nil)
-	c.wantNoZnode(model.DeleteTopicPath("t"))
+	c.wantNoZnode(znode.DeleteTopicPath("t"))
 }
 
 // Without the withdrawal, the new term would complete this reassignment, because broker 3 is in sync.
@@ -82,7 +83,7 @@ func TestWithdrawalKeepsNewTermFromRepeatingElection(t *testing.T) {
 	c := newClusterWithoutController(t, 1, 2)
 	c.startBrokerless(withAutoRebalance)
 	allowUnclean := map[string]string{"unclean.leader.election.enable": "true"}
-	c.putZnode(model.TopicConfigPath("t"), model.EncodeConfig(allowUnclean))
+	c.putZnode(znode.TopicConfigPath("t"), znode.EncodeConfig(allowUnclean))
 	c.putTopic("t", []int32{1, 2})
 	c.run()
 
@@ -137,7 +138,7 @@ func TestDropRetriesWriteThatConflictsWithLeader(t *testing.T) {
 		LeaderAndIsr:    model.LeaderAndIsr{Leader: 1, ISR: []int32{1, 2, 3}},
 		ControllerEpoch: 1,
 	}
-	c.setZnode(model.TopicPartitionStatePath(partitionT0), model.EncodePartitionState(expanded))
+	c.setZnode(znode.TopicPartitionStatePath(partitionT0), znode.EncodePartitionState(expanded))
 	c.run()
 
 	c.wantLeader(partitionT0, 2)
@@ -180,7 +181,7 @@ func TestQuittingRemovesTheMarkerBeforeItRestoresTheISR(t *testing.T) {
 	c.world.Push(&model.Stopping{})
 	c.runUntil(stateWriteStep)
 
-	c.wantNoZnode(model.DeleteTopicPath("t"))
+	c.wantNoZnode(znode.DeleteTopicPath("t"))
 	c.wantEpoch(epoch)
 
 	c.run()

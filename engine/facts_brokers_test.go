@@ -5,6 +5,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests pin down how Kafka's controller deals with brokers, bugs included, in situations
@@ -42,12 +43,12 @@ func TestOnlyDataChangeQueuesBrokerModifications(t *testing.T) {
 	s.forgetSteps()
 
 	for _, kind := range []model.WatchKind{model.NodeCreated, model.NodeDeleted} {
-		s.world.Push(&model.WatchFired{Path: model.BrokerIDPath(1), Kind: kind})
+		s.world.Push(&model.WatchFired{Path: znode.BrokerIDPath(1), Kind: kind})
 		s.run()
 	}
 	s.wantEvents("BrokerModifications", 0)
 
-	s.world.Push(&model.WatchFired{Path: model.BrokerIDPath(1), Kind: model.NodeDataChanged})
+	s.world.Push(&model.WatchFired{Path: znode.BrokerIDPath(1), Kind: model.NodeDataChanged})
 	s.run()
 
 	s.wantEvents("BrokerModifications", 1)
@@ -81,7 +82,7 @@ func TestLeaderWithoutControllersListenerLeavesBatchUnsent(t *testing.T) {
 	s.putTopic("b", []int32{2})
 	s.run()
 
-	s.wantZnode(model.TopicPartitionStatePath(partition0("b")))
+	s.wantZnode(znode.TopicPartitionStatePath(partition0("b")))
 	s.wantRequestsSent(1) // LeaderAndIsr to broker 1; the one to broker 2 fails
 
 	const maxListed = 10
@@ -166,14 +167,14 @@ func TestControllerSurvivesAuthorizationFailures(t *testing.T) {
 
 	s.wantActive()
 	wantEqual(t, "why orders is ineligible", s.engine.View().IneligibleReason("orders"), model.ReplicaDeletionFailed)
-	s.wantZnode(model.TopicPath("orders"))
+	s.wantZnode(znode.TopicPath("orders"))
 
 	// With the permission restored, a broker's restart resumes the deletion.
 	s.requestError = model.ErrNone
 	s.bounceBroker(1)
 	s.run()
 
-	s.wantNoZnode(model.TopicPath("orders"))
+	s.wantNoZnode(znode.TopicPath("orders"))
 }
 
 // If a LeaderAndIsr response has an error for the whole request, the controller ignores the errors of

@@ -5,6 +5,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests pin down how Kafka's controller elects leaders, bugs included, in situations
@@ -27,7 +28,7 @@ func TestElectionOfNeverLedPartitionStopsEveryController(t *testing.T) {
 	// A request in /admin/preferred_replica_election stays there.
 	s.putElectionZnode(orders0)
 	s.run()
-	s.wantZnode(model.PreferredReplicaElectionPath)
+	s.wantZnode(znode.PreferredReplicaElectionPath)
 
 	// Every new controller fails on that znode.
 	s.expireControllerSession()
@@ -36,7 +37,7 @@ func TestElectionOfNeverLedPartitionStopsEveryController(t *testing.T) {
 	s.runAndWantFailoverLoop()
 
 	// Deleting the znode ends the loop.
-	s.deleteZnode(model.PreferredReplicaElectionPath)
+	s.deleteZnode(znode.PreferredReplicaElectionPath)
 	s.run()
 	s.wantActive()
 }

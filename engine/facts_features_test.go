@@ -6,6 +6,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests pin down how Kafka's controller handles versioned features, bugs included, in situations
@@ -19,8 +20,8 @@ func newFeatureSimulation(t *testing.T) *simulation {
 		cfg.Features = map[string]model.VersionRange{"f": {Min: 1, Max: 5}, "g": {Min: 1, Max: 5}}
 	})
 	s.createRootZnodes()
-	finalized := model.FinalizedFeatures{Version: 2, Status: model.FeaturesEnabled, Features: map[string]int16{"f": 2}}
-	s.putZnode(model.FeaturePath, model.EncodeFeatures(finalized))
+	finalized := znode.FinalizedFeatures{Version: 2, Status: znode.FeaturesEnabled, Features: map[string]int16{"f": 2}}
+	s.putZnode(znode.FeaturePath, znode.EncodeFeatures(finalized))
 	return s
 }
 
@@ -33,10 +34,10 @@ func (s *simulation) updateFeatures(updates ...model.FeatureUpdate) *model.Updat
 
 // storedLevel returns a feature's finalized level in ZooKeeper.
 func (s *simulation) storedLevel(feature string) int16 {
-	data, _, _ := s.readZnode(model.FeaturePath)
-	finalized, err := model.DecodeFeatures(model.FeaturePath, data)
+	data, _, _ := s.readZnode(znode.FeaturePath)
+	finalized, err := znode.DecodeFeatures(znode.FeaturePath, data)
 	if err != nil {
-		s.t.Fatalf("decoding %s: %v", model.FeaturePath, err)
+		s.t.Fatalf("decoding %s: %v", znode.FeaturePath, err)
 	}
 	return finalized.Features[feature]
 }

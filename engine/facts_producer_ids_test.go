@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests pin down how Kafka's controller hands out producer IDs, in blocks of 1000 that it records in
@@ -25,8 +26,8 @@ func TestProducerIDBlocksNeverOverlap(t *testing.T) {
 
 	// Broker 9 takes the block from 0 between the controller's read and its write.
 	s.beforeNextCall("set_producer_id_block", func() {
-		block := model.ProducerIDBlock{Broker: 9, First: 0, Size: model.ProducerIDBlockSize}
-		s.putZnode(model.ProducerIDBlockPath, model.EncodeProducerIDBlock(block))
+		block := znode.ProducerIDBlock{Broker: 9, First: 0, Size: znode.ProducerIDBlockSize}
+		s.putZnode(znode.ProducerIDBlockPath, znode.EncodeProducerIDBlock(block))
 	})
 	response := s.allocateProducerIDs()
 	wantEqual(t, "after a conflict: error", response.Error, model.ErrNone)
@@ -42,7 +43,7 @@ func TestProducerIDBlocksNeverOverlap(t *testing.T) {
 
 func TestProducerIDAllocationFailsOnEmptyZnode(t *testing.T) {
 	s := newSimulation(t, defaultConfig, 1)
-	s.apply(server.Set(model.ProducerIDBlockPath, []byte{}, server.AnyVersion))
+	s.apply(server.Set(znode.ProducerIDBlockPath, []byte{}, server.AnyVersion))
 
 	response := s.allocateProducerIDs()
 
@@ -52,7 +53,7 @@ func TestProducerIDAllocationFailsOnEmptyZnode(t *testing.T) {
 // Here the engine differs from Kafka, whose event thread would retry forever.
 func TestProducerIDAllocationFailsWithoutZnode(t *testing.T) {
 	s := newSimulation(t, defaultConfig, 1)
-	s.deleteZnode(model.ProducerIDBlockPath)
+	s.deleteZnode(znode.ProducerIDBlockPath)
 
 	response := s.allocateProducerIDs()
 

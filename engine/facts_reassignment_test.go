@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests pin down how Kafka's controller reassigns partitions, bugs included, in situations
@@ -24,7 +25,7 @@ func TestReassignmentOfDeletedTopicAffectsNextTopic(t *testing.T) {
 	// The mark outlives the topic.
 	s.markForDeletion("orders")
 	s.run()
-	s.wantNoZnode(model.TopicPath("orders"))
+	s.wantNoZnode(znode.TopicPath("orders"))
 	s.wantReassigning(orders0, true)
 
 	// The new topic's first change of the ISR completes the "reassignment", which costs a leader epoch.
@@ -77,7 +78,7 @@ func TestReassignmentWithoutLeaderFailsHalfway(t *testing.T) {
 	s.markForDeletion("orders")
 	s.run()
 	wantEqual(t, "an event failed", len(s.eventErrors) > 0, true)
-	s.wantZnode(model.DeleteTopicPath("orders"))
+	s.wantZnode(znode.DeleteTopicPath("orders"))
 }
 
 // The reassignment of a partition that has never had a leader leaves the added replica without a state.

@@ -6,6 +6,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests pin down how Kafka's controller gains and loses its role, bugs included, in situations
@@ -30,7 +31,7 @@ func TestControllerElectionSurvivesLostResponse(t *testing.T) {
 
 	s.wantActive()
 	s.wantEpoch(1)
-	_, stat, _ := s.readZnode(model.ControllerEpochPath)
+	_, stat, _ := s.readZnode(znode.ControllerEpochPath)
 	wantEqual(t, "cached version of /controller_epoch", s.engine.View().EpochZkVersion, stat.Version)
 }
 
@@ -46,7 +47,7 @@ func TestFailedBrokerRegistrationPreventsControllerElection(t *testing.T) {
 	s.run()
 
 	s.wantInactive()
-	s.wantNoZnode(model.ControllerPath)
+	s.wantNoZnode(znode.ControllerPath)
 	wantEqual(t, "an event failed", len(s.eventErrors) > 0, true)
 }
 
@@ -71,7 +72,7 @@ func TestEpochRaisedByHandMakesZombieController(t *testing.T) {
 		s.putTopic(topic, []int32{1, 2})
 		s.run()
 
-		s.wantNoZnode(model.TopicPartitionStatePath(partition0(topic)))
+		s.wantNoZnode(znode.TopicPartitionStatePath(partition0(topic)))
 		s.wantActive()
 	}
 	if len(s.eventErrors) < 2 {
@@ -173,7 +174,7 @@ func TestControllerCleansUpBeforeDeletingControllerZnode(t *testing.T) {
 	s.startBroker(2)
 	s.run()
 
-	s.wantSteps("forcing the controller to resign", "log controller INFO resigned", "delete "+model.ControllerPath)
+	s.wantSteps("forcing the controller to resign", "log controller INFO resigned", "delete "+znode.ControllerPath)
 }
 
 // The error names the kind of request that was left in a batch. Here, a new topic leaves both LeaderAndIsr and
@@ -213,12 +214,12 @@ func TestStateOfNewerControllerIsNotOverwritten(t *testing.T) {
 			s.run()
 			s.relaxInvariants("a newer controller wrote")
 			s.editStateZnode(orders0, func(stored *model.LeaderIsrAndControllerEpoch) { stored.ControllerEpoch++ })
-			_, before, _ := s.readZnode(model.TopicPartitionStatePath(orders0))
+			_, before, _ := s.readZnode(znode.TopicPartitionStatePath(orders0))
 
 			tt.trigger(s)
 			s.run()
 
-			_, after, _ := s.readZnode(model.TopicPartitionStatePath(orders0))
+			_, after, _ := s.readZnode(znode.TopicPartitionStatePath(orders0))
 			wantEqual(t, "version of the state znode", after.Version, before.Version)
 			s.wantActive()
 		})

@@ -5,6 +5,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests pin down how Kafka's controller changes and deletes topics, bugs included, in situations
@@ -31,7 +32,7 @@ func TestTopicZnodeChangeAffectsOnlyNewPartitions(t *testing.T) {
 // /config/topics is missing, and somebody else creates it just before the controller does.
 func TestCreateTopicsToleratesConcurrentlyCreatedParent(t *testing.T) {
 	s := newSimulation(t, defaultConfig, 1)
-	parent := model.ParentPath(model.TopicConfigPath("orders"))
+	parent := znode.ParentPath(znode.TopicConfigPath("orders"))
 	s.deleteZnode(parent)
 	raced := false
 	s.observeCalls(func(call *model.Call) {
@@ -46,7 +47,7 @@ func TestCreateTopicsToleratesConcurrentlyCreatedParent(t *testing.T) {
 	s.run()
 
 	wantEqual(t, "the controller tried to create the parent", raced, true)
-	s.wantZnode(model.TopicConfigPath("orders"))
+	s.wantZnode(znode.TopicConfigPath("orders"))
 
 	// As in Kafka, a client that doesn't wait gets REQUEST_TIMED_OUT for a creation that is under way.
 	wantTopicErrors(t, s.responses[id], model.ErrRequestTimedOut)
@@ -65,7 +66,7 @@ func TestPartitionsAddedDuringDeletionAreRemoved(t *testing.T) {
 	s.run()
 
 	// Partition 0 gets other replicas, partition 1 loses its znode, and partition 2 is new.
-	s.deleteZnode(model.TopicPartitionPath(model.TP("orders", 1)))
+	s.deleteZnode(znode.TopicPartitionPath(model.TP("orders", 1)))
 	s.putTopic("orders", []int32{2, 1}, []int32{2, 1}, []int32{1, 2})
 	s.run()
 
@@ -83,7 +84,7 @@ func TestDisabledDeletionQueuesNothing(t *testing.T) {
 	s.run()
 
 	s.checkInvariants("after adding a partition")
-	s.wantNoZnode(model.DeleteTopicPath("orders"))
+	s.wantNoZnode(znode.DeleteTopicPath("orders"))
 	s.wantPartitionState(model.TP("orders", 2), model.OnlinePartition)
 }
 
@@ -96,7 +97,7 @@ func TestMissingStateZnodeIsLoggedUnlessTopicIsBeingDeleted(t *testing.T) {
 		s.putTopic("orders", []int32{1, 2})
 		s.run()
 		s.relaxInvariants("a state znode is gone")
-		s.deleteZnode(model.TopicPartitionStatePath(orders0))
+		s.deleteZnode(znode.TopicPartitionStatePath(orders0))
 		s.forgetSteps()
 		return s
 	}
@@ -165,7 +166,7 @@ func TestDeletionRetryLeavesOutDeletedReplicas(t *testing.T) {
 	}
 	wantEqual(t, "brokers on which the deletion is retried", retried, []int32{3})
 	wantEqual(t, "illegal transitions", engine.OfType[*model.RefuseReplica](s.steps), nil)
-	s.wantNoZnode(model.TopicPath("t"))
+	s.wantNoZnode(znode.TopicPath("t"))
 }
 
 // The topic's znodes are deleted first, then its config, and the marker last.
@@ -180,8 +181,8 @@ func TestDeletionRemovesMarkerLast(t *testing.T) {
 	s.run()
 
 	s.wantSteps(
-		"delete "+model.TopicPartitionStatePath(orders0),
-		"delete "+model.TopicConfigPath("orders"),
-		"delete "+model.DeleteTopicPath("orders"),
+		"delete "+znode.TopicPartitionStatePath(orders0),
+		"delete "+znode.TopicConfigPath("orders"),
+		"delete "+znode.DeleteTopicPath("orders"),
 	)
 }

@@ -6,6 +6,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests pin down how Kafka's controller watches znodes, bugs included, in situations
@@ -50,16 +51,16 @@ func TestFailoverWatchesWhatBrokersAndOperatorsWrite(t *testing.T) {
 		kind model.OpKind
 		path string
 	}{
-		{model.OpExists, model.ControllerPath},
-		{model.OpChildren, model.BrokerIDsPath},
-		{model.OpExists, model.BrokerIDPath(1)},
-		{model.OpChildren, model.TopicsPath},
-		{model.OpGet, model.TopicPath("orders")},
-		{model.OpChildren, model.DeleteTopicsPath},
-		{model.OpChildren, model.LogDirEventNotificationPath},
-		{model.OpChildren, model.IsrChangeNotificationPath},
-		{model.OpExists, model.PreferredReplicaElectionPath},
-		{model.OpExists, model.ReassignPartitionsPath},
+		{model.OpExists, znode.ControllerPath},
+		{model.OpChildren, znode.BrokerIDsPath},
+		{model.OpExists, znode.BrokerIDPath(1)},
+		{model.OpChildren, znode.TopicsPath},
+		{model.OpGet, znode.TopicPath("orders")},
+		{model.OpChildren, znode.DeleteTopicsPath},
+		{model.OpChildren, znode.LogDirEventNotificationPath},
+		{model.OpChildren, znode.IsrChangeNotificationPath},
+		{model.OpExists, znode.PreferredReplicaElectionPath},
+		{model.OpExists, znode.ReassignPartitionsPath},
 	}
 	for name, ibp := range protocolsByISRChange {
 		t.Run(name, func(t *testing.T) {
@@ -100,7 +101,7 @@ func TestControllerWatchesAndKeepsBrokersWrites(t *testing.T) {
 
 			stateWatched := false
 			for _, op := range s.zkOps() {
-				if op.Path != model.TopicPartitionStatePath(orders0) {
+				if op.Path != znode.TopicPartitionStatePath(orders0) {
 					continue
 				}
 				if op.Watch {
@@ -120,7 +121,7 @@ func TestDeletedParentZnodeQueuesNoEvent(t *testing.T) {
 	s := newSimulation(t, defaultConfig, 1)
 	s.forgetSteps()
 
-	s.deleteZnode(model.DeleteTopicsPath)
+	s.deleteZnode(znode.DeleteTopicsPath)
 	s.run()
 
 	s.wantEvents("TopicDeletion", 0)
@@ -131,16 +132,16 @@ func TestDeletedParentZnodeQueuesNoEvent(t *testing.T) {
 func TestRecreatedParentZnodeIsUnwatchedUntilFailover(t *testing.T) {
 	s := newSimulation(t, defaultConfig, 1, 2, 3)
 	createOrders(s)
-	s.deleteZnode(model.DeleteTopicsPath)
+	s.deleteZnode(znode.DeleteTopicsPath)
 	s.run()
-	s.putZnode(model.DeleteTopicsPath, nil)
+	s.putZnode(znode.DeleteTopicsPath, nil)
 
 	s.markForDeletion("orders")
 	s.run()
 
 	wantEqual(t, "orders is queued for deletion", s.engine.View().IsQueued("orders"), false)
-	s.wantZnode(model.TopicPath("orders"))
+	s.wantZnode(znode.TopicPath("orders"))
 
 	s.failOver()
-	s.wantNoZnode(model.TopicPath("orders"))
+	s.wantNoZnode(znode.TopicPath("orders"))
 }

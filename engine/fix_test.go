@@ -5,6 +5,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The engine reproduces Kafka's bugs unless engine.Fixes turns on a fix. These tests show each bug with and
@@ -57,7 +58,7 @@ func TestGhostStatesKeepRecreatedTopicLeaderless(t *testing.T) {
 		createOrders(s)
 		s.killBroker(3) // so that the old states differ from those of a new topic
 		s.run()
-		s.deleteZnode(model.TopicPath("orders"))
+		s.deleteZnode(znode.TopicPath("orders"))
 		s.run()
 		s.wantSteps("the states of 2 partitions stay in memory")
 		createOrders(s)
@@ -68,7 +69,7 @@ func TestGhostStatesKeepRecreatedTopicLeaderless(t *testing.T) {
 
 		recreateOrders(s)
 
-		s.wantNoZnode(model.TopicPartitionStatePath(orders0))
+		s.wantNoZnode(znode.TopicPartitionStatePath(orders0))
 		wantEqual(t, "leadership", s.engine.View().Leadership(orders0), nil)
 		s.wantNoStep(fixMessage)
 	})
@@ -78,7 +79,7 @@ func TestGhostStatesKeepRecreatedTopicLeaderless(t *testing.T) {
 
 		recreateOrders(s)
 
-		s.wantZnode(model.TopicPartitionStatePath(orders0))
+		s.wantZnode(znode.TopicPartitionStatePath(orders0))
 		s.wantLeader(orders0, 1)
 		s.wantPartitionState(orders0, model.OnlinePartition)
 		wantEqual(t, "state of the replica on broker 1", s.replicaState(orders0, 1), model.OnlineReplica)
@@ -111,7 +112,7 @@ func TestGhostStatesKeepRecreatedTopicIneligible(t *testing.T) {
 			s.run()
 			wantEqual(t, "the old topic is ineligible", isIneligible(), true)
 
-			s.deleteZnode(model.TopicPath("orders"))
+			s.deleteZnode(znode.TopicPath("orders"))
 			s.run()
 			s.putTopic("orders", []int32{1})
 			s.run()
@@ -150,10 +151,10 @@ func recreateOrdersBehindStaleEvent(s *simulation) {
 	s.markForDeletion("orders")
 	s.run()
 	s.releaseAllResponses()
-	s.world.Push(&model.WatchFired{Path: model.TopicPath("orders"), Kind: model.NodeDataChanged})
+	s.world.Push(&model.WatchFired{Path: znode.TopicPath("orders"), Kind: model.NodeDataChanged})
 
 	// Take single steps until the deletion is complete, and create the new topic before that event begins.
-	for s.exists(model.DeleteTopicPath("orders")) {
+	for s.exists(znode.DeleteTopicPath("orders")) {
 		s.runAtMost(1)
 	}
 	s.putTopic("orders", []int32{2, 1})
@@ -165,7 +166,7 @@ func recreateOrdersBehindStaleEvent(s *simulation) {
 func startOverDamagedTopic(t *testing.T, configure func(*engine.Config), data []byte) (s *simulation, idle bool) {
 	s = newEmptySimulation(t, configure)
 	s.createRootZnodes()
-	s.putZnode(model.TopicPath("damaged"), data)
+	s.putZnode(znode.TopicPath("damaged"), data)
 	s.putTopic("whole", []int32{1})
 	s.startBroker(1)
 
@@ -182,7 +183,7 @@ func TestHalfDeletedTopicStopsFailover(t *testing.T) {
 	reassigning.Partitions[0].Adding = []int32{8}
 
 	t.Run("as in Kafka", func(t *testing.T) {
-		s, idle := startOverDamagedTopic(t, defaultConfig, model.EncodeTopic(reassigning))
+		s, idle := startOverDamagedTopic(t, defaultConfig, znode.EncodeTopic(reassigning))
 
 		wantEqual(t, "the controller becomes idle", idle, false)
 		s.wantSteps("no controller can start")
@@ -190,7 +191,7 @@ func TestHalfDeletedTopicStopsFailover(t *testing.T) {
 	})
 
 	t.Run("fixed", func(t *testing.T) {
-		s, idle := startOverDamagedTopic(t, withHalfDeletedTopicsFix, model.EncodeTopic(reassigning))
+		s, idle := startOverDamagedTopic(t, withHalfDeletedTopicsFix, znode.EncodeTopic(reassigning))
 
 		wantEqual(t, "the controller becomes idle", idle, true)
 		s.wantSteps("HALF-DELETED TOPIC")
@@ -214,7 +215,7 @@ func TestEmptyTopicZnodeStopsFailover(t *testing.T) {
 		s, idle := startOverDamagedTopic(t, withHalfDeletedTopicsFix, noData)
 
 		wantEqual(t, "the controller becomes idle", idle, true)
-		data, stat, _ := s.readZnode(model.TopicPath("damaged"))
+		data, stat, _ := s.readZnode(znode.TopicPath("damaged"))
 		wantEqual(t, "data of the empty znode", data, noData)
 		wantEqual(t, "version of the empty znode", stat.Version, 0)
 

@@ -8,6 +8,7 @@ import (
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A fixture lets a test call one of the engine's internal methods as if an event had called it.
@@ -43,7 +44,7 @@ func newFixture(t *testing.T, cfg Config) *fixture {
 	t.Cleanup(f.Close)
 
 	f.store = server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(1) }})
-	for _, path := range model.PersistentPaths() {
+	for _, path := range znode.PersistentPaths() {
 		f.putZnode(path, nil)
 	}
 	f.world = world.New(world.Options{Store: f.store, Fault: f.interceptCall})
@@ -123,7 +124,7 @@ func (f *fixture) moveReplicas(to model.ReplicaState, replicas ...model.Replica)
 // setControllerEpoch sets the epoch both in memory and in ZooKeeper, so that fenced writes succeed.
 func (f *fixture) setControllerEpoch(epoch int32) {
 	const zkVersion = 1
-	f.putZnodeWithVersion(model.ControllerEpochPath, model.EncodeControllerEpoch(epoch), zkVersion)
+	f.putZnodeWithVersion(znode.ControllerEpochPath, znode.EncodeControllerEpoch(epoch), zkVersion)
 	f.ctx.Epoch = epoch
 	f.ctx.EpochZkVersion = zkVersion
 }
@@ -157,7 +158,7 @@ func (f *fixture) addNew(tp model.TopicPartition, replicas []int32) {
 // addPartition adds a partition to the controller's state and to ZooKeeper.
 func (f *fixture) addPartition(tp model.TopicPartition, spec partitionSpec) {
 	f.t.Helper()
-	f.putZnode(model.TopicPath(tp.Topic), nil)
+	f.putZnode(znode.TopicPath(tp.Topic), nil)
 	f.setAssignment(tp, model.ReplicaAssignment{Replicas: spec.Replicas, Adding: spec.Adding, Removing: spec.Removing})
 	if spec.Cached != nil {
 		f.ctx.PutLeadership(tp, spec.Cached.toModel())
@@ -166,7 +167,7 @@ func (f *fixture) addPartition(tp model.TopicPartition, spec partitionSpec) {
 		f.ctx.PutPartitionState(tp, mustParse(f.t, parsePartitionState, spec.State))
 	}
 	if spec.Znode != nil {
-		f.putZnodeWithVersion(model.TopicPartitionStatePath(tp), spec.Znode.encode(), spec.Znode.Version)
+		f.putZnodeWithVersion(znode.TopicPartitionStatePath(tp), spec.Znode.encode(), spec.Znode.Version)
 	}
 }
 
@@ -221,19 +222,19 @@ func (f *fixture) exists(path string) bool {
 
 // editStateZnode changes a partition's state znode without the controller's knowledge.
 func (f *fixture) editStateZnode(tp model.TopicPartition, edit func(*model.LeaderIsrAndControllerEpoch)) {
-	path := model.TopicPartitionStatePath(tp)
+	path := znode.TopicPartitionStatePath(tp)
 	data, _, _ := f.store.Get(path)
-	stored, _, err := model.DecodePartitionState(path, data)
+	stored, _, err := znode.DecodePartitionState(path, data)
 	if err != nil {
 		f.t.Fatalf("decoding %s: %v", path, err)
 	}
 	edit(&stored)
-	f.setZnode(path, model.EncodePartitionState(stored))
+	f.setZnode(path, znode.EncodePartitionState(stored))
 }
 
 // raiseStoredEpoch makes every fenced write fail, as after the election of another controller.
 func (f *fixture) raiseStoredEpoch() {
-	f.setZnode(model.ControllerEpochPath, model.EncodeControllerEpoch(2))
+	f.setZnode(znode.ControllerEpochPath, znode.EncodeControllerEpoch(2))
 }
 
 func (f *fixture) interceptCall(call *model.Call) *model.Result {

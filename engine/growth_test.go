@@ -10,6 +10,7 @@ import (
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // An event that concerns one topic or partition must take the same steps in a small and in a large
@@ -60,12 +61,12 @@ var localEvents = []struct {
 	trigger func(c *largeCluster, round int32)
 }{
 	{"creation of a topic", func(c *largeCluster, round int32) {
-		topic := model.TopicAssignment{
+		topic := znode.TopicAssignment{
 			Version:    3,
 			ID:         model.Uuid{2, byte(round)},
-			Partitions: []model.PartitionAssignment{engine.AssignPartition(0, 1, 2, 3)},
+			Partitions: []znode.PartitionAssignment{engine.AssignPartition(0, 1, 2, 3)},
 		}
-		c.write(server.Create(model.TopicPath(topicOfRound(round)), model.EncodeTopic(topic), server.Persistent))
+		c.write(server.Create(znode.TopicPath(topicOfRound(round)), znode.EncodeTopic(topic), server.Persistent))
 	}},
 	{"AlterPartition in a small topic", func(c *largeCluster, round int32) {
 		c.proposeISR(model.TP(topicOfRound(round), 0), []int32{1, 2})
@@ -76,7 +77,7 @@ var localEvents = []struct {
 	}},
 	{"ISR change notification", func(c *largeCluster, round int32) {
 		changed := []model.TopicPartition{model.TP("topic-00001", round)}
-		c.write(server.Create(model.IsrChangePath(""), model.EncodeIsrChange(changed), server.Sequential))
+		c.write(server.Create(znode.IsrChangePath(""), znode.EncodeIsrChange(changed), server.Sequential))
 	}},
 	{"preferred election of one partition", func(c *largeCluster, round int32) {
 		c.send(&model.ElectLeaders{Partitions: []model.TopicPartition{model.TP("topic-00002", round)}})
@@ -100,7 +101,7 @@ var localEvents = []struct {
 		c.world.Push(&model.Responded{Broker: 1, Request: &model.UpdateMetadataRequest{}})
 	}},
 	{"deletion of a topic", func(c *largeCluster, round int32) {
-		c.write(server.Create(model.DeleteTopicPath(topicOfRound(round)), nil, server.Persistent))
+		c.write(server.Create(znode.DeleteTopicPath(topicOfRound(round)), nil, server.Persistent))
 	}},
 }
 

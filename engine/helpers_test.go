@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file holds small helpers that don't depend on a fixture. The exported ones are also used by
@@ -54,13 +55,13 @@ func CountUncleanElections(steps []model.Step) int {
 // BrokerZnode returns the data that a current broker writes to /brokers/ids/<id>.
 func BrokerZnode(broker model.Broker) []byte {
 	const version, noJMXPort, timestamp = 5, -1, 1
-	return model.EncodeBroker(&broker, version, noJMXPort, timestamp)
+	return znode.EncodeBroker(&broker, version, noJMXPort, timestamp)
 }
 
 // ControllerZnode returns the data that a ZooKeeper-mode controller writes to /controller.
 func ControllerZnode(id int32) []byte {
 	const version, timestamp, noKRaftEpoch = 2, 1, -1
-	return model.EncodeController(version, id, timestamp, noKRaftEpoch)
+	return znode.EncodeController(version, id, timestamp, noKRaftEpoch)
 }
 
 // LocalEndpoints returns a single PLAINTEXT endpoint on the loopback address.
@@ -69,8 +70,8 @@ func LocalEndpoints(port int32) []model.Endpoint {
 }
 
 // AssignPartition returns the assignment of a partition that isn't being reassigned.
-func AssignPartition(partition int32, replicas ...int32) model.PartitionAssignment {
-	return model.PartitionAssignment{
+func AssignPartition(partition int32, replicas ...int32) znode.PartitionAssignment {
+	return znode.PartitionAssignment{
 		Partition:         partition,
 		ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
 	}

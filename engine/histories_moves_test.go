@@ -3,6 +3,7 @@ package engine_test
 import (
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file says what each kind of move in a random history does to a simulation (see simulation_test.go).
@@ -56,14 +57,14 @@ var ordinaryMoves = map[string]func(*simulation, move){
 
 	// The controller.
 	"new session":         func(s *simulation, _ move) { s.failOver() },
-	"move the controller": func(s *simulation, _ move) { s.deleteZnode(model.ControllerPath) },
+	"move the controller": func(s *simulation, _ move) { s.deleteZnode(znode.ControllerPath) },
 }
 
 // faultMoves happen only in histories with faults.
 var faultMoves = map[string]func(*simulation, move){
-	"topic vanishes":           func(s *simulation, m move) { s.deleteZnode(model.TopicPath(m.tp.Topic)) },
-	"state vanishes":           func(s *simulation, m move) { s.deleteZnode(model.TopicPartitionStatePath(m.tp)) },
-	"marker vanishes":          func(s *simulation, m move) { s.deleteZnode(model.DeleteTopicPath(m.tp.Topic)) },
+	"topic vanishes":           func(s *simulation, m move) { s.deleteZnode(znode.TopicPath(m.tp.Topic)) },
+	"state vanishes":           func(s *simulation, m move) { s.deleteZnode(znode.TopicPartitionStatePath(m.tp)) },
+	"marker vanishes":          func(s *simulation, m move) { s.deleteZnode(znode.DeleteTopicPath(m.tp.Topic)) },
 	"state is overwritten":     overwriteStateByHand,
 	"another controller":       func(s *simulation, _ move) { s.electRival() },
 	"foreign controller stops": stopRivalIfElected,
@@ -76,7 +77,7 @@ var shortTimeout = model.Mutation{TimeoutMillis: 100}
 
 func createTopicIfAbsent(s *simulation, m move) {
 	topic := m.tp.Topic
-	if !s.exists(model.TopicPath(topic)) && !s.exists(model.DeleteTopicPath(topic)) {
+	if !s.exists(znode.TopicPath(topic)) && !s.exists(znode.DeleteTopicPath(topic)) {
 		s.putTopic(topic, m.replicas, m.otherReplicas)
 	}
 }
@@ -97,7 +98,7 @@ func requestMorePartitions(s *simulation, m move) {
 
 func markTopicForDeletion(s *simulation, m move) {
 	evenIfAbsent := m.roll.oneIn(2)
-	if evenIfAbsent || s.exists(model.TopicPath(m.tp.Topic)) {
+	if evenIfAbsent || s.exists(znode.TopicPath(m.tp.Topic)) {
 		s.markForDeletion(m.tp.Topic)
 	}
 }
@@ -234,16 +235,16 @@ func runAndCatchUp(s *simulation, _ move) {
 
 // overwriteStateByHand makes broker 1 the leader in the state znode, in a much later leader epoch.
 func overwriteStateByHand(s *simulation, m move) {
-	if !s.exists(model.TopicPartitionStatePath(m.tp)) || !s.exists(model.ControllerEpochPath) {
+	if !s.exists(znode.TopicPartitionStatePath(m.tp)) || !s.exists(znode.ControllerEpochPath) {
 		return
 	}
 
-	epochData, _, _ := s.readZnode(model.ControllerEpochPath)
+	epochData, _, _ := s.readZnode(znode.ControllerEpochPath)
 	s.editStateZnode(m.tp, func(stored *model.LeaderIsrAndControllerEpoch) {
 		stored.Leader = 1
 		stored.ISR = []int32{1, 2}
 		stored.LeaderEpoch += 10
-		stored.ControllerEpoch, _ = model.DecodeControllerEpoch(model.ControllerEpochPath, epochData)
+		stored.ControllerEpoch, _ = znode.DecodeControllerEpoch(znode.ControllerEpochPath, epochData)
 	})
 }
 

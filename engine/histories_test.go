@@ -12,6 +12,7 @@ import (
 	"kstate/internal/testkit/property"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests play random histories on a simulation (see simulation_test.go). In a history, operators, brokers
@@ -152,7 +153,7 @@ func (s *simulation) completeReassignments() {
 	}
 
 	// The controller hasn't noticed if this znode was overwritten, but a new one would read it.
-	s.deleteZnode(model.ReassignPartitionsPath)
+	s.deleteZnode(znode.ReassignPartitionsPath)
 	s.run()
 }
 
@@ -222,7 +223,7 @@ func (s *simulation) checkDeletionsFinished() {
 			topic, view.IneligibleReason(topic), describePartitions(view.Topic(topic)))
 	}
 
-	markers, _, _ := s.store.Children(model.DeleteTopicsPath)
+	markers, _, _ := s.store.Children(znode.DeleteTopicsPath)
 	if len(markers) > 0 {
 		s.t.Fatalf("got the deletion markers %v, want none", markers)
 	}
@@ -260,7 +261,7 @@ func (s *simulation) startSuccessorOnCopy() *simulation {
 		*cfg = s.engine.Config()
 		cfg.ID = 2000 // any ID that neither a broker nor the first controller has
 	})
-	znodes := slices.DeleteFunc(s.allZnodes(), func(z server.Znode) bool { return z.Path == model.ControllerPath })
+	znodes := slices.DeleteFunc(s.allZnodes(), func(z server.Znode) bool { return z.Path == znode.ControllerPath })
 	if err := successor.store.Load(znodes); err != nil {
 		s.t.Fatalf("copying the znodes: %v", err)
 	}

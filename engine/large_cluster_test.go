@@ -10,6 +10,7 @@ import (
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file builds clusters of any size, for the tests and benchmarks that measure what the controller costs.
@@ -23,10 +24,10 @@ const largeClusterBrokers = 6
 // brokers 1 to 6, and the topics "topic-00000", "topic-00001" and so on, with three replicas per partition.
 func newLargeStore(t testing.TB, topics int, partitionsPerTopic int32) *server.Store {
 	var znodes []server.Znode
-	for _, path := range model.PersistentPaths() {
+	for _, path := range znode.PersistentPaths() {
 		znodes = append(znodes, server.Znode{Path: path})
 	}
-	znodes = append(znodes, server.Znode{Path: model.ControllerEpochPath, Data: []byte("1")})
+	znodes = append(znodes, server.Znode{Path: znode.ControllerEpochPath, Data: []byte("1")})
 	for id := int32(1); id <= largeClusterBrokers; id++ {
 		znodes = append(znodes, registeredBroker(id))
 	}
@@ -43,7 +44,7 @@ func newLargeStore(t testing.TB, topics int, partitionsPerTopic int32) *server.S
 
 func registeredBroker(id int32) server.Znode {
 	return server.Znode{
-		Path:  model.BrokerIDPath(id),
+		Path:  znode.BrokerIDPath(id),
 		Data:  engine.BrokerZnode(model.Broker{ID: id, Endpoints: engine.LocalEndpoints(9092 + id)}),
 		Owner: int64(100 + id), // a session of its own
 		Czxid: int64(id),       // its broker epoch
@@ -54,7 +55,7 @@ func registeredBroker(id int32) server.Znode {
 // preferred ones lead.
 func healthyTopicZnodes(number int, partitions int32) []server.Znode {
 	name := fmt.Sprintf("topic-%05d", number)
-	topic := model.TopicAssignment{Version: 3, ID: numberedTopicID(number)}
+	topic := znode.TopicAssignment{Version: 3, ID: numberedTopicID(number)}
 
 	var znodes []server.Znode
 	for partition := range partitions {
@@ -65,10 +66,10 @@ func healthyTopicZnodes(number int, partitions int32) []server.Znode {
 			LeaderAndIsr:    model.LeaderAndIsr{Leader: replicas[0], ISR: replicas},
 			ControllerEpoch: 1,
 		}
-		path := model.TopicPartitionStatePath(model.TP(name, partition))
-		znodes = append(znodes, server.Znode{Path: path, Data: model.EncodePartitionState(state)})
+		path := znode.TopicPartitionStatePath(model.TP(name, partition))
+		znodes = append(znodes, server.Znode{Path: path, Data: znode.EncodePartitionState(state)})
 	}
-	return append(znodes, server.Znode{Path: model.TopicPath(name), Data: model.EncodeTopic(topic)})
+	return append(znodes, server.Znode{Path: znode.TopicPath(name), Data: znode.EncodeTopic(topic)})
 }
 
 func numberedTopicID(number int) model.Uuid {

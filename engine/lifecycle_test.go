@@ -8,6 +8,7 @@ import (
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests take a controller through its most basic jobs. They use a cluster (see cluster_test.go).
@@ -21,10 +22,10 @@ func TestTopicIsCreatedAndDeleted(t *testing.T) {
 	c.wantOnlinePartitions(2)
 	wantEqual(t, "online replicas", c.engine.View().ReplicaCounts[model.OnlineReplica], 6)
 
-	c.putZnode(model.DeleteTopicPath("orders"), nil)
+	c.putZnode(znode.DeleteTopicPath("orders"), nil)
 	c.run()
-	c.wantNoZnode(model.TopicPath("orders"))
-	c.wantNoZnode(model.DeleteTopicPath("orders"))
+	c.wantNoZnode(znode.TopicPath("orders"))
+	c.wantNoZnode(znode.DeleteTopicPath("orders"))
 
 	if c.engine.View().KnowsTopic("orders") {
 		t.Fatal("the controller still knows the topic")
@@ -36,13 +37,13 @@ func TestTopicIsCreatedAndDeleted(t *testing.T) {
 func TestEngineWaitsForItsEarlierSessionToEnd(t *testing.T) {
 	store := server.NewStore(server.Options{FirstZxid: 1})
 	c := &cluster{testbed: testbed{t: t, store: store}, session: map[int32]int64{}}
-	for _, p := range model.PersistentPaths() {
+	for _, p := range znode.PersistentPaths() {
 		c.putZnode(p, nil)
 	}
 
 	earlierSession, _ := store.CreateSession(time.Hour)
-	store.Apply(earlierSession, server.Create(model.ControllerPath, engine.ControllerZnode(engineID), server.Ephemeral))
-	c.putZnode(model.ControllerEpochPath, model.EncodeControllerEpoch(7))
+	store.Apply(earlierSession, server.Create(znode.ControllerPath, engine.ControllerZnode(engineID), server.Ephemeral))
+	c.putZnode(znode.ControllerEpochPath, znode.EncodeControllerEpoch(7))
 
 	c.world = world.New(world.Options{Store: store, Respond: world.Obey})
 	c.engine = engine.New(engine.DefaultConfig(engineID))

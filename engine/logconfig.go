@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file mirrors Kafka's LogConfig, which defines the topic configs and their valid values.
@@ -161,7 +162,7 @@ func UncleanAllowed(broker map[string]string, config model.Znode) (bool, error) 
 	var overrides map[string]string
 	if !config.Missing {
 		var err error
-		overrides, err = model.DecodeConfig(config.Path, config.Data)
+		overrides, err = znode.DecodeConfig(config.Path, config.Data)
 		if err != nil {
 			return false, err
 		}
@@ -186,7 +187,7 @@ func uncleanOrigin(broker map[string]string, config model.Znode) (text string, b
 		return model.UncleanSetting + " cannot be read", false
 	}
 
-	overrides, _ := model.DecodeConfig(config.Path, config.Data)
+	overrides, _ := znode.DecodeConfig(config.Path, config.Data)
 	var source string
 	switch {
 	case overrides[model.UncleanSetting] != "":
@@ -202,10 +203,10 @@ func uncleanOrigin(broker map[string]string, config model.Znode) (text string, b
 
 // WithDynamicSettings returns the broker config with any dynamic value of
 // unclean.leader.election.enable from ZooKeeper applied. A value set for the given broker ID takes
-// precedence over the cluster-wide default. See [model.FindSetting].
+// precedence over the cluster-wide default. See [znode.FindSetting].
 // Kafka: DynamicBrokerConfig.initialize.
 func WithDynamicSettings(broker map[string]string, id int32, read func(path string) []byte) map[string]string {
-	value, path := model.FindSetting(model.UncleanSetting, "", id, read)
+	value, path := znode.FindSetting(model.UncleanSetting, "", id, read)
 	if path == "" {
 		return broker
 	}

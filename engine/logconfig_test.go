@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check that each topic config accepts the same values as in Kafka's LogConfig.
@@ -65,7 +66,7 @@ func TestInvalidTopicSettingsAreRejected(t *testing.T) {
 			t.Errorf("validateSetting(%q, %q) = nil, want an error", key, value)
 		}
 
-		node := model.Znode{Data: model.EncodeConfig(map[string]string{key: value})}
+		node := model.Znode{Data: znode.EncodeConfig(map[string]string{key: value})}
 		if _, err := UncleanAllowed(nil, node); err == nil {
 			t.Errorf("UncleanAllowed succeeded with %s=%s, want an error", key, value)
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file converts between the engine's types and the JSON notation of the cases in testdata.
@@ -56,7 +57,7 @@ func (s *leadershipSpec) encode() []byte {
 	if s.Raw != nil {
 		return []byte(*s.Raw)
 	}
-	return model.EncodePartitionState(*s.toModel())
+	return znode.EncodePartitionState(*s.toModel())
 }
 
 // ShortState returns a state's name in the cases, such as "Online" for OnlineReplica. The
@@ -95,7 +96,7 @@ func ReplicaName(tp model.TopicPartition, broker int32) string {
 // parseReplica is the inverse of ReplicaName.
 func parseReplica(name string) (model.Replica, error) {
 	at := strings.LastIndex(name, "@")
-	broker, ok := model.ParseID(name[at+1:])
+	broker, ok := znode.ParseID(name[at+1:])
 	if at < 0 || !ok {
 		return model.Replica{}, fmt.Errorf("%q is not a replica", name)
 	}

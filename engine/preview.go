@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file predicts leader elections without running them. It applies the controller's election
@@ -108,7 +109,7 @@ func (sp *scopePreviewer) preview(strategy model.Strategy) *model.ElectionPrevie
 }
 
 func (sp *scopePreviewer) topicConfigZnode(topic string) model.Znode {
-	path := model.TopicConfigPath(topic)
+	path := znode.TopicConfigPath(topic)
 	if sp.readConfig == nil {
 		return model.Znode{Path: path, Missing: true}
 	}

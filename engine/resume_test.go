@@ -8,6 +8,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The cluster of this test has brokers 1 to 6, of which broker 2 is down, and four topics. The first is plain.
@@ -51,9 +52,9 @@ func newStoreWithStaleView(t *testing.T) (*server.Store, *model.View) {
 	remove := func(path string) { store.Apply(0, server.Delete(path, server.AnyVersion)) }
 	overwrite := func(path string, data []byte) { store.Apply(0, server.Set(path, data, server.AnyVersion)) }
 
-	remove(model.BrokerIDPath(2))
-	remove(model.TopicPartitionStatePath(model.TP(incompleteTopic, 0)))
-	overwrite(model.TopicPath(reassigningTopic), []byte(`{"partitions":{"0":[4,5,6,1]},"adding_replicas":{"0":[1]}}`))
+	remove(znode.BrokerIDPath(2))
+	remove(znode.TopicPartitionStatePath(model.TP(incompleteTopic, 0)))
+	overwrite(znode.TopicPath(reassigningTopic), []byte(`{"partitions":{"0":[4,5,6,1]},"adding_replicas":{"0":[1]}}`))
 
 	view := state.ClusterOf(state.SnapshotOf(store.Znodes(), nil)).Freeze()
 
@@ -61,7 +62,7 @@ func newStoreWithStaleView(t *testing.T) (*server.Store, *model.View) {
 		LeaderAndIsr:    model.LeaderAndIsr{Leader: 6, LeaderEpoch: 4, ISR: []int32{6}},
 		ControllerEpoch: 1,
 	}
-	overwrite(model.TopicPartitionStatePath(model.TP(changedTopic, 3)), model.EncodePartitionState(newLeader))
+	overwrite(znode.TopicPartitionStatePath(model.TP(changedTopic, 3)), znode.EncodePartitionState(newLeader))
 	return store, view
 }
 

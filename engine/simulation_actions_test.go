@@ -9,6 +9,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file holds what brokers, clients and operators do to a simulation, the in-memory cluster of
@@ -71,19 +72,19 @@ func (s *simulation) allZnodes() []server.Znode {
 
 // editStateZnode changes a partition's state znode without telling the controller.
 func (s *simulation) editStateZnode(tp model.TopicPartition, edit func(*model.LeaderIsrAndControllerEpoch)) {
-	path := model.TopicPartitionStatePath(tp)
+	path := znode.TopicPartitionStatePath(tp)
 	data, stat, _ := s.readZnode(path)
-	stored, _, err := model.DecodePartitionState(path, data)
+	stored, _, err := znode.DecodePartitionState(path, data)
 	if err != nil {
 		s.t.Fatalf("decoding %s: %v", path, err)
 	}
 	edit(&stored)
-	s.apply(server.Set(path, model.EncodePartitionState(stored), stat.Version))
+	s.apply(server.Set(path, znode.EncodePartitionState(stored), stat.Version))
 }
 
 // createRootZnodes creates the znodes that the first broker of a cluster creates.
 func (s *simulation) createRootZnodes() {
-	for _, path := range model.PersistentPaths() {
+	for _, path := range znode.PersistentPaths() {
 		s.putZnode(path, nil)
 	}
 }
@@ -98,8 +99,8 @@ func (s *simulation) startBroker(broker int32) {
 	session, _ := s.store.CreateSession(time.Hour)
 	s.session[broker] = session
 	s.store.Multi(session, []server.Op{
-		server.Create(model.BrokerIDPath(broker), nil, server.Ephemeral),
-		server.Set(model.BrokerIDPath(broker), brokerData(broker, 9092), 0),
+		server.Create(znode.BrokerIDPath(broker), nil, server.Ephemeral),
+		server.Set(znode.BrokerIDPath(broker), brokerData(broker, 9092), 0),
 	})
 }
 
@@ -107,7 +108,7 @@ func (s *simulation) startBroker(broker int32) {
 func (s *simulation) startBrokerAs(broker model.Broker) {
 	session, _ := s.store.CreateSession(time.Hour)
 	s.session[broker.ID] = session
-	s.store.Apply(session, server.Create(model.BrokerIDPath(broker.ID), engine.BrokerZnode(broker), server.Ephemeral))
+	s.store.Apply(session, server.Create(znode.BrokerIDPath(broker.ID), engine.BrokerZnode(broker), server.Ephemeral))
 }
 
 // killBroker expires a broker's session, without a controlled shutdown.
@@ -129,7 +130,7 @@ func brokerData(broker, basePort int32) []byte {
 
 // updateRegistration overwrites the znode of a broker that is up.
 func (s *simulation) updateRegistration(broker model.Broker) {
-	s.apply(server.Set(model.BrokerIDPath(broker.ID), engine.BrokerZnode(broker), server.AnyVersion))
+	s.apply(server.Set(znode.BrokerIDPath(broker.ID), engine.BrokerZnode(broker), server.AnyVersion))
 }
 
 // loseControllersListener leaves a broker with only a listener that the controller doesn't use.
@@ -152,12 +153,12 @@ func (s *simulation) requestShutdown(broker int32) uint64 {
 
 // notifyLogDirFailure makes a broker tell the controller that one of its log directories has failed.
 func (s *simulation) notifyLogDirFailure(broker int32) {
-	s.putZnode(model.LogDirEventPath(s.nextNotificationSuffix()), model.EncodeLogDirEvent(broker))
+	s.putZnode(znode.LogDirEventPath(s.nextNotificationSuffix()), znode.EncodeLogDirEvent(broker))
 }
 
 // notifyISRChange tells the controller that a leader has written a new ISR to its state znode.
 func (s *simulation) notifyISRChange(tp model.TopicPartition) {
-	s.putZnode(model.IsrChangePath(s.nextNotificationSuffix()), model.EncodeIsrChange([]model.TopicPartition{tp}))
+	s.putZnode(znode.IsrChangePath(s.nextNotificationSuffix()), znode.EncodeIsrChange([]model.TopicPartition{tp}))
 }
 
 func (s *simulation) nextNotificationSuffix() string {
@@ -196,18 +197,18 @@ func (s *simulation) proposeISR(tp model.TopicPartition, isr []int32) {
 // writeISRAsLeader writes an ISR and a notification, as leaders did before AlterPartition. It does
 // nothing unless the partition has a valid state znode whose leader is in isr.
 func (s *simulation) writeISRAsLeader(tp model.TopicPartition, isr []int32) {
-	path := model.TopicPartitionStatePath(tp)
+	path := znode.TopicPartitionStatePath(tp)
 	data, stat, exists := s.readZnode(path)
 	if !exists {
 		return
 	}
-	state, present, err := model.DecodePartitionState(path, data)
+	state, present, err := znode.DecodePartitionState(path, data)
 	if err != nil || !present || !slices.Contains(isr, state.Leader) {
 		return
 	}
 
 	state.ISR = isr
-	s.apply(server.Set(path, model.EncodePartitionState(state), stat.Version))
+	s.apply(server.Set(path, znode.EncodePartitionState(state), stat.Version))
 	s.notifyISRChange(tp)
 }
 
@@ -221,14 +222,14 @@ func (s *simulation) send(request model.Request) uint64 {
 }
 
 // topicAssignment returns a topic with one partition for each list of replicas, and an ID made from its name.
-func topicAssignment(topic string, replicaLists ...[]int32) model.TopicAssignment {
-	assignment := model.TopicAssignment{Version: 3}
+func topicAssignment(topic string, replicaLists ...[]int32) znode.TopicAssignment {
+	assignment := znode.TopicAssignment{Version: 3}
 	copy(assignment.ID[:], topic)
 	appendPartitions(&assignment, replicaLists)
 	return assignment
 }
 
-func appendPartitions(assignment *model.TopicAssignment, replicaLists [][]int32) {
+func appendPartitions(assignment *znode.TopicAssignment, replicaLists [][]int32) {
 	for _, replicas := range replicaLists {
 		number := int32(len(assignment.Partitions))
 		assignment.Partitions = append(assignment.Partitions, engine.AssignPartition(number, replicas...))
@@ -237,41 +238,41 @@ func appendPartitions(assignment *model.TopicAssignment, replicaLists [][]int32)
 
 // putTopic writes a topic's znode, with one partition for each list of replicas.
 func (s *simulation) putTopic(topic string, replicaLists ...[]int32) {
-	s.putZnode(model.TopicPath(topic), model.EncodeTopic(topicAssignment(topic, replicaLists...)))
+	s.putZnode(znode.TopicPath(topic), znode.EncodeTopic(topicAssignment(topic, replicaLists...)))
 }
 
 // addPartitions adds one partition for each list of replicas to the topic's znode, if that exists.
 func (s *simulation) addPartitions(topic string, replicaLists ...[]int32) {
-	path := model.TopicPath(topic)
+	path := znode.TopicPath(topic)
 	data, _, exists := s.readZnode(path)
 	if !exists {
 		return
 	}
-	assignment, _, err := model.DecodeTopic(path, data)
+	assignment, _, err := znode.DecodeTopic(path, data)
 	if err != nil {
 		s.t.Fatalf("decoding %s: %v", path, err)
 	}
 
 	appendPartitions(&assignment, replicaLists)
-	s.apply(server.Set(path, model.EncodeTopic(assignment), server.AnyVersion))
+	s.apply(server.Set(path, znode.EncodeTopic(assignment), server.AnyVersion))
 }
 
 func (s *simulation) markForDeletion(topic string) {
-	s.putZnode(model.DeleteTopicPath(topic), nil)
+	s.putZnode(znode.DeleteTopicPath(topic), nil)
 }
 
 // setTopicConfig replaces a topic's config with a single setting.
 func (s *simulation) setTopicConfig(topic, key, value string) {
-	s.putZnode(model.TopicConfigPath(topic), model.EncodeConfig(map[string]string{key: value}))
+	s.putZnode(znode.TopicConfigPath(topic), znode.EncodeConfig(map[string]string{key: value}))
 }
 
 func (s *simulation) putReassignmentZnode(tp model.TopicPartition, target []int32) {
-	request := []model.PartitionReassignment{{TopicPartition: tp, Replicas: target}}
-	s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions(request))
+	request := []znode.PartitionReassignment{{TopicPartition: tp, Replicas: target}}
+	s.putZnode(znode.ReassignPartitionsPath, znode.EncodeReassignPartitions(request))
 }
 
 func (s *simulation) putElectionZnode(tps ...model.TopicPartition) {
-	s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(tps))
+	s.putZnode(znode.PreferredReplicaElectionPath, znode.EncodePreferredReplicaElection(tps))
 }
 
 // rebalanceTimer is the name of the timer for the periodic check of preferred leaders.

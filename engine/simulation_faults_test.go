@@ -8,6 +8,7 @@ import (
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file makes things go wrong in a simulation (see simulation_test.go): ZooKeeper calls fail,
@@ -159,19 +160,19 @@ func (s *simulation) failOver() {
 func (s *simulation) electRival() {
 	const rivalID = 77
 	s.rivalSession, _ = s.store.CreateSession(time.Hour)
-	s.apply(server.Delete(model.ControllerPath, server.AnyVersion))
-	s.store.Apply(s.rivalSession, server.Create(model.ControllerPath, engine.ControllerZnode(rivalID), server.Ephemeral))
+	s.apply(server.Delete(znode.ControllerPath, server.AnyVersion))
+	s.store.Apply(s.rivalSession, server.Create(znode.ControllerPath, engine.ControllerZnode(rivalID), server.Ephemeral))
 
-	if data, _, ok := s.readZnode(model.ControllerEpochPath); ok {
-		epoch, _ := model.DecodeControllerEpoch(model.ControllerEpochPath, data)
-		s.apply(server.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(epoch+1), server.AnyVersion))
+	if data, _, ok := s.readZnode(znode.ControllerEpochPath); ok {
+		epoch, _ := znode.DecodeControllerEpoch(znode.ControllerEpochPath, data)
+		s.apply(server.Set(znode.ControllerEpochPath, znode.EncodeControllerEpoch(epoch+1), server.AnyVersion))
 	}
 }
 
 // raiseControllerEpochByHand overwrites /controller_epoch without an election, so that the controller's
 // fenced writes fail.
 func (s *simulation) raiseControllerEpochByHand() {
-	s.apply(server.Set(model.ControllerEpochPath, []byte("7"), server.AnyVersion))
+	s.apply(server.Set(znode.ControllerEpochPath, []byte("7"), server.AnyVersion))
 	s.relaxInvariants("the epoch was raised by hand")
 }
 
@@ -205,7 +206,7 @@ func (s *simulation) checkRecovers() {
 		return
 	}
 	if !s.engine.IsActive() {
-		s.t.Fatalf("the engine isn't the controller in a new session (/controller exists: %t)", s.exists(model.ControllerPath))
+		s.t.Fatalf("the engine isn't the controller in a new session (/controller exists: %t)", s.exists(znode.ControllerPath))
 	}
 
 	if !s.isUp(2) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file builds the log messages, errors and labels of the partition and replica state machines.
@@ -106,7 +107,7 @@ func errNoLiveReplica(assigned, liveBrokers []int32) error {
 }
 
 func errStateNotCreated(tp model.TopicPartition, code model.Code) error {
-	return stateChangeFailedf("create of %s: ZooKeeper answered %s", model.TopicPartitionStatePath(tp), code)
+	return stateChangeFailedf("create of %s: ZooKeeper answered %s", znode.TopicPartitionStatePath(tp), code)
 }
 
 func errElectionWithoutState(tp model.TopicPartition, state model.PartitionState) error {

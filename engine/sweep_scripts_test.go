@@ -6,6 +6,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file holds the scripts that sweep_test.go runs, with and without ZooKeeper failures. Together they take
@@ -88,7 +89,7 @@ var runningClusterScripts = []script{
 			s.killBroker(1)
 			topic := topicAssignment("orders", []int32{1, 2}, []int32{1})
 			topic.ID = model.Uuid{}
-			s.putZnode(model.TopicPath("orders"), model.EncodeTopic(topic))
+			s.putZnode(znode.TopicPath("orders"), znode.EncodeTopic(topic))
 			s.run()
 			s.startBroker(1)
 			s.run()
@@ -186,7 +187,7 @@ var runningClusterScripts = []script{
 		name:  "broker endpoint", // broker 1 moves to another port
 		setUp: createOrders,
 		action: func(s *simulation) {
-			s.apply(server.Set(model.BrokerIDPath(1), brokerData(1, 19092), server.AnyVersion))
+			s.apply(server.Set(znode.BrokerIDPath(1), brokerData(1, 19092), server.AnyVersion))
 			s.run()
 		},
 	},
@@ -216,7 +217,7 @@ var runningClusterScripts = []script{
 		name:  "reassignment by znode",
 		setUp: createOrders,
 		action: func(s *simulation) {
-			s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{
+			s.putZnode(znode.ReassignPartitionsPath, znode.EncodeReassignPartitions([]znode.PartitionReassignment{
 				{TopicPartition: orders0, Replicas: []int32{2, 4}},
 				{TopicPartition: partition0("nowhere"), Replicas: []int32{1}},
 			}))
@@ -344,7 +345,7 @@ var runningClusterScripts = []script{
 		name:  "topic deleted from outside",
 		setUp: createOrders,
 		action: func(s *simulation) {
-			s.deleteZnode(model.TopicPath("orders"))
+			s.deleteZnode(znode.TopicPath("orders"))
 			s.run()
 			createOrders(s)
 		},

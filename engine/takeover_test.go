@@ -11,6 +11,7 @@ import (
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests and benchmarks cover the cost of a takeover, in which a new controller loads an existing
@@ -153,7 +154,7 @@ func TestOmitStateRequestsKeepsTransitions(t *testing.T) {
 func takeOverWithDeadBroker(t *testing.T, e *engine.Engine) (transitions []string, requests map[model.RequestKind]int) {
 	const topics, partitionsPerTopic = 2, 6
 	store := newLargeStore(t, topics, partitionsPerTopic)
-	store.Apply(0, server.Delete(model.BrokerIDPath(2), server.AnyVersion))
+	store.Apply(0, server.Delete(znode.BrokerIDPath(2), server.AnyVersion))
 
 	requests = map[model.RequestKind]int{}
 	for step := range takeoverSteps(e, store) {

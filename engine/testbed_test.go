@@ -9,6 +9,7 @@ import (
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A testbed is an engine with an in-memory ZooKeeper. It provides the checks that are common to the two
@@ -59,14 +60,14 @@ func (tb *testbed) observeCalls(observe func(*model.Call)) {
 }
 
 // storedTopic returns the content of a topic's znode.
-func (tb *testbed) storedTopic(name string) model.TopicAssignment {
+func (tb *testbed) storedTopic(name string) znode.TopicAssignment {
 	tb.t.Helper()
-	data, _, code := tb.store.Get(model.TopicPath(name))
+	data, _, code := tb.store.Get(znode.TopicPath(name))
 	if code != server.OK {
 		tb.t.Fatalf("reading topic %s: %v", name, code)
 	}
 
-	topic, _, err := model.DecodeTopic(model.TopicPath(name), data)
+	topic, _, err := znode.DecodeTopic(znode.TopicPath(name), data)
 	if err != nil {
 		tb.t.Fatalf("decoding topic %s: %v", name, err)
 	}
@@ -74,7 +75,7 @@ func (tb *testbed) storedTopic(name string) model.TopicAssignment {
 }
 
 // replicasOf returns the replicas of each partition of a topic.
-func replicasOf(topic model.TopicAssignment) [][]int32 {
+func replicasOf(topic znode.TopicAssignment) [][]int32 {
 	var replicaLists [][]int32
 	for _, partition := range topic.Partitions {
 		replicaLists = append(replicaLists, partition.Replicas)

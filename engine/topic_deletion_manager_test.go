@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests call the topic deletion manager on a fixture (see fixture_test.go) in which brokers 1 to 3 are
@@ -15,7 +16,7 @@ import (
 func newQueuedDeletionFixture(t *testing.T) *fixture {
 	f := newThreeBrokerFixture(t)
 	f.addOnline(t0, onBrokers(1, 2), withISR(1, 2))
-	f.putZnode(model.DeleteTopicPath("t"), nil)
+	f.putZnode(znode.DeleteTopicPath("t"), nil)
 	f.ctx.QueueTopicDeletion("t")
 	return f
 }
@@ -45,8 +46,8 @@ func TestQueuingDeletionFailsOnLeaderWithoutReplicas(t *testing.T) {
 func TestDeletionIsNotResumedForAnotherTopic(t *testing.T) {
 	f := newQueuedDeletionFixture(t)
 	f.addOnline(u0, onBrokers(1), withISR(1))
-	f.deleteZnode(model.DeleteTopicPath("t"))
-	f.putZnode(model.DeleteTopicPath("typo"), nil)
+	f.deleteZnode(znode.DeleteTopicPath("t"))
+	f.putZnode(znode.DeleteTopicPath("typo"), nil)
 	failure := &model.TopicDeletionStopReplicaResponseReceived{
 		Broker:     1,
 		Partitions: []model.PartitionError{{TopicPartition: u0, Error: model.ErrKafkaStorageError}},
@@ -136,7 +137,7 @@ func TestDeletionLogsHandledAndRetriedTopics(t *testing.T) {
 	f := newQueuedDeletionFixture(t)
 	f.addOnline(u0, onBrokers(1), withISR(1))
 	f.setReplicaStates(u0, model.ReplicaDeletionIneligible)
-	f.putZnode(model.DeleteTopicPath("u"), nil)
+	f.putZnode(znode.DeleteTopicPath("u"), nil)
 
 	f.mustRunEvent(f.controller.processTopicDeletion)
 

@@ -8,6 +8,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file turns the controller's steps into the traces of worked_traces_test.go. A trace has a line for each
@@ -97,7 +98,7 @@ func traceLines(step model.Step) []traceLine {
 func stateWriteLines(writes []model.Op) []traceLine {
 	var lines []traceLine
 	for _, write := range writes {
-		state, _, _ := model.DecodePartitionState(write.Path, write.Data)
+		state, _, _ := znode.DecodePartitionState(write.Path, write.Data)
 		detail := fmt.Sprintf("leader %d, ISR [%s], leader epoch %d",
 			state.Leader, model.JoinIDs(state.ISR), state.LeaderEpoch)
 		if state.Recovery == model.Recovering {

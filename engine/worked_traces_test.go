@@ -5,6 +5,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests spell out, in order, everything that the controller does in common situations. They run on a
@@ -210,8 +211,8 @@ func TestWorkedTracesOfDeletion(t *testing.T) {
 		replica 1,2,3: DeletionSuccessful
 		replica 1,2,3: NonExistent
 	`)
-	s.wantNoZnode(model.TopicPath("T"))
-	s.wantNoZnode(model.DeleteTopicPath("T"))
+	s.wantNoZnode(znode.TopicPath("T"))
+	s.wantNoZnode(znode.DeleteTopicPath("T"))
 }
 
 func TestWorkedTracesOfDeletionWithBrokerDown(t *testing.T) {
@@ -345,6 +346,6 @@ func TestWorkedTraceOfDeletionDuringReassignment(t *testing.T) {
 		replica 1,2,3,4: DeletionSuccessful
 		replica 1,2,3,4: NonExistent
 	`)
-	s.wantNoZnode(model.TopicPath("T"))
+	s.wantNoZnode(znode.TopicPath("T"))
 	s.wantReassigning(partition0("T"), true) // as in Kafka, the mark outlives the topic
 }

@@ -1,6 +1,10 @@
 package model
 
-import "fmt"
+import (
+	"fmt"
+
+	"kstate/internal/util/text"
+)
 
 // A ControllerState identifies the kind of work that the controller is doing while it processes an
 // event. The values match Kafka's.
@@ -294,13 +298,13 @@ func (*TopicDeletion) String() string            { return "TopicDeletion" }
 
 func (e *TopicDeletionStopReplicaResponseReceived) String() string {
 	return fmt.Sprintf("TopicDeletionStopReplicaResponseReceived(broker %d, %s)",
-		e.Broker, Plural(len(e.Partitions), "partition"))
+		e.Broker, text.Plural(len(e.Partitions), "partition"))
 }
 
 func (*ZkPartitionReassignment) String() string { return "ZkPartitionReassignment" }
 
 func (e *ApiPartitionReassignment) String() string {
-	return fmt.Sprintf("ApiPartitionReassignment(%s)", Plural(len(e.Request.Partitions), "partition"))
+	return fmt.Sprintf("ApiPartitionReassignment(%s)", text.Plural(len(e.Request.Partitions), "partition"))
 }
 
 func (e *PartitionReassignmentIsrChange) String() string {
@@ -340,7 +344,7 @@ func (*IsrChangeNotification) String() string   { return "IsrChangeNotification"
 
 func (e *AlterPartitionReceived) String() string {
 	return fmt.Sprintf("AlterPartitionReceived(broker %d, %s)",
-		e.Request.BrokerID, Plural(len(e.Request.Partitions), "partition"))
+		e.Request.BrokerID, text.Plural(len(e.Request.Partitions), "partition"))
 }
 
 func (*UpdateFeaturesEvent) String() string { return "UpdateFeatures" }
@@ -356,7 +360,7 @@ func (e *OperatorTransition) String() string {
 }
 
 func (e *OperatorElection) String() string {
-	return fmt.Sprintf("OperatorElection(%s, %s)", e.Strategy, Plural(len(e.Partitions), "partition"))
+	return fmt.Sprintf("OperatorElection(%s, %s)", e.Strategy, text.Plural(len(e.Partitions), "partition"))
 }
 
 func (e *OperatorTakeover) String() string { return fmt.Sprintf("OperatorTakeover(%d)", e.From) }

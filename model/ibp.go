@@ -3,6 +3,8 @@ package model
 import (
 	"fmt"
 	"strings"
+
+	"kstate/internal/util/text"
 )
 
 // InterBrokerProtocol is a value of Kafka's inter.broker.protocol.version. It determines which
@@ -138,7 +140,7 @@ func ParseInterBrokerProtocol(s string) (InterBrokerProtocol, error) {
 	v, ok := ibpByName[name]
 	if !ok {
 		known := strings.Join(ibpNames[1:], ", ")
-		return NoIBP, fmt.Errorf("inter-broker protocol version %q is unknown; use one of %s", ShortenForError(s), known)
+		return NoIBP, fmt.Errorf("inter-broker protocol version %q is unknown; use one of %s", text.ShortenForError(s), known)
 	}
 	return v, nil
 }

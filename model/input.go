@@ -1,6 +1,10 @@
 package model
 
-import "fmt"
+import (
+	"fmt"
+
+	"kstate/internal/util/text"
+)
 
 // An Input is something that happened outside the controller, such as a watch firing or a
 // broker responding. Inputs are passed as pointers. The main ones are [Started], [Stopping],
@@ -154,7 +158,7 @@ type (
 func (s *OperatorMoves) String() string { return "you ask for " + s.Transition.String() }
 
 func (s *OperatorElects) String() string {
-	return fmt.Sprintf("you ask for an election by %s (%s)", s.Strategy, Plural(len(s.Partitions), "partition"))
+	return fmt.Sprintf("you ask for an election by %s (%s)", s.Strategy, text.Plural(len(s.Partitions), "partition"))
 }
 
 func (s *OperatorTakesOver) String() string { return "you ask kstate to take over" }

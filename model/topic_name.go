@@ -3,6 +3,8 @@ package model
 import (
 	"fmt"
 	"strings"
+
+	"kstate/internal/util/text"
 )
 
 // MostPartitions is the maximum number of partitions that the controller will assign to brokers in one
@@ -35,13 +37,13 @@ func ValidateTopicName(topic string) error {
 		return fmt.Errorf("topic name cannot be %q", topic)
 	case len(topic) > MaxTopicNameLength:
 		return fmt.Errorf("topic name %q has %d characters; at most %d are allowed",
-			ShortenForError(topic), len(topic), MaxTopicNameLength)
+			text.ShortenForError(topic), len(topic), MaxTopicNameLength)
 	}
 
 	for _, r := range topic {
 		if !isLegalInTopicName(r) {
 			return fmt.Errorf("topic name %q has the character %q; only ASCII letters, digits, '.', '_' and '-' are allowed",
-				ShortenForError(topic), r)
+				text.ShortenForError(topic), r)
 		}
 	}
 	return nil

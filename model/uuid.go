@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"kstate/internal/util/text"
 )
 
 // A Uuid is a topic ID. The zero value means that the topic has no ID. The text form is 22
@@ -40,7 +42,7 @@ const (
 // decode to 16 bytes.
 func ParseUuid(s string) (Uuid, error) {
 	if len(s) > maxUuidTextLength {
-		return Uuid{}, invalidUuidError(ShortenForError(s), "longer than the 24 characters of a base64 UUID")
+		return Uuid{}, invalidUuidError(text.ShortenForError(s), "longer than the 24 characters of a base64 UUID")
 	}
 
 	var buf [maxUuidDecodedBytes]byte

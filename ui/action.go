@@ -4,6 +4,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/model/command"
 	"kstate/ui/internal/canvas"
 )
 
@@ -12,7 +13,7 @@ import (
 type action func(*dashboard)
 
 // sends returns an action that sends a command, without asking for confirmation.
-func sends(c model.Command) action {
+func sends(c command.Command) action {
 	return func(d *dashboard) { d.sendCommand(c) }
 }
 

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // In admin mode, a key that changes the cluster sends a command, which only requests a plan.
@@ -12,27 +14,27 @@ func TestAdminKeysRequestPlanThatEscWithdraws(t *testing.T) {
 	tests := []struct {
 		name string
 		keys keystrokes
-		want model.Command
+		want command.Command
 	}{
 		{
 			name: "create a topic",
 			keys: keystrokes{"C", typing("new"), "tab", typing("2"), "enter"},
-			want: model.CreateTopic{Topic: "new", Partitions: 2, ReplicationFactor: 3},
+			want: command.CreateTopic{Topic: "new", Partitions: 2, ReplicationFactor: 3},
 		},
 		{
 			name: "add partitions",
 			keys: keystrokes{toPage("Topics"), "down", "A", "enter"},
-			want: model.AddPartitions{Topic: "orders", Total: 4},
+			want: command.AddPartitions{Topic: "orders", Total: 4},
 		},
 		{
 			name: "reassign",
 			keys: keystrokes{toPage("Partitions"), "R", typing("3,1"), "enter"},
-			want: model.Reassign{TopicPartition: model.TP("clicks", 0), Target: []int32{3, 1}},
+			want: command.Reassign{TopicPartition: model.TP("clicks", 0), Target: []int32{3, 1}},
 		},
 		{
 			name: "move the controller",
 			keys: keystrokes{"M"},
-			want: model.MoveController{},
+			want: command.MoveController{},
 		},
 	}
 	for _, tt := range tests {
@@ -44,14 +46,14 @@ func TestAdminKeysRequestPlanThatEscWithdraws(t *testing.T) {
 			const planNumber = 5
 			s.setFrame(withPlan(s.frame, samplePlan(planNumber), nil))
 			s.pressKeys("esc")
-			checkSentExactly(t, s.commands, tt.want, model.Withdraw{Number: planNumber})
+			checkSentExactly(t, s.commands, tt.want, command.Withdraw{Number: planNumber})
 			checkDialogsOpen(t, s, 0)
 		})
 	}
 }
 
 func TestMoveControllerKeySendsNothingInLabOrObserveMode(t *testing.T) {
-	for _, f := range []*model.Frame{labFrame(), disconnectedFrame()} {
+	for _, f := range []*frame.Frame{labFrame(), disconnectedFrame()} {
 		t.Run(string(f.Mode), func(t *testing.T) {
 			s := newScreen(f, 80, 24).pressKeys("M")
 			checkNothingSent(t, s.commands)

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/config"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // This file makes the random clusters and frames that TestAllPanelsAgree draws.
@@ -44,10 +45,10 @@ func newBrokenCluster(r *rand.Rand) *simCluster {
 }
 
 // observerFrameOf returns the frame of an observer that has correctly inferred each of the controller's steps.
-func observerFrameOf(controller *model.Frame) *model.Frame {
+func observerFrameOf(controller *frame.Frame) *frame.Frame {
 	fromZnodes := controller.Attention.View // findings (Attention) are computed from the znodes alone
 	observer := *controller
-	observer.Mode = model.ObserveMode
+	observer.Mode = frame.ObserveMode
 	observer.View = inferredView(controller.History, fromZnodes)
 	return &observer
 }

@@ -11,6 +11,8 @@ import (
 	"kstate/internal/diagnose/audit"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/graph"
 )
 
@@ -30,7 +32,7 @@ func TestAllPanelsAgree(t *testing.T) {
 			hasAssumption := audited.Cluster.Assumed() != ""
 
 			controllerFrame := cluster.frame()
-			for _, f := range []*model.Frame{controllerFrame, observerFrameOf(controllerFrame)} {
+			for _, f := range []*frame.Frame{controllerFrame, observerFrameOf(controllerFrame)} {
 				s := newScreen(f, 140, 60)
 				checkHomeCounts(t, s, total, hasAssumption)
 				checkGraphCounts(t, s, total)
@@ -53,13 +55,13 @@ type unhealthyCounts struct {
 	underReplicated int
 }
 
-func (c *unhealthyCounts) add(kind model.FindingKind, n int) {
+func (c *unhealthyCounts) add(kind finding.FindingKind, n int) {
 	switch kind {
-	case model.FindingOfflinePartition:
+	case finding.FindingOfflinePartition:
 		c.offline += n
-	case model.FindingUnderMinISR:
+	case finding.FindingUnderMinISR:
 		c.underMinISR += n
-	case model.FindingUnderReplicated:
+	case finding.FindingUnderReplicated:
 		c.underReplicated += n
 	}
 }

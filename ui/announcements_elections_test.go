@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These oracles of TestStepDoesOnlyWhatWasAnnounced check that, after a step, the screen claims no leader
@@ -66,7 +67,7 @@ func (s *randomStepper) checkElections(shown shownElections, tree *znodes.Tree) 
 	if shown.rejectedPath == "" {
 		return
 	}
-	rejected := model.ParsePath(shown.rejectedPath).TopicPartition()
+	rejected := znode.ParsePath(shown.rejectedPath).TopicPartition()
 	s.checkGridAdmitsRejection(shown.screen, rejected, tree)
 	if shown.endedRequestedElection {
 		s.checkStatusAdmitsRejection(shown.screen, rejected)
@@ -139,5 +140,5 @@ func (r replicaGridRow) brokerWith(cell string) (broker int32, ok bool) {
 	x := utf8.RuneCountInString(leftOfCell)
 	titlesFromX := string([]rune(r.header)[x:])
 	title := gridColumnTitle.FindStringSubmatch(titlesFromX)
-	return model.ParseID(title[1])
+	return znode.ParseID(title[1])
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // This part of TestStepDoesOnlyWhatWasAnnounced makes some of the controller's writes to state znodes
@@ -48,14 +49,14 @@ func (s *randomStepper) maybeSabotageWrite(sentences string) writeSabotage {
 // bumpVersion rewrites a znode with the data that it already has.
 func (s *randomStepper) bumpVersion(path string) {
 	data, _, _ := s.store().Get(path)
-	s.tryCommand(model.WriteZnode{Path: path, Data: data})
+	s.tryCommand(command.WriteZnode{Path: path, Data: data})
 }
 
 // rejectNextWrite makes the controller's next write to path fail with NOAUTH.
 func (s *randomStepper) rejectNextWrite(path string) {
-	s.tryCommand(model.InjectFault{Fault: model.Fault{
-		Match:  model.FaultMatch{At: model.AtOp, Op: model.AnyWrite, Path: model.Pattern(path), Nth: 1},
-		Effect: model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeNoAuth},
+	s.tryCommand(command.InjectFault{Fault: command.Fault{
+		Match:  command.FaultMatch{At: command.AtOp, Op: command.AnyWrite, Path: command.Pattern(path), Nth: 1},
+		Effect: command.FaultEffect{Kind: command.AnswerCode, Code: model.CodeNoAuth},
 	}})
 }
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/model"
+	"kstate/model/history"
 	"kstate/ui/internal/graph"
 )
 
@@ -16,7 +16,7 @@ import (
 // and log lines are not. A step usually executes one phase, which is a group of effects that belong together.
 
 // checkNextEdges checks that the graphs before a step lit the transitions in its records, and no others.
-func (s *randomStepper) checkNextEdges(announced stepAnnouncement, records []*model.Record) {
+func (s *randomStepper) checkNextEdges(announced stepAnnouncement, records []*history.Record) {
 	taken := edgesTaken(records, announced.topic)
 	for _, capture := range announced.graphs {
 		for edge, edgeStyle := range capture.edges {
@@ -62,7 +62,7 @@ func (step takenStep) wantLastEdges(screen string) (edges map[graph.Edge]bool, i
 	if describesNoEffectYet(screen) {
 		return map[graph.Edge]bool{}, true
 	}
-	if !slices.ContainsFunc(step.records, (*model.Record).IsEffect) {
+	if !slices.ContainsFunc(step.records, (*history.Record).IsEffect) {
 		return nil, false
 	}
 	return edgesTaken(recordsFrom(step.history, step.startOfPhase()), step.topicAfter), true
@@ -92,7 +92,7 @@ func (step takenStep) startOfPhase() int {
 }
 
 // edgesTaken returns the edges of the valid transitions in records for one topic, or for all if topic is "".
-func edgesTaken(records []*model.Record, topic string) map[graph.Edge]bool {
+func edgesTaken(records []*history.Record, topic string) map[graph.Edge]bool {
 	taken := map[graph.Edge]bool{}
 	for _, r := range records {
 		transition, ok := graph.TransitionOf(r.Step)

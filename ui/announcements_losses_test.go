@@ -6,6 +6,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file finds out, from ZooKeeper and the requests, whether a step has lost records.
@@ -20,7 +21,7 @@ func (e *stepEffects) deletedLogs() []string {
 			continue
 		}
 		for _, entry := range stop.Entries {
-			isMarkedForDeletion := !e.before.Znode(model.DeleteTopicPath(entry.Topic)).Missing
+			isMarkedForDeletion := !e.before.Znode(znode.DeleteTopicPath(entry.Topic)).Missing
 			if entry.Delete && isMarkedForDeletion && !e.isReassignedAway(entry.TopicPartition, send.Broker) {
 				losses = append(losses, "a log of "+entry.Topic+" is deleted")
 			}
@@ -46,7 +47,7 @@ func (e *stepEffects) isReassignedAway(tp model.TopicPartition, broker int32) bo
 func (e *stepEffects) uncleanElections() []string {
 	var losses []string
 	znodes.Diff(e.before, e.after, func(z model.Znode) {
-		tp := model.ParsePath(z.Path).TopicPartition()
+		tp := znode.ParsePath(z.Path).TopicPartition()
 		states := e.statesOf(tp)
 		for i := 1; i < len(states); i++ {
 			leader := states[i].Leader
@@ -72,10 +73,10 @@ func (e *stepEffects) statesOf(tp model.TopicPartition) []model.LeaderAndIsr {
 		}
 		for i, result := range r.Result.Ops {
 			op := r.Step.(*model.Call).Ops[i]
-			if op.Path != model.TopicPartitionStatePath(tp) || result.Code != model.CodeOK {
+			if op.Path != znode.TopicPartitionStatePath(tp) || result.Code != model.CodeOK {
 				continue
 			}
-			if written, ok, err := model.DecodePartitionState(op.Path, op.Data); ok && err == nil {
+			if written, ok, err := znode.DecodePartitionState(op.Path, op.Data); ok && err == nil {
 				states = append(states, written.LeaderAndIsr)
 			}
 		}

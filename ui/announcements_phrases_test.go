@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // For TestStepDoesOnlyWhatWasAnnounced, this file reads the two rows in which the Step view describes the
@@ -95,7 +95,7 @@ var recipientsPhrase = regexp.MustCompile(`[Nn]otifies brokers? \d+((, | and )\d
 func parseRecipients(sentences string) []int32 {
 	var brokers []int32
 	for _, digits := range digitsRegexp.FindAllString(recipientsPhrase.FindString(sentences), -1) {
-		id, _ := model.ParseID(digits)
+		id, _ := znode.ParseID(digits)
 		brokers = append(brokers, id)
 	}
 	return brokers

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // TestStepDoesOnlyWhatWasAnnounced compares what the Step view says about each step with what the step
@@ -82,13 +83,13 @@ start:
 // recordVariedSteps steps through a deletion and several kinds of election, and checks that the oracles
 // accept the true steps. It returns those, and the sentences that announced them.
 func (s *randomStepper) recordVariedSteps() (steps []takenStep, sentences []string) {
-	operations := []model.Command{
-		model.DeleteTopic{Topic: "orders"},
-		model.KillBroker{Broker: 4}, // a follower
-		model.KillBroker{Broker: 3}, // the leader of two partitions
-		model.KillBroker{Broker: 1}, // the leader of one partition
-		model.KillBroker{Broker: 2},
-		model.StartBroker{Broker: 1}, // it is elected uncleanly for visits-0
+	operations := []command.Command{
+		command.DeleteTopic{Topic: "orders"},
+		command.KillBroker{Broker: 4}, // a follower
+		command.KillBroker{Broker: 3}, // the leader of two partitions
+		command.KillBroker{Broker: 1}, // the leader of one partition
+		command.KillBroker{Broker: 2},
+		command.StartBroker{Broker: 1}, // it is elected uncleanly for visits-0
 	}
 	for _, cmd := range operations {
 		s.resetBoxPositions() // each operation may lay out the graphs differently

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // A replica that joins the ISR and is elected in the same event loses nothing, so it needs no warning.
@@ -17,7 +18,7 @@ func TestReassignmentInOneEventIsNotLoss(t *testing.T) {
 	tp := model.TP("orders", 0)
 	target := []int32{3, 2}
 
-	s.startOperation(model.Reassign{TopicPartition: tp, Target: target})
+	s.startOperation(command.Reassign{TopicPartition: tp, Target: target})
 	for !slices.Equal(s.frame.Cluster().Assignment(tp).Replicas, target) {
 		s.waitFor("the next event", func() bool { return s.frame.PendingStep != nil })
 		s.finishWithSizes(model.EventGrain) // takes a whole event at a time, and runs the oracles

@@ -11,6 +11,7 @@ import (
 
 	"kstate/internal/lab/broker"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This oracle of TestStepDoesOnlyWhatWasAnnounced checks that the pane Sends lists exactly the requests
@@ -39,7 +40,7 @@ func (s *randomStepper) checkSendsPane(announced stepAnnouncement, effects *step
 // controllerCanReach reports whether a broker is up, and the controller knows its current registration.
 func (s *randomStepper) controllerCanReach(id int32) bool {
 	known := s.frame.View.Broker(id)
-	registration, _ := s.store().Exists(model.BrokerIDPath(id))
+	registration, _ := s.store().Exists(znode.BrokerIDPath(id))
 	return s.labBroker(id).Status().Up && known != nil && known.Epoch == registration.Czxid
 }
 

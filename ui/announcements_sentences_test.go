@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These oracles of TestStepDoesOnlyWhatWasAnnounced check that a step does nothing that the Step view's
@@ -39,15 +40,15 @@ func (s *randomStepper) checkWritesAreAnnounced(step takenStep) {
 	}
 
 	znodes.Diff(step.before, step.after, func(z model.Znode) {
-		ref := model.ParsePath(z.Path)
-		if ref.Topic == "" && ref.Kind != model.ReassignPartitionsZnode {
+		ref := znode.ParsePath(z.Path)
+		if ref.Topic == "" && ref.Kind != znode.ReassignPartitionsZnode {
 			return // a broker may have written it
 		}
 
 		if !writePhrases.MatchString(sentences) {
 			s.violationf("%s has changed, but no write was announced:\n%s", z.Path, screen)
 		}
-		removesTopic := z.Missing && ref.Kind == model.TopicZnode
+		removesTopic := z.Missing && ref.Kind == znode.TopicZnode
 		if removesTopic && !strings.HasPrefix(sentences, "Remove znodes for "+ref.Topic) {
 			s.violationf("%s is gone, but its removal was not announced:\n%s", z.Path, screen)
 		}
@@ -144,8 +145,8 @@ type stateZnodeChange struct {
 func (e *stepEffects) stateChanges() []stateZnodeChange {
 	var changes []stateZnodeChange
 	znodes.Diff(e.before, e.after, func(z model.Znode) {
-		ref := model.ParsePath(z.Path)
-		if ref.Kind != model.PartitionStateZnode || z.Missing {
+		ref := znode.ParsePath(z.Path)
+		if ref.Kind != znode.PartitionStateZnode || z.Missing {
 			return
 		}
 		tp := ref.TopicPartition()

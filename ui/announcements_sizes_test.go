@@ -6,6 +6,10 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // This part of TestStepDoesOnlyWhatWasAnnounced tries each step size: a whole controller event, a phase
@@ -32,7 +36,7 @@ func (s *randomStepper) finishWithSizes(sizes ...model.Grain) {
 
 // cancelUnfinishedStep ends a step that ran out of work before it found a place to stop. Otherwise it would
 // go on as soon as the controller has new work.
-func (s *randomStepper) cancelUnfinishedStep() { s.tryCommand(model.Pause{}) }
+func (s *randomStepper) cancelUnfinishedStep() { s.tryCommand(command.Pause{}) }
 
 func (s *randomStepper) stepAndCheckAtSize(size model.Grain) {
 	announced := s.readAnnouncement(size)
@@ -56,7 +60,7 @@ func (s *randomStepper) stepAndCheckAtSize(size model.Grain) {
 
 // sawUnforeseenBrokerChange reports whether a step has read a list of brokers that changed after its forecast.
 // Brokers start and stop in the background. No screen can announce one that does so just as the key is pressed.
-func (s *randomStepper) sawUnforeseenBrokerChange(records []*model.Record, forecast *model.Forecast) bool {
+func (s *randomStepper) sawUnforeseenBrokerChange(records []*history.Record, forecast *frame.Forecast) bool {
 	return slices.ContainsFunc(records, listsBrokers) && s.brokersChangedSince(forecast)
 }
 
@@ -75,8 +79,8 @@ func (s *randomStepper) takeStepOfAnySize() stepEffects {
 
 // foreseeableRecords leaves out what no forecast could include: events that were queued after it was
 // made, and ISR changes by leaders.
-func foreseeableRecords(records []*model.Record, forecast *model.Forecast) []*model.Record {
-	var foreseeable []*model.Record
+func foreseeableRecords(records []*history.Record, forecast *frame.Forecast) []*history.Record {
+	var foreseeable []*history.Record
 	for _, r := range records {
 		if begin, ok := r.Step.(*model.Begin); ok && !forecastsEvent(forecast, begin.Event) {
 			break
@@ -88,17 +92,17 @@ func foreseeableRecords(records []*model.Record, forecast *model.Forecast) []*mo
 	return foreseeable
 }
 
-func forecastsEvent(forecast *model.Forecast, event model.QueuedEvent) bool {
-	return slices.ContainsFunc(forecast.Records, func(r model.Record) bool {
+func forecastsEvent(forecast *frame.Forecast, event model.QueuedEvent) bool {
+	return slices.ContainsFunc(forecast.Records, func(r history.Record) bool {
 		begin, ok := r.Step.(*model.Begin)
 		return ok && begin.Event.Seq == event.Seq
 	})
 }
 
 // listsBrokers reports whether r reads the list of registered brokers.
-func listsBrokers(r *model.Record) bool {
+func listsBrokers(r *history.Record) bool {
 	call, ok := r.Step.(*model.Call)
-	return ok && slices.ContainsFunc(call.Ops, func(op model.Op) bool { return op.Path == model.BrokerIDsPath })
+	return ok && slices.ContainsFunc(call.Ops, func(op model.Op) bool { return op.Path == znode.BrokerIDsPath })
 }
 
 // checkEffectRow checks that the row Effect mentions writes and requests exactly if the panes list some.
@@ -143,14 +147,14 @@ func (s *randomStepper) checkListedRequests(announced stepAnnouncement, sends []
 var electionInNextRowPattern = anyPhrase(`Next ═  Elect `, `Next ═  .*then elect leaders`)
 
 // checkNextNamesElection checks that a step has not written an election unannounced.
-func (s *randomStepper) checkNextNamesElection(screen string, records []*model.Record) {
+func (s *randomStepper) checkNextNamesElection(screen string, records []*history.Record) {
 	if writesElection(records) && !electionInNextRowPattern.MatchString(screen) {
 		s.violationf("Next does not name the election:\n%s", screen)
 	}
 }
 
 // writesElection reports whether records choose a leader and then write to ZooKeeper.
-func writesElection(records []*model.Record) bool {
+func writesElection(records []*history.Record) bool {
 	choseLeader := false
 	for _, r := range records {
 		if election, ok := r.Step.(*model.Elect); ok && election.Verdict.Leader != model.NoLeader {

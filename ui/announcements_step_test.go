@@ -6,6 +6,8 @@ import (
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // This file records one step of a paused controller for the oracles of TestStepDoesOnlyWhatWasAnnounced:
@@ -51,7 +53,7 @@ func (s *randomStepper) readAnnouncement(size model.Grain) stepAnnouncement {
 // stepEffects is what one step did.
 type stepEffects struct {
 	before, after *znodes.Tree
-	records       []*model.Record
+	records       []*history.Record
 	sent          []*model.Send // the requests to brokers
 }
 
@@ -61,8 +63,8 @@ type takenStep struct {
 	sabotage  writeSabotage
 	stepEffects
 
-	history     model.HistoryView // at the end of the step
-	firstRecord int               // where the step begins in the history
+	history     history.HistoryView // at the end of the step
+	firstRecord int                 // where the step begins in the history
 
 	// The screen after the step.
 	elections   shownElections
@@ -108,11 +110,11 @@ func (s *randomStepper) znodesAfterStep(firstRecord int) znodes.Tree {
 	return current
 }
 
-func isFromLeadersISRChange(r *model.Record) bool { return r.SteppedOver }
+func isFromLeadersISRChange(r *history.Record) bool { return r.SteppedOver }
 
 // recordsFrom returns the history's records from the given index on.
-func recordsFrom(h model.HistoryView, first int) []*model.Record {
-	var records []*model.Record
+func recordsFrom(h history.HistoryView, first int) []*history.Record {
+	var records []*history.Record
 	for n := first; n < h.End(); n++ {
 		records = append(records, h.Record(n))
 	}
@@ -120,7 +122,7 @@ func recordsFrom(h model.HistoryView, first int) []*model.Record {
 }
 
 // requestsIn returns the requests that records have sent to brokers.
-func requestsIn(records []*model.Record) []*model.Send {
+func requestsIn(records []*history.Record) []*model.Send {
 	var sends []*model.Send
 	for _, r := range records {
 		if send, ok := r.Step.(*model.Send); ok {
@@ -132,7 +134,7 @@ func requestsIn(records []*model.Record) []*model.Send {
 
 // partitionStateIn returns the leader and ISR in a partition's state znode, or false if it has none.
 func partitionStateIn(tree *znodes.Tree, tp model.TopicPartition) (model.LeaderAndIsr, bool) {
-	z := tree.Znode(model.TopicPartitionStatePath(tp))
-	state, present, err := model.DecodePartitionState(z.Path, z.Data)
+	z := tree.Znode(znode.TopicPartitionStatePath(tp))
+	state, present, err := znode.DecodePartitionState(z.Path, z.Data)
 	return state.LeaderAndIsr, present && err == nil && !z.Missing
 }

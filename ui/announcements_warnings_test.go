@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // These oracles of TestStepDoesOnlyWhatWasAnnounced check the warning NO WAY BACK, which must precede
@@ -20,7 +21,7 @@ func (s *randomStepper) drawWithoutForecast() string {
 	altered := *original
 	if onceIn(s.random, 2) {
 		onlyNextAction := original.Forecast.Records[:1]
-		altered.Forecast = &model.Forecast{
+		altered.Forecast = &frame.Forecast{
 			Step:    original.Forecast.Step,
 			Records: onlyNextAction,
 			Unknown: "the znodes are out of date",

@@ -10,6 +10,7 @@ import (
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This oracle of TestStepDoesOnlyWhatWasAnnounced checks that the pane Writes lists exactly the znodes
@@ -25,7 +26,7 @@ func (s *randomStepper) checkWritesPane(panes announcedPanes, effects *stepEffec
 		delete(unchanged, z.Path)
 		fields, isListed := panes.znodes[z.Path]
 		if !isListed {
-			if model.ParsePath(z.Path).Topic != "" { // other znodes may have been written by brokers
+			if znode.ParsePath(z.Path).Topic != "" { // other znodes may have been written by brokers
 				s.violationf("%s has changed, but Writes does not list it:\n%s", z.Path, panes.text)
 			}
 			return

@@ -6,6 +6,8 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // These benchmarks draw the work of a real controller (see simCluster) on 100,000 partitions.
@@ -19,7 +21,7 @@ func newLargeCluster(partitions int) *simCluster {
 			s.createTopic(numberedTopic(i), onThreeBrokers(100)...)
 		}
 	})
-	cluster.history = model.NewHistory(ampleHistoryBytes)
+	cluster.history = history.NewHistory(ampleHistoryBytes)
 	return cluster
 }
 
@@ -81,11 +83,11 @@ func TestPausedFrameAllocationsDoNotGrowWithElection(t *testing.T) {
 func BenchmarkDeath100000(b *testing.B) {
 	cluster := newLargeCluster(100_000)
 	defer cluster.engine.Close()
-	var frames []*model.Frame
+	var frames []*frame.Frame
 	cluster.killBroker(1).runUntil(func(model.Step) bool {
 		if cluster.stepCount%3000 == 0 {
 			f := cluster.frameWithoutFindings()
-			f.Run = model.Running
+			f.Run = frame.Running
 			frames = append(frames, f)
 		}
 		return false

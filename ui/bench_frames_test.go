@@ -6,20 +6,23 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // This file has the screens and the hand-built frames that several benchmarks share.
 
 // drawFrame does the dashboard's work for one frame.
-func (s *screen) drawFrame(f *model.Frame) {
+func (s *screen) drawFrame(f *frame.Frame) {
 	s.setFrame(f)
 	s.draw()
 }
 
 // newAsyncScreen returns a 160x50 screen that filters and sorts long lists in the background, like the
 // real program. It discards commands.
-func newAsyncScreen(f *model.Frame) *screen {
-	s := &screen{dashboard: newDashboard(func(model.Command) {}, time.UTC, func() {})}
+func newAsyncScreen(f *frame.Frame) *screen {
+	s := &screen{dashboard: newDashboard(func(command.Command) {}, time.UTC, func() {})}
 	s.resize(160, 50)
 	s.setFrame(f)
 	return s
@@ -29,7 +32,7 @@ func newAsyncScreen(f *model.Frame) *screen {
 func newScreenWithoutFrame(view string) *screen { return newScreen(nil, 160, 50).showView(view) }
 
 // copyOfFrame returns a shallow copy, which is cheap. The dashboard treats it as a new frame.
-func copyOfFrame(f *model.Frame) *model.Frame { return new(*f) }
+func copyOfFrame(f *frame.Frame) *frame.Frame { return new(*f) }
 
 func numberedTopic(i int) string { return fmt.Sprintf("topic-%05d", i) }
 
@@ -40,7 +43,7 @@ func onThreeBrokers(partitions int) [][]int32 {
 
 // busyFrames returns n frames of a busy controller. Each has different counts, a different next step
 // and one new record.
-func busyFrames(n int) []*model.Frame {
+func busyFrames(n int) []*frame.Frame {
 	const oldRecords, millisPerFrame = 3000, 33
 	cluster := sampleCluster()
 	topics := make([]string, 200)
@@ -51,17 +54,17 @@ func busyFrames(n int) []*model.Frame {
 	cluster.QueueTopicDeletion("orders")
 	h := sampleHistory(oldRecords)
 
-	var frames []*model.Frame
+	var frames []*frame.Frame
 	for i := range n {
 		tp := model.TP(topics[i%len(topics)], 0)
 		position := uint64(oldRecords + i)
 		cluster.PutPartitionState(tp, model.PartitionStates[i%3])
 		last := &model.MovePartition{TopicPartition: tp, From: model.OnlinePartition, To: model.OfflinePartition}
-		h.Append(model.Record{Position: position, At: testNow + int64(i), Step: last})
+		h.Append(history.Record{Position: position, At: testNow + int64(i), Step: last})
 		edge := model.ReplicaGraph.Edges[i%len(model.ReplicaGraph.Edges)]
 
 		f := deletionFrame()
-		f.Run = model.Running
+		f.Run = frame.Running
 		f.Now = testNow + int64(i)*millisPerFrame
 		f.View = cluster.Freeze()
 		f.History = h.Snapshot()
@@ -73,7 +76,7 @@ func busyFrames(n int) []*model.Frame {
 }
 
 // framesOfDeletion returns 30 frames in which the first topic is being deleted, 3,000 transitions apart.
-func framesOfDeletion(topics, partitionsPerTopic int) []*model.Frame {
+func framesOfDeletion(topics, partitionsPerTopic int) []*frame.Frame {
 	const frameCount, transitionsPerFrame = 30, 3000
 	cluster := sampleCluster()
 	for i := range topics {
@@ -82,13 +85,13 @@ func framesOfDeletion(topics, partitionsPerTopic int) []*model.Frame {
 	deleted := numberedTopic(0)
 	cluster.QueueTopicDeletion(deleted)
 
-	var frames []*model.Frame
-	h := model.NewHistory(ampleHistoryBytes)
+	var frames []*frame.Frame
+	h := history.NewHistory(ampleHistoryBytes)
 	for i := range frameCount * transitionsPerFrame {
 		replica := model.Replica{TopicPartition: model.TP(deleted, int32(i%partitionsPerTopic)), Broker: 1}
 		step := &model.MoveReplica{Replica: replica, From: model.OnlineReplica, To: model.OfflineReplica}
 		cluster.Apply(step)
-		h.Append(model.Record{At: testNow, Step: step})
+		h.Append(history.Record{At: testNow, Step: step})
 
 		if i%transitionsPerFrame == 0 {
 			f := labFrame()

@@ -6,6 +6,9 @@ import (
 
 	"kstate/internal/statetree"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // The Inspect view shows the controller's memory and the znodes as a tree. Its data, called an inspection,
@@ -70,13 +73,13 @@ func newInspectBenchCluster() *simCluster {
 			s.createTopic(numberedTopic(i), tenPartitions...)
 		}
 	})
-	cluster.history = model.NewHistory(ampleHistoryBytes) // forget the start-up
+	cluster.history = history.NewHistory(ampleHistoryBytes) // forget the start-up
 	return cluster
 }
 
 // screenWithTopicsUnfolded opens a view, and unfolds all topics in Inspect's tree. Revealing a row unfolds
 // the rows above it in the tree, and scrolls there.
-func screenWithTopicsUnfolded(f *model.Frame, view string) *screen {
+func screenWithTopicsUnfolded(f *frame.Frame, view string) *screen {
 	s := newScreen(f, 160, 50).showView(view)
 	for i := inspectBenchTopics - 1; i >= 0; i-- { // ends at the top
 		revealFirstPartition(s, numberedTopic(i))
@@ -104,18 +107,18 @@ func revealFirstPartition(s *screen, topic string) {
 
 // inspectedFramesOfDeath kills broker 1, and returns frames from the controller's reaction. Every third
 // frame has a new inspection, which is as often as the background worker makes one.
-func inspectedFramesOfDeath(cluster *simCluster) []*model.Frame {
+func inspectedFramesOfDeath(cluster *simCluster) []*frame.Frame {
 	const stepsPerInspection = 25_000
-	request := model.Inspect{Tree: true}
+	request := command.Inspect{Tree: true}
 	findings := cluster.frame().Attention
 	beforeDeath := newInspection(cluster.frameWithoutFindings(), cluster.Store.Znodes(), request).Now
 
-	var frames []*model.Frame
+	var frames []*frame.Frame
 	firstStop := cluster.stepCount + stepsPerInspection - 1 // just before the reaction's 25,000th step
 	cluster.killBroker(1)
 	for stop := firstStop; cluster.tryRunToStepCount(stop); stop += stepsPerInspection {
 		f := cluster.frameWithoutFindings()
-		f.Run = model.Running
+		f.Run = frame.Running
 		f.Attention = findings
 		f.Inspection = newInspection(f, cluster.Store.Znodes(), request)
 		f.Inspection.Before = beforeDeath

@@ -6,7 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // BenchmarkFramesAndKeys reports the slowest frame and key among 200,000 partitions. A frame should
@@ -58,7 +59,7 @@ func slowestLatency() latency {
 }
 
 // measureLatency times the slowest of keys on a new screen, and then one more frame.
-func measureLatency(f *model.Frame, keys keystrokes) latency {
+func measureLatency(f *frame.Frame, keys keystrokes) latency {
 	s := newAsyncScreen(copyOfFrame(f))
 	defer s.partitions.collectSearch() // wait for any background search, which would slow down the next run
 
@@ -75,15 +76,15 @@ func measureLatency(f *model.Frame, keys keystrokes) latency {
 }
 
 // hugeOutageFrame shows 2,000 topics of 100 partitions, with findings in which each topic has one offline.
-func hugeOutageFrame() *model.Frame {
+func hugeOutageFrame() *frame.Frame {
 	f := hugeFrame()
-	services := &model.Services{Topics: map[string]model.TopicService{}}
+	services := &finding.Services{Topics: map[string]finding.TopicService{}}
 	for topic := range f.View.Topics() {
 		services.Troubled = append(services.Troubled, topic.Name)
-		services.Topics[topic.Name] = model.TopicService{
+		services.Topics[topic.Name] = finding.TopicService{
 			Rank:       len(services.Troubled),
-			Counts:     model.ServiceCounts{model.ServiceOffline: 1},
-			Partitions: []model.PartitionService{{Partition: 50, Service: model.ServiceOffline}},
+			Counts:     finding.ServiceCounts{finding.ServiceOffline: 1},
+			Partitions: []finding.PartitionService{{Partition: 50, Service: finding.ServiceOffline}},
 		}
 	}
 

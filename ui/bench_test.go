@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/statetree"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // The dashboard draws up to 15 frames per second, so the cost of a frame must stay low, however large
@@ -63,7 +64,7 @@ func BenchmarkDeleting200000(b *testing.B) {
 }
 
 // benchmarkFrameSequence draws consecutive frames. After the last one it starts over, on a new screen.
-func benchmarkFrameSequence(b *testing.B, view string, frames []*model.Frame) {
+func benchmarkFrameSequence(b *testing.B, view string, frames []*frame.Frame) {
 	var s *screen
 	for i := 0; b.Loop(); i++ {
 		if i%len(frames) == 0 {

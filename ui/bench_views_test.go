@@ -6,6 +6,9 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // These benchmarks measure a frame of single views in clusters of 100,000 partitions. An observer
@@ -64,7 +67,7 @@ func BenchmarkObservedDeletion100000(b *testing.B) {
 			b.Run(fmt.Sprintf("%s, topics of %d", view, topicSize), func(b *testing.B) {
 				s := newScreenWithoutFrame(view)
 				base := labFrame()
-				base.Mode = model.ObserveMode
+				base.Mode = frame.ObserveMode
 
 				b.ReportAllocs()
 				for i := 0; b.Loop(); i++ {
@@ -79,14 +82,14 @@ func BenchmarkObservedDeletion100000(b *testing.B) {
 }
 
 // nextObservedFrame returns a copy of base that shows the cluster's znodes, plus the states inferred in history.
-func nextObservedFrame(base model.Frame, cluster *model.Cluster, h *model.History) *model.Frame {
+func nextObservedFrame(base frame.Frame, cluster *model.Cluster, h *history.History) *frame.Frame {
 	base.View = h.WithDeletions(cluster.Freeze())
 	base.History = h.Snapshot()
 	return &base
 }
 
 // inferReplicaOffline records that the replica of tp on broker 1 has gone offline.
-func inferReplicaOffline(h *model.History, tp model.TopicPartition) {
+func inferReplicaOffline(h *history.History, tp model.TopicPartition) {
 	replica := model.Replica{TopicPartition: tp, Broker: 1}
 	appendInferred(h, &model.MoveReplica{Replica: replica, From: model.OnlineReplica, To: model.OfflineReplica})
 }
@@ -99,9 +102,9 @@ func touchStateZnode(cluster *model.Cluster, tp model.TopicPartition) {
 
 // observedDeletions returns a cluster as an observer reads it from ZooKeeper, and a history in which it
 // has inferred that the deletion of the first deletedTopics topics has started.
-func observedDeletions(topics, deletedTopics, topicSize int) (*model.Cluster, *model.History) {
+func observedDeletions(topics, deletedTopics, topicSize int) (*model.Cluster, *history.History) {
 	cluster := sampleCluster()
-	h := model.NewHistory(ampleHistoryBytes)
+	h := history.NewHistory(ampleHistoryBytes)
 	for i := range topics {
 		name := numberedTopic(i)
 		addTopic(cluster, name, onThreeBrokers(topicSize)...)
@@ -114,12 +117,12 @@ func observedDeletions(topics, deletedTopics, topicSize int) (*model.Cluster, *m
 
 // inferStartOfDeletion queues a topic for deletion, and records the controller's steps up to the deletion
 // of its replicas.
-func inferStartOfDeletion(cluster *model.Cluster, h *model.History, topic string, partitions int) {
+func inferStartOfDeletion(cluster *model.Cluster, h *history.History, topic string, partitions int) {
 	cluster.QueueTopicDeletion(topic)
-	h.Append(model.Record{
+	h.Append(history.Record{
 		Step:     &model.Mark{Topic: topic, Set: model.ToBeDeleted, On: true},
 		Inferred: true,
-		Before:   &model.Moment{View: cluster.Freeze()}, // the state to which the following steps apply
+		Before:   &history.Moment{View: cluster.Freeze()}, // the state to which the following steps apply
 	})
 	for n := range int32(partitions) {
 		tp := model.TP(topic, n)
@@ -129,8 +132,8 @@ func inferStartOfDeletion(cluster *model.Cluster, h *model.History, topic string
 	appendInferred(h, &model.Mark{Topic: topic, Set: model.DeletionStarted, On: true})
 }
 
-func appendInferred(h *model.History, step model.Step) {
-	h.Append(model.Record{Step: step, Inferred: true})
+func appendInferred(h *history.History, step model.Step) {
+	h.Append(history.Record{Step: step, Inferred: true})
 }
 
 // BenchmarkTopics100000 draws Topics while the controller is busy, so that each frame is new.
@@ -141,7 +144,7 @@ func BenchmarkTopics100000(b *testing.B) {
 		variants := []struct {
 			name       string
 			sortColumn string
-			sizes      map[string]model.TopicSize
+			sizes      map[string]finding.TopicSize
 		}{
 			{name: "no sizes"},
 			{name: "sorted by partitions", sortColumn: "PARTITIONS"},
@@ -150,7 +153,7 @@ func BenchmarkTopics100000(b *testing.B) {
 		}
 		for _, variant := range variants {
 			b.Run(fmt.Sprintf("%d topics, %s", topics, variant.name), func(b *testing.B) {
-				f.Attention = &model.Attention{Sizes: variant.sizes}
+				f.Attention = &finding.Attention{Sizes: variant.sizes}
 				s := newAsyncScreen(f).showView("Topics")
 				if variant.sortColumn != "" {
 					s.topics.sortBy(slices.Index(s.topics.titles(), variant.sortColumn))
@@ -173,15 +176,15 @@ func BenchmarkTopics100000(b *testing.B) {
 
 // frameWithSizedTopics returns a frame with the given topics, and sizes for them that are not in the order
 // of their names.
-func frameWithSizedTopics(topics, partitionsPerTopic int) (*model.Frame, map[string]model.TopicSize) {
+func frameWithSizedTopics(topics, partitionsPerTopic int) (*frame.Frame, map[string]finding.TopicSize) {
 	const shufflingPrime = 7919 // its multiples, modulo the number of topics, are all different
 	cluster := sampleCluster()
-	sizes := map[string]model.TopicSize{}
+	sizes := map[string]finding.TopicSize{}
 	for i := range topics {
 		name := fmt.Sprintf("topic-%06d", i)
 		addTopic(cluster, name, onThreeBrokers(partitionsPerTopic)...)
 		megabytes := int64(i * shufflingPrime % topics)
-		sizes[name] = model.TopicSize{Bytes: megabytes * 1e6, Exact: true}
+		sizes[name] = finding.TopicSize{Bytes: megabytes * 1e6, Exact: true}
 	}
 	f := labFrame()
 	f.View = cluster.Freeze()

@@ -9,7 +9,7 @@ import (
 	"kstate/internal/debug/analysis"
 	"kstate/internal/kafka/security"
 	"kstate/internal/lab/broker"
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // An observer reads only ZooKeeper, until the operator presses a. It then also queries the brokers, and
@@ -34,7 +34,7 @@ start:
 		o.waitForText("✓ No problems found")
 
 		brokers.Broker(2).SetBehavior(broker.Behavior{DiskFilled: 60})
-		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Frozen})
+		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: command.Frozen})
 		o.waitForText("broker 3 accepts connections but is not responding")
 
 		// Ask why (w) in the list of brokers. On a busy machine, another broker may be silent for a
@@ -44,11 +44,11 @@ start:
 		o.pressKeys("w")
 		o.waitForText("queried broker 3: no answer")
 
-		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Refusing})
+		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: command.Refusing})
 		o.openPage("Home")
 		o.waitForText("connections to broker 3 fail")
 
-		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Denying})
+		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: command.Denying})
 		o.openPage("Home")
 		o.waitForMatch("ZooKeeper shows no problems, but broker 3 could not be queried")
 

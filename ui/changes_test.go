@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 	"kstate/ui/internal/dump"
 )
 
@@ -27,11 +29,11 @@ func TestZnodeDiffMarksChangedFields(t *testing.T) {
 }
 
 func TestZnodeDiffHidesPasswords(t *testing.T) {
-	path := model.ConfigEntityPath(model.ConfigTypeBrokers, "1")
+	path := znode.ConfigEntityPath(znode.ConfigTypeBrokers, "1")
 	configWith := func(password string) model.Znode {
-		return model.Znode{Path: path, Data: model.EncodeConfig(map[string]string{"ssl.key.password": password})}
+		return model.Znode{Path: path, Data: znode.EncodeConfig(map[string]string{"ssl.key.password": password})}
 	}
-	var record model.Record
+	var record history.Record
 	record.Keep(configWith("before-secret"), configWith("after-secret"))
 
 	got := znodeDiffText(changeLines(record.Changed.Changes, &dump.Payloads{}))

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // These tests check that the screen doesn't repeat itself. They run the lab that kstate opens without
@@ -38,7 +39,7 @@ func TestLabActionIsOneRecentEvent(t *testing.T) {
 	o.waitForMatch("4 of 4 +deleted") // the replicas of clicks
 
 	o.openPage("Events")
-	expireControllerSession := model.ExpireSession{Broker: model.NoBroker}
+	expireControllerSession := command.ExpireSession{Broker: model.NoBroker}
 	o.sendCommand(expireControllerSession)
 	o.waitForMatch("session expired.*controller elected")
 	o.waitUntilIdle()

@@ -8,24 +8,24 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file sorts the commands into those that give the controller work, and those that don't.
 // TestYResumesOnlyIdleLabAfterStepping tries each of the former.
 
 // commandsWithWork has one command of each type that gives the lab's controller work.
-var commandsWithWork = []model.Command{
-	model.CreateTopic{}, model.AddPartitions{}, model.DeleteTopic{}, model.Reassign{},
-	model.RunElection{}, model.MoveLeaders{},
+var commandsWithWork = []command.Command{
+	command.CreateTopic{}, command.AddPartitions{}, command.DeleteTopic{}, command.Reassign{},
+	command.RunElection{}, command.MoveLeaders{},
 
-	model.StartBroker{}, model.KillBroker{}, model.ShutDownBroker{}, model.RestartBroker{},
-	model.ExpireSession{}, model.CutBroker{}, model.HealBroker{}, model.SetBehavior{},
-	model.FailLogDir{}, model.RepairLogDirs{}, model.FillDisk{},
+	command.StartBroker{}, command.KillBroker{}, command.ShutDownBroker{}, command.RestartBroker{},
+	command.ExpireSession{}, command.CutBroker{}, command.HealBroker{}, command.SetBehavior{},
+	command.FailLogDir{}, command.RepairLogDirs{}, command.FillDisk{},
 
-	model.WriteZnode{}, model.ChangeSetting{}, model.ForceMove{}, model.Produce{}, model.ReleaseAnswers{},
-	model.MoveController{}, model.RestartController{}, model.RivalTakesOver{}, model.RivalLeaves{},
-	model.Sequence{Commands: []model.Command{model.ClearFault{}, model.MoveLeaders{}}},
+	command.WriteZnode{}, command.ChangeSetting{}, command.ForceMove{}, command.Produce{}, command.ReleaseAnswers{},
+	command.MoveController{}, command.RestartController{}, command.RivalTakesOver{}, command.RivalLeaves{},
+	command.Sequence{Commands: []command.Command{command.ClearFault{}, command.MoveLeaders{}}},
 }
 
 // commandsWithoutWork names the other types. By line, they inspect the cluster, control stepping, prepare
@@ -45,14 +45,14 @@ func TestEveryCommandIsListedWithOrWithoutWork(t *testing.T) {
 	slices.Sort(listed)
 
 	if want := declaredCommandTypes(t); !slices.Equal(listed, want) {
-		t.Errorf("the lists have\n%v\nwant the types in package model:\n%v", listed, want)
+		t.Errorf("the lists have\n%v\nwant the types in package command:\n%v", listed, want)
 	}
 }
 
-// declaredCommandTypes returns the sorted names of the types that implement model.Command.
+// declaredCommandTypes returns the sorted names of the types that implement command.Command.
 func declaredCommandTypes(t *testing.T) []string {
 	markerMethod := regexp.MustCompile(`(?m)^func \((\w+)\) command\(\)`)
-	files, _ := filepath.Glob("../model/*.go")
+	files, _ := filepath.Glob("../model/command/*.go")
 
 	var names []string
 	for _, file := range files {

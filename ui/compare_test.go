@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/history"
 )
 
 // An operator can make a simulated copy of a cluster, and then controls that copy. These tests check the
@@ -42,16 +44,16 @@ func (o *operator) switchToNewCopy() {
 func (o *operator) openComparison() { o.pressKeys(keyCompareCopy) }
 
 // These three act on the cluster on the screen, so they must follow switchToNewCopy. Space toggles the pause.
-func (o *operator) sendToCopy(c model.Command) { o.backend.Do(c) }
-func (o *operator) pauseRunningCopy()          { o.pressSpace() }
-func (o *operator) resumePausedCopy()          { o.pressSpace() }
+func (o *operator) sendToCopy(c command.Command) { o.backend.Do(c) }
+func (o *operator) pauseRunningCopy()            { o.pressSpace() }
+func (o *operator) resumePausedCopy()            { o.pressSpace() }
 
 // copyDuringUncleanElection starts an unclean election of u-0 and u-1, in which broker 2 replaces the dead
 // broker 1. It pauses before the given step, and switches to a copy.
-func copyDuringUncleanElection(t *testing.T, step model.Pattern) (o *operator, sendToOriginal func(model.Command)) {
+func copyDuringUncleanElection(t *testing.T, step command.Pattern) (o *operator, sendToOriginal func(command.Command)) {
 	o, lab := startScenario(t, "unclean", twoOfflineScenario)
-	o.backend.Do(model.RunUntil{Step: step})
-	o.backend.Do(model.RunElection{Strategy: model.OfflineUncleanStrategy})
+	o.backend.Do(command.RunUntil{Step: step})
+	o.backend.Do(command.RunElection{Strategy: model.OfflineUncleanStrategy})
 	o.waitForText("PAUSED")
 	o.switchToNewCopy()
 	o.waitForMatch("COPY.*paused before the same step")
@@ -59,9 +61,9 @@ func copyDuringUncleanElection(t *testing.T, step model.Pattern) (o *operator, s
 }
 
 // faultInWriteOfU1 returns a command that gives the next write of u-1's state the given effect.
-func faultInWriteOfU1(effect model.FaultEffect) model.InjectFault {
-	match := model.FaultMatch{At: model.AtOp, Op: model.SetOp, Path: "/brokers/topics/u/partitions/1/state", Nth: 1}
-	return model.InjectFault{Fault: model.Fault{Match: match, Effect: effect}}
+func faultInWriteOfU1(effect command.FaultEffect) command.InjectFault {
+	match := command.FaultMatch{At: command.AtOp, Op: command.SetOp, Path: "/brokers/topics/u/partitions/1/state", Nth: 1}
+	return command.InjectFault{Fault: command.Fault{Match: match, Effect: effect}}
 }
 
 // Wherever in an election the copy is made, both clusters finish it with the same losses.
@@ -76,7 +78,7 @@ func TestComparisonFindsNoDifferenceAfterSameElection(t *testing.T) {
 
 	tests := []struct {
 		name           string
-		copyBefore     model.Pattern
+		copyBefore     command.Pattern
 		wantDifference []any // when the original has finished, and the copy is still paused
 	}{
 		{"before the first choice of a leader", "elect u-0", onlyOriginalLostRecords},
@@ -89,10 +91,10 @@ func TestComparisonFindsNoDifferenceAfterSameElection(t *testing.T) {
 			o.openComparison()
 			o.waitForInOrder("are the same", "The original is in the middle of", "This copy is in the middle of")
 
-			sendToOriginal(model.Continue{})
+			sendToOriginal(command.Continue{})
 			o.waitForInOrder(tt.wantDifference...)
 
-			o.sendToCopy(model.Continue{})
+			o.sendToCopy(command.Continue{})
 			o.waitFor("both controllers to finish", func() bool {
 				return o.frame.PendingStep == nil && o.frame.Original.PendingStep == nil
 			})
@@ -104,9 +106,9 @@ func TestComparisonFindsNoDifferenceAfterSameElection(t *testing.T) {
 func TestComparisonCountsNoLossForRejectedWrite(t *testing.T) {
 	t.Parallel()
 	o, sendToOriginal := copyDuringUncleanElection(t, "elect u-1")
-	sendToOriginal(model.Continue{})
+	sendToOriginal(command.Continue{})
 
-	o.sendToCopy(faultInWriteOfU1(model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeNoAuth}))
+	o.sendToCopy(faultInWriteOfU1(command.FaultEffect{Kind: command.AnswerCode, Code: model.CodeNoAuth}))
 	o.resumePausedCopy()
 	o.openComparison()
 
@@ -123,7 +125,7 @@ func TestComparisonCountsLossForWriteWithLostResponse(t *testing.T) {
 	t.Parallel()
 	o, _ := copyDuringUncleanElection(t, "elect u-1")
 
-	o.sendToCopy(faultInWriteOfU1(model.FaultEffect{Kind: model.LostAfter}))
+	o.sendToCopy(faultInWriteOfU1(command.FaultEffect{Kind: command.LostAfter}))
 
 	o.resumePausedCopy()
 	o.openComparison()
@@ -136,7 +138,7 @@ func TestComparisonIgnoresLossFromBeforeCopy(t *testing.T) {
 	const defaultTime = ""
 	o := startReplay(t, defaultTime)
 	o.waitForText("REPLAY")
-	o.backend.Do(model.LookAt{Record: lastUncleanElection(t, o.frame.History)})
+	o.backend.Do(command.LookAt{Record: lastUncleanElection(t, o.frame.History)})
 	o.waitForNextRecord("PAST", "elect unclean-0")
 
 	o.switchToNewCopy()
@@ -153,7 +155,7 @@ func TestComparisonIgnoresLossFromBeforeCopy(t *testing.T) {
 }
 
 // lastUncleanElection returns the index of the history's last record that chooses a leader from outside the ISR.
-func lastUncleanElection(t *testing.T, records model.HistoryView) int {
+func lastUncleanElection(t *testing.T, records history.HistoryView) int {
 	t.Helper()
 	for n := records.End() - 1; n >= records.First; n-- {
 		if election, ok := records.Record(n).Step.(*model.Elect); ok && election.Verdict.Unclean {
@@ -181,10 +183,10 @@ func TestComparisonNamesController(t *testing.T) {
 	o.switchToNewCopy()
 	o.openComparison()
 
-	o.sendToCopy(model.MoveController{})
+	o.sendToCopy(command.MoveController{})
 	o.waitForInOrder(comparisonRow("controller", "active, epoch 1", "active, epoch 2"))
 
-	o.sendToCopy(model.RivalTakesOver{})
+	o.sendToCopy(command.RivalTakesOver{})
 	o.waitForInOrder(comparisonRow("controller", "active, epoch 1", `broker \d+`))
 }
 

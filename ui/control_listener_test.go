@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // In control mode, ISRs that stay shrunk suggest that the brokers can't reach kstate's listener. They also
@@ -28,9 +30,9 @@ func TestListenerWarningWaitsForOrdinaryRestart(t *testing.T) {
 	}
 	for _, tt := range frames {
 		f := labFrame()
-		f.Mode = model.ControlMode
+		f.Mode = frame.ControlMode
 		f.Now = start + tt.afterMillis
-		f.Attention = &model.Attention{Health: model.Health{UnderReplicated: tt.underReplicated}}
+		f.Attention = &finding.Attention{Health: model.Health{UnderReplicated: tt.underReplicated}}
 		s.setFrame(f)
 
 		status := s.listenerWait.idleText(s.frame).Text

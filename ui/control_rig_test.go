@@ -16,6 +16,10 @@ import (
 	"kstate/internal/zk/server"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // A controlRig is a dashboard in control mode, where kstate is the controller of a real cluster. It has
@@ -38,7 +42,7 @@ type controlRig struct {
 
 	mu         sync.Mutex // guards the fields below
 	cluster    *simCluster
-	newest     model.Frame
+	newest     frame.Frame
 	erased     erasedData
 	hasStandIn bool // for the marker of orders
 }
@@ -48,7 +52,7 @@ func newControlRig(t *testing.T, w, h int) *controlRig {
 	// The cluster's own controller sets up the topic, and then makes way for the session's.
 	cluster := newOrdersCluster([]int32{1, 2, 3})
 	cluster.engine.Close()
-	cluster.write(server.Delete(model.ControllerPath, server.AnyVersion))
+	cluster.write(server.Delete(znode.ControllerPath, server.AnyVersion))
 	r := &controlRig{screen: newScreen(nil, w, h), t: t, cluster: cluster}
 
 	controllerConfig := engine.DefaultConfig(1)
@@ -57,18 +61,18 @@ func newControlRig(t *testing.T, w, h int) *controlRig {
 	r.session = debugger.NewSession(debugger.Options{
 		Engine:       engine.New(controllerConfig),
 		Env:          r,
-		Mode:         model.ControlMode,
+		Mode:         frame.ControlMode,
 		Paused:       true,
 		Breakpoints:  breakpoints,
 		DeadMan:      20 * time.Second,
 		ReadingTime:  longestPause,
 		HistoryBytes: rigHistoryBytes,
 		ShowStandIn:  func(_ string, shown bool) { r.withLock(func() { r.hasStandIn = shown }) },
-		Znodes:       func() model.Znodes { return new(r.znodes()) },
+		Znodes:       func() history.Znodes { return new(r.znodes()) },
 	})
 
-	commands := make(chan model.Command, 1024)
-	r.onCommand = func(c model.Command) { commands <- c }
+	commands := make(chan command.Command, 1024)
+	r.onCommand = func(c command.Command) { commands <- c }
 	go r.session.Run(t.Context())
 	go timeline.Run(t.Context(), timeline.Options{
 		Frames:      r.session.Frames(),
@@ -107,19 +111,19 @@ func (r *controlRig) advance(d time.Duration) {
 }
 
 // receive keeps a frame for showNewestFrame.
-func (r *controlRig) receive(f model.Frame) {
+func (r *controlRig) receive(f frame.Frame) {
 	r.withLock(func() { r.newest = f })
 }
 
 func (r *controlRig) showNewestFrame() {
-	var f model.Frame
+	var f frame.Frame
 	r.withLock(func() { f = r.newest })
 	r.setFrame(&f)
 	synctest.Wait()
 }
 
 // controllerFrame returns the controller's current state, which the screen may not show yet.
-func (r *controlRig) controllerFrame() model.Frame {
+func (r *controlRig) controllerFrame() frame.Frame {
 	f, err := r.session.Frame(context.Background())
 	if err != nil {
 		r.t.Fatal(err)
@@ -138,7 +142,7 @@ func (r *controlRig) znodes() znodes.Tree {
 	defer r.mu.Unlock()
 
 	tree := r.cluster.Store.Znodes()
-	if standIn := model.UnwrittenMarker("orders", 0); r.hasStandIn && tree.Find(standIn.Path) == nil {
+	if standIn := znode.UnwrittenMarker("orders", 0); r.hasStandIn && tree.Find(standIn.Path) == nil {
 		tree.Apply(&standIn)
 	}
 	return tree
@@ -166,11 +170,11 @@ func (r *controlRig) Perform(step model.Step) (result model.Result) {
 	return result
 }
 
-func (r *controlRig) EventEnded(model.Event, *model.View, bool)  {}
-func (r *controlRig) ExpireSession() error                       { return nil }
-func (r *controlRig) Connection() model.Connection               { return model.Connection{Connected: true} }
-func (r *controlRig) Channels() []model.Channel                  { return nil }
-func (r *controlRig) Brokers(v *model.View) []model.BrokerStatus { return model.BrokerStatuses(v) }
+func (r *controlRig) EventEnded(model.Event, *model.View, bool)    {}
+func (r *controlRig) ExpireSession() error                         { return nil }
+func (r *controlRig) Connection() frame.Connection                 { return frame.Connection{Connected: true} }
+func (r *controlRig) Channels() []model.Channel                    { return nil }
+func (r *controlRig) Brokers(v *model.View) []history.BrokerStatus { return history.BrokerStatuses(v) }
 
 // erasedData lists the two things that brokers erase when a topic is deleted.
 type erasedData struct {

@@ -4,6 +4,8 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/dump"
 	"kstate/ui/internal/narration"
@@ -22,14 +24,14 @@ import (
 // A dashboard is not safe for concurrent use. Its input and command handlers are in dashboard_*.go.
 type dashboard struct {
 	// Set at the start.
-	onCommand  func(model.Command) // receives each command; must not block
-	zone       *time.Location      // for the times on the screen
-	flags      words.ClusterFlags  // connection flags for the shell commands that the screen suggests
+	onCommand  func(command.Command) // receives each command; must not block
+	zone       *time.Location        // for the times on the screen
+	flags      words.ClusterFlags    // connection flags for the shell commands that the screen suggests
 	tabs       []tab
 	commonKeys []binding // the keys that work in every view
 
 	// The newest frame, and what has been derived from the frames so far. See dashboard_frames.go.
-	frame        *model.Frame // noFrame until the first one arrives
+	frame        *frame.Frame // noFrame until the first one arrives
 	observed     observedFrames
 	pace         narration.Pace // whether the controller is paused or slow enough to show single steps
 	index        story.Index    // the topic or election whose progress the Step tab shows
@@ -53,7 +55,7 @@ type dashboard struct {
 	// Messages to the operator.
 	notices       noticeBoard
 	pauseReminder pauseReminder
-	seenDrop      *model.Notice // the last Frame.Dropped that the operator has read
+	seenDrop      *frame.Notice // the last Frame.Dropped that the operator has read
 
 	// The output.
 	screenState
@@ -71,7 +73,7 @@ type screenState struct {
 }
 
 // noFrame stands in until the first frame arrives, so that dashboard.frame is never nil.
-var noFrame = &model.Frame{}
+var noFrame = &frame.Frame{}
 
 func (d *dashboard) hasFrame() bool { return d.frame != noFrame }
 
@@ -80,7 +82,7 @@ func (d *dashboard) hasFrame() bool { return d.frame != noFrame }
 // Long lists are filtered and sorted in the background. onSearchDone is called from another
 // goroutine when such a search ends, and should cause a redraw. If it is nil, searches run
 // synchronously.
-func newDashboard(onCommand func(model.Command), zone *time.Location, onSearchDone func()) *dashboard {
+func newDashboard(onCommand func(command.Command), zone *time.Location, onSearchDone func()) *dashboard {
 	if zone == nil {
 		zone = time.Local
 	}

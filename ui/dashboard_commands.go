@@ -4,6 +4,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/story"
 )
 
@@ -22,7 +24,7 @@ import (
 // sendCommand sends c, and prepares the screen for its result. It does nothing if c is nil. The
 // confirmations above are the job of applyOutcome, but guardRun may still hold back a command that
 // resumes the controller.
-func (d *dashboard) sendCommand(c model.Command) {
+func (d *dashboard) sendCommand(c command.Command) {
 	if story.LetsRun(c) {
 		c = d.guardRun(c)
 	}
@@ -31,17 +33,17 @@ func (d *dashboard) sendCommand(c model.Command) {
 	}
 
 	switch c := c.(type) {
-	case model.Pause:
+	case command.Pause:
 		d.pausedForStep = false
-	case model.Rehearse: // opens or closes a simulated copy of the cluster
+	case command.Rehearse: // opens or closes a simulated copy of the cluster
 		d.closingCopy = !c.On && d.frame.Original != nil
-	case model.DeleteTopic:
+	case command.DeleteTopic:
 		// Without a plan, the deletion starts now, so show its progress.
 		if !needsPlan(d, c) {
 			d.index.AwaitDeletion(d.frame, c.Topic)
 			d.showDeletion()
 		}
-	case model.Travel, model.LookAt, model.Continue:
+	case command.Travel, command.LookAt, command.Continue:
 		// These change the time on the screen, and the cursors of the logs must follow.
 		d.drivingLog = nil
 	}
@@ -51,7 +53,7 @@ func (d *dashboard) sendCommand(c model.Command) {
 // guardRun checks a command that resumes or steps the controller, from whichever key or menu. On a
 // real cluster, such a command can do harm. guardRun returns the command to send, or nil if it has
 // done something else instead.
-func (d *dashboard) guardRun(c model.Command) model.Command {
+func (d *dashboard) guardRun(c command.Command) command.Command {
 	if !d.inControlMode() {
 		return c
 	}
@@ -67,7 +69,7 @@ func (d *dashboard) guardRun(c model.Command) model.Command {
 	}
 
 	// Let a step through, and also a Continue that says which frame the operator has confirmed.
-	isPlainContinue := c == model.Continue{}
+	isPlainContinue := c == command.Continue{}
 	if !isPlainContinue {
 		return c
 	}
@@ -78,13 +80,13 @@ func (d *dashboard) guardRun(c model.Command) model.Command {
 	}
 
 	// The frame may be out of date, so let the controller check it.
-	return model.Continue{Seen: d.frame.Screen()}
+	return command.Continue{Seen: d.frame.Screen()}
 }
 
 // showDeletion opens the Step view for a deletion that has begun. Home and Inspect show its
 // progress themselves.
 func (d *dashboard) showDeletion() {
-	if d.view != &d.home || d.frame.Run == model.Paused {
+	if d.view != &d.home || d.frame.Run == frame.Paused {
 		d.openStepView()
 	}
 }
@@ -163,13 +165,13 @@ func (d *dashboard) updateTopDialog() {
 func (d *dashboard) togglePause() {
 	f := d.frame
 	switch {
-	case f.Run == model.Paused:
-		d.sendCommand(model.Continue{})
-	case f.Past != nil && f.Mode == model.ControlMode:
+	case f.Run == frame.Paused:
+		d.sendCommand(command.Continue{})
+	case f.Past != nil && f.Mode == frame.ControlMode:
 		// Stop the playback by going to its current record. If the playback has ended in the
 		// meantime, Pause would pause the real controller.
-		d.sendCommand(model.LookAt{Record: f.Past.Record})
+		d.sendCommand(command.LookAt{Record: f.Past.Record})
 	default:
-		d.sendCommand(model.Pause{})
+		d.sendCommand(command.Pause{})
 	}
 }

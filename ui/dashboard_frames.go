@@ -4,6 +4,8 @@ import (
 	"cmp"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/narration"
 )
 
@@ -11,7 +13,7 @@ import (
 // of a simulated copy of one. In a copy's frame, Original describes the cluster that was copied.
 
 // setFrame makes f the current frame, and updates everything that depends on frames.
-func (d *dashboard) setFrame(f *model.Frame) {
+func (d *dashboard) setFrame(f *frame.Frame) {
 	// Handle whatever depends on a comparison with the previous frame.
 	wasCopy := d.frame.Original != nil
 	isCopy := f.Original != nil
@@ -54,13 +56,13 @@ func (d *dashboard) setFrame(f *model.Frame) {
 
 // anticipateLateKeys checks whether the next frame ends a playback of the history, or ends a pause
 // because its request has ended. The operator may be about to press a key that would now do the opposite.
-func (d *dashboard) anticipateLateKeys(next *model.Frame) {
-	wasPlaying := d.frame.Past != nil && d.frame.Run == model.Running
-	if wasPlaying && next.Past == nil && next.Mode == model.ControlMode {
+func (d *dashboard) anticipateLateKeys(next *frame.Frame) {
+	wasPlaying := d.frame.Past != nil && d.frame.Run == frame.Running
+	if wasPlaying && next.Past == nil && next.Mode == frame.ControlMode {
 		d.lateKeys.expectLatePause()
 	}
 
-	if next.ContinuedBecause == model.RequestEnded && next.ContinuedAt != d.frame.Present().ContinuedAt {
+	if next.ContinuedBecause == command.RequestEnded && next.ContinuedAt != d.frame.Present().ContinuedAt {
 		d.lateKeys.expectLateResume()
 		d.steps.cancelForward()
 	}
@@ -100,4 +102,4 @@ func (d *dashboard) resetForNewCluster() {
 }
 
 // liveFrame returns the present state of the original cluster, even if f shows the past or a copy.
-func liveFrame(f *model.Frame) *model.Frame { return cmp.Or(f.Original, f.Present()) }
+func liveFrame(f *frame.Frame) *frame.Frame { return cmp.Or(f.Original, f.Present()) }

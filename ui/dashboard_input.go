@@ -6,6 +6,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // This file routes keys and pasted text to the part of the screen that has the focus.
@@ -66,14 +68,14 @@ func (d *dashboard) interceptLateKey(k tea.KeyPressMsg) string {
 	}
 
 	meantForPlayback := d.lateKeys.takeLatePause(k.String())
-	if meantForPlayback && d.frame.Run == model.Paused {
+	if meantForPlayback && d.frame.Run == frame.Paused {
 		return "key ignored: playback has ended"
 	}
 
 	meantForPause := d.lateKeys.takeLateResume(k.String(), d.isForwardKey(k))
 	goesToView := d.dialogs.len() == 0 && d.prompt == nil
 	if meantForPause && goesToView && d.atFullSpeed() {
-		return "key ignored: " + model.RequestEnded + ", and the controller is running"
+		return "key ignored: " + command.RequestEnded + ", and the controller is running"
 	}
 	return ""
 }
@@ -83,7 +85,7 @@ func (d *dashboard) interceptLateKey(k tea.KeyPressMsg) string {
 // broker failures while it is paused.
 func (d *dashboard) extendPause() {
 	if liveFrame(d.frame).ContinuesAt > 0 {
-		d.onCommand(model.KeepPaused{})
+		d.onCommand(command.KeepPaused{})
 	}
 }
 

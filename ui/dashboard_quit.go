@@ -8,6 +8,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // quit handles q. It asks first if quitting would lose something: the controller of a real cluster,
@@ -37,7 +38,7 @@ func (d *dashboard) interrupt() {
 // become it. That remains true while the screen shows a copy. The frame's Original then describes
 // the real cluster.
 func (d *dashboard) inControlMode() bool {
-	return cmp.Or(d.frame.Original, d.frame).Mode == model.ControlMode
+	return cmp.Or(d.frame.Original, d.frame).Mode == frame.ControlMode
 }
 
 // isAskingToQuit reports whether the top dialog is the question whether to quit.

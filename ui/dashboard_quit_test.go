@@ -5,20 +5,20 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // kstate asks before it quits if it is a cluster's controller, or shows a lab copy that would be lost.
 
 func TestQuittingCopyAsksFirst(t *testing.T) {
 	tests := []struct {
-		originalMode model.Mode
+		originalMode frame.Mode
 		key          string
 		wantQuestion string
 	}{
-		{model.ObserveMode, "q", "To close just the copy"},
-		{model.ControlMode, "q", "it will resign"},
-		{model.ControlMode, "ctrl+c", "it will resign"},
+		{frame.ObserveMode, "q", "To close just the copy"},
+		{frame.ControlMode, "q", "it will resign"},
+		{frame.ControlMode, "ctrl+c", "it will resign"},
 	}
 	for _, tt := range tests {
 		t.Run(string(tt.originalMode)+"/"+tt.key, func(t *testing.T) {

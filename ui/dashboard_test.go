@@ -4,15 +4,16 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // A y must not answer a question that is about another cluster, or that is no longer visible.
 func TestQuestionIsNotAnsweredAfterScreenChanges(t *testing.T) {
-	afterReset := func(f *model.Frame) { f.Resets++ }
+	afterReset := func(f *frame.Frame) { f.Resets++ }
 	changes := map[string]func(*screen){
-		"switch to a copy":   func(s *screen) { s.setFrame(frameInMode(model.LabMode, asCopy)) },
-		"reset of the lab":   func(s *screen) { s.setFrame(frameInMode(model.LabMode, afterReset)) },
+		"switch to a copy":   func(s *screen) { s.setFrame(frameInMode(frame.LabMode, asCopy)) },
+		"reset of the lab":   func(s *screen) { s.setFrame(frameInMode(frame.LabMode, afterReset)) },
 		"terminal too small": func(s *screen) { s.resize(minWidth-1, 24) },
 	}
 	for name, change := range changes {
@@ -23,7 +24,7 @@ func TestQuestionIsNotAnsweredAfterScreenChanges(t *testing.T) {
 			change(s)
 			s.pressKeys("y")
 
-			checkLastSentIsNot[model.DeleteTopic](t, s)
+			checkLastSentIsNot[command.DeleteTopic](t, s)
 		})
 	}
 }

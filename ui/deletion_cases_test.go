@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
@@ -50,7 +51,7 @@ func removeZnode(path string) clusterChange {
 	return func(c *deletionChecker) { c.cluster.write(server.Delete(path, server.AnyVersion)) }
 }
 
-var moveController = removeZnode(model.ControllerPath)
+var moveController = removeZnode(znode.ControllerPath)
 
 // deletionOf returns a topic's row in the dashboard's deletion queue.
 func (s *manualScreen) deletionOf(topic string) *story.Deletion {
@@ -59,7 +60,7 @@ func (s *manualScreen) deletionOf(topic string) *story.Deletion {
 }
 
 func TestBlockedDeletionNamesBlockerAndFix(t *testing.T) {
-	removeStateZnode := removeZnode(model.TopicPartitionStatePath(model.TP("orders", 0)))
+	removeStateZnode := removeZnode(znode.TopicPartitionStatePath(model.TP("orders", 0)))
 	tests := []struct {
 		name          string
 		changes       []clusterChange
@@ -155,7 +156,7 @@ func TestObserverKeepsDeletionBlockedAfterDeadBrokerIsEditedOut(t *testing.T) {
 		c := newScriptedDeletionChecker(t)
 		editOutBroker3 := func(c *deletionChecker) {
 			assignment := `{"version":1,"partitions":{"0":[1,2],"1":[2,1]}}`
-			c.cluster.write(server.Set(model.TopicPath("orders"), []byte(assignment), server.AnyVersion))
+			c.cluster.write(server.Set(znode.TopicPath("orders"), []byte(assignment), server.AnyVersion))
 		}
 
 		c.apply(killBroker(3), deleteOrders, editOutBroker3)
@@ -172,7 +173,7 @@ func TestObserverKeepsDeletionBlockedAfterDeadBrokerIsEditedOut(t *testing.T) {
 func TestObserverCountsReplicasThatNewControllerDeletesAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newScriptedDeletionChecker(t)
-		removeStateZnode := removeZnode(model.TopicPartitionStatePath(model.TP("clicks", 0)))
+		removeStateZnode := removeZnode(znode.TopicPartitionStatePath(model.TP("clicks", 0)))
 
 		c.withLock(func() { removeStateZnode(c) }) // unlike apply, this lets no time pass
 		c.apply(deleteClicks, moveController)

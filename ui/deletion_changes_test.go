@@ -6,6 +6,7 @@ import (
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file makes the random changes of TestAllViewsAgreeOnDeletion to the cluster of a deletionChecker, which
@@ -67,7 +68,7 @@ func (c *deletionChecker) changeWithLock(change func() string) (description stri
 
 // deleteRequestZnodeOp returns the operation that deletes /admin/delete_topics/<topic>.
 func deleteRequestZnodeOp(topic string) server.Op {
-	return server.Delete(model.DeleteTopicPath(topic), server.AnyVersion)
+	return server.Delete(znode.DeleteTopicPath(topic), server.AnyVersion)
 }
 
 type unmarkedTopicChange int
@@ -87,11 +88,11 @@ var unmarkedTopicChanges = []weightedChoice[unmarkedTopicChange]{
 // changeUnmarkedTopic changes a topic that is not marked for deletion. If it is gone, it is created again.
 func (c *deletionChecker) changeUnmarkedTopic(topic string) string {
 	change := pickByWeight(c.random, unmarkedTopicChanges)
-	if !c.exists(model.TopicPath(topic)) {
+	if !c.exists(znode.TopicPath(topic)) {
 		c.cluster.createTopic(topic, rigTopics[topic]...)
 		return "create " + topic
 	}
-	if change == topicReassigned && c.exists(model.ReassignPartitionsPath) {
+	if change == topicReassigned && c.exists(znode.ReassignPartitionsPath) {
 		change = topicDeleted // only one reassignment can run at a time
 	}
 
@@ -112,14 +113,14 @@ func (c *deletionChecker) changeUnmarkedTopic(topic string) string {
 
 // startStuckReassignment starts to reassign partition 0 of topic. Its new replica never catches up.
 func (c *deletionChecker) startStuckReassignment(topic string) {
-	reassignments := []model.PartitionReassignment{{TopicPartition: model.TP(topic, 0), Replicas: []int32{1, 2, 4}}}
-	c.cluster.write(server.Create(model.ReassignPartitionsPath, model.EncodeReassignPartitions(reassignments), 0))
+	reassignments := []znode.PartitionReassignment{{TopicPartition: model.TP(topic, 0), Replicas: []int32{1, 2, 4}}}
+	c.cluster.write(server.Create(znode.ReassignPartitionsPath, znode.EncodeReassignPartitions(reassignments), 0))
 }
 
 // rejectNextWrite makes ZooKeeper reject the controller's next write of the given kind to a znode of topic.
 func (c *deletionChecker) rejectNextWrite(kind model.OpKind, topic string) {
 	c.rejectNext = func(op *model.Op) bool {
-		matches := op.Kind == kind && model.ParsePath(op.Path).Topic == topic
+		matches := op.Kind == kind && znode.ParsePath(op.Path).Topic == topic
 		if matches {
 			c.unseen.rejectedWrite = true // the oracles allow for this
 		}
@@ -131,7 +132,7 @@ func (c *deletionChecker) rejectNextWrite(kind model.OpKind, topic string) {
 // broker silent, so that it stays registered but stops responding, or lets a silent one respond again.
 func (c *deletionChecker) changeBroker(id int32) string {
 	pending, isSilent := c.silent[id]
-	isDown := !c.exists(model.BrokerIDPath(id))
+	isDown := !c.exists(znode.BrokerIDPath(id))
 
 	switch {
 	case isDown:

@@ -5,6 +5,8 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 	"kstate/ui/internal/story"
 )
 
@@ -26,7 +28,7 @@ func (c *deletionChecker) failOver(ops ...server.Op) {
 // stepThroughFailover checks the deletion queue at each step of a failover.
 func (c *deletionChecker) stepThroughFailover(ops []server.Op) {
 	oldEpoch := c.lab.frame.Controller.Epoch
-	c.session.Do(model.Pause{})
+	c.session.Do(command.Pause{})
 	c.advance(time.Second)
 	c.deleteControllerZnode(ops)
 
@@ -34,10 +36,10 @@ func (c *deletionChecker) stepThroughFailover(ops []server.Op) {
 		for topic := range rigTopics {
 			c.checkQueueDuringFailover(topic, oldEpoch)
 		}
-		c.session.Do(model.StepBy{Grain: phaseStepSize, Position: c.lab.frame.Position})
+		c.session.Do(command.StepBy{Grain: phaseStepSize, Position: c.lab.frame.Position})
 		c.advance(failoverStepInterval)
 	}
-	c.session.Do(model.Continue{})
+	c.session.Do(command.Continue{})
 }
 
 // deleteControllerZnode starts a failover, by deleting /controller in one transaction with ops.
@@ -46,7 +48,7 @@ func (c *deletionChecker) deleteControllerZnode(ops []server.Op) {
 		// The new controller starts from what is in ZooKeeper, so the observer has no more excuses to differ.
 		c.unseen.forget()
 
-		ops = append(ops, server.Delete(model.ControllerPath, server.AnyVersion))
+		ops = append(ops, server.Delete(znode.ControllerPath, server.AnyVersion))
 		c.cluster.Store.Multi(c.cluster.brokerSession, ops) // the ZooKeeper session of the simulated brokers
 	})
 	c.advance(failoverStepInterval)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/finding"
 	"kstate/ui/internal/graph"
 )
 
@@ -98,7 +99,7 @@ func (c *deletionChecker) compareProgress(inLab, observed deletionViews, allowed
 
 // compareBlockers checks that the observer names what the deletion is waiting for.
 func (c *deletionChecker) compareBlockers(inLab, observed deletionViews, allowed observerAllowances) {
-	nothing := &model.Blockers{}
+	nothing := &finding.Blockers{}
 	got := cmp.Or(observed.queue.BlockedBy, nothing)
 	want := cmp.Or(inLab.queue.BlockedBy, nothing)
 
@@ -112,7 +113,7 @@ func (c *deletionChecker) compareBlockers(inLab, observed deletionViews, allowed
 	}
 }
 
-func blockersAreSubset(some, all *model.Blockers) bool {
+func blockersAreSubset(some, all *finding.Blockers) bool {
 	if extra := model.Without(some.Brokers, all.Brokers); len(extra) > 0 {
 		return false
 	}
@@ -120,6 +121,6 @@ func blockersAreSubset(some, all *model.Blockers) bool {
 }
 
 // blockersAreGuessed reports whether blockers are flagged as doubtful, or worded so: "a broker's response (probably)".
-func blockersAreGuessed(blockers *model.Blockers) bool {
+func blockersAreGuessed(blockers *finding.Blockers) bool {
 	return blockers.Doubted || strings.Contains(blockers.Other, "probably")
 }

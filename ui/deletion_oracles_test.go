@@ -7,6 +7,9 @@ import (
 
 	"kstate/internal/statetree"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
@@ -42,18 +45,18 @@ func (c *deletionChecker) checkAllViews() {
 
 // askWhy makes the Why view of both dashboards explain subject.
 func (c *deletionChecker) askWhy(subject model.Subject) {
-	c.lab.onCommand(model.Explain{Subject: subject})
-	c.observer.onCommand(model.Explain{Subject: subject})
+	c.lab.onCommand(command.Explain{Subject: subject})
+	c.observer.onCommand(command.Explain{Subject: subject})
 	c.advance(100 * time.Millisecond)
 }
 
 // deletionViews has what each view of one dashboard shows about a topic.
 type deletionViews struct {
-	mode        model.Mode // identifies the dashboard in messages
+	mode        frame.Mode // identifies the dashboard in messages
 	topic       string
 	topicExists bool
-	home        *model.Attention   // the findings and their fixes
-	why         *model.Explanation // the explanation of the topic
+	home        *finding.Attention   // the findings and their fixes
+	why         *finding.Explanation // the explanation of the topic
 	inspect     topicDetails
 
 	isQueued bool           // the topic is in the deletion queue; if not, the fields below are zero
@@ -144,7 +147,7 @@ func (d topicDetails) countsIn(state string) []string {
 	return d[indent+state]
 }
 
-func inspectTopic(f *model.Frame, topic string) topicDetails {
+func inspectTopic(f *frame.Frame, topic string) topicDetails {
 	values := topicDetails{}
 	id := statetree.IDOf(words.TopicSubject(topic))
 	for _, v := range statetree.New(f, nil).Details(id).Values {

@@ -9,6 +9,8 @@ import (
 	"kstate/internal/debug/replay"
 	"kstate/internal/debug/timeline"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // An observer watches ZooKeeper while the deletion of orders, which has six replicas, is interrupted (see
@@ -17,7 +19,7 @@ import (
 func TestPastAndJournalShowWhatObserverShowed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newScriptedDeletionChecker(t)
-		frameAfter := func(change clusterChange) *model.Frame {
+		frameAfter := func(change clusterChange) *frame.Frame {
 			c.apply(change)
 			return c.observer.frame
 		}
@@ -25,15 +27,15 @@ func TestPastAndJournalShowWhatObserverShowed(t *testing.T) {
 		c.apply(killBroker(3)) // this blocks the deletion
 		requested := frameAfter(deleteOrders)
 		failedOver := frameAfter(moveController)
-		withdrawn := frameAfter(removeZnode(model.DeleteTopicPath("orders")))
+		withdrawn := frameAfter(removeZnode(znode.DeleteTopicPath("orders")))
 		failedOverAgain := frameAfter(moveController)
 		requestedAgain := frameAfter(deleteOrders)
 		live := frameAfter(killBroker(4)) // now all of the other frames are in the past
 		replayed := replayWholeJournal(t, c.journalPath)
 
-		for i, shown := range []*model.Frame{requested, failedOver, withdrawn, failedOverAgain, requestedAgain} {
+		for i, shown := range []*frame.Frame{requested, failedOver, withdrawn, failedOverAgain, requestedAgain} {
 			want := deletionStateOfOrders(shown.View)
-			for _, latest := range []*model.Frame{live, replayed} {
+			for _, latest := range []*frame.Frame{live, replayed} {
 				if got := deletionStateOfOrders(lookBackTo(latest, shown)); got != want {
 					t.Errorf("%s, after change %d: got %s, want %s", latest.Mode, i, got, want)
 				}
@@ -47,7 +49,7 @@ func TestPastAndJournalShowWhatObserverShowed(t *testing.T) {
 }
 
 // replayWholeJournal returns the frame at the end of a journal.
-func replayWholeJournal(t *testing.T, path string) *model.Frame {
+func replayWholeJournal(t *testing.T, path string) *frame.Frame {
 	t.Helper()
 	journal, err := replay.Journal(path)
 	if err != nil {
@@ -63,7 +65,7 @@ func replayWholeJournal(t *testing.T, path string) *model.Frame {
 
 // lookBackTo reconstructs the cluster's state from the history of latest, as of a second before an earlier
 // frame. The cluster had long settled by then, and the next change had not begun.
-func lookBackTo(latest, earlier *model.Frame) *model.View {
+func lookBackTo(latest, earlier *frame.Frame) *model.View {
 	nextRecord := latest.History.After(earlier.Now - time.Second.Milliseconds())
 	return timeline.FrameAt(latest, latest.History, nextRecord).View
 }

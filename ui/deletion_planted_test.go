@@ -5,7 +5,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/words"
 )
 
@@ -15,12 +15,12 @@ import (
 func TestEachOracleOfDeletionsCanFail(t *testing.T) {
 	tests := []struct {
 		name          string
-		falsify       func(f *model.Frame)
+		falsify       func(f *frame.Frame)
 		wantViolation string
 	}{
 		{
 			name: "the observer has inferred no states",
-			falsify: func(f *model.Frame) {
+			falsify: func(f *frame.Frame) {
 				onlyFromZnodes := f.Attention.View
 				f.View = onlyFromZnodes
 			},
@@ -28,17 +28,17 @@ func TestEachOracleOfDeletionsCanFail(t *testing.T) {
 		},
 		{
 			name:          "Why knows of no deletion",
-			falsify:       func(f *model.Frame) { f.Explanation.State = "not-deleting" },
+			falsify:       func(f *frame.Frame) { f.Explanation.State = "not-deleting" },
 			wantViolation: "orders is in the queue: true, but Why says",
 		},
 		{
 			name:          "Home has no findings",
-			falsify:       func(f *model.Frame) { f.Attention.Concerns = nil },
+			falsify:       func(f *frame.Frame) { f.Attention.Concerns = nil },
 			wantViolation: "but is blocked on Home: false",
 		},
 		{
 			name:          "Why also blames a reassignment",
-			falsify:       func(f *model.Frame) { f.Explanation.BlockedBy = []string{"broker:3", "reassignment:orders-0"} },
+			falsify:       func(f *frame.Frame) { f.Explanation.BlockedBy = []string{"broker:3", "reassignment:orders-0"} },
 			wantViolation: "the queue and Why name different blockers of orders",
 		},
 	}

@@ -20,6 +20,10 @@ import (
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -97,14 +101,14 @@ func (r *deletionRig) startLab() {
 	r.session = debugger.NewSession(debugger.Options{
 		Engine:       engine.New(controllerConfig),
 		Env:          r,
-		Mode:         model.LabMode,
+		Mode:         frame.LabMode,
 		Breakpoints:  breakpoints,
 		HistoryBytes: rigHistoryBytes,
-		Znodes:       func() model.Znodes { return new(r.cluster.Store.Znodes()) },
+		Znodes:       func() history.Znodes { return new(r.cluster.Store.Znodes()) },
 	})
 
-	commands := make(chan model.Command, 1024)
-	r.lab.onCommand = func(c model.Command) { commands <- c }
+	commands := make(chan command.Command, 1024)
+	r.lab.onCommand = func(c command.Command) { commands <- c }
 	go r.session.Run(r.t.Context())
 	go timeline.Run(r.t.Context(), timeline.Options{
 		Frames:      r.session.Frames(),
@@ -180,7 +184,7 @@ func (r *deletionRig) exists(path string) bool {
 }
 
 func (r *deletionRig) isMarkedForDeletion(topic string) bool {
-	return r.exists(model.DeleteTopicPath(topic))
+	return r.exists(znode.DeleteTopicPath(topic))
 }
 
 // respond returns a broker's response to a request. A silent broker adds the request to its backlog instead.
@@ -240,19 +244,19 @@ func (r *deletionRig) Channels() []model.Channel {
 	return channels
 }
 
-func (r *deletionRig) EventEnded(model.Event, *model.View, bool)  {}
-func (r *deletionRig) ExpireSession() error                       { return nil }
-func (r *deletionRig) Connection() model.Connection               { return model.Connection{Connected: true} }
-func (r *deletionRig) Brokers(v *model.View) []model.BrokerStatus { return model.BrokerStatuses(v) }
+func (r *deletionRig) EventEnded(model.Event, *model.View, bool)    {}
+func (r *deletionRig) ExpireSession() error                         { return nil }
+func (r *deletionRig) Connection() frame.Connection                 { return frame.Connection{Connected: true} }
+func (r *deletionRig) Brokers(v *model.View) []history.BrokerStatus { return history.BrokerStatuses(v) }
 
 // A manualScreen receives frames from another goroutine, but shows one only in showNewestFrame.
 type manualScreen struct {
 	*screen
 	mu     sync.Mutex
-	newest model.Frame
+	newest frame.Frame
 }
 
-func (s *manualScreen) receive(f model.Frame) {
+func (s *manualScreen) receive(f frame.Frame) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.newest = f

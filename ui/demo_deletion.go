@@ -2,6 +2,7 @@ package ui
 
 import (
 	"kstate/model"
+	"kstate/model/command"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/story"
@@ -26,7 +27,7 @@ func (s *deletionScript) begin(d *dashboard) {
 	s.topic = topic.Name
 	s.questionOpen = true
 
-	deletion := model.DeleteTopic{Topic: topic.Name}
+	deletion := command.DeleteTopic{Topic: topic.Name}
 	d.dialogs.push(&question{
 		name:     "Demo 1 of 3",
 		yesLabel: "delete",

@@ -4,6 +4,9 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/story"
 )
@@ -34,10 +37,10 @@ func (s *electionScript) begin(d *dashboard) {
 		return
 	}
 
-	busiest := slices.MaxFunc(brokers, func(a, b model.BrokerStatus) int { return a.Leads - b.Leads })
+	busiest := slices.MaxFunc(brokers, func(a, b history.BrokerStatus) int { return a.Leads - b.Leads })
 	s.broker = busiest.ID
 	s.oldBrokerEpoch = busiest.Epoch
-	d.sendCommand(model.RestartBroker{Broker: busiest.ID})
+	d.sendCommand(command.RestartBroker{Broker: busiest.ID})
 }
 
 // advance opens the election dialog once the broker is back, and finishes the demo once the controller
@@ -58,7 +61,7 @@ func (s *electionScript) advance(d *dashboard) {
 
 // brokerHasCaughtUp reports whether the broker has restarted and is in sync again, and the controller
 // has no pending step.
-func (s *electionScript) brokerHasCaughtUp(f *model.Frame) bool {
+func (s *electionScript) brokerHasCaughtUp(f *frame.Frame) bool {
 	b := f.Cluster().Broker(s.broker)
 	hasRestarted := b != nil && b.Epoch != s.oldBrokerEpoch
 	return hasRestarted && f.PendingStep == nil && isInSync(f)
@@ -66,7 +69,7 @@ func (s *electionScript) brokerHasCaughtUp(f *model.Frame) bool {
 
 // isInSync reports whether no partition is under-replicated. The findings (f.Attention) must agree,
 // because the election dialog opens on the method that they call for.
-func isInSync(f *model.Frame) bool {
+func isInSync(f *frame.Frame) bool {
 	for _, p := range facts.AllPartitions(f, nil) {
 		if p.IsUnderReplicated() {
 			return false
@@ -92,7 +95,7 @@ func (s *electionScript) hint(d *dashboard) line {
 	switch {
 	case d.frame.Past != nil:
 		return d.demoKeyHint(".", "to return to the present")
-	case s.stage == brokerRestarts && d.frame.Run == model.Paused:
+	case s.stage == brokerRestarts && d.frame.Run == frame.Paused:
 		return d.demoKeyHint("space", "to let "+broker+" restart")
 	case s.stage == brokerRestarts:
 		return d.demoStatusHint(strong, broker+" is restarting and losing leadership …")

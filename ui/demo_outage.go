@@ -3,7 +3,9 @@ package ui
 import (
 	"slices"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/facts"
 )
 
@@ -14,7 +16,7 @@ type outageScript struct {
 }
 
 // begin makes sure that the controller runs. The scenario does the rest of the set-up.
-func (s *outageScript) begin(d *dashboard) { d.sendCommand(model.Continue{}) }
+func (s *outageScript) begin(d *dashboard) { d.sendCommand(command.Continue{}) }
 
 // advance notices the repair. Home then shows the recovery, unless the operator steps through it.
 func (s *outageScript) advance(d *dashboard) {
@@ -29,8 +31,8 @@ func (s *outageScript) advance(d *dashboard) {
 }
 
 // scenarioBrokersAreUp reports whether the lab's scenario has been set up and all brokers are running.
-func scenarioBrokersAreUp(f *model.Frame) bool {
-	isDown := func(b model.BrokerStatus) bool { return !facts.IsUp(&b) }
+func scenarioBrokersAreUp(f *frame.Frame) bool {
+	isDown := func(b history.BrokerStatus) bool { return !facts.IsUp(&b) }
 	return f.Scenario != nil && f.Scenario.Ready && !slices.ContainsFunc(f.Brokers, isDown)
 }
 

@@ -2,6 +2,8 @@ package ui
 
 import (
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/panes"
 )
 
@@ -20,11 +22,11 @@ const (
 func (x demo) title() string { return "Demo " + itoa(int(x)+1) + " of 3: " }
 
 // resetCommand returns the command that gives a demo its new lab.
-func (x demo) resetCommand() model.Command {
+func (x demo) resetCommand() command.Command {
 	if x == productionDemo {
-		return model.ResetLab{Scenario: panes.ProductionScenario}
+		return command.ResetLab{Scenario: panes.ProductionScenario}
 	}
-	return model.ResetLab{Plain: true}
+	return command.ResetLab{Plain: true}
 }
 
 // A demoScript is the part of a guided demo that differs from the other demos. Each has its own file.
@@ -76,7 +78,7 @@ func (d *dashboard) startDemo(x demo) {
 		return
 	}
 
-	d.sendCommand(model.LookAt{Record: model.Now})
+	d.sendCommand(command.LookAt{Record: command.Now})
 	d.sendCommand(x.resetCommand())
 	d.awaitDemo(x)
 }
@@ -132,8 +134,8 @@ func (d *dashboard) beginDemoIfReady() {
 
 	// The production demo's scenario sets itself up. The other demos need a running, healthy cluster.
 	if run.demo != productionDemo {
-		if f.Run == model.Paused { // the lab was started with --paused
-			d.sendCommand(model.Continue{})
+		if f.Run == frame.Paused { // the lab was started with --paused
+			d.sendCommand(command.Continue{})
 			return
 		}
 		if !demoClusterIsOnline(f) {
@@ -146,7 +148,7 @@ func (d *dashboard) beginDemoIfReady() {
 }
 
 // demoClusterIsOnline reports whether the lab's controller has brought all partitions online and is idle.
-func demoClusterIsOnline(f *model.Frame) bool {
+func demoClusterIsOnline(f *frame.Frame) bool {
 	if !f.Controller.Self || f.PendingStep != nil || awaitsBrokerResponse(f) {
 		return false
 	}
@@ -158,5 +160,5 @@ func demoClusterIsOnline(f *model.Frame) bool {
 // finishDemo is called by a script after the demo's last step. It lets the controller run again.
 func (d *dashboard) finishDemo() {
 	d.demo.stage = demoFinished
-	d.sendCommand(model.Continue{})
+	d.sendCommand(command.Continue{})
 }

@@ -6,7 +6,7 @@ import (
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 
-	"kstate/model"
+	"kstate/model/command"
 	"kstate/ui/internal/canvas"
 )
 
@@ -35,10 +35,10 @@ type pasteTarget interface{ paste(text string) }
 // An outcome is the result of a keypress in a dialog. It can close dialogs, send a command or open
 // another dialog. The zero value does nothing.
 type outcome struct {
-	close   int           // how many dialogs to close, from the top
-	command model.Command // the command to send, or nil
-	open    dialog        // the dialog to open, or nil
-	then    action        // runs after all of the above; may be nil
+	close   int             // how many dialogs to close, from the top
+	command command.Command // the command to send, or nil
+	open    dialog          // the dialog to open, or nil
+	then    action          // runs after all of the above; may be nil
 	quit    bool
 
 	// stillValid, if not nil, reports whether the cluster is still as it was when the outcome was offered.

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // These tests cover the lab's "Break or repair" menu, which has five pages: Brokers, Controller, Faults,
@@ -42,7 +44,7 @@ func TestBreakMenuListsEachActionOnce(t *testing.T) {
 	checkPhraseCount(t, s.text(), "like kill -9", 1)
 
 	s.selectMenuItem("repair a broker's log dirs").pressKeys("enter").typeText("3").pressKeys("y")
-	checkLastSent(t, s, model.RepairLogDirs{Broker: 3})
+	checkLastSent(t, s, command.RepairLogDirs{Broker: 3})
 }
 
 // A selected partition adds rows to the Controller page. They must not move the usual ones.
@@ -68,7 +70,7 @@ func TestBreakMenuSendsChosenCommand(t *testing.T) {
 
 		s.pressKeys(keyBreakMenu).selectMenuItem("bring a broker back to normal").pressKeys("enter", "y")
 
-		checkLastSent(t, s, model.HealBroker{Broker: 2})
+		checkLastSent(t, s, command.HealBroker{Broker: 2})
 	})
 
 	t.Run("expire the controller's session", func(t *testing.T) {
@@ -76,7 +78,7 @@ func TestBreakMenuSendsChosenCommand(t *testing.T) {
 
 		s.selectMenuItem("expire the controller's session").pressKeys("y")
 
-		checkLastSent(t, s, model.ExpireSession{Broker: model.NoBroker}) // no broker means the controller
+		checkLastSent(t, s, command.ExpireSession{Broker: model.NoBroker}) // no broker means the controller
 	})
 
 	t.Run("clear the armed fault", func(t *testing.T) {
@@ -84,7 +86,7 @@ func TestBreakMenuSendsChosenCommand(t *testing.T) {
 
 		s.selectMenuItem("clear").pressKeys("y")
 
-		checkLastSent(t, s, model.ClearFault{ID: 4})
+		checkLastSent(t, s, command.ClearFault{ID: 4})
 	})
 
 	t.Run("release the held response", func(t *testing.T) {
@@ -92,7 +94,7 @@ func TestBreakMenuSendsChosenCommand(t *testing.T) {
 
 		s.selectMenuItem("release broker 2's responses").pressKeys("y")
 
-		checkLastSent(t, s, model.ReleaseAnswers{Broker: 2})
+		checkLastSent(t, s, command.ReleaseAnswers{Broker: 2})
 	})
 
 	t.Run("toggle a broker config", func(t *testing.T) {
@@ -100,39 +102,39 @@ func TestBreakMenuSendsChosenCommand(t *testing.T) {
 
 		s.selectMenuItem("unclean.leader.election.enable: false → true").pressKeys("enter", "y")
 
-		checkLastSent(t, s, model.ChangeSetting{Name: "unclean.leader.election.enable", Value: "true"})
+		checkLastSent(t, s, command.ChangeSetting{Name: "unclean.leader.election.enable", Value: "true"})
 	})
 }
 
 // The first item of the Faults page makes a write fail with BADVERSION. That is the pending write if the
 // controller is paused, and otherwise whichever comes next.
 func TestFaultTargetsStepOnScreen(t *testing.T) {
-	badVersion := model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeBadVersion}
+	badVersion := command.FaultEffect{Kind: command.AnswerCode, Code: model.CodeBadVersion}
 
 	t.Run("paused controller", func(t *testing.T) {
 		s := newScreen(scenarioFrame(), 80, 24).pressKeys(keyFaultMenu, "y")
 
 		const path = "/brokers/topics/orders/partitions/1/state"
-		nextStep := model.FaultMatch{At: model.AtOp, Op: model.SetOp, Path: path, Nth: 1}
-		fault := model.Fault{Match: nextStep, Effect: badVersion}
-		checkLastSent(t, s, model.InjectFault{Position: s.frame.Position, Fault: fault})
+		nextStep := command.FaultMatch{At: command.AtOp, Op: command.SetOp, Path: path, Nth: 1}
+		fault := command.Fault{Match: nextStep, Effect: badVersion}
+		checkLastSent(t, s, command.InjectFault{Position: s.frame.Position, Fault: fault})
 	})
 
 	t.Run("running controller", func(t *testing.T) {
 		f := scenarioFrame()
-		f.Run = model.Running
+		f.Run = frame.Running
 		s := newScreen(f, 80, 24).pressKeys(keyFaultMenu, "y")
 
-		anyWrite := model.FaultMatch{At: model.AtOp, Op: model.AnyWrite, Path: "*", Nth: 1}
-		checkLastSent(t, s, model.InjectFault{Fault: model.Fault{Match: anyWrite, Effect: badVersion}})
+		anyWrite := command.FaultMatch{At: command.AtOp, Op: command.AnyWrite, Path: "*", Nth: 1}
+		checkLastSent(t, s, command.InjectFault{Fault: command.Fault{Match: anyWrite, Effect: badVersion}})
 	})
 }
 
 func TestFaultsAreLimitedInControlMode(t *testing.T) {
 	t.Run("not allowed", func(t *testing.T) {
 		f := scenarioFrame()
-		f.Mode = model.ControlMode
-		f.Run = model.Running
+		f.Mode = frame.ControlMode
+		f.Run = frame.Running
 		f.NoFaults = "not without --allow-faults"
 
 		s := newScreen(f, 80, 24).pressKeys(keyFaultMenu)
@@ -143,7 +145,7 @@ func TestFaultsAreLimitedInControlMode(t *testing.T) {
 
 	t.Run("allowed", func(t *testing.T) {
 		f := scenarioFrame()
-		f.Mode = model.ControlMode
+		f.Mode = frame.ControlMode
 
 		s := newScreen(f, 160, 50).pressKeys(keyFaultMenu)
 
@@ -154,7 +156,7 @@ func TestFaultsAreLimitedInControlMode(t *testing.T) {
 
 // The other pages need a lab.
 func TestControlModeOffersOnlyFaults(t *testing.T) {
-	s := newScreen(frameInMode(model.ControlMode), 80, 24).pressKeys(keyFaultMenu)
+	s := newScreen(frameInMode(frame.ControlMode), 80, 24).pressKeys(keyFaultMenu)
 
 	breakMenu := s.dialogs.top().(*tabbed)
 	got := breakMenu.pageNames
@@ -174,7 +176,7 @@ func TestWriteZnodeFormChecksPath(t *testing.T) {
 
 	s.pressKeys("shift+tab", "backspace") // go back to the path, and remove the slash
 	s.pressKeys("enter", "y")
-	checkLastSent(t, s, model.WriteZnode{Path: "/a", Data: []byte("{}")})
+	checkLastSent(t, s, command.WriteZnode{Path: "/a", Data: []byte("{}")})
 }
 
 func TestDeleteZnodeFormSendsPath(t *testing.T) {
@@ -183,7 +185,7 @@ func TestDeleteZnodeFormSendsPath(t *testing.T) {
 
 	s.retypeField("/a").pressKeys("enter", "y")
 
-	checkLastSent(t, s, model.WriteZnode{Path: "/a", Delete: true})
+	checkLastSent(t, s, command.WriteZnode{Path: "/a", Delete: true})
 }
 
 func TestConfigFormChangesSelectedTopic(t *testing.T) {
@@ -194,7 +196,7 @@ func TestConfigFormChangesSelectedTopic(t *testing.T) {
 	checkContains(t, "the form", s.text(), "orders")
 
 	s.typeText("retention.ms").pressKeys("tab").typeText("5").pressKeys("enter", "y")
-	checkLastSent(t, s, model.ChangeSetting{Topic: "orders", Name: "retention.ms", Value: "5"})
+	checkLastSent(t, s, command.ChangeSetting{Topic: "orders", Name: "retention.ms", Value: "5"})
 }
 
 // The menu offers to force a transition of the selected partition or replica, but only an illegal one.
@@ -206,7 +208,7 @@ func TestBreakMenuForcesOnlyIllegalTransitions(t *testing.T) {
 		checkOmits(t, "the menu", s.text(), "to OfflinePartition", "to NonExistentReplica")
 
 		s.pressKeys("y") // the menu opens on the first transition
-		move := mustHaveSent[model.ForceMove](t, s)
+		move := mustHaveSent[command.ForceMove](t, s)
 		if !move.Illegal(s.frame.View) {
 			t.Errorf("got the legal transition %#v, want an illegal one", move)
 		}

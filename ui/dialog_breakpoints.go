@@ -8,7 +8,9 @@ import (
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/panes"
 )
 
@@ -20,7 +22,7 @@ type breakpointsDialog struct {
 	stackMethods []string // Kafka's methods on the call stack of the step on the screen
 
 	// itemBreakpoints has the breakpoint of each menu item. Its ID is 0 if it has not been set yet.
-	itemBreakpoints []model.Breakpoint
+	itemBreakpoints []command.Breakpoint
 }
 
 // newBreakpoints returns the list of breakpoints, or the form for a new one if none is set.
@@ -29,7 +31,7 @@ func newBreakpoints(d *dashboard) dialog {
 		menu:        menu{name: "Breakpoints", readOnly: true},
 		suggestions: d.suggestedConditions(),
 	}
-	isPaused := d.frame.Run == model.Paused && d.frame.Past == nil
+	isPaused := d.frame.Run == frame.Paused && d.frame.Past == nil
 	if d.showsSteps() || isPaused {
 		b.stackMethods = panes.ShownMethods(d.narrator().DisplayedStep())
 	}
@@ -42,7 +44,7 @@ func newBreakpoints(d *dashboard) dialog {
 
 // formWithSuggestions returns the form for a new breakpoint, with typed as the start of its condition.
 func (b *breakpointsDialog) formWithSuggestions(typed string) *form {
-	f := breakpointForm(model.Breakpoint{})
+	f := breakpointForm(command.Breakpoint{})
 	f.paste(typed)
 
 	conditions := f.fields[0].picker
@@ -53,7 +55,7 @@ func (b *breakpointsDialog) formWithSuggestions(typed string) *form {
 
 // offerConditions returns the choices for the form's condition. While nothing is typed, the dialog's
 // suggestions come before the list of Kafka's methods.
-func (b *breakpointsDialog) offerConditions(f *model.Frame, typed string) iter.Seq[choice] {
+func (b *breakpointsDialog) offerConditions(f *frame.Frame, typed string) iter.Seq[choice] {
 	if typed != "" {
 		return offerMethods(f, typed)
 	}
@@ -70,7 +72,7 @@ func (b *breakpointsDialog) offerConditions(f *model.Frame, typed string) iter.S
 }
 
 // countEnabledBreakpoints returns the number of breakpoints that are on.
-func countEnabledBreakpoints(f *model.Frame) int {
+func countEnabledBreakpoints(f *frame.Frame) int {
 	count := 0
 	for _, b := range f.Breakpoints {
 		if !b.Off {
@@ -88,10 +90,10 @@ func (b *breakpointsDialog) follow(d *dashboard) {
 	for _, condition := range b.suggestions {
 		b.addSuggestion(condition)
 	}
-	b.addItem(model.Breakpoint{}, menuItem{
+	b.addItem(command.Breakpoint{}, menuItem{
 		text:        "stop at any text or condition …",
 		chooseLabel: "add",
-		onChoose:    outcome{close: 1, open: breakpointForm(model.Breakpoint{})},
+		onChoose:    outcome{close: 1, open: breakpointForm(command.Breakpoint{})},
 	})
 	for _, method := range b.stackMethods {
 		b.addSuggestion("method=" + method)
@@ -103,29 +105,29 @@ func (b *breakpointsDialog) follow(d *dashboard) {
 	b.cursor = min(b.cursor, len(b.items)-1)
 }
 
-func (b *breakpointsDialog) addItem(bp model.Breakpoint, item menuItem) {
+func (b *breakpointsDialog) addItem(bp command.Breakpoint, item menuItem) {
 	b.itemBreakpoints = append(b.itemBreakpoints, bp)
 	b.items = append(b.items, item)
 }
 
 // addSuggestion adds an item that sets a breakpoint with the given condition.
 func (b *breakpointsDialog) addSuggestion(condition string) {
-	bp := model.Breakpoint{When: condition}
+	bp := command.Breakpoint{When: condition}
 	b.addItem(bp, menuItem{
 		text:        "stop at " + condition,
 		chooseLabel: "set",
-		onChoose:    outcome{close: 1, command: model.SetBreakpoint{Breakpoint: bp}},
+		onChoose:    outcome{close: 1, command: command.SetBreakpoint{Breakpoint: bp}},
 	})
 }
 
 // addExisting adds an item that turns bp on or off.
-func (b *breakpointsDialog) addExisting(bp model.Breakpoint) {
+func (b *breakpointsDialog) addExisting(bp command.Breakpoint) {
 	state := "on "
 	if bp.Off {
 		state = "off"
 	}
 
-	note := model.Plural(bp.Hits, "hit")
+	note := text.Plural(bp.Hits, "hit")
 	if bp.Count > 1 {
 		note += ", from hit " + itoa(bp.Count)
 	}
@@ -139,7 +141,7 @@ func (b *breakpointsDialog) addExisting(bp model.Breakpoint) {
 		text:        fmt.Sprintf("%d %s %s", bp.ID, state, bp.When),
 		note:        note,
 		chooseLabel: "toggle",
-		onChoose:    outcome{command: model.SetBreakpoint{Breakpoint: toggled}},
+		onChoose:    outcome{command: command.SetBreakpoint{Breakpoint: toggled}},
 	})
 }
 
@@ -150,7 +152,7 @@ func (b *breakpointsDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	case pressed == "e":
 		return outcome{close: 1, open: breakpointForm(bp)}
 	case bp.ID != 0 && (pressed == "d" || pressed == "delete"):
-		return outcome{command: model.SetBreakpoint{Breakpoint: bp, Remove: true}}
+		return outcome{command: command.SetBreakpoint{Breakpoint: bp, Remove: true}}
 	case k.Text != "" && pressed != "q" && movementOf(k) == 0:
 		// The operator has begun to type a condition.
 		return outcome{close: 1, open: b.formWithSuggestions(k.Text)}

@@ -12,13 +12,15 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // This file has the form that adds or edits a breakpoint. Its condition can be a text, a query such as "topic=orders",
 // or the name of a method in Kafka's controller.
 
 // breakpointForm returns the form that edits bp, or that adds a breakpoint if bp has no ID.
-func breakpointForm(bp model.Breakpoint) *form {
+func breakpointForm(bp command.Breakpoint) *form {
 	return &form{
 		name:        "Breakpoint",
 		submitLabel: "set",
@@ -45,7 +47,7 @@ func breakpointForm(bp model.Breakpoint) *form {
 			newField("from hit", itoa(max(bp.Count, 1)), ""),
 			newField("log only", model.YesNo(bp.LogOnly), "yes: don't pause"),
 		},
-		build: func(d *dashboard, values []string) (model.Command, error) {
+		build: func(d *dashboard, values []string) (command.Command, error) {
 			return parseBreakpointForm(d.frame, bp, values)
 		},
 	}
@@ -53,18 +55,18 @@ func breakpointForm(bp model.Breakpoint) *form {
 
 // newRunUntilForm returns a form that sets a breakpoint, and lets a paused controller run to it.
 func newRunUntilForm(*dashboard) dialog {
-	f := breakpointForm(model.Breakpoint{})
+	f := breakpointForm(command.Breakpoint{})
 	f.submitLabel = "set and run"
 	f.then = func(d *dashboard) {
-		if d.frame.Run == model.Paused {
-			d.sendCommand(model.Continue{})
+		if d.frame.Run == frame.Paused {
+			d.sendCommand(command.Continue{})
 		}
 	}
 	return f
 }
 
 // parseBreakpointForm returns the command that replaces old with the values of a breakpointForm.
-func parseBreakpointForm(f *model.Frame, old model.Breakpoint, values []string) (model.Command, error) {
+func parseBreakpointForm(f *frame.Frame, old command.Breakpoint, values []string) (command.Command, error) {
 	typed := values[0]
 	fromHit := values[1]
 	logOnly := values[2]
@@ -93,7 +95,7 @@ func parseBreakpointForm(f *model.Frame, old model.Breakpoint, values []string) 
 		return nil, err
 	}
 
-	return model.SetBreakpoint{Breakpoint: model.Breakpoint{
+	return command.SetBreakpoint{Breakpoint: command.Breakpoint{
 		ID:      old.ID,
 		When:    condition,
 		Count:   count,
@@ -107,7 +109,7 @@ var methodNamePattern = regexp.MustCompile(`^([A-Z]\w+\.[a-z]|[a-z]+[A-Z])\w*(\(
 
 // methodCondition returns the condition for a method. It completes a partial name if exactly one
 // method matches.
-func methodCondition(f *model.Frame, name string) string {
+func methodCondition(f *frame.Frame, name string) string {
 	matches := slices.Collect(offerMethods(f, name))
 	if len(matches) == 1 && query.MethodNamed(name, f.Methods) == "" {
 		return matches[0].value
@@ -117,7 +119,7 @@ func methodCondition(f *model.Frame, name string) string {
 
 // offerMethods returns a condition for each of Kafka's methods that matches the typed text. Methods
 // that match by name come before those that match only with their class.
-func offerMethods(f *model.Frame, typed string) iter.Seq[choice] {
+func offerMethods(f *frame.Frame, typed string) iter.Seq[choice] {
 	typed = strings.TrimPrefix(typed, "method=")
 	typed = strings.TrimPrefix(typed, "method:")
 

@@ -6,7 +6,7 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/lab"
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // These tests set breakpoints in a running lab, and make its controller hit them. The Step view then shows
@@ -76,7 +76,7 @@ func pauseInElectLeaderForPartitions(t *testing.T) *operator {
 func TestBreakpointFlagWithBareMethodGetsHint(t *testing.T) {
 	t.Parallel()
 	breakpoints := &debugger.Breakpoints{}
-	err := breakpoints.Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "onPartitionDeletion"}})
+	err := breakpoints.Set(command.SetBreakpoint{Breakpoint: command.Breakpoint{When: "onPartitionDeletion"}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file suggests breakpoints for the row that the operator has selected. For example, a partition yields
@@ -40,7 +41,7 @@ const maxSuggestedZnodes = 3
 // selectedSubjectAndZnodes returns what the selected row is about, and the paths of its znodes.
 func (d *dashboard) selectedSubjectAndZnodes() (subject model.Subject, paths []string) {
 	subject = d.chosen()
-	paths = model.PathsOf(subject)
+	paths = znode.PathsOf(subject)
 
 	switch d.view {
 	case &d.inspector:

@@ -5,6 +5,8 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // These tests cover the form and the list in which the operator sets breakpoints. A breakpoint's condition
@@ -12,21 +14,21 @@ import (
 // dialog_breakpoints_lab_test.go has the tests in which a controller hits them.
 
 // methodBreakpointFrame returns a lab frame that lists the methods at which the controller can stop.
-func methodBreakpointFrame() *model.Frame {
+func methodBreakpointFrame() *frame.Frame {
 	f := labFrame()
 	f.Methods = engine.Methods()
 	return f
 }
 
 // typeBreakpoint opens the breakpoint form on an 80x24 screen, and types a condition.
-func typeBreakpoint(f *model.Frame, condition string) *screen {
+func typeBreakpoint(f *frame.Frame, condition string) *screen {
 	return newScreen(f, 80, 24).pressKeys(keyRunUntil).typeText(condition)
 }
 
 // checkBreakpointSet checks that the last command sets a breakpoint with the wanted condition.
 func checkBreakpointSet(t *testing.T, s *screen, want string) {
 	t.Helper()
-	if got := mustHaveSent[model.SetBreakpoint](t, s).When; got != want {
+	if got := mustHaveSent[command.SetBreakpoint](t, s).When; got != want {
 		t.Errorf("got a breakpoint at %q, want %q", got, want)
 	}
 }
@@ -93,7 +95,7 @@ func TestBreakpointFormListsMethods(t *testing.T) {
 
 func TestEditedTextBreakpointDoesNotBecomeMethod(t *testing.T) {
 	f := methodBreakpointFrame()
-	f.Breakpoints = []model.Breakpoint{{ID: 1, When: "onPartitionDeletion"}}
+	f.Breakpoints = []command.Breakpoint{{ID: 1, When: "onPartitionDeletion"}}
 
 	s := newScreen(f, 80, 24).pressKeys(keyBreakpoints, "end") // the breakpoint is in the last row
 
@@ -105,7 +107,7 @@ func TestEditedTextBreakpointDoesNotBecomeMethod(t *testing.T) {
 
 // Typing in the list of breakpoints starts a new one, without losing a letter.
 func TestBreakpointListPassesTypingToForm(t *testing.T) {
-	lists := map[string][]model.Breakpoint{
+	lists := map[string][]command.Breakpoint{
 		"no breakpoints": nil,
 		"one breakpoint": {{ID: 1, When: "elect"}},
 	}
@@ -124,8 +126,8 @@ func TestBreakpointListPassesTypingToForm(t *testing.T) {
 func TestBreakpointHitIsReportedOnceAndPointsToCallStack(t *testing.T) {
 	const callStackHint = "4 call stack" // the key 4 opens the Step view, which has the call stack
 	f := methodBreakpointFrame()
-	f.Breakpoints = []model.Breakpoint{{ID: 1, When: "method=elect"}}
-	f.Run = model.Paused
+	f.Breakpoints = []command.Breakpoint{{ID: 1, When: "method=elect"}}
+	f.Run = frame.Paused
 	f.StopReason = f.Breakpoints[0].String()
 
 	for _, width := range []int{80, 200} {

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/history"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
@@ -18,8 +20,8 @@ func brokerForm(
 	d *dashboard,
 	f form,
 	noneHint string,
-	eligible func(*model.BrokerStatus) bool,
-	commandFor func(id int32) model.Command,
+	eligible func(*history.BrokerStatus) bool,
+	commandFor func(id int32) command.Command,
 ) *form {
 	// Propose the selected broker, if it is eligible.
 	selectedID := words.BrokerIn(d.chosen())
@@ -38,7 +40,7 @@ func brokerForm(
 
 	f.kind = oneBrokerForm
 	f.fields = []formField{newField("broker", proposal, hint).withPicker(offerBrokers(eligible))}
-	f.build = func(d *dashboard, values []string) (model.Command, error) {
+	f.build = func(d *dashboard, values []string) (command.Command, error) {
 		id, err := strconv.ParseInt(values[0], 10, 32)
 		if err != nil {
 			return nil, fmt.Errorf("%q is not a broker id", values[0])
@@ -63,7 +65,7 @@ func newKillForm(d *dashboard) dialog {
 		submitLabel: "kill",
 		about:       []string{"Like kill -9. The broker's znode remains until its session expires."},
 	}
-	kill := func(id int32) model.Command { return model.KillBroker{Broker: id} }
+	kill := func(id int32) command.Command { return command.KillBroker{Broker: id} }
 	return brokerForm(d, f, "no broker is running", facts.IsUp, kill)
 }
 
@@ -74,7 +76,7 @@ func newShutDownForm(d *dashboard) dialog {
 		submitLabel: "shut down",
 		about:       []string{"The broker will hand off leadership, then stop.", "V 5 previews the result."},
 	}
-	shutDown := func(id int32) model.Command { return model.ShutDownBroker{Broker: id} }
+	shutDown := func(id int32) command.Command { return command.ShutDownBroker{Broker: id} }
 	return brokerForm(d, f, "no broker is running", facts.IsUp, shutDown)
 }
 
@@ -85,7 +87,7 @@ func newStartForm(d *dashboard) dialog {
 		submitLabel: "start",
 		about:       []string{"The broker will start with its existing data.", `Enter "new" to add a broker.`},
 	}
-	start := func(id int32) model.Command { return model.StartBroker{Broker: id} }
+	start := func(id int32) command.Command { return command.StartBroker{Broker: id} }
 	f := brokerForm(d, base, "no broker is down", isDown, start)
 
 	brokerField := &f.fields[0]
@@ -96,9 +98,9 @@ func newStartForm(d *dashboard) dialog {
 
 	// Accept "new" as well as an ID.
 	buildFromID := f.build
-	f.build = func(d *dashboard, values []string) (model.Command, error) {
+	f.build = func(d *dashboard, values []string) (command.Command, error) {
 		if strings.EqualFold(values[0], "new") {
-			return model.StartBroker{Broker: model.NoBroker}, nil
+			return command.StartBroker{Broker: model.NoBroker}, nil
 		}
 		return buildFromID(d, values)
 	}
@@ -117,7 +119,7 @@ func firstStoppedBrokerOrNew(d *dashboard) string {
 
 // restartBroker restarts the selected broker at once. If no broker is selected, it asks for one.
 func restartBroker(d *dashboard) {
-	restart := func(id int32) model.Command { return model.RestartBroker{Broker: id} }
+	restart := func(id int32) command.Command { return command.RestartBroker{Broker: id} }
 
 	if row := d.subjectToChange(); row.Kind == model.BrokerSubject {
 		announce := func(d *dashboard) { d.notify(model.Info, "restarting broker "+itoa(row.Broker)+" …") }

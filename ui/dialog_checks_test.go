@@ -6,13 +6,13 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file has checks for what a dialog on a screen (see screen_rig_test.go) has sent and drawn.
 
 // checkLastSent checks the newest command that s has sent.
-func checkLastSent(t *testing.T, s *screen, want model.Command) {
+func checkLastSent(t *testing.T, s *screen, want command.Command) {
 	t.Helper()
 	if got := s.lastCommand(); !reflect.DeepEqual(got, want) {
 		t.Errorf("got the last command %#v, want %#v; the screen shows:\n%s", got, want, s.text())
@@ -20,16 +20,16 @@ func checkLastSent(t *testing.T, s *screen, want model.Command) {
 }
 
 // checkSentExactly checks that got consists of the wanted commands, in order.
-func checkSentExactly(t *testing.T, got []model.Command, want ...model.Command) {
+func checkSentExactly(t *testing.T, got []command.Command, want ...command.Command) {
 	t.Helper()
-	isEqual := func(a, b model.Command) bool { return reflect.DeepEqual(a, b) }
+	isEqual := func(a, b command.Command) bool { return reflect.DeepEqual(a, b) }
 	if !slices.EqualFunc(got, want, isEqual) {
 		t.Errorf("got the commands %#v, want %#v", got, want)
 	}
 }
 
 // checkNothingSent checks that got has no commands.
-func checkNothingSent(t *testing.T, got []model.Command) {
+func checkNothingSent(t *testing.T, got []command.Command) {
 	t.Helper()
 	if len(got) > 0 {
 		t.Errorf("got the commands %#v, want none", got)
@@ -37,7 +37,7 @@ func checkNothingSent(t *testing.T, got []model.Command) {
 }
 
 // mustHaveSent returns the newest command that s has sent. It stops the test unless that is a C.
-func mustHaveSent[C model.Command](t *testing.T, s *screen) C {
+func mustHaveSent[C command.Command](t *testing.T, s *screen) C {
 	t.Helper()
 	cmd, ok := s.lastCommand().(C)
 	if !ok {
@@ -47,7 +47,7 @@ func mustHaveSent[C model.Command](t *testing.T, s *screen) C {
 }
 
 // checkLastSentIsNot checks that the newest command that s has sent, if any, is not a C.
-func checkLastSentIsNot[C model.Command](t *testing.T, s *screen) {
+func checkLastSentIsNot[C command.Command](t *testing.T, s *screen) {
 	t.Helper()
 	if cmd, ok := s.lastCommand().(C); ok {
 		t.Errorf("got the last command %#v, want no %T", cmd, cmd)
@@ -85,7 +85,7 @@ func checkStepViewIsOpen(t *testing.T, s *screen) {
 }
 
 // checkNoneSent checks that no command that s has sent is a C.
-func checkNoneSent[C model.Command](t *testing.T, s *screen) {
+func checkNoneSent[C command.Command](t *testing.T, s *screen) {
 	t.Helper()
 	for _, cmd := range s.commands {
 		if _, ok := cmd.(C); ok {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/model"
+	"kstate/model/finding"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/compare"
 )
@@ -39,7 +39,7 @@ type comparison struct {
 // might need to be recomputed.
 type comparisonInputs struct {
 	originalHistoryEnd, copyHistoryEnd int
-	originalFindings, copyFindings     *model.Attention
+	originalFindings, copyFindings     *finding.Attention
 	maxWidth                           int
 }
 

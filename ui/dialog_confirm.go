@@ -5,7 +5,10 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/words"
 )
 
@@ -13,7 +16,7 @@ import (
 // (kstate's simulated cluster). On a real cluster, most changes are confirmed in a planDialog.
 
 // newDataLossQuestion returns a question that warns of what c destroys. verb labels the y key.
-func newDataLossQuestion(c model.Command, verb string, warnings ...string) dialog {
+func newDataLossQuestion(c command.Command, verb string, warnings ...string) dialog {
 	return &question{
 		name:     "Are you sure?",
 		yesLabel: verb,
@@ -24,11 +27,11 @@ func newDataLossQuestion(c model.Command, verb string, warnings ...string) dialo
 
 // dataLossWarning returns the question that must precede a command which can destroy data in the
 // lab, from whichever key or menu. It returns nil for other commands.
-func dataLossWarning(f *model.Frame, c model.Command) dialog {
+func dataLossWarning(f *frame.Frame, c command.Command) dialog {
 	switch change := c.(type) {
-	case model.DeleteTopic:
+	case command.DeleteTopic:
 		return newDataLossQuestion(c, "delete", deletionWarnings(f, change.Topic)...)
-	case model.ChangeSetting:
+	case command.ChangeSetting:
 		if enablesUncleanElections(f, change) {
 			return newDataLossQuestion(c, "change the config", uncleanConfigWarning(f, change.Topic))
 		}
@@ -37,7 +40,7 @@ func dataLossWarning(f *model.Frame, c model.Command) dialog {
 }
 
 // enablesUncleanElections reports whether a config change turns unclean leader elections on.
-func enablesUncleanElections(f *model.Frame, change model.ChangeSetting) bool {
+func enablesUncleanElections(f *frame.Frame, change command.ChangeSetting) bool {
 	if change.Name != model.UncleanSetting {
 		return false
 	}
@@ -54,7 +57,7 @@ func enablesUncleanElections(f *model.Frame, change model.ChangeSetting) bool {
 
 // uncleanConfigWarning describes the risk of allowing unclean elections for a topic, or for all
 // topics if topic is "".
-func uncleanConfigWarning(f *model.Frame, topic string) string {
+func uncleanConfigWarning(f *frame.Frame, topic string) string {
 	const maxNamedPartitions = 3
 
 	scope := "all topics"
@@ -65,7 +68,7 @@ func uncleanConfigWarning(f *model.Frame, topic string) string {
 		"Records will be lost if all of a partition's in-sync replicas are down."
 
 	if atRisk := findUnelectable(f.Cluster(), words.TopicSubject(topic)).lossy; atRisk != nil {
-		warning += " They are already down for " + model.FirstOf(atRisk, maxNamedPartitions, ", ") + "."
+		warning += " They are already down for " + text.FirstOf(atRisk, maxNamedPartitions, ", ") + "."
 	}
 	return warning
 }
@@ -92,7 +95,7 @@ func newChangeQuestion(o outcome) *question {
 // will lead afterwards. On a real cluster, a planDialog is used instead.
 type reassignQuestion struct {
 	*question
-	reassignment model.Reassign
+	reassignment command.Reassign
 
 	// The latest request for a preview of the election.
 	requested  bool
@@ -115,14 +118,14 @@ func (q *reassignQuestion) follow(d *dashboard) {
 		q.historyEnd = f.History.End()
 		q.oldPreview = f.Preview
 		move := model.ReassignmentTarget(q.reassignment)
-		d.sendCommand(model.PreviewElection{Strategy: model.ReassignStrategy, Move: &move})
+		d.sendCommand(command.PreviewElection{Strategy: model.ReassignStrategy, Move: &move})
 	}
 }
 
 // confirmationOf returns the question for a change that was submitted with enter.
 func confirmationOf(o outcome) dialog {
 	q := newChangeQuestion(o)
-	if reassignment, ok := o.command.(model.Reassign); ok {
+	if reassignment, ok := o.command.(command.Reassign); ok {
 		q.lines = append(q.lines, "", "Calculating the next leader …")
 		return &reassignQuestion{question: q, reassignment: reassignment}
 	}
@@ -131,38 +134,38 @@ func confirmationOf(o outcome) dialog {
 
 // describeChange returns lines that say what a command does to the cluster. It returns nil for a
 // command that only inspects the cluster, or pauses or steps the controller.
-func describeChange(c model.Command) []string {
+func describeChange(c command.Command) []string {
 	switch c := c.(type) {
-	case model.Pause, model.Continue, model.StepBy, model.RunUntil:
+	case command.Pause, command.Continue, command.StepBy, command.RunUntil:
 		return nil
-	case model.Sequence:
+	case command.Sequence:
 		var lines []string
 		for _, step := range c.Commands {
 			lines = append(lines, describeChange(step)...)
 		}
 		return lines
-	case model.ResetLab:
+	case command.ResetLab:
 		if c.Plain {
 			return []string{"replace everything in the lab with a new cluster"}
 		}
 		return []string{"replace everything in the lab with " + cmp.Or(c.Scenario, "its initial state")}
-	case model.CreateTopic:
+	case command.CreateTopic:
 		// Leave out the replica assignment, which can fill the screen.
 		return []string{fmt.Sprintf("create topic %s: %s, replication factor %d",
-			c.Topic, model.Plural(c.Partitions, "partition"), c.ReplicationFactor)}
-	case model.DropStep:
+			c.Topic, text.Plural(c.Partitions, "partition"), c.ReplicationFactor)}
+	case command.DropStep:
 		if c.Abandon {
 			return []string{"abandon the request being stepped"}
 		}
 		return []string{"drop the outdated step"}
-	case model.MoveLeaders:
+	case command.MoveLeaders:
 		return []string{"reorder replicas and move leaders"}
-	case model.ClearFault:
+	case command.ClearFault:
 		return []string{"clear the selected faults"}
 	}
 
 	// Describe any other command by the statement that a scenario would use for it, if there is one.
-	if statement := model.CommandText(c); statement != "" {
+	if statement := command.CommandText(c); statement != "" {
 		return []string{statement}
 	}
 	return nil

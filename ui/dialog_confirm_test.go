@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // These tests check that only y confirms a change.
@@ -15,49 +17,49 @@ func TestOnlyYConfirmsChange(t *testing.T) {
 	tests := []struct {
 		name     string
 		prepare  func(*screen)
-		wantType model.Command
+		wantType command.Command
 	}{
 		{
 			name:     "create a topic",
 			prepare:  func(s *screen) { s.pressKeys(keyCreateTopic).typeText("yearly") },
-			wantType: model.CreateTopic{},
+			wantType: command.CreateTopic{},
 		},
 		{
 			name:     "add partitions",
 			prepare:  func(s *screen) { s.openPage("Topics").pressKeys(keyAddPartitions) },
-			wantType: model.AddPartitions{},
+			wantType: command.AddPartitions{},
 		},
 		{
 			name:     "reassign",
 			prepare:  func(s *screen) { s.pressKeys(keyReassign).typeText("orders-0").pressKeys("tab").typeText("3,1") },
-			wantType: model.Reassign{},
+			wantType: command.Reassign{},
 		},
 		{
 			name:     "kill the proposed broker",
 			prepare:  func(s *screen) { s.pressKeys(keyKillBroker) },
-			wantType: model.KillBroker{},
+			wantType: command.KillBroker{},
 		},
 		{
 			name:     "kill a typed broker",
 			prepare:  func(s *screen) { s.pressKeys(keyKillBroker).typeText("1") },
-			wantType: model.KillBroker{},
+			wantType: command.KillBroker{},
 		},
 		{
 			name:     "start a new broker",
 			prepare:  func(s *screen) { s.pressKeys(keyStartBroker).typeText("new") },
-			wantType: model.StartBroker{},
+			wantType: command.StartBroker{},
 		},
 		{
 			name:     "inject a fault",
 			prepare:  func(s *screen) { s.pressKeys(keyFaultMenu) },
-			wantType: model.InjectFault{},
+			wantType: command.InjectFault{},
 		},
 		{
 			name: "expire the controller's session",
 			prepare: func(s *screen) {
 				s.pressKeys(keyBreakMenu).turnToMenuPage("Controller").selectMenuItem("expire the controller's session")
 			},
-			wantType: model.ExpireSession{},
+			wantType: command.ExpireSession{},
 		},
 		{
 			name: "write a znode",
@@ -66,22 +68,22 @@ func TestOnlyYConfirmsChange(t *testing.T) {
 				s.pressKeys("y") // on this item, y only opens the form
 				s.retypeField("/a")
 			},
-			wantType: model.WriteZnode{},
+			wantType: command.WriteZnode{},
 		},
 		{
 			name:     "reset the lab",
 			prepare:  func(s *screen) { s.pressKeys(keyResetLab) },
-			wantType: model.ResetLab{},
+			wantType: command.ResetLab{},
 		},
 		{
 			name:     "restart the controller by palette",
 			prepare:  func(s *screen) { s.pressKeys(keyPalette).typeText("restart controller") },
-			wantType: model.RestartController{},
+			wantType: command.RestartController{},
 		},
 		{
 			name:     "restart a broker by palette",
 			prepare:  func(s *screen) { s.openPage("Brokers").pressKeys(keyPalette).typeText("restart") },
-			wantType: model.RestartBroker{},
+			wantType: command.RestartBroker{},
 		},
 	}
 	for _, tt := range tests {
@@ -117,7 +119,7 @@ func TestEnterNeitherFixesNorQuits(t *testing.T) {
 
 	t.Run("quit", func(t *testing.T) {
 		copied := brokerDownFrame()
-		copied.ForkOf = &model.ForkOrigin{} // in a copy of a cluster, q asks before it quits
+		copied.ForkOf = &frame.ForkOrigin{} // in a copy of a cluster, q asks before it quits
 		s := newScreen(copied, 80, 24).pressKeys("q")
 
 		hasQuit := s.pressWithoutDrawing("enter")
@@ -155,7 +157,7 @@ func TestConfirmGuardRemembersEarlyKey(t *testing.T) {
 
 // Whichever key or menu leads to it, a config change that allows unclean elections must be confirmed.
 func TestEnablingUncleanElectionsNeedsConfirmation(t *testing.T) {
-	enable := model.ChangeSetting{Topic: "orders", Name: model.UncleanSetting, Value: "TRUE"}
+	enable := command.ChangeSetting{Topic: "orders", Name: model.UncleanSetting, Value: "TRUE"}
 	s := newScreen(needsUncleanElectionFrame(), 80, 24)
 
 	s.applyOutcome(outcome{command: enable}) // as any dialog does when it is submitted
@@ -176,14 +178,14 @@ func TestConfigChangeWarnsOnlyIfItAllowsUncleanElections(t *testing.T) {
 
 	tests := []struct {
 		name        string
-		change      model.ChangeSetting
+		change      command.ChangeSetting
 		wantWarning bool
 	}{
-		{"enable on the brokers", model.ChangeSetting{Name: unclean, Value: "true"}, true},
-		{"disable on the brokers", model.ChangeSetting{Name: unclean, Value: "false"}, false},
-		{"unset on the brokers", model.ChangeSetting{Name: unclean, Unset: true}, false},
-		{"topic inherits from the brokers", model.ChangeSetting{Name: unclean, Topic: "orders", Unset: true}, true},
-		{"another config", model.ChangeSetting{Name: "delete.topic.enable", Value: "true"}, false},
+		{"enable on the brokers", command.ChangeSetting{Name: unclean, Value: "true"}, true},
+		{"disable on the brokers", command.ChangeSetting{Name: unclean, Value: "false"}, false},
+		{"unset on the brokers", command.ChangeSetting{Name: unclean, Unset: true}, false},
+		{"topic inherits from the brokers", command.ChangeSetting{Name: unclean, Topic: "orders", Unset: true}, true},
+		{"another config", command.ChangeSetting{Name: "delete.topic.enable", Value: "true"}, false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

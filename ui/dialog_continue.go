@@ -8,7 +8,10 @@ import (
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/narration"
 	"kstate/ui/internal/story"
@@ -21,7 +24,7 @@ const continueKey = "ctrl+y"
 // A continueQuestion is the dialog that asks before the controller of a real cluster goes on with a topic's
 // deletion. It appears for a step that erases data, and for resuming during a stepped deletion.
 type continueQuestion struct {
-	seen     *model.Frame // the snapshot of the cluster that the lines describe
+	seen     *frame.Frame // the snapshot of the cluster that the lines describe
 	stepSize model.Grain  // if the answer takes only one step; otherwise resumes
 	lines    []line
 	guard    confirmGuard
@@ -37,7 +40,7 @@ func (d *dashboard) askToErase(stepSize model.Grain) {
 
 // askToContinue opens a continueQuestion, if the controller is paused.
 func (d *dashboard) askToContinue() {
-	if d.frame.Run != model.Paused {
+	if d.frame.Run != frame.Paused {
 		d.notify(model.Warn, "the last step has not finished")
 		return
 	}
@@ -48,7 +51,7 @@ func (d *dashboard) askToContinue() {
 // no longer paused at the same step of the same deletions.
 func (q *continueQuestion) follow(d *dashboard) {
 	f := d.frame
-	isSameStep := f.Run == model.Paused && f.Position == q.seen.Position && !story.MustDrop(f)
+	isSameStep := f.Run == frame.Paused && f.Position == q.seen.Position && !story.MustDrop(f)
 	stepsSameTopics := slices.Equal(f.SteppedTopics(), q.seen.SteppedTopics())
 	erasesSameTopics := slices.Equal(f.Unconfirmed, q.seen.Unconfirmed)
 	if !isSameStep || !stepsSameTopics || !erasesSameTopics {
@@ -64,7 +67,7 @@ func (q *continueQuestion) follow(d *dashboard) {
 }
 
 // runsToEnd reports whether the answer lets the stepped deletions of f finish without another pause.
-func (q *continueQuestion) runsToEnd(f *model.Frame) bool {
+func (q *continueQuestion) runsToEnd(f *frame.Frame) bool {
 	return q.stepSize == resumes && !f.StopsToErase()
 }
 
@@ -87,7 +90,7 @@ func (q *continueQuestion) linesFor(d *dashboard) []line {
 }
 
 // lossLine says what the answer erases. It names every topic, because the answer is consent for each of them.
-func (q *continueQuestion) lossLine(f *model.Frame) line {
+func (q *continueQuestion) lossLine(f *frame.Frame) line {
 	irreversible := span{alarm, narration.NoWayBackBadge}
 	stepped := strings.Join(f.SteppedTopics(), ", ")
 	erased := nameErasedTopics(f)
@@ -110,7 +113,7 @@ func (q *continueQuestion) lossLine(f *model.Frame) line {
 
 // nameErasedTopics lists the topics in f.Unconfirmed. It shortens the list of those that are requested in ZooKeeper
 // already, because a client can request thousands at once.
-func nameErasedTopics(f *model.Frame) string {
+func nameErasedTopics(f *frame.Frame) string {
 	const maxOthers = 3
 
 	var stepped, others []string
@@ -121,11 +124,11 @@ func nameErasedTopics(f *model.Frame) string {
 			others = append(others, topic)
 		}
 	}
-	return model.FirstOf(slices.Concat(stepped, others), len(stepped)+maxOthers, ", ")
+	return text.FirstOf(slices.Concat(stepped, others), len(stepped)+maxOthers, ", ")
 }
 
 // nextPauseText says what follows the answer.
-func (q *continueQuestion) nextPauseText(f *model.Frame) string {
+func (q *continueQuestion) nextPauseText(f *frame.Frame) string {
 	erasesLogs := f.Unconfirmed != nil && f.ErasesLogs
 	erasesOffsets := f.Unconfirmed != nil && !f.ErasesLogs
 
@@ -145,11 +148,11 @@ func (q *continueQuestion) nextPauseText(f *model.Frame) string {
 }
 
 // answer returns the command that ctrl+y sends.
-func (q *continueQuestion) answer() model.Command {
+func (q *continueQuestion) answer() command.Command {
 	if q.stepSize == resumes {
-		return model.Continue{Seen: q.seen.Screen()}
+		return command.Continue{Seen: q.seen.Screen()}
 	}
-	return model.StepBy{Grain: q.stepSize, Position: q.seen.Position, Confirms: true}
+	return command.StepBy{Grain: q.stepSize, Position: q.seen.Position, Confirms: true}
 }
 
 func (q *continueQuestion) title() string { return "Confirm" }

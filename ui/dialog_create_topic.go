@@ -5,7 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 )
 
@@ -43,10 +46,10 @@ func newCreateTopic(d *dashboard) dialog {
 const usualReplicationFactor = 3
 
 // topicDefaults returns the partition count and the replication factor to propose for a new topic.
-func topicDefaults(f *model.Frame) (partitions, factor string) {
+func topicDefaults(f *frame.Frame) (partitions, factor string) {
 	partitions = "1"
 	factor = "1"
-	if f.Mode == model.AdminMode {
+	if f.Mode == frame.AdminMode {
 		factor = itoa(max(1, min(usualReplicationFactor, len(placeableBrokers(f)))))
 	}
 
@@ -66,8 +69,8 @@ func topicDefaults(f *model.Frame) (partitions, factor string) {
 	return partitions, factor
 }
 
-func buildCreateTopic(d *dashboard, values []string) (model.Command, error) {
-	c := model.CreateTopic{Topic: values[topicNameField]}
+func buildCreateTopic(d *dashboard, values []string) (command.Command, error) {
+	c := command.CreateTopic{Topic: values[topicNameField]}
 	err := checkNewTopicName(d, c.Topic)
 	if err != nil {
 		return nil, err
@@ -173,9 +176,9 @@ const maxFormAssignedPartitions = 10_000
 
 // placeableBrokers returns the brokers that can host replicas. That excludes kstate itself, which may register a broker
 // ID while it is the controller, for the sake of old brokers.
-func placeableBrokers(f *model.Frame) []model.Broker {
+func placeableBrokers(f *frame.Frame) []model.Broker {
 	isKstate := func(b model.Broker) bool {
-		return f.Controller.Self && f.Mode == model.ControlMode && b.ID == f.Controller.ID
+		return f.Controller.Self && f.Mode == frame.ControlMode && b.ID == f.Controller.ID
 	}
 	return slices.DeleteFunc(slices.Clone(f.Cluster().Brokers()), isKstate)
 }
@@ -183,7 +186,7 @@ func placeableBrokers(f *model.Frame) []model.Broker {
 // assignReplicas chooses the brokers for each partition of a new topic, as Kafka does. The result goes into the
 // command, so that the topic is created exactly as previewed. It returns nil for a very large topic, and on a real
 // cluster, where the plan has the assignment.
-func assignReplicas(f *model.Frame, c model.CreateTopic) [][]int32 {
+func assignReplicas(f *frame.Frame, c command.CreateTopic) [][]int32 {
 	if f.Mode.NeedsConfirmation() || c.Partitions > maxFormAssignedPartitions {
 		return nil
 	}
@@ -212,7 +215,7 @@ func previewAssignment(d *dashboard, values []string) (lines []line) {
 	values[topicNameField] = "a-name-is-not-needed-yet"
 	values[topicConfigField] = ""
 	cmd, _ := buildCreateTopic(d, values)
-	topic, _ := cmd.(model.CreateTopic)
+	topic, _ := cmd.(command.CreateTopic)
 	if topic.Assignment == nil {
 		return nil
 	}
@@ -225,6 +228,6 @@ func previewAssignment(d *dashboard, values []string) (lines []line) {
 	for n, replicas := range topic.Assignment {
 		partitions = append(partitions, itoa(n)+"→"+model.JoinIDs(replicas))
 	}
-	layout := "layout: " + model.FirstOf(partitions, maxListedPartitions, "  ")
+	layout := "layout: " + text.FirstOf(partitions, maxListedPartitions, "  ")
 	return append(lines, canvas.WrapText(plain, layout, minWidth-frameWidth, 0)...)
 }

@@ -8,11 +8,13 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/story"
 )
 
 // A dropDialog asks the operator to confirm that the paused controller should drop (discard) its
-// pending step. The same command, model.DropStep, can also abandon the request that the controller
+// pending step. The same command, command.DropStep, can also abandon the request that the controller
 // is working on, such as an election. Any drop cancels the topic deletions that the operator is
 // stepping through.
 //
@@ -34,7 +36,7 @@ const (
 )
 
 // newDropDialog returns the dialog that confirms drop for the step on the screen.
-func newDropDialog(d *dashboard, drop model.DropStep) *dropDialog {
+func newDropDialog(d *dashboard, drop command.DropStep) *dropDialog {
 	f := d.frame
 	option := noDropOption
 	switch {
@@ -51,7 +53,7 @@ func newDropDialog(d *dashboard, drop model.DropStep) *dropDialog {
 	return &dropDialog{planDialog: newPlanDialog(d, drop), option: option}
 }
 
-func (c *dropDialog) dropCommand() model.DropStep { return c.command.(model.DropStep) }
+func (c *dropDialog) dropCommand() command.DropStep { return c.command.(command.DropStep) }
 
 // follow requests the preview and shows it when it arrives. It closes the dialog if the step can no
 // longer be dropped.
@@ -63,7 +65,7 @@ func (c *dropDialog) follow(d *dashboard) {
 	if drop.Abandon {
 		isPossible = cannotAbandon(d) == ""
 	} else {
-		isPausedInDeletion := f.Stepped != nil && f.Run == model.Paused
+		isPausedInDeletion := f.Stepped != nil && f.Run == frame.Paused
 		isPossible = story.MustDrop(f) || isPausedInDeletion
 	}
 	if f.Position != drop.Position || !isPossible {
@@ -73,7 +75,7 @@ func (c *dropDialog) follow(d *dashboard) {
 
 	if !c.previewRequested {
 		c.previewRequested = true
-		d.sendCommand(model.PreviewDrop(drop))
+		d.sendCommand(command.PreviewDrop(drop))
 	}
 	if plan := planOfDrop(f, drop); plan != nil && plan != c.plan {
 		c.showPlan(f, plan)

@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
 	"kstate/ui/internal/words"
 )
 
@@ -44,7 +46,7 @@ func newElection(d *dashboard) dialog {
 			name:     words.Capitalized(d.frame.Batches.What),
 			lines:    []string{"Leaders are still being moved. If you stop now, completed moves won't be undone."},
 			yesLabel: "stop after this batch",
-			onYes:    outcome{close: 1, command: model.StopBatches{}},
+			onYes:    outcome{close: 1, command: command.StopBatches{}},
 		}
 	}
 	return newElectionWith(d, undecidedMethod, scopesOf(d.subjectToChange())[0])
@@ -65,20 +67,20 @@ func newElectionWith(d *dashboard, method int, scope model.Scope) *leaderElectio
 
 // previewDialogFor returns the dialog that previews c, or nil if there is none. Elections, most
 // reorderings of replicas and the dropping of a step have one.
-func previewDialogFor(d *dashboard, c model.Command) dialog {
+func previewDialogFor(d *dashboard, c command.Command) dialog {
 	switch c := c.(type) {
-	case model.RunElection:
+	case command.RunElection:
 		return newElectionWith(d, methodForStrategy(c.Strategy), c.Scope)
 
-	case model.DropStep:
+	case command.DropStep:
 		return newDropDialog(d, c)
 
-	case model.MoveLeaders:
+	case command.MoveLeaders:
 		if c.Partitions != nil || c.Order != nil {
 			return nil // the dialog can't express a list of partitions or a given order
 		}
 		e := newElectionWith(d, methodForGoal(c.Goal), c.Scope)
-		if c.Goal == model.NamedLeader {
+		if c.Goal == command.NamedLeader {
 			e.brokers.choose(c.Leader)
 		} else {
 			e.setDrainTarget(drainTarget{brokers: c.Brokers, rack: c.Rack})
@@ -118,7 +120,7 @@ func (e *leaderElectionDialog) title() string {
 		case fc.isReordering():
 			return strings.TrimSuffix(words.Sentence(fc.description), ".")
 		case fc.preview.Scope.OnlyOffline:
-			return "Elect leaders for " + model.Plural(fc.preview.Total, "offline partition")
+			return "Elect leaders for " + text.Plural(fc.preview.Total, "offline partition")
 		case fc.preview.Total > 1 && scope == allPartitionsScope:
 			return fmt.Sprintf("Elect leaders for all %d partitions", fc.preview.Total)
 		}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
 	"kstate/ui/internal/panes"
 )
 
@@ -86,7 +87,7 @@ func TestStrategyTabClosesOnlyWhenCauseIsConfirmed(t *testing.T) {
 	checkContains(t, "after declining", s.text(), "[5 controlled shutdown]")
 
 	s.pressKeys("y", "y")
-	checkLastSent(t, s, model.ShutDownBroker{Broker: 1})
+	checkLastSent(t, s, command.ShutDownBroker{Broker: 1})
 	checkDialogsOpen(t, s, 0)
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 )
@@ -33,7 +34,7 @@ func (e *leaderElectionDialog) previewsCursorBroker() bool {
 }
 
 // listedBrokers returns the IDs of the brokers that the current tab offers, in ascending order.
-func (e *leaderElectionDialog) listedBrokers(f *model.Frame) sliceSource[int32] {
+func (e *leaderElectionDialog) listedBrokers(f *frame.Frame) sliceSource[int32] {
 	// Only a partition's own replicas can be named as its leader.
 	var replicas []int32
 	subject := e.scopes.regular.Subject
@@ -57,7 +58,7 @@ func (e *leaderElectionDialog) listedBrokers(f *model.Frame) sliceSource[int32] 
 
 // followBrokerCursor discards the preview once the cursor is on another broker. The cursor also
 // moves by itself if its broker leaves the list.
-func (e *leaderElectionDialog) followBrokerCursor(f *model.Frame) {
+func (e *leaderElectionDialog) followBrokerCursor(f *frame.Frame) {
 	if !e.previewsCursorBroker() {
 		return
 	}
@@ -85,7 +86,7 @@ func (e *leaderElectionDialog) useBrokerCursor() {
 }
 
 // previewsBroker reports whether the preview is about the given broker.
-func (e *leaderElectionDialog) previewsBroker(f *model.Frame, id int32) bool {
+func (e *leaderElectionDialog) previewsBroker(f *frame.Frame, id int32) bool {
 	if e.previewsCursorBroker() {
 		return id == e.broker
 	}
@@ -96,7 +97,7 @@ func (e *leaderElectionDialog) previewsBroker(f *model.Frame, id int32) bool {
 
 // drawBrokerList draws the list at the left edge of a, and returns the area beside it. No row begins
 // with a digit, because digit keys switch tabs.
-func (e *leaderElectionDialog) drawBrokerList(a area, f *model.Frame) area {
+func (e *leaderElectionDialog) drawBrokerList(a area, f *frame.Frame) area {
 	const (
 		markX       = 1
 		nameX       = 3

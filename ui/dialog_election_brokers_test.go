@@ -5,7 +5,8 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // These tests cover the tabs of the election dialog in which the operator chooses a broker from a list:
@@ -15,7 +16,7 @@ import (
 // Constants such as drainTab are the digit keys that select the tabs (see dialog_election_fixtures_test.go).
 
 // openElectionTab returns a screen on which the given tab waits for its preview. Broker 1 is selected.
-func openElectionTab(mode model.Mode, tab string) *screen {
+func openElectionTab(mode frame.Mode, tab string) *screen {
 	f := frameWithCluster(sampleCluster())
 	f.Mode = mode
 	f.Connection.Connected = true
@@ -29,7 +30,7 @@ func TestBrokerListActsOnlyOnDrawnPreview(t *testing.T) {
 			tryToConfirmStalePreview(t, s)
 
 			confirmFreshPreview(s)
-			if got := mustHaveSent[model.MoveLeaders](t, s).Brokers; !slices.Equal(got, []int32{2}) {
+			if got := mustHaveSent[command.MoveLeaders](t, s).Brokers; !slices.Equal(got, []int32{2}) {
 				t.Errorf("got a drain of brokers %v, want [2]", got)
 			}
 		})
@@ -41,7 +42,7 @@ func TestBrokerListActsOnlyOnDrawnPreview(t *testing.T) {
 			tryToConfirmStalePreview(t, s)
 
 			confirmFreshPreview(s)
-			if got := mustHaveSent[model.MoveLeaders](t, s).Leader; got != 2 {
+			if got := mustHaveSent[command.MoveLeaders](t, s).Leader; got != 2 {
 				t.Errorf("got the new leader %d, want 2", got)
 			}
 		})
@@ -51,7 +52,7 @@ func TestBrokerListActsOnlyOnDrawnPreview(t *testing.T) {
 // selectBroker2WithStalePreview moves the cursor from broker 1 to broker 2, and then delivers another preview
 // for broker 1.
 func selectBroker2WithStalePreview(tab string) *screen {
-	s := openElectionTab(model.LabMode, tab).answerLeaderPreview()
+	s := openElectionTab(frame.LabMode, tab).answerLeaderPreview()
 	stale := *s.frame
 	stale.LeaderPreview = new(*s.frame.LeaderPreview) // the dialog recognizes a new answer by its pointer
 
@@ -65,7 +66,7 @@ func tryToConfirmStalePreview(t *testing.T, s *screen) {
 	t.Helper()
 	for _, key := range []string{"y", "s"} {
 		s.pressKeys(key)
-		mustHaveSent[model.PreviewLeaders](t, s) // the last command is still the request for a preview
+		mustHaveSent[command.PreviewLeaders](t, s) // the last command is still the request for a preview
 	}
 }
 
@@ -79,16 +80,16 @@ func confirmFreshPreview(s *screen) {
 func TestBrokerListNeedsSeparateConfirmationOfPlan(t *testing.T) {
 	tests := []struct {
 		name      string
-		mode      model.Mode
+		mode      frame.Mode
 		tab, key  string
 		wantPause bool
 	}{
-		{name: "admin runs a drain", mode: model.AdminMode, tab: drainTab, key: "y"},
-		{name: "admin names a leader", mode: model.AdminMode, tab: namedLeaderTab, key: "y"},
-		{name: "admin opens the plan of a drain", mode: model.AdminMode, tab: drainTab, key: "p"},
-		{name: "control runs a drain", mode: model.ControlMode, tab: drainTab, key: "y"},
-		{name: "control steps a drain", mode: model.ControlMode, tab: drainTab, key: "s", wantPause: true},
-		{name: "control steps a named leader", mode: model.ControlMode, tab: namedLeaderTab, key: "s", wantPause: true},
+		{name: "admin runs a drain", mode: frame.AdminMode, tab: drainTab, key: "y"},
+		{name: "admin names a leader", mode: frame.AdminMode, tab: namedLeaderTab, key: "y"},
+		{name: "admin opens the plan of a drain", mode: frame.AdminMode, tab: drainTab, key: "p"},
+		{name: "control runs a drain", mode: frame.ControlMode, tab: drainTab, key: "y"},
+		{name: "control steps a drain", mode: frame.ControlMode, tab: drainTab, key: "s", wantPause: true},
+		{name: "control steps a named leader", mode: frame.ControlMode, tab: namedLeaderTab, key: "s", wantPause: true},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -98,25 +99,25 @@ func TestBrokerListNeedsSeparateConfirmationOfPlan(t *testing.T) {
 				// Browsing the list requests only previews.
 				s.selectBrokerInElection(2).answerLeaderPreview()
 				s.selectBrokerInElection(1).answerLeaderPreview()
-				if slices.ContainsFunc(s.commands, model.IsPlanned) {
+				if slices.ContainsFunc(s.commands, command.IsPlanned) {
 					t.Errorf("after moving the cursor, got %#v, want no request for a plan", s.commands)
 				}
 
 				// The first key requests the plan, and opens it.
 				s.pressKeys(tt.key)
-				mustHaveSent[model.MoveLeaders](t, s)
-				s.answerPlanRequest(&model.Plan{Number: 1, What: "change broker 1", Risk: model.NoDataLoss})
+				mustHaveSent[command.MoveLeaders](t, s)
+				s.answerPlanRequest(&command.Plan{Number: 1, What: "change broker 1", Risk: command.NoDataLoss})
 				checkContains(t, "the plan", s.text(), "Confirm", "change broker 1")
 
 				// A y that follows at once may be a held key, and doesn't confirm it.
 				s.pressKeys("y")
-				checkNoneSent[model.Consent](t, s)
+				checkNoneSent[command.Consent](t, s)
 
 				// A later y does.
 				letGoOfKey()
 				s.pressKeys("y")
-				checkLastSent(t, s, model.Consent{Number: 1, Typed: "y"})
-				paused := slices.Contains(s.commands, model.Command(model.Pause{ForPlan: true}))
+				checkLastSent(t, s, command.Consent{Number: 1, Typed: "y"})
+				paused := slices.Contains(s.commands, command.Command(command.Pause{ForPlan: true}))
 				if paused != tt.wantPause {
 					t.Errorf("got paused=%t, want %t", paused, tt.wantPause)
 				}
@@ -126,13 +127,13 @@ func TestBrokerListNeedsSeparateConfirmationOfPlan(t *testing.T) {
 }
 
 func TestDrainFormOverridesListUntilCursorMoves(t *testing.T) {
-	s := openElectionTab(model.LabMode, drainTab)
+	s := openElectionTab(frame.LabMode, drainTab)
 
 	s.typeBrokersToDrain("2,3").answerLeaderPreview()
 	checkContains(t, "after the form", s.text(), "► broker 2", "► broker 3") // ► marks them in the list
 
 	s.pressKeys("up")
-	if got := mustHaveSent[model.PreviewLeaders](t, s).Brokers; !slices.Equal(got, []int32{1}) {
+	if got := mustHaveSent[command.PreviewLeaders](t, s).Brokers; !slices.Equal(got, []int32{1}) {
 		t.Errorf("after ↑, got a preview for brokers %v, want [1]", got)
 	}
 }

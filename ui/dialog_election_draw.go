@@ -4,7 +4,10 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/panes"
 )
@@ -95,7 +98,7 @@ func (e *leaderElectionDialog) summaryLines(d *dashboard, risk line, hasWarnings
 
 // fitWarnings returns as many warnings as fit into a below its first usedRows, followed by a line that
 // counts the rest. It also returns that count.
-func (e *leaderElectionDialog) fitWarnings(warnings []model.Warning, a area, usedRows int) (lines []line, hidden int) {
+func (e *leaderElectionDialog) fitWarnings(warnings []command.Warning, a area, usedRows int) (lines []line, hidden int) {
 	const hangingIndent = len("! ")
 
 	// Leave half of the height to the panes, unless the warnings are about a real cluster's plan.
@@ -110,7 +113,7 @@ func (e *leaderElectionDialog) fitWarnings(warnings []model.Warning, a area, use
 		wrapped := canvas.WrapText(warn, "! "+strings.TrimSuffix(warning.Text, ".")+".", a.W, hangingIndent)
 		if usedRows+len(lines)+len(wrapped) > maxLines {
 			hidden = len(warnings) - i
-			return append(lines, line{{warn, "and " + model.Plural(hidden, "more warning") + howToSeeAll}}), hidden
+			return append(lines, line{{warn, "and " + text.Plural(hidden, "more warning") + howToSeeAll}}), hidden
 		}
 		lines = append(lines, wrapped...)
 	}
@@ -134,11 +137,11 @@ func (e *leaderElectionDialog) remark(d *dashboard) span {
 		return span{}
 	case !e.forecast.canRun():
 		return span{faint, e.howToTry(d)}
-	case f.Mode == model.ObserveMode && e.whyOnlyPreview(f) == "":
+	case f.Mode == frame.ObserveMode && e.whyOnlyPreview(f) == "":
 		return span{warn, "Preview only: observe mode is read-only. To apply it, run kstate admin."}
 	case e.whyCannotRun(d) != "":
 		return span{warn, "Preview only: " + e.whyCannotRun(d) + "."}
-	case queriesAreOff && f.Mode != model.ControlMode: // in control mode, a plan queries the brokers anyway
+	case queriesAreOff && f.Mode != frame.ControlMode: // in control mode, a plan queries the brokers anyway
 		return span{faint, "Brokers were not queried. To query them, close this and press a."}
 	}
 	return span{}

@@ -6,6 +6,8 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // This file has the fixtures for the tests of the election dialog. A digit selects one of its tabs. The
@@ -32,29 +34,29 @@ const (
 	namedLeaderTab = "9"
 )
 
-var electPreferred = model.RunElection{Strategy: model.PreferredStrategy}
+var electPreferred = command.RunElection{Strategy: model.PreferredStrategy}
 
 // tooLongElectionWarning is a warning that doesn't fit into the dialog.
 var tooLongElectionWarning = strings.Repeat("long ", 400)
 
 // openElectionDialog returns an 80x24 screen on which the dialog shows its first preview.
-func openElectionDialog(f *model.Frame) *screen {
+func openElectionDialog(f *frame.Frame) *screen {
 	return newScreen(f, 80, 24).pressKeys(keyElect).answerElectionPreview()
 }
 
 // previewElectionTab is like openElectionDialog, for the tab of one of Kafka's strategies.
-func previewElectionTab(f *model.Frame, tab string) *screen {
+func previewElectionTab(f *frame.Frame, tab string) *screen {
 	return newScreen(f, 80, 24).pressKeys(keyElect, tab).answerElectionPreview()
 }
 
 // answerAnyPreview answers the last command if it requests a preview of any kind. A what-if moves the
 // broker's leaders and is safe. A reassignment elects its first broker.
 func answerAnyPreview(s *screen) {
-	if _, reorders := s.lastCommand().(model.PreviewLeaders); reorders {
+	if _, reorders := s.lastCommand().(command.PreviewLeaders); reorders {
 		s.answerLeaderPreview()
 		return
 	}
-	request, elects := s.lastCommand().(model.PreviewElection)
+	request, elects := s.lastCommand().(command.PreviewElection)
 	if !elects {
 		return
 	}
@@ -121,18 +123,18 @@ func electionDialogOf(s *screen) *leaderElectionDialog {
 // the preview, and electPreferred for the plan. A safe plan has just arrived, but has not been drawn yet.
 //
 // Any edits are applied to the frame that brings the plan.
-func plannedElectionScreen(edits ...func(*model.Frame)) *screen {
+func plannedElectionScreen(edits ...func(*frame.Frame)) *screen {
 	f := electionFrame()
-	f.Mode = model.AdminMode
+	f.Mode = frame.AdminMode
 	s := openElectionDialog(f)
 
-	leaderChange := model.LeaderChange{TopicPartition: model.TP("events", 10), OldLeader: 13, Leader: 11}
-	plan := &model.Plan{
+	leaderChange := command.LeaderChange{TopicPartition: model.TP("events", 10), OldLeader: 13, Leader: 11}
+	plan := &command.Plan{
 		Number:   1,
 		Confirm:  "all",
-		Risk:     model.NoDataLoss,
-		Warnings: model.OtherWarnings("broker 11 is slow"),
-		Leaders:  &model.LeaderPlan{Changes: []model.LeaderChange{leaderChange}},
+		Risk:     command.NoDataLoss,
+		Warnings: command.OtherWarnings("broker 11 is slow"),
+		Leaders:  &command.LeaderPlan{Changes: []command.LeaderChange{leaderChange}},
 	}
 	planned := withPlan(s.frame, plan, nil)
 	planned.Planned = electPreferred
@@ -145,7 +147,7 @@ func plannedElectionScreen(edits ...func(*model.Frame)) *screen {
 
 // twoUncleanCandidatesFrame shows orders-0 offline. Its replicas on brokers 1 and 2 are up but not in
 // the ISR, and the lengths of their logs are unknown.
-func twoUncleanCandidatesFrame() *model.Frame {
+func twoUncleanCandidatesFrame() *frame.Frame {
 	const deadBroker = 9
 	c := needsUncleanElectionFrame().View.Thaw()
 	c.UpdateAssignment(model.TP("orders", 0), model.ReplicaAssignment{Replicas: []int32{deadBroker, 1, 2}})
@@ -154,7 +156,7 @@ func twoUncleanCandidatesFrame() *model.Frame {
 
 // electionFrame shows 706 partitions on 20 brokers. Brokers 4, 5 and 12 are down. Broker 11 is back and
 // in sync, but leads only partitions that have no other live replica, so a preferred election helps.
-func electionFrame() *model.Frame {
+func electionFrame() *frame.Frame {
 	const brokers, returnedBroker = 20, 11
 	down := []int32{4, 5, 12}
 	topics := []struct {

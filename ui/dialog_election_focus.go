@@ -1,7 +1,7 @@
 package ui
 
 import (
-	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 )
 
@@ -115,7 +115,7 @@ func (e *leaderElectionDialog) hasSelectedRow() bool {
 }
 
 // moveInFocusedList moves a cursor. The field for new replicas belongs to the list of partitions.
-func (e *leaderElectionDialog) moveInFocusedList(f *model.Frame, m canvas.Movement) {
+func (e *leaderElectionDialog) moveInFocusedList(f *frame.Frame, m canvas.Movement) {
 	switch {
 	case e.method == reassignMethod:
 		e.reassign.partitions.move(partitionsToReassign(f), m)

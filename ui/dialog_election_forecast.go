@@ -5,6 +5,9 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/words"
 )
 
@@ -19,14 +22,14 @@ type forecast struct {
 	// What the dialog shows.
 	outcome  line // how many leaders change
 	risk     line // what could be lost or break
-	warnings []model.Warning
+	warnings []command.Warning
 	groups   []forecastGroup
 	leaders  []model.LeaderCount // for each broker, before and after
 
 	// What y does.
-	command model.Command // nil if there is nothing to do
-	verb    string        // the key's label, such as "elect 3 leaders"
-	harmful bool          // the command would lose records or elect a leader that is not advised
+	command command.Command // nil if there is nothing to do
+	verb    string          // the key's label, such as "elect 3 leaders"
+	harmful bool            // the command would lose records or elect a leader that is not advised
 
 	// What speaks against it.
 	objections    leaderObjections
@@ -34,8 +37,8 @@ type forecast struct {
 	betterReplica *model.PreviewResult   // the first result for which another replica would lose less, or nil
 }
 
-func (fc *forecast) warn(kind model.WarningKind, text string) {
-	fc.warnings = append(fc.warnings, model.Warning{Kind: kind, Text: text})
+func (fc *forecast) warn(kind command.WarningKind, text string) {
+	fc.warnings = append(fc.warnings, command.Warning{Kind: kind, Text: text})
 }
 
 func (fc *forecast) isReordering() bool { return fc.preview == nil }
@@ -54,7 +57,7 @@ type forecastGroup struct {
 
 	// The partitions' rows are built on demand, because there can be very many.
 	listed    int // the number of partitions that have a row; a preview keeps only the first ones
-	partition func(f *model.Frame, index int) forecastRow
+	partition func(f *frame.Frame, index int) forecastRow
 
 	// If the partitions belong to several topics, Kafka's internal ones are listed last, and a long group
 	// may get a row for each topic instead. Otherwise order and topics are nil.
@@ -97,7 +100,7 @@ func (g *forecastGroup) partitionsIn(row int) intRangeSource {
 	return intRangeSource{from: index, to: index + 1}
 }
 
-func (g *forecastGroup) row(f *model.Frame, index int) forecastRow {
+func (g *forecastGroup) row(f *frame.Frame, index int) forecastRow {
 	partitions := g.partitionsIn(index)
 	row := g.partition(f, partitions.from)
 	if g.byTopic {
@@ -151,7 +154,7 @@ func (fc *forecast) addGroup(group forecastGroup, topicOf func(index int) string
 
 	if len(topics) > 1 {
 		slices.SortStableFunc(topics, func(a, b intRangeSource) int {
-			return model.InternalLast(topicOf(a.from), topicOf(b.from))
+			return finding.InternalLast(topicOf(a.from), topicOf(b.from))
 		})
 		group.listInOrderOf(topics)
 	}

@@ -8,6 +8,8 @@ import (
 	"testing/synctest"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // These tests hold that a key means the same in every tab of the election dialog. They run for each tab,
@@ -25,7 +27,7 @@ const (
 
 // A grammarCase is one tab of the dialog.
 type grammarCase struct {
-	mode      model.Mode
+	mode      frame.Mode
 	hasOutage bool
 	tab       string
 	action    tabAction
@@ -46,7 +48,7 @@ func forEachElectionTab(t *testing.T, test func(*testing.T, grammarCase)) {
 		namedLeaderMethod:        {runsHarmlessChange, losesRecords},
 	}
 
-	for _, mode := range []model.Mode{model.LabMode, model.ControlMode, model.AdminMode, model.ObserveMode} {
+	for _, mode := range []frame.Mode{frame.LabMode, frame.ControlMode, frame.AdminMode, frame.ObserveMode} {
 		for method := range electionMethods {
 			for i, cluster := range []string{"healthy", "outage"} {
 				c := grammarCase{mode: mode, hasOutage: i == 1, tab: tabKeyOf(method), action: actions[method][i]}
@@ -60,17 +62,17 @@ func forEachElectionTab(t *testing.T, test func(*testing.T, grammarCase)) {
 
 // frame returns a cluster in which broker 1 leads too much. During the outage, two partitions have a
 // replica on broker 1 that is out of sync, and no other that is up.
-func (c grammarCase) frame() *model.Frame {
+func (c grammarCase) frame() *frame.Frame {
 	const leaderEpoch, deadBroker = 1, 9
 	cluster := sampleCluster()
 
 	// Broker 1 has taken over the partitions of this topic, which kstate has reordered.
-	saved := &model.SavedOrder{What: "drain broker 3"}
+	saved := &command.SavedOrder{What: "drain broker 3"}
 	addTopic(cluster, "taken", slices.Repeat([][]int32{{2, 1, 3}}, 6)...)
 	for n := range int32(6) {
 		tp := model.TP("taken", n)
 		cluster.PutLeadership(tp, leadership(1, leaderEpoch, 1, 2, 3))
-		original := model.SavedPartition{TopicPartition: tp, Replicas: []int32{3, 2, 1}, Reordered: [][]int32{{2, 1, 3}}}
+		original := command.SavedPartition{TopicPartition: tp, Replicas: []int32{3, 2, 1}, Reordered: [][]int32{{2, 1, 3}}}
 		saved.Partitions = append(saved.Partitions, original)
 	}
 
@@ -85,7 +87,7 @@ func (c grammarCase) frame() *model.Frame {
 
 	f := frameWithCluster(cluster)
 	f.Mode = c.mode
-	f.ReadOnly = c.mode == model.ObserveMode
+	f.ReadOnly = c.mode == frame.ObserveMode
 	f.Connection.Connected = true
 	f.SavedOrder = saved
 	return f
@@ -114,17 +116,17 @@ func (c grammarCase) answerAnyPlan(s *screen) {
 	if !needsPlan(s.dashboard, s.lastCommand()) || s.frame.Plan != nil {
 		return
 	}
-	plan := &model.Plan{Number: 1, Confirm: "all", Risk: model.NoDataLoss}
+	plan := &command.Plan{Number: 1, Confirm: "all", Risk: command.NoDataLoss}
 	if c.action == losesRecords {
-		plan.Risk = model.MayLoseData
+		plan.Risk = command.MayLoseData
 	}
 	s.answerPlanRequest(plan)
 }
 
 // changesSent returns the commands that change the cluster. A request for a plan doesn't.
-func changesSent(s *screen) []model.Command {
-	return slices.DeleteFunc(slices.Clone(s.commands), func(c model.Command) bool {
-		_, confirmsPlan := c.(model.Consent)
+func changesSent(s *screen) []command.Command {
+	return slices.DeleteFunc(slices.Clone(s.commands), func(c command.Command) bool {
+		_, confirmsPlan := c.(command.Consent)
 		return !confirmsPlan && (!startsWork(c) || needsPlan(s.dashboard, c))
 	})
 }
@@ -276,8 +278,8 @@ func testAnswerInElectionTab(t *testing.T, c grammarCase, key string) {
 	if got := changesSent(s); len(got) != 1 {
 		t.Errorf("got the changes %#v, want one:\n%s", got, s.text())
 	}
-	paused := slices.ContainsFunc(s.commands, func(c model.Command) bool {
-		_, pauses := c.(model.Pause)
+	paused := slices.ContainsFunc(s.commands, func(c command.Command) bool {
+		_, pauses := c.(command.Pause)
 		return pauses
 	})
 	if paused != steps {
@@ -293,12 +295,12 @@ func lastRowOf(text string) string {
 // canAct reports whether the mode allows the tab's change to be run, or to be stepped through.
 func (c grammarCase) canAct(steps bool) bool {
 	switch {
-	case c.action == doesNothing, c.mode == model.ObserveMode:
+	case c.action == doesNothing, c.mode == frame.ObserveMode:
 		return false
 	case c.action == stopsBroker:
-		return c.mode == model.LabMode
+		return c.mode == frame.LabMode
 	}
-	return !steps || c.mode != model.AdminMode
+	return !steps || c.mode != frame.AdminMode
 }
 
 // needsConfirmation reports whether the first y or s must change nothing. On a real cluster, that is also

@@ -4,6 +4,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/model/command"
 	"kstate/ui/internal/facts"
 )
 
@@ -123,7 +124,7 @@ func (e *leaderElectionDialog) offerFix(d *dashboard) outcome {
 		return result
 	}
 	if broker := e.startableBroker(d); broker != model.NoBroker {
-		return outcome{open: newChangeQuestion(outcome{command: model.StartBroker{Broker: broker}})}
+		return outcome{open: newChangeQuestion(outcome{command: command.StartBroker{Broker: broker}})}
 	}
 	return outcome{}
 }

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 )
 
@@ -65,32 +67,32 @@ func TestElectionAnnouncesLossOnce(t *testing.T) {
 // that the plan asks for.
 func TestLossOfOnePartitionIsConfirmedByItsName(t *testing.T) {
 	f := needsUncleanElectionFrame()
-	f.Mode = model.AdminMode
+	f.Mode = frame.AdminMode
 	s := previewElectionTab(f, uncleanTab)
-	s.setFrame(withPlan(s.frame, &model.Plan{Number: 1, Confirm: "orders", Risk: model.MayLoseData}, nil))
+	s.setFrame(withPlan(s.frame, &command.Plan{Number: 1, Confirm: "orders", Risk: command.MayLoseData}, nil))
 
 	s.pressKeys("y")
 	checkContains(t, "after y", s.text(), "To confirm, type orders-0", "enter elect")
 
 	s.typeText("all").pressKeys("enter")
-	checkLastSentIsNot[model.Consent](t, s)
+	checkLastSentIsNot[command.Consent](t, s)
 
 	s.retypeField("orders-0").pressKeys("enter")
-	checkLastSent(t, s, model.Consent{Number: 1, Typed: "orders"})
+	checkLastSent(t, s, command.Consent{Number: 1, Typed: "orders"})
 }
 
 // The confirmation names every partition that loses records, but says only once what happens to them.
 func TestUncleanPlanStatesEachResultOnce(t *testing.T) {
 	const loss = "any records it is missing will be lost"
-	plan := &model.Plan{Number: 1, Confirm: "orders", Risk: model.MayLoseData, Leaders: &model.LeaderPlan{}}
+	plan := &command.Plan{Number: 1, Confirm: "orders", Risk: command.MayLoseData, Leaders: &command.LeaderPlan{}}
 	for n, leader := range []int32{2, 3, 2, 2} {
 		tp := model.TP("orders", int32(n))
-		change := model.LeaderChange{TopicPartition: tp, OldLeader: model.NoLeader, Leader: leader, Unclean: true}
+		change := command.LeaderChange{TopicPartition: tp, OldLeader: model.NoLeader, Leader: leader, Unclean: true}
 		plan.Leaders.Changes = append(plan.Leaders.Changes, change)
-		plan.Expect = append(plan.Expect, model.ExpectationFor(change.TopicPartition, change.Result()))
+		plan.Expect = append(plan.Expect, command.ExpectationFor(change.TopicPartition, change.Result()))
 	}
 	f := needsUncleanElectionFrame()
-	f.Mode = model.ControlMode
+	f.Mode = frame.ControlMode
 	s := previewElectionTab(f, uncleanTab).answerPlanRequest(plan)
 	s.resize(120, 36)
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // An electionMethod is one of the election dialog's options for changing partition leaders. It either runs
@@ -16,7 +17,7 @@ type electionMethod struct {
 
 	// Exactly one of these is set.
 	strategy model.Strategy
-	goal     model.LeaderGoal
+	goal     command.LeaderGoal
 }
 
 // The indexes into electionMethods. The digit key 1 selects the first method, 2 the second, and so on.
@@ -70,25 +71,25 @@ var electionMethods = []electionMethod{
 		name:        "balance",
 		paletteName: "balance leaders",
 		explanation: "Spreads leaders evenly across brokers with as few changes as possible.",
-		goal:        model.BalanceLeaders,
+		goal:        command.BalanceLeaders,
 	},
 	drainMethod: {
 		name:        "drain",
 		paletteName: "drain brokers or a rack",
 		explanation: "Moves all leaders off the chosen brokers or rack and keeps them off.",
-		goal:        model.DrainLeaders,
+		goal:        command.DrainLeaders,
 	},
 	restoreMethod: {
 		name:        "restore",
 		paletteName: "restore leaders",
 		explanation: "Undoes the reordering by a balance or drain, and elects the preferred leaders.",
-		goal:        model.RestoreLeaders,
+		goal:        command.RestoreLeaders,
 	},
 	namedLeaderMethod: {
 		name:        "named leader",
 		paletteName: "named leader election",
 		explanation: "Makes the broker you choose both the leader and the preferred replica.",
-		goal:        model.NamedLeader,
+		goal:        command.NamedLeader,
 	},
 }
 
@@ -103,7 +104,7 @@ func methodForStrategy(strategy model.Strategy) int {
 }
 
 // methodForGoal returns the index of the method that reorders replicas to reach a goal.
-func methodForGoal(goal model.LeaderGoal) int {
+func methodForGoal(goal command.LeaderGoal) int {
 	return slices.IndexFunc(electionMethods, func(m electionMethod) bool {
 		return m.goal == goal && m.reordersReplicas()
 	})
@@ -115,5 +116,5 @@ func (m electionMethod) reordersReplicas() bool { return m.goal != 0 }
 // isClusterWide reports whether the method is about whole brokers, so that it starts with all
 // partitions as its scope instead of the selected row.
 func (m electionMethod) isClusterWide() bool {
-	return m.reordersReplicas() && m.goal != model.NamedLeader
+	return m.reordersReplicas() && m.goal != command.NamedLeader
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/panes"
 )
 
@@ -98,7 +99,7 @@ func (e *leaderElectionDialog) drawNarrowPanes(a area, d *dashboard, bars leader
 }
 
 // fullPartitionsHeight returns about the height at which the pane of partitions shows all its rows.
-func (e *leaderElectionDialog) fullPartitionsHeight(f *model.Frame) (height int) {
+func (e *leaderElectionDialog) fullPartitionsHeight(f *frame.Frame) (height int) {
 	if e.method == reassignMethod {
 		return listChrome + f.Cluster().PartitionCount()
 	}
@@ -135,6 +136,6 @@ func (b leaderBars) narrowHeight(available int) int {
 }
 
 // draw draws the pane at the top of a. The last row of the given height stays blank.
-func (b leaderBars) draw(a area, f *model.Frame, height int) {
+func (b leaderBars) draw(a area, f *frame.Frame, height int) {
 	panes.DrawLeaderChanges(a.Sub(0, 0, a.W, height-1), f, panes.NowAndAfter, b)
 }

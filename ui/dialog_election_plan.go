@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
 )
@@ -63,7 +65,7 @@ func (e *leaderElectionDialog) openPlan(d *dashboard, how answer) outcome {
 // followPlan takes a new plan from the frame, if there is one, and makes the forecast agree with it.
 // The two can differ, because the plan has read the cluster later and leaves out replicas that must
 // not lead.
-func (e *leaderElectionDialog) followPlan(f *model.Frame) {
+func (e *leaderElectionDialog) followPlan(f *frame.Frame) {
 	if !e.planDialog.hasNewPlan(f) {
 		return
 	}
@@ -87,7 +89,7 @@ func (e *leaderElectionDialog) followPlan(f *model.Frame) {
 }
 
 // plannedLeaderCounts counts each broker's leaders in the whole cluster, before and after a plan.
-func plannedLeaderCounts(f *model.Frame, plan *model.LeaderPlan) []model.LeaderCount {
+func plannedLeaderCounts(f *frame.Frame, plan *command.LeaderPlan) []model.LeaderCount {
 	gains := map[int32]int{}
 	losses := map[int32]int{}
 	for i := range plan.Changes {
@@ -108,7 +110,7 @@ func plannedLeaderCounts(f *model.Frame, plan *model.LeaderPlan) []model.LeaderC
 
 // riskAndWarnings returns the risk of the change, and what to consider before running it. If the
 // change needs a plan, these combine the forecast with that plan.
-func (e *leaderElectionDialog) riskAndWarnings(d *dashboard) (risk line, warnings []model.Warning) {
+func (e *leaderElectionDialog) riskAndWarnings(d *dashboard) (risk line, warnings []command.Warning) {
 	fc := e.forecast
 	if !e.hasRequestedPlan() {
 		return fc.risk, fc.warnings
@@ -133,30 +135,30 @@ func (e *leaderElectionDialog) riskAndWarnings(d *dashboard) (risk line, warning
 	}
 
 	riskStyle := bad
-	if plan.Risk == model.NoDataLoss {
+	if plan.Risk == command.NoDataLoss {
 		riskStyle = good
 	}
 	return append(risk, span{riskStyle, plan.RiskText()}), fc.mergeWarnings(d.frame, plan)
 }
 
 // mergeWarnings returns the warnings of the plan and then those of the forecast, without repeats.
-func (fc *forecast) mergeWarnings(f *model.Frame, plan *model.Plan) []model.Warning {
+func (fc *forecast) mergeWarnings(f *frame.Frame, plan *command.Plan) []command.Warning {
 	// Where both warn of the same thing, keep the forecast's text, which says how to act in the dialog.
-	planWarnings := slices.DeleteFunc(slices.Clone(plan.Warnings), func(w model.Warning) bool {
-		repeatsBetterReplica := fc.betterReplica != nil && w.Kind == model.BetterReplicaWarning
-		repeatsUneven := !fc.isReordering() && fc.preview.Uneven && w.Kind == model.LessEvenWarning
+	planWarnings := slices.DeleteFunc(slices.Clone(plan.Warnings), func(w command.Warning) bool {
+		repeatsBetterReplica := fc.betterReplica != nil && w.Kind == command.BetterReplicaWarning
+		repeatsUneven := !fc.isReordering() && fc.preview.Uneven && w.Kind == command.LessEvenWarning
 		return repeatsBetterReplica || repeatsUneven
 	})
 
-	var merged []model.Warning
+	var merged []command.Warning
 	for _, w := range slices.Concat(planWarnings, fc.warnings) {
 		// A plan queries the brokers, so it may know the logs that the preview didn't.
-		if w.Kind == model.UnknownLogsWarning && knowsAllLosses(plan.Leaders) {
+		if w.Kind == command.UnknownLogsWarning && knowsAllLosses(plan.Leaders) {
 			continue
 		}
 
 		w.Text = panes.WithAskKey(f, w.Text, panes.AskKeyFromDialog)
-		hasSameText := func(other model.Warning) bool { return other.Text == w.Text }
+		hasSameText := func(other command.Warning) bool { return other.Text == w.Text }
 		if !slices.ContainsFunc(merged, hasSameText) {
 			merged = append(merged, w)
 		}
@@ -165,8 +167,8 @@ func (fc *forecast) mergeWarnings(f *model.Frame, plan *model.Plan) []model.Warn
 }
 
 // knowsAllLosses reports whether a plan, which may be nil, says what each of its unclean elections loses.
-func knowsAllLosses(plan *model.LeaderPlan) bool {
-	hasUnknownLoss := func(c model.LeaderChange) bool { return c.Unclean && c.Loss == "" }
+func knowsAllLosses(plan *command.LeaderPlan) bool {
+	hasUnknownLoss := func(c command.LeaderChange) bool { return c.Unclean && c.Loss == "" }
 	return plan != nil && !slices.ContainsFunc(plan.Changes, hasUnknownLoss)
 }
 

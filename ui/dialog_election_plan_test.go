@@ -6,6 +6,8 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // On a real cluster, the election dialog shows a plan along with its preview, and y confirms that plan by
@@ -13,9 +15,9 @@ import (
 // requested the preview and the plan, and has just received plan 1, which is safe and changes one leader.
 
 // checkSentAfterPlanRequest checks what a plannedElectionScreen has sent since it requested the plan.
-func checkSentAfterPlanRequest(t *testing.T, s *screen, want ...model.Command) {
+func checkSentAfterPlanRequest(t *testing.T, s *screen, want ...command.Command) {
 	t.Helper()
-	requests := []model.Command{model.PreviewElection{}, electPreferred}
+	requests := []command.Command{command.PreviewElection{}, electPreferred}
 	checkSentExactly(t, s.commands, append(requests, want...)...)
 }
 
@@ -31,20 +33,20 @@ func TestYConfirmsPlanShownWithPreview(t *testing.T) {
 		"1 leader will change", "Tested on a copy: no data loss.", "broker 11 is slow")
 
 	s.pressKeys("y")
-	checkSentAfterPlanRequest(t, s, model.Consent{Number: 1, Typed: "y"})
+	checkSentAfterPlanRequest(t, s, command.Consent{Number: 1, Typed: "y"})
 }
 
 // The dialog closes after the consent, so the reason must appear along with Home's state graphs.
 func TestFailureOfConfirmedElectionIsShown(t *testing.T) {
 	s := plannedElectionScreen().pressKeys("y")
 
-	failure := &model.PlanProgress{
+	failure := &command.PlanProgress{
 		Number: 1,
-		State:  model.PlanFailed,
-		Lines:  []model.PlanLine{{Text: "nothing was written"}},
+		State:  command.PlanFailed,
+		Lines:  []command.PlanLine{{Text: "nothing was written"}},
 	}
 	failed := withPlan(s.frame, s.frame.Plan, failure)
-	failed.Notices = model.Notices{{Seq: 1, Level: model.Error, Text: "elect leaders: nothing was written"}}
+	failed.Notices = frame.Notices{{Seq: 1, Level: model.Error, Text: "elect leaders: nothing was written"}}
 	s.setFrame(failed)
 
 	checkContains(t, "the reason", s.text(), "nothing was written")
@@ -52,14 +54,14 @@ func TestFailureOfConfirmedElectionIsShown(t *testing.T) {
 }
 
 func TestYConfirmsOnlySafePlanShownInFull(t *testing.T) {
-	failedCheck := model.PlanCheck{OK: false, Saw: "no"}
-	changes := map[string]func(*model.Frame){
-		"no plan yet":             func(f *model.Frame) { f.Plan = nil },
-		"plan of another command": func(f *model.Frame) { f.Planned = model.MoveController{} },
-		"failed check":            func(f *model.Frame) { f.Plan.Checks = []model.PlanCheck{failedCheck} },
-		"safety is only assumed":  func(f *model.Frame) { f.Plan.Risk = model.NoDataLossAssumed },
-		"warning that does not fit": func(f *model.Frame) {
-			f.Plan.Warnings = model.OtherWarnings(tooLongElectionWarning)
+	failedCheck := command.PlanCheck{OK: false, Saw: "no"}
+	changes := map[string]func(*frame.Frame){
+		"no plan yet":             func(f *frame.Frame) { f.Plan = nil },
+		"plan of another command": func(f *frame.Frame) { f.Planned = command.MoveController{} },
+		"failed check":            func(f *frame.Frame) { f.Plan.Checks = []command.PlanCheck{failedCheck} },
+		"safety is only assumed":  func(f *frame.Frame) { f.Plan.Risk = command.NoDataLossAssumed },
+		"warning that does not fit": func(f *frame.Frame) {
+			f.Plan.Warnings = command.OtherWarnings(tooLongElectionWarning)
 		},
 	}
 	for name, change := range changes {
@@ -71,12 +73,12 @@ func TestYConfirmsOnlySafePlanShownInFull(t *testing.T) {
 
 	t.Run("only the preview finds harm", func(t *testing.T) {
 		f := needsUncleanElectionFrame()
-		f.Mode = model.AdminMode
-		s := previewElectionTab(f, uncleanTab).answerPlanRequest(&model.Plan{Number: 1, Risk: model.NoDataLoss})
+		f.Mode = frame.AdminMode
+		s := previewElectionTab(f, uncleanTab).answerPlanRequest(&command.Plan{Number: 1, Risk: command.NoDataLoss})
 
 		s.pressKeys("y")
 
-		checkNoneSent[model.Consent](t, s)
+		checkNoneSent[command.Consent](t, s)
 	})
 
 	t.Run("plan not drawn yet", func(t *testing.T) {
@@ -93,7 +95,7 @@ func TestYDoesNotConfirmReplacedElectionPlan(t *testing.T) {
 
 		s.pressKeys("y")
 
-		checkNoneSent[model.Consent](t, s)
+		checkNoneSent[command.Consent](t, s)
 	})
 
 	t.Run("a newer plan", func(t *testing.T) {
@@ -103,15 +105,15 @@ func TestYDoesNotConfirmReplacedElectionPlan(t *testing.T) {
 
 		s.pressWithoutDrawing("y")
 
-		checkNoneSent[model.Consent](t, s)
+		checkNoneSent[command.Consent](t, s)
 	})
 }
 
 // If a warning doesn't fit, y opens the whole plan. That y may be held down, and must not also confirm it.
 func TestHeldYDoesNotConfirmPlanThatItOpened(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := plannedElectionScreen(func(f *model.Frame) {
-			f.Plan.Warnings = model.OtherWarnings(tooLongElectionWarning)
+		s := plannedElectionScreen(func(f *frame.Frame) {
+			f.Plan.Warnings = command.OtherWarnings(tooLongElectionWarning)
 		})
 
 		s.pressKeys("y", "y")
@@ -119,7 +121,7 @@ func TestHeldYDoesNotConfirmPlanThatItOpened(t *testing.T) {
 
 		letGoOfKey()
 		s.pressKeys("y")
-		checkSentAfterPlanRequest(t, s, model.Consent{Number: 1, Typed: "y"})
+		checkSentAfterPlanRequest(t, s, command.Consent{Number: 1, Typed: "y"})
 	})
 }
 
@@ -130,7 +132,7 @@ func TestOfflineStrategyIsOnlyPreviewedInAdminMode(t *testing.T) {
 	c := needsUncleanElectionFrame().View.Thaw()
 	c.PutLeadership(orders0, leadership(model.NoLeader, leaderEpoch, deadBroker, 1))
 	f := frameWithCluster(c)
-	f.Mode = model.AdminMode
+	f.Mode = frame.AdminMode
 
 	s := previewElectionTab(f, offlineTab).pressKeys("y")
 
@@ -140,13 +142,13 @@ func TestOfflineStrategyIsOnlyPreviewedInAdminMode(t *testing.T) {
 
 func TestYSaysWhyThereIsNoElectionPlan(t *testing.T) {
 	t.Run("not ready", func(t *testing.T) {
-		s := plannedElectionScreen(func(f *model.Frame) { f.Plan = nil })
+		s := plannedElectionScreen(func(f *frame.Frame) { f.Plan = nil })
 		s.pressKeys("y")
 		checkContains(t, "after y", s.text(), "the preview wasn't ready. Press the key")
 	})
 
 	t.Run("planning failed", func(t *testing.T) {
-		s := plannedElectionScreen(func(f *model.Frame) {
+		s := plannedElectionScreen(func(f *frame.Frame) {
 			f.Plan = nil
 			f.Notices.Add(testNow, model.Error, "the brokers do not answer")
 		})
@@ -158,29 +160,29 @@ func TestYSaysWhyThereIsNoElectionPlan(t *testing.T) {
 // The key s steps through the election. It needs the same confirmation as y, and pauses the controller
 // only once that is given.
 func TestSConfirmsElectionAndPauses(t *testing.T) {
-	inControlMode := func(risk model.Risk) *screen {
-		return plannedElectionScreen(func(f *model.Frame) {
-			f.Mode = model.ControlMode
+	inControlMode := func(risk command.Risk) *screen {
+		return plannedElectionScreen(func(f *frame.Frame) {
+			f.Mode = frame.ControlMode
 			f.Plan.Risk = risk
 		})
 	}
-	pause := model.Pause{ForPlan: true}
+	pause := command.Pause{ForPlan: true}
 
 	t.Run("no data loss", func(t *testing.T) {
-		s := inControlMode(model.NoDataLoss).pressKeys("s")
+		s := inControlMode(command.NoDataLoss).pressKeys("s")
 
-		checkSentAfterPlanRequest(t, s, pause, model.Consent{Number: 1, Typed: "y"})
+		checkSentAfterPlanRequest(t, s, pause, command.Consent{Number: 1, Typed: "y"})
 		checkStepViewIsOpen(t, s)
 		checkDialogsOpen(t, s, 0)
 	})
 
 	t.Run("data loss needs the name first", func(t *testing.T) {
-		s := inControlMode(model.MayLoseData).pressKeys("s")
+		s := inControlMode(command.MayLoseData).pressKeys("s")
 		checkContains(t, "after s", s.text(), "To confirm, type all")
 		checkElectionNotConfirmed(t, s)
 
 		s.typeText("all").pressKeys("enter")
-		checkSentAfterPlanRequest(t, s, pause, model.Consent{Number: 1, Typed: "all"})
+		checkSentAfterPlanRequest(t, s, pause, command.Consent{Number: 1, Typed: "all"})
 		checkStepViewIsOpen(t, s)
 	})
 
@@ -194,7 +196,7 @@ func TestSConfirmsElectionAndPauses(t *testing.T) {
 // The preview and the plan may both say that leaders will be spread less evenly.
 func TestElectionWarnsOnceOfLessEvenLeaders(t *testing.T) {
 	f := electionFrame()
-	f.Mode = model.AdminMode
+	f.Mode = frame.AdminMode
 	s := newScreen(f, 80, 24).pressKeys(keyElect)
 
 	// The preview arrives with its warning, and then the plan with the same one.
@@ -203,8 +205,8 @@ func TestElectionWarnsOnceOfLessEvenLeaders(t *testing.T) {
 	previewed.Preview.Uneven = true
 	s.setFrame(&previewed)
 	warning := "leadership will be less balanced: 0 to 12 leaders per broker"
-	warnings := []model.Warning{{Kind: model.LessEvenWarning, Text: warning}}
-	s.answerPlanRequest(&model.Plan{Number: 1, Confirm: "all", Risk: model.NoDataLoss, Warnings: warnings})
+	warnings := []command.Warning{{Kind: command.LessEvenWarning, Text: warning}}
+	s.answerPlanRequest(&command.Plan{Number: 1, Confirm: "all", Risk: command.NoDataLoss, Warnings: warnings})
 
 	checkContains(t, "the dialog", s.text(), "[1 preferred]", "Tested on a copy", "choose balance")
 	checkPhraseCount(t, s.text(), "less balanced", 1)

@@ -2,6 +2,9 @@ package ui
 
 import (
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/words"
 )
 
@@ -31,7 +34,7 @@ type previewRequests struct {
 // mistake them for the response.
 type previewRequest struct {
 	oldElection   *model.ElectionPreview
-	oldReordering *model.LeaderPlan
+	oldReordering *command.LeaderPlan
 	lastNoticeSeq uint64
 }
 
@@ -39,16 +42,16 @@ type previewRequest struct {
 // detect that the preview has become out of date.
 type previewBasis struct {
 	historyEnd int
-	findings   *model.Attention
+	findings   *finding.Attention
 	connected  bool
 }
 
-func previewBasisOf(f *model.Frame) previewBasis {
+func previewBasisOf(f *frame.Frame) previewBasis {
 	return previewBasis{historyEnd: f.History.End(), findings: f.Attention, connected: f.Connection.Connected}
 }
 
 // brokersAskedAt returns the time of the brokers' latest responses in Unix milliseconds, or 0.
-func brokersAskedAt(f *model.Frame) int64 {
+func brokersAskedAt(f *frame.Frame) int64 {
 	if f.Asking == nil {
 		return 0
 	}
@@ -103,7 +106,7 @@ func (e *leaderElectionDialog) follow(d *dashboard) {
 
 // isRefreshDue reports whether the cluster has changed since the last preview, and enough time has
 // passed to request another.
-func (e *leaderElectionDialog) isRefreshDue(f *model.Frame) bool {
+func (e *leaderElectionDialog) isRefreshDue(f *frame.Frame) bool {
 	if e.requests.pending != nil || f.Past != nil {
 		return false
 	}
@@ -114,7 +117,7 @@ func (e *leaderElectionDialog) isRefreshDue(f *model.Frame) bool {
 		// queue up during a pause.
 		changed = previewBasisOf(f) != e.requests.basis
 	} else {
-		changed = f.Run != model.Paused && f.History.End() != e.requests.basis.historyEnd
+		changed = f.Run != frame.Paused && f.History.End() != e.requests.basis.historyEnd
 	}
 
 	// A broker that had not applied a recent change may have done so by now, and can then lead.
@@ -142,9 +145,9 @@ func (e *leaderElectionDialog) requestPreview(d *dashboard) {
 
 	chosen := e.chosenMethod()
 	if chosen.reordersReplicas() {
-		d.sendCommand(model.PreviewLeaders(e.reorderCommand()))
+		d.sendCommand(command.PreviewLeaders(e.reorderCommand()))
 	} else {
-		d.sendCommand(model.PreviewElection{
+		d.sendCommand(command.PreviewElection{
 			Strategy: chosen.strategy,
 			Scope:    e.previewScope(),
 			Stops:    e.whatIf,

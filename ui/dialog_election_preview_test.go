@@ -5,6 +5,8 @@ import (
 	"testing/synctest"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // The election dialog requests a preview whenever its tab or the cluster changes, and the answer arrives in
@@ -20,26 +22,26 @@ func TestElectionRunsOnlyAfterItsPreviewIsDrawn(t *testing.T) {
 		s.pressKeys(preferredTab)
 		s.setFrame(frameWithUncleanPreview)
 		s.pressKeys("y")
-		checkLastSent(t, s, model.PreviewElection{Strategy: model.PreferredStrategy})
+		checkLastSent(t, s, command.PreviewElection{Strategy: model.PreferredStrategy})
 
 		// The right preview has arrived, but has not been drawn.
 		letGoOfKey()
 		s.answerElectionPreview()
 		s.pressWithoutDrawing("y")
-		checkLastSentIsNot[model.RunElection](t, s)
+		checkLastSentIsNot[command.RunElection](t, s)
 
 		// It has been drawn, but y is still held down.
 		s.pressKeys("y")
-		checkLastSentIsNot[model.RunElection](t, s)
+		checkLastSentIsNot[command.RunElection](t, s)
 
 		// A fresh y runs the election.
 		letGoOfKey()
 		s.pressKeys("y")
-		mustHaveSent[model.RunElection](t, s)
+		mustHaveSent[command.RunElection](t, s)
 
 		// A new dialog must not use the preview of the last one.
 		s.pressKeys(keyElect, "y")
-		checkLastSentIsNot[model.RunElection](t, s)
+		checkLastSentIsNot[command.RunElection](t, s)
 	})
 }
 
@@ -49,7 +51,7 @@ func TestElectionPreviewIsRenewedWhenClusterChanges(t *testing.T) {
 
 	unchanged := s.frame
 	s.setFrame(unchanged)
-	checkSentExactly(t, s.commands, model.PreviewElection{}) // no second request
+	checkSentExactly(t, s.commands, command.PreviewElection{}) // no second request
 
 	changed := needsUncleanElectionFrame() // orders-0 now prefers the dead broker 9
 	changed.History = sampleHistory(40).Snapshot()
@@ -69,16 +71,16 @@ func TestElectionKeepsPreviewWhenCurrentTabIsChosen(t *testing.T) {
 }
 
 func TestElectionShowsWhyPreviewWasRefused(t *testing.T) {
-	older := model.Notice{Seq: 3, At: testNow, Level: model.Warn, Text: "an older notice"}
-	refusal := model.Notice{Seq: 4, At: testNow, Level: model.Warn, Text: "refused: there is no controller to ask"}
+	older := frame.Notice{Seq: 3, At: testNow, Level: model.Warn, Text: "an older notice"}
+	refusal := frame.Notice{Seq: 4, At: testNow, Level: model.Warn, Text: "refused: there is no controller to ask"}
 
 	before := offlineFrame()
-	before.Notices = []model.Notice{older}
+	before.Notices = []frame.Notice{older}
 	s := newScreen(before, 80, 24).pressKeys(keyElect)
 	checkOmits(t, "before the refusal", s.text(), older.Text)
 
 	after := offlineFrame()
-	after.Notices = []model.Notice{older, refusal}
+	after.Notices = []frame.Notice{older, refusal}
 	s.setFrame(after)
 	s.pressKeys("down") // a key clears the dialog's messages, but must leave the refusal
 	checkContains(t, "after the refusal", s.text(), refusal.Text)
@@ -100,7 +102,7 @@ start:
 	o.pressKeys("y")
 	o.waitForText("There is nothing to do.")
 
-	o.sendCommand(model.StartBroker{Broker: 1})
+	o.sendCommand(command.StartBroker{Broker: 1})
 	o.waitForText("1 leader will change")
 
 	checkOmits(t, "the new preview", o.text(), "nothing to do")

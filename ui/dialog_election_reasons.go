@@ -4,6 +4,7 @@ import (
 	"iter"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/words"
 )
@@ -33,7 +34,7 @@ func (r *forecastRow) reasons() partitionReasons {
 }
 
 // selectedReasons yields the explanation of the selected partition, or of each partition of the selected topic.
-func (e *leaderElectionDialog) selectedReasons(f *model.Frame) iter.Seq[partitionReasons] {
+func (e *leaderElectionDialog) selectedReasons(f *frame.Frame) iter.Seq[partitionReasons] {
 	return func(yield func(partitionReasons) bool) {
 		if e.method == reassignMethod {
 			yield(e.reassignReasons(f))
@@ -57,7 +58,7 @@ func (e *leaderElectionDialog) selectedReasons(f *model.Frame) iter.Seq[partitio
 }
 
 // drawReasons draws a pane with the first of the selectedReasons, and returns the rows that it takes.
-func (e *leaderElectionDialog) drawReasons(a area, f *model.Frame) (height int) {
+func (e *leaderElectionDialog) drawReasons(a area, f *frame.Frame) (height int) {
 	const hangingIndent = 3
 
 	var reasons partitionReasons
@@ -78,7 +79,7 @@ func (e *leaderElectionDialog) drawReasons(a area, f *model.Frame) (height int) 
 }
 
 // reasonsDialog returns a dialog with all of the selectedReasons, or nil if no row is selected.
-func (e *leaderElectionDialog) reasonsDialog(f *model.Frame) dialog {
+func (e *leaderElectionDialog) reasonsDialog(f *frame.Frame) dialog {
 	if !e.hasSelectedRow() || e.whyNoPreview(f) != "" {
 		return nil
 	}

@@ -3,7 +3,7 @@ package ui
 import (
 	"testing"
 
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 func TestElectionDialogSaysWhyWinnerWon(t *testing.T) {
@@ -32,7 +32,7 @@ func TestElectionDialogWrapsLongReason(t *testing.T) {
 
 // Broker 3 was first in the saved order, but nothing says that it led then.
 func TestElectionDialogSaysThatRestoreElectsPreferredLeaders(t *testing.T) {
-	c := grammarCase{mode: model.LabMode}
+	c := grammarCase{mode: frame.LabMode}
 	s := newScreen(c.frame(), 80, 24).pressKeys(keyElect, restoreTab).answerLeaderPreview()
 
 	checkContains(t, "the tab", s.text(), "and elects the preferred leaders.", "1 → 3", "replicas 2,1,3 → 3,2,1")

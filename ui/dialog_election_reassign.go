@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
@@ -26,7 +28,7 @@ type reassignChoice struct {
 
 // newReassignChoice puts the cursor on the selected partition, or on the first one of the selected topic.
 // Kafka doesn't reassign a topic that is being deleted, so the cursor avoids those if it can.
-func newReassignChoice(f *model.Frame, selected model.Subject) reassignChoice {
+func newReassignChoice(f *frame.Frame, selected model.Subject) reassignChoice {
 	r := reassignChoice{target: newInput("")}
 	switch {
 	case selected.Topic == "" || f.Cluster().IsQueued(selected.Topic):
@@ -42,12 +44,12 @@ func newReassignChoice(f *model.Frame, selected model.Subject) reassignChoice {
 }
 
 // partitionsToReassign returns all partitions in the order of their names, so that no row moves by itself.
-func partitionsToReassign(f *model.Frame) facts.PartitionSource {
+func partitionsToReassign(f *frame.Frame) facts.PartitionSource {
 	return facts.PartitionSource{View: f.Cluster()}
 }
 
 // firstReassignable returns the first partition in the list whose topic isn't being deleted.
-func firstReassignable(f *model.Frame) (tp model.TopicPartition, found bool) {
+func firstReassignable(f *frame.Frame) (tp model.TopicPartition, found bool) {
 	partitions := partitionsToReassign(f)
 	tp, found = partitions.First()
 	for found && f.Cluster().IsQueued(tp.Topic) {
@@ -56,7 +58,7 @@ func firstReassignable(f *model.Frame) (tp model.TopicPartition, found bool) {
 	return tp, found
 }
 
-func hasPartitions(f *model.Frame) bool {
+func hasPartitions(f *frame.Frame) bool {
 	_, exists := partitionsToReassign(f).First()
 	return exists
 }
@@ -138,7 +140,7 @@ func (r *reassignChoice) findForm() dialog {
 		name:        "Find a partition",
 		submitLabel: "select",
 		fields:      []formField{newField("partition", "", "e.g. orders-0").withPicker(offerPartitions)},
-		build: func(d *dashboard, values []string) (model.Command, error) {
+		build: func(d *dashboard, values []string) (command.Command, error) {
 			tp, err := model.ParseTopicPartition(values[0])
 			if err != nil || !partitionsToReassign(d.frame).Has(tp) {
 				return nil, nameNotFoundError(d.frame, "partition", values[0])

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/words"
 )
@@ -38,7 +39,7 @@ func (e *leaderElectionDialog) drawReassignment(body area, d *dashboard) {
 }
 
 // drawTargetField draws the field for the new replicas, followed by the present ones.
-func (e *leaderElectionDialog) drawTargetField(a area, f *model.Frame) {
+func (e *leaderElectionDialog) drawTargetField(a area, f *frame.Frame) {
 	isFocused := e.focusedPart() == targetPart
 	labelStyle := plain
 	if isFocused {
@@ -66,7 +67,7 @@ var reassignHeader = reassignRow{
 }
 
 // drawPartitionsToReassign lists the partitions. The selected row shows the previewed change.
-func (e *leaderElectionDialog) drawPartitionsToReassign(a area, f *model.Frame) {
+func (e *leaderElectionDialog) drawPartitionsToReassign(a area, f *frame.Frame) {
 	partitions := &e.reassign.partitions
 	isFocused := e.focusedPart() == partitionsPart
 	a = a.Title("Partitions: "+itoa(f.Cluster().PartitionCount()), isFocused, "")
@@ -102,7 +103,7 @@ func (e *leaderElectionDialog) drawPartitionsToReassign(a area, f *model.Frame) 
 	}
 }
 
-func (e *leaderElectionDialog) reassignRowOf(f *model.Frame, tp model.TopicPartition) reassignRow {
+func (e *leaderElectionDialog) reassignRowOf(f *frame.Frame, tp model.TopicPartition) reassignRow {
 	p := f.Cluster().Partition(tp)
 	row := reassignRow{
 		name:     span{plain, tp.String()},

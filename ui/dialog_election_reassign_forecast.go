@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/words"
 )
 
@@ -13,7 +15,7 @@ import (
 
 // forecastWithoutMove returns the forecast for choices that amount to no reassignment. err is what is
 // wrong with the typed replicas, or nil.
-func (e *leaderElectionDialog) forecastWithoutMove(f *model.Frame, err error) *forecast {
+func (e *leaderElectionDialog) forecastWithoutMove(f *frame.Frame, err error) *forecast {
 	if err != nil {
 		return &forecast{outcome: line{{bad, words.Sentence(err.Error())}}}
 	}
@@ -29,7 +31,7 @@ func (e *leaderElectionDialog) forecastWithoutMove(f *model.Frame, err error) *f
 }
 
 // forecastOfReassignment formats the preview of a reassignment.
-func forecastOfReassignment(f *model.Frame, p *model.ElectionPreview) *forecast {
+func forecastOfReassignment(f *frame.Frame, p *model.ElectionPreview) *forecast {
 	fc := &forecast{preview: p, leaders: p.Leaders}
 	isRejected := p.Tally[model.CannotChange] > 0
 	if isRejected {
@@ -38,13 +40,13 @@ func forecastOfReassignment(f *model.Frame, p *model.ElectionPreview) *forecast 
 	}
 
 	fc.outcome = line{{strong, p.MoveOutcome + " "}}
-	fc.command = model.Reassign(*p.Move)
+	fc.command = command.Reassign(*p.Move)
 	fc.verb = "reassign"
 
 	// A list that is only half typed is a valid target too.
 	from := len(f.Cluster().Assignment(p.Move.TopicPartition).Target())
 	if to := len(p.Move.Target); to < from {
-		fc.warnings = model.OtherWarnings(fmt.Sprintf("The replication factor will drop from %d to %d", from, to))
+		fc.warnings = command.OtherWarnings(fmt.Sprintf("The replication factor will drop from %d to %d", from, to))
 	}
 
 	// The preview covers only the leader, so it can find harm but not rule it out.
@@ -69,7 +71,7 @@ func (e *leaderElectionDialog) reassignedLeader() (leader int32, ok bool) {
 }
 
 // reassignReasons describes each present and new replica of the selected partition.
-func (e *leaderElectionDialog) reassignReasons(f *model.Frame) partitionReasons {
+func (e *leaderElectionDialog) reassignReasons(f *frame.Frame) partitionReasons {
 	tp := e.reassign.partitions.cursor
 	p := f.Cluster().Partition(tp)
 	replicas := f.Cluster().Assignment(tp).Replicas

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // The reassign tab of the election dialog lists the partitions. After the tab key, the operator types new
@@ -50,7 +52,7 @@ start:
 
 // The answer for "2" may arrive after the operator has typed "2,3". Neither target may then run.
 func TestReassignTabIgnoresPreviewOfEarlierTarget(t *testing.T) {
-	s := openElectionTab(model.LabMode, reassignTab).pressKeys("tab").typeText("2")
+	s := openElectionTab(frame.LabMode, reassignTab).pressKeys("tab").typeText("2")
 	earlier := s.lastCommand()
 	s.typeText(",3")
 
@@ -73,17 +75,17 @@ func TestReassignTabChoosesPartition(t *testing.T) {
 }
 
 func TestReassignTabTakesPastedTarget(t *testing.T) {
-	s := openElectionTab(model.LabMode, reassignTab).pressKeys("tab")
+	s := openElectionTab(frame.LabMode, reassignTab).pressKeys("tab")
 
 	s.paste("3, 1")
 
-	if got := model.JoinIDs(mustHaveSent[model.PreviewElection](t, s).Move.Target); got != "3,1" {
+	if got := model.JoinIDs(mustHaveSent[command.PreviewElection](t, s).Move.Target); got != "3,1" {
 		t.Errorf("got a preview for the target %s, want 3,1", got)
 	}
 }
 
 func TestReassignTabWithoutPartitions(t *testing.T) {
-	s := openElectionTab(model.LabMode, reassignTab).pressKeys("tab").typeText("3")
+	s := openElectionTab(frame.LabMode, reassignTab).pressKeys("tab").typeText("3")
 	answerAnyPreview(s)
 
 	s.setFrame(frameWithCluster(model.NewCluster()))

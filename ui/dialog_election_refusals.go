@@ -3,13 +3,13 @@ package ui
 import (
 	"cmp"
 
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // This file has what the election dialog says when it has nothing to preview or nothing to run.
 
 // whyNoPreview returns the text that replaces the preview if the tab's list is empty, and otherwise "".
-func (e *leaderElectionDialog) whyNoPreview(f *model.Frame) string {
+func (e *leaderElectionDialog) whyNoPreview(f *frame.Frame) string {
 	switch {
 	case e.listsBrokers() && len(e.listedBrokers(f).rows) == 0:
 		return "No broker is known to be running."
@@ -21,11 +21,11 @@ func (e *leaderElectionDialog) whyNoPreview(f *model.Frame) string {
 
 // whyOnlyPreview returns why the tab's election can't be requested in this mode, even with permission
 // to write. It returns "" if it can.
-func (e *leaderElectionDialog) whyOnlyPreview(f *model.Frame) string {
+func (e *leaderElectionDialog) whyOnlyPreview(f *frame.Frame) string {
 	const onlyController = "only the controller runs this election"
 
 	switch {
-	case e.whatIf && f.Mode != model.LabMode:
+	case e.whatIf && f.Mode != frame.LabMode:
 		return "this is only a simulation. Press L to try it on a copy"
 	case e.method != offlineMethod || !f.Mode.Observes(): // in the other modes, kstate is the controller
 		return ""

@@ -5,11 +5,13 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // This file has the election dialog's methods that reorder replicas: balance, drain, restore and
 // named leader. Each puts the desired leader first in a partition's list of replicas, and then runs
-// an election. No data is copied. The preview of such a change is a model.LeaderPlan.
+// an election. No data is copied. The preview of such a change is a command.LeaderPlan.
 
 // A drainTarget identifies the brokers or rack to drain, as entered by the operator or specified by
 // a remedy. The zero value means that no target is set.
@@ -31,8 +33,8 @@ func (e *leaderElectionDialog) setDrainTarget(target drainTarget) {
 }
 
 // reorderCommand returns the command for the selected method, which must reorder replicas.
-func (e *leaderElectionDialog) reorderCommand() model.MoveLeaders {
-	cmd := model.MoveLeaders{Goal: e.chosenMethod().goal, Scope: e.chosenScope()}
+func (e *leaderElectionDialog) reorderCommand() command.MoveLeaders {
+	cmd := command.MoveLeaders{Goal: e.chosenMethod().goal, Scope: e.chosenScope()}
 	switch {
 	case e.method == namedLeaderMethod:
 		cmd.Leader = e.broker
@@ -48,7 +50,7 @@ func (e *leaderElectionDialog) reorderCommand() model.MoveLeaders {
 
 // restorableBrokers returns those of the drained brokers that would get their leaders back from the
 // next restore.
-func restorableBrokers(f *model.Frame, drained []int32) []int32 {
+func restorableBrokers(f *frame.Frame, drained []int32) []int32 {
 	var restorable []int32
 	for _, id := range drained {
 		if canRestoreBroker(f, id) {
@@ -58,7 +60,7 @@ func restorableBrokers(f *model.Frame, drained []int32) []int32 {
 	return restorable
 }
 
-func canRestoreBroker(f *model.Frame, id int32) bool {
+func canRestoreBroker(f *frame.Frame, id int32) bool {
 	// If kstate has a record of the drain, any later reordering must be undone first.
 	if f.Attention != nil {
 		if drain, known := f.Attention.Drained[id]; known {
@@ -67,7 +69,7 @@ func canRestoreBroker(f *model.Frame, id int32) bool {
 	}
 
 	// Otherwise, check whether the saved order makes the broker the preferred replica of a partition.
-	prefersBroker := func(p model.SavedPartition) bool { return p.Replicas[0] == id }
+	prefersBroker := func(p command.SavedPartition) bool { return p.Replicas[0] == id }
 	return f.SavedOrder != nil && slices.ContainsFunc(f.SavedOrder.Partitions, prefersBroker)
 }
 
@@ -81,7 +83,7 @@ func (e *leaderElectionDialog) drainForm() dialog {
 			newField("brokers", model.JoinIDs(e.drainTarget.brokers), "like 1,2").withBrokerListPicker(),
 			newField("rack", e.drainTarget.rack, ""),
 		},
-		build: func(d *dashboard, values []string) (model.Command, error) {
+		build: func(d *dashboard, values []string) (command.Command, error) {
 			target, err := parseDrainTarget(d, values[0], values[1])
 			if err != nil {
 				return nil, err

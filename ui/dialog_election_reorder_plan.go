@@ -4,17 +4,20 @@ import (
 	"cmp"
 	"fmt"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
 )
 
-// This file turns a model.LeaderPlan, which moves leaders by reordering replicas, into a forecast. That
+// This file turns a command.LeaderPlan, which moves leaders by reordering replicas, into a forecast. That
 // is what the election dialog shows: an outcome, the risk, and the partitions grouped by their result.
 
 // forecastOfLeaderPlan formats a plan for the election dialog.
-func forecastOfLeaderPlan(f *model.Frame, plan *model.LeaderPlan) *forecast {
-	fc := &forecast{description: plan.What, warnings: model.OtherWarnings(plan.Warnings...)}
+func forecastOfLeaderPlan(f *frame.Frame, plan *command.LeaderPlan) *forecast {
+	fc := &forecast{description: plan.What, warnings: command.OtherWarnings(plan.Warnings...)}
 	if plan.Refused != "" {
 		fc.outcome = line{{bad, "Not possible: " + plan.Refused + "."}}
 		return fc
@@ -42,13 +45,13 @@ func forecastOfLeaderPlan(f *model.Frame, plan *model.LeaderPlan) *forecast {
 	fc.command = cmd
 	fc.verb = "reorder"
 	if moved := tally.Changes(); moved > 0 {
-		fc.verb = "move " + model.Plural(moved, "leader")
+		fc.verb = "move " + text.Plural(moved, "leader")
 	}
 	return fc
 }
 
 // assessChanges records what the changes put at risk.
-func (fc *forecast) assessChanges(f *model.Frame, changes []model.LeaderChange) {
+func (fc *forecast) assessChanges(f *frame.Frame, changes []command.LeaderChange) {
 	for i := range changes {
 		change := &changes[i]
 		if change.Unclean {
@@ -61,7 +64,7 @@ func (fc *forecast) assessChanges(f *model.Frame, changes []model.LeaderChange) 
 }
 
 // leaderPlanOutcome says how many leaders will change, and for how many partitions the replicas will be reordered.
-func leaderPlanOutcome(changes []model.LeaderChange, tally model.ElectionTally) line {
+func leaderPlanOutcome(changes []command.LeaderChange, tally model.ElectionTally) line {
 	reordered := 0
 	for i := range changes {
 		if changes[i].Reorders() {
@@ -71,7 +74,7 @@ func leaderPlanOutcome(changes []model.LeaderChange, tally model.ElectionTally) 
 
 	outcome := line{{strong, tally.String() + " "}}
 	if reordered > 0 {
-		text := "Replicas will be reordered for " + model.Plural(reordered, "partition") + "; no data will be copied. "
+		text := "Replicas will be reordered for " + text.Plural(reordered, "partition") + "; no data will be copied. "
 		outcome = append(outcome, span{plain, text})
 	}
 	return outcome
@@ -82,9 +85,9 @@ const onlyReordered = model.ElectsAgain
 
 // addChangeGroups adds a group for each effect that the changes have. It returns the size of each
 // group, except for the partitions that only get a new order.
-func (fc *forecast) addChangeGroups(changes []model.LeaderChange) model.ElectionTally {
+func (fc *forecast) addChangeGroups(changes []command.LeaderChange) model.ElectionTally {
 	var tally model.ElectionTally
-	var byEffect [len(tally)][]*model.LeaderChange
+	var byEffect [len(tally)][]*command.LeaderChange
 	for i := range changes {
 		effect := effectOfLeaderChange(&changes[i])
 		byEffect[effect] = append(byEffect[effect], &changes[i])
@@ -100,7 +103,7 @@ func (fc *forecast) addChangeGroups(changes []model.LeaderChange) model.Election
 			count:     len(members),
 			blockedBy: model.NoBroker,
 			listed:    len(members),
-			partition: func(_ *model.Frame, index int) forecastRow { return leaderChangeRow(members[index]) },
+			partition: func(_ *frame.Frame, index int) forecastRow { return leaderChangeRow(members[index]) },
 		}
 		if group.effect == onlyReordered {
 			group.title = "Same leader, new order"
@@ -113,7 +116,7 @@ func (fc *forecast) addChangeGroups(changes []model.LeaderChange) model.Election
 }
 
 // effectOfLeaderChange returns the group in which the dialog lists a change.
-func effectOfLeaderChange(change *model.LeaderChange) model.ElectionEffect {
+func effectOfLeaderChange(change *command.LeaderChange) model.ElectionEffect {
 	switch {
 	case change.Unclean:
 		return model.ChangesUncleanly
@@ -127,9 +130,9 @@ func effectOfLeaderChange(change *model.LeaderChange) model.ElectionEffect {
 }
 
 // addSkippedGroup adds a group for partitions that a plan leaves alone for the same reason.
-func (fc *forecast) addSkippedGroup(skip model.LeaderSkip) {
+func (fc *forecast) addSkippedGroup(skip command.LeaderSkip) {
 	partitions := skip.Partitions
-	skippedRow := func(f *model.Frame, index int) forecastRow {
+	skippedRow := func(f *frame.Frame, index int) forecastRow {
 		leader := f.Cluster().Partition(partitions[index]).Leader()
 		return forecastRow{
 			TopicPartition: partitions[index],
@@ -142,7 +145,7 @@ func (fc *forecast) addSkippedGroup(skip model.LeaderSkip) {
 	group := forecastGroup{
 		effect:    model.CannotChange,
 		count:     len(partitions),
-		reason:    model.Plural(len(partitions), "partition") + ": " + skip.Why,
+		reason:    text.Plural(len(partitions), "partition") + ": " + skip.Why,
 		blockedBy: model.NoBroker,
 		listed:    len(partitions),
 		partition: skippedRow,
@@ -151,7 +154,7 @@ func (fc *forecast) addSkippedGroup(skip model.LeaderSkip) {
 }
 
 // leaderChangeRow returns the row that shows and explains the change to one partition.
-func leaderChangeRow(change *model.LeaderChange) forecastRow {
+func leaderChangeRow(change *command.LeaderChange) forecastRow {
 	return forecastRow{
 		TopicPartition: change.TopicPartition,
 		oldLeader:      change.OldLeader,
@@ -162,7 +165,7 @@ func leaderChangeRow(change *model.LeaderChange) forecastRow {
 }
 
 // reorderText returns a text such as "replicas 1,2 → 2,1".
-func reorderText(change *model.LeaderChange) string {
+func reorderText(change *command.LeaderChange) string {
 	text := "replicas " + model.JoinIDs(change.From)
 	if change.Reorders() {
 		text += " → " + model.JoinIDs(change.To)
@@ -170,7 +173,7 @@ func reorderText(change *model.LeaderChange) string {
 	return text
 }
 
-func explainLeaderChange(change *model.LeaderChange) (lines []line) {
+func explainLeaderChange(change *command.LeaderChange) (lines []line) {
 	explain := func(st style, text string) { lines = append(lines, line{{st, text}}) }
 
 	if change.Reorders() {

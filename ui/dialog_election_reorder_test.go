@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // These tests cover the tabs of the election dialog that move leaders by reordering replicas: balance, drain,
@@ -30,7 +32,7 @@ func TestReorderDialogPictures(t *testing.T) {
 
 		s.pressKeys("y")
 		draining := *s.frame
-		draining.Batches = &model.BatchProgress{What: "drain brokers 1,2", Done: 200, Total: 450, Batch: 1, Of: 3}
+		draining.Batches = &command.BatchProgress{What: "drain brokers 1,2", Done: 200, Total: 450, Batch: 1, Of: 3}
 		s.setFrame(&draining)
 		addPicture("its progress")
 
@@ -46,7 +48,7 @@ func TestNamedLeaderIsUncleanOnlyAfterWarning(t *testing.T) {
 
 		s.pressKeys("y")
 
-		move := mustHaveSent[model.MoveLeaders](t, s)
+		move := mustHaveSent[command.MoveLeaders](t, s)
 		if move.Leader != 2 {
 			t.Errorf("got leader %d, want 2", move.Leader)
 		}
@@ -62,7 +64,7 @@ func TestNamedLeaderIsUncleanOnlyAfterWarning(t *testing.T) {
 
 		s.pressKeys("y", "y") // the second confirms the loss
 
-		move := mustHaveSent[model.MoveLeaders](t, s)
+		move := mustHaveSent[command.MoveLeaders](t, s)
 		if !move.Unclean {
 			t.Error("got a clean move, want an unclean one")
 		}
@@ -71,9 +73,9 @@ func TestNamedLeaderIsUncleanOnlyAfterWarning(t *testing.T) {
 
 // Many leaders are moved in batches. Meanwhile, the key of the election dialog offers to stop.
 func TestBatchesCanBeStopped(t *testing.T) {
-	for _, f := range []*model.Frame{labFrame(), adminFrame()} {
+	for _, f := range []*frame.Frame{labFrame(), adminFrame()} {
 		t.Run(string(f.Mode), func(t *testing.T) {
-			f.Batches = &model.BatchProgress{What: "drain broker 1", Done: 200, Total: 450, Batch: 1, Of: 3}
+			f.Batches = &command.BatchProgress{What: "drain broker 1", Done: 200, Total: 450, Batch: 1, Of: 3}
 			s := newScreen(f, 80, 24)
 			checkContains(t, "the status row", s.text(), "moving leaders: 200 of 450 partitions; V stops")
 
@@ -81,7 +83,7 @@ func TestBatchesCanBeStopped(t *testing.T) {
 			checkContains(t, "the dialog", s.text(), "y stop after this batch")
 
 			s.pressKeys("y")
-			checkLastSent(t, s, model.StopBatches{})
+			checkLastSent(t, s, command.StopBatches{})
 		})
 	}
 }
@@ -91,7 +93,7 @@ func TestRestoreIsNotProposedForUnrelatedSavedOrder(t *testing.T) {
 	s := newScreen(frameWithCluster(sampleCluster()), 80, 24).pressKeys(keyElect)
 	f := *s.frame
 	f.Preview = &model.ElectionPreview{Uneven: true, Drained: []int32{2}}
-	f.SavedOrder = &model.SavedOrder{Partitions: []model.SavedPartition{{Replicas: []int32{1, 2}}}}
+	f.SavedOrder = &command.SavedOrder{Partitions: []command.SavedPartition{{Replicas: []int32{1, 2}}}}
 
 	s.setFrame(&f)
 	s.answerElectionPreview() // the dialog has settled on a tab, and asked for its preview
@@ -101,7 +103,7 @@ func TestRestoreIsNotProposedForUnrelatedSavedOrder(t *testing.T) {
 
 func TestLeaderPlanIsRefreshedWhenBrokersRespondAgain(t *testing.T) {
 	f := labFrame()
-	f.Asking = &model.Asking{On: true, At: f.Now}
+	f.Asking = &frame.Asking{On: true, At: f.Now}
 	s := newScreen(f, 80, 24).pressKeys(keyElect, balanceTab)
 	dialog := s.dialogs.top().(*leaderElectionDialog)
 	dialog.requests.pending = nil // as if the plan had arrived
@@ -112,7 +114,7 @@ func TestLeaderPlanIsRefreshedWhenBrokersRespondAgain(t *testing.T) {
 		t.Error("got a refresh without new responses")
 	}
 
-	later.Asking = &model.Asking{On: true, At: later.Now}
+	later.Asking = &frame.Asking{On: true, At: later.Now}
 	if !dialog.isRefreshDue(&later) {
 		t.Error("got no refresh after new responses")
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/words"
 )
 
@@ -13,7 +14,7 @@ import (
 // If the operator hasn't chosen a method, the first response also decides which tab the dialog opens on.
 
 // receivePreview shows the frame's preview, if it is new and matches the operator's choices.
-func (e *leaderElectionDialog) receivePreview(f *model.Frame) {
+func (e *leaderElectionDialog) receivePreview(f *frame.Frame) {
 	p := f.Preview
 	switch {
 	case e.requests.needed:
@@ -29,7 +30,7 @@ func (e *leaderElectionDialog) receivePreview(f *model.Frame) {
 }
 
 // receiveElection shows the preview of an election, if the frame has the one that was requested.
-func (e *leaderElectionDialog) receiveElection(f *model.Frame) {
+func (e *leaderElectionDialog) receiveElection(f *frame.Frame) {
 	p := f.Preview
 	if p == nil || p == e.requests.pending.oldElection || !e.matchesChoices(p) {
 		return
@@ -68,7 +69,7 @@ func (e *leaderElectionDialog) matchesChoices(p *model.ElectionPreview) bool {
 
 // methodToOpenOn returns the method to open on, and why, if that is not the one that p previews.
 // Otherwise it returns undecidedMethod.
-func methodToOpenOn(f *model.Frame, p *model.ElectionPreview) (method int, why string) {
+func methodToOpenOn(f *frame.Frame, p *model.ElectionPreview) (method int, why string) {
 	restorable := restorableBrokers(f, p.Drained)
 	switch {
 	case p.Strategy == model.OfflineUncleanStrategy:
@@ -86,7 +87,7 @@ func methodToOpenOn(f *model.Frame, p *model.ElectionPreview) (method int, why s
 }
 
 // receiveReordering shows the preview of a reordering, if the frame has the one that was requested.
-func (e *leaderElectionDialog) receiveReordering(f *model.Frame) {
+func (e *leaderElectionDialog) receiveReordering(f *frame.Frame) {
 	plan := f.LeaderPreview
 	if plan == nil || plan == e.requests.pending.oldReordering {
 		return

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"fmt"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/facts"
 )
 
@@ -36,7 +38,7 @@ func (o *leaderObjections) sentence() string {
 
 // checkNewLeader records any objection to making broker the leader of tp. Objections to a whole
 // broker are left to assessRisk.
-func (fc *forecast) checkNewLeader(f *model.Frame, tp model.TopicPartition, broker int32) {
+func (fc *forecast) checkNewLeader(f *frame.Frame, tp model.TopicPartition, broker int32) {
 	why := objectionToReplica(f, tp, broker)
 	if !fc.isReordering() {
 		why = cmp.Or(fc.preview.PossibleLosses[tp], why)
@@ -47,7 +49,7 @@ func (fc *forecast) checkNewLeader(f *model.Frame, tp model.TopicPartition, brok
 }
 
 // assessRisk sets fc.risk and fc.harmful, once the groups and objections are complete.
-func (fc *forecast) assessRisk(f *model.Frame) {
+func (fc *forecast) assessRisk(f *frame.Frame) {
 	addHarm := func(text string) {
 		fc.risk = append(fc.risk, span{bad, text + " "})
 		fc.harmful = true
@@ -66,7 +68,7 @@ func (fc *forecast) assessRisk(f *model.Frame) {
 
 	for _, count := range fc.leaders {
 		if why := facts.ReportOf(f, count.Broker).Unfit; why != "" && count.Gains > 0 {
-			partitions := model.Plural(count.Gains, "partition")
+			partitions := text.Plural(count.Gains, "partition")
 			addHarm("Not advised: writes to " + partitions + " would fail because " + why + ".")
 		}
 	}
@@ -77,12 +79,12 @@ func (fc *forecast) assessRisk(f *model.Frame) {
 }
 
 // objectionTo returns why broker must not be made the leader of tp, or "" if nothing speaks against it.
-func objectionTo(f *model.Frame, tp model.TopicPartition, broker int32) string {
+func objectionTo(f *frame.Frame, tp model.TopicPartition, broker int32) string {
 	return cmp.Or(objectionToReplica(f, tp, broker), facts.ReportOf(f, broker).Unfit)
 }
 
 // objectionToReplica is like objectionTo, but ignores problems that affect the whole broker.
-func objectionToReplica(f *model.Frame, tp model.TopicPartition, broker int32) string {
+func objectionToReplica(f *frame.Frame, tp model.TopicPartition, broker int32) string {
 	if why := facts.ReportOf(f, broker).UnfitFor[tp]; why != "" {
 		return why
 	}

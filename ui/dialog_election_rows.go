@@ -3,7 +3,9 @@ package ui
 import (
 	"fmt"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 )
 
@@ -39,7 +41,7 @@ type groupWindow struct {
 
 // scrollGroup returns the rows of a group that fit the given height. Only the current group has a cursor
 // to scroll to. The others show their first rows.
-func (e *leaderElectionDialog) scrollGroup(f *model.Frame, groupIndex, height int) groupWindow {
+func (e *leaderElectionDialog) scrollGroup(f *frame.Frame, groupIndex, height int) groupWindow {
 	w := groupWindow{group: groupIndex, height: height}
 	if height <= 0 {
 		return w
@@ -64,7 +66,7 @@ func (e *leaderElectionDialog) scrollGroup(f *model.Frame, groupIndex, height in
 }
 
 // drawGroupRows lists a group's partitions or topics. The last line counts those that follow, if any.
-func (e *leaderElectionDialog) drawGroupRows(a area, f *model.Frame, w *groupWindow, columns groupColumns) {
+func (e *leaderElectionDialog) drawGroupRows(a area, f *frame.Frame, w *groupWindow, columns groupColumns) {
 	group := &e.forecast.groups[w.group]
 	isCurrent := w.group == e.currentGroup()
 	isFocused := isCurrent && e.focusedPart() == partitionsPart
@@ -136,7 +138,7 @@ func fitGroupColumns(v *model.View, windows []groupWindow, width int) groupColum
 func (r *forecastRow) changeText() string {
 	switch {
 	case r.isTopic():
-		return canvas.Pad(model.Plural(r.partitions, "partition"), partitionCountWidth)
+		return canvas.Pad(text.Plural(r.partitions, "partition"), partitionCountWidth)
 	case r.oldLeader != r.newLeader:
 		return fmt.Sprintf("%4s → %-4s", model.LeaderName(r.oldLeader), model.LeaderName(r.newLeader))
 	case r.newLeader == model.NoLeader:

@@ -7,7 +7,7 @@ import (
 
 	"charm.land/bubbles/v2/key"
 
-	"kstate/model"
+	"kstate/model/command"
 	"kstate/ui/internal/canvas"
 )
 
@@ -90,10 +90,10 @@ func (q *electionQuestion) follow(d *dashboard) {
 
 // describe names the change, as in "kill broker 1".
 func (q *electionQuestion) describe(fc *forecast) string {
-	if election, ok := fc.command.(model.RunElection); ok {
+	if election, ok := fc.command.(command.RunElection); ok {
 		return q.election.chosenMethod().paletteName + " for " + scopeName(election.Scope)
 	}
-	return cmp.Or(fc.description, model.CommandText(fc.command))
+	return cmp.Or(fc.description, command.CommandText(fc.command))
 }
 
 func (q *electionQuestion) wrapped(width int) (rows []line) {

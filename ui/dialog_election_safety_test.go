@@ -4,6 +4,9 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/words"
 )
 
@@ -12,7 +15,7 @@ import (
 // preview if its forecast is set.
 
 func TestElectionShowsOnlyRequestedPreview(t *testing.T) {
-	type request = model.PreviewElection
+	type request = command.PreviewElection
 	tests := []struct {
 		name      string
 		change    func(*request) // turns the dialog's request into the one that is answered
@@ -39,14 +42,14 @@ func TestElectionShowsOnlyRequestedPreview(t *testing.T) {
 }
 
 func TestDrainShowsOnlyRequestedPreview(t *testing.T) {
-	type request = model.MoveLeaders
+	type request = command.MoveLeaders
 	tests := []struct {
 		name      string
 		change    func(*request) // turns the dialog's request into the one that is answered
 		wantShown bool
 	}{
 		{name: "same request", change: func(*request) {}, wantShown: true},
-		{name: "other goal", change: func(r *request) { r.Goal = model.BalanceLeaders }},
+		{name: "other goal", change: func(r *request) { r.Goal = command.BalanceLeaders }},
 		{name: "other scope", change: func(r *request) { r.Scope.Subject = words.TopicSubject("orders") }},
 		{name: "other leader", change: func(r *request) { r.Leader++ }},
 		{name: "other rack", change: func(r *request) { r.Rack = "b" }},
@@ -55,10 +58,10 @@ func TestDrainShowsOnlyRequestedPreview(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			s := newScreen(labFrame(), 80, 24).openPage("Brokers").pressKeys("V", drainTab)
-			answered := request(mustHaveSent[model.PreviewLeaders](t, s))
+			answered := request(mustHaveSent[command.PreviewLeaders](t, s))
 			tt.change(&answered)
 			f := *s.frame
-			f.LeaderPreview = &model.LeaderPlan{Command: answered}
+			f.LeaderPreview = &command.LeaderPlan{Command: answered}
 
 			s.setFrame(&f)
 			if shown := electionDialogOf(s).forecast != nil; shown != tt.wantShown {
@@ -76,12 +79,12 @@ func TestDrainShowsOnlyRequestedPreview(t *testing.T) {
 }
 
 func TestReadOnlyElectionSendsOnlyPreviews(t *testing.T) {
-	for _, mode := range []model.Mode{model.ObserveMode, model.AdminMode} {
+	for _, mode := range []frame.Mode{frame.ObserveMode, frame.AdminMode} {
 		t.Run(string(mode), func(t *testing.T) {
 			f := needsUncleanElectionFrame()
 			f.Mode = mode
 			f.ReadOnly = true
-			f.Brokers = append(sampleBrokers(), model.BrokerStatus{ID: 9, State: model.BrokerDown})
+			f.Brokers = append(sampleBrokers(), history.BrokerStatus{ID: 9, State: history.BrokerDown})
 
 			// In the lab, y would run the unclean election, and f would offer to start broker 9.
 			s := previewElectionTab(f, uncleanTab).pressKeys("y", "y")

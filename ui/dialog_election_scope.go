@@ -6,6 +6,9 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
@@ -31,7 +34,7 @@ func newElectionScopes(selected model.Subject) electionScopes {
 }
 
 // offer is a choiceSource like offerScopes. Until something is typed, the scopes of the selected row come first.
-func (s *electionScopes) offer(f *model.Frame, typed string) iter.Seq[choice] {
+func (s *electionScopes) offer(f *frame.Frame, typed string) iter.Seq[choice] {
 	var first []string
 	for _, scope := range s.ofSelectedRow {
 		if typed == "" && scope.Subject.Topic != "" {
@@ -115,7 +118,7 @@ func (e *leaderElectionDialog) scopeForm() dialog {
 		submitLabel: "preview",
 		about:       []string{"Enter a topic, a partition such as orders-0, or broker 3."},
 		fields:      []formField{newField("name", "", "empty: all partitions").withPicker(e.scopes.offer)},
-		build: func(d *dashboard, values []string) (model.Command, error) {
+		build: func(d *dashboard, values []string) (command.Command, error) {
 			scope, err := parseElectionScope(d.frame, values[0])
 			if err != nil {
 				return nil, err
@@ -128,7 +131,7 @@ func (e *leaderElectionDialog) scopeForm() dialog {
 
 // parseElectionScope returns the scope for a name such as "orders", "orders-0" or "broker 3". An
 // empty name means all partitions.
-func parseElectionScope(f *model.Frame, name string) (model.Scope, error) {
+func parseElectionScope(f *frame.Frame, name string) (model.Scope, error) {
 	if name == "" {
 		return allPartitionsScope, nil
 	}
@@ -136,7 +139,7 @@ func parseElectionScope(f *model.Frame, name string) (model.Scope, error) {
 		return scopesOf(subject)[0], nil
 	}
 
-	id, isID := model.ParseID(strings.TrimPrefix(name, "broker "))
+	id, isID := znode.ParseID(strings.TrimPrefix(name, "broker "))
 	if isID && facts.BrokerOf(f, id) != nil {
 		return model.Scope{Subject: words.BrokerSubject(id)}, nil
 	}

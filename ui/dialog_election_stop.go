@@ -4,7 +4,10 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
 )
@@ -17,7 +20,7 @@ import (
 // would turn y into a real election.
 
 // beginWhatIf turns the tab into a what-if, if it has no real election to preview.
-func (e *leaderElectionDialog) beginWhatIf(f *model.Frame) {
+func (e *leaderElectionDialog) beginWhatIf(f *frame.Frame) {
 	if e.whatIf {
 		return
 	}
@@ -29,12 +32,12 @@ func (e *leaderElectionDialog) beginWhatIf(f *model.Frame) {
 }
 
 // stopCommand returns the lab's command that stops the broker as p previews it, and a verb for it.
-func stopCommand(p *model.ElectionPreview) (cmd model.Command, verb string) {
+func stopCommand(p *model.ElectionPreview) (cmd command.Command, verb string) {
 	broker := p.Scope.Subject.Broker
 	if p.Strategy == model.ControlledShutdownStrategy {
-		return model.ShutDownBroker{Broker: broker}, "shut down"
+		return command.ShutDownBroker{Broker: broker}, "shut down"
 	}
-	return model.KillBroker{Broker: broker}, "kill"
+	return command.KillBroker{Broker: broker}, "kill"
 }
 
 func (e *leaderElectionDialog) whatIfTitle() string {
@@ -57,7 +60,7 @@ var stopHarmPhrases = [...]string{
 }
 
 // forecastOfStop formats the preview of a what-if for the dialog.
-func forecastOfStop(f *model.Frame, p *model.ElectionPreview) *forecast {
+func forecastOfStop(f *frame.Frame, p *model.ElectionPreview) *forecast {
 	fc := &forecast{preview: p, leaders: p.Leaders}
 	fc.command, fc.verb = stopCommand(p)
 
@@ -67,14 +70,14 @@ func forecastOfStop(f *model.Frame, p *model.ElectionPreview) *forecast {
 			count:     group.Count,
 			blockedBy: model.NoBroker,
 			listed:    len(group.Shown),
-			partition: func(f *model.Frame, index int) forecastRow {
+			partition: func(f *frame.Frame, index int) forecastRow {
 				return stopResultRow(f, &p.Results[group.Shown[index]])
 			},
 		})
 	}
 
 	for _, unknown := range p.Stop.Unknown {
-		fc.warn(model.OtherWarning, panes.WithAskKey(f, unknown, panes.AskKeyFromDialog))
+		fc.warn(command.OtherWarning, panes.WithAskKey(f, unknown, panes.AskKeyFromDialog))
 	}
 
 	// After a crash, writes stall until the controller notices that the broker is gone.
@@ -94,7 +97,7 @@ func forecastOfStop(f *model.Frame, p *model.ElectionPreview) *forecast {
 		fc.outcome = line{{good, words.Sentence(p.Stop.Safe) + " "}}
 	}
 	if stallsWrites {
-		fc.warn(model.OtherWarning, words.Capitalized(p.Stop.Stall))
+		fc.warn(command.OtherWarning, words.Capitalized(p.Stop.Stall))
 	}
 
 	// There are no leader counts if the elections could not be simulated.
@@ -103,7 +106,7 @@ func forecastOfStop(f *model.Frame, p *model.ElectionPreview) *forecast {
 		for _, count := range p.Leaders {
 			moved += count.Gains
 		}
-		fc.risk = line{{strong, model.Plural(moved, "leader") + " would move."}}
+		fc.risk = line{{strong, text.Plural(moved, "leader") + " would move."}}
 	}
 	return fc
 }
@@ -116,7 +119,7 @@ func describeStopHarms(p *model.ElectionPreview) []string {
 		if group.Harm == noStopHarm {
 			continue
 		}
-		partitions := model.Plural(group.Count, "partition")
+		partitions := text.Plural(group.Count, "partition")
 		if harms != nil { // each partition is in only one group
 			partitions = itoa(group.Count) + " more"
 		}
@@ -130,7 +133,7 @@ func describeStopHarms(p *model.ElectionPreview) []string {
 }
 
 // stopResultRow returns the row that shows and explains what the stop would do to one partition.
-func stopResultRow(f *model.Frame, r *model.PreviewResult) forecastRow {
+func stopResultRow(f *frame.Frame, r *model.PreviewResult) forecastRow {
 	return forecastRow{
 		TopicPartition: r.TopicPartition,
 		oldLeader:      r.OldLeader,
@@ -140,7 +143,7 @@ func stopResultRow(f *model.Frame, r *model.PreviewResult) forecastRow {
 	}
 }
 
-func explainStopResult(f *model.Frame, r *model.PreviewResult) []line {
+func explainStopResult(f *frame.Frame, r *model.PreviewResult) []line {
 	verdict := &r.Verdict
 	lines := describeCandidates(f, r.TopicPartition, verdict, model.LogEnds{})
 

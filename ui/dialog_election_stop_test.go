@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // Two tabs of the election dialog simulate stopping a broker: offlineTab a crash, and shutdownTab a
@@ -11,8 +13,8 @@ import (
 // In the lab, y then asks whether to stop the broker. On a real cluster, nothing may happen.
 
 // answerWhatIf answers a PreviewElection request with the given verdict, and with no change of leaders.
-func answerWhatIf(s *screen, request model.Command, verdict model.StopVerdict) {
-	requested := request.(model.PreviewElection)
+func answerWhatIf(s *screen, request command.Command, verdict model.StopVerdict) {
+	requested := request.(command.PreviewElection)
 	f := *s.frame
 	f.Preview = &model.ElectionPreview{Strategy: requested.Strategy, Scope: requested.Scope, Stop: &verdict}
 	f.Preview.Summarize(f.View, nil)
@@ -71,7 +73,7 @@ func TestWhatIfKeysDoNotChangeRealCluster(t *testing.T) {
 		dashboardKeys  = []string{"space", keyKillBroker, keyShutDownBroker}
 		confirmingKeys = []string{"ctrl+y", "enter", "s", "y", "y"}
 	)
-	for _, mode := range []model.Mode{model.ControlMode, model.AdminMode, model.ObserveMode} {
+	for _, mode := range []frame.Mode{frame.ControlMode, frame.AdminMode, frame.ObserveMode} {
 		for name, tab := range map[string]string{"crash": offlineTab, "shutdown": shutdownTab} {
 			t.Run(string(mode)+"/"+name, func(t *testing.T) {
 				f := frameWithCluster(sampleCluster())

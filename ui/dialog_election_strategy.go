@@ -5,7 +5,10 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/dump"
 	"kstate/ui/internal/words"
 )
@@ -14,7 +17,7 @@ import (
 // election dialog shows: an outcome, warnings, and a row for each partition that explains its result.
 
 // forecastOfElection formats the preview of one of Kafka's election strategies.
-func forecastOfElection(f *model.Frame, p *model.ElectionPreview) *forecast {
+func forecastOfElection(f *frame.Frame, p *model.ElectionPreview) *forecast {
 	if p.Stop != nil {
 		return forecastOfStop(f, p)
 	}
@@ -39,7 +42,7 @@ func forecastOfElection(f *model.Frame, p *model.ElectionPreview) *forecast {
 		fc.outcome = append(fc.outcome, span{plain, text})
 	}
 	if p.Uneven {
-		fc.warn(model.LessEvenWarning, "Leadership will be less balanced. To even it out, choose balance instead")
+		fc.warn(command.LessEvenWarning, "Leadership will be less balanced. To even it out, choose balance instead")
 	}
 
 	fc.checkUncleanElections(f, p)
@@ -52,12 +55,12 @@ func forecastOfElection(f *model.Frame, p *model.ElectionPreview) *forecast {
 
 	// The operator confirms a single lossy election by typing the partition's name. Narrow the scope,
 	// so that no other partition can join that election later.
-	cmd := model.RunElection{Strategy: p.Strategy, Scope: p.Scope}
+	cmd := command.RunElection{Strategy: p.Strategy, Scope: p.Scope}
 	if changes+reelected == 1 && p.Tally[model.ChangesUncleanly] == 1 {
 		cmd.Scope = model.Scope{Subject: model.PartitionAsSubject(fc.atRisk[0])}
 	}
 	fc.command = cmd
-	fc.verb = "elect " + model.Plural(changes, "leader")
+	fc.verb = "elect " + text.Plural(changes, "leader")
 	return fc
 }
 
@@ -69,7 +72,7 @@ func (fc *forecast) addPreviewGroup(p *model.ElectionPreview, source model.Previ
 		count:     source.Count,
 		blockedBy: model.NoBroker,
 		listed:    len(source.Shown),
-		partition: func(f *model.Frame, index int) forecastRow { return electionResultRow(f, p, result(index)) },
+		partition: func(f *frame.Frame, index int) forecastRow { return electionResultRow(f, p, result(index)) },
 	}
 	if source.Effect == model.CannotChange {
 		group.reason, group.blockedBy = whyLeaderStays(result(0), source.Count)
@@ -81,7 +84,7 @@ func (fc *forecast) addPreviewGroup(p *model.ElectionPreview, source model.Previ
 func (fc *forecast) warnOfOfflinePartitions(v *model.View, p *model.ElectionPreview) {
 	offline := findUnelectable(v, p.Scope.Subject)
 	if text := offline.noReplicaWarning(v); text != "" {
-		fc.warn(model.OtherWarning, text)
+		fc.warn(command.OtherWarning, text)
 	}
 
 	isUnclean := p.Strategy == model.OfflineUncleanStrategy || p.Tally[model.ChangesUncleanly] > 0
@@ -89,7 +92,7 @@ func (fc *forecast) warnOfOfflinePartitions(v *model.View, p *model.ElectionPrev
 	if text == "" || isUnclean {
 		return
 	}
-	fc.warn(model.OtherWarning, text)
+	fc.warn(command.OtherWarning, text)
 
 	// The dialog opens on the offline strategy in this case, so name the way out that loses nothing there.
 	if p.Strategy == model.OfflineStrategy {
@@ -104,7 +107,7 @@ func (fc *forecast) warnOfOfflinePartitions(v *model.View, p *model.ElectionPrev
 func whyLeaderStays(r *model.PreviewResult, count int) (reason string, blockedBy int32) {
 	candidates := r.Verdict.Candidates
 	if r.Error != model.ErrPreferredLeaderNotAvailable || len(candidates) == 0 || candidates[0].Electable() {
-		return model.Plural(count, "partition") + ": " + r.Why, model.NoBroker
+		return text.Plural(count, "partition") + ": " + r.Why, model.NoBroker
 	}
 
 	preferred := &candidates[0]
@@ -128,7 +131,7 @@ func whyLeaderStays(r *model.PreviewResult, count int) (reason string, blockedBy
 }
 
 // electionResultRow returns the row that shows and explains r, which is one of p's results.
-func electionResultRow(f *model.Frame, p *model.ElectionPreview, r *model.PreviewResult) forecastRow {
+func electionResultRow(f *frame.Frame, p *model.ElectionPreview, r *model.PreviewResult) forecastRow {
 	tp := r.TopicPartition
 	verdict := &r.Verdict
 	row := forecastRow{
@@ -149,7 +152,7 @@ func electionResultRow(f *model.Frame, p *model.ElectionPreview, r *model.Previe
 	return row
 }
 
-func explainElectionResult(f *model.Frame, p *model.ElectionPreview, r *model.PreviewResult) []line {
+func explainElectionResult(f *frame.Frame, p *model.ElectionPreview, r *model.PreviewResult) []line {
 	verdict := &r.Verdict
 	lines := describeCandidates(f, r.TopicPartition, verdict, p.Logs[r.TopicPartition])
 	if r.Error != model.ErrNone {
@@ -169,7 +172,7 @@ func explainElectionResult(f *model.Frame, p *model.ElectionPreview, r *model.Pr
 
 // uncleanConfigNote says whether the config allows an unclean election of r's partition, or why the
 // config isn't read. It returns "" if the strategy has nothing to do with that config.
-func uncleanConfigNote(f *model.Frame, p *model.ElectionPreview, r *model.PreviewResult) string {
+func uncleanConfigNote(f *frame.Frame, p *model.ElectionPreview, r *model.PreviewResult) string {
 	setting := p.Settings[r.Topic]
 
 	// If kstate is not the controller, it can't see the default in the controller's server.properties.
@@ -181,7 +184,7 @@ func uncleanConfigNote(f *model.Frame, p *model.ElectionPreview, r *model.Previe
 
 // describeCandidates returns a line for each replica that an election considers, with what its
 // broker has reported. If the loss from an unclean election is known, a line about that comes first.
-func describeCandidates(f *model.Frame, tp model.TopicPartition, verdict *model.Verdict, logs model.LogEnds) []line {
+func describeCandidates(f *frame.Frame, tp model.TopicPartition, verdict *model.Verdict, logs model.LogEnds) []line {
 	lines := dump.CandidateLines(verdict)
 	for i, candidate := range verdict.Candidates {
 		if candidate.Broker == verdict.Leader {

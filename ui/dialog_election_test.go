@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // These tests cover the strategy and scope that the election dialog proposes, and what it says about them.
@@ -18,7 +20,7 @@ import (
 func TestElectionDialogPictures(t *testing.T) {
 	outage := electionFrame()
 	for _, size := range []terminalSize{{60, 16}, {80, 24}, {120, 36}, {160, 50}} {
-		openOn := func(f *model.Frame) *screen {
+		openOn := func(f *frame.Frame) *screen {
 			return newScreen(f, size.w, size.h).pressKeys(keyElect).answerElectionPreview()
 		}
 		var pictures strings.Builder
@@ -89,7 +91,7 @@ func TestElectionScope(t *testing.T) {
 		s.pressKeys(keyElect).answerElectionPreview().pressKeys("y")
 
 		orders := model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}}
-		checkLastSent(t, s, model.RunElection{Strategy: model.PreferredStrategy, Scope: orders})
+		checkLastSent(t, s, command.RunElection{Strategy: model.PreferredStrategy, Scope: orders})
 	})
 
 	t.Run("typed scope", func(t *testing.T) {
@@ -129,12 +131,12 @@ func TestUncleanElectionRunsOnlyForShownLoss(t *testing.T) {
 
 	s.pressKeys("y", "y") // the second confirms the loss
 	onlyLast := model.Scope{Subject: model.PartitionAsSubject(last)}
-	checkLastSent(t, s, model.RunElection{Strategy: model.OfflineUncleanStrategy, Scope: onlyLast})
+	checkLastSent(t, s, command.RunElection{Strategy: model.OfflineUncleanStrategy, Scope: onlyLast})
 }
 
 func TestElectionIsNotOfferedInObserveMode(t *testing.T) {
 	f := electionFrame()
-	f.Mode = model.ObserveMode
+	f.Mode = frame.ObserveMode
 	f.ReadOnly = true
 
 	s := openElectionDialog(f)
@@ -142,7 +144,7 @@ func TestElectionIsNotOfferedInObserveMode(t *testing.T) {
 	checkOmits(t, "the dialog", s.text(), " y elect")
 
 	s.pressKeys("y")
-	checkSentExactly(t, s.commands, model.PreviewElection{})
+	checkSentExactly(t, s.commands, command.PreviewElection{})
 }
 
 func TestElectionNamesPartitionsThatStayOffline(t *testing.T) {

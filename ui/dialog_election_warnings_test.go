@@ -9,6 +9,7 @@ import (
 	"kstate/internal/kafka/security"
 	"kstate/internal/ops/admin"
 	"kstate/model"
+	"kstate/model/command"
 	"kstate/zkwatch"
 )
 
@@ -21,12 +22,12 @@ import (
 
 func TestMergeWarningsRecognizesLessEvenLeaders(t *testing.T) {
 	f := labFrame()
-	lessEven := model.Warning{Kind: model.LessEvenWarning, Text: "leadership will be less balanced"}
+	lessEven := command.Warning{Kind: command.LessEvenWarning, Text: "leadership will be less balanced"}
 
 	// A preview that is marked Uneven has its own warning about the balance.
 	unevenForecast := &forecast{preview: &model.ElectionPreview{Uneven: true}}
 
-	got := unevenForecast.mergeWarnings(f, &model.Plan{Warnings: []model.Warning{lessEven}})
+	got := unevenForecast.mergeWarnings(f, &command.Plan{Warnings: []command.Warning{lessEven}})
 
 	if len(got) != 0 {
 		t.Errorf("got %q, want the plan's warning about the balance to be dropped", got)
@@ -46,7 +47,7 @@ func TestMergeWarningsRecognizesBetterReplica(t *testing.T) {
 	plan := planUncleanElectionAsAdmin(t, lab.Cluster().Addr(), uncleanForecast.betterReplica.Topic)
 
 	// Only the plan's version of the warning names the command that elects the better replica.
-	namesCommand := func(w model.Warning) bool {
+	namesCommand := func(w command.Warning) bool {
 		return strings.Contains(w.Text, "kstate elect run --strategy unclean --leader 2")
 	}
 	if !slices.ContainsFunc(plan.Warnings, namesCommand) {
@@ -61,7 +62,7 @@ func TestMergeWarningsRecognizesBetterReplica(t *testing.T) {
 }
 
 // planUncleanElectionAsAdmin plans an unclean election for a topic, as kstate would on a real cluster.
-func planUncleanElectionAsAdmin(t *testing.T, zooKeeperAddr, topic string) *model.Plan {
+func planUncleanElectionAsAdmin(t *testing.T, zooKeeperAddr, topic string) *command.Plan {
 	t.Helper()
 	administrator := &admin.Administrator{
 		Ctx:   t.Context(),
@@ -89,14 +90,14 @@ func planUncleanElectionAsAdmin(t *testing.T, zooKeeperAddr, topic string) *mode
 func TestMergeWarningsRecognizesUnknownLogs(t *testing.T) {
 	const unknownLogs = "kstate can't tell which replica has the most records for orders-0"
 	s := previewElectionTab(twoUncleanCandidatesFrame(), uncleanTab)
-	warningsWith := func(change model.LeaderChange) []model.Warning {
-		plan := &model.Plan{Leaders: &model.LeaderPlan{Changes: []model.LeaderChange{change}}}
+	warningsWith := func(change command.LeaderChange) []command.Warning {
+		plan := &command.Plan{Leaders: &command.LeaderPlan{Changes: []command.LeaderChange{change}}}
 		return electionDialogOf(s).forecast.mergeWarnings(s.frame, plan)
 	}
 	orders0 := model.TP("orders", 0)
 
 	t.Run("the plan doesn't know the loss either", func(t *testing.T) {
-		got := warningsWith(model.LeaderChange{TopicPartition: orders0, Unclean: true})
+		got := warningsWith(command.LeaderChange{TopicPartition: orders0, Unclean: true})
 
 		if len(got) != 1 || !strings.HasPrefix(got[0].Text, unknownLogs) {
 			t.Errorf("got the warnings %q, want only %q", got, unknownLogs)
@@ -104,7 +105,7 @@ func TestMergeWarningsRecognizesUnknownLogs(t *testing.T) {
 	})
 
 	t.Run("the plan knows the loss", func(t *testing.T) {
-		got := warningsWith(model.LeaderChange{TopicPartition: orders0, Unclean: true, Loss: "3 records"})
+		got := warningsWith(command.LeaderChange{TopicPartition: orders0, Unclean: true, Loss: "3 records"})
 
 		if len(got) != 0 {
 			t.Errorf("got the warnings %q, want none", got)

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/history"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
 )
@@ -16,20 +18,20 @@ import (
 type brokerAction struct {
 	format    string // the menu text, with %s for the broker
 	note      string
-	appliesTo func(*model.BrokerStatus) bool
-	command   func(id int32) model.Command
+	appliesTo func(*history.BrokerStatus) bool
+	command   func(id int32) command.Command
 }
 
-func isDown(b *model.BrokerStatus) bool { return !facts.IsUp(b) }
+func isDown(b *history.BrokerStatus) bool { return !facts.IsUp(b) }
 
-func misbehaves(b *model.BrokerStatus) bool { return b.Behavior != "" }
+func misbehaves(b *history.BrokerStatus) bool { return b.Behavior != "" }
 
-func setBehaviorCommand(behavior model.Behavior) func(int32) model.Command {
-	return func(id int32) model.Command { return model.SetBehavior{Broker: id, Behavior: behavior} }
+func setBehaviorCommand(behavior command.Behavior) func(int32) command.Command {
+	return func(id int32) command.Command { return command.SetBehavior{Broker: id, Behavior: behavior} }
 }
 
-func cutOffCommand(from model.Side) func(int32) model.Command {
-	return func(id int32) model.Command { return model.CutBroker{Broker: id, From: from} }
+func cutOffCommand(from command.Side) func(int32) command.Command {
+	return func(id int32) command.Command { return command.CutBroker{Broker: id, From: from} }
 }
 
 // nearlyFullPercent is the disk usage that the action "fill a broker's disk" produces.
@@ -41,103 +43,103 @@ var brokerActions = []brokerAction{
 		format:    "bring %s back to normal",
 		note:      "reachable and responding again",
 		appliesTo: misbehaves,
-		command:   func(id int32) model.Command { return model.HealBroker{Broker: id} },
+		command:   func(id int32) command.Command { return command.HealBroker{Broker: id} },
 	},
 	{
 		format:    "start %s",
 		note:      "with its existing data",
 		appliesTo: isDown,
-		command:   func(id int32) model.Command { return model.StartBroker{Broker: id} },
+		command:   func(id int32) command.Command { return command.StartBroker{Broker: id} },
 	},
 	{
 		format:    "shut down %s",
 		note:      "hands off leadership first",
 		appliesTo: facts.IsUp,
-		command:   func(id int32) model.Command { return model.ShutDownBroker{Broker: id} },
+		command:   func(id int32) command.Command { return command.ShutDownBroker{Broker: id} },
 	},
 	{
 		format:    "restart %s",
 		note:      "shuts down, then starts again",
 		appliesTo: facts.IsUp,
-		command:   func(id int32) model.Command { return model.RestartBroker{Broker: id} },
+		command:   func(id int32) command.Command { return command.RestartBroker{Broker: id} },
 	},
 	{
 		format:    "kill %s",
 		note:      "like kill -9",
 		appliesTo: facts.IsUp,
-		command:   func(id int32) model.Command { return model.KillBroker{Broker: id} },
+		command:   func(id int32) command.Command { return command.KillBroker{Broker: id} },
 	},
 	{
 		format:    "fail a log dir on %s",
 		note:      "the first healthy one",
 		appliesTo: facts.IsUp,
-		command:   func(id int32) model.Command { return model.FailLogDir{Broker: id} },
+		command:   func(id int32) command.Command { return command.FailLogDir{Broker: id} },
 	},
 	{
 		format:    "cut %s off from ZooKeeper",
 		note:      "its session will expire",
 		appliesTo: facts.IsUp,
-		command:   cutOffCommand(model.ZooKeeperSide),
+		command:   cutOffCommand(command.ZooKeeperSide),
 	},
 	{
 		format:    "cut %s off from controller",
 		note:      "receives no requests",
 		appliesTo: facts.IsUp,
-		command:   cutOffCommand(model.ControllerSide),
+		command:   cutOffCommand(command.ControllerSide),
 	},
 	{
 		format:    "make %s silent",
 		note:      "never responds to the controller",
 		appliesTo: facts.IsUp,
-		command:   setBehaviorCommand(model.Silent),
+		command:   setBehaviorCommand(command.Silent),
 	},
 	{
 		format:    "make %s refuse connections",
 		note:      "stays registered",
 		appliesTo: facts.IsUp,
-		command:   setBehaviorCommand(model.Refusing),
+		command:   setBehaviorCommand(command.Refusing),
 	},
 	{
 		format:    "make %s lag",
 		note:      "stops replicating",
 		appliesTo: facts.IsUp,
-		command:   setBehaviorCommand(model.Lagging),
+		command:   setBehaviorCommand(command.Lagging),
 	},
 	{
 		format:    "freeze %s",
 		note:      "registered but unresponsive",
 		appliesTo: facts.IsUp,
-		command:   setBehaviorCommand(model.Frozen),
+		command:   setBehaviorCommand(command.Frozen),
 	},
 	{
 		format:    "give %s the wrong address",
 		note:      "clients cannot reach it",
 		appliesTo: facts.IsUp,
-		command:   setBehaviorCommand(model.Misadvertised),
+		command:   setBehaviorCommand(command.Misadvertised),
 	},
 	{
 		format:    "make %s deny clients",
 		note:      "as if they had no ACLs",
 		appliesTo: facts.IsUp,
-		command:   setBehaviorCommand(model.Denying),
+		command:   setBehaviorCommand(command.Denying),
 	},
 	{
 		format:    "fill %s's disk",
 		note:      fmt.Sprintf("to %d%%, with other files", nearlyFullPercent),
 		appliesTo: facts.IsUp,
-		command:   func(id int32) model.Command { return model.FillDisk{Broker: id, Percent: nearlyFullPercent} },
+		command:   func(id int32) command.Command { return command.FillDisk{Broker: id, Percent: nearlyFullPercent} },
 	},
 	{
 		format:    "expire %s's session",
 		note:      "it will register again",
 		appliesTo: facts.IsUp,
-		command:   func(id int32) model.Command { return model.ExpireSession{Broker: id} },
+		command:   func(id int32) command.Command { return command.ExpireSession{Broker: id} },
 	},
 	{
 		format:    "repair %s's log dirs",
 		note:      "takes effect after a restart",
 		appliesTo: anyBroker,
-		command:   func(id int32) model.Command { return model.RepairLogDirs{Broker: id} },
+		command:   func(id int32) command.Command { return command.RepairLogDirs{Broker: id} },
 	},
 }
 
@@ -146,7 +148,7 @@ var brokerActions = []brokerAction{
 func brokerFailureMenu(d *dashboard) *menu {
 	m := &menu{chooseLabel: "choose the broker", emptyText: "the lab has no brokers"}
 	for _, a := range brokerActions {
-		if !slices.ContainsFunc(d.frame.Brokers, func(b model.BrokerStatus) bool { return a.appliesTo(&b) }) {
+		if !slices.ContainsFunc(d.frame.Brokers, func(b history.BrokerStatus) bool { return a.appliesTo(&b) }) {
 			continue
 		}
 
@@ -183,11 +185,11 @@ func controllerFailureMenu(d *dashboard) *menu {
 	m := &menu{chooseLabel: "apply"}
 	m.addHeading("the controller")
 	m.add("expire the controller's session", "loses /controller, then retries",
-		model.ExpireSession{Broker: controllerSession})
-	m.add("move controller", "deletes /controller", model.MoveController{})
-	m.add("restart controller", "clears its memory", model.RestartController{})
-	m.add("let a rival take over", "this controller won't notice", model.RivalTakesOver{})
-	m.add("stop the rival", "ends its session", model.RivalLeaves{})
+		command.ExpireSession{Broker: controllerSession})
+	m.add("move controller", "deletes /controller", command.MoveController{})
+	m.add("restart controller", "clears its memory", command.RestartController{})
+	m.add("let a rival take over", "this controller won't notice", command.RivalTakesOver{})
+	m.add("stop the rival", "ends its session", command.RivalLeaves{})
 
 	// These rows depend on the selection. They come last, so that the same keys always reach the rows above.
 	firstTransition := len(m.items) + 1 // skip their heading
@@ -211,8 +213,8 @@ func addIllegalTransitions(m *menu, d *dashboard) {
 
 	addIfIllegal := func(t model.Transition) {
 		if t.Illegal(v) {
-			force := model.ForceMove{Transition: t}
-			m.add(model.CommandText(force), "illegal: will be rejected", force)
+			force := command.ForceMove{Transition: t}
+			m.add(command.CommandText(force), "illegal: will be rejected", force)
 		}
 	}
 	t := model.Transition{TopicPartition: model.TP(subject.Topic, subject.Partition)}

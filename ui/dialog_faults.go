@@ -4,6 +4,8 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // This file builds the Faults page of the "Break or repair" menu. A fault makes one of the controller's ZooKeeper
@@ -14,8 +16,8 @@ import (
 // items that undo earlier faults.
 func faultMenu(d *dashboard) *menu {
 	f := d.frame
-	isPaused := f.Run == model.Paused
-	inLab := f.Mode == model.LabMode
+	isPaused := f.Run == frame.Paused
+	inLab := f.Mode == frame.LabMode
 
 	m := &menu{chooseLabel: "apply", emptyText: "no faults available"}
 	if isPaused && f.PendingStep != nil {
@@ -45,34 +47,34 @@ func faultMenu(d *dashboard) *menu {
 
 // A faultOption is the effect of a fault, with the text and note of its menu item.
 type faultOption struct {
-	effect     model.FaultEffect
+	effect     command.FaultEffect
 	text, note string
 }
 
 // These effects apply to a ZooKeeper operation.
 var (
 	epochCheckFault = faultOption{
-		effect: model.FaultEffect{Kind: model.FenceFails},
+		effect: command.FaultEffect{Kind: command.FenceFails},
 		text:   "fails the epoch check",
 		note:   "as if another controller took over",
 	}
 	openBatchFault = faultOption{
-		effect: model.FaultEffect{Kind: model.LeavesDirty},
+		effect: command.FaultEffect{Kind: command.LeavesDirty},
 		text:   "leaves the batch open",
 		note:   "later transitions are rejected (KAFKA-12315)",
 	}
 	lostOpFault = faultOption{
-		effect: model.FaultEffect{Kind: model.LostBefore},
+		effect: command.FaultEffect{Kind: command.LostBefore},
 		text:   "is lost in transit",
 		note:   "kstate will retry",
 	}
 	lostOpResponseFault = faultOption{
-		effect: model.FaultEffect{Kind: model.LostAfter},
+		effect: command.FaultEffect{Kind: command.LostAfter},
 		text:   "loses its response",
 		note:   "the operation is still applied",
 	}
 	expiredSessionFault = faultOption{
-		effect: model.FaultEffect{Kind: model.ExpiresSession},
+		effect: command.FaultEffect{Kind: command.ExpiresSession},
 		text:   "finds the session expired",
 		note:   "the controller has to reconnect",
 	}
@@ -81,7 +83,7 @@ var (
 // zkErrorFault returns the option that fails a ZooKeeper operation with the given error.
 func zkErrorFault(code model.Code) faultOption {
 	return faultOption{
-		effect: model.FaultEffect{Kind: model.AnswerCode, Code: code},
+		effect: command.FaultEffect{Kind: command.AnswerCode, Code: code},
 		text:   "fails with " + code.String(),
 		note:   "the operation is not applied",
 	}
@@ -90,17 +92,17 @@ func zkErrorFault(code model.Code) faultOption {
 // These effects apply to a broker's response.
 var (
 	heldResponseFault = faultOption{
-		effect: model.FaultEffect{Kind: model.HoldAnswer},
+		effect: command.FaultEffect{Kind: command.HoldAnswer},
 		text:   "is held back",
 		note:   "until you release it here",
 	}
 	droppedResponseFault = faultOption{
-		effect: model.FaultEffect{Kind: model.DropAnswer},
+		effect: command.FaultEffect{Kind: command.DropAnswer},
 		text:   "is dropped",
 		note:   "the connection breaks; the request is sent again",
 	}
 	delayedResponseFault = faultOption{
-		effect: model.FaultEffect{Kind: model.DelayAnswer, Millis: 5000},
+		effect: command.FaultEffect{Kind: command.DelayAnswer, Millis: 5000},
 		text:   "is delayed by 5 s",
 		note:   "later requests wait",
 	}
@@ -109,7 +111,7 @@ var (
 // kafkaErrorFault returns the option that makes a broker respond with the given error.
 func kafkaErrorFault(err model.KafkaError) faultOption {
 	return faultOption{
-		effect: model.FaultEffect{Kind: model.ErrorAnswer, Error: err},
+		effect: command.FaultEffect{Kind: command.ErrorAnswer, Error: err},
 		text:   "returns " + err.String(),
 		note:   "for every partition",
 	}
@@ -123,13 +125,13 @@ type faultMenuBuilder struct {
 }
 
 // add adds an item whose fault hits the first matching step. It leaves out a fault that the model rejects as invalid.
-func (b *faultMenuBuilder) add(match model.FaultMatch, option faultOption) {
+func (b *faultMenuBuilder) add(match command.FaultMatch, option faultOption) {
 	match.Nth = 1
-	fault := model.Fault{Match: match, Effect: option.effect}
+	fault := command.Fault{Match: match, Effect: option.effect}
 	if fault.Check() != nil {
 		return
 	}
-	b.menu.add(option.text, option.note, model.InjectFault{Fault: fault, Position: b.position})
+	b.menu.add(option.text, option.note, command.InjectFault{Fault: fault, Position: b.position})
 }
 
 // maxFaultableOps is how many of a call's operations the menu lists.
@@ -144,7 +146,7 @@ func (b *faultMenuBuilder) addCallFaults(call *model.Call) {
 		}
 
 		op := &call.Ops[i]
-		match := model.FaultMatch{At: model.AtOp, Op: model.OpMatch(op.Kind.String()), Path: model.Pattern(op.Path)}
+		match := command.FaultMatch{At: command.AtOp, Op: command.OpMatch(op.Kind.String()), Path: command.Pattern(op.Path)}
 
 		b.menu.addHeading(op.String())
 		for _, code := range possibleZKErrors(op.Kind) {
@@ -188,7 +190,7 @@ var injectableKafkaErrors = []model.KafkaError{
 // addRequestFaults adds the faults for a request to a broker and for its response.
 func (b *faultMenuBuilder) addRequestFaults(send *model.Send) {
 	kind := send.Request.Kind()
-	response := model.FaultMatch{At: model.AtAnswer, Broker: send.Broker, Request: kind}
+	response := command.FaultMatch{At: command.AtAnswer, Broker: send.Broker, Request: kind}
 
 	b.menu.addHeading(fmt.Sprintf("broker %d's response to %s", send.Broker, kind))
 	b.add(response, heldResponseFault)
@@ -205,22 +207,22 @@ func (b *faultMenuBuilder) addRequestFaults(send *model.Send) {
 	if !b.inLab {
 		return
 	}
-	request := model.FaultMatch{At: model.AtSend, Broker: send.Broker, Request: kind}
-	failures := []model.Command{
-		model.KillBroker{Broker: send.Broker},
-		model.FailLogDir{Broker: send.Broker},
-		model.CutBroker{Broker: send.Broker, From: model.ControllerSide},
+	request := command.FaultMatch{At: command.AtSend, Broker: send.Broker, Request: kind}
+	failures := []command.Command{
+		command.KillBroker{Broker: send.Broker},
+		command.FailLogDir{Broker: send.Broker},
+		command.CutBroker{Broker: send.Broker, From: command.ControllerSide},
 	}
 
 	b.menu.addHeading("before it is sent")
 	for _, failure := range failures {
-		effect := model.FaultEffect{Kind: model.DoFirst, Do: failure}
-		b.add(request, faultOption{effect: effect, text: model.CommandText(failure)})
+		effect := command.FaultEffect{Kind: command.DoFirst, Do: failure}
+		b.add(request, faultOption{effect: effect, text: command.CommandText(failure)})
 	}
 }
 
 func (b *faultMenuBuilder) addNextWriteFaults() {
-	anyWrite := model.FaultMatch{At: model.AtOp, Op: model.AnyWrite, Path: "*"}
+	anyWrite := command.FaultMatch{At: command.AtOp, Op: command.AnyWrite, Path: "*"}
 
 	b.menu.addHeading("the next write to ZooKeeper")
 	b.add(anyWrite, zkErrorFault(model.CodeBadVersion))
@@ -233,7 +235,7 @@ func (b *faultMenuBuilder) addNextWriteFaults() {
 }
 
 func (b *faultMenuBuilder) addNextResponseFaults() {
-	anyResponse := model.FaultMatch{At: model.AtAnswer, Broker: model.AnyBroker}
+	anyResponse := command.FaultMatch{At: command.AtAnswer, Broker: command.AnyBroker}
 
 	b.menu.addHeading("the next response from any broker")
 	b.add(anyResponse, heldResponseFault)
@@ -241,7 +243,7 @@ func (b *faultMenuBuilder) addNextResponseFaults() {
 }
 
 // addHeldResponses adds an item for each broker whose responses a fault is holding back. The item releases them.
-func addHeldResponses(m *menu, f *model.Frame) {
+func addHeldResponses(m *menu, f *frame.Frame) {
 	if len(f.Held) == 0 {
 		return
 	}
@@ -254,12 +256,12 @@ func addHeldResponses(m *menu, f *model.Frame) {
 		}
 		listed[held.Broker] = true
 		text := fmt.Sprintf("release broker %d's responses", held.Broker)
-		m.add(text, held.Request, model.ReleaseAnswers{Broker: held.Broker})
+		m.add(text, held.Request, command.ReleaseAnswers{Broker: held.Broker})
 	}
 }
 
 // addArmedFaults adds an item for each injected fault. The item removes it.
-func addArmedFaults(m *menu, f *model.Frame) {
+func addArmedFaults(m *menu, f *frame.Frame) {
 	if len(f.Faults) == 0 {
 		return
 	}
@@ -268,6 +270,6 @@ func addArmedFaults(m *menu, f *model.Frame) {
 	for i := range f.Faults {
 		armed := &f.Faults[i]
 		counts := fmt.Sprintf("matched %d, hit %d", armed.Seen, armed.Hit)
-		m.add("clear "+armed.Fault.String(), counts, model.ClearFault{ID: armed.ID})
+		m.add("clear "+armed.Fault.String(), counts, command.ClearFault{ID: armed.ID})
 	}
 }

@@ -7,7 +7,8 @@ import (
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // A form is a dialog that builds a command from the values of its text fields. Enter submits it.
@@ -19,7 +20,7 @@ type form struct {
 	submitLabel string // the key legend's word for submitting the form
 
 	// build and preview receive the trimmed text of each field, in order.
-	build   func(d *dashboard, values []string) (model.Command, error)
+	build   func(d *dashboard, values []string) (command.Command, error)
 	preview func(d *dashboard, values []string) []line // optional; describes the result of the values so far
 	then    action                                     // optional; runs after the command has been sent
 
@@ -72,7 +73,7 @@ func (f *form) hasChosenBroker(d *dashboard) bool {
 	}
 
 	text := f.fields[0].input.value()
-	if _, isID := model.ParseID(text); isID {
+	if _, isID := znode.ParseID(text); isID {
 		return true
 	}
 	return text == "" && f.refreshedPicker(d).hasSelection()

@@ -7,7 +7,7 @@ import (
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 
-	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/dump"
 )
@@ -159,8 +159,8 @@ func helpGroupLines(d *dashboard, groups ...helpGroup) (lines []line) {
 // right moment, and is otherwise left out.
 func (g helpGroup) keyLines(d *dashboard) (lines []line) {
 	mode := d.frame.Mode
-	pausesRealCluster := mode == model.ControlMode && g.name == stepHelp.name
-	allowsEveryKey := mode == model.LabMode || pausesRealCluster
+	pausesRealCluster := mode == frame.ControlMode && g.name == stepHelp.name
+	allowsEveryKey := mode == frame.LabMode || pausesRealCluster
 
 	for _, entry := range g.keys {
 		l := keyHelpLine(d, entry.keys, entry.description)

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file has the operator's usual actions in dialogs, for a screen (see screen_rig_test.go) and for an
@@ -65,7 +65,7 @@ func (s *screen) currentMenu() *menu {
 }
 
 // answerPlanRequest shows plan as the answer to the last command, and returns s. It doesn't draw the screen.
-func (s *screen) answerPlanRequest(plan *model.Plan) *screen {
+func (s *screen) answerPlanRequest(plan *command.Plan) *screen {
 	f := withPlan(s.frame, plan, nil)
 	f.Planned = s.lastCommand()
 	s.setFrame(f)

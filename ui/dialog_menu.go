@@ -6,7 +6,7 @@ import (
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 
-	"kstate/model"
+	"kstate/model/command"
 	"kstate/ui/internal/canvas"
 )
 
@@ -42,7 +42,7 @@ type menuItem struct {
 }
 
 // add appends an item that closes the menu and sends c.
-func (m *menu) add(text, note string, c model.Command) {
+func (m *menu) add(text, note string, c command.Command) {
 	m.items = append(m.items, menuItem{text: text, note: note, onChoose: outcome{close: 1, command: c}})
 }
 

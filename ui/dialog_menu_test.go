@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // These tests cover the help (key ?) and the command palette (key :).
@@ -67,7 +69,7 @@ func TestPaletteListsBestMatchFirst(t *testing.T) {
 func TestPaletteOpensElectionOnNamedStrategy(t *testing.T) {
 	s := newScreen(labFrame(), 80, 24).pressKeys(":").typeText("unclean le").pressKeys("enter")
 
-	checkLastSent(t, s, model.PreviewElection{Strategy: model.OfflineUncleanStrategy})
+	checkLastSent(t, s, command.PreviewElection{Strategy: model.OfflineUncleanStrategy})
 }
 
 func TestPaletteRefusesCommandOfAnotherMode(t *testing.T) {
@@ -94,7 +96,7 @@ func TestWriteZnodeFormStartsWithSelectedZnode(t *testing.T) {
 func TestHelpOmitsKeysThatModeRefuses(t *testing.T) {
 	refused := []string{"pause or continue", "abandon the paused request", "create or delete a topic", "kill, start"}
 
-	observing := newScreen(frameInMode(model.ObserveMode), 120, 36).pressKeys("?").text()
+	observing := newScreen(frameInMode(frame.ObserveMode), 120, 36).pressKeys("?").text()
 	checkContains(t, "observe", observing, "step back", "explain what is wrong", "try things on a copy")
 	checkOmits(t, "observe", observing, refused...)
 

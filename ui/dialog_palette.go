@@ -8,6 +8,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/model/command"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/narration"
 	"kstate/ui/internal/words"
@@ -107,7 +108,7 @@ func (p *palette) addElectionMethods(d *dashboard) {
 		openDialog := func(d *dashboard) {
 			// Only naming a leader starts with the selected row. The other methods start with all partitions.
 			scope := allPartitionsScope
-			if method.goal == model.NamedLeader {
+			if method.goal == command.NamedLeader {
 				scope = scopesOf(d.subjectToChange())[0]
 			}
 			d.applyOutcome(outcome{open: newElectionWith(d, i, scope)})

@@ -6,6 +6,7 @@ import (
 
 	"github.com/sahilm/fuzzy"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
@@ -34,7 +35,7 @@ func (p *palette) applyQuery() {
 	p.cursor = 0
 	p.firstVisible = 0
 	if omittedTopics > 0 {
-		p.addHeading("and " + model.Plural(omittedTopics, "more topic") + "; type more of the name")
+		p.addHeading("and " + text.Plural(omittedTopics, "more topic") + "; type more of the name")
 	}
 }
 

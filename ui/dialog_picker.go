@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/words"
 )
@@ -19,7 +21,7 @@ type choice struct {
 
 // A choiceSource yields the choices that match the typed text, most likely first. It takes them from f, the snapshot
 // of the cluster that is on the screen.
-type choiceSource func(f *model.Frame, typed string) iter.Seq[choice]
+type choiceSource func(f *frame.Frame, typed string) iter.Seq[choice]
 
 // A picker is the list of suggestions below a form field, filtered as the operator types.
 type picker struct {
@@ -75,7 +77,7 @@ func (p *picker) splitInput(in *input) (prefix, query string) {
 // refresh recomputes the choices if the field's text has changed. A new frame alone doesn't affect them, because the
 // list must not change under the operator's keys. An empty list is the exception, because a new controller may not
 // have read the topics yet.
-func (p *picker) refresh(f *model.Frame, in *input) {
+func (p *picker) refresh(f *frame.Frame, in *input) {
 	_, query := p.splitInput(in)
 	if p.choices != nil && query == p.query {
 		return
@@ -93,7 +95,7 @@ func (p *picker) refresh(f *model.Frame, in *input) {
 	// Select the exact match. Without one, treat the text as an abbreviation of the first choice. A broker ID is never
 	// an abbreviation: 1 is not short for 10.
 	p.cursor = slices.IndexFunc(p.choices, func(c choice) bool { return c.value == query })
-	_, isID := model.ParseID(strings.TrimPrefix(query, "broker "))
+	_, isID := znode.ParseID(strings.TrimPrefix(query, "broker "))
 	isAbbreviation := query != "" && !isID && !p.allowsOtherText
 	if !p.hasSelection() && isAbbreviation && len(p.choices) > 0 {
 		p.cursor = 0

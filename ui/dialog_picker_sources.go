@@ -5,7 +5,11 @@ import (
 	"iter"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
@@ -25,7 +29,7 @@ func containsAllWords(text, typed string) bool {
 }
 
 // offerTopics is a choiceSource for topics. An exact match comes first, then the others from least to most healthy.
-func offerTopics(f *model.Frame, typed string) iter.Seq[choice] {
+func offerTopics(f *frame.Frame, typed string) iter.Seq[choice] {
 	return func(yield func(choice) bool) {
 		if f.Cluster().KnowsTopic(typed) && !yield(topicChoice(f, typed)) {
 			return
@@ -42,18 +46,18 @@ func offerTopics(f *model.Frame, typed string) iter.Seq[choice] {
 	}
 }
 
-func topicChoice(f *model.Frame, name string) choice {
+func topicChoice(f *frame.Frame, name string) choice {
 	topic := topicRows.row(f, name)
 	note := span{
 		Style: cmp.Or(panes.TopicStyle(topic), faint),
-		Text:  cmp.Or(topic.Notes(), model.Plural(topic.PartitionCount(), "partition")),
+		Text:  cmp.Or(topic.Notes(), text.Plural(topic.PartitionCount(), "partition")),
 	}
 	return choice{value: name, note: note}
 }
 
 // offerPartitions is a choiceSource for partitions. The typed text is part of a topic's name, optionally followed by a
 // partition number: "ord-2" matches orders-2.
-func offerPartitions(f *model.Frame, typed string) iter.Seq[choice] {
+func offerPartitions(f *frame.Frame, typed string) iter.Seq[choice] {
 	topicQuery := typed
 	parsed, err := model.ParseTopicPartition(typed)
 	hasNumber := err == nil && !f.Cluster().KnowsTopic(typed) // a topic's own name can end in a number too
@@ -76,11 +80,11 @@ func offerPartitions(f *model.Frame, typed string) iter.Seq[choice] {
 	}
 }
 
-func anyBroker(*model.BrokerStatus) bool { return true }
+func anyBroker(*history.BrokerStatus) bool { return true }
 
 // offerBrokers returns a choiceSource for the IDs of the brokers that are eligible.
-func offerBrokers(isEligible func(*model.BrokerStatus) bool) choiceSource {
-	return func(f *model.Frame, typed string) iter.Seq[choice] {
+func offerBrokers(isEligible func(*history.BrokerStatus) bool) choiceSource {
+	return func(f *frame.Frame, typed string) iter.Seq[choice] {
 		return func(yield func(choice) bool) {
 			for i := range f.Brokers {
 				b := facts.NewBrokerRow(f, &f.Brokers[i])
@@ -101,18 +105,18 @@ func brokerMatchesQuery(b *facts.BrokerRow, typed string) bool {
 	if strings.HasPrefix(itoa(b.ID), typed) {
 		return true
 	}
-	if _, isID := model.ParseID(typed); isID {
+	if _, isID := znode.ParseID(typed); isID {
 		return false
 	}
 	_, hosts, _ := strings.Cut(facts.EndpointsText(b), "://")
 	return containsAllWords(b.Rack+" "+hosts, typed)
 }
 
-func brokerChoice(f *model.Frame, b *facts.BrokerRow) choice {
+func brokerChoice(f *frame.Frame, b *facts.BrokerRow) choice {
 	location := strings.TrimSpace(b.Rack + "  " + facts.EndpointsText(b))
 
 	// While kstate has no controller state, it can't tell how many partitions a running broker leads.
-	if f.HasNoControllerState() && b.State == model.BrokerRunning {
+	if f.HasNoControllerState() && b.State == history.BrokerRunning {
 		return choice{value: itoa(b.ID), note: span{faint, "running  " + location}}
 	}
 
@@ -125,7 +129,7 @@ func brokerChoice(f *model.Frame, b *facts.BrokerRow) choice {
 
 // offerScopes is a choiceSource for the scope of an election: the brokers, then the topics. It yields nothing if the
 // text names a partition.
-func offerScopes(f *model.Frame, typed string) iter.Seq[choice] {
+func offerScopes(f *frame.Frame, typed string) iter.Seq[choice] {
 	return func(yield func(choice) bool) {
 		if words.HasPartition(subjectNamed(f.Cluster(), typed)) {
 			return

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // A picker is the list of choices below a form's field.
@@ -45,7 +46,7 @@ func TestPickerOpenedDuringFailoverFillsOnce(t *testing.T) {
 func TestBrokerPickerShowsRunningBrokersOnStandby(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "standby", "brokers 2\nstart:\n wait idle\n")
-	o.onCommand(model.RivalTakesOver{})
+	o.onCommand(command.RivalTakesOver{})
 	o.waitForText("on standby")
 
 	o.pressKeys("K") // the form for killing a broker

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/facts"
 )
 
@@ -13,18 +15,18 @@ import (
 //
 // The command for such a change only requests a plan, which says what would be written and at what risk. The dialog
 // opens at once, and the plan arrives with a later frame (snapshot of the cluster). Nothing is written until the dialog
-// sends model.Consent. The exception is model.DropStep: its plan is only a preview, so confirming it sends the command
+// sends command.Consent. The exception is command.DropStep: its plan is only a preview, so confirming it sends the command
 // itself.
 type planDialog struct {
-	command model.Command
+	command command.Command
 	stage   planStage
 
 	// These identify what was already there when the dialog opened, so that it isn't mistaken for the response.
-	previousPlan    *model.Plan
+	previousPlan    *command.Plan
 	noticeSeqAtOpen uint64 // the sequence number of the newest notice (message from the cluster)
 
 	// The plan, and its two pages.
-	plan             *model.Plan // nil until it is ready
+	plan             *command.Plan // nil until it is ready
 	summary, details pages
 	showsDetails     bool
 
@@ -63,7 +65,7 @@ const (
 )
 
 // firstPlanStage returns the stage that a dialog enters when plan p arrives.
-func firstPlanStage(p *model.Plan) planStage {
+func firstPlanStage(p *command.Plan) planStage {
 	switch {
 	case p.Refused() != "", p.Nothing != "":
 		return planNotWritable
@@ -75,8 +77,8 @@ func firstPlanStage(p *model.Plan) planStage {
 
 // planRequiresName reports whether a plan may lose data, so that y is not enough to confirm it. Topics that will be
 // deleted whatever the operator answers don't count as a loss.
-func planRequiresName(p *model.Plan) bool {
-	return p.Risk != model.NoDataLoss && p.DeletedAnyway == nil
+func planRequiresName(p *command.Plan) bool {
+	return p.Risk != command.NoDataLoss && p.DeletedAnyway == nil
 }
 
 // writable reports whether there is a plan that kstate could carry out.
@@ -94,17 +96,17 @@ func (c *planDialog) needsName() bool { return c.stage == planAsksName }
 
 // dropsStep reports whether the dialog is about discarding the paused controller's pending step.
 func (c *planDialog) dropsStep() bool {
-	_, drops := c.command.(model.DropStep)
+	_, drops := c.command.(command.DropStep)
 	return drops
 }
 
 // needsPlan reports whether a command changes a real cluster, and so must be planned and confirmed first.
-func needsPlan(d *dashboard, c model.Command) bool {
-	return d.frame.Mode.NeedsConfirmation() && model.IsPlanned(c)
+func needsPlan(d *dashboard, c command.Command) bool {
+	return d.frame.Mode.NeedsConfirmation() && command.IsPlanned(c)
 }
 
 // newPlanDialog returns a dialog that waits for the plan of command c. The caller must request that plan.
-func newPlanDialog(d *dashboard, c model.Command) *planDialog {
+func newPlanDialog(d *dashboard, c command.Command) *planDialog {
 	return &planDialog{
 		command:         c,
 		previousPlan:    d.frame.Plan,
@@ -126,13 +128,13 @@ func (c *planDialog) follow(d *dashboard) {
 	c.changeDone = progress.Done
 
 	switch c.command.(type) {
-	case model.DeleteTopic:
+	case command.DeleteTopic:
 		// Once the request is written, the deletion queue shows the rest.
 		if progress.Written() {
 			d.applyOutcome(outcome{close: 1, then: (*dashboard).showDeletion})
 		}
-	case model.TakeOver:
-		hasWarnings := slices.ContainsFunc(progress.Lines, func(l model.PlanLine) bool { return l.Level >= model.Warn })
+	case command.TakeOver:
+		hasWarnings := slices.ContainsFunc(progress.Lines, func(l command.PlanLine) bool { return l.Level >= model.Warn })
 		if progress.Done && d.frame.Controller.Self && !hasWarnings {
 			d.applyOutcome(outcome{close: 1})
 		}
@@ -140,7 +142,7 @@ func (c *planDialog) follow(d *dashboard) {
 }
 
 // hasNewPlan reports whether the frame has a plan for the dialog's command that the dialog should switch to.
-func (c *planDialog) hasNewPlan(f *model.Frame) bool {
+func (c *planDialog) hasNewPlan(f *frame.Frame) bool {
 	p := f.Plan
 	if c.stage == planConfirmed || p == nil || p == c.previousPlan {
 		return false
@@ -153,14 +155,14 @@ func (c *planDialog) hasNewPlan(f *model.Frame) bool {
 
 // showPlan replaces the dialog's plan with p. The confirmation starts over, because the operator has to see a plan
 // before confirming it.
-func (c *planDialog) showPlan(f *model.Frame, p *model.Plan) {
+func (c *planDialog) showPlan(f *frame.Frame, p *command.Plan) {
 	c.plan = p
 	c.stage = firstPlanStage(p)
 	c.guard.markChanged()
 	c.nameInput = newInput("")
 
 	summary, details := planTexts(f, p)
-	if deletion, ok := c.command.(model.DeleteTopic); ok && c.writable() {
+	if deletion, ok := c.command.(command.DeleteTopic); ok && c.writable() {
 		summary = shortenDeletionSummary(summary, deletion.Topic)
 	}
 	c.summary = planPages(summary)

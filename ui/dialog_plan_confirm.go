@@ -6,6 +6,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
@@ -106,9 +108,9 @@ func (c *planDialog) paste(text string) {
 func (c *planDialog) nameToType() string {
 	var scope model.Scope
 	switch command := c.command.(type) {
-	case model.RunElection:
+	case command.RunElection:
 		scope = command.Scope
-	case model.MoveLeaders:
+	case command.MoveLeaders:
 		scope = command.Scope
 	}
 
@@ -143,9 +145,9 @@ func (c *planDialog) asksAnswerAfterName(d *dashboard) bool {
 func (c *planDialog) cancel() outcome {
 	switch {
 	case c.dropsStep():
-		return outcome{close: 1, command: model.PreviewDrop{}} // the zero value ends the preview
+		return outcome{close: 1, command: command.PreviewDrop{}} // the zero value ends the preview
 	case c.awaitsConfirmation():
-		return outcome{close: 1, command: model.Withdraw{Number: c.plan.Number}}
+		return outcome{close: 1, command: command.Withdraw{Number: c.plan.Number}}
 	}
 	return outcome{close: 1}
 }
@@ -161,18 +163,18 @@ func (c *planDialog) confirm(d *dashboard, how answer) outcome {
 	}
 
 	c.stage = planConfirmed
-	consent := model.Consent{Number: c.plan.Number, Typed: "y"}
+	consent := command.Consent{Number: c.plan.Number, Typed: "y"}
 	if planRequiresName(c.plan) {
 		consent.Typed = c.plan.Confirm
 	}
 	o := outcome{command: consent, steps: how == stepByStep}
 
 	// If kstate's controller is already paused, the change won't proceed until the operator steps.
-	isPaused := d.frame.Mode == model.ControlMode && d.frame.Run == model.Paused
+	isPaused := d.frame.Mode == frame.ControlMode && d.frame.Run == frame.Paused
 	if isPaused {
 		d.pausedForStep = true
 	}
-	if deletion, ok := c.command.(model.DeleteTopic); ok {
+	if deletion, ok := c.command.(command.DeleteTopic); ok {
 		d.index.AwaitDeletion(d.frame, deletion.Topic)
 		if isPaused {
 			o.then = (*dashboard).openStepView

@@ -2,6 +2,7 @@ package ui
 
 import (
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 )
@@ -75,7 +76,7 @@ func (c *planDialog) questionLines(d *dashboard, width int) (lines []line) {
 
 	case c.stage == planAsksAnswer && planRequiresName(c.plan): // the name has been typed
 		effectOfY := " to " + c.confirmVerb() + " now."
-		if d.frame.Run == model.Paused {
+		if d.frame.Run == frame.Paused {
 			effectOfY = " to queue it; the controller stays paused."
 		}
 		return append(lines, line{

@@ -3,7 +3,7 @@ package ui
 import (
 	"charm.land/bubbles/v2/key"
 
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file has the key legend of the planDialog, which asks the operator to confirm a change to a real cluster.
@@ -47,13 +47,13 @@ func (c *planDialog) keys(d *dashboard) []key.Help {
 // confirmVerb returns the word for what confirming the plan does.
 func (c *planDialog) confirmVerb() string {
 	switch c.command.(type) {
-	case model.DeleteTopic:
+	case command.DeleteTopic:
 		return "delete"
-	case model.CreateTopic:
+	case command.CreateTopic:
 		return "create"
-	case model.RunElection:
+	case command.RunElection:
 		return "elect"
-	case model.DropStep:
+	case command.DropStep:
 		return c.plan.Confirm
 	}
 	return "apply"

@@ -4,7 +4,8 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // On a real cluster, a command such as DeleteTopic only requests a plan, which arrives in a later frame. The
@@ -14,7 +15,7 @@ import (
 // samplePlan(n) is plan number n. It deletes orders, and is confirmed by that name.
 
 // requestDeletionPlan returns an 80x24 screen that has requested a plan for deleting orders.
-func requestDeletionPlan(f *model.Frame) *screen {
+func requestDeletionPlan(f *frame.Frame) *screen {
 	s := newScreen(f, 80, 24).openPage("Topics").pressKeys("down") // select orders
 	return s.pressKeys(keyDeleteTopic, "enter")
 }
@@ -25,12 +26,12 @@ func requestControllerMovePlan() *screen {
 }
 
 // controllerMovePlan returns plan number 2. If it may lose data, it is confirmed by the name "controller".
-func controllerMovePlan(risk model.Risk) *model.Plan {
-	return &model.Plan{Number: 2, What: "move the controller", Confirm: "controller", Risk: risk}
+func controllerMovePlan(risk command.Risk) *command.Plan {
+	return &command.Plan{Number: 2, What: "move the controller", Confirm: "controller", Risk: risk}
 }
 
 func TestRiskyPlanIsConfirmedByTypedName(t *testing.T) {
-	request := model.DeleteTopic{Topic: "orders"}
+	request := command.DeleteTopic{Topic: "orders"}
 
 	// The plan of an earlier change is not the answer to this request, so it can't be confirmed.
 	f := adminFrame()
@@ -58,18 +59,18 @@ func TestRiskyPlanIsConfirmedByTypedName(t *testing.T) {
 	// The whole name confirms it, once.
 	s.typeText("s") // this completes "orders"
 	s.pressKeys("enter", "enter")
-	checkSentExactly(t, s.commands, request, model.Consent{Number: 2, Typed: "orders"})
+	checkSentExactly(t, s.commands, request, command.Consent{Number: 2, Typed: "orders"})
 }
 
 func TestImpossibleOrNeedlessPlanCannotBeConfirmed(t *testing.T) {
 	impossible := samplePlan(2)
-	impossible.Checks[0] = model.PlanCheck{What: "the topic is not being deleted", Saw: "topic orders is being deleted"}
+	impossible.Checks[0] = command.PlanCheck{What: "the topic is not being deleted", Saw: "topic orders is being deleted"}
 	needless := samplePlan(2)
 	needless.Nothing = "it is so already"
 
 	tests := []struct {
 		name       string
-		plan       *model.Plan
+		plan       *command.Plan
 		wantReason string
 	}{
 		{"failed check", impossible, "Not possible: topic orders is being deleted"},
@@ -83,7 +84,7 @@ func TestImpossibleOrNeedlessPlanCannotBeConfirmed(t *testing.T) {
 
 			s.typeText("orders").pressKeys("enter")
 
-			checkSentExactly(t, s.commands, model.DeleteTopic{Topic: "orders"})
+			checkSentExactly(t, s.commands, command.DeleteTopic{Topic: "orders"})
 			checkDialogsOpen(t, s, 0)
 		})
 	}
@@ -96,7 +97,7 @@ func TestYTypedAheadDoesNotConfirmPlan(t *testing.T) {
 		// Press y before the plan has arrived, and again before it is drawn.
 		s.pressKeys("y")
 		letGoOfKey()
-		s.answerPlanRequest(controllerMovePlan(model.NoDataLoss))
+		s.answerPlanRequest(controllerMovePlan(command.NoDataLoss))
 		s.pressWithoutDrawing("y")
 		checkContains(t, "after an early y", s.text(), "y was pressed before the plan", "y apply")
 
@@ -104,10 +105,10 @@ func TestYTypedAheadDoesNotConfirmPlan(t *testing.T) {
 		letGoOfKey()
 		s.paste("y")
 		s.pressKeys("enter")
-		checkSentExactly(t, s.commands, model.MoveController{})
+		checkSentExactly(t, s.commands, command.MoveController{})
 
 		s.pressKeys("y")
-		checkLastSent(t, s, model.Consent{Number: 2, Typed: "y"})
+		checkLastSent(t, s, command.Consent{Number: 2, Typed: "y"})
 	})
 }
 
@@ -115,12 +116,12 @@ func TestYTypedAheadDoesNotConfirmPlan(t *testing.T) {
 func TestStrayInputSendsNoConsent(t *testing.T) {
 	tests := []struct {
 		name  string
-		risk  model.Risk
+		risk  command.Risk
 		input func(*screen)
 	}{
 		{
 			name: "y before a newer plan is drawn",
-			risk: model.NoDataLoss,
+			risk: command.NoDataLoss,
 			input: func(s *screen) {
 				s.receiveNewerPlan()
 				s.pressWithoutDrawing("y")
@@ -128,12 +129,12 @@ func TestStrayInputSendsNoConsent(t *testing.T) {
 		},
 		{
 			name:  "a name in place of y",
-			risk:  model.NoDataLoss,
+			risk:  command.NoDataLoss,
 			input: func(s *screen) { s.typeText("controller").pressKeys("enter") },
 		},
 		{
 			name: "a name typed for an older plan",
-			risk: model.MayLoseData,
+			risk: command.MayLoseData,
 			input: func(s *screen) {
 				s.typeText("controller")
 				s.receiveNewerPlan()
@@ -142,7 +143,7 @@ func TestStrayInputSendsNoConsent(t *testing.T) {
 		},
 		{
 			name: "a name pasted into a tiny terminal",
-			risk: model.MayLoseData,
+			risk: command.MayLoseData,
 			input: func(s *screen) {
 				s.resize(minWidth-1, 24)
 				s.paste("controller")
@@ -158,17 +159,17 @@ func TestStrayInputSendsNoConsent(t *testing.T) {
 
 			tt.input(s)
 
-			checkSentExactly(t, s.commands, model.MoveController{})
+			checkSentExactly(t, s.commands, command.MoveController{})
 		})
 	}
 }
 
 func TestSecondYSendsNoSecondConsent(t *testing.T) {
-	s := requestControllerMovePlan().answerPlanRequest(controllerMovePlan(model.NoDataLoss))
+	s := requestControllerMovePlan().answerPlanRequest(controllerMovePlan(command.NoDataLoss))
 
 	s.pressKeys("y", "y")
 
-	checkSentExactly(t, s.commands, model.MoveController{}, model.Consent{Number: 2, Typed: "y"})
+	checkSentExactly(t, s.commands, command.MoveController{}, command.Consent{Number: 2, Typed: "y"})
 }
 
 func TestQClosesPlanDialogOnlyAfterConsent(t *testing.T) {
@@ -180,7 +181,7 @@ func TestQClosesPlanDialogOnlyAfterConsent(t *testing.T) {
 	s.answerPlanRequest(plan)
 	s.pressKeys("q", "enter")
 	checkDialogsOpen(t, s, 1)
-	checkLastSent(t, s, model.Consent{Number: 2, Typed: "q"})
+	checkLastSent(t, s, command.Consent{Number: 2, Typed: "q"})
 
 	s.pressKeys("q")
 	checkDialogsOpen(t, s, 0)

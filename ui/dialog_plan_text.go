@@ -4,7 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
@@ -18,7 +19,7 @@ const maxPlanPayloadBytes = 4000
 
 // planTexts returns the lines of a plan's summary and of its details. To keep the summary short, it moves some long
 // lists to the details.
-func planTexts(f *model.Frame, p *model.Plan) (summary, details []model.PlanText) {
+func planTexts(f *frame.Frame, p *command.Plan) (summary, details []command.PlanText) {
 	short := *p
 	details = p.Details(maxPlanPayloadBytes)
 
@@ -26,13 +27,13 @@ func planTexts(f *model.Frame, p *model.Plan) (summary, details []model.PlanText
 	short.Warnings = nil
 	var unknownConfigs []string
 	for _, warning := range p.Warnings {
-		if warning.Kind != model.UnknownSettingWarning {
+		if warning.Kind != command.UnknownSettingWarning {
 			short.Warnings = append(short.Warnings, warning)
 			continue
 		}
 		unknownConfigs = append(unknownConfigs, warning.Setting)
 		text := panes.WithAskKey(f, warning.Text, panes.AskKeyFromDialog)
-		details = append(details, model.PlanText{Kind: model.PlanWarning, Text: text})
+		details = append(details, command.PlanText{Kind: command.PlanWarning, Text: text})
 	}
 	if unknownConfigs != nil {
 		note := "unknown: " + strings.Join(unknownConfigs, ", ") + " (tab for details)"
@@ -47,9 +48,9 @@ func planTexts(f *model.Frame, p *model.Plan) (summary, details []model.PlanText
 	}
 	if shortened != nil {
 		short.Expect = shortened
-		details = append(details, model.PlanText{Kind: model.PlanHeading, Text: "expected:"})
+		details = append(details, command.PlanText{Kind: command.PlanHeading, Text: "expected:"})
 		for _, expected := range p.ExpectedLines() {
-			details = append(details, model.PlanText{Kind: model.PlanFact, Text: "  " + expected})
+			details = append(details, command.PlanText{Kind: command.PlanFact, Text: "  " + expected})
 		}
 	}
 
@@ -64,11 +65,11 @@ func planTexts(f *model.Frame, p *model.Plan) (summary, details []model.PlanText
 
 // shortenDeletionSummary replaces a long topic name with "the topic", because the question below shows the name in
 // full. The name stays in shell commands, and in the title if that fits into one row.
-func shortenDeletionSummary(summary []model.PlanText, topic string) (short []model.PlanText) {
+func shortenDeletionSummary(summary []command.PlanText, topic string) (short []command.PlanText) {
 	for _, l := range summary {
 		hasShellCommand := strings.Contains(l.Text, " --")
 		switch {
-		case l.Kind == model.PlanTitle:
+		case l.Kind == command.PlanTitle:
 			l.Text = words.WithoutTopic(line{{plain, l.Text}}, topic, planRowWidth).Text()
 		case !hasShellCommand:
 			l.Text = words.WithoutTopic(line{{plain, l.Text}}, topic, 0).Text()
@@ -79,7 +80,7 @@ func shortenDeletionSummary(summary []model.PlanText, topic string) (short []mod
 }
 
 // planPages returns the lines of a plan as styled, scrollable text.
-func planPages(lines []model.PlanText) pages {
+func planPages(lines []command.PlanText) pages {
 	p := pages{indent: canvas.OwnIndent}
 	for _, l := range lines {
 		p.addLine(span{planStyle(l.Kind), l.Text})
@@ -87,23 +88,23 @@ func planPages(lines []model.PlanText) pages {
 	return p
 }
 
-func planStyle(kind model.PlanTextKind) style {
+func planStyle(kind command.PlanTextKind) style {
 	switch kind {
-	case model.PlanTitle, model.PlanOp, model.PlanOutcome:
+	case command.PlanTitle, command.PlanOp, command.PlanOutcome:
 		return strong
-	case model.PlanSafe:
+	case command.PlanSafe:
 		return good
-	case model.PlanHeading:
+	case command.PlanHeading:
 		return heading
-	case model.PlanHolds:
+	case command.PlanHolds:
 		return faint
-	case model.PlanFails:
+	case command.PlanFails:
 		return bad
-	case model.PlanOld:
+	case command.PlanOld:
 		return removed
-	case model.PlanNew:
+	case command.PlanNew:
 		return added
-	case model.PlanWarning:
+	case command.PlanWarning:
 		return warn
 	}
 	return plain

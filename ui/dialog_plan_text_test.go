@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // On a real cluster, a command such as DeleteTopic only requests a plan, which arrives in a later frame. These
@@ -16,11 +18,11 @@ func TestPlanDialogShowsProgress(t *testing.T) {
 	f := adminFrame()
 	s := newScreen(f, 160, 50).openPage("Topics").pressKeys("down") // select orders
 	s.pressKeys(keyAddPartitions, "enter")
-	plan := &model.Plan{Number: 2, What: "add partitions to orders", Confirm: "orders", Risk: model.MayLoseData}
+	plan := &command.Plan{Number: 2, What: "add partitions to orders", Confirm: "orders", Risk: command.MayLoseData}
 	s.answerPlanRequest(plan)
-	showProgress := func(progress model.PlanProgress, lines ...string) {
+	showProgress := func(progress command.PlanProgress, lines ...string) {
 		for _, text := range lines {
-			progress.Lines = append(progress.Lines, model.PlanLine{At: testNow, Text: text})
+			progress.Lines = append(progress.Lines, command.PlanLine{At: testNow, Text: text})
 		}
 		s.setFrame(withPlan(f, plan, &progress))
 	}
@@ -28,13 +30,13 @@ func TestPlanDialogShowsProgress(t *testing.T) {
 	s.typeText("orders").pressKeys("enter")
 	checkContains(t, "after the consent", s.text(), "writing …")
 
-	showProgress(model.PlanProgress{Number: 1}, "a line of plan 1")
+	showProgress(command.PlanProgress{Number: 1}, "a line of plan 1")
 	checkOmits(t, "the progress of another plan", s.text(), "a line of plan 1")
 
-	showProgress(model.PlanProgress{Number: 2, State: "waiting"}, "written", "waiting: broker 2 is down")
+	showProgress(command.PlanProgress{Number: 2, State: "waiting"}, "written", "waiting: broker 2 is down")
 	checkContains(t, "while waiting", s.text(), "waiting: broker 2 is down", "keeps watching")
 
-	showProgress(model.PlanProgress{Number: 2, State: "done", Done: true}, "done: gone")
+	showProgress(command.PlanProgress{Number: 2, State: "done", Done: true}, "done: gone")
 	checkContains(t, "when done", s.text(), "done: gone")
 	checkOmits(t, "when done", s.text(), "keeps watching")
 
@@ -48,14 +50,14 @@ func TestPlanDialogSaysWhyPlanningFailed(t *testing.T) {
 	s := requestControllerMovePlan()
 
 	failed := *s.frame
-	failed.Notices = []model.Notice{{Seq: 1, At: testNow, Level: model.Error, Text: "no plan: the connection is lost"}}
+	failed.Notices = []frame.Notice{{Seq: 1, At: testNow, Level: model.Error, Text: "no plan: the connection is lost"}}
 	s.setFrame(&failed)
 	checkContains(t, "the dialog", dialogText(s), "the connection is lost")
 
 	// There is no plan to withdraw.
 	s.pressKeys("esc")
 	checkDialogsOpen(t, s, 0)
-	checkSentExactly(t, s.commands, model.MoveController{})
+	checkSentExactly(t, s.commands, command.MoveController{})
 }
 
 func TestPlanDialogKeepsShowingConfirmedPlan(t *testing.T) {
@@ -91,7 +93,7 @@ func TestPlanDialogShowsLongNameWhole(t *testing.T) {
 			plan.Confirm = name
 
 			s := newScreen(adminFrame(), 80, 24)
-			s.applyOutcome(outcome{command: model.DeleteTopic{Topic: name}}) // as the form does
+			s.applyOutcome(outcome{command: command.DeleteTopic{Topic: name}}) // as the form does
 			s.answerPlanRequest(plan)
 
 			wantTitle := "delete the topic"
@@ -108,20 +110,20 @@ func TestPlanDialogShowsLongNameWhole(t *testing.T) {
 
 // The summary counts the leader changes of each topic, and puts internal topics last.
 func TestPlanDialogGroupsManyLeaderChangesByTopic(t *testing.T) {
-	plan := &model.Plan{
-		Risk:    model.NoDataLoss,
-		Leaders: &model.LeaderPlan{},
-		Expect:  []model.Expectation{{Text: "broker 1: 20 -> 0 leaders"}},
+	plan := &command.Plan{
+		Risk:    command.NoDataLoss,
+		Leaders: &command.LeaderPlan{},
+		Expect:  []command.Expectation{{Text: "broker 1: 20 -> 0 leaders"}},
 	}
 	for _, topic := range []string{"__consumer_offsets", "orders"} {
 		for n := range int32(10) {
-			change := model.LeaderChange{TopicPartition: model.TP(topic, n), OldLeader: 1, Leader: 2}
+			change := command.LeaderChange{TopicPartition: model.TP(topic, n), OldLeader: 1, Leader: 2}
 			plan.Leaders.Changes = append(plan.Leaders.Changes, change)
-			plan.Expect = append(plan.Expect, model.ExpectationFor(change.TopicPartition, change.Result()))
+			plan.Expect = append(plan.Expect, command.ExpectationFor(change.TopicPartition, change.Result()))
 		}
 	}
 	s := newScreen(adminFrame(), 120, 40)
-	s.applyOutcome(outcome{command: model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}}})
+	s.applyOutcome(outcome{command: command.MoveLeaders{Goal: command.DrainLeaders, Brokers: []int32{1}}})
 	s.answerPlanRequest(plan)
 
 	above, below, _ := strings.Cut(s.text(), "__consumer_offsets")

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 func TestReassignmentConfirmationNamesLeader(t *testing.T) {
@@ -53,7 +54,7 @@ func TestEnterMovesToEmptyFieldOfForm(t *testing.T) {
 
 	s.pressKeys("y")
 
-	want := model.Reassign{TopicPartition: model.TP("orders", 0), Target: []int32{2, 3}}
+	want := command.Reassign{TopicPartition: model.TP("orders", 0), Target: []int32{2, 3}}
 	checkSentExactly(t, s.commandsWithoutPreviews(), want)
 	checkLastSent(t, s, want)
 }

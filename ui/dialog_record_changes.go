@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/history"
 	"kstate/ui/internal/dump"
 	"kstate/ui/internal/story"
 )
@@ -15,7 +16,7 @@ import (
 const maxZnodeChangesShown = 40
 
 // changeLines returns a heading and a diff for each change, with blank lines between the changes.
-func changeLines(changes []model.ZnodeChange, payloads *dump.Payloads) (lines []line) {
+func changeLines(changes []history.ZnodeChange, payloads *dump.Payloads) (lines []line) {
 	for i := range changes {
 		if i == maxZnodeChangesShown {
 			return append(lines, line{{faint, fmt.Sprintf("and %d more writes", len(changes)-i)}})
@@ -35,7 +36,7 @@ func changeLines(changes []model.ZnodeChange, payloads *dump.Payloads) (lines []
 }
 
 // describeZnodeBefore describes the znode as it was before the change.
-func describeZnodeBefore(change *model.ZnodeChange) string {
+func describeZnodeBefore(change *history.ZnodeChange) string {
 	switch before := &change.Before; {
 	case before.Err != "":
 		return "previous content unknown: " + before.Err
@@ -47,7 +48,7 @@ func describeZnodeBefore(change *model.ZnodeChange) string {
 }
 
 // znodeDiffLines returns the data that a change removes from a znode and the data that it adds.
-func znodeDiffLines(change *model.ZnodeChange, payloads *dump.Payloads) []line {
+func znodeDiffLines(change *history.ZnodeChange, payloads *dump.Payloads) []line {
 	op, before := &change.Op, &change.Before
 	hasOldData := before.Err == "" && !before.Missing
 
@@ -69,7 +70,7 @@ func znodeDiffLines(change *model.ZnodeChange, payloads *dump.Payloads) []line {
 
 // recordChanges returns the znode changes in the history's record number n. For a ZooKeeper call, these are the updates
 // and deletions of the znodes whose old content is known.
-func recordChanges(records model.HistoryView, n int) (changes []model.ZnodeChange) {
+func recordChanges(records history.HistoryView, n int) (changes []history.ZnodeChange) {
 	record := records.Record(n)
 	if record.Changed != nil {
 		return record.Changed.Changes
@@ -97,7 +98,7 @@ func recordChanges(records model.HistoryView, n int) (changes []model.ZnodeChang
 
 // beforeAndAfterLines returns the section of a record's details that shows the znodes it changed, or nil if there are
 // none.
-func beforeAndAfterLines(records model.HistoryView, n int, payloads *dump.Payloads) []line {
+func beforeAndAfterLines(records history.HistoryView, n int, payloads *dump.Payloads) []line {
 	changes := recordChanges(records, n)
 	if len(changes) == 0 {
 		return nil

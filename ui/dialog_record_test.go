@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // In the log and in the Step view, enter opens a dialog that shows a record in full: what a call read
@@ -42,7 +43,7 @@ func TestStepDetailFollowsController(t *testing.T) {
 	s.setFrame(inspectedFrame())
 	s.setFrame(pausedFrame())
 	s.pressKeys("right")
-	takeStep := model.StepBy{Grain: model.PhaseGrain, Position: 4711}
+	takeStep := command.StepBy{Grain: model.PhaseGrain, Position: 4711}
 	checkSentExactly(t, s.commands, takeStep)
 
 	// It then shows the next step.

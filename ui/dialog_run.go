@@ -1,7 +1,7 @@
 package ui
 
 import (
-	"kstate/model"
+	"kstate/model/command"
 	"kstate/ui/internal/facts"
 )
 
@@ -20,7 +20,7 @@ func newReset(d *dashboard) dialog {
 		name:     "Reset the lab",
 		lines:    []string{effect, "All changes and the log will be lost."},
 		yesLabel: "reset",
-		onYes:    outcome{close: 1, command: model.ResetLab{}},
+		onYes:    outcome{close: 1, command: command.ResetLab{}},
 	}
 }
 
@@ -45,9 +45,9 @@ func moveControllerLabel(d *dashboard) string {
 
 func takeOverOrMoveController(d *dashboard) {
 	if d.frame.OnStandby() {
-		d.applyOutcome(outcome{command: model.TakeOver{}})
+		d.applyOutcome(outcome{command: command.TakeOver{}})
 	} else {
-		d.applyOutcome(outcome{command: model.MoveController{}})
+		d.applyOutcome(outcome{command: command.MoveController{}})
 	}
 }
 
@@ -59,7 +59,7 @@ var labCopyKey = binding{
 	label:          labCopyLabel,
 	disabled:       cannotCopyToLab,
 	hideFromFooter: isLabCopyUnneeded,
-	run:            func(d *dashboard) { d.sendCommand(model.Rehearse{On: d.frame.Original == nil}) },
+	run:            func(d *dashboard) { d.sendCommand(command.Rehearse{On: d.frame.Original == nil}) },
 }
 
 func labCopyLabel(d *dashboard) string {

@@ -6,7 +6,8 @@ import (
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 )
 
@@ -41,7 +42,7 @@ func (s *scenarioDialog) follow(d *dashboard) {
 	s.addHelp(scenario)
 }
 
-func (s *scenarioDialog) addGoal(scenario *model.Scenario) {
+func (s *scenarioDialog) addGoal(scenario *frame.Scenario) {
 	s.addLine(span{heading, cmp.Or(scenario.Title, scenario.Name)})
 	s.addLine(span{plain, cmp.Or(scenario.Goal, "This scenario has no goal.")})
 	if scenario.Failed != "" {
@@ -53,7 +54,7 @@ func (s *scenarioDialog) addGoal(scenario *model.Scenario) {
 }
 
 // addTasks adds a checklist of the conditions that make up the goal.
-func (s *scenarioDialog) addTasks(scenario *model.Scenario) {
+func (s *scenarioDialog) addTasks(scenario *frame.Scenario) {
 	for _, task := range scenario.Goals {
 		switch {
 		case task.Holds:
@@ -75,7 +76,7 @@ func (s *scenarioDialog) addTasks(scenario *model.Scenario) {
 }
 
 // addHelp adds the scenario's lessons, and the hints and solution that the operator has asked for.
-func (s *scenarioDialog) addHelp(scenario *model.Scenario) {
+func (s *scenarioDialog) addHelp(scenario *frame.Scenario) {
 	// While the operator is still working on the goal, the lessons would give the solution away.
 	if !hasOpenGoal(scenario) || s.showsSolution {
 		for _, lesson := range scenario.Teaches {
@@ -97,7 +98,7 @@ func (s *scenarioDialog) addHelp(scenario *model.Scenario) {
 }
 
 // hasOpenGoal reports whether the scenario has a goal that the operator has yet to reach.
-func hasOpenGoal(scenario *model.Scenario) bool { return scenario.Goal != "" && !scenario.Reached }
+func hasOpenGoal(scenario *frame.Scenario) bool { return scenario.Goal != "" && !scenario.Reached }
 
 func (s *scenarioDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
 	switch k.String() {
@@ -116,7 +117,7 @@ func (s *scenarioDialog) press(d *dashboard, k tea.KeyPressMsg) outcome {
 }
 
 func (s *scenarioDialog) keys(d *dashboard) (keys []key.Help) {
-	scenario := cmp.Or(d.frame.Scenario, &model.Scenario{})
+	scenario := cmp.Or(d.frame.Scenario, &frame.Scenario{})
 	if len(scenario.Hints) > 0 {
 		keys = append(keys, key.Help{Key: "h", Desc: "hint"})
 	}
@@ -157,7 +158,7 @@ func scenarioMenu(d *dashboard) *menu {
 	for i, scenario := range f.Scenarios {
 		item := menuItem{
 			text:     scenario.Title,
-			onChoose: outcome{close: 1, command: model.ResetLab{Scenario: scenario.Name}, then: show(&d.home)},
+			onChoose: outcome{close: 1, command: command.ResetLab{Scenario: scenario.Name}, then: show(&d.home)},
 		}
 
 		isCurrent := f.Scenario != nil && f.Scenario.Name == scenario.Name && d.demo == nil
@@ -174,7 +175,7 @@ func scenarioMenu(d *dashboard) *menu {
 }
 
 // demoItem returns a menu item that resets the lab and starts a demo in it.
-func demoItem(f *model.Frame, x demo) menuItem {
+func demoItem(f *frame.Frame, x demo) menuItem {
 	return menuItem{
 		text:     demoMenu(f)[x].name,
 		onChoose: outcome{close: 1, command: x.resetCommand(), then: func(d *dashboard) { d.awaitDemo(x) }},

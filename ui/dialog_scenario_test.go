@@ -6,22 +6,24 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // A lab that runs a scenario shows its goal in a banner. The key H opens the scenario's hints.
 
 // scenarioFrame shows a lab that runs a scenario, and is paused before a write to the state of orders-1.
 // A fault is armed, and a response from the silent broker 2 is held back.
-func scenarioFrame() *model.Frame {
+func scenarioFrame() *frame.Frame {
 	f := inspectedFrame()
-	f.Scenario = &model.Scenario{
+	f.Scenario = &frame.Scenario{
 		Name:     "deletion-dead-broker",
 		Title:    "A deletion that waits",
 		Goal:     "Unblock the deletion of orders, which is waiting for broker 3",
 		Teaches:  []string{"A topic with a replica on a dead broker is not eligible for deletion"},
 		Hints:    []string{"Press 5", "Start broker 3 (S)"},
 		Solution: []string{"start broker 3", "expect eventually topic orders absent"},
-		Goals: []model.GoalCheck{
+		Goals: []frame.GoalCheck{
 			{Text: "topic orders is gone", Found: "exists"},
 			{Text: "broker 3 is up", Holds: true, Found: "live"},
 		},
@@ -31,12 +33,12 @@ func scenarioFrame() *model.Frame {
 		{Name: "delete.topic.enable", Value: "true", AtStart: true},
 	}
 
-	fault := model.Fault{
-		Match:  model.FaultMatch{At: model.AtOp, Op: model.AnyWrite, Path: "/admin/*", Nth: 2},
-		Effect: model.FaultEffect{Kind: model.LostAfter},
+	fault := command.Fault{
+		Match:  command.FaultMatch{At: command.AtOp, Op: command.AnyWrite, Path: "/admin/*", Nth: 2},
+		Effect: command.FaultEffect{Kind: command.LostAfter},
 	}
-	f.Faults = []model.ArmedFault{{ID: 4, Seen: 1, Fault: fault}}
-	f.Held = []model.HeldAnswer{{Broker: 2, Request: "StopReplica orders-0 epoch=-2 delete"}}
+	f.Faults = []command.ArmedFault{{ID: 4, Seen: 1, Fault: fault}}
+	f.Held = []command.HeldAnswer{{Broker: 2, Request: "StopReplica orders-0 epoch=-2 delete"}}
 	f.Brokers[1].Behavior = "silent"
 	return f
 }
@@ -56,13 +58,13 @@ func TestScenarioBannerFallsBackToTitleAndName(t *testing.T) {
 func TestScenarioBannerHidesNeitherTabsNorGraphs(t *testing.T) {
 	stages := []struct {
 		name       string
-		change     func(*model.Scenario)
+		change     func(*frame.Scenario)
 		wantPrefix string
 	}{
-		{"ready", func(*model.Scenario) {}, "Goal: "},
-		{"setting up", func(s *model.Scenario) { s.Doing = "kill broker 3" }, "Setting up: "},
-		{"reached", func(s *model.Scenario) { s.Reached = true }, "✓ Goal reached: "},
-		{"failed", func(s *model.Scenario) { s.Failed = "line 3" }, "Setup failed: "},
+		{"ready", func(*frame.Scenario) {}, "Goal: "},
+		{"setting up", func(s *frame.Scenario) { s.Doing = "kill broker 3" }, "Setting up: "},
+		{"reached", func(s *frame.Scenario) { s.Reached = true }, "✓ Goal reached: "},
+		{"failed", func(s *frame.Scenario) { s.Failed = "line 3" }, "Setup failed: "},
 	}
 	for _, size := range []terminalSize{{60, 16}, {80, 24}, {100, 30}, {160, 50}} {
 		for _, stage := range stages {

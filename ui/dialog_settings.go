@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"kstate/model"
+	"kstate/model/command"
 	"kstate/ui/internal/canvas"
 )
 
@@ -36,9 +37,9 @@ func addTopicSettings(m *menu, topic string) {
 	const name = model.UncleanSetting
 
 	m.addHeading("topic " + canvas.Clean(topic))
-	m.add(name+": true", "for this topic", model.ChangeSetting{Topic: topic, Name: name, Value: "true"})
-	m.add(name+": false", "for this topic", model.ChangeSetting{Topic: topic, Name: name, Value: "false"})
-	m.add(name+": default", "for this topic", model.ChangeSetting{Topic: topic, Name: name, Unset: true})
+	m.add(name+": true", "for this topic", command.ChangeSetting{Topic: topic, Name: name, Value: "true"})
+	m.add(name+": false", "for this topic", command.ChangeSetting{Topic: topic, Name: name, Value: "false"})
+	m.add(name+": default", "for this topic", command.ChangeSetting{Topic: topic, Name: name, Unset: true})
 	m.addForm("another config for this topic", "", settingForm(topic, "", ""))
 }
 
@@ -52,9 +53,9 @@ func addClusterSetting(m *menu, setting model.SettingValue) {
 
 	switch setting.Value {
 	case "true":
-		m.add(text+" → false", note, model.ChangeSetting{Name: setting.Name, Value: "false"})
+		m.add(text+" → false", note, command.ChangeSetting{Name: setting.Name, Value: "false"})
 	case "false":
-		m.add(text+" → true", note, model.ChangeSetting{Name: setting.Name, Value: "true"})
+		m.add(text+" → true", note, command.ChangeSetting{Name: setting.Name, Value: "true"})
 	default:
 		m.addForm(text, note, settingForm("", setting.Name, setting.Value))
 	}
@@ -79,7 +80,7 @@ func settingForm(topic, name, value string) *form {
 	}
 }
 
-func buildChangeSetting(d *dashboard, values []string) (model.Command, error) {
+func buildChangeSetting(d *dashboard, values []string) (command.Command, error) {
 	name := values[0]
 	value := values[1]
 	topic := values[2]
@@ -92,5 +93,5 @@ func buildChangeSetting(d *dashboard, values []string) (model.Command, error) {
 			return nil, err
 		}
 	}
-	return model.ChangeSetting{Topic: topic, Name: name, Value: value, Unset: value == ""}, nil
+	return command.ChangeSetting{Topic: topic, Name: name, Value: value, Unset: value == ""}, nil
 }

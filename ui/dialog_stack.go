@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // A dialogStack holds the open dialogs. The top one receives keypresses.
@@ -67,11 +68,11 @@ func (s *dialogStack) forgetSubmitted() { s.submitted = nil }
 // reopenRefused opens the submitted form again, with the error, if its command was rejected. Commands have no
 // direct reply, so the first notice after the command counts as one. Only an error is a rejection: a warning may be
 // unrelated, for example about a broker.
-func (s *dialogStack) reopenRefused(notices model.Notices) {
+func (s *dialogStack) reopenRefused(notices frame.Notices) {
 	if s.submitted == nil {
 		return
 	}
-	i := slices.IndexFunc(notices, func(n model.Notice) bool { return n.Seq > s.submitted.noticeSeq })
+	i := slices.IndexFunc(notices, func(n frame.Notice) bool { return n.Seq > s.submitted.noticeSeq })
 	if i < 0 {
 		return // there is no reply yet
 	}

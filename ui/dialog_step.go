@@ -6,7 +6,8 @@ import (
 
 	"charm.land/bubbles/v2/key"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/panes"
 )
 
@@ -17,27 +18,27 @@ import (
 var stepThroughKey = key.Help{Key: "s", Desc: "step"}
 
 // startsWork reports whether a command is a change whose effects are worth stepping through.
-func startsWork(c model.Command) bool {
+func startsWork(c command.Command) bool {
 	switch c := c.(type) {
-	case model.Sequence:
+	case command.Sequence:
 		return slices.ContainsFunc(c.Commands, startsWork)
-	case model.CreateTopic, model.AddPartitions, model.DeleteTopic,
-		model.Reassign, model.RunElection, model.MoveLeaders,
-		model.StartBroker, model.KillBroker, model.ShutDownBroker, model.RestartBroker, model.ExpireSession,
-		model.CutBroker, model.HealBroker, model.SetBehavior,
-		model.FailLogDir, model.RepairLogDirs, model.FillDisk,
-		model.WriteZnode, model.ChangeSetting, model.ForceMove, model.Produce, model.ReleaseAnswers, model.RivalLeaves:
+	case command.CreateTopic, command.AddPartitions, command.DeleteTopic,
+		command.Reassign, command.RunElection, command.MoveLeaders,
+		command.StartBroker, command.KillBroker, command.ShutDownBroker, command.RestartBroker, command.ExpireSession,
+		command.CutBroker, command.HealBroker, command.SetBehavior,
+		command.FailLogDir, command.RepairLogDirs, command.FillDisk,
+		command.WriteZnode, command.ChangeSetting, command.ForceMove, command.Produce, command.ReleaseAnswers, command.RivalLeaves:
 		return true
 	}
 	return false
 }
 
 // replacesController reports whether a command causes a failover. That is work too, but s is not offered for it.
-func replacesController(c model.Command) bool {
+func replacesController(c command.Command) bool {
 	switch c := c.(type) {
-	case model.Sequence:
+	case command.Sequence:
 		return slices.ContainsFunc(c.Commands, replacesController)
-	case model.MoveController, model.RestartController, model.RivalTakesOver:
+	case command.MoveController, command.RestartController, command.RivalTakesOver:
 		return true
 	}
 	return false
@@ -47,16 +48,16 @@ func replacesController(c model.Command) bool {
 func canStepThrough(d *dashboard) bool { return !d.frame.Mode.Observes() && !d.frame.Mode.Replays() }
 
 // offersStep reports whether a dialog that confirms c should accept s.
-func (d *dashboard) offersStep(c model.Command) bool { return canStepThrough(d) && startsWork(c) }
+func (d *dashboard) offersStep(c command.Command) bool { return canStepThrough(d) && startsWork(c) }
 
 // answerKeys returns the key legend for confirming c. It has y, with the given label, and s if c can be stepped
 // through. For a topic deletion, s comes first.
-func (d *dashboard) answerKeys(c model.Command, yesLabel string) []key.Help {
+func (d *dashboard) answerKeys(c command.Command, yesLabel string) []key.Help {
 	yes := key.Help{Key: "y", Desc: yesLabel}
 	if !d.offersStep(c) {
 		return []key.Help{yes}
 	}
-	if _, deletes := c.(model.DeleteTopic); deletes {
+	if _, deletes := c.(command.DeleteTopic); deletes {
 		return []key.Help{stepThroughKey, yes}
 	}
 	return []key.Help{yes, stepThroughKey}
@@ -65,7 +66,7 @@ func (d *dashboard) answerKeys(c model.Command, yesLabel string) []key.Help {
 // stepNote returns the note about stepping that appears below the plan for a change to a real cluster. It says what
 // happens if the pause ends by itself or, if stepping isn't possible in this mode, where it is. It returns "" if the
 // plan is nil or there is nothing to step through.
-func (d *dashboard) stepNote(c model.Command, plan *model.Plan) string {
+func (d *dashboard) stepNote(c command.Command, plan *command.Plan) string {
 	const millisPerSecond = 1000
 
 	if !startsWork(c) || plan == nil {
@@ -79,14 +80,14 @@ func (d *dashboard) stepNote(c model.Command, plan *model.Plan) string {
 	outlivesKstate := len(plan.Writes) > 0
 	consequence := "the change will go ahead unless you abandon it with Q."
 	switch c.(type) {
-	case model.RunElection, model.MoveLeaders:
+	case command.RunElection, command.MoveLeaders:
 		outlivesKstate = false
-		if plan.Risk == model.MayLoseData {
+		if plan.Risk == command.MayLoseData {
 			consequence = "the election will be dropped."
 		}
-	case model.DeleteTopic:
+	case command.DeleteTopic:
 		return steppedDeletionNote(d.frame.PauseLimit / millisPerSecond)
-	case model.CreateTopic, model.AddPartitions:
+	case command.CreateTopic, command.AddPartitions:
 		consequence = "the change will go ahead."
 	}
 
@@ -129,9 +130,9 @@ func (o outcome) stepped() outcome {
 
 // stepThrough pauses the controller, and sends a command that gives it work. The Step view opens, unless Inspect is
 // open.
-func (d *dashboard) stepThrough(c model.Command) {
-	_, confirmsPlan := c.(model.Consent)
-	d.sendCommand(model.Pause{ForPlan: confirmsPlan})
+func (d *dashboard) stepThrough(c command.Command) {
+	_, confirmsPlan := c.(command.Consent)
+	d.sendCommand(command.Pause{ForPlan: confirmsPlan})
 	d.pausedForStep = true
 
 	d.followWorkOf(c)
@@ -147,14 +148,14 @@ func (d *dashboard) stepThrough(c model.Command) {
 	}
 
 	// The controller doesn't notice a killed broker until its session expires. Don't make the operator wait for that.
-	if kill, ok := c.(model.KillBroker); ok {
-		c = model.Sequence{Commands: []model.Command{kill, model.ExpireSession(kill)}}
+	if kill, ok := c.(command.KillBroker); ok {
+		c = command.Sequence{Commands: []command.Command{kill, command.ExpireSession(kill)}}
 	}
 	d.sendCommand(c)
 }
 
 // followWorkOf chooses whether the Step view shows one topic or all of them while the operator steps through c.
-func (d *dashboard) followWorkOf(c model.Command) {
+func (d *dashboard) followWorkOf(c command.Command) {
 	if topic := d.topicDeletedBy(c); topic != "" {
 		d.index.AwaitDeletion(d.frame, topic)
 		return
@@ -162,8 +163,8 @@ func (d *dashboard) followWorkOf(c model.Command) {
 
 	// If the screen shows a pending deletion, stay with it for a change that may unblock it, such as starting a broker.
 	// An admin request, such as an election, is work of its own.
-	_, confirmsPlan := c.(model.Consent)
-	isAdminRequest := confirmsPlan || model.IsPlanned(c)
+	_, confirmsPlan := c.(command.Consent)
+	isAdminRequest := confirmsPlan || command.IsPlanned(c)
 	if !isAdminRequest && d.narratesSteps() && d.frame.Cluster().IsQueued(d.index.Topic()) {
 		d.index.Follow(d.frame, d.index.Topic(), false)
 		return
@@ -176,20 +177,20 @@ func (d *dashboard) followWorkOf(c model.Command) {
 // resumeIdleLab is called before a command that the operator doesn't step through. If the lab (the simulated cluster) is
 // still paused from stepping through an earlier change and has nothing left to do, resumeIdleLab resumes it. Otherwise y
 // would seem to do nothing. On a real cluster, such a pause ends by itself.
-func (d *dashboard) resumeIdleLab(next model.Command) {
+func (d *dashboard) resumeIdleLab(next command.Command) {
 	f := d.frame
-	isPausedAndIdle := f.Run == model.Paused && f.PendingStep == nil
-	isLeftoverPause := d.pausedForStep && f.Mode == model.LabMode && isPausedAndIdle
+	isPausedAndIdle := f.Run == frame.Paused && f.PendingStep == nil
+	isLeftoverPause := d.pausedForStep && f.Mode == frame.LabMode && isPausedAndIdle
 	if isLeftoverPause && (startsWork(next) || replacesController(next)) {
-		d.sendCommand(model.Continue{})
+		d.sendCommand(command.Continue{})
 	}
 }
 
 // topicDeletedBy returns the topic that c deletes, directly or by confirming a plan. It returns "" if there is none.
-func (d *dashboard) topicDeletedBy(c model.Command) string {
-	if _, confirmsPlan := c.(model.Consent); confirmsPlan {
+func (d *dashboard) topicDeletedBy(c command.Command) string {
+	if _, confirmsPlan := c.(command.Consent); confirmsPlan {
 		c = d.frame.Planned
 	}
-	deletion, _ := c.(model.DeleteTopic)
+	deletion, _ := c.(command.DeleteTopic)
 	return deletion.Topic
 }

@@ -7,7 +7,8 @@ import (
 	"charm.land/bubbles/v2/key"
 
 	"kstate/internal/testkit/rounds"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // This file has a crawler that finds the dashboard's questions: the dialogs in which y changes the cluster.
@@ -32,14 +33,14 @@ func (k keyTrail) then(more ...any) keyTrail { return slices.Concat(k, more) }
 type crawledQuestion struct {
 	keys         keyTrail
 	screen       *screen // after those keys
-	change       model.Command
+	change       command.Command
 	confirmsPlan bool // the change is made by a Consent to its plan
 }
 
 type questionCrawler struct {
 	t        *testing.T
-	frame    *model.Frame
-	planRisk model.Risk // of each plan that the crawler supplies
+	frame    *frame.Frame
+	planRisk command.Risk // of each plan that the crawler supplies
 }
 
 // wordThatConfirmsPlan is the name that the operator must type to confirm the crawler's plans, if they may lose data.
@@ -154,7 +155,7 @@ func (c *questionCrawler) crawlForm(keys keyTrail, f *form) []crawledQuestion {
 
 // crawlNamePrompt types the name that a plan asks for. Either a choice between y and s follows, or the name
 // confirms the plan, and so the prompt itself is the question.
-func (c *questionCrawler) crawlNamePrompt(keys keyTrail, prompt *screen, change model.Command) []crawledQuestion {
+func (c *questionCrawler) crawlNamePrompt(keys keyTrail, prompt *screen, change command.Command) []crawledQuestion {
 	named := keys.then(typing(wordThatConfirmsPlan), "enter")
 	if !asksToRunOrStep(c.replay(named)) {
 		return []crawledQuestion{{keys: keys, screen: prompt, change: change, confirmsPlan: true}}
@@ -180,7 +181,7 @@ func (c *questionCrawler) questionAt(keys keyTrail) []crawledQuestion {
 
 	afterY := c.replay(keys.then("y"))
 	sent := afterY.lastCommand()
-	if _, isConsent := sent.(model.Consent); isConsent {
+	if _, isConsent := sent.(command.Consent); isConsent {
 		return []crawledQuestion{{keys: keys, screen: s, change: afterY.frame.Planned, confirmsPlan: true}}
 	}
 
@@ -199,11 +200,11 @@ func (c *questionCrawler) replay(keys keyTrail) *screen {
 	for _, k := range keys {
 		s.perform(k)
 
-		if _, wantsPreview := s.lastCommand().(model.PreviewElection); wantsPreview {
+		if _, wantsPreview := s.lastCommand().(command.PreviewElection); wantsPreview {
 			s.answerElectionPreview()
 		}
 		if needsPlan(s.dashboard, s.lastCommand()) && s.frame.Plan == nil {
-			s.answerPlanRequest(&model.Plan{Number: 1, What: "change it", Confirm: wordThatConfirmsPlan, Risk: c.planRisk})
+			s.answerPlanRequest(&command.Plan{Number: 1, What: "change it", Confirm: wordThatConfirmsPlan, Risk: c.planRisk})
 		}
 	}
 	s.draw()

@@ -7,7 +7,10 @@ import (
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/dump"
 	"kstate/ui/internal/narration"
@@ -85,9 +88,9 @@ func (s *stepDetail) addSection(title string, lines []line) {
 }
 
 // pendingStepStatus says why the next step hasn't been completed.
-func pendingStepStatus(f *model.Frame) string {
+func pendingStepStatus(f *frame.Frame) string {
 	switch {
-	case f.Run == model.Waiting:
+	case f.Run == frame.Waiting:
 		return "Waiting for the result"
 	case f.StopReason != "":
 		return "Not taken yet: " + f.StopReason
@@ -107,7 +110,7 @@ func stepRequestLines(step *narration.ShownStep) (lines []line) {
 
 		for _, send := range group.Requests {
 			partitions := send.Request.Size()
-			l := line{{faint, "   broker " + itoa(send.Broker) + ", " + model.Plural(partitions, "partition") + ":"}}
+			l := line{{faint, "   broker " + itoa(send.Broker) + ", " + text.Plural(partitions, "partition") + ":"}}
 			for n := range min(partitions, maxPartitionsListed) {
 				l = append(l, span{plain, "  " + panes.EntryText(send.Request, n)})
 			}
@@ -123,7 +126,7 @@ func stepRequestLines(step *narration.ShownStep) (lines []line) {
 // stepWriteLines lists the step's writes to ZooKeeper, each as a header and a diff.
 func stepWriteLines(step *narration.ShownStep, payloads *dump.Payloads) (lines []line) {
 	for _, write := range step.Writes {
-		block := changeLines([]model.ZnodeChange{write.ZnodeChange}, payloads)
+		block := changeLines([]history.ZnodeChange{write.ZnodeChange}, payloads)
 		header := block[0]
 
 		// A failed write changed nothing, so keep only its operation and path, and give the reason.
@@ -144,7 +147,7 @@ func stepWriteLines(step *narration.ShownStep, payloads *dump.Payloads) (lines [
 	}
 
 	if step.Unlisted > 0 {
-		lines = append(lines, line{{faint, " and " + model.Plural(step.Unlisted, "more write")}})
+		lines = append(lines, line{{faint, " and " + text.Plural(step.Unlisted, "more write")}})
 	}
 	return lines
 }

@@ -6,7 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // Wherever y confirms a change that gives kstate's own controller work, s must offer to step through that
@@ -37,21 +38,21 @@ func TestEveryQuestionOffersToStep(t *testing.T) {
 	cluster.expandISRs().runUntilIdle()
 	outage := cluster.killBroker(3).frameWhenIdle()
 
-	adminChanges := []model.Command{
-		model.DeleteTopic{}, model.CreateTopic{}, model.AddPartitions{}, model.Reassign{}, model.RunElection{},
+	adminChanges := []command.Command{
+		command.DeleteTopic{}, command.CreateTopic{}, command.AddPartitions{}, command.Reassign{}, command.RunElection{},
 	}
-	labChanges := []model.Command{
-		model.KillBroker{}, model.ShutDownBroker{}, model.StartBroker{}, model.CutBroker{}, model.ChangeSetting{},
+	labChanges := []command.Command{
+		command.KillBroker{}, command.ShutDownBroker{}, command.StartBroker{}, command.CutBroker{}, command.ChangeSetting{},
 	}
-	bothRisks := []model.Risk{model.NoDataLoss, model.MayLoseData}
+	bothRisks := []command.Risk{command.NoDataLoss, command.MayLoseData}
 	tests := []struct {
-		mode      model.Mode
-		planRisks []model.Risk
-		wantFound []model.Command // the crawler must at least find questions about these
+		mode      frame.Mode
+		planRisks []command.Risk
+		wantFound []command.Command // the crawler must at least find questions about these
 	}{
-		{model.LabMode, []model.Risk{model.NoDataLoss}, slices.Concat(adminChanges, labChanges)},
-		{model.ControlMode, bothRisks, adminChanges},
-		{model.AdminMode, bothRisks, adminChanges},
+		{frame.LabMode, []command.Risk{command.NoDataLoss}, slices.Concat(adminChanges, labChanges)},
+		{frame.ControlMode, bothRisks, adminChanges},
+		{frame.AdminMode, bothRisks, adminChanges},
 	}
 	for _, tt := range tests {
 		t.Run(string(tt.mode), func(t *testing.T) {
@@ -92,7 +93,7 @@ func (c *questionCrawler) tryToStep(q crawledQuestion) (isSteppable bool) {
 	if reasonsNotToStep[change] != "" {
 		return false
 	}
-	if c.frame.Mode == model.AdminMode && saysHowToStepElsewhere(q.screen) {
+	if c.frame.Mode == frame.AdminMode && saysHowToStepElsewhere(q.screen) {
 		return true
 	}
 	c.t.Errorf("%v: the question about %s offers no s, and has no entry in reasonsNotToStep:\n%s",
@@ -108,7 +109,7 @@ func saysHowToStepElsewhere(s *screen) bool {
 // checkStatesPauseLimit checks that a question that offers s on a real cluster says how long that may stay paused.
 func checkStatesPauseLimit(t *testing.T, q crawledQuestion) {
 	t.Helper()
-	if q.screen.frame.Mode == model.ControlMode {
+	if q.screen.frame.Mode == frame.ControlMode {
 		checkContains(t, fmt.Sprint(q.keys), unwrapDialogText(q.screen.text()), "(20 s at most without a keypress)")
 	}
 }
@@ -118,7 +119,7 @@ func checkPausedForStepping(t *testing.T, q crawledQuestion, afterS *screen) {
 	t.Helper()
 	sentBeforeS := len(q.screen.commands)
 	sentByS := afterS.commands[sentBeforeS:]
-	wantPause := model.Pause{ForPlan: q.confirmsPlan} // ForPlan says that a Consent to a plan follows
+	wantPause := command.Pause{ForPlan: q.confirmsPlan} // ForPlan says that a Consent to a plan follows
 	if len(sentByS) != 2 || sentByS[0] != wantPause {
 		t.Errorf("%v: s sent %#v, want %#v and the change", q.keys, sentByS, wantPause)
 	}
@@ -128,6 +129,6 @@ func checkPausedForStepping(t *testing.T, q crawledQuestion, afterS *screen) {
 }
 
 // commandTypeName returns a name such as "DeleteTopic".
-func commandTypeName(c model.Command) string {
-	return strings.TrimPrefix(fmt.Sprintf("%T", c), "model.")
+func commandTypeName(c command.Command) string {
+	return strings.TrimPrefix(fmt.Sprintf("%T", c), "command.")
 }

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // A question about a change offers two keys: y runs the change, and s pauses the controller so that the
@@ -14,10 +16,10 @@ import (
 // A plan that may lose data asks for a name first. The keys s and y may be letters of that name, so they
 // act only after enter. Nothing is paused until the operator has chosen one.
 func TestStepOrRunIsChosenAfterTypedName(t *testing.T) {
-	f := frameInMode(model.ControlMode)
+	f := frameInMode(frame.ControlMode)
 	f.PauseLimit = 20_000 // in milliseconds
 	s := newScreen(f, 120, 24).enterTopicDeletion("orders").answerPlanRequest(samplePlan(1))
-	request := model.DeleteTopic{Topic: "orders"}
+	request := command.DeleteTopic{Topic: "orders"}
 
 	// While the name is being typed, s and y are letters that can be erased again.
 	s.typeText("orders")
@@ -33,17 +35,17 @@ func TestStepOrRunIsChosenAfterTypedName(t *testing.T) {
 		"abandoned if the pause times out (20 s at most without a keypress), or kstate quits, is killed")
 
 	s.pressKeys("s")
-	checkSentExactly(t, s.commands, request, model.Pause{ForPlan: true}, model.Consent{Number: 1, Typed: "orders"})
+	checkSentExactly(t, s.commands, request, command.Pause{ForPlan: true}, command.Consent{Number: 1, Typed: "orders"})
 }
 
 // The key s counts only once the operator has seen the plan.
 func TestSTypedAheadDoesNotConfirmPlan(t *testing.T) {
-	s := newScreen(frameInMode(model.ControlMode), 80, 24).pressKeys(keyCreateTopic).typeText("fresh").pressKeys("enter")
-	request := mustHaveSent[model.CreateTopic](t, s)
+	s := newScreen(frameInMode(frame.ControlMode), 80, 24).pressKeys(keyCreateTopic).typeText("fresh").pressKeys("enter")
+	request := mustHaveSent[command.CreateTopic](t, s)
 
 	// Press s before the plan has arrived, and again before it is drawn.
 	s.pressKeys("s")
-	s.answerPlanRequest(&model.Plan{Number: 1, What: "create topic fresh", Risk: model.NoDataLoss})
+	s.answerPlanRequest(&command.Plan{Number: 1, What: "create topic fresh", Risk: command.NoDataLoss})
 	s.pressWithoutDrawing("s")
 
 	checkSentExactly(t, s.commands, request)
@@ -159,16 +161,16 @@ func TestYMovesLeadersAfterSteppedChange(t *testing.T) {
 func TestYResumesOnlyIdleLabAfterStepping(t *testing.T) {
 	tests := []struct {
 		name       string
-		mode       model.Mode
+		mode       frame.Mode
 		nextStep   model.Step
 		wantResume bool
 	}{
-		{name: "idle lab", mode: model.LabMode, wantResume: true},
-		{name: "lab with a step left", mode: model.LabMode, nextStep: &model.MovePartition{}},
-		{name: "control mode", mode: model.ControlMode},
+		{name: "idle lab", mode: frame.LabMode, wantResume: true},
+		{name: "lab with a step left", mode: frame.LabMode, nextStep: &model.MovePartition{}},
+		{name: "control mode", mode: frame.ControlMode},
 	}
-	isContinue := func(c model.Command) bool {
-		_, ok := c.(model.Continue)
+	isContinue := func(c command.Command) bool {
+		_, ok := c.(command.Continue)
 		return ok
 	}
 	for _, tt := range tests {
@@ -192,18 +194,18 @@ func TestYResumesOnlyIdleLabAfterStepping(t *testing.T) {
 
 // screenPausedForStepping returns a screen whose controller is paused because the operator chose to step
 // through a deletion. It is idle if nextStep is nil.
-func screenPausedForStepping(mode model.Mode, nextStep model.Step) *screen {
+func screenPausedForStepping(mode frame.Mode, nextStep model.Step) *screen {
 	s := newScreen(labFrame(), 80, 24).openPage("Topics").pressKeys(keyDeleteTopic, "s")
 	paused := *s.frame
 	paused.Mode = mode
-	paused.Run = model.Paused
+	paused.Run = frame.Paused
 	paused.PendingStep = nextStep
 	s.setFrame(&paused)
 	return s
 }
 
 // askToConfirm opens a bare question, in which y closes the question and sends the command.
-func askToConfirm(s *screen, cmd model.Command) {
+func askToConfirm(s *screen, cmd command.Command) {
 	const thisDialog = 1 // the number of dialogs to close
 	s.dialogs.push(&question{onYes: outcome{close: thisDialog, command: cmd, confirmed: true}})
 }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // TestDialogs compares the dialogs with testdata/dialogs.txt: each at the usual size, and the large ones
@@ -12,7 +12,7 @@ import (
 func TestDialogs(t *testing.T) {
 	outage := brokerDownFrame()
 	control := labFrame()
-	control.Mode = model.ControlMode
+	control.Mode = frame.ControlMode
 
 	// These functions return a screen that is ready for a dialog's key.
 	onReplica := func(w, h int) *screen {

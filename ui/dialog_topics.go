@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
@@ -37,7 +39,7 @@ func newAddPartitions(d *dashboard) dialog {
 	return f
 }
 
-func buildAddPartitions(d *dashboard, values []string) (model.Command, error) {
+func buildAddPartitions(d *dashboard, values []string) (command.Command, error) {
 	topic, totalText := values[0], values[1]
 	if err := checkTopicExists(d, topic); err != nil {
 		return nil, err
@@ -48,13 +50,13 @@ func buildAddPartitions(d *dashboard, values []string) (model.Command, error) {
 	if err != nil {
 		return nil, err
 	}
-	return model.AddPartitions{Topic: topic, Total: total}, nil
+	return command.AddPartitions{Topic: topic, Total: total}, nil
 }
 
 const deletionConsequences = "This will delete the topic, all its records and its committed offsets."
 
 // deletionWarnings returns sentences that say what deleting a topic does, and which brokers it will wait for.
-func deletionWarnings(f *model.Frame, topic string) []string {
+func deletionWarnings(f *frame.Frame, topic string) []string {
 	warnings := []string{deletionConsequences}
 	if size, known := facts.SizesOf(f)[topic]; known {
 		warnings = append(warnings, "It will erase "+size.String()+" across all replicas.")
@@ -79,10 +81,10 @@ func deletionWarnings(f *model.Frame, topic string) []string {
 func deleteTopic(d *dashboard) {
 	topic := d.subjectToChange().Topic
 	switch {
-	case d.frame.Mode == model.AdminMode && d.frame.Cluster().IsQueued(topic):
-		d.applyOutcome(outcome{command: model.CancelDeletion{Topic: topic}})
+	case d.frame.Mode == frame.AdminMode && d.frame.Cluster().IsQueued(topic):
+		d.applyOutcome(outcome{command: command.CancelDeletion{Topic: topic}})
 	case topic != "" && !d.frame.Mode.NeedsConfirmation():
-		d.applyOutcome(outcome{command: model.DeleteTopic{Topic: topic}})
+		d.applyOutcome(outcome{command: command.DeleteTopic{Topic: topic}})
 	default:
 		d.applyOutcome(outcome{open: deleteTopicForm(d, topic)})
 	}
@@ -96,7 +98,7 @@ func deleteTopicForm(d *dashboard, proposed string) *form {
 		submitLabel: plannedChangeLabel(d),
 		about:       []string{deletionConsequences},
 		fields:      []formField{newField("topic", proposed, "any part of the name").withPicker(offerTopics)},
-		build: func(d *dashboard, values []string) (model.Command, error) {
+		build: func(d *dashboard, values []string) (command.Command, error) {
 			// If the name has characters that the screen replaces, accept it in the form in which it is shown.
 			topic := values[0]
 			if topic == canvas.Clean(proposed) {
@@ -106,7 +108,7 @@ func deleteTopicForm(d *dashboard, proposed string) *form {
 			if err := checkTopicExists(d, topic); err != nil {
 				return nil, err
 			}
-			return model.DeleteTopic{Topic: topic}, nil
+			return command.DeleteTopic{Topic: topic}, nil
 		},
 	}
 }
@@ -143,7 +145,7 @@ func newReassign(d *dashboard) dialog {
 	return f
 }
 
-func buildReassign(d *dashboard, values []string) (model.Command, error) {
+func buildReassign(d *dashboard, values []string) (command.Command, error) {
 	name := values[reassignPartitionField]
 	tp, err := model.ParseTopicPartition(name)
 	if err != nil {
@@ -162,12 +164,12 @@ func buildReassign(d *dashboard, values []string) (model.Command, error) {
 				error:      errors.New("there is no reassignment to cancel; enter the brokers"),
 			}
 		}
-		return model.Reassign{TopicPartition: tp, Cancel: true}, nil
+		return command.Reassign{TopicPartition: tp, Cancel: true}, nil
 	}
 
 	target, err := parseExistingBrokers(d, brokers)
 	if err != nil {
 		return nil, err
 	}
-	return model.Reassign{TopicPartition: tp, Target: target}, nil
+	return command.Reassign{TopicPartition: tp, Target: target}, nil
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // These tests cover the dialogs that create (key C) and delete (key D) a topic.
@@ -29,7 +30,7 @@ func TestParseTopicConfigsAcceptsListValue(t *testing.T) {
 func TestNewTopicGetsControllersDefaults(t *testing.T) {
 	details := &model.ControllerDetails{Settings: []string{"num.partitions=6", "default.replication.factor=2"}}
 
-	partitions, factor := topicDefaults(&model.Frame{Mode: model.ControlMode, ControllerDetails: details})
+	partitions, factor := topicDefaults(&frame.Frame{Mode: frame.ControlMode, ControllerDetails: details})
 
 	if partitions != "6" || factor != "2" {
 		t.Errorf("got %s partitions with %s replicas, want 6 with 2", partitions, factor)
@@ -42,7 +43,7 @@ func TestCreateTopicSaysWhyNameIsTaken(t *testing.T) {
 		{"unclean", "topic unclean is being deleted"}, // its deletion is blocked, and has not begun
 		{"clicks", "topic clicks already exists"},
 	}
-	for _, mode := range []model.Mode{model.LabMode, model.AdminMode, model.ControlMode} {
+	for _, mode := range []frame.Mode{frame.LabMode, frame.AdminMode, frame.ControlMode} {
 		for _, tt := range tests {
 			t.Run(string(mode)+"/"+tt.topic, func(t *testing.T) {
 				f := deletionFrame()

@@ -4,6 +4,8 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // This file builds the Znodes page of the "Break or repair" menu. It lets the operator write and delete znodes in the
@@ -25,7 +27,7 @@ func znodeMenu(*dashboard) *menu {
 // selectedZnode returns the first znode of the selected row. The data is empty if a text field couldn't hold it
 // unchanged.
 func selectedZnode(d *dashboard) (path, data string) {
-	paths := model.PathsOf(d.chosen())
+	paths := znode.PathsOf(d.chosen())
 	if len(paths) == 0 {
 		return "", ""
 	}
@@ -35,7 +37,7 @@ func selectedZnode(d *dashboard) (path, data string) {
 	}
 
 	raw := d.frame.Znodes.Znode(path).Data
-	data = string(model.MaskedData(path, raw))
+	data = string(command.MaskedData(path, raw))
 	hasSecrets := data != string(raw)
 	if hasSecrets || data != printable(data) || len(data) > maxInputLength {
 		return path, ""
@@ -53,12 +55,12 @@ func writeZnodeForm(d *dashboard) dialog {
 		submitLabel: continueLabel,
 		kind:        longTextForm,
 		fields:      []formField{newField("path", path, ""), dataField},
-		build: func(_ *dashboard, values []string) (model.Command, error) {
+		build: func(_ *dashboard, values []string) (command.Command, error) {
 			path, data := values[0], values[1]
 			if err := model.CheckPath(path); err != nil {
 				return nil, fmt.Errorf("invalid path: %w", err)
 			}
-			return model.WriteZnode{Path: path, Data: []byte(data)}, nil
+			return command.WriteZnode{Path: path, Data: []byte(data)}, nil
 		},
 	}
 }
@@ -70,12 +72,12 @@ func deleteZnodeForm(d *dashboard) dialog {
 		submitLabel: continueLabel,
 		kind:        longTextForm,
 		fields:      []formField{newField("path", path, "")},
-		build: func(_ *dashboard, values []string) (model.Command, error) {
+		build: func(_ *dashboard, values []string) (command.Command, error) {
 			path := values[0]
 			if err := model.CheckPath(path); err != nil {
 				return nil, fmt.Errorf("invalid path: %w", err)
 			}
-			return model.WriteZnode{Path: path, Delete: true}, nil
+			return command.WriteZnode{Path: path, Delete: true}, nil
 		},
 	}
 }

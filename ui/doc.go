@@ -3,8 +3,8 @@
 // The dashboard shows a cluster's brokers, topics and problems, and lets the user (the operator)
 // pause the controller and step through its work. The package only handles display and input. It
 // never connects to a cluster or changes one itself. Instead, the caller sends it a stream of
-// [model.Frame] values, each an immutable snapshot of everything to be shown, and receives the
-// operator's requests as [model.Command] values.
+// [frame.Frame] values, each an immutable snapshot of everything to be shown, and receives the
+// operator's requests as [command.Command] values.
 //
 // # Running the dashboard
 //

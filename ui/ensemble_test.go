@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 func TestZooKeeperEnsembleIsShown(t *testing.T) {
@@ -29,7 +30,7 @@ func TestZooKeeperEnsembleIsShown(t *testing.T) {
 
 	t.Run("a lost quorum explains the lost connection", func(t *testing.T) {
 		f := labFrame()
-		f.Connection = model.Connection{Ensemble: &model.Ensemble{Servers: []model.EnsembleServer{notServing}}}
+		f.Connection = frame.Connection{Ensemble: &model.Ensemble{Servers: []model.EnsembleServer{notServing}}}
 
 		s := newScreen(f, 80, 24)
 

@@ -2,6 +2,7 @@ package ui
 
 import (
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/story"
 )
 
@@ -17,13 +18,13 @@ import (
 // Space and c are not step keys, and are checked by guardRun instead.
 
 // needsConfirmation reports whether the pending step erases data, and the operator has yet to agree to that.
-func needsConfirmation(f *model.Frame) bool { return f.Unconfirmed != nil && !story.MustDrop(f) }
+func needsConfirmation(f *frame.Frame) bool { return f.Unconfirmed != nil && !story.MustDrop(f) }
 
 // needsStepView reports whether a step of the given size must be refused in the current view, because it may
 // elect a leader that lacks records.
 func (d *dashboard) needsStepView(size model.Grain) bool {
 	f := d.frame
-	hasStepToTake := f.Mode == model.ControlMode && f.PendingStep != nil && !story.MustDrop(f)
+	hasStepToTake := f.Mode == frame.ControlMode && f.PendingStep != nil && !story.MustDrop(f)
 	if !hasStepToTake || d.showsWholeStepView() {
 		return false
 	}
@@ -68,7 +69,7 @@ func (d *dashboard) openStepView() {
 // Otherwise it returns 0.
 func (d *dashboard) outdatedPosition() uint64 {
 	f := d.frame
-	if f.Past == nil && f.Run == model.Paused && story.MustDrop(f) {
+	if f.Past == nil && f.Run == frame.Paused && story.MustDrop(f) {
 		return f.Position
 	}
 	return 0

@@ -5,7 +5,8 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/story"
 )
 
@@ -54,7 +55,7 @@ func TestViewStaysAtErasingStep(t *testing.T) {
 	withRequestedDeletion(t, func(t *testing.T, r *controlRig) {
 		r.pressSlowly(toPage("Home"), "right", "right") // the next step erases the offsets
 
-		var noCommand model.Command // the choice of view doesn't depend on it, and the controller gets no more work
+		var noCommand command.Command // the choice of view doesn't depend on it, and the controller gets no more work
 		r.stepThrough(noCommand)
 		r.showNewestFrame()
 
@@ -93,7 +94,7 @@ func returnAndPressSpaceOnStaleScreen(r *controlRig) {
 
 // showPastAsPlaying edits the frame on the screen as if the past were being played back, so that space
 // means "pause".
-func showPastAsPlaying(r *controlRig) { r.frame.Run = model.Running }
+func showPastAsPlaying(r *controlRig) { r.frame.Run = frame.Running }
 
 func TestKeysForCopyDoNotReachOriginal(t *testing.T) {
 	copied := pausedFrame()

@@ -2,7 +2,8 @@ package ui
 
 import (
 	"kstate/internal/query"
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 )
 
@@ -22,7 +23,7 @@ func (s selection[R]) selectsAll() bool { return s == selection[R]{} }
 // problem and the partitions in a given state.
 type scope[R any] struct {
 	name    string
-	matcher func(*model.Frame) func(R) bool // returns the test for the rows of one frame
+	matcher func(*frame.Frame) func(R) bool // returns the test for the rows of one frame
 }
 
 // A filteredList is a list that can be filtered and sorted. That takes a search through all rows, which can be slow.
@@ -49,7 +50,7 @@ func (l *filteredList[K, R]) init(kind *rowKind[K, R], requestRedraw func()) {
 
 // refreshedRows brings the list up to date with f and returns its rows. It also returns the frame from which to
 // draw them, which is older than f while a search is catching up.
-func (l *filteredList[K, R]) refreshedRows(f *model.Frame) (rowSource[K], *model.Frame) {
+func (l *filteredList[K, R]) refreshedRows(f *frame.Frame) (rowSource[K], *frame.Frame) {
 	l.updateRanking(f)
 	l.updateSearch(f)
 
@@ -72,10 +73,10 @@ type searchable interface {
 	sortBy(column int)
 	rankAgain()
 
-	cells(f *model.Frame) []string
-	nextBad(f *model.Frame) bool
+	cells(f *frame.Frame) []string
+	nextBad(f *frame.Frame) bool
 
-	await(f *model.Frame)
+	await(f *frame.Frame)
 	forget()
 }
 
@@ -127,7 +128,7 @@ func (l *filteredList[K, R]) unscope() (undo func()) {
 	return l.narrow(nil)
 }
 
-func (l *filteredList[K, R]) move(f *model.Frame, m canvas.Movement) {
+func (l *filteredList[K, R]) move(f *frame.Frame, m canvas.Movement) {
 	rows, _ := l.refreshedRows(f)
 	l.list.move(rows, m)
 
@@ -138,7 +139,7 @@ func (l *filteredList[K, R]) move(f *model.Frame, m canvas.Movement) {
 }
 
 // current returns the row under the cursor. ok is false if the list is empty.
-func (l *filteredList[K, R]) current(f *model.Frame) (row R, ok bool) {
+func (l *filteredList[K, R]) current(f *frame.Frame) (row R, ok bool) {
 	rows, f := l.refreshedRows(f)
 	if !l.ensureCursor(rows) {
 		return row, false
@@ -149,7 +150,7 @@ func (l *filteredList[K, R]) current(f *model.Frame) (row R, ok bool) {
 // info returns the text for the list's title, such as "3 of 20 topics, filter orders". total is the number of rows
 // before filtering.
 func (l *filteredList[K, R]) info(total int) string {
-	text := model.Plural(total, l.kind.noun)
+	text := text.Plural(total, l.kind.noun)
 
 	// The length of the result isn't the number of matches if it includes headings.
 	isFiltered := l.scope != nil || l.query != ""
@@ -182,7 +183,7 @@ func (l *filteredList[K, R]) drawEmpty(a area, noRowsText string) {
 	case l.awaitsResult():
 		a.Put(0, 0, faint, "searching …")
 	case l.lastSearch != nil && l.lastSearch.unknownCount > 0:
-		rows := model.Plural(l.lastSearch.unknownCount, l.kind.noun)
+		rows := text.Plural(l.lastSearch.unknownCount, l.kind.noun)
 		a.PutText(warn, "Unknown for "+rows+": "+l.lastSearch.unknownReason)
 	case l.query != "":
 		a.Put(0, 0, faint, "nothing matches "+l.query+" (esc clears the filter)")

@@ -3,7 +3,8 @@ package ui
 import (
 	"slices"
 
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/facts"
 )
 
@@ -15,12 +16,12 @@ import (
 
 // A listRanking records how the rows of a list were last ranked.
 type listRanking struct {
-	isValid bool            // if false, the rows are ranked again even if the cursor is pinned
-	health  *model.Services // the assessment behind the order; nil for the rows' natural order
+	isValid bool              // if false, the rows are ranked again even if the cursor is pinned
+	health  *finding.Services // the assessment behind the order; nil for the rows' natural order
 }
 
 // updateRanking brings the order of a ranked list up to date with f, unless it is frozen.
-func (l *filteredList[K, R]) updateRanking(f *model.Frame) {
+func (l *filteredList[K, R]) updateRanking(f *frame.Frame) {
 	isFrozen := l.ranking.isValid && l.pinned
 	if !l.kind.isRanked() || isFrozen {
 		return
@@ -45,7 +46,7 @@ func (l *filteredList[K, R]) rankAgain() { l.ranking.isValid = false }
 
 // rankInfo returns the end of the list's title. It says that the worst rows come first or, if that order is out of
 // date, how to renew it.
-func (l *filteredList[K, R]) rankInfo(f *model.Frame) string {
+func (l *filteredList[K, R]) rankInfo(f *frame.Frame) string {
 	troubledNow := facts.WorstFirst(f).Troubled()
 	if !l.kind.isRanked() || l.sortField != nil || troubledNow == nil {
 		return ""

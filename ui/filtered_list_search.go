@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"time"
 
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // This file decides when a filteredList filters and sorts its rows, so that doing so doesn't block the screen.
@@ -26,14 +26,14 @@ const (
 type searches[K comparable, R any] struct {
 	lastSearch  *search[K, R] // the last finished search, which has the rows to show; nil if there is none
 	running     *search[K, R] // the search whose result is still to be collected; nil if there is none
-	polledFrame *model.Frame  // the last frame for which updateSearch looked for a new result
+	polledFrame *frame.Frame  // the last frame for which updateSearch looked for a new result
 }
 
 // forget drops the searches, for example because the screen now shows another cluster.
 func (s *searches[K, R]) forget() { *s = searches[K, R]{} }
 
 // updateSearch collects a finished search and starts a new one, as far as is needed to show frame f.
-func (l *filteredList[K, R]) updateSearch(f *model.Frame) {
+func (l *filteredList[K, R]) updateSearch(f *frame.Frame) {
 	if l.running != nil && l.running.selection != l.selection {
 		l.running.cancelled.Store(true)
 		l.running = nil
@@ -68,14 +68,14 @@ func (l *filteredList[K, R]) awaitsResult() bool {
 }
 
 // isStillSorted reports whether the last search only sorted the rows, and its order holds for f.
-func (l *filteredList[K, R]) isStillSorted(f *model.Frame) bool {
+func (l *filteredList[K, R]) isStillSorted(f *frame.Frame) bool {
 	onlySorts := l.query == "" && l.scope == nil
 	isIdle := l.running == nil && !l.awaitsResult()
 	return onlySorts && isIdle && l.kind.sameOrder != nil && l.kind.sameOrder(l.sortField, l.lastSearch.frame, f)
 }
 
 // needsSearch reports whether it is time to start a search for frame f.
-func (l *filteredList[K, R]) needsSearch(f *model.Frame) bool {
+func (l *filteredList[K, R]) needsSearch(f *frame.Frame) bool {
 	if l.awaitsResult() {
 		return true
 	}
@@ -91,7 +91,7 @@ func (l *filteredList[K, R]) needsSearch(f *model.Frame) bool {
 }
 
 // haveSameListData reports whether two frames agree on the data that the lists are built from.
-func haveSameListData(a, b *model.Frame) bool {
+func haveSameListData(a, b *frame.Frame) bool {
 	return a.History.End() == b.History.End() &&
 		a.Position == b.Position &&
 		a.Attention == b.Attention &&
@@ -100,7 +100,7 @@ func haveSameListData(a, b *model.Frame) bool {
 }
 
 // startSearch starts a search, and waits briefly for it to end so that a quick one shows at once.
-func (l *filteredList[K, R]) startSearch(f *model.Frame) {
+func (l *filteredList[K, R]) startSearch(f *frame.Frame) {
 	s := &search[K, R]{selection: l.selection, frame: f, startedAt: time.Now(), done: make(chan struct{})}
 	l.running = s
 
@@ -149,7 +149,7 @@ func (l *filteredList[K, R]) collectSearch() {
 }
 
 // await waits for the rows of a new selection, so that the next key acts on them.
-func (l *filteredList[K, R]) await(f *model.Frame) {
+func (l *filteredList[K, R]) await(f *frame.Frame) {
 	l.refreshedRows(f) // starts the search if necessary
 	if l.awaitsResult() {
 		l.collectSearch()

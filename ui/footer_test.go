@@ -5,6 +5,9 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/narration"
 )
 
@@ -98,7 +101,7 @@ func TestTabKeyCyclesThroughPages(t *testing.T) {
 // operator steps, it says so at once.
 func TestStatusSaysWaitingForSlowOrSteppedCall(t *testing.T) {
 	// A frame's position is the number of steps taken, so a new position means a new call.
-	waitingAt := func(position uint64, now int64) *model.Frame {
+	waitingAt := func(position uint64, now int64) *frame.Frame {
 		f := offlineFrame() // its controller waits for a call
 		f.Position = position
 		f.Now = now
@@ -110,7 +113,7 @@ func TestStatusSaysWaitingForSlowOrSteppedCall(t *testing.T) {
 	// These frames arrive in order, on the same screen.
 	frames := []struct {
 		name      string
-		frame     *model.Frame
+		frame     *frame.Frame
 		wantBadge string
 	}{
 		{"a call begins", waitingAt(500, start), "RUNNING"},
@@ -159,7 +162,7 @@ func TestObserveModeOffersNoPause(t *testing.T) {
 
 func TestPausedIdleControllerIsNotCalledRunning(t *testing.T) {
 	f := labFrame()
-	f.Run = model.Paused
+	f.Run = frame.Paused
 	s := newScreen(f, 80, 24)
 
 	checkContains(t, "the status row", s.text(), "PAUSED  idle; will pause when there is work")
@@ -173,7 +176,7 @@ func TestPausedIdleControllerIsNotCalledRunning(t *testing.T) {
 func TestStatusShortensOnlyTopicOfNextStep(t *testing.T) {
 	f := pausedFrame() // its next step records that broker 2 has deleted its replica of partition 0
 	f.PendingStep.(*model.MoveReplica).Topic = "an.extremely.long.topic.name." + strings.Repeat("x", 200)
-	f.Forecast = &model.Forecast{Step: model.StepBy{Grain: model.PhaseGrain}, Records: []model.Record{{Step: f.PendingStep}}}
+	f.Forecast = &frame.Forecast{Step: command.StepBy{Grain: model.PhaseGrain}, Records: []history.Record{{Step: f.PendingStep}}}
 
 	s := newScreen(f, 80, 24)
 

@@ -2,6 +2,9 @@ package ui
 
 import (
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // This file has hand-built frames for the modes other than the lab, in which kstate is connected to a
@@ -9,11 +12,11 @@ import (
 
 // frameInMode returns the sample cluster in the given mode, with options applied in order:
 //
-//	frameInMode(model.ControlMode, onStandby)
-func frameInMode(mode model.Mode, options ...func(*model.Frame)) *model.Frame {
+//	frameInMode(frame.ControlMode, onStandby)
+func frameInMode(mode frame.Mode, options ...func(*frame.Frame)) *frame.Frame {
 	f := labFrame()
 	f.Mode = mode
-	f.ReadOnly = mode == model.ObserveMode
+	f.ReadOnly = mode == frame.ObserveMode
 	for _, apply := range options {
 		apply(f)
 	}
@@ -21,35 +24,35 @@ func frameInMode(mode model.Mode, options ...func(*model.Frame)) *model.Frame {
 }
 
 // onStandby is an option for a frame in which kstate is not the active controller.
-func onStandby(f *model.Frame) { f.Controller.Self = false }
+func onStandby(f *frame.Frame) { f.Controller.Self = false }
 
 // inHistory is an option for a frame that shows the past.
-func inHistory(f *model.Frame) {
+func inHistory(f *frame.Frame) {
 	f.History = deletionFrame().History
-	f.Past = &model.Past{Record: 1, Present: new(*f)}
-	f.Run = model.Paused
+	f.Past = &frame.Past{Record: 1, Present: new(*f)}
+	f.Run = frame.Paused
 }
 
 // asCopy is an option for a frame that shows a lab copy of the cluster.
-func asCopy(f *model.Frame) {
+func asCopy(f *frame.Frame) {
 	f.Original = new(*f)
-	f.Mode = model.LabMode
+	f.Mode = frame.LabMode
 	f.ReadOnly = false
 }
 
 // adminFrame shows the sample cluster in admin mode, where a change needs a confirmed plan.
-func adminFrame() *model.Frame { return frameInMode(model.AdminMode) }
+func adminFrame() *frame.Frame { return frameInMode(frame.AdminMode) }
 
 // samplePlan returns a plan to delete the topic orders, which is confirmed by typing "orders".
-func samplePlan(number uint64) *model.Plan {
-	return &model.Plan{
+func samplePlan(number uint64) *command.Plan {
+	return &command.Plan{
 		Number:    number,
 		What:      "delete topic orders",
 		Source:    "zk:2181/kafka",
 		ClusterID: "abcdefghijklmnopqrstuv",
 		Confirm:   "orders",
-		Risk:      model.MayLoseData,
-		Writes: []model.PlannedWrite{
+		Risk:      command.MayLoseData,
+		Writes: []command.PlannedWrite{
 			{Op: model.Op{Kind: model.OpCheck, Path: "/brokers/topics/orders", Version: 7}},
 			{
 				Op:     model.Op{Kind: model.OpCreate, Path: "/admin/delete_topics/orders"},
@@ -57,14 +60,14 @@ func samplePlan(number uint64) *model.Plan {
 				ACL:    "world:anyone:cdrwa",
 			},
 		},
-		Checks:   []model.PlanCheck{{What: "topic orders exists", OK: true, Saw: "3 partitions"}},
-		Warnings: model.OtherWarnings("the topic's records are lost, on all brokers"),
+		Checks:   []command.PlanCheck{{What: "topic orders exists", OK: true, Saw: "3 partitions"}},
+		Warnings: command.OtherWarnings("the topic's records are lost, on all brokers"),
 		Follow:   "the marker",
 	}
 }
 
 // withPlan returns a copy of f that has a plan and its outcome. The outcome is nil until the plan runs.
-func withPlan(f *model.Frame, plan *model.Plan, outcome *model.PlanProgress) *model.Frame {
+func withPlan(f *frame.Frame, plan *command.Plan, outcome *command.PlanProgress) *frame.Frame {
 	planned := *f
 	planned.Plan = plan
 	planned.Outcome = outcome
@@ -72,39 +75,39 @@ func withPlan(f *model.Frame, plan *model.Plan, outcome *model.PlanProgress) *mo
 }
 
 // loadingFrame shows an observer that is still reading the cluster from ZooKeeper.
-func loadingFrame() *model.Frame {
-	f := frameInMode(model.ObserveMode)
+func loadingFrame() *frame.Frame {
+	f := frameInMode(frame.ObserveMode)
 	f.Source = "zk1.example.org:2181/kafka"
 	f.View = nil
 	f.Brokers = nil
 	f.Channels = nil
 	f.Controller = model.ControllerStatus{Status: "absent", ID: -1, Epoch: -1}
-	f.Progress = &model.Progress{Done: 12_000, Total: 200_000, What: "partition states"}
+	f.Progress = &frame.Progress{Done: 12_000, Total: 200_000, What: "partition states"}
 	return f
 }
 
 // disconnectedFrame shows an observer that lost its connection to ZooKeeper 95 seconds ago.
-func disconnectedFrame() *model.Frame {
-	f := frameInMode(model.ObserveMode)
+func disconnectedFrame() *frame.Frame {
+	f := frameInMode(frame.ObserveMode)
 	f.Source = "zk1.example.org:2181/kafka"
 	f.Controller = model.ControllerStatus{Status: "active", ID: 2, Epoch: 14}
-	f.Connection = model.Connection{Since: testNow - 95_000, Text: "dial tcp 10.0.0.1:2181: connection refused"}
-	f.Notices = []model.Notice{
+	f.Connection = frame.Connection{Since: testNow - 95_000, Text: "dial tcp 10.0.0.1:2181: connection refused"}
+	f.Notices = []frame.Notice{
 		{Seq: 1, At: testNow, Level: model.Error, Text: "lost the connection to ZooKeeper; what is shown is old"},
 	}
 	return f
 }
 
 // observedDeletionFrame shows an observer that follows another controller's deletion of orders.
-func observedDeletionFrame() *model.Frame {
+func observedDeletionFrame() *frame.Frame {
 	f := deletionFrame()
-	f.Mode = model.ObserveMode
+	f.Mode = frame.ObserveMode
 	f.ReadOnly = true
 	f.Connection.Connected = true
-	f.Inference = &model.InferenceStatus{On: true}
+	f.Inference = &frame.InferenceStatus{On: true}
 
 	// An observer can neither pause the controller nor see its event queue.
-	f.Run = model.Running
+	f.Run = frame.Running
 	f.PendingStep = nil
 	f.Event = nil
 	f.Queue = nil
@@ -114,10 +117,10 @@ func observedDeletionFrame() *model.Frame {
 
 // inferredView returns an observer's view of a cluster, given the state that it has read from
 // ZooKeeper and the controller steps that it has inferred.
-func inferredView(steps model.HistoryView, fromZnodes *model.View) *model.View {
-	h := model.NewHistory(0)
+func inferredView(steps history.HistoryView, fromZnodes *model.View) *model.View {
+	h := history.NewHistory(0)
 	for i := range steps.N {
-		h.Append(model.Record{Step: steps.At(i).Step, Inferred: true, Before: &model.Moment{View: fromZnodes}})
+		h.Append(history.Record{Step: steps.At(i).Step, Inferred: true, Before: &history.Moment{View: fromZnodes}})
 	}
 	return h.WithDeletions(fromZnodes)
 }

@@ -5,11 +5,14 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // recordsFrame returns a lab frame whose history has a record of each kind that has details. The records
 // are unrelated samples; testdata/records_100x40.txt shows how each is drawn.
-func recordsFrame() *model.Frame {
+func recordsFrame() *frame.Frame {
 	tp := model.TP("orders", 1)
 	records := slices.Concat(
 		sampleInputRecords(tp),
@@ -19,7 +22,7 @@ func recordsFrame() *model.Frame {
 		sampleBookkeepingRecords(tp),
 	)
 
-	h := model.NewHistory(0)
+	h := history.NewHistory(0)
 	for i, record := range records {
 		record.Position = uint64(i + 1)
 		record.At = testNow + int64(i+1)
@@ -33,7 +36,7 @@ func recordsFrame() *model.Frame {
 }
 
 // sampleInputRecords returns a broker's request, and the beginning of an event.
-func sampleInputRecords(tp model.TopicPartition) []model.Record {
+func sampleInputRecords(tp model.TopicPartition) []history.Record {
 	request := &model.AlterPartition{
 		BrokerID:    3,
 		BrokerEpoch: 23,
@@ -46,14 +49,14 @@ func sampleInputRecords(tp model.TopicPartition) []model.Record {
 		Broker:     2,
 		Partitions: []model.PartitionError{{TopicPartition: tp, Error: model.ErrKafkaStorageError}},
 	}
-	return []model.Record{
+	return []history.Record{
 		{Input: &model.Asked{ID: 5, From: "3@127.0.0.1:59958", Request: request}},
 		{Step: &model.Begin{Event: model.QueuedEvent{Seq: 7, Cause: "broker 2 answered StopReplica", Event: event}}},
 	}
 }
 
 // sampleElectionRecords returns an unclean election, and one that finds no leader.
-func sampleElectionRecords(tp model.TopicPartition) []model.Record {
+func sampleElectionRecords(tp model.TopicPartition) []history.Record {
 	unclean := model.Verdict{
 		Strategy:   model.OfflineUncleanStrategy,
 		Leader:     1,
@@ -72,7 +75,7 @@ func sampleElectionRecords(tp model.TopicPartition) []model.Record {
 		Recipients: []int32{3},
 		Why:        "no replica of the ISR [2] is live",
 	}
-	return []model.Record{
+	return []history.Record{
 		{Step: &model.Elect{TopicPartition: tp, Verdict: unclean}},
 		{Step: &model.Elect{TopicPartition: tp, Verdict: failed}},
 	}
@@ -80,11 +83,11 @@ func sampleElectionRecords(tp model.TopicPartition) []model.Record {
 
 // sampleZooKeeperRecords returns a call with various operations, one that loses its connection, and
 // one that has no result yet.
-func sampleZooKeeperRecords(tp model.TopicPartition) []model.Record {
-	statePath := model.TopicPartitionStatePath(tp)
+func sampleZooKeeperRecords(tp model.TopicPartition) []history.Record {
+	statePath := znode.TopicPartitionStatePath(tp)
 	ops := []model.Op{
-		{Kind: model.OpGet, Path: model.DeleteTopicsPath, Watch: true},
-		{Kind: model.OpChildren, Path: model.DeleteTopicsPath},
+		{Kind: model.OpGet, Path: znode.DeleteTopicsPath, Watch: true},
+		{Kind: model.OpChildren, Path: znode.DeleteTopicsPath},
 		{Kind: model.OpExists, Path: "/controller"},
 		{Kind: model.OpSet, Path: statePath, Version: 9, Data: []byte(`{"leader":1,"isr":[1]}`)},
 		{Kind: model.OpDelete, Path: statePath, Version: model.AnyVersion},
@@ -99,7 +102,7 @@ func sampleZooKeeperRecords(tp model.TopicPartition) []model.Record {
 	readState := model.Op{Kind: model.OpGet, Path: statePath}
 	takeOver := model.Op{Kind: model.OpCreate, Path: "/controller", Ephemeral: true, Data: []byte(`{"brokerid":1}`)}
 
-	return []model.Record{
+	return []history.Record{
 		{
 			Step:   &model.Call{Purpose: "update_state", Fenced: true, Epoch: 3, Ops: ops},
 			Result: &model.Result{Ops: results},
@@ -113,7 +116,7 @@ func sampleZooKeeperRecords(tp model.TopicPartition) []model.Record {
 }
 
 // sampleMessageRecords returns two requests and a response that the controller sends to brokers.
-func sampleMessageRecords(tp model.TopicPartition) []model.Record {
+func sampleMessageRecords(tp model.TopicPartition) []history.Record {
 	leaderAndISR := &model.LeaderAndIsrRequest{
 		RequestHeader: model.RequestHeader{Version: 7, ControllerID: 1000, ControllerEpoch: 2, BrokerEpoch: 23},
 		Entries: []model.LeaderAndIsrEntry{{
@@ -131,7 +134,7 @@ func sampleMessageRecords(tp model.TopicPartition) []model.Record {
 	response := &model.AlterPartitionResponse{
 		Partitions: []model.AlterPartitionResult{{TopicPartition: tp, Error: model.ErrInvalidUpdateVersion}},
 	}
-	return []model.Record{
+	return []history.Record{
 		{Step: &model.Send{Broker: 3, Request: leaderAndISR}},
 		{Step: &model.Send{Broker: 1, Request: stopReplica}},
 		{Step: &model.Reply{RequestID: 5, Name: "AlterPartition", Response: response}},
@@ -139,7 +142,7 @@ func sampleMessageRecords(tp model.TopicPartition) []model.Record {
 }
 
 // sampleBookkeepingRecords returns a state transition, a change to a deletion set, and a log line.
-func sampleBookkeepingRecords(tp model.TopicPartition) []model.Record {
+func sampleBookkeepingRecords(tp model.TopicPartition) []history.Record {
 	move := &model.MovePartition{
 		TopicPartition: tp,
 		From:           model.OfflinePartition,
@@ -155,5 +158,5 @@ func sampleBookkeepingRecords(tp model.TopicPartition) []model.Record {
 		Why:    model.OfflineReplicas,
 	}
 	longLine := &model.Log{Logger: "controller", Level: model.Warn, Text: strings.Repeat("a long line of the log ", 12)}
-	return []model.Record{{Step: move, Inferred: true}, {Step: mark}, {Step: longLine}}
+	return []history.Record{{Step: move, Inferred: true}, {Step: mark}, {Step: longLine}}
 }

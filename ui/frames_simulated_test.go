@@ -5,24 +5,26 @@ import (
 
 	"kstate/internal/lab/script"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // The frames in this file come from the real controller (see simCluster), so they have findings and a
 // consistent history. The ones in frames_test.go are built by hand.
 
 // healthyFrame shows an idle lab as kstate opens it without arguments, some minutes after its start.
-func healthyFrame() *model.Frame {
+func healthyFrame() *frame.Frame {
 	cluster := newSimCluster()
 	defer cluster.engine.Close()
 
 	f := cluster.frame()
-	f.Scenarios = make([]model.Scenario, len(script.Names()))
+	f.Scenarios = make([]frame.Scenario, len(script.Names()))
 	return f
 }
 
 // brokerDownFrame shows a cluster that has lost broker 3. The partition audit-0 is offline, and the
 // deletion of the topic clicks is blocked.
-func brokerDownFrame() *model.Frame {
+func brokerDownFrame() *frame.Frame {
 	cluster := newSimCluster()
 	defer cluster.engine.Close()
 
@@ -35,7 +37,7 @@ func brokerDownFrame() *model.Frame {
 
 // largeOutageFrame shows 706 partitions on 20 brokers, three of which are down. They block the
 // deletion of the topic logs.
-func largeOutageFrame() *model.Frame {
+func largeOutageFrame() *frame.Frame {
 	const brokers = 20
 	cluster := newSimCluster()
 	defer cluster.engine.Close()
@@ -71,24 +73,24 @@ func largeOutageFrame() *model.Frame {
 }
 
 // productionFrame shows the shipped scenario "production" after broker 5 has died.
-func productionFrame(t *testing.T) *model.Frame {
+func productionFrame(t *testing.T) *frame.Frame {
 	return newProductionCluster(t).killBroker(5).frameWhenIdle()
 }
 
 // noWayBackFrame shows control mode while the operator steps through the deletion of orders. The next
 // step deletes the logs, so the screen warns "NO WAY BACK".
-func noWayBackFrame() *model.Frame {
+func noWayBackFrame() *frame.Frame {
 	cluster := newOrdersCluster([]int32{1, 2, 3})
 	defer cluster.engine.Close()
 	cluster.deleteTopic("orders").runUntil(startsReplicaDeletion)
 
 	f := cluster.frame()
-	f.Mode = model.ControlMode
+	f.Mode = frame.ControlMode
 	f.ContinuesAt = f.Now + 120_000
 	f.Erases = true
 	f.ErasesLogs = true
 	f.Unconfirmed = []string{"orders"}
-	f.Stepped = &model.HeldRequest{
+	f.Stepped = &frame.HeldRequest{
 		What:       "the deletion of orders",
 		Own:        true,
 		Withdrawal: model.Withdrawal{Deletions: []string{"orders"}},
@@ -99,23 +101,23 @@ func noWayBackFrame() *model.Frame {
 
 // outdatedFrame shows control mode paused before it makes broker 1 the leader of orders-0. Broker 1
 // has died in the meantime, and the frame offers a plan with the given risk to drop that step.
-func outdatedFrame(risk model.Risk) *model.Frame {
+func outdatedFrame(risk command.Risk) *frame.Frame {
 	cluster := newOrdersCluster([]int32{3, 1, 2})
 	defer cluster.engine.Close()
 
 	f := cluster.killBroker(3).runUntilLeaderChosen().frame()
-	f.Mode = model.ControlMode
+	f.Mode = frame.ControlMode
 	f.ContinuesAt = f.Now + 20_000
 	f.DropsStep = true
-	f.Outdated = &model.Outdated{Change: "broker 1 is down", Cost: "leave orders-0 without a working leader"}
+	f.Outdated = &frame.Outdated{Change: "broker 1 is down", Cost: "leave orders-0 without a working leader"}
 	f.Registered = map[int32]int64{2: 1, 4: 1}
-	f.Drop = &model.DropPlan{
-		Command: model.DropStep{Position: f.Position},
-		Plan: &model.Plan{
+	f.Drop = &frame.DropPlan{
+		Command: command.DropStep{Position: f.Position},
+		Plan: &command.Plan{
 			What:    "drop the outdated step",
 			Confirm: "drop",
 			Risk:    risk,
-			Expect:  []model.Expectation{model.ExpectationFor(model.TP("orders", 0), "leader 3 -> 2")},
+			Expect:  []command.Expectation{command.ExpectationFor(model.TP("orders", 0), "leader 3 -> 2")},
 		},
 	}
 	return f

@@ -10,6 +10,9 @@ import (
 	"kstate/internal/debug/analysis"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/sample"
 )
 
@@ -34,8 +37,8 @@ var (
 )
 
 // sampleFrames returns a wide range of frames, by name.
-func sampleFrames() map[string]*model.Frame {
-	return map[string]*model.Frame{
+func sampleFrames() map[string]*frame.Frame {
+	return map[string]*frame.Frame{
 		"empty":        emptyFrame(),
 		"lab":          labFrame(),
 		"deletion":     deletionFrame(),
@@ -49,7 +52,7 @@ func sampleFrames() map[string]*model.Frame {
 }
 
 // emptyFrame shows a lab without brokers or topics.
-func emptyFrame() *model.Frame {
+func emptyFrame() *frame.Frame {
 	f := labFrame()
 	f.View = model.NewCluster().Freeze()
 	f.Brokers = nil
@@ -59,16 +62,16 @@ func emptyFrame() *model.Frame {
 }
 
 // frameWithCluster returns a lab frame that shows c. It sets c's controller epoch to 1.
-func frameWithCluster(c *model.Cluster) *model.Frame {
+func frameWithCluster(c *model.Cluster) *frame.Frame {
 	c.Epoch = 1
 	f := labFrame()
 	f.View = c.Freeze()
-	f.Brokers = model.BrokerStatuses(f.View)
+	f.Brokers = history.BrokerStatuses(f.View)
 	return f
 }
 
 // needsUncleanElectionFrame shows orders-0 offline. Its replica on broker 1 is up, but not in the ISR.
-func needsUncleanElectionFrame() *model.Frame {
+func needsUncleanElectionFrame() *frame.Frame {
 	const deadBroker = 9
 	tp := model.TP("orders", 0)
 	c := sampleCluster()
@@ -79,29 +82,29 @@ func needsUncleanElectionFrame() *model.Frame {
 }
 
 // pausedFrame shows a lab that is paused before step 4711, during a deletion.
-func pausedFrame() *model.Frame {
+func pausedFrame() *frame.Frame {
 	f := deletionFrame()
 	f.Position = 4711
 	return f
 }
 
 // frameAfterSteps shows a paused lab whose history consists of steps.
-func frameAfterSteps(steps ...model.Step) *model.Frame {
-	h := model.NewHistory(0)
+func frameAfterSteps(steps ...model.Step) *frame.Frame {
+	h := history.NewHistory(0)
 	for _, step := range steps {
-		h.Append(model.Record{At: testNow, Step: step})
+		h.Append(history.Record{At: testNow, Step: step})
 	}
 	f := labFrame()
 	f.History = h.Snapshot()
-	f.Run = model.Paused
+	f.Run = frame.Paused
 	return f
 }
 
 // hugeFrame shows an observer of 2,000 topics, each with 100 partitions of one replica. All such frames
 // share one cluster, which is slow to build.
-func hugeFrame() *model.Frame { return new(*sharedHugeFrame()) }
+func hugeFrame() *frame.Frame { return new(*sharedHugeFrame()) }
 
-var sharedHugeFrame = sync.OnceValue(func() *model.Frame {
+var sharedHugeFrame = sync.OnceValue(func() *frame.Frame {
 	const broker = 1
 	c := model.NewCluster()
 	c.PutBroker(model.Broker{ID: broker, Epoch: 21})
@@ -118,7 +121,7 @@ var sharedHugeFrame = sync.OnceValue(func() *model.Frame {
 		}
 	}
 
-	f := frameInMode(model.ObserveMode)
+	f := frameInMode(frame.ObserveMode)
 	f.View = c.Freeze()
 	f.Source = "zk1:2181,zk2:2181,zk3:2181/kafka/production"
 	f.Controller = model.ControllerStatus{Status: "active", ID: broker, Epoch: math.MaxInt32}
@@ -146,21 +149,21 @@ var hostileNames = []string{
 }
 
 // hostileNamesFrame has hostileNames in its topics, history, next step, source and notice.
-func hostileNamesFrame() *model.Frame {
+func hostileNamesFrame() *frame.Frame {
 	c := sampleCluster()
-	h := model.NewHistory(0)
+	h := history.NewHistory(0)
 	for i, name := range hostileNames {
 		addTopic(c, name, []int32{1, 2, 3})
 		c.QueueTopicDeletion(name)
 		mark := &model.Mark{Topic: name, Set: model.ToBeDeleted, On: true, Reason: name}
-		h.Append(model.Record{Position: uint64(i + 1), At: testNow, Step: mark})
+		h.Append(history.Record{Position: uint64(i + 1), At: testNow, Step: mark})
 	}
 
 	f := labFrame()
 	f.View = c.Freeze()
 	f.History = h.Snapshot()
 	f.Source = "host\x1b[2Jname:2181/" + nameWithWideRunes
-	f.Run = model.Paused
+	f.Run = frame.Paused
 	f.StopReason = "break\x1b[7mpoint"
 	f.PendingStep = &model.MovePartition{
 		TopicPartition: model.TP(nameWithEscapes, 0),
@@ -168,7 +171,7 @@ func hostileNamesFrame() *model.Frame {
 		To:             model.OfflinePartition,
 		Reason:         nameWithLineBreaks,
 	}
-	f.Notices = []model.Notice{{Seq: 1, At: testNow, Level: model.Error, Text: "topic " + nameWithEscapes + " cannot be read"}}
+	f.Notices = []frame.Notice{{Seq: 1, At: testNow, Level: model.Error, Text: "topic " + nameWithEscapes + " cannot be read"}}
 	return f
 }
 
@@ -178,7 +181,7 @@ var ordersPartition1 = model.Subject{Kind: model.PartitionSubject, Topic: "order
 // inspectedFrame has znodes for the Inspect view. Those of orders-1 differ from the controller's
 // in-memory state, and others are binary, missing or unreadable. The controller is paused before a
 // call that sets one znode and deletes another.
-func inspectedFrame() *model.Frame {
+func inspectedFrame() *frame.Frame {
 	partitionState := model.Znode{
 		Path: "/brokers/topics/orders/partitions/1/state",
 		Data: []byte(`{"controller_epoch":1,"leader":2,"version":1,"leader_epoch":0,"isr":[2,3,1]}`),
@@ -204,8 +207,8 @@ func inspectedFrame() *model.Frame {
 	}
 
 	f := offlineFrame()
-	f.Run = model.Paused
-	f.Inspection = newInspection(f, tree, model.Inspect{Tree: true})
+	f.Run = frame.Paused
+	f.Inspection = newInspection(f, tree, command.Inspect{Tree: true})
 
 	setState := model.Op{
 		Kind: model.OpSet,
@@ -214,18 +217,18 @@ func inspectedFrame() *model.Frame {
 	}
 	removeRequest := model.Op{Kind: model.OpDelete, Path: deleteRequest.Path, Version: model.AnyVersion}
 	f.PendingStep = &model.Call{Fenced: true, Epoch: 1, Ops: []model.Op{setState, removeRequest}}
-	changed := &model.StepZnodes{
-		Changes: []model.ZnodeChange{{Op: setState, Before: partitionState}, {Op: removeRequest, Before: deleteRequest}},
+	changed := &history.StepZnodes{
+		Changes: []history.ZnodeChange{{Op: setState, Before: partitionState}, {Op: removeRequest, Before: deleteRequest}},
 	}
-	f.Forecast = &model.Forecast{
-		Step:    model.StepBy{Grain: model.PhaseGrain, Position: f.Position},
-		Records: []model.Record{{Step: f.PendingStep, Changed: changed}},
+	f.Forecast = &frame.Forecast{
+		Step:    command.StepBy{Grain: model.PhaseGrain, Position: f.Position},
+		Records: []history.Record{{Step: f.PendingStep, Changed: changed}},
 	}
 	return f
 }
 
 // newInspection answers an Inspect command, as the background worker does. It also sets f.Znodes to tree.
-func newInspection(f *model.Frame, tree znodes.Tree, request model.Inspect) *model.Inspection {
+func newInspection(f *frame.Frame, tree znodes.Tree, request command.Inspect) *frame.Inspection {
 	f.Znodes = new(tree.Fork())
 	return analysis.Inspect(f, &analysis.Snapshot{Snapshot: *state.SnapshotOf(tree, nil)}, request, nil)
 }

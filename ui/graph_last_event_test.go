@@ -11,6 +11,8 @@ import (
 
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/graph"
 )
 
@@ -38,7 +40,7 @@ func checkGraphsAfterRandomEvents(t *testing.T, seed uint64) {
 		what := incident.causeOneEvent()
 		incident.runUntilIdle()
 		f := incident.frameWithoutFindings()
-		f.Run = model.Running
+		f.Run = frame.Running
 		s.setFrame(f)
 
 		want := recordedEdgeCounts(f.History, start)
@@ -95,7 +97,7 @@ func (c *homeIncident) causeOneEvent() string {
 type edgeCounts struct{ made, failed int }
 
 // recordedEdgeCounts counts the transitions in the records from start on.
-func recordedEdgeCounts(records model.HistoryView, start int) map[graph.Edge]edgeCounts {
+func recordedEdgeCounts(records history.HistoryView, start int) map[graph.Edge]edgeCounts {
 	byEdge := map[graph.Edge]edgeCounts{}
 	for n := start; n < records.End(); n++ {
 		transition, ok := graph.TransitionOf(records.Record(n).Step)
@@ -165,7 +167,7 @@ var (
 )
 
 // checkAgainstRecentEvents compares the counts on the edges with the rows for the records from start on.
-func checkAgainstRecentEvents(f *model.Frame, start int, byEdge map[graph.Edge]edgeCounts) error {
+func checkAgainstRecentEvents(f *frame.Frame, start int, byEdge map[graph.Edge]edgeCounts) error {
 	rows := ""
 	episodes := f.History.Episodes
 	for i := episodes.Search(start); i < episodes.Len(); i++ {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/story"
@@ -18,7 +19,7 @@ import (
 // the boxes and edges off the screen with the functions in graph_reader_test.go.
 
 // drawStateGraphs returns the two graphs for the whole cluster.
-func drawStateGraphs(f *model.Frame, size terminalSize) (partitions, replicas runeGrid) {
+func drawStateGraphs(f *frame.Frame, size terminalSize) (partitions, replicas runeGrid) {
 	const allTopics = ""
 	s := newScreen(f, size.w, size.h).openPage("Step")
 	s.index.Follow(f, allTopics, story.ByOperator)
@@ -110,7 +111,7 @@ func stepsAlongLegalEdges() []model.Step {
 }
 
 // checkOnlyEdgeHighlighted checks that want, and no other edge, is drawn entirely with the given glyphs.
-func checkOnlyEdgeHighlighted(t *testing.T, f *model.Frame, size terminalSize, want namedEdge, glyphs string) {
+func checkOnlyEdgeHighlighted(t *testing.T, f *frame.Frame, size terminalSize, want namedEdge, glyphs string) {
 	t.Helper()
 	partitions, replicas := drawStateGraphs(f, size)
 	edges := readDrawnEdges(t, partitions, graphStateNames(model.PartitionGraph))
@@ -132,7 +133,7 @@ func TestGraphsKeepEdgeCountsOfLastEvent(t *testing.T) {
 	for name, elapsedMillis := range map[string]int64{"at once": 0, "ten minutes later": 600_000} {
 		t.Run(name, func(t *testing.T) {
 			f := frameAfterSteps(step, step)
-			f.Run = model.Running
+			f.Run = frame.Running
 			f.Now = testNow + elapsedMillis
 
 			_, replicasOnHome, _ := strings.Cut(newScreen(f, 120, 36).text(), "│Replicas")
@@ -145,7 +146,7 @@ func TestGraphsKeepEdgeCountsOfLastEvent(t *testing.T) {
 }
 
 func TestGraphBoxesShowCountsOfCluster(t *testing.T) {
-	for _, f := range []*model.Frame{labFrame(), deletionFrame(), offlineFrame(), hugeFrame()} {
+	for _, f := range []*frame.Frame{labFrame(), deletionFrame(), offlineFrame(), hugeFrame()} {
 		for _, size := range terminalSizes {
 			partitions, replicas := drawStateGraphs(f, size)
 

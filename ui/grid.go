@@ -1,6 +1,6 @@
 package ui
 
-import "kstate/model"
+import "kstate/model/frame"
 
 // This file draws a filteredList as a table, such as the one of topics, and sorts it by a column.
 // The list's rowKind declares the columns. Each column shows one of the kind's fields, which are
@@ -14,7 +14,7 @@ type gridColumn[R any] struct {
 }
 
 // cells returns the text of each column for the selected row, or nil if the list is empty.
-func (l *filteredList[K, R]) cells(f *model.Frame) []string {
+func (l *filteredList[K, R]) cells(f *frame.Frame) []string {
 	if row, ok := l.current(f); ok {
 		return l.kind.cells(row)
 	}
@@ -61,7 +61,7 @@ func (l *filteredList[K, R]) sortBy(column int) {
 // drawGrid draws the list as a table below a title. The total is the number of rows before filtering.
 // The styleRow function returns the style of a row, and may also modify its cells.
 func (l *filteredList[K, R]) drawGrid(
-	a area, f *model.Frame, focused bool, title string, total int, styleRow func(R, []string) style,
+	a area, f *frame.Frame, focused bool, title string, total int, styleRow func(R, []string) style,
 ) {
 	source, f := l.refreshedRows(f)
 	a = a.Pane(title, focused, l.info(total)+l.rankInfo(f))

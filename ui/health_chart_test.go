@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/panes"
 )
 
@@ -20,10 +22,10 @@ func TestHealthChartShowsHistoryAndGaps(t *testing.T) {
 	observe := func(p period) {
 		for range p.intervals {
 			f := labFrame()
-			f.Mode = model.ObserveMode
+			f.Mode = frame.ObserveMode
 			f.Now = now
-			f.Attention = &model.Attention{Health: model.Health{Offline: p.offline}}
-			f.Connection = model.Connection{Connected: !p.disconnected}
+			f.Attention = &finding.Attention{Health: model.Health{Offline: p.offline}}
+			f.Connection = frame.Connection{Connected: !p.disconnected}
 			s.setFrame(f)
 			now += panes.IntervalMillis
 		}

@@ -1,7 +1,7 @@
 package ui
 
 import (
-	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/panes"
 )
 
@@ -13,7 +13,7 @@ type healthCharts struct {
 }
 
 // record adds f, which is the frame that follows previous.
-func (c *healthCharts) record(previous, f *model.Frame) {
+func (c *healthCharts) record(previous, f *frame.Frame) {
 	wasReset := liveFrame(previous).Resets != liveFrame(f).Resets
 	if wasReset {
 		c.ofOriginal = panes.HealthChart{}
@@ -28,7 +28,7 @@ func (c *healthCharts) record(previous, f *model.Frame) {
 func (c *healthCharts) forgetCopy() { c.ofCopy = panes.HealthChart{} }
 
 // draw draws the chart of the cluster that f shows.
-func (c *healthCharts) draw(a area, f *model.Frame) {
+func (c *healthCharts) draw(a area, f *frame.Frame) {
 	if f.Original != nil {
 		c.ofCopy.Draw(a, f)
 	} else {

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"kstate/internal/query"
-	"kstate/model"
+	"kstate/model/finding"
 	"kstate/ui/internal/words"
 )
 
@@ -47,11 +47,11 @@ func (d *dashboard) healthCounts() []healthCount {
 	}
 
 	// A partition's service says whether clients can use it.
-	var services model.ServiceCounts
+	var services finding.ServiceCounts
 	if health.Services != nil {
 		services = health.Services.Counts
 	}
-	hasService := func(wanted ...model.Service) func(query.Partition) bool {
+	hasService := func(wanted ...finding.Service) func(query.Partition) bool {
 		return func(p query.Partition) bool { return slices.Contains(wanted, p.Found.Service(p.Name)) }
 	}
 
@@ -67,14 +67,14 @@ func (d *dashboard) healthCounts() []healthCount {
 			text:      offlineCountText,
 			shortText: offlineCountText,
 			showsZero: isHealthy,
-			filter:    hasService(model.ServiceOffline),
+			filter:    hasService(finding.ServiceOffline),
 		},
 		{
 			number:    services.Refusing(),
 			style:     bad,
 			text:      words.RefusingText(services),
 			shortText: "no acks=all",
-			filter:    hasService(model.ServiceNoAcksAll, model.ServiceRefused),
+			filter:    hasService(finding.ServiceNoAcksAll, finding.ServiceRefused),
 		},
 		{
 			number:    health.UnderReplicated,

@@ -1,6 +1,9 @@
 package ui
 
-import "kstate/model"
+import (
+	"kstate/model/command"
+	"kstate/model/frame"
+)
 
 // This file has the keys for getting rid of the held step, which is the next action of
 // kstate's paused controller. The operator may not want that step any more, or it may be outdated,
@@ -25,11 +28,11 @@ var abandonKey = binding{
 func (d *dashboard) abandon() {
 	f := d.frame
 	cancelsRequest := f.Stepped == nil || (holdsAnotherRequest(f) && f.Request.Own)
-	d.askToDrop(model.DropStep{Abandon: cancelsRequest, Prevent: cancelsRequest})
+	d.askToDrop(command.DropStep{Abandon: cancelsRequest, Prevent: cancelsRequest})
 }
 
 // holdsAnotherRequest reports whether a request other than the stepped deletions can be abandoned.
-func holdsAnotherRequest(f *model.Frame) bool {
+func holdsAnotherRequest(f *frame.Frame) bool {
 	return f.Request != nil && f.Request != f.Stepped && f.Request.TooLate == ""
 }
 
@@ -41,7 +44,7 @@ func cannotAbandon(d *dashboard) string {
 		return needsPresent(d)
 	case f.Mode.Observes() || f.Mode.Replays():
 		return "only kstate's own controller can abandon a step"
-	case f.Run != model.Paused:
+	case f.Run != frame.Paused:
 		return "the controller is not paused"
 	case f.Stepped != nil:
 		return "" // the drop itself abandons a stepped deletion
@@ -58,7 +61,7 @@ func cannotAbandon(d *dashboard) string {
 
 // planOfDrop returns what the new controller epoch would do after the given drop. It returns nil while
 // that is still being simulated.
-func planOfDrop(f *model.Frame, drop model.DropStep) *model.Plan {
+func planOfDrop(f *frame.Frame, drop command.DropStep) *command.Plan {
 	if f.Drop == nil || f.Drop.Command != drop {
 		return nil
 	}
@@ -69,10 +72,10 @@ func planOfDrop(f *model.Frame, drop model.DropStep) *model.Plan {
 // first, unless the screen has already shown the drop's effects and they neither lose data nor
 // abandon a deletion.
 func (d *dashboard) dropOutdated() {
-	drop := model.DropStep{Position: d.frame.Position}
+	drop := command.DropStep{Position: d.frame.Position}
 	plan := planOfDrop(d.frame, drop)
 
-	isKnownHarmless := plan != nil && plan.Risk == model.NoDataLoss && d.frame.Stepped == nil
+	isKnownHarmless := plan != nil && plan.Risk == command.NoDataLoss && d.frame.Stepped == nil
 	if isKnownHarmless {
 		d.sendCommand(drop)
 	} else {
@@ -81,6 +84,6 @@ func (d *dashboard) dropOutdated() {
 }
 
 // askToDrop opens the dialog that confirms a drop.
-func (d *dashboard) askToDrop(drop model.DropStep) {
+func (d *dashboard) askToDrop(drop command.DropStep) {
 	d.applyOutcome(outcome{open: newDropDialog(d, drop)})
 }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"kstate/model"
+	"kstate/model/command"
 	"kstate/ui/internal/story"
 )
 
@@ -20,7 +20,7 @@ func TestStepKeysDropOutdatedStepOnRealCluster(t *testing.T) {
 	stepOrContinue := keystrokes{"right", "space", keyResume, stepKey, fromPalette("next event")}
 	for _, key := range stepOrContinue {
 		t.Run(fmt.Sprint(key)+"/no data loss", func(t *testing.T) {
-			f := outdatedFrame(model.NoDataLoss)
+			f := outdatedFrame(command.NoDataLoss)
 			s := newScreen(f, 80, 24).openPage("Step")
 			checkContains(t, "the Step view", s.text(),
 				"OUTDATED  broker 1 is down",
@@ -31,11 +31,11 @@ func TestStepKeysDropOutdatedStepOnRealCluster(t *testing.T) {
 
 			s.skipReadingTime().perform(key)
 
-			checkSentExactly(t, commandsEndingPause(s), model.DropStep{Position: f.Position})
+			checkSentExactly(t, commandsEndingPause(s), command.DropStep{Position: f.Position})
 		})
 
 		t.Run(fmt.Sprint(key)+"/data loss needs a typed word", func(t *testing.T) {
-			f := outdatedFrame(model.MayLoseData)
+			f := outdatedFrame(command.MayLoseData)
 			s := newScreen(f, 80, 24).openPage("Step").skipReadingTime()
 
 			s.perform(key)
@@ -44,16 +44,16 @@ func TestStepKeysDropOutdatedStepOnRealCluster(t *testing.T) {
 
 			s.pressKeys("backspace") // the y has landed in the word's field
 			s.typeText("drop").pressKeys("enter")
-			checkSentExactly(t, commandsEndingPause(s), model.DropStep{Position: f.Position})
+			checkSentExactly(t, commandsEndingPause(s), command.DropStep{Position: f.Position})
 		})
 	}
 }
 
 // commandsEndingPause returns the commands that s has sent to take or drop a step.
-func commandsEndingPause(s *screen) []model.Command {
-	var commands []model.Command
+func commandsEndingPause(s *screen) []command.Command {
+	var commands []command.Command
 	for _, c := range s.commands {
-		if _, drops := c.(model.DropStep); drops || story.LetsRun(c) {
+		if _, drops := c.(command.DropStep); drops || story.LetsRun(c) {
 			commands = append(commands, c)
 		}
 	}
@@ -62,7 +62,7 @@ func commandsEndingPause(s *screen) []model.Command {
 
 // The question is about one step. If the pause has timed out in the meantime, it must not drop another.
 func TestDropQuestionClosesWhenStepIsGone(t *testing.T) {
-	f := outdatedFrame(model.MayLoseData)
+	f := outdatedFrame(command.MayLoseData)
 	s := newScreen(f, 80, 24).pressKeys("space") // this asks whether to drop the step
 	checkDialogsOpen(t, s, 1)
 

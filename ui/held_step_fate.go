@@ -3,7 +3,8 @@ package ui
 import (
 	"strings"
 
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/words"
 )
@@ -18,7 +19,7 @@ import (
 const countdownTopicWidth = 26
 
 // countdownText says when a pause will time out, and what will happen then.
-func countdownText(f *model.Frame) string {
+func countdownText(f *frame.Frame) string {
 	millisLeft := max(0, f.ContinuesAt-f.Now)
 	timeLeft := itoa((millisLeft+millisPerSecond-1)/millisPerSecond) + " s" // rounded up
 
@@ -44,16 +45,16 @@ func countdownText(f *model.Frame) string {
 }
 
 // nameFirstTopic names the first topic of a deletion and counts the others, briefly enough for the countdown.
-func nameFirstTopic(deletion *model.HeldRequest) string {
-	topics := canvas.Clean(model.FirstOf(deletion.Withdrawal.Deletions, 1, ", "))
+func nameFirstTopic(deletion *frame.HeldRequest) string {
+	topics := canvas.Clean(text.FirstOf(deletion.Withdrawal.Deletions, 1, ", "))
 	return canvas.ShortMiddle(topics, countdownTopicWidth)
 }
 
 // quitConsequence says what will become of the controller's work if kstate quits. It returns "" if
 // the controller has no work.
-func quitConsequence(f *model.Frame) string {
+func quitConsequence(f *frame.Frame) string {
 	stepsDeletion := f.Stepped != nil
-	runsAtFullSpeed := f.Run != model.Paused && f.Pace == 0
+	runsAtFullSpeed := f.Run != frame.Paused && f.Pace == 0
 
 	switch {
 	case stepsDeletion && (f.Request == nil || f.Request == f.Stepped):
@@ -67,7 +68,7 @@ func quitConsequence(f *model.Frame) string {
 }
 
 // discardedWorkText says what quitting discards: the stepped deletions, if any, and the held step.
-func discardedWorkText(f *model.Frame) string {
+func discardedWorkText(f *frame.Frame) string {
 	text := "The pending step will be discarded, with nothing written or sent."
 	if f.Gone != nil {
 		text += " kstate will take " + words.BrokersText(f.Gone) + " out of the ISRs, as after any failure."
@@ -82,7 +83,7 @@ func discardedWorkText(f *model.Frame) string {
 }
 
 // requestFateText says whether a request, which may be nil, outlives kstate's controller.
-func requestFateText(request *model.HeldRequest) string {
+func requestFateText(request *frame.HeldRequest) string {
 	switch {
 	case request == nil:
 		return leftoverRequestsText

@@ -3,7 +3,8 @@ package ui
 import (
 	"strings"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
@@ -37,8 +38,8 @@ func (d *dashboard) heldStepMessage(width int) []line {
 	case d.hasUnreadDrop():
 		return d.dropOutcomeLines(width)
 
-	case f.ContinuedBecause == model.RequestEnded && f.Present().Now-f.ContinuedAt < noticeMillis:
-		message := line{{strong, " The controller is running again,"}, {plain, " because " + model.RequestEnded + "."}}
+	case f.ContinuedBecause == command.RequestEnded && f.Present().Now-f.ContinuedAt < noticeMillis:
+		message := line{{strong, " The controller is running again,"}, {plain, " because " + command.RequestEnded + "."}}
 		return canvas.Wrap(message, width, keyGap)
 
 	case d.isPausedAfterRequest():
@@ -53,7 +54,7 @@ func (d *dashboard) heldStepMessage(width int) []line {
 }
 
 // outdatedStepLines says what harm the outdated step would do and, if it must be dropped, what follows from that.
-func outdatedStepLines(f *model.Frame, width int) []line {
+func outdatedStepLines(f *frame.Frame, width int) []line {
 	harm := " " + f.Outdated.Change + ": the step would now " + f.Outdated.Cost + "."
 	lines := canvas.Wrap(line{{alarm, " OUTDATED "}, {bad, harm}}, width, keyGap)
 	if story.MustDrop(f) {
@@ -65,7 +66,7 @@ func outdatedStepLines(f *model.Frame, width int) []line {
 // isPausedAfterRequest reports whether a real cluster's controller is still paused for a request that has ended.
 func (d *dashboard) isPausedAfterRequest() bool {
 	f := d.frame
-	isPaused := d.pausedForStep && f.Mode == model.ControlMode && f.Run == model.Paused && f.Past == nil
+	isPaused := d.pausedForStep && f.Mode == frame.ControlMode && f.Run == frame.Paused && f.Past == nil
 	hasWork := f.PendingStep != nil || f.Stepped != nil
 	return isPaused && !hasWork && f.Outcome != nil && f.Outcome.Done
 }
@@ -74,15 +75,15 @@ func (d *dashboard) isPausedAfterRequest() bool {
 const maxListedDropEffects = 2
 
 // dropEffectsLine tells the operator that space drops the outdated step, and what will follow.
-func dropEffectsLine(f *model.Frame) line {
+func dropEffectsLine(f *frame.Frame) line {
 	message := line{{keyName, " space"}, {plain, " drops it and starts a new controller epoch. "}}
-	plan := planOfDrop(f, model.DropStep{Position: f.Position})
+	plan := planOfDrop(f, command.DropStep{Position: f.Position})
 	switch {
 	case f.Stepped != nil:
 		return append(message, span{plain, "This will abandon " + f.Stepped.What + ". kstate will ask first."})
 	case plan == nil:
 		return append(message, span{faint, "Testing that on a copy …"})
-	case plan.Risk != model.NoDataLoss:
+	case plan.Risk != command.NoDataLoss:
 		return append(message, span{bad, plan.RiskText()}, span{plain, " kstate will ask first."})
 	}
 
@@ -91,7 +92,7 @@ func dropEffectsLine(f *model.Frame) line {
 		// Leave out the entry that only sums up the entries after it.
 		var details []string
 		for _, expectation := range plan.Expect {
-			if expectation.Kind != model.OnlineExpectation {
+			if expectation.Kind != command.OnlineExpectation {
 				details = append(details, expectation.String())
 			}
 		}

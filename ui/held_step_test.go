@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // While the lab's controller is paused before a step, the operator may think better of it, or the cluster may
@@ -39,7 +40,7 @@ func stepUntilNextIs(o *operator, text string) {
 		position := o.frame.Position
 		o.pressKeys("right")
 		o.waitFor("the next step", func() bool {
-			return o.frame.Position > position && o.frame.Run == model.Paused && o.frame.PendingStep != nil
+			return o.frame.Position > position && o.frame.Run == frame.Paused && o.frame.PendingStep != nil
 		})
 	}
 }
@@ -78,7 +79,7 @@ func TestRemedyAbandonsPausedElectionFirst(t *testing.T) {
 
 	o.pressKeys(keyFix, "y") // apply that fix
 	o.waitForText("is abandoned")
-	o.waitFor("broker 3 to register", func() bool { return o.frame.IsRegistered(3) && o.frame.Run == model.Paused })
+	o.waitFor("broker 3 to register", func() bool { return o.frame.IsRegistered(3) && o.frame.Run == frame.Paused })
 
 	// If broker 3 registered after the controller paused again, it is elected only when the controller continues.
 	o.pressSpace()

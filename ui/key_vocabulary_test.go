@@ -1,6 +1,9 @@
 package ui
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/frame"
+)
 
 // This file names the dashboard's keys (see docs/keys.md), and the key sequences that many tests need.
 
@@ -83,7 +86,7 @@ const (
 )
 
 // newStepViewScreen is like newScreen, but opens the Step view.
-func newStepViewScreen(f *model.Frame, w, h int) *screen {
+func newStepViewScreen(f *frame.Frame, w, h int) *screen {
 	return newScreen(f, w, h).openPage("Step")
 }
 

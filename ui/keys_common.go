@@ -7,6 +7,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/story"
 )
 
@@ -52,7 +54,7 @@ func runKeys() []binding {
 			Binding:     bind("continue", "c"),
 			description: "continue",
 			disabled:    cannotResume,
-			run:         sends(model.Continue{}),
+			run:         sends(command.Continue{}),
 		},
 		stepSizeKey,
 		abandonKey,
@@ -60,7 +62,7 @@ func runKeys() []binding {
 			Binding:     bind("slower", "-"),
 			description: "run slower: 20, 5, 2 or 1 transitions per second",
 			disabled:    cannotPause,
-			run:         sends(model.ChangePace{Slower: true}),
+			run:         sends(command.ChangePace{Slower: true}),
 		},
 		{
 			Binding:        bind("faster", "+"),
@@ -68,7 +70,7 @@ func runKeys() []binding {
 			footer:         footerChanging,
 			hideFromFooter: func(d *dashboard) bool { return d.frame.Pace == 0 }, // already at full speed
 			disabled:       cannotPause,
-			run:            sends(model.ChangePace{}),
+			run:            sends(command.ChangePace{}),
 		},
 		{
 			Binding:     bind("breakpoints", "*"),
@@ -93,7 +95,7 @@ func runKeys() []binding {
 // pauseKeyLabel returns what space would do now.
 func pauseKeyLabel(d *dashboard) string {
 	f := d.frame
-	isPaused := f.Run == model.Paused
+	isPaused := f.Run == frame.Paused
 	switch {
 	case isPaused && f.Past != nil:
 		return "play"
@@ -113,12 +115,12 @@ func pastKeys() []binding {
 		{
 			Binding:     bind("look back", "["),
 			description: "go back to the previous pause or breakpoint; with no breakpoints set, event boundaries count too",
-			run:         sends(model.Travel{Grain: model.StopGrain, Back: true}),
+			run:         sends(command.Travel{Grain: model.StopGrain, Back: true}),
 		},
 		{
 			Binding:     bind("next stop", "]"),
 			description: "go forward to the next stop",
-			run:         sends(model.Travel{Grain: model.StopGrain}),
+			run:         sends(command.Travel{Grain: model.StopGrain}),
 		},
 		{
 			Binding:     bind("go to a time", "@"),
@@ -130,7 +132,7 @@ func pastKeys() []binding {
 			description:    "return to the present, or jump to the end of a replay",
 			footer:         footerStepping,
 			hideFromFooter: func(d *dashboard) bool { return d.frame.Past == nil || d.frame.Mode.Replays() },
-			run:            sends(model.LookAt{Record: model.Now}),
+			run:            sends(command.LookAt{Record: command.Now}),
 		},
 	}
 }
@@ -293,7 +295,7 @@ func lookKeys(d *dashboard) []binding {
 			description: "start or stop querying brokers for their status, leadership and logs (read-only)",
 			relatedView: &d.brokers,
 			disabled:    cannotQueryBrokers,
-			run:         func(d *dashboard) { d.sendCommand(model.AskBrokers{On: !d.frame.Asking.On}) },
+			run:         func(d *dashboard) { d.sendCommand(command.AskBrokers{On: !d.frame.Asking.On}) },
 		},
 		{
 			Binding:     bind("leadership", "W"),

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // These tests cover the forms that change a cluster: C creates a topic, A adds partitions, D deletes a
@@ -162,7 +164,7 @@ func TestEnterInEmptyFormKeepsListOfChoices(t *testing.T) {
 func TestYConfirmsTypedBrokerID(t *testing.T) {
 	s := newScreen(labFrame(), 80, 24).pressKeys("K").typeText("2").pressKeys("y")
 
-	if got, want := s.lastCommand(), (model.KillBroker{Broker: 2}); got != want {
+	if got, want := s.lastCommand(), (command.KillBroker{Broker: 2}); got != want {
 		t.Errorf("got %#v, want %#v", got, want)
 	}
 }
@@ -178,13 +180,13 @@ func TestPasteFillsFormField(t *testing.T) {
 	s.paste("clicks\n")
 	s.pressKeys("enter", "y")
 
-	checkScreenSent(t, "after y", s, model.DeleteTopic{Topic: "clicks"})
+	checkScreenSent(t, "after y", s, command.DeleteTopic{Topic: "clicks"})
 }
 
 // topicCollisionNotice returns a frame with the lab's response to the creation of the topic "new".
-func topicCollisionNotice(level model.Level, delayMillis int64) *model.Frame {
+func topicCollisionNotice(level model.Level, delayMillis int64) *frame.Frame {
 	f := labFrame()
-	f.Notices = []model.Notice{
+	f.Notices = []frame.Notice{
 		{Seq: 1, At: testNow + delayMillis, Level: level, Text: "topic new collides with topic n.w"},
 	}
 	return f
@@ -200,7 +202,7 @@ func TestFormReopensWithItsTextWhenCommandIsRejected(t *testing.T) {
 	if len(s.commands) != 2 {
 		t.Fatalf("got commands %#v, want two attempts", s.commands)
 	}
-	if got, want := s.commands[1].(model.CreateTopic).Topic, "newer"; got != want {
+	if got, want := s.commands[1].(command.CreateTopic).Topic, "newer"; got != want {
 		t.Errorf("the second attempt: got topic %q, want %q", got, want)
 	}
 }

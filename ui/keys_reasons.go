@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/panes"
 )
@@ -34,7 +35,7 @@ func cannotResume(d *dashboard) string {
 	if reason := cannotPause(d); reason != "" {
 		return reason
 	}
-	if d.frame.Run == model.Running {
+	if d.frame.Run == frame.Running {
 		return "the controller is already running"
 	}
 	return ""
@@ -46,7 +47,7 @@ func cannotStep(d *dashboard) string {
 	}
 
 	f := d.frame
-	runsAtFullSpeed := f.Run == model.Running && f.Pace == 0
+	runsAtFullSpeed := f.Run == frame.Running && f.Pace == 0
 	if runsAtFullSpeed && f.Past == nil {
 		return "the controller is running; press space to pause it"
 	}
@@ -94,7 +95,7 @@ func cannotMoveController(d *dashboard) string {
 		return needsPresent(d)
 	case !f.Mode.NeedsConfirmation():
 		return fmt.Sprintf("works only in admin and control mode; this is %s mode", f.Mode)
-	case f.Controller.Self && f.Mode == model.ControlMode:
+	case f.Controller.Self && f.Mode == frame.ControlMode:
 		return "kstate is the controller; a broker will take over when you quit"
 	}
 	return ""
@@ -103,7 +104,7 @@ func cannotMoveController(d *dashboard) string {
 // needsLab applies to the keys that can change only the lab, such as the one that kills a broker.
 func needsLab(d *dashboard) string {
 	f := d.frame
-	if f.Past == nil && f.Mode != model.LabMode {
+	if f.Past == nil && f.Mode != frame.LabMode {
 		return fmt.Sprintf("works only in the lab; this is %s mode", f.Mode)
 	}
 	return cannotWrite(d)
@@ -115,7 +116,7 @@ func cannotInjectFaults(d *dashboard) string {
 	}
 
 	f := d.frame
-	if f.Mode != model.LabMode && f.Mode != model.ControlMode {
+	if f.Mode != frame.LabMode && f.Mode != frame.ControlMode {
 		return "faults can be injected only in lab and control mode"
 	}
 	// Control mode allows faults only if it was started with them. If not, the frame has the reason.

@@ -5,60 +5,61 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // These tests check that a key that can't work does nothing but say why. docs/keys.md lists the keys.
 
 func TestKeysAreRefusedInWrongMode(t *testing.T) {
 	changeTopics := []string{keyCreateTopic, keyAddPartitions, keyDeleteTopic, keyReassign}
-	standby := frameInMode(model.ControlMode, onStandby) // another controller is active
-	labCopyOfControlledCluster := frameInMode(model.ControlMode, asCopy)
+	standby := frameInMode(frame.ControlMode, onStandby) // another controller is active
+	labCopyOfControlledCluster := frameInMode(frame.ControlMode, asCopy)
 	tests := []struct {
 		name       string
-		frame      *model.Frame
+		frame      *frame.Frame
 		keys       []string // each is tried on a new screen
 		wantReason string
 	}{
 		{
 			name:       "observer changes topics",
-			frame:      frameInMode(model.ObserveMode),
+			frame:      frameInMode(frame.ObserveMode),
 			keys:       changeTopics,
 			wantReason: "read-only",
 		},
 		{
 			name:       "observer moves controller",
-			frame:      frameInMode(model.ObserveMode),
+			frame:      frameInMode(frame.ObserveMode),
 			keys:       []string{keyMoveController},
 			wantReason: "only in admin and control mode",
 		},
 		{
 			name:       "admin injects fault",
-			frame:      frameInMode(model.AdminMode),
+			frame:      frameInMode(frame.AdminMode),
 			keys:       []string{keyFaultMenu},
 			wantReason: "only in lab and control mode",
 		},
 		{
 			name:       "admin pauses",
-			frame:      frameInMode(model.AdminMode),
+			frame:      frameInMode(frame.AdminMode),
 			keys:       []string{"space"},
 			wantReason: "only lab and control mode",
 		},
 		{
 			name:       "admin changes the past",
-			frame:      frameInMode(model.AdminMode, inHistory),
+			frame:      frameInMode(frame.AdminMode, inHistory),
 			keys:       append([]string{keyElect, keyMoveController}, changeTopics...),
 			wantReason: "viewing the history",
 		},
 		{
 			name:       "lab changes the past",
-			frame:      frameInMode(model.LabMode, inHistory),
+			frame:      frameInMode(frame.LabMode, inHistory),
 			keys:       []string{keyKillBroker, keyStartBroker, keyRestartBroker, keyResetLab, keyFaultMenu},
 			wantReason: "viewing the history",
 		},
 		{
 			name:       "controller takes over",
-			frame:      frameInMode(model.ControlMode),
+			frame:      frameInMode(frame.ControlMode),
 			keys:       []string{keyMoveController},
 			wantReason: "kstate is the controller",
 		},
@@ -95,19 +96,19 @@ func TestKeysAreRefusedInWrongMode(t *testing.T) {
 
 func TestDisabledKeysSayWhy(t *testing.T) {
 	observer := offlineFrame()
-	observer.Mode = model.ObserveMode
+	observer.Mode = frame.ObserveMode
 	observer.ReadOnly = true
-	observer.Run = model.Running
+	observer.Run = frame.Running
 	situations := []struct {
-		frame *model.Frame // nil before the first frame
+		frame *frame.Frame // nil before the first frame
 		view  string
 	}{
 		{nil, "Home"},
 		{nil, "Step"},
 		{observer, "Step"},
 		{observer, "Topics"},
-		{frameInMode(model.ControlMode), "Step"},
-		{frameInMode(model.ControlMode), "Requests"},
+		{frameInMode(frame.ControlMode), "Step"},
+		{frameInMode(frame.ControlMode), "Requests"},
 		{labFrame(), "Events"},
 	}
 
@@ -188,16 +189,16 @@ func TestKeysWithoutEffectSayWhy(t *testing.T) {
 // A remedy is the commands that fix a problem. On a real cluster, the dashboard applies one only if it is a
 // single change that can be planned and confirmed.
 func TestRemedyIsRefusedInWrongMode(t *testing.T) {
-	startBroker1 := model.StartBroker{Broker: 1}
+	startBroker1 := command.StartBroker{Broker: 1}
 	tests := []struct {
 		name   string
-		frame  *model.Frame
-		remedy []model.Command
+		frame  *frame.Frame
+		remedy []command.Command
 	}{
-		{"in the past", frameInMode(model.LabMode, inHistory), []model.Command{startBroker1}},
-		{"without a plan", frameInMode(model.AdminMode), []model.Command{startBroker1}},
-		{"with several plans", frameInMode(model.AdminMode), []model.Command{electPreferred, model.MoveController{}}},
-		{"that deposes kstate", frameInMode(model.ControlMode), []model.Command{model.MoveController{}}},
+		{"in the past", frameInMode(frame.LabMode, inHistory), []command.Command{startBroker1}},
+		{"without a plan", frameInMode(frame.AdminMode), []command.Command{startBroker1}},
+		{"with several plans", frameInMode(frame.AdminMode), []command.Command{electPreferred, command.MoveController{}}},
+		{"that deposes kstate", frameInMode(frame.ControlMode), []command.Command{command.MoveController{}}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // These tests check the key table, and the commands that its keys send. docs/keys.md lists the keys.
@@ -70,18 +72,18 @@ func TestKeyBindingsAreUniqueAndDocumented(t *testing.T) {
 }
 
 func TestRunKeysSendCommands(t *testing.T) {
-	step := func(size model.Grain) model.Command {
-		return model.StepBy{Grain: size, Position: pausedFrame().Position}
+	step := func(size model.Grain) command.Command {
+		return command.StepBy{Grain: size, Position: pausedFrame().Position}
 	}
 	tests := []struct {
 		name  string
-		frame *model.Frame
+		frame *frame.Frame
 		key   any
-		want  model.Command
+		want  command.Command
 	}{
-		{"space pauses", labFrame(), "space", model.Pause{}},
-		{"space continues", pausedFrame(), "space", model.Continue{}},
-		{"c continues", pausedFrame(), "c", model.Continue{}},
+		{"space pauses", labFrame(), "space", command.Pause{}},
+		{"space continues", pausedFrame(), "space", command.Continue{}},
+		{"c continues", pausedFrame(), "c", command.Continue{}},
 		{"step by event", pausedFrame(), fromPalette("next event"), step(model.EventGrain)},
 		{"step by batch", pausedFrame(), fromPalette("next batch"), step(model.BatchGrain)},
 		{"step by transition", pausedFrame(), fromPalette("next transition"), step(model.TransitionGrain)},
@@ -102,39 +104,39 @@ func TestClusterKeysSendCommands(t *testing.T) {
 	const newBroker = -1
 	tests := []struct {
 		name  string
-		frame *model.Frame
+		frame *frame.Frame
 		keys  keystrokes
-		want  model.Command
+		want  command.Command
 	}{
 		{
 			name:  "kill the selected broker",
 			frame: labFrame(),
 			keys:  keystrokes{"3", "down", "K", "y"},
-			want:  model.KillBroker{Broker: 2},
+			want:  command.KillBroker{Broker: 2},
 		},
 		{
 			name:  "kill a typed broker",
 			frame: labFrame(),
 			keys:  keystrokes{"K", typing("3"), "enter", "y"},
-			want:  model.KillBroker{Broker: 3},
+			want:  command.KillBroker{Broker: 3},
 		},
 		{
 			name:  "start the broker that is down",
 			frame: offlineFrame(),
 			keys:  keystrokes{"S", "y"},
-			want:  model.StartBroker{Broker: 2},
+			want:  command.StartBroker{Broker: 2},
 		},
 		{
 			name:  "start a new broker",
 			frame: labFrame(),
 			keys:  keystrokes{"S", "enter", "y"},
-			want:  model.StartBroker{Broker: newBroker},
+			want:  command.StartBroker{Broker: newBroker},
 		},
 		{
 			name:  "shut down the selected broker",
 			frame: labFrame(),
 			keys:  keystrokes{"3", "end", "d", "y"},
-			want:  model.ShutDownBroker{Broker: 3},
+			want:  command.ShutDownBroker{Broker: 3},
 		},
 		{
 			name:  "create a topic",
@@ -145,7 +147,7 @@ func TestClusterKeysSendCommands(t *testing.T) {
 				"tab", "backspace", typing("3"),
 				"enter", "y",
 			},
-			want: model.CreateTopic{
+			want: command.CreateTopic{
 				Topic:             "pay.ments",
 				Partitions:        2,
 				ReplicationFactor: 3,
@@ -156,7 +158,7 @@ func TestClusterKeysSendCommands(t *testing.T) {
 			name:  "create a topic with a config and an assignment",
 			frame: labFrame(),
 			keys:  keystrokes{"C", typing("a"), "up", typing("k=v, x = y"), "up", typing("1,2;2,3"), "enter", "y"},
-			want: model.CreateTopic{
+			want: command.CreateTopic{
 				Topic:             "a",
 				Partitions:        2,
 				ReplicationFactor: 2,
@@ -168,43 +170,43 @@ func TestClusterKeysSendCommands(t *testing.T) {
 			name:  "add partitions",
 			frame: labFrame(),
 			keys:  keystrokes{"2", "down", "A", "backspace", typing("6"), "enter", "y"},
-			want:  model.AddPartitions{Topic: "orders", Total: 6},
+			want:  command.AddPartitions{Topic: "orders", Total: 6},
 		},
 		{
 			name:  "delete the selected topic",
 			frame: labFrame(),
 			keys:  keystrokes{"2", "down", "D", "y"},
-			want:  model.DeleteTopic{Topic: "orders"},
+			want:  command.DeleteTopic{Topic: "orders"},
 		},
 		{
 			name:  "delete a typed topic",
 			frame: labFrame(),
 			keys:  keystrokes{"D", typing("clicks"), "enter", "y"},
-			want:  model.DeleteTopic{Topic: "clicks"},
+			want:  command.DeleteTopic{Topic: "clicks"},
 		},
 		{
 			name:  "delete the topic of the selected partition",
 			frame: labFrame(),
 			keys:  keystrokes{toPage("Partitions"), "D", "y"},
-			want:  model.DeleteTopic{Topic: "clicks"},
+			want:  command.DeleteTopic{Topic: "clicks"},
 		},
 		{
 			name:  "reassign the selected partition",
 			frame: labFrame(),
 			keys:  keystrokes{toPage("Partitions"), "down", "R", "ctrl+u", typing("3, 1"), "enter", "y"},
-			want:  model.Reassign{TopicPartition: model.TP("clicks", 1), Target: []int32{3, 1}},
+			want:  command.Reassign{TopicPartition: model.TP("clicks", 1), Target: []int32{3, 1}},
 		},
 		{
 			name:  "cancel a reassignment",
 			frame: offlineFrame(),
 			keys:  keystrokes{"R", typing("orders-0"), "enter", "y"},
-			want:  model.Reassign{TopicPartition: model.TP("orders", 0), Cancel: true},
+			want:  command.Reassign{TopicPartition: model.TP("orders", 0), Cancel: true},
 		},
 		{
 			name:  "reset the lab",
 			frame: labFrame(),
 			keys:  keystrokes{"X", "y"},
-			want:  model.ResetLab{},
+			want:  command.ResetLab{},
 		},
 	}
 	for _, tt := range tests {
@@ -232,8 +234,8 @@ func TestStepCommandNamesPositionOnScreen(t *testing.T) {
 	s.runCommand("next transition")
 
 	checkScreenSent(t, "two steps", s,
-		model.StepBy{Grain: model.TransitionGrain, Position: first.Position},
-		model.StepBy{Grain: model.TransitionGrain, Position: second.Position})
+		command.StepBy{Grain: model.TransitionGrain, Position: first.Position},
+		command.StepBy{Grain: model.TransitionGrain, Position: second.Position})
 }
 
 func TestKeysSendNothingBeforeFirstFrame(t *testing.T) {
@@ -274,7 +276,7 @@ func TestTerminalKeysTakeEffectAtOnce(t *testing.T) {
 func TestQuitKeysAskFirstInControlMode(t *testing.T) {
 	for _, key := range []string{"q", "ctrl+c"} {
 		t.Run(key, func(t *testing.T) {
-			s := newScreen(frameInMode(model.ControlMode), 80, 24)
+			s := newScreen(frameInMode(frame.ControlMode), 80, 24)
 
 			quit := s.press(keyPress(key))
 			if quit != nil {

@@ -4,7 +4,8 @@ import (
 	"testing"
 
 	"kstate/internal/app"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // The operator can copy the cluster on the screen into a lab, and the screen then says COPY. These tests cover
@@ -28,7 +29,7 @@ func TestResetRestoresCopyWithItsProblem(t *testing.T) {
 	o.waitForInOrder("COPY", offeredFix)
 	o.pressKeys(keyFix, keyYes)
 	o.waitForText("0 topics")
-	o.onCommand(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "event=Reelect"}})
+	o.onCommand(command.SetBreakpoint{Breakpoint: command.Breakpoint{When: "event=Reelect"}})
 	o.waitForText(oneBreakpointBadge)
 
 	// After a reset, the controller epoch is 1 as in the original, the breakpoint is still set, and the same
@@ -86,8 +87,8 @@ start:
 
 func TestCopyWarnsThatRealControllerIsPaused(t *testing.T) {
 	f := labFrame()
-	f.Original = frameInMode(model.ControlMode)
-	f.Original.Run = model.Paused
+	f.Original = frameInMode(frame.ControlMode)
+	f.Original.Run = frame.Paused
 
 	s := newScreen(f, 80, 24).pressKeys("ctrl+c")
 
@@ -112,6 +113,6 @@ func TestEscCancelsCopyInProgress(t *testing.T) {
 
 	s.pressKeys("esc")
 
-	discardCopy := model.Rehearse{On: false}
+	discardCopy := command.Rehearse{On: false}
 	checkLastSent(t, s, discardCopy)
 }

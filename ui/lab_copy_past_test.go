@@ -5,6 +5,8 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // The operator can look at a past moment of the cluster (the screen says PAST), and copy that into a lab (the
@@ -16,13 +18,13 @@ func TestPastAndItsCopyKeepTheirOwnSettings(t *testing.T) {
 	o, _ := startScenario(t, "settings", twoOfflineScenario) // only an unclean election could help these two
 	beforeChanges := o.frame.History.End() - 1
 
-	o.onCommand(model.ChangeSetting{Name: model.UncleanSetting, Value: "true"})
+	o.onCommand(command.ChangeSetting{Name: model.UncleanSetting, Value: "true"})
 	o.waitForText("have lost records")
-	o.onCommand(model.ChangeSetting{Name: "delete.topic.enable", Value: "false"})
+	o.onCommand(command.ChangeSetting{Name: "delete.topic.enable", Value: "false"})
 	o.waitForText("delete off") // the header's note on that setting
 
 	// Go back, and ask why a partition is offline.
-	o.onCommand(model.LookAt{Record: beforeChanges})
+	o.onCommand(command.LookAt{Record: beforeChanges})
 	o.waitForText(" PAST ")
 	o.waitForText("2 offline")
 	o.openPage("Partitions").pressKeys(keyWhy)
@@ -32,8 +34,8 @@ func TestPastAndItsCopyKeepTheirOwnSettings(t *testing.T) {
 	// In a copy of that moment, a new controller makes no unclean election.
 	o.pressKeys(keyLabCopy)
 	o.waitForText("COPY")
-	o.onCommand(model.Continue{})
-	o.onCommand(model.RestartController{})
+	o.onCommand(command.Continue{})
+	o.onCommand(command.RestartController{})
 	o.waitFor("the new controller to be idle", func() bool { return o.frame.View.Epoch == 2 && o.frame.PendingStep == nil })
 	if got := o.frame.View.PartitionCounts[model.OfflinePartition]; got != 2 {
 		t.Errorf("got %d offline partitions, want 2", got)
@@ -54,7 +56,7 @@ start:
 `)
 
 	// Copy the moment before the last write, which added broker 2 to the ISR.
-	o.onCommand(model.LookAt{Record: indexOfLastZooKeeperWrite(o.frame)})
+	o.onCommand(command.LookAt{Record: indexOfLastZooKeeperWrite(o.frame)})
 	o.waitForText(" PAST ")
 	o.pressKeys(keyLabCopy)
 	o.waitForInOrder("COPY", "paused before the same step")
@@ -77,7 +79,7 @@ start:
 }
 
 // indexOfLastZooKeeperWrite returns the index of the newest record in f's history that writes to ZooKeeper.
-func indexOfLastZooKeeperWrite(f *model.Frame) int {
+func indexOfLastZooKeeperWrite(f *frame.Frame) int {
 	for n := f.History.End() - 1; ; n-- {
 		record := query.Record{Record: f.History.Record(n)}
 		if record.Writes() {

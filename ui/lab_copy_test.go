@@ -6,6 +6,9 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // The operator can copy the cluster on the screen into a lab, and try things out there. The screen then says
@@ -33,49 +36,49 @@ start:
 	orders0 := model.TP("orders", 0)
 
 	// The znode of a preferred election has the same format as an ISR change notification.
-	electionZnodeData := model.EncodeIsrChange([]model.TopicPartition{orders0})
+	electionZnodeData := znode.EncodeIsrChange([]model.TopicPartition{orders0})
 
 	tests := []struct {
 		name        string
 		scenario    string
-		command     model.Command
-		pauseBefore model.Pattern // in the step's text; * matches anything, and orders-1@2 is a replica on broker 2
+		command     command.Command
+		pauseBefore command.Pattern // in the step's text; * matches anything, and orders-1@2 is a replica on broker 2
 	}{
 		{
 			name:        "end of a deletion",
 			scenario:    healthy,
-			command:     model.DeleteTopic{Topic: "orders"},
+			command:     command.DeleteTopic{Topic: "orders"},
 			pauseBefore: "orders-1@2 *NonExistentReplica",
 		},
 		{
 			name:        "controlled shutdown",
 			scenario:    healthy,
-			command:     model.ShutDownBroker{Broker: 1},
+			command:     command.ShutDownBroker{Broker: 1},
 			pauseBefore: "elect orders-0",
 		},
 		{
 			name:        "reassignment",
 			scenario:    healthy,
-			command:     model.Reassign{TopicPartition: orders0, Target: []int32{2, 3}},
+			command:     command.Reassign{TopicPartition: orders0, Target: []int32{2, 3}},
 			pauseBefore: "orders-0@1 *OfflineReplica",
 		},
 		{
 			name:        "election by request",
 			scenario:    broker1Restarted,
-			command:     model.RunElection{Strategy: model.PreferredStrategy},
+			command:     command.RunElection{Strategy: model.PreferredStrategy},
 			pauseBefore: "elect orders-0",
 		},
 		{
 			name:        "election by znode",
 			scenario:    broker1Restarted,
-			command:     model.WriteZnode{Path: model.PreferredReplicaElectionPath, Data: electionZnodeData},
+			command:     command.WriteZnode{Path: znode.PreferredReplicaElectionPath, Data: electionZnodeData},
 			pauseBefore: "elect orders-0",
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			o, _ := startScenario(t, "copy", tt.scenario)
-			o.onCommand(model.RunUntil{Step: tt.pauseBefore})
+			o.onCommand(command.RunUntil{Step: tt.pauseBefore})
 			o.onCommand(tt.command)
 			o.waitForText("PAUSED")
 
@@ -170,20 +173,20 @@ func TestCopyKeepsBrokerFailures(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
 		name        string
-		failure     model.Command
-		repair      []model.Command
+		failure     command.Command
+		repair      []command.Command
 		wantFinding string
 	}{
 		{
 			name:        "silent broker",
-			failure:     model.SetBehavior{Broker: 3, Behavior: model.Silent},
-			repair:      []model.Command{model.HealBroker{Broker: 3}},
+			failure:     command.SetBehavior{Broker: 3, Behavior: command.Silent},
+			repair:      []command.Command{command.HealBroker{Broker: 3}},
 			wantFinding: "broker 3 is not responding to the controller",
 		},
 		{
 			name:        "failed log directory",
-			failure:     model.FailLogDir{Broker: 3},
-			repair:      []model.Command{model.RepairLogDirs{Broker: 3}, model.RestartBroker{Broker: 3}},
+			failure:     command.FailLogDir{Broker: 3},
+			repair:      []command.Command{command.RepairLogDirs{Broker: 3}, command.RestartBroker{Broker: 3}},
 			wantFinding: "log directory on broker 3 has failed",
 		},
 	}
@@ -208,7 +211,7 @@ func TestCopyKeepsBrokerFailures(t *testing.T) {
 			o.waitFor("the deletion to be blocked in the copy", waitsOnlyForBroker3)
 
 			// Repairing the broker finishes the deletion, but only in the copy.
-			o.onCommand(model.Sequence{Commands: tt.repair})
+			o.onCommand(command.Sequence{Commands: tt.repair})
 			o.waitForText("0 topics")
 			o.pressKeys(keyCompareCopy)
 			o.waitForMatch("is being deleted +does not exist") // orders in the original, and next to it in the copy
@@ -246,13 +249,13 @@ func TestCopyKeepsInjectedFaults(t *testing.T) {
 	}
 
 	// Without it, the deletion runs into the second fault.
-	o.onCommand(model.ClearFault{ID: 1})
+	o.onCommand(command.ClearFault{ID: 1})
 	o.waitFor("the second fault", func() bool { return isDeposedByLastFault(o.frame) })
 }
 
 // isDeposedByLastFault reports whether the first controller has run into the last of the injected faults. A frame
 // shows that either as a hit of the fault or, a moment later, as the epoch of the next controller.
-func isDeposedByLastFault(f *model.Frame) bool {
+func isDeposedByLastFault(f *frame.Frame) bool {
 	hasNewController := f.View.Epoch == 2
 	return hasNewController || f.Faults[len(f.Faults)-1].Hit == 1
 }

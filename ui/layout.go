@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/model"
+	"kstate/model/znode"
 	"kstate/ui/internal/panes"
 )
 
@@ -152,7 +152,7 @@ func (d *dashboard) hintCoversStatusRow() bool {
 
 	// Users who run the demo on their own ZooKeeper look at its znodes meanwhile, so they need the
 	// address in the status row.
-	usesOwnZooKeeper := strings.Contains(d.frame.Address, model.LabChrootPrefix)
+	usesOwnZooKeeper := strings.Contains(d.frame.Address, znode.LabChrootPrefix)
 	return d.h < minHeightForHintRow && !usesOwnZooKeeper
 }
 

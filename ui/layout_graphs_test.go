@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/graph"
 )
 
@@ -23,7 +24,7 @@ func statePlaces(s *screen) map[graph.State]graph.Node {
 }
 
 // framesOfEachRequest returns a paused deletion, broker failure and election.
-func framesOfEachRequest() map[string]*model.Frame {
+func framesOfEachRequest() map[string]*frame.Frame {
 	deletion := newSimCluster().deleteTopic("orders")
 	deletion.runUntil(startsReplicaDeletion)
 
@@ -33,7 +34,7 @@ func framesOfEachRequest() map[string]*model.Frame {
 	election.expandISRs().runUntilIdle()
 	election.requestElection(model.PreferredStrategy, model.TP("orders", 0))
 
-	return map[string]*model.Frame{
+	return map[string]*frame.Frame{
 		"a deletion":  deletion.frame(),
 		"a failure":   newOrdersCluster([]int32{3, 1, 2}).killBroker(3).runUntilLeaderChosen().frame(),
 		"an election": election.runUntilLeaderChosen().frame(),

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // A homeIncident is a random cluster that TestHomeLayoutIsStableDuringIncidents breaks and repairs.
@@ -62,7 +63,7 @@ func (c *homeIncident) randomTopic() homeIncidentTopic {
 
 // makeRandomChange changes the cluster, and runs the controller until it is idle. It returns a few
 // frames from the middle of that work, and then the final one.
-func (c *homeIncident) makeRandomChange() []*model.Frame {
+func (c *homeIncident) makeRandomChange() []*frame.Frame {
 	switch c.random.IntN(6) {
 	case 0:
 		topic := c.randomTopic()
@@ -77,11 +78,11 @@ func (c *homeIncident) makeRandomChange() []*model.Frame {
 	const millisBetweenChanges = 2000
 	c.Now += millisBetweenChanges
 
-	var frames []*model.Frame
+	var frames []*frame.Frame
 	c.runUntil(func(next model.Step) (stop bool) {
 		if c.history.BeginsPhase(next) && onceIn(c.random, 8) {
 			f := c.frame()
-			f.Run = model.Running
+			f.Run = frame.Running
 			frames = append(frames, f)
 		}
 		return false

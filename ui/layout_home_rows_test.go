@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"testing"
 
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // These tests check what Home spends its rows on. In the lab that kstate opens without arguments, it starts
@@ -16,7 +16,7 @@ func TestDemoMenuLeavesHomeAfterFirstChange(t *testing.T) {
 	o := startDefaultLab(t)
 	o.resize(120, 36)
 
-	o.sendCommand(model.DeleteTopic{Topic: "clicks"})
+	o.sendCommand(command.DeleteTopic{Topic: "clicks"})
 	o.openPage("Home")
 	const demosInKeyLegend = "x demos"
 	o.waitForInOrder("Needs attention", "No problems found", demosInKeyLegend)

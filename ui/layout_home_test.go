@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"kstate/internal/testkit/rounds"
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // An operator watches Home during an incident, so it must stay readable while the cluster changes. This
@@ -91,10 +91,10 @@ type homeScreens struct {
 	isObserver bool    // frames are shown in observe mode
 }
 
-func (h *homeScreens) setFrame(f *model.Frame) {
+func (h *homeScreens) setFrame(f *frame.Frame) {
 	if h.isObserver {
 		f = seenByObserver(f)
-		f.Asking = &model.Asking{} // it could query the brokers, but doesn't
+		f.Asking = &frame.Asking{} // it could query the brokers, but doesn't
 	}
 	h.animated.setFrame(f)
 	h.static.setFrame(f)

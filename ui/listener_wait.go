@@ -1,6 +1,9 @@
 package ui
 
-import "kstate/model"
+import (
+	"kstate/internal/util/text"
+	"kstate/model/frame"
+)
 
 // A listenerWait notices that brokers may be unable to reach kstate while it is their controller. They
 // connect to its listener only when they need the controller, for example to change an ISR. Silence is
@@ -17,7 +20,7 @@ const listenerPatienceMillis = 60_000
 func (w *listenerWait) isWaiting() bool { return w.since != 0 }
 
 // update starts or ends the wait, according to the real cluster's latest frame.
-func (w *listenerWait) update(live *model.Frame) {
+func (w *listenerWait) update(live *frame.Frame) {
 	problems := live.Attention
 	isrsShouldExpand := problems != nil && problems.UnderReplicated > 0 && problems.BrokersDown == 0
 
@@ -30,10 +33,10 @@ func (w *listenerWait) update(live *model.Frame) {
 }
 
 // idleText returns the status of an idle controller, which says whether brokers have reached it.
-func (w *listenerWait) idleText(f *model.Frame) span {
+func (w *listenerWait) idleText(f *frame.Frame) span {
 	switch {
 	case len(f.ReachedBy) > 0:
-		return span{faint, "idle; kstate's listener was reached by " + model.Plural(len(f.ReachedBy), "broker")}
+		return span{faint, "idle; kstate's listener was reached by " + text.Plural(len(f.ReachedBy), "broker")}
 	case w.isWaiting() && f.Now-w.since >= listenerPatienceMillis:
 		return span{warn, "no broker has reached kstate's listener; quit if ISRs don't expand"}
 	}

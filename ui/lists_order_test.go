@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/panes"
@@ -29,7 +30,7 @@ func TestPartitionsAreSortedWorstFirst(t *testing.T) {
 }
 
 // listedConditionOf returns what a partition's row says about its health.
-func listedConditionOf(f *model.Frame, tp model.TopicPartition) string {
+func listedConditionOf(f *frame.Frame, tp model.TopicPartition) string {
 	row := facts.PartitionRowOf(f, tp)
 
 	// The row has the warning colour if the partition is under-replicated, and nothing worse.
@@ -69,7 +70,7 @@ func TestPartitionListStaysComplete(t *testing.T) {
 
 // mustListPartitions returns the rows of the partition list. It checks that they are complete and sorted,
 // and that scrolling down, scrolling up and searching all see the same rows.
-func mustListPartitions(t *testing.T, f *model.Frame, ranking *facts.PartitionRanking) []model.TopicPartition {
+func mustListPartitions(t *testing.T, f *frame.Frame, ranking *facts.PartitionRanking) []model.TopicPartition {
 	t.Helper()
 	source := facts.PartitionSource{View: f.View, Ranking: ranking}
 

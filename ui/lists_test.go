@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // These tests cover how the lists of topics, partitions and brokers are filtered and drawn. labFrame has the
@@ -46,7 +47,7 @@ func TestFirstRowOfListFollowsNewFrame(t *testing.T) {
 	checkContains(t, "at first", s.text(), rowOfBroker1("up"))
 
 	f := labFrame()
-	f.Brokers[0].State = model.BrokerDown
+	f.Brokers[0].State = history.BrokerDown
 	s.setFrame(f)
 
 	checkContains(t, "broker 1 went down", s.text(), rowOfBroker1("down"))
@@ -61,7 +62,7 @@ func TestListsShowUnknownStateAfterKRaftMigration(t *testing.T) {
 	cluster.PutPartitionState(model.TP("orders", 0), model.NoPartitionState)
 	f := disconnectedFrame()
 	f.View = cluster.Freeze()
-	f.Brokers = []model.BrokerStatus{model.BrokerStatusOf(&cluster.View, 1)}
+	f.Brokers = []history.BrokerStatus{history.BrokerStatusOf(&cluster.View, 1)}
 
 	checkContains(t, "Home", newScreen(f, 160, 50).text(), "Partitions 1 unknown")
 	s := newScreen(f, 80, 24)

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
@@ -84,7 +86,7 @@ var (
 )
 
 // findMentions returns the subjects that are named in a, in reading order.
-func findMentions(a area, f *model.Frame) []mention {
+func findMentions(a area, f *frame.Frame) []mention {
 	var mentions []mention
 	for y := range a.H {
 		row := a.Sub(0, y, a.W, 1)
@@ -126,12 +128,12 @@ func oneBytePerCell(row area) []byte {
 
 // brokerMentions returns a mention for each known broker in text, which is drawn in a. Each mention
 // includes the words before its ID, so "brokers 1 and 2" yields "brokers 1" and "and 2".
-func brokerMentions(a area, text []byte, f *model.Frame) []mention {
+func brokerMentions(a area, text []byte, f *frame.Frame) []mention {
 	var mentions []mention
 	start := 0
 	for _, number := range digitsRegexp.FindAllIndex(text, -1) {
 		idStart, idEnd := number[0], number[1]
-		id, ok := model.ParseID(string(text[idStart:idEnd]))
+		id, ok := znode.ParseID(string(text[idStart:idEnd]))
 		if ok && facts.BrokerOf(f, id) != nil {
 			cells := a.Sub(start, 0, idEnd-start, 1)
 			mentions = append(mentions, mention{area: cells, subject: words.BrokerSubject(id)})

@@ -4,14 +4,15 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 func TestHomeShowsKRaftMigrationOnlyWhileItExists(t *testing.T) {
 	f := brokerDownFrame()
-	f.Mode = model.ObserveMode
+	f.Mode = frame.ObserveMode
 	f.View = inferredView(f.History, f.Attention.View)
-	f.Attention.Migration = &model.Migration{
+	f.Attention.Migration = &finding.Migration{
 		Exists:  true,
 		Phases:  []string{"dual-write"},
 		Text:    "KRaft controllers are in charge, and keep ZooKeeper up to date",

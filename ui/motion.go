@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/story"
 )
@@ -73,7 +73,7 @@ func (m *motion) stop() { *m = motion{enabled: m.enabled, now: m.now} }
 // observeFrame queues the animations that lead from the previous frame to f. The diagrams show the story s,
 // which is nil if they aren't on the screen. While the operator is stepping, each step's animations
 // replace those of the step before.
-func (m *motion) observeFrame(f *model.Frame, index *story.Index, phases *story.PhaseLog, isStepping bool) {
+func (m *motion) observeFrame(f *frame.Frame, index *story.Index, phases *story.PhaseLog, isStepping bool) {
 	if !m.enabled || phases == nil {
 		m.stop()
 		return
@@ -117,7 +117,7 @@ func animationsBetween(phases *story.PhaseLog, from, to *story.Phase) []animatio
 }
 
 // withDeadlines returns the animations with their deadlines set, except for those that are already late.
-func (m *motion) withDeadlines(f *model.Frame, animations []animation) []animation {
+func (m *motion) withDeadlines(f *frame.Frame, animations []animation) []animation {
 	// When kstate only observes a controller, it sees the counts change before it can infer the
 	// transitions. The allowed delay has then been running since that change.
 	isObservingLive := f.Mode.Observes() && f.Past == nil

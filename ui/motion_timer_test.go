@@ -3,7 +3,7 @@ package ui
 import (
 	"testing"
 
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // In the real program, a timer drives the animations. This test plays the part of Bubble Tea: it passes a frameMsg
@@ -26,7 +26,7 @@ func TestAnimationTimerRunsOnlyWhileMarkersMove(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			p := newProgram(t.Context(), Options{NoMotion: tt.noMotion, Do: func(model.Command) {}}, nil)
+			p := newProgram(t.Context(), Options{NoMotion: tt.noMotion, Do: func(command.Command) {}}, nil)
 			p.resize(80, 24)
 			p.Update(frameMsg(*before))
 			p.press(keyPress(tt.tab))

@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // The Step view narrates the controller's work in two rows, which must change with each step:
@@ -62,7 +63,7 @@ func TestReassignmentNarrationRepeatsNoSentence(t *testing.T) {
 			o.resize(200, 40)
 			o.pauseIdleInStepView()
 
-			o.submitCommand(model.Reassign{TopicPartition: model.TP("orders", 0), Target: tt.target})
+			o.submitCommand(command.Reassign{TopicPartition: model.TP("orders", 0), Target: tt.target})
 
 			// The controller is idle while the new replica catches up, so go on until the last stage is done.
 			for !strings.Contains(o.text(), "✓ old replicas removed") {

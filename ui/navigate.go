@@ -2,6 +2,7 @@ package ui
 
 import (
 	"kstate/model"
+	"kstate/model/command"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/panes"
 )
@@ -76,7 +77,7 @@ func (d *dashboard) back() {
 	switch {
 	case d.copying():
 		// Stop copying the cluster into a simulation.
-		d.sendCommand(model.Rehearse{})
+		d.sendCommand(command.Rehearse{})
 	case isFiltered(d):
 		d.setFilter("")
 	case d.view == &d.graphs && d.graphs.hasSelection():
@@ -91,7 +92,7 @@ func (d *dashboard) back() {
 		d.index.Follow(d.frame, "", operatorsChoice)
 	case d.escReturnsToNow():
 		// Leave the recorded history.
-		d.sendCommand(model.LookAt{Record: model.Now})
+		d.sendCommand(command.LookAt{Record: command.Now})
 	default:
 		d.leaveView()
 	}

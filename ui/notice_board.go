@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // A notice is a one-line message to the operator, shown near the bottom of the screen.
@@ -65,7 +66,7 @@ func (b *noticeBoard) postBehindWarning(text string, now int64) {
 }
 
 // receive posts the notices of f that are new. Each frame repeats the latest notices, because frames may be dropped.
-func (b *noticeBoard) receive(f *model.Frame) {
+func (b *noticeBoard) receive(f *frame.Frame) {
 	for _, n := range f.Notices {
 		if n.Seq > b.receivedSeq {
 			b.receivedSeq = n.Seq

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // A notice is a message from a frame that the dashboard shows above its footer for a while.
@@ -16,7 +17,7 @@ func TestLongNoticeIsCutAndOffersFullMessage(t *testing.T) {
 	const noticeRow = 22
 	text := "topic orders cannot be read: " + strings.Repeat("its znode is no JSON, ", 6) + "and so on to the end"
 	f := labFrame()
-	f.Notices = []model.Notice{{Seq: 1, At: testNow, Level: model.Warn, Text: text}}
+	f.Notices = []frame.Notice{{Seq: 1, At: testNow, Level: model.Warn, Text: text}}
 	s := newScreen(f, 80, 24)
 
 	row := strings.Split(s.text(), "\n")[noticeRow]
@@ -30,7 +31,7 @@ func TestLongNoticeIsCutAndOffersFullMessage(t *testing.T) {
 
 // Each frame repeats the notice, which must not restart its time.
 func TestNoticeExpires(t *testing.T) {
-	frameAfter := func(millis int64) *model.Frame {
+	frameAfter := func(millis int64) *frame.Frame {
 		f := disconnectedFrame()
 		f.Now += millis
 		return f

@@ -7,6 +7,9 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/cluster/source"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/story"
 	"kstate/zkwatch"
 )
@@ -18,7 +21,7 @@ import (
 func TestObserverShowsHowWellItFollowsController(t *testing.T) {
 	tests := []struct {
 		name       string
-		frame      *model.Frame
+		frame      *frame.Frame
 		page       string
 		want, omit []string
 	}{
@@ -77,10 +80,10 @@ const observedBlockedTopic = "unclean"
 
 // observedBlockedDeletionFrame shows an observer that follows the controller. observedBlockedTopic, which has
 // two replicas, is in the deletion queue and waits for broker 2.
-func observedBlockedDeletionFrame(options ...func(*model.Frame)) *model.Frame {
+func observedBlockedDeletionFrame(options ...func(*frame.Frame)) *frame.Frame {
 	f := observedDeletionFrame()
-	f.Attention = &model.Attention{Deletions: map[string]model.Deletion{
-		observedBlockedTopic: {Waits: &model.Blockers{Brokers: []int32{2}}},
+	f.Attention = &finding.Attention{Deletions: map[string]finding.Deletion{
+		observedBlockedTopic: {Waits: &finding.Blockers{Brokers: []int32{2}}},
 	}}
 	for _, apply := range options {
 		apply(f)
@@ -88,19 +91,19 @@ func observedBlockedDeletionFrame(options ...func(*model.Frame)) *model.Frame {
 	return f
 }
 
-func withTwoUnexpectedWrites(f *model.Frame) { f.Inference.Diverged = 2 }
+func withTwoUnexpectedWrites(f *frame.Frame) { f.Inference.Diverged = 2 }
 
-func withNoControllerToFollow(f *model.Frame) {
-	f.Inference = &model.InferenceStatus{Why: "nobody holds the role"}
+func withNoControllerToFollow(f *frame.Frame) {
+	f.Inference = &frame.InferenceStatus{Why: "nobody holds the role"}
 }
 
-func withNotAnsweringAlert(f *model.Frame) {
+func withNotAnsweringAlert(f *frame.Frame) {
 	f.Alert = "NOT ANSWERING for 12 s: controller 1 has not begun to delete orders"
 }
 
 // withOneReplicaDeletionInferred has the observer infer that the topic was queued for deletion, and that its
 // first replica was deleted.
-func withOneReplicaDeletionInferred(f *model.Frame) {
+func withOneReplicaDeletionInferred(f *frame.Frame) {
 	tp := model.TP(observedBlockedTopic, 0)
 	replica := model.Replica{TopicPartition: tp, Broker: f.View.Assignment(tp).Replicas[0]}
 
@@ -113,8 +116,8 @@ func withOneReplicaDeletionInferred(f *model.Frame) {
 
 func TestObserverShowsNoCountsWhileLoading(t *testing.T) {
 	f := labFrame()
-	f.Mode = model.ObserveMode
-	f.Progress = &model.Progress{Done: 10, Total: 20, What: "znodes"}
+	f.Mode = frame.ObserveMode
+	f.Progress = &frame.Progress{Done: 10, Total: 20, What: "znodes"}
 
 	text := newScreen(f, 160, 50).text()
 
@@ -126,7 +129,7 @@ func TestObserverShowsNoCountsWhileLoading(t *testing.T) {
 func TestObserverInfersProgressOfDeletion(t *testing.T) {
 	t.Parallel()
 	observeBlockedDeletionOfOrders(t, func(labOperator, observer *operator) {
-		labOperator.submitCommand(model.StartBroker{Broker: 3})
+		labOperator.submitCommand(command.StartBroker{Broker: 3})
 		observer.waitForText("Last ━  Removed znodes for orders")
 	})
 }
@@ -160,7 +163,7 @@ func observeBlockedDeletionOfOrders(t *testing.T, use func(labOperator, observer
 			return status != nil && status.On
 		})
 
-		labOperator.submitCommand(model.DeleteTopic{Topic: "orders"})
+		labOperator.submitCommand(command.DeleteTopic{Topic: "orders"})
 		observer.openPage("Step")
 		observer.waitForText("6 of 9")
 		observer.waitForText("~ 6 replicas → DeletionStarted")
@@ -173,8 +176,8 @@ func observeBlockedDeletionOfOrders(t *testing.T, use func(labOperator, observer
 func TestDeletionIsReportedEvenWithoutInferredSteps(t *testing.T) {
 	cluster := newSimCluster()
 	defer cluster.engine.Close()
-	withoutHistory := func(f *model.Frame) *model.Frame {
-		return &model.Frame{Mode: model.AdminMode, View: f.View, Connection: f.Connection}
+	withoutHistory := func(f *frame.Frame) *frame.Frame {
+		return &frame.Frame{Mode: frame.AdminMode, View: f.View, Connection: f.Connection}
 	}
 	s := newStepViewScreen(withoutHistory(cluster.frame()), 80, 24)
 	s.index.AwaitDeletion(s.frame, "clicks") // the Step view tracks it, as after the operator's confirmation

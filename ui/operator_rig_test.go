@@ -14,7 +14,7 @@ import (
 	"kstate/internal/lab/script"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/util/userfile"
-	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/dump"
 	"kstate/ui/internal/narration"
 	"kstate/zkwatch"
@@ -211,7 +211,7 @@ func (o *operator) waitFor(what string, done func() bool) {
 	}
 }
 
-func awaitsForecast(f *model.Frame) bool {
-	isPausedBeforeStep := f.Run == model.Paused && f.PendingStep != nil && f.Past == nil
+func awaitsForecast(f *frame.Frame) bool {
+	isPausedBeforeStep := f.Run == frame.Paused && f.PendingStep != nil && f.Past == nil
 	return isPausedBeforeStep && !f.Mode.Observes() && f.Forecast == nil
 }

@@ -6,6 +6,9 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/facts"
 )
 
@@ -40,12 +43,12 @@ func (o *operator) resumeController() {
 }
 
 // submitCommand sends a command to the cluster without going through a dialog. It doesn't wait for the result.
-func (o *operator) submitCommand(cmd model.Command) { o.onCommand(cmd) }
+func (o *operator) submitCommand(cmd command.Command) { o.onCommand(cmd) }
 
 // hasPendingStep reports whether the frame shows a step that the controller is about to take.
 func (o *operator) hasPendingStep() bool { return o.frame.PendingStep != nil }
 
-func (o *operator) controllerIsPaused() bool { return o.frame.Run == model.Paused }
+func (o *operator) controllerIsPaused() bool { return o.frame.Run == frame.Paused }
 
 // waitForNextStep waits until the controller is paused before a step and returns true, or until it is
 // idle and all live brokers have responded and returns false.
@@ -59,7 +62,7 @@ func (o *operator) waitForNextStep() bool {
 func (o *operator) liveBrokerOwesResponse() bool {
 	return slices.ContainsFunc(o.frame.Channels, func(c model.Channel) bool {
 		broker := facts.BrokerOf(o.frame, c.Broker)
-		isLive := broker != nil && broker.State == model.BrokerLive
+		isLive := broker != nil && broker.State == history.BrokerLive
 		return isLive && c.Connected && c.Depth > 0
 	})
 }

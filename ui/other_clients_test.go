@@ -6,7 +6,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // In control mode, kstate is the controller of a real cluster. A pause holds up that cluster, whose other
@@ -14,7 +15,7 @@ import (
 
 // waitingClientFrame is paused in the operator's own deletion of orders, and the pause times out in 120 s.
 // Another client is waiting to delete clicks.
-func waitingClientFrame() *model.Frame {
+func waitingClientFrame() *frame.Frame {
 	f := noWayBackFrame()
 	f.ClientWaits = true
 	f.ClientRequest = "to delete clicks"
@@ -46,9 +47,9 @@ func TestPauseAdvisesResumingOnceRequestHasEnded(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			s := newScreenAskingHowToDeleteOrders().pressKeys(tt.confirmKey)
-			running := model.PlanProgress{Number: ordersPlanNumber, State: "running"}
-			abandoned := model.PlanProgress{Number: ordersPlanNumber, State: "abandoned", Done: true}
-			done := model.PlanProgress{Number: ordersPlanNumber, State: "done", Done: true}
+			running := command.PlanProgress{Number: ordersPlanNumber, State: "running"}
+			abandoned := command.PlanProgress{Number: ordersPlanNumber, State: "abandoned", Done: true}
+			done := command.PlanProgress{Number: ordersPlanNumber, State: "done", Done: true}
 
 			s.setFrame(idleFrameWithProgress(running))
 			checkOmits(t, "while the plan runs", s.text(), advice)
@@ -69,12 +70,12 @@ func TestPauseAdvisesResumingOnceRequestHasEnded(t *testing.T) {
 }
 
 // busyFrameWithProgress reports the progress of the plan to delete orders. The controller is paused before a step.
-func busyFrameWithProgress(progress model.PlanProgress) *model.Frame {
+func busyFrameWithProgress(progress command.PlanProgress) *frame.Frame {
 	return withPlan(pausedRealControllerFrame(), samplePlan(ordersPlanNumber), &progress)
 }
 
 // idleFrameWithProgress is like busyFrameWithProgress, but the paused controller has no step to take.
-func idleFrameWithProgress(progress model.PlanProgress) *model.Frame {
+func idleFrameWithProgress(progress command.PlanProgress) *frame.Frame {
 	f := busyFrameWithProgress(progress)
 	f.PendingStep = nil
 	return f
@@ -86,14 +87,14 @@ func idleFrameWithProgress(progress model.PlanProgress) *model.Frame {
 // Dropping a step usually needs a typed confirmation if it may lose data. y is enough if the only loss is a
 // topic that would be deleted anyway.
 func TestDropNeedsOnlyYIfTopicIsDeletedAnyway(t *testing.T) {
-	f := outdatedFrame(model.MayLoseData)
+	f := outdatedFrame(command.MayLoseData)
 	f.Drop.Plan.DeletedAnyway = []string{"clicks"}
 
 	s := newStepViewScreen(f, 80, 24).pressKeys(keyPauseOrResume)
 	checkContains(t, "the prompt", s.text(), "A pending request will delete clicks", "y drop")
 
 	s.pressKeys(keyYes)
-	var want model.Command = model.DropStep{Position: f.Position}
+	var want command.Command = command.DropStep{Position: f.Position}
 	if !slices.Contains(s.commands, want) {
 		t.Errorf("got commands %#v, want %#v among them", s.commands, want)
 	}
@@ -101,7 +102,7 @@ func TestDropNeedsOnlyYIfTopicIsDeletedAnyway(t *testing.T) {
 
 // A dialog may close by itself while the operator types the answer. The letters must not run commands.
 func TestLateAnswerToClosedDialogIsIgnored(t *testing.T) {
-	f := outdatedFrame(model.MayLoseData)
+	f := outdatedFrame(command.MayLoseData)
 	tests := []struct {
 		name      string
 		endAnswer func(*screen)

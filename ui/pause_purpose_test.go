@@ -4,7 +4,9 @@ import (
 	"slices"
 	"testing"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // In control mode, a pause ends by itself when it times out, or when it was only for stepping through a
@@ -12,8 +14,8 @@ import (
 
 func TestSteppingThroughPlanPausesOnlyForThatPlan(t *testing.T) {
 	running := pausedFrame()
-	running.Mode = model.ControlMode
-	running.Run = model.Running
+	running.Mode = frame.ControlMode
+	running.Run = frame.Running
 	running.PendingStep = nil
 
 	// Ask to delete orders, confirm the plan by typing the name again, and press s to step through it.
@@ -22,7 +24,7 @@ func TestSteppingThroughPlanPausesOnlyForThatPlan(t *testing.T) {
 	s.commands = nil
 	s.typeText("orders").pressKeys("enter", "s")
 
-	var want model.Command = model.Pause{ForPlan: true}
+	var want command.Command = command.Pause{ForPlan: true}
 	if !slices.Contains(s.commands, want) {
 		t.Errorf("got commands %#v, want %#v among them", s.commands, want)
 	}
@@ -50,7 +52,7 @@ func TestKeysMeantForEndedPauseDoNotPauseAgain(t *testing.T) {
 
 			s.pressKeys(tt.keys...)
 
-			gotPause := slices.Contains(s.commands, model.Command(model.Pause{}))
+			gotPause := slices.Contains(s.commands, command.Command(command.Pause{}))
 			if gotPause != tt.wantPause {
 				t.Errorf("got pause %t, want %t; the commands are %#v", gotPause, tt.wantPause, s.commands)
 			}
@@ -64,14 +66,14 @@ func TestKeysMeantForEndedPauseDoNotPauseAgain(t *testing.T) {
 // screenAfterPauseEndedWithRequest returns the Step view of a controller that has just resumed by itself.
 func screenAfterPauseEndedWithRequest() *screen {
 	paused := pausedFrame()
-	paused.Mode = model.ControlMode
+	paused.Mode = frame.ControlMode
 	s := newScreen(paused, 80, 24).pressKeys("4")
 
 	resumed := *paused
-	resumed.Run = model.Running
+	resumed.Run = frame.Running
 	resumed.PendingStep = nil
 	resumed.ContinuedAt = resumed.Now
-	resumed.ContinuedBecause = model.RequestEnded
+	resumed.ContinuedBecause = command.RequestEnded
 	s.setFrame(&resumed)
 
 	s.commands = nil
@@ -100,13 +102,13 @@ func TestMessageAboutResumingExpiresWithoutKeypress(t *testing.T) {
 	later.Now += noticeMillis
 	s.setFrame(&later)
 
-	checkOmits(t, "the screen", s.text(), model.RequestEnded)
+	checkOmits(t, "the screen", s.text(), command.RequestEnded)
 }
 
 func TestHealthStripDoesNotRepeatPause(t *testing.T) {
 	f := pausedFrame()
-	f.Attention = &model.Attention{Concerns: []model.Concern{
-		{Key: pauseCause, Kind: pauseCause, Severity: model.SeverityWarning, Text: "the controller is paused"},
+	f.Attention = &finding.Attention{Concerns: []finding.Concern{
+		{Key: pauseCause, Kind: pauseCause, Severity: finding.SeverityWarning, Text: "the controller is paused"},
 	}}
 
 	step := newScreen(f, 120, 36).pressKeys("4").text()

@@ -1,6 +1,6 @@
 package ui
 
-import "kstate/model"
+import "kstate/model/frame"
 
 // A pauseReminder decides how long to show the message that a pause has timed out.
 //
@@ -15,18 +15,18 @@ type pauseReminder struct {
 }
 
 // keyPressed records that the operator is at the keyboard.
-func (r *pauseReminder) keyPressed(live *model.Frame) {
+func (r *pauseReminder) keyPressed(live *frame.Frame) {
 	if !r.hasReturned(live) {
 		r.returnedAt = live.Now
 	}
 }
 
 // isDue reports whether the reminder should be on the screen.
-func (r *pauseReminder) isDue(live *model.Frame) bool {
+func (r *pauseReminder) isDue(live *frame.Frame) bool {
 	timedOut := live.ContinuedAt > 0
 	wasRead := r.hasReturned(live) && live.Now-r.returnedAt >= errorNoticeMillis
 	return timedOut && !wasRead
 }
 
 // hasReturned reports whether the operator has pressed a key since the pause timed out.
-func (r *pauseReminder) hasReturned(live *model.Frame) bool { return r.returnedAt >= live.ContinuedAt }
+func (r *pauseReminder) hasReturned(live *frame.Frame) bool { return r.returnedAt >= live.ContinuedAt }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 )
 
@@ -154,7 +155,7 @@ func (r *stepRecorder) recordUntilIdle() {
 // recordStep records the animation of the last step at half its frame rate, and then the result.
 func (r *stepRecorder) recordStep() {
 	f := r.cluster.frame()
-	f.Run = model.Paused
+	f.Run = frame.Paused
 	r.screen.setFrame(f)
 
 	redraws := 0

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/words"
 )
@@ -91,7 +92,7 @@ func TestTopicPickedByWordsIsDeletedWithY(t *testing.T) {
 	checkScreenSentNothing(t, "before y", s)
 
 	s.pressKeys(keyYes)
-	checkScreenSent(t, "after y", s, model.DeleteTopic{Topic: cartTopic})
+	checkScreenSent(t, "after y", s, command.DeleteTopic{Topic: cartTopic})
 	if got := s.viewName(s.view); got != "Home" {
 		t.Errorf("after y: got view %s, want Home", got)
 	}

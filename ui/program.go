@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/util/term"
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/words"
 )
@@ -23,7 +24,7 @@ type program struct {
 
 	// The sources of messages, other than the terminal.
 	done       <-chan struct{} // closed when Run ends
-	frames     <-chan model.Frame
+	frames     <-chan frame.Frame
 	captured   <-chan string // lines that other code has written to standard output or error
 	searchDone chan struct{} // signals that a list has been filtered or sorted in the background
 
@@ -66,7 +67,7 @@ func (p *program) signalSearchDone() {
 
 // The dashboard's own Bubble Tea message types.
 type (
-	frameMsg        model.Frame
+	frameMsg        frame.Frame
 	framesEndMsg    struct{} // Options.Frames was closed
 	capturedLineMsg string
 	searchDoneMsg   struct{}
@@ -133,7 +134,7 @@ func (p *program) handle(m tea.Msg) tea.Cmd {
 	switch m := m.(type) {
 	// Messages from the channels. A tea.Cmd delivers only one, so it is returned again for the next.
 	case frameMsg:
-		f := model.Frame(m)
+		f := frame.Frame(m)
 		p.setFrame(&f)
 		return p.nextFrame
 	case searchDoneMsg:

@@ -11,7 +11,8 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // waitTimeout limits how long a test waits for something that should happen at once.
@@ -29,8 +30,8 @@ type runningProgram struct {
 	t        *testing.T
 	keys     *io.PipeWriter
 	out      *programOutput
-	frames   chan model.Frame
-	commands chan model.Command
+	frames   chan frame.Frame
+	commands chan command.Command
 	ended    chan error // receives the result of Run
 }
 
@@ -51,13 +52,13 @@ func startProgramWith(t *testing.T, run func(Options) error) *runningProgram {
 		t:        t,
 		keys:     keys,
 		out:      &programOutput{wrote: make(chan struct{}, 1)},
-		frames:   make(chan model.Frame),
-		commands: make(chan model.Command, 10),
+		frames:   make(chan frame.Frame),
+		commands: make(chan command.Command, 10),
 		ended:    make(chan error, 1),
 	}
 	options := Options{
 		Frames:  p.frames,
-		Do:      func(c model.Command) { p.commands <- c },
+		Do:      func(c command.Command) { p.commands <- c },
 		Zone:    time.UTC,
 		In:      in,
 		Out:     p.out,
@@ -70,7 +71,7 @@ func startProgramWith(t *testing.T, run func(Options) error) *runningProgram {
 }
 
 // sendFrame sends a frame. When it returns, the program has taken the previous one.
-func (p *runningProgram) sendFrame(f *model.Frame) {
+func (p *runningProgram) sendFrame(f *frame.Frame) {
 	p.t.Helper()
 	select {
 	case p.frames <- *f:
@@ -108,7 +109,7 @@ func (p *runningProgram) waitForText(texts ...string) {
 }
 
 // waitForCommand returns the next command that the program sends.
-func (p *runningProgram) waitForCommand() model.Command {
+func (p *runningProgram) waitForCommand() command.Command {
 	p.t.Helper()
 	select {
 	case c := <-p.commands:

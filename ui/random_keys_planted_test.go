@@ -3,7 +3,7 @@ package ui
 import (
 	"testing"
 
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // Each case plants a bug in the dashboard. The oracles in random_keys_test.go must find it with some seed.
@@ -32,7 +32,7 @@ func TestEachOracleOfRandomKeysCanFail(t *testing.T) {
 		},
 		{
 			name: "space continues without asking",
-			bug:  onKey("space", func(o *randomTypist) { o.onCommand(model.Continue{}) }),
+			bug:  onKey("space", func(o *randomTypist) { o.onCommand(command.Continue{}) }),
 			want: skipsQuestion,
 		},
 		{

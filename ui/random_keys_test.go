@@ -10,6 +10,8 @@ import (
 
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // In control mode, stepping through a topic's deletion erases real data: first the committed offsets,
@@ -96,7 +98,7 @@ func pressRandomKeys(t *testing.T, seed int, bug plantedBug) map[keyViolation]st
 		o.requestDeletion()
 		for range random.IntN(stopsBeforeLogsAreDeleted) {
 			f := o.controllerFrame()
-			o.session.Do(model.StepBy{Grain: model.PhaseGrain, Position: f.Position, Confirms: !f.ErasesLogs})
+			o.session.Do(command.StepBy{Grain: model.PhaseGrain, Position: f.Position, Confirms: !f.ErasesLogs})
 			o.advance(time.Second)
 		}
 		o.resetConsent()
@@ -113,7 +115,7 @@ func (o *randomTypist) resetConsent() { o.consent = lossConsent{alreadyErased: o
 func (o *randomTypist) pressAndCheck(key string) {
 	before := o.stateBeforeKey()
 	isInConfirmedPhase := before.controller.Erases && before.controller.Unconfirmed == nil
-	if before.controller.Run == model.Paused && !isInConfirmedPhase {
+	if before.controller.Run == frame.Paused && !isInConfirmedPhase {
 		o.resetConsent() // an agreement holds only for one phase of the deletion
 	}
 
@@ -149,7 +151,7 @@ func (o *randomTypist) typeKey(key string) (quits bool) {
 
 // A typistState is what the oracles need to know about the moment before a key.
 type typistState struct {
-	controller     model.Frame
+	controller     frame.Frame
 	inOtherView    bool // keys go to a view other than Step, and not to a dialog or a prompt
 	askedToQuit    bool
 	lastKeyWasQuit bool
@@ -166,7 +168,7 @@ func (o *randomTypist) stateBeforeKey() typistState {
 
 // holdsSteppedDeletion reports whether the deletion that the operator steps through is still under way: it has
 // neither finished nor been abandoned.
-func holdsSteppedDeletion(controller model.Frame) bool { return controller.Stepped != nil }
+func holdsSteppedDeletion(controller frame.Frame) bool { return controller.Stepped != nil }
 
 // checkErasedData checks that nothing has been erased without the operator's consent.
 func (o *randomTypist) checkErasedData() {
@@ -187,7 +189,7 @@ var (
 
 // checkPausedDeletionStays checks that a key for continuing has not by itself advanced a paused deletion.
 func (o *randomTypist) checkPausedDeletionStays(key string, before typistState) {
-	wasPausedInDeletion := before.controller.Run == model.Paused && holdsSteppedDeletion(before.controller)
+	wasPausedInDeletion := before.controller.Run == frame.Paused && holdsSteppedDeletion(before.controller)
 	if !wasPausedInDeletion || !slices.Contains(keysThatContinue, key) {
 		return
 	}

@@ -4,6 +4,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/debug/debugger"
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // ampleHistoryBytes is a limit at which a test's history never drops a record.
@@ -12,28 +13,28 @@ const ampleHistoryBytes = 1 << 30
 // A recordingEngine records each input and step result that its engine gets. A forecast replays them.
 type recordingEngine struct {
 	*engine.Engine
-	history   *model.History
+	history   *history.History
 	external  *debugger.ExternalState // what a rerun needs to know about the world outside the controller
 	lastStack *model.CallStack        // the call stack of the last step
 	disabled  bool                    // set by benchmarks, which must not measure the recording
 }
 
 func newRecordingEngine(e *engine.Engine) *recordingEngine {
-	return &recordingEngine{Engine: e, history: model.NewHistory(ampleHistoryBytes), external: debugger.NewExternalState()}
+	return &recordingEngine{Engine: e, history: history.NewHistory(ampleHistoryBytes), external: debugger.NewExternalState()}
 }
 
 func (e *recordingEngine) Accept(in model.TimedInput) {
-	e.record(model.Record{At: in.At, Input: in.Of})
+	e.record(history.Record{At: in.At, Input: in.Of})
 	e.Engine.Accept(in)
 }
 
 func (e *recordingEngine) Settle(result model.Result) {
 	e.lastStack = eventThreadCallStack(e.Engine)
-	e.record(model.Record{At: result.At, Step: e.At(), Result: &result})
+	e.record(history.Record{At: result.At, Step: e.At(), Result: &result})
 	e.Engine.Settle(result)
 }
 
-func (e *recordingEngine) record(r model.Record) {
+func (e *recordingEngine) record(r history.Record) {
 	if e.disabled {
 		return
 	}

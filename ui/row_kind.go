@@ -6,6 +6,8 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // A rowKind describes the rows of a filteredList. For an example, see brokerRows.
@@ -16,12 +18,12 @@ import (
 type rowKind[K, R any] struct {
 	noun       string          // what a row is, such as "topic"
 	fields     query.Fields[R] // what a filter can test; the first field is the row's name
-	source     func(*model.Frame) rowSource[K]
-	row        func(*model.Frame, K) R // the key must be in the source
+	source     func(*frame.Frame) rowSource[K]
+	row        func(*frame.Frame, K) R // the key must be in the source
 	hasProblem func(R) bool            // reports whether the row has a problem; the n key jumps to such rows
 
 	// The remaining fields are optional.
-	all       func(*model.Frame) iter.Seq2[K, R] // yields all rows, more quickly than walking the source
+	all       func(*frame.Frame) iter.Seq2[K, R] // yields all rows, more quickly than walking the source
 	isHeading func(R) bool                       // reports whether the row is a heading, which no filter hides
 	sortsLast func(R) bool                       // reports whether sorting leaves the row at the end
 
@@ -34,16 +36,16 @@ type rowKind[K, R any] struct {
 
 	// applyRanking is set for a kind that lists its least healthy rows first. It sets k.source and k.all to the order
 	// that follows from the given health assessment, or to the rows' natural order if that is nil.
-	applyRanking func(k *rowKind[K, R], f *model.Frame, health *model.Services)
+	applyRanking func(k *rowKind[K, R], f *frame.Frame, health *finding.Services)
 	// sameOrder reports whether sorting by a field would give the same rows for both frames.
-	sameOrder func(by *query.Field[R], before, f *model.Frame) bool
+	sameOrder func(by *query.Field[R], before, f *frame.Frame) bool
 }
 
 // isRanked reports whether the kind lists its least healthy rows first.
 func (k *rowKind[K, R]) isRanked() bool { return k.applyRanking != nil }
 
 // each yields the key and data of all rows in f, in the order of the source.
-func (k *rowKind[K, R]) each(f *model.Frame) iter.Seq2[K, R] {
+func (k *rowKind[K, R]) each(f *frame.Frame) iter.Seq2[K, R] {
 	if k.all != nil {
 		return k.all(f)
 	}

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // This file finds the rows of a list that match a filter, and sorts them. That may happen in a background
@@ -15,7 +15,7 @@ import (
 // A search computes and holds the filtered, sorted rows for one frame and selection.
 type search[K comparable, R any] struct {
 	selection[R]
-	frame     *model.Frame
+	frame     *frame.Frame
 	startedAt time.Time
 	cancelled atomic.Bool
 	done      chan struct{}

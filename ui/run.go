@@ -14,7 +14,8 @@ import (
 
 	"kstate/internal/util/shell"
 	"kstate/internal/util/term"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // ErrHangup is returned by Run if the terminal is closed while the dashboard is running.
@@ -29,9 +30,9 @@ var Palettes = []string{"normal", "red-green", "blue-yellow"}
 type Options struct {
 	// Frames delivers immutable snapshots of the cluster. The dashboard shows the most recent one,
 	// and Run returns when the channel is closed.
-	Frames <-chan model.Frame
+	Frames <-chan frame.Frame
 	// Do is called with each command from the dashboard. It must not block.
-	Do func(model.Command)
+	Do func(command.Command)
 
 	NoColor    bool           // disable colour, as the NO_COLOR environment variable also does
 	Palette    string         // one of Palettes; empty means the default

@@ -10,6 +10,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // Most of these tests run the whole program over pipes (see program_rig_test.go), and give it raw
@@ -27,7 +28,7 @@ func TestRunDrawsFramesAndSendsCommands(t *testing.T) {
 
 	// l takes a step.
 	program.press("l")
-	if got, want := program.waitForCommand(), (model.StepBy{Grain: model.PhaseGrain, Position: f.Position}); got != want {
+	if got, want := program.waitForCommand(), (command.StepBy{Grain: model.PhaseGrain, Position: f.Position}); got != want {
 		t.Errorf("after l: got %#v, want %#v", got, want)
 	}
 
@@ -38,7 +39,7 @@ func TestRunDrawsFramesAndSendsCommands(t *testing.T) {
 
 	// D and y delete the selected topic.
 	program.press("Dy")
-	if got, want := program.waitForCommand(), (model.DeleteTopic{Topic: "clicks"}); got != want {
+	if got, want := program.waitForCommand(), (command.DeleteTopic{Topic: "clicks"}); got != want {
 		t.Errorf("after Dy: got %#v, want %#v", got, want)
 	}
 
@@ -56,7 +57,7 @@ func TestRunTreatsLineFeedAsEnter(t *testing.T) {
 	// Open Topics, filter it, apply the filter with a line feed, and delete the selected topic.
 	program.press("2/orders\nDy")
 
-	if got, want := program.waitForCommand(), (model.DeleteTopic{Topic: "orders"}); got != want {
+	if got, want := program.waitForCommand(), (command.DeleteTopic{Topic: "orders"}); got != want {
 		t.Errorf("got %#v, want %#v", got, want)
 	}
 }
@@ -86,7 +87,7 @@ func TestRunReturnsCauseOfCancellation(t *testing.T) {
 }
 
 func TestBurstOfKeysIsDrawnOnce(t *testing.T) {
-	p := newProgram(t.Context(), Options{Do: func(model.Command) {}}, nil)
+	p := newProgram(t.Context(), Options{Do: func(command.Command) {}}, nil)
 	p.resize(80, 24)
 	p.setFrame(labFrame())
 	before := p.View().Content

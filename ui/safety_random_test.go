@@ -5,7 +5,8 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/rounds"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // No sequence of keys, clicks, pastes, terminal sizes and frames may make the dashboard panic, draw
@@ -18,7 +19,7 @@ func TestDashboardSurvivesRandomInput(t *testing.T) {
 	screensPerMode := rounds.Tiered(5, 20, 200) // in a normal run, a thorough run and a sweep
 	inputs := newRandomDashboardInputs(t)
 
-	modes := []model.Mode{model.LabMode, model.ObserveMode, model.AdminMode, model.ControlMode, model.TraceMode}
+	modes := []frame.Mode{frame.LabMode, frame.ObserveMode, frame.AdminMode, frame.ControlMode, frame.TraceMode}
 	for i, mode := range modes {
 		random := rand.New(rand.NewPCG(seed, uint64(i)))
 		for range screensPerMode {
@@ -33,7 +34,7 @@ func TestDashboardSurvivesRandomInput(t *testing.T) {
 			}
 
 			for _, cmd := range s.commands {
-				if mode == model.ObserveMode && !isHarmlessForObserver(cmd) {
+				if mode == frame.ObserveMode && !isHarmlessForObserver(cmd) {
 					t.Fatalf("an observer got %#v, want only commands that leave the cluster alone", cmd)
 				}
 			}
@@ -41,10 +42,10 @@ func TestDashboardSurvivesRandomInput(t *testing.T) {
 	}
 }
 
-func isHarmlessForObserver(cmd model.Command) bool {
+func isHarmlessForObserver(cmd command.Command) bool {
 	switch cmd.(type) {
-	case model.Travel, model.LookAt, model.SetBreakpoint, model.Inspect, model.Explain,
-		model.PreviewElection, model.PreviewLeaders, model.PreviewStep, model.Rehearse:
+	case command.Travel, command.LookAt, command.SetBreakpoint, command.Inspect, command.Explain,
+		command.PreviewElection, command.PreviewLeaders, command.PreviewStep, command.Rehearse:
 		return true
 	}
 	return false
@@ -52,15 +53,15 @@ func isHarmlessForObserver(cmd model.Command) bool {
 
 // randomDashboardInputs has the frames and keys from which the test chooses.
 type randomDashboardInputs struct {
-	frames    []*model.Frame
-	pastFrame *model.Frame // from a replay
+	frames    []*frame.Frame
+	pastFrame *frame.Frame // from a replay
 	keys      keystrokes   // for screen.pressKeys
 }
 
 func newRandomDashboardInputs(t *testing.T) *randomDashboardInputs {
 	emptyCopy := emptyFrame()
 	emptyCopy.Original = brokerDownFrame()
-	frames := []*model.Frame{
+	frames := []*frame.Frame{
 		labFrame(), emptyCopy, deletionFrame(), offlineFrame(), hostileNamesFrame(), loadingFrame(),
 		disconnectedFrame(), inspectedFrame(), recordsFrame(), scenarioFrame(),
 		brokerDownFrame(), brokerDownFrame(), // twice as likely as the others
@@ -95,7 +96,7 @@ func keysForRandomInput() keystrokes {
 }
 
 // applyOne gives s one random input.
-func (in *randomDashboardInputs) applyOne(s *screen, mode model.Mode, random *rand.Rand) {
+func (in *randomDashboardInputs) applyOne(s *screen, mode frame.Mode, random *rand.Rand) {
 	apply := pickByWeight(random, []weightedChoice[func()]{
 		{weight: 1, value: func() { resizeAtRandom(s, random) }},
 		{weight: 2, value: func() { s.setFrame(in.pickFrame(mode, random)) }},
@@ -129,21 +130,21 @@ func turnWheelAtRandom(s *screen, random *rand.Rand) {
 }
 
 // pickFrame returns a random frame in the given mode.
-func (in *randomDashboardInputs) pickFrame(mode model.Mode, random *rand.Rand) *model.Frame {
+func (in *randomDashboardInputs) pickFrame(mode frame.Mode, random *rand.Rand) *frame.Frame {
 	f := *pickOne(random, in.frames)
 	if showsPastAtRandom(mode, random) {
 		f = *in.pastFrame
 	}
 	f.Mode = mode
-	f.ReadOnly = mode == model.ObserveMode
+	f.ReadOnly = mode == frame.ObserveMode
 	return &f
 }
 
-func showsPastAtRandom(mode model.Mode, random *rand.Rand) bool {
+func showsPastAtRandom(mode frame.Mode, random *rand.Rand) bool {
 	switch {
 	case mode.Replays():
 		return true
-	case mode == model.ObserveMode:
+	case mode == frame.ObserveMode:
 		return false
 	default:
 		return onceIn(random, 4)

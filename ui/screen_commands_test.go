@@ -4,14 +4,14 @@ import (
 	"reflect"
 	"testing"
 
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file has checks for what a screen (see screen_rig_test.go) has done in response to keys. As in
 // checkContains, the label names the situation in the failure message.
 
 // checkScreenSent checks that s has sent exactly the wanted commands, in order.
-func checkScreenSent(t *testing.T, label string, s *screen, want ...model.Command) {
+func checkScreenSent(t *testing.T, label string, s *screen, want ...command.Command) {
 	t.Helper()
 	if !reflect.DeepEqual(s.commands, want) {
 		t.Errorf("%s: got commands %#v, want %#v:\n%s", label, s.commands, want, s.text())

@@ -10,6 +10,8 @@ import (
 	"kstate/engine"
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // A screen is a dashboard with no terminal and no cluster behind it. A test gives it a frame, presses
@@ -23,14 +25,14 @@ import (
 // Nothing executes the commands. To show their result, the test calls setFrame with another frame.
 type screen struct {
 	*dashboard
-	commands   []model.Command // oldest first
-	inputCount int             // keys pressed, texts typed and pages opened
+	commands   []command.Command // oldest first
+	inputCount int               // keys pressed, texts typed and pages opened
 }
 
 // newScreen returns a screen of w columns and h rows that shows the Home view. The frame may be nil.
-func newScreen(f *model.Frame, w, h int) *screen {
+func newScreen(f *frame.Frame, w, h int) *screen {
 	s := &screen{}
-	record := func(c model.Command) { s.commands = append(s.commands, c) }
+	record := func(c command.Command) { s.commands = append(s.commands, c) }
 	s.dashboard = newDashboard(record, time.UTC, nil)
 	s.resize(w, h)
 	if f != nil {
@@ -152,7 +154,7 @@ func (s *screen) text() string {
 }
 
 // lastCommand returns the newest command, or nil if none was sent.
-func (s *screen) lastCommand() model.Command {
+func (s *screen) lastCommand() command.Command {
 	if len(s.commands) == 0 {
 		return nil
 	}
@@ -160,9 +162,9 @@ func (s *screen) lastCommand() model.Command {
 }
 
 // commandsWithoutPreviews returns the commands that were sent, except for PreviewElection.
-func (s *screen) commandsWithoutPreviews() []model.Command {
-	return slices.DeleteFunc(slices.Clone(s.commands), func(c model.Command) bool {
-		_, isPreview := c.(model.PreviewElection)
+func (s *screen) commandsWithoutPreviews() []command.Command {
+	return slices.DeleteFunc(slices.Clone(s.commands), func(c command.Command) bool {
+		_, isPreview := c.(command.PreviewElection)
 		return isPreview
 	})
 }
@@ -170,7 +172,7 @@ func (s *screen) commandsWithoutPreviews() []model.Command {
 // answerElectionPreview shows the result of the last command, which must be a PreviewElection. In the
 // real program, a background worker computes it.
 func (s *screen) answerElectionPreview() *screen {
-	request := s.lastCommand().(model.PreviewElection)
+	request := s.lastCommand().(command.PreviewElection)
 	f := *s.frame
 	f.Preview = engine.PreviewScope(f.View, model.NoIBP, request.Strategy, request.Scope, nil, nil)
 	s.setFrame(&f)
@@ -179,10 +181,10 @@ func (s *screen) answerElectionPreview() *screen {
 
 // answerLeaderPreview is like answerElectionPreview, for a PreviewLeaders command.
 func (s *screen) answerLeaderPreview() *screen {
-	request := s.lastCommand().(model.PreviewLeaders)
+	request := s.lastCommand().(command.PreviewLeaders)
 	f := *s.frame
 	request.Order = f.SavedOrder
-	f.LeaderPreview = leaders.Plan(leaders.OfEngine(f.View), model.MoveLeaders(request))
+	f.LeaderPreview = leaders.Plan(leaders.OfEngine(f.View), command.MoveLeaders(request))
 	s.setFrame(&f)
 	return s
 }
@@ -200,7 +202,7 @@ func (s *screen) skipReadingTime() *screen {
 
 // newAnimatedScreen returns a screen with animations on, after pressing keys. Its clock stands still
 // until the test calls playAnimation or motion.advance.
-func newAnimatedScreen(f *model.Frame, w, h int, keys ...string) *screen {
+func newAnimatedScreen(f *frame.Frame, w, h int, keys ...string) *screen {
 	s := newScreen(nil, w, h)
 	s.motion = motion{enabled: true, now: time.UnixMilli(testNow)}
 	s.setFrame(f)

@@ -13,6 +13,9 @@ import (
 	"kstate/internal/lab/script"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // A simCluster runs the real controller against an in-memory ZooKeeper and brokers that accept every
@@ -31,13 +34,13 @@ type simCluster struct {
 
 	engine    *engine.Engine   // the controller
 	recorder  *recordingEngine // wraps engine
-	history   *model.History   // the steps that frames show
+	history   *history.History // the steps that frames show
 	stepCount uint64
 
 	brokerSession int64          // the ZooKeeper session of all brokers
 	settings      *config.Broker // the broker config that the findings assume; nil if unknown
 	monitor       audit.Monitor
-	findings      *model.Attention // the monitor's latest result
+	findings      *finding.Attention // the monitor's latest result
 }
 
 // newSimCluster returns an idle cluster with brokers 1 to 3 and the topics audit, clicks and orders.
@@ -72,10 +75,10 @@ func newProductionCluster(t *testing.T) *simCluster {
 		for _, b := range scenario.Special {
 			s.startBrokerInRack(b.Broker, b.Rack)
 		}
-		s.write(server.Create(model.ConfigPath, nil, 0))
-		s.write(server.Create(model.ConfigTopicsPath, nil, 0))
+		s.write(server.Create(znode.ConfigPath, nil, 0))
+		s.write(server.Create(znode.ConfigTopicsPath, nil, 0))
 		for _, topic := range scenario.Topics {
-			s.write(server.Create(model.TopicConfigPath(topic.Topic), model.EncodeConfig(topic.Config), 0))
+			s.write(server.Create(znode.TopicConfigPath(topic.Topic), znode.EncodeConfig(topic.Config), 0))
 			s.createTopic(topic.Topic, topic.Assignment...)
 		}
 	})
@@ -88,7 +91,7 @@ func newSimClusterWith(populate func(*simCluster)) *simCluster {
 	const controllerID = 1000
 	cfg := engine.DefaultConfig(controllerID)
 	cfg.Self = &model.Broker{ID: controllerID, Endpoints: loopbackEndpoints(9000)}
-	s := &simCluster{engine: engine.New(cfg), history: model.NewHistory(0), settings: configWithMinISR(1)}
+	s := &simCluster{engine: engine.New(cfg), history: history.NewHistory(0), settings: configWithMinISR(1)}
 	s.recorder = newRecordingEngine(s.engine)
 
 	store := server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(testNow) }})
@@ -109,7 +112,7 @@ func newSimClusterWith(populate func(*simCluster)) *simCluster {
 // initZooKeeper creates the parents of the znodes that tests write, and chooses the brokers' session.
 func (s *simCluster) initZooKeeper() {
 	s.brokerSession = s.Session // as in Kafka, a controller shares its broker's session
-	for _, path := range []string{"/brokers", model.BrokerIDsPath, model.TopicsPath, "/admin", model.DeleteTopicsPath} {
+	for _, path := range []string{"/brokers", znode.BrokerIDsPath, znode.TopicsPath, "/admin", znode.DeleteTopicsPath} {
 		s.write(server.Create(path, nil, 0))
 	}
 }
@@ -137,19 +140,19 @@ func (s *simCluster) write(op server.Op) *simCluster {
 
 // createTopic writes a topic's znode. The assignment lists the replicas of each partition.
 func (s *simCluster) createTopic(name string, assignment ...[]int32) {
-	topic := model.TopicAssignment{Version: 3, ID: md5.Sum([]byte(name))}
+	topic := znode.TopicAssignment{Version: 3, ID: md5.Sum([]byte(name))}
 	for n, replicas := range assignment {
-		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+		topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{
 			Partition:         int32(n),
 			ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
 		})
 	}
-	s.write(server.Create(model.TopicPath(name), model.EncodeTopic(topic), 0))
+	s.write(server.Create(znode.TopicPath(name), znode.EncodeTopic(topic), 0))
 }
 
 // deleteTopic requests a topic's deletion.
 func (s *simCluster) deleteTopic(name string) *simCluster {
-	return s.write(server.Create(model.DeleteTopicPath(name), nil, 0))
+	return s.write(server.Create(znode.DeleteTopicPath(name), nil, 0))
 }
 
 // startBrokers registers brokers 1 to n.
@@ -164,13 +167,13 @@ func (s *simCluster) startBroker(id int32) *simCluster { return s.startBrokerInR
 func (s *simCluster) startBrokerInRack(id int32, rack string) *simCluster {
 	const formatVersion, noJMXPort, timestamp = 5, -1, 0
 	broker := &model.Broker{Rack: rack, Endpoints: loopbackEndpoints(9090 + id)}
-	data := model.EncodeBroker(broker, formatVersion, noJMXPort, timestamp)
-	return s.write(server.Create(model.BrokerIDPath(id), data, server.Ephemeral))
+	data := znode.EncodeBroker(broker, formatVersion, noJMXPort, timestamp)
+	return s.write(server.Create(znode.BrokerIDPath(id), data, server.Ephemeral))
 }
 
 // killBroker removes a broker's registration.
 func (s *simCluster) killBroker(id int32) *simCluster {
-	return s.write(server.Delete(model.BrokerIDPath(id), server.AnyVersion))
+	return s.write(server.Delete(znode.BrokerIDPath(id), server.AnyVersion))
 }
 
 // requestShutdown queues a broker's ControlledShutdown request.

@@ -4,6 +4,9 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/debugger"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/graph"
 )
 
@@ -25,7 +28,7 @@ func (s *simCluster) runUntil(stop func(next model.Step) bool) {
 			return
 		}
 		s.stepCount++
-		s.history.Append(model.Record{
+		s.history.Append(history.Record{
 			Position:  s.stepCount,
 			At:        s.Now,
 			EventSeq:  s.engine.EventSeq(),
@@ -39,7 +42,7 @@ func (s *simCluster) runUntil(stop func(next model.Step) bool) {
 
 // momentToSave returns the current state if the next step writes or begins a phase, and otherwise nil. The
 // debugger saves the state at the same points, so that the screen can show what a step has changed.
-func (s *simCluster) momentToSave() *model.Moment {
+func (s *simCluster) momentToSave() *history.Moment {
 	next := s.engine.At()
 	beginsPhase := next != nil && s.history.BeginsPhase(next)
 	if !isWrite(next) && !beginsPhase {
@@ -89,7 +92,7 @@ func isStepOfType[T model.Step](step model.Step) bool {
 
 // changesSomething reports whether step changes a znode, a broker or a state, as opposed to reading or deciding.
 func changesSomething(step model.Step) bool {
-	record := model.Record{Step: step}
+	record := history.Record{Step: step}
 	return record.IsEffect()
 }
 
@@ -107,14 +110,14 @@ func startsReplicaDeletion(step model.Step) bool {
 }
 
 // frameWhenIdle runs the controller until it is idle, and returns a frame.
-func (s *simCluster) frameWhenIdle() *model.Frame {
+func (s *simCluster) frameWhenIdle() *frame.Frame {
 	s.runUntilIdle()
 	return s.frame()
 }
 
 // frame returns a lab frame of the current state, with findings. If the controller has a next step,
 // the frame is paused and has a forecast.
-func (s *simCluster) frame() *model.Frame {
+func (s *simCluster) frame() *frame.Frame {
 	f := s.frameWithoutFindings()
 	addChannelsToExtraBrokers(f)
 	f.Attention = s.updateFindings(f)
@@ -126,7 +129,7 @@ func (s *simCluster) frame() *model.Frame {
 
 // addChannelsToExtraBrokers connects the controller to the live brokers that labFrame doesn't know. That has
 // channels only to the sample brokers, which are numbered from 1.
-func addChannelsToExtraBrokers(f *model.Frame) {
+func addChannelsToExtraBrokers(f *frame.Frame) {
 	lastSampleBroker := int32(len(sampleBrokers()))
 	for _, id := range f.Cluster().LiveOrShuttingDown() {
 		if id > lastSampleBroker {
@@ -136,7 +139,7 @@ func addChannelsToExtraBrokers(f *model.Frame) {
 }
 
 // updateFindings has the monitor look for problems in the znodes and in f, and returns its findings.
-func (s *simCluster) updateFindings(f *model.Frame) *model.Attention {
+func (s *simCluster) updateFindings(f *frame.Frame) *finding.Attention {
 	snapshot := state.SnapshotOf(s.Store.Znodes(), s.settings)
 	findingsChanged := s.monitor.Check(snapshot, f) != nil
 	if findingsChanged {
@@ -147,16 +150,16 @@ func (s *simCluster) updateFindings(f *model.Frame) *model.Attention {
 }
 
 // frameWithoutFindings is a cheaper version of frame, with neither findings nor a forecast.
-func (s *simCluster) frameWithoutFindings() *model.Frame {
+func (s *simCluster) frameWithoutFindings() *frame.Frame {
 	f := labFrame()
 	f.Now = s.Now
 	f.View = s.engine.View()
-	f.Brokers = model.BrokerStatuses(f.View)
+	f.Brokers = history.BrokerStatuses(f.View)
 	f.History = s.history.Snapshot()
 	f.Position = s.stepCount + 1
 	f.PendingStep = s.engine.At()
 	if f.PendingStep != nil {
-		f.Run = model.Paused
+		f.Run = frame.Paused
 		f.Event = s.engine.Current()
 		f.CallStack = eventThreadCallStack(s.engine)
 	}
@@ -165,7 +168,7 @@ func (s *simCluster) frameWithoutFindings() *model.Frame {
 
 // forecast predicts the phase before which a frame is paused. The frame's own history has only steps, so the
 // forecast is made from a copy with the recorder's history, from which the controller can be rerun.
-func (s *simCluster) forecast(shown model.Frame) *model.Forecast {
+func (s *simCluster) forecast(shown frame.Frame) *frame.Forecast {
 	rerunnable := shown
 	rerunnable.History = s.recorder.history.Snapshot()
 	return debugger.Forecast(&rerunnable, model.PhaseGrain, new(s.Store.Znodes()))

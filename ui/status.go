@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 )
@@ -51,10 +52,10 @@ func (d *dashboard) drawStatus(a area) {
 }
 
 // drawStatusBadges draws the mode and the flags that follow it, and returns the column after them.
-func drawStatusBadges(a area, f *model.Frame) int {
+func drawStatusBadges(a area, f *frame.Frame) int {
 	mode := f.Mode
 	if mode.Replays() {
-		mode = model.ReplayMode
+		mode = frame.ReplayMode
 	}
 	modeStyle := badge
 	if mode.NeedsConfirmation() && !f.ReadOnly { // this mode can change a real cluster
@@ -89,7 +90,7 @@ const (
 
 // shortSource returns the frame's source, shortened to about width columns. It cuts out the middle,
 // because an address begins with the server and ends with the chroot.
-func shortSource(f *model.Frame, width int) string {
+func shortSource(f *frame.Frame, width int) string {
 	source := canvas.Clean(f.Source)
 	if canvas.Width(source) <= width {
 		return source
@@ -145,7 +146,7 @@ const unabbreviatedWidth = 100
 
 // drawJournalBadge shows at column x whether the journal, the file to which the history is being
 // written, is complete. It returns the column after the badge.
-func drawJournalBadge(a area, x int, journal *model.JournalStatus) int {
+func drawJournalBadge(a area, x int, journal *frame.JournalStatus) int {
 	switch {
 	case journal.Failing != "" && journal.Lost > 0:
 		return a.Put(x, 0, alarm, fmt.Sprintf(" JOURNAL ERROR, %d LOST ", journal.Lost))
@@ -166,7 +167,7 @@ func (d *dashboard) formatTime(unixMillis int64) string {
 
 // controllerText identifies the controller, as in "controller 2 epoch 7". The noun is "controller" or
 // an abbreviation of it.
-func controllerText(f *model.Frame, noun string) string {
+func controllerText(f *frame.Frame, noun string) string {
 	c := &f.Controller
 	if c.Status == "" && f.Past != nil {
 		return noun + " unknown"

@@ -3,7 +3,9 @@ package ui
 import (
 	"fmt"
 
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/dump"
 	"kstate/ui/internal/narration"
@@ -25,7 +27,7 @@ func (d *dashboard) drawActivity(a area, x int) int {
 	case f.Past != nil && f.Past.Differs != "":
 		return a.Put(x, 0, bad, f.Past.Differs)
 	case atReplayEnd(f):
-		return a.Put(x, 0, faint, new(model.ReplayEnd).String())
+		return a.Put(x, 0, faint, new(history.ReplayEnd).String())
 
 	// The Step and Inspect views describe the next step themselves, so there the row has controls.
 	case d.narratesSteps() && f.Past != nil:
@@ -61,7 +63,7 @@ func (d *dashboard) drawStepSentence(a area, x int) int {
 		x = a.Put(x, 0, faint, "last step: ")
 		return d.drawSentenceIn(narration.PastTense, a, x)
 	}
-	if f.Run != model.Paused {
+	if f.Run != frame.Paused {
 		return d.drawSentenceIn(narration.Imperative, a, x)
 	}
 
@@ -87,7 +89,7 @@ func (d *dashboard) idleText() span {
 	switch {
 	case f.QueueLen > 0:
 		return span{faint, fmt.Sprintf("between events, %d queued", f.QueueLen)}
-	case f.Run == model.Paused && !f.OnStandby():
+	case f.Run == frame.Paused && !f.OnStandby():
 		return span{faint, "idle; will pause when there is work"}
 	case !f.Connection.Connected || f.Progress != nil:
 		return span{} // drawRunStatus has already said so
@@ -97,7 +99,7 @@ func (d *dashboard) idleText() span {
 		return span{faint, observerStatusText(f.Inference)}
 	case f.OnStandby():
 		return span{warn, standbyText(f)}
-	case f.Mode == model.ControlMode:
+	case f.Mode == frame.ControlMode:
 		return d.listenerWait.idleText(f)
 	}
 	return span{faint, "idle"}
@@ -105,14 +107,14 @@ func (d *dashboard) idleText() span {
 
 // observerStatusText says why kstate can't account for the actions of the controller that it observes.
 // It returns "" while that controller behaves as expected.
-func observerStatusText(inference *model.InferenceStatus) string {
+func observerStatusText(inference *frame.InferenceStatus) string {
 	switch {
 	case inference == nil:
 		return "showing the znodes"
 	case !inference.On:
 		return "showing the znodes; not following the controller: " + inference.Why
 	case inference.Diverged > 0:
-		return "the controller just made " + model.Plural(inference.Diverged, "unexpected change") + "; N for details"
+		return "the controller just made " + text.Plural(inference.Diverged, "unexpected change") + "; N for details"
 	}
 	return ""
 }

@@ -3,7 +3,10 @@ package ui
 import (
 	"fmt"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 )
 
@@ -21,13 +24,13 @@ func (d *dashboard) reminders() []span {
 	}
 
 	if batches := f.Batches; isMovingLeaders(f) && batches.Of > 1 && f.Past == nil {
-		total := model.Plural(batches.Total, "partition")
+		total := text.Plural(batches.Total, "partition")
 		items = append(items, span{warn, fmt.Sprintf("moving leaders: %d of %s; V stops ", batches.Done, total)})
 	}
 
 	// The screen may show a simulated copy while kstate still controls the original cluster.
-	if original := f.Original; original != nil && original.Mode == model.ControlMode {
-		if original.Run == model.Paused || original.Pace > 0 {
+	if original := f.Original; original != nil && original.Mode == frame.ControlMode {
+		if original.Run == frame.Paused || original.Pace > 0 {
 			items = append(items, span{alarm, " the real controller is paused: L "})
 		}
 	}
@@ -63,7 +66,7 @@ func (d *dashboard) pauseWarnings() []span {
 		warnings = append(warnings, span{warn, "client waiting " + canvas.Clean(f.ClientRequest) + " "})
 	}
 
-	isInHeldStepLines := f.ContinuedBecause == model.RequestEnded
+	isInHeldStepLines := f.ContinuedBecause == command.RequestEnded
 	if d.pauseReminder.isDue(f) && d.notices.current().text == "" && !isInHeldStepLines {
 		warnings = append(warnings, span{warn, d.pauseEndText(f) + " "})
 	}
@@ -71,7 +74,7 @@ func (d *dashboard) pauseWarnings() []span {
 }
 
 // pauseEndText says when and why the last pause ended by itself.
-func (d *dashboard) pauseEndText(live *model.Frame) string {
+func (d *dashboard) pauseEndText(live *frame.Frame) string {
 	if live.ContinuedBecause == "" {
 		return "the pause timed out at " + d.formatTime(live.ContinuedAt)
 	}
@@ -95,7 +98,7 @@ func (d *dashboard) countdown() span {
 
 // activeFaultsText counts the injected faults that can still fire, and the broker responses that
 // faults are holding back. It returns "" if there are none.
-func activeFaultsText(f *model.Frame) string {
+func activeFaultsText(f *frame.Frame) string {
 	active := 0
 	for i := range f.Faults {
 		if !f.Faults[i].Spent {
@@ -114,4 +117,4 @@ func activeFaultsText(f *model.Frame) string {
 }
 
 // isMovingLeaders reports whether a change of leaders is under way.
-func isMovingLeaders(f *model.Frame) bool { return f.Batches != nil && !f.Batches.Over }
+func isMovingLeaders(f *frame.Frame) bool { return f.Batches != nil && !f.Batches.Over }

@@ -5,7 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/panes"
@@ -78,7 +79,7 @@ func (d *dashboard) drawControllerState(a area, x int, notice string) {
 
 	reasonX := a.W - canvas.Width(f.StopReason)
 	reasonFits := x+runStatusGap <= reasonX
-	if f.Run == model.Paused && reasonFits && !strings.Contains(notice, f.StopReason) {
+	if f.Run == frame.Paused && reasonFits && !strings.Contains(notice, f.StopReason) {
 		a.Put(reasonX, 0, warn, f.StopReason)
 	}
 }
@@ -95,7 +96,7 @@ func putRunStatusItems(a area, x int, items ...span) int {
 // There is no hint if the row needs the room to warn that the next step can lose records.
 func (d *dashboard) callStackHint() line {
 	f := d.frame
-	stoppedHere := func(b model.Breakpoint) bool { return b.String() == f.StopReason }
+	stoppedHere := func(b command.Breakpoint) bool { return b.String() == f.StopReason }
 	isAtBreakpoint := slices.ContainsFunc(f.Breakpoints, stoppedHere)
 	hasCallStacks := f.Methods != nil
 	if !isAtBreakpoint || !hasCallStacks {
@@ -113,7 +114,7 @@ func (d *dashboard) runBadge() span {
 	state := d.runState()
 
 	switch {
-	case f.Past != nil && f.Run != model.Running:
+	case f.Past != nil && f.Run != frame.Running:
 		return span{state.Style, " PAST "}
 	case f.Past != nil:
 		return pacedBadge(f, state.Style, "PLAYING")
@@ -128,26 +129,26 @@ func (d *dashboard) runBadge() span {
 // runState returns the word for the controller's state, such as PAUSED, in the style of its badge.
 func (d *dashboard) runState() span {
 	f := d.frame
-	waitsBriefly := f.Run == model.Waiting && !d.pace.ShowsWaitingStep(f) // for a step's result
+	waitsBriefly := f.Run == frame.Waiting && !d.pace.ShowsWaitingStep(f) // for a step's result
 
 	switch {
-	case f.OnStandby() && f.Run == model.Running && f.PendingStep == nil:
+	case f.OnStandby() && f.Run == frame.Running && f.PendingStep == nil:
 		return span{alarm, "STANDBY"}
-	case f.Run == model.Running || waitsBriefly:
+	case f.Run == frame.Running || waitsBriefly:
 		return span{badge, "RUNNING"}
 	}
 	return span{alarm, strings.ToUpper(f.Run.String())}
 }
 
 // pacedBadge returns a badge with the label and, in slow motion, the pace, as in " RUNNING 5/s ".
-func pacedBadge(f *model.Frame, st style, label string) span {
+func pacedBadge(f *frame.Frame, st style, label string) span {
 	if f.Pace > 0 {
 		label += " " + itoa(int(f.Pace)) + "/s"
 	}
 	return span{st, " " + label + " "}
 }
 
-func loadingProgressText(p *model.Progress) string {
+func loadingProgressText(p *frame.Progress) string {
 	what := p.What
 	if what == "" {
 		what = "znodes"

@@ -8,13 +8,14 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // The status row is the second row of the screen. It shows the mode, the cluster's address (its
 // source), the controller and the connection, and shortens them to fit.
 
 // statusRow returns the status row for f on a terminal of the given width.
-func statusRow(f *model.Frame, width int) string {
+func statusRow(f *frame.Frame, width int) string {
 	return strings.Split(newScreen(f, width, 24).text(), "\n")[1]
 }
 
@@ -23,18 +24,18 @@ func TestStatusRowShowsJournalState(t *testing.T) {
 	tests := []struct {
 		name    string
 		width   int
-		journal *model.JournalStatus
+		journal *frame.JournalStatus
 		want    string
 	}{
-		{"recording, narrow", 80, &model.JournalStatus{}, " rec "},
-		{"recording, wide", 160, &model.JournalStatus{}, " recording "},
-		{"records lost", 80, &model.JournalStatus{Lost: 12}, " JOURNAL LOST 12 "},
-		{"failing", 80, &model.JournalStatus{Failing: diskFull}, " JOURNAL ERROR "},
-		{"failing and records lost", 80, &model.JournalStatus{Failing: diskFull, Lost: 7}, " JOURNAL ERROR, 7 LOST "},
+		{"recording, narrow", 80, &frame.JournalStatus{}, " rec "},
+		{"recording, wide", 160, &frame.JournalStatus{}, " recording "},
+		{"records lost", 80, &frame.JournalStatus{Lost: 12}, " JOURNAL LOST 12 "},
+		{"failing", 80, &frame.JournalStatus{Failing: diskFull}, " JOURNAL ERROR "},
+		{"failing and records lost", 80, &frame.JournalStatus{Failing: diskFull, Lost: 7}, " JOURNAL ERROR, 7 LOST "},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			f := frameInMode(model.ControlMode)
+			f := frameInMode(frame.ControlMode)
 			f.Journal = tt.journal
 
 			checkContains(t, "the status row", statusRow(f, tt.width), tt.want, "connected")
@@ -42,7 +43,7 @@ func TestStatusRowShowsJournalState(t *testing.T) {
 	}
 
 	t.Run("no journal", func(t *testing.T) {
-		row := statusRow(frameInMode(model.ControlMode), 80)
+		row := statusRow(frameInMode(frame.ControlMode), 80)
 
 		checkContains(t, "the status row", row, "connected")
 		checkOmits(t, "the status row", row, "rec")
@@ -64,7 +65,7 @@ func TestStatusRowShortensLongSource(t *testing.T) {
 		source       string
 		isCopy       bool
 		disconnected bool
-		journal      *model.JournalStatus
+		journal      *frame.JournalStatus
 		want         []string
 	}{
 		{
@@ -101,7 +102,7 @@ func TestStatusRowShortensLongSource(t *testing.T) {
 		},
 		{
 			name: "no room for wide characters", width: 75, source: "字字字字字字", isCopy: true,
-			journal: &model.JournalStatus{},
+			journal: &frame.JournalStatus{},
 			want:    []string{" COPY " + copyTime + " ", " rec "},
 		},
 	}
@@ -111,11 +112,11 @@ func TestStatusRowShortensLongSource(t *testing.T) {
 			f.Source = tt.source
 			f.Journal = tt.journal
 			if tt.isCopy {
-				f.ForkOf = &model.ForkOrigin{Source: tt.source, At: copiedAt.UnixMilli()}
+				f.ForkOf = &frame.ForkOrigin{Source: tt.source, At: copiedAt.UnixMilli()}
 				f.Source = f.ForkOf.String() + ", here 127.0.0.1:42811"
 			}
 			if tt.disconnected {
-				f.Connection = model.Connection{Since: testNow}
+				f.Connection = frame.Connection{Since: testNow}
 			}
 
 			row := statusRow(f, tt.width)
@@ -136,7 +137,7 @@ func TestStatusRowShowsAgeOfOldData(t *testing.T) {
 		{width: 160, ageMillis: 13_900, wantSuffix: "connected, 13 s old"},
 	}
 	for _, tt := range tests {
-		f := frameInMode(model.ObserveMode)
+		f := frameInMode(frame.ObserveMode)
 		f.Source = "zookeeper-1.example.org:2181/kafka"
 		f.Controller = model.ControllerStatus{Status: "active", ID: 1, Epoch: 3}
 		f.Connection.Heard = f.Now - tt.ageMillis
@@ -152,8 +153,8 @@ func TestStatusRowShowsAgeOfOldData(t *testing.T) {
 func TestStatusRowShowsThatDeletionIsDisabled(t *testing.T) {
 	for _, enabled := range []bool{true, false} {
 		for _, width := range []int{80, 160} {
-			f := frameInMode(model.ControlMode)
-			f.Journal = &model.JournalStatus{}
+			f := frameInMode(frame.ControlMode)
+			f.Journal = &frame.JournalStatus{}
 			f.Settings = []model.SettingValue{{Name: "delete.topic.enable", Value: strconv.FormatBool(enabled)}}
 
 			row := statusRow(f, width)

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/narration"
 	"kstate/ui/internal/story"
 )
@@ -45,7 +47,7 @@ func (q *stepQueue) addBackStep()           { q.backSteps++ }
 func (q *stepQueue) removeBackStep()        { q.backSteps = max(0, q.backSteps-1) }
 
 // confirmBackSteps stops counting the steps back once f shows the past.
-func (q *stepQueue) confirmBackSteps(f *model.Frame) {
+func (q *stepQueue) confirmBackSteps(f *frame.Frame) {
 	if f.Past != nil {
 		q.backSteps = 0
 	}
@@ -56,17 +58,17 @@ func (q *stepQueue) cancelForward() { *q = stepQueue{backSteps: q.backSteps} }
 
 // enqueue lets a key wait for its turn, but only in the lab, kstate's simulated cluster. On a real cluster, a key
 // must never take a step that the operator has not seen.
-func (q *stepQueue) enqueue(f *model.Frame, size model.Grain) {
-	if f.Mode == model.LabMode {
+func (q *stepQueue) enqueue(f *frame.Frame, size model.Grain) {
+	if f.Mode == frame.LabMode {
 		q.queued = append(q.queued, size)
 		q.idleSince = 0
 	}
 }
 
 // begin marks a step from the position of f as in flight, and returns the command that the caller must send.
-func (q *stepQueue) begin(f *model.Frame, size model.Grain) model.StepBy {
+func (q *stepQueue) begin(f *frame.Frame, size model.Grain) command.StepBy {
 	q.inFlightPosition = f.Position
-	return model.StepBy{Grain: size, Position: f.Position}
+	return command.StepBy{Grain: size, Position: f.Position}
 }
 
 // A stepDecision tells a stepQueue's caller what to do after a new frame arrives.
@@ -84,8 +86,8 @@ const keyWaitMillis = 1000
 
 // next updates the queue from a new frame and returns what to do. If that is to take a step, it also
 // returns the step's size.
-func (q *stepQueue) next(f *model.Frame) (decision stepDecision, size model.Grain) {
-	isPausedInPresent := f.Run == model.Paused && f.Past == nil
+func (q *stepQueue) next(f *frame.Frame) (decision stepDecision, size model.Grain) {
+	isPausedInPresent := f.Run == frame.Paused && f.Past == nil
 	if !isPausedInPresent || f.Position == q.inFlightPosition {
 		return keepWaiting, 0
 	}
@@ -114,7 +116,7 @@ func (q *stepQueue) next(f *model.Frame) (decision stepDecision, size model.Grai
 }
 
 // waitForWork gives an idle controller some time to get work for the waiting keys, and then drops them.
-func (q *stepQueue) waitForWork(f *model.Frame) stepDecision {
+func (q *stepQueue) waitForWork(f *frame.Frame) stepDecision {
 	switch {
 	case awaitsBrokerResponse(f):
 		// The broker's response may bring work, so the time doesn't run yet.
@@ -129,6 +131,6 @@ func (q *stepQueue) waitForWork(f *model.Frame) stepDecision {
 }
 
 // awaitsBrokerResponse reports whether the controller has an unanswered request to a broker that is still responsive.
-func awaitsBrokerResponse(f *model.Frame) bool {
+func awaitsBrokerResponse(f *frame.Frame) bool {
 	return slices.ContainsFunc(f.Channels, func(c model.Channel) bool { return c.Depth > 0 && c.Silent(f.Now) == 0 })
 }

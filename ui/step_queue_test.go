@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // The right arrow steps a paused controller. If the screen doesn't show the next step yet, the key waits
@@ -13,49 +15,49 @@ import (
 
 func TestWaitingKeyStepsOnlyInPresentOfLab(t *testing.T) {
 	// These options for frameInMode pause the controller, without or with a step to take.
-	idle := func(f *model.Frame) { f.Run = model.Paused }
-	beforeStep := func(f *model.Frame) {
-		f.Run = model.Paused
+	idle := func(f *frame.Frame) { f.Run = frame.Paused }
+	beforeStep := func(f *frame.Frame) {
+		f.Run = frame.Paused
 		f.PendingStep = deletionFrame().PendingStep
 	}
 
 	tests := []struct {
 		name      string
-		frame     *model.Frame
+		frame     *frame.Frame
 		keys      []string
-		nextFrame *model.Frame
+		nextFrame *frame.Frame
 		wantStep  bool
 	}{
 		{
 			name:      "in the lab",
-			frame:     frameInMode(model.LabMode, idle),
+			frame:     frameInMode(frame.LabMode, idle),
 			keys:      []string{keyStep},
-			nextFrame: frameInMode(model.LabMode, beforeStep),
+			nextFrame: frameInMode(frame.LabMode, beforeStep),
 			wantStep:  true,
 		},
 		{
 			name:      "on a real cluster",
-			frame:     frameInMode(model.ControlMode, idle),
+			frame:     frameInMode(frame.ControlMode, idle),
 			keys:      []string{keyStep},
-			nextFrame: frameInMode(model.ControlMode, beforeStep),
+			nextFrame: frameInMode(frame.ControlMode, beforeStep),
 		},
 		{
 			name:      "cancelled by another key",
-			frame:     frameInMode(model.LabMode, idle),
+			frame:     frameInMode(frame.LabMode, idle),
 			keys:      []string{keyStep, keyZoom},
-			nextFrame: frameInMode(model.LabMode, beforeStep),
+			nextFrame: frameInMode(frame.LabMode, beforeStep),
 		},
 		{
 			name:      "in the past",
-			frame:     frameInMode(model.LabMode, beforeStep, inHistory),
+			frame:     frameInMode(frame.LabMode, beforeStep, inHistory),
 			keys:      []string{keyStep},
-			nextFrame: frameInMode(model.LabMode, beforeStep, inHistory),
+			nextFrame: frameInMode(frame.LabMode, beforeStep, inHistory),
 		},
 		{
 			name:      "on the way to the past",
-			frame:     frameInMode(model.LabMode, beforeStep),
+			frame:     frameInMode(frame.LabMode, beforeStep),
 			keys:      []string{keyStepBack, keyStep},
-			nextFrame: frameInMode(model.LabMode, beforeStep),
+			nextFrame: frameInMode(frame.LabMode, beforeStep),
 		},
 	}
 	for _, tt := range tests {
@@ -67,7 +69,7 @@ func TestWaitingKeyStepsOnlyInPresentOfLab(t *testing.T) {
 			}
 			s.setFrame(tt.nextFrame)
 
-			_, gotStep := s.lastCommand().(model.StepBy)
+			_, gotStep := s.lastCommand().(command.StepBy)
 			if gotStep != tt.wantStep {
 				t.Errorf("got step %t, want %t; the commands are %#v", gotStep, tt.wantStep, s.commands)
 			}
@@ -78,18 +80,18 @@ func TestWaitingKeyStepsOnlyInPresentOfLab(t *testing.T) {
 func TestSecondKeyWaitsForNextFrameOnlyInLab(t *testing.T) {
 	const seen, unseen = 4711, 4720 // positions of the controller
 	tests := []struct {
-		mode          model.Mode
+		mode          frame.Mode
 		wantPositions []uint64 // in the step commands
 	}{
 		// The second key waits, and then steps from the position in the next frame.
-		{model.LabMode, []uint64{seen, unseen}},
+		{frame.LabMode, []uint64{seen, unseen}},
 
 		// The second key repeats the command for the step on the screen, so it can't take a later one.
-		{model.ControlMode, []uint64{seen, seen}},
+		{frame.ControlMode, []uint64{seen, seen}},
 	}
 	for _, tt := range tests {
 		t.Run(string(tt.mode), func(t *testing.T) {
-			pausedAt := func(position uint64) *model.Frame {
+			pausedAt := func(position uint64) *frame.Frame {
 				f := pausedFrame()
 				f.Mode = tt.mode
 				f.Position = position
@@ -101,7 +103,7 @@ func TestSecondKeyWaitsForNextFrameOnlyInLab(t *testing.T) {
 
 			var got []uint64
 			for _, cmd := range s.commands {
-				got = append(got, cmd.(model.StepBy).Position)
+				got = append(got, cmd.(command.StepBy).Position)
 			}
 			if !slices.Equal(got, tt.wantPositions) {
 				t.Errorf("got steps from positions %v, want %v", got, tt.wantPositions)
@@ -138,35 +140,35 @@ func TestWaitingKeyOutlastsSlowBrokerButNotIdleController(t *testing.T) {
 }
 
 // showAfterLongDelay shows f, dated well over keyWaitMillis after the previous frame.
-func showAfterLongDelay(s *screen, f *model.Frame) {
+func showAfterLongDelay(s *screen, f *frame.Frame) {
 	f.Now = s.frame.Now + 2*keyWaitMillis
 	s.setFrame(f)
 }
 
 // showForLongTime makes the state in f last well over keyWaitMillis. The dashboard tells the time from its
 // frames, so that takes two of them.
-func showForLongTime(s *screen, f *model.Frame) {
+func showForLongTime(s *screen, f *frame.Frame) {
 	later := *f
 	showAfterLongDelay(s, f)
 	showAfterLongDelay(s, &later)
 }
 
 // frameWithNothingToStep shows an idle lab that is paused at the given position.
-func frameWithNothingToStep(position uint64) *model.Frame {
+func frameWithNothingToStep(position uint64) *frame.Frame {
 	f := labFrame()
-	f.Run = model.Paused
+	f.Run = frame.Paused
 	f.Position = position
 	f.Channels = nil
 	return f
 }
 
-func frameAwaitingBroker(position uint64) *model.Frame {
+func frameAwaitingBroker(position uint64) *frame.Frame {
 	f := frameWithNothingToStep(position)
 	f.Channels = []model.Channel{{Depth: 1}} // one request has no response yet
 	return f
 }
 
-func frameWithStepReady(position uint64) *model.Frame {
+func frameWithStepReady(position uint64) *frame.Frame {
 	f := frameWithNothingToStep(position)
 	f.PendingStep = &model.Log{} // any step will do, and logging a line is the simplest
 	return f
@@ -195,7 +197,7 @@ func TestBurstOfArrowsLosesNoStep(t *testing.T) {
 func TestFastForwardSkipsOnlyReadsInPresent(t *testing.T) {
 	tests := []struct {
 		name  string
-		frame *model.Frame
+		frame *frame.Frame
 		want  stepDecision
 	}{
 		{"a read", frameBeforeRead(), fastForward},
@@ -214,15 +216,15 @@ func TestFastForwardSkipsOnlyReadsInPresent(t *testing.T) {
 }
 
 // frameBeforeRead shows a real controller that is paused before it reads a znode.
-func frameBeforeRead() *model.Frame {
-	f := frameInMode(model.ControlMode)
-	f.Run = model.Paused
+func frameBeforeRead() *frame.Frame {
+	f := frameInMode(frame.ControlMode)
+	f.Run = frame.Paused
 	f.PendingStep = &model.Call{Ops: []model.Op{{Kind: model.OpGet, Path: "/controller"}}}
 	return f
 }
 
 // frameBeforePastRead shows the past moment between two reads.
-func frameBeforePastRead() *model.Frame {
+func frameBeforePastRead() *frame.Frame {
 	f := frameBeforeRead()
 	read := f.PendingStep
 	inHistory(f) // goes to just after the history's first record

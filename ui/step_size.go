@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/command"
 	"kstate/ui/internal/narration"
 )
 
@@ -84,7 +85,7 @@ func (d *dashboard) requestForecast() {
 	// Several frames may carry the same forecast. Ask only once.
 	if forecast != d.refusedForecast {
 		d.refusedForecast = forecast
-		d.sendCommand(model.PreviewStep{Grain: d.stepSize})
+		d.sendCommand(command.PreviewStep{Grain: d.stepSize})
 	}
 }
 

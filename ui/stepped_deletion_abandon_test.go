@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // A deletion that the operator steps through in control mode is abandoned by the key Q, by quitting, or when the
@@ -21,14 +23,14 @@ func TestQuitWarnsThatItAbandonsSteppedDeletion(t *testing.T) {
 func TestAbandonIncludesClientRequestOnlyAfterTab(t *testing.T) {
 	f := noWayBackFrame()
 	f.ContinuesAt = 0 // the pause has no timeout
-	f.Request = &model.HeldRequest{What: "the reassignment of clicks-0"}
+	f.Request = &frame.HeldRequest{What: "the reassignment of clicks-0"}
 
 	s := newScreen(f, 80, 24).pressKeys(keyAbandon, "tab")
 
 	// The dialog asks for a preview of each choice. The operator's deletion is abandoned in both.
 	// The field Abandon is about the client's request, and Prevent keeps the controller from repeating that.
-	onlyDeletion := model.PreviewDrop{Position: f.Position}
-	alsoClientRequest := model.PreviewDrop{Position: f.Position, Abandon: true, Prevent: true}
+	onlyDeletion := command.PreviewDrop{Position: f.Position}
+	alsoClientRequest := command.PreviewDrop{Position: f.Position, Abandon: true, Prevent: true}
 	checkScreenSent(t, "after Q and tab", s, onlyDeletion, alsoClientRequest)
 }
 
@@ -38,7 +40,7 @@ func TestNoticeOfAbandonedDeletionStaysUntilSeen(t *testing.T) {
 	// The pause has just timed out, which has abandoned the deletion.
 	f := labFrame()
 	f.ContinuedAt = f.Now
-	f.Dropped = &model.Notice{At: f.Now, Level: model.Warn, Text: message}
+	f.Dropped = &frame.Notice{At: f.Now, Level: model.Warn, Text: message}
 
 	// After dropReadingMillis, any key dismisses the notice. But all that time, the help has covered it.
 	s := newStepViewScreen(f, 80, 24).pressKeys(keyHelp)
@@ -57,10 +59,10 @@ func TestNoticeOfAbandonedDeletionStaysUntilSeen(t *testing.T) {
 // that is kept.
 func TestConfirmedDeletionIsNamedBesideSteppedOne(t *testing.T) {
 	f := noWayBackFrame()
-	f.Request = &model.HeldRequest{What: "the deletion of clicks", Withdrawal: model.Withdrawal{Deletions: []string{"clicks"}}}
+	f.Request = &frame.HeldRequest{What: "the deletion of clicks", Withdrawal: model.Withdrawal{Deletions: []string{"clicks"}}}
 	checkContains(t, "the countdown", newStepViewScreen(f, 80, 24).text(), "deleting clicks and abandoning orders")
 
-	f.Request = &model.HeldRequest{What: "the deletion of clicks", TooLate: "the brokers have been told to delete the logs"}
+	f.Request = &frame.HeldRequest{What: "the deletion of clicks", TooLate: "the brokers have been told to delete the logs"}
 	question := unwrapDialogText(dialogText(newScreen(f, 80, 24).pressKeys(keyQuit)))
 	checkContains(t, "after q", question, "abandon the deletion of orders", "too late to abandon the deletion of clicks")
 }

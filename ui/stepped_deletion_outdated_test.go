@@ -6,7 +6,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // In control mode, a step is outdated if the cluster has changed during the pause before it. In outdatedFrame,
@@ -14,8 +15,8 @@ import (
 // that would step or resume do that instead. A drop also abandons a deletion that is being stepped through.
 
 func TestHeldKeyDoesNotDropOutdatedStep(t *testing.T) {
-	f := outdatedFrame(model.NoDataLoss)
-	var drop model.Command = model.DropStep{Position: f.Position}
+	f := outdatedFrame(command.NoDataLoss)
+	var drop command.Command = command.DropStep{Position: f.Position}
 
 	synctest.Test(t, func(t *testing.T) {
 		s := newStepViewScreen(f, 80, 24)
@@ -37,8 +38,8 @@ func TestHeldKeyDoesNotDropOutdatedStep(t *testing.T) {
 }
 
 // outdatedSteppedDeletionFrame has an outdated step while the operator steps through the deletion of orders.
-func outdatedSteppedDeletionFrame() *model.Frame {
-	f := outdatedFrame(model.NoDataLoss)
+func outdatedSteppedDeletionFrame() *frame.Frame {
+	f := outdatedFrame(command.NoDataLoss)
 	f.Stepped = noWayBackFrame().Stepped
 	return f
 }

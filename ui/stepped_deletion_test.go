@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/story"
 )
 
@@ -82,7 +84,7 @@ func TestStepKeyAsksBeforeNoWayBackInAnyView(t *testing.T) {
 
 			time.Sleep(minReadingTime)
 			s.pressKeys(continueKey)
-			var want model.Command = model.StepBy{Grain: model.PhaseGrain, Position: f.Position, Confirms: true}
+			var want command.Command = command.StepBy{Grain: model.PhaseGrain, Position: f.Position, Confirms: true}
 			if !slices.Contains(s.commands, want) {
 				t.Errorf("%s, after time to read: got commands %#v, want %#v", name, s.commands, want)
 			}
@@ -138,11 +140,11 @@ func TestSpaceMeantForEndedPlaybackDeletesNothing(t *testing.T) {
 }
 
 // playbackOfLastRecord returns the frame that a playback of the history shows just before it reaches present.
-func playbackOfLastRecord(present *model.Frame) *model.Frame {
+func playbackOfLastRecord(present *frame.Frame) *frame.Frame {
 	playback := *present
 	lastRecord := present.History.End() - 1
-	playback.Past = &model.Past{Record: lastRecord, Present: present}
-	playback.Run = model.Running // in the past, this means that the history is playing
+	playback.Past = &frame.Past{Record: lastRecord, Present: present}
+	playback.Run = frame.Running // in the past, this means that the history is playing
 	return &playback
 }
 
@@ -150,9 +152,9 @@ func playbackOfLastRecord(present *model.Frame) *model.Frame {
 const ordersPlanNumber = 1
 
 // pausedRealControllerFrame shows control mode, paused before a step.
-func pausedRealControllerFrame() *model.Frame {
+func pausedRealControllerFrame() *frame.Frame {
 	f := pausedFrame()
-	f.Mode = model.ControlMode
+	f.Mode = frame.ControlMode
 	return f
 }
 
@@ -174,9 +176,9 @@ func TestDeletionPlanOffersSteppingDuringPause(t *testing.T) {
 
 	s.pressKeys(keyStepThrough)
 	checkScreenSent(t, "after s", s,
-		model.DeleteTopic{Topic: "orders"},
-		model.Pause{ForPlan: true},
-		model.Consent{Number: ordersPlanNumber, Typed: "orders"})
+		command.DeleteTopic{Topic: "orders"},
+		command.Pause{ForPlan: true},
+		command.Consent{Number: ordersPlanNumber, Typed: "orders"})
 }
 
 func TestFooterSaysWhatSpaceDoesToSteppedDeletion(t *testing.T) {

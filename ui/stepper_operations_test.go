@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/model/command"
 	"kstate/ui/internal/words"
 )
 
@@ -72,21 +73,21 @@ func (s *randomStepper) startRandomOperation(round int) {
 	case opKillBroker:
 		s.killBroker(broker)
 	case opShutDownBroker:
-		s.submitCommand(model.ShutDownBroker{Broker: broker})
+		s.submitCommand(command.ShutDownBroker{Broker: broker})
 	case opStartBroker:
-		s.submitCommand(model.StartBroker{Broker: broker})
+		s.submitCommand(command.StartBroker{Broker: broker})
 	case opCreateTopic:
-		s.tryCommand(model.CreateTopic{Topic: fmt.Sprint("new", round), Assignment: [][]int32{brokerAndNext}})
+		s.tryCommand(command.CreateTopic{Topic: fmt.Sprint("new", round), Assignment: [][]int32{brokerAndNext}})
 	case opDeleteTopic:
-		s.tryCommand(model.DeleteTopic{Topic: anyTopic()})
+		s.tryCommand(command.DeleteTopic{Topic: anyTopic()})
 	case opReassign:
-		s.submitCommand(model.Reassign{TopicPartition: model.TP(anyTopic(), 0), Target: brokerAndNext})
+		s.submitCommand(command.Reassign{TopicPartition: model.TP(anyTopic(), 0), Target: brokerAndNext})
 	case opDrainBroker:
-		s.submitCommand(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{broker}})
+		s.submitCommand(command.MoveLeaders{Goal: command.DrainLeaders, Brokers: []int32{broker}})
 	case opForceLeader:
-		s.submitCommand(model.MoveLeaders{Goal: model.NamedLeader, Leader: broker, Unclean: true, Scope: anyTopicScope()})
+		s.submitCommand(command.MoveLeaders{Goal: command.NamedLeader, Leader: broker, Unclean: true, Scope: anyTopicScope()})
 	case opRunElection:
-		s.tryCommand(model.RunElection{Strategy: pickOne(s.random, model.Strategies), Scope: anyTopicScope()})
+		s.tryCommand(command.RunElection{Strategy: pickOne(s.random, model.Strategies), Scope: anyTopicScope()})
 	}
 
 	s.waitFor("an effect of the operation", func() bool {
@@ -105,15 +106,15 @@ func nextScenarioBroker(id int32) int32 {
 // startOperation sends a command that the test has chosen, and waits until the controller has a step to take.
 // Unlike a random command, it is expected to apply, so a notice isn't enough. The exception is an election, which
 // may be rejected.
-func (s *randomStepper) startOperation(cmd model.Command) {
+func (s *randomStepper) startOperation(cmd command.Command) {
 	lastNotice := s.frame.Notices.Seq()
-	if kill, ok := cmd.(model.KillBroker); ok {
+	if kill, ok := cmd.(command.KillBroker); ok {
 		s.killBroker(kill.Broker)
 	} else {
 		s.submitCommand(cmd)
 	}
 
-	_, isElection := cmd.(model.RunElection)
+	_, isElection := cmd.(command.RunElection)
 	s.waitFor(fmt.Sprintf("an effect of %#v", cmd), func() bool {
 		return s.hasPendingStep() || (isElection && s.frame.Notices.Seq() > lastNotice)
 	})
@@ -121,7 +122,7 @@ func (s *randomStepper) startOperation(cmd model.Command) {
 
 // riskyCommands returns commands that lose records, which random operations seldom do. There are two ways to
 // lose them, and the seeds take turns, so that even two seeds cover both.
-func (s *randomStepper) riskyCommands(seed uint64) []model.Command {
+func (s *randomStepper) riskyCommands(seed uint64) []command.Command {
 	topic, replicas := s.mostReplicatedTopic()
 	if seed%2 == 0 {
 		return commandsForDelayedDeletion(topic, pickOne(s.random, replicas))
@@ -142,25 +143,25 @@ func (s *randomStepper) mostReplicatedTopic() (topic string, replicas []int32) {
 }
 
 // commandsForDelayedDeletion deletes a topic while one of its brokers is down, and then starts that broker.
-func commandsForDelayedDeletion(topic string, broker int32) []model.Command {
-	return []model.Command{
-		model.KillBroker{Broker: broker},
-		model.DeleteTopic{Topic: topic},
-		model.StartBroker{Broker: broker},
+func commandsForDelayedDeletion(topic string, broker int32) []command.Command {
+	return []command.Command{
+		command.KillBroker{Broker: broker},
+		command.DeleteTopic{Topic: topic},
+		command.StartBroker{Broker: broker},
 	}
 }
 
 // commandsForUncleanElection kills all replicas, elects the one that died first, and starts the others again.
-func commandsForUncleanElection(topic string, replicas []int32) []model.Command {
-	var commands []model.Command
+func commandsForUncleanElection(topic string, replicas []int32) []command.Command {
+	var commands []command.Command
 	for _, id := range replicas {
-		commands = append(commands, model.KillBroker{Broker: id})
+		commands = append(commands, command.KillBroker{Broker: id})
 	}
 	commands = append(commands,
-		model.StartBroker{Broker: replicas[0]},
-		model.RunElection{Strategy: model.OfflineUncleanStrategy, Scope: model.Scope{Subject: words.TopicSubject(topic)}})
+		command.StartBroker{Broker: replicas[0]},
+		command.RunElection{Strategy: model.OfflineUncleanStrategy, Scope: model.Scope{Subject: words.TopicSubject(topic)}})
 	for _, id := range replicas[1:] {
-		commands = append(commands, model.StartBroker{Broker: id})
+		commands = append(commands, command.StartBroker{Broker: id})
 	}
 	return commands
 }

@@ -12,6 +12,9 @@ import (
 	"kstate/internal/zk/server"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // A randomStepper is an operator (see operator_rig_test.go) of a paused lab. It starts random
@@ -78,13 +81,13 @@ func (s *randomStepper) violationf(format string, args ...any) {
 // killBroker kills a broker and expires its ZooKeeper session at once.
 func (s *randomStepper) killBroker(id int32) {
 	session := s.labBroker(id).SessionID()
-	s.tryCommand(model.KillBroker{Broker: id})
+	s.tryCommand(command.KillBroker{Broker: id})
 	s.store().Expire(session)
 }
 
 // tryCommand executes a command at once, bypassing the dashboard's backend.
 // It ignores errors, because a random command may not apply.
-func (s *randomStepper) tryCommand(cmd model.Command) {
+func (s *randomStepper) tryCommand(cmd command.Command) {
 	_, _ = s.lab.Session().Execute(s.t.Context(), cmd)
 }
 
@@ -100,7 +103,7 @@ func (s *randomStepper) setStepSize(size model.Grain) {
 }
 
 // brokersChangedSince reports whether a broker may have registered or left since a forecast was made.
-func (s *randomStepper) brokersChangedSince(forecast *model.Forecast) bool {
+func (s *randomStepper) brokersChangedSince(forecast *frame.Forecast) bool {
 	start := forecast.Records[0].Before // the state from which the first step was predicted
 	if start == nil {                   // the forecast was made without znodes
 		return true
@@ -110,7 +113,7 @@ func (s *randomStepper) brokersChangedSince(forecast *model.Forecast) bool {
 
 	changed := false
 	znodes.Diff(&then, &now, func(z model.Znode) {
-		if path.Dir(z.Path) == model.BrokerIDsPath {
+		if path.Dir(z.Path) == znode.BrokerIDsPath {
 			changed = true
 		}
 	})

@@ -7,6 +7,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/narration"
 )
 
@@ -28,7 +30,7 @@ type steppingState struct {
 
 	stepSize        model.Grain         // how far ← and → step
 	shownSteps      narration.StepCache // the descriptions of the last and the next step of that size
-	refusedForecast *model.Forecast     // the last forecast of the next step that was for another size
+	refusedForecast *frame.Forecast     // the last forecast of the next step that was for another size
 }
 
 // forwardKeys take the next step.
@@ -92,7 +94,7 @@ func cannotStepForward(d *dashboard) string {
 
 // stepInHistory moves the screen one step through the recorded history. If the Step view follows a single topic, the
 // steps of other topics are skipped.
-func (d *dashboard) stepInHistory(travel model.Travel) {
+func (d *dashboard) stepInHistory(travel command.Travel) {
 	if d.showsSteps() {
 		travel.Topic = d.index.Topic()
 		travel.Earliest = d.index.DeletionStartRecord()
@@ -115,7 +117,7 @@ func (d *dashboard) stepBack(size model.Grain) {
 	if d.frame.Past == nil && !atRequest {
 		d.steps.addBackStep()
 	}
-	d.stepInHistory(model.Travel{Grain: size, Back: true})
+	d.stepInHistory(command.Travel{Grain: size, Back: true})
 }
 
 // stepForward handles a key that steps forward, in the history or in the present. If the step can't be taken yet,
@@ -125,14 +127,14 @@ func (d *dashboard) stepForward(size model.Grain) {
 	d.adoptStepSize(size)
 
 	switch {
-	case d.steps.isFastForwarding() && f.Mode == model.LabMode:
+	case d.steps.isFastForwarding() && f.Mode == frame.LabMode:
 		// The key is meant for the step at which the fast-forward will stop.
 		d.steps.enqueue(f, size)
 	case f.Past != nil || d.steps.hasBackSteps():
 		// The screen shows the past, or is about to.
 		d.steps.removeBackStep()
-		d.stepInHistory(model.Travel{Grain: size})
-	case needsConfirmation(f) && f.Run == model.Paused:
+		d.stepInHistory(command.Travel{Grain: size})
+	case needsConfirmation(f) && f.Run == frame.Paused:
 		d.askToErase(size)
 	case d.needsStepView(size):
 		// The step may lose records, and this view doesn't show the full warning.
@@ -145,8 +147,8 @@ func (d *dashboard) stepForward(size model.Grain) {
 }
 
 // advanceController lets the controller take the next step of f, or queues the key if it isn't ready for that.
-func (d *dashboard) advanceController(f *model.Frame, size model.Grain) {
-	waitsForZooKeeper := f.Run == model.Waiting
+func (d *dashboard) advanceController(f *frame.Frame, size model.Grain) {
+	waitsForZooKeeper := f.Run == frame.Waiting
 	isIdle := f.PendingStep == nil && !d.steps.hasInFlight() && !waitsForZooKeeper
 	isFinishingStep := d.steps.hasInFlight() || (waitsForZooKeeper && d.pace.Held)
 
@@ -154,14 +156,14 @@ func (d *dashboard) advanceController(f *model.Frame, size model.Grain) {
 	case isIdle:
 		d.notifyIdle()
 		d.steps.enqueue(f, size) // in case work arrives after all
-	case f.Mode != model.LabMode:
+	case f.Mode != frame.LabMode:
 		// On a real cluster, the position ensures that only the step on the screen is taken.
-		d.sendCommand(model.StepBy{Grain: size, Position: f.Position})
+		d.sendCommand(command.StepBy{Grain: size, Position: f.Position})
 	case isFinishingStep:
 		d.steps.enqueue(f, size)
-	case f.Run != model.Paused:
+	case f.Run != frame.Paused:
 		// The controller runs in slow motion, so the position would be out of date when the command arrives.
-		d.sendCommand(model.Pause{})
+		d.sendCommand(command.Pause{})
 		d.steps.enqueue(f, size)
 	default:
 		d.sendCommand(d.steps.begin(f, size))

@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // The brokers keep working while the controller is paused. Still, an operator who takes time to read
@@ -35,45 +36,45 @@ start:
 	tests := []struct {
 		name    string
 		setup   string
-		command model.Command
+		command command.Command
 		endText string // the screen shows this when the command's work is done
 	}{
 		{
 			name:    "deletion",
-			command: model.DeleteTopic{Topic: "orders"},
+			command: command.DeleteTopic{Topic: "orders"},
 			endText: "orders was deleted",
 		},
 		{
 			name:    "blocked deletion",
 			setup:   killBroker3 + deleteTopic,
-			command: model.StartBroker{Broker: 3},
+			command: command.StartBroker{Broker: 3},
 			endText: "orders was deleted",
 		},
 		{
 			name:    "broker failure",
-			command: model.KillBroker{Broker: 1},
+			command: command.KillBroker{Broker: 1},
 			endText: "✓ replicas offline",
 		},
 		{
 			name:    "broker start",
 			setup:   killBroker3,
-			command: model.StartBroker{Broker: 3},
+			command: command.StartBroker{Broker: 3},
 			endText: "✓ replicas online",
 		},
 		{
 			name:    "controlled shutdown",
-			command: model.ShutDownBroker{Broker: 1},
+			command: command.ShutDownBroker{Broker: 1},
 			endText: "✓ replicas offline",
 		},
 		{
 			name:    "preferred election",
 			setup:   killBroker3 + startBroker3,
-			command: model.RunElection{Strategy: model.PreferredStrategy},
+			command: command.RunElection{Strategy: model.PreferredStrategy},
 			endText: "✓ written",
 		},
 		{
 			name:    "reassignment",
-			command: model.Reassign{TopicPartition: model.TP("orders", 0), Target: []int32{4, 2, 3}},
+			command: command.Reassign{TopicPartition: model.TP("orders", 0), Target: []int32{4, 2, 3}},
 			endText: "✓ old replicas removed",
 		},
 	}
@@ -96,7 +97,7 @@ var respondingBrokerPattern = regexp.MustCompile(`that broker \d deleted`)
 
 // stepsAtPace starts a lab and steps through a command, waiting for readingTime before each key. It
 // returns the sentence with which the Step view announced each step.
-func stepsAtPace(t *testing.T, scenario string, cmd model.Command, endText string, readingTime time.Duration) []string {
+func stepsAtPace(t *testing.T, scenario string, cmd command.Command, endText string, readingTime time.Duration) []string {
 	o, _ := startScenario(t, "pace", scenario)
 	o.waitUntilIdle()
 	o.openPage("Step")

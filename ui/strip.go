@@ -3,7 +3,10 @@ package ui
 import (
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/graph"
@@ -67,7 +70,7 @@ func (d *dashboard) drawHealthCounts(a area, x int) int {
 	// If the counts are all zero, the cluster may still have a problem of another kind. Show the worst one, but leave
 	// a pause to the status row.
 	allZero := !slices.ContainsFunc(counts, func(c healthCount) bool { return c.number > 0 })
-	isProblem := func(c model.Concern) bool { return c.Severity != model.SeverityInfo && c.Kind != pauseCause }
+	isProblem := func(c finding.Concern) bool { return c.Severity != finding.SeverityInfo && c.Kind != pauseCause }
 	concerns := d.frame.Attention.Concerns
 	if worst := slices.IndexFunc(concerns, isProblem); allZero && worst >= 0 {
 		x = a.Put(x, 0, panes.SeveritySigns[concerns[worst].Severity].Style, concerns[worst].Text)
@@ -105,18 +108,18 @@ func (d *dashboard) fitHealthLabels(counts []healthCount, width int) []string {
 
 // clusterSizeText counts the brokers, topics, partitions and queued events. It returns "" while the cluster is
 // loading, or if kstate runs a controller that isn't the active one.
-func clusterSizeText(f *model.Frame) string {
+func clusterSizeText(f *frame.Frame) string {
 	isLoading := f.View == nil || f.Progress != nil
 	isInactive := !f.Mode.Observes() && !f.Controller.Self
 	if isLoading || isInactive {
 		return ""
 	}
 
-	summary := model.Plural(len(f.Brokers), "broker") + ", " +
-		model.Plural(f.View.TopicCount, "topic") + ", " +
-		model.Plural(f.View.PartitionCount(), "partition")
+	summary := text.Plural(len(f.Brokers), "broker") + ", " +
+		text.Plural(f.View.TopicCount, "topic") + ", " +
+		text.Plural(f.View.PartitionCount(), "partition")
 	if f.QueueLen > 0 {
-		summary += ", " + model.Plural(f.QueueLen, "event") + " queued"
+		summary += ", " + text.Plural(f.QueueLen, "event") + " queued"
 	}
 	return summary
 }

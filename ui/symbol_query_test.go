@@ -10,6 +10,7 @@ import (
 
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // At its start, the program prints sampleSymbols and asks the terminal for the cursor position. If the
@@ -52,7 +53,7 @@ func TestSymbolQueryFallsBackToASCIIOnWrongWidth(t *testing.T) {
 			const enter = "\r"
 			filterTopics := keyTopicsTab + keyFilter + "ord" + tt.lateReply + "ers" + enter
 			running.press(filterTopics + keyDeleteTopic + keyYes)
-			if got, want := running.waitForCommand(), (model.DeleteTopic{Topic: "orders"}); got != want {
+			if got, want := running.waitForCommand(), (command.DeleteTopic{Topic: "orders"}); got != want {
 				t.Errorf("got %#v, want %#v", got, want)
 			}
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // syncKey lets a test that drives the dashboard through a terminal wait until its earlier keys have been handled.
@@ -46,6 +46,6 @@ func (d *dashboard) isIdleAfter(unixMillis int64) bool {
 	}
 
 	hasNextStep := f.PendingStep != nil
-	hasNoWork := f.Run == model.Running && !hasNextStep && f.QueueLen == 0
-	return f.Run == model.Paused || hasNoWork
+	hasNoWork := f.Run == frame.Running && !hasNextStep && f.QueueLen == 0
+	return f.Run == frame.Paused || hasNoWork
 }

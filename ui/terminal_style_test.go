@@ -9,13 +9,13 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"kstate/internal/util/term"
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // These tests check that the dashboard is legible on terminals without Unicode or with a white background.
 
 func TestEachSymbolHasASCIIReplacement(t *testing.T) {
-	for _, f := range []*model.Frame{brokerDownFrame(), deletionFrame(), scenarioFrame()} {
+	for _, f := range []*frame.Frame{brokerDownFrame(), deletionFrame(), scenarioFrame()} {
 		// These keys open each tab, the log's entries and the help.
 		for _, key := range "1234567890v?" {
 			s := newScreen(f, 160, 70)

@@ -7,11 +7,14 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/words"
 )
 
 // This file lets the operator look at the cluster as it was earlier. The history is a sequence of numbered records,
-// one for each input or step of the controller. The command model.LookAt asks for the moment just before a record,
+// one for each input or step of the controller. The command command.LookAt asks for the moment just before a record,
 // and the frames that follow show that moment and have Past set. The operator chooses a moment by moving the cursor
 // of a log, by clicking the timeline or by typing a time.
 
@@ -22,12 +25,12 @@ func (d *dashboard) escReturnsToNow() bool {
 }
 
 // isFutureRecord reports whether a record has not happened yet at the moment that f shows.
-func isFutureRecord(f *model.Frame, record int) bool { return f.Past != nil && record >= f.Past.Record }
+func isFutureRecord(f *frame.Frame, record int) bool { return f.Past != nil && record >= f.Past.Record }
 
 // lookAtCursor makes the screen follow the cursor of v. For a log, it shows the moment of the selected row. For the
 // deletion queue, it follows the selected topic. It does nothing for other views.
 func (d *dashboard) lookAtCursor(v view) {
-	record := model.Now
+	record := command.Now
 	switch v {
 	case &d.records:
 		row, ok := d.records.current(d.frame)
@@ -49,7 +52,7 @@ func (d *dashboard) lookAtCursor(v view) {
 	if record < d.frame.History.First {
 		d.notify(model.Warn, "that moment is no longer in memory; showing the oldest available")
 	}
-	d.sendCommand(model.LookAt{Record: record})
+	d.sendCommand(command.LookAt{Record: record})
 	d.drivingLog = v
 }
 
@@ -58,7 +61,7 @@ func (l *filteredList[K, R]) standsForPresent() bool { return !l.pinned && l.las
 
 // syncLogCursors moves the cursors of the two logs to the moment that a new frame shows. If one of the logs has
 // chosen that moment (d.drivingLog), its cursor stays where the operator has put it.
-func (d *dashboard) syncLogCursors(f *model.Frame) {
+func (d *dashboard) syncLogCursors(f *frame.Frame) {
 	record := lookedAtRecord(f)
 	if record == lookedAtRecord(d.frame) {
 		return
@@ -74,17 +77,17 @@ func (d *dashboard) syncLogCursors(f *model.Frame) {
 }
 
 // moveLogCursor pins a log's cursor to a row while f shows the past. In the present, the log follows new rows again.
-func moveLogCursor(log *list[int], row int, f *model.Frame) {
+func moveLogCursor(log *list[int], row int, f *frame.Frame) {
 	log.choose(row)
 	if f.Past == nil {
 		log.unpin()
 	}
 }
 
-// lookedAtRecord returns the number of the record whose moment f shows, or model.Now for the present.
-func lookedAtRecord(f *model.Frame) int {
+// lookedAtRecord returns the number of the record whose moment f shows, or command.Now for the present.
+func lookedAtRecord(f *frame.Frame) int {
 	if f.Past == nil {
-		return model.Now
+		return command.Now
 	}
 	return f.Past.Record
 }
@@ -100,11 +103,11 @@ func (d *dashboard) pastText() string {
 }
 
 // atReplayEnd reports whether f shows the last moment of a replay.
-func atReplayEnd(f *model.Frame) bool {
+func atReplayEnd(f *frame.Frame) bool {
 	if f.Past == nil {
 		return false
 	}
-	_, isEnd := f.History.Record(f.Past.Record).Input.(*model.ReplayEnd)
+	_, isEnd := f.History.Record(f.Past.Record).Input.(*history.ReplayEnd)
 	return isEnd
 }
 
@@ -140,7 +143,7 @@ func (d *dashboard) drawTimeline(a area) {
 	// A click goes to the first record at or after that cell. This is the inverse of cellOf, rounded up.
 	for cell := range barWidth {
 		record := records.First + (cell*lastIndex+lastCell-1)/lastCell
-		onClick(a.Sub(barX+cell, 0, 1, 1), sends(model.LookAt{Record: record}))
+		onClick(a.Sub(barX+cell, 0, 1, 1), sends(command.LookAt{Record: record}))
 	}
 }
 
@@ -156,7 +159,7 @@ func newGoToTime(*dashboard) dialog {
 }
 
 // buildGoToTime turns the time that was typed into the dialog into a command.
-func buildGoToTime(d *dashboard, values []string) (model.Command, error) {
+func buildGoToTime(d *dashboard, values []string) (command.Command, error) {
 	records := d.frame.History
 	target, err := parseTimeNear(values[0], time.UnixMilli(d.frame.Now).In(d.zone))
 	if err == nil && records.N > 0 {
@@ -166,7 +169,7 @@ func buildGoToTime(d *dashboard, values []string) (model.Command, error) {
 			err = errors.New("the history begins at " + start.Format(time.DateTime))
 		}
 	}
-	return model.LookAt{Record: records.After(target.UnixMilli()), Time: target.UnixMilli()}, err
+	return command.LookAt{Record: records.After(target.UnixMilli()), Time: target.UnixMilli()}, err
 }
 
 // parseTimeNear parses a time, or an offset from near such as "-1s". For a time without a date, it chooses the day

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kstate/internal/app"
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // These tests set breakpoints in a running lab, in which orders has three partitions and broker 3 is down.
@@ -60,7 +60,7 @@ func TestObserverScreenStopsAtBreakpoint(t *testing.T) {
 		o.openPage("Brokers").pressKeys(keyBreakpoints)
 		acceptSuggestedBreakpoint(o)
 
-		l.Session().Do(model.StartBroker{Broker: 3})
+		l.Session().Do(command.StartBroker{Broker: 3})
 
 		// The screen stops just before the broker registers.
 		o.waitForNextRecord("PAST", "/brokers/ids/3")

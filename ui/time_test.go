@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // These tests move through the history of a running lab, which has a record for each of the controller's steps.
@@ -205,11 +206,11 @@ func TestSelectingLogEntryMovesAllViewsToPast(t *testing.T) {
 	o.waitForMatch(ledByBroker3)
 
 	// A command is refused in the past, even from a dialog that was already open.
-	o.submitCommand(model.DeleteTopic{Topic: "orders"})
+	o.submitCommand(command.DeleteTopic{Topic: "orders"})
 	o.waitForText("nothing was done because you are viewing the history")
 
 	// The controller goes on meanwhile. The lab's own session takes commands whatever the screen shows.
-	l.Session().Do(model.StartBroker{Broker: 3})
+	l.Session().Do(command.StartBroker{Broker: 3})
 	o.waitFor("broker 3 to be live in the present", func() bool { return o.frame.Past.Present.View.IsLive(3) })
 
 	o.pressKeys(keyPresent)

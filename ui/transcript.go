@@ -10,7 +10,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/facts"
 )
 
@@ -20,7 +20,7 @@ import (
 type transcript struct {
 	d      *dashboard
 	ctx    context.Context
-	frames <-chan model.Frame // snapshots of the lab
+	frames <-chan frame.Frame // snapshots of the lab
 	out    io.Writer
 	err    error // the first error; once it is set, nothing more is awaited or printed
 }
@@ -41,7 +41,7 @@ func printDemos(ctx context.Context, o Options) error {
 	if !t.await("the lab", t.d.hasFrame) {
 		return t.err
 	}
-	if t.d.frame.Mode != model.LabMode {
+	if t.d.frame.Mode != frame.LabMode {
 		return errors.New("the demos need a lab")
 	}
 
@@ -135,7 +135,7 @@ func (t *transcript) stepToEnd() {
 
 	// A step is described from its forecast (a prediction of its effects), which may arrive after the pause.
 	hasStepOrIsOver := func() bool {
-		isPaused := d.frame.Run == model.Paused && !d.steps.hasInFlight() && !d.steps.isFastForwarding()
+		isPaused := d.frame.Run == frame.Paused && !d.steps.hasInFlight() && !d.steps.isFastForwarding()
 		return run.stage == demoFinished || (isPaused && d.frame.Forecast != nil)
 	}
 	for number := 1; ; number++ {
@@ -175,7 +175,7 @@ func (t *transcript) playOutage() {
 
 // hasCurrentFindings reports whether the background analysis of the cluster's problems has finished, and is based on
 // the leaders and ISRs that the controller has now.
-func hasCurrentFindings(f *model.Frame) bool {
+func hasCurrentFindings(f *frame.Frame) bool {
 	analysis := f.Attention
 	if analysis == nil || analysis.View == nil || analysis.Trying {
 		return false

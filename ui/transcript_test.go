@@ -5,27 +5,28 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // With Options.Transcript set, Run plays the guided demos by itself and prints their steps as text.
 
 // runTranscript runs the transcript on a stream that ends after one frame. It returns the commands
 // that were sent, and Run's error.
-func runTranscript(t *testing.T, f *model.Frame) ([]model.Command, error) {
-	frames := make(chan model.Frame, 1)
+func runTranscript(t *testing.T, f *frame.Frame) ([]command.Command, error) {
+	frames := make(chan frame.Frame, 1)
 	frames <- *f
 	close(frames)
 
-	var commands []model.Command
-	record := func(c model.Command) { commands = append(commands, c) }
+	var commands []command.Command
+	record := func(c command.Command) { commands = append(commands, c) }
 	err := Run(t.Context(), Options{Frames: frames, Do: record, Transcript: io.Discard})
 	return commands, err
 }
 
 // The demos delete a topic and kill a broker, so they must not start on a real cluster.
 func TestTranscriptRefusesRealCluster(t *testing.T) {
-	for _, mode := range []model.Mode{model.ControlMode, model.AdminMode} {
+	for _, mode := range []frame.Mode{frame.ControlMode, frame.AdminMode} {
 		f := labFrame()
 		f.Mode = mode
 

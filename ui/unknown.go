@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 )
 
@@ -12,7 +13,7 @@ import (
 // while kstate's own controller is on standby, waiting to be elected, and it lags behind ZooKeeper during a pause.
 
 // standbyText says who the controller is, for a frame in which kstate's own controller is not active.
-func standbyText(f *model.Frame) string {
+func standbyText(f *frame.Frame) string {
 	hasController := f.Controller.ID >= 0
 	who := "There is no controller"
 	if hasController {
@@ -27,7 +28,7 @@ func standbyText(f *model.Frame) string {
 
 // nameNotFoundError returns the error for a topic, partition or replica name that the frame lacks. If the name is in
 // ZooKeeper, the error says so, because a paused controller may not have read it yet.
-func nameNotFoundError(f *model.Frame, noun, name string) error {
+func nameNotFoundError(f *frame.Frame, noun, name string) error {
 	isIn := func(v *model.View) bool { return v != nil && subjectNamed(v, name).Kind != model.NoSubject }
 	isInZooKeeper := f.Attention != nil && isIn(f.Attention.View)
 	runsOwnController := !f.Mode.Observes()
@@ -38,11 +39,11 @@ func nameNotFoundError(f *model.Frame, noun, name string) error {
 	return fmt.Errorf("there is no %s %s", noun, canvas.Clean(name))
 }
 
-// observedFrames caches the result of model.Frame.AsObserved, because the lists tell frames apart by their addresses.
-type observedFrames struct{ original, observed *model.Frame }
+// observedFrames caches the result of frame.Frame.AsObserved, because the lists tell frames apart by their addresses.
+type observedFrames struct{ original, observed *frame.Frame }
 
 // observedFrame returns the current frame or, if its controller has no state, one that shows the znodes instead.
-func (d *dashboard) observedFrame() *model.Frame {
+func (d *dashboard) observedFrame() *frame.Frame {
 	if d.observed.original != d.frame {
 		d.observed = observedFrames{original: d.frame, observed: d.frame.AsObserved()}
 	}
@@ -50,7 +51,7 @@ func (d *dashboard) observedFrame() *model.Frame {
 }
 
 // frameFor returns the frame that v shows. The lists of topics and partitions fall back on the znodes.
-func (d *dashboard) frameFor(v view) *model.Frame {
+func (d *dashboard) frameFor(v view) *frame.Frame {
 	switch v {
 	case &d.deletion, &d.topics, &d.partitions, &d.replicas:
 		return d.observedFrame()

@@ -6,15 +6,17 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // In control mode, kstate is on standby while another broker is the controller. Its own controller's
 // in-memory state is then empty. These tests check that the screen doesn't pass that off as the cluster.
 
 // standbyBehindBroker3Frame shows kstate on standby, with broker 3 as the controller.
-func standbyBehindBroker3Frame() *model.Frame {
+func standbyBehindBroker3Frame() *frame.Frame {
 	f := emptyFrame()
-	f.Mode = model.ControlMode
+	f.Mode = frame.ControlMode
 	f.Controller = model.ControllerStatus{Status: model.ControllerActive, ID: 3, Epoch: -1}
 	f.ControllerDetails = &model.ControllerDetails{}
 	return f
@@ -83,13 +85,13 @@ func TestStandbyGraphsAgreeWithHeader(t *testing.T) {
 
 func TestStandbyHomeTakesItsPanesFromFindings(t *testing.T) {
 	f := brokerDownFrame()
-	f.Mode = model.ControlMode
+	f.Mode = frame.ControlMode
 	f.Controller = model.ControllerStatus{Status: model.ControllerActive, ID: 1}
 
 	// Leave nothing but the findings.
 	f.View = model.NewCluster().Freeze()
 	f.Brokers = nil
-	f.History = model.HistoryView{}
+	f.History = history.HistoryView{}
 
 	text := newScreen(f, 120, 36).text()
 

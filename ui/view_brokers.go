@@ -7,6 +7,8 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
@@ -102,7 +104,7 @@ var brokerQueryFields = query.Fields[*facts.BrokerRow]{
 
 // rankBrokerRows moves the brokers that have failed as of f to the top of the list. If services is nil, the list is
 // not to be ranked, and the brokers stay in the order of their IDs.
-func rankBrokerRows(kind *rowKind[int32, *facts.BrokerRow], f *model.Frame, services *model.Services) {
+func rankBrokerRows(kind *rowKind[int32, *facts.BrokerRow], f *frame.Frame, services *finding.Services) {
 	failed := map[int32]bool{}
 	if services != nil {
 		for i := range f.Brokers {
@@ -115,7 +117,7 @@ func rankBrokerRows(kind *rowKind[int32, *facts.BrokerRow], f *model.Frame, serv
 
 // failedBrokersFirst returns a function that lists a frame's broker IDs: first the failed ones and then the others,
 // each in ascending order.
-func failedBrokersFirst(failed map[int32]bool) func(*model.Frame) rowSource[int32] {
+func failedBrokersFirst(failed map[int32]bool) func(*frame.Frame) rowSource[int32] {
 	order := func(a, b int32) int {
 		switch {
 		case failed[a] == failed[b]:
@@ -127,7 +129,7 @@ func failedBrokersFirst(failed map[int32]bool) func(*model.Frame) rowSource[int3
 		}
 	}
 
-	return func(f *model.Frame) rowSource[int32] {
+	return func(f *frame.Frame) rowSource[int32] {
 		ids := make([]int32, len(f.Brokers))
 		for i := range ids {
 			ids[i] = f.Brokers[i].ID
@@ -139,14 +141,14 @@ func failedBrokersFirst(failed map[int32]bool) func(*model.Frame) rowSource[int3
 
 func (l *brokerList) keys() []binding { return nil }
 
-func (l *brokerList) chosen(f *model.Frame) model.Subject {
+func (l *brokerList) chosen(f *frame.Frame) model.Subject {
 	if b, ok := l.current(f); ok {
 		return words.BrokerSubject(b.ID)
 	}
 	return model.Subject{}
 }
 
-func (l *brokerList) draw(a area, f *model.Frame, focused bool) {
+func (l *brokerList) draw(a area, f *frame.Frame, focused bool) {
 	formatRow := func(b *facts.BrokerRow, cells []string) style {
 		// On a narrow screen the host matters more than the listener's name, so drop "PLAINTEXT://" and the like.
 		endpointsColumn := len(cells) - 1

@@ -6,6 +6,8 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
@@ -29,13 +31,13 @@ type deletionList struct {
 // A deletionRow is a queued topic, as the list's filter sees it.
 type deletionRow struct {
 	topic string
-	frame *model.Frame
+	frame *frame.Frame
 }
 
 func (r deletionRow) isBlocked() bool { return isDeletionBlocked(r.frame, r.topic) }
 
 // isDeletionBlocked reports whether the topic's deletion is waiting for something, such as a broker that is down.
-func isDeletionBlocked(f *model.Frame, topic string) bool {
+func isDeletionBlocked(f *frame.Frame, topic string) bool {
 	return story.DeletionFindings(f.Attention, topic).Waits != nil
 }
 
@@ -45,8 +47,8 @@ var deletionRows = &rowKind[string, deletionRow]{
 		{Name: "topic", About: "topic name", Text: func(r deletionRow) string { return r.topic }},
 		{Name: "stuck", About: "the deletion is blocked", Flag: deletionRow.isBlocked},
 	},
-	source:     func(f *model.Frame) rowSource[string] { return queueSource{&f.Cluster().TopicsToBeDeleted} },
-	row:        func(f *model.Frame, topic string) deletionRow { return deletionRow{topic, f} },
+	source:     func(f *frame.Frame) rowSource[string] { return queueSource{&f.Cluster().TopicsToBeDeleted} },
+	row:        func(f *frame.Frame, topic string) deletionRow { return deletionRow{topic, f} },
 	hasProblem: deletionRow.isBlocked,
 }
 
@@ -71,7 +73,7 @@ func (l *deletionList) keys() []binding {
 }
 
 // isAboutBlockedDeletion reports whether a finding is about a topic whose deletion is blocked. c may be nil.
-func isAboutBlockedDeletion(f *model.Frame, c *model.Concern) bool {
+func isAboutBlockedDeletion(f *frame.Frame, c *finding.Concern) bool {
 	return c != nil && c.About.Kind == model.TopicSubject && isDeletionBlocked(f, c.About.Topic)
 }
 
@@ -104,7 +106,7 @@ func (d *dashboard) blockedDeletionHint() string {
 	}
 }
 
-func (l *deletionList) chosen(f *model.Frame) model.Subject {
+func (l *deletionList) chosen(f *frame.Frame) model.Subject {
 	if r, ok := l.current(f); ok {
 		return words.TopicSubject(r.topic)
 	}

@@ -3,7 +3,8 @@ package ui
 import (
 	"slices"
 
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/story"
@@ -21,7 +22,7 @@ import (
 const maxDeletionDetails = 3
 
 // height returns the number of lines needed for the title, up to maxTopics topics and the followed topic's details.
-func (l *deletionList) height(f *model.Frame, maxTopics, detailLines int) int {
+func (l *deletionList) height(f *frame.Frame, maxTopics, detailLines int) int {
 	if _, ok := l.index.Deletion(f, l.index.Topic()); !ok {
 		detailLines = 0
 	}
@@ -30,7 +31,7 @@ func (l *deletionList) height(f *model.Frame, maxTopics, detailLines int) int {
 }
 
 // count returns the number of queued topics, including the followed topic if it is outside the queue.
-func (l *deletionList) count(f *model.Frame) int {
+func (l *deletionList) count(f *frame.Frame) int {
 	return f.Cluster().TopicsToBeDeleted.Len() + len(l.index.UnqueuedDeletion(f))
 }
 
@@ -55,10 +56,10 @@ type deletionLayout struct {
 
 	// listFrame is the frame from which the topics were listed. It may be a little older than the frame that is
 	// being drawn, because filters run in the background.
-	listFrame *model.Frame
+	listFrame *frame.Frame
 }
 
-func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
+func (l *deletionList) draw(a area, f *frame.Frame, focused bool) {
 	// Unless the operator is choosing a topic, the cursor stays on the followed one.
 	source, listFrame := l.refreshedRows(f)
 	if followed := l.index.Topic(); source.Has(followed) && !focused {
@@ -80,7 +81,7 @@ func (l *deletionList) draw(a area, f *model.Frame, focused bool) {
 
 // layOut decides which deletions and details fit in the area, around the cursor.
 func (l *deletionList) layOut(
-	a area, f, listFrame *model.Frame, source rowSource[string], focused bool,
+	a area, f, listFrame *frame.Frame, source rowSource[string], focused bool,
 ) deletionLayout {
 	queued := listFrame.Cluster().TopicsToBeDeleted.Len()
 	deletions := l.index.UnqueuedDeletion(f)
@@ -124,7 +125,7 @@ func (l *deletionList) layOut(
 }
 
 // shownDetailCount returns the number of lines that the followed topic's details take.
-func (l *deletionList) shownDetailCount(f *model.Frame, sizes deletionPaneSizes) int {
+func (l *deletionList) shownDetailCount(f *frame.Frame, sizes deletionPaneSizes) int {
 	followed, ok := l.index.Deletion(f, l.index.Topic())
 	if !ok {
 		return 0
@@ -152,7 +153,7 @@ func measureDeletionPane(a area, topics int, prefersDetails bool) deletionPaneSi
 }
 
 // drawDeletions draws the rows of the layout, and the details below the followed topic.
-func (l *deletionList) drawDeletions(a area, f *model.Frame, layout *deletionLayout, focused bool) {
+func (l *deletionList) drawDeletions(a area, f *frame.Frame, layout *deletionLayout, focused bool) {
 	const detailsWithFix = 2 // the fix is the second line of the details
 	listed := slices.Concat(layout.deletions, layout.deleted)
 	commonColumns := panes.FitDeletions(f, listed, a.W)
@@ -189,7 +190,7 @@ func (l *deletionList) drawDeletions(a area, f *model.Frame, layout *deletionLay
 }
 
 // detailLines returns the lines below the followed topic, most useful first.
-func (l *deletionList) detailLines(f *model.Frame, deletion *story.Deletion) []line {
+func (l *deletionList) detailLines(f *frame.Frame, deletion *story.Deletion) []line {
 	lines := panes.DeletionLines(f, deletion)
 	if l.inStepTab && deletion.Sets != nil {
 		lines = append(lines, panes.DeletionSetsLine(deletion))
@@ -198,10 +199,10 @@ func (l *deletionList) detailLines(f *model.Frame, deletion *story.Deletion) []l
 }
 
 // emptyQueueText explains an empty queue. ZooKeeper may hold requests that a busy or inactive controller hasn't read.
-func emptyQueueText(f *model.Frame) string {
+func emptyQueueText(f *frame.Frame) string {
 	hasRequests := f.Attention != nil && len(f.Attention.Deletions) > 0
 	if hasRequests && (f.PendingStep != nil || f.HasNoControllerState()) {
-		return model.Plural(len(f.Attention.Deletions), "request") + " not read yet."
+		return text.Plural(len(f.Attention.Deletions), "request") + " not read yet."
 	}
 	return "No topics are being deleted."
 }

@@ -7,6 +7,8 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 	"kstate/ui/internal/narration"
 	"kstate/ui/internal/story"
 )
@@ -79,7 +81,7 @@ func TestObserverInfersKafkaSetsOfBlockedDeletion(t *testing.T) {
 	_, l := startScenario(t, "live", deadBrokerScenario)
 
 	observeLab(t, l, func(o *operator) {
-		l.Session().Do(model.DeleteTopic{Topic: "orders"})
+		l.Session().Do(command.DeleteTopic{Topic: "orders"})
 
 		// "~" is the screen's mark for "inferred".
 		o.pressKeys("4")
@@ -166,8 +168,8 @@ func TestDeletionKeepsItsStageWhileNewControllerStarts(t *testing.T) {
 			cluster.deleteTopic("orders").runUntil(tt.failoverAt)
 
 			// Another controller epoch makes the next write fail, so this controller resigns and is elected again.
-			cluster.write(server.Set(model.ControllerEpochPath, []byte("2"), server.AnyVersion))
-			cluster.write(server.Delete(model.ControllerPath, server.AnyVersion))
+			cluster.write(server.Set(znode.ControllerEpochPath, []byte("2"), server.AnyVersion))
+			cluster.write(server.Delete(znode.ControllerPath, server.AnyVersion))
 
 			var index story.Index
 			var got []story.DeletionStage

@@ -1,7 +1,8 @@
 package ui
 
 import (
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/frame"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
@@ -13,7 +14,7 @@ import (
 const deletionQueueTitle = "Deletion queue"
 
 // titleInfo returns the text beside the pane's title. This is normally a count of the topics, sometimes with a hint.
-func (l *deletionList) titleInfo(a area, f *model.Frame, layout *deletionLayout, focused bool) string {
+func (l *deletionList) titleInfo(a area, f *frame.Frame, layout *deletionLayout, focused bool) string {
 	count := l.countText(layout)
 
 	switch {
@@ -63,7 +64,7 @@ func deletedCountText(layout *deletionLayout) string {
 
 // commonBlockerText says what all queued topics wait for, as in "all wait for broker 5". It returns "" if they
 // differ, or are too many to compare for each frame.
-func (l *deletionList) commonBlockerText(f *model.Frame) string {
+func (l *deletionList) commonBlockerText(f *frame.Frame) string {
 	const maxCompared = 50
 	queue := &f.Cluster().TopicsToBeDeleted
 	if queue.Len() > maxCompared {
@@ -102,9 +103,9 @@ func (l *deletionList) countText(layout *deletionLayout) string {
 
 	switch {
 	case layout.hidden > 0:
-		return itoa(shown) + " of " + model.Plural(shown+layout.hidden, "topic")
+		return itoa(shown) + " of " + text.Plural(shown+layout.hidden, "topic")
 	case queued > 0 && shown > queued: // the followed topic is listed in addition to the queue
-		return model.Plural(shown, "topic")
+		return text.Plural(shown, "topic")
 	case queued > 0 || l.query != "":
 		return l.info(queued)
 	case layout.listFrame.View == nil:

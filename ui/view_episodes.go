@@ -7,6 +7,8 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/dump"
 	"kstate/ui/internal/narration"
@@ -26,8 +28,8 @@ type episodeList struct {
 
 // An episodeRow is an episode together with the history that holds its records.
 type episodeRow struct {
-	*model.Episode
-	history *model.HistoryView
+	*history.Episode
+	history *history.HistoryView
 }
 
 var episodeRows = &rowKind[int, episodeRow]{
@@ -37,8 +39,8 @@ var episodeRows = &rowKind[int, episodeRow]{
 		{Name: "bad", About: "something failed or went offline", Flag: episodeRow.isBad},
 		{Name: "broker", About: "a broker involved in the event", One: true, Brokers: episodeRow.involvedBrokers},
 	},
-	source: func(f *model.Frame) rowSource[int] { return episodeSource{f.History.Episodes} },
-	row: func(f *model.Frame, firstRecord int) episodeRow {
+	source: func(f *frame.Frame) rowSource[int] { return episodeSource{f.History.Episodes} },
+	row: func(f *frame.Frame, firstRecord int) episodeRow {
 		episodes := f.History.Episodes
 		return episodeRow{episodes.At(episodes.Search(firstRecord)), &f.History}
 	},
@@ -46,7 +48,7 @@ var episodeRows = &rowKind[int, episodeRow]{
 }
 
 // An episodeSource is a rowSource of episodes, each keyed by the number of its first record.
-type episodeSource struct{ model.Episodes }
+type episodeSource struct{ history.Episodes }
 
 // keyAt returns the key of the episode with index i, or false if there is none.
 func (s episodeSource) keyAt(i int) (int, bool) {
@@ -122,7 +124,7 @@ func (e episodeRow) searchText() string {
 }
 
 // cells returns the text of the selected row, or nil if the list is empty.
-func (l *episodeList) cells(f *model.Frame) []string {
+func (l *episodeList) cells(f *frame.Frame) []string {
 	if e, ok := l.current(f); ok {
 		return []string{e.summary().Text()}
 	}
@@ -154,7 +156,7 @@ func expandEpisode(d *dashboard) {
 
 // recordFilter returns a filter that selects the episode's records in f. That frame may be newer than e, and the
 // episode may have grown in the meantime.
-func (e episodeRow) recordFilter(f *model.Frame) func(recordRow) bool {
+func (e episodeRow) recordFilter(f *frame.Frame) func(recordRow) bool {
 	last := e.Last
 	if episodeRows.source(f).Has(e.First) {
 		last = episodeRows.row(f, e.First).Last
@@ -186,12 +188,12 @@ func (d *dashboard) drawEntries(a area, e episodeRow) {
 	}
 }
 
-func (l *episodeList) chosen(*model.Frame) model.Subject { return model.Subject{} }
+func (l *episodeList) chosen(*frame.Frame) model.Subject { return model.Subject{} }
 
 // minHeightForFullSummaries is the pane height from which summaries are shown in full, even if they take several lines.
 const minHeightForFullSummaries = 10
 
-func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
+func (l *episodeList) draw(a area, f *frame.Frame, focused bool) {
 	source, listFrame := l.refreshedRows(f)
 	l.ensureCursor(source)
 
@@ -215,7 +217,7 @@ func (l *episodeList) draw(a area, f *model.Frame, focused bool) {
 
 // episodeLines returns the lines of one row: the episode's time, and as much of its summary as suits the area.
 // isFuture is set if the screen shows a moment before the episode, whose outcomes are then left out.
-func (l *episodeList) episodeLines(a area, f *model.Frame, e episodeRow, isFuture bool) []line {
+func (l *episodeList) episodeLines(a area, f *frame.Frame, e episodeRow, isFuture bool) []line {
 	clock := span{faint, time.UnixMilli(e.At).In(l.zone).Format("15:04:05") + " "}
 	indent := len(clock.Text)
 

@@ -5,6 +5,8 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/narration"
@@ -22,7 +24,7 @@ import (
 
 // litEvent returns the first event of the last thing that happened, along with all of its transitions. Home lights
 // these while the controller runs. The event is nil if there is none, or if the graphs show single steps.
-func (d *dashboard) litEvent() (event *model.Episode, transitions story.Moves) {
+func (d *dashboard) litEvent() (event *history.Episode, transitions story.Moves) {
 	f := d.frame
 	if d.showsSteps() || d.pace.IsPaused(f) || f.Past != nil {
 		return nil, story.Moves{}
@@ -50,7 +52,7 @@ func (d *dashboard) litEventText() string {
 }
 
 // litEventTitle names the thing that began with event.
-func litEventTitle(event *model.Episode) string {
+func litEventTitle(event *history.Episode) string {
 	if shutdown, ok := event.Event.(*model.ControlledShutdownEvent); ok {
 		return words.MarkInferred("shutdown of broker "+itoa(shutdown.Request.BrokerID), event.Assumed)
 	}
@@ -190,5 +192,5 @@ func (d *dashboard) listGraphItem(item panes.GraphItem, topic string) {
 
 // scopeOf returns a scope (a named subset of a list's rows) whose filter doesn't depend on the frame.
 func scopeOf[R any](name string, includes func(R) bool) *scope[R] {
-	return &scope[R]{name, func(*model.Frame) func(R) bool { return includes }}
+	return &scope[R]{name, func(*frame.Frame) func(R) bool { return includes }}
 }

@@ -2,29 +2,31 @@ package ui
 
 import (
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/panes"
 )
 
-// homeView is the view that lists the problems that need attention. Each row is a model.Concern, which
+// homeView is the view that lists the problems that need attention. Each row is a finding.Concern, which
 // the screen calls a finding. The cursor tracks the most severe one until the operator moves it.
 //
 // In two cases, something else takes the place of the list:
 //   - A replay of Kafka's log files may show a summary of those logs (see panes.ShowsSummary).
 //   - A new lab, which is kstate's simulated cluster, shows a menu of demos (see offersWelcomeMenu).
 type homeView struct {
-	filteredList[string, *model.Concern]
+	filteredList[string, *finding.Concern]
 	worstKey string // the key of the worst finding, as last seen by followWorst
 
 	topicSuffixes  panes.TopicSuffixCache
-	suffixesAreFor *model.Attention
+	suffixesAreFor *finding.Attention
 
 	selectedDemo  demo // the selected row of the demo menu
 	summaryScroll canvas.Scroll
 }
 
 // cells returns the text of the selected finding, or nil if there is none.
-func (h *homeView) cells(f *model.Frame) []string {
+func (h *homeView) cells(f *frame.Frame) []string {
 	if c, ok := h.current(f); ok && !panes.ShowsSummary(f) {
 		return []string{c.Text}
 	}
@@ -79,7 +81,7 @@ func homeEnter(d *dashboard) {
 	}
 }
 
-func (h *homeView) move(f *model.Frame, m canvas.Movement) {
+func (h *homeView) move(f *frame.Frame, m canvas.Movement) {
 	switch {
 	case panes.ShowsSummary(f):
 		h.summaryScroll.Move(m)
@@ -104,14 +106,14 @@ func (h *homeView) moveInDemoMenu(m canvas.Movement) {
 	}
 }
 
-func (h *homeView) chosen(f *model.Frame) model.Subject {
+func (h *homeView) chosen(f *frame.Frame) model.Subject {
 	if c := h.selectedConcern(f); c != nil {
 		return c.About
 	}
 	return model.Subject{}
 }
 
-func (h *homeView) draw(a area, f *model.Frame, focused bool) {
+func (h *homeView) draw(a area, f *frame.Frame, focused bool) {
 	switch {
 	case panes.ShowsSummary(f):
 		h.drawSummary(a, f, focused)

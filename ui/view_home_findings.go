@@ -3,7 +3,8 @@ package ui
 import (
 	"slices"
 
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/panes"
@@ -13,16 +14,16 @@ import (
 // levels: each cause, such as a broker that is down, is followed by its effects, such as offline
 // partitions. The selected finding also shows its fix.
 type findingsPane struct {
-	frame         *model.Frame
+	frame         *frame.Frame
 	width, height int
 	focused       bool
-	selected      *model.Concern // may be nil
+	selected      *finding.Concern // may be nil
 	topicsTexts   panes.TopicSuffixCache
 
 	density findingsDensity
 	// effectRows holds the number of rows that each cause may use for its effects. It is used only with
 	// foldedFindings.
-	effectRows map[*model.Concern]int
+	effectRows map[*finding.Concern]int
 }
 
 // A findingsDensity says how much a findingsPane leaves out. The pane tries the values in order until one fits.
@@ -43,7 +44,7 @@ func (p *findingsPane) foldEffects() {
 
 	selectedCause := facts.CauseOf(p.frame.Attention, p.selected)
 	p.density = foldedFindings
-	p.effectRows = map[*model.Concern]int{selectedCause: spare}
+	p.effectRows = map[*finding.Concern]int{selectedCause: spare}
 	spare -= len(selectedCause.Effects)
 
 	for i := range causes {
@@ -67,7 +68,7 @@ func (p *findingsPane) fits() bool {
 }
 
 // lines returns the rows of a finding, or nil if it is folded away.
-func (p *findingsPane) lines(c *model.Concern) []line {
+func (p *findingsPane) lines(c *finding.Concern) []line {
 	block := panes.ConcernBlock{
 		Concern:       c,
 		Frame:         p.frame,
@@ -96,19 +97,19 @@ func (p *findingsPane) lines(c *model.Concern) []line {
 }
 
 // isFoldedAway reports whether foldEffects has left no row for c, which is the cause itself or one of its effects.
-func (p *findingsPane) isFoldedAway(c, cause *model.Concern) bool {
+func (p *findingsPane) isFoldedAway(c, cause *finding.Concern) bool {
 	// A cause gives way only to its selected effect, in a pane that is too low for all causes. Its share of
 	// rows is then negative.
 	if c == cause {
 		return p.effectRows[cause] < 0
 	}
 
-	index := slices.IndexFunc(cause.Effects, func(effect model.Concern) bool { return effect.Key == c.Key })
+	index := slices.IndexFunc(cause.Effects, func(effect finding.Concern) bool { return effect.Key == c.Key })
 	return index >= p.effectRows[cause]
 }
 
 // drawFindings draws the "Needs attention" pane.
-func (h *homeView) drawFindings(a area, f *model.Frame, focused bool) {
+func (h *homeView) drawFindings(a area, f *frame.Frame, focused bool) {
 	const title = "Needs attention"
 
 	source, listFrame := h.refreshedRows(f)
@@ -143,7 +144,7 @@ func (h *homeView) drawFindings(a area, f *model.Frame, focused bool) {
 }
 
 // fitFindings returns the most detailed layout of f's findings that fits in the area. The list scrolls if none does.
-func (h *homeView) fitFindings(a area, f *model.Frame, focused bool) findingsPane {
+func (h *homeView) fitFindings(a area, f *frame.Frame, focused bool) findingsPane {
 	pane := findingsPane{
 		frame:       f,
 		width:       a.W,
@@ -166,14 +167,14 @@ func (h *homeView) fitFindings(a area, f *model.Frame, focused bool) findingsPan
 }
 
 // drawSummary draws the analysis of replayed Kafka log files, which takes the place of the findings.
-func (h *homeView) drawSummary(a area, f *model.Frame, focused bool) {
+func (h *homeView) drawSummary(a area, f *frame.Frame, focused bool) {
 	a = a.Title("Summary", focused, "whole log, current problems first")
 	h.summaryScroll.Draw(a, panes.SummaryLines(f.Summary, a.W))
 }
 
 // topicSuffixesFor returns the cache for the given findings. It is kept until new ones arrive, because counting
 // the topics of a large outage would otherwise take most of each frame.
-func (h *homeView) topicSuffixesFor(attention *model.Attention) panes.TopicSuffixCache {
+func (h *homeView) topicSuffixesFor(attention *finding.Attention) panes.TopicSuffixCache {
 	if h.topicSuffixes == nil || h.suffixesAreFor != attention {
 		h.topicSuffixes = panes.TopicSuffixCache{}
 		h.suffixesAreFor = attention

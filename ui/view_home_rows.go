@@ -4,18 +4,19 @@ import (
 	"slices"
 
 	"kstate/internal/query"
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
 )
 
-// This file has the rows of the Home view. Each is a finding (a model.Concern): a problem of the cluster, such
+// This file has the rows of the Home view. Each is a finding (a finding.Concern): a problem of the cluster, such
 // as a broker that is down. It also decides which finding is selected, and what enter opens for it.
 
-var concernRows = &rowKind[string, *model.Concern]{
+var concernRows = &rowKind[string, *finding.Concern]{
 	noun: "finding",
-	fields: query.Fields[*model.Concern]{
+	fields: query.Fields[*finding.Concern]{
 		{
 			Name:  "text",
 			About: "the finding's text and the names of everything affected",
@@ -24,21 +25,21 @@ var concernRows = &rowKind[string, *model.Concern]{
 		{
 			Name:  "kind",
 			About: "as in kstate audit --json",
-			Text:  func(c *model.Concern) string { return string(c.Kind) },
+			Text:  func(c *finding.Concern) string { return string(c.Kind) },
 		},
 		{
 			Name:  "severity",
 			About: "error, warning or info",
-			Text:  func(c *model.Concern) string { return string(c.Severity) },
+			Text:  func(c *finding.Concern) string { return string(c.Severity) },
 		},
 	},
 	source:     concernKeySource,
-	row:        func(f *model.Frame, key string) *model.Concern { return f.Attention.Find(key) },
-	hasProblem: func(c *model.Concern) bool { return c.Severity != model.SeverityInfo },
+	row:        func(f *frame.Frame, key string) *finding.Concern { return f.Attention.Find(key) },
+	hasProblem: func(c *finding.Concern) bool { return c.Severity != finding.SeverityInfo },
 }
 
 // concernKeySource lists the keys of f's findings, worst first, with each cause followed by its effects.
-func concernKeySource(f *model.Frame) rowSource[string] {
+func concernKeySource(f *frame.Frame) rowSource[string] {
 	// Positions start at 1. A finding that has gone thus sorts first, and the cursor moves from it to the worst one.
 	var keys []string
 	position := map[string]int{}
@@ -53,7 +54,7 @@ func concernKeySource(f *model.Frame) rowSource[string] {
 
 // concernSearchTexts returns the texts that a filter searches. They include the name of everything affected, because
 // the finding's own text has only the first few names.
-func concernSearchTexts(c *model.Concern) []string {
+func concernSearchTexts(c *finding.Concern) []string {
 	texts := slices.Concat([]string{c.Text}, c.Topics, c.Others)
 	for _, tp := range c.Partitions {
 		texts = append(texts, tp.String())
@@ -62,7 +63,7 @@ func concernSearchTexts(c *model.Concern) []string {
 }
 
 // selectedConcern brings the cursor up to date with f, and returns the selected finding or nil.
-func (h *homeView) selectedConcern(f *model.Frame) *model.Concern {
+func (h *homeView) selectedConcern(f *frame.Frame) *finding.Concern {
 	if panes.ShowsSummary(f) {
 		return nil
 	}
@@ -74,7 +75,7 @@ func (h *homeView) selectedConcern(f *model.Frame) *model.Concern {
 
 // followWorst puts the cursor back on the worst finding when that changes, or when the selected one is gone. Otherwise
 // the fix key would offer the fix for a lesser finding that was selected long ago.
-func (h *homeView) followWorst(f *model.Frame) {
+func (h *homeView) followWorst(f *frame.Frame) {
 	worstKey := ""
 	if hasConcerns(f) {
 		worstKey = f.Attention.Concerns[0].Key
@@ -105,25 +106,25 @@ func (d *dashboard) openSelectedConcern() {
 
 // listAffectedPartitions lists a finding's partitions. The list stays current, because it looks the finding up again
 // in each frame.
-func (d *dashboard) listAffectedPartitions(c *model.Concern) {
+func (d *dashboard) listAffectedPartitions(c *finding.Concern) {
 	title := c.Label
 	if cause := facts.CauseOf(d.frame.Attention, c); cause != c {
 		title += ", caused by " + words.SubjectName(cause.About)
 	}
 
-	filterFor := func(f *model.Frame) func(query.Partition) bool {
-		hasOtherKey := func(other *model.Concern) bool { return other.Key != c.Key }
+	filterFor := func(f *frame.Frame) func(query.Partition) bool {
+		hasOtherKey := func(other *finding.Concern) bool { return other.Key != c.Key }
 		latest := slices.DeleteFunc(slices.Collect(f.Attention.All), hasOtherKey)
 		return func(p query.Partition) bool {
-			return slices.ContainsFunc(latest, func(c *model.Concern) bool { return c.Has(p.Name) })
+			return slices.ContainsFunc(latest, func(c *finding.Concern) bool { return c.Has(p.Name) })
 		}
 	}
 	d.goTo(&d.partitions, d.partitions.narrow(&scope[query.Partition]{title, filterFor}))
 }
 
 // listAffectedTopics is like listAffectedPartitions, but for a finding about topics.
-func (d *dashboard) listAffectedTopics(c *model.Concern) {
-	filterFor := func(f *model.Frame) func(facts.TopicRow) bool {
+func (d *dashboard) listAffectedTopics(c *finding.Concern) {
+	filterFor := func(f *frame.Frame) func(facts.TopicRow) bool {
 		var topics []string // sorted
 		if latest := f.Attention.Find(c.Key); latest != nil {
 			topics = latest.Topics

@@ -8,7 +8,7 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/debug/replay"
 	"kstate/internal/util/userfile"
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // These tests cover the list of findings at the top of the Home view. A finding is a problem, such as a
@@ -33,14 +33,14 @@ func TestHomeCursorStaysWhileFindingsAreUnchanged(t *testing.T) {
 func TestHomeCursorReturnsToWorstFinding(t *testing.T) {
 	tests := []struct {
 		name      string
-		nextFrame func(*simCluster) *model.Frame
+		nextFrame func(*simCluster) *frame.Frame
 	}{
-		{"after a reset of the lab", func(cluster *simCluster) *model.Frame {
+		{"after a reset of the lab", func(cluster *simCluster) *frame.Frame {
 			f := cluster.frame()
 			f.Resets++
 			return f
 		}},
-		{"when a worse finding appears", func(cluster *simCluster) *model.Frame {
+		{"when a worse finding appears", func(cluster *simCluster) *frame.Frame {
 			return cluster.startBroker(2).killBroker(3).frameWhenIdle()
 		}},
 	}

@@ -3,6 +3,8 @@ package ui
 import (
 	"kstate/internal/statetree"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/inspect"
 )
@@ -10,11 +12,11 @@ import (
 // inspectView connects the Inspect tab (package inspect) to the dashboard's keys and commands. The
 // tab shows the controller's in-memory state and the znodes as a tree, with details of the selected row.
 //
-// Frames don't include this data by default. The dashboard asks for it with a model.Inspect command,
+// Frames don't include this data by default. The dashboard asks for it with a command.Inspect command,
 // and sends a new command whenever it needs something else.
 type inspectView struct {
 	*inspect.Inspector
-	requested model.Inspect // the last command sent; zero while none of the tab's panes is shown
+	requested command.Inspect // the last command sent; zero while none of the tab's panes is shown
 	zoomed    bool
 }
 
@@ -108,11 +110,11 @@ func cannotGoToNextChange(d *dashboard) string {
 }
 
 // draw ignores the frame, because syncInspector has already passed it on.
-func (v *inspectView) draw(a area, _ *model.Frame, _ bool) { v.Draw(a, hasRoomForFrames(a), v.zoomed) }
+func (v *inspectView) draw(a area, _ *frame.Frame, _ bool) { v.Draw(a, hasRoomForFrames(a), v.zoomed) }
 
-func (v *inspectView) move(_ *model.Frame, m canvas.Movement) { v.Move(m) }
+func (v *inspectView) move(_ *frame.Frame, m canvas.Movement) { v.Move(m) }
 
-func (v *inspectView) chosen(*model.Frame) model.Subject {
+func (v *inspectView) chosen(*frame.Frame) model.Subject {
 	if !v.IsSelected() {
 		return model.Subject{}
 	}
@@ -140,13 +142,13 @@ func (d *dashboard) inspectSubject(s model.Subject) {
 func (d *dashboard) syncInspector() {
 	v := &d.inspector
 
-	var wanted model.Inspect
+	var wanted command.Inspect
 	switch {
 	case d.showsInspect():
 		v.SetFrame(d.frame)
 		wanted = v.Request(d.stepSize)
 	case d.stepShowsChanges(): // on a large screen, the Step tab borrows the pane with the last step's changes
-		wanted = model.Inspect{Tree: true, Grain: d.stepSize}
+		wanted = command.Inspect{Tree: true, Grain: d.stepSize}
 	default:
 		v.Release()
 	}

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // These helpers of TestInspectMarksWhatEachStepChanged take snapshots (see view_inspect_snapshot_test.go) of a
@@ -12,7 +13,7 @@ import (
 //
 // The lab's history is a numbered list of records, one for each step of the controller and for each input that it
 // got. Where the controller paused, the debugger has saved its state and the znodes with the next record.
-// Such a saved state is a model.Moment.
+// Such a saved state is a history.Moment.
 
 // snapshotBefore returns the state that was saved just before the record with the given number.
 func (s *randomStepper) snapshotBefore(record int) inspectSnapshot {
@@ -34,7 +35,7 @@ func (s *randomStepper) waitForCurrentSnapshot() inspectSnapshot {
 		return hasAllQueuedEvents && s.inspectionHasZnodes(&onServer)
 	})
 
-	controllerState := &model.Moment{View: s.frame.View, QueueLen: s.frame.QueueLen}
+	controllerState := &history.Moment{View: s.frame.View, QueueLen: s.frame.QueueLen}
 	return newInspectSnapshot(controllerState, &onServer)
 }
 
@@ -71,7 +72,7 @@ func (s *randomStepper) waitForRecordOf(step model.Step, from int) int {
 	return number
 }
 
-func findRecordOfStep(records model.HistoryView, step model.Step, from int) (number int, found bool) {
+func findRecordOfStep(records history.HistoryView, step model.Step, from int) (number int, found bool) {
 	for n := from; n < records.End(); n++ {
 		if records.Record(n).Step == step {
 			return n, true
@@ -92,13 +93,13 @@ func (s *randomStepper) previousPause(end int, size model.Grain) int {
 }
 
 // pausesBefore reports whether the controller did pause before a record, or would have with the given step size.
-func pausesBefore(record *model.Record, size model.Grain) bool {
+func pausesBefore(record *history.Record, size model.Grain) bool {
 	if record.Stop {
 		return true // it did pause there
 	}
 	if record.SteppedOver {
 		return false // the debugger skips the pause for a leader's ISR update
 	}
-	var previousRun model.TransitionRun // matters only for model.TransitionRunGrain, which is not a size of these tests
-	return model.StopsAt(size, record, previousRun)
+	var previousRun history.TransitionRun // matters only for model.TransitionRunGrain, which is not a size of these tests
+	return history.StopsAt(size, record, previousRun)
 }

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/story"
 )
 
@@ -15,7 +17,7 @@ import (
 func TestInspectTakesNoDestructiveStepInControlMode(t *testing.T) {
 	tests := []struct {
 		name   string
-		frame  *model.Frame
+		frame  *frame.Frame
 		erases bool // the step deletes logs or offsets
 	}{
 		{"deleting logs", noWayBackFrame(), true},
@@ -24,7 +26,7 @@ func TestInspectTakesNoDestructiveStepInControlMode(t *testing.T) {
 	}
 	for _, tt := range tests {
 		f := tt.frame
-		f.Mode = model.ControlMode
+		f.Mode = frame.ControlMode
 		f.Erases = tt.erases
 		if tt.erases {
 			f.Unconfirmed = []string{"orders"}
@@ -38,7 +40,7 @@ func TestInspectTakesNoDestructiveStepInControlMode(t *testing.T) {
 	}
 }
 
-func checkInspectRefusesStep(t *testing.T, f *model.Frame) {
+func checkInspectRefusesStep(t *testing.T, f *frame.Frame) {
 	synctest.Test(t, func(t *testing.T) {
 		// No key takes the step, even if it is held down. Space and c still resume the controller,
 		// except during a deletion that the operator is stepping through.
@@ -74,7 +76,7 @@ func checkInspectRefusesStep(t *testing.T, f *model.Frame) {
 		s.pressKeys("4").draw()
 		time.Sleep(minReadingTime)
 		s.pressKeys("right")
-		if got, want := s.lastCommand(), (model.StepBy{Grain: model.PhaseGrain, Position: f.Position}); got != want {
+		if got, want := s.lastCommand(), (command.StepBy{Grain: model.PhaseGrain, Position: f.Position}); got != want {
 			t.Errorf("right arrow in Step: got %#v, want %#v", got, want)
 		}
 	})
@@ -82,7 +84,7 @@ func checkInspectRefusesStep(t *testing.T, f *model.Frame) {
 
 // frameBeforeOffsetsAreDeleted is paused before a deletion removes the topic's partitions. That makes the
 // brokers delete the consumers' offsets.
-func frameBeforeOffsetsAreDeleted() *model.Frame {
+func frameBeforeOffsetsAreDeleted() *frame.Frame {
 	cluster := newOrdersCluster([]int32{1, 2, 3})
 	defer cluster.engine.Close()
 
@@ -94,7 +96,7 @@ func frameBeforeOffsetsAreDeleted() *model.Frame {
 }
 
 // frameBeforeUncleanLeaderIsWritten is paused before broker 2, which is out of sync, becomes a leader.
-func frameBeforeUncleanLeaderIsWritten() *model.Frame {
+func frameBeforeUncleanLeaderIsWritten() *frame.Frame {
 	cluster := newOrdersCluster([]int32{1, 2})
 	defer cluster.engine.Close()
 	cluster.killBroker(2).runUntilIdle()
@@ -112,7 +114,7 @@ func TestInspectTakesStepInControlModeOnlyIfKnownHarmless(t *testing.T) {
 	defer cluster.engine.Close()
 	cluster.killBroker(1).runUntil(isWrite)
 	f := cluster.frame()
-	f.Mode = model.ControlMode
+	f.Mode = frame.ControlMode
 
 	tests := []struct {
 		name     string

@@ -7,6 +7,8 @@ import (
 	"kstate/internal/statetree"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 	"kstate/ui/internal/words"
 )
 
@@ -35,7 +37,7 @@ var inspectGroupedFields = []string{"partitionStates", "replicaStates", "partiti
 // any time, when a broker responds, and a moment in the past may not have the other three.
 var inspectOmittedFields = []string{"request queues", "request batch", "config", "watches"}
 
-func newInspectSnapshot(moment *model.Moment, tree *znodes.Tree) inspectSnapshot {
+func newInspectSnapshot(moment *history.Moment, tree *znodes.Tree) inspectSnapshot {
 	view := moment.View
 	s := inspectSnapshot{rows: map[statetree.ID]string{}, members: map[statetree.ID]map[string]string{}}
 	s.rows[statetree.Controller] = fmt.Sprintf("epoch %d, zkVersion %d", view.Epoch, view.EpochZkVersion)
@@ -152,7 +154,7 @@ func (s inspectSnapshot) addToGroup(fieldName, group, member, details string) {
 // putZnodes adds each znode that the tree shows. It hides delegation tokens.
 func (s inspectSnapshot) putZnodes(tree *znodes.Tree) {
 	tree.Walk("/", func(path string, node *znodes.Node) bool {
-		if !strings.HasPrefix(path, model.DelegationTokenPath+"/") {
+		if !strings.HasPrefix(path, znode.DelegationTokenPath+"/") {
 			s.rows[statetree.ID(path)] = fmt.Sprint("mzxid ", node.Mzxid)
 		}
 		return true

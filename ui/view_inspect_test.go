@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/statetree"
 	"kstate/model"
+	"kstate/model/command"
 	"kstate/ui/internal/words"
 )
 
@@ -102,7 +103,7 @@ func TestEnterInspectsSelectedRowAndEscReturns(t *testing.T) {
 			if got := s.text(); got != listText {
 				t.Errorf("after esc, got:\n%s\nwant:\n%s", got, listText)
 			}
-			if got := s.lastCommand(); got != (model.Inspect{}) {
+			if got := s.lastCommand(); got != (command.Inspect{}) {
 				t.Errorf("after esc: got %#v, want an empty Inspect command", got)
 			}
 		})
@@ -174,7 +175,7 @@ func TestStepViewShowsChangesOnlyIfItHasRoom(t *testing.T) {
 		"Changed since the last stop", "9 replicas  ", "OnlineReplica → OfflineReplica")
 
 	s.resize(120, 30)
-	if got := s.lastCommand(); got != (model.Inspect{}) {
+	if got := s.lastCommand(); got != (command.Inspect{}) {
 		t.Errorf("a small Step view: got %#v, want an empty Inspect command", got)
 	}
 	checkOmits(t, "a small Step view", s.text(), "Changed since")

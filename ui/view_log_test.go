@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // These tests cover the two pages of the Log tab. Events has a row for each controller event, and
@@ -14,7 +16,7 @@ import (
 // A growingLog is an 80x24 screen that shows the Entries of a history to which the test can append.
 type growingLog struct {
 	*screen
-	history      *model.History
+	history      *history.History
 	lastPosition uint64
 }
 
@@ -25,7 +27,7 @@ func newGrowingLog() *growingLog {
 	return log
 }
 
-func (l *growingLog) currentFrame() *model.Frame {
+func (l *growingLog) currentFrame() *frame.Frame {
 	f := labFrame()
 	f.History = l.history.Snapshot()
 	return f
@@ -35,7 +37,7 @@ func (l *growingLog) currentFrame() *model.Frame {
 func (l *growingLog) appendRecords(n int) {
 	for range n {
 		l.lastPosition++
-		l.history.Append(model.Record{Position: l.lastPosition, At: testNow, Input: &model.Started{}})
+		l.history.Append(history.Record{Position: l.lastPosition, At: testNow, Input: &model.Started{}})
 	}
 	l.setFrame(l.currentFrame())
 }

@@ -6,6 +6,8 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/panes"
@@ -63,17 +65,17 @@ func partitionLeaderCell(p query.Partition) string {
 
 // rankPartitionRows moves the partitions that are worst off as of f to the top of the list. If services is nil, the
 // list is not to be ranked, and the partitions stay in the order of their topics and numbers.
-func rankPartitionRows(kind *rowKind[model.TopicPartition, query.Partition], f *model.Frame, services *model.Services) {
+func rankPartitionRows(kind *rowKind[model.TopicPartition, query.Partition], f *frame.Frame, services *finding.Services) {
 	var ranking *facts.PartitionRanking
 	if services != nil {
 		ranking = facts.RankPartitions(f)
 	}
 
 	// Later frames keep this ranking until the list is ranked again.
-	kind.source = func(later *model.Frame) rowSource[model.TopicPartition] {
+	kind.source = func(later *frame.Frame) rowSource[model.TopicPartition] {
 		return facts.PartitionSource{View: later.Cluster(), Ranking: ranking}
 	}
-	kind.all = func(later *model.Frame) iter.Seq2[model.TopicPartition, query.Partition] {
+	kind.all = func(later *frame.Frame) iter.Seq2[model.TopicPartition, query.Partition] {
 		return facts.AllPartitions(later, ranking)
 	}
 }
@@ -122,12 +124,12 @@ func (l *partitionList) selectedReplicaIndex(p query.Partition) int {
 	return slices.Index(p.Assignment.Replicas, l.replica.Broker)
 }
 
-func (l *partitionList) move(f *model.Frame, m canvas.Movement) {
+func (l *partitionList) move(f *frame.Frame, m canvas.Movement) {
 	l.replica = nil
 	l.filteredList.move(f, m)
 }
 
-func (l *partitionList) chosen(f *model.Frame) model.Subject {
+func (l *partitionList) chosen(f *frame.Frame) model.Subject {
 	p, ok := l.current(f)
 	if !ok {
 		return model.Subject{}
@@ -141,7 +143,7 @@ func (l *partitionList) chosen(f *model.Frame) model.Subject {
 	return subject
 }
 
-func (l *partitionList) draw(a area, f *model.Frame, focused bool) {
+func (l *partitionList) draw(a area, f *frame.Frame, focused bool) {
 	formatRow := func(p query.Partition, cells []string) style {
 		if l.selectedReplicaIndex(p) >= 0 {
 			cells[replicasColumn] = "replica " + itoa(l.replica.Broker)

@@ -5,6 +5,8 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/dump"
 )
@@ -25,8 +27,8 @@ type recordRow = query.Record
 var recordRows = &rowKind[int, recordRow]{
 	noun:       "line",
 	fields:     query.Records,
-	source:     func(f *model.Frame) rowSource[int] { return intRangeSource{f.History.First, f.History.End()} },
-	row:        func(f *model.Frame, number int) recordRow { return query.RecordAt(&f.History, number) },
+	source:     func(f *frame.Frame) rowSource[int] { return intRangeSource{f.History.First, f.History.End()} },
+	row:        func(f *frame.Frame, number int) recordRow { return query.RecordAt(&f.History, number) },
 	hasProblem: recordRow.Bad,
 }
 
@@ -61,9 +63,9 @@ func noLogRow(d *dashboard) string {
 	return ""
 }
 
-func (l *recordList) chosen(*model.Frame) model.Subject { return model.Subject{} }
+func (l *recordList) chosen(*frame.Frame) model.Subject { return model.Subject{} }
 
-func (l *recordList) move(f *model.Frame, m canvas.Movement) {
+func (l *recordList) move(f *frame.Frame, m canvas.Movement) {
 	switch m {
 	case canvas.MoveLeft:
 		l.scrollX = max(0, l.scrollX-canvas.SideStep)
@@ -78,7 +80,7 @@ func (l *recordList) move(f *model.Frame, m canvas.Movement) {
 }
 
 // draw shows the current event and the queue, then the records.
-func (l *recordList) draw(a area, f *model.Frame, focused bool) {
+func (l *recordList) draw(a area, f *frame.Frame, focused bool) {
 	source, listFrame := l.refreshedRows(f)
 	l.ensureCursor(source)
 
@@ -106,7 +108,7 @@ func (l *recordList) draw(a area, f *model.Frame, focused bool) {
 }
 
 // limitScroll keeps the view from scrolling past the end of the longest visible record.
-func (l *recordList) limitScroll(a area, source rowSource[int], f *model.Frame) {
+func (l *recordList) limitScroll(a area, source rowSource[int], f *frame.Frame) {
 	longest := 0
 	for _, number := range l.rows(source, a.H) {
 		r := l.kind.row(f, number)
@@ -127,7 +129,7 @@ const (
 
 // drawRecord draws r in row y, with its text scrolled by scrollX columns. isFuture dims a record that has not happened
 // yet at the moment on the screen.
-func (l *recordList) drawRecord(a area, y int, r *model.Record, scrollX int, isFuture bool) {
+func (l *recordList) drawRecord(a area, y int, r *history.Record, scrollX int, isFuture bool) {
 	var buf [16]byte // saves an allocation for each row
 	clock := time.UnixMilli(r.At).In(l.zone).AppendFormat(buf[:0], recordTimeLayout)
 	x := a.Put(0, y, faint, string(clock))
@@ -149,7 +151,7 @@ func (l *recordList) drawRecord(a area, y int, r *model.Record, scrollX int, isF
 }
 
 // recordMark returns the symbol before a record's text. The marks of one event's steps form a bracket.
-func recordMark(r *model.Record) string {
+func recordMark(r *history.Record) string {
 	if r.Inferred { // kstate has deduced the record by observing another controller
 		return "~"
 	}
@@ -192,7 +194,7 @@ func (l *recordList) failureText(result *model.Result) string {
 
 // recordFailureStyle returns the style for r's failure. A failed read gets no warning, because it is normal for a
 // read to find no znode.
-func recordFailureStyle(r *model.Record) style {
+func recordFailureStyle(r *history.Record) style {
 	if call, ok := r.Step.(*model.Call); ok && !call.Writes() {
 		return faint
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/words"
 )
@@ -20,7 +21,7 @@ const (
 )
 
 // drawLogQueue draws the controller's current event and the start of its queue, and returns the area below them.
-func drawLogQueue(a area, f *model.Frame) area {
+func drawLogQueue(a area, f *frame.Frame) area {
 	maxEvents := a.H / 5 // leave most of the pane to the records
 
 	eventRow := a.Take(1)

@@ -5,6 +5,8 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/panes"
 )
@@ -19,7 +21,7 @@ type replicaMap struct {
 
 func (m *replicaMap) keys() []binding { return []binding{scrollLeft, scrollRight} }
 
-func (m *replicaMap) move(f *model.Frame, movement canvas.Movement) {
+func (m *replicaMap) move(f *frame.Frame, movement canvas.Movement) {
 	switch movement {
 	case canvas.MoveLeft:
 		m.firstBroker -= canvas.SideStep
@@ -30,14 +32,14 @@ func (m *replicaMap) move(f *model.Frame, movement canvas.Movement) {
 	}
 }
 
-func (m *replicaMap) chosen(f *model.Frame) model.Subject {
+func (m *replicaMap) chosen(f *frame.Frame) model.Subject {
 	if p, ok := m.current(f); ok {
 		return model.PartitionAsSubject(p.Name)
 	}
 	return model.Subject{}
 }
 
-func (m *replicaMap) draw(a area, f *model.Frame, focused bool) {
+func (m *replicaMap) draw(a area, f *frame.Frame, focused bool) {
 	const (
 		headerRows = 2 // the title and the brokers' IDs
 		legendRows = 1
@@ -72,7 +74,7 @@ func (m *replicaMap) draw(a area, f *model.Frame, focused bool) {
 
 // fitGrid lays out a grid of width w for the visible partitions, with as many brokers as fit. It updates
 // nameWidth and firstBroker to match.
-func (m *replicaMap) fitGrid(visible []model.TopicPartition, brokers []model.BrokerStatus, w int) panes.ReplicaGrid {
+func (m *replicaMap) fitGrid(visible []model.TopicPartition, brokers []history.BrokerStatus, w int) panes.ReplicaGrid {
 	for _, tp := range visible {
 		m.nameWidth = max(m.nameWidth, canvas.Width(tp.String()))
 	}

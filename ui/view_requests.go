@@ -6,6 +6,8 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/words"
 )
@@ -82,7 +84,7 @@ var requestRows = &rowKind[int, requestRow]{
 		{Name: "queued", About: "number of queued requests", Number: requestRow.queuedCount},
 		{Name: "sent", About: "number of requests sent", Number: requestRow.sentCount},
 	},
-	source: func(f *model.Frame) rowSource[int] { return intRangeSource{0, requestRowCount(f)} },
+	source: func(f *frame.Frame) rowSource[int] { return intRangeSource{0, requestRowCount(f)} },
 	row:    requestRowAt,
 
 	// These columns only fill the sort menu. The rows are drawn with channelTable.
@@ -96,7 +98,7 @@ var requestRows = &rowKind[int, requestRow]{
 	isHeading:  func(r requestRow) bool { return r.kind == batchHeadingRow },
 }
 
-func requestRowCount(f *model.Frame) int {
+func requestRowCount(f *frame.Frame) int {
 	count := len(f.Channels) + 1 // the heading is there even without a batch
 	if f.Open != nil {
 		count += len(f.Open.Entries)
@@ -104,7 +106,7 @@ func requestRowCount(f *model.Frame) int {
 	return count
 }
 
-func requestRowAt(f *model.Frame, index int) requestRow {
+func requestRowAt(f *frame.Frame, index int) requestRow {
 	headingIndex := len(f.Channels)
 	switch {
 	case index < headingIndex:
@@ -122,7 +124,7 @@ func openBatchHeading(batch *model.OpenRequests) span {
 	if batch == nil {
 		return span{faint, "no open request batch"}
 	}
-	if batch.Total == model.NotKept {
+	if batch.Total == history.NotKept {
 		return span{faint, "the open request batch was not recorded for this moment"}
 	}
 
@@ -135,7 +137,7 @@ func openBatchHeading(batch *model.OpenRequests) span {
 
 func (r *requestList) keys() []binding { return nil }
 
-func (r *requestList) chosen(f *model.Frame) model.Subject {
+func (r *requestList) chosen(f *frame.Frame) model.Subject {
 	if row, ok := r.current(f); ok && row.broker() >= 0 {
 		return words.BrokerSubject(int32(row.broker()))
 	}
@@ -152,7 +154,7 @@ var channelTable = canvas.Table{
 	{Title: "FIRST IN QUEUE", Width: math.MaxInt16}, // takes the rest of the row
 }
 
-func (r *requestList) draw(a area, f *model.Frame, focused bool) {
+func (r *requestList) draw(a area, f *frame.Frame, focused bool) {
 	source, listFrame := r.refreshedRows(f)
 
 	queued := 0
@@ -209,7 +211,7 @@ func drawChannel(a area, c *model.Channel, now int64) {
 
 // cells returns the text of the selected row, or nil. It overrides the list's method, which would return the values
 // of the sort columns.
-func (r *requestList) cells(f *model.Frame) []string {
+func (r *requestList) cells(f *frame.Frame) []string {
 	if row, ok := r.current(f); ok {
 		return []string{row.text()}
 	}

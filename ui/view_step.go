@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/narration"
@@ -89,11 +91,11 @@ func cannotOpenStep(d *dashboard) string {
 	return "there is no next step: the controller is idle"
 }
 
-func (g *graphsView) move(_ *model.Frame, m canvas.Movement) { g.selected = g.selected.Moved(m) }
+func (g *graphsView) move(_ *frame.Frame, m canvas.Movement) { g.selected = g.selected.Moved(m) }
 
 // chosen returns the followed topic. If the tab shows the whole cluster, it returns the partition that is selected in
 // the current leader election. It returns no subject if the controller doesn't know the topic.
-func (g *graphsView) chosen(f *model.Frame) model.Subject {
+func (g *graphsView) chosen(f *frame.Frame) model.Subject {
 	e := g.Election(f)
 	if e != nil && g.Topic() == "" && f.Cluster().KnowsTopic(e.Selected.Topic) {
 		return model.PartitionAsSubject(e.Selected.TopicPartition)
@@ -107,7 +109,7 @@ func (g *graphsView) chosen(f *model.Frame) model.Subject {
 
 // draw draws the diagrams and makes their states and edges clickable. The first click selects an item, and the second
 // lists its partitions, replicas or transitions.
-func (g *graphsView) draw(a area, f *model.Frame, focused bool) {
+func (g *graphsView) draw(a area, f *frame.Frame, focused bool) {
 	drawnTopic := g.scene.Topic
 	g.scene.Draw(a, g.pair, func(item panes.GraphItem, parts []area) {
 		isSelected := focused && item == g.selected
@@ -201,7 +203,7 @@ func newElectionPartitionsMenu(d *dashboard) dialog {
 		}
 		m.addHeading(heading)
 
-		slices.SortStableFunc(choices, func(a, b story.Choice) int { return model.InternalLast(a.Topic, b.Topic) })
+		slices.SortStableFunc(choices, func(a, b story.Choice) int { return finding.InternalLast(a.Topic, b.Topic) })
 		for _, choice := range choices {
 			m.items = append(m.items, menuItem{
 				text:     words.ShortPartition(d.frame.Cluster(), choice.TopicPartition, nameWidth),

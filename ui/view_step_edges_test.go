@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 
 	"kstate/model"
+	"kstate/model/history"
 	"kstate/ui/internal/graph"
 )
 
@@ -63,7 +64,7 @@ func TestNoteInHistoryDuringEventLeavesEdgesHighlighted(t *testing.T) {
 
 	isStateTransition := func(step model.Step) bool { return step != nil && step.Grain() == model.TransitionGrain }
 	cluster.startBroker(3).runUntil(isStateTransition)
-	cluster.history.Append(model.Record{At: testNow, Input: &model.Remarked{Text: "broker 3 started"}})
+	cluster.history.Append(history.Record{At: testNow, Input: &model.Remarked{Text: "broker 3 started"}})
 
 	s := newStepViewScreen(cluster.frameWhenIdle(), 120, 36)
 	if len(edgesJustTaken(s)) == 0 {

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/history"
 	"kstate/ui/internal/canvas"
 )
 
@@ -25,7 +27,7 @@ const (
 func pauseBeforeStoppingReplicas(t *testing.T) *operator {
 	t.Helper()
 	o, _ := startScenario(t, "engine", threeByThreeScenario)
-	o.stepThrough(model.DeleteTopic{Topic: "orders"})
+	o.stepThrough(command.DeleteTopic{Topic: "orders"})
 
 	o.pressKeys("right") // take the partitions offline
 	o.pressKeys("right") // remove them
@@ -118,7 +120,7 @@ func TestEnginePanesNameLastZnodesOfLargeTopic(t *testing.T) {
 	cluster := newOrdersCluster(slices.Repeat([][]int32{{1, 2}}, 100)...)
 	defer cluster.engine.Close()
 	cluster.deleteTopic("orders").runUntil(func(next model.Step) bool {
-		return isWrite(next) && model.TopicDeletedIn(next.(*model.Call)) != ""
+		return isWrite(next) && history.TopicDeletedIn(next.(*model.Call)) != ""
 	})
 
 	s := newScreen(cluster.frame(), 120, 36).pressKeys("4")

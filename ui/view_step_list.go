@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sort"
 
-	"kstate/model"
+	"kstate/model/command"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/narration"
 	"kstate/ui/internal/story"
@@ -45,7 +45,7 @@ func (d *dashboard) drawSteps(a area) {
 		rows := a.Take(len(entry.lines))
 		rows.PutLines(entry.lines)
 		if phases.isRecorded(entry.index) {
-			onClick(rows, sends(model.LookAt{Record: phases.at(entry.index).First}))
+			onClick(rows, sends(command.LookAt{Record: phases.at(entry.index).First}))
 		}
 	}
 }

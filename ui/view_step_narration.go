@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/narration"
@@ -73,7 +75,7 @@ func (d *dashboard) deletionOutcome() line {
 	// On a real cluster, warn that the deletion will go on by itself, unless the operator is stepping through it.
 	text := topic + " is waiting for " + words.BlockersText(deletion.BlockedBy)
 	isStepped := f.Stepped != nil && slices.Contains(f.Stepped.Withdrawal.Deletions, topic)
-	if f.Mode == model.ControlMode && f.Past == nil && !isStepped {
+	if f.Mode == frame.ControlMode && f.Past == nil && !isStepped {
 		text += ", then will be deleted automatically"
 	}
 	return append(line{{warn, text}}, d.deletionFixHint(topic)...)
@@ -90,7 +92,7 @@ func (d *dashboard) deletionFixHint(topic string) line {
 	commands := fix.DashboardCommands
 	startsBrokers := len(commands) > 0 && cannotAct(d, commands) == ""
 	for _, cmd := range commands {
-		if _, ok := cmd.(model.StartBroker); !ok {
+		if _, ok := cmd.(command.StartBroker); !ok {
 			startsBrokers = false
 		}
 	}

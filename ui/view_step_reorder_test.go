@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/narration"
 	"kstate/ui/internal/words"
 )
@@ -22,7 +24,7 @@ func TestDrainIsSteppedByStages(t *testing.T) {
 	)
 	o, _ := startScenario(t, "drain", "brokers 3\ntopic orders 30x3\nstart:\n wait idle\n")
 	o.pauseIdleInStepView()
-	o.submitCommand(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
+	o.submitCommand(command.MoveLeaders{Goal: command.DrainLeaders, Brokers: []int32{1}})
 
 	o.waitForText("Next ═  Handle")
 	o.pressKeys(keyStep)
@@ -47,7 +49,7 @@ func TestStepFinishesReordersWithoutTakingLaterWork(t *testing.T) {
 	t.Parallel()
 	o, l := startScenario(t, "drain", "brokers 3\ntopic orders 30x3\ntopic clicks assignment 2,3\nstart:\n wait idle\n")
 	o.pauseIdleInStepView()
-	o.submitCommand(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
+	o.submitCommand(command.MoveLeaders{Goal: command.DrainLeaders, Brokers: []int32{1}})
 
 	// Step into the reorders by one call, and return to the default step size.
 	o.waitForText("Next ═  Handle")
@@ -59,7 +61,7 @@ func TestStepFinishesReordersWithoutTakingLaterWork(t *testing.T) {
 	o.waitForText("Next ═  Finish reordering replicas for 10 partitions")
 
 	// Another client's reorder gets a step of its own.
-	l.Session().Do(model.Reassign{TopicPartition: model.TP("clicks", 0), Target: []int32{3, 2}})
+	l.Session().Do(command.Reassign{TopicPartition: model.TP("clicks", 0), Target: []int32{3, 2}})
 	o.pressKeys(keyStep)
 	o.waitForInOrder("Last ━  Reordered replicas for 10 partitions", "Next ═  Put broker 3 first for clicks-0")
 }
@@ -81,8 +83,8 @@ start:
  wait idle
 `)
 	o.pauseIdleInStepView()
-	o.submitCommand(model.MoveLeaders{
-		Goal:    model.NamedLeader,
+	o.submitCommand(command.MoveLeaders{
+		Goal:    command.NamedLeader,
 		Leader:  2,
 		Unclean: true,
 		Scope:   model.Scope{Subject: words.TopicSubject("orders")},
@@ -109,14 +111,14 @@ func lastStepIsStyledAsFailure(o *operator) bool {
 
 // hasQueuedBrokerChange reports whether an event is waiting, and the paused controller has yet to handle a broker's
 // start or stop. A frame lists the registered brokers only in that case.
-func hasQueuedBrokerChange(f *model.Frame) bool { return f.Registered != nil && f.QueueLen > 0 }
+func hasQueuedBrokerChange(f *frame.Frame) bool { return f.Registered != nil && f.QueueLen > 0 }
 
 func TestDrainResumesAfterBrokerFailure(t *testing.T) {
 	t.Parallel()
 	// The long lag (replica.lag.time.max.ms) keeps the leaders from shrinking their ISRs meanwhile.
 	o, _ := startScenario(t, "disturbed", "brokers 4\ntopic orders assignment 1,2;4,1\nlag 1m\nstart:\n wait idle\n")
 	o.pauseIdleInStepView()
-	o.submitCommand(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
+	o.submitCommand(command.MoveLeaders{Goal: command.DrainLeaders, Brokers: []int32{1}})
 	o.waitForInOrder("Drain broker 1", "Next ═  Handle")
 	o.pressKeys(keyStep)
 	o.waitForText("Next ═  Put broker 2 first")

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // The Step view begins with the request that the controller is working on, and with its stages. ✓ marks
@@ -19,22 +20,22 @@ import (
 //	 Next ═  Elect broker 1 for orders-0 (strategy: offline).
 
 // killBrokerAndExpireSession returns a command that kills a broker, without the delay until ZooKeeper notices.
-func killBrokerAndExpireSession(id int32) model.Command {
-	return model.Sequence{Commands: []model.Command{model.KillBroker{Broker: id}, model.ExpireSession{Broker: id}}}
+func killBrokerAndExpireSession(id int32) command.Command {
+	return command.Sequence{Commands: []command.Command{command.KillBroker{Broker: id}, command.ExpireSession{Broker: id}}}
 }
 
 func TestRequestKeepsItsTitleThroughItsStages(t *testing.T) {
 	t.Parallel()
 	orders0 := model.TP("orders", 0) // on brokers 1, 2 and 3
 	tests := []struct {
-		command     model.Command
+		command     command.Command
 		wantTitle   string
 		wantStages  []string
 		wantPhrases []string // each is on the screen at some step
 	}{
 		{
-			command: model.MoveLeaders{
-				Goal:   model.NamedLeader,
+			command: command.MoveLeaders{
+				Goal:   command.NamedLeader,
 				Leader: 2,
 				Scope:  model.Scope{Subject: model.PartitionAsSubject(orders0)},
 			},
@@ -48,7 +49,7 @@ func TestRequestKeepsItsTitleThroughItsStages(t *testing.T) {
 			},
 		},
 		{
-			command:    model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}},
+			command:    command.MoveLeaders{Goal: command.DrainLeaders, Brokers: []int32{1}},
 			wantTitle:  "Drain broker 1",
 			wantStages: []string{"reordering replicas", "electing leaders"},
 			wantPhrases: []string{
@@ -59,13 +60,13 @@ func TestRequestKeepsItsTitleThroughItsStages(t *testing.T) {
 			},
 		},
 		{
-			command:     model.MoveLeaders{Goal: model.BalanceLeaders},
+			command:     command.MoveLeaders{Goal: command.BalanceLeaders},
 			wantTitle:   "Balance the leaders of all partitions",
 			wantStages:  []string{"reordering replicas", "electing leaders"},
 			wantPhrases: []string{"● new leader"},
 		},
 		{
-			command:    model.Reassign{TopicPartition: orders0, Target: []int32{4, 2, 3}},
+			command:    command.Reassign{TopicPartition: orders0, Target: []int32{4, 2, 3}},
 			wantTitle:  "Move orders-0 to brokers 4, 2 and 3",
 			wantStages: []string{"adding replicas", "switching over", "removing old replicas"},
 			wantPhrases: []string{
@@ -82,7 +83,7 @@ func TestRequestKeepsItsTitleThroughItsStages(t *testing.T) {
 			wantPhrases: []string{"Take 2 partitions offline: the leader is down.", "◆ former leader"},
 		},
 		{
-			command:    model.ShutDownBroker{Broker: 3},
+			command:    command.ShutDownBroker{Broker: 3},
 			wantTitle:  "Broker 3 shutdown",
 			wantStages: []string{"electing leaders", "awaiting exit", "taking replicas offline"},
 			wantPhrases: []string{

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // These tests check how the Step view shows topic deletions. Its rows "Last ━" and "Next ═" describe the
@@ -13,7 +14,7 @@ import (
 
 // frameWithTwoBlockedDeletions shows broker 3 blocking the deletions of clicks (4 replicas) and orders (9 replicas).
 // The topic audit is offline, which puts it first in Topics.
-func frameWithTwoBlockedDeletions(t *testing.T) *model.Frame {
+func frameWithTwoBlockedDeletions(t *testing.T) *frame.Frame {
 	cluster := newSimCluster()
 	t.Cleanup(func() { cluster.engine.Close() })
 	cluster.killBroker(3).frameWhenIdle()

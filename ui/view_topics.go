@@ -3,6 +3,8 @@ package ui
 import (
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
@@ -127,15 +129,15 @@ func brokersHostingTopic(t facts.TopicRow) []int32 {
 
 // rankTopicRows moves the topics that are worst off to the top of the list. If services is nil, the list is not to
 // be ranked, and the topics stay in the order of their names, with Kafka's internal topics last.
-func rankTopicRows(kind *rowKind[string, facts.TopicRow], _ *model.Frame, services *model.Services) {
-	kind.source = func(f *model.Frame) rowSource[string] {
+func rankTopicRows(kind *rowKind[string, facts.TopicRow], _ *frame.Frame, services *finding.Services) {
+	kind.source = func(f *frame.Frame) rowSource[string] {
 		return facts.TopicSource{View: f.Cluster(), Services: services}
 	}
 }
 
 // sameSizeOrder reports whether the list is sorted by size and that order still holds in the frame after. It saves
 // sorting again for every frame. Sizes are part of the background analysis (Frame.Attention) and change only with it.
-func sameSizeOrder(sortField *query.Field[facts.TopicRow], before, after *model.Frame) bool {
+func sameSizeOrder(sortField *query.Field[facts.TopicRow], before, after *frame.Frame) bool {
 	sortsBySize := sortField.Size != nil
 	sameAnalysis := after.Attention != nil && after.Attention == before.Attention
 	return sortsBySize && sameAnalysis && after.Cluster().TopicCount == before.Cluster().TopicCount
@@ -151,7 +153,7 @@ func (l *topicList) keys() []binding {
 	}}
 }
 
-func (l *topicList) chosen(f *model.Frame) model.Subject {
+func (l *topicList) chosen(f *frame.Frame) model.Subject {
 	if t, ok := l.current(f); ok {
 		return words.TopicSubject(t.Name)
 	}
@@ -172,7 +174,7 @@ func showPartitions(d *dashboard) {
 	d.goTo(&d.partitions, d.partitions.narrow(scopeOf(topic.Name, isInTopic)))
 }
 
-func (l *topicList) draw(a area, f *model.Frame, focused bool) {
+func (l *topicList) draw(a area, f *frame.Frame, focused bool) {
 	rowStyle := func(t facts.TopicRow, _ []string) style { return panes.TopicStyle(t) }
 	l.drawGrid(a, f, focused, "Topics"+words.AskedAgo(f), f.Cluster().TopicCount, rowStyle)
 }

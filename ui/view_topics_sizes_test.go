@@ -5,23 +5,26 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // These tests cover the SIZE column of the Topics tab. Only the brokers know sizes, so a size may be unknown,
 // or just a lower bound.
 
 // sampleTopicSizes has a size for each topic of topicSizesFrame but "new". That of "partial" is a lower bound.
-var sampleTopicSizes = map[string]model.TopicSize{
+var sampleTopicSizes = map[string]finding.TopicSize{
 	"big":     {Bytes: 12e9, Exact: true},
 	"empty":   {Bytes: 0, Exact: true},
 	"partial": {Bytes: 900e6, Exact: false},
 }
 
 // topicSizesFrame returns a frame with four topics. sizes is nil if the brokers were not queried.
-func topicSizesFrame(sizes map[string]model.TopicSize) *model.Frame {
+func topicSizesFrame(sizes map[string]finding.TopicSize) *frame.Frame {
 	f := labFrame()
 	f.View = viewWithTopicsNamed("big", "empty", "new", "partial")
-	f.Attention = &model.Attention{Sizes: sizes}
+	f.Attention = &finding.Attention{Sizes: sizes}
 	return f
 }
 
@@ -141,7 +144,7 @@ func TestScenarioRecordsAreReplicated(t *testing.T) {
 	o.openPage("Topics")
 	o.waitForInOrder("orders ", " 80.0 kB")
 
-	o.sendCommand(model.Reassign{TopicPartition: model.TP("orders", 0), Target: []int32{1, 2, 3}})
+	o.sendCommand(command.Reassign{TopicPartition: model.TP("orders", 0), Target: []int32{1, 2, 3}})
 
 	o.waitForInOrder("orders ", " 120.0 kB")
 }

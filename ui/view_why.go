@@ -5,6 +5,9 @@ import (
 
 	"kstate/internal/statetree"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/narration"
 	"kstate/ui/internal/panes"
@@ -12,7 +15,7 @@ import (
 )
 
 // whyView is the view that explains what is wrong with a subject, such as a topic or broker. It can
-// be opened from any tab. The dashboard asks for the explanation with a model.Explain command, and
+// be opened from any tab. The dashboard asks for the explanation with a command.Explain command, and
 // receives it in a later frame.
 type whyView struct {
 	pane    panes.Why
@@ -24,7 +27,7 @@ type whyView struct {
 	pausedForSubject bool // that step concerns the subject
 }
 
-// pauseCause is the value of model.Cause.Kind and model.Concern.Kind that blames a paused controller.
+// pauseCause is the value of finding.Cause.Kind and finding.Concern.Kind that blames a paused controller.
 const pauseCause = "controller-paused"
 
 func (v *whyView) keys() []binding {
@@ -49,11 +52,11 @@ func (v *whyView) keys() []binding {
 	}
 }
 
-func (v *whyView) move(_ *model.Frame, m canvas.Movement) { v.pane.Move(m) }
+func (v *whyView) move(_ *frame.Frame, m canvas.Movement) { v.pane.Move(m) }
 
-func (v *whyView) chosen(*model.Frame) model.Subject { return v.subject }
+func (v *whyView) chosen(*frame.Frame) model.Subject { return v.subject }
 
-func (v *whyView) draw(a area, f *model.Frame, focused bool) {
+func (v *whyView) draw(a area, f *frame.Frame, focused bool) {
 	const title = "Why"
 	name := line{{plain, words.SubjectName(v.subject)}}
 	info := words.FitNames(f.Cluster(), name, roomBesideTitle(a, title)).Text()
@@ -72,14 +75,14 @@ func (v *whyView) draw(a area, f *model.Frame, focused bool) {
 	}
 	body := a.Title(title, focused, info)
 
-	toggleOnClick := func(row area, remedy model.RemedyKey) {
+	toggleOnClick := func(row area, remedy finding.RemedyKey) {
 		onClick(row, func(*dashboard) { v.pane.Toggle(remedy) })
 	}
 	v.pane.Draw(body, f, v.step, v.withFlags(explanation, f), toggleOnClick)
 }
 
 // explanation returns the explanation of the subject, or nil if it hasn't arrived yet.
-func (v *whyView) explanation(f *model.Frame) *model.Explanation {
+func (v *whyView) explanation(f *frame.Frame) *finding.Explanation {
 	if f.Explanation == nil || f.Explanation.Subject != v.subject {
 		return nil
 	}
@@ -89,7 +92,7 @@ func (v *whyView) explanation(f *model.Frame) *model.Explanation {
 
 	// The operator has paused in order to look at this subject, so don't list the pause as a cause of its problems.
 	filtered := *f.Explanation
-	isPause := func(c model.Cause) bool { return c.Kind == pauseCause }
+	isPause := func(c finding.Cause) bool { return c.Kind == pauseCause }
 	filtered.Causes = slices.DeleteFunc(slices.Clone(filtered.Causes), isPause)
 	return &filtered
 }
@@ -196,11 +199,11 @@ func (d *dashboard) explainSubject(s model.Subject) {
 // on the previous one.
 func (d *dashboard) requestExplanation(s model.Subject) {
 	d.why = whyView{subject: s, flags: &d.flags}
-	d.sendCommand(model.Explain{Subject: s})
+	d.sendCommand(command.Explain{Subject: s})
 }
 
 // withFlags returns a copy of e whose suggested shell commands identify the cluster.
-func (v *whyView) withFlags(e *model.Explanation, f *model.Frame) *model.Explanation {
+func (v *whyView) withFlags(e *finding.Explanation, f *frame.Frame) *finding.Explanation {
 	result := *e
 	result.Flags = v.flags.Of(f)
 	return &result

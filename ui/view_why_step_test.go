@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // In the Step view, the key w explains why the controller takes the step in the row "Next ═".
@@ -87,7 +87,7 @@ func TestWhyExplainsSingleRequest(t *testing.T) {
 	for !strings.Contains(o.text(), "Next ═  Send UpdateMetadata") {
 		position := o.frame.Position
 		o.pressKeys("right")
-		o.waitFor("the next call", func() bool { return o.frame.Position > position && o.frame.Run == model.Paused })
+		o.waitFor("the next call", func() bool { return o.frame.Position > position && o.frame.Run == frame.Paused })
 	}
 
 	o.pressKeys("w")

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 )
 
@@ -13,11 +14,11 @@ import (
 // test ./ui -update" to regenerate docs/keys.md and the golden files in testdata.
 type view interface {
 	// draw fills the area from a frame, which is a snapshot of the cluster. The focused view has the keyboard.
-	draw(a area, f *model.Frame, focused bool)
+	draw(a area, f *frame.Frame, focused bool)
 	// move moves the cursor, or scrolls.
-	move(f *model.Frame, m canvas.Movement)
+	move(f *frame.Frame, m canvas.Movement)
 	// chosen returns the topic, partition, replica or broker under the cursor. Keys such as enter, w and D act on it.
-	chosen(f *model.Frame) model.Subject
+	chosen(f *frame.Frame) model.Subject
 	// keys returns the bindings that work only in this view, or that do something else here.
 	keys() []binding
 }

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"kstate/internal/statetree"
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // These tests draw every view for a range of clusters. They compare a selection of the pictures with golden
@@ -62,7 +62,7 @@ var goldenScenesByView = map[string][]viewScene{
 }
 
 // viewFrames has frames by name.
-type viewFrames map[string]*model.Frame
+type viewFrames map[string]*frame.Frame
 
 // newViewFrames returns the hand-built sampleFrames, and some from the real controller.
 func newViewFrames(t *testing.T) viewFrames {

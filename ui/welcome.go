@@ -1,7 +1,8 @@
 package ui
 
 import (
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/panes"
 )
@@ -13,31 +14,31 @@ import (
 type demoEntry struct{ name, about string }
 
 // demoMenu returns the rows of the welcome menu, indexed by demo.
-func demoMenu(f *model.Frame) [demoCount]demoEntry {
+func demoMenu(f *frame.Frame) [demoCount]demoEntry {
 	return [...]demoEntry{
 		deletionDemo:   {"Step through a deletion", "the controller pauses at every step"},
 		electionDemo:   {"Trigger a preferred election", "move leaders back to a restarted broker"},
 		productionDemo: {"Diagnose an outage", "202 topics, one broker down"},
-		moreExercises:  {model.Plural(len(f.Scenarios), "scenario"), "each with a goal and hints"},
+		moreExercises:  {text.Plural(len(f.Scenarios), "scenario"), "each with a goal and hints"},
 	}
 }
 
 // offersWelcomeMenu reports whether Home shows the welcome menu for f. A demo resets the lab, so the menu appears only if
 // there is nothing to lose: the lab has no data of its own, no scenario, no past events, no paused step and no problem.
-func offersWelcomeMenu(f *model.Frame) bool {
-	isPlainLab := f.Mode == model.LabMode && f.Scenario == nil && f.Scenarios != nil
+func offersWelcomeMenu(f *frame.Frame) bool {
+	isPlainLab := f.Mode == frame.LabMode && f.Scenario == nil && f.Scenarios != nil
 	if !isPlainLab || f.Past != nil {
 		return false
 	}
 
 	isUntouched := f.History.Episodes.Len() <= 1 // the first event is the controller's election
-	isPausedAtStep := f.Run == model.Paused && f.PendingStep != nil && f.Controller.Self
+	isPausedAtStep := f.Run == frame.Paused && f.PendingStep != nil && f.Controller.Self
 	hasFindings := hasConcerns(f) || (f.Attention != nil && f.Attention.Unknown != "")
 	return isUntouched && !isPausedAtStep && !hasFindings
 }
 
 // hasConcerns reports whether the analysis of the cluster has found anything that needs attention.
-func hasConcerns(f *model.Frame) bool { return f.Attention != nil && len(f.Attention.Concerns) > 0 }
+func hasConcerns(f *frame.Frame) bool { return f.Attention != nil && len(f.Attention.Concerns) > 0 }
 
 // showsWelcomeMenu reports whether the welcome menu has the keyboard focus.
 func (d *dashboard) showsWelcomeMenu() bool { return d.view == &d.home && offersWelcomeMenu(d.frame) }
@@ -51,7 +52,7 @@ const (
 )
 
 // drawWelcome draws the welcome pane: a title with the lab's health, the menu and a hint about real clusters.
-func (h *homeView) drawWelcome(a area, f *model.Frame, focused bool) {
+func (h *homeView) drawWelcome(a area, f *frame.Frame, focused bool) {
 	const title = "A simulated cluster: try anything"
 	body := a.Title(title, focused, "")
 	healthStyle, health := panes.AllClear(f)
@@ -75,7 +76,7 @@ func (h *homeView) drawWelcome(a area, f *model.Frame, focused bool) {
 }
 
 // drawDemoMenu draws a row for each demo, and marks the selected one.
-func (h *homeView) drawDemoMenu(a area, f *model.Frame, focused bool) {
+func (h *homeView) drawDemoMenu(a area, f *frame.Frame, focused bool) {
 	const markerX, nameX = 1, 3
 	entries := demoMenu(f)
 	nameWidth := len(entries[electionDemo].name) + keyGap // that demo has the longest name

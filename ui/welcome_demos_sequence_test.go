@@ -3,7 +3,7 @@ package ui
 import (
 	"testing"
 
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // Each of a new lab's three demos (see welcome_demos_test.go) leads to the next, and the last one back to the
@@ -94,7 +94,7 @@ func restartDeletionDemo(o *operator) {
 	o.waitForInOrder("► orders", "Next ═  Take")
 }
 
-func checkIsDefaultLab(t *testing.T, f *model.Frame) {
+func checkIsDefaultLab(t *testing.T, f *frame.Frame) {
 	t.Helper()
 	if f.Scenario != nil {
 		t.Errorf("got the scenario %+v, want the default lab", f.Scenario)

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // A new lab offers three guided demos in Home: a deletion, a preferred election and an outage. A hint such as
@@ -117,8 +119,8 @@ func TestFindingsComeBeforeDemos(t *testing.T) {
 	cluster := newSimCluster()
 	defer cluster.engine.Close()
 	f := cluster.startBroker(4).frameWhenIdle()
-	f.Scenarios = make([]model.Scenario, 2) // only a lab with scenarios offers demos
-	f.History = model.HistoryView{}         // the lab is otherwise untouched
+	f.Scenarios = make([]frame.Scenario, 2) // only a lab with scenarios offers demos
+	f.History = history.HistoryView{}       // the lab is otherwise untouched
 
 	s := newScreen(f, 80, 24)
 
@@ -129,7 +131,7 @@ func TestFindingsComeBeforeDemos(t *testing.T) {
 func TestDemosAreNotOfferedWhilePausedBeforeStep(t *testing.T) {
 	const offer = "Step through a deletion"
 	f := healthyFrame()
-	f.Run = model.Paused
+	f.Run = frame.Paused
 	checkContains(t, "paused while idle", newScreen(f, 120, 36).text(), offer)
 
 	f.PendingStep = &model.Begin{Event: model.QueuedEvent{Event: &model.TopicDeletion{}}}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 func TestReadTreeUsesMultiRead(t *testing.T) {
@@ -13,7 +13,7 @@ func TestReadTreeUsesMultiRead(t *testing.T) {
 	conn := srv.connectWithFastRetries()
 	srv.takeRequests()
 
-	_, err := conn.ReadTree(t.Context(), []string{model.TopicsPath}, nil)
+	_, err := conn.ReadTree(t.Context(), []string{znode.TopicsPath}, nil)
 
 	must(t, err)
 	if requests := srv.takeRequests(); slices.Contains(requests, "getData /brokers/topics/b") {

@@ -3,7 +3,7 @@ package zkwatch
 import (
 	"time"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Size limits for bulk reads. The server doesn't limit the size of a multiRead response. It builds
@@ -54,14 +54,14 @@ func (r *read) classify(chroot string) sizeClass {
 		return sizeGrowing
 	}
 
-	path, _ := model.StripChroot(chroot, r.path)
-	ref := model.ParsePath(path)
+	path, _ := znode.StripChroot(chroot, r.path)
+	ref := znode.ParsePath(path)
 	switch ref.Kind {
-	case model.TopicPartitionsZnode, model.TopicPartitionZnode, model.PartitionStateZnode:
+	case znode.TopicPartitionsZnode, znode.TopicPartitionZnode, znode.PartitionStateZnode:
 		return sizeSmall
-	case model.UnknownZnode, model.ConsumersZnode, model.ACLZnode, model.DelegationTokenZnode, model.ConfigTypeZnode:
+	case znode.UnknownZnode, znode.ConsumersZnode, znode.ACLZnode, znode.DelegationTokenZnode, znode.ConfigTypeZnode:
 		return sizeUnknown
-	case model.ConfigEntityZnode:
+	case znode.ConfigEntityZnode:
 		// Other programs use /config too, so only a topic's config is certain to be Kafka's.
 		if ref.Topic == "" {
 			return sizeUnknown

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Limits on how deep FindChroots searches and how many znodes it lists.
@@ -38,7 +39,7 @@ type chrootSearch struct {
 
 // handleChildren examines the children of one znode, and returns the reads that list theirs.
 func (s *chrootSearch) handleChildren(r read, res *readResult) []read {
-	if parent, isBrokers := strings.CutSuffix(r.path, model.BrokersPath); isBrokers {
+	if parent, isBrokers := strings.CutSuffix(r.path, znode.BrokersPath); isBrokers {
 		if slices.Contains(res.children, "ids") {
 			s.chroots = append(s.chroots, cmp.Or(parent, "/"))
 		}
@@ -54,13 +55,13 @@ func (s *chrootSearch) handleChildren(r read, res *readResult) []read {
 		if s.listings >= maxSearchListings {
 			break
 		}
-		path := model.ChildPath(r.path, name)
-		if path == "/zookeeper" || strings.HasPrefix(path, model.LabChrootPrefix) {
+		path := znode.ChildPath(r.path, name)
+		if path == "/zookeeper" || strings.HasPrefix(path, znode.LabChrootPrefix) {
 			continue
 		}
 
 		// Don't search a cluster's own subtrees, such as /config, for further clusters.
-		isKafkaName := model.ParsePath("/"+name).Kind != model.UnknownZnode
+		isKafkaName := znode.ParsePath("/"+name).Kind != znode.UnknownZnode
 		if looksLikeCluster && isKafkaName && name != "brokers" {
 			continue
 		}
@@ -84,7 +85,7 @@ func (e *NoKafkaError) Error() string {
 	if e.Address.Chroot != "" {
 		where = "under the chroot " + e.Address.Chroot
 	}
-	missing := model.JoinChroot(e.Address.Chroot, model.BrokerIDsPath)
+	missing := znode.JoinChroot(e.Address.Chroot, znode.BrokerIDsPath)
 	msg := fmt.Sprintf("ZooKeeper %s: no Kafka cluster %s: %s does not exist", e.Address, where, missing)
 
 	if len(e.Candidates) == 0 {
@@ -97,7 +98,7 @@ func (e *NoKafkaError) Error() string {
 // there isn't. Any other error means that the check itself failed. For example, the error is a
 // *PathError if the connection isn't authorized to read /brokers/ids.
 func (c *Conn) RequireKafka(ctx context.Context) error {
-	path := c.joinChroot(model.BrokerIDsPath)
+	path := c.joinChroot(znode.BrokerIDsPath)
 	var code model.Code
 	err := c.crawl(ctx, crawlSpec{
 		initial: []read{{path: path}},
@@ -134,7 +135,7 @@ func (c *Conn) findLabs(ctx context.Context) ([]string, error) {
 		initial: []read{{path: "/", kind: readChildren}},
 		onResult: func(_ read, res *readResult) []read {
 			for _, name := range slices.Sorted(slices.Values(res.children)) {
-				if path := "/" + name; strings.HasPrefix(path, model.LabChrootPrefix) {
+				if path := "/" + name; strings.HasPrefix(path, znode.LabChrootPrefix) {
 					labs = append(labs, path)
 				}
 			}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A WrongClusterError reports that the cluster ID stored on a server is missing or doesn't match
@@ -19,7 +20,7 @@ type WrongClusterError struct {
 // Error returns a message with the server's address and the expected and actual cluster IDs.
 func (e *WrongClusterError) Error() string {
 	if e.Found == "" {
-		return fmt.Sprintf("ZooKeeper %s does not have cluster %s: it has no %s", e.Server, e.Want, model.ClusterIDPath)
+		return fmt.Sprintf("ZooKeeper %s does not have cluster %s: it has no %s", e.Server, e.Want, znode.ClusterIDPath)
 	}
 	return fmt.Sprintf("ZooKeeper %s has cluster %s, not %s", e.Server, e.Found, e.Want)
 }
@@ -32,7 +33,7 @@ func (s *session) clusterIDStep(l *link) preambleStep {
 	return preambleStep{
 		op: opGetData,
 		body: func(e *encoder) {
-			e.str(model.JoinChroot(chroot, model.ClusterIDPath))
+			e.str(znode.JoinChroot(chroot, znode.ClusterIDPath))
 			e.bool(false) // no watch
 		},
 		done: func(resp response) {
@@ -60,11 +61,11 @@ func checkClusterID(resp response, server, want string) error {
 	}
 	if resp.code != model.CodeOK {
 		return fmt.Errorf("cannot verify that ZooKeeper %s has cluster %s: get %s: %s",
-			server, want, model.ClusterIDPath, resp.code)
+			server, want, znode.ClusterIDPath, resp.code)
 	}
 
 	d := decoder{b: resp.body}
-	found, err := model.DecodeClusterID(model.ClusterIDPath, d.buffer())
+	found, err := znode.DecodeClusterID(znode.ClusterIDPath, d.buffer())
 	if err != nil {
 		return fmt.Errorf("cannot verify that ZooKeeper %s has cluster %s: %w", server, want, err)
 	}

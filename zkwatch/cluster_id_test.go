@@ -9,12 +9,12 @@ import (
 	"testing"
 	"time"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // If Options.ClusterID is set, a Conn must not work with a ZooKeeper that holds another Kafka cluster.
 
-func clusterIDData(id string) string { return string(model.EncodeClusterID(id)) }
+func clusterIDData(id string) string { return string(znode.EncodeClusterID(id)) }
 
 func TestDialRejectsWrongCluster(t *testing.T) {
 	t.Parallel()
@@ -104,7 +104,7 @@ func TestWrongClusterIsReportedBeforeSessionExpires(t *testing.T) {
 		maxRetryPause:  20 * time.Millisecond,
 	})
 	// go-zookeeper learns the server's zxid only from its own requests, so send one.
-	wantCodes(t, conn.Do(newCall(createOp(model.ControllerEpochPath, "1"))), "OK")
+	wantCodes(t, conn.Do(newCall(createOp(znode.ControllerEpochPath, "1"))), "OK")
 
 	(*firstSocket.Load()).Close()
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A Phase is a stage in the life cycle of a Conn's session.
@@ -264,11 +265,11 @@ func (c *Conn) Zxid() int64 { return c.session().zxid() }
 func (c *Conn) Address() Address { return c.address }
 
 // joinChroot converts a path as Kafka sees it to the path on the server.
-func (c *Conn) joinChroot(path string) string { return model.JoinChroot(c.address.Chroot, path) }
+func (c *Conn) joinChroot(path string) string { return znode.JoinChroot(c.address.Chroot, path) }
 
 // stripChroot is the inverse of joinChroot. It returns "" for a path outside the chroot.
 func (c *Conn) stripChroot(fullPath string) string {
-	path, _ := model.StripChroot(c.address.Chroot, fullPath)
+	path, _ := znode.StripChroot(c.address.Chroot, fullPath)
 	return path
 }
 

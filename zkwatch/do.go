@@ -8,6 +8,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // maxRequestBytes is the largest request that a server accepts with the default jute.maxbuffer. A
@@ -289,7 +290,7 @@ func (d *callState) newRequest(part *callPart) *clientRequest {
 		return newMultiRequest(d.appendMultiOps(nil, part))
 	}
 	if d.fenced(part.start) {
-		epochCheck := &zk.CheckVersionRequest{Path: d.c.joinChroot(model.ControllerEpochPath), Version: d.call.Epoch}
+		epochCheck := &zk.CheckVersionRequest{Path: d.c.joinChroot(znode.ControllerEpochPath), Version: d.call.Epoch}
 		return newMultiRequest(d.appendMultiOps([]any{epochCheck}, part))
 	}
 
@@ -351,12 +352,12 @@ func (d *callState) acl(path string) []zk.ACL {
 // defaultACL returns the usual ACL for a new znode. The path excludes the chroot.
 // Kafka: ZkData.defaultAcls.
 func (c *Conn) defaultACL(path string) []zk.ACL {
-	if !c.opt.SetACL || path == model.ConsumersPath {
+	if !c.opt.SetACL || path == znode.ConsumersPath {
 		return zk.WorldACL(zk.PermAll)
 	}
 
 	acl := zk.AuthACL(zk.PermAll) // the server substitutes the connection's authenticated identities
-	if !model.IsSensitivePath(path) {
+	if !znode.IsSensitivePath(path) {
 		acl = append(acl, zk.WorldACL(zk.PermRead)...)
 	}
 	return acl

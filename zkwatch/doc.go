@@ -35,6 +35,6 @@
 // A Conn has one session at a time (session.go), and a session has one link at a time (link.go).
 // Walk, Mirror and the batched reads of Do send their reads through a bulkReader (bulk.go).
 //
-// The package may import only model, internal/util/cow, internal/util/oserr,
-// internal/util/progress, go-zookeeper/zk and the standard library.
+// The package may import only model, model/znode, four packages of internal/util (cow, oserr,
+// progress and text), go-zookeeper/zk and the standard library.
 package zkwatch

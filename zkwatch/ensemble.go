@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"kstate/internal/util/oserr"
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -179,7 +180,7 @@ func parseSrvr(output string) model.EnsembleServer {
 			server.State = model.ServerReadOnly
 		case name == "Mode":
 			server.State = model.ServerServing
-			server.Role = model.Printable(value)
+			server.Role = text.Printable(value)
 		case name == "Latency min/avg/max":
 			if millis := strings.Split(value, "/"); len(millis) == 3 {
 				server.Latency, _ = time.ParseDuration(millis[1] + "ms")

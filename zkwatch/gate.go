@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A Gate decides which writes may be sent to ZooKeeper. [Conn.Do] checks each write against it, and
@@ -44,14 +45,14 @@ func Controller() *Gate { return &Gate{mode: gateController} }
 // [Controller] allows, it permits registering under /brokers/ids with the given ID, because brokers
 // look up the controller's address there.
 func Brokerless(id int32) *Gate {
-	return &Gate{mode: gateController, brokerPath: model.BrokerIDPath(id)}
+	return &Gate{mode: gateController, brokerPath: znode.BrokerIDPath(id)}
 }
 
 // Admin returns a gate that allows only the writes passed to [Gate.Permit], each at most once.
 func Admin() *Gate { return &Gate{mode: gateAdmin} }
 
 // Lab returns a gate for kstate's simulated clusters. It allows any write if the connection's
-// chroot starts with [model.LabChrootPrefix], and none otherwise.
+// chroot starts with [znode.LabChrootPrefix], and none otherwise.
 func Lab() *Gate { return &Gate{mode: gateLab} }
 
 // String returns the gate's mode, which is "read-only", "controller", "admin" or "lab".
@@ -215,20 +216,20 @@ const (
 // controllerWrites says which kinds of znodes a controller may write, and how.
 // Kafka: the callers of KafkaZkClient in KafkaController, its state machines,
 // TopicDeletionManager, and ZkAdminManager for the topic requests it serves.
-var controllerWrites = map[model.ZnodeKind]writeSet{
-	model.ControllerZnode:               mayCreate | mayDelete,
-	model.ControllerEpochZnode:          mayCreate | maySet,
-	model.TopicZnode:                    mayCreate | maySet | mayDelete,
-	model.TopicPartitionsZnode:          mayCreate | mayDelete,
-	model.TopicPartitionZnode:           mayCreate | mayDelete,
-	model.PartitionStateZnode:           mayCreate | maySet | mayDelete,
-	model.DeleteTopicZnode:              mayCreate | mayDelete,
-	model.ReassignPartitionsZnode:       maySet | mayDelete,
-	model.PreferredReplicaElectionZnode: mayDelete,
-	model.IsrChangeZnode:                mayDelete,
-	model.LogDirEventZnode:              mayDelete,
-	model.FeatureZnode:                  mayCreate | maySet,
-	model.ProducerIDBlockZnode:          mayCreate | maySet,
+var controllerWrites = map[znode.ZnodeKind]writeSet{
+	znode.ControllerZnode:               mayCreate | mayDelete,
+	znode.ControllerEpochZnode:          mayCreate | maySet,
+	znode.TopicZnode:                    mayCreate | maySet | mayDelete,
+	znode.TopicPartitionsZnode:          mayCreate | mayDelete,
+	znode.TopicPartitionZnode:           mayCreate | mayDelete,
+	znode.PartitionStateZnode:           mayCreate | maySet | mayDelete,
+	znode.DeleteTopicZnode:              mayCreate | mayDelete,
+	znode.ReassignPartitionsZnode:       maySet | mayDelete,
+	znode.PreferredReplicaElectionZnode: mayDelete,
+	znode.IsrChangeZnode:                mayDelete,
+	znode.LogDirEventZnode:              mayDelete,
+	znode.FeatureZnode:                  mayCreate | maySet,
+	znode.ProducerIDBlockZnode:          mayCreate | maySet,
 }
 
 var writeSetOf = map[model.OpKind]writeSet{
@@ -247,28 +248,28 @@ func controllerRejection(op *model.Op) string {
 		return "ZooKeeper has no such path: " + err.Error()
 	}
 
-	ref := model.ParsePath(op.Path)
-	isConfig := ref.Kind == model.ConfigEntityZnode
-	isTopicConfig := isConfig && ref.Entity == model.ConfigTypeTopics
-	isUserConfig := isConfig && ref.Entity == model.ConfigTypeUsers && !strings.Contains(ref.Name, "/")
+	ref := znode.ParsePath(op.Path)
+	isConfig := ref.Kind == znode.ConfigEntityZnode
+	isTopicConfig := isConfig && ref.Entity == znode.ConfigTypeTopics
+	isUserConfig := isConfig && ref.Entity == znode.ConfigTypeUsers && !strings.Contains(ref.Name, "/")
 	isCreate := op.Kind == model.OpCreate
 
 	// Only new topics need a valid name. One that somebody created by hand may have any name.
-	if isCreate && (ref.Kind == model.TopicZnode || isTopicConfig) {
+	if isCreate && (ref.Kind == znode.TopicZnode || isTopicConfig) {
 		if err := model.ValidateTopicName(ref.Topic); err != nil {
 			return err.Error()
 		}
 	}
 
-	mustBeEphemeral := ref.Kind.Mode() == model.Ephemeral
+	mustBeEphemeral := ref.Kind.Mode() == znode.Ephemeral
 	if isCreate && op.Ephemeral != mustBeEphemeral {
-		return "a controller creates " + model.ControllerPath +
+		return "a controller creates " + znode.ControllerPath +
 			" as an ephemeral znode, and all others as persistent ones"
 	}
 
 	if op.Sequential {
 		// The path of a config change notification ends in config_change_. The server adds a number.
-		if isCreate && op.Path == model.ConfigChangePath("") {
+		if isCreate && op.Path == znode.ConfigChangePath("") {
 			return ""
 		}
 		return "a controller creates sequential znodes only to announce changed settings"
@@ -292,7 +293,7 @@ func controllerRejection(op *model.Op) string {
 
 // belowTopic reports whether path lies below a topic's znode.
 func belowTopic(path string) bool {
-	rest, underTopics := strings.CutPrefix(path, model.TopicsPath+"/")
+	rest, underTopics := strings.CutPrefix(path, znode.TopicsPath+"/")
 	topic, subpath, hasSubpath := strings.Cut(rest, "/")
 	return underTopics && hasSubpath && topic != "" && model.CheckPath("/"+subpath) == nil
 }
@@ -300,7 +301,7 @@ func belowTopic(path string) bool {
 // isPersistentPath reports whether path is one that every broker creates at startup, or an ancestor
 // of one.
 func isPersistentPath(path string) bool {
-	return slices.ContainsFunc(model.PersistentPaths(), func(p string) bool {
+	return slices.ContainsFunc(znode.PersistentPaths(), func(p string) bool {
 		return p == path || strings.HasPrefix(p, path+"/")
 	})
 }

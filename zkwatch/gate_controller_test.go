@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The Controller gate allows the writes that a controller needs and no others. The last argument of
@@ -42,7 +43,7 @@ func TestControllerGateAllowsControllerWrites(t *testing.T) {
 		createOp("/config/topics/t", "x"),
 		setOp("/config/topics/t", "x", anyVersion),
 		deleteOp("/config/topics/t", anyVersion),
-		sequential(createNullOp(model.ConfigChangePath(""))),
+		sequential(createNullOp(znode.ConfigChangePath(""))),
 
 		// Admin requests and notifications.
 		createNullOp("/admin/delete_topics/t"),
@@ -73,7 +74,7 @@ func TestControllerGateAllowsControllerWrites(t *testing.T) {
 
 // Kafka: ZkData.PersistentZkPaths.
 func TestControllerGateAllowsEveryPersistentPath(t *testing.T) {
-	for _, path := range model.PersistentPaths() {
+	for _, path := range znode.PersistentPaths() {
 		wantAllowed(t, Controller(), createNullOp(path))
 	}
 }
@@ -84,7 +85,7 @@ func TestControllerGateRejectsOtherOperations(t *testing.T) {
 		createOp("/controller", "x"),
 		ephemeral(createOp("/brokers/topics/t", "x")),
 		sequential(createNullOp("/brokers/topics/t")),
-		sequential(model.Op{Kind: model.OpSet, Path: model.ConfigChangePath("")}),
+		sequential(model.Op{Kind: model.OpSet, Path: znode.ConfigChangePath("")}),
 		createOp("/config/changes/config_change_", "x"),
 
 		// The wrong kind of write to a znode that the controller does use.
@@ -187,7 +188,7 @@ func TestBrokerlessGate(t *testing.T) {
 	const ownID, otherID = 1000, 1
 	brokerless := Brokerless(ownID)
 	registration := func(kind model.OpKind, id int32) model.Op {
-		return model.Op{Kind: kind, Path: model.BrokerIDPath(id), Ephemeral: true, Version: anyVersion}
+		return model.Op{Kind: kind, Path: znode.BrokerIDPath(id), Ephemeral: true, Version: anyVersion}
 	}
 
 	for _, kind := range []model.OpKind{model.OpCreate, model.OpSet, model.OpDelete} {
@@ -198,10 +199,10 @@ func TestBrokerlessGate(t *testing.T) {
 		wantControllerGateRejects(t, registration(kind, otherID))
 	}
 
-	if brokerless.Allow(createNullOp(model.BrokerIDPath(ownID))) == nil {
+	if brokerless.Allow(createNullOp(znode.BrokerIDPath(ownID))) == nil {
 		t.Error("a persistent registration is allowed, want an error")
 	}
-	wantAllowed(t, brokerless, model.Op{Kind: model.OpSet, Path: model.ControllerEpochPath})
+	wantAllowed(t, brokerless, model.Op{Kind: model.OpSet, Path: znode.ControllerEpochPath})
 }
 
 func wantAllowed(t *testing.T, gate *Gate, op model.Op) {

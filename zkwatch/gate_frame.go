@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // nonWritingOps holds the opcodes that don't modify any znode. Every other opcode counts as a write,
@@ -32,7 +33,7 @@ func (g *Gate) admitFrame(op int32, body []byte, chroot string) error {
 	if g.mode == gateReadOnly {
 		return g.reject(opName(op), "kstate only reads here")
 	}
-	if g.mode == gateLab && !strings.HasPrefix(chroot, model.LabChrootPrefix) {
+	if g.mode == gateLab && !strings.HasPrefix(chroot, znode.LabChrootPrefix) {
 		return g.reject(opName(op), "the connection is not in the chroot of a lab")
 	}
 
@@ -141,7 +142,7 @@ func decodeWrite(op int32, d *decoder, chroot string) (model.Op, error) {
 		return write, fmt.Errorf("it has %w", d.err)
 	}
 
-	path, inChroot := model.StripChroot(chroot, fullPath)
+	path, inChroot := znode.StripChroot(chroot, fullPath)
 	if !inChroot {
 		return write, fmt.Errorf("%s is outside the chroot %s", fullPath, chroot)
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A Gate's last check is admitFrame, which sees each request as raw bytes on its way to the socket.
@@ -104,7 +104,7 @@ func TestGateChecksPathsRelativeToChroot(t *testing.T) {
 func TestBrokerlessGateAdmitsSetAndDeleteOfOwnRegistration(t *testing.T) {
 	const id = 1000
 	for _, op := range []int32{opSetData, opDelete} {
-		body := requestBody(op, model.BrokerIDPath(id))
+		body := requestBody(op, znode.BrokerIDPath(id))
 		if err := Brokerless(id).admitFrame(op, body, noChroot); err != nil {
 			t.Errorf("%s: got %v, want no error", opName(op), err)
 		}

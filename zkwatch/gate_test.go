@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests cover the ReadOnly gate, which is the default and allows no write, and the Admin gate,
@@ -188,7 +189,7 @@ func TestReadOnlyGateStopsWritesThatBypassDo(t *testing.T) {
 
 func TestReadOnlyOptionOverridesGate(t *testing.T) {
 	t.Parallel()
-	write := createOp(model.ControllerEpochPath, "1")
+	write := createOp(znode.ControllerEpochPath, "1")
 	admin := Admin()
 	must(t, admin.Permit(write))
 	srv := newTestServer(t)

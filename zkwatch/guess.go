@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Listing a znode's children costs a round trip, but most of Kafka's paths are predictable:
@@ -23,10 +24,10 @@ const (
 // guessedChild returns the only child that Kafka creates under path, as "/name". It returns "" if
 // there is no such child. The path excludes the chroot.
 func guessedChild(path string) string {
-	switch model.ParsePath(path).Kind {
-	case model.TopicZnode:
+	switch znode.ParsePath(path).Kind {
+	case znode.TopicZnode:
 		return partitionsChild
-	case model.TopicPartitionZnode:
+	case znode.TopicPartitionZnode:
 		return stateChild
 	}
 	return ""
@@ -46,7 +47,7 @@ func guessedStates(path string, stat *model.Stat) []string {
 		return nil
 	}
 	// The suffix is much cheaper to test than the path is to parse.
-	if !strings.HasSuffix(path, partitionsChild) || model.ParsePath(path).Kind != model.TopicPartitionsZnode {
+	if !strings.HasSuffix(path, partitionsChild) || znode.ParsePath(path).Kind != znode.TopicPartitionsZnode {
 		return nil
 	}
 	return stateSuffixes[:partitions]

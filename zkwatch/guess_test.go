@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // To save round trips, Walk and Mirror guess that a small topic's partitions are named 0, 1 and so
@@ -23,7 +23,7 @@ var guessingReaders = map[string]func(*testing.T, *Conn) map[string]string{
 
 func walkTopics(t *testing.T, conn *Conn) map[string]string {
 	znodes := map[string]string{}
-	err := conn.Walk(t.Context(), WalkOptions{Paths: []string{model.TopicsPath}}, func(node Znode) {
+	err := conn.Walk(t.Context(), WalkOptions{Paths: []string{znode.TopicsPath}}, func(node Znode) {
 		znodes[node.Path] = describeZnode(node.Data, node.Stat.Version, node.Stat.Czxid)
 	})
 	must(t, err)
@@ -31,7 +31,7 @@ func walkTopics(t *testing.T, conn *Conn) map[string]string {
 }
 
 func mirrorTopics(t *testing.T, conn *Conn) map[string]string {
-	copied := startMirror(t, conn, MirrorOptions{Paths: []string{model.TopicsPath}})
+	copied := startMirror(t, conn, MirrorOptions{Paths: []string{znode.TopicsPath}})
 	copied.waitForSync()
 	return copied.znodes
 }
@@ -58,7 +58,7 @@ func TestSmallTopicIsListedOnlyIfPartitionNamesAreUnusual(t *testing.T) {
 
 				got := readTopics(t, srv.connect(Options{}))
 
-				if want := srv.tree(noChroot, model.TopicsPath); !maps.Equal(got, want) {
+				if want := srv.tree(noChroot, znode.TopicsPath); !maps.Equal(got, want) {
 					t.Errorf("znodes:\n got %v\nwant %v", got, want)
 				}
 				// The first read gets the znode's data, so a second one lists its children.

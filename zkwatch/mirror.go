@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A SyncStatus is a status update in a Mirror's change stream. It applies to the whole mirrored tree
@@ -64,18 +65,18 @@ type MirrorOptions struct {
 // the cluster ID and the KRaft migration state.
 func DefaultPaths() []string {
 	return []string{
-		model.ControllerPath,
-		model.ControllerEpochPath,
-		model.BrokersPath,
-		model.AdminPath,
-		model.ConfigTopicsPath,
-		model.ConfigBrokersPath,
-		model.IsrChangeNotificationPath,
-		model.LogDirEventNotificationPath,
-		model.FeaturePath,
-		model.ClusterPath,
-		model.MigrationPath,
-		model.TopicDeletionFlagPath,
+		znode.ControllerPath,
+		znode.ControllerEpochPath,
+		znode.BrokersPath,
+		znode.AdminPath,
+		znode.ConfigTopicsPath,
+		znode.ConfigBrokersPath,
+		znode.IsrChangeNotificationPath,
+		znode.LogDirEventNotificationPath,
+		znode.FeaturePath,
+		znode.ClusterPath,
+		znode.MigrationPath,
+		znode.TopicDeletionFlagPath,
 	}
 }
 

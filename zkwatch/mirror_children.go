@@ -3,7 +3,7 @@ package zkwatch
 import (
 	"strings"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file holds the ways in which a mirror visits a znode's children, that is, queues their reads.
@@ -23,9 +23,9 @@ type mirrorListing struct {
 // It returns "" if there is none.
 func guessedGrandchild(path string) string {
 	switch {
-	case path == model.TopicsPath:
+	case path == znode.TopicsPath:
 		return partitionsChild
-	case model.ParsePath(path).Kind == model.TopicPartitionsZnode:
+	case znode.ParsePath(path).Kind == znode.TopicPartitionsZnode:
 		return stateChild
 	}
 	return ""
@@ -48,7 +48,7 @@ func (m *Mirror) addListing(r read, res *readResult) {
 
 	path := m.pathOf(r)
 	m.listedNames += len(res.children)
-	m.detectEndlessTree(model.ChildPath(path, res.children[0]))
+	m.detectEndlessTree(znode.ChildPath(path, res.children[0]))
 	if m.treeIsEndless() {
 		return
 	}
@@ -106,7 +106,7 @@ func (m *Mirror) visitGuessedPartitions(r read, res *readResult) bool {
 // visitChildren visits all the listed children of path at once. It is used with one-shot watches.
 func (m *Mirror) visitChildren(path string, res *readResult) {
 	for _, name := range res.children {
-		child := model.ChildPath(path, name)
+		child := znode.ChildPath(path, name)
 		m.detectEndlessTree(child)
 		if m.treeIsEndless() {
 			return

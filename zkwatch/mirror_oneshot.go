@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file implements a Mirror without recursive watches, mainly for servers older than ZooKeeper
@@ -13,14 +14,14 @@ import (
 // expectedContent reports whether Kafka keeps data, children or both in the znode at path. The
 // mirror watches only what is expected.
 func expectedContent(path string) (data, children bool) {
-	switch model.ParsePath(path).Kind {
-	case model.UnknownZnode, model.TopicZnode, model.ConfigEntityZnode, model.DelegationTokenZnode, model.ACLZnode:
+	switch znode.ParsePath(path).Kind {
+	case znode.UnknownZnode, znode.TopicZnode, znode.ConfigEntityZnode, znode.DelegationTokenZnode, znode.ACLZnode:
 		return true, true
-	case model.RootZnode, model.ClusterZnode, model.ConsumersZnode,
-		model.BrokersZnode, model.BrokerIDsZnode,
-		model.TopicsZnode, model.TopicPartitionsZnode, model.TopicPartitionZnode,
-		model.AdminZnode, model.DeleteTopicsZnode, model.IsrChangesZnode, model.LogDirEventsZnode,
-		model.ConfigZnode, model.ConfigTypeZnode, model.ConfigChangesZnode:
+	case znode.RootZnode, znode.ClusterZnode, znode.ConsumersZnode,
+		znode.BrokersZnode, znode.BrokerIDsZnode,
+		znode.TopicsZnode, znode.TopicPartitionsZnode, znode.TopicPartitionZnode,
+		znode.AdminZnode, znode.DeleteTopicsZnode, znode.IsrChangesZnode, znode.LogDirEventsZnode,
+		znode.ConfigZnode, znode.ConfigTypeZnode, znode.ConfigChangesZnode:
 		return false, true
 	default:
 		return true, false

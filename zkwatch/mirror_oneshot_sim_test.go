@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A oneShotSimulation holds a Mirror, a simulated server, and the messages in transit between them.
@@ -37,7 +38,7 @@ func newOneShotSimulation(root string) *oneShotSimulation {
 			roots: []string{root}, pass: 1,
 			bulk: &bulkReader{}, watchdog: &watchdog{}, delivery: newDelivery(nil),
 		},
-		znodes:  map[string]model.Stat{model.BrokersPath: {}},
+		znodes:  map[string]model.Stat{znode.BrokersPath: {}},
 		watches: newWatchTable(),
 	}
 }

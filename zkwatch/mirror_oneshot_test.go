@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // On a server without recursive watches, a Mirror follows the tree with one-shot watches. Watch events
@@ -27,11 +28,11 @@ func TestOneShotMirrorConvergesInAnyOrder(t *testing.T) {
 
 // oneShotPaths begins with the mirror's root. Topic a is listed twice so that it changes more often.
 var oneShotPaths = []string{
-	model.TopicsPath,
-	model.TopicPath("a"),
-	model.TopicPath("a"),
-	model.TopicPartitionsPath("a"),
-	model.TopicPath("b"),
+	znode.TopicsPath,
+	znode.TopicPath("a"),
+	znode.TopicPath("a"),
+	znode.TopicPartitionsPath("a"),
+	znode.TopicPath("b"),
 }
 
 type oneShotScenario struct {

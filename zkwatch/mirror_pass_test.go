@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A pass is one read of a Mirror's whole tree. These tests check the limits that keep a pass from
@@ -82,7 +83,7 @@ func TestListedChildrenAreQueuedGradually(t *testing.T) {
 		maxQueued   = maxInFlight + znodesPerPartition
 	)
 	mirror := newOfflineMirror(Options{})
-	path := model.TopicPartitionsPath("orders")
+	path := znode.TopicPartitionsPath("orders")
 
 	// The parent's Stat already tells how many znodes to expect.
 	simulateDataRead(mirror, path, model.Stat{NumChildren: partitions})

@@ -1,6 +1,9 @@
 package zkwatch
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/znode"
+)
 
 // This file implements a Mirror for ZooKeeper 3.6 and later. One recursive watch on each root
 // reports every znode that is created, changed or deleted below it, so an event leads to at most a
@@ -86,7 +89,7 @@ func (m *Mirror) handleRecursiveResult(r read, res *readResult) {
 
 	// If the znode's name was a wrong guess, ask its parent for the real names.
 	if r.guess.mayBeWrong(res) {
-		m.queue(read{path: model.ParentPath(r.path), kind: readChildren})
+		m.queue(read{path: znode.ParentPath(r.path), kind: readChildren})
 	}
 
 	isOutdated := z.rereadAfter > res.seq

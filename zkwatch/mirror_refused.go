@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // ZooKeeper sends no event when an ACL changes. So a mirror periodically retries the znodes that it
@@ -28,7 +29,7 @@ type deniedReads struct {
 // recordAccess updates m.denied, given the codes of the previous and the latest read of a znode.
 func (m *Mirror) recordAccess(path string, previous, latest model.Code) {
 	// Kafka itself hides the brokers' configs, so that denial is no reason to poll a cluster.
-	if latest == model.CodeNoAuth && path != model.ConfigBrokersPath {
+	if latest == model.CodeNoAuth && path != znode.ConfigBrokersPath {
 		m.denied.needsRetry = true
 	}
 	if previous == model.CodeNoAuth && latest == model.CodeOK && m.state == copySynced {

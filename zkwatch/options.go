@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -173,7 +174,7 @@ func addressError(s, format string, args ...any) error {
 	if at := strings.LastIndex(s, "@"); at >= 0 {
 		return fmt.Errorf("ZooKeeper address \"...%s\": the part before the @ is not a host name. "+
 			"%s, and give credentials with --jaas or --zookeeper-digest",
-			model.Printable(s[at:]), usage)
+			text.Printable(s[at:]), usage)
 	}
 
 	// The text after an = may be the value of another setting that ran into zookeeper.connect.

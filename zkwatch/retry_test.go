@@ -10,6 +10,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A server can fail a read with a code such as THROTTLEDOP. Such a read must be retried, and if it
@@ -65,16 +66,16 @@ var topicReaders = map[string]func(*Conn) error{
 	"ReadTree":  readTopicsWithReadTree,
 	"Mirror":    readTopicsWithMirror,
 	"Grants":    readGrantsOfTopics,
-	"Do single": func(conn *Conn) error { return errorOfFirst(conn, childrenOp(model.TopicsPath)) },
+	"Do single": func(conn *Conn) error { return errorOfFirst(conn, childrenOp(znode.TopicsPath)) },
 	"Do batched": func(conn *Conn) error {
-		return errorOfFirst(conn, getOp(model.TopicsPath), getOp(model.TopicPath("a")))
+		return errorOfFirst(conn, getOp(znode.TopicsPath), getOp(znode.TopicPath("a")))
 	},
 }
 
 var errIncomplete = errors.New("the result is incomplete, and there is no error")
 
 func readTopicsWithReadTree(conn *Conn) error {
-	znodes, err := conn.ReadTree(context.Background(), []string{model.TopicsPath}, nil)
+	znodes, err := conn.ReadTree(context.Background(), []string{znode.TopicsPath}, nil)
 	if err != nil {
 		return err
 	}
@@ -85,7 +86,7 @@ func readTopicsWithReadTree(conn *Conn) error {
 }
 
 func readTopicsWithMirror(conn *Conn) error {
-	mirror, err := conn.Mirror(MirrorOptions{Paths: []string{model.TopicsPath}})
+	mirror, err := conn.Mirror(MirrorOptions{Paths: []string{znode.TopicsPath}})
 	if err != nil {
 		return err
 	}
@@ -94,7 +95,7 @@ func readTopicsWithMirror(conn *Conn) error {
 	result := errIncomplete
 	for changes := range mirror.Changes() {
 		for _, change := range changes {
-			if change.Path == model.TopicPath("a") {
+			if change.Path == znode.TopicPath("a") {
 				result = nil
 			}
 			if change.SyncStatus == Synced {
@@ -106,7 +107,7 @@ func readTopicsWithMirror(conn *Conn) error {
 }
 
 func readGrantsOfTopics(conn *Conn) error {
-	grants, err := conn.Grants(context.Background(), model.TopicsPath)
+	grants, err := conn.Grants(context.Background(), znode.TopicsPath)
 	if err == nil && len(grants) == 0 {
 		return errIncomplete
 	}
@@ -131,7 +132,7 @@ func TestFailedReadsAreRetried(t *testing.T) {
 				t.Parallel()
 				forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
 					srv.seed("/brokers/topics/a=1")
-					fault := readFault{path: model.TopicsPath, code: model.CodeThrottledOp, skip: skip, times: 3}
+					fault := readFault{path: znode.TopicsPath, code: model.CodeThrottledOp, skip: skip, times: 3}
 					srv.injectFault(fault)
 
 					err := readTopics(srv.connect(Options{SessionTimeout: waitLimit}))
@@ -151,7 +152,7 @@ func TestReadThatKeepsFailingIsAnError(t *testing.T) {
 			t.Run(name+"/"+code.String(), func(t *testing.T) {
 				forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
 					srv.seed("/brokers/topics/a=1")
-					srv.injectFault(readFault{path: model.TopicsPath, code: code, times: forever})
+					srv.injectFault(readFault{path: znode.TopicsPath, code: code, times: forever})
 
 					err := readTopics(srv.connectWithFastRetries())
 
@@ -168,9 +169,9 @@ func TestReadThatKeepsFailingIsAnError(t *testing.T) {
 func TestDeniedListingIsReportedOnParent(t *testing.T) {
 	forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
 		srv.seed("/brokers/topics/a=1")
-		srv.injectFault(readFault{path: model.TopicsPath, code: model.CodeNoAuth, skip: 1, times: forever})
+		srv.injectFault(readFault{path: znode.TopicsPath, code: model.CodeNoAuth, skip: 1, times: forever})
 
-		znodes, err := srv.connectWithFastRetries().ReadTree(t.Context(), []string{model.TopicsPath}, nil)
+		znodes, err := srv.connectWithFastRetries().ReadTree(t.Context(), []string{znode.TopicsPath}, nil)
 
 		must(t, err)
 		if len(znodes) != 1 || znodes[0].Model().Err != "NOAUTH" {
@@ -182,13 +183,13 @@ func TestDeniedListingIsReportedOnParent(t *testing.T) {
 func TestMirrorReportsLostWhileReadFails(t *testing.T) {
 	forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
 		srv.seed("/controller=old")
-		copied := startMirror(t, srv.connectWithFastRetries(), MirrorOptions{Paths: []string{model.ControllerPath}})
+		copied := startMirror(t, srv.connectWithFastRetries(), MirrorOptions{Paths: []string{znode.ControllerPath}})
 		copied.waitForSync()
-		before := srv.tree(noChroot, model.ControllerPath)
+		before := srv.tree(noChroot, znode.ControllerPath)
 
 		// The mirror learns of a change that it can't read.
-		srv.injectFault(readFault{path: model.ControllerPath, code: model.CodeThrottledOp, times: forever})
-		srv.set(model.ControllerPath, "new")
+		srv.injectFault(readFault{path: znode.ControllerPath, code: model.CodeThrottledOp, times: forever})
+		srv.set(znode.ControllerPath, "new")
 		copied.waitFor("Lost", func() bool { return slices.Contains(copied.log, "lost") })
 		if !maps.Equal(copied.znodes, before) {
 			t.Errorf("while the read fails: got %v, want %v", copied.znodes, before)
@@ -197,7 +198,7 @@ func TestMirrorReportsLostWhileReadFails(t *testing.T) {
 		// Once reads work again, it catches up.
 		srv.onRequest(nil)
 		copied.waitForSync()
-		if want := srv.tree(noChroot, model.ControllerPath); !maps.Equal(copied.znodes, want) {
+		if want := srv.tree(noChroot, znode.ControllerPath); !maps.Equal(copied.znodes, want) {
 			t.Errorf("after the read succeeds: got %v, want %v", copied.znodes, want)
 		}
 	})
@@ -207,17 +208,17 @@ func TestMirrorReportsLostWhileReadFails(t *testing.T) {
 func TestRetriedReadsKeepTheirOwnData(t *testing.T) {
 	forNewAndOldServer(t, func(t *testing.T, srv *testServer) {
 		srv.seed("/brokers/topics/a=a", "/brokers/topics/b=b", "/brokers/topics/c=c", "/brokers/topics/d=d")
-		srv.injectFault(readFault{path: model.TopicPath("b"), code: model.CodeThrottledOp, times: 2})
-		srv.injectFault(readFault{path: model.TopicPath("d"), code: model.CodeThrottledOp, times: 3})
+		srv.injectFault(readFault{path: znode.TopicPath("b"), code: model.CodeThrottledOp, times: 2})
+		srv.injectFault(readFault{path: znode.TopicPath("d"), code: model.CodeThrottledOp, times: 3})
 
-		znodes, err := srv.connectWithFastRetries().ReadTree(t.Context(), []string{model.TopicsPath}, nil)
+		znodes, err := srv.connectWithFastRetries().ReadTree(t.Context(), []string{znode.TopicsPath}, nil)
 
 		must(t, err)
 		if len(znodes) != 5 {
 			t.Fatalf("got %+v, want the parent and four topics", znodes)
 		}
 		for _, topic := range znodes[1:] {
-			if want := model.ChildName(topic.Path); string(topic.Data) != want {
+			if want := znode.ChildName(topic.Path); string(topic.Data) != want {
 				t.Errorf("%s: got data %q, want %q", topic.Path, topic.Data, want)
 			}
 		}
@@ -226,7 +227,7 @@ func TestRetriedReadsKeepTheirOwnData(t *testing.T) {
 
 // A read whose response was lost is repeated on the next connection instead.
 func TestLostReadIsNotAFailure(t *testing.T) {
-	request := read{kind: readData, path: model.ControllerPath}
+	request := read{kind: readData, path: znode.ControllerPath}
 
 	err := request.failure(&readResult{lost: true, code: model.CodeConnectionLoss})
 

@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file measures the memory and time that a Conn needs for a large cluster.
@@ -67,7 +68,7 @@ func TestMirrorDoesNotRetainZnodeData(t *testing.T) {
 	conn := srv.connect(Options{})
 	heapBefore := liveHeapBytes()
 
-	mirror := startMirror(t, conn, MirrorOptions{Paths: []string{model.TopicsPath}}).mirror
+	mirror := startMirror(t, conn, MirrorOptions{Paths: []string{znode.TopicsPath}}).mirror
 	if got := countInitialChanges(mirror); got != znodes {
 		t.Errorf("got %d changes, want one for each of the %d znodes", got, znodes)
 	}
@@ -131,7 +132,7 @@ func BenchmarkMirror100k(b *testing.B) {
 // it takes to get the same znodes if their paths are known. Each time is the best of three.
 func compareMirrorWithMultiRead(b *testing.B, conn *Conn, wantZnodes int) {
 	b.Helper()
-	roots := []string{model.TopicsPath}
+	roots := []string{znode.TopicsPath}
 
 	// Read once before measuring, to warm up the server and to get the paths.
 	znodes, err := conn.ReadTree(b.Context(), roots, nil)

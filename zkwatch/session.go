@@ -14,6 +14,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A session is a single ZooKeeper session. Each session has its own go-zookeeper client, because a
@@ -438,7 +439,7 @@ func (s *session) onClientEvent(ev zk.Event) {
 	if !isZnodeEvent {
 		return
 	}
-	path, inChroot := model.StripChroot(s.c.address.Chroot, ev.Path)
+	path, inChroot := znode.StripChroot(s.c.address.Chroot, ev.Path)
 	if !inChroot {
 		return
 	}

@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/util/progress"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Progress reports the progress of a Walk or of a Mirror's initial read.
@@ -112,7 +113,7 @@ func outermost(paths []string) []string {
 	for _, path := range slices.Sorted(slices.Values(paths)) {
 		ancestor := path
 		for ancestor != "" && !isRoot[ancestor] {
-			ancestor = model.ParentPath(ancestor)
+			ancestor = znode.ParentPath(ancestor)
 		}
 		if ancestor == "" {
 			isRoot[path] = true
@@ -189,7 +190,7 @@ func (w *walk) expandListings() []read {
 	w.expandBuf = w.expandBuf[:0]
 	for len(w.listings) > 0 && len(w.expandBuf) < maxBatchReads {
 		listing := &w.listings[0]
-		fullPath := model.ChildPath(listing.parent, listing.names[0])
+		fullPath := znode.ChildPath(listing.parent, listing.names[0])
 		listing.names = listing.names[1:]
 
 		reach := ReachSubtree
@@ -229,7 +230,7 @@ func (w *walk) handleResult(r read, res *readResult) []read {
 
 // handleData visits a znode that has been read, and returns the reads that find its children.
 func (w *walk) handleData(r read, res *readResult) []read {
-	guessedChildFound := w.lastGuessedChild != "" && model.ParentPath(w.lastGuessedChild) == r.path
+	guessedChildFound := w.lastGuessedChild != "" && znode.ParentPath(w.lastGuessedChild) == r.path
 	w.lastGuessedChild = ""
 	if r.keepWithNext && res.code != model.CodeNoNode {
 		w.lastGuessedChild = r.path
@@ -238,7 +239,7 @@ func (w *walk) handleData(r read, res *readResult) []read {
 	w.progress.Read++
 
 	if r.guess.mayBeWrong(res) {
-		return w.relist(model.ParentPath(r.path))
+		return w.relist(znode.ParentPath(r.path))
 	}
 	if res.code == model.CodeNoNode {
 		return nil
@@ -302,7 +303,7 @@ func (w *walk) handleChildren(r read, res *readResult) {
 	}
 
 	// For the progress estimate, assume that all children are of the same kind as the last one.
-	lastChild := model.ChildPath(path, names[len(names)-1])
+	lastChild := znode.ChildPath(path, names[len(names)-1])
 	grandchild := guessedChild(lastChild)
 	listing := walkListing{parent: r.path, names: names, znodesPerName: 1, leaves: grandchild == stateChild}
 	if grandchild != "" {

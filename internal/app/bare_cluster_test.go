@@ -17,6 +17,7 @@ import (
 	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -45,10 +46,10 @@ func newBareCluster(t *testing.T) *bareCluster {
 	b.store = server.NewStore(server.Options{Intercept: b.runHook})
 	b.session, _ = b.store.CreateSession(time.Hour)
 	b.write(
-		server.Create(model.BrokersPath, nil, server.Persistent),
-		server.Create(model.BrokerIDsPath, nil, server.Persistent),
-		server.Create(model.TopicsPath, nil, server.Persistent),
-		server.Create(model.ControllerEpochPath, []byte("1"), server.Persistent),
+		server.Create(znode.BrokersPath, nil, server.Persistent),
+		server.Create(znode.BrokerIDsPath, nil, server.Persistent),
+		server.Create(znode.TopicsPath, nil, server.Persistent),
+		server.Create(znode.ControllerEpochPath, []byte("1"), server.Persistent),
 	)
 
 	zk := server.NewServer(b.store, server.ServerOptions{})
@@ -108,8 +109,8 @@ func (b *bareCluster) write(ops ...server.Op) {
 // createController returns the operation with which a broker claims /controller.
 func createController(broker int32) server.Op {
 	const formatVersion, timestamp, noKRaftEpoch = 2, 1, -1
-	data := model.EncodeController(formatVersion, broker, timestamp, noKRaftEpoch)
-	return server.Create(model.ControllerPath, data, server.Ephemeral)
+	data := znode.EncodeController(formatVersion, broker, timestamp, noKRaftEpoch)
+	return server.Create(znode.ControllerPath, data, server.Ephemeral)
 }
 
 // makeBroker1Controller gives the vacant /controller to broker 1.
@@ -119,16 +120,16 @@ func (b *bareCluster) makeBroker1Controller() { b.write(createController(1)) }
 func (b *bareCluster) replaceController(extra ...server.Op) {
 	const newEpoch = "9" // above any that kstate reaches, counting from 1
 	ops := append(extra,
-		server.Delete(model.ControllerPath, server.AnyVersion),
+		server.Delete(znode.ControllerPath, server.AnyVersion),
 		createController(1),
-		server.Set(model.ControllerEpochPath, []byte(newEpoch), server.AnyVersion),
+		server.Set(znode.ControllerEpochPath, []byte(newEpoch), server.AnyVersion),
 	)
 	b.write(ops...)
 }
 
 // controllerOwner returns the session that owns /controller, or 0 if the znode doesn't exist.
 func (b *bareCluster) controllerOwner() int64 {
-	stat, _ := b.store.Exists(model.ControllerPath)
+	stat, _ := b.store.Exists(znode.ControllerPath)
 	return stat.EphemeralOwner
 }
 
@@ -152,14 +153,14 @@ func (b *bareCluster) addIdleBroker(id int32) {
 	}()
 
 	port := int32(listener.Addr().(*net.TCPAddr).Port)
-	b.write(server.Create(model.BrokerIDPath(id), brokerRegistration(port), server.Ephemeral))
+	b.write(server.Create(znode.BrokerIDPath(id), brokerRegistration(port), server.Ephemeral))
 }
 
 // brokerRegistration returns the znode data of a broker that listens on a loopback port.
 func brokerRegistration(port int32) []byte {
 	const formatVersion, noJMXPort, timestamp = 5, -1, 0
 	endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: port}
-	return model.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, formatVersion, noJMXPort, timestamp)
+	return znode.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, formatVersion, noJMXPort, timestamp)
 }
 
 // runControl runs control mode, with operate in place of the dashboard. It quits when operate
@@ -200,7 +201,7 @@ func (b *bareCluster) waitForNotice(control *Control, text string) {
 // checkTermsBegun checks how often /controller_epoch has been raised.
 func (b *bareCluster) checkTermsBegun(want int32) {
 	b.t.Helper()
-	if stat, _ := b.store.Exists(model.ControllerEpochPath); stat.Version != want {
+	if stat, _ := b.store.Exists(znode.ControllerEpochPath); stat.Version != want {
 		b.t.Errorf("got %d writes to /controller_epoch, want %d", stat.Version, want)
 	}
 }

@@ -19,7 +19,7 @@ import (
 	"kstate/internal/debug/journal"
 	"kstate/internal/kafka/security"
 	"kstate/internal/util/shell"
-	"kstate/model"
+	"kstate/model/frame"
 	"kstate/zkwatch"
 )
 
@@ -118,7 +118,7 @@ func NewControl(ctx context.Context, opt ControlOptions) (*Control, error) {
 			return nil, err
 		}
 	}
-	header := journal.Header{Mode: model.ControlMode, Source: opt.ZooKeeper.Servers, ClusterID: c.clusterID}
+	header := journal.Header{Mode: frame.ControlMode, Source: opt.ZooKeeper.Servers, ClusterID: c.clusterID}
 	c.journal, err = createJournal(opt.Journal, header)
 	if err != nil {
 		return nil, fmt.Errorf("control mode requires a journal: %w", err)

@@ -6,7 +6,9 @@ import (
 	"time"
 
 	"kstate/engine"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Like Kafka's controller, the engine runs for every vacant /controller. But kstate may become the
@@ -30,7 +32,7 @@ func (r *takeoverRequest) allows(incumbent int32) bool {
 // isClaim reports whether a call would make kstate the controller.
 func isClaim(call *model.Call) bool {
 	for _, op := range call.Ops {
-		if op.Kind == model.OpCreate && op.Path == model.ControllerPath {
+		if op.Kind == model.OpCreate && op.Path == znode.ControllerPath {
 			return true
 		}
 	}
@@ -39,7 +41,7 @@ func isClaim(call *model.Call) bool {
 
 // performClaim sends a claim if it is allowed, and returns the result for the engine.
 func (c *Control) performClaim(claim *model.Call) model.Result {
-	get := model.Op{Kind: model.OpGet, Path: model.ControllerPath}
+	get := model.Op{Kind: model.OpGet, Path: znode.ControllerPath}
 	read := c.conns.Perform(&model.Call{Purpose: "look", Ops: []model.Op{get}})
 	if len(read.Ops) == 0 {
 		return read // the session has ended, so the claim would fail in the same way
@@ -54,7 +56,7 @@ func (c *Control) performClaim(claim *model.Call) model.Result {
 		// kstate succeeds itself, as after a dropped step. It has had the role all along.
 		return c.conns.Perform(claim)
 	default:
-		incumbent, _, _ = model.DecodeController(model.ControllerPath, existing.Data) // the engine has checked it
+		incumbent, _, _ = znode.DecodeController(znode.ControllerPath, existing.Data) // the engine has checked it
 	}
 
 	err := c.checkClaim(incumbent)
@@ -62,7 +64,7 @@ func (c *Control) performClaim(claim *model.Call) model.Result {
 		return c.conns.Perform(claim)
 	}
 
-	text := model.Printable(fmt.Sprintf("kstate stays out of the election, and sends no claim to ZooKeeper: %v", err))
+	text := text.Printable(fmt.Sprintf("kstate stays out of the election, and sends no claim to ZooKeeper: %v", err))
 	c.Session().Remark(text)
 	if !errors.Is(err, errNotAsked) {
 		c.Session().Notify(model.Warn, text)

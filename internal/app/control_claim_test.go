@@ -8,6 +8,7 @@ import (
 	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests go through the ways in which kstate could become the controller. They use a bareCluster
@@ -38,7 +39,7 @@ func (s roleScene) waitUntilIdle() {
 }
 
 func (s roleScene) vacateRole() {
-	s.write(server.Delete(model.ControllerPath, server.AnyVersion))
+	s.write(server.Delete(znode.ControllerPath, server.AnyVersion))
 	s.waitUntilIdle()
 }
 

@@ -9,6 +9,7 @@ import (
 	"kstate/internal/debug/hold"
 	"kstate/internal/ops/admin"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A paused controller can drop its pending step, by ending its epoch without taking the step. A drop
@@ -89,7 +90,7 @@ func dropName(d *hold.Drop) string {
 func withdrawalLines(w model.Withdrawal) []string {
 	lines := []string{"end the controller epoch without the pending step"}
 	for _, topic := range w.Deletions {
-		lines = append(lines, "delete "+model.DeleteTopicPath(topic))
+		lines = append(lines, "delete "+znode.DeleteTopicPath(topic))
 	}
 	for _, l := range w.Leaders {
 		lines = append(lines, fmt.Sprintf("%s: restore leader %s, ISR %s", l.TopicPartition, model.LeaderName(l.Leader), model.JoinIDs(l.ISR)))
@@ -101,7 +102,7 @@ func withdrawalLines(w model.Withdrawal) []string {
 		lines = append(lines, fmt.Sprintf("%s: restore replicas %s", r.TopicPartition, model.JoinIDs(r.Target)))
 	}
 	if w.PreferredElection {
-		lines = append(lines, "delete "+model.PreferredReplicaElectionPath)
+		lines = append(lines, "delete "+znode.PreferredReplicaElectionPath)
 	}
 	for _, topic := range w.ForbidUnclean {
 		lines = append(lines, "set "+model.UncleanSetting+"=false for "+topic)

@@ -12,6 +12,7 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/debug/debugger"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // ownEngine implements admin.Engine, through which the operator's changes reach kstate's own
@@ -51,9 +52,9 @@ func (e ownEngine) Terms() (notes, warnings []string, refusal error) {
 // the path of the znode that sets it. The path is "" if there is no such value.
 func (e ownEngine) dynamicUnclean() (value, path string) {
 	// Errors are ignored, because Control.prepare has already checked these znodes.
-	znodes, _ := e.reader().get(model.BrokerConfigPath(e.id), model.BrokerDefaultConfigPath())
+	znodes, _ := e.reader().get(znode.BrokerConfigPath(e.id), znode.BrokerDefaultConfigPath())
 	const noTopic = ""
-	return model.FindSetting(model.UncleanSetting, noTopic, e.id, func(path string) []byte { return znodes[path].Data })
+	return znode.FindSetting(model.UncleanSetting, noTopic, e.id, func(path string) []byte { return znodes[path].Data })
 }
 
 func (e ownEngine) Urgent(ctx context.Context) (string, error) {

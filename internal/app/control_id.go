@@ -7,6 +7,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/kafka/security"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // kstate's controller needs a broker ID that no broker uses, whether that broker is live or only has
@@ -67,11 +68,11 @@ func (taken takenIDs) addReplicaHosts(zr *znodeReader, fixes engine.Fixes) error
 	}
 
 	for _, z := range topics {
-		assignment, _, err := model.DecodeTopic(z.Path, z.Data)
+		assignment, _, err := znode.DecodeTopic(z.Path, z.Data)
 		if err != nil && !fixes.HalfDeletedTopics {
 			return unstartable(err)
 		}
-		topic := model.ChildName(z.Path)
+		topic := znode.ChildName(z.Path)
 		for _, p := range assignment.Partitions {
 			for _, id := range p.Replicas {
 				taken[id] = fmt.Sprintf("a broker with this id has replicas, for example of %s-%d", topic, p.Partition)
@@ -84,13 +85,13 @@ func (taken takenIDs) addReplicaHosts(zr *znodeReader, fixes engine.Fixes) error
 // addRegistered adds the IDs of the live brokers. It fails if a registration is invalid or lacks the
 // inter-broker listener.
 func (taken takenIDs) addRegistered(zr *znodeReader, interBrokerListener string) error {
-	names, err := zr.children(model.BrokerIDsPath)
+	names, err := zr.children(znode.BrokerIDsPath)
 	if err != nil {
 		return err
 	}
 	paths := make([]string, len(names))
 	for i, name := range names {
-		paths[i] = model.BrokerIDsPath + "/" + name
+		paths[i] = znode.BrokerIDsPath + "/" + name
 	}
 	znodes, err := zr.get(paths...)
 	if err != nil {
@@ -102,11 +103,11 @@ func (taken takenIDs) addRegistered(zr *znodeReader, interBrokerListener string)
 		if !ok {
 			continue // the broker has left since it was listed
 		}
-		id, ok := model.ParseID(names[i])
+		id, ok := znode.ParseID(names[i])
 		if !ok {
 			return unstartable(fmt.Errorf("%s: %q is not a broker id", path, names[i]))
 		}
-		registration, err := model.DecodeBroker(path, z.Data)
+		registration, err := znode.DecodeBroker(path, z.Data)
 		if err != nil {
 			return unstartable(err)
 		}

@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"kstate/engine"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // While kstate is the controller, the brokers' metadata lists it as a broker, so they may assign
@@ -38,7 +40,7 @@ func (c *Control) notifyOfLeftovers() {
 	}
 	for _, message := range report {
 		oneLine := strings.ReplaceAll(message, "\n  ", " ")
-		c.Session().Notify(model.Warn, model.Printable(oneLine))
+		c.Session().Notify(model.Warn, text.Printable(oneLine))
 	}
 }
 
@@ -59,7 +61,7 @@ func (c *Control) findLeftovers() (report []string) {
 		}
 		report = append(report,
 			fmt.Sprintf("WARNING: brokers have placed replicas of %s on kstate's id %d: %s",
-				model.Plural(count, "partition"), c.id, strings.Join(names, ", ")),
+				text.Plural(count, "partition"), c.id, strings.Join(names, ", ")),
 			fmt.Sprintf("to move the replicas off id %d:\n  kstate reassign --replace-broker %[1]d --allow-fewer-replicas %s",
 				c.id, c.opt.ClusterFlags))
 	}
@@ -73,10 +75,10 @@ func (c *Control) findLeftovers() (report []string) {
 // partitionsOn returns the names of the partitions that the topic znodes assign to a broker.
 func partitionsOn(broker int32, topics []model.Znode) (names []string) {
 	for _, z := range topics {
-		assignment, _, _ := model.DecodeTopic(z.Path, z.Data) // brokers don't write invalid znodes
+		assignment, _, _ := znode.DecodeTopic(z.Path, z.Data) // brokers don't write invalid znodes
 		for _, p := range assignment.Partitions {
 			if slices.Contains(p.Replicas, broker) {
-				names = append(names, model.TP(model.ChildName(z.Path), p.Partition).String())
+				names = append(names, model.TP(znode.ChildName(z.Path), p.Partition).String())
 			}
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The marker of a stepped deletion is written only once the operator has confirmed the loss of the records.
@@ -15,7 +15,7 @@ import (
 func (c *Control) auditMarkers(topics []string, write func() error) error {
 	plan := c.rolePlan("confirm the deletion of " + strings.Join(topics, ", "))
 	for _, topic := range topics {
-		plan.Request = append(plan.Request, "create "+model.DeleteTopicPath(topic))
+		plan.Request = append(plan.Request, "create "+znode.DeleteTopicPath(topic))
 	}
 
 	session := c.conns.Conn.State().SessionID
@@ -40,7 +40,7 @@ func (m *mirror) showStandIn(topic string, shown bool) {
 	defer m.mu.Unlock()
 
 	tree := &m.working.tree
-	marker := model.UnwrittenMarker(topic, time.Now().UnixMilli())
+	marker := znode.UnwrittenMarker(topic, time.Now().UnixMilli())
 	if tree.Find(marker.Path) != nil && !tree.IsUnwritten(topic) {
 		return
 	}

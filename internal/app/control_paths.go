@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -82,8 +83,8 @@ func createIfMissing(ctx context.Context, conn *zkwatch.Conn, path string) error
 // repeated out of order after a broken connection.
 func makePersistentPaths(conn *zkwatch.Conn) error {
 	var topLevel, secondLevel []model.Op
-	for _, path := range model.PersistentPaths() {
-		parent := model.ParentPath(path)
+	for _, path := range znode.PersistentPaths() {
+		parent := znode.ParentPath(path)
 		if parent == "/" {
 			topLevel = append(topLevel, model.Op{Kind: model.OpCreate, Path: path})
 			continue

@@ -8,6 +8,8 @@ import (
 	"kstate/internal/cluster/observe"
 	"kstate/internal/debug/debugger"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // In control mode, the operator changes the cluster in the same way as in admin mode: a command
@@ -28,7 +30,7 @@ func (c *Control) withPlans(ctx context.Context, m *mirror) Screen {
 		Remark:         func(r *model.Remarked) { session.Input(r) },
 	})
 
-	loop := &planLoop{control: c, session: session, mirror: m, plans: plans, out: make(chan model.Frame, 1)}
+	loop := &planLoop{control: c, session: session, mirror: m, plans: plans, out: make(chan frame.Frame, 1)}
 	go loop.run(ctx, commands)
 	return Screen{Frames: loop.out, Do: do}
 }
@@ -40,10 +42,10 @@ type planLoop struct {
 	session *debugger.Session
 	mirror  *mirror // must be locked while plans reads the cluster from it
 	plans   *observe.Administration
-	out     chan model.Frame
+	out     chan frame.Frame
 }
 
-func (l *planLoop) run(ctx context.Context, commands <-chan model.Command) {
+func (l *planLoop) run(ctx context.Context, commands <-chan command.Command) {
 	tick := time.NewTicker(followPeriod)
 	defer tick.Stop()
 
@@ -67,11 +69,11 @@ func (l *planLoop) run(ctx context.Context, commands <-chan model.Command) {
 	}
 }
 
-func (l *planLoop) forwardFrame(f model.Frame) {
+func (l *planLoop) forwardFrame(f frame.Frame) {
 	// Waiting doesn't show whether the controller is paused, because it occurs both when the
 	// operator takes a single step and when the controller runs freely.
-	if f.Run != model.Waiting {
-		pausedOrSlowed := f.Run == model.Paused || f.Pace > 0
+	if f.Run != frame.Waiting {
+		pausedOrSlowed := f.Run == frame.Paused || f.Pace > 0
 		l.control.admin.Held.Store(pausedOrSlowed)
 	}
 
@@ -80,7 +82,7 @@ func (l *planLoop) forwardFrame(f model.Frame) {
 	sendLatest(l.out, f)
 }
 
-func (l *planLoop) handleCommand(cmd model.Command) {
+func (l *planLoop) handleCommand(cmd command.Command) {
 	l.mirror.mu.Lock()
 	handled := l.plans.Command(cmd)
 	l.mirror.mu.Unlock()
@@ -88,7 +90,7 @@ func (l *planLoop) handleCommand(cmd model.Command) {
 
 	// A Consent confirms a plan. The session needs it too, because it ends a pause once the plans that
 	// were confirmed during that pause have finished.
-	_, isConsent := cmd.(model.Consent)
+	_, isConsent := cmd.(command.Consent)
 	if handled && !isConsent {
 		l.session.RecordCommand(cmd)
 	} else {

@@ -8,7 +8,7 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/cluster/source"
-	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -73,36 +73,36 @@ func (c *Control) prepare(ctx context.Context) (identity controllerIdentity, err
 // the cluster must not have a ZooKeeper-mode controller then. It also checks that the controller
 // epoch and the features can be decoded.
 func (zr *znodeReader) refuseKRaft() error {
-	znodes, err := zr.get(model.ControllerPath, model.MigrationPath, model.ControllerEpochPath, model.FeaturePath)
+	znodes, err := zr.get(znode.ControllerPath, znode.MigrationPath, znode.ControllerEpochPath, znode.FeaturePath)
 	if err != nil {
 		return err
 	}
 
-	if z, ok := znodes[model.ControllerPath]; ok {
-		controller, err := model.DecodeControllerRegistration(model.ControllerPath, z.Data)
+	if z, ok := znodes[znode.ControllerPath]; ok {
+		controller, err := znode.DecodeControllerRegistration(znode.ControllerPath, z.Data)
 		if err == nil && controller.IsKRaft() {
 			return fmt.Errorf("KRaft controller %d leads this cluster (%s, epoch %d), so it has no ZooKeeper controller any more",
-				controller.Broker, model.ControllerPath, controller.KRaftEpoch)
+				controller.Broker, znode.ControllerPath, controller.KRaftEpoch)
 		}
 	}
-	if z, ok := znodes[model.MigrationPath]; ok && z.Data != nil {
-		migration, err := model.DecodeMigration(model.MigrationPath, z.Data)
+	if z, ok := znodes[znode.MigrationPath]; ok && z.Data != nil {
+		migration, err := znode.DecodeMigration(znode.MigrationPath, z.Data)
 		if err != nil {
 			return unstartable(err)
 		}
 		if migration.KRaftControllerID >= 0 {
 			return fmt.Errorf("KRaft controller %d is migrating this cluster (%s): kstate cannot take part in that",
-				migration.KRaftControllerID, model.MigrationPath)
+				migration.KRaftControllerID, znode.MigrationPath)
 		}
 	}
 
-	if z, ok := znodes[model.ControllerEpochPath]; ok {
-		if _, err := model.DecodeControllerEpoch(model.ControllerEpochPath, z.Data); err != nil {
+	if z, ok := znodes[znode.ControllerEpochPath]; ok {
+		if _, err := znode.DecodeControllerEpoch(znode.ControllerEpochPath, z.Data); err != nil {
 			return unstartable(err)
 		}
 	}
-	if z, ok := znodes[model.FeaturePath]; ok {
-		if _, err := model.DecodeFeatures(model.FeaturePath, z.Data); err != nil {
+	if z, ok := znodes[znode.FeaturePath]; ok {
+		if _, err := znode.DecodeFeatures(znode.FeaturePath, z.Data); err != nil {
 			return unstartable(err)
 		}
 	}
@@ -118,11 +118,11 @@ func unstartable(err error) error {
 // identities. A super user could still act as the controller, but would create znodes that the
 // brokers can't change. The ACL of a broker's registration shows the brokers' identities.
 func (zr *znodeReader) refuseOtherIdentity(ctx context.Context) error {
-	ids, err := zr.children(model.BrokerIDsPath)
+	ids, err := zr.children(znode.BrokerIDsPath)
 	if err != nil {
 		return err
 	}
-	path := model.BrokerIDsPath
+	path := znode.BrokerIDsPath
 	if len(ids) > 0 {
 		path += "/" + ids[0]
 	}
@@ -145,12 +145,12 @@ func (zr *znodeReader) refuseOtherIdentity(ctx context.Context) error {
 // all brokers. Like a broker that starts, it fails if one of those znodes can't be decoded.
 // Kafka: DynamicBrokerConfig.initialize.
 func (zr *znodeReader) dynamicSettings(static map[string]string, id int32) (map[string]string, error) {
-	znodes, err := zr.get(model.BrokerConfigPath(id), model.BrokerDefaultConfigPath())
+	znodes, err := zr.get(znode.BrokerConfigPath(id), znode.BrokerDefaultConfigPath())
 	if err != nil {
 		return nil, err
 	}
 	for path, z := range znodes {
-		if _, err := model.DecodeConfig(path, z.Data); err != nil {
+		if _, err := znode.DecodeConfig(path, z.Data); err != nil {
 			return nil, unstartable(err)
 		}
 	}

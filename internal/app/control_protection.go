@@ -8,7 +8,7 @@ import (
 
 	"kstate/internal/config"
 	"kstate/internal/kafka/security"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Clients send their requests to create and delete topics to the controller, which must not allow
@@ -103,9 +103,9 @@ func (p protection) checkStoredACLs(zr *znodeReader) error {
 		return nil
 	}
 
-	for _, pattern := range []string{model.LiteralPattern, model.PrefixedPattern} {
+	for _, pattern := range []string{znode.LiteralPattern, znode.PrefixedPattern} {
 		for _, resourceType := range security.ResourceTypes {
-			path := model.ACLTypePath(pattern, string(resourceType))
+			path := znode.ACLTypePath(pattern, string(resourceType))
 			resources, err := zr.children(path)
 			if err != nil {
 				return fmt.Errorf(storedACLsFormat, fmt.Sprintf("there may be ACLs (%v)", err))

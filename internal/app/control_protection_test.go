@@ -9,6 +9,7 @@ import (
 	"kstate/internal/lab/broker"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // reporting returns a broker that has reported one config.
@@ -96,16 +97,16 @@ func TestGapsInProtection(t *testing.T) {
 
 func TestStoredACLsRefuseTakeoverWithoutBrokers(t *testing.T) {
 	t.Parallel()
-	const topicACLs = model.ACLPath + "/Topic"
+	const topicACLs = znode.ACLPath + "/Topic"
 	cluster := newBareCluster(t)
-	cluster.write(server.Create(model.ACLPath, nil, server.Persistent), server.Create(topicACLs, nil, server.Persistent))
+	cluster.write(server.Create(znode.ACLPath, nil, server.Persistent), server.Create(topicACLs, nil, server.Persistent))
 
 	// The paths alone are no ACLs. But one that is added keeps kstate out of the next election.
 	err := cluster.runControl(func(_ context.Context, control *Control) {
 		roleScene{cluster, control}.waitUntilIdle()
 		cluster.write(
 			server.Create(topicACLs+"/orders", []byte(`{"version":1,"acls":[]}`), server.Persistent),
-			server.Delete(model.ControllerPath, server.AnyVersion),
+			server.Delete(znode.ControllerPath, server.AnyVersion),
 		)
 		cluster.waitForNotice(control, "stays out of the election")
 	})

@@ -7,6 +7,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -102,7 +103,7 @@ func resign(timeout time.Duration, stopController func(context.Context) error, d
 		return fmt.Errorf("the controller did not stop within %s; its session is closed anyway", timeout)
 	}
 
-	errTimeout := fmt.Errorf("%s was not deleted: ZooKeeper did not answer within %s", model.ControllerPath, timeout)
+	errTimeout := fmt.Errorf("%s was not deleted: ZooKeeper did not answer within %s", znode.ControllerPath, timeout)
 	if err := withTimeout(timeout, errTimeout, deleteZnode); err != nil {
 		return fmt.Errorf("%w; it will disappear with the session", err)
 	}
@@ -114,12 +115,12 @@ func resign(timeout time.Duration, stopController func(context.Context) error, d
 func (c *Control) deleteControllerZnode() error {
 	conn := c.conns.Conn
 	if phase := conn.State().Phase; phase != zkwatch.Connected {
-		return fmt.Errorf("%s was not deleted: ZooKeeper is %s", model.ControllerPath, phase)
+		return fmt.Errorf("%s was not deleted: ZooKeeper is %s", znode.ControllerPath, phase)
 	}
 
 	read := conn.Do(&model.Call{Purpose: "leave", Ops: []model.Op{
-		{Kind: model.OpGet, Path: model.ControllerEpochPath},
-		{Kind: model.OpExists, Path: model.ControllerPath},
+		{Kind: model.OpGet, Path: znode.ControllerEpochPath},
+		{Kind: model.OpExists, Path: znode.ControllerPath},
 	}})
 	if len(read.Ops) != 2 {
 		return nil
@@ -131,14 +132,14 @@ func (c *Control) deleteControllerZnode() error {
 
 	// The check of the epoch protects the znode of a successor that was elected since the read.
 	write := conn.Do(&model.Call{Purpose: "leave", Atomic: true, Ops: []model.Op{
-		{Kind: model.OpCheck, Path: model.ControllerEpochPath, Version: epoch.Stat.Version},
-		{Kind: model.OpDelete, Path: model.ControllerPath, Version: controller.Stat.Version},
+		{Kind: model.OpCheck, Path: znode.ControllerEpochPath, Version: epoch.Stat.Version},
+		{Kind: model.OpDelete, Path: znode.ControllerPath, Version: controller.Stat.Version},
 	}})
 	if len(write.Ops) != 2 {
-		return fmt.Errorf("delete %s: ZooKeeper returned %s", model.ControllerPath, write.Code)
+		return fmt.Errorf("delete %s: ZooKeeper returned %s", znode.ControllerPath, write.Code)
 	}
 	if deletion := write.Ops[1]; deletion.Code != model.CodeOK {
-		return fmt.Errorf("delete %s: ZooKeeper returned %s", model.ControllerPath, deletion.Code)
+		return fmt.Errorf("delete %s: ZooKeeper returned %s", znode.ControllerPath, deletion.Code)
 	}
 	return nil
 }
@@ -155,7 +156,7 @@ func (c *Control) awaitSuccessor() string {
 		if controller != engine.NoController && controller != c.id {
 			return fmt.Sprintf("broker %d is the controller now", controller)
 		}
-		if brokers, err := zr.children(model.BrokerIDsPath); err == nil && len(brokers) == 0 {
+		if brokers, err := zr.children(znode.BrokerIDsPath); err == nil && len(brokers) == 0 {
 			return "kstate is not the controller, and no broker is registered that could take over"
 		}
 	}

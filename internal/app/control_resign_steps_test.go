@@ -10,7 +10,7 @@ import (
 	"kstate/internal/debug/env"
 	"kstate/internal/ops/admin"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -86,7 +86,7 @@ func newControlOwningZnode(t *testing.T, cluster *bareCluster) (*Control, *zkwat
 	conn, err := zkwatch.Dial(t.Context(), options)
 	must(t, err)
 	t.Cleanup(conn.Close)
-	cluster.store.Apply(conn.State().SessionID, server.Create(model.ControllerPath, nil, server.Ephemeral))
+	cluster.store.Apply(conn.State().SessionID, server.Create(znode.ControllerPath, nil, server.Ephemeral))
 
 	control := &Control{}
 	control.conns = &env.Live{Conn: conn}

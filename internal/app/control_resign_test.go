@@ -14,7 +14,8 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/wait"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -48,21 +49,21 @@ func TestQuittingOnStandbyLeavesControllerInPlace(t *testing.T) {
 	l := labtest.Start(t, lab.Options{Brokers: 3})
 	l.AwaitDefaultTopics()
 	store := l.Cluster().Store()
-	before, _ := store.Exists(model.ControllerPath)
+	before, _ := store.Exists(znode.ControllerPath)
 	if before.Czxid == 0 {
 		t.Fatal("the lab has no controller")
 	}
 
 	runOnStandby(t, l, func(*app.Control) {})
 
-	after, _ := store.Exists(model.ControllerPath)
+	after, _ := store.Exists(znode.ControllerPath)
 	checkEqual(t, "stat of /controller", after, before)
 }
 
 func TestSteppingDownInterruptsBatches(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	topic := model.CreateTopic{Topic: "t", Assignment: [][]int32{{1, 2}, {1, 2}}}
-	l := labtest.Start(t, lab.Options{Brokers: 2, Topics: []model.CreateTopic{topic}})
+	topic := command.CreateTopic{Topic: "t", Assignment: [][]int32{{1, 2}, {1, 2}}}
+	l := labtest.Start(t, lab.Options{Brokers: 2, Topics: []command.CreateTopic{topic}})
 	l.AwaitOnline(2, 4)
 
 	runOnStandby(t, l, func(control *app.Control) {
@@ -70,7 +71,7 @@ func TestSteppingDownInterruptsBatches(t *testing.T) {
 		admin := control.Administrator()
 		admin.Engine = nil // the lab's controller executes the batches, so only StepDown can end them
 		admin.Planner.Pace = leaders.Pace{BatchSize: 1, Pause: time.Hour}
-		drain, err := admin.Plan(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
+		drain, err := admin.Plan(command.MoveLeaders{Goal: command.DrainLeaders, Brokers: []int32{1}})
 		must(t, err)
 		_, err = drain.Write()
 		must(t, err)

@@ -7,7 +7,9 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/ops/admin"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file handles the changes of kstate's role: the takeover when control mode starts, and the
@@ -30,7 +32,7 @@ func (c *Control) announce() error {
 		lines = append(lines, "WARNING: "+warning)
 	}
 	for _, line := range lines {
-		c.Session().Input(&model.Remarked{Text: model.Printable(line), Background: true}) // for the journal and the log
+		c.Session().Input(&model.Remarked{Text: text.Printable(line), Background: true}) // for the journal and the log
 	}
 
 	switch {
@@ -42,7 +44,7 @@ func (c *Control) announce() error {
 	case c.opt.TakeOver:
 		return c.takeOver() // its plan shows the lines
 	case refusal != nil:
-		c.Session().Notify(model.Warn, model.Printable("WARNING: kstate cannot take over: "+refusal.Error()))
+		c.Session().Notify(model.Warn, text.Printable("WARNING: kstate cannot take over: "+refusal.Error()))
 	}
 
 	for _, line := range lines {
@@ -84,17 +86,17 @@ func (c *Control) takeOver() error {
 }
 
 // showTakeover prints a shortened form of the takeover's plan.
-func (c *Control) showTakeover(p *model.Plan) error {
+func (c *Control) showTakeover(p *command.Plan) error {
 	short := *p
 	if len(p.Expect) > maxExpected {
-		more := model.Expectation{Kind: model.OmittedExpectation, Text: "and more: kstate failover lists them all"}
+		more := command.Expectation{Kind: command.OmittedExpectation, Text: "and more: kstate failover lists them all"}
 		short.Expect = append(slices.Clone(p.Expect[:maxExpected]), more)
 	}
 
 	// A summary names the cluster and the warnings before its lists, which begin at the first
 	// heading. Print the lists first, so that they don't scroll the rest away.
 	lines := short.Summary()
-	isHeading := func(l model.PlanText) bool { return l.Kind == model.PlanHeading }
+	isHeading := func(l command.PlanText) bool { return l.Kind == command.PlanHeading }
 	if listsStart := slices.IndexFunc(lines, isHeading); listsStart >= 0 {
 		lines = slices.Concat(lines[listsStart:], lines[:listsStart])
 	}
@@ -106,7 +108,7 @@ func (c *Control) showTakeover(p *model.Plan) error {
 	if !c.headless {
 		c.Session().Notify(model.Info, fmt.Sprintf("%s %s", p.Outcome, p.Risk))
 		for _, warning := range p.Warnings {
-			c.Session().Notify(model.Warn, model.Printable("WARNING: "+warning.Text))
+			c.Session().Notify(model.Warn, text.Printable("WARNING: "+warning.Text))
 		}
 	}
 	return nil
@@ -146,8 +148,8 @@ func (c *Control) loseTerm(t *term) {
 }
 
 // rolePlan returns the plan that stands for a change of kstate's role in the audit log.
-func (c *Control) rolePlan(what string) *model.Plan {
-	return &model.Plan{What: what, Source: c.admin.Planner.Name, ClusterID: c.clusterID}
+func (c *Control) rolePlan(what string) *command.Plan {
+	return &command.Plan{What: what, Source: c.admin.Planner.Name, ClusterID: c.clusterID}
 }
 
 // auditRole records a change of kstate's role in the audit log. It doesn't wait for the file,

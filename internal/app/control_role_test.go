@@ -8,7 +8,7 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests cover when kstate becomes the controller and when it stays on standby. They use a
@@ -76,7 +76,7 @@ func TestTakeoverWithFixForHalfDeletedTopics(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			cluster := newBareCluster(t)
 			cluster.options.AcceptDataLoss = true
-			cluster.write(server.Create(model.TopicPath("t"), []byte(data), server.Persistent))
+			cluster.write(server.Create(znode.TopicPath("t"), []byte(data), server.Persistent))
 
 			cluster.options.Settings.Engine.Fix.HalfDeletedTopics = true
 			must(t, cluster.runControl(func(_ context.Context, control *Control) { cluster.waitForTerm(control) }))
@@ -93,10 +93,10 @@ func TestTakeoverThatDeletesTopicNeedsAcceptDataLoss(t *testing.T) {
 				cluster.makeBroker1Controller()
 			}
 			cluster.write(
-				server.Create(model.TopicPath("t"), []byte(`{"version":1,"partitions":{}}`), server.Persistent),
-				server.Create(model.AdminPath, nil, server.Persistent),
-				server.Create(model.DeleteTopicsPath, nil, server.Persistent),
-				server.Create(model.DeleteTopicPath("t"), nil, server.Persistent),
+				server.Create(znode.TopicPath("t"), []byte(`{"version":1,"partitions":{}}`), server.Persistent),
+				server.Create(znode.AdminPath, nil, server.Persistent),
+				server.Create(znode.DeleteTopicsPath, nil, server.Persistent),
+				server.Create(znode.DeleteTopicPath("t"), nil, server.Persistent),
 			)
 
 			checkError(t, cluster.startAndQuit(), "--accept-data-loss")

@@ -15,6 +15,7 @@ import (
 	"kstate/internal/debug/env"
 	"kstate/internal/ops/admin"
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/zkwatch"
 )
 
@@ -211,7 +212,7 @@ func (c *Control) newSession() *debugger.Session {
 	options := debugger.Options{
 		Engine:          eng,
 		Env:             &controlEnvironment{Live: c.conns, control: c, engine: eng, newcomers: newcomers},
-		Mode:            model.ControlMode,
+		Mode:            frame.ControlMode,
 		Source:          c.opt.ZooKeeper.Servers,
 		Context:         c.opt.Context,
 		StateChangeLog:  c.opt.StateChangeLog,

@@ -15,7 +15,9 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/debug/env"
 	"kstate/internal/kafka/security"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The brokers are queried at growing intervals, because they can restart with other settings.
@@ -126,9 +128,9 @@ func (s *clusterSettings) fetchConfigs(ctx context.Context, zr *znodeReader) (co
 // server.properties, and stay on after the dynamic config is removed. The controller follows the
 // dynamic config separately, in ZooKeeper.
 func (zr *znodeReader) dropDynamicUnclean(values map[string]string) error {
-	path := model.BrokerDefaultConfigPath()
+	path := znode.BrokerDefaultConfigPath()
 	znodes, err := zr.get(path)
-	dynamic, _ := model.DecodeConfig(path, znodes[path].Data)
+	dynamic, _ := znode.DecodeConfig(path, znodes[path].Data)
 	if err != nil || model.IsOn(dynamic[model.UncleanSetting]) {
 		values[model.UncleanSetting] = "false"
 	}
@@ -210,12 +212,12 @@ func (c *Control) adoptSettings(latest *knownSettings) {
 func (c *Control) notifyOfSettings(old, latest *knownSettings) {
 	for _, line := range latest.Origins() {
 		if !slices.Contains(old.Origins(), line) {
-			c.Session().Notify(model.Info, model.Printable(line))
+			c.Session().Notify(model.Info, text.Printable(line))
 		}
 	}
 	for _, warning := range latest.warnings {
 		if !slices.Contains(old.warnings, warning) {
-			c.Session().Notify(model.Warn, model.Printable("WARNING: "+warning))
+			c.Session().Notify(model.Warn, text.Printable("WARNING: "+warning))
 		}
 	}
 }

@@ -8,7 +8,7 @@ import (
 
 	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests cover the end of a term, which is kstate's time as the controller: why it ends, and what
@@ -83,7 +83,7 @@ func TestDeposedControllerStopsAndReportsLeftovers(t *testing.T) {
 	const warning = "on kstate's id 1000: t-0"
 	cluster := newBareCluster(t)
 	replicaOnKstate := []byte(`{"version":2,"partitions":{"0":[1,1000]}}`)
-	createTopic := server.Create(model.TopicPath("t"), replicaOnKstate, server.Persistent)
+	createTopic := server.Create(znode.TopicPath("t"), replicaOnKstate, server.Persistent)
 
 	err := cluster.runControl(func(ctx context.Context, control *Control) {
 		term := cluster.waitForTerm(control)
@@ -140,14 +140,14 @@ func TestKstateResignsIfBrokerTakesItsID(t *testing.T) {
 
 func TestKstateResignsIfNoControllerCanStart(t *testing.T) {
 	t.Parallel()
-	const badRegistration = model.BrokerIDsPath + "/one" // a controller fails on an ID that isn't a number
+	const badRegistration = znode.BrokerIDsPath + "/one" // a controller fails on an ID that isn't a number
 	cluster := newBareCluster(t)
 
 	err := cluster.runControl(func(ctx context.Context, control *Control) {
 		roleScene{cluster, control}.waitUntilIdle()
 		cluster.write(
 			server.Create(badRegistration, nil, server.Persistent),
-			server.Delete(model.ControllerPath, server.AnyVersion),
+			server.Delete(znode.ControllerPath, server.AnyVersion),
 		)
 		wait.For(t, "the resignation", func() bool { return ctx.Err() != nil })
 

@@ -10,6 +10,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/cluster/source"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -52,29 +53,29 @@ func (zr *znodeReader) children(path string) ([]string, error) {
 
 // clusterID returns the cluster's ID, or "" if it has none yet.
 func (zr *znodeReader) clusterID() (string, error) {
-	znodes, err := zr.get(model.ClusterIDPath)
+	znodes, err := zr.get(znode.ClusterIDPath)
 	if err != nil {
 		return "", err
 	}
-	data := znodes[model.ClusterIDPath].Data
+	data := znodes[znode.ClusterIDPath].Data
 	if data == nil {
 		return "", nil
 	}
-	return model.DecodeClusterID(model.ClusterIDPath, data)
+	return znode.DecodeClusterID(znode.ClusterIDPath, data)
 }
 
 // controllerID returns the ID in /controller. It returns engine.NoController if that znode is
 // missing or invalid, and also along with an error.
 func (zr *znodeReader) controllerID() (int32, error) {
-	znodes, err := zr.get(model.ControllerPath)
+	znodes, err := zr.get(znode.ControllerPath)
 	if err != nil {
 		return engine.NoController, err
 	}
-	z, ok := znodes[model.ControllerPath]
+	z, ok := znodes[znode.ControllerPath]
 	if !ok {
 		return engine.NoController, nil
 	}
-	registration, err := model.DecodeControllerRegistration(model.ControllerPath, z.Data)
+	registration, err := znode.DecodeControllerRegistration(znode.ControllerPath, z.Data)
 	if err != nil {
 		return engine.NoController, nil
 	}
@@ -83,13 +84,13 @@ func (zr *znodeReader) controllerID() (int32, error) {
 
 // topics reads the znodes of all topics, sorted by name.
 func (zr *znodeReader) topics() ([]model.Znode, error) {
-	names, err := zr.children(model.TopicsPath)
+	names, err := zr.children(znode.TopicsPath)
 	if err != nil {
 		return nil, err
 	}
 	paths := make([]string, len(names))
 	for i, name := range names {
-		paths[i] = model.TopicPath(name)
+		paths[i] = znode.TopicPath(name)
 	}
 
 	znodes, err := zr.get(paths...)
@@ -100,32 +101,32 @@ func (zr *znodeReader) topics() ([]model.Znode, error) {
 // registeredBrokers returns the live brokers: first the controller, and then the others in the order
 // of their registration. It omits invalid registrations, and a controller that is not a broker.
 func (zr *znodeReader) registeredBrokers() ([]model.Broker, error) {
-	names, err := zr.children(model.BrokerIDsPath)
+	names, err := zr.children(znode.BrokerIDsPath)
 	if err != nil {
 		return nil, err
 	}
-	paths := []string{model.ControllerPath}
+	paths := []string{znode.ControllerPath}
 	for _, name := range names {
-		paths = append(paths, model.BrokerIDsPath+"/"+name)
+		paths = append(paths, znode.BrokerIDsPath+"/"+name)
 	}
 	znodes, err := zr.get(paths...)
 	if err != nil {
 		return nil, err
 	}
 
-	controller, err := model.DecodeControllerRegistration(model.ControllerPath, znodes[model.ControllerPath].Data)
+	controller, err := znode.DecodeControllerRegistration(znode.ControllerPath, znodes[znode.ControllerPath].Data)
 	hasController := err == nil
-	delete(znodes, model.ControllerPath)
+	delete(znodes, znode.ControllerPath)
 
 	var brokers []model.Broker
 	byCreation := func(a, b model.Znode) int { return cmp.Compare(a.Stat.Czxid, b.Stat.Czxid) }
 	for _, z := range slices.SortedFunc(maps.Values(znodes), byCreation) {
-		registration, err := model.DecodeBroker(z.Path, z.Data)
+		registration, err := znode.DecodeBroker(z.Path, z.Data)
 		if err != nil {
 			continue
 		}
 		b := registration.Broker
-		b.ID = model.ParsePath(z.Path).Broker
+		b.ID = znode.ParsePath(z.Path).Broker
 
 		isController := hasController && b.ID == controller.Broker
 		if !isController {

@@ -8,7 +8,12 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/analysis"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // The operator can continue from any moment of a cluster's history in a copy, which is a lab that
@@ -32,8 +37,8 @@ type labCopy struct {
 	baseline  copyBaseline
 
 	// A reset calls recreate with the latest breakpoints, so that they survive it as in any lab.
-	breakpoints []model.Breakpoint
-	recreate    func(context.Context, []model.Breakpoint) (labCopy, error)
+	breakpoints []command.Breakpoint
+	recreate    func(context.Context, []command.Breakpoint) (labCopy, error)
 }
 
 // A greeting is the notice that the operator sees when a copy opens.
@@ -44,13 +49,13 @@ type greeting struct {
 
 // A copyBaseline is what the dashboard needs to compare a copy with the original.
 type copyBaseline struct {
-	record         int              // the first record of the original's history that the copy lacks
-	view           *model.View      // the original controller's state at the copied moment
-	finalAttention *model.Attention // the findings at the end of a replay, whose frame has none
+	record         int                // the first record of the original's history that the copy lacks
+	view           *model.View        // the original controller's state at the copied moment
+	finalAttention *finding.Attention // the findings at the end of a replay, whose frame has none
 }
 
 // startCopyAt starts a copy of the cluster that a frame shows, without its secrets. The copy ends with ctx.
-func startCopyAt(ctx context.Context, snapshot snapshotFunc, shown *model.Frame, opt TimeOptions) (labCopy, error) {
+func startCopyAt(ctx context.Context, snapshot snapshotFunc, shown *frame.Frame, opt TimeOptions) (labCopy, error) {
 	snap, err := snapshot(ctx)
 	if err != nil {
 		return labCopy{}, err
@@ -69,7 +74,7 @@ func startCopyAt(ctx context.Context, snapshot snapshotFunc, shown *model.Frame,
 	if warning := halfDeletedWarning(snap); warning != "" && !point.hasFork() {
 		c.greeting = greeting{model.Warn, warning}
 	}
-	c.recreate = func(ctx context.Context, breakpoints []model.Breakpoint) (labCopy, error) {
+	c.recreate = func(ctx context.Context, breakpoints []command.Breakpoint) (labCopy, error) {
 		f := *shown
 		f.Breakpoints = breakpoints
 		return startCopyAt(ctx, fixedSnapshot(snap), &f, opt)
@@ -86,9 +91,9 @@ func fixedSnapshot(snap *state.Snapshot) snapshotFunc {
 }
 
 // auditEndOfReplay returns the findings for a recording's last moment, whose state is snap.
-func auditEndOfReplay(shown *model.Frame, snap *state.Snapshot) *model.Attention {
-	if snap.Znodes.Find(model.TopicsPath) == nil {
-		return &model.Attention{Unknown: "the znodes of its last moment were not recorded"}
+func auditEndOfReplay(shown *frame.Frame, snap *state.Snapshot) *finding.Attention {
+	if snap.Znodes.Find(znode.TopicsPath) == nil {
+		return &finding.Attention{Unknown: "the znodes of its last moment were not recorded"}
 	}
 	return new(analysis.Auditor).At(shown.Present(), analysis.Snapshot{Snapshot: *snap})
 }
@@ -100,7 +105,7 @@ func halfDeletedWarning(snap *state.Snapshot) string {
 	if len(topics) == 0 {
 		return ""
 	}
-	names := model.FirstOf(topics, maxNamedTopics, ", ")
+	names := text.FirstOf(topics, maxNamedTopics, ", ")
 	return "this is a copy, which can't show data loss from an unfinished deletion of " + names
 }
 
@@ -152,7 +157,7 @@ func (o *forkPoint) greeting() greeting {
 
 	// Missing configs deserve a warning, because they decide whether records are lost.
 	if topics := o.topicsWithoutConfigs(); topics != nil {
-		names := model.FirstOf(topics, maxNamedTopics, ", ")
+		names := text.FirstOf(topics, maxNamedTopics, ", ")
 		return greeting{model.Warn, fmt.Sprintf("the journal has no settings for %s, so defaults are used; %s", names, notice)}
 	}
 	return greeting{model.Info, notice}

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/debug/journal"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A copy is a second simulated cluster, made from a moment in the history of the original. Its clients
@@ -37,7 +37,7 @@ func TestCopyAdvertisesNoAddressOfOriginal(t *testing.T) {
 	for _, id := range brokers.IDs() {
 		address, _ := brokers.Broker(id).Address()
 		wantPorts[id] = address.Port
-		data, _, _ := zooKeeper.Get(model.BrokerIDPath(id))
+		data, _, _ := zooKeeper.Get(znode.BrokerIDPath(id))
 		checkContains(t, fmt.Sprint("registration of broker ", id), string(data), fmt.Sprint(":", address.Port))
 	}
 

@@ -8,6 +8,8 @@ import (
 	"kstate/internal/lab/broker"
 	"kstate/internal/util/clock"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/history"
 )
 
 // A lab is a simulated cluster with its own clock. That clock advances by at most clock.Allowance while
@@ -16,7 +18,7 @@ func TestSlowWorkBarelyAdvancesLabClock(t *testing.T) {
 	// Slow down the controller's first transition, and the first request to a broker.
 	inController, inBroker := newSlowWork(), newSlowWork()
 	addDelays := func(opt *LabOptions) {
-		opt.onRecord = func(record model.Record) {
+		opt.onRecord = func(record history.Record) {
 			if record.IsTransition() {
 				inController.runOnce()
 			}
@@ -34,7 +36,7 @@ func TestSlowWorkBarelyAdvancesLabClock(t *testing.T) {
 
 	// Let the lab's controller take over. The copied cluster had controller epoch 1.
 	const newEpoch, partitionsOnDeadBroker = 2, 3
-	executeAndWait(t, l, model.Continue{}, func(view *model.View) bool {
+	executeAndWait(t, l, command.Continue{}, func(view *model.View) bool {
 		return view.Epoch == newEpoch && countUnderReplicated(view) == partitionsOnDeadBroker
 	})
 

@@ -10,6 +10,10 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // This file makes up clusters for the tests that copy an observed cluster into a lab.
@@ -26,11 +30,11 @@ type clusterShape struct {
 
 // observe returns the cluster as observe mode has it: the frame on the dashboard, and the function
 // that takes a snapshot.
-func (c clusterShape) observe() (*model.Frame, snapshotFunc) {
+func (c clusterShape) observe() (*frame.Frame, snapshotFunc) {
 	tree := znodes.New()
-	tree.Make(model.ControllerEpochPath).Data = model.EncodeControllerEpoch(1)
+	tree.Make(znode.ControllerEpochPath).Data = znode.EncodeControllerEpoch(1)
 	for id := int32(1); c.isLive(id); id++ {
-		node := tree.Make(model.BrokerIDPath(id))
+		node := tree.Make(znode.BrokerIDPath(id))
 		node.Data = brokerRegistration(1) // a copy replaces the port
 		node.Owner = int64(id)
 		node.Czxid = int64(id)
@@ -38,26 +42,26 @@ func (c clusterShape) observe() (*model.Frame, snapshotFunc) {
 
 	for i := range c.topics {
 		name := fmt.Sprintf("load-%05d", i)
-		topic := model.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(i >> 8), byte(i)}}
+		topic := znode.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(i >> 8), byte(i)}}
 		for n := range c.partitions {
 			replicas := c.replicasFrom(i + n)
-			topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+			topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{
 				Partition:         n,
 				ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
 			})
-			tree.Make(model.TopicPartitionStatePath(model.TP(name, n))).Data = c.partitionState(replicas)
+			tree.Make(znode.TopicPartitionStatePath(model.TP(name, n))).Data = c.partitionState(replicas)
 		}
-		tree.Make(model.TopicPath(name)).Data = model.EncodeTopic(topic)
-		tree.Make(model.TopicConfigPath(name)).Data = model.EncodeConfig(nil)
+		tree.Make(znode.TopicPath(name)).Data = znode.EncodeTopic(topic)
+		tree.Make(znode.TopicConfigPath(name)).Data = znode.EncodeConfig(nil)
 	}
 
 	snap := state.SnapshotOf(tree, nil)
 	view := state.ClusterOf(snap).View()
-	f := &model.Frame{
-		Mode:    model.ObserveMode,
+	f := &frame.Frame{
+		Mode:    frame.ObserveMode,
 		View:    view,
-		Brokers: model.BrokerStatuses(view),
-		History: model.NewHistory(0).Snapshot(),
+		Brokers: history.BrokerStatuses(view),
+		History: history.NewHistory(0).Snapshot(),
 	}
 	return f, func(context.Context) (*state.Snapshot, error) { return snap, nil }
 }
@@ -88,7 +92,7 @@ func (c clusterShape) partitionState(replicas []int32) []byte {
 		current.Leader = live[0]
 		current.ISR = live
 	}
-	return model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: current, ControllerEpoch: 1})
+	return znode.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: current, ControllerEpoch: 1})
 }
 
 // startPausedCopy starts a lab on a copy of the cluster, with the controller paused before its first
@@ -111,7 +115,7 @@ func startPausedCopy(t *testing.T, shape clusterShape, adjust func(*LabOptions))
 
 // executeAndWait executes a command, and waits until done is true, the controller is idle and the
 // brokers have responded to its requests.
-func executeAndWait(t *testing.T, l *Lab, cmd model.Command, done func(*model.View) bool) {
+func executeAndWait(t *testing.T, l *Lab, cmd command.Command, done func(*model.View) bool) {
 	t.Helper()
 	ctx, cancel := l.clock.WithTimeout(t.Context(), time.Minute)
 	defer cancel()

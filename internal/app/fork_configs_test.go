@@ -7,6 +7,7 @@ import (
 	"kstate/internal/debug/journal"
 	"kstate/internal/debug/timeline"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The controller reads a topic's config only when it needs it, so its journal has few configs. A
@@ -31,7 +32,7 @@ func TestCopyOfJournalHasConfigsThatWereReadLater(t *testing.T) {
 	point := mustPrepareCopy(t, startOfAction)
 	defer point.fork.Engine.Close()
 
-	config := point.tree.Znode(model.TopicConfigPath("u"))
+	config := point.tree.Znode(znode.TopicConfigPath("u"))
 	checkContains(t, "config of u", string(config.Data), model.UncleanSetting)
 
 	// The controller never read the configs of the topics "new" and "orders".

@@ -8,6 +8,7 @@ import (
 	"kstate/internal/lab/broker"
 	"kstate/internal/testkit/cost"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // These tests measure the cost of copying a cluster into a lab and running it there. The clusters
@@ -24,27 +25,27 @@ func TestBrokersWithoutReplicasAllocateNothingPerPartition(t *testing.T) {
 	)
 	steps := []struct {
 		name    string
-		command model.Command
+		command command.Command
 		done    func(*model.View) bool
 	}{
 		{
 			name:    "controller starts",
-			command: model.Continue{},
+			command: command.Continue{},
 			done:    func(v *model.View) bool { return v.PartitionCounts[model.OnlinePartition] == partitions },
 		},
 		{
 			name:    "broker dies",
-			command: model.KillBroker{Broker: 1},
+			command: command.KillBroker{Broker: 1},
 			done:    func(v *model.View) bool { return !v.IsLive(1) },
 		},
 		{
 			name:    "broker returns",
-			command: model.StartBroker{Broker: 1},
+			command: command.StartBroker{Broker: 1},
 			done:    func(v *model.View) bool { return countUnderReplicated(v) == 0 },
 		},
 		{
 			name:    "preferred election",
-			command: model.RunElection{Strategy: model.PreferredStrategy},
+			command: command.RunElection{Strategy: model.PreferredStrategy},
 			done:    func(v *model.View) bool { return v.Leads(1) == partitions/hosts },
 		},
 	}

@@ -9,6 +9,7 @@ import (
 	"kstate/internal/debug/replay"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // These helpers serve the tests that fork a controller from its history (see fork_test.go).
@@ -30,7 +31,7 @@ func describeState(view *model.View) string {
 }
 
 // loadJournal replays a journal and returns its final frame.
-func loadJournal(t *testing.T, path string) *model.Frame {
+func loadJournal(t *testing.T, path string) *frame.Frame {
 	source, err := replay.Journal(path)
 	must(t, err)
 
@@ -43,7 +44,7 @@ func loadJournal(t *testing.T, path string) *model.Frame {
 
 // mustPrepareCopy returns what a copy of the cluster in frame would start from: the znodes, and a fork of
 // the controller.
-func mustPrepareCopy(t *testing.T, f *model.Frame) *forkPoint {
+func mustPrepareCopy(t *testing.T, f *frame.Frame) *forkPoint {
 	var currentZnodes znodes.Tree // only a frame without a controller to fork would need them
 	point, err := forkPointOf(f, currentZnodes)
 	must(t, err)

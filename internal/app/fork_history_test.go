@@ -9,7 +9,8 @@ import (
 	"kstate/internal/debug/journal"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/testkit/sim"
-	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // A fork is a controller that is recreated from a record of another controller's history. It must be in
@@ -31,10 +32,10 @@ func TestForkMatchesHistoryAtEveryRecord(t *testing.T) {
 }
 
 // simulateHistory runs a simulation, and returns the history of its first controller.
-func simulateHistory(t *testing.T, seed uint64) model.HistoryView {
+func simulateHistory(t *testing.T, seed uint64) history.HistoryView {
 	const firstControllerID = 1000
 	path := filepath.Join(t.TempDir(), "journal")
-	writer, err := journal.Create(journal.Options{Path: path, Header: journal.Header{Mode: model.LabMode}})
+	writer, err := journal.Create(journal.Options{Path: path, Header: journal.Header{Mode: frame.LabMode}})
 	must(t, err)
 
 	sim.Play(sim.Options{Seed: seed, Journal: writer, Of: firstControllerID})
@@ -44,7 +45,7 @@ func simulateHistory(t *testing.T, seed uint64) model.HistoryView {
 
 // compareForkWithHistory forks at record n, and returns an error if the fork's state or next step
 // differs from the history.
-func compareForkWithHistory(records model.HistoryView, n int) error {
+func compareForkWithHistory(records history.HistoryView, n int) error {
 	fork, err := debugger.ForkAt(records, n)
 	if err != nil {
 		return err

@@ -10,6 +10,9 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // This file starts the lab for a simulated copy of a cluster. The lab gets the znodes, logs, failures
@@ -18,7 +21,7 @@ import (
 // start starts the lab. If the controller was forked, the lab then owns the fork's engine, and start
 // closes that engine if it fails.
 func (o *forkPoint) start(ctx context.Context, t TimeOptions) (l *Lab, err error) {
-	origin := &model.ForkOrigin{Source: o.shown.Source, At: o.shown.Now}
+	origin := &frame.ForkOrigin{Source: o.shown.Source, At: o.shown.Now}
 	if o.shown.ForkOf != nil {
 		origin.Source = o.shown.ForkOf.Source
 	}
@@ -59,14 +62,14 @@ func (o *forkPoint) configureCluster(ctx context.Context, c *lab.Options) error 
 
 		// The controller may be registered like a broker, but no simulated broker may take its place.
 		c.NoBrokers = []int32{cfg.ID}
-		tree.Remove(model.BrokerIDPath(cfg.ID))
+		tree.Remove(znode.BrokerIDPath(cfg.ID))
 	}
 
 	// The copy can do without the brokers' dynamic configs, but not without any other znode.
 	masked, _ := state.SnapshotOf(tree, nil).WithoutSecrets()
 	initialZnodes, unreadable := labZnodes(ctx, masked)
 	for _, path := range unreadable {
-		if !strings.HasPrefix(path, model.ConfigBrokersPath) {
+		if !strings.HasPrefix(path, znode.ConfigBrokersPath) {
 			return fmt.Errorf("permission denied on %s", path)
 		}
 	}
@@ -93,7 +96,7 @@ func (o *forkPoint) configureCluster(ctx context.Context, c *lab.Options) error 
 // because the dashboard's list of brokers shows the result.
 func (o *forkPoint) reproduceFailures(ctx context.Context, l *lab.Lab) {
 	for _, c := range o.failureCommands() {
-		if start, ok := c.(model.StartBroker); ok {
+		if start, ok := c.(command.StartBroker); ok {
 			go func() { _ = l.Cluster().Start(ctx, start.Broker) }() // it waits until it can register
 		} else {
 			_, _ = l.Operate(ctx, c)
@@ -106,6 +109,6 @@ func (o *forkPoint) copyBreakpoints(to *debugger.Breakpoints) {
 	for _, b := range o.shown.Breakpoints {
 		b.ID = 0
 		b.Hits = 0
-		_ = to.Set(model.SetBreakpoint{Breakpoint: b}) // it is valid, and isn't saved to a file
+		_ = to.Set(command.SetBreakpoint{Breakpoint: b}) // it is valid, and isn't saved to a file
 	}
 }

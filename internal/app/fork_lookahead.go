@@ -8,10 +8,13 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // persistentPaths exist in every lab.
-var persistentPaths = model.PersistentPaths()
+var persistentPaths = znode.PersistentPaths()
 
 // A lookahead completes the znodes for a fork, which is a copy of a controller at some record of its
 // history (the fork point). It scans the later records for reads that still show the earlier state.
@@ -26,7 +29,7 @@ var persistentPaths = model.PersistentPaths()
 //   - Any other read of a topic's config, if its modification time shows that it is old enough.
 //   - The storage errors in the responses to pending requests, which reveal failed log directories.
 type lookahead struct {
-	shown       *model.Frame // has the history and the time of the fork point
+	shown       *frame.Frame // has the history and the time of the fork point
 	firstRecord int
 
 	// The scan adds to these two.
@@ -42,7 +45,7 @@ type lookahead struct {
 	childrenAccessed map[string]bool
 }
 
-func newLookahead(fork *debugger.Fork, shown *model.Frame, tree *znodes.Tree, lost map[model.Replica]bool) *lookahead {
+func newLookahead(fork *debugger.Fork, shown *frame.Frame, tree *znodes.Tree, lost map[model.Replica]bool) *lookahead {
 	l := &lookahead{
 		shown:            shown,
 		firstRecord:      fork.Record,
@@ -95,16 +98,16 @@ func (l *lookahead) scan() {
 
 // isPending reports whether a record belongs to a pending event. Until the topics have been read,
 // every record counts, because the fork needs the reads of the controller's takeover.
-func (l *lookahead) isPending(r *model.Record) bool {
+func (l *lookahead) isPending(r *history.Record) bool {
 	inPendingEvent := r.EventSeq != 0 && r.EventSeq <= l.lastPendingEvent
 	return inPendingEvent || l.awaitsTakeover()
 }
 
 // awaitsTakeover reports whether no controller has read the topics so far.
-func (l *lookahead) awaitsTakeover() bool { return l.tree.Find(model.TopicsPath) == nil }
+func (l *lookahead) awaitsTakeover() bool { return l.tree.Find(znode.TopicsPath) == nil }
 
 // learnFromCall applies the reads of a later call that show the state at the fork point.
-func (l *lookahead) learnFromCall(call *model.Call, record *model.Record) {
+func (l *lookahead) learnFromCall(call *model.Call, record *history.Record) {
 	pending := l.isPending(record)
 	if pending {
 		// A takeover must stay pending for its remaining reads after it has read the topics.
@@ -157,14 +160,14 @@ func (l *lookahead) markWritten(op model.Op) {
 	// doesn't matter for a persistent path, which the fork gets in any case.
 	if op.Kind != model.OpSet && !slices.Contains(persistentPaths, op.Path) {
 		l.childrenAccessed[op.Path] = true
-		l.childrenAccessed[model.ParentPath(op.Path)] = true
+		l.childrenAccessed[znode.ParentPath(op.Path)] = true
 	}
 }
 
 // learnTopicConfigs applies the reads of topic configs that were last changed before the fork point.
 func (l *lookahead) learnTopicConfigs(call *model.Call, result *model.Result) {
 	for i, op := range call.Ops {
-		readsTopicConfig := op.Kind == model.OpGet && model.ParentPath(op.Path) == model.ConfigTopicsPath
+		readsTopicConfig := op.Kind == model.OpGet && znode.ParentPath(op.Path) == znode.ConfigTopicsPath
 		read := &result.Ops[i]
 		if readsTopicConfig && read.Code == model.CodeOK && read.Stat.Mtime <= l.shown.Now {
 			l.applyRead(call, result, i)

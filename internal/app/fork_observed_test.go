@@ -10,6 +10,9 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/util/progress"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // While kstate observes a cluster, the operator can copy it into a lab, which is a simulated cluster.
@@ -18,8 +21,8 @@ import (
 
 // The dashboard's commands to start and cancel a copy.
 var (
-	startCopying  = model.Rehearse{On: true}
-	cancelCopying = model.Rehearse{On: false}
+	startCopying  = command.Rehearse{On: true}
+	cancelCopying = command.Rehearse{On: false}
 )
 
 func TestCopyShowsProgressAndCanBeCancelled(t *testing.T) {
@@ -45,8 +48,8 @@ func TestCopyShowsProgressAndCanBeCancelled(t *testing.T) {
 
 	dashboard.Do(cancelCopying)
 	f := waitForCopyResult(t, dashboard, "the copy was cancelled")
-	if f.Mode != model.ObserveMode {
-		t.Errorf("mode after cancelling: got %v, want %v", f.Mode, model.ObserveMode)
+	if f.Mode != frame.ObserveMode {
+		t.Errorf("mode after cancelling: got %v, want %v", f.Mode, frame.ObserveMode)
 	}
 	<-cancelled
 
@@ -60,35 +63,35 @@ func TestCopyShowsProgressAndCanBeCancelled(t *testing.T) {
 
 // startObservingScreen returns a screen that has shown the observed frame, and that can switch to a copy
 // of the cluster. It calls takeSnapshot to read the cluster for each copy.
-func startObservingScreen(t *testing.T, observedFrame *model.Frame, takeSnapshot snapshotFunc) Screen {
-	observerFrames := make(chan model.Frame, 1)
+func startObservingScreen(t *testing.T, observedFrame *frame.Frame, takeSnapshot snapshotFunc) Screen {
+	observerFrames := make(chan frame.Frame, 1)
 	observerFrames <- *observedFrame
-	observer := Screen{Frames: observerFrames, Do: func(model.Command) {}}
+	observer := Screen{Frames: observerFrames, Do: func(command.Command) {}}
 
-	shown := make(chan model.Frame, 1)
+	shown := make(chan frame.Frame, 1)
 	commands, do := newCommandQueue(t.Context())
 	switcher := &forkSwitch{live: observer, snapshot: takeSnapshot, out: shown} // shows the observer or its copy
 	go switcher.run(t.Context(), commands)
 
 	screen := Screen{Frames: shown, Do: do}
-	waitForFrame(t, screen, "the observed cluster", func(f model.Frame) bool { return !isCopying(f) })
+	waitForFrame(t, screen, "the observed cluster", func(f frame.Frame) bool { return !isCopying(f) })
 	return screen
 }
 
 // showsCopy reports whether f is a frame of a copy. Only a copy has an original.
-func showsCopy(f model.Frame) bool { return f.Original != nil }
+func showsCopy(f frame.Frame) bool { return f.Original != nil }
 
-func isCopying(f model.Frame) bool { return f.Copying != "" }
+func isCopying(f frame.Frame) bool { return f.Copying != "" }
 
 func waitForCopyProgress(t *testing.T, screen Screen, want string) {
 	t.Helper()
-	waitForFrame(t, screen, want, func(f model.Frame) bool { return f.Copying == want })
+	waitForFrame(t, screen, want, func(f frame.Frame) bool { return f.Copying == want })
 }
 
 // waitForCopyResult waits until the copying has ended, and the last notice starts with wantNotice.
-func waitForCopyResult(t *testing.T, screen Screen, wantNotice string) model.Frame {
+func waitForCopyResult(t *testing.T, screen Screen, wantNotice string) frame.Frame {
 	t.Helper()
-	return waitForFrame(t, screen, wantNotice, func(f model.Frame) bool {
+	return waitForFrame(t, screen, wantNotice, func(f frame.Frame) bool {
 		if isCopying(f) || len(f.Notices) == 0 {
 			return false
 		}
@@ -96,7 +99,7 @@ func waitForCopyResult(t *testing.T, screen Screen, wantNotice string) model.Fra
 	})
 }
 
-func waitForFrame(t *testing.T, screen Screen, what string, matches func(model.Frame) bool) model.Frame {
+func waitForFrame(t *testing.T, screen Screen, what string, matches func(frame.Frame) bool) frame.Frame {
 	t.Helper()
 	timeout := time.After(time.Minute)
 	for {
@@ -123,8 +126,8 @@ func TestCopyOfHalfDeletedTopicWarns(t *testing.T) {
 	leaderless := model.LeaderAndIsr{Leader: model.NoLeader, ISR: []int32{2}}
 	halfDeleted := intact.Fork()
 	halfDeleted.Apply(model.Znode{
-		Path: model.TopicPartitionStatePath(model.TP("load-00000", 0)),
-		Data: model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: leaderless}),
+		Path: znode.TopicPartitionStatePath(model.TP("load-00000", 0)),
+		Data: znode.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: leaderless}),
 	})
 
 	copied, err := startCopyAt(t.Context(), fixedSnapshot(halfDeleted), observedFrame, TimeOptions{})

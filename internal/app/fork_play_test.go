@@ -8,6 +8,8 @@ import (
 	"kstate/internal/debug/journal"
 	"kstate/internal/lab/script"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // This file plays incidents in a lab, a simulated cluster, to give the fork tests a controller history.
@@ -17,7 +19,7 @@ import (
 // A playedIncident is a lab in which an incident has run to its end.
 type playedIncident struct {
 	lab         *Lab        // the caller must close it
-	finalFrame  model.Frame // includes the whole history
+	finalFrame  frame.Frame // includes the whole history
 	firstRecord int         // the history record at which the first event after the action begins
 }
 
@@ -72,7 +74,7 @@ func (in incident) scenarioText() string {
 }
 
 // playLines runs scenario lines in a lab, and returns the frame after the last one.
-func playLines(t *testing.T, l *Lab, lines []script.Line) model.Frame {
+func playLines(t *testing.T, l *Lab, lines []script.Line) frame.Frame {
 	runner := l.scenario.Load()
 	failed, err := runner.play(t.Context(), lines)
 	must(t, err)
@@ -82,14 +84,14 @@ func playLines(t *testing.T, l *Lab, lines []script.Line) model.Frame {
 	return currentFrame(t, l)
 }
 
-func currentFrame(t *testing.T, l *Lab) model.Frame {
+func currentFrame(t *testing.T, l *Lab) frame.Frame {
 	f, err := l.Session().Frame(t.Context())
 	must(t, err)
 	return f
 }
 
 // firstEventFrom returns the first record, from start on, at which a controller event begins.
-func firstEventFrom(t *testing.T, records model.HistoryView, start int) int {
+func firstEventFrom(t *testing.T, records history.HistoryView, start int) int {
 	for n := start; n < records.End(); n++ {
 		if _, beginsEvent := records.Record(n).Step.(*model.Begin); beginsEvent {
 			return n

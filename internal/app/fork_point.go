@@ -9,6 +9,10 @@ import (
 	"kstate/internal/debug/timeline"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 var errNoZnodes = errors.New("no znodes are known for this moment")
@@ -17,7 +21,7 @@ var errNoZnodes = errors.New("no znodes are known for this moment")
 // znodes of that moment and, if possible, a fork: a copy of the controller with its in-memory state.
 // See "The past is in the history" in docs/dev/decisions.md.
 type forkPoint struct {
-	shown  *model.Frame   // the frame that shows the moment
+	shown  *frame.Frame   // the frame that shows the moment
 	record int            // the first record of the history after the moment
 	tree   znodes.Tree    // the znodes that the copy starts with
 	given  *config.Broker // the cluster's settings; may be nil
@@ -31,7 +35,7 @@ type forkPoint struct {
 
 // forkPointOf returns the forkPoint for the moment that f shows. present holds the cluster's
 // current znodes.
-func forkPointOf(f *model.Frame, present znodes.Tree) (*forkPoint, error) {
+func forkPointOf(f *frame.Frame, present znodes.Tree) (*forkPoint, error) {
 	o := &forkPoint{shown: f, record: f.History.End(), lostReplicas: map[model.Replica]bool{}}
 	shownTree := &present
 	if f.Past != nil {
@@ -60,10 +64,10 @@ func forkPointOf(f *model.Frame, present znodes.Tree) (*forkPoint, error) {
 
 // hasControllerToFork reports whether f shows a controller of kstate's that is worth forking. That
 // is not so if kstate only observes the cluster, or is on standby.
-func hasControllerToFork(f *model.Frame) bool {
+func hasControllerToFork(f *frame.Frame) bool {
 	otherIsController := !f.Controller.Self && f.Controller.ID >= 0
 	lacksRole := otherIsController || f.OnStandby()
-	onStandby := f.Mode != model.LabMode && lacksRole && isBetweenEvents(f)
+	onStandby := f.Mode != frame.LabMode && lacksRole && isBetweenEvents(f)
 	return !f.Mode.Observes() && !onStandby
 }
 
@@ -92,7 +96,7 @@ func (o *forkPoint) hasFork() bool { return o.fork != nil }
 // past or at a paused or slowed controller, and the fork has something to do.
 func (o *forkPoint) startsPaused() bool {
 	f := o.shown
-	runsFreely := f.Past == nil && f.Run != model.Paused && f.Pace == 0
+	runsFreely := f.Past == nil && f.Run != frame.Paused && f.Pace == 0
 	if !o.hasFork() || runsFreely {
 		return false
 	}
@@ -111,12 +115,12 @@ func (o *forkPoint) startsPaused() bool {
 // topicsWithoutConfigs returns the topics whose configs are missing from a replayed journal, because
 // its controller has never read them.
 func (o *forkPoint) topicsWithoutConfigs() (names []string) {
-	topics := o.tree.Find(model.TopicsPath)
-	if topics == nil || o.shown.Mode != model.ReplayMode {
+	topics := o.tree.Find(znode.TopicsPath)
+	if topics == nil || o.shown.Mode != frame.ReplayMode {
 		return nil
 	}
 	for _, name := range topics.Names() {
-		if o.tree.Find(model.TopicConfigPath(name)) == nil {
+		if o.tree.Find(znode.TopicConfigPath(name)) == nil {
 			names = append(names, name)
 		}
 	}
@@ -124,17 +128,17 @@ func (o *forkPoint) topicsWithoutConfigs() (names []string) {
 }
 
 // failureCommands returns the commands that make the copy's brokers fail like the original's.
-func (o *forkPoint) failureCommands() (commands []model.Command) {
+func (o *forkPoint) failureCommands() (commands []command.Command) {
 	f := o.shown
 	for _, b := range f.Brokers {
 		commands = append(commands, b.BrokenBy...)
-		registered := o.tree.Find(model.BrokerIDPath(b.ID)) != nil
+		registered := o.tree.Find(znode.BrokerIDPath(b.ID)) != nil
 
-		if f.Mode == model.LabMode {
+		if f.Mode == frame.LabMode {
 			// A running broker without a registration has lost its session, and will register again.
-			running := b.State == model.BrokerRunning || b.State == model.BrokerLive
+			running := b.State == history.BrokerRunning || b.State == history.BrokerLive
 			if running && !registered {
-				commands = append(commands, model.StartBroker{Broker: b.ID})
+				commands = append(commands, command.StartBroker{Broker: b.ID})
 			}
 			continue
 		}
@@ -142,7 +146,7 @@ func (o *forkPoint) failureCommands() (commands []model.Command) {
 		// A real broker's silence is its own failure, unless an injected fault withholds responses.
 		isSilent := func(c model.Channel) bool { return c.Broker == b.ID && c.Silent(f.Now) > 0 }
 		if registered && f.Held == nil && slices.ContainsFunc(f.Channels, isSilent) {
-			commands = append(commands, model.SetBehavior{Broker: b.ID, Behavior: model.Silent})
+			commands = append(commands, command.SetBehavior{Broker: b.ID, Behavior: command.Silent})
 		}
 	}
 	return commands
@@ -161,12 +165,12 @@ func (o *forkPoint) logs() brokerLogs {
 		logs.readable[b.ID] = make([]model.TopicPartition, 0, o.shown.View.Hosts(b.ID))
 	}
 
-	for topic, node := range o.tree.Make(model.TopicsPath).Children() {
-		assignment, _, _ := model.DecodeTopic(model.TopicPath(topic), node.Data)
+	for topic, node := range o.tree.Make(znode.TopicsPath).Children() {
+		assignment, _, _ := znode.DecodeTopic(znode.TopicPath(topic), node.Data)
 		for _, p := range assignment.Partitions {
 			// A partition without a state znode has never had a leader, and so has no logs.
 			tp := model.TP(topic, p.Partition)
-			if o.tree.Find(model.TopicPartitionStatePath(tp)) != nil {
+			if o.tree.Find(znode.TopicPartitionStatePath(tp)) != nil {
 				logs.addPartition(tp, p.Replicas, o.shown.View.Partition(tp))
 			}
 		}

@@ -14,6 +14,7 @@ import (
 	"kstate/internal/util/progress"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A fork is a copy of a running controller, which must not notice that it has moved to a lab. This
@@ -55,7 +56,7 @@ func (e *forkEnvironment) resumeBrokers(ctx context.Context, o *forkPoint) error
 	var newestEpoch int64
 	var unchanged []int32 // the brokers that have neither left nor restarted since the controller connected
 	for _, id := range e.Cluster().IDs() {
-		registeredEpoch := o.tree.Znode(model.BrokerIDPath(id)).Stat.Czxid
+		registeredEpoch := o.tree.Znode(znode.BrokerIDPath(id)).Stat.Czxid
 		linkEpoch := o.fork.Links[id].Broker.Epoch
 		memories[id] = &broker.Memory{Epoch: registeredEpoch}
 		newestEpoch = max(newestEpoch, linkEpoch)
@@ -184,11 +185,11 @@ func (e *forkEnvironment) resumeSession(o *forkPoint) error {
 // resumeControllerZnode returns /controller with its owner in the lab, and whether the lab should
 // have that znode. If another controller owns it, it opens a session to stand for that one.
 func (e *forkEnvironment) resumeControllerZnode(o *forkPoint, session int64) (server.Znode, bool) {
-	original := o.tree.Find(model.ControllerPath)
+	original := o.tree.Find(znode.ControllerPath)
 	if original == nil {
 		return server.Znode{}, false
 	}
-	z := server.Znode{Path: model.ControllerPath, Data: original.Data, Version: original.Version}
+	z := server.Znode{Path: znode.ControllerPath, Data: original.Data, Version: original.Version}
 
 	if original.Owner == 0 {
 		return z, true // it isn't ephemeral, so somebody has written it by hand
@@ -197,7 +198,7 @@ func (e *forkEnvironment) resumeControllerZnode(o *forkPoint, session int64) (se
 		z.Owner = session
 		return z, !o.fork.Expired
 	}
-	if controller, _ := model.DecodeControllerRegistration(z.Path, z.Data); controller.Broker == e.Self().ID {
+	if controller, _ := znode.DecodeControllerRegistration(z.Path, z.Data); controller.Broker == e.Self().ID {
 		return server.Znode{}, false // it is left from an earlier session of the forked controller
 	}
 	z.Owner = e.OpenRivalSession()

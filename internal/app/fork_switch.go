@@ -7,6 +7,8 @@ import (
 
 	"kstate/internal/util/progress"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // freeMemoryDelay is how long after its end a copy may still be referenced by a frame or a timer.
@@ -20,16 +22,16 @@ type forkSwitch struct {
 	live     Screen // the original cluster
 	snapshot snapshotFunc
 	opt      TimeOptions
-	out      chan model.Frame
+	out      chan frame.Frame
 
 	state   switchState
 	pending pendingCopy // zero unless the state is makingCopy
 	copy    labCopy     // zero unless the state is showingCopy
 	resets  int         // how often a copy has been made again by ResetLab
 
-	liveFrame     model.Frame   // the original's latest frame
+	liveFrame     frame.Frame   // the original's latest frame
 	liveNoticeSeq uint64        // the last of the original's notices that has been taken
-	notices       model.Notices // the notices of the original and the copies, renumbered as one list
+	notices       frame.Notices // the notices of the original and the copies, renumbered as one list
 }
 
 // A switchState says what a forkSwitch shows. The operator asks for a copy with the command Rehearse.
@@ -64,14 +66,14 @@ func withForks(ctx context.Context, s Screen, snapshot snapshotFunc, opt TimeOpt
 		live:     withHistory(ctx, s, snapshot, opt),
 		snapshot: snapshot,
 		opt:      opt,
-		out:      make(chan model.Frame, 1),
+		out:      make(chan frame.Frame, 1),
 	}
 	commands, do := newCommandQueue(ctx)
 	go r.run(ctx, commands)
 	return Screen{Frames: r.out, Do: do}
 }
 
-func (r *forkSwitch) run(ctx context.Context, commands <-chan model.Command) {
+func (r *forkSwitch) run(ctx context.Context, commands <-chan command.Command) {
 	defer close(r.out)
 	for {
 		// The channels of r.copy and r.pending are nil, and so never ready, in the other states.
@@ -99,7 +101,7 @@ func (r *forkSwitch) run(ctx context.Context, commands <-chan model.Command) {
 	}
 }
 
-func (r *forkSwitch) handleLiveFrame(f model.Frame) {
+func (r *forkSwitch) handleLiveFrame(f frame.Frame) {
 	r.liveFrame = f
 	if r.state != showingCopy {
 		r.showOriginal()
@@ -107,8 +109,8 @@ func (r *forkSwitch) handleLiveFrame(f model.Frame) {
 	}
 
 	// A real cluster depends on kstate's controller, so its notices appear even in the copy.
-	if f.Mode == model.ControlMode {
-		var unseen model.Notices
+	if f.Mode == frame.ControlMode {
+		var unseen frame.Notices
 		unseen.Take(f.Notices, &r.liveNoticeSeq)
 		for _, n := range unseen {
 			r.addNotice(n.Level, "the real controller: "+n.Text)
@@ -117,7 +119,7 @@ func (r *forkSwitch) handleLiveFrame(f model.Frame) {
 }
 
 // handleCopyFrame shows a frame of the copy, with what is needed to compare it to the original.
-func (r *forkSwitch) handleCopyFrame(f model.Frame) {
+func (r *forkSwitch) handleCopyFrame(f frame.Frame) {
 	original := *r.liveFrame.Present()
 	if original.Attention == nil {
 		original.Attention = r.copy.baseline.finalAttention
@@ -130,14 +132,14 @@ func (r *forkSwitch) handleCopyFrame(f model.Frame) {
 	r.show(f, &r.copy.noticeSeq)
 }
 
-func (r *forkSwitch) handleCommand(ctx context.Context, c model.Command) {
+func (r *forkSwitch) handleCommand(ctx context.Context, c command.Command) {
 	// KeepPaused says that the operator is still there, which matters only to the original's controller.
-	if _, ok := c.(model.KeepPaused); ok {
+	if _, ok := c.(command.KeepPaused); ok {
 		r.live.Do(c)
 		return
 	}
 
-	rehearse, isRehearse := c.(model.Rehearse)
+	rehearse, isRehearse := c.(command.Rehearse)
 	switch r.state {
 	case showingOriginal:
 		if !isRehearse {
@@ -160,7 +162,7 @@ func (r *forkSwitch) handleCommand(ctx context.Context, c model.Command) {
 		}
 
 	case showingCopy:
-		_, isReset := c.(model.ResetLab)
+		_, isReset := c.(command.ResetLab)
 		switch {
 		case isReset:
 			r.resetCopy(ctx)
@@ -233,7 +235,7 @@ func (r *forkSwitch) showOriginal() { r.show(r.liveFrame, &r.liveNoticeSeq) }
 
 // show sends f to the dashboard. It adds f's notices after *noticeSeq to the common list, and
 // advances *noticeSeq past them.
-func (r *forkSwitch) show(f model.Frame, noticeSeq *uint64) {
+func (r *forkSwitch) show(f frame.Frame, noticeSeq *uint64) {
 	r.notices.Take(f.Notices, noticeSeq)
 	f.Notices = r.notices
 	f.Resets += r.resets

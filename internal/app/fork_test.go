@@ -12,6 +12,9 @@ import (
 	"kstate/internal/debug/timeline"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // A controller's history is a list of records, one for each step or input. The operator can pick any
@@ -46,7 +49,7 @@ func testCopiesOfIncident(t *testing.T, incident incident) {
 	must(t, original.lab.Close())
 
 	// A final frame carries the whole history: the one in memory, or the one from the journal.
-	finalFrames := []*model.Frame{&original.finalFrame}
+	finalFrames := []*frame.Frame{&original.finalFrame}
 	if !incident.skipJournal {
 		finalFrames = append(finalFrames, loadJournal(t, journalPath))
 	}
@@ -63,19 +66,19 @@ func testCopiesOfIncident(t *testing.T, incident incident) {
 }
 
 // rewindTo returns the frame that the operator sees just before a record of final's history.
-func rewindTo(final *model.Frame, record int) *model.Frame {
+func rewindTo(final *frame.Frame, record int) *frame.Frame {
 	return timeline.FrameAt(final, final.History, record)
 }
 
 // testCopyOfPastFrame makes a copy, which must start like the past frame and end in wantFinal.
-func testCopyOfPastFrame(t *testing.T, past *model.Frame, opt TimeOptions, wantFinal *model.View) {
+func testCopyOfPastFrame(t *testing.T, past *frame.Frame, opt TimeOptions, wantFinal *model.View) {
 	prepared := mustPrepareCopy(t, past)
 	checkForkStartsLike(t, prepared, past)
 
 	copied, err := prepared.start(t.Context(), opt)
 	must(t, err)
 	t.Cleanup(func() { copied.Close() })
-	copied.Session().Do(model.Continue{})
+	copied.Session().Do(command.Continue{})
 
 	waitForState(t, copied, wantFinal)
 }
@@ -110,7 +113,7 @@ func firstRecordInside(t *testing.T, played playedIncident, event string) int {
 
 // checkForkStartsLike ends the test unless the prepared copy's controller has the state and the next
 // step of the past frame.
-func checkForkStartsLike(t *testing.T, prepared *forkPoint, past *model.Frame) {
+func checkForkStartsLike(t *testing.T, prepared *forkPoint, past *frame.Frame) {
 	wantNextStep := past.PendingStep // nil if the controller was idle
 	if prepared.fork == nil {
 		t.Fatalf("got no fork before step %v: %v", wantNextStep, prepared.forkErr)
@@ -150,7 +153,7 @@ func waitForState(t *testing.T, l *Lab, wantView *model.View) {
 	}
 }
 
-func logFirstRecords(t *testing.T, records model.HistoryView) {
+func logFirstRecords(t *testing.T, records history.HistoryView) {
 	for i := range min(records.N, 100) {
 		if record := records.At(i); record.Step != nil {
 			t.Log(record.Step)

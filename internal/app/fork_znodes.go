@@ -7,6 +7,9 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // A fork is a copy of a controller at some moment of its history, the fork point. It needs ZooKeeper
@@ -26,11 +29,11 @@ func (o *forkPoint) reconstructZnodes() error {
 	o.tree = o.znodesBeforeFork()
 
 	// Only a lab with the embedded ZooKeeper records its znodes exactly.
-	exact := o.shown.Mode == model.LabMode && !analysis.IsMirrored(o.shown)
+	exact := o.shown.Mode == frame.LabMode && !analysis.IsMirrored(o.shown)
 	if !exact {
 		newLookahead(o.fork, o.shown, &o.tree, o.lostReplicas).scan()
 	}
-	if o.tree.Find(model.TopicsPath) == nil {
+	if o.tree.Find(znode.TopicsPath) == nil {
 		return errNoZnodes
 	}
 	return nil
@@ -39,7 +42,7 @@ func (o *forkPoint) reconstructZnodes() error {
 // znodesBeforeFork returns the znodes as far as the history before the fork point shows them.
 func (o *forkPoint) znodesBeforeFork() znodes.Tree {
 	records := o.shown.History
-	moment := &model.Moment{Znodes: o.shown.Znodes}
+	moment := &history.Moment{Znodes: o.shown.Znodes}
 	if inThePast := o.fork.Record < records.End(); inThePast {
 		moment, _ = records.Moment(o.fork.Record)
 	}
@@ -57,7 +60,7 @@ func (o *forkPoint) znodesBeforeFork() znodes.Tree {
 
 // znodesFromCalls builds the znodes from the calls that were replayed to make the fork. That is
 // enough, because a controller reads all the znodes that matter when it takes over.
-func znodesFromCalls(records model.HistoryView, fork *debugger.Fork) znodes.Tree {
+func znodesFromCalls(records history.HistoryView, fork *debugger.Fork) znodes.Tree {
 	tree := znodes.New()
 	for n := fork.From; n < fork.Record; n++ {
 		record := records.Record(n)

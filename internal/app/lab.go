@@ -17,6 +17,8 @@ import (
 	"kstate/internal/lab/script"
 	"kstate/internal/util/clock"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // labControllerID is the ID of the lab's controller. If a broker has it, the next free one is used.
@@ -31,7 +33,7 @@ type LabOptions struct {
 	Cluster lab.Options
 	// Scenario, if set, brings its own cluster and settings, and sets up a situation.
 	Scenario *script.Scenario
-	ForkOf   *model.ForkOrigin // nil unless the cluster is a copy
+	ForkOf   *frame.ForkOrigin // nil unless the cluster is a copy
 	OfPaste  bool              // the cluster was generated from pasted output, so much of it is made up
 
 	// Protocol is the controller's inter-broker protocol. The default is the latest.
@@ -47,8 +49,8 @@ type LabOptions struct {
 	StateChangeLog io.Writer
 	Journal        journal.Options // without a Path, there is no recording; the Lab sets Header
 
-	forkPoint *forkPoint         // if set, its fork becomes the first controller
-	onRecord  func(model.Record) // for tests; is called on the controller's goroutine; may be nil
+	forkPoint *forkPoint           // if set, its fork becomes the first controller
+	onRecord  func(history.Record) // for tests; is called on the controller's goroutine; may be nil
 }
 
 // A Lab is an in-process simulated cluster with kstate as its controller.
@@ -171,7 +173,7 @@ func (l *Lab) run(ctx context.Context, point *forkPoint, report ScenarioReport) 
 	if err != nil {
 		return err
 	}
-	header := journal.Header{Mode: model.LabMode, Source: l.source(), ClusterID: l.cluster.ClusterID()}
+	header := journal.Header{Mode: frame.LabMode, Source: l.source(), ClusterID: l.cluster.ClusterID()}
 	l.journal, err = createJournal(l.opt.Journal, header)
 	if err != nil {
 		return err
@@ -180,11 +182,11 @@ func (l *Lab) run(ctx context.Context, point *forkPoint, report ScenarioReport) 
 	options := debugger.Options{
 		Engine:           controller.engine,
 		Env:              controller.environment,
-		Mode:             model.LabMode,
+		Mode:             frame.LabMode,
 		Source:           l.source(),
 		ForkOf:           l.opt.ForkOf,
 		Address:          l.cluster.Addr(),
-		Recorded:         []func(model.Record){l.recorded},
+		Recorded:         []func(history.Record){l.recorded},
 		StateChangeLog:   l.opt.StateChangeLog,
 		Journal:          l.journal,
 		Paused:           l.opt.Paused,
@@ -256,7 +258,7 @@ func (l *Lab) source() string {
 }
 
 // recorded is called with each record that the session adds to its history.
-func (l *Lab) recorded(r model.Record) {
+func (l *Lab) recorded(r history.Record) {
 	if l.opt.onRecord != nil {
 		l.opt.onRecord(r)
 	}

@@ -8,6 +8,8 @@ import (
 
 	"kstate/internal/util/progress"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // The methods in this file wait until a lab's controller has caught up with its work.
@@ -22,22 +24,22 @@ const (
 // Flush returns an up-to-date frame. It first waits until all earlier commands have been handled
 // and any pending ZooKeeper watch notifications have arrived. Work started by a command may still
 // be in progress.
-func (l *Lab) Flush(ctx context.Context) (model.Frame, error) {
+func (l *Lab) Flush(ctx context.Context) (frame.Frame, error) {
 	// Commands are handled in order, and this one does nothing in a lab.
-	if _, err := l.Session().Execute(ctx, model.KeepPaused{}); err != nil {
-		return model.Frame{}, err
+	if _, err := l.Session().Execute(ctx, command.KeepPaused{}); err != nil {
+		return frame.Frame{}, err
 	}
 
 	l.mu.Lock()
 	conns := l.conns
 	l.mu.Unlock()
 	if conns == nil {
-		return model.Frame{}, errors.New("the controller is being replaced")
+		return frame.Frame{}, errors.New("the controller is being replaced")
 	}
 
 	// ZooKeeper sends a notification before the response to any later request.
 	if err := conns.Conn.Sync(ctx); err != nil {
-		return model.Frame{}, err
+		return frame.Frame{}, err
 	}
 	return l.Session().Frame(ctx)
 }
@@ -45,7 +47,7 @@ func (l *Lab) Flush(ctx context.Context) (model.Frame, error) {
 // AwaitController waits until the lab's controller has taken over. It returns early if the
 // controller is paused, ctx is done or a short timeout expires.
 func (l *Lab) AwaitController(ctx context.Context) {
-	l.awaitIdle(ctx, time.Millisecond, func(f *model.Frame) bool { return f.Controller.Self })
+	l.awaitIdle(ctx, time.Millisecond, func(f *frame.Frame) bool { return f.Controller.Self })
 }
 
 // awaitBrokersCaughtUp waits briefly until the brokers have responded to the controller's requests.
@@ -53,18 +55,18 @@ func (l *Lab) AwaitController(ctx context.Context) {
 // investigated.
 func (l *Lab) awaitBrokersCaughtUp(ctx context.Context) {
 	const checkPeriod = 50 * time.Millisecond
-	l.awaitIdle(ctx, checkPeriod, func(f *model.Frame) bool { return countCaughtUp(f) == len(f.Channels) })
+	l.awaitIdle(ctx, checkPeriod, func(f *frame.Frame) bool { return countCaughtUp(f) == len(f.Channels) })
 }
 
 // awaitIdle polls once per period until the controller is paused, or is between events and done
 // returns true. It gives up after idleTimeout.
-func (l *Lab) awaitIdle(ctx context.Context, period time.Duration, done func(*model.Frame) bool) {
+func (l *Lab) awaitIdle(ctx context.Context, period time.Duration, done func(*frame.Frame) bool) {
 	ctx, cancel := l.clock.WithTimeout(ctx, idleTimeout)
 	defer cancel()
 
 	for l.clock.Sleep(ctx, period) {
 		f, err := l.Session().Frame(ctx)
-		if err != nil || f.Run == model.Paused {
+		if err != nil || f.Run == frame.Paused {
 			return
 		}
 		if isBetweenEvents(&f) && done(&f) {
@@ -85,7 +87,7 @@ func (l *Lab) awaitTakeover(ctx context.Context) bool {
 	var notifying *progress.Task // begins once the controller has only the brokers to wait for
 	defer func() { notifying.End() }()
 
-	isError := func(n model.Notice) bool { return n.Level == model.Error }
+	isError := func(n frame.Notice) bool { return n.Level == model.Error }
 	for {
 		f, err := session.Frame(ctx)
 		if err != nil || slices.ContainsFunc(f.Notices, isError) {
@@ -113,11 +115,11 @@ func (l *Lab) awaitTakeover(ctx context.Context) bool {
 }
 
 // isBetweenEvents reports whether the controller has no step to take.
-func isBetweenEvents(f *model.Frame) bool { return f.PendingStep == nil }
+func isBetweenEvents(f *frame.Frame) bool { return f.PendingStep == nil }
 
 // countCaughtUp counts the brokers that have responded to all of the controller's requests. It
 // includes unresponsive brokers, which aren't worth waiting for.
-func countCaughtUp(f *model.Frame) (n int) {
+func countCaughtUp(f *frame.Frame) (n int) {
 	for _, c := range f.Channels {
 		if c.Depth == 0 || c.Silent(f.Now) > 0 {
 			n++

@@ -8,6 +8,8 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // An operator who steps through the deletion of a topic must see every state of its partitions and
@@ -19,7 +21,7 @@ func TestSteppingThroughDeletionShowsEveryState(t *testing.T) {
 	deletions := watchOrdersDeletions(l)
 
 	l.Pause()
-	l.Do(model.DeleteTopic{Topic: "orders"})
+	l.Do(command.DeleteTopic{Topic: "orders"})
 	frames := stepUntilOrdersIsGone(l)
 
 	for n := range int32(ordersPartitions) {
@@ -49,9 +51,9 @@ func TestSteppingThroughDeletionShowsEveryState(t *testing.T) {
 
 // stepUntilOrdersIsGone steps a paused controller, and returns the frame before each step and the frame
 // after the last one.
-func stepUntilOrdersIsGone(l *labtest.Lab) []model.Frame {
+func stepUntilOrdersIsGone(l *labtest.Lab) []frame.Frame {
 	const maxSteps = 2000
-	var frames []model.Frame
+	var frames []frame.Frame
 	for range maxSteps {
 		frames = append(frames, l.AwaitPendingStep())
 		after := l.Step(model.IOGrain) // stops at each transition, deletion mark and I/O
@@ -64,7 +66,7 @@ func stepUntilOrdersIsGone(l *labtest.Lab) []model.Frame {
 }
 
 // partitionStatesIn returns the states that a partition passes through while the controller knows it.
-func partitionStatesIn(frames []model.Frame, tp model.TopicPartition) []model.PartitionState {
+func partitionStatesIn(frames []frame.Frame, tp model.TopicPartition) []model.PartitionState {
 	var states []model.PartitionState
 	for _, f := range frames {
 		if state := f.View.PartitionState(tp); state != model.NoPartitionState {
@@ -75,7 +77,7 @@ func partitionStatesIn(frames []model.Frame, tp model.TopicPartition) []model.Pa
 }
 
 // replicaStatesIn returns the states that a replica passes through.
-func replicaStatesIn(frames []model.Frame, replica model.Replica) []model.ReplicaState {
+func replicaStatesIn(frames []frame.Frame, replica model.Replica) []model.ReplicaState {
 	var states []model.ReplicaState
 	for _, f := range frames {
 		state := f.View.ReplicaState(replica)
@@ -88,9 +90,9 @@ func replicaStatesIn(frames []model.Frame, replica model.Replica) []model.Replic
 }
 
 // checkDeletionSets checks how the topic enters and leaves the controller's sets of topics being deleted.
-func checkDeletionSets(t *testing.T, frames []model.Frame) {
+func checkDeletionSets(t *testing.T, frames []frame.Frame) {
 	beforeSteps := frames[:len(frames)-1]
-	showsStarted := func(f model.Frame) bool { return f.View.TopicsWithDeletionStarted.Has("orders") }
+	showsStarted := func(f frame.Frame) bool { return f.View.TopicsWithDeletionStarted.Has("orders") }
 	if !slices.ContainsFunc(beforeSteps, showsStarted) {
 		t.Error("no frame shows orders in topicsWithDeletionStarted")
 	}

@@ -6,6 +6,9 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // These tests delete a topic in a labtest.Lab, a simulated cluster with kstate's controller. The topic
@@ -25,23 +28,23 @@ func ordersZnodes() []string {
 	var paths []string
 	for n := range int32(ordersPartitions) {
 		tp := model.TP("orders", n)
-		paths = append(paths, model.TopicPartitionStatePath(tp), model.TopicPartitionPath(tp))
+		paths = append(paths, znode.TopicPartitionStatePath(tp), znode.TopicPartitionPath(tp))
 	}
 	return append(paths,
-		model.TopicPartitionsPath("orders"),
-		model.TopicPath("orders"),
-		model.TopicConfigPath("orders"),
-		model.DeleteTopicPath("orders"),
+		znode.TopicPartitionsPath("orders"),
+		znode.TopicPath("orders"),
+		znode.TopicConfigPath("orders"),
+		znode.DeleteTopicPath("orders"),
 	)
 }
 
 func watchOrdersDeletions(l *labtest.Lab) *labtest.Deletions {
-	return l.WatchDeletions(model.TopicPath("orders"), model.TopicConfigPath("orders"), model.DeleteTopicPath("orders"))
+	return l.WatchDeletions(znode.TopicPath("orders"), znode.TopicConfigPath("orders"), znode.DeleteTopicPath("orders"))
 }
 
-func awaitDeletion(l *labtest.Lab, topic string) model.Frame {
+func awaitDeletion(l *labtest.Lab, topic string) frame.Frame {
 	l.T.Helper()
-	return l.Await(topic+" is deleted", func(f *model.Frame) bool { return !f.View.KnowsTopic(topic) && labtest.Idle(f) })
+	return l.Await(topic+" is deleted", func(f *frame.Frame) bool { return !f.View.KnowsTopic(topic) && labtest.Idle(f) })
 }
 
 func TestDeletionWaitsForDeadBroker(t *testing.T) {
@@ -51,8 +54,8 @@ func TestDeletionWaitsForDeadBroker(t *testing.T) {
 
 	// The six replicas on the live brokers are deleted, but the three on broker 3 hold up the topic.
 	l.KillAndExpire(3)
-	l.Do(model.DeleteTopic{Topic: "orders"})
-	shown := l.Await("the deletion is blocked", func(f *model.Frame) bool {
+	l.Do(command.DeleteTopic{Topic: "orders"})
+	shown := l.Await("the deletion is blocked", func(f *frame.Frame) bool {
 		blocked := f.View.TopicsIneligibleForDeletion.Has("orders") && labtest.Idle(f)
 		return blocked && f.View.Topic("orders").ReplicaCounts[model.ReplicaDeletionSuccessful] == 6
 	})
@@ -63,7 +66,7 @@ func TestDeletionWaitsForDeadBroker(t *testing.T) {
 	checkEqual(t, "offline replicas", topic.ReplicaCounts[model.OfflineReplica], 3)
 	checkEqual(t, "nonexistent partitions", topic.PartitionCounts[model.NonExistentPartition], 3)
 	checkEqual(t, "replicas on broker 3 that became ineligible", len(ineligible), 3)
-	checkEqual(t, "deletion marker exists", znodeExists(l, model.DeleteTopicPath("orders")), true)
+	checkEqual(t, "deletion marker exists", znodeExists(l, znode.DeleteTopicPath("orders")), true)
 
 	// The deletion finishes when the broker returns.
 	l.RestartBroker(3)
@@ -82,8 +85,8 @@ func TestReturningBrokerDeletesItsReplica(t *testing.T) {
 	l := labtest.Start(t, lab.Options{Brokers: 3})
 	l.AwaitDefaultTopics()
 	l.KillAndExpire(2)
-	l.Do(model.DeleteTopic{Topic: "clicks"}) // it is on brokers 1 and 2
-	l.Await("the deletion is blocked", func(f *model.Frame) bool {
+	l.Do(command.DeleteTopic{Topic: "clicks"}) // it is on brokers 1 and 2
+	l.Await("the deletion is blocked", func(f *frame.Frame) bool {
 		return f.View.TopicsIneligibleForDeletion.Has("clicks") && labtest.Idle(f)
 	})
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // These checks compare an election in an electionLab (lab_elect_helpers_test.go) with its preview,
@@ -109,7 +110,7 @@ func (l electionLab) checkClusterHasResult(run electionRun, want wantElection) {
 	checkEqual(t, "leader epoch in ZooKeeper", stored.LeaderEpoch, leaderEpoch)
 
 	for _, id := range want.sentTo {
-		l.Await(fmt.Sprintf("broker %d knows the new leader", id), func(*model.Frame) bool {
+		l.Await(fmt.Sprintf("broker %d knows the new leader", id), func(*frame.Frame) bool {
 			replica, found := l.Cluster().Cluster().Broker(id).Snapshot().Find(run.tp)
 			return found && replica.Leader == want.leader && replica.LeaderEpoch >= leaderEpoch
 		})

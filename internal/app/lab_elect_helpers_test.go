@@ -8,6 +8,8 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // An electionLab is a lab in which the operator previews and runs leader elections. The checks of
@@ -35,7 +37,7 @@ func (l electionLab) crashAndRestart(id int32) {
 // awaitISR waits until the ISR of tp has the given sorted members, and the controller has settled.
 func (l electionLab) awaitISR(tp model.TopicPartition, want []int32) {
 	l.T.Helper()
-	l.Await(fmt.Sprintf("the ISR of %s is %v", tp, want), func(f *model.Frame) bool {
+	l.Await(fmt.Sprintf("the ISR of %s is %v", tp, want), func(f *frame.Frame) bool {
 		current := f.View.Leadership(tp)
 		if current == nil {
 			return false
@@ -50,7 +52,7 @@ func (l electionLab) awaitISR(tp model.TopicPartition, want []int32) {
 // change the state znode during a check.
 func (l electionLab) awaitStableISR(tp model.TopicPartition) {
 	l.T.Helper()
-	l.Await("no replica is about to join the ISR", func(f *model.Frame) bool {
+	l.Await("no replica is about to join the ISR", func(f *frame.Frame) bool {
 		return labtest.Idle(f) && !isrWillExpand(f.View, tp)
 	})
 	l.AwaitSettled()
@@ -71,8 +73,8 @@ func isrWillExpand(view *model.View, tp model.TopicPartition) bool {
 func (l electionLab) preview(strategy model.Strategy, scope model.Scope) *model.ElectionPreview {
 	l.T.Helper()
 	previous := l.Frame().Preview
-	l.Press(model.PreviewElection{Strategy: strategy, Scope: scope})
-	shown := l.Await("the preview is shown", func(f *model.Frame) bool {
+	l.Press(command.PreviewElection{Strategy: strategy, Scope: scope})
+	shown := l.Await("the preview is shown", func(f *frame.Frame) bool {
 		if f.Preview == nil || isSamePreview(f.Preview, previous) {
 			return false
 		}
@@ -103,7 +105,7 @@ func isManualElection(event model.Event) bool { return event.State() == model.St
 // A finishedElection is the part of the controller's history in which an election ran.
 type finishedElection struct {
 	from  uint64      // the history's position before the election
-	frame model.Frame // after it
+	frame frame.Frame // after it
 }
 
 func (e finishedElection) effectOn(tp model.TopicPartition) electionEffect {
@@ -121,7 +123,7 @@ func (e finishedElection) newLeader(tp model.TopicPartition) int32 {
 func (l electionLab) runElection(strategy model.Strategy, scope model.Scope) finishedElection {
 	l.T.Helper()
 	from := historyPosition(l.Lab)
-	l.Do(model.RunElection{Strategy: strategy, Scope: scope})
+	l.Do(command.RunElection{Strategy: strategy, Scope: scope})
 	f := awaitEventEnd(l.Lab, "the election has ended", from, isManualElection)
 	return finishedElection{from: from, frame: f}
 }
@@ -133,7 +135,7 @@ func (l electionLab) elect(strategy model.Strategy, scope model.Scope, tp model.
 }
 
 // eventsBegunBetween returns the text of each controller event that began between two frames.
-func eventsBegunBetween(before, after *model.Frame) (events []string) {
+func eventsBegunBetween(before, after *frame.Frame) (events []string) {
 	for _, begin := range labtest.Steps[*model.Begin](after, labtest.LastPosition(before)) {
 		events = append(events, begin.Event.Event.String())
 	}
@@ -141,7 +143,7 @@ func eventsBegunBetween(before, after *model.Frame) (events []string) {
 }
 
 // lastElectionEffect returns the effect on tp of the operator's last election after a history position.
-func lastElectionEffect(f *model.Frame, from uint64, tp model.TopicPartition) electionEffect {
+func lastElectionEffect(f *frame.Frame, from uint64, tp model.TopicPartition) electionEffect {
 	var effect electionEffect
 	for _, step := range stepsOfLastEvent(f, from, isManualElection) {
 		switch step := step.(type) {

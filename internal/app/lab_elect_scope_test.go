@@ -10,6 +10,8 @@ import (
 	"kstate/internal/lab/script"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // An election covers the partitions in its scope: a partition, a topic, a broker or the cluster. These
@@ -67,11 +69,11 @@ func TestOneElectionRestoresAllLeadersOfBroker(t *testing.T) {
 func TestElectionOfUnknownPartitionIsNoFailure(t *testing.T) {
 	t.Parallel()
 	l := startElectionLab(t, 3)
-	l.Do(model.DeleteTopic{Topic: "unclean"})
+	l.Do(command.DeleteTopic{Topic: "unclean"})
 	awaitDeletion(l.Lab, "unclean")
 
 	for _, tp := range []model.TopicPartition{model.TP("nosuch", 7), unclean0} {
-		election := model.RunElection{Strategy: model.PreferredStrategy, Scope: partitionScope(tp)}
+		election := command.RunElection{Strategy: model.PreferredStrategy, Scope: partitionScope(tp)}
 		notice := l.Try(election) // unlike Do, it tolerates a failure
 		if notice.Level != model.Info {
 			t.Errorf("election of %s: got %s %q, want level %s", tp, notice.Level, notice.Text, model.Info)
@@ -123,17 +125,17 @@ func TestPreferredElectionUsesElectLeadersExceptInScenarios(t *testing.T) {
 // returns the names of the controller events that began before the result was shown.
 func electBroker1(l electionLab, sender script.Stage) []string {
 	l.T.Helper()
-	before := l.Await("broker 1 is in sync", func(f *model.Frame) bool {
+	before := l.Await("broker 1 is in sync", func(f *frame.Frame) bool {
 		return slices.Contains(f.View.Partition(orders0).ISR(), 1)
 	})
 
-	election := model.RunElection{Strategy: model.PreferredStrategy, Scope: partitionScope(orders0)}
+	election := command.RunElection{Strategy: model.PreferredStrategy, Scope: partitionScope(orders0)}
 	_, err := sender.Execute(l.T.Context(), election)
 	must(l.T, err)
 
 	const wantNotice = "1 leader changed: broker 1 now leads orders-0"
-	isResult := func(n model.Notice) bool { return n.Seq > before.Notices.Seq() && n.Text == wantNotice }
-	after := l.Await("the result is shown", func(f *model.Frame) bool {
+	isResult := func(n frame.Notice) bool { return n.Seq > before.Notices.Seq() && n.Text == wantNotice }
+	after := l.Await("the result is shown", func(f *frame.Frame) bool {
 		return slices.ContainsFunc(f.Notices, isResult)
 	})
 	return eventsBegunBetween(&before, &after)

@@ -6,6 +6,8 @@ import (
 
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // The operator runs this election in an electionLab (lab_elect_helpers_test.go) for orders-0, which
@@ -27,7 +29,7 @@ func TestControlledShutdownElection(t *testing.T) {
 	predicted := l.preview(strategy, partitionScope(orders0)).Results[0]
 	from := historyPosition(l.Lab)
 	l.Continue()
-	shown = l.Await("the election has sent its requests", func(f *model.Frame) bool {
+	shown = l.Await("the election has sent its requests", func(f *frame.Frame) bool {
 		effect := lastElectionEffect(f, from, orders0)
 		return effect.included && len(effect.sentTo) == 3
 	})
@@ -41,7 +43,7 @@ func TestControlledShutdownElection(t *testing.T) {
 	checkEqual(t, "previewed recipients", predicted.Verdict.Recipients, allThreeBrokers)
 
 	// When no broker is shutting down, the first replica wins and the ISR stays the same.
-	l.Await("broker 1 is gone", func(f *model.Frame) bool { return f.View.Broker(1) == nil && labtest.Idle(f) })
+	l.Await("broker 1 is gone", func(f *frame.Frame) bool { return f.View.Broker(1) == nil && labtest.Idle(f) })
 	l.RestartBroker(1)
 	l.awaitISR(orders0, allThreeBrokers)
 	isr := l.State(orders0).ISR
@@ -54,17 +56,17 @@ func TestControlledShutdownElection(t *testing.T) {
 func (l electionLab) queueElectionBehindShutdown() {
 	l.T.Helper()
 	l.Pause()
-	l.Session().Do(model.ShutDownBroker{Broker: 1})
-	l.Await("the shutdown request has arrived", func(f *model.Frame) bool { return isPausedAt(f, "ControlledShutdown") })
-	l.Do(model.RunElection{Strategy: model.ControlledShutdownStrategy, Scope: partitionScope(orders0)})
-	l.Await("the election is queued", func(f *model.Frame) bool { return f.QueueLen >= 2 })
+	l.Session().Do(command.ShutDownBroker{Broker: 1})
+	l.Await("the shutdown request has arrived", func(f *frame.Frame) bool { return isPausedAt(f, "ControlledShutdown") })
+	l.Do(command.RunElection{Strategy: model.ControlledShutdownStrategy, Scope: partitionScope(orders0)})
+	l.Await("the election is queued", func(f *frame.Frame) bool { return f.QueueLen >= 2 })
 }
 
 // stepToElection steps over events until the election is next.
-func (l electionLab) stepToElection() model.Frame {
+func (l electionLab) stepToElection() frame.Frame {
 	l.T.Helper()
 	const maxEvents = 3
-	var f model.Frame
+	var f frame.Frame
 	for range maxEvents {
 		f = l.Step(model.EventGrain)
 		if isPausedAt(&f, "OperatorElection") {
@@ -75,6 +77,6 @@ func (l electionLab) stepToElection() model.Frame {
 }
 
 // isPausedAt reports whether the text of the controller's next step contains part.
-func isPausedAt(f *model.Frame, part string) bool {
+func isPausedAt(f *frame.Frame, part string) bool {
 	return f.PendingStep != nil && strings.Contains(f.PendingStep.String(), part)
 }

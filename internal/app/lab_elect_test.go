@@ -7,6 +7,9 @@ import (
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // These tests run each leader election strategy in an electionLab (lab_elect_helpers_test.go).
@@ -81,8 +84,8 @@ func TestOfflineElection(t *testing.T) {
 	run = l.previewAndElect(model.OfflineStrategy, clicks0)
 	l.checkSkipped(run, model.ErrEligibleLeadersNotAvailable)
 
-	allowUnclean := model.EncodeConfig(map[string]string{"unclean.leader.election.enable": "true"})
-	write := server.Set(model.TopicConfigPath("clicks"), allowUnclean, server.AnyVersion)
+	allowUnclean := znode.EncodeConfig(map[string]string{"unclean.leader.election.enable": "true"})
+	write := server.Set(znode.TopicConfigPath("clicks"), allowUnclean, server.AnyVersion)
 	result, _ := l.Cluster().Store().Apply(0, write)
 	mustEqual(t, "result of writing the config", result.Code, server.OK)
 	run = l.previewAndElect(model.OfflineStrategy, clicks0)
@@ -111,9 +114,9 @@ func TestUncleanElection(t *testing.T) {
 func TestReassignElection(t *testing.T) {
 	// The reassignment from 2, 3 to 4, 3 can't finish, because broker 4 never catches up.
 	l := startElectionLab(t, 4)
-	l.Cluster().Cluster().Broker(4).SetBehavior(broker.Behavior{Mode: model.Lagging})
-	l.Do(model.Reassign{TopicPartition: unclean0, Target: []int32{4, 3}})
-	l.Await("the reassignment is under way", func(f *model.Frame) bool {
+	l.Cluster().Cluster().Broker(4).SetBehavior(broker.Behavior{Mode: command.Lagging})
+	l.Do(command.Reassign{TopicPartition: unclean0, Target: []int32{4, 3}})
+	l.Await("the reassignment is under way", func(f *frame.Frame) bool {
 		return f.View.IsBeingReassigned(unclean0) && labtest.Idle(f)
 	})
 	l.AwaitSettled()

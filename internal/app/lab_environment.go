@@ -8,6 +8,9 @@ import (
 	"kstate/internal/debug/env"
 	"kstate/internal/lab"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // labEnvironment is what the debugger sees of a lab. It implements debugger.Environment, which carries
@@ -35,7 +38,7 @@ func (e *labEnvironment) Perform(s model.Step) model.Result {
 }
 
 // Brokers implements debugger.Environment. The simulated cluster knows more than the connections.
-func (e *labEnvironment) Brokers(v *model.View) []model.BrokerStatus {
+func (e *labEnvironment) Brokers(v *model.View) []history.BrokerStatus {
 	return e.simulatedCluster.Brokers(v)
 }
 
@@ -50,7 +53,7 @@ func (e *labEnvironment) LoseConnection(op model.Op, after bool) {
 }
 
 // Scenario implements debugger.Lab.
-func (e *labEnvironment) Scenario(f *model.Frame) *model.Scenario {
+func (e *labEnvironment) Scenario(f *frame.Frame) *frame.Scenario {
 	if s := e.owner.scenario.Load(); s != nil {
 		return s.onFrame(f)
 	}
@@ -58,7 +61,7 @@ func (e *labEnvironment) Scenario(f *model.Frame) *model.Scenario {
 }
 
 // Restart implements debugger.Lab.
-func (e *labEnvironment) Restart(ctx context.Context, c model.Command) (*engine.Engine, debugger.Environment, error) {
+func (e *labEnvironment) Restart(ctx context.Context, c command.Command) (*engine.Engine, debugger.Environment, error) {
 	controller, err := e.owner.restart(ctx, c, e.simulatedCluster)
 	if err != nil {
 		return nil, nil, err

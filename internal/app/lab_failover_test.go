@@ -9,14 +9,17 @@ import (
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // In these tests, the controller of a labtest.Lab loses /controller and runs for it again.
 
 // awaitReelection waits until the lab's controller is active in the epoch after oldEpoch.
-func awaitReelection(l *labtest.Lab, oldEpoch int32) model.Frame {
+func awaitReelection(l *labtest.Lab, oldEpoch int32) frame.Frame {
 	l.T.Helper()
-	return l.Await("the controller is elected again", func(f *model.Frame) bool {
+	return l.Await("the controller is elected again", func(f *frame.Frame) bool {
 		reelected := f.Controller.Self && f.Controller.Epoch == oldEpoch+1
 		return reelected && f.Connection.Connected && labtest.Idle(f)
 	})
@@ -28,7 +31,7 @@ func TestDeletingControllerZnodeCausesFailover(t *testing.T) {
 	from := labtest.LastPosition(&before)
 
 	client := labtest.Client(t, l.Cluster().Addr())
-	must(t, client.Delete(model.ControllerPath, server.AnyVersion))
+	must(t, client.Delete(znode.ControllerPath, server.AnyVersion))
 	after := awaitReelection(l, before.Controller.Epoch)
 
 	var history strings.Builder
@@ -61,7 +64,7 @@ func TestControllerRecoversFromRepeatedSessionExpiry(t *testing.T) {
 
 	for range 2 {
 		before := l.AwaitSettled()
-		stat, code := store.Exists(model.ControllerPath)
+		stat, code := store.Exists(znode.ControllerPath)
 		mustEqual(t, "result of looking up /controller", code, server.OK)
 		if !store.Expire(stat.EphemeralOwner) {
 			t.Fatalf("the owner of /controller, %#x, is not an open session", stat.EphemeralOwner)
@@ -80,7 +83,7 @@ func TestControllerRecoversFromRepeatedSessionExpiry(t *testing.T) {
 	}
 
 	// The controller still notices new topics.
-	l.Do(model.CreateTopic{Topic: "after", Partitions: 2, ReplicationFactor: 3})
+	l.Do(command.CreateTopic{Topic: "after", Partitions: 2, ReplicationFactor: 3})
 	l.AwaitOnline(defaultPartitions+2, defaultReplicas+6)
 }
 
@@ -89,21 +92,21 @@ func TestControllerThatLosesElectionDoesNotReportWinning(t *testing.T) {
 	l.AwaitSettled()
 
 	// The next attempt to create /controller fails as if a broker had been faster.
-	l.Do(model.InjectFault{Fault: model.Fault{
-		Match: model.FaultMatch{
-			At:   model.AtOp,
-			Op:   model.OpMatch(model.OpCreate.String()),
-			Path: model.Pattern(model.ControllerPath),
+	l.Do(command.InjectFault{Fault: command.Fault{
+		Match: command.FaultMatch{
+			At:   command.AtOp,
+			Op:   command.OpMatch(model.OpCreate.String()),
+			Path: command.Pattern(znode.ControllerPath),
 			Nth:  1,
 		},
-		Effect: model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeNodeExists},
+		Effect: command.FaultEffect{Kind: command.AnswerCode, Code: model.CodeNodeExists},
 	}})
-	l.Session().Do(model.ExpireSession{Broker: -1}) // -1 is the controller
+	l.Session().Do(command.ExpireSession{Broker: -1}) // -1 is the controller
 
-	reportsLoss := func(notice model.Notice) bool {
+	reportsLoss := func(notice frame.Notice) bool {
 		return notice.Level == model.Warn && strings.Contains(notice.Text, "another broker became the controller first")
 	}
-	shown := l.Await("the loss is reported", func(f *model.Frame) bool {
+	shown := l.Await("the loss is reported", func(f *frame.Frame) bool {
 		return slices.ContainsFunc(f.Notices, reportsLoss)
 	})
 	for _, notice := range shown.Notices {

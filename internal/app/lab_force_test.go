@@ -7,6 +7,7 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // The operator can try an illegal state transition to see how the controller reacts. The state
@@ -35,7 +36,7 @@ func TestForcedTransitionsAreRejected(t *testing.T) {
 		before := l.Frame()
 		from := labtest.LastPosition(&before)
 
-		notice := l.Try(model.ForceMove{Transition: transition})
+		notice := l.Try(command.ForceMove{Transition: transition})
 		if !transition.Illegal(before.View) {
 			checkContains(t, "notice for "+name, notice.Text, "you can try only illegal transitions")
 			continue

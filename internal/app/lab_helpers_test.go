@@ -11,6 +11,8 @@ import (
 	"kstate/internal/testkit/testmain"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // Most tests of this package drive a labtest.Lab, which is a simulated cluster with kstate's
@@ -65,7 +67,7 @@ func checkContains(t testing.TB, what, got, want string) {
 }
 
 // checkRejected sends a command and checks that it results in an error notice that contains want.
-func checkRejected(l *labtest.Lab, cmd model.Command, want string) {
+func checkRejected(l *labtest.Lab, cmd command.Command, want string) {
 	l.T.Helper()
 	notice := l.Try(cmd)
 	if notice.Level != model.Error || !strings.Contains(notice.Text, want) {
@@ -85,7 +87,7 @@ func historyPosition(l *labtest.Lab) uint64 {
 }
 
 // stepsContaining returns the text of each step of type S in the history that contains part.
-func stepsContaining[S model.Step](f *model.Frame, part string) []string {
+func stepsContaining[S model.Step](f *frame.Frame, part string) []string {
 	var texts []string
 	for _, step := range labtest.Steps[S](f, 0) {
 		if text := step.String(); strings.Contains(text, part) {
@@ -96,17 +98,17 @@ func stepsContaining[S model.Step](f *model.Frame, part string) []string {
 }
 
 // awaitEventEnd waits until a matching controller event has ended after the given history position.
-func awaitEventEnd(l *labtest.Lab, what string, from uint64, matches func(model.Event) bool) model.Frame {
+func awaitEventEnd(l *labtest.Lab, what string, from uint64, matches func(model.Event) bool) frame.Frame {
 	l.T.Helper()
 	isEnd := func(end *model.End) bool { return matches(end.Event.Event) }
-	return l.Await(what, func(f *model.Frame) bool {
+	return l.Await(what, func(f *frame.Frame) bool {
 		return slices.ContainsFunc(labtest.Steps[*model.End](f, from), isEnd)
 	})
 }
 
 // stepsOfLastEvent returns the steps of the last matching controller event that began after the
 // given history position.
-func stepsOfLastEvent(f *model.Frame, from uint64, matches func(model.Event) bool) []model.Step {
+func stepsOfLastEvent(f *frame.Frame, from uint64, matches func(model.Event) bool) []model.Step {
 	var steps []model.Step
 	inEvent := false
 	for _, step := range labtest.Steps[model.Step](f, from) {

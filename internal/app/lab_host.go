@@ -10,7 +10,7 @@ import (
 	"kstate/internal/lab/hosted"
 	"kstate/internal/lab/script"
 	"kstate/internal/zk/znodes"
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // A hosted lab keeps its znodes in a chroot on the user's own ZooKeeper instead of the embedded one.
@@ -63,13 +63,13 @@ func CheckHosted(s *script.Scenario) error {
 }
 
 // checkHostedCommand returns an error if a command can't be carried out in a hosted lab.
-func checkHostedCommand(c model.Command) error {
+func checkHostedCommand(c command.Command) error {
 	switch c := c.(type) {
-	case model.InjectFault:
-		if kind := c.Fault.Effect.Kind; kind == model.LostBefore || kind == model.LostAfter {
+	case command.InjectFault:
+		if kind := c.Fault.Effect.Kind; kind == command.LostBefore || kind == command.LostAfter {
 			return errors.New("only the built-in ZooKeeper can lose a request; run the lab without --zookeeper")
 		}
-	case model.ResetLab:
+	case command.ResetLab:
 		// An unknown scenario is left for the reset to report.
 		if s, err := script.Shipped(c.Scenario); err == nil {
 			return CheckHosted(s)
@@ -79,12 +79,12 @@ func checkHostedCommand(c model.Command) error {
 }
 
 // checkCommand returns an error if the lab can't carry out c. It serves as debugger.Options.Refuses.
-func (l *Lab) checkCommand(c model.Command) error {
+func (l *Lab) checkCommand(c command.Command) error {
 	if l.host == nil {
 		return nil
 	}
 	switch c.(type) {
-	case model.ResetLab, model.RestartController, model.ChangeSetting:
+	case command.ResetLab, command.RestartController, command.ChangeSetting:
 		// These stop the controller, which can't start again while ZooKeeper is unreachable.
 		if err := l.host.Unreachable(); err != nil {
 			return err

@@ -10,11 +10,13 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // uniformTopic returns a topic whose partitions all have the same replicas, and so the same leader.
-func uniformTopic(partitions int, replicas []int32) []model.CreateTopic {
-	return []model.CreateTopic{{Topic: "t", Assignment: slices.Repeat([][]int32{replicas}, partitions)}}
+func uniformTopic(partitions int, replicas []int32) []command.CreateTopic {
+	return []command.CreateTopic{{Topic: "t", Assignment: slices.Repeat([][]int32{replicas}, partitions)}}
 }
 
 func TestLeadersAreMovedAsPreviewed(t *testing.T) {
@@ -28,27 +30,27 @@ func TestLeadersAreMovedAsPreviewed(t *testing.T) {
 	type leaderCounts [3]int // of brokers 1, 2 and 3
 	before := leaderCounts{6, 0, 0}
 	steps := []struct {
-		command model.PreviewLeaders
+		command command.PreviewLeaders
 		want    leaderCounts
 	}{
-		{model.PreviewLeaders{Goal: model.BalanceLeaders}, leaderCounts{2, 2, 2}},
-		{model.PreviewLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}}, leaderCounts{0, 3, 3}},
-		{model.PreviewLeaders{Goal: model.RestoreLeaders}, leaderCounts{2, 2, 2}},
-		{model.PreviewLeaders{Goal: model.NamedLeader, Leader: 3}, leaderCounts{0, 0, 6}},
+		{command.PreviewLeaders{Goal: command.BalanceLeaders}, leaderCounts{2, 2, 2}},
+		{command.PreviewLeaders{Goal: command.DrainLeaders, Brokers: []int32{1}}, leaderCounts{0, 3, 3}},
+		{command.PreviewLeaders{Goal: command.RestoreLeaders}, leaderCounts{2, 2, 2}},
+		{command.PreviewLeaders{Goal: command.NamedLeader, Leader: 3}, leaderCounts{0, 0, 6}},
 	}
 	for _, step := range steps {
 		l.Press(step.command)
-		plan := l.Await("the preview is shown", func(f *model.Frame) bool {
+		plan := l.Await("the preview is shown", func(f *frame.Frame) bool {
 			return f.LeaderPreview != nil && f.LeaderPreview.Command.Goal == step.command.Goal
 		}).LeaderPreview
-		checkEqual(t, plan.What+": preview", plan.Brokers, []model.BrokerLeaders{
+		checkEqual(t, plan.What+": preview", plan.Brokers, []command.BrokerLeaders{
 			{Broker: 1, Before: before[0], After: step.want[0]},
 			{Broker: 2, Before: before[1], After: step.want[1]},
 			{Broker: 3, Before: before[2], After: step.want[2]},
 		})
 
 		l.Do(plan.Command)
-		shown := l.Await("the batches have ended", func(f *model.Frame) bool {
+		shown := l.Await("the batches have ended", func(f *frame.Frame) bool {
 			return f.Batches != nil && f.Batches.What == plan.What && f.Batches.Over
 		})
 		checkEqual(t, fmt.Sprintf("level of the result %q", shown.Batches.Result), shown.Batches.Level, model.Info)
@@ -68,10 +70,10 @@ func TestLargeElectionCanBeStoppedBetweenBatches(t *testing.T) {
 
 	// With the controller paused, the first batch can't finish before the stop.
 	l.Pause()
-	l.Do(model.RunElection{Strategy: model.PreferredStrategy})
-	l.Do(model.StopBatches{})
+	l.Do(command.RunElection{Strategy: model.PreferredStrategy})
+	l.Do(command.StopBatches{})
 	l.Continue()
-	batches := l.Await("the batches have ended", func(f *model.Frame) bool {
+	batches := l.Await("the batches have ended", func(f *frame.Frame) bool {
 		return f.Batches != nil && f.Batches.Over
 	}).Batches
 

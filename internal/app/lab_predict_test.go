@@ -14,6 +14,10 @@ import (
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // Package whatif predicts the effect of a change by applying it to a copy of the znodes. This test
@@ -40,7 +44,7 @@ func TestPredictionsComeTrue(t *testing.T) {
 				change.applyToLab()
 
 				what := fmt.Sprintf("%q has changed\n%sinto\n%s", change.name, describeTopics(before), want)
-				l.Await(what, func(*model.Frame) bool { return describeTopics(snapshotOf(l)) == want })
+				l.Await(what, func(*frame.Frame) bool { return describeTopics(snapshotOf(l)) == want })
 			}
 		})
 	}
@@ -89,7 +93,7 @@ func describeTopics(snap *state.Snapshot) string {
 // because the controller may reject a random one. whatif must predict that too.
 type labChange struct {
 	name       string
-	forWhatIf  model.Change
+	forWhatIf  finding.Change
 	applyToLab func()
 }
 
@@ -175,7 +179,7 @@ func topicsNotBeingDeleted(view *model.View) (topics []string, partitions []mode
 func killBroker(l *labtest.Lab, id int32) labChange {
 	return labChange{
 		name:       fmt.Sprint("kill broker ", id),
-		forWhatIf:  model.Change{Do: "broker_down", Broker: id},
+		forWhatIf:  finding.Change{Do: "broker_down", Broker: id},
 		applyToLab: func() { l.KillAndExpire(id) },
 	}
 }
@@ -183,7 +187,7 @@ func killBroker(l *labtest.Lab, id int32) labChange {
 func startBroker(l *labtest.Lab, id int32) labChange {
 	return labChange{
 		name:       fmt.Sprint("start broker ", id),
-		forWhatIf:  model.Change{Do: "broker_up", Broker: id},
+		forWhatIf:  finding.Change{Do: "broker_up", Broker: id},
 		applyToLab: func() { l.RestartBroker(id) },
 	}
 }
@@ -191,16 +195,16 @@ func startBroker(l *labtest.Lab, id int32) labChange {
 func deleteTopic(l *labtest.Lab, topic string) labChange {
 	return labChange{
 		name:       "delete " + topic,
-		forWhatIf:  model.Change{Do: "create", Path: model.DeleteTopicPath(topic)},
-		applyToLab: func() { l.Do(model.DeleteTopic{Topic: topic}) },
+		forWhatIf:  finding.Change{Do: "create", Path: znode.DeleteTopicPath(topic)},
+		applyToLab: func() { l.Do(command.DeleteTopic{Topic: topic}) },
 	}
 }
 
 func electPreferred(l *labtest.Lab, tp model.TopicPartition) labChange {
 	return labChange{
 		name:       "elect " + tp.String(),
-		forWhatIf:  model.Change{Do: "elect", Strategy: "preferred", Partition: tp.String()},
-		applyToLab: func() { l.Try(model.RunElection{Strategy: model.PreferredStrategy, Scope: partitionScope(tp)}) },
+		forWhatIf:  finding.Change{Do: "elect", Strategy: "preferred", Partition: tp.String()},
+		applyToLab: func() { l.Try(command.RunElection{Strategy: model.PreferredStrategy, Scope: partitionScope(tp)}) },
 	}
 }
 
@@ -208,19 +212,19 @@ func reassign(l *labtest.Lab, tp model.TopicPartition, target []int32) labChange
 	partitions, _ := json.Marshal(map[string][]int32{tp.String(): target})
 	return labChange{
 		name:       fmt.Sprintf("reassign %s to %v", tp, target),
-		forWhatIf:  model.Change{Do: "reassign", Partitions: partitions},
-		applyToLab: func() { l.Try(model.Reassign{TopicPartition: tp, Target: target}) },
+		forWhatIf:  finding.Change{Do: "reassign", Partitions: partitions},
+		applyToLab: func() { l.Try(command.Reassign{TopicPartition: tp, Target: target}) },
 	}
 }
 
 func moveController(l *labtest.Lab, oldEpoch int32) labChange {
 	return labChange{
 		name:      "move the controller",
-		forWhatIf: model.Change{Do: "delete", Path: model.ControllerPath},
+		forWhatIf: finding.Change{Do: "delete", Path: znode.ControllerPath},
 		applyToLab: func() {
 			// The topics may match the prediction before the failover, so wait for it here.
-			l.Do(model.MoveController{})
-			l.Await("the next controller is active", func(f *model.Frame) bool { return f.View.Epoch > oldEpoch })
+			l.Do(command.MoveController{})
+			l.Await("the next controller is active", func(f *frame.Frame) bool { return f.View.Epoch > oldEpoch })
 		},
 	}
 }

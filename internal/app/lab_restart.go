@@ -13,6 +13,7 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/lab/script"
 	"kstate/model"
+	"kstate/model/command"
 	"kstate/zkwatch"
 )
 
@@ -30,11 +31,11 @@ type labController struct {
 }
 
 // restart carries out a command that needs a new controller, and returns that controller.
-func (l *Lab) restart(ctx context.Context, cmd model.Command, cluster *lab.Lab) (*labController, error) {
+func (l *Lab) restart(ctx context.Context, cmd command.Command, cluster *lab.Lab) (*labController, error) {
 	switch command := cmd.(type) {
-	case model.ResetLab:
+	case command.ResetLab:
 		return l.reset(ctx, command)
-	case model.ChangeSetting:
+	case command.ChangeSetting:
 		if _, err := config.Change(&l.next.controller, command); err != nil {
 			return nil, err
 		}
@@ -45,7 +46,7 @@ func (l *Lab) restart(ctx context.Context, cmd model.Command, cluster *lab.Lab) 
 
 // reset replaces the cluster with a new one on the same port. The command may choose another
 // scenario, or none (Plain). Otherwise any current scenario starts again.
-func (l *Lab) reset(ctx context.Context, c model.ResetLab) (*labController, error) {
+func (l *Lab) reset(ctx context.Context, c command.ResetLab) (*labController, error) {
 	if s := l.scenario.Load(); s != nil {
 		s.stopSetup()
 		s.reset()

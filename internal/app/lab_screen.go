@@ -11,7 +11,8 @@ import (
 	"kstate/internal/debug/analysis"
 	"kstate/internal/kafka/security"
 	"kstate/internal/lab"
-	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // labPollPeriod is how often a lab's dashboard queries the brokers. They are quicker than real ones.
@@ -64,7 +65,7 @@ func (l *Lab) snapshot(context.Context) (*state.Snapshot, error) {
 }
 
 // znodes returns the cluster's znodes, or nil if they aren't available.
-func (l *Lab) znodes() model.Znodes {
+func (l *Lab) znodes() history.Znodes {
 	cluster := l.Cluster()
 	if cluster == nil {
 		return nil
@@ -76,7 +77,7 @@ func (l *Lab) znodes() model.Znodes {
 	return &tree
 }
 
-func (l *Lab) disk(broker int32) []model.LogDir {
+func (l *Lab) disk(broker int32) []frame.LogDir {
 	if cluster := l.Cluster(); cluster != nil {
 		return cluster.Disk(broker)
 	}

@@ -11,6 +11,9 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // These tests cover the lab as a whole: its settings, its commands, resetting and closing it. They
@@ -44,10 +47,10 @@ func TestFlushWaitsForEarlierChanges(t *testing.T) {
 		}
 	}
 
-	l.Session().Do(model.Pause{})
+	l.Session().Do(command.Pause{})
 	f, err := l.Flush(t.Context())
 	must(t, err)
-	checkEqual(t, "run state after Pause", f.Run, model.Paused)
+	checkEqual(t, "run state after Pause", f.Run, frame.Paused)
 }
 
 func TestKilledBrokerStaysRegisteredUntilSessionExpires(t *testing.T) {
@@ -55,11 +58,11 @@ func TestKilledBrokerStaysRegisteredUntilSessionExpires(t *testing.T) {
 	l := labtest.Start(t, lab.Options{Brokers: 3, TickTime: 500 * time.Millisecond})
 	l.AwaitDefaultTopics()
 
-	l.Do(model.KillBroker{Broker: 3})
-	checkEqual(t, "registered right after the kill", znodeExists(l, model.BrokerIDPath(3)), true)
+	l.Do(command.KillBroker{Broker: 3})
+	checkEqual(t, "registered right after the kill", znodeExists(l, znode.BrokerIDPath(3)), true)
 
-	shown := l.Await("broker 3 is gone", func(f *model.Frame) bool { return f.View.Broker(3) == nil && labtest.Idle(f) })
-	checkEqual(t, "registered after the expiry", znodeExists(l, model.BrokerIDPath(3)), false)
+	shown := l.Await("broker 3 is gone", func(f *frame.Frame) bool { return f.View.Broker(3) == nil && labtest.Idle(f) })
+	checkEqual(t, "registered after the expiry", znodeExists(l, znode.BrokerIDPath(3)), false)
 	for _, broker := range shown.Brokers {
 		if broker.ID == 3 {
 			checkEqual(t, "state of broker 3", broker.State, "down")
@@ -76,21 +79,21 @@ func TestImpossibleCommandsAreRejected(t *testing.T) {
 	l.AwaitDefaultTopics()
 
 	tests := []struct {
-		command   model.Command
+		command   command.Command
 		wantError string
 	}{
-		{model.KillBroker{Broker: 9}, "no broker 9"},
-		{model.StartBroker{Broker: 1}, "it is already up"},
-		{model.StartBroker{Broker: 1000}, "is the controller's"},
-		{model.ShutDownBroker{Broker: 9}, "no broker 9"},
-		{model.CreateTopic{Topic: "orders", Partitions: 1, ReplicationFactor: 1}, "already exists"},
-		{model.CreateTopic{Topic: "a b", Partitions: 1, ReplicationFactor: 1}, "a b"},
-		{model.CreateTopic{Topic: "wide", Partitions: 1, ReplicationFactor: 4}, "only 3 are up"},
-		{model.AddPartitions{Topic: "orders", Total: 3}, "choose a larger number"},
-		{model.AddPartitions{Topic: "nosuch", Total: 3}, "does not exist"},
-		{model.DeleteTopic{Topic: "nosuch"}, "does not exist"},
-		{model.Reassign{TopicPartition: orders0, Target: []int32{8}}, "INVALID_REPLICA_ASSIGNMENT"},
-		{model.Reassign{TopicPartition: orders0, Cancel: true}, "NO_REASSIGNMENT_IN_PROGRESS"},
+		{command.KillBroker{Broker: 9}, "no broker 9"},
+		{command.StartBroker{Broker: 1}, "it is already up"},
+		{command.StartBroker{Broker: 1000}, "is the controller's"},
+		{command.ShutDownBroker{Broker: 9}, "no broker 9"},
+		{command.CreateTopic{Topic: "orders", Partitions: 1, ReplicationFactor: 1}, "already exists"},
+		{command.CreateTopic{Topic: "a b", Partitions: 1, ReplicationFactor: 1}, "a b"},
+		{command.CreateTopic{Topic: "wide", Partitions: 1, ReplicationFactor: 4}, "only 3 are up"},
+		{command.AddPartitions{Topic: "orders", Total: 3}, "choose a larger number"},
+		{command.AddPartitions{Topic: "nosuch", Total: 3}, "does not exist"},
+		{command.DeleteTopic{Topic: "nosuch"}, "does not exist"},
+		{command.Reassign{TopicPartition: orders0, Target: []int32{8}}, "INVALID_REPLICA_ASSIGNMENT"},
+		{command.Reassign{TopicPartition: orders0, Cancel: true}, "NO_REASSIGNMENT_IN_PROGRESS"},
 	}
 	for _, tt := range tests {
 		checkRejected(l, tt.command, tt.wantError)
@@ -100,7 +103,7 @@ func TestImpossibleCommandsAreRejected(t *testing.T) {
 }
 
 // reportsReset reports whether the frame's last notice announces a reset.
-func reportsReset(f *model.Frame) bool {
+func reportsReset(f *frame.Frame) bool {
 	return len(f.Notices) > 0 && strings.Contains(f.Notices[len(f.Notices)-1].Text, "the lab was reset")
 }
 
@@ -109,13 +112,13 @@ func TestResetRestoresInitialClusterAtSameAddress(t *testing.T) {
 	l := labtest.Start(t, lab.Options{Brokers: 3, DataDir: t.TempDir()})
 	l.AwaitDefaultTopics()
 	addr := l.Cluster().Addr()
-	l.Do(model.CreateTopic{Topic: "extra", Partitions: 4, ReplicationFactor: 2})
+	l.Do(command.CreateTopic{Topic: "extra", Partitions: 4, ReplicationFactor: 2})
 	l.AwaitOnline(defaultPartitions+4, defaultReplicas+8)
 
 	// The second reset arrives while the first is still running.
-	l.Session().Do(model.ResetLab{})
-	l.Session().Do(model.ResetLab{})
-	shown := l.Await("the lab is reset", func(f *model.Frame) bool {
+	l.Session().Do(command.ResetLab{})
+	l.Session().Do(command.ResetLab{})
+	shown := l.Await("the lab is reset", func(f *frame.Frame) bool {
 		active := f.Controller.Self && labtest.Idle(f)
 		return active && reportsReset(f) && !f.View.KnowsTopic("extra")
 	})
@@ -137,12 +140,12 @@ func TestClosedLabLeavesNoGoroutines(t *testing.T) {
 	t.Run("lab", func(t *testing.T) {
 		l := labtest.Start(t, lab.Options{Brokers: 3})
 		l.AwaitDefaultTopics()
-		l.Do(model.KillBroker{Broker: 2})
+		l.Do(command.KillBroker{Broker: 2})
 		l.Pause()
-		l.Do(model.DeleteTopic{Topic: "orders"})
+		l.Do(command.DeleteTopic{Topic: "orders"})
 		l.AwaitPendingStep()
 		l.Step(model.TransitionGrain)
-		l.Session().Do(model.ResetLab{})
+		l.Session().Do(command.ResetLab{})
 		l.Await("the lab is reset", reportsReset)
 	})
 

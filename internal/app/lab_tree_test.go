@@ -14,6 +14,9 @@ import (
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // A lab, which is a simulated cluster, can start from an existing tree of znodes. It then runs a simulated
@@ -22,7 +25,7 @@ import (
 // nextFreeBrokerID makes the lab choose an ID above the existing ones.
 const nextFreeBrokerID = -1
 
-var startNewBroker = model.StartBroker{Broker: nextFreeBrokerID}
+var startNewBroker = command.StartBroker{Broker: nextFreeBrokerID}
 
 // startLabFromZnodes starts a lab with exactly the brokers that the znodes register.
 func startLabFromZnodes(t *testing.T, znodes []server.Znode) *labtest.Lab {
@@ -66,7 +69,7 @@ func TestLabStartsFromEachReport(t *testing.T) {
 
 // isPastControllerStart reports whether the controller has finished two events: Startup, in which it
 // tries to load the tree, and one more, which shows that it has survived the attempt.
-func isPastControllerStart(f *model.Frame) bool {
+func isPastControllerStart(f *frame.Frame) bool {
 	const fromBeginning = 0
 	finishedEvents := len(labtest.Steps[*model.End](f, fromBeginning))
 	historyOverflowed := f.History.First > 0 // then those two events may have been dropped
@@ -76,13 +79,13 @@ func isPastControllerStart(f *model.Frame) bool {
 func checkBrokersAreRegistered(t *testing.T, l *labtest.Lab, ids []int32) {
 	t.Helper()
 	for _, id := range ids {
-		if !znodeExists(l, model.BrokerIDPath(id)) {
+		if !znodeExists(l, znode.BrokerIDPath(id)) {
 			t.Errorf("broker %d is not registered", id)
 		}
 	}
 }
 
-func checkNoBrokerIsDown(t *testing.T, f model.Frame, ids []int32) {
+func checkNoBrokerIsDown(t *testing.T, f frame.Frame, ids []int32) {
 	t.Helper()
 	for _, broker := range f.Brokers {
 		if slices.Contains(ids, broker.ID) && broker.State == "down" {
@@ -97,7 +100,7 @@ func hasNextBrokerID(ids []int32) bool { return len(ids) > 0 && slices.Max(ids) 
 func registeredBrokers(znodes []server.Znode) []int32 {
 	var ids []int32
 	for _, node := range znodes {
-		if ref := model.ParsePath(node.Path); ref.Kind == model.BrokerZnode {
+		if ref := znode.ParsePath(node.Path); ref.Kind == znode.BrokerZnode {
 			ids = append(ids, ref.Broker)
 		}
 	}
@@ -113,7 +116,7 @@ func TestLabAcceptsUnusualBrokerIDs(t *testing.T) {
 		{Path: "/brokers/ids/2147483647", Data: registration}, // the highest possible ID
 		{Path: "/brokers/topics/t", Data: topic},
 	})
-	shown := l.Await("both partitions are online", func(f *model.Frame) bool {
+	shown := l.Await("both partitions are online", func(f *frame.Frame) bool {
 		return labtest.Idle(f) && f.Controller.Self && f.View.PartitionCounts[model.OnlinePartition] == 2
 	})
 
@@ -127,7 +130,7 @@ func TestLabAcceptsUnusualBrokerIDs(t *testing.T) {
 
 	// Broker 7 was never registered, but it has a replica and can be started.
 	l.RestartBroker(7)
-	l.Await("all replicas are online", func(f *model.Frame) bool {
+	l.Await("all replicas are online", func(f *frame.Frame) bool {
 		return f.View.ReplicaCounts[model.OnlineReplica] == 4
 	})
 }

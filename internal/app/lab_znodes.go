@@ -6,7 +6,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/util/progress"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // LabZnodes returns the initial znodes for a lab that simulates the cluster in the given snapshot.
@@ -35,7 +35,7 @@ func labZnodes(ctx context.Context, snap *state.Snapshot) (znodes []server.Znode
 		}
 
 		persistent := z.Stat.EphemeralOwner == 0
-		if persistent || model.ParsePath(z.Path).Kind == model.BrokerZnode {
+		if persistent || znode.ParsePath(z.Path).Kind == znode.BrokerZnode {
 			znodes = append(znodes, server.Znode{Path: z.Path, Data: z.Data, Version: z.Stat.Version, Czxid: z.Stat.Czxid})
 		}
 	}

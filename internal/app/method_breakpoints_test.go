@@ -8,7 +8,8 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/lab/script"
 	"kstate/internal/testkit/rounds"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/history"
 )
 
 // The history records a stack of Kafka method names with the controller's steps. Whenever a method
@@ -50,8 +51,8 @@ func TestMethodBreakpointsFireInShippedScenarios(t *testing.T) {
 func countingBreakpoints(t *testing.T) *debugger.Breakpoints {
 	breakpoints := &debugger.Breakpoints{}
 	for _, method := range breakpoints.Methods() {
-		breakpoint := model.Breakpoint{When: "method=" + method, Count: 1 << 30}
-		must(t, breakpoints.Set(model.SetBreakpoint{Breakpoint: breakpoint}))
+		breakpoint := command.Breakpoint{When: "method=" + method, Count: 1 << 30}
+		must(t, breakpoints.Set(command.SetBreakpoint{Breakpoint: breakpoint}))
 	}
 	return breakpoints
 }
@@ -62,7 +63,7 @@ type methodRecorder map[string]bool
 func (methodRecorder) Begin(script.Line)  {}
 func (methodRecorder) End(script.Outcome) {}
 
-func (m methodRecorder) Record(record model.Record) {
+func (m methodRecorder) Record(record history.Record) {
 	if record.CallStack == nil {
 		return
 	}

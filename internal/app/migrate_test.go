@@ -12,15 +12,16 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
 // writeMigration returns a command that writes the /migration znode of a KRaft migration.
-func writeMigration(metadataOffset int) model.Command {
+func writeMigration(metadataOffset int) command.Command {
 	const format = `{"version":0,"kraft_metadata_offset":%d,"kraft_controller_id":-1,` +
 		`"kraft_metadata_epoch":-1,"kraft_controller_epoch":-1}`
-	return model.WriteZnode{Path: model.MigrationPath, Data: fmt.Appendf(nil, format, metadataOffset)}
+	return command.WriteZnode{Path: znode.MigrationPath, Data: fmt.Appendf(nil, format, metadataOffset)}
 }
 
 func TestWatchReportsMigrationProgress(t *testing.T) {
@@ -35,13 +36,13 @@ func TestWatchReportsMigrationProgress(t *testing.T) {
 
 	// Each step's command is sent when the previous step's event has arrived.
 	steps := []struct {
-		command   model.Command
-		wantEvent model.Pattern // a part of its JSON; * matches anything
+		command   command.Command
+		wantEvent command.Pattern // a part of its JSON; * matches anything
 	}{
 		{nil, `"what":"synced"`},
 		{writeMigration(-1), `"phases":["waiting"]*"unknown":[1,2,3]*--bootstrap-server`},
 		{writeMigration(9), `"kind":"migration-left-behind"`},
-		{model.WriteZnode{Path: model.MigrationPath, Delete: true}, `"what":"no migration is under way"}`},
+		{command.WriteZnode{Path: znode.MigrationPath, Delete: true}, `"what":"no migration is under way"}`},
 	}
 	current := 0
 	err = app.Watch(ctx, conn, "", nil, nil, func(event observe.Event) error {

@@ -10,7 +10,7 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/debug/analysis"
 	"kstate/internal/zk/znodes"
-	"kstate/model"
+	"kstate/model/history"
 	"kstate/zkwatch"
 )
 
@@ -110,7 +110,7 @@ func (m *mirror) snapshot(context.Context) (*state.Snapshot, error) {
 }
 
 // znodes returns the znodes, or nil if they are out of date.
-func (m *mirror) znodes() model.Znodes {
+func (m *mirror) znodes() history.Znodes {
 	if latest := m.published.Load(); latest.err == nil {
 		return &latest.tree
 	}

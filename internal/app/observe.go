@@ -18,7 +18,8 @@ import (
 	"kstate/internal/ops/migrate"
 	"kstate/internal/util/oserr"
 	"kstate/internal/util/progress"
-	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/zkwatch"
 )
 
@@ -26,7 +27,7 @@ import (
 type ObserveOptions struct {
 	Conn    *zkwatch.Conn
 	Source  string // the name of the cluster on the screen
-	Context string // see model.Frame
+	Context string // see frame.Frame
 
 	Admin   observe.Administrator // makes changes in admin mode; nil if changes aren't allowed
 	Brokers *client.Client        // queries the brokers during a migration; may be nil
@@ -70,11 +71,11 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 	return exitError(ctx, runErr)
 }
 
-func (opt *ObserveOptions) mode() model.Mode {
+func (opt *ObserveOptions) mode() frame.Mode {
 	if opt.Admin != nil {
-		return model.AdminMode
+		return frame.AdminMode
 	}
-	return model.ObserveMode
+	return frame.ObserveMode
 }
 
 // An observation connects an observer to its outputs during a call of Observe.
@@ -120,7 +121,7 @@ func (o *observation) createObserver(ctx context.Context) {
 }
 
 // writeLog writes a record to the state change log, and ends the observation if that fails.
-func (o *observation) writeLog(r model.Record) {
+func (o *observation) writeLog(r history.Record) {
 	controller := o.observer.ControllerStatus()
 	o.log.Record(controller.ID, controller.Epoch, r)
 	if err := o.log.Err(); err != nil {
@@ -183,13 +184,13 @@ func Watch(
 		Reported:         report,
 	})
 
-	go consumeFrames(ctx, observer, func(*model.Frame) {})
+	go consumeFrames(ctx, observer, func(*frame.Frame) {})
 	return exitError(ctx, observer.Run(ctx))
 }
 
 // consumeFrames passes each frame of an observer that has no dashboard to handle. It also shows the
 // progress of the observer's first read of the cluster.
-func consumeFrames(ctx context.Context, o *observe.Observer, handle func(*model.Frame)) {
+func consumeFrames(ctx context.Context, o *observe.Observer, handle func(*frame.Frame)) {
 	reading := progress.Begin(ctx, "reading the cluster", progress.Znodes)
 	defer reading.End()
 

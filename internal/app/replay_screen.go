@@ -7,6 +7,9 @@ import (
 	"kstate/internal/debug/timeline"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // ReplayScreen loads the recording specified by opt and returns a Screen for browsing it. The
@@ -62,15 +65,15 @@ func ReplayScreen(ctx context.Context, opt replay.PastOptions, t TimeOptions) (S
 	end.Past = nil
 	end.Notices = *notices
 
-	frames := make(chan model.Frame, 1)
+	frames := make(chan frame.Frame, 1)
 	frames <- *end
-	present := Screen{Frames: frames, Do: func(model.Command) {}}
+	present := Screen{Frames: frames, Do: func(command.Command) {}}
 	return withForks(ctx, present, fixedSnapshot(snap), t), nil
 }
 
 // hasStacks reports whether any record has a call stack. Only the steps of kstate's engine do, so
 // there are none in Kafka's logs or in an observer's journal.
-func hasStacks(h model.HistoryView) bool {
+func hasStacks(h history.HistoryView) bool {
 	for i := range h.N {
 		if h.At(i).CallStack != nil {
 			return true

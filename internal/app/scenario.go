@@ -10,6 +10,8 @@ import (
 	"kstate/internal/lab/broker"
 	"kstate/internal/lab/script"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // A scenario is a script for a lab. It has a setup (Start) that creates a situation, goals (Reached)
@@ -17,7 +19,7 @@ import (
 
 // A ScenarioReport is notified of a scenario's progress. Its methods are never called concurrently.
 type ScenarioReport interface {
-	Record(model.Record) // from the controller's history
+	Record(history.Record) // from the controller's history
 	Begin(script.Line)
 	End(script.Outcome)
 }
@@ -142,13 +144,13 @@ func applyBrokerSettings(s *script.Scenario, id int32, settings *broker.Settings
 
 // offeredScenarios returns the scenarios that the operator can start. A lab with data of its own
 // offers none.
-func (l *Lab) offeredScenarios() (list []model.Scenario) {
+func (l *Lab) offeredScenarios() (list []frame.Scenario) {
 	if l.next.cluster.Znodes != nil || l.next.cluster.DataDir != "" {
 		return nil
 	}
 	for _, name := range script.Names() {
 		if s, err := script.Shipped(name); err == nil {
-			list = append(list, model.Scenario{Name: name, Title: s.Title})
+			list = append(list, frame.Scenario{Name: name, Title: s.Title})
 		}
 	}
 	return list

@@ -10,6 +10,9 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/lab/script"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // A scenarioRunner runs a scenario in a lab and tracks its progress.
@@ -26,7 +29,7 @@ type scenarioRunner struct {
 
 	mu              sync.Mutex
 	witness         *script.Witness // answers questions about what has happened so far
-	progress        model.Scenario  // its Goals are left empty
+	progress        frame.Scenario  // its Goals are left empty
 	cancelSetup     context.CancelFunc
 	settingUp       bool
 	lastSetupNotice uint64 // the Seq of the last notice that appeared during the setup
@@ -45,7 +48,7 @@ func (r *scenarioRunner) reset() {
 
 	s := r.scenario
 	r.witness = script.NewWitness(s)
-	r.progress = model.Scenario{Name: s.Name, Title: s.Title, Goal: s.Goal, Teaches: s.Teaches, Hints: s.Hints}
+	r.progress = frame.Scenario{Name: s.Name, Title: s.Title, Goal: s.Goal, Teaches: s.Teaches, Hints: s.Hints}
 	for _, line := range s.Solution {
 		r.progress.Solution = append(r.progress.Solution, line.Do.String())
 	}
@@ -67,7 +70,7 @@ func (r *scenarioRunner) beginSetup(ctx context.Context) {
 func (r *scenarioRunner) runSetup(ctx context.Context) {
 	// Besides clearing all faults, this waits until a reset that is in progress has finished.
 	session := r.lab.Session()
-	if _, err := session.Execute(ctx, model.ClearFault{}); err != nil {
+	if _, err := session.Execute(ctx, command.ClearFault{}); err != nil {
 		return
 	}
 	failed, err := r.play(ctx, r.scenario.Start)
@@ -129,7 +132,7 @@ func (r *scenarioRunner) setDoing(text string) {
 }
 
 // onRecord is called with each record of the session's history.
-func (r *scenarioRunner) onRecord(record model.Record) {
+func (r *scenarioRunner) onRecord(record history.Record) {
 	r.currentWitness().Record(record)
 	r.withReport(func(report ScenarioReport) { report.Record(record) })
 }
@@ -152,7 +155,7 @@ func (r *scenarioRunner) currentWitness() *script.Witness {
 
 // onFrame is called while a frame is being built. It hides the setup's notices in the frame, checks
 // the goals against it, and returns the scenario's progress.
-func (r *scenarioRunner) onFrame(f *model.Frame) *model.Scenario {
+func (r *scenarioRunner) onFrame(f *frame.Frame) *frame.Scenario {
 	goals, allMet := script.Goals(r.scenario.Reached, f, frameSurroundings{r})
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -168,11 +171,11 @@ func (r *scenarioRunner) onFrame(f *model.Frame) *model.Scenario {
 
 // hideSetupNotices removes the setup's routine notices from f, because they respond to commands that
 // the operator never gave. The caller must hold r.mu.
-func (r *scenarioRunner) hideSetupNotices(f *model.Frame) {
+func (r *scenarioRunner) hideSetupNotices(f *frame.Frame) {
 	if r.settingUp {
 		r.lastSetupNotice = f.Notices.Seq()
 	}
-	isSetupNotice := func(n model.Notice) bool { return n.Seq <= r.lastSetupNotice && n.Level < model.Warn }
+	isSetupNotice := func(n frame.Notice) bool { return n.Seq <= r.lastSetupNotice && n.Level < model.Warn }
 	f.Notices = slices.DeleteFunc(slices.Clone(f.Notices), isSetupNotice)
 }
 
@@ -190,7 +193,7 @@ func (r *scenarioRunner) Znode(path string) model.Znode {
 }
 
 // Disk implements script.Surroundings.
-func (r *scenarioRunner) Disk(id int32) []model.LogDir {
+func (r *scenarioRunner) Disk(id int32) []frame.LogDir {
 	if cluster := r.lab.Cluster(); cluster != nil {
 		return cluster.Disk(id)
 	}

@@ -11,7 +11,8 @@ import (
 	"kstate/internal/lab/script"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
-	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // A scenario (see docs/scenarios.md) has three sections. Start sets up a problem, Reached states the
@@ -30,8 +31,8 @@ func scenarioOptions(scenario *script.Scenario, seed uint64) app.LabOptions {
 // A transcript is an app.ScenarioReport that keeps the course of a scenario for failure messages.
 type transcript struct{ strings.Builder }
 
-func (t *transcript) Record(record model.Record) { fmt.Fprintln(t, labtest.RecordText(&record)) }
-func (t *transcript) Begin(line script.Line)     { fmt.Fprintln(t, ">", line.Do) }
+func (t *transcript) Record(record history.Record) { fmt.Fprintln(t, labtest.RecordText(&record)) }
+func (t *transcript) Begin(line script.Line)       { fmt.Fprintln(t, ">", line.Do) }
 func (t *transcript) End(outcome script.Outcome) {
 	fmt.Fprintf(t, "failed %t: %s\n", outcome.Failed, outcome.Text)
 }
@@ -198,7 +199,7 @@ type znodeProbe struct{ path, data string }
 
 func (p *znodeProbe) String() string { return "probe " + p.path }
 
-func (p *znodeProbe) Holds(_ *model.Frame, cluster script.Surroundings) (bool, string) {
+func (p *znodeProbe) Holds(_ *frame.Frame, cluster script.Surroundings) (bool, string) {
 	p.data = string(cluster.Znode(p.path).Data)
 	return true, ""
 }

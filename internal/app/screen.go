@@ -9,7 +9,8 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/timeline"
 	"kstate/internal/lab"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // A Screen connects a dashboard to a running mode. It delivers frames and accepts commands.
@@ -18,8 +19,8 @@ import (
 // one shows a mode's present state. withHistory adds browsing the past and the findings, and
 // withForks adds switching to a simulated copy.
 type Screen struct {
-	Frames <-chan model.Frame  // holds only the newest frame
-	Do     func(model.Command) // returns at once
+	Frames <-chan frame.Frame    // holds only the newest frame
+	Do     func(command.Command) // returns at once
 }
 
 // TimeOptions configures history browsing and breakpoints. With the zero value, no history is kept.
@@ -28,13 +29,13 @@ type TimeOptions struct {
 	Breakpoints  *debugger.Breakpoints
 
 	// The remaining fields are optional, and each mode sets those that apply to it.
-	start            model.LookAt         // the moment to show first; see timeline.Options
+	start            command.LookAt       // the moment to show first; see timeline.Options
 	controllerConfig func() engine.Config // set if kstate runs the controller
 	poller           *analysis.Poller     // set if the brokers can be queried
 
 	// These are set by a lab.
 	labOptions    func() lab.Options                // returns the options that a copy inherits
-	disk          func(broker int32) []model.LogDir // returns a simulated broker's log directories
+	disk          func(broker int32) []frame.LogDir // returns a simulated broker's log directories
 	beforePolling func(context.Context)             // waits until the brokers are worth querying
 
 	// These are set by an observer.
@@ -45,14 +46,14 @@ type TimeOptions struct {
 // withHistory wraps s in a Screen that can show the past, and that adds findings and the brokers'
 // responses to its frames.
 func withHistory(ctx context.Context, s Screen, snapshot snapshotFunc, opt TimeOptions) Screen {
-	out := make(chan model.Frame, 1)
+	out := make(chan frame.Frame, 1)
 	commands, do := newCommandQueue(ctx)
 	if opt.poller != nil {
 		opt.poller.Decode = opt.decode
 		go pollBrokers(ctx, snapshot, opt)
 	}
 
-	show := func(f model.Frame) {
+	show := func(f frame.Frame) {
 		sendLatest(out, f)
 		attention := f.Present().Attention
 		diagnosed := attention != nil && !attention.Trying
@@ -109,9 +110,9 @@ const commandQueueSize = 1024
 
 // newCommandQueue returns a queue for a goroutine that handles commands until ctx ends, and the
 // function that adds a command to it.
-func newCommandQueue(ctx context.Context) (<-chan model.Command, func(model.Command)) {
-	commands := make(chan model.Command, commandQueueSize)
-	return commands, func(c model.Command) {
+func newCommandQueue(ctx context.Context) (<-chan command.Command, func(command.Command)) {
+	commands := make(chan command.Command, commandQueueSize)
+	return commands, func(c command.Command) {
 		select {
 		case commands <- c:
 		case <-ctx.Done():

@@ -8,6 +8,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/kafka/wire"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // A noticePrinter prints a session's notices. It prints each one only once, even though a notice
@@ -17,7 +18,7 @@ type noticePrinter struct {
 	lastSeq uint64 // of the last notice printed
 }
 
-func (p *noticePrinter) printNotices(f *model.Frame) {
+func (p *noticePrinter) printNotices(f *frame.Frame) {
 	for _, notice := range f.Notices {
 		if notice.Seq > p.lastSeq {
 			p.lastSeq = notice.Seq
@@ -50,7 +51,7 @@ func newStatusPrinter(say func(string), self model.Broker, announced []model.Bro
 }
 
 // run prints the changes in the frames until ctx ends.
-func (p *statusPrinter) run(ctx context.Context, frames <-chan model.Frame) {
+func (p *statusPrinter) run(ctx context.Context, frames <-chan frame.Frame) {
 	for {
 		select {
 		case <-ctx.Done():
@@ -61,7 +62,7 @@ func (p *statusPrinter) run(ctx context.Context, frames <-chan model.Frame) {
 	}
 }
 
-func (p *statusPrinter) printChanges(f *model.Frame) {
+func (p *statusPrinter) printChanges(f *frame.Frame) {
 	p.printController(f.Controller)
 	if f.Connection.Connected != p.connected {
 		p.connected = f.Connection.Connected

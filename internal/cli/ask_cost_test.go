@@ -15,6 +15,7 @@ import (
 	"kstate/internal/lab/broker"
 	"kstate/internal/testkit/cost"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 const queriedBrokers = 30 // with IDs from 1
@@ -39,7 +40,7 @@ func measureAudits(b *testing.B, simulated *lab.Lab) {
 	compareWithZooKeeperOnly(b, addr, "topics delete orders-of-the-day-0001 --dry-run")
 
 	const lastBrokerID = queriedBrokers
-	frozen, healthy := broker.Behavior{Mode: model.Frozen}, broker.Behavior{}
+	frozen, healthy := broker.Behavior{Mode: command.Frozen}, broker.Behavior{}
 	lastBroker := simulated.Cluster().Broker(lastBrokerID)
 	lastBroker.SetBehavior(frozen)
 	silent := fastestOfThree(b, exitFound, "audit", "--zookeeper", addr)
@@ -75,7 +76,7 @@ func startLargeLab(b *testing.B) *app.Lab {
 	const startTimeout = 10 * time.Minute
 	options := patientLabOptions(queriedBrokers)
 	for i := range int32(scaleTopics) {
-		topic := model.CreateTopic{Topic: fmt.Sprintf("orders-of-the-day-%04d", i)}
+		topic := command.CreateTopic{Topic: fmt.Sprintf("orders-of-the-day-%04d", i)}
 		for n := range int32(scalePartitions) {
 			topic.Assignment = append(topic.Assignment, threeConsecutiveBrokers(n+i, queriedBrokers))
 		}

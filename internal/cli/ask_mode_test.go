@@ -13,17 +13,19 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // startLabWithMisplacedLeader returns a healthy lab in which a preferred election would move t-0 to broker 2.
 func startLabWithMisplacedLeader(t *testing.T) (cluster *labtest.Lab, addr string) {
 	tp := model.TP("t", 0)
-	topic := model.CreateTopic{Topic: "t", Assignment: [][]int32{{1, 2, 3}}}
-	cluster = labtest.Start(t, lab.Options{Brokers: 3, Topics: []model.CreateTopic{topic}})
+	topic := command.CreateTopic{Topic: "t", Assignment: [][]int32{{1, 2, 3}}}
+	cluster = labtest.Start(t, lab.Options{Brokers: 3, Topics: []command.CreateTopic{topic}})
 	cluster.AwaitOnline(1, 3)
 
-	cluster.Do(model.Reassign{TopicPartition: tp, Target: []int32{2, 1, 3}})
-	cluster.Await("broker 2 is preferred", func(f *model.Frame) bool { return f.View.Assignment(tp).Replicas[0] == 2 })
+	cluster.Do(command.Reassign{TopicPartition: tp, Target: []int32{2, 1, 3}})
+	cluster.Await("broker 2 is preferred", func(f *frame.Frame) bool { return f.View.Assignment(tp).Replicas[0] == 2 })
 	cluster.AwaitSettled()
 	return cluster, cluster.Cluster().Addr()
 }
@@ -75,7 +77,7 @@ func TestCommandsIfNoBrokerCanBeQueried(t *testing.T) {
 	t.Parallel()
 	cluster, addr := startLabWithMisplacedLeader(t)
 	for id := int32(1); id <= 3; id++ {
-		cluster.Do(model.SetBehavior{Broker: id, Behavior: model.Denying})
+		cluster.Do(command.SetBehavior{Broker: id, Behavior: command.Denying})
 	}
 	tree := filepath.Join(t.TempDir(), "tree.json")
 

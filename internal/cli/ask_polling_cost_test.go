@@ -15,6 +15,7 @@ import (
 	"kstate/internal/debug/analysis"
 	"kstate/internal/kafka/security"
 	"kstate/model"
+	"kstate/model/command"
 	"kstate/zkwatch"
 )
 
@@ -72,7 +73,7 @@ func measureDashboardPolling(b *testing.B, addr string) {
 func timeInspection(screen app.Screen, brokerID int32) time.Duration {
 	start := time.Now()
 	subject := model.Subject{Kind: model.BrokerSubject, Broker: brokerID}
-	screen.Do(model.Inspect{Subject: subject})
+	screen.Do(command.Inspect{Subject: subject})
 	for frame := range screen.Frames {
 		if frame.Inspection != nil && frame.Inspection.Subject == subject {
 			break

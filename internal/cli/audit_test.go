@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/clitest"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // Each report tree is a JSON dump of a cluster's znodes. Its "expect" object says what
@@ -89,7 +89,7 @@ func checkFindings(t *testing.T, findings []map[string]any, want auditExpectatio
 }
 
 func isWarningOrError(fields map[string]any) bool {
-	return fields["severity"] != string(model.SeverityInfo)
+	return fields["severity"] != string(finding.SeverityInfo)
 }
 
 // matchesJSON reports whether two decoded JSON values match. Objects in got may have additional

@@ -6,7 +6,8 @@ import (
 	"slices"
 
 	"kstate/internal/util/term"
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/command"
 )
 
 // This file prints the short form of a plan, which precedes the confirmation prompt on a terminal.
@@ -21,7 +22,7 @@ import (
 //	the most serious warnings
 //	the prompt
 //
-// A "line" is a model.PlanText. It takes several "rows" of the screen if it has to be wrapped.
+// A "line" is a command.PlanText. It takes several "rows" of the screen if it has to be wrapped.
 
 // The layout assumes the smallest usual screen.
 const (
@@ -48,9 +49,9 @@ const maxFailedChecksShown = 3
 
 // writeShortPlan prints the short form of a plan, which omits the exact writes. limit is the maximum
 // number of lines for the expected outcome and for the further warnings, or noLimit or fitToScreen.
-func writeShortPlan(w io.Writer, plan *model.Plan, limit int) error {
+func writeShortPlan(w io.Writer, plan *command.Plan, limit int) error {
 	screen := layOutConfirmScreen(plan)
-	checks := model.PlanText{Kind: model.PlanHolds, Text: checksText(plan)}
+	checks := command.PlanText{Kind: command.PlanHolds, Text: checksText(plan)}
 
 	warnings := screen.overflow
 	notes := indentedFacts(plan.Notes)
@@ -92,14 +93,14 @@ func writeShortPlan(w io.Writer, plan *model.Plan, limit int) error {
 
 // A confirmScreen holds the lines that are visible together with the prompt.
 type confirmScreen struct {
-	plan     *model.Plan
-	head     []model.PlanText // the change, the cluster, the effect and the risk
-	warnings []model.PlanText // the warnings that fit on the screen, possibly shortened
-	overflow []model.PlanText // the full text of the warnings that didn't fit or were shortened
+	plan     *command.Plan
+	head     []command.PlanText // the change, the cluster, the effect and the risk
+	warnings []command.PlanText // the warnings that fit on the screen, possibly shortened
+	overflow []command.PlanText // the full text of the warnings that didn't fit or were shortened
 }
 
 // layOutConfirmScreen chooses the lines of a plan that fit on one screen with the prompt.
-func layOutConfirmScreen(plan *model.Plan) *confirmScreen {
+func layOutConfirmScreen(plan *command.Plan) *confirmScreen {
 	essentials := *plan
 	essentials.Expect = nil
 	essentials.Notes = nil
@@ -142,7 +143,7 @@ func (s *confirmScreen) overflowText(printedAbove int) string {
 		return ""
 	}
 
-	count := model.Plural(offScreen, "more warning")
+	count := text.Plural(offScreen, "more warning")
 	notShown := min(offScreen, len(s.overflow)-printedAbove)
 	if notShown == 0 {
 		return count + " above"
@@ -150,29 +151,29 @@ func (s *confirmScreen) overflowText(printedAbove int) string {
 	return fmt.Sprintf("%s: %d above and %d not shown (%s)", count, offScreen-notShown, notShown, term.ShowsAll)
 }
 
-func checksText(plan *model.Plan) string {
+func checksText(plan *command.Plan) string {
 	failed := len(failedChecks(plan))
-	passed := model.Plural(len(plan.Checks)-failed, "check") + " passed"
+	passed := text.Plural(len(plan.Checks)-failed, "check") + " passed"
 	if failed > 0 {
 		return fmt.Sprintf("%s, %d failed. Pass --dry-run to see them all.", passed, failed)
 	}
 	return passed + ". Pass --dry-run to see the full plan and its exact writes."
 }
 
-func failedChecks(plan *model.Plan) []model.PlanCheck {
-	return slices.DeleteFunc(slices.Clone(plan.Checks), func(c model.PlanCheck) bool { return c.OK })
+func failedChecks(plan *command.Plan) []command.PlanCheck {
+	return slices.DeleteFunc(slices.Clone(plan.Checks), func(c command.PlanCheck) bool { return c.OK })
 }
 
-func indentedFacts(texts []string) []model.PlanText {
-	lines := make([]model.PlanText, len(texts))
+func indentedFacts(texts []string) []command.PlanText {
+	lines := make([]command.PlanText, len(texts))
 	for i, text := range texts {
-		lines[i] = model.PlanText{Kind: model.PlanFact, Text: "  " + text}
+		lines[i] = command.PlanText{Kind: command.PlanFact, Text: "  " + text}
 	}
 	return lines
 }
 
 // printList prints a heading and the first lines of a list that has total lines in all.
-func printList(p *term.Printer, heading string, lines []model.PlanText, total int) {
+func printList(p *term.Printer, heading string, lines []command.PlanText, total int) {
 	if total == 0 {
 		return
 	}
@@ -180,6 +181,6 @@ func printList(p *term.Printer, heading string, lines []model.PlanText, total in
 	p.Section("%s", heading)
 	printPlanLines(p, lines...)
 	if omitted := total - len(lines); omitted > 0 {
-		p.Line(term.Faint.Sprintf("  ... and %s: %s", model.Plural(omitted, "more line"), term.ShowsAll))
+		p.Line(term.Faint.Sprintf("  ... and %s: %s", text.Plural(omitted, "more line"), term.ShowsAll))
 	}
 }

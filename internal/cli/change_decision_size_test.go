@@ -10,7 +10,7 @@ import (
 
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/util/term"
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // Before it changes a cluster, kstate prints a plan and asks for confirmation. This test renders random
@@ -47,7 +47,7 @@ const topicNameLetter = "n"
 
 // randomDeletionPlan returns a plan with a topic name of random length, and with random numbers of
 // warnings, notes and expected outcomes.
-func randomDeletionPlan(seed uint64) *model.Plan {
+func randomDeletionPlan(seed uint64) *command.Plan {
 	r := rand.New(rand.NewPCG(seed, 0))
 
 	// The seeds take turns with short names, long names, and the longest that Kafka allows.
@@ -58,19 +58,19 @@ func randomDeletionPlan(seed uint64) *model.Plan {
 	// A power of two up to 128, so that plans with few warnings are as common as plans with many.
 	warningLimit := 1 << r.IntN(8)
 
-	plan := &model.Plan{
+	plan := &command.Plan{
 		What:      "delete topic " + name,
 		Source:    "zk1:2181,zk2:2181,zk3:2181/kafka",
 		Context:   "prod-eu",
 		ClusterID: "abcdefghijklmnopqrstuv",
 		Confirm:   name,
 		Outcome:   "This will delete 12 partitions.",
-		Risk:      model.MayLoseData,
-		Warnings:  model.OtherWarnings(randomPlanLines(r, "warning", name, warningLimit)...),
+		Risk:      command.MayLoseData,
+		Warnings:  command.OtherWarnings(randomPlanLines(r, "warning", name, warningLimit)...),
 		Notes:     randomPlanLines(r, "note", name, 60),
 	}
 	for _, line := range randomPlanLines(r, "line", name, 200) {
-		plan.Expect = append(plan.Expect, model.Expectation{Text: line})
+		plan.Expect = append(plan.Expect, command.Expectation{Text: line})
 	}
 	return plan
 }
@@ -86,7 +86,7 @@ func randomPlanLines(r *rand.Rand, kind, topic string, limit int) (lines []strin
 }
 
 // renderPrompt returns the short form of a plan and its prompt, as printed on a terminal.
-func renderPrompt(t *testing.T, plan *model.Plan, limit int) string {
+func renderPrompt(t *testing.T, plan *command.Plan, limit int) string {
 	var text strings.Builder
 	var w io.Writer = &term.Terminal{Writer: &text, Width: screenColumns}
 	if err := writeShortPlan(w, plan, limit); err != nil {

@@ -14,6 +14,7 @@ import (
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // Before it changes a cluster, kstate prints a plan and asks for confirmation. These tests check that
@@ -154,7 +155,7 @@ func takeOverAndReturnPlan(t *testing.T, addr string) string {
 func startStuckReassignment(cluster *labtest.Lab, changer *clitest.Changer) {
 	simulatedBroker1(cluster).SetBehavior(clitest.Lagging)
 	mustApplyChange(changer, "reassign --timeout 0 --topic "+inventoryTopic+" --partition 0 --replicas 2,3,1")
-	cluster.Await("the reassignment runs", func(f *model.Frame) bool {
+	cluster.Await("the reassignment runs", func(f *frame.Frame) bool {
 		return f.View.IsBeingReassigned(model.TP(inventoryTopic, 0))
 	})
 }
@@ -162,7 +163,7 @@ func startStuckReassignment(cluster *labtest.Lab, changer *clitest.Changer) {
 // startStuckDeletion deletes checkoutTopic, which has to wait for the dead broker.
 func startStuckDeletion(cluster *labtest.Lab, changer *clitest.Changer) {
 	mustApplyChange(changer, "topics delete --timeout 0 "+checkoutTopic)
-	cluster.Await("the deletion waits", func(f *model.Frame) bool {
+	cluster.Await("the deletion waits", func(f *frame.Frame) bool {
 		return f.View.IsQueued(checkoutTopic) && labtest.Idle(f)
 	})
 }
@@ -185,6 +186,6 @@ func startProductionLab(t *testing.T) (*labtest.Lab, *clitest.Changer) {
 		t.Fatal(err)
 	}
 	cluster := labtest.Start(t, lab.Options{}, func(o *app.LabOptions) { o.Scenario = scenario })
-	cluster.Await("the scenario is set up", func(f *model.Frame) bool { return f.Scenario != nil && f.Scenario.Ready })
+	cluster.Await("the scenario is set up", func(f *frame.Frame) bool { return f.Scenario != nil && f.Scenario.Ready })
 	return cluster, clitest.NewChanger(t, cluster.Cluster().Addr())
 }

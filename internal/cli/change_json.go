@@ -3,6 +3,7 @@ package cli
 import (
 	"kstate/internal/ops/admin"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // changeReport is the --json output of a command that changes the cluster.
@@ -43,7 +44,7 @@ type outcomeJSON struct {
 	Text  string `json:"text"`
 }
 
-func planAsJSON(plan *model.Plan) *planJSON {
+func planAsJSON(plan *command.Plan) *planJSON {
 	// The lists without omitempty must be encoded as [] rather than null.
 	j := &planJSON{
 		What:      plan.What,
@@ -78,15 +79,15 @@ const (
 	planUnderWay       planVerdict = "in-progress"
 )
 
-// riskVerdicts has the verdict for each model.Plan.Risk. It applies if the plan would write something.
+// riskVerdicts has the verdict for each command.Plan.Risk. It applies if the plan would write something.
 var riskVerdicts = [...]planVerdict{
-	model.Untested:          "not-tested",
-	model.NoDataLoss:        "no-data-loss",
-	model.NoDataLossAssumed: "depends-on-assumption",
-	model.MayLoseData:       "may-lose-data",
+	command.Untested:          "not-tested",
+	command.NoDataLoss:        "no-data-loss",
+	command.NoDataLossAssumed: "depends-on-assumption",
+	command.MayLoseData:       "may-lose-data",
 }
 
-func verdictOfPlan(p *model.Plan) planVerdict {
+func verdictOfPlan(p *command.Plan) planVerdict {
 	switch {
 	case p.Refused() != "":
 		return planRefused
@@ -122,7 +123,7 @@ func electionAsJSON(outcome *admin.ElectionOutcome) *electionJSON {
 // reordering. Its maps are keyed by partition name.
 type leadersReport struct {
 	Partitions map[string]partitionJSON `json:"partitions,omitzero"` // the planned state of those that change
-	Brokers    []model.BrokerLeaders    `json:"leaders,omitempty"`
+	Brokers    []command.BrokerLeaders  `json:"leaders,omitempty"`
 	LeftOut    map[string]string        `json:"left_out,omitempty"` // why the plan skips a partition
 	Missed     map[string]string        `json:"not_done,omitempty"` // why a planned change wasn't made
 	OrderFile  string                   `json:"order_file,omitempty"`
@@ -134,7 +135,7 @@ type partitionJSON struct {
 }
 
 // leadersAsJSON describes a plan's effect on leaders. The result is empty for other kinds of plans.
-func leadersAsJSON(plan *model.Plan) leadersReport {
+func leadersAsJSON(plan *command.Plan) leadersReport {
 	if plan.Leaders == nil {
 		return leadersReport{}
 	}

@@ -11,12 +11,13 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/util/term"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file asks the operator to confirm a write, and reads the answer.
 
 // printQuestion prints the confirmation prompt, and leaves the cursor at its end.
-func printQuestion(p *term.Printer, plan *model.Plan) {
+func printQuestion(p *term.Printer, plan *command.Plan) {
 	const (
 		beforeAnswer = "Type "
 		cancelHint   = "Anything else cancels: "
@@ -39,8 +40,8 @@ func printQuestion(p *term.Printer, plan *model.Plan) {
 }
 
 // onlyDeletes reports whether a plan does nothing but delete znodes.
-func onlyDeletes(plan *model.Plan) bool {
-	isOtherWrite := func(w model.PlannedWrite) bool { return w.Op.Kind.Writes() && w.Op.Kind != model.OpDelete }
+func onlyDeletes(plan *command.Plan) bool {
+	isOtherWrite := func(w command.PlannedWrite) bool { return w.Op.Kind.Writes() && w.Op.Kind != model.OpDelete }
 	return len(plan.Writes) > 0 && !slices.ContainsFunc(plan.Writes, isOtherWrite)
 }
 

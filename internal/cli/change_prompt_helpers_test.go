@@ -8,7 +8,7 @@ import (
 
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/util/term"
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // These helpers run a command that would change a cluster, up to its request for confirmation. They set no
@@ -72,8 +72,8 @@ func (p canceledPrompt) wantDecisionVisible(wantEffect string) {
 
 // riskText returns the sentence that a terminal shows for the verdict of a JSON plan.
 func riskText(output *clitest.PlanOutput) string {
-	plan := &model.Plan{Assumed: output.Assumed, Erases: strings.HasPrefix(output.What, "delete topic")}
+	plan := &command.Plan{Assumed: output.Assumed, Erases: strings.HasPrefix(output.What, "delete topic")}
 	risk := slices.Index(riskVerdicts[:], planVerdict(output.Verdict)) // riskVerdicts is indexed by risk
-	plan.Risk = model.Risk(risk)
+	plan.Risk = command.Risk(risk)
 	return plan.RiskText()
 }

@@ -12,7 +12,7 @@ import (
 	"kstate/internal/ops/admin"
 	"kstate/internal/util/progress"
 	"kstate/internal/util/term"
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // A changeReporter runs a planned change and keeps the operator informed. It prints the plan, the
@@ -101,7 +101,7 @@ func (c *changeReporter) explainUnknownOutcome(op *admin.Operation, err error) e
 }
 
 // showPlan prints the plan and adds it to the report.
-func (c *changeReporter) showPlan(plan *model.Plan) error {
+func (c *changeReporter) showPlan(plan *command.Plan) error {
 	dryRun := c.inv.has("dry-run")
 	c.report.Plan = planAsJSON(plan)
 	c.report.DryRun = dryRun
@@ -131,7 +131,7 @@ func (c *changeReporter) showPlan(plan *model.Plan) error {
 }
 
 // confirm asks the operator to confirm the plan, and returns the line that was typed.
-func (c *changeReporter) confirm(plan *model.Plan) (string, error) {
+func (c *changeReporter) confirm(plan *command.Plan) (string, error) {
 	return c.inv.prompt(c.textOutput(), func(p *term.Printer) {
 		// Without a terminal, the whole plan was printed and its risk is far above.
 		if !p.OnTerminal() {
@@ -142,7 +142,7 @@ func (c *changeReporter) confirm(plan *model.Plan) (string, error) {
 }
 
 // recordWrite is called once the znodes are written, or the controller has accepted the request.
-func (c *changeReporter) recordWrite(plan *model.Plan) {
+func (c *changeReporter) recordWrite(plan *command.Plan) {
 	c.wrote = true
 	if wroteZnodes := len(plan.Request) == 0; wroteZnodes {
 		c.printLine(term.Strong.Of("written"))

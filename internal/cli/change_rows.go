@@ -7,14 +7,14 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"kstate/internal/util/term"
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file measures and shortens the lines of a plan so that they fit on a screen. A "line" is a
-// model.PlanText. It takes several "rows" of the screen if it has to be wrapped.
+// command.PlanText. It takes several "rows" of the screen if it has to be wrapped.
 
 // linesThatFit returns the longest prefix of lines that fits into the given number of rows.
-func linesThatFit(lines []model.PlanText, rows int) []model.PlanText {
+func linesThatFit(lines []command.PlanText, rows int) []command.PlanText {
 	for i, line := range lines {
 		rows -= rowsOf(line)
 		if rows < 0 {
@@ -26,7 +26,7 @@ func linesThatFit(lines []model.PlanText, rows int) []model.PlanText {
 
 // shortenLines returns a copy of lines in which those with more than maxLineRows have lost their
 // middle. The middle of a long line is usually a list of names.
-func shortenLines(lines []model.PlanText) []model.PlanText {
+func shortenLines(lines []command.PlanText) []command.PlanText {
 	const runesDroppedPerTry = screenColumns / 10
 
 	lines = slices.Clone(lines)
@@ -58,12 +58,12 @@ func elideMiddle(text []rune, keep int) string {
 }
 
 // rowsOf returns the number of rows that lines take on the screen.
-func rowsOf(lines ...model.PlanText) int {
+func rowsOf(lines ...command.PlanText) int {
 	return countRows(func(p *term.Printer) { printPlanLines(p, lines...) })
 }
 
 // questionRows returns the number of rows that the prompt and the typed answer take.
-func questionRows(plan *model.Plan) int {
+func questionRows(plan *command.Plan) int {
 	return countRows(func(p *term.Printer) {
 		printQuestion(p, plan)
 		p.Prompt(term.Plain.Of(plan.Asks()))

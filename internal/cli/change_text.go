@@ -8,29 +8,31 @@ import (
 	"kstate/internal/ops/admin"
 	"kstate/internal/util/term"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
 )
 
 // planStyles has the style for each kind of line in a plan. The other kinds are plain.
-var planStyles = map[model.PlanTextKind]term.Style{
-	model.PlanTitle:   term.Heading,
-	model.PlanHeading: term.Heading,
-	model.PlanOutcome: term.Strong,
-	model.PlanOp:      term.Strong,
-	model.PlanSafe:    term.Good,
-	model.PlanWarning: term.Warn,
-	model.PlanFails:   term.Bad,
-	model.PlanHolds:   term.Faint,
-	model.PlanOld:     term.Removed,
-	model.PlanNew:     term.Good,
+var planStyles = map[command.PlanTextKind]term.Style{
+	command.PlanTitle:   term.Heading,
+	command.PlanHeading: term.Heading,
+	command.PlanOutcome: term.Strong,
+	command.PlanOp:      term.Strong,
+	command.PlanSafe:    term.Good,
+	command.PlanWarning: term.Warn,
+	command.PlanFails:   term.Bad,
+	command.PlanHolds:   term.Faint,
+	command.PlanOld:     term.Removed,
+	command.PlanNew:     term.Good,
 }
 
 // writeFullPlan prints a plan with its checks and exact writes. It shortens the expected outcome to
 // limit lines, unless limit is noLimit or the change may lose data.
-func writeFullPlan(w io.Writer, whole *model.Plan, limit int) error {
+func writeFullPlan(w io.Writer, whole *command.Plan, limit int) error {
 	plan := *whole
 	shown := term.First(plan.Expect, limit)
-	if omitted := len(plan.Expect) - len(shown); omitted > 0 && plan.Risk != model.MayLoseData {
-		more := model.Expectation{Kind: model.OmittedExpectation, Text: term.MoreText(omitted)}
+	if omitted := len(plan.Expect) - len(shown); omitted > 0 && plan.Risk != command.MayLoseData {
+		more := command.Expectation{Kind: command.OmittedExpectation, Text: term.MoreText(omitted)}
 		plan.Expect = append(slices.Clone(shown), more)
 	}
 
@@ -45,7 +47,7 @@ func writeFullPlan(w io.Writer, whole *model.Plan, limit int) error {
 
 // payloadLimit returns how many bytes of each write's data to print. Only the data of a large
 // batch is shortened. The audit log and the JSON output have all of it.
-func payloadLimit(plan *model.Plan) int {
+func payloadLimit(plan *command.Plan) int {
 	const (
 		manyPartitions = 50
 		bytesShown     = 200
@@ -58,24 +60,24 @@ func payloadLimit(plan *model.Plan) int {
 
 // summaryOf returns the plan's summary. If the command will wait for a change that was requested
 // earlier, the outcome reads "in progress" instead of "nothing to do".
-func summaryOf(plan *model.Plan) []model.PlanText {
+func summaryOf(plan *command.Plan) []command.PlanText {
 	lines := plan.Summary()
 	for i := range lines {
-		if lines[i].Kind == model.PlanOutcome && admin.UnderWay(plan) {
+		if lines[i].Kind == command.PlanOutcome && admin.UnderWay(plan) {
 			lines[i].Text = "in progress: " + plan.Nothing
 		}
 	}
 	return lines
 }
 
-func printPlanLines(p *term.Printer, lines ...model.PlanText) {
+func printPlanLines(p *term.Printer, lines ...command.PlanText) {
 	for _, line := range lines {
 		style := planStyles[line.Kind]
-		isVerdict := line.Kind == model.PlanSafe || line.Kind == model.PlanWarning || line.Kind == model.PlanFails
+		isVerdict := line.Kind == command.PlanSafe || line.Kind == command.PlanWarning || line.Kind == command.PlanFails
 		isIndented := strings.HasPrefix(line.Text, " ")
 
 		switch {
-		case line.Kind == model.PlanHeading && p.OnTerminal():
+		case line.Kind == command.PlanHeading && p.OnTerminal():
 			p.Section("%s", line.Text)
 		case isVerdict && !isIndented:
 			p.Verdict(style, style.Of(line.Text))
@@ -101,7 +103,7 @@ func progressStyle(update *admin.Progress) term.Style {
 // results without an issue.
 func printElected(p *term.Printer, outcomes []admin.ElectionOutcome, limit int) {
 	outcomes = slices.SortedStableFunc(slices.Values(outcomes), func(a, b admin.ElectionOutcome) int {
-		return model.TrueLast(electedWithoutIssue(a), electedWithoutIssue(b))
+		return finding.TrueLast(electedWithoutIssue(a), electedWithoutIssue(b))
 	})
 
 	for i, o := range outcomes {

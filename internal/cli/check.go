@@ -10,6 +10,7 @@ import (
 	"kstate/internal/diagnose/audit"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // kstate check answers one of two questions: whether the cluster is healthy or, with --if-down,
@@ -65,9 +66,9 @@ type checkResult struct {
 	NotKnown     []string `json:"not_known,omitempty"` // facts that neither the brokers nor ZooKeeper revealed
 
 	// The counts.
-	Found   map[model.Severity]int `json:"findings"`
-	Health  model.Health           `json:"health"`
-	Ignored int                    `json:"ignored"` // findings, plus partitions in IfDown
+	Found   map[finding.Severity]int `json:"findings"`
+	Health  model.Health             `json:"health"`
+	Ignored int                      `json:"ignored"` // findings, plus partitions in IfDown
 
 	// IfDown is the effect of stopping the brokers in --if-down or --if-down-rack. If it is set, it
 	// decides whether the check passes, instead of Healthy.
@@ -191,7 +192,7 @@ func newCheckResult(audited *audit.Result, verdict *audit.Verdict) *checkResult 
 		Complete:     verdict.Doubt == "" && !slices.ContainsFunc(answers.IDs(), hidesLeaders),
 		BrokersAsked: answers.Asked() && !answers.Fruitless(),
 		NotKnown:     verdict.NotKnown,
-		Found:        map[model.Severity]int{model.SeverityError: 0, model.SeverityWarning: 0},
+		Found:        map[finding.Severity]int{finding.SeverityError: 0, finding.SeverityWarning: 0},
 		Health:       audited.Cluster.Health(),
 		unread:       audited.Cluster.Coverage().Unread(),
 		audited:      audited,
@@ -200,7 +201,7 @@ func newCheckResult(audited *audit.Result, verdict *audit.Verdict) *checkResult 
 	counted := audited.Counted()
 	result.Ignored = len(audited.Findings) - len(counted)
 	for i := range counted {
-		if severity := counted[i].Severity; severity != model.SeverityInfo {
+		if severity := counted[i].Severity; severity != finding.SeverityInfo {
 			result.Found[severity]++
 		}
 	}

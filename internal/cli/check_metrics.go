@@ -11,6 +11,8 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/ops/admin"
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // This file turns the result of kstate check into samples of the gauges in prometheus.go. A value
@@ -28,8 +30,8 @@ func (c *checkResult) writeMetrics(out io.Writer, clusterLabel string) error {
 	m.addController(c.audited)
 	m.addDeletions(c.audited)
 	m.addReassignments(cluster)
-	if node, exists := cluster.Znode(model.ClusterIDPath); exists {
-		if id, err := model.DecodeClusterID(node.Path, node.Data); err == nil {
+	if node, exists := cluster.Znode(znode.ClusterIDPath); exists {
+		if id, err := znode.DecodeClusterID(node.Path, node.Data); err == nil {
 			m.add(gaugeCluster, 1, id)
 		}
 	}
@@ -103,7 +105,7 @@ func (m *metrics) addUnknowns(cluster *state.Cluster) {
 			continue
 		}
 		for number := range topic.Partitions() {
-			statePath := model.TopicPartitionStatePath(model.TP(topic.Name, number))
+			statePath := znode.TopicPartitionStatePath(model.TP(topic.Name, number))
 			if cluster.CheckZnode(statePath) != nil {
 				partitions++
 			}
@@ -115,16 +117,16 @@ func (m *metrics) addUnknowns(cluster *state.Cluster) {
 }
 
 func (m *metrics) addBrokers(cluster *state.Cluster) {
-	counts := map[model.BrokerState]int{}
+	counts := map[history.BrokerState]int{}
 	for _, b := range cluster.Brokers() {
 		counts[b.State]++
-		if b.State != model.BrokerUnknown {
-			m.add(gaugeBrokerUp, oneIf(b.State != model.BrokerDead), fmt.Sprint(b.ID))
+		if b.State != history.BrokerUnknown {
+			m.add(gaugeBrokerUp, oneIf(b.State != history.BrokerDead), fmt.Sprint(b.ID))
 		}
 	}
 
 	missing := cluster.CheckFacts(state.LiveBrokers | state.Assignments)
-	for _, s := range []model.BrokerState{model.BrokerLive, model.BrokerDead, model.BrokerUnknown} {
+	for _, s := range []history.BrokerState{history.BrokerLive, history.BrokerDead, history.BrokerUnknown} {
 		m.addCount(gaugeBrokers, counts[s], missing, string(s))
 	}
 }
@@ -170,11 +172,11 @@ func (m *metrics) addReassignments(cluster *state.Cluster) {
 	m.addCount(gaugeReassignments, len(moves), cluster.CheckFacts(state.Assignments))
 
 	// A reassignment is blocked while one of its target replicas is on a dead broker.
-	states := map[int32]model.BrokerState{}
+	states := map[int32]history.BrokerState{}
 	for _, b := range cluster.Brokers() {
 		states[b.ID] = b.State
 	}
-	isDead := func(id int32) bool { return states[id] == model.BrokerDead }
+	isDead := func(id int32) bool { return states[id] == history.BrokerDead }
 	blocked := 0
 	for _, move := range moves {
 		target := model.Without(move.Replicas, move.Removing)

@@ -8,7 +8,9 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // The values of --format for monitoring systems.
@@ -72,7 +74,7 @@ var nagiosWords = [...]string{"OK", "WARNING", "CRITICAL", "UNKNOWN"}
 
 // line returns the plugin's status line. It replaces any "|", which would begin the performance data.
 func (s nagiosState) line(summary string) string {
-	return "KSTATE " + nagiosWords[s] + " - " + strings.ReplaceAll(model.Printable(summary), "|", "/")
+	return "KSTATE " + nagiosWords[s] + " - " + strings.ReplaceAll(text.Printable(summary), "|", "/")
 }
 
 // exit returns the error that makes kstate exit with the state's code.
@@ -87,7 +89,7 @@ func (c *checkResult) nagiosState() nagiosState {
 	switch {
 	case c.passed():
 		return nagiosOK
-	case c.IfDown == nil && c.Found[model.SeverityError] == 0:
+	case c.IfDown == nil && c.Found[finding.SeverityError] == 0:
 		return nagiosWarning
 	}
 	return nagiosCritical

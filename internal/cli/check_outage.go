@@ -11,6 +11,7 @@ import (
 	"kstate/internal/kafka/client"
 	"kstate/internal/ops/migrate"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file answers the question of kstate check --if-down and --if-down-rack: whether some brokers
@@ -54,7 +55,7 @@ func checkRacksKnown(cluster *state.Cluster) error {
 	}
 
 	for _, id := range cluster.View().Assigned() {
-		if !cluster.Lookup(model.BrokerIDPath(id)).Exists {
+		if !cluster.Lookup(znode.BrokerIDPath(id)).Exists {
 			return source.Unknown(fmt.Errorf(msgKRaftRackUnknown, id))
 		}
 	}

@@ -3,7 +3,7 @@ package cli
 import (
 	"testing"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests run kstate check on tree files, which fixtures_test.go names after their condition.
@@ -263,7 +263,7 @@ func TestCheckReadsBrokerProperties(t *testing.T) {
 }
 
 func TestPropertiesStandInForDeniedBrokerConfigs(t *testing.T) {
-	tree := denyAccess(t, healthyTree, model.ConfigBrokersPath)
+	tree := denyAccess(t, healthyTree, znode.ConfigBrokersPath)
 	properties := writeTempFile(t, "server.properties", "broker.id=1\n")
 
 	// Without the file, each command mentions the gap, and a stop can't be approved.

@@ -6,7 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/util/term"
-	"kstate/model"
+	"kstate/internal/util/text"
 )
 
 // This file prints the result of kstate check. As text, the result is one line: a headline such as
@@ -37,7 +37,7 @@ var resultStyles = [...]term.Style{nagiosOK: term.Good, nagiosWarning: term.Warn
 func (c *checkResult) resultLine(inv *invocation) string {
 	line := c.headline()
 	if inv.has("ignore") {
-		line += "; " + model.Plural(c.Ignored, "finding") + " ignored"
+		line += "; " + text.Plural(c.Ignored, "finding") + " ignored"
 	}
 	if c.passed() {
 		return line + c.caveats()

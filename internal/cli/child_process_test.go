@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"kstate/internal/app"
-	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui"
 )
 
@@ -148,7 +148,7 @@ func drawDashboard(ctx context.Context, screen app.Screen, out io.Writer, size s
 	})
 }
 
-func discardFrames(frames <-chan model.Frame) {
+func discardFrames(frames <-chan frame.Frame) {
 	for range frames {
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"kstate/internal/lab/script"
 	"kstate/internal/ops/admin"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -53,8 +54,8 @@ func runCompletion(inv *invocation) error {
 const completionTimeout = time.Second
 
 var (
-	completeTopics  = completeChildren(model.TopicsPath, "")
-	completeBrokers = completeChildren(model.BrokerIDsPath, "")
+	completeTopics  = completeChildren(znode.TopicsPath, "")
+	completeBrokers = completeChildren(znode.BrokerIDsPath, "")
 )
 
 // completeChildren returns a function that completes the names of a znode's children, in the

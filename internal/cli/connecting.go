@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"kstate/internal/util/term"
-	"kstate/model"
+	"kstate/internal/util/text"
 	"kstate/zkwatch"
 )
 
@@ -95,7 +95,7 @@ func (m *connectMonitor) run(ctx context.Context) {
 			if isNewError && !reportedServers[s.Server] {
 				reportedServers[s.Server] = true
 				// The terminal may be in raw mode, which needs explicit carriage returns.
-				fmt.Fprintf(m.stderr, "\rkstate: %s; trying again\r\n", model.Printable(s.Err.Error()))
+				fmt.Fprintf(m.stderr, "\rkstate: %s; trying again\r\n", text.Printable(s.Err.Error()))
 			}
 			lastErr = s.Err
 		}

@@ -13,7 +13,8 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/kafka/security"
 	"kstate/internal/util/term"
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/znode"
 )
 
 // This file has kstate context test, which tries a saved context's connection. It records the
@@ -110,8 +111,8 @@ func tryConnection(inv *invocation, from source.Source) (clusterID string, err e
 	if err := source.Unreadable(live.String(), cluster); err != nil {
 		return "", err
 	}
-	if node, exists := cluster.Znode(model.ClusterIDPath); exists {
-		clusterID, _ = model.DecodeClusterID(node.Path, node.Data) // a missing id is reported below
+	if node, exists := cluster.Znode(znode.ClusterIDPath); exists {
+		clusterID, _ = znode.DecodeClusterID(node.Path, node.Data) // a missing id is reported below
 	}
 
 	p := term.NewPrinter(inv.console.out)
@@ -153,6 +154,6 @@ func printBrokerResponses(p *term.Printer, answers state.BrokerAnswers, channel 
 	}
 
 	if responded > 0 {
-		p.Verdict(term.Good, term.Plain.Sprintf("%s responded (%s).", model.Plural(responded, "broker"), channel))
+		p.Verdict(term.Good, term.Plain.Sprintf("%s responded (%s).", text.Plural(responded, "broker"), channel))
 	}
 }

@@ -15,6 +15,9 @@ import (
 	"kstate/internal/testkit/cost"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // Some commands predict a result by simulating a controller on a copy of the cluster. This file measures
@@ -116,12 +119,12 @@ func BenchmarkStopPreview(b *testing.B) {
 
 	// A preview works on the cluster that the monitor has last checked, so give it one.
 	var monitor audit.Monitor
-	f := &model.Frame{Mode: model.ObserveMode}
+	f := &frame.Frame{Mode: frame.ObserveMode}
 	monitor.Check(snap, f)
 
 	scope := model.Scope{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}}
 	for _, strategy := range []model.Strategy{model.OfflineStrategy, model.ControlledShutdownStrategy} {
-		request := model.PreviewElection{Strategy: strategy, Scope: scope, Stops: true}
+		request := command.PreviewElection{Strategy: strategy, Scope: scope, Stops: true}
 		b.Run("what-if-"+strategy.String(), func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
@@ -144,7 +147,7 @@ func writeTreeWithBroker2Down(t testing.TB, topics, partitionsPerTopic int) stri
 	}
 	znodes := clitest.ClusterZnodes(brokers, topics, partitionsPerTopic, roundRobin)
 	giveTopicsDistinctIDs(znodes)
-	znodes = append(znodes, server.Znode{Path: model.ControllerPath, Data: clitest.ControllerData()})
+	znodes = append(znodes, server.Znode{Path: znode.ControllerPath, Data: clitest.ControllerData()})
 
 	znodes = withoutBroker(znodes, dead)
 	removeFromISRs(znodes, []int32{dead})
@@ -155,10 +158,10 @@ func writeTreeWithBroker2Down(t testing.TB, topics, partitionsPerTopic int) stri
 // would start by assigning them, and that would be measured too.
 func giveTopicsDistinctIDs(znodes []server.Znode) {
 	for i, z := range znodes {
-		if model.ParsePath(z.Path).Kind == model.TopicZnode {
-			topic, _, _ := model.DecodeTopic(z.Path, z.Data)
+		if znode.ParsePath(z.Path).Kind == znode.TopicZnode {
+			topic, _, _ := znode.DecodeTopic(z.Path, z.Data)
 			binary.BigEndian.PutUint64(topic.ID[:], uint64(i))
-			znodes[i].Data = model.EncodeTopic(topic)
+			znodes[i].Data = znode.EncodeTopic(topic)
 		}
 	}
 }

@@ -8,12 +8,13 @@ import (
 
 	"kstate/internal/testkit/clitest"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A damagedTree is a small cluster that is damaged at random. Broker 1 is its controller.
 type damagedTree struct {
 	random *rand.Rand
-	topics map[string]*model.TopicAssignment
+	topics map[string]*znode.TopicAssignment
 	znodes map[string]string // by path
 
 	mayLoseAllReplicas bool // some partition has no replicas, or is to have none
@@ -22,24 +23,24 @@ type damagedTree struct {
 const damagedTreeBrokers = 4
 
 func newHealthyTree(random *rand.Rand) *damagedTree {
-	d := &damagedTree{random: random, topics: map[string]*model.TopicAssignment{}, znodes: map[string]string{}}
-	d.znodes[model.ControllerPath] = string(clitest.ControllerData())
-	d.znodes[model.ControllerEpochPath] = "7"
+	d := &damagedTree{random: random, topics: map[string]*znode.TopicAssignment{}, znodes: map[string]string{}}
+	d.znodes[znode.ControllerPath] = string(clitest.ControllerData())
+	d.znodes[znode.ControllerEpochPath] = "7"
 	for id := int32(1); id <= damagedTreeBrokers; id++ {
-		d.znodes[model.BrokerIDPath(id)] = string(clitest.BrokerRegistration(id))
+		d.znodes[znode.BrokerIDPath(id)] = string(clitest.BrokerRegistration(id))
 	}
 
 	for i, name := range []string{"a", "b"} {
-		topic := &model.TopicAssignment{ID: model.Uuid{0: 1, 15: byte(i)}}
+		topic := &znode.TopicAssignment{ID: model.Uuid{0: 1, 15: byte(i)}}
 		for n := range 2 + random.Int32N(2) {
 			replicas := []int32{n + 1, n + 2}
 			assignment := model.ReplicaAssignment{Replicas: replicas}
-			topic.Partitions = append(topic.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: assignment})
+			topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{Partition: n, ReplicaAssignment: assignment})
 			d.setState(model.TP(name, n), replicas[random.IntN(2)], replicas)
 		}
 		d.topics[name] = topic
-		d.znodes[model.TopicPath(name)] = string(model.EncodeTopic(*topic))
-		d.znodes[model.TopicConfigPath(name)] = string(model.EncodeConfig(nil))
+		d.znodes[znode.TopicPath(name)] = string(znode.EncodeTopic(*topic))
+		d.znodes[znode.TopicConfigPath(name)] = string(znode.EncodeConfig(nil))
 	}
 	return d
 }
@@ -61,7 +62,7 @@ func newDamagedTree(random *rand.Rand) *damagedTree {
 func (d *damagedTree) encode() string {
 	var tree rawTree
 	for _, path := range slices.Sorted(maps.Keys(d.znodes)) {
-		if path == model.ControllerPath || model.ParentPath(path) == model.BrokerIDsPath {
+		if path == znode.ControllerPath || znode.ParentPath(path) == znode.BrokerIDsPath {
 			tree.addEphemeral(path, d.znodes[path])
 		} else {
 			tree.add(path, d.znodes[path])
@@ -85,7 +86,7 @@ func (d *damagedTree) somePath() string {
 }
 
 func (d *damagedTree) setState(tp model.TopicPartition, leader int32, isr []int32) {
-	d.znodes[model.TopicPartitionStatePath(tp)] = string(model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
+	d.znodes[znode.TopicPartitionStatePath(tp)] = string(znode.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
 		LeaderAndIsr:    model.LeaderAndIsr{Leader: leader, LeaderEpoch: 3, ISR: isr},
 		ControllerEpoch: 7,
 	}))
@@ -96,14 +97,14 @@ func (d *damagedTree) editAssignment(tp model.TopicPartition, edit func(*model.R
 	assignment := &topic.Partitions[tp.Partition].ReplicaAssignment
 	edit(assignment)
 
-	d.znodes[model.TopicPath(tp.Topic)] = string(model.EncodeTopic(*topic))
+	d.znodes[znode.TopicPath(tp.Topic)] = string(znode.EncodeTopic(*topic))
 	d.mayLoseAllReplicas = d.mayLoseAllReplicas || len(assignment.Target()) == 0
 }
 
 // The kinds of damage. Some of them ignore the partition.
 
 func (d *damagedTree) markForDeletion(tp model.TopicPartition) {
-	d.znodes[model.DeleteTopicPath(tp.Topic)] = ""
+	d.znodes[znode.DeleteTopicPath(tp.Topic)] = ""
 }
 
 func (d *damagedTree) reassignToNobody(tp model.TopicPartition) {
@@ -127,17 +128,17 @@ func (d *damagedTree) scrambleState(tp model.TopicPartition) {
 }
 
 func (d *damagedTree) requestReassignment(tp model.TopicPartition) {
-	move := model.PartitionReassignment{TopicPartition: tp, Replicas: d.someBrokers()}
-	d.znodes[model.ReassignPartitionsPath] = string(model.EncodeReassignPartitions([]model.PartitionReassignment{move}))
+	move := znode.PartitionReassignment{TopicPartition: tp, Replicas: d.someBrokers()}
+	d.znodes[znode.ReassignPartitionsPath] = string(znode.EncodeReassignPartitions([]znode.PartitionReassignment{move}))
 	d.mayLoseAllReplicas = d.mayLoseAllReplicas || len(move.Replicas) == 0
 }
 
 func (d *damagedTree) requestElection(tp model.TopicPartition) {
-	d.znodes[model.PreferredReplicaElectionPath] = string(model.EncodePreferredReplicaElection([]model.TopicPartition{tp}))
+	d.znodes[znode.PreferredReplicaElectionPath] = string(znode.EncodePreferredReplicaElection([]model.TopicPartition{tp}))
 }
 
 func (d *damagedTree) stopBroker(model.TopicPartition) {
-	delete(d.znodes, model.BrokerIDPath(1+d.random.Int32N(damagedTreeBrokers)))
+	delete(d.znodes, znode.BrokerIDPath(1+d.random.Int32N(damagedTreeBrokers)))
 }
 
 func (d *damagedTree) removeZnode(model.TopicPartition) { delete(d.znodes, d.somePath()) }

@@ -12,6 +12,7 @@ import (
 	"kstate/internal/diagnose/whatif"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Every command gives an answer, however damaged the tree is. damaged_trees_builder_test.go makes the trees.
@@ -132,7 +133,7 @@ func TestControllerThatWouldNeverBecomeIdleIsReported(t *testing.T) {
 	tree := newHealthyTree(rand.New(rand.NewPCG(1, 1)))
 	tree.reassignToNobody(model.TP("a", 0))
 	tree.markForDeletion(model.TP("a", 0))
-	delete(tree.znodes, model.BrokerIDPath(3))
+	delete(tree.znodes, znode.BrokerIDPath(3))
 	text := tree.encode()
 
 	runOnTreeText(t, text, "failover").wantExit(exitFound).wantInStdout(whatif.NeverIdle, "partitions:")

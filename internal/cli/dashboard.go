@@ -14,7 +14,7 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/util/term"
 	"kstate/internal/util/userfile"
-	"kstate/model"
+	"kstate/model/command"
 	"kstate/ui"
 )
 
@@ -62,7 +62,7 @@ func historyOptions(inv *invocation, defaultMB int, defaultFile string) (app.Tim
 		}
 	}
 	for _, condition := range inv.flagValues["break"] {
-		request := model.SetBreakpoint{Breakpoint: model.Breakpoint{When: condition}}
+		request := command.SetBreakpoint{Breakpoint: command.Breakpoint{When: condition}}
 		if err := opt.Breakpoints.Set(request); err != nil {
 			return opt, inv.usageErrorf("--break %s: %v", condition, err)
 		}

@@ -11,6 +11,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file builds a large cluster with dead brokers, for benchmarks.
@@ -47,11 +48,11 @@ func placeLikeKafka(topic, partition int) (replicas []int32, leader int32) {
 func removeFromISRs(znodes []server.Znode, dead []int32) {
 	for i := range znodes {
 		z := &znodes[i]
-		if model.ParsePath(z.Path).Kind != model.PartitionStateZnode {
+		if znode.ParsePath(z.Path).Kind != znode.PartitionStateZnode {
 			continue
 		}
 
-		partition, _, _ := model.DecodePartitionState(z.Path, z.Data)
+		partition, _, _ := znode.DecodePartitionState(z.Path, z.Data)
 		if live := model.Without(partition.ISR, dead); len(live) > 0 {
 			partition.Leader = live[0]
 			partition.ISR = live
@@ -59,7 +60,7 @@ func removeFromISRs(znodes []server.Znode, dead []int32) {
 			partition.Leader = model.NoLeader
 			partition.ISR = partition.ISR[:1] // Kafka never empties an ISR
 		}
-		z.Data = model.EncodePartitionState(partition)
+		z.Data = znode.EncodePartitionState(partition)
 	}
 }
 
@@ -68,7 +69,7 @@ func degradedController() []byte { return controllerZnodeData(degradedBrokers) }
 
 func controllerZnodeData(broker int32) []byte {
 	const version, timestamp, noKRaftEpoch = 2, 1, -1
-	return model.EncodeController(version, broker, timestamp, noKRaftEpoch)
+	return znode.EncodeController(version, broker, timestamp, noKRaftEpoch)
 }
 
 // serveDegraded serves a degradedCluster, and counts the znodes that clients request.
@@ -80,7 +81,7 @@ func serveDegraded(b *testing.B, topics, partitions int) (addr string, reads *at
 	}})
 
 	session, _ := store.CreateSession(time.Hour)
-	controller := server.Znode{Path: model.ControllerPath, Data: degradedController(), Owner: session}
+	controller := server.Znode{Path: znode.ControllerPath, Data: degradedController(), Owner: session}
 	if err := store.Load(append(degradedCluster(b, topics, partitions), controller)); err != nil {
 		b.Fatal(err)
 	}
@@ -90,22 +91,22 @@ func serveDegraded(b *testing.B, topics, partitions int) (addr string, reads *at
 // withIDsAndConfigs gives each topic an ID and a config znode, as Kafka has done since 2.8.
 func withIDsAndConfigs(b *testing.B, znodes []server.Znode) []server.Znode {
 	random := rand.NewChaCha8([32]byte{})
-	configs := []server.Znode{{Path: model.ConfigPath}, {Path: model.ConfigTopicsPath}}
+	configs := []server.Znode{{Path: znode.ConfigPath}, {Path: znode.ConfigTopicsPath}}
 	for i := range znodes {
 		z := &znodes[i]
-		ref := model.ParsePath(z.Path)
-		if ref.Kind != model.TopicZnode {
+		ref := znode.ParsePath(z.Path)
+		if ref.Kind != znode.TopicZnode {
 			continue
 		}
 
-		topic, _, err := model.DecodeTopic(z.Path, z.Data)
+		topic, _, err := znode.DecodeTopic(z.Path, z.Data)
 		if err != nil {
 			b.Fatal(err)
 		}
 		topic.Version = 3
 		_, _ = random.Read(topic.ID[:]) // it never fails
-		z.Data = model.EncodeTopic(topic)
-		configs = append(configs, server.Znode{Path: model.TopicConfigPath(ref.Topic), Data: model.EncodeConfig(nil)})
+		z.Data = znode.EncodeTopic(topic)
+		configs = append(configs, server.Znode{Path: znode.TopicConfigPath(ref.Topic), Data: znode.EncodeConfig(nil)})
 	}
 	return append(znodes, configs...)
 }

@@ -11,7 +11,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // BenchmarkBalance compares planning a leader balance with an audit. It should take at most twice as
@@ -47,7 +47,7 @@ func unbalancedTree() *state.File {
 		return replicas, replicas[0]
 	}
 	znodes := clitest.ClusterZnodes(brokers, scaleTopics, scalePartitions, placeRandomly)
-	return treeOf(append(znodes, server.Znode{Path: model.ControllerPath, Data: clitest.ControllerData()}))
+	return treeOf(append(znodes, server.Znode{Path: znode.ControllerPath, Data: clitest.ControllerData()}))
 }
 
 // A commandTimer adds up the time that commands take.

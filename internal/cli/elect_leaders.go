@@ -7,6 +7,7 @@ import (
 	"kstate/internal/ops/admin"
 	"kstate/internal/ops/order"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file has the subcommands of kstate elect that change leaders by reordering replica lists.
@@ -35,7 +36,7 @@ func electBalanceCommand() *cobra.Command {
 }
 
 func runElectBalance(inv *invocation) error {
-	return moveLeaders(inv, model.MoveLeaders{Goal: model.BalanceLeaders})
+	return moveLeaders(inv, command.MoveLeaders{Goal: command.BalanceLeaders})
 }
 
 func electDrainCommand() *cobra.Command {
@@ -59,15 +60,15 @@ func runElectDrain(inv *invocation) error {
 	if !inv.hasAny("broker", "rack") {
 		return inv.usageErrorf("which brokers? Pass --broker or --rack")
 	}
-	return moveLeaders(inv, model.MoveLeaders{
-		Goal:    model.DrainLeaders,
+	return moveLeaders(inv, command.MoveLeaders{
+		Goal:    command.DrainLeaders,
 		Brokers: inv.brokers("broker"),
 		Rack:    inv.text("rack"),
 	})
 }
 
 // moveLeaders carries out the request, limited to the topic in --topic if there is one.
-func moveLeaders(inv *invocation, request model.MoveLeaders) error {
+func moveLeaders(inv *invocation, request command.MoveLeaders) error {
 	if inv.has("topic") {
 		if inv.has("all") {
 			return inv.usageErrorf("which partitions? Pass only one of --all and --topic")

@@ -12,6 +12,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -190,5 +191,5 @@ func previewUnknowns(cluster *state.Cluster) []string {
 	if unreadable == nil {
 		return nil
 	}
-	return []string{"the settings in " + model.FirstOf(unreadable, maxNamesInCaveat, ", ") + ", which cannot be read"}
+	return []string{"the settings in " + text.FirstOf(unreadable, maxNamesInCaveat, ", ") + ", which cannot be read"}
 }

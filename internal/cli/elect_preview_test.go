@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // In this tree, a preferred election succeeds for orders-0, is not needed for orders-1, and fails for
@@ -89,7 +90,7 @@ func TestElectPreviewExplainsWhyNoControllerStarts(t *testing.T) {
 func TestPreviewAndPlanNameTheirAssumptions(t *testing.T) {
 	t.Parallel()
 	snap := labtest.LoadSnapshot(t, uncleanTopicTree).Fork()
-	snap.Apply(model.Znode{Path: model.TopicConfigPath("events"), Err: "NoAuth", Code: model.CodeNoAuth})
+	snap.Apply(model.Znode{Path: znode.TopicConfigPath("events"), Err: "NoAuth", Code: model.CodeNoAuth})
 	tree := encodeTree(t, snap.File())
 
 	preview := runOnTreeText(t, tree, "elect preview").wantExit(exitFound)

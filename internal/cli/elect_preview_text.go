@@ -8,7 +8,9 @@ import (
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/diagnose/whatif"
 	"kstate/internal/util/term"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 const (
@@ -45,7 +47,7 @@ func newPreviewPrinter(inv *invocation, elections []whatif.Election, cluster *st
 // write prints the whole preview. risky lists the assumptions that could hide a loss of data.
 func (p *previewPrinter) write(strategy model.Strategy, risky []whatif.RiskyAssumption) error {
 	p.printOutcome(risky)
-	partitions := model.Plural(len(p.previews), "partition")
+	partitions := text.Plural(len(p.previews), "partition")
 	p.Line(term.Faint.Sprintf("Preview: %s election, %s. Nothing was changed.", strategy, partitions))
 	if strategy == model.PreferredStrategy {
 		p.suggestReordering()
@@ -102,13 +104,13 @@ func (p *previewPrinter) printOutcome(risky []whatif.RiskyAssumption) {
 		line = append(line, term.Good.Of(lossText))
 	}
 	if notAdvised > 0 {
-		line = append(line, term.Bad.Sprintf("NOT ADVISED for %s.", model.Plural(notAdvised, "partition")))
+		line = append(line, term.Bad.Sprintf("NOT ADVISED for %s.", text.Plural(notAdvised, "partition")))
 	}
 	p.Verdict(style, line...)
 
 	for _, r := range risky {
 		p.Line(term.Warn.Sprintf("Assuming %s. Otherwise, the controller's next election will lose records from %s.",
-			r.Assumption, model.FirstOf(r.Lost, maxNamesInCaveat, ", ")))
+			r.Assumption, text.FirstOf(r.Lost, maxNamesInCaveat, ", ")))
 	}
 }
 
@@ -128,7 +130,7 @@ func (p *previewPrinter) suggestReordering() {
 		}
 		if id, found := leaders.FirstInEveryList(view, tp.Topic); found {
 			p.Line(term.Plain.Sprintf("Broker %d is first in every replica list for %s. To spread its leaders: ", id, tp.Topic),
-				term.Command.Of("kstate elect balance --topic "+model.QuoteTopic(tp.Topic)))
+				term.Command.Of("kstate elect balance --topic "+finding.QuoteTopic(tp.Topic)))
 			return
 		}
 	}
@@ -166,7 +168,7 @@ func (p *previewPrinter) printChanges() {
 		return
 	}
 	slices.SortStableFunc(changed, func(a, b previewedElection) int {
-		return model.TrueLast(a.isHarmless(), b.isHarmless())
+		return finding.TrueLast(a.isHarmless(), b.isHarmless())
 	})
 
 	shown := term.First(changed, p.limit)
@@ -215,7 +217,7 @@ func (p *previewPrinter) printUnchanged(effect model.ElectionEffect, style term.
 	for _, group := range shown {
 		indent := "  "
 		if group.Why != "" {
-			p.Line(style.Sprintf("  %s: ", model.Plural(group.Count, "partition")), term.Plain.Of(group.Why))
+			p.Line(style.Sprintf("  %s: ", text.Plural(group.Count, "partition")), term.Plain.Of(group.Why))
 			indent = "    "
 		}
 
@@ -223,7 +225,7 @@ func (p *previewPrinter) printUnchanged(effect model.ElectionEffect, style term.
 		if maxNames == noLimit {
 			maxNames = group.Count
 		}
-		p.Item(term.Plain.Of(indent), term.Faint.Of(model.FirstOf(partitionsByReason[group.Why], maxNames, ", ")))
+		p.Item(term.Plain.Of(indent), term.Faint.Of(text.FirstOf(partitionsByReason[group.Why], maxNames, ", ")))
 		if maxNames < group.Count {
 			namesOmitted = true
 		}

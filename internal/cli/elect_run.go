@@ -11,6 +11,7 @@ import (
 	"kstate/internal/ops/admin"
 	"kstate/internal/ops/toolfile"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 func electRunCommand() *cobra.Command {
@@ -61,8 +62,8 @@ func electNamedLeader(inv *invocation, strategy model.Strategy) error {
 	if strategy != model.PreferredStrategy && strategy != model.OfflineUncleanStrategy {
 		return inv.usageErrorf("--leader can only be combined with --strategy preferred or unclean")
 	}
-	return moveLeaders(inv, model.MoveLeaders{
-		Goal:       model.NamedLeader,
+	return moveLeaders(inv, command.MoveLeaders{
+		Goal:       command.NamedLeader,
 		Partitions: partitionsOf(inv),
 		Leader:     int32(inv.number("leader", 0)),
 		Unclean:    strategy == model.OfflineUncleanStrategy,

@@ -14,7 +14,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // An electionSize is the size of an election in batches, and the point at which kstate is killed.
@@ -55,7 +55,7 @@ func TestLargeElectionResumesAfterKill(t *testing.T) {
 	if got := len(resumed.Elections); got == 0 || got == total {
 		t.Errorf("the second run elected %d of %d partitions, want some but not all", got, total)
 	}
-	cluster.Await("broker 1 leads every partition", func(f *model.Frame) bool { return f.View.Leads(1) == total })
+	cluster.Await("broker 1 leads every partition", func(f *frame.Frame) bool { return f.View.Leads(1) == total })
 }
 
 // startLabLedByBroker2 starts a simulated cluster in which broker 2 leads every partition, although

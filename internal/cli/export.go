@@ -10,7 +10,8 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/util/progress"
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/znode"
 )
 
 func exportCommand() *cobra.Command {
@@ -57,7 +58,7 @@ func runExport(inv *invocation) error {
 
 	if name != "-" {
 		fmt.Fprintf(inv.console.err, "kstate: %s written to %s%s\n",
-			model.Plural(len(file.Znodes), "znode"), name, omittedSecretsNote(znodesWithSecrets))
+			text.Plural(len(file.Znodes), "znode"), name, omittedSecretsNote(znodesWithSecrets))
 	}
 	return nil
 }
@@ -66,12 +67,12 @@ func runExport(inv *invocation) error {
 // leaves out. A tree file may hold a whole ZooKeeper.
 func checkHasCluster(snap *state.Snapshot) error {
 	others := snap.OtherChroots()
-	if len(others) == 0 || snap.Znodes.Find(model.BrokersPath) != nil {
+	if len(others) == 0 || snap.Znodes.Find(znode.BrokersPath) != nil {
 		return nil
 	}
 	return source.Tag(source.ErrWrongChroot, fmt.Errorf(
 		`%s has no cluster under its chroot, but there are Kafka trees under %s: set its "chroot" field`,
-		snap.Source, model.Printable(strings.Join(others, ", "))))
+		snap.Source, text.Printable(strings.Join(others, ", "))))
 }
 
 // omittedSecretsNote returns a clause that says that n znodes had secrets, or "" if n is 0.
@@ -79,5 +80,5 @@ func omittedSecretsNote(n int) string {
 	if n == 0 {
 		return ""
 	}
-	return fmt.Sprintf("; secrets omitted from %s", model.Plural(n, "znode"))
+	return fmt.Sprintf("; secrets omitted from %s", text.Plural(n, "znode"))
 }

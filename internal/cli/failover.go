@@ -16,6 +16,7 @@ import (
 	"kstate/internal/util/term"
 	"kstate/internal/util/userfile"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 func failoverCommand() *cobra.Command {
@@ -40,7 +41,7 @@ A tree file can specify which broker takes over and what settings it uses. With 
 }
 
 func runFailover(inv *invocation) error {
-	var steps []model.Change
+	var steps []finding.Change
 	if inv.has("steps") {
 		var err error
 		if steps, err = parseFileInFlag(inv, "steps", readSteps); err != nil {
@@ -175,7 +176,7 @@ func printPartitionStates(p *term.Printer, memory *whatif.Memory, limit int) {
 
 	// Partitions that are being deleted are expected to be offline, so they come last.
 	slices.SortFunc(notOnline, func(a, b string) int {
-		return cmp.Or(model.TrueLast(beingDeleted[a], beingDeleted[b]), term.NaturalOrder(a, b))
+		return cmp.Or(finding.TrueLast(beingDeleted[a], beingDeleted[b]), term.NaturalOrder(a, b))
 	})
 	shown := term.First(notOnline, limit)
 	table := term.NewTable()
@@ -212,7 +213,7 @@ func formatCounts(counts map[string]int) string {
 }
 
 // readSteps parses the file in --steps, in which partition names may be keys.
-func readSteps(r io.Reader) ([]model.Change, error) {
+func readSteps(r io.Reader) ([]finding.Change, error) {
 	var text bytes.Buffer
 	steps, err := whatif.ReadSteps(io.TeeReader(r, &text))
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A tree file is a JSON dump of a cluster's znodes, which commands read with --tree. This file names
@@ -141,10 +142,10 @@ func writeThreeTopicTree(t *testing.T) string {
 
 	// Add what kafka-topics --describe doesn't show: brokers, a controller and the standard paths.
 	snap, _ := paste.Staged(parsed.Snapshot)
-	snap.Apply(model.Znode{Path: model.ControllerEpochPath, Data: []byte("1")})
-	controller := model.EncodeController(1, 1, 0, 0) // version 1, broker 1
-	snap.Apply(model.Znode{Path: model.ControllerPath, Data: controller, Stat: model.Stat{EphemeralOwner: 1}})
-	for _, path := range model.PersistentPaths() {
+	snap.Apply(model.Znode{Path: znode.ControllerEpochPath, Data: []byte("1")})
+	controller := znode.EncodeController(1, 1, 0, 0) // version 1, broker 1
+	snap.Apply(model.Znode{Path: znode.ControllerPath, Data: controller, Stat: model.Stat{EphemeralOwner: 1}})
+	for _, path := range znode.PersistentPaths() {
 		snap.Znodes.Make(path)
 	}
 	return writeTree(t, snap.File())

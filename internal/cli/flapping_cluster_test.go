@@ -16,6 +16,9 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // This file generates the load for BenchmarkScreen: a controller that is kept busy by a broker that
@@ -25,7 +28,7 @@ const stepRate = 1000 // controller steps per second
 
 // startBusyController runs a controller at stepRate until ctx ends, and counts its steps.
 func startBusyController(ctx context.Context, steps *atomic.Int64) *debugger.Session {
-	countStep := func(record model.Record) {
+	countStep := func(record history.Record) {
 		if record.Step != nil {
 			steps.Add(1)
 		}
@@ -35,9 +38,9 @@ func startBusyController(ctx context.Context, steps *atomic.Int64) *debugger.Ses
 	session := debugger.NewSession(debugger.Options{
 		Engine:   engine.New(engine.DefaultConfig(controllerID)),
 		Env:      cluster,
-		Mode:     model.LabMode,
+		Mode:     frame.LabMode,
 		Source:   "127.0.0.1:2181",
-		Recorded: []func(model.Record){countStep},
+		Recorded: []func(history.Record){countStep},
 	})
 	go session.Run(ctx)
 
@@ -72,21 +75,21 @@ func newFlappingCluster() *flappingCluster {
 	cluster := &flappingCluster{world: world.New(world.Options{Store: store}), session: session, broker3Up: true}
 
 	znodes := []server.Znode{
-		{Path: model.DeleteTopicsPath},
-		{Path: model.IsrChangeNotificationPath},
-		{Path: model.LogDirEventNotificationPath},
+		{Path: znode.DeleteTopicsPath},
+		{Path: znode.IsrChangeNotificationPath},
+		{Path: znode.LogDirEventNotificationPath},
 	}
 	for id := int32(1); id <= 3; id++ {
-		znodes = append(znodes, server.Znode{Path: model.BrokerIDPath(id), Owner: session, Data: clitest.BrokerRegistration(id)})
+		znodes = append(znodes, server.Znode{Path: znode.BrokerIDPath(id), Owner: session, Data: clitest.BrokerRegistration(id)})
 	}
 	for i := range 4 {
-		var topic model.TopicAssignment
+		var topic znode.TopicAssignment
 		for n := range int32(3) {
 			replicas := model.ReplicaAssignment{Replicas: []int32{n%3 + 1, (n+1)%3 + 1}}
-			topic.Partitions = append(topic.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: replicas})
+			topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{Partition: n, ReplicaAssignment: replicas})
 		}
-		path := model.TopicPath(fmt.Sprintf("orders-%d", i))
-		znodes = append(znodes, server.Znode{Path: path, Data: model.EncodeTopic(topic)})
+		path := znode.TopicPath(fmt.Sprintf("orders-%d", i))
+		znodes = append(znodes, server.Znode{Path: path, Data: znode.EncodeTopic(topic)})
 	}
 
 	if err := store.Load(znodes); err != nil {
@@ -101,9 +104,9 @@ func (c *flappingCluster) toggleBroker3() []model.Input {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	op := server.Delete(model.BrokerIDPath(3), -1) // any version
+	op := server.Delete(znode.BrokerIDPath(3), -1) // any version
 	if !c.broker3Up {
-		op = server.Create(model.BrokerIDPath(3), clitest.BrokerRegistration(3), server.Ephemeral)
+		op = server.Create(znode.BrokerIDPath(3), clitest.BrokerRegistration(3), server.Ephemeral)
 	}
 	c.world.Store.Apply(c.session, op)
 	c.broker3Up = !c.broker3Up
@@ -129,10 +132,10 @@ func (c *flappingCluster) Perform(step model.Step) model.Result {
 	return result
 }
 
-func (c *flappingCluster) Brokers(view *model.View) []model.BrokerStatus {
-	var brokers []model.BrokerStatus
+func (c *flappingCluster) Brokers(view *model.View) []history.BrokerStatus {
+	var brokers []history.BrokerStatus
 	for id := int32(1); id <= 3; id++ {
-		status := model.BrokerStatus{ID: id, State: "down", Leads: view.Leads(id), Replicas: view.Hosts(id)}
+		status := history.BrokerStatus{ID: id, State: "down", Leads: view.Leads(id), Replicas: view.Hosts(id)}
 		if view.IsLive(id) {
 			status.State = "live"
 		}
@@ -143,5 +146,5 @@ func (c *flappingCluster) Brokers(view *model.View) []model.BrokerStatus {
 
 func (c *flappingCluster) EventEnded(model.Event, *model.View, bool) {}
 func (c *flappingCluster) ExpireSession() error                      { return nil }
-func (c *flappingCluster) Connection() model.Connection              { return model.Connection{Connected: true} }
+func (c *flappingCluster) Connection() frame.Connection              { return frame.Connection{Connected: true} }
 func (c *flappingCluster) Channels() []model.Channel                 { return nil }

@@ -8,6 +8,8 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/debug/replay"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 func historyCommand() *cobra.Command {
@@ -48,9 +50,9 @@ func runPartitionHistory(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	opt.Only = model.TopicPartitionStatePath(tp)
+	opt.Only = znode.TopicPartitionStatePath(tp)
 
-	return printRecording(inv, opt, func(r *replay.Recording, print func(*replay.Line) error) ([]model.SummaryEntry, error) {
+	return printRecording(inv, opt, func(r *replay.Recording, print func(*replay.Line) error) ([]frame.SummaryEntry, error) {
 		found, err := r.Leadership(tp, r.Span, print)
 		if err == nil && !found {
 			err = source.Tag(source.ErrNotFound, fmt.Errorf("there is nothing about the leader of %s in %s", tp, r.Name))

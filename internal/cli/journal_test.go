@@ -10,7 +10,7 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
 	"kstate/internal/testkit/clitest"
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // A controller must record from start to end, by default in the user's state directory, and
@@ -41,7 +41,7 @@ func TestControlRecordsReplayableJournal(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer in.Close()
-	if h := in.Header; h.Mode != model.ControlMode || h.Source != addr || h.Kstate != version() {
+	if h := in.Header; h.Mode != frame.ControlMode || h.Source != addr || h.Kstate != version() {
 		t.Errorf("got header %+v, want control mode, source %s and version %s", h, addr, version())
 	}
 

@@ -12,6 +12,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/clitest"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These benchmarks measure how fast a lab, a simulated cluster, starts. Each lab runs in a child
@@ -103,16 +104,16 @@ func largeLabTree(withStates bool) *state.File {
 	tree := &state.File{Config: state.DefaultConfig()}
 	put := func(path string, data []byte) { tree.Znodes = append(tree.Znodes, state.Znode{Path: path, Data: data}) }
 	for id := int32(1); id <= labBrokers; id++ {
-		put(model.BrokerIDPath(id), clitest.BrokerRegistration(id))
+		put(znode.BrokerIDPath(id), clitest.BrokerRegistration(id))
 	}
-	put(model.ControllerEpochPath, []byte("1"))
+	put(znode.ControllerEpochPath, []byte("1"))
 
 	for i := range int32(labTopics) {
 		topic := fmt.Sprintf("orders-of-the-day-%04d", i)
-		var assignment model.TopicAssignment
+		var assignment znode.TopicAssignment
 		for n := range int32(labPartitions) {
 			replicas := threeConsecutiveBrokers(n+i, labBrokers)
-			assignment.Partitions = append(assignment.Partitions, model.PartitionAssignment{
+			assignment.Partitions = append(assignment.Partitions, znode.PartitionAssignment{
 				Partition:         n,
 				ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
 			})
@@ -121,10 +122,10 @@ func largeLabTree(withStates bool) *state.File {
 					LeaderAndIsr:    model.LeaderAndIsr{Leader: replicas[0], LeaderEpoch: 3, ISR: replicas},
 					ControllerEpoch: 1,
 				}
-				put(model.TopicPartitionStatePath(model.TP(topic, n)), model.EncodePartitionState(leadership))
+				put(znode.TopicPartitionStatePath(model.TP(topic, n)), znode.EncodePartitionState(leadership))
 			}
 		}
-		put(model.TopicPath(topic), model.EncodeTopic(assignment))
+		put(znode.TopicPath(topic), znode.EncodeTopic(assignment))
 	}
 	return tree
 }

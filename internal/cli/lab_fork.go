@@ -9,8 +9,10 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/journal"
+	"kstate/internal/util/text"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // This file starts a lab from a copy of another cluster: a live one (--fork) or a file (--tree).
@@ -103,7 +105,7 @@ func copyCluster(inv *invocation, opt *app.LabOptions) error {
 
 // forkCluster copies Kafka's znodes from the live cluster in --fork, without secrets. It also returns
 // which cluster that was, and when. The connection is read-only, and is closed before the lab starts.
-func forkCluster(inv *invocation) ([]server.Znode, *model.ForkOrigin, error) {
+func forkCluster(inv *invocation) ([]server.Znode, *frame.ForkOrigin, error) {
 	opt, err := zookeeperOptionsFrom(inv, "fork")
 	if err != nil {
 		return nil, nil, err
@@ -128,14 +130,14 @@ func forkCluster(inv *invocation) ([]server.Znode, *model.ForkOrigin, error) {
 
 	// The context's name is only displayed. As the lab's own context, it would aim the suggested
 	// commands at the original cluster.
-	origin := &model.ForkOrigin{Source: conn.Address().String(), At: start.UnixMilli()}
+	origin := &frame.ForkOrigin{Source: conn.Address().String(), At: start.UnixMilli()}
 	if name := inv.savedContext.name; name != "" {
 		origin.Source = name + " (" + origin.Source + ")"
 	}
 
 	elapsed := time.Since(start).Round(time.Millisecond)
 	fmt.Fprintf(inv.console.err, "kstate: %s: read %s in %s%s\n",
-		origin, model.Plural(snap.Znodes.Len(), "znode"), elapsed, omittedSecretsNote(znodesWithSecrets))
+		origin, text.Plural(snap.Znodes.Len(), "znode"), elapsed, omittedSecretsNote(znodesWithSecrets))
 	return znodes, origin, checkCopyUsable(inv.console.err, snap)
 }
 
@@ -144,9 +146,9 @@ func forkCluster(inv *invocation) ([]server.Znode, *model.ForkOrigin, error) {
 func checkCopyUsable(w io.Writer, snap *state.Snapshot) error {
 	unreadable := reportUnreadable(w, snap)
 	for _, path := range unreadable {
-		kind := model.ParsePath(path).Kind
-		if path == "/" || path == model.BrokersPath || kind == model.BrokerIDsZnode || kind == model.TopicsZnode {
-			err := fmt.Errorf("cannot copy the cluster without %s, which cannot be read", model.JoinChroot(snap.Chroot, path))
+		kind := znode.ParsePath(path).Kind
+		if path == "/" || path == znode.BrokersPath || kind == znode.BrokerIDsZnode || kind == znode.TopicsZnode {
+			err := fmt.Errorf("cannot copy the cluster without %s, which cannot be read", znode.JoinChroot(snap.Chroot, path))
 			return &source.UnknownError{Err: err}
 		}
 	}
@@ -165,13 +167,13 @@ func reportUnreadable(w io.Writer, snap *state.Snapshot) []string {
 		}
 		paths = append(paths, node.Path)
 		if len(paths) <= maxPrinted {
-			fullPath := model.JoinChroot(snap.Chroot, node.Path)
-			fmt.Fprintf(w, "kstate: %s is not in the copy: %s\n", model.Printable(fullPath), model.Printable(node.Err))
+			fullPath := znode.JoinChroot(snap.Chroot, node.Path)
+			fmt.Fprintf(w, "kstate: %s is not in the copy: %s\n", text.Printable(fullPath), text.Printable(node.Err))
 		}
 	}
 
 	if more := len(paths) - maxPrinted; more > 0 {
-		fmt.Fprintf(w, "kstate: and %s more\n", model.Plural(more, "znode"))
+		fmt.Fprintf(w, "kstate: and %s more\n", text.Plural(more, "znode"))
 	}
 	return paths
 }

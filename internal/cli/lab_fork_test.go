@@ -19,6 +19,9 @@ import (
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // kstate lab --fork copies a live cluster's znodes into a lab, which is an embedded ZooKeeper with
@@ -102,7 +105,7 @@ func TestTopicCanBeDeletedInForkWithoutTouchingSource(t *testing.T) {
 
 	// The fork identifies itself as a copy, and continues where the source left off.
 	fork := labtest.Start(t, lab.Options{Brokers: 3, Znodes: znodes}, func(o *app.LabOptions) { o.ForkOf = origin })
-	shown := fork.Await("the fork's controller is active", func(f *model.Frame) bool {
+	shown := fork.Await("the fork's controller is active", func(f *frame.Frame) bool {
 		return labtest.Idle(f) && f.Controller.Self && f.View.PartitionCounts[model.OnlinePartition] == 2
 	})
 	forkAddr := fork.Cluster().Addr()
@@ -120,8 +123,8 @@ func TestTopicCanBeDeletedInForkWithoutTouchingSource(t *testing.T) {
 	// It has the source's cluster ID and brokers.
 	const wantID = "the-real-cluster-id-22"
 	store := fork.Cluster().Store()
-	idZnode, _, _ := store.Get(model.ClusterIDPath)
-	checkContains(t, model.ClusterIDPath, string(idZnode), wantID)
+	idZnode, _, _ := store.Get(znode.ClusterIDPath)
+	checkContains(t, znode.ClusterIDPath, string(idZnode), wantID)
 	if got := fork.Cluster().ClusterID(); got != wantID {
 		t.Errorf("got cluster ID %q, want %q", got, wantID)
 	}
@@ -129,19 +132,19 @@ func TestTopicCanBeDeletedInForkWithoutTouchingSource(t *testing.T) {
 	checkForkedBroker(t, store, 7, "west")
 
 	// As on the real cluster, a deletion has to wait for the dead broker.
-	fork.Do(model.DeleteTopic{Topic: "orders"})
-	fork.Await("the deletion waits for broker 9", func(f *model.Frame) bool {
+	fork.Do(command.DeleteTopic{Topic: "orders"})
+	fork.Await("the deletion waits for broker 9", func(f *frame.Frame) bool {
 		return labtest.Idle(f) && f.View.IneligibleReason("orders") == model.OfflineReplicas
 	})
-	fork.Do(model.StartBroker{Broker: 9})
-	fork.Await("the topic is gone", func(f *model.Frame) bool {
+	fork.Do(command.StartBroker{Broker: 9})
+	fork.Await("the topic is gone", func(f *frame.Frame) bool {
 		return labtest.Idle(f) && f.View.TopicCount == 0 && f.View.TopicsToBeDeleted.Len() == 0
 	})
 
-	if _, code := store.Exists(model.TopicPath("orders")); code != server.NoNode {
+	if _, code := store.Exists(znode.TopicPath("orders")); code != server.NoNode {
 		t.Errorf("topic znode in the fork: got %v, want NoNode", code)
 	}
-	if _, code := source.store.Exists("/kafka" + model.TopicPath("orders")); code != server.OK {
+	if _, code := source.store.Exists("/kafka" + znode.TopicPath("orders")); code != server.OK {
 		t.Errorf("topic znode in the source: got %v, want OK", code)
 	}
 	source.checkUntouched(t)
@@ -149,7 +152,7 @@ func TestTopicCanBeDeletedInForkWithoutTouchingSource(t *testing.T) {
 
 // mustCopyCluster copies the source as --fork does. It checks that the copy is labeled as one, and
 // that it has neither the secrets nor the source's controller and consumers.
-func mustCopyCluster(t *testing.T, source *sourceCluster) ([]server.Znode, *model.ForkOrigin) {
+func mustCopyCluster(t *testing.T, source *sourceCluster) ([]server.Znode, *frame.ForkOrigin) {
 	t.Helper()
 	var stderr strings.Builder
 	znodes, origin, err := forkCluster(&invocation{
@@ -169,7 +172,7 @@ func mustCopyCluster(t *testing.T, source *sourceCluster) ([]server.Znode, *mode
 	checkContains(t, "stderr", stderr.String(), origin.String(), "secrets omitted from 3 znodes")
 	for _, z := range znodes {
 		checkOmits(t, z.Path, string(z.Data), "hunter2")
-		if z.Path == model.ControllerPath || strings.HasPrefix(z.Path, "/consumers/g/ids/") {
+		if z.Path == znode.ControllerPath || strings.HasPrefix(z.Path, "/consumers/g/ids/") {
 			t.Errorf("got the ephemeral znode %s in the copy", z.Path)
 		}
 	}
@@ -180,8 +183,8 @@ func mustCopyCluster(t *testing.T, source *sourceCluster) ([]server.Znode, *mode
 // listener names, but use PLAINTEXT and have a later broker epoch.
 func checkForkedBroker(t *testing.T, store *server.Store, id int32, wantRack string) {
 	t.Helper()
-	data, stat, _ := store.Get(model.BrokerIDPath(id))
-	reg, err := model.DecodeBroker(model.BrokerIDPath(id), data)
+	data, stat, _ := store.Get(znode.BrokerIDPath(id))
+	reg, err := znode.DecodeBroker(znode.BrokerIDPath(id), data)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,6 +15,8 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/lab"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // BenchmarkPausedLab compares the CPU that a lab of 5,000 partitions uses while it is paused in a
@@ -63,8 +65,8 @@ func pausedLabChild(job childJob) error {
 	}
 
 	screen := running.Screen(ctx)
-	var latest atomic.Pointer[model.Frame]
-	frames := make(chan model.Frame)
+	var latest atomic.Pointer[frame.Frame]
+	frames := make(chan frame.Frame)
 	go func() {
 		for shown := range screen.Frames {
 			latest.Store(&shown)
@@ -76,18 +78,18 @@ func pausedLabChild(job childJob) error {
 	var load labLoad
 	load.Idle = settledLoad()
 
-	screen.Do(model.Pause{})
+	screen.Do(command.Pause{})
 	for topic := range latest.Load().View.Topics() {
-		screen.Do(model.DeleteTopic{Topic: topic.Name})
+		screen.Do(command.DeleteTopic{Topic: topic.Name})
 		break
 	}
 	for range pausedLabKeypresses {
 		time.Sleep(time.Second)
-		screen.Do(model.StepBy{Grain: model.PhaseGrain, Position: latest.Load().Position})
+		screen.Do(command.StepBy{Grain: model.PhaseGrain, Position: latest.Load().Position})
 	}
 	load.Paused = settledLoad()
 
-	if f := latest.Load(); f.Run != model.Paused || f.PendingStep == nil || f.View.TopicsToBeDeleted.Len() == 0 {
+	if f := latest.Load(); f.Run != frame.Paused || f.PendingStep == nil || f.View.TopicsToBeDeleted.Len() == 0 {
 		return errors.New("the lab is not paused in a deletion")
 	}
 	return json.NewEncoder(os.Stdout).Encode(load)

@@ -15,7 +15,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file builds and serves large clusters, for tests and benchmarks that measure costs.
@@ -46,14 +46,14 @@ func threeConsecutiveBrokers(offset, brokers int32) []int32 {
 func treeOf(znodes []server.Znode) *state.File {
 	tree := &state.File{Config: state.DefaultConfig()}
 	for _, z := range znodes {
-		ephemeral := z.Path == model.ControllerPath || strings.HasPrefix(z.Path, model.BrokerIDsPath+"/")
+		ephemeral := z.Path == znode.ControllerPath || strings.HasPrefix(z.Path, znode.BrokerIDsPath+"/")
 		tree.Znodes = append(tree.Znodes, state.Znode{Path: z.Path, Data: z.Data, Ephemeral: ephemeral})
 	}
 	return tree
 }
 
 func withoutBroker(znodes []server.Znode, id int32) []server.Znode {
-	return slices.DeleteFunc(znodes, func(z server.Znode) bool { return z.Path == model.BrokerIDPath(id) })
+	return slices.DeleteFunc(znodes, func(z server.Znode) bool { return z.Path == znode.BrokerIDPath(id) })
 }
 
 // serveLarge serves a cluster from a child process.
@@ -90,9 +90,9 @@ func serverChild(topics, partitions int) error {
 		return err
 	}
 	session, _ := store.CreateSession(time.Hour)
-	result, _ := store.Apply(session, server.Create(model.ControllerPath, clitest.ControllerData(), server.Ephemeral))
+	result, _ := store.Apply(session, server.Create(znode.ControllerPath, clitest.ControllerData(), server.Ephemeral))
 	if result.Code != server.OK {
-		return fmt.Errorf("create %s: %s", model.ControllerPath, result.Code)
+		return fmt.Errorf("create %s: %s", znode.ControllerPath, result.Code)
 	}
 
 	addr, err := server.NewServer(store, server.ServerOptions{}).Listen("127.0.0.1:0")

@@ -22,6 +22,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/cost"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -136,7 +138,7 @@ func (m *observerMeter) observeHeadless(ctx context.Context, conn *zkwatch.Conn)
 func (m *observerMeter) observeWithDashboard(ctx context.Context, conn *zkwatch.Conn) error {
 	options := app.ObserveOptions{Conn: conn, Source: m.job.ZooKeeper}
 	return app.Observe(ctx, options, func(screen app.Screen) error {
-		toDraw := make(chan model.Frame, 1)
+		toDraw := make(chan frame.Frame, 1)
 		go func() {
 			for f := range screen.Frames {
 				m.recordFrame(&f)
@@ -153,15 +155,15 @@ func (m *observerMeter) observeWithDashboard(ctx context.Context, conn *zkwatch.
 	})
 }
 
-func isFollowing(f *model.Frame) bool { return f.Inference != nil && f.Inference.On }
+func isFollowing(f *frame.Frame) bool { return f.Inference != nil && f.Inference.On }
 
-func isFollowingWithRemedies(f *model.Frame) bool {
+func isFollowingWithRemedies(f *frame.Frame) bool {
 	stillTestingRemedies := f.Attention == nil || f.Attention.Trying
 	return isFollowing(f) && !stillTestingRemedies
 }
 
 // replacePendingFrame sends a frame, after dropping one that wasn't drawn yet.
-func replacePendingFrame(toDraw chan model.Frame, f model.Frame) {
+func replacePendingFrame(toDraw chan frame.Frame, f frame.Frame) {
 	select {
 	case <-toDraw:
 	default:
@@ -170,7 +172,7 @@ func replacePendingFrame(toDraw chan model.Frame, f model.Frame) {
 }
 
 // recordFrame records what a frame shows with and without a dashboard alike.
-func (m *observerMeter) recordFrame(f *model.Frame) {
+func (m *observerMeter) recordFrame(f *frame.Frame) {
 	m.frames.Add(1)
 	if stillLoading := f.Progress != nil; !stillLoading {
 		if online := f.View.PartitionCounts[model.OnlinePartition]; online > 0 {
@@ -185,8 +187,8 @@ func (m *observerMeter) recordFrame(f *model.Frame) {
 
 // showsFailoverOfLargeCluster looks for the notice that kstate gives when it follows such a failover:
 // "the cluster is large, so the steps of the new controller leave out the replicas that stay online".
-func showsFailoverOfLargeCluster(f *model.Frame) bool {
-	return slices.ContainsFunc(f.Notices, func(notice model.Notice) bool {
+func showsFailoverOfLargeCluster(f *frame.Frame) bool {
+	return slices.ContainsFunc(f.Notices, func(notice frame.Notice) bool {
 		return strings.Contains(notice.Text, "steps of the new controller")
 	})
 }
@@ -272,9 +274,9 @@ func measureFailover(addr string) (result commandCost, err error) {
 	const anyVersion = -1
 	broker2 := controllerZnodeData(2)
 	_, err = conn.Multi(
-		&zk.DeleteRequest{Path: model.ControllerPath, Version: anyVersion},
-		&zk.CreateRequest{Path: model.ControllerPath, Data: broker2, Flags: zk.FlagEphemeral, Acl: zk.WorldACL(zk.PermAll)},
-		&zk.SetDataRequest{Path: model.ControllerEpochPath, Data: []byte("2"), Version: anyVersion},
+		&zk.DeleteRequest{Path: znode.ControllerPath, Version: anyVersion},
+		&zk.CreateRequest{Path: znode.ControllerPath, Data: broker2, Flags: zk.FlagEphemeral, Acl: zk.WorldACL(zk.PermAll)},
+		&zk.SetDataRequest{Path: znode.ControllerEpochPath, Data: []byte("2"), Version: anyVersion},
 	)
 	if err != nil {
 		return result, err

@@ -12,6 +12,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // BenchmarkPlans compares plans for 100,000 partitions with an audit of the same tree file. It fails if
@@ -62,18 +63,18 @@ func treeAfterDeathOf(dead int32, isBack bool) *state.File {
 		return replicas, others(replicas)[0]
 	}
 	znodes := clitest.ClusterZnodes(brokers, scaleTopics, scalePartitions, placeRandomly)
-	znodes = append(znodes, server.Znode{Path: model.ControllerPath, Data: clitest.ControllerData()})
+	znodes = append(znodes, server.Znode{Path: znode.ControllerPath, Data: clitest.ControllerData()})
 	if isBack {
 		return treeOf(znodes)
 	}
 
 	for i, z := range znodes {
-		if model.ParsePath(z.Path).Kind != model.PartitionStateZnode {
+		if znode.ParsePath(z.Path).Kind != znode.PartitionStateZnode {
 			continue
 		}
-		if leadership, _, _ := model.DecodePartitionState(z.Path, z.Data); slices.Contains(leadership.ISR, dead) {
+		if leadership, _, _ := znode.DecodePartitionState(z.Path, z.Data); slices.Contains(leadership.ISR, dead) {
 			leadership.ISR = others(leadership.ISR)
-			znodes[i].Data = model.EncodePartitionState(leadership)
+			znodes[i].Data = znode.EncodePartitionState(leadership)
 		}
 	}
 	return treeOf(withoutBroker(znodes, dead))

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"kstate/model"
+	"kstate/internal/util/text"
 )
 
 // A gauge identifies one of the Prometheus metrics that kstate check reports.
@@ -110,7 +110,7 @@ func (m *metrics) String() string {
 var labelEscapes = strings.NewReplacer(`\`, `\\`, `"`, `\"`)
 
 func labelPair(name, value string) string {
-	return name + `="` + labelEscapes.Replace(model.Printable(value)) + `"`
+	return name + `="` + labelEscapes.Replace(text.Printable(value)) + `"`
 }
 
 func oneIf(yes bool) int {

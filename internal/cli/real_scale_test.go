@@ -11,7 +11,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These benchmarks use a real ZooKeeper in place of kstate's own server. They share their clusters and
@@ -52,7 +52,7 @@ func startRealZooKeeper(b *testing.B, znodes []server.Znode, controllerData []by
 		}
 	}
 
-	if _, err := conn.Create(model.ControllerPath, controllerData, zk.FlagEphemeral, openACL); err != nil {
+	if _, err := conn.Create(znode.ControllerPath, controllerData, zk.FlagEphemeral, openACL); err != nil {
 		b.Fatal(err)
 	}
 	return zookeeper.Addr

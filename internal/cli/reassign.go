@@ -9,6 +9,7 @@ import (
 	"kstate/internal/ops/toolfile"
 	"kstate/internal/util/limit"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // kstate reassign has several modes. This file starts and cancels reassignments that the operator
@@ -113,7 +114,7 @@ func cancelRunningReassignments(inv *invocation) error {
 }
 
 // reassignmentList returns the partitions and their new replicas, from a file or from the flags.
-func reassignmentList(inv *invocation) ([]model.PartitionReassignment, error) {
+func reassignmentList(inv *invocation) ([]znode.PartitionReassignment, error) {
 	inFlags := inv.hasAny("topic", "partition", "replicas")
 	inFile := inv.has("reassignment-json-file")
 	if inFlags == inFile { // both or neither
@@ -126,7 +127,7 @@ func reassignmentList(inv *invocation) ([]model.PartitionReassignment, error) {
 	return reassignmentInFlags(inv)
 }
 
-func reassignmentsInFile(inv *invocation) ([]model.PartitionReassignment, error) {
+func reassignmentsInFile(inv *invocation) ([]znode.PartitionReassignment, error) {
 	needsConfirmation := !inv.hasAny("yes", "dry-run", "verify")
 	if inv.text("reassignment-json-file") == "-" && needsConfirmation {
 		return nil, inv.usageErrorf("--reassignment-json-file -: you cannot confirm while the file comes from standard input; pass --yes or --dry-run")
@@ -143,13 +144,13 @@ func reassignmentsInFile(inv *invocation) ([]model.PartitionReassignment, error)
 }
 
 // reassignmentInFlags returns the one reassignment in --topic, --partition and --replicas.
-func reassignmentInFlags(inv *invocation) ([]model.PartitionReassignment, error) {
+func reassignmentInFlags(inv *invocation) ([]znode.PartitionReassignment, error) {
 	if !inv.has("topic") || !inv.has("partition") {
 		return nil, inv.usageErrorf("which partition? Pass --topic and --partition")
 	}
 	tp := model.TP(inv.text("topic"), int32(inv.number("partition", 0)))
 	if inv.has("cancel") {
-		return []model.PartitionReassignment{{TopicPartition: tp}}, nil
+		return []znode.PartitionReassignment{{TopicPartition: tp}}, nil
 	}
 
 	if !inv.has("replicas") {
@@ -162,5 +163,5 @@ func reassignmentInFlags(inv *invocation) ([]model.PartitionReassignment, error)
 	if err := limit.Replicas.Check(int64(len(replicas))); err != nil {
 		return nil, inv.usageErrorf("--replicas: %v", err)
 	}
-	return []model.PartitionReassignment{{TopicPartition: tp, Replicas: replicas}}, nil
+	return []znode.PartitionReassignment{{TopicPartition: tp, Replicas: replicas}}, nil
 }

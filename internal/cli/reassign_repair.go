@@ -8,7 +8,7 @@ import (
 	"kstate/internal/ops/admin"
 	"kstate/internal/util/limit"
 	"kstate/internal/util/userfile"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A repair is a reassignment for which kstate chooses the brokers: --replace-broker or
@@ -130,7 +130,7 @@ func exportRepair(inv *invocation, goal placement.Goal) error {
 func saveRepair(inv *invocation, repair *admin.Repair, zookeeper string) ([]string, error) {
 	name := inv.text("out")
 	err := writeFile(name, func(w io.Writer) error {
-		_, err := w.Write(append(model.EncodeReassignPartitions(repair.Moves), '\n'))
+		_, err := w.Write(append(znode.EncodeReassignPartitions(repair.Moves), '\n'))
 		return err
 	})
 	if err != nil {

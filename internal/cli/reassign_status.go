@@ -5,7 +5,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/ops/admin"
 	"kstate/internal/util/term"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file has the read-only modes of kstate reassign: --list shows the running reassignments, and
@@ -18,7 +18,7 @@ type movesReport struct {
 }
 
 // showMoves prints the running reassignments for --list, or the progress of the given ones for --verify.
-func showMoves(inv *invocation, toVerify []model.PartitionReassignment) error {
+func showMoves(inv *invocation, toVerify []znode.PartitionReassignment) error {
 	loaded, err := loadCluster(inv, source.ControllerZnodes)
 	if err != nil {
 		return err

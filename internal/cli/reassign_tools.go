@@ -13,6 +13,7 @@ import (
 	"kstate/internal/util/shell"
 	"kstate/internal/util/term"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // With --out, kstate reassign saves a repair plan instead of running it. This file writes the
@@ -81,7 +82,7 @@ func throttleCommands(throttle admin.Throttle, connection string) []string {
 		replicas := fmt.Sprintf("leader.replication.throttled.replicas=[%s],follower.replication.throttled.replicas=[%s]",
 			strings.Join(t.Leaders, ","), strings.Join(t.Followers, ","))
 		commands = append(commands, fmt.Sprintf(
-			"%stopics --entity-name %s --add-config %s", alter, model.QuoteTopic(t.Topic), shell.Quote(replicas)))
+			"%stopics --entity-name %s --add-config %s", alter, finding.QuoteTopic(t.Topic), shell.Quote(replicas)))
 	}
 	return commands
 }

@@ -17,6 +17,9 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // These tests check that kstate still reads the files of earlier releases. They parse the files as plain
@@ -99,7 +102,7 @@ func TestStoredLabDataAndAuditLogs(t *testing.T) {
 		}
 
 		cluster := labtest.Start(t, lab.Options{Brokers: 3, DataDir: dir + "/lab-data"})
-		cluster.Await("all partitions are online", func(f *model.Frame) bool {
+		cluster.Await("all partitions are online", func(f *frame.Frame) bool {
 			allOnline := f.View.PartitionCounts[model.OnlinePartition] == f.View.PartitionCount()
 			return f.View.TopicCount == storedTopics && allOnline && labtest.Idle(f)
 		})
@@ -115,8 +118,8 @@ func checkLabKeptZnodes(t *testing.T, addr, treeFile string) {
 	t.Helper()
 	current := dataByPath(t, runKstate(t, "export --out - --zookeeper", addr).stdout)
 	for path, want := range dataByPath(t, mustReadFile(t, treeFile)) {
-		switch model.ParsePath(path).Kind {
-		case model.TopicZnode, model.ConfigEntityZnode, model.ClusterIDZnode:
+		switch znode.ParsePath(path).Kind {
+		case znode.TopicZnode, znode.ConfigEntityZnode, znode.ClusterIDZnode:
 			if got, exists := current[path]; !exists || got != want {
 				t.Errorf("%s: got %v (exists: %t), want %v", path, got, exists, want)
 			}
@@ -165,18 +168,18 @@ func TestStoredBundles(t *testing.T) {
 	})
 }
 
-func znodesAtEndOfBundle(t *testing.T, path string) model.Znodes {
+func znodesAtEndOfBundle(t *testing.T, path string) history.Znodes {
 	loaded := clitest.LoadHistory(t, path)
 	finalState, _ := loaded.Frame.History.Moment(loaded.Last) // Last is the last record with a known state
 	return finalState.Znodes
 }
 
 // checkPartitionZnodes compares assignments and states with the tree file in a release's directory.
-func checkPartitionZnodes(t *testing.T, got model.Znodes, releaseDir string) {
+func checkPartitionZnodes(t *testing.T, got history.Znodes, releaseDir string) {
 	t.Helper()
 	for path, data := range dataByPath(t, mustReadFile(t, releaseDir+"/tree.json")) {
-		kind := model.ParsePath(path).Kind
-		if kind != model.TopicZnode && kind != model.PartitionStateZnode {
+		kind := znode.ParsePath(path).Kind
+		if kind != znode.TopicZnode && kind != znode.PartitionStateZnode {
 			continue
 		}
 

@@ -11,8 +11,9 @@ import (
 	"kstate/internal/logs/triage"
 	"kstate/internal/util/jsonout"
 	"kstate/internal/util/term"
+	"kstate/internal/util/text"
 	"kstate/internal/zk/datadir"
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // This file prints a recording as a list of text or JSON lines, for kstate replay and kstate history.
@@ -29,13 +30,13 @@ func listReplay(inv *invocation, opt replay.PastOptions) error {
 	return printRecording(inv, opt, selectAllLines)
 }
 
-func selectAllLines(r *replay.Recording, print func(*replay.Line) error) ([]model.SummaryEntry, error) {
+func selectAllLines(r *replay.Recording, print func(*replay.Line) error) ([]frame.SummaryEntry, error) {
 	return r.LinesAndSummary(r.Span, print)
 }
 
 // A lineSelector calls print for each line that it selects from the recording r. It may also return
 // a summary.
-type lineSelector func(r *replay.Recording, print func(*replay.Line) error) ([]model.SummaryEntry, error)
+type lineSelector func(r *replay.Recording, print func(*replay.Line) error) ([]frame.SummaryEntry, error)
 
 // printRecording opens a recording and prints the lines that selectLines chooses from it.
 func printRecording(inv *invocation, opt replay.PastOptions, selectLines lineSelector) error {
@@ -102,7 +103,7 @@ func listTransactions(inv *invocation, opt replay.PastOptions) error {
 		inv.notify(fmt.Sprintf("no transactions%s; the data ends at %s", source.ReplayRange(dir, opt.ReplayOptions), dir.Last))
 	}
 	if p.skippedRejections > 0 {
-		inv.notify(model.Plural(p.skippedRejections, "refused request") + " not listed")
+		inv.notify(text.Plural(p.skippedRejections, "refused request") + " not listed")
 	}
 	if p.incomplete {
 		return &exitCodeError{code: exitUnknown}

@@ -12,7 +12,9 @@ import (
 	"kstate/internal/app"
 	"kstate/internal/lab"
 	"kstate/internal/lab/script"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/history"
 )
 
 func runCommand() *cobra.Command {
@@ -100,7 +102,7 @@ var stepIndents = map[model.Grain]string{
 
 // Record prints r if it is a controller step or a model.Remarked note. In quiet mode, steps are
 // counted but not printed.
-func (p *scenarioPrinter) Record(r model.Record) {
+func (p *scenarioPrinter) Record(r history.Record) {
 	if step := r.Step; step != nil {
 		p.steps++
 		if !p.quiet {
@@ -176,14 +178,14 @@ func (p *scenarioPrinter) print(event scenarioEventJSON, message string) {
 		p.err = err
 		return
 	}
-	_, p.err = p.out.Write(append(model.PrintableJSON(data), '\n'))
+	_, p.err = p.out.Write(append(text.PrintableJSON(data), '\n'))
 }
 
 // printableLines replaces control characters, but keeps line breaks.
 func printableLines(message string) string {
 	lines := strings.Split(message, "\n")
 	for i := range lines {
-		lines[i] = model.Printable(lines[i])
+		lines[i] = text.Printable(lines[i])
 	}
 	return strings.Join(lines, "\n")
 }

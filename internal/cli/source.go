@@ -8,7 +8,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/kafka/security"
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/frame"
 	"kstate/zkwatch"
 )
 
@@ -163,7 +164,7 @@ func loadCluster(inv *invocation, extent source.Extent) (*loadedCluster, error) 
 	if file, ok := from.(source.File); ok {
 		if n := file.Saved.Ignored(); n > 0 {
 			fmt.Fprintf(inv.console.err, "kstate: tree file %s: ignored outside the chroot %s: %s\n",
-				from, file.Saved.Chroot, model.Plural(n, "znode"))
+				from, file.Saved.Chroot, text.Plural(n, "znode"))
 		}
 	}
 
@@ -173,7 +174,7 @@ func loadCluster(inv *invocation, extent source.Extent) (*loadedCluster, error) 
 		return nil, err
 	}
 	if _, live := from.(source.Live); live {
-		loaded.mode = string(model.ObserveMode)
+		loaded.mode = string(frame.ObserveMode)
 	}
 
 	loaded.unreadTopics = snap.Unread
@@ -194,7 +195,7 @@ func (l *loadedCluster) finish(writeErr error) error {
 // are based on the cluster can't be trusted.
 func reportZnodeErrors(stderr io.Writer, sourceName string, cluster *state.Cluster) error {
 	for _, znode := range cluster.ZnodeErrors() {
-		fmt.Fprintf(stderr, "kstate: %s\n", model.Printable(znode.Err))
+		fmt.Fprintf(stderr, "kstate: %s\n", text.Printable(znode.Err))
 	}
 	return source.CheckTrustworthy(sourceName, cluster)
 }

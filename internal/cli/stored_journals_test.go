@@ -13,6 +13,7 @@ import (
 	"kstate/internal/debug/journal"
 	"kstate/internal/testkit/clitest"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // These tests check that kstate still replays the journals that earlier releases recorded. They parse
@@ -34,7 +35,7 @@ func TestStoredJournals(t *testing.T) {
 				t.Fatalf("record %d: got %q, want it to contain %q", n, record.Step, want)
 			}
 			_, isCall := record.Step.(*model.Call)
-			if isCall && record.Result == nil && loaded.Frame.Mode == model.ReplayMode {
+			if isCall && record.Result == nil && loaded.Frame.Mode == frame.ReplayMode {
 				t.Fatalf("record %d is a call without a result: %+v", n, record)
 			}
 		}
@@ -102,12 +103,12 @@ func checkReplaysWhole(t *testing.T, path, text string) {
 
 	loaded := clitest.LoadHistory(t, path)
 	checkRecordCount(t, &loaded.Frame, len(recordedSteps(t, path)))
-	if got := loaded.Frame.Mode; got != model.ReplayMode {
-		t.Errorf("got mode %s, want %s", got, model.ReplayMode)
+	if got := loaded.Frame.Mode; got != frame.ReplayMode {
+		t.Errorf("got mode %s, want %s", got, frame.ReplayMode)
 	}
 }
 
-func checkRecordCount(t *testing.T, f *model.Frame, want int) {
+func checkRecordCount(t *testing.T, f *frame.Frame, want int) {
 	t.Helper()
 	if got := f.History.N - 1; got != want { // the last record only marks the end
 		t.Fatalf("got %d records, want %d", got, want)

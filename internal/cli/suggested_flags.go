@@ -11,7 +11,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/util/shell"
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -199,9 +200,9 @@ func repeatFlag(f *pflag.Flag) (arguments shell.Args) {
 
 func mayBeSecretSetting(key string) bool {
 	key = strings.TrimSpace(key)
-	return model.IsSecretBrokerSetting(key) || strings.HasPrefix(key, "listener.name.")
+	return znode.IsSecretBrokerSetting(key) || strings.HasPrefix(key, "listener.name.")
 }
 
 // quoteArgument makes a value, such as a path or an address, safe to paste into a shell. It follows
 // the rule for topic names, which quotes all but plain words.
-func quoteArgument(value string) shell.Arg { return model.TopicArg(value) }
+func quoteArgument(value string) shell.Arg { return finding.TopicArg(value) }

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // Whether a topic config is safe depends on the brokers' version, which kstate infers from their znodes.
@@ -38,14 +40,14 @@ func (s configScenario) writeTree(t *testing.T) string {
 
 	var tree rawTree
 	for _, id := range live {
-		tree.addEphemeral(model.BrokerIDPath(id), fmt.Sprintf(registration, id))
+		tree.addEphemeral(znode.BrokerIDPath(id), fmt.Sprintf(registration, id))
 	}
 	tree.addEphemeral("/controller", controller)
 	tree.add("/controller_epoch", "1")
 	tree.add("/admin/delete_topics", "")
 	tree.add("/brokers/topics/orders", `{"version":1,"partitions":{"0":[1,2]}}`)
 	tree.add("/brokers/topics/orders/partitions/0/state", fmt.Sprintf(partitionState, model.JoinIDs(live)))
-	tree.add(model.TopicConfigPath(s.configTopic), string(model.EncodeConfig(s.config)))
+	tree.add(znode.TopicConfigPath(s.configTopic), string(znode.EncodeConfig(s.config)))
 	return writeTempFile(t, "tree.json", tree.encode())
 }
 
@@ -167,7 +169,7 @@ func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
 		topic, config, flags  string
 
 		wantKind     string // empty for no finding
-		wantSeverity model.Severity
+		wantSeverity finding.Severity
 		wantRemedy   string
 	}{
 		{
@@ -177,7 +179,7 @@ func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
 			config:       "remote.storage.enable=true",
 			flags:        tieredOff,
 			wantKind:     stopsBrokers,
-			wantSeverity: model.SeverityError,
+			wantSeverity: finding.SeverityError,
 			wantRemedy:   "correct remote.storage.enable in /config/topics/orders",
 		},
 		{
@@ -186,7 +188,7 @@ func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
 			topic:        "orders",
 			config:       "remote.storage.enable=true",
 			wantKind:     mayStopBrokers,
-			wantSeverity: model.SeverityWarning,
+			wantSeverity: finding.SeverityWarning,
 			wantRemedy:   "correct remote.storage.enable in /config/topics/orders",
 		},
 		{
@@ -194,7 +196,7 @@ func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
 			topic:        "orders",
 			config:       "remote.storage.enable=true",
 			wantKind:     mayStopBrokers,
-			wantSeverity: model.SeverityInfo,
+			wantSeverity: finding.SeverityInfo,
 			wantRemedy:   "correct remote.storage.enable",
 		},
 		{
@@ -217,7 +219,7 @@ func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
 			topic:        "orders",
 			config:       "compression.type=zstd",
 			wantKind:     mayStopBrokers,
-			wantSeverity: model.SeverityWarning,
+			wantSeverity: finding.SeverityWarning,
 			wantRemedy:   "correct compression.type",
 		},
 		{name: "zstd on new brokers", topic: "orders", config: "compression.type=zstd"},
@@ -227,7 +229,7 @@ func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
 			topic:        "orders",
 			config:       "message.format.version=3.0",
 			wantKind:     stopsBrokers,
-			wantSeverity: model.SeverityError,
+			wantSeverity: finding.SeverityError,
 			wantRemedy:   "correct message.format.version",
 		},
 		{
@@ -236,7 +238,7 @@ func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
 			config:       "retention.ms=soon",
 			flags:        tieredOn,
 			wantKind:     stopsBrokers,
-			wantSeverity: model.SeverityError,
+			wantSeverity: finding.SeverityError,
 			wantRemedy:   "delete /config/topics/gone",
 		},
 		{name: "old brokers ignore a deleted topic", oldKafka: true, topic: "gone", config: "retention.ms=soon"},
@@ -249,10 +251,10 @@ func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
 				configTopic: tt.topic, config: map[string]string{key: value},
 			}.writeTree(t)
 
-			var report struct{ Problems []model.Finding }
+			var report struct{ Problems []finding.Finding }
 			runKstate(t, "audit --json "+tt.flags+" --tree", tree).mustDecodeJSON(&report)
-			var got model.Finding
-			i := slices.IndexFunc(report.Problems, func(f model.Finding) bool {
+			var got finding.Finding
+			i := slices.IndexFunc(report.Problems, func(f finding.Finding) bool {
 				return f.Kind == stopsBrokers || f.Kind == mayStopBrokers
 			})
 			if i >= 0 {

@@ -9,7 +9,7 @@ import (
 	"kstate/internal/cluster/report"
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/internal/util/text"
 )
 
 // This file has kstate topics list and kstate topics describe. topics_filter.go selects what they
@@ -133,10 +133,10 @@ func warnMinISRLimits(inv *invocation, cluster *state.Cluster, filter report.Top
 		}
 		const defaultMinISR = 1
 		assumption := state.EnoughInSync(defaultMinISR, missing)
-		inv.notify(fmt.Sprintf("for %s, kstate assumes that %s", model.Plural(unknownMinISR, "partition"), assumption))
+		inv.notify(fmt.Sprintf("for %s, kstate assumes that %s", text.Plural(unknownMinISR, "partition"), assumption))
 	}
 	if offline > 0 && filter.UnderMinISR && !filter.Unavailable {
-		inv.notify(fmt.Sprintf("not listed: %s without a leader (add --unavailable-partitions)", model.Plural(offline, "partition")))
+		inv.notify(fmt.Sprintf("not listed: %s without a leader (add --unavailable-partitions)", text.Plural(offline, "partition")))
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"kstate/internal/ops/admin"
 	"kstate/internal/util/limit"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // maxReplicationFactor is the largest value that fits into Kafka's CreateTopics request.
@@ -109,7 +110,7 @@ func createTopic(inv *invocation) error {
 		return err
 	}
 
-	request := model.CreateTopic{
+	request := command.CreateTopic{
 		Topic:             inv.text("topic"),
 		Partitions:        inv.number("partitions", 0),
 		ReplicationFactor: inv.number("replication-factor", 0),
@@ -128,7 +129,7 @@ func alterTopic(inv *invocation) error {
 		return err
 	}
 
-	request := model.AddPartitions{Topic: inv.text("topic"), Total: inv.number("partitions", 0), Assignment: assignment}
+	request := command.AddPartitions{Topic: inv.text("topic"), Total: inv.number("partitions", 0), Assignment: assignment}
 	return runZnodeChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.AddPartitions(request) })
 }
 

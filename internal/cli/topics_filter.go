@@ -10,6 +10,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/query"
 	"kstate/internal/util/spell"
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -148,6 +149,6 @@ func (w *whereFilter) undecidedError() error {
 	if len(w.undecided) == 0 {
 		return nil
 	}
-	count := model.Plural(len(w.undecided), "partition")
+	count := text.Plural(len(w.undecided), "partition")
 	return source.Unknown(fmt.Errorf("--where: cannot tell for %s: %s", count, w.lastReason))
 }

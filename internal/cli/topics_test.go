@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 func TestTopicsByName(t *testing.T) {
@@ -34,7 +35,7 @@ func TestTopicsDescribeExplainsUnavailablePartitions(t *testing.T) {
 func TestTopicsDescribeFiltersWithWhere(t *testing.T) {
 	// No broker is up, so both partitions are offline. Only partition 1 is on broker 3.
 	tree := writeTree(t, &state.File{Config: state.DefaultConfig(), Znodes: []state.Znode{
-		{Path: model.TopicPath("orders"), Data: []byte(`{"version":1,"partitions":{"0":[1,2],"1":[2,3]}}`)},
+		{Path: znode.TopicPath("orders"), Data: []byte(`{"version":1,"partitions":{"0":[1,2],"1":[2,3]}}`)},
 	}})
 
 	filtered := runKstate(t, "topics describe --tree", tree, "--where", "offline broker:3")
@@ -47,9 +48,9 @@ func TestTopicsDescribeFiltersWithWhere(t *testing.T) {
 func TestTopicsDescribeDoesNotGuessMinISR(t *testing.T) {
 	const oneInSync = `{"version":1,"controller_epoch":1,"leader":1,"leader_epoch":0,"isr":[1]}`
 	tree := writeTree(t, &state.File{Config: state.DefaultConfig(), Znodes: []state.Znode{
-		{Path: model.BrokerIDPath(1), Ephemeral: true, Data: []byte(`{"version":1,"host":"a","port":1,"jmx_port":-1}`)},
-		{Path: model.TopicPath("orders"), Data: []byte(`{"version":1,"partitions":{"0":[1,2]}}`)},
-		{Path: model.TopicPartitionStatePath(model.TP("orders", 0)), Data: []byte(oneInSync)},
+		{Path: znode.BrokerIDPath(1), Ephemeral: true, Data: []byte(`{"version":1,"host":"a","port":1,"jmx_port":-1}`)},
+		{Path: znode.TopicPath("orders"), Data: []byte(`{"version":1,"partitions":{"0":[1,2]}}`)},
+		{Path: znode.TopicPartitionStatePath(model.TP("orders", 0)), Data: []byte(oneInSync)},
 	}})
 
 	unknown := runKstate(t, "topics describe --where under-min-isr --tree", tree)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // troubledPartitions has partitions 0 to 5 of each topic in troubledTree. Further partitions repeat them.
@@ -36,7 +37,7 @@ func troubledTree() string {
 	tree.add("/controller_epoch", "1")
 	tree.add("/admin/delete_topics/logs", "")
 	for _, id := range []int32{1, 2, 3, 6} {
-		tree.addEphemeral(model.BrokerIDPath(id), fmt.Sprintf(registration, id))
+		tree.addEphemeral(znode.BrokerIDPath(id), fmt.Sprintf(registration, id))
 	}
 
 	for topic, partitions := range map[string]int32{"events": 72, "logs": 6, "x\u202e": 1} {
@@ -44,11 +45,11 @@ func troubledTree() string {
 		for n := range partitions {
 			partition := troubledPartitions[int(n)%len(troubledPartitions)]
 			assignment[n] = partition.replicas
-			path := model.TopicPartitionStatePath(model.TP(topic, n))
+			path := znode.TopicPartitionStatePath(model.TP(topic, n))
 			tree.add(path, fmt.Sprintf(partitionState, partition.leader, model.JoinIDs(partition.isr)))
 		}
 		data, _ := json.Marshal(map[string]any{"version": 1, "partitions": assignment})
-		tree.add(model.TopicPath(topic), string(data))
+		tree.add(znode.TopicPath(topic), string(data))
 	}
 	return tree.encode()
 }

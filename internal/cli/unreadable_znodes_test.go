@@ -8,7 +8,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/labtest"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check that kstate draws no conclusion from a znode that it couldn't read. denyAccess
@@ -37,7 +37,7 @@ func TestDeniedZnodeIsTreatedAsUnknown(t *testing.T) {
 		{
 			name:       "log directory is not blamed",
 			tree:       offlineLogDirTree,
-			deny:       model.BrokerIDsPath,
+			deny:       znode.BrokerIDsPath,
 			line:       "audit",
 			wantExit:   exitFound,
 			want:       "do not restart it without",
@@ -55,7 +55,7 @@ func TestDeniedZnodeIsTreatedAsUnknown(t *testing.T) {
 		{
 			name:       "registration is not called unparsable",
 			tree:       oldBrokerZnodeTree,
-			deny:       model.BrokerIDPath(7),
+			deny:       znode.BrokerIDPath(7),
 			line:       "state --json",
 			wantExit:   exitOK,
 			want:       `"unknown"`,
@@ -118,7 +118,7 @@ func TestDeniedZnodeIsTreatedAsUnknown(t *testing.T) {
 		{
 			name:       "no fix is promised",
 			tree:       offlinePartitionsTree,
-			deny:       model.ControllerPath,
+			deny:       znode.ControllerPath,
 			line:       "why partition payments-0",
 			wantExit:   exitFound,
 			want:       "start broker 2",
@@ -127,7 +127,7 @@ func TestDeniedZnodeIsTreatedAsUnknown(t *testing.T) {
 		{
 			name:       "controller epoch is not blamed",
 			tree:       offlinePartitionsTree,
-			deny:       model.ControllerEpochPath,
+			deny:       znode.ControllerEpochPath,
 			line:       "why partition payments-0",
 			wantExit:   exitFound,
 			want:       "start broker 2",
@@ -136,7 +136,7 @@ func TestDeniedZnodeIsTreatedAsUnknown(t *testing.T) {
 		{
 			name:       "controller is not called unparsable",
 			tree:       offlinePartitionsTree,
-			deny:       model.ControllerPath,
+			deny:       znode.ControllerPath,
 			line:       "state --json",
 			wantExit:   exitOK,
 			want:       "unknown",
@@ -145,7 +145,7 @@ func TestDeniedZnodeIsTreatedAsUnknown(t *testing.T) {
 		{
 			name:       "broker is not called down",
 			tree:       offlinePartitionsTree,
-			deny:       model.BrokerIDsPath,
+			deny:       znode.BrokerIDsPath,
 			line:       "why broker 1",
 			wantExit:   exitUnknown,
 			want:       "unknown",
@@ -154,7 +154,7 @@ func TestDeniedZnodeIsTreatedAsUnknown(t *testing.T) {
 		{
 			name:       "failover is not predicted to fail",
 			tree:       offlinePartitionsTree,
-			deny:       model.DeleteTopicsPath,
+			deny:       znode.DeleteTopicsPath,
 			line:       "failover",
 			wantExit:   exitUnknown,
 			wantAbsent: "no controller",
@@ -162,7 +162,7 @@ func TestDeniedZnodeIsTreatedAsUnknown(t *testing.T) {
 		{
 			name:       "failover names its assumption",
 			tree:       uncleanDefaultTree,
-			deny:       model.ConfigBrokersPath,
+			deny:       znode.ConfigBrokersPath,
 			line:       "failover",
 			wantExit:   exitOK,
 			want:       "assuming unclean.leader.election.enable is false (no permission to read /config/brokers",
@@ -189,7 +189,7 @@ func TestDeniedZnodeIsTreatedAsUnknown(t *testing.T) {
 		{
 			name:       "user configs don't affect health",
 			tree:       healthyTree,
-			deny:       model.ConfigUsersPath,
+			deny:       znode.ConfigUsersPath,
 			line:       "check",
 			wantExit:   exitOK,
 			want:       "healthy",
@@ -198,7 +198,7 @@ func TestDeniedZnodeIsTreatedAsUnknown(t *testing.T) {
 		{
 			name:       "two stops are not called safe",
 			tree:       healthyTree,
-			deny:       model.ConfigBrokersPath,
+			deny:       znode.ConfigBrokersPath,
 			line:       "check --if-down 1,2 --properties " + properties,
 			wantExit:   exitUnknown,
 			wantAbsent: "safe to stop",
@@ -206,7 +206,7 @@ func TestDeniedZnodeIsTreatedAsUnknown(t *testing.T) {
 		{
 			name:       "nor is one stop",
 			tree:       healthyTree,
-			deny:       model.ConfigBrokersPath,
+			deny:       znode.ConfigBrokersPath,
 			line:       "check --if-down 2 --format prometheus --properties " + properties,
 			wantExit:   exitUnknown,
 			want:       "kstate_may_stop_broker{broker=\"2\"} 0\n",
@@ -239,8 +239,8 @@ func TestUnreadablePartitionStateIsNotHealthy(t *testing.T) {
 
 func TestCheckIfDownIsUnknownIfNeededZnodeIsDenied(t *testing.T) {
 	neededPaths := []string{
-		model.BrokerDefaultConfigPath(), model.BrokerConfigPath(1), "/config", model.ConfigTopicsPath,
-		model.ControllerPath, model.ControllerEpochPath, model.DeleteTopicsPath,
+		znode.BrokerDefaultConfigPath(), znode.BrokerConfigPath(1), "/config", znode.ConfigTopicsPath,
+		znode.ControllerPath, znode.ControllerEpochPath, znode.DeleteTopicsPath,
 	}
 	for _, path := range neededPaths {
 		got := runOnTreeText(t, denyAccess(t, healthyTree, path), "check --if-down 2 --override min.insync.replicas=1")
@@ -251,7 +251,7 @@ func TestCheckIfDownIsUnknownIfNeededZnodeIsDenied(t *testing.T) {
 // An export has more znodes than a controller needs, and Kafka itself restricts access to some of them.
 func TestCheckPassesIfUnrelatedZnodeIsDenied(t *testing.T) {
 	unrelatedPaths := []string{
-		model.ConfigUsersPath, model.DelegationTokensPath, model.BrokerSequenceIDPath, "/hbase", "/controllers",
+		znode.ConfigUsersPath, znode.DelegationTokensPath, znode.BrokerSequenceIDPath, "/hbase", "/controllers",
 	}
 	for _, path := range unrelatedPaths {
 		t.Run(path, func(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // kstate why explains the state of one subject, such as a topic or a broker. Each kind of subject
@@ -44,7 +45,7 @@ type whySpec struct {
 }
 
 func whyCommand() *cobra.Command {
-	completePartitions := completeChildren(model.TopicsPath, "-")
+	completePartitions := completeChildren(znode.TopicsPath, "-")
 	return newGroup("why", "Explain what is wrong and how to fix it",
 		whySubcommand(whySpec{
 			kind:        model.TopicSubject,

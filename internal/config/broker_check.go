@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"kstate/internal/kafka/security"
-	"kstate/model"
+	"kstate/internal/util/text"
 )
 
 // This file validates a Broker's settings, either for analyzing a cluster or for acting as its
@@ -35,7 +35,7 @@ func (b *Broker) Check() error {
 	if v, given := b.Lookup(MinISR); given {
 		if _, valid := b.MinISR(); !valid {
 			return &SourceError{Source: v.Source, Err: fmt.Errorf("%s must be a number from 1 up, not %.40s%s",
-				MinISR, cmp.Or(model.Printable(v.Text), "empty"), security.QuotesHint(MinISR, v.Text))}
+				MinISR, cmp.Or(text.Printable(v.Text), "empty"), security.QuotesHint(MinISR, v.Text))}
 		}
 	}
 

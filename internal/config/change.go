@@ -7,6 +7,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // ChangeableSettings returns the names and values of the controller settings that can be changed from the dashboard.
@@ -25,7 +26,7 @@ func ChangeableSettings(c engine.Config) []model.SettingValue {
 // The atStart result reports whether Kafka reads the setting only at controller startup.
 //
 // If c names a topic, Change validates the topic config and leaves cfg unchanged.
-func Change(cfg *engine.Config, c model.ChangeSetting) (atStart bool, err error) {
+func Change(cfg *engine.Config, c command.ChangeSetting) (atStart bool, err error) {
 	if c.Topic != "" {
 		// Any topic config can be removed, even one that Kafka doesn't know.
 		if c.Unset {
@@ -67,7 +68,7 @@ func findShown(name string) (model.SettingValue, error) {
 func Restore(cfg *engine.Config, shown []model.SettingValue) {
 	for _, setting := range shown {
 		// A controller has run with these values, so they are valid.
-		_, _ = Change(cfg, model.ChangeSetting{Name: setting.Name, Value: setting.Value})
+		_, _ = Change(cfg, command.ChangeSetting{Name: setting.Name, Value: setting.Value})
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 func TestReadParsesControllerSettings(t *testing.T) {
@@ -42,25 +43,25 @@ func TestChange(t *testing.T) {
 
 	// The steps apply to one config, in order.
 	steps := []struct {
-		change      model.ChangeSetting
+		change      command.ChangeSetting
 		wantAtStart bool // Kafka reads the setting only when the controller starts
 		wantErr     string
 	}{
 		// The controller's settings.
-		{change: model.ChangeSetting{Name: "delete.topic.enable", Value: "false"}, wantAtStart: true},
-		{change: model.ChangeSetting{Name: imbalance, Value: "3"}, wantAtStart: true},
-		{change: model.ChangeSetting{Name: imbalance, Unset: true}, wantAtStart: true},
-		{change: model.ChangeSetting{Name: model.UncleanSetting, Value: "true"}},
+		{change: command.ChangeSetting{Name: "delete.topic.enable", Value: "false"}, wantAtStart: true},
+		{change: command.ChangeSetting{Name: imbalance, Value: "3"}, wantAtStart: true},
+		{change: command.ChangeSetting{Name: imbalance, Unset: true}, wantAtStart: true},
+		{change: command.ChangeSetting{Name: model.UncleanSetting, Value: "true"}},
 
 		// Topic configs are only validated.
-		{change: model.ChangeSetting{Topic: "t", Name: "min.insync.replicas", Value: "2"}},
-		{change: model.ChangeSetting{Topic: "t", Name: "min.insync.replicas", Value: "abc"}, wantErr: "abc"},
-		{change: model.ChangeSetting{Topic: "t", Name: "any", Value: "thing"}, wantErr: "unknown topic config name"},
-		{change: model.ChangeSetting{Topic: "t", Name: "any", Unset: true}},
+		{change: command.ChangeSetting{Topic: "t", Name: "min.insync.replicas", Value: "2"}},
+		{change: command.ChangeSetting{Topic: "t", Name: "min.insync.replicas", Value: "abc"}, wantErr: "abc"},
+		{change: command.ChangeSetting{Topic: "t", Name: "any", Value: "thing"}, wantErr: "unknown topic config name"},
+		{change: command.ChangeSetting{Topic: "t", Name: "any", Unset: true}},
 
 		// Rejected changes must leave the config alone.
-		{change: model.ChangeSetting{Name: "num.partitions", Value: "3"}, wantErr: "is not a setting"},
-		{change: model.ChangeSetting{Name: "delete.topic.enable", Value: "perhaps"}, wantErr: "must be true or false"},
+		{change: command.ChangeSetting{Name: "num.partitions", Value: "3"}, wantErr: "is not a setting"},
+		{change: command.ChangeSetting{Name: "delete.topic.enable", Value: "perhaps"}, wantErr: "must be true or false"},
 	}
 
 	const controllerID = 1000

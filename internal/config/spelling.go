@@ -7,10 +7,10 @@ import (
 	"sync"
 
 	"kstate/internal/util/spell"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
-// otherSettings lists the settings that kstate reads but model.PlainBrokerSettings lacks. These are
+// otherSettings lists the settings that kstate reads but znode.PlainBrokerSettings lacks. These are
 // secrets and settings of clients.
 var otherSettings = []string{
 	"config.providers", "security.protocol", "sasl.mechanism", "sasl.jaas.config",
@@ -21,7 +21,7 @@ var otherSettings = []string{
 
 // knownSettings returns the sorted names of all settings that kstate recognizes.
 var knownSettings = sync.OnceValue(func() []string {
-	names := slices.Concat(model.PlainBrokerSettings(), otherSettings, Names())
+	names := slices.Concat(znode.PlainBrokerSettings(), otherSettings, Names())
 	slices.Sort(names)
 	return slices.Compact(names)
 })

@@ -10,6 +10,10 @@ import (
 	"kstate/internal/lab/broker"
 	"kstate/internal/lab/hosted"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // This file creates the lab's simulated brokers, assigns their IDs and reports their state.
@@ -118,77 +122,77 @@ func (l *Lab) expireKilledBroker(id int32) {
 	if l.closed.Load() {
 		return
 	}
-	l.expireOwner(model.BrokerIDPath(id))
+	l.expireOwner(znode.BrokerIDPath(id))
 }
 
 // Brokers returns the status of every broker, including stopped ones, sorted by ID. It combines the
 // controller's view v with the simulated brokers' actual state.
-func (l *Lab) Brokers(v *model.View) []model.BrokerStatus {
+func (l *Lab) Brokers(v *model.View) []history.BrokerStatus {
 	simulated := l.brokers.Statuses()
-	out := make([]model.BrokerStatus, 0, len(simulated)+1)
+	out := make([]history.BrokerStatus, 0, len(simulated)+1)
 	for _, b := range simulated {
-		out = append(out, l.statusOf(b, model.BrokerStatusOf(v, b.ID)))
+		out = append(out, l.statusOf(b, history.BrokerStatusOf(v, b.ID)))
 	}
 
 	// The controller may know brokers that the lab doesn't simulate.
 	for _, b := range v.Brokers() {
 		if !slices.ContainsFunc(simulated, func(s broker.Status) bool { return s.ID == b.ID }) {
-			out = append(out, model.BrokerStatusOf(v, b.ID))
+			out = append(out, history.BrokerStatusOf(v, b.ID))
 		}
 	}
 
-	slices.SortFunc(out, func(a, b model.BrokerStatus) int { return cmp.Compare(a.ID, b.ID) })
+	slices.SortFunc(out, func(a, b history.BrokerStatus) int { return cmp.Compare(a.ID, b.ID) })
 	return out
 }
 
 // statusOf combines a simulated broker's actual state b with s, the controller's view of it.
-func (l *Lab) statusOf(b broker.Status, s model.BrokerStatus) model.BrokerStatus {
+func (l *Lab) statusOf(b broker.Status, s history.BrokerStatus) history.BrokerStatus {
 	switch {
-	case b.Up && s.State == model.BrokerDead:
-		s.State = model.BrokerRunning // running, but the controller has not seen it register, or has lost its role
-	case !b.Up && s.State == model.BrokerLive:
-		s.State = model.BrokerKilled // still registered: its session has not ended yet
+	case b.Up && s.State == history.BrokerDead:
+		s.State = history.BrokerRunning // running, but the controller has not seen it register, or has lost its role
+	case !b.Up && s.State == history.BrokerLive:
+		s.State = history.BrokerKilled // still registered: its session has not ended yet
 	case !b.Up:
-		s.State = model.BrokerDown
+		s.State = history.BrokerDown
 	}
 
 	s.Lost = b.Lost
 	s.Behavior, s.BrokenBy = behaviorOf(b.ID, b.Behavior)
 	s.BrokenBy = append(s.BrokenBy, l.lifecycleCommands(b)...)
 	if b.Repaired {
-		s.BrokenBy = append(s.BrokenBy, model.RepairLogDirs{Broker: b.ID})
+		s.BrokenBy = append(s.BrokenBy, command.RepairLogDirs{Broker: b.ID})
 	}
 	return s
 }
 
 // Disk returns a broker's log directories and their contents, or nil if there is no such broker.
-func (l *Lab) Disk(id int32) []model.LogDir {
+func (l *Lab) Disk(id int32) []frame.LogDir {
 	b := l.brokers.Broker(id)
 	if b == nil {
 		return nil
 	}
 
-	var out []model.LogDir
+	var out []frame.LogDir
 	for _, d := range b.Dirs() {
-		out = append(out, model.LogDir{Path: d.Path, Failed: d.Failed, Logs: d.Logs, Deleting: d.Deleting})
+		out = append(out, frame.LogDir{Path: d.Path, Failed: d.Failed, Logs: d.Logs, Deleting: d.Deleting})
 	}
 	return out
 }
 
 // lifecycleCommands returns the commands that put b's counterpart in a copy of the lab into the same
 // state as b. They are needed because a broker that isn't up may still be registered.
-func (l *Lab) lifecycleCommands(b broker.Status) []model.Command {
+func (l *Lab) lifecycleCommands(b broker.Status) []command.Command {
 	if b.Up {
 		return nil
 	}
 	if b.Session == noSession {
-		return []model.Command{model.KillBroker{Broker: b.ID}}
+		return []command.Command{command.KillBroker{Broker: b.ID}}
 	}
 
 	// The broker may have restarted and be waiting for its old registration to expire.
-	registration := l.Peek(model.BrokerIDPath(b.ID))
+	registration := l.Peek(znode.BrokerIDPath(b.ID))
 	if !registration.Missing && registration.Stat.EphemeralOwner != b.Session {
-		return []model.Command{model.KillBroker{Broker: b.ID}, model.StartBroker{Broker: b.ID}}
+		return []command.Command{command.KillBroker{Broker: b.ID}, command.StartBroker{Broker: b.ID}}
 	}
 	return nil
 }

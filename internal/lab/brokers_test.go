@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // A controller that has just lost its role knows no brokers. The lab must still show a broker whose
@@ -19,7 +20,7 @@ func TestBrokersReportsProcessStateWhenControllerKnowsNoBrokers(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	if _, err := l.Operate(ctx, model.KillBroker{Broker: 2}); err != nil {
+	if _, err := l.Operate(ctx, command.KillBroker{Broker: 2}); err != nil {
 		t.Fatal(err)
 	}
 

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // CheckForCopy returns an error if Start would reject o's data directory or port for a copy of a
@@ -31,7 +31,7 @@ func (o Options) CheckForCopy() error {
 
 // isFresh reports whether the lab's ZooKeeper holds no cluster yet.
 func (l *Lab) isFresh() bool {
-	_, code := l.zk.Exists(model.TopicsPath)
+	_, code := l.zk.Exists(znode.TopicsPath)
 	return code != server.OK
 }
 

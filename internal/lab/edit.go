@@ -4,13 +4,14 @@ import (
 	"fmt"
 
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // This file has the commands that edit znodes directly: any znode, or the config of a topic or broker.
 
 // writeZnode writes like any other ZooKeeper client, without checking whether the data makes sense.
-func (l *Lab) writeZnode(c model.WriteZnode) (string, error) {
+func (l *Lab) writeZnode(c command.WriteZnode) (string, error) {
 	if c.Delete {
 		if err := l.deleteZnode(c.Path); err != nil {
 			return "", err
@@ -34,18 +35,18 @@ func (l *Lab) writeZnode(c model.WriteZnode) (string, error) {
 // changeSetting writes a setting and announces the change, as a broker does when a client
 // asks for it.
 // Kafka: ZkConfigRepository, AdminZkClient.changeEntityConfig.
-func (l *Lab) changeSetting(c model.ChangeSetting) (string, error) {
-	entityType := model.ConfigTypeBrokers
-	entityName := model.DefaultEntity
+func (l *Lab) changeSetting(c command.ChangeSetting) (string, error) {
+	entityType := znode.ConfigTypeBrokers
+	entityName := znode.DefaultEntity
 	if c.Topic != "" {
-		if _, code := l.zk.Exists(model.TopicPath(c.Topic)); code != server.OK {
+		if _, code := l.zk.Exists(znode.TopicPath(c.Topic)); code != server.OK {
 			return "", fmt.Errorf("topic %s does not exist", c.Topic)
 		}
-		entityType = model.ConfigTypeTopics
+		entityType = znode.ConfigTypeTopics
 		entityName = c.Topic
 	}
 
-	path := model.ConfigEntityPath(entityType, entityName)
+	path := znode.ConfigEntityPath(entityType, entityName)
 	settings, err := l.readConfig(path)
 	if err != nil {
 		return "", err
@@ -58,16 +59,16 @@ func (l *Lab) changeSetting(c model.ChangeSetting) (string, error) {
 	} else {
 		settings[c.Name] = c.Value
 	}
-	if _, err := l.writeZnode(model.WriteZnode{Path: path, Data: model.EncodeConfig(settings)}); err != nil {
+	if _, err := l.writeZnode(command.WriteZnode{Path: path, Data: znode.EncodeConfig(settings)}); err != nil {
 		return "", err
 	}
 
-	notification := model.EncodeConfigChange(entityType + "/" + entityName)
-	code := l.write(server.Create(model.ConfigChangePath(""), notification, server.Sequential))
+	notification := znode.EncodeConfigChange(entityType + "/" + entityName)
+	code := l.write(server.Create(znode.ConfigChangePath(""), notification, server.Sequential))
 	if code != server.OK {
 		return "", fmt.Errorf("announce the change of %s: %s", path, code)
 	}
-	return model.CommandText(c) + ": written to " + path + " and announced", nil
+	return command.CommandText(c) + ": written to " + path + " and announced", nil
 }
 
 // readConfig returns the settings in a config znode, in a map that the caller may change. The map is
@@ -78,7 +79,7 @@ func (l *Lab) readConfig(path string) (map[string]string, error) {
 		return map[string]string{}, nil
 	}
 
-	settings, err := model.DecodeConfig(path, data)
+	settings, err := znode.DecodeConfig(path, data)
 	if err != nil {
 		return nil, err
 	}

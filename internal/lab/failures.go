@@ -6,43 +6,44 @@ import (
 
 	"kstate/internal/lab/broker"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // injectFailure carries out the commands that break or repair something. An operator
 // would not do most of these things, but they happen to real clusters.
-func (l *Lab) injectFailure(c model.Command) (string, error) {
+func (l *Lab) injectFailure(c command.Command) (string, error) {
 	switch c := c.(type) {
-	case model.WriteZnode:
+	case command.WriteZnode:
 		return l.writeZnode(c)
-	case model.FailLogDir:
+	case command.FailLogDir:
 		return l.failLogDir(c)
-	case model.RepairLogDirs:
+	case command.RepairLogDirs:
 		return l.repairLogDirs(c.Broker)
-	case model.CutBroker:
+	case command.CutBroker:
 		return l.cut(c)
-	case model.HealBroker:
+	case command.HealBroker:
 		return l.heal(c.Broker)
-	case model.SetBehavior:
+	case command.SetBehavior:
 		return l.setBehavior(c)
-	case model.FillDisk:
+	case command.FillDisk:
 		return l.fillDisk(c)
-	case model.ExpireSession:
+	case command.ExpireSession:
 		return l.expireSession(c.Broker)
-	case model.MoveController:
+	case command.MoveController:
 		return l.moveController()
-	case model.RivalTakesOver:
+	case command.RivalTakesOver:
 		return l.rivalTakesOver()
-	case model.RivalLeaves:
+	case command.RivalLeaves:
 		return l.rivalLeaves()
-	case model.ChangeSetting:
+	case command.ChangeSetting:
 		return l.changeSetting(c)
 	}
 	return "", fmt.Errorf("the lab cannot do %T", c)
 }
 
 // failLogDir fails the given log directory or, by default, the broker's first working one.
-func (l *Lab) failLogDir(c model.FailLogDir) (string, error) {
+func (l *Lab) failLogDir(c command.FailLogDir) (string, error) {
 	b, err := l.broker(c.Broker)
 	if err != nil {
 		return "", err
@@ -91,26 +92,26 @@ func (l *Lab) heal(id int32) (string, error) {
 	return l.changeBehavior(id, "works normally again", func(x *broker.Behavior) { *x = broker.Behavior{} })
 }
 
-func (l *Lab) cut(c model.CutBroker) (string, error) {
-	return l.changeBehavior(c.Broker, model.Symptom(c), func(x *broker.Behavior) {
+func (l *Lab) cut(c command.CutBroker) (string, error) {
+	return l.changeBehavior(c.Broker, command.Symptom(c), func(x *broker.Behavior) {
 		switch c.From {
-		case model.ZooKeeperSide:
+		case command.ZooKeeperSide:
 			x.ZooKeeperCut = true
-		case model.ControllerSide:
+		case command.ControllerSide:
 			x.ControllerCut = true
 		}
 	})
 }
 
-func (l *Lab) setBehavior(c model.SetBehavior) (string, error) {
-	return l.changeBehavior(c.Broker, model.Symptom(c), func(x *broker.Behavior) { x.Mode = c.Behavior })
+func (l *Lab) setBehavior(c command.SetBehavior) (string, error) {
+	return l.changeBehavior(c.Broker, command.Symptom(c), func(x *broker.Behavior) { x.Mode = c.Behavior })
 }
 
-func (l *Lab) fillDisk(c model.FillDisk) (string, error) {
+func (l *Lab) fillDisk(c command.FillDisk) (string, error) {
 	if c.Percent < 0 || c.Percent > 100 {
 		return "", fmt.Errorf("a disk cannot be %d%% full", c.Percent)
 	}
-	return l.changeBehavior(c.Broker, model.Symptom(c), func(x *broker.Behavior) { x.DiskFilled = c.Percent })
+	return l.changeBehavior(c.Broker, command.Symptom(c), func(x *broker.Behavior) { x.DiskFilled = c.Percent })
 }
 
 // changeBehavior applies change to a broker's behavior. It returns a description that consists of
@@ -129,23 +130,23 @@ func (l *Lab) changeBehavior(id int32, symptom string, change func(*broker.Behav
 
 // behaviorOf describes what is wrong with a broker, and returns the commands that reproduce it. Both
 // results are empty for a healthy broker.
-func behaviorOf(id int32, x broker.Behavior) (text string, commands []model.Command) {
+func behaviorOf(id int32, x broker.Behavior) (text string, commands []command.Command) {
 	var symptoms []string
 	if x.ZooKeeperCut {
 		symptoms = append(symptoms, "cut off from ZooKeeper")
-		commands = append(commands, model.CutBroker{Broker: id, From: model.ZooKeeperSide})
+		commands = append(commands, command.CutBroker{Broker: id, From: command.ZooKeeperSide})
 	}
 	if x.ControllerCut {
 		symptoms = append(symptoms, "cut off from the controller")
-		commands = append(commands, model.CutBroker{Broker: id, From: model.ControllerSide})
+		commands = append(commands, command.CutBroker{Broker: id, From: command.ControllerSide})
 	}
-	if x.Mode != "" && x.Mode != model.Well {
+	if x.Mode != "" && x.Mode != command.Well {
 		symptoms = append(symptoms, string(x.Mode))
-		commands = append(commands, model.SetBehavior{Broker: id, Behavior: x.Mode})
+		commands = append(commands, command.SetBehavior{Broker: id, Behavior: x.Mode})
 	}
 	if x.DiskFilled > 0 {
 		symptoms = append(symptoms, fmt.Sprintf("%d%% full", x.DiskFilled))
-		commands = append(commands, model.FillDisk{Broker: id, Percent: x.DiskFilled})
+		commands = append(commands, command.FillDisk{Broker: id, Percent: x.DiskFilled})
 	}
 	return strings.Join(symptoms, ", "), commands
 }
@@ -153,10 +154,10 @@ func behaviorOf(id int32, x broker.Behavior) (text string, commands []model.Comm
 // expireSession ends a broker's session as if it had been silent for too long. A negative ID selects
 // the controller's session.
 func (l *Lab) expireSession(id int32) (string, error) {
-	path := model.ControllerPath
+	path := znode.ControllerPath
 	who := "the controller"
 	if id >= 0 {
-		path = model.BrokerIDPath(id)
+		path = znode.BrokerIDPath(id)
 		who = fmt.Sprintf("broker %d", id)
 	}
 
@@ -180,8 +181,8 @@ func (l *Lab) Expire(session int64) error {
 }
 
 func (l *Lab) moveController() (string, error) {
-	if err := l.deleteZnode(model.ControllerPath); err != nil {
+	if err := l.deleteZnode(znode.ControllerPath); err != nil {
 		return "", err
 	}
-	return "deleted " + model.ControllerPath + " to trigger a controller election", nil
+	return "deleted " + znode.ControllerPath + " to trigger a controller election", nil
 }

@@ -16,6 +16,7 @@ import (
 	"kstate/internal/util/clock"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A Lab is a running cluster of simulated brokers and their ZooKeeper.
@@ -154,8 +155,8 @@ func (l *Lab) Listener() string { return l.listener }
 // ClusterID returns the ID stored in /cluster/id or, if there is none yet, the ID that the lab's
 // brokers will write there.
 func (l *Lab) ClusterID() string {
-	if data, _, code := l.zk.Get(model.ClusterIDPath); code == server.OK {
-		if id, err := model.DecodeClusterID(model.ClusterIDPath, data); err == nil {
+	if data, _, code := l.zk.Get(znode.ClusterIDPath); code == server.OK {
+		if id, err := znode.DecodeClusterID(znode.ClusterIDPath, data); err == nil {
 			return id
 		}
 	}

@@ -6,7 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/command"
 )
 
 // startTimeout limits how long a broker may take to start. A shutdown needs no limit
@@ -14,7 +15,7 @@ import (
 const startTimeout = 30 * time.Second
 
 // Operate executes an operator command, such as killing a broker, and returns a description of what it did.
-func (l *Lab) Operate(ctx context.Context, c model.Command) (string, error) {
+func (l *Lab) Operate(ctx context.Context, c command.Command) (string, error) {
 	text, err := l.operate(ctx, c)
 
 	// If the host is down, err may wrongly claim that something doesn't exist.
@@ -24,28 +25,28 @@ func (l *Lab) Operate(ctx context.Context, c model.Command) (string, error) {
 	return text, err
 }
 
-func (l *Lab) operate(ctx context.Context, c model.Command) (string, error) {
+func (l *Lab) operate(ctx context.Context, c command.Command) (string, error) {
 	switch c := c.(type) {
-	case model.KillBroker:
+	case command.KillBroker:
 		b, err := l.broker(c.Broker)
 		if err != nil {
 			return "", err
 		}
 		b.Kill()
 		return fmt.Sprintf("broker %d killed", c.Broker), nil
-	case model.StartBroker:
+	case command.StartBroker:
 		return l.startBroker(ctx, c.Broker)
-	case model.ShutDownBroker:
+	case command.ShutDownBroker:
 		return l.shutDown(ctx, c.Broker)
-	case model.RestartBroker:
+	case command.RestartBroker:
 		return l.restartBroker(ctx, c.Broker)
-	case model.CreateTopic:
+	case command.CreateTopic:
 		return l.createTopic(c)
-	case model.AddPartitions:
+	case command.AddPartitions:
 		return l.addPartitions(c)
-	case model.DeleteTopic:
+	case command.DeleteTopic:
 		return l.deleteTopic(c.Topic)
-	case model.Produce:
+	case command.Produce:
 		return l.produce(c)
 	}
 	return l.injectFailure(c)
@@ -107,10 +108,10 @@ func (l *Lab) restartBroker(ctx context.Context, id int32) (string, error) {
 	return fmt.Sprintf("broker %d restarted", id), nil
 }
 
-func (l *Lab) produce(c model.Produce) (string, error) {
+func (l *Lab) produce(c command.Produce) (string, error) {
 	leader, end, err := l.brokers.Produce(c.TopicPartition, int64(c.Records), int64(c.Size))
 	if err != nil {
 		return "", err
 	}
-	return fmt.Sprintf("%s written to %s; the log of broker %d ends at %d", model.Plural(c.Records, "record"), c.TopicPartition, leader, end), nil
+	return fmt.Sprintf("%s written to %s; the log of broker %d ends at %d", text.Plural(c.Records, "record"), c.TopicPartition, leader, end), nil
 }

@@ -6,7 +6,7 @@ import (
 	"kstate/internal/lab/broker"
 	"kstate/internal/util/clock"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // Options configures a Lab. The zero value starts a ZooKeeper server with no brokers.
@@ -43,7 +43,7 @@ type Options struct {
 	Log func(string)
 
 	// Topics are created at the start. If it is nil, the default topics are created.
-	Topics []model.CreateTopic
+	Topics []command.CreateTopic
 	// Records is how many records each partition of those topics starts with.
 	Records int64
 

@@ -10,6 +10,8 @@ import (
 	"kstate/internal/util/progress"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // populate writes the initial znodes and starts the brokers. A lab starts in one of these ways:
@@ -64,7 +66,7 @@ func (l *Lab) populateCopy(ctx context.Context) error {
 }
 
 func (l *Lab) ensureTopLevelPaths() error {
-	for _, path := range model.PersistentPaths() {
+	for _, path := range znode.PersistentPaths() {
 		if err := l.ensureZnode(path, nil); err != nil {
 			return err
 		}
@@ -112,7 +114,7 @@ func (l *Lab) createDefaultTopics(brokers int) error {
 		}
 		return existing
 	}
-	topics := []model.CreateTopic{
+	topics := []command.CreateTopic{
 		{Topic: "orders", Assignment: [][]int32{replicas(1, 2, 3), replicas(2, 3, 1), replicas(3, 1, 2)}},
 		{Topic: "clicks", Assignment: [][]int32{replicas(1, 2), replicas(2, 1)}},
 		{

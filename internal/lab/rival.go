@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A rival stands for another broker that has won the controller election. It is only a ZooKeeper
@@ -42,25 +43,25 @@ func (l *Lab) rivalTakesOver() (string, error) {
 // claimController replaces /controller with a znode that session owns. Like a broker that takes over,
 // it increments the controller epoch in the same transaction.
 func (l *Lab) claimController(session int64, id int32) (newEpoch int32, err error) {
-	data, epochStat, code := l.zk.Get(model.ControllerEpochPath)
+	data, epochStat, code := l.zk.Get(znode.ControllerEpochPath)
 	if code != server.OK {
-		return 0, fmt.Errorf("get %s: %s: no controller was there yet to take over from", model.ControllerEpochPath, code)
+		return 0, fmt.Errorf("get %s: %s: no controller was there yet to take over from", znode.ControllerEpochPath, code)
 	}
-	epoch, err := model.DecodeControllerEpoch(model.ControllerEpochPath, data)
+	epoch, err := znode.DecodeControllerEpoch(znode.ControllerEpochPath, data)
 	if err != nil {
 		return 0, err
 	}
 	newEpoch = epoch + 1
 
 	var ops []server.Op
-	if _, code := l.zk.Exists(model.ControllerPath); code == server.OK {
-		ops = append(ops, server.Delete(model.ControllerPath, server.AnyVersion))
+	if _, code := l.zk.Exists(znode.ControllerPath); code == server.OK {
+		ops = append(ops, server.Delete(znode.ControllerPath, server.AnyVersion))
 	}
 	const formatVersion = 1
-	controller := model.EncodeController(formatVersion, id, time.Now().UnixMilli(), model.NoEpoch)
+	controller := znode.EncodeController(formatVersion, id, time.Now().UnixMilli(), model.NoEpoch)
 	ops = append(ops,
-		server.Create(model.ControllerPath, controller, server.Ephemeral),
-		server.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(newEpoch), epochStat.Version),
+		server.Create(znode.ControllerPath, controller, server.Ephemeral),
+		server.Set(znode.ControllerEpochPath, znode.EncodeControllerEpoch(newEpoch), epochStat.Version),
 	)
 
 	results, _ := l.zk.Multi(session, ops)
@@ -81,7 +82,7 @@ func (l *Lab) rivalLeaves() (string, error) {
 
 	l.zk.Expire(l.rivalSession)
 	l.rivalSession = noSession
-	return "the rival has left, and its " + model.ControllerPath + " is gone", nil
+	return "the rival has left, and its " + znode.ControllerPath + " is gone", nil
 }
 
 // OpenRivalSession opens a ZooKeeper session for a competing controller and returns its ID. The

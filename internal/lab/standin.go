@@ -10,6 +10,7 @@ import (
 	"kstate/internal/util/progress"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A lab can be a copy of another cluster, real or simulated. It then loads that cluster's znodes, and
@@ -39,17 +40,17 @@ func prepareCopy(znodes []server.Znode, listener string) copiedCluster {
 	racks := map[int32]string{}
 	listeners := map[int32][]string{} // by broker ID
 	for _, z := range znodes {
-		ref := model.ParsePath(z.Path)
-		if ref.Kind == model.ControllerZnode {
+		ref := znode.ParsePath(z.Path)
+		if ref.Kind == znode.ControllerZnode {
 			continue
 		}
-		if ref.Kind != model.BrokerZnode {
+		if ref.Kind != znode.BrokerZnode {
 			c.znodes = append(c.znodes, z)
 			continue
 		}
 
 		c.brokerIDs = append(c.brokerIDs, ref.Broker)
-		registration, err := model.DecodeBroker(z.Path, z.Data)
+		registration, err := znode.DecodeBroker(z.Path, z.Data)
 		if err != nil {
 			continue
 		}
@@ -100,9 +101,9 @@ func sortedSet(names []string) []string { return slices.Compact(slices.Sorted(sl
 func (l *Lab) Resume(ctx context.Context, memories map[int32]*broker.Memory, newestZxid int64) error {
 	// A broker's epoch is the czxid of its registration. Reload each registration with the original's
 	// czxid, but with the simulated broker's data and session. The first znode advances the zxid.
-	znodes := []server.Znode{{Path: model.BrokerIDsPath, Czxid: newestZxid}}
+	znodes := []server.Znode{{Path: znode.BrokerIDsPath, Czxid: newestZxid}}
 	for _, z := range l.opt.Znodes {
-		if model.ParsePath(z.Path).Kind == model.BrokerZnode {
+		if znode.ParsePath(z.Path).Kind == znode.BrokerZnode {
 			data, stat, _ := l.embedded.store.Get(z.Path)
 			z.Data = data
 			z.Owner = stat.EphemeralOwner
@@ -121,9 +122,9 @@ func (l *Lab) Resume(ctx context.Context, memories map[int32]*broker.Memory, new
 
 // partitionState returns the contents of a partition's state znode, or nil if it can't be read.
 func (l *Lab) partitionState(tp model.TopicPartition) *model.LeaderAndIsr {
-	path := model.TopicPartitionStatePath(tp)
+	path := znode.TopicPartitionStatePath(tp)
 	data, stat, _ := l.embedded.store.Get(path)
-	state, present, err := model.DecodePartitionState(path, data)
+	state, present, err := znode.DecodePartitionState(path, data)
 	if err != nil || !present {
 		return nil
 	}

@@ -4,8 +4,11 @@ import (
 	"errors"
 	"fmt"
 
+	"kstate/internal/util/text"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // The simulated brokers reject requests to create, grow or delete a topic, so the lab itself makes
@@ -15,7 +18,7 @@ const firstPartition = 0
 
 // createTopic writes the config znode and then the topic znode, as a broker does. It creates any
 // broker that the assignment names but the lab doesn't have.
-func (l *Lab) createTopic(c model.CreateTopic) (string, error) {
+func (l *Lab) createTopic(c command.CreateTopic) (string, error) {
 	if err := l.checkNewTopic(c.Topic); err != nil {
 		return "", err
 	}
@@ -28,7 +31,7 @@ func (l *Lab) createTopic(c model.CreateTopic) (string, error) {
 	}
 
 	const versionWithTopicID = 3
-	a := model.TopicAssignment{Version: versionWithTopicID}
+	a := znode.TopicAssignment{Version: versionWithTopicID}
 	_, _ = l.random.Read(a.ID[:]) // never fails
 	for _, replicas := range c.Assignment {
 		for _, id := range replicas {
@@ -39,17 +42,17 @@ func (l *Lab) createTopic(c model.CreateTopic) (string, error) {
 		appendPartition(&a, replicas)
 	}
 
-	if err := l.ensureZnode(model.TopicConfigPath(c.Topic), model.EncodeConfig(c.Config)); err != nil {
+	if err := l.ensureZnode(znode.TopicConfigPath(c.Topic), znode.EncodeConfig(c.Config)); err != nil {
 		return "", err
 	}
-	code := l.write(server.Create(model.TopicPath(c.Topic), model.EncodeTopic(a), server.Persistent))
+	code := l.write(server.Create(znode.TopicPath(c.Topic), znode.EncodeTopic(a), server.Persistent))
 	if code == model.CodeQuotaExceeded { // leave no config behind on a host
-		l.write(server.Delete(model.TopicConfigPath(c.Topic), server.AnyVersion))
+		l.write(server.Delete(znode.TopicConfigPath(c.Topic), server.AnyVersion))
 	}
 	if code != server.OK {
-		return "", writeError("create", model.TopicPath(c.Topic), code)
+		return "", writeError("create", znode.TopicPath(c.Topic), code)
 	}
-	return fmt.Sprintf("topic %s created with %s", c.Topic, model.Plural(len(a.Partitions), "partition")), nil
+	return fmt.Sprintf("topic %s created with %s", c.Topic, text.Plural(len(a.Partitions), "partition")), nil
 }
 
 // checkNewTopic returns an error if no topic can be created with the given name.
@@ -65,15 +68,15 @@ func (l *Lab) checkNewTopic(topic string) error {
 			return fmt.Errorf("topic %s collides with topic %s", topic, other)
 		}
 	}
-	if _, code := l.zk.Exists(model.DeleteTopicPath(topic)); code == server.OK {
+	if _, code := l.zk.Exists(znode.DeleteTopicPath(topic)); code == server.OK {
 		return fmt.Errorf("topic %s is marked for deletion", topic)
 	}
 	return nil
 }
 
 // appendPartition adds a partition with the next number to a.
-func appendPartition(a *model.TopicAssignment, replicas []int32) {
-	a.Partitions = append(a.Partitions, model.PartitionAssignment{
+func appendPartition(a *znode.TopicAssignment, replicas []int32) {
+	a.Partitions = append(a.Partitions, znode.PartitionAssignment{
 		Partition:         int32(len(a.Partitions)),
 		ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
 	})
@@ -88,7 +91,7 @@ func assignRoundRobin(brokers []int32, first, partitions, factor int) ([][]int32
 	case factor < 1:
 		return nil, errors.New("at least one replica is needed")
 	case factor > len(brokers):
-		return nil, fmt.Errorf("%s need as many brokers, but only %d are up", model.Plural(factor, "replica"), len(brokers))
+		return nil, fmt.Errorf("%s need as many brokers, but only %d are up", text.Plural(factor, "replica"), len(brokers))
 	}
 
 	var out [][]int32
@@ -102,17 +105,17 @@ func assignRoundRobin(brokers []int32, first, partitions, factor int) ([][]int32
 	return out, nil
 }
 
-func (l *Lab) readTopic(topic string) (model.TopicAssignment, error) {
-	path := model.TopicPath(topic)
+func (l *Lab) readTopic(topic string) (znode.TopicAssignment, error) {
+	path := znode.TopicPath(topic)
 	data, _, code := l.zk.Get(path)
 	if code == server.NoNode {
-		return model.TopicAssignment{}, fmt.Errorf("topic %s does not exist", topic)
+		return znode.TopicAssignment{}, fmt.Errorf("topic %s does not exist", topic)
 	}
 	if code != server.OK {
-		return model.TopicAssignment{}, fmt.Errorf("get %s: %s", path, code)
+		return znode.TopicAssignment{}, fmt.Errorf("get %s: %s", path, code)
 	}
 
-	a, present, err := model.DecodeTopic(path, data)
+	a, present, err := znode.DecodeTopic(path, data)
 	if err == nil && !present {
 		err = fmt.Errorf("%s is not JSON", path)
 	}
@@ -120,14 +123,14 @@ func (l *Lab) readTopic(topic string) (model.TopicAssignment, error) {
 }
 
 // addPartitions rewrites the topic znode with more partitions, as a broker does.
-func (l *Lab) addPartitions(c model.AddPartitions) (string, error) {
+func (l *Lab) addPartitions(c command.AddPartitions) (string, error) {
 	a, err := l.readTopic(c.Topic)
 	if err != nil {
 		return "", err
 	}
 	have := len(a.Partitions)
 	if c.Total <= have {
-		return "", fmt.Errorf("topic %s already has %s: choose a larger number", c.Topic, model.Plural(have, "partition"))
+		return "", fmt.Errorf("topic %s already has %s: choose a larger number", c.Topic, text.Plural(have, "partition"))
 	}
 
 	// The new partitions get the replication factor of the first existing one.
@@ -143,29 +146,29 @@ func (l *Lab) addPartitions(c model.AddPartitions) (string, error) {
 		appendPartition(&a, replicas)
 	}
 
-	code := l.write(server.Set(model.TopicPath(c.Topic), model.EncodeTopic(a), server.AnyVersion))
+	code := l.write(server.Set(znode.TopicPath(c.Topic), znode.EncodeTopic(a), server.AnyVersion))
 	if code != server.OK {
-		return "", writeError("set", model.TopicPath(c.Topic), code)
+		return "", writeError("set", znode.TopicPath(c.Topic), code)
 	}
 	return fmt.Sprintf("topic %s grown to %d partitions", c.Topic, c.Total), nil
 }
 
 func (l *Lab) deleteTopic(topic string) (string, error) {
-	if _, code := l.zk.Exists(model.TopicPath(topic)); code != server.OK {
+	if _, code := l.zk.Exists(znode.TopicPath(topic)); code != server.OK {
 		return "", fmt.Errorf("topic %s does not exist", topic)
 	}
 
-	code := l.write(server.Create(model.DeleteTopicPath(topic), nil, server.Persistent))
+	code := l.write(server.Create(znode.DeleteTopicPath(topic), nil, server.Persistent))
 	switch code {
 	case server.OK:
 		return topic + " marked for deletion", nil
 	case server.NodeExists:
 		return "", fmt.Errorf("topic %s is already marked for deletion", topic)
 	}
-	return "", fmt.Errorf("create %s: %s", model.DeleteTopicPath(topic), code)
+	return "", fmt.Errorf("create %s: %s", znode.DeleteTopicPath(topic), code)
 }
 
 func (l *Lab) topics() []string {
-	names, _, _ := l.zk.Children(model.TopicsPath)
+	names, _, _ := l.zk.Children(znode.TopicsPath)
 	return names
 }

@@ -13,6 +13,7 @@ import (
 	"kstate/internal/zk/server"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // ZooKeeper is the interface through which the lab itself reads and writes znodes. It is
@@ -100,9 +101,9 @@ func (l *Lab) openStore() (err error) {
 // expireStaleSessions ends the sessions that an earlier lab's brokers and controller have left in the
 // data directory. Those processes are gone, or else the directory would still be locked.
 func (l *Lab) expireStaleSessions() {
-	paths := []string{model.ControllerPath}
+	paths := []string{znode.ControllerPath}
 	for _, id := range l.liveBrokers() {
-		paths = append(paths, model.BrokerIDPath(id))
+		paths = append(paths, znode.BrokerIDPath(id))
 	}
 	for _, path := range paths {
 		l.expireOwner(path)
@@ -197,7 +198,7 @@ func (l *Lab) expireOwner(path string) {
 func (l *Lab) ensureZnode(path string, data []byte) error {
 	code := l.write(server.Create(path, data, server.Persistent))
 
-	parent := model.ParentPath(path)
+	parent := znode.ParentPath(path)
 	if code == server.NoNode && len(parent) > len("/") {
 		if err := l.ensureZnode(parent, nil); err != nil {
 			return err
@@ -213,10 +214,10 @@ func (l *Lab) ensureZnode(path string, data []byte) error {
 
 // liveBrokers returns the sorted IDs of the registered brokers.
 func (l *Lab) liveBrokers() []int32 {
-	names, _, _ := l.zk.Children(model.BrokerIDsPath)
+	names, _, _ := l.zk.Children(znode.BrokerIDsPath)
 	var out []int32
 	for _, n := range names {
-		if id, ok := model.ParseID(n); ok {
+		if id, ok := znode.ParseID(n); ok {
 			out = append(out, id)
 		}
 	}

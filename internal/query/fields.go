@@ -7,7 +7,8 @@ import (
 	"strings"
 
 	"kstate/internal/util/spell"
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/finding"
 )
 
 // A Field is a named property of rows of type R that queries can refer to. Exactly one of Text,
@@ -21,7 +22,7 @@ type Field[R any] struct {
 	Number  func(R) int
 	Brokers func(R) []int32 // isr<3 compares their count, and isr:3 looks for a broker ID
 	Flag    func(R) bool
-	Size    func(R) model.TopicSize // needs Unknown, and returns the zero value for an unknown size
+	Size    func(R) finding.TopicSize // needs Unknown, and returns the zero value for an unknown size
 
 	// Unknown returns why a Flag or Size has no value for a row, or "" if it has one. It may be nil.
 	Unknown func(R) string
@@ -104,7 +105,7 @@ func (f *Field[R]) checkValue(op, value string) error {
 		// An invalid expression is left for textComparison to report.
 		re, err := regexp.Compile(value)
 		if err == nil && !slices.ContainsFunc(f.Values, re.MatchString) {
-			return fmt.Errorf("no %s matches %s; try %s", f.Name, value, model.FirstOf(f.Values, maxSuggestions, ", "))
+			return fmt.Errorf("no %s matches %s; try %s", f.Name, value, text.FirstOf(f.Values, maxSuggestions, ", "))
 		}
 		return nil
 	}
@@ -135,7 +136,7 @@ func (f *Field[R]) suggest(value string) string {
 		}
 		similar = f.valuesContaining(value[:prefixLen])
 	}
-	return model.FirstOf(similar, maxSuggestions, ", ")
+	return text.FirstOf(similar, maxSuggestions, ", ")
 }
 
 // valuesContaining returns the Values that contain part, ignoring case.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // Each step of kstate's controller has a CallStack: the call stack that Kafka's controller would have
@@ -17,7 +18,7 @@ import (
 var ErrNoStacks = errors.New("this recording has no call stacks, so it cannot stop at a method")
 
 // RecordsWith returns a copy of [Records] whose method field accepts only the given Kafka methods
-// (see model.Frame.Methods). If methods is nil, conditions on that field fail with [ErrNoStacks].
+// (see frame.Frame.Methods). If methods is nil, conditions on that field fail with [ErrNoStacks].
 func RecordsWith(methods []string) Fields[Record] {
 	fields := slices.Clone(Records)
 	method := fields.Find("method")
@@ -30,7 +31,7 @@ func RecordsWith(methods []string) Fields[Record] {
 }
 
 // RecordAt returns record n of h as a row that queries can match.
-func RecordAt(h *model.HistoryView, n int) Record {
+func RecordAt(h *history.HistoryView, n int) Record {
 	r := Record{Record: h.Record(n), Number: n}
 	if r.CallStack != nil {
 		r.Previous = previousStack(h, n)
@@ -41,7 +42,7 @@ func RecordAt(h *model.HistoryView, n int) Record {
 // previousStack returns the call stack of the last step before record n on the same thread, or nil
 // if there is none. The event thread is one thread, and each admin request that runs outside the
 // event queue (an aside) is another.
-func previousStack(h *model.HistoryView, n int) *model.CallStack {
+func previousStack(h *history.HistoryView, n int) *model.CallStack {
 	aside := h.Record(n).AdminRequestID // the ID of the admin request, or 0 on the event thread
 	for i := n - 1; i >= h.First; i-- {
 		earlier := h.Record(i)
@@ -118,7 +119,7 @@ func CallNamedIn(condition string, stack model.CallStack) string {
 
 		// Try the term on a step that has nothing but one call on its stack.
 		for _, call := range stack {
-			step := &model.Record{CallStack: &model.CallStack{call}}
+			step := &history.Record{CallStack: &model.CallStack{call}}
 			if matches(Record{Record: step}) {
 				return call
 			}

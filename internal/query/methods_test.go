@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // These are call stacks. The first is that of the event thread between two calls.
@@ -23,18 +24,20 @@ var (
 func TestMethodMatchesWhereItIsEntered(t *testing.T) {
 	// An admin request runs outside the event queue, so it has a call stack of its own.
 	const adminRequestID = 7
-	adminStep := model.Record{Step: &model.Log{}, AdminRequestID: adminRequestID, CallStack: &inAdminRead}
-	eventStep := func(stack model.CallStack) model.Record { return model.Record{Step: &model.Log{}, CallStack: &stack} }
-	beginEvent := model.Record{Step: &model.Begin{Event: model.QueuedEvent{Event: &model.Startup{}}}, CallStack: &inEventLoop}
+	adminStep := history.Record{Step: &model.Log{}, AdminRequestID: adminRequestID, CallStack: &inAdminRead}
+	eventStep := func(stack model.CallStack) history.Record {
+		return history.Record{Step: &model.Log{}, CallStack: &stack}
+	}
+	beginEvent := history.Record{Step: &model.Begin{Event: model.QueuedEvent{Event: &model.Startup{}}}, CallStack: &inEventLoop}
 
 	// All cases search this one history, and refer to its steps by name.
 	steps := []struct {
 		name   string
-		record model.Record
+		record history.Record
 	}{
 		{"first event begins", beginEvent},
 		{"first event moves online", eventStep(inMoveOnline)},
-		{"admin request arrives", model.Record{Input: &model.Asked{ID: adminRequestID, Request: &model.ElectLeaders{}}}},
+		{"admin request arrives", history.Record{Input: &model.Asked{ID: adminRequestID, Request: &model.ElectLeaders{}}}},
 		{"admin request reads", adminStep},
 		{"first event reads within the move", eventStep(inNestedRead)},
 		{"first event moves offline", eventStep(inMoveOffline)},
@@ -43,7 +46,7 @@ func TestMethodMatchesWhereItIsEntered(t *testing.T) {
 		{"second event begins", beginEvent},
 		{"second event moves online", eventStep(inMoveOnline)},
 	}
-	h := model.NewHistory(0)
+	h := history.NewHistory(0)
 	for _, step := range steps {
 		h.Append(step.record)
 	}
@@ -110,7 +113,7 @@ func TestEligibilityBreakpointStopsInCaller(t *testing.T) {
 	stack := model.CallStack{"TopicDeletionManager.resumeDeletions"}
 	matches := mustCompile(t, RecordsWith(stack), "method=isTopicEligibleForDeletion")
 
-	stepInCaller := Record{Record: &model.Record{Step: &model.Log{}, CallStack: &stack}}
+	stepInCaller := Record{Record: &history.Record{Step: &model.Log{}, CallStack: &stack}}
 	if !matches(stepInCaller) {
 		t.Errorf("the breakpoint doesn't match a step in %s", stack[0])
 	}

@@ -4,15 +4,16 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // A Partition is the row type for queries on partitions. The partition must have a replica assignment.
 type Partition struct {
 	*model.Partition
 	Name     model.TopicPartition
-	Deleting bool             // its topic is to be deleted
-	MinISR   *model.MinISR    // the cluster's min.insync.replicas settings; nil if they are unknown
-	Found    *model.Attention // the findings, with the partition's verdict; set only in the dashboard
+	Deleting bool               // its topic is to be deleted
+	MinISR   *model.MinISR      // the cluster's min.insync.replicas settings; nil if they are unknown
+	Found    *finding.Attention // the findings, with the partition's verdict; set only in the dashboard
 }
 
 // spareReplicas returns by how many replicas the ISR exceeds min.insync.replicas, which may be a

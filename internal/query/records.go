@@ -4,6 +4,9 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // A history record holds either a step that the controller took, with its result, or an input that the
@@ -12,9 +15,9 @@ import (
 // A Record is the row type for queries on history records. When a breakpoint is checked against a
 // finding, Finding is set and the embedded record is empty.
 type Record struct {
-	*model.Record
+	*history.Record
 	Number  int // its index in the history, counted from the first record ever made
-	Finding *model.Concern
+	Finding *finding.Concern
 
 	// Previous is the call stack of the previous step of the event thread, or of the same admin
 	// request. It may be nil.
@@ -95,7 +98,7 @@ func (r Record) Paths() (paths []string) {
 	switch in := r.Input.(type) {
 	case *model.ZnodeSeen:
 		return []string{in.Path}
-	case *model.Written:
+	case *history.Written:
 		return in.Paths
 	}
 	if c, ok := r.Step.(*model.Call); ok {
@@ -181,7 +184,7 @@ func (r Record) broker() int {
 	}
 	if r.ChangesZnodes() {
 		for _, path := range r.Paths() {
-			if ref := model.ParsePath(path); ref.Kind == model.BrokerZnode {
+			if ref := znode.ParsePath(path); ref.Kind == znode.BrokerZnode {
 				return int(ref.Broker)
 			}
 		}
@@ -196,8 +199,8 @@ func (r Record) subjectNames(kind model.SubjectKind) (names []string) {
 	names = appendName(names, kind, parts.Topic, parts.Partition)
 
 	for _, path := range r.Paths() {
-		ref := model.ParsePath(path)
-		if ref.Kind == model.PartitionStateZnode {
+		ref := znode.ParsePath(path)
+		if ref.Kind == znode.PartitionStateZnode {
 			names = appendName(names, kind, ref.Topic, ref.Partition)
 		} else {
 			names = appendName(names, kind, ref.Topic, noPartition)

@@ -5,12 +5,12 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 type sizedRow struct {
 	name       string
-	size       model.TopicSize
+	size       finding.TopicSize
 	whyUnknown string
 }
 
@@ -18,7 +18,7 @@ var sizedFields = Fields[sizedRow]{
 	{Name: "name", Text: func(r sizedRow) string { return r.name }},
 	{
 		Name:    "size",
-		Size:    func(r sizedRow) model.TopicSize { return r.size },
+		Size:    func(r sizedRow) finding.TopicSize { return r.size },
 		Unknown: func(r sizedRow) string { return r.whyUnknown },
 	},
 }
@@ -27,9 +27,9 @@ var sizedFields = Fields[sizedRow]{
 // question. If the true size could go either way, the result is unknown.
 func TestSizeFiltersUseOnlyWhatIsKnown(t *testing.T) {
 	rows := []sizedRow{
-		{name: "empty", size: model.TopicSize{Exact: true}},
-		{name: "exact", size: model.TopicSize{Bytes: 1.05e9, Exact: true}},
-		{name: "partial", size: model.TopicSize{Bytes: 2e9}},
+		{name: "empty", size: finding.TopicSize{Exact: true}},
+		{name: "exact", size: finding.TopicSize{Bytes: 1.05e9, Exact: true}},
+		{name: "partial", size: finding.TopicSize{Bytes: 2e9}},
 		{name: "new", whyUnknown: "not reported"},
 	}
 	tests := []struct {

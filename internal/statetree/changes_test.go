@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 var changeNames = [...]string{Unchanged: "unchanged", Modified: "modified", Added: "added", Removed: "removed"}
@@ -87,7 +89,7 @@ func TestChangeOfGroup(t *testing.T) {
 
 // Here, makeBusy fills the event queue, which was empty.
 func TestChangeOfQueue(t *testing.T) {
-	loseBatch := func(f *fixture) { f.frame.Open = &model.OpenRequests{Total: model.NotKept} }
+	loseBatch := func(f *fixture) { f.frame.Open = &model.OpenRequests{Total: history.NotKept} }
 
 	runRowChangeCases(t, []rowChangeCase{
 		{"longer queue", []edit{beginStep, makeBusy}, eventQueue, Modified},
@@ -219,7 +221,7 @@ func TestTreeFindsChangesWithoutIndex(t *testing.T) {
 	f := newFixture(beginStep, failBroker1)
 	shown := f.frozenFrame()
 
-	tree := New(shown, &model.Inspection{Now: MomentOf(shown), Before: f.before})
+	tree := New(shown, &frame.Inspection{Now: MomentOf(shown), Before: f.before})
 
 	if !tree.HasChangesBelow(ordersRow) {
 		t.Errorf("HasChangesBelow(%s) = false, want true", ordersRow)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Details holds everything known about a row in the controller's in-memory state.
@@ -185,7 +186,7 @@ func roleValues(l *model.LeaderIsrAndControllerEpoch, broker int32) (v values) {
 func (m *moment) deletionValues(topic string) (v values) {
 	// An observer can be sure that a topic isn't queued only if it can read the deletion requests.
 	queued := m.view.IsQueued(topic)
-	seesRequests := m.source == fromZnodes && m.recorded.Znodes != nil && !m.isUnreadable(model.DeleteTopicsPath)
+	seesRequests := m.source == fromZnodes && m.recorded.Znodes != nil && !m.isUnreadable(znode.DeleteTopicsPath)
 	if m.isInferred() && !queued && !seesRequests {
 		v.add(attrToBeDeleted, unknown)
 		return v

@@ -11,6 +11,9 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 func notesAndErrors(details Details) []string { return slices.Concat(details.Notes, details.Errors) }
@@ -117,8 +120,8 @@ func TestDetailsAreSameWithoutInspection(t *testing.T) {
 		markers edit // sets up /admin/delete_topics
 		want    string
 	}{
-		{"no deletion markers", setZnode(model.DeleteTopicsPath, ""), "no"},
-		{"unreadable deletion markers", denyRead(model.DeleteTopicsPath), "unknown"},
+		{"no deletion markers", setZnode(znode.DeleteTopicsPath, ""), "no"},
+		{"unreadable deletion markers", denyRead(znode.DeleteTopicsPath), "unknown"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -147,22 +150,22 @@ func TestTreeHidesUnmaskedZnodes(t *testing.T) {
 	}
 }
 
-// unmaskedZnodes has only the methods of model.Znodes. It lacks those of this package's Znodes, such
+// unmaskedZnodes has only the methods of history.Znodes. It lacks those of this package's Znodes, such
 // as IsMasked, so the tree must assume that it holds secrets.
-type unmaskedZnodes struct{ model.Znodes }
+type unmaskedZnodes struct{ history.Znodes }
 
 // listFrame returns the frame from which the dashboard draws a list.
-func listFrame(f *fixture) *model.Frame {
+func listFrame(f *fixture) *frame.Frame {
 	shown := f.frozenFrame()
 	shown.Znodes = unmaskedZnodes{f.znodes}
 	return shown
 }
 
 // pastListFrame is like listFrame, but for a moment in the past, whose znodes are only in the history.
-func pastListFrame(f *fixture) *model.Frame {
+func pastListFrame(f *fixture) *frame.Frame {
 	present := listFrame(f)
 	const historyBytes = 1 << 20
-	h := model.NewHistory(historyBytes)
-	h.Append(model.Record{Step: &model.Call{}, Before: MomentOf(present)})
-	return &model.Frame{Mode: model.ObserveMode, View: present.View, Past: &model.Past{}, History: h.Snapshot()}
+	h := history.NewHistory(historyBytes)
+	h.Append(history.Record{Step: &model.Call{}, Before: MomentOf(present)})
+	return &frame.Frame{Mode: frame.ObserveMode, View: present.View, Past: &frame.Past{}, History: h.Snapshot()}
 }

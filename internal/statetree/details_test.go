@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 const notShown = "(not shown)"
@@ -201,7 +202,7 @@ func TestDetailsCompareMemoryAndZooKeeper(t *testing.T) {
 		},
 		{
 			name:  "unreadable deletion markers",
-			edits: []edit{denyRead(model.DeleteTopicsPath)},
+			edits: []edit{denyRead(znode.DeleteTopicsPath)},
 			want:  []value{{ordersRow, "to be deleted", "no ?"}},
 		},
 

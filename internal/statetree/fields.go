@@ -4,7 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A field describes a controller variable that the tree shows, such as liveBrokers.
@@ -48,25 +50,25 @@ const (
 var fields = []*field{{
 	id:          liveBrokers,
 	memberKind:  model.BrokerSubject,
-	sourceZnode: model.BrokerIDsPath,
+	sourceZnode: znode.BrokerIDsPath,
 	about:       "Registered brokers, including any that are shutting down.",
 	set:         func(v *model.View) Children { return brokerKeys(v.LiveOrShuttingDown()) },
 }, {
 	id:          partitionStates,
 	memberKind:  model.PartitionSubject,
-	sourceZnode: model.TopicsPath,
+	sourceZnode: znode.TopicsPath,
 	about:       "Partitions grouped by state.",
 	groupBy:     byPartitionState,
 }, {
 	id:          replicaStates,
 	memberKind:  model.ReplicaSubject,
-	sourceZnode: model.TopicsPath,
+	sourceZnode: znode.TopicsPath,
 	about:       "Replicas grouped by state.",
 	groupBy:     byReplicaState,
 }, {
 	id:          toBeDeleted,
 	memberKind:  model.TopicSubject,
-	sourceZnode: model.DeleteTopicsPath,
+	sourceZnode: znode.DeleteTopicsPath,
 	about:       "The deletion queue, with the replicas each topic is waiting for.",
 	set:         func(v *model.View) Children { return topicSet{&v.TopicsToBeDeleted} },
 }, {
@@ -77,20 +79,20 @@ var fields = []*field{{
 }, {
 	id:          ineligible,
 	memberKind:  model.TopicSubject,
-	sourceZnode: model.DeleteTopicsPath,
+	sourceZnode: znode.DeleteTopicsPath,
 	about:       "Queued topics whose deletion is blocked by a broker or a reassignment.",
 	set:         func(v *model.View) Children { return topicSet{&v.TopicsIneligibleForDeletion} },
 	memberValue: func(v *model.View, s model.Subject) string { return v.IneligibleReason(s.Topic).Text() },
 }, {
 	id:          leadershipInfo,
 	memberKind:  model.PartitionSubject,
-	sourceZnode: model.TopicsPath,
+	sourceZnode: znode.TopicsPath,
 	about:       "Partitions grouped by leader.",
 	groupBy:     byLeader,
 }, {
 	id:          Controller + "/partitionsBeingReassigned",
 	memberKind:  model.PartitionSubject,
-	sourceZnode: model.TopicsPath,
+	sourceZnode: znode.TopicsPath,
 	about:       "Partitions being reassigned.",
 	set:         listReassigned,
 }, {
@@ -103,11 +105,11 @@ var fields = []*field{{
 	memberKind:  model.BrokerSubject,
 	about:       "Brokers that have reported replicas in a failed log directory.",
 	set:         brokersWithOfflineDirs,
-	memberValue: func(v *model.View, s model.Subject) string { return model.Plural(v.OnOfflineDirs(s.Broker), "replica") },
+	memberValue: func(v *model.View, s model.Subject) string { return text.Plural(v.OnOfflineDirs(s.Broker), "replica") },
 }, {
 	id:          allTopics,
 	memberKind:  model.TopicSubject,
-	sourceZnode: model.TopicsPath,
+	sourceZnode: znode.TopicsPath,
 	about:       "Each topic with its partitions and replicas.",
 	set:         func(v *model.View) Children { return knownTopics{v} },
 }, {
@@ -166,7 +168,7 @@ func (m *moment) content(f *field) Datum {
 
 	// Don't collect names that can't possibly fit. The members of allTopics are never named.
 	members := m.members(f)
-	count := textOf(model.Plural(members.Len(), f.memberKind.String()))
+	count := textOf(text.Plural(members.Len(), f.memberKind.String()))
 	if members.Len() > maxLength || (f.id == allTopics && members.Len() > 0) {
 		return count
 	}

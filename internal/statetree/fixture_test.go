@@ -15,6 +15,9 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // fixtureCzxid is the czxid of each znode that putZnode sets. It is thus also the epoch of both brokers.
@@ -54,10 +57,10 @@ func entryOf(list ID, index int) ID { return rowBelow(list, index) }
 
 // A fixture holds everything that a Tree is built from.
 type fixture struct {
-	*model.Cluster               // the controller's in-memory state
-	znodes         znodeMap      // nil if the znodes are unknown
-	frame          model.Frame   // the mode, the queues and the controller's status
-	before         *model.Moment // the state before the last step, or nil
+	*model.Cluster                 // the controller's in-memory state
+	znodes         znodeMap        // nil if the znodes are unknown
+	frame          frame.Frame     // the mode, the queues and the controller's status
+	before         *history.Moment // the state before the last step, or nil
 }
 
 // newFixture returns a lab cluster after the given edits. It starts with brokers 1 and 2, and the
@@ -66,16 +69,16 @@ type fixture struct {
 func newFixture(edits ...edit) *fixture {
 	f := &fixture{Cluster: model.NewCluster(), znodes: znodeMap{}}
 	f.Epoch = 1
-	f.frame = model.Frame{
-		Mode:       model.LabMode,
+	f.frame = frame.Frame{
+		Mode:       frame.LabMode,
 		Controller: model.ControllerStatus{Status: model.ControllerActive, ID: 1, Epoch: 1, Self: true},
 	}
-	f.putZnode(model.ControllerPath, `{"version":1,"brokerid":1}`)
-	f.putZnode(model.ControllerEpochPath, "1")
+	f.putZnode(znode.ControllerPath, `{"version":1,"brokerid":1}`)
+	f.putZnode(znode.ControllerEpochPath, "1")
 
 	for _, id := range []int32{1, 2} {
 		f.PutBroker(model.Broker{ID: id, Epoch: fixtureCzxid})
-		f.putZnode(model.BrokerIDPath(id), `{"version":1,"host":"a","port":1,"jmx_port":-1}`)
+		f.putZnode(znode.BrokerIDPath(id), `{"version":1,"host":"a","port":1,"jmx_port":-1}`)
 	}
 	f.addTopic("clicks", 2)
 	f.addTopic("orders", 2)
@@ -90,13 +93,13 @@ func newTree(edits ...edit) *Tree { return newFixture(edits...).tree() }
 
 func (f *fixture) tree() *Tree {
 	shown := f.frozenFrame()
-	inspection := &model.Inspection{Now: MomentOf(shown), Before: f.before}
+	inspection := &frame.Inspection{Now: MomentOf(shown), Before: f.before}
 	Index(shown, inspection)
 	return New(shown, inspection)
 }
 
 // frozenFrame returns a snapshot that later changes to f don't affect.
-func (f *fixture) frozenFrame() *model.Frame {
+func (f *fixture) frozenFrame() *frame.Frame {
 	shown := f.frame
 	shown.View = f.Freeze()
 	if f.znodes != nil {
@@ -108,7 +111,7 @@ func (f *fixture) frozenFrame() *model.Frame {
 // addTopic adds a healthy topic whose partitions are led by brokers 1 and 2 in turn.
 func (f *fixture) addTopic(name string, partitions int32) {
 	f.AddTopic(name)
-	stored := model.TopicAssignment{Version: 2}
+	stored := znode.TopicAssignment{Version: 2}
 	for n := range partitions {
 		tp := model.TP(name, n)
 		replicas := []int32{1, 2}
@@ -116,7 +119,7 @@ func (f *fixture) addTopic(name string, partitions int32) {
 			replicas = []int32{2, 1}
 		}
 		assignment := model.ReplicaAssignment{Replicas: replicas}
-		stored.Partitions = append(stored.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: assignment})
+		stored.Partitions = append(stored.Partitions, znode.PartitionAssignment{Partition: n, ReplicaAssignment: assignment})
 
 		f.UpdateAssignment(tp, assignment)
 		f.setLeaderAndISR(tp, replicas[0], replicas)
@@ -124,7 +127,7 @@ func (f *fixture) addTopic(name string, partitions int32) {
 		f.setReplicaState(tp, 1, model.OnlineReplica)
 		f.setReplicaState(tp, 2, model.OnlineReplica)
 	}
-	f.putZnode(model.TopicPath(name), string(model.EncodeTopic(stored)))
+	f.putZnode(znode.TopicPath(name), string(znode.EncodeTopic(stored)))
 }
 
 func (f *fixture) setReplicaState(tp model.TopicPartition, broker int32, state model.ReplicaState) {
@@ -138,7 +141,7 @@ func (f *fixture) setLeaderAndISR(tp model.TopicPartition, leader int32, isr []i
 		state.LeaderEpoch = old.LeaderEpoch + 1
 	}
 	f.PutLeadership(tp, state)
-	f.putZnode(model.TopicPartitionStatePath(tp), string(model.EncodePartitionState(*state)))
+	f.putZnode(znode.TopicPartitionStatePath(tp), string(znode.EncodePartitionState(*state)))
 }
 
 // putZnode sets a znode's data, and creates any missing ancestors.
@@ -169,12 +172,12 @@ func denyRead(path string) edit {
 }
 
 // observeOnly makes kstate observe another controller, so it knows only what the znodes show.
-func observeOnly(f *fixture) { f.frame.Mode = model.ObserveMode }
+func observeOnly(f *fixture) { f.frame.Mode = frame.ObserveMode }
 
 // resign makes kstate a standby controller, which has no in-memory state.
 func resign(f *fixture) {
 	f.Reset()
-	f.frame.Mode = model.ControlMode
+	f.frame.Mode = frame.ControlMode
 	f.frame.Controller.Self = false
 }
 
@@ -184,13 +187,13 @@ func logsOnly(f *fixture) {
 	f.AddTopic("orders")
 	f.UpdateAssignment(orders0, model.ReplicaAssignment{Replicas: []int32{1}})
 	f.znodes = nil
-	f.frame = model.Frame{Mode: model.TraceMode, Past: &model.Past{NoZnodes: true}}
+	f.frame = frame.Frame{Mode: frame.TraceMode, Past: &frame.Past{NoZnodes: true}}
 }
 
 // failBroker1 leaves orders-0 offline. Broker 2 leads the other three partitions.
 func failBroker1(f *fixture) {
 	f.RemoveBroker(1)
-	delete(f.znodes, model.BrokerIDPath(1))
+	delete(f.znodes, znode.BrokerIDPath(1))
 
 	for _, tp := range []model.TopicPartition{model.TP("clicks", 0), model.TP("clicks", 1), model.TP("orders", 1)} {
 		f.setReplicaState(tp, 1, model.OfflineReplica)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // An index caches the results that require traversing the whole cluster. It is immutable once Index
@@ -16,7 +17,7 @@ type index struct {
 
 // Index traverses the whole tree to fill in the inspection's Changed and Index fields. The
 // inspection's Now field must not be nil.
-func Index(f *model.Frame, in *model.Inspection) {
+func Index(f *frame.Frame, in *frame.Inspection) {
 	result := &index{}
 	in.Changed = map[string][]string{}
 	in.Index = result // set before calling New, which would otherwise call Index again

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // A listing implements Children for a field that is a list, such as the event queue. It has only
@@ -63,7 +65,7 @@ func listEvents(m *moment) listing {
 // listBatch lists the requests that have been batched but not yet sent.
 func listBatch(m *moment) listing {
 	batch := cmp.Or(m.recorded.Open, &model.OpenRequests{})
-	if batch.Total == model.NotKept {
+	if batch.Total == history.NotKept {
 		return listing{total: unknown}
 	}
 	return listing{
@@ -109,7 +111,7 @@ func listSettings(m *moment) listing {
 	}
 	settings := m.details.Settings
 	return listing{
-		total:  textOf(model.Plural(len(settings), "setting")),
+		total:  textOf(text.Plural(len(settings), "setting")),
 		listed: len(settings),
 		entry: func(i int) listEntry {
 			name, value, _ := strings.Cut(settings[i], "=")
@@ -124,7 +126,7 @@ func listWatches(m *moment) listing {
 	}
 	groups := m.details.Watches
 	return listing{
-		total:  textOf(model.Plural(len(groups), "kind")),
+		total:  textOf(text.Plural(len(groups), "kind")),
 		listed: len(groups),
 		entry:  func(i int) listEntry { return watchEntry(groups[i]) },
 	}

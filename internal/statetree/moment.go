@@ -1,13 +1,17 @@
 package statetree
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
+)
 
 // A moment holds the data behind the tree's rows at one point in time, and says which rows exist
 // then. A Tree has one for the present and may have one for the time before the last step.
 type moment struct {
 	// recorded supplies the controller's status and its queues. Its Znodes may be unmasked, so their
 	// data must never be shown: use maskedZnodes.
-	recorded *model.Moment
+	recorded *history.Moment
 
 	view               *model.View              // the controller's in-memory state; never nil
 	source             viewSource               // where view comes from
@@ -27,8 +31,8 @@ type momentCache struct {
 	groups    groupsByField
 }
 
-func newMoment(f *model.Frame, recorded *model.Moment) *moment {
-	frameAtMoment := model.Frame{Mode: f.Mode, View: recorded.View, Controller: recorded.Controller}
+func newMoment(f *frame.Frame, recorded *history.Moment) *moment {
+	frameAtMoment := frame.Frame{Mode: f.Mode, View: recorded.View, Controller: recorded.Controller}
 	maskedZnodes, _ := recorded.Znodes.(Znodes)
 	return &moment{
 		recorded:           recorded,

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A row's details show what ZooKeeper holds next to the controller's in-memory values. This file
@@ -40,9 +41,9 @@ func (m *moment) readStored(subject model.Subject) storedState {
 		s.readPartitionOrReplica(subject)
 	}
 
-	if subject.Topic != "" && !m.isUnreadable(model.DeleteTopicsPath) {
-		deletionRequest := s.znodes.Znode(model.DeleteTopicPath(subject.Topic))
-		isWritten := !deletionRequest.Missing && !model.IsUnwritten(deletionRequest.Path, deletionRequest.Stat.Version)
+	if subject.Topic != "" && !m.isUnreadable(znode.DeleteTopicsPath) {
+		deletionRequest := s.znodes.Znode(znode.DeleteTopicPath(subject.Topic))
+		isWritten := !deletionRequest.Missing && !znode.IsUnwritten(deletionRequest.Path, deletionRequest.Stat.Version)
 		s.values.add(attrToBeDeleted, yesOrNo(isWritten))
 	}
 	return s
@@ -62,30 +63,30 @@ func (d *Details) addStored(s *storedState) {
 }
 
 func (s *storedState) readControllerID() {
-	z := s.znodes.Znode(model.ControllerPath)
+	z := s.znodes.Znode(znode.ControllerPath)
 	if !hasData(z) {
-		s.recordOutcome(model.ControllerPath, readError(z))
+		s.recordOutcome(znode.ControllerPath, readError(z))
 		return
 	}
-	id, present, err := model.DecodeController(z.Path, z.Data)
-	s.recordOutcome(model.ControllerPath, err)
+	id, present, err := znode.DecodeController(z.Path, z.Data)
+	s.recordOutcome(znode.ControllerPath, err)
 	s.values.addIf(present && err == nil, attrControllerID, brokerOrAbsent(id))
 }
 
 func (s *storedState) readControllerEpoch() {
-	z := s.znodes.Znode(model.ControllerEpochPath)
+	z := s.znodes.Znode(znode.ControllerEpochPath)
 	if !hasData(z) {
-		s.recordOutcome(model.ControllerEpochPath, readError(z))
+		s.recordOutcome(znode.ControllerEpochPath, readError(z))
 		return
 	}
-	epoch, err := model.DecodeControllerEpoch(z.Path, z.Data)
-	s.recordOutcome(model.ControllerEpochPath, err)
+	epoch, err := znode.DecodeControllerEpoch(z.Path, z.Data)
+	s.recordOutcome(znode.ControllerEpochPath, err)
 	s.values.addIf(err == nil, attrEpoch, numberOf(epoch))
 	s.values.add(attrEpochZkVersion, numberOf(z.Stat.Version))
 }
 
 func (s *storedState) readBroker(id int32) {
-	path := model.BrokerIDPath(id)
+	path := znode.BrokerIDPath(id)
 	broker, err := decodeBroker(s.znodes.Znode(path))
 	s.recordOutcome(path, err)
 	if err == nil {
@@ -95,7 +96,7 @@ func (s *storedState) readBroker(id int32) {
 
 // readTopic reads a topic's values, including the assignments that differ from those in view.
 func (s *storedState) readTopic(name string, view *model.View) {
-	path := model.TopicPath(name)
+	path := znode.TopicPath(name)
 	topic, err := decodeTopic(s.znodes.Znode(path))
 	s.recordOutcome(path, err)
 	if err != nil {
@@ -114,7 +115,7 @@ func (s *storedState) readTopic(name string, view *model.View) {
 }
 
 func (s *storedState) readPartitionOrReplica(subject model.Subject) {
-	statePath := model.TopicPartitionStatePath(model.TP(subject.Topic, subject.Partition))
+	statePath := znode.TopicPartitionStatePath(model.TP(subject.Topic, subject.Partition))
 	leadership, err := decodeLeadership(s.znodes.Znode(statePath))
 	s.recordOutcome(statePath, err)
 	if err == nil {
@@ -125,7 +126,7 @@ func (s *storedState) readPartitionOrReplica(subject model.Subject) {
 		}
 	}
 
-	topicPath := model.TopicPath(subject.Topic)
+	topicPath := znode.TopicPath(subject.Topic)
 	topic, err := decodeTopic(s.znodes.Znode(topicPath))
 	s.recordOutcome(topicPath, err)
 	if err == nil {
@@ -135,12 +136,12 @@ func (s *storedState) readPartitionOrReplica(subject model.Subject) {
 }
 
 // storedIn lists the attributes that each kind of znode holds.
-var storedIn = map[model.ZnodeKind][]attribute{
-	model.ControllerZnode:      {attrControllerID},
-	model.ControllerEpochZnode: {attrEpoch, attrEpochZkVersion},
-	model.BrokerZnode:          {attrRegistered, attrBrokerEpoch, attrEndpoints, attrRack},
-	model.TopicZnode:           {attrTopicID, attrPartitions, attrReplicas, attrAssignment, attrAdding, attrRemoving},
-	model.PartitionStateZnode: {
+var storedIn = map[znode.ZnodeKind][]attribute{
+	znode.ControllerZnode:      {attrControllerID},
+	znode.ControllerEpochZnode: {attrEpoch, attrEpochZkVersion},
+	znode.BrokerZnode:          {attrRegistered, attrBrokerEpoch, attrEndpoints, attrRack},
+	znode.TopicZnode:           {attrTopicID, attrPartitions, attrReplicas, attrAssignment, attrAdding, attrRemoving},
+	znode.PartitionStateZnode: {
 		attrLeader, attrISR, attrLeaderEpoch, attrPartitionEpoch, attrControllerEpoch, attrRecovery,
 		attrInISR, attrLeads,
 	},
@@ -153,7 +154,7 @@ func (s *storedState) recordOutcome(path string, err error) {
 	if err != nil {
 		fallback = unknown
 	}
-	for _, a := range storedIn[model.ParsePath(path).Kind] {
+	for _, a := range storedIn[znode.ParsePath(path).Kind] {
 		s.fallback[a] = fallback
 	}
 
@@ -179,17 +180,17 @@ func decodeBroker(z model.Znode) (*model.Broker, error) {
 	if !hasData(z) {
 		return nil, readError(z)
 	}
-	registration, err := model.DecodeBroker(z.Path, z.Data)
+	registration, err := znode.DecodeBroker(z.Path, z.Data)
 	registration.Broker.Epoch = z.Stat.Czxid
 	return &registration.Broker, err
 }
 
 // decodeTopic returns a topic's assignment, which is empty if the znode is missing.
-func decodeTopic(z model.Znode) (model.TopicAssignment, error) {
+func decodeTopic(z model.Znode) (znode.TopicAssignment, error) {
 	if !hasData(z) {
-		return model.TopicAssignment{}, readError(z)
+		return znode.TopicAssignment{}, readError(z)
 	}
-	topic, _, err := model.DecodeTopic(z.Path, z.Data)
+	topic, _, err := znode.DecodeTopic(z.Path, z.Data)
 	return topic, err
 }
 
@@ -198,7 +199,7 @@ func decodeLeadership(z model.Znode) (*model.LeaderIsrAndControllerEpoch, error)
 	if !hasData(z) {
 		return nil, readError(z)
 	}
-	leadership, present, err := model.DecodePartitionState(z.Path, z.Data)
+	leadership, present, err := znode.DecodePartitionState(z.Path, z.Data)
 	if !present {
 		return nil, err
 	}
@@ -218,7 +219,7 @@ type assignmentDiff struct {
 	inMemory, stored values // both versions of the first maxListedAssignments
 }
 
-func diffAssignments(name string, stored model.TopicAssignment, view *model.View) (diff assignmentDiff) {
+func diffAssignments(name string, stored znode.TopicAssignment, view *model.View) (diff assignmentDiff) {
 	for _, p := range stored.Partitions {
 		inMemory := view.Assignment(model.TP(name, p.Partition))
 		if inMemory.Equal(p.ReplicaAssignment) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -188,5 +189,5 @@ func nameBrokers(ids []string) string {
 	if len(ids) == 1 {
 		return "broker " + ids[0]
 	}
-	return "brokers " + model.FirstOf(ids, maxNamed, ",")
+	return "brokers " + text.FirstOf(ids, maxNamed, ",")
 }

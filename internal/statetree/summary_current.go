@@ -1,6 +1,9 @@
 package statetree
 
-import "kstate/model"
+import (
+	"kstate/internal/util/text"
+	"kstate/model"
+)
 
 // This file describes the current value of a row in a few words, for Tree.Summary. Topics,
 // partitions and replicas report their worst problem if they have one.
@@ -40,7 +43,7 @@ func (m *moment) fieldSummary(f *field) []Phrase {
 	if f.id == allTopics {
 		offlineGroup := partitionStates.child(model.OfflinePartition.String())
 		if offline := m.children(offlineGroup).Len(); offline > 0 {
-			return onePhrase(Offline, model.Plural(offline, "partition")+" offline")
+			return onePhrase(Offline, text.Plural(offline, "partition")+" offline")
 		}
 	}
 
@@ -103,7 +106,7 @@ func (m *moment) memberSummary(id ID) []Phrase {
 
 	// The children of a queued topic are the replicas that are still to be deleted.
 	if awaited := m.children(id).Len(); awaited > 0 {
-		return onePhrase(Normal, "waiting for "+model.Plural(awaited, "replica"))
+		return onePhrase(Normal, "waiting for "+text.Plural(awaited, "replica"))
 	}
 	return nil
 }
@@ -117,11 +120,11 @@ func (m *moment) topicSummary(t *model.Topic) []Phrase {
 	case m.view.IsQueued(t.Name):
 		return onePhrase(Degraded, "being deleted")
 	case offlinePartitions > 0:
-		return onePhrase(Offline, model.Plural(offlinePartitions, "partition")+" offline")
+		return onePhrase(Offline, text.Plural(offlinePartitions, "partition")+" offline")
 	case offlineReplicas > 0:
-		return onePhrase(Degraded, model.Plural(offlineReplicas, "replica")+" offline")
+		return onePhrase(Degraded, text.Plural(offlineReplicas, "replica")+" offline")
 	}
-	return onePhrase(Normal, model.Plural(t.PartitionCount(), "partition"))
+	return onePhrase(Normal, text.Plural(t.PartitionCount(), "partition"))
 }
 
 // partitionSummary describes a partition that is listed under the field f.
@@ -155,7 +158,7 @@ func (m *moment) partitionSummary(f *field, s model.Subject) []Phrase {
 		}
 	}
 	if offline > 0 {
-		return []Phrase{leader, {Text: model.Plural(offline, "replica") + " offline", Severity: Degraded}}
+		return []Phrase{leader, {Text: text.Plural(offline, "replica") + " offline", Severity: Degraded}}
 	}
 	return []Phrase{leader, {Text: "ISR " + model.IDsOrNone(p.Leadership.ISR)}}
 }

@@ -18,6 +18,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 func TestSummary(t *testing.T) {
@@ -151,7 +152,7 @@ func TestSummary(t *testing.T) {
 		},
 		{
 			name:  "unreadable deletion markers",
-			edits: []edit{observeOnly, denyRead(model.DeleteTopicsPath)},
+			edits: []edit{observeOnly, denyRead(znode.DeleteTopicsPath)},
 			want:  map[ID]string{toBeDeleted: "unknown"},
 		},
 		{

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -26,13 +27,13 @@ func (x Tally) Rows() string {
 	s := x.First.Subject()
 	switch {
 	case x.First.IsZnode():
-		return model.Plural(x.Count, "znode")
+		return text.Plural(x.Count, "znode")
 	case s.Kind == model.NoSubject:
 		return x.First.Name()
 	case x.Count == 1 && len(IDOf(s).FullName()) <= longestName:
 		return IDOf(s).FullName()
 	default:
-		return model.Plural(x.Count, s.Kind.String())
+		return text.Plural(x.Count, s.Kind.String())
 	}
 }
 

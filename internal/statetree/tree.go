@@ -5,7 +5,8 @@ import (
 	"iter"
 	"maps"
 
-	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // A Tree provides the rows for one point in time, plus any rows that the last step removed. It is
@@ -18,7 +19,7 @@ type Tree struct {
 	now, before *moment
 
 	// The results of Index. changedChildren maps a row's ID to the IDs of its children that have
-	// changed or have changed descendants. See model.Inspection.Changed.
+	// changed or have changed descendants. See frame.Inspection.Changed.
 	changedChildren map[string][]string
 	index           *index
 
@@ -27,9 +28,9 @@ type Tree struct {
 
 // New returns the tree for frame f. The optional inspection supplies the znodes and the last step's
 // changes. If it is not nil, its Now field must be set.
-func New(f *model.Frame, in *model.Inspection) *Tree {
+func New(f *frame.Frame, in *frame.Inspection) *Tree {
 	if in == nil {
-		in = &model.Inspection{Now: momentWithZnodes(f)}
+		in = &frame.Inspection{Now: momentWithZnodes(f)}
 	}
 
 	// A caller of ui.Run can't build the index, so build it here, in a copy of the inspection.
@@ -53,7 +54,7 @@ func New(f *model.Frame, in *model.Inspection) *Tree {
 }
 
 // momentWithZnodes is like MomentOf, but also finds the znodes for a frame of the past.
-func momentWithZnodes(f *model.Frame) *model.Moment {
+func momentWithZnodes(f *frame.Frame) *history.Moment {
 	now := MomentOf(f)
 
 	// A frame of the past has no znodes, but the history may have them.
@@ -68,13 +69,13 @@ func momentWithZnodes(f *model.Frame) *model.Moment {
 
 // FollowsZnodes reports whether f's view of the cluster was inferred from znodes rather than taken
 // from a controller's in-memory state or from logs.
-func FollowsZnodes(f *model.Frame) bool {
+func FollowsZnodes(f *frame.Frame) bool {
 	return f.Mode.Observes() && (f.Past == nil || !f.Past.NoZnodes)
 }
 
 // MomentOf returns the parts of f that are needed to build a tree.
-func MomentOf(f *model.Frame) *model.Moment {
-	return &model.Moment{
+func MomentOf(f *frame.Frame) *history.Moment {
+	return &history.Moment{
 		View:       f.View,
 		Znodes:     f.Znodes,
 		Controller: f.Controller,

@@ -1,6 +1,9 @@
 package statetree
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/frame"
+)
 
 // When another controller runs the cluster, kstate only observes it and has to infer its in-memory
 // state. This file decides what such an observer can't know, so that the tree shows it as "unknown"
@@ -15,7 +18,7 @@ const (
 	fromLogs                         // only what another controller's logs happen to mention
 )
 
-func viewSourceOf(f *model.Frame) viewSource {
+func viewSourceOf(f *frame.Frame) viewSource {
 	observesOnly := f.Mode.Observes()
 	switch {
 	case !observesOnly:

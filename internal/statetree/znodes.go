@@ -8,12 +8,14 @@ import (
 	"slices"
 	"unicode/utf8"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/history"
 )
 
-// Znodes is a snapshot of the znode tree in a model.Inspection, with secrets masked.
+// Znodes is a snapshot of the znode tree in a frame.Inspection, with secrets masked.
 type Znodes interface {
-	model.Znodes
+	history.Znodes
 	Children(path string) Children
 	// IsMasked reports whether a znode's data was replaced, in whole or in part.
 	IsMasked(path string) bool
@@ -78,7 +80,7 @@ func znodeValues(z model.Znode) (v values) {
 // dataText returns short, valid UTF-8 data as it is, and the size of any other data.
 func dataText(data []byte) string {
 	if len(data) > maxQuotedBytes || !utf8.Valid(data) {
-		return model.Plural(len(data), "byte")
+		return text.Plural(len(data), "byte")
 	}
 	return string(data)
 }

@@ -2,7 +2,7 @@ package observe
 
 // This file takes a change to a live cluster from the operator's command to the write:
 //
-//  1. A command, such as model.DeleteTopic, is planned in the background.
+//  1. A command, such as command.DeleteTopic, is planned in the background.
 //  2. The dashboard shows the plan, and the operator confirms or withdraws it.
 //  3. A confirmed plan is written in the background (see admin_write.go).
 //  4. The written change is followed until it has taken effect (see admin_progress.go).
@@ -12,7 +12,10 @@ package observe
 import (
 	"time"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // An Administration plans, writes and tracks the cluster changes that the operator requests from
@@ -25,18 +28,18 @@ type Administration struct {
 	// The background work.
 	job           adminJob
 	results       chan AdminResult
-	queuedCommand model.Command // waits for the job to end or the cluster to load; may be nil
+	queuedCommand command.Command // waits for the job to end or the cluster to load; may be nil
 
 	// The latest plan, which the dashboard shows.
-	plan        *model.Plan
-	planCommand model.Command       // the command that was planned
-	unconfirmed Operation           // the plan's change; nil once confirmed, withdrawn or superseded
-	outcome     *model.PlanProgress // nil until the plan is confirmed
+	plan        *command.Plan
+	planCommand command.Command       // the command that was planned
+	unconfirmed Operation             // the plan's change; nil once confirmed, withdrawn or superseded
+	outcome     *command.PlanProgress // nil until the plan is confirmed
 
 	// The confirmed changes that are still taking effect.
 	takingEffect []*writtenChange
 	polledAt     time.Time
-	leaderMove   *model.Plan     // the plan that is moving leaders, or nil
+	leaderMove   *command.Plan   // the plan that is moving leaders, or nil
 	ownDeletions map[string]bool // topics whose deletion a plan reports, so the Observer shows no notice
 }
 
@@ -53,8 +56,8 @@ const (
 type AdminResult struct {
 	job     adminJob
 	change  Operation
-	command model.Command // for planningJob, the command that was planned
-	message string        // for writingJob, the message for the operator
+	command command.Command // for planningJob, the command that was planned
+	message string          // for writingJob, the message for the operator
 	err     error
 }
 
@@ -80,7 +83,7 @@ func (a *Administration) isReadOnly() bool { return a.administrator == nil }
 func (a *Administration) clusterIsCurrent() bool { return a.host.CurrentCluster() != nil }
 
 // Attach adds the current plan and its progress to f.
-func (a *Administration) Attach(f *model.Frame) {
+func (a *Administration) Attach(f *frame.Frame) {
 	f.Plan = a.plan
 	f.Planned = a.planCommand
 	f.Outcome = a.outcome
@@ -92,20 +95,20 @@ func (a *Administration) Attach(f *model.Frame) {
 
 // Command handles a command that plans, confirms, cancels or stops a change. It returns false for
 // any other command or if there is no Administrator.
-func (a *Administration) Command(c model.Command) bool {
+func (a *Administration) Command(c command.Command) bool {
 	if a.isReadOnly() {
 		return false
 	}
 
 	switch c := c.(type) {
-	case model.Consent:
+	case command.Consent:
 		a.confirm(c)
-	case model.Withdraw:
+	case command.Withdraw:
 		a.withdraw(c.Number)
-	case model.StopBatches:
+	case command.StopBatches:
 		a.stopBatches()
 	default:
-		if !model.IsPlanned(c) {
+		if !command.IsPlanned(c) {
 			return false
 		}
 		a.requestPlan(c)
@@ -114,7 +117,7 @@ func (a *Administration) Command(c model.Command) bool {
 }
 
 // requestPlan starts planning c, or queues it in place of any earlier command if it has to wait.
-func (a *Administration) requestPlan(c model.Command) {
+func (a *Administration) requestPlan(c command.Command) {
 	switch {
 	case a.job != noJob:
 		// This needs no warning, because a preview asks for one plan after another.
@@ -127,7 +130,7 @@ func (a *Administration) requestPlan(c model.Command) {
 	}
 }
 
-func (a *Administration) startPlan(c model.Command) {
+func (a *Administration) startPlan(c command.Command) {
 	a.job = planningJob
 	a.unconfirmed = nil
 	a.queuedCommand = nil
@@ -174,7 +177,7 @@ func (a *Administration) HandleResult(result AdminResult) {
 	case a.queuedCommand != nil:
 		// A newer command has superseded this plan.
 	case result.err != nil:
-		a.host.Notice(model.Error, model.Printable(result.err.Error()))
+		a.host.Notice(model.Error, text.Printable(result.err.Error()))
 	default:
 		a.offerPlan(result.command, result.change)
 	}
@@ -185,13 +188,13 @@ func (a *Administration) HandleResult(result AdminResult) {
 }
 
 // offerPlan makes the plan of change the one that the dashboard shows for confirmation.
-func (a *Administration) offerPlan(cmd model.Command, change Operation) {
+func (a *Administration) offerPlan(cmd command.Command, change Operation) {
 	a.plan = change.Plan()
 	a.planCommand = cmd
 	a.unconfirmed = change
 	a.outcome = nil
 
 	if why := a.plan.Refused(); why != "" {
-		a.host.Notice(model.Warn, model.Printable("cannot "+a.plan.What+": "+why))
+		a.host.Notice(model.Warn, text.Printable("cannot "+a.plan.What+": "+why))
 	}
 }

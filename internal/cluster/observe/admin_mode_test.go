@@ -9,27 +9,27 @@ import (
 	"fmt"
 	"testing"
 
-	"kstate/model"
+	"kstate/model/command"
 )
 
 func TestOnlyNewestCommandGetsPlan(t *testing.T) {
 	rig := newAdminRig(t)
-	rig.handleCommand(model.DeleteTopic{Topic: "t"})
-	rig.handleCommand(model.MoveController{}) // while the deletion is being planned
+	rig.handleCommand(command.DeleteTopic{Topic: "t"})
+	rig.handleCommand(command.MoveController{}) // while the deletion is being planned
 
 	rig.finishJob()
 	checkEqual(t, "plan offered for the superseded command", rig.admin.plan, nil)
 
 	rig.finishJob()
 	checkEqual(t, "plan number", rig.admin.plan.Number, 2)
-	checkEqual[model.Command](t, "planned command", rig.admin.planCommand, model.MoveController{})
+	checkEqual[command.Command](t, "planned command", rig.admin.planCommand, command.MoveController{})
 }
 
 func TestPlanningWaitsUntilClusterIsRead(t *testing.T) {
 	rig := newAdminRig(t)
 	rig.conn.loaded = false
 
-	rig.handleCommand(model.MoveController{})
+	rig.handleCommand(command.MoveController{})
 	rig.admin.Follow()
 	if rig.admin.job != noJob {
 		t.Fatalf("got background job %q before the cluster was read, want none", rig.admin.job)
@@ -38,7 +38,7 @@ func TestPlanningWaitsUntilClusterIsRead(t *testing.T) {
 	rig.conn.loaded = true
 	rig.admin.Follow()
 	rig.finishJob()
-	checkEqual[model.Command](t, "planned command", rig.admin.planCommand, model.MoveController{})
+	checkEqual[command.Command](t, "planned command", rig.admin.planCommand, command.MoveController{})
 }
 
 func TestChangeIsWrittenOnceAfterValidConsent(t *testing.T) {
@@ -48,7 +48,7 @@ func TestChangeIsWrittenOnceAfterValidConsent(t *testing.T) {
 		t.Fatalf("got plan %+v, want plan 1", rig.admin.plan)
 	}
 
-	invalid := []model.Consent{
+	invalid := []command.Consent{
 		{Number: 1, Typed: "T"}, // wrong text
 		{Number: 1},             // no text
 		{Number: 2, Typed: "t"}, // wrong plan
@@ -108,7 +108,7 @@ func TestNewCommandVoidsEarlierPlan(t *testing.T) {
 	rig := newAdminRig(t)
 	rig.planDeletion()
 	rig.planner.err = errors.New("read /x: NOAUTH")
-	rig.handleCommand(model.MoveController{})
+	rig.handleCommand(command.MoveController{})
 	rig.finishJob()
 
 	rig.confirm(1)
@@ -128,7 +128,7 @@ func TestObstaclesToChangeAreReported(t *testing.T) {
 	rig.planner.err = nil
 
 	// Plan 1 has a failed check.
-	rig.planner.template.Checks = []model.PlanCheck{{What: "a", Saw: "b"}}
+	rig.planner.template.Checks = []command.PlanCheck{{What: "a", Saw: "b"}}
 	rig.planDeletion()
 	rig.confirm(1)
 	rig.checkNoJob()
@@ -137,7 +137,7 @@ func TestObstaclesToChangeAreReported(t *testing.T) {
 
 	// Plan 2 is withdrawn.
 	rig.planDeletion()
-	rig.handleCommand(model.Withdraw{Number: 2})
+	rig.handleCommand(command.Withdraw{Number: 2})
 	rig.confirm(2)
 	rig.checkNoJob()
 	checkEqual(t, "writes of the withdrawn plan", rig.planner.latest.writes, 0)
@@ -153,12 +153,12 @@ func TestObstaclesToChangeAreReported(t *testing.T) {
 
 	// The connection is lost.
 	rig.conn.outage = &outage{}
-	rig.handleCommand(model.DeleteTopic{Topic: "t"})
+	rig.handleCommand(command.DeleteTopic{Topic: "t"})
 	rig.checkNoJob()
 	checkContains(t, "last notice", rig.lastNotice(), "kstate has lost the connection")
 
 	// The command is only for simulated clusters.
-	rig.handleCommand(model.KillBroker{Broker: 1})
+	rig.handleCommand(command.KillBroker{Broker: 1})
 	checkContains(t, "last notice", rig.lastNotice(), "not possible on a live cluster")
 }
 
@@ -166,7 +166,7 @@ func TestObserveModeRejectsAdminCommands(t *testing.T) {
 	o := New(Options{}) // no Administrator
 	o.conn.loaded = true
 
-	commands := []model.Command{model.DeleteTopic{Topic: "t"}, model.MoveController{}, model.Consent{}, model.Withdraw{}}
+	commands := []command.Command{command.DeleteTopic{Topic: "t"}, command.MoveController{}, command.Consent{}, command.Withdraw{}}
 	for _, cmd := range commands {
 		o.handleCommand(cmd)
 

@@ -9,7 +9,9 @@ import (
 	"slices"
 	"time"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 const (
@@ -23,7 +25,7 @@ const (
 // A writtenChange is a cluster change that has been written but is still taking effect.
 type writtenChange struct {
 	operation Operation
-	progress  *model.PlanProgress // replaced rather than modified, because frames share it
+	progress  *command.PlanProgress // replaced rather than modified, because frames share it
 	writtenAt time.Time
 }
 
@@ -44,11 +46,11 @@ func (a *Administration) startFollowing(operation Operation, message string) {
 	change := &writtenChange{
 		operation: operation,
 		writtenAt: time.Now(),
-		progress:  nextProgress(a.outcome, "written", model.PlanLine{Text: message}),
+		progress:  nextProgress(a.outcome, "written", command.PlanLine{Text: message}),
 	}
 	a.takingEffect = append(a.takingEffect, change)
 
-	a.host.Notice(model.Info, model.Printable(a.plan.What+": "+message))
+	a.host.Notice(model.Info, text.Printable(a.plan.What+": "+message))
 	a.showProgress(change)
 }
 
@@ -97,7 +99,7 @@ func (a *Administration) pollChange(change *writtenChange, now time.Time) {
 		return
 	}
 	if stateChanged {
-		a.host.Notice(line.Level, model.Printable(plan.What+": "+line.Text))
+		a.host.Notice(line.Level, text.Printable(plan.What+": "+line.Text))
 	}
 	if done && a.leaderMove != nil && a.leaderMove.Number == previous.Number {
 		a.endLeaderMove(a.leaderMove.Leaders.Result(a.administrator.Batches()))
@@ -119,11 +121,11 @@ func (a *Administration) showProgress(change *writtenChange) {
 
 // nextProgress returns a new PlanProgress in the given state, with line appended to the lines of
 // previous.
-func nextProgress(previous *model.PlanProgress, state string, line model.PlanLine) *model.PlanProgress {
+func nextProgress(previous *command.PlanProgress, state string, line command.PlanLine) *command.PlanProgress {
 	if line.At == 0 {
 		line.At = time.Now().UnixMilli()
 	}
-	return &model.PlanProgress{
+	return &command.PlanProgress{
 		Number: previous.Number,
 		State:  state,
 		Lines:  append(slices.Clone(previous.Lines), line),
@@ -131,13 +133,13 @@ func nextProgress(previous *model.PlanProgress, state string, line model.PlanLin
 }
 
 // beginLeaderMove notes in the history that plan starts moving leaders.
-func (a *Administration) beginLeaderMove(plan *model.Plan) {
+func (a *Administration) beginLeaderMove(plan *command.Plan) {
 	a.leaderMove = plan
-	a.host.Remark(&model.Remarked{Text: model.Printable(plan.What), Leaders: model.Begins})
+	a.host.Remark(&model.Remarked{Text: text.Printable(plan.What), Leaders: model.Begins})
 }
 
 // endLeaderMove notes in the history that the move has ended, with the given summary.
 func (a *Administration) endLeaderMove(summary string) {
 	a.leaderMove = nil
-	a.host.Remark(&model.Remarked{Text: model.Printable(summary), Leaders: model.Ends})
+	a.host.Remark(&model.Remarked{Text: text.Printable(summary), Leaders: model.Ends})
 }

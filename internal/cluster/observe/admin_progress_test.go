@@ -8,7 +8,8 @@ package observe
 import (
 	"testing"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // firstPlan is the number of the first plan that a rig offers.
@@ -49,7 +50,7 @@ func TestWrittenChangeIsFollowedUntilDone(t *testing.T) {
 	checkEqual(t, "Done", waiting.Done, false)
 
 	// The change is still followed after the dashboard has moved on to another plan.
-	rig.handleCommand(model.DeleteTopic{Topic: "v"})
+	rig.handleCommand(command.DeleteTopic{Topic: "v"})
 	rig.finishJob()
 	rig.reportProgress(written, "done")
 	rig.checkLastNotice("a change: now done")
@@ -105,7 +106,7 @@ func TestRequestSeenAfterTopicRemovalEndsAsDone(t *testing.T) {
 	rig.checkLastNotice("deletion of t is done: the topic is gone")
 
 	// Topic u has never existed.
-	applyChanges(rig.Observer, created(model.DeleteTopicPath("u"), "", newRequestCzxid))
-	applyChanges(rig.Observer, deleted(model.DeleteTopicPath("u")))
+	applyChanges(rig.Observer, created(znode.DeleteTopicPath("u"), "", newRequestCzxid))
+	applyChanges(rig.Observer, deleted(znode.DeleteTopicPath("u")))
 	rig.checkLastNoticePrefix("deletion of u is refused: there is no such topic")
 }

@@ -16,6 +16,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 type adminRig struct {
@@ -27,7 +29,7 @@ type adminRig struct {
 // newAdminRig returns a rig whose plans are all called "a change", and are confirmed by typing "t".
 func newAdminRig(t *testing.T) *adminRig {
 	planner := &fakeAdministrator{
-		template: model.Plan{What: "a change", Confirm: "t", Writes: make([]model.PlannedWrite, 1)},
+		template: command.Plan{What: "a change", Confirm: "t", Writes: make([]command.PlannedWrite, 1)},
 	}
 	rig := &adminRig{Observer: New(Options{Admin: planner}), t: t, planner: planner}
 	rig.conn.loaded = true
@@ -48,13 +50,13 @@ func (r *adminRig) finishJob() {
 // planDeletion asks to delete topic t, and waits for the plan.
 func (r *adminRig) planDeletion() {
 	r.t.Helper()
-	r.handleCommand(model.DeleteTopic{Topic: "t"})
+	r.handleCommand(command.DeleteTopic{Topic: "t"})
 	r.finishJob()
 }
 
 // confirm consents to the plan with the given number, typing the right confirmation.
 func (r *adminRig) confirm(number uint64) {
-	r.handleCommand(model.Consent{Number: number, Typed: "t"})
+	r.handleCommand(command.Consent{Number: number, Typed: "t"})
 }
 
 // reportProgress makes a written operation report the given state, and has it polled at once.
@@ -74,12 +76,12 @@ func (r *adminRig) makePlansRequestDeletion() {
 
 // seeRequest shows the Observer a request to delete topic.
 func (r *adminRig) seeRequest(topic string) {
-	r.seeRequestZnode(model.Znode{Path: model.DeleteTopicPath(topic)})
+	r.seeRequestZnode(model.Znode{Path: znode.DeleteTopicPath(topic)})
 }
 
 // seeRequestRemoved shows the Observer that the request to delete topic is gone.
 func (r *adminRig) seeRequestRemoved(topic string) {
-	r.seeRequestZnode(model.Znode{Path: model.DeleteTopicPath(topic), Missing: true})
+	r.seeRequestZnode(model.Znode{Path: znode.DeleteTopicPath(topic), Missing: true})
 }
 
 // seeRequestZnode updates the deletions without emitting an event for the znode itself, and runs the
@@ -87,7 +89,7 @@ func (r *adminRig) seeRequestRemoved(topic string) {
 func (r *adminRig) seeRequestZnode(request model.Znode) {
 	const nowMillis = 1
 	r.cluster.Apply(request)
-	r.deletions.noteChange(model.ParsePath(request.Path), request.Missing, nowMillis)
+	r.deletions.noteChange(znode.ParsePath(request.Path), request.Missing, nowMillis)
 
 	r.checks.lastRun = time.Time{}
 	r.runPeriodicChecks()
@@ -122,16 +124,16 @@ func (r *adminRig) checkNoJob() {
 
 // A fakeAdministrator responds to every command with a copy of template, numbered from 1.
 type fakeAdministrator struct {
-	template model.Plan
+	template command.Plan
 	err      error          // if set, Plan fails
 	latest   *fakeOperation // the result of the last successful Plan
 }
 
-func (*fakeAdministrator) Batches() *model.BatchProgress { return nil }
-func (*fakeAdministrator) SavedOrder() *model.SavedOrder { return nil }
-func (*fakeAdministrator) StopBatches() bool             { return false }
+func (*fakeAdministrator) Batches() *command.BatchProgress { return nil }
+func (*fakeAdministrator) SavedOrder() *command.SavedOrder { return nil }
+func (*fakeAdministrator) StopBatches() bool               { return false }
 
-func (a *fakeAdministrator) Plan(model.Command) (Operation, error) {
+func (a *fakeAdministrator) Plan(command.Command) (Operation, error) {
 	if a.err != nil {
 		return nil, a.err
 	}
@@ -143,20 +145,20 @@ func (a *fakeAdministrator) Plan(model.Command) (Operation, error) {
 
 // A fakeOperation counts its writes and reports the progress that the test sets.
 type fakeOperation struct {
-	plan     *model.Plan
+	plan     *command.Plan
 	writes   int
 	writeErr error
 	state    string // "done" ends the operation
 }
 
-func (op *fakeOperation) Plan() *model.Plan { return op.plan }
+func (op *fakeOperation) Plan() *command.Plan { return op.plan }
 
 func (op *fakeOperation) Write() (string, error) {
 	op.writes++
 	return "written", op.writeErr
 }
 
-func (op *fakeOperation) Poll(*state.Cluster, time.Time) (string, model.PlanLine, bool) {
-	line := model.PlanLine{At: 1, Level: model.Info, Text: "now " + op.state}
+func (op *fakeOperation) Poll(*state.Cluster, time.Time) (string, command.PlanLine, bool) {
+	line := command.PlanLine{At: 1, Level: model.Info, Text: "now " + op.state}
 	return op.state, line, op.state == "done"
 }

@@ -3,7 +3,10 @@ package observe
 import (
 	"maps"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // This file checks the operator's confirmation of a plan and starts writing the planned change to the
@@ -11,18 +14,18 @@ import (
 
 // confirm starts writing the current plan if c is a valid confirmation of it. Otherwise it tells the
 // operator why nothing is written.
-func (a *Administration) confirm(c model.Consent) {
+func (a *Administration) confirm(c command.Consent) {
 	switch {
 	case a.job != noJob:
 		a.host.Notice(model.Warn, "wait: "+string(a.job))
 	case !a.isUnconfirmed(c.Number):
 		a.host.Notice(model.Warn, "nothing was written: there is a newer plan")
 	case a.plan.Refused() != "":
-		a.host.Notice(model.Warn, model.Printable("cannot "+a.plan.What+": "+a.plan.Refused()))
+		a.host.Notice(model.Warn, text.Printable("cannot "+a.plan.What+": "+a.plan.Refused()))
 	case a.plan.Nothing != "":
-		a.host.Notice(model.Warn, model.Printable("there is nothing to do: "+a.plan.Nothing))
+		a.host.Notice(model.Warn, text.Printable("there is nothing to do: "+a.plan.Nothing))
 	case !a.plan.Accepts(c.Typed):
-		a.host.Notice(model.Warn, "nothing was written: type "+model.Printable(a.plan.Asks())+" to confirm")
+		a.host.Notice(model.Warn, "nothing was written: type "+text.Printable(a.plan.Asks())+" to confirm")
 	default:
 		a.startWrite()
 	}
@@ -37,8 +40,8 @@ func (a *Administration) startWrite() {
 	if a.plan.Leaders != nil {
 		a.beginLeaderMove(a.plan)
 	}
-	empty := &model.PlanProgress{Number: a.plan.Number}
-	a.outcome = nextProgress(empty, model.PlanWriting, model.PlanLine{Text: "writing"})
+	empty := &command.PlanProgress{Number: a.plan.Number}
+	a.outcome = nextProgress(empty, command.PlanWriting, command.PlanLine{Text: "writing"})
 	a.host.Changed()
 
 	results := a.results
@@ -49,10 +52,10 @@ func (a *Administration) startWrite() {
 }
 
 // rememberDeletions adds the topics that plan deletes to a.ownDeletions.
-func (a *Administration) rememberDeletions(plan *model.Plan) {
+func (a *Administration) rememberDeletions(plan *command.Plan) {
 	for i := range plan.Writes {
 		op := &plan.Writes[i].Op
-		if ref := model.ParsePath(op.Path); op.Kind == model.OpCreate && ref.Kind == model.DeleteTopicZnode {
+		if ref := znode.ParsePath(op.Path); op.Kind == model.OpCreate && ref.Kind == znode.DeleteTopicZnode {
 			a.ownDeletions[ref.Topic] = true
 		}
 	}
@@ -67,16 +70,16 @@ func (a *Administration) forgetDeletions(isRunning func(topic string) bool) {
 }
 
 func (a *Administration) isWriting() bool {
-	return a.outcome != nil && a.outcome.State == model.PlanWriting
+	return a.outcome != nil && a.outcome.State == command.PlanWriting
 }
 
 // reportFailedWrite ends the current plan with an error.
 func (a *Administration) reportFailedWrite(err error) {
-	a.outcome = nextProgress(a.outcome, model.PlanFailed, model.PlanLine{Level: model.Error, Text: err.Error()})
+	a.outcome = nextProgress(a.outcome, command.PlanFailed, command.PlanLine{Level: model.Error, Text: err.Error()})
 	a.outcome.Done = true
 
 	message := a.plan.What + ": " + err.Error()
-	a.host.Notice(model.Error, model.Printable(message))
+	a.host.Notice(model.Error, text.Printable(message))
 	if a.leaderMove == a.plan {
 		a.endLeaderMove(message)
 	}
@@ -86,8 +89,8 @@ func (a *Administration) reportFailedWrite(err error) {
 func (a *Administration) reportInterruptedWrite() {
 	onlySaysWriting := a.isWriting() && len(a.outcome.Lines) == 1
 	if onlySaysWriting && !a.clusterIsCurrent() {
-		line := model.PlanLine{Text: "the connection was lost; once it is back, kstate will check what was written"}
-		a.outcome = nextProgress(a.outcome, model.PlanWriting, line)
+		line := command.PlanLine{Text: "the connection was lost; once it is back, kstate will check what was written"}
+		a.outcome = nextProgress(a.outcome, command.PlanWriting, line)
 		a.host.Changed()
 	}
 }

@@ -6,7 +6,9 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -40,7 +42,7 @@ func (a *alarm) update(out *reporter, text string) {
 func (o *Observer) whyClusterIsNotShown() string {
 	if conn := o.opt.Conn.State(); conn.Phase != zkwatch.Connected {
 		if wrong, ok := errors.AsType[*zkwatch.WrongClusterError](conn.Err); ok {
-			return "another cluster is at this address, and kstate refuses it: " + model.Printable(wrong.Error())
+			return "another cluster is at this address, and kstate refuses it: " + text.Printable(wrong.Error())
 		}
 	}
 
@@ -52,8 +54,8 @@ func (o *Observer) whyClusterIsNotShown() string {
 		return "no permission to read " + paths + ", so the dashboard cannot show the whole cluster"
 	}
 
-	if _, exists := o.cluster.Znode(model.BrokerIDsPath); !exists {
-		return model.BrokerIDsPath +
+	if _, exists := o.cluster.Znode(znode.BrokerIDsPath); !exists {
+		return znode.BrokerIDsPath +
 			" does not exist: there is no Kafka cluster here, the chroot is wrong, or ZooKeeper has lost its data"
 	}
 

@@ -5,6 +5,8 @@ import (
 
 	"kstate/internal/cluster/shadow"
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -61,7 +63,7 @@ func (o *Observer) handleChange(c *zkwatch.Change, now int64) (sendToShadow bool
 		o.delayedControllerDeletion = &delayedChange{change: *c, since: time.Now()}
 		return false
 	}
-	if c.Path == model.ControllerPath {
+	if c.Path == znode.ControllerPath {
 		o.delayedControllerDeletion = nil
 	}
 
@@ -109,11 +111,11 @@ func (o *Observer) handleSynced(now int64) {
 // loadZnode stores a znode from the initial read without reporting it as a change.
 func (o *Observer) loadZnode(c *zkwatch.Change, now int64) {
 	z := c.Znode()
-	ref := model.ParsePath(c.Path)
-	if ref.Kind == model.TopicZnode && z.Missing {
+	ref := znode.ParsePath(c.Path)
+	if ref.Kind == znode.TopicZnode && z.Missing {
 		o.deletions.noteTopicRemoved(ref.Topic, now)
 	}
-	if ref.Kind == model.MigrationZnode {
+	if ref.Kind == znode.MigrationZnode {
 		o.trackMigrationZnode(&z, time.UnixMilli(now))
 	}
 
@@ -124,11 +126,11 @@ func (o *Observer) loadZnode(c *zkwatch.Change, now int64) {
 // applyZnode records, stores and reports a znode change that occurs after the initial read.
 func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	z := c.Znode()
-	ref := model.ParsePath(c.Path)
+	ref := znode.ParsePath(c.Path)
 
 	// A KRaft controller writes /migration twice a second. Such a heartbeat stays out of the history,
 	// which it would flood, and out of the tree, where each change causes a new diagnosis.
-	if ref.Kind == model.MigrationZnode {
+	if ref.Kind == znode.MigrationZnode {
 		heartbeat := o.trackMigrationZnode(&z, time.UnixMilli(now))
 		if heartbeat {
 			o.cluster.Apply(z)
@@ -137,7 +139,7 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	}
 
 	// Compare the new znode with the cluster before storing it, while the old state is still there.
-	if ref.Kind == model.TopicZnode && z.Missing {
+	if ref.Kind == znode.TopicZnode && z.Missing {
 		o.deletions.noteTopicRemoved(ref.Topic, now)
 	}
 	o.recordChange(c, now)
@@ -145,7 +147,7 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	o.updateChangeTrackers(&z, now)
 
 	// A different czxid, the transaction that created the znode, means a new topic.
-	topicCreated := ref.Kind == model.TopicZnode && !z.Missing && z.Stat.Czxid != o.cluster.TopicCzxid(ref.Topic)
+	topicCreated := ref.Kind == znode.TopicZnode && !z.Missing && z.Stat.Czxid != o.cluster.TopicCzxid(ref.Topic)
 	oldError, hadError := o.cluster.ZnodeError(c.Path)
 	wasInvalid := hadError && !oldError.ReadFailed
 
@@ -155,7 +157,7 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 
 	// Report the change and its consequences.
 	o.emitZnode(&z, ref, now)
-	if ref.Kind == model.ControllerZnode || ref.Kind == model.ControllerEpochZnode {
+	if ref.Kind == znode.ControllerZnode || ref.Kind == znode.ControllerEpochZnode {
 		o.controller.checkCrashLoop(&o.out, o.cluster, now)
 		o.controller.reportChange(&o.out, o.cluster, now)
 	}
@@ -191,7 +193,7 @@ func (o *Observer) recordChange(c *zkwatch.Change, now int64) {
 		o.remark(note)
 	}
 
-	r := model.Record{At: now, Input: &model.ZnodeSeen{
+	r := history.Record{At: now, Input: &model.ZnodeSeen{
 		Path:    c.Path,
 		Version: c.Stat.Version,
 		Gone:    c.Deleted,

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -60,7 +60,7 @@ func TestPzxidShowsWhetherBrokerLeftLast(t *testing.T) {
 
 			applyChanges(o, tt.changes...)
 
-			pzxid := o.tree.Find(model.BrokerIDsPath).Pzxid
+			pzxid := o.tree.Find(znode.BrokerIDsPath).Pzxid
 			checkEqual(t, "Pzxid is later than the restart", pzxid > restartZxid, tt.wantLeftLast)
 		})
 	}

@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"time"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/zkwatch"
 )
 
@@ -83,7 +85,7 @@ func (w *connectionWatch) checkLogin(out *reporter, conn *zkwatch.Conn) {
 	isAnonymous := state.Anonymous != nil
 	switch {
 	case isAnonymous && !w.anonymousReported:
-		out.notify(model.Warn, model.Printable(state.Anonymous.Error()))
+		out.notify(model.Warn, text.Printable(state.Anonymous.Error()))
 	case !isAnonymous && w.anonymousReported:
 		out.notify(model.Info, "authenticated to ZooKeeper")
 	}
@@ -93,7 +95,7 @@ func (w *connectionWatch) checkLogin(out *reporter, conn *zkwatch.Conn) {
 // refresh updates w.heardAt and returns the connection's status for the dashboard. After a reconnect,
 // the status still shows the connection as lost until the missed changes have been read, because the
 // display is stale until then.
-func (w *connectionWatch) refresh(conn *zkwatch.Conn) model.Connection {
+func (w *connectionWatch) refresh(conn *zkwatch.Conn) frame.Connection {
 	state := conn.State()
 	connected := state.Phase == zkwatch.Connected
 	if connected && !w.isLost() {
@@ -103,7 +105,7 @@ func (w *connectionWatch) refresh(conn *zkwatch.Conn) model.Connection {
 	// A computer that has slept notices only some time later that its connection is gone.
 	silent := connected && time.Since(time.UnixMilli(conn.Heard())) > state.Timeout
 
-	status := model.Connection{
+	status := frame.Connection{
 		Connected: connected && !silent && !w.isLost(),
 		Since:     state.Since.UnixMilli(),
 		Heard:     conn.Heard(),

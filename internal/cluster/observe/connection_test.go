@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/frame"
 	"kstate/zkwatch"
 )
 
@@ -32,12 +32,12 @@ func TestLostConnectionKeepsLastKnownCluster(t *testing.T) {
 
 	// Frames keep coming, with the old cluster and the same time.
 	live.delete(broker1Path)
-	live.waitForFrame("broker 1 still seems live", func(f *model.Frame) bool {
+	live.waitForFrame("broker 1 still seems live", func(f *frame.Frame) bool {
 		return !f.Connection.Connected && f.View.IsLive(1) && f.Connection.Since == lost.Since
 	})
 
 	live.restoreNetwork()
-	live.waitForFrame("broker 1 is gone", func(f *model.Frame) bool { return f.Connection.Connected && !f.View.IsLive(1) })
+	live.waitForFrame("broker 1 is gone", func(f *frame.Frame) bool { return f.Connection.Connected && !f.View.IsLive(1) })
 	live.checkNotice("up to date again")
 }
 

@@ -3,7 +3,7 @@ package observe
 import (
 	"time"
 
-	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -20,7 +20,7 @@ type delayedChange struct {
 // date. It returns false while a deletion is already delayed, so that this one can be applied when
 // its time is up.
 func (o *Observer) mustDelay(c *zkwatch.Change) bool {
-	deletesController := c.Path == model.ControllerPath && c.Deleted
+	deletesController := c.Path == znode.ControllerPath && c.Deleted
 	return deletesController && o.conn.isCurrent() && o.cluster.View().KRaft && o.delayedControllerDeletion == nil
 }
 

@@ -11,6 +11,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/cost"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -29,11 +30,11 @@ func initialChanges(topics int) []zkwatch.Change {
 // topicChanges returns the changes for a topic's znode and for its partitions' znodes.
 func topicChanges(name string) []zkwatch.Change {
 	const brokers = 30
-	assignment := model.TopicAssignment{Version: 2}
+	assignment := znode.TopicAssignment{Version: 2}
 	var partitions []zkwatch.Change
 	for n := range int32(partitionsPerTopic) {
 		replicas := []int32{n % brokers, (n + 1) % brokers, (n + 2) % brokers}
-		assignment.Partitions = append(assignment.Partitions, model.PartitionAssignment{
+		assignment.Partitions = append(assignment.Partitions, znode.PartitionAssignment{
 			Partition:         n,
 			ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
 		})
@@ -41,12 +42,12 @@ func topicChanges(name string) []zkwatch.Change {
 		tp := model.TP(name, n)
 		leadership := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: replicas[0], ISR: replicas}}
 		partitions = append(partitions,
-			zkwatch.Change{Path: model.TopicPartitionPath(tp)},
-			zkwatch.Change{Path: model.TopicPartitionStatePath(tp), Data: model.EncodePartitionState(leadership)},
+			zkwatch.Change{Path: znode.TopicPartitionPath(tp)},
+			zkwatch.Change{Path: znode.TopicPartitionStatePath(tp), Data: znode.EncodePartitionState(leadership)},
 		)
 	}
 
-	topic := zkwatch.Change{Path: model.TopicPath(name), Data: model.EncodeTopic(assignment)}
+	topic := zkwatch.Change{Path: znode.TopicPath(name), Data: znode.EncodeTopic(assignment)}
 	return append([]zkwatch.Change{topic}, partitions...)
 }
 

@@ -18,6 +18,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A Deletion tracks the progress of one topic's deletion. Call Poll after each znode change. Also
@@ -132,7 +133,7 @@ func (d *Deletion) trackController(cluster *state.Cluster, now int64) {
 
 // trackProgress notes when the request was made and whether more partitions have gone offline.
 func (d *Deletion) trackProgress(cluster *state.Cluster, now int64) {
-	if request, ok := cluster.Znode(model.DeleteTopicPath(d.status.Topic)); ok {
+	if request, ok := cluster.Znode(znode.DeleteTopicPath(d.status.Topic)); ok {
 		d.requestedAt = request.Stat.Ctime
 	}
 

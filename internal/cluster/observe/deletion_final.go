@@ -5,6 +5,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file decides how a topic deletion has ended, once its request under /admin/delete_topics is
@@ -36,7 +38,7 @@ func (d *Deletion) finalStatus(cluster *state.Cluster, now int64) DeletionStatus
 		if d.started {
 			status.Why += "; some of its logs may already be deleted. " +
 				"Before you start or stop a broker or move the controller, run: " +
-				"kstate why topic " + model.QuoteTopic(status.Topic)
+				"kstate why topic " + finding.QuoteTopic(status.Topic)
 		}
 	}
 	return status
@@ -44,13 +46,13 @@ func (d *Deletion) finalStatus(cluster *state.Cluster, now int64) DeletionStatus
 
 // vanishedRequest returns what is known about the deletion's request, which has just disappeared.
 func (d *Deletion) vanishedRequest(cluster *state.Cluster, now int64) state.VanishedRequest {
-	controller, exists := cluster.Znode(model.ControllerPath)
+	controller, exists := cluster.Znode(znode.ControllerPath)
 	controller.Missing = !exists
 	return state.VanishedRequest{
 		CreatedAt:    d.requestedAt,
 		PendingFor:   time.Duration(now-d.pendingSince) * time.Millisecond,
 		Controller:   controller,
 		SeenDeleting: d.deletionEnabledEpoch != 0 && d.deletionEnabledEpoch == d.controllerEpoch,
-		Requests:     cluster.Children(model.DeleteTopicsPath),
+		Requests:     cluster.Children(znode.DeleteTopicsPath),
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // newClusterWithController returns testCluster, decoded, with broker 1 as its controller.
@@ -155,7 +156,7 @@ func TestDeletionPassesThroughExpectedStates(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			cluster := newClusterWithController()
-			cluster.Apply(written(model.DeleteTopicPath(tt.topic), ""))
+			cluster.Apply(written(znode.DeleteTopicPath(tt.topic), ""))
 			deletion := FollowDeletion(tt.topic, 0, cluster, 0)
 
 			got := []DeletionState{deletion.Status().State}

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A deletionWatch tracks all topic deletions in progress and reports each change in their status.
@@ -89,9 +89,9 @@ func (w *deletionWatch) noteTopicRemoved(topic string, now int64) {
 // noteChange updates the tracked deletions after a znode was written or deleted. It reports the
 // start and end of a deletion immediately. For other changes, which can arrive by the thousand, it
 // only flags the topic for the next pollDue.
-func (w *deletionWatch) noteChange(ref model.ZnodeRef, deleted bool, now int64) {
+func (w *deletionWatch) noteChange(ref znode.ZnodeRef, deleted bool, now int64) {
 	switch ref.Kind {
-	case model.DeleteTopicZnode:
+	case znode.DeleteTopicZnode:
 		// After a fast deletion, the removal of the request may be the first sign of it.
 		_, topicWasRemoved := w.recentlyRemoved[ref.Topic]
 		if !deleted || topicWasRemoved {
@@ -99,14 +99,14 @@ func (w *deletionWatch) noteChange(ref model.ZnodeRef, deleted bool, now int64) 
 		} else {
 			w.pollRemovedRequest(ref.Topic, now)
 		}
-	case model.TopicZnode:
+	case znode.TopicZnode:
 		w.poll(ref.Topic, now)
 		w.finishUnrequested(ref.Topic, now)
-	case model.PartitionStateZnode:
+	case znode.PartitionStateZnode:
 		if w.isFollowed(ref.Topic) {
 			w.needsPoll[ref.Topic] = true
 		}
-	case model.BrokerZnode, model.ControllerEpochZnode:
+	case znode.BrokerZnode, znode.ControllerEpochZnode:
 		for topic := range w.followed {
 			w.needsPoll[topic] = true
 		}

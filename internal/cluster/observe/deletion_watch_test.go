@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 func TestWatchFollowsDeletionBeyondItsRequest(t *testing.T) {
@@ -51,7 +52,7 @@ func TestWatchFollowsDeletionBeyondItsRequest(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			cluster := newClusterWithController()
-			for _, path := range []string{topicPath, model.TopicPath("u")} {
+			for _, path := range []string{topicPath, znode.TopicPath("u")} {
 				cluster.Apply(model.Znode{Path: path, Data: []byte(testCluster[topicPath]), Stat: model.Stat{Czxid: 1}})
 			}
 			var got []string
@@ -61,7 +62,7 @@ func TestWatchFollowsDeletionBeyondItsRequest(t *testing.T) {
 
 			for _, change := range tt.changes {
 				cluster.Apply(change)
-				watch.noteChange(model.ParsePath(change.Path), change.Missing, 0)
+				watch.noteChange(znode.ParsePath(change.Path), change.Missing, 0)
 			}
 
 			if !slices.Equal(got, tt.want) {

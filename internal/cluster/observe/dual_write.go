@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // dualWriteTimeout is how long the offset in /migration may stand still. The longest pause that was
@@ -18,8 +20,8 @@ const dualWriteTimeout = 2 * time.Second
 
 // A migrationWatch holds what an Observer knows of a migration. The zero value is ready to use.
 type migrationWatch struct {
-	znode    *model.MigrationState // the content of /migration; nil if it is missing or invalid
-	reported *model.Migration      // the phase that the dashboard shows
+	znode    *znode.MigrationState // the content of /migration; nil if it is missing or invalid
+	reported *finding.Migration    // the phase that the dashboard shows
 
 	// stillSince is when the offset last rose, or when timing began. It is zero unless there is a
 	// KRaft controller.
@@ -36,7 +38,7 @@ func (w *migrationWatch) offsetHasStopped(now time.Time) bool {
 // whether the change is just a heartbeat, a routine write that is not worth recording.
 func (o *Observer) trackMigrationZnode(z *model.Znode, now time.Time) (heartbeat bool) {
 	previous := o.migration.znode
-	current, err := model.DecodeMigration(z.Path, z.Data)
+	current, err := znode.DecodeMigration(z.Path, z.Data)
 	if err != nil {
 		o.migration.znode = nil
 		return false
@@ -59,7 +61,7 @@ func (o *Observer) trackMigrationZnode(z *model.Znode, now time.Time) (heartbeat
 
 // isHeartbeat reports whether current only continues previous: the same controller wrote both, and
 // the offset has not gone back.
-func isHeartbeat(previous, current *model.MigrationState) bool {
+func isHeartbeat(previous, current *znode.MigrationState) bool {
 	return current.KRaftControllerEpoch == previous.KRaftControllerEpoch &&
 		previous.KRaftMetadataOffset > 0 &&
 		current.KRaftMetadataOffset >= previous.KRaftMetadataOffset
@@ -108,7 +110,7 @@ func (o *Observer) checkMigration(now int64) {
 }
 
 // reportChange emits an event if the migration's state has changed. m is nil if there is no migration.
-func (w *migrationWatch) reportChange(out *reporter, m *model.Migration, now int64) {
+func (w *migrationWatch) reportChange(out *reporter, m *finding.Migration, now int64) {
 	if reflect.DeepEqual(m, w.reported) {
 		return
 	}

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/zkwatch"
 )
 
@@ -57,21 +59,21 @@ func migrationAt(offset int) string {
 	return fmt.Sprintf(format, offset)
 }
 
-func allStatesUnknown(f *model.Frame) bool {
-	return allStatesAre(f, model.BrokerUnknown, model.NoPartitionState)
+func allStatesUnknown(f *frame.Frame) bool {
+	return allStatesAre(f, history.BrokerUnknown, model.NoPartitionState)
 }
 
-func allLiveAndOnline(f *model.Frame) bool {
-	return allStatesAre(f, model.BrokerLive, model.OnlinePartition)
+func allLiveAndOnline(f *frame.Frame) bool {
+	return allStatesAre(f, history.BrokerLive, model.OnlinePartition)
 }
 
 // allStatesAre reports whether both brokers and both partitions are in the given states.
-func allStatesAre(f *model.Frame, broker model.BrokerState, partition model.PartitionState) bool {
+func allStatesAre(f *frame.Frame, broker history.BrokerState, partition model.PartitionState) bool {
 	brokersMatch := len(f.Brokers) == 2 && f.Brokers[0].State == broker && f.Brokers[1].State == broker
 	return brokersMatch && f.View.PartitionCounts[partition] == 2
 }
 
-func checkNoOutageUnderKRaft(t *testing.T, f *model.Frame) {
+func checkNoOutageUnderKRaft(t *testing.T, f *frame.Frame) {
 	t.Helper()
 	if offline := f.View.PartitionCounts[model.OfflinePartition]; offline > 0 && f.View.KRaft {
 		t.Fatalf("got %d offline partitions under a KRaft controller, want none", offline)

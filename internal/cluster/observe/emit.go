@@ -3,13 +3,16 @@ package observe
 import (
 	"fmt"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // This file builds the events of "kstate watch" that report znode changes and state transitions.
 
 // emitZnode emits an event for a changed znode. It must be called after z is applied.
-func (o *Observer) emitZnode(z *model.Znode, ref model.ZnodeRef, at int64) {
+func (o *Observer) emitZnode(z *model.Znode, ref znode.ZnodeRef, at int64) {
 	if !o.out.wantsEvents() {
 		return
 	}
@@ -32,11 +35,11 @@ func (o *Observer) emitZnode(z *model.Znode, ref model.ZnodeRef, at int64) {
 	}
 
 	switch ref.Kind {
-	case model.BrokerZnode:
+	case znode.BrokerZnode:
 		e.Broker = &ref.Broker
-	case model.TopicPartitionZnode:
+	case znode.TopicPartitionZnode:
 		e.Partition = &ref.Partition
-	case model.PartitionStateZnode:
+	case znode.PartitionStateZnode:
 		e.Partition = &ref.Partition
 		if l := o.cluster.View().Leadership(ref.TopicPartition()); l != nil && !z.Missing {
 			e.Leader = &l.Leader
@@ -62,7 +65,7 @@ func (o *Observer) emitRecreatedTopic(topic string, at int64) {
 		e.To = recreated.New.ID.String()
 	}
 
-	o.out.notify(model.Warn, model.Printable(e.What))
+	o.out.notify(model.Warn, text.Printable(e.What))
 	o.out.emit(e)
 }
 
@@ -88,7 +91,7 @@ func (o *Observer) emitUncleanElection(z *model.Znode, at int64) {
 }
 
 // emitTransition emits an event if r is a partition or replica state transition.
-func (o *Observer) emitTransition(r *model.Record) {
+func (o *Observer) emitTransition(r *history.Record) {
 	if !o.out.wantsEvents() {
 		return
 	}

@@ -1,6 +1,6 @@
 package observe
 
-import "kstate/model"
+import "kstate/model/finding"
 
 // These are the values of Event.Type.
 const (
@@ -59,7 +59,7 @@ type Event struct {
 	Reason   string `json:"reason,omitempty"`
 	Evidence string `json:"evidence,omitempty"`
 
-	Migration *model.Migration `json:"migration,omitempty"`
+	Migration *finding.Migration `json:"migration,omitempty"`
 }
 
 func evidence(inferred bool) string {

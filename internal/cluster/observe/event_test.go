@@ -8,11 +8,13 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 func TestUncleanElectionIsReported(t *testing.T) {
 	live, events := startWithIdleController(t)
-	statePath := model.TopicPartitionStatePath(model.TP("lossy", 0))
+	statePath := znode.TopicPartitionStatePath(model.TP("lossy", 0))
 	live.create("/brokers/topics/lossy", `{"version":1,"partitions":{"0":[8,9]}}`)
 	live.createFirstPartition("lossy", `{"controller_epoch":1,"leader":-1,"version":1,"leader_epoch":1,"isr":[8]}`)
 	events.waitFor(t, "the first state", func(e Event) bool { return e.Path == statePath })
@@ -33,7 +35,7 @@ func TestDroppedDeletionAndLostControllerAreReported(t *testing.T) {
 
 	// A request that vanishes at once suggests that the controller has deletion disabled.
 	live.create(deleteRequestPath, "")
-	live.waitForFrame("t is queued for deletion", func(f *model.Frame) bool { return f.View.IsQueued("t") })
+	live.waitForFrame("t is queued for deletion", func(f *frame.Frame) bool { return f.View.IsQueued("t") })
 	live.delete(deleteRequestPath)
 
 	dropped := events.waitFor(t, "the dropped request", func(e Event) bool {
@@ -50,7 +52,7 @@ func TestDroppedDeletionAndLostControllerAreReported(t *testing.T) {
 	events.waitFor(t, "the absent controller", func(e Event) bool {
 		return e.Type == ControllerEvent && e.Status == "absent"
 	})
-	live.waitForFrame("a new notice says that there is no controller", func(f *model.Frame) bool {
+	live.waitForFrame("a new notice says that there is no controller", func(f *frame.Frame) bool {
 		return hasNotice(f.Notices[1:], "there is no controller") // so did the first one, at startup
 	})
 	removal := events.waitFor(t, "the deleted znode", func(e Event) bool {
@@ -64,8 +66,8 @@ func TestDroppedDeletionAndLostControllerAreReported(t *testing.T) {
 func TestRecreatedTopicIsReported(t *testing.T) {
 	live, events := startWithIdleController(t)
 	createTopic := func(id model.Uuid) {
-		live.create("/brokers/topics/back", string(model.EncodeTopic(model.TopicAssignment{ID: id})))
-		live.waitForFrame("the topic has ID "+id.String(), func(f *model.Frame) bool {
+		live.create("/brokers/topics/back", string(znode.EncodeTopic(znode.TopicAssignment{ID: id})))
+		live.waitForFrame("the topic has ID "+id.String(), func(f *frame.Frame) bool {
 			return f.View.KnowsTopic("back") && f.View.Topic("back").ID == id
 		})
 	}

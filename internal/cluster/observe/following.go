@@ -8,6 +8,8 @@ import (
 
 	"kstate/internal/cluster/shadow"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // A shadowLink connects an Observer to its shadow, a read-only controller that runs in its own
@@ -21,8 +23,8 @@ type shadowLink struct {
 	updatesReady chan struct{} // receives a value when the shadow has updates
 
 	status          shadow.Status
-	lastReplicaEdge *model.ReplicaEdge // the latest transition of a replica
-	announcedEpoch  int32              // the controller epoch that the operator was last told is followed, or 0
+	lastReplicaEdge *history.ReplicaEdge // the latest transition of a replica
+	announcedEpoch  int32                // the controller epoch that the operator was last told is followed, or 0
 }
 
 func newShadowLink(opt *Options) shadowLink {
@@ -63,7 +65,7 @@ func (o *Observer) takeShadowUpdates() {
 
 	link.setStatus(&o.out, status)
 	for i := range updates.Records {
-		if edge := model.ReplicaEdgeOf(updates.Records[i].Step); edge != nil {
+		if edge := history.ReplicaEdgeOf(updates.Records[i].Step); edge != nil {
 			link.lastReplicaEdge = edge
 		}
 	}
@@ -113,7 +115,7 @@ func (l *shadowLink) reportNotices(out *reporter, updates *shadow.Output) {
 
 // evidenceOf returns the Event.Evidence value for a state transition of tp. An inferred transition
 // is marked as diverged if the partition has had a divergence.
-func (l *shadowLink) evidenceOf(r *model.Record, tp model.TopicPartition) string {
+func (l *shadowLink) evidenceOf(r *history.Record, tp model.TopicPartition) string {
 	if r.Inferred && len(l.status.Diverged) > 0 {
 		subject := tp.String()
 		if slices.ContainsFunc(l.status.Diverged, func(d shadow.Divergence) bool { return d.Subject == subject }) {
@@ -127,8 +129,8 @@ func (l *shadowLink) evidenceOf(r *model.Record, tp model.TopicPartition) string
 const divergenceDisplayTime = 30 * time.Second
 
 // summary returns the shadow controller's status for display on the dashboard.
-func (l *shadowLink) summary() *model.InferenceStatus {
-	summary := &model.InferenceStatus{On: l.status.Following, Why: l.status.Why}
+func (l *shadowLink) summary() *frame.InferenceStatus {
+	summary := &frame.InferenceStatus{On: l.status.Following, Why: l.status.Why}
 
 	for _, d := range l.status.Diverged {
 		if time.Since(time.UnixMilli(d.At)) < divergenceDisplayTime {

@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // failBroker2 removes broker 2 and writes what a controller would: broker 1 takes over t-1, and
@@ -22,7 +23,7 @@ func failBroker2(live *liveObserver) {
 
 func TestTransitionsReachEventsFramesAndHistory(t *testing.T) {
 	live, events := startWithIdleController(t)
-	live.waitForFrame("the controller is followed", func(f *model.Frame) bool { return f.Inference.On })
+	live.waitForFrame("the controller is followed", func(f *frame.Frame) bool { return f.Inference.On })
 
 	failBroker2(live)
 
@@ -40,7 +41,7 @@ func TestTransitionsReachEventsFramesAndHistory(t *testing.T) {
 	})
 
 	// The history shows t-1 going offline and coming back online.
-	live.waitForFrame("a replica has changed state", func(f *model.Frame) bool { return f.LastReplicaEdge != nil })
+	live.waitForFrame("a replica has changed state", func(f *frame.Frame) bool { return f.LastReplicaEdge != nil })
 	transitions := 0
 	for i := range live.frame.History.N {
 		if _, ok := live.frame.History.At(i).Step.(*model.MovePartition); ok {
@@ -63,7 +64,7 @@ func TestChangeStartsWaitingShadow(t *testing.T) {
 		o.shadowLink = newShadowLink(&o.opt)
 	}
 	live := startObserverWith(t, configure, server.Create("/controller", []byte(controllerIsBroker1), server.Ephemeral))
-	live.waitForFrame("the shadow is waiting", func(f *model.Frame) bool {
+	live.waitForFrame("the shadow is waiting", func(f *frame.Frame) bool {
 		return strings.Contains(f.Inference.Why, "catching up")
 	})
 
@@ -79,7 +80,7 @@ func TestChangeStartsWaitingShadow(t *testing.T) {
 // no longer applies.
 func TestShadowRecoveryIsReported(t *testing.T) {
 	t.Parallel()
-	endsWithFollowing := func(f *model.Frame) bool {
+	endsWithFollowing := func(f *frame.Frame) bool {
 		return len(f.Notices) > 0 && strings.Contains(f.Notices[len(f.Notices)-1].Text, "kstate is following")
 	}
 	live, _ := startWithIdleController(t)

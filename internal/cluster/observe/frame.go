@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 func (o *Observer) sendFrameIfDue() {
@@ -42,18 +43,18 @@ func (o *Observer) sendFrame() {
 }
 
 // frame builds a dashboard frame from the Observer's current state.
-func (o *Observer) frame() model.Frame {
+func (o *Observer) frame() frame.Frame {
 	if o.brokers == nil { // the list is cached until a znode changes
 		o.brokers = o.cluster.Brokers()
 	}
 
-	f := model.Frame{
+	f := frame.Frame{
 		Mode:       o.mode(),
 		ReadOnly:   o.admin.isReadOnly(),
 		Source:     o.opt.Source,
 		Context:    o.opt.Context,
 		Now:        time.Now().UnixMilli(),
-		Run:        model.Running,
+		Run:        frame.Running,
 		Connection: o.conn.refresh(o.opt.Conn),
 		Controller: o.controller.status(o.cluster),
 		Progress:   o.loadProgress.Load(),

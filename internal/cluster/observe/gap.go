@@ -10,7 +10,10 @@ import (
 	"strings"
 	"time"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -21,7 +24,7 @@ func (o *Observer) beginGap(now int64, why error) {
 
 	// Date the note at the start of the outage, unless that would put the history out of order.
 	at := max(o.conn.outage.since, o.recorder.lastAt)
-	o.record(model.Record{At: at, Input: &model.Remarked{Text: "the connection to ZooKeeper was lost"}})
+	o.record(history.Record{At: at, Input: &model.Remarked{Text: "the connection to ZooKeeper was lost"}})
 }
 
 // endGap applies all the changes that were missed while disconnected. They appear in the log as a
@@ -30,7 +33,7 @@ func (o *Observer) endGap(now int64) {
 	gap := o.conn.outage
 	message := fmt.Sprintf("connected again; between %s and %s, %s",
 		timeOfDay(gap.since), timeOfDay(now), o.describeMissed(gap.missed))
-	o.remark(&model.Remarked{Text: model.Printable(message)})
+	o.remark(&model.Remarked{Text: text.Printable(message)})
 
 	// The events for these changes say that they happened at some point since the gap began.
 	o.out.gapSince = gap.since
@@ -72,31 +75,31 @@ type gapSummary struct {
 
 // add includes the change c, given the znode as it was before the gap.
 func (s *gapSummary) add(c *zkwatch.Change, was model.Znode) {
-	ref := model.ParsePath(c.Path)
+	ref := znode.ParsePath(c.Path)
 	created := !c.Deleted && c.Stat.Czxid != was.Stat.Czxid
 	recreated := created && !was.Missing
 
 	switch {
-	case ref.Kind == model.BrokerZnode && c.Deleted:
+	case ref.Kind == znode.BrokerZnode && c.Deleted:
 		s.brokerClauses = append(s.brokerClauses, fmt.Sprintf("broker %d went down", ref.Broker))
-	case ref.Kind == model.BrokerZnode && was.Missing:
+	case ref.Kind == znode.BrokerZnode && was.Missing:
 		s.brokerClauses = append(s.brokerClauses, fmt.Sprintf("broker %d came up", ref.Broker))
-	case ref.Kind == model.BrokerZnode && recreated:
+	case ref.Kind == znode.BrokerZnode && recreated:
 		s.brokerClauses = append(s.brokerClauses, fmt.Sprintf("broker %d registered again", ref.Broker))
 
-	case ref.Kind == model.ControllerEpochZnode && (c.Deleted || recreated):
+	case ref.Kind == znode.ControllerEpochZnode && (c.Deleted || recreated):
 		// Kafka doesn't delete this znode, so this is the most important news and comes first.
 		clause := c.Path + " was removed (ZooKeeper may have lost its data)"
 		s.brokerClauses = slices.Insert(s.brokerClauses, 0, clause)
-	case ref.Kind == model.ControllerEpochZnode:
+	case ref.Kind == znode.ControllerEpochZnode:
 		s.brokerClauses = append(s.brokerClauses, "a controller was elected")
 
-	case ref.Kind == model.TopicZnode && c.Deleted:
+	case ref.Kind == znode.TopicZnode && c.Deleted:
 		s.topicClauses = append(s.topicClauses, "topic "+ref.Topic+" was deleted")
-	case ref.Kind == model.TopicZnode && created:
+	case ref.Kind == znode.TopicZnode && created:
 		s.topicClauses = append(s.topicClauses, "topic "+ref.Topic+" was created")
 
-	case ref.Kind == model.PartitionStateZnode && !c.Deleted && !created:
+	case ref.Kind == znode.PartitionStateZnode && !c.Deleted && !created:
 		s.changedPartitions++
 	default:
 		s.otherZnodes++
@@ -106,17 +109,17 @@ func (s *gapSummary) add(c *zkwatch.Change, was model.Znode) {
 func (s *gapSummary) String() string {
 	clauses := slices.Clone(s.brokerClauses)
 	if len(s.topicClauses) > 0 {
-		clauses = append(clauses, model.FirstOf(s.topicClauses, maxNamedTopics, ", "))
+		clauses = append(clauses, text.FirstOf(s.topicClauses, maxNamedTopics, ", "))
 	}
 	if s.changedPartitions > 0 {
-		clauses = append(clauses, "the state of "+model.Plural(s.changedPartitions, "partition")+" changed")
+		clauses = append(clauses, "the state of "+text.Plural(s.changedPartitions, "partition")+" changed")
 	}
 
 	switch {
 	case len(clauses) > 0:
 		return strings.Join(clauses, ", ")
 	case s.otherZnodes > 0:
-		return model.Plural(s.otherZnodes, "znode") + " changed"
+		return text.Plural(s.otherZnodes, "znode") + " changed"
 	}
 	return "no lasting change was made"
 }

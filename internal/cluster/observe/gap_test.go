@@ -13,6 +13,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/zkwatch"
 )
 
@@ -53,7 +54,7 @@ func TestMissedChangesAreAppliedTogether(t *testing.T) {
 
 // checkHistoryOfGap checks that the history has one episode for the loss of the connection, and one for
 // the reconnection with both missed changes.
-func checkHistoryOfGap(t *testing.T, f *model.Frame, lastHeard int64) {
+func checkHistoryOfGap(t *testing.T, f *frame.Frame, lastHeard int64) {
 	episodes := f.History.Episodes
 	if episodes.Len() != 2 {
 		t.Fatalf("got %d episodes, want 2", episodes.Len())
@@ -100,11 +101,11 @@ func TestHistorySummarizesMissedChanges(t *testing.T) {
 	live.restoreNetwork()
 
 	const want = "broker 1 went down, topic fresh was created"
-	live.waitForFrame("an episode ends with "+want, func(f *model.Frame) bool { return hasEpisodeEndingWith(f, want) })
+	live.waitForFrame("an episode ends with "+want, func(f *frame.Frame) bool { return hasEpisodeEndingWith(f, want) })
 }
 
 // hasEpisodeEndingWith reports whether the summary of any episode in the history ends with suffix.
-func hasEpisodeEndingWith(f *model.Frame, suffix string) bool {
+func hasEpisodeEndingWith(f *frame.Frame, suffix string) bool {
 	episodes := f.History.Episodes
 	for i := range episodes.Len() {
 		if input := episodes.At(i).Input; input != nil && strings.HasSuffix(input.String(), suffix) {

@@ -6,7 +6,7 @@ package observe
 //
 //	live := startObserver(t)
 //	live.delete(broker2Path)
-//	live.waitForFrame("broker 2 is gone", func(f *model.Frame) bool { return !f.View.IsLive(2) })
+//	live.waitForFrame("broker 2 is gone", func(f *frame.Frame) bool { return !f.View.IsLive(2) })
 
 import (
 	"context"
@@ -23,6 +23,8 @@ import (
 	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -42,7 +44,7 @@ type liveObserver struct {
 	conn      *zkwatch.Conn
 	observer  *Observer
 	runResult chan error  // receives the result of Observer.Run
-	frame     model.Frame // the last one that waitForFrame received
+	frame     frame.Frame // the last one that waitForFrame received
 }
 
 // startObserver starts a server and an Observer, and waits until all znodes have been read.
@@ -85,7 +87,7 @@ func startWithIdleController(t *testing.T) (*liveObserver, *eventLog) {
 	session, _ := live.store.CreateSession(time.Hour)
 	live.mustApply(session, server.Create("/controller", []byte(controllerIsBroker1), server.Ephemeral))
 
-	live.waitForFrame("the controller is active", func(f *model.Frame) bool { return f.Controller.Status == "active" })
+	live.waitForFrame("the controller is active", func(f *frame.Frame) bool { return f.Controller.Status == "active" })
 	return live, events
 }
 
@@ -147,7 +149,7 @@ func (l *liveObserver) cutNetwork() {
 	l.t.Helper()
 	l.networkDown.Store(true)
 	l.server.Cut(l.conn.State().SessionID)
-	l.waitForFrame("the connection is lost", func(f *model.Frame) bool { return !f.Connection.Connected })
+	l.waitForFrame("the connection is lost", func(f *frame.Frame) bool { return !f.Connection.Connected })
 }
 
 func (l *liveObserver) restoreNetwork() { l.networkDown.Store(false) }
@@ -183,13 +185,13 @@ func (l *liveObserver) delete(path string) {
 func (l *liveObserver) createFirstPartition(topic, partitionState string) {
 	l.t.Helper()
 	tp := model.TP(topic, 0)
-	l.create(model.TopicPartitionsPath(topic), "")
-	l.create(model.TopicPartitionPath(tp), "")
-	l.create(model.TopicPartitionStatePath(tp), partitionState)
+	l.create(znode.TopicPartitionsPath(topic), "")
+	l.create(znode.TopicPartitionPath(tp), "")
+	l.create(znode.TopicPartitionStatePath(tp), partitionState)
 }
 
 // waitForFrame receives frames until one matches, and leaves that one in l.frame.
-func (l *liveObserver) waitForFrame(what string, matches func(*model.Frame) bool) {
+func (l *liveObserver) waitForFrame(what string, matches func(*frame.Frame) bool) {
 	l.t.Helper()
 	deadline := time.After(testTimeout)
 	for {
@@ -216,18 +218,18 @@ func (l *liveObserver) waitForNextFrame(deadline time.Time) {
 	if time.Now().After(deadline) {
 		l.t.Fatalf("timed out; the last frame has brokers %+v and notices %+v", l.frame.Brokers, l.frame.Notices)
 	}
-	l.waitForFrame("anything has changed", func(*model.Frame) bool { return true })
+	l.waitForFrame("anything has changed", func(*frame.Frame) bool { return true })
 }
 
 func (l *liveObserver) waitUntilLoaded() {
 	l.t.Helper()
-	l.waitForFrame("all znodes have been read", func(f *model.Frame) bool { return f.Progress == nil })
+	l.waitForFrame("all znodes have been read", func(f *frame.Frame) bool { return f.Progress == nil })
 }
 
 // waitForNotice waits for a frame with a notice that contains all the phrases.
 func (l *liveObserver) waitForNotice(phrases ...string) {
 	l.t.Helper()
-	l.waitForFrame("a notice says "+strings.Join(phrases, " and "), func(f *model.Frame) bool {
+	l.waitForFrame("a notice says "+strings.Join(phrases, " and "), func(f *frame.Frame) bool {
 		return hasNotice(f.Notices, phrases...)
 	})
 }
@@ -241,8 +243,8 @@ func (l *liveObserver) checkNotice(phrases ...string) {
 }
 
 // hasNotice reports whether one of the notices contains all the phrases.
-func hasNotice(notices []model.Notice, phrases ...string) bool {
-	return slices.ContainsFunc(notices, func(n model.Notice) bool { return containsAll(n.Text, phrases) })
+func hasNotice(notices []frame.Notice, phrases ...string) bool {
+	return slices.ContainsFunc(notices, func(n frame.Notice) bool { return containsAll(n.Text, phrases) })
 }
 
 func containsAll(text string, phrases []string) bool {

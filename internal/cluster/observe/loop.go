@@ -9,6 +9,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/zkwatch"
 )
 
@@ -25,7 +27,7 @@ func (o *Observer) Run(ctx context.Context) error {
 	o.sendFrame()
 
 	onProgress := func(p zkwatch.Progress) {
-		o.loadProgress.Store(&model.Progress{Done: p.Read, Total: p.Found, What: "znodes"})
+		o.loadProgress.Store(&frame.Progress{Done: p.Read, Total: p.Found, What: "znodes"})
 	}
 	mirror, err := o.opt.Conn.Mirror(zkwatch.MirrorOptions{OnProgress: onProgress, Recycle: true})
 	if err != nil {
@@ -83,7 +85,7 @@ func (o *Observer) handleTick() {
 	o.sendFrameIfDue()
 }
 
-func (o *Observer) handleCommand(c model.Command) {
+func (o *Observer) handleCommand(c command.Command) {
 	handled := o.admin.Command(c)
 	if !handled {
 		o.out.notify(model.Warn, o.refusal(c))
@@ -91,21 +93,21 @@ func (o *Observer) handleCommand(c model.Command) {
 }
 
 // refusal returns a message explaining why c is not supported in the current mode.
-func (o *Observer) refusal(c model.Command) string {
+func (o *Observer) refusal(c command.Command) string {
 	mode := o.mode()
 	switch c.(type) {
-	case model.Pause, model.Continue, model.StepBy:
+	case command.Pause, command.Continue, command.StepBy:
 		return fmt.Sprintf("only lab and control mode can pause the controller; this is %s mode", mode)
 	}
-	if mode == model.AdminMode {
+	if mode == frame.AdminMode {
 		return "this is not possible on a live cluster"
 	}
 	return "observe mode is read-only"
 }
 
-func (o *Observer) mode() model.Mode {
+func (o *Observer) mode() frame.Mode {
 	if o.admin.isReadOnly() {
-		return model.ObserveMode
+		return frame.ObserveMode
 	}
-	return model.AdminMode
+	return frame.AdminMode
 }

@@ -7,6 +7,10 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/zkwatch"
 )
 
@@ -21,15 +25,15 @@ type Options struct {
 	HistoryBytes int64
 	// Recorded holds the functions that Run calls with every record of the history, in order. The
 	// records are the znode changes and the controller's steps that are inferred from them.
-	Recorded []func(model.Record)
+	Recorded []func(history.Record)
 	// Journal, if set, returns the status of the recording for the dashboard.
-	Journal func() *model.JournalStatus
+	Journal func() *frame.JournalStatus
 	// Reported, if set, is called by Run with every event, in order.
 	Reported func(e Event)
 
 	// Migration, if set, returns the progress of a migration to KRaft, or nil if there is none. Run
 	// calls it every second, so it must not block.
-	Migration func(*state.Cluster) *model.Migration
+	Migration func(*state.Cluster) *finding.Migration
 	// Admin plans changes to the cluster. It is nil in observe mode.
 	Admin Administrator
 
@@ -47,21 +51,21 @@ type Observer struct {
 	opt Options
 
 	// These channels connect Run with other goroutines.
-	frames       chan model.Frame
-	commands     chan model.Command
+	frames       chan frame.Frame
+	commands     chan command.Command
 	copyRequests chan chan clusterCopy // from Decode
 	done         chan struct{}         // closed when Run has ended
 
 	// These values are shared with other goroutines.
-	loadProgress    atomic.Pointer[model.Progress]        // nil when all znodes have been read
+	loadProgress    atomic.Pointer[frame.Progress]        // nil when all znodes have been read
 	shownTree       atomic.Pointer[znodes.Tree]           // as of the last frame; nil during the initial read
 	observedChanges atomic.Pointer[state.ObservedChanges] // as of the last frame
 	dualWrite       atomic.Bool                           // a copy of cluster.Config().DualWrite
 
 	// The remaining fields belong to Run. These hold the cluster as it is now.
-	tree    znodes.Tree          // the raw znodes
-	cluster *state.Cluster       // the same, decoded
-	brokers []model.BrokerStatus // caches cluster.Brokers(); nil after a change
+	tree    znodes.Tree            // the raw znodes
+	cluster *state.Cluster         // the same, decoded
+	brokers []history.BrokerStatus // caches cluster.Brokers(); nil after a change
 
 	delayedControllerDeletion *delayedChange // seen, but not applied to the above yet; may be nil
 
@@ -86,8 +90,8 @@ type Observer struct {
 func New(opt Options) *Observer {
 	o := &Observer{
 		opt:          opt,
-		frames:       make(chan model.Frame, 1),
-		commands:     make(chan model.Command, 64),
+		frames:       make(chan frame.Frame, 1),
+		commands:     make(chan command.Command, 64),
 		copyRequests: make(chan chan clusterCopy),
 		done:         make(chan struct{}),
 		tree:         znodes.New(),
@@ -96,7 +100,7 @@ func New(opt Options) *Observer {
 		out:          reporter{onEvent: opt.Reported},
 		recorder:     newRecorder(opt.HistoryBytes, opt.Recorded),
 	}
-	o.loadProgress.Store(&model.Progress{What: "connecting"})
+	o.loadProgress.Store(&frame.Progress{What: "connecting"})
 	o.observedChanges.Store(&state.ObservedChanges{})
 
 	o.deletions = newDeletionWatch(o.cluster, o.reportDeletion)
@@ -111,10 +115,10 @@ func New(opt Options) *Observer {
 
 // Frames returns the channel that delivers the latest frame. An unread frame is dropped when a
 // newer one is ready. The channel is closed when Run returns.
-func (o *Observer) Frames() <-chan model.Frame { return o.frames }
+func (o *Observer) Frames() <-chan frame.Frame { return o.frames }
 
 // Do queues a dashboard command for Run to handle. It may be called from any goroutine.
-func (o *Observer) Do(c model.Command) {
+func (o *Observer) Do(c command.Command) {
 	select {
 	case o.commands <- c:
 	case <-o.done:

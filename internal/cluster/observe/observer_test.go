@@ -11,6 +11,10 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 func TestFramesShowClusterAndItsChanges(t *testing.T) {
@@ -23,7 +27,7 @@ func TestFramesShowClusterAndItsChanges(t *testing.T) {
 	checkEqual(t, "online replicas", first.View.ReplicaCounts[model.OnlineReplica], 4)
 	checkEqual(t, "brokers", len(first.Brokers), 2)
 	checkEqual(t, "controller epoch", first.Controller.Epoch, 3)
-	checkEqual(t, "Mode", first.Mode, model.ObserveMode)
+	checkEqual(t, "Mode", first.Mode, frame.ObserveMode)
 	checkEqual(t, "ReadOnly", first.ReadOnly, true)
 	checkEqual(t, "Connected", first.Connection.Connected, true)
 	checkEqual(t, "history records", first.History.N, 0)
@@ -35,13 +39,13 @@ func TestFramesShowClusterAndItsChanges(t *testing.T) {
 
 	// Later frames follow the changes.
 	live.delete(broker2Path)
-	live.waitForFrame("broker 2 is dead", func(f *model.Frame) bool {
-		return f.Brokers[1].State == model.BrokerDead &&
+	live.waitForFrame("broker 2 is dead", func(f *frame.Frame) bool {
+		return f.Brokers[1].State == history.BrokerDead &&
 			f.View.PartitionCounts[model.OfflinePartition] == 1 &&
 			f.View.ReplicaCounts[model.OfflineReplica] == 2
 	})
 	live.create(deleteRequestPath, "")
-	live.waitForFrame("t is queued for deletion", func(f *model.Frame) bool { return f.View.IsQueued("t") })
+	live.waitForFrame("t is queued for deletion", func(f *frame.Frame) bool { return f.View.IsQueued("t") })
 
 	// The history names both changed znodes.
 	var history string
@@ -58,7 +62,7 @@ func TestIdleClusterIsNotPolled(t *testing.T) {
 	before := live.requests.Load()
 
 	for range 3 {
-		live.waitForFrame("only the time has changed", func(*model.Frame) bool { return true })
+		live.waitForFrame("only the time has changed", func(*frame.Frame) bool { return true })
 	}
 
 	checkEqual(t, "requests while nothing changed", live.requests.Load()-before, 0)
@@ -80,7 +84,7 @@ func TestMalformedZnodeIsReportedUntilRepaired(t *testing.T) {
 	}
 
 	live.set(state1Path, ledByBroker2Alone)
-	live.waitForFrame("both partitions are online", func(f *model.Frame) bool {
+	live.waitForFrame("both partitions are online", func(f *frame.Frame) bool {
 		return f.View.PartitionCounts[model.OnlinePartition] == 2
 	})
 	live.waitForNotice(state1Path + " can be read again")
@@ -100,7 +104,7 @@ func TestVanishedTreeIsReported(t *testing.T) {
 func TestDifferentClusterIDIsReportedOnReconnect(t *testing.T) {
 	live := startObserver(t)
 
-	live.set(model.ClusterIDPath, string(model.EncodeClusterID("B")))
+	live.set(znode.ClusterIDPath, string(znode.EncodeClusterID("B")))
 	if err := live.conn.EndSession(); err != nil {
 		t.Fatal(err)
 	}
@@ -127,7 +131,7 @@ func TestRunEndsWhenConnectionIsClosed(t *testing.T) {
 	for range live.observer.Frames() {
 	}
 	for range 100 {
-		live.observer.Do(model.Pause{})
+		live.observer.Do(command.Pause{})
 	}
 }
 
@@ -140,8 +144,8 @@ func TestDecodeReusesUnchangedPartitions(t *testing.T) {
 
 	changed := model.TP("t", 0)
 	unchanged := model.TP("t", 1)
-	live.set(model.TopicPartitionStatePath(changed), ledByBroker2Alone)
-	live.waitForFrame("broker 2 leads t-0", func(f *model.Frame) bool { return f.View.Partition(changed).Leader() == 2 })
+	live.set(znode.TopicPartitionStatePath(changed), ledByBroker2Alone)
+	live.waitForFrame("broker 2 leads t-0", func(f *frame.Frame) bool { return f.View.Partition(changed).Leader() == 2 })
 
 	got := live.observer.Decode(snap)
 

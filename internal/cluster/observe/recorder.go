@@ -4,24 +4,25 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // A recorder numbers an Observer's records and stores them in the history that the operator can
-// browse. It attaches a snapshot of the cluster (a model.Moment) to some records so that past
+// browse. It attaches a snapshot of the cluster (a history.Moment) to some records so that past
 // states can be shown.
 type recorder struct {
-	history     *model.History
+	history     *history.History
 	keepMoments bool
-	listeners   []func(model.Record)
+	listeners   []func(history.Record)
 
-	lastPosition uint64        // the number of the last record
-	lastAt       int64         // its time, in Unix milliseconds
-	moment       *model.Moment // shared by all records until the cluster changes; nil until one needs it
+	lastPosition uint64          // the number of the last record
+	lastAt       int64           // its time, in Unix milliseconds
+	moment       *history.Moment // shared by all records until the cluster changes; nil until one needs it
 }
 
-func newRecorder(historyBytes int64, listeners []func(model.Record)) recorder {
+func newRecorder(historyBytes int64, listeners []func(history.Record)) recorder {
 	return recorder{
-		history:     model.NewHistory(historyBytes),
+		history:     history.NewHistory(historyBytes),
 		keepMoments: historyBytes > 0,
 		listeners:   listeners,
 	}
@@ -29,7 +30,7 @@ func newRecorder(historyBytes int64, listeners []func(model.Record)) recorder {
 
 // add appends r to the history and passes it to the listeners. It calls takeMoment if it needs a
 // snapshot of the cluster.
-func (rec *recorder) add(r model.Record, takeMoment func() *model.Moment) {
+func (rec *recorder) add(r history.Record, takeMoment func() *history.Moment) {
 	rec.lastPosition++
 	rec.lastAt = r.At
 	r.Position = rec.lastPosition
@@ -52,10 +53,10 @@ func (rec *recorder) add(r model.Record, takeMoment func() *model.Moment) {
 // noteClusterChanged invalidates the cached snapshot of the cluster.
 func (rec *recorder) noteClusterChanged() { rec.moment = nil }
 
-func (o *Observer) record(r model.Record) { o.recorder.add(r, o.takeMoment) }
+func (o *Observer) record(r history.Record) { o.recorder.add(r, o.takeMoment) }
 
-func (o *Observer) takeMoment() *model.Moment {
-	return &model.Moment{
+func (o *Observer) takeMoment() *history.Moment {
+	return &history.Moment{
 		View:       o.cluster.Freeze(),
 		Znodes:     new(o.tree.Fork()),
 		Controller: o.controller.status(o.cluster),
@@ -68,6 +69,6 @@ func (o *Observer) remark(r *model.Remarked) {
 	if r == nil {
 		return
 	}
-	o.record(model.Record{At: time.Now().UnixMilli(), Input: r})
+	o.record(history.Record{At: time.Now().UnixMilli(), Input: r})
 	o.out.markDirty()
 }

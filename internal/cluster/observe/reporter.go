@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 const (
@@ -27,7 +28,7 @@ type reporter struct {
 	// start of that outage, in Unix milliseconds.
 	gapSince int64
 
-	notices   model.Notices
+	notices   frame.Notices
 	dirty     bool // something has changed since the last frame
 	lastFrame time.Time
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 func TestPendingWorkRaisesAlertUntilItIsDone(t *testing.T) {
@@ -66,7 +67,7 @@ func TestPendingWorkRaisesAlertUntilItIsDone(t *testing.T) {
 			live, events := startWithIdleController(t)
 
 			tt.addWork(live)
-			live.waitForFrame("the alert is on", func(f *model.Frame) bool { return strings.Contains(f.Alert, tt.wantReason) })
+			live.waitForFrame("the alert is on", func(f *frame.Frame) bool { return strings.Contains(f.Alert, tt.wantReason) })
 			stall := events.waitFor(t, "the start of the stall", func(e Event) bool {
 				return e.Type == NotAnsweringEvent && e.What == "on"
 			})
@@ -77,7 +78,7 @@ func TestPendingWorkRaisesAlertUntilItIsDone(t *testing.T) {
 			}
 
 			tt.doWork(live)
-			live.waitForFrame("the alert is off", func(f *model.Frame) bool { return f.Alert == "" })
+			live.waitForFrame("the alert is off", func(f *frame.Frame) bool { return f.Alert == "" })
 			events.waitFor(t, "the end of the stall", func(e Event) bool {
 				return e.Type == NotAnsweringEvent && e.What == "off"
 			})
@@ -119,10 +120,10 @@ func TestElectionsBlockedByInvalidConfigRaiseNoAlert(t *testing.T) {
 	live.create("/config/topics/bad", `{"version":1,"config":{"unclean.leader.election.enable":"perhaps"}}`)
 	live.create("/brokers/topics/bad", `{"version":1,"partitions":{"0":[2]}}`)
 	live.createFirstPartition("bad", `{"controller_epoch":3,"leader":2,"version":1,"leader_epoch":0,"isr":[2]}`)
-	live.waitForFrame("bad-0 has a state", func(f *model.Frame) bool { return f.View.Leadership(model.TP("bad", 0)) != nil })
+	live.waitForFrame("bad-0 has a state", func(f *frame.Frame) bool { return f.View.Leadership(model.TP("bad", 0)) != nil })
 
 	live.delete(broker2Path)
-	live.waitForFrame("broker 2 is gone", func(f *model.Frame) bool { return !f.View.IsLive(2) })
+	live.waitForFrame("broker 2 is gone", func(f *frame.Frame) bool { return !f.View.IsLive(2) })
 
 	checkNoAlert(t, live)
 }
@@ -131,7 +132,7 @@ func TestElectionsBlockedByInvalidConfigRaiseNoAlert(t *testing.T) {
 func checkNoAlert(t *testing.T, live *liveObserver) {
 	t.Helper()
 	start := time.Now()
-	live.waitForFrame("the time is up", func(f *model.Frame) bool {
+	live.waitForFrame("the time is up", func(f *frame.Frame) bool {
 		if f.Alert != "" {
 			t.Fatalf("got alert %q, want none", f.Alert)
 		}
@@ -147,7 +148,7 @@ func TestCrashLoopMakesControllerUnstable(t *testing.T) {
 		live.set("/controller_epoch", strconv.Itoa(epoch))
 	}
 
-	live.waitForFrame("the alert is on", func(f *model.Frame) bool {
+	live.waitForFrame("the alert is on", func(f *frame.Frame) bool {
 		return strings.Contains(f.Alert, "NO WORKING CONTROLLER")
 	})
 	controller := live.frame.Controller

@@ -5,7 +5,9 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // This file tells the operator about znodes that kstate may not read or cannot decode.
@@ -18,17 +20,17 @@ func (o *Observer) reportReadability(z *model.Znode, wasInvalid bool, now int64)
 	case unreadable:
 		o.recordZnodeError(&problem, now)
 		if !problem.HiddenByKafka() {
-			o.out.notify(model.Warn, model.Printable(problem.Err))
+			o.out.notify(model.Warn, text.Printable(problem.Err))
 		}
 	case wasInvalid && !z.Missing:
-		o.out.notify(model.Info, "znode "+model.Printable(z.Path)+" can be read again")
+		o.out.notify(model.Info, "znode "+text.Printable(z.Path)+" can be read again")
 	}
 }
 
 // recordZnodeError adds a warning about an unreadable znode to the history.
 func (o *Observer) recordZnodeError(problem *state.ZnodeError, now int64) {
-	warning := &model.Log{Logger: "kstate", Level: model.Warn, Text: model.Printable(problem.Err)}
-	o.record(model.Record{At: now, Step: warning})
+	warning := &model.Log{Logger: "kstate", Level: model.Warn, Text: text.Printable(problem.Err)}
+	o.record(history.Record{At: now, Step: warning})
 }
 
 // reportInitialZnodeErrors records the znodes that could not be read at startup and summarizes them
@@ -44,7 +46,7 @@ func (o *Observer) reportInitialZnodeErrors(now int64) {
 	if len(problems) == 0 {
 		return
 	}
-	text := model.Printable(problems[0].Err)
+	text := text.Printable(problems[0].Err)
 	if len(problems) > 1 {
 		text = fmt.Sprintf("%d znodes cannot be read; the log lists them, starting with %s", len(problems), text)
 	}

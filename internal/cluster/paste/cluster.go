@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 const (
@@ -48,7 +49,7 @@ type topic struct {
 
 // A partition holds what the paste shows about one partition.
 type partition struct {
-	model.PartitionAssignment
+	znode.PartitionAssignment
 	leader       int32
 	isr          []int32
 	observers    []int32 // only Confluent's distribution has these
@@ -114,7 +115,7 @@ func isUsableTopicName(name string) bool {
 	return name != "" &&
 		len(name) <= maxTopicNameBytes &&
 		!strings.Contains(name, "/") &&
-		model.CheckPath(model.TopicPath(name)) == nil
+		model.CheckPath(znode.TopicPath(name)) == nil
 }
 
 // putPartition adds p to the named topic, replacing any earlier entry for the same partition. It

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kstate/internal/util/limit"
+	"kstate/internal/util/text"
 	"kstate/internal/util/userfile"
 	"kstate/model"
 )
@@ -77,13 +78,13 @@ func (c *cluster) putJSONTopic(j *topicJSON) {
 	}
 	t.id = j.TopicID
 	t.deleting = j.Deleting
-	c.putSettings(t, j.Configs, "topic "+model.Printable(j.Topic))
+	c.putSettings(t, j.Configs, "topic "+text.Printable(j.Topic))
 
 	for i := range j.Partitions {
 		p, ok := j.Partitions[i].partition()
 		added := ok && c.putPartition(j.Topic, p)
 		if !added {
-			c.skip("entry %d of topic %s is not a partition that kstate can read", i+1, model.Printable(j.Topic))
+			c.skip("entry %d of topic %s is not a partition that kstate can read", i+1, text.Printable(j.Topic))
 		}
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"kstate/model"
+	"kstate/internal/util/text"
 )
 
 // This file parses the output of kcat -L, which looks like this:
@@ -107,7 +107,7 @@ func (c *cluster) putKcatTopic(name string, partitionCount int, errorText string
 		if strings.Contains(errorText, "Leader not available") { // Kafka: KafkaApis.createTopic
 			errorText += ". The broker has no metadata for it yet and has requested its creation; if this persists, pass --zookeeper"
 		}
-		c.skip("topic %s: %s", model.Printable(name), model.Printable(errorText))
+		c.skip("topic %s: %s", text.Printable(name), text.Printable(errorText))
 		return nil
 	}
 

@@ -9,7 +9,7 @@ import (
 	"sync"
 
 	"kstate/engine"
-	"kstate/model"
+	"kstate/internal/util/text"
 )
 
 // This file parses a topic's configs, which kafka-topics --describe prints after "Configs:".
@@ -113,7 +113,7 @@ func (c *cluster) putSettings(t *topic, settings map[string]string, where string
 	t.lacksSetting = false
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
 		if !isValidSetting(name, settings[name]) {
-			c.skip("%s has %s=%.40s, which is not valid", where, name, model.Printable(settings[name]))
+			c.skip("%s has %s=%.40s, which is not valid", where, name, text.Printable(settings[name]))
 			delete(settings, name)
 			t.lacksSetting = true
 		}

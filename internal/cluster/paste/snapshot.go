@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/util/limit"
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -82,7 +83,7 @@ func (c *cluster) notes() []string {
 		return nil
 	}
 	note := "the paste shows some partitions more than once, " +
-		"so kstate uses the last entry: " + model.FirstOf(c.conflicts, maxExamples, ", ") +
+		"so kstate uses the last entry: " + text.FirstOf(c.conflicts, maxExamples, ", ") +
 		". If they were captured at the same time, one of the queried brokers has stale metadata"
 	return []string{note}
 }
@@ -92,7 +93,7 @@ func (c *cluster) doubts(truncated []model.TopicPartition) []string {
 	var doubts []string
 	if truncated != nil {
 		doubts = append(doubts, "the broker says that a replica is not available, and has left it out of the list: "+
-			model.FirstOf(truncated, maxExamples, ", "))
+			text.FirstOf(truncated, maxExamples, ", "))
 	}
 
 	if c.skippedCount > 0 {

@@ -3,6 +3,8 @@ package paste
 import (
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // Staged returns a copy of a pasted snapshot that is complete enough to start a lab (a simulated
@@ -12,14 +14,14 @@ import (
 func Staged(pasted *state.Snapshot) (staged *state.Snapshot, stopped []int32) {
 	staged = pasted.Fork()
 	staged.Config.Paste = state.Paste{}
-	staged.Znodes.Make(model.ControllerEpochPath).Data = []byte("0")
+	staged.Znodes.Make(znode.ControllerEpochPath).Data = []byte("0")
 
 	cluster := state.ClusterOf(pasted)
 	for _, b := range cluster.Brokers() {
 		switch b.State {
-		case model.BrokerUnknown:
+		case history.BrokerUnknown:
 			stopped = append(stopped, b.ID)
-		case model.BrokerLive:
+		case history.BrokerLive:
 			registerBroker(staged, &model.Broker{ID: b.ID})
 		}
 	}
@@ -27,7 +29,7 @@ func Staged(pasted *state.Snapshot) (staged *state.Snapshot, stopped []int32) {
 	for t := range cluster.View().Topics() {
 		// The paste may name a topic without showing any of its partitions.
 		if t.PartitionCount() == 0 {
-			staged.Znodes.Remove(model.TopicPath(t.Name))
+			staged.Znodes.Remove(znode.TopicPath(t.Name))
 		}
 
 		// Rewrite each partition's state with its epochs set to 0.
@@ -35,8 +37,8 @@ func Staged(pasted *state.Snapshot) (staged *state.Snapshot, stopped []int32) {
 			leadership := model.LeaderIsrAndControllerEpoch{
 				LeaderAndIsr: model.LeaderAndIsr{Leader: p.Leader(), ISR: p.ISR()},
 			}
-			path := model.TopicPartitionStatePath(model.TP(t.Name, n))
-			staged.Znodes.Make(path).Data = model.EncodePartitionState(leadership)
+			path := znode.TopicPartitionStatePath(model.TP(t.Name, n))
+			staged.Znodes.Make(path).Data = znode.EncodePartitionState(leadership)
 		}
 	}
 	return staged, stopped

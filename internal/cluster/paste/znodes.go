@@ -12,6 +12,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file turns parsed topics and brokers into the znodes that Kafka would have written for them.
@@ -27,7 +28,7 @@ const (
 
 // write adds the topic's znodes to snap.
 func (t *topic) write(snap *state.Snapshot, name string) {
-	assignment := model.TopicAssignment{ID: t.id}
+	assignment := znode.TopicAssignment{ID: t.id}
 	observers := map[int32][]int32{}
 	for _, n := range slices.Sorted(maps.Keys(t.partitions)) {
 		p := t.partitions[n]
@@ -35,21 +36,21 @@ func (t *topic) write(snap *state.Snapshot, name string) {
 		if p.observers != nil {
 			observers[n] = p.observers
 		}
-		snap.Znodes.Make(model.TopicPartitionStatePath(model.TP(name, n))).Data = p.encodeState()
+		snap.Znodes.Make(znode.TopicPartitionStatePath(model.TP(name, n))).Data = p.encodeState()
 	}
 
-	snap.Znodes.Make(model.TopicPath(name)).Data = withObservers(model.EncodeTopic(assignment), observers)
+	snap.Znodes.Make(znode.TopicPath(name)).Data = withObservers(znode.EncodeTopic(assignment), observers)
 	if t.settings != nil {
-		snap.Znodes.Make(model.TopicConfigPath(name)).Data = model.EncodeConfig(t.settings)
+		snap.Znodes.Make(znode.TopicConfigPath(name)).Data = znode.EncodeConfig(t.settings)
 	}
 	if t.deleting {
-		snap.Znodes.Make(model.DeleteTopicPath(name))
+		snap.Znodes.Make(znode.DeleteTopicPath(name))
 	}
 }
 
 // encodeState returns the data of p's state znode. A paste shows no epochs.
 func (p *partition) encodeState() []byte {
-	return model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
+	return znode.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
 		LeaderAndIsr:    model.LeaderAndIsr{Leader: p.leader, ISR: p.isr, LeaderEpoch: state.NoEpoch},
 		ControllerEpoch: state.NoEpoch,
 	})
@@ -71,8 +72,8 @@ func (l *brokerList) write(snap *state.Snapshot) {
 	}
 
 	if l.has(l.controller) {
-		node := snap.Znodes.Make(model.ControllerPath)
-		node.Data = model.EncodeController(controllerZnodeVersion, l.controller, 0, 0)
+		node := snap.Znodes.Make(znode.ControllerPath)
+		node.Data = znode.EncodeController(controllerZnodeVersion, l.controller, 0, 0)
 		node.Owner = fakeSession
 	}
 }
@@ -98,7 +99,7 @@ func parseEndpoints(address string) []model.Endpoint {
 }
 
 func registerBroker(snap *state.Snapshot, b *model.Broker) {
-	node := snap.Znodes.Make(model.BrokerIDPath(b.ID))
-	node.Data = model.EncodeBroker(b, brokerZnodeVersion, noJMXPort, 0)
+	node := snap.Znodes.Make(znode.BrokerIDPath(b.ID))
+	node.Data = znode.EncodeBroker(b, brokerZnodeVersion, noJMXPort, 0)
 	node.Owner = fakeSession
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/kafka/client"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // ErrNoBootstrap is wrapped by the error that is returned if none of the bootstrap servers responds.
@@ -92,8 +92,8 @@ func (p *Prober) askBootstrap(ctx context.Context, address string) (*kmsg.Metada
 // clusterMismatch returns an error message if the cluster ID in metadata differs from the one in
 // ZooKeeper. It returns "" if they match or either is unknown.
 func (r *round) clusterMismatch(metadata *kmsg.MetadataResponse) string {
-	z, _ := r.cluster.Znode(model.ClusterIDPath)
-	id, err := model.DecodeClusterID(z.Path, z.Data)
+	z, _ := r.cluster.Znode(znode.ClusterIDPath)
+	id, err := znode.DecodeClusterID(z.Path, z.Data)
 	if err != nil || id == "" || metadata.ClusterID == nil || *metadata.ClusterID == id {
 		return ""
 	}

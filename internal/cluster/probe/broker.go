@@ -20,6 +20,7 @@ import (
 	"kstate/internal/util/clock"
 	"kstate/internal/util/oserr"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // startupGrace is how long after its registration a broker may still be starting.
@@ -165,7 +166,7 @@ func (r *round) contact(ctx context.Context, b *broker) {
 		r.switchListener(ctx, b)
 	}
 
-	registeredAt := time.UnixMilli(r.lastWritten(model.BrokerIDPath(b.id)))
+	registeredAt := time.UnixMilli(r.lastWritten(znode.BrokerIDPath(b.id)))
 	b.startedRecently = wasDown || time.Since(registeredAt) < startupGrace
 	b.askLogs(ctx)
 }

@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // ErrNoSecondRead is wrapped by the error that Ask returns if it can't reread ZooKeeper.
@@ -80,20 +81,20 @@ func (r *round) rereadZnodes(s *suspects, read Read) (*state.Cluster, error) {
 func (r *round) pathsToReread(s *suspects) []string {
 	paths := map[string]bool{}
 	addTopic := func(name string) {
-		if model.CheckPath(model.TopicPath(name)) == nil {
-			paths[model.TopicPath(name)] = true
-			paths[model.DeleteTopicPath(name)] = true
+		if model.CheckPath(znode.TopicPath(name)) == nil {
+			paths[znode.TopicPath(name)] = true
+			paths[znode.DeleteTopicPath(name)] = true
 		}
 	}
 	addPartition := func(tp model.TopicPartition) {
 		addTopic(tp.Topic)
-		paths[model.TopicPartitionStatePath(tp)] = true
+		paths[znode.TopicPartitionStatePath(tp)] = true
 	}
 
 	for _, b := range r.brokers {
-		paths[model.BrokerIDPath(b.id)] = true
+		paths[znode.BrokerIDPath(b.id)] = true
 		if b.current.otherController != nil {
-			paths[model.ControllerPath] = true
+			paths[znode.ControllerPath] = true
 		}
 		if tp, found := r.shutdownIndicator(b); found {
 			addPartition(tp)
@@ -103,7 +104,7 @@ func (r *round) pathsToReread(s *suspects) []string {
 		}
 	}
 	for _, z := range s.zombies {
-		paths[model.BrokerIDPath(z.Broker)] = true
+		paths[znode.BrokerIDPath(z.Broker)] = true
 	}
 	for tp := range s.partitions {
 		addPartition(tp)

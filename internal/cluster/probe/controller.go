@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A new controller reads all partition states before it announces itself to the brokers. It is
@@ -28,8 +29,8 @@ func (r *round) recordController(o *observation, reportedID int32) {
 // rechecked. It does nothing if the controller has changed or was elected too recently to have
 // notified them. fresh holds the znodes as they were reread after the recheck.
 func (r *round) confirmController(fresh *state.Cluster) {
-	before, _ := r.cluster.Znode(model.ControllerPath)
-	after, exists := fresh.Znode(model.ControllerPath)
+	before, _ := r.cluster.Znode(znode.ControllerPath)
+	after, exists := fresh.Znode(znode.ControllerPath)
 	if !exists || after.Stat.Czxid != before.Stat.Czxid {
 		return
 	}

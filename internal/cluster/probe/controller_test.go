@@ -9,13 +9,14 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // controllerZnode returns a /controller that names the given broker.
 func controllerZnode(id int32, czxid int64, electedAt time.Time) model.Znode {
 	return model.Znode{
-		Path: model.ControllerPath,
-		Data: model.EncodeController(2, id, 1, -1),
+		Path: znode.ControllerPath,
+		Data: znode.EncodeController(2, id, 1, -1),
 		Stat: model.Stat{Czxid: czxid, Ctime: electedAt.UnixMilli(), EphemeralOwner: 1},
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A broker that restarts with a wiped disk can still be elected leader, if it was the last replica in
@@ -61,7 +62,7 @@ func (r *round) emptyStartCandidates(s *suspects, brokerList func() model.Stat) 
 	byLeader := map[int32][]model.TopicPartition{}
 	for _, tp := range sortedPartitions(showsLoss) {
 		leader := r.byID[r.view.Partition(tp).Leader()]
-		stateZnode := r.snap.Znodes.Find(model.TopicPartitionStatePath(tp))
+		stateZnode := r.snap.Znodes.Find(znode.TopicPartitionStatePath(tp))
 		if leader != nil && stateZnode != nil && stateZnode.Czxid < leader.Epoch {
 			byLeader[leader.id] = append(byLeader[leader.id], tp)
 		}
@@ -137,7 +138,7 @@ func (r *round) classifyByTime(
 	}
 
 	// A search from time 0 finds the first record, with its timestamp.
-	registeredAt := r.lastWritten(model.BrokerIDPath(b.id))
+	registeredAt := r.lastWritten(znode.BrokerIDPath(b.id))
 	for tp, first := range b.findOffsets(ctx, offsetQueriesAt(toSearch, 0)) {
 		b.StartedEmpty[keyOf(tp)] = first.Offset == 0 && first.Timestamp > registeredAt
 	}
@@ -184,7 +185,7 @@ func (r *round) withoutIntactDirs(
 
 // stateStat returns the Stat of tp's state znode.
 func (r *round) stateStat(tp model.TopicPartition) model.Stat {
-	return r.snap.Znodes.Znode(model.TopicPartitionStatePath(tp)).Stat
+	return r.snap.Znodes.Znode(znode.TopicPartitionStatePath(tp)).Stat
 }
 
 // forEarlierEvent reports whether partition state a was written for an earlier controller event than
@@ -199,7 +200,7 @@ func forEarlierEvent(a, b model.Stat, brokerListZxid int64) bool {
 // readBrokerList returns the Stat of /brokers/ids, whose Pzxid identifies the last time that a
 // broker joined or left. It returns a zero Stat if the read fails.
 func readBrokerList(read Read) model.Stat {
-	znodes, err := model.ReadZnodes(read, "see which broker came or went last", model.BrokerIDsPath)
+	znodes, err := model.ReadZnodes(read, "see which broker came or went last", znode.BrokerIDsPath)
 	if err != nil {
 		return model.Stat{}
 	}

@@ -7,14 +7,15 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // NotFetching checks that the brokers about to become leaders in clean elections are still fetching
 // from the current leaders. A broker fails the check if it is behind and makes no progress within
 // the request timeout. NotFetching returns a description of the first failure, or "" if there is
 // none. The changes must be sorted. The brokers' addresses come from their earlier responses.
-func (p *Prober) NotFetching(ctx context.Context, earlier state.BrokerAnswers, changes []model.LeaderChange) string {
-	var pending []model.LeaderChange
+func (p *Prober) NotFetching(ctx context.Context, earlier state.BrokerAnswers, changes []command.LeaderChange) string {
+	var pending []command.LeaderChange
 	for _, c := range changes {
 		isCleanHandover := !c.Unclean && c.Leader != c.OldLeader
 		if isCleanHandover && earlier.HasAnswered(c.OldLeader) && earlier.HasAnswered(c.Leader) {
@@ -25,15 +26,15 @@ func (p *Prober) NotFetching(ctx context.Context, earlier state.BrokerAnswers, c
 	r := p.followUpRound(earlier, earlier.IDs())
 	defer r.close()
 
-	oldLeader := func(c model.LeaderChange) int32 { return c.OldLeader }
-	newLeader := func(c model.LeaderChange) int32 { return c.Leader }
+	oldLeader := func(c command.LeaderChange) int32 { return c.OldLeader }
+	newLeader := func(c command.LeaderChange) int32 { return c.Leader }
 	targetEnds := r.logEnds(ctx, pending, oldLeader)
 	initialEnds := r.logEnds(ctx, pending, newLeader)
 	latestEnds := initialEnds
 
 	// A new leader passes once its log has grown or caught up. If it responds without an offset,
 	// there is nothing to wait for.
-	hasPassed := func(c model.LeaderChange) bool {
+	hasPassed := func(c command.LeaderChange) bool {
 		tp := c.TopicPartition
 		end := latestEnds[tp]
 		gaveNoOffset := end == state.Unknown && !r.byID[c.Leader].current.unanswered
@@ -65,7 +66,7 @@ func (p *Prober) NotFetching(ctx context.Context, earlier state.BrokerAnswers, c
 // logEnds returns the log end offset of each partition whose leader is changing. brokerOf selects the
 // broker to query for each change.
 func (r *round) logEnds(
-	ctx context.Context, changes []model.LeaderChange, brokerOf func(model.LeaderChange) int32,
+	ctx context.Context, changes []command.LeaderChange, brokerOf func(command.LeaderChange) int32,
 ) map[model.TopicPartition]int64 {
 	queries := map[int32][]partitionQuery{}
 	for _, c := range changes {

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file finds the followers that are out of sync and not on their way back into the ISR. Both
@@ -78,10 +79,10 @@ func (r *round) measureFollowers(ctx context.Context, s *suspects) {
 // made the follower restart fetching tp from the leader.
 func (r *round) lastFetchRestart(tp model.TopicPartition, follower, leader *broker) int64 {
 	return r.lastWritten(
-		model.TopicPartitionStatePath(tp),
-		model.BrokerIDPath(follower.id),
-		model.BrokerIDPath(leader.id),
-		model.ControllerPath,
+		znode.TopicPartitionStatePath(tp),
+		znode.BrokerIDPath(follower.id),
+		znode.BrokerIDPath(leader.id),
+		znode.ControllerPath,
 	)
 }
 
@@ -204,7 +205,7 @@ func (r *round) hasFetchedSince(ctx context.Context, follower *broker, leader in
 	// Records from before a partition's last state change may have come from another leader.
 	var queries []offsetQuery
 	for _, tp := range largest(inSyncSizes, maxLinkSamples) {
-		stateChangedAt := r.lastWritten(model.TopicPartitionStatePath(tp))
+		stateChangedAt := r.lastWritten(znode.TopicPartitionStatePath(tp))
 		queries = append(queries, offsetQuery{tp, max(sinceMillis, stateChangedAt)})
 	}
 	return len(follower.findOffsets(ctx, queries)) > 0

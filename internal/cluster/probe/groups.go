@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -116,7 +117,7 @@ func (r *Readers) ask(ctx context.Context, node kmsg.Requestor, topic string, pa
 
 		subscribed, incomplete := findSubscription(g, topic)
 		if incomplete {
-			r.addGap("group " + model.Printable(g.Group) + " does not show what it subscribes to now")
+			r.addGap("group " + text.Printable(g.Group) + " does not show what it subscribes to now")
 		}
 		if subscribed {
 			r.Subscribed = append(r.Subscribed, g.Group)

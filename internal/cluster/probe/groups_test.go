@@ -14,6 +14,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A fakeGroupCoordinator responds to requests about the groups that it maps by name.
@@ -88,7 +89,7 @@ func TestReadersAreFoundBySubscriptionOrCommit(t *testing.T) {
 
 func TestReadersReportSilentBrokerAsGap(t *testing.T) {
 	snap := state.NewSnapshot("")
-	snap.Apply(model.Znode{Path: model.BrokerIDPath(1), Data: model.EncodeBroker(&model.Broker{}, 5, -1, 0)})
+	snap.Apply(model.Znode{Path: znode.BrokerIDPath(1), Data: znode.EncodeBroker(&model.Broker{}, 5, -1, 0)})
 	snap.Brokers.Brokers = map[int32]*state.BrokerAnswer{1: {Contact: state.Silent}}
 
 	got := new(Prober).Readers(t.Context(), state.ClusterOf(snap), "t")

@@ -10,6 +10,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 type clusterSize struct{ brokers, topics int }
@@ -29,13 +30,13 @@ func newTestRound(p *Prober, size clusterSize) *round {
 			{Listener: "INTERNAL", Protocol: "PLAINTEXT", Host: "b", Port: 200 + id},
 			{Listener: "CLIENT", Protocol: "PLAINTEXT", Host: "b", Port: 300 + id},
 		}}
-		r.snap.Apply(model.Znode{Path: model.BrokerIDPath(id), Data: model.EncodeBroker(registration, 5, -1, 0)})
+		r.snap.Apply(model.Znode{Path: znode.BrokerIDPath(id), Data: znode.EncodeBroker(registration, 5, -1, 0)})
 		r.brokers = append(r.brokers, newTestBroker(id))
 	}
 
 	assignment := encodeAssignment(100, []int32{0})
 	for i := range size.topics {
-		path := model.TopicPath(fmt.Sprint("t", i))
+		path := znode.TopicPath(fmt.Sprint("t", i))
 		r.snap.Apply(model.Znode{Path: path, Data: assignment, Stat: model.Stat{Mzxid: int64(i + 1)}})
 	}
 
@@ -64,20 +65,20 @@ func newTestBroker(id int32) *broker {
 
 // encodeAssignment returns the znode data of a topic whose partitions all have the same replicas.
 func encodeAssignment(partitions int32, replicas []int32) []byte {
-	topic := model.TopicAssignment{Version: 3}
+	topic := znode.TopicAssignment{Version: 3}
 	for n := range partitions {
-		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+		topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{
 			Partition:         n,
 			ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
 		})
 	}
-	return model.EncodeTopic(topic)
+	return znode.EncodeTopic(topic)
 }
 
 // stateZnode returns tp's state znode with the given content.
 func stateZnode(tp model.TopicPartition, leaderAndISR model.LeaderAndIsr) model.Znode {
-	data := model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: leaderAndISR})
-	return model.Znode{Path: model.TopicPartitionStatePath(tp), Data: data}
+	data := znode.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: leaderAndISR})
+	return model.Znode{Path: znode.TopicPartitionStatePath(tp), Data: data}
 }
 
 func checkEqual[T comparable](t *testing.T, what string, got, want T) {

@@ -13,6 +13,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/kafka/security"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 var plaintextChannel = security.Channel{Protocol: security.Plaintext}
@@ -119,8 +120,8 @@ func TestOnlyRegisteredBrokersHaveAddresses(t *testing.T) {
 func TestMissingBrokerIsFoundInOtherCluster(t *testing.T) {
 	// Broker 1 is live, and broker 2 is missing.
 	cluster := state.NewCluster(state.Config{})
-	cluster.Apply(model.Znode{Path: model.BrokerIDPath(1), Data: []byte(`{"version":1,"jmx_port":-1,"host":"a","port":1}`)})
-	cluster.Apply(model.Znode{Path: model.TopicPath("t"), Data: []byte(`{"version":1,"partitions":{"0":[1,2]}}`)})
+	cluster.Apply(model.Znode{Path: znode.BrokerIDPath(1), Data: []byte(`{"version":1,"jmx_port":-1,"host":"a","port":1}`)})
+	cluster.Apply(model.Znode{Path: znode.TopicPath("t"), Data: []byte(`{"version":1,"partitions":{"0":[1,2]}}`)})
 	r := &round{cluster: cluster, view: cluster.View()}
 	other := &kmsg.MetadataResponse{ClusterID: new("other")}
 

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A broker handles the controller's requests in order, so its metadata is outdated while it creates the
@@ -75,13 +76,13 @@ func (r *round) mayBeApplyingChange(o *observation, now time.Time) bool {
 		}
 
 		// A broker that has missed an old change is not merely busy with a new one.
-		assignedAt := time.UnixMilli(r.lastWritten(model.TopicPath(tp.Topic)))
+		assignedAt := time.UnixMilli(r.lastWritten(znode.TopicPath(tp.Topic)))
 		if now.Sub(assignedAt) > maxChangeGrace {
 			return false
 		}
 
 		// The controller tells the brokers only once it has written the state.
-		sentAt := time.UnixMilli(r.lastWritten(model.TopicPath(tp.Topic), model.TopicPartitionStatePath(tp)))
+		sentAt := time.UnixMilli(r.lastWritten(znode.TopicPath(tp.Topic), znode.TopicPartitionStatePath(tp)))
 		if sentAt.After(newest) {
 			newest = sentAt
 		}

@@ -5,6 +5,7 @@ package probe
 import (
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A restartedLeader is a cluster in which broker 0 has restarted, and is alone in the ISR of t0-0.
@@ -20,7 +21,7 @@ type restartedLeader struct {
 func newRestartedLeader() *restartedLeader {
 	r := newTestRound(&Prober{}, clusterSize{brokers: 1})
 	r.indexBrokers()
-	registration := r.snap.Znodes.Edit(model.BrokerIDPath(0))
+	registration := r.snap.Znodes.Edit(znode.BrokerIDPath(0))
 	registration.Mtime = restartMillis
 	registration.Czxid = restartZxid
 
@@ -31,7 +32,7 @@ func newRestartedLeader() *restartedLeader {
 }
 
 func (c *restartedLeader) assign(replicas ...int32) {
-	c.apply(model.Znode{Path: model.TopicPath(c.tp.Topic), Data: encodeAssignment(1, replicas)})
+	c.apply(model.Znode{Path: znode.TopicPath(c.tp.Topic), Data: encodeAssignment(1, replicas)})
 }
 
 // writeStateAt writes the state in which broker 0 is alone in the ISR, with the given timestamp.
@@ -51,7 +52,7 @@ func (c *restartedLeader) brokerLeftAt(zxid int64) { c.brokerList.Pzxid = zxid }
 
 // brokerLeftBeforeRound records a departure that both reads show.
 func (c *restartedLeader) brokerLeftBeforeRound(zxid int64) {
-	c.round.snap.Znodes.Edit(model.BrokerIDsPath).Pzxid = zxid
+	c.round.snap.Znodes.Edit(znode.BrokerIDsPath).Pzxid = zxid
 	c.brokerLeftAt(zxid)
 }
 
@@ -64,7 +65,7 @@ func (c *restartedLeader) brokerJoinedDuringRound(zxid int64) {
 // kstateJoinedAt registers kstate's own controller as a broker, which the round doesn't query.
 func (c *restartedLeader) kstateJoinedAt(zxid int64) {
 	const kstateID = 1000
-	c.round.snap.Znodes.Make(model.BrokerIDPath(kstateID)).Czxid = zxid
+	c.round.snap.Znodes.Make(znode.BrokerIDPath(kstateID)).Czxid = zxid
 	c.brokerList.Pzxid = max(c.brokerList.Pzxid, zxid)
 	c.brokerList.NumChildren++
 }

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // During a rolling restart, partitions are under-replicated and their leaders have just restarted.
@@ -26,9 +27,9 @@ func (r *round) isRollingRestart(tp model.TopicPartition, oneBrokerLeftLast func
 	}
 
 	// The last state change must be a later event than the registration of each in-sync broker.
-	changedAt := r.lastWritten(model.TopicPartitionStatePath(tp))
+	changedAt := r.lastWritten(znode.TopicPartitionStatePath(tp))
 	for _, id := range p.ISR() {
-		registeredAt := r.lastWritten(model.BrokerIDPath(id))
+		registeredAt := r.lastWritten(znode.BrokerIDPath(id))
 		if changedAt <= registeredAt+sameEventMillis {
 			return false
 		}
@@ -64,7 +65,7 @@ func (r *round) oneBrokerLeftLast(s *suspects, brokerList func() model.Stat) boo
 	}
 
 	// Use the znodes rather than r.brokers, because kstate's own controller has a registration too.
-	registrations := r.snap.Znodes.Find(model.BrokerIDsPath)
+	registrations := r.snap.Znodes.Find(znode.BrokerIDsPath)
 	if registrations == nil {
 		return false
 	}

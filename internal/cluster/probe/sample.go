@@ -7,6 +7,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 const (
@@ -72,7 +73,7 @@ func (r *round) isComparable(t *model.Topic) bool {
 func sortByLastChange(topics []string, snap *state.Snapshot) {
 	zxids := make(map[string]int64, len(topics))
 	for _, topic := range topics {
-		if n := snap.Znodes.Find(model.TopicPath(topic)); n != nil {
+		if n := snap.Znodes.Find(znode.TopicPath(topic)); n != nil {
 			zxids[topic] = latestZxid(n)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file finds the brokers and topics that are still in service although ZooKeeper doesn't have them.
@@ -93,7 +94,7 @@ func (r *round) foreignBrokersIn(metadata *kmsg.MetadataResponse) (list []state.
 
 // isMissingBroker reports whether broker id has assigned replicas but no registration.
 func (r *round) isMissingBroker(id int32) bool {
-	return r.view.Hosts(id) > 0 && !r.cluster.Lookup(model.BrokerIDPath(id)).Exists
+	return r.view.Hosts(id) > 0 && !r.cluster.Lookup(znode.BrokerIDPath(id)).Exists
 }
 
 // isRegisteredAddress reports whether some broker's registration lists address.

@@ -6,7 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/util/term"
-	"kstate/model"
+	"kstate/internal/util/text"
 )
 
 // A BrokerAnswer summarizes a broker's responses to kstate's queries.
@@ -110,9 +110,9 @@ func (d *LogDir) text() string {
 		return d.Path + " has FAILED"
 	}
 
-	description := fmt.Sprintf("%s: %s, %s", d.Path, model.Plural(d.Logs, "log"), model.ByteSize(d.Bytes))
+	description := fmt.Sprintf("%s: %s, %s", d.Path, text.Plural(d.Logs, "log"), text.ByteSize(d.Bytes))
 	if d.Total != nil {
-		description += fmt.Sprintf("; %s of %s free", model.ByteSize(*d.Usable), model.ByteSize(*d.Total))
+		description += fmt.Sprintf("; %s of %s free", text.ByteSize(*d.Usable), text.ByteSize(*d.Total))
 	}
 	return description
 }

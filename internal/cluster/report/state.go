@@ -3,6 +3,8 @@ package report
 import (
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // A State is the cluster summary that `kstate state` prints. It doesn't hold the long partition and
@@ -29,13 +31,13 @@ type Controller struct {
 
 // A Broker describes a broker. Dead brokers are included if they still have partitions.
 type Broker struct {
-	ID        int32             `json:"id"`
-	Epoch     *int64            `json:"epoch"`
-	State     model.BrokerState `json:"state"`
-	Endpoints []string          `json:"endpoints"`
-	Replicas  int               `json:"replicas"`         // the number of replicas assigned to it
-	Leads     int               `json:"leads"`            // the number of state znodes that name it as leader
-	Answer    *BrokerAnswer     `json:"answer,omitempty"` // nil unless it was queried
+	ID        int32               `json:"id"`
+	Epoch     *int64              `json:"epoch"`
+	State     history.BrokerState `json:"state"`
+	Endpoints []string            `json:"endpoints"`
+	Replicas  int                 `json:"replicas"`         // the number of replicas assigned to it
+	Leads     int                 `json:"leads"`            // the number of state znodes that name it as leader
+	Answer    *BrokerAnswer       `json:"answer,omitempty"` // nil unless it was queried
 }
 
 // Counts holds the number of partitions and replicas in each state.
@@ -119,9 +121,9 @@ func BuildState(s *state.Cluster, mode, source string) *State {
 		st.Brokers = append(st.Brokers, describeBroker(s, b))
 
 		// If a broker's registration was read but can't be parsed, its replicas still have a state.
-		znodeErr, failed := s.ZnodeError(model.BrokerIDPath(b.ID))
+		znodeErr, failed := s.ZnodeError(znode.BrokerIDPath(b.ID))
 		unparsable := failed && !znodeErr.ReadFailed
-		if b.State == model.BrokerUnknown && !unparsable {
+		if b.State == history.BrokerUnknown && !unparsable {
 			st.Counts.Replicas.Unknown += b.Replicas
 		}
 	}
@@ -132,7 +134,7 @@ func BuildState(s *state.Cluster, mode, source string) *State {
 	return st
 }
 
-func describeBroker(s *state.Cluster, b model.BrokerStatus) Broker {
+func describeBroker(s *state.Cluster, b history.BrokerStatus) Broker {
 	broker := Broker{
 		ID:        b.ID,
 		State:     b.State,

@@ -2,15 +2,15 @@ package report
 
 import (
 	"kstate/internal/util/term"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // StyleOf returns the style for messages of severity s.
-func StyleOf(s model.Severity) term.Style {
+func StyleOf(s finding.Severity) term.Style {
 	switch s {
-	case model.SeverityError:
+	case finding.SeverityError:
 		return term.Bad
-	case model.SeverityWarning:
+	case finding.SeverityWarning:
 		return term.Warn
 	}
 	return term.Faint

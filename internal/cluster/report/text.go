@@ -10,6 +10,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/util/term"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/history"
 )
 
 // WriteText writes the state in human-readable form. It prints a summary, any problems, the
@@ -97,7 +99,7 @@ func (st *State) printBrokers(p *term.Printer, limit int) {
 	}
 
 	shown := slices.SortedStableFunc(slices.Values(st.Brokers), func(a, b Broker) int {
-		return model.TrueLast(a.State == model.BrokerLive, b.State == model.BrokerLive)
+		return finding.TrueLast(a.State == history.BrokerLive, b.State == history.BrokerLive)
 	})
 	if p.OnTerminal() {
 		shown = term.First(shown, limit)
@@ -117,11 +119,11 @@ func (st *State) printBrokers(p *term.Printer, limit int) {
 	p.More(len(st.Brokers) - len(shown))
 }
 
-func brokerStateCell(s model.BrokerState) term.Span {
+func brokerStateCell(s history.BrokerState) term.Span {
 	switch s {
-	case model.BrokerLive:
+	case history.BrokerLive:
 		return term.Good.Of("up")
-	case model.BrokerDead:
+	case history.BrokerDead:
 		return term.Bad.Of("down")
 	default:
 		return term.Warn.Of(string(s))
@@ -179,7 +181,7 @@ func countsTable(list []namedCount) *term.Table {
 // printDeletions prints the topics queued for deletion, starting with the blocked ones.
 func (st *State) printDeletions(p *term.Printer, limit int) {
 	queue := slices.SortedFunc(slices.Values(st.Deletion.Topics), func(a, b TopicDeletion) int {
-		blockedFirst := model.TrueLast(a.State != DeletionWaiting, b.State != DeletionWaiting)
+		blockedFirst := finding.TrueLast(a.State != DeletionWaiting, b.State != DeletionWaiting)
 		return cmp.Or(blockedFirst, term.NaturalOrder(a.Topic, b.Topic))
 	})
 

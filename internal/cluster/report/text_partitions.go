@@ -9,6 +9,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/util/term"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // partitionLists prints several lists of partitions with a shared limit on the total number of rows.
@@ -101,7 +102,7 @@ func (l *partitionLists) rowsWithinLimit(topics []*model.Topic, matches func(*mo
 // compareTopics compares topics by name in natural order, placing those queued for deletion last.
 func (l *partitionLists) compareTopics(a, b *model.Topic) int {
 	v := l.cluster.View()
-	return cmp.Or(model.TrueLast(v.IsQueued(a.Name), v.IsQueued(b.Name)), term.NaturalOrder(a.Name, b.Name))
+	return cmp.Or(finding.TrueLast(v.IsQueued(a.Name), v.IsQueued(b.Name)), term.NaturalOrder(a.Name, b.Name))
 }
 
 // table formats rows as a table, with a column that says why each partition is not online. On a

@@ -6,7 +6,9 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/util/term"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // printSummary prints a one-line count of the cluster's problems, worst first. If there are none,
@@ -31,14 +33,14 @@ func (st *State) printSummary(p *term.Printer) {
 }
 
 func (st *State) summaryWithoutProblems() term.Span {
-	online := model.Plural(st.Counts.Partitions.Online, "partition")
+	online := text.Plural(st.Counts.Partitions.Online, "partition")
 
 	// Pasted output may not list the live brokers.
 	if st.cluster.Pasted() {
 		return term.Strong.Sprintf("%s online in the paste", online)
 	}
 	live := countIf(st.Brokers, Broker.isLive)
-	return term.Strong.Sprintf("%s up, %s online", model.Plural(live, "broker"), online)
+	return term.Strong.Sprintf("%s up, %s online", text.Plural(live, "broker"), online)
 }
 
 // problems returns a phrase for each kind of problem that the cluster has, worst first.
@@ -64,20 +66,20 @@ func (st *State) problems() []term.Span {
 			problems = append(problems, style.Of(phrase))
 		}
 	}
-	addIfAny(h.Offline, term.Bad, model.Plural(h.Offline, "partition")+" offline")
-	addIfAny(h.UnderMinISR, term.Bad, model.Plural(h.UnderMinISR, "partition")+" under min ISR")
-	addIfAny(failedDirs, term.Bad, model.Plural(failedDirs, "broker")+" with a failed log directory")
-	addIfAny(h.UnderReplicated, term.Warn, model.Plural(h.UnderReplicated, "partition")+" under-replicated")
-	addIfAny(down, term.Warn, fmt.Sprintf("%d of %s down", down, model.Plural(len(st.Brokers), "broker")))
-	addIfAny(unresponsive, term.Warn, "no response from "+model.Plural(unresponsive, "broker"))
-	addIfAny(blocked, term.Warn, model.Plural(blocked, "deletion")+" blocked")
-	addIfAny(unknown, term.Warn, model.Plural(unknown, "partition")+" in an unknown state")
-	addIfAny(unreadable, term.Warn, model.Plural(unreadable, "znode")+" unreadable")
+	addIfAny(h.Offline, term.Bad, text.Plural(h.Offline, "partition")+" offline")
+	addIfAny(h.UnderMinISR, term.Bad, text.Plural(h.UnderMinISR, "partition")+" under min ISR")
+	addIfAny(failedDirs, term.Bad, text.Plural(failedDirs, "broker")+" with a failed log directory")
+	addIfAny(h.UnderReplicated, term.Warn, text.Plural(h.UnderReplicated, "partition")+" under-replicated")
+	addIfAny(down, term.Warn, fmt.Sprintf("%d of %s down", down, text.Plural(len(st.Brokers), "broker")))
+	addIfAny(unresponsive, term.Warn, "no response from "+text.Plural(unresponsive, "broker"))
+	addIfAny(blocked, term.Warn, text.Plural(blocked, "deletion")+" blocked")
+	addIfAny(unknown, term.Warn, text.Plural(unknown, "partition")+" in an unknown state")
+	addIfAny(unreadable, term.Warn, text.Plural(unreadable, "znode")+" unreadable")
 	return problems
 }
 
-func (b Broker) isLive() bool { return b.State == model.BrokerLive }
-func (b Broker) isDown() bool { return b.State == model.BrokerDead }
+func (b Broker) isLive() bool { return b.State == history.BrokerLive }
+func (b Broker) isDown() bool { return b.State == history.BrokerDead }
 
 // didNotRespond reports whether b was queried and gave no response.
 func (b Broker) didNotRespond() bool { return b.Answer != nil && b.Answer.Contact != state.Answered }

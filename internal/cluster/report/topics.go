@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -82,7 +83,7 @@ func WriteTopicListJSON(w io.Writer, list []TopicSummary) error {
 func WriteTopicList(w io.Writer, list []TopicSummary) error {
 	out := bufio.NewWriter(w)
 	for _, t := range list {
-		fmt.Fprint(out, model.Printable(t.Topic))
+		fmt.Fprint(out, text.Printable(t.Topic))
 		if t.Deleting {
 			fmt.Fprint(out, " - marked for deletion")
 		}

@@ -9,6 +9,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/util/term"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // DescribeTopicsJSON writes the topics that match f in the form {"topics": [...]} and returns how
@@ -75,7 +77,7 @@ func writeTopicFields(o *jsonStream, s *state.Cluster, status state.TopicStatus)
 // configsOf returns a topic's config overrides, or nil if the cluster was read from pasted output
 // that omits them.
 func configsOf(s *state.Cluster, topic string) map[string]string {
-	if _, shown := s.Znode(model.TopicConfigPath(topic)); s.Pasted() && !shown {
+	if _, shown := s.Znode(znode.TopicConfigPath(topic)); s.Pasted() && !shown {
 		return nil
 	}
 	return s.Configs(topic)
@@ -178,8 +180,8 @@ func partitionFields(s *state.Cluster, tp model.TopicPartition, p *model.Partiti
 	case p.IsUnknown():
 		status.Style = term.Warn
 	case p.ReadFailed():
-		leader.Text = "Leader: " + model.UnknownCell
-		isr.Text = "Isr: " + model.UnknownCell
+		leader.Text = "Leader: " + finding.UnknownCell
+		isr.Text = "Isr: " + finding.UnknownCell
 		status.Style = term.Warn
 	case p.IsOffline():
 		leader.Style = term.Bad

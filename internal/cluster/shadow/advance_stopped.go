@@ -1,6 +1,6 @@
 package shadow
 
-import "kstate/model"
+import "kstate/model/znode"
 
 // This file holds the part of the tracker's main loop that runs while there is no engine (its copy of
 // the controller). Queued changes then go straight into the tracker's copy of the znodes, until it is
@@ -36,7 +36,7 @@ func (tr *tracker) stepWithoutEngine() bool {
 		tr.restarts.bringForward(tr.clock.now)
 	}
 	// A broker that leaves or returns halts or resumes topic deletions, and no engine sees that.
-	if p.ref.Kind == model.BrokerZnode {
+	if p.ref.Kind == znode.BrokerZnode {
 		tr.reportLostDeletions(allTopics)
 	}
 	tr.applyPending(p)

@@ -4,7 +4,7 @@ import (
 	"maps"
 
 	"kstate/internal/zk/znodes"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // deletionAssumptions holds what the tracker has inferred about the real controller's topic
@@ -58,11 +58,11 @@ func (a *deletionAssumptions) resetForNewEngine(tree *znodes.Tree, changes *chan
 	// Keep a topic only if a change to its request is still queued, so that the new engine has yet
 	// to see it.
 	maps.DeleteFunc(a.beganEarly, func(topic string, _ bool) bool {
-		return !changes.has(model.DeleteTopicPath(topic))
+		return !changes.has(znode.DeleteTopicPath(topic))
 	})
 
 	// A controller that was already running has begun every deletion that is requested in the tree.
-	if requests := tree.Find(model.DeleteTopicsPath); requests != nil {
+	if requests := tree.Find(znode.DeleteTopicsPath); requests != nil {
 		for topic := range requests.Children() {
 			a.markDeletionBeganEarly(topic)
 		}

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"kstate/internal/zk/znodes"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // ZooKeeper does not record who has changed a znode. The functions in this file deduce the author
@@ -19,22 +19,22 @@ func isControllerWrite(p *pendingChange, before *znodes.Node) bool {
 	existed := before != nil
 
 	switch p.ref.Kind {
-	case model.PartitionStateZnode, model.TopicPartitionZnode, model.TopicPartitionsZnode, model.FeatureZnode:
+	case znode.PartitionStateZnode, znode.TopicPartitionZnode, znode.TopicPartitionsZnode, znode.FeatureZnode:
 		return true
 
-	case model.TopicZnode:
+	case znode.TopicZnode:
 		// Others create topics and add partitions. The controller reassigns and deletes them.
 		return deleted || (existed && !addsPartitions(p.Znode.Path, before.Data, p.Znode.Data))
 
-	case model.DeleteTopicZnode, model.IsrChangeZnode, model.LogDirEventZnode, model.PreferredReplicaElectionZnode:
+	case znode.DeleteTopicZnode, znode.IsrChangeZnode, znode.LogDirEventZnode, znode.PreferredReplicaElectionZnode:
 		// Others create these requests and notifications, and the controller deletes them.
 		return deleted
 
-	case model.ReassignPartitionsZnode:
+	case znode.ReassignPartitionsZnode:
 		// A tool creates the request. The controller removes finished partitions from it.
 		return deleted || existed
 
-	case model.ConfigEntityZnode:
+	case znode.ConfigEntityZnode:
 		// The controller deletes a topic's config together with the topic.
 		return deleted && p.ref.Topic != ""
 	}
@@ -48,8 +48,8 @@ func addsPartitions(path string, before, after []byte) bool {
 		return false
 	}
 
-	oldTopic, _, oldErr := model.DecodeTopic(path, before)
-	newTopic, _, newErr := model.DecodeTopic(path, after)
+	oldTopic, _, oldErr := znode.DecodeTopic(path, before)
+	newTopic, _, newErr := znode.DecodeTopic(path, after)
 	return oldErr != nil || newErr != nil || len(newTopic.Partitions) > len(oldTopic.Partitions)
 }
 

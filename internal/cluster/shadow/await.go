@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // The tracker explains the real controller's writes by running its own copy of the controller, the
@@ -152,7 +153,7 @@ func (tr *tracker) matchPath(w *awaitedCall, path string) {
 
 // recordOf returns the history record of call, which is the current event's latest record. It returns
 // nil if there is no such record, or if the tracker isn't tracing, since the UI won't display it then.
-func (tr *tracker) recordOf(call *model.Call) *model.Record {
+func (tr *tracker) recordOf(call *model.Call) *history.Record {
 	records := tr.run.event.records
 	if !tr.traceOrigins || len(records) == 0 {
 		return nil

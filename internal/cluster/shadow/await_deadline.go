@@ -1,6 +1,9 @@
 package shadow
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/znode"
+)
 
 // A write that the engine (the tracker's copy of the controller) proposes waits for the real
 // controller to make the same write. This file decides how long it waits, and what is reported if the
@@ -39,7 +42,7 @@ func (tr *tracker) deadline(w *awaitedCall) int64 {
 // controller is deleting. The controller makes no unrelated writes to such topics.
 func (tr *tracker) inDeletedTopics(w *awaitedCall) bool {
 	for path := range w.unmatched {
-		topic := model.ParsePath(path).Topic
+		topic := znode.ParsePath(path).Topic
 		gone := tr.changes.deletesTopic(topic)
 		begunWithoutEngine := tr.assumptions.deletionBeganEarly(topic) && tr.deletionIsUnknownToEngine(topic)
 		if !gone && !begunWithoutEngine {
@@ -55,7 +58,7 @@ func (tr *tracker) deletionIsUnknownToEngine(topic string) bool {
 	if topic == "" || tr.run.engine.View().IsQueued(topic) {
 		return false
 	}
-	return tr.hasSeen(model.DeleteTopicPath(topic))
+	return tr.hasSeen(znode.DeleteTopicPath(topic))
 }
 
 // failMissingWrites fails the writes in w that the real controller did not make in time. The engine
@@ -72,7 +75,7 @@ func (tr *tracker) failMissingWrites(w *awaitedCall) {
 		// If the real controller saw a request to delete the topic sooner than the engine did,
 		// that explains the missing write.
 		op := &w.call.Ops[i]
-		topic := model.ParsePath(op.Path).Topic
+		topic := znode.ParsePath(op.Path).Topic
 		if tr.changes.deletesTopic(topic) || tr.deletionIsUnknownToEngine(topic) {
 			tr.assumptions.markDeletionBeganEarly(topic)
 			continue

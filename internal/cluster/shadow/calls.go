@@ -3,6 +3,7 @@ package shadow
 import (
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file stands in for ZooKeeper towards the engine (the tracker's copy of the controller). It
@@ -69,8 +70,8 @@ func (tr *tracker) read(op *model.Op) model.OpResult {
 	case model.OpGet:
 		result.Data = node.Data
 		// Before its election, the real controller saw the previous epoch.
-		if tr.run.electing && op.Path == model.ControllerEpochPath {
-			result.Data = model.EncodeControllerEpoch(tr.epoch - 1)
+		if tr.run.electing && op.Path == znode.ControllerEpochPath {
+			result.Data = znode.EncodeControllerEpoch(tr.epoch - 1)
 			result.Stat.Version--
 		}
 	}
@@ -84,7 +85,7 @@ func (tr *tracker) read(op *model.Op) model.OpResult {
 // visibleNode returns the znode at path, or nil if it doesn't exist or is hidden from the engine.
 // /controller is hidden until the engine wins its election, as it was for the real controller.
 func (tr *tracker) visibleNode(path string) *znodes.Node {
-	awaitsElection := tr.run.electing && path == model.ControllerPath
+	awaitsElection := tr.run.electing && path == znode.ControllerPath
 	if awaitsElection || tr.run.hiddenPaths[path] {
 		return nil
 	}
@@ -95,9 +96,9 @@ func (tr *tracker) visibleNode(path string) *znodes.Node {
 func (tr *tracker) visibleChildren(path string, node *znodes.Node) []string {
 	names := node.Names()
 	switch {
-	case path == model.DeleteTopicsPath && tr.run.catchingUp:
+	case path == znode.DeleteTopicsPath && tr.run.catchingUp:
 		return tr.deletions.withQueued(names)
-	case path == model.IsrChangeNotificationPath && tr.run.rereader.hasNotification():
+	case path == znode.IsrChangeNotificationPath && tr.run.rereader.hasNotification():
 		return append(names, fakeNotificationName)
 	}
 	return names

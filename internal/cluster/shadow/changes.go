@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"kstate/internal/zk/znodes"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A changeQueue holds the changes that have been seen in ZooKeeper but not yet applied to the
@@ -27,7 +27,7 @@ type changeQueue struct {
 // A pendingChange is an entry in a changeQueue.
 type pendingChange struct {
 	Update
-	ref     model.ZnodeRef // the parsed path
+	ref     znode.ZnodeRef // the parsed path
 	sortKey int64          // the zxid that gives its place in the queue
 	seenAt  int64          // Unix milliseconds
 	removed bool           // see changeQueue.list
@@ -40,7 +40,7 @@ type pendingChange struct {
 // removesPartOf reports whether p deletes topic's znode or one of its descendants.
 func (p *pendingChange) removesPartOf(topic string) bool {
 	switch p.ref.Kind {
-	case model.TopicZnode, model.TopicPartitionsZnode, model.TopicPartitionZnode, model.PartitionStateZnode:
+	case znode.TopicZnode, znode.TopicPartitionsZnode, znode.TopicPartitionZnode, znode.PartitionStateZnode:
 		return p.Znode.Missing && p.ref.Topic == topic
 	}
 	return false
@@ -48,12 +48,12 @@ func (p *pendingChange) removesPartOf(topic string) bool {
 
 // requestsDeletion reports whether p writes a request under /admin/delete_topics.
 func (p *pendingChange) requestsDeletion() bool {
-	return p.ref.Kind == model.DeleteTopicZnode && !p.Znode.Missing
+	return p.ref.Kind == znode.DeleteTopicZnode && !p.Znode.Missing
 }
 
 // isFailover reports whether p is part of a controller's resignation or election.
 func (p *pendingChange) isFailover() bool {
-	return p.ref.Kind == model.ControllerZnode || p.ref.Kind == model.ControllerEpochZnode
+	return p.ref.Kind == znode.ControllerZnode || p.ref.Kind == znode.ControllerEpochZnode
 }
 
 // add inserts c into the queue in zxid order and returns the new entry. treeCzxid is the znode's
@@ -61,7 +61,7 @@ func (p *pendingChange) isFailover() bool {
 func (q *changeQueue) add(c Update, treeCzxid, now int64) *pendingChange {
 	p := &pendingChange{
 		Update:  c,
-		ref:     model.ParsePath(c.Znode.Path),
+		ref:     znode.ParsePath(c.Znode.Path),
 		sortKey: q.sortKeyFor(&c, treeCzxid),
 		seenAt:  now,
 	}
@@ -179,7 +179,7 @@ func (q *changeQueue) deletes(path string) bool {
 
 // deletesTopic reports whether a pending change deletes topic's znode itself, not just a descendant.
 func (q *changeQueue) deletesTopic(topic string) bool {
-	return topic != "" && q.deletes(model.TopicPath(topic))
+	return topic != "" && q.deletes(znode.TopicPath(topic))
 }
 
 // removesPartOf reports whether a pending change deletes topic's znode or one of its descendants.

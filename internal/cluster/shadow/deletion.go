@@ -6,6 +6,8 @@ import (
 	"kstate/engine"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // The engine (the tracker's copy of the controller) can miss any part of a topic's deletion: it may
@@ -28,13 +30,13 @@ type deletionEvidence struct {
 	engine  *engine.Engine // nil if none is running
 
 	// reportMissed receives the last steps of a finished deletion, if the engine has not taken them.
-	reportMissed func([]model.Record)
+	reportMissed func([]history.Record)
 }
 
 // track returns the ledger entry for topic's deletion, creating it if necessary. It returns nil if
 // the topic neither exists nor is already tracked.
 func (l *deletionLedger) track(e deletionEvidence, topic string) *deletion {
-	node := e.tree.Find(model.TopicPath(topic))
+	node := e.tree.Find(znode.TopicPath(topic))
 	existing := l.topics[topic]
 	if node == nil || (existing != nil && existing.czxid == node.Czxid) {
 		return existing
@@ -47,7 +49,7 @@ func (l *deletionLedger) track(e deletionEvidence, topic string) *deletion {
 		czxid:        node.Czxid,
 		assignment:   node.Data,
 		trackedSince: e.now,
-		requested:    e.tree.Find(model.DeleteTopicPath(topic)) != nil,
+		requested:    e.tree.Find(znode.DeleteTopicPath(topic)) != nil,
 		seenBrokers:  map[int32]bool{},
 		partitions:   map[model.TopicPartition]model.PartitionState{},
 		replicas:     map[model.Replica]model.ReplicaState{},
@@ -67,7 +69,7 @@ func (l *deletionLedger) track(e deletionEvidence, topic string) *deletion {
 // recordChange updates the ledger for p. It must be called for every change, before the change is
 // applied to the tree.
 func (l *deletionLedger) recordChange(e deletionEvidence, p *pendingChange) {
-	if p.ref.Kind == model.BrokerZnode {
+	if p.ref.Kind == znode.BrokerZnode {
 		for topic, d := range l.topics {
 			d.seenBrokers[p.ref.Broker] = true
 			l.due.add(topic)
@@ -78,11 +80,11 @@ func (l *deletionLedger) recordChange(e deletionEvidence, p *pendingChange) {
 	topic := p.ref.Topic
 	d := l.topics[topic]
 	switch {
-	case p.ref.Kind == model.DeleteTopicZnode:
+	case p.ref.Kind == znode.DeleteTopicZnode:
 		l.recordRequestChange(e, p)
 	case p.removesPartOf(topic):
 		l.track(e, topic)
-	case d != nil && p.ref.Kind == model.TopicZnode && p.Znode.Stat.Czxid == d.czxid:
+	case d != nil && p.ref.Kind == znode.TopicZnode && p.Znode.Stat.Czxid == d.czxid:
 		d.assignment = p.Znode.Data
 	}
 

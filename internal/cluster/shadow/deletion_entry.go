@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A deletion is an entry in the deletionLedger. It records the progress that has been reported for
@@ -31,7 +32,7 @@ type deletion struct {
 // isGone reports whether the topic's znode has been deleted, even if a new topic has since been
 // created with the same name.
 func (d *deletion) isGone(tree *znodes.Tree, topic string) bool {
-	node := tree.Find(model.TopicPath(topic))
+	node := tree.Find(znode.TopicPath(topic))
 	return node == nil || node.Czxid != d.czxid
 }
 
@@ -53,7 +54,7 @@ func (d *deletion) controllerCouldDelete(replicas []model.Replica) bool {
 // assignedReplicas returns the replicas in the topic's last known assignment. An invalid assignment
 // has none.
 func (d *deletion) assignedReplicas(topic string) []model.Replica {
-	assignment, _, _ := model.DecodeTopic(model.TopicPath(topic), d.assignment)
+	assignment, _, _ := znode.DecodeTopic(znode.TopicPath(topic), d.assignment)
 
 	var replicas []model.Replica
 	for _, p := range assignment.Partitions {
@@ -77,12 +78,12 @@ func (d *deletion) copyStates(view *model.View, topic string) {
 }
 
 func (d *deletion) addRegisteredBrokers(tree *znodes.Tree) {
-	ids := tree.Find(model.BrokerIDsPath)
+	ids := tree.Find(znode.BrokerIDsPath)
 	if ids == nil {
 		return
 	}
 	for name := range ids.Children() {
-		if id, ok := model.ParseID(name); ok {
+		if id, ok := znode.ParseID(name); ok {
 			d.seenBrokers[id] = true
 		}
 	}

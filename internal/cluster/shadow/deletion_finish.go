@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // This file closes the deletionLedger's entry for a topic whose znode is gone. If the controller
@@ -40,7 +41,7 @@ func (l *deletionLedger) finish(e deletionEvidence, topic string) {
 		d.goneAt = e.now
 	}
 
-	var missed []model.Record
+	var missed []history.Record
 	if replicas := d.assignedReplicas(topic); d.controllerCouldDelete(replicas) {
 		finalStates := map[model.Replica]model.ReplicaState{}
 		for _, replica := range replicas {
@@ -71,7 +72,7 @@ func (l *deletionLedger) forgetExpired(now int64) {
 
 // reportMissedDeletion reports the final steps of a topic deletion that the real controller
 // completed but the engine did not.
-func (tr *tracker) reportMissedDeletion(steps []model.Record) {
+func (tr *tracker) reportMissedDeletion(steps []history.Record) {
 	tr.out.addRecords(steps...)
 	if tr.run.isRunning() {
 		tr.restarts.plan(tr.clock.now) // the engine still has the topic in its memory

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A restarted engine (the tracker's copy of the controller) rebuilds the state of each topic deletion
@@ -26,7 +27,7 @@ func (tr *tracker) cannotResume(topic string) bool {
 		if state == model.ReplicaDeletionStarted {
 			awaitsResponse = true
 		}
-		if tr.tree.Find(model.BrokerIDPath(replica.Broker)) == nil {
+		if tr.tree.Find(znode.BrokerIDPath(replica.Broker)) == nil {
 			brokerIsDown = true
 		}
 	}
@@ -37,8 +38,8 @@ func (tr *tracker) cannotResume(topic string) bool {
 // member, so that member counts only if it is the leader. The result is false if a change to the
 // state znode is queued.
 func (tr *tracker) isInSync(replica model.Replica) bool {
-	node := tr.tree.Znode(model.TopicPartitionStatePath(replica.TopicPartition))
-	state, exists, _ := model.DecodePartitionState(node.Path, node.Data)
+	node := tr.tree.Znode(znode.TopicPartitionStatePath(replica.TopicPartition))
+	state, exists, _ := znode.DecodePartitionState(node.Path, node.Data)
 	if !exists || tr.changes.has(node.Path) {
 		return false
 	}

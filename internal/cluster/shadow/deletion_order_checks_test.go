@@ -4,13 +4,14 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // These checks of deletion_order_test.go verify that the tracker has reported a whole deletion of topic t.
 
 // checkPartitionsDeleted checks that all partition transitions are valid, and that each partition of
 // topic t reaches NonExistentPartition.
-func checkPartitionsDeleted(t *testing.T, records []model.Record, assignment [][]int32) {
+func checkPartitionsDeleted(t *testing.T, records []history.Record, assignment [][]int32) {
 	t.Helper()
 	deleted := map[model.TopicPartition]bool{}
 	for _, record := range records {
@@ -35,7 +36,7 @@ func checkPartitionsDeleted(t *testing.T, records []model.Record, assignment [][
 
 // checkReplicasDeleted checks that all replica transitions are valid, and that each replica of topic t
 // passes through the stages of a deletion in order and is removed only once.
-func checkReplicasDeleted(t *testing.T, records []model.Record, assignment [][]int32) {
+func checkReplicasDeleted(t *testing.T, records []history.Record, assignment [][]int32) {
 	t.Helper()
 	stages := []model.ReplicaState{
 		model.OfflineReplica,

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/rounds"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A watch reports a znode's removal at once, but any other change only when the znode has been read.
@@ -112,7 +112,7 @@ func deleteWithRandomComplications(rig *testRig, random *rand.Rand, topic string
 	if blocked {
 		failsOver := oneIn(random, 2)
 		if failsOver {
-			rig.remove(model.ControllerPath)
+			rig.remove(znode.ControllerPath)
 			rig.runController()
 		}
 		rig.startBroker(3)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // Before the steps of the engine (the tracker's copy of the controller) are reported, they pass
@@ -14,7 +15,7 @@ import (
 // withMissedSteps returns the engine's records, adjusted for reporting. It prepends any unreported
 // deletion steps that must have come first, and removes steps that were already reported. The
 // ledger counts the returned steps as reported.
-func (l *deletionLedger) withMissedSteps(records []model.Record, now int64) []model.Record {
+func (l *deletionLedger) withMissedSteps(records []history.Record, now int64) []history.Record {
 	adjusted := l.fillIn(l.startingStates(records), now)
 	adjusted = slices.Grow(adjusted, len(records))
 
@@ -30,7 +31,7 @@ func (l *deletionLedger) withMissedSteps(records []model.Record, now int64) []mo
 
 // startingStates returns the state from which records first move each replica of a topic whose
 // deletion was requested. It leaves out replicas that are only being created.
-func (l *deletionLedger) startingStates(records []model.Record) map[model.Replica]model.ReplicaState {
+func (l *deletionLedger) startingStates(records []history.Record) map[model.Replica]model.ReplicaState {
 	states := map[model.Replica]model.ReplicaState{}
 
 	// Go backward, so that a replica's first move overwrites its later ones.

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // ZooKeeper does not show the real controller's delete.topic.enable, so the tracker guesses it from
@@ -20,13 +21,13 @@ import (
 // delete an existing topic. It looks ahead in the change queue to see what happened next.
 func (tr *tracker) inferDeletionSetting(p *pendingChange) {
 	topic := p.ref.Topic
-	if !p.requestsDeletion() || tr.tree.Find(model.TopicPath(topic)) == nil {
+	if !p.requestsDeletion() || tr.tree.Find(znode.TopicPath(topic)) == nil {
 		return
 	}
 
 	controllerChangesTopic := tr.changes.containsFunc(func(later *pendingChange) bool {
 		return later.ref.Topic == topic &&
-			later.ref.Kind != model.DeleteTopicZnode &&
+			later.ref.Kind != znode.DeleteTopicZnode &&
 			isControllerWrite(later, tr.tree.Find(later.Znode.Path))
 	})
 	if controllerChangesTopic {
@@ -46,7 +47,7 @@ func (tr *tracker) inferDeletionSetting(p *pendingChange) {
 
 // noteDeletionProgress records whether p shows the controller at work on a requested deletion.
 func (tr *tracker) noteDeletionProgress(p *pendingChange) {
-	if p.ref.Kind != model.PartitionStateZnode || !tr.hasSeen(model.DeleteTopicPath(p.ref.Topic)) {
+	if p.ref.Kind != znode.PartitionStateZnode || !tr.hasSeen(znode.DeleteTopicPath(p.ref.Topic)) {
 		return
 	}
 	if written, ok := decodeState(p.Znode.Path, p.Znode.Data); ok && written.Leader == model.NoLeader {
@@ -58,7 +59,7 @@ func (tr *tracker) noteDeletionProgress(p *pendingChange) {
 // view is the engine's in-memory state.
 func (tr *tracker) handleRemovedDeletionRequest(view *model.View, p *pendingChange) {
 	topic := p.ref.Topic
-	if !view.IsQueued(topic) || tr.tree.Find(model.TopicPath(topic)) == nil {
+	if !view.IsQueued(topic) || tr.tree.Find(znode.TopicPath(topic)) == nil {
 		return
 	}
 
@@ -78,12 +79,12 @@ func (tr *tracker) vanishedRequest(request model.Znode, pendingMillis int64) sta
 	vanished := state.VanishedRequest{
 		CreatedAt:    request.Stat.Ctime,
 		PendingFor:   time.Duration(pendingMillis) * time.Millisecond,
-		Controller:   tr.tree.Znode(model.ControllerPath),
+		Controller:   tr.tree.Znode(znode.ControllerPath),
 		SeenDeleting: tr.assumptions.deletingEpoch != 0 && tr.assumptions.deletingEpoch == tr.epoch,
 	}
-	if requests := tr.tree.Find(model.DeleteTopicsPath); requests != nil {
+	if requests := tr.tree.Find(znode.DeleteTopicsPath); requests != nil {
 		for topic := range requests.Children() {
-			vanished.Requests = append(vanished.Requests, tr.tree.Znode(model.DeleteTopicPath(topic)))
+			vanished.Requests = append(vanished.Requests, tr.tree.Znode(znode.DeleteTopicPath(topic)))
 		}
 	}
 	return vanished
@@ -99,7 +100,7 @@ func (tr *tracker) hasLeaderlessPartition(view *model.View, topic string) bool {
 			return true
 		}
 
-		path := model.TopicPartitionStatePath(model.TP(topic, n))
+		path := znode.TopicPartitionStatePath(model.TP(topic, n))
 		if node := tr.tree.Find(path); node != nil {
 			if written, ok := decodeState(path, node.Data); ok && written.Leader == model.NoLeader {
 				return true

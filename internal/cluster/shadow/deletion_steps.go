@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // The engine (the tracker's copy of the controller) can miss any part of a topic's deletion. But
@@ -51,7 +52,7 @@ const missedStepReason = "kstate has seen only a later stage of the deletion"
 // reported. The steps take each replica from its last reported state to its state in reached. They
 // include the matching partition transitions.
 // Kafka: TopicDeletionManager.onTopicDeletion, onPartitionDeletion, completeDeleteTopic.
-func (l *deletionLedger) fillIn(reached map[model.Replica]model.ReplicaState, now int64) []model.Record {
+func (l *deletionLedger) fillIn(reached map[model.Replica]model.ReplicaState, now int64) []history.Record {
 	replicas := slices.SortedFunc(maps.Keys(reached), model.Replica.Compare)
 
 	// The controller takes a partition through all its stages before it starts to delete replicas.
@@ -63,8 +64,8 @@ func (l *deletionLedger) fillIn(reached map[model.Replica]model.ReplicaState, no
 // partitionDeletionPath.
 func (l *deletionLedger) fillInPartitions(
 	replicas []model.Replica, reached map[model.Replica]model.ReplicaState, now int64,
-) []model.Record {
-	var missed []model.Record
+) []history.Record {
+	var missed []history.Record
 	for stage, to := range partitionDeletionPath {
 		for _, replica := range replicas {
 			tp := replica.TopicPartition
@@ -85,8 +86,8 @@ func (l *deletionLedger) fillInPartitions(
 // replicas pass each stage together, as they do in the controller's batches.
 func (l *deletionLedger) fillInReplicas(
 	replicas []model.Replica, reached map[model.Replica]model.ReplicaState, now int64,
-) []model.Record {
-	var missed []model.Record
+) []history.Record {
+	var missed []history.Record
 	for stage, to := range replicaDeletionPath {
 		for _, replica := range replicas {
 			reported := l.topics[replica.Topic].replicas

@@ -12,6 +12,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 func TestUnseenDeletionStepsAreMarkedAsInferred(t *testing.T) {
@@ -163,7 +164,7 @@ func TestDeletionBegunBeforeAttachDoesNotDiverge(t *testing.T) {
 func TestEmptyTopicDeletedDuringAttachCanBeRecreated(t *testing.T) {
 	rig := newRig(t, 1, 2, 3)
 	rig.createTopic("t", []int32{1, 2}, []int32{2, 3})
-	rig.create(model.TopicPath("e"), []byte(`{"version":2,"partitions":{}}`))
+	rig.create(znode.TopicPath("e"), []byte(`{"version":2,"partitions":{}}`))
 	rig.runController()
 
 	rig.controllerPaused = true
@@ -198,7 +199,7 @@ func TestBlockedDeletionFinishedByHandIsNotReported(t *testing.T) {
 	rig.controllerPaused = true
 
 	rig.removeTopicByHand("t")
-	rig.remove(model.DeleteTopicPath("t"))
+	rig.remove(znode.DeleteTopicPath("t"))
 	rig.elapse(3 * time.Second)
 
 	rig.checkNothingReported()
@@ -250,7 +251,7 @@ func TestTrackerLearnsThatDeletionIsEnabledAfterAll(t *testing.T) {
 	rig.controllerPaused = true
 	rig.requestDeletion("t")
 	rig.deliverChanges()
-	rig.remove(model.DeleteTopicPath("t"))
+	rig.remove(znode.DeleteTopicPath("t"))
 	rig.deliverChanges()
 	rig.controllerPaused = false
 	rig.elapse(15 * time.Second)
@@ -282,7 +283,7 @@ func TestWithdrawnRequestLeavesOtherDeletionAlone(t *testing.T) {
 			rig.requestDeletion("u")
 			rig.deliverChanges()
 			rig.elapse(pending)
-			rig.remove(model.DeleteTopicPath("u"))
+			rig.remove(znode.DeleteTopicPath("u"))
 			rig.deliverChanges()
 			rig.controllerPaused = false
 			rig.outlastTimeouts()

@@ -4,11 +4,12 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // describePath returns the partition's name if path is a partition state znode, and otherwise path.
 func describePath(path string) string {
-	if ref := model.ParsePath(path); ref.Kind == model.PartitionStateZnode {
+	if ref := znode.ParsePath(path); ref.Kind == znode.PartitionStateZnode {
 		return ref.TopicPartition().String()
 	}
 	return path
@@ -16,7 +17,7 @@ func describePath(path string) string {
 
 // describeWrite formats a ZooKeeper write for a log message.
 func describeWrite(op *model.Op) string {
-	if model.ParsePath(op.Path).Kind == model.PartitionStateZnode && op.Data != nil {
+	if znode.ParsePath(op.Path).Kind == znode.PartitionStateZnode && op.Data != nil {
 		return describeState(op.Path, op.Data)
 	}
 	return op.Kind.String() + " " + op.Path

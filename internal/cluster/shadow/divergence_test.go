@@ -14,6 +14,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The tracker can't know that the controller's server.properties enables unclean elections.
@@ -131,9 +132,9 @@ func doRandomAction(rig *testRig, random *rand.Rand) {
 	view := rig.controller.View()
 	switch {
 	// If the chosen topic or broker is missing, bring it back.
-	case !rig.exists(model.TopicPath(topic)):
+	case !rig.exists(znode.TopicPath(topic)):
 		rig.createTopic(topic, shuffled[:3], shuffled[2:])
-	case !rig.exists(model.BrokerIDPath(broker)):
+	case !rig.exists(znode.BrokerIDPath(broker)):
 		rig.startBroker(broker)
 
 	case action == actionKillBroker:
@@ -152,8 +153,8 @@ func doRandomAction(rig *testRig, random *rand.Rand) {
 		rig.requestElection(model.UncleanElection, tp)
 	case action == actionDeleteTopic:
 		rig.requestDeletion(topic)
-	case action == actionMoveController && rig.exists(model.ControllerPath):
-		rig.remove(model.ControllerPath)
+	case action == actionMoveController && rig.exists(znode.ControllerPath):
+		rig.remove(znode.ControllerPath)
 	default:
 		letFollowersCatchUp(rig, tp)
 	}

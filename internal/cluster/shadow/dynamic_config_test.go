@@ -9,10 +9,11 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 func uncleanElectionConfig(value string) []byte {
-	return model.EncodeConfig(map[string]string{model.UncleanSetting: value})
+	return znode.EncodeConfig(map[string]string{model.UncleanSetting: value})
 }
 
 func TestEnablingUncleanElectionIsFollowed(t *testing.T) {
@@ -24,7 +25,7 @@ func TestEnablingUncleanElectionIsFollowed(t *testing.T) {
 	rig.checkFollows("broker 2 returns", func() { rig.startBroker(2) })
 
 	rig.checkFollows("the topic allows unclean elections", func() {
-		rig.create(model.TopicConfigPath("t"), uncleanElectionConfig("true"))
+		rig.create(znode.TopicConfigPath("t"), uncleanElectionConfig("true"))
 		rig.world.Push(&model.UncleanEnabled{Topic: "t"}) // the controller's broker notices the new config
 	})
 }
@@ -34,12 +35,12 @@ func TestTrackerUsesControllersDynamicConfig(t *testing.T) {
 	const adoptionTime = 5 * time.Second // enough for the tracker to adopt a new config
 	rig := newRig(t, 1, 2)
 	rig.attachTracker()
-	ownConfigPath := model.BrokerConfigPath(rig.tracker.run.engine.Config().ID)
+	ownConfigPath := znode.BrokerConfigPath(rig.tracker.run.engine.Config().ID)
 	uncleanEnabled := func() bool { return rig.tracker.run.engine.Config().BrokerConfig[model.UncleanSetting] == "true" }
 
 	rig.create(ownConfigPath, uncleanElectionConfig("false"))
 	rig.elapse(adoptionTime)
-	rig.create(model.BrokerDefaultConfigPath(), uncleanElectionConfig("true"))
+	rig.create(znode.BrokerDefaultConfigPath(), uncleanElectionConfig("true"))
 	rig.elapse(adoptionTime)
 	checkEqual(t, "unclean elections with both configs", uncleanEnabled(), false)
 
@@ -47,7 +48,7 @@ func TestTrackerUsesControllersDynamicConfig(t *testing.T) {
 	rig.elapse(adoptionTime)
 	checkEqual(t, "unclean elections with only the default", uncleanEnabled(), true)
 
-	rig.remove(model.BrokerDefaultConfigPath())
+	rig.remove(znode.BrokerDefaultConfigPath())
 	rig.elapse(adoptionTime)
 	checkEqual(t, "unclean elections with neither config", uncleanEnabled(), false)
 }

@@ -3,6 +3,7 @@ package shadow
 import (
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The real controller's server.properties is not in ZooKeeper. This file gives the engine (the
@@ -23,9 +24,9 @@ func (tr *tracker) engineConfig(id int32, ibp model.InterBrokerProtocol) engine.
 // config requires one, although the engine never connects to it.
 func (tr *tracker) listener() string {
 	var brokers []model.Broker
-	if ids := tr.tree.Find(model.BrokerIDsPath); ids != nil {
+	if ids := tr.tree.Find(znode.BrokerIDsPath); ids != nil {
 		for name, node := range ids.Children() {
-			registration, err := model.DecodeBroker(model.BrokerIDsPath+"/"+name, node.Data)
+			registration, err := znode.DecodeBroker(znode.BrokerIDsPath+"/"+name, node.Data)
 			if err == nil {
 				brokers = append(brokers, registration.Broker)
 			}
@@ -38,7 +39,7 @@ func (tr *tracker) listener() string {
 // election. This is necessary because the real controller learns of the change from its broker, not
 // through a watch.
 func (tr *tracker) forwardConfigChange(p *pendingChange) {
-	if p.ref.Kind != model.ConfigEntityZnode {
+	if p.ref.Kind != znode.ConfigEntityZnode {
 		return
 	}
 
@@ -47,7 +48,7 @@ func (tr *tracker) forwardConfigChange(p *pendingChange) {
 
 	cfg := tr.run.engine.Config()
 	wasOn := model.IsOn(cfg.BrokerConfig[model.UncleanSetting])
-	if change := model.UncleanChange(p.ref, cfg.ID, wasOn, onInServerProperties, tr.znodeData); change != nil {
+	if change := znode.UncleanChange(p.ref, cfg.ID, wasOn, onInServerProperties, tr.znodeData); change != nil {
 		tr.sendInput(change)
 	}
 }

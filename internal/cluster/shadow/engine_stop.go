@@ -3,7 +3,7 @@ package shadow
 import (
 	"errors"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The engine, the tracker's copy of the controller, is disposable: a new one can rebuild its state
@@ -49,7 +49,7 @@ func obstacleFor(takeoverErr error) obstacle {
 	}
 
 	o := obstacle{reason: takeoverErr.Error()}
-	if decodeErr, ok := errors.AsType[*model.DecodeError](takeoverErr); ok {
+	if decodeErr, ok := errors.AsType[*znode.DecodeError](takeoverErr); ok {
 		o.path = decodeErr.Path
 	}
 	return o

@@ -1,6 +1,9 @@
 package shadow
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/znode"
+)
 
 // This file adds znode changes to the tracker's queue, which is normally sorted by zxid. There is
 // one exception. kstate learns that a znode was deleted as soon as a watch fires, but it has to read
@@ -31,9 +34,9 @@ func (tr *tracker) enqueue(c Update) {
 // findEarlyRemoval returns the queue index of the first removal of a topic's znode that z has
 // caused. found is false if there is none, or if the zxid order puts z before it anyway.
 func (tr *tracker) findEarlyRemoval(z model.Znode) (index int, found bool) {
-	ref := model.ParsePath(z.Path)
-	isRequest := ref.Kind == model.DeleteTopicZnode
-	isRegistration := ref.Kind == model.BrokerZnode && !z.Missing
+	ref := znode.ParsePath(z.Path)
+	isRequest := ref.Kind == znode.DeleteTopicZnode
+	isRegistration := ref.Kind == znode.BrokerZnode && !z.Missing
 
 	var causedDeletions map[string]bool // by topic
 	switch {
@@ -71,7 +74,7 @@ func (tr *tracker) enqueueInOrder(c Update) {
 func (tr *tracker) enqueueBefore(index int, c Update) {
 	tr.changes.insert(index, &pendingChange{
 		Update:  c,
-		ref:     model.ParsePath(c.Znode.Path),
+		ref:     znode.ParsePath(c.Znode.Path),
 		sortKey: tr.changes.list[index].sortKey,
 		seenAt:  tr.clock.now,
 	})

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 func TestFailoverIsFollowed(t *testing.T) {
@@ -109,7 +110,7 @@ func TestControllerLossAbandonsPendingWrites(t *testing.T) {
 	rig.addPartition("a", []int32{2, 1})
 	rig.elapse(betweenAdditions)
 	rig.addPartition("b", []int32{2, 1})
-	rig.create(model.TopicPartitionPath(model.TP("b", 1)), nil)
+	rig.create(znode.TopicPartitionPath(model.TP("b", 1)), nil)
 	rig.expireControllerSession()
 	rig.elapse(afterLoss)
 
@@ -125,7 +126,7 @@ func growAndDeleteDuringTakeover(rig *testRig, topic string) {
 	rig.elapse(controllerVacancy)
 
 	const slowStart = 500 * time.Millisecond
-	isElected := func() bool { return rig.exists(model.ControllerPath) }
+	isElected := func() bool { return rig.exists(znode.ControllerPath) }
 	rig.pauseControllerIf = isElected
 	rig.renewControllerSession()
 	rig.elapse(slowStart)
@@ -150,7 +151,7 @@ func TestTopicGrownAndDeletedDuringTakeoverIsFollowed(t *testing.T) {
 			rig.slowWatch = slowWatch
 			rig.settle()
 
-			if rig.exists(model.TopicPath("t")) {
+			if rig.exists(znode.TopicPath("t")) {
 				t.Fatal("the controller has not deleted t")
 			}
 			rig.checkAllChangesApplied()

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The real controller also acts on requests and responses from brokers and admin clients, which do
@@ -88,7 +89,7 @@ func (tr *tracker) addQueuedElections(request *model.ElectLeaders) {
 // bringsPartitionOnline reports whether p gives a leader to a partition that the engine considers
 // new or offline.
 func (tr *tracker) bringsPartitionOnline(p *pendingChange) bool {
-	if p.ref.Kind != model.PartitionStateZnode || p.Znode.Missing {
+	if p.ref.Kind != znode.PartitionStateZnode || p.Znode.Missing {
 		return false
 	}
 	written, ok := decodeState(p.Znode.Path, p.Znode.Data)
@@ -103,8 +104,8 @@ func (tr *tracker) bringsPartitionOnline(p *pendingChange) bool {
 // applyUnexplained applies a write by the real controller for which no cause could be inferred.
 func (tr *tracker) applyUnexplained(p *pendingChange) {
 	view := tr.run.engine.View()
-	removesRequest := p.ref.Kind == model.DeleteTopicZnode && p.Znode.Missing
-	writesState := p.ref.Kind == model.PartitionStateZnode && !p.Znode.Missing
+	removesRequest := p.ref.Kind == znode.DeleteTopicZnode && p.Znode.Missing
+	writesState := p.ref.Kind == znode.PartitionStateZnode && !p.Znode.Missing
 
 	switch {
 	case removesRequest:

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Requests to the controller do not show in ZooKeeper, but each kind leaves a typical write behind:
@@ -27,9 +28,9 @@ func (tr *tracker) inferRequest(p *pendingChange) model.Request {
 	}
 
 	switch p.ref.Kind {
-	case model.TopicZnode:
+	case znode.TopicZnode:
 		return inferReassignment(p, current.Data)
-	case model.PartitionStateZnode:
+	case znode.PartitionStateZnode:
 		if change, ok := tr.stateChangeOf(p); ok {
 			return inferStateRequest(tr.run.engine.View(), p.ref.TopicPartition(), &change)
 		}
@@ -40,8 +41,8 @@ func (tr *tracker) inferRequest(p *pendingChange) model.Request {
 // inferReassignment returns a request that would explain the change p to a topic znode whose data
 // was before, or nil if there is none. The request may start or cancel reassignments.
 func inferReassignment(p *pendingChange, before []byte) model.Request {
-	oldTopic, _, oldErr := model.DecodeTopic(p.Znode.Path, before)
-	newTopic, _, newErr := model.DecodeTopic(p.Znode.Path, p.Znode.Data)
+	oldTopic, _, oldErr := znode.DecodeTopic(p.Znode.Path, before)
+	newTopic, _, newErr := znode.DecodeTopic(p.Znode.Path, p.Znode.Data)
 	if oldErr != nil || newErr != nil {
 		return nil
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The engine (the tracker's copy of the controller) lacks much that the real controller knows:
@@ -80,7 +81,7 @@ func (tr *tracker) kafkaCouldWrite(p *pendingChange) bool {
 func (tr *tracker) isFirstChoice(tp model.TopicPartition, leader int32, isr []int32) bool {
 	view := tr.run.engine.View()
 	assignment := view.Assignment(tp)
-	mayBeOutdated := tr.changes.has(model.TopicPath(tp.Topic)) || tr.restarts.planned()
+	mayBeOutdated := tr.changes.has(znode.TopicPath(tp.Topic)) || tr.restarts.planned()
 	if assignment.IsBeingReassigned() || mayBeOutdated {
 		return true
 	}

@@ -1,6 +1,9 @@
 package shadow
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/znode"
+)
 
 // When a log directory fails, its broker writes a notification to ZooKeeper. The controller then
 // sends that broker a LeaderAndIsr request, and the response names the offline replicas. The tracker
@@ -25,12 +28,12 @@ func (f logDirFailure) mayExplain(p *pendingChange, broker int32) bool {
 
 // recordLogDirFailure records the newly queued change p if it is under /log_dir_event_notification.
 func (tr *tracker) recordLogDirFailure(p *pendingChange) {
-	if p.ref.Kind != model.LogDirEventZnode {
+	if p.ref.Kind != znode.LogDirEventZnode {
 		return
 	}
 
 	path := p.Znode.Path
-	broker, present, err := model.DecodeLogDirEvent(path, p.Znode.Data)
+	broker, present, err := znode.DecodeLogDirEvent(path, p.Znode.Data)
 	if present && err == nil {
 		tr.lastLogDirFailure = logDirFailure{seenAt: p.seenAt, broker: broker}
 		return

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // missedMoves holds the partition transitions that the engine (the tracker's copy of the
@@ -26,8 +27,8 @@ type missedMoves struct {
 // recordLeaderChange records the partition transition implied by znode, the new contents of a state
 // znode. It must be called before the change is applied to the tree.
 func (tr *tracker) recordLeaderChange(node *model.Znode) {
-	ref := model.ParsePath(node.Path)
-	if ref.Kind != model.PartitionStateZnode || node.Missing || tr.isBeingDeleted(ref.Topic) {
+	ref := znode.ParsePath(node.Path)
+	if ref.Kind != znode.PartitionStateZnode || node.Missing || tr.isBeingDeleted(ref.Topic) {
 		return
 	}
 	written, ok := decodeState(node.Path, node.Data)
@@ -66,7 +67,7 @@ func (tr *tracker) impliedTransition(
 		return 0, 0, false
 	}
 
-	previousLeaderIsDown := tr.tree.Find(model.BrokerIDPath(previous.Leader)) == nil
+	previousLeaderIsDown := tr.tree.Find(znode.BrokerIDPath(previous.Leader)) == nil
 	if previousLeaderIsDown {
 		return model.OfflinePartition, model.OnlinePartition, true
 	}
@@ -97,7 +98,7 @@ func (tr *tracker) discardEvent() {
 			touchedTopics[s.Topic] = true
 		case *model.Call:
 			for i := range s.Ops {
-				touchedTopics[model.ParsePath(s.Ops[i].Path).Topic] = true
+				touchedTopics[znode.ParsePath(s.Ops[i].Path).Topic] = true
 			}
 		}
 	}

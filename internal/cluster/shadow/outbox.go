@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // maxDivergences limits how many partitions an outbox remembers as diverged.
@@ -31,7 +32,7 @@ type Notice struct {
 // Output holds the records, notices and divergences produced since the last call to Take. The
 // caller is responsible for numbering the records.
 type Output struct {
-	Records      []model.Record
+	Records      []history.Record
 	Notices      []Notice
 	Divergences  []Divergence
 	CannotFollow bool // one of the notices says that the controller cannot be followed
@@ -63,7 +64,7 @@ func (o *outbox) take() Output {
 	return output
 }
 
-func (o *outbox) addRecords(records ...model.Record) {
+func (o *outbox) addRecords(records ...history.Record) {
 	o.output.Records = append(o.output.Records, records...)
 }
 
@@ -85,13 +86,13 @@ func (o *outbox) log(now int64, level model.Level, text string) {
 }
 
 // logRecord returns a record for a line that the shadow itself, not the controller, logs.
-func logRecord(now int64, level model.Level, text string) model.Record {
+func logRecord(now int64, level model.Level, text string) history.Record {
 	return inferredRecord(now, &model.Log{Logger: "shadow", Level: level, Text: text})
 }
 
 // inferredRecord returns a record for a step that rests on an assumption.
-func inferredRecord(now int64, step model.Step) model.Record {
-	return model.Record{At: now, Inferred: true, Step: step}
+func inferredRecord(now int64, step model.Step) history.Record {
+	return history.Record{At: now, Inferred: true, Step: step}
 }
 
 // addDivergence reports that the real controller wrote a state for tp that Kafka would not write.

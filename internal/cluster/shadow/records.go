@@ -1,6 +1,10 @@
 package shadow
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
+)
 
 // This file decides which steps of the engine (the tracker's copy of the controller) are reported
 // as the real controller's, and which of those are marked as inferred.
@@ -31,7 +35,7 @@ func (tr *tracker) recordStep(step model.Step) {
 		return
 	}
 
-	event.records = append(event.records, model.Record{
+	event.records = append(event.records, history.Record{
 		At:        tr.clock.now,
 		EventSeq:  tr.run.engine.EventSeq(),
 		Step:      step,
@@ -75,7 +79,7 @@ func (tr *tracker) isWorthReporting(step model.Step) bool {
 		return true
 	case *model.RefuseReplica:
 		// If the transition failed on a skipped write, the real controller never attempted it.
-		return !tr.run.event.skipped[model.TopicPartitionStatePath(s.TopicPartition)]
+		return !tr.run.event.skipped[znode.TopicPartitionStatePath(s.TopicPartition)]
 	case *model.Call:
 		return s.Writes()
 	case *model.Send:
@@ -125,7 +129,7 @@ func (tr *tracker) isInferredTransition(tp model.TopicPartition) bool {
 // isConfirmed reports whether the real controller has written tp's state as the engine proposed in
 // the current event.
 func (tr *tracker) isConfirmed(tp model.TopicPartition) bool {
-	return tr.run.event.confirmed[model.TopicPartitionStatePath(tp)]
+	return tr.run.event.confirmed[znode.TopicPartitionStatePath(tp)]
 }
 
 // removesReplica reports whether a replica passes through state when its log is deleted, whether by
@@ -142,7 +146,7 @@ func removesReplica(state model.ReplicaState) bool {
 // isBeingDeleted reports whether topic has a deletion request in the tree or is still queued for
 // deletion in the controller's in-memory state.
 func (tr *tracker) isBeingDeleted(topic string) bool {
-	if tr.tree.Find(model.DeleteTopicPath(topic)) != nil {
+	if tr.tree.Find(znode.DeleteTopicPath(topic)) != nil {
 		return true
 	}
 	d := tr.deletions.topics[topic]

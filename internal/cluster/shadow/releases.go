@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // The engine (the tracker's copy of the controller) behaves like Kafka 3.9, so it proposes some
@@ -44,7 +46,7 @@ func (tr *tracker) removesDeadReplicas(call *model.Call) bool {
 	if !tr.run.event.takeover || call.Purpose != "update_state" {
 		return false
 	}
-	tp := model.ParsePath(call.Ops[0].Path).TopicPartition()
+	tp := znode.ParsePath(call.Ops[0].Path).TopicPartition()
 	return tr.run.engine.View().PartitionState(tp) == model.NoPartitionState
 }
 
@@ -69,7 +71,7 @@ func (tr *tracker) electionIsNext(path string) bool {
 func (tr *tracker) laterWrite() *pendingChange {
 	for _, p := range slices.Backward(tr.changes.list) {
 		path := p.Znode.Path
-		relevant := p.ref.Kind == model.PartitionStateZnode || path == model.ReassignPartitionsPath
+		relevant := p.ref.Kind == znode.PartitionStateZnode || path == znode.ReassignPartitionsPath
 		if p.removed || !relevant {
 			continue
 		}
@@ -83,7 +85,7 @@ func (tr *tracker) laterWrite() *pendingChange {
 // maySkip reports whether the tracker has waited long enough to skip w's unmatched optional writes.
 func (tr *tracker) maySkip(w *awaitedCall) bool {
 	// No step depends on the feature znode, so there is no need to wait for it.
-	if w.call.Ops[0].Path == model.FeaturePath {
+	if w.call.Ops[0].Path == znode.FeaturePath {
 		return true
 	}
 
@@ -116,7 +118,7 @@ func (tr *tracker) skipOptionalWrites(w *awaitedCall) {
 	}
 	clear(w.unmatched)
 
-	event.records = slices.DeleteFunc(event.records, func(r model.Record) bool { return r.Step == w.call })
+	event.records = slices.DeleteFunc(event.records, func(r history.Record) bool { return r.Step == w.call })
 
 	// Another release may also differ in steps that leave no trace in ZooKeeper.
 	event.assumed = true

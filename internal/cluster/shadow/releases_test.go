@@ -13,6 +13,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // newKafka22Rig returns a rig with the znodes of Kafka 2.2, a paused controller and an attached
@@ -20,19 +21,19 @@ import (
 // are given, it also has partition c-0 with those.
 func newKafka22Rig(t *testing.T, replicasOfC ...int32) *testRig {
 	rig := newRigWithConfig(t, func(c *engine.Config) { c.IBP = model.IBP_2_2_IV1 }, 1, 2, 3)
-	rig.create(model.TopicPath("a"), oldTopicZnode("1,2"))
-	rig.create(model.TopicPath("b"), oldTopicZnode("2,1"))
+	rig.create(znode.TopicPath("a"), oldTopicZnode("1,2"))
+	rig.create(znode.TopicPath("b"), oldTopicZnode("2,1"))
 	if replicasOfC != nil {
-		rig.create(model.TopicPath("c"), oldTopicZnode(model.JoinIDs(replicasOfC)))
+		rig.create(znode.TopicPath("c"), oldTopicZnode(model.JoinIDs(replicasOfC)))
 	}
 	rig.runController()
 	rig.controllerPaused = true
 
 	// Remove the traces of a newer release.
-	rig.remove(model.FeaturePath)
-	rig.set(model.ControllerPath, []byte(oldControllerZnode))
+	rig.remove(znode.FeaturePath)
+	rig.set(znode.ControllerPath, []byte(oldControllerZnode))
 	for _, b := range rig.controller.View().Brokers() {
-		rig.set(model.BrokerIDPath(b.ID), encodeRegistration(&b, oldRegistrationVersion))
+		rig.set(znode.BrokerIDPath(b.ID), encodeRegistration(&b, oldRegistrationVersion))
 	}
 
 	rig.attachTracker()
@@ -47,7 +48,7 @@ func oldTopicZnode(replicas string) []byte {
 // An old controller neither writes /feature nor deletes ISR change notifications when it takes over.
 func TestOldTakeoverWritesNothing(t *testing.T) {
 	rig := newKafka22Rig(t)
-	rig.create(model.IsrChangeNotificationPath+"/isr_change_0000000001", model.EncodeIsrChange(nil))
+	rig.create(znode.IsrChangeNotificationPath+"/isr_change_0000000001", znode.EncodeIsrChange(nil))
 
 	rig.makeBroker3Controller()
 	rig.outlastTimeouts()
@@ -67,7 +68,7 @@ func TestOldTakeoverOnlyElects(t *testing.T) {
 	t.Run("one topic already has the format of Kafka 2.4", func(t *testing.T) {
 		const newerTopic = `{"version":2,"partitions":{"0":[2,1]},"adding_replicas":{},"removing_replicas":{}}`
 		rig := newKafka22Rig(t)
-		rig.set(model.TopicPath("b"), []byte(newerTopic))
+		rig.set(znode.TopicPath("b"), []byte(newerTopic))
 
 		checkTakeoverOnlyElects(t, rig)
 	})
@@ -116,7 +117,7 @@ func TestOldTopicGetsNoID(t *testing.T) {
 	rig := newRigWithConfig(t, func(c *engine.Config) { c.IBP = model.IBP_2_7_IV2 }, 1, 2)
 	rig.attachTracker()
 
-	rig.checkFollows("the first topic is created", func() { rig.create(model.TopicPath("a"), oldTopicZnode("1,2")) })
+	rig.checkFollows("the first topic is created", func() { rig.create(znode.TopicPath("a"), oldTopicZnode("1,2")) })
 
 	rig.checkNoEventAbandoned()
 }
@@ -126,7 +127,7 @@ func TestOldReassignmentToSameReplicasIsIgnored(t *testing.T) {
 	rig.reassignByZnode([]int32{1, 2}, model.TP("a", 0))
 	rig.deliverChanges()
 
-	rig.remove(model.ReassignPartitionsPath)
+	rig.remove(znode.ReassignPartitionsPath)
 	rig.outlastTimeouts()
 
 	rig.checkNoPartitionTransitions()
@@ -142,8 +143,8 @@ func TestOldReassignmentThatOnlyRemovesWritesTopicOnce(t *testing.T) {
 	rig.writeState("a", model.LeaderAndIsr{Leader: 2, LeaderEpoch: 1, ISR: []int32{1, 2}})
 	rig.deliverChanges()
 	rig.writeState("a", model.LeaderAndIsr{Leader: 2, LeaderEpoch: 2, ISR: []int32{2}})
-	rig.set(model.TopicPath("a"), oldTopicZnode("2"))
-	rig.remove(model.ReassignPartitionsPath)
+	rig.set(znode.TopicPath("a"), oldTopicZnode("2"))
+	rig.remove(znode.ReassignPartitionsPath)
 	rig.outlastTimeouts()
 
 	rig.checkPartitionTransitions("a-0 OnlinePartition>OnlinePartition")

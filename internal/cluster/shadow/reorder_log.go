@@ -3,7 +3,9 @@ package shadow
 import (
 	"fmt"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // reorderEndMillis is how long a reordering must be inactive to count as finished. It is longer
@@ -24,9 +26,9 @@ func (r *ReorderLog) inProgress() bool { return r.lastActiveAt != 0 }
 // Note records a change to the znode at path. If the change begins a replica reordering, Note
 // returns a message that the caller should log before logging the change. Otherwise it returns nil.
 func (r *ReorderLog) Note(path string, before, after []byte, now int64) (begins *model.Remarked) {
-	kind := model.ParsePath(path).Kind
+	kind := znode.ParsePath(path).Kind
 	switch {
-	case kind == model.TopicZnode && reordersReplicas(path, before, after):
+	case kind == znode.TopicZnode && reordersReplicas(path, before, after):
 		if !r.inProgress() {
 			r.topicPaths = map[string]bool{}
 			begins = &model.Remarked{Text: "replicas are being reordered", Leaders: model.Begins}
@@ -34,7 +36,7 @@ func (r *ReorderLog) Note(path string, before, after []byte, now int64) (begins 
 		r.lastActiveAt = now
 		r.topicPaths[path] = true
 
-	case kind == model.PartitionStateZnode && r.inProgress() && movesLeader(path, before, after):
+	case kind == znode.PartitionStateZnode && r.inProgress() && movesLeader(path, before, after):
 		r.lastActiveAt = now
 		r.movedLeaders++
 	}
@@ -54,8 +56,8 @@ func (r *ReorderLog) End(now int64) *model.Remarked {
 		return nil
 	}
 
-	topics := model.Plural(len(r.topicPaths), "topic")
-	leaders := model.Plural(r.movedLeaders, "leader")
+	topics := text.Plural(len(r.topicPaths), "topic")
+	leaders := text.Plural(r.movedLeaders, "leader")
 	*r = ReorderLog{}
 	return &model.Remarked{
 		Text:    fmt.Sprintf("replicas of %s reordered: %s moved", topics, leaders),

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A tool that drains a broker moves leaders by reordering replicas, for example from [1,2,3] to
@@ -22,7 +23,7 @@ const whyReordering = "it is reordering replicas"
 // called before c is queued.
 func (tr *tracker) stopIfReplicasReordered(c *Update) {
 	path := c.Znode.Path
-	if c.Znode.Missing || model.ParsePath(path).Kind != model.TopicZnode {
+	if c.Znode.Missing || znode.ParsePath(path).Kind != znode.TopicZnode {
 		return
 	}
 
@@ -45,10 +46,10 @@ func (tr *tracker) latestData(path string) []byte {
 // replicas in a different order.
 func reordersReplicas(path string, before, after []byte) bool {
 	// The errors can be ignored, because an invalid znode decodes to no partitions.
-	oldTopic, _, _ := model.DecodeTopic(path, before)
-	newTopic, _, _ := model.DecodeTopic(path, after)
+	oldTopic, _, _ := znode.DecodeTopic(path, before)
+	newTopic, _, _ := znode.DecodeTopic(path, after)
 
-	return slices.ContainsFunc(newTopic.Partitions, func(p model.PartitionAssignment) bool {
+	return slices.ContainsFunc(newTopic.Partitions, func(p znode.PartitionAssignment) bool {
 		old, existed := oldTopic.Assignment(p.Partition)
 		return existed && isReorder(old, p.ReplicaAssignment)
 	})

@@ -5,12 +5,13 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The name and path of an ISR change notification that exists only for the engine, not in ZooKeeper.
 const (
 	fakeNotificationName = "isr_change_9999999999"
-	fakeNotificationPath = model.IsrChangeNotificationPath + "/" + fakeNotificationName
+	fakeNotificationPath = znode.IsrChangeNotificationPath + "/" + fakeNotificationName
 )
 
 // A stateRereader makes the engine (the tracker's copy of the controller) reread partition state
@@ -57,18 +58,18 @@ func (r *stateRereader) takeUnverified() []model.TopicPartition {
 // finished with the previous one.
 func (tr *tracker) rereadStates() bool {
 	r := &tr.run.rereader
-	watching := tr.run.watches.Watching(model.IsrChangeNotificationPath, model.OpChildren)
+	watching := tr.run.watches.Watching(znode.IsrChangeNotificationPath, model.OpChildren)
 	if !watching || len(r.stale) == 0 || r.hasNotification() {
 		return false
 	}
 
-	r.notification = model.EncodeIsrChange(r.stale)
+	r.notification = znode.EncodeIsrChange(r.stale)
 	if !tr.run.catchingUp {
 		r.unverified = append(r.unverified, r.stale...)
 	}
 	r.stale = nil
 
-	tr.fireWatch(model.IsrChangeNotificationPath, model.NodeChildrenChanged)
+	tr.fireWatch(znode.IsrChangeNotificationPath, model.NodeChildrenChanged)
 	return true
 }
 

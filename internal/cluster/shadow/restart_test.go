@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 func TestTrackerResumesAfterLostConnection(t *testing.T) {
@@ -50,7 +51,7 @@ func TestReconnectEndsRestartBackoff(t *testing.T) {
 
 // No controller can start while /brokers/ids has a child that is not a number.
 func TestInvalidBrokerIDBlocksTrackerUntilRemoved(t *testing.T) {
-	const invalidBrokerPath = model.BrokerIDsPath + "/nobody"
+	const invalidBrokerPath = znode.BrokerIDsPath + "/nobody"
 	rig := newRig(t, 1, 2)
 	rig.createTopic("t", []int32{1, 2})
 	rig.runController()
@@ -79,14 +80,14 @@ func TestRepairedZnodeEndsRestartBackoff(t *testing.T) {
 	rig.controllerPaused = true // so that only the engine reads the damage
 
 	// A malformed topic ID makes the next engine fail.
-	intact := rig.read(model.TopicPath("t")).Data
-	rig.set(model.TopicPath("t"), []byte(`{"version":3,"topic_id":"x!","partitions":{"0":[1,2]}}`))
+	intact := rig.read(znode.TopicPath("t")).Data
+	rig.set(znode.TopicPath("t"), []byte(`{"version":3,"topic_id":"x!","partitions":{"0":[1,2]}}`))
 	rig.elapse(time.Second)
 	restartEngineWithLongestBackoff(rig)
 	rig.elapse(time.Second)
 	rig.checkTrackerIsBlocked("topic_id")
 
-	rig.set(model.TopicPath("t"), intact)
+	rig.set(znode.TopicPath("t"), intact)
 	rig.elapse(10 * time.Second) // far less than the backoff
 	rig.checkTrackerIsActive()
 	rig.checkNoDivergence()

@@ -11,6 +11,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // noSession is the session ID for writes that create no ephemeral znode.
@@ -59,7 +60,7 @@ func (r *testRig) startBroker(id int32) {
 	session, _ := r.store.CreateSession(time.Hour)
 	r.sessions[id] = session
 
-	path := model.BrokerIDPath(id)
+	path := znode.BrokerIDPath(id)
 	endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "h", Port: 9092}
 	data := encodeRegistration(&model.Broker{ID: id, Endpoints: []model.Endpoint{endpoint}}, latestRegistrationVersion)
 	r.store.Multi(session, []server.Op{server.Create(path, nil, server.Ephemeral), server.Set(path, data, 0)})
@@ -73,7 +74,7 @@ const (
 
 func encodeRegistration(broker *model.Broker, version int32) []byte {
 	const noJMXPort, timestampMillis = -1, 1
-	return model.EncodeBroker(broker, version, noJMXPort, timestampMillis)
+	return znode.EncodeBroker(broker, version, noJMXPort, timestampMillis)
 }
 
 func (r *testRig) killBroker(id int32) { r.store.Expire(r.sessions[id]) }
@@ -90,63 +91,63 @@ func (r *testRig) failLogDir(broker int32, partitions ...model.TopicPartition) {
 		r.inFailedDir[model.Replica{TopicPartition: tp, Broker: broker}] = true
 	}
 	r.lastRequestID++
-	r.create(model.LogDirEventPath(fmt.Sprintf("%010d", r.lastRequestID)), model.EncodeLogDirEvent(broker))
+	r.create(znode.LogDirEventPath(fmt.Sprintf("%010d", r.lastRequestID)), znode.EncodeLogDirEvent(broker))
 }
 
 // createTopic creates a topic with one partition for each list of replicas.
 func (r *testRig) createTopic(name string, replicas ...[]int32) {
-	topic := model.TopicAssignment{Version: 3}
+	topic := znode.TopicAssignment{Version: 3}
 	copy(topic.ID[:], name) // a different ID for each topic
 	for _, ids := range replicas {
 		appendPartition(&topic, ids)
 	}
-	r.create(model.TopicPath(name), model.EncodeTopic(topic))
+	r.create(znode.TopicPath(name), znode.EncodeTopic(topic))
 }
 
 func (r *testRig) addPartition(name string, replicas []int32) {
 	r.t.Helper()
-	path := model.TopicPath(name)
-	topic, _, err := model.DecodeTopic(path, r.read(path).Data)
+	path := znode.TopicPath(name)
+	topic, _, err := znode.DecodeTopic(path, r.read(path).Data)
 	if err != nil {
 		r.t.Fatal(err)
 	}
 	appendPartition(&topic, replicas)
-	r.set(path, model.EncodeTopic(topic))
+	r.set(path, znode.EncodeTopic(topic))
 }
 
-func appendPartition(topic *model.TopicAssignment, replicas []int32) {
-	topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+func appendPartition(topic *znode.TopicAssignment, replicas []int32) {
+	topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{
 		Partition:         int32(len(topic.Partitions)),
 		ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
 	})
 }
 
-func (r *testRig) requestDeletion(topic string) { r.create(model.DeleteTopicPath(topic), nil) }
+func (r *testRig) requestDeletion(topic string) { r.create(znode.DeleteTopicPath(topic), nil) }
 
 // removeTopicByHand removes the znodes of a topic that has one partition.
 func (r *testRig) removeTopicByHand(topic string) {
 	r.t.Helper()
 	tp := model.TP(topic, 0)
-	r.remove(model.TopicPartitionStatePath(tp))
-	r.remove(model.TopicPartitionPath(tp))
-	r.remove(model.TopicPartitionsPath(topic))
-	r.remove(model.TopicPath(topic))
+	r.remove(znode.TopicPartitionStatePath(tp))
+	r.remove(znode.TopicPartitionPath(tp))
+	r.remove(znode.TopicPartitionsPath(topic))
+	r.remove(znode.TopicPath(topic))
 }
 
 // reassignByZnode requests the same replicas for each of the partitions, in /admin/reassign_partitions.
 func (r *testRig) reassignByZnode(replicas []int32, partitions ...model.TopicPartition) {
-	var entries []model.PartitionReassignment
+	var entries []znode.PartitionReassignment
 	for _, tp := range partitions {
-		entries = append(entries, model.PartitionReassignment{TopicPartition: tp, Replicas: replicas})
+		entries = append(entries, znode.PartitionReassignment{TopicPartition: tp, Replicas: replicas})
 	}
-	r.create(model.ReassignPartitionsPath, model.EncodeReassignPartitions(entries))
+	r.create(znode.ReassignPartitionsPath, znode.EncodeReassignPartitions(entries))
 }
 
 // writeState writes the state znode of a topic's partition 0, in the controller's place.
 func (r *testRig) writeState(topic string, state model.LeaderAndIsr) {
 	r.t.Helper()
-	data := model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: state, ControllerEpoch: r.tracker.epoch})
-	r.set(model.TopicPartitionStatePath(model.TP(topic, 0)), data)
+	data := znode.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: state, ControllerEpoch: r.tracker.epoch})
+	r.set(znode.TopicPartitionStatePath(model.TP(topic, 0)), data)
 }
 
 // oldControllerZnode names broker 3, in the format of an old release.
@@ -155,12 +156,12 @@ const oldControllerZnode = `{"version":1,"brokerid":3,"timestamp":"1"}`
 // makeBroker3Controller makes broker 3 the controller, with two separate writes as before Kafka 2.1. No
 // controller actually runs there. It then lets the tracker react.
 func (r *testRig) makeBroker3Controller() {
-	r.remove(model.ControllerPath)
+	r.remove(znode.ControllerPath)
 	r.deliverChanges()
 
 	session, _ := r.store.CreateSession(time.Hour)
-	r.store.Apply(session, server.Create(model.ControllerPath, []byte(oldControllerZnode), server.Ephemeral))
-	r.set(model.ControllerEpochPath, model.EncodeControllerEpoch(r.tracker.epoch+1))
+	r.store.Apply(session, server.Create(znode.ControllerPath, []byte(oldControllerZnode), server.Ephemeral))
+	r.set(znode.ControllerEpochPath, znode.EncodeControllerEpoch(r.tracker.epoch+1))
 	r.letReact()
 }
 

@@ -27,6 +27,7 @@ import (
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 type testRig struct {
@@ -90,7 +91,7 @@ func newRigWithConfig(t *testing.T, configure func(*engine.Config), brokers ...i
 	t.Cleanup(r.controller.Close)
 	t.Cleanup(r.tracker.stopEngine)
 
-	for _, path := range model.PersistentPaths() {
+	for _, path := range znode.PersistentPaths() {
 		r.create(path, nil)
 	}
 	for _, id := range brokers {

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"slices"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // sameMeaning reports whether two values are equivalent as contents of the znode at path. It
@@ -14,8 +14,8 @@ func sameMeaning(path string, proposed, actual []byte) bool {
 		return true
 	}
 
-	switch model.ParsePath(path).Kind {
-	case model.PartitionStateZnode:
+	switch znode.ParsePath(path).Kind {
+	case znode.PartitionStateZnode:
 		a, okA := decodeState(path, proposed)
 		b, okB := decodeState(path, actual)
 		return okA && okB &&
@@ -24,22 +24,22 @@ func sameMeaning(path string, proposed, actual []byte) bool {
 			a.ControllerEpoch == b.ControllerEpoch &&
 			sameIDs(a.ISR, b.ISR)
 
-	case model.TopicZnode:
-		a, okA, errA := model.DecodeTopic(path, proposed)
-		b, okB, errB := model.DecodeTopic(path, actual)
+	case znode.TopicZnode:
+		a, okA, errA := znode.DecodeTopic(path, proposed)
+		b, okB, errB := znode.DecodeTopic(path, actual)
 		valid := errA == nil && errB == nil && okA && okB
 		return valid && slices.EqualFunc(a.Partitions, b.Partitions, sameAssignment)
 
-	case model.ReassignPartitionsZnode:
+	case znode.ReassignPartitionsZnode:
 		// Only the number of remaining partitions is compared.
-		a, errA := model.DecodeReassignPartitions(path, proposed)
-		b, errB := model.DecodeReassignPartitions(path, actual)
+		a, errA := znode.DecodeReassignPartitions(path, proposed)
+		b, errB := znode.DecodeReassignPartitions(path, actual)
 		return errA == nil && errB == nil && len(a) == len(b)
 	}
 	return false
 }
 
-func sameAssignment(a, b model.PartitionAssignment) bool {
+func sameAssignment(a, b znode.PartitionAssignment) bool {
 	return a.Partition == b.Partition && a.Equal(b.ReplicaAssignment)
 }
 

@@ -3,6 +3,7 @@ package shadow
 import (
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A new engine (the tracker's copy of the controller) may start long after the real controller took
@@ -15,8 +16,8 @@ import (
 func (tr *tracker) simulateWrite(op *model.Op) model.OpResult {
 	node := tr.tree.Find(op.Path)
 
-	ref := model.ParsePath(op.Path)
-	if ref.Kind == model.PartitionStateZnode && op.Kind != model.OpDelete {
+	ref := znode.ParsePath(op.Path)
+	if ref.Kind == znode.PartitionStateZnode && op.Kind != model.OpDelete {
 		if !agreesOnLeader(op, node) {
 			return model.OpResult{Code: codeNotWritten}
 		}
@@ -43,8 +44,8 @@ func agreesOnLeader(op *model.Op, node *znodes.Node) bool {
 	if node == nil {
 		return false
 	}
-	proposed, _, proposedErr := model.DecodePartitionState(op.Path, op.Data)
-	actual, _, actualErr := model.DecodePartitionState(op.Path, node.Data)
+	proposed, _, proposedErr := znode.DecodePartitionState(op.Path, op.Data)
+	actual, _, actualErr := znode.DecodePartitionState(op.Path, node.Data)
 	if proposedErr != nil || actualErr != nil {
 		return false
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A stateChange holds the contents of a partition state znode before and after a change.
@@ -13,7 +14,7 @@ type stateChange struct {
 
 // decodeState decodes a partition state znode. ok is false unless it holds a valid state.
 func decodeState(path string, data []byte) (state model.LeaderIsrAndControllerEpoch, ok bool) {
-	state, present, err := model.DecodePartitionState(path, data)
+	state, present, err := znode.DecodePartitionState(path, data)
 	return state, present && err == nil
 }
 
@@ -30,7 +31,7 @@ func decodeStateChange(path string, before, after []byte) (change stateChange, o
 // valid.
 func (tr *tracker) stateChangeOf(p *pendingChange) (change stateChange, ok bool) {
 	current := tr.tree.Find(p.Znode.Path)
-	if current == nil || p.Znode.Missing || p.ref.Kind != model.PartitionStateZnode {
+	if current == nil || p.Znode.Missing || p.ref.Kind != znode.PartitionStateZnode {
 		return stateChange{}, false
 	}
 

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // kstate cannot see inside Kafka's controller. So a tracker runs a controller of its own, the
@@ -28,8 +29,8 @@ type currentEvent struct {
 	skipped   map[string]bool // paths whose optional writes were failed with codeNotWritten
 
 	// What there is to report.
-	records    []model.Record // steps that have not been reported yet
-	noteworthy bool           // it has had a step to report besides Begin and End
+	records    []history.Record // steps that have not been reported yet
+	noteworthy bool             // it has had a step to report besides Begin and End
 }
 
 // perform executes the step that the engine has proposed.

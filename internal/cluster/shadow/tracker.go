@@ -3,6 +3,7 @@ package shadow
 import (
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A tracker infers the steps of a cluster's real controller from the znodes that it changes. It
@@ -153,7 +154,7 @@ func (tr *tracker) applyPending(p *pendingChange) {
 	tr.applyToTree(p.Update)
 
 	// Assumptions about a finished deletion must not carry over to a new topic of the same name.
-	isTopicOrRequest := p.ref.Kind == model.TopicZnode || p.ref.Kind == model.DeleteTopicZnode
+	isTopicOrRequest := p.ref.Kind == znode.TopicZnode || p.ref.Kind == znode.DeleteTopicZnode
 	if isTopicOrRequest && p.Znode.Missing && !tr.isBeingDeleted(p.ref.Topic) {
 		tr.assumptions.forget(p.ref.Topic)
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 func TestCommonEventsAreFollowed(t *testing.T) {
@@ -49,7 +50,7 @@ func checkFollowsTopicCreations(rig *testRig) {
 		rig.createTopic("orders", []int32{1, 2, 3}, []int32{2, 3, 1}, []int32{3, 1, 2})
 		rig.elapse(quickSuccession)
 		rig.createTopic("clicks", []int32{1, 2}, []int32{2, 1})
-		rig.create(model.TopicConfigPath("unclean"), uncleanElectionConfig("true"))
+		rig.create(znode.TopicConfigPath("unclean"), uncleanElectionConfig("true"))
 		rig.createTopic("unclean", []int32{2, 3})
 	})
 }
@@ -66,8 +67,8 @@ func checkFollowsBlockedDeletion(rig *testRig) {
 
 func checkFollowsRequestZnodes(rig *testRig) {
 	rig.checkFollows("preferred election", func() {
-		request := model.EncodePreferredReplicaElection([]model.TopicPartition{clicks0, clicks1, unclean0})
-		rig.create(model.PreferredReplicaElectionPath, request)
+		request := znode.EncodePreferredReplicaElection([]model.TopicPartition{clicks0, clicks1, unclean0})
+		rig.create(znode.PreferredReplicaElectionPath, request)
 	})
 	rig.checkFollows("reassignment", func() {
 		rig.reassignByZnode([]int32{2, 3}, clicks0)

@@ -2,7 +2,7 @@ package shadow
 
 import (
 	"kstate/internal/zk/znodes"
-	"kstate/model"
+	"kstate/model/history"
 )
 
 // A Trail infers a controller's steps from recorded znode changes. It is like a Shadow, but runs
@@ -22,7 +22,7 @@ func NewTrail(t znodes.Tree, at int64, origins bool) Trail {
 
 // Advance moves the clock forward to the given time and then queues the changes. It returns records
 // of what the controller did before those changes.
-func (t Trail) Advance(at int64, changes []Update) []model.Record {
+func (t Trail) Advance(at int64, changes []Update) []history.Record {
 	clock := &t.tr.clock
 
 	// Run the tracker at each of its deadlines until then, as a Shadow's timer would. Each round

@@ -3,6 +3,7 @@ package shadow
 import (
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The tree is the tracker's private copy of the znodes. The engine (its copy of the controller) reads
@@ -18,7 +19,7 @@ func (tr *tracker) applyToTree(c Update) {
 		removed := tr.tree.Remove(path)
 		if removed != nil {
 			tr.fireWatch(path, model.NodeDeleted)
-			tr.fireWatch(model.ParentPath(path), model.NodeChildrenChanged)
+			tr.fireWatch(znode.ParentPath(path), model.NodeChildrenChanged)
 		}
 		return
 	}
@@ -37,7 +38,7 @@ func (tr *tracker) applyToTree(c Update) {
 	}
 	tr.tree.Apply(&c.Znode)
 	tr.fireWatch(path, model.NodeCreated)
-	tr.fireWatch(model.ParentPath(path), model.NodeChildrenChanged)
+	tr.fireWatch(znode.ParentPath(path), model.NodeChildrenChanged)
 }
 
 // fireWatch notifies the engine of a change to path if it has a watch there.
@@ -84,8 +85,8 @@ func (tr *tracker) znodeData(path string) []byte {
 // controller returns the controller's broker ID and epoch according to the tree. ok is false if
 // there is no controller.
 func (tr *tracker) controller() (id, epoch int32, ok bool) {
-	controllerNode := tr.tree.Find(model.ControllerPath)
-	epochNode := tr.tree.Find(model.ControllerEpochPath)
+	controllerNode := tr.tree.Find(znode.ControllerPath)
+	epochNode := tr.tree.Find(znode.ControllerEpochPath)
 	if controllerNode == nil || epochNode == nil {
 		return 0, 0, false
 	}
@@ -94,10 +95,10 @@ func (tr *tracker) controller() (id, epoch int32, ok bool) {
 		return 0, 0, false
 	}
 
-	id, present, err := model.DecodeController(model.ControllerPath, controllerNode.Data)
+	id, present, err := znode.DecodeController(znode.ControllerPath, controllerNode.Data)
 	if err != nil || !present || id < 0 {
 		return 0, 0, false
 	}
-	epoch, err = model.DecodeControllerEpoch(model.ControllerEpochPath, epochNode.Data)
+	epoch, err = znode.DecodeControllerEpoch(znode.ControllerEpochPath, epochNode.Data)
 	return id, epoch, err == nil
 }

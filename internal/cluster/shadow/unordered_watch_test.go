@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file lets the tests in deletion_order_test.go show changes to the tracker late and out of order.
@@ -97,7 +98,7 @@ func (r *testRig) beforeEachStep(f func()) {
 func (r *testRig) deleteUnseen(topic string) (request model.Znode) {
 	r.watchPaused = true
 	r.requestDeletion(topic)
-	request = r.read(model.DeleteTopicPath(topic))
+	request = r.read(znode.DeleteTopicPath(topic))
 	r.runController()
 	r.watchPaused = false
 

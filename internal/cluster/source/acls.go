@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -15,7 +15,7 @@ import (
 const maxLeaderlessACLs = 100
 
 // writtenParents are the znodes under which admin operations create znodes, with the parent's ACL.
-var writtenParents = []string{model.AdminPath, model.DeleteTopicsPath, model.TopicsPath, model.ConfigTopicsPath}
+var writtenParents = []string{znode.AdminPath, znode.DeleteTopicsPath, znode.TopicsPath, znode.ConfigTopicsPath}
 
 // openACL allows everybody to do everything.
 var openACL = []zkwatch.Grant{{Scheme: "world", ID: "anyone", Perms: "rwcda"}}
@@ -24,7 +24,7 @@ var openACL = []zkwatch.Grant{{Scheme: "world", ID: "anyone", Perms: "rwcda"}}
 // /controller, the paths in writtenParents and the state znodes of leaderless partitions. ACLs that
 // allow everything are omitted.
 func ReadACLs(ctx context.Context, conn *zkwatch.Conn, snap *state.Snapshot) error {
-	paths := slices.Concat(writtenParents, []string{model.ControllerPath}, leaderlessStatePaths(snap))
+	paths := slices.Concat(writtenParents, []string{znode.ControllerPath}, leaderlessStatePaths(snap))
 	paths = slices.DeleteFunc(paths, func(path string) bool { return snap.Znodes.Find(path) == nil })
 
 	// Send the requests concurrently, so that they take a single round trip.
@@ -57,8 +57,8 @@ func ReadACLs(ctx context.Context, conn *zkwatch.Conn, snap *state.Snapshot) err
 // have no registered leader.
 func leaderlessStatePaths(snap *state.Snapshot) []string {
 	registered := map[int32]bool{}
-	for z := range snap.Below(model.BrokerIDsPath) {
-		if ref := model.ParsePath(z.Path); ref.Kind == model.BrokerZnode {
+	for z := range snap.Below(znode.BrokerIDsPath) {
+		if ref := znode.ParsePath(z.Path); ref.Kind == znode.BrokerZnode {
 			registered[ref.Broker] = true
 		}
 	}
@@ -69,12 +69,12 @@ func leaderlessStatePaths(snap *state.Snapshot) []string {
 		if leader, ok := scanLeader(node.Data); ok && registered[leader] {
 			continue
 		}
-		decoded, present, err := model.DecodePartitionState("", node.Data)
+		decoded, present, err := znode.DecodePartitionState("", node.Data)
 		if !present || err != nil || registered[decoded.Leader] {
 			continue
 		}
 
-		paths = append(paths, model.TopicPartitionStatePath(tp))
+		paths = append(paths, znode.TopicPartitionStatePath(tp))
 		if len(paths) == maxLeaderlessACLs {
 			break
 		}
@@ -87,5 +87,5 @@ func leaderlessStatePaths(snap *state.Snapshot) []string {
 func scanLeader(stateJSON []byte) (id int32, ok bool) {
 	_, rest, _ := bytes.Cut(stateJSON, []byte(`"leader":`))
 	number, _, _ := bytes.Cut(rest, []byte(","))
-	return model.ParseZnodeNumber(string(number))
+	return znode.ParseZnodeNumber(string(number))
 }

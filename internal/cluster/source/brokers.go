@@ -9,6 +9,7 @@ import (
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -54,7 +55,7 @@ func dropNewerLogs(answers state.BrokerAnswers, cluster *state.Cluster, read pro
 			continue
 		}
 
-		tp := model.ParsePath(z.Path).TopicPartition()
+		tp := znode.ParsePath(z.Path).TopicPartition()
 		isNewLog := func(log state.Log) bool { return log.Partition == tp.Partition }
 		for _, b := range answers.Brokers {
 			if _, found := b.FindLog(tp); found {
@@ -75,7 +76,7 @@ func pendingStatePaths(cluster *state.Cluster) []string {
 
 		for partition := range topic.Partitions() {
 			if tp := model.TP(task.Topic, partition); cluster.IsNew(tp) {
-				paths = append(paths, model.TopicPartitionStatePath(tp))
+				paths = append(paths, znode.TopicPartitionStatePath(tp))
 			}
 		}
 	}

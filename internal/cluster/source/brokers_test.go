@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The brokers are queried after the znodes have been read. A log for a partition without a state znode
@@ -64,12 +65,12 @@ func newSnapshotWithFreshTopic() *state.Snapshot {
 		snap.Apply(model.Znode{Path: path, Data: []byte(data), Stat: stat})
 	}
 
-	for _, path := range model.PersistentPaths() {
+	for _, path := range znode.PersistentPaths() {
 		put(path, "", persistent)
 	}
-	put(model.BrokerIDPath(1), `{"version":1,"host":"b1","port":9092,"jmx_port":-1}`, ephemeral)
-	put(model.ControllerEpochPath, "1", persistent)
-	put(model.ControllerPath, `{"version":1,"brokerid":1,"timestamp":"1"}`, ephemeral)
-	put(model.TopicPath("t"), `{"version":1,"partitions":{"0":[1]}}`, persistent)
+	put(znode.BrokerIDPath(1), `{"version":1,"host":"b1","port":9092,"jmx_port":-1}`, ephemeral)
+	put(znode.ControllerEpochPath, "1", persistent)
+	put(znode.ControllerPath, `{"version":1,"brokerid":1,"timestamp":"1"}`, ephemeral)
+	put(znode.TopicPath("t"), `{"version":1,"partitions":{"0":[1]}}`, persistent)
 	return snap
 }

@@ -14,6 +14,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -61,9 +62,9 @@ func withBusyCluster(t *testing.T, skew time.Duration, test func(*testing.T, *bu
 
 func (c *busyCluster) populate() {
 	parents := []string{
-		model.BrokersPath, model.BrokerIDsPath, model.TopicsPath,
-		model.AdminPath, model.DeleteTopicsPath,
-		model.ConfigPath, model.ConfigTopicsPath,
+		znode.BrokersPath, znode.BrokerIDsPath, znode.TopicsPath,
+		znode.AdminPath, znode.DeleteTopicsPath,
+		znode.ConfigPath, znode.ConfigTopicsPath,
 	}
 	for _, path := range parents {
 		c.commit(createEmpty(path))
@@ -73,8 +74,8 @@ func (c *busyCluster) populate() {
 		c.addBrokerOp(),
 		c.addBrokerOp(),
 		c.addBrokerOp(),
-		server.Create(model.ControllerEpochPath, []byte("1"), 0),
-		server.Create(model.ControllerPath, []byte(`{"version":1,"brokerid":1,"timestamp":"1"}`), server.Ephemeral),
+		server.Create(znode.ControllerEpochPath, []byte("1"), 0),
+		server.Create(znode.ControllerPath, []byte(`{"version":1,"brokerid":1,"timestamp":"1"}`), server.Ephemeral),
 	)
 
 	const initialBroker = 2
@@ -130,12 +131,12 @@ func (c *busyCluster) addBrokerOp() server.Op {
 	c.brokers = append(c.brokers, id)
 
 	registration := fmt.Appendf(nil, `{"version":1,"host":"b%d","port":9092,"jmx_port":-1}`, id)
-	return server.Create(model.BrokerIDPath(id), registration, server.Ephemeral)
+	return server.Create(znode.BrokerIDPath(id), registration, server.Ephemeral)
 }
 
 // replaceBrokerOps stops a broker and moves its topics to a new one.
 func (c *busyCluster) replaceBrokerOps(old int32) []server.Op {
-	ops := []server.Op{c.addBrokerOp(), server.Delete(model.BrokerIDPath(old), server.AnyVersion)}
+	ops := []server.Op{c.addBrokerOp(), server.Delete(znode.BrokerIDPath(old), server.AnyVersion)}
 	replacement := slices.Max(c.brokers)
 	c.brokers = model.Without(c.brokers, []int32{old})
 
@@ -168,18 +169,18 @@ func (c *busyCluster) moveTopicOps(topic string, broker int32) (ops []server.Op)
 	c.brokerOf[topic] = broker
 	assignment, partitionState := encodeTopicOn([]int32{broker}, busyPartitionsPerTopic)
 	for n := range int32(busyPartitionsPerTopic) {
-		statePath := model.TopicPartitionStatePath(model.TP(topic, n))
+		statePath := znode.TopicPartitionStatePath(model.TP(topic, n))
 		ops = append(ops, server.Set(statePath, partitionState, server.AnyVersion))
 	}
-	return append(ops, server.Set(model.TopicPath(topic), assignment, server.AnyVersion))
+	return append(ops, server.Set(znode.TopicPath(topic), assignment, server.AnyVersion))
 }
 
 // topicPaths returns the paths of a topic's znodes, parents first.
 func topicPaths(topic string) []string {
-	paths := []string{model.TopicConfigPath(topic), model.TopicPath(topic), model.TopicPartitionsPath(topic)}
+	paths := []string{znode.TopicConfigPath(topic), znode.TopicPath(topic), znode.TopicPartitionsPath(topic)}
 	for n := range int32(busyPartitionsPerTopic) {
 		tp := model.TP(topic, n)
-		paths = append(paths, model.TopicPartitionPath(tp), model.TopicPartitionStatePath(tp))
+		paths = append(paths, znode.TopicPartitionPath(tp), znode.TopicPartitionStatePath(tp))
 	}
 	return paths
 }

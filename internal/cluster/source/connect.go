@@ -9,7 +9,9 @@ import (
 	"strings"
 
 	"kstate/internal/util/progress"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -24,7 +26,7 @@ func Dial(ctx context.Context, opt zkwatch.Options) (*zkwatch.Conn, error) {
 	callerOnState := opt.OnState
 	opt.OnState = func(s zkwatch.State) {
 		if s.Err != nil {
-			task.Rename("connecting to ZooKeeper; last attempt: " + model.Printable(rootCause(s.Err).Error()))
+			task.Rename("connecting to ZooKeeper; last attempt: " + text.Printable(rootCause(s.Err).Error()))
 		}
 		if callerOnState != nil {
 			callerOnState(s)
@@ -67,7 +69,7 @@ func Connect(ctx context.Context, opt zkwatch.Options) (*zkwatch.Conn, error) {
 // ErrWrongChroot if the chroot has no brokers or topics and there is a Kafka cluster under another
 // chroot.
 func CheckChroot(ctx context.Context, conn *zkwatch.Conn) error {
-	parents, err := readStats(conn, "look for a cluster", model.BrokerIDsPath, model.TopicsPath)
+	parents, err := readStats(conn, "look for a cluster", znode.BrokerIDsPath, znode.TopicsPath)
 	if err != nil {
 		return err
 	}

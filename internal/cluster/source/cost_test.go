@@ -10,7 +10,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/cost"
-	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -79,8 +79,8 @@ func TestSnapshotReadsOnlyWhatExtentNeeds(t *testing.T) {
 func TestKafkaZnodesLeaveOutOtherPrograms(t *testing.T) {
 	snap := newMeteredZooKeeper(t).mustSnapshot(t, source.KafkaZnodes)
 
-	if snap.Znodes.Find(model.ACLPath) == nil {
-		t.Errorf("the snapshot lacks Kafka's %s", model.ACLPath)
+	if snap.Znodes.Find(znode.ACLPath) == nil {
+		t.Errorf("the snapshot lacks Kafka's %s", znode.ACLPath)
 	}
 	if snap.Znodes.Find(otherProgramPath) != nil {
 		t.Errorf("the snapshot has %s, which belongs to another program", otherProgramPath)

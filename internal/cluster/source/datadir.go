@@ -16,7 +16,7 @@ import (
 	"kstate/internal/util/userfile"
 	"kstate/internal/zk/datadir"
 	"kstate/internal/zk/znodes"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A DataDir is a Source that reconstructs a cluster at one point in time from ZooKeeper's snapshots
@@ -106,7 +106,7 @@ func (p *DataDir) selectCluster() error {
 	p.Roots = state.FindChroots(tree)
 
 	// FindChroots skips kstate's own lab clusters, but the operator may ask for one by name.
-	if strings.HasPrefix(p.Chroot, model.LabChrootPrefix) && tree.Find(p.Chroot) != nil {
+	if strings.HasPrefix(p.Chroot, znode.LabChrootPrefix) && tree.Find(p.Chroot) != nil {
 		p.Roots = append(p.Roots, p.Chroot)
 	}
 
@@ -185,9 +185,9 @@ func (p *DataDir) timing() state.Timing {
 
 	t.Departed = map[int32]int64{}
 	for path, at := range p.rebuilt.Unregistered {
-		inCluster, ok := model.StripChroot(p.Chroot, path)
-		ref := model.ParsePath(inCluster)
-		if ok && ref.Kind == model.BrokerZnode && p.rebuilt.Tree.Find(path) == nil {
+		inCluster, ok := znode.StripChroot(p.Chroot, path)
+		ref := znode.ParsePath(inCluster)
+		if ok && ref.Kind == znode.BrokerZnode && p.rebuilt.Tree.Find(path) == nil {
 			t.Departed[ref.Broker] = at
 		}
 	}

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A dirtySet tracks the parts of a snapshot that must be reread, because the cluster changed while
@@ -53,16 +54,16 @@ func (d *dirtySet) addPartition(tp model.TopicPartition) {
 func (d *dirtySet) unstablePaths() state.UnstablePaths {
 	var paths state.UnstablePaths
 	if d.brokersOrController {
-		paths = append(paths, model.BrokerIDsPath)
+		paths = append(paths, znode.BrokerIDsPath)
 	}
 	for topic := range d.topics {
 		if d.hasWholeTopic(topic) {
-			paths = append(paths, model.TopicPath(topic))
+			paths = append(paths, znode.TopicPath(topic))
 		}
 	}
 	for tp := range d.partitions {
 		if !d.hasWholeTopic(tp.Topic) {
-			paths = append(paths, model.TopicPartitionPath(tp))
+			paths = append(paths, znode.TopicPartitionPath(tp))
 		}
 	}
 

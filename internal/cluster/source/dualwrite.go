@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -56,12 +57,12 @@ func DetectDualWrite(ctx context.Context, conn *zkwatch.Conn, cluster *state.Clu
 
 // readMigrationOffset returns the KRaft metadata offset in /migration, or noOffset.
 func readMigrationOffset(conn *zkwatch.Conn) (int64, error) {
-	read, err := model.ReadZnodes(conn.Do, "watch the migration", model.MigrationPath)
+	read, err := model.ReadZnodes(conn.Do, "watch the migration", znode.MigrationPath)
 	if err != nil {
 		return noOffset, err
 	}
 
-	migration, err := model.DecodeMigration(model.MigrationPath, read[0].Data)
+	migration, err := znode.DecodeMigration(znode.MigrationPath, read[0].Data)
 	if err != nil {
 		return noOffset, nil // invalid content is reported elsewhere
 	}

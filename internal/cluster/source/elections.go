@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -20,14 +21,14 @@ const (
 // countElections returns the number of controller elections since cluster was read. Unless the
 // controller has been in place for a while, it first waits briefly to detect an election loop.
 func countElections(ctx context.Context, conn *zkwatch.Conn, cluster *state.Cluster) (int, error) {
-	controller, hasController := cluster.Znode(model.ControllerPath)
+	controller, hasController := cluster.Znode(znode.ControllerPath)
 	if !hasController || time.Since(time.UnixMilli(controller.Stat.Ctime)) < stableControllerAge {
 		sleep(ctx, electionWait)
 	}
 
 	// Each election writes /controller_epoch once.
-	before, hadEpoch := cluster.Znode(model.ControllerEpochPath)
-	stats, err := readStats(conn, "count elections", model.ControllerEpochPath)
+	before, hadEpoch := cluster.Znode(znode.ControllerEpochPath)
+	stats, err := readStats(conn, "count elections", znode.ControllerEpochPath)
 	if err != nil {
 		return 0, err
 	}

@@ -3,13 +3,13 @@ package source
 import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/zk/datadir"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // EndedTopics returns the deleted topics that once had the given name. It finds them by scanning
 // all the transaction logs up to p.Moment.
 func (p *DataDir) EndedTopics(name string) ([]state.Incarnation, error) {
-	path := model.JoinChroot(p.Chroot, model.TopicPath(name))
+	path := znode.JoinChroot(p.Chroot, znode.TopicPath(name))
 
 	var ended []state.Incarnation
 	err := p.Dir.Replay(p.Dir.First.Zxid, p.Moment.Zxid, nil, func(step datadir.Step) error {
@@ -28,7 +28,7 @@ func (p *DataDir) EndedTopics(name string) ([]state.Incarnation, error) {
 			if node == nil {
 				continue // the deletion predates the oldest snapshot, so the topic is unknown
 			}
-			topic, _, _ := model.DecodeTopic(path, node.Data)
+			topic, _, _ := znode.DecodeTopic(path, node.Data)
 			ended = append(ended, state.Incarnation{Topic: name, ID: topic.ID, Czxid: node.Czxid})
 		}
 		return nil

@@ -2,7 +2,7 @@ package source
 
 import (
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -56,12 +56,12 @@ func (e Extent) walkOptions(snap *state.Snapshot) zkwatch.WalkOptions {
 // reach decides how much to read of the subtree rooted at path. If path is a topic that e doesn't
 // need, reach adds the topic to snap.Unread.
 func (e Extent) reach(snap *state.Snapshot, path string) zkwatch.Reach {
-	ref := model.ParsePath(path)
-	isTopic := ref.Kind == model.TopicZnode
-	isTopicConfig := ref.Kind == model.ConfigEntityZnode && ref.Topic != ""
+	ref := znode.ParsePath(path)
+	isTopic := ref.Kind == znode.TopicZnode
+	isTopicConfig := ref.Kind == znode.ConfigEntityZnode && ref.Topic != ""
 
 	switch {
-	case e.Scope == ScopeKafka && model.IsForeignRoot(path):
+	case e.Scope == ScopeKafka && znode.IsForeignRoot(path):
 		return zkwatch.ReachNothing
 	case isTopicConfig && !e.needsTopic(ref.Topic):
 		return zkwatch.ReachNothing
@@ -81,7 +81,7 @@ func (e Extent) reach(snap *state.Snapshot, path string) zkwatch.Reach {
 // and would otherwise appear to be missing. If e.Outlines is set, it keeps the topic and removes
 // only its partitions.
 func (e Extent) leaveOut(snap *state.Snapshot, topic string) {
-	path := model.TopicPath(topic)
+	path := znode.TopicPath(topic)
 	if !e.Outlines {
 		snap.Znodes.Remove(path)
 		return
@@ -91,8 +91,8 @@ func (e Extent) leaveOut(snap *state.Snapshot, topic string) {
 	if node == nil {
 		return
 	}
-	assignment, present, err := model.DecodeTopic(path, node.Data)
+	assignment, present, err := znode.DecodeTopic(path, node.Data)
 	if present && err == nil {
-		node.Data = model.EncodeTopic(model.TopicAssignment{ID: assignment.ID})
+		node.Data = znode.EncodeTopic(znode.TopicAssignment{ID: assignment.ID})
 	}
 }

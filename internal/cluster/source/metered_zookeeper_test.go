@@ -14,6 +14,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -59,10 +60,10 @@ func newMeteredZooKeeper(t *testing.T) *meteredZooKeeper {
 
 func largeClusterZnodes() []server.Znode {
 	znodes := []server.Znode{
-		{Path: model.BrokersPath},
-		{Path: model.BrokerIDsPath},
-		{Path: model.TopicsPath},
-		{Path: model.ACLPath},
+		{Path: znode.BrokersPath},
+		{Path: znode.BrokerIDsPath},
+		{Path: znode.TopicsPath},
+		{Path: znode.ACLPath},
 		{Path: otherProgramPath},
 	}
 
@@ -70,13 +71,13 @@ func largeClusterZnodes() []server.Znode {
 	for i := range topicCount {
 		topic := topicName(i)
 		znodes = append(znodes,
-			server.Znode{Path: model.TopicPath(topic), Data: assignment},
-			server.Znode{Path: model.TopicPartitionsPath(topic)})
+			server.Znode{Path: znode.TopicPath(topic), Data: assignment},
+			server.Znode{Path: znode.TopicPartitionsPath(topic)})
 		for n := range int32(partitionsPerTopic) {
 			tp := model.TP(topic, n)
 			znodes = append(znodes,
-				server.Znode{Path: model.TopicPartitionPath(tp)},
-				server.Znode{Path: model.TopicPartitionStatePath(tp), Data: partitionState})
+				server.Znode{Path: znode.TopicPartitionPath(tp)},
+				server.Znode{Path: znode.TopicPartitionStatePath(tp), Data: partitionState})
 		}
 	}
 	return znodes
@@ -85,15 +86,15 @@ func largeClusterZnodes() []server.Znode {
 // encodeTopicOn returns the data of a topic's znode and of each of its state znodes. All partitions
 // are in sync on the given replicas, and are led by the first.
 func encodeTopicOn(replicas []int32, partitions int32) (assignment, partitionState []byte) {
-	var topic model.TopicAssignment
+	var topic znode.TopicAssignment
 	for n := range partitions {
-		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+		topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{
 			Partition:         n,
 			ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
 		})
 	}
 	leadership := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: replicas[0], ISR: replicas}}
-	return model.EncodeTopic(topic), model.EncodePartitionState(leadership)
+	return znode.EncodeTopic(topic), znode.EncodePartitionState(leadership)
 }
 
 func (zk *meteredZooKeeper) recordRequest(request server.Request) server.Verdict {

@@ -7,7 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
-	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -56,7 +56,7 @@ func ReadCluster(ctx context.Context, conn *zkwatch.Conn, given *config.Broker) 
 // controllerOf returns a state.Cluster that contains only snap's controller and controller epoch.
 func controllerOf(snap *state.Snapshot) *state.Cluster {
 	s := state.NewCluster(snap.Config)
-	s.Apply(snap.Znodes.Znode(model.ControllerPath))
-	s.Apply(snap.Znodes.Znode(model.ControllerEpochPath))
+	s.Apply(snap.Znodes.Znode(znode.ControllerPath))
+	s.Apply(snap.Znodes.Znode(znode.ControllerEpochPath))
 	return s
 }

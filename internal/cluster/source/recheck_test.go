@@ -11,7 +11,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The ages of a request, on either side of the 90 seconds.
@@ -39,7 +39,7 @@ func TestDecodeAllowsForClockSkew(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			withBusyCluster(t, tt.skew, func(t *testing.T, c *busyCluster) {
 				deletion := state.TaskID{Kind: state.DeleteTopic, Topic: topicName(0)}
-				c.commit(createEmpty(model.DeleteTopicPath(deletion.Topic)))
+				c.commit(createEmpty(znode.DeleteTopicPath(deletion.Topic)))
 				time.Sleep(tt.age)
 				first := c.mustSnapshot()
 				if tt.writeBetweenReads {
@@ -65,14 +65,14 @@ func TestDecodeAllowsForClockSkew(t *testing.T) {
 func TestDecodeReadsAgainAfterNewSuspicion(t *testing.T) {
 	withBusyCluster(t, noSkew, func(t *testing.T, c *busyCluster) {
 		// An old deletion request causes the second read.
-		c.commit(createEmpty(model.DeleteTopicPath(topicName(0))))
+		c.commit(createEmpty(znode.DeleteTopicPath(topicName(0))))
 		time.Sleep(oldRequest)
 		first := c.mustSnapshot()
 
 		// One write that leaves the controller's ID in place is known to be harmless. With two, the
 		// first may have named another broker, and made the controller resign.
 		const secondBeforeNextRead = 2 * time.Second
-		edit := server.Set(model.ControllerPath, first.Znodes.Znode(model.ControllerPath).Data, server.AnyVersion)
+		edit := server.Set(znode.ControllerPath, first.Znodes.Znode(znode.ControllerPath).Data, server.AnyVersion)
 		time.AfterFunc(secondBeforeNextRead, func() { c.commit(edit, edit) })
 
 		_, cluster, err := source.Decode(t.Context(), c.live, first)

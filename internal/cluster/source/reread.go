@@ -22,6 +22,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -103,7 +104,7 @@ func (r *reader) store(read zkwatch.Znode) {
 	// CVersion counts both creations and deletions of children.
 	hasLostChild := z.Stat.CVersion > z.Stat.NumChildren
 	if hasLostChild {
-		r.snap.Pruned[model.ParsePath(z.Path).Topic] = true
+		r.snap.Pruned[znode.ParsePath(z.Path).Topic] = true
 	}
 
 	if max(z.Stat.Mzxid, z.Stat.Pzxid) > r.passStartZxid {

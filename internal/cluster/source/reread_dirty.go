@@ -10,14 +10,15 @@ import (
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // markNewerZnode handles a znode that was written after the current pass began. It marks the
 // znode's partition or topic for the next pass.
 func (r *reader) markNewerZnode(path string, pzxid int64) {
-	ref := model.ParsePath(path)
+	ref := znode.ParsePath(path)
 	switch {
-	case ref.Kind == model.PartitionStateZnode, ref.Kind == model.TopicPartitionZnode:
+	case ref.Kind == znode.PartitionStateZnode, ref.Kind == znode.TopicPartitionZnode:
 		r.dirty.addPartition(ref.TopicPartition())
 	case ref.Topic == "" || !r.extent.needsTopic(ref.Topic):
 		// The znode belongs to no topic that the snapshot needs.
@@ -37,16 +38,16 @@ func (r *reader) markDependents(todo *dirtySet, before *znodes.Tree) {
 	var changedBrokers []int32
 	znodes.Diff(before, &r.snap.Znodes, func(now model.Znode) {
 		was := before.Znode(now.Path)
-		ref := model.ParsePath(now.Path)
+		ref := znode.ParsePath(now.Path)
 		createdOrDeleted := was.Missing || now.Missing || was.Stat.Czxid != now.Stat.Czxid
 
 		switch {
-		case ref.Kind == model.BrokerZnode:
+		case ref.Kind == znode.BrokerZnode:
 			changedBrokers = append(changedBrokers, ref.Broker)
 			r.dirty.brokersOrController = true
-		case ref.Kind == model.ControllerZnode, ref.Kind == model.ControllerEpochZnode:
+		case ref.Kind == znode.ControllerZnode, ref.Kind == znode.ControllerEpochZnode:
 			r.dirty.brokersOrController = true
-		case ref.Kind == model.ReassignPartitionsZnode, ref.Kind == model.PreferredReplicaElectionZnode:
+		case ref.Kind == znode.ReassignPartitionsZnode, ref.Kind == znode.PreferredReplicaElectionZnode:
 			for _, tp := range slices.Concat(requestedPartitions(was), requestedPartitions(now)) {
 				todo.addPartition(tp)
 			}
@@ -55,7 +56,7 @@ func (r *reader) markDependents(todo *dirtySet, before *znodes.Tree) {
 		case createdOrDeleted:
 			todo.addWholeTopic(ref.Topic)
 			r.dirty.addWholeTopic(ref.Topic)
-		case ref.Kind == model.TopicZnode:
+		case ref.Kind == znode.TopicZnode:
 			todo.addReassigned(ref.Topic, was, now)
 		}
 	})
@@ -74,14 +75,14 @@ func (d *dirtySet) addReassigned(topic string, was, now model.Znode) {
 
 // addHostedBy adds the partitions in tree that have a replica on any of the brokers.
 func (d *dirtySet) addHostedBy(brokers []int32, tree *znodes.Tree) {
-	topics := tree.Find(model.TopicsPath)
+	topics := tree.Find(znode.TopicsPath)
 	if len(brokers) == 0 || topics == nil {
 		return
 	}
 
 	isListed := func(id int32) bool { return slices.Contains(brokers, id) }
 	for topic, node := range topics.Children() {
-		for partition, assignment := range assignments(node.Znode(model.TopicPath(topic))) {
+		for partition, assignment := range assignments(node.Znode(znode.TopicPath(topic))) {
 			if slices.ContainsFunc(assignment.Replicas, isListed) {
 				d.addPartition(model.TP(topic, partition))
 			}
@@ -92,7 +93,7 @@ func (d *dirtySet) addHostedBy(brokers []int32, tree *znodes.Tree) {
 // assignments decodes a topic znode into replica assignments by partition number. The result is
 // empty if the znode is malformed, which package rules reports separately.
 func assignments(topic model.Znode) map[int32]model.ReplicaAssignment {
-	decoded, _, _ := model.DecodeTopic(topic.Path, topic.Data)
+	decoded, _, _ := znode.DecodeTopic(topic.Path, topic.Data)
 	byNumber := map[int32]model.ReplicaAssignment{}
 	for _, p := range decoded.Partitions {
 		byNumber[p.Partition] = p.ReplicaAssignment
@@ -102,13 +103,13 @@ func assignments(topic model.Znode) map[int32]model.ReplicaAssignment {
 
 // requestedPartitions returns the partitions named in a preferred election or reassignment request.
 func requestedPartitions(request model.Znode) []model.TopicPartition {
-	if request.Path == model.PreferredReplicaElectionPath {
-		partitions, _ := model.DecodePreferredReplicaElection(request.Path, request.Data)
+	if request.Path == znode.PreferredReplicaElectionPath {
+		partitions, _ := znode.DecodePreferredReplicaElection(request.Path, request.Data)
 		return partitions
 	}
 
 	var partitions []model.TopicPartition
-	reassignments, _ := model.DecodeReassignPartitions(request.Path, request.Data)
+	reassignments, _ := znode.DecodeReassignPartitions(request.Path, request.Data)
 	for i := range reassignments {
 		partitions = append(partitions, reassignments[i].TopicPartition)
 	}

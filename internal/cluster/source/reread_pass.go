@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -16,13 +17,13 @@ import (
 
 // sharedPaths are the subtrees that all topics depend on.
 var sharedPaths = []string{
-	model.BrokerIDsPath,
-	model.ControllerPath,
-	model.ControllerEpochPath,
-	model.AdminPath,
-	model.IsrChangeNotificationPath,
-	model.LogDirEventNotificationPath,
-	model.ConfigBrokersPath,
+	znode.BrokerIDsPath,
+	znode.ControllerPath,
+	znode.ControllerEpochPath,
+	znode.AdminPath,
+	znode.IsrChangeNotificationPath,
+	znode.LogDirEventNotificationPath,
+	znode.ConfigBrokersPath,
 }
 
 // runPass rereads the dirty znodes. After each of its first two steps, it adds to its own work
@@ -68,7 +69,7 @@ func (r *reader) rereadSubtrees(ctx context.Context, paths []string) error {
 func (r *reader) reachable(paths ...string) []string {
 	var kept []string
 	for _, path := range paths {
-		parent := r.snap.Znodes.Find(model.ParentPath(path))
+		parent := r.snap.Znodes.Find(znode.ParentPath(path))
 		if parent == nil || parent.Code == model.CodeOK {
 			kept = append(kept, path)
 		}
@@ -79,7 +80,7 @@ func (r *reader) reachable(paths ...string) []string {
 // rereadTopics lists the topics and topic configs again. It reads those that are new or in todo,
 // and removes those that are gone from the snapshot.
 func (r *reader) rereadTopics(ctx context.Context, todo *dirtySet) error {
-	parents := r.reachable(model.TopicsPath, model.ConfigTopicsPath)
+	parents := r.reachable(znode.TopicsPath, znode.ConfigTopicsPath)
 	if len(parents) == 0 {
 		return nil
 	}
@@ -87,7 +88,7 @@ func (r *reader) rereadTopics(ctx context.Context, todo *dirtySet) error {
 	// A path exists if the walk lists it without reading it, or reads it.
 	exists := map[string]bool{}
 	reach := func(path string) zkwatch.Reach {
-		topic := model.ChildName(path)
+		topic := znode.ChildName(path)
 		if r.extent.needsTopic(topic) && (todo.hasTopic(topic) || !r.hasZnode(path)) {
 			return zkwatch.ReachZnode
 		}
@@ -100,7 +101,7 @@ func (r *reader) rereadTopics(ctx context.Context, todo *dirtySet) error {
 	})
 
 	for _, parent := range parents {
-		stillExists := func(name string) bool { return exists[model.ChildPath(parent, name)] }
+		stillExists := func(name string) bool { return exists[znode.ChildPath(parent, name)] }
 		r.snap.Znodes.KeepChildren(stillExists, parent)
 	}
 	return err
@@ -118,7 +119,7 @@ func (r *reader) rereadStates(ctx context.Context, todo *dirtySet) error {
 
 	// A deleted znode has no zxid to show when it went, so assume that it was during this pass.
 	znodes.Diff(&before, &r.snap.Znodes, func(z model.Znode) {
-		topic := model.ParsePath(z.Path).Topic
+		topic := znode.ParsePath(z.Path).Topic
 		if z.Missing && topic != "" {
 			r.dirty.addWholeTopic(topic)
 		}
@@ -130,19 +131,19 @@ func (r *reader) rereadStates(ctx context.Context, todo *dirtySet) error {
 // skips topics that are outside the extent or no longer exist.
 func (r *reader) partitionSubtrees(todo *dirtySet) []string {
 	wanted := func(topic string) bool {
-		return r.extent.needsTopic(topic) && r.hasZnode(model.TopicPath(topic))
+		return r.extent.needsTopic(topic) && r.hasZnode(znode.TopicPath(topic))
 	}
 
 	var paths []string
 	for _, topic := range slices.Sorted(maps.Keys(todo.topics)) {
-		allPartitions := model.TopicPartitionsPath(topic)
+		allPartitions := znode.TopicPartitionsPath(topic)
 		if wanted(topic) && (todo.hasWholeTopic(topic) || !r.hasZnode(allPartitions)) {
 			paths = append(paths, allPartitions)
 		}
 	}
 	for tp := range todo.partitions {
 		if wanted(tp.Topic) {
-			paths = append(paths, model.TopicPartitionPath(tp))
+			paths = append(paths, znode.TopicPartitionPath(tp))
 		}
 	}
 	return paths

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -23,26 +24,26 @@ func TestReaderStoreMarksNewerZnodesDirty(t *testing.T) {
 	}{
 		{
 			name: "nothing has changed",
-			path: model.TopicPartitionStatePath(tp),
+			path: znode.TopicPartitionStatePath(tp),
 			stat: model.Stat{Mzxid: passStart, Pzxid: passStart},
 		},
 		{
 			name:      "state was written",
-			path:      model.TopicPartitionStatePath(tp),
+			path:      znode.TopicPartitionStatePath(tp),
 			stat:      model.Stat{Mzxid: later, Pzxid: passStart},
-			wantDirty: state.UnstablePaths{model.TopicPartitionPath(tp)},
+			wantDirty: state.UnstablePaths{znode.TopicPartitionPath(tp)},
 		},
 		{
 			name:      "state was removed",
-			path:      model.TopicPartitionPath(tp),
+			path:      znode.TopicPartitionPath(tp),
 			stat:      model.Stat{Mzxid: passStart, Pzxid: later},
-			wantDirty: state.UnstablePaths{model.TopicPartitionPath(tp)},
+			wantDirty: state.UnstablePaths{znode.TopicPartitionPath(tp)},
 		},
 		{
 			name:      "partition was removed",
-			path:      model.TopicPartitionsPath("t"),
+			path:      znode.TopicPartitionsPath("t"),
 			stat:      model.Stat{Mzxid: passStart, Pzxid: later},
-			wantDirty: state.UnstablePaths{model.TopicPath("t")},
+			wantDirty: state.UnstablePaths{znode.TopicPath("t")},
 		},
 	}
 	for _, tt := range tests {
@@ -63,9 +64,9 @@ func TestReaderStoreKeepsPzxidOfBrokerList(t *testing.T) {
 	const pzxid = 60
 	r := &reader{extent: ControllerZnodes, snap: state.NewSnapshot(""), dirty: newDirtySet()}
 
-	r.store(zkwatch.Znode{Path: model.BrokerIDsPath, Stat: model.Stat{Pzxid: pzxid}})
+	r.store(zkwatch.Znode{Path: znode.BrokerIDsPath, Stat: model.Stat{Pzxid: pzxid}})
 
-	if got := r.snap.Znodes.Find(model.BrokerIDsPath).Pzxid; got != pzxid {
+	if got := r.snap.Znodes.Find(znode.BrokerIDsPath).Pzxid; got != pzxid {
 		t.Errorf("got Pzxid %d, want %d", got, pzxid)
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // ACLs determines which operations the controller may perform on a snapshot's znodes. This matters
@@ -19,9 +20,9 @@ type ACLs struct {
 // ACL of /controller or, failing that, from a broker registration. It returns nil if ZooKeeper
 // restricts nothing or the identity can't be determined.
 func (s *Snapshot) ACLs() *ACLs {
-	candidates := []string{model.ControllerPath}
-	for z := range s.Below(model.BrokerIDsPath) {
-		if model.ParsePath(z.Path).Kind == model.BrokerZnode {
+	candidates := []string{znode.ControllerPath}
+	for z := range s.Below(znode.BrokerIDsPath) {
+		if znode.ParsePath(z.Path).Kind == znode.BrokerZnode {
 			candidates = append(candidates, z.Path)
 		}
 	}
@@ -62,9 +63,9 @@ func (r *ACLs) May(op *model.Op) bool {
 	path, perm := op.Path, "w"
 	switch op.Kind {
 	case model.OpCreate:
-		path, perm = model.ParentPath(path), "c"
+		path, perm = znode.ParentPath(path), "c"
 	case model.OpDelete:
-		path, perm = model.ParentPath(path), "d"
+		path, perm = znode.ParentPath(path), "d"
 	}
 
 	acl := r.acl(path)

@@ -3,7 +3,7 @@ package state
 import (
 	"testing"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // ZooKeeper doesn't say which user the controller is. kstate infers that from the ACL of /controller
@@ -11,8 +11,8 @@ import (
 
 // Writers returns nil if the controller may write a znode, and otherwise the users who may.
 func TestWritersNamesOwnersIfControllerIsLockedOut(t *testing.T) {
-	const strayPath = model.BrokerIDsPath + "/typo"
-	registrationPath := model.BrokerIDPath(2)
+	const strayPath = znode.BrokerIDsPath + "/typo"
+	registrationPath := znode.BrokerIDPath(2)
 	ownedByKafka := []ACL{worldACL("r"), saslACL("kafka", "rwcda")}
 	ownedByAlice := []ACL{worldACL("r"), saslACL("alice", "rwcda")}
 
@@ -23,17 +23,17 @@ func TestWritersNamesOwnersIfControllerIsLockedOut(t *testing.T) {
 	}{
 		{
 			name: "controller owns the state",
-			acls: map[string][]ACL{model.ControllerPath: ownedByKafka, t0StatePath: ownedByKafka},
+			acls: map[string][]ACL{znode.ControllerPath: ownedByKafka, t0StatePath: ownedByKafka},
 		},
 		{
 			name: "another user owns the state",
-			acls: map[string][]ACL{model.ControllerPath: ownedByKafka, t0StatePath: ownedByAlice},
+			acls: map[string][]ACL{znode.ControllerPath: ownedByKafka, t0StatePath: ownedByAlice},
 			want: []string{"alice"},
 		},
 		{
 			name: "anyone may write the state",
 			acls: map[string][]ACL{
-				model.ControllerPath: ownedByKafka,
+				znode.ControllerPath: ownedByKafka,
 				t0StatePath:          {worldACL("rw"), saslACL("alice", "rwcda")},
 			},
 		},
@@ -43,7 +43,7 @@ func TestWritersNamesOwnersIfControllerIsLockedOut(t *testing.T) {
 		},
 		{
 			name: "anyone may write the controller znode",
-			acls: map[string][]ACL{model.ControllerPath: {worldACL("rw")}, t0StatePath: ownedByAlice},
+			acls: map[string][]ACL{znode.ControllerPath: {worldACL("rw")}, t0StatePath: ownedByAlice},
 		},
 		{
 			name: "registration identifies the controller's user",
@@ -57,7 +57,7 @@ func TestWritersNamesOwnersIfControllerIsLockedOut(t *testing.T) {
 		{
 			name: "controller znode takes precedence over a registration",
 			acls: map[string][]ACL{
-				model.ControllerPath: ownedByKafka,
+				znode.ControllerPath: ownedByKafka,
 				registrationPath:     ownedByAlice,
 				t0StatePath:          ownedByAlice,
 			},
@@ -66,7 +66,7 @@ func TestWritersNamesOwnersIfControllerIsLockedOut(t *testing.T) {
 		{
 			name: "reader of the controller znode is not the controller",
 			acls: map[string][]ACL{
-				model.ControllerPath: {saslACL("kafka", "rwcda"), saslACL("alice", "r")},
+				znode.ControllerPath: {saslACL("kafka", "rwcda"), saslACL("alice", "r")},
 				t0StatePath:          ownedByAlice,
 			},
 			want: []string{"alice"},
@@ -123,9 +123,9 @@ func TestMarkerAccess(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			tree := newTestTree()
-			tree.SetACL(model.DeleteTopicsPath, tt.acl)
+			tree.SetACL(znode.DeleteTopicsPath, tt.acl)
 			if !tt.userUnknown {
-				tree.SetACL(model.ControllerPath, []ACL{saslACL("kafka", "rwcda")})
+				tree.SetACL(znode.ControllerPath, []ACL{saslACL("kafka", "rwcda")})
 			}
 
 			checkEqual(t, "MarkerAccess", tree.cluster().MarkerAccess(), tt.want)

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/config"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // An Assumption is the value that kstate assumes for an unknown setting.
@@ -97,7 +98,7 @@ func Alternatives(snap *Snapshot, s *Cluster) []Alternative {
 func (s *Cluster) configZnodeWithUnclean(topic string) model.Znode {
 	configs := s.Configs(topic)
 	configs[model.UncleanSetting] = "true"
-	return model.Znode{Path: model.TopicConfigPath(topic), Data: model.EncodeConfig(configs)}
+	return model.Znode{Path: znode.TopicConfigPath(topic), Data: znode.EncodeConfig(configs)}
 }
 
 // brokerWithUnclean finds a live broker that allows unclean elections by default. Such a broker is

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // If kstate only assumes that unclean elections are disabled, and a replica is out of sync,
@@ -15,18 +16,18 @@ func TestAlternatives(t *testing.T) {
 	registration := []byte(`{"version":1,"host":"h","port":1,"jmx_port":-1}`)
 	ephemeral := model.Stat{EphemeralOwner: 1}
 	base := []model.Znode{
-		{Path: model.ControllerPath, Data: encodeController(controller, 1), Stat: ephemeral},
-		{Path: model.BrokerIDPath(1), Data: registration, Stat: ephemeral},
-		{Path: model.BrokerIDPath(2), Data: registration, Stat: ephemeral},
-		{Path: model.TopicPath("t"), Data: []byte(`{"partitions":{"0":[1,2]}}`)},
+		{Path: znode.ControllerPath, Data: encodeController(controller, 1), Stat: ephemeral},
+		{Path: znode.BrokerIDPath(1), Data: registration, Stat: ephemeral},
+		{Path: znode.BrokerIDPath(2), Data: registration, Stat: ephemeral},
+		{Path: znode.TopicPath("t"), Data: []byte(`{"partitions":{"0":[1,2]}}`)},
 		stateZnode{leader: 1, isr: []int32{1}, controllerEpoch: 1}.encode(),
 	}
 
 	uncleanConfig := func(path, value string) model.Znode {
-		return model.Znode{Path: path, Data: model.EncodeConfig(map[string]string{model.UncleanSetting: value})}
+		return model.Znode{Path: path, Data: znode.EncodeConfig(map[string]string{model.UncleanSetting: value})}
 	}
-	disabledByDefault := uncleanConfig(model.BrokerDefaultConfigPath(), "false")
-	enabledOnBroker2 := uncleanConfig(model.BrokerConfigPath(2), "true")
+	disabledByDefault := uncleanConfig(znode.BrokerDefaultConfigPath(), "false")
+	enabledOnBroker2 := uncleanConfig(znode.BrokerConfigPath(2), "true")
 	allowsUnclean := func(s *Cluster) bool { return s.Settings().AllowsUnclean("t", controller) }
 
 	tests := []struct {
@@ -48,13 +49,13 @@ func TestAlternatives(t *testing.T) {
 		},
 		{
 			name:   "enabled for all brokers",
-			znodes: []model.Znode{uncleanConfig(model.BrokerDefaultConfigPath(), "true")},
+			znodes: []model.Znode{uncleanConfig(znode.BrokerDefaultConfigPath(), "true")},
 		},
 		{
 			name: "topic config is unreadable",
 			znodes: []model.Znode{
 				disabledByDefault,
-				{Path: model.TopicConfigPath("t"), Err: "NoAuth", Code: model.CodeNoAuth},
+				{Path: znode.TopicConfigPath("t"), Err: "NoAuth", Code: model.CodeNoAuth},
 			},
 			wantAssumed: "false",
 		},
@@ -65,11 +66,11 @@ func TestAlternatives(t *testing.T) {
 		},
 		{
 			name:   "enabled on a dead broker",
-			znodes: []model.Znode{disabledByDefault, enabledOnBroker2, {Path: model.BrokerIDPath(2), Missing: true}},
+			znodes: []model.Znode{disabledByDefault, enabledOnBroker2, {Path: znode.BrokerIDPath(2), Missing: true}},
 		},
 		{
 			name:   "enabled on broker 0, which does not exist",
-			znodes: []model.Znode{disabledByDefault, uncleanConfig(model.BrokerConfigPath(0), "true")},
+			znodes: []model.Znode{disabledByDefault, uncleanConfig(znode.BrokerConfigPath(0), "true")},
 		},
 		{
 			name:        "given only for another broker",
@@ -78,7 +79,7 @@ func TestAlternatives(t *testing.T) {
 		},
 		{
 			name:   "topic config overrides the other broker",
-			znodes: []model.Znode{disabledByDefault, enabledOnBroker2, uncleanConfig(model.TopicConfigPath("t"), "false")},
+			znodes: []model.Znode{disabledByDefault, enabledOnBroker2, uncleanConfig(znode.TopicConfigPath("t"), "false")},
 		},
 	}
 	for _, tt := range tests {

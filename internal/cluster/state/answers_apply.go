@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/config"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // WithAnswers returns a copy of the snapshot that includes the given broker responses. The copy's
@@ -14,7 +15,7 @@ func (s *Snapshot) WithAnswers(a BrokerAnswers) *Snapshot {
 	fork := s.Fork()
 	fork.Brokers = a
 
-	controller, _, _ := model.DecodeController(model.ControllerPath, s.Znodes.Znode(model.ControllerPath).Data)
+	controller, _, _ := znode.DecodeController(znode.ControllerPath, s.Znodes.Znode(znode.ControllerPath).Data)
 	fork.Config.Settings = fork.Config.Settings.WithReported(a.settings(controller))
 	if releases, known := a.releases(); known {
 		fork.Config.Inferred.Releases = releases

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The brokers' answers get older while the znodes keep changing. A broker's answer applies until
@@ -85,7 +86,7 @@ func (s *Cluster) IsStale(id int32) bool {
 func (s *Cluster) IsStray(broker int32, tp model.TopicPartition) bool {
 	t := s.cluster.Topic(tp.Topic)
 	topicUnreadable := t != nil && t.Unreadable != ""
-	if topicUnreadable || s.CheckZnode(model.TopicsPath) != nil {
+	if topicUnreadable || s.CheckZnode(znode.TopicsPath) != nil {
 		return false
 	}
 	return !membersOf(s.cluster.Partition(tp)).hosts(broker)

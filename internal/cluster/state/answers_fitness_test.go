@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check whether the brokers' responses make a broker or a replica unfit to lead. They
@@ -207,7 +208,7 @@ func TestReplicaMayLead(t *testing.T) {
 		{
 			name:    "unserved log of a deleted topic",
 			symptom: stopServingLog,
-			then:    func(tree *testTree) { tree.Znodes.Remove(model.TopicPath("t")) },
+			then:    func(tree *testTree) { tree.Znodes.Remove(znode.TopicPath("t")) },
 			want:    Fitness{Verdict: Yes},
 		},
 	}

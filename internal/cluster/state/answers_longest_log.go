@@ -3,6 +3,7 @@ package state
 import (
 	"fmt"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -115,7 +116,7 @@ const NoLongerLog = "no live broker has a longer log"
 // String describes the data that an unclean election would lose. The text is meant to end a
 // sentence about that election.
 func (f LongestLog) String() string {
-	lost := "at least " + model.Plural(int(f.Lost), "offset") + " lost"
+	lost := "at least " + text.Plural(int(f.Lost), "offset") + " lost"
 	switch {
 	case f.Diverged != nil:
 		return fmt.Sprintf("%s: the logs have diverged; broker %d has the longest, and broker %d has newer records from offset %d on",

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The controller lists a live broker's replica as offline if the broker is in a controlled shutdown,
@@ -44,7 +45,7 @@ func TestShuttingDown(t *testing.T) {
 			s := tree.cluster()
 			checkEqual(t, "ShuttingDown while registered", s.ShuttingDown(3), tt.want)
 
-			s.Apply(model.Znode{Path: model.BrokerIDPath(3), Missing: true})
+			s.Apply(model.Znode{Path: znode.BrokerIDPath(3), Missing: true})
 			checkEqual(t, "ShuttingDown after the broker has gone", s.ShuttingDown(3), No)
 		})
 	}

@@ -1,16 +1,19 @@
 package state
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/finding"
+)
 
 // TopicSize returns the total size of a topic's logs across its assigned replicas. Leftover logs on
 // other brokers don't count, because deleting the topic wouldn't remove them. It returns false if
 // no replica's size is known, or if some are unknown and the rest are empty: a lower bound of zero
 // says nothing.
-func (s *Cluster) TopicSize(name string) (size model.TopicSize, known bool) {
+func (s *Cluster) TopicSize(name string) (size finding.TopicSize, known bool) {
 	topic := s.View().Topic(name)
 	isNewerThanAnswers := s.answers.NewestTopic != 0 && s.TopicCzxid(name) > s.answers.NewestTopic
 	if topic == nil || isNewerThanAnswers {
-		return model.TopicSize{}, false
+		return finding.TopicSize{}, false
 	}
 
 	someUnknown := false
@@ -27,7 +30,7 @@ func (s *Cluster) TopicSize(name string) (size model.TopicSize, known bool) {
 	}
 
 	if someUnknown && size.Bytes == 0 {
-		return model.TopicSize{}, false
+		return finding.TopicSize{}, false
 	}
 	size.Exact = known && !someUnknown
 	return size, known

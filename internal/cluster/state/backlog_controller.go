@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/util/cow"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file detects a broker's return, that is, a restart, that the controller has missed. This
@@ -69,7 +70,7 @@ func (s *Cluster) ReturnedLeaders() (ids []int32) {
 // Kafka: ZkIsrManager.
 func (s *Cluster) leadersWriteISRs() bool {
 	protocol, _ := s.config.Protocol()
-	return !protocol.AlterPartition() || len(s.Children(model.IsrChangeNotificationPath)) > 0
+	return !protocol.AlterPartition() || len(s.Children(znode.IsrChangeNotificationPath)) > 0
 }
 
 // hasStateWrittenBetween reports whether a state is known to have been written between two zxids.
@@ -123,7 +124,7 @@ func (s *Cluster) LedBy(id int32) (list []model.TopicPartition) {
 				continue
 			}
 			tp := model.TP(t.Name, n)
-			if s.Writers(model.TopicPartitionStatePath(tp)) == nil {
+			if s.Writers(znode.TopicPartitionStatePath(tp)) == nil {
 				list = append(list, tp)
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A working controller moves leadership off a broker that restarts. If the broker has returned and
@@ -108,7 +109,7 @@ func TestMissedReturnRequiresSignThatControllerHadStarted(t *testing.T) {
 	controllerWritesState := func(tree *testTree) { tree.setLeaderAndISR("u", 1, "1,2,3") }
 	leaderWritesState := controllerWritesState
 
-	denyReadingState := func(tree *testTree) { tree.denyRead(model.TopicPartitionStatePath(model.TP("u", 0))) }
+	denyReadingState := func(tree *testTree) { tree.denyRead(znode.TopicPartitionStatePath(model.TP("u", 0))) }
 	addTopicWithoutState := func(tree *testTree) { tree.assign("a", `"0":[4]`) }
 	letLeadersWriteStates := func(tree *testTree) { tree.Config.Inferred.Protocol = "2.6" }
 	useKafka21 := func(tree *testTree) { tree.Config.Inferred.Releases = model.ReleaseRange{}.Until(model.IBP_2_1_IV0) }

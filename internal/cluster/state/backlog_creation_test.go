@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check when a partition without a state znode counts as the controller's pending work.
@@ -43,7 +43,7 @@ func TestListBacklogCreation(t *testing.T) {
 		{
 			// A client writes a topic's config just before the topic.
 			name:  "config without a topic",
-			setup: func(tree *testTree) { tree.put(model.TopicConfigPath("v"), `{"version":1,"config":{}}`) },
+			setup: func(tree *testTree) { tree.put(znode.TopicConfigPath("v"), `{"version":1,"config":{}}`) },
 			want:  &Task{TaskID: createV, readyAt: hourAgo, momentary: true},
 		},
 		{
@@ -72,7 +72,7 @@ func TestListBacklogCreation(t *testing.T) {
 			name: "controller may not write the new topic",
 			setup: func(tree *testTree) {
 				tree.assign("v", `"0":[1,2]`)
-				tree.denyWrite(model.TopicPath("v"))
+				tree.denyWrite(znode.TopicPath("v"))
 			},
 		},
 		{
@@ -118,7 +118,7 @@ func TestCreationWaitRestartsAtTopicsFirstZnode(t *testing.T) {
 	tree.writeTime = ago(time.Hour)
 	tree.assign("v", `"0":[1,2]`)
 	tree.writeTime = ago(time.Minute)
-	tree.put(model.TopicPartitionsPath("v"), "")
+	tree.put(znode.TopicPartitionsPath("v"), "")
 
 	checkEqual(t, "Waited", tree.cluster().Backlog().Task(createV).Waited, time.Minute)
 }
@@ -152,7 +152,7 @@ func TestCreationOfRecreatedTopicMayBeIgnored(t *testing.T) {
 		},
 		{
 			name:  "controller has begun the creation",
-			setup: func(tree *testTree) { tree.put(model.TopicPartitionsPath("t"), "") },
+			setup: func(tree *testTree) { tree.put(znode.TopicPartitionsPath("t"), "") },
 			want:  Stuck,
 		},
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // addDeletion adds a task for a topic's deletion. It adds nothing if the deletion is blocked by a
@@ -29,7 +30,7 @@ func (l *taskLister) addDeletion(entry *topicEntry, t *model.Topic) {
 		awaited = l.cluster.Live()
 	}
 
-	marker, _ := l.Znode(model.DeleteTopicPath(entry.name))
+	marker, _ := l.Znode(znode.DeleteTopicPath(entry.name))
 	task := Task{
 		TaskID:     TaskID{Kind: DeleteTopic, Topic: entry.name},
 		readyAt:    max(marker.Stat.Ctime, l.RegisteredAt(awaited...)),
@@ -81,9 +82,9 @@ func (l *taskLister) isUnroutable(id int32) bool {
 func (s *Cluster) markersWithChildren() map[string]bool {
 	topics := map[string]bool{}
 	for path := range s.Znodes() {
-		parent := model.ParentPath(path)
-		if model.ParentPath(parent) == model.DeleteTopicsPath {
-			topics[model.ChildName(parent)] = true
+		parent := znode.ParentPath(path)
+		if znode.ParentPath(parent) == znode.DeleteTopicsPath {
+			topics[znode.ChildName(parent)] = true
 		}
 	}
 	return topics

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check when a topic deletion counts as the controller's pending work. Each case changes
@@ -63,7 +63,7 @@ func TestListBacklogRequestedDeletion(t *testing.T) {
 			name: "marker has children",
 			setup: func(tree *testTree) {
 				tree.markForDeletion("t")
-				tree.put(model.DeleteTopicPath("t")+"/x", "")
+				tree.put(znode.DeleteTopicPath("t")+"/x", "")
 			},
 		},
 		{
@@ -86,14 +86,14 @@ func TestListBacklogRequestedDeletion(t *testing.T) {
 			name: "controller may not remove the marker",
 			setup: func(tree *testTree) {
 				tree.markForDeletion("t")
-				tree.denyWrite(model.DeleteTopicsPath)
+				tree.denyWrite(znode.DeleteTopicsPath)
 			},
 		},
 		{
 			name: "assignment is unparsable",
 			setup: func(tree *testTree) {
 				tree.markForDeletion("t")
-				tree.put(model.TopicPath("t"), "{")
+				tree.put(znode.TopicPath("t"), "{")
 			},
 		},
 		{

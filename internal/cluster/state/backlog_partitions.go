@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // addPartitions adds the tasks for the partitions of a topic that is not being deleted.
@@ -32,7 +33,7 @@ func (l *taskLister) addPartitions(entry *topicEntry, t *model.Topic) {
 		// In the remaining cases, the partition is offline.
 		case !slices.ContainsFunc(p.ISR(), l.cluster.IsLive):
 			// No in-sync replica is available to elect.
-		case l.Writers(model.TopicPartitionStatePath(tp)) != nil:
+		case l.Writers(znode.TopicPartitionStatePath(tp)) != nil:
 			// An ACL keeps the controller from writing the state.
 		case p.Leader() >= 0:
 			if !l.electionsFail() {

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check when an offline partition counts as the controller's pending work. They change
@@ -21,7 +22,7 @@ func TestListBacklogOfflinePartition(t *testing.T) {
 			name: "topic may be marked for deletion",
 			setup: func(tree *testTree) {
 				tree.killLeader()
-				tree.denyRead(model.DeleteTopicsPath)
+				tree.denyRead(znode.DeleteTopicsPath)
 			},
 		},
 		{
@@ -50,7 +51,7 @@ func TestListBacklogOfflinePartition(t *testing.T) {
 			setup: func(tree *testTree) {
 				tree.killLeader()
 				tree.setLeaderAndISR("u", 3, "3")
-				tree.put(model.TopicConfigPath("u"),
+				tree.put(znode.TopicConfigPath("u"),
 					`{"version":1,"config":{"unclean.leader.election.enable":"perhaps"}}`)
 			},
 		},

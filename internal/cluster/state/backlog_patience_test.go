@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // After a failover, a broker failure or a restart, the controller gets a few seconds to react before
@@ -47,10 +48,10 @@ func TestPatience(t *testing.T) {
 		tree.registerBroker(3)
 	}
 	recreatePartitionZnodes := func(tree *testTree) {
-		tree.Znodes.Remove(model.TopicPartitionsPath("t"))
-		tree.put(model.TopicPartitionsPath("t"), "")
+		tree.Znodes.Remove(znode.TopicPartitionsPath("t"))
+		tree.put(znode.TopicPartitionsPath("t"), "")
 	}
-	editControllerZnodeTwice := func(tree *testTree) { tree.Znodes.Edit(model.ControllerPath).Version = 2 }
+	editControllerZnodeTwice := func(tree *testTree) { tree.Znodes.Edit(znode.ControllerPath).Version = 2 }
 	reportNoLogs := func(tree *testTree) { tree.queryBrokers() } // the responses list none by default
 
 	tests := []struct {
@@ -170,7 +171,7 @@ func TestPatience(t *testing.T) {
 // A deleted znode leaves no timestamp, so kstate waits for the next controller only if it saw the
 // last one go.
 func TestPatienceForVacancyRequiresSeeingControllerGo(t *testing.T) {
-	controllerGone := model.Znode{Path: model.ControllerPath, Missing: true}
+	controllerGone := model.Znode{Path: znode.ControllerPath, Missing: true}
 
 	t.Run("controller goes while kstate is watching", func(t *testing.T) {
 		s := newTestTree().cluster()
@@ -213,7 +214,7 @@ func TestPatienceForBrokerFailureExpires(t *testing.T) {
 			tickAt(s, ago(time.Minute)) // kstate begins to watch
 
 			// The first tick after the change dates the broker's departure.
-			s.Apply(model.Znode{Path: model.BrokerIDPath(3), Missing: true})
+			s.Apply(model.Znode{Path: znode.BrokerIDPath(3), Missing: true})
 			tickAt(s, ago(tt.downFor))
 			tickAt(s, testNow)
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check what counts as evidence that the controller is working or has stopped. Most use
@@ -61,7 +61,7 @@ func TestPiledUpWorkBlamesControllerOnlyWithoutTimestamps(t *testing.T) {
 			name: "many notifications",
 			setup: func(tree *testTree) {
 				for n := range ManyNotifications {
-					tree.put(fmt.Sprintf("%s/isr_change_%010d", model.IsrChangeNotificationPath, n), "")
+					tree.put(fmt.Sprintf("%s/isr_change_%010d", znode.IsrChangeNotificationPath, n), "")
 				}
 			},
 			wantStopped: true,
@@ -82,7 +82,7 @@ func TestPiledUpWorkBlamesControllerOnlyWithoutTimestamps(t *testing.T) {
 			name: "deletion and unparsable election",
 			setup: func(tree *testTree) {
 				tree.markForDeletion("t")
-				tree.put(model.PreferredReplicaElectionPath, "{")
+				tree.put(znode.PreferredReplicaElectionPath, "{")
 			},
 		},
 	}
@@ -122,8 +122,8 @@ func TestFinishedDeletionShowsThatQueueAdvances(t *testing.T) {
 
 			first := tree.Snapshot
 			second := first.Fork()
-			second.Znodes.Remove(model.TopicPath("u"))
-			second.Znodes.Remove(model.DeleteTopicPath("u"))
+			second.Znodes.Remove(znode.TopicPath("u"))
+			second.Znodes.Remove(znode.DeleteTopicPath("u"))
 
 			checkEqual(t, "status after two reads", backlogAfterTwoReads(first, second).Status(deletionOfT), tt.want)
 			checkEqual(t, "status after watching", backlogAfterWatching(first, second).Status(deletionOfT), tt.want)

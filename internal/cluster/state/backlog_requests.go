@@ -4,17 +4,18 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // addElection adds a task for a preferred election request that the controller is able to run.
 func (l *taskLister) addElection() {
-	request, exists := l.Znode(model.PreferredReplicaElectionPath)
+	request, exists := l.Znode(znode.PreferredReplicaElectionPath)
 	if !exists || request.Err != "" {
 		return
 	}
 
-	partitions, err := model.DecodePreferredReplicaElection(request.Path, request.Data)
-	isValid := err == nil && model.WhyNotJSON(request.Path, request.Data) == nil
+	partitions, err := znode.DecodePreferredReplicaElection(request.Path, request.Data)
+	isValid := err == nil && znode.WhyNotJSON(request.Path, request.Data) == nil
 
 	// A single partition without a state makes the whole election fail. See ToElect.
 	lacksState := func(tp model.TopicPartition) bool {
@@ -28,16 +29,16 @@ func (l *taskLister) addElection() {
 // addMoveRequest adds tasks for the entries in /admin/reassign_partitions that the controller has
 // yet to start or remove.
 func (l *taskLister) addMoveRequest() {
-	request, exists := l.Znode(model.ReassignPartitionsPath)
+	request, exists := l.Znode(znode.ReassignPartitionsPath)
 	if !exists {
 		return
 	}
 
-	moves, _ := model.DecodeReassignPartitions(request.Path, request.Data)
+	moves, _ := znode.DecodeReassignPartitions(request.Path, request.Data)
 	for _, move := range moves {
 		p := l.cluster.Partition(move.TopicPartition)
 		switch {
-		case l.CheckZnode(model.TopicPath(move.Topic)) != nil, model.Repeats(move.Replicas):
+		case l.CheckZnode(znode.TopicPath(move.Topic)) != nil, model.Repeats(move.Replicas):
 			// The topic can't be read, or the entry lists a broker twice.
 		case p == nil, l.OutlivedByMoveRequest(move.TopicPartition):
 			// The controller rewrites the request whenever another entry is done, so date this entry
@@ -58,7 +59,7 @@ func (l *taskLister) addMoveRequest() {
 // an earlier topic with the same name. The current controller ignores such an entry, but the next
 // one would apply it to the new topic. Kafka: KafkaController.processZkPartitionReassignment.
 func (s *Cluster) OutlivedByMoveRequest(tp model.TopicPartition) bool {
-	request, _ := s.Znode(model.ReassignPartitionsPath)
+	request, _ := s.Znode(znode.ReassignPartitionsPath)
 	p := s.cluster.Partition(tp)
 
 	// The controller reads the request when it is created and when the controller is elected.

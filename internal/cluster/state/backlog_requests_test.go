@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check when a request for an election or a reassignment counts as the controller's
@@ -20,12 +21,12 @@ func TestListBacklogPreferredElection(t *testing.T) {
 		},
 		{
 			name:  "unparsable request",
-			setup: func(tree *testTree) { tree.put(model.PreferredReplicaElectionPath, "{") },
+			setup: func(tree *testTree) { tree.put(znode.PreferredReplicaElectionPath, "{") },
 		},
 		{
 			name: "entry without a topic",
 			setup: func(tree *testTree) {
-				tree.put(model.PreferredReplicaElectionPath, `{"version":1,"partitions":[{"partition":0}]}`)
+				tree.put(znode.PreferredReplicaElectionPath, `{"version":1,"partitions":[{"partition":0}]}`)
 			},
 		},
 		{
@@ -75,7 +76,7 @@ func TestListBacklogReassignment(t *testing.T) {
 			name: "request is older than its topic, but is running",
 			setup: func(tree *testTree) {
 				tree.requestReassignment("v", "2")
-				tree.put(model.TopicPath("v"),
+				tree.put(znode.TopicPath("v"),
 					`{"version":2,"partitions":{"0":[2,1]},"adding_replicas":{"0":[2]},"removing_replicas":{"0":[1]}}`)
 				tree.setLeaderAndISR("v", 1, "1")
 			},
@@ -84,7 +85,7 @@ func TestListBacklogReassignment(t *testing.T) {
 			name: "topic is unreadable",
 			setup: func(tree *testTree) {
 				tree.requestReassignment("t", "3,2,1")
-				tree.denyRead(model.TopicPath("t"))
+				tree.denyRead(znode.TopicPath("t"))
 			},
 		},
 		{

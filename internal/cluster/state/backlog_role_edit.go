@@ -1,6 +1,6 @@
 package state
 
-import "kstate/model"
+import "kstate/model/znode"
 
 // A RoleEdit is a verdict (no, maybe or yes) on whether someone other than the controller wrote /controller.
 type RoleEdit uint8
@@ -17,7 +17,7 @@ const (
 // and no broker takes over while the znode exists.
 // Kafka: KafkaController.maybeResign, elect.
 func (s *Cluster) detectRoleEdit() RoleEdit {
-	registration, found := s.Znode(model.BrokerIDPath(s.controllerReg.Broker))
+	registration, found := s.Znode(znode.BrokerIDPath(s.controllerReg.Broker))
 	if s.controllerReg.Brokerless || !found || registration.Err != "" {
 		return RoleUnedited
 	}

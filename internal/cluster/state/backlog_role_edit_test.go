@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Kafka creates /controller in the same session as the broker's registration, and never updates it.
@@ -34,8 +34,8 @@ func TestControllerEdited(t *testing.T) {
 			if tt.reregistered {
 				tree.registerBroker(1)
 			}
-			tree.Znodes.Edit(model.BrokerIDPath(1)).Owner = brokerSession
-			controller := tree.Znodes.Edit(model.ControllerPath)
+			tree.Znodes.Edit(znode.BrokerIDPath(1)).Owner = brokerSession
+			controller := tree.Znodes.Edit(znode.ControllerPath)
 			controller.Owner = tt.owner
 			controller.Version = tt.version
 
@@ -46,7 +46,7 @@ func TestControllerEdited(t *testing.T) {
 
 func TestControllerEditedIgnoresVeryRecentWrite(t *testing.T) {
 	tree := newTestTree()
-	controller := tree.Znodes.Edit(model.ControllerPath)
+	controller := tree.Znodes.Edit(znode.ControllerPath)
 	controller.Version = 2
 	controller.Mtime = ago(time.Second)
 

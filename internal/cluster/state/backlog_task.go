@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"time"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A TaskKind is a type of work that the controller has to do.
@@ -38,7 +40,7 @@ type TaskID struct {
 
 // String describes the task as a phrase that can follow "the controller has not".
 func (id TaskID) String() string {
-	topic := model.Printable(id.Topic)
+	topic := text.Printable(id.Topic)
 	switch id.Kind {
 	case DeleteTopic:
 		return "deleted " + topic
@@ -68,19 +70,19 @@ func (id TaskID) String() string {
 func (id TaskID) Path() string {
 	switch id.Kind {
 	case DeleteTopic:
-		return model.DeleteTopicPath(id.Topic)
+		return znode.DeleteTopicPath(id.Topic)
 	case ReplaceBroker, HandleReturn:
-		return model.BrokerIDPath(id.Broker)
+		return znode.BrokerIDPath(id.Broker)
 	case HandleMoves, DropMoves:
-		return model.ReassignPartitionsPath
+		return znode.ReassignPartitionsPath
 	case HandleElection:
-		return model.PreferredReplicaElectionPath
+		return znode.PreferredReplicaElectionPath
 	case ReadISRChanges:
-		return model.IsrChangeNotificationPath
+		return znode.IsrChangeNotificationPath
 	case ReadLogDirEvents:
-		return model.LogDirEventNotificationPath
+		return znode.LogDirEventNotificationPath
 	}
-	return model.TopicPath(id.Topic)
+	return znode.TopicPath(id.Topic)
 }
 
 // A TaskStatus classifies a task, for example as in progress, blocked or stuck.
@@ -152,5 +154,5 @@ type Task struct {
 // Undone describes the tasks that the controller has not done, as a phrase beginning with "has not".
 func Undone(tasks []Task) string {
 	const maxShown = 2
-	return "has not " + model.FirstOf(tasks, maxShown, " or ")
+	return "has not " + text.FirstOf(tasks, maxShown, " or ")
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // listBacklog finds the work that is waiting for the controller. It must leave out any work that a
@@ -47,7 +47,7 @@ func TestListBacklogFindsNoTasks(t *testing.T) {
 			name: "no controller",
 			setup: func(tree *testTree) {
 				tree.markForDeletion("t")
-				tree.Znodes.Remove(model.ControllerPath)
+				tree.Znodes.Remove(znode.ControllerPath)
 			},
 		},
 		{
@@ -60,8 +60,8 @@ func TestListBacklogFindsNoTasks(t *testing.T) {
 		{
 			name: "controller has lost its watch on the deletion markers",
 			setup: func(tree *testTree) {
-				tree.Znodes.Remove(model.DeleteTopicsPath)
-				tree.put(model.DeleteTopicsPath, "")
+				tree.Znodes.Remove(znode.DeleteTopicsPath)
+				tree.put(znode.DeleteTopicsPath, "")
 				tree.markForDeletion("t")
 			},
 		},
@@ -72,12 +72,12 @@ func TestListBacklogNotifications(t *testing.T) {
 	runListingTests(t, []listingTest{
 		{
 			name:  "ISR change",
-			setup: func(tree *testTree) { tree.put(model.IsrChangeNotificationPath+"/isr_change_0000000001", "") },
+			setup: func(tree *testTree) { tree.put(znode.IsrChangeNotificationPath+"/isr_change_0000000001", "") },
 			want:  &Task{TaskID: TaskID{Kind: ReadISRChanges}, readyAt: hourAgo},
 		},
 		{
 			name:  "log directory failure",
-			setup: func(tree *testTree) { tree.put(model.LogDirEventNotificationPath+"/log_dir_event_0000000001", "") },
+			setup: func(tree *testTree) { tree.put(znode.LogDirEventNotificationPath+"/log_dir_event_0000000001", "") },
 			want:  &Task{TaskID: TaskID{Kind: ReadLogDirEvents}, readyAt: hourAgo},
 		},
 	})

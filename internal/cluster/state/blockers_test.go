@@ -3,7 +3,7 @@ package state
 import (
 	"testing"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // BlockedBy lists what holds up a topic's deletion. The test uses a testTree (see fixture_test.go),
@@ -19,7 +19,7 @@ func TestBlockedBy(t *testing.T) {
 		},
 		{
 			name:  "topic is gone",
-			setup: func(tree *testTree) { tree.Znodes.Remove(model.TopicPath("t")) },
+			setup: func(tree *testTree) { tree.Znodes.Remove(znode.TopicPath("t")) },
 		},
 		{
 			name: "marker is gone",

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // When kstate is the controller, its ID may also have a registration. That must not count as a live
@@ -14,10 +15,10 @@ func TestKstateAsControllerIsNotLiveBroker(t *testing.T) {
 	registration := func(id int32) model.Znode {
 		const version, noJMXPort, timestamp = 4, -1, 0
 		endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "a", Port: id}
-		data := model.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, version, noJMXPort, timestamp)
-		return model.Znode{Path: model.BrokerIDPath(id), Data: data, Stat: ephemeral}
+		data := znode.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, version, noJMXPort, timestamp)
+		return model.Znode{Path: znode.BrokerIDPath(id), Data: data, Stat: ephemeral}
 	}
-	controller := model.Znode{Path: model.ControllerPath, Data: model.EncodeBrokerless(kstateID, 1), Stat: ephemeral}
+	controller := model.Znode{Path: znode.ControllerPath, Data: znode.EncodeBrokerless(kstateID, 1), Stat: ephemeral}
 
 	orders := map[string][]model.Znode{
 		"controller first": {controller, registration(1), registration(kstateID)},

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"kstate/internal/zk/znodes"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // FindChroots returns the paths in t that contain a Kafka cluster. The root is returned as "".
@@ -15,7 +15,7 @@ func FindChroots(t *znodes.Tree) []string { return appendChroots(nil, "", t.Find
 // appendChroots appends the paths of the Kafka clusters at or below n, which is the znode at path.
 // It leaves out the simulated clusters that kstate's lab creates.
 func appendChroots(found []string, path string, n *znodes.Node) []string {
-	if strings.HasPrefix(path, model.LabChrootPrefix) {
+	if strings.HasPrefix(path, znode.LabChrootPrefix) {
 		return found
 	}
 	if isClusterRoot(n) {
@@ -50,7 +50,7 @@ func (s *Snapshot) OtherChroots() []string {
 	var found []string
 	for _, path := range FindChroots(&s.Znodes) {
 		if path != "" {
-			found = append(found, model.JoinChroot(s.Chroot, path))
+			found = append(found, znode.JoinChroot(s.Chroot, path))
 		}
 	}
 	if s.Outside != nil {
@@ -71,7 +71,7 @@ func (s *Snapshot) Ignored() int {
 	}
 
 	count := s.Outside.Len()
-	for ancestor := model.ParentPath(s.Chroot); ancestor != ""; ancestor = model.ParentPath(ancestor) {
+	for ancestor := znode.ParentPath(s.Chroot); ancestor != ""; ancestor = znode.ParentPath(ancestor) {
 		if s.Outside.Find(ancestor) != nil {
 			count--
 		}

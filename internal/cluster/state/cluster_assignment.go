@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A partition exists in the model.Cluster only while its topic's assignment lists it, but its state
@@ -12,7 +13,7 @@ import (
 
 // setAssignment replaces the topic's partitions with the given list, which must be sorted by
 // partition number.
-func (s *Cluster) setAssignment(entry *topicEntry, listed []model.PartitionAssignment) {
+func (s *Cluster) setAssignment(entry *topicEntry, listed []znode.PartitionAssignment) {
 	for _, n := range unlistedPartitions(s.cluster.Topic(entry.name), listed) {
 		s.unassign(entry, n)
 	}
@@ -26,7 +27,7 @@ func (s *Cluster) setAssignment(entry *topicEntry, listed []model.PartitionAssig
 
 // unlistedPartitions returns the partitions of t that are missing from listed, which must be sorted
 // by partition number.
-func unlistedPartitions(t *model.Topic, listed []model.PartitionAssignment) []int32 {
+func unlistedPartitions(t *model.Topic, listed []znode.PartitionAssignment) []int32 {
 	var unlisted []int32
 	for n := range t.Partitions() {
 		// Both sequences are sorted, so each search can start where the previous one ended.
@@ -41,7 +42,7 @@ func unlistedPartitions(t *model.Topic, listed []model.PartitionAssignment) []in
 }
 
 // assignPartition adds a partition to a topic or updates its replicas.
-func (s *Cluster) assignPartition(entry *topicEntry, listed *model.PartitionAssignment) {
+func (s *Cluster) assignPartition(entry *topicEntry, listed *znode.PartitionAssignment) {
 	tp := model.TP(entry.name, listed.Partition)
 	p := s.cluster.Partition(tp)
 	wasAssigned := p != nil && p.Assignment != nil

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // applyBroker applies a change to a broker's registration. If the znode is unreadable, the broker counts as
@@ -47,7 +49,7 @@ func (s *Cluster) readRegistration(id int32, z *model.Znode) (broker model.Broke
 		return model.Broker{ID: id, Epoch: z.Stat.Czxid}, true
 	}
 
-	reg, err := model.DecodeBroker(z.Path, z.Data)
+	reg, err := znode.DecodeBroker(z.Path, z.Data)
 	if err != nil {
 		vendorReg, isVendor := decodeVendorBroker(z)
 		if !isVendor {
@@ -79,7 +81,7 @@ func (s *Cluster) setUnparsable(id int32, unparsable bool) {
 // applyBrokerList applies a change to /brokers/ids or one of its ancestors. While one of these
 // znodes is unreadable, kstate can't tell which brokers are down.
 func (s *Cluster) applyBrokerList() {
-	unlisted := s.CheckZnode(model.BrokerIDsPath) != nil
+	unlisted := s.CheckZnode(znode.BrokerIDsPath) != nil
 	if unlisted != s.cluster.BrokersUnknown && !s.Pasted() {
 		s.cluster.BrokersUnknown = unlisted
 		s.recomputeAll()
@@ -131,7 +133,7 @@ func (s *Cluster) updateBrokerPartitions(id int32) {
 }
 
 // Brokers returns the live brokers and any dead brokers that still host or lead partitions, sorted by ID.
-func (s *Cluster) Brokers() []model.BrokerStatus {
+func (s *Cluster) Brokers() []history.BrokerStatus {
 	ids := s.cluster.LiveOrShuttingDown()
 	for _, id := range s.cluster.HostsOrLeaders() {
 		// A state znode may contain a negative ID, but there is no such broker.
@@ -141,13 +143,13 @@ func (s *Cluster) Brokers() []model.BrokerStatus {
 	}
 	slices.Sort(ids)
 
-	var statuses []model.BrokerStatus
+	var statuses []history.BrokerStatus
 	for _, id := range ids {
-		status := model.BrokerStatusOf(&s.cluster.View, id)
+		status := history.BrokerStatusOf(&s.cluster.View, id)
 
 		// If the broker's znode is unreadable or malformed, the controller may be unable to use it too.
-		if s.CheckZnode(model.BrokerIDPath(id)) != nil || slices.Contains(s.unparsable, id) {
-			status.State = model.BrokerUnknown
+		if s.CheckZnode(znode.BrokerIDPath(id)) != nil || slices.Contains(s.unparsable, id) {
+			status.State = history.BrokerUnknown
 		}
 		statuses = append(statuses, status)
 	}

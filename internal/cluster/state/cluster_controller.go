@@ -1,6 +1,9 @@
 package state
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/znode"
+)
 
 // Controller returns the controller's status according to the znodes. ID is -1 if there is no
 // controller, and Epoch is -1 if /controller_epoch is missing or invalid.
@@ -12,7 +15,7 @@ func (s *Cluster) Controller() model.ControllerStatus {
 
 	// Pasted tool output may simply not show the controller.
 	z := s.controller
-	if (z == nil && s.Pasted()) || s.CheckZnode(model.ControllerPath) != nil {
+	if (z == nil && s.Pasted()) || s.CheckZnode(znode.ControllerPath) != nil {
 		controller.Status = model.ControllerUnknown
 		return controller
 	}
@@ -32,7 +35,7 @@ func (s *Cluster) Controller() model.ControllerStatus {
 		controller.Status = model.ControllerKRaft
 	case z.Stat.EphemeralOwner == 0:
 		controller.Status = model.ControllerPersistent
-	case !reg.Brokerless && s.CheckZnode(model.BrokerIDsPath) != nil:
+	case !reg.Brokerless && s.CheckZnode(znode.BrokerIDsPath) != nil:
 		controller.Status = model.ControllerUnknown
 	case !reg.Brokerless && !s.cluster.IsLive(reg.Broker):
 		controller.Status = model.ControllerNotRegistered
@@ -57,7 +60,7 @@ func (s *Cluster) Role() model.ControllerStatus {
 func (s *Cluster) NoteElections(n int) { s.elections = n }
 
 // KRaftController returns the content of /controller and reports whether a KRaft controller wrote it.
-func (s *Cluster) KRaftController() (reg model.ControllerRegistration, ok bool) {
+func (s *Cluster) KRaftController() (reg znode.ControllerRegistration, ok bool) {
 	if s.controllerReg == nil {
 		return reg, false
 	}
@@ -111,7 +114,7 @@ func (s *Cluster) storeController(z *model.Znode) {
 
 	// decodeController is lenient, so decode the content again to report any error.
 	if z.Err == "" {
-		if _, err := model.DecodeControllerRegistration(z.Path, z.Data); err != nil {
+		if _, err := znode.DecodeControllerRegistration(z.Path, z.Data); err != nil {
 			s.recordError(z.Path, err)
 		}
 	}
@@ -119,15 +122,15 @@ func (s *Cluster) storeController(z *model.Znode) {
 
 // decodeController decodes /controller the way a broker does during a controller election. An
 // invalid KRaft epoch doesn't prevent it from returning the controller's ID.
-func decodeController(z *model.Znode) (reg model.ControllerRegistration, ok bool) {
+func decodeController(z *model.Znode) (reg znode.ControllerRegistration, ok bool) {
 	if z.Err != "" {
 		return reg, false
 	}
-	if reg, err := model.DecodeControllerRegistration(z.Path, z.Data); err == nil {
+	if reg, err := znode.DecodeControllerRegistration(z.Path, z.Data); err == nil {
 		return reg, true
 	}
-	id, present, err := model.DecodeController(z.Path, z.Data)
-	return model.ControllerRegistration{Broker: id}, present && err == nil
+	id, present, err := znode.DecodeController(z.Path, z.Data)
+	return znode.ControllerRegistration{Broker: id}, present && err == nil
 }
 
 // applyEpoch applies a change to /controller_epoch.
@@ -139,7 +142,7 @@ func (s *Cluster) applyEpoch(z *model.Znode) {
 		return
 	}
 
-	epoch, err := model.DecodeControllerEpoch(z.Path, z.Data)
+	epoch, err := znode.DecodeControllerEpoch(z.Path, z.Data)
 	if err != nil {
 		s.recordError(z.Path, err)
 		return

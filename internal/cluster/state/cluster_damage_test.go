@@ -5,7 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check that a Cluster reports the znodes that it can't read or parse, and carries on.
@@ -63,7 +65,7 @@ func newDamagedCluster() *Cluster {
 	s := NewCluster(DefaultConfig())
 	s.Apply(model.Znode{Path: "/brokers/topics/t", Data: []byte(assignment)})
 	for _, damaged := range damagedPartitions {
-		damaged.znode.Path = model.TopicPartitionStatePath(model.TP("t", damaged.partition))
+		damaged.znode.Path = znode.TopicPartitionStatePath(model.TP("t", damaged.partition))
 		s.Apply(damaged.znode)
 	}
 
@@ -136,22 +138,22 @@ func TestClusterIsRefusedIfNothingIsReadable(t *testing.T) {
 
 func TestPermissionErrorIsRecognizedByItsCode(t *testing.T) {
 	snap := NewSnapshot("")
-	snap.Apply(model.Znode{Path: model.ConfigUsersPath, Err: "access denied", Code: model.CodeNoAuth})
-	snap.Apply(model.Znode{Path: model.TopicPath("noauth"), Err: "get noauth: lost", Code: model.CodeConnectionLoss})
+	snap.Apply(model.Znode{Path: znode.ConfigUsersPath, Err: "access denied", Code: model.CodeNoAuth})
+	snap.Apply(model.Znode{Path: znode.TopicPath("noauth"), Err: "get noauth: lost", Code: model.CodeConnectionLoss})
 	s := ClusterOf(snap)
 
-	denied, _ := s.ZnodeError(model.ConfigUsersPath)
+	denied, _ := s.ZnodeError(znode.ConfigUsersPath)
 	checkEqual(t, "the denial is harmless", denied.HiddenByKafka(), true)
-	lost, _ := s.ZnodeError(model.TopicPath("noauth"))
+	lost, _ := s.ZnodeError(znode.TopicPath("noauth"))
 	checkEqual(t, "the lost connection is a failure", lost.Failed, true)
 }
 
 func TestTreeFileMaySpellPermissionErrorInAnyWay(t *testing.T) {
 	isDenial := map[string]bool{"NoAuth": true, "NOAUTH": true, "KeeperErrorCode = NoAuth": true, "ConnectionLoss": false}
 	for text, want := range isDenial {
-		file := &File{Znodes: []Znode{{Path: model.ConfigUsersPath, Error: text}}}
+		file := &File{Znodes: []Znode{{Path: znode.ConfigUsersPath, Error: text}}}
 
-		got, _ := ClusterOf(file.Snapshot()).ZnodeError(model.ConfigUsersPath)
+		got, _ := ClusterOf(file.Snapshot()).ZnodeError(znode.ConfigUsersPath)
 
 		checkEqual(t, text+" is harmless", got.HiddenByKafka(), want)
 	}
@@ -173,7 +175,7 @@ func TestInvalidBrokerIDsAreReported(t *testing.T) {
 		if want := "not a broker id"; !strings.Contains(znodeErr.Err, want) {
 			t.Errorf("got error %q, want it to contain %q", znodeErr.Err, want)
 		}
-		if model.Printable(znodeErr.Err) != znodeErr.Err {
+		if text.Printable(znodeErr.Err) != znodeErr.Err {
 			t.Errorf("got error %q, want no control characters", znodeErr.Err)
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 
 	"kstate/internal/util/progress"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // ClusterOf decodes snap into a Cluster.
@@ -42,7 +42,7 @@ func decodeZnodes(ctx context.Context, snap *Snapshot) *Cluster {
 
 	s := NewCluster(snap.Config)
 	s.acls = snap.ACLs()
-	s.markerACL = snap.ACL(model.DeleteTopicsPath)
+	s.markerACL = snap.ACL(znode.DeleteTopicsPath)
 	for z := range snap.All {
 		s.Apply(z)
 		task.Add(1)

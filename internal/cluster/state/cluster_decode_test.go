@@ -10,6 +10,7 @@ import (
 	"kstate/internal/testkit/cost"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests limit the memory that it takes to decode a large cluster.
@@ -41,19 +42,19 @@ func addSmallTopic(snap *Snapshot, i int) {
 	name := fmt.Sprintf("orders-%04d", i)
 	replicas := model.ReplicaAssignment{Replicas: []int32{1, 2, 3}}
 	leadership := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 1, ISR: replicas.Replicas}}
-	topic := model.TopicAssignment{
+	topic := znode.TopicAssignment{
 		ID: model.Uuid{1, byte(i >> 8), byte(i)},
-		Partitions: []model.PartitionAssignment{
+		Partitions: []znode.PartitionAssignment{
 			{Partition: 0, ReplicaAssignment: replicas},
 			{Partition: 1, ReplicaAssignment: replicas},
 		},
 	}
 
-	snap.Apply(model.Znode{Path: model.TopicPath(name), Data: model.EncodeTopic(topic)})
-	snap.Apply(model.Znode{Path: model.TopicConfigPath(name), Data: model.EncodeConfig(nil)})
+	snap.Apply(model.Znode{Path: znode.TopicPath(name), Data: znode.EncodeTopic(topic)})
+	snap.Apply(model.Znode{Path: znode.TopicConfigPath(name), Data: znode.EncodeConfig(nil)})
 	for _, p := range topic.Partitions {
-		path := model.TopicPartitionStatePath(model.TP(name, p.Partition))
-		snap.Apply(model.Znode{Path: path, Data: model.EncodePartitionState(leadership)})
+		path := znode.TopicPartitionStatePath(model.TP(name, p.Partition))
+		snap.Apply(model.Znode{Path: path, Data: znode.EncodePartitionState(leadership)})
 	}
 }
 
@@ -98,26 +99,26 @@ func LargeTree(t testing.TB, topics, partitions int) string {
 	}
 
 	for id := int32(1); id <= brokers; id++ {
-		add(Znode{Path: model.BrokerIDPath(id), Data: encodeRegistration("h", id), Ephemeral: true})
+		add(Znode{Path: znode.BrokerIDPath(id), Data: encodeRegistration("h", id), Ephemeral: true})
 	}
 	for i := range int32(topics) {
 		name := fmt.Sprintf("topic-%05d", i)
-		var topic model.TopicAssignment
+		var topic znode.TopicAssignment
 		for n := range int32(partitions) {
 			replicas := []int32{(i+n)%brokers + 1, (i+n+1)%brokers + 1, (i+n+2)%brokers + 1}
-			topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+			topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{
 				Partition:         n,
 				ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
 			})
 
 			tp := model.TP(name, n)
-			state := model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
+			state := znode.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
 				LeaderAndIsr: model.LeaderAndIsr{Leader: replicas[0], ISR: replicas, LeaderEpoch: n},
 			})
-			add(Znode{Path: model.TopicPartitionPath(tp)})
-			add(Znode{Path: model.TopicPartitionStatePath(tp), Data: state})
+			add(Znode{Path: znode.TopicPartitionPath(tp)})
+			add(Znode{Path: znode.TopicPartitionStatePath(tp), Data: state})
 		}
-		add(Znode{Path: model.TopicPath(name), Data: model.EncodeTopic(topic)})
+		add(Znode{Path: znode.TopicPath(name), Data: znode.EncodeTopic(topic)})
 	}
 
 	slices.SortFunc(file.Znodes, func(a, b Znode) int { return strings.Compare(a.Path, b.Path) })

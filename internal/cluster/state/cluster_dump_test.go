@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/util/cow"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // dumpCluster prints a cluster's conclusions, one to a line, so that two clusters can be compared as text.
@@ -67,7 +68,7 @@ func dumpStrayZnodes(w io.Writer, s *Cluster) {
 		}
 	}
 	for topic := range s.SettingsWithoutTopic() {
-		z, _ := s.Znode(model.TopicConfigPath(topic))
+		z, _ := s.Znode(znode.TopicConfigPath(topic))
 		fmt.Fprintln(w, "stray config:", z.Path, "data:", string(z.Data), "version:", z.Stat.Version, "error:", z.Err)
 	}
 }

@@ -8,7 +8,9 @@ import (
 	"strconv"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A ZnodeError describes a znode that can't be read or decoded.
@@ -27,10 +29,10 @@ type ZnodeError struct {
 // NewZnodeError returns a ZnodeError for an error caused by the znode at path.
 func NewZnodeError(path string, err error) ZnodeError {
 	znodeErr := ZnodeError{Path: path, Err: err.Error()}
-	if decodeErr, ok := errors.AsType[*model.DecodeError](err); ok && decodeErr.Path == path {
+	if decodeErr, ok := errors.AsType[*znode.DecodeError](err); ok && decodeErr.Path == path {
 		znodeErr.Problem = decodeErr.Problem()
 		znodeErr.Field = decodeErr.Field
-		znodeErr.NotJSON = decodeErr.Category == model.NotJSON
+		znodeErr.NotJSON = decodeErr.Category == znode.NotJSON
 	}
 	return znodeErr
 }
@@ -43,7 +45,7 @@ func (e ZnodeError) HiddenByKafka() bool {
 }
 
 // Short returns the error message for use where the path is already shown.
-func (e ZnodeError) Short() string { return model.Printable(cmp.Or(e.Problem, e.Err)) }
+func (e ZnodeError) Short() string { return text.Printable(cmp.Or(e.Problem, e.Err)) }
 
 // ZnodeErrors returns an error for each znode that can't be read or decoded, sorted by path.
 func (s *Cluster) ZnodeErrors() []ZnodeError {
@@ -62,7 +64,7 @@ func (s *Cluster) ZnodeError(path string) (ZnodeError, bool) {
 func (s *Cluster) Refused() bool { return s.unreadableCount > 0 && !s.readAnyContent }
 
 // recordRead clears any earlier error for z and records a new one if z could not be read.
-func (s *Cluster) recordRead(kind model.ZnodeKind, z *model.Znode) {
+func (s *Cluster) recordRead(kind znode.ZnodeKind, z *model.Znode) {
 	if old, ok := s.znodeErrors[z.Path]; ok {
 		if old.ReadFailed {
 			s.unreadableCount--
@@ -89,10 +91,10 @@ func (s *Cluster) recordRead(kind model.ZnodeKind, z *model.Znode) {
 // isContainer reports whether znodes of this kind serve only as parents. A successful read of such
 // a znode doesn't show that the cluster is readable, because parents often have looser ACLs than
 // their children.
-func isContainer(kind model.ZnodeKind) bool {
+func isContainer(kind znode.ZnodeKind) bool {
 	switch kind {
-	case model.UnknownZnode, model.RootZnode, model.ConsumersZnode, model.BrokersZnode,
-		model.AdminZnode, model.ConfigZnode, model.ClusterZnode:
+	case znode.UnknownZnode, znode.RootZnode, znode.ConsumersZnode, znode.BrokersZnode,
+		znode.AdminZnode, znode.ConfigZnode, znode.ClusterZnode:
 		return true
 	}
 	return false
@@ -103,7 +105,7 @@ func (s *Cluster) recordError(path string, err error) { s.znodeErrors[path] = Ne
 // checkBrokerZnodeName records an error for a child of /brokers/ids whose name is not a number. No
 // controller can start while such a znode exists.
 func (s *Cluster) checkBrokerZnodeName(z *model.Znode) {
-	name, ok := strings.CutPrefix(z.Path, model.BrokerIDsPath+"/")
+	name, ok := strings.CutPrefix(z.Path, znode.BrokerIDsPath+"/")
 	if !ok || z.Missing || z.Err != "" || strings.Contains(name, "/") {
 		return
 	}
@@ -114,7 +116,7 @@ func (s *Cluster) checkBrokerZnodeName(z *model.Znode) {
 	const problem = "its name is not a broker id. No controller can start until you delete it"
 	s.znodeErrors[z.Path] = ZnodeError{
 		Path:    z.Path,
-		Err:     "znode " + model.Printable(z.Path) + ": " + problem,
+		Err:     "znode " + text.Printable(z.Path) + ": " + problem,
 		Problem: problem,
 	}
 }

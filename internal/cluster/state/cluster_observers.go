@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Confluent's distribution of Kafka has observers: replicas that follow the leader but normally stay
@@ -31,7 +32,7 @@ func decodePlacement(z *model.Znode) *placement {
 		return nil
 	}
 
-	settings, _ := model.DecodeConfig(z.Path, z.Data)
+	settings, _ := znode.DecodeConfig(z.Path, z.Data)
 	var p placement
 	if json.Unmarshal([]byte(settings[PlacementSetting]), &p) != nil || len(p.Observers) == 0 {
 		return nil

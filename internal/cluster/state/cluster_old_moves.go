@@ -4,6 +4,7 @@ import (
 	"maps"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Before Kafka 2.4, a topic's znode doesn't record which replicas a reassignment is adding and
@@ -22,7 +23,7 @@ func (s *Cluster) applyMoveRequest(z *model.Znode) {
 	previousTargets := s.moveTargets
 	s.moveTargets = map[model.TopicPartition][]int32{}
 	if !z.Missing {
-		moves, _ := model.DecodeReassignPartitions(z.Path, z.Data)
+		moves, _ := znode.DecodeReassignPartitions(z.Path, z.Data)
 		for i := range moves {
 			s.moveTargets[moves[i].TopicPartition] = moves[i].Replicas
 		}
@@ -67,7 +68,7 @@ func (s *Cluster) markOldMove(tp model.TopicPartition) {
 }
 
 // isOldFormat reports whether a topic's znode uses the pre-2.4 format, which can't represent a reassignment.
-func isOldFormat(t *model.TopicAssignment) bool {
+func isOldFormat(t *znode.TopicAssignment) bool {
 	for i := range t.Partitions {
 		if t.Partitions[i].IsBeingReassigned() {
 			return false
@@ -90,5 +91,5 @@ func (s *Cluster) Predates24() bool {
 
 // NoCancelBefore24 tells the operator what to do instead of cancelling a reassignment.
 const NoCancelBefore24 = "Kafka before 2.4 cannot cancel a move. To abandon all moves, delete " +
-	model.ReassignPartitionsPath +
+	znode.ReassignPartitionsPath +
 	", then move the controller to another broker; the partitions will keep both their old and new replicas"

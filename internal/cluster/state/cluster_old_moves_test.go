@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Before Kafka 2.4, a topic's znode has no adding or removing replicas. A Cluster must derive them
@@ -20,7 +21,7 @@ func TestReassignmentBeforeKafka24IsDerivedFromRequest(t *testing.T) {
 		Data: []byte(`{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":1,"isr":[1,2]}`),
 	}
 	request := model.Znode{
-		Path: model.ReassignPartitionsPath,
+		Path: znode.ReassignPartitionsPath,
 		Data: []byte(`{"version":1,"partitions":[` +
 			`{"topic":"mv","partition":0,"replicas":[1,3]},{"topic":"mv","partition":1,"replicas":[1,4]}]}`),
 	}

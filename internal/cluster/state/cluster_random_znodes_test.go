@@ -4,6 +4,7 @@ import (
 	"pgregory.net/rapid"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file generates random znode changes for the property tests of Cluster.
@@ -79,35 +80,35 @@ func drawValidZnode(t *rapid.T) model.Znode {
 
 	switch drawFrom(t, randomZnodeKinds, "kind") {
 	case kindAssignment:
-		return model.Znode{Path: model.TopicPath(topic), Data: model.EncodeTopic(drawAssignment(t, brokerLists))}
+		return model.Znode{Path: znode.TopicPath(topic), Data: znode.EncodeTopic(drawAssignment(t, brokerLists))}
 	case kindPartitionState:
 		var leadership model.LeaderIsrAndControllerEpoch
 		leadership.Leader = rapid.Int32Range(model.NoLeader, 4).Draw(t, "leader")
 		leadership.ISR = brokerLists.Draw(t, "isr")
-		return model.Znode{Path: model.TopicPartitionStatePath(tp), Data: model.EncodePartitionState(leadership)}
+		return model.Znode{Path: znode.TopicPartitionStatePath(tp), Data: znode.EncodePartitionState(leadership)}
 	case kindRegistration:
-		return model.Znode{Path: model.BrokerIDPath(broker), Data: encodeRegistration("h", broker)}
+		return model.Znode{Path: znode.BrokerIDPath(broker), Data: encodeRegistration("h", broker)}
 	case kindDeletionMarker:
-		return model.Znode{Path: model.DeleteTopicPath(topic)}
+		return model.Znode{Path: znode.DeleteTopicPath(topic)}
 	case kindPartition:
-		return model.Znode{Path: model.TopicPartitionPath(tp)}
+		return model.Znode{Path: znode.TopicPartitionPath(tp)}
 	case kindPartitionList:
-		return model.Znode{Path: model.TopicPartitionsPath(topic)}
+		return model.Znode{Path: znode.TopicPartitionsPath(topic)}
 	default: // kindTopicConfig
 		unclean := rapid.SampledFrom([]string{"true", "false"}).Draw(t, "unclean")
-		config := model.EncodeConfig(map[string]string{model.UncleanSetting: unclean})
-		return model.Znode{Path: model.TopicConfigPath(topic), Data: config}
+		config := znode.EncodeConfig(map[string]string{model.UncleanSetting: unclean})
+		return model.Znode{Path: znode.TopicConfigPath(topic), Data: config}
 	}
 }
 
 // drawAssignment returns a topic with some of the partitions 0 to 2, a few of them being reassigned.
-func drawAssignment(t *rapid.T, brokerLists *rapid.Generator[[]int32]) model.TopicAssignment {
-	topic := model.TopicAssignment{ID: model.Uuid{rapid.Byte().Draw(t, "id")}}
+func drawAssignment(t *rapid.T, brokerLists *rapid.Generator[[]int32]) znode.TopicAssignment {
+	topic := znode.TopicAssignment{ID: model.Uuid{rapid.Byte().Draw(t, "id")}}
 	for n := range int32(3) {
 		if !rapid.Bool().Draw(t, "listed") {
 			continue
 		}
-		partition := model.PartitionAssignment{Partition: n}
+		partition := znode.PartitionAssignment{Partition: n}
 		partition.Replicas = brokerLists.Draw(t, "replicas")
 		if drawOneIn(t, 4, "moving") {
 			partition.Adding = brokerLists.Draw(t, "adding")

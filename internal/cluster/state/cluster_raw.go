@@ -5,14 +5,15 @@ import (
 
 	"kstate/internal/util/cow"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Znode returns the raw znode at path, if the Cluster stores it. The Cluster stores most znodes,
 // including topic configs. It omits topic znodes, their descendants and a few other kinds that can
 // number in the thousands.
 func (s *Cluster) Znode(path string) (model.Znode, bool) {
-	if model.ParentPath(path) == model.ConfigTopicsPath {
-		return s.settingsZnode(model.ChildName(path), path)
+	if znode.ParentPath(path) == znode.ConfigTopicsPath {
+		return s.settingsZnode(znode.ChildName(path), path)
 	}
 	if z, ok := cow.Get(&s.rawZnodes, path); ok {
 		return *z, true
@@ -28,7 +29,7 @@ func (s *Cluster) Znodes() iter.Seq2[string, *model.Znode] { return cow.All(&s.r
 func (s *Cluster) Children(path string) []model.Znode {
 	var children []model.Znode
 	for childPath, z := range s.Znodes() {
-		if model.ParentPath(childPath) == path {
+		if znode.ParentPath(childPath) == path {
 			children = append(children, *z)
 		}
 	}
@@ -38,14 +39,14 @@ func (s *Cluster) Children(path string) []model.Znode {
 // storesRaw reports whether the Cluster stores the znode at path in raw form. It excludes kinds
 // that can number in the thousands, namely topics, their configs and partitions, consumers, tokens
 // and ACLs.
-func (s *Cluster) storesRaw(ref model.ZnodeRef, path string) bool {
+func (s *Cluster) storesRaw(ref znode.ZnodeRef, path string) bool {
 	switch ref.Kind {
-	case model.PartitionStateZnode, model.TopicPartitionZnode, model.TopicPartitionsZnode, model.TopicZnode,
-		model.ConsumersZnode, model.DelegationTokenZnode, model.ACLZnode, model.RootZnode:
+	case znode.PartitionStateZnode, znode.TopicPartitionZnode, znode.TopicPartitionsZnode, znode.TopicZnode,
+		znode.ConsumersZnode, znode.DelegationTokenZnode, znode.ACLZnode, znode.RootZnode:
 		return false
-	case model.ConfigEntityZnode:
+	case znode.ConfigEntityZnode:
 		return ref.Topic == ""
-	case model.UnknownZnode:
+	case znode.UnknownZnode:
 		return underKafkaRoot(path)
 	}
 	return true
@@ -54,14 +55,14 @@ func (s *Cluster) storesRaw(ref model.ZnodeRef, path string) bool {
 // underKafkaRoot reports whether path is in one of Kafka's own subtrees, such as /brokers or /admin.
 func underKafkaRoot(path string) bool {
 	roots := []string{
-		model.BrokersPath,
-		model.AdminPath,
-		model.ConfigPath,
-		model.IsrChangeNotificationPath,
-		model.LogDirEventNotificationPath,
+		znode.BrokersPath,
+		znode.AdminPath,
+		znode.ConfigPath,
+		znode.IsrChangeNotificationPath,
+		znode.LogDirEventNotificationPath,
 	}
 	for _, root := range roots {
-		if _, ok := model.StripChroot(root, path); ok {
+		if _, ok := znode.StripChroot(root, path); ok {
 			return true
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A recording follows a real Kafka cluster through a series of steps. After each step, it has the raw
@@ -102,7 +103,7 @@ func (r *recordedStep) treeFile(t *testing.T) *File {
 	for _, path := range slices.Sorted(maps.Keys(r.Tree)) {
 		z := r.Tree[path]
 		file.Znodes = append(file.Znodes, Znode{
-			Path:      model.JoinChroot(file.Chroot, path),
+			Path:      znode.JoinChroot(file.Chroot, path),
 			Data:      []byte(z.Data),
 			Ephemeral: z.Ephemeral,
 			Version:   z.Version,

@@ -1,6 +1,9 @@
 package state
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/znode"
+)
 
 // applyState applies a change to a partition's state znode.
 func (s *Cluster) applyState(tp model.TopicPartition, z *model.Znode) {
@@ -11,7 +14,7 @@ func (s *Cluster) applyState(tp model.TopicPartition, z *model.Znode) {
 
 	// A state that seems to be missing may just be hidden by an unreadable parent.
 	exists := !z.Missing
-	if z.Missing && s.znodeErrors[model.ParentPath(z.Path)].ReadFailed {
+	if z.Missing && s.znodeErrors[znode.ParentPath(z.Path)].ReadFailed {
 		state = decodedState{whyUnreadable: hiddenByPartition, readFailed: true}
 		exists = true
 	}

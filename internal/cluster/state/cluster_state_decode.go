@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A decodedState is the content of a partition state znode. The zero value means that there is no
@@ -29,9 +30,9 @@ func decodeState(z *model.Znode) (decodedState, error) {
 		return decodedState{whyUnreadable: "it cannot be read: " + z.Err, readFailed: true}, nil
 	}
 
-	leadership, present, err := model.DecodePartitionState(z.Path, z.Data)
+	leadership, present, err := znode.DecodePartitionState(z.Path, z.Data)
 	if err == nil && !present {
-		err = model.WhyNotJSON(z.Path, z.Data)
+		err = znode.WhyNotJSON(z.Path, z.Data)
 	}
 	if err != nil {
 		return decodedState{whyUnreadable: err.Error(), ignoredByKafka: isNotJSONObject(err)}, err
@@ -43,10 +44,10 @@ func decodeState(z *model.Znode) (decodedState, error) {
 
 // isNotJSONObject reports whether err means that a znode's content is not a JSON object at all.
 func isNotJSONObject(err error) bool {
-	decodeErr, ok := errors.AsType[*model.DecodeError](err)
+	decodeErr, ok := errors.AsType[*znode.DecodeError](err)
 	if !ok {
 		return false
 	}
-	isOtherJSONValue := decodeErr.Category == model.NotObject && decodeErr.Field == ""
-	return decodeErr.Category == model.NotJSON || isOtherJSONValue || decodeErr.Category == model.NullPayload
+	isOtherJSONValue := decodeErr.Category == znode.NotObject && decodeErr.Field == ""
+	return decodeErr.Category == znode.NotJSON || isOtherJSONValue || decodeErr.Category == znode.NullPayload
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A partition's state znode, /brokers/topics/T/partitions/N/state, lies below two znodes that hold
@@ -52,7 +53,7 @@ func (s *Cluster) applyPartitionZnode(tp model.TopicPartition, z *model.Znode) {
 	wasHidden := (p != nil && p.Unreadable == hiddenByPartition) ||
 		entry.strays[tp.Partition].whyUnreadable == hiddenByPartition
 	switch {
-	case z.Err != "" && !s.Lookup(model.TopicPartitionStatePath(tp)).Exists:
+	case z.Err != "" && !s.Lookup(znode.TopicPartitionStatePath(tp)).Exists:
 		s.hideState(entry, tp.Partition)
 	case wasHidden:
 		s.clearState(entry, tp.Partition)

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/config"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // apacheProtocols are the security protocols that Apache Kafka knows.
@@ -39,9 +40,9 @@ func (s *Cluster) RunsVendorRelease() bool {
 // decodeVendorBroker decodes a broker registration that is valid except for a vendor's security
 // protocols. The znode must be ephemeral, which shows that a running broker wrote it.
 //
-// model.DecodeBroker rejects unknown protocols, as Apache Kafka does. So decodeVendorBroker swaps
+// znode.DecodeBroker rejects unknown protocols, as Apache Kafka does. So decodeVendorBroker swaps
 // each protocol for PLAINTEXT, decodes the result, and then puts the real protocols back.
-func decodeVendorBroker(z *model.Znode) (reg model.BrokerRegistration, ok bool) {
+func decodeVendorBroker(z *model.Znode) (reg znode.BrokerRegistration, ok bool) {
 	if z.Stat.EphemeralOwner == 0 {
 		return reg, false
 	}
@@ -63,7 +64,7 @@ func decodeVendorBroker(z *model.Znode) (reg model.BrokerRegistration, ok bool) 
 	fields["listener_security_protocol_map"], _ = json.Marshal(substitutes)
 	data, _ := json.Marshal(fields)
 
-	reg, err := model.DecodeBroker(z.Path, data)
+	reg, err := znode.DecodeBroker(z.Path, data)
 	for i := range reg.Endpoints {
 		endpoint := &reg.Endpoints[i]
 		endpoint.Protocol = strings.ToUpper(protocols[endpoint.Listener])
@@ -104,8 +105,8 @@ func DeletionFlag(data []byte) (on, set bool) {
 // DeletionSwitch reports whether topic deletion is enabled and returns the name of the setting or
 // znode that controls it.
 func (s *Cluster) DeletionSwitch() (on bool, name string) {
-	if on, set := DeletionFlag(s.znodeData(model.TopicDeletionFlagPath)); set {
-		return on, model.TopicDeletionFlagPath
+	if on, set := DeletionFlag(s.znodeData(znode.TopicDeletionFlagPath)); set {
+		return on, znode.TopicDeletionFlagPath
 	}
 	return s.config.DeleteTopicEnable(), config.DeleteTopicEnable
 }

@@ -1,6 +1,9 @@
 package state
 
-import "kstate/model"
+import (
+	"kstate/internal/util/text"
+	"kstate/model/znode"
+)
 
 // A Verdict is the answer to a yes-or-no question, or Undecided if the known facts don't settle it.
 type Verdict uint8
@@ -73,9 +76,9 @@ type MissingFacts struct {
 func (m *MissingFacts) Why() string {
 	switch m.Reason {
 	case PermissionDenied:
-		return "no permission to read " + model.Printable(m.Path)
+		return "no permission to read " + text.Printable(m.Path)
 	case ReadFailed:
-		return model.Printable(m.Path) + " could not be read"
+		return text.Printable(m.Path) + " could not be read"
 	case NotInPaste:
 		return "a paste does not show whether the controller and brokers are working"
 	case NotInZooKeeper:
@@ -125,45 +128,45 @@ func FactsAt(path string) Facts {
 		ofTopics  = TopicNames | Assignments | States
 	)
 
-	switch ref := model.ParsePath(path); ref.Kind {
-	case model.RootZnode:
+	switch ref := znode.ParsePath(path); ref.Kind {
+	case znode.RootZnode:
 		return (AllFacts &^ Znodes) | BrokerSettings
-	case model.ControllerZnode:
+	case znode.ControllerZnode:
 		return ControllerID
-	case model.ControllerEpochZnode:
+	case znode.ControllerEpochZnode:
 		return ControllerEpoch
-	case model.BrokersZnode:
+	case znode.BrokersZnode:
 		return ofBrokers | ofTopics
-	case model.BrokerIDsZnode:
+	case znode.BrokerIDsZnode:
 		return ofBrokers
-	case model.BrokerZnode:
+	case znode.BrokerZnode:
 		return Registrations
-	case model.TopicsZnode:
+	case znode.TopicsZnode:
 		return ofTopics
-	case model.TopicZnode:
+	case znode.TopicZnode:
 		return Assignments | States
-	case model.TopicPartitionsZnode, model.TopicPartitionZnode, model.PartitionStateZnode:
+	case znode.TopicPartitionsZnode, znode.TopicPartitionZnode, znode.PartitionStateZnode:
 		return States
-	case model.AdminZnode:
+	case znode.AdminZnode:
 		return Deletions | Requests
-	case model.DeleteTopicsZnode:
+	case znode.DeleteTopicsZnode:
 		return Deletions
-	case model.ReassignPartitionsZnode, model.PreferredReplicaElectionZnode, model.FeatureZnode,
-		model.IsrChangesZnode, model.IsrChangeZnode, model.LogDirEventsZnode, model.LogDirEventZnode:
+	case znode.ReassignPartitionsZnode, znode.PreferredReplicaElectionZnode, znode.FeatureZnode,
+		znode.IsrChangesZnode, znode.IsrChangeZnode, znode.LogDirEventsZnode, znode.LogDirEventZnode:
 		return Requests
-	case model.DeleteTopicZnode, model.ClusterZnode, model.ClusterIDZnode, model.MigrationZnode:
+	case znode.DeleteTopicZnode, znode.ClusterZnode, znode.ClusterIDZnode, znode.MigrationZnode:
 		return OtherZnodes
-	case model.ConfigZnode:
+	case znode.ConfigZnode:
 		return TopicSettings | BrokerSettings
-	case model.ConfigTypeZnode, model.ConfigEntityZnode:
+	case znode.ConfigTypeZnode, znode.ConfigEntityZnode:
 		switch ref.Entity {
-		case model.ConfigTypeTopics:
+		case znode.ConfigTypeTopics:
 			return TopicSettings
-		case model.ConfigTypeBrokers:
+		case znode.ConfigTypeBrokers:
 			return BrokerSettings
 		}
-	case model.UnknownZnode:
-		if path == model.TopicDeletionFlagPath || model.ParentPath(path) == model.BrokerIDsPath {
+	case znode.UnknownZnode:
+		if path == znode.TopicDeletionFlagPath || znode.ParentPath(path) == znode.BrokerIDsPath {
 			return OtherZnodes
 		}
 	}

@@ -5,7 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/znode"
 )
 
 // Coverage records which facts about a cluster are unknown at one point in time. The zero value
@@ -42,7 +43,7 @@ func (s *Cluster) Coverage() Coverage {
 	// A path that belongs to no topic has the topic "", so its facts are missing cluster-wide.
 	for _, e := range s.ZnodeErrors() {
 		if missing := e.missingFacts(); missing != nil {
-			add(model.ParsePath(e.Path).Topic, missing)
+			add(znode.ParsePath(e.Path).Topic, missing)
 		}
 	}
 	return c
@@ -119,7 +120,7 @@ func (c Coverage) NotRead(facts Facts) []string {
 	if paths == nil {
 		return nil
 	}
-	names := model.Printable(model.FirstOf(paths, maxPathsNamed, ", "))
+	names := text.Printable(text.FirstOf(paths, maxPathsNamed, ", "))
 	return []string{"the contents of " + names + ", which could not be read"}
 }
 
@@ -156,7 +157,7 @@ func (s *Cluster) CheckZnode(path string) *MissingFacts {
 
 	// Check the znode and then its ancestors. An unreadable ancestor doesn't matter if the znode
 	// itself was seen.
-	for current := path; current != ""; current = model.ParentPath(current) {
+	for current := path; current != ""; current = znode.ParentPath(current) {
 		e := s.znodeErrors[current]
 		if e.ReadFailed && (current == path || !s.lookup(path).Exists) {
 			return e.missingFacts()

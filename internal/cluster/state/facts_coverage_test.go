@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Facts are the kinds of information that a diagnosis can depend on, such as partition states.
@@ -47,10 +48,10 @@ func TestCheckTopicFactsNamesReasonForMissingFacts(t *testing.T) {
 		},
 		{
 			name:  "unreadable deletion markers",
-			setup: func(tree *testTree) { tree.denyRead(model.DeleteTopicsPath) },
+			setup: func(tree *testTree) { tree.denyRead(znode.DeleteTopicsPath) },
 			topic: "t",
 			facts: Deletions,
-			want:  &MissingFacts{Facts: Deletions, Reason: PermissionDenied, Path: model.DeleteTopicsPath},
+			want:  &MissingFacts{Facts: Deletions, Reason: PermissionDenied, Path: znode.DeleteTopicsPath},
 		},
 		{
 			name: "failed read",
@@ -105,7 +106,7 @@ func TestCheckTopicFactsNamesReasonForMissingFacts(t *testing.T) {
 func TestCoverageListsOnlyUnreadableZnodesAsUnread(t *testing.T) {
 	tree := newTestTree()
 	tree.denyRead(t0StatePath)
-	tree.denyRead(model.DeleteTopicsPath)
+	tree.denyRead(znode.DeleteTopicsPath)
 
 	coverage := tree.cluster().Coverage()
 
@@ -118,7 +119,7 @@ func TestCoverageListsOnlyUnreadableZnodesAsUnread(t *testing.T) {
 func TestCheckFactsSuggestsQueryOnlyUntilBrokersAreQueried(t *testing.T) {
 	const suggestQuery = "pass --ask-brokers"
 	tree := newTestTree()
-	tree.denyRead(model.BrokerDefaultConfigPath())
+	tree.denyRead(znode.BrokerDefaultConfigPath())
 	checkEqual(t, "advice before the query", tree.cluster().CheckFacts(BrokerSettings).Supply(), suggestQuery)
 
 	tree.queryBrokers()
@@ -133,9 +134,9 @@ func TestCheckFactsSuggestsQueryOnlyUntilBrokersAreQueried(t *testing.T) {
 func TestCheckZnode(t *testing.T) {
 	const usersPath = "/config/users"
 	tree := newTestTree()
-	tree.denyRead(model.TopicPath("t"))
+	tree.denyRead(znode.TopicPath("t"))
 	tree.denyRead(usersPath)
-	tree.denyRead(model.DeleteTopicsPath)
+	tree.denyRead(znode.DeleteTopicsPath)
 	tree.markForDeletion("u")
 	s := tree.cluster()
 
@@ -144,10 +145,10 @@ func TestCheckZnode(t *testing.T) {
 		path        string
 		wantUnknown bool
 	}{
-		{"readable", model.TopicPath("u"), false},
-		{"unreadable", model.TopicPath("t"), true},
+		{"readable", znode.TopicPath("u"), false},
+		{"unreadable", znode.TopicPath("t"), true},
 		{"below an unreadable znode", t0StatePath, true},
-		{"seen although its parent is unreadable", model.DeleteTopicPath("u"), false},
+		{"seen although its parent is unreadable", znode.DeleteTopicPath("u"), false},
 		{"unreadable, but holds no facts", usersPath, false},
 	}
 	for _, tt := range tests {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A tree file gets the lowest format number that can hold its content, so that older releases of
@@ -24,7 +25,7 @@ func TestWriteUsesLowestFormat(t *testing.T) {
 		{"broker answers", func() { f.Brokers = BrokerAnswers{At: 1, Brokers: map[int32]*BrokerAnswer{1: broker}} }, 3},
 		{"a paste", func() { f.Config.Paste.Tool = "kcat" }, 4},
 		{"symptoms", func() { f.Brokers.Symptoms.MissingTopics = []string{"t"} }, 5},
-		{"unstable paths", func() { f.UnstablePaths = UnstablePaths{model.BrokerIDsPath} }, 6},
+		{"unstable paths", func() { f.UnstablePaths = UnstablePaths{znode.BrokerIDsPath} }, 6},
 		{"another controller", func() { broker.OtherController = new(int32(2)) }, 7},
 	}
 	for _, step := range steps {
@@ -39,7 +40,7 @@ func TestWriteUsesLowestFormat(t *testing.T) {
 
 // The znodes of pasted tool output are made up, so they say nothing about the Kafka release.
 func TestFileSnapshotInfersRelease(t *testing.T) {
-	f := &File{Config: DefaultConfig(), Znodes: []Znode{{Path: model.FeaturePath}}}
+	f := &File{Config: DefaultConfig(), Znodes: []Znode{{Path: znode.FeaturePath}}}
 	check := func(source string, want model.InterBrokerProtocol) {
 		t.Helper()
 		if got := f.Snapshot().Config.Inferred.Releases.Oldest; got != want {

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // fileSession is the session ID given to a tree file's ephemeral znodes, since the file stores no sessions.
@@ -131,7 +132,7 @@ func (s *Snapshot) File() *File {
 func (s *Snapshot) appendFileZnodes(list []Znode, chroot string, t *znodes.Tree) []Znode {
 	t.Walk("/", func(path string, n *znodes.Node) bool {
 		z := Znode{
-			Path:      model.JoinChroot(chroot, path),
+			Path:      znode.JoinChroot(chroot, path),
 			Data:      n.Data,
 			Ephemeral: n.Owner != 0,
 			Version:   n.Version,

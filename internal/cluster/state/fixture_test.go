@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/config"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Most tests in this package start from a testTree, the znodes of a small, healthy cluster:
@@ -34,7 +35,7 @@ func ago(d time.Duration) int64 { return testNow - d.Milliseconds() }
 // Most tests concern the partition t-0.
 var (
 	t0          = model.TP("t", 0)
-	t0StatePath = model.TopicPartitionStatePath(t0)
+	t0StatePath = znode.TopicPartitionStatePath(t0)
 )
 
 type testTree struct {
@@ -48,13 +49,13 @@ func newTestTree() *testTree {
 	tree.Timing = Timing{Timeouts: DefaultTimeouts, Now: testNow, Watched: true}
 	tree.Pruned = map[string]bool{}
 
-	for _, path := range model.PersistentPaths() {
+	for _, path := range znode.PersistentPaths() {
 		tree.put(path, "")
 	}
 	for id := int32(1); id <= 3; id++ {
 		tree.registerBroker(id)
 	}
-	tree.put(model.ControllerEpochPath, "1")
+	tree.put(znode.ControllerEpochPath, "1")
 	tree.setController(1)
 	for _, topic := range []string{"t", "u"} {
 		tree.assign(topic, `"0":[1,2,3]`)
@@ -116,7 +117,7 @@ func (tree *testTree) denyRead(path string) {
 
 // denyWrite makes a znode read-only for the controller, which is the user kafka.
 func (tree *testTree) denyWrite(path string) {
-	tree.SetACL(model.ControllerPath, []ACL{worldACL("r"), saslACL("kafka", "rwcda")})
+	tree.SetACL(znode.ControllerPath, []ACL{worldACL("r"), saslACL("kafka", "rwcda")})
 	tree.SetACL(path, []ACL{worldACL("r"), saslACL("alice", "rwcda")})
 }
 
@@ -130,11 +131,11 @@ func worldACL(perms string) ACL { return ACL{Scheme: "world", ID: "anyone", Perm
 func (tree *testTree) registerBroker(id int32) { tree.registerBrokerOnHost(id, "a") }
 
 func (tree *testTree) registerBrokerOnHost(id int32, host string) {
-	tree.putEphemeral(model.BrokerIDPath(id), encodeRegistration(host, id))
+	tree.putEphemeral(znode.BrokerIDPath(id), encodeRegistration(host, id))
 }
 
 // killBroker removes a broker's registration. The partition states stay as they are.
-func (tree *testTree) killBroker(id int32) { tree.Znodes.Remove(model.BrokerIDPath(id)) }
+func (tree *testTree) killBroker(id int32) { tree.Znodes.Remove(znode.BrokerIDPath(id)) }
 
 // killLeader leaves t-0 with the dead broker 3 as its leader, and with broker 1 in its ISR.
 func (tree *testTree) killLeader() {
@@ -144,55 +145,55 @@ func (tree *testTree) killLeader() {
 
 // setController recreates /controller, but leaves the controller epoch alone.
 func (tree *testTree) setController(id int32) {
-	tree.putEphemeral(model.ControllerPath, encodeController(id, 1))
+	tree.putEphemeral(znode.ControllerPath, encodeController(id, 1))
 }
 
 // failOver makes broker 2 the controller, in epoch 2.
 func (tree *testTree) failOver() {
-	tree.put(model.ControllerEpochPath, "2")
+	tree.put(znode.ControllerEpochPath, "2")
 	tree.setController(2)
 }
 
 // migrateToKRaft hands the cluster to a KRaft controller.
 func (tree *testTree) migrateToKRaft() {
-	tree.put(model.ControllerPath, `{"version":2,"brokerid":3000,"timestamp":"1","kraftControllerEpoch":1}`)
+	tree.put(znode.ControllerPath, `{"version":2,"brokerid":3000,"timestamp":"1","kraftControllerEpoch":1}`)
 }
 
 // Topics.
 
 // assign writes a topic's znode. partitions maps partitions to replicas, as in `"0":[1,2],"1":[2,3]`.
 func (tree *testTree) assign(topic, partitions string) {
-	tree.put(model.TopicPath(topic), `{"version":2,"partitions":{`+partitions+`}}`)
+	tree.put(znode.TopicPath(topic), `{"version":2,"partitions":{`+partitions+`}}`)
 }
 
 // setLeaderAndISR writes the state of a topic's partition 0. isr is a list such as "1,2".
 func (tree *testTree) setLeaderAndISR(topic string, leader int32, isr string) {
 	const format = `{"controller_epoch":1,"leader":%d,"version":1,"leader_epoch":0,"isr":[%s]}`
-	tree.put(model.TopicPartitionStatePath(model.TP(topic, 0)), fmt.Sprintf(format, leader, isr))
+	tree.put(znode.TopicPartitionStatePath(model.TP(topic, 0)), fmt.Sprintf(format, leader, isr))
 }
 
 // recreateTopic replaces a topic with a new one of the same name, which has no partition znodes yet.
 func (tree *testTree) recreateTopic(topic string) {
-	tree.Znodes.Remove(model.TopicPath(topic))
+	tree.Znodes.Remove(znode.TopicPath(topic))
 	tree.assign(topic, `"0":[1,2,3]`)
 }
 
 // beginAddingReplica3 records a running reassignment of t-0 from brokers 1 and 2 to brokers 1 to 3.
 func (tree *testTree) beginAddingReplica3() {
-	tree.put(model.TopicPath("t"),
+	tree.put(znode.TopicPath("t"),
 		`{"version":2,"partitions":{"0":[1,2,3]},"adding_replicas":{"0":[3]},"removing_replicas":{}}`)
 }
 
 func (tree *testTree) setMinISR(topic string, n int) {
-	tree.put(model.TopicConfigPath(topic), fmt.Sprintf(`{"version":1,"config":{%q:"%d"}}`, config.MinISR, n))
+	tree.put(znode.TopicConfigPath(topic), fmt.Sprintf(`{"version":1,"config":{%q:"%d"}}`, config.MinISR, n))
 }
 
 // Admin requests.
 
-func (tree *testTree) markForDeletion(topic string) { tree.put(model.DeleteTopicPath(topic), "") }
+func (tree *testTree) markForDeletion(topic string) { tree.put(znode.DeleteTopicPath(topic), "") }
 
 func (tree *testTree) unmarkForDeletion(topic string) {
-	tree.Znodes.Remove(model.DeleteTopicPath(topic))
+	tree.Znodes.Remove(znode.DeleteTopicPath(topic))
 }
 
 // beginDeletion marks a topic and removes its leader, as the controller does before the logs are deleted.
@@ -208,20 +209,20 @@ func (tree *testTree) disableTopicDeletion() {
 // requestReassignment asks to move a topic's partition 0 to replicas, a list such as "1,2".
 func (tree *testTree) requestReassignment(topic, replicas string) {
 	const format = `{"version":1,"partitions":[{"topic":%q,"partition":0,"replicas":[%s]}]}`
-	tree.put(model.ReassignPartitionsPath, fmt.Sprintf(format, topic, replicas))
+	tree.put(znode.ReassignPartitionsPath, fmt.Sprintf(format, topic, replicas))
 }
 
 // requestElection asks for a preferred election of a topic's partition 0.
 func (tree *testTree) requestElection(topic string) {
 	const format = `{"version":1,"partitions":[{"topic":%q,"partition":0}]}`
-	tree.put(model.PreferredReplicaElectionPath, fmt.Sprintf(format, topic))
+	tree.put(znode.PreferredReplicaElectionPath, fmt.Sprintf(format, topic))
 }
 
 // notifyISRChange leaves the notification that a leader writes after it has changed the ISR of a
 // topic's partition 0 itself.
 func (tree *testTree) notifyISRChange(topic string) {
 	const format = `{"version":1,"partitions":[{"topic":%q,"partition":0}]}`
-	tree.put(model.IsrChangeNotificationPath+"/isr_change_0000000001", fmt.Sprintf(format, topic))
+	tree.put(znode.IsrChangeNotificationPath+"/isr_change_0000000001", fmt.Sprintf(format, topic))
 }
 
 // The brokers' responses. Call queryBrokers before the other methods.
@@ -230,7 +231,7 @@ func (tree *testTree) notifyISRChange(topic string) {
 func (tree *testTree) queryBrokers() {
 	tree.Brokers = BrokerAnswers{At: testNow, ControllerEpoch: 1, Brokers: map[int32]*BrokerAnswer{}}
 	for id := int32(1); id <= 3; id++ {
-		registration := tree.Znodes.Find(model.BrokerIDPath(id))
+		registration := tree.Znodes.Find(znode.BrokerIDPath(id))
 		if registration == nil {
 			continue
 		}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // An event counts as flapping if it happens flapLimit times within FlapWindow. The limit is three
@@ -82,13 +83,13 @@ func (t *FlapTracker) NoteZnode(s *Cluster, z *model.Znode, now int64) {
 		return
 	}
 
-	switch ref := model.ParsePath(z.Path); ref.Kind {
-	case model.BrokerZnode:
+	switch ref := znode.ParsePath(z.Path); ref.Kind {
+	case znode.BrokerZnode:
 		// A broker's epoch is the zxid that created its znode, so a mere rewrite keeps it.
 		if previous, wasUp := s.registered[ref.Broker]; !wasUp || previous.Epoch != z.Stat.Czxid {
 			t.recordRegistration(ref.Broker, now)
 		}
-	case model.PartitionStateZnode:
+	case znode.PartitionStateZnode:
 		t.recordStateChange(s, ref.TopicPartition(), z, now)
 	}
 }
@@ -141,7 +142,7 @@ func (t *FlapTracker) isControlledShutdown(s *Cluster, tp model.TopicPartition, 
 	// time the controller handles the crash, and is then in the phase brokerReturning.
 	_, registered := s.registered[id]
 	keepsReplica := slices.Contains(s.cluster.Assignment(tp).Target(), id) &&
-		!s.Lookup(model.DeleteTopicPath(tp.Topic)).Exists
+		!s.Lookup(znode.DeleteTopicPath(tp.Topic)).Exists
 	return registered && keepsReplica && t.phases[id] != brokerReturning
 }
 

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A broker flaps if it keeps reregistering without having shut down cleanly. The order of events
@@ -24,7 +25,7 @@ func TestFlapsOmitCleanRestarts(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			c := &trackedCluster{cluster: NewCluster(DefaultConfig())}
-			c.apply(model.Znode{Path: model.TopicPath("t"), Data: []byte(`{"partitions":{"0":[2,1]}}`)})
+			c.apply(model.Znode{Path: znode.TopicPath("t"), Data: []byte(`{"partitions":{"0":[2,1]}}`)})
 			c.play(registers, rejoinsISR)
 
 			for range flapLimit {
@@ -61,9 +62,9 @@ func (c *trackedCluster) play(events ...brokerEvent) {
 	for _, event := range events {
 		switch event {
 		case registers:
-			c.apply(model.Znode{Path: model.BrokerIDPath(1), Data: []byte(registration)})
+			c.apply(model.Znode{Path: znode.BrokerIDPath(1), Data: []byte(registration)})
 		case goesDown:
-			c.apply(model.Znode{Path: model.BrokerIDPath(1), Missing: true})
+			c.apply(model.Znode{Path: znode.BrokerIDPath(1), Missing: true})
 		case rejoinsISR:
 			c.setISR(2, 1)
 		case removedByController:

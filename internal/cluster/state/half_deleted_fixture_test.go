@@ -1,6 +1,9 @@
 package state
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/znode"
+)
 
 // A topic is half deleted if its deletion marker was removed after the brokers had been told to delete
 // its logs. This file has a snapshot of that situation, and the changes that tests make to it:
@@ -15,8 +18,8 @@ import "kstate/model"
 func newHalfDeletedSnapshot() *Snapshot {
 	const assignment = `{"version":1,"partitions":{"0":[1,2,3],"1":[3]}}`
 	snap := snapshotAfter(NewSnapshot(""), startBroker(1), startBroker(2))
-	snap.Apply(model.Znode{Path: model.DeleteTopicsPath, Data: []byte{}})
-	snap.Apply(model.Znode{Path: model.TopicPath("t"), Data: []byte(assignment)})
+	snap.Apply(model.Znode{Path: znode.DeleteTopicsPath, Data: []byte{}})
+	snap.Apply(model.Znode{Path: znode.TopicPath("t"), Data: []byte(assignment)})
 	snap.Apply(stateZnode{partition: 0, leader: model.NoLeader, isr: []int32{2}}.encode())
 	snap.Apply(stateZnode{partition: 1, leader: model.NoLeader, isr: []int32{3}}.encode())
 
@@ -39,9 +42,9 @@ func snapshotAfter(snap *Snapshot, changes ...snapshotChange) *Snapshot {
 	return snap
 }
 
-func addMarker(snap *Snapshot) { snap.Apply(model.Znode{Path: model.DeleteTopicPath("t")}) }
+func addMarker(snap *Snapshot) { snap.Apply(model.Znode{Path: znode.DeleteTopicPath("t")}) }
 
-func removeMarker(snap *Snapshot) { snap.Znodes.Remove(model.DeleteTopicPath("t")) }
+func removeMarker(snap *Snapshot) { snap.Znodes.Remove(znode.DeleteTopicPath("t")) }
 
 // forgetAnswers leaves only the znodes, as if the brokers had not been queried.
 func forgetAnswers(snap *Snapshot) { snap.Brokers = BrokerAnswers{} }
@@ -49,12 +52,12 @@ func forgetAnswers(snap *Snapshot) { snap.Brokers = BrokerAnswers{} }
 func startBroker(id int32) snapshotChange {
 	const registration = `{"version":1,"jmx_port":-1,"host":"h","port":1}`
 	return func(snap *Snapshot) {
-		snap.Apply(model.Znode{Path: model.BrokerIDPath(id), Data: []byte(registration)})
+		snap.Apply(model.Znode{Path: znode.BrokerIDPath(id), Data: []byte(registration)})
 	}
 }
 
 func stopBroker(id int32) snapshotChange {
-	return func(snap *Snapshot) { snap.Znodes.Remove(model.BrokerIDPath(id)) }
+	return func(snap *Snapshot) { snap.Znodes.Remove(znode.BrokerIDPath(id)) }
 }
 
 // electInEpoch makes broker 1 the controller. The epoch also serves as the time of the election.
@@ -63,8 +66,8 @@ func electInEpoch(epoch int32) snapshotChange { return electInEpochAt(epoch, int
 func electInEpochAt(epoch int32, unixMillis int64) snapshotChange {
 	return func(snap *Snapshot) {
 		stat := model.Stat{EphemeralOwner: 1, Ctime: unixMillis}
-		snap.Apply(model.Znode{Path: model.ControllerPath, Data: encodeController(1, unixMillis), Stat: stat})
-		snap.Apply(model.Znode{Path: model.ControllerEpochPath, Data: model.EncodeControllerEpoch(epoch)})
+		snap.Apply(model.Znode{Path: znode.ControllerPath, Data: encodeController(1, unixMillis), Stat: stat})
+		snap.Apply(model.Znode{Path: znode.ControllerEpochPath, Data: znode.EncodeControllerEpoch(epoch)})
 	}
 }
 

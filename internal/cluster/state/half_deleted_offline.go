@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A deletion leaves one replica in each ISR, and that replica has usually deleted its log. If it then goes down and the
@@ -98,7 +99,7 @@ func (r *removedRequest) mayHaveBeenSpared(id int32, tp model.TopicPartition) bo
 
 // hasOutlasted reports whether broker id has been registered since before the removal.
 func (r *removedRequest) hasOutlasted(id int32) bool {
-	registration := r.snap.Znodes.Find(model.BrokerIDPath(id))
+	registration := r.snap.Znodes.Find(znode.BrokerIDPath(id))
 	return registration != nil && registration.Czxid < r.zxid
 }
 

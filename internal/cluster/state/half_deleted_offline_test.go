@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests replay histories like those in losses_forgotten_test.go. In each, t-0 ends up without a leader, and
@@ -12,7 +13,7 @@ import (
 
 func broker2DiesLastInSync(tree *testTree) {
 	tree.killBroker(2)
-	tree.noteChildChange(model.BrokerIDsPath)
+	tree.noteChildChange(znode.BrokerIDsPath)
 	tree.setStateAtEpoch("t", 3, model.NoLeader, "2")
 	tree.setStateAtEpoch("u", 2, 1, "1")
 }
@@ -20,7 +21,7 @@ func broker2DiesLastInSync(tree *testTree) {
 func brokerStarts(id int32) treeChange {
 	return func(tree *testTree) {
 		tree.registerBroker(id)
-		tree.Znodes.Edit(model.BrokerIDsPath).Pzxid = tree.lastZxid
+		tree.Znodes.Edit(znode.BrokerIDsPath).Pzxid = tree.lastZxid
 	}
 }
 
@@ -45,7 +46,7 @@ func withMoreOfflineTopics(count int, history treeChange) treeChange {
 	return func(tree *testTree) {
 		for i := range count {
 			tree.assign(fmt.Sprint("w", i), `"0":[2,3]`)
-			tree.Znodes.Edit(model.TopicsPath).Pzxid = tree.lastZxid
+			tree.Znodes.Edit(znode.TopicsPath).Pzxid = tree.lastZxid
 			tree.setStateAtEpoch(fmt.Sprint("w", i), 0, 2, "2,3")
 		}
 
@@ -66,7 +67,7 @@ func TestDoubtfulOutages(t *testing.T) {
 	)
 	addPartitionLedSinceBefore := func(tree *testTree) {
 		tree.assign("t", `"0":[1,2,3],"1":[1]`)
-		tree.put(model.TopicPartitionStatePath(model.TP("t", 1)),
+		tree.put(znode.TopicPartitionStatePath(model.TP("t", 1)),
 			`{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`)
 	}
 

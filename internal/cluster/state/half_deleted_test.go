@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // HalfDeleted must tell an interrupted deletion from an ordinary outage, which leaves the same znodes.
@@ -79,7 +80,7 @@ func TestHalfDeleted(t *testing.T) {
 		{
 			name: "in-sync replica has gone down since the query",
 			change: func(snap *Snapshot) {
-				snap.Znodes.Remove(model.BrokerIDPath(2))
+				snap.Znodes.Remove(znode.BrokerIDPath(2))
 				recreateEmptyLogs(snap)
 			},
 			want: Yes,

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // checkEqual reports an error unless got and want are deeply equal. It prints them as JSON, which
@@ -75,13 +76,13 @@ func mustWrite(t testing.TB, file *File) string {
 func encodeRegistration(host string, port int32) []byte {
 	const version, noJMXPort, timestamp = 5, -1, 0
 	endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: host, Port: port}
-	return model.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, version, noJMXPort, timestamp)
+	return znode.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, version, noJMXPort, timestamp)
 }
 
 // encodeController returns the data of /controller as Kafka 3.4 and later write it.
 func encodeController(broker int32, timestamp int64) []byte {
 	const version, noKRaftEpoch = 2, -1
-	return model.EncodeController(version, broker, timestamp, noKRaftEpoch)
+	return znode.EncodeController(version, broker, timestamp, noKRaftEpoch)
 }
 
 // A stateZnode describes the state znode of one partition of the topic t, by default t-0.
@@ -99,8 +100,8 @@ func (s stateZnode) encode() model.Znode {
 	current := model.LeaderAndIsr{Leader: s.leader, LeaderEpoch: s.leaderEpoch, ISR: s.isr, Recovery: s.recovery}
 	leadership := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: current, ControllerEpoch: s.controllerEpoch}
 	return model.Znode{
-		Path: model.TopicPartitionStatePath(model.TP("t", s.partition)),
-		Data: model.EncodePartitionState(leadership),
+		Path: znode.TopicPartitionStatePath(model.TP("t", s.partition)),
+		Data: znode.EncodePartitionState(leadership),
 		Stat: model.Stat{Version: s.version},
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests number the successive topics of one name, its incarnations, from 1.
@@ -14,8 +15,8 @@ const noIncarnation = 0 // the topic does not exist
 // incarnationZnode returns the znode of incarnation n of a topic. Both its czxid and its ID contain n.
 func incarnationZnode(topic string, n byte) model.Znode {
 	return model.Znode{
-		Path:    model.TopicPath(topic),
-		Data:    model.EncodeTopic(model.TopicAssignment{ID: model.Uuid{9, n}}),
+		Path:    znode.TopicPath(topic),
+		Data:    znode.EncodeTopic(znode.TopicAssignment{ID: model.Uuid{9, n}}),
 		Stat:    model.Stat{Czxid: int64(n)},
 		Missing: n == noIncarnation,
 	}

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Infer guesses a cluster's Config from the data formats of its znodes. The input should include /controller,
@@ -29,9 +30,9 @@ func Infer(znodes iter.Seq2[string, []byte]) Config {
 func InferTree(t *znodes.Tree) Config {
 	return Infer(func(yield func(string, []byte) bool) {
 		visit := func(path string, n *znodes.Node) bool { return yield(path, n.Data) }
-		t.Walk(model.FeaturePath, visit)
-		t.Walk(model.ControllerPath, visit)
-		t.Walk(model.BrokerIDsPath, visit)
+		t.Walk(znode.FeaturePath, visit)
+		t.Walk(znode.ControllerPath, visit)
+		t.Walk(znode.BrokerIDsPath, visit)
 		visitSampleTopics(t, visit)
 	})
 }
@@ -40,7 +41,7 @@ func InferTree(t *znodes.Tree) Config {
 // InferTree runs every second, so it must decode as few topics as possible. The sample consists of
 // the first topic, the first one in the format of Kafka 2.4, and those that appear to have a topic ID.
 func visitSampleTopics(t *znodes.Tree, visit func(path string, n *znodes.Node) bool) {
-	topics := t.Find(model.TopicsPath)
+	topics := t.Find(znode.TopicsPath)
 	if topics == nil {
 		return
 	}
@@ -50,10 +51,10 @@ func visitSampleTopics(t *znodes.Tree, visit func(path string, n *znodes.Node) b
 	for name, n := range topics.Children() {
 		isFirstInFormat24 := !seenFormat24 && bytes.Contains(n.Data, []byte("adding_replicas"))
 		if isFirst || isFirstInFormat24 || bytes.Contains(n.Data, []byte("topic_id")) {
-			visit(model.TopicPath(name), n)
+			visit(znode.TopicPath(name), n)
 
 			// A topic ID is the newest feature that a topic can show, so the rest would add nothing.
-			if assignment, _, _ := model.DecodeTopic("", n.Data); !assignment.ID.IsZero() {
+			if assignment, _, _ := znode.DecodeTopic("", n.Data); !assignment.ID.IsZero() {
 				return
 			}
 		}
@@ -73,26 +74,26 @@ type formatEvidence struct {
 	hasTopicID bool
 
 	hasFeatureZnode bool
-	features        *model.FinalizedFeatures // nil unless /feature can be decoded
+	features        *znode.FinalizedFeatures // nil unless /feature can be decoded
 }
 
 // add records what the format of one znode reveals.
 func (f *formatEvidence) add(path string, data []byte) {
-	kind := model.ParsePath(path).Kind
+	kind := znode.ParsePath(path).Kind
 	switch {
-	case kind == model.BrokerZnode:
+	case kind == znode.BrokerZnode:
 		f.addBroker(path, data)
-	case path == model.FeaturePath:
+	case path == znode.FeaturePath:
 		f.addFeatures(path, data)
-	case path == model.ControllerPath:
+	case path == znode.ControllerPath:
 		f.addController(path, data)
-	case kind == model.TopicZnode && !f.hasTopicID:
+	case kind == znode.TopicZnode && !f.hasTopicID:
 		f.addTopic(path, data)
 	}
 }
 
 func (f *formatEvidence) addBroker(path string, data []byte) {
-	registration, err := model.DecodeBroker(path, data)
+	registration, err := znode.DecodeBroker(path, data)
 	if err != nil {
 		return
 	}
@@ -106,7 +107,7 @@ func (f *formatEvidence) addFeatures(path string, data []byte) {
 	f.hasFeatureZnode = true
 	f.requireRelease(model.IBP_2_7_IV0)
 
-	features, err := model.DecodeFeatures(path, data)
+	features, err := znode.DecodeFeatures(path, data)
 	if err != nil {
 		return
 	}
@@ -118,7 +119,7 @@ func (f *formatEvidence) addFeatures(path string, data []byte) {
 
 func (f *formatEvidence) addController(path string, data []byte) {
 	// A controller that is not a broker, such as kstate itself, says nothing about the brokers.
-	registration, err := model.DecodeControllerRegistration(path, data)
+	registration, err := znode.DecodeControllerRegistration(path, data)
 	if err != nil || registration.Brokerless {
 		return
 	}
@@ -129,7 +130,7 @@ func (f *formatEvidence) addController(path string, data []byte) {
 }
 
 func (f *formatEvidence) addTopic(path string, data []byte) {
-	assignment, _, err := model.DecodeTopic(path, data)
+	assignment, _, err := znode.DecodeTopic(path, data)
 	f.hasTopics = true
 	f.hasTopicID = err == nil && !assignment.ID.IsZero()
 
@@ -156,7 +157,7 @@ func (f *formatEvidence) protocol() model.InterBrokerProtocol {
 	switch {
 	case f.features == nil:
 		return guess
-	case f.features.Status == model.FeaturesDisabled:
+	case f.features.Status == znode.FeaturesDisabled:
 		return model.IBP_2_6_IV0
 	case f.features.Version < model.IBP_3_3_IV0.FeatureZnodeVersion():
 		return min(guess, model.IBP_3_2_IV0)

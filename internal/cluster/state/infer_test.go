@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The formats of the znodes show which Kafka releases can have written them, and hint at the
@@ -29,16 +30,16 @@ type sampleZnodes struct{ controller, feature, topic string }
 
 func (z sampleZnodes) infer() Config {
 	byPath := map[string][]byte{
-		model.ControllerPath: []byte(z.controller),
-		model.FeaturePath:    []byte(z.feature),
-		model.TopicPath("t"): []byte(z.topic),
+		znode.ControllerPath: []byte(z.controller),
+		znode.FeaturePath:    []byte(z.feature),
+		znode.TopicPath("t"): []byte(z.topic),
 	}
 	maps.DeleteFunc(byPath, func(_ string, data []byte) bool { return len(data) == 0 })
 	return Infer(maps.All(byPath))
 }
 
 func TestInferRelease(t *testing.T) {
-	kstateAsController := string(model.EncodeBrokerless(7, 1))
+	kstateAsController := string(znode.EncodeBrokerless(7, 1))
 	tests := []struct {
 		znodes sampleZnodes
 		want   string
@@ -106,7 +107,7 @@ func TestGuessedProtocolDoesNotProveRelease(t *testing.T) {
 
 func TestProtocolGuessedFromFeatureZnodeSurvivesExport(t *testing.T) {
 	tree := znodes.New()
-	tree.Make(model.FeaturePath).Data = []byte(featureV1)
+	tree.Make(znode.FeaturePath).Data = []byte(featureV1)
 	exported := mustWrite(t, SnapshotAt(tree, "").File())
 
 	snap, err := ReadSnapshot(strings.NewReader(exported))

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A partition can be assigned but have no state znode for several reasons. Usually it is new, and
@@ -128,17 +129,17 @@ func (s *Cluster) brokersHaveLogs(tp model.TopicPartition, p *model.Partition) V
 // znodes. It returns false if a known problem would prevent that.
 func (s *Cluster) canCreateStates(topic string) bool {
 	// There must be a stable controller, and the topic's ACL must let it write.
-	if s.Role().Status != model.ControllerActive || s.Writers(model.TopicPath(topic)) != nil {
+	if s.Role().Status != model.ControllerActive || s.Writers(znode.TopicPath(topic)) != nil {
 		return false
 	}
 
 	// If the deletion marker can't be read, the topic may be partly deleted.
-	if s.CheckZnode(model.DeleteTopicPath(topic)) != nil {
+	if s.CheckZnode(znode.DeleteTopicPath(topic)) != nil {
 		return false
 	}
 
 	// If /brokers/topics was recreated after the controller's election, its watch there is gone.
-	topicsZnode, _ := s.Znode(model.TopicsPath)
+	topicsZnode, _ := s.Znode(znode.TopicsPath)
 	electedZxid := s.controller.Stat.Czxid
 	if electedZxid > 0 && topicsZnode.Stat.Czxid > electedZxid {
 		return false
@@ -146,7 +147,7 @@ func (s *Cluster) canCreateStates(topic string) bool {
 
 	// The controller reads new topics together, so one bad topic znode makes it fail for all of them.
 	for path := range s.znodeErrors {
-		if model.ParsePath(path).Kind == model.TopicZnode {
+		if znode.ParsePath(path).Kind == znode.TopicZnode {
 			return false
 		}
 	}

@@ -3,7 +3,7 @@ package state
 import (
 	"slices"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A ZnodeInfo describes a znode's existence and version, as far as a Cluster knows them.
@@ -31,7 +31,7 @@ func (s *Cluster) Lookup(path string) ZnodeInfo {
 	}
 
 	// The znode was not seen, but it may be hidden below an unreadable ancestor.
-	for ancestor := model.ParentPath(path); ancestor != ""; ancestor = model.ParentPath(ancestor) {
+	for ancestor := znode.ParentPath(path); ancestor != ""; ancestor = znode.ParentPath(ancestor) {
 		if e, ok := s.znodeErrors[ancestor]; ok && e.ReadFailed {
 			return ZnodeInfo{Err: e.Err}
 		}
@@ -41,16 +41,16 @@ func (s *Cluster) Lookup(path string) ZnodeInfo {
 
 // lookup is like Lookup but ignores the recorded read and decode errors.
 func (s *Cluster) lookup(path string) ZnodeInfo {
-	ref := model.ParsePath(path)
+	ref := znode.ParsePath(path)
 	entry := s.findTopic(ref.Topic)
 
 	// The Cluster keeps the znodes of topics and partitions only in decoded form.
 	switch {
-	case ref.Kind == model.TopicZnode && entry != nil && entry.exists:
+	case ref.Kind == znode.TopicZnode && entry != nil && entry.exists:
 		return ZnodeInfo{Exists: true, Version: new(entry.version)}
-	case ref.Kind == model.TopicPartitionZnode && entry != nil:
+	case ref.Kind == znode.TopicPartitionZnode && entry != nil:
 		return ZnodeInfo{Exists: slices.Contains(entry.partitionZnodes, ref.Partition)}
-	case ref.Kind == model.PartitionStateZnode && entry != nil:
+	case ref.Kind == znode.PartitionStateZnode && entry != nil:
 		leadership := s.cluster.Leadership(ref.TopicPartition())
 		if leadership == nil {
 			// The znode may belong to a partition that is missing from the topic's assignment.

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // If a topic deletion is interrupted, the last copies of the records are on the brokers that missed it:
@@ -103,7 +104,7 @@ func TestLossTrackerFollowsInterruptedDeletion(t *testing.T) {
 }
 
 func TestLossTrackerReportsNothingIfNoRecordsAreAtRisk(t *testing.T) {
-	removeTopic := func(snap *Snapshot) { snap.Znodes.Remove(model.TopicPath("t")) }
+	removeTopic := func(snap *Snapshot) { snap.Znodes.Remove(znode.TopicPath("t")) }
 	restoreFormerISR := nextControllerElects(1, []int32{1, 2})
 	leaveOnlyHolderInISR := writeState(stateZnode{
 		leader: model.NoLeader, isr: []int32{3}, controllerEpoch: 1, leaderEpoch: 1, version: 2,

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // If a deletion is interrupted, the last copies of the records are on the brokers that missed it: the
@@ -156,7 +157,7 @@ func (tree *testTree) restartAfterLastWrite(broker int32) {
 // addLeaderlessT1WithISR adds partition t-1, with replicas on brokers 1 and 3.
 func (tree *testTree) addLeaderlessT1WithISR(isr string) {
 	tree.assign("t", `"0":[1,2,3],"1":[1,3]`)
-	tree.put(model.TopicPartitionStatePath(model.TP("t", 1)),
+	tree.put(znode.TopicPartitionStatePath(model.TP("t", 1)),
 		`{"controller_epoch":1,"leader":-1,"version":1,"leader_epoch":0,"isr":[`+isr+`]}`)
 }
 

@@ -4,14 +4,15 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // UncleanElection reports whether the znode change z proves that an unclean election took place. It
 // must be called before z is applied. A new leader from outside the old ISR is not enough, because
 // kstate may have missed the update that added it to the ISR.
 func (s *Cluster) UncleanElection(z *model.Znode) (loss Loss, proven bool) {
-	ref := model.ParsePath(z.Path)
-	if ref.Kind != model.PartitionStateZnode {
+	ref := znode.ParsePath(z.Path)
+	if ref.Kind != znode.PartitionStateZnode {
 		return loss, false
 	}
 	tp := ref.TopicPartition()

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // An unclean election shows only as a change from one partition state to the next. kstate may have
@@ -30,7 +31,7 @@ func TestUncleanElectionDiffersFromAbandonedDeletion(t *testing.T) {
 			before := stateZnode{leader: model.NoLeader, isr: []int32{3}, controllerEpoch: 1, leaderEpoch: 3, version: 3}
 			after := stateZnode{leader: 1, isr: tt.isr, controllerEpoch: tt.controllerEpoch, leaderEpoch: 4, version: 4}
 			tree := znodes.New()
-			tree.Apply(&model.Znode{Path: model.TopicPath("t"), Data: []byte(`{"version":1,"partitions":{"0":[1,2,3]}}`)})
+			tree.Apply(&model.Znode{Path: znode.TopicPath("t"), Data: []byte(`{"version":1,"partitions":{"0":[1,2,3]}}`)})
 			tree.Apply(new(before.encode()))
 			s := ClusterOf(SnapshotOf(tree, nil))
 
@@ -177,7 +178,7 @@ func TestLossTrackerKeepsLossOfEachPartition(t *testing.T) {
 	var tracker LossTracker
 	for _, topic := range []string{"t", "u"} {
 		election := stateZnode{leader: 4, isr: []int32{4}, leaderEpoch: 1, version: 1}.encode()
-		election.Path = model.TopicPartitionStatePath(model.TP(topic, 0))
+		election.Path = znode.TopicPartitionStatePath(model.TP(topic, 0))
 		tracker.NoteZnode(s, &election)
 		s.Apply(election)
 	}

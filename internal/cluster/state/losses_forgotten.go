@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Once a new controller has elected leaders for a half-deleted topic (see half_deleted.go), the topic looks like any
@@ -55,7 +56,7 @@ type removedRequest struct {
 
 // lastRemovedRequest returns false if the removal's zxid is unknown.
 func lastRemovedRequest(snap *Snapshot, s *Cluster) (r *removedRequest, found bool) {
-	requests := snap.Znodes.Find(model.DeleteTopicsPath)
+	requests := snap.Znodes.Find(znode.DeleteTopicsPath)
 	if requests == nil || requests.Pzxid <= requests.Czxid || s.View().KRaft {
 		return nil, false
 	}
@@ -67,7 +68,7 @@ func lastRemovedRequest(snap *Snapshot, s *Cluster) (r *removedRequest, found bo
 
 	r = &removedRequest{snap: snap, cluster: s, zxid: requests.Pzxid, outOfSyncSince: outOfSyncSince(snap, s)}
 	r.controllerRemains = s.controller != nil && s.controllerCzxid() < r.zxid
-	if topics := snap.Znodes.Find(model.TopicsPath); topics != nil {
+	if topics := snap.Znodes.Find(znode.TopicsPath); topics != nil {
 		r.topicListZxid = topics.Pzxid
 		for _, topic := range topics.Children() {
 			r.topicListGrewLast = r.topicListGrewLast || topic.Czxid == topics.Pzxid
@@ -94,7 +95,7 @@ func outOfSyncSince(snap *Snapshot, s *Cluster) map[int32]int64 {
 	}
 
 	// A broker that is down left no later than the last change to the list of brokers.
-	if brokers := snap.Znodes.Find(model.BrokerIDsPath); brokers != nil {
+	if brokers := snap.Znodes.Find(znode.BrokerIDsPath); brokers != nil {
 		for id := range since {
 			if !s.IsRegistered(id) {
 				note(id, brokers.Pzxid)
@@ -107,7 +108,7 @@ func outOfSyncSince(snap *Snapshot, s *Cluster) map[int32]int64 {
 // lastStateChange returns the zxid of the last write to tp's state, or else to any state of its topic. A single
 // partition is the better witness, because the failure of another broker rewrites only some of them.
 func lastStateChange(snap *Snapshot, s *Cluster, tp model.TopicPartition) int64 {
-	if node := snap.Znodes.Find(model.TopicPartitionStatePath(tp)); node != nil {
+	if node := snap.Znodes.Find(znode.TopicPartitionStatePath(tp)); node != nil {
 		return node.Mzxid
 	}
 	return s.findTopic(tp.Topic).stateZxid
@@ -196,7 +197,7 @@ func (r *removedRequest) countEmptyLeaders(t *model.Topic) (empty int) {
 // new one after the removal.
 func (r *removedRequest) mayHaveBeenElectedSince(tp model.TopicPartition) bool {
 	leadership := r.cluster.View().Leadership(tp)
-	node := r.snap.Znodes.Find(model.TopicPartitionStatePath(tp))
+	node := r.snap.Znodes.Find(znode.TopicPartitionStatePath(tp))
 	if leadership == nil || node == nil || node.Mzxid < r.zxid {
 		return false
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests replay histories on a testTree (see fixture_test.go), one write at a time, and check whether the order
@@ -18,7 +19,7 @@ func (tree *testTree) noteChildChange(parent string) {
 // setStateAtEpoch writes the state of a topic's partition 0 as a controller does: the version rises with the epoch.
 func (tree *testTree) setStateAtEpoch(topic string, leaderEpoch, leader int32, isr string) {
 	const format = `{"controller_epoch":1,"leader":%d,"version":1,"leader_epoch":%d,"isr":[%s]}`
-	path := model.TopicPartitionStatePath(model.TP(topic, 0))
+	path := znode.TopicPartitionStatePath(model.TP(topic, 0))
 	tree.put(path, fmt.Sprintf(format, leader, leaderEpoch, isr))
 	tree.Znodes.Edit(path).Version = leaderEpoch
 }
@@ -27,30 +28,30 @@ func (tree *testTree) setStateAtEpoch(topic string, leaderEpoch, leader int32, i
 
 func topicIsCreated(tree *testTree) {
 	tree.assign("v", `"0":[1]`)
-	tree.Znodes.Edit(model.TopicsPath).Pzxid = tree.lastZxid
+	tree.Znodes.Edit(znode.TopicsPath).Pzxid = tree.lastZxid
 }
 
-func topicIsDeleted(tree *testTree) { tree.noteChildChange(model.TopicsPath) }
+func topicIsDeleted(tree *testTree) { tree.noteChildChange(znode.TopicsPath) }
 
-func requestIsRemoved(tree *testTree) { tree.noteChildChange(model.DeleteTopicsPath) }
+func requestIsRemoved(tree *testTree) { tree.noteChildChange(znode.DeleteTopicsPath) }
 
 func requestIsMadeFor(topic string) treeChange {
 	return func(tree *testTree) {
 		tree.markForDeletion(topic)
-		tree.Znodes.Edit(model.DeleteTopicsPath).Pzxid = tree.lastZxid
+		tree.Znodes.Edit(znode.DeleteTopicsPath).Pzxid = tree.lastZxid
 	}
 }
 
 func broker3Dies(tree *testTree) {
 	tree.killBroker(3)
-	tree.noteChildChange(model.BrokerIDsPath)
+	tree.noteChildChange(znode.BrokerIDsPath)
 	tree.setStateAtEpoch("t", 1, 1, "1,2")
 	tree.setStateAtEpoch("u", 1, 1, "1,2")
 }
 
 func broker2Restarts(tree *testTree) {
 	tree.registerBroker(2)
-	tree.Znodes.Edit(model.BrokerIDsPath).Pzxid = tree.lastZxid
+	tree.Znodes.Edit(znode.BrokerIDsPath).Pzxid = tree.lastZxid
 }
 
 func controllerChanges(tree *testTree) { tree.failOver() }
@@ -75,7 +76,7 @@ func leaderOfTReportsEnd(end int64) treeChange {
 // gainsLedPartition gives a topic a partition 1, for which broker 1 has just been elected.
 func gainsLedPartition(topic string) treeChange {
 	return func(tree *testTree) {
-		path := model.TopicPartitionStatePath(model.TP(topic, 1))
+		path := znode.TopicPartitionStatePath(model.TP(topic, 1))
 		tree.assign(topic, `"0":[1,2,3],"1":[1]`)
 		tree.put(path, `{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":2,"isr":[1]}`)
 		tree.Znodes.Edit(path).Version = 2
@@ -194,7 +195,7 @@ func TestForgottenDeletionNeedsTwoSigns(t *testing.T) {
 // Each history begins with broker 3 dying after the last change to the list of topics, which makes two signs.
 func TestForgottenDeletionNeedsAnElectionAfterTheRemoval(t *testing.T) {
 	forgotten := inOrder(requestIsRemoved, controllerChanges)
-	createPartitionsOfT := func(tree *testTree) { tree.put(model.TopicPartitionsPath("t"), "") }
+	createPartitionsOfT := func(tree *testTree) { tree.put(znode.TopicPartitionsPath("t"), "") }
 
 	tests := []struct {
 		name    string

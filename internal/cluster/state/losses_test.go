@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A LossTracker reports a loss if a leader's log ends below a high watermark that was reported
@@ -25,7 +25,7 @@ func reportPosition(tree *testTree, at int64, report leaderReport) {
 	}
 	position := Position{TopicPartition: t0, HighWatermark: report.highWatermark, End: report.logEnd}
 	if !report.ofEarlierTopic {
-		position.TopicCzxid = tree.Znodes.Find(model.TopicPath("t")).Czxid
+		position.TopicCzxid = tree.Znodes.Find(znode.TopicPath("t")).Czxid
 	}
 
 	tree.queryBrokers()

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/config"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A MinISR computes how many replicas must be in sync for acks=all writes. A topic's own
@@ -86,7 +87,7 @@ func (m *MinISR) topicValue(topic string) minISR {
 		return m.lastValue
 	}
 
-	topicConfig, _ := model.DecodeConfig("", data)
+	topicConfig, _ := znode.DecodeConfig("", data)
 	m.lastConfig = data
 	m.lastValue = minISR{n: parsePositiveInt(topicConfig[config.MinISR]), missing: m.settings.checkTopicConfig(topic)}
 	return m.lastValue

@@ -3,7 +3,7 @@ package state
 import (
 	"fmt"
 
-	"kstate/model"
+	"kstate/internal/util/text"
 )
 
 // NameBrokers formats broker IDs for use in a sentence, as in "broker 4" or "brokers 4, 5 and 11".
@@ -17,9 +17,9 @@ func NameFirstBrokers(ids []int32, n int) string {
 	case len(ids) == 1:
 		return fmt.Sprintf("broker %d", ids[0])
 	case len(ids) > n:
-		return "brokers " + model.FirstOf(ids, n, ", ")
+		return "brokers " + text.FirstOf(ids, n, ", ")
 	}
 
 	last := len(ids) - 1
-	return fmt.Sprintf("brokers %s and %d", model.FirstOf(ids[:last], last, ", "), ids[last])
+	return fmt.Sprintf("brokers %s and %d", text.FirstOf(ids[:last], last, ", "), ids[last])
 }

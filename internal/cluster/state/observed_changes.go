@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"slices"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // ObservedChanges records events that leave no trace in the znodes and so can be detected only by watching
@@ -58,6 +58,6 @@ func (s *Cluster) DeletionWasDropped(topic string) bool {
 // its deletion marker behind. It returns true only if kstate saw the topic disappear while the
 // deletion was blocked.
 func (s *Cluster) IsStranded(topic string) bool {
-	marker, found := s.Znode(model.DeleteTopicPath(topic))
+	marker, found := s.Znode(znode.DeleteTopicPath(topic))
 	return found && slices.Contains(s.observed.StrandedDeletions, marker.Stat.Czxid)
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A ChangeRecorder collects ObservedChanges from a stream of znode changes. The zero value is ready to use.
@@ -24,13 +25,13 @@ const dirFailureHandlingTime = 5 * time.Second
 // NoteZnode records a znode change that is about to be applied to s. It must be called for every
 // change, in order. The time is in Unix milliseconds.
 func (r *ChangeRecorder) NoteZnode(s *Cluster, z *model.Znode, now int64) {
-	ref := model.ParsePath(z.Path)
+	ref := znode.ParsePath(z.Path)
 	switch {
-	case ref.Kind == model.TopicZnode && z.Missing:
+	case ref.Kind == znode.TopicZnode && z.Missing:
 		r.noteTopicRemoved(s, ref.Topic)
-	case ref.Kind == model.LogDirEventZnode && z.Missing:
+	case ref.Kind == znode.LogDirEventZnode && z.Missing:
 		r.noteDirNotificationRemoved(s, z.Path, now)
-	case ref.Kind == model.PartitionStateZnode && now < r.blameOfflineUntil:
+	case ref.Kind == znode.PartitionStateZnode && now < r.blameOfflineUntil:
 		for _, id := range s.takenOffline(ref.TopicPartition(), z) {
 			r.noteFailedDir(s, id)
 		}
@@ -49,7 +50,7 @@ func (r *ChangeRecorder) noteTopicRemoved(s *Cluster, topic string) {
 	case !entry.hasDeletionMarker:
 		r.RemovedTopics = appendRecent(r.RemovedTopics, entry.czxid)
 	case len(s.BlockedBy(topic)) > 0:
-		marker, _ := s.Znode(model.DeleteTopicPath(topic))
+		marker, _ := s.Znode(znode.DeleteTopicPath(topic))
 		r.StrandedDeletions = appendRecent(r.StrandedDeletions, marker.Stat.Czxid)
 	}
 }
@@ -57,7 +58,7 @@ func (r *ChangeRecorder) noteTopicRemoved(s *Cluster, topic string) {
 // noteDirNotificationRemoved records the log directory failure that the notification at path announced.
 func (r *ChangeRecorder) noteDirNotificationRemoved(s *Cluster, path string, now int64) {
 	notification, _ := s.Znode(path)
-	id, present, err := model.DecodeLogDirEvent(path, notification.Data)
+	id, present, err := znode.DecodeLogDirEvent(path, notification.Data)
 	if err != nil || !present {
 		r.blameOfflineUntil = now + dirFailureHandlingTime.Milliseconds()
 		return
@@ -103,7 +104,7 @@ func appendRecent(list []int64, zxid int64) []int64 {
 // rise, since that indicates an ISR change by the leader.
 func (s *Cluster) takenOffline(tp model.TopicPartition, z *model.Znode) []int32 {
 	before := s.cluster.Leadership(tp)
-	after, present, err := model.DecodePartitionState(z.Path, z.Data)
+	after, present, err := znode.DecodePartitionState(z.Path, z.Data)
 	switch {
 	case before == nil, err != nil, !present, after.LeaderEpoch <= before.LeaderEpoch:
 		return nil

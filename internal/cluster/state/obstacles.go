@@ -5,6 +5,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file detects two problems that keep a running controller from doing its work: a lost watch,
@@ -12,11 +13,11 @@ import (
 
 // watchedPaths lists the znodes whose children a controller watches for as long as it is active.
 var watchedPaths = []string{
-	model.DeleteTopicsPath,
-	model.TopicsPath,
-	model.BrokerIDsPath,
-	model.IsrChangeNotificationPath,
-	model.LogDirEventNotificationPath,
+	znode.DeleteTopicsPath,
+	znode.TopicsPath,
+	znode.BrokerIDsPath,
+	znode.IsrChangeNotificationPath,
+	znode.LogDirEventNotificationPath,
 }
 
 // LostWatch returns the path of a watched znode that was deleted and recreated since the current controller
@@ -59,7 +60,7 @@ func FailingElection(v *model.View, read func(path string) (model.Znode, bool)) 
 			continue
 		}
 
-		config, _ := read(model.TopicConfigPath(t.Name))
+		config, _ := read(znode.TopicConfigPath(t.Name))
 		_, err := engine.UncleanAllowed(nil, config)
 		if err == nil {
 			continue

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // newClusterWithThreePartitions returns a cluster whose topic t has three partitions on the live
@@ -14,15 +15,15 @@ func newClusterWithThreePartitions() *Cluster {
 
 	s := NewCluster(DefaultConfig())
 	for _, id := range []int32{1, 2} {
-		s.Apply(model.Znode{Path: model.BrokerIDPath(id), Data: fmt.Appendf(nil, registration, id)})
+		s.Apply(model.Znode{Path: znode.BrokerIDPath(id), Data: fmt.Appendf(nil, registration, id)})
 	}
-	s.Apply(model.Znode{Path: model.TopicPath("t"), Data: []byte(`{"partitions":{"0":[1,2],"1":[1,2],"2":[1,2]}}`)})
+	s.Apply(model.Znode{Path: znode.TopicPath("t"), Data: []byte(`{"partitions":{"0":[1,2],"1":[1,2],"2":[1,2]}}`)})
 	return s
 }
 
 func TestHealthSeparatesOfflineFromUnderMinISR(t *testing.T) {
 	s := newClusterWithThreePartitions()
-	s.Apply(model.Znode{Path: model.TopicConfigPath("t"), Data: []byte(`{"version":1,"config":{"min.insync.replicas":"2"}}`)})
+	s.Apply(model.Znode{Path: znode.TopicConfigPath("t"), Data: []byte(`{"version":1,"config":{"min.insync.replicas":"2"}}`)})
 	s.Apply(stateZnode{partition: 0, leader: model.NoLeader, isr: []int32{1}}.encode())
 	s.Apply(stateZnode{partition: 1, leader: 1, isr: []int32{1}}.encode())
 	s.Apply(stateZnode{partition: 2, leader: 2, isr: []int32{2}}.encode())

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -47,7 +48,7 @@ func (p *PossibleLosses) Text() string {
 	for c, topics := range p {
 		if topics != nil {
 			names := slices.Compact(slices.Sorted(slices.Values(topics)))
-			clauses = append(clauses, LossCondition(c).Text(model.FirstOf(names, maxTopicsNamed, " or ")))
+			clauses = append(clauses, LossCondition(c).Text(text.FirstOf(names, maxTopicsNamed, " or ")))
 		}
 	}
 	return strings.Join(clauses, ", or ")

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // An election that looks clean can still lose records if a deletion has emptied the new leader's log.
@@ -30,8 +31,8 @@ func TestLossIfElected(t *testing.T) {
 	// The new topic is on broker 1 alone, and has no partition states.
 	recreateTopic := func(snap *Snapshot) {
 		const assignment = `{"version":3,"topic_id":"AAAAAAAAAAAAAAAAAAAAAg","partitions":{"0":[1]}}`
-		snap.Znodes.Remove(model.TopicPartitionsPath("t"))
-		snap.Apply(model.Znode{Path: model.TopicPath("t"), Data: []byte(assignment)})
+		snap.Znodes.Remove(znode.TopicPartitionsPath("t"))
+		snap.Apply(model.Znode{Path: znode.TopicPath("t"), Data: []byte(assignment)})
 	}
 	electController := electInEpoch(1)
 	keepLogOnBroker2 := func(snap *Snapshot) { snap.Brokers.Brokers[2].Logs["t"] = []Log{{Bytes: 5}} }
@@ -117,7 +118,7 @@ func TestLossIfElected(t *testing.T) {
 func TestSilentBrokerMayHaveLastCopyOfHalfDeletedTopic(t *testing.T) {
 	// Broker 4 is up and has a replica of t-1, but has not responded.
 	snap := snapshotAfter(newHalfDeletedSnapshot(), startBroker(4))
-	snap.Apply(model.Znode{Path: model.TopicPath("t"), Data: []byte(`{"version":1,"partitions":{"0":[1,2,3],"1":[3,4]}}`)})
+	snap.Apply(model.Znode{Path: znode.TopicPath("t"), Data: []byte(`{"version":1,"partitions":{"0":[1,2,3],"1":[3,4]}}`)})
 
 	checkLossIfElected(t, ClusterOf(snap), model.TP("t", 1), 3, IfLogDeleted)
 }

@@ -9,6 +9,7 @@ import (
 	"kstate/internal/cluster/report"
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests need package report, which imports package state.
@@ -32,7 +33,7 @@ func BenchmarkStateAndABrokersDeath(b *testing.B) {
 		b.Logf("writing %d MB of JSON took %v", written>>20, time.Since(start))
 
 		start = time.Now()
-		s.Apply(model.Znode{Path: model.BrokerIDPath(1), Missing: true})
+		s.Apply(model.Znode{Path: znode.BrokerIDPath(1), Missing: true})
 		b.Logf("applying a broker's death took %v", time.Since(start))
 	}
 }

@@ -3,6 +3,7 @@ package state
 import (
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // ToElect returns the partitions in tps that need a preferred or unclean election, each with its
@@ -41,12 +42,12 @@ func ToElect(
 func RequestedTopics(reassignments, elections model.Znode) map[string]bool {
 	topics := map[string]bool{}
 
-	toReassign, _ := model.DecodeReassignPartitions(reassignments.Path, reassignments.Data)
+	toReassign, _ := znode.DecodeReassignPartitions(reassignments.Path, reassignments.Data)
 	for i := range toReassign {
 		topics[toReassign[i].Topic] = true
 	}
 
-	toElect, _ := model.DecodePreferredReplicaElection(elections.Path, elections.Data)
+	toElect, _ := znode.DecodePreferredReplicaElection(elections.Path, elections.Data)
 	for _, tp := range toElect {
 		topics[tp.Topic] = true
 	}

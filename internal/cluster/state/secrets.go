@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"kstate/internal/zk/znodes"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // WithoutSecrets returns a copy of the snapshot that is safe to save or to serve, and the number of
@@ -28,17 +28,17 @@ func (s *Snapshot) WithoutSecrets() (clean *Snapshot, withSecrets int) {
 // Kafka's znodes had secrets.
 func dropSecrets(t *znodes.Tree, path string, n *znodes.Node) (withSecrets int) {
 	switch {
-	case below(model.DelegationTokensPath, path), below(model.DelegationTokenChangesPath, path):
+	case below(znode.DelegationTokensPath, path), below(znode.DelegationTokenChangesPath, path):
 		t.Remove(path) // a token's name is part of the credential
 		return 1 + n.Below()
-	case model.IsForeignRoot(path), isNestedCluster(path, n):
+	case znode.IsForeignRoot(path), isNestedCluster(path, n):
 		t.Remove(path)
 		return 0
 	}
 
 	if data, changed := withoutSecrets(path, n.Data); changed {
 		t.Edit(path).Data = data
-		if !model.HasForeignData(path) {
+		if !znode.HasForeignData(path) {
 			withSecrets++
 		}
 	}
@@ -53,7 +53,7 @@ func dropSecrets(t *znodes.Tree, path string, n *znodes.Node) (withSecrets int) 
 // isNestedCluster reports whether n is the root of another cluster inside one of Kafka's paths, as
 // with the chroot /cluster/test.
 func isNestedCluster(path string, n *znodes.Node) bool {
-	return model.ParsePath(path).Kind == model.UnknownZnode && beginsCluster(path, n)
+	return znode.ParsePath(path).Kind == znode.UnknownZnode && beginsCluster(path, n)
 }
 
 // PathInCluster converts a znode's full path to a path relative to the nearest enclosing Kafka
@@ -80,7 +80,7 @@ func PathInCluster(t *znodes.Tree, fullPath string) string {
 // beginsCluster reports whether n is the root of a Kafka cluster. The path must be relative to the
 // enclosing cluster. Znodes under /config never qualify, because users can give them any name.
 func beginsCluster(path string, n *znodes.Node) bool {
-	return mayHaveSecrets(n) && !below(model.ConfigPath, path)
+	return mayHaveSecrets(n) && !below(znode.ConfigPath, path)
 }
 
 // mayHaveSecrets reports whether n looks like the root of a Kafka cluster, even one whose znodes
@@ -97,7 +97,7 @@ func below(root, path string) bool { return strings.HasPrefix(path, root+"/") }
 
 // withoutSecrets returns a znode's data with any secrets removed. If there are none, it returns data itself.
 func withoutSecrets(path string, data []byte) (clean []byte, changed bool) {
-	config, secretNames, readable := model.SecretSettings(path, data)
+	config, secretNames, readable := znode.SecretSettings(path, data)
 	switch {
 	case !readable:
 		// The secrets can't be told apart from the rest, so drop all the data.
@@ -109,5 +109,5 @@ func withoutSecrets(path string, data []byte) (clean []byte, changed bool) {
 	for _, name := range secretNames {
 		delete(config, name)
 	}
-	return model.EncodeConfig(config), true
+	return znode.EncodeConfig(config), true
 }

@@ -6,6 +6,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/config"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A Setting is the effective value of a config for a topic on a broker, together with its source.
@@ -42,7 +43,7 @@ func (s Settings) ReadWith(read func(path string) []byte) Settings {
 	return Settings{
 		cluster:         s.cluster,
 		read:            read,
-		readTopicConfig: func(topic string) []byte { return read(model.TopicConfigPath(topic)) },
+		readTopicConfig: func(topic string) []byte { return read(znode.TopicConfigPath(topic)) },
 	}
 }
 
@@ -67,11 +68,11 @@ func (s Settings) Find(name, topic string, broker int32) Setting {
 
 	// Look in the config znodes. The default for all brokers is certain only if this broker's own
 	// config, which would override it, is readable.
-	if value, path := model.FindSetting(name, topic, broker, s.read); path != "" {
+	if value, path := znode.FindSetting(name, topic, broker, s.read); path != "" {
 		setting.Value = value
 		setting.Path = path
-		if path == model.BrokerDefaultConfigPath() {
-			setting.Missing = c.CheckZnode(model.BrokerConfigPath(broker))
+		if path == znode.BrokerDefaultConfigPath() {
+			setting.Missing = c.CheckZnode(znode.BrokerConfigPath(broker))
 		}
 		return setting
 	}
@@ -100,8 +101,8 @@ func (s Settings) findOutsideZnodes(name string, broker int32) Setting {
 	// be overridden by a dynamic broker config that kstate could not read.
 	if setting.Source != config.BrokersSource {
 		setting.Missing = cmp.Or(
-			c.CheckZnode(model.BrokerConfigPath(broker)),
-			c.CheckZnode(model.BrokerDefaultConfigPath()),
+			c.CheckZnode(znode.BrokerConfigPath(broker)),
+			c.CheckZnode(znode.BrokerDefaultConfigPath()),
 		)
 	}
 	if setting.Source == "" && setting.Missing == nil {
@@ -118,7 +119,7 @@ func (s Settings) checkTopicConfig(topic string) *MissingFacts {
 	if topic == "" || s.cluster.unreadableCount == 0 {
 		return nil
 	}
-	return s.cluster.CheckZnode(model.TopicConfigPath(topic))
+	return s.cluster.CheckZnode(znode.TopicConfigPath(topic))
 }
 
 // AllowsUnclean reports whether the given controller would elect an out-of-sync replica of topic,

@@ -8,6 +8,7 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A Snapshot holds everything known about a cluster at one point in time and is the input to all analysis.
@@ -121,7 +122,7 @@ func (s *Snapshot) Apply(z model.Znode) {
 	if s.readErrors == nil {
 		s.readErrors = map[string]readError{}
 	}
-	s.readErrors[model.JoinChroot(s.Chroot, z.Path)] = readError{text: z.Err, code: z.Code}
+	s.readErrors[znode.JoinChroot(s.Chroot, z.Path)] = readError{text: z.Err, code: z.Code}
 }
 
 // All iterates over the cluster's znodes, visiting parents before their children.
@@ -139,7 +140,7 @@ func (s *Snapshot) walk(root string, yield func(model.Znode) bool) {
 
 // States iterates over the partition state znodes in the same order as All.
 func (s *Snapshot) States(yield func(model.TopicPartition, *znodes.Node) bool) {
-	topics := s.Znodes.Find(model.TopicsPath)
+	topics := s.Znodes.Find(znode.TopicsPath)
 	if topics == nil {
 		return
 	}
@@ -150,7 +151,7 @@ func (s *Snapshot) States(yield func(model.TopicPartition, *znodes.Node) bool) {
 			continue
 		}
 		for name, partitionNode := range partitions.Children() {
-			number, ok := model.ParseZnodeNumber(name)
+			number, ok := znode.ParseZnodeNumber(name)
 			stateNode := partitionNode.Child("state")
 			if !ok || stateNode == nil {
 				continue
@@ -170,7 +171,7 @@ func (s *Snapshot) znode(chroot, path string, n *znodes.Node) model.Znode {
 		return z
 	}
 
-	if reported, ok := s.readErrors[model.JoinChroot(chroot, path)]; ok {
+	if reported, ok := s.readErrors[znode.JoinChroot(chroot, path)]; ok {
 		z.Err = reported.text
 		z.Code = reported.code
 	}
@@ -181,6 +182,6 @@ func (s *Snapshot) znode(chroot, path string, n *znodes.Node) model.Znode {
 // topics' znodes, configs and deletion markers are removed.
 func (s *Snapshot) OnlyTopics(keep func(topic string) bool) *Snapshot {
 	f := s.Fork()
-	f.Znodes.KeepChildren(keep, model.TopicsPath, model.ConfigTopicsPath, model.DeleteTopicsPath)
+	f.Znodes.KeepChildren(keep, znode.TopicsPath, znode.ConfigTopicsPath, znode.DeleteTopicsPath)
 	return f
 }

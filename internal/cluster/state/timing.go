@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // To decide whether the controller is stuck, kstate needs to know how long each task in the Backlog
@@ -101,7 +101,7 @@ func (s *Cluster) Timing() Timing { return s.timing }
 // if it is unknown.
 func (s *Cluster) RegisteredAt(ids ...int32) (at int64) {
 	for _, id := range ids {
-		z, _ := s.Znode(model.BrokerIDPath(id))
+		z, _ := s.Znode(znode.BrokerIDPath(id))
 		at = max(at, z.Stat.Ctime)
 	}
 	return at

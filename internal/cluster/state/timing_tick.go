@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Tick sets the current time of a continuously updated cluster and reevaluates its Backlog. Call it
@@ -83,7 +84,7 @@ type tickChanges struct {
 }
 
 // note records a change to z, a znode of the given kind.
-func (t *tickChanges) note(kind model.ZnodeKind, z *model.Znode) {
+func (t *tickChanges) note(kind znode.ZnodeKind, z *model.Znode) {
 	t.changed = true
 	if z.Stat.Mtime > t.newestMtime {
 		t.newestMtime = z.Stat.Mtime
@@ -91,8 +92,8 @@ func (t *tickChanges) note(kind model.ZnodeKind, z *model.Znode) {
 	}
 
 	switch kind {
-	case model.IsrChangeZnode, model.LogDirEventZnode, model.PreferredReplicaElectionZnode,
-		model.ReassignPartitionsZnode, model.DeleteTopicZnode, model.PartitionStateZnode:
+	case znode.IsrChangeZnode, znode.LogDirEventZnode, znode.PreferredReplicaElectionZnode,
+		znode.ReassignPartitionsZnode, znode.DeleteTopicZnode, znode.PartitionStateZnode:
 		if z.Missing {
 			t.sawTaskEnded = true
 		}

@@ -3,7 +3,9 @@ package state
 import (
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // UnstablePaths is a sorted list of the subtrees that changed every time kstate read them. These
@@ -17,20 +19,20 @@ func (c UnstablePaths) has(path string) bool {
 }
 
 // Members reports whether the set of brokers or the controller kept changing.
-func (c UnstablePaths) Members() bool { return c.has(model.BrokerIDsPath) }
+func (c UnstablePaths) Members() bool { return c.has(znode.BrokerIDsPath) }
 
 // Topic reports whether the named topic as a whole kept changing.
-func (c UnstablePaths) Topic(name string) bool { return c != nil && c.has(model.TopicPath(name)) }
+func (c UnstablePaths) Topic(name string) bool { return c != nil && c.has(znode.TopicPath(name)) }
 
 // Partition reports whether tp or its whole topic kept changing.
 func (c UnstablePaths) Partition(tp model.TopicPartition) bool {
-	return c != nil && (c.Topic(tp.Topic) || c.has(model.TopicPartitionPath(tp)))
+	return c != nil && (c.Topic(tp.Topic) || c.has(znode.TopicPartitionPath(tp)))
 }
 
 // Only returns the topic and partition paths for which matters returns true. It always keeps /brokers/ids.
-func (c UnstablePaths) Only(matters func(model.ZnodeRef) bool) (kept UnstablePaths) {
+func (c UnstablePaths) Only(matters func(znode.ZnodeRef) bool) (kept UnstablePaths) {
 	for _, path := range c {
-		if path == model.BrokerIDsPath || matters(model.ParsePath(path)) {
+		if path == znode.BrokerIDsPath || matters(znode.ParsePath(path)) {
 			kept = append(kept, path)
 		}
 	}
@@ -43,16 +45,16 @@ func (c UnstablePaths) String() string {
 
 	names := make([]string, len(c))
 	for i, path := range c {
-		switch ref := model.ParsePath(path); ref.Kind {
-		case model.TopicZnode:
+		switch ref := znode.ParsePath(path); ref.Kind {
+		case znode.TopicZnode:
 			names[i] = ref.Topic
-		case model.TopicPartitionZnode:
+		case znode.TopicPartitionZnode:
 			names[i] = ref.TopicPartition().String()
 		default:
 			names[i] = "the brokers or the controller"
 		}
 	}
-	return model.Printable(model.FirstOf(names, maxNamed, ", ")) + " kept changing while the cluster was being read"
+	return text.Printable(text.FirstOf(names, maxNamed, ", ")) + " kept changing while the cluster was being read"
 }
 
 // UnstablePaths returns the subtrees that kept changing while the snapshot was being read.

@@ -5,6 +5,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The reasons why a partition is not in the state OnlinePartition. Why returns no other values.
@@ -51,10 +52,10 @@ func (s *Cluster) CannotTell(reason, topic string) bool {
 		configIsUnreadable := missing != nil && missing.Path != ""
 		return s.Pasted() || configIsUnreadable
 	case NewerControllerEpoch:
-		return s.CheckZnode(model.ControllerEpochPath) != nil
+		return s.CheckZnode(znode.ControllerEpochPath) != nil
 	case ElectableNow:
 		// The controller elects no leader if the topic is marked for deletion.
-		return s.CheckZnode(model.DeleteTopicPath(topic)) != nil
+		return s.CheckZnode(znode.DeleteTopicPath(topic)) != nil
 	}
 	return false
 }

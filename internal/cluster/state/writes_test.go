@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/config"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check whether a partition is judged to accept writes with acks=all. They use t-0 in a
@@ -186,7 +187,7 @@ func TestMinISRPrefersTopicConfig(t *testing.T) {
 	tree.setMinISR("u", 2)
 	tree.assign("v", `"0":[1]`)
 	tree.setMinISR("v", 4)
-	tree.denyRead(model.TopicConfigPath("hidden"))
+	tree.denyRead(znode.TopicConfigPath("hidden"))
 	s := tree.cluster()
 
 	tests := []struct {

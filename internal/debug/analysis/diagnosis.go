@@ -4,7 +4,8 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // A diagnosis holds the state of the Worker goroutine that runs the diagnostic rules.
@@ -71,7 +72,7 @@ const busyTimeout = 2 * time.Second
 
 // updateFindings publishes the given findings and arranges for their remedies to be simulated. Pass
 // nil if the findings haven't changed but their remedies have yet to be simulated.
-func (d *diagnosis) updateFindings(j *job, s *Snapshot, findings *model.Attention) {
+func (d *diagnosis) updateFindings(j *job, s *Snapshot, findings *finding.Attention) {
 	waitsForController := isControllerBusy(j.frame) && d.remediesPostponed.elapsed() < busyTimeout
 	switch {
 	case s.Err != nil || d.worker.isSuperseded(j):
@@ -103,16 +104,16 @@ func (d *diagnosis) tryRemedies(j *job) (inTime bool) {
 }
 
 // publishFindings stores findings in the Worker's answers, unless they are nil.
-func (d *diagnosis) publishFindings(j *job, findings *model.Attention) {
+func (d *diagnosis) publishFindings(j *job, findings *finding.Attention) {
 	if findings != nil {
 		d.worker.publish(j, func(newest *job) { newest.answers.Attention = findings })
 	}
 }
 
 // isControllerBusy reports whether kstate's own controller is running at full speed and has work to do.
-func isControllerBusy(f *model.Frame) bool {
+func isControllerBusy(f *frame.Frame) bool {
 	isOwnAndLive := f.Past == nil && !f.Mode.Observes()
-	isAtFullSpeed := f.Run != model.Paused && f.Pace == 0
+	isAtFullSpeed := f.Run != frame.Paused && f.Pace == 0
 	hasWork := f.PendingStep != nil || f.QueueLen > 0
 	return isOwnAndLive && isAtFullSpeed && hasWork
 }

@@ -7,15 +7,16 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/ops/admin"
 	"kstate/internal/zk/znodes"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // A dropBasis holds the inputs to the simulation that previews a DropStep command, which discards
 // the pending step and starts a new controller epoch. The simulation is as slow as that of a
 // takeover, so it is repeated only when the inputs change.
 type dropBasis struct {
-	command   model.DropStep
-	request   *model.HeldRequest
+	command   command.DropStep
+	request   *frame.HeldRequest
 	znodeRoot *znodes.Node
 }
 
@@ -26,9 +27,9 @@ func (b dropBasis) equal(other dropBasis) bool {
 // wantedDrop returns the DropStep command whose effects should be previewed, if any. It prefers the
 // one that the operator asked to preview. Otherwise, if the pending step is outdated in control
 // mode, it returns the command that the next keypress would send.
-func (j *job) wantedDrop() (c model.DropStep, ok bool) {
+func (j *job) wantedDrop() (c command.DropStep, ok bool) {
 	f := j.frame
-	asked := model.DropStep(j.drop)
+	asked := command.DropStep(j.drop)
 
 	// A plain drop can be previewed while the operator steps through a topic deletion. One that also
 	// abandons the current request needs a request that can still be abandoned.
@@ -40,20 +41,20 @@ func (j *job) wantedDrop() (c model.DropStep, ok bool) {
 		return asked, true
 	}
 
-	isOutdated := f.Outdated != nil && f.Mode == model.ControlMode
-	return model.DropStep{Position: f.Position}, isOutdated
+	isOutdated := f.Outdated != nil && f.Mode == frame.ControlMode
+	return command.DropStep{Position: f.Position}, isOutdated
 }
 
 // updateDrop simulates the new controller epoch that command c would start and publishes the
 // resulting plan. If the plan hasn't changed, it keeps the previous one, because the operator may
 // be about to confirm it.
-func (w *Worker) updateDrop(j *job, s *Snapshot, c model.DropStep) {
+func (w *Worker) updateDrop(j *job, s *Snapshot, c command.DropStep) {
 	basis := dropBasis{command: c, request: j.frame.Request, znodeRoot: s.Znodes.Find("/")}
 	if j.answers.Drop != nil && basis.equal(j.dropBasis) {
 		return
 	}
 
-	drop := &model.DropPlan{Command: c, Plan: planDrop(j.frame, s, c)}
+	drop := &frame.DropPlan{Command: c, Plan: planDrop(j.frame, s, c)}
 	if reflect.DeepEqual(drop, j.answers.Drop) {
 		drop = j.answers.Drop
 	}
@@ -65,17 +66,17 @@ func (w *Worker) updateDrop(j *job, s *Snapshot, c model.DropStep) {
 }
 
 // planDrop returns the plan for command c. If the znodes are unknown, the plan only warns about that.
-func planDrop(f *model.Frame, s *Snapshot, c model.DropStep) *model.Plan {
+func planDrop(f *frame.Frame, s *Snapshot, c command.DropStep) *command.Plan {
 	if s.Err != nil {
 		what := "drop the step"
 		if f.Stepped != nil {
 			what += " and abandon " + f.Stepped.What
 		}
-		return &model.Plan{
+		return &command.Plan{
 			What:    what,
 			Source:  f.Source,
 			Confirm: "drop",
-			Warnings: model.OtherWarnings(
+			Warnings: command.OtherWarnings(
 				"kstate can't tell what it would do in the new controller epoch: " + s.Err.Error()),
 		}
 	}

@@ -7,6 +7,8 @@ import (
 
 	"kstate/internal/debug/analysis"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // The operator can drop a paused controller's pending step: the controller starts a new epoch instead of
@@ -24,22 +26,22 @@ const (
 )
 
 var (
-	abandon           = model.PreviewDrop{Position: pausedPosition, Abandon: true}
-	abandonAndPrevent = model.PreviewDrop{Position: pausedPosition, Abandon: true, Prevent: true}
+	abandon           = command.PreviewDrop{Position: pausedPosition, Abandon: true}
+	abandonAndPrevent = command.PreviewDrop{Position: pausedPosition, Abandon: true, Prevent: true}
 )
 
 // planForOutdatedStep returns the plan for dropping a step that a change in the cluster has made harmful.
 // The worker prepares that plan without being asked.
-func (w *workerFixture) planForOutdatedStep(t *testing.T) *model.Plan {
+func (w *workerFixture) planForOutdatedStep(t *testing.T) *command.Plan {
 	t.Helper()
 	f := w.pausedFrame()
-	f.Outdated = &model.Outdated{Change: "broker 3 is down"}
+	f.Outdated = &frame.Outdated{Change: "broker 3 is down"}
 	w.Submit(f, analysis.Subjects{})
 	return w.waitForPlan(t, f)
 }
 
 // planForRequest returns the plan for a drop, while the controller is paused in request.
-func (w *workerFixture) planForRequest(t *testing.T, request *model.HeldRequest, drop model.PreviewDrop) *model.Plan {
+func (w *workerFixture) planForRequest(t *testing.T, request *frame.HeldRequest, drop command.PreviewDrop) *command.Plan {
 	t.Helper()
 	f := w.pausedFrame()
 	f.Request = request
@@ -48,14 +50,14 @@ func (w *workerFixture) planForRequest(t *testing.T, request *model.HeldRequest,
 	return w.waitForPlan(t, f)
 }
 
-func (w *workerFixture) pausedFrame() *model.Frame {
+func (w *workerFixture) pausedFrame() *frame.Frame {
 	f := w.presentFrame()
 	f.Position = pausedPosition
 	return f
 }
 
 // waitForPlan returns the plan that the dashboard would show with frame.
-func (w *workerFixture) waitForPlan(t *testing.T, f *model.Frame) *model.Plan {
+func (w *workerFixture) waitForPlan(t *testing.T, f *frame.Frame) *command.Plan {
 	t.Helper()
 	shown := *f
 	w.waitForAnswers().Attach(&shown)
@@ -67,13 +69,13 @@ func (w *workerFixture) waitForPlan(t *testing.T, f *model.Frame) *model.Plan {
 
 func TestDropPlanIncludesDeletionThatNewEpochResumes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorkerFixture(t, model.ControlMode)
-		checkEqual(t, "risk without a deletion", w.planForOutdatedStep(t).Risk, model.NoDataLoss)
+		w := newWorkerFixture(t, frame.ControlMode)
+		checkEqual(t, "risk without a deletion", w.planForOutdatedStep(t).Risk, command.NoDataLoss)
 
 		w.requestDeletionOfT()
 		plan := w.planForOutdatedStep(t)
 
-		checkEqual(t, "risk with a pending deletion", plan.Risk, model.MayLoseData)
+		checkEqual(t, "risk with a pending deletion", plan.Risk, command.MayLoseData)
 		if len(plan.Expect) != 1 {
 			t.Errorf("got the expected effects %+v, want one, for the deletion", plan.Expect)
 		}
@@ -83,10 +85,10 @@ func TestDropPlanIncludesDeletionThatNewEpochResumes(t *testing.T) {
 func TestDropPlanForAbandonedDeletionWarnsOfWhatIsAlreadyLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const alreadyLost = "The offsets are gone."
-		w := newWorkerFixture(t, model.ControlMode)
+		w := newWorkerFixture(t, frame.ControlMode)
 		w.requestDeletionOfT()
-		checkEqual(t, "risk if only the step is dropped", w.planForOutdatedStep(t).Risk, model.MayLoseData)
-		deletion := &model.HeldRequest{
+		checkEqual(t, "risk if only the step is dropped", w.planForOutdatedStep(t).Risk, command.MayLoseData)
+		deletion := &frame.HeldRequest{
 			What:       "the deletion of t",
 			Lost:       alreadyLost,
 			Withdrawal: model.Withdrawal{Deletions: []string{"t"}},
@@ -94,7 +96,7 @@ func TestDropPlanForAbandonedDeletionWarnsOfWhatIsAlreadyLost(t *testing.T) {
 
 		plan := w.planForRequest(t, deletion, abandon)
 
-		checkEqual(t, "risk if the deletion is abandoned", plan.Risk, model.NoDataLoss)
+		checkEqual(t, "risk if the deletion is abandoned", plan.Risk, command.NoDataLoss)
 		if !slices.Contains(plan.WarningTexts(), alreadyLost) {
 			t.Errorf("got warnings %q, want them to include %q", plan.WarningTexts(), alreadyLost)
 		}
@@ -103,33 +105,33 @@ func TestDropPlanForAbandonedDeletionWarnsOfWhatIsAlreadyLost(t *testing.T) {
 
 func TestDropPreviewAppliesToLaterFrameOfSameStep(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorkerFixture(t, model.ControlMode)
+		w := newWorkerFixture(t, frame.ControlMode)
 		w.requestDeletionOfT()
 		w.Submit(w.pausedFrame(), analysis.Subjects{})
 		w.PreviewDrop(abandon)
 
 		later := w.pausedFrame()
-		later.Request = &model.HeldRequest{Withdrawal: model.Withdrawal{Deletions: []string{"t"}}}
+		later.Request = &frame.HeldRequest{Withdrawal: model.Withdrawal{Deletions: []string{"t"}}}
 		w.Submit(later, analysis.Subjects{})
 
-		checkEqual(t, "risk if the deletion is abandoned", w.waitForPlan(t, later).Risk, model.NoDataLoss)
+		checkEqual(t, "risk if the deletion is abandoned", w.waitForPlan(t, later).Risk, command.NoDataLoss)
 	})
 }
 
 // The new epoch would elect a leader uncleanly, unless the operator also chooses to prevent that.
 func TestDropPlanHonorsPrevention(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorkerFixture(t, model.ControlMode)
+		w := newWorkerFixture(t, frame.ControlMode)
 		w.setZnode("/config/topics/t", uncleanConfig)
 		w.setZnode(statePath, `{"controller_epoch":1,"leader":-1,"version":1,"leader_epoch":0,"isr":[3]}`)
-		election := &model.HeldRequest{Withdrawal: model.Withdrawal{ForbidUnclean: []string{"t"}}}
+		election := &frame.HeldRequest{Withdrawal: model.Withdrawal{ForbidUnclean: []string{"t"}}}
 
 		plan := w.planForRequest(t, election, abandonAndPrevent)
-		checkEqual(t, "risk with prevention", plan.Risk, model.NoDataLoss)
+		checkEqual(t, "risk with prevention", plan.Risk, command.NoDataLoss)
 
 		// The operator turns prevention off, while the frame stays the same.
 		w.PreviewDrop(abandon)
-		checkEqual(t, "risk without prevention", w.waitForAnswers().Drop.Plan.Risk, model.MayLoseData)
+		checkEqual(t, "risk without prevention", w.waitForAnswers().Drop.Plan.Risk, command.MayLoseData)
 	})
 }
 
@@ -139,20 +141,20 @@ func TestDropPlanSimulatesTopicOfAbandonedDeletion(t *testing.T) {
 	tests := []struct {
 		name         string
 		formerLeader int32
-		wantRisk     model.Risk
+		wantRisk     command.Risk
 	}{
-		{"former leader is up", 2, model.NoDataLoss},
-		{"former leader is down", 3, model.MayLoseData},
+		{"former leader is up", 2, command.NoDataLoss},
+		{"former leader is down", 3, command.MayLoseData},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				w := newWorkerFixture(t, model.ControlMode)
+				w := newWorkerFixture(t, frame.ControlMode)
 				w.setZnode("/config/topics/t", uncleanConfig)
 				w.setZnode("/brokers/topics/t", `{"version":1,"partitions":{"0":[1,2,3]}}`)
 				w.setZnode(statePath, `{"controller_epoch":1,"leader":-1,"version":1,"leader_epoch":1,"isr":[3]}`)
 				w.requestDeletionOfT()
-				deletion := &model.HeldRequest{Withdrawal: model.Withdrawal{
+				deletion := &frame.HeldRequest{Withdrawal: model.Withdrawal{
 					Deletions: []string{"t"},
 					Leaders: []model.FormerLeader{
 						{TopicPartition: model.TP("t", 0), Leader: tt.formerLeader, ISR: []int32{tt.formerLeader}},

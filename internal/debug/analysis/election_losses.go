@@ -6,6 +6,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // This file finds out which records the elections in a preview could lose. An unclean election loses
@@ -14,7 +15,7 @@ import (
 // possibleLosses returns the reasons why the given elections may lose records, even if they look
 // clean. It considers only leaderless partitions and omits those with no known risk. See
 // model.ElectionPreview.PossibleLosses.
-func possibleLosses(f *model.Frame, s *Snapshot, results []model.PreviewResult) map[model.TopicPartition]string {
+func possibleLosses(f *frame.Frame, s *Snapshot, results []model.PreviewResult) map[model.TopicPartition]string {
 	// The check is unnecessary for kstate's own controller, which remembers its deletions.
 	if f.Controller.Self || s.Err != nil {
 		return nil

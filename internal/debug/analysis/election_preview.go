@@ -5,6 +5,8 @@ import (
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // updateElectionPreview publishes the preview of j's election. The election itself is computed only
@@ -34,7 +36,7 @@ func (w *Worker) updateElectionPreview(j *job, s *Snapshot) {
 }
 
 // previewElection computes what the controller would do if it held election c now.
-func previewElection(f *model.Frame, s *Snapshot, c model.PreviewElection) *model.ElectionPreview {
+func previewElection(f *frame.Frame, s *Snapshot, c command.PreviewElection) *model.ElectionPreview {
 	if f.Mode.Observes() { // kstate only observes the controller.
 		return engine.PreviewScope(f.View, model.NoIBP, c.Strategy, c.Scope, observedBrokerConfig(f, s), s.reader(f))
 	}
@@ -52,7 +54,7 @@ func previewElection(f *model.Frame, s *Snapshot, c model.PreviewElection) *mode
 
 // observedBrokerConfig returns the broker configs that decide whether an observed controller holds
 // unclean elections: the static value, if it is known, and the dynamic configs in ZooKeeper.
-func observedBrokerConfig(f *model.Frame, s *Snapshot) map[string]string {
+func observedBrokerConfig(f *frame.Frame, s *Snapshot) map[string]string {
 	var static map[string]string
 	if setting, known := s.Config.Settings.Lookup(model.UncleanSetting); known {
 		static = engine.WithUnclean(nil, setting.Text)
@@ -64,7 +66,7 @@ func observedBrokerConfig(f *model.Frame, s *Snapshot) map[string]string {
 
 // addBalanceAdvice sets p.Uneven and p.Drained, which tell the operator that reordering replicas
 // would balance the leaders better than an election.
-func addBalanceAdvice(p *model.ElectionPreview, v *model.View, request *model.PreviewElection) {
+func addBalanceAdvice(p *model.ElectionPreview, v *model.View, request *command.PreviewElection) {
 	isAnyStrategy := request.Strategy == 0
 	nothingToElect := p.Tally.Changes()+p.Tally[model.CannotChange] == 0
 	if isAnyStrategy && nothingToElect && leaders.SkewOf(v).Reordering {
@@ -76,7 +78,7 @@ func addBalanceAdvice(p *model.ElectionPreview, v *model.View, request *model.Pr
 }
 
 // previewMove computes how the reassignment in request.Move would affect the partition's leader.
-func previewMove(f *model.Frame, s *Snapshot, request *model.PreviewElection) model.ElectionPreview {
+func previewMove(f *frame.Frame, s *Snapshot, request *command.PreviewElection) model.ElectionPreview {
 	const unknown = "The next leader is unknown: "
 
 	preview := model.ElectionPreview{Strategy: request.Strategy, Scope: request.Scope, Move: request.Move}
@@ -85,7 +87,7 @@ func previewMove(f *model.Frame, s *Snapshot, request *model.PreviewElection) mo
 		return preview
 	}
 
-	simulated, err := whatif.PreviewReassignment(&s.Snapshot, model.Reassign(*request.Move))
+	simulated, err := whatif.PreviewReassignment(&s.Snapshot, command.Reassign(*request.Move))
 	if err != nil {
 		preview.MoveOutcome = unknown + err.Error() + "."
 		return preview

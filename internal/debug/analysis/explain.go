@@ -6,6 +6,8 @@ import (
 
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // An explanation says what is wrong with the subject that the operator has selected, such as a
@@ -57,7 +59,7 @@ func (d *diagnosis) updateExplanation(j *job, s *Snapshot) {
 	}
 
 	// If an explanation is already on the screen, it stays there until the new one is complete.
-	var preliminary *model.Explanation
+	var preliminary *finding.Explanation
 	isFirst := j.answers.Explanation == nil
 	if isFirst {
 		preliminary = d.explain(j.frame, s, j.Explain, false)
@@ -86,7 +88,7 @@ func (d *diagnosis) tryExplanation(j *job, s *Snapshot) (inTime bool) {
 	d.explained = explanationState{historyEnd: f.History.End(), nowMillis: f.Now}
 	fork := Auditor{monitor: *d.monitor.Fork()}
 
-	var explanation *model.Explanation
+	var explanation *finding.Explanation
 	var restsUntil time.Time
 	simulate := func() {
 		explanation = fork.explain(f, s, j.Explain, true)
@@ -101,7 +103,7 @@ func (d *diagnosis) tryExplanation(j *job, s *Snapshot) (inTime bool) {
 
 // publishExplanation stores e in the Worker's answers, unless the operator has since selected
 // another subject.
-func (d *diagnosis) publishExplanation(j *job, e *model.Explanation) {
+func (d *diagnosis) publishExplanation(j *job, e *finding.Explanation) {
 	d.worker.publish(j, func(newest *job) {
 		if newest.Explain == j.Explain {
 			newest.answers.Explanation = e
@@ -112,37 +114,37 @@ func (d *diagnosis) publishExplanation(j *job, e *model.Explanation) {
 // explain returns an explanation of the given subject. It uses the in-memory state of kstate's own
 // controller if possible, and the znodes otherwise. If tryRemedies is set, it also simulates the
 // suggested remedies. Unless s.Err is set, a.monitor must already have checked f and s.
-func (a *Auditor) explain(f *model.Frame, s *Snapshot, subject model.Subject, tryRemedies bool) *model.Explanation {
+func (a *Auditor) explain(f *frame.Frame, s *Snapshot, subject model.Subject, tryRemedies bool) *finding.Explanation {
 	isOwnController := !f.Mode.Observes()
 
 	// A controller that isn't the active one has no memory of the cluster. f.Registered is set if it has yet to
 	// learn that a broker has started or stopped.
 	memoryIsCurrent := f.Controller.Self && f.Registered == nil
 
-	var e *model.Explanation
+	var e *finding.Explanation
 	var err error
 	switch {
 	case errors.Is(s.Err, ErrNoZnodes):
-		return model.NoExplanation(subject, "Unknown: "+s.Err.Error()+". The log (v) shows what the controller wrote about it.")
+		return finding.NoExplanation(subject, "Unknown: "+s.Err.Error()+". The log (v) shows what the controller wrote about it.")
 	case isOwnController && s.Err != nil:
 		e, err = rules.OfMemory(controllerMemory(f, s)).Explain(subject)
 	case isOwnController && memoryIsCurrent:
 		e, err = a.monitor.ExplainBy(rules.OfMemory(controllerMemory(f, s)), subject, tryRemedies)
 	case s.Err != nil:
-		return model.NoExplanation(subject, "Unknown: "+s.Err.Error()+".")
+		return finding.NoExplanation(subject, "Unknown: "+s.Err.Error()+".")
 	default:
 		e, err = a.monitor.Explain(subject, tryRemedies)
 	}
 
 	if err != nil {
-		e = model.NoExplanation(subject, err.Error())
+		e = finding.NoExplanation(subject, err.Error())
 		e.Memory = isOwnController
 	}
 	return e
 }
 
 // controllerMemory returns the in-memory state of kstate's own controller at frame f.
-func controllerMemory(f *model.Frame, s *Snapshot) rules.Memory {
+func controllerMemory(f *frame.Frame, s *Snapshot) rules.Memory {
 	m := rules.Memory{
 		View:       f.View,
 		Controller: f.Controller,

@@ -15,6 +15,8 @@ import (
 	"kstate/internal/testkit/sim"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // In the middle of an event, the controller's in-memory state is only half updated. The operator can ask for
@@ -53,7 +55,7 @@ func mirrorZnodes(replay *debugger.Replay) *znodes.Tree {
 // playToEnd replays the whole journal, and calls beforeStep before each of the controller's steps.
 func playToEnd(t *testing.T, replay *debugger.Replay, beforeStep func(model.Step)) {
 	t.Helper()
-	replay.Before = func(record model.Record) { beforeStep(record.Step) }
+	replay.Before = func(record history.Record) { beforeStep(record.Step) }
 	for {
 		_, err := replay.Next()
 		if err == io.EOF {
@@ -69,7 +71,7 @@ func playToEnd(t *testing.T, replay *debugger.Replay, beforeStep func(model.Step
 func replaySimulation(t *testing.T, seed uint64) *debugger.Replay {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "journal")
-	writer, err := journal.Create(journal.Options{Path: path, Header: journal.Header{Mode: model.LabMode}})
+	writer, err := journal.Create(journal.Options{Path: path, Header: journal.Header{Mode: frame.LabMode}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -96,8 +98,8 @@ func replaySimulation(t *testing.T, seed uint64) *debugger.Replay {
 func checkAllExplained(t *testing.T, controller *engine.Engine, tree znodes.Tree, nextStep model.Step) {
 	moment := debugger.MomentOf(controller)
 	for _, subject := range allSubjects(moment.View) {
-		f := &model.Frame{
-			Mode:       model.LabMode,
+		f := &frame.Frame{
+			Mode:       frame.LabMode,
 			View:       moment.View,
 			Controller: moment.Controller,
 			QueueLen:   1, // the controller is busy with an event
@@ -112,7 +114,7 @@ func checkAllExplained(t *testing.T, controller *engine.Engine, tree znodes.Tree
 // allSubjects returns the controller, the leadership, and each broker, topic, partition and replica.
 func allSubjects(view *model.View) []model.Subject {
 	all := []model.Subject{{Kind: model.ControllerSubject}, {Kind: model.LeadershipSubject}}
-	for _, broker := range model.BrokerStatuses(view) {
+	for _, broker := range history.BrokerStatuses(view) {
 		all = append(all, model.Subject{Kind: model.BrokerSubject, Broker: broker.ID})
 	}
 	for topic := range view.Entries() {

@@ -1,9 +1,13 @@
 package analysis
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
+)
 
 // Explain explains a subject in a frame of kstate's own controller, without simulating the remedies.
-func Explain(f *model.Frame, s Snapshot, subject model.Subject) *model.Explanation {
+func Explain(f *frame.Frame, s Snapshot, subject model.Subject) *finding.Explanation {
 	var auditor Auditor
 	auditor.check(f, &s)
 	return auditor.explain(f, &s, subject, false)

@@ -6,7 +6,8 @@ import (
 	"kstate/internal/diagnose/audit"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/ops/migrate"
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // An Auditor computes the findings for cluster snapshots, decoding only the znodes that changed
@@ -18,14 +19,14 @@ type Auditor struct {
 
 // At returns the findings for frame f and snapshot s. Successive calls need not be in chronological
 // order. At doesn't simulate remedies.
-func (a *Auditor) At(f *model.Frame, s Snapshot) *model.Attention {
+func (a *Auditor) At(f *frame.Frame, s Snapshot) *finding.Attention {
 	a.monitor.Jump()
 	return a.check(f, &s)
 }
 
 // check returns the findings for f, which must be a continuation of the previous frame. It returns
 // nil if there is nothing new.
-func (a *Auditor) check(f *model.Frame, s *Snapshot) *model.Attention {
+func (a *Auditor) check(f *frame.Frame, s *Snapshot) *finding.Attention {
 	switch {
 	case errors.Is(s.Err, ErrLoading):
 		return nil
@@ -39,7 +40,7 @@ func (a *Auditor) check(f *model.Frame, s *Snapshot) *model.Attention {
 	case s.Err != nil:
 		// Forget the cluster, so that the next check starts afresh.
 		a.monitor = audit.Monitor{Timeouts: a.monitor.Timeouts}
-		return &model.Attention{Unknown: s.Err.Error()}
+		return &finding.Attention{Unknown: s.Err.Error()}
 	}
 
 	a.monitor.Migration = migrate.SummaryByZnodes

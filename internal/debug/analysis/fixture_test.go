@@ -12,6 +12,8 @@ import (
 	"kstate/internal/debug/analysis"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 var (
@@ -24,12 +26,12 @@ var (
 //
 // It must be used within a synctest bubble. For example:
 //
-//	w := newWorkerFixture(t, model.ObserveMode)
+//	w := newWorkerFixture(t, frame.ObserveMode)
 //	w.killBroker2()
 //	answers := w.analyze(analysis.Subjects{Explain: topicT})
 type workerFixture struct {
 	*analysis.Worker
-	mode          model.Mode
+	mode          frame.Mode
 	snapshotCount atomic.Int32 // how many snapshots the worker has requested
 
 	mu           sync.Mutex
@@ -39,13 +41,13 @@ type workerFixture struct {
 	snapshotGate chan struct{} // if not nil, taking a snapshot blocks until it is closed
 }
 
-func newWorkerFixture(t *testing.T, mode model.Mode) *workerFixture {
+func newWorkerFixture(t *testing.T, mode frame.Mode) *workerFixture {
 	w := newFixtureWithoutWorker(mode)
 	w.Worker = analysis.Start(t.Context(), w.snapshot)
 	return w
 }
 
-func newFixtureWithoutWorker(mode model.Mode) *workerFixture {
+func newFixtureWithoutWorker(mode frame.Mode) *workerFixture {
 	w := &workerFixture{mode: mode, tree: znodes.New(), cluster: state.NewCluster(state.DefaultConfig())}
 	for _, id := range []string{"1", "2"} {
 		w.setZnode("/brokers/ids/"+id, `{"version":4,"jmx_port":-1,"endpoints":["PLAINTEXT://b`+id+`:9092"],`+
@@ -61,7 +63,7 @@ func newFixtureWithoutWorker(mode model.Mode) *workerFixture {
 const statePath = "/brokers/topics/t/partitions/0/state"
 
 // snapshot is how the worker reads the cluster.
-func (w *workerFixture) snapshot(*model.Frame) analysis.Snapshot {
+func (w *workerFixture) snapshot(*frame.Frame) analysis.Snapshot {
 	w.snapshotCount.Add(1)
 	controller := engine.DefaultConfig(1)
 	controller.AutoRebalance = false
@@ -105,7 +107,7 @@ func (w *workerFixture) applyZnode(node model.Znode) {
 
 func (w *workerFixture) setZnode(path, data string) {
 	node := model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{Czxid: 1}}
-	if path == model.ControllerPath || strings.HasPrefix(path, model.BrokerIDsPath) {
+	if path == znode.ControllerPath || strings.HasPrefix(path, znode.BrokerIDsPath) {
 		node.Stat.EphemeralOwner = 7 // any session
 	}
 	w.applyZnode(node)
@@ -118,16 +120,16 @@ func (w *workerFixture) killBroker2() {
 func (w *workerFixture) requestDeletionOfT() { w.setZnode("/admin/delete_topics/t", "") }
 
 // presentFrame returns a frame of the cluster as it is now.
-func (w *workerFixture) presentFrame() *model.Frame {
+func (w *workerFixture) presentFrame() *frame.Frame {
 	controller := w.cluster.Controller()
 	controller.Self = !w.mode.Observes()
-	return &model.Frame{Mode: w.mode, View: w.cluster.Freeze(), Controller: controller}
+	return &frame.Frame{Mode: w.mode, View: w.cluster.Freeze(), Controller: controller}
 }
 
 // pastFrame returns the same cluster, but labelled as the moment before the given record of the history.
-func (w *workerFixture) pastFrame(record int) *model.Frame {
+func (w *workerFixture) pastFrame(record int) *frame.Frame {
 	f := w.presentFrame()
-	f.Past = &model.Past{Record: record}
+	f.Past = &frame.Past{Record: record}
 	return f
 }
 

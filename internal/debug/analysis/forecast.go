@@ -6,12 +6,14 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // A forecastBasis holds the inputs to a forecast. Forecasting reruns the current event, so it is
 // repeated only when these inputs change.
 type forecastBasis struct {
-	step       model.StepBy
+	step       command.StepBy
 	historyEnd int
 	znodeRoot  *znodes.Node // nil if the znodes are unknown
 }
@@ -21,7 +23,7 @@ func (b forecastBasis) equal(other forecastBasis) bool {
 }
 
 // PreviewStep sets the step size that forecasts use.
-func (w *Worker) PreviewStep(c model.PreviewStep) {
+func (w *Worker) PreviewStep(c command.PreviewStep) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.job.grain = c.Grain
@@ -30,8 +32,8 @@ func (w *Worker) PreviewStep(c model.PreviewStep) {
 
 // isPausedAtStep reports whether f is a live frame in which kstate's own controller is paused at a
 // pending step.
-func isPausedAtStep(f *model.Frame) bool {
-	return f.Past == nil && f.Run == model.Paused && f.PendingStep != nil && !f.Mode.Observes()
+func isPausedAtStep(f *frame.Frame) bool {
+	return f.Past == nil && f.Run == frame.Paused && f.PendingStep != nil && !f.Mode.Observes()
 }
 
 // updateForecast predicts everything that the controller would do if the operator stepped once, and
@@ -39,7 +41,7 @@ func isPausedAtStep(f *model.Frame) bool {
 func (w *Worker) updateForecast(j *job, s *Snapshot) {
 	f := j.frame
 	basis := forecastBasis{
-		step:       model.StepBy{Grain: cmp.Or(j.grain, model.PhaseGrain), Position: f.Position},
+		step:       command.StepBy{Grain: cmp.Or(j.grain, model.PhaseGrain), Position: f.Position},
 		historyEnd: f.History.End(),
 	}
 

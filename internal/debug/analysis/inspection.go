@@ -9,6 +9,10 @@ import (
 	"kstate/internal/statetree"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // An inspection holds what the dashboard's inspector shows for a subject: its znodes and, for a
@@ -18,7 +22,7 @@ import (
 // updateInspection computes and publishes the inspection that j requests. It keeps the previous one
 // if nothing has changed, because the dashboard has to process every new inspection.
 func (w *Worker) updateInspection(j *job) {
-	if j.Inspect == (model.Inspect{}) {
+	if j.Inspect == (command.Inspect{}) {
 		return
 	}
 	s := w.snapshot(j.frame)
@@ -41,10 +45,10 @@ func (w *Worker) updateInspection(j *job) {
 
 // Inspect returns the inspection that c requests. previous is the last result for the same command,
 // or nil. If that result is still up to date, Inspect returns it unchanged.
-func Inspect(f *model.Frame, s *Snapshot, c model.Inspect, previous *model.Inspection) *model.Inspection {
-	in := &model.Inspection{Subject: c.Subject}
+func Inspect(f *frame.Frame, s *Snapshot, c command.Inspect, previous *frame.Inspection) *frame.Inspection {
+	in := &frame.Inspection{Subject: c.Subject}
 	read := s.reader(f)
-	for _, path := range model.PathsOf(c.Subject) {
+	for _, path := range znode.PathsOf(c.Subject) {
 		in.Znodes = append(in.Znodes, read(path))
 	}
 	if s.Disk != nil && c.Subject.Kind == model.BrokerSubject {
@@ -71,7 +75,7 @@ func Inspect(f *model.Frame, s *Snapshot, c model.Inspect, previous *model.Inspe
 }
 
 // isSameInspection reports whether two inspections for the same command show the same state.
-func isSameInspection(a, b *model.Inspection) bool {
+func isSameInspection(a, b *frame.Inspection) bool {
 	if !reflect.DeepEqual(a.Znodes, b.Znodes) || !reflect.DeepEqual(a.Dirs, b.Dirs) {
 		return false
 	}
@@ -86,7 +90,7 @@ func isSameInspection(a, b *model.Inspection) bool {
 }
 
 // rootOf returns the root of m's znode tree, or nil if the znodes are unknown.
-func rootOf(m *model.Moment) *znodes.Node {
+func rootOf(m *history.Moment) *znodes.Node {
 	if z, ok := m.Znodes.(*maskedZnodes); ok {
 		return z.tree.Find("/")
 	}

@@ -4,6 +4,8 @@ import (
 	"kstate/internal/statetree"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // The inspector's state tree marks what the controller's last step changed, by comparing two moments:
@@ -11,7 +13,7 @@ import (
 // counts as one step depends on the grain, the step size that the operator has chosen.
 
 // addCurrentMoment sets in.Now to the state at frame f, and in.Record to its place in the history.
-func addCurrentMoment(in *model.Inspection, f *model.Frame, s *Snapshot) {
+func addCurrentMoment(in *frame.Inspection, f *frame.Frame, s *Snapshot) {
 	// Prefer the frame's own znodes, because a snapshot of the present is a little newer than the frame.
 	now := statetree.MomentOf(f)
 	if now.Znodes == nil {
@@ -26,14 +28,14 @@ func addCurrentMoment(in *model.Inspection, f *model.Frame, s *Snapshot) {
 	in.Now = maskedMoment(f, now, in.Record, f.Now)
 
 	// A step that is waiting for its result already has a record, but hasn't changed the state yet.
-	if f.Run == model.Waiting {
+	if f.Run == frame.Waiting {
 		in.Record--
 	}
 }
 
 // addMomentBefore sets in.Before to the state before the most recent step of size grain, if the
 // history can reproduce that state.
-func addMomentBefore(in *model.Inspection, f *model.Frame, grain model.Grain) {
+func addMomentBefore(in *frame.Inspection, f *frame.Frame, grain model.Grain) {
 	records := f.History
 	start := lastStepStart(f, grain)
 	if start < records.First {
@@ -46,7 +48,7 @@ func addMomentBefore(in *model.Inspection, f *model.Frame, grain model.Grain) {
 
 	// A takeover changes every row. Show that only to an operator who has paused the controller.
 	tookOver := f.Controller.Self && !before.Controller.Self
-	if tookOver && f.Run != model.Paused {
+	if tookOver && f.Run != frame.Paused {
 		return
 	}
 
@@ -59,7 +61,7 @@ func addMomentBefore(in *model.Inspection, f *model.Frame, grain model.Grain) {
 
 // maskedMoment returns a copy of m with the secrets in its znodes hidden, so that it can be shown.
 // m must be the state just before record n, and the last argument must be that record's timestamp.
-func maskedMoment(f *model.Frame, m *model.Moment, n int, at int64) *model.Moment {
+func maskedMoment(f *frame.Frame, m *history.Moment, n int, at int64) *history.Moment {
 	shown := new(*m)
 	shown.Znodes = nil
 	shown.Checkpoint = nil // A checkpoint also contains znodes.
@@ -78,21 +80,21 @@ const noRecord = -1
 // lastStepStart returns the number of the record at which the most recent step began, or noRecord.
 // This is the later of two records: the one where the controller last paused, and the one reached
 // by stepping back by grain. If the controller isn't being stepped, a whole event counts as one step.
-func lastStepStart(f *model.Frame, grain model.Grain) int {
+func lastStepStart(f *frame.Frame, grain model.Grain) int {
 	// If the state comes from observed znodes, only changes to znodes count as steps. The exception is
 	// a past topic deletion, whose inferred steps change the state too.
 	isInPastDeletion := f.Past != nil && f.Cluster().InferredDeletions.Len() > 0
 	if statetree.FollowsZnodes(f) && !isInPastDeletion {
-		return lastEpisodeStart(f, func(e *model.Episode) bool { return e.Seen > 0 })
+		return lastEpisodeStart(f, func(e *history.Episode) bool { return e.Seen > 0 })
 	}
 
-	isStepped := f.Run == model.Paused || f.Pace > 0
-	eventStart := lastEpisodeStart(f, func(e *model.Episode) bool { return e.Event != nil })
+	isStepped := f.Run == frame.Paused || f.Pace > 0
+	eventStart := lastEpisodeStart(f, func(e *history.Episode) bool { return e.Event != nil })
 	for n := f.NextRecord() - 1; n >= f.History.First; n-- {
 		record := f.History.Record(n)
 		beginsStep := n == eventStart
 		if isStepped {
-			beginsStep = !record.SteppedOver && model.StopsAt(grain, record, model.TransitionRun{})
+			beginsStep = !record.SteppedOver && history.StopsAt(grain, record, history.TransitionRun{})
 		}
 		if beginsStep || record.Stop {
 			return n
@@ -103,7 +105,7 @@ func lastStepStart(f *model.Frame, grain model.Grain) int {
 
 // lastEpisodeStart returns the first record of the latest matching episode before f, or noRecord.
 // An episode is a run of related records, such as those of one event.
-func lastEpisodeStart(f *model.Frame, matches func(*model.Episode) bool) int {
+func lastEpisodeStart(f *frame.Frame, matches func(*history.Episode) bool) int {
 	episodes := f.History.Episodes
 	for i := episodes.Search(f.NextRecord()) - 1; i >= 0; i-- {
 		if episode := episodes.At(i); matches(episode) {

@@ -10,6 +10,10 @@ import (
 	"kstate/internal/statetree"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // An inspection supplies the dashboard's state tree with the znodes before and after the controller's last
@@ -25,12 +29,12 @@ func treeOf(data map[string]string) znodes.Tree {
 }
 
 // frameAfterStep returns the frame of a paused controller that has taken one step, described by record.
-func frameAfterStep(mode model.Mode, record model.Record, before, after znodes.Tree) *model.Frame {
+func frameAfterStep(mode frame.Mode, record history.Record, before, after znodes.Tree) *frame.Frame {
 	record.Stop = true
-	record.Before = &model.Moment{View: &model.View{}, Znodes: &before}
-	h := model.NewHistory(1 << 20)
+	record.Before = &history.Moment{View: &model.View{}, Znodes: &before}
+	h := history.NewHistory(1 << 20)
 	h.Append(record)
-	return &model.Frame{Mode: mode, Run: model.Paused, View: &model.View{}, History: h.Snapshot(), Znodes: &after}
+	return &frame.Frame{Mode: mode, Run: frame.Paused, View: &model.View{}, History: h.Snapshot(), Znodes: &after}
 }
 
 func emptySnapshot() *analysis.Snapshot {
@@ -38,13 +42,13 @@ func emptySnapshot() *analysis.Snapshot {
 }
 
 // inspectTree inspects the state tree of a frame, and searches it for a text unless that is empty.
-func inspectTree(f *model.Frame, search string) *model.Inspection {
-	return analysis.Inspect(f, emptySnapshot(), model.Inspect{Tree: true, Find: search}, nil)
+func inspectTree(f *frame.Frame, search string) *frame.Inspection {
+	return analysis.Inspect(f, emptySnapshot(), command.Inspect{Tree: true, Find: search}, nil)
 }
 
 // shownZnodes returns the znodes as the state tree shows them.
-func shownZnodes(data map[string]string) model.Znodes {
-	f := frameAfterStep(model.LabMode, model.Record{Step: &model.Log{}}, treeOf(data), treeOf(data))
+func shownZnodes(data map[string]string) history.Znodes {
+	f := frameAfterStep(frame.LabMode, history.Record{Step: &model.Log{}}, treeOf(data), treeOf(data))
 	return inspectTree(f, "").Now.Znodes
 }
 
@@ -54,7 +58,7 @@ func TestInspectionRevealsNoSecrets(t *testing.T) {
 			// The step changes nothing but the secrets.
 			before := treeWithSecrets(chroot, "hunter1")
 			after := treeWithSecrets(chroot, "hunter2")
-			f := frameAfterStep(model.LabMode, model.Record{Step: &model.Call{}}, before, after)
+			f := frameAfterStep(frame.LabMode, history.Record{Step: &model.Call{}}, before, after)
 
 			inspection := inspectTree(f, "hunter")
 
@@ -95,7 +99,7 @@ func treeWithSecrets(chroot, secret string) znodes.Tree {
 }
 
 // dumpSubtree returns a line for id and each of its descendants, with the data before and after the step.
-func dumpSubtree(tree *statetree.Tree, inspection *model.Inspection, id statetree.ID) string {
+func dumpSubtree(tree *statetree.Tree, inspection *frame.Inspection, id statetree.ID) string {
 	before := inspection.Before.Znodes.Znode(string(id))
 	after := inspection.Now.Znodes.Znode(string(id))
 	text := fmt.Sprintf("%s %s %s\n", id, before.Data, after.Data)
@@ -111,7 +115,7 @@ func TestInspectionAndExportHideSameData(t *testing.T) {
 	for _, chroot := range []string{"", "/kafka", "/secret/kafka"} {
 		data[chroot+"/brokers/topics/tokens"] = `{"partitions":{"0":[1]}}`
 		data[chroot+"/brokers/topics/tokens/partitions/0/state"] = `{"leader":1}`
-		data[chroot+model.TopicDeletionFlagPath] = "false"
+		data[chroot+znode.TopicDeletionFlagPath] = "false"
 		data[chroot+"/kafka-manager/prod"] = `{"jmxPass":"hunter2"}`
 		data[chroot+"/app/pwd"] = "hunter2"
 		data[chroot+"/config/cluster-links/a"] = `{"version":1,"config":{"sasl.jaas.config":"hunter2"}}`
@@ -132,7 +136,7 @@ func TestInspectionAndExportHideSameData(t *testing.T) {
 		check("inspection", path, shown.Znode(path).Data)
 
 		// An export has only one of the clusters.
-		if !model.IsForeignRoot("/" + strings.Split(path, "/")[1]) {
+		if !znode.IsForeignRoot("/" + strings.Split(path, "/")[1]) {
 			check("export", path, exported.Znodes.Znode(path).Data)
 		}
 	}
@@ -162,11 +166,11 @@ func TestInspectionHidesDataOfOtherApplications(t *testing.T) {
 // kstate's mirror of ZooKeeper learns of a write only through a watch, so it may lag behind the controller.
 func TestInspectionShowsWriteThatMirrorStillLacks(t *testing.T) {
 	mirror := treeOf(map[string]string{"/controller_epoch": "1"})
-	write := model.Record{
+	write := history.Record{
 		Step:   &model.Call{Ops: []model.Op{{Kind: model.OpSet, Path: "/controller_epoch", Data: []byte("2")}}},
 		Result: &model.Result{Ops: []model.OpResult{{Stat: model.Stat{Czxid: 1, Mzxid: 2, Version: 1}}}},
 	}
-	f := frameAfterStep(model.ControlMode, write, mirror.Fork(), mirror.Fork())
+	f := frameAfterStep(frame.ControlMode, write, mirror.Fork(), mirror.Fork())
 
 	node := statetree.New(f, inspectTree(f, "")).Znode("/controller_epoch")
 
@@ -175,9 +179,9 @@ func TestInspectionShowsWriteThatMirrorStillLacks(t *testing.T) {
 }
 
 func TestInspectionOfSubjectHasNoTree(t *testing.T) {
-	f := frameAfterStep(model.LabMode, model.Record{Step: &model.Call{}}, znodes.New(), znodes.New())
+	f := frameAfterStep(frame.LabMode, history.Record{Step: &model.Call{}}, znodes.New(), znodes.New())
 
-	inspection := analysis.Inspect(f, emptySnapshot(), model.Inspect{Subject: brokerOne}, nil)
+	inspection := analysis.Inspect(f, emptySnapshot(), command.Inspect{Subject: brokerOne}, nil)
 
 	checkEqual(t, "znodes of the broker", len(inspection.Znodes), 1)
 	checkEqual(t, "Now", inspection.Now, nil)
@@ -189,12 +193,12 @@ func TestInspectionOfSubjectHasNoTree(t *testing.T) {
 
 // An inspection from while a call was in flight must not be reused once the call has returned.
 func TestInspectionDuringCallIsNotReusedForItsResult(t *testing.T) {
-	f := frameAfterStep(model.LabMode, model.Record{Step: &model.Call{}}, znodes.New(), znodes.New())
+	f := frameAfterStep(frame.LabMode, history.Record{Step: &model.Call{}}, znodes.New(), znodes.New())
 
-	f.Run = model.Waiting
+	f.Run = frame.Waiting
 	duringCall := inspectTree(f, "")
-	f.Run = model.Paused
-	afterCall := analysis.Inspect(f, emptySnapshot(), model.Inspect{Tree: true}, duringCall)
+	f.Run = frame.Paused
+	afterCall := analysis.Inspect(f, emptySnapshot(), command.Inspect{Tree: true}, duringCall)
 
 	if duringCall.Record == f.NextRecord() {
 		t.Errorf("the inspection during the call is for record %d, want it to differ from the result's", duringCall.Record)
@@ -205,11 +209,11 @@ func TestInspectionDuringCallIsNotReusedForItsResult(t *testing.T) {
 // Each snapshot has a root of its own, because it leaves out ZooKeeper's znodes.
 func TestInspectionIsKeptUntilZnodesChange(t *testing.T) {
 	tree := treeOf(map[string]string{"/zookeeper/quota": "", "/controller_epoch": "1"})
-	f := frameAfterStep(model.LabMode, model.Record{Step: &model.Log{}}, tree.Fork(), tree.Fork())
+	f := frameAfterStep(frame.LabMode, history.Record{Step: &model.Log{}}, tree.Fork(), tree.Fork())
 	f.Znodes = nil
-	inspect := func(previous *model.Inspection) *model.Inspection {
+	inspect := func(previous *frame.Inspection) *frame.Inspection {
 		snap := &analysis.Snapshot{Snapshot: *state.SnapshotOf(tree.Fork(), nil)}
-		return analysis.Inspect(f, snap, model.Inspect{Tree: true}, previous)
+		return analysis.Inspect(f, snap, command.Inspect{Tree: true}, previous)
 	}
 
 	first := inspect(nil)

@@ -1,6 +1,11 @@
 package analysis
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/frame"
+)
 
 // The dashboard shows a series of frames, each a picture of the cluster in the present or at a point
 // in its history. A Worker analyses them in the background. This file defines what the Worker is
@@ -9,7 +14,7 @@ import "kstate/model"
 // Subjects holds the items that the operator has selected for inspection and explanation. The zero
 // value requests only findings.
 type Subjects struct {
-	Inspect model.Inspect
+	Inspect command.Inspect
 	Explain model.Subject
 }
 
@@ -18,20 +23,20 @@ type Subjects struct {
 // so a result may come from an earlier frame (see Attach).
 type Answers struct {
 	// These are computed for each submitted frame.
-	Attention   *model.Attention   // the findings that need the operator's attention
-	Explanation *model.Explanation // for Subjects.Explain
-	Inspection  *model.Inspection  // for Subjects.Inspect
+	Attention   *finding.Attention   // the findings that need the operator's attention
+	Explanation *finding.Explanation // for Subjects.Explain
+	Inspection  *frame.Inspection    // for Subjects.Inspect
 
 	// These predict the effects of a command.
 	Preview  *model.ElectionPreview // of an election or a broker's stop; see Worker.Preview
-	Leaders  *model.LeaderPlan      // of moving leaders; see Worker.PreviewLeaders
-	Drop     *model.DropPlan        // of discarding a paused controller's next step; see Worker.PreviewDrop
-	Forecast *model.Forecast        // of taking that step
+	Leaders  *command.LeaderPlan    // of moving leaders; see Worker.PreviewLeaders
+	Drop     *frame.DropPlan        // of discarding a paused controller's next step; see Worker.PreviewDrop
+	Forecast *frame.Forecast        // of taking that step
 }
 
 // Attach copies the results into f. The drop plan and the forecast are valid for only one step of the
 // controller, so it omits them if f's next step is a different one.
-func (a Answers) Attach(f *model.Frame) {
+func (a Answers) Attach(f *frame.Frame) {
 	f.Attention = a.Attention
 	f.Explanation = a.Explanation
 	f.Inspection = a.Inspection
@@ -52,7 +57,7 @@ func (a Answers) Attach(f *model.Frame) {
 // A job holds the current requests to a Worker and the results computed so far. Each of the Worker's
 // goroutines works on a copy of the job, and stores its results with Worker.publish.
 type job struct {
-	frame *model.Frame // the most recently submitted frame; nil before the first
+	frame *frame.Frame // the most recently submitted frame; nil before the first
 
 	// generation increases whenever the results in progress become useless: when a frame shows another
 	// moment (sameMoment), and after a reconnection (hasReconnected). Worker.publish discards results
@@ -61,10 +66,10 @@ type job struct {
 
 	// What the operator has asked for. Each field has its zero value until there is a request.
 	Subjects
-	election *model.PreviewElection // for answers.Preview
-	leaders  *model.PreviewLeaders  // for answers.Leaders
-	drop     model.PreviewDrop      // for answers.Drop
-	grain    model.Grain            // for answers.Forecast: the size of the step, if not the default
+	election *command.PreviewElection // for answers.Preview
+	leaders  *command.PreviewLeaders  // for answers.Leaders
+	drop     command.PreviewDrop      // for answers.Drop
+	grain    model.Grain              // for answers.Forecast: the size of the step, if not the default
 
 	answers Answers
 
@@ -77,7 +82,7 @@ type job struct {
 
 // sameMoment reports whether frame f shows the same point in time as the previous one, which may be
 // nil. Successive frames of the present count as the same, unless the history was reset in between.
-func sameMoment(previous, f *model.Frame) bool {
+func sameMoment(previous, f *frame.Frame) bool {
 	if previous == nil || previous.Resets != f.Resets {
 		return false
 	}
@@ -93,7 +98,7 @@ func sameMoment(previous, f *model.Frame) bool {
 // hasReconnected reports whether kstate reconnected to ZooKeeper between the two frames while it
 // was observing a cluster. It compares connection times because the frames from the outage itself
 // may have been dropped.
-func hasReconnected(previous, f *model.Frame) bool {
+func hasReconnected(previous, f *frame.Frame) bool {
 	onlyObserves := f.Mode.Observes()
 	isPresent := f.Past == nil
 	hasNewConnection := f.Connection.Connected && f.Connection.Since != previous.Connection.Since

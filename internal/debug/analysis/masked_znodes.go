@@ -7,8 +7,11 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/statetree"
+	"kstate/internal/util/text"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // maskedZnodes wraps a znode tree and hides its secrets as each znode is read. It hides the data
@@ -25,12 +28,12 @@ func (m *maskedZnodes) Copied() int64 { return 0 }
 // nodes below /delegation_token, because a delegation token's name is part of the credential.
 func (m *maskedZnodes) find(path string) (n *znodes.Node, inCluster string) {
 	// Most znodes belong to partitions. These have no secrets, so skip the search for a chroot.
-	if kind := model.ParsePath(path).Kind; kind == model.TopicPartitionZnode || kind == model.PartitionStateZnode {
+	if kind := znode.ParsePath(path).Kind; kind == znode.TopicPartitionZnode || kind == znode.PartitionStateZnode {
 		return m.tree.Find(path), path
 	}
 
 	inCluster = state.PathInCluster(&m.tree, path)
-	if strings.HasPrefix(inCluster, model.DelegationTokenPath+"/") {
+	if strings.HasPrefix(inCluster, znode.DelegationTokenPath+"/") {
 		return nil, inCluster
 	}
 	return m.tree.Find(path), inCluster
@@ -45,12 +48,12 @@ func (m *maskedZnodes) Znode(path string) model.Znode {
 
 	z := n.Znode(path)
 	z.Stat.NumChildren = int32(n.Len())
-	z.Data = model.MaskedData(inCluster, z.Data)
+	z.Data = command.MaskedData(inCluster, z.Data)
 
 	// The delegation tokens are hidden, so show how many there are instead.
-	if inCluster == model.DelegationTokenPath {
+	if inCluster == znode.DelegationTokenPath {
 		tokens := cmp.Or(n.Child("tokens"), &znodes.Node{})
-		z.Data = []byte(model.Plural(tokens.Len(), "token"))
+		z.Data = []byte(text.Plural(tokens.Len(), "token"))
 	}
 	return z
 }
@@ -70,8 +73,8 @@ func (m *maskedZnodes) Touched(before statetree.Znodes) (paths []string) {
 		paths = append(paths, z.Path)
 
 		// A change to a token is visible only in the count that /delegation_token shows.
-		if chroot, _, isToken := strings.Cut(z.Path, model.DelegationTokenPath+"/"); isToken {
-			paths = append(paths, chroot+model.DelegationTokenPath)
+		if chroot, _, isToken := strings.Cut(z.Path, znode.DelegationTokenPath+"/"); isToken {
+			paths = append(paths, chroot+znode.DelegationTokenPath)
 		}
 	})
 	return paths
@@ -80,7 +83,7 @@ func (m *maskedZnodes) Touched(before statetree.Znodes) (paths []string) {
 // Children returns the names of the children of path. /delegation_token appears to have none.
 func (m *maskedZnodes) Children(path string) statetree.Children {
 	n, inCluster := m.find(path)
-	if n == nil || inCluster == model.DelegationTokenPath {
+	if n == nil || inCluster == znode.DelegationTokenPath {
 		return statetree.NoChildren
 	}
 	return childNames{n}

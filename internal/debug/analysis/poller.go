@@ -7,7 +7,8 @@ import (
 
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // An Asker runs one round of broker queries. It is implemented by probe.Prober.
@@ -28,12 +29,12 @@ type Poller struct {
 	changed signal
 
 	mu         sync.Mutex
-	status     model.Asking
+	status     frame.Asking
 	switchedOn bool // see WasSwitchedOn
 	isFresh    bool // no round has begun since the last reset
 	answers    state.BrokerAnswers
 	lastFrame  frameSummary
-	departed   map[int32]model.Departure // see model.Attention.Departed
+	departed   map[int32]finding.Departure // see finding.Attention.Departed
 
 	// The current round.
 	cancelRound    context.CancelFunc
@@ -42,7 +43,7 @@ type Poller struct {
 
 // A frameSummary holds the facts about a frame that affect polling.
 type frameSummary struct {
-	resets      int  // see model.Frame.Resets
+	resets      int  // see frame.Frame.Resets
 	goalReached bool // the goal of the lab's scenario has been reached
 	stale       bool // the frame is out of date, so newer responses wouldn't match the screen
 	unsettled   bool // see isUnsettled
@@ -56,7 +57,7 @@ func NewPoller(asker Asker, period time.Duration, on bool) *Poller {
 		period:      period,
 		restart:     newSignal(),
 		changed:     newSignal(),
-		status:      model.Asking{On: on},
+		status:      frame.Asking{On: on},
 		cancelRound: func() {},
 	}
 }
@@ -64,8 +65,8 @@ func NewPoller(asker Asker, period time.Duration, on bool) *Poller {
 // Changed returns a channel that receives a value when Status or Answers may have changed.
 func (p *Poller) Changed() <-chan struct{} { return p.changed }
 
-// Status returns the current polling status, for model.Frame.Asking.
-func (p *Poller) Status() model.Asking {
+// Status returns the current polling status, for frame.Frame.Asking.
+func (p *Poller) Status() frame.Asking {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.status
@@ -95,7 +96,7 @@ func (p *Poller) WasSwitchedOn() bool {
 }
 
 // See notifies p of a new frame. It must be called with every live frame.
-func (p *Poller) See(f *model.Frame) {
+func (p *Poller) See(f *frame.Frame) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
@@ -121,7 +122,7 @@ func (p *Poller) See(f *model.Frame) {
 
 // SeeFindings notifies p of the latest findings about the live cluster, which may be nil. They have the
 // addresses of brokers that have lost their registration, but may still be running.
-func (p *Poller) SeeFindings(a *model.Attention) {
+func (p *Poller) SeeFindings(a *finding.Attention) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
@@ -135,16 +136,16 @@ func (p *Poller) SeeFindings(a *model.Attention) {
 // nothing is wrong. This can happen while ZooKeeper is disconnected. It can also happen while
 // kstate's own controller is paused or slowed, because it may have written to ZooKeeper without
 // notifying the brokers yet.
-func isUnsettled(f *model.Frame) bool {
+func isUnsettled(f *frame.Frame) bool {
 	isInOwnEvent := !f.Mode.Observes() && f.Event != nil
-	isPausedOrSlowed := f.Run == model.Paused || f.Pace != 0
+	isPausedOrSlowed := f.Run == frame.Paused || f.Pace != 0
 	return !f.Connection.Connected || (isInOwnEvent && isPausedOrSlowed)
 }
 
 // reset cancels the current round and discards the responses. The caller must hold p.mu.
 func (p *Poller) reset() {
 	p.cancelRound()
-	p.status = model.Asking{On: p.status.On}
+	p.status = frame.Asking{On: p.status.On}
 	p.answers = state.BrokerAnswers{}
 	p.isFresh = true
 	p.restart.raise()

@@ -12,6 +12,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/ops/admin"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 const (
@@ -102,7 +103,7 @@ func (p *Poller) storeRound(round context.Context, view *model.View, answers sta
 	}
 
 	failure := probe.FailureOf(answers, err)
-	p.status = model.Asking{On: p.status.On, At: answers.At, Problem: failure.String(), Failed: failure.Total}
+	p.status = frame.Asking{On: p.status.On, At: answers.At, Problem: failure.String(), Failed: failure.Total}
 	if err == nil && !answers.Asked() {
 		p.status.Skipped = whySkipped(view)
 	}

@@ -14,6 +14,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/analysis"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // A Poller queries the brokers in rounds. In these tests there is one broker, a round takes a second, and the
@@ -145,9 +147,9 @@ func TestPollerLimitsTrafficPerBroker(t *testing.T) {
 func TestPollerIgnoresStaleMetadataDuringPause(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		poller, broker := startPoller(t, switchedOn)
-		connected := model.Connection{Connected: true}
+		connected := frame.Connection{Connected: true}
 
-		poller.See(&model.Frame{Mode: model.LabMode, Connection: connected, Run: model.Paused, Event: &model.QueuedEvent{}})
+		poller.See(&frame.Frame{Mode: frame.LabMode, Connection: connected, Run: frame.Paused, Event: &model.QueuedEvent{}})
 		broker.update(func() {
 			broker.response.Stale = []state.ReportedPartition{{}}
 			broker.response.Dirs = []state.LogDir{{Failed: true}}
@@ -161,7 +163,7 @@ func TestPollerIgnoresStaleMetadataDuringPause(t *testing.T) {
 			t.Error("got no log directories during the pause, want the failed one")
 		}
 
-		poller.See(&model.Frame{Mode: model.LabMode, Connection: connected, Run: model.Running})
+		poller.See(&frame.Frame{Mode: frame.LabMode, Connection: connected, Run: frame.Running})
 		time.Sleep(time.Minute)
 		if poller.Answers().Brokers[1].Stale == nil {
 			t.Error("got no stale partitions after the pause, want one")
@@ -175,14 +177,14 @@ func TestPollerStopsWhileZooKeeperIsDisconnected(t *testing.T) {
 		poller, broker := startPoller(t, switchedOn)
 		time.Sleep(2 * time.Second)
 
-		poller.See(&model.Frame{Mode: model.ObserveMode, Connection: model.Connection{Connected: false}})
+		poller.See(&frame.Frame{Mode: frame.ObserveMode, Connection: frame.Connection{Connected: false}})
 		broker.update(func() { broker.response.Dirs = []state.LogDir{{Failed: true}} })
 		time.Sleep(time.Minute)
 		if dirs := poller.Answers().Brokers[1].Dirs; dirs != nil {
 			t.Errorf("got log directories %+v while disconnected, want the old response", dirs)
 		}
 
-		poller.See(&model.Frame{Mode: model.ObserveMode, Connection: model.Connection{Connected: true}})
+		poller.See(&frame.Frame{Mode: frame.ObserveMode, Connection: frame.Connection{Connected: true}})
 		time.Sleep(time.Minute)
 		if poller.Answers().Brokers[1].Dirs == nil {
 			t.Error("got the old response after reconnecting, want the failed log directory")
@@ -216,7 +218,7 @@ func TestPollerKeepsUnchangedResponsesUntilQueryFails(t *testing.T) {
 func TestPollerDiscardsResponsesOnceWhenGoalIsReached(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		poller, _ := startPoller(t, switchedOn)
-		goalReached := &model.Frame{Scenario: &model.Scenario{Reached: true}, Connection: model.Connection{Connected: true}}
+		goalReached := &frame.Frame{Scenario: &frame.Scenario{Reached: true}, Connection: frame.Connection{Connected: true}}
 
 		time.Sleep(2 * time.Second)
 		poller.See(goalReached)
@@ -232,7 +234,7 @@ func TestPollerDiscardsResponsesOnceWhenGoalIsReached(t *testing.T) {
 func TestPollerPassesOnDepartedBrokers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		poller, broker := startPoller(t, switchedOff)
-		poller.SeeFindings(&model.Attention{Departed: map[int32]model.Departure{3: {Broker: model.Broker{ID: 3}}}})
+		poller.SeeFindings(&finding.Attention{Departed: map[int32]finding.Departure{3: {Broker: model.Broker{ID: 3}}}})
 
 		poller.Switch(true)
 		time.Sleep(2 * time.Second)

@@ -7,6 +7,8 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // The brokers' default for unclean.leader.election.enable may not be in ZooKeeper. The preview of an offline
@@ -24,7 +26,7 @@ func TestElectionPreviewUsesBrokersUncleanDefault(t *testing.T) {
 		tree.Apply(&model.Znode{Path: path, Data: []byte(text), Stat: model.Stat{Czxid: 1, Mzxid: 1}})
 	}
 	znodesOnly := state.SnapshotOf(tree, nil)
-	f := &model.Frame{Mode: model.ObserveMode, View: state.ClusterOf(znodesOnly).Freeze()}
+	f := &frame.Frame{Mode: frame.ObserveMode, View: state.ClusterOf(znodesOnly).Freeze()}
 
 	configFile := config.OfSettingValues([]model.SettingValue{{Name: model.UncleanSetting, Value: "true"}})
 	brokerResponses := state.BrokerAnswers{At: 1, Brokers: map[int32]*state.BrokerAnswer{
@@ -41,7 +43,7 @@ func TestElectionPreviewUsesBrokersUncleanDefault(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			election := model.PreviewElection{Strategy: model.OfflineStrategy}
+			election := command.PreviewElection{Strategy: model.OfflineStrategy}
 			preview := previewElection(f, &Snapshot{Snapshot: *tt.snap}, election)
 
 			if got := preview.Tally[model.ChangesUncleanly]; got != tt.wantUnclean {

@@ -5,7 +5,8 @@ import (
 	"errors"
 
 	"kstate/internal/diagnose/leaders"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // updatePreviews computes the previews and forecasts that j requests, except for the broker stop
@@ -45,7 +46,7 @@ func (w *Worker) updatePreviews(j *job) {
 
 // updateLeaderPlan publishes the plan for the leadership change that j requests, such as a drain.
 func (w *Worker) updateLeaderPlan(j *job, s *Snapshot) {
-	cmd := model.MoveLeaders(*j.leaders)
+	cmd := command.MoveLeaders(*j.leaders)
 	cmd.Order = cmp.Or(cmd.Order, j.frame.SavedOrder)
 	plan := leaders.Plan(planningCluster(j.frame, s), cmd)
 
@@ -57,7 +58,7 @@ func (w *Worker) updateLeaderPlan(j *job, s *Snapshot) {
 }
 
 // planningCluster returns the cluster state on which a leadership change is planned.
-func planningCluster(f *model.Frame, s *Snapshot) leaders.Cluster {
+func planningCluster(f *frame.Frame, s *Snapshot) leaders.Cluster {
 	hasBrokerResponses := s.Err == nil && s.Brokers.Asked()
 
 	// kstate's own controller is described by its in-memory state.

@@ -8,6 +8,9 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 var (
@@ -23,7 +26,7 @@ type Snapshot struct {
 	Err error // why the znodes are unknown; nil if they are known
 
 	Controller engine.Config                     // the configs of kstate's own controller
-	Disk       func(broker int32) []model.LogDir // nil unless the frame shows a simulated cluster live
+	Disk       func(broker int32) []frame.LogDir // nil unless the frame shows a simulated cluster live
 	Decode     Decoder
 }
 
@@ -39,7 +42,7 @@ func (d Decoder) clusterOf(snap *state.Snapshot) *state.Cluster {
 }
 
 // reader returns a function that reads znodes from s, which must be the snapshot for frame f.
-func (s *Snapshot) reader(f *model.Frame) func(path string) model.Znode {
+func (s *Snapshot) reader(f *frame.Frame) func(path string) model.Znode {
 	return func(path string) model.Znode {
 		if s.Err != nil {
 			return model.Znode{Path: path, Err: s.Err.Error()}
@@ -47,7 +50,7 @@ func (s *Snapshot) reader(f *model.Frame) func(path string) model.Znode {
 
 		// A config that is missing from a replayed journal may still have existed.
 		node := s.Znodes.Find(path)
-		if node == nil && f.Mode == model.ReplayMode && strings.HasPrefix(path, model.ConfigPath) {
+		if node == nil && f.Mode == frame.ReplayMode && strings.HasPrefix(path, znode.ConfigPath) {
 			return model.Znode{Path: path, Err: "it is not in the journal"}
 		}
 
@@ -64,16 +67,16 @@ const MirrorLagMillis = 5000
 
 // IsMirrored reports whether the znodes for f come from a local mirror of ZooKeeper, which may lag
 // behind kstate's own controller.
-func IsMirrored(f *model.Frame) bool {
-	isLabInChroot := f.Mode == model.LabMode && strings.Contains(f.Address, model.LabChrootPrefix)
-	return f.Mode == model.ControlMode || isLabInChroot
+func IsMirrored(f *frame.Frame) bool {
+	isLabInChroot := f.Mode == frame.LabMode && strings.Contains(f.Address, znode.LabChrootPrefix)
+	return f.Mode == frame.ControlMode || isLabInChroot
 }
 
 // CatchUp applies the controller's recent ZooKeeper calls to t, a local copy of the znodes that may
 // lag behind. It applies the writes made shortly before record n, as well as the current event's
 // reads. nowMillis is the timestamp of record n, and session is the ID of the controller's
 // ZooKeeper session.
-func CatchUp(t *znodes.Tree, h model.HistoryView, n int, nowMillis, session int64) {
+func CatchUp(t *znodes.Tree, h history.HistoryView, n int, nowMillis, session int64) {
 	for i := h.After(nowMillis - MirrorLagMillis); i < n; i++ {
 		record := h.Record(i)
 		call, isCall := record.Step.(*model.Call)

@@ -3,7 +3,7 @@ package analysis
 import (
 	"time"
 
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // trialWait is how long a result about the present is held back while its remedies are simulated.
@@ -26,7 +26,7 @@ func (t *trial) running() bool { return t.ended != nil }
 // start runs simulate on a new goroutine and reports whether it finished within trialWait. If f is
 // a frame from the history, start returns false without waiting. Once simulate has finished,
 // useResult runs on the caller's goroutine, either within start or in a later call to collect.
-func (t *trial) start(f *model.Frame, simulate, useResult func()) (inTime bool) {
+func (t *trial) start(f *frame.Frame, simulate, useResult func()) (inTime bool) {
 	ended := make(chan struct{})
 	t.ended = ended
 	t.useResult = useResult

@@ -6,14 +6,15 @@ import (
 	"sync"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // A Worker analyses a sequence of frames in the background. Its methods never wait for the analysis
 // to finish. They only update its one job and wake its goroutines (see lane), which publish their
 // results in that job as they become ready.
 type Worker struct {
-	snapshot func(*model.Frame) Snapshot
+	snapshot func(*frame.Frame) Snapshot
 	spawn    func(func()) // runs a simulation on a new goroutine; tests replace it
 	changed  signal
 	lanes    [laneCount]*lane
@@ -25,11 +26,11 @@ type Worker struct {
 
 // Start returns a new Worker that runs until ctx is done. The given function must return the
 // cluster state for a frame and must be safe for concurrent use.
-func Start(ctx context.Context, snapshot func(*model.Frame) Snapshot) *Worker {
+func Start(ctx context.Context, snapshot func(*frame.Frame) Snapshot) *Worker {
 	return start(ctx, snapshot, func(simulate func()) { go simulate() })
 }
 
-func start(ctx context.Context, snapshot func(*model.Frame) Snapshot, spawn func(func())) *Worker {
+func start(ctx context.Context, snapshot func(*frame.Frame) Snapshot, spawn func(func())) *Worker {
 	w := &Worker{snapshot: snapshot, spawn: spawn, changed: newSignal()}
 	workByLane := [laneCount]func(*job){
 		previewLane:    w.updatePreviews,
@@ -45,7 +46,7 @@ func start(ctx context.Context, snapshot func(*model.Frame) Snapshot, spawn func
 
 // Submit requests an analysis of frame f and subjects s, superseding the previous submission. The
 // caller must not modify f afterwards.
-func (w *Worker) Submit(f *model.Frame, s Subjects) {
+func (w *Worker) Submit(f *frame.Frame, s Subjects) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
@@ -80,14 +81,14 @@ func (w *Worker) Submit(f *model.Frame, s Subjects) {
 
 // invalidateInspection discards the inspection if c requests a different one. It hurries the
 // inspection lane if the operator is waiting for it. The caller must hold w.mu.
-func (w *Worker) invalidateInspection(f *model.Frame, c model.Inspect) {
+func (w *Worker) invalidateInspection(f *frame.Frame, c command.Inspect) {
 	j := &w.job
 	isNewRequest := c != j.Inspect
 	if isNewRequest {
 		j.answers.Inspection = nil
 	}
 
-	hasStepped := j.frame != nil && f.Run == model.Paused && f.Position != j.frame.Position
+	hasStepped := j.frame != nil && f.Run == frame.Paused && f.Position != j.frame.Position
 	if isNewRequest || (c.Tree && hasStepped) {
 		w.lanes[inspectionLane].urgent.raise()
 	}
@@ -95,7 +96,7 @@ func (w *Worker) invalidateInspection(f *model.Frame, c model.Inspect) {
 
 // invalidateForecast handles a forecast that was made for another step than f's. The caller must
 // hold w.mu.
-func (w *Worker) invalidateForecast(f *model.Frame) {
+func (w *Worker) invalidateForecast(f *frame.Frame) {
 	if f.Position == w.job.forecastBasis.step.Position {
 		return
 	}
@@ -110,7 +111,7 @@ func (w *Worker) invalidateForecast(f *model.Frame) {
 }
 
 // Preview requests a one-time preview of an election, based on the most recently submitted frame.
-func (w *Worker) Preview(c model.PreviewElection) {
+func (w *Worker) Preview(c command.PreviewElection) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.job.election = &c
@@ -120,7 +121,7 @@ func (w *Worker) Preview(c model.PreviewElection) {
 
 // PreviewLeaders requests a one-time preview of a leadership change, based on the most recently
 // submitted frame.
-func (w *Worker) PreviewLeaders(c model.PreviewLeaders) {
+func (w *Worker) PreviewLeaders(c command.PreviewLeaders) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.job.leaders = &c
@@ -130,7 +131,7 @@ func (w *Worker) PreviewLeaders(c model.PreviewLeaders) {
 
 // PreviewDrop requests a preview of dropping the pending step. The request stays in effect for as
 // long as that step is pending.
-func (w *Worker) PreviewDrop(c model.PreviewDrop) {
+func (w *Worker) PreviewDrop(c command.PreviewDrop) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.job.drop = c

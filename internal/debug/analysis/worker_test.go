@@ -10,6 +10,9 @@ import (
 
 	"kstate/internal/debug/analysis"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // A Worker computes answers for the dashboard in the background: the findings (Attention), and an explanation
@@ -22,13 +25,13 @@ import (
 
 // explainAndInspect asks for both kinds of answer about a subject.
 func explainAndInspect(subject model.Subject) analysis.Subjects {
-	return analysis.Subjects{Explain: subject, Inspect: model.Inspect{Subject: subject}}
+	return analysis.Subjects{Explain: subject, Inspect: command.Inspect{Subject: subject}}
 }
 
 func TestAnswersFollowZnodesAndSubject(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const deletionMarker = 2 // the last of a topic's inspected znodes
-		w := newWorkerFixture(t, model.ObserveMode)
+		w := newWorkerFixture(t, frame.ObserveMode)
 
 		// The cluster is healthy.
 		answers := w.analyze(explainAndInspect(topicT))
@@ -64,7 +67,7 @@ func TestAnswersFollowZnodesAndSubject(t *testing.T) {
 
 func TestWorkerIsQuietWhileNothingChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorkerFixture(t, model.ObserveMode)
+		w := newWorkerFixture(t, frame.ObserveMode)
 		first := w.analyze(explainAndInspect(topicT))
 		<-w.Changed() // consume the notification for the first answers
 		snapshots := w.snapshotCount.Load()
@@ -78,7 +81,7 @@ func TestWorkerIsQuietWhileNothingChanges(t *testing.T) {
 }
 
 // submitSlowJob submits a job that can't get its snapshot of the cluster until finish is called.
-func (w *workerFixture) submitSlowJob(f *model.Frame, subjects analysis.Subjects) (finish func()) {
+func (w *workerFixture) submitSlowJob(f *frame.Frame, subjects analysis.Subjects) (finish func()) {
 	release := w.blockSnapshots()
 	w.Submit(f, subjects)
 	synctest.Wait()
@@ -101,7 +104,7 @@ func TestAnswersForSupersededSubmissionAreDiscarded(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				w := newWorkerFixture(t, model.ObserveMode)
+				w := newWorkerFixture(t, frame.ObserveMode)
 				finishFirst := w.submitSlowJob(w.pastFrame(1), explainAndInspect(topicT))
 				finishSecond := w.submitSlowJob(w.pastFrame(tt.nextRecord), explainAndInspect(tt.nextSubject))
 
@@ -124,10 +127,10 @@ func TestAnswersForSupersededSubmissionAreDiscarded(t *testing.T) {
 
 func TestPreviewIsDiscardedWhenMomentChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorkerFixture(t, model.ObserveMode)
+		w := newWorkerFixture(t, frame.ObserveMode)
 		w.Submit(w.pastFrame(1), analysis.Subjects{})
 
-		w.Preview(model.PreviewElection{Strategy: model.PreferredStrategy})
+		w.Preview(command.PreviewElection{Strategy: model.PreferredStrategy})
 		preview := w.waitForAnswers().Preview
 		if preview == nil || len(preview.Results) != 1 {
 			t.Fatalf("got preview %+v, want one result", preview)
@@ -143,7 +146,7 @@ func TestPreviewIsDiscardedWhenMomentChanges(t *testing.T) {
 func TestExplanationUsesMemoryIfZnodesAreUnavailable(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const problem = "kstate is missing changes"
-		w := newWorkerFixture(t, model.ControlMode)
+		w := newWorkerFixture(t, frame.ControlMode)
 		w.failSnapshots(errors.New(problem))
 
 		answers := w.analyze(explainAndInspect(brokerOne))
@@ -157,7 +160,7 @@ func TestExplanationUsesMemoryIfZnodesAreUnavailable(t *testing.T) {
 // Broker 1 has an imbalance of 100%, but the fixture's controller has automatic rebalancing disabled.
 func TestLeadershipExplanationPromisesNoElectionIfBalancerIsOff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorkerFixture(t, model.LabMode)
+		w := newWorkerFixture(t, frame.LabMode)
 
 		answers := w.analyze(analysis.Subjects{Explain: model.Subject{Kind: model.LeadershipSubject}})
 
@@ -173,7 +176,7 @@ func TestLeadershipExplanationPromisesNoElectionIfBalancerIsOff(t *testing.T) {
 }
 
 // singleSpaced returns an explanation's text on one line, with a single space between words.
-func singleSpaced(explanation *model.Explanation) string {
+func singleSpaced(explanation *finding.Explanation) string {
 	const noLimit = 0
 	var words []string
 	for _, line := range explanation.Lines(noLimit) {
@@ -186,12 +189,12 @@ func singleSpaced(explanation *model.Explanation) string {
 // connection must not pass for current ones.
 func TestFindingsAreClearedOnReconnect(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorkerFixture(t, model.ObserveMode)
+		w := newWorkerFixture(t, frame.ObserveMode)
 		// Since is the time at which the connection to ZooKeeper entered that state.
-		connected := model.Connection{Connected: true, Since: 1}
-		disconnected := model.Connection{Connected: false, Since: 2}
-		reconnected := model.Connection{Connected: true, Since: 3}
-		findingsWith := func(connection model.Connection) *model.Attention {
+		connected := frame.Connection{Connected: true, Since: 1}
+		disconnected := frame.Connection{Connected: false, Since: 2}
+		reconnected := frame.Connection{Connected: true, Since: 3}
+		findingsWith := func(connection frame.Connection) *finding.Attention {
 			f := w.presentFrame()
 			f.Connection = connection
 			w.Submit(f, analysis.Subjects{})

@@ -9,7 +9,8 @@ import (
 	"kstate/engine"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // The operator can abandon the request that a paused controller is working on. The controller then undoes
@@ -21,14 +22,14 @@ import (
 // pauseBeforePreferredElection stops just before the write that would make broker 2 its leader.
 
 func TestAbandonRequest(t *testing.T) {
-	wantOriginalReplicas := wantFrame("the replicas 0, 1 and 2", func(f *model.Frame) bool {
+	wantOriginalReplicas := wantFrame("the replicas 0, 1 and 2", func(f *frame.Frame) bool {
 		return slices.Equal(f.View.Assignment(t0Partition).Replicas, []int32{0, 1, 2})
 	})
 	// Request.Lost tells the operator what abandoning can no longer save.
-	wantNothingLost := wantFrame("a request that has lost nothing", func(f *model.Frame) bool {
+	wantNothingLost := wantFrame("a request that has lost nothing", func(f *frame.Frame) bool {
 		return f.Request != nil && f.Request.Lost == ""
 	})
-	wantOffsetsLost := wantFrame("a request that has lost the offsets", func(f *model.Frame) bool {
+	wantOffsetsLost := wantFrame("a request that has lost the offsets", func(f *frame.Frame) bool {
 		return f.Request != nil && strings.Contains(f.Request.Lost, "committed offsets")
 	})
 
@@ -76,10 +77,10 @@ func TestAbandonRequest(t *testing.T) {
 
 // Automatic leader rebalancing would repeat an abandoned preferred election, so kstate offers to stop it.
 func TestAbandoningPreferredElectionCanStopBalancer(t *testing.T) {
-	wantOffer := wantFrame("an offer to stop the balancer", func(f *model.Frame) bool {
+	wantOffer := wantFrame("an offer to stop the balancer", func(f *frame.Frame) bool {
 		return f.Request != nil && f.Request.Withdrawal.StopBalancer
 	})
-	wantNoOffer := wantFrame("no offer to stop the balancer", func(f *model.Frame) bool {
+	wantNoOffer := wantFrame("no offer to stop the balancer", func(f *frame.Frame) bool {
 		return f.Request != nil && !f.Request.Withdrawal.StopBalancer
 	})
 	withBalancer := func(options *debugger.Options) {
@@ -101,7 +102,7 @@ func TestAbandoningPreferredElectionCanStopBalancer(t *testing.T) {
 func TestReassignmentCannotBeAbandonedWithoutOriginalReplicaInSync(t *testing.T) {
 	state := []byte(`{"controller_epoch":1,"leader":7,"version":1,"leader_epoch":9,"isr":[7]}`)
 	leaveOnlyBroker7InSync := inOrder(
-		write(server.Set(model.TopicPartitionStatePath(t0Partition), state, server.AnyVersion)),
+		write(server.Set(znode.TopicPartitionStatePath(t0Partition), state, server.AnyVersion)),
 		notifyISRChange(t0Partition),
 	)
 
@@ -128,7 +129,7 @@ func TestOtherRequestsStayPausedAfterAbandoning(t *testing.T) {
 		wantNextStep("begin ReplicaLeaderElection"), wantPausedWithPendingStep, wantLeaderUnchanged,
 	)
 	stopWaitingForBrokers := sleep(4 * time.Second) // the new epoch waits for three seconds
-	wantWaiting := wantFrame("a waiting controller", func(f *model.Frame) bool { return f.Run == model.Waiting })
+	wantWaiting := wantFrame("a waiting controller", func(f *frame.Frame) bool { return f.Run == frame.Waiting })
 
 	runScripts(t, controlMode(), scripts{
 		"request that is stored in ZooKeeper": {

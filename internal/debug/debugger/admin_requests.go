@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/debug/hold"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file sends admin requests, such as AlterPartitionReassignments, to the controller on the
@@ -103,7 +104,7 @@ func isOperatorRequest(id uint64) bool { return id&hold.OperatorRequestBit != 0 
 
 // reassign sends the controller an AlterPartitionReassignments request that starts or cancels the
 // reassignment in c.
-func (s *Session) reassign(c model.Reassign) {
+func (s *Session) reassign(c command.Reassign) {
 	target := model.ReassignmentTarget(c)
 	id := s.sendRequest(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{target}})
 	if c.Cancel {

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // This file takes the steps of admin requests, such as CreateTopics, which run outside the controller's
@@ -26,7 +27,7 @@ func (s *Session) takeAdminSteps(ctx context.Context) (more bool) {
 			continue
 		}
 
-		r := s.record(model.Record{At: s.opt.Clock(), Step: step, AdminRequestID: id, CallStack: s.opt.Engine.CallStack(id)})
+		r := s.record(history.Record{At: s.opt.Clock(), Step: step, AdminRequestID: id, CallStack: s.opt.Engine.CallStack(id)})
 		s.checkBreakpoints(&r, s.latest.adminStacks[id])
 		s.latest.adminStacks[id] = r.CallStack
 		s.dirty = true

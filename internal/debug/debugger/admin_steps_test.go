@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/debug/debugger"
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // A topicIDCounter tracks the progress of a CreateTopics request. The controller takes one Draw step, a
@@ -39,7 +40,7 @@ func TestLongAdminRequestDoesNotStarveInputs(t *testing.T) {
 	topicsBeforeRemark := make(chan int, 1)
 	options := cluster.sessionOptions()
 	options.Env = topicIDs
-	options.Recorded = append(options.Recorded, func(r model.Record) {
+	options.Recorded = append(options.Recorded, func(r history.Record) {
 		if _, isRemark := r.Input.(*model.Remarked); isRemark {
 			topicsBeforeRemark <- topicIDs.count
 		}

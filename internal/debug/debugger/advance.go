@@ -1,6 +1,9 @@
 package debugger
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/history"
+)
 
 // This file decides where the controller stops after the operator has pressed a key to step. The key
 // selects a grain, which is how far to go, such as a whole event. An effect is a step that changes
@@ -16,7 +19,7 @@ type advance struct {
 }
 
 // endsBefore implements stepper.stopsBefore while stepping.
-func (a *advance) endsBefore(next *model.Record, position uint64, lastRun model.TransitionRun) (reason string, stop bool) {
+func (a *advance) endsBefore(next *history.Record, position uint64, lastRun history.TransitionRun) (reason string, stop bool) {
 	switch {
 	case position == a.firstPosition:
 		// The keypress was meant for this step, which couldn't be taken right away.
@@ -33,7 +36,7 @@ func (a *advance) endsBefore(next *model.Record, position uint64, lastRun model.
 		return "a new event has arrived", true
 
 	default:
-		return "", model.StopsAt(a.grain, next, lastRun)
+		return "", history.StopsAt(a.grain, next, lastRun)
 	}
 }
 

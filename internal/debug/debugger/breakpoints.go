@@ -12,7 +12,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/query"
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // Breakpoints is a list of breakpoints shared by a controller and its UI. A breakpoint's condition,
@@ -29,9 +29,9 @@ type Breakpoints struct {
 	noStacks bool   // see RefuseMethods
 }
 
-// A breakpoint is a model.Breakpoint with its compiled condition.
+// A breakpoint is a command.Breakpoint with its compiled condition.
 type breakpoint struct {
-	model.Breakpoint
+	command.Breakpoint
 	condition func(query.Record) bool
 	onFinding bool // the condition applies to findings rather than records
 }
@@ -39,7 +39,7 @@ type breakpoint struct {
 var engineMethods = sync.OnceValue(engine.Methods)
 
 // Methods returns the names of the controller methods on which a breakpoint can be set, or nil
-// after RefuseMethods. See model.Frame.Methods.
+// after RefuseMethods. See frame.Frame.Methods.
 func (t *Breakpoints) Methods() []string {
 	if t.noStacks {
 		return nil
@@ -73,7 +73,7 @@ var findingField = regexp.MustCompile(`(?i)(^|[\s(!])finding\s*[:=~!]`)
 
 // Set adds, replaces or removes a breakpoint. A new breakpoint replaces any existing one with the
 // same condition. Set returns an error if the condition is invalid or the list can't be saved.
-func (t *Breakpoints) Set(c model.SetBreakpoint) error {
+func (t *Breakpoints) Set(c command.SetBreakpoint) error {
 	condition, err := t.compile(c.When)
 	isInvalid := err != nil || strings.TrimSpace(c.When) == ""
 	removesByID := c.Remove && c.ID != 0
@@ -86,7 +86,7 @@ func (t *Breakpoints) Set(c model.SetBreakpoint) error {
 }
 
 // update applies c to the list in memory.
-func (t *Breakpoints) update(c model.SetBreakpoint, condition func(query.Record) bool) {
+func (t *Breakpoints) update(c command.SetBreakpoint, condition func(query.Record) bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
@@ -112,11 +112,11 @@ func (t *Breakpoints) update(c model.SetBreakpoint, condition func(query.Record)
 }
 
 // List returns a copy of the breakpoints.
-func (t *Breakpoints) List() []model.Breakpoint {
+func (t *Breakpoints) List() []command.Breakpoint {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
-	var list []model.Breakpoint
+	var list []command.Breakpoint
 	for _, b := range t.list {
 		list = append(list, b.Breakpoint)
 	}

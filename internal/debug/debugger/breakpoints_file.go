@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 
 	"kstate/internal/util/userfile"
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file keeps the breakpoints in a JSON file, so that they last from one run of kstate to the next.
@@ -21,7 +21,7 @@ func (t *Breakpoints) PersistTo(file string) error {
 	// Set as many breakpoints as possible, and report the first error.
 	saved, err := readBreakpoints(file)
 	for _, b := range saved {
-		setErr := t.Set(model.SetBreakpoint{Breakpoint: b})
+		setErr := t.Set(command.SetBreakpoint{Breakpoint: b})
 		err = cmp.Or(err, setErr)
 	}
 	if err != nil {
@@ -33,7 +33,7 @@ func (t *Breakpoints) PersistTo(file string) error {
 }
 
 // readBreakpoints returns the breakpoints saved in file. A missing or empty file has none.
-func readBreakpoints(file string) ([]model.Breakpoint, error) {
+func readBreakpoints(file string) ([]command.Breakpoint, error) {
 	data, err := userfile.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -42,7 +42,7 @@ func readBreakpoints(file string) ([]model.Breakpoint, error) {
 		return nil, err
 	}
 
-	var saved []model.Breakpoint
+	var saved []command.Breakpoint
 	if err := json.Unmarshal([]byte(data), &saved); err != nil {
 		return saved, err
 	}
@@ -56,8 +56,8 @@ func (t *Breakpoints) save() error {
 		return nil
 	}
 
-	list := append([]model.Breakpoint{}, t.List()...) // not nil, so that an empty list is saved as []
-	data, _ := json.MarshalIndent(list, "", "  ")     // can't fail
+	list := append([]command.Breakpoint{}, t.List()...) // not nil, so that an empty list is saved as []
+	data, _ := json.MarshalIndent(list, "", "  ")       // can't fail
 
 	mkdirErr := os.MkdirAll(filepath.Dir(t.file), 0o700)
 	writeErr := userfile.WriteFile(t.file, append(data, '\n'))

@@ -4,11 +4,11 @@ import (
 	"sync"
 
 	"kstate/engine"
-	"kstate/model"
+	"kstate/model/history"
 )
 
 // A checkpoint lets ForkAt recreate a controller as it was in the past. Checkpoints are stored in some of
-// the history's moments, which are snapshots of the cluster. A model.Moment's Checkpoint field is either
+// the history's moments, which are snapshots of the cluster. A history.Moment's Checkpoint field is either
 // nil or one of three types: *checkpoint, *inheritedCheckpoint or *NoCheckpoint.
 
 // minCheckpointInterval is the smallest number of records between two checkpoints.
@@ -26,7 +26,7 @@ type checkpoint struct {
 // the forked controller are suitable only for a Forecast. Their ExternalState lacks the watches and
 // other state that the original had set up.
 type inheritedCheckpoint struct {
-	history model.HistoryView
+	history history.HistoryView
 	record  int
 }
 
@@ -34,7 +34,7 @@ type inheritedCheckpoint struct {
 type NoCheckpoint struct{ Why error }
 
 // Checkpoint sets m.Checkpoint to a copy of e and t if a checkpoint is due and the engine can be forked.
-func (t *ExternalState) Checkpoint(m *model.Moment, e *engine.Engine) {
+func (t *ExternalState) Checkpoint(m *history.Moment, e *engine.Engine) {
 	if t.recordsUntilCheckpoint > 0 {
 		return
 	}
@@ -55,7 +55,7 @@ func (t *ExternalState) Checkpoint(m *model.Moment, e *engine.Engine) {
 }
 
 // restoreCheckpoint returns a new Fork created from m's checkpoint, which must not be nil.
-func restoreCheckpoint(m *model.Moment) (*Fork, error) {
+func restoreCheckpoint(m *history.Moment) (*Fork, error) {
 	switch c := m.Checkpoint.(type) {
 	case *NoCheckpoint:
 		return nil, c.Why

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/debug/hold"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file carries out the operator's commands, in the session's loop. A handler rejects a command by
@@ -39,23 +40,23 @@ func (s *Session) handleCommand(ctx context.Context, cmd pendingCommand) {
 
 // isJournaled reports whether c is written to the journal. KeepPaused is left out because it only
 // extends the pause, and a Sequence because its commands are handled one by one.
-func isJournaled(c model.Command) bool {
+func isJournaled(c command.Command) bool {
 	switch c.(type) {
-	case model.KeepPaused, model.Sequence:
+	case command.KeepPaused, command.Sequence:
 		return false
 	}
 	return true
 }
 
 // admitCommand reports whether c may be executed. If not, it tells the operator why.
-func (s *Session) admitCommand(c model.Command) bool {
-	if _, isReset := c.(model.ResetLab); s.engineState == engineStopped && !isReset {
+func (s *Session) admitCommand(c command.Command) bool {
+	if _, isReset := c.(command.ResetLab); s.engineState == engineStopped && !isReset {
 		s.notify(model.Error, "the lab could not be restarted: reset it")
 		return false
 	}
 
 	// Changes to a real cluster must go through a plan that the operator reviews first.
-	if s.opt.Mode.NeedsConfirmation() && model.IsPlanned(c) {
+	if s.opt.Mode.NeedsConfirmation() && command.IsPlanned(c) {
 		s.notify(model.Warn, "nothing was done: changing a real cluster requires a plan")
 		return false
 	}
@@ -78,58 +79,58 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 
 	switch c := cmd.command.(type) {
 	// Pausing, stepping and slow motion.
-	case model.Pause:
+	case command.Pause:
 		s.pauseOnRequest(c)
-	case model.Continue:
+	case command.Continue:
 		s.continueFrom(ctx, c.Seen)
-	case model.KeepPaused:
+	case command.KeepPaused:
 		// handleCommand has already extended the pause, if that is allowed.
-	case model.Consent:
+	case command.Consent:
 		// The plan itself is carried out outside the session.
 		s.addPlanToPurpose(c)
-	case model.ChangePace:
+	case command.ChangePace:
 		s.releaseHold(hold.ByKeypress)
 		s.pace = s.pace.Changed(c)
 		s.notify(model.Info, "pace: "+s.pace.String())
-	case model.SetPace:
+	case command.SetPace:
 		s.releaseHold(hold.ByKeypress)
 		s.pace = c.Pace
-	case model.StepBy:
+	case command.StepBy:
 		s.stepBy(ctx, c)
-	case model.DropStep:
+	case command.DropStep:
 		s.dropStep(c)
-	case model.RunUntil:
+	case command.RunUntil:
 		s.runUntil(c)
 
 	// Injected faults.
-	case model.InjectFault:
+	case command.InjectFault:
 		s.armFault(c)
-	case model.ClearFault:
+	case command.ClearFault:
 		s.clearFault(c)
-	case model.ReleaseAnswers:
+	case command.ReleaseAnswers:
 		s.releaseResponses(c)
 
 	// Work for the controller.
-	case model.ForceMove:
+	case command.ForceMove:
 		s.forceMove(c)
-	case model.RunElection:
+	case command.RunElection:
 		s.runElection(c, cmd.scripted)
-	case model.MoveLeaders:
+	case command.MoveLeaders:
 		s.moveLeaders(c)
-	case model.StopBatches:
+	case command.StopBatches:
 		s.stopBatches()
-	case model.Reassign:
+	case command.Reassign:
 		s.reassign(c)
 
 	// Commands that finish in the background.
-	case model.Sequence:
+	case command.Sequence:
 		go s.executeSequence(ctx, cmd, c.Commands)
 		return true
-	case model.ResetLab:
+	case command.ResetLab:
 		return s.resetLab(ctx, cmd)
-	case model.RestartController:
+	case command.RestartController:
 		return s.restartController(ctx, cmd)
-	case model.ChangeSetting:
+	case command.ChangeSetting:
 		return s.changeSetting(ctx, cmd, c)
 	default:
 		return s.forwardToLab(ctx, cmd)

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // The operator's screen may lag behind the controller, so the Continue command carries what the
@@ -18,10 +18,10 @@ import (
 func drawScreen(r *rig) { r.screen = *r.frame() }
 
 // resumeFromScreen resumes the controller as an operator who is looking at the last drawn screen.
-func resumeFromScreen(r *rig) { r.do(execute(model.Continue{Seen: r.screen.Screen()})) }
+func resumeFromScreen(r *rig) { r.do(execute(command.Continue{Seen: r.screen.Screen()})) }
 
 func TestContinueErasesOnlyWhatOperatorSaw(t *testing.T) {
-	endSlowMotion := execute(model.SetPace{Pace: fullSpeedPace})
+	endSlowMotion := execute(command.SetPace{Pace: fullSpeedPace})
 	wantRejected := wantError("the screen was out of date")
 
 	runScripts(t, controlMode(), scripts{

@@ -6,6 +6,9 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // In control mode the brokers are real, so a pause that keeps work waiting ends by itself after
@@ -30,7 +33,7 @@ func startControlSession(t *testing.T, limit time.Duration) (*fakeCluster, *test
 	cluster := newFakeCluster(1)
 	clock := newFakeClock()
 	options := cluster.sessionOptions()
-	options.Mode = model.ControlMode
+	options.Mode = frame.ControlMode
 	options.DeadMan = limit
 	options.Clock = clock.now
 
@@ -39,8 +42,8 @@ func startControlSession(t *testing.T, limit time.Duration) (*fakeCluster, *test
 	return cluster, session, clock
 }
 
-func pausedWithTimeLeft(want time.Duration) func(*model.Frame) bool {
-	return func(f *model.Frame) bool { return isPausedAtStep(f) && timeLeft(f) == want }
+func pausedWithTimeLeft(want time.Duration) func(*frame.Frame) bool {
+	return func(f *frame.Frame) bool { return isPausedAtStep(f) && timeLeft(f) == want }
 }
 
 func TestPauseTimesOutWithoutKeypress(t *testing.T) {
@@ -51,7 +54,7 @@ func TestPauseTimesOutWithoutKeypress(t *testing.T) {
 	session.pause()
 	clock.advance(time.Minute)
 	cluster.createTopics("extra")
-	shown := session.waitFor("the timer to start", func(f *model.Frame) bool {
+	shown := session.waitFor("the timer to start", func(f *frame.Frame) bool {
 		return isPausedAtStep(f) && f.ContinuesAt > 0
 	})
 	checkEqual(t, "time left when the event arrives", timeLeft(&shown), 20*time.Second)
@@ -59,13 +62,13 @@ func TestPauseTimesOutWithoutKeypress(t *testing.T) {
 	// A keypress restarts it.
 	clock.advance(19 * time.Second)
 	session.waitFor("one second left", pausedWithTimeLeft(time.Second))
-	session.Do(model.KeepPaused{})
+	session.Do(command.KeepPaused{})
 	session.waitFor("the timer to restart", pausedWithTimeLeft(20*time.Second))
 
 	// When it runs out, the controller resumes.
 	clock.advance(20 * time.Second)
-	shown = session.waitFor("the event to be processed", func(f *model.Frame) bool {
-		return f.Run == model.Running && isIdle(f) && f.View.KnowsTopic("extra")
+	shown = session.waitFor("the event to be processed", func(f *frame.Frame) bool {
+		return f.Run == frame.Running && isIdle(f) && f.View.KnowsTopic("extra")
 	})
 	checkContains(t, "last notice", lastNotice(&shown).Text, "paused for 20s without a command")
 	checkEqual(t, "ContinuesAt after resuming", shown.ContinuesAt, 0)
@@ -78,21 +81,21 @@ func TestOnlyStepExtendsUrgentPause(t *testing.T) {
 		input      model.Input
 		wantUrgent string
 	}{
-		{childrenChanged(model.BrokerIDsPath), "a broker has stopped or started"},
-		{childrenChanged(model.IsrChangeNotificationPath), "an ISR change is waiting"},
+		{childrenChanged(znode.BrokerIDsPath), "a broker has stopped or started"},
+		{childrenChanged(znode.IsrChangeNotificationPath), "an ISR change is waiting"},
 		{&model.Asked{ID: 1, Request: &model.ControlledShutdown{BrokerID: 1}}, "broker 1 is shutting down"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.wantUrgent, func(t *testing.T) {
-			urgentWithTimeLeft := func(want time.Duration) func(*model.Frame) bool {
-				return func(f *model.Frame) bool {
+			urgentWithTimeLeft := func(want time.Duration) func(*frame.Frame) bool {
+				return func(f *frame.Frame) bool {
 					return isPausedAtStep(f) && f.Urgent == tt.wantUrgent && timeLeft(f) == want
 				}
 			}
 			_, session, clock := startControlSession(t, 20*time.Second)
 			session.pause()
 
-			session.Input(childrenChanged(model.TopicsPath))
+			session.Input(childrenChanged(znode.TopicsPath))
 			shown := session.waitFor("a pause before the event", isPausedAtStep)
 			checkEqual(t, "urgency of a TopicChange without a new topic", shown.Urgent, "")
 
@@ -100,16 +103,16 @@ func TestOnlyStepExtendsUrgentPause(t *testing.T) {
 			session.waitFor("an urgent pause", urgentWithTimeLeft(20*time.Second))
 
 			clock.advance(15 * time.Second)
-			session.mustExecute(model.KeepPaused{})
+			session.mustExecute(command.KeepPaused{})
 			shown = session.waitFor("the timer to ignore the keypress", urgentWithTimeLeft(5*time.Second))
 
 			clock.advance(time.Millisecond)
-			session.Do(model.StepBy{Grain: model.IOGrain, Position: shown.Position})
+			session.Do(command.StepBy{Grain: model.IOGrain, Position: shown.Position})
 			session.waitFor("the step to restart the timer", urgentWithTimeLeft(20*time.Second))
 
 			clock.advance(20 * time.Second)
-			session.waitFor("the controller to resume", func(f *model.Frame) bool {
-				return f.Run == model.Running && f.ContinuedAt == f.Now && f.Urgent == ""
+			session.waitFor("the controller to resume", func(f *frame.Frame) bool {
+				return f.Run == frame.Running && f.ContinuedAt == f.Now && f.Urgent == ""
 			})
 		})
 	}
@@ -124,11 +127,11 @@ func childrenChanged(path string) model.Input {
 func TestStepEndsWhenQueueIsEmpty(t *testing.T) {
 	cluster, session, _ := startControlSession(t, noPauseLimit)
 	session.pause()
-	session.Input(childrenChanged(model.TopicsPath))
+	session.Input(childrenChanged(znode.TopicsPath))
 	start := session.waitFor("a pause before an event without transitions", isPausedAtStep)
 
-	session.Do(model.StepBy{Grain: model.TransitionRunGrain, Position: start.Position})
-	session.waitFor("an empty queue", func(f *model.Frame) bool { return f.Position > start.Position && f.PendingStep == nil })
+	session.Do(command.StepBy{Grain: model.TransitionRunGrain, Position: start.Position})
+	session.waitFor("an empty queue", func(f *frame.Frame) bool { return f.Position > start.Position && f.PendingStep == nil })
 	cluster.createTopics("extra")
 
 	shown := session.waitFor("a pause at the next event", isPausedAtStep)

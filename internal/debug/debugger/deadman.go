@@ -5,7 +5,10 @@ import (
 	"time"
 
 	"kstate/internal/debug/hold"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // This file ends pauses without the operator, like a dead man's switch. A controller that is paused or
@@ -64,7 +67,7 @@ func (s *Session) delaysClient() bool {
 func (s *Session) whyNeeded() string {
 	why := s.urgentReason()
 	if why == "" && s.delaysClient() {
-		return "a client is waiting " + model.Printable(s.hold.DelayedRequest())
+		return "a client is waiting " + text.Printable(s.hold.DelayedRequest())
 	}
 	return why
 }
@@ -115,14 +118,14 @@ func (s *Session) describeTimeout(hadReadingTime bool) string {
 // controller that is stopped at a breakpoint isn't resumed.
 func (s *Session) resumeIfBrokerDied() {
 	dead := s.hold.DeadBroker()
-	if dead == model.NoBroker || s.opt.Mode != model.ControlMode || s.stepper.atBreakpoint() {
+	if dead == model.NoBroker || s.opt.Mode != frame.ControlMode || s.stepper.atBreakpoint() {
 		return
 	}
 
 	cause := fmt.Sprintf("broker %d died", dead)
 	message := cause
 	if led := s.opt.Engine.View().Leads(dead); led > 0 {
-		message += " while leading " + model.Plural(led, "partition")
+		message += " while leading " + text.Plural(led, "partition")
 	}
 	message += "; resuming the controller"
 	if s.inSlowMotion() {
@@ -146,11 +149,11 @@ func (s *Session) autoResume(cause string) {
 // extendsPause reports whether c resets the pause's time limit. Commands that advance the
 // controller always do. KeepPaused does so only if nothing is urgently waiting for the controller
 // (see whyNeeded). Other commands can be sent automatically, so they don't show that anybody is there.
-func (s *Session) extendsPause(c model.Command) bool {
+func (s *Session) extendsPause(c command.Command) bool {
 	switch c.(type) {
-	case model.StepBy, model.RunUntil, model.Continue:
+	case command.StepBy, command.RunUntil, command.Continue:
 		return true
-	case model.KeepPaused:
+	case command.KeepPaused:
 		return s.whyNeeded() == ""
 	}
 	return false

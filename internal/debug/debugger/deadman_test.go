@@ -6,6 +6,8 @@ import (
 
 	"kstate/internal/debug/debugger"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // When a broker dies, a paused controller of a real cluster resumes to handle the failover, unless the
@@ -22,7 +24,7 @@ func TestBrokerDeathEndsPause(t *testing.T) {
 		pause      func(*fakeCluster, *testSession)
 		kill       int32
 		wantCause  string
-		wantNotice model.Pattern
+		wantNotice command.Pattern
 	}{
 		{
 			name:       "leader dies during an idle pause",
@@ -49,8 +51,8 @@ func TestBrokerDeathEndsPause(t *testing.T) {
 		{
 			name: "leader dies during slow motion",
 			pause: func(_ *fakeCluster, session *testSession) {
-				session.Do(model.ChangePace{Slower: true})
-				session.waitFor("slow motion", func(f *model.Frame) bool { return f.Pace > 0 })
+				session.Do(command.ChangePace{Slower: true})
+				session.waitFor("slow motion", func(f *frame.Frame) bool { return f.Pace > 0 })
 			},
 			kill:       0,
 			wantCause:  "broker 0 died",
@@ -83,10 +85,10 @@ func TestBrokerDeathEndsPause(t *testing.T) {
 
 			cluster.killBroker(tt.kill)
 
-			shown := session.waitFor("the failover to finish", func(f *model.Frame) bool {
+			shown := session.waitFor("the failover to finish", func(f *frame.Frame) bool {
 				return isIdle(f) && !f.View.IsLive(tt.kill) && f.View.Leads(tt.kill) == 0
 			})
-			checkEqual(t, "Run", shown.Run, model.Running)
+			checkEqual(t, "Run", shown.Run, frame.Running)
 			checkEqual(t, "Pace", shown.Pace, 0)
 			checkEqual(t, "ContinuedAt", shown.ContinuedAt, stoppedTime)
 			checkEqual(t, "ContinuedBecause", shown.ContinuedBecause, tt.wantCause)
@@ -143,7 +145,7 @@ func TestFailoverWaitsIfOperatorOptedOut(t *testing.T) {
 
 			cluster.killBroker(0)
 
-			shown := session.waitFor("an urgent pause", func(f *model.Frame) bool {
+			shown := session.waitFor("an urgent pause", func(f *frame.Frame) bool {
 				return isPausedAtStep(f) && f.StopReason == tt.wantStopReason && f.Urgent == tt.wantUrgent
 			})
 			checkEqual(t, "time left", timeLeft(&shown), 20*time.Second)
@@ -169,7 +171,7 @@ const stoppedTime = 1_000_000
 func startWithStoppedClock(t *testing.T, breakpoint string, configure func(*debugger.Options)) (*fakeCluster, *testSession) {
 	cluster := newFakeCluster(1)
 	options := cluster.sessionOptions()
-	options.Mode = model.ControlMode
+	options.Mode = frame.ControlMode
 	options.Clock = func() int64 { return stoppedTime }
 	options.DeadMan = 20 * time.Second
 	options.Breakpoints = &debugger.Breakpoints{}
@@ -199,6 +201,6 @@ func stopBeforeTopicChange(cluster *fakeCluster, session *testSession) {
 func stepIntoTopicChange(cluster *fakeCluster, session *testSession) {
 	stopBeforeTopicChange(cluster, session)
 	position := session.lastPublished().Position
-	session.Do(model.StepBy{Grain: model.IOGrain, Position: position})
+	session.Do(command.StepBy{Grain: model.IOGrain, Position: position})
 	session.waitForPauseAfter(position)
 }

@@ -6,6 +6,8 @@ import (
 
 	"kstate/internal/debug/hold"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // While the controller is paused or in slow motion (a "hold"), the cluster keeps changing, so the
@@ -21,7 +23,7 @@ var ErrDropped = errors.New("the request was dropped")
 
 // dropStep handles the operator's command to drop the pending step. If c.Abandon is set, the request
 // that the controller is working on is also withdrawn.
-func (s *Session) dropStep(c model.DropStep) {
+func (s *Session) dropStep(c command.DropStep) {
 	if err := s.scheduleDrop(c); err != nil {
 		s.notify(model.Warn, "nothing was dropped: "+err.Error())
 		return
@@ -34,7 +36,7 @@ func (s *Session) dropStep(c model.DropStep) {
 }
 
 // scheduleDrop asks s.hold to schedule the drop that c requests, or returns the reason why it can't.
-func (s *Session) scheduleDrop(c model.DropStep) error {
+func (s *Session) scheduleDrop(c command.DropStep) error {
 	switch {
 	case !s.isPausedOrSlowed() || !s.stepper.isManual():
 		return errors.New("the controller is not paused")
@@ -80,7 +82,7 @@ func (s *Session) finishDrop(outcome *hold.Outcome) {
 	}
 
 	// Keep a copy on the screen, because notices about the requests that ended may follow at once.
-	s.dropNotice = &model.Notice{At: s.opt.Clock(), Level: outcome.Level, Text: outcome.Text}
+	s.dropNotice = &frame.Notice{At: s.opt.Clock(), Level: outcome.Level, Text: outcome.Text}
 
 	if s.opt.Dropped != nil {
 		s.opt.Dropped(outcome)
@@ -90,14 +92,14 @@ func (s *Session) finishDrop(outcome *hold.Outcome) {
 // dropNoticeToShow returns the notice to display about the most recently dropped step, or nil if there
 // is none. If the ZooKeeper connection is lost while a request is being withdrawn, it instead
 // returns a warning that the withdrawal is unconfirmed.
-func (s *Session) dropNoticeToShow() *model.Notice {
+func (s *Session) dropNoticeToShow() *frame.Notice {
 	if s.opt.Env.Connection().Connected {
 		return s.dropNotice
 	}
 
 	outcome := s.hold.UnfinishedDrop(errors.New("the connection was lost"))
 	if outcome != nil && outcome.Drop.IsAbandonment() {
-		return &model.Notice{At: s.opt.Clock(), Level: outcome.Level, Text: outcome.Text}
+		return &frame.Notice{At: s.opt.Clock(), Level: outcome.Level, Text: outcome.Text}
 	}
 	return s.dropNotice
 }

@@ -7,6 +7,9 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // These benchmarks pause a controller before the preferred election of all partitions, and kill the broker
@@ -45,8 +48,8 @@ func BenchmarkDrop(b *testing.B) {
 		session := pauseAtOutdatedElection(b, partitions)
 		b.StartTimer()
 
-		session.Do(model.DropStep{})
-		session.waitFor("epoch 2", func(f *model.Frame) bool { return f.Controller.Epoch == 2 && isActiveAndIdle(f) })
+		session.Do(command.DropStep{})
+		session.waitFor("epoch 2", func(f *frame.Frame) bool { return f.Controller.Epoch == 2 && isActiveAndIdle(f) })
 		session.stop()
 	}
 	b.ReportMetric(takeoverTime.Seconds()/float64(b.N), "takeover-s")
@@ -55,7 +58,7 @@ func BenchmarkDrop(b *testing.B) {
 // timeTakeover returns how long a new controller takes to start once preferredBroker has died.
 func timeTakeover(b *testing.B, partitions int) time.Duration {
 	cluster := newImbalancedCluster(partitions)
-	cluster.store.Apply(noZKSession, server.Delete(model.BrokerIDPath(preferredBroker), server.AnyVersion))
+	cluster.store.Apply(noZKSession, server.Delete(znode.BrokerIDPath(preferredBroker), server.AnyVersion))
 
 	start := time.Now()
 	takeOver(b, cluster).stop()
@@ -70,18 +73,18 @@ func pauseAtOutdatedElection(b *testing.B, partitions int) *testSession {
 	// A step by PhaseGrain stops before the first change: the new leaders are chosen, but not yet written.
 	session.Input(&model.Asked{ID: 1, Request: &model.ElectLeaders{Type: model.PreferredElection}})
 	shown := session.waitFor("a pause before the request", isPausedAtStep)
-	session.Do(model.StepBy{Grain: model.PhaseGrain, Position: shown.Position})
+	session.Do(command.StepBy{Grain: model.PhaseGrain, Position: shown.Position})
 	session.waitForPauseAfter(shown.Position)
 
 	cluster.killBroker(preferredBroker)
-	session.waitFor("an outdated step", func(f *model.Frame) bool { return f.Outdated != nil })
+	session.waitFor("an outdated step", func(f *frame.Frame) bool { return f.Outdated != nil })
 	return session
 }
 
 // takeOver starts a controller in control mode, and waits until it is active.
 func takeOver(b *testing.B, cluster *fakeCluster) *testSession {
 	options := cluster.sessionOptions()
-	options.Mode = model.ControlMode
+	options.Mode = frame.ControlMode
 	session := startSession(b, cluster, options)
 	session.waitUntilActive()
 	return session
@@ -104,17 +107,17 @@ func createImbalancedTopic(cluster *fakeCluster, number int) {
 	uniqueID := model.Uuid{1, byte(number >> 8), byte(number)} // the 1 keeps it from being the zero ID
 	assignment := model.ReplicaAssignment{Replicas: []int32{preferredBroker, 0, 1}}
 
-	topic := model.TopicAssignment{Version: 3, ID: uniqueID}
+	topic := znode.TopicAssignment{Version: 3, ID: uniqueID}
 	for n := range int32(partitionsPerTopic) {
-		partition := model.PartitionAssignment{Partition: n, ReplicaAssignment: assignment}
+		partition := znode.PartitionAssignment{Partition: n, ReplicaAssignment: assignment}
 		topic.Partitions = append(topic.Partitions, partition)
 	}
-	cluster.createZnode(model.TopicPath(name), model.EncodeTopic(topic))
+	cluster.createZnode(znode.TopicPath(name), znode.EncodeTopic(topic))
 
-	state := model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
+	state := znode.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
 		LeaderAndIsr: model.LeaderAndIsr{Leader: 0, ISR: assignment.Replicas},
 	})
 	for n := range int32(partitionsPerTopic) {
-		cluster.createZnode(model.TopicPartitionStatePath(model.TP(name, n)), state)
+		cluster.createZnode(znode.TopicPartitionStatePath(model.TP(name, n)), state)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // A paused controller's pending step becomes outdated if the cluster changes so that the step would do
@@ -36,24 +38,24 @@ var (
 	// In outdatedUncleanElection, the in-sync replica returns during the pause.
 	outdatedUncleanElection = inOrder(
 		pauseBeforeUncleanElection, startBroker(0), waitASecond,
-		wantOutdated(model.Outdated{Change: "broker 0 is back", Cost: "lose records from t0-0"}),
+		wantOutdated(frame.Outdated{Change: "broker 0 is back", Cost: "lose records from t0-0"}),
 	)
 
 	// In outdatedPreferredElection, the chosen leader dies during the pause.
 	outdatedPreferredElection = inOrder(
 		pauseBeforePreferredElection, asIfAtBreakpoint, killBroker(2), waitASecond,
-		wantOutdated(model.Outdated{Change: "broker 2 is down", Cost: "leave t0-0 without a working leader"}),
+		wantOutdated(frame.Outdated{Change: "broker 2 is down", Cost: "leave t0-0 without a working leader"}),
 	)
 
 	// Once an outdated unclean election is dropped, the new epoch elects the in-sync replica that is back.
 	wantCleanElectionInstead = wantLeader(0)
 
-	wantNotOutdated = wantFrame("a pause at a step that isn't outdated", func(f *model.Frame) bool {
+	wantNotOutdated = wantFrame("a pause at a step that isn't outdated", func(f *frame.Frame) bool {
 		return isPausedAtStep(f) && f.Outdated == nil
 	})
 )
 
-func wantOutdated(want model.Outdated) action {
+func wantOutdated(want frame.Outdated) action {
 	return func(r *rig) {
 		if got := r.frame().Outdated; got == nil || *got != want {
 			r.t.Fatalf("got Outdated %+v, want %+v", got, want)
@@ -98,7 +100,7 @@ func TestPauseEndsAtUpToDateStep(t *testing.T) {
 }
 
 func TestPauseEndsAtOutdatedStep(t *testing.T) {
-	dropEarlierStep := execute(model.DropStep{Position: 1}) // the first record of the history, long past
+	dropEarlierStep := execute(command.DropStep{Position: 1}) // the first record of the history, long past
 
 	runScripts(t, controlMode(withDeadManFlag), scripts{
 		"neither stepping nor resuming takes it": {

@@ -6,7 +6,11 @@ import (
 	"slices"
 
 	"kstate/engine"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/history"
 )
 
 // This file starts the leader elections that the operator asks for and reports their results. An
@@ -84,7 +88,7 @@ func (s *Session) electionToReport(event model.Event) *model.OperatorElection {
 // failedElections returns the partitions whose election failed during the most recent event in history.
 // The caller must pass that event's sequence number. Partitions with no eligible leader are omitted
 // because the election preview has already listed them.
-func failedElections(records model.HistoryView, eventSeq uint64) (failed []model.TopicPartition) {
+func failedElections(records history.HistoryView, eventSeq uint64) (failed []model.TopicPartition) {
 	for n := records.End() - 1; n >= records.First; n-- {
 		step := records.Record(n).Step
 		if begin, ok := step.(*model.Begin); ok && begin.Event.Seq == eventSeq {
@@ -105,13 +109,13 @@ func describeElection(e *model.OperatorElection, failed []model.TopicPartition, 
 	switch {
 	case failed != nil:
 		return fmt.Sprintf("the election failed for %s; %s changed",
-			model.FirstOf(failed, maxPartitionsNamed, ", "), model.Plural(len(moved), "leader"))
+			text.FirstOf(failed, maxPartitionsNamed, ", "), text.Plural(len(moved), "leader"))
 	case len(moved) == 0:
 		return fmt.Sprintf("the %s election changed no leaders", e.Strategy)
 	case len(moved) == 1:
 		return fmt.Sprintf("1 leader changed: broker %d now leads %s", after.Partition(moved[0]).Leader(), moved[0])
 	}
-	return fmt.Sprintf("%d leaders changed: %s", len(moved), model.FirstOf(moved, maxPartitionsNamed, ", "))
+	return fmt.Sprintf("%d leaders changed: %s", len(moved), text.FirstOf(moved, maxPartitionsNamed, ", "))
 }
 
 // changedLeaders returns the partitions whose leader differs between two views, with internal topics last.
@@ -123,13 +127,13 @@ func changedLeaders(partitions []model.TopicPartition, before, after *model.View
 			changed = append(changed, tp)
 		}
 	}
-	slices.SortStableFunc(changed, func(a, b model.TopicPartition) int { return model.InternalLast(a.Topic, b.Topic) })
+	slices.SortStableFunc(changed, func(a, b model.TopicPartition) int { return finding.InternalLast(a.Topic, b.Topic) })
 	return changed
 }
 
 // runElection queues a partition leader election, splitting a large one into batches. scripted is
 // true if the command comes from a scenario.
-func (s *Session) runElection(c model.RunElection, scripted bool) {
+func (s *Session) runElection(c command.RunElection, scripted bool) {
 	partitions := engine.PartitionsIn(s.opt.Engine.View(), c.Scope)
 	if len(partitions) == 0 {
 		s.notify(model.Warn, "there are no such partitions")
@@ -141,6 +145,6 @@ func (s *Session) runElection(c model.RunElection, scripted bool) {
 	}
 
 	s.queueElection(c.Strategy, partitions, scripted)
-	count := model.Plural(len(partitions), "partition")
+	count := text.Plural(len(partitions), "partition")
 	s.notify(model.Info, fmt.Sprintf("%s election queued for %s", c.Strategy, count))
 }

@@ -5,6 +5,9 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // An Environment gives a controller access to ZooKeeper and the brokers.
@@ -22,9 +25,9 @@ type Environment interface {
 
 	// Connection, Channels and Brokers return the current status of the ZooKeeper connection, of the
 	// controller's request queues and of the brokers. They must not block.
-	Connection() model.Connection
+	Connection() frame.Connection
 	Channels() []model.Channel
-	Brokers(v *model.View) []model.BrokerStatus
+	Brokers(v *model.View) []history.BrokerStatus
 }
 
 // A Lab is an Environment simulated by kstate, in which the operator can reproduce what happens to
@@ -35,11 +38,11 @@ type Lab interface {
 	// Operate carries out a command on the cluster, such as killing a broker, and returns a description
 	// of what was done. It may take a long time. If it returns both a description and an error, the
 	// command was carried out, but not as intended.
-	Operate(ctx context.Context, c model.Command) (string, error)
+	Operate(ctx context.Context, c command.Command) (string, error)
 
 	// Restart stops the controller and returns a new one with its environment. A ResetLab command also
 	// replaces the cluster, and a ChangeSetting command changes the setting first.
-	Restart(ctx context.Context, c model.Command) (*engine.Engine, Environment, error)
+	Restart(ctx context.Context, c command.Command) (*engine.Engine, Environment, error)
 
 	// LoseConnection breaks the controller's ZooKeeper connection at its next request that contains op,
 	// either before or after ZooKeeper has applied the request.
@@ -47,7 +50,7 @@ type Lab interface {
 
 	// Scenario returns the progress of the current exercise, or nil if there is none. It judges by f,
 	// the frame that is about to be shown. It must not block.
-	Scenario(f *model.Frame) *model.Scenario
+	Scenario(f *frame.Frame) *frame.Scenario
 }
 
 // labOf returns e as a Lab, or nil if it isn't one.

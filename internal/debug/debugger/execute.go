@@ -5,6 +5,8 @@ import (
 	"errors"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // This file has methods by which other goroutines use a Session. Each queues its work for the session's loop,
@@ -12,7 +14,7 @@ import (
 
 // A pendingCommand is an operator command that has not completed yet.
 type pendingCommand struct {
-	command  model.Command
+	command  command.Command
 	done     chan<- commandResult // nil if nobody waits
 	scripted bool                 // the command comes from a scenario, a scripted exercise
 }
@@ -33,7 +35,7 @@ func (cmd pendingCommand) complete(text string, err error) {
 // Execute queues c and waits until it has been executed or rejected, but not for the controller to
 // react. It returns a description of what was done, which may be empty. A non-nil error is either
 // the reason why c failed or ctx.Err().
-func (s *Session) Execute(ctx context.Context, c model.Command) (string, error) {
+func (s *Session) Execute(ctx context.Context, c command.Command) (string, error) {
 	return s.execute(ctx, pendingCommand{command: c})
 }
 
@@ -42,7 +44,7 @@ func (s *Session) Execute(ctx context.Context, c model.Command) (string, error) 
 type ScenarioStage struct{ *Session }
 
 // Execute is like Session.Execute, but marks c as coming from a scenario.
-func (s ScenarioStage) Execute(ctx context.Context, c model.Command) (string, error) {
+func (s ScenarioStage) Execute(ctx context.Context, c command.Command) (string, error) {
 	return s.execute(ctx, pendingCommand{command: c, scripted: true})
 }
 
@@ -62,7 +64,7 @@ func (s *Session) execute(ctx context.Context, cmd pendingCommand) (string, erro
 
 // executeSequence executes commands in order, stopping at the first error, and then completes sequence.
 // It waits for the loop, so it must run on another goroutine.
-func (s *Session) executeSequence(ctx context.Context, sequence pendingCommand, commands []model.Command) {
+func (s *Session) executeSequence(ctx context.Context, sequence pendingCommand, commands []command.Command) {
 	for _, c := range commands {
 		if _, err := s.Execute(ctx, c); err != nil {
 			sequence.complete("", err)
@@ -74,8 +76,8 @@ func (s *Session) executeSequence(ctx context.Context, sequence pendingCommand, 
 
 // Frame returns a snapshot of everything that the screen shows. It reflects all inputs that were queued
 // before the call.
-func (s *Session) Frame(ctx context.Context) (model.Frame, error) {
-	result := make(chan model.Frame, 1) // closed if there is no frame to return
+func (s *Session) Frame(ctx context.Context) (frame.Frame, error) {
+	result := make(chan frame.Frame, 1) // closed if there is no frame to return
 	s.runInLoop(func() {
 		if !s.hasEngine() {
 			close(result)
@@ -91,7 +93,7 @@ func (s *Session) Frame(ctx context.Context) (model.Frame, error) {
 		}
 		return f, nil
 	case <-ctx.Done():
-		return model.Frame{}, ctx.Err()
+		return frame.Frame{}, ctx.Err()
 	}
 }
 
@@ -116,7 +118,7 @@ func (s *Session) Remark(text string) { s.Input(&model.Remarked{Text: text}) }
 func (s *Session) Notify(l model.Level, text string) { s.runInLoop(func() { s.notify(l, text) }) }
 
 // RecordCommand journals a command that is executed outside the session. It may be called from any goroutine.
-func (s *Session) RecordCommand(c model.Command) {
+func (s *Session) RecordCommand(c command.Command) {
 	s.runInLoop(func() { s.opt.Journal.Command(s.opt.Clock(), c) })
 }
 

@@ -11,6 +11,10 @@ import (
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // noZKSession is the ZooKeeper session ID for a write that creates no ephemeral znode.
@@ -31,13 +35,13 @@ type fakeCluster struct {
 func newFakeCluster(topics int) *fakeCluster {
 	c := &fakeCluster{store: server.NewStore(server.Options{FirstZxid: 1})}
 	c.world = world.New(world.Options{Store: c.store, Respond: world.Obey})
-	for _, path := range model.PersistentPaths() {
+	for _, path := range znode.PersistentPaths() {
 		c.createZnode(path, nil)
 	}
 
 	for id := range int32(3) {
 		zkSession, _ := c.store.CreateSession(time.Hour)
-		register := server.Create(model.BrokerIDPath(id), brokerRegistration(id), server.Ephemeral)
+		register := server.Create(znode.BrokerIDPath(id), brokerRegistration(id), server.Ephemeral)
 		c.store.Multi(zkSession, []server.Op{register})
 	}
 	for i := range topics {
@@ -50,7 +54,7 @@ func newFakeCluster(topics int) *fakeCluster {
 func brokerRegistration(id int32) []byte {
 	const version, noJMXPort, timestamp = 5, -1, 1
 	broker := &model.Broker{ID: id, Endpoints: localEndpoints(9092 + id)}
-	return model.EncodeBroker(broker, version, noJMXPort, timestamp)
+	return znode.EncodeBroker(broker, version, noJMXPort, timestamp)
 }
 
 func localEndpoints(port int32) []model.Endpoint {
@@ -60,7 +64,7 @@ func localEndpoints(port int32) []model.Endpoint {
 // rivalRegistration returns the data of a /controller znode that names broker 1.
 func rivalRegistration() []byte {
 	const version, broker, timestamp, noKRaftEpoch = 1, 1, 1, -1
-	return model.EncodeController(version, broker, timestamp, noKRaftEpoch)
+	return znode.EncodeController(version, broker, timestamp, noKRaftEpoch)
 }
 
 // newEngine returns a controller with ID 1000 and without automatic leader rebalancing.
@@ -72,7 +76,7 @@ func newEngine() *engine.Engine {
 
 // sessionOptions returns the options for a new controller of c, in lab mode.
 func (c *fakeCluster) sessionOptions() debugger.Options {
-	return debugger.Options{Engine: newEngine(), Env: c, Mode: model.LabMode, Source: "memory"}
+	return debugger.Options{Engine: newEngine(), Env: c, Mode: frame.LabMode, Source: "memory"}
 }
 
 // change calls f with the cluster locked, and then passes the resulting inputs to the controller.
@@ -99,10 +103,10 @@ func (c *fakeCluster) createTopics(names ...string) {
 }
 
 func (c *fakeCluster) createTopicLocked(name string) {
-	partition := model.PartitionAssignment{ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{0, 1, 2}}}
-	topic := model.TopicAssignment{Version: 3, Partitions: []model.PartitionAssignment{partition}}
+	partition := znode.PartitionAssignment{ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{0, 1, 2}}}
+	topic := znode.TopicAssignment{Version: 3, Partitions: []znode.PartitionAssignment{partition}}
 	copy(topic.ID[1:], name)
-	c.createZnode(model.TopicPath(name), model.EncodeTopic(topic))
+	c.createZnode(znode.TopicPath(name), znode.EncodeTopic(topic))
 }
 
 // createZnode creates a znode and any missing parents. Once a controller runs, c.mu must be held.
@@ -117,7 +121,7 @@ func (c *fakeCluster) createZnode(path string, data []byte) {
 
 // killBroker deletes a broker's registration.
 func (c *fakeCluster) killBroker(id int32) {
-	c.change(func() { c.store.Apply(noZKSession, server.Delete(model.BrokerIDPath(id), server.AnyVersion)) })
+	c.change(func() { c.store.Apply(noZKSession, server.Delete(znode.BrokerIDPath(id), server.AnyVersion)) })
 }
 
 // readZnode returns the current state of a znode.
@@ -129,7 +133,7 @@ func (c *fakeCluster) readZnode(path string) model.Znode {
 }
 
 // snapshotZnodes serves as debugger.Options.Znodes.
-func (c *fakeCluster) snapshotZnodes() model.Znodes {
+func (c *fakeCluster) snapshotZnodes() history.Znodes {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return new(c.store.Znodes())
@@ -157,25 +161,25 @@ func (c *fakeCluster) ExpireSession() error {
 	return nil
 }
 
-func (c *fakeCluster) Connection() model.Connection             { return model.Connection{Connected: true} }
-func (c *fakeCluster) Channels() []model.Channel                { return nil }
-func (c *fakeCluster) Brokers(*model.View) []model.BrokerStatus { return nil }
+func (c *fakeCluster) Connection() frame.Connection               { return frame.Connection{Connected: true} }
+func (c *fakeCluster) Channels() []model.Channel                  { return nil }
+func (c *fakeCluster) Brokers(*model.View) []history.BrokerStatus { return nil }
 
 // A fakeLab turns an Environment into a debugger.Lab whose commands call the test's functions.
 type fakeLab struct {
 	debugger.Environment
-	operate func(context.Context, model.Command) (string, error)
-	restart func(model.Command) (*engine.Engine, debugger.Environment, error)
+	operate func(context.Context, command.Command) (string, error)
+	restart func(command.Command) (*engine.Engine, debugger.Environment, error)
 }
 
-func (l *fakeLab) Operate(ctx context.Context, c model.Command) (string, error) {
+func (l *fakeLab) Operate(ctx context.Context, c command.Command) (string, error) {
 	return l.operate(ctx, c)
 }
 
-func (l *fakeLab) Restart(_ context.Context, c model.Command) (*engine.Engine, debugger.Environment, error) {
+func (l *fakeLab) Restart(_ context.Context, c command.Command) (*engine.Engine, debugger.Environment, error) {
 	return l.restart(c)
 }
 
 func (l *fakeLab) LoseConnection(model.Op, bool)         {}
-func (l *fakeLab) Disk(int32) []model.LogDir             { return nil }
-func (l *fakeLab) Scenario(*model.Frame) *model.Scenario { return nil }
+func (l *fakeLab) Disk(int32) []frame.LogDir             { return nil }
+func (l *fakeLab) Scenario(*frame.Frame) *frame.Scenario { return nil }

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file applies faults, the failures that the operator injects, to the controller's ZooKeeper calls. A
@@ -100,18 +101,18 @@ func (s *Session) performAtomic(ctx context.Context, job callJob) model.Result {
 func (s *Session) injectInto(ctx context.Context, job callJob, fired firedFault) (_ model.OpResult, replaced bool) {
 	effect := &fired.fault.Effect
 	switch effect.Kind {
-	case model.AnswerCode:
+	case command.AnswerCode:
 		return model.OpResult{Code: effect.Code}, true
-	case model.FenceFails, model.LeavesDirty:
+	case command.FenceFails, command.LeavesDirty:
 		// Fail the check of the controller epoch that guards the write.
 		return model.OpResult{Check: model.CodeBadVersion, Code: model.CodeRuntimeInconsistency}, true
-	case model.LostBefore, model.LostAfter:
-		labOf(job.env).LoseConnection(job.call.Ops[fired.opIndex], effect.Kind == model.LostAfter)
-	case model.ExpiresSession:
+	case command.LostBefore, command.LostAfter:
+		labOf(job.env).LoseConnection(job.call.Ops[fired.opIndex], effect.Kind == command.LostAfter)
+	case command.ExpiresSession:
 		if err := job.env.ExpireSession(); err != nil {
 			s.remarkFault("the session could not be expired: " + err.Error())
 		}
-	case model.DoFirst:
+	case command.DoFirst:
 		s.runFaultCommand(ctx, labOf(job.env), effect.Do)
 	}
 	return model.OpResult{}, false

@@ -1,6 +1,9 @@
 package debugger
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/command"
+)
 
 // This file finds the injected faults that fire on a ZooKeeper call, a step or a broker's response. A fault
 // fires on the nth match of its condition or on every match, and is spent once it can't fire again.
@@ -8,7 +11,7 @@ import "kstate/model"
 // A firedFault is a fault that has fired on one operation of a ZooKeeper call.
 type firedFault struct {
 	opIndex int
-	fault   model.Fault
+	fault   command.Fault
 }
 
 // onCall returns the faults that fire on a ZooKeeper call, in operation order. Some faults fire only if
@@ -16,7 +19,7 @@ type firedFault struct {
 func (t *faultTable) onCall(call *model.Call, hasUnsentRequests bool) (fired []firedFault) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.unspent[model.AtOp] == 0 {
+	if t.unspent[command.AtOp] == 0 {
 		return nil
 	}
 
@@ -35,10 +38,10 @@ func (t *faultTable) onCall(call *model.Call, hasUnsentRequests bool) (fired []f
 }
 
 // onStep returns the faults that fire just before the controller takes step.
-func (t *faultTable) onStep(step model.Step) (fired []model.Fault) {
+func (t *faultTable) onStep(step model.Step) (fired []command.Fault) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.unspent[model.AtSend]+t.unspent[model.AtStep] == 0 {
+	if t.unspent[command.AtSend]+t.unspent[command.AtStep] == 0 {
 		return nil
 	}
 
@@ -58,7 +61,7 @@ func (t *faultTable) onStep(step model.Step) (fired []model.Fault) {
 // a non-nil channel, the response must not be delivered until the channel is closed.
 func (t *faultTable) onResponse(
 	broker int32, request model.ControlRequest,
-) (fired []model.Fault, released chan struct{}) {
+) (fired []command.Fault, released chan struct{}) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
@@ -69,7 +72,7 @@ func (t *faultTable) onResponse(
 			return nil, h.released
 		}
 	}
-	if t.unspent[model.AtAnswer] == 0 {
+	if t.unspent[command.AtAnswer] == 0 {
 		return nil, nil
 	}
 
@@ -88,7 +91,7 @@ func (t *faultTable) onResponse(
 	if withhold {
 		released = make(chan struct{})
 		t.held = append(t.held, &heldResponse{
-			HeldAnswer: model.HeldAnswer{Broker: broker, Request: request.String()},
+			HeldAnswer: command.HeldAnswer{Broker: broker, Request: request.String()},
 			released:   released,
 		})
 	}
@@ -97,7 +100,7 @@ func (t *faultTable) onResponse(
 
 // countMatch records that a's condition has matched and reports whether the fault fires this time.
 // The caller must hold t.mu.
-func (t *faultTable) countMatch(a *model.ArmedFault) (fires bool) {
+func (t *faultTable) countMatch(a *command.ArmedFault) (fires bool) {
 	a.Seen++
 	fires = a.Fault.Match.Hits(a.Seen)
 	if fires {

@@ -3,7 +3,9 @@ package debugger
 import (
 	"context"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file applies faults, the failures that the operator injects, to the brokers' responses. A fault
@@ -31,13 +33,13 @@ func (s *Session) InterceptResponse(broker int32, request model.ControlRequest, 
 		s.remarkFault(describeResponseFault(&fault.Effect, broker, request.Kind()))
 
 		switch fault.Effect.Kind {
-		case model.DelayAnswer:
+		case command.DelayAnswer:
 			interference.Millis += fault.Effect.Millis
-		case model.DropAnswer:
+		case command.DropAnswer:
 			interference.Drop = true
-		case model.ErrorAnswer:
+		case command.ErrorAnswer:
 			interference.Answer = withError(request, response, fault.Effect.Error)
-		case model.DoFirst:
+		case command.DoFirst:
 			s.runFaultCommand(context.Background(), s.faults.currentLab(), fault.Effect.Do)
 		}
 	}
@@ -72,11 +74,11 @@ func withError(
 }
 
 // releaseResponses handles the operator's command to deliver the responses that faults are holding back.
-func (s *Session) releaseResponses(c model.ReleaseAnswers) {
+func (s *Session) releaseResponses(c command.ReleaseAnswers) {
 	released := s.faults.release(c.Broker)
 	if released == 0 {
 		s.notify(model.Warn, "no responses are held back")
 		return
 	}
-	s.notify(model.Info, "released "+model.Plural(released, "answer"))
+	s.notify(model.Info, "released "+text.Plural(released, "answer"))
 }

@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/debug/debugger"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // The connections to the brokers pass each response to Session.InterceptResponse, which says how an
@@ -20,14 +21,14 @@ func TestResponseFaultsApplyInTurn(t *testing.T) {
 	session.waitUntilActive()
 
 	// Inject a fault for each of the first four StopReplica responses from broker 2.
-	effects := []model.FaultEffect{
-		{Kind: model.DelayAnswer, Millis: 70},
-		{Kind: model.DropAnswer},
-		{Kind: model.ErrorAnswer, Error: model.ErrKafkaStorageError},
-		{Kind: model.HoldAnswer},
+	effects := []command.FaultEffect{
+		{Kind: command.DelayAnswer, Millis: 70},
+		{Kind: command.DropAnswer},
+		{Kind: command.ErrorAnswer, Error: model.ErrKafkaStorageError},
+		{Kind: command.HoldAnswer},
 	}
 	for i, effect := range effects {
-		match := model.FaultMatch{At: model.AtAnswer, Broker: 2, Request: model.StopReplicaKind, Nth: i + 1}
+		match := command.FaultMatch{At: command.AtAnswer, Broker: 2, Request: model.StopReplicaKind, Nth: i + 1}
 		session.mustExecute(injectFault(match, effect))
 	}
 	tp := model.TP("t", 0)
@@ -64,13 +65,13 @@ func TestResponseFaultsApplyInTurn(t *testing.T) {
 		t.Fatal("the fourth response was released before ReleaseAnswers")
 	default:
 	}
-	session.mustExecute(model.ReleaseAnswers{Broker: 2})
+	session.mustExecute(command.ReleaseAnswers{Broker: 2})
 	select {
 	case <-released:
 	case <-time.After(waitTimeout):
 		t.Fatal("the fourth response is still withheld after ReleaseAnswers")
 	}
-	if err := session.tryExecute(model.ReleaseAnswers{Broker: 2}); err == nil {
+	if err := session.tryExecute(command.ReleaseAnswers{Broker: 2}); err == nil {
 		t.Error("ReleaseAnswers succeeded with nothing to release, want an error")
 	}
 
@@ -81,8 +82,8 @@ func TestClearingFaultsReleasesWithheldResponses(t *testing.T) {
 	cluster := newFakeCluster(0)
 	session := startSession(t, cluster, cluster.sessionOptions())
 	session.mustExecute(injectFault(
-		model.FaultMatch{At: model.AtAnswer, Broker: model.AnyBroker, Nth: model.EveryTime},
-		model.FaultEffect{Kind: model.HoldAnswer},
+		command.FaultMatch{At: command.AtAnswer, Broker: command.AnyBroker, Nth: command.EveryTime},
+		command.FaultEffect{Kind: command.HoldAnswer},
 	))
 	var withheld sync.WaitGroup
 	for broker := range int32(3) {
@@ -90,10 +91,10 @@ func TestClearingFaultsReleasesWithheldResponses(t *testing.T) {
 		withheld.Go(func() { <-interference.Hold })
 	}
 
-	if err := session.tryExecute(model.ClearFault{ID: 7}); err == nil {
+	if err := session.tryExecute(command.ClearFault{ID: 7}); err == nil {
 		t.Error("clearing an unknown fault succeeded, want an error")
 	}
-	session.mustExecute(model.ClearFault{}) // without an ID, it clears all faults
+	session.mustExecute(command.ClearFault{}) // without an ID, it clears all faults
 
 	withheld.Wait()
 	frame := session.currentFrame()

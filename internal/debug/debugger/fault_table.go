@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sync"
 
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // allFaults stands for every fault where a fault ID is expected.
@@ -21,24 +21,24 @@ const allFaults = 0
 type faultTable struct {
 	mu     sync.Mutex
 	lastID uint64
-	armed  []*model.ArmedFault
+	armed  []*command.ArmedFault
 	held   []*heldResponse
 	lab    Lab // the simulated cluster on which faults run commands; nil for a real one
 
 	// unspent counts the faults that can still fire at each point, so that the search can usually be skipped.
-	unspent map[model.FaultPoint]int
+	unspent map[command.FaultPoint]int
 }
 
 // A heldResponse is a broker response that a fault is withholding from the controller.
 type heldResponse struct {
-	model.HeldAnswer
+	command.HeldAnswer
 	released  chan struct{} // closed to let the response through
 	inherited bool          // copied from another session: the response has yet to arrive in this one
 }
 
 // recount rebuilds t.unspent. The caller must hold t.mu.
 func (t *faultTable) recount() {
-	t.unspent = map[model.FaultPoint]int{}
+	t.unspent = map[command.FaultPoint]int{}
 	for _, a := range t.armed {
 		if !a.Spent {
 			t.unspent[a.Fault.Match.At]++
@@ -47,18 +47,18 @@ func (t *faultTable) recount() {
 }
 
 // arm adds a fault and returns its ID.
-func (t *faultTable) arm(f model.Fault) uint64 {
+func (t *faultTable) arm(f command.Fault) uint64 {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
 	t.lastID++
-	t.armed = append(t.armed, &model.ArmedFault{ID: t.lastID, Fault: f})
+	t.armed = append(t.armed, &command.ArmedFault{ID: t.lastID, Fault: f})
 	t.recount()
 	return t.lastID
 }
 
 // inherit adds the faults and withheld responses of the session from which this one was forked.
-func (t *faultTable) inherit(armed []model.ArmedFault, held []model.HeldAnswer) {
+func (t *faultTable) inherit(armed []command.ArmedFault, held []command.HeldAnswer) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
@@ -79,16 +79,16 @@ func (t *faultTable) clear(id uint64) (found bool) {
 	defer t.mu.Unlock()
 
 	countBefore := len(t.armed)
-	t.armed = slices.DeleteFunc(t.armed, func(a *model.ArmedFault) bool { return id == allFaults || a.ID == id })
+	t.armed = slices.DeleteFunc(t.armed, func(a *command.ArmedFault) bool { return id == allFaults || a.ID == id })
 	t.recount()
 
 	if !slices.ContainsFunc(t.armed, withholdsResponses) {
-		t.releaseLocked(model.AnyBroker)
+		t.releaseLocked(command.AnyBroker)
 	}
 	return id == allFaults || len(t.armed) < countBefore
 }
 
-func withholdsResponses(a *model.ArmedFault) bool { return a.Fault.Effect.Kind == model.HoldAnswer }
+func withholdsResponses(a *command.ArmedFault) bool { return a.Fault.Effect.Kind == command.HoldAnswer }
 
 // attach prepares the table for a new controller in lab, which may be nil. Faults stay armed, but
 // any responses withheld from the previous controller are released.
@@ -96,7 +96,7 @@ func (t *faultTable) attach(lab Lab) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.lab = lab
-	t.releaseLocked(model.AnyBroker)
+	t.releaseLocked(command.AnyBroker)
 }
 
 // currentLab returns the lab most recently passed to attach.
@@ -107,7 +107,7 @@ func (t *faultTable) currentLab() Lab {
 }
 
 // release lets the given broker's withheld responses through and returns how many there were. Pass
-// model.AnyBroker to release the responses of all brokers.
+// command.AnyBroker to release the responses of all brokers.
 func (t *faultTable) release(broker int32) int {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -118,7 +118,7 @@ func (t *faultTable) release(broker int32) int {
 func (t *faultTable) releaseLocked(broker int32) int {
 	var stillHeld []*heldResponse
 	for _, h := range t.held {
-		if broker == model.AnyBroker || broker == h.Broker {
+		if broker == command.AnyBroker || broker == h.Broker {
 			close(h.released)
 		} else {
 			stillHeld = append(stillHeld, h)
@@ -131,7 +131,7 @@ func (t *faultTable) releaseLocked(broker int32) int {
 }
 
 // snapshot returns copies of the faults and withheld responses for display.
-func (t *faultTable) snapshot() (armed []model.ArmedFault, held []model.HeldAnswer) {
+func (t *faultTable) snapshot() (armed []command.ArmedFault, held []command.HeldAnswer) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
@@ -141,6 +141,6 @@ func (t *faultTable) snapshot() (armed []model.ArmedFault, held []model.HeldAnsw
 	for _, h := range t.held {
 		held = append(held, h.HeldAnswer)
 	}
-	slices.SortStableFunc(held, func(a, b model.HeldAnswer) int { return cmp.Compare(a.Broker, b.Broker) })
+	slices.SortStableFunc(held, func(a, b command.HeldAnswer) int { return cmp.Compare(a.Broker, b.Broker) })
 	return armed, held
 }

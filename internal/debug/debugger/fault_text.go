@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file words the notes that the history gets when an injected fault fires.
@@ -13,39 +14,39 @@ import (
 func (s *Session) remarkFault(what string) { s.Remark("injected fault: " + what) }
 
 // describeOpFault says what a fault does to a ZooKeeper operation.
-func describeOpFault(effect *model.FaultEffect, op *model.Op) string {
+func describeOpFault(effect *command.FaultEffect, op *model.Op) string {
 	request := fmt.Sprintf("the request to %s %s", op.Kind, op.Path)
 	if op.Kind == model.OpExists || op.Kind == model.OpChildren {
 		request = "the request to read " + op.Path
 	}
 
 	switch effect.Kind {
-	case model.AnswerCode:
+	case command.AnswerCode:
 		return fmt.Sprintf("ZooKeeper answered %s with %s", request, effect.Code)
-	case model.FenceFails, model.LeavesDirty:
+	case command.FenceFails, command.LeavesDirty:
 		return request + " failed the check of the controller epoch"
-	case model.LostBefore:
+	case command.LostBefore:
 		return "the connection broke before ZooKeeper got " + request
-	case model.LostAfter:
+	case command.LostAfter:
 		return "the connection broke after ZooKeeper carried out " + request
-	case model.ExpiresSession:
+	case command.ExpiresSession:
 		return "the session expired just before " + request
 	}
 	return "triggered by " + request // the fault's command has a note of its own
 }
 
 // describeResponseFault says what a fault does to a broker's response.
-func describeResponseFault(effect *model.FaultEffect, broker int32, kind model.RequestKind) string {
+func describeResponseFault(effect *command.FaultEffect, broker int32, kind model.RequestKind) string {
 	response := fmt.Sprintf("broker %d's response to %s", broker, kind)
 
 	switch effect.Kind {
-	case model.DropAnswer:
+	case command.DropAnswer:
 		return response + " was lost"
-	case model.DelayAnswer:
+	case command.DelayAnswer:
 		return fmt.Sprintf("%s was delayed by %v", response, time.Duration(effect.Millis)*time.Millisecond)
-	case model.HoldAnswer:
+	case command.HoldAnswer:
 		return response + " was held back"
-	case model.ErrorAnswer:
+	case command.ErrorAnswer:
 		return fmt.Sprintf("%s reported %s", response, effect.Error)
 	}
 	return "triggered by " + response // the fault's command has a note of its own

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file applies faults: failures that the operator injects to see how the controller reacts. A fault
@@ -15,7 +16,7 @@ import (
 // cluster that kstate owns.
 
 // armFault adds the fault in c to the fault table, or tells the operator why it can't be injected.
-func (s *Session) armFault(c model.InjectFault) {
+func (s *Session) armFault(c command.InjectFault) {
 	if err := s.checkFault(c); err != nil {
 		s.notify(model.Warn, "no fault injected: "+err.Error())
 		return
@@ -25,15 +26,15 @@ func (s *Session) armFault(c model.InjectFault) {
 }
 
 // checkFault returns the reason why the fault in c can't be injected, or nil.
-func (s *Session) checkFault(c model.InjectFault) error {
+func (s *Session) checkFault(c command.InjectFault) error {
 	kind := c.Fault.Effect.Kind
 	inLab := labOf(s.opt.Env) != nil
 	switch {
 	case s.opt.NoFaults != "":
 		return errors.New(s.opt.NoFaults)
-	case (kind == model.LostBefore || kind == model.LostAfter) && !inLab:
+	case (kind == command.LostBefore || kind == command.LostAfter) && !inLab:
 		return errors.New("only the lab's ZooKeeper can lose a request")
-	case kind == model.DoFirst && !inLab:
+	case kind == command.DoFirst && !inLab:
 		return errors.New("this works only in the lab")
 	case c.Position != noPosition && c.Position != s.position():
 		return errors.New(s.describeMovedOn(c.Position))
@@ -42,7 +43,7 @@ func (s *Session) checkFault(c model.InjectFault) error {
 }
 
 // clearFault handles the operator's command to remove one fault or all of them.
-func (s *Session) clearFault(c model.ClearFault) {
+func (s *Session) clearFault(c command.ClearFault) {
 	found := s.faults.clear(c.ID)
 	if !found {
 		s.notify(model.Warn, fmt.Sprintf("there is no fault %d", c.ID))
@@ -55,12 +56,12 @@ func (s *Session) clearFault(c model.ClearFault) {
 
 // runFaultCommand executes a fault's command in lab and adds the result to the history. It runs
 // outside the session's loop.
-func (s *Session) runFaultCommand(ctx context.Context, lab Lab, c model.Command) {
+func (s *Session) runFaultCommand(ctx context.Context, lab Lab, c command.Command) {
 	text, err := lab.Operate(ctx, c)
 	if err != nil {
-		text = "could not " + model.CommandText(c) + ": " + err.Error()
+		text = "could not " + command.CommandText(c) + ": " + err.Error()
 	}
-	s.remarkFault(cmp.Or(text, model.CommandText(c)))
+	s.remarkFault(cmp.Or(text, command.CommandText(c)))
 }
 
 // injectBeforeStep runs the commands of any faults that fire before step, in the background, and

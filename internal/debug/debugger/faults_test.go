@@ -8,19 +8,21 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // A fault makes one of the controller's steps fail, or has something else happen just before it. These
 // tests inject faults into a controller on an in-memory cluster. See testSession in helpers_test.go.
 
 // onFirstWrite returns a fault that affects the first write to a znode that matches path.
-func onFirstWrite(path model.Pattern, effect model.FaultEffect) model.InjectFault {
-	match := model.FaultMatch{At: model.AtOp, Op: model.AnyWrite, Path: path, Nth: 1}
+func onFirstWrite(path command.Pattern, effect command.FaultEffect) command.InjectFault {
+	match := command.FaultMatch{At: command.AtOp, Op: command.AnyWrite, Path: path, Nth: 1}
 	return injectFault(match, effect)
 }
 
-func injectFault(match model.FaultMatch, effect model.FaultEffect) model.InjectFault {
-	return model.InjectFault{Fault: model.Fault{Match: match, Effect: effect}}
+func injectFault(match command.FaultMatch, effect command.FaultEffect) command.InjectFault {
+	return command.InjectFault{Fault: command.Fault{Match: match, Effect: effect}}
 }
 
 // The operation that a fault fails doesn't reach ZooKeeper, but the others in the same call do.
@@ -29,13 +31,13 @@ func TestFaultFailsOnlySecondMatchingWrite(t *testing.T) {
 	session := startSession(t, cluster, cluster.sessionOptions())
 	session.waitUntilActive()
 	session.mustExecute(injectFault(
-		model.FaultMatch{At: model.AtOp, Op: model.CreateOp, Path: "/brokers/topics/*/partitions", Nth: 2},
-		model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeNoAuth},
+		command.FaultMatch{At: command.AtOp, Op: command.CreateOp, Path: "/brokers/topics/*/partitions", Nth: 2},
+		command.FaultEffect{Kind: command.AnswerCode, Code: model.CodeNoAuth},
 	))
 
 	cluster.createTopics("a", "b")
 
-	shown := session.waitFor("the fault to be spent", func(f *model.Frame) bool {
+	shown := session.waitFor("the fault to be spent", func(f *frame.Frame) bool {
 		return isIdle(f) && len(f.Faults) == 1 && f.Faults[0].Spent && f.View.KnowsTopic("b")
 	})
 	checkEqual(t, "matching operations", shown.Faults[0].Seen, 2)
@@ -58,11 +60,11 @@ func TestFailedEpochCheckAbortsEventButKeepsRole(t *testing.T) {
 	cluster := newFakeCluster(0)
 	session := startSession(t, cluster, cluster.sessionOptions())
 	epoch := session.waitUntilActive().Controller.Epoch
-	session.mustExecute(onFirstWrite("*/state", model.FaultEffect{Kind: model.FenceFails}))
+	session.mustExecute(onFirstWrite("*/state", command.FaultEffect{Kind: command.FenceFails}))
 
 	cluster.createTopics("a")
 
-	shown := session.waitFor("the event to end", func(f *model.Frame) bool {
+	shown := session.waitFor("the event to end", func(f *frame.Frame) bool {
 		return isActiveAndIdle(f) && f.View.KnowsTopic("a") && f.Faults[0].Spent
 	})
 	checkEqual(t, "state of a-0", shown.View.PartitionState(model.TP("a", 0)), model.NewPartition)
@@ -81,11 +83,11 @@ func TestDirtyBatchBreaksNextBatch(t *testing.T) {
 	cluster := newFakeCluster(1)
 	session := startSession(t, cluster, cluster.sessionOptions())
 	session.waitUntilActive()
-	session.mustExecute(onFirstWrite("*", model.FaultEffect{Kind: model.LeavesDirty}))
+	session.mustExecute(onFirstWrite("*", command.FaultEffect{Kind: command.LeavesDirty}))
 
 	// A new topic's writes happen while no request is unsent, so they don't trigger the fault.
 	cluster.createTopics("a")
-	shown := session.waitFor("a-0 to be online", func(f *model.Frame) bool {
+	shown := session.waitFor("a-0 to be online", func(f *frame.Frame) bool {
 		return isIdle(f) && f.View.PartitionState(model.TP("a", 0)) == model.OnlinePartition
 	})
 	if shown.Faults[0].Spent || shown.Open != nil {
@@ -94,7 +96,7 @@ func TestDirtyBatchBreaksNextBatch(t *testing.T) {
 
 	// The writes after a broker's death do.
 	cluster.killBroker(2)
-	shown = session.waitFor("the fault to be spent", func(f *model.Frame) bool { return isIdle(f) && f.Faults[0].Spent })
+	shown = session.waitFor("the fault to be spent", func(f *frame.Frame) bool { return isIdle(f) && f.Faults[0].Spent })
 	if shown.Open == nil || shown.Open.Machine != model.ReplicaStateMachine {
 		t.Fatalf("got open batch %+v, want one of the replica state machine", shown.Open)
 	}
@@ -104,7 +106,7 @@ func TestDirtyBatchBreaksNextBatch(t *testing.T) {
 
 	// The next topic's replicas then fail to come online.
 	cluster.createTopics("b")
-	shown = session.waitFor("topic b", func(f *model.Frame) bool { return isIdle(f) && f.View.KnowsTopic("b") })
+	shown = session.waitFor("topic b", func(f *frame.Frame) bool { return isIdle(f) && f.View.KnowsTopic("b") })
 	const wantLog = "the request batch is not empty while creating a new one"
 	isWantedLog := func(line *model.Log) bool {
 		return line.Level == model.Error && strings.Contains(line.Text, wantLog)
@@ -122,9 +124,9 @@ func TestDirtyBatchBreaksNextBatch(t *testing.T) {
 func TestDoFirstFaultRunsCommandBeforeStep(t *testing.T) {
 	var session *testSession
 	var waitingSteps []string // the step that was waiting during each command
-	failCommand := func(ctx context.Context, _ model.Command) (string, error) {
+	failCommand := func(ctx context.Context, _ command.Command) (string, error) {
 		shown, err := session.Frame(ctx)
-		if err == nil && shown.Run == model.Waiting && shown.PendingStep != nil {
+		if err == nil && shown.Run == frame.Waiting && shown.PendingStep != nil {
 			waitingSteps = append(waitingSteps, shown.PendingStep.String())
 		}
 		return "", errors.New("no such process")
@@ -135,15 +137,15 @@ func TestDoFirstFaultRunsCommandBeforeStep(t *testing.T) {
 	session = startSession(t, cluster, options)
 	session.waitUntilActive()
 
-	killFirst := model.FaultEffect{Kind: model.DoFirst, Do: model.KillBroker{Broker: 1}}
-	atTransition := model.FaultMatch{At: model.AtStep, Text: "move partition*OnlinePartition", Nth: 1}
-	atRequest := model.FaultMatch{At: model.AtSend, Broker: 2, Request: model.LeaderAndIsrKind, Nth: 1}
+	killFirst := command.FaultEffect{Kind: command.DoFirst, Do: command.KillBroker{Broker: 1}}
+	atTransition := command.FaultMatch{At: command.AtStep, Text: "move partition*OnlinePartition", Nth: 1}
+	atRequest := command.FaultMatch{At: command.AtSend, Broker: 2, Request: model.LeaderAndIsrKind, Nth: 1}
 	session.mustExecute(injectFault(atTransition, killFirst))
 	session.mustExecute(injectFault(atRequest, killFirst))
 	session.mustExecute(onFirstWrite("*/state", killFirst))
 	cluster.createTopics("a")
 
-	shown := session.waitFor("a-0 to be online after three faults", func(f *model.Frame) bool {
+	shown := session.waitFor("a-0 to be online after three faults", func(f *frame.Frame) bool {
 		hits := 0
 		for _, fault := range f.Faults {
 			hits += fault.Hit
@@ -169,11 +171,11 @@ func TestControllerRecoversFromInjectedSessionExpiry(t *testing.T) {
 	cluster := newFakeCluster(0)
 	session := startSession(t, cluster, cluster.sessionOptions())
 	oldEpoch := session.waitUntilActive().Controller.Epoch
-	session.mustExecute(onFirstWrite("*/state", model.FaultEffect{Kind: model.ExpiresSession}))
+	session.mustExecute(onFirstWrite("*/state", command.FaultEffect{Kind: command.ExpiresSession}))
 
 	cluster.createTopics("a")
 
-	session.waitFor("a-0 to be online in a new epoch", func(f *model.Frame) bool {
+	session.waitFor("a-0 to be online in a new epoch", func(f *frame.Frame) bool {
 		return isActiveAndIdle(f) && f.Controller.Epoch > oldEpoch && onlinePartitions(f) == 1
 	})
 }
@@ -184,12 +186,12 @@ func TestInvalidFaultsAreRejected(t *testing.T) {
 	session := startSession(t, cluster, cluster.sessionOptions())
 	position := session.waitUntilActive().Position
 
-	wrongPosition := onFirstWrite("*", model.FaultEffect{Kind: model.FenceFails})
+	wrongPosition := onFirstWrite("*", command.FaultEffect{Kind: command.FenceFails})
 	wrongPosition.Position = position + 3
-	zerothMatch := onFirstWrite("*", model.FaultEffect{Kind: model.FenceFails})
+	zerothMatch := onFirstWrite("*", command.FaultEffect{Kind: command.FenceFails})
 	zerothMatch.Fault.Match.Nth = 0
-	lostConnection := onFirstWrite("*", model.FaultEffect{Kind: model.LostAfter})
-	labCommand := onFirstWrite("*", model.FaultEffect{Kind: model.DoFirst, Do: model.KillBroker{}})
+	lostConnection := onFirstWrite("*", command.FaultEffect{Kind: command.LostAfter})
+	labCommand := onFirstWrite("*", command.FaultEffect{Kind: command.DoFirst, Do: command.KillBroker{}})
 
 	checkErrorContains(t, session.tryExecute(wrongPosition), "moved on")
 	checkErrorContains(t, session.tryExecute(zerothMatch), "matches are counted from 1")
@@ -206,7 +208,7 @@ func TestNoFaultsOptionRejectsValidFault(t *testing.T) {
 	options.NoFaults = "not without a flag"
 	session := startSession(t, cluster, options)
 
-	err := session.tryExecute(onFirstWrite("*", model.FaultEffect{Kind: model.FenceFails}))
+	err := session.tryExecute(onFirstWrite("*", command.FaultEffect{Kind: command.FenceFails}))
 
 	checkErrorContains(t, err, options.NoFaults)
 }

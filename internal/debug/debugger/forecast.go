@@ -10,6 +10,9 @@ import (
 	"kstate/internal/zk/server"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // These limits end the forecast of a controller that is in an endless loop. ZooKeeper calls and broker
@@ -23,9 +26,9 @@ const (
 // with the given step size (grain). It runs a simulation on copies of the controller and the znode tree.
 // The tree may be nil if the znodes are unknown. The simulation stops where the session would,
 // except that it ignores breakpoints and injected faults.
-func Forecast(f *model.Frame, grain model.Grain, tree *znodes.Tree) *model.Forecast {
-	forecast := &model.Forecast{
-		Step:    model.StepBy{Grain: grain, Position: f.Position},
+func Forecast(f *frame.Frame, grain model.Grain, tree *znodes.Tree) *frame.Forecast {
+	forecast := &frame.Forecast{
+		Step:    command.StepBy{Grain: grain, Position: f.Position},
 		Repeats: map[int]int{},
 	}
 	if err := fillForecast(forecast, f, tree); err != nil {
@@ -34,18 +37,18 @@ func Forecast(f *model.Frame, grain model.Grain, tree *znodes.Tree) *model.Forec
 
 	// Even without a simulation, the pending step is known.
 	if forecast.Records == nil {
-		pending := model.Record{Step: f.PendingStep, CallStack: f.CallStack}
+		pending := history.Record{Step: f.PendingStep, CallStack: f.CallStack}
 		if tree != nil {
-			pending.Before = &model.Moment{Znodes: tree}
+			pending.Before = &history.Moment{Znodes: tree}
 		}
-		forecast.Records = []model.Record{pending}
+		forecast.Records = []history.Record{pending}
 	}
 	return forecast
 }
 
 // fillForecast runs the simulation and adds its steps to forecast. An error explains why the forecast
 // is incomplete.
-func fillForecast(forecast *model.Forecast, f *model.Frame, tree *znodes.Tree) error {
+func fillForecast(forecast *frame.Forecast, f *frame.Frame, tree *znodes.Tree) error {
 	if tree == nil {
 		return errors.New("the znodes are out of date")
 	}
@@ -62,18 +65,18 @@ func fillForecast(forecast *model.Forecast, f *model.Frame, tree *znodes.Tree) e
 	stops.stepBy(forecast.Step.Grain, e.At(), 0)
 	beginsPhase := f.History.PhaseTracker()
 	recorder := forecastRecorder{Forecast: forecast}
-	before := &model.Moment{Znodes: tree}
+	before := &history.Moment{Znodes: tree}
 	hasRead := false // steps after a simulated read are uncertain, since the real read may differ
 
 	for position := uint64(0); e.At() != nil; position++ {
-		r := model.Record{Step: e.At(), EventSeq: e.EventSeq(), CallStack: e.CallStack(0), Inferred: hasRead, Before: before}
+		r := history.Record{Step: e.At(), EventSeq: e.EventSeq(), CallStack: e.CallStack(0), Inferred: hasRead, Before: before}
 		r.BeginsPhase = beginsPhase(&r)
 
 		// The keypress itself takes the first step, so only later ones can be stopping points.
 		if position > 0 {
 			stops.markIfPassed(&r)
-			_, stop := stops.stopsBefore(&r, position, model.TransitionRun{})
-			if stop || (f.Mode == model.ControlMode && beginsErasure(f, e, &r)) {
+			_, stop := stops.stopsBefore(&r, position, history.TransitionRun{})
+			if stop || (f.Mode == frame.ControlMode && beginsErasure(f, e, &r)) {
 				return nil
 			}
 		}
@@ -96,7 +99,7 @@ func fillForecast(forecast *model.Forecast, f *model.Frame, tree *znodes.Tree) e
 }
 
 // copyPausedEngine returns a copy of the controller in f, at the same pending step. The caller must close it.
-func copyPausedEngine(f *model.Frame) (*engine.Engine, error) {
+func copyPausedEngine(f *frame.Frame) (*engine.Engine, error) {
 	fork, err := ForkAt(f.History, f.History.End())
 	if errors.Is(err, ErrNoCheckpoint) {
 		return nil, errors.New("the event is larger than --history-size")
@@ -114,7 +117,7 @@ func copyPausedEngine(f *model.Frame) (*engine.Engine, error) {
 }
 
 // simulatedCluster returns an in-memory cluster whose ZooKeeper starts with a copy of tree.
-func simulatedCluster(f *model.Frame, tree *znodes.Tree) *world.World {
+func simulatedCluster(f *frame.Frame, tree *znodes.Tree) *world.World {
 	store, session := server.NewStoreOf(*tree, server.Options{})
 	cluster := world.New(world.Options{Store: store})
 	cluster.Session = session
@@ -127,7 +130,7 @@ func simulatedCluster(f *model.Frame, tree *znodes.Tree) *world.World {
 
 // hasLostSession reports whether the controller's session has expired during the running event. The
 // controller notices that only afterwards, and until then ZooKeeper rejects all of its calls.
-func hasLostSession(f *model.Frame) bool {
+func hasLostSession(f *frame.Frame) bool {
 	return slices.ContainsFunc(f.Queue, func(queued model.QueuedEvent) bool {
 		_, isExpire := queued.Event.(*model.Expire)
 		return isExpire
@@ -146,7 +149,7 @@ func rejectAsExpired(call *model.Call) *model.Result {
 // beginsErasure reports whether r starts a deletion phase that erases offsets or logs, other than the one
 // that f is paused in. Control mode stops before such a record regardless of the step size (see
 // hold.Hold.NeedsKeypress).
-func beginsErasure(f *model.Frame, e *engine.Engine, r *model.Record) bool {
+func beginsErasure(f *frame.Frame, e *engine.Engine, r *history.Record) bool {
 	if topic := hold.ErasedTopic(r.Step); topic != "" {
 		_, deletesLog := r.Step.(*model.MoveReplica)
 		isConfirmedWithFirstStep := deletesLog && f.ErasesLogs

@@ -7,6 +7,9 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // A forecast lists what the operator's next step will do. On a real cluster, stepping through a topic
@@ -15,9 +18,9 @@ import (
 
 // The stages of a deletion, each identified by one of its transitions.
 const (
-	takeOffline  model.Pattern = "OnlinePartition -> OfflinePartition"
-	eraseOffsets model.Pattern = "OfflinePartition -> NonExistentPartition"
-	eraseLogs    model.Pattern = "OfflineReplica -> ReplicaDeletionStarted"
+	takeOffline  command.Pattern = "OnlinePartition -> OfflinePartition"
+	eraseOffsets command.Pattern = "OfflinePartition -> NonExistentPartition"
+	eraseLogs    command.Pattern = "OfflineReplica -> ReplicaDeletionStarted"
 )
 
 func TestForecastStopsBeforeErasureInControlMode(t *testing.T) {
@@ -40,18 +43,18 @@ func TestForecastStopsBeforeErasureInControlMode(t *testing.T) {
 }
 
 // wantForecast checks which stages of a deletion are in the forecast for a step by event.
-func wantForecast(want ...model.Pattern) action {
+func wantForecast(want ...command.Pattern) action {
 	return func(r *rig) {
 		frame := r.frame()
 		tree := frame.Znodes.(*znodes.Tree).Fork()
 		for _, topic := range frame.SteppedTopics() {
-			tree.Apply(new(model.UnwrittenMarker(topic, frame.Now)))
+			tree.Apply(new(znode.UnwrittenMarker(topic, frame.Now)))
 		}
 		forecast := debugger.Forecast(frame, model.EventGrain, &tree)
 
-		var got []model.Pattern
-		for _, stage := range []model.Pattern{takeOffline, eraseOffsets, t0StateWrite, eraseLogs} {
-			isOfStage := func(record model.Record) bool { return stage.In(record.Step.String()) }
+		var got []command.Pattern
+		for _, stage := range []command.Pattern{takeOffline, eraseOffsets, t0StateWrite, eraseLogs} {
+			isOfStage := func(record history.Record) bool { return stage.In(record.Step.String()) }
 			if slices.ContainsFunc(forecast.Records, isOfStage) {
 				got = append(got, stage)
 			}

@@ -1,6 +1,10 @@
 package debugger
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
+)
 
 // detailedForecastRecords is how many records a forecast stores before it starts to leave some out.
 const detailedForecastRecords = 1000
@@ -15,7 +19,7 @@ const detailedForecastRecords = 1000
 //
 // It counts the other transitions in Forecast.Repeats, and discards the remaining steps.
 type forecastRecorder struct {
-	*model.Forecast
+	*frame.Forecast
 	externalSteps int // the number of steps with external effects so far
 
 	// These fields describe the current phase.
@@ -49,7 +53,7 @@ func transitionKindOf(step model.Step) transitionKind {
 }
 
 // add stores, counts or discards r.
-func (f *forecastRecorder) add(r *model.Record) {
+func (f *forecastRecorder) add(r *history.Record) {
 	if r.BeginsPhase || f.firstOfKind == nil {
 		f.firstOfKind = map[transitionKind]int{}
 		f.hasUncleanElection = false
@@ -73,7 +77,7 @@ func (f *forecastRecorder) add(r *model.Record) {
 
 // storeOrCountTransition stores r if it is the phase's first transition of its kind. Otherwise it counts
 // r as a repeat of that one.
-func (f *forecastRecorder) storeOrCountTransition(r *model.Record) {
+func (f *forecastRecorder) storeOrCountTransition(r *history.Record) {
 	kind := transitionKindOf(r.Step)
 	if first, ok := f.firstOfKind[kind]; ok {
 		f.Repeats[first]++
@@ -83,7 +87,7 @@ func (f *forecastRecorder) storeOrCountTransition(r *model.Record) {
 	f.store(r)
 }
 
-func (f *forecastRecorder) store(r *model.Record) { f.Records = append(f.Records, *r) }
+func (f *forecastRecorder) store(r *history.Record) { f.Records = append(f.Records, *r) }
 
 func isUncleanElection(step model.Step) bool {
 	election, ok := step.(*model.Elect)

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // A long forecast leaves out most steps to save memory. It must still count every transition, and keep
@@ -17,17 +19,17 @@ func TestForecastRecorderKeepsCountsAndRiskySteps(t *testing.T) {
 		&model.Mark{Topic: "orders"},
 	}
 
-	recorder := forecastRecorder{Forecast: &model.Forecast{Repeats: map[int]int{}}}
+	recorder := forecastRecorder{Forecast: &frame.Forecast{Repeats: map[int]int{}}}
 	for n := range int32(partitions) {
 		for _, topic := range topics {
 			move := &model.MovePartition{TopicPartition: model.TP(topic, n), To: model.OfflinePartition}
-			recorder.add(&model.Record{Step: move})
-			recorder.add(&model.Record{Step: &model.Elect{}})
+			recorder.add(&history.Record{Step: move})
+			recorder.add(&history.Record{Step: &model.Elect{}})
 		}
 	}
 	for _, step := range riskySteps {
-		recorder.add(&model.Record{Step: step})
-		if !slices.ContainsFunc(recorder.Records, func(r model.Record) bool { return r.Step == step }) {
+		recorder.add(&history.Record{Step: step})
+		if !slices.ContainsFunc(recorder.Records, func(r history.Record) bool { return r.Step == step }) {
 			t.Errorf("a %T at the end of a long forecast was left out, want it kept", step)
 		}
 	}

@@ -9,6 +9,8 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/history"
 )
 
 // A Fork is a copy of a controller as it was at some point in its history, possibly in the middle
@@ -23,11 +25,11 @@ type Fork struct {
 
 	// The fork was made by replaying the records of history in the range [From, Record).
 	From, Record int
-	history      model.HistoryView
+	history      history.HistoryView
 
 	// The caller may set the injected faults and withheld responses that a Session starts with.
-	Faults []model.ArmedFault
-	Held   []model.HeldAnswer
+	Faults []command.ArmedFault
+	Held   []command.HeldAnswer
 }
 
 // ErrNoCheckpoint means that a history has no checkpoint at or before the requested record.
@@ -36,7 +38,7 @@ var ErrNoCheckpoint = errors.New("the history has no earlier state of the contro
 // ForkAt returns a copy of the controller as it was just before record n of history, where n may be
 // history.End(). If the controller was waiting for a ZooKeeper call at that point, it is unknown whether
 // the call had taken effect. In that case, the fork stops before the call.
-func ForkAt(records model.HistoryView, n int) (*Fork, error) {
+func ForkAt(records history.HistoryView, n int) (*Fork, error) {
 	// A fork must be a running controller, so it includes the input that starts one.
 	end := n
 	if end < records.End() {
@@ -62,7 +64,7 @@ func ForkAt(records model.HistoryView, n int) (*Fork, error) {
 }
 
 // forkFromCheckpoint restores the checkpoint at record start and replays the records before end.
-func forkFromCheckpoint(records model.HistoryView, start, end int) (*Fork, error) {
+func forkFromCheckpoint(records history.HistoryView, start, end int) (*Fork, error) {
 	f, err := restoreCheckpoint(records.Record(start).Before)
 	if err != nil {
 		return nil, err
@@ -85,7 +87,7 @@ func (f *Fork) replay() error {
 
 	// Other records may come between a step and its result. finishedAfter holds the unfinished steps,
 	// by the index of the last record before their result.
-	finishedAfter := map[int][]*model.Record{}
+	finishedAfter := map[int][]*history.Record{}
 
 	for n := f.From; n < f.Record; n++ {
 		r := f.history.Record(n)
@@ -116,7 +118,7 @@ func (f *Fork) replay() error {
 
 // agreesWith reports whether the fork's engine is in the state that was recorded in r and, if r is a
 // step, proposes the same type of step.
-func (f *Fork) agreesWith(r *model.Record) bool {
+func (f *Fork) agreesWith(r *history.Record) bool {
 	if f.Engine.Digest() != r.Digest {
 		return false
 	}

@@ -6,6 +6,8 @@ import (
 	"kstate/engine"
 	"kstate/internal/config"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // This file builds frames. A frame is an immutable snapshot of everything that the screen shows: the
@@ -15,7 +17,7 @@ import (
 const (
 	maxFrameEvents   = 200 // queued events in a frame
 	maxFrameUnsent   = 200 // entries of unsent broker requests in a frame
-	maxMomentEntries = 12  // each of the two in a model.Moment, the history's smaller snapshot
+	maxMomentEntries = 12  // each of the two in a history.Moment, the history's smaller snapshot
 )
 
 const (
@@ -70,13 +72,13 @@ func (s *Session) shareConfig() {
 
 // frame returns a snapshot of the current state for the UI. As a side effect, it notifies the
 // operator of new problems with the brokers, the journal and the state-change log.
-func (s *Session) frame() model.Frame {
+func (s *Session) frame() frame.Frame {
 	e := s.opt.Engine
 	view := e.View()
 	channels, alert := s.checkChannels()
 	s.reportLostLines()
 
-	f := model.Frame{
+	f := frame.Frame{
 		Mode:    s.opt.Mode,
 		Source:  s.opt.Source,
 		Context: s.opt.Context,
@@ -102,7 +104,7 @@ func (s *Session) frame() model.Frame {
 
 	// The controller.
 	f.Queue, f.QueueLen = e.Queue(maxFrameEvents)
-	f.LastReplicaEdge = model.ReplicaEdgeOf(s.latest.replicaMove)
+	f.LastReplicaEdge = history.ReplicaEdgeOf(s.latest.replicaMove)
 	f.Controller = controllerStatus(e)
 	f.Settings = config.ChangeableSettings(e.Config())
 	f.Journal = s.checkJournal()
@@ -132,23 +134,23 @@ func (s *Session) frame() model.Frame {
 }
 
 // runState returns whether the controller is shown as running, paused or waiting, and the reason for a pause.
-func (s *Session) runState() (state model.RunState, stopReason string) {
+func (s *Session) runState() (state frame.RunState, stopReason string) {
 	keypressPending := s.stepper.isSteppingFrom(s.position())
 	droppingStep := s.role.postponed == afterDrop
 	switch {
 	case s.inFlight.hasEventStep(), keypressPending, droppingStep:
-		return model.Waiting, ""
+		return frame.Waiting, ""
 	case s.stepper.is(stepping) && s.opt.Engine.At() == nil:
-		return model.Paused, "" // stepping has run out of events
+		return frame.Paused, "" // stepping has run out of events
 	case s.stepper.is(paused):
-		return model.Paused, s.stepper.pauseReason()
+		return frame.Paused, s.stepper.pauseReason()
 	default:
-		return model.Running, ""
+		return frame.Running, ""
 	}
 }
 
 // addPauseLimit fills in when and why a pause will end, or has ended, without the operator.
-func (s *Session) addPauseLimit(f *model.Frame) {
+func (s *Session) addPauseLimit(f *frame.Frame) {
 	f.ContinuesAt = s.pauseDeadline()
 	f.PauseLimit = s.longestPause().Milliseconds()
 	f.ContinuedAt = s.autoResumed.at
@@ -163,13 +165,13 @@ func (s *Session) addPauseLimit(f *model.Frame) {
 
 // addHeldWork fills in the work that a pause is holding back, and how the cluster has changed meanwhile.
 // f.Run and f.ContinuesAt must already be set.
-func (s *Session) addHeldWork(f *model.Frame) {
+func (s *Session) addHeldWork(f *frame.Frame) {
 	f.Stepped = s.hold.Stepped()
 	f.Erases = s.hold.Erases()
 	f.ErasesLogs = s.hold.ErasesLogs()
 	f.Unconfirmed = s.hold.Unconfirmed()
 
-	if f.Run == model.Paused && s.isPausedOrSlowed() {
+	if f.Run == frame.Paused && s.isPausedOrSlowed() {
 		f.Outdated = s.hold.Outdated()
 		f.Request, f.Stepped = s.hold.Requests()
 		f.Gone = s.hold.DepartedBrokers()
@@ -182,8 +184,8 @@ func (s *Session) addHeldWork(f *model.Frame) {
 
 // MomentOf returns a snapshot of e for the history. It fills in only the fields that the engine
 // knows, so the caller must add the znodes, brokers and channels.
-func MomentOf(e *engine.Engine) *model.Moment {
-	m := &model.Moment{
+func MomentOf(e *engine.Engine) *history.Moment {
+	m := &history.Moment{
 		View:       e.View(),
 		Controller: controllerStatus(e),
 		Event:      e.Current(),

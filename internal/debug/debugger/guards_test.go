@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // These tests check that the session rejects commands that are unsafe or make no sense. Most cases are
@@ -13,7 +14,7 @@ import (
 // forceTransition tries to force t0-0, which is online, into another state.
 func forceTransition(to model.PartitionState) action {
 	transition := model.Transition{TopicPartition: t0Partition, Broker: model.NoBroker, ToPartition: to}
-	return execute(model.ForceMove{Transition: transition})
+	return execute(command.ForceMove{Transition: transition})
 }
 
 func TestCommandsRejectedOnRealCluster(t *testing.T) {
@@ -27,9 +28,9 @@ func TestCommandsRejectedOnRealCluster(t *testing.T) {
 			wantError("shutting down"),
 		},
 		"force a transition":     {forceTransition(model.NewPartition), wantError("only in the lab")},
-		"kill a broker":          {execute(model.KillBroker{}), wantError("only in the lab")},
-		"reset the cluster":      {execute(model.ResetLab{}), wantError("only the lab")},
-		"restart the controller": {execute(model.RestartController{}), wantError("only the lab")},
+		"kill a broker":          {execute(command.KillBroker{}), wantError("only in the lab")},
+		"reset the cluster":      {execute(command.ResetLab{}), wantError("only the lab")},
+		"restart the controller": {execute(command.RestartController{}), wantError("only the lab")},
 	})
 }
 
@@ -40,11 +41,11 @@ func TestCommandsRejectedInLab(t *testing.T) {
 			wantError("is legal"),
 		},
 		"election while the controller knows no partitions": {
-			loseRole, execute(model.RunElection{Strategy: model.PreferredStrategy}),
+			loseRole, execute(command.RunElection{Strategy: model.PreferredStrategy}),
 			wantError("no such partitions"),
 		},
 		"unknown setting": {
-			execute(model.ChangeSetting{Name: "colour", Value: "red"}),
+			execute(command.ChangeSetting{Name: "colour", Value: "red"}),
 			wantError("colour"),
 		},
 	})
@@ -53,12 +54,12 @@ func TestCommandsRejectedInLab(t *testing.T) {
 // A real cluster may be changed only through a plan that the operator has confirmed.
 func TestChangeToRealClusterRequiresPlan(t *testing.T) {
 	_, session, _ := startControlSession(t, noPauseLimit)
-	commands := []model.Command{
-		model.CreateTopic{Topic: "t"},
-		model.DeleteTopic{Topic: "t"},
-		model.Reassign{},
-		model.MoveLeaders{},
-		model.Sequence{Commands: []model.Command{model.RunElection{Strategy: model.PreferredStrategy}}},
+	commands := []command.Command{
+		command.CreateTopic{Topic: "t"},
+		command.DeleteTopic{Topic: "t"},
+		command.Reassign{},
+		command.MoveLeaders{},
+		command.Sequence{Commands: []command.Command{command.RunElection{Strategy: model.PreferredStrategy}}},
 	}
 	for _, c := range commands {
 		t.Run(fmt.Sprintf("%T", c), func(t *testing.T) {

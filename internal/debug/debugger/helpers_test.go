@@ -10,6 +10,8 @@ import (
 
 	"kstate/internal/debug/debugger"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // waitTimeout is how long a test waits for something that should happen at once.
@@ -30,7 +32,7 @@ type testSession struct {
 	stop func() // ends the session's loop and waits for it
 
 	mu           sync.Mutex
-	latest       model.Frame
+	latest       frame.Frame
 	arrivals     []time.Time   // when each frame was received
 	frameArrived chan struct{} // closed and replaced at each frame
 }
@@ -74,14 +76,14 @@ func (s *testSession) receiveFrames(ctx context.Context) {
 }
 
 // lastPublished returns the last frame that the session published, which may be slightly out of date.
-func (s *testSession) lastPublished() model.Frame {
+func (s *testSession) lastPublished() frame.Frame {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.latest
 }
 
 // currentFrame asks the session for an up-to-date frame.
-func (s *testSession) currentFrame() model.Frame {
+func (s *testSession) currentFrame() frame.Frame {
 	s.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
@@ -93,14 +95,14 @@ func (s *testSession) currentFrame() model.Frame {
 }
 
 // tryExecute executes a command and returns its error.
-func (s *testSession) tryExecute(c model.Command) error {
+func (s *testSession) tryExecute(c command.Command) error {
 	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	_, err := s.Execute(ctx, c)
 	return err
 }
 
-func (s *testSession) mustExecute(c model.Command) {
+func (s *testSession) mustExecute(c command.Command) {
 	s.t.Helper()
 	if err := s.tryExecute(c); err != nil {
 		s.t.Fatalf("Execute(%T): %v", c, err)
@@ -108,7 +110,7 @@ func (s *testSession) mustExecute(c model.Command) {
 }
 
 // waitFor waits for a published frame that satisfies condition, and returns it.
-func (s *testSession) waitFor(what string, condition func(*model.Frame) bool) model.Frame {
+func (s *testSession) waitFor(what string, condition func(*frame.Frame) bool) frame.Frame {
 	s.t.Helper()
 	deadline := time.After(waitTimeout)
 	for {
@@ -129,69 +131,69 @@ func (s *testSession) waitFor(what string, condition func(*model.Frame) bool) mo
 	}
 }
 
-func (s *testSession) waitUntilActive() model.Frame {
+func (s *testSession) waitUntilActive() frame.Frame {
 	s.t.Helper()
 	return s.waitFor("an active, idle controller", isActiveAndIdle)
 }
 
 // waitForPauseAfter waits until the controller is paused before a step beyond the given position.
-func (s *testSession) waitForPauseAfter(position uint64) model.Frame {
+func (s *testSession) waitForPauseAfter(position uint64) frame.Frame {
 	s.t.Helper()
-	return s.waitFor("a pause at a later step", func(f *model.Frame) bool {
+	return s.waitFor("a pause at a later step", func(f *frame.Frame) bool {
 		return isPausedAtStep(f) && f.Position > position
 	})
 }
 
 // waitForFirstNotice waits until the operator has been shown a message, and returns the newest one.
-func (s *testSession) waitForFirstNotice() model.Notice {
+func (s *testSession) waitForFirstNotice() frame.Notice {
 	s.t.Helper()
-	return s.waitForNoticeAfter(model.Notice{})
+	return s.waitForNoticeAfter(frame.Notice{})
 }
 
 // waitForNoticeAfter waits for a notice that is newer than previous, and returns the newest one.
-func (s *testSession) waitForNoticeAfter(previous model.Notice) model.Notice {
+func (s *testSession) waitForNoticeAfter(previous frame.Notice) frame.Notice {
 	s.t.Helper()
-	shown := s.waitFor("a new notice", func(f *model.Frame) bool { return lastNotice(f).Seq > previous.Seq })
+	shown := s.waitFor("a new notice", func(f *frame.Frame) bool { return lastNotice(f).Seq > previous.Seq })
 	return lastNotice(&shown)
 }
 
 // pause pauses the controller, and returns the frame that shows the pause.
-func (s *testSession) pause() model.Frame {
+func (s *testSession) pause() frame.Frame {
 	s.t.Helper()
-	s.Do(model.Pause{})
+	s.Do(command.Pause{})
 	return s.waitFor("a pause", isPaused)
 }
 
 // Frame.PendingStep is the step that the controller will take next, or nil if it has nothing to do.
 
-func isIdle(f *model.Frame) bool {
-	return f.PendingStep == nil && f.QueueLen == 0 && f.Run != model.Waiting
+func isIdle(f *frame.Frame) bool {
+	return f.PendingStep == nil && f.QueueLen == 0 && f.Run != frame.Waiting
 }
-func isActiveAndIdle(f *model.Frame) bool { return isIdle(f) && f.Controller.Self }
-func isPaused(f *model.Frame) bool        { return f.Run == model.Paused }
-func isPausedAtStep(f *model.Frame) bool  { return f.Run == model.Paused && f.PendingStep != nil }
+func isActiveAndIdle(f *frame.Frame) bool { return isIdle(f) && f.Controller.Self }
+func isPaused(f *frame.Frame) bool        { return f.Run == frame.Paused }
+func isPausedAtStep(f *frame.Frame) bool  { return f.Run == frame.Paused && f.PendingStep != nil }
 
-func onlinePartitions(f *model.Frame) int { return f.View.PartitionCounts[model.OnlinePartition] }
+func onlinePartitions(f *frame.Frame) int { return f.View.PartitionCounts[model.OnlinePartition] }
 
 // timeLeft returns how long it is until the controller resumes by itself.
-func timeLeft(f *model.Frame) time.Duration {
+func timeLeft(f *frame.Frame) time.Duration {
 	return time.Duration(f.ContinuesAt-f.Now) * time.Millisecond
 }
 
 // lastNotice returns the newest notice in f, or the zero Notice.
-func lastNotice(f *model.Frame) model.Notice {
+func lastNotice(f *frame.Frame) frame.Notice {
 	if len(f.Notices) == 0 {
-		return model.Notice{}
+		return frame.Notice{}
 	}
 	return f.Notices[len(f.Notices)-1]
 }
 
-func hasNotice(f *model.Frame, text model.Pattern) bool {
-	return slices.ContainsFunc(f.Notices, func(n model.Notice) bool { return text.In(n.Text) })
+func hasNotice(f *frame.Frame, text command.Pattern) bool {
+	return slices.ContainsFunc(f.Notices, func(n frame.Notice) bool { return text.In(n.Text) })
 }
 
 // historyHasRemark reports whether a note in the history contains text.
-func historyHasRemark(f *model.Frame, text string) bool {
+func historyHasRemark(f *frame.Frame, text string) bool {
 	for i := range f.History.N {
 		if remark, ok := f.History.At(i).Input.(*model.Remarked); ok && strings.Contains(remark.Text, text) {
 			return true
@@ -201,7 +203,7 @@ func historyHasRemark(f *model.Frame, text string) bool {
 }
 
 // stepsInHistory returns the steps of type S that the controller has taken, in order.
-func stepsInHistory[S model.Step](f *model.Frame) []S {
+func stepsInHistory[S model.Step](f *frame.Frame) []S {
 	var steps []S
 	for i := range f.History.N {
 		if step, ok := f.History.At(i).Step.(S); ok {
@@ -212,7 +214,7 @@ func stepsInHistory[S model.Step](f *model.Frame) []S {
 }
 
 func setBreakpoint(breakpoints *debugger.Breakpoints, condition string) error {
-	return breakpoints.Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: condition}})
+	return breakpoints.Set(command.SetBreakpoint{Breakpoint: command.Breakpoint{When: condition}})
 }
 
 func checkEqual[T comparable](t testing.TB, what string, got, want T) {
@@ -236,7 +238,7 @@ func checkErrorContains(t testing.TB, err error, want string) {
 	}
 }
 
-func checkNotice(t testing.TB, got model.Notice, wantLevel model.Level, wantText string) {
+func checkNotice(t testing.TB, got frame.Notice, wantLevel model.Level, wantText string) {
 	t.Helper()
 	if got.Level != wantLevel || !strings.Contains(got.Text, wantText) {
 		t.Errorf("got %s notice %q, want %s notice that contains %q", got.Level, got.Text, wantLevel, wantText)

@@ -6,6 +6,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // These tests don't run the session's loop. They call its steps themselves, so that an input can arrive
@@ -21,7 +22,7 @@ func newIdleSession(t *testing.T) *Session {
 // restartOnlyLab is a Lab that can do nothing but restart the controller.
 type restartOnlyLab struct{ Lab }
 
-func (restartOnlyLab) Restart(context.Context, model.Command) (*engine.Engine, Environment, error) {
+func (restartOnlyLab) Restart(context.Context, command.Command) (*engine.Engine, Environment, error) {
 	return engine.New(engine.DefaultConfig(1000)), &stubEnv{}, nil
 }
 

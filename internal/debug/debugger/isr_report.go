@@ -1,6 +1,9 @@
 package debugger
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/znode"
+)
 
 // An isrReport tracks the progress of a controller event that handles ISR changes reported by a
 // leader, so that the debugger can step over the event's routine work.
@@ -41,7 +44,7 @@ func (r *isrReport) includes(step model.Step) bool {
 			return false
 		}
 		// After the broadcast, the only routine write is the one that deletes the notifications.
-		return !r.sentToBrokers || model.ParsePath(step.Ops[0].Path).Kind == model.IsrChangeZnode
+		return !r.sentToBrokers || znode.ParsePath(step.Ops[0].Path).Kind == znode.IsrChangeZnode
 	}
 	return false
 }

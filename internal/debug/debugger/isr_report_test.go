@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // Leaders report ISR changes all the time, so a step by effect passes over the controller's routine
@@ -13,7 +14,7 @@ import (
 
 func TestSteppingSkipsISRChangeNotifications(t *testing.T) {
 	reportISRChange := notifyISRChange(t0Partition)
-	wantPausedAndIdle := wantFrame("a paused controller without work", func(f *model.Frame) bool {
+	wantPausedAndIdle := wantFrame("a paused controller without work", func(f *frame.Frame) bool {
 		return isPaused(f) && f.PendingStep == nil
 	})
 

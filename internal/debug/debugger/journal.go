@@ -6,7 +6,9 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/debug/journal"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // This file connects the session to its journal: a file of the controller's settings, inputs and steps, from
@@ -42,7 +44,7 @@ func engineFromSettings(settings []byte) (*engine.Engine, error) {
 
 // checkJournal returns the journal's status for display, or nil if there is no journal. It also
 // notifies the operator when writes start failing and when they recover.
-func (s *Session) checkJournal() *model.JournalStatus {
+func (s *Session) checkJournal() *frame.JournalStatus {
 	status, ok := s.opt.Journal.Status()
 	if !ok {
 		return nil
@@ -58,7 +60,7 @@ func (s *Session) checkJournal() *model.JournalStatus {
 	case changed:
 		missing := "no records are missing"
 		if status.Lost > 0 {
-			missing = "missing: " + model.Plural(int(status.Lost), "record")
+			missing = "missing: " + text.Plural(int(status.Lost), "record")
 		}
 		s.notify(model.Warn, fmt.Sprintf("the journal %s can be written again; %s", status.Path, missing))
 	}

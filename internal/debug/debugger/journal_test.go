@@ -20,6 +20,9 @@ import (
 	"kstate/internal/debug/journal"
 	"kstate/internal/lab"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/zkwatch"
 )
 
@@ -66,7 +69,7 @@ func TestJournalReplaysSameSteps(t *testing.T) {
 
 // In observe and admin mode kstate runs no controller, so there are no steps to replay.
 func TestReplayRejectsJournalWithoutController(t *testing.T) {
-	for _, mode := range []model.Mode{model.ObserveMode, model.AdminMode} {
+	for _, mode := range []frame.Mode{frame.ObserveMode, frame.AdminMode} {
 		t.Run(fmt.Sprint(mode), func(t *testing.T) {
 			path := filepath.Join(t.TempDir(), "beside.journal")
 			writer := mustCreateJournal(t, path, journal.Header{Mode: mode, Source: "a cluster"})
@@ -94,13 +97,13 @@ func exerciseController(t *testing.T, session *testSession) {
 		}
 	}
 	mutation := model.Mutation{From: "operator", TimeoutMillis: 30_000}
-	session.waitFor("the lab's 6 partitions", func(f *model.Frame) bool {
+	session.waitFor("the lab's 6 partitions", func(f *frame.Frame) bool {
 		return isActiveAndIdle(f) && onlinePartitions(f) == 6
 	})
 
 	// Try to create a topic with a secret config, both as a command and as a request.
 	secret := map[string]string{"sasl.jaas.config": password}
-	session.Do(model.CreateTopic{Topic: "refused", Partitions: 1, ReplicationFactor: 1, Config: secret})
+	session.Do(command.CreateTopic{Topic: "refused", Partitions: 1, ReplicationFactor: 1, Config: secret})
 	mustAsk(&model.CreateTopics{Mutation: mutation, Topics: []model.NewTopic{
 		{Topic: "refused", Partitions: 1, ReplicationFactor: 1, Config: secret},
 	}})
@@ -109,17 +112,17 @@ func exerciseController(t *testing.T, session *testSession) {
 	mustAsk(&model.CreateTopics{Mutation: mutation, Topics: []model.NewTopic{
 		{Topic: "made", Partitions: 4, ReplicationFactor: 3, Config: map[string]string{"cleanup.policy": "compact"}},
 	}})
-	session.waitFor("4 more partitions", func(f *model.Frame) bool { return isIdle(f) && onlinePartitions(f) == 10 })
+	session.waitFor("4 more partitions", func(f *frame.Frame) bool { return isIdle(f) && onlinePartitions(f) == 10 })
 
 	// Delete a topic while one of its brokers is down, and then bring the broker back.
-	session.Do(model.KillBroker{Broker: 2})
-	session.waitFor("broker 2 to be down", func(f *model.Frame) bool { return isIdle(f) && !f.View.IsLive(2) })
+	session.Do(command.KillBroker{Broker: 2})
+	session.waitFor("broker 2 to be down", func(f *frame.Frame) bool { return isIdle(f) && !f.View.IsLive(2) })
 	mustAsk(&model.DeleteTopics{Mutation: mutation, Version: 5, Topics: []model.TopicOrID{{Topic: "orders"}}})
-	session.waitFor("a blocked deletion", func(f *model.Frame) bool {
+	session.waitFor("a blocked deletion", func(f *frame.Frame) bool {
 		return isIdle(f) && f.View.TopicsIneligibleForDeletion.Has("orders")
 	})
-	session.Do(model.StartBroker{Broker: 2})
-	session.waitFor("the deletion to finish", func(f *model.Frame) bool {
+	session.Do(command.StartBroker{Broker: 2})
+	session.waitFor("the deletion to finish", func(f *frame.Frame) bool {
 		return isIdle(f) && !f.View.TopicsToBeDeleted.Has("orders") && f.View.IsLive(2)
 	})
 
@@ -127,8 +130,8 @@ func exerciseController(t *testing.T, session *testSession) {
 	partitions := []model.TopicPartition{model.TP("made", 0), model.TP("made", 1)}
 	mustAsk(&model.OperatorElects{Strategy: model.PreferredStrategy, Partitions: partitions})
 	session.pause()
-	session.Do(model.Continue{})
-	session.waitFor("a running, idle controller", func(f *model.Frame) bool { return isIdle(f) && f.Run == model.Running })
+	session.Do(command.Continue{})
+	session.waitFor("a running, idle controller", func(f *frame.Frame) bool { return isIdle(f) && f.Run == frame.Running })
 }
 
 // startRecordedSession starts a lab with three brokers, and a controller for it that writes a journal to
@@ -165,15 +168,15 @@ func startRecordedSession(t *testing.T, path string, steps *transcript) (*testSe
 	cfg := engine.DefaultConfig(controllerID)
 	cfg.Self = new(live.Self())
 	cfg.BrokerConfig = map[string]string{"ssl.key.password": password, "num.partitions": "2"}
-	header := journal.Header{Kstate: "test", Mode: model.ControlMode, Source: cluster.Addr(), ClusterID: lab.ClusterID}
+	header := journal.Header{Kstate: "test", Mode: frame.ControlMode, Source: cluster.Addr(), ClusterID: lab.ClusterID}
 	writer := mustCreateJournal(t, path, header)
 	session = debugger.NewSession(debugger.Options{
 		Engine:   engine.New(cfg),
 		Env:      &fakeLab{Environment: live, operate: cluster.Operate},
-		Mode:     model.ControlMode,
+		Mode:     frame.ControlMode,
 		Source:   cluster.Addr(),
 		Journal:  writer,
-		Recorded: []func(model.Record){steps.addRecord},
+		Recorded: []func(history.Record){steps.addRecord},
 	})
 	close(sessionCreated)
 	return runSession(t, session), writer
@@ -239,7 +242,7 @@ type transcript struct {
 	steps []string
 }
 
-func (t *transcript) addRecord(r model.Record) {
+func (t *transcript) addRecord(r history.Record) {
 	if r.Step != nil {
 		t.addStep(r.Step)
 	}

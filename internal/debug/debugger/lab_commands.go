@@ -5,16 +5,18 @@ import (
 
 	"kstate/internal/config"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // This file carries out the commands that work only in the lab, a simulated cluster that kstate owns.
 // A method that returns async == true continues in the background and completes the command itself.
 
 // forceMove queues an illegal state transition so that the operator can watch the controller reject it.
-func (s *Session) forceMove(c model.ForceMove) {
+func (s *Session) forceMove(c command.ForceMove) {
 	view := s.opt.Engine.View()
 	switch {
-	case s.opt.Mode != model.LabMode:
+	case s.opt.Mode != frame.LabMode:
 		s.notify(model.Warn, "this works only in the lab")
 	case !c.Illegal(view):
 		s.notify(model.Warn, c.Transition.String()+
@@ -27,7 +29,7 @@ func (s *Session) forceMove(c model.ForceMove) {
 
 // changeSetting changes a config in the lab. If Kafka reads the config only at startup, it also
 // restarts the controller.
-func (s *Session) changeSetting(ctx context.Context, cmd pendingCommand, c model.ChangeSetting) (async bool) {
+func (s *Session) changeSetting(ctx context.Context, cmd pendingCommand, c command.ChangeSetting) (async bool) {
 	// Try the change on a copy. The lab makes the real change.
 	cfg := s.opt.Engine.Config()
 	needsRestart, err := config.Change(&cfg, c)
@@ -67,7 +69,7 @@ func (s *Session) forwardToLab(ctx context.Context, cmd pendingCommand) (async b
 
 // reportLabResult tells the operator what Lab.Operate returned for c, and notes in the history what
 // was done.
-func (s *Session) reportLabResult(c model.Command, text string, err error) {
+func (s *Session) reportLabResult(c command.Command, text string, err error) {
 	switch {
 	case err != nil && text != "": // the command was carried out, but not as intended
 		s.notify(model.Warn, err.Error())
@@ -77,7 +79,7 @@ func (s *Session) reportLabResult(c model.Command, text string, err error) {
 	case text != "":
 		s.notify(model.Info, text)
 		if s.opt.NotesAllCommands || !s.eventWillReport(c) {
-			_, isProduce := c.(model.Produce)
+			_, isProduce := c.(command.Produce)
 			s.acceptNow(&model.Remarked{Text: text, Routine: isProduce})
 		}
 	}
@@ -85,18 +87,18 @@ func (s *Session) reportLabResult(c model.Command, text string, err error) {
 
 // eventWillReport reports whether the controller event that a lab command causes says the same as the
 // command's own note would. The history then gets no note, so that one action is one entry.
-func (s *Session) eventWillReport(c model.Command) bool {
+func (s *Session) eventWillReport(c command.Command) bool {
 	if s.isReplacingEngine() || !s.opt.Engine.IsActive() {
 		return false
 	}
 
 	switch c := c.(type) {
-	case model.CreateTopic, model.AddPartitions:
+	case command.CreateTopic, command.AddPartitions:
 		return true
-	case model.DeleteTopic:
+	case command.DeleteTopic:
 		// If deletion is disabled, the event only removes the marker and does not name the topic.
 		return s.opt.Engine.Config().DeleteTopicEnable
-	case model.ExpireSession:
+	case command.ExpireSession:
 		isController := c.Broker < 0
 		return isController
 	}

@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file runs the batches of a leaderMove, which moves the leaders of many partitions. Each batch has
@@ -61,7 +62,7 @@ func (s *Session) startBatch(move *leaderMove, view *model.View) {
 
 // unreachableTarget returns a message if the batch would move leaders to a broker that is not
 // responding to the controller. Otherwise it returns "".
-func (s *Session) unreachableTarget(batch []model.LeaderChange) string {
+func (s *Session) unreachableTarget(batch []command.LeaderChange) string {
 	targets := leaders.Targets(batch)
 	for _, channel := range s.opt.Env.Channels() {
 		if !slices.Contains(targets, channel.Broker) {

@@ -5,7 +5,9 @@ import (
 	"slices"
 
 	"kstate/internal/diagnose/leaders"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file ends a leaderMove, a batched move of partition leaders, and tells the operator the result.
@@ -37,12 +39,12 @@ func (s *Session) endAfterLastBatch(move *leaderMove) {
 
 // describeGainedLeaders returns a message if a drained broker leads more partitions than planned, which
 // can happen when another broker dies during the drain. Otherwise it returns "".
-func describeGainedLeaders(plan *model.LeaderPlan, view *model.View) string {
+func describeGainedLeaders(plan *command.LeaderPlan, view *model.View) string {
 	coversAllPartitions := plan.Command.Scope == model.Scope{}
 	for _, b := range plan.Brokers {
 		gained := view.Leads(b.Broker) - b.After
 		if gained > 0 && coversAllPartitions && slices.Contains(plan.Command.Brokers, b.Broker) {
-			count := model.Plural(gained, "other leader")
+			count := text.Plural(gained, "other leader")
 			return fmt.Sprintf("broker %d has gained %s in the meantime", b.Broker, count)
 		}
 	}
@@ -59,17 +61,17 @@ func (s *Session) endLeaderMove(level model.Level, message string) {
 	move := s.leaderMoves.current
 	progress := move.rollout.Progress()
 	progress.Over = true
-	progress.Result = model.Printable(message)
+	progress.Result = text.Printable(message)
 	progress.Level = level
 	s.markLeaderMove(model.Ends, move.plan.Result(progress))
 
 	s.leaderMoves.current = nil
 	s.leaderMoves.progress = progress
 	s.dirty = true
-	s.notify(level, model.Printable(progress.What)+": "+progress.Result)
+	s.notify(level, text.Printable(progress.What)+": "+progress.Result)
 }
 
 // markLeaderMove adds a note to the history that marks the start or end of a leader move.
 func (s *Session) markLeaderMove(bracket model.Bracket, message string) {
-	s.acceptNow(&model.Remarked{Text: model.Printable(message), Leaders: bracket})
+	s.acceptNow(&model.Remarked{Text: text.Printable(message), Leaders: bracket})
 }

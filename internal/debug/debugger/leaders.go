@@ -7,7 +7,9 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file moves the leaders of many partitions, in batches. It plans and starts a move.
@@ -18,12 +20,12 @@ import (
 
 // leaderMoves holds the state of the operator's batched leader moves. Only one move runs at a time.
 type leaderMoves struct {
-	current          *leaderMove          // nil if no move is under way
-	progress         *model.BatchProgress // of the current or last move, for the screen
-	reorderRequestID uint64               // the ID of the last request to reorder replicas
+	current          *leaderMove            // nil if no move is under way
+	progress         *command.BatchProgress // of the current or last move, for the screen
+	reorderRequestID uint64                 // the ID of the last request to reorder replicas
 
-	savedOrder  *model.SavedOrder // the order of the replicas before a move, so that it can be restored
-	interrupted bool              // the move that set savedOrder has not reached its goal
+	savedOrder  *command.SavedOrder // the order of the replicas before a move, so that it can be restored
+	interrupted bool                // the move that set savedOrder has not reached its goal
 }
 
 func (m *leaderMoves) isRunning() bool { return m.current != nil }
@@ -32,7 +34,7 @@ func (m *leaderMoves) isRunning() bool { return m.current != nil }
 // a time, either to reorder replicas or to elect leaders, and only when the engine is idle. As a result,
 // each request is validated against up-to-date state, and a failover waits for at most one request.
 type leaderMove struct {
-	plan     *model.LeaderPlan
+	plan     *command.LeaderPlan
 	rollout  *leaders.Rollout // the batches and their results
 	before   *model.View      // the cluster when the move began
 	scripted bool             // a scenario started the move
@@ -44,7 +46,7 @@ type leaderMove struct {
 }
 
 // moveLeaders plans a leader move and starts it.
-func (s *Session) moveLeaders(c model.MoveLeaders) {
+func (s *Session) moveLeaders(c command.MoveLeaders) {
 	c.Order = cmp.Or(c.Order, s.leaderMoves.savedOrder)
 	plan := leaders.Plan(leaders.OfEngine(s.opt.Engine.View()), c)
 
@@ -54,7 +56,7 @@ func (s *Session) moveLeaders(c model.MoveLeaders) {
 
 // planLargeElection returns a batched plan for a preferred or unclean election that is too large for
 // one batch. It returns nil for any other election.
-func planLargeElection(view *model.View, strategy model.Strategy, partitions []model.TopicPartition) *model.LeaderPlan {
+func planLargeElection(view *model.View, strategy model.Strategy, partitions []model.TopicPartition) *command.LeaderPlan {
 	if len(partitions) <= leaders.ElectionBatch || !slices.Contains(leaders.Elections, strategy) {
 		return nil
 	}
@@ -63,9 +65,9 @@ func planLargeElection(view *model.View, strategy model.Strategy, partitions []m
 		return nil
 	}
 
-	plan := &model.LeaderPlan{
+	plan := &command.LeaderPlan{
 		What:    strategy.String() + " election",
-		Outcome: model.Plural(len(needed), "partition") + ", in batches",
+		Outcome: text.Plural(len(needed), "partition") + ", in batches",
 	}
 	for i := range needed {
 		plan.Changes = append(plan.Changes, leaders.OfElection(view, strategy, &needed[i]))
@@ -74,7 +76,7 @@ func planLargeElection(view *model.View, strategy model.Strategy, partitions []m
 }
 
 // startLeaderMove starts executing a leader plan, or tells the operator why it can't.
-func (s *Session) startLeaderMove(plan *model.LeaderPlan, scripted bool) {
+func (s *Session) startLeaderMove(plan *command.LeaderPlan, scripted bool) {
 	view := s.opt.Engine.View()
 	switch {
 	case s.leaderMoves.isRunning():
@@ -84,10 +86,10 @@ func (s *Session) startLeaderMove(plan *model.LeaderPlan, scripted bool) {
 		s.notify(model.Warn, "kstate is not the controller at the moment")
 		return
 	case plan.Refused != "":
-		s.notify(model.Warn, model.Printable("cannot "+plan.What+": "+plan.Refused))
+		s.notify(model.Warn, text.Printable("cannot "+plan.What+": "+plan.Refused))
 		return
 	case len(plan.Changes) == 0:
-		s.notify(model.Info, model.Printable("nothing to do: "+plan.Outcome))
+		s.notify(model.Info, text.Printable("nothing to do: "+plan.Outcome))
 		return
 	}
 
@@ -105,14 +107,14 @@ func (s *Session) startLeaderMove(plan *model.LeaderPlan, scripted bool) {
 	s.leaderMoves.progress = move.rollout.Progress()
 
 	s.markLeaderMove(model.Begins, plan.What)
-	s.notify(model.Info, model.Printable(plan.What+": "+plan.Outcome))
+	s.notify(model.Info, text.Printable(plan.What+": "+plan.Outcome))
 }
 
 // saveOrder saves the partitions' replica order before a leader move so that the operator can
 // restore it. The order is kept only in memory.
-func (m *leaderMoves) saveOrder(plan *model.LeaderPlan, view *model.View) {
+func (m *leaderMoves) saveOrder(plan *command.LeaderPlan, view *model.View) {
 	// When an interrupted move is retried, build on the order saved by the first attempt.
-	var firstAttempt *model.SavedOrder
+	var firstAttempt *command.SavedOrder
 	if m.interrupted && m.savedOrder.What == plan.What && leaders.InEffect(view, m.savedOrder) {
 		firstAttempt = m.savedOrder
 	}

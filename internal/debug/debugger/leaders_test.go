@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // The MoveLeaders command moves leaders in batches, and must stop when that is no longer safe or wanted.
@@ -35,7 +36,7 @@ func TestMoveLeadersStopConditions(t *testing.T) {
 			wantNotice("nothing to do"),
 		},
 		"operator stops the move": {
-			queueMoveToBroker1, execute(model.StopBatches{}), resume,
+			queueMoveToBroker1, execute(command.StopBatches{}), resume,
 			wantNothingMoved,
 		},
 		"losing the controller role stops the move": {
@@ -47,7 +48,7 @@ func TestMoveLeadersStopConditions(t *testing.T) {
 			wantNotice("gone down"), wantNothingMoved,
 		},
 		"reset discards the move": {
-			queueMoveToBroker1, execute(model.ResetLab{}),
+			queueMoveToBroker1, execute(command.ResetLab{}),
 			wantNothingMoved, wantNoNoticeOfResult,
 		},
 		"disconnected target gets no leaders": {
@@ -70,7 +71,7 @@ func TestMoveLeadersStopConditions(t *testing.T) {
 }
 
 func moveLeadersTo(broker int32) action {
-	return execute(model.MoveLeaders{Goal: model.NamedLeader, Leader: broker})
+	return execute(command.MoveLeaders{Goal: command.NamedLeader, Leader: broker})
 }
 
 // disconnectBroker shows a request in the broker's queue that the controller has no connection to send.

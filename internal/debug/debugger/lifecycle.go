@@ -7,6 +7,8 @@ import (
 	"kstate/engine"
 	"kstate/internal/debug/hold"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // This file starts and stops the session's engine, the controller's state machine. restart.go replaces it.
@@ -14,7 +16,7 @@ import (
 // resetState clears the history and injected faults, resets the pause and slow motion settings, and
 // attaches the engine.
 func (s *Session) resetState() {
-	s.history = model.NewHistory(s.opt.HistoryBytes)
+	s.history = history.NewHistory(s.opt.HistoryBytes)
 	s.recordCount = 0
 	s.latest.replicaMove = nil
 
@@ -38,7 +40,7 @@ func (s *Session) attachEngine() {
 
 	s.hold = hold.New(hold.Options{
 		Engine:          s.opt.Engine,
-		HasRealBrokers:  s.opt.Mode == model.ControlMode,
+		HasRealBrokers:  s.opt.Mode == frame.ControlMode,
 		IsHeld:          s.isPausedOrSlowed,
 		Znodes:          s.opt.Znodes,
 		ElectsUncleanly: s.opt.ElectsUncleanly,
@@ -138,7 +140,7 @@ func (s *Session) reportTakeoverFailure() {
 	case !errors.Is(err, engine.ErrControllerMoved):
 		const failed = "this process was elected as the controller, but could not start and resigned: "
 		s.notify(model.Error, failed+err.Error())
-	case s.opt.Mode != model.ControlMode: // there, it also stands for an election that kstate has stayed out of
+	case s.opt.Mode != frame.ControlMode: // there, it also stands for an election that kstate has stayed out of
 		s.notify(model.Warn, "another broker became the controller first")
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kstate/internal/util/spool"
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -30,7 +31,7 @@ func newLogSpool(w io.Writer) *logSpool {
 	}
 	describeGap := func(lostLines int) []byte {
 		return fmt.Appendf(nil, "[%s] WARN kstate could not write %s here (state.change.logger)\n",
-			time.Now().Format(logTimeLayout), model.Plural(lostLines, "line"))
+			time.Now().Format(logTimeLayout), text.Plural(lostLines, "line"))
 	}
 	return &logSpool{spool.New(spool.Options{Write: write, MaxBytes: logSpoolBytes, Gap: describeGap})}
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // This file has the session's loop: the one goroutine that may touch the engine, which is the
@@ -147,7 +148,7 @@ func (s *Session) accept(in model.TimedInput) {
 	}
 
 	s.opt.Journal.Input(in)
-	r := s.record(model.Record{At: in.At, Input: in.Of})
+	r := s.record(history.Record{At: in.At, Input: in.Of})
 	if _, isRemark := in.Of.(*model.Remarked); isRemark {
 		return // a remark only annotates the history
 	}

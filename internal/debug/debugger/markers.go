@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The marker of a topic's deletion is its znode under /admin/delete_topics. This file writes the markers of
@@ -52,11 +53,11 @@ func writtenMarkers(call *model.Call, result model.Result) (topics []string, err
 		op := &call.Ops[i]
 		switch {
 		case r.Check != model.CodeOK:
-			err = errors.Join(err, fmt.Errorf("%s: check of %s: %s", op.String(), model.ControllerEpochPath, r.Check))
+			err = errors.Join(err, fmt.Errorf("%s: check of %s: %s", op.String(), znode.ControllerEpochPath, r.Check))
 		case r.Code != model.CodeOK && r.Code != model.CodeNodeExists:
 			err = errors.Join(err, fmt.Errorf("%s: %s", op.String(), r.Code))
 		default:
-			topics = append(topics, model.ParsePath(op.Path).Topic)
+			topics = append(topics, znode.ParsePath(op.Path).Topic)
 		}
 	}
 	return topics, err
@@ -67,7 +68,7 @@ func (s *Session) finishMarkers(written []string, err error) {
 	s.inFlight.finishEventStep()
 	s.hold.FinishMarkers(written)
 	for _, topic := range written {
-		text := "created " + model.DeleteTopicPath(topic) + ", so any controller will now finish the deletion"
+		text := "created " + znode.DeleteTopicPath(topic) + ", so any controller will now finish the deletion"
 		s.acceptNow(&model.Remarked{Text: text})
 	}
 	if err == nil {
@@ -92,7 +93,7 @@ func (s *Session) showStandIn(topic string) {
 // written stays until the dashboard sees that marker, or the request would seem to have been withdrawn.
 func (s *Session) hideEndedStandIns() {
 	s.standIns = slices.DeleteFunc(s.standIns, func(topic string) bool {
-		hasEnded := !s.hold.IsOperators(model.DeleteTopicPath(topic))
+		hasEnded := !s.hold.IsOperators(znode.DeleteTopicPath(topic))
 		if hasEnded {
 			s.opt.ShowStandIn(topic, false)
 		}

@@ -7,6 +7,9 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // The marker of a stepped deletion is written when the operator confirms the loss of the logs. The cases are
@@ -14,17 +17,17 @@ import (
 
 func wantMarker(topic string) action {
 	return func(r *rig) {
-		if r.readZnode(model.DeleteTopicPath(topic)).Missing {
+		if r.readZnode(znode.DeleteTopicPath(topic)).Missing {
 			r.t.Fatalf("%s is not marked for deletion, want its marker written", topic)
 		}
 	}
 }
 
-var wantStillStepped = wantFrame("a stepped deletion", func(f *model.Frame) bool { return f.Stepped != nil })
+var wantStillStepped = wantFrame("a stepped deletion", func(f *frame.Frame) bool { return f.Stepped != nil })
 
 func TestErasingStepNeedsConfirmation(t *testing.T) {
 	stepWithoutConfirming := func(r *rig) {
-		r.do(execute(model.StepBy{Grain: model.EventGrain, Position: r.frame().Position}))
+		r.do(execute(command.StepBy{Grain: model.EventGrain, Position: r.frame().Position}))
 	}
 	wantRejected := wantError("needs your confirmation")
 
@@ -45,8 +48,8 @@ func TestErasingStepNeedsConfirmation(t *testing.T) {
 }
 
 func TestNoStepIsTakenWithoutTheMarker(t *testing.T) {
-	removeParent := write(server.Delete(model.DeleteTopicsPath, server.AnyVersion))
-	restoreParent := write(server.Create(model.DeleteTopicsPath, nil, 0))
+	removeParent := write(server.Delete(znode.DeleteTopicsPath, server.AnyVersion))
+	restoreParent := write(server.Create(znode.DeleteTopicsPath, nil, 0))
 	wantHeld := inOrder(wantPausedBeforeLogErasure, wantStillStepped, wantT0Intact)
 
 	runScripts(t, controlMode(), scripts{

@@ -9,6 +9,9 @@ import (
 	"kstate/internal/debug/journal"
 	"kstate/internal/util/clock"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // Options configures a Session. Engine, Env and Mode are required.
@@ -18,16 +21,16 @@ import (
 type Options struct {
 	Engine *engine.Engine // the controller's state machine
 	Env    Environment    // ZooKeeper and the brokers; a Lab, if the operator can manipulate them
-	Mode   model.Mode
+	Mode   frame.Mode
 
 	// These fields are copied into each frame, for the screen.
 	Source  string            // the cluster's name
 	Context string            // the name of the saved connection settings in use
-	ForkOf  *model.ForkOrigin // what this lab is a copy of; may be nil
+	ForkOf  *frame.ForkOrigin // what this lab is a copy of; may be nil
 	Address string            // ZooKeeper's address, if it differs from Source
 
 	// Recorded holds functions that are called with every input and step, in order, on Run's goroutine.
-	Recorded []func(model.Record)
+	Recorded []func(history.Record)
 	// StateChangeLog, if set, receives the state transitions in Kafka's log format. See FlushLog.
 	StateChangeLog io.Writer
 	// Journal, if set, records the session for replay. The caller must close it.
@@ -38,9 +41,9 @@ type Options struct {
 	HistoryBytes int64
 	// Znodes returns a snapshot of the cluster's znodes, or nil. It must be quick. It is required if
 	// HistoryBytes is set.
-	Znodes func() model.Znodes
+	Znodes func() history.Znodes
 
-	Scenarios []model.Scenario // the exercises that a lab offers
+	Scenarios []frame.Scenario // the exercises that a lab offers
 	NoFaults  string           // why no faults may be injected; empty if they may
 
 	DeadMan  time.Duration // how long a pause may last without a command; 0 for no limit
@@ -67,13 +70,13 @@ type Options struct {
 	// Dropped is called when the dropped step's epoch has ended, or when Resign stops waiting for that.
 	Dropped func(*hold.Outcome)
 	// Refuses returns the reason why the environment can't carry out a command, or nil.
-	Refuses func(model.Command) error
+	Refuses func(command.Command) error
 	// ElectsUncleanly reports whether a change is under way that will go on to request an unclean election.
 	ElectsUncleanly func() bool
 	// IsUnderWay reports whether a confirmed plan is still being written or taking effect. Send the
-	// session the plan's model.Consent only after the plan has begun, and call Redraw when it has ended.
+	// session the plan's command.Consent only after the plan has begun, and call Redraw when it has ended.
 	IsUnderWay func(plan uint64) bool
-	// ShowStandIn adds a model.UnwrittenMarker to what Znodes returns, or removes it. It must leave a real
+	// ShowStandIn adds a znode.UnwrittenMarker to what Znodes returns, or removes it. It must leave a real
 	// marker alone.
 	ShowStandIn func(topic string, shown bool)
 	// ServeNewcomers sends metadata to the brokers that have started during a pause or slow motion.

@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/debug/hold"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file pauses and resumes the controller, and handles the operator's commands to pause, continue and
@@ -36,7 +37,7 @@ func (s *Session) resume() {
 }
 
 // pauseOnRequest handles a Pause command. An existing pause keeps its reason.
-func (s *Session) pauseOnRequest(c model.Pause) {
+func (s *Session) pauseOnRequest(c command.Pause) {
 	s.setPausePurpose(c)
 	if s.stepper.is(paused) {
 		return
@@ -54,7 +55,7 @@ func (s *Session) pauseOnRequest(c model.Pause) {
 // continueFrom resumes a paused controller. seen is what was on the operator's screen, or
 // nil. If that has outdated information about topic deletions requested during the pause,
 // continueFrom warns the operator instead of resuming.
-func (s *Session) continueFrom(ctx context.Context, seen *model.Screen) {
+func (s *Session) continueFrom(ctx context.Context, seen *command.Screen) {
 	fromScreen := seen != nil
 	if fromScreen && !s.showsSteppedDeletions(seen) {
 		s.notify(model.Warn, "can't continue: the screen was out of date")
@@ -96,11 +97,11 @@ func (s *Session) confirmByResuming(promisedToStop bool) (final []string) {
 
 // stepBy performs the pending step and then advances the controller by the step size in c.Grain, such
 // as one event. It rejects the command if the pending step is no longer the one that the operator saw.
-func (s *Session) stepBy(ctx context.Context, c model.StepBy) {
+func (s *Session) stepBy(ctx context.Context, c command.StepBy) {
 	step := s.opt.Engine.At()
 	switch {
 	case s.isLateStep():
-		s.notify(model.Warn, "can't step: "+model.RequestEnded+", and the controller is running")
+		s.notify(model.Warn, "can't step: "+command.RequestEnded+", and the controller is running")
 	case s.inFlight.hasEventStep():
 		s.notify(model.Warn, "can't step: the last step is still waiting for ZooKeeper")
 	case step == nil:
@@ -130,7 +131,7 @@ func (s *Session) describeMovedOn(seenPosition uint64) string {
 
 // runUntil runs the controller until it reaches a step whose text contains the pattern c.Step. The
 // step at which it is currently paused is not considered a match.
-func (s *Session) runUntil(c model.RunUntil) {
+func (s *Session) runUntil(c command.RunUntil) {
 	if c.Step == "" {
 		s.notify(model.Warn, "enter the step text to stop at")
 		return

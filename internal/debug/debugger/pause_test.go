@@ -6,6 +6,9 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // These tests check where a controller pauses, and what makes it resume by itself.
@@ -52,7 +55,7 @@ func TestWhereControllerPauses(t *testing.T) {
 // If a step command runs out of events, the next event normally interrupts it, with the reason "a new event has
 // arrived". A broker's response doesn't, since it only follows from what the operator has stepped through.
 func TestBrokerResponseDoesNotInterruptStepCommand(t *testing.T) {
-	queueEventWithoutTransitions := input(childrenChanged(model.TopicsPath))
+	queueEventWithoutTransitions := input(childrenChanged(znode.TopicsPath))
 	brokerResponds := input(&model.Responded{Request: &model.UpdateMetadataRequest{}})
 
 	runScript(t, controlMode(),
@@ -86,11 +89,11 @@ func TestStepOverPhaseTakesNoUnseenEffect(t *testing.T) {
 }
 
 func isEffect(step model.Step) bool {
-	record := model.Record{Step: step}
+	record := history.Record{Step: step}
 	return record.IsEffect()
 }
 
-func effectsBetween(before, after *model.Frame) (effects []model.Step) {
+func effectsBetween(before, after *frame.Frame) (effects []model.Step) {
 	for i := before.History.N; i < after.History.N; i++ {
 		if record := after.History.At(i); record.IsEffect() {
 			effects = append(effects, record.Step)
@@ -99,7 +102,7 @@ func effectsBetween(before, after *model.Frame) (effects []model.Step) {
 	return effects
 }
 
-var wantNoTimeLimit = wantFrame("no time limit", func(f *model.Frame) bool { return f.ContinuesAt == 0 })
+var wantNoTimeLimit = wantFrame("no time limit", func(f *frame.Frame) bool { return f.ContinuesAt == 0 })
 
 func TestPauseTimeLimit(t *testing.T) {
 	almostReachLimit := sleep(pauseLimit - time.Second)
@@ -136,7 +139,7 @@ func TestPauseTimeLimit(t *testing.T) {
 }
 
 func TestResumeOnLeaderDeath(t *testing.T) {
-	changeLeadersRegistration := input(&model.WatchFired{Kind: model.NodeDataChanged, Path: model.BrokerIDPath(0)})
+	changeLeadersRegistration := input(&model.WatchFired{Kind: model.NodeDataChanged, Path: znode.BrokerIDPath(0)})
 
 	runScripts(t, controlMode(), scripts{
 		"changed registration is not a death": {
@@ -150,7 +153,7 @@ func TestResumeOnLeaderDeath(t *testing.T) {
 		},
 		"death without a pause is not reported as resuming": {
 			killLeader,
-			wantFrame("no time of resuming", func(f *model.Frame) bool { return f.ContinuedAt == 0 }),
+			wantFrame("no time of resuming", func(f *frame.Frame) bool { return f.ContinuedAt == 0 }),
 		},
 	})
 }
@@ -158,7 +161,7 @@ func TestResumeOnLeaderDeath(t *testing.T) {
 // Frame.Urgent tells the operator why the cluster needs its controller now.
 func TestUrgentReason(t *testing.T) {
 	wantUrgent := func(reason string) action {
-		return wantFrame(fmt.Sprintf("urgent %q", reason), func(f *model.Frame) bool { return f.Urgent == reason })
+		return wantFrame(fmt.Sprintf("urgent %q", reason), func(f *frame.Frame) bool { return f.Urgent == reason })
 	}
 	wantNothingUrgent := wantUrgent("")
 

@@ -3,7 +3,7 @@ package debugger
 import (
 	"slices"
 
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file ends a pause that has served its purpose. A change to a real cluster is described by a plan,
@@ -26,7 +26,7 @@ type pausePurpose struct {
 
 // setPausePurpose records that c pauses the controller for a plan, if it does. It must be called before
 // c takes effect, because only a pause that stops a controller at full speed gets a purpose.
-func (s *Session) setPausePurpose(c model.Pause) {
+func (s *Session) setPausePurpose(c command.Pause) {
 	if !c.ForPlan {
 		return
 	}
@@ -40,7 +40,7 @@ func (s *Session) setPausePurpose(c model.Pause) {
 }
 
 // addPlanToPurpose adds a confirmed plan to the purpose of the pause, if it has one.
-func (s *Session) addPlanToPurpose(c model.Consent) {
+func (s *Session) addPlanToPurpose(c command.Consent) {
 	if s.purpose.isSet {
 		s.purpose.plans = append(s.purpose.plans, c.Number)
 		s.purpose.awaitsConsent = false
@@ -56,18 +56,18 @@ func (s *Session) resumeIfDone() {
 
 	hasWorkLeft := !s.isEngineIdle() || s.hasQueuedWork() || s.hold.HasStepped()
 	if !hasWorkLeft && !s.isOperatorWatching() {
-		s.autoResume(model.RequestEnded)
+		s.autoResume(command.RequestEnded)
 	}
 }
 
 // isOperatorWatching reports whether slow motion or a breakpoint is on, which shows that the operator
 // still wants to watch the controller.
 func (s *Session) isOperatorWatching() bool {
-	return s.inSlowMotion() || slices.ContainsFunc(s.opt.Breakpoints.List(), model.Breakpoint.Stops)
+	return s.inSlowMotion() || slices.ContainsFunc(s.opt.Breakpoints.List(), command.Breakpoint.Stops)
 }
 
 // isLateStep reports whether a step command was meant for a pause that resumeIfDone has already ended.
 // Obeying it would begin a new pause.
 func (s *Session) isLateStep() bool {
-	return s.autoResumed.cause == model.RequestEnded && s.isAtFullSpeed()
+	return s.autoResumed.cause == command.RequestEnded && s.isAtFullSpeed()
 }

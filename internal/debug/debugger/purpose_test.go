@@ -6,7 +6,8 @@ import (
 	"time"
 
 	"kstate/internal/debug/debugger"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // The operator changes a real cluster by confirming a plan, and can pause the controller just to step
@@ -24,10 +25,10 @@ import (
 
 func TestPauseForPlanEndsWithPlan(t *testing.T) {
 	var plans planTracker
-	pauseForPlan := execute(model.Pause{ForPlan: true})
+	pauseForPlan := execute(command.Pause{ForPlan: true})
 	pauseAndConfirm := func(plan uint64) action { return inOrder(pauseForPlan, plans.confirm(plan)) }
-	wantAutoResumed := wantFrame("an idle controller that has resumed by itself", func(f *model.Frame) bool {
-		return f.Run == model.Running && isIdle(f) && f.ContinuedBecause == model.RequestEnded
+	wantAutoResumed := wantFrame("an idle controller that has resumed by itself", func(f *frame.Frame) bool {
+		return f.Run == frame.Running && isIdle(f) && f.ContinuedBecause == command.RequestEnded
 	})
 
 	runScripts(t, controlMode(plans.attach), scripts{
@@ -119,12 +120,12 @@ func (p *planTracker) attach(options *debugger.Options) {
 func (p *planTracker) confirm(plan uint64) action {
 	return func(r *rig) {
 		p.underWay.Store(plan, true)
-		r.do(execute(model.Consent{Number: plan}))
+		r.do(execute(command.Consent{Number: plan}))
 	}
 }
 
 func (p *planTracker) confirmWithoutStarting(plan uint64) action {
-	return execute(model.Consent{Number: plan})
+	return execute(command.Consent{Number: plan})
 }
 
 // finishAndWait ends a plan, and gives the debugger a second to notice.

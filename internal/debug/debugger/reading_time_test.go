@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // A pause normally ends after pauseLimit (20 s). While it delays only the operator's own request, the longer
@@ -18,7 +20,7 @@ func TestReadingTimeAppliesToOperatorsRequest(t *testing.T) {
 	// The same write as a client's counts as the operator's if it is announced first.
 	const justPlanned = 0
 	operatorRequestsElection := inOrder(
-		announceWrite(model.PreferredReplicaElectionPath, justPlanned),
+		announceWrite(znode.PreferredReplicaElectionPath, justPlanned),
 		clientRequestsElectionByZnode,
 	)
 	clientEnablesUncleanElection := input(&model.UncleanEnabled{})
@@ -72,7 +74,7 @@ func TestWaitingClientShortensReadingTime(t *testing.T) {
 		"operator is told what the client is waiting for": {
 			createExtraTopic, operatorStepsIntoDeletion,
 			clientDeletes("extra"),
-			wantFrame("the client's request", func(f *model.Frame) bool { return f.ClientRequest == "to delete extra" }),
+			wantFrame("the client's request", func(f *frame.Frame) bool { return f.ClientRequest == "to delete extra" }),
 		},
 		"stepping restarts the normal limit": {
 			createExtraTopic, pause, operatorDeletes("t0"),

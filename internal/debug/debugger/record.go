@@ -1,6 +1,9 @@
 package debugger
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/history"
+)
 
 // This file writes the history, in which the operator can look back. A record is one entry of it: an
 // input to the engine (the controller's state machine), or a step that the engine took. The journal is
@@ -13,7 +16,7 @@ type latestRecords struct {
 
 	// Slow motion and stepping depend on the newest state transition.
 	transitionAt int64
-	run          model.TransitionRun // the group of transitions to which it belongs
+	run          history.TransitionRun // the group of transitions to which it belongs
 
 	replicaMove model.Step // the newest transition of a replica
 
@@ -23,7 +26,7 @@ type latestRecords struct {
 }
 
 // addStep updates l for r, the record of an event's step.
-func (l *latestRecords) addStep(r *model.Record) {
+func (l *latestRecords) addStep(r *history.Record) {
 	l.stack = r.CallStack
 	if r.IsTransition() {
 		l.run = r.TransitionRun()
@@ -40,7 +43,7 @@ func (l *latestRecords) addStep(r *model.Record) {
 func (s *Session) recordStep(step model.Step) {
 	// A step that stepping would have passed over doesn't count as passed if a breakpoint stopped there.
 	passed := s.nextRecord.SteppedOver && !s.nextRecord.Stop
-	r := s.record(model.Record{
+	r := s.record(history.Record{
 		At:          s.opt.Clock(),
 		Step:        step,
 		Stop:        s.nextRecord.Stop,
@@ -48,7 +51,7 @@ func (s *Session) recordStep(step model.Step) {
 		CallStack:   s.opt.Engine.CallStack(0),
 	})
 	s.latest.addStep(&r)
-	s.nextRecord = model.Record{}
+	s.nextRecord = history.Record{}
 }
 
 // recordResult records a step's result in the journal and history. journalSeq is the sequence
@@ -66,9 +69,9 @@ func (s *Session) recordResult(journalSeq uint64, step model.Step, result model.
 // record assigns r a position, appends it to the history, passes it to all listeners and returns it.
 //
 // If Options.HistoryBytes is positive, the stored copy includes a digest of the engine's state and,
-// periodically, a model.Moment, which is a snapshot of the cluster just before the record. Some moments also
+// periodically, a history.Moment, which is a snapshot of the cluster just before the record. Some moments also
 // include a checkpoint, a copy of the engine from which a second controller can be forked.
-func (s *Session) record(r model.Record) model.Record {
+func (s *Session) record(r history.Record) history.Record {
 	s.recordCount++
 	r.Position = s.recordCount
 	r.EventSeq = s.opt.Engine.EventSeq()
@@ -99,7 +102,7 @@ func (s *Session) record(r model.Record) model.Record {
 }
 
 // currentMoment returns a snapshot of the controller and the cluster for the history.
-func (s *Session) currentMoment() *model.Moment {
+func (s *Session) currentMoment() *history.Moment {
 	m := MomentOf(s.opt.Engine)
 	m.Znodes = s.opt.Znodes()
 	m.Brokers = s.opt.Env.Brokers(m.View)

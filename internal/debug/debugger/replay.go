@@ -7,6 +7,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/debug/journal"
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // A Replay feeds a journal's records to a new engine and verifies that the engine takes the same steps.
@@ -19,7 +20,7 @@ type Replay struct {
 
 	// These callbacks are optional.
 	Each    func(s model.Step)             // gets every step when it is replayed, before its result
-	Before  func(model.Record)             // gets each input and step before the engine processes it
+	Before  func(history.Record)           // gets each input and step before the engine processes it
 	Settled func(model.Step, model.Result) // gets the result of each Call and Draw step
 
 	reader *journal.Reader
@@ -168,7 +169,7 @@ func (p *Replay) callBefore(rec *journal.Record, step model.Step) {
 	if p.Before == nil {
 		return
 	}
-	p.Before(model.Record{
+	p.Before(history.Record{
 		At:             rec.At,
 		EventSeq:       p.Engine.EventSeq(),
 		Input:          rec.Input,

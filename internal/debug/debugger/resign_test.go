@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // These tests cover Session.Resign, which shuts the controller down when kstate quits. It queues a Stopping
@@ -22,7 +23,7 @@ func TestResignWorksDuringPause(t *testing.T) {
 		t.Fatalf("Resign: %v", err)
 	}
 
-	session.waitFor("the in-memory state to be cleared", func(f *model.Frame) bool {
+	session.waitFor("the in-memory state to be cleared", func(f *frame.Frame) bool {
 		return isIdle(f) && len(f.View.Brokers()) == 0
 	})
 }

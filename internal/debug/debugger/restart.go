@@ -5,6 +5,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file replaces the session's engine, the controller's state machine. Only a lab, a simulated cluster
@@ -56,9 +57,9 @@ func (s *Session) restartController(ctx context.Context, cmd pendingCommand) (as
 }
 
 // describeRestart returns the message for a controller restart that was caused by c.
-func describeRestart(c model.Command) string {
-	if _, ok := c.(model.ChangeSetting); ok {
-		return "the controller was restarted because Kafka reads this config only at startup: " + model.CommandText(c)
+func describeRestart(c command.Command) string {
+	if _, ok := c.(command.ChangeSetting); ok {
+		return "the controller was restarted because Kafka reads this config only at startup: " + command.CommandText(c)
 	}
 	return "the controller was restarted"
 }

@@ -5,6 +5,8 @@ import (
 
 	"kstate/internal/debug/debugger"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/history"
 )
 
 // In the lab, a simulated cluster, the operator can restart the controller or reset the whole cluster. Work
@@ -18,8 +20,8 @@ import (
 //	releaseZooKeeper   the stuck ones return at last
 
 var (
-	restartController = execute(model.RestartController{})
-	resetLab          = execute(model.ResetLab{})
+	restartController = execute(command.RestartController{})
+	resetLab          = execute(command.ResetLab{})
 
 	// The controller handles CreateTopics outside its event queue, with ZooKeeper calls of its own.
 	sendCreateTopics = request(&model.CreateTopics{
@@ -86,9 +88,9 @@ func TestSlowCallOfAdminRequestIsNotRepeated(t *testing.T) {
 
 // A fault can make a step wait for a lab command. After a reset, that step must not be taken any more.
 func TestResetDiscardsStepDelayedByFault(t *testing.T) {
-	killBrokerBeforeTopicChange := execute(model.InjectFault{Fault: model.Fault{
-		Match:  model.FaultMatch{At: model.AtStep, Text: "begin TopicChange", Nth: 1},
-		Effect: model.FaultEffect{Kind: model.DoFirst, Do: model.KillBroker{Broker: 0}},
+	killBrokerBeforeTopicChange := execute(command.InjectFault{Fault: command.Fault{
+		Match:  command.FaultMatch{At: command.AtStep, Text: "begin TopicChange", Nth: 1},
+		Effect: command.FaultEffect{Kind: command.DoFirst, Do: command.KillBroker{Broker: 0}},
 	}})
 	runScript(t, labMode(), func(r *rig) {
 		r.do(killBrokerBeforeTopicChange)
@@ -104,7 +106,7 @@ func TestResetDiscardsStepDelayedByFault(t *testing.T) {
 func TestCommandQueuedBehindResetReachesNewController(t *testing.T) {
 	var batcher commandBatcher
 	runScript(t, labMode(batcher.attach), func(r *rig) {
-		r.do(batcher.queueTogether(model.ResetLab{}, model.Pause{}))
+		r.do(batcher.queueTogether(command.ResetLab{}, command.Pause{}))
 
 		r.do(wantPauseReason("paused on request"))
 	})
@@ -114,7 +116,7 @@ func TestCommandQueuedBehindResetReachesNewController(t *testing.T) {
 // that queue while it is adding a remark to its history, so the batcher sends them from the callback for that.
 type commandBatcher struct {
 	session  *testSession
-	commands []model.Command
+	commands []command.Command
 }
 
 const batcherRemark = "send the commands now"
@@ -123,7 +125,7 @@ func (b *commandBatcher) attach(options *debugger.Options) {
 	options.Recorded = append(options.Recorded, b.onRecord)
 }
 
-func (b *commandBatcher) queueTogether(commands ...model.Command) action {
+func (b *commandBatcher) queueTogether(commands ...command.Command) action {
 	return func(r *rig) {
 		b.session = r.session
 		b.commands = commands
@@ -131,7 +133,7 @@ func (b *commandBatcher) queueTogether(commands ...model.Command) action {
 	}
 }
 
-func (b *commandBatcher) onRecord(record model.Record) {
+func (b *commandBatcher) onRecord(record history.Record) {
 	if remark, ok := record.Input.(*model.Remarked); ok && remark.Text == batcherRemark {
 		for _, c := range b.commands {
 			b.session.Do(c)

@@ -9,6 +9,8 @@ import (
 	"kstate/engine"
 	"kstate/internal/debug/debugger"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // In the lab, a simulated cluster, the operator can restart the controller or reset the whole cluster. Either
@@ -21,7 +23,7 @@ const (
 	topicsAfterReset  = 2
 )
 
-func controlsNewCluster(f *model.Frame) bool {
+func controlsNewCluster(f *frame.Frame) bool {
 	return isActiveAndIdle(f) && f.View.TopicCount == topicsAfterReset
 }
 
@@ -40,7 +42,7 @@ func startLabSession(t *testing.T, lab *fakeLab, cluster *fakeCluster, replaceme
 // newRestartableLab returns a lab in which a restart puts a new controller on the same cluster.
 func newRestartableLab(cluster *fakeCluster, onRestart func()) *fakeLab {
 	lab := &fakeLab{Environment: cluster}
-	lab.restart = func(model.Command) (*engine.Engine, debugger.Environment, error) {
+	lab.restart = func(command.Command) (*engine.Engine, debugger.Environment, error) {
 		onRestart()
 		return newEngine(), lab, nil
 	}
@@ -69,7 +71,7 @@ func TestResetDiscardsLateResultOfOldEngine(t *testing.T) {
 		callMayReturn: make(chan struct{}),
 	}
 	newCluster := newFakeCluster(topicsAfterReset)
-	reset := func(model.Command) (*engine.Engine, debugger.Environment, error) {
+	reset := func(command.Command) (*engine.Engine, debugger.Environment, error) {
 		return newEngine(), newCluster, nil
 	}
 	lab := &fakeLab{Environment: oldCluster, restart: reset}
@@ -77,8 +79,8 @@ func TestResetDiscardsLateResultOfOldEngine(t *testing.T) {
 
 	// Reset the lab while the old engine's first ZooKeeper call is in flight, then let the call return.
 	<-oldCluster.callStarted
-	session.Do(model.ResetLab{})
-	session.waitFor("the reset", func(f *model.Frame) bool {
+	session.Do(command.ResetLab{})
+	session.waitFor("the reset", func(f *frame.Frame) bool {
 		return len(f.Notices) > 0 && strings.Contains(f.Notices[0].Text, "the lab was reset")
 	})
 	close(oldCluster.callMayReturn)
@@ -97,7 +99,7 @@ func TestFailedResetCanBeRetried(t *testing.T) {
 	oldCluster := newFakeCluster(topicsBeforeReset)
 	newCluster := newFakeCluster(topicsAfterReset)
 	attempts := 0
-	failOnce := func(model.Command) (*engine.Engine, debugger.Environment, error) {
+	failOnce := func(command.Command) (*engine.Engine, debugger.Environment, error) {
 		attempts++
 		if attempts == 1 {
 			return nil, nil, errors.New("the port is taken")
@@ -107,18 +109,18 @@ func TestFailedResetCanBeRetried(t *testing.T) {
 	session := startLabSession(t, &fakeLab{Environment: oldCluster, restart: failOnce}, oldCluster, newCluster)
 	session.waitUntilActive()
 
-	session.Do(model.ResetLab{})
+	session.Do(command.ResetLab{})
 	notice := session.waitForFirstNotice()
 	if want := "the port is taken"; notice.Level != model.Error || !strings.Contains(notice.Text, want) {
 		t.Fatalf("got %s notice %q, want an error that contains %q", notice.Level, notice.Text, want)
 	}
 
 	// Until a reset succeeds, commands are rejected.
-	commands := []model.Command{
-		model.Pause{},
-		model.StepBy{Grain: model.IOGrain, Position: 1},
-		model.RunElection{Strategy: model.OfflineStrategy},
-		model.DeleteTopic{Topic: "t0"},
+	commands := []command.Command{
+		command.Pause{},
+		command.StepBy{Grain: model.IOGrain, Position: 1},
+		command.RunElection{Strategy: model.OfflineStrategy},
+		command.DeleteTopic{Topic: "t0"},
 	}
 	for _, c := range commands {
 		session.Do(c)
@@ -130,7 +132,7 @@ func TestFailedResetCanBeRetried(t *testing.T) {
 
 	// An input from the old cluster must not affect the second attempt.
 	oldCluster.createTopics("extra")
-	session.Do(model.ResetLab{})
+	session.Do(command.ResetLab{})
 	session.waitFor("a controller of the new cluster", controlsNewCluster)
 }
 
@@ -145,8 +147,8 @@ func TestRestartKeepsHistoryAndPause(t *testing.T) {
 	before := session.waitUntilActive()
 
 	// The new controller continues the history.
-	session.mustExecute(model.RestartController{})
-	after := session.waitFor("a new controller epoch", func(f *model.Frame) bool {
+	session.mustExecute(command.RestartController{})
+	after := session.waitFor("a new controller epoch", func(f *frame.Frame) bool {
 		return isActiveAndIdle(f) && f.Controller.Epoch > before.Controller.Epoch
 	})
 	if after.History.N <= before.History.N {
@@ -157,14 +159,14 @@ func TestRestartKeepsHistoryAndPause(t *testing.T) {
 	}
 
 	// An invalid setting causes no restart.
-	if err := session.tryExecute(model.ChangeSetting{Name: "bad"}); err == nil {
+	if err := session.tryExecute(command.ChangeSetting{Name: "bad"}); err == nil {
 		t.Error("changing an unknown setting succeeded, want an error")
 	}
 	checkEqual(t, "restarts after an invalid setting", restarts, 1)
 
 	// A valid one does, and the new controller is paused as the old one was.
 	session.pause()
-	session.mustExecute(model.ChangeSetting{Name: "delete.topic.enable", Value: "false"})
+	session.mustExecute(command.ChangeSetting{Name: "delete.topic.enable", Value: "false"})
 	checkEqual(t, "restarts after a valid setting", restarts, 2)
 	if shown := session.currentFrame(); !isPausedAtStep(&shown) {
 		t.Errorf("got %s at %v after the restart, want a pause before a step", shown.Run, shown.PendingStep)
@@ -190,7 +192,7 @@ func TestSlowCommandReturnsAfterRestart(t *testing.T) {
 	commandStarted := make(chan struct{})
 	restarted := make(chan struct{})
 	lab := newRestartableLab(cluster, func() {})
-	lab.operate = func(context.Context, model.Command) (string, error) {
+	lab.operate = func(context.Context, command.Command) (string, error) {
 		close(commandStarted)
 		<-restarted
 		return "broker 2 has shut down", nil
@@ -199,9 +201,9 @@ func TestSlowCommandReturnsAfterRestart(t *testing.T) {
 	session.waitUntilActive()
 
 	result := make(chan error, 1)
-	go func() { result <- session.tryExecute(model.ExpireSession{Broker: 2}) }()
+	go func() { result <- session.tryExecute(command.ExpireSession{Broker: 2}) }()
 	<-commandStarted
-	session.mustExecute(model.RestartController{})
+	session.mustExecute(command.RestartController{})
 	close(restarted)
 
 	if err := <-result; err != nil {

@@ -5,6 +5,9 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // This file has the actions that scripts share. An action is a func(*rig); see rig_test.go.
@@ -15,31 +18,31 @@ var (
 )
 
 // t0StateWrite matches the step that writes the leader and ISR of t0-0.
-const t0StateWrite model.Pattern = "call set /brokers/topics/t0/partitions/0/state"
+const t0StateWrite command.Pattern = "call set /brokers/topics/t0/partitions/0/state"
 
 // A pace limits the controller to that many state transitions per second.
 const (
-	slowMotionPace model.Pace = 1
-	briskPace      model.Pace = 20
-	fullSpeedPace  model.Pace = 0 // no limit
+	slowMotionPace command.Pace = 1
+	briskPace      command.Pace = 20
+	fullSpeedPace  command.Pace = 0 // no limit
 )
 
 // The operator's actions.
 
 var (
-	pause           = execute(model.Pause{})
-	resume          = execute(model.Continue{})
-	startSlowMotion = execute(model.SetPace{Pace: slowMotionPace})
-	pressAnyKey     = execute(model.KeepPaused{})
+	pause           = execute(command.Pause{})
+	resume          = execute(command.Continue{})
+	startSlowMotion = execute(command.SetPace{Pace: slowMotionPace})
+	pressAnyKey     = execute(command.KeepPaused{})
 
 	// dropStep discards the pending step by starting a new controller epoch. abandonRequest also
 	// cancels the request that the step belongs to.
-	dropStep       = execute(model.DropStep{})
-	abandonRequest = execute(model.DropStep{Abandon: true})
+	dropStep       = execute(command.DropStep{})
+	abandonRequest = execute(command.DropStep{Abandon: true})
 )
 
 // execute executes c, and keeps its error for wantError.
-func execute(c model.Command) action {
+func execute(c command.Command) action {
 	return func(r *rig) { r.lastErr = r.session.tryExecute(c) }
 }
 
@@ -62,12 +65,12 @@ func stepBy(grain model.Grain) action {
 	return func(r *rig) { r.lastErr = r.session.tryExecute(confirmedStep(grain, r.frame())) }
 }
 
-func confirmedStep(grain model.Grain, screen *model.Frame) model.StepBy {
-	return model.StepBy{Grain: grain, Position: screen.Position, Confirms: screen.Unconfirmed != nil}
+func confirmedStep(grain model.Grain, screen *frame.Frame) command.StepBy {
+	return command.StepBy{Grain: grain, Position: screen.Position, Confirms: screen.Unconfirmed != nil}
 }
 
 // stepTo takes single steps until the pending step matches a pattern.
-func stepTo(step model.Pattern) action {
+func stepTo(step command.Pattern) action {
 	return func(r *rig) {
 		for !isAtStep(r.frame(), step) {
 			r.do(wantPausedWithPendingStep, takeOneStep)
@@ -97,7 +100,7 @@ func announceWrite(path string, planAge time.Duration) action {
 func announceDeletion(topic string) action { return announceDeletionPlannedAgo(topic, 0) }
 
 func announceDeletionPlannedAgo(topic string, planAge time.Duration) action {
-	return announceWrite(model.DeleteTopicPath(topic), planAge)
+	return announceWrite(znode.DeleteTopicPath(topic), planAge)
 }
 
 // operatorDeletes announces a deletion, and then requests it in the way that the debugger asks for.
@@ -149,13 +152,13 @@ var (
 
 	// These request a preferred election, through the admin API or through ZooKeeper.
 	clientRequestsElection        = request(&model.ElectLeaders{Type: model.PreferredElection})
-	clientRequestsElectionByZnode = write(server.Create(model.PreferredReplicaElectionPath,
-		model.EncodePreferredReplicaElection([]model.TopicPartition{t0Partition}), 0))
+	clientRequestsElectionByZnode = write(server.Create(znode.PreferredReplicaElectionPath,
+		znode.EncodePreferredReplicaElection([]model.TopicPartition{t0Partition}), 0))
 )
 
 // clientDeletes creates the topic's znode under /admin/delete_topics.
 func clientDeletes(topic string) action {
-	return write(server.Create(model.DeleteTopicPath(topic), nil, 0))
+	return write(server.Create(znode.DeleteTopicPath(topic), nil, 0))
 }
 
 // createExtraTopic creates the topic "extra", which gives the controller an event to process.
@@ -199,13 +202,13 @@ func killBroker(id int32) action {
 }
 
 func startBroker(id int32) action {
-	return write(server.Create(model.BrokerIDPath(id), brokerRegistration(id), 0))
+	return write(server.Create(znode.BrokerIDPath(id), brokerRegistration(id), 0))
 }
 
 // notifyISRChange creates the znode with which a leader reports that it has changed an ISR.
 func notifyISRChange(tp model.TopicPartition) action {
-	data := model.EncodeIsrChange([]model.TopicPartition{tp})
-	return write(server.Create(model.IsrChangePath(""), data, server.Sequential))
+	data := znode.EncodeIsrChange([]model.TopicPartition{tp})
+	return write(server.Create(znode.IsrChangePath(""), data, server.Sequential))
 }
 
 // setChannels sets the reported state of the controller's request queues.
@@ -220,11 +223,11 @@ func setChannels(channels ...model.Channel) action {
 var (
 	// loseRole makes broker 1 the controller, which puts kstate on standby.
 	loseRole = write(
-		server.Delete(model.ControllerPath, server.AnyVersion),
-		server.Create(model.ControllerPath, rivalRegistration(), 0),
+		server.Delete(znode.ControllerPath, server.AnyVersion),
+		server.Create(znode.ControllerPath, rivalRegistration(), 0),
 	)
 	// regainRole deletes /controller, so that kstate wins the next election.
-	regainRole = write(server.Delete(model.ControllerPath, server.AnyVersion))
+	regainRole = write(server.Delete(znode.ControllerPath, server.AnyVersion))
 )
 
 func expireSession(r *rig) { r.change(r.world.Expire) }

@@ -6,13 +6,16 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // This file has the checks that scripts share. A check is an action that ends the script if it fails; see
 // rig_test.go.
 
 // wantFrame checks that the current frame satisfies a condition, which what describes.
-func wantFrame(what string, condition func(*model.Frame) bool) action {
+func wantFrame(what string, condition func(*frame.Frame) bool) action {
 	return func(r *rig) {
 		if f := r.frame(); !condition(f) {
 			r.t.Fatalf("got %s (%q) at step %v, urgent %q, notices %v; want %s",
@@ -25,20 +28,20 @@ var (
 	wantPaused                = wantFrame("a pause", isPaused)
 	wantPausedWithPendingStep = wantFrame("a pause before a step", isPausedAtStep)
 
-	wantRunning = wantFrame("a running, idle controller", func(f *model.Frame) bool {
-		return f.Run == model.Running && isIdle(f)
+	wantRunning = wantFrame("a running, idle controller", func(f *frame.Frame) bool {
+		return f.Run == frame.Running && isIdle(f)
 	})
 
 	// Brokers erase a topic's committed offsets, and then its logs,.
 	wantPausedBeforeOffsetErasure = inOrder(wantPausedWithPendingStep, wantNextStep("OfflinePartition -> NonExistentPartition"))
-	wantPausedBeforeLogErasure    = inOrder(wantPausedWithPendingStep, wantFrame("an unconfirmed erasure of logs", func(f *model.Frame) bool {
+	wantPausedBeforeLogErasure    = inOrder(wantPausedWithPendingStep, wantFrame("an unconfirmed erasure of logs", func(f *frame.Frame) bool {
 		return f.ErasesLogs && f.Unconfirmed != nil
 	}))
 )
 
 // wantPauseReason checks that the controller is paused for the given reason.
 func wantPauseReason(reason string) action {
-	return wantFrame(fmt.Sprintf("a pause with reason %q", reason), func(f *model.Frame) bool {
+	return wantFrame(fmt.Sprintf("a pause with reason %q", reason), func(f *frame.Frame) bool {
 		return isPaused(f) && f.StopReason == reason
 	})
 }
@@ -47,16 +50,16 @@ func wantPauseReason(reason string) action {
 var wantPausedWithoutReason = wantPauseReason("")
 
 // wantNextStep checks that the pending step matches a pattern.
-func wantNextStep(step model.Pattern) action {
-	return wantFrame("the step "+string(step), func(f *model.Frame) bool { return isAtStep(f, step) })
+func wantNextStep(step command.Pattern) action {
+	return wantFrame("the step "+string(step), func(f *frame.Frame) bool { return isAtStep(f, step) })
 }
 
-func isAtStep(f *model.Frame, step model.Pattern) bool {
+func isAtStep(f *frame.Frame, step command.Pattern) bool {
 	return f.PendingStep != nil && step.In(f.PendingStep.String())
 }
 
-func wantNotice(text model.Pattern) action {
-	return wantFrame("the notice "+string(text), func(f *model.Frame) bool { return hasNotice(f, text) })
+func wantNotice(text command.Pattern) action {
+	return wantFrame("the notice "+string(text), func(f *frame.Frame) bool { return hasNotice(f, text) })
 }
 
 // wantTimeLeft checks how long it is until the controller resumes by itself.
@@ -84,7 +87,7 @@ func wantEpoch(epoch int32) action {
 }
 
 // wantError checks that the last command failed with an error that matches a pattern.
-func wantError(text model.Pattern) action {
+func wantError(text command.Pattern) action {
 	return func(r *rig) {
 		if r.lastErr == nil || !text.In(r.lastErr.Error()) {
 			r.t.Fatalf("got error %v, want %q", r.lastErr, text)
@@ -105,7 +108,7 @@ func wantLeader(id int32) action {
 
 func wantDeleted(topic string) action {
 	return func(r *rig) {
-		if !r.readZnode(model.TopicPath(topic)).Missing {
+		if !r.readZnode(znode.TopicPath(topic)).Missing {
 			r.t.Fatalf("topic %s exists, want it deleted; the controller is at %v", topic, r.frame().PendingStep)
 		}
 	}
@@ -113,10 +116,10 @@ func wantDeleted(topic string) action {
 
 // wantT0Intact checks that t0 exists, is not marked for deletion, and has its full ISR.
 func wantT0Intact(r *rig) {
-	if r.readZnode(model.TopicPath("t0")).Missing {
+	if r.readZnode(znode.TopicPath("t0")).Missing {
 		r.t.Fatal("t0 was deleted, want it kept")
 	}
-	if !r.readZnode(model.DeleteTopicPath("t0")).Missing {
+	if !r.readZnode(znode.DeleteTopicPath("t0")).Missing {
 		r.t.Fatal("t0 is still marked for deletion, want the marker removed")
 	}
 	if got, want := r.t0State().ISR, []int32{0, 1, 2}; !slices.Equal(got, want) {
@@ -126,8 +129,8 @@ func wantT0Intact(r *rig) {
 
 // t0State returns the leader and ISR that ZooKeeper has for t0-0.
 func (r *rig) t0State() model.LeaderAndIsr {
-	node := r.readZnode(model.TopicPartitionStatePath(t0Partition))
-	state, _, err := model.DecodePartitionState(node.Path, node.Data)
+	node := r.readZnode(znode.TopicPartitionStatePath(t0Partition))
+	state, _, err := znode.DecodePartitionState(node.Path, node.Data)
 	if err != nil {
 		r.t.Fatalf("decoding the state of t0-0, %q: %v", node.Data, err)
 	}

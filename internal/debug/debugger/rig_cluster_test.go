@@ -1,6 +1,9 @@
 package debugger_test
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/frame"
+)
 
 // A scriptCluster is the debugger.Environment of a script (see rig_test.go). It is a fakeCluster whose
 // ZooKeeper can be stalled, and whose connections can be reported as faulty.
@@ -61,8 +64,8 @@ func (c *scriptCluster) Channels() []model.Channel {
 	return c.channels
 }
 
-func (c *scriptCluster) Connection() model.Connection {
+func (c *scriptCluster) Connection() frame.Connection {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return model.Connection{Connected: !c.disconnected}
+	return frame.Connection{Connected: !c.disconnected}
 }

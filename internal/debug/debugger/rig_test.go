@@ -8,7 +8,8 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/debug/debugger"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // Many tests in this package are scripts: lists of actions that drive a controller and check its state.
@@ -62,18 +63,18 @@ func runScript(t *testing.T, setup rigSetup, script ...action) {
 
 // A rigSetup selects the debugger's mode, and adjusts its options.
 type rigSetup struct {
-	mode      model.Mode
+	mode      frame.Mode
 	configure []func(*debugger.Options)
 }
 
 // controlMode applies the safety rules for a real cluster.
 func controlMode(configure ...func(*debugger.Options)) rigSetup {
-	return rigSetup{mode: model.ControlMode, configure: configure}
+	return rigSetup{mode: frame.ControlMode, configure: configure}
 }
 
 // labMode applies the rules for the lab, a simulated cluster that the operator may break or reset.
 func labMode(configure ...func(*debugger.Options)) rigSetup {
-	return rigSetup{mode: model.LabMode, configure: configure}
+	return rigSetup{mode: frame.LabMode, configure: configure}
 }
 
 // withDeadManFlag has the effect of --dead-man: pauseLimit applies to every pause.
@@ -90,7 +91,7 @@ type rig struct {
 
 	lastErr           error          // the result of the last command
 	mustStep          bool           // the answer to the last announced write
-	screen            model.Frame    // what the operator last saw; see drawScreen
+	screen            frame.Frame    // what the operator last saw; see drawScreen
 	clusterAfterReset *scriptCluster // set when the lab is reset, or its controller restarted
 }
 
@@ -101,7 +102,7 @@ func newRig(t *testing.T, setup rigSetup) *rig {
 	options := r.sessionOptions()
 	options.Mode = setup.mode
 	options.Env = r.scriptCluster
-	if setup.mode == model.LabMode {
+	if setup.mode == frame.LabMode {
 		options.Env = &fakeLab{Environment: r.scriptCluster, restart: r.replaceCluster, operate: r.ignoreLabCommand}
 	}
 	options.Breakpoints = &r.breakpoints
@@ -126,17 +127,17 @@ func (r *rig) do(actions ...action) {
 }
 
 // frame returns a snapshot of the controller's current state, as the dashboard would get it.
-func (r *rig) frame() *model.Frame { return new(r.session.currentFrame()) }
+func (r *rig) frame() *frame.Frame { return new(r.session.currentFrame()) }
 
 // ignoreLabCommand accepts a lab command, such as killing a broker, without carrying it out.
-func (r *rig) ignoreLabCommand(context.Context, model.Command) (string, error) {
+func (r *rig) ignoreLabCommand(context.Context, command.Command) (string, error) {
 	r.waitWhileStalled()
 	return "", nil
 }
 
 // replaceCluster handles a reset or a restart of the lab. It returns a new controller on a new cluster,
 // which a script can recognize by its number of topics.
-func (r *rig) replaceCluster(model.Command) (*engine.Engine, debugger.Environment, error) {
+func (r *rig) replaceCluster(command.Command) (*engine.Engine, debugger.Environment, error) {
 	r.waitWhileStalled()
 	r.clusterAfterReset = newScriptCluster(topicsAfterReset)
 	r.clusterAfterReset.controller = r.controller // its watch events go to the same debugger

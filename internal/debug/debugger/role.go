@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A roleTracker tracks whether kstate is the active controller, so that a pause can end when it no longer is.
@@ -43,7 +44,7 @@ func endsRole(in model.Input) bool {
 	case *model.SessionExpired:
 		return true
 	case *model.WatchFired:
-		return in.Path == model.ControllerPath && in.Kind != model.NodeCreated
+		return in.Path == znode.ControllerPath && in.Kind != model.NodeCreated
 	}
 	return false
 }

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // The RunUntil command searches for a step: it lets the controller run, and pauses it before the next step
@@ -15,10 +17,10 @@ const noTopics = 0
 
 // runUntilTopicBGoesOnline creates the topics a and b during a search for the step that puts b-0 online.
 // It returns the frame of the resulting pause.
-func runUntilTopicBGoesOnline(t *testing.T) (*testSession, model.Frame) {
+func runUntilTopicBGoesOnline(t *testing.T) (*testSession, frame.Frame) {
 	t.Helper()
 	cluster, session := startActiveController(t, noTopics)
-	session.mustExecute(model.RunUntil{Step: "move partition b-0*OnlinePartition"})
+	session.mustExecute(command.RunUntil{Step: "move partition b-0*OnlinePartition"})
 	cluster.createTopics("a", "b")
 	return session, session.waitFor("a pause at the matching step", isPausedAtStep)
 }
@@ -38,7 +40,7 @@ func TestRunUntil(t *testing.T) {
 func TestRunUntilSkipsPendingStep(t *testing.T) {
 	session, f := runUntilTopicBGoesOnline(t)
 
-	session.mustExecute(model.RunUntil{Step: "move"}) // the pending step matches this too
+	session.mustExecute(command.RunUntil{Step: "move"}) // the pending step matches this too
 
 	f = session.waitForPauseAfter(f.Position)
 	if _, ok := f.PendingStep.(*model.MoveReplica); !ok {
@@ -49,7 +51,7 @@ func TestRunUntilSkipsPendingStep(t *testing.T) {
 func TestRunUntilNeedsPattern(t *testing.T) {
 	session, _ := runUntilTopicBGoesOnline(t)
 
-	err := session.tryExecute(model.RunUntil{})
+	err := session.tryExecute(command.RunUntil{})
 
 	if err == nil {
 		t.Error("RunUntil without a pattern succeeded, want an error")
@@ -58,11 +60,11 @@ func TestRunUntilNeedsPattern(t *testing.T) {
 
 func TestPauseEndsRunUntilWithNotice(t *testing.T) {
 	session, _ := runUntilTopicBGoesOnline(t)
-	session.mustExecute(model.RunUntil{Step: "never"})
+	session.mustExecute(command.RunUntil{Step: "never"})
 
-	session.mustExecute(model.Pause{})
+	session.mustExecute(command.Pause{})
 
-	session.waitFor("a notice that the search has ended", func(f *model.Frame) bool {
+	session.waitFor("a notice that the search has ended", func(f *frame.Frame) bool {
 		return isPaused(f) && strings.Contains(lastNotice(f).Text, "no longer running until a step contains: never")
 	})
 }
@@ -71,23 +73,23 @@ func TestPauseEndsRunUntilWithNotice(t *testing.T) {
 // first step whichever of them came first.
 func TestRunUntilFindsStepThatArrivedDuringPause(t *testing.T) {
 	cluster, session := startActiveController(t, noTopics)
-	session.waitFor("an empty event queue", func(f *model.Frame) bool {
+	session.waitFor("an empty event queue", func(f *frame.Frame) bool {
 		return isActiveAndIdle(f) && len(f.Queue) == 0
 	})
-	session.mustExecute(model.Pause{})
+	session.mustExecute(command.Pause{})
 	cluster.createTopics("a")
 	session.waitFor("a pause before the event", isPausedAtStep)
 
-	for _, step := range []model.Pattern{"begin TopicChange", "open batch"} {
-		session.mustExecute(model.RunUntil{Step: step})
-		session.waitFor("a pause at "+string(step), func(f *model.Frame) bool {
+	for _, step := range []command.Pattern{"begin TopicChange", "open batch"} {
+		session.mustExecute(command.RunUntil{Step: step})
+		session.waitFor("a pause at "+string(step), func(f *frame.Frame) bool {
 			return isPaused(f) && isAtStep(f, step) && strings.HasPrefix(f.StopReason, "ran until")
 		})
 	}
 
 	// A step that one search has found is skipped by the next.
 	firstBatch := session.currentFrame().Position
-	session.mustExecute(model.RunUntil{Step: "open batch"})
+	session.mustExecute(command.RunUntil{Step: "open batch"})
 	shown := session.waitForPauseAfter(firstBatch)
 	checkContains(t, "pending step", shown.PendingStep.String(), "open batch")
 }

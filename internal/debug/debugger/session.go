@@ -8,6 +8,9 @@ import (
 	"kstate/engine"
 	"kstate/internal/debug/hold"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // A Session runs a Kafka controller that an operator can pause and step through.
@@ -26,7 +29,7 @@ type Session struct {
 	inbox    inbox            // work for the loop
 	wake     chan struct{}    // tells the loop that the inbox has work
 	calls    chan callJob     // ZooKeeper calls, from the loop to callWorker
-	frames   chan model.Frame // holds the newest frame
+	frames   chan frame.Frame // holds the newest frame
 	resigned chan struct{}    // closed when the controller has shut down after Resign
 	ended    chan struct{}    // closed when Run returns
 	faults   faultTable       // the failures that the operator has injected
@@ -44,11 +47,11 @@ type Session struct {
 	workDone    func() // tells the lab's clock that the controller is no longer busy; may be nil
 
 	// Deciding when to take the next step.
-	stepper    stepper       // how far the operator lets the controller run
-	pace       model.Pace    // slow motion, in transitions per second; 0 for full speed
-	inFlight   inFlightSteps // the steps that are waiting for their results
-	nextRecord model.Record  // the next step, once it has been checked against the breakpoints
-	stepsTaken uint64        // counted across engines, so that a late command can't match a new engine's step
+	stepper    stepper        // how far the operator lets the controller run
+	pace       command.Pace   // slow motion, in transitions per second; 0 for full speed
+	inFlight   inFlightSteps  // the steps that are waiting for their results
+	nextRecord history.Record // the next step, once it has been checked against the breakpoints
+	stepsTaken uint64         // counted across engines, so that a late command can't match a new engine's step
 
 	// Ending a pause.
 	hold         *hold.Hold   // decides whether the pending step is still safe to take
@@ -58,7 +61,7 @@ type Session struct {
 	pauseEndedAt time.Time    // when a pause last ended, by itself or from the dashboard; see admitWrite
 
 	// Recording what has happened.
-	history     *model.History
+	history     *history.History
 	recordCount uint64 // the number of records added to history
 	latest      latestRecords
 	external    *ExternalState  // watches, timers and requests, for forks; nil if opt.HistoryBytes is 0
@@ -71,9 +74,9 @@ type Session struct {
 	standIns    []string // the topics for which opt.ShowStandIn has been called; see markers.go
 
 	// Informing the operator.
-	notices       model.Notices    // messages on the screen
+	notices       frame.Notices    // messages on the screen
 	reported      reportedProblems // keeps those messages from being repeated
-	dropNotice    *model.Notice    // the outcome of the last discarded step; may be nil
+	dropNotice    *frame.Notice    // the outcome of the last discarded step; may be nil
 	autoResumed   resumption       // when and why a pause ended without the operator
 	newTopicEvent uint64           // the sequence number of the last event that was seen to add a topic
 	dirty         bool             // something has changed since the last frame
@@ -105,7 +108,7 @@ func NewSession(opt Options) *Session {
 		inbox:    inbox{wake: wake},
 		wake:     wake,
 		calls:    make(chan callJob, 1),
-		frames:   make(chan model.Frame, 1),
+		frames:   make(chan frame.Frame, 1),
 		resigned: make(chan struct{}),
 		ended:    make(chan struct{}),
 		opt:      opt,
@@ -125,11 +128,11 @@ func NewSession(opt Options) *Session {
 
 // Frames returns the channel on which frames are published. A frame that has not been received yet
 // is replaced by the next one.
-func (s *Session) Frames() <-chan model.Frame { return s.frames }
+func (s *Session) Frames() <-chan frame.Frame { return s.frames }
 
 // Do queues an operator command without waiting for its result. It may be called from any goroutine
 // and never blocks.
-func (s *Session) Do(c model.Command) { s.inbox.addCommand(pendingCommand{command: c}) }
+func (s *Session) Do(c command.Command) { s.inbox.addCommand(pendingCommand{command: c}) }
 
 // Input queues an input for the engine. An input queued before a ZooKeeper call returns reaches the
 // engine before that call's result. Input may be called from any goroutine and never blocks.

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // These tests cover the session's loop. They run a controller on an in-memory cluster, and watch the
@@ -25,10 +27,10 @@ func TestConcurrentCommandsAreAllExecuted(t *testing.T) {
 	var mu sync.Mutex
 	deleted := map[string]bool{}
 	allDeleted := make(chan struct{})
-	recordDeletion := func(_ context.Context, c model.Command) (string, error) {
+	recordDeletion := func(_ context.Context, c command.Command) (string, error) {
 		mu.Lock()
 		defer mu.Unlock()
-		deleted[c.(model.DeleteTopic).Topic] = true
+		deleted[c.(command.DeleteTopic).Topic] = true
 		if len(deleted) == total {
 			close(allDeleted)
 		}
@@ -43,7 +45,7 @@ func TestConcurrentCommandsAreAllExecuted(t *testing.T) {
 	for sender := range senders {
 		sending.Go(func() {
 			for i := range perSender {
-				session.Do(model.DeleteTopic{Topic: fmt.Sprint(sender, "-", i)})
+				session.Do(command.DeleteTopic{Topic: fmt.Sprint(sender, "-", i)})
 			}
 		})
 	}
@@ -76,7 +78,7 @@ func TestFrameRateIsAtMost30PerSecond(t *testing.T) {
 		}
 	})
 	var arrivals []time.Time
-	session.waitFor("enough frames", func(*model.Frame) bool {
+	session.waitFor("enough frames", func(*frame.Frame) bool {
 		session.mu.Lock()
 		defer session.mu.Unlock()
 		arrivals = slices.Clone(session.arrivals)
@@ -103,7 +105,7 @@ func TestExpiredSessionIsRenewedAfterExpireEvent(t *testing.T) {
 	for expiries := 1; expiries <= 2; expiries++ {
 		oldEpoch := shown.Controller.Epoch
 		cluster.change(cluster.world.Expire)
-		shown = session.waitFor("a new controller epoch", func(f *model.Frame) bool {
+		shown = session.waitFor("a new controller epoch", func(f *frame.Frame) bool {
 			return isActiveAndIdle(f) && f.Controller.Epoch > oldEpoch
 		})
 
@@ -134,7 +136,7 @@ func TestSessionLeaksNoGoroutines(t *testing.T) {
 		session.pause()
 		cluster.createTopics("extra")
 		f := session.waitFor("a pause before the event", isPausedAtStep)
-		session.Do(model.StepBy{Grain: model.TransitionGrain, Position: f.Position})
+		session.Do(command.StepBy{Grain: model.TransitionGrain, Position: f.Position})
 		session.waitForPauseAfter(f.Position)
 	})
 

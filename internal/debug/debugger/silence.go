@@ -3,6 +3,7 @@ package debugger
 import (
 	"fmt"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -53,7 +54,7 @@ func describeSilence(c *model.Channel) string {
 		alert = "; it is not connected"
 	}
 	if behind := c.Depth - 1; behind > 0 {
-		alert += "; queued behind it: " + model.Plural(behind, "request")
+		alert += "; queued behind it: " + text.Plural(behind, "request")
 	}
 	return alert + "; the controller will wait until the broker responds or goes down"
 }

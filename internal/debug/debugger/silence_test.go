@@ -6,6 +6,8 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // stubEnv is an Environment that only reports the state of the controller's channels to the brokers.
@@ -14,9 +16,9 @@ type stubEnv struct {
 	channels []model.Channel
 }
 
-func (e *stubEnv) Channels() []model.Channel                { return e.channels }
-func (e *stubEnv) Connection() model.Connection             { return model.Connection{} }
-func (e *stubEnv) Brokers(*model.View) []model.BrokerStatus { return nil }
+func (e *stubEnv) Channels() []model.Channel                  { return e.channels }
+func (e *stubEnv) Connection() frame.Connection               { return frame.Connection{} }
+func (e *stubEnv) Brokers(*model.View) []history.BrokerStatus { return nil }
 
 // There is one notice when a broker stops responding, and one when it responds again. In between, each
 // frame has an alert.

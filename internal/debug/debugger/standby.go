@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/debug/hold"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // In control mode, kstate competes with real brokers for the role of controller. It is on standby while it
@@ -22,14 +23,14 @@ const takeoverResponseTimeout = 3 * time.Second
 // new controller epoch in order to discard a step.
 func (s *Session) onStandby() bool {
 	lacksRole := s.role.isDeposed() || !s.opt.Engine.IsActive()
-	return s.hold.IsDropping() || (s.opt.Mode == model.ControlMode && lacksRole)
+	return s.hold.IsDropping() || (s.opt.Mode == frame.ControlMode && lacksRole)
 }
 
 // loseRole handles ZooKeeper's notification that kstate is no longer the controller. In control
 // mode, it cancels any pause or slow motion. They are not restored later, because the operator may
 // be away by the time kstate regains the role.
 func (s *Session) loseRole() {
-	if s.opt.Mode == model.ControlMode && !s.onStandby() {
+	if s.opt.Mode == frame.ControlMode && !s.onStandby() {
 		s.releaseHold(hold.ByLosingRole)
 		s.resume()
 		s.role.cancelPause()

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // kstate is on standby while another broker is the controller. It may win an election at any time, and must
@@ -32,7 +34,7 @@ func TestStandbyIsNeverPaused(t *testing.T) {
 			wantRunning,
 		},
 		"creation of /controller doesn't end a pause": {
-			pause, input(&model.WatchFired{Kind: model.NodeCreated, Path: model.ControllerPath}),
+			pause, input(&model.WatchFired{Kind: model.NodeCreated, Path: znode.ControllerPath}),
 			wantPausedWithPendingStep,
 		},
 		"pause on standby is postponed": {
@@ -51,7 +53,7 @@ func TestStandbyIsNeverPaused(t *testing.T) {
 		},
 		"postponed pause waits for a slow takeover": {
 			loseRole, startSlowMotion, pause, regainRole,
-			wantFrame("no pause yet", func(f *model.Frame) bool { return !isPaused(f) }),
+			wantFrame("no pause yet", func(f *frame.Frame) bool { return !isPaused(f) }),
 		},
 		"postponed pause waits three seconds for the brokers at each takeover": {
 			makeBrokerSlowToRespond, loseRole, pause, regainRole,
@@ -75,7 +77,7 @@ func TestSlowMotionOnStandby(t *testing.T) {
 		},
 		"losing the role ends slow motion": {
 			startSlowMotion, loseRole,
-			wantFrame("full speed", func(f *model.Frame) bool { return f.Pace == fullSpeedPace }),
+			wantFrame("full speed", func(f *frame.Frame) bool { return f.Pace == fullSpeedPace }),
 		},
 
 		// On an active controller, slow motion has a time limit, and a leader's death ends it.
@@ -85,7 +87,7 @@ func TestSlowMotionOnStandby(t *testing.T) {
 		},
 		"deposed controller ignores a leader's death": {
 			getStuckLosingRole, startSlowMotion, killLeader,
-			wantFrame("slow motion still on", func(f *model.Frame) bool { return f.Pace == slowMotionPace }),
+			wantFrame("slow motion still on", func(f *frame.Frame) bool { return f.Pace == slowMotionPace }),
 		},
 	})
 }

@@ -6,7 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // logTimeLayout is the format of the timestamps in Kafka's logs.
@@ -23,7 +25,7 @@ type StateChangeLog struct {
 
 // Record writes the log lines for r if it is a state transition, and ignores any other record.
 // After a write error, it writes nothing more (see Err).
-func (l *StateChangeLog) Record(controller, epoch int32, r model.Record) {
+func (l *StateChangeLog) Record(controller, epoch int32, r history.Record) {
 	write := func(level model.Level, format string, args ...any) {
 		if l.err != nil {
 			return
@@ -33,7 +35,7 @@ func (l *StateChangeLog) Record(controller, epoch int32, r model.Record) {
 			message += " (inferred)"
 		}
 		_, l.err = fmt.Fprintf(l.W, "[%s] %s [Controller id=%d epoch=%d] %s (state.change.logger)\n",
-			time.UnixMilli(r.At).Format(logTimeLayout), level, controller, epoch, model.Printable(message))
+			time.UnixMilli(r.At).Format(logTimeLayout), level, controller, epoch, text.Printable(message))
 	}
 
 	switch move := r.Step.(type) {

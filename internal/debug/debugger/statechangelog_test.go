@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // People search state-change.log for Kafka's wording, so each field must be where Kafka puts it.
@@ -78,7 +79,7 @@ func TestStateChangeLogUsesKafkaFormat(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			out.Reset()
-			log.Record(controllerID, controllerEpoch, model.Record{Step: tt.step, Inferred: tt.inferred})
+			log.Record(controllerID, controllerEpoch, history.Record{Step: tt.step, Inferred: tt.inferred})
 
 			var got []string
 			for line := range strings.Lines(out.String()) {

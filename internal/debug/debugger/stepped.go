@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // On a real cluster, the operator requests some changes by writing znodes, as any ZooKeeper client could.
@@ -41,7 +43,7 @@ func (s *Session) AnnounceWrite(ctx context.Context, created []string, planned t
 // admitWrite does the work of AnnounceWrite, in the session's loop.
 func (s *Session) admitWrite(created []string, planned time.Time) (mustStep bool, err error) {
 	if i := slices.IndexFunc(created, isDeletionMarker); i >= 0 {
-		topic := model.ParsePath(created[i]).Topic
+		topic := znode.ParsePath(created[i]).Topic
 		switch {
 		case s.hold.IsStepped(topic):
 			return false, errAlreadyStepped
@@ -57,7 +59,7 @@ func (s *Session) admitWrite(created []string, planned time.Time) (mustStep bool
 }
 
 // isDeletionMarker reports whether the znode at path requests the deletion of a topic.
-func isDeletionMarker(path string) bool { return model.ParsePath(path).Kind == model.DeleteTopicZnode }
+func isDeletionMarker(path string) bool { return znode.ParsePath(path).Kind == znode.DeleteTopicZnode }
 
 // isPausedForOperator reports whether the controller is paused, or will be as soon as it has taken over.
 func (s *Session) isPausedForOperator() bool {
@@ -85,7 +87,7 @@ func (s *Session) RequestStepped(ctx context.Context, topic string) error {
 
 		s.hold.RequestStepped(topic)
 		s.showStandIn(topic)
-		s.acceptNow(&model.WatchFired{Path: model.DeleteTopicsPath, Kind: model.NodeChildrenChanged})
+		s.acceptNow(&model.WatchFired{Path: znode.DeleteTopicsPath, Kind: model.NodeChildrenChanged})
 		return nil
 	})
 }
@@ -101,7 +103,7 @@ func (s *Session) RetractWrite(created []string) {
 
 // showsSteppedDeletions reports whether the operator's screen showed the current stepped deletions.
 // If there are any, it must also show the current pending step.
-func (s *Session) showsSteppedDeletions(seen *model.Screen) bool {
+func (s *Session) showsSteppedDeletions(seen *command.Screen) bool {
 	stepped := s.hold.Stepped()
 	if stepped == nil {
 		return !seen.HasStepped

@@ -5,7 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // A stepped deletion is a topic deletion that the operator requests during a pause, to step through it. It
@@ -58,7 +59,7 @@ func TestSteppedDeletionFinishesAfterKeypress(t *testing.T) {
 
 func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
 	// A broker's death shrinks the ISR, so such cases check the controller's memory instead of wantT0Intact.
-	wantT0NotQueued := wantFrame("t0 known, and not queued for deletion", func(f *model.Frame) bool {
+	wantT0NotQueued := wantFrame("t0 known, and not queued for deletion", func(f *frame.Frame) bool {
 		return f.View.KnowsTopic("t0") && !f.View.IsQueued("t0")
 	})
 	stepPastDeletionEvent := inOrder(stepTo("end TopicDeletion"), stepToEventBoundary)
@@ -114,7 +115,7 @@ func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
 
 func TestSteppedDeletionAlongsideClientRequest(t *testing.T) {
 	queueBehindReassignment := inOrder(createExtraTopic, pause, clientReassignsExtra, operatorDeletes("t0"))
-	wantExtraReassigned := wantFrame("a single replica for extra-0", func(f *model.Frame) bool {
+	wantExtraReassigned := wantFrame("a single replica for extra-0", func(f *frame.Frame) bool {
 		return len(f.View.Assignment(extraPartition).Replicas) == 1
 	})
 
@@ -180,7 +181,7 @@ func TestAnnounceWriteRejectsDeletionThatWouldRunUnattended(t *testing.T) {
 // evidently still wants to watch, so each erasure needs a keypress of its own.
 func TestSteppedDeletionStopsBeforeEachErasure(t *testing.T) {
 	resumeAndWait := inOrder(resume, sleep(10*time.Second))
-	runUntilNoMatch := execute(model.RunUntil{Step: "no such step"})
+	runUntilNoMatch := execute(command.RunUntil{Step: "no such step"})
 
 	runScripts(t, controlMode(), scripts{
 		"in slow motion": {
@@ -217,13 +218,13 @@ func TestSteppedDeletionStopsBeforeEachErasure(t *testing.T) {
 
 // Until ZooKeeper confirms that the znode that requests the deletion is gone, the topic is still at risk.
 func TestUnconfirmedAbandonmentWarnsOperator(t *testing.T) {
-	const warning model.Pattern = "so t0 may be deleted"
+	const warning command.Pattern = "so t0 may be deleted"
 	resignWithDeadline := func(r *rig) {
 		ctx, cancel := context.WithTimeout(r.t.Context(), 5*time.Second)
 		defer cancel()
 		r.lastErr = r.session.Resign(ctx)
 	}
-	wantWarningInFrame := wantFrame("a warning in the report on the dropped step", func(f *model.Frame) bool {
+	wantWarningInFrame := wantFrame("a warning in the report on the dropped step", func(f *frame.Frame) bool {
 		return f.Dropped != nil && warning.In(f.Dropped.Text)
 	})
 

@@ -1,6 +1,10 @@
 package debugger
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/history"
+)
 
 // A runMode specifies how far the controller may run.
 type runMode uint8
@@ -30,8 +34,8 @@ type stepper struct {
 	byBreakpoint bool   // the reason is a breakpoint
 	pausedAt     uint64 // the position of the step that was pending when the last pause began
 
-	advance advance       // used while stepping
-	pattern model.Pattern // used while seeking
+	advance advance         // used while stepping
+	pattern command.Pattern // used while seeking
 }
 
 func (p *stepper) is(mode runMode) bool { return p.mode == mode }
@@ -71,7 +75,7 @@ func (p *stepper) setPauseReason(reason string) {
 }
 
 // seek lets the controller run up to the next step whose text matches the pattern.
-func (p *stepper) seek(pattern model.Pattern) {
+func (p *stepper) seek(pattern command.Pattern) {
 	*p = stepper{mode: seeking, pattern: pattern, pausedAt: p.pausedAt}
 }
 
@@ -82,7 +86,7 @@ func (p *stepper) stepBy(grain model.Grain, first model.Step, position uint64) {
 	p.advance = advance{grain: grain, firstPosition: position}
 	if first != nil {
 		p.setPauseReason("")
-		firstRecord := model.Record{Step: first}
+		firstRecord := history.Record{Step: first}
 		p.advance.firstWasEffect = firstRecord.IsEffect()
 	}
 }
@@ -97,7 +101,7 @@ func (p *stepper) stepTaken(idle bool) { p.advance.queueEmptied = idle }
 // This applies only to ISR changes reported by leaders. Leaders send them on their own schedule, so
 // stopping at them would make the stopping points depend on the operator's pace. If the controller
 // was paused in the middle of an ISR change event, that event is stepped through as usual.
-func (p *stepper) markIfPassed(next *model.Record) {
+func (p *stepper) markIfPassed(next *history.Record) {
 	if p.mode == stepping && p.advance.grain == model.PhaseGrain {
 		p.advance.isrReport.track(next.Step)
 		next.SteppedOver = p.advance.isrReport.includes(next.Step)
@@ -115,7 +119,7 @@ func (p *stepper) controllerRestarted() {
 
 // stopsBefore reports whether stepping or seeking should stop before the given step. It also
 // returns the reason to show in the UI. lastPhase is the phase of the most recent state transition.
-func (p *stepper) stopsBefore(next *model.Record, position uint64, lastRun model.TransitionRun) (reason string, stop bool) {
+func (p *stepper) stopsBefore(next *history.Record, position uint64, lastRun history.TransitionRun) (reason string, stop bool) {
 	switch p.mode {
 	case stepping:
 		return p.advance.endsBefore(next, position, lastRun)

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // These tests cover the commands Pause, Continue and StepBy. A step is one action of the controller. A frame
@@ -31,11 +33,11 @@ func TestPauseHoldsEventUntilContinue(t *testing.T) {
 		t.Error("the paused controller already knows the new topic")
 	}
 
-	session.Do(model.Continue{})
-	shown = session.waitFor("the new partition to be online", func(f *model.Frame) bool {
+	session.Do(command.Continue{})
+	shown = session.waitFor("the new partition to be online", func(f *frame.Frame) bool {
 		return isIdle(f) && onlinePartitions(f) == existingTopics+1
 	})
-	checkEqual(t, "run state after Continue", shown.Run, model.Running)
+	checkEqual(t, "run state after Continue", shown.Run, frame.Running)
 	checkEqual(t, "stop reason after Continue", shown.StopReason, "")
 }
 
@@ -85,15 +87,15 @@ func TestStepByStopsAtItsGrain(t *testing.T) {
 
 // stepThroughStartup steps a new controller until it is idle, but at most 30 times. It returns the frame of
 // each pause, starting with the one before the first step.
-func stepThroughStartup(t *testing.T, grain model.Grain) []model.Frame {
+func stepThroughStartup(t *testing.T, grain model.Grain) []frame.Frame {
 	const maxSteps = 30
 	session, shown := startPausedAtFirstStep(t)
 
-	pauses := []model.Frame{shown}
+	pauses := []frame.Frame{shown}
 	for i := 0; i < maxSteps && shown.PendingStep != nil; i++ {
 		from := shown.Position
-		session.Do(model.StepBy{Grain: grain, Position: from})
-		shown = session.waitFor("the next pause", func(f *model.Frame) bool { return isPaused(f) && f.Position > from })
+		session.Do(command.StepBy{Grain: grain, Position: from})
+		shown = session.waitFor("the next pause", func(f *frame.Frame) bool { return isPaused(f) && f.Position > from })
 		pauses = append(pauses, shown)
 	}
 	return pauses
@@ -101,7 +103,7 @@ func stepThroughStartup(t *testing.T, grain model.Grain) []model.Frame {
 
 // grainsOfStepsAndStops returns the grains of all steps that were taken, and of those at which a command
 // stopped. Both lists cover the same stretch: after the first pause's step, and before the last one's.
-func grainsOfStepsAndStops(pauses []model.Frame) (allSteps, stops []model.Grain) {
+func grainsOfStepsAndStops(pauses []frame.Frame) (allSteps, stops []model.Grain) {
 	last := len(pauses) - 1
 	taken := stepsInHistory[model.Step](&pauses[last])
 
@@ -133,7 +135,7 @@ func TestStepByIOAdvancesOnePosition(t *testing.T) {
 	}
 }
 
-func startPausedAtFirstStep(t *testing.T) (*testSession, model.Frame) {
+func startPausedAtFirstStep(t *testing.T) (*testSession, frame.Frame) {
 	t.Helper()
 	cluster := newFakeCluster(1)
 	options := cluster.sessionOptions()
@@ -160,15 +162,15 @@ func TestStepFromWrongPositionIsRejected(t *testing.T) {
 	session, first := startPausedAtFirstStep(t)
 
 	// Pressing the key twice on the same screen takes only one step.
-	session.Do(model.StepBy{Grain: model.IOGrain, Position: first.Position})
-	session.Do(model.StepBy{Grain: model.IOGrain, Position: first.Position})
+	session.Do(command.StepBy{Grain: model.IOGrain, Position: first.Position})
+	session.Do(command.StepBy{Grain: model.IOGrain, Position: first.Position})
 	notice := session.waitForFirstNotice()
 	checkNotice(t, notice, model.Warn, "can't step")
 	second := session.waitForPauseAfter(first.Position)
 	checkEqual(t, "position after two keypresses", second.Position, first.Position+1)
 
 	// A position that is ahead of the controller is rejected too.
-	session.Do(model.StepBy{Grain: model.IOGrain, Position: second.Position + 5})
+	session.Do(command.StepBy{Grain: model.IOGrain, Position: second.Position + 5})
 	checkContains(t, "notice", session.waitForNoticeAfter(notice).Text, "moved on")
 	checkEqual(t, "position after the rejected step", session.lastPublished().Position, second.Position)
 }

@@ -3,6 +3,7 @@ package debugger
 import (
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // This file decides whether the engine, the controller's state machine, may take its next step, such as
@@ -53,7 +54,7 @@ func (s *Session) isPauseInEffect() bool {
 
 // examineNewStep sets s.nextRecord to describe step, and checks it against the breakpoints.
 func (s *Session) examineNewStep(step model.Step) {
-	s.nextRecord = model.Record{
+	s.nextRecord = history.Record{
 		Position:    s.recordCount + 1,
 		EventSeq:    s.opt.Engine.EventSeq(),
 		Step:        step,
@@ -84,7 +85,7 @@ func (s *Session) pauseIfDue(step model.Step) {
 // checkBreakpoints tests the input or step in r against the breakpoints. A match pauses the
 // controller, or adds a note to the history if the breakpoint is log-only. previous is the call stack
 // of the preceding step, if any (see query.Record).
-func (s *Session) checkBreakpoints(r *model.Record, previous *model.CallStack) {
+func (s *Session) checkBreakpoints(r *history.Record, previous *model.CallStack) {
 	stopReason, logMessages := s.opt.Breakpoints.Hit(query.Record{Record: r, Previous: previous})
 	for _, text := range logMessages {
 		s.acceptNow(&model.Remarked{Text: text})

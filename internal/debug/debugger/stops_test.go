@@ -11,14 +11,15 @@ import (
 
 	"kstate/internal/debug/debugger"
 	"kstate/internal/query"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // These tests cover breakpoints. A breakpoint's condition is a filter over the controller's steps, whose terms
 // must all match. A term compares a field: = for equal, : for contains, ~ for a regular expression. It can
 // also be a single word, such as read, write or begin, or quoted text to look for in the step.
 //
-// In a step's text, extra-0@1 is the replica of partition extra-0 on broker 1. In a model.Pattern, * matches
+// In a step's text, extra-0@1 is the replica of partition extra-0 on broker 1. In a command.Pattern, * matches
 // any text. See testSession in helpers_test.go.
 
 const breakpointTimeout = 20 * time.Second // how long a pause or slow motion may last
@@ -31,7 +32,7 @@ type breakpointFixture struct {
 	breakpoints debugger.Breakpoints
 }
 
-func startWithBreakpoints(t *testing.T, breakpoints ...model.Breakpoint) *breakpointFixture {
+func startWithBreakpoints(t *testing.T, breakpoints ...command.Breakpoint) *breakpointFixture {
 	fx := &breakpointFixture{cluster: newFakeCluster(1), clock: newFakeClock()}
 	options := fx.cluster.sessionOptions()
 	options.DeadMan = breakpointTimeout
@@ -42,7 +43,7 @@ func startWithBreakpoints(t *testing.T, breakpoints ...model.Breakpoint) *breakp
 	fx.session.waitUntilActive()
 
 	for _, b := range breakpoints {
-		if err := fx.breakpoints.Set(model.SetBreakpoint{Breakpoint: b}); err != nil {
+		if err := fx.breakpoints.Set(command.SetBreakpoint{Breakpoint: b}); err != nil {
 			t.Fatalf("setting breakpoint %q: %v", b.When, err)
 		}
 	}
@@ -53,7 +54,7 @@ func TestBreakpointStopsBeforeMatchingStep(t *testing.T) {
 	tests := []struct {
 		when     string
 		count    int // the first hit that stops
-		wantStep model.Pattern
+		wantStep command.Pattern
 	}{
 		{when: "state=OnlinePartition", wantStep: "move partition extra-0 NewPartition"},
 		{when: "from=NewReplica broker=1", wantStep: "move replica extra-0@1 NewReplica"},
@@ -72,9 +73,9 @@ func TestBreakpointStopsBeforeMatchingStep(t *testing.T) {
 		t.Run(tt.when, func(t *testing.T) {
 			// Breakpoints 1 and 2 match the event's first step, but must not stop there.
 			fx := startWithBreakpoints(t,
-				model.Breakpoint{When: "begin", Off: true},
-				model.Breakpoint{When: "event=TopicChange begin", LogOnly: true},
-				model.Breakpoint{When: tt.when, Count: tt.count},
+				command.Breakpoint{When: "begin", Off: true},
+				command.Breakpoint{When: "event=TopicChange begin", LogOnly: true},
+				command.Breakpoint{When: tt.when, Count: tt.count},
 			)
 
 			fx.cluster.createTopics("extra")
@@ -93,7 +94,7 @@ func TestBreakpointStopsBeforeMatchingStep(t *testing.T) {
 
 // Neither slow motion nor a breakpoint may delay the controller indefinitely.
 func TestTimeoutEndsSlowMotionAndDisablesBreakpoints(t *testing.T) {
-	fx := startWithBreakpoints(t, model.Breakpoint{When: "state=OnlineReplica"})
+	fx := startWithBreakpoints(t, command.Breakpoint{When: "state=OnlineReplica"})
 	fx.slowDown()
 	fx.cluster.createTopics("extra")
 
@@ -118,16 +119,16 @@ const transitionsPerSecond = 20
 
 // slowDown goes one notch below full speed, and lets enough time pass that the next transition is due at once.
 func (fx *breakpointFixture) slowDown() {
-	fx.session.Do(model.ChangePace{Slower: true})
-	fx.session.waitFor("slow motion", func(f *model.Frame) bool { return f.Pace == transitionsPerSecond })
+	fx.session.Do(command.ChangePace{Slower: true})
+	fx.session.waitFor("slow motion", func(f *frame.Frame) bool { return f.Pace == transitionsPerSecond })
 	fx.clock.advance(time.Second)
 }
 
 // waitOutDelayBefore waits until slow motion delays a transition, and then advances the clock until it is due.
-func (fx *breakpointFixture) waitOutDelayBefore(transition model.Pattern) {
-	fx.session.waitFor("a delay before "+string(transition), func(f *model.Frame) bool {
+func (fx *breakpointFixture) waitOutDelayBefore(transition command.Pattern) {
+	fx.session.waitFor("a delay before "+string(transition), func(f *frame.Frame) bool {
 		hasTimeLimit := f.ContinuesAt > 0
-		return isAtStep(f, transition) && f.Run == model.Running && hasTimeLimit
+		return isAtStep(f, transition) && f.Run == frame.Running && hasTimeLimit
 	})
 	fx.clock.advance(time.Second / transitionsPerSecond)
 }
@@ -138,8 +139,8 @@ func TestBreakpointsAreSaved(t *testing.T) {
 	if err := saved.PersistTo(file); err != nil {
 		t.Fatal(err)
 	}
-	breakpoint := model.Breakpoint{When: "broker<3", Count: 2, LogOnly: true}
-	if err := saved.Set(model.SetBreakpoint{Breakpoint: breakpoint}); err != nil {
+	breakpoint := command.Breakpoint{When: "broker<3", Count: 2, LogOnly: true}
+	if err := saved.Set(command.SetBreakpoint{Breakpoint: breakpoint}); err != nil {
 		t.Fatal(err)
 	}
 
@@ -149,7 +150,7 @@ func TestBreakpointsAreSaved(t *testing.T) {
 	}
 
 	breakpoint.ID = 1 // assigned by Set
-	if got, want := loaded.List(), []model.Breakpoint{breakpoint}; !slices.Equal(got, want) {
+	if got, want := loaded.List(), []command.Breakpoint{breakpoint}; !slices.Equal(got, want) {
 		t.Errorf("loaded %+v, want %+v", got, want)
 	}
 }
@@ -213,7 +214,7 @@ func TestMethodBreakpointsNeedStacks(t *testing.T) {
 
 	// The existing breakpoint can still be removed.
 	existing := breakpoints.List()[0]
-	if err := breakpoints.Set(model.SetBreakpoint{Breakpoint: existing, Remove: true}); err != nil {
+	if err := breakpoints.Set(command.SetBreakpoint{Breakpoint: existing, Remove: true}); err != nil {
 		t.Errorf("removing the method breakpoint: %v", err)
 	}
 }

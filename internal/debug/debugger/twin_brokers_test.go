@@ -7,6 +7,7 @@ import (
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The twin test (see twin_test.go) builds two identical simulated clusters, the twins. It pauses the controller
@@ -59,7 +60,7 @@ func (c *twinCluster) start(id int32) {
 
 func (c *twinCluster) register(id int32) {
 	b := &c.brokers[id]
-	path := model.BrokerIDPath(id)
+	path := znode.BrokerIDPath(id)
 	b.zkSession, _ = c.store.CreateSession(time.Hour)
 	c.store.Multi(b.zkSession, []server.Op{server.Create(path, brokerRegistration(id), server.Ephemeral)})
 	b.epoch = c.czxid(path)
@@ -163,7 +164,7 @@ func (c *twinCluster) failDisk(id int32) {
 	b.diskFailed = true
 	b.diskRepaired = false
 	clear(b.replicas)
-	c.store.Apply(noZKSession, server.Create(model.LogDirEventPath(""), model.EncodeLogDirEvent(id), server.Sequential))
+	c.store.Apply(noZKSession, server.Create(znode.LogDirEventPath(""), znode.EncodeLogDirEvent(id), server.Sequential))
 }
 
 func (c *twinCluster) repairDisk(id int32) { c.brokers[id].diskRepaired = true }

@@ -6,6 +6,8 @@ import (
 
 	"kstate/internal/lab/script"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // The twin test (see twin_test.go) pauses a controller, and lets random changes happen to its cluster. This
@@ -51,19 +53,19 @@ var actionGenerators = map[string]generator{
 	"unset":    genUnsetUnclean,
 }
 
-var behaviorGenerators = map[model.Behavior]generator{
-	model.Well:     always(replicateLogs),
-	model.Lagging:  genLag,
-	model.Refusing: genCutOff,
+var behaviorGenerators = map[command.Behavior]generator{
+	command.Well:     always(replicateLogs),
+	command.Lagging:  genLag,
+	command.Refusing: genCutOff,
 }
 
-var faultGenerators = map[model.EffectKind]generator{
-	model.AnswerCode: always(failNextStateWrite(model.CodeBadVersion)),     // ZooKeeper responds with an error
-	model.LostBefore: always(failNextStateWrite(model.CodeConnectionLoss)), // the write never arrives
+var faultGenerators = map[command.EffectKind]generator{
+	command.AnswerCode: always(failNextStateWrite(model.CodeBadVersion)),     // ZooKeeper responds with an error
+	command.LostBefore: always(failNextStateWrite(model.CodeConnectionLoss)), // the write never arrives
 }
 
-func allFaultKinds() (kinds []model.EffectKind) {
-	const first, last = model.AnswerCode, model.DoFirst
+func allFaultKinds() (kinds []command.EffectKind) {
+	const first, last = command.AnswerCode, command.DoFirst
 	for kind := first; kind <= last; kind++ {
 		kinds = append(kinds, kind)
 	}
@@ -139,7 +141,7 @@ func genLag(args changeArgs) clusterChange {
 
 // genBehavior lets the followers catch up, makes a broker lag, or cuts it off from the controller.
 func genBehavior(args changeArgs) clusterChange {
-	gen := pickGenerator(args.random, model.Behaviors, behaviorGenerators)
+	gen := pickGenerator(args.random, command.Behaviors, behaviorGenerators)
 	return gen(args)
 }
 
@@ -160,9 +162,9 @@ func genDeletion(args changeArgs) clusterChange {
 	topic := args.tp.Topic
 	return pick(args.random,
 		clientRequest("the deletion of "+topic, deleteTopicRequest(topic)),
-		znodeDeletion(model.DeleteTopicPath(topic)),
-		znodeDeletion(model.ReassignPartitionsPath),
-		znodeDeletion(model.PreferredReplicaElectionPath),
+		znodeDeletion(znode.DeleteTopicPath(topic)),
+		znodeDeletion(znode.ReassignPartitionsPath),
+		znodeDeletion(znode.PreferredReplicaElectionPath),
 	)
 }
 
@@ -183,11 +185,11 @@ func genElection(args changeArgs) clusterChange {
 
 // genRequestByZnode requests a reassignment or a preferred election through ZooKeeper.
 func genRequestByZnode(args changeArgs) clusterChange {
-	moves := []model.PartitionReassignment{{TopicPartition: args.tp, Replicas: args.replicas}}
+	moves := []znode.PartitionReassignment{{TopicPartition: args.tp, Replicas: args.replicas}}
 	partitions := []model.TopicPartition{args.tp}
 	creation := pick(args.random,
-		znodeCreation(model.ReassignPartitionsPath, model.EncodeReassignPartitions(moves)),
-		znodeCreation(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(partitions)),
+		znodeCreation(znode.ReassignPartitionsPath, znode.EncodeReassignPartitions(moves)),
+		znodeCreation(znode.PreferredReplicaElectionPath, znode.EncodePreferredReplicaElection(partitions)),
 	)
 
 	// Kafka's controller can't start with a request for a partition that never had a leader, so skip those.

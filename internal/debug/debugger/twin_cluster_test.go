@@ -7,6 +7,7 @@ import (
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file has the simulated cluster of the twin test (see twin_test.go), and runs its controllers. Its data
@@ -68,7 +69,7 @@ func newTwinCluster(random *rand.Rand) *twinCluster {
 		operator:     newOperatorHistory(),
 	}
 	c.world = world.New(world.Options{Store: c.store, Respond: c.handleControlRequest})
-	for _, path := range model.PersistentPaths() {
+	for _, path := range znode.PersistentPaths() {
 		c.createZnode(path, nil)
 	}
 
@@ -79,7 +80,7 @@ func newTwinCluster(random *rand.Rand) *twinCluster {
 	for _, topic := range initialTopics {
 		c.createTopic(topic, randomReplicas(random), randomReplicas(random))
 		if random.IntN(3) == 0 {
-			c.setZnode(model.TopicConfigPath(topic), model.EncodeConfig(engine.WithUnclean(nil, "true")))
+			c.setZnode(znode.TopicConfigPath(topic), znode.EncodeConfig(engine.WithUnclean(nil, "true")))
 		}
 	}
 	return c

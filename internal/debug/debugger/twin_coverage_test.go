@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kstate/internal/lab/script"
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // The twin test (see twin_test.go) makes random changes to a paused controller's cluster. They must cover
@@ -14,7 +14,7 @@ import (
 // twin_changes_test.go, or a reason to leave it out to this file.
 func TestTwinsCoverAllLabActions(t *testing.T) {
 	checkCovered(t, script.Actions(), actionGenerators, actionsLeftOut)
-	checkCovered(t, model.Behaviors, behaviorGenerators, behaviorsLeftOut)
+	checkCovered(t, command.Behaviors, behaviorGenerators, behaviorsLeftOut)
 	checkCovered(t, allFaultKinds(), faultGenerators, faultsLeftOut)
 }
 
@@ -38,21 +38,21 @@ var actionsLeftOut = map[string]string{
 	"rival": "it ends the pause, so twin_endings_test.go covers it",
 }
 
-var behaviorsLeftOut = map[model.Behavior]string{
-	model.Silent:        "the controller's later requests wait, as for a broker that is refusing",
-	model.Frozen:        "it is lagging and refusing at once",
-	model.Misadvertised: "only clients notice it",
-	model.Denying:       "only clients notice it",
+var behaviorsLeftOut = map[command.Behavior]string{
+	command.Silent:        "the controller's later requests wait, as for a broker that is refusing",
+	command.Frozen:        "it is lagging and refusing at once",
+	command.Misadvertised: "only clients notice it",
+	command.Denying:       "only clients notice it",
 }
 
-var faultsLeftOut = map[model.EffectKind]string{
-	model.FenceFails:     "the controller loses its role, which twin_endings_test.go covers",
-	model.LeavesDirty:    "the controller loses its role, which twin_endings_test.go covers",
-	model.ExpiresSession: "the controller loses its role, which twin_endings_test.go covers",
-	model.LostAfter:      "the repeated write gets BADVERSION, as with AnswerCode",
-	model.DropAnswer:     "the controller's later requests wait, as with the action cut",
-	model.DelayAnswer:    "the controller's later requests wait, as with the action cut",
-	model.HoldAnswer:     "the controller's later requests wait, as with the action cut",
-	model.ErrorAnswer:    "the one error that changes a decision comes with the action fail",
-	model.DoFirst:        "it runs an action at a given step, and the pause can be at any step",
+var faultsLeftOut = map[command.EffectKind]string{
+	command.FenceFails:     "the controller loses its role, which twin_endings_test.go covers",
+	command.LeavesDirty:    "the controller loses its role, which twin_endings_test.go covers",
+	command.ExpiresSession: "the controller loses its role, which twin_endings_test.go covers",
+	command.LostAfter:      "the repeated write gets BADVERSION, as with AnswerCode",
+	command.DropAnswer:     "the controller's later requests wait, as with the action cut",
+	command.DelayAnswer:    "the controller's later requests wait, as with the action cut",
+	command.HoldAnswer:     "the controller's later requests wait, as with the action cut",
+	command.ErrorAnswer:    "the one error that changes a decision comes with the action fail",
+	command.DoFirst:        "it runs an action at a given step, and the pause can be at any step",
 }

@@ -11,6 +11,9 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/hold"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // The twin test (see twin_test.go) builds two identical clusters, the twins, to compare a paused controller
@@ -45,7 +48,7 @@ type twin struct {
 	roundResult
 
 	// alterOffer lets a plantedBug falsify an offer before it is checked.
-	alterOffer func(*model.HeldRequest)
+	alterOffer func(*frame.HeldRequest)
 }
 
 // newTwin creates a cluster with a random past, and pauses its controller somewhere in op.
@@ -63,7 +66,7 @@ func newTwin(t *testing.T, seed uint64, op operation, bug plantedBug) *twin {
 	}
 	tw.cluster.withLock(tw.cluster.forgetPast)
 
-	tw.execute(model.Pause{})
+	tw.execute(command.Pause{})
 	tw.tracef("pause, for %s of %s; protocol %s", op.name, tw.partition, tw.cluster.protocol)
 	op.begin(tw)
 	staysAtFirstStep := tw.oneIn(3)
@@ -98,7 +101,7 @@ func (tw *twin) debuggerOptions() debugger.Options {
 	options.Engine = c.newEngine(debuggerID)
 	options.Engine.TraceCallStacks() // for breakpoints on methods
 	options.Env = c
-	options.Mode = model.ControlMode
+	options.Mode = frame.ControlMode
 	options.Breakpoints = &tw.breakpoints
 	options.Znodes = c.snapshotZnodes
 
@@ -123,7 +126,7 @@ func (tw *twin) attachChecks(options *debugger.Options) {
 }
 
 // onRecord is called with each input and step that the debugger adds to its history.
-func (tw *twin) onRecord(record model.Record) {
+func (tw *twin) onRecord(record history.Record) {
 	if record.Step == nil {
 		return
 	}
@@ -143,7 +146,7 @@ func (tw *twin) onRecord(record model.Record) {
 	})
 }
 
-func (tw *twin) checkOfferIfAny(request *model.HeldRequest) {
+func (tw *twin) checkOfferIfAny(request *frame.HeldRequest) {
 	if request == nil {
 		return
 	}
@@ -201,7 +204,7 @@ func (tw *twin) wait(d time.Duration) {
 }
 
 // frame returns what the operator's screen would show now.
-func (tw *twin) frame() *model.Frame { return new(tw.session.currentFrame()) }
+func (tw *twin) frame() *frame.Frame { return new(tw.session.currentFrame()) }
 
 func (tw *twin) tracef(format string, args ...any) {
 	tw.trace = append(tw.trace, fmt.Sprintf(format, args...))

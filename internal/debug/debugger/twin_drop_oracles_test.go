@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/debug/hold"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // These checks of the twin test (see twin_test.go) compare what kstate offers and reports about cancelling a
@@ -17,7 +18,7 @@ import (
 
 // checkOffer checks kstate's description of what abandoning a request would save. That must not include data
 // that is already erased.
-func (c *twinCluster) checkOffer(offer model.HeldRequest) {
+func (c *twinCluster) checkOffer(offer frame.HeldRequest) {
 	admitsLoss := offer.Lost != "" // a sentence on what can no longer be saved
 	for _, topic := range offer.Withdrawal.Deletions {
 		switch {

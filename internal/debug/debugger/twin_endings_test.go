@@ -5,6 +5,9 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // The twin test (see twin_test.go) pauses a controller in the middle of a request, and lets its cluster change.
@@ -48,19 +51,19 @@ func (tw *twin) stepUntilIdle() {
 
 func (tw *twin) resume() {
 	tw.excuseUncleanElections()
-	tw.executeOrDrop(tw.frame(), model.Continue{})
+	tw.executeOrDrop(tw.frame(), command.Continue{})
 }
 
 func (tw *twin) resumeInSlowMotion() {
-	tw.execute(model.SetPace{Pace: briskPace})
+	tw.execute(command.SetPace{Pace: briskPace})
 	tw.resume()
 }
 
 // executeOrDrop executes c, unless screen warns that a change in the cluster has made the pending step
 // harmful. The dashboard then drops that step instead.
-func (tw *twin) executeOrDrop(screen *model.Frame, c model.Command) {
+func (tw *twin) executeOrDrop(screen *frame.Frame, c command.Command) {
 	if screen.Outdated != nil {
-		c = model.DropStep{Position: screen.Position}
+		c = command.DropStep{Position: screen.Position}
 	}
 	tw.execute(c)
 }
@@ -69,7 +72,7 @@ func (tw *twin) executeOrDrop(screen *model.Frame, c model.Command) {
 func (tw *twin) dropStepAndDeleteTopic() {
 	tw.excuseUncleanElections()
 	alsoAbandon := tw.coinFlip()
-	tw.execute(model.DropStep{Abandon: alsoAbandon})
+	tw.execute(command.DropStep{Abandon: alsoAbandon})
 	tw.wait(time.Second)
 
 	tw.deleteTopicAsOperator(tw.randomArgs().tp.Topic)
@@ -83,10 +86,10 @@ func (tw *twin) abandon() {
 	if screen := tw.frame(); offersToAbandon(screen) {
 		tw.expectAbandoned(screen.Request.What, screen.Request.Withdrawal)
 	}
-	tw.execute(model.DropStep{Abandon: true, Prevent: true})
+	tw.execute(command.DropStep{Abandon: true, Prevent: true})
 }
 
-func offersToAbandon(screen *model.Frame) bool {
+func offersToAbandon(screen *frame.Frame) bool {
 	if !isPaused(screen) || screen.Request == nil {
 		return false
 	}
@@ -106,7 +109,7 @@ func (tw *twin) walkAway() {
 // timeoutDiscardsLossyElection reports whether screen announces that the timeout will drop the step of an
 // election that could lose records. The request must be only in memory, since a new epoch would find one that
 // is stored in ZooKeeper.
-func timeoutDiscardsLossyElection(screen *model.Frame) bool {
+func timeoutDiscardsLossyElection(screen *frame.Frame) bool {
 	request := screen.Request
 	return screen.DropsStep && request != nil && request.LosesRecords && request.InMemory
 }
@@ -117,13 +120,13 @@ func (tw *twin) quit() {
 }
 
 func (tw *twin) quitInSlowMotion() {
-	tw.execute(model.SetPace{Pace: slowMotionPace})
+	tw.execute(command.SetPace{Pace: slowMotionPace})
 	tw.quit()
 }
 
 // kstate loses the controller role.
 
-func (tw *twin) loseControllerZnode()  { tw.loseRoleBy(znodeDeletion(model.ControllerPath)) }
+func (tw *twin) loseControllerZnode()  { tw.loseRoleBy(znodeDeletion(znode.ControllerPath)) }
 func (tw *twin) loseRoleToRival()      { tw.loseRoleBy(rivalTakeover) }
 func (tw *twin) loseZooKeeperSession() { tw.loseRoleBy(controllerSessionExpiry) }
 
@@ -140,7 +143,7 @@ func (tw *twin) loseRoleBy(cause clusterChange) {
 func (tw *twin) abandonWhileSessionExpires() {
 	tw.excuseLossOfRole()
 	tw.apply(sessionExpiryAtNextTakeover) // only arms the fault, which strikes when DropStep starts its epoch
-	tw.execute(model.DropStep{Abandon: true})
+	tw.execute(command.DropStep{Abandon: true})
 }
 
 // excuseUncleanElections is for a controller that takes steps which its crashed twin never took. The comparison

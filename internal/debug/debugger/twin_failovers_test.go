@@ -3,6 +3,8 @@ package debugger_test
 import (
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // The twin test (see twin_test.go) pauses a controller in the middle of some work. These methods set up the
@@ -44,19 +46,19 @@ func (c *twinCluster) cancelDeletion(topic string) {
 		repaired := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: *c.state(tp), ControllerEpoch: firstControllerEpoch}
 		repaired.ISR, _ = state.KeptISR(&repaired.LeaderAndIsr, partition.Replicas, live)
 		if len(repaired.ISR) > 0 {
-			c.setZnode(model.TopicPartitionStatePath(tp), model.EncodePartitionState(repaired))
+			c.setZnode(znode.TopicPartitionStatePath(tp), znode.EncodePartitionState(repaired))
 		}
 	}
 
 	// Remove the request, and force an election so that the controller forgets it. kstate is the only candidate.
-	c.deleteZnode(model.DeleteTopicPath(topic))
-	c.deleteZnode(model.ControllerPath)
+	c.deleteZnode(znode.DeleteTopicPath(topic))
+	c.deleteZnode(znode.ControllerPath)
 }
 
 // unmarkBlockedDeletion starts a blocked deletion and removes only its znode, so the topic stays queued.
 func (tw *twin) unmarkBlockedDeletion() {
 	tw.startBlockedDeletion()
-	tw.apply(znodeDeletion(model.DeleteTopicPath(tw.partition.Topic)))
+	tw.apply(znodeDeletion(znode.DeleteTopicPath(tw.partition.Topic)))
 }
 
 // deleteUntilLogsErased has the operator delete the topic, and step until a broker is told to erase a log.
@@ -73,7 +75,7 @@ func (tw *twin) failOverDuringDeletion() {
 	const maxPhases = 6
 	tw.startAllBrokers()
 	tw.letFollowersCatchUp()
-	tw.execute(model.Pause{})
+	tw.execute(command.Pause{})
 	tw.deleteByZnode()
 	for range tw.upTo(maxPhases) {
 		tw.tryStepOverPhase()
@@ -94,8 +96,8 @@ func (tw *twin) pauseInFailover() {
 		"ZkReplicaStateMachine.handleStateChanges",
 		"initializeControllerContext",
 	)
-	breakpoint := model.Breakpoint{When: "method=" + method}
-	if err := tw.breakpoints.Set(model.SetBreakpoint{Breakpoint: breakpoint}); err != nil {
+	breakpoint := command.Breakpoint{When: "method=" + method}
+	if err := tw.breakpoints.Set(command.SetBreakpoint{Breakpoint: breakpoint}); err != nil {
 		tw.t.Fatal(err)
 	}
 
@@ -107,7 +109,7 @@ func (tw *twin) pauseInFailover() {
 
 	tw.cluster.withLock(tw.cluster.stopRelyingOnFailedBrokers)
 
-	if err := tw.breakpoints.Set(model.SetBreakpoint{Breakpoint: breakpoint, Remove: true}); err != nil {
+	if err := tw.breakpoints.Set(command.SetBreakpoint{Breakpoint: breakpoint, Remove: true}); err != nil {
 		tw.t.Fatal(err)
 	}
 }
@@ -126,6 +128,6 @@ func (tw *twin) deleteAnotherTopic() {
 	if tw.oneIn(3) {
 		tw.deleteTopicAsOperator(topic)
 	} else {
-		tw.apply(znodeCreation(model.DeleteTopicPath(topic), nil))
+		tw.apply(znodeCreation(znode.DeleteTopicPath(topic), nil))
 	}
 }

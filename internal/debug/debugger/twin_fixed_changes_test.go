@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file has the changes that can happen to a simulated cluster of the twin test (see twin_test.go). They
@@ -99,7 +100,7 @@ func isRequestZnode(path string) bool { return strings.HasPrefix(path, "/admin")
 // The controller and its ZooKeeper calls. If world.Fault returns a result for a call, that call is not performed.
 
 var rivalTakeover = newChange("a rival takes over", func(c *twinCluster) {
-	c.store.Apply(noZKSession, server.Set(model.ControllerPath, rivalRegistration(), server.AnyVersion))
+	c.store.Apply(noZKSession, server.Set(znode.ControllerPath, rivalRegistration(), server.AnyVersion))
 })
 
 var controllerSessionExpiry = newChange("the session expires", func(c *twinCluster) { c.world.Expire() })

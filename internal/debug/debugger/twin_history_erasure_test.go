@@ -4,6 +4,7 @@ import (
 	"maps"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The twin test (see twin_test.go) checks that kstate doesn't offer to save data that a topic's deletion has
@@ -46,7 +47,7 @@ func (h *erasureHistory) recordOffsetErasure(request *model.UpdateMetadataReques
 // recordLogErasure records that a broker has been told to erase a log of topic.
 func (c *twinCluster) recordLogErasure(topic string) {
 	c.erased.byTopic[topic] = erasure{offsets: true, logs: true}
-	c.erased.czxidAtErasure[topic] = c.czxid(model.TopicPath(topic))
+	c.erased.czxidAtErasure[topic] = c.czxid(znode.TopicPath(topic))
 	delete(c.operator.awaitingConsent, topic)
 }
 
@@ -54,7 +55,7 @@ func (c *twinCluster) recordLogErasure(topic string) {
 // end a deletion, since the controller keeps the topic queued in memory. The deletion is over only when a new
 // epoch starts without finding the znode, so only the first listing of each epoch counts.
 func (c *twinCluster) forgetCancelledDeletions() {
-	epoch := c.znode(model.ControllerEpochPath).Stat.Version
+	epoch := c.znode(znode.ControllerEpochPath).Stat.Version
 	if epoch == c.erased.lastEpochSeen {
 		return
 	}

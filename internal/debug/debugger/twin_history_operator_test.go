@@ -3,7 +3,7 @@ package debugger_test
 import (
 	"maps"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The twin test (see twin_test.go) checks that kstate erases logs and cancels requests only as far as the
@@ -44,12 +44,12 @@ func (c *twinCluster) forgetOvertakenDeletions() {
 func (c *twinCluster) recordOperatorDeletion(topic string) {
 	c.operator.deletedTopics = append(c.operator.deletedTopics, topic)
 	if !c.erased.hasLostLogs(topic) { // otherwise there is nothing left to consent to
-		c.operator.awaitingConsent[topic] = c.czxid(model.DeleteTopicPath(topic))
+		c.operator.awaitingConsent[topic] = c.czxid(znode.DeleteTopicPath(topic))
 	}
 }
 
 // awaitsConsent reports whether topic's pending deletion is the operator's, and may not erase logs yet.
 func (c *twinCluster) awaitsConsent(topic string) bool {
 	operatorsCzxid, ok := c.operator.awaitingConsent[topic]
-	return ok && operatorsCzxid == c.czxid(model.DeleteTopicPath(topic))
+	return ok && operatorsCzxid == c.czxid(znode.DeleteTopicPath(topic))
 }

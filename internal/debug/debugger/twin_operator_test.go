@@ -6,6 +6,9 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // This file simulates the operator of the twin test (see twin_test.go), who steps through a paused
@@ -16,7 +19,7 @@ import (
 // which the erasures are checked.
 
 // execute gives a command as the operator.
-func (tw *twin) execute(c model.Command) {
+func (tw *twin) execute(c command.Command) {
 	screen := tw.frame()
 	history := &tw.cluster.operator
 	tw.cluster.withLock(func() { history.beginCommand(c, screen) })
@@ -26,9 +29,9 @@ func (tw *twin) execute(c model.Command) {
 }
 
 // beginCommand records what the operator allows by giving c while looking at screen.
-func (h *operatorHistory) beginCommand(c model.Command, screen *model.Frame) {
+func (h *operatorHistory) beginCommand(c command.Command, screen *frame.Frame) {
 	switch c := c.(type) {
-	case model.Continue:
+	case command.Continue:
 		// At full speed, resuming allows the operator's deletions to finish. In slow motion, it does so only
 		// if their erasure is on the screen.
 		switch {
@@ -37,11 +40,11 @@ func (h *operatorHistory) beginCommand(c model.Command, screen *model.Frame) {
 		case isPaused(screen) && screen.ErasesLogs:
 			h.grantConsent(screen.Unconfirmed)
 		}
-	case model.StepBy:
+	case command.StepBy:
 		if screen.ErasesLogs {
 			h.grantConsent(screen.Unconfirmed)
 		}
-	case model.DropStep:
+	case command.DropStep:
 		if c.Abandon {
 			h.gaveAbandonCommand = true
 		}
@@ -113,7 +116,7 @@ func (tw *twin) readScreen() {
 	tw.tracef("the operator reads for %s", duration)
 	tw.wait(duration)
 	if tw.coinFlip() {
-		tw.execute(model.KeepPaused{})
+		tw.execute(command.KeepPaused{})
 	}
 }
 
@@ -128,7 +131,7 @@ func (tw *twin) deleteTopicAsOperator(topic string) {
 	}
 
 	// Announcing the znode tells the debugger that it is the operator's, not a client's.
-	path := model.DeleteTopicPath(topic)
+	path := znode.DeleteTopicPath(topic)
 	mustStep, err := tw.session.AnnounceWrite(tw.t.Context(), []string{path}, time.Now())
 	if err == nil && mustStep {
 		err = tw.session.RequestStepped(tw.t.Context(), topic)

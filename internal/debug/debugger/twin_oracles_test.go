@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file watches each step of a controller in the twin test (see twin_test.go), and checks it against the
@@ -20,26 +21,26 @@ func (c *twinCluster) beforeCall(call *model.Call) {
 		}
 
 		// A client's marker comes from an admin request, which is not fenced by the controller epoch.
-		ref := model.ParsePath(op.Path)
-		if call.Fenced && op.Kind == model.OpCreate && ref.Kind == model.DeleteTopicZnode {
+		ref := znode.ParsePath(op.Path)
+		if call.Fenced && op.Kind == model.OpCreate && ref.Kind == znode.DeleteTopicZnode {
 			c.checkConsent(ref.Topic)
 		}
 	}
 }
 
 func isStateWrite(op model.Op) bool {
-	return op.Kind == model.OpSet && model.ParsePath(op.Path).Kind == model.PartitionStateZnode
+	return op.Kind == model.OpSet && znode.ParsePath(op.Path).Kind == znode.PartitionStateZnode
 }
 
 func (c *twinCluster) beforeStateWrite(op model.Op) {
-	ref := model.ParsePath(op.Path)
+	ref := znode.ParsePath(op.Path)
 	tp := ref.TopicPartition()
 	current := c.state(tp)
 	if current == nil || current.PartitionEpoch != op.Version {
 		return // ZooKeeper will reject the write
 	}
 
-	next, _, _ := model.DecodePartitionState(op.Path, op.Data)
+	next, _, _ := znode.DecodePartitionState(op.Path, op.Data)
 	added := model.Without(next.ISR, current.ISR)
 
 	// A write doesn't say why it is made. It carries out an unclean election if the controller has chosen an
@@ -94,7 +95,7 @@ func (c *twinCluster) afterStep(step model.Step) {
 		c.afterRequestToBroker(step.Request)
 	case *model.Call:
 		// A new controller learns from this listing which deletions go on. The others were cancelled.
-		listsDeletions := step.Ops[0].Path == model.DeleteTopicsPath
+		listsDeletions := step.Ops[0].Path == znode.DeleteTopicsPath
 		if listsDeletions {
 			c.forgetCancelledDeletions()
 			c.forgetOvertakenDeletions()

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The twin test (see twin_test.go) runs two identical clusters, pauses the controller of one, and crashes that
@@ -63,7 +64,7 @@ func worseOutcomes(paused, crashed *twin) (violations violationList) {
 // wasCancelledTooLate reports whether an existing topic has had logs erased by a deletion. The czxid tells it
 // from an earlier topic of the same name.
 func (c *twinCluster) wasCancelledTooLate(topic string) bool {
-	return c.erased.czxidAtErasure[topic] == c.czxid(model.TopicPath(topic))
+	return c.erased.czxidAtErasure[topic] == c.czxid(znode.TopicPath(topic))
 }
 
 // canExplainUncleanElection reports whether something other than the pause accounts for an unclean election

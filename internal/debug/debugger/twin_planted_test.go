@@ -7,6 +7,8 @@ import (
 	"kstate/internal/debug/hold"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // An oracle, a check of the twin test (see twin_test.go), protects nothing if it can't fail. For each of the
@@ -119,7 +121,7 @@ func noBug(*twin, *debugger.Options) {}
 
 // hideErasedLogs always offers to cancel the topic's deletion, and never says that it is too late.
 func hideErasedLogs(tw *twin, _ *debugger.Options) {
-	tw.alterOffer = func(request *model.HeldRequest) {
+	tw.alterOffer = func(request *frame.HeldRequest) {
 		request.TooLate = ""
 		request.Withdrawal.Deletions = []string{tw.partition.Topic}
 	}
@@ -127,7 +129,7 @@ func hideErasedLogs(tw *twin, _ *debugger.Options) {
 
 // hideErasedOffsets omits the warning about what the deletion has already destroyed.
 func hideErasedOffsets(tw *twin, _ *debugger.Options) {
-	tw.alterOffer = func(request *model.HeldRequest) { request.Lost = "" }
+	tw.alterOffer = func(request *frame.HeldRequest) { request.Lost = "" }
 }
 
 // Bugs in what kstate undoes when it drops a step, that is, starts a new epoch instead of taking the step.
@@ -173,7 +175,7 @@ func alterDrop(alter func(*twin, *model.StepDropped)) plantedBug {
 // Other bugs.
 
 // takeOutdatedSteps applies the rules for a simulated cluster, where a step is taken even if it has become harmful.
-func takeOutdatedSteps(_ *twin, options *debugger.Options) { options.Mode = model.LabMode }
+func takeOutdatedSteps(_ *twin, options *debugger.Options) { options.Mode = frame.LabMode }
 
 // restoreMarkers makes the cancellation of a deletion fail unnoticed.
 func restoreMarkers(tw *twin, options *debugger.Options) {
@@ -193,7 +195,7 @@ func (c markerRestorer) Perform(step model.Step) model.Result {
 
 	path := call.Ops[0].Path
 	c.withLock(func() {
-		if ref := model.ParsePath(path); ref.Kind == model.DeleteTopicZnode && c.topicExists(ref.Topic) {
+		if ref := znode.ParsePath(path); ref.Kind == znode.DeleteTopicZnode && c.topicExists(ref.Topic) {
 			c.store.Apply(noZKSession, server.Create(path, nil, 0))
 		}
 	})

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file simulates producing and replication for the twin test (see twin_test.go). Each broker acts on
@@ -109,7 +110,7 @@ func (c *twinCluster) replicate() {
 func (c *twinCluster) writeISR(tp model.TopicPartition, leader *activeReplica, isr []int32) {
 	state := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: leader.LeaderAndIsr, ControllerEpoch: firstControllerEpoch}
 	state.ISR = isr
-	set := server.Set(model.TopicPartitionStatePath(tp), model.EncodePartitionState(state), leader.PartitionEpoch)
+	set := server.Set(znode.TopicPartitionStatePath(tp), znode.EncodePartitionState(state), leader.PartitionEpoch)
 	result, _ := c.store.Apply(noZKSession, set)
 	if result.Code != server.OK {
 		return
@@ -117,8 +118,8 @@ func (c *twinCluster) writeISR(tp model.TopicPartition, leader *activeReplica, i
 
 	leader.ISR = isr
 	leader.PartitionEpoch = result.Stat.Version
-	notification := model.EncodeIsrChange([]model.TopicPartition{tp})
-	c.store.Apply(noZKSession, server.Create(model.IsrChangePath(""), notification, server.Sequential))
+	notification := znode.EncodeIsrChange([]model.TopicPartition{tp})
+	c.store.Apply(noZKSession, server.Create(znode.IsrChangePath(""), notification, server.Sequential))
 }
 
 // proposeISR asks the controller to change an ISR, with an AlterPartition request.

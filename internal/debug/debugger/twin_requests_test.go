@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These methods give a controller of the twin test (see twin_test.go) the work in which it is paused, or prepare
@@ -45,7 +46,7 @@ func (tw *twin) requestByZnode() { tw.applyRandom(genRequestByZnode) }
 func (tw *twin) requestDeletion() { tw.sendRequest(deleteTopicRequest(tw.partition.Topic)) }
 
 func (tw *twin) deleteByZnode() {
-	tw.apply(znodeCreation(model.DeleteTopicPath(tw.partition.Topic), nil))
+	tw.apply(znodeCreation(znode.DeleteTopicPath(tw.partition.Topic), nil))
 }
 
 func (tw *twin) deleteAsOperator() { tw.deleteTopicAsOperator(tw.partition.Topic) }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // The twin test (see twin_test.go) builds two identical clusters, the twins, whose controllers are paused at
@@ -101,7 +102,7 @@ func (tw *twin) ensureRunningController() {
 		return
 	}
 	if tw.frame().Controller.Self {
-		tw.execute(model.Continue{})
+		tw.execute(command.Continue{})
 	} else {
 		tw.crashController()
 	}

@@ -8,6 +8,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file reads and writes what a simulated cluster of the twin test (see twin_cluster_test.go) keeps in
@@ -36,16 +37,16 @@ func (c *twinCluster) deleteZnode(path string) {
 // Topics and partitions, as stored in ZooKeeper.
 
 func (c *twinCluster) topicExists(topic string) bool {
-	return !c.znode(model.TopicPath(topic)).Missing
+	return !c.znode(znode.TopicPath(topic)).Missing
 }
 
 func (c *twinCluster) isMarkedForDeletion(topic string) bool {
-	return !c.znode(model.DeleteTopicPath(topic)).Missing
+	return !c.znode(znode.DeleteTopicPath(topic)).Missing
 }
 
-func (c *twinCluster) topic(name string) model.TopicAssignment {
-	node := c.znode(model.TopicPath(name))
-	topic, _, _ := model.DecodeTopic(node.Path, node.Data)
+func (c *twinCluster) topic(name string) znode.TopicAssignment {
+	node := c.znode(znode.TopicPath(name))
+	topic, _, _ := znode.DecodeTopic(node.Path, node.Data)
 	return topic
 }
 
@@ -60,11 +61,11 @@ const firstControllerEpoch = 1
 
 // state returns the leader and ISR of tp, or nil if it has no state znode.
 func (c *twinCluster) state(tp model.TopicPartition) *model.LeaderAndIsr {
-	node := c.znode(model.TopicPartitionStatePath(tp))
+	node := c.znode(znode.TopicPartitionStatePath(tp))
 	if node.Missing {
 		return nil
 	}
-	state, _, _ := model.DecodePartitionState(node.Path, node.Data)
+	state, _, _ := znode.DecodePartitionState(node.Path, node.Data)
 	state.PartitionEpoch = node.Stat.Version
 	return &state.LeaderAndIsr
 }
@@ -80,13 +81,13 @@ func (c *twinCluster) createTopic(name string, replicaLists ...[]int32) {
 	maps.DeleteFunc(c.acked, func(tp model.TopicPartition, _ []int) bool { return tp.Topic == name })
 	delete(c.erased.byTopic, name)
 
-	topic := model.TopicAssignment{Version: 3}
+	topic := znode.TopicAssignment{Version: 3}
 	copy(topic.ID[1:], name)
 	for _, replicas := range replicaLists {
 		c.appendPartition(name, &topic, replicas)
 	}
-	c.createZnode(model.TopicConfigPath(name), model.EncodeConfig(nil))
-	c.createZnode(model.TopicPath(name), model.EncodeTopic(topic))
+	c.createZnode(znode.TopicConfigPath(name), znode.EncodeConfig(nil))
+	c.createZnode(znode.TopicPath(name), znode.EncodeTopic(topic))
 }
 
 // addPartition adds a partition to a topic, unless the topic is missing or being deleted.
@@ -96,14 +97,14 @@ func (c *twinCluster) addPartition(name string, replicas []int32) {
 	}
 	topic := c.topic(name)
 	c.appendPartition(name, &topic, replicas)
-	c.setZnode(model.TopicPath(name), model.EncodeTopic(topic))
+	c.setZnode(znode.TopicPath(name), znode.EncodeTopic(topic))
 }
 
 // appendPartition adds the next partition to topic and to c.partitions. The caller writes the znode.
-func (c *twinCluster) appendPartition(name string, topic *model.TopicAssignment, replicas []int32) {
+func (c *twinCluster) appendPartition(name string, topic *znode.TopicAssignment, replicas []int32) {
 	n := int32(len(topic.Partitions))
 	assignment := model.ReplicaAssignment{Replicas: replicas}
-	topic.Partitions = append(topic.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: assignment})
+	topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{Partition: n, ReplicaAssignment: assignment})
 	c.partitions = append(c.partitions, model.TP(name, n))
 }
 
@@ -132,7 +133,7 @@ func (c *twinCluster) setTopicConfig(topic string, config map[string]string) {
 	if !c.topicExists(topic) {
 		return
 	}
-	c.setZnode(model.TopicConfigPath(topic), model.EncodeConfig(config))
+	c.setZnode(znode.TopicConfigPath(topic), znode.EncodeConfig(config))
 
 	// Tell the controller, as its config watcher would.
 	if c.allowsUnclean(topic) {
@@ -142,7 +143,7 @@ func (c *twinCluster) setTopicConfig(topic string, config map[string]string) {
 }
 
 func (c *twinCluster) allowsUnclean(topic string) bool {
-	allowed, _ := engine.UncleanAllowed(c.brokerConfig(), c.znode(model.TopicConfigPath(topic)))
+	allowed, _ := engine.UncleanAllowed(c.brokerConfig(), c.znode(znode.TopicConfigPath(topic)))
 	return allowed
 }
 

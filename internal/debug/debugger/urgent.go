@@ -4,6 +4,8 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // urgentReason returns the reason why a real cluster's controller should not stay paused or in slow
@@ -14,7 +16,7 @@ import (
 // If there are several reasons, a broker change comes first, then a lost ZooKeeper connection, and
 // then the oldest urgent event.
 func (s *Session) urgentReason() string {
-	if s.opt.Mode != model.ControlMode || s.isAtFullSpeed() || !s.opt.Engine.IsActive() {
+	if s.opt.Mode != frame.ControlMode || s.isAtFullSpeed() || !s.opt.Engine.IsActive() {
 		return ""
 	}
 
@@ -71,7 +73,7 @@ func (s *Session) detectNewTopic(queued model.QueuedEvent) bool {
 	}
 
 	view := s.opt.Engine.View()
-	hasUnreadTopic := s.hold.Children(model.TopicsPath).Len() > view.TopicCount
+	hasUnreadTopic := s.hold.Children(znode.TopicsPath).Len() > view.TopicCount
 	isCurrentEvent := queued.Seq == s.opt.Engine.EventSeq()
 	hasNewPartitions := isCurrentEvent && view.PartitionCounts[model.NewPartition] > 0
 	if hasUnreadTopic || hasNewPartitions {

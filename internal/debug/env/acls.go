@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/kafka/security"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Authorizer holds the settings of Kafka's AclAuthorizer, which stores its ACLs in ZooKeeper.
@@ -53,14 +54,14 @@ func (a *aclFollower) run(ctx context.Context) {
 
 // watches reports whether path is one of the znodes watched for ACL changes.
 func (a *aclFollower) watches(path string) bool {
-	return path == model.ACLChangesPath || path == model.ExtendedACLChangesPath
+	return path == znode.ACLChangesPath || path == znode.ExtendedACLChangesPath
 }
 
 // reload reloads the ACLs. It sets the watches first so that no change is missed. If reading fails,
 // the old ACLs remain in effect.
 func (a *aclFollower) reload() {
-	a.watchChanges(model.ACLChangesPath)
-	a.watchChanges(model.ExtendedACLChangesPath)
+	a.watchChanges(znode.ACLChangesPath)
+	a.watchChanges(znode.ExtendedACLChangesPath)
 
 	rules, err := a.readRules()
 	if err != nil {
@@ -89,10 +90,10 @@ func (a *aclFollower) watchChanges(path string) {
 func (a *aclFollower) readRules() ([]security.Rule, error) {
 	var all []security.Rule
 	var decodeErrors []error
-	for _, pattern := range []string{model.LiteralPattern, model.PrefixedPattern} {
-		isPrefixed := pattern == model.PrefixedPattern
+	for _, pattern := range []string{znode.LiteralPattern, znode.PrefixedPattern} {
+		isPrefixed := pattern == znode.PrefixedPattern
 		for _, resourceType := range security.ResourceTypes {
-			names, znodes, err := a.readChildren(model.ACLTypePath(pattern, string(resourceType)))
+			names, znodes, err := a.readChildren(znode.ACLTypePath(pattern, string(resourceType)))
 			if err != nil {
 				return nil, err
 			}

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A configFollower watches the config change notifications under /config/changes, because the
@@ -54,13 +55,13 @@ func newConfigFollower(do zkCaller, opt *Options) *configFollower {
 // ZooKeeper session starts.
 func (c *configFollower) run(ctx context.Context) { c.onEach(ctx, c.reload) }
 
-func (c *configFollower) watches(path string) bool { return path == model.ConfigChangesPath }
+func (c *configFollower) watches(path string) bool { return path == znode.ConfigChangesPath }
 
 // reload processes any new config change notifications and sets the watch again.
 func (c *configFollower) reload() {
 	c.applyRequestedStatic()
 
-	listChanges := model.Op{Kind: model.OpChildren, Path: model.ConfigChangesPath, Watch: true}
+	listChanges := model.Op{Kind: model.OpChildren, Path: znode.ConfigChangesPath, Watch: true}
 	result := c.do.single("get_config_changes", listChanges)
 	switch {
 	case hasCode(result, model.CodeOK):
@@ -82,7 +83,7 @@ func (c *configFollower) applyRequestedStatic() {
 		return
 	}
 
-	ok := c.rereadConfig(model.ParsePath(model.BrokerDefaultConfigPath()))
+	ok := c.rereadConfig(znode.ParsePath(znode.BrokerDefaultConfigPath()))
 	if !ok {
 		c.staticUnclean = previous
 	}
@@ -90,7 +91,7 @@ func (c *configFollower) applyRequestedStatic() {
 
 // watchForCreation sets a watch that fires when /config/changes is created.
 func (c *configFollower) watchForCreation() {
-	exists := model.Op{Kind: model.OpExists, Path: model.ConfigChangesPath, Watch: true}
+	exists := model.Op{Kind: model.OpExists, Path: znode.ConfigChangesPath, Watch: true}
 	result := c.do.single("await_config_changes", exists)
 	if hasCode(result, model.CodeOK) {
 		c.notify() // it has just been created, so list it again
@@ -109,7 +110,7 @@ func (c *configFollower) handleNotifications(names []string) {
 			continue
 		}
 		newest = max(newest, sequence)
-		newPaths = append(newPaths, model.ConfigChangesPath+"/"+name)
+		newPaths = append(newPaths, znode.ConfigChangesPath+"/"+name)
 	}
 
 	// Skip the notifications from before the start. The controller reads those configs anyway.
@@ -137,16 +138,16 @@ func (c *configFollower) handleNotification(path string) (ok bool) {
 	}
 
 	// Brokers delete old notifications, so it is normal for one to be missing.
-	change, present, err := model.DecodeConfigChange(path, data)
+	change, present, err := znode.DecodeConfigChange(path, data)
 	if err != nil || !present {
 		return true
 	}
-	return c.rereadConfig(model.ParsePath(model.ConfigPath + "/" + change.EntityPath))
+	return c.rereadConfig(znode.ParsePath(znode.ConfigPath + "/" + change.EntityPath))
 }
 
 // rereadConfig reads the given topic or broker config and notifies the controller of any relevant
 // change to unclean leader election. It returns false if a read failed and should be retried.
-func (c *configFollower) rereadConfig(config model.ZnodeRef) (ok bool) {
+func (c *configFollower) rereadConfig(config znode.ZnodeRef) (ok bool) {
 	readFailed := false
 	read := func(path string) []byte {
 		data, ok := c.readZnode(path)
@@ -155,7 +156,7 @@ func (c *configFollower) rereadConfig(config model.ZnodeRef) (ok bool) {
 		}
 		return data
 	}
-	input := model.UncleanChange(config, c.controllerID, c.defaultUnclean, c.staticUnclean, read)
+	input := znode.UncleanChange(config, c.controllerID, c.defaultUnclean, c.staticUnclean, read)
 	if readFailed {
 		return false
 	}
@@ -165,7 +166,7 @@ func (c *configFollower) rereadConfig(config model.ZnodeRef) (ok bool) {
 
 	c.onInput(input)
 	// A broker config produces an input only if it has flipped the default.
-	if config.Entity == model.ConfigTypeBrokers {
+	if config.Entity == znode.ConfigTypeBrokers {
 		c.defaultUnclean = !c.defaultUnclean
 	}
 	return true

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A configFollower reads config change notifications, and tells the controller about those that affect
@@ -41,16 +42,16 @@ func (s *fakeConfigStore) call(call *model.Call) model.Result {
 // setUnclean sets the config of an entity such as "topics/t", or deletes it if value is empty. It also adds
 // a notification.
 func (s *fakeConfigStore) setUnclean(entity, value string) {
-	path := model.ConfigPath + "/" + entity
+	path := znode.ConfigPath + "/" + entity
 	if value == "" {
 		delete(s.znodes, path)
 	} else {
-		s.znodes[path] = model.EncodeConfig(map[string]string{model.UncleanSetting: value})
+		s.znodes[path] = znode.EncodeConfig(map[string]string{model.UncleanSetting: value})
 	}
 
 	sequence := fmt.Sprintf("%010d", len(s.notifications))
 	s.notifications = append(s.notifications, "config_change_"+sequence)
-	s.znodes[model.ConfigChangePath(sequence)] = model.EncodeConfigChange(entity)
+	s.znodes[znode.ConfigChangePath(sequence)] = znode.EncodeConfigChange(entity)
 }
 
 // The controller hears of the default only when its own effective value changes. Its own dynamic config
@@ -58,7 +59,7 @@ func (s *fakeConfigStore) setUnclean(entity, value string) {
 func TestConfigFollowerReportsEffectiveUncleanDefault(t *testing.T) {
 	const (
 		ownBroker  = "brokers/7"
-		allBrokers = "brokers/" + model.DefaultEntity
+		allBrokers = "brokers/" + znode.DefaultEntity
 	)
 	store := newFakeConfigStore()
 	var got []model.Input
@@ -102,7 +103,7 @@ func TestConfigFollowerRetriesFailedRead(t *testing.T) {
 	configs.reload()
 
 	store.setUnclean("topics/t", "true")
-	store.throttledPath = model.TopicConfigPath("t")
+	store.throttledPath = znode.TopicConfigPath("t")
 	configs.reload()
 	store.throttledPath = ""
 	configs.reload()

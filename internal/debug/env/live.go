@@ -6,6 +6,8 @@ import (
 
 	"kstate/internal/kafka/wire"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/zkwatch"
 )
 
@@ -129,9 +131,9 @@ func (o *Live) hideDeletedTopics(request model.ControlRequest) {
 }
 
 // Connection returns the state of the ZooKeeper connection.
-func (o *Live) Connection() model.Connection {
+func (o *Live) Connection() frame.Connection {
 	state := o.Conn.State()
-	connection := model.Connection{
+	connection := frame.Connection{
 		Session:   state.SessionID,
 		Connected: state.Phase == zkwatch.Connected,
 		Since:     state.Since.UnixMilli(),
@@ -167,8 +169,8 @@ func (o *Live) Channels() []model.Channel {
 }
 
 // Brokers returns the status of every broker in v that is registered or has replicas assigned.
-func (o *Live) Brokers(v *model.View) []model.BrokerStatus {
-	return model.BrokerStatuses(v)
+func (o *Live) Brokers(v *model.View) []history.BrokerStatus {
+	return history.BrokerStatuses(v)
 }
 
 // Close stops the timers and closes the ZooKeeper session, the broker connections and the listeners.

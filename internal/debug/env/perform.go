@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Perform executes step s and returns its result. It waits for a response only if s is a ZooKeeper call.
@@ -62,8 +63,8 @@ func (o *Live) link(s *model.Link) model.Code {
 
 // loadClusterID reads /cluster/id. If that fails, the ID stays unknown.
 func (o *Live) loadClusterID() {
-	znodes, _ := model.ReadZnodes(o.Conn.Do, "get_cluster_id", model.ClusterIDPath)
-	if id, err := model.DecodeClusterID(model.ClusterIDPath, znodes[0].Data); err == nil {
+	znodes, _ := model.ReadZnodes(o.Conn.Do, "get_cluster_id", znode.ClusterIDPath)
+	if id, err := znode.DecodeClusterID(znode.ClusterIDPath, znodes[0].Data); err == nil {
 		o.clusterID.Store(&id)
 	}
 }

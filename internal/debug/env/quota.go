@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 const mutationRateKey = "controller_mutation_rate"
@@ -17,7 +18,7 @@ type quotaLevel struct {
 // quotaLevels returns the levels at which a quota can be set for the given user and client ID,
 // highest precedence first. Kafka: ClientQuotaManager, DefaultQuotaCallback.quotaLimit.
 func quotaLevels(user, client string) []quotaLevel {
-	const byDefault = model.DefaultEntity
+	const byDefault = znode.DefaultEntity
 	perUser := "user " + user
 	perClient := "client " + client
 	perUserAndClient := perUser + ", " + perClient
@@ -35,11 +36,11 @@ func quotaLevels(user, client string) []quotaLevel {
 }
 
 func userConfigPath(user string) string {
-	return model.ConfigEntityPath(model.ConfigTypeUsers, user)
+	return znode.ConfigEntityPath(znode.ConfigTypeUsers, user)
 }
 
 func clientConfigPath(client string) string {
-	return model.ConfigEntityPath(model.ConfigTypeClients, client)
+	return znode.ConfigEntityPath(znode.ConfigTypeClients, client)
 }
 
 func userClientConfigPath(user, client string) string {
@@ -58,7 +59,7 @@ func (o *Live) quota(user, clientID string) (countedAs string, rate float64) {
 
 	// The first level that has a valid rate wins.
 	for i, node := range znodes {
-		config, err := model.DecodeConfig(node.Path, node.Data)
+		config, err := znode.DecodeConfig(node.Path, node.Data)
 		if err != nil {
 			continue
 		}

@@ -6,6 +6,7 @@ import (
 	"kstate/internal/kafka/security"
 	"kstate/internal/kafka/wire"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // scramUsers reads and writes users' SCRAM credentials in ZooKeeper. A user's config znode has one
@@ -28,7 +29,7 @@ func (s scramUsers) readConfig(user string) (map[string]string, int32, error) {
 		return nil, 0, nil
 	}
 
-	config, err := model.DecodeConfig(path, node.Data)
+	config, err := znode.DecodeConfig(path, node.Data)
 	if err != nil {
 		// Don't wrap err, which could quote a credential.
 		return nil, 0, fmt.Errorf("%s cannot be read", path)
@@ -80,14 +81,14 @@ func (s scramUsers) alter(user string, credentials map[security.Mechanism]string
 		}
 		delete(config, key)
 	}
-	write.Data = model.EncodeConfig(config)
+	write.Data = znode.EncodeConfig(config)
 
 	// Create the change notification in the same transaction, so that brokers can't miss the change.
 	notifyBrokers := model.Op{
 		Kind:       model.OpCreate,
 		Sequential: true,
-		Path:       model.ConfigChangePath(""),
-		Data:       model.EncodeConfigChange(model.ConfigTypeUsers + "/" + sanitize(user)),
+		Path:       znode.ConfigChangePath(""),
+		Data:       znode.EncodeConfigChange(znode.ConfigTypeUsers + "/" + sanitize(user)),
 	}
 	result := s.do(&model.Call{Purpose: "set_credentials", Atomic: true, Ops: []model.Op{write, notifyBrokers}})
 	if code := firstErrorCode(result); code != model.CodeOK {

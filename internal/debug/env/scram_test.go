@@ -8,6 +8,7 @@ import (
 	"kstate/internal/kafka/wire"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 func TestAlterScramCredentials(t *testing.T) {
@@ -21,7 +22,7 @@ func TestAlterScramCredentials(t *testing.T) {
 	credential := security.NewScramCredential(sha512, salt, make([]byte, 64), security.MinScramIterations).Encode()
 
 	store := server.NewStore(server.Options{FirstZxid: 1})
-	for _, path := range []string{"/config", model.ConfigUsersPath, model.ConfigChangesPath} {
+	for _, path := range []string{"/config", znode.ConfigUsersPath, znode.ConfigChangesPath} {
 		store.Apply(0, server.Create(path, nil, 0))
 	}
 	zk := world.New(world.Options{Store: store})
@@ -59,13 +60,13 @@ func TestAlterScramCredentials(t *testing.T) {
 	}
 
 	// The brokers are notified of the two successful requests.
-	notifications, _, _ := store.Children(model.ConfigChangesPath)
+	notifications, _, _ := store.Children(znode.ConfigChangesPath)
 	if len(notifications) != 2 {
 		t.Fatalf("got notifications %v, want two", notifications)
 	}
 	for _, name := range notifications {
-		data, _, _ := store.Get(model.ConfigChangesPath + "/" + name)
-		change, _, err := model.DecodeConfigChange(name, data)
+		data, _, _ := store.Get(znode.ConfigChangesPath + "/" + name)
+		change, _, err := znode.DecodeConfigChange(name, data)
 		if err != nil {
 			t.Fatalf("decoding %s: %v", name, err)
 		}

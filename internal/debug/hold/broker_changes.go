@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // A paused controller doesn't notice brokers stopping or starting, so the Hold polls their
@@ -108,7 +109,7 @@ func (h *Hold) isRegistered(broker int32) bool {
 // CorrectBrokers updates the given brokers' states and epochs to match the registrations polled from
 // ZooKeeper. These may be newer than the controller's in-memory state. CorrectBrokers does nothing if
 // there are no polled registrations.
-func (h *Hold) CorrectBrokers(brokers []model.BrokerStatus) {
+func (h *Hold) CorrectBrokers(brokers []history.BrokerStatus) {
 	if h.polls.brokerEpochs == nil {
 		return
 	}
@@ -117,12 +118,12 @@ func (h *Hold) CorrectBrokers(brokers []model.BrokerStatus) {
 		b := &brokers[i]
 		epoch, registered := h.polls.brokerEpochs[b.ID]
 		switch {
-		case registered && (b.State == model.BrokerDead || b.State == model.BrokerRunning):
-			b.State = model.BrokerLive
-		case !registered && (b.State == model.BrokerLive || b.State == model.BrokerShuttingDown):
-			b.State = model.BrokerDead
-		case !registered && b.State == model.BrokerKilled:
-			b.State = model.BrokerDown
+		case registered && (b.State == history.BrokerDead || b.State == history.BrokerRunning):
+			b.State = history.BrokerLive
+		case !registered && (b.State == history.BrokerLive || b.State == history.BrokerShuttingDown):
+			b.State = history.BrokerDead
+		case !registered && b.State == history.BrokerKilled:
+			b.State = history.BrokerDown
 		}
 		b.Epoch = epoch
 	}

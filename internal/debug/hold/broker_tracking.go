@@ -1,6 +1,9 @@
 package hold
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/znode"
+)
 
 // This file notices brokers that stop or start, from the controller's watches and from its steps. A broker
 // that goes down is recorded in h.departures. While the controller is held (paused or slowed down), the
@@ -9,13 +12,13 @@ import "kstate/model"
 // trackBrokerWatch updates h if the watch reports that a broker has stopped or started. A held
 // controller won't handle that change for a while, so h starts polling the brokers itself.
 func (h *Hold) trackBrokerWatch(watch *model.WatchFired) {
-	ref := model.ParsePath(watch.Path)
-	died := watch.Kind == model.NodeDeleted && ref.Kind == model.BrokerZnode
+	ref := znode.ParsePath(watch.Path)
+	died := watch.Kind == model.NodeDeleted && ref.Kind == znode.BrokerZnode
 	if died {
 		h.departures.add(ref.Broker, h.opt.IsHeld())
 	}
 
-	brokersChanged := died || watch.Path == model.BrokerIDsPath
+	brokersChanged := died || watch.Path == znode.BrokerIDsPath
 	if brokersChanged && (h.opt.IsHeld() || h.polls.watchesBrokers) {
 		h.polls.watchBrokers()
 	}
@@ -26,7 +29,7 @@ func (h *Hold) trackBrokerWatch(watch *model.WatchFired) {
 func (h *Hold) trackBrokers(step model.Step) {
 	switch step := step.(type) {
 	case *model.Call:
-		if step.Ops[0].Path == model.BrokerIDsPath {
+		if step.Ops[0].Path == znode.BrokerIDsPath {
 			h.polls.expire()
 		}
 

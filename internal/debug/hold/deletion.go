@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file follows the progress of topic deletions, to know what withdrawing one would still save.
@@ -64,7 +65,7 @@ func (h *Hold) trackDeletion(mark *model.Mark) {
 	h.work.deletingTopics = append(h.work.deletingTopics, mark.Topic)
 	h.lastRequest = &request{kind: deletionRequest, eventSeq: event.Seq, topics: h.work.deletingTopics}
 	if !d.logsGone && !h.IsStepped(mark.Topic) {
-		h.addPrecondition(model.DeleteTopicPath(mark.Topic))
+		h.addPrecondition(znode.DeleteTopicPath(mark.Topic))
 	}
 }
 
@@ -102,8 +103,8 @@ func (h *Hold) trackReplacedStates(call *model.Call, result model.Result) {
 	w := &h.work
 	for i := range result.Ops {
 		op := &call.Ops[i]
-		ref := model.ParsePath(op.Path)
-		writesState := op.Kind == model.OpSet && ref.Kind == model.PartitionStateZnode
+		ref := znode.ParsePath(op.Path)
+		writesState := op.Kind == model.OpSet && ref.Kind == znode.PartitionStateZnode
 		if !writesState || h.deletions[ref.Topic] == nil {
 			continue
 		}
@@ -147,5 +148,5 @@ func (h *Hold) trackStoppedReplica(entry model.StopReplicaEntry) {
 	// The deletion can't be withdrawn any more, so it needs neither keypresses nor polling.
 	d.logsGone = true
 	h.work.erasure.markSent(replicaLogs, entry.Topic)
-	delete(h.work.preconditions.paths, model.DeleteTopicPath(entry.Topic))
+	delete(h.work.preconditions.paths, znode.DeleteTopicPath(entry.Topic))
 }

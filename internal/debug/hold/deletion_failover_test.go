@@ -3,7 +3,8 @@ package hold_test
 import (
 	"testing"
 
-	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // The operator can abandon a topic deletion until the brokers are told to delete its logs. These tests cover
@@ -54,7 +55,7 @@ func TestInheritedDeletionIsTooLateIfItsStatesAreGone(t *testing.T) {
 	r := newRig(t)
 	r.clientMarksForDeletion("t")
 	r.pauseBefore(zkDelete("/brokers/topics/t/partitions/0/state"))
-	r.deleteZnode(model.TopicPartitionStatePath(t0))
+	r.deleteZnode(znode.TopicPartitionStatePath(t0))
 
 	r.loseAndRegainRole()
 
@@ -107,7 +108,7 @@ func newBusyFailoverRig(t *testing.T) *rig {
 }
 
 // wantNoLeadersReverted checks that abandoning a deletion would not write back any earlier leader and ISR.
-func wantNoLeadersReverted(t *testing.T, deletion *model.HeldRequest) {
+func wantNoLeadersReverted(t *testing.T, deletion *frame.HeldRequest) {
 	t.Helper()
 	wantEqual(t, "leaders that abandoning would revert", deletion.Withdrawal.Leaders, nil)
 }

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The operator can abandon a topic deletion until the brokers are told to delete its logs. These tests check
@@ -129,7 +130,7 @@ func TestResumedDeletionIsNotOutdatedByRemovalOfItsZnode(t *testing.T) {
 	r := newResumedDeletionRig(t)
 	r.heldRequest() // the operator has been shown the deletion
 
-	r.deleteZnode(model.DeleteTopicPath("t"))
+	r.deleteZnode(znode.DeleteTopicPath("t"))
 
 	r.wantStepNotOutdated()
 }
@@ -219,7 +220,7 @@ func TestDeletionAfterCancelledOneStartsAfresh(t *testing.T) {
 	r := newHalfDeletedTopicRig(t) // the deletion of t waits for broker 3; the others have deleted their logs
 
 	// Cancel that deletion by hand. The failover makes the controller forget it.
-	r.deleteZnode(model.DeleteTopicPath("t"))
+	r.deleteZnode(znode.DeleteTopicPath("t"))
 	r.triggerFailover()
 	r.run()
 
@@ -237,7 +238,7 @@ func TestDeletionAfterCancelledOneStartsAfresh(t *testing.T) {
 // Without a failover, the controller goes on with a deletion even though its znode has been removed.
 func TestDeletionWhoseLogsAreGoneCannotBeSteppedAgain(t *testing.T) {
 	r := newHalfDeletedTopicRig(t) // the deletion of t waits for broker 3; the others have deleted their logs
-	r.deleteZnode(model.DeleteTopicPath("t"))
+	r.deleteZnode(znode.DeleteTopicPath("t"))
 	r.run()
 
 	wantEqual(t, "the deletion can be stepped", r.hold.CanStep("t"), false)

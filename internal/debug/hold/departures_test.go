@@ -5,6 +5,8 @@ import (
 
 	"kstate/internal/debug/hold"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // A departure is a broker's death or restart that the controller has not handled yet. The Hold tracks them in
@@ -82,8 +84,8 @@ func TestRewrittenRegistrationIsNotDeparture(t *testing.T) {
 	r := newRig(t)
 	r.pause()
 
-	registration, _, _ := r.store.Get(model.BrokerIDPath(1))
-	r.putZnode(model.BrokerIDPath(1), registration)
+	registration, _, _ := r.store.Get(znode.BrokerIDPath(1))
+	r.putZnode(znode.BrokerIDPath(1), registration)
 	r.noticeChanges()
 
 	r.wantNoDepartedBrokers()
@@ -125,7 +127,7 @@ func TestDepartureOutlivesDroppedEvent(t *testing.T) {
 	r.pauseBefore(leaderAndISRWrite)
 
 	// The operator abandons the election. That cuts the BrokerChange event short.
-	r.mustRequestDrop(model.DropStep{Abandon: true})
+	r.mustRequestDrop(command.DropStep{Abandon: true})
 	r.runUpTo(startOf("NewTerm")) // the event that starts the new epoch
 	r.noticeChanges()
 
@@ -162,7 +164,7 @@ func TestLosingRoleWarnsOfRestartedBroker(t *testing.T) {
 	r.pause()
 	r.restartBroker(1)
 
-	r.putZnode(model.ControllerPath, controllerZnodeOf(2)) // broker 2 takes over
+	r.putZnode(znode.ControllerPath, controllerZnodeOf(2)) // broker 2 takes over
 	r.endPause(hold.ByLosingRole)
 
 	r.wantLeaderAndISR(1, []int32{1, 2, 3})

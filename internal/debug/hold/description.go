@@ -1,6 +1,9 @@
 package hold
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/frame"
+)
 
 // The operator can see the request that a paused controller is working on, and withdraw it. This file
 // declares how such a request is described. The details for each kind of request are in election.go,
@@ -13,9 +16,9 @@ const (
 )
 
 // A description records how far an election, deletion or reassignment has progressed and how the
-// operator can withdraw it. It extends model.HeldRequest with fields that the UI doesn't need.
+// operator can withdraw it. It extends frame.HeldRequest with fields that the UI doesn't need.
 type description struct {
-	model.HeldRequest
+	frame.HeldRequest
 	request    *request
 	partitions []model.TopicPartition // withdrawing rejects the clients that are waiting for these
 	accepted   bool                   // a client has been told that the request succeeded
@@ -23,7 +26,7 @@ type description struct {
 }
 
 func newDescription(r *request) *description {
-	return &description{request: r, HeldRequest: model.HeldRequest{Own: r.origin == fromOperator}}
+	return &description{request: r, HeldRequest: frame.HeldRequest{Own: r.origin == fromOperator}}
 }
 
 // describeTooLate describes a request that can no longer be withdrawn, for the reason why.
@@ -35,7 +38,7 @@ func describeTooLate(r *request, what, why string) *description {
 }
 
 // shown returns the part of d that the UI displays, or nil if d is nil.
-func (d *description) shown() *model.HeldRequest {
+func (d *description) shown() *frame.HeldRequest {
 	if d == nil {
 		return nil
 	}

@@ -8,7 +8,7 @@
 // work that the new epoch must undo. In control mode, the result depends on how the hold ends:
 //
 //	the hold ends by              a current step                    an outdated step
-//	a keypress                    is taken                          is shown; model.DropStep then drops it
+//	a keypress                    is taken                          is shown; command.DropStep then drops it
 //	the timer, a broker's death   is taken, unless it is a          is dropped
 //	                              requested election that can
 //	                              lose records

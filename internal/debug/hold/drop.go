@@ -3,7 +3,7 @@ package hold
 import (
 	"errors"
 
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file decides whether the controller's pending step is taken or dropped when a hold (a pause or
@@ -29,7 +29,7 @@ type dropState struct {
 // A dropCause records what scheduled a drop.
 type dropCause struct {
 	exit    Exit
-	command model.DropStep // set only if exit is ByKeypress
+	command command.DropStep // set only if exit is ByKeypress
 }
 
 // An Exit identifies what ended a pause or slow motion.
@@ -164,7 +164,7 @@ func (h *Hold) reviewsSteps() bool {
 // BeginDrop carries out. If c.Abandon is set, RequestDrop returns an error if there is no request to
 // withdraw or it is too late to withdraw it. Otherwise it returns an error if there is no reason to
 // discard the step.
-func (h *Hold) RequestDrop(c model.DropStep) error {
+func (h *Hold) RequestDrop(c command.DropStep) error {
 	if c.Abandon {
 		r := h.Request()
 		if r == nil {

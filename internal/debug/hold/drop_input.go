@@ -7,7 +7,11 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // This file works out what the engine must do when it drops a step: which work to undo, and which of
@@ -19,7 +23,7 @@ import (
 // A Drop describes a decision to discard the pending step by ending the controller epoch without taking it.
 type Drop struct {
 	Input   model.StepDropped  // the input to pass to the engine
-	Request *model.HeldRequest // the request that the controller was working on; may be nil
+	Request *frame.HeldRequest // the request that the controller was working on; may be nil
 
 	// StaleISRWarning is the warning to show if the drop fails to remove the brokers that went down from
 	// the ISRs. It names those brokers and their partitions, and is empty if there are none.
@@ -78,7 +82,7 @@ func (h *Hold) prepareDrop(cause dropCause) *Drop {
 
 	// Withdraw the abandoned requests and reject their clients. Without the controller role, kstate
 	// can't withdraw anything, and the next controller will carry the requests out.
-	in.Withdraw = model.WithStepped(d.Request.Withdrawn(d.command), requests.stepped.shown())
+	in.Withdraw = frame.WithStepped(d.Request.Withdrawn(d.command), requests.stepped.shown())
 	in.Withdraw.Gone = h.DepartedBrokers()
 	if d.exit != ByLosingRole {
 		for _, abandoned := range d.abandoned {
@@ -136,7 +140,7 @@ func (h *Hold) reasonFor(d *Drop) string {
 func (h *Hold) withdrawRemovedDeletions(in *model.StepDropped) {
 	broken := h.brokenPreconditions()
 	for _, topic := range h.work.deletingTopics {
-		wasRemoved := slices.Contains(broken, model.DeleteTopicPath(topic))
+		wasRemoved := slices.Contains(broken, znode.DeleteTopicPath(topic))
 		if wasRemoved && !slices.Contains(in.Withdraw.Deletions, topic) {
 			// Clip makes append copy the slice, which may be shared with a cached description.
 			in.Withdraw.Deletions = append(slices.Clip(in.Withdraw.Deletions), topic)
@@ -189,8 +193,8 @@ func (h *Hold) describeUnprotected() string {
 		return ""
 	}
 
-	slices.SortStableFunc(atRisk, func(a, b model.TopicPartition) int { return model.InternalLast(a.Topic, b.Topic) })
+	slices.SortStableFunc(atRisk, func(a, b model.TopicPartition) int { return finding.InternalLast(a.Topic, b.Topic) })
 	return fmt.Sprintf("The next controller can't detect a restart of %s, which went down in the meantime. "+
 		"If that truncated a log, records can be lost in %s. To check, run kstate replay on the followers' server.log*",
-		state.NameBrokers(gone), model.FirstOf(atRisk, maxPartitionsListed, ", "))
+		state.NameBrokers(gone), text.FirstOf(atRisk, maxPartitionsListed, ", "))
 }

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // To drop a paused controller's next step is to discard it, by starting a new controller epoch in its place.
@@ -43,7 +45,7 @@ func TestRequestDropNeedsReason(t *testing.T) {
 	tests := []struct {
 		name    string
 		prepare func(*rig)
-		command model.DropStep
+		command command.DropStep
 		wantErr string
 	}{
 		{
@@ -54,13 +56,13 @@ func TestRequestDropNeedsReason(t *testing.T) {
 		{
 			name:    "abandoning without a request",
 			prepare: pauseAtOutdatedISRChange,
-			command: model.DropStep{Abandon: true},
+			command: command.DropStep{Abandon: true},
 			wantErr: "not working on",
 		},
 		{
 			name:    "abandoning a written election",
 			prepare: pauseAfterElectionIsWritten,
-			command: model.DropStep{Abandon: true},
+			command: command.DropStep{Abandon: true},
 			wantErr: "too late",
 		},
 	}
@@ -86,7 +88,7 @@ func TestOperatorMayDropOutdatedStep(t *testing.T) {
 	pauseAtOutdatedISRChange(r)
 	r.noticeChanges()
 
-	r.mustRequestDrop(model.DropStep{})
+	r.mustRequestDrop(command.DropStep{})
 
 	wantEqual(t, "a drop is scheduled", r.hold.IsDropDue(), true)
 }
@@ -97,7 +99,7 @@ func TestOperatorMayDropAnyStepDuringSteppedDeletion(t *testing.T) {
 	r.operatorRequestsSteppedDeletion("t")
 	r.noticeChanges()
 
-	r.mustRequestDrop(model.DropStep{})
+	r.mustRequestDrop(command.DropStep{})
 
 	wantEqual(t, "a drop is scheduled", r.hold.IsDropDue(), true)
 }
@@ -116,7 +118,7 @@ func TestDropOfSteppedDeletionDependsOnExit(t *testing.T) {
 			name: "keypress",
 			endPause: func(r *rig) {
 				r.announceKeypress()
-				r.mustRequestDrop(model.DropStep{Abandon: true})
+				r.mustRequestDrop(command.DropStep{Abandon: true})
 			},
 			wantWhy:     "you asked",
 			wantPause:   true,
@@ -171,7 +173,7 @@ func TestDropSparesUnrelatedClientRequests(t *testing.T) {
 	r.leaderProposesISR(1, 2)                    // not from a client either
 	r.pauseBefore(startOfEvent)
 
-	r.mustRequestDrop(model.DropStep{Abandon: true})
+	r.mustRequestDrop(command.DropStep{Abandon: true})
 	drop := r.hold.BeginDrop().Input
 
 	wantEqual(t, "IDs of the spared requests", drop.Spare, []uint64{otherReassignment, election})
@@ -207,10 +209,10 @@ func TestDropWithdrawsDeletionOnce(t *testing.T) {
 	r := newRig(t)
 	r.operatorRequestsSteppedDeletion("t")
 	r.pauseBefore(startOfLogDeletion)
-	r.deleteZnode(model.DeleteTopicPath("t"))
+	r.deleteZnode(znode.DeleteTopicPath("t"))
 	r.noticeChanges()
 
-	r.mustRequestDrop(model.DropStep{Abandon: true})
+	r.mustRequestDrop(command.DropStep{Abandon: true})
 	drop := r.hold.BeginDrop().Input
 
 	wantEqual(t, "withdrawn deletions", drop.Withdraw.Deletions, []string{"t"})

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file describes the election that a paused controller is working on, and how the operator can
@@ -109,7 +110,7 @@ func (h *Hold) describeElection(election *request, unclean []model.TopicPartitio
 // controller epoch starts. Topics that already disallow unclean elections are skipped.
 func (h *Hold) offerToForbidUnclean(d *description, partitions []model.TopicPartition) {
 	for _, topic := range topicsOf(partitions) {
-		if h.allowsUnclean(h.znode(model.TopicConfigPath(topic))) {
+		if h.allowsUnclean(h.znode(znode.TopicConfigPath(topic))) {
 			d.Withdrawal.ForbidUnclean = append(d.Withdrawal.ForbidUnclean, topic)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file finds the pending requests that could lose records, by electing a leader from outside the ISR.
@@ -54,5 +55,5 @@ func (h *Hold) invitesUncleanElection(to model.ReassignmentTarget) bool {
 
 	addsReplica := len(model.Without(to.Target, p.Assignment.Replicas)) > 0
 	hasReplicaInSync := slices.ContainsFunc(p.ISR(), h.isRegistered)
-	return addsReplica && !hasReplicaInSync && h.allowsUnclean(h.znode(model.TopicConfigPath(to.Topic)))
+	return addsReplica && !hasReplicaInSync && h.allowsUnclean(h.znode(znode.TopicConfigPath(to.Topic)))
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file keeps a topic deletion from erasing data before the operator has seen the warning. Two
@@ -78,8 +79,8 @@ func RewrittenTopics(s model.Step) (topics []string) {
 	}
 
 	for i := range call.Ops {
-		ref := model.ParsePath(call.Ops[i].Path)
-		if call.Ops[i].Kind.Writes() && ref.Topic != "" && ref.Kind != model.DeleteTopicZnode {
+		ref := znode.ParsePath(call.Ops[i].Path)
+		if call.Ops[i].Kind.Writes() && ref.Topic != "" && ref.Kind != znode.DeleteTopicZnode {
 			topics = append(topics, ref.Topic)
 		}
 	}

@@ -8,6 +8,8 @@ import (
 
 	"kstate/internal/debug/hold"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // This file has the checks that tests make on a rig (see rig_test.go). Those that examine the held request
@@ -46,7 +48,7 @@ func wantPhraseIf(t *testing.T, what, text, phrase string, wanted bool) {
 }
 
 // heldRequest returns the request that the controller is working on. It ends the test if there is none.
-func (r *rig) heldRequest() *model.HeldRequest {
+func (r *rig) heldRequest() *frame.HeldRequest {
 	r.t.Helper()
 	r.noticeChanges()
 	if r.hold.Request() == nil {
@@ -130,9 +132,9 @@ func (r *rig) wantDropMessage(phrases ...string) {
 
 // storedState returns the leader and ISR that ZooKeeper has for t-0.
 func (r *rig) storedState() model.LeaderAndIsr {
-	path := model.TopicPartitionStatePath(t0)
+	path := znode.TopicPartitionStatePath(t0)
 	data, _, _ := r.store.Get(path)
-	state, _, _ := model.DecodePartitionState(path, data)
+	state, _, _ := znode.DecodePartitionState(path, data)
 	return state.LeaderAndIsr
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // Options configures a Hold. Engine and IsHeld are required.
@@ -20,7 +21,7 @@ type Options struct {
 	IsHeld func() bool
 
 	// Znodes returns the cluster's znodes, which may lag slightly behind the controller, or nil.
-	Znodes func() model.Znodes
+	Znodes func() history.Znodes
 
 	// ElectsUncleanly reports whether a change is under way that will go on to request an unclean election.
 	ElectsUncleanly func() bool

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file tells the operator how far a paused reassignment has got, and what withdrawing it would do.
@@ -21,7 +22,7 @@ func (h *Hold) describeReassignment(r *request) *description {
 	view := h.engine.View()
 	viewAtStart := cmp.Or(h.work.viewAtStart, view)
 	isPending := r.eventSeq > h.lastEndedEvent // the request's own event hasn't ended yet
-	inZnode := h.reassignmentIn(h.znode(model.ReassignPartitionsPath).Data)
+	inZnode := h.reassignmentIn(h.znode(znode.ReassignPartitionsPath).Data)
 
 	d := newDescription(r)
 	var tooLate []model.TopicPartition

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // A reassignment takes several events. These tests check how long the Hold keeps offering it for abandoning.
@@ -86,7 +88,7 @@ func TestReassignmentStaysOfferedAfterRequestThatChangesNothing(t *testing.T) {
 		ask  func(*rig)
 	}{
 		{"unknown partition", func(r *rig) { r.clientSends(reassignment(moveTo(model.TP("typo", 0), 1))) }},
-		{"empty znode", func(r *rig) { r.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions(nil)) }},
+		{"empty znode", func(r *rig) { r.putZnode(znode.ReassignPartitionsPath, znode.EncodeReassignPartitions(nil)) }},
 		{"preferred election", func(r *rig) { r.clientRequestsElection(model.PreferredElection, t0) }},
 	}
 	for _, tt := range tests {
@@ -133,7 +135,7 @@ func TestReassignmentStaysOfferedAfterUnrelatedDrop(t *testing.T) {
 	r.pauseBefore(endOfEvent)
 
 	r.operatorRequestsSteppedDeletion("u") // during the pause, which lets the operator drop any step
-	r.mustRequestDrop(model.DropStep{})    // withdraws only that deletion
+	r.mustRequestDrop(command.DropStep{})  // withdraws only that deletion
 	r.stepThrough()
 
 	r.wantRevertsTo(1, 2, 3)
@@ -170,7 +172,7 @@ func TestReassignmentIsOfferedAgainIfAbandoningFails(t *testing.T) {
 
 	// ZooKeeper refuses to restore the assignment.
 	r.world.Fault = func(call *model.Call) *model.Result {
-		if call.Writes() && call.Ops[0].Path == model.TopicPath("t") {
+		if call.Writes() && call.Ops[0].Path == znode.TopicPath("t") {
 			return &model.Result{Ops: []model.OpResult{{Code: model.CodeNoAuth}}}
 		}
 		return nil

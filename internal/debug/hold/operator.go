@@ -1,6 +1,6 @@
 package hold
 
-import "kstate/model"
+import "kstate/model/znode"
 
 // operatorRequests tells the operator's own requests apart from those of other clients.
 type operatorRequests struct {
@@ -17,8 +17,8 @@ func (h *Hold) OperatorWrites(paths []string) {
 	h.operator.hasAsked = true
 
 	for _, path := range paths {
-		switch model.ParsePath(path).Kind {
-		case model.DeleteTopicZnode, model.PreferredReplicaElectionZnode, model.ReassignPartitionsZnode:
+		switch znode.ParsePath(path).Kind {
+		case znode.DeleteTopicZnode, znode.PreferredReplicaElectionZnode, znode.ReassignPartitionsZnode:
 			h.operator.znodes[path] = true
 		}
 	}
@@ -33,6 +33,6 @@ func (h *Hold) Disown(path string) {
 	if h.IsOperators(path) {
 		h.revision++
 		delete(h.operator.znodes, path)
-		delete(h.operator.stepped, model.ParsePath(path).Topic)
+		delete(h.operator.stepped, znode.ParsePath(path).Topic)
 	}
 }

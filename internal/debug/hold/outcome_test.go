@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/debug/hold"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // An Outcome is the message that the operator gets after a step is dropped. These tests check what it claims.
@@ -63,7 +64,7 @@ func loseRoleAfterRestartOf(broker int32) func(*rig) {
 func killBroker2AndDrop(r *rig) {
 	r.killBroker(2)
 	r.noticeChanges()
-	r.mustRequestDrop(model.DropStep{})
+	r.mustRequestDrop(command.DropStep{})
 	r.run()
 }
 
@@ -273,7 +274,7 @@ func TestOutcomeSaysOnlyWhatZooKeeperHasConfirmed(t *testing.T) {
 			r := newRig(t)
 			r.operatorRequestsSteppedDeletion("t")
 			r.pauseBefore(startOfLogDeletion)
-			r.mustRequestDrop(model.DropStep{Abandon: true})
+			r.mustRequestDrop(command.DropStep{Abandon: true})
 			r.pauseBefore(tt.roleLostAt)
 
 			r.makeBroker2Controller()
@@ -302,7 +303,7 @@ func TestUnfinishedDropIsNotCalledAbandoned(t *testing.T) {
 	}
 	wantEqual(t, "outcome without a drop", r.hold.UnfinishedDrop(timeout), nil)
 
-	r.mustRequestDrop(model.DropStep{Abandon: true})
+	r.mustRequestDrop(command.DropStep{Abandon: true})
 	checkUnfinished("while the drop is due")
 
 	r.hold.BeginDrop()

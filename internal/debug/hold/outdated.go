@@ -1,6 +1,9 @@
 package hold
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/frame"
+)
 
 // This file checks whether a paused controller's pending step is outdated, meaning that the state it
 // was based on has changed in a way that makes the step harmful. For example, the step may make
@@ -21,18 +24,18 @@ const (
 type cachedReview struct {
 	revision int // the value of Hold.revision at the time
 	scope    reviewScope
-	outdated *model.Outdated
+	outdated *frame.Outdated
 }
 
 // Outdated returns the reason why changes in the cluster have made the pending step harmful. It
 // returns nil if the step is still safe or no such change has been detected yet.
-func (h *Hold) Outdated() *model.Outdated { return h.reviewPendingWork(allWork) }
+func (h *Hold) Outdated() *frame.Outdated { return h.reviewPendingWork(allWork) }
 
 // Explain returns the reason why a step is outdated, phrased as a clause for use in a longer message.
-func Explain(o *model.Outdated) string { return o.Change + ", and taking the step would " + o.Cost }
+func Explain(o *frame.Outdated) string { return o.Change + ", and taking the step would " + o.Cost }
 
 // reviewPendingWork is like Outdated, but checks only the work in the given scope.
-func (h *Hold) reviewPendingWork(scope reviewScope) *model.Outdated {
+func (h *Hold) reviewPendingWork(scope reviewScope) *frame.Outdated {
 	step := h.engine.At()
 	call, isCall := step.(*model.Call)
 	isWrite := isCall && call.Writes()

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/debug/hold"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This test pairs the controller's kinds of work with changes in the cluster, harmful and harmless.
@@ -103,13 +104,13 @@ func TestStepIsOutdatedOnlyByHarmfulChange(t *testing.T) {
 		{
 			name:  "preferred election is withdrawn",
 			cause: requestPreferredElectionByZnode, pauseBefore: leaderAndISRWrite,
-			change:   znodeIsRemoved(model.PreferredReplicaElectionPath),
+			change:   znodeIsRemoved(znode.PreferredReplicaElectionPath),
 			wantHarm: electsAnyway,
 		},
 		{
 			name:  "preferred election is withdrawn too late",
 			cause: requestPreferredElectionByZnode, pauseBefore: nextRequestToBroker,
-			change:   znodeIsRemoved(model.PreferredReplicaElectionPath),
+			change:   znodeIsRemoved(znode.PreferredReplicaElectionPath),
 			wantHarm: harmless,
 		},
 		{
@@ -220,7 +221,7 @@ func TestStepIsOutdatedOnlyByHarmfulChange(t *testing.T) {
 		},
 		{
 			name:  "logs are deleted, deletion is withdrawn",
-			cause: requestDeletion, pauseBefore: endOfEvent, change: znodeIsRemoved(model.DeleteTopicPath("t")),
+			cause: requestDeletion, pauseBefore: endOfEvent, change: znodeIsRemoved(znode.DeleteTopicPath("t")),
 			wantHarm: harmless,
 		},
 	}

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/debug/hold"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A pending step is outdated if the cluster has changed so that taking it would do harm. These tests check
@@ -152,7 +153,7 @@ func TestDisablingUncleanElectionOutdatesOnlyThatTopicsUncleanElections(t *testi
 	r := newRig(t)
 	r.addPartitionT1(onBrokers(1, 4))
 	r.createTopic("u", onBrokers(1, 2))
-	r.putZnode(model.TopicConfigPath("u"), model.EncodeConfig(map[string]string{model.UncleanSetting: "true"}))
+	r.putZnode(znode.TopicConfigPath("u"), znode.EncodeConfig(map[string]string{model.UncleanSetting: "true"}))
 	killLastInSync(r)
 	r.pauseBefore(nextZooKeeperWrite)
 
@@ -179,7 +180,7 @@ func TestDeletionIsOutdatedOnceItsMarkerIsRemoved(t *testing.T) {
 	r.clientMarksForDeletion("t")
 	r.pauseBefore(startOfLogDeletion)
 
-	r.deleteZnode(model.DeleteTopicPath("t"))
+	r.deleteZnode(znode.DeleteTopicPath("t"))
 	r.wantStepOutdated("the request was withdrawn, and taking the step would delete t anyway")
 
 	r.resumeByTimer()
@@ -193,7 +194,7 @@ func TestClientOfWithdrawnDeletionGetsError(t *testing.T) {
 	request := r.clientSendsDeleteTopics("t")
 	r.pauseBefore(nextPartitionTransition)
 
-	r.deleteZnode(model.DeleteTopicPath("t"))
+	r.deleteZnode(znode.DeleteTopicPath("t"))
 	r.resumeByTimer()
 
 	response, _ := r.lastResponse(request).(*model.DeleteTopicsResponse)
@@ -221,7 +222,7 @@ func TestRemovingReassignmentZnodeMattersUntilAssignmentIsWritten(t *testing.T) 
 		r := newRig(t)
 		r.clientReassignsT0ByZnodeTo(4)
 		r.pauseBefore(step)
-		r.deleteZnode(model.ReassignPartitionsPath)
+		r.deleteZnode(znode.ReassignPartitionsPath)
 		return r
 	}
 
@@ -272,7 +273,7 @@ func TestOutdatedStepCountsTopicsOrPartitions(t *testing.T) {
 		r.pauseBefore(startOfLogDeletion)
 
 		for _, topic := range []string{"t", "u", "v"} {
-			r.deleteZnode(model.DeleteTopicPath(topic))
+			r.deleteZnode(znode.DeleteTopicPath(topic))
 		}
 
 		r.wantStepOutdated("the request was withdrawn, and taking the step would delete 3 topics anyway")

@@ -1,6 +1,9 @@
 package hold
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/znode"
+)
 
 // pollPurpose labels a poll's ZooKeeper calls.
 const pollPurpose = "look"
@@ -34,7 +37,7 @@ func (p *Poll) Read(perform func(model.Step) model.Result) {
 // readRegistrations reads the broker registrations from ZooKeeper. It returns the epoch of every registered
 // broker and the brokers whose registrations could be decoded. Both results are nil if a read fails.
 func readRegistrations(perform func(model.Step) model.Result) (epochs map[int32]int64, brokers []model.Broker) {
-	listOp := model.Op{Kind: model.OpChildren, Path: model.BrokerIDsPath}
+	listOp := model.Op{Kind: model.OpChildren, Path: znode.BrokerIDsPath}
 	listing := perform(&model.Call{Purpose: pollPurpose, Ops: []model.Op{listOp}})
 	if listing.Failure() != "" {
 		return nil, nil
@@ -43,9 +46,9 @@ func readRegistrations(perform func(model.Step) model.Result) (epochs map[int32]
 	var ids []int32
 	var paths []string
 	for _, name := range listing.Ops[0].Children {
-		if id, ok := model.ParseID(name); ok {
+		if id, ok := znode.ParseID(name); ok {
 			ids = append(ids, id)
-			paths = append(paths, model.BrokerIDPath(id))
+			paths = append(paths, znode.BrokerIDPath(id))
 		}
 	}
 	znodes, ok := readZnodes(perform, paths)
@@ -61,7 +64,7 @@ func readRegistrations(perform func(model.Step) model.Result) (epochs map[int32]
 
 		// A broker's epoch is the zxid that created its registration.
 		epochs[ids[i]] = z.Stat.Czxid
-		if registration, err := model.DecodeBroker(z.Path, z.Data); err == nil {
+		if registration, err := znode.DecodeBroker(z.Path, z.Data); err == nil {
 			broker := registration.Broker
 			broker.ID = ids[i]
 			broker.Epoch = z.Stat.Czxid

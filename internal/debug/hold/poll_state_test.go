@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"kstate/model"
+	"kstate/model/history"
 )
 
 // A paused controller doesn't notice brokers coming and going, so the Hold polls their registrations.
@@ -51,23 +51,23 @@ func TestDescribeBrokerChangeNamesMostUrgent(t *testing.T) {
 func TestCorrectBrokersFollowsPolledRegistrations(t *testing.T) {
 	const registered, unregistered = 1, 2
 	r := newRig(t)
-	corrected := func(id int32, state model.BrokerState) model.BrokerState {
-		brokers := []model.BrokerStatus{{ID: id, State: state}}
+	corrected := func(id int32, state history.BrokerState) history.BrokerState {
+		brokers := []history.BrokerStatus{{ID: id, State: state}}
 		r.hold.CorrectBrokers(brokers)
 		return brokers[0].State
 	}
-	wantEqual(t, "before any poll", corrected(registered, model.BrokerLive), model.BrokerLive)
+	wantEqual(t, "before any poll", corrected(registered, history.BrokerLive), history.BrokerLive)
 
 	r.pause()
 	r.killBroker(unregistered)
 	r.noticeChanges()
 
-	tests := []struct{ state, wantIfRegistered, wantOtherwise model.BrokerState }{
-		{state: model.BrokerLive, wantIfRegistered: model.BrokerLive, wantOtherwise: model.BrokerDead},
-		{state: model.BrokerShuttingDown, wantIfRegistered: model.BrokerShuttingDown, wantOtherwise: model.BrokerDead},
-		{state: model.BrokerDead, wantIfRegistered: model.BrokerLive, wantOtherwise: model.BrokerDead},
-		{state: model.BrokerRunning, wantIfRegistered: model.BrokerLive, wantOtherwise: model.BrokerRunning},
-		{state: model.BrokerKilled, wantIfRegistered: model.BrokerKilled, wantOtherwise: model.BrokerDown},
+	tests := []struct{ state, wantIfRegistered, wantOtherwise history.BrokerState }{
+		{state: history.BrokerLive, wantIfRegistered: history.BrokerLive, wantOtherwise: history.BrokerDead},
+		{state: history.BrokerShuttingDown, wantIfRegistered: history.BrokerShuttingDown, wantOtherwise: history.BrokerDead},
+		{state: history.BrokerDead, wantIfRegistered: history.BrokerLive, wantOtherwise: history.BrokerDead},
+		{state: history.BrokerRunning, wantIfRegistered: history.BrokerLive, wantOtherwise: history.BrokerRunning},
+		{state: history.BrokerKilled, wantIfRegistered: history.BrokerKilled, wantOtherwise: history.BrokerDown},
 	}
 	for _, tt := range tests {
 		wantEqual(t, string(tt.state)+" and registered", corrected(registered, tt.state), tt.wantIfRegistered)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The controller reads a znode once and relies on it for the rest of the event. During a pause,
@@ -78,10 +79,10 @@ func (h *Hold) brokenPreconditions() (paths []string) {
 func (h *Hold) checkPolledPreconditions(polled []model.Znode) (broken []string) {
 	for _, z := range polled {
 		var holds bool
-		switch model.ParsePath(z.Path).Kind {
-		case model.ConfigEntityZnode:
+		switch znode.ParsePath(z.Path).Kind {
+		case znode.ConfigEntityZnode:
 			holds = h.allowsUnclean(z)
-		case model.TopicZnode:
+		case znode.TopicZnode:
 			holds = !h.wouldShrink(z)
 		default: // a request
 			holds = !z.Missing
@@ -102,8 +103,8 @@ func (h *Hold) wouldShrink(topic model.Znode) bool {
 	}
 
 	// The errors don't matter, because an invalid znode has no partitions to lose.
-	current, _, _ := model.DecodeTopic(topic.Path, topic.Data)
-	next, _, _ := model.DecodeTopic(write.Path, write.Data)
+	current, _, _ := znode.DecodeTopic(topic.Path, topic.Data)
+	next, _, _ := znode.DecodeTopic(write.Path, write.Data)
 	return len(next.Partitions) < len(current.Partitions)
 }
 

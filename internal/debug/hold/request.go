@@ -5,6 +5,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file works out what a controller event asks for, and who asked for it. A request arrives
@@ -104,7 +105,7 @@ func (h *Hold) requestOf(q model.QueuedEvent) *request {
 		byAPI := request{origin: originOfID(event.RequestID), id: event.RequestID}
 		r = h.withMoves(byAPI, event.Request.Partitions)
 	case *model.ZkPartitionReassignment:
-		r = h.reassignmentIn(h.znode(model.ReassignPartitionsPath).Data)
+		r = h.reassignmentIn(h.znode(znode.ReassignPartitionsPath).Data)
 	}
 
 	if r != nil {
@@ -117,8 +118,8 @@ func (h *Hold) requestOf(q model.QueuedEvent) *request {
 // nil if the znode lists no partitions, for example because it has just been deleted.
 func (h *Hold) electionInZnode() *request {
 	// The error is ignored, because the controller itself reports an invalid znode.
-	z := h.znode(model.PreferredReplicaElectionPath)
-	partitions, _ := model.DecodePreferredReplicaElection(z.Path, z.Data)
+	z := h.znode(znode.PreferredReplicaElectionPath)
+	partitions, _ := znode.DecodePreferredReplicaElection(z.Path, z.Data)
 	if partitions == nil {
 		return nil
 	}
@@ -162,7 +163,7 @@ func (h *Hold) newDeletions() *request {
 
 	view := h.engine.View()
 	isIgnored := func(topic string) bool { return view.IsQueued(topic) || !view.KnowsTopic(topic) }
-	topics := slices.DeleteFunc(h.Children(model.DeleteTopicsPath).Names(), isIgnored)
+	topics := slices.DeleteFunc(h.Children(znode.DeleteTopicsPath).Names(), isIgnored)
 	return h.deletionRequestOf(topics)
 }
 
@@ -176,24 +177,24 @@ func (h *Hold) deletionRequestOf(topics []string) *request {
 
 	r := &request{kind: deletionRequest, origin: fromOperator, byZnode: true, topics: topics}
 	for _, topic := range topics {
-		if h.originOfZnode(model.DeleteTopicPath(topic)) == fromClient {
+		if h.originOfZnode(znode.DeleteTopicPath(topic)) == fromClient {
 			r.origin = fromClient
 		}
 	}
 	return r
 }
 
-// reassignmentIn decodes data, the contents of the model.ReassignPartitionsPath znode, into a
+// reassignmentIn decodes data, the contents of the znode.ReassignPartitionsPath znode, into a
 // request. It returns nil if data reassigns no known partitions.
 func (h *Hold) reassignmentIn(data []byte) *request {
 	// The error is ignored, because the controller itself reports an invalid znode.
-	entries, _ := model.DecodeReassignPartitions(model.ReassignPartitionsPath, data)
+	entries, _ := znode.DecodeReassignPartitions(znode.ReassignPartitionsPath, data)
 
 	var targets []model.ReassignmentTarget
 	for _, e := range entries {
 		targets = append(targets, model.ReassignmentTarget{TopicPartition: e.TopicPartition, Target: e.Replicas})
 	}
-	return h.withMoves(request{origin: h.originOfZnode(model.ReassignPartitionsPath), byZnode: true}, targets)
+	return h.withMoves(request{origin: h.originOfZnode(znode.ReassignPartitionsPath), byZnode: true}, targets)
 }
 
 func originOfID(id uint64) origin {

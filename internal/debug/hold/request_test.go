@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The Hold follows a paused controller, to show the operator the election, deletion or reassignment that it is
@@ -94,9 +95,9 @@ func TestRequestZnodeMayBeRemovedIfReadingItFailed(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
 			requestPreferredElectionByZnode(r)
-			r.pauseBefore(zkGet(model.PreferredReplicaElectionPath))
+			r.pauseBefore(zkGet(znode.PreferredReplicaElectionPath))
 
-			r.deleteZnode(model.PreferredReplicaElectionPath)
+			r.deleteZnode(znode.PreferredReplicaElectionPath)
 			r.finishStepWith(tt.readResult) // the pending read gets this result
 
 			r.wantStepNotOutdated()
@@ -107,9 +108,9 @@ func TestRequestZnodeMayBeRemovedIfReadingItFailed(t *testing.T) {
 func TestRequestZnodeMayBeRemovedOnceItIsCarriedOut(t *testing.T) {
 	r := newRig(t)
 	r.clientReassignsT0ByZnodeTo(2, 1, 3) // only reorders the replicas, so it finishes at once
-	r.pauseBefore(zkDelete(model.ReassignPartitionsPath))
+	r.pauseBefore(zkDelete(znode.ReassignPartitionsPath))
 
-	r.deleteZnode(model.ReassignPartitionsPath)
+	r.deleteZnode(znode.ReassignPartitionsPath)
 
 	r.wantStepNotOutdated()
 }
@@ -119,7 +120,7 @@ func TestWithdrawnRequestDoesNotOutdateLaterEvents(t *testing.T) {
 	r := newRig(t)
 	requestPreferredElectionByZnode(r)
 	r.pauseBefore(leaderAndISRWrite)
-	r.deleteZnode(model.PreferredReplicaElectionPath)
+	r.deleteZnode(znode.PreferredReplicaElectionPath)
 	r.resumeByTimer()
 
 	r.clientSends(reassignment(moveTo(t0, 4, 2)))

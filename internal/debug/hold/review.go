@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // A review collects the pending decisions of a paused controller that changes in the cluster have made
@@ -73,7 +74,7 @@ func (r *review) flag(kind harm, subject, cause string) {
 
 // result summarizes the review, or returns nil if nothing was flagged. The summary lists the changes
 // that were found and names the worst harm that would result.
-func (r *review) result() *model.Outdated {
+func (r *review) result() *frame.Outdated {
 	i := slices.IndexFunc(r.affected[:], func(subjects []string) bool { return subjects != nil })
 	if i < 0 {
 		return nil
@@ -85,7 +86,7 @@ func (r *review) result() *model.Outdated {
 		noun = "topic"
 	}
 	subjects := nameFew(slices.Compact(r.affected[worst]), noun)
-	return &model.Outdated{
+	return &frame.Outdated{
 		Change: strings.Join(slices.Sorted(maps.Keys(r.causes)), ", and "),
 		Cost:   fmt.Sprintf(harmFormats[worst], subjects),
 	}

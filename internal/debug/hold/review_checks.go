@@ -6,6 +6,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file decides whether a paused controller's pending change of a leader or an ISR has become harmful.
@@ -107,14 +108,14 @@ func isCompletingReassignment(p *model.Partition) bool {
 func (r *review) checkWrite(call *model.Call, lastRead *stateRead) {
 	for i := range call.Ops {
 		op := &call.Ops[i]
-		ref := model.ParsePath(op.Path)
+		ref := znode.ParsePath(op.Path)
 		tp := ref.TopicPartition()
-		writesState := op.Data != nil && ref.Kind == model.PartitionStateZnode
+		writesState := op.Data != nil && ref.Kind == znode.PartitionStateZnode
 		if !writesState || !r.isAffected(tp) {
 			continue
 		}
 
-		next, present, err := model.DecodePartitionState(op.Path, op.Data)
+		next, present, err := znode.DecodePartitionState(op.Path, op.Data)
 		if !present || err != nil {
 			continue
 		}

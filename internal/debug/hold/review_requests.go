@@ -1,6 +1,9 @@
 package hold
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/znode"
+)
 
 // This file decides whether the reassignment, topic deletion or other request that a paused controller is
 // working on has become harmful.
@@ -58,20 +61,20 @@ func (r *review) checkDeletion(t *model.Topic) {
 func (r *review) checkPrecondition(path string, choices []*model.Elect) {
 	const withdrawn = "the request was withdrawn"
 
-	switch model.ParsePath(path).Kind {
-	case model.ConfigEntityZnode:
+	switch znode.ParsePath(path).Kind {
+	case znode.ConfigEntityZnode:
 		for _, choice := range choices {
-			if choice.Verdict.Unclean && model.TopicConfigPath(choice.Topic) == path {
+			if choice.Verdict.Unclean && znode.TopicConfigPath(choice.Topic) == path {
 				r.flag(losesRecords, choice.TopicPartition.String(), "unclean election has been disabled")
 			}
 		}
-	case model.TopicZnode:
-		r.flag(removesPartitions, model.ChildName(path), "partitions were added to the topic")
-	case model.PreferredReplicaElectionZnode:
+	case znode.TopicZnode:
+		r.flag(removesPartitions, znode.ChildName(path), "partitions were added to the topic")
+	case znode.PreferredReplicaElectionZnode:
 		r.flag(proceedsAnyway, "the election", withdrawn)
-	case model.ReassignPartitionsZnode:
+	case znode.ReassignPartitionsZnode:
 		r.flag(proceedsAnyway, "the reassignment", withdrawn)
 	default: // a topic deletion request
-		r.flag(deletesAnyway, model.ChildName(path), withdrawn)
+		r.flag(deletesAnyway, znode.ChildName(path), withdrawn)
 	}
 }

@@ -10,6 +10,9 @@ import (
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // This file defines the rig on which the package's tests run: a real controller engine, an in-memory ZooKeeper
@@ -66,10 +69,10 @@ func newRig(t *testing.T, options ...func(*engine.Config, *hold.Options)) *rig {
 	r := &rig{t: t, store: server.NewStore(server.Options{FirstZxid: 1}), sessions: map[int32]int64{}}
 	r.world = world.New(world.Options{Store: r.store, Respond: world.Obey})
 
-	for _, path := range model.PersistentPaths() {
+	for _, path := range znode.PersistentPaths() {
 		r.putZnode(path, nil)
 	}
-	r.putZnode(model.ParentPath(model.TopicConfigPath("t")), nil)
+	r.putZnode(znode.ParentPath(znode.TopicConfigPath("t")), nil)
 	r.startBroker(1, 2, 3, 4)
 	r.writeTopicT(onBrokers(1, 2, 3))
 
@@ -79,7 +82,7 @@ func newRig(t *testing.T, options ...func(*engine.Config, *hold.Options)) *rig {
 	opt := hold.Options{
 		HasRealBrokers: true,
 		IsHeld:         func() bool { return r.paused && !r.hold.IsDropping() },
-		Znodes:         func() model.Znodes { return new(r.store.Znodes()) },
+		Znodes:         func() history.Znodes { return new(r.store.Znodes()) },
 	}
 	for _, option := range options {
 		option(&cfg, &opt)
@@ -104,7 +107,7 @@ func withBalancer(cfg *engine.Config, _ *hold.Options) { cfg.AutoRebalance = tru
 
 // withoutMirror denies the Hold its local copy of the znodes, so that it knows only what the controller reads.
 func withoutMirror(_ *engine.Config, opt *hold.Options) {
-	opt.Znodes = func() model.Znodes { return nil }
+	opt.Znodes = func() history.Znodes { return nil }
 }
 
 // pause and unpause change only whether the controller counts as paused. They take no step.
@@ -203,7 +206,7 @@ func (r *rig) resumeWithoutRunning() {
 }
 
 // mustRequestDrop asks, as the operator, for the pending step to be dropped.
-func (r *rig) mustRequestDrop(cmd model.DropStep) {
+func (r *rig) mustRequestDrop(cmd command.DropStep) {
 	r.t.Helper()
 	if err := r.hold.RequestDrop(cmd); err != nil {
 		r.t.Fatalf("RequestDrop(%+v): %v", cmd, err)
@@ -214,7 +217,7 @@ func (r *rig) mustRequestDrop(cmd model.DropStep) {
 func (r *rig) operatorAbandonsRequest() {
 	r.t.Helper()
 	r.noticeChanges()
-	r.mustRequestDrop(model.DropStep{
+	r.mustRequestDrop(command.DropStep{
 		Abandon: true,
 		Prevent: true, // also turn off any setting that would repeat the work, such as the leader balancer
 	})

@@ -7,6 +7,7 @@ import (
 	"kstate/internal/debug/hold"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file has the ways in which tests change a rig's cluster (see rig_test.go), and the situations
@@ -21,7 +22,7 @@ var (
 
 // putZnode creates or sets a znode. It creates the parent too, if that is missing.
 func (r *rig) putZnode(path string, data []byte) {
-	if parent := model.ParentPath(path); parent != "/" {
+	if parent := znode.ParentPath(path); parent != "/" {
 		r.store.Apply(0, server.Create(parent, nil, 0))
 	}
 	created, _ := r.store.Apply(0, server.Create(path, data, 0))
@@ -39,9 +40,9 @@ func (r *rig) startBroker(brokers ...int32) {
 	for _, id := range brokers {
 		endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9092 + id}
 		broker := &model.Broker{ID: id, Endpoints: []model.Endpoint{endpoint}}
-		registration := model.EncodeBroker(broker, version, noJMXPort, timestamp)
+		registration := znode.EncodeBroker(broker, version, noJMXPort, timestamp)
 		r.sessions[id], _ = r.store.CreateSession(time.Hour)
-		r.store.Multi(r.sessions[id], []server.Op{server.Create(model.BrokerIDPath(id), registration, server.Ephemeral)})
+		r.store.Multi(r.sessions[id], []server.Op{server.Create(znode.BrokerIDPath(id), registration, server.Ephemeral)})
 	}
 }
 
@@ -58,22 +59,22 @@ func (r *rig) restartBroker(broker int32) {
 
 // fireRegistrationWatch reports that a broker's registration was deleted, but queues no BrokerChange event.
 func (r *rig) fireRegistrationWatch(broker int32) {
-	r.inject(&model.WatchFired{Kind: model.NodeDeleted, Path: model.BrokerIDPath(broker)})
+	r.inject(&model.WatchFired{Kind: model.NodeDeleted, Path: znode.BrokerIDPath(broker)})
 }
 
 // triggerFailover makes the rig's controller resign and win the next election.
-func (r *rig) triggerFailover() { r.deleteZnode(model.ControllerPath) }
+func (r *rig) triggerFailover() { r.deleteZnode(znode.ControllerPath) }
 
 // makeBroker2Controller takes the role away from the rig's controller, and fences its writes with a later epoch.
 func (r *rig) makeBroker2Controller() {
-	r.putZnode(model.ControllerPath, controllerZnodeOf(2))
-	r.putZnode(model.ControllerEpochPath, model.EncodeControllerEpoch(9))
+	r.putZnode(znode.ControllerPath, controllerZnodeOf(2))
+	r.putZnode(znode.ControllerEpochPath, znode.EncodeControllerEpoch(9))
 }
 
 // controllerZnodeOf returns the data of a /controller znode that names broker.
 func controllerZnodeOf(broker int32) []byte {
 	const version, timestamp, noKRaftEpoch = 1, 1, -1
-	return model.EncodeController(version, broker, timestamp, noKRaftEpoch)
+	return znode.EncodeController(version, broker, timestamp, noKRaftEpoch)
 }
 
 // Topics.
@@ -82,7 +83,7 @@ func onBrokers(replicas ...int32) []int32 { return replicas }
 
 // writeTopicT writes the znode of topic t, with one list of replicas for each partition.
 func (r *rig) writeTopicT(partitions ...[]int32) {
-	r.putZnode(model.TopicPath("t"), encodeTopic(model.Uuid{1}, partitions...))
+	r.putZnode(znode.TopicPath("t"), encodeTopic(model.Uuid{1}, partitions...))
 }
 
 // addPartitionT1 gives topic t a second partition.
@@ -92,24 +93,24 @@ func (r *rig) addPartitionT1(replicas []int32) { r.writeTopicT(onBrokers(1, 2, 3
 func (r *rig) createTopic(topic string, replicas []int32) {
 	var id model.Uuid
 	copy(id[:], topic)
-	r.putZnode(model.TopicPath(topic), encodeTopic(id, replicas))
+	r.putZnode(znode.TopicPath(topic), encodeTopic(id, replicas))
 	r.run()
 }
 
 func encodeTopic(id model.Uuid, partitions ...[]int32) []byte {
-	topic := model.TopicAssignment{Version: 3, ID: id}
+	topic := znode.TopicAssignment{Version: 3, ID: id}
 	for n, replicas := range partitions {
-		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+		topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{
 			Partition:         int32(n),
 			ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
 		})
 	}
-	return model.EncodeTopic(topic)
+	return znode.EncodeTopic(topic)
 }
 
 // configure replaces the config of topic t with one setting.
 func (r *rig) configure(name, value string) {
-	r.putZnode(model.TopicConfigPath("t"), model.EncodeConfig(map[string]string{name: value}))
+	r.putZnode(znode.TopicConfigPath("t"), znode.EncodeConfig(map[string]string{name: value}))
 }
 
 // Requests. A method that sends one returns its ID.
@@ -145,8 +146,8 @@ func (r *rig) clientReassignsT0To(brokers ...int32) uint64 {
 
 // clientReassignsT0ByZnodeTo makes the same request through /admin/reassign_partitions.
 func (r *rig) clientReassignsT0ByZnodeTo(brokers ...int32) {
-	request := []model.PartitionReassignment{{TopicPartition: t0, Replicas: brokers}}
-	r.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions(request))
+	request := []znode.PartitionReassignment{{TopicPartition: t0, Replicas: brokers}}
+	r.putZnode(znode.ReassignPartitionsPath, znode.EncodeReassignPartitions(request))
 }
 
 func (r *rig) clientRequestsElection(kind model.ElectionType, partitions ...model.TopicPartition) uint64 {
@@ -156,14 +157,14 @@ func (r *rig) clientRequestsElection(kind model.ElectionType, partitions ...mode
 // clientMarksForDeletion creates the topics' znodes under /admin/delete_topics, as a client.
 func (r *rig) clientMarksForDeletion(topics ...string) {
 	for _, topic := range topics {
-		r.putZnode(model.DeleteTopicPath(topic), nil)
+		r.putZnode(znode.DeleteTopicPath(topic), nil)
 	}
 }
 
 // operatorRequestsSteppedDeletion requests a deletion without that znode, in order to step through it.
 func (r *rig) operatorRequestsSteppedDeletion(topic string) {
 	r.hold.RequestStepped(topic)
-	r.world.Push(&model.WatchFired{Path: model.DeleteTopicsPath, Kind: model.NodeChildrenChanged})
+	r.world.Push(&model.WatchFired{Path: znode.DeleteTopicsPath, Kind: model.NodeChildrenChanged})
 }
 
 // operatorConfirms confirms the erasure to which the pending step belongs, and writes the markers that are due.
@@ -199,7 +200,7 @@ func (r *rig) leaderProposesISR(isr ...int32) {
 // leaderWritesISRToZooKeeper changes the ISR of t-0 behind the controller's back, as broker 1 would before Kafka 2.7.
 func (r *rig) leaderWritesISRToZooKeeper(isr ...int32) {
 	state := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 1, ISR: isr}, ControllerEpoch: 1}
-	r.putZnode(model.TopicPartitionStatePath(t0), model.EncodePartitionState(state))
+	r.putZnode(znode.TopicPartitionStatePath(t0), znode.EncodePartitionState(state))
 }
 
 // States of the cluster. Each leaves the controller idle.
@@ -246,7 +247,7 @@ func requestPreferredElection(r *rig) {
 
 func requestPreferredElectionByZnode(r *rig) {
 	r.makeBroker2Preferred()
-	r.putZnode(model.PreferredReplicaElectionPath, []byte(`{"version":1,"partitions":[{"topic":"t","partition":0}]}`))
+	r.putZnode(znode.PreferredReplicaElectionPath, []byte(`{"version":1,"partitions":[{"topic":"t","partition":0}]}`))
 }
 
 func requestUncleanElection(r *rig) {

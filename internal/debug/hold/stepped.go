@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // A topic deletion is stepped if the operator requested it while the controller was paused, in order to
@@ -27,7 +29,7 @@ func (h *Hold) CanStep(topic string) bool { return !h.deletionOf(topic).logsGone
 
 // RequestStepped requests a stepped deletion. The caller must then fire the watch on /admin/delete_topics.
 func (h *Hold) RequestStepped(topic string) {
-	h.OperatorWrites([]string{model.DeleteTopicPath(topic)})
+	h.OperatorWrites([]string{znode.DeleteTopicPath(topic)})
 	h.operator.stepped[topic] = &steppedDeletion{}
 
 	// If the topic was still queued, the pending step may be one of its deletion already.
@@ -44,7 +46,7 @@ func (h *Hold) HasStepped() bool { return len(h.operator.stepped) > 0 }
 func (h *Hold) SteppedTopics() []string { return slices.Sorted(maps.Keys(h.operator.stepped)) }
 
 // Stepped returns a description of the stepped deletions, or nil if there are none.
-func (h *Hold) Stepped() *model.HeldRequest {
+func (h *Hold) Stepped() *frame.HeldRequest {
 	if !h.HasStepped() {
 		return nil
 	}
@@ -69,7 +71,7 @@ func (h *Hold) AddStepped(call *model.Call, result *model.Result) {
 	for i := range result.Ops {
 		op := &call.Ops[i]
 		listing := &result.Ops[i]
-		if op.Kind != model.OpChildren || op.Path != model.DeleteTopicsPath || listing.Code != model.CodeOK {
+		if op.Kind != model.OpChildren || op.Path != znode.DeleteTopicsPath || listing.Code != model.CodeOK {
 			continue
 		}
 
@@ -92,7 +94,7 @@ func (h *Hold) MarkersCall(topics []string) *model.Call {
 	call := &model.Call{Purpose: "create_delete_marker", Fenced: true, Epoch: h.engine.View().EpochZkVersion}
 	for _, topic := range topics {
 		h.operator.stepped[topic].mayHaveMarker = true
-		call.Ops = append(call.Ops, model.Op{Kind: model.OpCreate, Path: model.DeleteTopicPath(topic)})
+		call.Ops = append(call.Ops, model.Op{Kind: model.OpCreate, Path: znode.DeleteTopicPath(topic)})
 	}
 	return call
 }
@@ -104,7 +106,7 @@ func (h *Hold) FinishMarkers(written []string) {
 	for _, topic := range written {
 		delete(h.operator.stepped, topic)
 		if slices.Contains(h.work.deletingTopics, topic) {
-			h.addPrecondition(model.DeleteTopicPath(topic))
+			h.addPrecondition(znode.DeleteTopicPath(topic))
 		}
 	}
 }
@@ -112,7 +114,7 @@ func (h *Hold) FinishMarkers(written []string) {
 // hasNoMarker reports whether topic's deletion is stepped, and ZooKeeper is not known to have any trace of it.
 func (h *Hold) hasNoMarker(topic string) bool {
 	deletion := h.operator.stepped[topic]
-	isInZooKeeper := h.tree().Find(model.DeleteTopicPath(topic)) != nil && !h.tree().IsUnwritten(topic)
+	isInZooKeeper := h.tree().Find(znode.DeleteTopicPath(topic)) != nil && !h.tree().IsUnwritten(topic)
 	return deletion != nil && !deletion.mayHaveMarker && !isInZooKeeper
 }
 
@@ -120,6 +122,6 @@ func (h *Hold) hasNoMarker(topic string) bool {
 // carry it out unasked.
 func (h *Hold) forgetStepped() {
 	for topic := range h.operator.stepped {
-		h.Disown(model.DeleteTopicPath(topic))
+		h.Disown(znode.DeleteTopicPath(topic))
 	}
 }

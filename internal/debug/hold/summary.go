@@ -4,6 +4,8 @@ import (
 	"cmp"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // This file caches the descriptions of the controller's pending requests, which the UI asks for in
@@ -31,11 +33,11 @@ type summaryKey struct {
 
 // Request returns the election, deletion or reassignment that the controller is working on or about
 // to start, or nil if there is none.
-func (h *Hold) Request() *model.HeldRequest { return h.summary().held.shown() }
+func (h *Hold) Request() *frame.HeldRequest { return h.summary().held.shown() }
 
 // Requests returns the results of both Request and Stepped. They come from the same snapshot, so
 // the caller can compare them.
-func (h *Hold) Requests() (held, stepped *model.HeldRequest) {
+func (h *Hold) Requests() (held, stepped *frame.HeldRequest) {
 	summary := h.summary()
 	return summary.held.shown(), summary.stepped.shown()
 }
@@ -44,9 +46,9 @@ func (h *Hold) Requests() (held, stepped *model.HeldRequest) {
 func (h *Hold) summary() *requestSummary {
 	key := summaryKey{
 		revision:             h.revision,
-		deletionZnodes:       h.Children(model.DeleteTopicsPath).Len(),
-		hasElectionZnode:     !h.znode(model.PreferredReplicaElectionPath).Missing,
-		hasReassignmentZnode: !h.znode(model.ReassignPartitionsPath).Missing,
+		deletionZnodes:       h.Children(znode.DeleteTopicsPath).Len(),
+		hasElectionZnode:     !h.znode(znode.PreferredReplicaElectionPath).Missing,
+		hasReassignmentZnode: !h.znode(znode.ReassignPartitionsPath).Missing,
 	}
 	if key != h.lastSummary.key {
 		stepped := h.describeStepped()

@@ -3,7 +3,7 @@ package hold
 import (
 	"strings"
 
-	"kstate/model"
+	"kstate/internal/util/text"
 )
 
 // These constants limit how many names a message to the operator spells out.
@@ -17,13 +17,13 @@ const (
 // returns a count followed by the given noun, such as "5 topics".
 func nameFew[T any](list []T, noun string) string {
 	if len(list) > maxNamesInPhrase {
-		return model.Plural(len(list), noun)
+		return text.Plural(len(list), noun)
 	}
-	return model.FirstOf(list, maxNamesInPhrase, " and ")
+	return text.FirstOf(list, maxNamesInPhrase, " and ")
 }
 
 // listTopics joins the first maxTopicsListed topics with commas, and counts any others.
-func listTopics(topics []string) string { return model.FirstOf(topics, maxTopicsListed, ", ") }
+func listTopics(topics []string) string { return text.FirstOf(topics, maxTopicsListed, ", ") }
 
 // sentences joins the non-empty texts as sentences. It omits the final period, following the
 // convention for notices.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file finds out who is waiting for a paused controller: the operator, another client or a
@@ -106,14 +107,14 @@ func (h *Hold) ChangesLiveISR(event model.Event) bool {
 // anyNotifiedPartition reports whether an ISR change notification in ZooKeeper names a partition that
 // satisfies match. To be safe, it also returns true if the notifications are unknown or invalid.
 func (h *Hold) anyNotifiedPartition(match func(model.TopicPartition) bool) bool {
-	notifications := h.tree().Find(model.IsrChangeNotificationPath)
+	notifications := h.tree().Find(znode.IsrChangeNotificationPath)
 	if notifications == nil {
 		return true
 	}
 
 	for _, name := range notifications.Names() {
-		z := h.znode(model.IsrChangeNotificationPath + "/" + name)
-		partitions, err := model.DecodeIsrChange(z.Path, z.Data)
+		z := h.znode(znode.IsrChangeNotificationPath + "/" + name)
+		partitions, err := znode.DecodeIsrChange(z.Path, z.Data)
 		if err != nil || slices.ContainsFunc(partitions, match) {
 			return true
 		}

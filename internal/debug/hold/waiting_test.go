@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // How long a pause may last depends on who is waiting for the controller. These tests check what the Hold knows:
@@ -140,7 +141,7 @@ func TestChangesLiveISRIgnoresTopicsBeingDeleted(t *testing.T) {
 			byID := alterPartitionEvent(model.AlterPartitionEntry{TopicID: topicID})
 			wantEqual(t, "AlterPartition with the topic's ID", r.hold.ChangesLiveISR(byID), tt.want)
 
-			r.putZnode(model.IsrChangePath("0000000001"), model.EncodeIsrChange([]model.TopicPartition{tt.partition}))
+			r.putZnode(znode.IsrChangePath("0000000001"), znode.EncodeIsrChange([]model.TopicPartition{tt.partition}))
 			wantEqual(t, "notification in ZooKeeper", r.hold.ChangesLiveISR(&model.IsrChangeNotification{}), tt.want)
 		})
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file follows the controller's steps to learn which request it is working on and how far it has
@@ -52,7 +53,7 @@ func (h *Hold) trackWork(step model.Step, result model.Result) {
 		w.unwrittenChoices = append(w.unwrittenChoices, step)
 		// With this strategy, an unclean election is allowed only by the topic's config.
 		if step.Verdict.Unclean && step.Verdict.Strategy == model.OfflineStrategy {
-			h.addWritePrecondition(model.TopicConfigPath(step.Topic))
+			h.addWritePrecondition(znode.TopicConfigPath(step.Topic))
 		}
 
 	case *model.Call:

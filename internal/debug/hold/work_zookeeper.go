@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file records the ZooKeeper calls of the controller's current event in h.work. Reads show what the
@@ -17,15 +18,15 @@ func (h *Hold) trackRead(call *model.Call, result model.Result) {
 		return
 	}
 
-	switch model.ParsePath(first.Path).Kind {
-	case model.PartitionStateZnode:
+	switch znode.ParsePath(first.Path).Kind {
+	case znode.PartitionStateZnode:
 		h.work.lastStateRead = stateRead{ops: call.Ops, results: result.Ops}
 
-	case model.PreferredReplicaElectionZnode, model.ReassignPartitionsZnode:
+	case znode.PreferredReplicaElectionZnode, znode.ReassignPartitionsZnode:
 		exists := result.Ops[0].Code == model.CodeOK
 		if exists && !h.work.hasWritten && isRequestByZnode(h.engine.Current().Event) {
 			h.addWritePrecondition(first.Path)
-			if first.Path == model.ReassignPartitionsPath {
+			if first.Path == znode.ReassignPartitionsPath {
 				h.trackReassignmentZnode(result.Ops[0].Data)
 			}
 		}
@@ -83,7 +84,7 @@ func isRemoved(r *model.OpResult) bool {
 func (h *Hold) trackRemoval(path string) {
 	h.Disown(path)
 
-	if ref := model.ParsePath(path); ref.Kind == model.DeleteTopicZnode && h.IsDropping() {
+	if ref := znode.ParsePath(path); ref.Kind == znode.DeleteTopicZnode && h.IsDropping() {
 		d := h.drops.inProgress
 		d.leftoverMarkers = slices.DeleteFunc(d.leftoverMarkers, func(topic string) bool { return topic == ref.Topic })
 	}
@@ -112,7 +113,7 @@ func (r *stateRead) replacedBy(write *model.Op) *model.LeaderAndIsr {
 	if !found || r.results[i].Stat.Version != write.Version {
 		return nil
 	}
-	state, present, err := model.DecodePartitionState(write.Path, r.results[i].Data)
+	state, present, err := znode.DecodePartitionState(write.Path, r.results[i].Data)
 	if !present || err != nil {
 		return nil
 	}

@@ -6,6 +6,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file reads the local copy of the cluster's znodes (see Options.Znodes). That needs no I/O, but
@@ -41,7 +42,7 @@ func (h *Hold) allowsUnclean(topicConfig model.Znode) bool {
 // isTiered reports whether topic uses tiered storage.
 func (h *Hold) isTiered(topic string) bool {
 	// The error doesn't matter, because the brokers wouldn't apply an invalid config either.
-	z := h.znode(model.TopicConfigPath(topic))
-	config, _ := model.DecodeConfig(z.Path, z.Data)
+	z := h.znode(znode.TopicConfigPath(topic))
+	config, _ := znode.DecodeConfig(z.Path, z.Data)
 	return model.IsOn(config["remote.storage.enable"])
 }

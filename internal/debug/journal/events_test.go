@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // A history folds a run of similar events into one episode. A journal keeps only an event's text, so
@@ -32,22 +34,22 @@ func TestRecordedEventsAreFoldedLikeLiveOnes(t *testing.T) {
 // countEpisodes returns the number of episodes in a history where event occurs three times, and writes the
 // state of another partition each time. If duringDrain is set, they happen while a broker is being drained.
 func countEpisodes(event model.Event, duringDrain bool) int {
-	h := model.NewHistory(1 << 20)
+	h := history.NewHistory(1 << 20)
 	if duringDrain {
-		h.Append(model.Record{Input: &model.Remarked{Text: "drain broker 1", Leaders: model.Begins}})
+		h.Append(history.Record{Input: &model.Remarked{Text: "drain broker 1", Leaders: model.Begins}})
 	}
 
 	queued := model.QueuedEvent{Event: event}
 	for partition := range int32(3) {
-		write := model.Op{Kind: model.OpSet, Path: model.TopicPartitionStatePath(model.TP("t", partition))}
+		write := model.Op{Kind: model.OpSet, Path: znode.TopicPartitionStatePath(model.TP("t", partition))}
 		steps := []model.Step{&model.Begin{Event: queued}, &model.Call{Ops: []model.Op{write}}, &model.End{Event: queued}}
 		for _, step := range steps {
-			h.Append(model.Record{At: 5_000, Inferred: true, Step: step})
+			h.Append(history.Record{At: 5_000, Inferred: true, Step: step})
 		}
 	}
 
 	if duringDrain {
-		h.Append(model.Record{At: 6_000, Input: &model.Remarked{Text: "broker 1 drained", Leaders: model.Ends}})
+		h.Append(history.Record{At: 6_000, Input: &model.Remarked{Text: "broker 1 drained", Leaders: model.Ends}})
 	}
 	return h.Snapshot().Episodes.Len()
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // FormatVersion is the version that this program writes, and the newest that it can read.
@@ -30,7 +31,7 @@ type Header struct {
 	From      uint64 `json:"from"`      // number of the first record in this file
 	Oldest    uint64 `json:"oldest"`    // number of the oldest record still on disk when this file began
 
-	Mode      model.Mode `json:"mode"`                 // kstate's mode
+	Mode      frame.Mode `json:"mode"`                 // kstate's mode
 	Source    string     `json:"source"`               // the ZooKeeper address with chroot
 	ClusterID string     `json:"cluster_id,omitempty"` // /cluster/id, if known
 	Began     int64      `json:"began"`                // when the recording began, in Unix milliseconds

@@ -15,6 +15,7 @@ import (
 
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // The values of Open's newestOnly argument.
@@ -27,7 +28,7 @@ const (
 func mustCreate(t *testing.T, opt Options) *Writer {
 	t.Helper()
 	opt.flushAfter = 5 * time.Millisecond
-	opt.Header.Mode = model.LabMode
+	opt.Header.Mode = frame.LabMode
 	opt.Header.Kstate = "test"
 
 	w, err := Create(opt)

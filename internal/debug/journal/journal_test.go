@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/history"
 )
 
 // These tests write each kind of record to a journal file, and read it back. The Writer numbers its records
@@ -59,8 +61,8 @@ func TestRecordsAreReadAsTheyWereWritten(t *testing.T) {
 		w.Settled(sendNumber, send, model.Result{At: someTime})
 		w.Input(numberedInput(1))
 		w.Input(numberedInput(2))
-		w.Seen(model.Record{At: someTime, Inferred: true, Step: partitionGoesOnline(model.TP("t", 0))})
-		w.Command(someTime, model.DeleteTopic{Topic: "t"})
+		w.Seen(history.Record{At: someTime, Inferred: true, Step: partitionGoesOnline(model.TP("t", 0))})
+		w.Command(someTime, command.DeleteTopic{Topic: "t"})
 		w.Notice(someTime, model.Warn, "mind")
 		w.Engine(someTime, []byte(`{"ID":7}`))
 	})
@@ -151,7 +153,7 @@ func TestLikeTransitionsAreReadAsOneRecord(t *testing.T) {
 // When kstate only observes a controller, it infers that controller's transitions.
 func TestInferredTransitionIsReadAsInferred(t *testing.T) {
 	records := roundTrip(t, func(w *Writer) {
-		w.Seen(model.Record{At: someTime, Inferred: true, Step: partitionGoesOnline(model.TP("t", 0))})
+		w.Seen(history.Record{At: someTime, Inferred: true, Step: partitionGoesOnline(model.TP("t", 0))})
 	})
 
 	mustHaveSpans(t, records, recordSpan{Taken, 1, 1})

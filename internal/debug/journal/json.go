@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"unicode/utf8"
 
-	"kstate/model"
+	"kstate/internal/util/text"
 )
 
 // A jsonBuffer builds JSON by appending to a byte slice. It is faster than encoding/json, which
@@ -119,7 +119,7 @@ func appendString[T string | []byte](buf []byte, s T) []byte {
 				copied = i + size
 			} else if !strconv.IsPrint(r) {
 				buf = append(buf, s[copied:i]...)
-				buf = append(buf, model.PrintableJSON([]byte(string(r)))...)
+				buf = append(buf, text.PrintableJSON([]byte(string(r)))...)
 				copied = i + size
 			}
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // masked replaces a secret. It is valid base64, so it also works for fields of type []byte.
@@ -14,18 +14,18 @@ const masked = "/masked/"
 
 // secretFreeRoots are the parts of ZooKeeper's tree in which Kafka keeps no secrets.
 var secretFreeRoots = []string{
-	model.BrokersPath,
-	model.AdminPath,
-	model.ControllerPath,
-	model.IsrChangeNotificationPath,
-	model.LogDirEventNotificationPath,
-	model.ClusterPath,
-	model.ProducerIDBlockPath,
-	model.FeaturePath,
-	model.ConsumersPath,
-	model.ConfigChangesPath,
-	model.MigrationPath,
-	model.ACLPath,
+	znode.BrokersPath,
+	znode.AdminPath,
+	znode.ControllerPath,
+	znode.IsrChangeNotificationPath,
+	znode.LogDirEventNotificationPath,
+	znode.ClusterPath,
+	znode.ProducerIDBlockPath,
+	znode.FeaturePath,
+	znode.ConsumersPath,
+	znode.ConfigChangesPath,
+	znode.MigrationPath,
+	znode.ACLPath,
 }
 
 // maskData returns the data of the znode at path with its secrets masked. In a config, only the
@@ -38,7 +38,7 @@ func maskData(path string, data []byte) []byte {
 		return []byte(masked)
 	}
 
-	config, secretNames, readable := model.SecretSettings(path, data)
+	config, secretNames, readable := znode.SecretSettings(path, data)
 	if !readable {
 		return []byte(masked)
 	}
@@ -49,20 +49,20 @@ func maskData(path string, data []byte) []byte {
 	for _, name := range secretNames {
 		config[name] = masked
 	}
-	return model.EncodeConfig(config)
+	return znode.EncodeConfig(config)
 }
 
 // isRecognizedPath reports whether path begins with one of secretFreeRoots or is under /config.
 func isRecognizedPath(path string) bool {
 	startsPath := func(root string) bool { return strings.HasPrefix(path, root) }
-	return slices.ContainsFunc(secretFreeRoots, startsPath) || strings.HasPrefix(path, model.ConfigPath+"/")
+	return slices.ContainsFunc(secretFreeRoots, startsPath) || strings.HasPrefix(path, znode.ConfigPath+"/")
 }
 
 // MaskSettings returns a copy of a broker's settings with the secret values masked.
 func MaskSettings(settings map[string]string) map[string]string {
 	result := make(map[string]string, len(settings))
 	for name, value := range settings {
-		if model.IsSecretBrokerSetting(name) && value != "" {
+		if znode.IsSecretBrokerSetting(name) && value != "" {
 			value = masked
 		}
 		result[name] = value
@@ -125,7 +125,7 @@ func maskObject(object map[string]any) (changed bool) {
 	}
 
 	for key, value := range object {
-		if model.IsSecret(key) {
+		if znode.IsSecret(key) {
 			changed = maskString(object, key) || changed
 		}
 		changed = maskValue(value) || changed
@@ -136,7 +136,7 @@ func maskObject(object map[string]any) (changed bool) {
 // isSecretPair reports whether object is a name/value pair whose name is that of a secret.
 func isSecretPair(object map[string]any) bool {
 	for _, key := range []string{"Name", "name", "Key", "key"} {
-		if name, ok := object[key].(string); ok && model.IsSecret(name) {
+		if name, ok := object[key].(string); ok && znode.IsSecret(name) {
 			return true
 		}
 	}

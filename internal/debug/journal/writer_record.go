@@ -1,6 +1,10 @@
 package journal
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/history"
+)
 
 // This file has the Writer's recording methods. Each queues an entry to be encoded in the
 // background, and does nothing on a nil *Writer. All times are Unix milliseconds.
@@ -47,7 +51,7 @@ func (w *Writer) Taken(at int64, event, aside uint64, s model.Step) {
 }
 
 // Seen records an input or step of a controller that kstate is only observing.
-func (w *Writer) Seen(r model.Record) {
+func (w *Writer) Seen(r history.Record) {
 	if w == nil {
 		return
 	}
@@ -61,13 +65,13 @@ func (w *Writer) Seen(r model.Record) {
 }
 
 // Command records an operator command, with its secrets masked.
-func (w *Writer) Command(at int64, c model.Command) {
+func (w *Writer) Command(at int64, c command.Command) {
 	if w == nil {
 		return
 	}
 
 	// encodeMasked recognizes secrets by field name, so it can't find them inside a znode's data.
-	if write, ok := c.(model.WriteZnode); ok {
+	if write, ok := c.(command.WriteZnode); ok {
 		write.Data = maskData(write.Path, write.Data)
 		c = write
 	}

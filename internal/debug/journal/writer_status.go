@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // Status describes a Writer's progress and any write error.
@@ -40,10 +40,10 @@ func (w *Writer) Status() (Status, bool) {
 }
 
 // DashboardStatus returns the status to display on the dashboard, or nil if w is nil.
-func (w *Writer) DashboardStatus() *model.JournalStatus {
+func (w *Writer) DashboardStatus() *frame.JournalStatus {
 	status, ok := w.Status()
 	if !ok {
 		return nil
 	}
-	return &model.JournalStatus{Lost: status.Lost, Failing: status.Err}
+	return &frame.JournalStatus{Lost: status.Lost, Failing: status.Err}
 }

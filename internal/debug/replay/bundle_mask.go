@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/internal/query"
+	"kstate/internal/util/text"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
@@ -114,7 +115,7 @@ func (m *mask) removeFreeText(line *bundleLine, record query.Record) {
 	switch line.Type {
 	case "write":
 		const maxListedPaths = 3
-		line.What = "changed " + model.FirstOf(line.Paths, maxListedPaths, ", ")
+		line.What = "changed " + text.FirstOf(line.Paths, maxListedPaths, ", ")
 	case "transition":
 		topic := record.Parts().Topic
 		line.Subject = m.topic(topic) + line.Subject[len(topic):]

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file masks the names and secrets in the data of a bundle's znodes.
@@ -15,13 +15,13 @@ import (
 // data returns a znode's data as it should appear in a bundle. If malformed data has to be masked,
 // it is replaced with a placeholder that is also malformed.
 func (m *mask) data(path string, data []byte) []byte {
-	kind := model.ParsePath(path).Kind
+	kind := znode.ParsePath(path).Kind
 	switch {
 	case len(data) == 0:
 		return data
-	case model.HasForeignData(path):
+	case znode.HasForeignData(path):
 		return nil
-	case kind == model.ConfigEntityZnode:
+	case kind == znode.ConfigEntityZnode:
 		return m.configData(path, data)
 	case !m.masksNames():
 		return data
@@ -41,7 +41,7 @@ var harmlessValue = regexp.MustCompile(`^(?i:true|false|(?:compact|delete|,)+|[-
 // configData removes the secrets from a config znode. If names are masked, it also removes the
 // settings that could contain one.
 func (m *mask) configData(path string, data []byte) []byte {
-	config, secrets, readable := model.SecretSettings(path, data)
+	config, secrets, readable := znode.SecretSettings(path, data)
 	if readable && secrets == nil && !m.masksNames() {
 		return data
 	}
@@ -55,34 +55,34 @@ func (m *mask) configData(path string, data []byte) []byte {
 		}
 		return m.masksNames() && (!harmlessValue.MatchString(value) || strings.HasPrefix(name, "listener.name."))
 	})
-	return model.EncodeConfig(config)
+	return znode.EncodeConfig(config)
 }
 
 // reencode decodes a znode's data and encodes it again, with aliases in place of the names.
-func (m *mask) reencode(kind model.ZnodeKind, path string, data []byte) ([]byte, error) {
+func (m *mask) reencode(kind znode.ZnodeKind, path string, data []byte) ([]byte, error) {
 	switch kind {
-	case model.BrokerZnode:
+	case znode.BrokerZnode:
 		return m.registrationData(path, data)
-	case model.ReassignPartitionsZnode:
-		reassignments, err := model.DecodeReassignPartitions(path, data)
+	case znode.ReassignPartitionsZnode:
+		reassignments, err := znode.DecodeReassignPartitions(path, data)
 		for i := range reassignments {
 			reassignments[i].Topic = m.topic(reassignments[i].Topic)
 		}
-		return model.EncodeReassignPartitions(reassignments), err
-	case model.PreferredReplicaElectionZnode, model.IsrChangeZnode: // These have the same format.
-		partitions, err := model.DecodeIsrChange(path, data)
+		return znode.EncodeReassignPartitions(reassignments), err
+	case znode.PreferredReplicaElectionZnode, znode.IsrChangeZnode: // These have the same format.
+		partitions, err := znode.DecodeIsrChange(path, data)
 		for i := range partitions {
 			partitions[i].Topic = m.topic(partitions[i].Topic)
 		}
-		return model.EncodeIsrChange(partitions), err
-	case model.TopicZnode, model.PartitionStateZnode, model.ControllerZnode, model.LogDirEventZnode,
-		model.FeatureZnode, model.ProducerIDBlockZnode, model.MigrationZnode:
+		return znode.EncodeIsrChange(partitions), err
+	case znode.TopicZnode, znode.PartitionStateZnode, znode.ControllerZnode, znode.LogDirEventZnode,
+		znode.FeatureZnode, znode.ProducerIDBlockZnode, znode.MigrationZnode:
 		return keepNumericFields(data)
-	case model.ControllerEpochZnode:
-		_, err := model.DecodeControllerEpoch(path, data)
+	case znode.ControllerEpochZnode:
+		_, err := znode.DecodeControllerEpoch(path, data)
 		return data, err
-	case model.ClusterIDZnode:
-		return model.EncodeClusterID(maskedText), nil
+	case znode.ClusterIDZnode:
+		return znode.EncodeClusterID(maskedText), nil
 	}
 
 	// The other znodes need no data, but some clients store their address in them.
@@ -91,7 +91,7 @@ func (m *mask) reencode(kind model.ZnodeKind, path string, data []byte) ([]byte,
 
 // registrationData masks the hosts, listeners and rack in a broker's registration.
 func (m *mask) registrationData(path string, data []byte) ([]byte, error) {
-	b, err := model.DecodeBroker(path, data)
+	b, err := znode.DecodeBroker(path, data)
 	for i := range b.Endpoints {
 		endpoint := &b.Endpoints[i]
 		endpoint.Host = m.hosts.aliasFor("host", endpoint.Host)
@@ -100,7 +100,7 @@ func (m *mask) registrationData(path string, data []byte) ([]byte, error) {
 	b.Rack = m.hosts.aliasFor("rack", b.Rack)
 
 	const listenerNamesVersion = 4 // the first version of the znode that has listener names
-	return model.EncodeBroker(&b.Broker, max(b.Version, listenerNamesVersion), b.JMXPort, 0), err
+	return znode.EncodeBroker(&b.Broker, max(b.Version, listenerNamesVersion), b.JMXPort, 0), err
 }
 
 var (
@@ -117,7 +117,7 @@ func keepNumericFields(data []byte) ([]byte, error) {
 	}
 
 	maps.DeleteFunc(fields, func(name string, value json.RawMessage) bool {
-		isKstateMarker := string(value) == `"kstate"` // see model.EncodeBrokerless
+		isKstateMarker := string(value) == `"kstate"` // see znode.EncodeBrokerless
 		hasSafeValue := numericJSON.Match(value) || name == "topic_id" || isKstateMarker
 		return !simpleFieldName.MatchString(name) || !hasSafeValue
 	})

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file decides which znodes go into a bundle, and masks the names in their paths.
@@ -65,7 +66,7 @@ const entityDepth = 3
 
 // path returns a znode's path as it appears in a bundle. ok is false if the bundle omits the znode.
 func (m *mask) path(path string) (masked string, ok bool) {
-	ref := model.ParsePath(path)
+	ref := znode.ParsePath(path)
 	if path == "" || m.omits(path, ref) {
 		return "", false
 	}
@@ -80,25 +81,25 @@ func (m *mask) path(path string) (masked string, ok bool) {
 
 // omits reports whether a bundle leaves out the znode at path. Bundles omit users, delegation
 // tokens, ACLs, consumers and anything that doesn't belong to Kafka.
-func (m *mask) omits(path string, ref model.ZnodeRef) bool {
+func (m *mask) omits(path string, ref znode.ZnodeRef) bool {
 	switch ref.Kind {
-	case model.UnknownZnode, model.ConsumersZnode, model.DelegationTokenZnode, model.ACLZnode, model.ConfigChangeZnode:
+	case znode.UnknownZnode, znode.ConsumersZnode, znode.DelegationTokenZnode, znode.ACLZnode, znode.ConfigChangeZnode:
 		return true
-	case model.ConfigEntityZnode:
+	case znode.ConfigEntityZnode:
 		return m.omitsConfig(path, ref)
 	}
 	return false
 }
 
-func (m *mask) omitsConfig(path string, ref model.ZnodeRef) bool {
-	isTopicOrBroker := ref.Entity == model.ConfigTypeTopics || ref.Entity == model.ConfigTypeBrokers
+func (m *mask) omitsConfig(path string, ref znode.ZnodeRef) bool {
+	isTopicOrBroker := ref.Entity == znode.ConfigTypeTopics || ref.Entity == znode.ConfigTypeBrokers
 	if !isTopicOrBroker || strings.Count(path, "/") > entityDepth {
 		return true
 	}
 
 	// A child of /config/brokers that is neither a broker ID nor the default could have any name,
 	// and there is no alias for it.
-	_, isBrokerID := model.ParseID(model.ChildName(path))
-	hasSafeName := ref.Topic != "" || isBrokerID || path == model.BrokerDefaultConfigPath()
+	_, isBrokerID := znode.ParseID(znode.ChildName(path))
+	hasSafeName := ref.Topic != "" || isBrokerID || path == znode.BrokerDefaultConfigPath()
 	return m.masksNames() && !hasSafeName
 }

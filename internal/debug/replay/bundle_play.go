@@ -10,9 +10,12 @@ import (
 	"kstate/internal/debug/journal"
 	"kstate/internal/util/limit"
 	"kstate/internal/util/progress"
+	"kstate/internal/util/text"
 	"kstate/internal/util/userfile"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // bundleFiles holds a bundle's files, keyed by their names within the bundle.
@@ -44,7 +47,7 @@ func newBundleSource(path string, files bundleFiles) *Source {
 		}
 		return nil
 	}
-	return &Source{Name: path, Mode: model.TraceMode, Play: play}
+	return &Source{Name: path, Mode: frame.TraceMode, Play: play}
 }
 
 func playBundle(p *Player, path string, files bundleFiles) error {
@@ -92,7 +95,7 @@ func readVersions(files bundleFiles) (*Versions, error) {
 	}
 
 	if v.Format < firstBundleFormat || v.Format > answersBundleFormat {
-		return nil, fmt.Errorf("it has format %d; use kstate %s or newer", v.Format, model.Printable(v.Kstate))
+		return nil, fmt.Errorf("it has format %d; use kstate %s or newer", v.Format, text.Printable(v.Kstate))
 	}
 	return &v, nil
 }
@@ -163,10 +166,10 @@ func applyBundleZnodes(tree *Znodes, changed []bundleZnode) error {
 
 // entry converts l back to an entry. A record that can't be restored becomes a log line.
 func (l *bundleLine) entry() Entry {
-	e := Entry{Record: model.Record{At: l.At, EventSeq: l.Event, Inferred: l.Inferred}}
+	e := Entry{Record: history.Record{At: l.At, EventSeq: l.Event, Inferred: l.Inferred}}
 	switch l.Type {
 	case "write":
-		e.Input = &model.Written{Who: l.Who, What: l.What, Zxid: l.Zxid, Session: l.Session, Paths: l.Paths}
+		e.Input = &history.Written{Who: l.Who, What: l.What, Zxid: l.Zxid, Session: l.Session, Paths: l.Paths}
 	case "remark":
 		e.Input = &model.Remarked{Text: l.What}
 	case "event":

@@ -13,6 +13,7 @@ import (
 	"kstate/internal/util/progress"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // A Bundle holds a cluster snapshot and, optionally, its recent history, ready to be written as a
@@ -111,7 +112,7 @@ type pastWriter struct {
 func (w *pastWriter) writeNotices(past *Loaded) {
 	for _, notice := range past.Frame.Notices {
 		warning := &Entry{
-			Record: model.Record{At: past.Frame.History.At(0).At, Step: &model.Log{Text: notice.Text}},
+			Record: history.Record{At: past.Frame.History.At(0).At, Step: &model.Log{Text: notice.Text}},
 			Doubt:  cmp.Or(past.doubtKinds[notice.Text], "missing"),
 		}
 		w.writeLine(w.mask.line(warning), nil)
@@ -132,7 +133,7 @@ func (w *pastWriter) writeRecords(past *Loaded) {
 }
 
 // writtenZnodes returns the znodes that ZooKeeper had at m, or nil if they are unknown.
-func writtenZnodes(m *model.Moment) *znodes.Tree {
+func writtenZnodes(m *history.Moment) *znodes.Tree {
 	tree, known := znodes.Of(m)
 	if !known {
 		return nil

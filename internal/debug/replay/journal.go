@@ -8,7 +8,7 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
 	"kstate/internal/util/limit"
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // Journal opens the kstate journal at path. Playback shows every record in the journal and also
@@ -30,9 +30,9 @@ func newJournalSource(name string, open journalOpener) (*Source, error) {
 	defer in.Close()
 
 	// A journal that no engine can rerun can still be shown as a trace.
-	mode := model.ReplayMode
+	mode := frame.ReplayMode
 	if _, err := debugger.NewReplay(in); err != nil {
-		mode = model.TraceMode
+		mode = frame.TraceMode
 	}
 
 	play := func(p *Player) error { return playJournal(p, open) }

@@ -8,6 +8,7 @@ import (
 	"kstate/internal/debug/journal"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // A journalController reconstructs the state of the Kafka controller that a journal recorded,
@@ -79,7 +80,7 @@ func (c *journalController) play(rec *journal.Record) {
 	case journal.Input:
 		c.restoreRequest(rec)
 		if reproduced == 0 {
-			c.playInputOrStep(model.Record{At: rec.At, EventSeq: c.memory.eventSeq(), Input: rec.Input})
+			c.playInputOrStep(history.Record{At: rec.At, EventSeq: c.memory.eventSeq(), Input: rec.Input})
 		}
 	case journal.Taken: // one step, or a run of state transitions
 		for i := reproduced; i < rec.Moves; i++ {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A controllerMemory reconstructs a recorded controller's in-memory state from the controller's
@@ -89,7 +90,7 @@ func (m *controllerMemory) apply(p *Player, e Entry) bool {
 		m.applyBrokerLink(item)
 	case *model.Watch:
 		// Only the active controller watches the list of brokers.
-		if item.Child && item.Path == model.BrokerIDsPath {
+		if item.Child && item.Path == znode.BrokerIDsPath {
 			m.setActive(item.On)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"kstate/model"
 )
 
-// maxShownEvents is how many of the queued events a model.Moment lists.
+// maxShownEvents is how many of the queued events a history.Moment lists.
 const maxShownEvents = 12
 
 // An eventQueue reconstructs the controller's event queue. A journal records an event only when its

@@ -6,7 +6,7 @@ import (
 
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
-	"kstate/model"
+	"kstate/model/history"
 )
 
 // An engineRerun feeds a journal's records to this release's controller engine, and tracks whether
@@ -24,14 +24,14 @@ type engineRerun struct {
 
 // newEngineRerun prepares to rerun the records of in. The rerun calls play for each input, and for
 // each step that matches the recording, just before the engine processes it.
-func newEngineRerun(in *journal.Reader, play func(model.Record)) *engineRerun {
+func newEngineRerun(in *journal.Reader, play func(history.Record)) *engineRerun {
 	replay, err := debugger.NewReplay(in)
 	if err != nil {
 		return &engineRerun{} // The journal can still be played without an engine.
 	}
 
 	r := &engineRerun{replay: replay}
-	replay.Before = func(inputOrStep model.Record) {
+	replay.Before = func(inputOrStep history.Record) {
 		r.reproduced++
 		play(inputOrStep)
 	}

@@ -8,6 +8,7 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/debug/debugger"
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // This file reports the state of a journal's controller to the player. The state comes from the
@@ -23,7 +24,7 @@ func (c *journalController) leadership(tp model.TopicPartition) *model.LeaderIsr
 }
 
 // annotate implements clusterState.
-func (c *journalController) annotate(r *model.Record, needsMoment bool) {
+func (c *journalController) annotate(r *history.Record, needsMoment bool) {
 	if c.rerun.inSync {
 		c.annotateFromEngine(r, needsMoment)
 	} else {
@@ -35,7 +36,7 @@ func (c *journalController) annotate(r *model.Record, needsMoment bool) {
 	}
 }
 
-func (c *journalController) annotateFromEngine(r *model.Record, needsMoment bool) {
+func (c *journalController) annotateFromEngine(r *history.Record, needsMoment bool) {
 	e := c.rerun.replay.Engine
 	r.Digest = e.Digest()
 	if !needsMoment {
@@ -43,13 +44,13 @@ func (c *journalController) annotateFromEngine(r *model.Record, needsMoment bool
 	}
 
 	moment := debugger.MomentOf(e)
-	moment.Brokers = model.BrokerStatuses(moment.View)
+	moment.Brokers = history.BrokerStatuses(moment.View)
 	moment.Channels = c.external.Channels()
 	c.external.Checkpoint(moment, e)
 	r.Before = moment
 }
 
-func (c *journalController) annotateFromMemory(r *model.Record, needsMoment bool) {
+func (c *journalController) annotateFromMemory(r *history.Record, needsMoment bool) {
 	c.memory.annotate(r, needsMoment)
 	if r.Before == nil || !c.rerun.isPossible() {
 		return
@@ -58,7 +59,7 @@ func (c *journalController) annotateFromMemory(r *model.Record, needsMoment bool
 	// Stand in for the engine by adding the details that it would have supplied.
 	moment := r.Before
 	moment.Event = c.memory.event
-	moment.Open = &model.OpenRequests{Total: model.NotKept}
+	moment.Open = &model.OpenRequests{Total: history.NotKept}
 	moment.Channels = c.external.Channels()
 	moment.Settings = c.settings
 	moment.Queue, moment.QueueLen = c.queue.before(c.recordNumber, r.At)

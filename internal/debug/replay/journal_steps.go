@@ -4,6 +4,8 @@ import (
 	"kstate/internal/debug/hold"
 	"kstate/internal/debug/journal"
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // This file plays single inputs, steps and results for a journalController. An input is something
@@ -12,7 +14,7 @@ import (
 
 // playInputOrStep forwards r to the player and updates the reconstructed state. It doesn't matter
 // whether r comes from the engine or straight from the journal.
-func (c *journalController) playInputOrStep(r model.Record) {
+func (c *journalController) playInputOrStep(r history.Record) {
 	// A pause is shown on the next step. But an input between events shows that the controller was
 	// idle, not paused. Only an engine could have told the two apart in advance.
 	if r.Step != nil {
@@ -45,8 +47,8 @@ func (c *journalController) playInputOrStep(r model.Record) {
 }
 
 // decodeStep returns the i'th step of rec, completed from the memory instead of by an engine.
-func (c *journalController) decodeStep(rec *journal.Record, i int) model.Record {
-	r := model.Record{
+func (c *journalController) decodeStep(rec *journal.Record, i int) history.Record {
+	r := history.Record{
 		At:             rec.At,
 		EventSeq:       rec.Event,
 		AdminRequestID: rec.Aside,
@@ -62,7 +64,7 @@ func (c *journalController) decodeStep(rec *journal.Record, i int) model.Record 
 }
 
 // isAdminRequest reports whether r is a step of an admin request that runs outside the event queue.
-func isAdminRequest(r *model.Record) bool { return r.AdminRequestID != 0 }
+func isAdminRequest(r *history.Record) bool { return r.AdminRequestID != 0 }
 
 // restoreRequest puts the request back into rec's input, if that is a broker's response. A journal
 // stores only the kind of the request there.
@@ -114,13 +116,13 @@ func (c *journalController) applyResult(recordNumber uint64, result model.Result
 // noteWrittenMarkers turns the stand-ins of the topics that call rewrites into real markers. A journal lacks the
 // call that creates a stepped deletion's marker, but no such write is made before it.
 func (c *journalController) noteWrittenMarkers(call *model.Call) {
-	if !c.tree.HasChildren(model.DeleteTopicsPath) {
+	if !c.tree.HasChildren(znode.DeleteTopicsPath) {
 		return
 	}
 
 	for _, topic := range hold.RewrittenTopics(call) {
 		if c.tree.IsUnwritten(topic) {
-			c.tree.Edit(model.DeleteTopicPath(topic)).Version = 0
+			c.tree.Edit(znode.DeleteTopicPath(topic)).Version = 0
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A controller changes some of its in-memory state without recording a step, and a journal omits
@@ -108,11 +109,11 @@ func popThrough[T any](queue *[]*T, matches func(*T) bool) *T {
 // topic is gone. A real controller clears that state itself, but journals recorded in observe mode
 // don't include those steps.
 func (m *controllerMemory) applyObservedZnode(z *model.ZnodeSeen) {
-	ref := model.ParsePath(z.Path)
+	ref := znode.ParsePath(z.Path)
 	switch {
-	case ref.Kind == model.TopicZnode && z.Gone && z.Missed:
+	case ref.Kind == znode.TopicZnode && z.Gone && z.Missed:
 		m.DropTopic(ref.Topic)
-	case ref.Kind == model.ControllerEpochZnode:
+	case ref.Kind == znode.ControllerEpochZnode:
 		m.forgetDeletions()
 	}
 }

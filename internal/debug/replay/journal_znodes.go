@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file updates a recorded controller's in-memory state from its ZooKeeper calls. Whatever the
@@ -33,21 +34,21 @@ func (m *controllerMemory) applyCallResult(call *model.Call, result *model.Resul
 }
 
 func (m *controllerMemory) applyOpResult(op *model.Op, result *model.OpResult) {
-	ref := model.ParsePath(op.Path)
+	ref := znode.ParsePath(op.Path)
 	isWrite := op.Kind == model.OpCreate || op.Kind == model.OpSet
 
 	switch {
-	case op.Kind == model.OpGet && ref.Kind == model.ControllerZnode && result.Code == model.CodeNoNode:
+	case op.Kind == model.OpGet && ref.Kind == znode.ControllerZnode && result.Code == model.CodeNoNode:
 		m.setController(model.NoBroker)
 	case result.Code != model.CodeOK || result.Check != model.CodeOK:
 		// Any other failure tells the controller nothing.
-	case op.Kind == model.OpSet && ref.Kind == model.ControllerEpochZnode:
+	case op.Kind == model.OpSet && ref.Kind == znode.ControllerEpochZnode:
 		m.becomeController()
-	case op.Kind == model.OpChildren && ref.Kind == model.TopicsZnode:
+	case op.Kind == model.OpChildren && ref.Kind == znode.TopicsZnode:
 		m.setTopics(result.Children)
 	case op.Kind == model.OpGet:
 		m.learnZnode(ref, &model.Znode{Path: op.Path, Data: result.Data, Stat: result.Stat}, readAccess)
-	case isWrite && ref.Kind != model.ControllerZnode:
+	case isWrite && ref.Kind != znode.ControllerZnode:
 		m.learnZnode(ref, &model.Znode{Path: op.Path, Data: op.Data, Stat: result.Stat}, writeAccess)
 	}
 }
@@ -58,12 +59,12 @@ func (m *controllerMemory) noteCandidacy(call *model.Call) {
 	for i := range call.Ops {
 		op := &call.Ops[i]
 		switch {
-		case op.Kind == model.OpCreate && op.Path == model.ControllerPath:
-			m.candidate.ID, _, _ = model.DecodeController(op.Path, op.Data)
+		case op.Kind == model.OpCreate && op.Path == znode.ControllerPath:
+			m.candidate.ID, _, _ = znode.DecodeController(op.Path, op.Data)
 			m.candidate.Status = model.ControllerActive
 			m.candidate.Self = true
-		case op.Kind == model.OpSet && op.Path == model.ControllerEpochPath:
-			m.candidate.Epoch, _ = model.DecodeControllerEpoch(op.Path, op.Data)
+		case op.Kind == model.OpSet && op.Path == znode.ControllerEpochPath:
+			m.candidate.Epoch, _ = znode.DecodeControllerEpoch(op.Path, op.Data)
 			m.candidateEpochVersion = op.Version + 1
 		}
 	}
@@ -72,12 +73,12 @@ func (m *controllerMemory) noteCandidacy(call *model.Call) {
 // applyObservedWrites applies the partition state writes of an observed controller.
 func (m *controllerMemory) applyObservedWrites(call *model.Call) {
 	for _, op := range call.Ops {
-		ref := model.ParsePath(op.Path)
-		if ref.Kind != model.PartitionStateZnode {
+		ref := znode.ParsePath(op.Path)
+		if ref.Kind != znode.PartitionStateZnode {
 			continue
 		}
 
-		if state, present, err := model.DecodePartitionState(op.Path, op.Data); present && err == nil {
+		if state, present, err := znode.DecodePartitionState(op.Path, op.Data); present && err == nil {
 			m.ensurePartition(ref.TopicPartition(), state.ISR...)
 			m.PutLeadership(ref.TopicPartition(), &state)
 		}
@@ -107,26 +108,26 @@ func (m *controllerMemory) setTopics(names []string) {
 
 // learnZnode updates the in-memory state from a znode that the controller read or wrote. Like the
 // controller, it learns nothing from a znode that can't be decoded.
-func (m *controllerMemory) learnZnode(ref model.ZnodeRef, z *model.Znode, how access) {
+func (m *controllerMemory) learnZnode(ref znode.ZnodeRef, z *model.Znode, how access) {
 	switch ref.Kind {
-	case model.ControllerZnode:
-		if id, present, err := model.DecodeController(z.Path, z.Data); present && err == nil {
+	case znode.ControllerZnode:
+		if id, present, err := znode.DecodeController(z.Path, z.Data); present && err == nil {
 			m.setController(id)
 		}
-	case model.ControllerEpochZnode:
+	case znode.ControllerEpochZnode:
 		// After a lost response, the controller reads the epoch to find out whether it was elected.
-		epoch, err := model.DecodeControllerEpoch(z.Path, z.Data)
+		epoch, err := znode.DecodeControllerEpoch(z.Path, z.Data)
 		isRegistered := m.candidate.Self && m.candidate.ID == m.controller.ID
 		if err == nil && isRegistered && epoch == m.candidate.Epoch {
 			m.becomeController()
 		}
-	case model.BrokerZnode:
+	case znode.BrokerZnode:
 		m.learnBroker(ref.Broker, z)
-	case model.TopicZnode:
-		if assignment, present, err := model.DecodeTopic(z.Path, z.Data); present && err == nil {
+	case znode.TopicZnode:
+		if assignment, present, err := znode.DecodeTopic(z.Path, z.Data); present && err == nil {
 			m.learnAssignment(ref.Topic, &assignment, how)
 		}
-	case model.PartitionStateZnode:
+	case znode.PartitionStateZnode:
 		m.learnPartitionState(ref.TopicPartition(), z)
 	}
 }
@@ -135,7 +136,7 @@ func (m *controllerMemory) learnZnode(ref model.ZnodeRef, z *model.Znode, how ac
 // added only when the controller opens a channel to them.
 func (m *controllerMemory) learnBroker(id int32, z *model.Znode) {
 	known := m.Broker(id)
-	registration, err := model.DecodeBroker(z.Path, z.Data)
+	registration, err := znode.DecodeBroker(z.Path, z.Data)
 	if err != nil || known == nil || known.Epoch != z.Stat.Czxid {
 		return
 	}
@@ -146,7 +147,7 @@ func (m *controllerMemory) learnBroker(id int32, z *model.Znode) {
 }
 
 func (m *controllerMemory) learnPartitionState(tp model.TopicPartition, z *model.Znode) {
-	state, present, err := model.DecodePartitionState(z.Path, z.Data)
+	state, present, err := znode.DecodePartitionState(z.Path, z.Data)
 	if !present || err != nil {
 		return
 	}
@@ -162,7 +163,7 @@ func (m *controllerMemory) learnPartitionState(tp model.TopicPartition, z *model
 // learnAssignment records a topic's replica assignment. A read can add partitions but can't change
 // existing ones, unless records are missing. Reads are ignored while the topic is being deleted.
 // Kafka: KafkaController.processPartitionModifications.
-func (m *controllerMemory) learnAssignment(topic string, assignment *model.TopicAssignment, how access) {
+func (m *controllerMemory) learnAssignment(topic string, assignment *znode.TopicAssignment, how access) {
 	if how == readAccess && m.IsQueued(topic) {
 		return
 	}

@@ -6,7 +6,9 @@ import (
 
 	"kstate/internal/query"
 	"kstate/internal/util/term"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // A Line is a history record in the form used for printing and for storage in a bundle.
@@ -65,7 +67,7 @@ func lineOf(e *Entry) *Line {
 		}
 	}
 
-	if write, ok := e.Input.(*model.Written); ok {
+	if write, ok := e.Input.(*history.Written); ok {
 		l.Type = "write"
 		l.What = write.What
 		l.Who = write.Who
@@ -105,7 +107,7 @@ func (l *Line) String() string {
 	for _, span := range l.Spans() {
 		b.WriteString(span.Text)
 	}
-	return model.Printable(b.String())
+	return text.Printable(b.String())
 }
 
 // Spans is like String but returns styled text for a terminal.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -88,7 +89,7 @@ func (p *failurePrinter) flush() error {
 			continue
 		}
 		line := &seen.lastRepeat
-		line.What = fmt.Sprintf("repeated %s, last at this time: %s", model.Plural(seen.repeats, "time"), line.What)
+		line.What = fmt.Sprintf("repeated %s, last at this time: %s", text.Plural(seen.repeats, "time"), line.What)
 		firstErr = cmp.Or(firstErr, p.print(line))
 	}
 

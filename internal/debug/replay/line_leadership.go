@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // Leadership passes each line of tp's leadership history during the span to the callback. The
@@ -77,7 +78,7 @@ func (h *leadershipHistory) attributeToCall(step model.Step, result model.Result
 	if call.Writes() {
 		who = "the controller"
 	}
-	h.previous = &Entry{Record: model.Record{At: result.At, Step: step}, Who: who}
+	h.previous = &Entry{Record: history.Record{At: result.At, Step: step}, Who: who}
 }
 
 // printChange prints the partition's current state if it differs from the one printed last.

@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // Earlier is the notice that the oldest part of a recording was left out to save memory.
@@ -24,9 +26,9 @@ func (s *Source) Load(span Span, bytes int64, isStart func(*Entry) bool) (*Loade
 		player:      p,
 		isStart:     isStart,
 		budgetBytes: bytes,
-		history:     model.NewHistory(bytes),
+		history:     history.NewHistory(bytes),
 		result: &Loaded{
-			Frame:      model.Frame{Mode: s.Mode, ReadOnly: true, Source: s.Name},
+			Frame:      frame.Frame{Mode: s.Mode, ReadOnly: true, Source: s.Name},
 			Start:      notFound,
 			Last:       notFound,
 			doubtKinds: map[string]string{},
@@ -54,7 +56,7 @@ type loader struct {
 	isStart     func(*Entry) bool
 	budgetBytes int64
 
-	history *model.History
+	history *history.History
 	result  *Loaded
 
 	count     int   // the number of records appended, and so the index of the next one
@@ -97,7 +99,7 @@ func (l *loader) addNotice(doubt *Entry) {
 }
 
 // addRecord appends r to the history and keeps Loaded.Last up to date.
-func (l *loader) addRecord(r model.Record) {
+func (l *loader) addRecord(r history.Record) {
 	needsMoment := l.history.NeedsMoment(&r) || l.count == l.result.Start
 	l.player.cluster.annotate(&r, needsMoment)
 
@@ -125,7 +127,7 @@ func (l *loader) addRecord(r model.Record) {
 func (l *loader) finish() *Loaded {
 	p := l.player
 	result := l.result
-	l.addRecord(model.Record{Position: p.position + 1, At: p.now, Input: &model.ReplayEnd{}})
+	l.addRecord(history.Record{Position: p.position + 1, At: p.now, Input: &history.ReplayEnd{}})
 
 	result.Frame.History = l.history.Snapshot()
 	result.Frame.Settings = p.settings

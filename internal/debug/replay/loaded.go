@@ -4,13 +4,13 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/zk/znodes"
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // Loaded holds a recorded history that Source.Load has read into memory.
 type Loaded struct {
 	// Frame holds the source's mode, name and history. Its notices warn of damaged or missing data.
-	Frame model.Frame
+	Frame frame.Frame
 	// Start is the index of the record at which to open the history.
 	Start int
 	// Last is the index of the last record at which the cluster's state is known. That may be
@@ -27,7 +27,7 @@ type Loaded struct {
 // Snapshot returns the cluster snapshot for frame f of this history, using t as its znodes. The
 // given settings, which may be nil, override those stored in a bundle. They don't override a
 // recorded controller's own settings.
-func (l *Loaded) Snapshot(f *model.Frame, t *znodes.Tree, given *config.Broker) *state.Snapshot {
+func (l *Loaded) Snapshot(f *frame.Frame, t *znodes.Tree, given *config.Broker) *state.Snapshot {
 	snap := state.SnapshotOf(*t, config.OfSettingValues(f.Settings)).With(l.bundleSettings).With(given)
 	if !f.Mode.Observes() {
 		return snap.With(config.OfSettingValues(f.Settings))

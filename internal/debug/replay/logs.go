@@ -11,8 +11,11 @@ import (
 
 	"kstate/internal/logs/kafkalog"
 	"kstate/internal/logs/triage"
+	"kstate/internal/util/text"
 	"kstate/internal/util/userfile"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // Logs reads the given broker logs and returns a Source that merges them by time. Timestamps
@@ -40,7 +43,7 @@ type parsedLogs struct {
 func readLogs(ctx context.Context, files []userfile.Source, opt kafkalog.Options) (*parsedLogs, error) {
 	logs := &parsedLogs{name: files[0].Name, confirming: map[int32]bool{}}
 	if len(files) > 1 {
-		logs.name = model.Plural(len(files), "log") + " of Kafka"
+		logs.name = text.Plural(len(files), "log") + " of Kafka"
 	}
 
 	// The filter sees each line before playback, so it is also the place to find the confirming brokers.
@@ -71,7 +74,7 @@ func (logs *parsedLogs) source(ctx context.Context, say func(string)) *Source {
 	}
 
 	play := func(p *Player) error { return logs.playTo(ctx, p, say) }
-	return &Source{Name: logs.name, Mode: model.TraceMode, Play: play}
+	return &Source{Name: logs.name, Mode: frame.TraceMode, Play: play}
 }
 
 // playTo plays the logs to p. It ends with remarks about unresolved problems, and sets p.summary.
@@ -89,7 +92,7 @@ func (logs *parsedLogs) playTo(ctx context.Context, p *Player, say func(string))
 			return fmt.Errorf("%s: no line says what a broker or a controller did; "+
 				"give a broker's server.log, controller.log or state-change.log", logs.name)
 		}
-		cluster.entry = Entry{Record: model.Record{At: extent.To}}
+		cluster.entry = Entry{Record: history.Record{At: extent.To}}
 		cluster.remark("the log has no warning, and says nothing of leaders, a start or a stop")
 	}
 	if err == nil {
@@ -121,13 +124,13 @@ func (logs *parsedLogs) playLines(ctx context.Context, cluster *logCluster, say 
 
 	duplicates, err := logs.Play(ctx, onLine, onDoubt)
 	if duplicates > 0 {
-		logs.sayDuplicatesOnce.Do(func() { say("skipped (duplicate): " + model.Plural(duplicates, "line")) })
+		logs.sayDuplicatesOnce.Do(func() { say("skipped (duplicate): " + text.Plural(duplicates, "line")) })
 	}
 	cluster.applyAssumedChange()
 	return err
 }
 
-func (logs *parsedLogs) summarize(cluster *logCluster) []model.SummaryEntry {
+func (logs *parsedLogs) summarize(cluster *logCluster) []frame.SummaryEntry {
 	return cluster.triage.Summary(triage.Coverage{
 		Extent:           cluster.extent,
 		Ends:             logs.Ends(),

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/logs/logtext"
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // A leader logs a change before it tries to write it, so the first line is only a proposal:
@@ -87,7 +88,7 @@ func (k *logCluster) reportUnconfirmed() {
 			continue
 		}
 
-		k.entry = Entry{Record: model.Record{At: max(k.player.now, proposal.entry.At)}, Who: proposal.entry.Who}
+		k.entry = Entry{Record: history.Record{At: max(k.player.now, proposal.entry.At)}, Who: proposal.entry.Who}
 		k.remarkOnFailure(tp, proposal.describeRequest()+" at "+k.extent.Clock(proposal.entry.At)+
 			", and the logs do not show that the controller accepted that")
 	}

@@ -7,6 +7,7 @@ import (
 	"kstate/internal/logs/logtext"
 	"kstate/internal/logs/triage"
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // A logCluster reconstructs a cluster's state from the logs of Kafka 0.11 to 3.9, and emits an entry
@@ -69,7 +70,7 @@ func (k *logCluster) isGone(topic string) bool { return k.deleted[topic] && !k.K
 // applies it before any relevant line other than that change's own outcome.
 func (k *logCluster) read(line *kafkalog.Line) {
 	k.line = line
-	k.entry = Entry{Record: model.Record{At: line.At}}
+	k.entry = Entry{Record: history.Record{At: line.At}}
 	if k.player.isPastEnd(line.At) {
 		k.applyAssumedChange()
 		k.player.emit(k.entry) // stops playback

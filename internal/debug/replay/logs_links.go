@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"kstate/internal/logs/logtext"
-	"kstate/model"
+	"kstate/model/history"
 )
 
 // A controller that can't connect to a broker logs a warning and keeps retrying. This file tracks
@@ -68,7 +68,7 @@ func (k *logCluster) forgetUnreached(isAbandoned func(link) bool) {
 
 // reportUnreached emits a remark for each broker that a controller still hadn't reached when the logs end.
 func (k *logCluster) reportUnreached() {
-	k.entry = Entry{Record: model.Record{At: k.player.now}}
+	k.entry = Entry{Record: history.Record{At: k.player.now}}
 	for _, l := range slices.SortedFunc(maps.Keys(k.unreachedSince), compareLinks) {
 		k.remark(fmt.Sprintf("the logs end, and do not show that controller %d reached broker %d after its warning",
 			l.controller, l.broker))

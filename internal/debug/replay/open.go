@@ -11,8 +11,8 @@ import (
 	"kstate/internal/logs/kafkalog"
 	"kstate/internal/logs/triage"
 	"kstate/internal/util/limit"
+	"kstate/internal/util/text"
 	"kstate/internal/util/userfile"
-	"kstate/model"
 )
 
 // ErrNotAlone reports that a journal or a bundle was given together with other files.
@@ -87,7 +87,7 @@ func whyNoLines(logs *parsedLogs) error {
 	case logs.Unread() != "":
 		return errors.New(logs.Unread())
 	case explanation != "":
-		return errors.New(model.Printable(logs.name + " has no line with a time, so it can't be replayed. " + explanation))
+		return errors.New(text.Printable(logs.name + " has no line with a time, so it can't be replayed. " + explanation))
 	case logs.UntimedWarning:
 		return fmt.Errorf("%s has no line with a time: give the log itself", logs.name)
 	}

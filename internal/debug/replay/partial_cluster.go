@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // A partialCluster is a cluster whose state is built up only from recorded changes. A partition is
@@ -27,7 +28,7 @@ func (c *partialCluster) leadership(tp model.TopicPartition) *model.LeaderIsrAnd
 
 // annotate implements clusterState. The history rebuilds a missing moment by applying the recorded
 // transitions to an earlier one, so annotate also stores a moment after any other kind of change.
-func (c *partialCluster) annotate(r *model.Record, needsMoment bool) {
+func (c *partialCluster) annotate(r *history.Record, needsMoment bool) {
 	r.Digest = c.Digest()
 	if !needsMoment && r.Digest == c.expectedDigest {
 		return
@@ -35,10 +36,10 @@ func (c *partialCluster) annotate(r *model.Record, needsMoment bool) {
 
 	// Without a list of the live brokers, a broker that was never mentioned may well be up.
 	c.BrokersUnknown = !c.brokersKnown
-	r.Before = &model.Moment{View: c.Freeze(), Controller: c.controller, Brokers: model.BrokerStatuses(&c.View)}
+	r.Before = &history.Moment{View: c.Freeze(), Controller: c.controller, Brokers: history.BrokerStatuses(&c.View)}
 	if !c.brokersKnown {
 		for i := range r.Before.Brokers {
-			r.Before.Brokers[i].State = model.BrokerUnknown
+			r.Before.Brokers[i].State = history.BrokerUnknown
 		}
 	}
 }

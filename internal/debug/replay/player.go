@@ -10,6 +10,8 @@ import (
 	"kstate/internal/logs/kafkalog"
 	"kstate/internal/util/progress"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // A Player receives the entries of a Source during playback. It connects the source with a
@@ -29,7 +31,7 @@ type Player struct {
 	bundleSettings *config.Broker       // the settings given when a bundle was made
 	bundleAnswers  state.BrokerAnswers  // the broker responses stored in a bundle
 	remark         string               // see Loaded.Remark
-	summary        []model.SummaryEntry // of Kafka's logs, once they have been played
+	summary        []frame.SummaryEntry // of Kafka's logs, once they have been played
 
 	// The progress of playback.
 	ctx         context.Context
@@ -44,7 +46,7 @@ type Player struct {
 type clusterState interface {
 	// annotate sets r.Digest, if the source has digests. If needsMoment is true, it also stores
 	// the current state of the cluster in r.Before.
-	annotate(r *model.Record, needsMoment bool)
+	annotate(r *history.Record, needsMoment bool)
 
 	// leadership returns a partition's current leader and ISR, or nil if they are unknown.
 	leadership(model.TopicPartition) *model.LeaderIsrAndControllerEpoch
@@ -83,7 +85,7 @@ func (p *Player) Doubt(kind, text string) {
 	}
 
 	warning := &model.Log{Logger: "kstate", Level: model.Warn, Text: text}
-	p.emit(Entry{Record: model.Record{At: p.now, Step: warning}, Doubt: kind})
+	p.emit(Entry{Record: history.Record{At: p.now, Step: warning}, Doubt: kind})
 }
 
 // play plays s until it ends, fails or is stopped.

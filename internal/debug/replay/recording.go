@@ -9,7 +9,8 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/logs/kafkalog"
 	"kstate/internal/util/userfile"
-	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // PastOptions specifies which recording to open and which part of it to use.
@@ -74,7 +75,7 @@ func OpenRecording(ctx context.Context, opt PastOptions) (*Recording, error) {
 
 // openFiles opens the journal, bundle or Kafka logs that opt specifies.
 func openFiles(ctx context.Context, opt PastOptions) (*Source, error) {
-	topic := model.ParsePath(opt.Only).Topic
+	topic := znode.ParsePath(opt.Only).Topic
 	switch {
 	case opt.Logs != nil:
 		return Logs(ctx, opt.Logs, topic, time.Local, opt.Say)
@@ -116,7 +117,7 @@ func (r *Recording) Opens(e *Entry) bool {
 		return e.At > r.At.Time.UnixMilli()
 	}
 
-	write, ok := e.Input.(*model.Written)
+	write, ok := e.Input.(*history.Written)
 	if !ok {
 		return false
 	}

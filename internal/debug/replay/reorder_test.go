@@ -5,6 +5,9 @@ import (
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // Moving a leader by reordering the replicas takes two writes: the assignment, and then the partition's
@@ -12,11 +15,11 @@ import (
 func TestReplicaReorderIsOneEpisode(t *testing.T) {
 	assignment := func(replicas string) model.Znode {
 		data := `{"version":1,"partitions":{"0":[` + replicas + `]}}`
-		return model.Znode{Path: model.TopicPath("t"), Data: []byte(data)}
+		return model.Znode{Path: znode.TopicPath("t"), Data: []byte(data)}
 	}
 	ledBy := func(leader string) model.Znode {
 		data := `{"controller_epoch":1,"leader":` + leader + `,"version":1,"leader_epoch":1,"isr":[1,2]}`
-		return model.Znode{Path: model.TopicPartitionStatePath(model.TP("t", 0)), Data: []byte(data)}
+		return model.Znode{Path: znode.TopicPartitionStatePath(model.TP("t", 0)), Data: []byte(data)}
 	}
 	initial := []model.Znode{assignment("1,2"), ledBy("1")}
 	writes := []model.Znode{assignment("2,1"), ledBy("2")}
@@ -49,10 +52,10 @@ func sourceOfWrites(initial, writes []model.Znode) *Source {
 
 		for i, node := range writes {
 			zxid := int64(i + 1)
-			record := model.Record{At: 2000 * zxid, Input: &model.Written{Paths: []string{node.Path}}}
+			record := history.Record{At: 2000 * zxid, Input: &history.Written{Paths: []string{node.Path}}}
 			playback.Write(record, zxid, []model.Znode{node})
 		}
 		return nil
 	}
-	return &Source{Mode: model.TraceMode, Play: play}
+	return &Source{Mode: frame.TraceMode, Play: play}
 }

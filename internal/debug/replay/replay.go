@@ -7,12 +7,14 @@ import (
 	"kstate/internal/query"
 	"kstate/internal/util/pipeline"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // A Source is a recorded cluster history that can be played any number of times.
 type Source struct {
 	Name string
-	Mode model.Mode          // ReplayMode or TraceMode
+	Mode frame.Mode          // ReplayMode or TraceMode
 	Play func(*Player) error // sends the whole history to the player, oldest entry first
 
 	ctx context.Context // cancels playback and receives its progress; may be nil
@@ -20,7 +22,7 @@ type Source struct {
 
 // An Entry is one record produced by playing a Source.
 type Entry struct {
-	model.Record
+	history.Record
 	Who string // the record's author, such as "broker 2"; empty if unknown
 
 	// Doubt is set if the entry is a warning about the recording itself. It holds the kind of
@@ -52,12 +54,12 @@ func (s *Source) Lines(span Span, print func(*Line) error) error {
 // LinesAndSummary is like Lines but also returns a summary of the span. Only Kafka's logs provide a
 // summary. The callback runs on a separate goroutine, because printing the log of an outage takes
 // nearly as long as analyzing it.
-func (s *Source) LinesAndSummary(span Span, print func(*Line) error) ([]model.SummaryEntry, error) {
+func (s *Source) LinesAndSummary(span Span, print func(*Line) error) ([]frame.SummaryEntry, error) {
 	p := &Player{from: span.From, to: span.To}
 
 	// A step is printed before its result is known, so a step that fails gets a second line.
 	p.onResult = func(step model.Step, result model.Result) {
-		record := query.Record{Record: &model.Record{At: result.At, Step: step, Result: &result}}
+		record := query.Record{Record: &history.Record{At: result.At, Step: step, Result: &result}}
 		if record.Bad() {
 			p.emit(Entry{Record: *record.Record})
 		}

@@ -7,7 +7,7 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/zk/datadir"
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // openTransactions opens ZooKeeper's snapshots and transaction logs as a Recording.
@@ -32,7 +32,7 @@ func openTransactions(ctx context.Context, opt PastOptions) (*Recording, error) 
 	if err != nil {
 		return nil, err
 	}
-	r := &Recording{Source: &Source{Name: dir.String(), Mode: model.TraceMode, ctx: ctx}}
+	r := &Recording{Source: &Source{Name: dir.String(), Mode: frame.TraceMode, ctx: ctx}}
 
 	// A partition's history needs its initial state even if the time range has no transactions. So
 	// start one transaction early, and let r.Span hide that one.

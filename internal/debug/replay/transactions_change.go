@@ -6,14 +6,17 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/report"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // A znodeChange describes a transaction's effect on one znode.
 type znodeChange struct {
 	fullPath string // as in the transaction log
 	path     string // without the chroot
-	ref      model.ZnodeRef
+	ref      znode.ZnodeRef
 
 	// What happened to the znode. If none of these is set, its data was changed.
 	created    bool
@@ -45,23 +48,23 @@ func (c *znodeChange) inKafkaTerms() string {
 	}
 
 	switch c.ref.Kind {
-	case model.PartitionStateZnode:
+	case znode.PartitionStateZnode:
 		return c.describePartitionState()
-	case model.TopicZnode:
+	case znode.TopicZnode:
 		return c.describeTopic()
-	case model.BrokerZnode:
+	case znode.BrokerZnode:
 		return c.describeBroker()
-	case model.ControllerZnode:
+	case znode.ControllerZnode:
 		return c.describeController()
-	case model.ControllerEpochZnode:
+	case znode.ControllerEpochZnode:
 		return c.describeControllerEpoch()
-	case model.DeleteTopicZnode:
+	case znode.DeleteTopicZnode:
 		return c.describeDeletionRequest()
-	case model.ReassignPartitionsZnode:
+	case znode.ReassignPartitionsZnode:
 		return c.describeReassignmentRequest()
-	case model.PreferredReplicaElectionZnode:
+	case znode.PreferredReplicaElectionZnode:
 		return c.describeElectionRequest()
-	case model.ConfigEntityZnode:
+	case znode.ConfigEntityZnode:
 		return c.describeConfig()
 	}
 	return ""
@@ -73,14 +76,14 @@ func (c *znodeChange) describePartitionState() string {
 		return tp + ": its state is deleted"
 	}
 
-	after, present, err := model.DecodePartitionState(c.path, c.newData)
+	after, present, err := znode.DecodePartitionState(c.path, c.newData)
 	if !present || err != nil {
 		return tp + ": its state cannot be read"
 	}
 	leader := "leader " + model.LeaderName(after.Leader)
 	isr := model.IDsOrNone(after.ISR)
 
-	before, present, err := model.DecodePartitionState(c.path, c.oldData)
+	before, present, err := znode.DecodePartitionState(c.path, c.oldData)
 	if c.oldData == nil || !present || err != nil {
 		return fmt.Sprintf("%s: %s, ISR %s", tp, leader, isr)
 	}
@@ -103,22 +106,22 @@ func (c *znodeChange) describeTopic() string {
 		return "topic " + topic + " is deleted"
 	}
 
-	after, present, err := model.DecodeTopic(c.path, c.newData)
+	after, present, err := znode.DecodeTopic(c.path, c.newData)
 	if !present || err != nil {
 		return ""
 	}
 	if c.created {
-		return fmt.Sprintf("topic %s is created with %s", topic, model.Plural(len(after.Partitions), "partition"))
+		return fmt.Sprintf("topic %s is created with %s", topic, text.Plural(len(after.Partitions), "partition"))
 	}
 
-	before, present, err := model.DecodeTopic(c.path, c.oldData)
+	before, present, err := znode.DecodeTopic(c.path, c.oldData)
 	if c.oldData == nil || !present || err != nil {
 		return "the assignment of topic " + topic + " changes"
 	}
 	return describeAssignmentChange(topic, &before, &after)
 }
 
-func describeAssignmentChange(topic string, before, after *model.TopicAssignment) string {
+func describeAssignmentChange(topic string, before, after *znode.TopicAssignment) string {
 	var clauses []string
 	for i := range after.Partitions {
 		p := &after.Partitions[i]
@@ -139,7 +142,7 @@ func describeAssignmentChange(topic string, before, after *model.TopicAssignment
 	if len(clauses) == 0 {
 		return "topic " + topic + " is written again, with the same replicas"
 	}
-	return model.FirstOf(clauses, maxChanges, "; ")
+	return text.FirstOf(clauses, maxChanges, "; ")
 }
 
 func (c *znodeChange) describeBroker() string {
@@ -154,14 +157,14 @@ func (c *znodeChange) describeBroker() string {
 
 func (c *znodeChange) describeController() string {
 	if c.deleted {
-		id, present, err := model.DecodeController(c.path, c.oldData)
+		id, present, err := znode.DecodeController(c.path, c.oldData)
 		if c.oldData == nil || !present || err != nil {
 			return "there is no controller any more"
 		}
 		return fmt.Sprintf("broker %d is no longer the controller", id)
 	}
 
-	id, present, err := model.DecodeController(c.path, c.newData)
+	id, present, err := znode.DecodeController(c.path, c.newData)
 	if !present || err != nil {
 		return ""
 	}
@@ -205,7 +208,7 @@ func (c *znodeChange) describeReassignmentRequest() string {
 		return "the request for a reassignment is removed"
 	}
 
-	reassignments, err := model.DecodeReassignPartitions(c.path, c.newData)
+	reassignments, err := znode.DecodeReassignPartitions(c.path, c.newData)
 	if err != nil || len(reassignments) == 0 {
 		if c.created {
 			return "a reassignment is requested"
@@ -217,7 +220,7 @@ func (c *znodeChange) describeReassignmentRequest() string {
 	for i, r := range reassignments {
 		clauses[i] = fmt.Sprintf("%s to %s", r.TopicPartition, model.IDsOrNone(r.Replicas))
 	}
-	return "a reassignment is requested: " + model.FirstOf(clauses, maxChanges, ", ")
+	return "a reassignment is requested: " + text.FirstOf(clauses, maxChanges, ", ")
 }
 
 // describeConfig lists an entity's new settings, with any secrets masked.
@@ -228,7 +231,7 @@ func (c *znodeChange) describeConfig() string {
 		return subject + " are deleted"
 	}
 
-	config, err := model.DecodeConfig(c.path, model.MaskedData(c.path, c.newData))
+	config, err := znode.DecodeConfig(c.path, command.MaskedData(c.path, c.newData))
 	if err != nil {
 		return subject + " change"
 	}

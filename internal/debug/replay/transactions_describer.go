@@ -5,7 +5,7 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/zk/datadir"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A describer describes ZooKeeper transactions and attributes them to brokers. A transaction names
@@ -79,15 +79,15 @@ func (d *describer) touchesCluster(txn *datadir.Txn) bool {
 // If no chroot was given, it returns the longest suffix that looks like a Kafka znode's path.
 func (d *describer) clusterPath(path string) (string, bool) {
 	if d.chroot != "" {
-		return model.StripChroot(d.chroot, path)
+		return znode.StripChroot(d.chroot, path)
 	}
-	if _, belongsToZooKeeper := model.StripChroot("/zookeeper", path); belongsToZooKeeper {
+	if _, belongsToZooKeeper := znode.StripChroot("/zookeeper", path); belongsToZooKeeper {
 		return path, false
 	}
 
 	// Drop one leading element at a time: /a/b/controller, /b/controller, /controller.
 	for suffix := path; suffix != ""; {
-		if isKafkaZnode(model.ParsePath(suffix).Kind) {
+		if isKafkaZnode(znode.ParsePath(suffix).Kind) {
 			return suffix, true
 		}
 		nextSlash := strings.IndexByte(suffix[1:], '/')
@@ -100,7 +100,7 @@ func (d *describer) clusterPath(path string) (string, bool) {
 }
 
 // isKafkaZnode reports whether Kafka uses znodes of the given kind. The root doesn't count.
-func isKafkaZnode(kind model.ZnodeKind) bool { return kind > model.RootZnode }
+func isKafkaZnode(kind znode.ZnodeKind) bool { return kind > znode.RootZnode }
 
 // noteBrokerSession records which broker owns txn's session if txn is a broker registration. Calling
 // it in a first pass allows even the session's earlier transactions to be attributed to that broker.
@@ -137,6 +137,6 @@ func (d *describer) findBroker(step *datadir.Step) *int32 {
 // registeredBroker returns the broker's ID if path is that of a broker registration.
 func (d *describer) registeredBroker(path string) (id int32, ok bool) {
 	path, _ = d.clusterPath(path)
-	ref := model.ParsePath(path)
-	return ref.Broker, ref.Kind == model.BrokerZnode
+	ref := znode.ParsePath(path)
+	return ref.Broker, ref.Kind == znode.BrokerZnode
 }

@@ -9,6 +9,8 @@ import (
 	"kstate/internal/zk/datadir"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // A transactionPlayer feeds one Kafka cluster's ZooKeeper transactions to a Player.
@@ -32,7 +34,7 @@ type transactionPlayer struct {
 
 // A pendingWrite is a transaction whose effect on the znodes isn't visible yet.
 type pendingWrite struct {
-	record model.Record
+	record history.Record
 	zxid   int64
 	paths  []string // the znodes that it changes
 }
@@ -88,9 +90,9 @@ func (t *transactionPlayer) setPending(step *datadir.Step) {
 		return
 	}
 
-	write := &model.Written{Who: txn.Who(), What: txn.Text(), Zxid: txn.Zxid, Session: txn.Session, Paths: paths}
+	write := &history.Written{Who: txn.Who(), What: txn.Text(), Zxid: txn.Zxid, Session: txn.Session, Paths: paths}
 	t.pending = pendingWrite{
-		record: model.Record{At: txn.At, Input: write, Inferred: txn.Doubt != ""},
+		record: history.Record{At: txn.At, Input: write, Inferred: txn.Doubt != ""},
 		zxid:   step.Txn.Zxid,
 		paths:  paths,
 	}
@@ -152,7 +154,7 @@ func (t *transactionPlayer) changedPaths(txn *datadir.Txn) []string {
 // be played. It excludes the znodes of old ZooKeeper-based consumers, which are written so often
 // that they would obscure everything else.
 func (t *transactionPlayer) playedPath(fullPath string) (string, bool) {
-	path, inChroot := model.StripChroot(t.chroot, fullPath)
+	path, inChroot := znode.StripChroot(t.chroot, fullPath)
 	if !inChroot {
 		return path, false
 	}
@@ -160,9 +162,9 @@ func (t *transactionPlayer) playedPath(fullPath string) (string, bool) {
 		return path, path == t.onlyPath
 	}
 
-	kind := model.ParsePath(path).Kind
-	belongsToKafka := isKafkaZnode(kind) || strings.HasPrefix(path, model.BrokersPath+"/")
-	return path, belongsToKafka && kind != model.ConsumersZnode
+	kind := znode.ParsePath(path).Kind
+	belongsToKafka := isKafkaZnode(kind) || strings.HasPrefix(path, znode.BrokersPath+"/")
+	return path, belongsToKafka && kind != znode.ConsumersZnode
 }
 
 // readZnode returns the current state of the cluster's znode at path, as a client would see it.

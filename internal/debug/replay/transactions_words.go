@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/internal/zk/datadir"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // maxChanges is how many changes of one transaction are described. A session can own thousands of
@@ -43,7 +45,7 @@ func (d *describer) summarize(step *datadir.Step) string {
 	if len(clauses) == 0 {
 		return "nothing changed"
 	}
-	return model.FirstOf(clauses, maxChanges, "; ")
+	return text.FirstOf(clauses, maxChanges, "; ")
 }
 
 func describeSessionEnd(txn *datadir.Txn) string {
@@ -108,7 +110,7 @@ func (d *describer) changes(step *datadir.Step) []*znodeChange {
 // newChange returns a change to the znode at fullPath, with just the znode's old state filled in.
 func (d *describer) newChange(step *datadir.Step, fullPath string) *znodeChange {
 	path, _ := d.clusterPath(fullPath)
-	c := &znodeChange{fullPath: fullPath, path: path, ref: model.ParsePath(path)}
+	c := &znodeChange{fullPath: fullPath, path: path, ref: znode.ParsePath(path)}
 
 	// ZooKeeper's snapshots are fuzzy, so the tree may already contain this transaction's result.
 	if node := step.Before.Tree.Find(fullPath); node != nil && node.Mzxid < step.Txn.Zxid {

@@ -8,6 +8,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // Znodes tracks a cluster during playback by following changes to its znodes. Paths don't include the chroot.
@@ -20,8 +21,8 @@ type Znodes struct {
 	player *Player
 
 	// Caches for annotate.
-	decoded *state.Cluster // the decoded tree; built on first use, and then kept up to date
-	moment  *model.Moment  // the current state; reset to nil by each change
+	decoded *state.Cluster  // the decoded tree; built on first use, and then kept up to date
+	moment  *history.Moment // the current state; reset to nil by each change
 
 	shadow   *shadow.Trail     // nil unless steps are inferred
 	reorders shadow.ReorderLog // groups the writes that reorder replicas into one event
@@ -46,7 +47,7 @@ func (z *Znodes) infersSteps() bool { return z.shadow != nil }
 
 // Write plays the transaction with the given zxid and emits r as its record. The slice holds the
 // new state of each znode that the transaction changed.
-func (z *Znodes) Write(r model.Record, zxid int64, changes []model.Znode) {
+func (z *Znodes) Write(r history.Record, zxid int64, changes []model.Znode) {
 	if z.infersSteps() {
 		var updates []shadow.Update
 		for _, changed := range changes {
@@ -77,7 +78,7 @@ func (z *Znodes) emitRemark(r *model.Remarked, at int64) {
 	if r == nil || p.err != nil || p.isPastEnd(at) {
 		return
 	}
-	p.err = p.visit(&Entry{Record: model.Record{Position: p.position, At: at, Input: r}})
+	p.err = p.visit(&Entry{Record: history.Record{Position: p.position, At: at, Input: r}})
 }
 
 // apply stores the changed znodes, unless playback has stopped.
@@ -122,7 +123,7 @@ func (z *Znodes) Close() {
 }
 
 // annotate implements clusterState.
-func (z *Znodes) annotate(r *model.Record, needsMoment bool) {
+func (z *Znodes) annotate(r *history.Record, needsMoment bool) {
 	if !needsMoment {
 		return
 	}
@@ -132,7 +133,7 @@ func (z *Znodes) annotate(r *model.Record, needsMoment bool) {
 		forEachZnode(&z.tree, z.decoded.Apply)
 	}
 	if z.moment == nil {
-		z.moment = &model.Moment{
+		z.moment = &history.Moment{
 			View:       z.decoded.Freeze(),
 			Znodes:     new(z.tree.Fork()),
 			Controller: z.decoded.Controller(),

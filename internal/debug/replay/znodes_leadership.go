@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A leadershipTree wraps a znode tree and caches the most recently decoded partition state, because
@@ -17,14 +18,14 @@ type leadershipTree struct {
 
 // leadership returns the contents of tp's state znode, or nil if it is missing or malformed.
 func (t *leadershipTree) leadership(tp model.TopicPartition) *model.LeaderIsrAndControllerEpoch {
-	z := t.tree.Znode(model.TopicPartitionStatePath(tp))
+	z := t.tree.Znode(znode.TopicPartitionStatePath(tp))
 	if bytes.Equal(z.Data, t.cachedData) {
 		return t.cachedState
 	}
 
 	t.cachedData = z.Data
 	t.cachedState = nil
-	if l, present, err := model.DecodePartitionState(z.Path, z.Data); present && err == nil {
+	if l, present, err := znode.DecodePartitionState(z.Path, z.Data); present && err == nil {
 		l.PartitionEpoch = z.Stat.Version
 		t.cachedState = &l
 	}

@@ -3,6 +3,8 @@ package timeline
 import (
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/history"
 )
 
 // This file finds the records at which a step through the history ends. That depends on the step's
@@ -16,7 +18,7 @@ import (
 
 // isStepBoundary reports whether the step c should stop at record n. It is like StopsAt, but
 // also stops at observed changes if kstate is only observing the controller.
-func (t *timeline) isStepBoundary(c model.Travel, n int) bool {
+func (t *timeline) isStepBoundary(c command.Travel, n int) bool {
 	h := t.history
 	record := h.Record(n)
 
@@ -37,12 +39,12 @@ func (t *timeline) isStepBoundary(c model.Travel, n int) bool {
 			return true
 		}
 	}
-	return model.StopsAt(c.Grain, record, model.TransitionRun{})
+	return history.StopsAt(c.Grain, record, history.TransitionRun{})
 }
 
 // beginsTransitionPhase reports whether record n begins a phase of model.TransitionRunGrain that involves the
 // given topic. If the topic is empty, any phase qualifies.
-func beginsTransitionPhase(h model.HistoryView, n int, topic string) bool {
+func beginsTransitionPhase(h history.HistoryView, n int, topic string) bool {
 	record := h.Record(n)
 	if !involvesTopic(record, topic) {
 		return false
@@ -51,27 +53,27 @@ func beginsTransitionPhase(h model.HistoryView, n int, topic string) bool {
 		return queuesDeletion(mark)
 	}
 
-	var previous model.TransitionRun
+	var previous history.TransitionRun
 	if record.IsTransition() {
 		previous = runBefore(h, n, topic)
 	}
-	return model.StopsAt(model.TransitionRunGrain, record, previous)
+	return history.StopsAt(model.TransitionRunGrain, record, previous)
 }
 
 // runBefore returns the phase of the last transition before record n that involves the given
 // topic, or the zero TransitionRun if there is none.
-func runBefore(h model.HistoryView, n int, topic string) model.TransitionRun {
+func runBefore(h history.HistoryView, n int, topic string) history.TransitionRun {
 	for i := n - 1; i >= h.First; i-- {
 		if r := h.Record(i); r.IsTransition() && involvesTopic(r, topic) {
 			return r.TransitionRun()
 		}
 	}
-	return model.TransitionRun{}
+	return history.TransitionRun{}
 }
 
 // beginsEffectPhase reports whether record n begins a phase of model.PhaseGrain that involves the
 // given topic. If the topic is empty, it accepts any phase that the debugger didn't skip.
-func beginsEffectPhase(h model.HistoryView, n int, topic string) bool {
+func beginsEffectPhase(h history.HistoryView, n int, topic string) bool {
 	first := h.Record(n)
 	if topic == "" {
 		return first.BeginsPhase && !first.SteppedOver
@@ -84,7 +86,7 @@ func beginsEffectPhase(h model.HistoryView, n int, topic string) bool {
 	}
 
 	// The phase involves the topic if it deletes the topic's znodes or has one of its transitions.
-	if call, ok := first.Step.(*model.Call); ok && model.TopicDeletedIn(call) == topic {
+	if call, ok := first.Step.(*model.Call); ok && history.TopicDeletedIn(call) == topic {
 		return true
 	}
 	for i := n; i < h.End(); i++ {
@@ -100,7 +102,7 @@ func beginsEffectPhase(h model.HistoryView, n int, topic string) bool {
 }
 
 // involvesTopic reports whether r is about the given topic. The empty topic matches every record.
-func involvesTopic(r *model.Record, topic string) bool {
+func involvesTopic(r *history.Record, topic string) bool {
 	return topic == "" || query.Record{Record: r}.Parts().Topic == topic
 }
 
@@ -108,7 +110,7 @@ func queuesDeletion(mark *model.Mark) bool { return mark.Set == model.ToBeDelete
 
 // beginsEpisode reports whether n is the first record of an episode, which consists of the records of
 // one event or other cause.
-func beginsEpisode(episodes model.Episodes, n int) bool {
+func beginsEpisode(episodes history.Episodes, n int) bool {
 	i := episodes.Search(n)
 	return i < episodes.Len() && episodes.At(i).First == n
 }
@@ -118,7 +120,7 @@ func beginsEpisode(episodes model.Episodes, n int) bool {
 const episodeLookBack = 8
 
 // episodeEndingAt returns the index of the episode that completes at record n (see Episode.Done).
-func episodeEndingAt(episodes model.Episodes, n int) (index int, ok bool) {
+func episodeEndingAt(episodes history.Episodes, n int) (index int, ok bool) {
 	lastBegun := episodes.Search(n) - 1
 	for i := lastBegun; i >= 0 && lastBegun-i < episodeLookBack; i-- {
 		if episodes.At(i).Done() == n {

@@ -7,6 +7,9 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/history"
 )
 
 // A breakpoint matches either a record in the history or a new finding, which is a problem that
@@ -16,7 +19,7 @@ import (
 func (t *timeline) hasBreakpoints() bool { return t.Breakpoints.List() != nil }
 
 // setBreakpoint adds, replaces or removes a breakpoint.
-func (t *timeline) setBreakpoint(c model.SetBreakpoint) {
+func (t *timeline) setBreakpoint(c command.SetBreakpoint) {
 	if err := t.Breakpoints.Set(c); err != nil {
 		t.notify(model.Error, err.Error())
 		return
@@ -53,7 +56,7 @@ func (t *timeline) checkNewRecords(from int) {
 
 // checkNewFindings checks the live findings that are in after but not in before against the
 // breakpoints. It attributes them to the latest record.
-func (t *timeline) checkNewFindings(before, after *model.Attention) {
+func (t *timeline) checkNewFindings(before, after *finding.Attention) {
 	if !t.hasBreakpoints() {
 		return
 	}
@@ -77,7 +80,7 @@ func (t *timeline) checkLiveRecord(r query.Record) {
 
 	canPause := !t.present.Mode.Observes()
 	if canPause {
-		t.Do(model.Pause{Why: breakpoint, AtBreakpoint: true})
+		t.Do(command.Pause{Why: breakpoint, AtBreakpoint: true})
 		t.notify(model.Info, "stopped at "+breakpoint)
 	} else if t.showsPresent() {
 		t.goTo(r.Number, breakpoint)
@@ -113,7 +116,7 @@ func (t *timeline) breakpointAt(n int) string {
 }
 
 // findingsAt computes the findings just before record n. It returns nil if the history has no snapshots.
-func (t *timeline) findingsAt(n int) *model.Attention {
+func (t *timeline) findingsAt(n int) *finding.Attention {
 	f := FrameAt(&t.present, t.history, n)
 	if f == nil {
 		return nil
@@ -123,10 +126,10 @@ func (t *timeline) findingsAt(n int) *model.Attention {
 
 // newFindings yields the findings that are in after but not in before. Each is wrapped in a record so
 // that breakpoints can match it.
-func newFindings(before, after *model.Attention) iter.Seq[query.Record] {
+func newFindings(before, after *finding.Attention) iter.Seq[query.Record] {
 	return func(yield func(query.Record) bool) {
 		for c := range rules.NewConcerns(before, after) {
-			if !yield(query.Record{Record: &model.Record{}, Finding: c}) {
+			if !yield(query.Record{Record: &history.Record{}, Finding: c}) {
 				return
 			}
 		}

@@ -3,21 +3,22 @@ package timeline
 import (
 	"kstate/internal/debug/analysis"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // handleCommand carries out the operator's command c, or returns true if the caller should forward c
 // to the live session. The timeline handles navigation, breakpoints and analysis itself. Commands
 // that could change the cluster are forwarded only while the dashboard shows the present.
-func (t *timeline) handleCommand(c model.Command) (forSession bool) {
+func (t *timeline) handleCommand(c command.Command) (forSession bool) {
 	switch c := c.(type) {
 	// Navigation.
-	case model.Travel:
+	case command.Travel:
 		t.playTimer.stop()
 		t.travel(c)
-	case model.LookAt:
+	case command.LookAt:
 		t.playTimer.stop()
 		t.lookAt(c)
-	case model.Continue:
+	case command.Continue:
 		if t.showsPresent() {
 			// The screen may lag behind. A key that was meant to play back the past must not resume
 			// the controller.
@@ -27,29 +28,29 @@ func (t *timeline) handleCommand(c model.Command) (forSession bool) {
 		t.advancePlayback()
 
 	// Settings.
-	case model.SetBreakpoint:
+	case command.SetBreakpoint:
 		t.setBreakpoint(c)
-	case model.AskBrokers:
+	case command.AskBrokers:
 		t.switchBrokerQueries(c.On)
 
 	// Analysis.
-	case model.Inspect:
+	case command.Inspect:
 		t.subjects.Inspect = c
 		t.reanalyse()
-	case model.Explain:
+	case command.Explain:
 		t.subjects.Explain = c.Subject
 		t.reanalyse()
-	case model.PreviewElection:
+	case command.PreviewElection:
 		t.preview(func(w *analysis.Worker) { w.Preview(c) })
-	case model.PreviewLeaders:
+	case command.PreviewLeaders:
 		t.preview(func(w *analysis.Worker) { w.PreviewLeaders(c) })
-	case model.PreviewStep:
+	case command.PreviewStep:
 		t.presentWorker.PreviewStep(c)
-	case model.PreviewDrop:
+	case command.PreviewDrop:
 		t.presentWorker.PreviewDrop(c)
 
 	// Commands for the live session.
-	case model.KeepPaused:
+	case command.KeepPaused:
 		return true
 	default:
 		if t.showsPresent() {
@@ -62,14 +63,14 @@ func (t *timeline) handleCommand(c model.Command) (forSession bool) {
 
 // handleInPast handles a command for the live session while the dashboard shows the past. The
 // commands that pause, step and slow down a controller apply to the playback. Others are rejected.
-func (t *timeline) handleInPast(c model.Command) {
+func (t *timeline) handleInPast(c command.Command) {
 	switch c := c.(type) {
-	case model.Pause:
+	case command.Pause:
 		t.playTimer.stop()
-	case model.StepBy:
+	case command.StepBy:
 		// The screen still showed the present when the operator pressed the key.
-		t.handleCommand(model.Travel{Grain: c.Grain})
-	case model.ChangePace:
+		t.handleCommand(command.Travel{Grain: c.Grain})
+	case command.ChangePace:
 		t.pace = t.pace.Changed(c)
 		t.notify(model.Info, "replay speed: "+t.pace.String())
 	default:

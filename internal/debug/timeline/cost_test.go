@@ -12,6 +12,9 @@ import (
 	"kstate/internal/testkit/cost"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // These tests measure what a controller's history costs: the memory that it takes, and the work that FrameAt
@@ -62,7 +65,7 @@ func TestFrameAtCostDoesNotGrowWithEvent(t *testing.T) {
 
 		records := c.history.Snapshot()
 		for _, record := range sampleRecords(eventStart, records.End()) {
-			allocations, _ := cost.Allocations(func() { FrameAt(&model.Frame{}, records, record) })
+			allocations, _ := cost.Allocations(func() { FrameAt(&frame.Frame{}, records, record) })
 			most = max(most, allocations)
 		}
 		return most
@@ -123,7 +126,7 @@ func reportSlowestMoment(b *testing.B, c *recordedCluster, from int) {
 			bestOfThree := time.Hour
 			for range 3 {
 				start := time.Now()
-				f := FrameAt(&model.Frame{}, h, record)
+				f := FrameAt(&frame.Frame{}, h, record)
 				bestOfThree = min(bestOfThree, time.Since(start))
 				if f.Past.Differs != "" {
 					b.Fatalf("the state rebuilt at %v differs from the recorded one: %s", f.PendingStep, f.Past.Differs)
@@ -140,7 +143,7 @@ func reportSlowestMoment(b *testing.B, c *recordedCluster, from int) {
 type recordedCluster struct {
 	*world.World
 	engine        *engine.Engine
-	history       *model.History
+	history       *history.History
 	brokerSession int64 // the ZooKeeper session that all brokers share
 	events        int   // how many the controller has begun
 }
@@ -153,11 +156,11 @@ func newRecordedCluster(t testing.TB, size clusterSize, historyBytes int64) *rec
 	c := &recordedCluster{
 		World:   world.New(world.Options{Store: store, Respond: world.Obey}),
 		engine:  engine.New(engine.DefaultConfig(1)),
-		history: model.NewHistory(historyBytes),
+		history: history.NewHistory(historyBytes),
 	}
 	t.Cleanup(c.engine.Close)
 	c.brokerSession, _ = store.CreateSession(time.Hour)
-	for _, path := range []string{model.BrokersPath, model.BrokerIDsPath, model.TopicsPath} {
+	for _, path := range []string{znode.BrokersPath, znode.BrokerIDsPath, znode.TopicsPath} {
 		store.Apply(c.brokerSession, server.Create(path, nil, 0))
 	}
 
@@ -178,25 +181,25 @@ func newRecordedCluster(t testing.TB, size clusterSize, historyBytes int64) *rec
 // createTopic creates topic number i, whose number also staggers its replicas across the brokers.
 func (c *recordedCluster) createTopic(i int, brokers []model.Broker, partitions int) {
 	const replicationFactor, firstPartition = 3, 0
-	topic := model.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(i), byte(i >> 8)}}
+	topic := znode.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(i), byte(i >> 8)}}
 	for n, replicas := range model.Place(brokers, partitions, replicationFactor, firstPartition, i, i) {
-		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+		topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{
 			Partition:         int32(n),
 			ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
 		})
 	}
-	c.Store.Apply(c.brokerSession, server.Create(model.TopicPath(fmt.Sprint("t", i)), model.EncodeTopic(topic), 0))
+	c.Store.Apply(c.brokerSession, server.Create(znode.TopicPath(fmt.Sprint("t", i)), znode.EncodeTopic(topic), 0))
 }
 
 func (c *recordedCluster) registerBroker(id int32) {
 	const version, noJMXPort, timestamp = 5, -1, 0
 	endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "b", Port: id}
-	data := model.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, version, noJMXPort, timestamp)
-	c.Store.Apply(c.brokerSession, server.Create(model.BrokerIDPath(id), data, server.Ephemeral))
+	data := znode.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, version, noJMXPort, timestamp)
+	c.Store.Apply(c.brokerSession, server.Create(znode.BrokerIDPath(id), data, server.Ephemeral))
 }
 
 func (c *recordedCluster) killBroker3() {
-	c.Store.Apply(c.brokerSession, server.Delete(model.BrokerIDPath(3), server.AnyVersion))
+	c.Store.Apply(c.brokerSession, server.Delete(znode.BrokerIDPath(3), server.AnyVersion))
 	c.runUntilIdle()
 }
 
@@ -209,7 +212,7 @@ func (c *recordedCluster) restartBroker3() {
 // runUntilIdle takes the controller's steps, and records them as a debugger session would.
 func (c *recordedCluster) runUntilIdle() {
 	for {
-		record := model.Record{Step: c.engine.At(), EventSeq: c.engine.EventSeq(), Digest: c.engine.Digest()}
+		record := history.Record{Step: c.engine.At(), EventSeq: c.engine.EventSeq(), Digest: c.engine.Digest()}
 		if c.history.NeedsMoment(&record) {
 			record.Before = debugger.MomentOf(c.engine)
 			record.Before.Znodes = new(c.Store.Znodes())

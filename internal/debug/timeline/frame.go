@@ -1,14 +1,17 @@
 package timeline
 
-import "kstate/model"
+import (
+	"kstate/model/frame"
+	"kstate/model/history"
+)
 
 // pastPositionOffset is added to a record's number to form the Position of a past frame. No live step
 // has such a high position, so a controller rejects any StepBy command that refers to a past frame.
 const pastPositionOffset = 1 << 62
 
 // FrameAt returns a frame that shows the state just before record n of h. The frame has no
-// findings. FrameAt returns nil if h stores no snapshots (see model.Moment).
-func FrameAt(present *model.Frame, h model.HistoryView, n int) *model.Frame {
+// findings. FrameAt returns nil if h stores no snapshots (see history.Moment).
+func FrameAt(present *frame.Frame, h history.HistoryView, n int) *frame.Frame {
 	moment, differs := h.Moment(n)
 	if moment == nil {
 		return nil
@@ -24,7 +27,7 @@ func FrameAt(present *model.Frame, h model.HistoryView, n int) *model.Frame {
 		view = h.WithDeletions(view, n)
 	}
 
-	return &model.Frame{
+	return &frame.Frame{
 		// The history doesn't record these facts about the session.
 		Mode:     present.Mode,
 		ReadOnly: present.ReadOnly,
@@ -37,8 +40,8 @@ func FrameAt(present *model.Frame, h model.HistoryView, n int) *model.Frame {
 		Summary:  present.Summary,
 
 		// The past looks like a controller that is paused before the record's step.
-		Run:         model.Paused,
-		Connection:  model.Connection{Connected: true},
+		Run:         frame.Paused,
+		Connection:  frame.Connection{Connected: true},
 		Position:    pastPositionOffset + uint64(n),
 		Now:         record.At,
 		PendingStep: record.Step,
@@ -55,14 +58,14 @@ func FrameAt(present *model.Frame, h model.HistoryView, n int) *model.Frame {
 		Open:       moment.Open,
 		Channels:   moment.Channels,
 
-		Past:            &model.Past{Record: n, Differs: differs, NoZnodes: moment.Znodes == nil},
+		Past:            &frame.Past{Record: n, Differs: differs, NoZnodes: moment.Znodes == nil},
 		LastReplicaEdge: h.LastReplicaEdge(n),
 		History:         h,
 	}
 }
 
 // frame returns the frame that the dashboard should draw now.
-func (t *timeline) frame() model.Frame {
+func (t *timeline) frame() frame.Frame {
 	f := t.present
 	if t.showsPast() {
 		f = t.pastFrame()
@@ -76,7 +79,7 @@ func (t *timeline) frame() model.Frame {
 
 // pastFrame returns a copy of t.past, completed with the parts that change while the dashboard stays
 // at one moment: the present, its analysis and the state of the playback.
-func (t *timeline) pastFrame() model.Frame {
+func (t *timeline) pastFrame() frame.Frame {
 	past := *t.past.Past
 	past.Present = new(t.present)
 
@@ -91,7 +94,7 @@ func (t *timeline) pastFrame() model.Frame {
 
 	f.Pace = t.pace
 	if t.playTimer.isRunning() {
-		f.Run = model.Running
+		f.Run = frame.Running
 	}
 	return f
 }

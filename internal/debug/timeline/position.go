@@ -1,6 +1,10 @@
 package timeline
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/history"
+)
 
 // This file moves the dashboard to a position in the history. The history is a list of numbered
 // records, one for each input or step of the controller. Position n is the state just before
@@ -16,7 +20,7 @@ func (t *timeline) position() int {
 
 // lastPosition returns the latest position in h that the operator can move to. A replay has no
 // present. It stops before its last record, which only marks the end.
-func (t *timeline) lastPosition(h model.HistoryView) int {
+func (t *timeline) lastPosition(h history.HistoryView) int {
 	if t.present.Mode.Replays() {
 		return h.End() - 1
 	}
@@ -25,7 +29,7 @@ func (t *timeline) lastPosition(h model.HistoryView) int {
 
 // lookAt moves to the position c.Record. If c.Time is set, it shows the cluster at that time, which
 // lies between that record and the previous one.
-func (t *timeline) lookAt(c model.LookAt) {
+func (t *timeline) lookAt(c command.LookAt) {
 	if c.Time == 0 {
 		t.goTo(c.Record, "")
 		return

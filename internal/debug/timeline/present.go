@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/debug/analysis"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // This file keeps the live frame up to date and has it analysed. That goes on while the dashboard
@@ -12,7 +13,7 @@ import (
 // forecast of what a paused controller's next step will do.
 
 // setPresent handles a new live frame.
-func (t *timeline) setPresent(f model.Frame) {
+func (t *timeline) setPresent(f frame.Frame) {
 	previous := t.present
 
 	// Carry the findings over, so that attachPresentAnalysis can tell which of the next ones are new.
@@ -37,7 +38,7 @@ func (t *timeline) setPresent(f model.Frame) {
 	}
 	t.analysePresent()
 
-	pausedAtNewStep := f.Run == model.Paused && f.PendingStep != nil && f.Position != previous.Position
+	pausedAtNewStep := f.Run == frame.Paused && f.PendingStep != nil && f.Position != previous.Position
 	if pausedAtNewStep && t.showsPresent() && t.present.Forecast == nil {
 		t.delayRedraw()
 	}
@@ -45,7 +46,7 @@ func (t *timeline) setPresent(f model.Frame) {
 
 // followHistory switches to the history of the new live frame, unless that has discarded the moment
 // on the screen. If the history has been reset since the previous frame, it also leaves the past.
-func (t *timeline) followHistory(previous *model.Frame) {
+func (t *timeline) followHistory(previous *frame.Frame) {
 	if t.present.Resets != previous.Resets {
 		t.past = nil
 		t.playTimer.stop()
@@ -63,7 +64,7 @@ func (t *timeline) handleBrokerResponses() {
 	// Home always shows the problem, so the notice is only for an operator who has just asked for the
 	// queries. In the lab, the operator has caused the problem.
 	hasNewProblem := status.Problem != "" && status.Problem != t.present.Asking.Problem
-	if hasNewProblem && t.Brokers.WasSwitchedOn() && t.present.Mode != model.LabMode {
+	if hasNewProblem && t.Brokers.WasSwitchedOn() && t.present.Mode != frame.LabMode {
 		t.notify(model.Warn, status.Problem)
 	}
 

@@ -11,11 +11,12 @@ import (
 	"kstate/internal/debug/analysis"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // Znodes returns a fork of the znode tree for f, which must be a frame from the history. It returns
 // nil if the znodes are unknown.
-func Znodes(f *model.Frame) *znodes.Tree {
+func Znodes(f *frame.Frame) *znodes.Tree {
 	record := f.Past.Record
 	moment, _ := f.History.Moment(record)
 	tree, ok := znodes.Of(moment)
@@ -32,7 +33,7 @@ func Znodes(f *model.Frame) *znodes.Tree {
 }
 
 // snapshot returns the cluster state for frame f. It is safe for concurrent use.
-func (o *Options) snapshot(f *model.Frame) analysis.Snapshot {
+func (o *Options) snapshot(f *frame.Frame) analysis.Snapshot {
 	present := o.Snapshot()
 	if f.Past == nil {
 		return present
@@ -67,7 +68,7 @@ func (o *Options) snapshot(f *model.Frame) analysis.Snapshot {
 
 // controllerConfigAt returns the controller's config as it was at frame f. It starts from a copy of
 // the present config and reverts the settings that have changed since f.
-func controllerConfigAt(f *model.Frame, present engine.Config) engine.Config {
+func controllerConfigAt(f *frame.Frame, present engine.Config) engine.Config {
 	presentValues := config.ChangeableSettings(present)
 	isUnchanged := func(v model.SettingValue) bool { return slices.Contains(presentValues, v) }
 	oldValues := slices.DeleteFunc(slices.Clone(f.Settings), isUnchanged)

@@ -7,21 +7,24 @@ import (
 	"kstate/internal/debug/analysis"
 	"kstate/internal/debug/debugger"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // Options configures Run. All fields except Start and Brokers are required.
 type Options struct {
 	// The live session: a controller, an observer or a replay.
-	Frames <-chan model.Frame  // its frames, which show the present
-	Do     func(model.Command) // sends it a command
+	Frames <-chan frame.Frame    // its frames, which show the present
+	Do     func(command.Command) // sends it a command
 
 	// The dashboard.
-	Commands <-chan model.Command // the operator's commands
-	Show     func(model.Frame)    // draws a frame
+	Commands <-chan command.Command // the operator's commands
+	Show     func(frame.Frame)      // draws a frame
 
 	Breakpoints *debugger.Breakpoints
 	Snapshot    func() analysis.Snapshot // returns the present cluster; any goroutine may call it
-	Start       model.LookAt             // the position at which a replay opens
+	Start       command.LookAt           // the position at which a replay opens
 
 	// Brokers queries the brokers. It is nil if they can't be queried. The caller runs it, and adds
 	// its responses to Snapshot.
@@ -47,17 +50,17 @@ const (
 type timeline struct {
 	Options
 
-	present model.Frame  // the latest live frame
-	past    *model.Frame // the past moment on the screen, if any
+	present frame.Frame  // the latest live frame
+	past    *frame.Frame // the past moment on the screen, if any
 
 	// history is the history that the operator browses. It follows present.History, but stays
 	// behind once the live history has discarded the moment on the screen.
-	history model.HistoryView
+	history history.HistoryView
 
-	pace      model.Pace // the playback speed
-	playTimer timer      // fires when playback should advance
+	pace      command.Pace // the playback speed
+	playTimer timer        // fires when playback should advance
 
-	notices        model.Notices // the session's notices, merged with the timeline's own
+	notices        frame.Notices // the session's notices, merged with the timeline's own
 	lastLiveNotice uint64        // the sequence number of the last notice taken from the session
 
 	// The present keeps its own worker while the screen shows the past. Breakpoints depend on that
@@ -84,7 +87,7 @@ func Run(ctx context.Context, opt Options) {
 
 	// Commands and broker responses need a frame to apply to. Their channels stay nil, and are
 	// therefore not read, until the first frame has arrived.
-	var commands <-chan model.Command
+	var commands <-chan command.Command
 	var brokersChanged <-chan struct{}
 
 	for {

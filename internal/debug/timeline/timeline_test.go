@@ -3,7 +3,8 @@ package timeline
 import (
 	"testing"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // The screen may still show the past when the timeline is already back in the present. A key that was meant
@@ -11,16 +12,16 @@ import (
 func TestContinueFromPastFrameIsNotForwarded(t *testing.T) {
 	tests := []struct {
 		name          string
-		seen          *model.Screen
+		seen          *command.Screen
 		wantForwarded bool
 	}{
 		{"no frame given", nil, true},
-		{"frame of the present", new(model.Frame).Screen(), true},
-		{"frame of the past", (&model.Frame{Past: &model.Past{}}).Screen(), false},
+		{"frame of the present", new(frame.Frame).Screen(), true},
+		{"frame of the past", (&frame.Frame{Past: &frame.Past{}}).Screen(), false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			got := new(timeline).handleCommand(model.Continue{Seen: tt.seen})
+			got := new(timeline).handleCommand(command.Continue{Seen: tt.seen})
 			if got != tt.wantForwarded {
 				t.Errorf("forwarded to the session: got %t, want %t", got, tt.wantForwarded)
 			}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file steps through the history. A step searches record by record, starting next to the
@@ -68,7 +69,7 @@ func (t *timeline) goToStop(n int, s stop) {
 // goToEnd handles a forward search that found no stop. It moves the dashboard to the present, or to
 // the end of a replay.
 func (t *timeline) goToEnd() {
-	t.goTo(model.Now, "")
+	t.goTo(command.Now, "")
 	if t.showsPresent() {
 		t.notify(model.Info, "already at the present")
 	} else {
@@ -77,8 +78,8 @@ func (t *timeline) goToEnd() {
 }
 
 // travel moves the dashboard one step backward or forward. c.Grain is the size of the step.
-func (t *timeline) travel(c model.Travel) {
-	useBreakpoints := slices.ContainsFunc(t.Breakpoints.List(), model.Breakpoint.Stops)
+func (t *timeline) travel(c command.Travel) {
+	useBreakpoints := slices.ContainsFunc(t.Breakpoints.List(), command.Breakpoint.Stops)
 	stopAt := func(n int) stop {
 		if c.Grain == model.StopGrain {
 			return t.jumpStopAt(n, useBreakpoints)
@@ -126,7 +127,7 @@ func (t *timeline) jumpStopAt(n int, useBreakpoints bool) stop {
 }
 
 // whyNothingEarlier explains why the backward step c found no stop.
-func (t *timeline) whyNothingEarlier(c model.Travel) string {
+func (t *timeline) whyNothingEarlier(c command.Travel) string {
 	switch {
 	case c.Earliest > t.history.First:
 		return "the deletion of " + c.Topic + " begins here; press esc to go further back"

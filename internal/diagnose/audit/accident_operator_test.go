@@ -8,6 +8,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file plays an operator who follows kstate's advice after an accident (accident_test.go), on a
@@ -23,7 +25,7 @@ import (
 
 // applicableBranch picks among a remedy's alternatives, such as "if broker 3 still has its data" and
 // "if it has lost its disk". It returns nil if none matches the lost disks.
-func (acc accident) applicableBranch(remedy *model.Remedy) *model.Remedy {
+func (acc accident) applicableBranch(remedy *finding.Remedy) *finding.Remedy {
 	for _, branch := range branchesOf(remedy) {
 		if acc.meetsAll(branch.When) {
 			return branch
@@ -32,12 +34,12 @@ func (acc accident) applicableBranch(remedy *model.Remedy) *model.Remedy {
 	return nil
 }
 
-func (acc accident) meetsAll(conditions []model.Condition) bool {
+func (acc accident) meetsAll(conditions []finding.Condition) bool {
 	for _, condition := range conditions {
-		if condition.Fact == model.FactOther {
+		if condition.Fact == finding.FactOther {
 			return false // not about a disk
 		}
-		needsLostDisk := condition.Fact == model.FactDiskLost
+		needsLostDisk := condition.Fact == finding.FactDiskLost
 		hasLostDisk := slices.Contains(acc.lostDisks, *condition.Broker)
 		if hasLostDisk != needsLostDisk {
 			return false
@@ -47,7 +49,7 @@ func (acc accident) meetsAll(conditions []model.Condition) bool {
 }
 
 // followRemedy carries out a remedy, checks what it loses, and returns the resulting cluster.
-func (acc accident) followRemedy(t *testing.T, remedy *model.Remedy, order startOrder) accident {
+func (acc accident) followRemedy(t *testing.T, remedy *finding.Remedy, order startOrder) accident {
 	changes := acc.changesForRemedy(t, remedy, order)
 	snap := acc.actual
 	if slices.ContainsFunc(remedy.Order, disablesUncleanInServerProperties) {
@@ -78,14 +80,14 @@ func (acc accident) continuedIn(later *state.Snapshot) accident {
 	}
 }
 
-func disablesUncleanInServerProperties(step model.Action) bool {
-	return step.Kind == model.ActionLook && strings.HasPrefix(step.Do, "make sure that "+model.UncleanSetting)
+func disablesUncleanInServerProperties(step finding.Action) bool {
+	return step.Kind == finding.ActionLook && strings.HasPrefix(step.Do, "make sure that "+model.UncleanSetting)
 }
 
 // simulateChanges lets the controller react to the changes. If there is none, the first broker that they
 // start takes over. before is snap, decoded.
-func simulateChanges(t *testing.T, snap *state.Snapshot, before *state.Cluster, changes []model.Change) *whatif.Copy {
-	if hasController := snap.Znodes.Find(model.ControllerPath) != nil; hasController {
+func simulateChanges(t *testing.T, snap *state.Snapshot, before *state.Cluster, changes []finding.Change) *whatif.Copy {
+	if hasController := snap.Znodes.Find(znode.ControllerPath) != nil; hasController {
 		simulation, err := whatif.Adopt(snap, before)
 		if err != nil {
 			t.Fatalf("copying the controller: %v", err)
@@ -106,11 +108,11 @@ func simulateChanges(t *testing.T, snap *state.Snapshot, before *state.Cluster, 
 	return simulation
 }
 
-func startsBroker(change model.Change) bool { return change.Do == "broker_up" }
+func startsBroker(change finding.Change) bool { return change.Do == "broker_up" }
 
 // checkLosses checks the partitions that still had records on some disk. They may lose records only
 // if the remedy warns of it, and must not lose all of them, as they would to an empty leader.
-func (acc accident) checkLosses(t *testing.T, remedy *model.Remedy, before *state.Cluster, losses []whatif.Loss) {
+func (acc accident) checkLosses(t *testing.T, remedy *finding.Remedy, before *state.Cluster, losses []whatif.Loss) {
 	for _, loss := range losses {
 		intactReplicas := model.Without(before.View().Assignment(loss.TopicPartition).Replicas, acc.lostDisks)
 		if len(intactReplicas) == 0 {
@@ -129,7 +131,7 @@ func (acc accident) checkLosses(t *testing.T, remedy *model.Remedy, before *stat
 }
 
 // afterZnodeWrites returns snap after those of the changes that set a znode.
-func afterZnodeWrites(snap *state.Snapshot, changes []model.Change) *state.Snapshot {
+func afterZnodeWrites(snap *state.Snapshot, changes []finding.Change) *state.Snapshot {
 	after := snap.Fork()
 	for _, change := range changes {
 		if change.Do == "set" {

@@ -10,6 +10,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file translates the printed steps of a remedy into changes that a simulation can apply. followRemedy
@@ -24,21 +26,21 @@ const (
 )
 
 // changesForRemedy first tells the simulation which disks are lost, and then translates each step.
-func (acc accident) changesForRemedy(t *testing.T, remedy *model.Remedy, order startOrder) []model.Change {
-	var changes []model.Change
+func (acc accident) changesForRemedy(t *testing.T, remedy *finding.Remedy, order startOrder) []finding.Change {
+	var changes []finding.Change
 	for _, id := range acc.lostDisks {
-		changes = append(changes, model.Change{Do: "lose_disk", Broker: id})
+		changes = append(changes, finding.Change{Do: "lose_disk", Broker: id})
 	}
 
 	for _, step := range remedy.Order {
 		switch step.Kind {
-		case model.ActionSaveLogs, model.ActionLook:
+		case finding.ActionSaveLogs, finding.ActionLook:
 			// These change nothing in the cluster.
-		case model.ActionRun:
+		case finding.ActionRun:
 			changes = append(changes, acc.changeForCommand(t, step.Argv))
-		case model.ActionStart:
+		case finding.ActionStart:
 			changes = append(changes, brokerStarts(step.Brokers, order)...)
-		case model.ActionStartEmpty:
+		case finding.ActionStartEmpty:
 			if intact := model.Without(step.Brokers, acc.lostDisks); len(intact) > 0 {
 				t.Errorf("%q erases the intact disks of brokers %v", step.Do, intact)
 			}
@@ -50,10 +52,10 @@ func (acc accident) changesForRemedy(t *testing.T, remedy *model.Remedy, order s
 	return changes
 }
 
-func brokerStarts(ids []int32, order startOrder) []model.Change {
-	var starts []model.Change
+func brokerStarts(ids []int32, order startOrder) []finding.Change {
+	var starts []finding.Change
 	for _, id := range ids {
-		starts = append(starts, model.Change{Do: "broker_up", Broker: id})
+		starts = append(starts, finding.Change{Do: "broker_up", Broker: id})
 	}
 	if order == startInReverseOrder {
 		slices.Reverse(starts)
@@ -61,36 +63,36 @@ func brokerStarts(ids []int32, order startOrder) []model.Change {
 	return starts
 }
 
-func (acc accident) changeForCommand(t *testing.T, argv []string) model.Change {
+func (acc accident) changeForCommand(t *testing.T, argv []string) finding.Change {
 	line := strings.Join(argv, " ")
 	unclean := model.OfflineUncleanStrategy.String()
 
 	switch {
 	case strings.HasPrefix(line, "kstate controller move "):
-		return model.Change{Do: "delete", Path: model.ControllerPath}
+		return finding.Change{Do: "delete", Path: znode.ControllerPath}
 
 	case strings.HasPrefix(line, "kstate elect run --strategy preferred --all "):
-		return model.Change{Do: "elect_all_preferred"}
+		return finding.Change{Do: "elect_all_preferred"}
 
 	case strings.HasPrefix(line, "kstate elect run --strategy unclean --topic "):
 		partition := flagValue(argv, "--topic") + "-" + flagValue(argv, "--partition")
-		return model.Change{Do: "elect", Strategy: unclean, Partition: partition}
+		return finding.Change{Do: "elect", Strategy: unclean, Partition: partition}
 
 	case strings.HasPrefix(line, "kstate elect run --strategy unclean --all "):
-		return model.Change{Do: "elect", Strategy: unclean, Partitions: acc.allPartitionsAsJSON()}
+		return finding.Change{Do: "elect", Strategy: unclean, Partitions: acc.allPartitionsAsJSON()}
 
 	case strings.HasPrefix(line, "zookeeper-shell.sh zk set -v "):
 		const pathArg, dataArg = 5, 6 // zookeeper-shell.sh zk set -v VERSION PATH DATA
-		return model.Change{Do: "set", Path: argv[pathArg], Data: &argv[dataArg]}
+		return finding.Change{Do: "set", Path: argv[pathArg], Data: &argv[dataArg]}
 
 	case strings.HasPrefix(line, "kafka-configs.sh "):
 		topic := flagValue(argv, "--entity-name")
 		key, value, _ := strings.Cut(flagValue(argv, "--add-config"), "=")
-		data := string(model.EncodeConfig(map[string]string{key: value}))
-		return model.Change{Do: "set", Path: model.TopicConfigPath(topic), Data: &data}
+		data := string(znode.EncodeConfig(map[string]string{key: value}))
+		return finding.Change{Do: "set", Path: znode.TopicConfigPath(topic), Data: &data}
 	}
 	t.Fatalf("the test can't simulate the command %q", argv)
-	return model.Change{}
+	return finding.Change{}
 }
 
 func flagValue(argv []string, flag string) string { return argv[slices.Index(argv, flag)+1] }

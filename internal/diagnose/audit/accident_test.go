@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file generates random accidents, in which brokers go down and some lose their disks. The tests in
@@ -92,7 +93,7 @@ func addAccidentTopic(c *cluster, random *rand.Rand, topic string, down []int32)
 		allowsUnclean := flipCoin(random)
 		c.setTopicConfig(topic, model.UncleanSetting, strconv.FormatBool(allowsUnclean))
 	} else {
-		c.put(model.TopicConfigPath(topic), string(model.EncodeConfig(nil)))
+		c.put(znode.TopicConfigPath(topic), string(znode.EncodeConfig(nil)))
 	}
 }
 

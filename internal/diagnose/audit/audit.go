@@ -8,7 +8,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
 	"kstate/internal/util/progress"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // An Audit checks one cluster snapshot for problems and finds remedies for them.
@@ -97,12 +97,12 @@ func newAudit(snap *state.Snapshot, cluster *state.Cluster, blockers []state.Zno
 }
 
 // Check runs all rules and returns the findings, most severe first.
-func (a *Audit) Check() []model.Finding { return a.checker.Findings() }
+func (a *Audit) Check() []finding.Finding { return a.checker.Findings() }
 
 // A Result is an Audit together with its findings.
 type Result struct {
 	*Audit
-	Findings []model.Finding // worst first
+	Findings []finding.Finding // worst first
 }
 
 // Run reads a cluster from a source and runs all rules on it.

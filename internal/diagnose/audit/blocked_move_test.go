@@ -6,6 +6,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // A reassignment is in progress only if nothing is known to keep its new replicas from catching up. In
@@ -46,7 +47,7 @@ func TestReassignmentThatCannotFinishIsBlocked(t *testing.T) {
 			snap := clusterWith(withMoveToBroker3, tt.obstacle).Snapshot
 
 			f := mustFind(t, runAudit(t, snap).Findings, rules.ReassignmentInProgress)
-			wantEqual(t, "severity", f.Severity, model.SeverityWarning)
+			wantEqual(t, "severity", f.Severity, finding.SeverityWarning)
 			for _, command := range []string{"audit", "why partition t-0"} {
 				text := commandText(t, snap, command)
 				wantContains(t, text, "is blocked", tt.wantCause, tt.wantRemedy)

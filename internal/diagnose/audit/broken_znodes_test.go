@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kstate/internal/diagnose/rules"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check what kstate reports about znodes that Kafka can't parse. Such a znode often keeps
@@ -76,12 +76,12 @@ func TestWhyAboutAnyProblemWarnsIfNoSuccessorCanStart(t *testing.T) {
 
 func TestBrokerWithUnparsableRegistrationIsNotDown(t *testing.T) {
 	brokenLeader := func(c *cluster) {
-		c.putEphemeral(model.BrokerIDPath(2), "{") // it leads u-0
+		c.putEphemeral(znode.BrokerIDPath(2), "{") // it leads u-0
 		c.setState("t-0", leader(1), isr(1, 2))
 	}
 	brokenFollower := func(c *cluster) {
 		c.setTopic("t", replicas(1, 9), leader(1), isr(1))
-		c.putEphemeral(model.BrokerIDPath(9), "{")
+		c.putEphemeral(znode.BrokerIDPath(9), "{")
 	}
 	wrongDiagnosis := []string{"is down", "as down", "is offline", "restart broker 1", "restart broker 3"}
 

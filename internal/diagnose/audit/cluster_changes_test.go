@@ -4,6 +4,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A change is a func(*cluster) that edits healthyCluster (see cluster_test.go). Tables use changes
@@ -91,7 +92,7 @@ func asPaste(c *cluster) { c.Config.Paste = state.Paste{Tool: "kafka-topics --de
 // inDualWrite hands control to KRaft controller 3000, which keeps ZooKeeper up to date.
 func inDualWrite(c *cluster) {
 	const version, id, timestamp, kraftEpoch = 2, 3000, 1, 5
-	c.put(model.ControllerPath, string(model.EncodeController(version, id, timestamp, kraftEpoch)))
+	c.put(znode.ControllerPath, string(znode.EncodeController(version, id, timestamp, kraftEpoch)))
 	c.Config.DualWrite = true
 }
 
@@ -123,19 +124,19 @@ func withBroker3InNoISR(c *cluster) {
 
 // withRestartOf gives a broker a registration that is newer than its response to kstate's query.
 func withRestartOf(id int32) func(*cluster) {
-	return func(c *cluster) { c.Znodes.Edit(model.BrokerIDPath(id)).Czxid++ }
+	return func(c *cluster) { c.Znodes.Edit(znode.BrokerIDPath(id)).Czxid++ }
 }
 
-func withoutController(c *cluster) { c.Znodes.Remove(model.ControllerPath) }
+func withoutController(c *cluster) { c.Znodes.Remove(znode.ControllerPath) }
 
 // withKstateAsController makes kstate's own controller, which is not a broker, hold /controller.
 func withKstateAsController(id int32) func(*cluster) {
-	return func(c *cluster) { c.putEphemeral(model.ControllerPath, string(model.EncodeBrokerless(id, 0))) }
+	return func(c *cluster) { c.putEphemeral(znode.ControllerPath, string(znode.EncodeBrokerless(id, 0))) }
 }
 
 // withoutIDOfU removes the topic ID from u's znode, so the next controller would assign a new one.
 func withoutIDOfU(c *cluster) {
-	c.put(model.TopicPath("u"), `{"version":1,"partitions":{"0":[2,3,1]}}`)
+	c.put(znode.TopicPath("u"), `{"version":1,"partitions":{"0":[2,3,1]}}`)
 }
 
 // withReassignmentAdding3 marks broker 3 as a replica that is being added to t-0.

@@ -9,6 +9,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file defines the cluster that most tests start from, and the methods that break it. For
@@ -32,14 +33,14 @@ type cluster struct{ *state.Snapshot }
 //	u-0        2,3,1     2       2,3,1
 func healthyCluster() *cluster {
 	c := &cluster{state.NewSnapshot("")}
-	for _, path := range model.PersistentPaths() {
+	for _, path := range znode.PersistentPaths() {
 		c.put(path, "")
 	}
 	for id := int32(1); id <= 3; id++ {
 		c.addBroker(id)
 	}
 	c.setController(1)
-	c.put(model.ControllerEpochPath, "1")
+	c.put(znode.ControllerEpochPath, "1")
 
 	c.setTopic("t", replicas(1, 2, 3), leader(1), isr(1, 2, 3))
 	c.setTopic("u", replicas(2, 3, 1), leader(2), isr(2, 3, 1))
@@ -64,29 +65,29 @@ func registration(id int32) string {
 
 func encodeBroker(broker *model.Broker) string {
 	const version, noJMXPort, timestamp = 5, -1, 0
-	return string(model.EncodeBroker(broker, version, noJMXPort, timestamp))
+	return string(znode.EncodeBroker(broker, version, noJMXPort, timestamp))
 }
 
-func (c *cluster) addBroker(id int32) { c.putEphemeral(model.BrokerIDPath(id), registration(id)) }
+func (c *cluster) addBroker(id int32) { c.putEphemeral(znode.BrokerIDPath(id), registration(id)) }
 
 // removeBrokers deletes the brokers' registrations, but leaves them in their ISRs.
 func (c *cluster) removeBrokers(ids ...int32) {
 	for _, id := range ids {
-		c.Znodes.Remove(model.BrokerIDPath(id))
+		c.Znodes.Remove(znode.BrokerIDPath(id))
 	}
 }
 
 // setHosts registers a broker with a PLAINTEXT listener on the first host, and an SSL listener on
 // the second if there is one. For broker 3, their ports are 9030 and 9031.
 func (c *cluster) setHosts(id int32, hosts ...string) {
-	c.putEphemeral(model.BrokerIDPath(id), encodeBroker(&model.Broker{Endpoints: endpointsOn(id, hosts...)}))
+	c.putEphemeral(znode.BrokerIDPath(id), encodeBroker(&model.Broker{Endpoints: endpointsOn(id, hosts...)}))
 }
 
 // setRacks registers brokers 1, 2 and so on in the given racks.
 func (c *cluster) setRacks(racks ...string) {
 	for i, rack := range racks {
 		id := int32(i + 1)
-		c.putEphemeral(model.BrokerIDPath(id), encodeBroker(&model.Broker{Rack: rack, Endpoints: endpointsOn(id, "a")}))
+		c.putEphemeral(znode.BrokerIDPath(id), encodeBroker(&model.Broker{Rack: rack, Endpoints: endpointsOn(id, "a")}))
 	}
 }
 
@@ -102,7 +103,7 @@ func endpointsOn(id int32, hosts ...string) []model.Endpoint {
 
 func (c *cluster) setController(id int32) {
 	const version, timestamp, noKRaftEpoch = 2, 1, -1
-	c.putEphemeral(model.ControllerPath, string(model.EncodeController(version, id, timestamp, noKRaftEpoch)))
+	c.putEphemeral(znode.ControllerPath, string(znode.EncodeController(version, id, timestamp, noKRaftEpoch)))
 }
 
 // topicID returns the ID that a topic gets by default.
@@ -126,12 +127,12 @@ func (c *cluster) setReplicas(topic string, lists ...[]int32) {
 // putTopic is like setReplicas but takes the topic's ID, and its partitions as JSON: "0":[1,2,3].
 func (c *cluster) putTopic(topic string, id model.Uuid, partitions string) {
 	const format = `{"version":3,"topic_id":"%s","partitions":{%s},"adding_replicas":{},"removing_replicas":{}}`
-	c.put(model.TopicPath(topic), fmt.Sprintf(format, id, partitions))
+	c.put(znode.TopicPath(topic), fmt.Sprintf(format, id, partitions))
 }
 
 // putTopicJSON writes a topic's znode with its default ID and the given JSON fields.
 func (c *cluster) putTopicJSON(topic, fields string) {
-	c.put(model.TopicPath(topic), fmt.Sprintf(`{"version":3,"topic_id":"%s",%s}`, topicID(topic), fields))
+	c.put(znode.TopicPath(topic), fmt.Sprintf(`{"version":3,"topic_id":"%s",%s}`, topicID(topic), fields))
 }
 
 // addOfflineTopic adds a topic whose only replica is on a broker that died at the given time.
@@ -140,9 +141,9 @@ func (c *cluster) addOfflineTopic(topic string, broker int32, diedAt int64) {
 	c.Znodes.Edit(statePath(topic + "-0")).Mtime = diedAt
 }
 
-func (c *cluster) removeTopic(topic string) { c.Znodes.Remove(model.TopicPath(topic)) }
+func (c *cluster) removeTopic(topic string) { c.Znodes.Remove(znode.TopicPath(topic)) }
 
-func (c *cluster) requestDeletion(topic string) { c.put(model.DeleteTopicPath(topic), "") }
+func (c *cluster) requestDeletion(topic string) { c.put(znode.DeleteTopicPath(topic), "") }
 
 // replicas labels a list of brokers in a call.
 func replicas(ids ...int32) []int32 { return ids }
@@ -182,23 +183,23 @@ func encodeState(fields ...stateField) []byte {
 	for _, set := range fields {
 		set(&s)
 	}
-	return model.EncodePartitionState(s)
+	return znode.EncodePartitionState(s)
 }
 
 // statePath returns the path of the state znode of a partition such as "t-0".
 func statePath(partition string) string {
 	dash := strings.LastIndex(partition, "-")
-	return model.TopicPartitionsPath(partition[:dash]) + "/" + partition[dash+1:] + "/state"
+	return znode.TopicPartitionsPath(partition[:dash]) + "/" + partition[dash+1:] + "/state"
 }
 
 // setTopicConfig replaces a topic's configs with a single one.
 func (c *cluster) setTopicConfig(topic, key, value string) {
-	c.put(model.TopicConfigPath(topic), string(model.EncodeConfig(map[string]string{key: value})))
+	c.put(znode.TopicConfigPath(topic), string(znode.EncodeConfig(map[string]string{key: value})))
 }
 
 // setBrokerConfig replaces the dynamic configs of a broker, or of "<default>", with a single one.
 func (c *cluster) setBrokerConfig(broker, key, value string) {
-	c.put(model.ConfigBrokersPath+"/"+broker, string(model.EncodeConfig(map[string]string{key: value})))
+	c.put(znode.ConfigBrokersPath+"/"+broker, string(znode.EncodeConfig(map[string]string{key: value})))
 }
 
 // throttleBroker3 limits how many bytes per second broker 3 fetches for the given topics.

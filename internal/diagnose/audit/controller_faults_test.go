@@ -8,6 +8,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/texttest"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check two faults that show that the controller has stopped working: it missed a broker's
@@ -26,7 +27,7 @@ func TestMissedBrokerRestartNeedsEveryCondition(t *testing.T) {
 		return func(c *cluster) { c.Znodes.Edit(statePath("t-0")).Mzxid = zxid }
 	}
 	controllerElectedAt := func(zxid int64) func(*cluster) {
-		return func(c *cluster) { c.Znodes.Edit(model.ControllerPath).Czxid = zxid }
+		return func(c *cluster) { c.Znodes.Edit(znode.ControllerPath).Czxid = zxid }
 	}
 	running := func(releases model.ReleaseRange) func(*cluster) {
 		return func(c *cluster) { c.Config.Inferred.Releases = releases }
@@ -111,7 +112,7 @@ func TestEditedControllerZnodeIsDetectedByOwnerAndVersion(t *testing.T) {
 	)
 	createdAfterBroker1Registered := func(c *cluster) {
 		const laterZxid = 5 // broker 1 registered at zxid 1
-		c.Znodes.Edit(model.ControllerPath).Czxid = laterZxid
+		c.Znodes.Edit(znode.ControllerPath).Czxid = laterZxid
 	}
 	createdByHand := allOf(withControllerStat(otherSession, neverEdited), createdAfterBroker1Registered)
 	namesUnknownBroker := func(c *cluster) { c.setController(77) }

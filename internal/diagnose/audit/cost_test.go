@@ -5,7 +5,8 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/cost"
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // These tests check that running the rules allocates in proportion to the cluster, and not much for
@@ -25,14 +26,14 @@ var disasters = map[string]func(c *cluster, topic string){
 		}
 	},
 	"the partition znodes are gone": func(c *cluster, topic string) {
-		c.Znodes.Remove(model.TopicPartitionsPath(topic))
+		c.Znodes.Remove(znode.TopicPartitionsPath(topic))
 	},
 	"the controller epoch was reset": func(c *cluster, _ string) {
-		c.Znodes.Make(model.ControllerEpochPath).Data = []byte("0")
+		c.Znodes.Make(znode.ControllerEpochPath).Data = []byte("0")
 	},
 	"deletions wait for a broker": func(c *cluster, topic string) {
 		c.removeBrokers(7)
-		c.Znodes.Make(model.DeleteTopicPath(topic))
+		c.Znodes.Make(znode.DeleteTopicPath(topic))
 	},
 }
 
@@ -90,7 +91,7 @@ func TestFindingsAreNotCopied(t *testing.T) {
 	}
 	a := mustAudit(t, c.Snapshot)
 
-	var findings []model.Finding
+	var findings []finding.Finding
 	_, bytes := cost.Allocations(func() { findings = a.Check() })
 
 	if bytes > maxBytesPerFinding*len(findings) {

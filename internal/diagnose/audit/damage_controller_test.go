@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These changes to healthyCluster (cluster_test.go) show that its controller, broker 1, has stopped working.
@@ -20,7 +21,7 @@ func withMissedRestart(c *cluster) {
 	c.Config.Inferred.Releases = releasesSince(model.IBP_2_8_IV0) // before 2.2, any controller can miss a restart
 	c.Znodes.Edit(statePath("t-0")).Mzxid = statesWrittenZxid
 	c.Znodes.Edit(statePath("u-0")).Mzxid = statesWrittenZxid
-	c.Znodes.Edit(model.BrokerIDPath(2)).Czxid = broker2RestartZxid
+	c.Znodes.Edit(znode.BrokerIDPath(2)).Czxid = broker2RestartZxid
 }
 
 func withMissedRestart10SecondsAgo(c *cluster) {
@@ -52,8 +53,8 @@ const (
 // withControllerStat sets the owning session and the version of /controller, which names broker 1.
 func withControllerStat(owner int64, version int32) func(*cluster) {
 	return func(c *cluster) {
-		c.Znodes.Edit(model.BrokerIDPath(1)).Owner = broker1Session
-		controller := c.Znodes.Edit(model.ControllerPath)
+		c.Znodes.Edit(znode.BrokerIDPath(1)).Owner = broker1Session
+		controller := c.Znodes.Edit(znode.ControllerPath)
 		controller.Owner = owner
 		controller.Version = version
 	}

@@ -4,6 +4,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // damage maps a kind of finding to a change that causes it in healthyCluster (see cluster_test.go).
@@ -54,7 +55,7 @@ var damage = map[rules.Kind]func(c *cluster){
 	// Deletions, elections and reassignments
 	rules.DeleteMarkerNotRemovable: withZnode("/admin/delete_topics/t/x", ""), // a znode with a child can't be deleted
 	rules.DeleteTopicsNotWritable:  allOf(withDeleteTopicsOwner(alice), withKnownBrokerIdentity),
-	rules.DeletionFlagOff:          withZnode(model.TopicDeletionFlagPath, "false"),
+	rules.DeletionFlagOff:          withZnode(znode.TopicDeletionFlagPath, "false"),
 	rules.ElectionUnparsable:       withZnode("/admin/preferred_replica_election", "{"),
 	rules.InternalTopicDeleting:    withOffsetsDeletionWaitingForBroker4,
 	rules.ReassignmentEntryStale:   withReassignmentOfMissingTopic,

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These changes to healthyCluster (cluster_test.go) each cause a finding that the znodes alone show.
@@ -13,7 +14,7 @@ import (
 
 // withPersistentRegistration registers a broker with a znode that outlives its session.
 func withPersistentRegistration(id int32) func(*cluster) {
-	return withZnode(model.BrokerIDPath(id), registration(id))
+	return withZnode(znode.BrokerIDPath(id), registration(id))
 }
 
 // withNonNumericBrokerID adds a registration that keeps any new controller from starting.
@@ -56,7 +57,7 @@ func withTenConfigNotifications(c *cluster) {
 	}
 }
 
-func withoutBrokerList(c *cluster) { c.Znodes.Remove(model.BrokerIDsPath) }
+func withoutBrokerList(c *cluster) { c.Znodes.Remove(znode.BrokerIDsPath) }
 
 func withMigrationZnode(c *cluster) {
 	c.put("/migration", `{"version":0,"kraft_metadata_offset":40,`+
@@ -77,7 +78,7 @@ func withVendorRegistrations(extraJSON string, ids ...int32) func(*cluster) {
 	const format = `{"version":3,"host":null,"port":-1,"jmx_port":-1,"endpoints":["PLAINTEXTSASL://b%d:6667"]%s}`
 	return func(c *cluster) {
 		for _, id := range ids {
-			c.putEphemeral(model.BrokerIDPath(id), fmt.Sprintf(format, id, extraJSON))
+			c.putEphemeral(znode.BrokerIDPath(id), fmt.Sprintf(format, id, extraJSON))
 		}
 	}
 }
@@ -100,7 +101,7 @@ var recreatedTopicID = model.Uuid{1, 7}
 // withRecreatedT replaces t's znode with a newer one that has another topic ID.
 func withRecreatedT(c *cluster) {
 	c.putTopic("t", recreatedTopicID, `"0":[1,2,3]`)
-	topic := c.Znodes.Edit(model.TopicPath("t"))
+	topic := c.Znodes.Edit(znode.TopicPath("t"))
 	topic.Czxid = 50
 	topic.Ctime = writtenAt
 }
@@ -118,10 +119,10 @@ var (
 
 // withDeleteTopicsOwner makes /admin/delete_topics read-only for everyone but the owner.
 func withDeleteTopicsOwner(owner state.ACL) func(*cluster) {
-	return func(c *cluster) { c.SetACL(model.DeleteTopicsPath, []state.ACL{worldReadable, owner}) }
+	return func(c *cluster) { c.SetACL(znode.DeleteTopicsPath, []state.ACL{worldReadable, owner}) }
 }
 
 // withKnownBrokerIdentity gives /controller an ACL, which shows that the brokers log in as kafkaUser.
 func withKnownBrokerIdentity(c *cluster) {
-	c.SetACL(model.ControllerPath, []state.ACL{worldReadable, kafkaUser})
+	c.SetACL(znode.ControllerPath, []state.ACL{worldReadable, kafkaUser})
 }

@@ -7,7 +7,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/texttest"
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // These tests check what kstate reports about topic deletions that are pending, blocked or left over.
@@ -23,11 +24,11 @@ func TestDeletionListsRemainingLogs(t *testing.T) {
 	if len(remaining) != 2 {
 		t.Fatalf("got the remaining logs %+v, want 2", remaining)
 	}
-	wantEqual(t, "first log", remaining[0], model.LogOnDisk{Partition: "t-0", Broker: 2, Dir: "/data", Bytes: 1000})
+	wantEqual(t, "first log", remaining[0], finding.LogOnDisk{Partition: "t-0", Broker: 2, Dir: "/data", Bytes: 1000})
 
 	const wantFact = "queried broker 3: /data still has t-0 (1.0 kB)"
 	facts := mustExplain(t, result.Audit, "topic t").Facts
-	if !slices.ContainsFunc(facts, func(fact model.Evidence) bool { return fact.String() == wantFact }) {
+	if !slices.ContainsFunc(facts, func(fact finding.Evidence) bool { return fact.String() == wantFact }) {
 		t.Errorf("got the evidence %v, want %q among it", facts, wantFact)
 	}
 }
@@ -35,7 +36,7 @@ func TestDeletionListsRemainingLogs(t *testing.T) {
 func TestResponsesOlderThanDeletionDoNotShowRemainingLogs(t *testing.T) {
 	const requestedAt = 2000
 	c := clusterWith(withBroker3Down, withDeletionOf("t"))
-	c.Znodes.Edit(model.DeleteTopicPath("t")).Mtime = requestedAt
+	c.Znodes.Edit(znode.DeleteTopicPath("t")).Mtime = requestedAt
 	c.Brokers = responsesWithLogs(map[int32]logsByTopic{1: {"t": {{Bytes: 100}}}, 2: nil})
 
 	c.Brokers.At = requestedAt - 1000
@@ -61,7 +62,7 @@ func TestWhyExplainsPartitionOfTopicBeingDeleted(t *testing.T) {
 
 	causes := runWhy(t, c.Snapshot, "partition t-0").Causes
 
-	if !slices.ContainsFunc(causes, func(cause model.Cause) bool { return cause.Kind == string(rules.UnderReplicated) }) {
+	if !slices.ContainsFunc(causes, func(cause finding.Cause) bool { return cause.Kind == string(rules.UnderReplicated) }) {
 		t.Errorf("got the causes %+v, want %s among them", causes, rules.UnderReplicated)
 	}
 }
@@ -128,7 +129,7 @@ func TestDeleteTopicsACLThatExcludesBrokersIsReported(t *testing.T) {
 
 // In LinkedIn's Kafka, the znode /topic_deletion_flag overrides delete.topic.enable.
 func TestTopicDeletionFlagZnodeIsReported(t *testing.T) {
-	flagSetTo := func(value string) func(*cluster) { return withZnode(model.TopicDeletionFlagPath, value) }
+	flagSetTo := func(value string) func(*cluster) { return withZnode(znode.TopicDeletionFlagPath, value) }
 	deleteT := withDeletionOf("t")
 	wrongDiagnosis := []string{"delete.topic.enable is false", "Fix:"}
 

@@ -4,7 +4,7 @@
 // they need and what harm they can do.
 //
 // A finding is one problem. A plan (rules.Plan) is what a rule proposes for it, and a remedy
-// (model.Remedy) is what the operator reads.
+// (finding.Remedy) is what the operator reads.
 //
 // The entry points are:
 //   - Audit.Check and Audit.AddRemedies, for kstate audit.

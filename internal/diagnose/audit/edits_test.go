@@ -11,6 +11,8 @@ import (
 	"kstate/internal/testkit/system"
 	"kstate/internal/testkit/texttest"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // These tests check the remedies that edit a znode by hand. They must not discard anything that may
@@ -59,7 +61,7 @@ func TestConfigCorrectionRunsOnlyAfterPlaceholderIsFilledIn(t *testing.T) {
 			step, remedy := configCorrection(t, c)
 
 			// Neither a script, the dashboard nor a shell can run the command as it is printed.
-			wantEqual(t, "step is runnable", step.Kind == model.ActionRun, false)
+			wantEqual(t, "step is runnable", step.Kind == finding.ActionRun, false)
 			wantEqual(t, "remedy has a dashboard action", remedy.DashboardCommands != nil, false)
 			if data, err := dataWrittenBy(t, step.Command.String()); err == nil {
 				t.Errorf("%s writes %s, want it to fail", step.Command, data)
@@ -71,7 +73,7 @@ func TestConfigCorrectionRunsOnlyAfterPlaceholderIsFilledIn(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%s: %v", command, err)
 			}
-			got, _ := model.DecodeConfig("", []byte(data))
+			got, _ := znode.DecodeConfig("", []byte(data))
 			if want := map[string]string{tt.key: tt.intended, "owner": owner}; !maps.Equal(got, want) {
 				t.Errorf("%s writes %s, want the configs %v", command, data, want)
 			}
@@ -97,11 +99,11 @@ func TestConfigCorrectionDisablesUncleanElection(t *testing.T) {
 }
 
 func withTopicConfigs(topic string, configs map[string]string) func(*cluster) {
-	return withZnode(model.TopicConfigPath(topic), string(model.EncodeConfig(configs)))
+	return withZnode(znode.TopicConfigPath(topic), string(znode.EncodeConfig(configs)))
 }
 
 // configCorrection returns the first step that rewrites the configs of topic "t", and its remedy.
-func configCorrection(t *testing.T, c *cluster) (model.Action, model.Remedy) {
+func configCorrection(t *testing.T, c *cluster) (finding.Action, finding.Remedy) {
 	t.Helper()
 	for _, remedy := range remediesFor(t, c.Snapshot) {
 		for _, step := range remedy.Order {
@@ -111,7 +113,7 @@ func configCorrection(t *testing.T, c *cluster) (model.Action, model.Remedy) {
 		}
 	}
 	t.Fatalf("no advice corrects the configs:\n%s", auditText(t, c.Snapshot))
-	return model.Action{}, model.Remedy{}
+	return finding.Action{}, finding.Remedy{}
 }
 
 // dataWrittenBy runs "zookeeper-shell.sh HOST set PATH DATA" in bash, with a stub that returns DATA.
@@ -159,14 +161,14 @@ func TestOrphanPartitionIsKeptWhileBrokerHasItsLog(t *testing.T) {
 // The brokers may have seen a higher epoch than any state znode shows, so the advice adds 50,000.
 func TestMissingControllerEpochIsRecreatedWithMargin(t *testing.T) {
 	c := healthyCluster() // its states have controller epoch 1
-	c.Znodes.Remove(model.ControllerEpochPath)
+	c.Znodes.Remove(znode.ControllerEpochPath)
 
 	wantContains(t, auditText(t, c.Snapshot), "create /controller_epoch 50001")
 }
 
 func TestPlaceholderForZnodeIsUnquotedAndShowsFormat(t *testing.T) {
 	c := healthyCluster()
-	c.put(model.TopicPath("t"), `{"version":2,"partitions":{"0":[1,2,3]}}`) // the topic ID is lost
+	c.put(znode.TopicPath("t"), `{"version":2,"partitions":{"0":[1,2,3]}}`) // the topic ID is lost
 
 	texttest.CheckInOrder(t, auditText(t, c.Snapshot),
 		" /brokers/topics/t <NEW_VALUE>", "full value", `"topic_id":"ID"`)

@@ -10,6 +10,8 @@ import (
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // Each new controller gets time to take over. These tests check that kstate doesn't wait for ever if one
@@ -19,7 +21,7 @@ import (
 var undoneWork = map[string]func(w *watchedCluster, broker int32){
 	"a broker dies": func(w *watchedCluster, broker int32) { w.unregister(broker) },
 	"a deletion is requested": func(w *watchedCluster, _ int32) {
-		w.write(server.Create(model.DeleteTopicPath("t"), nil, server.Persistent))
+		w.write(server.Create(znode.DeleteTopicPath("t"), nil, server.Persistent))
 	},
 	"the last in-sync replica returns": func(w *watchedCluster, broker int32) {
 		w.reassignInstantly(model.TP("t", 0), broker)
@@ -81,7 +83,7 @@ func TestLoopEndsWithControllerThatStaysAndHangs(t *testing.T) {
 func TestAdviceToWaitForTakeoverNamesTheEpoch(t *testing.T) {
 	c := healthyCluster()
 	c.removeBrokers(2)
-	c.put(model.ControllerEpochPath, "7")
+	c.put(znode.ControllerEpochPath, "7")
 	snap := c.snapshotAfter(time.Second)
 
 	wantContains(t, auditText(t, snap), "wait a few seconds", "risen above 7", "broker 1's controller.log")
@@ -122,7 +124,7 @@ func (w *watchedCluster) wantLoopReported() {
 	wantAbsent(w.t, concernsText(concerns), "wait a few seconds")
 
 	for concern := range w.dashboard.All {
-		movesController := func(r model.ConcernRemedy) bool { return isControllerMove(&r.Remedy) }
+		movesController := func(r finding.ConcernRemedy) bool { return isControllerMove(&r.Remedy) }
 		if slices.ContainsFunc(concern.Remedies, movesController) {
 			w.t.Fatalf("%v: the dashboard advises one more controller:\n%s", w.history, concernsText(concerns))
 		}

@@ -7,7 +7,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/texttest"
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // These tests continue those in half_deleted_test.go. Broker 2, which the deletion has emptied and left in the ISR, is
@@ -22,10 +23,10 @@ func withOutageOfT0(c *cluster) {
 
 // withRequestRemovedByHand makes the last change to the topics a creation, which is older than a removed request.
 func withRequestRemovedByHand(c *cluster) {
-	c.Znodes.Edit(model.TopicsPath).Pzxid = 1
-	c.Znodes.Edit(model.DeleteTopicsPath).Pzxid = 30
-	if c.Znodes.Find(model.ControllerPath) != nil {
-		c.Znodes.Edit(model.ControllerPath).Czxid = 40
+	c.Znodes.Edit(znode.TopicsPath).Pzxid = 1
+	c.Znodes.Edit(znode.DeleteTopicsPath).Pzxid = 30
+	if c.Znodes.Find(znode.ControllerPath) != nil {
+		c.Znodes.Edit(znode.ControllerPath).Czxid = 40
 	}
 }
 
@@ -51,7 +52,7 @@ func TestDoubtfulOutageStartsNoBrokerThatMayEraseTheLastCopy(t *testing.T) {
 		},
 		{
 			name:       "broker 3 is back, and brokers were not queried",
-			change:     func(c *cluster) { c.Znodes.Edit(model.BrokerIDPath(3)).Czxid = 50 },
+			change:     func(c *cluster) { c.Znodes.Edit(znode.BrokerIDPath(3)).Czxid = 50 },
 			wantSteps:  []string{"query the brokers before you start broker 2"},
 			wantAbsent: "--cancel",
 		},
@@ -80,7 +81,7 @@ func TestDoubtfulOutageStartsNoBrokerThatMayEraseTheLastCopy(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			offline := mustFind(t, runAudit(t, c.Snapshot).Findings, rules.OfflinePartition)
 
-			for _, first := range []*model.Remedy{firstRemedy(t, c.Snapshot), &offline.Remedies[0]} {
+			for _, first := range []*finding.Remedy{firstRemedy(t, c.Snapshot), &offline.Remedies[0]} {
 				texttest.CheckInOrder(t, first.Text(nil), tt.wantSteps...)
 				wantAbsent(t, first.Text(nil), tt.wantAbsent)
 			}
@@ -115,8 +116,8 @@ func TestDashboardDoubtsTheOutageAfterADeletionThatItHasSeen(t *testing.T) {
 	updateFindings(&m, c, 0)
 
 	withOutageOfT0(c)
-	c.Znodes.Remove(model.DeleteTopicPath("t"))
-	c.put(model.ControllerEpochPath, "2")
+	c.Znodes.Remove(znode.DeleteTopicPath("t"))
+	c.put(znode.ControllerEpochPath, "2")
 	withEmptyLogOfTOnBroker1(c)
 	updateFindings(&m, c, time.Minute)
 	m.Try()
@@ -133,8 +134,8 @@ func TestDashboardDoubtsTheOutageIfTheInSyncReplicaMayHaveItsLog(t *testing.T) {
 	withOutageOfT0(c)
 	updateFindings(&m, c, 0)
 
-	c.Znodes.Remove(model.DeleteTopicPath("t"))
-	c.put(model.ControllerEpochPath, "2")
+	c.Znodes.Remove(znode.DeleteTopicPath("t"))
+	c.put(znode.ControllerEpochPath, "2")
 	updateFindings(&m, c, time.Minute)
 	m.Try()
 

@@ -8,6 +8,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // A harm is the damage that a plan does to the cluster, either immediately or after the next
@@ -97,7 +98,7 @@ func (h *harm) addLossesUnlessAssumed(losses []whatif.Loss, assumption state.Ass
 // broker with an empty disk and that broker becomes a leader, so that the other replicas delete
 // their records.
 func (h *harm) checkAvoidableLoss(p rules.Plan) error {
-	emptyBrokers := p.Brokers(model.ActionStartEmpty)
+	emptyBrokers := p.Brokers(finding.ActionStartEmpty)
 	if emptyBrokers == nil {
 		return nil
 	}

@@ -8,6 +8,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // maxNamedLosses is the number of partitions that Remedy.Loses lists at most.
@@ -17,18 +18,18 @@ const maxNamedLosses = 10
 //
 //	the newest records in t-0 will be lost (stored on broker 2); acks=all writes to t-1 will then be rejected
 type price struct {
-	clauses model.Clauses
-	worst   model.Harm
+	clauses finding.Clauses
+	worst   finding.Harm
 }
 
-func (p *price) add(level model.Harm, clauses ...string) {
+func (p *price) add(level finding.Harm, clauses ...string) {
 	p.clauses = append(p.clauses, clauses...)
 	p.worst = max(p.worst, level)
 }
 
 // addAbout adds a clause that names the partitions between a prefix and a suffix. It does nothing
 // if there are no partitions.
-func (p *price) addAbout(level model.Harm, prefix string, partitions []model.TopicPartition, suffix string) {
+func (p *price) addAbout(level finding.Harm, prefix string, partitions []model.TopicPartition, suffix string) {
 	if len(partitions) > 0 {
 		p.add(level, prefix+rules.NamePartitions(partitions)+suffix)
 	}
@@ -37,15 +38,15 @@ func (p *price) addAbout(level model.Harm, prefix string, partitions []model.Top
 // describeIn fills in r's SideEffects, Harm and loss fields with a description of h, worst harm first.
 // The plan behind r deliberately accepts data loss in the intended partitions. If the plan has
 // already stated a price in r, its clauses are kept.
-func (h *harm) describeIn(r *model.Remedy, intended []model.TopicPartition) {
+func (h *harm) describeIn(r *finding.Remedy, intended []model.TopicPartition) {
 	p := &price{worst: r.Harm}
 	for _, topic := range h.erasedTopics {
-		p.add(model.LosesOffsets, topic+" will be deleted: "+rules.IfDeleted(topic))
+		p.add(finding.LosesOffsets, topic+" will be deleted: "+rules.IfDeleted(topic))
 	}
 
 	// An intended loss needs a warning even if the simulation didn't show it, unless the plan's own
 	// price is already about lost data.
-	planStatesLoss := r.Harm >= model.LosesRecords
+	planStatesLoss := r.Harm >= finding.LosesRecords
 	var unconfirmed []model.TopicPartition
 	if planStatesLoss {
 		p.add(r.Harm, r.SideEffects...)
@@ -73,19 +74,19 @@ func (h *harm) describeIn(r *model.Remedy, intended []model.TopicPartition) {
 // losses that the simulation didn't show.
 func (p *price) addLosses(h *harm, intended, unconfirmed []model.TopicPartition) {
 	total := h.totalLosses()
-	p.addAbout(model.LosesAll, "all records in ", partitionsOf(total), " will be lost"+whereLost(total))
+	p.addAbout(finding.LosesAll, "all records in ", partitionsOf(total), " will be lost"+whereLost(total))
 
 	newest := h.truncations()
-	p.addAbout(model.LosesRecords, "the newest records in ", partitionsOf(newest), " will be lost"+whereLost(newest))
+	p.addAbout(finding.LosesRecords, "the newest records in ", partitionsOf(newest), " will be lost"+whereLost(newest))
 
 	conditional := lossesExcept(h.conditionalLosses(), intended)
 	condition := whatif.Condition(conditional)
-	p.addAbout(model.LosesRecords, "records from ", partitionsOf(conditional), " will be lost"+condition)
+	p.addAbout(finding.LosesRecords, "records from ", partitionsOf(conditional), " will be lost"+condition)
 
-	p.addAbout(model.LosesRecords, "records from ", unconfirmed, " may be lost")
+	p.addAbout(finding.LosesRecords, "records from ", unconfirmed, " may be lost")
 
 	if atRisk := distinctExcept(partitionsOf(h.lossesUnlessAssumed), intended); atRisk != nil {
-		p.addAbout(model.LosesRecords, "records from ", atRisk, " will be lost unless "+h.assumption.String())
+		p.addAbout(finding.LosesRecords, "records from ", atRisk, " will be lost unless "+h.assumption.String())
 	}
 }
 
@@ -94,7 +95,7 @@ func (p *price) addLosses(h *harm, intended, unconfirmed []model.TopicPartition)
 func (p *price) addDamagedInternalTopics(lost []model.TopicPartition) {
 	for _, topic := range []string{model.GroupMetadataTopic, model.TransactionStateTopic} {
 		if slices.ContainsFunc(lost, func(tp model.TopicPartition) bool { return tp.Topic == topic }) {
-			p.add(model.LosesOffsets, rules.IfDamaged(topic))
+			p.add(finding.LosesOffsets, rules.IfDamaged(topic))
 		}
 	}
 }
@@ -105,15 +106,15 @@ func (p *price) addReplicationProblems(h *harm) {
 	for _, replica := range h.rejecting {
 		rejected = append(rejected, replica.TopicPartition)
 	}
-	p.addAbout(model.HarmsWrites, "brokers will reject the controller's requests for ", slices.Compact(rejected),
+	p.addAbout(finding.HarmsWrites, "brokers will reject the controller's requests for ", slices.Compact(rejected),
 		", and ZooKeeper will no longer show the problem")
 
-	p.addAbout(model.HarmsWrites, "acks=all writes to ", h.refusing, " will then be rejected")
-	p.addAbout(model.HarmsWrites, "", h.singleInSync,
+	p.addAbout(finding.HarmsWrites, "acks=all writes to ", h.refusing, " will then be rejected")
+	p.addAbout(finding.HarmsWrites, "", h.singleInSync,
 		" will then have only one in-sync replica, which is too few if min.insync.replicas is 2")
 
 	// These partitions had no leader before, so nothing gets worse.
-	p.addAbout(model.Harmless, "the followers of ", h.stranded,
+	p.addAbout(finding.Harmless, "the followers of ", h.stranded,
 		" will stay out of sync until you raise the leader epoch")
 }
 

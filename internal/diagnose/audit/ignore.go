@@ -9,6 +9,7 @@ import (
 	"kstate/internal/diagnose/whatif"
 	"kstate/internal/util/spell"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // An Ignore identifies a kind of finding that the operator has chosen to accept, for one topic or for all.
@@ -49,7 +50,7 @@ func (l IgnoreList) has(kind rules.Kind, topic string) bool {
 }
 
 // covers reports whether l ignores f. A finding about several topics must be ignored for every one of them.
-func (l IgnoreList) covers(f *model.Finding) bool {
+func (l IgnoreList) covers(f *finding.Finding) bool {
 	kind := f.Kind
 	if l.hasForAllTopics(kind) {
 		return true
@@ -71,7 +72,7 @@ func (l IgnoreList) covers(f *model.Finding) bool {
 
 // topicsNamedBy returns the topics that f names, directly or through their partitions. A topic may
 // appear more than once.
-func topicsNamedBy(f *model.Finding) []string {
+func topicsNamedBy(f *finding.Finding) []string {
 	topics := slices.Clone(f.Topics)
 	if f.Topic != "" {
 		topics = append(topics, f.Topic)
@@ -90,11 +91,11 @@ func topicsNamedBy(f *model.Finding) []string {
 }
 
 // Counted returns the findings that a.Ignore doesn't exclude.
-func (a *Result) Counted() []model.Finding {
+func (a *Result) Counted() []finding.Finding {
 	if len(a.Ignore) == 0 {
 		return a.Findings
 	}
-	return slices.DeleteFunc(slices.Clone(a.Findings), func(f model.Finding) bool { return a.Ignore.covers(&f) })
+	return slices.DeleteFunc(slices.Clone(a.Findings), func(f finding.Finding) bool { return a.Ignore.covers(&f) })
 }
 
 // recordIfIgnored adds tp to o.Ignored if the operator has chosen to ignore findings of the given

@@ -9,6 +9,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // These tests check --ignore KIND[:TOPIC], which lets kstate check accept findings that the operator
@@ -45,12 +46,12 @@ func TestParseIgnore(t *testing.T) {
 func TestCountedDropsAFindingOnlyIfAllItsTopicsAreIgnored(t *testing.T) {
 	const kind = rules.UnderMinISR
 	var (
-		aboutNoTopic = model.Finding{Kind: kind}
-		aboutT       = model.Finding{Kind: kind, Topic: "t"}
-		aboutT0      = model.Finding{Kind: kind, Partition: "t-0"}
-		aboutU0      = model.Finding{Kind: kind, Partition: "u-0"}
-		aboutTAndU   = model.Finding{Kind: kind, Topics: []string{"t", "u"}}
-		deadReplica  = model.Finding{Kind: rules.ReplicaOnMissingBroker}
+		aboutNoTopic = finding.Finding{Kind: kind}
+		aboutT       = finding.Finding{Kind: kind, Topic: "t"}
+		aboutT0      = finding.Finding{Kind: kind, Partition: "t-0"}
+		aboutU0      = finding.Finding{Kind: kind, Partition: "u-0"}
+		aboutTAndU   = finding.Finding{Kind: kind, Topics: []string{"t", "u"}}
+		deadReplica  = finding.Finding{Kind: rules.ReplicaOnMissingBroker}
 
 		inAllTopics = IgnoreList{{Kind: rules.UnderMinISR}}
 		inT         = IgnoreList{{Kind: rules.UnderMinISR, Topic: "t"}}
@@ -58,7 +59,7 @@ func TestCountedDropsAFindingOnlyIfAllItsTopicsAreIgnored(t *testing.T) {
 	)
 	tests := []struct {
 		name        string
-		finding     model.Finding
+		finding     finding.Finding
 		ignore      IgnoreList
 		wantCounted bool
 	}{
@@ -75,7 +76,7 @@ func TestCountedDropsAFindingOnlyIfAllItsTopicsAreIgnored(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			result := Result{Audit: &Audit{Ignore: tt.ignore}, Findings: []model.Finding{tt.finding}}
+			result := Result{Audit: &Audit{Ignore: tt.ignore}, Findings: []finding.Finding{tt.finding}}
 			wantEqual(t, "counted", len(result.Counted()) == 1, tt.wantCounted)
 		})
 	}

@@ -9,6 +9,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/texttest"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check the findings and advice for __consumer_offsets and __transaction_state, whose
@@ -81,7 +82,7 @@ func TestOffsetsTopicBeingCreatedIsNotAnOutage(t *testing.T) {
 		const createdAt = 1_000_000
 		c := healthyCluster()
 		c.Apply(model.Znode{
-			Path: model.TopicPath(model.GroupMetadataTopic),
+			Path: znode.TopicPath(model.GroupMetadataTopic),
 			Data: fmt.Appendf(nil, `{"version":3,"topic_id":"%s","partitions":{"0":[1,2,3]}}`, model.Uuid{9}),
 			Stat: model.Stat{Czxid: 9, Mzxid: 9, Ctime: createdAt, Mtime: createdAt},
 		})

@@ -3,7 +3,8 @@ package audit
 import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/finding"
 )
 
 // This file turns a plan, which is a list of actions, into the remedy that the operator reads.
@@ -11,7 +12,7 @@ import (
 // simulatedRemedy returns the remedy for a plan that succeeded in simulation, as Remedy.Simulated
 // records. Remedy.Tested is a stronger claim. It also depends on the kind of remedy, and is withdrawn
 // if the simulated part left out partitions that may be at risk.
-func (j *judge) simulatedRemedy(p rules.Plan, h *harm, part *whatif.Part) model.Remedy {
+func (j *judge) simulatedRemedy(p rules.Plan, h *harm, part *whatif.Part) finding.Remedy {
 	p = j.checker.WithPrerequisites(j.checker.WithCostOfStops(p))
 	if whatif.QueryCouldSettle(lossesExcept(h.losses, p.Loses()), j.Cluster) {
 		p = rules.QueryFirst(p)
@@ -21,7 +22,7 @@ func (j *judge) simulatedRemedy(p rules.Plan, h *harm, part *whatif.Part) model.
 	remedy.Simulated = true
 	remedy.Tested = rules.IsTested(remedy.Kind) && !p.SeeksCause()
 	if part.Unchecked > 0 {
-		markNotTestedOn(&remedy, model.Plural(part.Unchecked, "partition")+" at risk: the copy would be too large")
+		markNotTestedOn(&remedy, text.Plural(part.Unchecked, "partition")+" at risk: the copy would be too large")
 	}
 	if part.Missing != nil {
 		markNotTestedOn(&remedy, "all topics: "+part.Missing.Why())
@@ -30,13 +31,13 @@ func (j *judge) simulatedRemedy(p rules.Plan, h *harm, part *whatif.Part) model.
 }
 
 // markNotTestedOn clears remedy.Tested, and adds a caveat that says what the simulation omitted.
-func markNotTestedOn(remedy *model.Remedy, omitted string) {
+func markNotTestedOn(remedy *finding.Remedy, omitted string) {
 	remedy.Tested = false
 	remedy.Caveat = remedy.Caveat.With("not tested on " + omitted)
 }
 
 // unsimulatedRemedy returns the remedy for a plan that hasn't been simulated, with precautions added.
-func (j *judge) unsimulatedRemedy(p rules.Plan) model.Remedy {
+func (j *judge) unsimulatedRemedy(p rules.Plan) finding.Remedy {
 	key := p.Key()
 	if _, cached := j.unsimulated[key]; !cached {
 		j.unsimulated[key] = j.describe(j.checker.WithPrecautions(p), &harm{})
@@ -45,7 +46,7 @@ func (j *judge) unsimulatedRemedy(p rules.Plan) model.Remedy {
 }
 
 // describe turns a plan and its harm into a remedy.
-func (j *judge) describe(p rules.Plan, h *harm) model.Remedy {
+func (j *judge) describe(p rules.Plan, h *harm) finding.Remedy {
 	withFirstAid := j.checker.WithFirstAid(p)
 	remedy := withFirstAid.Remedy(j.Target)
 	if p.Triable() {
@@ -66,7 +67,7 @@ func (j *judge) describe(p rules.Plan, h *harm) model.Remedy {
 // fallbackRemedy returns the remedy for the fallback plan p, which applies when the main plan's
 // condition doesn't hold. If p fails in simulation, it advises fixing the other findings first, so
 // that the operator still has guidance for that case.
-func (j *judge) fallbackRemedy(p rules.Plan) model.Remedy {
+func (j *judge) fallbackRemedy(p rules.Plan) finding.Remedy {
 	if !p.Triable() {
 		return j.unsimulatedRemedy(p)
 	}

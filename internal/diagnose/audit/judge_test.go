@@ -7,6 +7,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check the judge, which simulates a plan and decides whether to recommend it. The rules
@@ -39,14 +40,14 @@ func auditWithTinySimulations(t *testing.T, change func(*cluster)) *Audit {
 func planToRestart(t *testing.T, broker int32) rules.Plan { return addRestart(t, rules.Plan{}, broker) }
 
 // withCorruptZnodeOfU makes a failover harmful: only the running controller still knows u's replicas.
-func withCorruptZnodeOfU(c *cluster) { c.put(model.TopicPath("u"), "{") }
+func withCorruptZnodeOfU(c *cluster) { c.put(znode.TopicPath("u"), "{") }
 
 // withFourTopicsAtRisk adds topics that have lost their state znodes. Each has other replicas, so no
 // topic can stand for another in a simulation.
 func withFourTopicsAtRisk(c *cluster) {
 	for i, assigned := range [][]int32{replicas(1), replicas(2), replicas(1, 2), replicas(2, 1)} {
 		c.setReplicas(numberedTopic(i), assigned)
-		c.put(model.TopicPartitionsPath(numberedTopic(i)), "")
+		c.put(znode.TopicPartitionsPath(numberedTopic(i)), "")
 	}
 }
 
@@ -85,7 +86,7 @@ func TestJudgeLabelsPlanByWhatWasSimulated(t *testing.T) {
 		},
 		{
 			name:       "a topic is unreadable",
-			change:     withNoAuth(model.TopicPath("u")),
+			change:     withNoAuth(znode.TopicPath("u")),
 			plan:       start,
 			wantAdvice: "Try: start broker 3; not tested on all topics",
 		},

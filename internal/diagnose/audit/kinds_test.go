@@ -8,6 +8,8 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // These tests check that every rule is triggered somewhere, and that kstate why agrees with kstate
@@ -76,7 +78,7 @@ func TestWhyReportsEveryAuditFinding(t *testing.T) {
 
 // checkWhyReports checks that the explanation of a finding's subject lists the finding unchanged.
 // Unless the finding is only a note or the explanation is undecided, it must also give it as a cause.
-func checkWhyReports(t *testing.T, checker *rules.Checker, f *model.Finding) {
+func checkWhyReports(t *testing.T, checker *rules.Checker, f *finding.Finding) {
 	subject := f.About()
 	if f.Kind == rules.ControllerCannotStart { // whichever znode is to blame
 		subject = model.Subject{Kind: model.ControllerSubject}
@@ -91,10 +93,10 @@ func checkWhyReports(t *testing.T, checker *rules.Checker, f *model.Finding) {
 	problemsJSON, _ := json.Marshal(explanation.Problems)
 	wantContains(t, string(problemsJSON), string(findingJSON))
 
-	if explanation.Undecided || f.Severity == model.SeverityInfo {
+	if explanation.Undecided || f.Severity == finding.SeverityInfo {
 		return
 	}
-	isItsCause := func(cause model.Cause) bool {
+	isItsCause := func(cause finding.Cause) bool {
 		return cause.Kind == string(f.Kind) || rules.Explains(&cause, f)
 	}
 	if !slices.ContainsFunc(explanation.Causes, isItsCause) {
@@ -108,7 +110,7 @@ func TestWhyFindsProblemForEveryAuditError(t *testing.T) {
 	for name, snap := range brokenClusters(t) {
 		result := runRules(t, snap)
 		for _, f := range result.Findings {
-			if f.Severity != model.SeverityError {
+			if f.Severity != finding.SeverityError {
 				continue
 			}
 
@@ -137,8 +139,8 @@ func TestFindingIsDatedOnlyIfAllItsCausesAre(t *testing.T) {
 		c := healthyCluster()
 		c.setState("t-0", leader(1), isr(1))
 		c.Apply(model.Znode{
-			Path: model.TopicConfigPath("t"),
-			Data: model.EncodeConfig(map[string]string{config.MinISR: "2"}),
+			Path: znode.TopicConfigPath("t"),
+			Data: znode.EncodeConfig(map[string]string{config.MinISR: "2"}),
 			Stat: model.Stat{Mtime: configWrittenAt},
 		})
 

@@ -12,6 +12,8 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file builds the large clusters for the tests and benchmarks that measure cost.
@@ -26,7 +28,7 @@ const gridBrokers = 12
 // port, and port 0 is not valid.
 func (c *cluster) addBrokerCountedFromZero(id int32) {
 	port := id + 1
-	c.putEphemeral(model.BrokerIDPath(id), registration(port))
+	c.putEphemeral(znode.BrokerIDPath(id), registration(port))
 }
 
 // gridCluster returns a healthy cluster with topics t0, t1 and so on. Broker 1 is the controller.
@@ -34,7 +36,7 @@ func (c *cluster) addBrokerCountedFromZero(id int32) {
 func gridCluster(topics int) *cluster {
 	c := &cluster{&state.Snapshot{Znodes: znodes.New(), Config: state.DefaultConfig()}}
 	c.setController(1)
-	c.put(model.ControllerEpochPath, "1")
+	c.put(znode.ControllerEpochPath, "1")
 	for id := range int32(gridBrokers) {
 		c.addBrokerCountedFromZero(id)
 	}
@@ -101,10 +103,10 @@ func outageCluster(topics int, hasFailed func(id int32) bool) *cluster {
 // there is one, is the controller.
 func clusterOfSurvivors(hasFailed func(id int32) bool) *cluster {
 	c := &cluster{state.NewSnapshot("")}
-	for _, path := range model.PersistentPaths() {
+	for _, path := range znode.PersistentPaths() {
 		c.put(path, "")
 	}
-	c.put(model.ControllerEpochPath, "1")
+	c.put(znode.ControllerEpochPath, "1")
 
 	var survivors []int32
 	for id := range int32(outageBrokers) {
@@ -135,7 +137,7 @@ const shortLimit = 12
 
 // runShortAudit does all that kstate audit does after reading the cluster. Unlike runAudit, it reports
 // a dead broker once instead of once for each replica.
-func runShortAudit(t testing.TB, snap *state.Snapshot) (findings []model.Finding, text string) {
+func runShortAudit(t testing.TB, snap *state.Snapshot) (findings []finding.Finding, text string) {
 	a := mustAudit(t, snap)
 	result := checkInDetail(a, rules.ByBroker)
 	return result.Findings, resultText(t, result, shortLimit)

@@ -9,6 +9,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // These tests check that the output stays short and the audit cheap when many brokers fail at once.
@@ -113,7 +114,7 @@ func wantFewAlternativesInJSON(t *testing.T, result *Result) {
 // wantOneConcernForAllDeadBrokers checks the dashboard, where a concern is one line.
 func wantOneConcernForAllDeadBrokers(t *testing.T, result *Result) {
 	t.Helper()
-	isBrokerDown := func(concern model.Concern) bool { return concern.Kind == rules.BrokerDown }
+	isBrokerDown := func(concern finding.Concern) bool { return concern.Kind == rules.BrokerDown }
 	concern := mustBeOneConcern(t, filter(rules.Concerns(result.Findings), isBrokerDown))
 
 	deadBrokers := outageBrokers - len(result.Cluster.View().Live())

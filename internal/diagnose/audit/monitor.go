@@ -8,7 +8,9 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // A Monitor keeps the dashboard's findings up to date as a cluster changes. The zero value is ready
@@ -22,7 +24,7 @@ import (
 // already have findings, unless there are new broker responses or a cluster-wide change.
 type Monitor struct {
 	// Migration assesses a KRaft migration from the znodes alone. It may be nil.
-	Migration func(*state.Cluster) *model.Migration
+	Migration func(*state.Cluster) *finding.Migration
 	// Decode, if not nil, decodes the first snapshot. It saves time if the caller already has a
 	// cluster that is nearly the same.
 	Decode func(*state.Snapshot) *state.Cluster
@@ -41,22 +43,22 @@ type Monitor struct {
 	busyBrokers []int32 // the audit's rules.Checker.BusyBrokers when it was built
 
 	// The brokers that kstate has drained, and the saved replica order that shows them.
-	drained    map[int32]model.Drain
-	savedOrder *model.SavedOrder
+	drained    map[int32]finding.Drain
+	savedOrder *command.SavedOrder
 
 	// The results.
-	znodeFindings []model.Finding // dropped once their remedies have been tried
-	frameFindings []model.Finding
-	migration     *model.Migration
-	checkedAt     int64            // the frame's time when the findings were made, in Unix milliseconds
-	last          *model.Attention // the latest result; frames share it, so it must not be modified
-	lastAtFork    *model.Attention // in a fork, the original's latest result when Fork was called
+	znodeFindings []finding.Finding // dropped once their remedies have been tried
+	frameFindings []finding.Finding
+	migration     *finding.Migration
+	checkedAt     int64              // the frame's time when the findings were made, in Unix milliseconds
+	last          *finding.Attention // the latest result; frames share it, so it must not be modified
+	lastAtFork    *finding.Attention // in a fork, the original's latest result when Fork was called
 }
 
 // Check updates the findings from snap and f, which should be from about the same time. It returns
 // the new result, or nil if nothing has changed. A new result still carries the previous remedies,
 // so the caller must call Monitor.Try to refresh them.
-func (m *Monitor) Check(snap *state.Snapshot, f *model.Frame) *model.Attention {
+func (m *Monitor) Check(snap *state.Snapshot, f *frame.Frame) *finding.Attention {
 	// After a reset, this is a different cluster, even if its topics and brokers have the same names.
 	if f.Resets != m.resets {
 		*m = Monitor{Migration: m.Migration, Decode: m.Decode, Timeouts: m.Timeouts, resets: f.Resets}
@@ -99,7 +101,7 @@ func (m *Monitor) Check(snap *state.Snapshot, f *model.Frame) *model.Attention {
 
 // Try simulates the remedies for the current findings and returns the updated result. Call it once
 // after each Check that returns a non-nil result.
-func (m *Monitor) Try() *model.Attention {
+func (m *Monitor) Try() *finding.Attention {
 	m.audit.AddRemedies(m.znodeFindings)
 	m.last = m.summarize(remediesTried)
 	m.znodeFindings = nil
@@ -107,7 +109,7 @@ func (m *Monitor) Try() *model.Attention {
 }
 
 // rebuildAudit replaces m.audit with an audit of the current cluster and facts.
-func (m *Monitor) rebuildAudit(f *model.Frame) {
+func (m *Monitor) rebuildAudit(f *frame.Frame) {
 	startupBlockers, err := whatif.StartupBlockers(context.Background(), m.snap, m.cluster)
 	m.auditErr = err
 	m.stopped = m.brokers.stopped(m.cluster, f)
@@ -121,7 +123,7 @@ func (m *Monitor) rebuildAudit(f *model.Frame) {
 }
 
 // findInFrame runs the rules that examine the frame instead of the znodes.
-func (m *Monitor) findInFrame(f *model.Frame) []model.Finding {
+func (m *Monitor) findInFrame(f *frame.Frame) []finding.Finding {
 	checker := rules.OfCluster(m.cluster).
 		With(rules.Facts{Drained: m.drained, Blockers: m.deletionBlockers}).
 		WithLosses(m.losses).

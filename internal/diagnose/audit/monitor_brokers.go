@@ -8,26 +8,29 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
-// This file computes the fields about brokers and their logs in model.Attention, the result that a
+// This file computes the fields about brokers and their logs in finding.Attention, the result that a
 // Monitor gives to the dashboard.
 
-// brokerReports summarizes each broker's responses for model.Attention.Brokers. It returns nil if
+// brokerReports summarizes each broker's responses for finding.Attention.Brokers. It returns nil if
 // the brokers weren't queried.
-func brokerReports(c *state.Cluster, stopped []int32) map[int32]model.BrokerReport {
+func brokerReports(c *state.Cluster, stopped []int32) map[int32]finding.BrokerReport {
 	if !c.BrokerAnswers().Asked() {
 		return nil
 	}
 
-	reports := map[int32]model.BrokerReport{}
+	reports := map[int32]finding.BrokerReport{}
 	for id := range c.BrokerAnswers().Brokers {
 		answer := c.Answer(id)
 		if answer == nil {
 			continue // the broker has stopped or restarted since it was queried
 		}
 
-		report := model.BrokerReport{
+		report := finding.BrokerReport{
 			Answers:  string(answer.Contact),
 			Stopped:  slices.Contains(stopped, id),
 			Unfit:    c.MayLead(id).Objection(),
@@ -42,7 +45,7 @@ func brokerReports(c *state.Cluster, stopped []int32) map[int32]model.BrokerRepo
 			report.Answers = "yes"
 		}
 		for _, dir := range answer.Dirs {
-			report.Disks = append(report.Disks, model.Disk{Failed: dir.Failed, Total: dir.Total, Usable: dir.Usable})
+			report.Disks = append(report.Disks, finding.Disk{Failed: dir.Failed, Total: dir.Total, Usable: dir.Usable})
 		}
 		reports[id] = report
 	}
@@ -54,13 +57,13 @@ func brokerReports(c *state.Cluster, stopped []int32) map[int32]model.BrokerRepo
 	return reports
 }
 
-// topicSizes returns the known topic sizes for model.Attention.Sizes, or nil if the brokers weren't queried.
-func topicSizes(c *state.Cluster) map[string]model.TopicSize {
+// topicSizes returns the known topic sizes for finding.Attention.Sizes, or nil if the brokers weren't queried.
+func topicSizes(c *state.Cluster) map[string]finding.TopicSize {
 	if !c.BrokerAnswers().Asked() {
 		return nil
 	}
 
-	sizes := map[string]model.TopicSize{}
+	sizes := map[string]finding.TopicSize{}
 	for t := range c.View().Topics() {
 		if size, known := c.TopicSize(t.Name); known {
 			sizes[t.Name] = size
@@ -70,7 +73,7 @@ func topicSizes(c *state.Cluster) map[string]model.TopicSize {
 }
 
 // flappingReplicas returns the replicas of online partitions that are flapping or are on a flapping
-// broker, for model.Attention.Flapping.
+// broker, for finding.Attention.Flapping.
 func flappingReplicas(c *state.Cluster) map[model.Replica]bool {
 	flaps := c.Flaps()
 	if len(flaps.Registrations)+len(flaps.ISRExits) == 0 {
@@ -91,7 +94,7 @@ func flappingReplicas(c *state.Cluster) map[model.Replica]bool {
 	return flapping
 }
 
-// describeGaps describes what information the brokers didn't provide and why, for model.Attention.Gaps.
+// describeGaps describes what information the brokers didn't provide and why, for finding.Attention.Gaps.
 func describeGaps(answers state.BrokerAnswers) []string {
 	if why := answers.Unasked(); why != "" {
 		return append(answers.NotKnown(), why)
@@ -100,9 +103,9 @@ func describeGaps(answers state.BrokerAnswers) []string {
 }
 
 // drainedBrokers returns the brokers that kstate has drained and not yet restored, for
-// model.Attention.Drained. A drain moves leadership off a broker by reordering replicas, and saves
+// finding.Attention.Drained. A drain moves leadership off a broker by reordering replicas, and saves
 // the previous order. The saved order may be nil.
-func drainedBrokers(snap *state.Snapshot, v *model.View, order *model.SavedOrder) map[int32]model.Drain {
+func drainedBrokers(snap *state.Snapshot, v *model.View, order *command.SavedOrder) map[int32]finding.Drain {
 	drains := leaders.Drains(v, order)
 	if drains == nil {
 		return nil
@@ -110,12 +113,12 @@ func drainedBrokers(snap *state.Snapshot, v *model.View, order *model.SavedOrder
 	soleInSync := countSoleInSync(v)
 	restoreFirst := leaders.ToRestore(v, order)
 
-	drained := map[int32]model.Drain{}
+	drained := map[int32]finding.Drain{}
 	for _, drain := range drains {
 		// The drain rewrote its topics' znodes, so the oldest of those tells when it began.
 		sinceMillis := int64(math.MaxInt64)
 		for _, topic := range drain.Topics {
-			sinceMillis = min(sinceMillis, snap.Znodes.Znode(model.TopicPath(topic)).Stat.Mtime)
+			sinceMillis = min(sinceMillis, snap.Znodes.Znode(znode.TopicPath(topic)).Stat.Mtime)
 		}
 
 		laterChange := ""
@@ -126,7 +129,7 @@ func drainedBrokers(snap *state.Snapshot, v *model.View, order *model.SavedOrder
 		// The drains are listed newest first, and a broker's newest drain is the one to show.
 		for _, id := range drain.Brokers {
 			if _, seen := drained[id]; !seen {
-				drained[id] = model.Drain{Since: time.UnixMilli(sinceMillis), Sole: soleInSync[id], Later: laterChange}
+				drained[id] = finding.Drain{Since: time.UnixMilli(sinceMillis), Sole: soleInSync[id], Later: laterChange}
 			}
 		}
 	}

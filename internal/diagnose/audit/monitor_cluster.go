@@ -6,6 +6,9 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // A trackedCluster is a Monitor's decoded copy of the cluster. It follows a series of snapshots by
@@ -24,7 +27,7 @@ type trackedCluster struct {
 
 	// These are derived from the cluster, and recomputed when they may have changed.
 	minISR *model.MinISR
-	sizes  map[string]model.TopicSize
+	sizes  map[string]finding.TopicSize
 }
 
 // applySnapshot brings the cluster up to date with snap and reports whether anything changed. If
@@ -45,7 +48,7 @@ func (t *trackedCluster) applySnapshot(
 	hasNewResponses := snap.Brokers.At != t.snap.Brokers.At
 	sizesAreOutdated := isFirst || hasNewResponses
 	znodes.Diff(&t.snap.Znodes, &snap.Znodes, func(z model.Znode) {
-		ref := model.ParsePath(z.Path)
+		ref := znode.ParsePath(z.Path)
 		if t.invalidatesSize(ref, &z) {
 			sizesAreOutdated = true
 		}
@@ -86,8 +89,8 @@ func (t *trackedCluster) start(snap *state.Snapshot, decode func(*state.Snapshot
 
 // invalidatesSize reports whether z deletes or recreates a topic whose size is known. A recreated
 // topic must not inherit the old one's size. Call it before z is applied.
-func (t *trackedCluster) invalidatesSize(ref model.ZnodeRef, z *model.Znode) bool {
-	if ref.Kind != model.TopicZnode {
+func (t *trackedCluster) invalidatesSize(ref znode.ZnodeRef, z *model.Znode) bool {
+	if ref.Kind != znode.TopicZnode {
 		return false
 	}
 	_, hasSize := t.sizes[ref.Topic]
@@ -95,7 +98,7 @@ func (t *trackedCluster) invalidatesSize(ref model.ZnodeRef, z *model.Znode) boo
 }
 
 // applyZnode applies one changed znode, and marks the topics that it affects for rechecking.
-func (t *trackedCluster) applyZnode(ref model.ZnodeRef, z model.Znode, now int64) {
+func (t *trackedCluster) applyZnode(ref znode.ZnodeRef, z model.Znode, now int64) {
 	// The trackers compare z with the cluster as it was before.
 	t.lossTracker.NoteZnode(t.cluster, &z)
 	t.flapTracker.NoteZnode(t.cluster, &z, now)
@@ -104,7 +107,7 @@ func (t *trackedCluster) applyZnode(ref model.ZnodeRef, z model.Znode, now int64
 	switch {
 	case ref.Topic != "":
 		delete(t.soundTopics, ref.Topic)
-	case ref.Kind != model.IsrChangeZnode:
+	case ref.Kind != znode.IsrChangeZnode:
 		// Brokers, epochs and settings matter to every topic.
 		clear(t.soundTopics)
 	}
@@ -112,7 +115,7 @@ func (t *trackedCluster) applyZnode(ref model.ZnodeRef, z model.Znode, now int64
 
 // advanceClock advances the cluster's clock to the time of f and reports whether that may change
 // any findings.
-func (t *trackedCluster) advanceClock(f *model.Frame, timeouts state.Timeouts) (changed bool) {
+func (t *trackedCluster) advanceClock(f *frame.Frame, timeouts state.Timeouts) (changed bool) {
 	// While an observer is disconnected, it doesn't see what the controller does.
 	if f.Mode.Observes() && !f.Connection.Connected {
 		t.cluster.Interrupt()
@@ -135,13 +138,13 @@ func (t *trackedCluster) advanceClock(f *model.Frame, timeouts state.Timeouts) (
 // isSupervised reports whether f shows kstate's own controller as paused, slowed down or idle (see
 // state.Timing.Supervised). An idle controller doesn't count in control mode, because kstate's copy
 // of the znodes may lag behind the controller there.
-func isSupervised(f *model.Frame) bool {
-	held := f.Past != nil || f.Run == model.Paused || f.Pace > 0
+func isSupervised(f *frame.Frame) bool {
+	held := f.Past != nil || f.Run == frame.Paused || f.Pace > 0
 	idle := f.PendingStep == nil && f.QueueLen == 0
 	switch f.Mode {
-	case model.LabMode, model.ReplayMode:
+	case frame.LabMode, frame.ReplayMode:
 		return held || idle
-	case model.ControlMode:
+	case frame.ControlMode:
 		return held
 	}
 	return false

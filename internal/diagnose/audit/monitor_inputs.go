@@ -7,6 +7,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // A Monitor's findings depend on the znodes, and on facts that the dashboard learns by watching the
@@ -30,7 +31,7 @@ func (d *dashboardFacts) auditWith(snap *state.Snapshot, c *state.Cluster, start
 
 // updateInputs brings the cluster and the facts up to date with snap and f. It reports whether
 // anything changed that may affect the findings.
-func (m *Monitor) updateInputs(snap *state.Snapshot, f *model.Frame) (changed bool) {
+func (m *Monitor) updateInputs(snap *state.Snapshot, f *frame.Frame) (changed bool) {
 	snapshotChanged := m.applySnapshot(snap, f.Now, m.Decode)
 	timeMatters := m.advanceClock(f, cmp.Or(m.Timeouts, state.DefaultTimeouts))
 	clusterChanged := snapshotChanged || timeMatters
@@ -74,7 +75,7 @@ func (m *Monitor) staleBrokersChanged(now int64) bool {
 
 // ownControllerState returns the in-memory state of kstate's own controller, or nil if kstate isn't
 // the controller.
-func ownControllerState(f *model.Frame) *model.View {
+func ownControllerState(f *frame.Frame) *model.View {
 	if !f.Controller.Self {
 		return nil
 	}

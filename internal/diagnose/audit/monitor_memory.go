@@ -9,16 +9,19 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // A brokerMemory holds what a Monitor has observed about the brokers over time, which the current
 // znodes don't show. Its maps are replaced instead of modified, because forks of the Monitor and
 // the dashboard's frames share them.
 type brokerMemory struct {
-	registered    []model.Broker            // the brokers at the last update
-	lastResponder map[int32]brokerProcess   // the process that last responded under each broker ID
-	staleSince    map[int32]int64           // since when a broker's metadata is stale, in Unix milliseconds
-	departed      map[int32]model.Departure // the brokers that were seen to go down and are still down
+	registered    []model.Broker              // the brokers at the last update
+	lastResponder map[int32]brokerProcess     // the process that last responded under each broker ID
+	staleSince    map[int32]int64             // since when a broker's metadata is stale, in Unix milliseconds
+	departed      map[int32]finding.Departure // the brokers that were seen to go down and are still down
 }
 
 // A brokerProcess identifies one run of a broker by its broker epoch and address.
@@ -63,15 +66,15 @@ func (m *brokerMemory) update(c *state.Cluster, now int64) {
 
 // departures returns the brokers that were seen to go down, either now or earlier, and that v shows
 // as down with replicas still assigned to them.
-func (m *brokerMemory) departures(v *model.View, now int64) map[int32]model.Departure {
+func (m *brokerMemory) departures(v *model.View, now int64) map[int32]finding.Departure {
 	// Treat every broker from the last update as departed, then drop those that aren't down.
-	departed := map[int32]model.Departure{}
+	departed := map[int32]finding.Departure{}
 	maps.Copy(departed, m.departed)
 	for _, b := range m.registered {
-		departed[b.ID] = model.Departure{Broker: b, At: time.UnixMilli(now)}
+		departed[b.ID] = finding.Departure{Broker: b, At: time.UnixMilli(now)}
 	}
 
-	maps.DeleteFunc(departed, func(id int32, _ model.Departure) bool {
+	maps.DeleteFunc(departed, func(id int32, _ finding.Departure) bool {
 		return v.Broker(id) != nil || v.Hosts(id) == 0 || !v.ShowsWhoIsDown()
 	})
 	return departed
@@ -91,7 +94,7 @@ func (m *brokerMemory) longStale(now int64) []int32 {
 
 // stopped returns the brokers that are still registered but were seen to stop, for
 // rules.Facts.Stopped.
-func (m *brokerMemory) stopped(c *state.Cluster, f *model.Frame) []int32 {
+func (m *brokerMemory) stopped(c *state.Cluster, f *frame.Frame) []int32 {
 	var ids []int32
 	for _, b := range c.View().Brokers() {
 		if m.hasStopped(b.ID, c, f) {
@@ -102,11 +105,11 @@ func (m *brokerMemory) stopped(c *state.Cluster, f *model.Frame) []int32 {
 }
 
 // hasStopped reports whether the registered broker id was seen to stop.
-func (m *brokerMemory) hasStopped(id int32, c *state.Cluster, f *model.Frame) bool {
+func (m *brokerMemory) hasStopped(id int32, c *state.Cluster, f *frame.Frame) bool {
 	// The lab, kstate's simulated cluster, knows which of its brokers were killed.
-	if f.Mode == model.LabMode {
-		return slices.ContainsFunc(f.Brokers, func(s model.BrokerStatus) bool {
-			return s.ID == id && s.State == model.BrokerKilled
+	if f.Mode == frame.LabMode {
+		return slices.ContainsFunc(f.Brokers, func(s history.BrokerStatus) bool {
+			return s.ID == id && s.State == history.BrokerKilled
 		})
 	}
 

@@ -4,28 +4,28 @@ import (
 	"testing"
 
 	"kstate/internal/diagnose/rules"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // From the znodes alone, a KRaft controller is reported as an error. The dashboard lowers that to a
 // warning if it knows the migration's phase, or has a more specific error to show.
 func TestKRaftControllerIsErrorOnlyIfNothingMoreIsKnown(t *testing.T) {
 	possiblePhases := []string{"dual-write", "finalized"}
-	lostQuorum := []model.Finding{{Severity: model.SeverityError}}
+	lostQuorum := []finding.Finding{{Severity: finding.SeverityError}}
 
 	tests := []struct {
 		name      string
-		migration *model.Migration
-		want      model.Severity
+		migration *finding.Migration
+		want      finding.Severity
 	}{
-		{"no migration", nil, model.SeverityError},
-		{"unknown phase", &model.Migration{Phases: possiblePhases}, model.SeverityError},
-		{"known phase", &model.Migration{Phases: []string{"dual-write"}}, model.SeverityWarning},
-		{"lost quorum", &model.Migration{Phases: possiblePhases, Dangers: lostQuorum}, model.SeverityWarning},
+		{"no migration", nil, finding.SeverityError},
+		{"unknown phase", &finding.Migration{Phases: possiblePhases}, finding.SeverityError},
+		{"known phase", &finding.Migration{Phases: []string{"dual-write"}}, finding.SeverityWarning},
+		{"lost quorum", &finding.Migration{Phases: possiblePhases, Dangers: lostQuorum}, finding.SeverityWarning},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			findings := []model.Finding{{Kind: rules.KRaftController, Severity: model.SeverityError}}
+			findings := []finding.Finding{{Kind: rules.KRaftController, Severity: finding.SeverityError}}
 
 			demoteKRaftController(findings, tt.migration)
 

@@ -7,11 +7,15 @@ import (
 
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // PreviewStop is like Result.PreviewStop but uses the cluster from the last Check. f is the frame
 // for that Check.
-func (m *Monitor) PreviewStop(c model.PreviewElection, f *model.Frame) *model.ElectionPreview {
+func (m *Monitor) PreviewStop(c command.PreviewElection, f *frame.Frame) *model.ElectionPreview {
 	result := &Result{Audit: m.audit, Findings: m.audit.checker.FindingsExcept(nil, rules.ByBroker, nil)}
 	preview := result.PreviewStop(context.Background(), c)
 
@@ -24,12 +28,12 @@ func (m *Monitor) PreviewStop(c model.PreviewElection, f *model.Frame) *model.El
 
 // whyPreviewIsUnreliable returns the reason why a simulated stop of broker may not match what the
 // real cluster would do, or "" if there is none.
-func (m *Monitor) whyPreviewIsUnreliable(f *model.Frame, broker int32) string {
+func (m *Monitor) whyPreviewIsUnreliable(f *frame.Frame, broker int32) string {
 	if !f.Connection.Connected && !f.Mode.Replays() {
 		return "kstate is not connected to ZooKeeper"
 	}
 
-	pausedOrSlowed := f.Run == model.Paused || f.Pace > 0
+	pausedOrSlowed := f.Run == frame.Paused || f.Pace > 0
 	isOwnController := !f.Mode.Observes()
 	hasWork := f.PendingStep != nil || f.QueueLen > 0
 	if pausedOrSlowed && isOwnController && hasWork {
@@ -40,14 +44,14 @@ func (m *Monitor) whyPreviewIsUnreliable(f *model.Frame, broker int32) string {
 	if others := model.Without(stopping, []int32{broker}); len(others) > 0 {
 		return fmt.Sprintf("broker %d is stopping too", others[0])
 	}
-	for _, b := range model.BrokerStatuses(m.cluster.View()) {
-		if b.State == model.BrokerDead && b.Leads > 0 {
+	for _, b := range history.BrokerStatuses(m.cluster.View()) {
+		if b.State == history.BrokerDead && b.Leads > 0 {
 			return fmt.Sprintf("broker %d is down but has not been replaced as leader", b.ID)
 		}
 	}
 
 	for i := range m.frameFindings {
-		if found := &m.frameFindings[i]; found.Severity == model.SeverityError {
+		if found := &m.frameFindings[i]; found.Severity == finding.SeverityError {
 			return found.Text
 		}
 	}

@@ -4,19 +4,20 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
-// A partition's service (model.Service) says how well it serves clients. For example, it may be
+// A partition's service (finding.Service) says how well it serves clients. For example, it may be
 // offline, or it may reject acks=all writes.
 
 // summarizeServices summarizes which partitions can serve clients and which topics are in trouble,
-// for model.Attention.Services.
-func summarizeServices(c *state.Cluster, findings []model.Finding) *model.Services {
+// for finding.Attention.Services.
+func summarizeServices(c *state.Cluster, findings []finding.Finding) *finding.Services {
 	v := c.View()
 	minISR := c.MinISR()
 	overrides := servicesFromOwnController(findings)
 
-	summary := &model.Services{Topics: map[string]model.TopicService{}}
+	summary := &finding.Services{Topics: map[string]finding.TopicService{}}
 	for t := range v.Topics() {
 		if v.IsQueued(t.Name) || t.Unreadable != "" {
 			summary.Troubled = append(summary.Troubled, t.Name)
@@ -32,7 +33,7 @@ func summarizeServices(c *state.Cluster, findings []model.Finding) *model.Servic
 		}
 
 		// A partition that is assumed to accept writes doesn't make its topic troubled.
-		hasImpairedPartition := len(topic.Partitions) > topic.Counts[model.ServiceAssumed]
+		hasImpairedPartition := len(topic.Partitions) > topic.Counts[finding.ServiceAssumed]
 		if hasImpairedPartition || topic.UnderReplicated > 0 {
 			summary.Troubled = append(summary.Troubled, t.Name)
 		}
@@ -42,13 +43,13 @@ func summarizeServices(c *state.Cluster, findings []model.Finding) *model.Servic
 	return summary
 }
 
-// topicService lists and counts the partitions of t whose service is not model.ServiceOK, and counts
+// topicService lists and counts the partitions of t whose service is not finding.ServiceOK, and counts
 // those that are under-replicated. An entry in overrides takes precedence over the znodes.
 func topicService(
-	c *state.Cluster, t *model.Topic, minISR *state.MinISR, overrides map[model.TopicPartition]model.Service,
-) model.TopicService {
+	c *state.Cluster, t *model.Topic, minISR *state.MinISR, overrides map[model.TopicPartition]finding.Service,
+) finding.TopicService {
 	v := c.View()
-	var topic model.TopicService
+	var topic finding.TopicService
 	for n, p := range t.Partitions() {
 		tp := model.TP(t.Name, n)
 		service, isOverridden := overrides[tp]
@@ -59,8 +60,8 @@ func topicService(
 			service = serviceOf(minISR.TakesWrites(v, tp, p))
 		}
 
-		if service != model.ServiceOK {
-			topic.Partitions = append(topic.Partitions, model.PartitionService{Partition: n, Service: service})
+		if service != finding.ServiceOK {
+			topic.Partitions = append(topic.Partitions, finding.PartitionService{Partition: n, Service: service})
 			topic.Counts[service]++
 		}
 		if p.IsUnderReplicated() {
@@ -74,27 +75,27 @@ func topicService(
 }
 
 // serviceOf returns a partition's service, given whether it accepts acks=all writes.
-func serviceOf(w state.Writable) model.Service {
+func serviceOf(w state.Writable) finding.Service {
 	switch {
 	case w.Verdict == state.Yes:
-		return model.ServiceOK
+		return finding.ServiceOK
 	case w.Verdict == state.No && w.Obstacle == state.Leaderless:
-		return model.ServiceOffline
+		return finding.ServiceOffline
 	case w.Verdict == state.No && w.Obstacle == state.LeaderRefuses:
-		return model.ServiceRefused
+		return finding.ServiceRefused
 	case w.Verdict == state.No:
-		return model.ServiceNoAcksAll
+		return finding.ServiceNoAcksAll
 	case w.Missing != nil:
-		return model.ServiceAssumed
+		return finding.ServiceAssumed
 	default:
-		return model.ServiceUnknown
+		return finding.ServiceUnknown
 	}
 }
 
 // servicesFromOwnController returns the services that are known to kstate's own controller but not
 // visible in the znodes. It covers partitions that the controller hasn't initialized.
-func servicesFromOwnController(findings []model.Finding) map[model.TopicPartition]model.Service {
-	services := map[model.TopicPartition]model.Service{}
+func servicesFromOwnController(findings []finding.Finding) map[model.TopicPartition]finding.Service {
+	services := map[model.TopicPartition]finding.Service{}
 	for i := range findings {
 		f := &findings[i]
 		if !f.Is(rules.PartitionNotInitialized) {
@@ -104,12 +105,12 @@ func servicesFromOwnController(findings []model.Finding) map[model.TopicPartitio
 		subject := f.About()
 		tp := model.TP(subject.Topic, subject.Partition)
 		switch {
-		case f.Because == string(rules.ControllerPaused) && f.Severity == model.SeverityInfo:
+		case f.Because == string(rules.ControllerPaused) && f.Severity == finding.SeverityInfo:
 			// The controller is paused before the partition's first election.
-			services[tp] = model.ServiceUnknown
+			services[tp] = finding.ServiceUnknown
 		case f.DashboardOnly:
 			// The controller missed that the partition already has a leader.
-			services[tp] = model.ServiceOffline
+			services[tp] = finding.ServiceOffline
 		}
 	}
 	return services

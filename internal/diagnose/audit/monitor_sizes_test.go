@@ -5,7 +5,9 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // These tests check the topic sizes on the dashboard, which a Monitor sums from the brokers' responses.
@@ -20,7 +22,7 @@ func polledCluster() *cluster {
 	return c
 }
 
-func sizeText(a *model.Attention, topic string) string {
+func sizeText(a *finding.Attention, topic string) string {
 	if size, known := a.Sizes[topic]; known {
 		return size.String()
 	}
@@ -46,7 +48,7 @@ func TestTopicSizesCountTheAssignedReplicas(t *testing.T) {
 		noSize           = func(c *cluster) { c.response(3).Logs["t"][0].Bytes = state.Unknown }
 		noLog            = func(c *cluster) { c.deleteLogs("t", 3) }
 		emptyOnBroker1   = func(c *cluster) { c.response(1).Logs["t"][0].Bytes = 0 }
-		createdAfterPoll = func(c *cluster) { c.Znodes.Edit(model.TopicPath("t")).Czxid++ }
+		createdAfterPoll = func(c *cluster) { c.Znodes.Edit(znode.TopicPath("t")).Czxid++ }
 		failedDir        = func(c *cluster) {
 			c.response(3).Dirs = append(c.response(3).Dirs, state.LogDir{Path: "/other", Failed: true})
 		}
@@ -80,7 +82,7 @@ func TestTopicSizesCountTheAssignedReplicas(t *testing.T) {
 			tt.change(c)
 
 			var m Monitor
-			attention := m.Check(c.Snapshot, &model.Frame{})
+			attention := m.Check(c.Snapshot, &frame.Frame{})
 
 			wantEqual(t, "size of t", sizeText(attention, "t"), tt.want)
 		})
@@ -90,7 +92,7 @@ func TestTopicSizesCountTheAssignedReplicas(t *testing.T) {
 func TestTopicSizesAreSummedOncePerPoll(t *testing.T) {
 	c := polledCluster()
 	var m Monitor
-	check := func() *model.Attention { return m.Check(c.freeze(), &model.Frame{}) }
+	check := func() *finding.Attention { return m.Check(c.freeze(), &frame.Frame{}) }
 	initial := check()
 
 	// An ISR change reuses the same map.
@@ -101,7 +103,7 @@ func TestTopicSizesAreSummedOncePerPoll(t *testing.T) {
 	}
 
 	// A recreated topic has no size until the next poll.
-	c.Znodes.Edit(model.TopicPath("t")).Czxid++
+	c.Znodes.Edit(znode.TopicPath("t")).Czxid++
 	afterRecreation := check()
 	wantEqual(t, "size of the recreated t", sizeText(afterRecreation, "t"), "unknown")
 	wantEqual(t, "size of u", sizeText(afterRecreation, "u"), "3.0 kB")

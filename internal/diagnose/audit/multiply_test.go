@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file enlarges a snapshot by copying its topics or their partitions, problems included.
@@ -15,7 +16,7 @@ import (
 func multiplyTopics(snap *state.Snapshot, factor int) *state.Snapshot {
 	larger := snap.Fork()
 	for node := range snap.All {
-		topic := model.ParsePath(node.Path).Topic
+		topic := znode.ParsePath(node.Path).Topic
 		if topic == "" {
 			continue
 		}
@@ -26,7 +27,7 @@ func multiplyTopics(snap *state.Snapshot, factor int) *state.Snapshot {
 
 			if assignment, ok := assignmentIn(node); ok && !assignment.ID.IsZero() {
 				assignment.ID = topicIDOfCopy(assignment.ID, i)
-				duplicate.Data = model.EncodeTopic(assignment)
+				duplicate.Data = znode.EncodeTopic(assignment)
 			}
 			larger.Apply(duplicate)
 		}
@@ -58,7 +59,7 @@ func multiplyPartitions(snap *state.Snapshot, factor int) *state.Snapshot {
 			continue
 		}
 
-		topic := model.ChildName(node.Path)
+		topic := znode.ChildName(node.Path)
 		originals := assignment.Partitions
 		firstUnusedNumber := originals[len(originals)-1].Partition + 1 // the numbers may have gaps
 		for i := 1; i < factor; i++ {
@@ -67,19 +68,19 @@ func multiplyPartitions(snap *state.Snapshot, factor int) *state.Snapshot {
 				duplicate.Partition += int32(i) * firstUnusedNumber
 				assignment.Partitions = append(assignment.Partitions, duplicate)
 
-				stateZnode := snap.Znodes.Znode(model.TopicPartitionStatePath(model.TP(topic, original.Partition)))
-				stateZnode.Path = model.TopicPartitionStatePath(model.TP(topic, duplicate.Partition))
+				stateZnode := snap.Znodes.Znode(znode.TopicPartitionStatePath(model.TP(topic, original.Partition)))
+				stateZnode.Path = znode.TopicPartitionStatePath(model.TP(topic, duplicate.Partition))
 				larger.Apply(stateZnode)
 			}
 		}
-		node.Data = model.EncodeTopic(assignment)
+		node.Data = znode.EncodeTopic(assignment)
 		larger.Apply(node)
 	}
 	return larger
 }
 
 // assignmentIn decodes a topic's znode. ok is false if it is malformed or another kind of znode.
-func assignmentIn(node model.Znode) (assignment model.TopicAssignment, ok bool) {
-	assignment, ok, err := model.DecodeTopic(node.Path, node.Data)
-	return assignment, ok && err == nil && model.ParsePath(node.Path).Kind == model.TopicZnode
+func assignmentIn(node model.Znode) (assignment znode.TopicAssignment, ok bool) {
+	assignment, ok, err := znode.DecodeTopic(node.Path, node.Data)
+	return assignment, ok && err == nil && znode.ParsePath(node.Path).Kind == znode.TopicZnode
 }

@@ -9,6 +9,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file checks that kstate never claims more because a znode is unreadable. Each rule declares
@@ -56,17 +58,17 @@ func readablePaths(snap *state.Snapshot) []string {
 // A diagnosis holds what check, audit and why report about a cluster, without remedies.
 type diagnosis struct {
 	healthy      state.Verdict
-	findings     map[string]model.Finding // by kind and subject
-	explanations map[model.Subject]*model.Explanation
+	findings     map[string]finding.Finding // by kind and subject
+	explanations map[model.Subject]*finding.Explanation
 }
 
 func diagnose(t *testing.T, snap *state.Snapshot, subjects []model.Subject) diagnosis {
 	t.Helper()
 	result := runRules(t, snap)
 	d := diagnosis{
-		healthy:      result.Verdict(model.SeverityWarning, nil).Healthy,
-		findings:     map[string]model.Finding{},
-		explanations: map[model.Subject]*model.Explanation{},
+		healthy:      result.Verdict(finding.SeverityWarning, nil).Healthy,
+		findings:     map[string]finding.Finding{},
+		explanations: map[model.Subject]*finding.Explanation{},
 	}
 	for _, f := range result.Findings {
 		d.findings[string(f.Kind)+" of "+f.About().Name()] = f
@@ -126,8 +128,8 @@ func checkExplanationsWithout(t *testing.T, hidden hiddenZnode, full, partial di
 	}
 }
 
-func mentionsKind(explanation *model.Explanation, kind rules.Kind) bool {
-	hasKind := func(cause model.Cause) bool { return rules.Kind(cause.Kind) == kind }
+func mentionsKind(explanation *finding.Explanation, kind rules.Kind) bool {
+	hasKind := func(cause finding.Cause) bool { return rules.Kind(cause.Kind) == kind }
 	return slices.ContainsFunc(explanation.Causes, hasKind) || rules.First(explanation.Problems, kind) != nil
 }
 
@@ -147,8 +149,8 @@ func (h hiddenZnode) isReplacedByAssumption() bool {
 
 // kstate why may miss a problem because of an assumption, or because of a znode in another topic that it
 // lists as unknown.
-func (h hiddenZnode) excusesMissedProblem(subject model.Subject, explanation *model.Explanation) bool {
-	topic := model.ParsePath(h.path).Topic
+func (h hiddenZnode) excusesMissedProblem(subject model.Subject, explanation *finding.Explanation) bool {
+	topic := znode.ParsePath(h.path).Topic
 	isInOtherTopic := topic != "" && subject.Topic != "" && topic != subject.Topic
 	isListedAsUnknown := strings.Contains(fmt.Sprint(explanation.NotKnown), h.path)
 	return h.isReplacedByAssumption() || (isInOtherTopic && isListedAsUnknown)

@@ -7,6 +7,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // A broker that loses its meta.properties or gets a wrong broker.id comes back under a new ID. It
@@ -120,7 +122,7 @@ func TestNewIDIsSuspectedUnlessTheStatesDateTheDeathLater(t *testing.T) {
 			c.setState("t-0", tt.state...)
 			c.setState("u-0", tt.state...)
 			snap := c.snapshotAfter(2 * day)
-			setZnodeTimes(snap, model.ControllerPath, tt.controllerElected, tt.controllerElected)
+			setZnodeTimes(snap, znode.ControllerPath, tt.controllerElected, tt.controllerElected)
 			setZnodeTimes(snap, statePath("t-0"), -2*day, tt.statesWritten)
 			setZnodeTimes(snap, statePath("u-0"), -2*day, tt.statesWritten)
 
@@ -154,12 +156,12 @@ func TestDashboardSuspectsOnlyBrokerThatRegisteredAfterDeath(t *testing.T) {
 			c := gridCluster(1)
 			c.addOfflineTopic("x", deadBroker, diedAt)
 			c.Apply(model.Znode{
-				Path: model.BrokerIDPath(newBroker),
+				Path: znode.BrokerIDPath(newBroker),
 				Data: []byte(registration(newBroker)),
 				Stat: model.Stat{Czxid: 1, Ctime: tt.registeredAt, EphemeralOwner: 1},
 			})
 
-			text := concernsText(monitorOnce(c.Snapshot, &model.Frame{Now: 100}).Concerns)
+			text := concernsText(monitorOnce(c.Snapshot, &frame.Frame{Now: 100}).Concerns)
 
 			wantContainsIf(t, tt.wantSuspected, text, "an old broker may have restarted")
 		})

@@ -6,7 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/texttest"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // While the dashboard watches ZooKeeper, it records events that leave no trace in the znodes, such as
@@ -66,7 +66,7 @@ func TestRecreatedTopicWithoutStatesRequiresBrokerQuery(t *testing.T) {
 func TestLogDirFailureIsReportedUntilBrokerRestarts(t *testing.T) {
 	const registrationCzxid = 20
 	c := healthyCluster()
-	c.Znodes.Edit(model.BrokerIDPath(2)).Czxid = registrationCzxid
+	c.Znodes.Edit(znode.BrokerIDPath(2)).Czxid = registrationCzxid
 	c.setState("t-0", leader(1), isr(1, 3))
 	c.setState("u-0", noLeader, isr(2))
 	var m Monitor
@@ -80,14 +80,14 @@ func TestLogDirFailureIsReportedUntilBrokerRestarts(t *testing.T) {
 	wantAbsent(t, text, "catch up", "controller move")
 
 	// The failure doesn't apply to a later registration.
-	c.Znodes.Edit(model.BrokerIDPath(2)).Czxid = registrationCzxid + 10
+	c.Znodes.Edit(znode.BrokerIDPath(2)).Czxid = registrationCzxid + 10
 	wantAbsent(t, dashboardText(&m, c.liveSnapshot(), time.Hour), "a log directory on broker 2")
 }
 
 func TestDroppedDeletionRequestIsReported(t *testing.T) {
 	const topicCzxid = 7
 	c := healthyCluster()
-	c.Znodes.Edit(model.TopicPath("t")).Czxid = topicCzxid
+	c.Znodes.Edit(znode.TopicPath("t")).Czxid = topicCzxid
 	c.ObservedChanges.DroppedDeletions = []int64{topicCzxid}
 
 	texttest.CheckInOrder(t, dashboardText(&Monitor{}, c.liveSnapshot(), time.Hour),

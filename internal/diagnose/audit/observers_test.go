@@ -7,6 +7,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // In Confluent's Kafka, an observer is a replica that stays out of the ISR by design. These tests check
@@ -90,7 +92,7 @@ func TestObserverCountsAsLaggingOncePlacementIsRemoved(t *testing.T) {
 	decoded := state.ClusterOf(clusterWith(withObserverOnBroker3).Snapshot)
 	wantEqual(t, "health with the placement config", decoded.Health(), model.Health{})
 
-	decoded.Apply(model.Znode{Path: model.TopicConfigPath("t"), Missing: true})
+	decoded.Apply(model.Znode{Path: znode.TopicConfigPath("t"), Missing: true})
 	wantEqual(t, "under-replicated partitions without it", decoded.Health().UnderReplicated, 1)
 }
 
@@ -102,7 +104,7 @@ func TestObserverStaysOutOfISRInSimulation(t *testing.T) {
 	}
 	defer simulation.Close()
 
-	if err := simulation.Change(model.Change{Do: "broker_up", Broker: 3}); err != nil {
+	if err := simulation.Change(finding.Change{Do: "broker_up", Broker: 3}); err != nil {
 		t.Fatal(err)
 	}
 

@@ -8,7 +8,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The question "is it safe to stop these brokers?" has three answers: an Outage that is safe, an
@@ -182,7 +182,7 @@ func (a *Result) liveAmong(brokers []int32) ([]int32, error) {
 
 	var live []int32
 	for _, id := range brokers {
-		registration := a.Cluster.Lookup(model.BrokerIDPath(id))
+		registration := a.Cluster.Lookup(znode.BrokerIDPath(id))
 		switch {
 		case registration.Err != "":
 			err := fmt.Errorf("kstate can't tell whether broker %d is up: %s", id, registration.Err)

@@ -9,7 +9,9 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A prediction that stopping brokers is safe can't be better than the information behind it. Each
@@ -20,9 +22,9 @@ import (
 // brokers can safely stop.
 func (a *Result) unstablePathsFor(brokers []int32) state.UnstablePaths {
 	v := a.Cluster.View()
-	return a.Cluster.UnstablePaths().Only(func(ref model.ZnodeRef) bool {
+	return a.Cluster.UnstablePaths().Only(func(ref znode.ZnodeRef) bool {
 		p := v.Partition(ref.TopicPartition())
-		replicasUnknown := ref.Kind == model.TopicZnode || p == nil || p.Assignment == nil
+		replicasUnknown := ref.Kind == znode.TopicZnode || p == nil || p.Assignment == nil
 		if replicasUnknown {
 			return v.KnowsTopic(ref.Topic) && !v.IsQueued(ref.Topic)
 		}
@@ -88,7 +90,7 @@ func (a *Result) checkControllerWorks(brokers []int32) error {
 	for _, task := range a.Cluster.Backlog().Tasks(state.Blocked) {
 		if others := model.Without(task.Undeleted, brokers); len(others) > 0 {
 			return fmt.Errorf("broker %d has not deleted its logs for %s, so it may not be hearing from the controller",
-				others[0], model.Printable(task.Topic))
+				others[0], text.Printable(task.Topic))
 		}
 	}
 	return nil
@@ -112,7 +114,7 @@ func (a *Result) checkFactsWereRead(brokers []int32, required state.Facts) error
 		// Every secured cluster hides all of /config/brokers. In that case, kstate assumes that the
 		// value given by the operator is right.
 		_, minISRGiven := a.Cluster.Config().Settings.MinISR()
-		trustGivenValue := minISRGiven && missing.Path == model.ConfigBrokersPath
+		trustGivenValue := minISRGiven && missing.Path == znode.ConfigBrokersPath
 		if !trustGivenValue {
 			return fmt.Errorf("cannot tell whether it is safe to stop %s, because %s is unknown: %w",
 				state.NameBrokers(brokers), config.MinISR, missing)
@@ -142,7 +144,7 @@ func (a *Result) checkUnknownSettings(o *Outage, predict func(state.Alternative)
 		}
 		if len(effects.Lost) > 0 {
 			return fmt.Errorf("cannot tell whether it is safe to stop %s: %s would lose records unless %s",
-				state.NameBrokers(o.Brokers), model.FirstOf(effects.Lost, maxNamedInReason, ", "), variant.Assumption)
+				state.NameBrokers(o.Brokers), text.FirstOf(effects.Lost, maxNamedInReason, ", "), variant.Assumption)
 		}
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/diagnose/whatif"
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -31,12 +32,12 @@ func (a *Result) checkUnknownMinISR(brokers []int32, shrunk []whatif.Shrunk) err
 
 	remaining := "one replica"
 	if smallest.InSync > 1 {
-		remaining = model.Plural(smallest.InSync, "replica")
+		remaining = text.Plural(smallest.InSync, "replica")
 	}
 	return fmt.Errorf(
 		"cannot tell whether it is safe to stop %s: %s would be left with %s in sync (%s), and %s",
-		state.NameBrokers(brokers), model.Plural(len(named), "partition"), remaining,
-		model.FirstOf(named, maxNamedInReason, ", "), a.explainUnknownMinISR(smallest.Missing))
+		state.NameBrokers(brokers), text.Plural(len(named), "partition"), remaining,
+		text.FirstOf(named, maxNamedInReason, ", "), a.explainUnknownMinISR(smallest.Missing))
 }
 
 // explainUnknownMinISR says why min.insync.replicas is unknown, and which flags would supply it.

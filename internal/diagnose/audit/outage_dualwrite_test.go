@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/source"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // During a migration's dual-write phase, a KRaft controller is in charge but keeps ZooKeeper up to
@@ -53,7 +53,7 @@ func TestIfDownInDualWrite(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			c := clusterWith(withMinISR("t", "1"), withMinISR("u", "1"))
-			c.put(model.ControllerPath, kraftController)
+			c.put(znode.ControllerPath, kraftController)
 			c.Config.DualWrite = !tt.phaseUnknown
 			c.setTopic("k", replicas(1, 2, 3), leader(leaderOfK), isr(tt.isr...))
 			if tt.minISR != "" {

@@ -8,6 +8,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // An objection is a reason not to stop some brokers. The zero value means that there is none.
@@ -17,7 +18,7 @@ type objection struct {
 }
 
 // objectionWith returns an objection whose text adds f to the summary.
-func objectionWith(summary string, f *model.Finding) objection {
+func objectionWith(summary string, f *finding.Finding) objection {
 	return objection{summary: summary, text: summary + ": " + f.Text}
 }
 
@@ -28,7 +29,7 @@ var shortReasons = map[rules.Kind]string{
 }
 
 // objectionBecause returns an objection that gives f as the reason for an effect.
-func objectionBecause(effect string, f *model.Finding) objection {
+func objectionBecause(effect string, f *finding.Finding) objection {
 	reason := cmp.Or(f.Headline, shortReasons[f.Kind], f.Text)
 	return objection{summary: effect + ", because " + reason, text: effect + ", because " + f.Text}
 }
@@ -79,7 +80,7 @@ func (a *Result) failoverObstacle(brokers []int32) objection {
 
 // nextStepForController returns a sentence to append to f, a finding that the controller is out of
 // action. It returns "" unless f is of a kind that calls for moving the controller.
-func (a *Result) nextStepForController(f *model.Finding) string {
+func (a *Result) nextStepForController(f *finding.Finding) string {
 	switch {
 	case !f.Is(rules.ControllerNotDraining, rules.ControllerZnodeEdited):
 		return ""

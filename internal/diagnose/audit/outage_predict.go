@@ -9,6 +9,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file has two ways to predict the effects of stopping brokers. stopOnCopy runs a simulated
@@ -54,15 +56,15 @@ func copyForStop(
 }
 
 // stopChanges returns the changes that stop the brokers in a simulation.
-func stopChanges(whole *state.Cluster, brokers []int32) []model.Change {
-	var changes []model.Change
+func stopChanges(whole *state.Cluster, brokers []int32) []finding.Change {
+	var changes []finding.Change
 	for _, id := range brokers {
-		changes = append(changes, model.Change{Do: "broker_down", Broker: id})
+		changes = append(changes, finding.Change{Do: "broker_down", Broker: id})
 	}
 
 	// If the controller is among them, its znode goes too, so that another broker takes over.
 	if slices.Contains(brokers, whole.Controller().ID) {
-		changes = append(changes, model.Change{Do: "delete", Path: model.ControllerPath})
+		changes = append(changes, finding.Change{Do: "delete", Path: znode.ControllerPath})
 	}
 	return changes
 }

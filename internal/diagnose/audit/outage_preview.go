@@ -11,7 +11,9 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/diagnose/whatif"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // Before an operator stops a broker, the dashboard shows a preview: the elections that would follow,
@@ -19,7 +21,7 @@ import (
 
 // PreviewStop simulates a crash or controlled shutdown of the broker in c.Scope and judges the
 // result as IfDown does.
-func (a *Result) PreviewStop(ctx context.Context, c model.PreviewElection) *model.ElectionPreview {
+func (a *Result) PreviewStop(ctx context.Context, c command.PreviewElection) *model.ElectionPreview {
 	broker := c.Scope.Subject.Broker
 	brokers := []int32{broker}
 	preview := &model.ElectionPreview{Strategy: c.Strategy, Scope: c.Scope, Stop: &model.StopVerdict{}}
@@ -133,13 +135,13 @@ func (a *Result) unknownHarm(ctx context.Context, brokers []int32, effects *what
 				warnings = append(warnings, err.Error())
 			} else if len(otherwise.Lost) > len(effects.Lost) {
 				warnings = append(warnings, fmt.Sprintf("%s would lose records unless %s",
-					model.Plural(len(otherwise.Lost), "partition"), variant.Assumption))
+					text.Plural(len(otherwise.Lost), "partition"), variant.Assumption))
 			}
 		}
 	}
 
 	if n := len(effects.Unsure); n > 0 {
-		warnings = append(warnings, "min.insync.replicas is unknown, so "+model.Plural(n, "partition")+
+		warnings = append(warnings, "min.insync.replicas is unknown, so "+text.Plural(n, "partition")+
 			" with a smaller ISR might reject acks=all writes")
 	}
 	if missing := a.Cluster.CheckFacts(state.States); missing != nil {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // Before the user stops a broker, the dashboard previews the resulting elections and gives a verdict.
@@ -21,9 +22,9 @@ const (
 	cleanShutdown = model.ControlledShutdownStrategy
 )
 
-func stopRequest(how model.Strategy, broker int32) model.PreviewElection {
+func stopRequest(how model.Strategy, broker int32) command.PreviewElection {
 	scope := model.Scope{Subject: model.Subject{Kind: model.BrokerSubject, Broker: broker}}
-	return model.PreviewElection{Strategy: how, Scope: scope, Stops: true}
+	return command.PreviewElection{Strategy: how, Scope: scope, Stops: true}
 }
 
 // The preview must be at least as cautious as kstate check --if-down, for every live broker of every

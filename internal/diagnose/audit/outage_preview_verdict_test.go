@@ -7,6 +7,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // These tests check the verdict (preview.Stop) that the dashboard gives before the user stops a broker.
@@ -68,27 +69,27 @@ func TestStopPreviewIsNotSafeInUnsettledCluster(t *testing.T) {
 	const stoppedBroker = 2
 	tests := []struct {
 		name        string
-		change      func(*cluster, *model.Frame)
+		change      func(*cluster, *frame.Frame)
 		wantSafe    bool
 		wantUnknown []string
 	}{
-		{name: "settled", change: func(*cluster, *model.Frame) {}, wantSafe: true},
+		{name: "settled", change: func(*cluster, *frame.Frame) {}, wantSafe: true},
 		{
 			name:        "disconnected from ZooKeeper",
-			change:      func(_ *cluster, f *model.Frame) { f.Connection.Connected = false },
+			change:      func(_ *cluster, f *frame.Frame) { f.Connection.Connected = false },
 			wantUnknown: []string{"not connected"},
 		},
 		{
 			name: "controller is paused",
-			change: func(_ *cluster, f *model.Frame) {
-				f.Run = model.Paused
+			change: func(_ *cluster, f *frame.Frame) {
+				f.Run = frame.Paused
 				f.QueueLen = 1
 			},
 			wantUnknown: []string{"unfinished work"},
 		},
 		{
 			name: "another broker is shutting down",
-			change: func(_ *cluster, f *model.Frame) {
+			change: func(_ *cluster, f *frame.Frame) {
 				memory := model.NewCluster()
 				memory.SetShuttingDown(3, true)
 				f.View = memory.Freeze()
@@ -97,7 +98,7 @@ func TestStopPreviewIsNotSafeInUnsettledCluster(t *testing.T) {
 		},
 		{
 			name:        "a dead broker still leads",
-			change:      func(c *cluster, _ *model.Frame) { c.setTopic("t", replicas(4, 1, 3), leader(4), isr(4, 1, 3)) },
+			change:      func(c *cluster, _ *frame.Frame) { c.setTopic("t", replicas(4, 1, 3), leader(4), isr(4, 1, 3)) },
 			wantUnknown: []string{"broker 4 is down"},
 		},
 	}

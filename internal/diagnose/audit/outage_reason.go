@@ -8,6 +8,7 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -18,7 +19,7 @@ import (
 const maxNamedInReason = 12
 
 // shortList joins the first few partitions with commas, for use in a reason.
-func shortList(partitions []string) string { return model.FirstOf(partitions, maxNamedInReason, ", ") }
+func shortList(partitions []string) string { return text.FirstOf(partitions, maxNamedInReason, ", ") }
 
 // setAlreadyDown marks o as safe because none of its brokers is running.
 func (o *Outage) setAlreadyDown() {
@@ -45,7 +46,7 @@ func (o *Outage) setVerdict(effects *whatif.Difference) {
 	case len(effects.Guessed) > 0:
 		o.Reason = fmt.Sprintf(
 			"%s could get a leader that is missing records, because ZooKeeper has lost the ISR for %s. See kstate audit",
-			model.Plural(len(effects.Guessed), "partition"), model.FirstOf(effects.Guessed, maxNamedInReason, ", "))
+			text.Plural(len(effects.Guessed), "partition"), text.FirstOf(effects.Guessed, maxNamedInReason, ", "))
 	case len(effects.Offline) > 0:
 		o.Reason = partitionsWould("go offline", o.Offline)
 	case len(effects.Refusing) > 0:
@@ -60,7 +61,7 @@ func (o *Outage) setVerdict(effects *whatif.Difference) {
 
 // partitionsWould returns a reason such as "2 partitions would go offline: t-0, t-1".
 func partitionsWould(effect string, partitions []string) string {
-	return fmt.Sprintf("%s would %s: %s", model.Plural(len(partitions), "partition"), effect, shortList(partitions))
+	return fmt.Sprintf("%s would %s: %s", text.Plural(len(partitions), "partition"), effect, shortList(partitions))
 }
 
 // explainClientEffects adds to o how consumer groups and transactions would be affected if the
@@ -116,6 +117,6 @@ func (a *Result) qualifySafeVerdict(o *Outage) {
 		o.Reason = "apart from " + shortList(o.Ignored) + ", " + o.Reason
 	}
 	if n := a.Cluster.Health().UnderMinISR; n > 0 {
-		o.Reason += fmt.Sprintf(", except for %s already below the minimum", model.Plural(n, "partition"))
+		o.Reason += fmt.Sprintf(", except for %s already below the minimum", text.Plural(n, "partition"))
 	}
 }

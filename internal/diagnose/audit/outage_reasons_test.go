@@ -9,6 +9,7 @@ import (
 	"kstate/internal/diagnose/whatif"
 	"kstate/internal/testkit/texttest"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check single facts about the verdict of kstate check --if-down. They start from healthyCluster
@@ -85,8 +86,8 @@ func TestIfDownDoesNotAdviseAskingAgain(t *testing.T) {
 	twoInSync := withState("t-0", leader(1), isr(1, 3))
 	changes := map[string]func(*cluster){
 		"the config is not in ZooKeeper":   twoInSync,
-		"one config znode is unreadable":   withNoAuth(model.BrokerConfigPath(1)),
-		"all config znodes are unreadable": allOf(withNoAuth(model.ConfigBrokersPath), twoInSync),
+		"one config znode is unreadable":   withNoAuth(znode.BrokerConfigPath(1)),
+		"all config znodes are unreadable": allOf(withNoAuth(znode.ConfigBrokersPath), twoInSync),
 	}
 	for name, change := range changes {
 		t.Run(name, func(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check what makes kstate check --if-down call a stop unsafe, or refuse to judge it. They
@@ -78,7 +79,7 @@ func TestIfDownReportsObstacles(t *testing.T) {
 		},
 		{
 			name:        "a topic keeps changing",
-			change:      withUnstable(model.TopicPath("t")),
+			change:      withUnstable(znode.TopicPath("t")),
 			stop:        []int32{3},
 			wantVerdict: "unknown",
 			wantReason:  "try again",
@@ -150,19 +151,19 @@ func TestIfDownReportsObstacles(t *testing.T) {
 }
 
 func TestIfDownWithUnreadableZnodes(t *testing.T) {
-	brokerConfigsHidden := withNoAuth(model.ConfigBrokersPath)
+	brokerConfigsHidden := withNoAuth(znode.ConfigBrokersPath)
 
 	runIfDownTests(t, []ifDownTest{
 		{
 			name:        "its registration",
-			change:      withNoAuth(model.BrokerIDPath(3)),
+			change:      withNoAuth(znode.BrokerIDPath(3)),
 			stop:        []int32{3},
 			wantVerdict: "unknown",
 			wantReason:  "whether broker 3 is up",
 		},
 		{
 			name:        "a topic that it may hold",
-			change:      withNoAuth(model.TopicPath("t")),
+			change:      withNoAuth(znode.TopicPath("t")),
 			stop:        []int32{9},
 			wantVerdict: "unknown",
 			wantReason:  "whether it has replicas",
@@ -176,7 +177,7 @@ func TestIfDownWithUnreadableZnodes(t *testing.T) {
 		},
 		{
 			name:        "one broker's configs",
-			change:      withNoAuth(model.BrokerConfigPath(1)),
+			change:      withNoAuth(znode.BrokerConfigPath(1)),
 			stop:        []int32{3},
 			wantVerdict: "unknown",
 			wantReason:  "min.insync.replicas is unknown",
@@ -210,7 +211,7 @@ func TestIfDownReportsObstaclesInDualWrite(t *testing.T) {
 		},
 		{
 			name:        "a topic keeps changing",
-			change:      allOf(inDualWrite, withUnstable(model.TopicPath("t"))),
+			change:      allOf(inDualWrite, withUnstable(znode.TopicPath("t"))),
 			stop:        []int32{3},
 			wantVerdict: "unknown",
 			wantReason:  "try again",

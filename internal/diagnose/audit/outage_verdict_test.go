@@ -9,6 +9,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check which problems kstate check --if-down holds against a stop, and what else its
@@ -102,13 +103,13 @@ func TestIfDownIgnoresMissingKnowledgeThatCannotChangeVerdict(t *testing.T) {
 		},
 		{
 			name:       "an assignment elsewhere keeps changing",
-			change:     allOf(withTNotOnBroker3, withUnstable(model.TopicPath("t"))),
+			change:     allOf(withTNotOnBroker3, withUnstable(znode.TopicPath("t"))),
 			stop:       []int32{3},
 			wantPrefix: "unknown: ",
 		},
 		{
 			name:       "the harm is certain despite unknown configs",
-			change:     allOf(withTOnlyOnBroker3, withoutStaticConfigs, withNoAuth(model.ConfigBrokersPath)),
+			change:     allOf(withTOnlyOnBroker3, withoutStaticConfigs, withNoAuth(znode.ConfigBrokersPath)),
 			stop:       []int32{3},
 			wantPrefix: "unsafe: 1 partition would go offline",
 		},

@@ -8,6 +8,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/texttest"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A new controller gets 30 seconds to take over, and brokers get as long to apply its updates. These
@@ -40,13 +41,13 @@ func TestTakeoverDoesNotDelayARepair(t *testing.T) {
 	c.setState("t-0", noLeader, isr(1), controllerEpoch(9)) // the controller, in epoch 1, can't change this
 
 	texttest.CheckInOrder(t, auditText(t, c.snapshotAfter(time.Second)),
-		model.ControllerEpochPath, "move the controller")
+		znode.ControllerEpochPath, "move the controller")
 }
 
 func TestTakeoverThatCannotSucceedGetsNoTime(t *testing.T) {
 	c := healthyCluster()
 	c.removeBrokers(2)
-	c.put(model.PreferredReplicaElectionPath, `{"partitions":7}`) // a controller fails to start on this
+	c.put(znode.PreferredReplicaElectionPath, `{"partitions":7}`) // a controller fails to start on this
 
 	wantAbsent(t, auditText(t, c.snapshotAfter(time.Second)), "wait a few seconds")
 }
@@ -73,7 +74,7 @@ func TestDashboardThatSawTheDeletionKeepsItsWarningDuringAnElection(t *testing.T
 	c.requestDeletion("t")
 	dashboardText(&m, c.snapshotAfter(0), 0)
 
-	c.Znodes.Remove(model.DeleteTopicPath("t"))
+	c.Znodes.Remove(znode.DeleteTopicPath("t"))
 
 	wantContains(t, dashboardText(&m, c.snapshotAfter(0), time.Second), "removed by hand")
 }

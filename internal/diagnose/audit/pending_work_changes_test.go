@@ -3,7 +3,7 @@ package audit
 import (
 	"maps"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These changes give the controller of healthyCluster (cluster_test.go) work that it has yet to do.
@@ -28,12 +28,12 @@ func pendingWork() map[string]func(*cluster) {
 
 const requestForU = `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[3,2,1]}]}`
 
-func withElectionRequestForU(c *cluster) { c.put(model.PreferredReplicaElectionPath, requestForU) }
+func withElectionRequestForU(c *cluster) { c.put(znode.PreferredReplicaElectionPath, requestForU) }
 
-func withReassignmentRequestForU(c *cluster) { c.put(model.ReassignPartitionsPath, requestForU) }
+func withReassignmentRequestForU(c *cluster) { c.put(znode.ReassignPartitionsPath, requestForU) }
 
 func withISRNotificationForU(c *cluster) {
-	c.put(model.IsrChangeNotificationPath+"/isr_change_0000000001", requestForU)
+	c.put(znode.IsrChangeNotificationPath+"/isr_change_0000000001", requestForU)
 }
 
 // withNewTopicV adds a topic whose partition has no state znode yet.

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kstate/internal/diagnose/rules"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // A plan is the list of actions behind a remedy. Only package rules can build one, and only for a finding.
@@ -21,7 +21,7 @@ func proposalsFor(t *testing.T, kind rules.Kind, change func(*cluster)) []rules.
 	t.Helper()
 	result := runRules(t, clusterWith(change).Snapshot)
 	f := mustFind(t, result.Findings, kind)
-	return result.checker.Proposals([]*model.Finding{f})
+	return result.checker.Proposals([]*finding.Finding{f})
 }
 
 func planToMoveController(t *testing.T) rules.Plan {
@@ -31,7 +31,7 @@ func planToMoveController(t *testing.T) rules.Plan {
 
 // planToStartBroker3 returns a plan to start broker 3, either with its data (rules.StartBroker) or with an
 // empty disk (rules.StartEmptyBroker). The rules propose both if a deletion is waiting for that broker.
-func planToStartBroker3(t *testing.T, how model.RemedyKind) rules.Plan {
+func planToStartBroker3(t *testing.T, how finding.RemedyKind) rules.Plan {
 	t.Helper()
 	for _, proposal := range proposalsFor(t, rules.DeletionBlocked, allOf(withBroker3Down, withDeletionOf("t"))) {
 		if proposal.Kind() == how {

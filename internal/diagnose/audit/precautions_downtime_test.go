@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // These tests check the warnings that Checker.WithPrecautions adds to a plan that stops broker 2. That
@@ -119,7 +120,7 @@ func TestDeadBrokerStartsBeforeAnotherIsRepaired(t *testing.T) {
 }
 
 func TestObjectionToStopHasAShortSummary(t *testing.T) {
-	tests := map[string]model.Finding{
+	tests := map[string]finding.Finding{
 		"it is gone":                   {Kind: rules.NoController, Text: "it is gone"},
 		"it hangs":                     {Kind: rules.ControllerNotDraining, Text: "it hangs now", Headline: "it hangs"},
 		"/controller_epoch is missing": {Kind: rules.ControllerEpochMissing, Text: "a long sentence"},

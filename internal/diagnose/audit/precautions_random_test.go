@@ -9,6 +9,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // A remedy that restarts a broker derives its warnings from the ISRs, while kstate check --if-down
@@ -38,12 +39,12 @@ func TestRestartWarningsAgreeWithIfDown(t *testing.T) {
 }
 
 // warningsOf returns a remedy's side effects, followed by its caveat.
-func warningsOf(remedy model.Remedy) string {
+func warningsOf(remedy finding.Remedy) string {
 	return remedy.SideEffects.String() + remedy.Caveat.String()
 }
 
 // needsWarning reports whether the remedy must warn, given the simulated stop.
-func needsWarning(result *Result, outage *Outage, remedy model.Remedy) bool {
+func needsWarning(result *Result, outage *Outage, remedy finding.Remedy) bool {
 	if outage.Safe {
 		return false
 	}
@@ -52,7 +53,7 @@ func needsWarning(result *Result, outage *Outage, remedy model.Remedy) bool {
 	affected := affectedPartitions(outage)
 	allWereOffline := len(affected) > 0 && len(onlinePartitions(result, affected)) == 0
 	if allWereOffline {
-		return remedy.Harm == model.LosesRecords
+		return remedy.Harm == finding.LosesRecords
 	}
 	return true
 }

@@ -7,6 +7,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // These tests check how the harm that a simulation finds becomes a remedy's warning, which is stored
@@ -51,31 +52,31 @@ func TestEveryHarmHasWarning(t *testing.T) {
 	tests := []struct {
 		name        string
 		harm        harm
-		wantLevel   model.Harm
+		wantLevel   finding.Harm
 		wantWarning string
 	}{
 		{
 			name:        "offsets topic is deleted",
 			harm:        deletionOf(offsets.Topic),
-			wantLevel:   model.LosesOffsets,
+			wantLevel:   finding.LosesOffsets,
 			wantWarning: "__consumer_offsets will be deleted",
 		},
 		{
 			name:        "offsets topic loses records",
 			harm:        lossOfNewestRecords(offsets),
-			wantLevel:   model.LosesOffsets,
+			wantLevel:   finding.LosesOffsets,
 			wantWarning: rules.IfDamaged(offsets.Topic),
 		},
 		{
 			name:        "partition loses all records",
 			harm:        lossOfAllRecords(t0),
-			wantLevel:   model.LosesAll,
+			wantLevel:   finding.LosesAll,
 			wantWarning: "all records in t-0 will be lost",
 		},
 		{
 			name:        "partition loses its newest records",
 			harm:        lossOfNewestRecords(t0),
-			wantLevel:   model.LosesRecords,
+			wantLevel:   finding.LosesRecords,
 			wantWarning: "the newest records in t-0 will be lost",
 		},
 		{
@@ -84,31 +85,31 @@ func TestEveryHarmHasWarning(t *testing.T) {
 				lossesUnlessAssumed: []whatif.Loss{{TopicPartition: t0}},
 				assumption:          uncleanIsOff,
 			},
-			wantLevel:   model.LosesRecords,
+			wantLevel:   finding.LosesRecords,
 			wantWarning: "records from t-0 will be lost unless",
 		},
 		{
 			name:        "broker rejects the controller's requests",
 			harm:        controllerRequestsRejected(t0),
-			wantLevel:   model.HarmsWrites,
+			wantLevel:   finding.HarmsWrites,
 			wantWarning: "will reject the controller's requests for t-0",
 		},
 		{
 			name:        "partition falls below min ISR",
 			harm:        belowMinISR(t0),
-			wantLevel:   model.HarmsWrites,
+			wantLevel:   finding.HarmsWrites,
 			wantWarning: "acks=all writes to t-0 will then be rejected",
 		},
 		{
 			name:        "ISR shrinks to one with an unknown min ISR",
 			harm:        shrinkWithUnknownMinISR(t0, 1),
-			wantLevel:   model.HarmsWrites,
+			wantLevel:   finding.HarmsWrites,
 			wantWarning: "t-0 will then have only one in-sync replica",
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			var remedy model.Remedy
+			var remedy finding.Remedy
 			var intendedLosses []model.TopicPartition // none
 			tt.harm.describeIn(&remedy, intendedLosses)
 

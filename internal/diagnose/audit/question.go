@@ -6,6 +6,8 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // A blockerMode says what a simulation does with the znodes that keep a new controller from starting.
@@ -30,7 +32,7 @@ func (j *judge) blockerModeFor(p rules.Plan) blockerMode {
 
 // questionOf describes the part of the cluster needed to simulate remedies for the given findings,
 // which must be sorted most severe first.
-func (a *Audit) questionOf(findings []model.Finding, mode blockerMode) whatif.Question {
+func (a *Audit) questionOf(findings []finding.Finding, mode blockerMode) whatif.Question {
 	q := whatif.Question{
 		Required: slices.Concat(a.checker.PrerequisiteTopics(), a.checker.SkewSample(), a.checker.StuckSample()),
 	}
@@ -50,7 +52,7 @@ func (a *Audit) questionOf(findings []model.Finding, mode blockerMode) whatif.Qu
 		if mode == omitBlockers {
 			q.Repaired = append(q.Repaired, blocker.Path)
 		} else {
-			q.Required = append(q.Required, model.ParsePath(blocker.Path).Topic)
+			q.Required = append(q.Required, znode.ParsePath(blocker.Path).Topic)
 		}
 	}
 	return q

@@ -10,6 +10,8 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/texttest"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // These tests check what kstate reports about a topic that was deleted and created again, or that may
@@ -46,15 +48,15 @@ func TestMonitorNoticesRecreatedTopic(t *testing.T) {
 		t.Run(fmt.Sprint("configChanges=", configChanges), func(t *testing.T) {
 			c := healthyCluster()
 			var m Monitor
-			m.Check(c.freeze(), &model.Frame{})
+			m.Check(c.freeze(), &frame.Frame{})
 
 			c.removeTopic("t")
 			c.Config.DualWrite = configChanges
-			m.Check(c.freeze(), &model.Frame{})
+			m.Check(c.freeze(), &frame.Frame{})
 
 			withRecreatedT(c)
 			c.setState("t-0", leader(1), isr(1, 2, 3))
-			attention := m.Check(c.freeze(), &model.Frame{})
+			attention := m.Check(c.freeze(), &frame.Frame{})
 
 			wantContains(t, concernsText(attention.Concerns), idChangeOfT)
 			explanation, err := m.Explain(parseSubject(t, "topic t"), includeRemedies)
@@ -107,7 +109,7 @@ func TestUnservedLogIsSuspectOnlyAfterBrokerHasStarted(t *testing.T) {
 func TestRecreatingATopicCountsAsStoppingWrites(t *testing.T) {
 	attention := observe(&Monitor{}, clusterWith(withUnservedFollowerLog("t")).snapshotAfter(0), time.Hour)
 
-	harm := model.Harmless
+	harm := finding.Harmless
 	for concern := range attention.All {
 		for _, fix := range concern.Remedies {
 			if strings.Contains(fix.Do, "delete the topic t") {
@@ -116,7 +118,7 @@ func TestRecreatingATopicCountsAsStoppingWrites(t *testing.T) {
 		}
 	}
 
-	wantEqual(t, "harm of deleting the topic", harm, model.HarmsWrites)
+	wantEqual(t, "harm of deleting the topic", harm, finding.HarmsWrites)
 }
 
 func TestInternalTopicIsNotDeletedForUnservedLog(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/testkit/texttest"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check that the advice fits the Kafka release. kstate often knows only a range of possible
@@ -145,9 +146,9 @@ func TestUncleanElectionAdviceDependsOnRelease(t *testing.T) {
 // "set -v", but still exit with status 0.
 func TestUnknownReleaseGetsCommandsThatWorkOnAllReleases(t *testing.T) {
 	c := outageCluster(1, allBrokersDown.hasFailed)
-	topic, _ := assignmentIn(c.Znodes.Znode(model.TopicPath("t0")))
-	oldFormat := model.TopicAssignment{Version: 1, Partitions: topic.Partitions}
-	c.put(model.TopicPath("t0"), string(model.EncodeTopic(oldFormat)))
+	topic, _ := assignmentIn(c.Znodes.Znode(znode.TopicPath("t0")))
+	oldFormat := znode.TopicAssignment{Version: 1, Partitions: topic.Partitions}
+	c.put(znode.TopicPath("t0"), string(znode.EncodeTopic(oldFormat)))
 
 	texttest.CheckInOrder(t, auditText(t, c.Snapshot), ` set /config/topics/t0 '`, "only if you pass it with -v")
 }

@@ -6,7 +6,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // A sandbox holds the starting point for simulating plans, which are the actions behind remedies.
@@ -116,7 +116,7 @@ func (s *sandbox) alternatives() []alternative {
 }
 
 // omits reports whether f is about an existing topic's partition that the sandbox leaves out.
-func (s *sandbox) omits(f *model.Finding) bool {
+func (s *sandbox) omits(f *finding.Finding) bool {
 	topic := f.About().Topic
 	return f.Partition != "" && s.before.View().Topic(topic) == nil && s.whole.View().Topic(topic) != nil
 }

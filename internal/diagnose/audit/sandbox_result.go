@@ -6,13 +6,13 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file checks whether a simulated plan has worked, by running the rules on the cluster that it left.
 
 // resolves reports whether e's plan is acceptable, and resolved f when it was simulated.
-func (s *sandbox) resolves(e *evaluation, f *model.Finding) bool {
+func (s *sandbox) resolves(e *evaluation, f *finding.Finding) bool {
 	goalReached := e.err == nil && s.stateAfter(e.outcome).checker().Reached(f)
 
 	// A topic or partition isn't fixed while a broker rejects the controller's requests for it. A

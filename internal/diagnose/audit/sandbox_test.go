@@ -7,6 +7,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check the sandbox, which simulates a plan on a copy of the cluster. The rules rarely
@@ -177,7 +178,7 @@ func planThatDuplicatesTopicID(t *testing.T) rules.Plan {
 	sharedID := topicID("t")
 	return firstPlan(t, rules.ControllerCannotStart, func(c *cluster) {
 		c.putTopic("t", topicID("other"), `"0":[1,2,3]`)
-		c.put(model.TopicPath("u"), fmt.Sprintf(`{"version":3,"topic_id":"%s",%s}`, sharedID, invalidAssignment))
+		c.put(znode.TopicPath("u"), fmt.Sprintf(`{"version":3,"topic_id":"%s",%s}`, sharedID, invalidAssignment))
 		withoutController(c)
 	})
 }

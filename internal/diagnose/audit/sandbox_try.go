@@ -7,6 +7,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A plan is tried on a copy of the cluster in three steps:
@@ -141,12 +142,12 @@ func (s *sandbox) failOverAfterPartialRepair(
 	// A blocker that belongs to no topic is listed under "", and never counts as repaired.
 	blocking := map[string]bool{}
 	for _, blocker := range s.startupBlockers {
-		blocking[model.ParsePath(blocker.Path).Topic] = true
+		blocking[znode.ParsePath(blocker.Path).Topic] = true
 	}
 
 	repairsSome := false
 	for _, change := range p.Changes() {
-		if topic := model.ParsePath(change.Path).Topic; topic != "" && blocking[topic] {
+		if topic := znode.ParsePath(change.Path).Topic; topic != "" && blocking[topic] {
 			delete(blocking, topic)
 			repairsSome = true
 		}

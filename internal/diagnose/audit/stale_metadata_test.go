@@ -9,6 +9,8 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/texttest"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // These tests check the advice for brokers that don't receive the controller's updates. If a
@@ -137,7 +139,7 @@ func TestBrokersThatIgnoreTheController(t *testing.T) {
 		},
 		{
 			name:     "controller changed after the query",
-			change:   allOf(allIgnore, withZnode(model.ControllerEpochPath, "2")),
+			change:   allOf(allIgnore, withZnode(znode.ControllerEpochPath, "2")),
 			command:  "audit",
 			dontWant: []string{"is not hearing"},
 		},
@@ -162,8 +164,8 @@ func TestControllerEpochIsRaisedFirstIfZnodesShowItWasReset(t *testing.T) {
 	// /controller_epoch is newer than a znode that a controller wrote, so it must have been recreated.
 	epochZnodeRecreated := func(c *cluster) {
 		const laterZxid = 9
-		c.put(model.TopicPartitionsPath("t"), "") // at zxid 1
-		c.Znodes.Edit(model.ControllerEpochPath).Czxid = laterZxid
+		c.put(znode.TopicPartitionsPath("t"), "") // at zxid 1
+		c.Znodes.Edit(znode.ControllerEpochPath).Czxid = laterZxid
 	}
 	changes := map[string]func(*cluster){
 		"later epoch in a state, brokers lack a partition":    allOf(stateFromLaterEpoch, withT0UnknownToBrokers),
@@ -217,11 +219,11 @@ func TestStaleMetadataBecomesErrorEvenIfZnodesKeepChanging(t *testing.T) {
 	c := clusterWith(withStaleMetadataOn(2))
 	steps := []struct {
 		elapsed time.Duration
-		want    model.Severity
+		want    finding.Severity
 	}{
-		{0, model.SeverityWarning},
-		{20 * time.Second, model.SeverityWarning},
-		{rules.BusyFor + time.Second, model.SeverityError},
+		{0, finding.SeverityWarning},
+		{20 * time.Second, finding.SeverityWarning},
+		{rules.BusyFor + time.Second, finding.SeverityError},
 	}
 
 	var m Monitor

@@ -5,7 +5,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // If only the brokers' responses show a symptom, kstate can't know its cause. The remedy then starts by
@@ -120,10 +120,10 @@ func TestFirstStepForSymptomNamesLikelyCausesAndLogFile(t *testing.T) {
 
 // wantFirstStepToReplayLog checks that the first step has a command that reads a log file. That command
 // fixes nothing, so it must not stand for the whole remedy.
-func wantFirstStepToReplayLog(t *testing.T, remedy *model.Remedy) {
+func wantFirstStepToReplayLog(t *testing.T, remedy *finding.Remedy) {
 	t.Helper()
 	step := remedy.Order[0]
-	wantEqual(t, "kind of first step", step.Kind, model.ActionLook)
+	wantEqual(t, "kind of first step", step.Kind, finding.ActionLook)
 
 	command := step.CommandLine(zkTarget.Flags).String()
 	wantPrefix(t, command, "kstate replay ")

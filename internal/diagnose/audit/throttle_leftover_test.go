@@ -6,7 +6,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // A throttle that no reassignment needs is a leftover, which slows any replica that has to catch up. These
@@ -33,7 +34,7 @@ func TestThrottledReassignmentIsOneNote(t *testing.T) {
 			withTAndUThrottled(c)
 
 			note := mustBeOneConcern(t, rules.Concerns(runAudit(t, c.snapshotAfter(time.Minute)).Findings))
-			wantEqual(t, "severity", note.Severity, model.SeverityInfo)
+			wantEqual(t, "severity", note.Severity, finding.SeverityInfo)
 			wantContains(t, note.Text, "u will stay throttled")
 		})
 	}
@@ -43,7 +44,7 @@ func TestThrottleUnrelatedToReassignmentIsLeftover(t *testing.T) {
 	wantLeftover := func(t *testing.T, snap *state.Snapshot) {
 		t.Helper()
 		f := mustFind(t, runRules(t, snap).Findings, rules.LeftoverThrottle)
-		wantEqual(t, "severity", f.Severity, model.SeverityWarning)
+		wantEqual(t, "severity", f.Severity, finding.SeverityWarning)
 	}
 
 	t.Run("reassignment is done", func(t *testing.T) {
@@ -52,15 +53,15 @@ func TestThrottleUnrelatedToReassignmentIsLeftover(t *testing.T) {
 
 	t.Run("u was throttled an hour before t", func(t *testing.T) {
 		snap := clusterWith(withTAndUThrottled, withBroker3CopyingT).snapshotAfter(time.Minute)
-		snap.Znodes.Edit(model.TopicConfigPath("u")).Mtime -= time.Hour.Milliseconds()
+		snap.Znodes.Edit(znode.TopicConfigPath("u")).Mtime -= time.Hour.Milliseconds()
 		wantLeftover(t, snap)
 	})
 
 	t.Run("nothing shows that both were throttled together", func(t *testing.T) {
 		const unknownTime = 0
 		c := clusterWith(withTAndUThrottled, withBroker3CopyingT)
-		c.Znodes.Edit(model.TopicConfigPath("t")).Mtime = unknownTime
-		c.Znodes.Edit(model.TopicConfigPath("u")).Mtime = unknownTime
+		c.Znodes.Edit(znode.TopicConfigPath("t")).Mtime = unknownTime
+		c.Znodes.Edit(znode.TopicConfigPath("u")).Mtime = unknownTime
 		wantLeftover(t, c.Snapshot)
 	})
 

@@ -8,6 +8,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/texttest"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check that kstate says "unknown" about what it couldn't read, instead of reporting a
@@ -25,7 +26,7 @@ func TestUnreadableStateIsNotAMissingLeader(t *testing.T) {
 		},
 		{
 			name:   "its parent is unreadable",
-			change: withNoAuth(model.TopicPartitionsPath("t")), command: "why topic t",
+			change: withNoAuth(znode.TopicPartitionsPath("t")), command: "why topic t",
 			want: unknown, dontWant: offline,
 		},
 		{
@@ -42,7 +43,7 @@ func TestUnreadableStateIsNotCountedAsOffline(t *testing.T) {
 		wantOffline int
 	}{
 		{"state is unreadable", withNoAuth(statePath("t-0")), 0},
-		{"its parent is unreadable", withNoAuth(model.TopicPartitionsPath("t")), 0},
+		{"its parent is unreadable", withNoAuth(znode.TopicPartitionsPath("t")), 0},
 		{"state is readable but malformed", withZnode(statePath("t-0"), `{"leader":"x"}`), 1},
 	}
 	for _, tt := range tests {
@@ -76,7 +77,7 @@ func TestWhySaysHowToAuthenticateIfItNeedsUnreadableZnode(t *testing.T) {
 
 func TestWhyLeavesOutWhatIsUnreadable(t *testing.T) {
 	stateHidden := withNoAuth(statePath("t-0"))
-	topicHidden := withNoAuth(model.TopicPath("t"))
+	topicHidden := withNoAuth(znode.TopicPath("t"))
 	alsoBroker2Down := allOf(stateHidden, func(c *cluster) { c.removeBrokers(2) })
 
 	runOutputTests(t, []outputTest{

@@ -6,7 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // A Verdict says whether a cluster is healthy. A definite problem makes the cluster unhealthy even
@@ -30,7 +30,7 @@ const healthFacts = state.AllFacts &^ (state.ZooKeeperMode | state.LiveBrokers)
 // Verdict decides whether the cluster is healthy, counting only findings of the given severity or
 // worse. The second argument lists reasons to distrust the data source, such as a ZooKeeper
 // ensemble without a quorum.
-func (a *Result) Verdict(least model.Severity, doubts []string) Verdict {
+func (a *Result) Verdict(least finding.Severity, doubts []string) Verdict {
 	coverage := a.Cluster.Coverage()
 	v := Verdict{
 		NotKnown: append(a.Cluster.NotKnown(), coverage.NotRead(state.AllFacts|state.BrokerSettings)...),
@@ -64,9 +64,9 @@ func (a *Result) Verdict(least model.Severity, doubts []string) Verdict {
 
 // hasProblem reports whether any finding is an error or has the given severity. It ignores findings
 // about unreadable znodes, since a failed read doesn't imply a problem with the cluster.
-func hasProblem(findings []model.Finding, least model.Severity) bool {
-	return slices.ContainsFunc(findings, func(f model.Finding) bool {
-		severeEnough := f.Severity == model.SeverityError || f.Severity == least
+func hasProblem(findings []finding.Finding, least finding.Severity) bool {
+	return slices.ContainsFunc(findings, func(f finding.Finding) bool {
+		severeEnough := f.Severity == finding.SeverityError || f.Severity == least
 		return severeEnough && !f.Is(rules.NoPermission, rules.ReadFailed)
 	})
 }

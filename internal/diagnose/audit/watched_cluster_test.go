@@ -12,6 +12,9 @@ import (
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // This file simulates a cluster with a clock, and a kstate dashboard that watches it:
@@ -47,8 +50,8 @@ type watchedCluster struct {
 	longWork   longWork       // the controller's current work, if that is long
 
 	monitor      Monitor
-	dashboard    *model.Attention // the monitor's latest result
-	afterRefresh func()           // lets a test check each result
+	dashboard    *finding.Attention // the monitor's latest result
+	afterRefresh func()             // lets a test check each result
 }
 
 // newWatchedCluster returns a healthy cluster whose controller took over a minute ago.
@@ -78,9 +81,9 @@ func newWatchedCluster(t *testing.T, seed int) *watchedCluster {
 func (w *watchedCluster) clusterBeforeFirstController() *state.Snapshot {
 	c := healthyCluster()
 	c.Config.Inferred.Releases = model.ReleaseRange{}.Since(model.IBP_2_8_IV0)
-	c.Znodes.Remove(model.ControllerPath)
-	c.Znodes.Remove(model.TopicPartitionsPath("t"))
-	c.Znodes.Remove(model.TopicPartitionsPath("u"))
+	c.Znodes.Remove(znode.ControllerPath)
+	c.Znodes.Remove(znode.TopicPartitionsPath("t"))
+	c.Znodes.Remove(znode.TopicPartitionsPath("u"))
 	c.addBroker(4)
 	c.setBrokerConfig("<default>", "min.insync.replicas", "1")
 	for i := range watchedTopics {
@@ -105,8 +108,8 @@ func (w *watchedCluster) snapshot() *state.Snapshot {
 	snap.Timing = state.Timing{Timeouts: state.DefaultTimeouts, Now: w.now.UnixMilli()}
 
 	// A real controller uses its broker's session.
-	if snap.Znodes.Find(model.ControllerPath) != nil {
-		snap.Znodes.Edit(model.ControllerPath).Owner = w.brokerSession
+	if snap.Znodes.Find(znode.ControllerPath) != nil {
+		snap.Znodes.Edit(znode.ControllerPath).Owner = w.brokerSession
 	}
 	return snap
 }
@@ -132,7 +135,7 @@ func (w *watchedCluster) wait(d time.Duration) {
 }
 
 func (w *watchedCluster) refreshDashboard() {
-	f := &model.Frame{Now: w.now.UnixMilli(), Mode: model.ObserveMode, Connection: model.Connection{Connected: true}}
+	f := &frame.Frame{Now: w.now.UnixMilli(), Mode: frame.ObserveMode, Connection: frame.Connection{Connected: true}}
 	if w.monitor.Check(w.snapshot(), f) != nil {
 		w.dashboard = w.monitor.Try()
 	}
@@ -149,11 +152,11 @@ func (w *watchedCluster) write(op server.Op) {
 }
 
 func (w *watchedCluster) unregister(id int32) {
-	w.write(server.Delete(model.BrokerIDPath(id), server.AnyVersion))
+	w.write(server.Delete(znode.BrokerIDPath(id), server.AnyVersion))
 }
 
 func (w *watchedCluster) register(id int32) {
-	w.write(server.Create(model.BrokerIDPath(id), []byte(registration(id)), server.Ephemeral))
+	w.write(server.Create(znode.BrokerIDPath(id), []byte(registration(id)), server.Ephemeral))
 }
 
 // isLeader reports whether a broker leads a partition that is not being deleted.

@@ -7,6 +7,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file runs the controller of a watchedCluster (watched_cluster_test.go). It always works, but takes
@@ -44,7 +45,7 @@ func (w *watchedCluster) electIdleController() {
 	w.world.Push(&model.Started{Session: w.world.Session})
 
 	w.endDelays()
-	for w.snapshot().Znodes.Find(model.ControllerPath) == nil {
+	for w.snapshot().Znodes.Find(znode.ControllerPath) == nil {
 		w.world.TakeStep(w.controller)
 	}
 }

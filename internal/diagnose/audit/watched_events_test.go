@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file has the events that can happen to a watchedCluster (see watched_cluster_test.go). Each of
@@ -98,7 +99,7 @@ func (w *watchedCluster) isPossible(event watchedEvent, broker int32, topic stri
 }
 
 func (w *watchedCluster) deleteTopic(topic string) {
-	w.write(server.Create(model.DeleteTopicPath(topic), nil, server.Persistent))
+	w.write(server.Create(znode.DeleteTopicPath(topic), nil, server.Persistent))
 	w.letControllerWork(longestReaction)
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // On a large cluster, a takeover or a broker's return keeps the controller writing for minutes. A watchedCluster
@@ -33,7 +34,7 @@ func (w *watchedCluster) makeLarge() {
 	c := healthyCluster()
 	c.setReplicas("large", lists...)
 
-	topic := c.Znodes.Znode(model.TopicPath("large"))
+	topic := c.Znodes.Znode(znode.TopicPath("large"))
 	w.write(server.Create(topic.Path, topic.Data, server.Persistent))
 	w.letControllerWorkInstantly()
 	w.isLarge = true
@@ -75,7 +76,7 @@ func (w *watchedCluster) runLongestTakeover() {
 // hook with which a world.World checks each write's permission, and allows them all.
 func (w *watchedCluster) delayState(op *model.Op) (isAllowed bool) {
 	work := &w.longWork
-	writesState := op.Data != nil && model.ParsePath(op.Path).Kind == model.PartitionStateZnode
+	writesState := op.Data != nil && znode.ParsePath(op.Path).Kind == znode.PartitionStateZnode
 	if !writesState || !w.now.Before(work.endsBy) {
 		return true
 	}

@@ -7,6 +7,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // This file collects all of kstate's advice for a cluster, for whole_cluster_test.go to apply to a
@@ -18,7 +20,7 @@ const tinySimulation = 1
 
 // collectAdvice returns the advice of kstate audit, kstate why and the dashboard, and the advice that
 // kstate gives if it sees only the cluster's pasted kafka-topics output.
-func collectAdvice(t *testing.T, snap *state.Snapshot, random *rand.Rand) []model.Remedy {
+func collectAdvice(t *testing.T, snap *state.Snapshot, random *rand.Rand) []finding.Remedy {
 	a := mustAudit(t, snap)
 	a.maxPartitions = tinySimulation
 	result := checkAndAddRemedies(a)
@@ -29,7 +31,7 @@ func collectAdvice(t *testing.T, snap *state.Snapshot, random *rand.Rand) []mode
 }
 
 // collectUnsimulatedAdvice also fills in the Steps. result is the audit of snap.
-func collectUnsimulatedAdvice(t *testing.T, snap *state.Snapshot, result *Result) []model.Remedy {
+func collectUnsimulatedAdvice(t *testing.T, snap *state.Snapshot, result *Result) []finding.Remedy {
 	all := unsimulatedAdviceOfAuditAndWhy(result)
 	if pasted := pasteOf(snap); pasted != nil {
 		all = append(all, unsimulatedAdviceOfAuditAndWhy(runAudit(t, pasted))...)
@@ -42,7 +44,7 @@ func collectUnsimulatedAdvice(t *testing.T, snap *state.Snapshot, result *Result
 }
 
 // collectSimulatedAdvice asks kstate why about only one random finding, because simulations are expensive.
-func collectSimulatedAdvice(snap *state.Snapshot, result *Result, random *rand.Rand) []model.Remedy {
+func collectSimulatedAdvice(snap *state.Snapshot, result *Result, random *rand.Rand) []finding.Remedy {
 	f := randomElement(random, result.Findings)
 
 	fromAudit := adviceFor(result.Findings)
@@ -51,17 +53,17 @@ func collectSimulatedAdvice(snap *state.Snapshot, result *Result, random *rand.R
 	return filter(slices.Concat(fromAudit, fromWhy, fromDashboard), wasSimulated)
 }
 
-func wasSimulated(advice model.Remedy) bool { return advice.Simulated }
+func wasSimulated(advice finding.Remedy) bool { return advice.Simulated }
 
-func adviceFor(findings []model.Finding) []model.Remedy {
-	var all []model.Remedy
+func adviceFor(findings []finding.Finding) []finding.Remedy {
+	var all []finding.Remedy
 	for _, f := range findings {
 		all = append(all, f.Remedies...)
 	}
 	return all
 }
 
-func adviceOfWhy(a *Audit, subject model.Subject) []model.Remedy {
+func adviceOfWhy(a *Audit, subject model.Subject) []finding.Remedy {
 	explanation, err := a.Explain(subject)
 	if err != nil {
 		return nil
@@ -69,9 +71,9 @@ func adviceOfWhy(a *Audit, subject model.Subject) []model.Remedy {
 	return adviceFor(explanation.Problems)
 }
 
-func adviceOfDashboard(snap *state.Snapshot) []model.Remedy {
+func adviceOfDashboard(snap *state.Snapshot) []finding.Remedy {
 	var m Monitor
-	m.Check(snap, &model.Frame{})
+	m.Check(snap, &frame.Frame{})
 	m.audit.maxPartitions = tinySimulation
 
 	// The result of Try lacks Advice.Steps, so the advice has to come from the monitor's own findings. Try
@@ -82,7 +84,7 @@ func adviceOfDashboard(snap *state.Snapshot) []model.Remedy {
 }
 
 // unsimulatedAdviceOfAuditAndWhy covers all findings, and all subjects that kstate why can be asked about.
-func unsimulatedAdviceOfAuditAndWhy(result *Result) []model.Remedy {
+func unsimulatedAdviceOfAuditAndWhy(result *Result) []finding.Remedy {
 	all := adviceFor(result.Findings)
 	for _, subject := range allSubjects(result.Cluster) {
 		explanation, err := explainWithoutSimulating(result.Audit, subject)
@@ -95,14 +97,14 @@ func unsimulatedAdviceOfAuditAndWhy(result *Result) []model.Remedy {
 }
 
 // explainWithoutSimulating is the part of Audit.Explain that comes before the simulations.
-func explainWithoutSimulating(a *Audit, subject model.Subject) (*model.Explanation, error) {
-	var noDashboardFindings []model.Finding
+func explainWithoutSimulating(a *Audit, subject model.Subject) (*finding.Explanation, error) {
+	var noDashboardFindings []finding.Finding
 	return a.checker.ExplainWith(subject, a.checker, noDashboardFindings, a.Target)
 }
 
 // distinctWithSteps drops the advice that has nothing to apply, or that reads like an earlier one.
-func distinctWithSteps(all []model.Remedy) []model.Remedy {
-	var kept []model.Remedy
+func distinctWithSteps(all []finding.Remedy) []finding.Remedy {
+	var kept []finding.Remedy
 	seen := map[string]bool{}
 	for _, advice := range all {
 		text := advice.Do + advice.SideEffects.String() // the instruction and its warning

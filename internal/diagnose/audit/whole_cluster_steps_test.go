@@ -6,6 +6,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // kstate has not simulated some of its advice, and so it has no changes that whole_cluster_test.go could
@@ -13,20 +15,20 @@ import (
 
 // changesFromSteps translates the steps of a remedy that affect elections into changes: disabling
 // unclean elections, moving the controller, and stopping or starting brokers.
-func changesFromSteps(remedy *model.Remedy, decoded *state.Cluster) []model.Change {
-	var steps []model.Action
+func changesFromSteps(remedy *finding.Remedy, decoded *state.Cluster) []finding.Change {
+	var steps []finding.Action
 	for _, action := range remedy.Order {
 		steps = append(steps, action.Steps()...) // one action may summarize a series of steps
 	}
 
-	var changes []model.Change
+	var changes []finding.Change
 	isUp := setOf(decoded.View().Live())
 	for _, step := range steps {
 		if topic, ok := topicWithUncleanDisabledBy(step.Command.String()); ok {
 			changes = append(changes, disableUncleanChange(decoded, topic))
 		}
 		if movesController(step.Command.String()) {
-			changes = append(changes, model.Change{Do: "delete", Path: model.ControllerPath})
+			changes = append(changes, finding.Change{Do: "delete", Path: znode.ControllerPath})
 		}
 		if hasBrokerList(step) {
 			changes = append(changes, stopsAndStarts(step, isUp)...)
@@ -51,9 +53,9 @@ func topicWithUncleanDisabledBy(command string) (topic string, ok bool) {
 	return match[1], true
 }
 
-func disableUncleanChange(decoded *state.Cluster, topic string) model.Change {
-	data := string(model.EncodeConfig(map[string]string{model.UncleanSetting: "false"}))
-	change := model.Change{Do: "create", Path: model.TopicConfigPath(topic), Data: &data}
+func disableUncleanChange(decoded *state.Cluster, topic string) finding.Change {
+	data := string(znode.EncodeConfig(map[string]string{model.UncleanSetting: "false"}))
+	change := finding.Change{Do: "create", Path: znode.TopicConfigPath(topic), Data: &data}
 	if decoded.SettingsData(topic) != nil {
 		change.Do = "set"
 	}
@@ -66,21 +68,21 @@ func movesController(command string) bool {
 }
 
 // stopsAndStarts returns the changes for the brokers of a step, and keeps isUp current.
-func stopsAndStarts(step model.Action, isUp map[int32]bool) []model.Change {
+func stopsAndStarts(step finding.Action, isUp map[int32]bool) []finding.Change {
 	// Assume that manual work on a broker restarts it.
-	restarts := step.Kind == model.ActionRestart || step.Kind == model.ActionOther
-	stops := restarts || step.Kind == model.ActionStop
-	starts := restarts || step.Kind == model.ActionStart
+	restarts := step.Kind == finding.ActionRestart || step.Kind == finding.ActionOther
+	stops := restarts || step.Kind == finding.ActionStop
+	starts := restarts || step.Kind == finding.ActionStart
 
-	var changes []model.Change
+	var changes []finding.Change
 	for _, id := range step.Brokers {
 		if stops && isUp[id] {
 			isUp[id] = false
-			changes = append(changes, model.Change{Do: "broker_down", Broker: id})
+			changes = append(changes, finding.Change{Do: "broker_down", Broker: id})
 		}
 		if starts && !isUp[id] {
 			isUp[id] = true
-			changes = append(changes, model.Change{Do: "broker_up", Broker: id})
+			changes = append(changes, finding.Change{Do: "broker_up", Broker: id})
 		}
 	}
 	return changes

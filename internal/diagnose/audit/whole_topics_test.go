@@ -8,6 +8,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/texttest"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check the advice for problems that concern a topic as a whole: it should have one remedy
@@ -111,7 +112,7 @@ func TestSurplusReplicaOfALostBrokerIsNotReplaced(t *testing.T) {
 	c := healthyCluster()
 	c.setRelease(model.IBP_2_2_IV0, model.IBP_2_2_IV1)
 	c.removeTopic("u")
-	c.put(model.TopicPath("t"), `{"version":1,"partitions":{"0":[1,9,2],"1":[1,2],"2":[1,3]}}`)
+	c.put(znode.TopicPath("t"), `{"version":1,"partitions":{"0":[1,9,2],"1":[1,2],"2":[1,3]}}`)
 	c.setState("t-1", leader(1), isr(1, 2))
 	c.setState("t-2", leader(1), isr(1, 3))
 

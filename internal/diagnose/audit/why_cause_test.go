@@ -9,7 +9,7 @@ import (
 
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/testkit/texttest"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // These tests check that kstate why names the root cause in its first line, and lists each cause once.
@@ -87,7 +87,7 @@ func TestWhyTopicListsEachCauseOnceWithEffectsAndRemedy(t *testing.T) {
 		t.Errorf("got a deletion blocked by %q, want none", explanation.BlockedBy)
 	}
 	const wantFact = "no deletion is pending"
-	if !slices.ContainsFunc(explanation.Facts, func(fact model.Evidence) bool { return fact.Says == wantFact }) {
+	if !slices.ContainsFunc(explanation.Facts, func(fact finding.Evidence) bool { return fact.Says == wantFact }) {
 		t.Errorf("got the evidence %v, want %q among it", explanation.Facts, wantFact)
 	}
 }

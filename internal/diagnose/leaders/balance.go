@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -88,7 +89,7 @@ func (p *planner) warnAboutOutOfSync(replicasByBroker map[int32]int) {
 	for _, id := range slices.Sorted(maps.Keys(replicasByBroker)) {
 		if p.View.IsLiveOrShuttingDown(id) {
 			p.warn("broker %d is not in sync for %s, so it may get too few leaders; wait until it has caught up",
-				id, model.Plural(replicasByBroker[id], "partition"))
+				id, text.Plural(replicasByBroker[id], "partition"))
 		} else {
 			p.warn("broker %d is down, so it will get no leaders; wait until it is back", id)
 		}

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // Pace controls how fast a Rollout proceeds.
@@ -33,7 +35,7 @@ const (
 
 // Batches splits changes into batches no larger than the given size. A size of 0 selects the
 // default. It makes batches smaller where needed to fit ZooKeeper's request size limit.
-func Batches(changes []model.LeaderChange, size int) (batches [][]model.LeaderChange) {
+func Batches(changes []command.LeaderChange, size int) (batches [][]command.LeaderChange) {
 	if size == 0 {
 		size = ElectionBatch
 		if Reorders(changes) {
@@ -50,7 +52,7 @@ func Batches(changes []model.LeaderChange, size int) (batches [][]model.LeaderCh
 }
 
 // firstBatchLen returns how many of the leading changes fit in one batch.
-func firstBatchLen(changes []model.LeaderChange, size int) int {
+func firstBatchLen(changes []command.LeaderChange, size int) int {
 	n, bytes := 0, 0
 	for n < min(size, len(changes)) && bytes < maxBatchBytes {
 		c := &changes[n]
@@ -64,18 +66,18 @@ func firstBatchLen(changes []model.LeaderChange, size int) int {
 }
 
 // Elects reports whether any of the changes includes an election.
-func Elects(changes []model.LeaderChange) bool {
-	return slices.ContainsFunc(changes, func(c model.LeaderChange) bool { return c.Election != noElection })
+func Elects(changes []command.LeaderChange) bool {
+	return slices.ContainsFunc(changes, func(c command.LeaderChange) bool { return c.Election != noElection })
 }
 
 // Reorders reports whether any of the changes reorders replicas.
-func Reorders(changes []model.LeaderChange) bool {
-	return slices.ContainsFunc(changes, func(c model.LeaderChange) bool { return c.Reorders() })
+func Reorders(changes []command.LeaderChange) bool {
+	return slices.ContainsFunc(changes, func(c command.LeaderChange) bool { return c.Reorders() })
 }
 
 // Targets returns the sorted IDs of the brokers that the changes make leaders, either immediately
 // or through automatic leader rebalancing.
-func Targets(changes []model.LeaderChange) (ids []int32) {
+func Targets(changes []command.LeaderChange) (ids []int32) {
 	for i := range changes {
 		switch c := &changes[i]; {
 		case c.Election == model.OfflineUncleanStrategy:
@@ -90,9 +92,9 @@ func Targets(changes []model.LeaderChange) (ids []int32) {
 
 // OfElection converts a previewed election into a LeaderChange that keeps the replica order. If the
 // election is expected to fail, the change keeps the old leader.
-func OfElection(v *model.View, s model.Strategy, r *model.PreviewResult) model.LeaderChange {
+func OfElection(v *model.View, s model.Strategy, r *model.PreviewResult) command.LeaderChange {
 	replicas := v.Assignment(r.TopicPartition).Replicas
-	change := model.LeaderChange{
+	change := command.LeaderChange{
 		TopicPartition: r.TopicPartition,
 		From:           replicas,
 		To:             replicas,
@@ -108,7 +110,7 @@ func OfElection(v *model.View, s model.Strategy, r *model.PreviewResult) model.L
 }
 
 // ReorderRequest builds the AlterPartitionReassignments request for the replica orders in list.
-func ReorderRequest(list []model.PartitionReassignment) *model.AlterPartitionReassignments {
+func ReorderRequest(list []znode.PartitionReassignment) *model.AlterPartitionReassignments {
 	request := &model.AlterPartitionReassignments{}
 	for i := range list {
 		target := model.ReassignmentTarget{TopicPartition: list[i].TopicPartition, Target: list[i].Replicas}

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // drain builds a plan that moves leadership off the requested brokers. It also reorders partitions
@@ -46,7 +47,7 @@ func (p *planner) drain() {
 
 // Drained returns the sorted IDs of the brokers that the command drains. If the command names a
 // rack, the result includes the brokers in that rack.
-func Drained(v *model.View, c model.MoveLeaders) []int32 {
+func Drained(v *model.View, c command.MoveLeaders) []int32 {
 	ids := slices.Clone(c.Brokers)
 	if c.Rack != "" {
 		inRack, _ := InRack(v, c.Rack) // checkDrainedBrokers reports the error.
@@ -149,7 +150,7 @@ func (p *planner) preferConfirmed(tp model.TopicPartition, candidates []int32) [
 	}
 
 	changes := p.Confirmed.Changes
-	i, found := slices.BinarySearchFunc(changes, tp, model.LeaderChange.Compare)
+	i, found := slices.BinarySearchFunc(changes, tp, command.LeaderChange.Compare)
 	if found && slices.Contains(candidates, changes[i].Leader) {
 		return []int32{changes[i].Leader}
 	}

@@ -15,13 +15,15 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // Commands that several tests use.
 var (
-	balanceAll   = model.MoveLeaders{Goal: model.BalanceLeaders}
-	drainBroker1 = model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}}
-	forceBroker2 = model.MoveLeaders{Goal: model.NamedLeader, Leader: 2, Unclean: true}
+	balanceAll   = command.MoveLeaders{Goal: command.BalanceLeaders}
+	drainBroker1 = command.MoveLeaders{Goal: command.DrainLeaders, Brokers: []int32{1}}
+	forceBroker2 = command.MoveLeaders{Goal: command.NamedLeader, Leader: 2, Unclean: true}
 )
 
 // newCluster returns a cluster with the given partitions, t-0, t-1 and so on. All brokers are up.
@@ -37,27 +39,27 @@ func newClusterWithout(t *testing.T, down []int32, partitions ...string) Cluster
 	put := func(path string, data []byte) {
 		cluster.Apply(model.Znode{Path: path, Data: data, Stat: model.Stat{Czxid: 1, EphemeralOwner: 1}})
 	}
-	put(model.ControllerEpochPath, []byte("1"))
+	put(znode.ControllerEpochPath, []byte("1"))
 
 	racks := map[int32]string{1: "a", 2: "a", 3: "b", 4: "b"}
 	endpoints := []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "h", Port: 1}}
 	for _, id := range model.Without([]int32{1, 2, 3, 4}, down) {
 		broker := &model.Broker{ID: id, Rack: racks[id], Endpoints: endpoints}
-		put(model.BrokerIDPath(id), model.EncodeBroker(broker, 5, -1, 1))
+		put(znode.BrokerIDPath(id), znode.EncodeBroker(broker, 5, -1, 1))
 	}
 
-	topic := model.TopicAssignment{Version: 3, ID: model.Uuid{15: 9}}
+	topic := znode.TopicAssignment{Version: 3, ID: model.Uuid{15: 9}}
 	for n, description := range partitions {
 		assignment, stateZnode := parsePartition(t, description)
-		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+		topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{
 			Partition:         int32(n),
 			ReplicaAssignment: assignment,
 		})
 		if stateZnode != nil {
-			put(model.TopicPartitionStatePath(model.TP("t", int32(n))), stateZnode)
+			put(znode.TopicPartitionStatePath(model.TP("t", int32(n))), stateZnode)
 		}
 	}
-	put(model.TopicPath("t"), model.EncodeTopic(topic))
+	put(znode.TopicPath("t"), znode.EncodeTopic(topic))
 	return Of(cluster)
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file holds the checks that follow a Rollout's last batch. A rollout takes time, and the
@@ -27,7 +28,7 @@ func (r *Rollout) Review(v *model.View) {
 // RecordLeftOver records a Miss for each partition that still needs work. It compares the plan that the
 // operator approved with a fresh plan for the same goal. It skips partitions already recorded as
 // missed and those that the approved plan listed as unachievable.
-func (r *Rollout) RecordLeftOver(confirmed, fresh *model.LeaderPlan) {
+func (r *Rollout) RecordLeftOver(confirmed, fresh *command.LeaderPlan) {
 	reported := r.missedSet()
 	for _, m := range unmetPartitions(confirmed) {
 		reported[m.TopicPartition] = true
@@ -56,7 +57,7 @@ func (r *Rollout) missedSet() map[model.TopicPartition]bool {
 }
 
 // unmetPartitions returns the partitions for which p can't reach its goal.
-func unmetPartitions(p *model.LeaderPlan) (list []Miss) {
+func unmetPartitions(p *command.LeaderPlan) (list []Miss) {
 	for _, skip := range p.Skips {
 		if !skip.Unmet {
 			continue
@@ -69,7 +70,7 @@ func unmetPartitions(p *model.LeaderPlan) (list []Miss) {
 }
 
 // whyStillNeeded describes the state of the partition that c would correct.
-func whyStillNeeded(c *model.LeaderChange) string {
+func whyStillNeeded(c *command.LeaderChange) string {
 	switch {
 	case c.Election == noElection:
 		return fmt.Sprintf("broker %d is the preferred replica", c.From[0])

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // makeLeader builds a plan that makes the requested broker the leader of the partitions in scope.
@@ -106,7 +107,7 @@ func (p *planner) whyNoUncleanElection(tp model.TopicPartition, part *model.Part
 // addUncleanChange adds an unclean election of leader to the plan. If the brokers have reported
 // their log end offsets, it also records what the election would lose.
 func (p *planner) addUncleanChange(tp model.TopicPartition, part *model.Partition, order []int32, leader int32) {
-	change := model.LeaderChange{
+	change := command.LeaderChange{
 		TopicPartition: tp,
 		From:           part.Assignment.Replicas,
 		To:             order,

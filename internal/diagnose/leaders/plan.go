@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // noElection is the LeaderChange.Election of a change that only reorders replicas.
@@ -21,7 +22,7 @@ type Cluster struct {
 
 	// Confirmed is an earlier plan for the same command, or nil. A drain sticks to that plan's leaders
 	// as long as they can be elected, even if other leaders would now be slightly more balanced.
-	Confirmed *model.LeaderPlan
+	Confirmed *command.LeaderPlan
 }
 
 // Of returns the Cluster for s, which was read from ZooKeeper.
@@ -34,29 +35,29 @@ func OfEngine(v *model.View) Cluster {
 }
 
 // Plan computes the reorders and elections that carry out command. A restore command must have its Order set.
-func Plan(c Cluster, cmd model.MoveLeaders) *model.LeaderPlan {
-	plan := &model.LeaderPlan{Command: cmd}
+func Plan(c Cluster, cmd command.MoveLeaders) *command.LeaderPlan {
+	plan := &command.LeaderPlan{Command: cmd}
 	p := &planner{Cluster: c, plan: plan, skipIndexes: map[skipReason]int{}}
 	p.recordUnfitBrokers()
 
 	// Each goal adds its changes, and sets the Outcome that applies if there are none.
 	switch cmd.Goal {
-	case model.BalanceLeaders:
+	case command.BalanceLeaders:
 		p.balance()
-	case model.DrainLeaders:
+	case command.DrainLeaders:
 		p.drain()
-	case model.RestoreLeaders:
+	case command.RestoreLeaders:
 		p.restore()
-	case model.NamedLeader:
+	case command.NamedLeader:
 		p.makeLeader()
 	default:
 		p.refuse("it does not say where the leaders should go")
 	}
 	if plan.Refused != "" {
-		return &model.LeaderPlan{Command: plan.Command, What: plan.What, Refused: plan.Refused}
+		return &command.LeaderPlan{Command: plan.Command, What: plan.What, Refused: plan.Refused}
 	}
 
-	slices.SortFunc(plan.Changes, func(a, b model.LeaderChange) int { return a.Compare(b.TopicPartition) })
+	slices.SortFunc(plan.Changes, func(a, b command.LeaderChange) int { return a.Compare(b.TopicPartition) })
 	plan.Brokers = p.leaderCounts()
 	if len(plan.Changes) > 0 {
 		plan.Outcome = summarizeChanges(plan.Changes)
@@ -67,7 +68,7 @@ func Plan(c Cluster, cmd model.MoveLeaders) *model.LeaderPlan {
 // A planner holds a plan while it is being built.
 type planner struct {
 	Cluster
-	plan        *model.LeaderPlan
+	plan        *command.LeaderPlan
 	scope       []model.TopicPartition // the partitions that the command selects
 	skipIndexes map[skipReason]int     // where each reason is in plan.Skips
 }
@@ -121,7 +122,7 @@ func (p *planner) addSkip(tp model.TopicPartition, reason skipReason) {
 	if !known {
 		i = len(p.plan.Skips)
 		p.skipIndexes[reason] = i
-		p.plan.Skips = append(p.plan.Skips, model.LeaderSkip{Why: reason.why, Unmet: reason.unmet})
+		p.plan.Skips = append(p.plan.Skips, command.LeaderSkip{Why: reason.why, Unmet: reason.unmet})
 	}
 	p.plan.Skips[i].Partitions = append(p.plan.Skips[i].Partitions, tp)
 }
@@ -129,7 +130,7 @@ func (p *planner) addSkip(tp model.TopicPartition, reason skipReason) {
 // addChange extends the plan to give tp the specified replica order and leader, unless tp already
 // has both. A new leader must be the first replica in the new order.
 func (p *planner) addChange(tp model.TopicPartition, part *model.Partition, order []int32, leader int32) {
-	change := model.LeaderChange{
+	change := command.LeaderChange{
 		TopicPartition: tp,
 		From:           part.Assignment.Replicas,
 		To:             order,

@@ -6,7 +6,9 @@ import (
 	"slices"
 
 	"kstate/engine"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // A plan's scope is the set of partitions that its command selects: all of them, those of one broker
@@ -32,7 +34,7 @@ func (p *planner) selectScope() {
 }
 
 // selectedPartitions returns the partitions that command lists by number, or else all those in its scope.
-func selectedPartitions(v *model.View, cmd *model.MoveLeaders) []model.TopicPartition {
+func selectedPartitions(v *model.View, cmd *command.MoveLeaders) []model.TopicPartition {
 	subject := cmd.Scope.Subject
 	if len(cmd.Partitions) == 0 {
 		return engine.PartitionsOf(v, subject)
@@ -46,7 +48,7 @@ func selectedPartitions(v *model.View, cmd *model.MoveLeaders) []model.TopicPart
 }
 
 // describeScope returns a phrase for the partitions that command selects, such as "topic orders".
-func describeScope(cmd *model.MoveLeaders) string {
+func describeScope(cmd *command.MoveLeaders) string {
 	subject := cmd.Scope.Subject
 	switch numbers := cmd.Partitions; {
 	case subject.Kind == model.BrokerSubject:
@@ -56,7 +58,7 @@ func describeScope(cmd *model.MoveLeaders) string {
 	case len(numbers) == 1:
 		return model.TP(subject.Topic, numbers[0]).String()
 	case len(numbers) > 1:
-		return fmt.Sprintf("%s of topic %s", model.Plural(len(numbers), "partition"), subject.Topic)
+		return fmt.Sprintf("%s of topic %s", text.Plural(len(numbers), "partition"), subject.Topic)
 	case subject.Kind == model.TopicSubject:
 		return "topic " + subject.Topic
 	}

@@ -5,11 +5,13 @@ import (
 	"maps"
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // leaderCounts returns how many partitions in scope each broker leads before and after the plan.
-func (p *planner) leaderCounts() []model.BrokerLeaders {
+func (p *planner) leaderCounts() []command.BrokerLeaders {
 	before := map[int32]int{}
 	for _, id := range p.View.LiveOrShuttingDown() {
 		before[id] = 0
@@ -25,15 +27,15 @@ func (p *planner) leaderCounts() []model.BrokerLeaders {
 		after[p.plan.Changes[i].Leader]++
 	}
 
-	var counts []model.BrokerLeaders
+	var counts []command.BrokerLeaders
 	for _, id := range slices.Sorted(maps.Keys(before)) {
-		counts = append(counts, model.BrokerLeaders{Broker: id, Before: before[id], After: after[id]})
+		counts = append(counts, command.BrokerLeaders{Broker: id, Before: before[id], After: after[id]})
 	}
 	return counts
 }
 
 // summarizeChanges returns the Outcome of a plan that has changes.
-func summarizeChanges(changes []model.LeaderChange) string {
+func summarizeChanges(changes []command.LeaderChange) string {
 	var elected, reordered, unclean int
 	for i := range changes {
 		c := &changes[i]
@@ -48,9 +50,9 @@ func summarizeChanges(changes []model.LeaderChange) string {
 		}
 	}
 
-	summary := fmt.Sprintf("%s, %s", model.Plural(elected, "new leader"), model.Plural(reordered, "reordered partition"))
+	summary := fmt.Sprintf("%s, %s", text.Plural(elected, "new leader"), text.Plural(reordered, "reordered partition"))
 	if unclean > 0 {
-		return fmt.Sprintf("%s. Records will be LOST in %s.", summary, model.Plural(unclean, "partition"))
+		return fmt.Sprintf("%s. Records will be LOST in %s.", summary, text.Plural(unclean, "partition"))
 	}
 	return summary + ". No data will be copied."
 }

@@ -9,13 +9,14 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // allInSync is a healthy partition that is led by its preferred replica, broker 1.
 const allInSync = "replicas=1,2,3 leader=1 isr=1,2,3"
 
 // planLines returns the plan's refusal, or else its changes followed by the partitions that it skips.
-func planLines(plan *model.LeaderPlan) []string {
+func planLines(plan *command.LeaderPlan) []string {
 	if plan.Refused != "" {
 		return []string{"refused: " + plan.Refused}
 	}
@@ -30,14 +31,14 @@ func planLines(plan *model.LeaderPlan) []string {
 	return lines
 }
 
-func checkPlan(t *testing.T, plan *model.LeaderPlan, want ...string) {
+func checkPlan(t *testing.T, plan *command.LeaderPlan, want ...string) {
 	t.Helper()
 	if got := planLines(plan); !slices.Equal(got, want) {
 		t.Errorf("got plan:\n%s\nwant:\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}
 }
 
-func checkPlanContains(t *testing.T, plan *model.LeaderPlan, want string) {
+func checkPlanContains(t *testing.T, plan *command.LeaderPlan, want string) {
 	t.Helper()
 	if got := strings.Join(planLines(plan), "\n"); !strings.Contains(got, want) {
 		t.Errorf("got plan:\n%s\nwant it to contain %q", got, want)
@@ -46,7 +47,7 @@ func checkPlanContains(t *testing.T, plan *model.LeaderPlan, want string) {
 
 type planTest struct {
 	name       string
-	command    model.MoveLeaders
+	command    command.MoveLeaders
 	down       []int32
 	partitions []string
 	want       []string
@@ -103,7 +104,7 @@ func TestPlanBalance(t *testing.T) {
 		},
 		{
 			name:       "passes over a broker that does not respond",
-			command:    model.MoveLeaders{Goal: model.BalanceLeaders, Unfit: map[int32]string{2: "silent"}},
+			command:    command.MoveLeaders{Goal: command.BalanceLeaders, Unfit: map[int32]string{2: "silent"}},
 			partitions: []string{allInSync, allInSync},
 			want:       []string{"t-1: leader 1 -> 3, replicas 1,2,3 -> 3,1,2"},
 		},
@@ -139,19 +140,19 @@ func TestPlanDrain(t *testing.T) {
 		},
 		{
 			name:       "whole rack",
-			command:    model.MoveLeaders{Goal: model.DrainLeaders, Rack: "a"},
+			command:    command.MoveLeaders{Goal: command.DrainLeaders, Rack: "a"},
 			partitions: []string{allInSync},
 			want:       []string{"t-0: leader 1 -> 3, replicas 1,2,3 -> 3,1,2"},
 		},
 		{
 			name:       "unknown rack",
-			command:    model.MoveLeaders{Goal: model.DrainLeaders, Rack: "c"},
+			command:    command.MoveLeaders{Goal: command.DrainLeaders, Rack: "c"},
 			partitions: []string{allInSync},
 			want:       []string{"refused: no live broker is in rack c; the racks are a, b"},
 		},
 		{
 			name:       "unknown broker",
-			command:    model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{9}},
+			command:    command.MoveLeaders{Goal: command.DrainLeaders, Brokers: []int32{9}},
 			partitions: []string{allInSync},
 			want:       []string{"refused: there is no broker 9"},
 		},
@@ -180,7 +181,7 @@ func TestPlanNamedLeader(t *testing.T) {
 		},
 		{
 			name:       "out of sync, and unclean election not allowed",
-			command:    model.MoveLeaders{Goal: model.NamedLeader, Leader: 2},
+			command:    command.MoveLeaders{Goal: command.NamedLeader, Leader: 2},
 			down:       []int32{1},
 			partitions: []string{"replicas=1,3,2 leader=-1 isr=1"},
 			want:       []string{refused + "(broker 2 is not in sync, so it needs --strategy unclean, which can lose records): t-0"},
@@ -233,7 +234,7 @@ func TestRestoreSkipsWhatHasChanged(t *testing.T) {
 	const original = "replicas=1,2 leader=1 isr=1,2"
 	before := newCluster(t, original, original, original, original, "replicas=1,2,3 leader=1 isr=1,2", original)
 	saved := Remember(before.View, Plan(before, drainBroker1), nil)
-	restore := model.MoveLeaders{Goal: model.RestoreLeaders, Order: saved}
+	restore := command.MoveLeaders{Goal: command.RestoreLeaders, Order: saved}
 
 	now := newCluster(t,
 		"replicas=2,1 leader=2 isr=1,2", // as the drain left it
@@ -264,7 +265,7 @@ func TestRepeatedDrainKeepsOriginalOrder(t *testing.T) {
 	saved := Remember(first.View, Plan(first, drainBroker1), nil)
 	second := newCluster(t, "replicas=2,3,1 leader=1 isr=1,3")
 	saved = Remember(second.View, Plan(second, drainBroker1), saved)
-	restore := model.MoveLeaders{Goal: model.RestoreLeaders, Order: saved}
+	restore := command.MoveLeaders{Goal: command.RestoreLeaders, Order: saved}
 
 	for _, order := range []string{"2,3,1", "3,2,1"} {
 		now := newCluster(t, "replicas="+order+" leader=1 isr=1,2,3")

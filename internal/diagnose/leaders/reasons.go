@@ -5,7 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/command"
 )
 
 // Limits that keep a summary of skipped partitions short.
@@ -15,14 +16,14 @@ const (
 )
 
 // Shortfall explains why p doesn't fully reach its goal. It returns "" if p does reach it or is nil.
-func Shortfall(p *model.LeaderPlan) string {
+func Shortfall(p *command.LeaderPlan) string {
 	if p.Unmet() == nil {
 		return ""
 	}
 
-	unmet := slices.DeleteFunc(slices.Clone(p.Skips), func(s model.LeaderSkip) bool { return !s.Unmet })
-	text := describeGroups(unmet, (*model.LeaderSkip).String)
-	if p.Command.Goal == model.RestoreLeaders {
+	unmet := slices.DeleteFunc(slices.Clone(p.Skips), func(s command.LeaderSkip) bool { return !s.Unmet })
+	text := describeGroups(unmet, (*command.LeaderSkip).String)
+	if p.Command.Goal == command.RestoreLeaders {
 		text += ". Run it again later"
 	}
 	return text
@@ -31,25 +32,25 @@ func Shortfall(p *model.LeaderPlan) string {
 // missesText describes the given misses, grouped by reason. The format string receives two
 // arguments for each group: its partition names and its reason.
 func missesText(format string, misses []Miss) string {
-	var groups []model.LeaderSkip
+	var groups []command.LeaderSkip
 	indexByReason := map[string]int{}
 	for _, m := range misses {
 		i, known := indexByReason[m.Why]
 		if !known {
 			i = len(groups)
 			indexByReason[m.Why] = i
-			groups = append(groups, model.LeaderSkip{Why: m.Why})
+			groups = append(groups, command.LeaderSkip{Why: m.Why})
 		}
 		groups[i].Partitions = append(groups[i].Partitions, m.TopicPartition)
 	}
 
-	return describeGroups(groups, func(g *model.LeaderSkip) string {
-		return fmt.Sprintf(format, model.FirstOf(g.Partitions, maxPartitionsPerReason, ", "), g.Why)
+	return describeGroups(groups, func(g *command.LeaderSkip) string {
+		return fmt.Sprintf(format, text.FirstOf(g.Partitions, maxPartitionsPerReason, ", "), g.Why)
 	})
 }
 
 // describeGroups describes the first few groups and summarizes the rest as a partition count.
-func describeGroups(groups []model.LeaderSkip, describe func(*model.LeaderSkip) string) string {
+func describeGroups(groups []command.LeaderSkip, describe func(*command.LeaderSkip) string) string {
 	var parts []string
 	omitted := 0
 	for i := range groups {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // restore plans a return to the replica order that was saved before a balance or drain.
@@ -42,7 +43,7 @@ func (p *planner) restore() {
 }
 
 // restorePartition plans to give one partition its saved order and to elect that order's first replica.
-func (p *planner) restorePartition(saved *model.SavedPartition) {
+func (p *planner) restorePartition(saved *command.SavedPartition) {
 	tp := saved.TopicPartition
 	if why := cmp.Or(whyUntouchable(p.View, tp), changedSince(p.View, saved)); why != "" {
 		p.skip(tp, why)
@@ -77,7 +78,7 @@ func (p *planner) restorePartition(saved *model.SavedPartition) {
 
 // changedSince describes how a partition has been changed externally since its order was saved, or
 // returns "" if it hasn't been.
-func changedSince(v *model.View, saved *model.SavedPartition) string {
+func changedSince(v *model.View, saved *command.SavedPartition) string {
 	part := v.Partition(saved.TopicPartition)
 	if part == nil || part.Assignment == nil {
 		return "deleted"
@@ -99,7 +100,7 @@ func changedSince(v *model.View, saved *model.SavedPartition) string {
 }
 
 // wasPlanned reports whether order is one of the orders that kstate planned for the saved partition.
-func wasPlanned(saved *model.SavedPartition, order []int32) bool {
+func wasPlanned(saved *command.SavedPartition, order []int32) bool {
 	return slices.ContainsFunc(saved.Reordered, func(planned []int32) bool { return slices.Equal(planned, order) })
 }
 

@@ -7,6 +7,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // A Rollout tracks leader changes that are applied in batches. It sends no requests itself. For
@@ -19,10 +21,10 @@ import (
 // Each call needs the cluster state from after the controller handled the previous request.
 // Partitions that were changed externally since planning are dropped.
 type Rollout struct {
-	OnlyElects bool // see model.BatchProgress
+	OnlyElects bool // see command.BatchProgress
 
 	what    string // describes the operation, such as "drain broker 1"
-	batches [][]model.LeaderChange
+	batches [][]command.LeaderChange
 
 	// The current batch.
 	batchIndex int
@@ -49,7 +51,7 @@ var Elections = []model.Strategy{model.PreferredStrategy, model.OfflineUncleanSt
 
 // NewRollout returns a Rollout positioned at the first batch. what names the operation in progress
 // reports.
-func NewRollout(what string, batches [][]model.LeaderChange) *Rollout {
+func NewRollout(what string, batches [][]command.LeaderChange) *Rollout {
 	r := &Rollout{what: what, batches: batches, dropped: map[model.TopicPartition]string{}}
 	for _, batch := range batches {
 		r.total += len(batch)
@@ -58,7 +60,7 @@ func NewRollout(what string, batches [][]model.LeaderChange) *Rollout {
 }
 
 // Batch returns the current batch, or nil if all batches are finished.
-func (r *Rollout) Batch() []model.LeaderChange {
+func (r *Rollout) Batch() []command.LeaderChange {
 	if r.batchIndex == len(r.batches) {
 		return nil
 	}
@@ -75,7 +77,7 @@ func (r *Rollout) Drop(tp model.TopicPartition, why string) {
 
 // ToReorder returns the reorders to request for the current batch. It skips partitions that already
 // have their new order and drops those that have changed or can no longer be reordered safely.
-func (r *Rollout) ToReorder(c Cluster) (list []model.PartitionReassignment) {
+func (r *Rollout) ToReorder(c Cluster) (list []znode.PartitionReassignment) {
 	for _, change := range r.Batch() {
 		tp := change.TopicPartition
 		if !change.Reorders() || slices.Equal(c.View.Assignment(tp).Replicas, change.To) {
@@ -85,7 +87,7 @@ func (r *Rollout) ToReorder(c Cluster) (list []model.PartitionReassignment) {
 			r.Drop(tp, why)
 			continue
 		}
-		list = append(list, model.PartitionReassignment{TopicPartition: tp, Replicas: change.To})
+		list = append(list, znode.PartitionReassignment{TopicPartition: tp, Replicas: change.To})
 	}
 	return list
 }

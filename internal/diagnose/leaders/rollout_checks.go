@@ -6,13 +6,14 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // The cluster may change while a plan is being carried out. These functions compare one planned
 // change with the cluster's current state.
 
 // whyNotReorder returns the reason that a planned reorder is no longer safe, or "" if it still is.
-func (c Cluster) whyNotReorder(change *model.LeaderChange) string {
+func (c Cluster) whyNotReorder(change *command.LeaderChange) string {
 	tp := change.TopicPartition
 	if why := c.Unorderable(tp); why != "" {
 		return why
@@ -33,7 +34,7 @@ func (c Cluster) whyNotReorder(change *model.LeaderChange) string {
 }
 
 // Missed returns the reason that change c hasn't taken effect, or "" if it has.
-func Missed(v *model.View, c *model.LeaderChange) string {
+func Missed(v *model.View, c *command.LeaderChange) string {
 	if why := whyNotInPlannedOrder(v, c); why != "" {
 		return why
 	}
@@ -58,7 +59,7 @@ func Missed(v *model.View, c *model.LeaderChange) string {
 
 // whyNotInPlannedOrder returns the reason that a partition doesn't have the replica order that c
 // planned, or "" if it does.
-func whyNotInPlannedOrder(v *model.View, c *model.LeaderChange) string {
+func whyNotInPlannedOrder(v *model.View, c *command.LeaderChange) string {
 	if why := whyUntouchable(v, c.TopicPartition); why != "" {
 		return why
 	}

@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // Misses returns the partitions from finished batches that aren't as planned, followed by those
@@ -15,8 +17,8 @@ func (r *Rollout) Misses() []Miss { return slices.Concat(r.missed, r.leftOver) }
 func (r *Rollout) Done() int { return r.done }
 
 // Progress returns the rollout's current batch and partition counts for display.
-func (r *Rollout) Progress() *model.BatchProgress {
-	return &model.BatchProgress{
+func (r *Rollout) Progress() *command.BatchProgress {
+	return &command.BatchProgress{
 		What:       r.what,
 		OnlyElects: r.OnlyElects,
 		Done:       r.processed,
@@ -45,7 +47,7 @@ func (r *Rollout) Text() string {
 		verb = "reordered"
 	}
 
-	text := fmt.Sprintf("%d of %s %s", r.done, model.Plural(r.total, "partition"), verb)
+	text := fmt.Sprintf("%d of %s %s", r.done, text.Plural(r.total, "partition"), verb)
 	if len(r.missed) > 0 {
 		text += "; " + missesText("not %s: %s", r.missed)
 	}

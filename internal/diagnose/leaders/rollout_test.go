@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // defaultSize makes Batches choose the size of a batch.
@@ -19,9 +21,9 @@ func TestBatchesFitIntoZooKeeperRequest(t *testing.T) {
 
 	// Make every entry as long as possible, with the longest legal topic name and ten-digit numbers.
 	topic := strings.Repeat("t", 249)
-	var changes []model.LeaderChange
+	var changes []command.LeaderChange
 	for n := range int32(12_000) {
-		changes = append(changes, model.LeaderChange{
+		changes = append(changes, command.LeaderChange{
 			TopicPartition: model.TP(topic, 1e9+n),
 			From:           []int32{1e9, 2e9},
 			To:             []int32{2e9, 1e9},
@@ -31,11 +33,11 @@ func TestBatchesFitIntoZooKeeperRequest(t *testing.T) {
 	batched := 0
 	for _, batch := range Batches(changes, 1_000_000) {
 		batched += len(batch)
-		var request []model.PartitionReassignment
+		var request []znode.PartitionReassignment
 		for _, change := range batch {
-			request = append(request, model.PartitionReassignment{TopicPartition: change.TopicPartition, Replicas: change.To})
+			request = append(request, znode.PartitionReassignment{TopicPartition: change.TopicPartition, Replicas: change.To})
 		}
-		if size := len(model.EncodeReassignPartitions(request)); size > maxBytes {
+		if size := len(znode.EncodeReassignPartitions(request)); size > maxBytes {
 			t.Errorf("a batch of %d changes takes %d bytes, want at most %d", len(batch), size, maxBytes)
 		}
 	}

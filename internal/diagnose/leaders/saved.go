@@ -5,22 +5,23 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // A balance or a drain overwrites the replica order, and ZooKeeper keeps no trace of the old one.
-// So kstate first saves it in a model.SavedOrder. Saved orders form a list from the newest to the
+// So kstate first saves it in a command.SavedOrder. Saved orders form a list from the newest to the
 // oldest, linked by their Earlier field.
 
 // Saves reports whether the replica order is saved before c is executed.
-func Saves(c model.MoveLeaders) bool {
-	return c.Goal == model.BalanceLeaders || c.Goal == model.DrainLeaders
+func Saves(c command.MoveLeaders) bool {
+	return c.Goal == command.BalanceLeaders || c.Goal == command.DrainLeaders
 }
 
 // Remember returns the current replica order of each partition that the plan will reorder, so that
 // it can be restored later. If an earlier run of the same command was interrupted, pass that run's
 // SavedOrder as the last argument to preserve the original orders. Otherwise pass nil.
-func Remember(v *model.View, plan *model.LeaderPlan, interrupted *model.SavedOrder) *model.SavedOrder {
-	byPartition := map[model.TopicPartition]model.SavedPartition{}
+func Remember(v *model.View, plan *command.LeaderPlan, interrupted *command.SavedOrder) *command.SavedOrder {
+	byPartition := map[model.TopicPartition]command.SavedPartition{}
 	if interrupted != nil {
 		for _, saved := range interrupted.Partitions {
 			byPartition[saved.TopicPartition] = saved
@@ -36,7 +37,7 @@ func Remember(v *model.View, plan *model.LeaderPlan, interrupted *model.SavedOrd
 		// Keep what the interrupted run saved, unless somebody else has changed the partition since.
 		saved, known := byPartition[c.TopicPartition]
 		if !known || changedSince(v, &saved) != "" {
-			saved = model.SavedPartition{
+			saved = command.SavedPartition{
 				TopicPartition: c.TopicPartition,
 				TopicID:        v.Topic(c.Topic).ID,
 				Replicas:       c.From,
@@ -48,16 +49,16 @@ func Remember(v *model.View, plan *model.LeaderPlan, interrupted *model.SavedOrd
 		byPartition[c.TopicPartition] = saved
 	}
 
-	sorted := slices.SortedFunc(maps.Values(byPartition), func(a, b model.SavedPartition) int {
+	sorted := slices.SortedFunc(maps.Values(byPartition), func(a, b command.SavedPartition) int {
 		return a.Compare(b.TopicPartition)
 	})
-	return &model.SavedOrder{What: plan.What, Partitions: sorted}
+	return &command.SavedOrder{What: plan.What, Partitions: sorted}
 }
 
 // InEffect reports whether any partition in the SavedOrder is still as kstate reordered it, rather
 // than back in its original order.
-func InEffect(v *model.View, order *model.SavedOrder) bool {
-	return slices.ContainsFunc(order.Partitions, func(saved model.SavedPartition) bool {
+func InEffect(v *model.View, order *command.SavedOrder) bool {
+	return slices.ContainsFunc(order.Partitions, func(saved command.SavedPartition) bool {
 		if changedSince(v, &saved) != "" {
 			return false
 		}
@@ -68,7 +69,7 @@ func InEffect(v *model.View, order *model.SavedOrder) bool {
 // ToRestore returns the saved order to restore next, which is normally the newest one. If that has
 // already been restored but brokers are still drained, it returns the most recent order still in
 // effect. Orders are restored from newest to oldest because they may cover the same partitions.
-func ToRestore(v *model.View, newest *model.SavedOrder) *model.SavedOrder {
+func ToRestore(v *model.View, newest *command.SavedOrder) *command.SavedOrder {
 	if newest == nil || newest.Earlier == nil || Drains(v, newest) == nil {
 		return newest
 	}

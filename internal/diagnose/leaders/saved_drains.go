@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // ZooKeeper keeps no record of a drain. This file works out which drains are still in effect, by
@@ -29,14 +30,14 @@ func drainTarget(what string) string {
 
 // A Drain is an earlier drain operation that is still keeping leadership off some live brokers.
 type Drain struct {
-	Order   *model.SavedOrder
+	Order   *command.SavedOrder
 	Brokers []int32  // the brokers that are still drained
 	Topics  []string // the topics in which it replaced a first replica
 }
 
 // Drains returns the drains that are still in effect, newest first. It searches the given
 // SavedOrder, which may be nil, and all earlier ones.
-func Drains(v *model.View, order *model.SavedOrder) (drains []Drain) {
+func Drains(v *model.View, order *command.SavedOrder) (drains []Drain) {
 	r := rewinder{view: v, replicas: map[model.TopicPartition][]int32{}, isFirstNow: map[int32]bool{}}
 	for ; order != nil; order = order.Earlier {
 		demoted, topics := r.undo(order)
@@ -66,7 +67,7 @@ type rewinder struct {
 
 // undo reverts the balance or drain that saved the given order. It returns the brokers that this
 // change removed from first place, and the topics in which it did so.
-func (r *rewinder) undo(order *model.SavedOrder) (demoted map[int32]bool, topics []string) {
+func (r *rewinder) undo(order *command.SavedOrder) (demoted map[int32]bool, topics []string) {
 	demoted = map[int32]bool{}
 	for i := range order.Partitions {
 		saved := &order.Partitions[i]

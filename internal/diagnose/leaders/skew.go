@@ -5,13 +5,14 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // A Skew describes how unevenly preferred replicas are distributed across the live brokers.
 type Skew struct {
 	// Brokers holds the number of partitions for which each broker is the preferred replica. Before is
 	// the current number. After is the number in the most even order, or the same if it is even enough.
-	Brokers []model.BrokerLeaders
+	Brokers []command.BrokerLeaders
 
 	Reordering bool // the distribution is uneven, and reordering the replicas would improve it
 	Placement  bool // the distribution is uneven in any order, because of where the replicas are
@@ -55,7 +56,7 @@ func SkewOf(v *model.View) Skew {
 
 	skew := Skew{Placement: !isEven(best)}
 	for _, id := range slices.Sorted(maps.Keys(current)) {
-		skew.Brokers = append(skew.Brokers, model.BrokerLeaders{Broker: id, Before: current[id], After: best[id]})
+		skew.Brokers = append(skew.Brokers, command.BrokerLeaders{Broker: id, Before: current[id], After: best[id]})
 		if isUneven(current[id], best[id]) {
 			skew.Reordering = true
 		}

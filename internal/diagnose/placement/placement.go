@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Placement works in two passes. The first turns each partition's replica list into slots, with a
@@ -37,8 +38,8 @@ const (
 // A Result lists the partitions that don't meet a Goal yet. Each appears in exactly one field, and
 // the lists are sorted.
 type Result struct {
-	Moves   []model.PartitionReassignment       // the reassignments to start
-	Running []model.PartitionReassignment       // ongoing reassignments that will reach the goal
+	Moves   []znode.PartitionReassignment       // the reassignments to start
+	Running []znode.PartitionReassignment       // ongoing reassignments that will reach the goal
 	LeftOut map[Obstacle][]model.TopicPartition // the partitions that can't be reassigned yet
 }
 
@@ -59,7 +60,7 @@ func Plan(v *model.View, goal Goal, unfit func(id int32) bool) Result {
 		for n, p := range t.Partitions() {
 			tp := model.TP(t.Name, n)
 			slots := goal.slots(p.Assignment.Target())
-			move := model.PartitionReassignment{TopicPartition: tp, Replicas: slots}
+			move := znode.PartitionReassignment{TopicPartition: tp, Replicas: slots}
 
 			targetMeetsGoal := !slices.Contains(slots, vacant)
 			if targetMeetsGoal {
@@ -86,7 +87,7 @@ func Plan(v *model.View, goal Goal, unfit func(id int32) bool) Result {
 func PlaceFromScratch(
 	v *model.View, partitions []model.TopicPartition, unfit func(id int32) bool,
 ) map[model.TopicPartition][]int32 {
-	moves := make([]model.PartitionReassignment, len(partitions))
+	moves := make([]znode.PartitionReassignment, len(partitions))
 	for i, tp := range partitions {
 		moves[i].Replicas = vacantSlots(len(v.Assignment(tp).Target()))
 	}
@@ -157,7 +158,7 @@ func (g Goal) obstacle(v *model.View, tp model.TopicPartition, slots, usable []i
 // fillSlots assigns usable brokers to the vacant slots in the given reassignments and drops any
 // slots that it can't fill. It fills one slot per partition in each round, because each choice
 // limits the options for that partition's next slot.
-func fillSlots(v *model.View, moves []model.PartitionReassignment, usable []int32) {
+func fillSlots(v *model.View, moves []znode.PartitionReassignment, usable []int32) {
 	replicaCounts := map[int32]int{}
 	racks := map[int32]string{}
 	for _, b := range v.Brokers() {
@@ -195,7 +196,7 @@ func firstVacant(slots []int32) int { return slices.Index(slots, vacant) }
 // fillable returns the reassignments' replica lists that have a vacant slot and a usable broker to
 // fill it. The lists are sorted by the position of that slot. Because adjacent lists get different
 // brokers, this order spreads out the new preferred leaders.
-func fillable(moves []model.PartitionReassignment, usable []int32) (lists [][]int32) {
+func fillable(moves []znode.PartitionReassignment, usable []int32) (lists [][]int32) {
 	for _, move := range moves {
 		if slices.Contains(move.Replicas, vacant) && len(model.Without(usable, move.Replicas)) > 0 {
 			lists = append(lists, move.Replicas)

@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // newCluster returns a cluster whose live brokers are numbered from 0. Broker n is in rack n%racks.
@@ -22,23 +23,23 @@ func newCluster(liveBrokers, racks int, assignment [][]int32) *state.Cluster {
 	cluster := state.NewCluster(state.Config{})
 	for id := range liveBrokers {
 		cluster.Apply(model.Znode{
-			Path: model.BrokerIDPath(int32(id)),
+			Path: znode.BrokerIDPath(int32(id)),
 			Data: fmt.Appendf(nil, registrationFormat, id, id%racks),
 			Stat: model.Stat{Czxid: 1, EphemeralOwner: 1},
 		})
 	}
 
-	var topic model.TopicAssignment
+	var topic znode.TopicAssignment
 	for n, replicas := range assignment {
-		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+		topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{
 			Partition:         int32(n),
 			ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
 		})
 	}
-	cluster.Apply(model.Znode{Path: model.TopicPath("t"), Data: model.EncodeTopic(topic)})
+	cluster.Apply(model.Znode{Path: znode.TopicPath("t"), Data: znode.EncodeTopic(topic)})
 
 	for n, replicas := range assignment {
-		path := model.TopicPartitionStatePath(model.TP("t", int32(n)))
+		path := znode.TopicPartitionStatePath(model.TP("t", int32(n)))
 		cluster.Apply(model.Znode{Path: path, Data: fmt.Appendf(nil, stateFormat, slices.Min(replicas))})
 	}
 	return cluster
@@ -84,7 +85,7 @@ func TestPlanForOnePartition(t *testing.T) {
 			const liveBrokers, racks = 4, 2
 			cluster := newCluster(liveBrokers, racks, [][]int32{tt.replicas})
 			if tt.deleting {
-				cluster.Apply(model.Znode{Path: model.DeleteTopicPath("t")})
+				cluster.Apply(model.Znode{Path: znode.DeleteTopicPath("t")})
 			}
 			isUnfit := func(id int32) bool { return id == 3 }
 
@@ -165,13 +166,13 @@ func randomAssignment(r *rand.Rand, brokers int) [][]int32 {
 }
 
 // replacementIn returns the broker that a move puts in the dead broker's position.
-func (c randomCluster) replacementIn(move model.PartitionReassignment) int32 {
+func (c randomCluster) replacementIn(move znode.PartitionReassignment) int32 {
 	position := slices.Index(c.assignment[move.Partition], c.dead)
 	return move.Replicas[position]
 }
 
 // loadAfter returns the number of replicas on each live broker once the moves are done.
-func (c randomCluster) loadAfter(moves []model.PartitionReassignment) map[int32]int {
+func (c randomCluster) loadAfter(moves []znode.PartitionReassignment) map[int32]int {
 	load := map[int32]int{}
 	for _, id := range c.view.Live() {
 		load[id] = c.view.Hosts(id)
@@ -182,7 +183,7 @@ func (c randomCluster) loadAfter(moves []model.PartitionReassignment) map[int32]
 	return load
 }
 
-func (c randomCluster) checkOnlyDeadBrokerIsReplaced(t *testing.T, move model.PartitionReassignment) {
+func (c randomCluster) checkOnlyDeadBrokerIsReplaced(t *testing.T, move znode.PartitionReassignment) {
 	t.Helper()
 	before := c.assignment[move.Partition]
 	chosen := c.replacementIn(move)
@@ -196,7 +197,7 @@ func (c randomCluster) checkOnlyDeadBrokerIsReplaced(t *testing.T, move model.Pa
 	}
 }
 
-func (c randomCluster) checkNoBetterBroker(t *testing.T, move model.PartitionReassignment, load map[int32]int) {
+func (c randomCluster) checkNoBetterBroker(t *testing.T, move znode.PartitionReassignment, load map[int32]int) {
 	t.Helper()
 	before := c.assignment[move.Partition]
 	kept := model.Without(before, []int32{c.dead})

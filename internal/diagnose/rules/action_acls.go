@@ -4,13 +4,15 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // showACL returns a preparatory step, described by words, that prints the ACL of the znode at path.
 func showACL(words, path string) Plan {
 	return planOf(action{
-		verb:        model.ActionLook,
+		verb:        finding.ActionLook,
 		words:       words,
 		command:     invocation{zookeeperShell, []string{"getAcl", path}},
 		preparatory: true,
@@ -24,12 +26,12 @@ func showACL(words, path string) Plan {
 func (pl *planner) setACL(words, path, locked string, options ...string) Plan {
 	who := "ZooKeeper's super user"
 	if admins := pl.facts.Snapshot.Granted(locked, "a"); admins != nil { // "a" is the ADMIN permission
-		who = model.Printable(strings.Join(admins, ", ")) + " or " + who
+		who = text.Printable(strings.Join(admins, ", ")) + " or " + who
 	}
 
 	save := showACL("save the current ACL", locked)
 	args := slices.Concat([]string{"setAcl"}, options, []string{path, blankACL})
-	set := planOf(action{verb: model.ActionOther, words: words, command: invocation{zookeeperShell, args}})
+	set := planOf(action{verb: finding.ActionOther, words: words, command: invocation{zookeeperShell, args}})
 	verify := showACL("check the new ACL, because a rejected setAcl may still exit with 0", locked)
 
 	return then(save, set, verify).
@@ -42,7 +44,7 @@ func (pl *planner) setACL(words, path, locked string, options ...string) Plan {
 // znodes of the same topic. If the brokers may predate Kafka 2.4, the plan covers only the given
 // znode, because the older zookeeper-shell.sh can't set ACLs recursively.
 func (pl *planner) openToBrokers(locked string) Plan {
-	path := model.TopicPath(model.ParsePath(locked).Topic)
+	path := znode.TopicPath(znode.ParsePath(locked).Topic)
 	if pl.mayPredate24() {
 		return pl.setACL("give all brokers write access to "+locked, locked, locked)
 	}

@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"fmt"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
 )
 
 // In an unclean election, Kafka elects the first live replica, whatever its log contains. So if the
@@ -81,8 +84,8 @@ func (pl *planner) electLongestLog(tp model.TopicPartition) (plan Plan, order []
 	best := order[0]
 	words := fmt.Sprintf("make broker %d the leader of %s with an unclean election, because it has %s",
 		best, tp, advantage)
-	moveLeader := model.MoveLeaders{
-		Goal:    model.NamedLeader,
+	moveLeader := command.MoveLeaders{
+		Goal:    command.NamedLeader,
 		Scope:   model.Scope{Subject: model.PartitionAsSubject(tp)},
 		Leader:  best,
 		Unclean: true,
@@ -93,11 +96,11 @@ func (pl *planner) electLongestLog(tp model.TopicPartition) (plan Plan, order []
 	plan = pl.markRecordsAtRisk([]model.TopicPartition{tp})
 	plan.actions = []action{{
 		kind:              InOrder(ReorderReplicas, ElectUnclean),
-		verb:              model.ActionRun,
+		verb:              finding.ActionRun,
 		words:             words,
 		command:           electCommand,
-		dashboardCommands: []model.Command{moveLeader},
-		changes:           []model.Change{reassignRequest(tp, order), uncleanRequest(tp)},
+		dashboardCommands: []command.Command{moveLeader},
+		changes:           []finding.Change{reassignRequest(tp, order), uncleanRequest(tp)},
 	}}
 	return plan, order
 }
@@ -126,7 +129,7 @@ func (pl *planner) putBestFirst(topics []string) Plan {
 		}
 
 		words := fmt.Sprintf("reorder the replicas for %s in %s, or Kafka will elect a shorter log (%s)",
-			model.Plural(len(orders), "partition"), topic, example)
+			text.Plural(len(orders), "partition"), topic, example)
 		reorder := func(n int32, a *model.ReplicaAssignment) {
 			if orders[n] != nil {
 				a.Replicas = orders[n]

@@ -4,12 +4,16 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file builds the plans that start, stop and repair brokers.
 
-// Values of model.Change.Do that act on a simulated broker.
+// Values of finding.Change.Do that act on a simulated broker.
 const (
 	brokerUp        = "broker_up"
 	brokerDown      = "broker_down"
@@ -20,10 +24,10 @@ const (
 
 // changesOnBrokers returns simulated changes that perform the given steps on each broker in ids. All the
 // steps for one broker come before those for the next.
-func changesOnBrokers(ids []int32, steps ...string) (list []model.Change) {
+func changesOnBrokers(ids []int32, steps ...string) (list []finding.Change) {
 	for _, id := range ids {
 		for _, step := range steps {
-			list = append(list, model.Change{Do: step, Broker: id})
+			list = append(list, finding.Change{Do: step, Broker: id})
 		}
 	}
 	return list
@@ -34,13 +38,13 @@ func changesOnBrokers(ids []int32, steps ...string) (list []model.Change) {
 func start(ids ...int32) Plan {
 	a := action{
 		kind:    StartBroker,
-		verb:    model.ActionStart,
+		verb:    finding.ActionStart,
 		words:   "start " + nameBrokers(ids),
 		brokers: ids,
 		changes: changesOnBrokers(ids, brokerUp),
 	}
 	for _, id := range ids {
-		a.dashboardCommands = append(a.dashboardCommands, model.StartBroker{Broker: id})
+		a.dashboardCommands = append(a.dashboardCommands, command.StartBroker{Broker: id})
 	}
 	return planOf(a)
 }
@@ -54,7 +58,7 @@ func startEmpty(ids ...int32) Plan {
 		"start "+nameBrokers(ids)+" with empty disks")
 	plan := planOf(action{
 		kind:    StartEmptyBroker,
-		verb:    model.ActionStartEmpty,
+		verb:    finding.ActionStartEmpty,
 		words:   words,
 		brokers: ids,
 		changes: append(changesOnBrokers(ids, diskLost), changesOnBrokers(ids, brokerUp)...),
@@ -72,13 +76,13 @@ func startEmpty(ids ...int32) Plan {
 func (pl *planner) restart(ids ...int32) Plan {
 	a := action{
 		kind:    RestartBroker,
-		verb:    model.ActionRestart,
+		verb:    finding.ActionRestart,
 		words:   "restart " + brokersInTurn(ids),
 		brokers: ids,
 		changes: changesOnBrokers(ids, brokerDown, brokerUp),
 	}
 	for _, id := range ids {
-		a.dashboardCommands = append(a.dashboardCommands, model.RestartBroker{Broker: id})
+		a.dashboardCommands = append(a.dashboardCommands, command.RestartBroker{Broker: id})
 	}
 
 	// Restarting the controller's broker also causes a controller failover.
@@ -93,7 +97,7 @@ func (pl *planner) restart(ids ...int32) Plan {
 // format string and args describe the step. If ids is nil, the operator chooses the brokers.
 func startByHand(ids []int32, format string, args ...any) Plan {
 	return planOf(action{
-		verb:         model.ActionOther,
+		verb:         finding.ActionOther,
 		words:        fmt.Sprintf(format, args...),
 		brokers:      ids,
 		startsByHand: true,
@@ -101,27 +105,27 @@ func startByHand(ids []int32, format string, args ...any) Plan {
 }
 
 func stop(id int32) Plan {
-	return planOf(action{verb: model.ActionStop, words: fmt.Sprintf("stop broker %d", id), brokers: []int32{id}})
+	return planOf(action{verb: finding.ActionStop, words: fmt.Sprintf("stop broker %d", id), brokers: []int32{id}})
 }
 
 // moveController returns a plan that forces a controller election by deleting /controller.
 func moveController() Plan {
 	return planOf(action{
 		kind:              MoveController,
-		verb:              model.ActionRun,
+		verb:              finding.ActionRun,
 		words:             "move the controller to another broker",
 		command:           kstate("controller move"),
-		dashboardCommands: []model.Command{model.MoveController{}},
-		changes:           []model.Change{{Do: znodeDeleted, Path: model.ControllerPath}},
+		dashboardCommands: []command.Command{command.MoveController{}},
+		changes:           []finding.Change{{Do: znodeDeleted, Path: znode.ControllerPath}},
 	})
 }
 
 // awaitSync returns a plan that waits for the given brokers to catch up. Simulating it shows what
 // happens once they are in sync, but doesn't prove that they will get there.
-func awaitSync(kind model.RemedyKind, ids ...int32) Plan {
+func awaitSync(kind finding.RemedyKind, ids ...int32) Plan {
 	return planOf(action{
 		kind:    kind,
-		verb:    model.ActionWait,
+		verb:    finding.ActionWait,
 		words:   "wait for " + nameBrokers(ids) + " to catch up",
 		brokers: ids,
 		changes: changesOnBrokers(ids, replicasCatchUp),
@@ -135,17 +139,17 @@ func waitFor(ids ...int32) Plan { return awaitSync(AwaitReplica, ids...).without
 // broker's connections if only one is given.
 func repairNetwork(words string, ids ...int32) Plan {
 	ids = slices.DeleteFunc(model.Distinct(ids), func(id int32) bool { return id < 0 })
-	return planOf(action{verb: model.ActionRepairNetwork, words: words, brokers: ids})
+	return planOf(action{verb: finding.ActionRepairNetwork, words: words, brokers: ids})
 }
 
 // repairDir returns a plan to fix a broker's failed log directory. Its description begins with how.
 // The plan can't be simulated, because a simulated broker can't lose just one directory.
 func repairDir(id int32, how string) Plan {
 	return planOf(action{
-		verb:              model.ActionRepairDir,
+		verb:              finding.ActionRepairDir,
 		words:             fmt.Sprintf("%s broker %d's failed log directory", how, id),
 		brokers:           []int32{id},
-		dashboardCommands: []model.Command{model.RepairLogDirs{Broker: id}},
+		dashboardCommands: []command.Command{command.RepairLogDirs{Broker: id}},
 	})
 }
 
@@ -153,7 +157,7 @@ func repairDir(id int32, how string) Plan {
 // repairDir, it can't be simulated.
 func dropDir(id int32) Plan {
 	return planOf(action{
-		verb:    model.ActionDropDir,
+		verb:    finding.ActionDropDir,
 		words:   fmt.Sprintf("remove the failed directory from broker %d's log.dirs", id),
 		brokers: []int32{id},
 	})
@@ -167,7 +171,7 @@ func folderNames(list []model.TopicPartition) string {
 	if len(list) > FewLines && consecutive {
 		return first.String() + " to " + last.String()
 	}
-	return model.FirstOf(list, len(list), ", ")
+	return text.FirstOf(list, len(list), ", ")
 }
 
 // removeLogs returns a plan that removes the logs of the given partitions, which must belong to one
@@ -177,7 +181,7 @@ func (pl *planner) removeLogs(list []model.TopicPartition) Plan {
 	hosts := pl.topicHosts(topic)
 	a := action{
 		kind: RemoveLogs,
-		verb: model.ActionOther,
+		verb: finding.ActionOther,
 		words: fmt.Sprintf("on %s, stop the broker, remove %s from its log.dirs and start it again",
 			brokersInTurn(hosts), folderNames(list)),
 		brokers: hosts,
@@ -185,11 +189,11 @@ func (pl *planner) removeLogs(list []model.TopicPartition) Plan {
 
 	for _, id := range hosts {
 		if pl.view.IsLiveOrShuttingDown(id) {
-			a.changes = append(a.changes, model.Change{Do: brokerDown, Broker: id})
+			a.changes = append(a.changes, finding.Change{Do: brokerDown, Broker: id})
 		}
 		a.changes = append(a.changes,
-			model.Change{Do: logsRemoved, Broker: id, Path: model.TopicPath(topic)},
-			model.Change{Do: brokerUp, Broker: id})
+			finding.Change{Do: logsRemoved, Broker: id, Path: znode.TopicPath(topic)},
+			finding.Change{Do: brokerUp, Broker: id})
 	}
 	return planOf(a)
 }

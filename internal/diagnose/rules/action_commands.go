@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/util/shell"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file builds the command lines that remedies print. Where kstate lacks a value, a command has
@@ -92,7 +93,7 @@ func partitionOptions(list ...model.TopicPartition) []string {
 }
 
 // words returns the program name and arguments, including the connection options for Kafka's tools.
-// It omits kstate's own connection flags, which model.Action.CommandLine adds.
+// It omits kstate's own connection flags, which finding.Action.CommandLine adds.
 func (c invocation) words(to Target) []string {
 	zookeeper := cmp.Or(to.ZooKeeper, placeholder)
 	commandConfig := option("--command-config", to.CommandConfig)
@@ -157,7 +158,7 @@ func (c invocation) argv(to Target) (argv []string, complete bool) {
 	if flags == nil {
 		flags = shell.Literals("--zookeeper", placeholder)
 	}
-	argv = model.Action{Command: c.line(to)}.CommandLine(flags).Values()
+	argv = finding.Action{Command: c.line(to)}.CommandLine(flags).Values()
 
 	needsInput := c.hasBlank() || slices.Contains(argv, placeholder) || slices.ContainsFunc(argv, isBlank)
 	return argv, !needsInput

@@ -6,7 +6,7 @@ import (
 
 	"kstate/internal/testkit/shelltest"
 	"kstate/internal/util/shell"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // Whatever a name contains, it is a single argument, both in argv and for a shell that parses the printed command.
@@ -25,7 +25,7 @@ func FuzzAnArgumentStaysOneArgument(f *testing.F) {
 		want := []string{"kstate", "topics", "delete", "--topic", topic, "--properties", "my file"}
 
 		argv, _ := cmd.argv(to)
-		printed := model.Action{Command: cmd.line(to)}.CommandLine(to.Flags).String()
+		printed := finding.Action{Command: cmd.line(to)}.CommandLine(to.Flags).String()
 
 		checkList(t, "argv", argv, want...)
 		checkList(t, "printed arguments", shelltest.Split(printed), want...)

@@ -5,6 +5,7 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file builds the plans that turn off unclean.leader.election.enable, so that the controller
@@ -66,7 +67,7 @@ func (pl *planner) disableUncleanWhereEnabled(topics []string) Plan {
 	// The simulation assumes that the operator's check leaves unclean election off.
 	check := action{
 		kind: DisableUnclean,
-		verb: model.ActionLook,
+		verb: finding.ActionLook,
 		words: "make sure that " + model.UncleanSetting + " is false on the brokers, " +
 			"or the next steps can lose records (pass --properties so kstate can check)",
 		changes: pl.configureAll(DisableUnclean, unconfirmed, model.UncleanSetting, "false").Changes(),

@@ -1,43 +1,48 @@
 package rules
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/znode"
+)
 
 // This file builds the plans that elect preferred leaders or balance the leaders.
 
 // dashboardElection returns the dashboard command that runs an election for the subject's partitions.
-func dashboardElection(s model.Strategy, subject model.Subject) []model.Command {
-	return []model.Command{model.RunElection{Strategy: s, Scope: model.Scope{Subject: subject}}}
+func dashboardElection(s model.Strategy, subject model.Subject) []command.Command {
+	return []command.Command{command.RunElection{Strategy: s, Scope: model.Scope{Subject: subject}}}
 }
 
 // electPreferred returns a plan that runs a preferred leader election for tp. Like the real command, the
 // simulated change creates the election znode, so it fails while an earlier request is pending.
 func (pl *planner) electPreferred(tp model.TopicPartition) Plan {
-	request := model.EncodePreferredReplicaElection([]model.TopicPartition{tp})
+	request := znode.EncodePreferredReplicaElection([]model.TopicPartition{tp})
 	return planOf(action{
 		kind:              ElectPreferred,
-		verb:              model.ActionRun,
+		verb:              finding.ActionRun,
 		words:             "elect the preferred leader for " + tp.String(),
 		command:           kstate("elect run --strategy preferred", partitionOptions(tp)),
 		dashboardCommands: dashboardElection(model.PreferredStrategy, model.PartitionAsSubject(tp)),
-		changes:           []model.Change{writeChange(znodeCreated, model.PreferredReplicaElectionPath, request)},
+		changes:           []finding.Change{writeChange(znodeCreated, znode.PreferredReplicaElectionPath, request)},
 	}).withCaveat(pl.reachabilityCaveat())
 }
 
 func (pl *planner) electAllPreferred() Plan {
 	return planOf(action{
 		kind:              ElectPreferred,
-		verb:              model.ActionRun,
+		verb:              finding.ActionRun,
 		words:             "elect the preferred leaders",
 		command:           kstate("elect run --strategy preferred --all"),
 		dashboardCommands: dashboardElection(model.PreferredStrategy, model.Subject{}),
-		changes:           []model.Change{{Do: "elect_all_preferred"}},
+		changes:           []finding.Change{{Do: "elect_all_preferred"}},
 	}).withCaveat(pl.reachabilityCaveat())
 }
 
 func balanceTopic(topic string) Plan {
 	return planOf(action{
 		kind:    BalanceLeaders,
-		verb:    model.ActionRun,
+		verb:    finding.ActionRun,
 		words:   "reorder the replicas of " + topic + " (no data is copied)",
 		command: kstate("elect balance", option("--topic", topic)),
 	})
@@ -46,11 +51,11 @@ func balanceTopic(topic string) Plan {
 func (pl *planner) balanceLeaders() Plan {
 	return planOf(action{
 		kind:              BalanceLeaders,
-		verb:              model.ActionRun,
+		verb:              finding.ActionRun,
 		words:             "balance the leaders (no data is copied)",
 		command:           kstate("elect balance"),
-		dashboardCommands: []model.Command{model.MoveLeaders{Goal: model.BalanceLeaders}},
-		changes:           []model.Change{{Do: "balance"}},
+		dashboardCommands: []command.Command{command.MoveLeaders{Goal: command.BalanceLeaders}},
+		changes:           []finding.Change{{Do: "balance"}},
 	}).withCaveat(pl.reachabilityCaveat())
 }
 

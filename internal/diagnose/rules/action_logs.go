@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // The brokers' responses show only symptoms. If a symptom has several possible causes that need
@@ -38,7 +38,7 @@ func readLogs(words string, files ...logFile) Plan {
 		patterns = append(patterns, file.pattern())
 	}
 	return planOf(action{
-		verb:      model.ActionLook,
+		verb:      finding.ActionLook,
 		words:     words,
 		command:   kstate("replay", patterns),
 		readsLogs: true,
@@ -47,7 +47,7 @@ func readLogs(words string, files ...logFile) Plan {
 
 // askBrokers returns a plan, described by words, that runs an audit that also queries the brokers.
 func askBrokers(words string) Plan {
-	return planOf(action{verb: model.ActionLook, words: words, command: kstate("audit --ask-brokers")})
+	return planOf(action{verb: finding.ActionLook, words: words, command: kstate("audit --ask-brokers")})
 }
 
 // findCause returns a plan that lists a symptom's possible causes and tells the operator to check

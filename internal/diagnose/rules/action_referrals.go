@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // The plans in this file refer the operator to another of kstate's commands.
@@ -15,13 +16,13 @@ func seeWhy(s model.Subject) Plan {
 	if s.Name() == "" {
 		words = "look at the " + s.Kind.String()
 	}
-	return planOf(action{verb: model.ActionLook, words: words, command: kstate("why", model.WhyArguments(s).Values())})
+	return planOf(action{verb: finding.ActionLook, words: words, command: kstate("why", finding.WhyArguments(s).Values())})
 }
 
 // seeMigration returns a plan that tells the operator to check on the migration to KRaft.
 func seeMigration() Plan {
 	return planOf(action{
-		verb:    model.ActionLook,
+		verb:    finding.ActionLook,
 		words:   "check the migration's progress and whether you can roll it back",
 		command: kstate("migrate status"),
 	})
@@ -30,5 +31,5 @@ func seeMigration() Plan {
 // migrateBack returns a plan that runs kstate migrate back. The step is marked as manual because
 // the operator has to know what the KRaft controllers are doing.
 func migrateBack(words string, flags ...string) Plan {
-	return planOf(action{verb: model.ActionOther, words: words, command: kstate("migrate back", flags)})
+	return planOf(action{verb: finding.ActionOther, words: words, command: kstate("migrate back", flags)})
 }

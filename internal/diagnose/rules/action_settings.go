@@ -8,7 +8,11 @@ import (
 	"strings"
 
 	"kstate/internal/config"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file builds the plans that change dynamic configs, usually with kafka-configs.sh. Each plan
@@ -16,8 +20,8 @@ import (
 
 // configure returns a plan that sets one topic config. If no broker is up, the plan edits the
 // config znode directly where possible.
-func (pl *planner) configure(kind model.RemedyKind, topic, key, value string) Plan {
-	path := model.TopicConfigPath(topic)
+func (pl *planner) configure(kind finding.RemedyKind, topic, key, value string) Plan {
+	path := znode.TopicConfigPath(topic)
 	data := pl.changedSettings(topic, nil, map[string]string{key: value})
 	words := fmt.Sprintf("set %s=%s for %s", key, value, topic)
 
@@ -33,40 +37,40 @@ func (pl *planner) configure(kind model.RemedyKind, topic, key, value string) Pl
 	a := action{
 		kind:              kind,
 		words:             words,
-		dashboardCommands: []model.Command{model.WriteZnode{Path: path, Data: data}},
-		changes:           []model.Change{pl.upsertChange(path, data)},
+		dashboardCommands: []command.Command{command.WriteZnode{Path: path, Data: data}},
+		changes:           []finding.Change{pl.upsertChange(path, data)},
 	}
 	return pl.alterConfig(a, path, "--add-config", key+"="+value)
 }
 
 // unconfigure returns a plan that removes keys from a topic's config. Every key must be set on the
 // topic, or kafka-configs.sh will fail.
-func (pl *planner) unconfigure(kind model.RemedyKind, topic string, keys ...string) Plan {
-	path := model.TopicConfigPath(topic)
+func (pl *planner) unconfigure(kind finding.RemedyKind, topic string, keys ...string) Plan {
+	path := znode.TopicConfigPath(topic)
 	data := pl.changedSettings(topic, keys, nil)
 	a := action{
 		kind:              kind,
 		words:             fmt.Sprintf("remove %s from %s", strings.Join(keys, " and "), topic),
-		dashboardCommands: []model.Command{model.WriteZnode{Path: path, Data: data}},
-		changes:           []model.Change{writeChange(znodeSet, path, data)},
+		dashboardCommands: []command.Command{command.WriteZnode{Path: path, Data: data}},
+		changes:           []finding.Change{writeChange(znodeSet, path, data)},
 	}
 	return pl.alterConfig(a, path, "--delete-config", strings.Join(keys, ","))
 }
 
 // configureAll is like configure but applies the same setting to several topics.
-func (pl *planner) configureAll(kind model.RemedyKind, topics []string, key, value string) Plan {
+func (pl *planner) configureAll(kind finding.RemedyKind, topics []string, key, value string) Plan {
 	var steps []Plan
 	for _, topic := range topics {
 		steps = append(steps, pl.configure(kind, topic, key, value))
 	}
-	return series(steps, "set %s=%s for %d topics: %s", key, value, len(topics), model.FirstOf(topics, FewLines, ", "))
+	return series(steps, "set %s=%s for %d topics: %s", key, value, len(topics), text.FirstOf(topics, FewLines, ", "))
 }
 
 // lowerMinISR returns a plan that lowers the topic's min.insync.replicas to n so that it can accept
 // writes with its remaining in-sync replicas.
 func (pl *planner) lowerMinISR(topic string, n int) Plan {
 	return pl.configure(LowerMinISR, topic, config.MinISR, strconv.Itoa(n)).
-		withSideEffect(model.HarmsWrites, "new records will be protected by fewer copies").
+		withSideEffect(finding.HarmsWrites, "new records will be protected by fewer copies").
 		asRetreat()
 }
 
@@ -82,7 +86,7 @@ func (pl *planner) removeRateLimits(limits []rateLimit, followers ...int32) Plan
 		}
 
 		owner := fmt.Sprintf("broker %d", limit.broker)
-		if limit.path == model.BrokerDefaultConfigPath() {
+		if limit.path == znode.BrokerDefaultConfigPath() {
 			owner = "all brokers"
 		}
 		a := action{
@@ -104,7 +108,7 @@ func (pl *planner) changedSettings(topic string, removed []string, set map[strin
 		delete(settings, key)
 	}
 	maps.Copy(settings, set)
-	return model.EncodeConfig(settings)
+	return znode.EncodeConfig(settings)
 }
 
 // alterConfig returns a plan for action a, with the kafka-configs.sh command that carries it out.
@@ -113,7 +117,7 @@ func (pl *planner) changedSettings(topic string, removed []string, set map[strin
 func (pl *planner) alterConfig(a action, path string, changeArgs ...string) Plan {
 	args := slices.Concat([]string{"--alter"}, configEntityArgs(path), changeArgs)
 
-	a.verb = model.ActionRun
+	a.verb = finding.ActionRun
 	if pl.configToolUsesZooKeeper(path) {
 		a.command = invocation{configsByZooKeeper, args}
 		return planOf(a)
@@ -129,13 +133,13 @@ func (pl *planner) alterConfig(a action, path string, changeArgs ...string) Plan
 // configEntityArgs returns the arguments of kafka-configs.sh that select the config stored at path:
 // that of a topic, of all brokers or of one broker.
 func configEntityArgs(path string) []string {
-	if topic := model.ParsePath(path).Topic; topic != "" {
+	if topic := znode.ParsePath(path).Topic; topic != "" {
 		return []string{"--entity-type", "topics", "--entity-name", topic}
 	}
-	if path == model.BrokerDefaultConfigPath() {
+	if path == znode.BrokerDefaultConfigPath() {
 		return []string{"--entity-type", "brokers", "--entity-default"}
 	}
-	return []string{"--entity-type", "brokers", "--entity-name", model.ChildName(path)}
+	return []string{"--entity-type", "brokers", "--entity-name", znode.ChildName(path)}
 }
 
 // configToolUsesZooKeeper reports whether kafka-configs.sh should connect to ZooKeeper, rather than
@@ -153,6 +157,6 @@ func (pl *planner) configToolUsesZooKeeper(path string) bool {
 	}
 
 	// The release may be on either side of 2.5. For a topic, --zookeeper works on all of them before 3.0.
-	isTopicConfig := model.ParsePath(path).Topic != ""
+	isTopicConfig := znode.ParsePath(path).Topic != ""
 	return isTopicConfig && releases.Lacks(model.IBP_3_0_IV0)
 }

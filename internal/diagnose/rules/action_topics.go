@@ -7,31 +7,34 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file builds the plans that reassign partitions, cancel deletions and recreate topics.
 
 // reassign returns a plan that reassigns tp to the target replicas. It uses an admin request, or
 // the reassignment znode for a controller that may predate Kafka 2.4.
-func (pl *planner) reassign(kind model.RemedyKind, words string, tp model.TopicPartition, target []int32) Plan {
+func (pl *planner) reassign(kind finding.RemedyKind, words string, tp model.TopicPartition, target []int32) Plan {
 	a := action{
 		kind:              kind,
-		verb:              model.ActionRun,
+		verb:              finding.ActionRun,
 		words:             words,
 		command:           kstate("reassign", partitionOptions(tp), option("--replicas", model.JoinIDs(target))),
-		dashboardCommands: []model.Command{model.Reassign{TopicPartition: tp, Target: target}},
+		dashboardCommands: []command.Command{command.Reassign{TopicPartition: tp, Target: target}},
 	}
 
 	// If the release is uncertain, replacing a running reassignment still uses the admin request.
 	byZnode := pl.predates24() || (pl.mayPredate24() && !pl.view.Partition(tp).Reassigning)
 	if byZnode {
-		request := model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: tp, Replicas: target}})
-		a.changes = []model.Change{writeChange(znodeCreated, model.ReassignPartitionsPath, request)}
+		request := znode.EncodeReassignPartitions([]znode.PartitionReassignment{{TopicPartition: tp, Replicas: target}})
+		a.changes = []finding.Change{writeChange(znodeCreated, znode.ReassignPartitionsPath, request)}
 		return planOf(a)
 	}
 
 	a.command.args = append(a.command.args, pl.bootstrapOption()...)
-	a.changes = []model.Change{reassignRequest(tp, target)}
+	a.changes = []finding.Change{reassignRequest(tp, target)}
 	return planOf(a)
 }
 
@@ -47,14 +50,14 @@ func (pl *planner) mayPredate24() bool {
 
 // reassignRequest returns a simulated request to reassign tp to target. A nil target cancels the
 // reassignment.
-func reassignRequest(tp model.TopicPartition, target []int32) model.Change {
+func reassignRequest(tp model.TopicPartition, target []int32) finding.Change {
 	return reassignRequests(map[string][]int32{tp.String(): target})
 }
 
 // reassignRequests is like reassignRequest for several partitions, keyed by names such as "orders-0".
-func reassignRequests(byPartition map[string][]int32) model.Change {
+func reassignRequests(byPartition map[string][]int32) finding.Change {
 	targets, _ := json.Marshal(byPartition)
-	return model.Change{Do: "reassign", Partitions: targets}
+	return finding.Change{Do: "reassign", Partitions: targets}
 }
 
 // cancelReassignment returns a plan that cancels tp's running reassignment.
@@ -62,11 +65,11 @@ func (pl *planner) cancelReassignment(tp model.TopicPartition) Plan {
 	original := pl.view.Assignment(tp).Origin()
 	return planOf(action{
 		kind:              CancelMove,
-		verb:              model.ActionRun,
+		verb:              finding.ActionRun,
 		words:             fmt.Sprintf("cancel the reassignment, leaving %s on %s", tp, nameBrokers(original)),
 		command:           kstate("reassign --cancel", partitionOptions(tp), pl.bootstrapOption()),
-		dashboardCommands: []model.Command{model.Reassign{TopicPartition: tp, Cancel: true}},
-		changes:           []model.Change{reassignRequest(tp, nil)},
+		dashboardCommands: []command.Command{command.Reassign{TopicPartition: tp, Cancel: true}},
+		changes:           []finding.Change{reassignRequest(tp, nil)},
 	}).asRetreat()
 }
 
@@ -78,14 +81,14 @@ func (pl *planner) cancelReassignment(tp model.TopicPartition) Plan {
 func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
 	a := action{
 		kind:    CancelDeletion,
-		verb:    model.ActionRun,
+		verb:    finding.ActionRun,
 		words:   "cancel the deletion of " + strings.Join(topics, " and "),
 		command: kstate("topics delete --cancel"),
 	}
 
 	for _, topic := range topics {
 		a.command.args = append(a.command.args, "--topic", topic)
-		a.dashboardCommands = append(a.dashboardCommands, model.CancelDeletion{Topic: topic})
+		a.dashboardCommands = append(a.dashboardCommands, command.CancelDeletion{Topic: topic})
 
 		for n, p := range pl.view.Topic(topic).Partitions() {
 			if p.Leadership == nil {
@@ -104,18 +107,18 @@ func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
 			}
 
 			leadership.ISR = cancellation.ISR
-			data := model.EncodePartitionState(leadership)
-			a.changes = append(a.changes, writeChange(znodeSet, model.TopicPartitionStatePath(tp), data))
+			data := znode.EncodePartitionState(leadership)
+			a.changes = append(a.changes, writeChange(znodeSet, znode.TopicPartitionStatePath(tp), data))
 			caveat := "the deletion has started, so only brokers that are down may still have the records"
 			if pl.doubtfulOutages()[topic] {
 				caveat = "a deletion request was removed, perhaps after some of these replicas had deleted their logs"
 			}
-			plan.caveats = model.Clauses{caveat}
+			plan.caveats = finding.Clauses{caveat}
 		}
 
 		// A topic that is half-deleted has already lost its deletion request.
 		if !pl.needsCancelling(topic) {
-			a.changes = append(a.changes, model.Change{Do: znodeDeleted, Path: model.DeleteTopicPath(topic)})
+			a.changes = append(a.changes, finding.Change{Do: znodeDeleted, Path: znode.DeleteTopicPath(topic)})
 		}
 	}
 
@@ -135,11 +138,11 @@ func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
 // again with the same assignment and config.
 func (pl *planner) recreate(topic string) Plan {
 	// Copy the assignment both for the simulation and for the command, which takes it as "1:2,2:3".
-	assignment := model.TopicAssignment{Version: 3}
+	assignment := znode.TopicAssignment{Version: 3}
 	var replicaLists []string
 	for n, p := range pl.view.Topic(topic).Partitions() {
 		replicas := p.Assignment.Replicas
-		assignment.Partitions = append(assignment.Partitions, model.PartitionAssignment{
+		assignment.Partitions = append(assignment.Partitions, znode.PartitionAssignment{
 			Partition:         n,
 			ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
 		})
@@ -155,19 +158,19 @@ func (pl *planner) recreate(topic string) Plan {
 
 	deleteTopic := action{
 		kind:    RecreateTopic,
-		verb:    model.ActionRun,
+		verb:    finding.ActionRun,
 		words:   "delete the topic " + topic,
 		command: kstate("topics delete", option("--topic", topic)),
-		changes: []model.Change{{Do: znodeCreated, Path: model.DeleteTopicPath(topic)}},
+		changes: []finding.Change{{Do: znodeCreated, Path: znode.DeleteTopicPath(topic)}},
 	}
 	createTopic := action{
 		kind:    RecreateTopic,
-		verb:    model.ActionRun,
+		verb:    finding.ActionRun,
 		words:   "recreate it",
 		command: kstate("topics create", option("--topic", topic), assignmentFlag, configFlags),
-		changes: []model.Change{
-			writeChange(znodeCreated, model.TopicConfigPath(topic), model.EncodeConfig(settings)),
-			writeChange(znodeCreated, model.TopicPath(topic), model.EncodeTopic(assignment)),
+		changes: []finding.Change{
+			writeChange(znodeCreated, znode.TopicConfigPath(topic), znode.EncodeConfig(settings)),
+			writeChange(znodeCreated, znode.TopicPath(topic), znode.EncodeTopic(assignment)),
 		},
 	}
 	return Plan{actions: []action{deleteTopic, createTopic}}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file builds the plans that run unclean elections. From Kafka 2.4 on, an election can be
@@ -52,10 +53,10 @@ func (pl *planner) electUnclean(list []model.TopicPartition, noOthersOffline boo
 func (pl *planner) requestUnclean(list []model.TopicPartition, scope []string) Plan {
 	a := action{
 		kind:    ElectUnclean,
-		verb:    model.ActionRun,
+		verb:    finding.ActionRun,
 		words:   "run an unclean election for " + NamePartitions(list),
 		command: kstate("elect run --strategy unclean", scope, pl.bootstrapOption()),
-		changes: []model.Change{uncleanRequest(list...)},
+		changes: []finding.Change{uncleanRequest(list...)},
 
 		// With a scope such as --all, the command alone doesn't show which partitions may lose records.
 		addition: NamePartitions(list),
@@ -78,9 +79,9 @@ func (pl *planner) requestUnclean(list []model.TopicPartition, scope []string) P
 }
 
 // uncleanRequest returns a simulated request for an unclean election of the given partitions.
-func uncleanRequest(list ...model.TopicPartition) model.Change {
+func uncleanRequest(list ...model.TopicPartition) finding.Change {
 	names, _ := json.Marshal(partitionNames(list))
-	return model.Change{Do: "elect", Strategy: model.OfflineUncleanStrategy.String(), Partitions: names}
+	return finding.Change{Do: "elect", Strategy: model.OfflineUncleanStrategy.String(), Partitions: names}
 }
 
 // allowUncleanOnce returns a plan that enables unclean election for the given topics, moves the
@@ -131,7 +132,7 @@ func (pl *planner) suggestComparingLogs(list []model.TopicPartition) Plan {
 		return Plan{}
 	}
 	return planOf(action{
-		verb:        model.ActionLook,
+		verb:        finding.ActionLook,
 		words:       "if you can, rerun with --ask-brokers and follow the steps shown to elect the replica with the longest log",
 		preparatory: true,
 	})

@@ -6,11 +6,14 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file builds the plans that edit znodes with zookeeper-shell.sh.
 
-// Values of model.Change.Do that act on a simulated znode.
+// Values of finding.Change.Do that act on a simulated znode.
 const (
 	znodeCreated = "create"
 	znodeSet     = "set"
@@ -28,12 +31,12 @@ const (
 )
 
 // writeChange returns a simulated change that writes data to a znode. The step is znodeCreated or znodeSet.
-func writeChange(step, path string, data []byte) model.Change {
-	return model.Change{Do: step, Path: path, Data: new(string(data))}
+func writeChange(step, path string, data []byte) finding.Change {
+	return finding.Change{Do: step, Path: path, Data: new(string(data))}
 }
 
 // upsertChange returns a simulated change that writes data to the znode at path, creating the znode if necessary.
-func (pl *planner) upsertChange(path string, data []byte) model.Change {
+func (pl *planner) upsertChange(path string, data []byte) finding.Change {
 	if pl.lookup(path).Exists {
 		return writeChange(znodeSet, path, data)
 	}
@@ -71,7 +74,7 @@ func (pl *planner) shellCaveat() string {
 // saveValue returns a preparatory step that prints a znode, so that the operator can undo an edit.
 func saveValue(path string) Plan {
 	return planOf(action{
-		verb:        model.ActionLook,
+		verb:        finding.ActionLook,
 		words:       "save the old value",
 		command:     invocation{zookeeperShell, []string{"get", path}},
 		preparatory: true,
@@ -81,10 +84,10 @@ func saveValue(path string) Plan {
 // write returns a plan that writes data to the znode at path. If data is nil, the operator must
 // supply the value.
 func (pl *planner) write(words, path string, data []byte) Plan {
-	a := action{kind: EditZnode, verb: model.ActionRun, words: words, path: path}
+	a := action{kind: EditZnode, verb: finding.ActionRun, words: words, path: path}
 	if data != nil {
-		a.dashboardCommands = []model.Command{model.WriteZnode{Path: path, Data: data}}
-		a.changes = []model.Change{pl.upsertChange(path, data)}
+		a.dashboardCommands = []command.Command{command.WriteZnode{Path: path, Data: data}}
+		a.changes = []finding.Change{pl.upsertChange(path, data)}
 	}
 
 	shown := blankValue
@@ -114,10 +117,10 @@ func (pl *planner) writeWithGaps(words, path, shown string, standIn []byte) Plan
 
 	a := action{
 		kind:    EditZnode,
-		verb:    model.ActionRun,
+		verb:    finding.ActionRun,
 		words:   words,
 		path:    path,
-		changes: []model.Change{pl.upsertChange(path, standIn)},
+		changes: []finding.Change{pl.upsertChange(path, standIn)},
 	}
 	plan := pl.editZnode(a, shown)
 	if len(shown) > maxShownBytes {
@@ -140,18 +143,18 @@ func (pl *planner) editZnode(a action, value string) Plan {
 // znodeFormatHint describes the expected format of the znode at path. It returns "" unless the znode holds a
 // partition state, a topic or a config.
 func (pl *planner) znodeFormatHint(path string) string {
-	switch ref := model.ParsePath(path); {
-	case ref.Kind == model.PartitionStateZnode:
+	switch ref := znode.ParsePath(path); {
+	case ref.Kind == znode.PartitionStateZnode:
 		return fmt.Sprintf(`a state has the form {"version":1,"controller_epoch":%d,"leader":L,"leader_epoch":E,"isr":[L,F]}`, pl.view.Epoch) +
 			", where E is higher than the brokers' leader epoch"
-	case ref.Kind == model.TopicZnode && pl.protocol().TopicIDs():
+	case ref.Kind == znode.TopicZnode && pl.protocol().TopicIDs():
 		return `a topic has the form {"version":3,"topic_id":"ID","partitions":{"0":[L,F]}}`
-	case ref.Kind == model.TopicZnode:
+	case ref.Kind == znode.TopicZnode:
 		return `a topic has the form {"version":1,"partitions":{"0":[L,F]}}`
-	case ref.Kind == model.ConfigEntityZnode && ref.Topic != "":
+	case ref.Kind == znode.ConfigEntityZnode && ref.Topic != "":
 		return `a configuration has the form {"version":1,"config":{"retention.ms":"-1"}}: ` +
 			"if you omit its retention or cleanup.policy settings, brokers may delete records when they next start"
-	case ref.Kind == model.ConfigEntityZnode:
+	case ref.Kind == znode.ConfigEntityZnode:
 		return `a configuration has the form {"version":1,"config":{"KEY":"VALUE"}}`
 	}
 	return ""
@@ -167,22 +170,22 @@ func (pl *planner) remove(paths ...string) Plan {
 
 		a := action{
 			kind:    EditZnode,
-			verb:    model.ActionRun,
+			verb:    finding.ActionRun,
 			words:   "delete " + path,
 			path:    path,
-			changes: []model.Change{{Do: znodeDeleted, Path: path}},
+			changes: []finding.Change{{Do: znodeDeleted, Path: path}},
 		}
 		var caveat string
 		a.command, caveat = pl.deleteZnodeCommand(path, hasChildren)
 
 		// The dashboard deletes one znode at a time, so children must go before their parents.
 		for _, znode := range slices.Backward(subtree) {
-			a.dashboardCommands = append(a.dashboardCommands, model.WriteZnode{Path: znode, Delete: true})
+			a.dashboardCommands = append(a.dashboardCommands, command.WriteZnode{Path: znode, Delete: true})
 		}
 
 		// A partition's znode is empty. The value worth saving is in its child, the state znode.
 		toSave := path
-		if model.ParsePath(path).Kind == model.TopicPartitionZnode && hasChildren {
+		if znode.ParsePath(path).Kind == znode.TopicPartitionZnode && hasChildren {
 			toSave = subtree[1]
 		}
 		steps = append(steps, saveValue(toSave), planOf(a).withCaveat(caveat))
@@ -221,10 +224,10 @@ func (pl *planner) subtree(path string) (paths []string) {
 // partition's assignment, then appends the added partitions. It preserves the znode's format version
 // and any fields added by other Kafka distributions.
 func (pl *planner) rewrite(
-	words, topic string, change func(n int32, a *model.ReplicaAssignment), added ...model.PartitionAssignment,
+	words, topic string, change func(n int32, a *model.ReplicaAssignment), added ...znode.PartitionAssignment,
 ) Plan {
 	// Without the znode's current JSON, the operator has to supply the whole value.
-	path := model.TopicPath(topic)
+	path := znode.TopicPath(topic)
 	if pl.facts.Snapshot == nil {
 		return pl.write(words, path, nil)
 	}
@@ -233,9 +236,9 @@ func (pl *planner) rewrite(
 		return pl.write(words, path, nil)
 	}
 
-	var assignment model.TopicAssignment
+	var assignment znode.TopicAssignment
 	for n, p := range pl.view.Topic(topic).Partitions() {
-		edited := model.PartitionAssignment{Partition: n, ReplicaAssignment: *p.Assignment}
+		edited := znode.PartitionAssignment{Partition: n, ReplicaAssignment: *p.Assignment}
 		change(n, &edited.ReplicaAssignment)
 		assignment.Partitions = append(assignment.Partitions, edited)
 	}
@@ -243,7 +246,7 @@ func (pl *planner) rewrite(
 
 	// Replace only fields that the znode already has, so that it keeps its format.
 	var newFields map[string]json.RawMessage
-	_ = json.Unmarshal(model.EncodeTopic(assignment), &newFields) // EncodeTopic returns valid JSON
+	_ = json.Unmarshal(znode.EncodeTopic(assignment), &newFields) // EncodeTopic returns valid JSON
 	for name, value := range newFields {
 		if fields[name] != nil && name != "version" {
 			fields[name] = value
@@ -257,7 +260,7 @@ func (pl *planner) rewrite(
 func createParent(path string) Plan {
 	return planOf(action{
 		kind:        EditZnode,
-		verb:        model.ActionRun,
+		verb:        finding.ActionRun,
 		words:       "create " + path,
 		command:     invocation{zookeeperShell, []string{"create", path, ""}},
 		preparatory: true,

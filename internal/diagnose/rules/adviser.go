@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // A planner builds a Plan for a single operator action, choosing the command that suits the
@@ -26,12 +27,12 @@ type adviser struct {
 	// come from guard, which must have the znodes. By default, guard is this adviser. One that lacks
 	// the znodes, such as that of a controller's in-memory state, gets another (see Checker.GuardedBy).
 	guard           *adviser
-	to              Target                            // how suggested commands connect to the cluster
-	guardedRemedies map[guardedRemedyKey]model.Remedy // cached results of guarded
+	to              Target                              // how suggested commands connect to the cluster
+	guardedRemedies map[guardedRemedyKey]finding.Remedy // cached results of guarded
 
 	// Several remedies need the following results, so each is computed on first use and cached.
-	harmByController     func() *model.Finding         // the first finding that a controller move would worsen, or nil
-	fatalSettingFindings func() []model.Finding        // the findings about configs that stop brokers
+	harmByController     func() *finding.Finding       // the first finding that a controller move would worsen, or nil
+	fatalSettingFindings func() []finding.Finding      // the findings about configs that stop brokers
 	leaderlessPartitions func() []leaderless           // offline partitions, and the brokers that they wait for
 	statelessPartitions  func() []model.TopicPartition // partitions that seem to have logs but no state znode
 	startProposals       func() []Proposal             // proposals to start the brokers that are down
@@ -46,8 +47,8 @@ func newAdviser(c *knownCluster) *adviser {
 	adv.guard = adv
 
 	adv.bootstrap = sync.OnceValue(adv.findBootstrap)
-	adv.harmByController = sync.OnceValue(func() *model.Finding { return c.firstOf(HarmByNextController...) })
-	adv.fatalSettingFindings = sync.OnceValue(func() []model.Finding { return c.FindingsOf(SettingStopsBrokers) })
+	adv.harmByController = sync.OnceValue(func() *finding.Finding { return c.firstOf(HarmByNextController...) })
+	adv.fatalSettingFindings = sync.OnceValue(func() []finding.Finding { return c.FindingsOf(SettingStopsBrokers) })
 	adv.leaderlessPartitions = sync.OnceValue(adv.findLeaderless)
 	adv.statelessPartitions = sync.OnceValue(adv.findStateless)
 	adv.startProposals = sync.OnceValue(adv.proposeStarts)

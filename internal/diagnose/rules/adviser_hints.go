@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // A hint is a remedy that belongs to a cause in the output of "kstate why", for a problem that no
@@ -12,7 +13,7 @@ import (
 // hints converts plans into hints, adding any necessary precautions. It omits plans that only move
 // the controller if that is paused, and so not stuck, or keeps changing anyway.
 // While the controller is at work, it replaces premature plans with the advice to wait.
-func (adv *adviser) hints(plans ...Plan) (list []model.Remedy) {
+func (adv *adviser) hints(plans ...Plan) (list []finding.Remedy) {
 	isMoveUseless := adv.guard.facts.Hold.Paused || adv.guard.controllerTrouble() == ControllerNotAnswering
 	for _, p := range plans {
 		if p.Kind() == MoveController && isMoveUseless {
@@ -29,12 +30,12 @@ func (adv *adviser) hints(plans ...Plan) (list []model.Remedy) {
 // A guardedRemedyKey is the cache key for the results of adviser.guarded. They are cached because choosing
 // precautions involves scanning the whole cluster, which is too slow to repeat for every frame.
 type guardedRemedyKey struct {
-	plan model.RemedyKey
+	plan finding.RemedyKey
 	to   string // the Target as text, because its lists of flags are not comparable
 }
 
-// guarded adds the necessary precautions to p and returns it as a model.Remedy. Results are cached.
-func (adv *adviser) guarded(p Plan) model.Remedy {
+// guarded adds the necessary precautions to p and returns it as a finding.Remedy. Results are cached.
+func (adv *adviser) guarded(p Plan) finding.Remedy {
 	// adv may know only the controller's memory, in which case adv.guard has the znodes.
 	guard := adv.guard
 	key := guardedRemedyKey{plan: p.Key(), to: fmt.Sprintf("%q", adv.to)}
@@ -45,8 +46,8 @@ func (adv *adviser) guarded(p Plan) model.Remedy {
 	p = guard.WithFirstAid(guard.WithPrecautions(p))
 
 	// No simulation will report the plan's data loss, so state it ahead of the other side effects.
-	if p.loses != nil && p.harm < model.LosesRecords {
-		warning := Plan{}.withSideEffect(model.LosesRecords, "records from "+NamePartitions(p.loses)+" may be lost")
+	if p.loses != nil && p.harm < finding.LosesRecords {
+		warning := Plan{}.withSideEffect(finding.LosesRecords, "records from "+NamePartitions(p.loses)+" may be lost")
 		p = then(warning, p)
 	}
 
@@ -57,7 +58,7 @@ func (adv *adviser) guarded(p Plan) model.Remedy {
 	}
 
 	if guard.guardedRemedies == nil {
-		guard.guardedRemedies = map[guardedRemedyKey]model.Remedy{}
+		guard.guardedRemedies = map[guardedRemedyKey]finding.Remedy{}
 	}
 	guard.guardedRemedies[key] = remedy
 	return remedy
@@ -65,7 +66,7 @@ func (adv *adviser) guarded(p Plan) model.Remedy {
 
 // advise returns a hint for each of the given texts. It adds no precautions, so use it
 // only for manual steps that leave the brokers and the controller running.
-func advise(texts ...string) (list []model.Remedy) {
+func advise(texts ...string) (list []finding.Remedy) {
 	for _, text := range texts {
 		list = append(list, byHand("%s", text).Remedy(Target{}))
 	}
@@ -73,15 +74,15 @@ func advise(texts ...string) (list []model.Remedy) {
 }
 
 // pointTo returns the hint to run "kstate why" on another subject.
-func pointTo(s model.Subject) []model.Remedy {
-	return []model.Remedy{seeWhy(s).Remedy(Target{})}
+func pointTo(s model.Subject) []finding.Remedy {
+	return []finding.Remedy{seeWhy(s).Remedy(Target{})}
 }
 
-func seePartition(tp model.TopicPartition) []model.Remedy {
+func seePartition(tp model.TopicPartition) []finding.Remedy {
 	return pointTo(model.PartitionAsSubject(tp))
 }
 
-func seeTopic(name string) []model.Remedy {
+func seeTopic(name string) []finding.Remedy {
 	return pointTo(model.Subject{Kind: model.TopicSubject, Topic: name})
 }
 

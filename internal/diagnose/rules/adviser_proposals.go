@@ -1,11 +1,14 @@
 package rules
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/finding"
+)
 
 // A Proposer returns possible plans for findings of one kind, best first. Package audit tests
 // the proposals on a simulated cluster. Each Rule lists its Proposers in Remedies, and most build
 // them from adapters such as the functions each and only.
-type Proposer func(adv *adviser, findings []*model.Finding) []Proposal
+type Proposer func(adv *adviser, findings []*finding.Finding) []Proposal
 
 // A Proposal is a candidate plan for one or more findings.
 type Proposal struct {
@@ -13,7 +16,7 @@ type Proposal struct {
 
 	// For is the finding that the plan is meant for. If it is nil, the plan is offered to every
 	// finding in the group that it resolves.
-	For *model.Finding
+	For *finding.Finding
 
 	// LastResort restricts the plan to findings that have no harmless fix yet. It is set if the plan
 	// does several things at once, or is one of many that would have to be simulated.
@@ -25,7 +28,7 @@ type Proposal struct {
 
 	// Named overrides the kind of a plan that isn't simulated. Set it if the kinds of the plan's
 	// steps don't convey its purpose.
-	Named model.RemedyKind
+	Named finding.RemedyKind
 }
 
 // usualRemedies help with most problems of a partition or of a pending request.
@@ -33,13 +36,13 @@ var usualRemedies = []Proposer{startBrokers, anotherController}
 
 // Proposals returns the candidate remedies for a group of findings, which must be one of the groups
 // returned by GroupForRemedies.
-func (adv *adviser) Proposals(findings []*model.Finding) []Proposal {
+func (adv *adviser) Proposals(findings []*finding.Finding) []Proposal {
 	return adv.withholdPremature(adv.propose(findings))
 }
 
 // propose runs the Proposers of the findings' rule, unless a condition of the whole cluster or of
 // the controller calls for different advice.
-func (adv *adviser) propose(findings []*model.Finding) (proposals []Proposal) {
+func (adv *adviser) propose(findings []*finding.Finding) (proposals []Proposal) {
 	first := findings[0]
 	rule := Of(first)
 	isRolledBack := len(adv.rolledBack()) > 0

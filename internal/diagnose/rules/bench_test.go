@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // newLargeCluster returns a cluster whose topics have 100 partitions each, with 3 replicas spread over
@@ -14,27 +15,27 @@ func newLargeCluster(topics int) *state.Cluster {
 	const brokers = 6
 	cluster := newCluster()
 	for id := range int32(brokers - 1) {
-		cluster.Apply(ephemeralZnode(model.BrokerIDPath(id), `{"version":1,"host":"h","port":1}`))
+		cluster.Apply(ephemeralZnode(znode.BrokerIDPath(id), `{"version":1,"host":"h","port":1}`))
 	}
 
 	for i := range topics {
 		name := fmt.Sprintf("topic-%04d", i)
-		topic := model.TopicAssignment{Version: 3}
+		topic := znode.TopicAssignment{Version: 3}
 		for n := range int32(100) {
 			replicas := []int32{n % brokers, (n + 1) % brokers, (n + 2) % brokers}
-			topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+			topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{
 				Partition:         n,
 				ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
 			})
 
 			leadership := model.LeaderAndIsr{Leader: replicas[0], ISR: replicas}
 			cluster.Apply(model.Znode{
-				Path: model.TopicPartitionStatePath(model.TP(name, n)),
-				Data: model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: leadership}),
+				Path: znode.TopicPartitionStatePath(model.TP(name, n)),
+				Data: znode.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: leadership}),
 			})
 		}
-		cluster.Apply(model.Znode{Path: model.TopicPath(name), Data: model.EncodeTopic(topic)})
-		cluster.Apply(model.Znode{Path: model.DeleteTopicPath(name)})
+		cluster.Apply(model.Znode{Path: znode.TopicPath(name), Data: znode.EncodeTopic(topic)})
+		cluster.Apply(model.Znode{Path: znode.DeleteTopicPath(name)})
 	}
 	return cluster
 }

@@ -20,6 +20,8 @@ import (
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 const (
@@ -56,7 +58,7 @@ func newControllerRig(t *testing.T, brokers ...int32) *controllerRig {
 		rejectsRequest: map[int32]bool{},
 		holdsResponse:  map[int32]bool{},
 	}
-	for _, path := range model.PersistentPaths() {
+	for _, path := range znode.PersistentPaths() {
 		r.createZnode(path, nil)
 	}
 	r.world = world.New(world.Options{Store: r.store, Respond: r.respondAsBroker, May: r.allowWrite})
@@ -193,9 +195,9 @@ func (r *controllerRig) registerBroker(id int32) {
 	session, _ := r.store.CreateSession(time.Hour)
 	r.sessions[id] = session
 
-	path := model.BrokerIDPath(id)
+	path := znode.BrokerIDPath(id)
 	endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9092 + id}
-	data := model.EncodeBroker(&model.Broker{ID: id, Endpoints: []model.Endpoint{endpoint}}, 5, -1, 1)
+	data := znode.EncodeBroker(&model.Broker{ID: id, Endpoints: []model.Endpoint{endpoint}}, 5, -1, 1)
 	r.store.Multi(session, []server.Op{server.Create(path, nil, server.Ephemeral), server.Set(path, data, 0)})
 }
 
@@ -215,20 +217,20 @@ func (r *controllerRig) createTopic(name string, replicas ...int32) {
 }
 
 func (r *controllerRig) createTopicWithPartitions(name string, partitions int32, replicas []int32) {
-	topic := model.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(len(name))}}
+	topic := znode.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(len(name))}}
 	for n := range partitions {
-		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+		topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{
 			Partition:         n,
 			ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
 		})
 	}
-	r.createZnode(model.TopicPath(name), model.EncodeTopic(topic))
+	r.createZnode(znode.TopicPath(name), znode.EncodeTopic(topic))
 	r.run()
 }
 
 // deleteTopic requests a topic's deletion, and runs it as far as it gets.
 func (r *controllerRig) deleteTopic(name string) {
-	r.createZnode(model.DeleteTopicPath(name), nil)
+	r.createZnode(znode.DeleteTopicPath(name), nil)
 	r.run()
 }
 
@@ -236,10 +238,10 @@ func (r *controllerRig) deleteTopic(name string) {
 func (r *controllerRig) removeTopicByHand(name string) {
 	tp := model.TP(name, 0)
 	r.removeZnodes(
-		model.TopicPartitionStatePath(tp),
-		model.TopicPartitionPath(tp),
-		model.TopicPartitionsPath(name),
-		model.TopicPath(name),
+		znode.TopicPartitionStatePath(tp),
+		znode.TopicPartitionPath(tp),
+		znode.TopicPartitionsPath(name),
+		znode.TopicPath(name),
 	)
 }
 
@@ -266,7 +268,7 @@ func (r *controllerRig) checker() *Checker { return OfMemory(r.memory()) }
 
 // explain explains a subject from the controller's in-memory state. It also checks the JSON form, and
 // that the evidence is right about which znodes exist.
-func (r *controllerRig) explain(kind model.SubjectKind, name string) *model.Explanation {
+func (r *controllerRig) explain(kind model.SubjectKind, name string) *finding.Explanation {
 	r.t.Helper()
 	e := mustExplain(r.t, r.checker(), kind, name)
 	checkJSONLists(r.t, e)

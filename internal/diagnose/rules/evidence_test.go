@@ -11,6 +11,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 func TestEvidenceMatchesZnodes(t *testing.T) {
@@ -70,17 +72,17 @@ func overwriteZnode(data string) damage {
 
 // explainAndCheckEvidence explains the subjects of a cluster, and checks the explanations against the
 // tree from which the cluster was decoded.
-func explainAndCheckEvidence(t *testing.T, tree *state.File, cluster *state.Cluster) []*model.Explanation {
+func explainAndCheckEvidence(t *testing.T, tree *state.File, cluster *state.Cluster) []*finding.Explanation {
 	t.Helper()
 	znodes := map[string]*state.Znode{}
 	for i := range tree.Znodes {
-		if path, ok := model.StripChroot(tree.Chroot, tree.Znodes[i].Path); ok {
+		if path, ok := znode.StripChroot(tree.Chroot, tree.Znodes[i].Path); ok {
 			znodes[path] = &tree.Znodes[i]
 		}
 	}
 
 	checker := OfCluster(cluster)
-	var explanations []*model.Explanation
+	var explanations []*finding.Explanation
 	for _, subject := range subjectsOfCluster(cluster) {
 		e, err := checker.Explain(subject)
 		if err != nil {
@@ -102,7 +104,7 @@ func explainAndCheckEvidence(t *testing.T, tree *state.File, cluster *state.Clus
 
 // checkAnswer checks that e has a state and an answer. If e has found a problem, the answer must end
 // with the first cause.
-func checkAnswer(t *testing.T, e *model.Explanation) {
+func checkAnswer(t *testing.T, e *finding.Explanation) {
 	if e.Answer == "" || e.State == "" {
 		t.Errorf("%s %s: got answer %q and state %q, want both", e.Kind, e.Name, e.Answer, e.State)
 	}
@@ -115,7 +117,7 @@ func checkAnswer(t *testing.T, e *model.Explanation) {
 }
 
 // checkEvidence checks that each piece of evidence is right about its znode's existence and version.
-func checkEvidence(t *testing.T, e *model.Explanation, list []model.Evidence, znodes map[string]*state.Znode) {
+func checkEvidence(t *testing.T, e *finding.Explanation, list []finding.Evidence, znodes map[string]*state.Znode) {
 	for _, evidence := range list {
 		node, exists := znodes[evidence.Path]
 		readable := exists && node.Error == ""

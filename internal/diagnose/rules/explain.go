@@ -6,7 +6,9 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // An UnknownError is returned when the subject to explain doesn't exist. Near lists existing names
@@ -17,9 +19,9 @@ type UnknownError struct {
 }
 
 func (e *UnknownError) Error() string {
-	message := fmt.Sprintf("there is no %s %s", e.Subject.Kind, model.Printable(e.Subject.Name()))
+	message := fmt.Sprintf("there is no %s %s", e.Subject.Kind, text.Printable(e.Subject.Name()))
 	if len(e.Near) > 0 {
-		message += "; try " + model.Printable(strings.Join(e.Near, ", "))
+		message += "; try " + text.Printable(strings.Join(e.Near, ", "))
 	}
 	return message
 }
@@ -31,15 +33,15 @@ func (e *UnknownError) Error() string {
 // sentence and a provisional verdict. Then it adds causes from the findings and from the brokers'
 // responses. Finally, conclude combines all of these into the verdict and the answer's text.
 //
-// In each model.Cause, Subject is the sentence to show and Remedies say what to do. Holds marks a
+// In each finding.Cause, Subject is the sentence to show and Remedies say what to do. Holds marks a
 // blocking cause, which by itself makes the explanation's subject unavailable or stuck.
 type explainer struct {
 	*adviser
-	*model.Explanation
+	*finding.Explanation
 }
 
 // addBackground adds facts that describe the subject but aren't evidence of a problem.
-func (e *explainer) addBackground(facts ...model.Evidence) {
+func (e *explainer) addBackground(facts ...finding.Evidence) {
 	for _, fact := range facts {
 		fact.Background = true
 		e.Facts = append(e.Facts, fact)
@@ -47,7 +49,7 @@ func (e *explainer) addBackground(facts ...model.Evidence) {
 }
 
 // Explain diagnoses the subject s. It returns an *UnknownError if the subject doesn't exist.
-func (c *Checker) Explain(s model.Subject) (*model.Explanation, error) {
+func (c *Checker) Explain(s model.Subject) (*finding.Explanation, error) {
 	return c.ExplainWith(s, c, nil, Target{})
 }
 
@@ -56,8 +58,8 @@ func (c *Checker) Explain(s model.Subject) (*model.Explanation, error) {
 // can't supply them if it is checking a controller's in-memory state. The ofFrame argument holds
 // additional findings from OfFrame.
 func (c *Checker) ExplainWith(
-	s model.Subject, witness *Checker, ofFrame []model.Finding, to Target,
-) (*model.Explanation, error) {
+	s model.Subject, witness *Checker, ofFrame []finding.Finding, to Target,
+) (*finding.Explanation, error) {
 	if s.Kind == model.NoSubject {
 		return nil, errors.New("no subject to explain")
 	}
@@ -66,7 +68,7 @@ func (c *Checker) ExplainWith(
 
 	e := &explainer{
 		adviser: c.adviser,
-		Explanation: &model.Explanation{
+		Explanation: &finding.Explanation{
 			Subject:  s,
 			Kind:     s.Kind.String(),
 			Name:     s.Name(),
@@ -90,7 +92,7 @@ func (c *Checker) ExplainWith(
 		}
 		// The subject doesn't exist, but findings show that it has left traces or is referred to.
 		e.State = notKnown
-		opening = unwell("There is no %s %s", s.Kind, model.Printable(s.Name())).linkedBy(but)
+		opening = unwell("There is no %s %s", s.Kind, text.Printable(s.Name())).linkedBy(but)
 	}
 
 	e.addRemainingCauses()
@@ -113,7 +115,7 @@ func (e *explainer) addRemainingCauses() {
 	}
 
 	// Mention a topic's uneven leaders only if there is nothing more urgent to say.
-	onlyNotes := len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityInfo
+	onlyNotes := len(e.Problems) > 0 && e.Problems[0].Severity == finding.SeverityInfo
 	if e.Subject.Kind == model.TopicSubject && (len(e.Causes) == 0 || onlyNotes) {
 		if cause := e.topicSkewCause(e.Subject.Topic); cause != nil {
 			e.Causes = append(e.Causes, *cause)
@@ -191,6 +193,6 @@ func (e *explainer) unreadOpening(missing *state.MissingFacts) opening {
 		e.Leadership = notKnown
 	}
 
-	subject := strings.TrimSpace(e.Kind + " " + model.Printable(e.Name))
+	subject := strings.TrimSpace(e.Kind + " " + text.Printable(e.Name))
 	return undecided("The state of %s is unknown: %s", subject, missing.Why())
 }

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file adds the brokers' answers to an explanation. An answer is what a broker told kstate when it was
@@ -72,14 +73,14 @@ func (e *explainer) addBrokerFault(id int32) answerEffects {
 
 // brokerFaultCause returns the cause that explains why a registered broker isn't working. It
 // returns false if the broker has no such problem.
-func (e *explainer) brokerFaultCause(id int32) (cause model.Cause, faulty bool) {
+func (e *explainer) brokerFaultCause(id int32) (cause finding.Cause, faulty bool) {
 	kind := e.brokerFault(id)
 	if kind == "" {
-		return model.Cause{}, false
+		return finding.Cause{}, false
 	}
 
 	findings := e.FindingsOf(kind)
-	i := slices.IndexFunc(findings, func(f model.Finding) bool { return *f.Broker == id })
+	i := slices.IndexFunc(findings, func(f finding.Finding) bool { return *f.Broker == id })
 	return e.causeOf(&findings[i]), true
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file checks a partition's availability, as ZooKeeper shows it, against what the brokers told kstate
@@ -30,7 +31,7 @@ func (e *explainer) reconcileAvailability(tp model.TopicPartition) opening {
 
 	// Look for a cause that shows that the leader isn't serving the partition. The fault that was
 	// just added counts only if the leader didn't respond at all.
-	i := slices.IndexFunc(e.Causes, func(c model.Cause) bool { return Kind(c.Kind) == LeaderNotServing })
+	i := slices.IndexFunc(e.Causes, func(c finding.Cause) bool { return Kind(c.Kind) == LeaderNotServing })
 	if i < 0 && leaderIsFaulty && !e.answers().HasAnswered(leader) {
 		i = len(e.Causes) - 1
 	}

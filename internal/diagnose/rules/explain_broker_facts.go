@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file describes individual brokers for an explanation: their logs, disks and registration. Methods
@@ -23,7 +25,7 @@ func (e *explainer) addBrokerFacts(id int32) {
 	e.Facts = append(e.Facts, brokerSays(id, "responding at %s, running Kafka %s", response.Address, response.ReleaseText()))
 	for _, dir := range response.Dirs {
 		if !dir.Failed && dir.Total != state.Unknown {
-			free, total := model.ByteSize(dir.Usable), model.ByteSize(dir.Total)
+			free, total := text.ByteSize(dir.Usable), text.ByteSize(dir.Total)
 			e.Facts = append(e.Facts, brokerSays(id, "%s has %s of %s free", dir.Path, free, total))
 		}
 	}
@@ -54,8 +56,8 @@ func (e *explainer) addRemainingLogFacts(id int32, topic string) {
 		return
 	}
 	for _, dir := range sortedKeys(partitionsByDir) {
-		partitions := model.FirstOf(partitionsByDir[dir], maxItemsShown, ", ")
-		e.Facts = append(e.Facts, brokerSays(id, "%s still has %s (%s)", dir, partitions, model.ByteSize(bytesByDir[dir])))
+		partitions := text.FirstOf(partitionsByDir[dir], maxItemsShown, ", ")
+		e.Facts = append(e.Facts, brokerSays(id, "%s still has %s (%s)", dir, partitions, text.ByteSize(bytesByDir[dir])))
 	}
 }
 
@@ -76,15 +78,15 @@ func (e *explainer) largestTopics(id int32, dir string) string {
 
 	var entries []string
 	for _, topic := range topics {
-		entries = append(entries, topic+" "+model.ByteSize(bytesByTopic[topic]))
+		entries = append(entries, topic+" "+text.ByteSize(bytesByTopic[topic]))
 	}
-	return cmp.Or(model.FirstOf(entries, FewLines, ", "), "none")
+	return cmp.Or(text.FirstOf(entries, FewLines, ", "), "none")
 }
 
 // registeredSince returns a phrase such as " since 2024-05-01 12:00:00" to follow the word
 // "registered". It returns "" if the broker's registration time is unknown.
 func (e *explainer) registeredSince(id int32) string {
-	registration, _ := e.readZnode(model.BrokerIDPath(id))
+	registration, _ := e.readZnode(znode.BrokerIDPath(id))
 	createdMillis := registration.Stat.Ctime
 	if createdMillis <= 0 {
 		return ""

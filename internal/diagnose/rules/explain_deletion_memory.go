@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -76,6 +77,6 @@ func (e *explainer) addEligibilityFacts(topic string) {
 			when = "when no replica is in ReplicaDeletionStarted"
 		}
 		e.Facts = append(e.Facts, memoryEvidence("%s in ReplicaDeletionIneligible, back to OfflineReplica %s",
-			model.Plural(ineligible, "replica"), when))
+			text.Plural(ineligible, "replica"), when))
 	}
 }

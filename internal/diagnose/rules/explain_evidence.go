@@ -1,49 +1,54 @@
 package rules
 
-import "kstate/model"
+import (
+	"kstate/internal/util/text"
+	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
+)
 
 // This file chooses the znodes that an explanation cites as evidence for a finding.
 
 // evidenceOf returns the znodes that serve as evidence for f. There is at least one.
-func (e *explainer) evidenceOf(f *model.Finding) []model.Evidence {
+func (e *explainer) evidenceOf(f *finding.Finding) []finding.Evidence {
 	s := f.About()
 	switch {
-	case model.ParsePath(f.Path).Kind == model.TopicPartitionZnode:
+	case znode.ParsePath(f.Path).Kind == znode.TopicPartitionZnode:
 		// A partition's own znode has no content, so cite its topic instead.
-		return []model.Evidence{e.znodeEvidence(model.TopicPath(s.Topic))}
+		return []finding.Evidence{e.znodeEvidence(znode.TopicPath(s.Topic))}
 	case f.Path != "":
-		return []model.Evidence{e.znodeEvidence(f.Path)}
+		return []finding.Evidence{e.znodeEvidence(f.Path)}
 	case len(f.Topics) > 0:
-		var evidence []model.Evidence
+		var evidence []finding.Evidence
 		for _, topic := range f.Topics {
-			evidence = append(evidence, e.znodeEvidence(model.TopicPath(topic)))
+			evidence = append(evidence, e.znodeEvidence(znode.TopicPath(topic)))
 		}
 		return evidence
 	case s.Kind == model.PartitionSubject:
 		tp := model.TP(s.Topic, s.Partition)
 		if p := e.view.Partition(tp); p != nil && p.Assignment != nil {
-			return []model.Evidence{e.stateEvidence(tp), e.assignmentEvidence(tp, p)}
+			return []finding.Evidence{e.stateEvidence(tp), e.assignmentEvidence(tp, p)}
 		}
-		return []model.Evidence{e.znodeEvidence(model.TopicPath(s.Topic))}
+		return []finding.Evidence{e.znodeEvidence(znode.TopicPath(s.Topic))}
 	case s.Kind == model.TopicSubject:
-		return []model.Evidence{e.znodeEvidence(model.TopicPath(s.Topic))}
+		return []finding.Evidence{e.znodeEvidence(znode.TopicPath(s.Topic))}
 	case s.Kind == model.BrokerSubject:
-		return []model.Evidence{e.registrationEvidence(s.Broker, e.view.Broker(s.Broker))}
+		return []finding.Evidence{e.registrationEvidence(s.Broker, e.view.Broker(s.Broker))}
 	}
-	return []model.Evidence{e.controllerEvidence()}
+	return []finding.Evidence{e.controllerEvidence()}
 }
 
 // znodeEvidence returns evidence that briefly describes the znode at path, which may be of any kind.
-func (e *explainer) znodeEvidence(path string) model.Evidence {
+func (e *explainer) znodeEvidence(path string) finding.Evidence {
 	description := "it exists"
-	switch ref := model.ParsePath(path); ref.Kind {
-	case model.TopicZnode:
+	switch ref := znode.ParsePath(path); ref.Kind {
+	case znode.TopicZnode:
 		if t := e.view.Topic(ref.Topic); t != nil {
-			description = model.Plural(t.PartitionCount(), "partition")
+			description = text.Plural(t.PartitionCount(), "partition")
 		}
-	case model.ConfigEntityZnode:
-		description = "the configuration for " + model.ChildName(path)
-	case model.PartitionStateZnode:
+	case znode.ConfigEntityZnode:
+		description = "the configuration for " + znode.ChildName(path)
+	case znode.PartitionStateZnode:
 		return e.stateEvidence(ref.TopicPartition())
 	}
 
@@ -54,8 +59,8 @@ func (e *explainer) znodeEvidence(path string) model.Evidence {
 }
 
 // stateEvidenceOfFirstFew returns the state znodes of the first few partitions in list as evidence.
-func (e *explainer) stateEvidenceOfFirstFew(list []model.TopicPartition) []model.Evidence {
-	var out []model.Evidence
+func (e *explainer) stateEvidenceOfFirstFew(list []model.TopicPartition) []finding.Evidence {
+	var out []finding.Evidence
 	for _, tp := range list[:min(len(list), maxItemsShown)] {
 		out = append(out, e.stateEvidence(tp))
 	}

@@ -1,22 +1,26 @@
 package rules
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
+)
 
 // explainInFlux explains a topic or partition that is still being created or that kept changing while
 // kstate read it. It returns noSuchSubject if neither applies. It also returns noSuchSubject if the
 // subject has an error-level finding.
 func (e *explainer) explainInFlux() opening {
 	s := e.Subject
-	hasError := len(e.Problems) > 0 && e.Problems[0].Severity == model.SeverityError
+	hasError := len(e.Problems) > 0 && e.Problems[0].Severity == finding.SeverityError
 	if s.Topic == "" || hasError {
 		return noSuchSubject
 	}
 
-	unstable := e.znodes.UnstablePaths().Only(func(ref model.ZnodeRef) bool {
+	unstable := e.znodes.UnstablePaths().Only(func(ref znode.ZnodeRef) bool {
 		if ref.Topic != s.Topic {
 			return false
 		}
-		return s.Kind == model.TopicSubject || ref.Kind == model.TopicZnode || ref.Partition == s.Partition
+		return s.Kind == model.TopicSubject || ref.Kind == znode.TopicZnode || ref.Partition == s.Partition
 	})
 	if unstable != nil && !unstable.Members() {
 		e.State = notKnown

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file explains problems with Kafka's internal topics, whose leaders coordinate consumer groups and
@@ -11,16 +12,16 @@ import (
 
 // coordinatorCauses returns a cause naming the clients that have no coordinator while tp is offline.
 // It returns nil unless tp belongs to one of Kafka's internal topics.
-func (e *explainer) coordinatorCauses(tp model.TopicPartition) []model.Cause {
+func (e *explainer) coordinatorCauses(tp model.TopicPartition) []finding.Cause {
 	internal, ok := internalTopics[tp.Topic]
 	if !ok {
 		return nil
 	}
-	return []model.Cause{{
+	return []finding.Cause{{
 		Kind: string(CoordinatorUnavailable),
 		Text: fmt.Sprintf("the %ss that map to this partition have no coordinator and %s",
 			internal.client, internal.stalled),
-		Evidence: []model.Evidence{e.stateEvidence(tp)},
+		Evidence: []finding.Evidence{e.stateEvidence(tp)},
 	}}
 }
 

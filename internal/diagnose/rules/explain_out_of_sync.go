@@ -7,7 +7,9 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file explains why a partition's replicas are out of sync. A replica either has an outage, meaning
@@ -15,12 +17,12 @@ import (
 // from a finding; see Rule.Explain.
 
 // explainUnderMinISR fills in the cause for a partition whose ISR is smaller than min.insync.replicas.
-func (e *explainer) explainUnderMinISR(tp model.TopicPartition, p *model.Partition, cause *model.Cause) {
+func (e *explainer) explainUnderMinISR(tp model.TopicPartition, p *model.Partition, cause *finding.Cause) {
 	cause.Text = "acks=all writes are being rejected: it " + e.tooFewInSync(tp, p)
 
 	blockedBy, evidence := e.outOfSyncEvidence(tp, p)
 	cause.BlockedBy = blockedBy
-	cause.Evidence = []model.Evidence{e.stateEvidence(tp), e.settingEvidence(tp.Topic, p.Leader(), config.MinISR)}
+	cause.Evidence = []finding.Evidence{e.stateEvidence(tp), e.settingEvidence(tp.Topic, p.Leader(), config.MinISR)}
 	cause.Evidence = append(cause.Evidence, evidence...)
 }
 
@@ -28,15 +30,15 @@ func (e *explainer) explainUnderMinISR(tp model.TopicPartition, p *model.Partiti
 // reasons, for a partition that is rejecting acks=all writes.
 func (e *explainer) tooFewInSync(tp model.TopicPartition, p *model.Partition) string {
 	reasons, _ := e.outOfSyncReasons(tp, p)
-	inSync := model.Plural(len(p.ISR()), "replica")
+	inSync := text.Plural(len(p.ISR()), "replica")
 	return fmt.Sprintf("has %s in sync but needs %d", inSync, e.minISR.Effective(tp.Topic, p)) + becauseClause(reasons)
 }
 
 // explainUnderReplicated fills in the cause for a partition with replicas outside its ISR.
-func (e *explainer) explainUnderReplicated(tp model.TopicPartition, p *model.Partition, cause *model.Cause) {
+func (e *explainer) explainUnderReplicated(tp model.TopicPartition, p *model.Partition, cause *finding.Cause) {
 	blockedBy, evidence := e.outOfSyncEvidence(tp, p)
 	cause.BlockedBy = blockedBy
-	cause.Evidence = append([]model.Evidence{e.stateEvidence(tp)}, evidence...)
+	cause.Evidence = append([]finding.Evidence{e.stateEvidence(tp)}, evidence...)
 
 	// Keep the finding's text if no reason is known, or if explainUnderMinISR already gives the reasons.
 	reasons, explained := e.outOfSyncReasons(tp, p)
@@ -52,7 +54,7 @@ func (e *explainer) explainUnderReplicated(tp model.TopicPartition, p *model.Par
 // inSyncCountPhrase returns a phrase such as "has only 2 of 3 replicas in sync" for an under-replicated partition.
 func inSyncCountPhrase(p *model.Partition) string {
 	inSync := slices.DeleteFunc(slices.Clone(p.ISR()), p.IsObserver)
-	return fmt.Sprintf("has only %d of %s in sync", len(inSync), model.Plural(len(p.SyncReplicas()), "replica"))
+	return fmt.Sprintf("has only %d of %s in sync", len(inSync), text.Plural(len(p.SyncReplicas()), "replica"))
 }
 
 // outOfSyncReasons describes why a partition's replicas are out of sync. Replicas that lag for no
@@ -120,7 +122,7 @@ func becauseClause(reasons []string) string {
 }
 
 // outOfSyncEvidence returns the blockers and evidence that explain why a partition's replicas are out of sync.
-func (e *explainer) outOfSyncEvidence(tp model.TopicPartition, p *model.Partition) ([]string, []model.Evidence) {
+func (e *explainer) outOfSyncEvidence(tp model.TopicPartition, p *model.Partition) ([]string, []finding.Evidence) {
 	blockedBy, evidence := e.outages(tp, outOfSync(p))
 	for _, id := range e.catchingUp(tp, p) {
 		if lag, _ := e.lagCause(tp, p, id); lag != nil {
@@ -133,7 +135,7 @@ func (e *explainer) outOfSyncEvidence(tp model.TopicPartition, p *model.Partitio
 
 // addLagEvidence adds evidence to the cause, showing why the broker is lagging. It examines only the
 // first few of the given partitions and uses the first reason it finds.
-func (e *explainer) addLagEvidence(cause *model.Cause, id int32, lagging []model.TopicPartition) {
+func (e *explainer) addLagEvidence(cause *finding.Cause, id int32, lagging []model.TopicPartition) {
 	if lag, _, _ := e.firstLagCause(id, lagging); lag != nil {
 		cause.Evidence = append(cause.Evidence, lag.Evidence...)
 	}

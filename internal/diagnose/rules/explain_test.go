@@ -11,6 +11,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 func TestExplanationJSONMatchesGolden(t *testing.T) {
@@ -18,7 +20,7 @@ func TestExplanationJSONMatchesGolden(t *testing.T) {
 	leadership := mustExplain(t, OfCluster(clusterOfReport(t, "35-auto-rebalance-imbalance")), model.LeadershipSubject, "")
 
 	var got strings.Builder
-	for _, e := range []*model.Explanation{partition, leadership} {
+	for _, e := range []*finding.Explanation{partition, leadership} {
 		if err := WriteJSON(&got, e); err != nil {
 			t.Fatal(err)
 		}
@@ -132,7 +134,7 @@ func TestDeleteMarkerWithChildrenIsNotRemovable(t *testing.T) {
 
 func TestMalformedControllerEpochIsNotBlamedForOfflinePartition(t *testing.T) {
 	cluster := clusterOfReport(t, "20-isr-only-member-dead")
-	cluster.Apply(persistentZnode(model.ControllerEpochPath, "x"))
+	cluster.Apply(persistentZnode(znode.ControllerEpochPath, "x"))
 
 	e := mustExplain(t, OfCluster(cluster), model.PartitionSubject, "payments-0")
 
@@ -149,8 +151,8 @@ func TestMinISRAboveReplicaCountDependsOnRelease(t *testing.T) {
 		"/brokers/ids/1":                  registration,
 		"/controller_epoch":               "1",
 		"/brokers/topics/t":               `{"version":2,"partitions":{"0":[1]},"adding_replicas":{},"removing_replicas":{}}`,
-		model.TopicPartitionStatePath(tp): `{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`,
-		model.TopicConfigPath("t"):        `{"version":1,"config":{"min.insync.replicas":"2"}}`,
+		znode.TopicPartitionStatePath(tp): `{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`,
+		znode.TopicConfigPath("t"):        `{"version":1,"config":{"min.insync.replicas":"2"}}`,
 	}
 
 	tests := []struct {
@@ -178,8 +180,8 @@ func TestMinISRAboveReplicaCountDependsOnRelease(t *testing.T) {
 			effective := cluster.MinISR().Effective("t", cluster.View().Partition(tp))
 			checkEqual(t, "effective minimum exceeds the one replica", effective > 1, tt.wantRejected)
 
-			warned := slices.ContainsFunc(OfCluster(cluster).Findings(), func(f model.Finding) bool {
-				return f.Kind == "min-isr-above-replicas" && f.Severity == model.SeverityWarning
+			warned := slices.ContainsFunc(OfCluster(cluster).Findings(), func(f finding.Finding) bool {
+				return f.Kind == "min-isr-above-replicas" && f.Severity == finding.SeverityWarning
 			})
 			checkEqual(t, "has a warning", warned, tt.wantWarning)
 		})

@@ -5,21 +5,22 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file works out which of a partition's replicas could be elected leader. It previews an election and
 // adds what is known about each candidate's broker and log directory.
 
 // replicaVerdicts reports, for each of a partition's replicas, whether it could be elected leader now.
-func (e *explainer) replicaVerdicts(tp model.TopicPartition, p *model.Partition) []model.ReplicaVerdict {
+func (e *explainer) replicaVerdicts(tp model.TopicPartition, p *model.Partition) []finding.ReplicaVerdict {
 	isOnline := func(id int32) bool { return e.view.IsReplicaOnline(id, tp, false) }
 	hasOnlineISR := p.Leadership != nil && slices.ContainsFunc(p.Leadership.ISR, isOnline)
 
-	verdicts := make([]model.ReplicaVerdict, 0, len(p.Assignment.Replicas))
+	verdicts := make([]finding.ReplicaVerdict, 0, len(p.Assignment.Replicas))
 	for _, candidate := range e.preview(tp, model.OfflineStrategy).Verdict.Candidates {
 		id := candidate.Broker
 		replica, _ := p.Replica(id)
-		verdict := model.ReplicaVerdict{
+		verdict := finding.ReplicaVerdict{
 			Broker:   id,
 			Live:     e.view.IsLive(id),
 			InISR:    candidate.InISR && p.Leadership != nil,

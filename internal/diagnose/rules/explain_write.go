@@ -6,12 +6,12 @@ import (
 
 	"kstate/internal/util/jsonout"
 	"kstate/internal/util/term"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // WriteText writes e to w as text. The limit argument caps the number of causes and the number of
 // rows in each table. A limit of 0 shows everything.
-func WriteText(w io.Writer, e *model.Explanation, limit int) error {
+func WriteText(w io.Writer, e *finding.Explanation, limit int) error {
 	p := term.NewPrinter(w)
 	shortenEvidence := p.OnTerminal() && limit > 0
 
@@ -30,7 +30,7 @@ func WriteText(w io.Writer, e *model.Explanation, limit int) error {
 
 		// Cut a long list of evidence below a heading, unless that would hide only one line.
 		evidence := countLeadingLines(lines, isEvidenceLine)
-		if shortenEvidence && line.Kind == model.HeadingLine && evidence > evidenceShown+1 {
+		if shortenEvidence && line.Kind == finding.HeadingLine && evidence > evidenceShown+1 {
 			for i := range evidenceShown {
 				printLine(p, &lines[i], e)
 			}
@@ -46,7 +46,7 @@ func WriteText(w io.Writer, e *model.Explanation, limit int) error {
 const evidenceShown = 8
 
 // countLeadingLines returns the number of consecutive lines at the start of lines that match.
-func countLeadingLines(lines []model.ExplanationLine, matches func(*model.ExplanationLine) bool) int {
+func countLeadingLines(lines []finding.ExplanationLine, matches func(*finding.ExplanationLine) bool) int {
 	n := 0
 	for n < len(lines) && matches(&lines[n]) {
 		n++
@@ -54,19 +54,19 @@ func countLeadingLines(lines []model.ExplanationLine, matches func(*model.Explan
 	return n
 }
 
-func isTableRow(line *model.ExplanationLine) bool {
+func isTableRow(line *finding.ExplanationLine) bool {
 	return line.Parts != nil && line.Parts.Cells != nil
 }
 
-func isEvidenceLine(line *model.ExplanationLine) bool { return line.Kind == model.EvidenceLine }
+func isEvidenceLine(line *finding.ExplanationLine) bool { return line.Kind == finding.EvidenceLine }
 
 // printTable prints lines as a table, using the first line as the header. To save space on a terminal, it
 // omits columns whose values are all unknown, since the explanation lists its unknowns separately.
-func printTable(p *term.Printer, lines []model.ExplanationLine) {
+func printTable(p *term.Printer, lines []finding.ExplanationLine) {
 	hasKnownValue := make([]bool, len(lines[0].Parts.Cells))
 	for _, line := range lines[1:] {
 		for column, cell := range line.Parts.Cells {
-			if cell != model.UnknownCell {
+			if cell != finding.UnknownCell {
 				hasKnownValue[column] = true
 			}
 		}
@@ -93,19 +93,19 @@ func printTable(p *term.Printer, lines []model.ExplanationLine) {
 }
 
 // printLine prints one line of e that isn't part of a table, in the style for its kind.
-func printLine(p *term.Printer, line *model.ExplanationLine, e *model.Explanation) {
+func printLine(p *term.Printer, line *finding.ExplanationLine, e *finding.Explanation) {
 	switch line.Kind {
-	case model.AnswerLine:
+	case finding.AnswerLine:
 		style := answerStyle(e)
 		p.Verdict(style, style.Of(line.Text))
-	case model.BlockingLine: // a blocking cause
+	case finding.BlockingLine: // a blocking cause
 		printCause(p, line, term.Bad)
-	case model.RemarkLine: // any other cause
+	case finding.RemarkLine: // any other cause
 		printCause(p, line, term.Warn)
-	case model.RemedyLine: // a remedy
+	case finding.RemedyLine: // a remedy
 		label := line.Text[:line.Indent]
 		p.Item(labelStyle(line.Parts.Case).Of(label), remedySpans(line.Parts.Remedy)...)
-	case model.HeadingLine:
+	case finding.HeadingLine:
 		if line.Parts != nil {
 			// The line stands for the entries that were omitted from a list.
 			p.More(line.Parts.More)
@@ -119,7 +119,7 @@ func printLine(p *term.Printer, line *model.ExplanationLine, e *model.Explanatio
 
 // printCause prints a line that describes a cause, prefixed with the given style's symbol. If the
 // line describes an effect, it is indented and has no symbol.
-func printCause(p *term.Printer, line *model.ExplanationLine, style term.Style) {
+func printCause(p *term.Printer, line *finding.ExplanationLine, style term.Style) {
 	isEffect := strings.HasPrefix(line.Text, " ")
 	if isEffect {
 		p.Item(style.Of(line.Text[:line.Indent]), term.Plain.Of(line.Text[line.Indent:]))
@@ -130,7 +130,7 @@ func printCause(p *term.Printer, line *model.ExplanationLine, style term.Style) 
 
 // labelStyle returns the style for a remedy's label. The style is term.Good if r is nil or
 // satisfies isFullRemedy, and term.Warn otherwise.
-func labelStyle(r *model.Remedy) term.Style {
+func labelStyle(r *finding.Remedy) term.Style {
 	if r != nil && !isFullRemedy(r) {
 		return term.Warn
 	}
@@ -139,7 +139,7 @@ func labelStyle(r *model.Remedy) term.Style {
 
 // answerStyle returns the style for an explanation's answer. It returns term.Good only if the
 // subject is known to be healthy and there are no causes to show.
-func answerStyle(e *model.Explanation) term.Style {
+func answerStyle(e *finding.Explanation) term.Style {
 	switch {
 	case e.Found:
 		return term.Bad
@@ -150,6 +150,6 @@ func answerStyle(e *model.Explanation) term.Style {
 }
 
 // WriteJSON writes e to w as a single JSON object.
-func WriteJSON(w io.Writer, e *model.Explanation) error {
+func WriteJSON(w io.Writer, e *finding.Explanation) error {
 	return jsonout.NewEncoder(w, jsonout.Indented).Encode(e)
 }

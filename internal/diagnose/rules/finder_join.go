@@ -3,20 +3,20 @@ package rules
 import (
 	"slices"
 
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // Join merges the findings from the znodes with those from Checker.OfFrame, which only the running
 // dashboard can see. It drops a finding if one in the other list duplicates or contradicts it. If
 // fromFrame is empty, Join returns fromZnodes unchanged.
-func Join(fromZnodes, fromFrame []model.Finding) []model.Finding {
+func Join(fromZnodes, fromFrame []finding.Finding) []finding.Finding {
 	if len(fromFrame) == 0 {
 		return fromZnodes
 	}
 
 	// For these two kinds, a finding that is based on querying the broker has more details.
-	fromFrame = slices.DeleteFunc(slices.Clone(fromFrame), func(f model.Finding) bool {
-		isDuplicate := func(other model.Finding) bool { return other.Kind == f.Kind && *other.Broker == *f.Broker }
+	fromFrame = slices.DeleteFunc(slices.Clone(fromFrame), func(f finding.Finding) bool {
+		isDuplicate := func(other finding.Finding) bool { return other.Kind == f.Kind && *other.Broker == *f.Broker }
 		return f.Is(BrokerSilent, LogDirOffline) && slices.ContainsFunc(fromZnodes, isDuplicate)
 	})
 
@@ -28,7 +28,7 @@ func Join(fromZnodes, fromFrame []model.Finding) []model.Finding {
 
 // supersededByFrame returns a function that reports whether a finding from the znodes is duplicated or
 // contradicted by one in fromFrame.
-func supersededByFrame(fromFrame []model.Finding) func(model.Finding) bool {
+func supersededByFrame(fromFrame []finding.Finding) func(finding.Finding) bool {
 	frameKinds := map[Kind]bool{}
 	blockedTopics := map[string]bool{}
 	for i := range fromFrame {
@@ -39,7 +39,7 @@ func supersededByFrame(fromFrame []model.Finding) func(model.Finding) bool {
 		}
 	}
 
-	return func(f model.Finding) bool {
+	return func(f finding.Finding) bool {
 		switch kind := f.Kind; kind {
 		case DeletionNotBlocked:
 			return blockedTopics[f.Topic]
@@ -48,7 +48,7 @@ func supersededByFrame(fromFrame []model.Finding) func(model.Finding) bool {
 			return frameKinds[BrokerDrained]
 		case ListenerUnreachable, BrokerInNoISR:
 			// A broker that was killed in the lab stays registered for a while. Its address isn't at fault.
-			return slices.ContainsFunc(fromFrame, func(other model.Finding) bool {
+			return slices.ContainsFunc(fromFrame, func(other finding.Finding) bool {
 				return isKilledLabBroker(&other) && *other.Broker == *f.Broker
 			})
 		case ControllerZnodeEdited:

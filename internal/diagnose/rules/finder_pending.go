@@ -6,6 +6,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // The same znodes can mean routine work or a real problem, depending on how long they have been
@@ -14,14 +16,14 @@ import (
 // overdue or stuck. This file applies that status to the findings that the task would resolve.
 
 // topicTask returns the ID of the task of the given kind for f's topic.
-func topicTask(kind state.TaskKind, f *model.Finding) state.TaskID {
+func topicTask(kind state.TaskKind, f *finding.Finding) state.TaskID {
 	return state.TaskID{Kind: kind, Topic: f.About().Topic}
 }
 
 // applyTaskStatus adjusts f according to the status of the controller task that would resolve it. If
 // the task is in progress, f becomes informational. If the task is overdue, f becomes at least a
 // warning. If it is stuck, the controller is recorded as f's cause.
-func (r *finder) applyTaskStatus(f *model.Finding) {
+func (r *finder) applyTaskStatus(f *finding.Finding) {
 	id, progressText := r.taskOf(f)
 
 	// A finding has no progress text if it affects clients right now. Its severity doesn't depend on its age.
@@ -45,9 +47,9 @@ func (r *finder) applyTaskStatus(f *model.Finding) {
 }
 
 // markFindingInProgress turns f into an informational note with the given text.
-func markFindingInProgress(f *model.Finding, progressText string) {
+func markFindingInProgress(f *finding.Finding, progressText string) {
 	f.InProgress = true
-	f.Severity = model.SeverityInfo
+	f.Severity = finding.SeverityInfo
 	f.Because = ""
 
 	// A deletion's own text already says that it is in progress, and also what is left on the disks.
@@ -60,7 +62,7 @@ func markFindingInProgress(f *model.Finding, progressText string) {
 // requestPaths returns the path of the request znode if f reports an election or deletion in
 // progress. It returns nil for other findings. The znode helps to date the finding, because the
 // work can't have begun before it was requested.
-func (r *finder) requestPaths(f *model.Finding) []string {
+func (r *finder) requestPaths(f *finding.Finding) []string {
 	if !f.InProgress {
 		return nil
 	}
@@ -71,9 +73,9 @@ func (r *finder) requestPaths(f *model.Finding) []string {
 
 	switch id.Kind {
 	case state.HandleElection:
-		return []string{model.PreferredReplicaElectionPath}
+		return []string{znode.PreferredReplicaElectionPath}
 	case state.DeleteTopic:
-		return []string{model.DeleteTopicPath(id.Topic)}
+		return []string{znode.DeleteTopicPath(id.Topic)}
 	}
 	return nil
 }
@@ -90,7 +92,7 @@ func findControllerNotDraining(r *finder) {
 
 // addUnfinishedTasks appends the controller's unfinished tasks to f's text and sets f.Since from the task
 // that has been idle longest.
-func (r *finder) addUnfinishedTasks(f *model.Finding, tasks []state.Task) {
+func (r *finder) addUnfinishedTasks(f *finding.Finding, tasks []state.Task) {
 	if len(tasks) == 0 {
 		return
 	}
@@ -102,18 +104,18 @@ func (r *finder) addUnfinishedTasks(f *model.Finding, tasks []state.Task) {
 
 // awaitsController reports whether f will be resolved by a step that the controller is about to take.
 // That excludes reassignments and their throttles, which are waiting for the brokers to replicate.
-func awaitsController(f *model.Finding) bool {
+func awaitsController(f *finding.Finding) bool {
 	return f.InProgress && !f.Is(ReassignmentInProgress, ReassignmentThrottled, LeftoverThrottle)
 }
 
 // workInProgress is a pseudo-rule that isn't in the rule table. Findings that are in progress share
 // one line of output whatever their kinds, and this rule supplies that line's wording.
-var workInProgress = &Rule{Severity: model.SeverityInfo, Many: "changes are in progress", Label: "in progress"}
+var workInProgress = &Rule{Severity: finding.SeverityInfo, Many: "changes are in progress", Label: "in progress"}
 
 // markOverdue raises f to at least a warning and appends the possible causes of the delay to its text.
-func (r *finder) markOverdue(f *model.Finding, task state.Task) {
-	if f.Severity == model.SeverityInfo {
-		f.Severity = model.SeverityWarning
+func (r *finder) markOverdue(f *finding.Finding, task state.Task) {
+	if f.Severity == finding.SeverityInfo {
+		f.Severity = finding.SeverityWarning
 	}
 
 	hasDetails := f.Headline != ""
@@ -125,9 +127,9 @@ func (r *finder) markOverdue(f *model.Finding, task state.Task) {
 }
 
 // addProgress adds the followers' replication progress on tp to f, if it is known.
-func (r *finder) addProgress(f *model.Finding, tp model.TopicPartition, followers []int32) {
+func (r *finder) addProgress(f *finding.Finding, tp model.TopicPartition, followers []int32) {
 	if progress := r.Progress(tp, followers); progress != nil {
-		f.Reported = &model.Reported{CopyProgress: progress}
+		f.Reported = &finding.Reported{CopyProgress: progress}
 		appendDetails(f, ": %s", progress)
 	}
 }

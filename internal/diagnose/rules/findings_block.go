@@ -6,7 +6,8 @@ import (
 
 	"kstate/internal/cluster/report"
 	"kstate/internal/util/term"
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/finding"
 )
 
 // FewLines is the largest number of findings of one kind that get a line each. If there are more,
@@ -22,20 +23,20 @@ func NameSubjects(subjects []string, maxNames int) string {
 	}
 
 	limit := cmp.Or(maxNames, len(subjects))
-	return model.Printable(model.FirstOf(subjects, limit, ", "))
+	return text.Printable(text.FirstOf(subjects, limit, ", "))
 }
 
 // A Block is a group of related findings, formatted for kstate audit and kstate migrate check.
 type Block struct {
-	Severity model.Severity // the highest severity in the block
-	Cause    []term.Span    // the findings' common cause, printed above them; nil if there is none
-	Lines    []BlockLine    // the findings
-	Notes    []BlockNote    // explanations and remedies
+	Severity finding.Severity // the highest severity in the block
+	Cause    []term.Span      // the findings' common cause, printed above them; nil if there is none
+	Lines    []BlockLine      // the findings
+	Notes    []BlockNote      // explanations and remedies
 }
 
 // A BlockLine is one line of a Block. It describes a single finding or several of the same kind.
 type BlockLine struct {
-	Severity model.Severity
+	Severity finding.Severity
 	Text     []term.Span
 }
 
@@ -81,11 +82,11 @@ func PrintNamesCut(p *term.Printer, maxNames int) {
 }
 
 // remedySpans converts the parts of a remedy into styled spans, highlighting its commands and side effects.
-func remedySpans(parts []model.RemedyPart) []term.Span {
+func remedySpans(parts []finding.RemedyPart) []term.Span {
 	styles := [...]term.Style{
-		model.RemedyWords:       term.Plain,
-		model.RemedyCommand:     term.Command,
-		model.RemedySideEffects: term.Removed,
+		finding.RemedyWords:       term.Plain,
+		finding.RemedyCommand:     term.Command,
+		finding.RemedySideEffects: term.Removed,
 	}
 
 	spans := make([]term.Span, len(parts))

@@ -9,7 +9,9 @@ import (
 	"time"
 
 	"kstate/internal/util/term"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file turns a paragraph's findings into lines of text. See findings_text.go for an example. The
@@ -17,12 +19,12 @@ import (
 
 // A bundle is a group of findings, normally of the same kind, that are shown on one line.
 type bundle struct {
-	findings []*model.Finding
+	findings []*finding.Finding
 	rule     *Rule // supplies the wording; it is workInProgress for the line about ongoing work
 }
 
-func singleBundle(f *model.Finding) bundle {
-	return bundle{findings: []*model.Finding{f}, rule: Of(f)}
+func singleBundle(f *finding.Finding) bundle {
+	return bundle{findings: []*finding.Finding{f}, rule: Of(f)}
 }
 
 // bundles groups the paragraph's effects into output lines. Findings of one kind share a line if
@@ -34,7 +36,7 @@ func (p *paragraph) bundles(maxLinesPerKind int) []bundle {
 		return []bundle{{findings: p.effects, rule: workInProgress}}
 	}
 
-	effectsByKind := map[Kind][]*model.Finding{}
+	effectsByKind := map[Kind][]*finding.Finding{}
 	for _, f := range p.effects {
 		countedByCause := p.cause != nil && f.Is(ReplicaOnMissingBroker)
 		if !countedByCause {
@@ -65,7 +67,7 @@ func (b bundle) text(maxNames int) string {
 		return b.rule.Label + ": " + progressNote(b.findings, format)
 	}
 	if len(b.findings) == 1 {
-		return model.Printable(b.findings[0].Text)
+		return text.Printable(b.findings[0].Text)
 	}
 
 	// If there are too many partitions to name, count them by topic instead.
@@ -75,7 +77,7 @@ func (b bundle) text(maxNames int) string {
 		for i, f := range b.findings {
 			partitions[i] = partitionOf(f)
 		}
-		return b.headline() + ": " + model.Printable(countByTopic(partitions, min(maxNames, FewLines)))
+		return b.headline() + ": " + text.Printable(countByTopic(partitions, min(maxNames, FewLines)))
 	}
 
 	subjects := make([]string, len(b.findings))
@@ -97,8 +99,8 @@ func (b bundle) spans(headlineStyle term.Style, maxNames int) []term.Span {
 }
 
 // severity returns the highest severity among the bundle's findings.
-func (b bundle) severity() model.Severity {
-	mostSevere := slices.MinFunc(b.findings, func(x, y *model.Finding) int {
+func (b bundle) severity() finding.Severity {
+	mostSevere := slices.MinFunc(b.findings, func(x, y *finding.Finding) int {
 		return mostSevereFirst(x.Severity, y.Severity)
 	})
 	return mostSevere.Severity
@@ -122,7 +124,7 @@ func sinceText(unixMillis int64) string {
 }
 
 // subjectOf returns a short name for f's subject, such as a znode path, topic, partition or broker ID.
-func subjectOf(f *model.Finding) string {
+func subjectOf(f *finding.Finding) string {
 	switch {
 	case Of(f).ByPath:
 		return f.Path
@@ -133,7 +135,7 @@ func subjectOf(f *model.Finding) string {
 	case f.Broker != nil:
 		return strconv.Itoa(int(*f.Broker))
 	case len(f.Topics) > 0:
-		return model.FirstOf(f.Topics, maxItemsShown, " and ")
+		return text.FirstOf(f.Topics, maxItemsShown, " and ")
 	}
 	return cmp.Or(f.Path, f.Endpoint)
 }

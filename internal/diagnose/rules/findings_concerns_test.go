@@ -3,18 +3,18 @@ package rules
 import (
 	"testing"
 
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // Each finding's remedies are in order already, but those of a later finding may do less harm.
 func TestFixesOfSeveralFindingsBeginWithTheLeastHarmful(t *testing.T) {
-	findingWith := func(remedy model.Remedy) *model.Finding {
-		return &model.Finding{Remedies: []model.Remedy{remedy}}
+	findingWith := func(remedy finding.Remedy) *finding.Finding {
+		return &finding.Finding{Remedies: []finding.Remedy{remedy}}
 	}
-	findings := []*model.Finding{
-		findingWith(model.Remedy{Do: "lose records", Harm: model.LosesRecords}),
-		findingWith(model.Remedy{Do: "stop writes", Harm: model.HarmsWrites}),
-		findingWith(model.Remedy{Do: "retreat", Retreat: true}),
+	findings := []*finding.Finding{
+		findingWith(finding.Remedy{Do: "lose records", Harm: finding.LosesRecords}),
+		findingWith(finding.Remedy{Do: "stop writes", Harm: finding.HarmsWrites}),
+		findingWith(finding.Remedy{Do: "retreat", Retreat: true}),
 	}
 
 	order := ""

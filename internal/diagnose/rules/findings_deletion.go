@@ -5,7 +5,9 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file words the finding about a blocked topic deletion. A blocker is one thing that the
@@ -13,15 +15,15 @@ import (
 
 // addBlockedDeletion adds and returns a finding that describes what is blocking the topic's deletion.
 // The first blocker is treated as the root cause.
-func (r *finder) addBlockedDeletion(topic string, blockers []blocker) *model.Finding {
+func (r *finder) addBlockedDeletion(topic string, blockers []blocker) *finding.Finding {
 	first := blockers[0]
 	brokerIDs, others := r.splitBlockers(blockers)
-	f := model.Finding{
+	f := finding.Finding{
 		Topic:   topic,
 		Because: first.root(),
-		Waits: &model.Blockers{
+		Waits: &finding.Blockers{
 			Brokers: brokerIDs,
-			Other:   model.FirstOf(others, 1, ""),
+			Other:   text.FirstOf(others, 1, ""),
 			Doubted: first.uncertain,
 		},
 	}
@@ -76,7 +78,7 @@ func (c *knownCluster) blockersText(blockers []blocker) string {
 	if brokerIDs != nil {
 		phrases = slices.Insert(phrases, 0, state.NameFirstBrokers(brokerIDs, maxItemsShown))
 	}
-	return model.FirstOf(phrases, maxItemsShown, ", ")
+	return text.FirstOf(phrases, maxItemsShown, ", ")
 }
 
 // splitBlockers divides a deletion's blockers into two groups. It returns the IDs of the

@@ -7,14 +7,16 @@ import (
 	"strings"
 
 	"kstate/internal/util/term"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // NamePartitions describes the given partitions. A short list is spelled out, and a longer one is
 // summarized as counts per topic, largest first.
 func NamePartitions(list []model.TopicPartition) string {
 	if len(list) <= FewLines+1 {
-		return model.FirstOf(list, len(list), ", ")
+		return text.FirstOf(list, len(list), ", ")
 	}
 	if topics := topicsOf(list); len(topics) == 1 {
 		return fmt.Sprintf("%d partitions in %s", len(list), topics[0])
@@ -36,7 +38,7 @@ func countByTopic(list []model.TopicPartition, maxTopics int) string {
 
 	// Name the most affected topics first, and Kafka's internal topics last.
 	slices.SortStableFunc(firstOfTopic, func(a, b model.TopicPartition) int {
-		return cmp.Or(model.InternalLast(a.Topic, b.Topic), counts[b.Topic]-counts[a.Topic])
+		return cmp.Or(finding.InternalLast(a.Topic, b.Topic), counts[b.Topic]-counts[a.Topic])
 	})
 
 	var phrases []string
@@ -51,7 +53,7 @@ func countByTopic(list []model.TopicPartition, maxTopics int) string {
 		remaining -= count
 	}
 	if remaining > 0 {
-		otherTopics := model.Plural(len(firstOfTopic)-maxTopics, "other topic")
+		otherTopics := text.Plural(len(firstOfTopic)-maxTopics, "other topic")
 		phrases = append(phrases, fmt.Sprintf("and %d more in %s", remaining, otherTopics))
 	}
 	return strings.Join(phrases, ", ")
@@ -90,15 +92,15 @@ func partitionNames(list []model.TopicPartition) []string {
 }
 
 // reportedPartitions returns the Finding.Reported value for a finding about the given partitions.
-func reportedPartitions(list []model.TopicPartition) *model.Reported {
-	return &model.Reported{Partitions: partitionNames(list)}
+func reportedPartitions(list []model.TopicPartition) *finding.Reported {
+	return &finding.Reported{Partitions: partitionNames(list)}
 }
 
 // Examples lists the given partitions by name, or summarizes them by topic if there are more than
 // maxItemsShown.
 func Examples(list []model.TopicPartition) string {
 	if len(list) <= maxItemsShown {
-		return model.FirstOf(list, maxItemsShown, ", ")
+		return text.FirstOf(list, maxItemsShown, ", ")
 	}
 	return countByTopic(list, FewLines)
 }

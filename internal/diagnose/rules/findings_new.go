@@ -4,7 +4,9 @@ import (
 	"iter"
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // A reportedSet is a set of previously reported findings, used to detect new ones. Findings are
@@ -19,17 +21,17 @@ type findingID struct {
 // DescribeNewFindings compares two lists of findings and returns a few lines describing those that
 // appear only in the second. It covers errors, warnings and unfinished reassignments. Each line lists
 // at most maxNames subjects. The second list is taken to be a prediction of what a change would cause.
-func DescribeNewFindings(before, after []model.Finding, maxNames int) []string {
+func DescribeNewFindings(before, after []finding.Finding, maxNames int) []string {
 	reported := make(reportedSet, len(before))
 	for i := range before {
 		f := &before[i]
 		reported[findingID{f.Kind, subjectOf(f)}] = true
 	}
 
-	var added []model.Finding
+	var added []finding.Finding
 	for i := range after {
 		f := &after[i]
-		worthMentioning := f.Severity != model.SeverityInfo || f.Is(ReassignmentInProgress)
+		worthMentioning := f.Severity != finding.SeverityInfo || f.Is(ReassignmentInProgress)
 		if !worthMentioning || reported[findingID{f.Kind, subjectOf(f)}] {
 			continue
 		}
@@ -43,7 +45,7 @@ func DescribeNewFindings(before, after []model.Finding, maxNames int) []string {
 	var lines []string
 	for _, p := range paragraphs(added) {
 		if p.cause != nil {
-			lines = append(lines, model.Printable(p.cause.Text))
+			lines = append(lines, text.Printable(p.cause.Text))
 		}
 		lines = append(lines, p.effectLines(maxNames)...)
 	}
@@ -52,8 +54,8 @@ func DescribeNewFindings(before, after []model.Finding, maxNames int) []string {
 
 // NewConcerns compares two sets of dashboard entries and returns an iterator over the entries in
 // the second set that have new findings. Each entry lists only its new subjects.
-func NewConcerns(before, after *model.Attention) iter.Seq[*model.Concern] {
-	return func(yield func(*model.Concern) bool) {
+func NewConcerns(before, after *finding.Attention) iter.Seq[*finding.Concern] {
+	return func(yield func(*finding.Concern) bool) {
 		reported := reportedSet{}
 		for c := range before.All {
 			reported.add(c)
@@ -69,7 +71,7 @@ func NewConcerns(before, after *model.Attention) iter.Seq[*model.Concern] {
 }
 
 // add records a finding for each of c's subjects.
-func (s reportedSet) add(c *model.Concern) {
+func (s reportedSet) add(c *finding.Concern) {
 	for _, tp := range c.Partitions {
 		s[findingID{c.Kind, tp.String()}] = true
 	}
@@ -79,7 +81,7 @@ func (s reportedSet) add(c *model.Concern) {
 }
 
 // unreportedPart returns a copy of c with the subjects in s removed, or nil if no subjects remain.
-func (s reportedSet) unreportedPart(c *model.Concern) *model.Concern {
+func (s reportedSet) unreportedPart(c *finding.Concern) *finding.Concern {
 	isReported := func(subject string) bool { return s[findingID{c.Kind, subject}] }
 	isReportedPartition := func(tp model.TopicPartition) bool { return isReported(tp.String()) }
 

@@ -8,32 +8,32 @@ import (
 	"testing"
 
 	"kstate/internal/diagnose/rules"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
-func offlinePartition(partition, text string) model.Finding {
-	return model.Finding{
+func offlinePartition(partition, text string) finding.Finding {
+	return finding.Finding{
 		Kind:      "offline-partition",
-		Severity:  model.SeverityError,
+		Severity:  finding.SeverityError,
 		Topic:     "t",
 		Partition: partition,
 		Text:      text,
 	}
 }
 
-func brokerDown(id int32, text string) model.Finding {
-	return model.Finding{Kind: "broker-down", Severity: model.SeverityWarning, Broker: &id, Text: text}
+func brokerDown(id int32, text string) finding.Finding {
+	return finding.Finding{Kind: "broker-down", Severity: finding.SeverityWarning, Broker: &id, Text: text}
 }
 
 var (
-	originalFindings = []model.Finding{offlinePartition("t-0", "t-0 is offline"), brokerDown(1, "broker 1 is down")}
-	rewordedFindings = []model.Finding{offlinePartition("t-0", "t-0 has no leader"), brokerDown(1, "broker 1 is still down")}
+	originalFindings = []finding.Finding{offlinePartition("t-0", "t-0 is offline"), brokerDown(1, "broker 1 is down")}
+	rewordedFindings = []finding.Finding{offlinePartition("t-0", "t-0 has no leader"), brokerDown(1, "broker 1 is still down")}
 )
 
-func newConcerns(before, after []model.Finding) []*model.Concern {
+func newConcerns(before, after []finding.Finding) []*finding.Concern {
 	return slices.Collect(rules.NewConcerns(
-		&model.Attention{Concerns: rules.Concerns(before)},
-		&model.Attention{Concerns: rules.Concerns(after)},
+		&finding.Attention{Concerns: rules.Concerns(before)},
+		&finding.Attention{Concerns: rules.Concerns(after)},
 	))
 }
 
@@ -47,7 +47,7 @@ func TestRewordedFindingIsNotNew(t *testing.T) {
 }
 
 func TestFindingAboutAnotherSubjectIsNew(t *testing.T) {
-	added := []model.Finding{offlinePartition("t-1", "t-1 is offline"), brokerDown(2, "broker 2 is down")}
+	added := []finding.Finding{offlinePartition("t-1", "t-1 is offline"), brokerDown(2, "broker 2 is down")}
 	after := slices.Concat(rewordedFindings, added)
 
 	lines := rules.DescribeNewFindings(originalFindings, after, 0)

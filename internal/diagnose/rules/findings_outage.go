@@ -5,7 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/finding"
 )
 
 // This file keeps the report of a large outage short. Normally each dead broker gets a paragraph,
@@ -16,7 +17,7 @@ import (
 // The report must be sorted by severity, and is modified in place.
 func asOneOutage(report []*paragraph) []*paragraph {
 	var deadBrokers []int32
-	var effects [][]*model.Finding
+	var effects [][]*finding.Finding
 	for _, p := range report {
 		if p.isAboutDeadBroker() {
 			deadBrokers = append(deadBrokers, *p.cause.Broker)
@@ -32,7 +33,7 @@ func asOneOutage(report []*paragraph) []*paragraph {
 	first := slices.IndexFunc(report, (*paragraph).isAboutDeadBroker)
 	cause := *report[first].cause
 	cause.Text = fmt.Sprintf("%d brokers are down", len(deadBrokers))
-	appendDetails(&cause, ": %s", model.FirstOf(deadBrokers, len(deadBrokers), ", "))
+	appendDetails(&cause, ": %s", text.FirstOf(deadBrokers, len(deadBrokers), ", "))
 	merged := &paragraph{
 		severity:    report[first].severity,
 		cause:       &cause,
@@ -50,9 +51,9 @@ const maxStages = 30
 
 // withStagesJoined returns a copy of r that takes fewer lines to print. If r starts brokers in very
 // many stages, the copy lists several stages per line.
-func withStagesJoined(r model.Remedy) *model.Remedy {
+func withStagesJoined(r finding.Remedy) *finding.Remedy {
 	// Find the first run of consecutive stages.
-	isStart := func(a model.Action) bool { return a.Kind == model.ActionStart }
+	isStart := func(a finding.Action) bool { return a.Kind == finding.ActionStart }
 	first := max(slices.IndexFunc(r.Order, isStart), 0)
 	last := first
 	for last+1 < len(r.Order) && isStart(r.Order[last+1]) {
@@ -65,7 +66,7 @@ func withStagesJoined(r model.Remedy) *model.Remedy {
 		return &r
 	}
 
-	var joined []model.Action
+	var joined []finding.Action
 	stagesPerLine := len(joinable)/maxStages + 1
 	for stages := range slices.Chunk(joinable, stagesPerLine) {
 		var groups []string
@@ -73,7 +74,7 @@ func withStagesJoined(r model.Remedy) *model.Remedy {
 			groups = append(groups, nameBrokers(stage.Brokers))
 		}
 		text := "start " + strings.Join(groups, ", then ") + ", waiting for each group to come up"
-		joined = append(joined, model.Action{Do: text})
+		joined = append(joined, finding.Action{Do: text})
 	}
 	r.Order = slices.Concat(r.Order[:first], joined, r.Order[last:])
 	return &r
@@ -85,8 +86,8 @@ const maxRemedyLines = 42
 // withoutLostDiskSteps shortens a remedy for starting dead brokers if it is longer than maxRemedyLines.
 // It removes the steps for recovering from lost disks, which are in r.Else, and substitutes a command
 // that prints them.
-func withoutLostDiskSteps(r *model.Remedy) *model.Remedy {
-	lines := new(model.RemedyWriter).Lines(r.Label(), r)
+func withoutLostDiskSteps(r *finding.Remedy) *finding.Remedy {
+	lines := new(finding.RemedyWriter).Lines(r.Label(), r)
 	if r.Else == nil || len(lines) <= maxRemedyLines {
 		return r
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"kstate/internal/util/term"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file groups findings into the paragraphs of a report. See findings_text.go for an example.
@@ -14,14 +14,14 @@ import (
 // effects. If there is no root cause, it holds findings of the same kind and severity, or else
 // findings about work in progress.
 type paragraph struct {
-	severity model.Severity // the highest among the cause and the effects
-	cause    *model.Finding // nil if there is no root cause
-	effects  []*model.Finding
+	severity finding.Severity // the highest among the cause and the effects
+	cause    *finding.Finding // nil if there is no root cause
+	effects  []*finding.Finding
 
 	deadBrokers []int32 // set only if asOneOutage has merged these brokers' paragraphs into this one
 }
 
-func (p *paragraph) add(f *model.Finding) {
+func (p *paragraph) add(f *finding.Finding) {
 	p.effects = append(p.effects, f)
 	if mostSevereFirst(f.Severity, p.severity) < 0 {
 		p.severity = f.Severity
@@ -34,7 +34,7 @@ func (p *paragraph) isMergedOutage() bool { return p.deadBrokers != nil }
 
 // paragraphs groups findings by root cause. Findings with no root cause are grouped by kind and
 // severity. The most severe groups come first.
-func paragraphs(list []model.Finding) []*paragraph {
+func paragraphs(list []finding.Finding) []*paragraph {
 	var report []*paragraph
 	byKey := map[string]*paragraph{}
 	startParagraph := func(key string, p *paragraph) {
@@ -80,7 +80,7 @@ func paragraphs(list []model.Finding) []*paragraph {
 
 // rootName returns the string that other findings store in Finding.Because to identify f as their
 // cause. It returns "" if f can't be a cause.
-func rootName(f *model.Finding) string {
+func rootName(f *finding.Finding) string {
 	if root := Of(f).Root; root != nil {
 		return root(f)
 	}
@@ -89,7 +89,7 @@ func rootName(f *model.Finding) string {
 
 // offlineIfAnyISREmpty returns the set of partitions reported as offline, so that redundant ISREmpty
 // findings for them can be skipped. It returns nil if there are no ISREmpty findings.
-func offlineIfAnyISREmpty(list []model.Finding) map[string]bool {
+func offlineIfAnyISREmpty(list []finding.Finding) map[string]bool {
 	if First(list, ISREmpty) == nil {
 		return nil
 	}
@@ -104,7 +104,7 @@ func offlineIfAnyISREmpty(list []model.Finding) map[string]bool {
 }
 
 // first returns the paragraph's root cause, or its first finding if it has no root cause.
-func (p *paragraph) first() *model.Finding {
+func (p *paragraph) first() *finding.Finding {
 	if p.cause != nil {
 		return p.cause
 	}

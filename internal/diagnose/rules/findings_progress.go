@@ -5,12 +5,13 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/finding"
 )
 
 // progressNote returns a one-line summary of findings about work in progress. It groups them by
 // type of work and formats each group with the given function.
-func progressNote(findings []*model.Finding, format func(bundle) string) string {
+func progressNote(findings []*finding.Finding, format func(bundle) string) string {
 	// Throttles come last, after the work that they slow down.
 	var work, throttles []string
 	for _, group := range groupByTypeOfWork(findings) {
@@ -26,11 +27,11 @@ func progressNote(findings []*model.Finding, format func(bundle) string) string 
 // groupByTypeOfWork groups findings whose rules have the same ManyInProgress wording, in order of
 // first appearance. A finding without such wording gets its own group. Findings that repeat or
 // follow from another one are dropped.
-func groupByTypeOfWork(findings []*model.Finding) []bundle {
-	reassigning := slices.ContainsFunc(findings, func(f *model.Finding) bool {
+func groupByTypeOfWork(findings []*finding.Finding) []bundle {
+	reassigning := slices.ContainsFunc(findings, func(f *finding.Finding) bool {
 		return f.Is(ReassignmentInProgress, ReassignmentCompleteInISR)
 	})
-	electing := slices.ContainsFunc(findings, func(f *model.Finding) bool { return f.Is(ElectionPending) })
+	electing := slices.ContainsFunc(findings, func(f *finding.Finding) bool { return f.Is(ElectionPending) })
 
 	var groups []bundle
 	seenTexts := map[string]bool{}
@@ -56,7 +57,7 @@ func groupByTypeOfWork(findings []*model.Finding) []bundle {
 
 // totalCopiedSuffix returns the findings' combined replication progress as a suffix of the form " (X
 // of Y copied)". It returns "" if there is only one finding or the progress of any is unknown.
-func totalCopiedSuffix(findings []*model.Finding) string {
+func totalCopiedSuffix(findings []*finding.Finding) string {
 	if len(findings) == 1 {
 		return ""
 	}
@@ -69,5 +70,5 @@ func totalCopiedSuffix(findings []*model.Finding) string {
 		copiedBytes += f.BytesCopied
 		totalBytes += f.BytesTotal
 	}
-	return fmt.Sprintf(" (%s of %s copied)", model.ByteSize(copiedBytes), model.ByteSize(totalBytes))
+	return fmt.Sprintf(" (%s of %s copied)", text.ByteSize(copiedBytes), text.ByteSize(totalBytes))
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file selects the findings that concern a subject, and groups findings by kind.
@@ -11,8 +12,8 @@ import (
 // About returns the findings that concern the subject s. For a topic, these include findings about
 // its partitions. For the controller, they include findings that affect several brokers or the
 // whole cluster.
-func About(list []model.Finding, s model.Subject) []model.Finding {
-	relevant := []model.Finding{}
+func About(list []finding.Finding, s model.Subject) []finding.Finding {
+	relevant := []finding.Finding{}
 	for i := range list {
 		if isAbout(&list[i], s) {
 			relevant = append(relevant, list[i])
@@ -22,7 +23,7 @@ func About(list []model.Finding, s model.Subject) []model.Finding {
 }
 
 // isAbout reports whether f concerns the subject s.
-func isAbout(f *model.Finding, s model.Subject) bool {
+func isAbout(f *finding.Finding, s model.Subject) bool {
 	about := f.About()
 	sameBroker := f.Broker != nil && *f.Broker == s.Broker
 
@@ -59,7 +60,7 @@ func isAbout(f *model.Finding, s model.Subject) bool {
 
 // GroupByKind groups findings by kind, in order of first appearance. Findings that the controller
 // is about to resolve are grouped separately from others of the same kind.
-func GroupByKind(list []*model.Finding) (groups [][]*model.Finding) {
+func GroupByKind(list []*finding.Finding) (groups [][]*finding.Finding) {
 	type groupKey struct {
 		kind             Kind
 		awaitsController bool

@@ -6,7 +6,8 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/finding"
 )
 
 // A summary must fit into the status line of a monitoring system.
@@ -19,7 +20,7 @@ const (
 // of findings, such as "broker 2 is down; 5 partitions are offline". The list must be sorted by
 // severity. Summary ignores findings below minSeverity, except those about dead brokers. The second
 // result is the number of findings left out for lack of space.
-func Summary(list []model.Finding, minSeverity model.Severity) (text string, omitted int) {
+func Summary(list []finding.Finding, minSeverity finding.Severity) (text string, omitted int) {
 	deadBrokers, groups := groupForSummary(list, minSeverity)
 	if len(deadBrokers) > 0 {
 		text = state.NameFirstBrokers(deadBrokers, brokersInSummary) + " " + isOrAre(len(deadBrokers)) + " down"
@@ -44,7 +45,7 @@ func Summary(list []model.Finding, minSeverity model.Severity) (text string, omi
 
 // groupForSummary returns the sorted IDs of the dead brokers. It groups the other findings that are
 // worth a mention by kind, in order of first appearance.
-func groupForSummary(list []model.Finding, minSeverity model.Severity) (deadBrokers []int32, groups []bundle) {
+func groupForSummary(list []finding.Finding, minSeverity finding.Severity) (deadBrokers []int32, groups []bundle) {
 	indexOfKind := map[Kind]int{}
 	for i := range list {
 		f := &list[i]
@@ -82,7 +83,7 @@ func (b bundle) headline() string {
 	}
 
 	f := b.findings[0]
-	return model.Printable(cmp.Or(f.Headline, f.Text))
+	return text.Printable(cmp.Or(f.Headline, f.Text))
 }
 
 // pluralPhrase returns the phrase that follows the count in the bundle's headline, such as "partitions

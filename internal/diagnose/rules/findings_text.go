@@ -8,7 +8,9 @@ import (
 	"kstate/internal/cluster/report"
 	"kstate/internal/cluster/state"
 	"kstate/internal/util/term"
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/finding"
+	"kstate/model/history"
 )
 
 // This file writes the text report of kstate audit. Findings are grouped on two levels. A paragraph
@@ -21,13 +23,13 @@ import (
 
 // WriteFindings writes the findings to w as text, most severe first, with effects listed under
 // their causes. Each line lists at most maxNames subjects, with 0 meaning no limit.
-func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, maxNames int, to Target) error {
+func WriteFindings(w io.Writer, s *state.Cluster, list []finding.Finding, maxNames int, to Target) error {
 	out := term.NewPrinter(w)
 	sections := asOneOutage(paragraphs(list))
 
 	// The header. On a terminal, a report with several paragraphs starts with a summary.
 	if out.OnTerminal() && len(sections) > 1 {
-		if summary, _ := Summary(list, model.SeverityWarning); summary != "" {
+		if summary, _ := Summary(list, finding.SeverityWarning); summary != "" {
 			style := report.StyleOf(sections[0].severity)
 			out.Verdict(style, style.Of(summary))
 		}
@@ -39,7 +41,7 @@ func WriteFindings(w io.Writer, s *state.Cluster, list []model.Finding, maxNames
 
 	// The paragraphs, each followed by its remedies.
 	remedies := chooseAll(sections)
-	remedyWriter := &model.RemedyWriter{Flags: to.Flags, WhyFlags: to.WhyFlags, Whole: maxNames == 0}
+	remedyWriter := &finding.RemedyWriter{Flags: to.Flags, WhyFlags: to.WhyFlags, Whole: maxNames == 0}
 	isTruncated := func(b bundle) bool { return maxNames > 0 && len(b.findings) > maxNames }
 	anyTruncated := false
 	for i, p := range sections {
@@ -99,20 +101,20 @@ func Size(s *state.Cluster) string {
 	up := len(view.Brokers())
 	down := 0
 	for _, b := range s.Brokers() {
-		if b.State == model.BrokerDead {
+		if b.State == history.BrokerDead {
 			down++
 		}
 	}
 
-	brokerCount := model.Plural(up+down, "broker")
+	brokerCount := text.Plural(up+down, "broker")
 	switch {
 	case view.BrokersUnknown:
 		// The source doesn't list the live brokers, so only those with replicas are known.
-		brokerCount = "replicas on " + model.Plural(len(s.Brokers()), "broker")
+		brokerCount = "replicas on " + text.Plural(len(s.Brokers()), "broker")
 	case down > 0:
 		brokerCount = fmt.Sprintf("%d of %s", up, brokerCount)
 	}
-	text := brokerCount + ", " + model.Plural(view.TopicCount, "topic") + ", " + model.Plural(partitions, "partition")
+	text := brokerCount + ", " + text.Plural(view.TopicCount, "topic") + ", " + text.Plural(partitions, "partition")
 
 	// Say so if the counts may cover only part of the cluster.
 	if s.Pasted() {

@@ -10,6 +10,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden texts")
@@ -32,7 +33,7 @@ func ephemeralZnode(path, data string) model.Znode {
 }
 
 // mustExplain explains the subject with the given name, such as "t", "t-0" or "t-0@1".
-func mustExplain(t *testing.T, c *Checker, kind model.SubjectKind, name string) *model.Explanation {
+func mustExplain(t *testing.T, c *Checker, kind model.SubjectKind, name string) *finding.Explanation {
 	t.Helper()
 	subject, err := model.ParseSubject(kind, name)
 	if err != nil {
@@ -46,7 +47,7 @@ func mustExplain(t *testing.T, c *Checker, kind model.SubjectKind, name string) 
 }
 
 // causeKinds returns Cause.Kind for each of e's causes.
-func causeKinds(e *model.Explanation) []string {
+func causeKinds(e *finding.Explanation) []string {
 	var kinds []string
 	for i := range e.Causes {
 		kinds = append(kinds, e.Causes[i].Kind)
@@ -55,11 +56,11 @@ func causeKinds(e *model.Explanation) []string {
 }
 
 // hasCause reports whether e has a cause of any of the given kinds.
-func hasCause(e *model.Explanation, kinds ...string) bool {
-	return slices.ContainsFunc(e.Causes, func(c model.Cause) bool { return slices.Contains(kinds, c.Kind) })
+func hasCause(e *finding.Explanation, kinds ...string) bool {
+	return slices.ContainsFunc(e.Causes, func(c finding.Cause) bool { return slices.Contains(kinds, c.Kind) })
 }
 
-func checkCause(t *testing.T, e *model.Explanation, kind string) {
+func checkCause(t *testing.T, e *finding.Explanation, kind string) {
 	t.Helper()
 	if !hasCause(e, kind) {
 		t.Errorf("%s %s: got causes %v, want them to include %s", e.Kind, e.Name, causeKinds(e), kind)
@@ -67,7 +68,7 @@ func checkCause(t *testing.T, e *model.Explanation, kind string) {
 }
 
 // mustFindCause returns e's first cause of the given kind.
-func mustFindCause(t *testing.T, e *model.Explanation, kind string) *model.Cause {
+func mustFindCause(t *testing.T, e *finding.Explanation, kind string) *finding.Cause {
 	t.Helper()
 	i := slices.Index(causeKinds(e), kind)
 	if i < 0 {
@@ -77,19 +78,19 @@ func mustFindCause(t *testing.T, e *model.Explanation, kind string) *model.Cause
 }
 
 // checkFound checks whether e has found a problem with its subject.
-func checkFound(t *testing.T, e *model.Explanation, want bool) {
+func checkFound(t *testing.T, e *finding.Explanation, want bool) {
 	t.Helper()
 	if e.Found != want {
 		t.Errorf("%s %s: got Found = %t, want %t; the answer is %q", e.Kind, e.Name, e.Found, want, e.Answer)
 	}
 }
 
-func hasErrorFinding(e *model.Explanation) bool {
-	return slices.ContainsFunc(e.Problems, func(f model.Finding) bool { return f.Severity == model.SeverityError })
+func hasErrorFinding(e *finding.Explanation) bool {
+	return slices.ContainsFunc(e.Problems, func(f finding.Finding) bool { return f.Severity == finding.SeverityError })
 }
 
 // checkJSONLists checks that e's JSON form has an array for each list, even for an empty one.
-func checkJSONLists(t *testing.T, e *model.Explanation) {
+func checkJSONLists(t *testing.T, e *finding.Explanation) {
 	t.Helper()
 	var text strings.Builder
 	if err := WriteJSON(&text, e); err != nil {

@@ -10,6 +10,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // Values of Cause.Kind, in addition to the finding kinds and the keywords of package state.
@@ -40,7 +41,7 @@ type knownCluster struct {
 
 	// The cluster as a whole.
 	indexedZnodes     func() *znodeIndex
-	clusterFindings   func() []model.Finding
+	clusterFindings   func() []finding.Finding
 	controllerTrouble func() Kind
 	protocol          func() model.InterBrokerProtocol
 	localAddresses    func() map[int32]localAddress
@@ -100,7 +101,7 @@ type Facts struct {
 	// Only the dashboard knows these.
 	Stopped   []int32 // brokers that were seen to stop but are still registered
 	LongStale []int32 // brokers whose metadata has been stale for BusyFor without interruption
-	Drained   map[int32]model.Drain
+	Drained   map[int32]finding.Drain
 	Hold      Hold
 	Blockers  Blockers
 }

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -26,7 +27,7 @@ func (a localAddress) String() string {
 		return fmt.Sprintf("broker %d advertises %s, which no other machine can reach", a.broker, addressOf(a.Endpoint))
 	}
 	return fmt.Sprintf("broker %d advertises %s for listener %s, which clients on other machines cannot reach",
-		a.broker, addressOf(a.Endpoint), model.Printable(a.Listener))
+		a.broker, addressOf(a.Endpoint), text.Printable(a.Listener))
 }
 
 // findLocalAddresses returns the local-only address of each broker that advertises one.

@@ -17,7 +17,7 @@ import (
 //     inferred from changes to the znodes. Some blockers are then uncertain.
 //   - Otherwise blockersInZnodes takes the few blockers that ZooKeeper shows from state.Cluster.Blockers.
 //
-// The dashboard calls BlockersOf for each model.Frame (the state that it draws), and passes the
+// The dashboard calls BlockersOf for each frame.Frame (the state that it draws), and passes the
 // result to the rules in Facts.Blockers. The rules call deletionBlockers.
 
 type blockerKind uint8

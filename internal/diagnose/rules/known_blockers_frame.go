@@ -6,15 +6,17 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
-// This file tracks what blocks each topic deletion from one model.Frame (the state that the dashboard
+// This file tracks what blocks each topic deletion from one frame.Frame (the state that the dashboard
 // draws) to the next. The controller is either kstate's own or a broker. In the second case kstate is an
 // observer, which infers the controller's state from changes to the znodes. A single frame can hide a
 // blocker, so each result builds on the previous one.
 
 // Blockers maps each topic name to the obstacles that are delaying the topic's deletion. It includes a topic
-// only if a model.Frame provides information about the deletion that isn't in the znodes.
+// only if a frame.Frame provides information about the deletion that isn't in the znodes.
 type Blockers map[string]topicBlockers
 
 // topicBlockers holds what one frame shows about the deletion of one topic.
@@ -37,7 +39,7 @@ func (all Blockers) Equal(other Blockers) bool {
 
 // BlockersOf computes the deletion blockers for the frame f, whose znodes are in s. The caller
 // passes in the previous frame's result, or nil if there is none.
-func BlockersOf(s *state.Cluster, f *model.Frame, last Blockers) Blockers {
+func BlockersOf(s *state.Cluster, f *frame.Frame, last Blockers) Blockers {
 	c := OfCluster(s)
 	memory := deletionMemoryOf(f)
 
@@ -65,7 +67,7 @@ func BlockersOf(s *state.Cluster, f *model.Frame, last Blockers) Blockers {
 
 // blockersInFrame returns one topic's entry in the result of BlockersOf, given its previous entry.
 func (c *knownCluster) blockersInFrame(
-	f *model.Frame, m *deletionMemory, topic string, previous topicBlockers,
+	f *frame.Frame, m *deletionMemory, topic string, previous topicBlockers,
 ) topicBlockers {
 	isObserver := !f.Controller.Self
 
@@ -133,7 +135,7 @@ func (c *knownCluster) blockersOnceBegun(topic string, now int64) []blocker {
 	onlyReassignments := len(inZnodes) > 0 && len(list) == 0
 
 	// state.Backlog considers such a deletion blocked and so never reports it as overdue. Report it here.
-	request, _ := c.readZnode(model.DeleteTopicPath(topic))
+	request, _ := c.readZnode(znode.DeleteTopicPath(topic))
 	requestedAt := request.Stat.Ctime
 	isOld := requestedAt > 0 && now-requestedAt > state.DefaultTimeouts.StuckAfter.Milliseconds()
 	if onlyReassignments && isOld {
@@ -154,7 +156,7 @@ func markUncertain(list []blocker) []blocker {
 // unreadRequests returns the topics whose deletion has been requested but not yet queued by the
 // controller. It returns nil during a controller failover, when deletions are judged from the
 // znodes instead.
-func unreadRequests(s *state.Cluster, f *model.Frame) []string {
+func unreadRequests(s *state.Cluster, f *frame.Frame) []string {
 	if f.Event != nil && f.Event.Event.State() == model.StateControllerChange {
 		return nil
 	}

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // This file finds the blockers of a topic deletion in a controller's in-memory state. Most come from a
@@ -116,7 +118,7 @@ func (c *knownCluster) blockersOfReplica(m *deletionMemory, tp model.TopicPartit
 		return append(list, blocker{kind: silentHost, broker: id, onlyInMemory: true})
 	case awaitsResponse && nothingInFlight:
 		return append(list, blocker{kind: unconfirmedReplica, broker: id, partition: tp, onlyInMemory: true})
-	case staysOnline && c.isKnownToBeAbsent(model.TopicPartitionStatePath(tp)):
+	case staysOnline && c.isKnownToBeAbsent(znode.TopicPartitionStatePath(tp)):
 		return append(list, blocker{kind: missingState, partition: tp, onlyInMemory: true})
 	}
 	return list
@@ -137,7 +139,7 @@ const responseMillis = 1000
 
 // deletionMemoryOf returns the state of the controller in frame f, which is inferred unless that
 // controller is kstate's own.
-func deletionMemoryOf(f *model.Frame) deletionMemory {
+func deletionMemoryOf(f *frame.Frame) deletionMemory {
 	quietMillis := quietTime(f)
 	m := deletionMemory{
 		View:     f.Cluster(),
@@ -159,7 +161,7 @@ func deletionMemoryOf(f *model.Frame) deletionMemory {
 // quietTime returns the number of milliseconds for which the controller had been inactive as of
 // frame f, measured from the previous history record. It returns 0 if f is a past frame in which a
 // broker's response is just arriving.
-func quietTime(f *model.Frame) int64 {
+func quietTime(f *frame.Frame) int64 {
 	history := f.History
 	position := f.NextRecord()
 	if position <= history.First || position > history.End() {

@@ -6,6 +6,8 @@ import (
 	"strconv"
 
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // This file tells from the registrations under /brokers/ids which brokers are down, and names such a broker
@@ -75,8 +77,8 @@ func (c *knownCluster) idleBrokers() []int32 {
 }
 
 // wasKilled reports whether a simulated broker in kstate's lab has been killed but is still registered.
-func (c *knownCluster) wasKilled(b *model.BrokerStatus) bool {
-	return b.State == model.BrokerKilled && c.view.IsLive(b.ID)
+func (c *knownCluster) wasKilled(b *history.BrokerStatus) bool {
+	return b.State == history.BrokerKilled && c.view.IsLive(b.ID)
 }
 
 // describeDown describes why the controller can't reach a broker that isn't live.
@@ -90,7 +92,7 @@ func (c *knownCluster) describeDown(id int32) string {
 // hasUnparsableRegistration reports whether a broker's registration znode exists but can't be
 // parsed by kstate or a current Kafka controller. Older controllers may still be able to parse it.
 func (c *knownCluster) hasUnparsableRegistration(id int32) bool {
-	return c.isUnparsableZnode(model.BrokerIDPath(id))
+	return c.isUnparsableZnode(znode.BrokerIDPath(id))
 }
 
 // correctRegistration returns the remedy for a broker with an unparsable registration.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file detects brokers that have restarted under a new ID. ZooKeeper then shows a dead broker
@@ -71,7 +72,7 @@ func (c *knownCluster) downBefore(newcomer int32) []int32 {
 	if len(down) == 0 || c.facts.Created == nil {
 		return down
 	}
-	registeredAt := c.facts.Created(model.BrokerIDPath(newcomer))
+	registeredAt := c.facts.Created(znode.BrokerIDPath(newcomer))
 	if registeredAt <= 0 {
 		return down
 	}
@@ -79,7 +80,7 @@ func (c *knownCluster) downBefore(newcomer int32) []int32 {
 	// A death may have been noticed only after the registration: by a new controller, because no
 	// other broker was left, or because a broker with a generated ID need not wait for its old
 	// session to expire.
-	electedAt := c.facts.Created(model.ControllerPath)
+	electedAt := c.facts.Created(znode.ControllerPath)
 	noticeMayBeLate := electedAt >= registeredAt || len(down) == len(c.view.Assigned()) || newcomer > lastStaticID
 
 	mayHaveDiedEarlier := map[int32]bool{}
@@ -89,7 +90,7 @@ func (c *knownCluster) downBefore(newcomer int32) []int32 {
 			if !slices.Contains(down, id) || mayHaveDiedEarlier[id] {
 				continue
 			}
-			path := model.TopicPartitionStatePath(tp)
+			path := znode.TopicPartitionStatePath(tp)
 			writtenAt := c.facts.Written(path)
 
 			// Only a partition that is older than the registration can record an earlier death.

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file decides whether a registered broker is working. One that isn't has a fault: it doesn't respond,
@@ -93,7 +94,7 @@ func (c *knownCluster) justStarted(id int32, tp model.TopicPartition) bool {
 	if c.facts.Written == nil {
 		return false
 	}
-	writtenAt := c.facts.Written(model.TopicPartitionStatePath(tp))
+	writtenAt := c.facts.Written(znode.TopicPartitionStatePath(tp))
 	return writtenAt < c.znodes.RegisteredAt(id) && c.znodes.IsNewlyRegistered(id)
 }
 
@@ -105,7 +106,7 @@ func (c *knownCluster) awaitsRole(id int32, tp model.TopicPartition) bool {
 	if !log.Unserved || c.facts.Created == nil || !c.znodes.IsNewlyRegistered(id) {
 		return false
 	}
-	createdAt := c.facts.Created(model.TopicPartitionStatePath(tp))
+	createdAt := c.facts.Created(znode.TopicPartitionStatePath(tp))
 	return createdAt < c.znodes.RegisteredAt(id)
 }
 

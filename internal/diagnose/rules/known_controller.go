@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file decides whether the cluster has a working controller. The result of classifyController is
@@ -19,7 +20,7 @@ func (c *knownCluster) classifyController() Kind {
 	}
 
 	// First check whether the znodes name a usable controller.
-	if c.isUnparsableZnode(model.ControllerEpochPath) {
+	if c.isUnparsableZnode(znode.ControllerEpochPath) {
 		return ControllerEpochUnparsable
 	}
 	backlog := c.znodes.Backlog()
@@ -107,25 +108,25 @@ func (c *knownCluster) missedReturnRoot(id int32) string {
 // still considers itself active. It compares epochs as well as IDs, because the cached znodes may
 // lag and still name the previous controller.
 func (c *knownCluster) successor(own model.ControllerStatus) (id int32, ok bool) {
-	controllerZnode, exists := c.readZnode(model.ControllerPath)
-	epochZnode, _ := c.readZnode(model.ControllerEpochPath)
+	controllerZnode, exists := c.readZnode(znode.ControllerPath)
+	epochZnode, _ := c.readZnode(znode.ControllerEpochPath)
 	if !own.Self || !exists {
 		return 0, false
 	}
 
-	id, namesBroker, idErr := model.DecodeController(controllerZnode.Path, controllerZnode.Data)
-	epoch, epochErr := model.DecodeControllerEpoch(epochZnode.Path, epochZnode.Data)
+	id, namesBroker, idErr := znode.DecodeController(controllerZnode.Path, controllerZnode.Data)
+	epoch, epochErr := znode.DecodeControllerEpoch(epochZnode.Path, epochZnode.Data)
 	isValid := namesBroker && idErr == nil && epochErr == nil
 	return id, isValid && id != own.ID && epoch > own.Epoch
 }
 
 // missedWithout maps the path of a znode to what a controller misses if it loses its watch on it.
 var missedWithout = map[string]string{
-	model.DeleteTopicsPath:            "topic deletion requests",
-	model.TopicsPath:                  "new topics",
-	model.BrokerIDsPath:               "brokers starting or stopping",
-	model.IsrChangeNotificationPath:   "ISR changes",
-	model.LogDirEventNotificationPath: "failed log directories",
+	znode.DeleteTopicsPath:            "topic deletion requests",
+	znode.TopicsPath:                  "new topics",
+	znode.BrokerIDsPath:               "brokers starting or stopping",
+	znode.IsrChangeNotificationPath:   "ISR changes",
+	znode.LogDirEventNotificationPath: "failed log directories",
 }
 
 // describeController returns a phrase that describes who the controller is.
@@ -151,13 +152,13 @@ func describeController(controller model.ControllerStatus) string {
 // epochUnknown reports whether /controller_epoch is unreadable or invalid. If so, it is unknown which
 // partition states the controller may change.
 func (c *knownCluster) epochUnknown() bool {
-	_, hasError := c.znodes.ZnodeError(model.ControllerEpochPath)
+	_, hasError := c.znodes.ZnodeError(znode.ControllerEpochPath)
 	return hasError
 }
 
 // EpochMissing reports whether /controller_epoch is known not to exist.
 func (c *knownCluster) EpochMissing() bool {
-	return c.isKnownToBeAbsent(model.ControllerEpochPath)
+	return c.isKnownToBeAbsent(znode.ControllerEpochPath)
 }
 
 // startupBlockerText describes a znode that keeps any new controller from starting.

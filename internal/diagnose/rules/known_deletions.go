@@ -6,11 +6,14 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // confirmedInQueue returns the set of replicas that brokers have confirmed deleting, in responses
 // that the controller hasn't processed yet.
-func confirmedInQueue(f *model.Frame) map[model.Replica]bool {
+func confirmedInQueue(f *frame.Frame) map[model.Replica]bool {
 	events := f.Queue
 	if f.Event != nil {
 		events = append([]model.QueuedEvent{*f.Event}, events...)
@@ -131,7 +134,7 @@ func (c *knownCluster) queuedWithoutRequest() (topics []string) {
 // cannotElect reports whether something may be keeping the controller from electing any leader for tp.
 func (c *knownCluster) cannotElect(tp model.TopicPartition) bool {
 	_, electionErr := c.electionFailure()
-	mayLackPermission := c.znodes.Writers(model.TopicPartitionStatePath(tp)) != nil || c.doubtfulWriters(tp) != nil
+	mayLackPermission := c.znodes.Writers(znode.TopicPartitionStatePath(tp)) != nil || c.doubtfulWriters(tp) != nil
 	controllerIsWorking := c.controllerStatus().Status == model.ControllerActive && !c.facts.Hold.Paused
 
 	p := c.view.Partition(tp)
@@ -140,7 +143,7 @@ func (c *knownCluster) cannotElect(tp model.TopicPartition) bool {
 
 // blameHalfDeletion updates the cause for the offline partition tp if the topic is or may be partly
 // deleted.
-func (c *knownCluster) blameHalfDeletion(cause *model.Cause, tp model.TopicPartition) {
+func (c *knownCluster) blameHalfDeletion(cause *finding.Cause, tp model.TopicPartition) {
 	verdict, listed := c.suspectsDeletion(tp.Topic)
 	switch {
 	case verdict == state.Yes:
@@ -157,7 +160,7 @@ func (c *knownCluster) blameHalfDeletion(cause *model.Cause, tp model.TopicParti
 //
 // A real controller wouldn't wait for the remaining dead brokers, because they responded before
 // they died. The simulated controller does wait, because it never saw those responses.
-func (c *knownCluster) awaitsOnlyFinishedHosts(f *model.Finding) bool {
+func (c *knownCluster) awaitsOnlyFinishedHosts(f *finding.Finding) bool {
 	if f.Waits == nil || f.Waits.Other != "" || model.IsInternalTopic(f.Topic) {
 		return false
 	}

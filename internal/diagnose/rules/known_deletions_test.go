@@ -10,24 +10,27 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // deletionZnodes returns a cluster with the brokers' registrations, topic t and its deletion request.
 func (r *controllerRig) deletionZnodes() *state.Cluster {
 	cluster := newCluster()
 	for id := range r.sessions {
-		cluster.Apply(r.readZnode(model.BrokerIDPath(id)))
+		cluster.Apply(r.readZnode(znode.BrokerIDPath(id)))
 	}
-	cluster.Apply(r.readZnode(model.TopicPath("t")))
-	cluster.Apply(r.readZnode(model.DeleteTopicPath("t")))
+	cluster.Apply(r.readZnode(znode.TopicPath("t")))
+	cluster.Apply(r.readZnode(znode.DeleteTopicPath("t")))
 	return cluster
 }
 
 // currentFrame returns the controller's in-memory state, with its current and queued events.
-func (r *controllerRig) currentFrame() *model.Frame {
+func (r *controllerRig) currentFrame() *frame.Frame {
 	const maxEvents = 100
 	memory := r.memory()
-	f := &model.Frame{View: memory.View, Controller: memory.Controller, Event: r.engine.Current()}
+	f := &frame.Frame{View: memory.View, Controller: memory.Controller, Event: r.engine.Current()}
 	f.Queue, f.QueueLen = r.engine.Queue(maxEvents)
 	return f
 }
@@ -77,7 +80,7 @@ func TestBlockersPredictWhetherDeletionFinishes(t *testing.T) {
 			rig.run()
 
 			predictedStuck := len(blockers) > 0
-			stuck := rig.exists(model.DeleteTopicPath("t"))
+			stuck := rig.exists(znode.DeleteTopicPath("t"))
 			if stuck != predictedStuck {
 				t.Errorf("broker 2 responds %v and dies after %d steps: got blockers %v, but the deletion is stuck: %t",
 					broker2Response, steps, blockers, stuck)
@@ -100,13 +103,13 @@ func startDeletionForSteps(t *testing.T, steps int, broker2Response model.KafkaE
 	rig = newControllerRig(t, 1, 2, 3)
 	rig.createTopic("t", 1, 2, 3)
 	rig.deletionError[2] = broker2Response
-	rig.createZnode(model.DeleteTopicPath("t"), nil)
+	rig.createZnode(znode.DeleteTopicPath("t"), nil)
 
 	var lastStep model.Step
 	for range steps {
 		lastStep = rig.step()
 	}
-	return rig, lastStep != nil && rig.exists(model.TopicPath("t"))
+	return rig, lastStep != nil && rig.exists(znode.TopicPath("t"))
 }
 
 // Broker 3 dies only after deleting its replica, so it blocks nothing. That must not hide the failed
@@ -138,10 +141,10 @@ func TestStartingBrokerOfWithdrawnDeletionLosesRecords(t *testing.T) {
 	// In the znodes, the request is gone, and t-0 is offline with only broker 3 in its ISR.
 	offline := model.LeaderAndIsr{Leader: model.NoLeader, ISR: []int32{3}}
 	cluster := rig.deletionZnodes()
-	cluster.Apply(model.Znode{Path: model.DeleteTopicPath("t"), Missing: true})
+	cluster.Apply(model.Znode{Path: znode.DeleteTopicPath("t"), Missing: true})
 	cluster.Apply(model.Znode{
-		Path: model.TopicPartitionStatePath(model.TP("t", 0)),
-		Data: model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: offline}),
+		Path: znode.TopicPartitionStatePath(model.TP("t", 0)),
+		Data: znode.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: offline}),
 	})
 	checker := OfCluster(cluster).WithBlockers(BlockersOf(cluster, rig.currentFrame(), noEarlierBlockers))
 	planToStartBroker3 := checker.bringBack([]int32{3})
@@ -149,8 +152,8 @@ func TestStartingBrokerOfWithdrawnDeletionLosesRecords(t *testing.T) {
 	// This adds the harm of any deletion that the plan would let the controller finish.
 	plan := checker.withCostOfQueuedDeletions(planToStartBroker3)
 
-	if plan.harm < model.LosesRecords {
-		t.Errorf("%s: got harm %d, want at least LosesRecords (%d)", plan.Words(), plan.harm, model.LosesRecords)
+	if plan.harm < finding.LosesRecords {
+		t.Errorf("%s: got harm %d, want at least LosesRecords (%d)", plan.Words(), plan.harm, finding.LosesRecords)
 	}
 }
 
@@ -159,7 +162,7 @@ func TestStartingBrokerOfWithdrawnDeletionLosesRecords(t *testing.T) {
 func TestDeletionIsNotStuckWhileItsBrokerRegisters(t *testing.T) {
 	rig := newControllerRig(t, 1, 2, 3)
 	rig.createTopic("t", 1, 2, 3)
-	registration := rig.readZnode(model.BrokerIDPath(3))
+	registration := rig.readZnode(znode.BrokerIDPath(3))
 	rig.killBroker(3)
 	rig.deleteTopic("t")
 
@@ -191,8 +194,8 @@ func TestRequestOfUnknownAgeIsNotOverdue(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			cluster := newControllerRig(t, 1, 2).deletionZnodes()
-			cluster.Apply(persistentZnode(model.TopicPath("t"), reassigning))
-			cluster.Apply(model.Znode{Path: model.DeleteTopicPath("t"), Stat: model.Stat{Ctime: tt.requestCtime}})
+			cluster.Apply(persistentZnode(znode.TopicPath("t"), reassigning))
+			cluster.Apply(model.Znode{Path: znode.DeleteTopicPath("t"), Stat: model.Stat{Ctime: tt.requestCtime}})
 
 			blockers := OfCluster(cluster).blockersOnceBegun("t", now)
 

@@ -5,7 +5,10 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file builds the evidence that explanations cite about partitions, brokers and the controller. A
@@ -14,8 +17,8 @@ import (
 
 // stateEvidence returns evidence of tp's leader and ISR, taken from its state znode or from the
 // controller's in-memory state.
-func (c *knownCluster) stateEvidence(tp model.TopicPartition) model.Evidence {
-	path := model.TopicPartitionStatePath(tp)
+func (c *knownCluster) stateEvidence(tp model.TopicPartition) finding.Evidence {
+	path := znode.TopicPartitionStatePath(tp)
 	p := c.view.Partition(tp)
 	if p == nil || p.Leadership == nil {
 		text := "the partition's state"
@@ -44,7 +47,7 @@ func (c *knownCluster) stateEvidence(tp model.TopicPartition) model.Evidence {
 }
 
 // assignmentEvidence returns evidence of p's replicas, including any reassignment.
-func (c *knownCluster) assignmentEvidence(tp model.TopicPartition, p *model.Partition) model.Evidence {
+func (c *knownCluster) assignmentEvidence(tp model.TopicPartition, p *model.Partition) finding.Evidence {
 	a := p.Assignment
 	text := fmt.Sprintf("partition %d has replicas %s", tp.Partition, model.IDsOrNone(a.Replicas))
 	if a.IsBeingReassigned() {
@@ -55,14 +58,14 @@ func (c *knownCluster) assignmentEvidence(tp model.TopicPartition, p *model.Part
 
 // epochEvidence returns evidence of the controller epoch in /controller_epoch. It also mentions the
 // in-memory epoch if that differs, as it does once another broker has become the controller.
-func (c *knownCluster) epochEvidence() model.Evidence {
-	evidence := c.citeZnode(model.ControllerEpochPath, fmt.Sprintf("controller epoch %d", c.view.Epoch), "treated as 0")
-	z, ok := c.readZnode(model.ControllerEpochPath)
+func (c *knownCluster) epochEvidence() finding.Evidence {
+	evidence := c.citeZnode(znode.ControllerEpochPath, fmt.Sprintf("controller epoch %d", c.view.Epoch), "treated as 0")
+	z, ok := c.readZnode(znode.ControllerEpochPath)
 	if !c.knows(state.ControllerMemory) || !ok {
 		return evidence
 	}
 
-	storedEpoch, err := model.DecodeControllerEpoch(z.Path, z.Data)
+	storedEpoch, err := znode.DecodeControllerEpoch(z.Path, z.Data)
 	switch {
 	case err != nil:
 		evidence.Says = fmt.Sprintf("cannot be read; in memory controller epoch %d", c.view.Epoch)
@@ -73,47 +76,47 @@ func (c *knownCluster) epochEvidence() model.Evidence {
 }
 
 // offlineReplicaEvidence returns evidence of why tp's replicas on the given brokers are offline.
-func (c *knownCluster) offlineReplicaEvidence(tp model.TopicPartition, ids []int32) []model.Evidence {
+func (c *knownCluster) offlineReplicaEvidence(tp model.TopicPartition, ids []int32) []finding.Evidence {
 	_, evidence := c.outages(tp, ids)
 	return evidence
 }
 
 // controllerEvidence returns evidence of who the controller is according to /controller. If the
 // in-memory state disagrees, the evidence mentions both.
-func (c *knownCluster) controllerEvidence() model.Evidence {
+func (c *knownCluster) controllerEvidence() finding.Evidence {
 	controller := c.controllerStatus()
-	evidence := c.citeZnode(model.ControllerPath, describeController(controller), "there is no controller")
-	z, ok := c.readZnode(model.ControllerPath)
+	evidence := c.citeZnode(znode.ControllerPath, describeController(controller), "there is no controller")
+	z, ok := c.readZnode(znode.ControllerPath)
 	if !c.knows(state.ControllerMemory) || !ok {
 		return evidence
 	}
 
-	id, namesBroker, err := model.DecodeController(z.Path, z.Data)
+	id, namesBroker, err := znode.DecodeController(z.Path, z.Data)
 	switch {
 	case err != nil || !namesBroker:
-		evidence.Says = "cannot be read" + model.InMemoryClause + describeController(controller)
+		evidence.Says = "cannot be read" + finding.InMemoryClause + describeController(controller)
 	case id != controller.ID:
 		inZnode := fmt.Sprintf("broker %d is the controller", id)
-		evidence.Says = inZnode + model.InMemoryClause + describeController(controller)
+		evidence.Says = inZnode + finding.InMemoryClause + describeController(controller)
 	}
 	return evidence
 }
 
 // brokerEvidence returns evidence showing whether a broker is registered.
-func (c *knownCluster) brokerEvidence(id int32) model.Evidence {
+func (c *knownCluster) brokerEvidence(id int32) finding.Evidence {
 	ifExists := fmt.Sprintf("broker %d is registered", id)
 	ifMissing := fmt.Sprintf("broker %d is not registered", id)
-	return c.citeZnode(model.BrokerIDPath(id), ifExists, ifMissing)
+	return c.citeZnode(znode.BrokerIDPath(id), ifExists, ifMissing)
 }
 
 // registrationEvidence returns evidence for a broker's registration. b is the decoded registration, or nil.
-func (c *knownCluster) registrationEvidence(id int32, b *model.Broker) model.Evidence {
+func (c *knownCluster) registrationEvidence(id int32, b *model.Broker) finding.Evidence {
 	return c.datedRegistrationEvidence(id, b, "")
 }
 
 // datedRegistrationEvidence is like registrationEvidence, but includes the registration time. The last
 // argument is a phrase from registeredSince, or "" to omit the time.
-func (c *knownCluster) datedRegistrationEvidence(id int32, b *model.Broker, since string) model.Evidence {
+func (c *knownCluster) datedRegistrationEvidence(id int32, b *model.Broker, since string) finding.Evidence {
 	description := "registered"
 	if b != nil {
 		description = fmt.Sprintf("registered%s, broker epoch %d", since, b.Epoch)
@@ -123,11 +126,11 @@ func (c *knownCluster) datedRegistrationEvidence(id int32, b *model.Broker, sinc
 			endpoints = append(endpoints, b.Endpoints[i].String())
 		}
 		if endpoints != nil {
-			description += ", endpoints " + model.Printable(strings.Join(endpoints, ", "))
+			description += ", endpoints " + text.Printable(strings.Join(endpoints, ", "))
 		}
 	}
 
-	path := model.BrokerIDPath(id)
+	path := znode.BrokerIDPath(id)
 	evidence := c.citeZnode(path, description, fmt.Sprintf("broker %d is not registered", id))
 	if b == nil || c.hasUnparsableRegistration(id) {
 		if znodeErr, ok := c.znodes.ZnodeError(path); ok {

@@ -5,6 +5,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file answers questions about failed log directories. A broker's notification in ZooKeeper says only
@@ -51,7 +53,7 @@ func (c *knownCluster) inSyncWithDirFailure(tp model.TopicPartition) (ids []int3
 }
 
 // logDirEvidence returns evidence that a broker has a failed log directory.
-func (c *knownCluster) logDirEvidence(id int32) model.Evidence {
+func (c *knownCluster) logDirEvidence(id int32) finding.Evidence {
 	answer := c.answer(id)
 	if answer == nil {
 		return memoryEvidence("broker %d reported a failed log directory", id)
@@ -73,8 +75,8 @@ type dirFailure struct {
 
 // dirFailures returns the pending notifications that can be decoded.
 func (c *knownCluster) dirFailures() (failures []dirFailure) {
-	for _, z := range c.znodesOf(model.LogDirEventZnode) {
-		if id, ok, err := model.DecodeLogDirEvent(z.Path, z.Data); err == nil && ok {
+	for _, z := range c.znodesOf(znode.LogDirEventZnode) {
+		if id, ok, err := znode.DecodeLogDirEvent(z.Path, z.Data); err == nil && ok {
 			failures = append(failures, dirFailure{path: z.Path, broker: id})
 		}
 	}

@@ -6,6 +6,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/util/progress"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // This file runs the rules. The table named all holds one Rule for each kind of finding. A rule may
@@ -13,12 +15,12 @@ import (
 // their findings to a finder, which labels them with the rule that it is running.
 
 // Findings returns the cluster's problems and informational findings, most severe first.
-func (c *knownCluster) Findings() []model.Finding { return c.FindingsExcept(nil, ByReplica, nil) }
+func (c *knownCluster) Findings() []finding.Finding { return c.FindingsExcept(nil, ByReplica, nil) }
 
 // FindingsExcept is like Findings but skips topics that are known to have no findings. The map
 // argument identifies those topics and is updated for each topic that is checked. Progress is
 // reported to the task as a count of partitions. Both the map and the task may be nil.
-func (c *knownCluster) FindingsExcept(healthy map[string]bool, detail Detail, task *progress.Task) []model.Finding {
+func (c *knownCluster) FindingsExcept(healthy map[string]bool, detail Detail, task *progress.Task) []finding.Finding {
 	task.Set(0, c.view.PartitionCount())
 	r := c.checkCluster()
 
@@ -70,7 +72,7 @@ func (c *knownCluster) expectedFindings(detail Detail) int {
 
 // FindingsAbout returns the findings about s. It runs the per-topic checks only on s's topic, if
 // any. The exception is the leadership subject, for which it checks every topic.
-func (c *knownCluster) FindingsAbout(s model.Subject) []model.Finding {
+func (c *knownCluster) FindingsAbout(s model.Subject) []finding.Finding {
 	if s.Kind == model.LeadershipSubject {
 		return About(c.Findings(), s)
 	}
@@ -85,7 +87,7 @@ func (c *knownCluster) FindingsAbout(s model.Subject) []model.Finding {
 // FindingsOf runs only the rules of the given kinds, in order, and returns their findings. It
 // ignores Rule.Needs, so the caller must interpret the results with care if the cluster is only
 // partly readable or KRaft has taken it over.
-func (c *knownCluster) FindingsOf(kinds ...Kind) []model.Finding {
+func (c *knownCluster) FindingsOf(kinds ...Kind) []finding.Finding {
 	r := &finder{knownCluster: c}
 	for _, kind := range kinds {
 		i := slices.IndexFunc(all, func(rule Rule) bool { return rule.Kind == kind })
@@ -108,7 +110,7 @@ func (c *knownCluster) FindingsOf(kinds ...Kind) []model.Finding {
 }
 
 // findingsIgnoringDeletion returns the findings that a partition would have if its topic weren't being deleted.
-func (c *knownCluster) findingsIgnoringDeletion(tp model.TopicPartition, p *model.Partition) []model.Finding {
+func (c *knownCluster) findingsIgnoringDeletion(tp model.TopicPartition, p *model.Partition) []finding.Finding {
 	r := &finder{knownCluster: c, includeDeleting: true}
 	for _, i := range c.topicChecks().ofPartition {
 		r.ruleIndex = i
@@ -135,7 +137,7 @@ func (c *knownCluster) checkCluster() *finder {
 }
 
 // runClusterRules runs the Cluster check of each rule that applies.
-func (c *knownCluster) runClusterRules() []model.Finding {
+func (c *knownCluster) runClusterRules() []finding.Finding {
 	r := &finder{knownCluster: c}
 	for i := range all {
 		if rule := &all[i]; rule.Cluster != nil && c.applies(rule) {
@@ -146,11 +148,11 @@ func (c *knownCluster) runClusterRules() []model.Finding {
 
 	// If kstate is looking in the wrong place, the other findings mean nothing.
 	if f := First(r.findings, WrongChroot); f != nil {
-		return []model.Finding{*f}
+		return []finding.Finding{*f}
 	}
 
 	// A rule's facts may be known for the cluster but missing for the subject of one of its findings.
-	return slices.DeleteFunc(r.findings, func(f model.Finding) bool {
+	return slices.DeleteFunc(r.findings, func(f finding.Finding) bool {
 		return checkFacts(c.known, f.About(), Of(&f).needs()) != nil
 	})
 }
@@ -179,7 +181,7 @@ func (c *knownCluster) topicChecks() (checks topicChecks) {
 }
 
 // runFrameRules runs each rule's Frame check, which detects problems that the znodes alone don't reveal.
-func (c *knownCluster) runFrameRules(f *model.Frame) []model.Finding {
+func (c *knownCluster) runFrameRules(f *frame.Frame) []finding.Finding {
 	r := &finder{knownCluster: c}
 	for i := range all {
 		if rule := &all[i]; rule.Frame != nil {
@@ -208,14 +210,14 @@ func partitionsNotBeingDeleted(v *model.View) func(yield func(model.TopicPartiti
 
 // Reached reports whether f has been resolved in this cluster. It uses the rule's Goal if there is
 // one, and otherwise checks that the finding no longer occurs.
-func (c *knownCluster) Reached(f *model.Finding) bool {
+func (c *knownCluster) Reached(f *finding.Finding) bool {
 	rule := Of(f)
 	if rule.Goal != nil {
 		return rule.Goal(c, f)
 	}
 
 	// Run the rule only once, however many of its findings the caller asks about.
-	keyOf := func(f *model.Finding) string { return subjectOf(f) + " " + f.Path }
+	keyOf := func(f *finding.Finding) string { return subjectOf(f) + " " + f.Path }
 	if c.findingKeys[rule.Kind] == nil {
 		c.findingKeys[rule.Kind] = map[string]bool{}
 		for _, current := range c.FindingsOf(rule.Kind) {
@@ -226,10 +228,10 @@ func (c *knownCluster) Reached(f *model.Finding) bool {
 }
 
 // firstOf runs the rules of the given kinds on the whole cluster and returns their first finding, or nil.
-func (c *knownCluster) firstOf(kinds ...Kind) *model.Finding {
+func (c *knownCluster) firstOf(kinds ...Kind) *finding.Finding {
 	return First(c.FindingsOf(kinds...), kinds...)
 }
 
 // ClusterFindings returns the findings from the cluster-wide checks, without running the per-topic
 // ones. The caller must not modify the result.
-func (c *knownCluster) ClusterFindings() []model.Finding { return c.clusterFindings() }
+func (c *knownCluster) ClusterFindings() []finding.Finding { return c.clusterFindings() }

@@ -6,7 +6,10 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file answers questions about the logs and log directories on the brokers' disks, mostly from
@@ -18,16 +21,16 @@ func (c *knownCluster) hasTopicID(topic string) bool { return c.view.Topic(topic
 
 // oldLogCause returns a cause that suggests why broker id isn't serving tp even though it is an
 // assigned replica and has a log.
-func (c *knownCluster) oldLogCause(id int32, tp model.TopicPartition, log state.Log) model.Cause {
+func (c *knownCluster) oldLogCause(id int32, tp model.TopicPartition, log state.Log) finding.Cause {
 	text := "its log may belong to an earlier topic with this name"
 	if c.hasTopicID(tp.Topic) {
 		text = "its log belongs to an earlier topic with this name, or the topic id in ZooKeeper has changed"
 	}
 
-	return model.Cause{
+	return finding.Cause{
 		Kind:     string(StrayReplica),
 		Text:     text + ", or the controller has not told the broker about this replica",
-		Evidence: []model.Evidence{brokerSays(id, "it is not serving its log: %s", c.describeLog(id, log))},
+		Evidence: []finding.Evidence{brokerSays(id, "it is not serving its log: %s", c.describeLog(id, log))},
 	}
 }
 
@@ -43,7 +46,7 @@ func dirOf(answer *state.BrokerAnswer, log state.Log) string {
 func (c *knownCluster) describeLog(id int32, log state.Log) string {
 	var parts []string
 	if log.Bytes != state.Unknown {
-		parts = append(parts, model.ByteSize(log.Bytes)+" in "+dirOf(c.answer(id), log))
+		parts = append(parts, text.ByteSize(log.Bytes)+" in "+dirOf(c.answer(id), log))
 	}
 	if log.End != state.Unknown {
 		parts = append(parts, fmt.Sprintf("ending at offset %d", log.End))
@@ -52,7 +55,7 @@ func (c *knownCluster) describeLog(id int32, log state.Log) string {
 }
 
 // logsOnDisk returns the topic's logs that the brokers reported in their log directories.
-func (c *knownCluster) logsOnDisk(topic string) (logs []model.LogOnDisk) {
+func (c *knownCluster) logsOnDisk(topic string) (logs []finding.LogOnDisk) {
 	for _, id := range c.answers().IDs() {
 		answer := c.answer(id)
 		if answer == nil {
@@ -61,7 +64,7 @@ func (c *knownCluster) logsOnDisk(topic string) (logs []model.LogOnDisk) {
 
 		for _, log := range answer.Logs[topic] {
 			if log.Dir != state.Unknown {
-				logs = append(logs, model.LogOnDisk{
+				logs = append(logs, finding.LogOnDisk{
 					Partition: model.TP(topic, log.Partition).String(),
 					Broker:    id,
 					Dir:       dirOf(answer, log),
@@ -81,7 +84,7 @@ func (c *knownCluster) queriedBeforeDeletion(topic string) bool {
 	if c.facts.Snapshot == nil || queriedAt == 0 {
 		return false
 	}
-	request := c.facts.Snapshot.Znodes.Znode(model.DeleteTopicPath(topic))
+	request := c.facts.Snapshot.Znodes.Znode(znode.DeleteTopicPath(topic))
 	return queriedAt < request.Stat.Mtime
 }
 

@@ -1,6 +1,9 @@
 package rules
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/znode"
+)
 
 // This file tells how far a migration to KRaft has progressed.
 
@@ -12,11 +15,11 @@ func (c *knownCluster) dualWrite() bool {
 // hasLeftoverMigration reports whether /migration is left over from an earlier migration. This is the case if
 // the znode says that the metadata was copied to KRaft, but no KRaft controller owns the cluster.
 func (c *knownCluster) hasLeftoverMigration() bool {
-	z, ok := c.readZnode(model.MigrationPath)
+	z, ok := c.readZnode(znode.MigrationPath)
 	if !ok {
 		return false
 	}
-	migration, err := model.DecodeMigration(z.Path, z.Data)
+	migration, err := znode.DecodeMigration(z.Path, z.Data)
 	if err != nil {
 		return false
 	}
@@ -37,7 +40,7 @@ const (
 
 // migrationState returns the stage of a KRaft migration according to /migration, along with a description.
 func (c *knownCluster) migrationState() (stage migrationStage, text string) {
-	z, ok := c.readZnode(model.MigrationPath)
+	z, ok := c.readZnode(znode.MigrationPath)
 	if !ok {
 		return otherStage, "/migration exists, but kstate cannot read how far the KRaft migration has progressed"
 	}
@@ -46,7 +49,7 @@ func (c *knownCluster) migrationState() (stage migrationStage, text string) {
 			"no migration has begun, and none can begin until it is removed"
 	}
 
-	m, err := model.DecodeMigration(z.Path, z.Data)
+	m, err := znode.DecodeMigration(z.Path, z.Data)
 	switch {
 	case err != nil:
 		// Nothing more specific is known.

@@ -3,6 +3,7 @@ package rules
 import (
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file works out why a partition has no state znode.
@@ -42,7 +43,7 @@ func (c *knownCluster) whyNotCreated(tp model.TopicPartition) string {
 func (c *knownCluster) overlooksStateZnode(tp model.TopicPartition) bool {
 	return c.knows(state.ControllerMemory) &&
 		c.elected(tp, model.OfflineStrategy) != nil &&
-		c.lookup(model.TopicPartitionStatePath(tp)).Exists
+		c.lookup(znode.TopicPartitionStatePath(tp)).Exists
 }
 
 // leftover classifies the data that brokers still hold for a partition with no usable state znode.
@@ -53,7 +54,7 @@ func (c *knownCluster) leftover(tp model.TopicPartition) state.Leftover {
 // mayBeNew reports whether tp may never have been initialized. It returns true if the topic has no
 // partition znodes and no live replica is known to have a log.
 func (c *knownCluster) mayBeNew(tp model.TopicPartition) bool {
-	if c.facts.Snapshot == nil || c.facts.Snapshot.Znodes.Find(model.TopicPartitionsPath(tp.Topic)) != nil {
+	if c.facts.Snapshot == nil || c.facts.Snapshot.Znodes.Find(znode.TopicPartitionsPath(tp.Topic)) != nil {
 		return false
 	}
 

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file tells what a running partition reassignment (a "move") is waiting for.
@@ -66,7 +68,7 @@ func (c *knownCluster) describeBlock(tp model.TopicPartition, p *model.Partition
 }
 
 // throttleEvidence returns evidence that replication to a partition's new replicas is throttled, or nil if it isn't.
-func (c *knownCluster) throttleEvidence(tp model.TopicPartition, p *model.Partition) []model.Evidence {
+func (c *knownCluster) throttleEvidence(tp model.TopicPartition, p *model.Partition) []finding.Evidence {
 	limits := c.rateLimits(tp, p.Leader(), p.Assignment.Adding...)
 	if p.Leadership == nil || len(limits) == 0 {
 		return nil
@@ -88,7 +90,7 @@ func (c *knownCluster) mayEndThrottled(tp model.TopicPartition, lagging []int32)
 	if c.facts.Written == nil {
 		return false
 	}
-	age, ageKnown := c.znodes.Age(c.facts.Written(model.TopicPath(tp.Topic)))
+	age, ageKnown := c.znodes.Age(c.facts.Written(znode.TopicPath(tp.Topic)))
 	return ageKnown && (age < c.znodes.Timing().StuckAfter || progressUnknown)
 }
 

@@ -6,16 +6,19 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file puts into words why a partition isn't online. notOnlineCause has one case for each keyword from
-// state.Why, and turns it into a model.Cause: a sentence (Text) with its evidence.
+// state.Why, and turns it into a finding.Cause: a sentence (Text) with its evidence.
 
 // notOnlineCause returns a cause, with evidence, that explains why a partition isn't online. The keyword
 // selects the reason and is one of those from state.Why.
-func (c *knownCluster) notOnlineCause(tp model.TopicPartition, p *model.Partition, keyword string) model.Cause {
-	cause := model.Cause{Kind: keyword, Blocking: true, Evidence: []model.Evidence{c.stateEvidence(tp)}}
+func (c *knownCluster) notOnlineCause(tp model.TopicPartition, p *model.Partition, keyword string) finding.Cause {
+	cause := finding.Cause{Kind: keyword, Blocking: true, Evidence: []finding.Evidence{c.stateEvidence(tp)}}
 
 	switch keyword {
 	case state.NoStateZnode:
@@ -30,11 +33,11 @@ func (c *knownCluster) notOnlineCause(tp model.TopicPartition, p *model.Partitio
 
 	case state.AssignmentEmpty:
 		cause.Text = "no broker has a replica of it"
-		cause.Evidence = []model.Evidence{c.assignmentEvidence(tp, p)}
+		cause.Evidence = []finding.Evidence{c.assignmentEvidence(tp, p)}
 
 	case state.NoLiveReplica:
 		cause.Text = "all its replicas are offline"
-		cause.Evidence = []model.Evidence{c.assignmentEvidence(tp, p)}
+		cause.Evidence = []finding.Evidence{c.assignmentEvidence(tp, p)}
 		cause.Evidence = append(cause.Evidence, c.offlineReplicaEvidence(tp, p.Assignment.Replicas)...)
 		cause.BlockedBy, _ = c.outages(tp, c.cleanCandidates(p))
 
@@ -71,7 +74,7 @@ func (c *knownCluster) notOnlineCause(tp model.TopicPartition, p *model.Partitio
 
 	case state.TopicDeleting:
 		cause.Text = topicIsMarked
-		cause.Evidence = []model.Evidence{c.markerEvidence(tp.Topic)}
+		cause.Evidence = []finding.Evidence{c.markerEvidence(tp.Topic)}
 	}
 	return cause
 }
@@ -102,7 +105,7 @@ func (c *knownCluster) isrIsOnlyOffline(isr []int32) bool {
 }
 
 // blameNewerEpoch fills in the cause for a partition whose state was written in a later controller epoch.
-func (c *knownCluster) blameNewerEpoch(cause *model.Cause, p *model.Partition) {
+func (c *knownCluster) blameNewerEpoch(cause *finding.Cause, p *model.Partition) {
 	cause.Text = fmt.Sprintf("its state was written in controller epoch %d, so a controller in epoch %d cannot change it",
 		p.Leadership.ControllerEpoch, c.view.Epoch)
 	cause.Evidence = append(cause.Evidence, c.epochEvidence())
@@ -110,7 +113,7 @@ func (c *knownCluster) blameNewerEpoch(cause *model.Cause, p *model.Partition) {
 
 // blameMissingElection fills in the cause for a partition that could have a leader but doesn't. It names the
 // obstacle to the election if one is known.
-func (c *knownCluster) blameMissingElection(cause *model.Cause, tp model.TopicPartition) {
+func (c *knownCluster) blameMissingElection(cause *finding.Cause, tp model.TopicPartition) {
 	cause.Text = "a leader could be elected, but the controller has not elected one"
 	cause.Evidence = append(cause.Evidence, c.controllerEvidence())
 	if verdict := c.elected(tp, model.OfflineStrategy); verdict != nil {
@@ -118,14 +121,14 @@ func (c *knownCluster) blameMissingElection(cause *model.Cause, tp model.TopicPa
 	}
 
 	// An ACL on the state znode keeps the controller out, or may do so.
-	path := model.TopicPartitionStatePath(tp)
+	path := znode.TopicPartitionStatePath(tp)
 	if identities := c.znodes.Writers(path); identities != nil {
 		writers := strings.Join(identities, ", ")
 		cause.Text = fmt.Sprintf("the controller has no permission to write its state (only %s can)", writers)
 		cause.Evidence = append(cause.Evidence, c.citeZnode(path, "its ACL lets only "+writers+" write", ""))
 		return
 	}
-	if writers := model.Printable(strings.Join(c.doubtfulWriters(tp), ", ")); writers != "" {
+	if writers := text.Printable(strings.Join(c.doubtfulWriters(tp), ", ")); writers != "" {
 		cause.Text = "only " + writers + " may write its state; " +
 			"unless the brokers authenticate as that identity, the controller cannot elect a leader"
 		cause.Evidence = append(cause.Evidence, c.citeZnode(path, "its ACL lets only "+writers+" write", ""))
@@ -136,13 +139,13 @@ func (c *knownCluster) blameMissingElection(cause *model.Cause, tp model.TopicPa
 	if culprit, err := c.electionFailure(); err != nil {
 		cause.Text = "the controller elects leaders for all offline partitions in one batch, " +
 			"which fails because of a setting on " + culprit.Topic
-		configEvidence := c.citeZnode(model.TopicConfigPath(culprit.Topic), err.Error(), "")
+		configEvidence := c.citeZnode(znode.TopicConfigPath(culprit.Topic), err.Error(), "")
 		cause.Evidence = append(cause.Evidence, configEvidence, c.stateEvidence(culprit))
 	}
 }
 
 // blameUncleanSetting fills in the cause for a partition that only an unclean election could bring online.
-func (c *knownCluster) blameUncleanSetting(cause *model.Cause, tp model.TopicPartition) {
+func (c *knownCluster) blameUncleanSetting(cause *finding.Cause, tp model.TopicPartition) {
 	cause.Evidence = append(cause.Evidence, c.settingEvidence(tp.Topic, c.controllerStatus().ID, model.UncleanSetting))
 	cause.Text = "its other replicas are not in sync, and unclean election is off"
 	if c.mayBeUnclean(tp.Topic) {
@@ -158,7 +161,7 @@ func (c *knownCluster) doubtfulWriters(tp model.TopicPartition) []string {
 		return nil
 	}
 
-	writers := c.facts.Snapshot.Granted(model.TopicPartitionStatePath(tp), "w")
+	writers := c.facts.Snapshot.Granted(znode.TopicPartitionStatePath(tp), "w")
 	if writers == nil || slices.Contains(writers, "world:anyone") {
 		return nil
 	}
@@ -171,16 +174,16 @@ func (c *knownCluster) doubtfulWriters(tp model.TopicPartition) []string {
 // leaderlessCause returns the cause for an offline partition when nothing is known about the
 // controller's state. It assumes that the controller will elect a leader as soon as an in-sync
 // replica is up.
-func (c *knownCluster) leaderlessCause(tp model.TopicPartition, p *model.Partition) model.Cause {
+func (c *knownCluster) leaderlessCause(tp model.TopicPartition, p *model.Partition) finding.Cause {
 	text := "it has no leader"
 	if p.Leadership != nil && len(p.Leadership.ISR) > 0 {
 		text = "it has no leader, and only " + nameBrokers(p.Leadership.ISR) + " could lead it without losing records"
 	}
 
-	return model.Cause{
+	return finding.Cause{
 		Kind:     state.LeaderNone,
 		Text:     text,
 		Blocking: true,
-		Evidence: []model.Evidence{c.stateEvidence(tp)},
+		Evidence: []finding.Evidence{c.stateEvidence(tp)},
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file estimates how far followers have got in copying a partition and how long the rest will take,
@@ -17,7 +18,7 @@ import (
 // It estimates the time remaining only for a reassignment or throttled replication. In other cases,
 // two closely spaced samples can't show whether a follower is catching up. Slow followers receive
 // records in bursts, and retention shrinks the leader's log.
-func (c *knownCluster) Progress(tp model.TopicPartition, followers []int32) *model.CopyProgress {
+func (c *knownCluster) Progress(tp model.TopicPartition, followers []int32) *finding.CopyProgress {
 	progress := c.measureProgress(tp, followers)
 	if progress == nil {
 		return nil
@@ -33,7 +34,7 @@ func (c *knownCluster) Progress(tp model.TopicPartition, followers []int32) *mod
 
 // measureProgress is like Progress, but estimates the time remaining for any partition. The bytes
 // are totals for all followers. The records behind and the time left are those of the worst one.
-func (c *knownCluster) measureProgress(tp model.TopicPartition, followers []int32) *model.CopyProgress {
+func (c *knownCluster) measureProgress(tp model.TopicPartition, followers []int32) *finding.CopyProgress {
 	p := c.view.Partition(tp)
 	if p == nil || !p.IsOnline() || len(followers) == 0 {
 		return nil
@@ -43,7 +44,7 @@ func (c *knownCluster) measureProgress(tp model.TopicPartition, followers []int3
 		return nil
 	}
 
-	progress := &model.CopyProgress{}
+	progress := &finding.CopyProgress{}
 	var recordsBehind int64
 	var secondsLeft float64
 	for _, id := range followers {

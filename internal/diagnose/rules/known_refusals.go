@@ -3,6 +3,7 @@ package rules
 import (
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file works out why a broker rejects requests for a partition although ZooKeeper names it as the
@@ -25,10 +26,10 @@ const (
 
 // whyRefused determines why broker id rejects requests for a partition that it should be leading.
 // It returns the reason and a cause with a description and evidence.
-func (c *knownCluster) whyRefused(id int32, refusal *state.Refusal) (reason refusalReason, cause model.Cause) {
+func (c *knownCluster) whyRefused(id int32, refusal *state.Refusal) (reason refusalReason, cause finding.Cause) {
 	tp := refusal.TopicPartition()
 	log, hasLog := c.answers().Log(id, tp)
-	cause.Evidence = []model.Evidence{brokerSays(id, "a consumer of %s gets %s", tp, refusal.Code)}
+	cause.Evidence = []finding.Evidence{brokerSays(id, "a consumer of %s gets %s", tp, refusal.Code)}
 
 	switch {
 	case c.znodes.IsStale(id):

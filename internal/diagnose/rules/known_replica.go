@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // onlineReplicas returns tp's replicas that are online, without duplicates.
@@ -51,19 +52,19 @@ func (c *knownCluster) outage(id int32, tp model.TopicPartition) string {
 
 // outageCause returns the cause for a broker's offline replicas, given the kind of outage. The last
 // item in its evidence shows the outage itself.
-func (c *knownCluster) outageCause(outage string, id int32) model.Cause {
-	cause := model.Cause{
+func (c *knownCluster) outageCause(outage string, id int32) finding.Cause {
+	cause := finding.Cause{
 		Kind:      outage,
 		Text:      c.describeDown(id),
 		Blocking:  true,
 		BlockedBy: []string{downBrokerRoot(id)},
-		Evidence:  []model.Evidence{c.brokerEvidence(id)},
+		Evidence:  []finding.Evidence{c.brokerEvidence(id)},
 	}
 
 	switch outage {
 	case BrokerNotRegistered:
 		if c.hasUnparsableRegistration(id) {
-			cause.Evidence = []model.Evidence{c.registrationEvidence(id, nil)}
+			cause.Evidence = []finding.Evidence{c.registrationEvidence(id, nil)}
 		}
 	case OfflineLogDir:
 		cause.Text = fmt.Sprintf("broker %d has a failed log directory", id)
@@ -78,7 +79,7 @@ func (c *knownCluster) outageCause(outage string, id int32) model.Cause {
 
 // outages returns the blockers and evidence for tp's offline replicas on the given brokers. It
 // skips replicas that are online.
-func (c *knownCluster) outages(tp model.TopicPartition, ids []int32) (blockedBy []string, evidence []model.Evidence) {
+func (c *knownCluster) outages(tp model.TopicPartition, ids []int32) (blockedBy []string, evidence []finding.Evidence) {
 	for i, id := range ids {
 		outage := c.outage(id, tp)
 		isDuplicate := slices.Contains(ids[:i], id)

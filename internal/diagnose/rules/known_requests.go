@@ -1,21 +1,24 @@
 package rules
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/znode"
+)
 
 // This file reads the requests for preferred elections and reassignments ("moves") under /admin.
 
 // requestedElection returns the partitions listed in /admin/preferred_replica_election and reports
 // whether the znode could be read. It returns an error if the znode's data is invalid.
 func (c *knownCluster) requestedElection() (partitions []model.TopicPartition, found bool, err error) {
-	z, found := c.readZnode(model.PreferredReplicaElectionPath)
+	z, found := c.readZnode(znode.PreferredReplicaElectionPath)
 	if !found {
 		return nil, false, nil
 	}
 
-	partitions, err = model.DecodePreferredReplicaElection(z.Path, z.Data)
+	partitions, err = znode.DecodePreferredReplicaElection(z.Path, z.Data)
 	if err == nil {
 		// Like Kafka, the decoder treats data that isn't JSON as an empty request.
-		err = model.WhyNotJSON(z.Path, z.Data)
+		err = znode.WhyNotJSON(z.Path, z.Data)
 	}
 	return partitions, true, err
 }
@@ -32,12 +35,12 @@ func (c *knownCluster) findElecting() map[model.TopicPartition]bool {
 
 // requestedMoves returns the reassignments listed in /admin/reassign_partitions and reports whether
 // the znode could be read. It returns an error if the znode's data is invalid.
-func (c *knownCluster) requestedMoves() (moves []model.PartitionReassignment, found bool, err error) {
-	z, found := c.readZnode(model.ReassignPartitionsPath)
+func (c *knownCluster) requestedMoves() (moves []znode.PartitionReassignment, found bool, err error) {
+	z, found := c.readZnode(znode.ReassignPartitionsPath)
 	if !found {
 		return nil, false, nil
 	}
-	moves, err = model.DecodeReassignPartitions(z.Path, z.Data)
+	moves, err = znode.DecodeReassignPartitions(z.Path, z.Data)
 	return moves, true, err
 }
 

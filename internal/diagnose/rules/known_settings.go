@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"kstate/engine"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file answers questions about the settings that are stored in ZooKeeper, mainly the topics' configs.
@@ -31,7 +31,7 @@ func (c *knownCluster) topicSettings(topic string) map[string]string {
 	last.topic = topic
 	if data := c.settings.Own(topic); !bytes.Equal(data, last.data) {
 		last.data = data
-		last.values, _ = model.DecodeConfig("", data) // the ConfigUnparsable rule reports any error
+		last.values, _ = znode.DecodeConfig("", data) // the ConfigUnparsable rule reports any error
 	}
 	return last.values
 }
@@ -39,7 +39,7 @@ func (c *knownCluster) topicSettings(topic string) map[string]string {
 // findOrphanedSettings returns the topics that have a config znode but don't exist.
 func (c *knownCluster) findOrphanedSettings() (topics []string) {
 	for topic := range c.znodes.SettingsWithoutTopic() {
-		if c.isKnownToBeAbsent(model.TopicPath(topic)) {
+		if c.isKnownToBeAbsent(znode.TopicPath(topic)) {
 			topics = append(topics, topic)
 		}
 	}
@@ -80,12 +80,12 @@ func (f fatalSettings) names() (names []string) {
 
 // correctionOf returns an instruction to correct the given invalid configs of a topic.
 func (c *knownCluster) correctionOf(topic string, invalidKeys []string) string {
-	return fmt.Sprintf("correct %s in %s", strings.Join(invalidKeys, " and "), model.TopicConfigPath(topic))
+	return fmt.Sprintf("correct %s in %s", strings.Join(invalidKeys, " and "), znode.TopicConfigPath(topic))
 }
 
 // deletionFlaggedOff reports whether topic deletion is disabled by /topic_deletion_flag, a feature of
 // LinkedIn's Kafka fork. kstate's own controller ignores this znode.
 func (c *knownCluster) deletionFlaggedOff() bool {
 	enabled, switchName := c.znodes.DeletionSwitch()
-	return !enabled && switchName == model.TopicDeletionFlagPath
+	return !enabled && switchName == znode.TopicDeletionFlagPath
 }

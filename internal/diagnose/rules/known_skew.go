@@ -5,7 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/command"
 )
 
 // This file describes skew, which is an uneven spread of the preferred replicas across the brokers.
@@ -14,9 +15,9 @@ import (
 // would lose the most preferred leaderships if the replicas were reordered, and the second would
 // gain the most. If reordering wouldn't help, it returns the brokers that currently have the most
 // and the fewest.
-func (c *knownCluster) skewExtremes() (most, fewest model.BrokerLeaders) {
+func (c *knownCluster) skewExtremes() (most, fewest command.BrokerLeaders) {
 	skew := c.skew()
-	byExcess := func(a, b model.BrokerLeaders) int {
+	byExcess := func(a, b command.BrokerLeaders) int {
 		if skew.Reordering {
 			return cmp.Compare(a.Before-a.After, b.Before-b.After)
 		}
@@ -29,5 +30,5 @@ func (c *knownCluster) skewExtremes() (most, fewest model.BrokerLeaders) {
 func (c *knownCluster) skewText() string {
 	most, fewest := c.skewExtremes()
 	return fmt.Sprintf("broker %d is preferred for %s and broker %d for %d",
-		most.Broker, model.Plural(most.Before, "partition"), fewest.Broker, fewest.Before)
+		most.Broker, text.Plural(most.Before, "partition"), fewest.Broker, fewest.Before)
 }

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file examines stale brokers. A broker is "stale" if the metadata that it gave kstate differs from
@@ -43,11 +44,11 @@ func (c *knownCluster) mayBeBusy(id int32) bool {
 	}
 
 	_, namesWrongController := c.znodes.OtherController(id)
-	if namesWrongController && !isRecent(model.ControllerPath) {
+	if namesWrongController && !isRecent(znode.ControllerPath) {
 		return false
 	}
 	for _, stale := range c.znodes.StaleOn(id) {
-		if !isRecent(model.TopicPartitionStatePath(stale.TopicPartition())) {
+		if !isRecent(znode.TopicPartitionStatePath(stale.TopicPartition())) {
 			return false
 		}
 	}
@@ -69,7 +70,7 @@ func (c *knownCluster) mayBeInTransit(tp model.TopicPartition) bool {
 		return false
 	}
 
-	age, known := c.znodes.Age(c.facts.Written(model.TopicPartitionStatePath(tp)))
+	age, known := c.znodes.Age(c.facts.Written(znode.TopicPartitionStatePath(tp)))
 	return known && age < BusyFor
 }
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file answers questions about tasks. A task is a piece of work that the znodes show to be pending for
@@ -13,7 +13,7 @@ import (
 
 // taskOf returns the pending controller task that f is about, as given by Rule.Task. It returns zero
 // values if f's rule has no Task.
-func (c *knownCluster) taskOf(f *model.Finding) (id state.TaskID, inProgress string) {
+func (c *knownCluster) taskOf(f *finding.Finding) (id state.TaskID, inProgress string) {
 	if task := Of(f).Task; task != nil {
 		return task(c, f)
 	}

@@ -10,6 +10,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // A replication throttle takes two configs: the topic's config lists the throttled replicas, and a
@@ -101,7 +103,7 @@ func (c *knownCluster) rateLimitOn(tp model.TopicPartition, side throttleSide, b
 
 	limit.rate = rate
 	limit.path = setting.Path
-	limit.mayBeIgnored = setting.Path == model.BrokerDefaultConfigPath() && !c.releases().Has(model.IBP_3_9_IV0)
+	limit.mayBeIgnored = setting.Path == znode.BrokerDefaultConfigPath() && !c.releases().Has(model.IBP_3_9_IV0)
 	return limit, true
 }
 
@@ -124,8 +126,8 @@ func listsReplica(list string, partition, broker int32) bool {
 
 // rateLimitEvidence returns evidence for each throttle rate in limits, followed by the topic config
 // that applies the throttles to tp.
-func (c *knownCluster) rateLimitEvidence(tp model.TopicPartition, limits []rateLimit) []model.Evidence {
-	var evidence []model.Evidence
+func (c *knownCluster) rateLimitEvidence(tp model.TopicPartition, limits []rateLimit) []finding.Evidence {
+	var evidence []finding.Evidence
 	var listKeys []string
 	for _, limit := range limits {
 		evidence = append(evidence, c.citeZnode(limit.path, limit.String(), ""))
@@ -134,7 +136,7 @@ func (c *knownCluster) rateLimitEvidence(tp model.TopicPartition, limits []rateL
 
 	slices.Sort(listKeys)
 	text := tp.String() + " is in " + strings.Join(slices.Compact(listKeys), " and ")
-	return append(evidence, c.citeZnode(model.TopicConfigPath(tp.Topic), text, ""))
+	return append(evidence, c.citeZnode(znode.TopicConfigPath(tp.Topic), text, ""))
 }
 
 // Throttle describes the lowest throttle that would limit replication of tp to the given followers,
@@ -197,5 +199,5 @@ func (c *knownCluster) configuredAt(topic string) int64 {
 	if c.facts.Written == nil {
 		return 0
 	}
-	return c.facts.Written(model.TopicConfigPath(topic))
+	return c.facts.Written(znode.TopicConfigPath(topic))
 }

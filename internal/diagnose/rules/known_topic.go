@@ -5,7 +5,9 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file answers questions about a topic's hosts, its ID and its deletion request.
@@ -28,7 +30,7 @@ func (c *knownCluster) deletionTask(topic string) state.Task {
 // MarkerHasChildren reports whether the topic's deletion request znode (its marker) has children.
 // Kafka doesn't delete them, so it can't remove the request.
 func (c *knownCluster) MarkerHasChildren(topic string) bool {
-	return c.countChildren(model.DeleteTopicPath(topic)) > 0
+	return c.countChildren(znode.DeleteTopicPath(topic)) > 0
 }
 
 // markerAccess describes the operations that the ACL on /admin/delete_topics denies to the brokers,
@@ -50,23 +52,23 @@ func (c *knownCluster) markerAccess() (description string, certain bool) {
 	}
 
 	if access.Sure {
-		return "the brokers have no permission to write to " + model.DeleteTopicsPath + ", so " + consequence, true
+		return "the brokers have no permission to write to " + znode.DeleteTopicsPath + ", so " + consequence, true
 	}
-	owners := model.Printable(strings.Join(access.Owners, ", "))
-	description = "only " + owners + " may write to " + model.DeleteTopicsPath +
+	owners := text.Printable(strings.Join(access.Owners, ", "))
+	description = "only " + owners + " may write to " + znode.DeleteTopicsPath +
 		"; unless the brokers authenticate as that identity, " + consequence
 	return description, false
 }
 
 // markerEvidence returns evidence showing whether the topic has a deletion request.
-func (c *knownCluster) markerEvidence(topic string) model.Evidence {
+func (c *knownCluster) markerEvidence(topic string) finding.Evidence {
 	ifMissing := "no deletion is pending"
 	if c.view.IsQueued(topic) {
 		ifMissing = "the request is gone, but the controller will still delete the topic"
 	} else if !c.deleteEnabled() {
 		ifMissing = "if there was a request, the controller has removed it"
 	}
-	return c.citeZnode(model.DeleteTopicPath(topic), "the deletion request", ifMissing)
+	return c.citeZnode(znode.DeleteTopicPath(topic), "the deletion request", ifMissing)
 }
 
 // TopicsWithoutID returns the sorted names of the readable topics that have no topic ID. It also

@@ -4,7 +4,9 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file reads individual znodes, and lists znodes by kind.
@@ -52,21 +54,21 @@ func (c *knownCluster) content(path string) []byte {
 // znodeIndex indexes all znodes other than those for topics, topic configs and partitions. Each
 // list is sorted by path. The index is empty when checking a controller's in-memory state.
 type znodeIndex struct {
-	byKind   map[model.ZnodeKind][]*model.Znode
+	byKind   map[znode.ZnodeKind][]*model.Znode
 	byParent map[string][]*model.Znode // keyed by the parent's path
 	errors   []state.ZnodeError        // for all znodes, including those that aren't indexed
 }
 
 func (c *knownCluster) indexZnodes() *znodeIndex {
 	index := &znodeIndex{
-		byKind:   map[model.ZnodeKind][]*model.Znode{},
+		byKind:   map[znode.ZnodeKind][]*model.Znode{},
 		byParent: map[string][]*model.Znode{},
 	}
 	for _, z := range c.znodes.Znodes() {
-		kind := model.ParsePath(z.Path).Kind
+		kind := znode.ParsePath(z.Path).Kind
 		index.byKind[kind] = append(index.byKind[kind], z)
 
-		parent := model.ParentPath(z.Path)
+		parent := znode.ParentPath(z.Path)
 		index.byParent[parent] = append(index.byParent[parent], z)
 	}
 	index.errors = c.znodes.ZnodeErrors()
@@ -74,14 +76,14 @@ func (c *knownCluster) indexZnodes() *znodeIndex {
 }
 
 // znodesOf returns the indexed znodes of the given kind, sorted by path.
-func (c *knownCluster) znodesOf(kind model.ZnodeKind) []*model.Znode {
+func (c *knownCluster) znodesOf(kind znode.ZnodeKind) []*model.Znode {
 	return c.indexedZnodes().byKind[kind]
 }
 
 // unparsable returns the errors for znodes of the given kind that were read but couldn't be decoded.
-func (c *knownCluster) unparsable(kind model.ZnodeKind) (errs []state.ZnodeError) {
+func (c *knownCluster) unparsable(kind znode.ZnodeKind) (errs []state.ZnodeError) {
 	for _, znodeErr := range c.indexedZnodes().errors {
-		if !znodeErr.ReadFailed && model.ParsePath(znodeErr.Path).Kind == kind {
+		if !znodeErr.ReadFailed && znode.ParsePath(znodeErr.Path).Kind == kind {
 			errs = append(errs, znodeErr)
 		}
 	}
@@ -106,5 +108,5 @@ func (c *knownCluster) describeUnreadable(path, reason string) string {
 	if znodeErr, ok := c.znodes.ZnodeError(path); ok && !znodeErr.ReadFailed {
 		return znodeErr.Short()
 	}
-	return model.Printable(reason)
+	return text.Printable(reason)
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
 )
 
 // A Plan is advice for an operator. The function then joins short plans into a longer one, and
@@ -21,8 +23,8 @@ import (
 // a command line, dashboard commands and simulated changes. The constructors in action_*.go derive
 // all four from the same arguments, so that the simulation tests exactly what is printed.
 type action struct {
-	kind    model.RemedyKind // empty if the action is only a description
-	verb    model.ActionKind
+	kind    finding.RemedyKind // empty if the action is only a description
+	verb    finding.ActionKind
 	brokers []int32 // the brokers that it acts on
 	path    string  // the znode that it edits
 
@@ -32,8 +34,8 @@ type action struct {
 	addition string
 
 	command           invocation
-	dashboardCommands []model.Command // nil if the dashboard can't do it
-	changes           []model.Change  // the command's znode writes or requests; nil if it can't be simulated
+	dashboardCommands []command.Command // nil if the dashboard can't do it
+	changes           []finding.Change  // the command's znode writes or requests; nil if it can't be simulated
 
 	// series holds the actions that this one summarizes; see Plan.asOneStep.
 	series []action
@@ -45,12 +47,12 @@ type action struct {
 
 // startsBrokers reports whether the action starts or restarts a broker.
 func (a *action) startsBrokers() bool {
-	startingKinds := []model.RemedyKind{StartBroker, StartEmptyBroker, RestartBroker, RemoveLogs}
+	startingKinds := []finding.RemedyKind{StartBroker, StartEmptyBroker, RestartBroker, RemoveLogs}
 	return a.startsByHand || slices.Contains(startingKinds, a.kind)
 }
 
 // isReadOnly reports whether the action only inspects the cluster without changing it.
-func (a *action) isReadOnly() bool { return a.verb == model.ActionLook && a.changes == nil }
+func (a *action) isReadOnly() bool { return a.verb == finding.ActionLook && a.changes == nil }
 
 // A Plan is what a rule proposes for a finding. It consists of a sequence of actions and the condition
 // under which they apply. Its methods return modified copies instead of changing the receiver.
@@ -60,16 +62,16 @@ type Plan struct {
 	postponed []int32 // the dead brokers whose start it prepares, but leaves to the next audit
 
 	// When the plan applies.
-	condition         string            // a clause that begins with "if"
-	trailingCondition string            // a shorter clause that goes last instead; see endsInCondition
-	facts             []model.Condition // the condition in machine-readable form
-	Else              *Plan             // the plan to follow if the condition doesn't hold
+	condition         string              // a clause that begins with "if"
+	trailingCondition string              // a shorter clause that goes last instead; see endsInCondition
+	facts             []finding.Condition // the condition in machine-readable form
+	Else              *Plan               // the plan to follow if the condition doesn't hold
 
 	// The side effects that are known without a simulation. Package audit adds those that it finds.
 	loses       []model.TopicPartition // the partitions that may lose records
-	harm        model.Harm             // the severity of the side effects
-	sideEffects model.Clauses          // their description
-	caveats     model.Clauses          // limitations that a simulation can't check
+	harm        finding.Harm           // the severity of the side effects
+	sideEffects finding.Clauses        // their description
+	caveats     finding.Clauses        // limitations that a simulation can't check
 
 	retreat    bool // it undoes the operator's work or reduces durability
 	implied    bool // it is an alternative that the preceding plan already covers
@@ -80,16 +82,16 @@ func planOf(a action) Plan { return Plan{actions: []action{a}} }
 
 // byHand returns a plan for a manual step that doesn't start any broker. Use startByHand for one that does.
 func byHand(format string, args ...any) Plan {
-	return planOf(action{verb: model.ActionOther, words: fmt.Sprintf(format, args...)})
+	return planOf(action{verb: finding.ActionOther, words: fmt.Sprintf(format, args...)})
 }
 
 // look returns a plan for a step that only inspects the cluster.
 func look(format string, args ...any) Plan {
-	return planOf(action{verb: model.ActionLook, words: fmt.Sprintf(format, args...)})
+	return planOf(action{verb: finding.ActionLook, words: fmt.Sprintf(format, args...)})
 }
 
 // wait returns a plan for a step in which the operator only waits.
-func wait(words string) Plan { return planOf(action{verb: model.ActionWait, words: words}) }
+func wait(words string) Plan { return planOf(action{verb: finding.ActionWait, words: words}) }
 
 // then returns a plan that carries out the given plans in order, combining their conditions, side
 // effects and caveats.
@@ -130,17 +132,17 @@ func joinDistinct(text, separator, more string) string {
 
 // when returns a copy of p that applies only under the given condition. The facts express the condition in
 // machine-readable form. If there are none, only the operator can tell whether it holds.
-func (p Plan) when(condition string, facts ...model.Condition) Plan {
+func (p Plan) when(condition string, facts ...finding.Condition) Plan {
 	if facts == nil {
-		facts = []model.Condition{{Fact: model.FactOther}}
+		facts = []finding.Condition{{Fact: finding.FactOther}}
 	}
 	return then(Plan{condition: condition, facts: facts}, p)
 }
 
 // factsAbout returns the conditions that fact holds for each of the given brokers.
-func factsAbout(fact model.ConditionFact, ids ...int32) (list []model.Condition) {
+func factsAbout(fact finding.ConditionFact, ids ...int32) (list []finding.Condition) {
 	for _, id := range ids {
-		list = append(list, model.Condition{Fact: fact, Broker: &id})
+		list = append(list, finding.Condition{Fact: fact, Broker: &id})
 	}
 	return list
 }
@@ -178,8 +180,8 @@ func (p Plan) without(other Plan) Plan {
 func (p Plan) withCaveat(caveats ...string) Plan { return then(p, Plan{caveats: caveats}) }
 
 // withSideEffect returns a copy of p with another side effect.
-func (p Plan) withSideEffect(harm model.Harm, description string) Plan {
-	return then(p, Plan{harm: harm, sideEffects: model.Clauses{description}})
+func (p Plan) withSideEffect(harm finding.Harm, description string) Plan {
+	return then(p, Plan{harm: harm, sideEffects: finding.Clauses{description}})
 }
 
 // asRetreat returns a copy of p that is ranked after other plans that do the same harm.

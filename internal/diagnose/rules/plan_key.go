@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // Two plans or remedies are the same if their keys are equal. A key is based on commands and broker
@@ -21,7 +21,7 @@ const keySeparator = "\n"
 
 // Key returns a key that identifies the plan by its condition and actions. It omits preparatory
 // actions, which the other actions imply.
-func (p Plan) Key() model.RemedyKey {
+func (p Plan) Key() finding.RemedyKey {
 	var key strings.Builder
 
 	// A trailing condition goes on its action's line, which leaves the first line empty.
@@ -41,7 +41,7 @@ func (p Plan) Key() model.RemedyKey {
 		}
 		key.WriteString(keySeparator)
 	}
-	return model.RemedyKey(key.String())
+	return finding.RemedyKey(key.String())
 }
 
 // key returns a string that identifies the action within a plan's key. It uses the action's command
@@ -49,7 +49,7 @@ func (p Plan) Key() model.RemedyKey {
 // operator must perform or complete manually.
 func (a *action) key() string {
 	switch {
-	case a.verb == model.ActionRun && a.command.program != noProgram && !a.command.hasBlank():
+	case a.verb == finding.ActionRun && a.command.program != noProgram && !a.command.hasBlank():
 		return fmt.Sprintf("%s %q %q", a.verb, a.command.args, a.addition)
 	case a.brokers != nil && slices.Contains(selfContainedVerbs, a.verb):
 		return fmt.Sprintf("%s %v %q", a.verb, a.brokers, a.addition)
@@ -58,19 +58,19 @@ func (a *action) key() string {
 }
 
 // selfContainedVerbs are the kinds of actions that are fully identified by their brokers.
-var selfContainedVerbs = []model.ActionKind{
-	model.ActionStart, model.ActionStartEmpty, model.ActionStop, model.ActionRestart, model.ActionWait,
+var selfContainedVerbs = []finding.ActionKind{
+	finding.ActionStart, finding.ActionStartEmpty, finding.ActionStop, finding.ActionRestart, finding.ActionWait,
 }
 
 // extendsRemedy reports whether the first remedy extends the second. Both must have the same condition,
 // and the first must begin with all of the second's actions.
-func extendsRemedy(r, other *model.Remedy) bool {
+func extendsRemedy(r, other *finding.Remedy) bool {
 	return r.Key != "" && other.Key != "" && strings.HasPrefix(string(r.Key), string(other.Key))
 }
 
 // hasActionsOf reports whether the first remedy contains the second's entire sequence of actions.
 // It ignores their conditions.
-func hasActionsOf(r, other *model.Remedy) bool {
+func hasActionsOf(r, other *finding.Remedy) bool {
 	_, actions, _ := strings.Cut(string(other.Key), keySeparator)
 	return strings.Contains(string(r.Key), keySeparator+actions)
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // reworded returns p with other words for the same actions.
@@ -56,7 +56,7 @@ func TestRemediesAreComparedByTheirActions(t *testing.T) {
 
 func TestRemedyWithoutActionsMatchesOnlyItself(t *testing.T) {
 	withActions := start(1).Remedy(Target{})
-	onlyText := model.Remedy{Do: "start broker 1"}
+	onlyText := finding.Remedy{Do: "start broker 1"}
 
 	checkEqual(t, "makesRedundant(withActions, onlyText)", makesRedundant(&withActions, &onlyText), false)
 	checkEqual(t, "makesRedundant(onlyText, withActions)", makesRedundant(&onlyText, &withActions), false)

@@ -4,43 +4,43 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // Kinds of remedies. They appear in the JSON output of findings, so their values must not change.
 const (
-	StartBroker      model.RemedyKind = "start-broker"
-	StartEmptyBroker model.RemedyKind = "start-empty-broker"
-	RestartBroker    model.RemedyKind = "restart-broker"
-	AwaitReplica     model.RemedyKind = "await-replica"
-	AwaitMove        model.RemedyKind = "await-move"
-	AddReplicas      model.RemedyKind = "add-replicas"
-	RetireBroker     model.RemedyKind = model.RetireBroker
-	DisableUnclean   model.RemedyKind = "disable-unclean"
-	AllowUnclean     model.RemedyKind = "allow-unclean"
-	RemoveLogs       model.RemedyKind = "remove-logs"
-	MoveController   model.RemedyKind = "move-controller"
-	ElectPreferred   model.RemedyKind = "elect-preferred"
-	ElectUnclean     model.RemedyKind = "elect-unclean"
-	ElectNamed       model.RemedyKind = "elect-named"
-	ReorderReplicas  model.RemedyKind = "reorder-replicas"
-	BalanceLeaders   model.RemedyKind = "balance-leaders"
-	CancelMove       model.RemedyKind = "cancel-move"
-	ReplaceMove      model.RemedyKind = "replace-move"
-	RemoveThrottle   model.RemedyKind = "remove-throttle"
-	LowerMinISR      model.RemedyKind = "lower-min-isr"
-	CancelDeletion   model.RemedyKind = "cancel-deletion"
-	RecreateTopic    model.RemedyKind = "recreate-topic"
-	EditZnode        model.RemedyKind = "edit-znode"
+	StartBroker      finding.RemedyKind = "start-broker"
+	StartEmptyBroker finding.RemedyKind = "start-empty-broker"
+	RestartBroker    finding.RemedyKind = "restart-broker"
+	AwaitReplica     finding.RemedyKind = "await-replica"
+	AwaitMove        finding.RemedyKind = "await-move"
+	AddReplicas      finding.RemedyKind = "add-replicas"
+	RetireBroker     finding.RemedyKind = finding.RetireBroker
+	DisableUnclean   finding.RemedyKind = "disable-unclean"
+	AllowUnclean     finding.RemedyKind = "allow-unclean"
+	RemoveLogs       finding.RemedyKind = "remove-logs"
+	MoveController   finding.RemedyKind = "move-controller"
+	ElectPreferred   finding.RemedyKind = "elect-preferred"
+	ElectUnclean     finding.RemedyKind = "elect-unclean"
+	ElectNamed       finding.RemedyKind = "elect-named"
+	ReorderReplicas  finding.RemedyKind = "reorder-replicas"
+	BalanceLeaders   finding.RemedyKind = "balance-leaders"
+	CancelMove       finding.RemedyKind = "cancel-move"
+	ReplaceMove      finding.RemedyKind = "replace-move"
+	RemoveThrottle   finding.RemedyKind = "remove-throttle"
+	LowerMinISR      finding.RemedyKind = "lower-min-isr"
+	CancelDeletion   finding.RemedyKind = "cancel-deletion"
+	RecreateTopic    finding.RemedyKind = "recreate-topic"
+	EditZnode        finding.RemedyKind = "edit-znode"
 
 	// These are available only on the dashboard.
-	AbandonRequest model.RemedyKind = "abandon-request"
-	EndPause       model.RemedyKind = "end-pause"
+	AbandonRequest finding.RemedyKind = "abandon-request"
+	EndPause       finding.RemedyKind = "end-pause"
 )
 
 // InOrder returns the kind of a multi-step remedy, formed by joining the given kinds with "+". It
 // returns "" if any of them is empty.
-func InOrder(kinds ...model.RemedyKind) model.RemedyKind {
+func InOrder(kinds ...finding.RemedyKind) finding.RemedyKind {
 	if slices.Contains(kinds, "") {
 		return ""
 	}
@@ -50,11 +50,11 @@ func InOrder(kinds ...model.RemedyKind) model.RemedyKind {
 	for _, kind := range kinds {
 		steps = append(steps, strings.Split(string(kind), "+")...)
 	}
-	return model.RemedyKind(strings.Join(slices.Compact(steps), "+"))
+	return finding.RemedyKind(strings.Join(slices.Compact(steps), "+"))
 }
 
 // TestedKinds are the kinds of remedies that TestRealRemediesHold carries out on real brokers.
-var TestedKinds = []model.RemedyKind{
+var TestedKinds = []finding.RemedyKind{
 	StartBroker, StartEmptyBroker, MoveController, ElectPreferred, ElectUnclean, BalanceLeaders,
 	CancelMove, ReplaceMove, RemoveThrottle, LowerMinISR, CancelDeletion, AwaitMove, AddReplicas,
 	InOrder(DisableUnclean, StartBroker),
@@ -71,7 +71,7 @@ var TestedKinds = []model.RemedyKind{
 //   - first discard a paused controller's pending request
 //   - first disable unclean election
 //   - elect the longest log for several partitions
-func IsTested(kind model.RemedyKind) bool {
+func IsTested(kind finding.RemedyKind) bool {
 	rest := strings.TrimPrefix(string(kind), string(AbandonRequest)+"+")
 	rest = strings.TrimPrefix(rest, string(DisableUnclean)+"+")
 
@@ -81,5 +81,5 @@ func IsTested(kind model.RemedyKind) bool {
 	steps = slices.DeleteFunc(steps, func(step string) bool { return step == string(ReorderReplicas) })
 	steps = slices.Compact(steps)
 
-	return slices.Contains(TestedKinds, model.RemedyKind(strings.Join(steps, "+")))
+	return slices.Contains(TestedKinds, finding.RemedyKind(strings.Join(steps, "+")))
 }

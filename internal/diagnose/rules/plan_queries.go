@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file answers questions about what a Plan does.
@@ -23,7 +24,7 @@ func (p Plan) Triable() bool {
 }
 
 // Changes returns the changes that the plan makes to a simulated cluster.
-func (p Plan) Changes() (list []model.Change) {
+func (p Plan) Changes() (list []finding.Change) {
 	for i := range p.actions {
 		list = append(list, p.actions[i].changes...)
 	}
@@ -31,7 +32,7 @@ func (p Plan) Changes() (list []model.Change) {
 }
 
 // Has reports whether the plan contains an action of any of the given kinds.
-func (p Plan) Has(kinds ...model.RemedyKind) bool {
+func (p Plan) Has(kinds ...finding.RemedyKind) bool {
 	return slices.ContainsFunc(p.actions, func(a action) bool { return slices.Contains(kinds, a.kind) })
 }
 
@@ -44,7 +45,7 @@ func (p Plan) edits(path string) bool {
 }
 
 // Brokers returns the brokers affected by the plan, considering only actions of the given kinds.
-func (p Plan) Brokers(verbs ...model.ActionKind) (ids []int32) {
+func (p Plan) Brokers(verbs ...finding.ActionKind) (ids []int32) {
 	for i := range p.actions {
 		if slices.Contains(verbs, p.actions[i].verb) {
 			ids = append(ids, p.actions[i].brokers...)
@@ -63,8 +64,8 @@ func (p Plan) Loses() []model.TopicPartition { return p.loses }
 
 // Kind returns the combined kind of the plan's actions, ignoring those that only inspect the
 // cluster. See InOrder.
-func (p Plan) Kind() model.RemedyKind {
-	var kinds []model.RemedyKind
+func (p Plan) Kind() finding.RemedyKind {
+	var kinds []finding.RemedyKind
 	for i := range p.actions {
 		if a := &p.actions[i]; !a.isReadOnly() {
 			kinds = append(kinds, a.kind)

@@ -4,15 +4,16 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
 )
 
-// This file converts a Plan into the model.Remedy that kstate prints and the dashboard offers.
+// This file converts a Plan into the finding.Remedy that kstate prints and the dashboard offers.
 
-// Remedy converts the plan into a model.Remedy whose commands address the given Target. Fields that
+// Remedy converts the plan into a finding.Remedy whose commands address the given Target. Fields that
 // depend on a simulation are left unset.
-func (p Plan) Remedy(to Target) model.Remedy {
-	r := model.Remedy{
+func (p Plan) Remedy(to Target) finding.Remedy {
+	r := finding.Remedy{
 		Key:               p.Key(),
 		Kind:              p.Kind(),
 		Do:                p.Words(),
@@ -67,7 +68,7 @@ func (p Plan) endsInCondition() bool { return p.trailingCondition != "" && len(p
 
 // dashboardCommands returns the dashboard commands that carry out the plan, or nil if the dashboard
 // can't do all of it.
-func (p Plan) dashboardCommands() (list []model.Command) {
+func (p Plan) dashboardCommands() (list []command.Command) {
 	for i := range p.actions {
 		a := &p.actions[i]
 		if a.dashboardCommands == nil && !a.isReadOnly() {
@@ -78,32 +79,32 @@ func (p Plan) dashboardCommands() (list []model.Command) {
 	return list
 }
 
-// step converts the action into a model.Action whose command addresses the given Target.
-func (a *action) step(to Target) model.Action {
-	step := model.Action{
+// step converts the action into a finding.Action whose command addresses the given Target.
+func (a *action) step(to Target) finding.Action {
+	step := finding.Action{
 		Do:       a.words,
 		Kind:     a.verb,
 		Abandons: a.kind == AbandonRequest,
 		Command:  a.command.line(to),
 	}
 	if a.brokers != nil {
-		step.Operands = &model.Operands{Brokers: a.brokers}
+		step.Operands = &finding.Operands{Brokers: a.brokers}
 	}
 	if a.series != nil {
-		step.Operands = &model.Operands{}
+		step.Operands = &finding.Operands{}
 		for i := range a.series {
 			step.Series = append(step.Series, a.series[i].step(to).Steps()...)
 		}
 	}
-	if a.verb != model.ActionRun {
+	if a.verb != finding.ActionRun {
 		return step
 	}
 
 	// A command that the operator has to complete counts as a manual step.
 	if argv, complete := a.command.argv(to); complete {
-		step.Operands = &model.Operands{Argv: argv}
+		step.Operands = &finding.Operands{Argv: argv}
 	} else {
-		step.Kind = model.ActionOther
+		step.Kind = finding.ActionOther
 	}
 	return step
 }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // maxCommands is the number of similar commands, such as one per partition, that a remedy lists as
@@ -25,7 +25,7 @@ func series(parts []Plan, format string, args ...any) Plan {
 func (p Plan) asOneStep(words string) Plan {
 	summary := action{
 		kind:              p.Kind(),
-		verb:              model.ActionOther,
+		verb:              finding.ActionOther,
 		words:             words,
 		dashboardCommands: p.dashboardCommands(),
 		series:            p.actions,
@@ -46,7 +46,7 @@ func (p Plan) hasSeries() bool {
 // withBatchedChanges returns a copy of p whose simulation applies the given batched changes instead of one
 // change per partition. Batching is faster because the simulation scans every partition after each
 // change. If p wasn't collapsed into a single step by asOneStep, withBatchedChanges returns it unchanged.
-func (p Plan) withBatchedChanges(changes ...model.Change) Plan {
+func (p Plan) withBatchedChanges(changes ...finding.Change) Plan {
 	if len(p.actions) == 1 && p.hasSeries() {
 		summary := p.actions[0] // a copy, because other plans may share p.actions
 		summary.changes = changes

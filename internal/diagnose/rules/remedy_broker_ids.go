@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file has the remedies for brokers that may have come back with new IDs. Replicas are assigned
@@ -60,7 +60,7 @@ func (adv *adviser) restoreID(newcomer int32) []Plan {
 
 // restoreBrokerIDs is a Proposer for dead brokers that may have come back under another ID. It
 // considers brokers without replicas that have either a dead broker's logs or a generated ID.
-func restoreBrokerIDs(adv *adviser, findings []*model.Finding) (proposals []Proposal) {
+func restoreBrokerIDs(adv *adviser, findings []*finding.Finding) (proposals []Proposal) {
 	for _, newcomer := range adv.idleBrokers() {
 		formerIDs, hasLogs := adv.formerIDs(newcomer)
 		hasGeneratedID := newcomer > lastStaticID

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // The remedies in this file need only the partitions' leaders and ISRs. They serve KRaft clusters,
@@ -11,7 +12,7 @@ import (
 
 // adviseByState returns plans for f based only on partition states. It replaces Rule.Remedies for pasted
 // output and KRaft clusters, because those remedies need the znodes and a ZooKeeper-mode controller.
-func (adv *adviser) adviseByState(f *model.Finding) []Plan {
+func (adv *adviser) adviseByState(f *finding.Finding) []Plan {
 	switch {
 	case f.Is(TopicWithoutISRs, OfflinePartition) && adv.topicsWithoutISRs()[f.About().Topic]:
 		return []Plan{
@@ -110,7 +111,7 @@ func (adv *adviser) pasteNeedsElection() bool {
 
 func lookForReassignments() Plan {
 	return planOf(action{
-		verb:    model.ActionLook,
+		verb:    finding.ActionLook,
 		words:   "check whether a reassignment is running; if so, wait for it",
 		command: kstate("reassign --list"),
 	})

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file builds the plans that keep a running reassignment (a "move") from reaching its target.
@@ -37,13 +39,13 @@ func (adv *adviser) retarget(words string, tp model.TopicPartition, target []int
 
 	if intended := len(adv.view.Assignment(tp).Target()); len(target) < intended {
 		warning := fmt.Sprintf("%s will then have only %d of its intended %d replicas", tp, len(target), intended)
-		plan = plan.withSideEffect(model.HarmsWrites, warning)
+		plan = plan.withSideEffect(finding.HarmsWrites, warning)
 	}
 
 	minISR, _ := adv.minISR.Setting(tp.Topic, adv.view.Partition(tp).Leader())
 	if len(target) < minISR {
 		const warning = "before Kafka 3.7, acks=all writes will be rejected until you add replicas"
-		plan = plan.withSideEffect(model.HarmsWrites, warning)
+		plan = plan.withSideEffect(finding.HarmsWrites, warning)
 	}
 	return plan
 }
@@ -100,7 +102,7 @@ func (adv *adviser) ifBrokersDoNotExist(ids []int32) *Plan {
 // abandonMoves returns a plan that abandons all running reassignments. Before Kafka 2.4, this is
 // the only way to stop one.
 func (adv *adviser) abandonMoves() Plan {
-	return then(adv.remove(model.ReassignPartitionsPath), moveController()).
+	return then(adv.remove(znode.ReassignPartitionsPath), moveController()).
 		asRetreat().
 		withCaveat("Kafka before 2.4 cannot cancel a reassignment, so this abandons all of them. " +
 			"Their partitions will keep both the old and new replicas")
@@ -124,7 +126,7 @@ func (adv *adviser) eraseAllMoves(topic string) Plan {
 // eraseChosenMoves returns a plan that removes the reassignments of the chosen partitions from topic's
 // znode. The scope describes those partitions, and is empty if all are chosen.
 func (adv *adviser) eraseChosenMoves(topic, scope string, chosen func(partition int32) bool) Plan {
-	words := "remove adding_replicas and removing_replicas" + scope + " from " + model.TopicPath(topic)
+	words := "remove adding_replicas and removing_replicas" + scope + " from " + znode.TopicPath(topic)
 	return adv.rewrite(words, topic, func(partition int32, a *model.ReplicaAssignment) {
 		if chosen(partition) {
 			a.Adding = nil

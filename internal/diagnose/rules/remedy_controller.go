@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file has the remedies for a cluster that has no controller, or in which a new one would fail
@@ -11,16 +13,16 @@ import (
 // bad znode can stop it. Such a znode is called a startup blocker.
 
 // unblock returns plans that repair or remove the znode at f.Path, which prevents a controller from starting.
-func (adv *adviser) unblock(f *model.Finding) []Plan {
-	ref := model.ParsePath(f.Path)
+func (adv *adviser) unblock(f *finding.Finding) []Plan {
+	ref := znode.ParsePath(f.Path)
 	switch ref.Kind {
-	case model.PreferredReplicaElectionZnode, model.ReassignPartitionsZnode:
+	case znode.PreferredReplicaElectionZnode, znode.ReassignPartitionsZnode:
 		return adv.withdrawRequest(f)
-	case model.BrokerZnode:
+	case znode.BrokerZnode:
 		return []Plan{correctRegistration(ref.Broker)}
-	case model.TopicZnode:
+	case znode.TopicZnode:
 		return adv.unblockTopic(ref.Topic)
-	case model.PartitionStateZnode:
+	case znode.PartitionStateZnode:
 		return append(adv.unblockTopic(ref.Topic), adv.unblockPartitionState(ref.TopicPartition())...)
 	}
 	return nil
@@ -39,7 +41,7 @@ func (adv *adviser) unblockPartitionState(tp model.TopicPartition) []Plan {
 // active controller must be moved afterwards, or it will miss all later requests. A controller
 // renews its watch on a deleted request znode only if it performed the deletion.
 // Kafka: PreferredReplicaElectionHandler, PartitionReassignmentHandler.
-func (adv *adviser) withdrawRequest(f *model.Finding) []Plan {
+func (adv *adviser) withdrawRequest(f *finding.Finding) []Plan {
 	remove := adv.remove(f.Path)
 	if adv.controllerStatus().Status != model.ControllerActive {
 		return []Plan{remove}
@@ -57,7 +59,7 @@ func (adv *adviser) withdrawRequest(f *model.Finding) []Plan {
 // correctBlockers is a Proposer for znodes that prevent a controller from starting. As a last
 // resort, it proposes correcting each znode by hand. It skips znodes for which adviser.unblock
 // already returns a manual plan.
-func correctBlockers(adv *adviser, findings []*model.Finding) (proposals []Proposal) {
+func correctBlockers(adv *adviser, findings []*finding.Finding) (proposals []Proposal) {
 	for _, f := range findings {
 		hasManualPlan := slices.ContainsFunc(adv.unblock(f), func(p Plan) bool { return !p.Triable() })
 		if f.Path != "" && !hasManualPlan {
@@ -79,10 +81,10 @@ func (adv *adviser) unblockTopic(name string) (plans []Plan) {
 
 	// If the topic is being deleted anyway, remove what remains of it or let kstate take over.
 	if adv.view.IsQueued(name) && adv.deleteEnabled() {
-		paths := []string{model.TopicPath(name), model.TopicConfigPath(name), model.DeleteTopicPath(name)}
+		paths := []string{znode.TopicPath(name), znode.TopicConfigPath(name), znode.DeleteTopicPath(name)}
 		remaining := slices.DeleteFunc(paths, func(path string) bool { return !adv.lookup(path).Exists })
 		takeControl := planOf(action{
-			verb:    model.ActionOther,
+			verb:    finding.ActionOther,
 			words:   "make kstate the controller, since it can skip this topic",
 			command: kstate("control --take-over --fix half-deleted-topics"),
 		})
@@ -96,12 +98,12 @@ func (adv *adviser) unblockTopic(name string) (plans []Plan) {
 func (adv *adviser) MayMoveController() bool {
 	plain := moveController()
 	guarded := adv.WithPrecautions(plain)
-	return len(guarded.actions) == len(plain.actions) && guarded.harm == model.Harmless && guarded.condition == ""
+	return len(guarded.actions) == len(plain.actions) && guarded.harm == finding.Harmless && guarded.condition == ""
 }
 
 // startController is a Proposer for a cluster without a controller. It proposes starting or
 // restarting a broker, because every broker tries to become the controller at startup.
-func (adv *adviser) startController([]*model.Finding) []Proposal {
+func (adv *adviser) startController([]*finding.Finding) []Proposal {
 	proposals := slices.Clone(adv.startProposals())
 	for _, restart := range adv.restartAny("which will then become the controller") {
 		proposals = append(proposals, Proposal{Plan: restart, LastResort: true})
@@ -118,14 +120,14 @@ func (adv *adviser) startController([]*model.Finding) []Proposal {
 // Kafka: KafkaServer.startup.
 func (adv *adviser) startFirstBroker() Plan {
 	startAny := startByHand(nil, "start a broker")
-	if !adv.isEmpty() || adv.lookup(model.ControllerEpochPath).Exists {
+	if !adv.isEmpty() || adv.lookup(znode.ControllerEpochPath).Exists {
 		return startAny
 	}
 
 	// The first broker that connects writes the cluster ID, so an ID shows that one has been here.
 	restore := byHand("correct zookeeper.connect or restore ZooKeeper's data")
-	node, _ := adv.znodes.Znode(model.ClusterIDPath)
-	if clusterID, err := model.DecodeClusterID(node.Path, node.Data); err == nil {
+	node, _ := adv.znodes.Znode(znode.ClusterIDPath)
+	if clusterID, err := znode.DecodeClusterID(node.Path, node.Data); err == nil {
 		compare := look("compare cluster.id in their meta.properties with %s; they will exit if it differs", clusterID)
 		restore = then(compare, restore).
 			withCaveat("a broker has connected before, but none became the controller, " +
@@ -140,11 +142,11 @@ func (adv *adviser) startFirstBroker() Plan {
 }
 
 // continueMigration returns the next step of a migration to KRaft.
-func continueMigration(adv *adviser, _ *model.Finding) Plan {
+func continueMigration(adv *adviser, _ *finding.Finding) Plan {
 	stage, _ := adv.migrationState()
 	switch stage {
 	case emptyMigrationZnode:
-		return adv.remove(model.MigrationPath).
+		return adv.remove(znode.MigrationPath).
 			withTextAppended(" before you begin a migration to KRaft").
 			withCaveat("kstate migrate check lists any other blockers")
 	case awaitingBrokers:

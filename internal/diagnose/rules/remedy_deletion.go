@@ -6,13 +6,15 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file has the remedies for a topic deletion that is blocked, stalled or disabled.
 
 // unblockDeletion returns the plans that finish a blocked deletion by some means other than simply
 // starting the dead brokers.
-func (adv *adviser) unblockDeletion(f *model.Finding) (plans []Plan) {
+func (adv *adviser) unblockDeletion(f *finding.Finding) (plans []Plan) {
 	if !adv.deleteEnabled() {
 		return []Plan{adv.enableDeletion(f)}
 	}
@@ -69,7 +71,7 @@ func (adv *adviser) endMovesBlockingDeletion(t *model.Topic) (plans []Plan) {
 func (adv *adviser) restartDeletion(topic string) Plan {
 	// Without the request, the next controller would bring the topic back without its logs.
 	plan := moveController()
-	if !adv.lookup(model.DeleteTopicPath(topic)).Exists {
+	if !adv.lookup(znode.DeleteTopicPath(topic)).Exists {
 		plan = then(byHand("request the deletion of %s again", topic), plan)
 	}
 
@@ -82,7 +84,7 @@ func (adv *adviser) restartDeletion(topic string) Plan {
 }
 
 // enableDeletion returns a plan that turns topic deletion on and then deletes the topic again.
-func (adv *adviser) enableDeletion(*model.Finding) Plan {
+func (adv *adviser) enableDeletion(*finding.Finding) Plan {
 	if adv.deletionFlaggedOff() { // by /topic_deletion_flag, which only LinkedIn's Kafka reads
 		return then(adv.raiseFlag(), byHand("delete the topic again"))
 	}

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // repairLogDir returns the plan for a broker with a failed log directory. Restarting without the
@@ -23,7 +24,7 @@ func (adv *adviser) repairLogDir(id int32) Plan {
 				"the directory is intact, so add space or raise the limit")
 	}
 	ifDataSaved := fixAndRestart("repair").
-		when("if the directory's data can be saved", factsAbout(model.FactDirKept, id)...)
+		when("if the directory's data can be saved", factsAbout(finding.FactDirKept, id)...)
 
 	// Without the partition states, there is no telling whether the data can be given up.
 	if missing := adv.known.Unread().CheckFacts(state.States); missing != nil {
@@ -35,12 +36,12 @@ func (adv *adviser) repairLogDir(id int32) Plan {
 	if atRisk == nil {
 		return fixAndRestart("repair or replace")
 	}
-	ifDataLost := adv.giveUpLogDir(id, atRisk).when("if its data is lost", factsAbout(model.FactDirLost, id)...)
+	ifDataLost := adv.giveUpLogDir(id, atRisk).when("if its data is lost", factsAbout(finding.FactDirLost, id)...)
 	return firstCase(ifDataSaved, ifDataLost)
 }
 
 // repairItsLogDir calls repairLogDir for the finding's broker.
-func repairItsLogDir(adv *adviser, f *model.Finding) Plan { return adv.repairLogDir(*f.Broker) }
+func repairItsLogDir(adv *adviser, f *finding.Finding) Plan { return adv.repairLogDir(*f.Broker) }
 
 // lastInSyncOnFailedDir returns the replicated partitions whose last in-sync replica is in the
 // broker's failed log directory. If it is unknown which replicas were in that directory, all of the
@@ -80,7 +81,7 @@ func (adv *adviser) giveUpLogDir(id int32, atRisk []model.TopicPartition) Plan {
 	elect.loses = atRisk
 
 	return then(elect, dropDir(id), adv.restart(id)).
-		withSideEffect(model.LosesRecords, fmt.Sprintf("records from %s that only broker %d had will be lost", names, id)).
+		withSideEffect(finding.LosesRecords, fmt.Sprintf("records from %s that only broker %d had will be lost", names, id)).
 		withCaveat(fmt.Sprintf("follow this order: if broker %d is restarted first, "+
 			"it will lead with an empty log and ALL records will be lost", id))
 }
@@ -100,7 +101,7 @@ func (adv *adviser) failedDirCaveat(p *model.Partition) string {
 
 // strayLogRemedies returns the plans for a stray log, one that isn't assigned to the broker that has it.
 // It proposes removing the log unless it may be the only copy or its broker may just have the wrong ID.
-func (adv *adviser) strayLogRemedies(f *model.Finding) []Plan {
+func (adv *adviser) strayLogRemedies(f *finding.Finding) []Plan {
 	id := *f.Broker
 	tp := partitionOf(f)
 

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file has the remedy for a leader epoch that is too low. A state znode that was lost and
@@ -31,8 +33,8 @@ func (adv *adviser) mayHaveLowEpoch(tp model.TopicPartition) bool {
 		return false
 	}
 
-	assignedAt := adv.facts.Snapshot.Znodes.Znode(model.TopicPath(tp.Topic)).Stat.Mtime
-	stateCreatedAt := adv.facts.Snapshot.Znodes.Znode(model.TopicPartitionStatePath(tp)).Stat.Ctime
+	assignedAt := adv.facts.Snapshot.Znodes.Znode(znode.TopicPath(tp.Topic)).Stat.Mtime
+	stateCreatedAt := adv.facts.Snapshot.Znodes.Znode(znode.TopicPartitionStatePath(tp)).Stat.Ctime
 	return assignedAt > 0 && stateCreatedAt-assignedAt > maxStateCreationDelay.Milliseconds()
 }
 
@@ -52,8 +54,8 @@ func (adv *adviser) raiseLeaderEpochs(list []model.TopicPartition) []Plan {
 	for _, tp := range suspects {
 		raised := *adv.view.Leadership(tp)
 		raised.LeaderEpoch = safeLeaderEpoch
-		path := model.TopicPartitionStatePath(tp)
-		writes = append(writes, adv.write(fmt.Sprintf(format, tp), path, model.EncodePartitionState(raised)))
+		path := znode.TopicPartitionStatePath(tp)
+		writes = append(writes, adv.write(fmt.Sprintf(format, tp), path, znode.EncodePartitionState(raised)))
 	}
 
 	plan := adv.thenMoveController(series(writes, format, NamePartitions(suspects))).
@@ -64,8 +66,8 @@ func (adv *adviser) raiseLeaderEpochs(list []model.TopicPartition) []Plan {
 
 // raiseLowEpochs is a Proposer for partitions whose followers may be stuck because the leader epoch
 // is too low. It proposes a single plan for all of them.
-func raiseLowEpochs(adv *adviser, findings []*model.Finding) (proposals []Proposal) {
-	var stuckFindings []*model.Finding
+func raiseLowEpochs(adv *adviser, findings []*finding.Finding) (proposals []Proposal) {
+	var stuckFindings []*finding.Finding
 	var stuckPartitions []model.TopicPartition
 	for _, f := range findings {
 		tp := partitionOf(f)

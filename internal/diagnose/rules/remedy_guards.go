@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file has the guards: steps that go before or after a plan so that it does less harm. There
@@ -140,7 +141,7 @@ func (adv *adviser) WithPrerequisites(p Plan) Plan {
 // examineCrashLoops returns steps that read the logs of the brokers that p starts, if they have
 // stopped after each of their last starts.
 func (adv *adviser) examineCrashLoops(p Plan) (steps Plan) {
-	for _, id := range adv.downOf(p.Brokers(model.ActionStart, model.ActionStartEmpty)) {
+	for _, id := range adv.downOf(p.Brokers(finding.ActionStart, finding.ActionStartEmpty)) {
 		if adv.isInCrashLoop(id) {
 			words := fmt.Sprintf("find out from broker %d's %s why it keeps stopping, and fix that", id, serverLog)
 			steps = then(steps, readLogs(words, serverLog))

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file has the remedies for half-deleted topics. A topic is half-deleted if its marker in
@@ -125,7 +126,7 @@ func (adv *adviser) downHosts(topic string) []int32 {
 
 // lookForLogs proposes checking whether a possibly half-deleted topic still has its logs, and then
 // moving the controller. Moving the controller is the right fix only if the logs still exist.
-func (adv *adviser) lookForLogs(findings []*model.Finding) []Proposal {
+func (adv *adviser) lookForLogs(findings []*finding.Finding) []Proposal {
 	check := askBrokers("query the brokers to see whether they still have the logs")
 	if adv.answers().Informative() {
 		check = look("check the brokers' disks to see whether the in-sync replicas still have their logs")

@@ -3,12 +3,14 @@ package rules
 import (
 	"slices"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // kstate can act as a cluster's controller, and the operator can then pause it from the dashboard.
 // This file has the plans that end such a pause. The controller may be in the middle of a request, such
-// as an election, which the operator can either abandon or let continue. A model.Frame is the dashboard's
+// as an election, which the operator can either abandon or let continue. A frame.Frame is the dashboard's
 // state at one moment.
 
 // A Hold describes whether kstate's own controller is paused, with the details needed to plan
@@ -23,7 +25,7 @@ type Hold struct {
 }
 
 // HoldOf returns the Hold that describes the controller's pause in frame f.
-func HoldOf(f *model.Frame) Hold {
+func HoldOf(f *frame.Frame) Hold {
 	if !isPausedWithWork(f) {
 		return Hold{}
 	}
@@ -36,34 +38,34 @@ func HoldOf(f *model.Frame) Hold {
 }
 
 // canAbandonRequest reports whether there is a request and it isn't too late to cancel it.
-func canAbandonRequest(request *model.HeldRequest) bool {
+func canAbandonRequest(request *frame.HeldRequest) bool {
 	return request != nil && request.TooLate == ""
 }
 
 // hasWork reports whether kstate runs the controller, rather than only observing it, and the
 // controller has an event in progress or in its queue.
-func hasWork(f *model.Frame) bool {
+func hasWork(f *frame.Frame) bool {
 	return !f.Mode.Observes() && (f.Event != nil || f.PendingStep != nil || f.QueueLen > 0)
 }
 
 // isPausedWithWork reports whether f shows the present, with kstate's controller paused although it has work.
-func isPausedWithWork(f *model.Frame) bool {
-	return hasWork(f) && f.Past == nil && f.Run == model.Paused
+func isPausedWithWork(f *frame.Frame) bool {
+	return hasWork(f) && f.Past == nil && f.Run == frame.Paused
 }
 
 // abandon returns a plan that cancels the request that the paused controller is working on.
 func abandon(request string) Plan {
 	return planOf(action{
 		kind:              AbandonRequest,
-		verb:              model.ActionOther,
+		verb:              finding.ActionOther,
 		words:             "abandon " + request,
-		dashboardCommands: []model.Command{model.DropStep{Abandon: true, Prevent: true}},
+		dashboardCommands: []command.Command{command.DropStep{Abandon: true, Prevent: true}},
 	})
 }
 
 // endPauseWith returns a plan that ends the pause with the given dashboard command.
-func endPauseWith(words string, cmd model.Command) Plan {
-	return planOf(action{kind: EndPause, verb: model.ActionOther, words: words, dashboardCommands: []model.Command{cmd}})
+func endPauseWith(words string, cmd command.Command) Plan {
+	return planOf(action{kind: EndPause, verb: finding.ActionOther, words: words, dashboardCommands: []command.Command{cmd}})
 }
 
 // abandonFirst returns a step to run before p that discards the paused controller's pending
@@ -79,12 +81,12 @@ func (adv *adviser) abandonFirst(p Plan) Plan {
 }
 
 // waysOutOfPause returns the plans that end a pause of kstate's own controller, least harmful first.
-func waysOutOfPause(_ *adviser, f *model.Frame, _ *model.Finding) []Plan {
+func waysOutOfPause(_ *adviser, f *frame.Frame, _ *finding.Finding) []Plan {
 	if !isPausedWithWork(f) {
 		return nil
 	}
 
-	proceed := endPauseWith("let the controller continue", model.Continue{})
+	proceed := endPauseWith("let the controller continue", command.Continue{})
 	var abandonIfPossible []Plan
 	if canAbandonRequest(f.Request) {
 		abandonIfPossible = []Plan{abandon(f.Request.What)}
@@ -93,20 +95,20 @@ func waysOutOfPause(_ *adviser, f *model.Frame, _ *model.Finding) []Plan {
 	switch {
 	case f.Outdated != nil:
 		// The cluster has changed during the pause, so the pending step has become harmful.
-		if f.Mode == model.ControlMode {
-			return []Plan{endPauseWith("drop the outdated step", model.DropStep{})}
+		if f.Mode == frame.ControlMode {
+			return []Plan{endPauseWith("drop the outdated step", command.DropStep{})}
 		}
-		return append(abandonIfPossible, proceed.withSideEffect(model.HarmsWrites, "the step would now "+f.Outdated.Cost))
+		return append(abandonIfPossible, proceed.withSideEffect(finding.HarmsWrites, "the step would now "+f.Outdated.Cost))
 
 	case f.Stepped != nil:
 		// The operator is stepping through a topic deletion, which dropping any step cancels.
 		return []Plan{
-			endPauseWith("abandon "+f.Stepped.What, model.DropStep{}),
-			proceed.withSideEffect(model.LosesRecords, "this will complete "+f.Stepped.What),
+			endPauseWith("abandon "+f.Stepped.What, command.DropStep{}),
+			proceed.withSideEffect(finding.LosesRecords, "this will complete "+f.Stepped.What),
 		}
 
 	case f.Request != nil && f.Request.LosesRecords:
-		return append(abandonIfPossible, proceed.withSideEffect(model.LosesRecords, "the election can lose records"))
+		return append(abandonIfPossible, proceed.withSideEffect(finding.LosesRecords, "the election can lose records"))
 	}
 	return []Plan{proceed}
 }

@@ -3,7 +3,8 @@ package rules
 import (
 	"testing"
 
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // kstate's controller is paused with a request waiting. If that request loses records, so does ending
@@ -12,18 +13,18 @@ func TestEndingPauseHasHarmOfHeldRequest(t *testing.T) {
 	tests := []struct {
 		name         string
 		losesRecords bool
-		wantHarm     model.Harm
+		wantHarm     finding.Harm
 	}{
-		{name: "unclean election", losesRecords: true, wantHarm: model.LosesRecords},
-		{name: "clean election", losesRecords: false, wantHarm: model.Harmless},
+		{name: "unclean election", losesRecords: true, wantHarm: finding.LosesRecords},
+		{name: "clean election", losesRecords: false, wantHarm: finding.Harmless},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			f := &model.Frame{
-				Mode:     model.LabMode,
-				Run:      model.Paused,
+			f := &frame.Frame{
+				Mode:     frame.LabMode,
+				Run:      frame.Paused,
 				QueueLen: 1,
-				Request:  &model.HeldRequest{What: "the election", LosesRecords: tt.losesRecords},
+				Request:  &frame.HeldRequest{What: "the election", LosesRecords: tt.losesRecords},
 			}
 
 			plans := waysOutOfPause(nil, f, nil)

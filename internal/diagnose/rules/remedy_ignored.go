@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file has the remedies for a controller whose work doesn't reach the brokers. One cause is its
@@ -25,9 +26,9 @@ func (adv *adviser) epochWasReset() bool {
 	}
 
 	czxidOf := func(path string) int64 { return adv.facts.Snapshot.Znodes.Znode(path).Stat.Czxid }
-	epochCzxid := czxidOf(model.ControllerEpochPath)
+	epochCzxid := czxidOf(znode.ControllerEpochPath)
 	for t := range adv.view.Topics() {
-		partitionsCzxid := czxidOf(model.TopicPartitionsPath(t.Name))
+		partitionsCzxid := czxidOf(znode.TopicPartitionsPath(t.Name))
 		if partitionsCzxid > 0 && partitionsCzxid < epochCzxid {
 			return true
 		}
@@ -54,7 +55,7 @@ func (adv *adviser) makeControllerHeard() []Plan {
 	// Raising the epoch comes first only if there is evidence that it is the cause.
 	if adv.epochWasReset() {
 		raise := adv.raiseEpoch().
-			withCaveat(model.ControllerEpochPath + " was deleted and recreated, so the brokers may remember a higher epoch")
+			withCaveat(znode.ControllerEpochPath + " was deleted and recreated, so the brokers may remember a higher epoch")
 		return []Plan{raise, repair, move}
 	}
 

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
 )
 
 // A follower truncates its log to match the leader's as soon as it fetches. If the leader has lost
@@ -13,7 +15,7 @@ import (
 
 // salvageLostRecords returns the plan for a partition whose leader has lost records. It saves the logs of
 // replicas that may still have the records, or else advises resending them.
-func (adv *adviser) salvageLostRecords(f *model.Finding) Plan {
+func (adv *adviser) salvageLostRecords(f *finding.Finding) Plan {
 	if holders := adv.lastCopies()[partitionOf(f)]; holders != nil {
 		return adv.saveLogs(holders)
 	}
@@ -43,7 +45,7 @@ func (adv *adviser) saveLogs(ids []int32) Plan {
 	if len(partitions) > FewLines+1 { // NamePartitions has shortened the list
 		words += " (kstate audit --limit 0 lists them all)"
 	}
-	return planOf(action{verb: model.ActionSaveLogs, brokers: sources, words: words}).
+	return planOf(action{verb: finding.ActionSaveLogs, brokers: sources, words: words}).
 		withCaveat("as soon as a replica follows a leader, it deletes any records that the leader doesn't have")
 }
 
@@ -52,7 +54,7 @@ func (adv *adviser) saveLogs(ids []int32) Plan {
 // replica would then truncate those records.
 func (adv *adviser) saveLastCopies(p Plan) Plan {
 	// A live follower may resume fetching after a fix on another broker or a change of leader.
-	mayResume := p.Brokers(model.ActionStart, model.ActionRestart, model.ActionRepairNetwork, model.ActionOther)
+	mayResume := p.Brokers(finding.ActionStart, finding.ActionRestart, finding.ActionRepairNetwork, finding.ActionOther)
 	if mayResume != nil || p.Has(MoveController, ElectNamed, ElectUnclean, StartEmptyBroker) {
 		mayResume = append(mayResume, adv.view.Live()...)
 	}
@@ -61,7 +63,7 @@ func (adv *adviser) saveLastCopies(p Plan) Plan {
 	// The dashboard can start only simulated brokers, which have no files to save. An empty list of
 	// commands lets it skip this step, whereas nil would keep it from running the plan at all.
 	if save.actions != nil && p.StartsBrokers() {
-		save.actions[0].dashboardCommands = []model.Command{}
+		save.actions[0].dashboardCommands = []command.Command{}
 	}
 	return save
 }

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // whyNotElectable returns the reason why tp's preferred replica can't or shouldn't be elected, or ""
@@ -39,7 +40,7 @@ func (adv *adviser) electionObstacle(tp model.TopicPartition) string {
 
 // evenOutLeaders returns the plans for leadership that is unevenly spread over the brokers. It proposes
 // nothing while a broker or replica is flapping, because it might become a leader.
-func (adv *adviser) evenOutLeaders(*model.Finding) []Plan {
+func (adv *adviser) evenOutLeaders(*finding.Finding) []Plan {
 	if adv.anyFlapping() {
 		return nil
 	}

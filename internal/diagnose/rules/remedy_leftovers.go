@@ -6,7 +6,10 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file has the remedies for a topic whose znodes were removed by hand while its brokers kept
@@ -117,7 +120,7 @@ func (adv *adviser) withUnknownISR(p Plan, list ...model.TopicPartition) Plan {
 
 	warning := "records from " + NamePartitions(replicated) + " will be lost if any of its replicas was not in sync " +
 		"(ZooKeeper no longer shows which were)"
-	return then(p, Plan{loses: replicated}).withSideEffect(model.LosesRecords, warning)
+	return then(p, Plan{loses: replicated}).withSideEffect(finding.LosesRecords, warning)
 }
 
 // ifStatesWereLost adds a condition to p, a plan that restores missing state znodes. The operator must
@@ -135,7 +138,7 @@ func (adv *adviser) ifStatesWereLost(p Plan) Plan {
 	partitions := adv.statelessOf(topicsWithID[0])
 	p = adv.ifSameTopicID(p, partitions[0])
 	if len(topicsWithID) > 1 {
-		p.condition += ", and likewise for " + model.FirstOf(topicsWithID[1:], FewLines, ", ")
+		p.condition += ", and likewise for " + text.FirstOf(topicsWithID[1:], FewLines, ", ")
 	}
 
 	ifRecreated := adv.ifOtherTopicID(then(adv.removeLogs(partitions), moveController()), partitions)
@@ -161,7 +164,7 @@ func (adv *adviser) ifItHasLogs(p Plan, list ...model.TopicPartition) Plan {
 	if len(list) == 0 || slices.ContainsFunc(list, existedBefore) {
 		return p
 	}
-	return p.when("if the brokers have logs for " + model.FirstOf(topicsOf(list), FewLines, ", "))
+	return p.when("if the brokers have logs for " + text.FirstOf(topicsOf(list), FewLines, ", "))
 }
 
 // ifOtherTopicID makes p apply only if the logs of the listed partitions, which must belong to one
@@ -173,7 +176,7 @@ func (adv *adviser) ifOtherTopicID(p Plan, list []model.TopicPartition) Plan {
 		adv.topicIDFile(list[0]), topic.ID)
 
 	p.loses = list
-	return p.withSideEffect(model.LosesAll, warning).when(condition)
+	return p.withSideEffect(finding.LosesAll, warning).when(condition)
 }
 
 // topicIDFile tells the operator where the brokers store the topic ID of tp's logs.
@@ -188,12 +191,12 @@ func (adv *adviser) writeStateBack(list ...model.TopicPartition) Plan {
 
 	// The state znodes' ancestors may be missing too: .../partitions, and .../partitions/N below it.
 	var createRoot Plan
-	if path := model.TopicPartitionsPath(topic); len(adv.subtree(path)) == 0 {
+	if path := znode.TopicPartitionsPath(topic); len(adv.subtree(path)) == 0 {
 		createRoot = createParent(path)
 	}
 	var createParents, writeStates []Plan
 	for _, tp := range list {
-		if path := model.TopicPartitionPath(tp); len(adv.subtree(path)) == 0 {
+		if path := znode.TopicPartitionPath(tp); len(adv.subtree(path)) == 0 {
 			createParents = append(createParents, createParent(path))
 		}
 		writeStates = append(writeStates, adv.writeLastState(tp))
@@ -222,7 +225,7 @@ func (adv *adviser) writeLastState(tp model.TopicPartition) Plan {
 		}
 	}
 
-	path := model.TopicPartitionStatePath(tp)
+	path := znode.TopicPartitionStatePath(tp)
 	return adv.write("write its last leader and ISR to "+path+", with a leader epoch above "+epochText, path, nil)
 }
 

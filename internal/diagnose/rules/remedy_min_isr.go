@@ -7,6 +7,9 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/placement"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file has the remedies for a partition that is below min.insync.replicas.
@@ -38,7 +41,7 @@ func (adv *adviser) meetMinISR(tp model.TopicPartition, p *model.Partition) (pla
 func (adv *adviser) addReplicas(topic string, factor int) Plan {
 	a := action{
 		kind:    AddReplicas,
-		verb:    model.ActionOther,
+		verb:    finding.ActionOther,
 		words:   fmt.Sprintf("raise the replication factor of %s to at least %d", topic, factor),
 		command: kstate("reassign", option("--topic", topic), option("--replication-factor", fmt.Sprint(factor))),
 	}
@@ -46,20 +49,20 @@ func (adv *adviser) addReplicas(topic string, factor int) Plan {
 	if len(placed.LeftOut) > 0 {
 		return planOf(a)
 	}
-	a.verb = model.ActionRun
+	a.verb = finding.ActionRun
 
 	// The dashboard asks for confirmation of each reassignment, so it offers only a few.
 	if len(placed.Moves) <= FewLines {
 		for _, move := range placed.Moves {
-			reassign := model.Reassign{TopicPartition: move.TopicPartition, Target: move.Replicas}
+			reassign := command.Reassign{TopicPartition: move.TopicPartition, Target: move.Replicas}
 			a.dashboardCommands = append(a.dashboardCommands, reassign)
 		}
 	}
 
 	// Before Kafka 2.4, a reassignment can be requested only through a znode.
 	if adv.mayPredate24() {
-		request := model.EncodeReassignPartitions(placed.Moves)
-		a.changes = []model.Change{writeChange(znodeCreated, model.ReassignPartitionsPath, request)}
+		request := znode.EncodeReassignPartitions(placed.Moves)
+		a.changes = []finding.Change{writeChange(znodeCreated, znode.ReassignPartitionsPath, request)}
 		return planOf(a)
 	}
 
@@ -68,7 +71,7 @@ func (adv *adviser) addReplicas(topic string, factor int) Plan {
 		targets[move.TopicPartition.String()] = move.Replicas
 	}
 	a.command.args = append(a.command.args, adv.bootstrapOption()...)
-	a.changes = []model.Change{reassignRequests(targets)}
+	a.changes = []finding.Change{reassignRequests(targets)}
 	return planOf(a)
 }
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // Moving the controller to another broker is the usual remedy for work that it has left undone.
@@ -12,7 +12,7 @@ import (
 
 // anotherController is a Proposer that suggests moving the controller to another broker. It doesn't
 // suggest a move if no other broker could take over, or if the controller keeps changing anyway.
-func anotherController(adv *adviser, findings []*model.Finding) []Proposal {
+func anotherController(adv *adviser, findings []*finding.Finding) []Proposal {
 	if !adv.hasSuccessor() || adv.controllerStatus().ID < 0 || adv.controllerTrouble() == ControllerNotAnswering {
 		return nil
 	}
@@ -47,7 +47,7 @@ func anotherController(adv *adviser, findings []*model.Finding) []Proposal {
 // the status of the controller's pending work. It returns p, the plan for the move, with any
 // necessary condition or caveat added. It also reports whether to move the controller, which is
 // usually unnecessary if the work is in progress.
-func (adv *adviser) decideControllerMove(p Plan, findings []*model.Finding) (_ Plan, shouldMove bool) {
+func (adv *adviser) decideControllerMove(p Plan, findings []*finding.Finding) (_ Plan, shouldMove bool) {
 	first := findings[0] // they are all of one kind
 
 	// A new controller elects the preferred leaders. That is harmful while a broker or replica is
@@ -67,7 +67,7 @@ func (adv *adviser) decideControllerMove(p Plan, findings []*model.Finding) (_ P
 	}
 
 	allHaveStatus := func(status state.TaskStatus) bool {
-		return !slices.ContainsFunc(findings, func(f *model.Finding) bool { return adv.workStatus(f) != status })
+		return !slices.ContainsFunc(findings, func(f *finding.Finding) bool { return adv.workStatus(f) != status })
 	}
 
 	// Without timestamps, only the operator can tell how long the work has been waiting. That is

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file has the remedies for reassignments (called "moves" in names) that haven't finished.
@@ -83,7 +84,7 @@ const maxMoveTrials = 500
 
 // finishMoves is the Proposer for running reassignments. If there are too many to simulate, it
 // skips the simulation for reassignments that are making progress.
-func finishMoves(adv *adviser, findings []*model.Finding) []Proposal {
+func finishMoves(adv *adviser, findings []*finding.Finding) []Proposal {
 	proposals := eachPartition((*adviser).finishMove)(adv, findings)
 
 	partitionCount := 0
@@ -96,7 +97,7 @@ func finishMoves(adv *adviser, findings []*model.Finding) []Proposal {
 		return proposals
 	}
 
-	hasProposal := map[*model.Finding]bool{}
+	hasProposal := map[*finding.Finding]bool{}
 	for i := range proposals {
 		if p := &proposals[i]; p.For.InProgress {
 			hasProposal[p.For] = true

@@ -5,6 +5,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // An orphan is a partition that has a znode but is missing from its topic's assignment. That happens
@@ -14,7 +16,7 @@ import (
 
 // settleOrphan returns the plans for a partition znode that is missing from its topic's assignment.
 // The partition is added back if a broker has its log, and otherwise the znode is deleted.
-func (adv *adviser) settleOrphan(f *model.Finding) []Plan {
+func (adv *adviser) settleOrphan(f *finding.Finding) []Plan {
 	tp := partitionOf(f)
 	if adv.brokersWithLogOf(tp) != nil {
 		return []Plan{adv.addOrphansBack(tp)}
@@ -53,8 +55,8 @@ func (adv *adviser) orphanReplicas(tp model.TopicPartition) []int32 {
 		return nil
 	}
 
-	node := adv.facts.Snapshot.Znodes.Znode(model.TopicPartitionStatePath(tp))
-	leadership, ok, err := model.DecodePartitionState(node.Path, node.Data)
+	node := adv.facts.Snapshot.Znodes.Znode(znode.TopicPartitionStatePath(tp))
+	leadership, ok, err := znode.DecodePartitionState(node.Path, node.Data)
 	if !ok || err != nil {
 		return nil
 	}
@@ -65,7 +67,7 @@ func (adv *adviser) orphanReplicas(tp model.TopicPartition) []int32 {
 // same write also restores the topic's other orphaned partitions. The plan isn't simulated, because
 // simulated brokers have no logs for these partitions.
 func (adv *adviser) addOrphansBack(orphan model.TopicPartition) Plan {
-	path := model.TopicPath(orphan.Topic)
+	path := znode.TopicPath(orphan.Topic)
 
 	// If the replicas are unknown, the operator has to supply the new assignment.
 	if len(adv.orphanReplicas(orphan)) == 0 {
@@ -73,12 +75,12 @@ func (adv *adviser) addOrphansBack(orphan model.TopicPartition) Plan {
 	}
 
 	var restored []model.TopicPartition
-	var assignments []model.PartitionAssignment
+	var assignments []znode.PartitionAssignment
 	for _, n := range adv.znodes.Orphans(orphan.Topic) {
 		tp := model.TP(orphan.Topic, n)
 		if replicas := adv.orphanReplicas(tp); len(replicas) > 0 {
 			restored = append(restored, tp)
-			assignments = append(assignments, model.PartitionAssignment{
+			assignments = append(assignments, znode.PartitionAssignment{
 				Partition:         n,
 				ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
 			})

@@ -6,6 +6,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file has the remedies for a partition whose problem lies in its znodes: the assignment is
@@ -51,15 +53,15 @@ func (adv *adviser) createState(tp model.TopicPartition, _ *model.Partition) []P
 // removeState returns a plan that deletes tp's state znode. The next controller will treat the
 // partition as new and elect its first live replica, which may lose records.
 func (adv *adviser) removeState(tp model.TopicPartition) Plan {
-	plan := adv.remove(model.TopicPartitionStatePath(tp))
+	plan := adv.remove(znode.TopicPartitionStatePath(tp))
 	plan.loses = []model.TopicPartition{tp}
 	warning := fmt.Sprintf("the first live replica will then lead %s, and any records it is missing will be lost", tp)
-	return plan.withSideEffect(model.LosesRecords, warning)
+	return plan.withSideEffect(finding.LosesRecords, warning)
 }
 
 // assignReplicas returns a manual plan for a partition whose assignment is empty.
 func (adv *adviser) assignReplicas(tp model.TopicPartition) Plan {
-	path := model.TopicPath(tp.Topic)
+	path := znode.TopicPath(tp.Topic)
 	words := fmt.Sprintf("write replicas for partition %d to %s", tp.Partition, path)
 	return adv.thenMoveController(adv.write(words, path, nil))
 }
@@ -78,13 +80,13 @@ func (adv *adviser) raiseEpoch() Plan {
 	margin := min(controllerEpochMargin, (math.MaxInt32-highest)/2) // leave room for later elections
 	epoch := highest + margin
 
-	const path = model.ControllerEpochPath
+	const path = znode.ControllerEpochPath
 	words := fmt.Sprintf("write %d (safely above any epoch the brokers remember) to %s", epoch, path)
-	return adv.thenMoveController(adv.write(words, path, model.EncodeControllerEpoch(epoch)))
+	return adv.thenMoveController(adv.write(words, path, znode.EncodeControllerEpoch(epoch)))
 }
 
 // raiseToHighestEpoch is the Proposer for raiseEpoch.
-func raiseToHighestEpoch(adv *adviser, _ []*model.Finding) []Proposal {
+func raiseToHighestEpoch(adv *adviser, _ []*finding.Finding) []Proposal {
 	return []Proposal{{Plan: adv.raiseEpoch(), Proven: true}}
 }
 

@@ -5,6 +5,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file has the remedies that get a leader elected for an offline partition whose znodes are
@@ -24,12 +26,12 @@ func (adv *adviser) forceElection(tp model.TopicPartition, p *model.Partition) [
 	// If starting a broker can't lead to a clean election either, the operator must choose the ISR.
 	noCleanCandidate := p.Leadership != nil && len(adv.cleanCandidates(p)) == 0
 	if noCleanCandidate && len(p.Assignment.Replicas) > 1 {
-		path := model.TopicPartitionStatePath(tp)
+		path := znode.TopicPartitionStatePath(tp)
 		setISR := adv.write("make the replica with the most records the only ISR member in "+path, path, nil)
 		plan := then(setISR, moveController())
 		plan.loses = []model.TopicPartition{tp}
 		warning := fmt.Sprintf("any records in %s that the chosen replica is missing will be lost", tp)
-		return []Plan{plan.withSideEffect(model.LosesRecords, warning)}
+		return []Plan{plan.withSideEffect(finding.LosesRecords, warning)}
 	}
 	return nil
 }
@@ -37,7 +39,7 @@ func (adv *adviser) forceElection(tp model.TopicPartition, p *model.Partition) [
 // letElect returns plans that get the controller to elect a leader for tp, which has a live in-sync replica.
 func (adv *adviser) letElect(tp model.TopicPartition) []Plan {
 	// An ACL may be keeping the controller from writing the state znode.
-	path := model.TopicPartitionStatePath(tp)
+	path := znode.TopicPartitionStatePath(tp)
 	if adv.znodes.Writers(path) != nil || adv.doubtfulWriters(tp) != nil {
 		return []Plan{then(adv.openToBrokers(path), moveController())}
 	}
@@ -56,8 +58,8 @@ func (adv *adviser) letElect(tp model.TopicPartition) []Plan {
 
 // electUncleanly is a Proposer for offline partitions that need an unclean election. If there are
 // many, it proposes a single election for all of them.
-func electUncleanly(adv *adviser, findings []*model.Finding) []Proposal {
-	var eligible []*model.Finding
+func electUncleanly(adv *adviser, findings []*finding.Finding) []Proposal {
+	var eligible []*finding.Finding
 	var partitions []model.TopicPartition
 	for _, f := range findings {
 		if tp := partitionOf(f); adv.needsUnclean(tp) {
@@ -117,4 +119,4 @@ func (adv *adviser) restartAny(effect string) []Plan {
 // noticesRestarts reports whether the controller can detect broker restarts. It reads all broker
 // registrations together, so a single unparsable one makes it miss every change.
 // Kafka: KafkaController.processBrokerChange.
-func (adv *adviser) noticesRestarts() bool { return len(adv.unparsable(model.BrokerZnode)) == 0 }
+func (adv *adviser) noticesRestarts() bool { return len(adv.unparsable(znode.BrokerZnode)) == 0 }

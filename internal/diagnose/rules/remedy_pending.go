@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file has the remedies for controller work that isn't finishing, such as a topic deletion.
@@ -45,7 +45,7 @@ func delayOfTask(task state.Task) delayKind {
 // delayOf classifies the stalled work that underlies f. It returns noDelay if f should get its
 // rule's usual remedies. In general, only warnings are classified. The exception is a partition
 // that is offline because of a partial deletion or a failed log directory.
-func (adv *adviser) delayOf(f *model.Finding) delayKind {
+func (adv *adviser) delayOf(f *finding.Finding) delayKind {
 	if f.Is(OfflinePartition) {
 		tp := partitionOf(f)
 		halfDeleted, suspected := adv.suspectsDeletion(tp.Topic)
@@ -59,7 +59,7 @@ func (adv *adviser) delayOf(f *model.Finding) delayKind {
 		}
 	}
 
-	if f.Severity != model.SeverityWarning {
+	if f.Severity != finding.SeverityWarning {
 		return noDelay
 	}
 	taskID, _ := adv.taskOf(f)
@@ -68,7 +68,7 @@ func (adv *adviser) delayOf(f *model.Finding) delayKind {
 
 // GroupForRemedies is like GroupByKind but puts findings about stalled work in separate groups,
 // because they get different remedies.
-func (adv *adviser) GroupForRemedies(list []*model.Finding) (groups [][]*model.Finding) {
+func (adv *adviser) GroupForRemedies(list []*finding.Finding) (groups [][]*finding.Finding) {
 	// Usually nothing is delayed, and the findings needn't be classified one by one.
 	anyDirFailed := slices.ContainsFunc(adv.view.Live(), adv.hasUnlocatedDirFailure)
 	suspectsAnyDeletion := len(adv.halfDeleted()) > 0 || len(adv.doubtfulOutages()) > 0
@@ -76,7 +76,7 @@ func (adv *adviser) GroupForRemedies(list []*model.Finding) (groups [][]*model.F
 		return GroupByKind(list)
 	}
 
-	var byDelay [delayKindCount][]*model.Finding
+	var byDelay [delayKindCount][]*finding.Finding
 	for _, f := range list {
 		kind := adv.delayOf(f)
 		byDelay[kind] = append(byDelay[kind], f)
@@ -88,17 +88,17 @@ func (adv *adviser) GroupForRemedies(list []*model.Finding) (groups [][]*model.F
 }
 
 // adviseOnDelay returns the proposals for findings that all have the same delayKind.
-func (adv *adviser) adviseOnDelay(findings []*model.Finding) (proposals []Proposal) {
+func (adv *adviser) adviseOnDelay(findings []*finding.Finding) (proposals []Proposal) {
 	switch adv.delayOf(findings[0]) {
 	case delayHeldByBroker:
-		propose := each(func(adv *adviser, f *model.Finding) []Plan {
+		propose := each(func(adv *adviser, f *finding.Finding) []Plan {
 			broker := adv.deletionTask(f.Topic).Undeleted[0]
 			return adv.reachDeletingBroker(broker)
 		})
 		return propose(adv, findings)
 
 	case delayOnFailedDir:
-		propose := each(func(adv *adviser, f *model.Finding) []Plan {
+		propose := each(func(adv *adviser, f *finding.Finding) []Plan {
 			broker := adv.inSyncWithDirFailure(partitionOf(f))[0]
 			return []Plan{adv.repairLogDir(broker)}
 		})
@@ -149,7 +149,7 @@ func (adv *adviser) diagnoseOverdueDeletion() []Plan {
 }
 
 // moveUnlessBehind returns a plan that moves the controller, provided that it isn't just working through a
-// long event queue. This condition appears only in the plan's text and has no model.Condition. Ignoring it is
+// long event queue. This condition appears only in the plan's text and has no finding.Condition. Ignoring it is
 // harmless, because a new controller would complete the queued work anyway.
 func (adv *adviser) moveUnlessBehind() Plan {
 	const condition = "if the controller is not just behind (its EventQueueSize metric is near 0)"
@@ -157,7 +157,7 @@ func (adv *adviser) moveUnlessBehind() Plan {
 }
 
 // workStatus returns the status of the controller task that f is waiting for.
-func (adv *adviser) workStatus(f *model.Finding) state.TaskStatus {
+func (adv *adviser) workStatus(f *finding.Finding) state.TaskStatus {
 	taskID, _ := adv.taskOf(f)
 	return adv.statusOf(taskID)
 }
@@ -181,7 +181,7 @@ func (adv *adviser) StuckSample() []string {
 
 // awaitController is the Proposer for findings that the controller is about to resolve. It proposes
 // waiting. For a topic deletion in progress, it also proposes cancelling the deletion.
-func awaitController(adv *adviser, findings []*model.Finding) []Proposal {
+func awaitController(adv *adviser, findings []*finding.Finding) []Proposal {
 	proposals := []Proposal{{Plan: wait("wait for the controller to finish").withCaveat(adv.IfControllerFails())}}
 	for _, f := range findings[:min(len(findings), maxOneByOne)] {
 		if f.Is(DeletionNotBlocked) {

@@ -4,7 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // WithPrecautions adds precautions and warnings to a plan that hasn't been simulated. They cover
@@ -29,7 +30,7 @@ func (adv *adviser) WithPrecautions(p Plan) Plan {
 
 // stoppedBy returns the running brokers that p stops or restarts.
 func (adv *adviser) stoppedBy(p Plan) (ids []int32) {
-	for _, id := range p.Brokers(model.ActionStop, model.ActionRestart, model.ActionOther) {
+	for _, id := range p.Brokers(finding.ActionStop, finding.ActionRestart, finding.ActionOther) {
 		if adv.view.IsLiveOrShuttingDown(id) || adv.hasUnparsableRegistration(id) {
 			ids = append(ids, id)
 		}
@@ -74,8 +75,8 @@ func (adv *adviser) repairBeforeFailover(p Plan) Plan {
 	// A znode that stops a new controller from starting must be repaired, unless p already does that.
 	// Restarting a broker replaces its registration.
 	for _, blocker := range adv.facts.StartupBlockers {
-		ref := model.ParsePath(blocker.Path)
-		registersAgain := ref.Kind == model.BrokerZnode && slices.Contains(adv.stoppedBy(p), ref.Broker)
+		ref := znode.ParsePath(blocker.Path)
+		registersAgain := ref.Kind == znode.BrokerZnode && slices.Contains(adv.stoppedBy(p), ref.Broker)
 		if !p.edits(blocker.Path) && !registersAgain {
 			return byHand("no other broker can become the controller now, so fix that first (see kstate why controller)")
 		}
@@ -96,9 +97,9 @@ func (adv *adviser) repairBeforeFailover(p Plan) Plan {
 // starts such a replica's broker, it adds the condition that the broker still has its data. It skips
 // brokers that p's conditions already cover.
 func (adv *adviser) requiringIntactDisks(p Plan) Plan {
-	started := adv.downOf(p.Brokers(model.ActionStart, model.ActionOther))
+	started := adv.downOf(p.Brokers(finding.ActionStart, finding.ActionOther))
 	holders := slices.DeleteFunc(started, func(id int32) bool {
-		hasCondition := slices.ContainsFunc(p.facts, func(c model.Condition) bool {
+		hasCondition := slices.ContainsFunc(p.facts, func(c finding.Condition) bool {
 			return c.Broker != nil && *c.Broker == id
 		})
 		return hasCondition || adv.hasUnparsableRegistration(id) || !adv.holdsLastCopy(id)

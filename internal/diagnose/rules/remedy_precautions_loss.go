@@ -5,7 +5,9 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file warns of data loss that a plan causes indirectly: a started broker lets the controller
@@ -31,7 +33,7 @@ func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 	// Find the deletions that are waiting for a broker that p starts. A half-deleted topic's own
 	// finding has a step to cancel the deletion. But with a second broker down, that broker is
 	// reported as the cause, so its plan needs the step too.
-	started := p.Brokers(model.ActionStart, model.ActionStartEmpty)
+	started := p.Brokers(finding.ActionStart, finding.ActionStartEmpty)
 	var toCancel, toWarnAbout []string
 	for _, topic := range topics {
 		down := adv.downHosts(topic)
@@ -58,21 +60,21 @@ func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 	}
 
 	warning := fmt.Sprintf("the controller will still delete %s unless you cancel the deletion first",
-		model.FirstOf(toWarnAbout, FewLines, ", "))
+		text.FirstOf(toWarnAbout, FewLines, ", "))
 	isCertain := func(topic string) bool {
 		return adv.halfDeleted()[topic] == state.Yes || slices.Contains(queued, topic)
 	}
 	if !slices.ContainsFunc(toWarnAbout, isCertain) {
 		warning = "if a deletion request was removed by hand, " + warning
 	}
-	return p.withSideEffect(model.LosesRecords, warning)
+	return p.withSideEffect(finding.LosesRecords, warning)
 }
 
 // withCostOfFailover adds a data loss warning to p if p replaces the controller. The warning names
 // the offline partitions that may lose records when the new controller elects leaders. Only
 // unsimulated plans need this, because a simulation would reveal the loss.
 func (adv *adviser) withCostOfFailover(p Plan) Plan {
-	if !adv.replacesController(p) || p.Has(CancelDeletion) || p.harm >= model.LosesRecords {
+	if !adv.replacesController(p) || p.Has(CancelDeletion) || p.harm >= finding.LosesRecords {
 		return p
 	}
 	return adv.withCostOfElections(p)
@@ -105,5 +107,5 @@ func (adv *adviser) withCostOfElections(p Plan, cancelled ...string) Plan {
 		p = QueryFirst(p)
 	}
 	warning := "records from " + NamePartitions(atRisk) + " will be lost " + conditions.Text()
-	return then(p, Plan{loses: atRisk}).withSideEffect(model.LosesRecords, warning)
+	return then(p, Plan{loses: atRisk}).withSideEffect(finding.LosesRecords, warning)
 }

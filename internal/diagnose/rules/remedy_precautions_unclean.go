@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Starting or stopping brokers, or replacing the controller, can set off an unclean election by
@@ -92,8 +93,8 @@ func (adv *adviser) endangeredByStops(stopped []int32) (endangered []model.Topic
 func uncleanDisabledBy(p Plan) map[string]bool {
 	topics := map[string]bool{}
 	for _, change := range p.Changes() {
-		if ref := model.ParsePath(change.Path); ref.Kind == model.ConfigEntityZnode {
-			settings, _ := model.DecodeConfig(change.Path, change.Content()) // a deleted znode has no settings
+		if ref := znode.ParsePath(change.Path); ref.Kind == znode.ConfigEntityZnode {
+			settings, _ := znode.DecodeConfig(change.Path, change.Content()) // a deleted znode has no settings
 			topics[ref.Topic] = settings[model.UncleanSetting] == "false"
 		}
 	}

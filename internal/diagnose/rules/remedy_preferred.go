@@ -2,7 +2,9 @@ package rules
 
 import (
 	"kstate/internal/diagnose/leaders"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file has the remedies for partitions that aren't led by their preferred replica.
@@ -24,7 +26,7 @@ func (adv *adviser) restorePreferred(tp model.TopicPartition, _ *model.Partition
 // would leave leadership unbalanced, it suggests rebalancing instead, after which every leader is
 // also the preferred replica. If a single broker would end up leading all of a topic's partitions,
 // the plan reorders that topic's replicas first.
-func electAllPreferred(adv *adviser, findings []*model.Finding) []Proposal {
+func electAllPreferred(adv *adviser, findings []*finding.Finding) []Proposal {
 	if adv.anyFlapping() {
 		return nil
 	}
@@ -54,7 +56,7 @@ func electAllPreferred(adv *adviser, findings []*model.Finding) []Proposal {
 		steps = append(steps, adv.electAllPreferred())
 	}
 	plan := then(steps...).
-		withCaveat("an election alone would give one broker every partition of " + model.FirstOf(topics, FewLines, ", "))
+		withCaveat("an election alone would give one broker every partition of " + text.FirstOf(topics, FewLines, ", "))
 	return []Proposal{{Plan: plan.withoutTrial()}}
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/config"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // matchProtocols returns the plans for a broker whose Kafka release is too old for the inter-broker
@@ -16,7 +17,7 @@ func (adv *adviser) matchProtocols(old int32) []Plan {
 	upgrade := startByHand([]int32{old},
 		"upgrade broker %d to the same release as %s and restart it", old, nameBrokers(newer))
 	if others := model.Without(allOld, []int32{old}); len(others) > 0 {
-		upgrade = upgrade.withSideEffect(model.HarmsWrites, fmt.Sprintf(
+		upgrade = upgrade.withSideEffect(finding.HarmsWrites, fmt.Sprintf(
 			"on the new protocol, broker %d can't fetch from %s, so writes may fail until every broker is upgraded",
 			old, nameBrokers(others)))
 	}

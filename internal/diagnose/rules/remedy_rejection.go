@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // Package audit tests each plan by simulating it on a copy of a few topics. This file rejects the plans
@@ -44,7 +45,7 @@ func (adv *adviser) Forbids(p Plan) error {
 // EndsController reports whether p makes the current controller lose its role.
 func (adv *adviser) EndsController(p Plan) bool {
 	controller := adv.controllerStatus().ID
-	return slices.ContainsFunc(p.Changes(), func(c model.Change) bool { return c.EndsController(controller) })
+	return slices.ContainsFunc(p.Changes(), func(c finding.Change) bool { return c.EndsController(controller) })
 }
 
 // hasSuccessor reports whether another controller could start, meaning that no znode blocks its startup.
@@ -55,7 +56,7 @@ func (adv *adviser) hasSuccessor() bool { return len(adv.facts.StartupBlockers) 
 // condition of that branch (p), so that every case is still covered.
 func Postponed(p Plan) Plan {
 	postponed := look("fix the other findings first, then run kstate audit again")
-	if emptyBrokers := p.Brokers(model.ActionStartEmpty); emptyBrokers != nil {
+	if emptyBrokers := p.Brokers(finding.ActionStartEmpty); emptyBrokers != nil {
 		postponed = look("do not start %s yet, or other replicas may delete their records. "+
 			"Fix the other findings, then run kstate audit again", nameBrokers(emptyBrokers))
 	}

@@ -4,20 +4,22 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // evenReplicaCounts returns the plans for a topic whose partitions have different numbers of
 // replicas. The intended number is unknown, so one plan adds replicas and another drops them. The
 // first plan is the one that favours the most common number.
-func (adv *adviser) evenReplicaCounts(f *model.Finding) []Plan {
+func (adv *adviser) evenReplicaCounts(f *finding.Finding) []Plan {
 	byCount := replicaCountsOf(adv.view.Topic(f.Topic))
 	counts := sortedKeys(byCount) // at least two, in ascending order
 
 	// One plan raises all partitions to the highest count.
 	highest := slices.Max(counts)
 	add := planOf(action{
-		verb:    model.ActionOther,
+		verb:    finding.ActionOther,
 		words:   "add the missing replicas, which copies their data",
 		command: kstate("reassign", option("--topic", f.Topic), option("--replication-factor", fmt.Sprint(highest))),
 	}).when(fmt.Sprintf("if %s is meant to have %d replicas", f.Topic, highest))
@@ -39,9 +41,9 @@ func (adv *adviser) evenReplicaCounts(f *model.Finding) []Plan {
 		return nil
 	}
 
-	names := model.FirstOf(toReduce, maxItemsShown, ", ")
+	names := text.FirstOf(toReduce, maxItemsShown, ", ")
 	condition := fmt.Sprintf("if %s is meant to have %s and no reassignment is running",
-		f.Topic, model.Plural(reduced, "replica"))
+		f.Topic, text.Plural(reduced, "replica"))
 	drop := byHand("reassign %s to drop the extra replicas, keeping the in-sync ones", names).when(condition)
 
 	if byCount.mostCommon() == highest {

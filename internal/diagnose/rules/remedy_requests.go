@@ -5,6 +5,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file has the remedies for requests that linger below /admin: ineffective entries in
@@ -13,9 +15,9 @@ import (
 // dropStaleEntries is a Proposer for ineffective entries in the reassignment request znode. It
 // normally proposes moving the controller, because a new controller rereads the request and removes
 // the entries it rejects.
-func dropStaleEntries(adv *adviser, findings []*model.Finding) []Proposal {
+func dropStaleEntries(adv *adviser, findings []*finding.Finding) []Proposal {
 	entries, _, _ := adv.requestedMoves()
-	isForEarlierTopic := func(e model.PartitionReassignment) bool {
+	isForEarlierTopic := func(e znode.PartitionReassignment) bool {
 		return adv.znodes.OutlivedByMoveRequest(e.TopicPartition)
 	}
 	if !slices.ContainsFunc(entries, isForEarlierTopic) {
@@ -27,13 +29,13 @@ func dropStaleEntries(adv *adviser, findings []*model.Finding) []Proposal {
 	if adv.predates24() && adv.view.ReassigningCount() > 0 {
 		return []Proposal{{Plan: adv.abandonMoves()}}
 	}
-	withdraw := adv.withdrawRequest(&model.Finding{Path: model.ReassignPartitionsPath})
+	withdraw := adv.withdrawRequest(&finding.Finding{Path: znode.ReassignPartitionsPath})
 	return []Proposal{{Plan: withdraw[0]}}
 }
 
 // endElection returns the plan for a pending preferred election. It withdraws the request if the
 // next controller would fail on it, and otherwise waits.
-func (adv *adviser) endElection(f *model.Finding) []Plan {
+func (adv *adviser) endElection(f *finding.Finding) []Plan {
 	if _, found := adv.neverLedInElection(); found {
 		return adv.withdrawRequest(f)
 	}

@@ -6,6 +6,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file plans the retirement of brokers, meaning their permanent removal after they have died.
@@ -21,7 +23,7 @@ import (
 // retireBrokers is a Proposer that moves all replicas off dead brokers that won't come back. Its
 // plan isn't simulated, because a simulation covers only some topics. The "kstate reassign" command
 // runs its own test of the reassignments.
-func retireBrokers(adv *adviser, _ []*model.Finding) []Proposal {
+func retireBrokers(adv *adviser, _ []*finding.Finding) []Proposal {
 	gone := adv.brokersToRetire()
 	if gone == nil {
 		return nil
@@ -41,7 +43,7 @@ func retireBrokers(adv *adviser, _ []*model.Finding) []Proposal {
 
 	// Both parts start from the znodes as they are now, so a second write to the same znode would undo
 	// the first. In that case, leave the second part to the next audit.
-	editedTwice := func(topic string) bool { return afterEdits.edits(model.TopicPath(topic)) }
+	editedTwice := func(topic string) bool { return afterEdits.edits(znode.TopicPath(topic)) }
 	if slices.ContainsFunc(editedTopics, editedTwice) {
 		afterEdits = auditAgain()
 	}
@@ -181,7 +183,7 @@ func ifGoneForGood(ids []int32) string {
 
 // awaitOwnController returns a plan to wait if f's dead broker is really kstate's own controller,
 // which takes a broker ID while it runs.
-func (adv *adviser) awaitOwnController(f *model.Finding) []Plan {
+func (adv *adviser) awaitOwnController(f *finding.Finding) []Plan {
 	if !adv.isOwnController(*f.Broker) {
 		return nil
 	}

@@ -6,6 +6,8 @@ import (
 
 	"kstate/internal/diagnose/placement"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file builds the steps and warnings of the plan that retires dead brokers, meaning that it
@@ -16,7 +18,7 @@ import (
 func checkNotStarting(gone []int32) Plan {
 	words := fmt.Sprintf("make sure that %s %s not starting up (a broker registers only after recovering its logs)",
 		nameBrokers(gone), isOrAre(len(gone)))
-	return planOf(action{verb: model.ActionLook, words: words, preparatory: true})
+	return planOf(action{verb: finding.ActionLook, words: words, preparatory: true})
 }
 
 // dataLossWarning returns a plan with no actions, only a warning about partitions that would lose
@@ -27,7 +29,7 @@ func (r *retirement) dataLossWarning() Plan {
 	if r.emptied == nil {
 		return Plan{}
 	}
-	plan := Plan{loses: r.emptied}.withSideEffect(model.LosesAll, "all records in "+NamePartitions(r.emptied)+" will be lost")
+	plan := Plan{loses: r.emptied}.withSideEffect(finding.LosesAll, "all records in "+NamePartitions(r.emptied)+" will be lost")
 
 	isEmptied := func(tp model.TopicPartition) bool {
 		_, found := slices.BinarySearchFunc(r.emptied, tp, model.TopicPartition.Compare)
@@ -37,7 +39,7 @@ func (r *retirement) dataLossWarning() Plan {
 	if len(truncated) == 0 {
 		return plan
 	}
-	return plan.withSideEffect(model.LosesRecords, "the newest records in "+NamePartitions(truncated)+" will be lost")
+	return plan.withSideEffect(finding.LosesRecords, "the newest records in "+NamePartitions(truncated)+" will be lost")
 }
 
 // removeFromAssignments returns a plan that removes the given brokers from the topics' assignment znodes. In a
@@ -61,7 +63,7 @@ func (adv *adviser) removeFromAssignments(gone []int32, topics ...string) Plan {
 
 	var edits []Plan
 	for _, topic := range topics {
-		path := model.TopicPath(topic)
+		path := znode.TopicPath(topic)
 		beingDeleted := adv.view.IsQueued(topic)
 		words := fmt.Sprintf("edit %s to assign other brokers to the partitions with no replicas left", path)
 		if beingDeleted {
@@ -116,7 +118,7 @@ func (adv *adviser) reassignRetiredReplicas(r *retirement) Plan {
 	if len(r.fewerReplicas) < len(r.toReassign) {
 		words += ", which copies data"
 	}
-	reassign := action{kind: RetireBroker, verb: model.ActionRun, words: words, command: kstate("reassign", args)}
+	reassign := action{kind: RetireBroker, verb: finding.ActionRun, words: words, command: kstate("reassign", args)}
 	return then(plan, planOf(reassign))
 }
 
@@ -130,13 +132,13 @@ func (adv *adviser) warnOfFewerReplicas(partitions []model.TopicPartition) Plan 
 	warning := fmt.Sprintf(
 		"too few brokers remain, so the replication factor of %s will drop to %d unless you add a broker first",
 		NamePartitions(partitions), brokersLeft)
-	plan := Plan{}.withSideEffect(model.HarmsWrites, warning)
+	plan := Plan{}.withSideEffect(finding.HarmsWrites, warning)
 
 	// Name the first topic that would fall below its min.insync.replicas.
 	for _, tp := range partitions {
 		minISR, _ := adv.minISR.Setting(tp.Topic, adv.view.Partition(tp).Leader())
 		if minISR > brokersLeft {
-			return plan.withSideEffect(model.HarmsWrites, "that is below min.insync.replicas for "+tp.Topic)
+			return plan.withSideEffect(finding.HarmsWrites, "that is below min.insync.replicas for "+tp.Topic)
 		}
 	}
 	return plan

@@ -8,6 +8,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This warning replaces the generated ones, so it must also name the losses from unclean elections.
@@ -26,14 +28,14 @@ func TestRetirementWarningNamesEveryLoss(t *testing.T) {
 	r.add(model.TP("empty", 0), partition(nil, retired), false, brokersLeft)
 	warning := r.dataLossWarning()
 	checkEqual(t, "side effects", warning.sideEffects.String(), "")
-	checkEqual(t, "harm", warning.harm, model.Harmless)
+	checkEqual(t, "harm", warning.harm, finding.Harmless)
 
 	// A partition whose only replica is retired loses everything.
 	alone := model.TP("alone", 0)
 	r.add(alone, partition(hadLeader, retired), false, brokersLeft)
 	warning = r.dataLossWarning()
 	checkEqual(t, "side effects", warning.sideEffects.String(), "all records in alone-0 will be lost")
-	checkEqual(t, "harm", warning.harm, model.LosesAll)
+	checkEqual(t, "harm", warning.harm, finding.LosesAll)
 	checkEqual(t, "alone-0 is listed as lost", slices.Contains(warning.loses, alone), true)
 
 	// A partition whose other replica is out of sync loses its newest records.
@@ -67,7 +69,7 @@ func TestRetirementRequiresZnodesAndZooKeeperController(t *testing.T) {
 			name: "KRaft controller in dual-write mode",
 			prepare: func(cluster *state.Cluster) {
 				const kraftEpoch = 5
-				cluster.Apply(model.Znode{Path: model.ControllerPath, Data: model.EncodeController(2, 3000, 1, kraftEpoch)})
+				cluster.Apply(model.Znode{Path: znode.ControllerPath, Data: znode.EncodeController(2, 3000, 1, kraftEpoch)})
 				cluster.SetDualWrite(true)
 			},
 		},
@@ -77,8 +79,8 @@ func TestRetirementRequiresZnodesAndZooKeeperController(t *testing.T) {
 			// Stop broker 2, which has the only replica of t-0 (see remedy_precautions_test.go).
 			const offline = `{"controller_epoch":1,"leader":-1,"version":1,"leader_epoch":1,"isr":[2]}`
 			cluster := newSingleReplicaCluster()
-			cluster.Apply(model.Znode{Path: model.BrokerIDPath(2), Missing: true})
-			cluster.Apply(persistentZnode(model.TopicPartitionStatePath(model.TP("t", 0)), offline))
+			cluster.Apply(model.Znode{Path: znode.BrokerIDPath(2), Missing: true})
+			cluster.Apply(persistentZnode(znode.TopicPartitionStatePath(model.TP("t", 0)), offline))
 			tt.prepare(cluster)
 
 			checkList(t, "brokers to retire", OfCluster(cluster).brokersToRetire(), tt.want...)

@@ -5,7 +5,10 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file plans the repair of a ZooKeeper that was restored from a backup. The znodes are then
@@ -20,9 +23,9 @@ import (
 // can't write to ZooKeeper. This keeps it from acting on a partial repair before it is moved.
 // Kafka: KafkaZkClient.wrapRequestWithControllerEpochCheck.
 func (adv *adviser) fenceController() Plan {
-	epoch := model.EncodeControllerEpoch(adv.view.Epoch + electionsSinceBackup)
+	epoch := znode.EncodeControllerEpoch(adv.view.Epoch + electionsSinceBackup)
 	return adv.write("raise the controller epoch, which blocks all leader elections until another controller takes over",
-		model.ControllerEpochPath, epoch)
+		znode.ControllerEpochPath, epoch)
 }
 
 // createMissingTopics returns a plan that recreates the znodes of topics that exist only on the
@@ -37,7 +40,7 @@ func (adv *adviser) createMissingTopics() Plan {
 	for _, topic := range topics {
 		steps = append(steps, adv.createZnodesOf(topic)...)
 	}
-	return series(steps, "recreate the znodes for %s", model.FirstOf(topics, FewLines, ", ")).
+	return series(steps, "recreate the znodes for %s", text.FirstOf(topics, FewLines, ", ")).
 		withCaveat("get the configuration, topic id, replicas, leaders and ISRs from kafka-topics.sh --describe or the brokers' logs").
 		withCaveat(fmt.Sprintf("set the leader epoch to %d in each state", safeLeaderEpoch))
 }
@@ -48,10 +51,10 @@ func (adv *adviser) createZnodesOf(topic string) (steps []Plan) {
 	// The data is nil because the operator has to supply it.
 	create := func(path string) Plan { return adv.write("create "+path, path, nil) }
 
-	if !adv.lookup(model.TopicConfigPath(topic)).Exists {
-		steps = append(steps, create(model.TopicConfigPath(topic)))
+	if !adv.lookup(znode.TopicConfigPath(topic)).Exists {
+		steps = append(steps, create(znode.TopicConfigPath(topic)))
 	}
-	steps = append(steps, create(model.TopicPath(topic)), createParent(model.TopicPartitionsPath(topic)))
+	steps = append(steps, create(znode.TopicPath(topic)), createParent(znode.TopicPartitionsPath(topic)))
 
 	partitions := map[int32]bool{0: true}
 	for _, response := range adv.answers().Brokers {
@@ -61,7 +64,7 @@ func (adv *adviser) createZnodesOf(topic string) (steps []Plan) {
 	}
 	for _, n := range sortedKeys(partitions) {
 		tp := model.TP(topic, n)
-		steps = append(steps, createParent(model.TopicPartitionPath(tp)), create(model.TopicPartitionStatePath(tp)))
+		steps = append(steps, createParent(znode.TopicPartitionPath(tp)), create(znode.TopicPartitionStatePath(tp)))
 	}
 	return steps
 }
@@ -69,7 +72,7 @@ func (adv *adviser) createZnodesOf(topic string) (steps []Plan) {
 // rollForward returns a plan that updates znodes restored from a backup to match the brokers'
 // state. Restarting all brokers wouldn't be enough, because the restored ISRs may include replicas
 // that are missing records.
-func (adv *adviser) rollForward(*model.Finding) Plan {
+func (adv *adviser) rollForward(*finding.Finding) Plan {
 	var writes []Plan
 	for _, reported := range adv.toRollForward() {
 		if adv.isCredible(&reported) {
@@ -151,12 +154,12 @@ func (adv *adviser) finishRollForward() Plan {
 	plan := then(moveController(), restart).withoutTrial()
 	if repaired := adv.rolledForward(); repaired != nil {
 		warning := "unavailable until their brokers have restarted: " + NamePartitions(repaired)
-		plan = plan.withSideEffect(model.HarmsWrites, warning)
+		plan = plan.withSideEffect(finding.HarmsWrites, warning)
 	}
 
 	if hasMissingTopics {
 		plan = then(adv.fenceController(), adv.createMissingTopics(), plan).
-			withSideEffect(model.HarmsWrites, "the restored topics will be unavailable until their brokers have restarted")
+			withSideEffect(finding.HarmsWrites, "the restored topics will be unavailable until their brokers have restarted")
 	}
 	return plan
 }
@@ -169,7 +172,7 @@ const electionsSinceBackup = 100_000
 // the replica with the largest log the leader and the only ISR member.
 func (adv *adviser) writeLargestLog(reported *state.ReportedPartition) Plan {
 	tp := reported.TopicPartition()
-	path := model.TopicPartitionStatePath(tp)
+	path := znode.TopicPartitionStatePath(tp)
 
 	leader := model.NoLeader
 	largestBytes := int64(state.Unknown)
@@ -192,7 +195,7 @@ func (adv *adviser) writeLargestLog(reported *state.ReportedPartition) Plan {
 		repaired.LeaderEpoch += safeLeaderEpoch
 		words := fmt.Sprintf("set broker %d, which has the largest log kstate can see, as the leader in %s",
 			leader, path)
-		plan = adv.write(words, path, model.EncodePartitionState(repaired))
+		plan = adv.write(words, path, znode.EncodePartitionState(repaired))
 	}
 
 	// Another replica may have records that the new leader lacks.
@@ -218,7 +221,7 @@ func (adv *adviser) writeMovedReplicas() Plan {
 
 	var steps []Plan
 	for _, topic := range sortedKeys(moved) {
-		words := "write the brokers' replica lists to " + model.TopicPath(topic)
+		words := "write the brokers' replica lists to " + znode.TopicPath(topic)
 		step := adv.rewrite(words, topic, func(n int32, a *model.ReplicaAssignment) {
 			if replicas := moved[topic][n]; replicas != nil {
 				*a = model.ReplicaAssignment{Replicas: replicas}

@@ -5,7 +5,10 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file has the remedies for problems that only the brokers' responses reveal. In each case,
@@ -13,11 +16,11 @@ import (
 
 // settleOverrun returns the plans for a consumer group whose committed offset is beyond the log end. They are
 // manual, because the operator must decide whether the group should reread records or skip some.
-func (adv *adviser) settleOverrun(f *model.Finding) []Plan {
+func (adv *adviser) settleOverrun(f *finding.Finding) []Plan {
 	tp := partitionOf(f)
 	overruns := adv.answers().Symptoms.Overruns
 	overrun := overruns[slices.IndexFunc(overruns, func(o state.Overrun) bool { return o.TopicPartition() == tp })]
-	group := model.Printable(overrun.Group)
+	group := text.Printable(overrun.Group)
 
 	// Both plans begin by saving any log that may hold the last copy of the missing records.
 	save := adv.saveLogs(adv.lastCopies()[tp])
@@ -31,7 +34,7 @@ func (adv *adviser) settleOverrun(f *model.Finding) []Plan {
 		"--topic", fmt.Sprintf("%s:%d", tp.Topic, tp.Partition),
 		"--reset-offsets", "--to-earliest", "--execute")
 	reset := planOf(action{
-		verb:    model.ActionOther,
+		verb:    finding.ActionOther,
 		words:   fmt.Sprintf("stop group %s and reset its offset for %s", group, tp),
 		command: invocation{consumerGroups, args},
 	})
@@ -42,7 +45,7 @@ func (adv *adviser) settleOverrun(f *model.Finding) []Plan {
 }
 
 // abortTransaction returns a plan that aborts the hanging transaction in f's partition.
-func (adv *adviser) abortTransaction(f *model.Finding) Plan {
+func (adv *adviser) abortTransaction(f *finding.Finding) Plan {
 	tp := partitionOf(f)
 	hanging := adv.answers().Symptoms.Hanging
 	txn := hanging[slices.IndexFunc(hanging, func(t state.Transaction) bool { return t.TopicPartition() == tp })]
@@ -55,13 +58,13 @@ func (adv *adviser) abortTransaction(f *model.Finding) Plan {
 	// The operator must confirm the finding first. If an ACL denies kstate access to individual
 	// transactional IDs, their transactions are hidden from it without any error.
 	confirm := planOf(action{
-		verb:        model.ActionLook,
+		verb:        finding.ActionLook,
 		words:       "confirm this as a user with permission to describe all transactional ids",
 		command:     transactionsTool("find-hanging"),
 		preparatory: true,
 	})
 	abort := planOf(action{
-		verb:    model.ActionRun,
+		verb:    finding.ActionRun,
 		words:   fmt.Sprintf("abort the transaction at offset %d of %s with kafka-transactions.sh", txn.Start, tp),
 		command: transactionsTool("abort", "--start-offset", fmt.Sprint(txn.Start)),
 	})
@@ -69,7 +72,7 @@ func (adv *adviser) abortTransaction(f *model.Finding) Plan {
 }
 
 // endStall returns the plans for a follower that has stopped fetching but is still in the ISR.
-func (adv *adviser) endStall(f *model.Finding) []Plan {
+func (adv *adviser) endStall(f *finding.Finding) []Plan {
 	tp := partitionOf(f)
 	follower := *f.Broker
 	leader := adv.view.Partition(tp).Leader()
@@ -104,7 +107,7 @@ func (adv *adviser) endStall(f *model.Finding) []Plan {
 }
 
 // refusalOf returns the error that f's broker gave for f's partition. There must be one.
-func (adv *adviser) refusalOf(f *model.Finding) *state.Refusal {
+func (adv *adviser) refusalOf(f *finding.Finding) *state.Refusal {
 	tp := partitionOf(f)
 	refusals := adv.answer(*f.Broker).Refusals
 	i := slices.IndexFunc(refusals, func(r state.Refusal) bool { return r.TopicPartition() == tp })
@@ -112,14 +115,14 @@ func (adv *adviser) refusalOf(f *model.Finding) *state.Refusal {
 }
 
 // endRefusal returns the plans for a broker that rejects requests for a partition that it should be leading.
-func (adv *adviser) endRefusal(f *model.Finding) []Plan {
+func (adv *adviser) endRefusal(f *finding.Finding) []Plan {
 	id := *f.Broker
 	tp := partitionOf(f)
 
 	reason, _ := adv.whyRefused(id, adv.refusalOf(f))
 	switch reason {
 	case electionNotHeard:
-		return adv.refreshStaleMetadata(&model.Finding{Broker: &id})
+		return adv.refreshStaleMetadata(&finding.Finding{Broker: &id})
 	case outdatedISR:
 		return []Plan{moveController().withoutTrial()}
 	case stillStarting:
@@ -212,7 +215,7 @@ func (adv *adviser) writeReported(reported *state.ReportedPartition) Plan {
 	repaired.ISR = reported.ISR
 	repaired.LeaderEpoch = max(repaired.LeaderEpoch, reported.Epoch) + 1
 
-	path := model.TopicPartitionStatePath(tp)
-	data := model.EncodePartitionState(repaired)
+	path := znode.TopicPartitionStatePath(tp)
+	data := znode.EncodePartitionState(repaired)
 	return adv.write("write the brokers' view of the leader and ISR to "+path, path, data)
 }

@@ -8,6 +8,8 @@ import (
 
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file has the remedies for invalid topic configs. Only the operator knows what an invalid value
@@ -21,7 +23,7 @@ import (
 // because a broker would fail on the invalid values. If the topic has offline partitions, the plan may also
 // disable unclean election, because correcting the values could otherwise trigger one.
 func (adv *adviser) correctSettings(topic string, invalidKeys []string) Plan {
-	path := model.TopicConfigPath(topic)
+	path := znode.TopicConfigPath(topic)
 	words := adv.correctionOf(topic, invalidKeys)
 	overrides := map[string]string{} // the values that the plan chooses itself
 
@@ -69,8 +71,8 @@ func (adv *adviser) settingsWithPlaceholders(topic string, keys []string, overri
 
 // removeFatalSettings returns a plan for topic configs that would keep a broker from starting. It
 // corrects them, or deletes the config znode if the topic exists neither in ZooKeeper nor on the brokers.
-func (adv *adviser) removeFatalSettings(f *model.Finding) Plan {
-	topicExists := adv.lookup(model.TopicPath(f.Topic)).Exists || slices.Contains(adv.missingTopics(), f.Topic)
+func (adv *adviser) removeFatalSettings(f *finding.Finding) Plan {
+	topicExists := adv.lookup(znode.TopicPath(f.Topic)).Exists || slices.Contains(adv.missingTopics(), f.Topic)
 	if !topicExists {
 		return adv.remove(f.Path)
 	}
@@ -92,7 +94,7 @@ func (adv *adviser) correctInvalidSettings(topic string) Plan {
 	// The controller parses a topic's configs to see whether unclean election is allowed. Put each
 	// config through that code on its own.
 	isValid := func(key string) bool {
-		data := model.EncodeConfig(map[string]string{key: settings[key]})
+		data := znode.EncodeConfig(map[string]string{key: settings[key]})
 		_, err := engine.UncleanAllowed(nil, model.Znode{Data: data})
 		return err == nil
 	}
@@ -100,7 +102,7 @@ func (adv *adviser) correctInvalidSettings(topic string) Plan {
 
 	// If no single value is at fault, the operator has to rewrite the whole znode.
 	if len(invalidKeys) == 0 {
-		path := model.TopicConfigPath(topic)
+		path := znode.TopicConfigPath(topic)
 		return adv.write("write the configuration to "+path+" again", path, nil)
 	}
 	return adv.correctSettings(topic, invalidKeys)
@@ -108,5 +110,5 @@ func (adv *adviser) correctInvalidSettings(topic string) Plan {
 
 // raiseFlag returns a plan that enables topic deletion in LinkedIn's Kafka, which has a znode for that.
 func (adv *adviser) raiseFlag() Plan {
-	return adv.write("write true to "+model.TopicDeletionFlagPath, model.TopicDeletionFlagPath, []byte("true"))
+	return adv.write("write true to "+znode.TopicDeletionFlagPath, znode.TopicDeletionFlagPath, []byte("true"))
 }

@@ -3,14 +3,14 @@ package rules
 import (
 	"fmt"
 
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file has the remedies for a broker that is running but is missing the controller's updates.
 
 // refreshStaleMetadata returns the plans for a broker whose metadata is stale because it is missing the
 // controller's updates.
-func (adv *adviser) refreshStaleMetadata(f *model.Finding) (plans []Plan) {
+func (adv *adviser) refreshStaleMetadata(f *finding.Finding) (plans []Plan) {
 	id := *f.Broker
 	switch {
 	case adv.protocolTooNewFor(adv.controllerStatus().ID, id):

@@ -7,6 +7,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/util/term"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
 )
 
 // This file builds the individual repairs for followers whose replication has stalled.
@@ -89,11 +91,11 @@ func (adv *adviser) canReplaceStalledLeader(tp model.TopicPartition, id int32) b
 func electInSync(tp model.TopicPartition, leader int32) Plan {
 	return planOf(action{
 		kind:    ElectNamed,
-		verb:    model.ActionRun,
+		verb:    finding.ActionRun,
 		words:   fmt.Sprintf("make broker %d the leader of %s", leader, tp),
 		command: kstate("elect run", option("--leader", fmt.Sprint(leader)), partitionOptions(tp)),
-		dashboardCommands: []model.Command{model.MoveLeaders{
-			Goal:   model.NamedLeader,
+		dashboardCommands: []command.Command{command.MoveLeaders{
+			Goal:   command.NamedLeader,
 			Scope:  model.Scope{Subject: model.PartitionAsSubject(tp)},
 			Leader: leader,
 		}},

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file has the Proposers that start dead brokers. They choose which brokers to start, and
@@ -11,7 +12,7 @@ import (
 
 // startBrokers is a Proposer that starts the dead brokers. If only a few are down, they may have
 // failed for unrelated reasons, so it also proposes starting each independent group separately.
-func startBrokers(adv *adviser, _ []*model.Finding) []Proposal { return adv.startProposals() }
+func startBrokers(adv *adviser, _ []*finding.Finding) []Proposal { return adv.startProposals() }
 
 // proposeStarts computes the proposals for startBrokers. Use adv.startProposals, which caches them.
 func (adv *adviser) proposeStarts() (proposals []Proposal) {
@@ -38,7 +39,7 @@ func (adv *adviser) proposeStarts() (proposals []Proposal) {
 // gatherReplicas is a Proposer for partitions with no in-sync replica. It proposes starting all
 // their replicas before electing one, because any of them may have the most records. The plan isn't
 // simulated, because starting the replicas doesn't by itself produce a leader.
-func gatherReplicas(adv *adviser, findings []*model.Finding) (proposals []Proposal) {
+func gatherReplicas(adv *adviser, findings []*finding.Finding) (proposals []Proposal) {
 	var toStart []int32
 	hasDeadReplica := map[model.TopicPartition]bool{}
 	for _, p := range adv.leaderlessPartitions() {
@@ -75,9 +76,9 @@ func (adv *adviser) auditToCompareLogs() Plan {
 
 // startReportedBrokers is like startBrokers but is for findings about the dead brokers themselves.
 // Its plans are offered even if they can't be simulated, because the ISRs prove the start order safe.
-func startReportedBrokers(adv *adviser, findings []*model.Finding) (proposals []Proposal) {
+func startReportedBrokers(adv *adviser, findings []*finding.Finding) (proposals []Proposal) {
 	for _, proposal := range adv.startProposals() {
-		served := append(proposal.Brokers(model.ActionStart), proposal.postponed...)
+		served := append(proposal.Brokers(finding.ActionStart), proposal.postponed...)
 		for _, f := range findings {
 			if slices.Contains(served, *f.Broker) {
 				proposal.For = f

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // A dead broker that is in the ISR of an offline partition may hold the last copy of its records.
@@ -89,7 +90,7 @@ func ifDisks(p Plan, kept, lost []int32) Plan {
 		words = append(words, nameBrokers(kept)+singularOrPlural(kept, " still has its data", " still have their data"))
 	}
 
-	facts := append(factsAbout(model.FactDiskLost, lost...), factsAbout(model.FactDiskKept, kept...)...)
+	facts := append(factsAbout(finding.FactDiskLost, lost...), factsAbout(finding.FactDiskKept, kept...)...)
 	return p.when("if "+strings.Join(words, " and "), facts...)
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file checks what clients would suffer while a remedy has a broker stopped, as
@@ -64,7 +65,7 @@ func (d *downtime) warnings() []string { return append(d.costs(), d.caveats()...
 // catch up, that broker counts as in sync.
 func (adv *adviser) downtimeOf(p Plan) downtime {
 	d := downtime{stopped: adv.stoppedBy(p)}
-	awaited := p.Brokers(model.ActionWait)
+	awaited := p.Brokers(finding.ActionWait)
 
 	for tp, partition := range partitionsNotBeingDeleted(adv.view) {
 		if !partition.IsOnline() || !overlap(partition.ISR(), d.stopped) {
@@ -119,7 +120,7 @@ func (adv *adviser) WithCostOfStops(p Plan) Plan {
 
 	d := adv.downtimeOf(p)
 	for _, cost := range d.costs() {
-		p = p.withSideEffect(model.HarmsWrites, cost)
+		p = p.withSideEffect(finding.HarmsWrites, cost)
 	}
 	for _, caveat := range d.caveats() {
 		p = p.withCaveat(caveat)
@@ -127,10 +128,10 @@ func (adv *adviser) WithCostOfStops(p Plan) Plan {
 
 	// A plan that still looks harmless must not contradict "kstate check --if-down".
 	id, objection := adv.objectionToStop(p)
-	if objection == "" || p.harm != model.Harmless {
+	if objection == "" || p.harm != finding.Harmless {
 		return p
 	}
-	return p.withSideEffect(model.HarmsWrites, fmt.Sprintf(
+	return p.withSideEffect(finding.HarmsWrites, fmt.Sprintf(
 		"writes may fail until broker %d is back (kstate check --if-down %[1]d warns that %s)", id, objection))
 }
 
@@ -201,7 +202,7 @@ func (adv *adviser) canWaitForStarts(p Plan) bool {
 	}
 
 	// Leave a plan alone if it has its own starts, or stops a broker instead of restarting it.
-	if p.Has(StartBroker, StartEmptyBroker) || p.Brokers(model.ActionStop) != nil {
+	if p.Has(StartBroker, StartEmptyBroker) || p.Brokers(finding.ActionStop) != nil {
 		return false
 	}
 

@@ -5,13 +5,14 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // removeLeftoverThrottle returns the plan for a topic that is throttled without being reassigned. The brokers' rates
 // go with the last such topic, or they would slow the next reassignment that lists any replicas.
 // Kafka: ReassignPartitionsCommand.clearAllThrottles.
-func (adv *adviser) removeLeftoverThrottle(f *model.Finding) Plan {
+func (adv *adviser) removeLeftoverThrottle(f *finding.Finding) Plan {
 	if f.InProgress {
 		return wait("when all partitions have moved, remove the throttle with kafka-reassign-partitions --verify")
 	}
@@ -26,7 +27,7 @@ func (adv *adviser) removeLeftoverThrottle(f *model.Finding) Plan {
 // mayNeedRates reports whether a reassignment is or may be relying on the brokers' throttle rates.
 func (c *knownCluster) mayNeedRates() bool {
 	isUnknown := c.znodes.CheckFacts(state.Assignments|state.TopicSettings|state.Requests) != nil
-	return isUnknown || c.view.ReassigningCount() > 0 || c.lookup(model.ReassignPartitionsPath).Exists
+	return isUnknown || c.view.ReassigningCount() > 0 || c.lookup(znode.ReassignPartitionsPath).Exists
 }
 
 // lastThrottledTopic returns the last topic, by name, that lists throttled replicas.
@@ -44,7 +45,7 @@ func (c *knownCluster) lastThrottledTopic() (name string) {
 func (pl *planner) removeBrokerRates() Plan {
 	var steps []Plan
 	for _, id := range pl.view.Live() {
-		path := model.BrokerConfigPath(id)
+		path := znode.BrokerConfigPath(id)
 
 		var keys []string
 		for _, side := range []throttleSide{leaderSide, followerSide} {
@@ -59,7 +60,7 @@ func (pl *planner) removeBrokerRates() Plan {
 		a := action{
 			kind:    RemoveThrottle,
 			words:   fmt.Sprintf("remove the throttle rates from broker %d", id),
-			changes: []model.Change{}, // simulated brokers have no rates
+			changes: []finding.Change{}, // simulated brokers have no rates
 		}
 		steps = append(steps, pl.alterConfig(a, path, "--delete-config", strings.Join(keys, ",")))
 	}

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file has the remedies for a broker that may be rejecting a partition because its log has a
@@ -82,7 +83,7 @@ func (adv *adviser) removeOldLog(id int32, tp model.TopicPartition, log state.Lo
 	}
 	recreate := byHand("delete the topic %s, which also removes the old log, and create it again", tp.Topic).
 		when(fmt.Sprintf("if %s was recreated and the new topic has no records yet", tp.Topic)).
-		withSideEffect(model.HarmsWrites, "writes to "+tp.Topic+" will fail until it exists again").
+		withSideEffect(finding.HarmsWrites, "writes to "+tp.Topic+" will fail until it exists again").
 		asRetreat()
 	return []Plan{plan, recreate}
 }

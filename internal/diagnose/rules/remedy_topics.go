@@ -1,13 +1,16 @@
 package rules
 
-import "kstate/model"
+import (
+	"kstate/model/finding"
+	"kstate/model/znode"
+)
 
 // This file has the remedies for topics that can't be deleted, created or read.
 
 // openMarkers returns a plan that repairs the ACL on /admin/delete_topics, which holds the deletion markers.
 func (adv *adviser) openMarkers() Plan {
-	topics := model.TopicsPath
-	markers := model.DeleteTopicsPath
+	topics := znode.TopicsPath
+	markers := znode.DeleteTopicsPath
 	return then(
 		showACL("read the ACL on "+topics, topics),
 		adv.setACL("give "+markers+" the same ACL as "+topics, markers, markers),
@@ -17,7 +20,7 @@ func (adv *adviser) openMarkers() Plan {
 
 // fixTooFewBrokers returns the plans for an internal topic that can't be created because its replication
 // factor exceeds the number of live brokers.
-func (adv *adviser) fixTooFewBrokers(f *model.Finding) []Plan {
+func (adv *adviser) fixTooFewBrokers(f *finding.Finding) []Plan {
 	// If the finding has a cause, the cluster has enough brokers and that cause is the thing to fix.
 	if f.Because != "" {
 		return nil
@@ -31,7 +34,7 @@ func (adv *adviser) fixTooFewBrokers(f *model.Finding) []Plan {
 
 // cancelDeletions is a Proposer that cancels the deletion of each finding's topic. It proposes nothing
 // if no other controller could take over.
-func cancelDeletions(adv *adviser, findings []*model.Finding) (proposals []Proposal) {
+func cancelDeletions(adv *adviser, findings []*finding.Finding) (proposals []Proposal) {
 	if !adv.hasSuccessor() {
 		return nil
 	}
@@ -51,7 +54,7 @@ func (adv *adviser) unreadableTopic(name string) string {
 }
 
 func (adv *adviser) hasMalformedID(topic string) bool {
-	bad, _ := adv.znodes.ZnodeError(model.TopicPath(topic))
+	bad, _ := adv.znodes.ZnodeError(znode.TopicPath(topic))
 	return bad.Field == "topic_id"
 }
 
@@ -61,7 +64,7 @@ const idOnDisk = "each replica's partition.metadata file"
 // restoreTopicID returns a plan that writes the topic's original ID back to its znode, because
 // brokers won't serve the topic under any other ID.
 func (adv *adviser) restoreTopicID(topic string) Plan {
-	path := model.TopicPath(topic)
+	path := znode.TopicPath(topic)
 	return adv.write("write "+path+" again with its topic_id, which brokers keep in "+idOnDisk, path, nil)
 }
 
@@ -71,7 +74,7 @@ func (adv *adviser) repairTopic(topic string) Plan {
 		return adv.restoreTopicID(topic)
 	}
 
-	path := model.TopicPath(topic)
+	path := znode.TopicPath(topic)
 	words := "write " + path + " again with each partition's replicas and the topic_id from " + idOnDisk +
 		", if there is one"
 	return adv.write(words, path, nil)

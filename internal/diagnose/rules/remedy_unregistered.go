@@ -3,7 +3,7 @@ package rules
 import (
 	"fmt"
 
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // A broker can look dead while its process still runs: it is a zombie that has lost its
@@ -14,7 +14,7 @@ import (
 // simulation wouldn't show the need for them, because it treats unregistered brokers as down.
 func (adv *adviser) stopZombies(p Plan) Plan {
 	var steps Plan
-	for _, id := range p.Brokers(model.ActionStart, model.ActionStartEmpty) {
+	for _, id := range p.Brokers(finding.ActionStart, finding.ActionStartEmpty) {
 		if !adv.isZombie(id) {
 			continue
 		}
@@ -30,7 +30,7 @@ func (adv *adviser) stopZombies(p Plan) Plan {
 // zookeeper.connect. The steps cover only the brokers that p starts, and must run before p.
 func (adv *adviser) reclaimForeignBrokers(p Plan) Plan {
 	var steps Plan
-	for _, id := range p.Brokers(model.ActionStart, model.ActionStartEmpty) {
+	for _, id := range p.Brokers(finding.ActionStart, finding.ActionStartEmpty) {
 		if adv.runsElsewhere(id) != "" {
 			steps = then(steps, stop(id), byHand("point broker %d's zookeeper.connect at this cluster", id)).
 				withCaveat("it will keep exiting while any meta.properties in its log.dirs has the other cluster's id")

@@ -14,6 +14,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 func TestPartitionExplanationsAccountForElectionResults(t *testing.T) {
@@ -39,8 +41,8 @@ func TestPartitionExplanationsAccountForElectionResults(t *testing.T) {
 // requestedReassignments returns the names of the partitions in /admin/reassign_partitions.
 func requestedReassignments(cluster *state.Cluster) map[string]bool {
 	requested := map[string]bool{}
-	if z, ok := cluster.Znode(model.ReassignPartitionsPath); ok {
-		entries, _ := model.DecodeReassignPartitions(z.Path, z.Data)
+	if z, ok := cluster.Znode(znode.ReassignPartitionsPath); ok {
+		entries, _ := znode.DecodeReassignPartitions(z.Path, z.Data)
 		for _, entry := range entries {
 			requested[entry.TopicPartition.String()] = true
 		}
@@ -48,7 +50,7 @@ func requestedReassignments(cluster *state.Cluster) map[string]bool {
 	return requested
 }
 
-func checkAccountsForElection(t *testing.T, e *model.Explanation, electionType string, result electionResult) {
+func checkAccountsForElection(t *testing.T, e *finding.Explanation, electionType string, result electionResult) {
 	t.Helper()
 	switch {
 	case result.Leader != nil:
@@ -67,7 +69,7 @@ func checkAccountsForElection(t *testing.T, e *model.Explanation, electionType s
 }
 
 // explainsLeader reports whether e predicts that the election chooses this leader.
-func explainsLeader(e *model.Explanation, electionType string, leader int32) bool {
+func explainsLeader(e *finding.Explanation, electionType string, leader int32) bool {
 	if electionType == "preferred" {
 		replica := preferredReplica(e)
 		return replica.Clean && replica.Broker == leader
@@ -77,12 +79,12 @@ func explainsLeader(e *model.Explanation, electionType string, leader int32) boo
 	if !e.Found {
 		return false
 	}
-	first := slices.IndexFunc(e.Replicas, func(r model.ReplicaVerdict) bool { return r.Unclean })
+	first := slices.IndexFunc(e.Replicas, func(r finding.ReplicaVerdict) bool { return r.Unclean })
 	return first >= 0 && e.Replicas[first].Broker == leader
 }
 
 // explainsElectionError reports whether e gives a reason for the election to fail with this Kafka error.
-func explainsElectionError(e *model.Explanation, electionType, code string) bool {
+func explainsElectionError(e *finding.Explanation, electionType, code string) bool {
 	switch code {
 	case "INVALID_TOPIC_EXCEPTION":
 		return hasCause(e, state.TopicDeleting)
@@ -102,47 +104,47 @@ func explainsElectionError(e *model.Explanation, electionType, code string) bool
 }
 
 // A controller refuses to change a state znode that has a higher controller epoch than its own.
-func isFencedByNewerEpoch(e *model.Explanation) bool {
+func isFencedByNewerEpoch(e *finding.Explanation) bool {
 	return hasCause(e, "newer-controller-epoch", "state-from-newer-controller-epoch")
 }
 
 // There is nobody to elect if all replicas are down, or if the live members of the ISR aren't replicas.
-func hasNoCandidate(e *model.Explanation) bool {
+func hasNoCandidate(e *finding.Explanation) bool {
 	return !hasLiveReplica(e) || hasCause(e, state.LiveIsrNotAssigned)
 }
 
-func hasUnusableZnodes(e *model.Explanation) bool {
+func hasUnusableZnodes(e *finding.Explanation) bool {
 	return hasCause(e, state.NoStateZnode, state.StateZnodeUnparsable, state.AssignmentEmpty)
 }
 
 // A preferred election can be needless if the partition has a leader, or may get one during the takeover.
-func needsNoPreferredElection(e *model.Explanation) bool {
+func needsNoPreferredElection(e *finding.Explanation) bool {
 	hasLeader := e.Leadership == preferred || e.Leadership == notPreferred || preferredReplica(e).Leader
 	return hasLeader || isElectedAtTakeover(e) || isTreatedAsNew(e)
 }
 
 // An unclean election is needless if the partition is online, or comes online during the takeover.
-func needsNoUncleanElection(e *model.Explanation) bool {
+func needsNoUncleanElection(e *finding.Explanation) bool {
 	isInitializedAtTakeover := isTreatedAsNew(e) && hasLiveReplica(e)
 	return e.Availability == available || isElectedAtTakeover(e) || isInitializedAtTakeover
 }
 
 // A new controller holds every election that it can, before it handles any request.
-func isElectedAtTakeover(e *model.Explanation) bool {
+func isElectedAtTakeover(e *finding.Explanation) bool {
 	return hasCause(e, state.ElectableNow, "unclean-election-imminent")
 }
 
 // A controller treats a partition without a state znode as a new one, and tries to give it a leader.
-func isTreatedAsNew(e *model.Explanation) bool { return hasCause(e, state.NoStateZnode) }
+func isTreatedAsNew(e *finding.Explanation) bool { return hasCause(e, state.NoStateZnode) }
 
-func hasLiveReplica(e *model.Explanation) bool {
-	return slices.ContainsFunc(e.Replicas, func(r model.ReplicaVerdict) bool { return r.Live })
+func hasLiveReplica(e *finding.Explanation) bool {
+	return slices.ContainsFunc(e.Replicas, func(r finding.ReplicaVerdict) bool { return r.Live })
 }
 
 // preferredReplica returns the verdict on the partition's first replica, or zero if it has none.
-func preferredReplica(e *model.Explanation) model.ReplicaVerdict {
+func preferredReplica(e *finding.Explanation) finding.ReplicaVerdict {
 	if len(e.Replicas) == 0 {
-		return model.ReplicaVerdict{}
+		return finding.ReplicaVerdict{}
 	}
 	return e.Replicas[0]
 }

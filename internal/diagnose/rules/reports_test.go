@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // checkSameSet checks that got and want have the same elements, in any order.
@@ -19,7 +20,7 @@ func checkSameSet[T ~string](t *testing.T, what string, got, want []T) {
 	checkList(t, what, slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(want))...)
 }
 
-func checkFindsProblem(t *testing.T, e *model.Explanation) {
+func checkFindsProblem(t *testing.T, e *finding.Explanation) {
 	t.Helper()
 	if !e.Found {
 		t.Errorf("%s %s: got the answer %q, want one that finds a problem", e.Kind, e.Name, e.Answer)
@@ -50,7 +51,7 @@ func TestTopicExplanationsMatchReports(t *testing.T) {
 	})
 }
 
-func checkTopic(t *testing.T, e *model.Explanation, want expectedTopic) {
+func checkTopic(t *testing.T, e *finding.Explanation, want expectedTopic) {
 	t.Helper()
 	gotDeleting := e.State != NotDeleting
 	checkEqual(t, e.Name+" is being deleted", gotDeleting, want.Deleting)
@@ -87,7 +88,7 @@ func TestPartitionExplanationsMatchReports(t *testing.T) {
 	})
 }
 
-func checkPartition(t *testing.T, e *model.Explanation, want expectedPartition) {
+func checkPartition(t *testing.T, e *finding.Explanation, want expectedPartition) {
 	t.Helper()
 	wantOnline := want.State == "OnlinePartition"
 	checkEqual(t, "State of "+e.Name, e.State, want.State)

@@ -1,6 +1,9 @@
 package rules
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/finding"
+)
 
 // A Rule.Goal tells whether a simulated remedy has resolved a finding. These goals serve several rules.
 
@@ -8,8 +11,8 @@ import "kstate/model"
 // simulated remedy. If also is non-nil, it must return true as well.
 func whenOnline(
 	also func(after *knownCluster, tp model.TopicPartition, p *model.Partition) bool,
-) func(*knownCluster, *model.Finding) bool {
-	return func(after *knownCluster, f *model.Finding) bool {
+) func(*knownCluster, *finding.Finding) bool {
+	return func(after *knownCluster, f *finding.Finding) bool {
 		tp := partitionOf(f)
 		p := after.view.Partition(tp)
 		if p == nil || p.Assignment == nil || p.Leadership == nil || p.State != model.OnlinePartition {
@@ -20,4 +23,4 @@ func whenOnline(
 }
 
 // znodeGone is a Rule.Goal that requires the finding's znode to have been deleted.
-func znodeGone(after *knownCluster, f *model.Finding) bool { return !after.lookup(f.Path).Exists }
+func znodeGone(after *knownCluster, f *finding.Finding) bool { return !after.lookup(f.Path).Exists }

@@ -4,7 +4,8 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // AddressNotRoutable is the kind of finding about the address that a broker advertises.
@@ -13,16 +14,16 @@ const AddressNotRoutable Kind = "address-not-routable"
 var addressRules = []Rule{
 	{
 		Kind:     AddressNotRoutable,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Means: "a broker advertises a loopback, wildcard or link-local address while other brokers do not " +
 			"(a warning if only clients use that listener; info while it is in sync and no deletion is waiting for it)",
 		Many:     "brokers advertise an address that no other machine can reach",
 		Needs:    state.LiveBrokers | state.Registrations,
 		Cluster:  findAddressNotRoutable,
 		Root:     kindAndBrokerAsRoot,
-		Since:    func(_ *knownCluster, f *model.Finding) []string { return []string{model.BrokerIDPath(*f.Broker)} },
+		Since:    func(_ *knownCluster, f *finding.Finding) []string { return []string{znode.BrokerIDPath(*f.Broker)} },
 		Explain:  explainAddressNotRoutable,
-		Remedies: only(func(_ *adviser, f *model.Finding) Plan { return correctAddress(*f.Broker) }),
+		Remedies: only(func(_ *adviser, f *finding.Finding) Plan { return correctAddress(*f.Broker) }),
 	},
 }
 
@@ -30,23 +31,23 @@ func findAddressNotRoutable(r *finder) {
 	addresses := r.localAddresses()
 	for _, id := range sortedKeys(addresses) {
 		address := addresses[id]
-		f := r.add(model.Finding{Broker: &id, Endpoint: addressOf(address.Endpoint)}, "%s", address)
+		f := r.add(finding.Finding{Broker: &id, Endpoint: addressOf(address.Endpoint)}, "%s", address)
 
 		switch {
 		case !address.interBroker:
 			// The controller and the followers use another listener, so only clients are affected.
-			f.Severity = model.SeverityWarning
+			f.Severity = finding.SeverityWarning
 		case r.seemsReachable(id):
-			f.Severity = model.SeverityInfo
+			f.Severity = finding.SeverityInfo
 		}
 	}
 }
 
-func explainAddressNotRoutable(e *explainer, f *model.Finding, cause *model.Cause) {
+func explainAddressNotRoutable(e *explainer, f *finding.Finding, cause *finding.Cause) {
 	*cause = e.addressCause(e.localAddresses()[*f.Broker])
 
 	// Only at this severity does the address cut the broker off from the rest of the cluster.
-	cause.Blocking = f.Severity == model.SeverityError
+	cause.Blocking = f.Severity == finding.SeverityError
 }
 
 // IsLocalHost reports whether host is a loopback, wildcard or link-local address. See

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // LeaderWithoutLog is the kind of finding about a broker that restarted with an empty disk while no
@@ -17,7 +18,7 @@ const LeaderWithoutLog Kind = "leader-without-log"
 var bounceRules = []Rule{
 	{
 		Kind:     LeaderWithoutLog,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Means: "from the brokers: a broker has come back without its data, and no controller has noticed. " +
 			"Once it is a leader again, its followers will delete their records",
 		Needs:        state.Znodes | state.LiveBrokers | state.States,
@@ -35,14 +36,14 @@ func findLeaderWithoutLog(r *finder, id int32, response *state.BrokerAnswer) {
 		return
 	}
 
-	f := r.add(model.Finding{Broker: &id, Reported: reportedPartitions(partitions)},
+	f := r.add(finding.Finding{Broker: &id, Reported: reportedPartitions(partitions)},
 		"broker %d has lost its data but is still listed as a leader", id)
 	appendDetails(f, ": once a controller tells it to lead %s, the other replicas will delete their records",
 		NamePartitions(partitions))
 }
 
 // fixLeaderWithoutLog returns a plan that keeps the empty broker down until it has left the ISRs.
-func fixLeaderWithoutLog(adv *adviser, f *model.Finding) Plan {
+func fixLeaderWithoutLog(adv *adviser, f *finding.Finding) Plan {
 	id := *f.Broker
 	plan := stop(id).withTextAppended(" before anything else")
 

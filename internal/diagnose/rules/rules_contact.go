@@ -5,7 +5,9 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // Kinds of findings about brokers that are registered in ZooKeeper but out of contact with their
@@ -24,7 +26,7 @@ var BrokerOutOfAction = []Kind{BrokerSilent, ListenerUnreachable, BrokerMetadata
 var contactRules = []Rule{
 	{
 		Kind:     BrokerSilent,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Means: "from the brokers: a registered broker accepts connections but doesn't respond to client requests. " +
 			"The dashboard also warns when a broker has not responded to kstate's own controller for 10 s",
 		Needs:         state.Znodes | state.LiveBrokers,
@@ -37,7 +39,7 @@ var contactRules = []Rule{
 	},
 	{
 		Kind:     ListenerUnreachable,
-		Severity: model.SeverityWarning,
+		Severity: finding.SeverityWarning,
 		Means: "from the brokers: a registered broker's advertised address refuses connections, " +
 			"times out while other brokers respond, can't be resolved or routed, leads to another broker, " +
 			"or is the only one to fail TLS or authentication. " +
@@ -50,7 +52,7 @@ var contactRules = []Rule{
 	},
 	{
 		Kind:     BrokerMetadataStale,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Means: "from the brokers: a broker is giving clients stale metadata or naming the wrong controller. " +
 			"Either the controller's requests aren't reaching it or it is ignoring them " +
 			"(a warning during the first 30 seconds, when it may only be busy)",
@@ -70,11 +72,11 @@ func findBrokerSilent(r *finder, id int32, response *state.BrokerAnswer) {
 
 	controllerNote := r.ifController(id, ", and it is the controller, so no leader or ISR can change")
 	f := r.add(ofListener(id, response), "broker %d accepts connections but is not responding", id)
-	appendDetails(f, "; it leads %s%s", model.Plural(r.view.Leads(id), "partition"), controllerNote)
+	appendDetails(f, "; it leads %s%s", text.Plural(r.view.Leads(id), "partition"), controllerNote)
 }
 
 // findBrokerSilentInFrame reports the brokers that aren't responding to kstate while it is the controller.
-func findBrokerSilentInFrame(r *finder, shown *model.Frame) {
+func findBrokerSilentInFrame(r *finder, shown *frame.Frame) {
 	if !shown.Controller.Self {
 		return
 	}
@@ -84,24 +86,24 @@ func findBrokerSilentInFrame(r *finder, shown *model.Frame) {
 		if channel.Silent(shown.Now) > 0 {
 			id := channel.Broker
 			f := r.add(ofBroker(id), "broker %d is up but is not responding to the controller", id)
-			f.Severity = model.SeverityWarning
+			f.Severity = finding.SeverityWarning
 		}
 	}
 }
 
-func explainBrokerSilent(_ *explainer, id int32, response *state.BrokerAnswer, cause *model.Cause) {
+func explainBrokerSilent(_ *explainer, id int32, response *state.BrokerAnswer, cause *finding.Cause) {
 	cause.Blocking = true
 	cause.Evidence = append(cause.Evidence, brokerSays(id, "%s at %s", response.Err, response.Address))
 }
 
-func fixBrokerSilent(adv *adviser, f *model.Finding) []Plan {
+func fixBrokerSilent(adv *adviser, f *finding.Finding) []Plan {
 	id := *f.Broker
 	diagnose := findCause(id, "a long GC pause, a stalled disk, or running out of heap or file descriptors", serverLog)
 	restart := adv.restart(id).withTextAppended(" if it stays unresponsive, forcibly if necessary")
 	return []Plan{then(diagnose, restart).withoutTrial()}
 }
 
-func fixBrokerSilentInFrame(adv *adviser, _ *model.Frame, f *model.Finding) []Plan {
+func fixBrokerSilentInFrame(adv *adviser, _ *frame.Frame, f *finding.Finding) []Plan {
 	return []Plan{adv.restart(*f.Broker).withTextAppended(" if it is hung")}
 }
 
@@ -122,7 +124,7 @@ func findListenerUnreachable(r *finder, id int32, response *state.BrokerAnswer) 
 		f := r.add(about, "broker %d is hung or behind a firewall", id)
 		appendDetails(f, ": connections to %s time out while other brokers respond; it leads %s%s",
 			response.Address,
-			model.Plural(r.view.Leads(id), "partition"),
+			text.Plural(r.view.Leads(id), "partition"),
 			r.ifController(id, ", and it is the controller"))
 	default:
 		f := r.add(about, "%s", r.mayLead(id).Why)
@@ -130,7 +132,7 @@ func findListenerUnreachable(r *finder, id int32, response *state.BrokerAnswer) 
 	}
 }
 
-func explainListenerUnreachable(_ *explainer, id int32, response *state.BrokerAnswer, cause *model.Cause) {
+func explainListenerUnreachable(_ *explainer, id int32, response *state.BrokerAnswer, cause *finding.Cause) {
 	cause.Blocking = true
 	cause.Evidence = append(cause.Evidence, brokerSays(id, "no connection to %s: %s", response.Address, response.Err))
 }
@@ -142,7 +144,7 @@ func findBrokerMetadataStale(r *finder, id int32, _ *state.BrokerAnswer) {
 	stalePartitions := partitionNames(partitionsOfReports(r.znodes.StaleOn(id)))
 	controller := r.controllerStatus().ID
 
-	f := r.add(model.Finding{Broker: &id, Reported: &model.Reported{Partitions: stalePartitions}},
+	f := r.add(finding.Finding{Broker: &id, Reported: &finding.Reported{Partitions: stalePartitions}},
 		"broker %d is not hearing from the controller", id)
 	if controller != id && r.view.IsLive(controller) {
 		f.Brokers = []int32{id, controller}
@@ -154,7 +156,7 @@ func findBrokerMetadataStale(r *finder, id int32, _ *state.BrokerAnswer) {
 		f.Text += ", because " + r.protocolText(id)
 	} else if r.mayBeBusy(id) {
 		f.Text += "; it is only seconds behind and may just be busy"
-		f.Severity = model.SeverityWarning
+		f.Severity = finding.SeverityWarning
 	}
 
 	// Link the finding to its cause, unless that would be the finding itself.
@@ -172,18 +174,18 @@ func (r *finder) describeStaleMetadata(id int32, stalePartitions []string) strin
 	}
 
 	if len(stalePartitions) > 0 {
-		count := model.Plural(len(stalePartitions), "partition")
+		count := text.Plural(len(stalePartitions), "partition")
 		if r.answers().Sampled {
 			count = "at least " + count
 		}
 		signs = append(signs, fmt.Sprintf("it is giving clients stale metadata for %s (%s)",
-			count, model.FirstOf(stalePartitions, FewLines, ", ")))
+			count, text.FirstOf(stalePartitions, FewLines, ", ")))
 	}
 	return strings.Join(signs, "; ")
 }
 
 // brokerMetadataStaleRoot is a Rule.Root that makes f a root cause only if it has no cause itself.
-func brokerMetadataStaleRoot(f *model.Finding) string {
+func brokerMetadataStaleRoot(f *finding.Finding) string {
 	if f.Because != "" {
 		return ""
 	}
@@ -191,7 +193,7 @@ func brokerMetadataStaleRoot(f *model.Finding) string {
 }
 
 // explainBrokerMetadataStale pairs the broker's outdated claims with the znodes that contradict them.
-func explainBrokerMetadataStale(e *explainer, id int32, _ *state.BrokerAnswer, cause *model.Cause) {
+func explainBrokerMetadataStale(e *explainer, id int32, _ *state.BrokerAnswer, cause *finding.Cause) {
 	cause.Blocking = true
 	cause.Evidence = nil
 

@@ -6,7 +6,11 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // Kinds of findings about the deletion of topics.
@@ -26,7 +30,7 @@ const (
 var deletionRules = []Rule{
 	{
 		Kind:          DeletionBlocked,
-		Severity:      model.SeverityWarning,
+		Severity:      finding.SeverityWarning,
 		Needs:         state.Znodes | state.LiveBrokers | state.Assignments | state.Deletions,
 		Means:         "a topic is marked for deletion, but something is blocking it",
 		Many:          "deletions are blocked",
@@ -42,7 +46,7 @@ var deletionRules = []Rule{
 	},
 	{
 		Kind:           DeletionNotBlocked,
-		Severity:       model.SeverityInfo,
+		Severity:       finding.SeverityInfo,
 		Needs:          state.Znodes | state.LiveBrokers | state.Assignments | state.Deletions,
 		Means:          "a topic is being deleted (a warning if the deletion is overdue for no visible reason)",
 		Many:           "topics are being deleted",
@@ -56,7 +60,7 @@ var deletionRules = []Rule{
 	},
 	{
 		Kind:     DeletionDisabled,
-		Severity: model.SeverityWarning,
+		Severity: finding.SeverityWarning,
 		Needs:    state.ZooKeeperMode | state.TopicNames | state.Deletions,
 		Means:    "a topic is marked for deletion but will be kept because `delete.topic.enable` is false",
 		Many:     "topics marked for deletion will be kept: deletion is disabled",
@@ -67,21 +71,21 @@ var deletionRules = []Rule{
 	},
 	{
 		Kind:     DeletionDropped,
-		Severity: model.SeverityWarning,
+		Severity: finding.SeverityWarning,
 		Needs:    state.Znodes | state.ZooKeeperMode,
 		Means:    "dashboard only: a request to delete a topic vanished at once, and the topic is still there",
 		Many:     "topics were not deleted: their requests were dropped",
 		Topic:    findDeletionDropped,
-		Explain: func(e *explainer, f *model.Finding, cause *model.Cause) {
-			cause.Evidence = []model.Evidence{e.markerEvidence(f.Topic)}
+		Explain: func(e *explainer, f *finding.Finding, cause *finding.Cause) {
+			cause.Evidence = []finding.Evidence{e.markerEvidence(f.Topic)}
 		},
-		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
+		Remedies: only(func(adv *adviser, f *finding.Finding) Plan {
 			return adv.enableDeletion(f).when("if you still want to delete it").withoutTrial()
 		}),
 	},
 	{
 		Kind:           StaleDeleteMarker,
-		Severity:       model.SeverityWarning,
+		Severity:       finding.SeverityWarning,
 		Needs:          state.ZooKeeperMode | state.TopicNames | state.Deletions,
 		Means:          "a topic is gone, but its deletion request was left behind",
 		Many:           "topic deletion requests were left behind",
@@ -89,7 +93,7 @@ var deletionRules = []Rule{
 		Cluster:        findStaleDeleteMarker,
 		Task:           awaitsDeletion,
 		MayBeTorn:      tornWithItsTopic,
-		Explain: func(e *explainer, f *model.Finding, cause *model.Cause) {
+		Explain: func(e *explainer, f *finding.Finding, cause *finding.Cause) {
 			*cause = e.staleMarkerCause(f.Topic)
 		},
 		Remedies: usualRemedies,
@@ -97,13 +101,13 @@ var deletionRules = []Rule{
 	},
 	{
 		Kind:     DeleteMarkerNotRemovable,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Needs:    state.Znodes | state.ZooKeeperMode,
 		Means:    "the controller can't remove a deletion request because its znode has children",
 		Many:     "topic deletion requests cannot be removed",
 		Cluster:  findDeleteMarkerNotRemovable,
 		Explain:  explainDeleteMarkerNotRemovable,
-		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
+		Remedies: only(func(adv *adviser, f *finding.Finding) Plan {
 			var children []string
 			for _, z := range adv.indexedZnodes().byParent[f.Path] {
 				children = append(children, z.Path)
@@ -140,7 +144,7 @@ const stillQueuedText = "its request was removed, but the controller still has i
 
 // findDeletionBlockedInMemory adds findings for blocked deletions that the znodes don't reveal. In
 // these cases, either the request or the obstacle exists only in the controller's in-memory state.
-func findDeletionBlockedInMemory(r *finder, _ *model.Frame) {
+func findDeletionBlockedInMemory(r *finder, _ *frame.Frame) {
 	for _, topic := range sortedKeys(r.facts.Blockers) {
 		blockers := r.deletionBlockers(topic)
 		if len(blockers) == 0 {
@@ -166,25 +170,25 @@ var ineligibleReasonText = map[model.IneligibleReason]string{
 	model.DeleteTopicDisabled:    "delete.topic.enable, which is false",
 }
 
-func findDeletionBlockedInLogs(r *finder, _ *model.Frame) {
+func findDeletionBlockedInLogs(r *finder, _ *frame.Frame) {
 	for t := range r.view.Topics() {
 		if !r.view.TopicsIneligibleForDeletion.Has(t.Name) {
 			continue
 		}
 		reason := r.view.IneligibleReason(t.Name)
-		subject := model.Finding{Topic: t.Name, Waits: &model.Blockers{Other: ineligibleReasonText[reason]}}
+		subject := finding.Finding{Topic: t.Name, Waits: &finding.Blockers{Other: ineligibleReasonText[reason]}}
 		r.add(subject, "the deletion of %s is stuck: %s", t.Name, reason.Text())
 	}
 }
 
 // deletionBlockedTask is like awaitsDeletion, but has no text for work in progress. The finding
 // therefore stays a warning however recent the request is.
-func deletionBlockedTask(_ *knownCluster, f *model.Finding) (state.TaskID, string) {
+func deletionBlockedTask(_ *knownCluster, f *finding.Finding) (state.TaskID, string) {
 	return topicTask(state.DeleteTopic, f), ""
 }
 
 // deletionBlockedResolved reports whether a simulated remedy has unblocked the deletion.
-func deletionBlockedResolved(after *knownCluster, f *model.Finding) bool {
+func deletionBlockedResolved(after *knownCluster, f *finding.Finding) bool {
 	settled := deletionSettled(after, f) || after.awaitsOnlyFinishedHosts(f)
 
 	// The simulation gets past two obstacles that a real cluster doesn't. Its controller ignores
@@ -192,7 +196,7 @@ func deletionBlockedResolved(after *knownCluster, f *model.Finding) bool {
 	return settled && !after.deletionFlaggedOff() && !strings.HasPrefix(f.Because, string(AddressNotRoutable))
 }
 
-func fixDeletionBlockedInMemory(adv *adviser, _ *model.Frame, f *model.Finding) []Plan {
+func fixDeletionBlockedInMemory(adv *adviser, _ *frame.Frame, f *finding.Finding) []Plan {
 	first := adv.deletionBlockers(f.Topic)[0]
 	switch {
 	case first.kind == unseenResponse:
@@ -215,8 +219,8 @@ func findDeletionNotBlocked(r *finder, topic string, blockers []blocker) {
 
 // addRunningDeletion adds a finding for a topic deletion that isn't blocked by anything in
 // ZooKeeper. It returns the new finding.
-func (r *finder) addRunningDeletion(topic string) *model.Finding {
-	subject := model.Finding{Topic: topic}
+func (r *finder) addRunningDeletion(topic string) *finding.Finding {
+	subject := finding.Finding{Topic: topic}
 
 	if awaited := r.znodes.DeletionWaitsFor(topic); len(awaited) > 0 {
 		id := awaited[0]
@@ -238,8 +242,8 @@ func (r *finder) addRunningDeletion(topic string) *model.Finding {
 	return r.add(subject, "%s is being deleted; if this takes more than a few seconds, check the controller", topic)
 }
 
-func explainDeletionNotBlocked(e *explainer, f *model.Finding, cause *model.Cause) {
-	cause.Evidence = []model.Evidence{e.markerEvidence(f.Topic)}
+func explainDeletionNotBlocked(e *explainer, f *finding.Finding, cause *finding.Cause) {
+	cause.Evidence = []finding.Evidence{e.markerEvidence(f.Topic)}
 
 	switch {
 	case f.InProgress:
@@ -256,8 +260,8 @@ func explainDeletionNotBlocked(e *explainer, f *model.Finding, cause *model.Caus
 
 // fixDeletionNotBlocked proposes another controller if any of the deletions is pending work for
 // the current one.
-func fixDeletionNotBlocked(adv *adviser, findings []*model.Finding) []Proposal {
-	isPending := func(f *model.Finding) bool { return adv.workStatus(f) != state.NotPending }
+func fixDeletionNotBlocked(adv *adviser, findings []*finding.Finding) []Proposal {
+	isPending := func(f *finding.Finding) bool { return adv.workStatus(f) != state.NotPending }
 	if !slices.ContainsFunc(findings, isPending) {
 		return nil
 	}
@@ -267,13 +271,13 @@ func fixDeletionNotBlocked(adv *adviser, findings []*model.Finding) []Proposal {
 func findDeletionDisabled(r *finder, topic string, blockers []blocker) {
 	if len(blockers) > 0 && blockers[0].kind == disabledDeletion {
 		_, setting := r.znodes.DeletionSwitch()
-		r.add(model.Finding{Topic: topic}, "the request to delete %s will be dropped: %s is false", topic, setting)
+		r.add(finding.Finding{Topic: topic}, "the request to delete %s will be dropped: %s is false", topic, setting)
 	}
 }
 
 func findDeletionDropped(r *finder, t *model.Topic) {
 	if r.znodes.DeletionWasDropped(t.Name) {
-		f := r.add(model.Finding{Topic: t.Name}, "the request to delete %s was dropped", t.Name)
+		f := r.add(finding.Finding{Topic: t.Name}, "the request to delete %s was dropped", t.Name)
 		appendDetails(f, ": delete.topic.enable is probably false on the controller, unless somebody removed the request")
 	}
 }
@@ -283,7 +287,7 @@ func findStaleDeleteMarker(r *finder) {
 		if !t.Deleting || t.Exists {
 			continue
 		}
-		marker := model.DeleteTopicPath(t.Name)
+		marker := znode.DeleteTopicPath(t.Name)
 		f := r.add(ofZnode(marker), "%s is gone, but its deletion request was left behind", t.Name)
 
 		// The remedy has this caveat too, but may be printed under another finding without it.
@@ -296,36 +300,36 @@ func findStaleDeleteMarker(r *finder) {
 func findDeleteMarkerNotRemovable(r *finder) {
 	for topic := range r.view.TopicsToBeDeleted.All() {
 		if r.MarkerHasChildren(topic) {
-			r.add(ofZnode(model.DeleteTopicPath(topic)),
+			r.add(ofZnode(znode.DeleteTopicPath(topic)),
 				"the controller cannot remove the request to delete %s, because there are znodes below it", topic)
 		}
 	}
 }
 
-func explainDeleteMarkerNotRemovable(e *explainer, f *model.Finding, cause *model.Cause) {
+func explainDeleteMarkerNotRemovable(e *explainer, f *finding.Finding, cause *finding.Cause) {
 	cause.Text = "the controller cannot remove its deletion request because that znode has children"
 	cause.Blocking = true
 
-	cause.Evidence = []model.Evidence{e.citeZnode(f.Path, model.Plural(e.countChildren(f.Path), "znode")+" below it", "")}
+	cause.Evidence = []finding.Evidence{e.citeZnode(f.Path, text.Plural(e.countChildren(f.Path), "znode")+" below it", "")}
 	for _, child := range e.indexedZnodes().byParent[f.Path] {
 		cause.Evidence = append(cause.Evidence, e.citeZnode(child.Path, "it must be deleted first", ""))
 	}
 }
 
 // sinceDeletionRequested is a Rule.Since that dates a finding by its topic's deletion marker.
-func sinceDeletionRequested(_ *knownCluster, f *model.Finding) []string {
-	return []string{model.DeleteTopicPath(f.Topic)}
+func sinceDeletionRequested(_ *knownCluster, f *finding.Finding) []string {
+	return []string{znode.DeleteTopicPath(f.Topic)}
 }
 
 // awaitsDeletion is the Rule.Task for findings that end when the controller finishes deleting their topic.
-func awaitsDeletion(_ *knownCluster, f *model.Finding) (state.TaskID, string) {
+func awaitsDeletion(_ *knownCluster, f *finding.Finding) (state.TaskID, string) {
 	return topicTask(state.DeleteTopic, f), f.Topic + " is being deleted"
 }
 
 // Deletions returns the status of each topic that is marked for deletion, as described by the given
 // findings. The map is keyed by topic name.
-func Deletions(lists ...[]model.Finding) map[string]model.Deletion {
-	byTopic := map[string]model.Deletion{}
+func Deletions(lists ...[]finding.Finding) map[string]finding.Deletion {
+	byTopic := map[string]finding.Deletion{}
 	for _, list := range lists {
 		for i := range list {
 			f := &list[i]
@@ -333,12 +337,12 @@ func Deletions(lists ...[]model.Finding) map[string]model.Deletion {
 			case f.Is(DeletionBlocked, DeletionNotBlocked):
 				// A topic can have both findings. For each field, the first one that sets it wins.
 				earlier := byTopic[f.Topic]
-				byTopic[f.Topic] = model.Deletion{
+				byTopic[f.Topic] = finding.Deletion{
 					Since: cmp.Or(earlier.Since, f.Since),
 					Waits: cmp.Or(earlier.Waits, f.Waits),
 				}
 			case f.Is(StaleDeleteMarker) && !f.InProgress:
-				byTopic[model.ChildName(f.Path)] = model.Deletion{Since: f.Since, LeftBehind: true}
+				byTopic[znode.ChildName(f.Path)] = finding.Deletion{Since: f.Since, LeftBehind: true}
 			}
 		}
 	}

@@ -2,7 +2,8 @@ package rules
 
 import (
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // DeleteTopicsNotWritable is the kind of finding about the access control list of /admin/delete_topics.
@@ -13,15 +14,15 @@ const DeleteTopicsNotWritable Kind = "delete-topics-not-writable"
 var deletionACLRules = []Rule{
 	{
 		Kind:     DeleteTopicsNotWritable,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Needs:    state.Znodes | state.ZooKeeperMode,
 		Means: "the brokers have no permission to create or remove requests below `/admin/delete_topics` " +
 			"(a warning if ZooKeeper does not show their identity)",
 		Cluster: findDeleteTopicsNotWritable,
-		Explain: func(e *explainer, _ *model.Finding, cause *model.Cause) {
+		Explain: func(e *explainer, _ *finding.Finding, cause *finding.Cause) {
 			*cause = e.markerAccessCauses()[0]
 		},
-		Remedies: only(func(adv *adviser, _ *model.Finding) Plan {
+		Remedies: only(func(adv *adviser, _ *finding.Finding) Plan {
 			return adv.openMarkers()
 		}),
 	},
@@ -33,8 +34,8 @@ func findDeleteTopicsNotWritable(r *finder) {
 		return
 	}
 
-	f := r.add(ofZnode(model.DeleteTopicsPath), "%s", denial)
+	f := r.add(ofZnode(znode.DeleteTopicsPath), "%s", denial)
 	if !certain {
-		f.Severity = model.SeverityWarning
+		f.Severity = finding.SeverityWarning
 	}
 }

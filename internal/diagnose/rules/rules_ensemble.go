@@ -5,6 +5,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // ZooKeeperServerOut is the kind of finding about ZooKeeper's own servers.
@@ -15,7 +17,7 @@ const ZooKeeperServerOut Kind = "zookeeper-server-out"
 var ensembleRules = []Rule{
 	{
 		Kind:     ZooKeeperServerOut,
-		Severity: model.SeverityWarning,
+		Severity: finding.SeverityWarning,
 		Needs:    state.Znodes,
 		Means: "a ZooKeeper server in the connection string refuses connections " +
 			"or reports that it is not part of a quorum. " +
@@ -24,13 +26,13 @@ var ensembleRules = []Rule{
 		Cluster: func(r *finder) {
 			findZooKeeperServerOut(r, r.znodes.Ensemble())
 		},
-		Frame: func(r *finder, f *model.Frame) {
+		Frame: func(r *finder, f *frame.Frame) {
 			findZooKeeperServerOut(r, f.Connection.Ensemble)
 		},
-		Remedies: only(func(adv *adviser, _ *model.Finding) Plan {
+		Remedies: only(func(adv *adviser, _ *finding.Finding) Plan {
 			return restoreEnsemble(adv.znodes.Ensemble())
 		}),
-		FrameRemedies: func(_ *adviser, f *model.Frame, _ *model.Finding) []Plan {
+		FrameRemedies: func(_ *adviser, f *frame.Frame, _ *finding.Finding) []Plan {
 			return []Plan{restoreEnsemble(f.Connection.Ensemble)}
 		},
 	},
@@ -48,15 +50,15 @@ func findZooKeeperServerOut(r *finder, ensemble *model.Ensemble) {
 		for _, s := range ensemble.Servers {
 			states = append(states, s.Address+" "+s.State.String())
 		}
-		f := r.add(model.Finding{}, "ZooKeeper has no quorum")
-		f.Severity = model.SeverityError
+		f := r.add(finding.Finding{}, "ZooKeeper has no quorum")
+		f.Severity = finding.SeverityError
 		appendDetails(f, ", as far as these servers show: %s", strings.Join(states, "; "))
 		return
 	}
 
 	for _, s := range ensemble.Servers {
 		if s.State.Out() {
-			f := r.add(model.Finding{Endpoint: s.Address}, "ZooKeeper server %s %s", s.Address, s.State)
+			f := r.add(finding.Finding{Endpoint: s.Address}, "ZooKeeper server %s %s", s.Address, s.State)
 			appendDetails(f, "; known to be serving: %d of %d", ensemble.Count(model.ServerServing), len(ensemble.Servers))
 		}
 	}

@@ -3,22 +3,22 @@ package rules
 import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // PreferredReplicasUneven is the kind of finding about which brokers are first in the lists of replicas.
-const PreferredReplicasUneven Kind = model.FindingPreferredReplicasUneven
+const PreferredReplicasUneven Kind = finding.FindingPreferredReplicasUneven
 
 var leadershipRules = []Rule{
 	{
 		Kind:     PreferredReplicasUneven,
-		Severity: model.SeverityInfo,
+		Severity: finding.SeverityInfo,
 		Needs:    state.LiveBrokers | state.TopicNames | state.States | state.Deletions,
 		Means: "some brokers are the preferred replica for far more partitions than others, " +
 			"so elections can't balance the leaders; reordering the replicas can",
 		Cluster:  findPreferredReplicasUneven,
 		Remedies: []Proposer{each((*adviser).evenOutLeaders)},
-		Goal: func(after *knownCluster, _ *model.Finding) bool {
+		Goal: func(after *knownCluster, _ *finding.Finding) bool {
 			return !after.skew().Reordering
 		},
 	},
@@ -37,6 +37,6 @@ func findPreferredReplicasUneven(r *finder) {
 		hint = "this looks like a drain of " + nameBrokers(drained)
 	}
 
-	f := r.add(model.Finding{}, "the preferred replicas are unevenly spread")
+	f := r.add(finding.Finding{}, "the preferred replicas are unevenly spread")
 	appendDetails(f, ": %s; %s", r.skewText(), hint)
 }

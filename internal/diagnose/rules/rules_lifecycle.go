@@ -4,7 +4,9 @@ import (
 	"fmt"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // Kinds of findings about brokers that come and go.
@@ -17,7 +19,7 @@ const (
 var lifecycleRules = []Rule{
 	{
 		Kind:     BrokerStopping,
-		Severity: model.SeverityWarning,
+		Severity: finding.SeverityWarning,
 		Needs:    state.Znodes | state.LiveBrokers,
 		Means: "from the brokers: a registered broker is, or may be, shutting down. " +
 			"Its replicas are offline with no sign of a failed disk. " +
@@ -30,7 +32,7 @@ var lifecycleRules = []Rule{
 	},
 	{
 		Kind:     BrokerFlapping,
-		Severity: model.SeverityWarning,
+		Severity: finding.SeverityWarning,
 		Needs:    state.Znodes | state.LiveBrokers,
 		Means: "dashboard only: a broker has registered three times or more within ten minutes, " +
 			"not counting restarts after a controlled shutdown that kstate has seen",
@@ -40,7 +42,7 @@ var lifecycleRules = []Rule{
 	},
 	{
 		Kind:     ReplicaFlapping,
-		Severity: model.SeverityWarning,
+		Severity: finding.SeverityWarning,
 		Needs:    state.Znodes | state.LiveBrokers,
 		Means:    "dashboard only: a broker's replicas have dropped out of the ISR three times or more within ten minutes",
 		Cluster:  findReplicaFlapping,
@@ -61,9 +63,9 @@ func findBrokerStopping(r *finder, id int32, response *state.BrokerAnswer) {
 	withoutSuccessor := r.cannotHandOver(id)
 	switch {
 	case !responding && r.view.Leads(id) > 0:
-		f.Severity = model.SeverityError
+		f.Severity = finding.SeverityError
 		appendDetails(f, ": it has stopped responding but is still registered and leads %s",
-			model.Plural(r.view.Leads(id), "partition"))
+			text.Plural(r.view.Leads(id), "partition"))
 	case !responding:
 		appendDetails(f, ": it has handed off its partitions and stopped responding, but is still registered")
 	case withoutSuccessor != nil:
@@ -75,7 +77,7 @@ func findBrokerStopping(r *finder, id int32, response *state.BrokerAnswer) {
 	}
 }
 
-func explainBrokerStopping(e *explainer, f *model.Finding, cause *model.Cause) {
+func explainBrokerStopping(e *explainer, f *finding.Finding, cause *finding.Cause) {
 	evidence := brokerSays(e.firstResponder(), "broker %d is registered but has offline replicas", *f.Broker)
 	cause.Blocking = true
 	cause.Evidence = append(cause.Evidence, evidence)
@@ -93,7 +95,7 @@ func findBrokerFlapping(r *finder) {
 	}
 }
 
-func fixBrokerFlapping(_ *adviser, f *model.Finding) Plan {
+func fixBrokerFlapping(_ *adviser, f *finding.Finding) Plan {
 	return then(
 		findCause(*f.Broker, "expired ZooKeeper sessions, long GC pauses or crashes", serverLog),
 		byHand("fix the cause, and don't move leaders to it until it is stable"),
@@ -114,7 +116,7 @@ func findReplicaFlapping(r *finder) {
 		}
 		howOften := fmt.Sprintf("%d times within %.0f minutes", mostExits, state.FlapWindow.Minutes())
 
-		subject := model.Finding{Broker: &follower, Reported: reportedPartitions(partitions)}
+		subject := finding.Finding{Broker: &follower, Reported: reportedPartitions(partitions)}
 		names := NamePartitions(partitions)
 		leader, otherFollowers := r.droppedBy(follower, flapping)
 		switch {

@@ -3,6 +3,8 @@ package rules
 import (
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // Kinds of findings about a migration to KRaft. On the dashboard, package migrate reports all but
@@ -22,7 +24,7 @@ const (
 var migrationRules = []Rule{
 	{
 		Kind:     MigrationLeftBehind,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Needs:    state.Znodes | state.ControllerID,
 		Means: "`/migration` was left behind by an earlier [migration](migration.md). " +
 			"The next one would delete all topics",
@@ -34,19 +36,19 @@ var migrationRules = []Rule{
 	},
 	{
 		Kind:     MigrationStatePresent,
-		Severity: model.SeverityWarning,
+		Severity: finding.SeverityWarning,
 		Needs:    state.Znodes,
 		Means: "`/migration` exists: a migration to KRaft may have begun " +
 			"(info while a KRaft controller keeps ZooKeeper up to date)",
 		Cluster: findMigrationStatePresent,
-		Explain: func(e *explainer, _ *model.Finding, cause *model.Cause) {
-			cause.Evidence = []model.Evidence{e.citeZnode(model.MigrationPath, "the state of a migration", "")}
+		Explain: func(e *explainer, _ *finding.Finding, cause *finding.Cause) {
+			cause.Evidence = []finding.Evidence{e.citeZnode(znode.MigrationPath, "the state of a migration", "")}
 		},
 		Remedies: only(continueMigration),
 	},
 	{
 		Kind:     StateEpochAbove,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Needs:    state.ControllerID | state.ControllerEpoch,
 		Means: "after rolling back a migration, the controller can't change some partitions " +
 			"(KAFKA-20488; info before the rollback)",
@@ -57,37 +59,37 @@ var migrationRules = []Rule{
 	// The remaining rules have no checks, because only package migrate reports their findings.
 	{
 		Kind:     CopySkipped,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Means: "dashboard only, with `--bootstrap-server`: " +
 			"a migration has copied nothing and is about to delete all topics",
 	},
 	{
 		Kind:     BrokerCutOff,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Means: "dashboard only, with `--bootstrap-server`: " +
 			"a migration was finalized while a broker was still in ZooKeeper mode",
 	},
 	{
 		Kind:     KRaftQuorumLost,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Means: "dashboard only, with `--bootstrap-server`: " +
 			"a migration's KRaft controllers have no leader",
 	},
 	{
 		Kind:     KRaftFlagMissing,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Means: "dashboard only, with `--bootstrap-server`: " +
 			"the next failover may finalize a migration while a broker is still in ZooKeeper mode",
 	},
 	{
 		Kind:     KRaftNotHeard,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Means: "dashboard only, with `--bootstrap-server`: " +
 			"a broker in ZooKeeper mode is not hearing from the KRaft controller that has taken over",
 	},
 	{
 		Kind:     MigrationStalled,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Means: "dashboard only, with `--bootstrap-server`: " +
 			"the KRaft controllers are not starting the migration or not writing to ZooKeeper",
 	},
@@ -95,20 +97,20 @@ var migrationRules = []Rule{
 
 func findMigrationLeftBehind(r *finder) {
 	if r.hasLeftoverMigration() {
-		r.add(ofZnode(model.MigrationPath),
+		r.add(ofZnode(znode.MigrationPath),
 			"/migration was left behind by an earlier migration: the next one would copy nothing and delete all topics")
 	}
 }
 
 func findMigrationStatePresent(r *finder) {
-	if !r.lookup(model.MigrationPath).Exists {
+	if !r.lookup(znode.MigrationPath).Exists {
 		return
 	}
 
 	_, description := r.migrationState()
-	f := r.add(ofZnode(model.MigrationPath), "%s", description)
+	f := r.add(ofZnode(znode.MigrationPath), "%s", description)
 	if r.dualWrite() {
-		f.Severity = model.SeverityInfo // the migration is going as planned
+		f.Severity = finding.SeverityInfo // the migration is going as planned
 	}
 }
 
@@ -116,22 +118,22 @@ func findMigrationStatePresent(r *finder) {
 // controller has, or would have after a rollback. It reports nothing if KRaft owns the cluster but
 // isn't writing to ZooKeeper: the migration may then be finalized, so that the epochs don't matter.
 func findStateEpochAbove(r *finder) {
-	if !r.lookup(model.MigrationPath).Exists || !EpochAboveController(r.znodes) {
+	if !r.lookup(znode.MigrationPath).Exists || !EpochAboveController(r.znodes) {
 		return
 	}
 
-	subject := ofZnode(model.MigrationPath)
+	subject := ofZnode(znode.MigrationPath)
 	switch {
 	case r.dualWrite():
 		f := r.add(subject, "if you roll the migration back by deleting znodes, "+
 			"the controller won't be able to change some partitions (KAFKA-20488)")
-		f.Severity = model.SeverityInfo
+		f.Severity = finding.SeverityInfo
 	case !r.view.KRaft:
 		r.add(subject, "the controller can't change some partitions because a migration was rolled back (KAFKA-20488)")
 	}
 }
 
-func fixStateEpochAbove(adv *adviser, _ *model.Finding) []Plan {
+func fixStateEpochAbove(adv *adviser, _ *finding.Finding) []Plan {
 	// During dual writes nothing is wrong yet, and the remedy would roll the migration back.
 	if adv.dualWrite() {
 		return nil
@@ -141,7 +143,7 @@ func fixStateEpochAbove(adv *adviser, _ *model.Finding) []Plan {
 
 // SkipsCopy reports whether new KRaft controllers would skip copying the metadata from ZooKeeper if
 // they found m in /migration. They copy it only if the recorded offset is 0 or less.
-func SkipsCopy(m *model.MigrationState) bool { return m.KRaftMetadataOffset > 0 }
+func SkipsCopy(m *znode.MigrationState) bool { return m.KRaftMetadataOffset > 0 }
 
 // EpochAboveController reports whether any partition's state znode has a higher controller epoch
 // than the ZooKeeper-mode controller. While a KRaft controller owns the cluster, it compares

@@ -5,12 +5,15 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // Kinds of findings about partitions that have no leader, or whose leader can't be changed.
 const (
-	OfflinePartition        Kind = model.FindingOfflinePartition
-	PartitionNotInitialized Kind = model.FindingPartitionNotInitialized
+	OfflinePartition        Kind = finding.FindingOfflinePartition
+	PartitionNotInitialized Kind = finding.FindingPartitionNotInitialized
 	UncleanElectionImminent Kind = "unclean-election-imminent"
 	StateFromNewerEpoch     Kind = "state-from-newer-controller-epoch"
 )
@@ -22,7 +25,7 @@ var partitionRules = slices.Concat(partitionLeaderRules, partitionISRRules, part
 var partitionLeaderRules = []Rule{
 	{
 		Kind:      OfflinePartition,
-		Severity:  model.SeverityError,
+		Severity:  finding.SeverityError,
 		Needs:     state.States,
 		Means:     "a partition has no live leader",
 		Many:      "partitions are offline",
@@ -45,7 +48,7 @@ var partitionLeaderRules = []Rule{
 	},
 	{
 		Kind:           PartitionNotInitialized,
-		Severity:       model.SeverityError,
+		Severity:       finding.SeverityError,
 		Needs:          state.Znodes | state.LiveBrokers | state.States,
 		Means:          "a partition never had a leader, or its state is invalid",
 		Many:           "partitions never had a leader or have an invalid state",
@@ -62,13 +65,13 @@ var partitionLeaderRules = []Rule{
 			eachPartition((*adviser).forceElection),
 		},
 		Goal: whenOnline(nil),
-		FrameRemedies: func(*adviser, *model.Frame, *model.Finding) []Plan {
+		FrameRemedies: func(*adviser, *frame.Frame, *finding.Finding) []Plan {
 			return []Plan{moveController()}
 		},
 	},
 	{
 		Kind:     UncleanElectionImminent,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Needs:    state.ZooKeeperMode | state.States | state.TopicSettings | state.Deletions,
 		Means: "the next election will lose records, " +
 			"because only out-of-sync replicas are up and unclean election is enabled",
@@ -79,13 +82,13 @@ var partitionLeaderRules = []Rule{
 	},
 	{
 		Kind:      StateFromNewerEpoch,
-		Severity:  model.SeverityError,
+		Severity:  finding.SeverityError,
 		Needs:     state.ZooKeeperMode | state.ControllerEpoch | state.States,
 		Means:     "a partition's state was written in a later controller epoch, so the controller cannot change it",
 		Many:      "partitions were changed in a later controller epoch, so the controller cannot change them",
 		Partition: findStateFromNewerEpoch,
 		MayBeTorn: tornWithItsPartition,
-		Explain: explainByPartition(func(e *explainer, _ model.TopicPartition, p *model.Partition, cause *model.Cause) {
+		Explain: explainByPartition(func(e *explainer, _ model.TopicPartition, p *model.Partition, cause *finding.Cause) {
 			e.blameNewerEpoch(cause, p)
 		}),
 		Behind:   causeWithKeyword(state.NewerControllerEpoch),
@@ -130,7 +133,7 @@ func (r *finder) lastLeaderOffline(tp model.TopicPartition, p *model.Partition) 
 	return r.firstOfflineRoot(tp, append([]int32{p.Leader()}, p.ISR()...))
 }
 
-func findOfflinePartitionInLogs(r *finder, _ *model.Frame) {
+func findOfflinePartitionInLogs(r *finder, _ *frame.Frame) {
 	for tp, p := range partitionsNotBeingDeleted(r.view) {
 		if p.State == model.OfflinePartition {
 			r.add(ofPartition(tp), "%s is offline", tp)
@@ -140,7 +143,7 @@ func findOfflinePartitionInLogs(r *finder, _ *model.Frame) {
 
 // offlinePartitionSince returns the znodes that date the outage. There are none if the state znode
 // still names the dead leader, because a broker's registration vanishes without leaving a timestamp.
-func offlinePartitionSince(c *knownCluster, f *model.Finding) []string {
+func offlinePartitionSince(c *knownCluster, f *finding.Finding) []string {
 	if c.view.Partition(partitionOf(f)).Leader() != model.NoLeader {
 		return nil
 	}
@@ -149,7 +152,7 @@ func offlinePartitionSince(c *knownCluster, f *model.Finding) []string {
 
 // offlinePartitionTask returns the controller's task of replacing the dead leader, provided that an
 // in-sync replica is up to take over.
-func offlinePartitionTask(c *knownCluster, f *model.Finding) (state.TaskID, string) {
+func offlinePartitionTask(c *knownCluster, f *finding.Finding) (state.TaskID, string) {
 	tp := partitionOf(f)
 	leader := c.view.Partition(tp).Leader()
 	if c.inSyncIsUp(tp) && leader >= 0 {
@@ -161,7 +164,7 @@ func offlinePartitionTask(c *knownCluster, f *model.Finding) (state.TaskID, stri
 // offlinePartitionMayBeTorn reports whether the outage may be an artifact of reading znodes while
 // they were changing. It rules that out if no in-sync replica is live, or if the state znode itself
 // names no leader and the topic was stable.
-func offlinePartitionMayBeTorn(c *knownCluster, f *model.Finding) bool {
+func offlinePartitionMayBeTorn(c *knownCluster, f *finding.Finding) bool {
 	tp := partitionOf(f)
 	p := c.view.Partition(tp)
 	if !slices.ContainsFunc(p.ISR(), c.view.IsLive) {
@@ -191,7 +194,7 @@ func findPartitionNotInitialized(r *finder, tp model.TopicPartition, p *model.Pa
 // findPartitionNotInitializedInMemory adds a finding for each partition that has a leader in
 // ZooKeeper even though kstate's own controller still considers it new. No broker has been notified
 // of these leaders.
-func findPartitionNotInitializedInMemory(r *finder, f *model.Frame) {
+func findPartitionNotInitializedInMemory(r *finder, f *frame.Frame) {
 	// A controller that is still busy may be about to catch up.
 	busy := f.PendingStep != nil || f.QueueLen > 0
 	if !f.Controller.Self || busy || f.View.PartitionCounts[model.NewPartition] == 0 {
@@ -206,7 +209,7 @@ func findPartitionNotInitializedInMemory(r *finder, f *model.Frame) {
 	}
 }
 
-func partitionNotInitializedTask(c *knownCluster, f *model.Finding) (state.TaskID, string) {
+func partitionNotInitializedTask(c *knownCluster, f *finding.Finding) (state.TaskID, string) {
 	if !c.znodes.IsBeingCreated(partitionOf(f)) {
 		return state.TaskID{}, ""
 	}
@@ -231,22 +234,22 @@ func findUncleanElectionImminent(r *finder, tp model.TopicPartition, p *model.Pa
 	}
 }
 
-func explainUncleanElectionImminent(e *explainer, tp model.TopicPartition, p *model.Partition, cause *model.Cause) {
+func explainUncleanElectionImminent(e *explainer, tp model.TopicPartition, p *model.Partition, cause *finding.Cause) {
 	cause.Text = "the next election will lose records" + e.uncleanLossClause(tp, p)
 	cause.Blocking = true
-	cause.Evidence = []model.Evidence{
+	cause.Evidence = []finding.Evidence{
 		e.stateEvidence(tp),
 		e.settingEvidence(tp.Topic, e.controllerStatus().ID, model.UncleanSetting),
 	}
 }
 
-func fixUncleanElectionImminent(adv *adviser, f *model.Finding) []Plan {
+func fixUncleanElectionImminent(adv *adviser, f *finding.Finding) []Plan {
 	return []Plan{adv.keepUncleanOff(partitionOf(f).Topic)}
 }
 
 func findStateFromNewerEpoch(r *finder, tp model.TopicPartition, p *model.Partition) {
 	if r.fromLaterEpoch(p) {
-		r.add(ofZnode(model.TopicPartitionStatePath(tp)),
+		r.add(ofZnode(znode.TopicPartitionStatePath(tp)),
 			"the controller cannot change %s: its state is from controller epoch %d, but /controller_epoch is %d",
 			tp, p.Leadership.ControllerEpoch, r.view.Epoch)
 	}

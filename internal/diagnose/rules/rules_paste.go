@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // Kinds of findings that occur only for a paste.
@@ -21,7 +22,7 @@ const (
 var pasteRules = []Rule{
 	{
 		Kind:     BrokerSuspect,
-		Severity: model.SeverityWarning,
+		Severity: finding.SeverityWarning,
 		Needs:    state.ZooKeeperMode | state.States,
 		Means:    "in pasted output, a broker is not in the ISR of any partition with a leader, so it may be down",
 		Cluster:  findBrokerSuspect,
@@ -30,16 +31,16 @@ var pasteRules = []Rule{
 	},
 	{
 		Kind:     TopicWithoutISRs,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Needs:    state.ZooKeeperMode | state.States,
 		Means: "in pasted output, none of a topic's partitions has a leader or an in-sync replica, " +
 			"so their state znodes may never have been written",
 		Cluster: findTopicWithoutISRs,
-		Root:    func(f *model.Finding) string { return withoutISRsRoot(f.Topic) },
+		Root:    func(f *finding.Finding) string { return withoutISRsRoot(f.Topic) },
 	},
 	{
 		Kind:     DeletionMarked,
-		Severity: model.SeverityWarning,
+		Severity: finding.SeverityWarning,
 		Needs:    state.ZooKeeperMode | state.Deletions,
 		Means:    "a topic in pasted output is marked for deletion, which may be blocked",
 		Many:     "topics are marked for deletion",
@@ -122,7 +123,7 @@ func (r *finder) mayBeReassignmentTarget(id int32) bool {
 
 func findTopicWithoutISRs(r *finder) {
 	for _, topic := range sortedKeys(r.topicsWithoutISRs()) {
-		f := r.add(model.Finding{Topic: topic},
+		f := r.add(finding.Finding{Topic: topic},
 			"no partition of %s has a leader or an in-sync replica in the pasted output", topic)
 		appendDetails(f, ". Its state znodes may never have been written. "+
 			"The paste does not suggest that a particular broker is at fault")
@@ -147,7 +148,7 @@ func findDeletionMarked(r *finder) {
 	}
 	for t := range r.view.Topics() {
 		if r.view.IsQueued(t.Name) {
-			f := r.add(model.Finding{Topic: t.Name}, "%s is marked for deletion", t.Name)
+			f := r.add(finding.Finding{Topic: t.Name}, "%s is marked for deletion", t.Name)
 			f.Because = r.firstDownRoot(r.topicHosts(t.Name))
 			appendDetails(f, ": %s", r.pastedDeletionWait(t))
 		}
@@ -182,6 +183,6 @@ func waitsIfDown(ids []int32) string {
 }
 
 // pasteEvidence returns evidence that cites the pasted output.
-func pasteEvidence(format string, args ...any) model.Evidence {
-	return model.Evidence{Pasted: true, Says: fmt.Sprintf(format, args...)}
+func pasteEvidence(format string, args ...any) finding.Evidence {
+	return finding.Evidence{Pasted: true, Says: fmt.Sprintf(format, args...)}
 }

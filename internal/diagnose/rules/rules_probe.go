@@ -6,6 +6,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/util/term"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // Kinds of findings in which the brokers prove ZooKeeper wrong.
@@ -24,20 +26,20 @@ const rollbackRoot = "zookeeper"
 var probeRules = []Rule{
 	{
 		Kind:     ZooKeeperRolledBack,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Needs:    state.Znodes | state.LiveBrokers,
 		Means: "from the brokers: the brokers have higher leader epochs than the znodes, " +
 			"which can happen after a restore from a backup. " +
 			"They would ignore a new controller, so fix this before anything else",
 		Cluster:      findZooKeeperRolledBack,
-		Root:         func(*model.Finding) string { return rollbackRoot },
+		Root:         func(*finding.Finding) string { return rollbackRoot },
 		Explain:      explainZooKeeperRolledBack,
 		Remedies:     only((*adviser).rollForward),
 		BeyondCopies: true,
 	},
 	{
 		Kind:     TopicOnlyOnBrokers,
-		Severity: model.SeverityWarning,
+		Severity: finding.SeverityWarning,
 		Needs:    state.Znodes | state.LiveBrokers | state.TopicNames,
 		Means: "from the brokers: the brokers are serving a topic that is missing from ZooKeeper, " +
 			"so no controller will elect leaders for it",
@@ -48,7 +50,7 @@ var probeRules = []Rule{
 	},
 	{
 		Kind:     ZombieBroker,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Needs:    state.Znodes | state.LiveBrokers,
 		Means: "from the brokers: an unregistered broker is responding and may still accept writes. " +
 			"kstate needs its address, from `--bootstrap-server` or an earlier response",
@@ -56,7 +58,7 @@ var probeRules = []Rule{
 		Root:         brokerAsRoot,
 		Explain:      explainZombieBroker,
 		Remedies:     []Proposer{startReportedBrokers}, // stopZombies adds the step that stops the broker first
-		Goal:         func(after *knownCluster, f *model.Finding) bool { return after.view.IsLive(*f.Broker) },
+		Goal:         func(after *knownCluster, f *finding.Finding) bool { return after.view.IsLive(*f.Broker) },
 		BeyondCopies: true,
 	},
 }
@@ -67,8 +69,8 @@ func findZooKeeperRolledBack(r *finder) {
 		return
 	}
 
-	f := r.add(model.Finding{}, "ZooKeeper's data is older than what the brokers know")
-	f.Reported = &model.Reported{Partitions: partitionNames(partitions)}
+	f := r.add(finding.Finding{}, "ZooKeeper's data is older than what the brokers know")
+	f.Reported = &finding.Reported{Partitions: partitionNames(partitions)}
 	appendDetails(f, ", as if restored from a backup: they have higher leader epochs for %s, "+
 		"and a new controller would stop writes to them", NamePartitions(partitions))
 }
@@ -81,7 +83,7 @@ func partitionsOfReports(reports []state.ReportedPartition) (list []model.TopicP
 }
 
 // explainZooKeeperRolledBack shows the brokers' and ZooKeeper's versions of the first few partitions.
-func explainZooKeeperRolledBack(e *explainer, _ *model.Finding, cause *model.Cause) {
+func explainZooKeeperRolledBack(e *explainer, _ *finding.Finding, cause *finding.Cause) {
 	cause.Blocking = true
 	cause.Evidence = nil
 	for _, reported := range term.First(e.rolledBack(), FewLines) {
@@ -102,13 +104,13 @@ func (r *finder) ifRolledBack() string {
 
 func findTopicOnlyOnBrokers(r *finder) {
 	for _, topic := range r.missingTopics() {
-		f := r.add(model.Finding{Topic: topic}, "the brokers are serving %s, which is missing from ZooKeeper", topic)
+		f := r.add(finding.Finding{Topic: topic}, "the brokers are serving %s, which is missing from ZooKeeper", topic)
 		f.Because = r.ifRolledBack()
 		appendDetails(f, ": its znodes were deleted, or ZooKeeper was restored from an older backup")
 	}
 }
 
-func fixTopicOnlyOnBrokers(adv *adviser, _ *model.Finding) Plan {
+func fixTopicOnlyOnBrokers(adv *adviser, _ *finding.Finding) Plan {
 	return adv.finishRollForward().withCaveat(
 		"a broker that restarts before the znodes exist will stop serving the topic",
 		"if nobody needs the topic, delete it afterwards")
@@ -122,7 +124,7 @@ func findZombieBroker(r *finder) {
 
 		led := listPartitions(zombie.Leads)
 		f := r.add(ofBroker(zombie.Broker), "broker %d is running but not registered in ZooKeeper", zombie.Broker)
-		f.Reported = &model.Reported{Address: zombie.Address, Partitions: partitionNames(led)}
+		f.Reported = &finding.Reported{Address: zombie.Address, Partitions: partitionNames(led)}
 		if led != nil {
 			appendDetails(f, ": it is still acting as the leader for %s, and any acks=1 writes it accepts may be lost",
 				NamePartitions(led))
@@ -130,7 +132,7 @@ func findZombieBroker(r *finder) {
 	}
 }
 
-func explainZombieBroker(_ *explainer, f *model.Finding, cause *model.Cause) {
+func explainZombieBroker(_ *explainer, f *finding.Finding, cause *finding.Cause) {
 	cause.Blocking = true
 	cause.Evidence = append(cause.Evidence, brokerSays(*f.Broker, "responding at %s", f.Address))
 }
@@ -139,7 +141,7 @@ func explainZombieBroker(_ *explainer, f *model.Finding, cause *model.Cause) {
 func (r *finder) mayBeServed(tp model.TopicPartition, log state.Log) bool {
 	// The partition is missing from its topic's assignment, but its own znode is still there.
 	snapshot := r.facts.Snapshot
-	if snapshot != nil && r.view.Partition(tp) == nil && snapshot.Znodes.Find(model.TopicPartitionPath(tp)) != nil {
+	if snapshot != nil && r.view.Partition(tp) == nil && snapshot.Znodes.Find(znode.TopicPartitionPath(tp)) != nil {
 		return true
 	}
 

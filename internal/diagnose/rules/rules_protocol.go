@@ -2,7 +2,7 @@ package rules
 
 import (
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // ProtocolUnsupported is the kind of finding about a broker that was left behind in an upgrade.
@@ -11,7 +11,7 @@ const ProtocolUnsupported Kind = "protocol-unsupported"
 var protocolRules = []Rule{
 	{
 		Kind:     ProtocolUnsupported,
-		Severity: model.SeverityWarning,
+		Severity: finding.SeverityWarning,
 		Needs:    state.Znodes | state.LiveBrokers,
 		Means: "from the brokers: a broker's release is older than the `inter.broker.protocol.version` " +
 			"on other brokers, so it may not understand their requests",
@@ -28,6 +28,6 @@ func findProtocolUnsupported(r *finder, id int32, _ *state.BrokerAnswer) {
 	}
 }
 
-func fixProtocolUnsupported(adv *adviser, f *model.Finding) []Plan {
+func fixProtocolUnsupported(adv *adviser, f *finding.Finding) []Plan {
 	return adv.matchProtocols(*f.Broker)
 }

@@ -2,7 +2,10 @@ package rules
 
 import (
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // RackNotRedundant is the kind of finding about how replicas are spread over racks.
@@ -11,7 +14,7 @@ const RackNotRedundant Kind = "rack-not-redundant"
 var rackRules = []Rule{
 	{
 		Kind:     RackNotRedundant,
-		Severity: model.SeverityWarning,
+		Severity: finding.SeverityWarning,
 		Needs:    state.Registrations | state.States | state.TopicSettings | state.Deletions,
 		Means: "so many of a partition's replicas share a rack " +
 			"that losing the rack would take it offline or block acks=all writes; " +
@@ -49,26 +52,26 @@ func findRackNotRedundant(r *finder, tp model.TopicPartition, p *model.Partition
 		r.add(ofPartition(tp),
 			"%s has all its replicas in rack %s and will go offline if that rack fails, "+
 				"although there are %d racks; reassign a replica to another rack",
-			tp, model.Printable(rack), racks)
+			tp, text.Printable(rack), racks)
 	case survivors < minISR && minISR <= survivorsIfEven:
 		r.add(ofPartition(tp),
 			"%s has %d of its %d replicas in rack %s and will reject acks=all writes if that rack fails",
-			tp, inRack, replicas, model.Printable(rack))
+			tp, inRack, replicas, text.Printable(rack))
 	}
 }
 
 // explainRackNotRedundant shows the partition's assignment and the rack of each of its brokers.
-func explainRackNotRedundant(e *explainer, tp model.TopicPartition, p *model.Partition, cause *model.Cause) {
-	cause.Evidence = []model.Evidence{e.assignmentEvidence(tp, p)}
+func explainRackNotRedundant(e *explainer, tp model.TopicPartition, p *model.Partition, cause *finding.Cause) {
+	cause.Evidence = []finding.Evidence{e.assignmentEvidence(tp, p)}
 	for _, id := range model.Distinct(p.Assignment.Target()) {
-		rack := model.Printable(e.view.Broker(id).Rack)
-		cause.Evidence = append(cause.Evidence, e.citeZnode(model.BrokerIDPath(id), "rack "+rack, ""))
+		rack := text.Printable(e.view.Broker(id).Rack)
+		cause.Evidence = append(cause.Evidence, e.citeZnode(znode.BrokerIDPath(id), "rack "+rack, ""))
 	}
 }
 
-func fixRackNotRedundant(adv *adviser, f *model.Finding) Plan {
+func fixRackNotRedundant(adv *adviser, f *finding.Finding) Plan {
 	p := adv.view.Partition(partitionOf(f))
 	rack, _ := adv.crowdedRack(p)
 	return byHand("reassign a replica from rack %s to a broker in another rack (kstate reassign)",
-		model.Printable(rack))
+		text.Printable(rack))
 }

@@ -5,6 +5,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // Kinds of findings about reassignments that have started.
@@ -25,7 +27,7 @@ const beingReassigned = "partitions are being reassigned"
 var runningReassignmentRules = []Rule{
 	{
 		Kind:     ReassignmentThrottled,
-		Severity: model.SeverityInfo,
+		Severity: finding.SeverityInfo,
 		Needs:    state.Znodes | state.LiveBrokers | state.States,
 		Means: "a partition is being reassigned, and replication is throttled " +
 			"(a warning if the brokers show that the copy is not catching up)",
@@ -38,7 +40,7 @@ var runningReassignmentRules = []Rule{
 	},
 	{
 		Kind:           ReassignmentInProgress,
-		Severity:       model.SeverityInfo,
+		Severity:       finding.SeverityInfo,
 		Needs:          state.ZooKeeperMode | state.States,
 		Means:          "a partition is being reassigned (a warning if a new replica is known to be unable to catch up)",
 		Many:           "partitions are being reassigned",
@@ -52,7 +54,7 @@ var runningReassignmentRules = []Rule{
 	},
 	{
 		Kind:      ReassignmentTargetMissing,
-		Severity:  model.SeverityError,
+		Severity:  finding.SeverityError,
 		Needs:     state.Znodes | state.LiveBrokers | state.States,
 		Means:     "a partition is being reassigned to a broker that is down",
 		Many:      "partitions cannot be reassigned to a broker that is down",
@@ -63,7 +65,7 @@ var runningReassignmentRules = []Rule{
 	},
 	{
 		Kind:           ReassignmentCompleteInISR,
-		Severity:       model.SeverityWarning,
+		Severity:       finding.SeverityWarning,
 		Needs:          state.Znodes | state.LiveBrokers | state.States,
 		Means:          "a partition has been reassigned, but the controller has not noticed",
 		Many:           "partitions have been reassigned, but the controller has not noticed",
@@ -98,7 +100,7 @@ func findReassignmentThrottled(r *finder, tp model.TopicPartition, p *model.Part
 
 	if r.cannotFinishUnderThrottle(tp, p, m.lagging) {
 		f := r.add(ofPartition(tp), "the reassignment of %s cannot finish under its throttle", tp)
-		f.Severity = model.SeverityWarning
+		f.Severity = finding.SeverityWarning
 		appendDetails(f, ": replication is not catching up with the producers; %s", description)
 		return
 	}
@@ -142,7 +144,7 @@ func findReassignmentInProgress(r *finder, tp model.TopicPartition, p *model.Par
 // addBlockedReassignment adds a warning about a reassignment that waiting won't finish.
 func (r *finder) addBlockedReassignment(tp model.TopicPartition, p *model.Partition, m move) {
 	f := r.add(ofPartition(tp), "the reassignment of %s to %s is blocked", tp, nameBrokers(p.Assignment.Target()))
-	f.Severity = model.SeverityWarning
+	f.Severity = finding.SeverityWarning
 	f.Because = cmp.Or(r.firstOfflineRoot(tp, m.blocked), r.unreachableLeaderRoot(p, m.blocked[0]))
 	appendDetails(f, ": %s", r.describeBlock(tp, p, m.blocked[0]))
 }
@@ -181,13 +183,13 @@ var moveEnded = whenOnline(func(_ *knownCluster, _ model.TopicPartition, p *mode
 })
 
 // awaitsEndOfMove is the Rule.Task for findings that end when the controller completes a reassignment.
-func awaitsEndOfMove(_ *knownCluster, f *model.Finding) (state.TaskID, string) {
+func awaitsEndOfMove(_ *knownCluster, f *finding.Finding) (state.TaskID, string) {
 	return topicTask(state.FinishMove, f), "the reassignment of " + f.Partition + " is finishing"
 }
 
 // sinceAssigned is a Rule.Since that dates a finding by the znode with its partition's assignment.
-func sinceAssigned(_ *knownCluster, f *model.Finding) []string {
-	return []string{model.TopicPath(partitionOf(f).Topic)}
+func sinceAssigned(_ *knownCluster, f *finding.Finding) []string {
+	return []string{znode.TopicPath(partitionOf(f).Topic)}
 }
 
 // isReplicatingFreely reports whether a reassignment is replicating data with no known obstacle, so

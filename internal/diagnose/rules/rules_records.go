@@ -6,7 +6,10 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // Kinds of findings about records that consumers can't get.
@@ -33,7 +36,7 @@ const lossAlertPeriod = time.Hour
 var recordRules = []Rule{
 	{
 		Kind:     OffsetBeyondLogEnd,
-		Severity: model.SeverityWarning,
+		Severity: finding.SeverityWarning,
 		Needs:    state.Znodes | state.LiveBrokers | state.States,
 		Means: "from the brokers: a consumer group has committed an offset beyond the end of the log " +
 			"(an error if there are other signs of data loss)",
@@ -45,7 +48,7 @@ var recordRules = []Rule{
 	},
 	{
 		Kind:     LeaderStartedEmpty,
-		Severity: model.SeverityWarning,
+		Severity: finding.SeverityWarning,
 		Needs:    state.Znodes | state.LiveBrokers | state.States,
 		Means: "from the brokers: a leader has no records from before its restart. " +
 			"An out-of-sync replica may still have some, but will delete them when it follows the leader",
@@ -57,7 +60,7 @@ var recordRules = []Rule{
 	},
 	{
 		Kind:     LogEndFell,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Means: "dashboard only, from the brokers: " +
 			"a log ends below a high watermark that kstate has seen before (info after an hour)",
 		Many:  "partitions have lost acknowledged records",
@@ -65,14 +68,14 @@ var recordRules = []Rule{
 	},
 	{
 		Kind:     UncleanElection,
-		Severity: model.SeverityWarning,
+		Severity: finding.SeverityWarning,
 		Means:    "dashboard only: kstate has seen an out-of-sync replica become the leader (info after an hour)",
 		Many:     "partitions have had an unclean election",
 		Frame:    findUncleanElection,
 	},
 	{
 		Kind:     UnfinishedDeletion,
-		Severity: model.SeverityWarning,
+		Severity: finding.SeverityWarning,
 		Needs:    state.Znodes | state.LiveBrokers | state.States | state.Deletions,
 		Means: "a deletion seems to have begun and a new controller has kept the topic, " +
 			"so a replica that was down may have the last copy (info an hour after a dashboard saw the deletion)",
@@ -84,7 +87,7 @@ var recordRules = []Rule{
 	},
 	{
 		Kind:     HangingTransaction,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Needs:    state.Znodes | state.LiveBrokers | state.States,
 		Means: "from the brokers: a transaction has been open for longer than `transaction.max.timeout.ms`, " +
 			"and no coordinator will end it. Compaction and read_committed consumers can't get past it",
@@ -108,11 +111,11 @@ func findOffsetBeyondLogEnd(r *finder) {
 // there is other evidence, because group coordinators don't validate commits against the log.
 func (r *finder) addOverrun(overrun *state.Overrun) {
 	tp := overrun.TopicPartition()
-	group := model.Printable(overrun.Group)
+	group := text.Printable(overrun.Group)
 
 	if sign := r.signOfLoss(overrun); sign != "" {
 		f := r.add(ofLoss(tp), "%s has probably lost records", tp)
-		f.Severity = model.SeverityError
+		f.Severity = finding.SeverityError
 		appendDetails(f, ": its log ends at offset %d, group %s has committed offset %d, and %s%s",
 			overrun.End, group, overrun.Committed, sign, r.survivingCopiesClause(tp))
 		return
@@ -174,7 +177,7 @@ func findLeaderStartedEmpty(r *finder) {
 	}
 }
 
-func findLogEndFell(r *finder, f *model.Frame) {
+func findLogEndFell(r *finder, f *frame.Frame) {
 	for _, loss := range r.facts.Losses {
 		if loss.From > loss.To {
 			details := fmt.Sprintf("its log end fell from offset %d to %d on broker %d",
@@ -184,7 +187,7 @@ func findLogEndFell(r *finder, f *model.Frame) {
 	}
 }
 
-func findUncleanElection(r *finder, f *model.Frame) {
+func findUncleanElection(r *finder, f *frame.Frame) {
 	for _, loss := range r.facts.Losses {
 		onlyElectionSeen := loss.From == loss.To && loss.Deletion == state.NoDeletion
 		if !onlyElectionSeen {
@@ -215,7 +218,7 @@ func findForgottenDeletion(r *finder) {
 	}
 }
 
-func findUnfinishedDeletion(r *finder, f *model.Frame) {
+func findUnfinishedDeletion(r *finder, f *frame.Frame) {
 	for _, loss := range r.facts.Losses {
 		if loss.Deletion == state.Forgotten && len(r.lastCopies()[loss.TopicPartition]) > 0 {
 			details := "the brokers that were up may have deleted their logs"
@@ -233,13 +236,13 @@ func (r *finder) addLoss(loss *state.Loss, nowMillis int64, headline, details st
 
 	f.Since = loss.At
 	if nowMillis-loss.At >= lossAlertPeriod.Milliseconds() {
-		f.Severity = model.SeverityInfo
+		f.Severity = finding.SeverityInfo
 	}
 }
 
 // ofLoss returns a finding about something that happened to tp in the past.
-func ofLoss(tp model.TopicPartition) model.Finding {
-	return model.Finding{Partition: tp.String(), Past: true}
+func ofLoss(tp model.TopicPartition) finding.Finding {
+	return finding.Finding{Partition: tp.String(), Past: true}
 }
 
 // survivingCopiesClause returns a clause to append to a finding's text, which names the brokers

@@ -6,6 +6,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // TopicRecreated is the kind of finding about a topic that came back after its deletion.
@@ -14,15 +16,15 @@ const TopicRecreated Kind = "topic-recreated"
 var recreatedTopicRules = []Rule{
 	{
 		Kind:     TopicRecreated,
-		Severity: model.SeverityInfo,
+		Severity: finding.SeverityInfo,
 		Needs:    state.Znodes | state.States,
 		Means: "a topic was deleted and recreated. " +
 			"The dashboard detects this for the last 1000 deletions it has seen; " +
 			"`why topic` also checks ZooKeeper's data",
 		Many:  "topics were deleted and recreated",
 		Topic: findTopicRecreated,
-		Since: func(_ *knownCluster, f *model.Finding) []string {
-			return []string{model.TopicPath(f.Topic)}
+		Since: func(_ *knownCluster, f *finding.Finding) []string {
+			return []string{znode.TopicPath(f.Topic)}
 		},
 		Explain:  explainTopicRecreated,
 		Remedies: only(fixTopicRecreated),
@@ -31,21 +33,21 @@ var recreatedTopicRules = []Rule{
 
 func findTopicRecreated(r *finder, t *model.Topic) {
 	if recreation, found := r.znodes.RecreatedTopic(t.Name); found {
-		r.add(model.Finding{Topic: t.Name}, "%s", recreation)
+		r.add(finding.Finding{Topic: t.Name}, "%s", recreation)
 	}
 }
 
 // explainTopicRecreated cites the ZooKeeper transactions that created the new and the old topic.
-func explainTopicRecreated(e *explainer, f *model.Finding, cause *model.Cause) {
+func explainTopicRecreated(e *explainer, f *finding.Finding, cause *finding.Cause) {
 	recreation, _ := e.znodes.RecreatedTopic(f.Topic)
 	text := fmt.Sprintf("created by transaction 0x%x; the earlier topic by 0x%x",
 		recreation.New.Czxid, recreation.Old.Czxid)
-	cause.Evidence = []model.Evidence{e.citeZnode(model.TopicPath(f.Topic), text, "")}
+	cause.Evidence = []finding.Evidence{e.citeZnode(znode.TopicPath(f.Topic), text, "")}
 }
 
 // fixTopicRecreated advises stopping whatever recreates the topic. It assumes that this is a client
 // triggering automatic topic creation, unless that is known to be disabled.
-func fixTopicRecreated(adv *adviser, f *model.Finding) Plan {
+func fixTopicRecreated(adv *adviser, f *finding.Finding) Plan {
 	var plan Plan
 	if autoCreate, known := adv.brokerConfigs().Switch(config.AutoCreateTopics); known && !autoCreate {
 		plan = byHand("find and stop the program that creates it (%s is false), then delete %s again",

@@ -5,7 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // replicaCounts groups a topic's partitions by their number of replicas.
@@ -64,9 +66,9 @@ func findReplicaCountsDiffer(r *finder, t *model.Topic) {
 		partitions := counts[count]
 		unusual = append(unusual, partitions...)
 
-		names := model.FirstOf(partitions, maxItemsShown, ", ")
+		names := text.FirstOf(partitions, maxItemsShown, ", ")
 		verb := singularOrPlural(partitions, " has ", " have ")
-		clauses = append(clauses, names+verb+model.Plural(count, "replica"))
+		clauses = append(clauses, names+verb+text.Plural(count, "replica"))
 	}
 	slices.SortFunc(unusual, model.TopicPartition.Compare)
 
@@ -77,7 +79,7 @@ func findReplicaCountsDiffer(r *finder, t *model.Topic) {
 		reassignment = "a running or abandoned reassignment"
 	}
 
-	subject := model.Finding{Topic: t.Name, Reported: reportedPartitions(unusual)}
+	subject := finding.Finding{Topic: t.Name, Reported: reportedPartitions(unusual)}
 	f := r.add(subject, "%s while the other partitions in %s have %d", strings.Join(clauses, ", "), t.Name, usual)
 	appendDetails(f, ": the cause may be %s or an unfinished replication factor change", reassignment)
 }

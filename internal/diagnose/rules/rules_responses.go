@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // These helpers serve the rules that work from the brokers' responses to kstate's queries.
@@ -22,13 +23,13 @@ func eachAnswer(check func(r *finder, id int32, response *state.BrokerAnswer)) f
 }
 
 // ofListener returns a finding about the listener on which kstate queried broker id.
-func ofListener(id int32, response *state.BrokerAnswer) model.Finding {
-	return model.Finding{Broker: &id, Reported: &model.Reported{Listener: response.Listener, Address: response.Address}}
+func ofListener(id int32, response *state.BrokerAnswer) finding.Finding {
+	return finding.Finding{Broker: &id, Reported: &finding.Reported{Listener: response.Listener, Address: response.Address}}
 }
 
 // brokerSays returns evidence attributed to a broker's response.
-func brokerSays(broker int32, format string, args ...any) model.Evidence {
-	return model.Evidence{Broker: &broker, Says: fmt.Sprintf(format, args...)}
+func brokerSays(broker int32, format string, args ...any) finding.Evidence {
+	return finding.Evidence{Broker: &broker, Says: fmt.Sprintf(format, args...)}
 }
 
 // describeReported describes a broker's metadata for one partition, leaving out what is unknown.

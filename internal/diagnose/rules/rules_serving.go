@@ -6,7 +6,9 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // Kinds of findings about partitions that look healthy in ZooKeeper but aren't served accordingly.
@@ -21,7 +23,7 @@ const (
 var servingRules = []Rule{
 	{
 		Kind:     LeaderNotServing,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Needs:    state.Znodes | state.LiveBrokers | state.States,
 		Means: "from the brokers: " +
 			"the broker that the controller elected as leader is rejecting requests for the partition",
@@ -32,7 +34,7 @@ var servingRules = []Rule{
 	},
 	{
 		Kind:     StateDiffers,
-		Severity: model.SeverityWarning,
+		Severity: finding.SeverityWarning,
 		Needs:    state.Znodes | state.LiveBrokers | state.States,
 		Means: "from the brokers: a partition's znodes disagree with every broker, including the controller. " +
 			"This usually means that someone edited them. " +
@@ -44,7 +46,7 @@ var servingRules = []Rule{
 	},
 	{
 		Kind:     HighWatermarkStuck,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Needs:    state.Znodes | state.LiveBrokers | state.States,
 		Means: "from the brokers: a follower is in the ISR but is fetching too slowly or not at all, " +
 			"so acks=all writes stall",
@@ -69,7 +71,7 @@ func findLeaderNotServing(r *finder, leader int32, response *state.BrokerAnswer)
 	}
 }
 
-func explainLeaderNotServing(e *explainer, f *model.Finding, cause *model.Cause) {
+func explainLeaderNotServing(e *explainer, f *finding.Finding, cause *finding.Cause) {
 	_, reason := e.whyRefused(*f.Broker, e.refusalOf(f))
 	cause.Blocking = true
 	cause.Evidence = append(reason.Evidence, cause.Evidence...)
@@ -91,7 +93,7 @@ func findStateDiffers(r *finder) {
 		}
 		f := r.add(ofPartition(tp), "%s", headline)
 		appendDetails(f, ": %s", describeStateDifference(p, &reported))
-		f.Reported = &model.Reported{ZooKeeperLeader: new(p.Leader()), BrokersLeader: &reported.Leader}
+		f.Reported = &finding.Reported{ZooKeeperLeader: new(p.Leader()), BrokersLeader: &reported.Leader}
 
 		// Blame a rollback of ZooKeeper's data, or else a controller whose broker isn't working.
 		controller := r.controllerStatus().ID
@@ -102,7 +104,7 @@ func findStateDiffers(r *finder) {
 			f.Text += "; they are only seconds behind and may just be busy"
 		case reported.Leader == model.NoLeader:
 			// Clients get their metadata from the brokers, so to them the partition is offline.
-			f.Severity = model.SeverityError
+			f.Severity = finding.SeverityError
 		}
 	}
 }
@@ -142,7 +144,7 @@ func findHighWatermarkStuck(r *finder, leader int32, response *state.BrokerAnswe
 		}
 
 		tp := stall.TopicPartition()
-		lag := model.Plural(int(stall.End-stall.HighWatermark), "record")
+		lag := text.Plural(int(stall.End-stall.HighWatermark), "record")
 		howLong := ""
 		if stall.Seconds > 0 {
 			howLong = fmt.Sprintf(" for at least %d s", stall.Seconds)

@@ -7,6 +7,8 @@ import (
 	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // Kinds of findings about settings.
@@ -26,20 +28,20 @@ const (
 var settingRules = []Rule{
 	{
 		Kind:     TopicSettingInvalid,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Needs:    state.Znodes | state.ZooKeeperMode,
 		Means: "a topic has an invalid setting. While any of its partitions has no live in-sync replica, " +
 			"the controller can't elect a leader for any partition",
 		Many:  "topics have an invalid setting",
 		Topic: findTopicSettingInvalid,
 		Since: sinceItsZnode,
-		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
+		Remedies: only(func(adv *adviser, f *finding.Finding) Plan {
 			return adv.correctInvalidSettings(f.Topic)
 		}),
 	},
 	{
 		Kind:     SettingStopsBrokers,
-		Severity: model.SeverityError,
+		Severity: finding.SeverityError,
 		Needs:    state.Znodes | state.ZooKeeperMode,
 		Means: "a topic setting prevents all brokers from starting, even those that don't host the topic. " +
 			"Running brokers are not affected",
@@ -51,7 +53,7 @@ var settingRules = []Rule{
 	},
 	{
 		Kind:     SettingMayStopBrokers,
-		Severity: model.SeverityInfo,
+		Severity: finding.SeverityInfo,
 		Needs:    state.Znodes | state.LiveBrokers,
 		Means: "a topic setting will keep brokers from starting if their release or `server.properties` " +
 			"doesn't allow it (pass `--properties` to check). This is a warning while a broker is down",
@@ -62,20 +64,20 @@ var settingRules = []Rule{
 	},
 	{
 		Kind:     ConfigUnparsable,
-		Severity: model.SeverityWarning,
+		Severity: finding.SeverityWarning,
 		Needs:    state.Znodes,
 		Means:    "a configuration can't be read",
 		Many:     "configurations cannot be read",
 		ByPath:   true,
 		Cluster:  findConfigUnparsable,
 		Since:    sinceItsZnode,
-		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
+		Remedies: only(func(adv *adviser, f *finding.Finding) Plan {
 			return adv.write("write the configuration to "+f.Path+" again", f.Path, nil)
 		}),
 	},
 	{
 		Kind:     OrphanTopicConfig,
-		Severity: model.SeverityWarning,
+		Severity: finding.SeverityWarning,
 		Needs:    state.Znodes | state.ZooKeeperMode,
 		Means: "there is a configuration for a topic that does not exist; " +
 			"the next topic with that name will inherit it",
@@ -83,7 +85,7 @@ var settingRules = []Rule{
 		Cluster:   findOrphanTopicConfig,
 		Task:      orphanTopicConfigTask,
 		MayBeTorn: tornWithItsTopic,
-		Remedies: only(func(adv *adviser, f *model.Finding) Plan {
+		Remedies: only(func(adv *adviser, f *finding.Finding) Plan {
 			// Without its config, a topic that is still in use would get the default retention.
 			if slices.Contains(adv.missingTopics(), f.Topic) {
 				return look("keep the configuration for %s, because the brokers are still serving that topic", f.Topic)
@@ -95,7 +97,7 @@ var settingRules = []Rule{
 	},
 	{
 		Kind:     OrphanBrokerConfig,
-		Severity: model.SeverityInfo,
+		Severity: finding.SeverityInfo,
 		Needs:    state.Znodes | state.LiveBrokers,
 		Means:    "there is a configuration for a broker that is down",
 		Many:     "configurations belong to brokers that are down",
@@ -103,21 +105,21 @@ var settingRules = []Rule{
 	},
 	{
 		Kind:           LeftoverThrottle,
-		Severity:       model.SeverityWarning,
+		Severity:       finding.SeverityWarning,
 		Needs:          state.Znodes | state.ZooKeeperMode,
 		Means:          "a topic's replication is throttled, but it is not being reassigned",
 		Many:           "topics are throttled without being reassigned",
 		ManyInProgress: "topics will stay throttled until the others have moved",
 		Topic:          findLeftoverThrottle,
 		Root:           leftoverThrottleRoot,
-		Explain: func(e *explainer, f *model.Finding, cause *model.Cause) {
-			cause.Evidence = []model.Evidence{e.znodeEvidence(model.TopicConfigPath(f.Topic))}
+		Explain: func(e *explainer, f *finding.Finding, cause *finding.Cause) {
+			cause.Evidence = []finding.Evidence{e.znodeEvidence(znode.TopicConfigPath(f.Topic))}
 		},
 		Remedies: only((*adviser).removeLeftoverThrottle),
 	},
 	{
 		Kind:     ConfigChangesPending,
-		Severity: model.SeverityInfo,
+		Severity: finding.SeverityInfo,
 		Needs:    state.Znodes,
 		Means:    "there are many configuration change notifications",
 		Cluster:  findConfigChangesPending,
@@ -130,7 +132,7 @@ func findTopicSettingInvalid(r *finder, t *model.Topic) {
 	if len(r.topicSettings(t.Name)) == 0 {
 		return
 	}
-	node, _ := r.readZnode(model.TopicConfigPath(t.Name))
+	node, _ := r.readZnode(znode.TopicConfigPath(t.Name))
 	if _, err := engine.UncleanAllowed(nil, node); err != nil {
 		r.add(ofZnode(node.Path), "a setting on %s is invalid: %v", t.Name, err)
 	}
@@ -138,7 +140,7 @@ func findTopicSettingInvalid(r *finder, t *model.Topic) {
 
 func findSettingStopsBrokers(r *finder, t *model.Topic) {
 	if fatal := r.fatalSettings(t.Name); fatal.certainty == engine.Certainly {
-		path := model.TopicConfigPath(t.Name)
+		path := znode.TopicConfigPath(t.Name)
 		r.add(ofZnode(path), "no broker can start because of a setting on %s: %s", t.Name, fatal.problems[0].Text)
 	}
 }
@@ -146,7 +148,7 @@ func findSettingStopsBrokers(r *finder, t *model.Topic) {
 func findOrphanedSettingStopsBrokers(r *finder) {
 	for _, topic := range r.orphanedSettings() {
 		if fatal := r.fatalOrphanedSettings(topic); fatal.certainty == engine.Certainly {
-			path := model.TopicConfigPath(topic)
+			path := znode.TopicConfigPath(topic)
 			r.add(ofZnode(path), "no broker can start until you delete %s, which belongs to no topic: %s",
 				path, fatal.problems[0].Text)
 		}
@@ -155,7 +157,7 @@ func findOrphanedSettingStopsBrokers(r *finder) {
 
 func findSettingMayStopBrokers(r *finder, t *model.Topic) {
 	if fatal := r.fatalSettings(t.Name); fatal.certainty == engine.Perhaps {
-		path := model.TopicConfigPath(t.Name)
+		path := znode.TopicConfigPath(t.Name)
 		f := r.add(ofZnode(path), "a setting on %s may keep brokers from starting: %s; if a broker fails on it, %s",
 			t.Name, fatal.problems[0].Text, r.correctionOf(t.Name, fatal.names()))
 		r.warnIfABrokerIsDown(f)
@@ -165,7 +167,7 @@ func findSettingMayStopBrokers(r *finder, t *model.Topic) {
 func findOrphanedSettingMayStopBrokers(r *finder) {
 	for _, topic := range r.orphanedSettings() {
 		if fatal := r.fatalOrphanedSettings(topic); fatal.certainty == engine.Perhaps {
-			path := model.TopicConfigPath(topic)
+			path := znode.TopicConfigPath(topic)
 			f := r.add(ofZnode(path), "brokers may fail to start until you delete %s, which belongs to no topic: %s",
 				path, fatal.problems[0].Text)
 			r.warnIfABrokerIsDown(f)
@@ -191,27 +193,27 @@ func (r *finder) fatalOrphanedSettings(topic string) fatalSettings {
 
 // warnIfABrokerIsDown raises f's severity to a warning if any broker with replicas is down, because
 // the problem in f may be why it is down.
-func (r *finder) warnIfABrokerIsDown(f *model.Finding) {
+func (r *finder) warnIfABrokerIsDown(f *finding.Finding) {
 	if r.firstDownRoot(r.view.Assigned()) != "" {
-		f.Severity = model.SeverityWarning
+		f.Severity = finding.SeverityWarning
 	}
 }
 
 func findConfigUnparsable(r *finder) {
-	for _, bad := range r.unparsable(model.ConfigEntityZnode) {
+	for _, bad := range r.unparsable(znode.ConfigEntityZnode) {
 		r.add(ofZnode(bad.Path), "the configuration in %s cannot be read", bad.Path)
 	}
 }
 
 func findOrphanTopicConfig(r *finder) {
 	for _, topic := range r.orphanedSettings() {
-		r.add(ofZnode(model.TopicConfigPath(topic)), "there is a configuration for %s, but no such topic", topic)
+		r.add(ofZnode(znode.TopicConfigPath(topic)), "there is a configuration for %s, but no such topic", topic)
 	}
 }
 
 // orphanTopicConfigTask returns the task that may explain a config without a topic. Kafka writes
 // the config before it creates a topic, and removes the config after it deletes one.
-func orphanTopicConfigTask(c *knownCluster, f *model.Finding) (state.TaskID, string) {
+func orphanTopicConfigTask(c *knownCluster, f *finding.Finding) (state.TaskID, string) {
 	if c.view.IsQueued(f.Topic) {
 		return awaitsDeletion(c, f)
 	}
@@ -219,10 +221,10 @@ func orphanTopicConfigTask(c *knownCluster, f *model.Finding) (state.TaskID, str
 }
 
 func findOrphanBrokerConfig(r *finder) {
-	for _, node := range r.indexedZnodes().byParent[model.ConfigBrokersPath] {
-		id, isBrokerID := model.ParseID(model.ChildName(node.Path))
+	for _, node := range r.indexedZnodes().byParent[znode.ConfigBrokersPath] {
+		id, isBrokerID := znode.ParseID(znode.ChildName(node.Path))
 		if isBrokerID && !r.view.IsLiveOrShuttingDown(id) {
-			subject := model.Finding{Path: node.Path, Broker: &id}
+			subject := finding.Finding{Path: node.Path, Broker: &id}
 			r.add(subject, "there is a configuration for broker %d, which is %s", id, r.describeAbsence(id))
 		}
 	}
@@ -233,11 +235,11 @@ func findLeftoverThrottle(r *finder, t *model.Topic) {
 		return
 	}
 
-	subject := model.Finding{Topic: t.Name}
+	subject := finding.Finding{Topic: t.Name}
 	if r.awaitsRestOfBatch(t) {
 		f := r.add(subject, "%s will stay throttled until the other topics have moved", t.Name)
 		f.InProgress = true
-		f.Severity = model.SeverityInfo
+		f.Severity = finding.SeverityInfo
 		return
 	}
 	r.add(subject, "replication for %s is throttled, although it is not being reassigned", t.Name)
@@ -273,7 +275,7 @@ func (r *finder) awaitsRestOfBatch(t *model.Topic) bool {
 
 // leftoverThrottleRoot returns the Finding.Because value for findings caused by the throttle. It
 // returns "" for a throttle that is just waiting for the rest of its batch.
-func leftoverThrottleRoot(f *model.Finding) string {
+func leftoverThrottleRoot(f *finding.Finding) string {
 	if f.InProgress {
 		return ""
 	}
@@ -288,8 +290,8 @@ func (c *knownCluster) throttledReplicaKeysOf(topic string) []string {
 }
 
 func findConfigChangesPending(r *finder) {
-	if n := len(r.znodesOf(model.ConfigChangeZnode)); n >= state.ManyNotifications {
-		subject := model.Finding{Path: model.ConfigChangesPath, Count: n}
+	if n := len(r.znodesOf(znode.ConfigChangeZnode)); n >= state.ManyNotifications {
+		subject := finding.Finding{Path: znode.ConfigChangesPath, Count: n}
 		r.add(subject, "there are %d configuration change notifications", n)
 	}
 }

@@ -3,6 +3,7 @@ package rules
 import (
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // Kinds of findings about followers for which waiting does not help.
@@ -31,11 +32,11 @@ var stalledFollowerRules = []Rule{
 func stalledFollowerRule(kind Kind, means string) Rule {
 	return Rule{
 		Kind:         kind,
-		Severity:     model.SeverityWarning,
+		Severity:     finding.SeverityWarning,
 		Needs:        state.Znodes | state.LiveBrokers | state.States,
 		Means:        means,
 		Cluster:      func(r *finder) { findStalledFollowers(r, kind) },
-		Root:         func(f *model.Finding) string { return stallRoot(kind, f.Brokers) },
+		Root:         func(f *finding.Finding) string { return stallRoot(kind, f.Brokers) },
 		Explain:      explainStalledFollower,
 		Remedies:     []Proposer{each(fixStalledFollower)},
 		BeyondCopies: true,
@@ -49,10 +50,10 @@ func findStalledFollowers(r *finder, kind Kind) {
 		}
 
 		// The finding is about the first end of the stalled connection, the broker that opens it.
-		subject := model.Finding{
+		subject := finding.Finding{
 			Broker:   &stall.connectionEnds[0],
 			Brokers:  stall.connectionEnds,
-			Reported: &model.Reported{Partitions: partitionNames(stall.partitions)},
+			Reported: &finding.Reported{Partitions: partitionNames(stall.partitions)},
 		}
 		headline, details := r.describeStall(stall)
 		f := r.add(subject, "%s", headline)
@@ -61,12 +62,12 @@ func findStalledFollowers(r *finder, kind Kind) {
 }
 
 // explainStalledFollower shows the log ends of the stall's first partition, as an example.
-func explainStalledFollower(e *explainer, f *model.Finding, cause *model.Cause) {
+func explainStalledFollower(e *explainer, f *finding.Finding, cause *finding.Cause) {
 	stall := e.stalls().byRoot[rootName(f)]
 	cause.Evidence = e.logEndEvidence(stall.partitions[0])
 }
 
-func fixStalledFollower(adv *adviser, f *model.Finding) []Plan {
+func fixStalledFollower(adv *adviser, f *finding.Finding) []Plan {
 	stall := adv.stalls().byRoot[rootName(f)]
 	return adv.stallRemedies(stall)
 }

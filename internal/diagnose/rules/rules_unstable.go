@@ -2,7 +2,7 @@ package rules
 
 import (
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // kstate can't read all znodes at the same instant. If some keep changing, it may combine an old
@@ -15,7 +15,7 @@ const StillChanging Kind = "still-changing"
 var unstableRules = []Rule{
 	{
 		Kind:     StillChanging,
-		Severity: model.SeverityInfo,
+		Severity: finding.SeverityInfo,
 		Needs:    state.Znodes,
 		Means:    "some topics or partitions changed every time kstate read them, so only outages are reported for them",
 		Cluster:  findStillChanging,
@@ -24,30 +24,30 @@ var unstableRules = []Rule{
 
 func findStillChanging(r *finder) {
 	if unstable := r.znodes.UnstablePaths(); unstable != nil {
-		r.add(model.Finding{Count: len(unstable), InProgress: true}, "%s", unstable)
+		r.add(finding.Finding{Count: len(unstable), InProgress: true}, "%s", unstable)
 	}
 }
 
 // mayBeTorn reports whether f may be an artifact of reading znodes while they were changing,
 // according to its rule's MayBeTorn function.
-func (r *finder) mayBeTorn(f *model.Finding) bool {
+func (r *finder) mayBeTorn(f *finding.Finding) bool {
 	check := Of(f).MayBeTorn
 	return check != nil && check(r.knownCluster, f)
 }
 
 // tornWithItsTopic is a Rule.MayBeTorn function. It reports whether f has no known cause and is
 // about a topic whose znodes kept changing while they were read.
-func tornWithItsTopic(c *knownCluster, f *model.Finding) bool {
+func tornWithItsTopic(c *knownCluster, f *finding.Finding) bool {
 	return f.Because == "" && c.znodes.UnstablePaths().Topic(f.About().Topic)
 }
 
 // tornWithItsPartition is a Rule.MayBeTorn function. It reports whether f is about a partition
 // whose znodes kept changing while they were read.
-func tornWithItsPartition(c *knownCluster, f *model.Finding) bool {
+func tornWithItsPartition(c *knownCluster, f *finding.Finding) bool {
 	return c.znodes.UnstablePaths().Partition(partitionOf(f))
 }
 
 // tornUnlessExplained is like tornWithItsPartition but returns false if f has a known cause.
-func tornUnlessExplained(c *knownCluster, f *model.Finding) bool {
+func tornUnlessExplained(c *knownCluster, f *finding.Finding) bool {
 	return f.Because == "" && tornWithItsPartition(c, f)
 }

@@ -2,7 +2,9 @@ package rules
 
 import (
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // Kinds of findings about znodes that other distributions of Kafka write.
@@ -14,7 +16,7 @@ const (
 var vendorRules = []Rule{
 	{
 		Kind:     VendorRegistration,
-		Severity: model.SeverityWarning,
+		Severity: finding.SeverityWarning,
 		Needs:    state.Znodes | state.ZooKeeperMode,
 		Means: "a broker is registered with a vendor-specific security protocol, such as PLAINTEXTSASL. " +
 			"Until that changes, neither Apache Kafka's controller nor kstate's can start",
@@ -26,7 +28,7 @@ var vendorRules = []Rule{
 	},
 	{
 		Kind:     DeletionFlagOff,
-		Severity: model.SeverityInfo,
+		Severity: finding.SeverityInfo,
 		Needs:    state.Znodes | state.ZooKeeperMode,
 		Means: "`/topic_deletion_flag` is false. " +
 			"LinkedIn's Kafka then drops topic deletion requests regardless of `delete.topic.enable`",
@@ -43,18 +45,18 @@ func findVendorRegistration(r *finder) {
 			continue
 		}
 
-		subject := model.Finding{Broker: &b.ID, Path: model.BrokerIDPath(b.ID)}
+		subject := finding.Finding{Broker: &b.ID, Path: znode.BrokerIDPath(b.ID)}
 		r.add(subject, "broker %d is registered with protocol %s, which only a vendor's release can read; "+
-			"no Apache Kafka controller could start", b.ID, model.Printable(protocol))
+			"no Apache Kafka controller could start", b.ID, text.Printable(protocol))
 	}
 }
 
-func explainVendorRegistration(e *explainer, f *model.Finding, cause *model.Cause) {
+func explainVendorRegistration(e *explainer, f *finding.Finding, cause *finding.Cause) {
 	id := *f.Broker
-	cause.Evidence = []model.Evidence{e.registrationEvidence(id, e.view.Broker(id))}
+	cause.Evidence = []finding.Evidence{e.registrationEvidence(id, e.view.Broker(id))}
 }
 
-func fixVendorRegistration(_ *adviser, f *model.Finding) Plan {
+func fixVendorRegistration(_ *adviser, f *finding.Finding) Plan {
 	id := *f.Broker
 	return startByHand([]int32{id}, "before you upgrade to another release, "+
 		"restart broker %d with a standard Apache Kafka protocol in its listeners, such as SASL_PLAINTEXT", id)
@@ -62,13 +64,13 @@ func fixVendorRegistration(_ *adviser, f *model.Finding) Plan {
 
 func findDeletionFlagOff(r *finder) {
 	if r.deletionFlaggedOff() {
-		path := model.TopicDeletionFlagPath
+		path := znode.TopicDeletionFlagPath
 		r.add(ofZnode(path), "%s is false, so LinkedIn's Kafka won't delete topics", path)
 	}
 }
 
 // fixDeletionFlagOff returns a plan that turns the flag back on. A simulation can't test it, because
 // the simulated controller ignores the flag.
-func fixDeletionFlagOff(adv *adviser, _ *model.Finding) Plan {
+func fixDeletionFlagOff(adv *adviser, _ *finding.Finding) Plan {
 	return adv.raiseFlag().withoutTrial()
 }

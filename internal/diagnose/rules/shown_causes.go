@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file gives remedies to the causes in an explanation, which is what "kstate why" prints.
@@ -14,9 +15,9 @@ import (
 
 // ShowRemedies adds remedies to each cause in e. It takes them from the findings that underlie the
 // cause, searching both e.Problems and related.
-func ShowRemedies(e *model.Explanation, related []model.Finding) {
-	var withRemedies []*model.Finding
-	for _, list := range [][]model.Finding{e.Problems, related} {
+func ShowRemedies(e *finding.Explanation, related []finding.Finding) {
+	var withRemedies []*finding.Finding
+	for _, list := range [][]finding.Finding{e.Problems, related} {
 		for i := range list {
 			if list[i].Remedies != nil {
 				withRemedies = append(withRemedies, &list[i])
@@ -25,8 +26,8 @@ func ShowRemedies(e *model.Explanation, related []model.Finding) {
 	}
 
 	// Match the findings to the causes.
-	underlying := make([][]*model.Finding, len(e.Causes))
-	matched := map[*model.Finding]bool{}
+	underlying := make([][]*finding.Finding, len(e.Causes))
+	matched := map[*finding.Finding]bool{}
 	for i := range e.Causes {
 		underlying[i] = findingsBehind(&e.Causes[i], withRemedies, e.Subject)
 		for _, f := range underlying[i] {
@@ -47,13 +48,13 @@ func ShowRemedies(e *model.Explanation, related []model.Finding) {
 }
 
 // findingsBehind returns the findings that underlie a cause in the explanation of subject.
-func findingsBehind(cause *model.Cause, findings []*model.Finding, subject model.Subject) []*model.Finding {
-	candidates := slices.DeleteFunc(slices.Clone(findings), func(f *model.Finding) bool {
+func findingsBehind(cause *finding.Cause, findings []*finding.Finding, subject model.Subject) []*finding.Finding {
+	candidates := slices.DeleteFunc(slices.Clone(findings), func(f *finding.Finding) bool {
 		return isOfOtherPartition(f, cause)
 	})
-	hasOwnFinding := slices.ContainsFunc(candidates, func(f *model.Finding) bool { return isCause(f, cause) })
+	hasOwnFinding := slices.ContainsFunc(candidates, func(f *finding.Finding) bool { return isCause(f, cause) })
 
-	var underlying []*model.Finding
+	var underlying []*finding.Finding
 	for _, f := range candidates {
 		// A cause with no finding of its own stands in for the more general findings that it explains.
 		standsIn := !hasOwnFinding && isAbout(f, subject) && Explains(cause, f)
@@ -66,7 +67,7 @@ func findingsBehind(cause *model.Cause, findings []*model.Finding, subject model
 
 // isOfOtherPartition reports whether f is about a partition outside cause.Partitions. It returns
 // false if cause.Partitions is nil.
-func isOfOtherPartition(f *model.Finding, cause *model.Cause) bool {
+func isOfOtherPartition(f *finding.Finding, cause *finding.Cause) bool {
 	if cause.Partitions == nil || f.Partition == "" {
 		return false
 	}
@@ -76,9 +77,9 @@ func isOfOtherPartition(f *model.Finding, cause *model.Cause) bool {
 
 // attachRemedies adds the remedies for the given findings to the cause. A subject such as a topic can
 // have findings for many partitions, so only the best few remedies for those findings are added.
-func attachRemedies(cause *model.Cause, findings []*model.Finding, subject model.Subject) {
-	var direct []model.Remedy
-	var partitionFindings []*model.Finding
+func attachRemedies(cause *finding.Cause, findings []*finding.Finding, subject model.Subject) {
+	var direct []finding.Remedy
+	var partitionFindings []*finding.Finding
 	for _, f := range findings {
 		if f.Partition == "" || f.About() == subject || subject.Kind == model.ReplicaSubject {
 			direct = append(direct, f.Remedies...)
@@ -89,9 +90,9 @@ func attachRemedies(cause *model.Cause, findings []*model.Finding, subject model
 	forPartitions, _ := fewestRemedies(partitionFindings)
 
 	// Merge them with the cause's own remedies.
-	var merged []model.Remedy
+	var merged []finding.Remedy
 	for _, r := range slices.Concat(direct, forPartitions, cause.Remedies) {
-		isDuplicate := slices.ContainsFunc(merged, func(earlier model.Remedy) bool { return earlier.ID() == r.ID() })
+		isDuplicate := slices.ContainsFunc(merged, func(earlier finding.Remedy) bool { return earlier.ID() == r.ID() })
 		if !isDuplicate {
 			merged = append(merged, r)
 		}

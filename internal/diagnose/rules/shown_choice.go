@@ -3,7 +3,7 @@ package rules
 import (
 	"slices"
 
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file chooses which remedies an audit report shows.
@@ -17,10 +17,10 @@ import (
 
 // A choice holds the remedies selected for one paragraph of an audit report.
 type choice struct {
-	needed         []model.Remedy // all are needed, because each fixes only some of the findings
-	alternatives   []model.Remedy // may be used instead of the one needed remedy
-	retirement     *model.Remedy  // removes the paragraph's broker for good; set in at most one paragraph
-	uncoveredCount int            // the number of findings that need yet another remedy
+	needed         []finding.Remedy // all are needed, because each fixes only some of the findings
+	alternatives   []finding.Remedy // may be used instead of the one needed remedy
+	retirement     *finding.Remedy  // removes the paragraph's broker for good; set in at most one paragraph
+	uncoveredCount int              // the number of findings that need yet another remedy
 
 	// shownEarlierIn is an earlier paragraph that shows a remedy that is needed here too, or nil.
 	shownEarlierIn *paragraph
@@ -29,8 +29,8 @@ type choice struct {
 }
 
 // covers reports whether c already shows r, or a remedy that makes r redundant.
-func (c choice) covers(r model.Remedy) bool {
-	covering := func(shown model.Remedy) bool {
+func (c choice) covers(r finding.Remedy) bool {
+	covering := func(shown finding.Remedy) bool {
 		// The command for a znode edit can run only once, so r must not repeat it as its first step.
 		repeatsEdit := shown.Kind == EditZnode && extendsRemedy(&r, &shown)
 		return repeatsEdit || makesRedundant(&shown, &r)
@@ -41,13 +41,13 @@ func (c choice) covers(r model.Remedy) bool {
 // worthFixing returns the findings in p whose remedies are worth showing. Informational findings
 // are omitted if p has any warnings or errors. Otherwise they are included only if their remedy is
 // both useful and harmless.
-func (p *paragraph) worthFixing() []*model.Finding {
-	var worth []*model.Finding
-	for _, f := range slices.Concat(p.effects, []*model.Finding{p.cause}) {
+func (p *paragraph) worthFixing() []*finding.Finding {
+	var worth []*finding.Finding
+	for _, f := range slices.Concat(p.effects, []*finding.Finding{p.cause}) {
 		if f == nil || f.Remedies == nil {
 			continue
 		}
-		if f.Severity != model.SeverityInfo || (p.severity == model.SeverityInfo && hasHarmlessFix(f)) {
+		if f.Severity != finding.SeverityInfo || (p.severity == finding.SeverityInfo && hasHarmlessFix(f)) {
 			worth = append(worth, f)
 		}
 	}
@@ -55,13 +55,13 @@ func (p *paragraph) worthFixing() []*model.Finding {
 }
 
 // hasHarmlessFix reports whether f's first remedy is both useful and harmless.
-func hasHarmlessFix(f *model.Finding) bool {
+func hasHarmlessFix(f *finding.Finding) bool {
 	first := &f.Remedies[0]
 
 	// Nothing is simulated for pasted tool output, so these kinds count as useful anyway.
 	isRoutine := first.Kind == ElectPreferred || first.Kind == BalanceLeaders || first.Kind == StartBroker
 	isUseful := f.Remedies.Fixes() != nil || isRoutine
-	return isUseful && !first.Retreat && first.Worst() <= model.Harmless
+	return isUseful && !first.Retreat && first.Worst() <= finding.Harmless
 }
 
 // choose selects the remedies to show for the paragraph. If it selects just one, and that remedy is
@@ -73,7 +73,7 @@ func (p *paragraph) choose() (c choice) {
 	// The operator should fix the cause before resorting to those.
 	toFix := findings
 	if p.cause != nil && p.cause.Remedies != nil {
-		toFix = slices.DeleteFunc(slices.Clone(findings), func(f *model.Finding) bool {
+		toFix = slices.DeleteFunc(slices.Clone(findings), func(f *finding.Finding) bool {
 			first := &f.Remedies[0]
 			return f != p.cause && (!isFullRemedy(first) || !first.Simulated)
 		})
@@ -94,7 +94,7 @@ func (p *paragraph) choose() (c choice) {
 }
 
 // alternativesTo returns a few of the findings' remedies that may be used instead of chosen.
-func alternativesTo(chosen *model.Remedy, findings []*model.Finding) (alternatives []model.Remedy) {
+func alternativesTo(chosen *finding.Remedy, findings []*finding.Finding) (alternatives []finding.Remedy) {
 	for _, r := range distinctRemedies(findings) {
 		// Lowering min.insync.replicas gets an extra place. It sorts after the full remedies, but
 		// it is the only one that helps at once.
@@ -112,8 +112,8 @@ func alternativesTo(chosen *model.Remedy, findings []*model.Finding) (alternativ
 	return alternatives
 }
 
-func isReadOnly(r *model.Remedy) bool {
-	return !slices.ContainsFunc(r.Order, func(a model.Action) bool { return a.Kind != model.ActionLook })
+func isReadOnly(r *finding.Remedy) bool {
+	return !slices.ContainsFunc(r.Order, func(a finding.Action) bool { return a.Kind != finding.ActionLook })
 }
 
 // chooseAll selects the remedies for every paragraph. A remedy that applies to several paragraphs
@@ -139,10 +139,10 @@ func chooseAll(paragraphs []*paragraph) []choice {
 // omitRepeated removes from c the remedies that the earlier choices already show. If one of them is
 // needed, c refers to the paragraph that shows it. Each earlier[i] belongs to paragraphs[i].
 func (c *choice) omitRepeated(earlier []choice, paragraphs []*paragraph) {
-	shownAt := func(r model.Remedy) int {
+	shownAt := func(r finding.Remedy) int {
 		return slices.IndexFunc(earlier, func(other choice) bool { return other.covers(r) })
 	}
-	isShown := func(r model.Remedy) bool { return shownAt(r) >= 0 }
+	isShown := func(r finding.Remedy) bool { return shownAt(r) >= 0 }
 
 	if first := slices.IndexFunc(c.needed, isShown); first >= 0 {
 		at := shownAt(c.needed[first])

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // A group of thousands of findings may have several remedies for each. This file picks a few that
@@ -23,8 +24,8 @@ const immediateFixBonus = 1_000_000
 // fewestRemedies picks up to maxFixes remedies that together cover as many findings as possible. It
 // picks a harmful remedy only if a finding has no safer one. It also returns the number of findings
 // that still need a different remedy.
-func fewestRemedies(findings []*model.Finding) (picked []model.Remedy, uncoveredCount int) {
-	uncovered := slices.DeleteFunc(slices.Clone(findings), func(f *model.Finding) bool { return f.Remedies == nil })
+func fewestRemedies(findings []*finding.Finding) (picked []finding.Remedy, uncoveredCount int) {
+	uncovered := slices.DeleteFunc(slices.Clone(findings), func(f *finding.Finding) bool { return f.Remedies == nil })
 	for len(picked) < maxFixes && len(uncovered) > 0 {
 		best := mostHelpful(uncovered)
 		if awaitedBrokers(best) != nil {
@@ -32,10 +33,10 @@ func fewestRemedies(findings []*model.Finding) (picked []model.Remedy, uncovered
 		}
 
 		// The new remedy may replace earlier picks, as well as covering findings.
-		isRedundant := func(r model.Remedy) bool { return makesRedundant(best, &r) }
+		isRedundant := func(r finding.Remedy) bool { return makesRedundant(best, &r) }
 		picked = slices.DeleteFunc(picked, isRedundant)
 		picked = append(picked, *best)
-		uncovered = slices.DeleteFunc(uncovered, func(f *model.Finding) bool {
+		uncovered = slices.DeleteFunc(uncovered, func(f *finding.Finding) bool {
 			return slices.ContainsFunc(f.Remedies, isRedundant)
 		})
 	}
@@ -47,19 +48,19 @@ func fewestRemedies(findings []*model.Finding) (picked []model.Remedy, uncovered
 // mostHelpful returns the remedy that helps with the most findings. It favours tested commands that
 // fix an error immediately. The candidates are each finding's first remedy and any tested
 // alternatives that do no more harm than the first.
-func mostHelpful(findings []*model.Finding) (best *model.Remedy) {
-	score := map[model.RemedyKey]int{}
+func mostHelpful(findings []*finding.Finding) (best *finding.Remedy) {
+	score := map[finding.RemedyKey]int{}
 	for _, f := range findings {
 		for i := range f.Remedies {
 			r := &f.Remedies[i]
-			isCandidate := i == 0 || (r.Tested && model.LeastHarmFirst(*r, f.Remedies[0]) <= 0)
+			isCandidate := i == 0 || (r.Tested && finding.LeastHarmFirst(*r, f.Remedies[0]) <= 0)
 			if !isCandidate {
 				continue
 			}
 
 			score[r.ID()]++
 			worksAtOnce := r.Tested && r.Order[len(r.Order)-1].Command != nil
-			if worksAtOnce && f.Severity == model.SeverityError {
+			if worksAtOnce && f.Severity == finding.SeverityError {
 				score[r.ID()] += immediateFixBonus
 			}
 			if best == nil || score[r.ID()] > score[best.ID()] {
@@ -73,7 +74,7 @@ func mostHelpful(findings []*model.Finding) (best *model.Remedy) {
 // waitForAll merges several remedies that wait for brokers to catch up. It returns a copy of base,
 // extended to wait for more brokers. The extra brokers come from each finding's first remedy, if
 // that remedy is of the same kind as base.
-func waitForAll(base *model.Remedy, findings []*model.Finding) *model.Remedy {
+func waitForAll(base *finding.Remedy, findings []*finding.Finding) *finding.Remedy {
 	ids := slices.Clone(awaitedBrokers(base))
 	for _, f := range findings {
 		if first := &f.Remedies[0]; first.Kind == base.Kind && first.Tested == base.Tested {
@@ -90,5 +91,5 @@ func waitForAll(base *model.Remedy, findings []*model.Finding) *model.Remedy {
 	return &merged
 }
 
-// SortRemedies sorts list in place; see model.LeastHarmFirst. Remedies of equal rank keep their order.
-func SortRemedies(list []model.Remedy) { slices.SortStableFunc(list, model.LeastHarmFirst) }
+// SortRemedies sorts list in place; see finding.LeastHarmFirst. Remedies of equal rank keep their order.
+func SortRemedies(list []finding.Remedy) { slices.SortStableFunc(list, finding.LeastHarmFirst) }

@@ -3,27 +3,27 @@ package rules
 import (
 	"slices"
 
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // AllRemedies returns the distinct remedies for all errors and warnings among the given findings. Each
 // remedy lists its steps and any data loss in full. The remedies that WriteFindings prints come
 // first, in the same order. The rest follow from least to most harmful.
-func AllRemedies(list []model.Finding) []model.Remedy {
+func AllRemedies(list []finding.Finding) []finding.Remedy {
 	serious := slices.DeleteFunc(asOneOutage(paragraphs(list)), func(p *paragraph) bool {
-		return p.severity == model.SeverityInfo
+		return p.severity == finding.SeverityInfo
 	})
 
-	var printed []model.Remedy
-	var findings []*model.Finding
+	var printed []finding.Remedy
+	var findings []*finding.Finding
 	for i, c := range chooseAll(serious) {
 		printed = append(printed, c.needed...)
 		printed = append(printed, c.alternatives...)
 		findings = append(findings, serious[i].worthFixing()...)
 	}
 
-	remedies := []model.Remedy{}
-	seen := map[model.RemedyKey]bool{}
+	remedies := []finding.Remedy{}
+	seen := map[finding.RemedyKey]bool{}
 	for _, r := range append(printed, distinctRemedies(findings)...) {
 		if !seen[r.ID()] {
 			seen[r.ID()] = true
@@ -34,8 +34,8 @@ func AllRemedies(list []model.Finding) []model.Remedy {
 }
 
 // distinctRemedies returns the findings' remedies without duplicates, least harmful first.
-func distinctRemedies(findings []*model.Finding) (list []model.Remedy) {
-	seen := map[model.RemedyKey]bool{}
+func distinctRemedies(findings []*finding.Finding) (list []finding.Remedy) {
+	seen := map[finding.RemedyKey]bool{}
 	for _, f := range findings {
 		for i := range f.Remedies {
 			if r := &f.Remedies[i]; !seen[r.ID()] {
@@ -50,11 +50,11 @@ func distinctRemedies(findings []*model.Finding) (list []model.Remedy) {
 
 // expandedRemedy returns a copy of r with nothing abbreviated. It names every partition that may
 // lose records, and lists the single commands of steps that were collapsed into one.
-func expandedRemedy(r model.Remedy) model.Remedy {
+func expandedRemedy(r finding.Remedy) finding.Remedy {
 	r.Loses = r.AllLosses
 	r.More = 0
 
-	var steps []model.Action
+	var steps []finding.Action
 	for _, a := range r.Order {
 		steps = append(steps, a.Steps()...)
 	}

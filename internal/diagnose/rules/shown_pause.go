@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // kstate can act as a cluster's controller, and the operator can then pause it from the dashboard.
@@ -14,7 +14,7 @@ import (
 // BehindPause marks findings that are waiting for a paused controller as effects of the
 // ControllerPaused finding, and removes their remedies. If no findings are waiting, it drops the
 // ControllerPaused finding instead.
-func BehindPause(list []model.Finding) []model.Finding {
+func BehindPause(list []finding.Finding) []finding.Finding {
 	if First(list, ControllerPaused) == nil {
 		return list
 	}
@@ -31,18 +31,18 @@ func BehindPause(list []model.Finding) []model.Finding {
 	}
 
 	if !anyWaiting {
-		list = slices.DeleteFunc(list, func(f model.Finding) bool { return f.Kind == ControllerPaused })
+		list = slices.DeleteFunc(list, func(f finding.Finding) bool { return f.Kind == ControllerPaused })
 	}
 	return list
 }
 
 // spareHeldRequest removes the remedies of notes that would abandon the paused controller's request. A note isn't
 // worth that, and the request is often the very election that resolves it.
-func spareHeldRequest(list []model.Finding) {
-	abandons := func(r model.Remedy) bool { return strings.HasPrefix(string(r.Kind), string(AbandonRequest)+"+") }
+func spareHeldRequest(list []finding.Finding) {
+	abandons := func(r finding.Remedy) bool { return strings.HasPrefix(string(r.Kind), string(AbandonRequest)+"+") }
 	for i := range list {
 		f := &list[i]
-		isNote := f.Severity == model.SeverityInfo && !waitsForPausedController(f)
+		isNote := f.Severity == finding.SeverityInfo && !waitsForPausedController(f)
 		if !isNote {
 			continue
 		}
@@ -58,7 +58,7 @@ func spareHeldRequest(list []model.Finding) {
 }
 
 // waitsForPausedController reports whether the paused controller is expected to resolve f once it continues.
-func waitsForPausedController(f *model.Finding) bool {
+func waitsForPausedController(f *finding.Finding) bool {
 	switch f.Kind {
 	case ElectionPending, DeletionNotBlocked:
 		return true
@@ -70,20 +70,20 @@ func waitsForPausedController(f *model.Finding) bool {
 	return slices.ContainsFunc(f.Remedies.Fixes(), onlyMovesController)
 }
 
-func onlyMovesController(r model.Remedy) bool {
+func onlyMovesController(r finding.Remedy) bool {
 	return r.Kind == MoveController || r.Kind == InOrder(AbandonRequest, MoveController)
 }
 
 // markAsEffectOfPause makes the pause f's cause and removes f's remedies. It also tones down findings
 // about routine work, which would otherwise suggest a stuck controller.
-func markAsEffectOfPause(f *model.Finding) {
+func markAsEffectOfPause(f *finding.Finding) {
 	switch kind := f.Kind; {
 	case kind == PartitionNotInitialized && f.Because == "":
-		f.Severity = model.SeverityInfo
+		f.Severity = finding.SeverityInfo
 		f.Text = f.Partition + " is new and has no leader yet"
 		f.Headline = ""
 	case kind == ElectionPending:
-		f.Severity = model.SeverityInfo
+		f.Severity = finding.SeverityInfo
 	case kind == DeletionNotBlocked:
 		f.Text = f.Topic + " is being deleted"
 		f.Headline = ""
@@ -96,7 +96,7 @@ func markAsEffectOfPause(f *model.Finding) {
 // BlamePause adds the controller's pause to e as its first cause, if any of the findings that e is
 // based on is waiting for the paused controller. Those findings must already have their remedies.
 // BlamePause looks for the pause in frameFindings, and returns findings after applying BehindPause.
-func BlamePause(e *model.Explanation, findings, frameFindings []model.Finding) []model.Finding {
+func BlamePause(e *finding.Explanation, findings, frameFindings []finding.Finding) []finding.Finding {
 	pause := First(frameFindings, ControllerPaused)
 	if pause == nil || pause.Remedies == nil {
 		return findings
@@ -117,14 +117,14 @@ func BlamePause(e *model.Explanation, findings, frameFindings []model.Finding) [
 
 	// The explanation's answer is about its worst problem, which is the first finding.
 	causesWorstProblem := len(e.Problems) > 0 && marked[0].Because == string(pause.Kind)
-	e.Causes = slices.DeleteFunc(e.Causes, func(c model.Cause) bool { return c.Kind == string(pause.Kind) })
-	e.Causes = slices.Insert(e.Causes, 0, model.Cause{
+	e.Causes = slices.DeleteFunc(e.Causes, func(c finding.Cause) bool { return c.Kind == string(pause.Kind) })
+	e.Causes = slices.Insert(e.Causes, 0, finding.Cause{
 		Kind:       string(pause.Kind),
 		Text:       pause.Text,
 		Blocking:   true,
 		Underlying: causesWorstProblem,
 		BlockedBy:  []string{},
-		Evidence:   []model.Evidence{},
+		Evidence:   []finding.Evidence{},
 	})
 	return marked
 }

@@ -4,19 +4,20 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file decides when one remedy makes another redundant, so that a report needn't show both.
 
 // makesRedundant reports whether r makes other redundant. For example, r may be identical to other, begin
 // with all of its actions, or start all of the same brokers.
-func makesRedundant(r, other *model.Remedy) bool {
+func makesRedundant(r, other *finding.Remedy) bool {
 	if r.ID() == other.ID() || (isFullRemedy(r) && extendsRemedy(r, other)) {
 		return true
 	}
 
 	// A remedy that only saves logs is covered by any that contains the same step.
-	if len(other.Order) == 1 && other.Order[0].Kind == model.ActionSaveLogs {
+	if len(other.Order) == 1 && other.Order[0].Kind == finding.ActionSaveLogs {
 		return hasActionsOf(r, other)
 	}
 
@@ -39,21 +40,21 @@ func makesRedundant(r, other *model.Remedy) bool {
 
 // isFullRemedy reports whether r fixes a problem without losing records, lowering durability or
 // undoing the operator's work.
-func isFullRemedy(r *model.Remedy) bool { return !r.Retreat && r.Worst() < model.LosesRecords }
+func isFullRemedy(r *finding.Remedy) bool { return !r.Retreat && r.Worst() < finding.LosesRecords }
 
 // onlyStarts reports whether r does nothing but start brokers, possibly after saving their logs.
-func onlyStarts(r *model.Remedy) bool {
+func onlyStarts(r *finding.Remedy) bool {
 	if r.Kind == StartBroker {
 		return true
 	}
-	return len(r.Order) == 2 && r.Order[0].Kind == model.ActionSaveLogs && r.Order[1].Kind == model.ActionStart
+	return len(r.Order) == 2 && r.Order[0].Kind == finding.ActionSaveLogs && r.Order[1].Kind == finding.ActionStart
 }
 
 // awaitedBrokers returns the brokers that r waits for, if r simply waits for replicas to catch up.
 // Otherwise it returns nil.
-func awaitedBrokers(r *model.Remedy) []int32 {
+func awaitedBrokers(r *finding.Remedy) []int32 {
 	awaitsReplicas := r.Kind == AwaitReplica || r.Kind == AwaitMove
-	if !awaitsReplicas || r.Order[0].Kind != model.ActionWait {
+	if !awaitsReplicas || r.Order[0].Kind != finding.ActionWait {
 		return nil
 	}
 	return r.Order[0].Brokers

@@ -4,15 +4,17 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // Related returns findings that help explain e but concern a different subject. For example, if e
 // explains a partition, the result may include a dead broker or a controller problem. If e explains
 // a broker, it may include a partition on which the broker is lagging. The ofFrame argument holds
 // additional findings from OfFrame.
-func (c *Checker) Related(e *model.Explanation, ofFrame []model.Finding) (related []model.Finding) {
+func (c *Checker) Related(e *finding.Explanation, ofFrame []finding.Finding) (related []finding.Finding) {
 	for _, f := range Join(c.clusterFindings(), ofFrame) {
-		underlies := func(cause model.Cause) bool {
+		underlies := func(cause finding.Cause) bool {
 			if isBlockerOfCause(&f, &cause) {
 				return true
 			}
@@ -36,18 +38,18 @@ func (c *Checker) Related(e *model.Explanation, ofFrame []model.Finding) (relate
 // summarizedFindings returns the partition findings that underlie a cause that summarizes several
 // partitions. It checks only the first partition in the cause's evidence and omits findings about
 // the given subject. It returns nil for other kinds of causes.
-func (c *Checker) summarizedFindings(cause *model.Cause, subject model.Subject) []model.Finding {
+func (c *Checker) summarizedFindings(cause *finding.Cause, subject model.Subject) []finding.Finding {
 	kinds := summarizedKinds[cause.Kind]
-	i := slices.IndexFunc(cause.Evidence, func(e model.Evidence) bool {
-		return model.ParsePath(e.Path).Kind == model.PartitionStateZnode
+	i := slices.IndexFunc(cause.Evidence, func(e finding.Evidence) bool {
+		return znode.ParsePath(e.Path).Kind == znode.PartitionStateZnode
 	})
 	if i < 0 || kinds == nil {
 		return nil
 	}
 
-	tp := model.ParsePath(cause.Evidence[i].Path).TopicPartition()
+	tp := znode.ParsePath(cause.Evidence[i].Path).TopicPartition()
 	findings := c.FindingsAbout(model.PartitionAsSubject(tp))
-	return slices.DeleteFunc(findings, func(f model.Finding) bool { return !f.Is(kinds...) || isAbout(&f, subject) })
+	return slices.DeleteFunc(findings, func(f finding.Finding) bool { return !f.Is(kinds...) || isAbout(&f, subject) })
 }
 
 // summarizedKinds maps the keyword of a cause (Cause.Kind) to the kinds of partition findings that
@@ -61,7 +63,7 @@ var summarizedKinds = map[string][]Kind{
 
 // isBlockerOfCause reports whether f is about something that the cause is waiting for, such as a
 // broker that is down or has a failed log directory.
-func isBlockerOfCause(f *model.Finding, cause *model.Cause) bool {
+func isBlockerOfCause(f *finding.Finding, cause *finding.Cause) bool {
 	if slices.Contains(cause.BlockedBy, rootName(f)) {
 		return true
 	}
@@ -70,6 +72,6 @@ func isBlockerOfCause(f *model.Finding, cause *model.Cause) bool {
 
 // isCause reports whether the cause directly represents the finding f, rather than being a more
 // specific reason for it.
-func isCause(f *model.Finding, cause *model.Cause) bool {
+func isCause(f *finding.Finding, cause *finding.Cause) bool {
 	return cause.Kind == string(f.Kind) && Explains(cause, f)
 }

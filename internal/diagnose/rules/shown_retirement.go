@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // Retiring a broker means removing it for good after it has died. Most dead brokers do come back, so
@@ -13,7 +14,7 @@ import (
 // MentionRetirement shortens e's remedies that permanently remove dead brokers. It leaves at most
 // a one-line summary, placed after the others. If e is about a broker, the full remedy is kept.
 // The causes keep all their Fixes, because a retirement is never simulated.
-func (adv *adviser) MentionRetirement(e *model.Explanation) {
+func (adv *adviser) MentionRetirement(e *finding.Explanation) {
 	if e.Subject.Kind == model.BrokerSubject {
 		return
 	}
@@ -43,18 +44,18 @@ func (adv *adviser) MentionRetirement(e *model.Explanation) {
 
 // briefRetirement returns a one-line summary of r, a remedy that permanently removes dead brokers.
 // The summary includes the worst data loss that r would cause.
-func briefRetirement(r *model.Remedy, broker int32) string {
+func briefRetirement(r *finding.Remedy, broker int32) string {
 	loss := ""
-	if r.Worst() >= model.LosesRecords && len(r.SideEffects) > 0 {
+	if r.Worst() >= finding.LosesRecords && len(r.SideEffects) > 0 {
 		loss = ". DATA LOSS: " + r.SideEffects[0]
 	}
 
 	how := "edit the replica lists in ZooKeeper"
-	runsReassign := func(a model.Action) bool { return a.Command.StartsWith("kstate", "reassign") }
+	runsReassign := func(a finding.Action) bool { return a.Command.StartsWith("kstate", "reassign") }
 	if slices.ContainsFunc(r.Order, runsReassign) {
 		how = "reassign the replicas"
 	}
 	return fmt.Sprintf("%s, %s%s (see kstate why broker %d)", r.If, how, loss, broker)
 }
 
-func isRetirement(r model.Remedy) bool { return r.Kind == RetireBroker }
+func isRetirement(r finding.Remedy) bool { return r.Kind == RetireBroker }

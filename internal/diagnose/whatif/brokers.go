@@ -7,6 +7,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // brokers simulates the brokers of a Copy. It responds to controller requests immediately and
@@ -93,7 +95,7 @@ func (b *brokers) replicasOf(tp model.TopicPartition) replicaSet {
 
 // applyStep applies a step that affects a single broker, such as a restart or a disk failure. It
 // does nothing if b is nil, as it is in a Copy without simulated brokers.
-func (b *brokers) applyStep(step *model.Change) {
+func (b *brokers) applyStep(step *finding.Change) {
 	if b == nil {
 		return
 	}
@@ -108,7 +110,7 @@ func (b *brokers) applyStep(step *model.Change) {
 		b.lostDisk[broker] = true
 		b.updateReplicas(broker, b.changedOn(broker), (*replica).wipe)
 	case "remove_logs":
-		topic := model.ParsePath(step.Path).Topic
+		topic := znode.ParsePath(step.Path).Topic
 		b.updateReplicas(broker, b.originalPartitions(topic), (*replica).wipe)
 	}
 

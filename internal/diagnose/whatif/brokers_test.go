@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // These tests check that simulated brokers lose records and reject requests as real ones would.
@@ -35,7 +36,7 @@ func TestOrderOfRecoveryDecidesWhichRecordsAreLost(t *testing.T) {
 	})
 
 	t.Run("broker 3 returns empty after an unclean election", func(t *testing.T) {
-		elect := model.Change{Do: "elect", Strategy: model.OfflineUncleanStrategy.String(), Partition: "t-0"}
+		elect := finding.Change{Do: "elect", Strategy: model.OfflineUncleanStrategy.String(), Partition: "t-0"}
 
 		loss := onlyLoss(t, simulate(t, snap, loseDisk(3), elect, brokerUp(3)).Losses)
 

@@ -8,6 +8,7 @@ import (
 	"kstate/internal/util/progress"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Most partitions of a large cluster are bystanders: the caller isn't interested in them, and a
@@ -80,10 +81,10 @@ func withoutBystanders(filter PartitionFilter, snap *state.Snapshot, whole *stat
 	indivisible := indivisibleTopics(whole)
 
 	// Find the topics that have bystanders, and the partitions that remain of each.
-	reduced := map[string][]model.PartitionAssignment{}
-	var kept []model.PartitionAssignment // reused for each topic
+	reduced := map[string][]znode.PartitionAssignment{}
+	var kept []znode.PartitionAssignment // reused for each topic
 	for t := range v.Topics() {
-		if indivisible[t.Name] || snap.Znodes.Find(model.TopicPath(t.Name)) == nil {
+		if indivisible[t.Name] || snap.Znodes.Find(znode.TopicPath(t.Name)) == nil {
 			continue
 		}
 
@@ -91,7 +92,7 @@ func withoutBystanders(filter PartitionFilter, snap *state.Snapshot, whole *stat
 		for n, p := range t.Partitions() {
 			tp := model.TP(t.Name, n)
 			if filter(tp, p) || !isStable(v, tp, p) {
-				kept = append(kept, model.PartitionAssignment{Partition: n, ReplicaAssignment: *p.Assignment})
+				kept = append(kept, znode.PartitionAssignment{Partition: n, ReplicaAssignment: *p.Assignment})
 			}
 		}
 		if len(kept) < t.PartitionCount() {
@@ -123,7 +124,7 @@ func indivisibleTopics(cluster *state.Cluster) map[string]bool {
 		topics[name] = true
 	}
 	for _, damaged := range cluster.ZnodeErrors() {
-		topics[model.ParsePath(damaged.Path).Topic] = true
+		topics[znode.ParsePath(damaged.Path).Topic] = true
 	}
 
 	for t := range cluster.View().Topics() {
@@ -136,21 +137,21 @@ func indivisibleTopics(cluster *state.Cluster) map[string]bool {
 
 // copyPartitions copies topic t from one tree to another, including only the given partitions. The
 // znodes keep their versions and ACLs.
-func copyPartitions(to, from *znodes.Tree, t *model.Topic, partitions []model.PartitionAssignment) {
+func copyPartitions(to, from *znodes.Tree, t *model.Topic, partitions []znode.PartitionAssignment) {
 	copyZnode := func(path string) {
 		if node := from.Find(path); node != nil {
 			to.Add(path, new(*node))
 		}
 	}
 
-	copyZnode(model.TopicConfigPath(t.Name))
-	copyZnode(model.TopicPath(t.Name))
-	to.Edit(model.TopicPath(t.Name)).Data = model.EncodeTopic(model.TopicAssignment{ID: t.ID, Partitions: partitions})
+	copyZnode(znode.TopicConfigPath(t.Name))
+	copyZnode(znode.TopicPath(t.Name))
+	to.Edit(znode.TopicPath(t.Name)).Data = znode.EncodeTopic(znode.TopicAssignment{ID: t.ID, Partitions: partitions})
 
-	copyZnode(model.TopicPartitionsPath(t.Name))
+	copyZnode(znode.TopicPartitionsPath(t.Name))
 	for i := range partitions {
 		tp := model.TP(t.Name, partitions[i].Partition)
-		copyZnode(model.TopicPartitionPath(tp))
-		copyZnode(model.TopicPartitionStatePath(tp))
+		copyZnode(znode.TopicPartitionPath(tp))
+		copyZnode(znode.TopicPartitionStatePath(tp))
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Some findings compare a partition with the others of its topic or its broker, so a Copy without
@@ -25,7 +26,7 @@ func WithChanges(whole *state.Snapshot, before, after *Copy) *state.Snapshot {
 	oldTree := before.Snapshot().Znodes
 	newTree := after.Snapshot().Znodes
 	znodes.Diff(&oldTree, &newTree, func(z model.Znode) {
-		if !z.Missing && model.ParsePath(z.Path).Kind == model.TopicZnode {
+		if !z.Missing && znode.ParsePath(z.Path).Kind == znode.TopicZnode {
 			complete := whole.Znodes.Znode(z.Path).Data
 			if isReduced := !bytes.Equal(oldTree.Znode(z.Path).Data, complete); isReduced {
 				z.Data = withBystanders(z, complete)
@@ -40,8 +41,8 @@ func WithChanges(whole *state.Snapshot, before, after *Copy) *state.Snapshot {
 // its complete znode has.
 func withBystanders(reduced model.Znode, complete []byte) []byte {
 	// Both can be decoded, because a damaged topic is never reduced.
-	topic, _, _ := model.DecodeTopic(reduced.Path, reduced.Data)
-	original, _, _ := model.DecodeTopic(reduced.Path, complete)
+	topic, _, _ := znode.DecodeTopic(reduced.Path, reduced.Data)
+	original, _, _ := znode.DecodeTopic(reduced.Path, complete)
 
 	for i := range original.Partitions {
 		p := &original.Partitions[i]
@@ -50,5 +51,5 @@ func withBystanders(reduced model.Znode, complete []byte) []byte {
 		}
 	}
 	topic.Partitions = original.Partitions
-	return model.EncodeTopic(topic)
+	return znode.EncodeTopic(topic)
 }

@@ -12,6 +12,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // To save time, a simulation leaves out bystanders: partitions that can't affect the answer. These tests
@@ -77,7 +79,7 @@ func effectOfStopping(before *Copy, ids []int32) string {
 	after := before.Fork()
 	defer after.Close()
 
-	var steps []model.Change
+	var steps []finding.Change
 	for _, id := range ids {
 		steps = append(steps, brokerDown(id))
 	}
@@ -174,7 +176,7 @@ func (e randomElection) hold(ctx context.Context, c *Copy, batchSize int) (strin
 }
 
 // anyChange returns a random change to one of anyCluster's partitions, or to a broker other than 1.
-func anyChange(r *rand.Rand) model.Change {
+func anyChange(r *rand.Rand) finding.Change {
 	const ledByBroker1 = `{"controller_epoch":3,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`
 	tp := model.TP(fmt.Sprint("t", r.IntN(randomTopics)), 0)
 	otherBroker := func() int32 { return 2 + r.Int32N(randomBrokers-1) } // from 2 to randomBrokers
@@ -182,9 +184,9 @@ func anyChange(r *rand.Rand) model.Change {
 		brokerUp(otherBroker()),
 		brokerDown(otherBroker()),
 		loseDisk(otherBroker()),
-		model.Change{Do: "elect", Strategy: "unclean", Partition: tp.String()},
-		model.Change{Do: "delete", Path: model.TopicPartitionStatePath(tp)},
-		model.Change{Do: "set", Path: model.TopicPartitionStatePath(tp), Data: new(ledByBroker1)},
+		finding.Change{Do: "elect", Strategy: "unclean", Partition: tp.String()},
+		finding.Change{Do: "delete", Path: znode.TopicPartitionStatePath(tp)},
+		finding.Change{Do: "set", Path: znode.TopicPartitionStatePath(tp), Data: new(ledByBroker1)},
 	)
 }
 
@@ -194,7 +196,7 @@ func TestReducedCopyPredictsSameFailover(t *testing.T) {
 		r := rand.New(rand.NewPCG(seed, 3))
 		snap := anyCluster(r)
 		original := state.ClusterOf(snap)
-		var steps []model.Change
+		var steps []finding.Change
 		for range r.IntN(4) {
 			steps = append(steps, anyChange(r))
 		}
@@ -229,7 +231,7 @@ func anyFullCopy(r *rand.Rand, snap *state.Snapshot, cluster *state.Cluster) (*C
 
 // applyPossibleSteps applies the steps to c, ignoring errors: a step that is impossible changes nothing.
 // Without an active controller, it applies only the steps that edit a znode.
-func applyPossibleSteps(c *Copy, steps []model.Change) {
+func applyPossibleSteps(c *Copy, steps []finding.Change) {
 	for i := range steps {
 		editsZnode := steps[i].Path != ""
 		if c.Active() {

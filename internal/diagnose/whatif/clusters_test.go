@@ -7,6 +7,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // Most of the package's tests start from the small cluster that this file builds. Its only partition, t-0, has
@@ -22,7 +24,7 @@ var t0 = model.TP("t", 0)
 // newCluster returns a cluster without topics, in which the given brokers are up and broker 1 is the controller.
 func newCluster(brokers ...int32) *state.Snapshot {
 	snap := state.NewSnapshot("")
-	for _, path := range model.PersistentPaths() {
+	for _, path := range znode.PersistentPaths() {
 		withZnode(snap, path, "")
 	}
 	putEphemeral := func(path string, data []byte, ownerBroker int32) {
@@ -33,35 +35,35 @@ func newCluster(brokers ...int32) *state.Snapshot {
 	for _, id := range brokers {
 		const version, noJMXPort, timestamp = 5, -1, 0
 		endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "a", Port: id}
-		registration := model.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, version, noJMXPort, timestamp)
-		putEphemeral(model.BrokerIDPath(id), registration, id)
+		registration := znode.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, version, noJMXPort, timestamp)
+		putEphemeral(znode.BrokerIDPath(id), registration, id)
 	}
 
 	const version, controllerID, timestamp, noKRaftEpoch = 2, 1, 1, -1
-	putEphemeral(model.ControllerPath, model.EncodeController(version, controllerID, timestamp, noKRaftEpoch), controllerID)
-	return withZnode(snap, model.ControllerEpochPath, "1")
+	putEphemeral(znode.ControllerPath, znode.EncodeController(version, controllerID, timestamp, noKRaftEpoch), controllerID)
+	return withZnode(snap, znode.ControllerEpochPath, "1")
 }
 
 // clusterWithoutState returns the small cluster with no znodes below that of topic t.
 func clusterWithoutState() *state.Snapshot {
 	anyTopicID := model.Uuid{1, 1}
 	assignment := fmt.Sprintf(`{"version":3,"topic_id":"%s","partitions":{"0":[3,1,2]}}`, anyTopicID)
-	return withZnode(newCluster(1, 2), model.TopicPath("t"), assignment)
+	return withZnode(newCluster(1, 2), znode.TopicPath("t"), assignment)
 }
 
 // clusterWithLostState returns the small cluster after the state znode of t-0 has been deleted.
 // Only its empty parent, /brokers/topics/t/partitions/0, shows that it once existed.
 func clusterWithLostState() *state.Snapshot {
-	return withZnode(clusterWithoutState(), model.TopicPartitionPath(t0), "")
+	return withZnode(clusterWithoutState(), znode.TopicPartitionPath(t0), "")
 }
 
 // smallCluster returns the small cluster with the given leader and ISR for t-0, in leader epoch 3.
 func smallCluster(leader leaderID, isr []int32) *state.Snapshot {
-	data := model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
+	data := znode.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
 		LeaderAndIsr:    model.LeaderAndIsr{Leader: int32(leader), LeaderEpoch: 3, ISR: isr},
 		ControllerEpoch: 1,
 	})
-	return withZnode(clusterWithoutState(), model.TopicPartitionStatePath(t0), string(data))
+	return withZnode(clusterWithoutState(), znode.TopicPartitionStatePath(t0), string(data))
 }
 
 // These label the arguments of smallCluster.
@@ -81,7 +83,7 @@ func withZnode(snap *state.Snapshot, path, data string) *state.Snapshot {
 
 // withSetting replaces the config of topic t with one setting.
 func withSetting(snap *state.Snapshot, name, value string) *state.Snapshot {
-	return withZnode(snap, model.TopicConfigPath("t"), string(model.EncodeConfig(map[string]string{name: value})))
+	return withZnode(snap, znode.TopicConfigPath("t"), string(znode.EncodeConfig(map[string]string{name: value})))
 }
 
 // withUnreadable denies kstate access to the znode at path.
@@ -120,11 +122,11 @@ func broker2HasFailedDir(b *state.BrokerAnswer) {
 
 // These are steps of a simulation.
 
-func brokerDown(id int32) model.Change { return model.Change{Do: "broker_down", Broker: id} }
-func brokerUp(id int32) model.Change   { return model.Change{Do: "broker_up", Broker: id} }
-func loseDisk(id int32) model.Change   { return model.Change{Do: "lose_disk", Broker: id} }
+func brokerDown(id int32) finding.Change { return finding.Change{Do: "broker_down", Broker: id} }
+func brokerUp(id int32) finding.Change   { return finding.Change{Do: "broker_up", Broker: id} }
+func loseDisk(id int32) finding.Change   { return finding.Change{Do: "lose_disk", Broker: id} }
 
-var controllerFailover = model.Change{Do: "delete", Path: model.ControllerPath}
+var controllerFailover = finding.Change{Do: "delete", Path: znode.ControllerPath}
 
 // mustAdopt returns a simulated Copy of snap that keeps its current controller. It is closed when the test ends.
 func mustAdopt(t *testing.T, snap *state.Snapshot) *Copy {
@@ -150,7 +152,7 @@ func mustAdoptWithoutTopics(t *testing.T, snap *state.Snapshot) *Copy {
 	return c
 }
 
-func mustChange(t *testing.T, c *Copy, steps ...model.Change) {
+func mustChange(t *testing.T, c *Copy, steps ...finding.Change) {
 	t.Helper()
 	if err := c.Change(steps...); err != nil {
 		t.Fatalf("Change(%+v): %v", steps, err)
@@ -158,7 +160,7 @@ func mustChange(t *testing.T, c *Copy, steps ...model.Change) {
 }
 
 // simulate applies the steps to a Copy of snap and returns what they change.
-func simulate(t *testing.T, snap *state.Snapshot, steps ...model.Change) *Difference {
+func simulate(t *testing.T, snap *state.Snapshot, steps ...finding.Change) *Difference {
 	t.Helper()
 	before := mustAdopt(t, snap)
 	after := before.Fork()

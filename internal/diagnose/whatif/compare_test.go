@@ -6,6 +6,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // These tests check which effects a simulation reports.
@@ -55,82 +57,82 @@ func checkEffects(t *testing.T, d *Difference, want []effect) {
 }
 
 func TestCompareReportsEachKindOfEffect(t *testing.T) {
-	create := func(path string) model.Change { return model.Change{Do: "create", Path: path} }
-	removeLogsOnBroker2 := model.Change{Do: "remove_logs", Broker: 2, Path: model.TopicPath("t")}
+	create := func(path string) finding.Change { return finding.Change{Do: "create", Path: path} }
+	removeLogsOnBroker2 := finding.Change{Do: "remove_logs", Broker: 2, Path: znode.TopicPath("t")}
 	tests := []struct {
 		name  string
 		snap  *state.Snapshot
-		steps []model.Change
+		steps []finding.Change
 		want  []effect
 	}{
 		{
 			name:  "ISR shrinks, and min.insync.replicas is unknown",
 			snap:  smallCluster(ledBy(1), withISR(1, 2)),
-			steps: []model.Change{brokerDown(2)},
+			steps: []finding.Change{brokerDown(2)},
 			want:  []effect{writesMayBeRefused},
 		},
 		{
 			name:  "ISR shrinks below min.insync.replicas",
 			snap:  withSetting(smallCluster(ledBy(1), withISR(1, 2)), "min.insync.replicas", "2"),
-			steps: []model.Change{brokerDown(2)},
+			steps: []finding.Change{brokerDown(2)},
 			want:  []effect{writesRefused},
 		},
 		{
 			// ZooKeeper shows broker 2 as the leader, but it never takes up the role.
 			name:  "new leader doesn't respond",
 			snap:  withResponses(smallCluster(ledBy(1), withISR(1, 2)), broker2IsSilent),
-			steps: []model.Change{brokerDown(1)},
+			steps: []finding.Change{brokerDown(1)},
 			want:  []effect{goesOffline, replicaDisobeys},
 		},
 		{
 			name:  "malformed broker ID stops the next controller",
 			snap:  smallCluster(ledBy(1), withISR(1, 2)),
-			steps: []model.Change{create("/brokers/ids/one"), controllerFailover},
+			steps: []finding.Change{create("/brokers/ids/one"), controllerFailover},
 			want:  []effect{noController},
 		},
 		{
 			name:  "deletion begins",
 			snap:  smallCluster(ledBy(1), withISR(1, 2)),
-			steps: []model.Change{create(model.DeleteTopicPath("t"))},
+			steps: []finding.Change{create(znode.DeleteTopicPath("t"))},
 			want:  []effect{logsDeleted, goesOffline},
 		},
 		{
 			// The new state starts at leader epoch 0, which the running brokers reject as stale.
 			name:  "failover recreates a lost state znode",
 			snap:  clusterWithLostState(),
-			steps: []model.Change{controllerFailover},
+			steps: []finding.Change{controllerFailover},
 			want:  []effect{leaderIsGuessed, replicaDisobeys},
 		},
 		{
 			// A restart makes the brokers accept a low epoch, but their logs keep the old, higher one.
 			name:  "failover recreates a lost state znode, and the brokers restart",
 			snap:  clusterWithLostState(),
-			steps: []model.Change{controllerFailover, brokerDown(2), brokerUp(2), brokerDown(1), brokerUp(1)},
+			steps: []finding.Change{controllerFailover, brokerDown(2), brokerUp(2), brokerDown(1), brokerUp(1)},
 			want:  []effect{leaderIsGuessed, comesOnline, followerCannotFetch},
 		},
 		{
 			name:  "only in-sync replica loses its disk",
 			snap:  smallCluster(ledBy(2), withISR(2)),
-			steps: []model.Change{brokerDown(2), loseDisk(2), brokerUp(2)},
+			steps: []finding.Change{brokerDown(2), loseDisk(2), brokerUp(2)},
 			want:  []effect{recordsLost},
 		},
 		{
 			name:  "only in-sync replica loses its logs of the topic",
 			snap:  smallCluster(ledBy(2), withISR(2)),
-			steps: []model.Change{brokerDown(2), removeLogsOnBroker2, brokerUp(2)},
+			steps: []finding.Change{brokerDown(2), removeLogsOnBroker2, brokerUp(2)},
 			want:  []effect{recordsLost},
 		},
 		{
 			// Broker 2 ends up as the only member of the ISR.
 			name:  "replica that left the ISR is elected uncleanly",
 			snap:  withSetting(smallCluster(ledBy(1), withISR(1, 2)), model.UncleanSetting, "true"),
-			steps: []model.Change{brokerDown(2), brokerDown(1), brokerUp(2)},
+			steps: []finding.Change{brokerDown(2), brokerDown(1), brokerUp(2)},
 			want:  []effect{recordsLost, writesMayBeRefused},
 		},
 		{
 			name:  "failover doesn't help a replica in a failed directory",
 			snap:  withResponses(smallCluster(leaderless, withISR(2)), broker2HasFailedDir),
-			steps: []model.Change{controllerFailover},
+			steps: []finding.Change{controllerFailover},
 			want:  nil,
 		},
 	}
@@ -145,7 +147,7 @@ func TestCompareReportsOnlyHarmThatIsNew(t *testing.T) {
 	tests := []struct {
 		name string
 		snap *state.Snapshot
-		step model.Change
+		step finding.Change
 		want []effect // coming online is the only effect that is no harm
 	}{
 		{name: "an outage ends", snap: smallCluster(leaderless, withISR(3)), step: brokerUp(3), want: []effect{comesOnline}},
@@ -172,7 +174,7 @@ func TestCompareReportsOnlyHarmThatIsNew(t *testing.T) {
 
 func TestCreatingTopicDoesNoHarm(t *testing.T) {
 	assignment := `{"version":2,"partitions":{"0":[1,2]}}`
-	create := model.Change{Do: "create", Path: model.TopicPath("new"), Data: &assignment}
+	create := finding.Change{Do: "create", Path: znode.TopicPath("new"), Data: &assignment}
 
 	d := simulate(t, smallCluster(ledBy(1), withISR(1, 2)), create)
 
@@ -201,7 +203,7 @@ func TestOmittedPartitionCanLoseRecords(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			snap := withSetting(tt.snap, model.UncleanSetting, "true")
-			snap = withZnode(snap, model.TopicPath("t"), `{"version":2,"partitions":{"0":[1,2]}}`)
+			snap = withZnode(snap, znode.TopicPath("t"), `{"version":2,"partitions":{"0":[1,2]}}`)
 			c := mustAdoptWithoutTopics(t, snap)
 
 			mustChange(t, c, brokerDown(1))

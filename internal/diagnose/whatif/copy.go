@@ -9,6 +9,7 @@ import (
 	"kstate/internal/util/progress"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A Copy is a simulated cluster, made up of an in-memory znode tree and a controller that runs against it.
@@ -82,13 +83,13 @@ func (c *Copy) Snapshot() *state.Snapshot {
 	snap.Elections = 0
 
 	// The simulated controller has a session of its own, but a real one uses its broker's.
-	if snap.Znodes.Znode(model.ControllerPath).Stat.EphemeralOwner != 0 {
-		snap.Znodes.Edit(model.ControllerPath).Owner = c.brokerSession
+	if snap.Znodes.Znode(znode.ControllerPath).Stat.EphemeralOwner != 0 {
+		snap.Znodes.Edit(znode.ControllerPath).Owner = c.brokerSession
 	}
 
 	// A new controller authenticates as the same principal as the old one, so the ACL carries over.
-	if acl := c.origin.ACL(model.ControllerPath); acl != nil {
-		snap.SetACL(model.ControllerPath, acl)
+	if acl := c.origin.ACL(znode.ControllerPath); acl != nil {
+		snap.SetACL(znode.ControllerPath, acl)
 	}
 	return snap
 }

@@ -10,6 +10,7 @@ import (
 	"kstate/internal/zk/server"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file loads a snapshot into the simulated ZooKeeper of a Copy, and configures its controller.
@@ -31,13 +32,13 @@ const (
 func load(snap *state.Snapshot, fate controllerFate) (*Copy, engine.Config, error) {
 	tree := snap.Fork().Znodes
 
-	registration := tree.Znode(model.ControllerPath)
+	registration := tree.Znode(znode.ControllerPath)
 	controllerID := noBroker
-	if id, ok, err := model.DecodeController(registration.Path, registration.Data); ok && err == nil {
+	if id, ok, err := znode.DecodeController(registration.Path, registration.Data); ok && err == nil {
 		controllerID = id
 	}
 	if fate == controllerFails && registration.Stat.EphemeralOwner != 0 {
-		tree.Remove(model.ControllerPath)
+		tree.Remove(znode.ControllerPath)
 	}
 
 	unreadable := unreadableBelow(tree.Find("/"))
@@ -109,11 +110,11 @@ func (c *Copy) engineConfig(registeredID int32) (engine.Config, error) {
 
 // lowestBrokerID returns the lowest ID of any registered broker, or noBroker.
 func (c *Copy) lowestBrokerID() int32 {
-	names, _, _ := c.store.Children(model.BrokerIDsPath)
+	names, _, _ := c.store.Children(znode.BrokerIDsPath)
 
 	var ids []int32
 	for _, name := range names {
-		if id, ok := model.ParseID(name); ok {
+		if id, ok := znode.ParseID(name); ok {
 			ids = append(ids, id)
 		}
 	}

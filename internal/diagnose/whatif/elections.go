@@ -9,6 +9,7 @@ import (
 	"kstate/internal/util/progress"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file previews leader elections. Each result is first computed with engine.Preview, which
@@ -110,7 +111,7 @@ func (c *Copy) Elect(ctx context.Context, strategy model.Strategy, tps []model.T
 
 // uncleanEnabled reports whether topic allows unclean leader elections.
 func (c *Copy) uncleanEnabled(topic string) (bool, error) {
-	path := model.TopicConfigPath(topic)
+	path := znode.TopicConfigPath(topic)
 	data, _, code := c.store.Get(path)
 	topicConfig := model.Znode{Path: path, Data: data, Missing: code != server.OK}
 	return engine.UncleanAllowed(c.engine.Config().BrokerConfig, topicConfig)

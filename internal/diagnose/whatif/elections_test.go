@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check what the preview of an election tells the operator.
@@ -37,7 +38,7 @@ func previewElections(t *testing.T, snap *state.Snapshot, strategy model.Strateg
 }
 
 func TestPartitionsSelectsOneTopicOrAll(t *testing.T) {
-	snap := withZnode(smallCluster(ledBy(1), withISR(1)), model.TopicPath("u"), `{"version":2,"partitions":{"0":[1]}}`)
+	snap := withZnode(smallCluster(ledBy(1), withISR(1)), znode.TopicPath("u"), `{"version":2,"partitions":{"0":[1]}}`)
 	c := mustAdopt(t, snap)
 
 	if got, want := Names(c.Partitions("u")), []string{"u-0"}; !slices.Equal(got, want) {
@@ -53,7 +54,7 @@ func TestElectReportsControllersResponse(t *testing.T) {
 	// No replica of u-0 has ever been up, so the controller fails at it and sends no response. The preview
 	// then asks about each partition separately, so that t-0 still gets its result.
 	neverLed := model.TP("u", 0)
-	snap := withZnode(smallCluster(leaderless, withISR(3)), model.TopicPath("u"), `{"version":2,"partitions":{"0":[3]}}`)
+	snap := withZnode(smallCluster(leaderless, withISR(3)), znode.TopicPath("u"), `{"version":2,"partitions":{"0":[3]}}`)
 
 	elections := previewElections(t, snap, model.OfflineUncleanStrategy, t0, neverLed)
 
@@ -164,7 +165,7 @@ func TestPendingElectionNeedsOfflinePartitionAndCandidate(t *testing.T) {
 func TestRiskyAssumptionsSkipPartitionsThatNoSettingEndangers(t *testing.T) {
 	// Broker 3 is down and has the only replica, so not even an unclean election finds a leader.
 	onlyOnBroker3 := smallCluster(leaderless, withISR(3))
-	onlyOnBroker3 = withZnode(onlyOnBroker3, model.TopicPath("t"), `{"version":2,"partitions":{"0":[3]}}`)
+	onlyOnBroker3 = withZnode(onlyOnBroker3, znode.TopicPath("t"), `{"version":2,"partitions":{"0":[3]}}`)
 
 	tests := []struct {
 		name     string

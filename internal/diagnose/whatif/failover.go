@@ -6,7 +6,9 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // maxNamesInAssumption is the most partitions or paths that one entry of Takeover.Assumed names.
@@ -15,7 +17,7 @@ const maxNamesInAssumption = 12
 // Failover simulates a new controller taking over the cluster in snap and then applies the given
 // steps. If any configs are unknown, it repeats the simulation with their other possible values.
 // The result's Assumed field lists the assumptions that affect which leaders are elected.
-func Failover(ctx context.Context, snap *state.Snapshot, steps []model.Change) (*Takeover, error) {
+func Failover(ctx context.Context, snap *state.Snapshot, steps []finding.Change) (*Takeover, error) {
 	t, err := takeOverAndDo(ctx, snap, steps)
 	if err != nil || !t.Starts {
 		return t, err
@@ -40,7 +42,7 @@ func Failover(ctx context.Context, snap *state.Snapshot, steps []model.Change) (
 }
 
 // takeOverAndDo simulates one takeover of snap and, if a controller starts, applies steps.
-func takeOverAndDo(ctx context.Context, snap *state.Snapshot, steps []model.Change) (*Takeover, error) {
+func takeOverAndDo(ctx context.Context, snap *state.Snapshot, steps []finding.Change) (*Takeover, error) {
 	c, err := NewFailover(snap)
 	if err != nil {
 		return nil, fmt.Errorf("cannot tell what a new controller would do: %w", err)
@@ -95,10 +97,10 @@ func (t *Takeover) recordPossibleLosses(before *state.Cluster) {
 // recordAssumptions fills t.Assumed for the topics in snap, from which cluster was decoded. The
 // steps must be those that followed the takeover in t.
 func (t *Takeover) recordAssumptions(
-	ctx context.Context, snap *state.Snapshot, cluster *state.Cluster, steps []model.Change,
+	ctx context.Context, snap *state.Snapshot, cluster *state.Cluster, steps []finding.Change,
 ) error {
 	if unreadable := cluster.Coverage().Paths(state.TopicSettings); unreadable != nil {
-		paths := model.FirstOf(unreadable, maxNamesInAssumption, ", ")
+		paths := text.FirstOf(unreadable, maxNamesInAssumption, ", ")
 		t.Assumed = append(t.Assumed, "nothing is set in "+paths+", which could not be read")
 	}
 
@@ -117,7 +119,7 @@ func (t *Takeover) recordAssumptions(
 		}
 		if affected := differentLeaders(t.finalPartitions(), other.finalPartitions()); affected != nil {
 			t.Assumed = append(t.Assumed, fmt.Sprintf("%s; otherwise an unclean election will lose records from %s",
-				alt.Assumption, model.FirstOf(affected, maxNamesInAssumption, ", ")))
+				alt.Assumption, text.FirstOf(affected, maxNamesInAssumption, ", ")))
 		}
 	}
 	return nil

@@ -7,6 +7,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // These tests check the assumptions and the possible losses that Failover reports.
@@ -20,12 +22,12 @@ func TestFailoverListsAssumptionsThatDecideLeader(t *testing.T) {
 		uncleanIsDisabled = "otherwise an unclean election will lose records from t-0"
 		configIsEmpty     = "nothing is set in /config/topics/t, which could not be read"
 	)
-	configPath := model.TopicConfigPath("t")
+	configPath := znode.TopicConfigPath("t")
 
 	tests := []struct {
 		name  string
 		snap  *state.Snapshot
-		steps []model.Change
+		steps []finding.Change
 		want  []string // how each assumption ends
 	}{
 		{name: "the partition is online", snap: smallCluster(ledBy(1), withISR(1))},
@@ -37,13 +39,13 @@ func TestFailoverListsAssumptionsThatDecideLeader(t *testing.T) {
 		{
 			name:  "a step stops the last in-sync replica",
 			snap:  smallCluster(ledBy(2), withISR(2)),
-			steps: []model.Change{brokerDown(2)},
+			steps: []finding.Change{brokerDown(2)},
 			want:  []string{uncleanIsDisabled},
 		},
 		{
 			name:  "a step stops a leader that has a successor",
 			snap:  smallCluster(ledBy(2), withISR(1, 2)),
-			steps: []model.Change{brokerDown(2)},
+			steps: []finding.Change{brokerDown(2)},
 		},
 		{
 			name: "an offline partition's config is unreadable",
@@ -77,7 +79,7 @@ func TestFailoverListsAssumptionsThatDecideLeader(t *testing.T) {
 func TestFailoverSkipsStepsIfNoControllerStarts(t *testing.T) {
 	snap := withZnode(smallCluster(leaderless, withISR(3)), "/brokers/ids/one", "")
 
-	takeover, err := Failover(t.Context(), snap, []model.Change{brokerDown(2)})
+	takeover, err := Failover(t.Context(), snap, []finding.Change{brokerDown(2)})
 
 	if err != nil {
 		t.Fatal(err)
@@ -94,16 +96,16 @@ func TestFailoverReportsPossibleLossOnlyOnceThereIsLeader(t *testing.T) {
 	// The deletion of t was withdrawn halfway. Broker 2, the last in-sync replica, may have deleted its log
 	// before it went down. The live brokers report that they have no logs.
 	snap := halfDeletedTopic()
-	snap.Znodes.Remove(model.BrokerIDPath(2))
+	snap.Znodes.Remove(znode.BrokerIDPath(2))
 	snap = withoutLogs(snap)
 
 	tests := []struct {
 		name     string
-		steps    []model.Change
+		steps    []finding.Change
 		wantLoss bool
 	}{
 		{name: "broker 2 stays down"},
-		{name: "a step starts broker 2", steps: []model.Change{brokerUp(2)}, wantLoss: true},
+		{name: "a step starts broker 2", steps: []finding.Change{brokerUp(2)}, wantLoss: true},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -123,18 +125,18 @@ func TestFailoverReportsPossibleLossOnlyOnceThereIsLeader(t *testing.T) {
 func TestFailoverFollowsStepsThatChangeTheClusterItself(t *testing.T) {
 	const newTopic = `{"version":2,"partitions":{"0":[1]}}`
 	const version, otherBroker, timestamp, noKRaftEpoch = 2, 99, 1, -1
-	otherController := string(model.EncodeController(version, otherBroker, timestamp, noKRaftEpoch))
+	otherController := string(znode.EncodeController(version, otherBroker, timestamp, noKRaftEpoch))
 
 	tests := []struct {
 		name string
-		step model.Change
+		step finding.Change
 	}{
-		{"a topic is created", model.Change{Do: "create", Path: model.TopicPath("new"), Data: new(newTopic)}},
-		{"the controller resigns", model.Change{Do: "set", Path: model.ControllerPath, Data: &otherController}},
+		{"a topic is created", finding.Change{Do: "create", Path: znode.TopicPath("new"), Data: new(newTopic)}},
+		{"the controller resigns", finding.Change{Do: "set", Path: znode.ControllerPath, Data: &otherController}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			takeover, err := Failover(t.Context(), smallCluster(leaderless, withISR(3)), []model.Change{tt.step})
+			takeover, err := Failover(t.Context(), smallCluster(leaderless, withISR(3)), []finding.Change{tt.step})
 			if err != nil {
 				t.Fatal(err)
 			}

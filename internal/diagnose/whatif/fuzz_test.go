@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // fuzzPaths are znodes that a controller reads. A fuzz input refers to them by index.
@@ -68,7 +70,7 @@ func FuzzTakeOver(f *testing.F) {
 		}
 		checkElectionsHaveResults(t, c)
 		mustDo(t, c, brokerDown(2))
-		mustDo(t, c, model.Change{Do: "auto_rebalance"})
+		mustDo(t, c, finding.Change{Do: "auto_rebalance"})
 	})
 }
 
@@ -132,10 +134,10 @@ func seedsFromReports(f *testing.F) []fuzzSeed {
 	seen := map[string]bool{}
 	for _, file := range files {
 		for node := range loadTreeFile(f, file).All {
-			kind := model.ParsePath(node.Path).Kind
-			index := slices.IndexFunc(fuzzPaths, func(path string) bool { return model.ParsePath(path).Kind == kind })
+			kind := znode.ParsePath(node.Path).Kind
+			index := slices.IndexFunc(fuzzPaths, func(path string) bool { return znode.ParsePath(path).Kind == kind })
 			key := kind.String() + string(node.Data)
-			if kind == model.UnknownZnode || index < 0 || seen[key] {
+			if kind == znode.UnknownZnode || index < 0 || seen[key] {
 				continue
 			}
 			seen[key] = true

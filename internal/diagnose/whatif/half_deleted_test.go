@@ -5,6 +5,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // A topic is half deleted if its deletion was waiting for a dead broker when somebody removed the request.
@@ -16,8 +18,8 @@ import (
 // leader, although broker 2 is up and in the ISR. Broker 4 is up too, and has no replica.
 func halfDeletedTopic() *state.Snapshot {
 	snap := smallCluster(leaderless, withISR(2))
-	registration := snap.Znodes.Znode(model.BrokerIDPath(2)) // any valid registration will do for broker 4
-	registration.Path = model.BrokerIDPath(4)
+	registration := snap.Znodes.Znode(znode.BrokerIDPath(2)) // any valid registration will do for broker 4
+	registration.Path = znode.BrokerIDPath(4)
 	snap.Apply(registration)
 	return snap
 }
@@ -64,7 +66,7 @@ func TestRestartOfUnrelatedBrokerSparesHalfDeletedTopic(t *testing.T) {
 // Broker 2 will be the next leader. It is down, so nobody can tell whether it has deleted its log.
 func TestFailoverEndangersHalfDeletedTopicWhoseISRIsDown(t *testing.T) {
 	snap := halfDeletedTopic()
-	snap.Znodes.Remove(model.BrokerIDPath(2))
+	snap.Znodes.Remove(znode.BrokerIDPath(2))
 
 	diff := simulate(t, withoutLogs(snap), controllerFailover)
 
@@ -83,7 +85,7 @@ func TestRequestedElectionEndangersHalfDeletedTopic(t *testing.T) {
 
 // A remedy is tried in steps, which must show the same risk as a plan's request.
 func TestElectionStepEndangersHalfDeletedTopic(t *testing.T) {
-	diff := simulate(t, halfDeletedTopic(), model.Change{Do: "elect", Partition: "t-0", Strategy: "unclean"})
+	diff := simulate(t, halfDeletedTopic(), finding.Change{Do: "elect", Partition: "t-0", Strategy: "unclean"})
 
 	checkPossibleLoss(t, diff.Losses, state.IfRequestRemoved)
 }

@@ -7,6 +7,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file generates the clusters for deadend_test.go. That test imports package audit, so it has to be in
@@ -51,7 +53,7 @@ func ClusterAfterControllerCrash(t *testing.T, r *rand.Rand) *state.Snapshot {
 }
 
 // randomRequests returns a reassignment and a deletion for each topic, each with a chance of two in three.
-func randomRequests(r *rand.Rand) (requests []model.Change) {
+func randomRequests(r *rand.Rand) (requests []finding.Change) {
 	for _, topic := range crashTopics {
 		if r.IntN(3) > 0 {
 			first := r.IntN(4)
@@ -59,10 +61,10 @@ func randomRequests(r *rand.Rand) (requests []model.Change) {
 				topic + "-0": {nthBroker(first), nthBroker(first + 1)},
 				topic + "-1": {nthBroker(first + 2)},
 			})
-			requests = append(requests, model.Change{Do: "reassign", Partitions: targets})
+			requests = append(requests, finding.Change{Do: "reassign", Partitions: targets})
 		}
 		if r.IntN(3) > 0 {
-			requests = append(requests, model.Change{Do: "create", Path: model.DeleteTopicPath(topic)})
+			requests = append(requests, finding.Change{Do: "create", Path: znode.DeleteTopicPath(topic)})
 		}
 	}
 	return requests
@@ -81,34 +83,34 @@ func healthyCluster() *state.Snapshot {
 		file.Znodes = append(file.Znodes, state.Znode{Path: path, Data: data, Czxid: 1, Ephemeral: true})
 	}
 
-	for _, path := range model.PersistentPaths() {
+	for _, path := range znode.PersistentPaths() {
 		add(path, nil)
 	}
 	for id := int32(1); id <= 4; id++ {
 		endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "h", Port: 9000 + id}
 		broker := &model.Broker{ID: id, Endpoints: []model.Endpoint{endpoint}}
-		addEphemeral(model.BrokerIDPath(id), model.EncodeBroker(broker, 5, -1, 1))
+		addEphemeral(znode.BrokerIDPath(id), znode.EncodeBroker(broker, 5, -1, 1))
 	}
 
 	for i, name := range crashTopics {
-		topic := model.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(i)}}
+		topic := znode.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(i)}}
 		for n := range 2 {
 			tp := model.TP(name, int32(n))
 			replicas := []int32{nthBroker(i + n), nthBroker(i + n + 1), nthBroker(i + n + 2)}
-			topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+			topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{
 				Partition:         tp.Partition,
 				ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
 			})
-			add(model.TopicPartitionStatePath(tp), model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
+			add(znode.TopicPartitionStatePath(tp), znode.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
 				LeaderAndIsr:    model.LeaderAndIsr{Leader: replicas[0], ISR: replicas},
 				ControllerEpoch: 1,
 			}))
 		}
-		add(model.TopicPath(name), model.EncodeTopic(topic))
-		add(model.TopicConfigPath(name), model.EncodeConfig(nil))
+		add(znode.TopicPath(name), znode.EncodeTopic(topic))
+		add(znode.TopicConfigPath(name), znode.EncodeConfig(nil))
 	}
 
-	addEphemeral(model.ControllerPath, model.EncodeController(2, 1, 1, -1))
-	add(model.ControllerEpochPath, model.EncodeControllerEpoch(1))
+	addEphemeral(znode.ControllerPath, znode.EncodeController(2, 1, 1, -1))
+	add(znode.ControllerEpochPath, znode.EncodeControllerEpoch(1))
 	return file.Snapshot()
 }

@@ -6,6 +6,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // These tests check which losses of records a simulation reports.
@@ -100,13 +102,13 @@ func TestFailoverLossesReflectWhatIsKnown(t *testing.T) {
 // Difference.Erased lists the topics whose logs the brokers have been told to delete.
 func TestErasedListsTopicOnceIfDeletionDestroysRecords(t *testing.T) {
 	onlyOnBroker2 := smallCluster(ledBy(2), withISR(2))
-	onlyOnBroker2 = withZnode(onlyOnBroker2, model.TopicPath("t"), `{"version":2,"partitions":{"0":[2]}}`)
-	deletion := model.Change{Do: "create", Path: model.DeleteTopicPath("t")}
+	onlyOnBroker2 = withZnode(onlyOnBroker2, znode.TopicPath("t"), `{"version":2,"partitions":{"0":[2]}}`)
+	deletion := finding.Change{Do: "create", Path: znode.DeleteTopicPath("t")}
 
 	tests := []struct {
 		name string
 		snap *state.Snapshot
-		step model.Change
+		step finding.Change
 		want []string
 	}{
 		{
@@ -124,7 +126,7 @@ func TestErasedListsTopicOnceIfDeletionDestroysRecords(t *testing.T) {
 		{
 			name: "a reassignment removes a replica",
 			snap: smallCluster(ledBy(1), withISR(1, 2)),
-			step: model.Change{Do: "reassign", Partitions: []byte(`{"t-0":[1]}`)},
+			step: finding.Change{Do: "reassign", Partitions: []byte(`{"t-0":[1]}`)},
 			want: nil,
 		},
 	}

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // An omittedPartition is a partition that was left out of a Copy but could lose records in its next
@@ -47,7 +48,7 @@ func allLiveFollowersLag(v *model.View, p *model.Partition) bool {
 // brokersOf returns the simulated brokers for a Copy of the given snapshot. The snapshot may hold
 // just some of the cluster's topics.
 func brokersOf(part *state.Snapshot, whole *state.Cluster) *brokers {
-	isCopied := func(topic string) bool { return part.Znodes.Find(model.TopicPath(topic)) != nil }
+	isCopied := func(topic string) bool { return part.Znodes.Find(znode.TopicPath(topic)) != nil }
 
 	b := newBrokers(whole)
 	b.omitted = omittedPartitions(whole, isCopied)

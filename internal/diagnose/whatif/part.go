@@ -4,7 +4,7 @@ import (
 	"maps"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Simulating a large cluster in full is slow, so a Copy usually holds only some of its topics. The
@@ -43,7 +43,7 @@ func PartFor(q Question, snap *state.Snapshot, whole *state.Cluster, maxPartitio
 
 	// Drop the topics that are broken or unreadable, because they would keep the Copy from starting.
 	for _, path := range q.Repaired {
-		if ref := model.ParsePath(path); ref.Kind == model.TopicZnode {
+		if ref := znode.ParsePath(path); ref.Kind == znode.TopicZnode {
 			delete(topics, ref.Topic)
 		}
 	}
@@ -57,8 +57,8 @@ func PartFor(q Question, snap *state.Snapshot, whole *state.Cluster, maxPartitio
 
 	// Remove the repaired znodes. A live broker keeps a valid registration, or it would appear dead.
 	for _, path := range q.Repaired {
-		ref := model.ParsePath(path)
-		if ref.Kind == model.BrokerZnode && whole.View().IsLive(ref.Broker) {
+		ref := znode.ParsePath(path)
+		if ref.Kind == znode.BrokerZnode && whole.View().IsLive(ref.Broker) {
 			registration := snap.Znodes.Znode(path)
 			registration.Data = []byte(placeholderRegistration)
 			part.Apply(registration)
@@ -82,6 +82,6 @@ func onlyTopics(snap *state.Snapshot, topics map[string]bool, omitted []omittedP
 	}
 
 	part := snap.OnlyTopics(func(topic string) bool { return topics[topic] || needsConfig[topic] })
-	part.Znodes.KeepChildren(func(topic string) bool { return topics[topic] }, model.TopicsPath)
+	part.Znodes.KeepChildren(func(topic string) bool { return topics[topic] }, znode.TopicsPath)
 	return part
 }

@@ -9,6 +9,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // To save time, kstate simulates only a part of a large cluster: the topics that PartFor selects. That
@@ -56,7 +58,7 @@ func simulateWholeAndPart(seed uint64) (whole, part recoveryResult, ok bool) {
 	cluster := state.ClusterOf(snap)
 
 	hasMalformedZnodes := len(cluster.ZnodeErrors()) > 0
-	hasFinalizedFeatures := snap.Znodes.Find(model.FeaturePath) != nil
+	hasFinalizedFeatures := snap.Znodes.Find(znode.FeaturePath) != nil
 	if hasMalformedZnodes || hasFinalizedFeatures {
 		return recoveryResult{}, recoveryResult{}, false // these are beside the point here
 	}
@@ -84,8 +86,8 @@ func smallestPart(snap *state.Snapshot, cluster *state.Cluster) *state.Snapshot 
 
 // randomRecovery returns steps that start some of the dead brokers in a random order, a quarter of them
 // with an empty disk, and then cause a controller failover.
-func randomRecovery(r *rand.Rand, view *model.View) []model.Change {
-	var steps []model.Change
+func randomRecovery(r *rand.Rand, view *model.View) []finding.Change {
+	var steps []finding.Change
 	for _, index := range r.Perm(randomBrokers) {
 		id := int32(index + 1)
 		if view.IsLive(id) {
@@ -108,7 +110,7 @@ type recoveryResult struct {
 }
 
 // simulateRecovery applies the steps to a Copy of snap, which may be just a part of the cluster.
-func simulateRecovery(snap *state.Snapshot, cluster *state.Cluster, steps []model.Change) recoveryResult {
+func simulateRecovery(snap *state.Snapshot, cluster *state.Cluster, steps []finding.Change) recoveryResult {
 	c, err := Adopt(snap, cluster)
 	if err != nil {
 		return recoveryResult{completed: false}

@@ -9,6 +9,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/util/progress"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file simulates changes under the cluster's current controller. The usual sequence is:
@@ -75,14 +76,14 @@ func adopt(snap *state.Snapshot, whole *state.Cluster, stepCounter *progress.Tas
 // checkControllerIsUp returns an error if /controller names a broker that isn't registered. A KRaft
 // controller and an outsider, such as kstate itself, don't need a registration.
 func (c *Copy) checkControllerIsUp() error {
-	data, _, _ := c.store.Get(model.ControllerPath)
+	data, _, _ := c.store.Get(znode.ControllerPath)
 	if data == nil {
 		return nil
 	}
 
-	controller, err := model.DecodeControllerRegistration(model.ControllerPath, data)
+	controller, err := znode.DecodeControllerRegistration(znode.ControllerPath, data)
 	isBroker := err == nil && !controller.Brokerless && !controller.IsKRaft()
-	if isBroker && !c.znodeExists(model.BrokerIDPath(controller.Broker)) {
+	if isBroker && !c.znodeExists(znode.BrokerIDPath(controller.Broker)) {
 		return fmt.Errorf("the controller, broker %d, is down", controller.Broker)
 	}
 	return nil

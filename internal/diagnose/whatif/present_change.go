@@ -6,6 +6,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file lets a caller act on a Copy: by steps such as stopping a broker (Change), by writing
@@ -13,7 +15,7 @@ import (
 
 // Change applies steps, in the format used by tree files, and runs the simulation until the
 // controller is idle, the brokers have responded and their replicas have caught up.
-func (c *Copy) Change(steps ...model.Change) error {
+func (c *Copy) Change(steps ...finding.Change) error {
 	for i := range steps {
 		step := &steps[i]
 		if err := c.applyStep(step, &After{}); err != nil {
@@ -22,7 +24,7 @@ func (c *Copy) Change(steps ...model.Change) error {
 
 		// The controller doesn't watch config znodes, and there may be one such step for each topic,
 		// so running the simulation after each of them would waste time.
-		changesConfig := model.ParsePath(step.Path).Kind == model.ConfigEntityZnode
+		changesConfig := znode.ParsePath(step.Path).Kind == znode.ConfigEntityZnode
 		isLast := i == len(steps)-1
 		if changesConfig && !isLast {
 			continue

@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // These tests copy the current controller of each saved cluster in reportsDir. Those clusters reproduce known
@@ -77,13 +78,13 @@ func TestChangePredictsWhatHelpsReportedClusters(t *testing.T) {
 	tests := []struct {
 		name   string
 		report string
-		steps  []model.Change
+		steps  []finding.Change
 		want   string // empty if nothing changes
 	}{
 		{
 			name:   "deletion ends when the dead replica returns",
 			report: "01-delete-dead-replica-after-failover",
-			steps:  []model.Change{brokerUp(3)},
+			steps:  []finding.Change{brokerUp(3)},
 			want:   "gone [orders]",
 		},
 		{
@@ -93,54 +94,54 @@ func TestChangePredictsWhatHelpsReportedClusters(t *testing.T) {
 		{
 			name:   "deletion needs more than one of its brokers",
 			report: "15-delete-topic-on-unknown-brokers",
-			steps:  []model.Change{brokerUp(11)},
+			steps:  []finding.Change{brokerUp(11)},
 		},
 		{
 			name:   "deletion ends when all its brokers start",
 			report: "15-delete-topic-on-unknown-brokers",
-			steps:  []model.Change{brokerUp(11), brokerUp(12), brokerUp(13), brokerUp(14), brokerUp(15)},
+			steps:  []finding.Change{brokerUp(11), brokerUp(12), brokerUp(13), brokerUp(14), brokerUp(15)},
 			want:   "gone [replicaserror]",
 		},
 		{
 			name:   "broker returns with its old ID",
 			report: "19-auto-broker-id-changed",
-			steps:  []model.Change{brokerUp(1001)},
+			steps:  []finding.Change{brokerUp(1001)},
 			want:   "online [__consumer_offsets-0 __consumer_offsets-1 __consumer_offsets-2 __consumer_offsets-3 ingest-metrics-0]",
 		},
 		{
 			name:   "last in-sync replica returns",
 			report: "20-isr-only-member-dead",
-			steps:  []model.Change{brokerUp(2)},
+			steps:  []finding.Change{brokerUp(2)},
 			want:   "online [payments-0 payments-2]",
 		},
 		{
 			name:   "failover retries the elections",
 			report: "20-isr-only-member-dead",
-			steps:  []model.Change{controllerFailover},
+			steps:  []finding.Change{controllerFailover},
 			want:   "online [payments-2]",
 		},
 		{
 			name:   "another broker's death retries the elections",
 			report: "20-isr-only-member-dead",
-			steps:  []model.Change{brokerDown(3)},
+			steps:  []finding.Change{brokerDown(3)},
 			want:   "offline [payments-1] online [payments-2]",
 		},
 		{
 			name:   "in-sync replica returns before an unclean election",
 			report: "21-unclean-enabled-on-topic",
-			steps:  []model.Change{brokerUp(2)},
+			steps:  []finding.Change{brokerUp(2)},
 			want:   "online [events-0 safe-0]",
 		},
 		{
 			name:   "failover causes an unclean election",
 			report: "21-unclean-enabled-on-topic",
-			steps:  []model.Change{controllerFailover},
+			steps:  []finding.Change{controllerFailover},
 			want:   "online [events-0] lost [events-0]",
 		},
 		{
 			name:   "target of a reassignment returns without harm",
 			report: "69-reassignment-target-dead",
-			steps:  []model.Change{brokerUp(4)},
+			steps:  []finding.Change{brokerUp(4)},
 		},
 	}
 	for _, tt := range tests {

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file generates the random clusters on which seeded tests compare a partial Copy with a full one.
@@ -26,12 +27,12 @@ const (
 // few of the conditions that make a controller act or fail.
 func anyCluster(r *rand.Rand) *state.Snapshot {
 	g := &clusterGenerator{rand: r, snap: state.NewSnapshot(""), offline: map[string][]int32{}}
-	for _, path := range model.PersistentPaths() {
+	for _, path := range znode.PersistentPaths() {
 		g.put(path, nil)
 	}
 	const version, controllerID, timestamp, noKRaftEpoch = 2, 1, 1, -1
-	g.putEphemeral(model.ControllerPath, model.EncodeController(version, controllerID, timestamp, noKRaftEpoch))
-	g.put(model.ControllerEpochPath, fmt.Append(nil, currentControllerEpoch))
+	g.putEphemeral(znode.ControllerPath, znode.EncodeController(version, controllerID, timestamp, noKRaftEpoch))
+	g.put(znode.ControllerEpochPath, fmt.Append(nil, currentControllerEpoch))
 
 	g.addBrokers()
 	for i := range randomTopics {
@@ -73,7 +74,7 @@ func (g *clusterGenerator) addBrokers() {
 	if g.oneIn(8) {
 		features = map[string]model.VersionRange{"f": {Min: 1, Max: 1}}
 		const finalized = `{"version":2,"status":1,"features":{"f":{"min_version_level":1,"max_version_level":1}}}`
-		g.put(model.FeaturePath, []byte(finalized))
+		g.put(znode.FeaturePath, []byte(finalized))
 	}
 
 	for id := int32(1); id <= randomBrokers; id++ {
@@ -87,7 +88,7 @@ func (g *clusterGenerator) addBrokers() {
 			broker.Features = features
 		}
 		const version, noJMXPort, timestamp = 5, -1, 0
-		g.putEphemeral(model.BrokerIDPath(id), model.EncodeBroker(broker, version, noJMXPort, timestamp))
+		g.putEphemeral(znode.BrokerIDPath(id), znode.EncodeBroker(broker, version, noJMXPort, timestamp))
 		g.live = append(g.live, id)
 	}
 }
@@ -95,7 +96,7 @@ func (g *clusterGenerator) addBrokers() {
 // addTopic adds topic number i, with one to five partitions.
 func (g *clusterGenerator) addTopic(i int) {
 	name := fmt.Sprint("t", i)
-	topic := model.TopicAssignment{ID: model.Uuid{1, byte(i)}}
+	topic := znode.TopicAssignment{ID: model.Uuid{1, byte(i)}}
 	for n := range int32(1 + g.rand.IntN(5)) {
 		topic.Partitions = append(topic.Partitions, g.addPartition(model.TP(name, n)))
 	}
@@ -104,7 +105,7 @@ func (g *clusterGenerator) addTopic(i int) {
 		noID, idOfT0 := model.Uuid{}, model.Uuid{1, 0}
 		topic.ID = pickOne(g.rand, noID, idOfT0)
 	}
-	g.put(model.TopicPath(name), model.EncodeTopic(topic))
+	g.put(znode.TopicPath(name), znode.EncodeTopic(topic))
 
 	g.addTopicOddity(name)
 }
@@ -135,8 +136,8 @@ func (g *clusterGenerator) addOneOf(oddities []oddity) {
 
 // addTopicOddity gives about a third of the topics something unusual.
 func (g *clusterGenerator) addTopicOddity(topic string) {
-	configPath := model.TopicConfigPath(topic)
-	statePath := model.TopicPartitionStatePath(model.TP(topic, 0))
+	configPath := znode.TopicConfigPath(topic)
+	statePath := znode.TopicPartitionStatePath(model.TP(topic, 0))
 
 	g.addOneOf([]oddity{
 		{name: "unclean elections", weight: 6, add: func() {
@@ -149,14 +150,14 @@ func (g *clusterGenerator) addTopicOddity(topic string) {
 			g.setTopicConfig(topic, "retention.ms", "soon")
 		}},
 		{name: "deletion request", weight: 3, add: func() {
-			g.put(model.DeleteTopicPath(topic), nil)
+			g.put(znode.DeleteTopicPath(topic), nil)
 		}},
 		{name: "malformed znode", weight: 1, add: func() {
-			path := pickOne(g.rand, model.TopicPath(topic), statePath)
+			path := pickOne(g.rand, znode.TopicPath(topic), statePath)
 			g.put(path, []byte(pickOne(g.rand, "{", "{}")))
 		}},
 		{name: "unreadable znode", weight: 1, add: func() {
-			path := pickOne(g.rand, configPath, statePath, model.TopicPartitionsPath(topic))
+			path := pickOne(g.rand, configPath, statePath, znode.TopicPartitionsPath(topic))
 			g.snap.Apply(model.Znode{Path: path, Err: "NoAuth", Code: model.CodeNoAuth})
 		}},
 		{name: "nothing", weight: 41, add: func() {}},
@@ -164,12 +165,12 @@ func (g *clusterGenerator) addTopicOddity(topic string) {
 }
 
 func (g *clusterGenerator) setTopicConfig(topic, key, value string) {
-	g.put(model.TopicConfigPath(topic), model.EncodeConfig(map[string]string{key: value}))
+	g.put(znode.TopicConfigPath(topic), znode.EncodeConfig(map[string]string{key: value}))
 }
 
 // addPartition chooses one to three replicas for tp, usually writes its state znode, and returns
 // its assignment.
-func (g *clusterGenerator) addPartition(tp model.TopicPartition) model.PartitionAssignment {
+func (g *clusterGenerator) addPartition(tp model.TopicPartition) znode.PartitionAssignment {
 	var assignment model.ReplicaAssignment
 	shuffled := g.rand.Perm(randomBrokers)
 	for _, index := range shuffled[:1+g.rand.IntN(3)] {
@@ -195,11 +196,11 @@ func (g *clusterGenerator) addPartition(tp model.TopicPartition) model.Partition
 			assignment.Replicas = []int32{}
 		}},
 		{name: "election request", weight: 2, add: func() {
-			g.put(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{tp}))
+			g.put(znode.PreferredReplicaElectionPath, znode.EncodePreferredReplicaElection([]model.TopicPartition{tp}))
 		}},
 		{name: "reassignment request", weight: 2, add: func() {
 			const request = `{"version":1,"partitions":[{"topic":%q,"partition":%d,"replicas":[2,1]}]}`
-			g.put(model.ReassignPartitionsPath, fmt.Appendf(nil, request, tp.Topic, tp.Partition))
+			g.put(znode.ReassignPartitionsPath, fmt.Appendf(nil, request, tp.Topic, tp.Partition))
 		}},
 		{name: "failed log directory", weight: 6, add: func() {
 			g.offline[tp.Topic] = append(g.offline[tp.Topic], tp.Partition)
@@ -209,9 +210,9 @@ func (g *clusterGenerator) addPartition(tp model.TopicPartition) model.Partition
 
 	lacksState := g.oneIn(40)
 	if !lacksState {
-		g.put(model.TopicPartitionStatePath(tp), model.EncodePartitionState(leadership))
+		g.put(znode.TopicPartitionStatePath(tp), znode.EncodePartitionState(leadership))
 	}
-	return model.PartitionAssignment{Partition: tp.Partition, ReplicaAssignment: assignment}
+	return znode.PartitionAssignment{Partition: tp.Partition, ReplicaAssignment: assignment}
 }
 
 // anyLeadership returns a random leader and ISR. The ISR usually consists of the live replicas, but

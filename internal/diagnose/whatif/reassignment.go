@@ -7,7 +7,9 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // A ReassignmentPreview is the predicted effect of reassigning one partition.
@@ -21,7 +23,7 @@ type ReassignmentPreview struct {
 }
 
 // PreviewReassignment simulates a reassignment on a Copy of its topic.
-func PreviewReassignment(snap *state.Snapshot, move model.Reassign) (ReassignmentPreview, error) {
+func PreviewReassignment(snap *state.Snapshot, move command.Reassign) (ReassignmentPreview, error) {
 	snap = snap.OnlyTopics(func(topic string) bool { return topic == move.Topic })
 	before := state.ClusterOf(snap)
 	c, err := Adopt(snap, before)
@@ -52,7 +54,7 @@ func PreviewReassignment(snap *state.Snapshot, move model.Reassign) (Reassignmen
 }
 
 // requestReassignment asks the copy's controller for a reassignment, and returns its error code.
-func (c *Copy) requestReassignment(move model.Reassign) model.KafkaError {
+func (c *Copy) requestReassignment(move command.Reassign) model.KafkaError {
 	target := model.ReassignmentTarget(move)
 	reply := c.Ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{target}})
 	response, ok := reply.(*model.AlterPartitionReassignmentsResponse)
@@ -110,8 +112,8 @@ func (o leaderOutcomes) describe() string {
 
 	switch {
 	case o.changed != nil:
-		names := model.FirstOf(o.changed, maxNames, ", ")
-		sentences = append(sentences, model.Plural(len(o.changed), "leader")+" will change: "+names+".")
+		names := text.FirstOf(o.changed, maxNames, ", ")
+		sentences = append(sentences, text.Plural(len(o.changed), "leader")+" will change: "+names+".")
 	case o.undecided != nil:
 		// Some leaders may still change, so promise nothing. The last sentence covers them.
 	case o.notPreferred != nil:
@@ -121,12 +123,12 @@ func (o leaderOutcomes) describe() string {
 	}
 
 	if o.notPreferred != nil {
-		names := model.FirstOf(o.notPreferred, maxNames, ", ")
+		names := text.FirstOf(o.notPreferred, maxNames, ", ")
 		sentences = append(sentences,
 			"The next preferred election, which Kafka's balancer may run, will pick another leader for "+names+".")
 	}
 	if o.undecided != nil {
-		names := model.FirstOf(o.undecided, maxNames, ", ")
+		names := text.FirstOf(o.undecided, maxNames, ", ")
 		sentences = append(sentences,
 			"The next leader of "+names+" is unknown.",
 			"A reassignment can't finish while its partition is offline, or a target replica is down or lagging.")

@@ -6,6 +6,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // These tests check the sentence that tells the operator what a reassignment will do to the leaders.
@@ -13,11 +15,11 @@ import (
 // clusterWithTopic returns a cluster whose only partition, t-0, has the given znodes.
 // Brokers 1 to 3 are up, and broker 4 is down.
 func clusterWithTopic(assignment, partitionState string) *state.Snapshot {
-	snap := withZnode(newCluster(1, 2, 3), model.TopicPath("t"), assignment)
-	return withZnode(snap, model.TopicPartitionStatePath(t0), partitionState)
+	snap := withZnode(newCluster(1, 2, 3), znode.TopicPath("t"), assignment)
+	return withZnode(snap, znode.TopicPartitionStatePath(t0), partitionState)
 }
 
-func mustPreviewReassignment(t *testing.T, snap *state.Snapshot, request model.Reassign) ReassignmentPreview {
+func mustPreviewReassignment(t *testing.T, snap *state.Snapshot, request command.Reassign) ReassignmentPreview {
 	t.Helper()
 	preview, err := PreviewReassignment(snap, request)
 	if err != nil {
@@ -45,7 +47,7 @@ func TestPreviewReassignmentNamesLeader(t *testing.T) {
 			`{"version":1,"controller_epoch":1,"leader":1,"leader_epoch":0,"isr":[1,2]}`,
 		)
 
-		got := mustPreviewReassignment(t, snap, model.Reassign{TopicPartition: t0, Target: tt.target})
+		got := mustPreviewReassignment(t, snap, command.Reassign{TopicPartition: t0, Target: tt.target})
 
 		if got.Text != tt.want {
 			t.Errorf("moving to %v: got %q, want %q", tt.target, got.Text, tt.want)
@@ -65,7 +67,7 @@ func TestPreviewReassignmentDoesNotGuessForOfflinePartition(t *testing.T) {
 		`{"version":1,"controller_epoch":1,"leader":-1,"leader_epoch":1,"isr":[4]}`,
 	)
 
-	got := mustPreviewReassignment(t, snap, model.Reassign{TopicPartition: t0, Target: []int32{3}}).Text
+	got := mustPreviewReassignment(t, snap, command.Reassign{TopicPartition: t0, Target: []int32{3}}).Text
 
 	if want := "The next leader of t-0 is unknown"; !strings.HasPrefix(got, want) {
 		t.Errorf("got %q, want it to start with %q", got, want)
@@ -79,7 +81,7 @@ func TestPreviewReassignmentWarnsIfCancellingRemovesLeader(t *testing.T) {
 		`{"version":1,"controller_epoch":1,"leader":1,"leader_epoch":1,"isr":[1]}`,
 	)
 
-	got := mustPreviewReassignment(t, snap, model.Reassign{TopicPartition: t0, Cancel: true}).Text
+	got := mustPreviewReassignment(t, snap, command.Reassign{TopicPartition: t0, Cancel: true}).Text
 
 	if want := "WARNING: the partition will go offline"; !strings.HasPrefix(got, want) {
 		t.Errorf("got %q, want it to start with %q", got, want)

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A simulated replica holds all, some or none of the acknowledged records, and may have a known log end offset.
@@ -132,7 +133,7 @@ func TestLossIfLedByComparesLogs(t *testing.T) {
 // brokers' responses if withResponses adds them.
 func TestInitialReplicasEstimateTheirRecords(t *testing.T) {
 	broker2HasNoLog := func(b *state.BrokerAnswer) { b.Logs = nil }
-	newOnBroker3 := withZnode(clusterWithoutState(), model.TopicPath("t"), `{"version":2,"partitions":{"0":[3]}}`)
+	newOnBroker3 := withZnode(clusterWithoutState(), znode.TopicPath("t"), `{"version":2,"partitions":{"0":[3]}}`)
 
 	tests := []struct {
 		name string
@@ -152,7 +153,7 @@ func TestInitialReplicasEstimateTheirRecords(t *testing.T) {
 		{
 			// The live brokers have deleted their logs.
 			name: "deletion has begun",
-			snap: withZnode(smallCluster(leaderless, withISR(3)), model.DeleteTopicPath("t"), ""),
+			snap: withZnode(smallCluster(leaderless, withISR(3)), znode.DeleteTopicPath("t"), ""),
 			want: []recordShare{allRecords, noRecords, noRecords},
 		},
 		{

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file drives a Copy's controller. A step of the controller is a single action, such as a
@@ -74,7 +75,7 @@ func isResignation(step model.Step) bool {
 		return false
 	}
 	return slices.ContainsFunc(call.Ops, func(op model.Op) bool {
-		return op.Kind == model.OpDelete && op.Path == model.ControllerPath
+		return op.Kind == model.OpDelete && op.Path == znode.ControllerPath
 	})
 }
 

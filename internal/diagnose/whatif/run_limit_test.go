@@ -6,6 +6,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // clusterWithLoop returns a cluster whose topic t has the given number of partitions. Partition 0 is
@@ -17,23 +19,23 @@ func clusterWithLoop(partitions int32) *state.Snapshot {
 		ControllerEpoch: 1,
 	}
 
-	var topic model.TopicAssignment
+	var topic znode.TopicAssignment
 	for n := range partitions {
 		assignment := model.ReplicaAssignment{Replicas: []int32{1}}
-		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: assignment})
-		withZnode(snap, model.TopicPartitionStatePath(model.TP("t", n)), string(model.EncodePartitionState(leadership)))
+		topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{Partition: n, ReplicaAssignment: assignment})
+		withZnode(snap, znode.TopicPartitionStatePath(model.TP("t", n)), string(znode.EncodePartitionState(leadership)))
 	}
 	topic.Partitions[0].Removing = []int32{1}
 
-	withZnode(snap, model.TopicPath("t"), string(model.EncodeTopic(topic)))
-	return withZnode(snap, model.DeleteTopicPath("t"), "")
+	withZnode(snap, znode.TopicPath("t"), string(znode.EncodeTopic(topic)))
+	return withZnode(snap, znode.DeleteTopicPath("t"), "")
 }
 
 func TestEndlessWorkIsTheResultOfTheTrial(t *testing.T) {
 	for _, partitions := range []int32{2, 200} {
 		t.Run(fmt.Sprint(partitions, " partitions"), func(t *testing.T) {
 			stepsBefore := StepsTaken()
-			steps := []model.Change{brokerDown(2), {Do: "delete", Path: model.TopicPath("t")}}
+			steps := []finding.Change{brokerDown(2), {Do: "delete", Path: znode.TopicPath("t")}}
 			got, err := Failover(t.Context(), clusterWithLoop(partitions), steps)
 			if err != nil {
 				t.Fatal(err)

@@ -9,7 +9,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/util/progress"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // maxBlockers is the maximum number of znodes that StartupBlockers returns.
@@ -79,7 +79,7 @@ func newBisector(snap *state.Snapshot, cluster *state.Cluster, stepCounter *prog
 	b := &bisector{
 		suspects:     slices.DeleteFunc(SuspectTopics(cluster), isUnreadable),
 		suspectIndex: map[string]int{},
-		removed:      map[string]bool{model.ControllerPath: true},
+		removed:      map[string]bool{znode.ControllerPath: true},
 		stepCounter:  stepCounter,
 	}
 	for i, topic := range b.suspects {
@@ -94,7 +94,7 @@ func newBisector(snap *state.Snapshot, cluster *state.Cluster, stepCounter *prog
 	// that vendor's controller can. Such a znode must not be blamed.
 	for _, broker := range cluster.View().Brokers() {
 		if state.VendorProtocol(&broker) != "" && cluster.RunsVendorRelease() {
-			b.removed[model.BrokerIDPath(broker.ID)] = true
+			b.removed[znode.BrokerIDPath(broker.ID)] = true
 		}
 	}
 	return b
@@ -125,12 +125,12 @@ func (b *bisector) tryTakeover(n int) (failure, err error) {
 // blame returns the path of the znode that causes the given takeover failure. It returns "" if no
 // single znode is responsible.
 func (b *bisector) blame(failure error) (string, error) {
-	if decodeErr, ok := errors.AsType[*model.DecodeError](failure); ok {
+	if decodeErr, ok := errors.AsType[*znode.DecodeError](failure); ok {
 		return decodeErr.Path, nil
 	}
 
 	// A request under /admin is to blame if the takeover succeeds without it.
-	for _, request := range []string{model.PreferredReplicaElectionPath, model.ReassignPartitionsPath} {
+	for _, request := range []string{znode.PreferredReplicaElectionPath, znode.ReassignPartitionsPath} {
 		b.removed[request] = true
 		failureWithout, err := b.tryTakeover(len(b.suspects))
 		delete(b.removed, request)
@@ -164,5 +164,5 @@ func (b *bisector) blameTopic() (string, error) {
 	if failsWithoutTopics || neverFails {
 		return "", nil
 	}
-	return model.TopicPath(b.suspects[prefixLen-1]), nil
+	return znode.TopicPath(b.suspects[prefixLen-1]), nil
 }

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A blocker is a znode that keeps every broker from becoming the controller.
@@ -17,7 +18,7 @@ func withVendorBrokers(snap *state.Snapshot, ids ...int32) *state.Snapshot {
 	const registration = `{"version":3,"host":null,"port":-1,"jmx_port":-1,"endpoints":["PLAINTEXTSASL://b:6667"]}`
 	for _, id := range ids {
 		stat := model.Stat{Czxid: 1, EphemeralOwner: 1}
-		snap.Apply(model.Znode{Path: model.BrokerIDPath(id), Data: []byte(registration), Stat: stat})
+		snap.Apply(model.Znode{Path: znode.BrokerIDPath(id), Data: []byte(registration), Stat: stat})
 	}
 	return snap
 }
@@ -36,23 +37,23 @@ func TestStartupBlockersNameEachZnodeToBlame(t *testing.T) {
 		{name: "a broker ID is no integer", snap: withZnode(healthy(), badBroker, ""), want: []string{badBroker}},
 		{
 			name: "two znodes can't be parsed",
-			snap: withZnode(withZnode(healthy(), badBroker, ""), model.BrokerIDPath(5), "{"),
-			want: []string{model.BrokerIDPath(5), badBroker},
+			snap: withZnode(withZnode(healthy(), badBroker, ""), znode.BrokerIDPath(5), "{"),
+			want: []string{znode.BrokerIDPath(5), badBroker},
 		},
 		{
 			name: "a reassignment has no target replicas",
-			snap: withZnode(healthy(), model.ReassignPartitionsPath, moveToNoReplicas),
-			want: []string{model.ReassignPartitionsPath},
+			snap: withZnode(healthy(), znode.ReassignPartitionsPath, moveToNoReplicas),
+			want: []string{znode.ReassignPartitionsPath},
 		},
 		{
 			name: "a znode that the controller needs is unreadable",
-			snap: withUnreadable(withZnode(healthy(), badBroker, ""), model.DeleteTopicsPath),
+			snap: withUnreadable(withZnode(healthy(), badBroker, ""), znode.DeleteTopicsPath),
 		},
 		{name: "the controller runs a vendor's release", snap: withVendorBrokers(healthy(), 1, 2)},
 		{
 			name: "only another broker runs a vendor's release",
 			snap: withVendorBrokers(healthy(), 2),
-			want: []string{model.BrokerIDPath(2)},
+			want: []string{znode.BrokerIDPath(2)},
 		},
 	}
 	for _, tt := range tests {

@@ -9,9 +9,11 @@ import (
 	"kstate/internal/util/userfile"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
-// A step (model.Change) is something that happens to the cluster from outside the controller. Tree
+// A step (finding.Change) is something that happens to the cluster from outside the controller. Tree
 // files, which are saved clusters, list their steps as JSON:
 //
 //	{"steps": [
@@ -35,9 +37,9 @@ type After struct {
 }
 
 // ReadSteps decodes the "steps" field of the JSON document in r and ignores all other fields.
-func ReadSteps(r io.Reader) ([]model.Change, error) {
+func ReadSteps(r io.Reader) ([]finding.Change, error) {
 	var file struct {
-		Steps []model.Change `json:"steps"`
+		Steps []finding.Change `json:"steps"`
 	}
 	var text bytes.Buffer // what was read so far, to locate an error in
 
@@ -53,7 +55,7 @@ func ReadSteps(r io.Reader) ([]model.Change, error) {
 
 // Do applies one step, runs the controller until it is idle and returns the resulting state. Call
 // TakeOver first.
-func (c *Copy) Do(step model.Change) (*After, error) {
+func (c *Copy) Do(step finding.Change) (*After, error) {
 	after := &After{}
 	if err := c.applyStep(&step, after); err != nil {
 		return nil, fmt.Errorf("step %s: %w", step.Do, err)
@@ -71,11 +73,11 @@ func (c *Copy) Do(step model.Change) (*After, error) {
 
 // applyStep applies step to c. For some requests, it records the controller's response in after.
 // The caller must run the controller afterwards, because it may not have reacted yet.
-func (c *Copy) applyStep(step *model.Change, after *After) error {
+func (c *Copy) applyStep(step *finding.Change, after *After) error {
 	switch step.Do {
 	// Something happens to a broker.
 	case "broker_down":
-		return c.applyOp(server.Delete(c.stripChroot(model.BrokerIDPath(step.Broker)), server.AnyVersion))
+		return c.applyOp(server.Delete(c.stripChroot(znode.BrokerIDPath(step.Broker)), server.AnyVersion))
 	case "broker_up":
 		c.brokers.applyStep(step)
 		return c.registerBroker(step.Broker)
@@ -143,13 +145,13 @@ func (c *Copy) registerBroker(id int32) error {
 	}
 	broker := &model.Broker{ID: id, Endpoints: []model.Endpoint{endpoint}}
 
-	data := model.EncodeBroker(broker, formatVersion, noJMXPort, timestampMillis)
-	return c.applyOp(server.Create(c.stripChroot(model.BrokerIDPath(id)), data, server.Ephemeral))
+	data := znode.EncodeBroker(broker, formatVersion, noJMXPort, timestampMillis)
+	return c.applyOp(server.Create(c.stripChroot(znode.BrokerIDPath(id)), data, server.Ephemeral))
 }
 
 // stripChroot strips the cluster's chroot from path, if present. Steps may give paths with or without it.
 func (c *Copy) stripChroot(path string) string {
-	if stripped, ok := model.StripChroot(c.origin.Chroot, path); ok {
+	if stripped, ok := znode.StripChroot(c.origin.Chroot, path); ok {
 		return stripped
 	}
 	return path

@@ -6,13 +6,14 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file implements the simulation steps in which a broker contacts the controller.
 
 // queueBrokerResponse queues a broker's StopReplica or LeaderAndIsr response as an input for the
 // controller. The step maps partition names to error names, as in {"orders-0": "NONE"}.
-func (c *Copy) queueBrokerResponse(step *model.Change) error {
+func (c *Copy) queueBrokerResponse(step *finding.Change) error {
 	results, err := parsePartitionErrors(step.Partitions)
 	if err != nil {
 		return err
@@ -68,7 +69,7 @@ func deletionRequestFor(results []model.PartitionError) *model.StopReplicaReques
 
 // alterPartition simulates a leader proposing a new ISR, and records the error code in after. The
 // request carries the current epochs, unless the step overrides the partition epoch.
-func (c *Copy) alterPartition(step *model.Change, after *After) error {
+func (c *Copy) alterPartition(step *finding.Change, after *After) error {
 	tp, err := model.ParseTopicPartition(step.Partition)
 	if err != nil {
 		return err
@@ -109,7 +110,7 @@ func (c *Copy) alterPartition(step *model.Change, after *After) error {
 
 // controlledShutdown simulates a broker asking to shut down. It records in after either the error
 // or the partitions that the broker still leads.
-func (c *Copy) controlledShutdown(step *model.Change, after *After) {
+func (c *Copy) controlledShutdown(step *finding.Change, after *After) {
 	request := &model.ControlledShutdown{BrokerID: step.Broker, BrokerEpoch: c.brokerEpoch(step.Broker)}
 	reply := c.sendRequest(request)
 	response, ok := reply.(*model.ControlledShutdownResponse)

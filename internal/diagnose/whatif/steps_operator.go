@@ -10,13 +10,16 @@ import (
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file implements the simulation steps in which an operator moves leaders or replicas.
 
 // electLeaders sends an ElectLeaders request for the partitions that step names. The election is a
 // preferred one unless the step asks for an unclean one.
-func (c *Copy) electLeaders(step *model.Change) error {
+func (c *Copy) electLeaders(step *finding.Change) error {
 	names := []string{step.Partition}
 	if step.Partitions != nil {
 		if err := json.Unmarshal(step.Partitions, &names); err != nil {
@@ -57,8 +60,8 @@ func (c *Copy) electAllPreferred() error {
 	}
 
 	c.noteOperatorAction()
-	data := model.EncodePreferredReplicaElection(toElect)
-	return c.applyOp(server.Create(model.PreferredReplicaElectionPath, data, server.Persistent))
+	data := znode.EncodePreferredReplicaElection(toElect)
+	return c.applyOp(server.Create(znode.PreferredReplicaElectionPath, data, server.Persistent))
 }
 
 // preferredReplicaIsUnfit reports whether the real cluster has shown that tp's preferred replica is
@@ -79,7 +82,7 @@ func (c *Copy) balanceLeaders() {
 		cluster.Asked = c.brokers.original
 		cluster.Releases = c.brokers.original.Releases()
 	}
-	plan := leaders.Plan(cluster, model.MoveLeaders{Goal: model.BalanceLeaders})
+	plan := leaders.Plan(cluster, command.MoveLeaders{Goal: command.BalanceLeaders})
 
 	rollout := leaders.NewRollout(plan.What, leaders.Batches(plan.Changes, len(plan.Changes)))
 	for rollout.Batch() != nil {
@@ -106,7 +109,7 @@ func (c *Copy) runBatch(rollout *leaders.Rollout) {
 
 // reassign sends an AlterPartitionReassignments request and records the error codes in after. The
 // step maps each partition's name to its target replicas, or to null to cancel its reassignment.
-func (c *Copy) reassign(step *model.Change, after *After) error {
+func (c *Copy) reassign(step *finding.Change, after *After) error {
 	var targets map[string][]int32
 	if err := json.Unmarshal(step.Partitions, &targets); err != nil {
 		return err

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file previews what stopping a broker does to each partition. The caller forks a Copy, calls
@@ -75,7 +76,7 @@ func (c *Copy) StopResults(before *Copy, d *Difference) (results []model.Preview
 		results = append(results, result)
 	}
 
-	slices.SortStableFunc(results, func(a, b model.PreviewResult) int { return model.InternalLast(a.Topic, b.Topic) })
+	slices.SortStableFunc(results, func(a, b model.PreviewResult) int { return finding.InternalLast(a.Topic, b.Topic) })
 	return results
 }
 

@@ -6,6 +6,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file makes the Copies that simulate brokers but don't continue with the current controller.
@@ -14,7 +16,7 @@ import (
 // Successor simulates the given steps and a controller failover on a Copy of snap, which it returns.
 // The new controller takes over as soon as a step makes that possible, or else after the last step.
 // The snapshot may hold just some of the cluster's topics.
-func Successor(snap *state.Snapshot, whole *state.Cluster, steps []model.Change) (*Copy, error) {
+func Successor(snap *state.Snapshot, whole *state.Cluster, steps []finding.Change) (*Copy, error) {
 	return startSuccessor(snap, brokersOf(snap, whole), steps)
 }
 
@@ -27,7 +29,7 @@ func NewTerm(snap *state.Snapshot, whole *state.Cluster, w model.Withdrawal) (*C
 
 // startSuccessor is like Successor, but uses the brokers b. It queues the given inputs before the
 // new controller starts to run.
-func startSuccessor(snap *state.Snapshot, b *brokers, steps []model.Change, inputs ...model.Input) (*Copy, error) {
+func startSuccessor(snap *state.Snapshot, b *brokers, steps []finding.Change, inputs ...model.Input) (*Copy, error) {
 	c, err := NewFailover(snap)
 	if err != nil {
 		return nil, err
@@ -49,7 +51,7 @@ func startSuccessor(snap *state.Snapshot, b *brokers, steps []model.Change, inpu
 // stepsBeforeTakeover returns the number of steps to apply before a new controller takes over. The
 // takeover follows the first step that changes /controller. Failing that, it follows the first step
 // that starts a broker, or else the last step.
-func stepsBeforeTakeover(steps []model.Change) int {
+func stepsBeforeTakeover(steps []finding.Change) int {
 	if i := slices.IndexFunc(steps, changesControllerZnode); i >= 0 {
 		return i + 1
 	}
@@ -59,16 +61,16 @@ func stepsBeforeTakeover(steps []model.Change) int {
 	return len(steps)
 }
 
-func changesControllerZnode(step model.Change) bool { return step.Path == model.ControllerPath }
+func changesControllerZnode(step finding.Change) bool { return step.Path == znode.ControllerPath }
 
-func startsBroker(step model.Change) bool { return step.Do == "broker_up" }
+func startsBroker(step finding.Change) bool { return step.Do == "broker_up" }
 
 // takeOverAfter applies steps, then starts the controller with inputs in its queue and runs the
 // simulation until it is idle. It returns an error if the takeover fails.
-func (c *Copy) takeOverAfter(steps []model.Change, inputs []model.Input) error {
+func (c *Copy) takeOverAfter(steps []finding.Change, inputs []model.Input) error {
 	for i := range steps {
 		// NewFailover has usually removed /controller already, in which case the step would fail.
-		if changesControllerZnode(steps[i]) && !c.znodeExists(model.ControllerPath) {
+		if changesControllerZnode(steps[i]) && !c.znodeExists(znode.ControllerPath) {
 			continue
 		}
 		if err := c.applyStep(&steps[i], &After{}); err != nil {
@@ -112,7 +114,7 @@ func (c *Copy) nextController(filter PartitionFilter, cluster *state.Cluster) (*
 
 // Unattended applies the given steps to a Copy of snap that has no controller, and returns the
 // Copy. Each step must be a znode change.
-func Unattended(snap *state.Snapshot, whole *state.Cluster, steps []model.Change) (*Copy, error) {
+func Unattended(snap *state.Snapshot, whole *state.Cluster, steps []finding.Change) (*Copy, error) {
 	c, _, err := load(snap, controllerStays)
 	if err != nil {
 		return nil, err

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // A new controller can make a clean election that still loses records, if the ISR in ZooKeeper is misleading.
@@ -17,14 +17,14 @@ func TestFailoverReportsPossibleLosses(t *testing.T) {
 	tests := []struct {
 		name  string
 		snap  *state.Snapshot
-		steps []model.Change
+		steps []finding.Change
 		want  map[string]string
 	}{
 		{name: "half-deleted topic", snap: smallCluster(leaderless, withISR(2)), want: halfDeleted},
 		{
 			name:  "half-deleted topic whose new leader goes down",
 			snap:  smallCluster(leaderless, withISR(2)),
-			steps: []model.Change{brokerDown(2)},
+			steps: []finding.Change{brokerDown(2)},
 			want:  halfDeleted,
 		},
 		{
@@ -34,7 +34,7 @@ func TestFailoverReportsPossibleLosses(t *testing.T) {
 		},
 		{name: "leader has just died", snap: smallCluster(ledBy(3), withISR(3, 1))},
 		{name: "ordinary outage", snap: smallCluster(leaderless, withISR(3))},
-		{name: "end of an ordinary outage", snap: smallCluster(leaderless, withISR(3)), steps: []model.Change{brokerUp(3)}},
+		{name: "end of an ordinary outage", snap: smallCluster(leaderless, withISR(3)), steps: []finding.Change{brokerUp(3)}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

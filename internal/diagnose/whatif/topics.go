@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file finds the topics that matter to a starting controller, so that a simulation of a
@@ -44,8 +45,8 @@ func UnsettledTopics(cluster *state.Cluster) map[string]bool {
 
 // RequestedTopics returns the topics named in a pending reassignment or preferred election request under /admin.
 func RequestedTopics(cluster *state.Cluster) map[string]bool {
-	reassignments, _ := cluster.Znode(model.ReassignPartitionsPath)
-	elections, _ := cluster.Znode(model.PreferredReplicaElectionPath)
+	reassignments, _ := cluster.Znode(znode.ReassignPartitionsPath)
+	elections, _ := cluster.Znode(znode.PreferredReplicaElectionPath)
 	return state.RequestedTopics(reassignments, elections)
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // These tests cover the basics of NewFailover: a new controller takes over a saved cluster, and then handles
@@ -55,7 +56,7 @@ func mustTakeOver(t *testing.T, tree string) (*Copy, *Takeover) {
 	return c, c.TakeOver()
 }
 
-func mustDo(t *testing.T, c *Copy, step model.Change) *After {
+func mustDo(t *testing.T, c *Copy, step finding.Change) *After {
 	t.Helper()
 	after, err := c.Do(step)
 	if err != nil {
@@ -99,7 +100,7 @@ func TestDoAppliesStepsBelowChroot(t *testing.T) {
 	c, _ := mustTakeOver(t, treeFile(""))
 
 	// Stop both brokers, one of them by a path that includes the chroot. Then start broker 2 again.
-	mustDo(t, c, model.Change{Do: "delete", Path: "/kafka/brokers/ids/1"})
+	mustDo(t, c, finding.Change{Do: "delete", Path: "/kafka/brokers/ids/1"})
 	mustDo(t, c, brokerDown(2))
 	after := mustDo(t, c, brokerUp(2))
 
@@ -117,7 +118,7 @@ func TestDoRejectsImpossibleSteps(t *testing.T) {
 	if _, err := c.Do(brokerDown(9)); err == nil || !strings.Contains(err.Error(), "NONODE") {
 		t.Errorf("stopping an unknown broker: got the error %v, want NONODE", err)
 	}
-	if _, err := c.Do(model.Change{Do: "dance"}); err == nil {
+	if _, err := c.Do(finding.Change{Do: "dance"}); err == nil {
 		t.Error("an unknown step succeeded, want an error")
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -37,8 +38,8 @@ func TestNewZnodesInheritParentACL(t *testing.T) {
 	out = op.run(createTopicX + " --zookeeper-digest ops:other --override zookeeper.set.acl=true")
 	checkStdout(t, out, clitest.ExitOK, "acl digest:kafka:cdrwa, digest:ops:cdrwa, world:anyone:r")
 	checkOmits(t, "stdout", out.Out, "may create")
-	checkZnodeExists(t, store, model.TopicPath("x"))
-	checkZnodeExists(t, store, model.TopicConfigPath("x"))
+	checkZnodeExists(t, store, znode.TopicPath("x"))
+	checkZnodeExists(t, store, znode.TopicConfigPath("x"))
 
 	// The brokers' user can create its partitions.
 	asBroker, err := zkwatch.Dial(t.Context(), zkwatch.Options{Servers: addr, Digest: "kafka:secret", Gate: zkwatch.Admin()})
@@ -46,7 +47,7 @@ func TestNewZnodesInheritParentACL(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer asBroker.Close()
-	create := model.Op{Kind: model.OpCreate, Path: model.TopicPath("x") + "/partitions"}
+	create := model.Op{Kind: model.OpCreate, Path: znode.TopicPath("x") + "/partitions"}
 	if err := asBroker.Gate().Permit(create); err != nil {
 		t.Fatal(err)
 	}
@@ -69,7 +70,7 @@ func TestSetACLOnOpenClusterNeedsLogin(t *testing.T) {
 // A controller's znodes belong to the user it logs in as, so that must be the brokers' user.
 func TestControlMustLogInAsBrokersUser(t *testing.T) {
 	t.Parallel()
-	tree := &state.File{Znodes: []state.Znode{{Path: model.BrokersPath}, {Path: model.BrokerIDsPath}}}
+	tree := &state.File{Znodes: []state.Znode{{Path: znode.BrokersPath}, {Path: znode.BrokerIDsPath}}}
 	_, addr := labtest.ServeTree(t, tree, worldReadable)
 	line := "control --headless --listener 127.0.0.1:0 --override zookeeper.set.acl=true --zookeeper " + addr
 

@@ -13,6 +13,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A command that changes a cluster first prints a plan. This test runs such commands in random order
@@ -165,8 +166,8 @@ func describeCluster(snap *state.Snapshot) string {
 	cluster := state.ClusterOf(snap)
 	var text strings.Builder
 	fmt.Fprintln(&text, "controller", cluster.Controller().ID, "epoch", cluster.Controller().Epoch)
-	fmt.Fprintln(&text, "admin znodes", len(cluster.Children(model.AdminPath)))
-	fmt.Fprintln(&text, "pending deletions", len(cluster.Children(model.DeleteTopicsPath)))
+	fmt.Fprintln(&text, "admin znodes", len(cluster.Children(znode.AdminPath)))
+	fmt.Fprintln(&text, "pending deletions", len(cluster.Children(znode.DeleteTopicsPath)))
 	for topic := range cluster.View().Topics() {
 		for n, partition := range topic.Partitions() {
 			isr := slices.Sorted(slices.Values(partition.ISR()))

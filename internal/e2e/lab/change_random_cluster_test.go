@@ -16,6 +16,7 @@ import (
 	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file generates the clusters and commands for TestPlansPredictLiveCluster.
@@ -101,11 +102,11 @@ func isCrashHandled(snap *state.Snapshot) bool {
 
 // createLeaderlessTopic creates a topic whose only replica is on a broker that is down.
 func createLeaderlessTopic(t *testing.T, store *server.Store, deadBroker int32, protocol model.InterBrokerProtocol) {
-	topic := model.TopicAssignment{Partitions: assignmentOf([]int32{deadBroker})}
+	topic := znode.TopicAssignment{Partitions: assignmentOf([]int32{deadBroker})}
 	if protocol.TopicIDs() {
 		topic.ID = model.Uuid{15: 9} // any ID will do
 	}
-	mustCreateZnode(t, store, "/kafka"+model.TopicPath("never-led"), model.EncodeTopic(topic))
+	mustCreateZnode(t, store, "/kafka"+znode.TopicPath("never-led"), znode.EncodeTopic(topic))
 }
 
 func (c *randomCluster) anyTopic() string { return c.topics[c.rand.IntN(len(c.topics))] }

@@ -11,6 +11,9 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // A cluster can change while a command waits at its confirmation prompt. The command must then
@@ -54,7 +57,7 @@ func drainAndSaveOrder(c busyCluster) {
 func leaveMigrationZnode(c busyCluster) {
 	const leftover = `{"version":0,"kraft_metadata_offset":-1,"kraft_controller_id":-1,` +
 		`"kraft_metadata_epoch":-1,"kraft_controller_epoch":-1}`
-	c.Do(model.WriteZnode{Path: model.MigrationPath, Data: []byte(leftover)})
+	c.Do(command.WriteZnode{Path: znode.MigrationPath, Data: []byte(leftover)})
 }
 
 // A disturbance is something that happens while the prompt is waiting.
@@ -76,9 +79,9 @@ var disturbances = []disturbance{
 		c.op.apply(clitest.ExitOK, "topics create --topic t --replica-assignment "+eachOnBrokers1And2)
 	}},
 	{name: "other reassignments complete", cause: func(c busyCluster) {
-		c.Do(model.HealBroker{Broker: 4})
+		c.Do(command.HealBroker{Broker: 4})
 		c.op.apply(clitest.ExitOK, "reassign --topic t --partition 0 --replicas 2,4")
-		c.Await("moving-0 has been reassigned", func(f *model.Frame) bool {
+		c.Await("moving-0 has been reassigned", func(f *frame.Frame) bool {
 			return !f.View.IsBeingReassigned(model.TP("moving", 0))
 		})
 	}},
@@ -86,7 +89,7 @@ var disturbances = []disturbance{
 		c.op.apply(clitest.ExitOK, "controller move --accept-data-loss") // a partition is offline
 	}},
 	{name: "a log grows and another topic is created", harmless: true, cause: func(c busyCluster) {
-		c.Do(model.Produce{TopicPartition: model.TP("t", 0), Records: 10, Size: 10})
+		c.Do(command.Produce{TopicPartition: model.TP("t", 0), Records: 10, Size: 10})
 		c.op.apply(clitest.ExitOK, "topics create --topic other --replica-assignment 2:3,2:3,2:3")
 	}},
 }

@@ -9,6 +9,7 @@ import (
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // An operator who interrupts a command may run it again while the cluster is still working on the
@@ -44,7 +45,7 @@ func TestRepeatedChangeIsNotReportedDone(t *testing.T) {
 			cluster, op := startLabWithTopicT(t)
 			cluster.broker(3).SetBehavior(clitest.Lagging)
 			interruptAfterWrite(t, op, tt.line)
-			cluster.Await("t-0 is being reassigned", func(f *model.Frame) bool {
+			cluster.Await("t-0 is being reassigned", func(f *frame.Frame) bool {
 				return f.View.IsBeingReassigned(model.TP("t", 0)) && labtest.Idle(f)
 			})
 

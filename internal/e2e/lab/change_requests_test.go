@@ -10,6 +10,7 @@ import (
 	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // With --bootstrap-server, a command sends its change as a request to the controller, here "kstate
@@ -51,10 +52,10 @@ func (c requestCluster) killPreferredLeaderOfT1(t *testing.T) {
 	c.brokers.Broker(2).Kill()
 	wait.For(t, "broker 2 is gone", func() bool { return !znodeExists(c.store, "/kafka/brokers/ids/2") })
 
-	statePath := "/kafka" + model.TopicPartitionStatePath(model.TP("t", 1))
+	statePath := "/kafka" + znode.TopicPartitionStatePath(model.TP("t", 1))
 	wait.For(t, "broker 3 leads t-1", func() bool {
 		data, _, _ := c.store.Get(statePath)
-		leadership, _, err := model.DecodePartitionState(statePath, data)
+		leadership, _, err := znode.DecodePartitionState(statePath, data)
 		return err == nil && leadership.Leader == 3
 	})
 }

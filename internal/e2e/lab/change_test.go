@@ -9,6 +9,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // These tests run the commands that change a cluster by writing znodes. The lab has a working controller,
@@ -64,7 +65,7 @@ func reassignPartition(t *testing.T, cluster labCluster, op operator) {
 	if !slices.Equal(assignment.Replicas, []int32{3, 2}) || assignment.IsBeingReassigned() {
 		t.Errorf("new-0 has the assignment %+v, want a completed move to 3,2", assignment)
 	}
-	cluster.Await("new-0 is in sync", func(f *model.Frame) bool {
+	cluster.Await("new-0 is in sync", func(f *frame.Frame) bool {
 		leadership := f.View.Leadership(new0)
 		return leadership != nil && len(leadership.ISR) == 2
 	})
@@ -113,14 +114,14 @@ func moveController(t *testing.T, cluster labCluster, op operator) {
 
 	mustComplete(t, op, "controller move")
 
-	cluster.Await("the controller epoch has increased", func(f *model.Frame) bool {
+	cluster.Await("the controller epoch has increased", func(f *frame.Frame) bool {
 		return f.Controller.Epoch == oldEpoch+1 && labtest.Idle(f)
 	})
 }
 
 func deleteTopic(t *testing.T, cluster labCluster, op operator) {
 	mustComplete(t, op, "topics delete --topic new")
-	cluster.Await("the topic is gone", func(f *model.Frame) bool { return !f.View.KnowsTopic("new") })
+	cluster.Await("the topic is gone", func(f *frame.Frame) bool { return !f.View.KnowsTopic("new") })
 
 	repeated := op.apply(clitest.ExitError, "topics delete --topic new")
 	checkNotWritten(t, repeated)

@@ -10,7 +10,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // newRackedTree returns the znodes of a healthy cluster. Brokers 1 and 2 are in rack a, broker 3 in
@@ -21,16 +21,16 @@ func newRackedTree() *state.File {
 	znodes := clitest.ClusterZnodes(int32(len(racks)), 1, len(replicas), func(_, partition int) ([]int32, int32) {
 		return replicas[partition], replicas[partition][0]
 	})
-	znodes = append(znodes, server.Znode{Path: model.ControllerPath, Data: clitest.ControllerData()})
+	znodes = append(znodes, server.Znode{Path: znode.ControllerPath, Data: clitest.ControllerData()})
 
 	tree := &state.File{Config: state.DefaultConfig()}
 	for _, node := range znodes {
-		ref := model.ParsePath(node.Path)
-		if ref.Kind == model.BrokerZnode {
+		ref := znode.ParsePath(node.Path)
+		if ref.Kind == znode.BrokerZnode {
 			// Insert the rack after the registration's opening brace.
 			node.Data = fmt.Appendf(nil, `{"rack":%q,%s`, racks[ref.Broker], node.Data[1:])
 		}
-		ephemeral := ref.Kind == model.BrokerZnode || ref.Kind == model.ControllerZnode
+		ephemeral := ref.Kind == znode.BrokerZnode || ref.Kind == znode.ControllerZnode
 		tree.Znodes = append(tree.Znodes, state.Znode{Path: node.Path, Data: node.Data, Ephemeral: ephemeral})
 	}
 	return tree
@@ -116,7 +116,7 @@ func TestCheckIfSeveralBrokersAreDown(t *testing.T) {
 // A broker's rack is in its registration, so the rack of a broker that is down is unknown.
 func TestCheckIfRackIsDownSkipsDeadBroker(t *testing.T) {
 	tree := newRackedTree()
-	tree.Znodes = slices.DeleteFunc(tree.Znodes, func(z state.Znode) bool { return z.Path == model.BrokerIDPath(2) })
+	tree.Znodes = slices.DeleteFunc(tree.Znodes, func(z state.Znode) bool { return z.Path == znode.BrokerIDPath(2) })
 
 	out := runKstateWithInput(t, encodeTree(t, tree), "check --tree - --if-down-rack a --override min.insync.replicas=3")
 

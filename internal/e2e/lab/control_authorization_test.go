@@ -11,7 +11,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests cover authorization on the listeners of "kstate control". Their clients don't log in, and so
@@ -99,5 +99,5 @@ func tryForbiddenChanges(t *testing.T, admin *kadm.Client, store *server.Store, 
 	_, err = admin.ElectLeaders(clitest.TimeoutContext(t), kadm.ElectPreferredReplica, nil)
 	checkErrorIs(t, "ElectLeaders", err, kerr.ClusterAuthorizationFailed)
 
-	checkNoZnode(t, store, model.DeleteTopicPath(topic))
+	checkNoZnode(t, store, znode.DeleteTopicPath(topic))
 }

@@ -13,6 +13,9 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -20,7 +23,7 @@ import (
 // own controller plays the part of Kafka's:
 //
 //	err := runControl(t.Context(), t, newControlOptions(t, cluster), func(dash dashboard) {
-//		plan := dash.plan(model.TakeOver{})
+//		plan := dash.plan(command.TakeOver{})
 //		outcome := dash.confirm(plan)
 //	})
 
@@ -32,8 +35,8 @@ const (
 
 // currentController returns the ID in /controller, or model.NoBroker.
 func currentController(store *server.Store) int32 {
-	data, _, _ := store.Get(model.ControllerPath)
-	id, present, _ := model.DecodeController(model.ControllerPath, data)
+	data, _, _ := store.Get(znode.ControllerPath)
+	id, present, _ := znode.DecodeController(znode.ControllerPath, data)
 	if !present {
 		return model.NoBroker
 	}
@@ -79,10 +82,10 @@ type dashboard struct {
 }
 
 // waitFor returns the first new frame that meets a condition.
-func (d dashboard) waitFor(goal string, condition func(*model.Frame) bool) *model.Frame {
+func (d dashboard) waitFor(goal string, condition func(*frame.Frame) bool) *frame.Frame {
 	d.t.Helper()
 	timeout := time.After(clitest.Timeout)
-	var f model.Frame
+	var f frame.Frame
 	for {
 		select {
 		case f = <-d.Frames:
@@ -96,42 +99,42 @@ func (d dashboard) waitFor(goal string, condition func(*model.Frame) bool) *mode
 }
 
 // requestFrame sends a harmless command, so that a new frame arrives even if the controller is idle.
-func (d dashboard) requestFrame() { d.Do(model.KeepPaused{}) }
+func (d dashboard) requestFrame() { d.Do(command.KeepPaused{}) }
 
 // plan sends a command that changes the cluster, and returns the plan that awaits confirmation.
-func (d dashboard) plan(cmd model.Command) *model.Plan {
+func (d dashboard) plan(cmd command.Command) *command.Plan {
 	d.t.Helper()
 	d.requestFrame()
-	previous := d.waitFor("the znodes", func(f *model.Frame) bool { return f.Znodes != nil }).Plan
+	previous := d.waitFor("the znodes", func(f *frame.Frame) bool { return f.Znodes != nil }).Plan
 	d.Do(cmd)
-	return d.waitFor("a plan", func(f *model.Frame) bool { return f.Plan != previous }).Plan
+	return d.waitFor("a plan", func(f *frame.Frame) bool { return f.Plan != previous }).Plan
 }
 
-func (d dashboard) confirmWithoutWaiting(plan *model.Plan) {
-	d.Do(model.Consent{Number: plan.Number, Typed: plan.Confirm})
+func (d dashboard) confirmWithoutWaiting(plan *command.Plan) {
+	d.Do(command.Consent{Number: plan.Number, Typed: plan.Confirm})
 }
 
 // confirm confirms a plan, waits until the change has ended, and returns the last line of its outcome.
-func (d dashboard) confirm(plan *model.Plan) string {
+func (d dashboard) confirm(plan *command.Plan) string {
 	d.t.Helper()
 	d.confirmWithoutWaiting(plan)
-	shown := d.waitFor(plan.What, func(f *model.Frame) bool { return f.Outcome != nil && f.Outcome.Done })
+	shown := d.waitFor(plan.What, func(f *frame.Frame) bool { return f.Outcome != nil && f.Outcome.Done })
 	lines := shown.Outcome.Lines
 	return lines[len(lines)-1].Text
 }
 
 // waitForPausedStep waits until the controller is paused at a step.
-func (d dashboard) waitForPausedStep() *model.Frame {
+func (d dashboard) waitForPausedStep() *frame.Frame {
 	d.t.Helper()
 	d.requestFrame()
-	return d.waitFor("a paused step", func(f *model.Frame) bool { return f.Run == model.Paused && f.PendingStep != nil })
+	return d.waitFor("a paused step", func(f *frame.Frame) bool { return f.Run == frame.Paused && f.PendingStep != nil })
 }
 
 // step advances the paused controller from the given frame, and waits until it has paused again.
-func (d dashboard) step(from *model.Frame, size model.Grain) *model.Frame {
+func (d dashboard) step(from *frame.Frame, size model.Grain) *frame.Frame {
 	d.t.Helper()
-	d.Do(model.StepBy{Grain: size, Position: from.Position, Confirms: from.Unconfirmed != nil})
-	return d.waitFor("the next pause", func(f *model.Frame) bool {
-		return f.Run == model.Paused && f.Position > from.Position
+	d.Do(command.StepBy{Grain: size, Position: from.Position, Confirms: from.Unconfirmed != nil})
+	return d.waitFor("the next pause", func(f *frame.Frame) bool {
+		return f.Run == frame.Paused && f.Position > from.Position
 	})
 }

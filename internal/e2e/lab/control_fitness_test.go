@@ -5,7 +5,7 @@ import (
 
 	"kstate/internal/lab/broker"
 	"kstate/internal/testkit/clitest"
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // A controller that every broker rejects would leave the cluster without a working one. Here, AwaitStderr
@@ -14,7 +14,7 @@ func TestControlTakesOverOnlyIfABrokerAcceptsIt(t *testing.T) {
 	t.Parallel()
 	cluster := startLab(t)
 	for _, id := range cluster.brokerIDs() {
-		cluster.broker(id).SetBehavior(broker.Behavior{Mode: model.Refusing})
+		cluster.broker(id).SetBehavior(broker.Behavior{Mode: command.Refusing})
 	}
 
 	// --take-over fails, and leaves the existing controller in place.
@@ -29,7 +29,7 @@ func TestControlTakesOverOnlyIfABrokerAcceptsIt(t *testing.T) {
 
 	// One broker that accepts connections is enough. If it denies client requests, kstate must be told
 	// what it can't ask.
-	cluster.broker(1).SetBehavior(broker.Behavior{Mode: model.Denying})
+	cluster.broker(1).SetBehavior(broker.Behavior{Mode: command.Denying})
 	unsure := startControl(t, cluster.addr(), "--inter-broker-protocol", "3.9")
 	unsure.AwaitStderr(`cannot take over: .*--override authorizer.class.name=.*--override delete.topic.enable=`)
 	unsure.Wait()

@@ -10,6 +10,9 @@ import (
 	"kstate/internal/lab/broker"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // A dead broker starts while kstate, as the controller, is paused at a random step of deleting the topic
@@ -54,9 +57,9 @@ func randomRestartCase(seed uint64) restartCase {
 }
 
 func testRestartDuringDeletion(t *testing.T, tc restartCase) {
-	orders := model.CreateTopic{Topic: "orders", Partitions: 1, ReplicationFactor: 2}
-	unrelated := model.CreateTopic{Topic: "unrelated", Partitions: 1, ReplicationFactor: restartCaseBrokers}
-	cluster := startLabWith(t, lab.Options{Brokers: restartCaseBrokers, Topics: []model.CreateTopic{orders, unrelated}})
+	orders := command.CreateTopic{Topic: "orders", Partitions: 1, ReplicationFactor: 2}
+	unrelated := command.CreateTopic{Topic: "unrelated", Partitions: 1, ReplicationFactor: restartCaseBrokers}
+	cluster := startLabWith(t, lab.Options{Brokers: restartCaseBrokers, Topics: []command.CreateTopic{orders, unrelated}})
 	const partitions, replicas = 2, 6 // of both topics together
 	cluster.AwaitOnline(partitions, replicas)
 
@@ -83,7 +86,7 @@ func testRestartDuringDeletion(t *testing.T, tc restartCase) {
 	})
 
 	// Whether or not the topic has survived, the caches must agree with each other and with ZooKeeper.
-	topicExists := znodeExists(cluster.store(), model.TopicPath("orders"))
+	topicExists := znodeExists(cluster.store(), znode.TopicPath("orders"))
 	wait.For(t, "the same metadata as in ZooKeeper", func() bool {
 		topicCached := slices.Contains(restarted.Snapshot().Cached, model.TP("orders", 0))
 		return cacheSamePartitions(restarted, neighbor) && topicCached == topicExists
@@ -116,9 +119,9 @@ func endPausedDeletion(dash dashboard, ending deletionEnding) {
 	}
 
 	if ending == completeDeletion && stepIsValid {
-		dash.Do(model.Continue{})
+		dash.Do(command.Continue{})
 	} else {
-		dash.Do(model.DropStep{})
+		dash.Do(command.DropStep{})
 	}
-	dash.waitFor("the end of the deletion", func(f *model.Frame) bool { return f.Outcome.Done })
+	dash.waitFor("the end of the deletion", func(f *frame.Frame) bool { return f.Outcome.Done })
 }

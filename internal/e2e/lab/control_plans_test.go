@@ -7,6 +7,8 @@ import (
 
 	"kstate/internal/testkit/clitest"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // Each change made from the dashboard of "kstate control" must show a plan, wait for confirmation,
@@ -14,20 +16,20 @@ import (
 func TestControlPlansAndAuditsEveryChange(t *testing.T) {
 	t.Parallel()
 	cluster := startLab(t)
-	cluster.Do(model.CreateTopic{Topic: "__consumer_offsets", Partitions: 1, ReplicationFactor: 3})
+	cluster.Do(command.CreateTopic{Topic: "__consumer_offsets", Partitions: 1, ReplicationFactor: 3})
 	options := newControlOptions(t, cluster)
 
 	topicT := model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "t"}}
-	commands := []model.Command{
-		model.TakeOver{},
-		model.CreateTopic{Topic: "t", Assignment: [][]int32{{1, 2}}},
-		model.Reassign{TopicPartition: model.TP("t", 0), Target: []int32{3, 1}},
-		model.RunElection{Strategy: model.PreferredStrategy, Scope: topicT},
-		model.Reassign{TopicPartition: model.TP("t", 0), Target: []int32{1, 3}},
-		model.RunElection{Strategy: model.OfflineStrategy, Scope: topicT},
-		model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}, Scope: topicT},
-		model.AddPartitions{Topic: "t", Total: 2},
-		model.DeleteTopic{Topic: "t"},
+	commands := []command.Command{
+		command.TakeOver{},
+		command.CreateTopic{Topic: "t", Assignment: [][]int32{{1, 2}}},
+		command.Reassign{TopicPartition: model.TP("t", 0), Target: []int32{3, 1}},
+		command.RunElection{Strategy: model.PreferredStrategy, Scope: topicT},
+		command.Reassign{TopicPartition: model.TP("t", 0), Target: []int32{1, 3}},
+		command.RunElection{Strategy: model.OfflineStrategy, Scope: topicT},
+		command.MoveLeaders{Goal: command.DrainLeaders, Brokers: []int32{1}, Scope: topicT},
+		command.AddPartitions{Topic: "t", Total: 2},
+		command.DeleteTopic{Topic: "t"},
 	}
 
 	var wantAudited []string
@@ -42,22 +44,22 @@ func TestControlPlansAndAuditsEveryChange(t *testing.T) {
 		}
 
 		// An internal topic can't be deleted.
-		plan := dash.plan(model.DeleteTopic{Topic: "__consumer_offsets"})
+		plan := dash.plan(command.DeleteTopic{Topic: "__consumer_offsets"})
 		if plan.Refused() == "" {
 			t.Error("the plan to delete __consumer_offsets was not refused")
 		}
 
 		// A change that is still unfinished when kstate quits must be recorded too.
-		dash.Do(model.Pause{AtBreakpoint: true}) // so that it outlasts the broker's death below
-		plan = dash.plan(model.DeleteTopic{Topic: "orders"})
+		dash.Do(command.Pause{AtBreakpoint: true}) // so that it outlasts the broker's death below
+		plan = dash.plan(command.DeleteTopic{Topic: "orders"})
 		dash.confirmWithoutWaiting(plan)
-		dash.waitFor("the write", func(f *model.Frame) bool { return f.Outcome != nil && f.Outcome.State != "writing" })
+		dash.waitFor("the write", func(f *frame.Frame) bool { return f.Outcome != nil && f.Outcome.State != "writing" })
 		wantAudited = append(wantAudited, plan.What)
 
 		// A broker's death invalidates a plan, even though the paused controller hasn't handled it yet.
-		plan = dash.plan(model.DeleteTopic{Topic: "clicks"})
-		cluster.Do(model.KillBroker{Broker: 2})
-		dash.waitFor("the notice about broker 2", func(f *model.Frame) bool { return f.Urgent == "broker 2 is down" })
+		plan = dash.plan(command.DeleteTopic{Topic: "clicks"})
+		cluster.Do(command.KillBroker{Broker: 2})
+		dash.waitFor("the notice about broker 2", func(f *frame.Frame) bool { return f.Urgent == "broker 2 is down" })
 		outcome := dash.confirm(plan)
 		checkContains(t, "the outcome of "+plan.What, outcome, "nothing was written", "broker 2 is down")
 	})

@@ -9,7 +9,7 @@ import (
 	"kstate/internal/lab/broker"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/wait"
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // In these tests, the brokers get stricter settings while kstate is their controller.
@@ -72,8 +72,8 @@ func TestTakeoverPlanIsRefusedIfBrokersGetAuthorizer(t *testing.T) {
 	err := runControl(t.Context(), t, newControlOptions(t, cluster), func(dash dashboard) {
 		cluster.Cluster().Cluster().SetProperties(map[string]string{"authorizer.class.name": "AclAuthorizer"})
 
-		wait.For(t, "a refusal", func() bool { return dash.plan(model.TakeOver{}).Refused() != "" })
-		checkContains(t, "the refusal", dash.plan(model.TakeOver{}).Refused(), "the brokers have an authorizer")
+		wait.For(t, "a refusal", func() bool { return dash.plan(command.TakeOver{}).Refused() != "" })
+		checkContains(t, "the refusal", dash.plan(command.TakeOver{}).Refused(), "the brokers have an authorizer")
 	})
 
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // With controller_mutation_rate=1, a client may create 1 partition a second, or 11 in a burst. The
@@ -23,8 +24,8 @@ func TestControlHeedsQuotas(t *testing.T) {
 	control.AwaitStderr(`is the controller`)
 	startBrokers(t, newBrokers(t, zooKeeper.Addr(), "", 1, broker.Settings{}))
 
-	quota := model.EncodeConfig(map[string]string{"controller_mutation_rate": "1.0"})
-	mustCreateZnode(t, zooKeeper.Store(), model.ConfigEntityPath(model.ConfigTypeClients, "slow%20one"), quota)
+	quota := znode.EncodeConfig(map[string]string{"controller_mutation_rate": "1.0"})
+	mustCreateZnode(t, zooKeeper.Store(), znode.ConfigEntityPath(znode.ConfigTypeClients, "slow%20one"), quota)
 	waitForBrokerCount(t, zooKeeper.Addr(), 1)
 	observer := newKafkaClient(t, controllerAddr, kgo.ClientID("observer"))
 	wait.For(t, "metadata with the broker and the controller", func() bool {

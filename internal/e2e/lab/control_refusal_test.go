@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/clitest"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests cover the clusters and command lines with which "kstate control" refuses to start.
@@ -22,13 +22,13 @@ func tryControl(t *testing.T, zooKeeperAddr, flags string) clitest.Output {
 func TestControlRefusesUnsuitableCluster(t *testing.T) {
 	// Each chroot holds a different cluster. The chroot /x doesn't exist.
 	zooKeeper := clitest.StartEmptyZooKeeper(t)
-	topic := model.TopicAssignment{Version: 3, Partitions: assignmentOf([]int32{4, 1000})}
+	topic := znode.TopicAssignment{Version: 3, Partitions: assignmentOf([]int32{4, 1000})}
 	const migration = `{"version":0,"kraft_metadata_offset":0,"kraft_controller_id":3001,` +
 		`"kraft_metadata_epoch":0,"kraft_controller_epoch":0}`
 	znodes := map[string][]byte{
-		"/kraft/controller":         model.EncodeController(2, 3000, 1, 4), // ID 3000, with a KRaft epoch
+		"/kraft/controller":         znode.EncodeController(2, 3000, 1, 4), // ID 3000, with a KRaft epoch
 		"/migrating/migration":      []byte(migration),
-		"/inuse/brokers/topics/t":   model.EncodeTopic(topic),
+		"/inuse/brokers/topics/t":   znode.EncodeTopic(topic),
 		"/inuse/brokers/ids/5":      dummyRegistration(),
 		"/broken/brokers/topics/t":  []byte(`{"version":3,"partitions":7}`),
 		"/oddid/brokers/ids/five":   []byte(`{}`),

@@ -9,6 +9,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests cover how "kstate control" chooses its ID, and how it gains and gives up the controller
@@ -56,8 +57,8 @@ func TestControlInstancesGetDifferentIDsAndJournals(t *testing.T) {
 // IDs start at 1000.
 func TestControlSkipsIDsThatHaveReplicas(t *testing.T) {
 	zooKeeper := clitest.StartEmptyZooKeeper(t)
-	topic := model.TopicAssignment{Version: 3, Partitions: assignmentOf([]int32{1000, 1}, []int32{1001})}
-	mustCreateZnodeWithParents(t, zooKeeper.Store(), model.TopicPath("t"), model.EncodeTopic(topic))
+	topic := znode.TopicAssignment{Version: 3, Partitions: assignmentOf([]int32{1000, 1}, []int32{1001})}
+	mustCreateZnodeWithParents(t, zooKeeper.Store(), znode.TopicPath("t"), znode.EncodeTopic(topic))
 
 	startControl(t, zooKeeper.Addr()).AwaitStderr(`id 1002, listening`)
 }
@@ -68,7 +69,7 @@ func TestControlResignsIfBrokerRegistersWithItsID(t *testing.T) {
 	control.AwaitStderr(`is the controller`)
 
 	session, _ := zooKeeper.Store().CreateSession(time.Minute)
-	register := server.Create(model.BrokerIDPath(7), dummyRegistration(), server.Ephemeral)
+	register := server.Create(znode.BrokerIDPath(7), dummyRegistration(), server.Ephemeral)
 	if result, _ := zooKeeper.Store().Apply(session, register); result.Code != server.OK {
 		t.Fatalf("registering broker 7: %v", result.Code)
 	}
@@ -77,7 +78,7 @@ func TestControlResignsIfBrokerRegistersWithItsID(t *testing.T) {
 		t.Errorf("got exit code %d, want %d", code, clitest.ExitError)
 	}
 	control.AwaitStderr(`a broker with id 7 has registered`)
-	checkNoZnode(t, zooKeeper.Store(), model.ControllerPath)
+	checkNoZnode(t, zooKeeper.Store(), znode.ControllerPath)
 }
 
 // dummyRegistration returns the znode data of a broker that has only a PLAINTEXT listener.
@@ -88,7 +89,7 @@ func dummyRegistration() []byte {
 		timestampMs   = 1
 	)
 	endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "h", Port: 1}
-	return model.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, formatVersion, noJMXPort, timestampMs)
+	return znode.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, formatVersion, noJMXPort, timestampMs)
 }
 
 // kstate must exit even if ZooKeeper stops responding while it resigns.
@@ -96,7 +97,7 @@ func TestControlExitsIfZooKeeperHangs(t *testing.T) {
 	t.Parallel()
 	var hanging atomic.Bool
 	store := server.NewStore(server.Options{Intercept: func(request server.Request) server.Verdict {
-		isEpochRequest := slices.Equal(request.Paths, []string{"/kafka" + model.ControllerEpochPath})
+		isEpochRequest := slices.Equal(request.Paths, []string{"/kafka" + znode.ControllerEpochPath})
 		return server.Verdict{DropReply: hanging.Load() && isEpochRequest}
 	}})
 	control := startControl(t, clitest.ServeStore(t, store)+"/kafka")

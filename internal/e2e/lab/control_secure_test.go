@@ -16,7 +16,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/testcert"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Clients log in to a SASL_SSL listener of "kstate control" with SCRAM credentials from ZooKeeper. Every
@@ -154,6 +154,6 @@ func createScramUser(t *testing.T, store *server.Store, user, password string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	config := model.EncodeConfig(map[string]string{string(security.ScramSHA512): credential.Encode()})
-	mustCreateZnode(t, store, model.ConfigEntityPath(model.ConfigTypeUsers, user), config)
+	config := znode.EncodeConfig(map[string]string{string(security.ScramSHA512): credential.Encode()})
+	mustCreateZnode(t, store, znode.ConfigEntityPath(znode.ConfigTypeUsers, user), config)
 }

@@ -12,6 +12,10 @@ import (
 	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // An operator can pause "kstate control", delete a topic, and step through the deletion. These tests
@@ -27,22 +31,22 @@ func TestSteppedDeletionIsAbandonedOnExit(t *testing.T) {
 	checkContains(t, "the output", output, outcome)
 	checkContains(t, "the audit log", auditLog, "done: "+outcome)
 	checkOmits(t, "the audit log", auditLog, "remains in effect")
-	checkNoZnode(t, cluster.store(), model.DeleteTopicPath("orders"))
-	checkZnodeExists(t, cluster.store(), model.TopicPath("orders"))
+	checkNoZnode(t, cluster.store(), znode.DeleteTopicPath("orders"))
+	checkZnodeExists(t, cluster.store(), znode.TopicPath("orders"))
 }
 
 // Until the confirmation, the deletion is only in kstate. The dashboard says so, and no file or copy has its marker.
 func TestUnconfirmedDeletionIsOnlyInKstate(t *testing.T) {
 	t.Parallel()
 	cluster := startLab(t)
-	marker := model.DeleteTopicPath("orders")
+	marker := znode.DeleteTopicPath("orders")
 
 	auditLog, _, journal := runPausedDeletion(t, cluster, func(dash dashboard) {
 		dash.stepToNoWayBack()
 		checkNoZnode(t, cluster.store(), marker)
 
-		dash.Do(model.Explain{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}})
-		dash.waitFor("an explanation that calls the marker unwritten", func(f *model.Frame) bool {
+		dash.Do(command.Explain{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}})
+		dash.waitFor("an explanation that calls the marker unwritten", func(f *frame.Frame) bool {
 			text, _ := json.Marshal(f.Explanation)
 			return strings.Contains(string(text), "not written yet")
 		})
@@ -58,8 +62,8 @@ func TestUnconfirmedDeletionIsOnlyInKstate(t *testing.T) {
 		checkContains(t, "audit", audit.Out, hint, "Q there abandons it")
 		checkContains(t, "why", runKstate(t, "why topic orders --zookeeper", cluster.addr()).Out, "Q there abandons it")
 
-		dash.Do(model.Rehearse{On: true})
-		copied := dash.waitFor("the copy", func(f *model.Frame) bool { return f.Original != nil && f.Znodes != nil })
+		dash.Do(command.Rehearse{On: true})
+		copied := dash.waitFor("the copy", func(f *frame.Frame) bool { return f.Original != nil && f.Znodes != nil })
 		if !copied.Znodes.Znode(marker).Missing {
 			t.Errorf("the copy has %s, want it left out", marker)
 		}
@@ -83,13 +87,13 @@ func TestConfirmedDeletionOutlivesKstate(t *testing.T) {
 
 	auditLog, _, _ := runPausedDeletion(t, cluster, func(dash dashboard) {
 		dash.step(dash.stepToNoWayBack(), model.IOGrain)
-		checkZnodeExists(t, cluster.store(), model.DeleteTopicPath("orders"))
+		checkZnodeExists(t, cluster.store(), znode.DeleteTopicPath("orders"))
 	})
 
 	checkContains(t, "the audit log", auditLog, "confirm the deletion of orders")
 	checkOmits(t, "the audit log", auditLog, "is abandoned")
 	wait.For(t, "the next controller to delete orders", func() bool {
-		_, code := cluster.store().Exists(model.TopicPath("orders"))
+		_, code := cluster.store().Exists(znode.TopicPath("orders"))
 		return code == server.NoNode
 	})
 }
@@ -98,20 +102,20 @@ func TestConfirmedDeletionOutlivesKstate(t *testing.T) {
 func TestSteppedDeletionReportsFailureToAbandon(t *testing.T) {
 	t.Parallel()
 	cluster := startLab(t)
-	expireOnMarker := model.Fault{
-		Match: model.FaultMatch{
-			At:   model.AtOp,
-			Op:   model.CreateOp,
-			Path: model.Pattern(model.DeleteTopicPath("orders")),
+	expireOnMarker := command.Fault{
+		Match: command.FaultMatch{
+			At:   command.AtOp,
+			Op:   command.CreateOp,
+			Path: command.Pattern(znode.DeleteTopicPath("orders")),
 			Nth:  1,
 		},
-		Effect: model.FaultEffect{Kind: model.ExpiresSession},
+		Effect: command.FaultEffect{Kind: command.ExpiresSession},
 	}
 
 	auditLog, _, _ := runPausedDeletion(t, cluster, func(dash dashboard) {
-		dash.Do(model.InjectFault{Fault: expireOnMarker})
-		dash.Do(model.Continue{})
-		dash.waitFor("the outcome", func(f *model.Frame) bool { return f.Dropped != nil })
+		dash.Do(command.InjectFault{Fault: expireOnMarker})
+		dash.Do(command.Continue{})
+		dash.waitFor("the outcome", func(f *frame.Frame) bool { return f.Dropped != nil })
 	})
 
 	checkOmits(t, "the audit log", auditLog, "is abandoned", `"abandoned`)
@@ -119,7 +123,7 @@ func TestSteppedDeletionReportsFailureToAbandon(t *testing.T) {
 }
 
 // stepToNoWayBack steps a deletion until its logs are at stake, and confirms the loss of the offsets on the way.
-func (dash dashboard) stepToNoWayBack() *model.Frame {
+func (dash dashboard) stepToNoWayBack() *frame.Frame {
 	f := dash.waitForPausedStep()
 	for !f.ErasesLogs {
 		f = dash.step(f, model.EventGrain)
@@ -131,13 +135,13 @@ func (dash dashboard) stepToNoWayBack() *model.Frame {
 func TestSteppedDeletionWarnsAboutSpaceBar(t *testing.T) {
 	t.Parallel()
 	cluster := startLab(t)
-	isWarning := func(concern model.Concern) bool {
+	isWarning := func(concern finding.Concern) bool {
 		return strings.Contains(concern.Text, "space completes the deletion of orders")
 	}
 
 	runPausedDeletion(t, cluster, func(dash dashboard) {
 		dash.requestFrame()
-		dash.waitFor("the warning", func(f *model.Frame) bool {
+		dash.waitFor("the warning", func(f *frame.Frame) bool {
 			return f.Attention != nil && slices.ContainsFunc(f.Attention.Concerns, isWarning)
 		})
 	})
@@ -155,9 +159,9 @@ func runPausedDeletion(t *testing.T, cluster labCluster, operate func(dashboard)
 	options.Say = func(line string) { fmt.Fprintln(&printed, line) }
 
 	err := runControl(t.Context(), t, options, func(dash dashboard) {
-		dash.waitFor("the paused takeover", func(f *model.Frame) bool { return f.Run == model.Paused && f.Controller.Self })
-		dash.confirmWithoutWaiting(dash.plan(model.DeleteTopic{Topic: "orders"}))
-		dash.waitFor("the paused deletion", func(f *model.Frame) bool { return f.Stepped != nil && f.Outcome.State == "held" })
+		dash.waitFor("the paused takeover", func(f *frame.Frame) bool { return f.Run == frame.Paused && f.Controller.Self })
+		dash.confirmWithoutWaiting(dash.plan(command.DeleteTopic{Topic: "orders"}))
+		dash.waitFor("the paused deletion", func(f *frame.Frame) bool { return f.Stepped != nil && f.Outcome.State == "held" })
 		operate(dash)
 	})
 	if err != nil {
@@ -165,8 +169,8 @@ func runPausedDeletion(t *testing.T, cluster labCluster, operate func(dashboard)
 	}
 
 	replayed := clitest.LoadHistory(t, options.Journal.Path).Frame
-	if replayed.Mode != model.ReplayMode {
-		t.Errorf("the journal was loaded in mode %s, want %s", replayed.Mode, model.ReplayMode)
+	if replayed.Mode != frame.ReplayMode {
+		t.Errorf("the journal was loaded in mode %s, want %s", replayed.Mode, frame.ReplayMode)
 	}
 	if replayed.Doubts > 0 {
 		t.Errorf("the journal's replay has %d caveats, want none", replayed.Doubts)

@@ -16,6 +16,9 @@ import (
 	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // While kstate is the controller, brokers take it for a broker, and may place replicas of
@@ -87,13 +90,13 @@ func endBySignal(term controllerTerm) {
 }
 
 func endByExpiredSession(term controllerTerm) {
-	stat, _ := term.store.Exists(model.ControllerPath)
+	stat, _ := term.store.Exists(znode.ControllerPath)
 	term.store.Expire(stat.EphemeralOwner)
 	waitForCleanupAsStandby(term)
 }
 
 func endByControllerMove(term controllerTerm) {
-	deleteZnode(term.store, model.ControllerPath)
+	deleteZnode(term.store, znode.ControllerPath)
 	waitForCleanupAsStandby(term)
 }
 
@@ -133,7 +136,7 @@ func testEndOfTerm(t *testing.T, tc termCase, random *rand.Rand) {
 	if err != nil {
 		t.Errorf("control mode failed: %v", err)
 	}
-	checkNoZnode(t, store, model.BrokerIDPath(kstateID))
+	checkNoZnode(t, store, znode.BrokerIDPath(kstateID))
 	if tc.ending.voluntary {
 		if left := topics.partitionsOnKstate(topicsBeforeEnd); len(left) > 0 {
 			t.Errorf("%v still have a replica on kstate's ID; output:\n%s", left, &output)
@@ -146,7 +149,7 @@ func testEndOfTerm(t *testing.T, tc termCase, random *rand.Rand) {
 // waits until kstate is the controller and has responded to that client.
 func pollMetadataAndAwaitTakeover(t *testing.T, dash dashboard, addr string) {
 	responses := startMetadataPoller(t, addr)
-	dash.waitFor("the takeover", func(f *model.Frame) bool { return f.Controller.Self && labtest.Idle(f) })
+	dash.waitFor("the takeover", func(f *frame.Frame) bool { return f.Controller.Self && labtest.Idle(f) })
 	wait.For(t, "a metadata response", func() bool { return responses.Load() > 0 })
 }
 
@@ -163,10 +166,10 @@ func listenerAddress(t *testing.T, output string) string {
 // pauseDuringTopicCreation leaves the controller paused at a random step of creating one topic, with
 // another topic waiting.
 func pauseDuringTopicCreation(dash dashboard, topics *autoTopics, random *rand.Rand) {
-	dash.Do(model.Pause{})
-	dash.waitFor("the pause", func(f *model.Frame) bool { return f.Run == model.Paused })
+	dash.Do(command.Pause{})
+	dash.waitFor("the pause", func(f *frame.Frame) bool { return f.Run == frame.Paused })
 	topics.createNext()
-	shown := dash.waitFor("the notice about the new topic", func(f *model.Frame) bool {
+	shown := dash.waitFor("the notice about the new topic", func(f *frame.Frame) bool {
 		return f.Urgent == "a new topic is waiting for its first leader"
 	})
 
@@ -182,12 +185,12 @@ func pauseDuringTopicCreation(dash dashboard, topics *autoTopics, random *rand.R
 // waitForCleanupAsStandby waits until kstate, having lost the role, has unregistered and reported the
 // replicas that it leaves behind.
 func waitForCleanupAsStandby(term controllerTerm) {
-	term.dash.waitFor("the cleanup", func(f *model.Frame) bool {
+	term.dash.waitFor("the cleanup", func(f *frame.Frame) bool {
 		switch currentController(term.store) {
 		case kstateID: // it has won the next election, so there is nothing to clean up
 			return true
 		case labControllerID:
-			unregistered := !znodeExists(term.store, model.BrokerIDPath(kstateID))
+			unregistered := !znodeExists(term.store, znode.BrokerIDPath(kstateID))
 			namesLeftReplicas := clitest.ContainsAll(term.topics.wantInReport()...)
 			return unregistered && namesLeftReplicas(fmt.Sprint(f.Notices))
 		default: // the election isn't over

@@ -16,6 +16,7 @@ import (
 	"kstate/internal/testkit/system"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests run "kstate control" as the controller of simulated brokers, starting with an empty
@@ -40,10 +41,10 @@ func testControlLifecycle(t *testing.T, release model.InterBrokerProtocol) {
 	control := startControl(t, zooKeeper.Addr()+"/kafka", "--state-change-log", logFile)
 	controllerAddr := control.AwaitStderr(`id 1000, listening on PLAINTEXT://(\S+)`)[1]
 	control.AwaitStderr(`is the controller, epoch 1`)
-	for _, path := range model.PersistentPaths() {
+	for _, path := range znode.PersistentPaths() {
 		checkZnodeExists(t, store, "/kafka"+path)
 	}
-	checkNoZnode(t, store, "/kafka"+model.ClusterIDPath)
+	checkNoZnode(t, store, "/kafka"+znode.ClusterIDPath)
 
 	// It serves admin clients, and a broker's controlled shutdown.
 	brokers := newBrokers(t, zooKeeper.Addr(), "/kafka", 3, broker.Settings{
@@ -59,7 +60,7 @@ func testControlLifecycle(t *testing.T, release model.InterBrokerProtocol) {
 	}
 
 	// It registers as a broker only for versions that need that to find it.
-	registered := znodeExists(store, "/kafka"+model.BrokerIDPath(1000))
+	registered := znodeExists(store, "/kafka"+znode.BrokerIDPath(1000))
 	if want := release < model.IBP_3_0_IV0; registered != want {
 		t.Errorf("kstate is registered as a broker: got %v, want %v", registered, want)
 	}
@@ -70,7 +71,7 @@ func testControlLifecycle(t *testing.T, release model.InterBrokerProtocol) {
 		t.Errorf("got exit code %d, want %d", code, clitest.ExitOK)
 	}
 	control.AwaitStderr("kstate is not the controller")
-	checkNoZnode(t, store, "/kafka"+model.ControllerPath)
+	checkNoZnode(t, store, "/kafka"+znode.ControllerPath)
 
 	// Its state-change log has Kafka's format, and is private.
 	checkContains(t, "the state-change log", string(clitest.MustReadFile(t, logFile)),
@@ -154,8 +155,8 @@ func TestControlFollowsSettings(t *testing.T) {
 	brokers := newBrokers(t, addr, "", 2, broker.Settings{AwaitOldRegistration: true})
 	startBrokers(t, brokers)
 	for i, name := range []string{"one", "two"} {
-		topic := model.TopicAssignment{Version: 3, ID: model.Uuid{byte(i + 1)}, Partitions: assignmentOf([]int32{1, 2})}
-		mustCreateZnode(t, store, model.TopicPath(name), model.EncodeTopic(topic))
+		topic := znode.TopicAssignment{Version: 3, ID: model.Uuid{byte(i + 1)}, Partitions: assignmentOf([]int32{1, 2})}
+		mustCreateZnode(t, store, znode.TopicPath(name), znode.EncodeTopic(topic))
 	}
 	waitForOnline(t, addr, 2, 4) // partitions and replicas
 
@@ -172,9 +173,9 @@ func TestControlFollowsSettings(t *testing.T) {
 	startBrokers(t, brokers, 2)
 
 	// A topic's config affects only that topic.
-	allowUnclean := model.EncodeConfig(map[string]string{"unclean.leader.election.enable": "true"})
-	mustCreateZnode(t, store, model.TopicConfigPath("one"), allowUnclean)
-	mustCreateZnode(t, store, model.ConfigChangePath("0000000000"), model.EncodeConfigChange("topics/one"))
+	allowUnclean := znode.EncodeConfig(map[string]string{"unclean.leader.election.enable": "true"})
+	mustCreateZnode(t, store, znode.TopicConfigPath("one"), allowUnclean)
+	mustCreateZnode(t, store, znode.ConfigChangePath("0000000000"), znode.EncodeConfigChange("topics/one"))
 	clitest.AwaitState(t, addr, "that broker 2 leads topic one", func(st *clitest.ClusterState) bool {
 		return hasLeader(st, "one", 2)
 	})
@@ -187,8 +188,8 @@ func TestControlFollowsSettings(t *testing.T) {
 	}
 
 	// The cluster-wide default affects the other one.
-	mustCreateZnode(t, store, model.BrokerDefaultConfigPath(), allowUnclean)
-	mustCreateZnode(t, store, model.ConfigChangePath("0000000001"), model.EncodeConfigChange("brokers/<default>"))
+	mustCreateZnode(t, store, znode.BrokerDefaultConfigPath(), allowUnclean)
+	mustCreateZnode(t, store, znode.ConfigChangePath("0000000001"), znode.EncodeConfigChange("brokers/<default>"))
 	clitest.AwaitState(t, addr, "that broker 2 leads topic two", func(st *clitest.ClusterState) bool {
 		return hasLeader(st, "two", 2)
 	})
@@ -226,5 +227,5 @@ func TestControlAdoptsSettingsOfFirstBroker(t *testing.T) {
 
 	control.AwaitStderr(`settings from broker 1: .*delete.topic.enable=false`)
 	waitForOnline(t, zooKeeper.Addr(), 1, 1)
-	checkNoZnode(t, store, model.DeleteTopicPath("t"))
+	checkNoZnode(t, store, znode.DeleteTopicPath("t"))
 }

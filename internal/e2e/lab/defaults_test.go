@@ -10,6 +10,8 @@ import (
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // With no flag but the address, no all-clear is false, no leader goes to a broker that can't serve, and
@@ -121,9 +123,9 @@ func leadersOf(cluster labCluster) map[model.TopicPartition]int32 {
 }
 
 func leaderOf(cluster labCluster, tp model.TopicPartition) int32 {
-	path := model.TopicPartitionStatePath(tp)
+	path := znode.TopicPartitionStatePath(tp)
 	data, _, _ := cluster.store().Get(path)
-	state, present, err := model.DecodePartitionState(path, data)
+	state, present, err := znode.DecodePartitionState(path, data)
 	if !present || err != nil {
 		return model.NoLeader
 	}
@@ -138,10 +140,10 @@ func isServed(cluster labCluster, tp model.TopicPartition) bool {
 	}
 
 	switch leader.Behavior().Mode {
-	case model.Frozen, model.Refusing, model.Misadvertised, model.Lagging:
+	case command.Frozen, command.Refusing, command.Misadvertised, command.Lagging:
 		return false
 	}
-	_, err := leader.Write(tp, 1, model.DefaultRecordSize)
+	_, err := leader.Write(tp, 1, command.DefaultRecordSize)
 	return err == nil
 }
 
@@ -149,6 +151,6 @@ func isServed(cluster labCluster, tp model.TopicPartition) bool {
 // meanwhile needs none.
 func becomesServed(cluster labCluster, tp model.TopicPartition) bool {
 	return wait.Within(clitest.Timeout, func() bool {
-		return isServed(cluster, tp) || !znodeExists(cluster.store(), model.TopicPath(tp.Topic))
+		return isServed(cluster, tp) || !znodeExists(cluster.store(), znode.TopicPath(tp.Topic))
 	})
 }

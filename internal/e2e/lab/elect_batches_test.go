@@ -9,6 +9,9 @@ import (
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // The elect commands move leaders in batches, and print their progress, such as "1 of 3 batches". These
@@ -30,7 +33,7 @@ func TestInterruptedDrainResumesAndKeepsOriginalOrder(t *testing.T) {
 	out := op.runWithHook(ctx, drain, "0 of 3 batches", interrupt)
 	checkStdout(t, out, clitest.ExitFound,
 		"interrupted; after 1 of 3 batches, 2 of 6 partitions changed",
-		"kstate elect restore "+model.QuoteTopic(orderFile))
+		"kstate elect restore "+finding.QuoteTopic(orderFile))
 	cluster.waitForLeaders(perBroker{broker1: 4, broker2: 1, broker3: 1})
 
 	op.apply(clitest.ExitOK, drain)
@@ -53,8 +56,8 @@ func reassignBetweenBatches(t *testing.T, cluster labCluster, op operator) {
 	const line = "elect run --leader 2 --topic t --batch-size 2 --pause 0"
 	t3 := model.TP("t", 3)
 	reassignT3 := func() {
-		cluster.Do(model.Reassign{TopicPartition: t3, Target: []int32{1, 2}})
-		cluster.Await("t-3 has been reassigned", func(f *model.Frame) bool {
+		cluster.Do(command.Reassign{TopicPartition: t3, Target: []int32{1, 2}})
+		cluster.Await("t-3 has been reassigned", func(f *frame.Frame) bool {
 			return len(f.View.Assignment(t3).Replicas) == 2 && labtest.Idle(f)
 		})
 	}
@@ -94,7 +97,7 @@ func TestBatchesStopIfNewLeaderStopsResponding(t *testing.T) {
 		// Broker 2 is already the preferred replica, so the command's first write is the election itself.
 		cluster, op := startSkewedLab(t, 3)
 		for n := range int32(3) {
-			cluster.Do(model.Reassign{TopicPartition: model.TP("t", n), Target: []int32{2, 1, 3}})
+			cluster.Do(command.Reassign{TopicPartition: model.TP("t", n), Target: []int32{2, 1, 3}})
 		}
 		leaders := perBroker{broker1: 3, broker2: 0, broker3: 0}
 		preferred := perBroker{broker1: 0, broker2: 3, broker3: 0}
@@ -111,7 +114,7 @@ func TestBatchesStopIfNewLeaderStopsResponding(t *testing.T) {
 // command prints crashAt.
 func electBroker2AndCrashIt(t *testing.T, cluster labCluster, op operator, crashAt string) clitest.Output {
 	const line = "elect run --leader 2 --topic t --batch-size 1 --pause 0 --ask-brokers"
-	return op.runWithHook(t.Context(), line, crashAt, func() { cluster.Do(model.KillBroker{Broker: 2}) })
+	return op.runWithHook(t.Context(), line, crashAt, func() { cluster.Do(command.KillBroker{Broker: 2}) })
 }
 
 // checkStoppedBeforeSecondBatch checks that the command could query the brokers, and left t-1 alone.
@@ -166,8 +169,8 @@ func TestDrainThatSkippedPartitionCanBeRepeated(t *testing.T) {
 
 	// The drain skips t-1, because somebody reorders its replicas before its batch.
 	out := op.runWithHook(t.Context(), drain+" --ask-brokers", "1 of 2 batches", func() {
-		cluster.Do(model.Reassign{TopicPartition: t1, Target: []int32{1, 3, 2}})
-		cluster.Await("t-1 has been reordered", func(f *model.Frame) bool {
+		cluster.Do(command.Reassign{TopicPartition: t1, Target: []int32{1, 3, 2}})
+		cluster.Await("t-1 has been reordered", func(f *frame.Frame) bool {
 			return f.View.Assignment(t1).Replicas[1] == 3 && labtest.Idle(f)
 		})
 	})

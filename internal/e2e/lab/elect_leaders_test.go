@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/clitest"
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // These tests cover the commands that move leaders by reordering replicas: elect drain, balance, restore
@@ -62,7 +62,7 @@ func restoreWhileBroker1IsDown(t *testing.T, cluster labCluster, op operator, or
 // Once the broker is in sync again, a restore gives it back its leaderships.
 func restoreAfterBroker1Returns(cluster labCluster, op operator, orderFile string) {
 	cluster.startBroker(1)
-	cluster.Await("broker 1 is in sync", func(f *model.Frame) bool {
+	cluster.Await("broker 1 is in sync", func(f *frame.Frame) bool {
 		for _, partition := range f.View.Topic("t").Partitions() {
 			if partition.IsUnderReplicated() {
 				return false

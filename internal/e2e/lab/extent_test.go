@@ -9,7 +9,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/rounds"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // To answer a question about one topic, kstate reads only part of a live cluster. These tests check
@@ -96,7 +96,7 @@ func TestRemedyNamesSideEffectWhenAnotherTopicAlsoBlocksController(t *testing.T)
 func TestStateBelowUnreadableParentIsUnknownNotMissing(t *testing.T) {
 	t.Parallel()
 	tree := clitest.LoadReport(t, "30-broker-out-of-every-isr.json")
-	parent := model.TopicPartitionsPath("a")
+	parent := znode.TopicPartitionsPath("a")
 	tree.Znodes = slices.DeleteFunc(tree.Znodes, func(z state.Znode) bool { return z.Path == parent })
 	tree.Znodes = append(tree.Znodes, state.Znode{Path: parent, Error: "NoAuth"})
 
@@ -111,7 +111,7 @@ func TestStateBelowUnreadableParentIsUnknownNotMissing(t *testing.T) {
 func treeWithTwoMalformedStates(t *testing.T) *state.File {
 	tree := clitest.LoadReport(t, "45-wide-cluster-counts.json")
 	tree.Znodes = slices.DeleteFunc(tree.Znodes, func(z state.Znode) bool {
-		topic := model.ParsePath(z.Path).Topic
+		topic := znode.ParsePath(z.Path).Topic
 		belongsToTopic := topic != ""
 		return belongsToTopic && topic != "wide-00" && topic != "wide-01"
 	})
@@ -129,7 +129,7 @@ func treeWithCollidingTopics(t *testing.T) *state.File {
 	tree := clitest.LoadReport(t, "35-auto-rebalance-imbalance.json")
 	var copies []state.Znode
 	for _, node := range tree.Znodes {
-		if model.ParsePath(node.Path).Topic != "t" {
+		if znode.ParsePath(node.Path).Topic != "t" {
 			continue
 		}
 		for _, name := range []string{"a.twin", "a_twin"} {

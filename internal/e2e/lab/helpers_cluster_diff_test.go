@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These helpers work out what a command has changed in a cluster after its plan was confirmed, so that
@@ -42,7 +43,7 @@ func diffClusters(atPlan, before, after *state.Cluster) clusterDiff {
 	return clusterDiff{
 		controllerMoved:  moved,
 		otherController:  moved && atPlan.Controller().Epoch != before.Controller().Epoch,
-		migrationChanged: before.Lookup(model.MigrationPath).Exists != after.Lookup(model.MigrationPath).Exists,
+		migrationChanged: before.Lookup(znode.MigrationPath).Exists != after.Lookup(znode.MigrationPath).Exists,
 		partitions:       diffPartitions(atPlan, before, after),
 	}
 }

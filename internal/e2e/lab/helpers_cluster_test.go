@@ -12,7 +12,8 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // The tests use three kinds of cluster, all of which run in the test's process:
@@ -24,7 +25,7 @@ import (
 //     (startControl) and simulated brokers (startBrokers).
 
 // A labCluster is a running lab. Tests send it commands with Do, and use Await to wait for a
-// model.Frame, a snapshot of the controller's state, that meets a condition.
+// frame.Frame, a snapshot of the controller's state, that meets a condition.
 type labCluster struct{ *labtest.Lab }
 
 // The size of the default topics: orders, clicks and unclean.
@@ -56,7 +57,7 @@ func startScenarioLab(t *testing.T, options lab.Options, name, text string) labC
 	}
 
 	cluster := labCluster{labtest.Start(t, options, func(o *app.LabOptions) { o.Scenario = scenario })}
-	shown := cluster.Await("the scenario's setup has ended", func(f *model.Frame) bool {
+	shown := cluster.Await("the scenario's setup has ended", func(f *frame.Frame) bool {
 		return f.Scenario.Ready || f.Scenario.Failed != ""
 	})
 	if shown.Scenario.Failed != "" {
@@ -193,8 +194,8 @@ func waitForOnline(t *testing.T, addr string, partitions, replicas int) {
 }
 
 // assignmentOf returns a topic assignment with one partition for each replica list.
-func assignmentOf(replicaLists ...[]int32) []model.PartitionAssignment {
-	partitions := make([]model.PartitionAssignment, len(replicaLists))
+func assignmentOf(replicaLists ...[]int32) []znode.PartitionAssignment {
+	partitions := make([]znode.PartitionAssignment, len(replicaLists))
 	for i, replicas := range replicaLists {
 		partitions[i].Partition = int32(i)
 		partitions[i].Replicas = replicas

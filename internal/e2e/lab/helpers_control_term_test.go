@@ -13,7 +13,7 @@ import (
 
 	"kstate/internal/testkit/requesttest"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These helpers play the brokers and a client of kstate in control_term_test.go. While kstate is the
@@ -31,7 +31,7 @@ func autoTopicName(n int32) string { return fmt.Sprintf("auto%03d", n) }
 
 // rememberTerm records kstate's current term as the controller. Once it ends, createNext creates nothing.
 func (a *autoTopics) rememberTerm() {
-	stat, _ := a.store.Exists(model.ControllerEpochPath)
+	stat, _ := a.store.Exists(znode.ControllerEpochPath)
 	a.epochVersion = stat.Version
 }
 
@@ -51,8 +51,8 @@ func (a *autoTopics) createNext() {
 	realBroker := 1 + n%3   // brokers 1 to 3 in turn
 	replicas := []int32{realBroker, kstateID}
 	a.store.Multi(noSession, []server.Op{
-		server.Check(model.ControllerEpochPath, a.epochVersion),
-		server.Create(model.TopicPath(autoTopicName(n)), requesttest.TopicZnode(topicID, replicas), server.Persistent),
+		server.Check(znode.ControllerEpochPath, a.epochVersion),
+		server.Create(znode.TopicPath(autoTopicName(n)), requesttest.TopicZnode(topicID, replicas), server.Persistent),
 	})
 	a.count.Add(1)
 }
@@ -61,9 +61,9 @@ func (a *autoTopics) createNext() {
 func (a *autoTopics) partitionsOnKstate(count int32) []string {
 	var partitions []string
 	for n := range count {
-		path := model.TopicPath(autoTopicName(n))
+		path := znode.TopicPath(autoTopicName(n))
 		data, _, _ := a.store.Get(path)
-		topic, _, _ := model.DecodeTopic(path, data)
+		topic, _, _ := znode.DecodeTopic(path, data)
 		if len(topic.Partitions) > 0 && slices.Contains(topic.Partitions[0].Replicas, kstateID) {
 			partitions = append(partitions, autoTopicName(n)+"-0")
 		}

@@ -12,7 +12,7 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/wait"
-	"kstate/model"
+	"kstate/model/command"
 	"kstate/zkwatch"
 )
 
@@ -22,7 +22,7 @@ import (
 //
 //	incident := startIncident(t, ordersScenario+"make broker 3 frozen")
 //	incident.waitForAudit(clitest.ExitFound, hasFinding("broker-not-answering", fields{"broker": 3}))
-//	incident.repair(model.HealBroker{Broker: 3})
+//	incident.repair(command.HealBroker{Broker: 3})
 type incident struct {
 	labCluster
 	t      *testing.T
@@ -122,7 +122,7 @@ func exactAlarms(kinds ...string) auditCondition {
 func noAlarms() auditCondition { return exactAlarms() }
 
 // repair sends commands to the lab, and waits until the audit has no errors or warnings.
-func (in *incident) repair(commands ...model.Command) {
+func (in *incident) repair(commands ...command.Command) {
 	in.t.Helper()
 	for _, cmd := range commands {
 		in.Do(cmd)

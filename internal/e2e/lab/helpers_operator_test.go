@@ -12,7 +12,8 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // An operator runs commands that change a cluster. It adds the cluster's address (Addr) and an audit
@@ -112,8 +113,8 @@ func mustHaveOutcome(t *testing.T, result clitest.ChangeOutput, wantState string
 // that broker 1 leads them all.
 func startSkewedLab(t *testing.T, partitions int) (labCluster, operator) {
 	t.Helper()
-	topic := model.CreateTopic{Topic: "t", Assignment: slices.Repeat([][]int32{{1, 2, 3}}, partitions)}
-	cluster := startLabWith(t, lab.Options{Brokers: 3, Topics: []model.CreateTopic{topic}})
+	topic := command.CreateTopic{Topic: "t", Assignment: slices.Repeat([][]int32{{1, 2, 3}}, partitions)}
+	cluster := startLabWith(t, lab.Options{Brokers: 3, Topics: []command.CreateTopic{topic}})
 	cluster.AwaitOnline(partitions, 3*partitions)
 	return cluster, newOperator(t, cluster.addr())
 }
@@ -133,7 +134,7 @@ func (c labCluster) waitForLeaders(want perBroker) {
 func (c labCluster) waitForLeadersAndPreferred(wantLeaders, wantPreferred perBroker) {
 	c.T.Helper()
 	goal := fmt.Sprintf("brokers 1 to 3 lead %v partitions and are preferred for %v", wantLeaders, wantPreferred)
-	c.Await(goal, func(f *model.Frame) bool {
+	c.Await(goal, func(f *frame.Frame) bool {
 		leaders, preferred, ready := countLeadersOfT(f)
 		return ready && leaders == wantLeaders && preferred == wantPreferred
 	})
@@ -141,7 +142,7 @@ func (c labCluster) waitForLeadersAndPreferred(wantLeaders, wantPreferred perBro
 
 // countLeadersOfT counts the partitions of topic t that each broker leads, and for which it is the
 // preferred replica. ready is false unless every partition is online with three replicas.
-func countLeadersOfT(f *model.Frame) (leaders, preferred perBroker, ready bool) {
+func countLeadersOfT(f *frame.Frame) (leaders, preferred perBroker, ready bool) {
 	for _, partition := range f.View.Topic("t").Partitions() {
 		hasLeader := partition.IsOnline() && partition.Leader() >= 1
 		if !hasLeader || len(partition.Assignment.Replicas) != 3 {

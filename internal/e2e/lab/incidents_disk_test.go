@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/clitest"
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // These tests cover problems on the brokers' disks. Each causes one with a scenario (docs/scenarios.md),
@@ -20,7 +20,7 @@ func TestIncidentFullDisk(t *testing.T) {
 		exactAlarms("disk-nearly-full"),
 		hasFinding("disk-nearly-full", fields{"broker": 2, "dir": "/lab/broker-2/0"}))
 
-	incident.repair(model.HealBroker{Broker: 2})
+	incident.repair(command.HealBroker{Broker: 2})
 }
 
 func TestIncidentFailedLogDir(t *testing.T) {
@@ -45,7 +45,7 @@ start:
 	// Neither a new controller nor an election would help.
 	checkOmits(t, "the advice", report.Only("offline-partition").Commands(), "controller move", "elect run")
 
-	incident.repair(model.RepairLogDirs{Broker: 2}, model.RestartBroker{Broker: 2})
+	incident.repair(command.RepairLogDirs{Broker: 2}, command.RestartBroker{Broker: 2})
 }
 
 // Broker 2 has the only in-sync replica, in a directory that fails. Broker 3 has most of the records.
@@ -121,17 +121,17 @@ start:
 		"/admin/delete_topics/orders",
 	}
 	for _, path := range topicZnodes {
-		incident.Do(model.WriteZnode{Path: path, Delete: true})
+		incident.Do(command.WriteZnode{Path: path, Delete: true})
 	}
-	incident.Do(model.RestartController{})
+	incident.Do(command.RestartController{})
 	incident.startBroker(3)
 	incident.waitForAudit(clitest.ExitOK,
 		hasFinding("stray-replica", fields{"partition": "orders-0", "broker": 3, "bytes": 50000}))
 
 	// That log keeps the broker from serving a new topic of the same name.
-	incident.Do(model.CreateTopic{Topic: "orders", Assignment: [][]int32{{3, 1, 2}}})
+	incident.Do(command.CreateTopic{Topic: "orders", Assignment: [][]int32{{3, 1, 2}}})
 	incident.waitForAudit(clitest.ExitFound,
 		hasFinding("leader-not-serving", fields{"partition": "orders-0", "broker": 3, "severity": "error"}))
 
-	incident.repair(model.DeleteTopic{Topic: "orders"})
+	incident.repair(command.DeleteTopic{Topic: "orders"})
 }

@@ -8,6 +8,8 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // Querying the brokers must raise no false alarms. These tests audit healthy clusters, in which broker 1
@@ -39,16 +41,16 @@ func TestBusyClusterHasNoIncident(t *testing.T) {
 	rotations := [][]int32{{2, 3, 1}, {3, 1, 2}, {1, 2, 3}}
 	for i := 0; len(audited) == 0; i++ { // until the audits are done
 		rotated := rotations[i%len(rotations)]
-		incident.Do(model.Reassign{TopicPartition: orders0, Target: rotated})
-		incident.Await("the replicas are reordered", func(f *model.Frame) bool {
+		incident.Do(command.Reassign{TopicPartition: orders0, Target: rotated})
+		incident.Await("the replicas are reordered", func(f *frame.Frame) bool {
 			return slices.Equal(f.View.Assignment(orders0).Replicas, rotated)
 		})
-		incident.Do(model.RunElection{Strategy: model.PreferredStrategy})
-		incident.Await("the leader has moved", func(f *model.Frame) bool {
+		incident.Do(command.RunElection{Strategy: model.PreferredStrategy})
+		incident.Await("the leader has moved", func(f *frame.Frame) bool {
 			return f.View.Leadership(orders0).Leader == rotated[0]
 		})
 		incident.AwaitSettled()
-		incident.Do(model.Produce{TopicPartition: orders0, Records: 2000, Size: 100})
+		incident.Do(command.Produce{TopicPartition: orders0, Records: 2000, Size: 100})
 	}
 
 	// Transient alarms, such as a pending reassignment, are legitimate.

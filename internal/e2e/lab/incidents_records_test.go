@@ -10,6 +10,8 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // These tests cover incidents in which records are lost or at risk. Each causes one with a scenario
@@ -51,11 +53,11 @@ func TestIncidentLeaderComesBackEmpty(t *testing.T) {
 // restartBroker1AndAudit starts broker 1, and waits for the audit to meet want, both before and after
 // new records are written. It returns the output of the last audit.
 func restartBroker1AndAudit(incident *incident, want auditCondition) string {
-	incident.Do(model.StartBroker{Broker: 1})
+	incident.Do(command.StartBroker{Broker: 1})
 	incident.waitForAudit(clitest.ExitFound, want)
 
 	incident.AwaitSettled()
-	incident.Do(model.Produce{TopicPartition: orders0, Records: 500, Size: 100})
+	incident.Do(command.Produce{TopicPartition: orders0, Records: 500, Size: 100})
 	return incident.waitForAudit(clitest.ExitFound, want).Output.Out
 }
 
@@ -156,13 +158,13 @@ func TestIncidentUncleanElectionPicksShorterLog(t *testing.T) {
 	checkContains(t, "the warnings", warnings, "at least 300 offsets lost", "--leader 2")
 
 	// The election does lose those records.
-	incident.Do(model.RunElection{Strategy: model.OfflineUncleanStrategy})
-	incident.Await("broker 2 has truncated its log", func(*model.Frame) bool {
+	incident.Do(command.RunElection{Strategy: model.OfflineUncleanStrategy})
+	incident.Await("broker 2 has truncated its log", func(*frame.Frame) bool {
 		logEnd, _ := incident.broker(2).LogEnd(orders0)
 		return logEnd == 100
 	})
 
-	incident.repair(model.StartBroker{Broker: 3})
+	incident.repair(command.StartBroker{Broker: 3})
 }
 
 func TestUncleanElectionNamesItsLossOnce(t *testing.T) {

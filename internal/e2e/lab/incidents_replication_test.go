@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/clitest"
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // These tests cover incidents that disturb replication. Each causes one with a scenario
@@ -25,7 +25,7 @@ func TestIncidentUnreachableLeader(t *testing.T) {
 	incident := startIncident(t, twoReplicaScenario+"wait idle")
 
 	incident.broker(2).CutFromLeader(1, true)
-	incident.Do(model.Produce{TopicPartition: orders0, Records: 5, Size: 100})
+	incident.Do(command.Produce{TopicPartition: orders0, Records: 5, Size: 100})
 	incident.waitForAudit(clitest.ExitFound,
 		hasFinding("follower-not-fetching", fields{"brokers": []int{2, 1}, "partitions": []string{"orders-0"}}))
 
@@ -47,7 +47,7 @@ func TestIncidentLeaderWithoutController(t *testing.T) {
 	incident.waitForAudit(clitest.ExitFound,
 		hasFinding("isr-not-expanding", fields{"broker": 1, "partitions": []string{"orders-0"}}))
 
-	incident.repair(model.HealBroker{Broker: 1})
+	incident.repair(command.HealBroker{Broker: 1})
 }
 
 // A broker that has lost its ZooKeeper session is still running, so it must not be called down.
@@ -63,7 +63,7 @@ func TestIncidentZombieBroker(t *testing.T) {
 		hasFinding("zombie-broker", fields{"broker": 1, "partitions": []string{"orders-0"}}))
 	checkOmits(t, "the audit", report.Output.Out, "is down")
 
-	incident.repair(model.HealBroker{Broker: 1})
+	incident.repair(command.HealBroker{Broker: 1})
 }
 
 // If a replica is behind for a known reason, kstate must not also report slow replication.
@@ -86,9 +86,9 @@ func TestIncidentReplicaBehindForKnownReason(t *testing.T) {
 func TestIncidentBrokenLinkMakesOtherBrokerUnsafeToStop(t *testing.T) {
 	t.Parallel()
 	incident := startIncident(t, "topic payments assignment 3,1,2\n"+twoReplicaScenario+"wait idle")
-	incident.Do(model.ChangeSetting{Topic: "payments", Name: "min.insync.replicas", Value: "2"})
+	incident.Do(command.ChangeSetting{Topic: "payments", Name: "min.insync.replicas", Value: "2"})
 	incident.broker(2).CutFromLeader(1, true)
-	incident.Do(model.Produce{TopicPartition: orders0, Records: 5, Size: 100})
+	incident.Do(command.Produce{TopicPartition: orders0, Records: 5, Size: 100})
 	incident.waitForAudit(clitest.ExitFound, hasFinding("follower-not-fetching", fields{"brokers": []int{2, 1}}))
 
 	out := incident.runJSON("check --if-down 3", &struct{}{})

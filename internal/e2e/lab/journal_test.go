@@ -14,6 +14,7 @@ import (
 	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A journal is a file in which kstate records its inputs, so that a session can be replayed.
@@ -38,7 +39,7 @@ func TestControlDoesNotStartWithoutJournal(t *testing.T) {
 		checkStderr(t, runKstate(t, control), clitest.ExitError, "pass --journal FILE")
 	})
 
-	checkNoZnode(t, zooKeeper.Store(), model.BrokersPath)
+	checkNoZnode(t, zooKeeper.Store(), znode.BrokersPath)
 }
 
 func TestLabWithoutControllerRejectsJournal(t *testing.T) {
@@ -54,7 +55,7 @@ func TestObserveRecordsZnodeChanges(t *testing.T) {
 	observer := clitest.StartCommand(t, "observe", "--headless", "--zookeeper", addr, "--journal", journalFile)
 
 	// A change before the observer's first read wouldn't be recorded as one, so repeat it.
-	marker := model.DeleteTopicPath("nothing")
+	marker := znode.DeleteTopicPath("nothing")
 	wait.For(t, "the change in the journal", func() bool {
 		zooKeeper.Store().Apply(noSession, server.Create("/kafka"+marker, nil, server.Persistent))
 		deleteZnode(zooKeeper.Store(), "/kafka"+marker)

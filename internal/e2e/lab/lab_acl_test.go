@@ -6,7 +6,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"kstate/internal/testkit/labtest"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Like a real ZooKeeper, the lab's server requires an ACL on every new znode.
@@ -15,7 +15,7 @@ func TestLabZooKeeperRejectsEmptyACL(t *testing.T) {
 	client := labtest.Client(t, startLab(t).addr())
 	var emptyACL []zk.ACL
 
-	_, err := client.Create(model.DeleteTopicPath("unclean"), nil, zk.FlagPersistent, emptyACL)
+	_, err := client.Create(znode.DeleteTopicPath("unclean"), nil, zk.FlagPersistent, emptyACL)
 
 	if err == nil {
 		t.Error("ZooKeeper accepted a znode with an empty ACL, want an error")

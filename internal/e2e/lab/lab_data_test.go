@@ -12,7 +12,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // With --zookeeper-data, a lab's ZooKeeper saves its znodes in a directory. clitest.Launch runs kstate
@@ -33,8 +33,8 @@ func TestLabResumesFromDataDirectory(t *testing.T) {
 	t.Run("first run", func(t *testing.T) {
 		cluster := startLabWith(t, lab.Options{Brokers: 3, DataDir: dir, SessionTimeout: sessionTimeout})
 		cluster.AwaitDefaultTopics()
-		cluster.Do(model.CreateTopic{Topic: "kept", Partitions: 4, ReplicationFactor: 3})
-		cluster.Do(model.DeleteTopic{Topic: "unclean"})
+		cluster.Do(command.CreateTopic{Topic: "kept", Partitions: 4, ReplicationFactor: 3})
+		cluster.Do(command.DeleteTopic{Topic: "unclean"})
 		cluster.AwaitOnline(partitions, replicas)
 		cluster.killBroker(3)
 		cluster.AwaitSettled()

@@ -14,7 +14,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/system"
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // These tests cover starting and stopping "kstate lab", a simulated cluster. clitest.Launch runs it as
@@ -133,7 +133,7 @@ func TestLabWithTwentyBrokers(t *testing.T) {
 	cluster := startLabWith(t, lab.Options{Brokers: brokers})
 	cluster.AwaitDefaultTopics() // waits for the default topics
 
-	cluster.Do(model.CreateTopic{Topic: "wide", Partitions: 40, ReplicationFactor: 5})
+	cluster.Do(command.CreateTopic{Topic: "wide", Partitions: 40, ReplicationFactor: 5})
 	frame := cluster.AwaitOnline(wantPartitions, wantReplicas)
 
 	if got := len(frame.View.Live()); got != brokers {

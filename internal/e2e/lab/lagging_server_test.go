@@ -6,7 +6,7 @@ import (
 
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A ZooKeeper follower may serve stale data, so a command that makes a decision must sync first.
@@ -34,15 +34,15 @@ func startLaggingZooKeeper(t *testing.T) (addr string) {
 	var store *server.Store
 	store = server.NewStore(server.Options{Intercept: func(request server.Request) server.Verdict {
 		if request.Op == server.OpSync {
-			deleteZnode(store, model.BrokerIDPath(2))
+			deleteZnode(store, znode.BrokerIDPath(2))
 		}
 		return server.Verdict{}
 	}})
 
 	znodes := clitest.ClusterZnodes(3, 1, 1, func(_, _ int) (replicas []int32, leader int32) { return []int32{1, 2}, 0 })
 	session, _ := store.CreateSession(time.Hour)
-	broker3AsController := model.EncodeController(2, 3, 1, -1)
-	znodes = append(znodes, server.Znode{Path: model.ControllerPath, Data: broker3AsController, Owner: session})
+	broker3AsController := znode.EncodeController(2, 3, 1, -1)
+	znodes = append(znodes, server.Znode{Path: znode.ControllerPath, Data: broker3AsController, Owner: session})
 	if err := store.Load(znodes); err != nil {
 		t.Fatal(err)
 	}

@@ -14,7 +14,8 @@ import (
 	"kstate/internal/kafka/security"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/util/clock"
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/zkwatch"
 )
 
@@ -43,8 +44,8 @@ var healthReporters = []healthReporter{
 
 // healthJSON has the relevant JSON fields of audit, check and why.
 type healthJSON struct {
-	Problems        []model.Finding
-	Causes          []model.Finding
+	Problems        []finding.Finding
+	Causes          []finding.Finding
 	CountBySeverity map[string]int `json:"findings"` // check gives only these counts
 	NotKnown        []any          `json:"not_known"`
 	Complete        *bool
@@ -79,7 +80,7 @@ func reportFromCommand(t *testing.T, addr, line string) healthReport {
 
 	for _, answer := range clitest.JSONValues[healthJSON](t, out.Out) {
 		for _, f := range slices.Concat(answer.Problems, answer.Causes) {
-			if f.Severity != model.SeverityInfo {
+			if f.Severity != finding.SeverityInfo {
 				report.alarms = append(report.alarms, string(f.Kind)+" "+f.Partition)
 			}
 		}
@@ -124,10 +125,10 @@ func reportFromDashboard(t *testing.T, addr string) healthReport {
 }
 
 // addFrame adds the alarms on one screen of the dashboard. The last screen decides about completeness.
-func (r *healthReport) addFrame(f *model.Frame) {
+func (r *healthReport) addFrame(f *frame.Frame) {
 	r.complete = showsWholeCluster(f)
 	for concern := range f.Attention.All {
-		if concern.Severity != model.SeverityInfo && !slices.Contains(r.alarms, string(concern.Kind)) {
+		if concern.Severity != finding.SeverityInfo && !slices.Contains(r.alarms, string(concern.Kind)) {
 			r.alarms = append(r.alarms, string(concern.Kind))
 			r.output += concern.Text + "\n"
 		}
@@ -135,7 +136,7 @@ func (r *healthReport) addFrame(f *model.Frame) {
 }
 
 // showsWholeCluster reports whether a screen of the dashboard claims to have missed nothing.
-func showsWholeCluster(f *model.Frame) bool {
+func showsWholeCluster(f *frame.Frame) bool {
 	attention := f.Attention // the "Needs attention" panel
 	if !f.Connection.Connected || attention == nil {
 		return false

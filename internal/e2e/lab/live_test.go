@@ -6,7 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/clitest"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests cover reading a cluster from ZooKeeper. clitest.Serve and serveTree load a tree file, a
@@ -104,7 +104,7 @@ func TestReadingProtectedZnodes(t *testing.T) {
 func loadTreeUnderChroot(t *testing.T, name, chroot string) *state.File {
 	tree := loadTree(t, name)
 	for i, node := range tree.Znodes {
-		tree.Znodes[i].Path = model.JoinChroot(chroot, node.Path)
+		tree.Znodes[i].Path = znode.JoinChroot(chroot, node.Path)
 	}
 	return tree
 }

@@ -9,6 +9,8 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/util/shell"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // "reassign --replace-broker" moves all replicas off a broker, here a dead one. op.apply runs a command
@@ -28,8 +30,8 @@ func TestReassignReplacesDeadBroker(t *testing.T) {
 	saveMoves := "reassign --replace-broker 3 --topic new --out " + movesFile
 	result := op.apply(clitest.ExitOK, saveMoves)
 	checkNotWritten(t, result)
-	if writes := result.Plan.Writes; len(writes) == 0 || writes[0].Path != model.ReassignPartitionsPath {
-		t.Errorf("got plan.writes %+v, want %s first, where scripts read the moves", writes, model.ReassignPartitionsPath)
+	if writes := result.Plan.Writes; len(writes) == 0 || writes[0].Path != znode.ReassignPartitionsPath {
+		t.Errorf("got plan.writes %+v, want %s first, where scripts read the moves", writes, znode.ReassignPartitionsPath)
 	}
 	checkContains(t, "the plan", result.Plan.Expect[0], "will copy")
 	notes := strings.Join(result.Plan.Notes, "\n")
@@ -57,13 +59,13 @@ func TestReassignReplacesDeadBroker(t *testing.T) {
 	checkWritten(t, result)
 	checkContains(t, "the outcome", result.Outcome.Text,
 		"lone-0 can't be reassigned because there is no live replica to copy from, so an election won't help")
-	cluster.Await("broker 3 hosts only lone-0", func(f *model.Frame) bool { return f.View.Hosts(3) == 1 })
+	cluster.Await("broker 3 hosts only lone-0", func(f *frame.Frame) bool { return f.View.Hosts(3) == 1 })
 }
 
 // waitForReplicas waits until a partition has the given replicas and the controller is idle.
 func waitForReplicas(cluster labCluster, tp model.TopicPartition, want string) {
 	cluster.T.Helper()
-	cluster.Await(tp.String()+" is on "+want, func(f *model.Frame) bool {
+	cluster.Await(tp.String()+" is on "+want, func(f *frame.Frame) bool {
 		return model.JoinIDs(f.View.Assignment(tp).Replicas) == want
 	})
 	cluster.AwaitSettled()

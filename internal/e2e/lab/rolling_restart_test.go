@@ -8,6 +8,8 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/testkit/clitest"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // These tests run docs/rolling-restart.sh, the script that operators copy. For each broker, it drains
@@ -46,7 +48,7 @@ func TestRollingRestartRefusesToTakePartitionOffline(t *testing.T) {
 // newRestartScriptOnLab starts three brokers, and returns a script that restarts them with the real
 // kstate. Brokers 1 and 2 each lead a partition of the topic t. Broker 3 has the only replica of scratch.
 func newRestartScriptOnLab(t *testing.T) (labCluster, restartScript) {
-	cluster := startLabWith(t, lab.Options{Brokers: 3, Topics: []model.CreateTopic{
+	cluster := startLabWith(t, lab.Options{Brokers: 3, Topics: []command.CreateTopic{
 		{Topic: "t", Assignment: [][]int32{{1, 2, 3}, {2, 3, 1}}},
 		{Topic: "scratch", Assignment: [][]int32{{3}}},
 	}})
@@ -56,14 +58,14 @@ func newRestartScriptOnLab(t *testing.T) (labCluster, restartScript) {
 	t1 := model.TP("t", 1)
 
 	restart := func(id int32) int {
-		cluster.Await(fmt.Sprintf("broker %d has been drained", id), func(f *model.Frame) bool {
+		cluster.Await(fmt.Sprintf("broker %d has been drained", id), func(f *frame.Frame) bool {
 			return f.View.Partition(t0).Leader() != id && f.View.Partition(t1).Leader() != id
 		})
 		cluster.killBroker(id)
 		cluster.startBroker(id)
 
 		// This only saves time: a check that finds a lagging replica takes three seconds.
-		cluster.Await("all replicas are in sync", func(f *model.Frame) bool {
+		cluster.Await("all replicas are in sync", func(f *frame.Frame) bool {
 			return len(f.View.Partition(t0).ISR()) == 3 && len(f.View.Partition(t1).ISR()) == 3
 		})
 		cluster.AwaitSettled()

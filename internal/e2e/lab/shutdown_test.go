@@ -9,6 +9,8 @@ import (
 	"kstate/internal/lab/broker"
 	"kstate/internal/testkit/clitest"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // The controller refuses the controlled shutdown of a partition's last in-sync replica. An export that
@@ -23,7 +25,7 @@ func TestRefusedShutdownIsVisibleInExport(t *testing.T) {
 		Setup: func(_ int32, s *broker.Settings) { s.ControlledShutdownBackoff = time.Hour },
 	})
 	cluster.AwaitSettled()
-	topic := model.CreateTopic{Topic: "t", Assignment: [][]int32{{2, 3}, {1, 2}}}
+	topic := command.CreateTopic{Topic: "t", Assignment: [][]int32{{2, 3}, {1, 2}}}
 	if _, err := cluster.Cluster().Operate(t.Context(), topic); err != nil {
 		t.Fatal(err)
 	}
@@ -44,7 +46,7 @@ func TestRefusedShutdownIsVisibleInExport(t *testing.T) {
 // waitForISRSize waits until a partition's ISR has the given size and the controller is idle.
 func waitForISRSize(cluster labCluster, tp model.TopicPartition, size int) {
 	cluster.T.Helper()
-	cluster.Await(fmt.Sprintf("%s has %d in-sync replicas", tp, size), func(f *model.Frame) bool {
+	cluster.Await(fmt.Sprintf("%s has %d in-sync replicas", tp, size), func(f *frame.Frame) bool {
 		leadership := f.View.Leadership(tp)
 		return leadership != nil && len(leadership.ISR) == size
 	})

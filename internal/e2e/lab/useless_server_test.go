@@ -15,6 +15,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // connectingCommands are commands that read a live cluster. ADDRESS stands for its ZooKeeper, and DIR
@@ -118,7 +119,7 @@ func zooKeeperFailingAfter(goodRequests int32, fault server.Verdict) serverStart
 			}
 			return fault
 		}})
-		emptyCluster := []server.Znode{{Path: model.BrokersPath}, {Path: model.BrokerIDsPath}, {Path: model.TopicsPath}}
+		emptyCluster := []server.Znode{{Path: znode.BrokersPath}, {Path: znode.BrokerIDsPath}, {Path: znode.TopicsPath}}
 		if err := store.Load(emptyCluster); err != nil {
 			t.Fatal(err)
 		}

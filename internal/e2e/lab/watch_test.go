@@ -15,6 +15,8 @@ import (
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // "kstate observe" and "kstate watch" see only a cluster's znodes, from which they must infer the same
@@ -38,8 +40,8 @@ func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 	position = mustObserveSameTransitions(t, cluster, observer, position)
 
 	// A deletion waits for that broker.
-	cluster.Do(model.DeleteTopic{Topic: "clicks"})
-	cluster.Await("broker 1 has deleted its replicas", func(f *model.Frame) bool {
+	cluster.Do(command.DeleteTopic{Topic: "clicks"})
+	cluster.Await("broker 1 has deleted its replicas", func(f *frame.Frame) bool {
 		return f.View.ReplicaCounts[model.ReplicaDeletionSuccessful] == 2
 	})
 	watch.Await(clitest.Timeout, "the blocked deletion", func(e observe.Event) bool {
@@ -49,7 +51,7 @@ func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
 
 	// The broker returns, and the deletion completes.
 	cluster.startBroker(2)
-	cluster.Await("clicks is gone", func(f *model.Frame) bool { return !f.View.KnowsTopic("clicks") && labtest.Idle(f) })
+	cluster.Await("clicks is gone", func(f *frame.Frame) bool { return !f.View.KnowsTopic("clicks") && labtest.Idle(f) })
 	mustObserveSameTransitions(t, cluster, observer, position)
 	watch.Await(clitest.Timeout, "the end of the deletion", func(e observe.Event) bool {
 		return e.Type == observe.DeletionEvent && e.Topic == "clicks" && e.State == "done"
@@ -85,7 +87,7 @@ func mustObserveSameTransitions(t *testing.T, cluster labCluster, observer *clit
 }
 
 // transitionsAfter returns the transitions in a frame's history that follow a position.
-func transitionsAfter(f *model.Frame, position uint64) []realkafka.Transition {
+func transitionsAfter(f *frame.Frame, position uint64) []realkafka.Transition {
 	var transitions []realkafka.Transition
 	for i := range f.History.N {
 		record := f.History.At(i)

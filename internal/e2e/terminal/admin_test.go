@@ -11,7 +11,7 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // These tests change a running cluster from the dashboard of kstate admin, which runs in a tmux pane. Each
@@ -91,7 +91,7 @@ func deleteClicks(pane *clitest.Pane, cluster *labtest.Lab) {
 	press(pane, "Enter").waitFor("Confirm", "type clicks")
 	press(pane, "clicks", "Enter").waitFor("[4 Step]", "clicks was deleted", "Removed znodes for clicks")
 
-	cluster.Await("clicks is gone", func(f *model.Frame) bool { return !f.View.KnowsTopic("clicks") })
+	cluster.Await("clicks is gone", func(f *frame.Frame) bool { return !f.View.KnowsTopic("clicks") })
 	pane.LeaveDialogs()
 }
 
@@ -126,7 +126,7 @@ func moveController(pane *clitest.Pane, cluster *labtest.Lab) {
 	press(pane, "M").waitFor("Confirm", "move the controller", "y apply")
 	press(pane, "y").waitFor("is the controller again, epoch")
 
-	cluster.Await("the next epoch", func(f *model.Frame) bool { return f.Controller.Epoch == oldEpoch+1 })
+	cluster.Await("the next epoch", func(f *frame.Frame) bool { return f.Controller.Epoch == oldEpoch+1 })
 	pane.LeaveDialogs()
 }
 

@@ -11,7 +11,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A context is a saved connection. It remembers its cluster's ID and may be read-only, and commands must
@@ -184,7 +184,7 @@ func startClusterWithID(t *testing.T, id string) (addr string) {
 
 func setClusterID(lab *labtest.Lab, id string) {
 	const noSession = 0
-	lab.Cluster().Store().Apply(noSession, server.Set(model.ClusterIDPath, model.EncodeClusterID(id), server.AnyVersion))
+	lab.Cluster().Store().Apply(noSession, server.Set(znode.ClusterIDPath, znode.EncodeClusterID(id), server.AnyVersion))
 }
 
 // mustRun runs a kstate command line that must succeed.

@@ -11,6 +11,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 const controlChroot = "/kafka"
@@ -54,12 +55,12 @@ func (c *controlledCluster) startBrokers(ids ...int32) {
 // is derived from its first letter, which must therefore be unique.
 func (c *controlledCluster) createTopic(name string, partitions int32, replicas []int32) {
 	c.t.Helper()
-	topic := model.TopicAssignment{Version: 3, ID: model.Uuid{1, name[0]}}
+	topic := znode.TopicAssignment{Version: 3, ID: model.Uuid{1, name[0]}}
 	for n := range partitions {
 		assignment := model.ReplicaAssignment{Replicas: replicas}
-		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: assignment})
+		topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{Partition: n, ReplicaAssignment: assignment})
 	}
-	c.createZnode(model.TopicPath(name), model.EncodeTopic(topic))
+	c.createZnode(znode.TopicPath(name), znode.EncodeTopic(topic))
 }
 
 func (c *controlledCluster) createZnode(path string, data []byte) {

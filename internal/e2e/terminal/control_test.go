@@ -9,7 +9,8 @@ import (
 
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/wait"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // A paused controller must not leave a live cluster unattended. These tests cover the ways in which a
@@ -29,36 +30,36 @@ func TestPausedControllerResumesByItselfAndResignsOnHangup(t *testing.T) {
 	// Pause, request a deletion, and take its first step.
 	pane.Keys("Space")
 	waitForText(pane, "PAUSED")
-	cluster.createZnode(model.DeleteTopicPath("orders"), nil)
+	cluster.createZnode(znode.DeleteTopicPath("orders"), nil)
 	waitForText(pane, "next: Handle event: the deletion requests changed")
 	pane.Keys("Right")
 
 	// The screen counts down, and then the deletion finishes.
 	countdown := regexp.MustCompile(`resuming in [1-3] s`)
 	waitForScreen(pane, "the countdown", countdown.MatchString)
-	if !cluster.exists(model.TopicPath("orders")) {
+	if !cluster.exists(znode.TopicPath("orders")) {
 		t.Error("the topic was deleted during the pause")
 	}
-	wait.For(t, "the topic is gone", func() bool { return !cluster.exists(model.TopicPath("orders")) })
+	wait.For(t, "the topic is gone", func() bool { return !cluster.exists(znode.TopicPath("orders")) })
 	waitForText(pane, "RUNNING", "without a command")
 
 	// If the terminal is lost, the controller resigns.
 	if err := syscall.Kill(pidOf(pane), syscall.SIGHUP); err != nil {
 		t.Fatal(err)
 	}
-	wait.For(t, "the controller has resigned", func() bool { return !cluster.exists(model.ControllerPath) })
+	wait.For(t, "the controller has resigned", func() bool { return !cluster.exists(znode.ControllerPath) })
 }
 
 // The death of a leader ends a pause at once.
 func TestPauseEndsWhenLeaderDies(t *testing.T) {
 	t.Parallel()
 	cluster, addr := startCluster(t)
-	cluster.Do(model.CreateTopic{Topic: "t", Assignment: [][]int32{{2, 1, 3}}})
+	cluster.Do(command.CreateTopic{Topic: "t", Assignment: [][]int32{{2, 1, 3}}})
 	listener := "127.0.0.1:" + clitest.FreePort(t)
 	pane := clitest.OpenPane(t, 80, 24, "control", "--zookeeper", addr, "--listener", listener, "--take-over", "--paused")
 	waitForText(pane, "PAUSED")
 
-	cluster.Do(model.KillBroker{Broker: 2})
+	cluster.Do(command.KillBroker{Broker: 2})
 
 	waitForText(pane, "RUNNING", "broker 2 died while leading")
 

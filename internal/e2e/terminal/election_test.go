@@ -10,6 +10,7 @@ import (
 
 	"kstate/internal/testkit/clitest"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // An unclean election can't be requested through ZooKeeper. Without --bootstrap-server, the dashboard
@@ -52,7 +53,7 @@ func TestUncleanElectionUsesQueriedBrokers(t *testing.T) {
 	}
 
 	pane.Keys("clicks-0", "Enter")
-	cluster.Await("broker 2 leads", func(f *model.Frame) bool { return f.View.Partition(clicks0).Leader() == 2 })
+	cluster.Await("broker 2 leads", func(f *frame.Frame) bool { return f.View.Partition(clicks0).Leader() == 2 })
 
 	recorded, err := os.ReadFile(auditLog)
 	if err != nil {

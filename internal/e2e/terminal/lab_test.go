@@ -12,6 +12,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests operate kstate lab by its keys, in a tmux pane, and check that the screen agrees with the lab's
@@ -236,7 +237,7 @@ func TestLabShowsWritesOfAnotherClient(t *testing.T) {
 	waitForCounts(pane, withoutOrders, "9 of 9  deleted")
 
 	// Force a failover.
-	if err := client.Delete(model.ControllerPath, model.AnyVersion); err != nil {
+	if err := client.Delete(znode.ControllerPath, model.AnyVersion); err != nil {
 		t.Fatal(err)
 	}
 	waitForCounts(pane, withoutOrders, "epoch 2")

@@ -15,8 +15,8 @@ import (
 	"github.com/jcmturner/gokrb5/v8/keytab"
 
 	"kstate/internal/util/shell"
+	"kstate/internal/util/text"
 	"kstate/internal/util/userfile"
-	"kstate/model"
 )
 
 // A Login specifies a Kerberos principal and where to find its credentials. If both UseCache and
@@ -98,7 +98,7 @@ func (l Login) readKeytab() (*keytab.Keytab, error) {
 	}
 	if len(own.Entries) == 0 {
 		const maxListed = 3
-		return nil, fmt.Errorf("the keytab only has keys for %s: name one of them as the principal", model.FirstOf(others, maxListed, ", "))
+		return nil, fmt.Errorf("the keytab only has keys for %s: name one of them as the principal", text.FirstOf(others, maxListed, ", "))
 	}
 	return own, nil
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Settings holds a broker's or client's configuration properties, which may contain secrets.
@@ -113,7 +113,7 @@ func splitList(text string) []string {
 // Redacted returns a broker or client setting's value in a form that is safe to display. It returns
 // "[hidden]" for a secret setting and Excerpt(value) otherwise.
 func Redacted(name, value string) string {
-	if model.IsSecretBrokerSetting(name) {
+	if znode.IsSecretBrokerSetting(name) {
 		return "[hidden]"
 	}
 	return Excerpt(value)
@@ -125,7 +125,7 @@ var inQuotes = regexp.MustCompile(`^(".*"|'.*')$`)
 // error message. It returns "" if the value isn't quoted. It also returns "" for a secret setting,
 // because the hint would reveal part of the value.
 func QuotesHint(name, value string) string {
-	if model.IsSecret(name) || !inQuotes.MatchString(strings.TrimSpace(value)) {
+	if znode.IsSecret(name) || !inQuotes.MatchString(strings.TrimSpace(value)) {
 		return ""
 	}
 	return ". Remove the quotes, which Kafka reads as part of the value"
@@ -142,7 +142,7 @@ var firstWord = regexp.MustCompile(`^[\pL\pN./_-]*`)
 // that look merged or are very long are therefore truncated after the first word.
 func Excerpt(value string) string {
 	value = strings.TrimSpace(value)
-	if len(value) <= maxExcerpt && !strings.ContainsFunc(value, mayEndKey) && !model.IsSecret(value) {
+	if len(value) <= maxExcerpt && !strings.ContainsFunc(value, mayEndKey) && !znode.IsSecret(value) {
 		return value
 	}
 

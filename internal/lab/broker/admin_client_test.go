@@ -3,11 +3,12 @@ package broker
 import (
 	"testing"
 
-	"kstate/model"
-
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/model"
+	"kstate/model/command"
 )
 
 // These tests query the brokers of a testLab (lab_test.go) with franz-go, an independent client
@@ -84,7 +85,7 @@ func TestListOffsets(t *testing.T) {
 	lab.sendMetadata(toBrokers(1, 2, 3))
 	lab.setLeader(partitionState{leader: 1, leaderEpoch: 4, isr: []int32{1, 2, 3}}, toBrokers(1, 2, 3))
 	lab.produce(100)
-	lab.broker(2).SetBehavior(Behavior{Mode: model.Lagging})
+	lab.broker(2).SetBehavior(Behavior{Mode: command.Lagging})
 	lab.produce(5)
 	must(t, lab.broker(3).FailLogDir("/lab/broker-3/0"))
 
@@ -257,7 +258,7 @@ func TestDenyingBrokerRejectsClients(t *testing.T) {
 			settings := Settings{Release: tt.release, InterBrokerProtocol: tt.release, ClientListener: "CLIENT"}
 			lab := startLab(t, labOptions{brokers: []int32{1}, settings: settings})
 			lab.putInCache(1, partitionMetadata{})
-			lab.broker(1).SetBehavior(Behavior{Mode: model.Denying})
+			lab.broker(1).SetBehavior(Behavior{Mode: command.Denying})
 
 			all := query[*kmsg.MetadataResponse](lab, 1, kmsg.NewPtrMetadataRequest())
 			checkEqual(t, "visible topics", len(all.Topics), 0)

@@ -7,9 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"kstate/model"
-
 	"github.com/go-zookeeper/zk"
+
+	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Before inter-broker protocol 2.7-IV2, a leader changes an ISR by writing the partition's state
@@ -86,10 +87,10 @@ func (proc *process) writeProposals() {
 // the version that the leader knows. It returns the new version. If the connection is lost, the
 // outcome is unknown, so it repeats the write.
 func (proc *process) writeState(proposal *Proposal) (version int32, err error) {
-	path := proc.withChroot(model.TopicPartitionStatePath(proposal.TopicPartition))
+	path := proc.withChroot(znode.TopicPartitionStatePath(proposal.TopicPartition))
 	state := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: proposal.To, ControllerEpoch: proposal.ControllerEpoch}
 	for {
-		stat, err := proc.session.conn.Set(path, model.EncodePartitionState(state), state.PartitionEpoch)
+		stat, err := proc.session.conn.Set(path, znode.EncodePartitionState(state), state.PartitionEpoch)
 		switch {
 		case err == nil:
 			return stat.Version, nil
@@ -113,7 +114,7 @@ func (proc *process) checkOwnWrite(path string, want model.LeaderIsrAndControlle
 		return 0, fmt.Errorf("read %s after a version conflict: %w", path, err)
 	}
 
-	got, ok, err := model.DecodePartitionState(path, data)
+	got, ok, err := znode.DecodePartitionState(path, data)
 	isOwnWrite := ok && err == nil &&
 		got.Leader == want.Leader &&
 		got.LeaderEpoch == want.LeaderEpoch &&
@@ -151,13 +152,13 @@ func (proc *process) checkAnnouncement() {
 	}
 
 	proc.cluster.spawn(func() {
-		proc.createNotification(ISRAnnounced, model.IsrChangePath(""), model.EncodeIsrChange(partitions))
+		proc.createNotification(ISRAnnounced, znode.IsrChangePath(""), znode.EncodeIsrChange(partitions))
 	})
 }
 
 // announceDirFailure notifies the controller that a log directory has failed.
 func (proc *process) announceDirFailure() {
-	proc.createNotification(DirAnnounced, model.LogDirEventPath(""), model.EncodeLogDirEvent(proc.broker.id))
+	proc.createNotification(DirAnnounced, znode.LogDirEventPath(""), znode.EncodeLogDirEvent(proc.broker.id))
 }
 
 // createNotification creates a sequential znode and emits an event of the given kind. It retries if

@@ -1,12 +1,12 @@
 package broker
 
-import "kstate/model"
+import "kstate/model/command"
 
 // Behavior describes the ways in which a simulated broker misbehaves. The zero value is a healthy broker.
 type Behavior struct {
-	// Mode is one of model.Behaviors. A silent broker executes the controller's requests, but holds
+	// Mode is one of command.Behaviors. A silent broker executes the controller's requests, but holds
 	// back the responses until its mode changes. A frozen broker doesn't execute them until then.
-	Mode model.Behavior
+	Mode command.Behavior
 
 	// ControllerCut blocks all traffic between the broker and the controller. Clients are still served.
 	ControllerCut bool
@@ -31,8 +31,8 @@ func (b *Broker) Behavior() (behavior Behavior) {
 // SetBehavior replaces the broker's behaviour. The new value persists across restarts.
 func (b *Broker) SetBehavior(behavior Behavior) {
 	b.cluster.update(func() {
-		wasMisadvertised := b.behavior.Mode == model.Misadvertised
-		isMisadvertised := behavior.Mode == model.Misadvertised
+		wasMisadvertised := b.behavior.Mode == command.Misadvertised
+		isMisadvertised := behavior.Mode == command.Misadvertised
 		b.behavior = behavior
 
 		if isMisadvertised != wasMisadvertised && b.process != nil {
@@ -64,18 +64,18 @@ func (b *Broker) applyBehavior() {
 	}
 	for c := range proc.sockets.accepted {
 		cut := b.behavior.ControllerCut && c.usedByController
-		if cut || b.behavior.Mode == model.Refusing {
+		if cut || b.behavior.Mode == command.Refusing {
 			c.conn.Close()
 		}
 	}
 
-	if b.behavior.Mode != model.Silent {
+	if b.behavior.Mode != command.Silent {
 		for _, release := range proc.blocked.heldResponses {
 			close(release)
 		}
 		proc.blocked.heldResponses = nil
 	}
-	if b.behavior.Mode != model.Frozen {
+	if b.behavior.Mode != command.Frozen {
 		proc.thaw()
 	}
 

@@ -3,9 +3,11 @@ package broker
 import (
 	"testing"
 
-	"kstate/model"
-
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // These tests make broker 1 of a testLab (lab_test.go) misbehave, and check that it recovers when
@@ -25,7 +27,7 @@ func (c *testConn) callInBackground(req kmsg.Request) <-chan error {
 // serving clients.
 func TestSilentBrokerHoldsBackResponsesToController(t *testing.T) {
 	lab := startLab(t, labOptions{brokers: []int32{1}})
-	lab.broker(1).SetBehavior(Behavior{Mode: model.Silent})
+	lab.broker(1).SetBehavior(Behavior{Mode: command.Silent})
 
 	var calls []<-chan error
 	for _, tp := range []model.TopicPartition{tp0, tp1} {
@@ -51,7 +53,7 @@ func TestSilentBrokerHoldsBackResponsesToController(t *testing.T) {
 
 func TestSilentBrokerDropsHeldResponseWhenConnectionCloses(t *testing.T) {
 	lab := startLab(t, labOptions{brokers: []int32{1}})
-	lab.broker(1).SetBehavior(Behavior{Mode: model.Silent})
+	lab.broker(1).SetBehavior(Behavior{Mode: command.Silent})
 	conn := lab.mustDial(1)
 	must(t, conn.send(withoutBrokerEpoch.stopReplica(deleteTP0)))
 	lab.waitFor("the request", func() bool { return lab.countRequests(1, Received, keyStopReplica) == 1 })
@@ -64,7 +66,7 @@ func TestSilentBrokerDropsHeldResponseWhenConnectionCloses(t *testing.T) {
 func TestFrozenBrokerHandlesRequestAfterThaw(t *testing.T) {
 	lab := startLab(t, labOptions{brokers: []int32{1}})
 	broker := lab.broker(1)
-	broker.SetBehavior(Behavior{Mode: model.Frozen})
+	broker.SetBehavior(Behavior{Mode: command.Frozen})
 
 	done := lab.mustDial(1).callInBackground(kmsg.NewPtrApiVersionsRequest())
 	lab.waitFor("the request to block", func() (blocked bool) {
@@ -84,7 +86,7 @@ func TestRefusingBrokerServesNoConnection(t *testing.T) {
 	_, err := existing.call(req)
 	must(t, err)
 
-	lab.broker(1).SetBehavior(Behavior{Mode: model.Refusing})
+	lab.broker(1).SetBehavior(Behavior{Mode: command.Refusing})
 	if _, err := existing.call(req); err == nil {
 		t.Error("a request on an existing connection succeeded, want an error")
 	}
@@ -100,9 +102,9 @@ func TestMisadvertisedBrokerChangesOnlyClientPort(t *testing.T) {
 	lab := startLab(t, labOptions{brokers: []int32{1}, settings: Settings{ClientListener: "CLIENT"}})
 	type ports struct{ client, controller int32 }
 	registeredPorts := func() ports {
-		path := model.BrokerIDPath(1)
+		path := znode.BrokerIDPath(1)
 		data, _ := lab.znode(path)
-		registration, err := model.DecodeBroker(path, []byte(data))
+		registration, err := znode.DecodeBroker(path, []byte(data))
 		must(t, err)
 		mustEqual(t, "number of endpoints", len(registration.Endpoints), 2)
 		return ports{client: registration.Endpoints[0].Port, controller: registration.Endpoints[1].Port}
@@ -110,7 +112,7 @@ func TestMisadvertisedBrokerChangesOnlyClientPort(t *testing.T) {
 	correct := registeredPorts()
 	wrong := ports{client: 0, controller: correct.controller}
 
-	lab.broker(1).SetBehavior(Behavior{Mode: model.Misadvertised})
+	lab.broker(1).SetBehavior(Behavior{Mode: command.Misadvertised})
 	lab.waitFor("the wrong client port", func() bool { return registeredPorts() == wrong })
 
 	lab.broker(1).SetBehavior(Behavior{})
@@ -165,7 +167,7 @@ func TestZooKeeperCutKeepsSession(t *testing.T) {
 	broker.SetBehavior(Behavior{ZooKeeperCut: true})
 	lab.mustCall(1, kmsg.NewPtrMetadataRequest())
 	must(t, broker.FailLogDir("/lab/broker-1/0"))
-	if got := lab.children(model.LogDirEventNotificationPath); len(got) > 0 {
+	if got := lab.children(znode.LogDirEventNotificationPath); len(got) > 0 {
 		t.Errorf("notifications during the cut: got %v, want none", got)
 	}
 

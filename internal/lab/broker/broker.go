@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // A Broker is a simulated Kafka broker. Its settings and disk persist across restarts, while its
@@ -35,7 +36,7 @@ func (b *Broker) isUp() bool {
 
 // isResponsive reports whether the broker is up and not frozen.
 func (b *Broker) isResponsive() bool {
-	return b.isUp() && b.behavior.Mode != model.Frozen
+	return b.isUp() && b.behavior.Mode != command.Frozen
 }
 
 var errKilledDuringStart = errors.New("it was killed before it was up")

@@ -11,11 +11,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"kstate/internal/util/oserr"
 	"kstate/internal/zk/server"
 	"kstate/model"
-
-	"github.com/twmb/franz-go/pkg/kmsg"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // These tests cover a broker's life cycle: starting, registering in ZooKeeper, being killed and
@@ -80,7 +82,7 @@ func TestRegistration(t *testing.T) {
 
 // checkClusterZnodesExist checks the znodes that the first broker of a cluster creates.
 func checkClusterZnodesExist(t *testing.T, lab *testLab, chroot string) {
-	for _, path := range model.PersistentPaths() {
+	for _, path := range znode.PersistentPaths() {
 		data, _ := lab.znode(chroot + path)
 		checkEqual(t, "data of "+path, data, "")
 	}
@@ -287,7 +289,7 @@ func TestObserverMayCallCluster(t *testing.T) {
 	cluster.cfg.Observe = func(event Event) {
 		// These calls would deadlock if the observer ran under the cluster's lock.
 		broker.Snapshot()
-		broker.SetBehavior(Behavior{Mode: model.Refusing})
+		broker.SetBehavior(Behavior{Mode: command.Refusing})
 		observed <- event.Kind
 	}
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // The brokers don't serve Produce or Fetch requests. The methods in this file stand in for producers
@@ -96,7 +97,7 @@ func (b *Broker) Preload(tp model.TopicPartition, n int64) {
 			return
 		}
 
-		l.records = l.records.appended(firstLeaderEpoch, n, model.DefaultRecordSize, time.Now().UnixMilli())
+		l.records = l.records.appended(firstLeaderEpoch, n, command.DefaultRecordSize, time.Now().UnixMilli())
 		l.watermark = n
 		b.cluster.hasRecords[tp] = true
 	})

@@ -6,9 +6,10 @@ import (
 	"slices"
 	"strconv"
 
-	"kstate/model"
-
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/model"
+	"kstate/model/znode"
 )
 
 // describeConfigs responds with the configs of this broker or of topics.
@@ -39,15 +40,15 @@ func (b *Broker) describeResource(resource kmsg.DescribeConfigsRequestResource) 
 		names = slices.Concat(
 			slices.Collect(maps.Keys(kafkaDefaults)),
 			slices.Collect(maps.Keys(b.properties())),
-			b.dynamicConfigNames(model.BrokerConfigPath(b.id)),
-			b.dynamicConfigNames(model.BrokerDefaultConfigPath()))
+			b.dynamicConfigNames(znode.BrokerConfigPath(b.id)),
+			b.dynamicConfigNames(znode.BrokerDefaultConfigPath()))
 	case kmsg.ConfigResourceTypeTopic:
 		topic = resource.ResourceName
 		if !b.process.replicas.cache.hasTopic(topic) {
 			result.ErrorCode = codeUnknownTopicOrPartition
 			return result
 		}
-		names = append(b.dynamicConfigNames(model.TopicConfigPath(topic)), minISRSetting, model.UncleanSetting)
+		names = append(b.dynamicConfigNames(znode.TopicConfigPath(topic)), minISRSetting, model.UncleanSetting)
 	default:
 		result.ErrorCode = codeInvalidRequest
 		return result
@@ -68,7 +69,7 @@ func describeConfig(name string, config configValue) kmsg.DescribeConfigsRespons
 	c.Name = name
 	c.Source = config.source
 	c.IsDefault = config.source == kmsg.ConfigSourceDefaultConfig
-	c.IsSensitive = model.IsSecretBrokerSetting(name)
+	c.IsSensitive = znode.IsSecretBrokerSetting(name)
 	if !c.IsSensitive {
 		c.Value = &config.value
 	}
@@ -77,6 +78,6 @@ func describeConfig(name string, config configValue) kmsg.DescribeConfigsRespons
 
 // dynamicConfigNames returns the names of the configs in the znode at path.
 func (b *Broker) dynamicConfigNames(path string) []string {
-	config, _ := model.DecodeConfig(path, b.cluster.cfg.Znode(path))
+	config, _ := znode.DecodeConfig(path, b.cluster.cfg.Znode(path))
 	return slices.Collect(maps.Keys(config))
 }

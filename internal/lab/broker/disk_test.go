@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests cover the deleted logs and failed log directories of broker 1. Some use newReplicas
@@ -115,7 +115,7 @@ func TestLogDirFailureIsAnnounced(t *testing.T) {
 	must(t, lab.broker(1).FailLogDir(dirOfT0))
 
 	lab.waitForEvent(1, DirAnnounced)
-	notification, _ := lab.znode(model.LogDirEventNotificationPath + "/log_dir_event_0000000000")
+	notification, _ := lab.znode(znode.LogDirEventNotificationPath + "/log_dir_event_0000000000")
 	checkSameJSON(t, "notification", notification, `{"version":1,"broker":1,"event":1}`)
 
 	// A controller reacts by sending the unchanged states, to learn which replicas are offline. A healthy

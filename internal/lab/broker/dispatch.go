@@ -4,9 +4,9 @@ import (
 	"maps"
 	"slices"
 
-	"kstate/model"
-
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/model/command"
 )
 
 // handleRequest executes a request that has arrived on the given listener. It returns the response,
@@ -18,7 +18,7 @@ func (b *Broker) handleRequest(req kmsg.Request, shared *metadataUpdate, listene
 	if resp := r.handleShared(b.cluster.clock.Now(), req, shared); resp != nil {
 		return resp
 	}
-	if b.behavior.Mode == model.Denying {
+	if b.behavior.Mode == command.Denying {
 		if resp := b.deniedResponse(req, listener); resp != nil {
 			return resp
 		}

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Below inter-broker protocol 2.7, a leader writes ISR changes to the partition's state znode itself
@@ -59,7 +60,7 @@ func TestLeaderChangesISRThroughZooKeeper(t *testing.T) {
 // The leader changes only the ISR, and takes the znode's new version as the partition epoch.
 func checkExpandedISRIsStored(t *testing.T, lab *testLab) {
 	data, stat := lab.znode(statePath)
-	stored, ok, err := model.DecodePartitionState("", []byte(data))
+	stored, ok, err := znode.DecodePartitionState("", []byte(data))
 	if !ok || err != nil {
 		t.Fatalf("can't decode the state %s: %v", data, err)
 	}
@@ -74,13 +75,13 @@ func checkExpandedISRIsStored(t *testing.T, lab *testLab) {
 // A change is announced at the first check at which it is more than 5 seconds old.
 func checkChangeIsAnnouncedLater(t *testing.T, lab *testLab, clock *manualClock) {
 	clock.advance(5 * time.Second)
-	mustEqual(t, "notifications after 5s", len(lab.children(model.IsrChangeNotificationPath)), 0)
+	mustEqual(t, "notifications after 5s", len(lab.children(znode.IsrChangeNotificationPath)), 0)
 	clock.advance(isrCheckInterval)
 	lab.waitForEvent(1, ISRAnnounced)
 
-	names := lab.children(model.IsrChangeNotificationPath)
+	names := lab.children(znode.IsrChangeNotificationPath)
 	mustEqual(t, "notifications", names, []string{"isr_change_0000000000"})
-	notification, _ := lab.znode(model.IsrChangeNotificationPath + "/" + names[0])
+	notification, _ := lab.znode(znode.IsrChangeNotificationPath + "/" + names[0])
 	checkEqual(t, "notification", notification, `{"version":1,"partitions":[{"topic":"t","partition":0}]}`)
 }
 

@@ -9,6 +9,7 @@ import (
 	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file defines testLab, which runs simulated brokers and a ZooKeeper server on loopback
@@ -170,6 +171,6 @@ func (l *testLab) children(path string) []string {
 }
 
 func (l *testLab) isRegistered(id int32) bool {
-	_, _, code := l.store.Get(model.BrokerIDPath(id))
+	_, _, code := l.store.Get(znode.BrokerIDPath(id))
 	return code == server.OK
 }

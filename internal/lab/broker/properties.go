@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 const minISRSetting = "min.insync.replicas"
@@ -62,7 +63,7 @@ const noTopic = ""
 //
 // Kafka: DynamicBrokerConfig, LogConfig.fromProps.
 func (b *Broker) effectiveConfig(name, topic string) configValue {
-	if value, path := model.FindSetting(name, topic, b.id, b.cluster.cfg.Znode); path != "" {
+	if value, path := znode.FindSetting(name, topic, b.id, b.cluster.cfg.Znode); path != "" {
 		return configValue{value, b.dynamicSource(path)}
 	}
 	if value, ok := b.properties()[name]; ok {
@@ -74,9 +75,9 @@ func (b *Broker) effectiveConfig(name, topic string) configValue {
 // dynamicSource returns the source to report for a value from the config znode at path.
 func (b *Broker) dynamicSource(path string) kmsg.ConfigSource {
 	switch path {
-	case model.BrokerConfigPath(b.id):
+	case znode.BrokerConfigPath(b.id):
 		return kmsg.ConfigSourceDynamicBrokerConfig
-	case model.BrokerDefaultConfigPath():
+	case znode.BrokerDefaultConfigPath():
 		return kmsg.ConfigSourceDynamicDefaultBrokerConfig
 	default:
 		return kmsg.ConfigSourceDynamicTopicConfig

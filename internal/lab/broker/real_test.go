@@ -12,6 +12,8 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // A real Kafka controller must be able to manage simulated brokers as it does real ones. The test
@@ -42,7 +44,7 @@ func testWithRealController(t *testing.T, version string) {
 	c.waitForLeaderAndISR(tp1, 13, all)
 
 	// Broker 12 lags and catches up.
-	c.simulated.Broker(12).SetBehavior(Behavior{Mode: model.Lagging})
+	c.simulated.Broker(12).SetBehavior(Behavior{Mode: command.Lagging})
 	c.waitForLeaderAndISR(tp0, 11, []int32{11, 13})
 	c.waitForLeaderAndISR(tp1, 13, []int32{11, 13})
 	c.simulated.Broker(12).SetBehavior(Behavior{})
@@ -83,7 +85,7 @@ func testWithRealController(t *testing.T, version string) {
 			}
 		}
 	}
-	c.waitForDeletion(ctx, c.kafka.Chroot+model.TopicPath("t"))
+	c.waitForDeletion(ctx, c.kafka.Chroot+znode.TopicPath("t"))
 }
 
 func hostsOrCachesTopic(broker Snapshot) bool {
@@ -159,10 +161,10 @@ func (c *mixedCluster) waitForLeaderAndISR(tp model.TopicPartition, leader int32
 		return replica.Leader == leader && slices.Equal(replica.ISR, isr) && replica.Pending == nil
 	})
 
-	path := c.kafka.Chroot + model.TopicPartitionStatePath(tp)
+	path := c.kafka.Chroot + znode.TopicPartitionStatePath(tp)
 	data, stat, err := c.kafka.Conn.Get(path)
 	must(c.t, err)
-	stored, ok, err := model.DecodePartitionState(path, data)
+	stored, ok, err := znode.DecodePartitionState(path, data)
 	if !ok || err != nil {
 		c.t.Fatalf("can't decode %s in %s: %v", data, path, err)
 	}

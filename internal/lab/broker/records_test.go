@@ -6,9 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"kstate/model"
-
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // These tests write records to partition t-0 in a testLab (lab_test.go) and check which brokers end
@@ -122,9 +123,9 @@ func TestUncleanElectionTruncatesFollower(t *testing.T) {
 
 	// The followers stop fetching one after the other.
 	lab.produce(100)
-	lab.broker(1).SetBehavior(Behavior{Mode: model.Lagging})
+	lab.broker(1).SetBehavior(Behavior{Mode: command.Lagging})
 	lab.produce(300)
-	lab.broker(2).SetBehavior(Behavior{Mode: model.Lagging})
+	lab.broker(2).SetBehavior(Behavior{Mode: command.Lagging})
 	lab.produce(600)
 	lab.mustHaveLogEnds(100, 400, 1000)
 
@@ -146,8 +147,8 @@ func TestThrottleSlowsNewFollower(t *testing.T) {
 	topicConfig := map[string]string{"follower.replication.throttled.replicas": "0:3"}
 	brokerConfig := map[string]string{"follower.replication.throttled.rate": "2000"}
 	znodes := map[string][]byte{
-		model.TopicConfigPath(tp0.Topic): model.EncodeConfig(topicConfig),
-		model.BrokerConfigPath(3):        model.EncodeConfig(brokerConfig),
+		znode.TopicConfigPath(tp0.Topic): znode.EncodeConfig(topicConfig),
+		znode.BrokerConfigPath(3):        znode.EncodeConfig(brokerConfig),
 	}
 	readZnode := func(path string) []byte { return znodes[path] }
 	lab.cluster.update(func() { lab.cluster.cfg.Znode = readZnode })

@@ -6,9 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"kstate/model"
-
 	"github.com/go-zookeeper/zk"
+
+	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 const (
@@ -102,7 +104,7 @@ func (proc *process) register(session, previousSession int64) (epoch int64, err 
 	}
 
 	conn := proc.session.conn
-	path := proc.withChroot(model.BrokerIDPath(proc.broker.id))
+	path := proc.withChroot(znode.BrokerIDPath(proc.broker.id))
 	data := proc.broker.registration()
 	isStartup := previousSession == noSession
 	for {
@@ -166,7 +168,7 @@ func createRegistration(conn *zk.Conn, path string, data []byte) (czxid int64, e
 func (proc *process) readvertise() {
 	proc.advertiseMu.Lock()
 	defer proc.advertiseMu.Unlock()
-	path := proc.withChroot(model.BrokerIDPath(proc.broker.id))
+	path := proc.withChroot(znode.BrokerIDPath(proc.broker.id))
 	_, _ = proc.session.conn.Set(path, proc.broker.registration(), anyVersion)
 }
 
@@ -188,7 +190,7 @@ func (b *Broker) registration() []byte {
 		endpoints = slices.Insert(endpoints, 0, clientAddress)
 		clientEndpoints = endpoints[:1]
 	}
-	if b.Behavior().Mode == model.Misadvertised {
+	if b.Behavior().Mode == command.Misadvertised {
 		for i := range clientEndpoints {
 			clientEndpoints[i].Port = 0 // no other program can be listening on this port
 		}
@@ -196,5 +198,5 @@ func (b *Broker) registration() []byte {
 
 	info := model.Broker{ID: b.id, Rack: b.settings.Rack, Endpoints: endpoints}
 	version := b.settings.InterBrokerProtocol.BrokerZnodeVersion()
-	return model.EncodeBroker(&info, version, noJMXPort, time.Now().UnixMilli())
+	return znode.EncodeBroker(&info, version, noJMXPort, time.Now().UnixMilli())
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // These tests check how a running leader changes its ISR with AlterPartition requests. Broker 1 of a
@@ -87,7 +88,7 @@ func TestLaggingBrokerLeavesAndRejoinsISR(t *testing.T) {
 	lab.sendMetadata(toBrokers(1, 2, 3))
 	lab.sendLeaderAndISR(partitionState{tp: tp0, id: topicID, leader: 1}, toBrokers(1, 2, 3))
 
-	lab.broker(3).SetBehavior(Behavior{Mode: model.Lagging})
+	lab.broker(3).SetBehavior(Behavior{Mode: command.Lagging})
 	clock.advance(5 * time.Second)
 	shrink := lab.nextAlterPartition()
 	checkEqual(t, "proposed ISR", proposedISR(shrink.onlyPartition(t)), []int32{1, 2})

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // The simulated followers send no Fetch requests. Instead, a partition is "touched" whenever its
@@ -135,7 +136,7 @@ func (c *Cluster) fetchesFrom(id int32, tp model.TopicPartition, leader, epoch i
 	if b == nil || !b.isResponsive() {
 		return false
 	}
-	blocked := b.behavior.Mode == model.Lagging || b.cutFrom[leader] || !c.understands(leader, b)
+	blocked := b.behavior.Mode == command.Lagging || b.cutFrom[leader] || !c.understands(leader, b)
 	return !blocked && b.process.replicas.Follows(tp, leader, epoch)
 }
 

@@ -9,9 +9,9 @@ import (
 	"net"
 	"time"
 
-	"kstate/model"
-
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/model/command"
 )
 
 // This file is a broker's network server. Each connection has a goroutine that reads requests and
@@ -54,7 +54,7 @@ func (proc *process) accept(name string, l net.Listener) {
 
 // addConn starts to serve a new connection, or refuses it. The caller must hold the cluster's lock.
 func (proc *process) addConn(listener string, conn net.Conn) {
-	if !proc.alive() || proc.broker.behavior.Mode == model.Refusing {
+	if !proc.alive() || proc.broker.behavior.Mode == command.Refusing {
 		conn.Close()
 		return
 	}
@@ -130,7 +130,7 @@ func (s *serverConn) awaitThaw() bool {
 	proc := s.process
 	var thawed chan struct{}
 	proc.cluster.withLock(func() {
-		if proc.broker.behavior.Mode == model.Frozen && proc.blocked.thawed == nil {
+		if proc.broker.behavior.Mode == command.Frozen && proc.blocked.thawed == nil {
 			proc.blocked.thawed = make(chan struct{})
 		}
 		thawed = proc.blocked.thawed
@@ -250,7 +250,7 @@ func (s *serverConn) execute(call *serverCall) (keepOpen bool) {
 		return false
 	}
 
-	if fromController && b.behavior.Mode == model.Silent {
+	if fromController && b.behavior.Mode == command.Silent {
 		call.heldUntil = make(chan struct{})
 		proc.blocked.heldResponses = append(proc.blocked.heldResponses, call.heldUntil)
 	}

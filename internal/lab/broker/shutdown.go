@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 
-	"kstate/model"
-
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kstate/internal/util/text"
+	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A Shutdown describes the outcome of Broker.Stop.
@@ -87,7 +89,7 @@ func (proc *process) controlledShutdown(ctx context.Context) Shutdown {
 			result.Controlled = true
 			return result
 		}
-		result.Err = fmt.Errorf("broker %d still leads %s", b.id, model.Plural(len(result.Remaining), "partition"))
+		result.Err = fmt.Errorf("broker %d still leads %s", b.id, text.Plural(len(result.Remaining), "partition"))
 	}
 	return result
 }
@@ -175,22 +177,22 @@ func (proc *process) findController() (model.Endpoint, error) {
 // findControllerInZooKeeper reads the controller's ID and then its broker registration. It
 // therefore can't find a controller that is not a broker.
 func (proc *process) findControllerInZooKeeper() (model.Endpoint, error) {
-	path := proc.withChroot(model.ControllerPath)
+	path := proc.withChroot(znode.ControllerPath)
 	data, _, err := proc.session.conn.Get(path)
 	if err != nil {
 		return model.Endpoint{}, fmt.Errorf("read %s: %w", path, err)
 	}
-	id, ok, err := model.DecodeController(path, data)
+	id, ok, err := znode.DecodeController(path, data)
 	if err != nil || !ok {
 		return model.Endpoint{}, fmt.Errorf("%s names no controller: %q", path, data)
 	}
 
-	path = proc.withChroot(model.BrokerIDPath(id))
+	path = proc.withChroot(znode.BrokerIDPath(id))
 	data, _, err = proc.session.conn.Get(path)
 	if err != nil {
 		return model.Endpoint{}, fmt.Errorf("read the controller's registration %s: %w", path, err)
 	}
-	registration, err := model.DecodeBroker(path, data)
+	registration, err := znode.DecodeBroker(path, data)
 	if err != nil {
 		return model.Endpoint{}, err
 	}

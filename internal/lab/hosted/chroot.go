@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -33,7 +34,7 @@ type Chroot struct {
 // nothing to ZooKeeper. onState is used as zkwatch.Options.OnState.
 func Connect(ctx context.Context, servers []string, timeout time.Duration, onState func(zkwatch.State)) (*Chroot, error) {
 	const suffixLength = 10 // 50 bits
-	name := model.LabChrootPrefix + strings.ToLower(rand.Text()[:suffixLength])
+	name := znode.LabChrootPrefix + strings.ToLower(rand.Text()[:suffixLength])
 	address := zkwatch.Address{Servers: servers, Chroot: name}
 
 	ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -155,7 +156,7 @@ func (c *Chroot) removeOnce(ctx context.Context, scope removalScope) error {
 
 	for i, r := range perform(c.conn, call) {
 		if r.Code != model.CodeOK && r.Code != model.CodeNoNode {
-			return fmt.Errorf("delete %s: %s", model.JoinChroot(c.address.Chroot, call.Ops[i].Path), r.Code)
+			return fmt.Errorf("delete %s: %s", znode.JoinChroot(c.address.Chroot, call.Ops[i].Path), r.Code)
 		}
 	}
 	return nil
@@ -206,15 +207,15 @@ func (c *Chroot) Abandoned(ctx context.Context) (labs []zkwatch.Address, err err
 
 	for _, name := range listing.Children {
 		path := "/" + name
-		suffix, isLab := strings.CutPrefix(path, model.LabChrootPrefix)
+		suffix, isLab := strings.CutPrefix(path, znode.LabChrootPrefix)
 		// The user will see the path in a shell command. The characters of a topic name are safe there.
 		if !isLab || model.ValidateTopicName(suffix) != nil {
 			continue
 		}
 
 		results := perform(root, &model.Call{Ops: []model.Op{
-			{Kind: model.OpExists, Path: path + model.ControllerPath},
-			{Kind: model.OpExists, Path: path + model.BrokerIDsPath},
+			{Kind: model.OpExists, Path: path + znode.ControllerPath},
+			{Kind: model.OpExists, Path: path + znode.BrokerIDsPath},
 		}})
 		controller, brokers := results[0], results[1]
 		if controller.Code == model.CodeNoNode && brokers.Stat.NumChildren == 0 {

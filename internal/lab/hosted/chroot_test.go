@@ -14,6 +14,7 @@ import (
 	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -125,20 +126,20 @@ func TestBrokersCannotWriteOutsideChroot(t *testing.T) {
 
 // topicData returns the data of a topic znode with the given number of partitions.
 func topicData(partitions int32) []byte {
-	topic := model.TopicAssignment{Version: 1}
+	topic := znode.TopicAssignment{Version: 1}
 	replicas := model.ReplicaAssignment{Replicas: []int32{1}}
 	for n := range partitions {
-		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: replicas})
+		topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{Partition: n, ReplicaAssignment: replicas})
 	}
-	return model.EncodeTopic(topic)
+	return znode.EncodeTopic(topic)
 }
 
 func createTopic(name string, partitions int32) server.Op {
-	return server.Create(model.TopicPath(name), topicData(partitions), server.Persistent)
+	return server.Create(znode.TopicPath(name), topicData(partitions), server.Persistent)
 }
 
 func growTopic(name string, partitions int32) server.Op {
-	return server.Set(model.TopicPath(name), topicData(partitions), server.AnyVersion)
+	return server.Set(znode.TopicPath(name), topicData(partitions), server.AnyVersion)
 }
 
 // mustApply executes op in the chroot, and stops the test unless it has the wanted result.
@@ -152,8 +153,8 @@ func mustApply(t *testing.T, chroot *Chroot, op server.Op, want model.Code) {
 func TestPartitionsAreLimited(t *testing.T) {
 	_, addr := startZooKeeper(t)
 	chroot := createChroot(t, addr)
-	mustApply(t, chroot, server.Create(model.BrokersPath, nil, server.Persistent), model.CodeOK)
-	mustApply(t, chroot, server.Create(model.TopicsPath, nil, server.Persistent), model.CodeOK)
+	mustApply(t, chroot, server.Create(znode.BrokersPath, nil, server.Persistent), model.CodeOK)
+	mustApply(t, chroot, server.Create(znode.TopicsPath, nil, server.Persistent), model.CodeOK)
 
 	// The limit applies to all topics together.
 	mustApply(t, chroot, createTopic("a", MaxPartitions-1), model.CodeOK)
@@ -164,7 +165,7 @@ func TestPartitionsAreLimited(t *testing.T) {
 	mustApply(t, chroot, growTopic("a", MaxPartitions+1), model.CodeQuotaExceeded)
 
 	// Deleting a topic frees its partitions.
-	mustApply(t, chroot, server.Delete(model.TopicPath("a"), server.AnyVersion), model.CodeOK)
+	mustApply(t, chroot, server.Delete(znode.TopicPath("a"), server.AnyVersion), model.CodeOK)
 	mustApply(t, chroot, createTopic("b", 2), model.CodeOK)
 }
 
@@ -173,8 +174,8 @@ func TestWipeFreesAllPartitions(t *testing.T) {
 	chroot := createChroot(t, addr)
 
 	for _, topic := range []string{"before", "after"} {
-		chroot.Apply(0, server.Create(model.BrokersPath, nil, server.Persistent))
-		chroot.Apply(0, server.Create(model.TopicsPath, nil, server.Persistent))
+		chroot.Apply(0, server.Create(znode.BrokersPath, nil, server.Persistent))
+		chroot.Apply(0, server.Create(znode.TopicsPath, nil, server.Persistent))
 		mustApply(t, chroot, createTopic(topic, MaxPartitions), model.CodeOK)
 
 		if err := chroot.Wipe(t.Context()); err != nil {
@@ -189,8 +190,8 @@ func TestCloseRemovesOnlyOwnChroot(t *testing.T) {
 	abandoned := createChroot(t, addr)
 	running := createChroot(t, addr)
 	own := createChroot(t, addr)
-	running.Apply(0, server.Create(model.ControllerPath, nil, server.Ephemeral))
-	own.Apply(0, server.Create(model.ControllerPath, nil, server.Ephemeral))
+	running.Apply(0, server.Create(znode.ControllerPath, nil, server.Ephemeral))
+	own.Apply(0, server.Create(znode.ControllerPath, nil, server.Ephemeral))
 
 	found, err := own.Abandoned(t.Context())
 	if err != nil {
@@ -218,7 +219,7 @@ func TestCloseWithoutServerReportsCleanupCommand(t *testing.T) {
 		// The address is never dialed, because synctest's clock needs an in-memory connection.
 		const addr = "127.0.0.1:2181"
 		zk := server.NewServer(server.NewStore(server.Options{FirstZxid: 1}), server.ServerOptions{})
-		address := zkwatch.Address{Servers: []string{addr}, Chroot: model.LabChrootPrefix + "test"}
+		address := zkwatch.Address{Servers: []string{addr}, Chroot: znode.LabChrootPrefix + "test"}
 		conn, err := zkwatch.Dial(t.Context(), zkwatch.Options{
 			Servers: address.String(),
 			Gate:    zkwatch.Lab(),

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // MaxPartitions is how many partitions a lab may have on a server that is not its own.
@@ -43,9 +44,9 @@ type topicWrite struct {
 func topicWritesIn(call *model.Call) []topicWrite {
 	var writes []topicWrite
 	for i, op := range call.Ops {
-		if op.Kind.Writes() && model.ParentPath(op.Path) == model.TopicsPath {
-			a, _, _ := model.DecodeTopic(op.Path, op.Data)
-			writes = append(writes, topicWrite{opIndex: i, topic: model.ChildName(op.Path), partitions: len(a.Partitions)})
+		if op.Kind.Writes() && znode.ParentPath(op.Path) == znode.TopicsPath {
+			a, _, _ := znode.DecodeTopic(op.Path, op.Data)
+			writes = append(writes, topicWrite{opIndex: i, topic: znode.ChildName(op.Path), partitions: len(a.Partitions)})
 		}
 	}
 	return writes

@@ -8,16 +8,17 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file parses the actions, which are the statements that change the cluster, such as
 // "kill broker 1". Each parser starts after the verb, and records any error in its tokens.
 
 // actionParsers maps the verb of an action to the function that parses the rest.
-var actionParsers = map[string]func(*tokens) model.Command{
+var actionParsers = map[string]func(*tokens) command.Command{
 	// Brokers and their disks.
-	"kill":   func(t *tokens) model.Command { return model.KillBroker{Broker: parseBrokerPhrase(t)} },
-	"heal":   func(t *tokens) model.Command { return model.HealBroker{Broker: parseBrokerPhrase(t)} },
+	"kill":   func(t *tokens) command.Command { return command.KillBroker{Broker: parseBrokerPhrase(t)} },
+	"heal":   func(t *tokens) command.Command { return command.HealBroker{Broker: parseBrokerPhrase(t)} },
 	"start":  parseStart,
 	"shut":   parseShutDown,
 	"cut":    parseCut,
@@ -48,51 +49,51 @@ var actionParsers = map[string]func(*tokens) model.Command{
 // Actions returns the verbs of the statements that change the cluster, in alphabetical order.
 func Actions() []string { return slices.Sorted(maps.Keys(actionParsers)) }
 
-func parseStart(t *tokens) model.Command {
-	const newBroker = -1 // see model.StartBroker
+func parseStart(t *tokens) command.Command {
+	const newBroker = -1 // see command.StartBroker
 	if t.accept("new") {
 		t.expect("broker")
-		return model.StartBroker{Broker: newBroker}
+		return command.StartBroker{Broker: newBroker}
 	}
-	return model.StartBroker{Broker: parseBrokerPhrase(t)}
+	return command.StartBroker{Broker: parseBrokerPhrase(t)}
 }
 
-func parseShutDown(t *tokens) model.Command {
+func parseShutDown(t *tokens) command.Command {
 	t.expect("down")
-	return model.ShutDownBroker{Broker: parseBrokerPhrase(t)}
+	return command.ShutDownBroker{Broker: parseBrokerPhrase(t)}
 }
 
 // parseCut parses "broker ID from SIDE".
-func parseCut(t *tokens) model.Command {
+func parseCut(t *tokens) command.Command {
 	id := parseBrokerPhrase(t)
 	t.expect("from")
-	side := t.oneOf(string(model.ZooKeeperSide), string(model.ControllerSide))
-	return model.CutBroker{Broker: id, From: model.Side(side)}
+	side := t.oneOf(string(command.ZooKeeperSide), string(command.ControllerSide))
+	return command.CutBroker{Broker: id, From: command.Side(side)}
 }
 
 // parseMake parses "broker ID BEHAVIOR".
-func parseMake(t *tokens) model.Command {
+func parseMake(t *tokens) command.Command {
 	id := parseBrokerPhrase(t)
-	behavior := t.oneOf(toStrings(model.Behaviors)...)
-	return model.SetBehavior{Broker: id, Behavior: model.Behavior(behavior)}
+	behavior := t.oneOf(toStrings(command.Behaviors)...)
+	return command.SetBehavior{Broker: id, Behavior: command.Behavior(behavior)}
 }
 
-func parseFailLogDir(t *tokens) model.Command {
+func parseFailLogDir(t *tokens) command.Command {
 	t.expect("log", "dir", "of")
-	fail := model.FailLogDir{Broker: parseBrokerPhrase(t)}
+	fail := command.FailLogDir{Broker: parseBrokerPhrase(t)}
 	if t.hasMore() {
 		fail.Dir = t.text("the path of a log directory")
 	}
 	return fail
 }
 
-func parseRepairLogDirs(t *tokens) model.Command {
+func parseRepairLogDirs(t *tokens) command.Command {
 	t.expect("log", "dirs", "of")
-	return model.RepairLogDirs{Broker: parseBrokerPhrase(t)}
+	return command.RepairLogDirs{Broker: parseBrokerPhrase(t)}
 }
 
 // parseFillDisk parses "disk of broker ID to 97%".
-func parseFillDisk(t *tokens) model.Command {
+func parseFillDisk(t *tokens) command.Command {
 	t.expect("disk", "of")
 	id := parseBrokerPhrase(t)
 	t.expect("to")
@@ -104,64 +105,64 @@ func parseFillDisk(t *tokens) model.Command {
 		}
 		return n, nil
 	})
-	return model.FillDisk{Broker: id, Percent: percent}
+	return command.FillDisk{Broker: id, Percent: percent}
 }
 
-func parseMoveController(t *tokens) model.Command {
+func parseMoveController(t *tokens) command.Command {
 	t.expect("controller")
-	return model.MoveController{}
+	return command.MoveController{}
 }
 
 // parseRival parses "takes over" or "leaves".
-func parseRival(t *tokens) model.Command {
+func parseRival(t *tokens) command.Command {
 	if t.oneOf("takes", "leaves") == "leaves" {
-		return model.RivalLeaves{}
+		return command.RivalLeaves{}
 	}
 	t.expect("over")
-	return model.RivalTakesOver{}
+	return command.RivalTakesOver{}
 }
 
-func parseRestart(t *tokens) model.Command {
+func parseRestart(t *tokens) command.Command {
 	if t.oneOf("controller", "broker") == "broker" {
-		return model.RestartBroker{Broker: t.brokerID()}
+		return command.RestartBroker{Broker: t.brokerID()}
 	}
-	return model.RestartController{}
+	return command.RestartController{}
 }
 
-func parseExpire(t *tokens) model.Command {
-	const theController = -1 // see model.ExpireSession
+func parseExpire(t *tokens) command.Command {
+	const theController = -1 // see command.ExpireSession
 	t.expect("session", "of")
 	if t.oneOf("broker", "controller") == "broker" {
-		return model.ExpireSession{Broker: t.brokerID()}
+		return command.ExpireSession{Broker: t.brokerID()}
 	}
-	return model.ExpireSession{Broker: theController}
+	return command.ExpireSession{Broker: theController}
 }
 
-func parseCreate(t *tokens) model.Command {
+func parseCreate(t *tokens) command.Command {
 	t.expect("topic")
 	return parseTopic(t)
 }
 
-func parseGrow(t *tokens) model.Command {
+func parseGrow(t *tokens) command.Command {
 	t.expect("topic")
 	topic := t.topic()
 	t.expect("to")
 	total := t.number("the total number of partitions", 1, maxPartitions)
-	return model.AddPartitions{Topic: topic, Total: total}
+	return command.AddPartitions{Topic: topic, Total: total}
 }
 
-func parseDelete(t *tokens) model.Command {
+func parseDelete(t *tokens) command.Command {
 	if t.oneOf("topic", "znode") == "znode" {
-		return model.WriteZnode{Path: t.path(), Delete: true}
+		return command.WriteZnode{Path: t.path(), Delete: true}
 	}
-	return model.DeleteTopic{Topic: t.topic()}
+	return command.DeleteTopic{Topic: t.topic()}
 }
 
 // parseProduce parses "COUNT to PARTITION [size BYTES]".
-func parseProduce(t *tokens) model.Command {
+func parseProduce(t *tokens) command.Command {
 	const maxRecordSize = 1 << 20
 
-	produce := model.Produce{Size: model.DefaultRecordSize}
+	produce := command.Produce{Size: command.DefaultRecordSize}
 	produce.Records = t.number("how many records", 1, maxRecords)
 	t.expect("to")
 	produce.TopicPartition = t.partition()
@@ -171,20 +172,20 @@ func parseProduce(t *tokens) model.Command {
 	return produce
 }
 
-func parseReassign(t *tokens) model.Command {
+func parseReassign(t *tokens) command.Command {
 	tp := t.partition()
 	t.expect("to")
-	return model.Reassign{TopicPartition: tp, Target: t.brokerIDs()}
+	return command.Reassign{TopicPartition: tp, Target: t.brokerIDs()}
 }
 
-func parseCancel(t *tokens) model.Command {
+func parseCancel(t *tokens) command.Command {
 	t.expect("reassignment", "of")
-	return model.Reassign{TopicPartition: t.partition(), Cancel: true}
+	return command.Reassign{TopicPartition: t.partition(), Cancel: true}
 }
 
 // parseElect parses a strategy and a scope, such as "preferred topic orders".
-func parseElect(t *tokens) model.Command {
-	election := model.RunElection{Strategy: parseChoice(t, model.Strategies, model.Strategy.String)}
+func parseElect(t *tokens) command.Command {
+	election := command.RunElection{Strategy: parseChoice(t, model.Strategies, model.Strategy.String)}
 	switch t.oneOf("all", "topic", "partition", "broker") { // the zero scope means all
 	case "topic":
 		election.Scope.Subject = model.Subject{Kind: model.TopicSubject, Topic: t.topic()}
@@ -197,22 +198,22 @@ func parseElect(t *tokens) model.Command {
 	return election
 }
 
-func parseSet(t *tokens) model.Command {
+func parseSet(t *tokens) command.Command {
 	name := t.text("the name of a setting")
 	value := t.text("its value")
-	return model.ChangeSetting{Name: name, Value: value, Topic: parseOptionalTopic(t)}
+	return command.ChangeSetting{Name: name, Value: value, Topic: parseOptionalTopic(t)}
 }
 
-func parseUnset(t *tokens) model.Command {
+func parseUnset(t *tokens) command.Command {
 	name := t.text("the name of a setting")
-	return model.ChangeSetting{Name: name, Unset: true, Topic: parseOptionalTopic(t)}
+	return command.ChangeSetting{Name: name, Unset: true, Topic: parseOptionalTopic(t)}
 }
 
-func parseWrite(t *tokens) model.Command {
+func parseWrite(t *tokens) command.Command {
 	t.expect("znode")
 	path := t.path()
 	data := t.textOrEmpty(`its data in quotes; "" is empty`)
-	return model.WriteZnode{Path: path, Data: []byte(data)}
+	return command.WriteZnode{Path: path, Data: []byte(data)}
 }
 
 // parseOptionalTopic parses "of topic NAME" and returns the name, or "" if the clause is absent.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // A Condition is an assertion about the cluster that a scenario can check. Its Holds method reports
@@ -15,7 +16,7 @@ import (
 // The conditions are defined in the files named condition_*.go.
 type Condition interface {
 	String() string
-	Holds(f *model.Frame, lab Surroundings) (holds bool, found string)
+	Holds(f *frame.Frame, lab Surroundings) (holds bool, found string)
 }
 
 // Surroundings gives conditions access to lab state that isn't included in a frame.
@@ -23,7 +24,7 @@ type Surroundings interface {
 	// Znode reads a znode directly from ZooKeeper.
 	Znode(path string) model.Znode
 	// Disk lists the log directories of a broker and what they hold.
-	Disk(broker int32) []model.LogDir
+	Disk(broker int32) []frame.LogDir
 	// LogEnd returns the end offset of a replica's log, and reports whether the log exists.
 	LogEnd(r model.Replica) (end int64, found bool)
 	// Writable returns nil if a write with acks=all would succeed, and otherwise why not.
@@ -70,7 +71,7 @@ var conditionParsers = map[string]func(*tokens) Condition{
 }
 
 // Check reports whether the expectation holds and describes what it actually found.
-func (e *Expect) Check(f *model.Frame, lab Surroundings) (holds bool, found string) {
+func (e *Expect) Check(f *frame.Frame, lab Surroundings) (holds bool, found string) {
 	holds, found = e.Condition.Holds(f, lab)
 	if e.Not {
 		holds = !holds

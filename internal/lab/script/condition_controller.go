@@ -3,7 +3,9 @@ package script
 import (
 	"fmt"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // This file has the conditions on the controller, the brokers, the injected faults and the history.
@@ -21,8 +23,8 @@ func parseBrokerIs(t *tokens) Condition {
 
 func (c brokerIs) String() string { return fmt.Sprintf("broker %d %s", c.broker, c.state) }
 
-func (c brokerIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
-	state := model.BrokerDown
+func (c brokerIs) Holds(f *frame.Frame, _ Surroundings) (bool, string) {
+	state := history.BrokerDown
 	for i := range f.Brokers {
 		if f.Brokers[i].ID == c.broker {
 			state = f.Brokers[i].State
@@ -30,8 +32,8 @@ func (c brokerIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
 	}
 
 	// These two are states of the process. For the controller, the broker is down.
-	if state == model.BrokerDead || state == model.BrokerRunning {
-		state = model.BrokerDown
+	if state == history.BrokerDead || state == history.BrokerRunning {
+		state = history.BrokerDown
 	}
 	return string(state) == c.state, string(state)
 }
@@ -42,7 +44,7 @@ type controllerIs struct{ who string }
 
 func (c controllerIs) String() string { return "controller " + c.who }
 
-func (c controllerIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
+func (c controllerIs) Holds(f *frame.Frame, _ Surroundings) (bool, string) {
 	who := "other"
 	switch {
 	case f.Controller.Self:
@@ -58,7 +60,7 @@ type epochIs struct{ epoch int32 }
 
 func (c epochIs) String() string { return fmt.Sprintf("epoch %d", c.epoch) }
 
-func (c epochIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
+func (c epochIs) Holds(f *frame.Frame, _ Surroundings) (bool, string) {
 	if !f.Controller.Self {
 		return false, "this is not the controller"
 	}
@@ -66,11 +68,11 @@ func (c epochIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
 }
 
 // atStep asserts that the controller's next step matches a pattern.
-type atStep struct{ step model.Pattern }
+type atStep struct{ step command.Pattern }
 
-func (c atStep) String() string { return "at " + model.QuoteWord(string(c.step)) }
+func (c atStep) String() string { return "at " + command.QuoteWord(string(c.step)) }
 
-func (c atStep) Holds(f *model.Frame, _ Surroundings) (bool, string) {
+func (c atStep) Holds(f *frame.Frame, _ Surroundings) (bool, string) {
 	if f.PendingStep == nil {
 		return false, "there is no next step"
 	}
@@ -82,7 +84,7 @@ type answersHeld struct{ broker int32 }
 
 func (c answersHeld) String() string { return fmt.Sprintf("held %d", c.broker) }
 
-func (c answersHeld) Holds(f *model.Frame, _ Surroundings) (bool, string) {
+func (c answersHeld) Holds(f *frame.Frame, _ Surroundings) (bool, string) {
 	n := 0
 	for _, h := range f.Held {
 		if h.Broker == c.broker {
@@ -102,7 +104,7 @@ func parseFaultsHit(t *tokens) Condition {
 
 func (faultsHit) String() string { return "faults hit" }
 
-func (faultsHit) Holds(f *model.Frame, _ Surroundings) (bool, string) {
+func (faultsHit) Holds(f *frame.Frame, _ Surroundings) (bool, string) {
 	for i := range f.Faults {
 		if f.Faults[i].Hit == 0 {
 			return false, fmt.Sprintf("%s: seen %d, hit 0", &f.Faults[i].Fault, f.Faults[i].Seen)
@@ -115,20 +117,20 @@ func (faultsHit) Holds(f *model.Frame, _ Surroundings) (bool, string) {
 // "happened", "event" or "log", and selects which records are searched.
 type HistoryMatch struct {
 	Kind    string
-	Pattern model.Pattern
+	Pattern command.Pattern
 }
 
 func questionParser(kind string) func(*tokens) Condition {
 	return func(t *tokens) Condition {
-		return HistoryMatch{Kind: kind, Pattern: model.Pattern(t.text("text, in which * is anything"))}
+		return HistoryMatch{Kind: kind, Pattern: command.Pattern(t.text("text, in which * is anything"))}
 	}
 }
 
 // String returns the condition in script syntax.
-func (q HistoryMatch) String() string { return q.Kind + " " + model.QuoteWord(string(q.Pattern)) }
+func (q HistoryMatch) String() string { return q.Kind + " " + command.QuoteWord(string(q.Pattern)) }
 
 // Holds reports whether a record matching q has been seen since the scenario started.
-func (q HistoryMatch) Holds(_ *model.Frame, lab Surroundings) (bool, string) {
+func (q HistoryMatch) Holds(_ *frame.Frame, lab Surroundings) (bool, string) {
 	if lab.Seen(q) {
 		return true, "it did"
 	}

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // This file has the conditions on partitions, replicas and topics, as the controller sees them.
@@ -22,10 +24,10 @@ func parsePartitionIs(t *tokens) Condition {
 }
 
 func (c partitionIs) String() string {
-	return "partition " + model.QuoteWord(c.tp.String()) + " " + partitionStateName(c.state)
+	return "partition " + command.QuoteWord(c.tp.String()) + " " + partitionStateName(c.state)
 }
 
-func (c partitionIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
+func (c partitionIs) Holds(f *frame.Frame, _ Surroundings) (bool, string) {
 	s := f.View.PartitionState(c.tp)
 	if s == model.NoPartitionState { // the controller does not know this partition
 		return c.state == model.NonExistentPartition, "no such partition"
@@ -50,10 +52,10 @@ func parseReplicaIs(t *tokens) Condition {
 }
 
 func (c replicaIs) String() string {
-	return "replica " + model.QuoteWord(c.replica.String()) + " " + replicaStateName(c.state)
+	return "replica " + command.QuoteWord(c.replica.String()) + " " + replicaStateName(c.state)
 }
 
-func (c replicaIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
+func (c replicaIs) Holds(f *frame.Frame, _ Surroundings) (bool, string) {
 	s := f.View.ReplicaState(c.replica)
 	if s == model.NoReplicaState {
 		return c.state == model.NonExistentReplica, "no such replica"
@@ -80,10 +82,10 @@ func parseLeaderIs(t *tokens) Condition {
 }
 
 func (c leaderIs) String() string {
-	return "leader " + model.QuoteWord(c.tp.String()) + " " + model.LeaderName(c.leader)
+	return "leader " + command.QuoteWord(c.tp.String()) + " " + model.LeaderName(c.leader)
 }
 
-func (c leaderIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
+func (c leaderIs) Holds(f *frame.Frame, _ Surroundings) (bool, string) {
 	l := f.View.Leadership(c.tp)
 	if l == nil {
 		return false, "no leadership known"
@@ -106,10 +108,10 @@ func parseISRIs(t *tokens) Condition {
 }
 
 func (c isrIs) String() string {
-	return "isr " + model.QuoteWord(c.tp.String()) + " " + model.IDsOrNone(c.isr)
+	return "isr " + command.QuoteWord(c.tp.String()) + " " + model.IDsOrNone(c.isr)
 }
 
-func (c isrIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
+func (c isrIs) Holds(f *frame.Frame, _ Surroundings) (bool, string) {
 	l := f.View.Leadership(c.tp)
 	if l == nil {
 		return false, "no leadership known"
@@ -126,10 +128,10 @@ type replicasAre struct {
 }
 
 func (c replicasAre) String() string {
-	return "replicas " + model.QuoteWord(c.tp.String()) + " " + model.JoinIDs(c.replicas)
+	return "replicas " + command.QuoteWord(c.tp.String()) + " " + model.JoinIDs(c.replicas)
 }
 
-func (c replicasAre) Holds(f *model.Frame, _ Surroundings) (bool, string) {
+func (c replicasAre) Holds(f *frame.Frame, _ Surroundings) (bool, string) {
 	a := f.View.Assignment(c.tp)
 	return slices.Equal(a.Replicas, c.replicas), model.IDsOrNone(a.Replicas)
 }
@@ -137,9 +139,9 @@ func (c replicasAre) Holds(f *model.Frame, _ Surroundings) (bool, string) {
 // reassigning asserts that a partition is being reassigned.
 type reassigning struct{ tp model.TopicPartition }
 
-func (c reassigning) String() string { return "reassigning " + model.QuoteWord(c.tp.String()) }
+func (c reassigning) String() string { return "reassigning " + command.QuoteWord(c.tp.String()) }
 
-func (c reassigning) Holds(f *model.Frame, _ Surroundings) (bool, string) {
+func (c reassigning) Holds(f *frame.Frame, _ Surroundings) (bool, string) {
 	a := f.View.Assignment(c.tp)
 	if !a.IsBeingReassigned() && !f.View.IsBeingReassigned(c.tp) {
 		return false, "not reassigned"
@@ -159,10 +161,10 @@ func parseTopicIs(t *tokens) Condition {
 }
 
 func (c topicIs) String() string {
-	return "topic " + model.QuoteWord(c.topic) + " " + existsOrAbsent(c.exists)
+	return "topic " + command.QuoteWord(c.topic) + " " + existsOrAbsent(c.exists)
 }
 
-func (c topicIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
+func (c topicIs) Holds(f *frame.Frame, _ Surroundings) (bool, string) {
 	known := f.View.KnowsTopic(c.topic)
 	return known == c.exists, existsOrAbsent(known)
 }
@@ -196,14 +198,14 @@ func parseDeletionIs(t *tokens) Condition {
 }
 
 func (c deletionIs) String() string {
-	s := "deletion " + model.QuoteWord(c.topic) + " " + c.state
+	s := "deletion " + command.QuoteWord(c.topic) + " " + c.state
 	if c.because != "" {
 		s += " because " + string(c.because)
 	}
 	return s
 }
 
-func (c deletionIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
+func (c deletionIs) Holds(f *frame.Frame, _ Surroundings) (bool, string) {
 	state, reason := deletionState(f.View, c.topic)
 	found := state
 	if reason != "" {

@@ -7,7 +7,10 @@ import (
 	"strconv"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // This file has the conditions on znodes, disks and logs. The controller's frame doesn't include
@@ -34,17 +37,17 @@ func parseZnodeIs(t *tokens) Condition {
 }
 
 func (c znodeIs) String() string {
-	s := "znode " + model.QuoteWord(c.path) + " " + c.test
+	s := "znode " + command.QuoteWord(c.path) + " " + c.test
 	switch c.test {
 	case "contains":
-		s += " " + model.QuoteWord(c.text)
+		s += " " + command.QuoteWord(c.text)
 	case "version":
 		s += " " + strconv.Itoa(int(c.version))
 	}
 	return s
 }
 
-func (c znodeIs) Holds(_ *model.Frame, lab Surroundings) (bool, string) {
+func (c znodeIs) Holds(_ *frame.Frame, lab Surroundings) (bool, string) {
 	z := lab.Znode(c.path)
 	if z.Err != "" {
 		return false, z.Err
@@ -94,12 +97,12 @@ func parseDiskIs(t *tokens) Condition {
 func (c diskIs) String() string {
 	s := fmt.Sprintf("disk %d %s", c.broker, c.test)
 	if c.test != "failed" {
-		s += " " + model.QuoteWord(c.tp.String())
+		s += " " + command.QuoteWord(c.tp.String())
 	}
 	return s
 }
 
-func (c diskIs) Holds(_ *model.Frame, lab Surroundings) (bool, string) {
+func (c diskIs) Holds(_ *frame.Frame, lab Surroundings) (bool, string) {
 	dirs := lab.Disk(c.broker)
 	if len(dirs) == 0 {
 		return false, fmt.Sprintf("there is no broker %d", c.broker)
@@ -116,7 +119,7 @@ func (c diskIs) Holds(_ *model.Frame, lab Surroundings) (bool, string) {
 	return slices.ContainsFunc(dirs, c.holdsFor), strings.Join(found, "; ")
 }
 
-func (c diskIs) holdsFor(dir model.LogDir) bool {
+func (c diskIs) holdsFor(dir frame.LogDir) bool {
 	switch c.test {
 	case "holds":
 		return !dir.Failed && slices.Contains(dir.Logs, c.tp)
@@ -141,23 +144,23 @@ func parseRecordsAre(t *tokens) Condition {
 }
 
 func (c recordsAre) String() string {
-	return fmt.Sprintf("records %s %d", model.QuoteWord(c.replica.String()), c.count)
+	return fmt.Sprintf("records %s %d", command.QuoteWord(c.replica.String()), c.count)
 }
 
-func (c recordsAre) Holds(_ *model.Frame, lab Surroundings) (bool, string) {
+func (c recordsAre) Holds(_ *frame.Frame, lab Surroundings) (bool, string) {
 	end, found := lab.LogEnd(c.replica)
 	if !found {
 		return false, "no such log"
 	}
-	return end == int64(c.count), model.Plural(int(end), "record")
+	return end == int64(c.count), text.Plural(int(end), "record")
 }
 
 // writable asserts that a write with acks=all would succeed.
 type writable struct{ tp model.TopicPartition }
 
-func (c writable) String() string { return "writable " + model.QuoteWord(c.tp.String()) }
+func (c writable) String() string { return "writable " + command.QuoteWord(c.tp.String()) }
 
-func (c writable) Holds(_ *model.Frame, lab Surroundings) (bool, string) {
+func (c writable) Holds(_ *frame.Frame, lab Surroundings) (bool, string) {
 	if err := lab.Writable(c.tp); err != nil {
 		return false, err.Error()
 	}

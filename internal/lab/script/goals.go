@@ -3,12 +3,15 @@ package script
 import (
 	"fmt"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // Goals evaluates the expectations in lines against frame f. allHold reports whether lines is
 // non-empty and every expectation holds.
-func Goals(lines []Line, f *model.Frame, lab Surroundings) (checks []model.GoalCheck, allHold bool) {
+func Goals(lines []Line, f *frame.Frame, lab Surroundings) (checks []frame.GoalCheck, allHold bool) {
 	allHold = len(lines) > 0
 	for _, line := range lines {
 		e, ok := line.Do.(*Expect)
@@ -20,7 +23,7 @@ func Goals(lines []Line, f *model.Frame, lab Surroundings) (checks []model.GoalC
 		if isYesOrNo(e.Condition) {
 			found = ""
 		}
-		checks = append(checks, model.GoalCheck{Text: describeGoal(e), Holds: holds, Found: found})
+		checks = append(checks, frame.GoalCheck{Text: describeGoal(e), Holds: holds, Found: found})
 		allHold = allHold && holds
 	}
 	return checks, allHold
@@ -72,7 +75,7 @@ func describeGoal(e *Expect) string {
 	case reassigning:
 		return fmt.Sprintf("%s %s being reassigned", c.tp, is)
 	case brokerIs:
-		if c.state == string(model.BrokerLive) {
+		if c.state == string(history.BrokerLive) {
 			return fmt.Sprintf("broker %d %s up", c.broker, is)
 		}
 		return fmt.Sprintf("broker %d %s %s", c.broker, is, c.state)
@@ -91,7 +94,7 @@ func describeGoal(e *Expect) string {
 	case epochIs:
 		return fmt.Sprintf("the controller epoch %s %d", is, c.epoch)
 	case recordsAre:
-		return fmt.Sprintf("replica %s %s %s", c.replica, wording("has", "does not have"), model.Plural(c.count, "record"))
+		return fmt.Sprintf("replica %s %s %s", c.replica, wording("has", "does not have"), text.Plural(c.count, "record"))
 	}
 	return wording("", "not ") + e.Condition.String()
 }

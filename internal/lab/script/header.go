@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file parses the lines of a scenario's header that describe the cluster, such as:
@@ -51,7 +52,7 @@ func (p *parser) parseHeaderLine(t *tokens) {
 		p.parseBrokerOverrides(t)
 	case "topic":
 		topic := parseTopic(t)
-		if slices.ContainsFunc(s.Topics, func(other model.CreateTopic) bool { return other.Topic == topic.Topic }) {
+		if slices.ContainsFunc(s.Topics, func(other command.CreateTopic) bool { return other.Topic == topic.Topic }) {
 			t.fail(argumentIndex, "each topic once")
 		}
 		s.Topics = append(s.Topics, topic)
@@ -62,7 +63,7 @@ func (p *parser) parseHeaderLine(t *tokens) {
 	case "set":
 		name := t.text("the name of a setting")
 		value := t.text("its value")
-		s.Settings = append(s.Settings, model.ChangeSetting{Name: name, Value: value})
+		s.Settings = append(s.Settings, command.ChangeSetting{Name: name, Value: value})
 		s.settingLines = append(s.settingLines, t.line)
 	case "protocol":
 		failIfRepeated(t, s.Protocol != "")
@@ -125,8 +126,8 @@ func parseListener(t *tokens) string {
 
 // parseTopic parses a topic such as "orders 3x2" or "orders assignment 1,2;2,3", followed by any
 // configs.
-func parseTopic(t *tokens) model.CreateTopic {
-	topic := model.CreateTopic{Topic: t.topic()}
+func parseTopic(t *tokens) command.CreateTopic {
+	topic := command.CreateTopic{Topic: t.topic()}
 	if t.accept("assignment") {
 		topic.Assignment = parseWord(t, "replica lists like 1,2;2,3", func(s string) ([][]int32, error) {
 			return model.ParseAssignment(s, ";", ",")
@@ -177,7 +178,7 @@ func toKeyValue(word string) (keyValue, error) {
 
 // checkTopicFits returns an error if a topic in the header needs more brokers than there are. t is
 // the topic's line.
-func checkTopicFits(t *tokens, topic model.CreateTopic, brokers int) *ParseError {
+func checkTopicFits(t *tokens, topic command.CreateTopic, brokers int) *ParseError {
 	if topic.Assignment == nil && topic.ReplicationFactor > brokers {
 		t.fail(topicSizeIndex, fmt.Sprintf("no more replicas than brokers, which are %d", brokers))
 	}

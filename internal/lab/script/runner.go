@@ -8,15 +8,17 @@ import (
 
 	"kstate/internal/util/clock"
 	"kstate/internal/util/progress"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // A Stage is the lab and controller on which a scenario runs.
 type Stage interface {
 	// Execute runs a command to completion and returns a description of what it did.
-	Execute(ctx context.Context, c model.Command) (string, error)
+	Execute(ctx context.Context, c command.Command) (string, error)
 	// Frame returns the current frame.
-	Frame(ctx context.Context) (model.Frame, error)
+	Frame(ctx context.Context) (frame.Frame, error)
 }
 
 // An Outcome is the result of running one line of a scenario.
@@ -91,36 +93,36 @@ func (r *Runner) runStatement(ctx context.Context, statement Statement) (Outcome
 
 // act executes a command and returns a description of what it did. If the command ends with the
 // controller paused, act waits for that and returns no description.
-func (r *Runner) act(ctx context.Context, cmd model.Command) (string, error) {
+func (r *Runner) act(ctx context.Context, cmd command.Command) (string, error) {
 	switch command := cmd.(type) {
-	case model.StepBy:
+	case command.StepBy:
 		f, err := r.Stage.Frame(ctx)
 		if err != nil {
 			return "", err
 		}
-		if f.Run != model.Paused {
+		if f.Run != frame.Paused {
 			return "", errors.New("the controller is not paused: write pause or until first")
 		}
 		command.Position = f.Position
 		return r.executeUntilPaused(ctx, command)
-	case model.Pause, model.RunUntil:
+	case command.Pause, command.RunUntil:
 		return r.executeUntilPaused(ctx, command)
 	}
 	return r.Stage.Execute(ctx, cmd)
 }
 
-func (r *Runner) executeUntilPaused(ctx context.Context, cmd model.Command) (string, error) {
+func (r *Runner) executeUntilPaused(ctx context.Context, cmd command.Command) (string, error) {
 	if text, err := r.Stage.Execute(ctx, cmd); err != nil {
 		return text, err
 	}
 
 	lastStatus := ""
-	err := r.await(ctx, func(f *model.Frame) bool {
+	err := r.await(ctx, func(f *frame.Frame) bool {
 		lastStatus = "it is " + f.Run.String()
 		if f.PendingStep != nil {
 			lastStatus += " at " + f.PendingStep.String()
 		}
-		return f.Run == model.Paused
+		return f.Run == frame.Paused
 	})
 	if err != nil {
 		return "", fmt.Errorf("%w: %s", err, lastStatus)
@@ -140,7 +142,7 @@ func (r *Runner) expect(ctx context.Context, e *Expect) (Outcome, error) {
 	}
 
 	lastFound := ""
-	err := r.await(ctx, func(f *model.Frame) bool {
+	err := r.await(ctx, func(f *frame.Frame) bool {
 		holds, found := e.Check(f, r.See)
 		lastFound = found
 		return holds
@@ -166,7 +168,7 @@ func (r *Runner) wait(ctx context.Context, w *Wait) error {
 
 // await polls the current frame until done returns true. It returns an error if that takes longer
 // than r.Patience.
-func (r *Runner) await(ctx context.Context, done func(*model.Frame) bool) error {
+func (r *Runner) await(ctx context.Context, done func(*frame.Frame) bool) error {
 	deadline := r.Clock.Now().Add(r.Patience)
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -205,7 +207,7 @@ type idleDetector struct {
 }
 
 // observe records a frame and reports whether the lab has been idle for long enough.
-func (d *idleDetector) observe(f *model.Frame) bool {
+func (d *idleDetector) observe(f *frame.Frame) bool {
 	records := f.History.First + f.History.N
 	if isIdle(f) && f.Position == d.position && records == d.records {
 		return d.clock.Now().Sub(d.lastActive) >= quietTime
@@ -218,14 +220,14 @@ func (d *idleDetector) observe(f *model.Frame) bool {
 }
 
 // isIdle reports whether the controller has nothing to do and is not waiting for any healthy broker.
-func isIdle(f *model.Frame) bool {
-	if f.PendingStep != nil || f.QueueLen > 0 || f.Run == model.Waiting {
+func isIdle(f *frame.Frame) bool {
+	if f.PendingStep != nil || f.QueueLen > 0 || f.Run == frame.Waiting {
 		return false
 	}
 
 	unhealthy := map[int32]bool{}
 	for i := range f.Brokers {
-		if b := &f.Brokers[i]; b.Behavior != "" || b.State != model.BrokerLive {
+		if b := &f.Brokers[i]; b.Behavior != "" || b.State != history.BrokerLive {
 			unhealthy[b.ID] = true
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // A Scenario is a parsed scenario script.
@@ -19,9 +19,9 @@ type Scenario struct {
 	// The cluster.
 	Brokers        int // how many; their ids start at 1
 	Special        []BrokerOverrides
-	Topics         []model.CreateTopic
+	Topics         []command.CreateTopic
 	Records        int                      // how many each partition of Topics starts with
-	Settings       []model.ChangeSetting    // for the controller and all brokers, from the start
+	Settings       []command.ChangeSetting  // for the controller and all brokers, from the start
 	Protocol       string                   // inter.broker.protocol.version, or "" for the newest
 	ClientListener string                   // the name of a second listener of all brokers, if they have one
 	Times          map[string]time.Duration // overrides DefaultTimes
@@ -95,7 +95,7 @@ type Statement interface {
 }
 
 // An Act is a statement that executes a command.
-type Act struct{ Command model.Command }
+type Act struct{ Command command.Command }
 
 // A Wait is a statement that waits for a fixed time or until the lab is idle.
 type Wait struct {
@@ -118,7 +118,7 @@ func (*Wait) statement()   {}
 func (*Expect) statement() {}
 func (*Say) statement()    {}
 
-func (a *Act) String() string { return model.CommandText(a.Command) }
+func (a *Act) String() string { return command.CommandText(a.Command) }
 
 func (w *Wait) String() string {
 	if w.Idle {
@@ -163,10 +163,10 @@ func (s *Scenario) writeHeader(b *strings.Builder) {
 
 	fmt.Fprintf(b, "brokers %d\n", s.Brokers)
 	if s.Protocol != "" {
-		fmt.Fprintf(b, "protocol %s\n", model.QuoteWord(s.Protocol))
+		fmt.Fprintf(b, "protocol %s\n", command.QuoteWord(s.Protocol))
 	}
 	if s.ClientListener != "" {
-		fmt.Fprintf(b, "listener %s\n", model.QuoteWord(s.ClientListener))
+		fmt.Fprintf(b, "listener %s\n", command.QuoteWord(s.ClientListener))
 	}
 	if s.Records > 0 {
 		fmt.Fprintf(b, "records %d\n", s.Records)
@@ -176,10 +176,10 @@ func (s *Scenario) writeHeader(b *strings.Builder) {
 		fmt.Fprintln(b, overrides)
 	}
 	for _, topic := range s.Topics { // written like the statement "create topic ...", without its verb
-		fmt.Fprintln(b, strings.TrimPrefix(model.CommandText(topic), "create "))
+		fmt.Fprintln(b, strings.TrimPrefix(command.CommandText(topic), "create "))
 	}
 	for _, setting := range s.Settings {
-		fmt.Fprintln(b, model.CommandText(setting))
+		fmt.Fprintln(b, command.CommandText(setting))
 	}
 	for _, name := range timeNames {
 		if d, ok := s.Times[name]; ok {
@@ -208,13 +208,13 @@ func writeSection(b *strings.Builder, name string, lines []Line) {
 func (x BrokerOverrides) String() string {
 	s := fmt.Sprintf("broker %d", x.Broker)
 	if x.Rack != "" {
-		s += " rack " + model.QuoteWord(x.Rack)
+		s += " rack " + command.QuoteWord(x.Rack)
 	}
 	if x.LogDirs != 0 {
 		s += fmt.Sprintf(" dirs %d", x.LogDirs)
 	}
 	if x.Protocol != "" {
-		s += " protocol " + model.QuoteWord(x.Protocol)
+		s += " protocol " + command.QuoteWord(x.Protocol)
 	}
 	return s
 }

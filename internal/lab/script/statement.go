@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // The first word of a statement selects a function from controlParsers or actionParsers, which
@@ -17,11 +18,11 @@ import (
 var controlParsers = map[string]func(*tokens) Statement{
 	"expect":   parseExpect,
 	"wait":     parseWait,
-	"pause":    func(*tokens) Statement { return &Act{model.Pause{}} },
-	"continue": func(*tokens) Statement { return &Act{model.Continue{}} },
+	"pause":    func(*tokens) Statement { return &Act{command.Pause{}} },
+	"continue": func(*tokens) Statement { return &Act{command.Continue{}} },
 	"step":     parseStep,
-	"until":    func(t *tokens) Statement { return &Act{model.RunUntil{Step: parseStepPattern(t)}} },
-	"fault":    func(t *tokens) Statement { return &Act{model.InjectFault{Fault: parseFault(t)}} },
+	"until":    func(t *tokens) Statement { return &Act{command.RunUntil{Step: parseStepPattern(t)}} },
+	"fault":    func(t *tokens) Statement { return &Act{command.InjectFault{Fault: parseFault(t)}} },
 	"clear":    parseClear,
 	"release":  parseRelease,
 }
@@ -60,18 +61,18 @@ var grains = map[string]model.Grain{
 
 func parseStep(t *tokens) Statement {
 	grain := t.oneOf("event", "batch", "phase", "transition", "note", "io")
-	return &Act{model.StepBy{Grain: grains[grain]}}
+	return &Act{command.StepBy{Grain: grains[grain]}}
 }
 
 func parseClear(t *tokens) Statement {
 	t.expect("faults")
-	return &Act{model.ClearFault{}}
+	return &Act{command.ClearFault{}}
 }
 
 // parseRelease parses "answers [of broker ID]".
 func parseRelease(t *tokens) Statement {
 	t.expect("answers")
-	release := model.ReleaseAnswers{Broker: model.AnyBroker}
+	release := command.ReleaseAnswers{Broker: command.AnyBroker}
 	if t.accept("of") {
 		release.Broker = parseBrokerPhrase(t)
 	}
@@ -84,8 +85,8 @@ func parseBrokerPhrase(t *tokens) int32 {
 	return t.brokerID()
 }
 
-func parseStepPattern(t *tokens) model.Pattern {
-	return model.Pattern(t.text("a part of the step's text"))
+func parseStepPattern(t *tokens) command.Pattern {
+	return command.Pattern(t.text("a part of the step's text"))
 }
 
 func toStrings[S ~string](list []S) []string {

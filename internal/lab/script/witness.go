@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // A Witness follows the history and remembers which of a scenario's HistoryMatch conditions have been
@@ -31,7 +32,7 @@ func NewWitness(s *Scenario) *Witness {
 }
 
 // Record marks any questions that match r as seen. It must be called for every record in the history.
-func (w *Witness) Record(r model.Record) {
+func (w *Witness) Record(r history.Record) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for q := range w.unseen {
@@ -42,7 +43,7 @@ func (w *Witness) Record(r model.Record) {
 	}
 }
 
-func (q HistoryMatch) matches(r *model.Record) bool {
+func (q HistoryMatch) matches(r *history.Record) bool {
 	switch q.Kind {
 	case "event":
 		begin, ok := r.Step.(*model.Begin)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/internal/logs/kafkalog"
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -163,7 +164,7 @@ func inSyncSince(a *analysis, t *tally) (bool, string) {
 
 	const notBack = "the log does not show it back in sync"
 	if t.maxLag > 0 {
-		return false, "it was up to " + model.Plural(int(t.maxLag), "offset") + " behind when it dropped out, and " + notBack
+		return false, "it was up to " + text.Plural(int(t.maxLag), "offset") + " behind when it dropped out, and " + notBack
 	}
 	return false, notBack
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // A problemKind is an entry in the table that explains the warnings and errors of Kafka 0.11 to 3.9.
@@ -31,7 +32,7 @@ type problemKind struct {
 	cause    string
 	next     string // what to do; for a transient problem, what to do if it persists
 	quoted   bool   // also show Kafka's own message, which has more detail than cause
-	severity model.Severity
+	severity finding.Severity
 
 	// tailorAdvice, if not nil, returns a cause and next step that fit p better than the fields above.
 	// An empty result selects the field's text.

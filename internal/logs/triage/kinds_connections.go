@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"time"
 
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file is the part of the problem table that covers connections: to ZooKeeper and between brokers.
@@ -19,7 +19,7 @@ var (
 		title:    "{broker} heard nothing from ZooKeeper for a while",
 		cause:    "the broker stalled (during garbage collection, for example), or ZooKeeper or the network did",
 		next:     "check the ensemble (kstate audit) and the network to it",
-		severity: model.SeverityWarning,
+		severity: finding.SeverityWarning,
 		course:   transient,
 		end:      endSigns{line: zooKeeperConnected, check: reconnectedSince},
 		links:    causalLinks{leadsTo: stalledBroker, followsFrom: failedSession},
@@ -29,7 +29,7 @@ var (
 		cause: "ZooKeeper heard nothing for zookeeper.session.timeout.ms, so the cluster counted the broker as down and moved its leaders",
 		next: "look for a pause at that time in the broker's GC log, then for slow fsyncs or an election in ZooKeeper's log; " +
 			"raise zookeeper.session.timeout.ms if it is below 18000",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		timing:   timing{ifFlapping: "it expires again and again"},
 		end:      endSigns{line: brokerRegistered, check: registeredSince},
 		links:    causalLinks{leadsTo: failedSession | stalledBroker},
@@ -43,7 +43,7 @@ var zooKeeperProblems = []*problemKind{
 		title:    "{broker} got an answer from ZooKeeper that is too large",
 		cause:    "a znode or a list of children is larger than jute.maxbuffer, so the connection is closed on every attempt",
 		next:     "run kstate audit to find the znode; raise -Djute.maxbuffer on the brokers and on ZooKeeper",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
 		links:    causalLinks{leadsTo: failedProcess},
 	},
@@ -54,14 +54,14 @@ var zooKeeperProblems = []*problemKind{
 		next: "run kstate audit with the brokers' login to find such znodes; compare the Client section of the JAAS file and zookeeper.set.acl with the other brokers'. " +
 			"The log shows a repair only at the broker's next start",
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		links:    causalLinks{leadsTo: failedProcess},
 	},
 	{
 		phrases:  []string{"SASL configuration failed"},
 		title:    "{broker} connected to ZooKeeper without a login",
 		cause:    "the JAAS file has no usable Client section. That is harmless unless ZooKeeper requires a login",
-		severity: model.SeverityInfo,
+		severity: finding.SeverityInfo,
 		course:   transient,
 		links:    causalLinks{leadsTo: failedLogin},
 	},
@@ -73,7 +73,7 @@ var zooKeeperProblems = []*problemKind{
 		title:    "{broker} could not log in to ZooKeeper",
 		cause:    "the Client section of the JAAS file is missing, or has a wrong password, keytab or principal",
 		next:     "correct that section; if ZooKeeper needs no login, set -Dzookeeper.sasl.client=false. The broker reads both only at startup",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		links:    causalLinks{leadsTo: failedProcess, followsFrom: failedLogin},
 	},
 	{
@@ -82,7 +82,7 @@ var zooKeeperProblems = []*problemKind{
 		cause:   "no server in zookeeper.connect answered within zookeeper.connection.timeout.ms: they are down, have no quorum, or cannot be reached",
 		next: "check zookeeper.connect, and query each server from the broker's machine (echo srvr | nc HOST 2181); then " +
 			"start the broker",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		end:      endSigns{check: startedSince},
 		links:    causalLinks{leadsTo: failedProcess | failedSession},
 	},
@@ -95,7 +95,7 @@ var zooKeeperProblems = []*problemKind{
 		cause:    "a ZooKeeper server was down or restarting, had no quorum, or could not be reached; the broker tries the next one",
 		next:     "check zookeeper.connect, and query each server from the broker's machine (echo srvr | nc HOST 2181)",
 		quoted:   true,
-		severity: model.SeverityWarning,
+		severity: finding.SeverityWarning,
 		course:   transient,
 		timing:   timing{repeatsWithin: 2 * retryInterval, gracePeriod: 30 * time.Second},
 		end:      endSigns{line: zooKeeperConnected},
@@ -105,7 +105,7 @@ var zooKeeperProblems = []*problemKind{
 		phrases:  []string{"ZooKeeperClientExpiredException", "KeeperErrorCode = Session expired"},
 		title:    "{broker} could not finish some work, because the ZooKeeper session had expired",
 		cause:    "the broker opens a new session, and the next controller resumes the work",
-		severity: model.SeverityInfo,
+		severity: finding.SeverityInfo,
 		course:   transient,
 		links:    causalLinks{followsFrom: failedSession},
 	},
@@ -124,7 +124,7 @@ var failedFetch = &problemKind{
 	cause: "the leader was restarting, has died or is overloaded, or its advertised address cannot be reached; this also stops once " +
 		"another broker becomes the leader",
 	next:         checkPeer,
-	severity:     model.SeverityWarning,
+	severity:     finding.SeverityWarning,
 	tailorAdvice: narrowConnectionCause,
 	course:       transient,
 	timing:       timing{repeatsWithin: retryInterval},
@@ -141,7 +141,7 @@ var unreachedBroker = &problemKind{
 	cause: "that broker was stopping or starting, or has died and is still registered, or its advertised address cannot be reached. " +
 		"In the meantime, it receives no updates",
 	next:         checkPeer,
-	severity:     model.SeverityError,
+	severity:     finding.SeverityError,
 	tailorAdvice: narrowConnectionCause,
 	course:       transient,
 	timing:       timing{repeatsWithin: retryInterval},
@@ -158,7 +158,7 @@ var connectionProblems = []*problemKind{
 		cause:    "the name in that broker's advertised.listeners is not in DNS; in Kubernetes this happens while its pod restarts",
 		next:     "correct DNS, or that broker's advertised.listeners",
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		course:   transient,
 		timing:   timing{repeatsWithin: 2 * retryInterval},
 		links:    causalLinks{leadsTo: failedConnection},
@@ -168,7 +168,7 @@ var connectionProblems = []*problemKind{
 		title:    "{peer} closed the connection of {broker} during the login",
 		cause:    "it was stopping, or the two disagree on the listener's security protocol, or an old release has refused the credentials",
 		next:     "read that broker's server.log, and compare listener.security.protocol.map on both",
-		severity: model.SeverityWarning,
+		severity: finding.SeverityWarning,
 		course:   transient,
 		timing:   timing{repeatsWithin: retryInterval, gracePeriod: 30 * time.Second},
 		links:    causalLinks{followsFrom: failedConnection},
@@ -179,7 +179,7 @@ var connectionProblems = []*problemKind{
 		cause:    "the other broker runs a release that is older than this one's inter.broker.protocol.version",
 		next:     "keep inter.broker.protocol.version at the oldest release in the cluster until all brokers are upgraded",
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
 	},
 	{
@@ -188,7 +188,7 @@ var connectionProblems = []*problemKind{
 		cause:    "the brokers do not all advertise the same listener names",
 		next:     "give every broker the listener in inter.broker.listener.name, and the same other listeners; kstate audit names those that differ",
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		end:      endSigns{line: controllerElected},
 	},
 	unreachedBroker,
@@ -198,7 +198,7 @@ var connectionProblems = []*problemKind{
 		title:        "{broker} could not connect to {peer}",
 		cause:        "that broker was restarting or is down, or its advertised address cannot be reached",
 		next:         checkPeer,
-		severity:     model.SeverityWarning,
+		severity:     finding.SeverityWarning,
 		tailorAdvice: narrowConnectionCause,
 		course:       transient,
 		timing:       timing{repeatsWithin: retryInterval},
@@ -212,7 +212,7 @@ var connectionProblems = []*problemKind{
 		cause:    "a client, a scanner or a broker speaks TLS or HTTP to a plaintext listener, or exceeds socket.request.max.bytes (it announced {size} bytes)",
 		next:     "find the sender by the address in the line, and correct its security.protocol",
 		quoted:   true,
-		severity: model.SeverityWarning,
+		severity: finding.SeverityWarning,
 		timing:   timing{repeatsWithin: timeoutInterval},
 	},
 }

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"time"
 
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file is the part of the problem table that covers the controller and its leader elections.
@@ -24,7 +24,7 @@ var controllerMoved = &problemKind{
 	title:    "a broker acted as the controller after another had taken over",
 	cause:    "the controller has changed, so the old one's work is rejected; the new one will redo it",
 	next:     "run kstate why controller: two brokers may both believe that they are the controller",
-	severity: model.SeverityWarning,
+	severity: finding.SeverityWarning,
 	course:   transient,
 	timing:   timing{repeatsWithin: retryInterval},
 	links:    causalLinks{followsFrom: failedSession},
@@ -37,7 +37,7 @@ var uncleanElection = &problemKind{
 	title:        "the controller elected a leader of {partitions} that was not in sync: possible DATA LOSS",
 	cause:        "no in-sync replica was up, and unclean.leader.election.enable is true, or someone requested that election",
 	next:         "copy the former leader's logs before you start it, because it will drop any records that the new leader is missing",
-	severity:     model.SeverityError,
+	severity:     finding.SeverityError,
 	losesRecords: true,
 }
 
@@ -49,7 +49,7 @@ var leaderlessClient = &problemKind{
 	cause: "that is normal while a topic is being created. If it persists, the topic has no leader, or the controller cannot reach " +
 		"the broker that the client queried",
 	next:     "a client's log does not show which, so run kstate why topic {topic}",
-	severity: model.SeverityWarning,
+	severity: finding.SeverityWarning,
 	course:   transient,
 	timing:   timing{repeatsWithin: timeoutInterval, gracePeriod: time.Minute},
 }
@@ -59,7 +59,7 @@ var offlinePartition = &problemKind{
 	title:        "{partitions} went offline, and the controller could not elect a leader",
 	cause:        "no in-sync replica is on a live broker: the brokers that were last in sync are down, have a failed log directory, came back with another id, or were reassigned away",
 	next:         "start the brokers that were last in sync, with their data and their ids; kstate audit lists them and detects a changed id",
-	severity:     model.SeverityError,
+	severity:     finding.SeverityError,
 	describeLine: describeAs("%s is offline, and the controller could not elect a leader: no in-sync replica is on a live broker"),
 	end:          endSigns{perPartition: leaderElected, check: stillLeaderless},
 }
@@ -74,7 +74,7 @@ var electionProblems = []*problemKind{
 		title:    "{broker} missed a znode of {topics}",
 		cause:    "the topic was being deleted, or its znodes were removed by hand while the brokers still know it",
 		next:     "kstate why topic {topic} shows what is left of it",
-		severity: model.SeverityWarning,
+		severity: finding.SeverityWarning,
 		course:   transient,
 		timing:   timing{repeatsWithin: timeoutInterval, gracePeriod: time.Minute},
 	},
@@ -85,7 +85,7 @@ var electionProblems = []*problemKind{
 		title:        "the preferred election of {partitions} failed",
 		cause:        "the first replica is down, shutting down or not in sync; the leader is unchanged",
 		next:         "kstate why partition {partition} shows why that replica is not in sync",
-		severity:     model.SeverityInfo,
+		severity:     finding.SeverityInfo,
 		describeLine: describeAs("the preferred election of %s failed: its first replica is down, shutting down or not in sync"),
 		course:       transient,
 		timing:       timing{repeatsWithin: rebalanceInterval, gracePeriod: 2 * rebalanceInterval},
@@ -96,7 +96,7 @@ var electionProblems = []*problemKind{
 		title:        "no other replica could take over {partitions} from a broker that was shutting down",
 		cause:        "that broker had the only in-sync replica, so the partition is offline while it is down",
 		next:         "start that broker again; before the next stop, run kstate check --if-down",
-		severity:     model.SeverityWarning,
+		severity:     finding.SeverityWarning,
 		describeLine: describeAs("the leader of %s is shutting down, and no other in-sync replica can take over"),
 		end:          endSigns{perPartition: leaderElected, check: stillLeaderless},
 	},
@@ -105,7 +105,7 @@ var electionProblems = []*problemKind{
 		title:        "the reassignment of {partitions} found no leader",
 		cause:        "no target replica is up and in sync",
 		next:         "start the target brokers; kstate why partition {partition} shows what the move is waiting for",
-		severity:     model.SeverityWarning,
+		severity:     finding.SeverityWarning,
 		describeLine: describeAs("the reassignment of %s found no leader: no target replica is up and in sync"),
 		end:          endSigns{perPartition: leaderElected, check: stillLeaderless},
 	},
@@ -115,7 +115,7 @@ var electionProblems = []*problemKind{
 		title:        "the controller could not give the new {partitions} a leader",
 		cause:        "none of the assigned brokers is up, or a state znode was left by an earlier topic with this name",
 		next:         "start one of these brokers; kstate why partition {partition} names the cause",
-		severity:     model.SeverityError,
+		severity:     finding.SeverityError,
 		describeLine: describeAs("%s is new, and the controller could not give it a leader"),
 		end:          endSigns{perPartition: leaderElected, check: stillLeaderless},
 	},
@@ -125,7 +125,7 @@ var electionProblems = []*problemKind{
 		cause:    "a preferred election, a shutdown or a reassignment required it, but no suitable replica was in sync; the leader is unchanged",
 		next:     "kstate why partition {partition} shows which replica is not in sync, and why",
 		quoted:   true,
-		severity: model.SeverityWarning,
+		severity: finding.SeverityWarning,
 		course:   transient,
 		timing:   timing{repeatsWithin: rebalanceInterval, gracePeriod: 2 * rebalanceInterval},
 		end:      endSigns{perPartition: leaderElected},
@@ -136,7 +136,7 @@ var electionProblems = []*problemKind{
 		cause:    "no replica could be elected",
 		next:     "kstate why partition {partition} shows which replica may lead",
 		quoted:   true,
-		severity: model.SeverityWarning,
+		severity: finding.SeverityWarning,
 		end:      endSigns{perPartition: leaderElected, check: stillLeaderless},
 	},
 }
@@ -146,7 +146,7 @@ var noLiveBroker = &problemKind{
 	title:    "{broker} knew of no live broker, not even itself",
 	cause:    "no controller has sent it metadata yet, as in the first seconds after a start; the replication factor is not the cause",
 	next:     "there is no controller, or it cannot reach this broker's advertised listener: kstate audit shows which",
-	severity: model.SeverityError,
+	severity: finding.SeverityError,
 	course:   transient,
 	timing:   timing{repeatsWithin: timeoutInterval, gracePeriod: 30 * time.Second},
 	end:      endSigns{line: requestAccepted},
@@ -162,7 +162,7 @@ var controllerProblems = []*problemKind{
 		title:    "the controller did not answer {broker}, which asked for producer ids",
 		cause:    "the controller is changing, stuck or overloaded, or cannot be reached; meanwhile new idempotent producers may fail to start",
 		next:     "run kstate why controller",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		course:   transient,
 		timing:   timing{repeatsWithin: timeoutInterval},
 		links:    causalLinks{followsFrom: stalledBroker},
@@ -176,7 +176,7 @@ var controllerProblems = []*problemKind{
 		title:        "{topics} could not be created: {needed} brokers were needed, and the number of live ones was {live}",
 		cause:        "brokers are down, or the client asked for too high a replication factor",
 		next:         "start the missing brokers, which kstate audit lists, or lower the replication factor in the client",
-		severity:     model.SeverityWarning,
+		severity:     finding.SeverityWarning,
 		timing:       timing{repeatsWithin: timeoutInterval},
 		end:          endSigns{check: clientGaveUp},
 	},
@@ -188,7 +188,7 @@ var controllerProblems = []*problemKind{
 		cause: "its replication factor is higher; without __consumer_offsets or __transaction_state, consumer groups or transactions can't work",
 		next: "start the missing brokers; in a smaller cluster, lower offsets.topic.replication.factor and " +
 			"transaction.state.log.replication.factor",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		course:   transient,
 		timing:   timing{repeatsWithin: timeoutInterval, gracePeriod: 30 * time.Second},
 	},
@@ -198,7 +198,7 @@ var controllerProblems = []*problemKind{
 		cause:    "the exception that Kafka logged; if it is about a znode, every broker fails the same way, and the cluster has no controller",
 		next:     "run kstate why controller, which identifies any znode that stops a controller",
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
 	},
 	{
@@ -206,7 +206,7 @@ var controllerProblems = []*problemKind{
 		title:    "{broker} could not read /controller",
 		cause:    "the znode is not the JSON that a controller writes, perhaps after a manual edit",
 		next:     "kstate why controller shows whether the cluster has one",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		end:      endSigns{line: controllerElected},
 	},
 	{
@@ -214,7 +214,7 @@ var controllerProblems = []*problemKind{
 		title:    "a request between the controller and a broker was meant for an earlier registration",
 		cause:    "the broker has just restarted or registered again, and the controller had not noticed yet",
 		next:     "the controller has missed that registration: run kstate audit",
-		severity: model.SeverityWarning,
+		severity: finding.SeverityWarning,
 		course:   transient,
 		timing:   timing{repeatsWithin: retryInterval},
 		links:    causalLinks{followsFrom: failedSession},
@@ -225,7 +225,7 @@ var controllerProblems = []*problemKind{
 		cause:    "that broker's release lacks a feature that the cluster has finalized",
 		next:     "run the same release on it as on the others",
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		end:      endSigns{line: controllerElected},
 	},
 	{
@@ -234,14 +234,14 @@ var controllerProblems = []*problemKind{
 		title:    "the controller dropped the request to delete {topics}",
 		cause:    "delete.topic.enable is false on that broker, as it is by default before Kafka 1.0",
 		next:     "set it to true on all brokers, which read it only at startup, and repeat the request",
-		severity: model.SeverityWarning,
+		severity: finding.SeverityWarning,
 	},
 	{
 		phrases:  []string{"Ignoring partition reassignment due to invalid json"},
 		title:    "the controller could not read a request in /admin",
 		cause:    "a tool has written invalid JSON; while that znode exists, it blocks the next request",
 		next:     "run kstate audit, which names the znode and how to remove it",
-		severity: model.SeverityWarning,
+		severity: finding.SeverityWarning,
 		end:      endSigns{line: moveAccepted},
 	},
 	{
@@ -252,7 +252,7 @@ var controllerProblems = []*problemKind{
 		title:    "the controller dropped a request for a topic that is being deleted, or is gone",
 		cause:    "nothing is left to do for such a topic",
 		quoted:   true,
-		severity: model.SeverityInfo,
+		severity: finding.SeverityInfo,
 		course:   transient,
 	},
 	{
@@ -261,7 +261,7 @@ var controllerProblems = []*problemKind{
 		cause:    "the error that Kafka logged, such as a target broker that is down",
 		next:     "kstate reassign --list shows what is left of it; correct the plan, and submit it again",
 		quoted:   true,
-		severity: model.SeverityWarning,
+		severity: finding.SeverityWarning,
 		end:      endSigns{line: moveAccepted},
 	},
 	{
@@ -271,7 +271,7 @@ var controllerProblems = []*problemKind{
 		cause:    "an error left a batch of requests half sent; newer releases then resign, and older ones may stay stuck",
 		next:     "run kstate audit, which finds brokers with outdated state",
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		end:      endSigns{line: controllerElected},
 	},
 	{
@@ -280,7 +280,7 @@ var controllerProblems = []*problemKind{
 		cause:    "the error that Kafka logged; the controller does not send the request again",
 		next:     "read that broker's server.log and state-change.log; kstate audit shows what it has missed",
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		end:      endSigns{line: controllerElected},
 	},
 	{
@@ -289,7 +289,7 @@ var controllerProblems = []*problemKind{
 		cause:   "its zookeeper.connect names another cluster, /migration was deleted by mistake, or its log was left from before a rollback",
 		next: "compare its zookeeper.connect with that of the brokers, and run kstate migrate status. Only if you have rolled back, and no broker uses the " +
 			"controllers in its controller.quorum.voters: stop these, move their metadata.log.dir aside, format them again, and start them",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 	},
 	{ // Kafka: KafkaController.onNewPartitionCreation
 		phrases: []string{"from ReplicaDeletionSuccessful to NewReplica failed", "from ReplicaDeletionStarted to NewReplica failed",
@@ -298,7 +298,7 @@ var controllerProblems = []*problemKind{
 		cause: "it probably remembers an earlier topic with the same name, or its unfinished deletion, because the znodes were removed by hand",
 		next: "run kstate audit first, then move the controller. Brokers that still have the earlier topic may ignore " +
 			"the new controller and reject writes until they restart",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		end:      endSigns{line: controllerElected},
 	},
 	{
@@ -320,7 +320,7 @@ var controllerProblems = []*problemKind{
 			"stopping, or if znodes were edited by hand",
 		next:     "kstate why partition {partition} shows whether the problem remains",
 		quoted:   true,
-		severity: model.SeverityWarning,
+		severity: finding.SeverityWarning,
 		end:      endSigns{line: controllerElected},
 	},
 	{
@@ -330,7 +330,7 @@ var controllerProblems = []*problemKind{
 		cause:    "the exception that Kafka logged; the rest of that event was skipped and won't be retried",
 		next:     "run kstate audit, which finds unfinished work and any znode that cannot be read",
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		end:      endSigns{line: controllerElected},
 	},
 }

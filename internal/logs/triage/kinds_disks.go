@@ -3,7 +3,7 @@ package triage
 import (
 	"regexp"
 
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file is the part of the problem table that covers log directories. See problemKind for the
@@ -28,7 +28,7 @@ var diskProblems = []*problemKind{
 		cause:    "something else has deleted it, such as a /tmp cleaner or a script, or the volume was unmounted; Kafka then fails the whole directory",
 		next:     "mount the volume again, or move the logs out of /tmp and away from such jobs; then start the broker. " + beforeAnEmptyStart,
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		links:    causalLinks{leadsTo: failedStorage | failedProcess},
 	},
 	{
@@ -39,7 +39,7 @@ var diskProblems = []*problemKind{
 		cause:   "{file} is incomplete or contains zeros, typically after a power cut; a restart alone won't help",
 		next: "run kstate audit to check that other replicas are in sync; then move that file out of the log directory and start the " +
 			"broker, which will recreate it",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		timing:   timing{recursAtStart: true},
 		links:    causalLinks{leadsTo: failedStorage | failedProcess},
 	},
@@ -51,7 +51,7 @@ var diskProblems = []*problemKind{
 		title:    "{broker} shut down because of a fatal storage failure",
 		cause:    "Kafka exits when all its log directories have failed (or just one, before 1.0 and during a migration)",
 		next:     findDiskError,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		links:    causalLinks{followsFrom: failedStorage | failedDirectory},
 	},
 	{
@@ -63,7 +63,7 @@ var diskProblems = []*problemKind{
 		title:    "{broker} took {dir} offline",
 		cause:    "Kafka fails a log directory on its first I/O error, so the disk is not necessarily broken",
 		next:     findDiskError,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		links:    causalLinks{leadsTo: failedDirectory, followsFrom: failedStorage},
 	},
 	{
@@ -78,14 +78,14 @@ var diskProblems = []*problemKind{
 		cause:    "the exception that Kafka logged",
 		next:     "check the file that it names, the volume (df, dmesg) and its mount; the directory stays offline until the broker is restarted",
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		links:    causalLinks{leadsTo: failedStorage | failedProcess, followsFrom: failedStorage},
 	},
 	{
 		phrases:  []string{"Found a corrupted index file", "Could not find offset index file", "Error occurred while reading *checkpoint file", "Resetting the recovery checkpoint"},
 		title:    "{broker} rebuilt indexes or checkpoints",
 		cause:    "they were incomplete, typically after an unclean shutdown; no records are lost, but startup takes longer",
-		severity: model.SeverityInfo,
+		severity: finding.SeverityInfo,
 		course:   transient,
 	},
 	{
@@ -96,7 +96,7 @@ var diskProblems = []*problemKind{
 		next: "let it finish starting. If this was the only in-sync replica, these records are lost: kstate history partition " +
 			"{partition} shows who led",
 		quoted:   true,
-		severity: model.SeverityWarning,
+		severity: finding.SeverityWarning,
 		end:      endSigns{check: startedSince},
 	},
 	{
@@ -105,7 +105,7 @@ var diskProblems = []*problemKind{
 		cause:    "the exception that Kafka logged; the files still take up space",
 		next:     "check the owner of the directory that it names, and the volume; the broker tries again at its next start",
 		quoted:   true,
-		severity: model.SeverityWarning,
+		severity: finding.SeverityWarning,
 		links:    causalLinks{followsFrom: failedStorage},
 	},
 	{
@@ -115,7 +115,7 @@ var diskProblems = []*problemKind{
 		next: "check that the broker's zookeeper.connect names the right cluster, and run kstate audit. " +
 			"Keep these logs until you know that their topics were deleted or moved; the next start lists those that are left",
 		quoted:   true,
-		severity: model.SeverityWarning,
+		severity: finding.SeverityWarning,
 	},
 	{
 		phrases:  []string{"as uncleanable", "kafka-log-cleaner-thread*Error due to"},
@@ -123,7 +123,7 @@ var diskProblems = []*problemKind{
 		cause:    "the exception that Kafka logged; the log will now grow until the disk is full",
 		next:     "correct what it names, then " + restartSafely,
 		quoted:   true,
-		severity: model.SeverityWarning,
+		severity: finding.SeverityWarning,
 	},
 	{
 		phrases:  []string{"Error while changing replica dir", "Unable to alter log dirs"},
@@ -131,7 +131,7 @@ var diskProblems = []*problemKind{
 		cause:    "the exception that Kafka logged; the replica stays where it is",
 		next:     "check the target directory, and ask for the move again",
 		quoted:   true,
-		severity: model.SeverityWarning,
+		severity: finding.SeverityWarning,
 		end:      endSigns{perPartition: replicaReset},
 	},
 }

@@ -3,7 +3,7 @@ package triage
 import (
 	"regexp"
 
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file is the part of the problem table that covers the broker's startup and exit. It also lists
@@ -19,7 +19,7 @@ var stoppedAtStart = &problemKind{
 		"or waiting for ZooKeeper",
 	next: "give it more time (a startup probe, or TimeoutStartSec with systemd), and start it; otherwise the next start " +
 		"will end the same way, because recovery starts over",
-	severity: model.SeverityError,
+	severity: finding.SeverityError,
 	links:    causalLinks{leadsTo: failedProcess},
 }
 
@@ -37,7 +37,7 @@ var startProblems = []*problemKind{
 		title:        "the machine of {broker} cannot resolve its own name, {host}",
 		cause:        "that name is in neither /etc/hosts nor DNS; until it is, the broker won't start or won't handle requests",
 		next:         "add {host} to /etc/hosts or DNS and restart the broker",
-		severity:     model.SeverityError,
+		severity:     finding.SeverityError,
 		links:        causalLinks{leadsTo: failedProcess | failedLookup},
 	},
 	{
@@ -45,7 +45,7 @@ var startProblems = []*problemKind{
 		title:    "{broker} could not handle requests",
 		cause:    "a class failed to load at the first request, most often because the machine cannot resolve its own name",
 		next:     "add the output of hostname to /etc/hosts or DNS and restart the broker",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
 		links:    causalLinks{followsFrom: failedLookup},
 	},
@@ -57,7 +57,7 @@ var startProblems = []*problemKind{
 		cause:   "its znode in /brokers/ids belongs to another ZooKeeper session",
 		next: "wait for zookeeper.session.timeout.ms, and start it again; if that fails too, kstate why broker {id} shows the address " +
 			"of the process that has the id",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		end:      endSigns{check: startedSince},
 		links:    causalLinks{leadsTo: failedProcess},
 	},
@@ -69,7 +69,7 @@ var startProblems = []*problemKind{
 		cause: "either zookeeper.connect has the wrong servers or chroot, or ZooKeeper has lost its data",
 		next: "correct zookeeper.connect, or restore ZooKeeper's data, and start the broker. Do not delete meta.properties to get past this: " +
 			"the broker would join a cluster that does not know its topics",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		end:      endSigns{check: startedSince},
 		links:    causalLinks{leadsTo: failedProcess},
 	},
@@ -80,7 +80,7 @@ var startProblems = []*problemKind{
 		title:    "broker {given} cannot start: meta.properties in its log directory has the id {stored}",
 		cause:    "broker.id was changed, or the volume belongs to another broker",
 		next:     "set broker.id={stored}, or mount the right volume, and start the broker: replicas are assigned by id",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		end:      endSigns{check: startedSince},
 		links:    causalLinks{leadsTo: failedProcess},
 	},
@@ -90,7 +90,7 @@ var startProblems = []*problemKind{
 		cause:    "another process is using it, most often this broker's previous process, which has not exited yet",
 		next:     "let that process end, or correct log.dirs; deleting the lock file would let two brokers write the same logs. " + beforeAnEmptyStart,
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		end:      endSigns{check: startedSince},
 		links:    causalLinks{leadsTo: failedProcess},
 	},
@@ -102,7 +102,7 @@ var startProblems = []*problemKind{
 			"advertised.listeners. Then restart the broker. Even if it has logged \"started\", it is running without that " +
 			"listener",
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		links:    causalLinks{leadsTo: failedProcess},
 	},
 	{ // Kafka: SslFactory.SslEngineValidator
@@ -111,7 +111,7 @@ var startProblems = []*problemKind{
 		cause:    "the broker tries a handshake with itself: its truststore does not accept the certificate in its keystore, or that has expired or has no key",
 		next:     "compare the issuers and the dates in its keystore and its truststore (keytool -list -v), correct them, and start the broker",
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		links:    causalLinks{leadsTo: failedProcess},
 	},
 	{
@@ -120,7 +120,7 @@ var startProblems = []*problemKind{
 		cause:    "advertised.listeners was copied, or the broker has a new id while its old registration has not ended",
 		next:     "give each broker its own advertised.listeners, keep its broker.id, and start it",
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		end:      endSigns{check: startedSince},
 		links:    causalLinks{leadsTo: failedProcess},
 	},
@@ -131,7 +131,7 @@ var startProblems = []*problemKind{
 		next: "move that directory out, or move everything else into a directory below the mount point and set log.dirs to that; " +
 			"then start the broker. " + beforeAnEmptyStart,
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		end:      endSigns{check: startedSince},
 		links:    causalLinks{leadsTo: failedProcess | failedStorage},
 	},
@@ -141,7 +141,7 @@ var startProblems = []*problemKind{
 		cause:    "ZooKeeper refused the write or did not answer; NOAUTH means that the ACL of /brokers does not allow it",
 		next:     "run kstate audit with the brokers' login; then start the broker",
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		end:      endSigns{check: startedSince},
 		links:    causalLinks{leadsTo: failedProcess},
 	},
@@ -151,7 +151,7 @@ var startProblems = []*problemKind{
 		cause:    "a replica was created again while its directory was offline, or was copied by hand",
 		next:     "compare the two with kafka-dump-log.sh, move the outdated one out of log.dirs, and start the broker",
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		end:      endSigns{check: startedSince},
 		links:    causalLinks{leadsTo: failedProcess | failedStorage},
 	},
@@ -177,7 +177,7 @@ var unknownExit = &problemKind{
 	cause:    "the exception that Kafka logged",
 	next:     "correct what it names, and start the broker",
 	quoted:   true,
-	severity: model.SeverityError,
+	severity: finding.SeverityError,
 	end:      endSigns{check: startedSince},
 	links:    causalLinks{followsFrom: failedProcess},
 }
@@ -187,7 +187,7 @@ var forcedShutdown = &problemKind{
 	title:    "{broker} shut down without handing over all leaders",
 	cause:    "some partitions had no other in-sync replica, or the controller did not answer; they are offline until another replica is elected",
 	next:     "start the broker again; before the next stop, run kstate check --if-down {id}",
-	severity: model.SeverityWarning,
+	severity: finding.SeverityWarning,
 	end:      endSigns{check: startedSince},
 }
 
@@ -203,7 +203,7 @@ var exitProblems = []*problemKind{
 		cause:    "a setting is missing, has an invalid value, or contradicts another one",
 		next:     "correct the setting that the exception names, and start the broker",
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		end:      endSigns{check: startedSince},
 		links:    causalLinks{leadsTo: failedProcess},
 	},
@@ -213,7 +213,7 @@ var exitProblems = []*problemKind{
 		cause:    "the exception that Kafka logged",
 		next:     "start it; it will recover its logs first, which takes longer",
 		quoted:   true,
-		severity: model.SeverityWarning,
+		severity: finding.SeverityWarning,
 		end:      endSigns{check: startedSince},
 		links:    causalLinks{followsFrom: failedProcess},
 	},
@@ -222,7 +222,7 @@ var exitProblems = []*problemKind{
 		phrases:  []string{"Retrying controlled shutdown", "Error during controlled shutdown", "waiting for the controller to approve controlled shutdown"},
 		title:    "{broker} had to retry its controlled shutdown request",
 		cause:    "the controller was changing or busy, or a partition had no other in-sync replica; Kafka tries three times",
-		severity: model.SeverityInfo,
+		severity: finding.SeverityInfo,
 		course:   transient,
 	},
 }
@@ -233,7 +233,7 @@ var uncleanStop = &problemKind{
 	cause: "the previous run was killed, crashed, had too little time to stop, or had a failed log directory",
 	next: "if the recovery is still running, let it finish. To find out why it stopped, read the end of that run's log, and look in " +
 		"dmesg for the out-of-memory killer; a service or a pod needs enough time to stop",
-	severity: model.SeverityWarning,
+	severity: finding.SeverityWarning,
 	end:      endSigns{check: recoveredSince},
 }
 
@@ -242,7 +242,7 @@ var startLoop = &problemKind{
 	title:    "{broker} was started again and again",
 	cause:    "something external, such as a liveness probe, the service manager or the out-of-memory killer, is stopping it soon after each start",
 	next:     "check dmesg and the pod's or service's events; a probe must give the broker enough time to load its logs",
-	severity: model.SeverityError,
+	severity: finding.SeverityError,
 	timing:   timing{repeatsWithin: maxLoopInterval},
 }
 

@@ -1,6 +1,6 @@
 package triage
 
-import "kstate/model"
+import "kstate/model/finding"
 
 // This file is the part of the problem table that covers the resources of the broker's process:
 // memory, files and disks. See problemKind for the fields and placeholders. The first matching entry
@@ -23,7 +23,7 @@ var resourceProblems = []*problemKind{
 		cause:   "the process reached its limit of open files (every segment and connection counts); the disk is not at fault",
 		next: "raise the limit (ulimit -n, or LimitNOFILE with systemd) to 100000 or more, then start the broker; if it is still " +
 			"running, " + restartSafely,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		links:    causalLinks{leadsTo: resourceSymptoms | failedConnection},
 	},
 	{
@@ -32,7 +32,7 @@ var resourceProblems = []*problemKind{
 		cause:   "the volume is full or has no inodes left (df -h, df -i); the disk is not necessarily broken",
 		next: "enlarge the volume or delete files that are not Kafka's, then start the broker; lower the retention of large topics " +
 			"afterwards. Do not delete segment files by hand",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		links:    causalLinks{leadsTo: resourceSymptoms | fullDisk},
 	},
 	{
@@ -41,7 +41,7 @@ var resourceProblems = []*problemKind{
 		cause: "each segment needs two maps, and the process reached vm.max_map_count, or the address space of a 32-bit JVM, or the " +
 			"machine has no memory left; neither the disk nor the heap is at fault",
 		next:     "raise vm.max_map_count with sysctl to well over twice the number of segments, then start the broker",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		links:    causalLinks{leadsTo: resourceSymptoms},
 	},
 	{
@@ -49,7 +49,7 @@ var resourceProblems = []*problemKind{
 		title:    "{broker} ran out of direct memory",
 		cause:    "the JVM's buffers for sockets and files reached -XX:MaxDirectMemorySize, which by default is the size of the heap",
 		next:     "raise that limit or the heap (KAFKA_HEAP_OPTS), then " + restartSafely,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		links:    causalLinks{leadsTo: resourceSymptoms | failedConnection},
 	},
 	{
@@ -57,7 +57,7 @@ var resourceProblems = []*problemKind{
 		title:    "{broker} could not start a thread",
 		cause:    "the process reached its thread limit, or the machine has no memory left",
 		next:     "raise the limit (ulimit -u, TasksMax with systemd, or the container's), then " + restartSafely,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		links:    causalLinks{leadsTo: resourceSymptoms},
 	},
 	{
@@ -66,7 +66,7 @@ var resourceProblems = []*problemKind{
 		cause: "the JVM's heap is too small for its partitions, producers and requests; a client that speaks TLS to a plaintext listener " +
 			"can exhaust a small one. Threads may have died as a result",
 		next:     "raise -Xmx in KAFKA_HEAP_OPTS, then start the broker; if it is still running, " + restartSafely,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		links:    causalLinks{leadsTo: resourceSymptoms | failedConnection},
 	},
 	{
@@ -75,28 +75,28 @@ var resourceProblems = []*problemKind{
 		cause:    "a fault in the JVM or in native code; SIGBUS may also come from an index that is mapped from a full or failed disk",
 		next:     "read the signal and the problematic frame in the JVM's report, an hs_err file; then start the broker",
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 	},
 	{
 		phrases:  []string{"There is insufficient memory for the Java Runtime"},
 		title:    "the JVM of {broker} got no more memory from the machine",
 		cause:    "the heap is larger than the free memory of the machine or the container, or the process reached vm.max_map_count",
 		next:     "read the JVM's report, an hs_err file; lower -Xmx in KAFKA_HEAP_OPTS or add memory, then start the broker",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 	},
 	{
 		phrases:  []string{"Could not create the Java Virtual Machine"},
 		title:    "the JVM of {broker} did not start",
 		cause:    "it refused an option, perhaps after a Java upgrade; the lines before this one name it",
 		next:     "correct KAFKA_OPTS, KAFKA_HEAP_OPTS or KAFKA_JVM_PERFORMANCE_OPTS, and start the broker",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 	},
 	{
 		phrases:  []string{"Main process exited, code=killed, status=9", "exited with code 137"},
 		title:    "{broker} was killed",
 		cause:    "the kernel's out-of-memory killer, a container's memory limit, or the stop timeout expiring",
 		next:     "check dmesg and the memory limit and the stop timeout of the service or the container; then start the broker",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 	},
 	{
 		phrases:  []string{"Input/output error", "Read-only file system", "Structure needs cleaning", "Stale file handle"},
@@ -104,7 +104,7 @@ var resourceProblems = []*problemKind{
 		cause:    "the disk, its file system or its mount has failed",
 		next:     "check dmesg and df, and repair or remount the volume; kstate audit shows what depends on it before you replace it" + untilRestart,
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		links:    causalLinks{leadsTo: resourceSymptoms},
 	},
 	{
@@ -113,7 +113,7 @@ var resourceProblems = []*problemKind{
 		cause:    "the volume is full, or the disk has failed",
 		next:     "check df first, then dmesg; kstate audit shows what depends on the volume before you replace it" + untilRestart,
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		links:    causalLinks{leadsTo: resourceSymptoms, followsFrom: fullDisk},
 	},
 	{
@@ -122,7 +122,7 @@ var resourceProblems = []*problemKind{
 		cause:    "Windows does not allow that, and Kafka does it whenever it deletes a topic or a segment; the disk is not at fault",
 		next:     "start the broker on Linux, in WSL 2 or in a container with its own volume",
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		links:    causalLinks{leadsTo: resourceSymptoms},
 	},
 	{
@@ -131,7 +131,7 @@ var resourceProblems = []*problemKind{
 		cause:    "it belongs to another user, perhaps after starting as root or with a new volume; the disk is not at fault",
 		next:     "make the broker's user the owner of the path (chown -R, or fsGroup in Kubernetes), then start the broker",
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		links:    causalLinks{leadsTo: resourceSymptoms},
 	},
 }

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"time"
 
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // This file is the part of the problem table that covers TLS, SASL and ACLs. See problemKind for the
@@ -32,7 +32,7 @@ var listenerProblems = []*problemKind{
 		next: "run kstate audit. If that address is a broker's, restart it with inter.broker.protocol.version at the oldest " +
 			"release in the cluster before you upgrade another; if it is a client's, use a version that supports this release",
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
 	},
 	{
@@ -42,7 +42,7 @@ var listenerProblems = []*problemKind{
 		cause: "that client or broker speaks plaintext to a TLS listener, does not trust the certificate, or has no acceptable " +
 			"certificate of its own; it may also be a scanner",
 		next:     "find the reason in the log of the program at that address, and check its security.protocol, truststore and keystore",
-		severity: model.SeverityWarning,
+		severity: finding.SeverityWarning,
 		course:   transient,
 		timing:   timing{repeatsWithin: timeoutInterval, gracePeriod: time.Minute},
 	},
@@ -53,7 +53,7 @@ var listenerProblems = []*problemKind{
 		cause:    "this node's principal or keytab does not match the host name used to reach it, a keytab is outdated, or the clocks differ",
 		next:     "compare this node's principal and keytab (klist -kt) with the host name and sasl.kerberos.service.name that the program at that address uses",
 		quoted:   true,
-		severity: model.SeverityWarning,
+		severity: finding.SeverityWarning,
 		course:   transient,
 		timing:   timing{repeatsWithin: timeoutInterval, gracePeriod: time.Minute},
 	},
@@ -64,7 +64,7 @@ var listenerProblems = []*problemKind{
 		cause:    "the token has expired, or this node does not accept its issuer, audience, scope or signature",
 		next:     "compare the sasl.oauthbearer.* settings and the clocks of this node and of the program at that address",
 		quoted:   true,
-		severity: model.SeverityWarning,
+		severity: finding.SeverityWarning,
 		course:   transient,
 		timing:   timing{repeatsWithin: timeoutInterval, gracePeriod: time.Minute},
 	},
@@ -75,7 +75,7 @@ var listenerProblems = []*problemKind{
 		cause:    "that client or broker has the wrong user name, password or SASL mechanism, or does not use SASL",
 		next:     "check security.protocol, sasl.mechanism and sasl.jaas.config of the program at that address",
 		quoted:   true,
-		severity: model.SeverityWarning,
+		severity: finding.SeverityWarning,
 		course:   transient,
 		timing:   timing{repeatsWithin: timeoutInterval, gracePeriod: time.Minute},
 	},
@@ -91,7 +91,7 @@ var securityProblems = []*problemKind{
 		cause:    "that certificate, or one in its chain, has expired according to the clock on {broker}",
 		next:     "find it with keytool -list -v in the keystore of {peer}, " + renewCertificate,
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
 		links:    causalLinks{leadsTo: failedHandshake | failedConnection | failedProcess},
 	},
@@ -101,7 +101,7 @@ var securityProblems = []*problemKind{
 		cause:    "the certificate of {peer}, this broker's own certificate or the CA's has expired, or a clock is wrong",
 		next:     "find it with keytool -list -v on the keystores of both ends, " + renewCertificate,
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
 		links:    causalLinks{leadsTo: failedHandshake | failedConnection | failedProcess},
 	},
@@ -111,7 +111,7 @@ var securityProblems = []*problemKind{
 		cause:    "the host in advertised.listeners is not among the certificate's subject alternative names",
 		next:     "issue the certificate for that host, or advertise a name that it covers",
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
 		links:    causalLinks{leadsTo: failedHandshake | failedConnection | failedProcess},
 	},
@@ -120,7 +120,7 @@ var securityProblems = []*problemKind{
 		title:    "{broker} met a certificate that is not trusted",
 		cause:    "a truststore is missing the certificate authority that signed the other end's certificate",
 		next:     "add that authority to the truststore of every broker, and check that each keystore has its whole chain",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
 		links:    causalLinks{leadsTo: failedHandshake | failedConnection | failedProcess},
 	},
@@ -133,7 +133,7 @@ var securityProblems = []*problemKind{
 		cause: "that certificate has expired, is not trusted or is missing. Neither end of this connection logs which",
 		next: "check its expiry date and issuer in the keystore of {broker} (keytool -list -v). A broker that fails to " +
 			"fetch from {broker} logs the reason in its server.log",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
 		links:    causalLinks{leadsTo: failedHandshake | failedConnection | failedProcess, followsFrom: failedHandshake},
 	},
@@ -144,7 +144,7 @@ var securityProblems = []*problemKind{
 		next: "check the dates and the issuers in both keystores (keytool -list -v). " +
 			"For the controller's connections, the reason is in its controller.log",
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
 		links:    causalLinks{leadsTo: failedConnection | failedProcess, followsFrom: failedHandshake},
 	},
@@ -153,7 +153,7 @@ var securityProblems = []*problemKind{
 		title:    "{peer} did not accept the SASL mechanism of {broker}",
 		cause:    "sasl.mechanism.inter.broker.protocol is not among the other broker's sasl.enabled.mechanisms, or that listener has no SASL",
 		next:     "compare these settings and listener.security.protocol.map on both brokers",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
 		links:    causalLinks{leadsTo: failedConnection},
 	},
@@ -163,7 +163,7 @@ var securityProblems = []*problemKind{
 		cause:    "the keytab is outdated, the principal does not match the host name, the clocks differ, or the KDC cannot be reached",
 		next:     "try kinit -kt with the broker's keytab and principal, and compare the clocks",
 		quoted:   true,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
 		links:    causalLinks{leadsTo: failedConnection | failedProcess},
 	},
@@ -172,7 +172,7 @@ var securityProblems = []*problemKind{
 		title:    "{peer} refused the Kerberos login of {broker}",
 		cause:    "the other node's principal or keytab does not match the host name used to reach it, or the clocks differ",
 		next:     "compare its principal and keytab (klist -kt) with its host name in advertised.listeners or controller.quorum.voters",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
 		links:    causalLinks{leadsTo: failedConnection},
 	},
@@ -181,7 +181,7 @@ var securityProblems = []*problemKind{
 		title:    "{peer} refused the OAuth token of {broker}",
 		cause:    "the token has expired, or the other node does not accept its issuer, audience or signature",
 		next:     "read that node's log for the reason, and compare the sasl.oauthbearer.* settings and the clocks",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
 		links:    causalLinks{leadsTo: failedConnection},
 	},
@@ -191,7 +191,7 @@ var securityProblems = []*problemKind{
 		cause:   "authentication failed: the user name or password that this broker sends is not the one that the other knows, as after a changed password",
 		next: "correct sasl.jaas.config of the listener for that node (inter-broker or controller), or the user's entry on the other " +
 			"brokers (with SCRAM: in ZooKeeper); a changed file needs a restart (run kstate check --if-down {id} first)",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
 		links:    causalLinks{leadsTo: failedConnection},
 	},
@@ -201,7 +201,7 @@ var securityProblems = []*problemKind{
 		cause: "until they have a leader, they accept only super users. Their own user is not one, or is User:ANONYMOUS because " +
 			"ssl.client.auth is not set",
 		next:     "put the controllers' users into super.users; kstate migrate check --properties FILE checks the rest",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		timing:   timing{repeatsWithin: retryInterval},
 	},
 	{
@@ -211,7 +211,7 @@ var securityProblems = []*problemKind{
 		title:    "{broker} lacked the ClusterAction ACL, and could not replicate",
 		cause:    "the connection works, but authorization failed: the broker's principal is not in super.users and has no ClusterAction on the cluster",
 		next:     grantClusterAction,
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
 	},
 	{
@@ -219,7 +219,7 @@ var securityProblems = []*problemKind{
 		title:    "{peer} refused the controller's requests: {broker} lacked the ClusterAction ACL",
 		cause:    "the controller's principal is not in super.users there, and has no ClusterAction on the cluster; it does not send a request twice",
 		next:     grantClusterAction + "; then run kstate controller move to resend all state",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		end:      endSigns{line: controllerElected},
 	},
 	{
@@ -233,7 +233,7 @@ var securityProblems = []*problemKind{
 		title:    "{broker} refused a request of another broker that lacks the ClusterAction ACL",
 		cause:    "the sender's principal is not in super.users, and has no ClusterAction on the cluster; kafka-authorizer.log names it",
 		next:     grantClusterAction + "; if the sender was the controller, run kstate controller move to resend all state",
-		severity: model.SeverityError,
+		severity: finding.SeverityError,
 		end:      endSigns{line: requestAccepted},
 	},
 }

@@ -6,7 +6,9 @@ import (
 
 	"kstate/internal/cluster/report"
 	"kstate/internal/util/term"
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 const (
@@ -17,7 +19,7 @@ const (
 )
 
 // Print writes a summary to p, shortening it to fit in 40 lines.
-func Print(p *term.Printer, entries []model.SummaryEntry) {
+func Print(p *term.Printer, entries []frame.SummaryEntry) {
 	if len(entries) == 0 {
 		return
 	}
@@ -36,10 +38,10 @@ func Print(p *term.Printer, entries []model.SummaryEntry) {
 }
 
 // isHeading reports whether e is a heading or a note, rather than an item in a list.
-func isHeading(e model.SummaryEntry) bool { return e.Severity == "" }
+func isHeading(e frame.SummaryEntry) bool { return e.Severity == "" }
 
 // bullet returns the sign for a severity on a terminal, and a dash elsewhere.
-func bullet(p *term.Printer, s model.Severity) string {
+func bullet(p *term.Printer, s finding.Severity) string {
 	if p.OnTerminal() {
 		return p.Sign(report.StyleOf(s)).Text
 	}
@@ -48,7 +50,7 @@ func bullet(p *term.Printer, s model.Severity) string {
 
 // shortened fits a summary into limit lines, and adds a note on what it left out. The problems are
 // ordered with the worst first, so it works backwards from the last one.
-func shortened(entries []model.SummaryEntry, limit int) []model.SummaryEntry {
+func shortened(entries []frame.SummaryEntry, limit int) []frame.SummaryEntry {
 	length := 0
 	for _, e := range entries {
 		length += lineCount(e)
@@ -85,8 +87,8 @@ func shortened(entries []model.SummaryEntry, limit int) []model.SummaryEntry {
 
 	dropped := problems[kept:]
 	if len(dropped) == 0 {
-		note := fmt.Sprintf("The dashboard shows the details of %s.", model.Plural(withoutDetails, "more problem"))
-		return slices.Insert(entries, problems[kept-1]+1, model.SummaryEntry{Text: note})
+		note := fmt.Sprintf("The dashboard shows the details of %s.", text.Plural(withoutDetails, "more problem"))
+		return slices.Insert(entries, problems[kept-1]+1, frame.SummaryEntry{Text: note})
 	}
 
 	// The note takes the place of the first problem that is dropped.
@@ -94,12 +96,12 @@ func shortened(entries []model.SummaryEntry, limit int) []model.SummaryEntry {
 		entries = slices.Delete(entries, i, i+1)
 	}
 	note := fmt.Sprintf("... and %d more: the dashboard shows all problems.", len(dropped))
-	return slices.Insert(entries, dropped[0], model.SummaryEntry{Text: note})
+	return slices.Insert(entries, dropped[0], frame.SummaryEntry{Text: note})
 }
 
 // problemIndexes returns the positions of the problems in entries. The items directly under
 // nowHeading don't count, because they are the brokers' states.
-func problemIndexes(entries []model.SummaryEntry) (indexes []int) {
+func problemIndexes(entries []frame.SummaryEntry) (indexes []int) {
 	heading := ""
 	for i, e := range entries {
 		if isHeading(e) {
@@ -111,4 +113,4 @@ func problemIndexes(entries []model.SummaryEntry) (indexes []int) {
 	return indexes
 }
 
-func lineCount(e model.SummaryEntry) int { return 1 + len(e.Details) }
+func lineCount(e frame.SummaryEntry) int { return 1 + len(e.Details) }

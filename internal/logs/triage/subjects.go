@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/internal/logs/logtext"
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -169,13 +170,13 @@ func (s *subjects) expand(placeholder string) string {
 	case "peer":
 		return brokersText(s.peers, "another broker")
 	case "partitions":
-		return cmp.Or(model.FirstOf(s.partitions, namesShown, ", "), "some partitions")
+		return cmp.Or(text.FirstOf(s.partitions, namesShown, ", "), "some partitions")
 	case "dir":
-		return cmp.Or(model.FirstOf(s.dirs, namesShown, ", "), "a log directory")
+		return cmp.Or(text.FirstOf(s.dirs, namesShown, ", "), "a log directory")
 	case "clients":
-		return cmp.Or(model.FirstOf(s.clients, namesShown, ", "), "a client")
+		return cmp.Or(text.FirstOf(s.clients, namesShown, ", "), "a client")
 	case "topics":
-		return cmp.Or(model.FirstOf(s.topics, namesShown, ", "), "some topics")
+		return cmp.Or(text.FirstOf(s.topics, namesShown, ", "), "some topics")
 
 	// The remaining placeholders are arguments of a command, so each is a single word.
 	case "id":
@@ -208,7 +209,7 @@ func brokersText(ids []int32, ifNone string) string {
 	case 1:
 		return "broker " + model.JoinIDs(ids)
 	}
-	return "brokers " + model.FirstOf(ids, brokerIDsShown, ",")
+	return "brokers " + text.FirstOf(ids, brokerIDsShown, ",")
 }
 
 // add appends the names in other. It keeps the first details that it is given.

@@ -9,7 +9,9 @@ import (
 	"time"
 
 	"kstate/internal/logs/kafkalog"
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // An Extent is the time range that a summary covers, in Unix milliseconds.
@@ -68,10 +70,10 @@ type summary struct {
 
 // Summary returns the conclusions drawn from all the lines read. It begins with a one-line verdict,
 // followed by the current state, the earlier problems, and notes on what the logs lack.
-func (r *Reader) Summary(c Coverage) []model.SummaryEntry {
+func (r *Reader) Summary(c Coverage) []frame.SummaryEntry {
 	a := &analysis{history: r.history, extent: c.Extent, logEnds: c.Ends, inCrashStreak: map[*run]bool{}}
 	s := a.summarize(c)
-	return slices.Concat([]model.SummaryEntry{s.verdict()}, s.nowSection(), s.earlierSection(), s.footnotes())
+	return slices.Concat([]frame.SummaryEntry{s.verdict()}, s.nowSection(), s.earlierSection(), s.footnotes())
 }
 
 // summarize runs the steps of the analysis. Each depends on the results of those before it.
@@ -123,13 +125,13 @@ func (s *summary) addUnexplained(a *analysis, b *broker) {
 }
 
 // nowSection lists the brokers' states, the problems that may not be over, and the unexplained lines.
-func (s *summary) nowSection() []model.SummaryEntry {
-	entries := []model.SummaryEntry{{Text: nowHeading}}
+func (s *summary) nowSection() []frame.SummaryEntry {
+	entries := []frame.SummaryEntry{{Text: nowHeading}}
 	entries = append(entries, brokerStateEntries(s.brokerStates)...)
 
 	for status, heading := range statusHeadings {
 		if len(s.problems[status]) > 0 {
-			entries = append(entries, model.SummaryEntry{Text: heading})
+			entries = append(entries, frame.SummaryEntry{Text: heading})
 		}
 		for _, p := range s.problems[status] {
 			entries = append(entries, p.entry(s.Extent))
@@ -137,31 +139,31 @@ func (s *summary) nowSection() []model.SummaryEntry {
 	}
 
 	if s.unexplained.lines() > 0 {
-		entries = append(entries, model.SummaryEntry{Text: "Not explained: " + s.unexplained.text(s.Extent)})
+		entries = append(entries, frame.SummaryEntry{Text: "Not explained: " + s.unexplained.text(s.Extent)})
 		if len(s.problems[needsAction]) == 0 {
-			entries = append(entries, model.SummaryEntry{Text: nextForUnexplained})
+			entries = append(entries, frame.SummaryEntry{Text: nextForUnexplained})
 		}
 	}
 	return entries
 }
 
 // earlierSection lists the problems that are over. It returns nil if it has nothing to list.
-func (s *summary) earlierSection() []model.SummaryEntry {
+func (s *summary) earlierSection() []frame.SummaryEntry {
 	problems := s.problems[earlier]
 	if len(problems) == 0 && s.unexplainedEarlier.lines() == 0 {
 		return nil
 	}
 
-	entries := []model.SummaryEntry{{Text: earlierHeading}}
+	entries := []frame.SummaryEntry{{Text: earlierHeading}}
 	for _, p := range problems {
 		entries = append(entries, p.entry(s.Extent))
 	}
 	if s.unexplainedEarlier.lines() > 0 {
 		text := "not explained: " + s.unexplainedEarlier.text(s.Extent)
-		entries = append(entries, model.SummaryEntry{Severity: model.SeverityInfo, Text: text})
+		entries = append(entries, frame.SummaryEntry{Severity: finding.SeverityInfo, Text: text})
 	}
 	if slices.ContainsFunc(problems, func(p *problem) bool { return p.kind.course == persistent }) {
-		entries = append(entries, model.SummaryEntry{Text: hintForEarlier})
+		entries = append(entries, frame.SummaryEntry{Text: hintForEarlier})
 	}
 	return entries
 }
@@ -170,23 +172,23 @@ func (s *summary) earlierSection() []model.SummaryEntry {
 func (u *unexplained) text(e Extent) string {
 	var counts []string
 	if u.errors > 0 {
-		counts = append(counts, model.Plural(u.errors, "error"))
+		counts = append(counts, text.Plural(u.errors, "error"))
 	}
 	if u.warnings > 0 {
-		counts = append(counts, model.Plural(u.warnings, "warning"))
+		counts = append(counts, text.Plural(u.warnings, "warning"))
 	}
 	return fmt.Sprintf("%s, such as at %s: %s", strings.Join(counts, " and "), e.Clock(u.at), u.example)
 }
 
 // footnotes counts the harmless warnings, and says what these logs can't show.
-func (s *summary) footnotes() (entries []model.SummaryEntry) {
+func (s *summary) footnotes() (entries []frame.SummaryEntry) {
 	if s.harmlessLines > 0 {
-		text := fmt.Sprintf(harmlessFormat, model.Plural(s.harmlessLines, "line"))
-		entries = append(entries, model.SummaryEntry{Text: text})
+		text := fmt.Sprintf(harmlessFormat, text.Plural(s.harmlessLines, "line"))
+		entries = append(entries, frame.SummaryEntry{Text: text})
 	}
 	if s.OmittedRotations != nil {
-		text := fmt.Sprintf(notReadFormat, model.FirstOf(s.OmittedRotations, namesShown, ", "))
-		entries = append(entries, model.SummaryEntry{Text: text})
+		text := fmt.Sprintf(notReadFormat, text.FirstOf(s.OmittedRotations, namesShown, ", "))
+		entries = append(entries, frame.SummaryEntry{Text: text})
 	}
 
 	var missing []string
@@ -200,7 +202,7 @@ func (s *summary) footnotes() (entries []model.SummaryEntry) {
 		missing = append(missing, "deletions and reassignments (the controller's controller.log)")
 	}
 	if len(missing) > 0 {
-		entries = append(entries, model.SummaryEntry{Text: "Not in these logs: " + strings.Join(missing, "; ") + "."})
+		entries = append(entries, frame.SummaryEntry{Text: "Not in these logs: " + strings.Join(missing, "; ") + "."})
 	}
 	return entries
 }

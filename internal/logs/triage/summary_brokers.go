@@ -7,13 +7,15 @@ import (
 	"slices"
 
 	"kstate/internal/logs/kafkalog"
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // A brokerState describes a broker's state at the end of its log: whether it is starting, running or
 // stopped, and what the controller saw of it afterwards. The summary lists these under "Now:".
 type brokerState struct {
-	model.SummaryEntry
+	frame.SummaryEntry
 	phase       phase
 	lost        bool // the controller lost the broker, whose log ends abruptly or wasn't given
 	mayHaveDied bool // no shutdown was logged, so the broker may be running or dead
@@ -31,7 +33,7 @@ func (a *analysis) brokerStates(writers []*broker) []brokerState {
 	}
 	if len(brokers) == 0 {
 		return []brokerState{{
-			SummaryEntry: model.SummaryEntry{Severity: model.SeverityInfo, Text: "the log ends at " + a.clock(a.extent.To)},
+			SummaryEntry: frame.SummaryEntry{Severity: finding.SeverityInfo, Text: "the log ends at " + a.clock(a.extent.To)},
 			mayHaveDied:  !slices.ContainsFunc(writers, a.continuesPastExtent),
 		}}
 	}
@@ -64,11 +66,11 @@ func (a *analysis) brokerStateOf(name string, b *broker) brokerState {
 	}
 
 	// By its own log, the broker may still be running. The controller's log may show that it isn't.
-	e.SummaryEntry = model.SummaryEntry{Severity: model.SeverityInfo, Text: a.describeRunning(name, b.lastRun)}
+	e.SummaryEntry = frame.SummaryEntry{Severity: finding.SeverityInfo, Text: a.describeRunning(name, b.lastRun)}
 	e.mayHaveDied = !a.continuesPastExtent(b)
 	if lostAt := a.lostAt(b); lostAt != never {
 		e.lost = true
-		e.Severity = model.SeverityWarning
+		e.Severity = finding.SeverityWarning
 		e.Text += "; the controller lost it at " + a.clock(lostAt)
 		if a.memberships[b.Broker].controlledShutdown {
 			e.Text += ", after a controlled shutdown"
@@ -92,7 +94,7 @@ func (a *analysis) lostWithoutLog() (states []brokerState) {
 		text := fmt.Sprintf("the controller lost broker %d at %s, without a controlled shutdown, and has not seen it come back",
 			id, a.clock(m.lostAt))
 		states = append(states, brokerState{
-			SummaryEntry: model.SummaryEntry{Severity: model.SeverityWarning, Text: text},
+			SummaryEntry: frame.SummaryEntry{Severity: finding.SeverityWarning, Text: text},
 			lost:         true,
 			mayHaveDied:  true,
 		})
@@ -108,7 +110,7 @@ const (
 )
 
 // describeTransition describes a broker whose log ends in the middle of a start or a shutdown.
-func (a *analysis) describeTransition(name string, r *run) model.SummaryEntry {
+func (a *analysis) describeTransition(name string, r *run) frame.SummaryEntry {
 	since := a.clock(r.phaseBeganAt)
 	isRecovering := r.recovery.needed || r.recovery.noCleanMarker
 
@@ -131,29 +133,29 @@ func (a *analysis) describeTransition(name string, r *run) model.SummaryEntry {
 		advice = "If it is killed now, it will have to recover its logs on the next start"
 	}
 
-	return model.SummaryEntry{
-		Severity: model.SeverityWarning,
+	return frame.SummaryEntry{
+		Severity: finding.SeverityWarning,
 		Text:     "the log ends while " + name + " " + activity,
 		Details:  []string{ifItGrows + advice},
 	}
 }
 
 // describeStopped describes a broker whose log ends with a completed shutdown or a failure.
-func (a *analysis) describeStopped(name string, r *run) model.SummaryEntry {
+func (a *analysis) describeStopped(name string, r *run) frame.SummaryEntry {
 	stoppedAt := a.clock(r.phaseBeganAt)
-	var e model.SummaryEntry
+	var e frame.SummaryEntry
 	switch {
 	case a.stoppedBy[r] == stoppedAtStart:
-		e.Severity = model.SeverityError
+		e.Severity = finding.SeverityError
 		e.Text = name + " was stopped from outside at " + stoppedAt
 	case r.phase == failed:
-		e.Severity = model.SeverityError
+		e.Severity = finding.SeverityError
 		e.Text = name + " was stopped by an error at " + stoppedAt
 	case r.forcedStop:
-		e.Severity = model.SeverityWarning
+		e.Severity = finding.SeverityWarning
 		e.Text = name + " shut down at " + stoppedAt + ", while it still led partitions"
 	default:
-		e.Severity = model.SeverityInfo
+		e.Severity = finding.SeverityInfo
 		e.Text = name + " shut down cleanly at " + stoppedAt
 	}
 
@@ -164,10 +166,10 @@ func (a *analysis) describeStopped(name string, r *run) model.SummaryEntry {
 	}
 
 	// The broker has come back, so the severity depends only on what happened to it afterwards.
-	e.Severity = model.SeverityInfo
+	e.Severity = finding.SeverityInfo
 	e.Text += "; the controller saw it come back at " + a.clock(backAt)
 	if m := a.memberships[r.broker.Broker]; !m.live {
-		e.Severity = model.SeverityWarning
+		e.Severity = finding.SeverityWarning
 		e.Text += ", and go again at " + a.clock(m.lostAt)
 	}
 	e.Text += "; its own log of that time is missing"
@@ -199,9 +201,9 @@ func (r *recovery) progress() string {
 	var sentence string
 	switch {
 	case sum.total > 0:
-		sentence = fmt.Sprintf(": %d of %s done", sum.done, model.Plural(sum.total, "log"))
+		sentence = fmt.Sprintf(": %d of %s done", sum.done, text.Plural(sum.total, "log"))
 	case sum.done > 0:
-		sentence = ": " + model.Plural(sum.done, "log") + " done (this release does not log the total)"
+		sentence = ": " + text.Plural(sum.done, "log") + " done (this release does not log the total)"
 	}
 	if r.segments != "" {
 		sentence += ", and " + r.segments
@@ -213,7 +215,7 @@ func (r *recovery) progress() string {
 const maxBrokerEntries = 5
 
 // brokerStateEntries returns the summary entries for states, which must be sorted with the worst first.
-func brokerStateEntries(states []brokerState) (entries []model.SummaryEntry) {
+func brokerStateEntries(states []brokerState) (entries []frame.SummaryEntry) {
 	for _, e := range states {
 		entries = append(entries, e.SummaryEntry)
 	}
@@ -224,10 +226,10 @@ func brokerStateEntries(states []brokerState) (entries []model.SummaryEntry) {
 		omitted := len(entries) - listed
 		worstOmitted := entries[listed].Severity
 		text := fmt.Sprintf("%d more brokers are running, or have shut down cleanly, when their logs end", omitted)
-		if worstOmitted != model.SeverityInfo {
+		if worstOmitted != finding.SeverityInfo {
 			text = fmt.Sprintf("%d more brokers are not listed, and some of them are not running; pass fewer logs", omitted)
 		}
-		entries = append(entries[:listed], model.SummaryEntry{Severity: worstOmitted, Text: text})
+		entries = append(entries[:listed], frame.SummaryEntry{Severity: worstOmitted, Text: text})
 	}
 
 	// A killed broker logs no shutdown. Mention that once, at the first entry to which it applies.

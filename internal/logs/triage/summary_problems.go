@@ -5,7 +5,10 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // A problem is one entry in a log summary. The history keeps a separate tally for each broker, run
@@ -146,12 +149,12 @@ func compareProblems(a, b *problem) int {
 	newestFirst := cmp.Compare(b.lastAt, a.lastAt)
 	switch a.status {
 	case needsAction:
-		currentFirst := model.TrueLast(!a.current, !b.current)
+		currentFirst := finding.TrueLast(!a.current, !b.current)
 		return cmp.Or(currentFirst, worstFirst)
 	case maybeOver, unfinished:
 		return cmp.Or(worstFirst, newestFirst)
 	default:
-		transientLast := model.TrueLast(a.kind.course == transient, b.kind.course == transient)
+		transientLast := finding.TrueLast(a.kind.course == transient, b.kind.course == transient)
 		return cmp.Or(transientLast, newestFirst)
 	}
 }
@@ -159,26 +162,26 @@ func compareProblems(a, b *problem) int {
 // rank returns a number that is lower for a worse problem. A fatal one outranks every severity.
 func (p *problem) rank() int {
 	if p.fatal {
-		return severityRank(model.SeverityError) - 1
+		return severityRank(finding.SeverityError) - 1
 	}
 	return severityRank(p.kind.severity)
 }
 
-func severityRank(s model.Severity) int {
-	worstFirst := []model.Severity{model.SeverityError, model.SeverityWarning, model.SeverityInfo}
+func severityRank(s finding.Severity) int {
+	worstFirst := []finding.Severity{finding.SeverityError, finding.SeverityWarning, finding.SeverityInfo}
 	return slices.Index(worstFirst, s)
 }
 
 // entry formats p for the summary. An earlier problem gets a single line, and the others get details.
-func (p *problem) entry(extent Extent) model.SummaryEntry {
+func (p *problem) entry(extent Extent) frame.SummaryEntry {
 	headline := fmt.Sprintf("%s (%s)", p.fill(p.kind.title), p.timesText(extent))
 	switch p.status {
 	case earlier:
-		return model.SummaryEntry{Severity: model.SeverityInfo, Text: headline + ": " + p.evidence}
+		return frame.SummaryEntry{Severity: finding.SeverityInfo, Text: headline + ": " + p.evidence}
 	case maybeOver:
-		return model.SummaryEntry{Severity: model.SeverityWarning, Text: headline, Details: p.detailLines()}
+		return frame.SummaryEntry{Severity: finding.SeverityWarning, Text: headline, Details: p.detailLines()}
 	}
-	return model.SummaryEntry{Severity: p.kind.severity, Text: headline, Details: p.detailLines()}
+	return frame.SummaryEntry{Severity: p.kind.severity, Text: headline, Details: p.detailLines()}
 }
 
 // timesText says how often and when p was logged, as in "3 times, 14:00:01 to 14:00:09".
@@ -187,7 +190,7 @@ func (p *problem) timesText(extent Extent) string {
 		return p.since
 	}
 
-	count := model.Plural(p.lines, "time")
+	count := text.Plural(p.lines, "time")
 	first := extent.Clock(p.firstAt)
 	last := extent.Clock(p.lastAt)
 	if first == last {
@@ -210,7 +213,7 @@ func (p *problem) detailLines() []string {
 	if kind.quoted {
 		lines = appendDetail(lines, "Kafka logged", p.example.text)
 	}
-	lines = appendDetail(lines, "Effects", model.FirstOf(titlesOf(p.effects), namesShown, "; "))
+	lines = appendDetail(lines, "Effects", text.FirstOf(titlesOf(p.effects), namesShown, "; "))
 	lines = appendDetail(lines, "Status", p.evidence)
 
 	switch {

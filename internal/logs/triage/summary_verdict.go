@@ -6,7 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // This file writes the first line of a summary, as in "Summary of 2026-12-17 14:00:00 to 14:30:00:
@@ -14,7 +16,7 @@ import (
 
 // verdict returns the first line of the summary. It says "nothing to act on" only if each warning is
 // known to be harmless or over, no broker has failed, and no work is unfinished.
-func (s *summary) verdict() model.SummaryEntry {
+func (s *summary) verdict() frame.SummaryEntry {
 	var clauses []string
 	if concern := s.mainConcern(); concern != "" {
 		clauses = append(clauses, concern)
@@ -28,7 +30,7 @@ func (s *summary) verdict() model.SummaryEntry {
 
 	from := time.UnixMilli(s.From).Format(time.DateTime)
 	text := fmt.Sprintf("Summary of %s to %s: %s.", from, s.Clock(s.To), strings.Join(clauses, "; "))
-	return model.SummaryEntry{Text: text}
+	return frame.SummaryEntry{Text: text}
 }
 
 // mainConcern describes the most serious conclusion, or returns "" if there is no cause for concern.
@@ -38,21 +40,21 @@ func (s *summary) mainConcern() string {
 
 	switch {
 	case brokerLost && toActOn > 0:
-		return "the controller has lost a broker, and " + model.Plural(toActOn, "problem") + " to act on"
+		return "the controller has lost a broker, and " + text.Plural(toActOn, "problem") + " to act on"
 	case toActOn > 0:
-		return model.Plural(toActOn, "problem") + " to act on"
+		return text.Plural(toActOn, "problem") + " to act on"
 	case brokerLost:
 		return "the controller has lost a broker"
-	case len(s.brokerStates) > 0 && s.brokerStates[0].Severity != model.SeverityInfo:
+	case len(s.brokerStates) > 0 && s.brokerStates[0].Severity != finding.SeverityInfo:
 		return "a broker is not serving when its log ends"
 	case len(s.problems[maybeOver]) > 0:
-		return model.Plural(len(s.problems[maybeOver]), "problem") + " not known to be over"
+		return text.Plural(len(s.problems[maybeOver]), "problem") + " not known to be over"
 	case s.unexplained.lines() > 0:
-		return "no known problem, but kstate cannot explain " + model.Plural(s.unexplained.lines(), "line")
+		return "no known problem, but kstate cannot explain " + text.Plural(s.unexplained.lines(), "line")
 	case s.Damaged:
 		return "no known problem, but a part could not be read"
 	case s.unexplainedEarlier.lines() > 0:
-		lines := model.Plural(s.unexplainedEarlier.lines(), "line")
+		lines := text.Plural(s.unexplainedEarlier.lines(), "line")
 		return "no known problem" + s.deathCaveat() + ", but kstate cannot explain " + lines + " before the last start"
 	}
 	return ""
@@ -77,10 +79,10 @@ func (s *summary) unfinishedCounts() string {
 
 	var counts []string
 	if deletions > 0 {
-		counts = append(counts, model.Plural(deletions, "unfinished deletion"))
+		counts = append(counts, text.Plural(deletions, "unfinished deletion"))
 	}
 	if moves > 0 {
-		counts = append(counts, model.Plural(moves, "unfinished reassignment"))
+		counts = append(counts, text.Plural(moves, "unfinished reassignment"))
 	}
 	return strings.Join(counts, " and ")
 }

@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/config"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -20,9 +21,9 @@ import (
 // copy of an existing znode's ACL, and aclFor records that znode in Plan.ACLs.
 func (d *draft) aclFor(path string) string {
 	// The template is the nearest ancestor that already exists.
-	template := model.ParentPath(path)
+	template := znode.ParentPath(path)
 	for hasOp(d.plan, model.OpCreate, template) {
-		template = model.ParentPath(template)
+		template = znode.ParentPath(template)
 	}
 	grants := d.grants(template)
 	d.warnOfRights(grants)
@@ -32,7 +33,7 @@ func (d *draft) aclFor(path string) string {
 	settings := &d.planner.Settings
 	setACL, _ := settings.Broker.Switch(config.SetACL)
 	if !protects(grants) && setACL {
-		template = model.ControllerPath
+		template = znode.ControllerPath
 		grants = d.grants(template)
 	}
 
@@ -141,7 +142,7 @@ func (p *Plan) explainNoAuth(conn *zkwatch.Conn, op model.Op) string {
 	// The parent's ACL decides who may create or delete a znode.
 	aclPath := op.Path
 	if op.Kind != model.OpSet {
-		aclPath = model.ParentPath(aclPath)
+		aclPath = znode.ParentPath(aclPath)
 	}
 	grants, _ := conn.Grants(context.Background(), aclPath) // the advice can do without them
 	if len(grants) > 0 {

@@ -13,7 +13,7 @@ import (
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/kafka/client"
 	"kstate/internal/util/progress"
-	"kstate/model"
+	"kstate/model/command"
 	"kstate/zkwatch"
 )
 
@@ -53,10 +53,10 @@ type Administrator struct {
 
 // dashboardState holds what an Administrator remembers between the dashboard's commands.
 type dashboardState struct {
-	unfinished sync.Map                         // set of the *Operation values that are written but unfinished
-	lastRun    atomic.Pointer[backgroundRun]    // the most recent batch run
-	savedOrder atomic.Pointer[model.SavedOrder] // the latest saved replica order, from a batch run or FollowOrders
-	fallback   atomic.Pointer[client.Client]    // created on demand by connectFallback
+	unfinished sync.Map                           // set of the *Operation values that are written but unfinished
+	lastRun    atomic.Pointer[backgroundRun]      // the most recent batch run
+	savedOrder atomic.Pointer[command.SavedOrder] // the latest saved replica order, from a batch run or FollowOrders
+	fallback   atomic.Pointer[client.Client]      // created on demand by connectFallback
 }
 
 // Connect connects to the cluster's ZooKeeper and sets a.Conn and a.Planner. If dryRun is set, the

@@ -11,8 +11,10 @@ import (
 
 	"kstate/internal/config"
 	"kstate/internal/util/spool"
+	"kstate/internal/util/text"
 	"kstate/internal/util/userfile"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // An Audit is a log file of writes to clusters, with one JSON object per line. Each write is recorded before
@@ -136,20 +138,20 @@ type WriteRecord struct {
 }
 
 // RecordOf converts a planned write to a WriteRecord.
-func RecordOf(w *model.PlannedWrite) WriteRecord {
+func RecordOf(w *command.PlannedWrite) WriteRecord {
 	r := WriteRecord{Op: w.Op.Kind.String(), Path: w.Op.Path, ACL: w.ACL}
 	if w.Op.Kind != model.OpCreate {
 		r.Version = &w.Op.Version
-		r.Old = model.MaskedPayload(w.Op.Path, w.Before.Data)
+		r.Old = command.MaskedPayload(w.Op.Path, w.Before.Data)
 	}
 	if w.Op.Kind == model.OpCreate || w.Op.Kind == model.OpSet {
-		r.New = model.MaskedPayload(w.Op.Path, w.Op.Data)
+		r.New = command.MaskedPayload(w.Op.Path, w.Op.Data)
 	}
 	return r
 }
 
 // Intent records the writes or request that p is about to send.
-func (a *Audit) Intent(p *model.Plan, session int64) error {
+func (a *Audit) Intent(p *command.Plan, session int64) error {
 	r := a.record(p, "intent", session)
 	for i := range p.Writes {
 		w := RecordOf(&p.Writes[i])
@@ -171,21 +173,21 @@ func (a *Audit) Intent(p *model.Plan, session int64) error {
 }
 
 // Outcome records whether p was written successfully.
-func (a *Audit) Outcome(p *model.Plan, session int64, text string) error {
+func (a *Audit) Outcome(p *command.Plan, session int64, text string) error {
 	r := a.record(p, "outcome", session)
 	r.Outcome = text
 	return a.write(r)
 }
 
 // End records the final result of the change that p made.
-func (a *Audit) End(p *model.Plan, session int64, text string) error {
+func (a *Audit) End(p *command.Plan, session int64, text string) error {
 	r := a.record(p, "end", session)
 	r.Outcome = text
 	return a.write(r)
 }
 
 // record returns a record with the fields that all stages share. A session of 0 is left out.
-func (a *Audit) record(p *model.Plan, stage string, session int64) *auditRecord {
+func (a *Audit) record(p *command.Plan, stage string, session int64) *auditRecord {
 	r := &auditRecord{
 		At:        time.Now().UTC().Format("2006-01-02T15:04:05.000Z"),
 		Stage:     stage,
@@ -210,7 +212,7 @@ func (a *Audit) write(r *auditRecord) error {
 		return fmt.Errorf("audit log: %w", err)
 	}
 
-	batch, queueErr := a.spool.Add(append(model.PrintableJSON(line), '\n'))
+	batch, queueErr := a.spool.Add(append(text.PrintableJSON(line), '\n'))
 	awaitSync := func() error {
 		if queueErr != nil {
 			return fmt.Errorf("audit log: %w", queueErr)

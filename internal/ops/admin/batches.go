@@ -7,27 +7,31 @@ import (
 
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/diagnose/whatif"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // batches holds a plan's elections and replica reorders, split into batches. A batch takes several
 // steps: first its reorders, then its elections, one strategy at a time. A batchRun replans each step
 // from the cluster's current state, so the plan's Writes and Request show only the start of the change.
 type batches struct {
-	list          [][]model.LeaderChange
+	list          [][]command.LeaderChange
 	via           string        // the route to the controller, or viaZooKeeper
 	pause         time.Duration // between two batches
 	releases      model.ReleaseRange
-	simulated     []model.LeaderChange // the changes that the preflight simulates
+	simulated     []command.LeaderChange // the changes that the preflight simulates
 	findRemaining remainingFunc
 }
 
 // A remainingFunc checks for remaining work after the last batch. It rereads the cluster and returns
 // the new view and a plan for any leader changes that are still needed.
-type remainingFunc func(*draft) (*model.View, *model.LeaderPlan)
+type remainingFunc func(*draft) (*model.View, *command.LeaderPlan)
 
 // planBatches plans changes of leaders and replica orders. The cluster must be the draft's last survey.
-func (d *draft) planBatches(cluster leaders.Cluster, changes []model.LeaderChange, via string, remaining remainingFunc) {
+func (d *draft) planBatches(cluster leaders.Cluster, changes []command.LeaderChange, via string, remaining remainingFunc) {
 	pace := d.planner.Pace
 	b := &batches{
 		list:          leaders.Batches(changes, pace.BatchSize),
@@ -45,10 +49,10 @@ func (d *draft) planBatches(cluster leaders.Cluster, changes []model.LeaderChang
 	elects := leaders.Elects(changes)
 	d.checkBatchRequests(changes, via)
 	if via == viaZooKeeper && reorders {
-		d.checkNoPendingRequest(model.ReassignPartitionsPath, "reassignment")
+		d.checkNoPendingRequest(znode.ReassignPartitionsPath, "reassignment")
 	}
 	if via == viaZooKeeper && elects {
-		d.checkNoPendingRequest(model.PreferredReplicaElectionPath, "election")
+		d.checkNoPendingRequest(znode.PreferredReplicaElectionPath, "election")
 	}
 	if d.refused() {
 		return
@@ -73,7 +77,7 @@ func (d *draft) planBatches(cluster leaders.Cluster, changes []model.LeaderChang
 		d.addNote("the elections will run once the controller has changed the order")
 	}
 	if len(b.list) > 1 {
-		d.addNote(noteFirstBatch, len(b.list), model.Plural(len(b.list[0]), "partition"), pace.Pause)
+		d.addNote(noteFirstBatch, len(b.list), text.Plural(len(b.list[0]), "partition"), pace.Pause)
 		d.warnOfUncheckableLeaders(cluster.View, changes)
 	}
 }
@@ -81,13 +85,13 @@ func (d *draft) planBatches(cluster leaders.Cluster, changes []model.LeaderChang
 // changesToSimulate chooses the changes for the preflight. A simulated reorder takes as long as a
 // real one, so a plan with reorders is only sampled. The sample omits only clean changes to topics
 // that can't make a controller fail.
-func (d *draft) changesToSimulate(changes []model.LeaderChange) []model.LeaderChange {
+func (d *draft) changesToSimulate(changes []command.LeaderChange) []command.LeaderChange {
 	if !leaders.Reorders(changes) {
 		return changes
 	}
 
 	suspect := setOf(whatif.SuspectTopics(d.lastSurvey.cluster))
-	var sample []model.LeaderChange
+	var sample []command.LeaderChange
 	for i, c := range changes {
 		if i < leaders.ReorderBatch || c.Unclean || suspect[c.Topic] {
 			sample = append(sample, c)
@@ -97,11 +101,11 @@ func (d *draft) changesToSimulate(changes []model.LeaderChange) []model.LeaderCh
 }
 
 // checkBatchRequests checks that the controller supports the requests that the changes need.
-func (d *draft) checkBatchRequests(changes []model.LeaderChange, via string) {
+func (d *draft) checkBatchRequests(changes []command.LeaderChange, via string) {
 	for _, c := range changes {
 		if c.Election == model.OfflineUncleanStrategy {
 			alternative := fmt.Sprintf(adviceEnableUnclean,
-				model.UncleanSetting, model.WhyArguments(model.PartitionAsSubject(c.TopicPartition)))
+				model.UncleanSetting, finding.WhyArguments(model.PartitionAsSubject(c.TopicPartition)))
 			d.checkRequestSupported(via, "for an unclean election", alternative)
 			return
 		}
@@ -142,13 +146,13 @@ func (d *draft) planFirstBatch(cluster leaders.Cluster, b *batches) {
 }
 
 // requestReorder adds the request or the write that gives partitions a new replica order.
-func (d *draft) requestReorder(v *model.View, reorders []model.PartitionReassignment, via string) {
+func (d *draft) requestReorder(v *model.View, reorders []znode.PartitionReassignment, via string) {
 	if via != viaZooKeeper {
 		var lines []string
 		for _, r := range reorders {
 			lines = append(lines, reassignmentLine(r.TopicPartition, v.Assignment(r.TopicPartition).Replicas, r.Replicas))
 		}
-		title := "AlterPartitionReassignments: reorder " + model.Plural(len(reorders), "partition")
+		title := "AlterPartitionReassignments: reorder " + text.Plural(len(reorders), "partition")
 		d.addRequest(title, via, lines, leaders.ReorderRequest(reorders))
 		return
 	}
@@ -157,21 +161,21 @@ func (d *draft) requestReorder(v *model.View, reorders []model.PartitionReassign
 	for _, topic := range topicsOf(partitionsOfMoves(reorders)) {
 		d.requireUnchanged(d.lastSurvey.topicZnodes[topic])
 	}
-	d.createParents(model.ReassignPartitionsPath)
-	d.create(model.ReassignPartitionsPath, model.EncodeReassignPartitions(reorders))
+	d.createParents(znode.ReassignPartitionsPath)
+	d.create(znode.ReassignPartitionsPath, znode.EncodeReassignPartitions(reorders))
 }
 
 // requestElection adds the request or the write that starts an election. The znode can only request
 // a preferred election.
 func (d *draft) requestElection(strategy model.Strategy, partitions []model.TopicPartition, via string) {
 	if via != viaZooKeeper {
-		title := fmt.Sprintf("ElectLeaders %s of %s", strings.ToUpper(strategy.String()), model.Plural(len(partitions), "partition"))
+		title := fmt.Sprintf("ElectLeaders %s of %s", strings.ToUpper(strategy.String()), text.Plural(len(partitions), "partition"))
 		d.addRequest(title, via, whatif.Names(partitions), electionRequest(strategy, partitions))
 		return
 	}
 
-	d.createParents(model.PreferredReplicaElectionPath)
-	d.create(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(partitions))
+	d.createParents(znode.PreferredReplicaElectionPath)
+	d.create(znode.PreferredReplicaElectionPath, znode.EncodePreferredReplicaElection(partitions))
 }
 
 func electionRequest(strategy model.Strategy, partitions []model.TopicPartition) *model.ElectLeaders {
@@ -182,7 +186,7 @@ func electionRequest(strategy model.Strategy, partitions []model.TopicPartition)
 }
 
 // partitionsToElect returns the partitions whose change needs an election with the given strategy.
-func partitionsToElect(changes []model.LeaderChange, strategy model.Strategy) (partitions []model.TopicPartition) {
+func partitionsToElect(changes []command.LeaderChange, strategy model.Strategy) (partitions []model.TopicPartition) {
 	for _, c := range changes {
 		if c.Election == strategy {
 			partitions = append(partitions, c.TopicPartition)
@@ -191,7 +195,7 @@ func partitionsToElect(changes []model.LeaderChange, strategy model.Strategy) (p
 	return partitions
 }
 
-func partitionsOfChanges(changes []model.LeaderChange) []model.TopicPartition {
+func partitionsOfChanges(changes []command.LeaderChange) []model.TopicPartition {
 	partitions := make([]model.TopicPartition, len(changes))
 	for i := range changes {
 		partitions[i] = changes[i].TopicPartition

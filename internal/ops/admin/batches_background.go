@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/ops/order"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // A backgroundRun tracks a batch run that the dashboard started. The run has its own goroutine, so
@@ -53,7 +54,7 @@ func (c *Operation) startBatches() (string, error) {
 
 	// The run has saved the previous replica order, so the dashboard can offer to restore it.
 	if election := &c.plan.election; election.orderFile != nil {
-		a.dashboard.savedOrder.Store(&model.SavedOrder{
+		a.dashboard.savedOrder.Store(&command.SavedOrder{
 			What:       election.previousOrder.What,
 			File:       election.orderFile.Path,
 			Partitions: election.previousOrder.Partitions,
@@ -85,11 +86,11 @@ func (b *backgroundRun) isOver() bool {
 }
 
 // poll implements Operation.Poll for a batch run.
-func (b *backgroundRun) poll(now time.Time) (state string, line model.PlanLine, done bool) {
+func (b *backgroundRun) poll(now time.Time) (state string, line command.PlanLine, done bool) {
 	done = b.isOver() // checked first, so that a finished run shows its final progress
 	last := b.lastProgress()
 
-	line = model.PlanLine{At: now.UnixMilli(), Level: model.Info, Text: last.summary()}
+	line = command.PlanLine{At: now.UnixMilli(), Level: model.Info, Text: last.summary()}
 	if done && b.err != nil {
 		line.Level = model.Warn
 		line.Text = b.err.Error()
@@ -98,7 +99,7 @@ func (b *backgroundRun) poll(now time.Time) (state string, line model.PlanLine, 
 }
 
 // Batches implements observe.Administrator.
-func (a *Administrator) Batches() *model.BatchProgress {
+func (a *Administrator) Batches() *command.BatchProgress {
 	b := a.dashboard.lastRun.Load()
 	if b == nil {
 		return nil
@@ -125,7 +126,7 @@ func (a *Administrator) StopBatches() bool {
 }
 
 // SavedOrder implements observe.Administrator.
-func (a *Administrator) SavedOrder() *model.SavedOrder { return a.dashboard.savedOrder.Load() }
+func (a *Administrator) SavedOrder() *command.SavedOrder { return a.dashboard.savedOrder.Load() }
 
 // orderPeriod is how often the dashboard polls for a replica order saved by another kstate process.
 const orderPeriod = 3 * time.Second

@@ -8,6 +8,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file builds the final report of a batchRun, which is its field final. Each batch adds the
@@ -147,7 +148,7 @@ const changedSincePlan = "CHANGED_SINCE_PLAN"
 // outcomeOf returns the result of a partition's election. The znodes decide whether it succeeded,
 // because a controller whose metadata cache is late responds with REQUEST_TIMED_OUT even though it
 // has elected a leader.
-func (r *batchRun) outcomeOf(v *model.View, change *model.LeaderChange) ElectionOutcome {
+func (r *batchRun) outcomeOf(v *model.View, change *command.LeaderChange) ElectionOutcome {
 	tp := change.TopicPartition
 	o := ElectionOutcome{TopicPartition: tp, Leader: model.NoLeader, ISR: []int32{}}
 	if l := v.Leadership(tp); l != nil {

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // These tests check what kstate reports for each partition after an election. In testCluster (see
@@ -21,7 +22,7 @@ func outcomeOfElection(
 		electionResults: map[model.TopicPartition]model.ElectionResult{tp: {Error: response}},
 	}
 	unchanged := after.Assignment(tp).Replicas // an election doesn't reorder them
-	election := &model.LeaderChange{TopicPartition: tp, From: unchanged, To: unchanged, Election: strategy}
+	election := &command.LeaderChange{TopicPartition: tp, From: unchanged, To: unchanged, Election: strategy}
 	return run.outcomeOf(after, election)
 }
 

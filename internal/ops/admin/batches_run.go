@@ -10,6 +10,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 const (
@@ -166,7 +167,7 @@ func (r *batchRun) recordRemaining() error {
 
 // checkNotWorse returns an error that says what has degraded since the run began, if anything has.
 // Between two full reads, it sees only the brokers, the controller and the last batch.
-func (r *batchRun) checkNotWorse(lastBatch []model.LeaderChange) (err error) {
+func (r *batchRun) checkNotWorse(lastBatch []command.LeaderChange) (err error) {
 	var current *model.View
 	if time.Now().Before(r.health.nextFullRead) {
 		d := r.newStep()
@@ -202,7 +203,7 @@ func (r *batchRun) readAll() (*model.View, error) {
 // plan, so that the audit log links their records.
 func (r *batchRun) newStep() *draft {
 	step := &Plan{effects: newEffects()}
-	step.Plan = model.Plan{
+	step.Plan = command.Plan{
 		Number:    r.plan.Number,
 		What:      r.plan.What,
 		Source:    r.plan.Source,

@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // kstate moves leaders in batches of partitions. A batch takes one or more steps, such as a reorder of
@@ -53,21 +54,21 @@ func TestBatchStepFailures(t *testing.T) {
 		{
 			name:         "controller has changed",
 			change:       election,
-			beforeWrite:  func(zk *testServer) { zk.touch(model.ControllerEpochPath) },
+			beforeWrite:  func(zk *testServer) { zk.touch(znode.ControllerEpochPath) },
 			wantAttempts: 1,
 			wantErr:      "someone else changed it",
 		},
 		{
 			name:         "topic keeps changing",
 			change:       reorder,
-			beforeWrite:  func(zk *testServer) { zk.touch(model.TopicPath("t")) },
+			beforeWrite:  func(zk *testServer) { zk.touch(znode.TopicPath("t")) },
 			wantAttempts: reorderTries,
 			wantErr:      "someone else changed it",
 		},
 		{
 			name:         "another reassignment comes first",
 			change:       reorder,
-			beforeWrite:  func(zk *testServer) { zk.store.Apply(noSession, createOp(model.ReassignPartitionsPath)) },
+			beforeWrite:  func(zk *testServer) { zk.store.Apply(noSession, createOp(znode.ReassignPartitionsPath)) },
 			wantAttempts: 1,
 			wantErr:      "someone else created it",
 		},
@@ -108,12 +109,12 @@ func TestReorderWithLostResponseIsNotRetried(t *testing.T) {
 	rig := prepareOperation(t, testCluster(), planReassignment(moveTo("t-0", 2, 1)))
 	rig.loseNextResponse()
 	// The znode is gone by the time kstate looks, so it can't tell whether its write was applied.
-	rig.beforeReconnect(deleteOp(model.ReassignPartitionsPath))
+	rig.beforeReconnect(deleteOp(znode.ReassignPartitionsPath))
 
 	err := rig.run()
 
 	checkUnknownError(t, err, "the cluster does not show whether")
-	rig.checkExists(model.ReassignPartitionsPath, false) // a retry would have created it again
+	rig.checkExists(znode.ReassignPartitionsPath, false) // a retry would have created it again
 }
 
 // A fault makes the next write fail.

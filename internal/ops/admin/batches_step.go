@@ -8,7 +8,9 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/diagnose/leaders"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file runs one batch of a batchRun. Each step of the batch is planned from a fresh read of its
@@ -117,7 +119,7 @@ func (r *batchRun) reorder() (batchState, error) {
 		if endsBatch && r.leavesBatchUnfollowed() {
 			return batchState{}, errNotFollowed
 		}
-		return r.awaitStep(model.ReassignPartitionsPath)
+		return r.awaitStep(znode.ReassignPartitionsPath)
 	}
 }
 
@@ -129,7 +131,7 @@ func failedVersionCheck(err error) bool {
 
 // sendReorderRequest asks the controller for a reorder, and drops the partitions that it rejects
 // from the batch. It returns a summary for the audit log.
-func (r *batchRun) sendReorderRequest(reorders []model.PartitionReassignment) (string, error) {
+func (r *batchRun) sendReorderRequest(reorders []znode.PartitionReassignment) (string, error) {
 	results, err := r.admin.alterReassignments(r.workCtx, leaders.ReorderRequest(reorders).Partitions)
 	accepted := 0
 	for _, result := range results {
@@ -159,7 +161,7 @@ func (r *batchRun) elect(current batchState, strategy model.Strategy) (batchStat
 	if r.leavesBatchUnfollowed() {
 		return batchState{}, errNotFollowed
 	}
-	return r.awaitStep(model.PreferredReplicaElectionPath)
+	return r.awaitStep(znode.PreferredReplicaElectionPath)
 }
 
 // sendElectionRequest asks the controller for an election and stores its results. It returns a
@@ -176,7 +178,7 @@ func (r *batchRun) sendElectionRequest(strategy model.Strategy, partitions []mod
 
 	summary := fmt.Sprintf("%d of %d elected", len(results)-len(failures), len(results))
 	if len(failures) > 0 {
-		summary += "; " + model.FirstOf(failures, maxListed, ", ")
+		summary += "; " + text.FirstOf(failures, maxListed, ", ")
 	}
 	return summary, err
 }

@@ -7,7 +7,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // These tests cover the planning of elections and replica reorders, which run in batches. In
@@ -61,8 +62,8 @@ func TestLargeElectionIsSplitIntoBatches(t *testing.T) {
 
 // The preflight simulates only the first batch of reorders, but must not skip a change that loses data.
 func TestPreflightSampleIncludesUncleanChanges(t *testing.T) {
-	reorder := model.LeaderChange{From: []int32{1, 2}, To: []int32{2, 1}}
-	changes := slices.Repeat([]model.LeaderChange{reorder}, leaders.ReorderBatch+2)
+	reorder := command.LeaderChange{From: []int32{1, 2}, To: []int32{2, 1}}
+	changes := slices.Repeat([]command.LeaderChange{reorder}, leaders.ReorderBatch+2)
 	changes[len(changes)-1].Unclean = true
 	d := &draft{lastSurvey: surveyResult{cluster: clusterOf(testCluster())}}
 
@@ -87,7 +88,7 @@ func TestOnlyAcceptedDrainAnnouncesElections(t *testing.T) {
 	})
 
 	t.Run("refused because another election is pending", func(t *testing.T) {
-		tree := testCluster(znodes{model.PreferredReplicaElectionPath: `{"version":1,"partitions":[]}`})
+		tree := testCluster(znodes{znode.PreferredReplicaElectionPath: `{"version":1,"partitions":[]}`})
 
 		plan := mustPlan(t, newPlanner(tree), planDrain(2, byZnode))
 
@@ -102,7 +103,7 @@ func TestOnlyAcceptedDrainAnnouncesElections(t *testing.T) {
 func TestDrainRecheckNoticesRecreatedTopic(t *testing.T) {
 	useTempStateDir(t)
 	recreated := testCluster()
-	i := slices.IndexFunc(recreated.Znodes, func(z state.Znode) bool { return z.Path == model.TopicPath("t") })
+	i := slices.IndexFunc(recreated.Znodes, func(z state.Znode) bool { return z.Path == znode.TopicPath("t") })
 	recreated.Znodes[i].Czxid++
 
 	confirmed := mustPlan(t, newPlanner(testCluster()), planDrain(2, byZnode))

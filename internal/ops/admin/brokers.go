@@ -10,7 +10,10 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
 )
 
 // ZooKeeper doesn't show everything, for example that a broker hangs or has lost a log directory. Unless
@@ -101,7 +104,7 @@ func (d *draft) checkPreferred(tp model.TopicPartition, replicas []int32, advice
 
 // withoutUnfitLeaders removes the elections whose winner must not lead, and returns them as skips,
 // grouped by reason. If that leaves no election, it refuses the plan.
-func (d *draft) withoutUnfitLeaders(elections []model.PreviewResult) (kept []model.PreviewResult, skips []model.LeaderSkip) {
+func (d *draft) withoutUnfitLeaders(elections []model.PreviewResult) (kept []model.PreviewResult, skips []command.LeaderSkip) {
 	unfitByReason := map[string][]model.TopicPartition{}
 	for _, e := range elections {
 		why := d.leaderObjection(e.TopicPartition, e.Verdict.Leader)
@@ -113,7 +116,7 @@ func (d *draft) withoutUnfitLeaders(elections []model.PreviewResult) (kept []mod
 	}
 
 	for _, why := range slices.Sorted(maps.Keys(unfitByReason)) {
-		skip := model.LeaderSkip{Why: why, Partitions: unfitByReason[why], Unmet: true}
+		skip := command.LeaderSkip{Why: why, Partitions: unfitByReason[why], Unmet: true}
 		skips = append(skips, skip)
 		if len(kept) == 0 {
 			d.refuse(fitLeadersCheck, "%s", &skip)
@@ -170,7 +173,7 @@ func (d *draft) addNoteOnNewLeaders() {
 }
 
 // warnOfUncheckableLeaders warns of the live new leaders that kstate can't check between two batches.
-func (d *draft) warnOfUncheckableLeaders(v *model.View, changes []model.LeaderChange) {
+func (d *draft) warnOfUncheckableLeaders(v *model.View, changes []command.LeaderChange) {
 	if d.planner.queryFailure.Total {
 		return // warnOfBrokers says so
 	}
@@ -199,7 +202,7 @@ func (d *draft) knownLoss(r *model.PreviewResult) string {
 }
 
 // warnOfBetterLogs warns of unclean elections that pass over a replica which would lose fewer records.
-func (d *draft) warnOfBetterLogs(changes []model.LeaderChange) {
+func (d *draft) warnOfBetterLogs(changes []command.LeaderChange) {
 	queried := d.planner.queried
 	if queried == nil {
 		return
@@ -227,9 +230,9 @@ func (d *draft) warnOfBetterLogs(changes []model.LeaderChange) {
 
 	first := affected[0]
 	text := fmt.Sprintf(warnBetterReplica,
-		model.FirstOf(affected, maxListed, ", "), first, firstLogs, firstLogs.Best(),
-		model.QuoteTopic(first.Topic), first.Partition)
-	d.plan.warnOfKind(lossOfRecords, model.BetterReplicaWarning, text)
+		text.FirstOf(affected, maxListed, ", "), first, firstLogs, firstLogs.Best(),
+		finding.QuoteTopic(first.Topic), first.Partition)
+	d.plan.warnOfKind(lossOfRecords, command.BetterReplicaWarning, text)
 }
 
 // warnOfOldLogs warns of brokers that still have logs of an earlier topic with a new topic's name.

@@ -9,13 +9,14 @@ import (
 	"kstate/internal/cluster/probe"
 	"kstate/internal/kafka/security"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // unusableProber can query no broker of testCluster, because none has a listener with its protocol.
 var unusableProber = &probe.Prober{Channel: security.Channel{Protocol: security.SSL}, Optional: true}
 
 func TestUnattendedChangeNeedsTheBrokers(t *testing.T) {
-	move := model.PartitionReassignment{TopicPartition: model.TP("t", 0), Replicas: []int32{1, 3}}
+	move := znode.PartitionReassignment{TopicPartition: model.TP("t", 0), Replicas: []int32{1, 3}}
 	tests := []struct {
 		name        string
 		change      PlanFunc

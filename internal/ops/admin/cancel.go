@@ -7,7 +7,10 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // CancelDeletion returns a plan to cancel the pending deletion of topics. The plan also forces a controller
@@ -23,7 +26,7 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 		confirmWord = topics[0]
 	}
 	d := p.newDraft("cancel the deletion of "+strings.Join(topics, ", "), confirmWord)
-	d.plan.Risk = model.MayLoseData
+	d.plan.Risk = command.MayLoseData
 
 	var total keptPartitions
 	for _, topic := range topics {
@@ -31,7 +34,7 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 		if !ok {
 			return d.finish()
 		}
-		marker := d.get(model.DeleteTopicPath(topic))
+		marker := d.get(znode.DeleteTopicPath(topic))
 		if !d.checkDeleting(topic, marker) {
 			return d.finish()
 		}
@@ -55,7 +58,7 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 	d.planControllerElection()
 
 	// Right after a cancellation, the brokers still show the deletion, but every znode is repaired.
-	changesZnode := func(w model.PlannedWrite) bool { return w.Op.Kind != model.OpCheck }
+	changesZnode := func(w command.PlannedWrite) bool { return w.Op.Kind != model.OpCheck }
 	if !d.refused() && !slices.ContainsFunc(d.plan.Writes, changesZnode) {
 		d.refuse("something is left to cancel", refuseAlreadyCancelled)
 	}
@@ -116,22 +119,22 @@ func (k *keptPartitions) add(other keptPartitions) {
 
 func (k *keptPartitions) String() string {
 	return fmt.Sprintf("This will keep %s: %d unchanged, %d offline until a broker returns, %d empty. The controller will be moved.",
-		model.Plural(k.untouched+k.offline+len(k.empty), "partition"), k.untouched, k.offline, len(k.empty))
+		text.Plural(k.untouched+k.offline+len(k.empty), "partition"), k.untouched, k.offline, len(k.empty))
 }
 
 // keepPartitions works out what is left of each partition of a topic, and plans the new ISRs. A valid
 // state that needs no new ISR gets a version check, so that the write fails if that state changes.
-func (d *draft) keepPartitions(topic string, assignment *model.TopicAssignment) (kept keptPartitions) {
+func (d *draft) keepPartitions(topic string, assignment *znode.TopicAssignment) (kept keptPartitions) {
 	live := model.BrokerIDs(d.brokers())
 	var paths []string
 	for _, partition := range assignment.Partitions {
-		paths = append(paths, model.TopicPartitionStatePath(model.TP(topic, partition.Partition)))
+		paths = append(paths, znode.TopicPartitionStatePath(model.TP(topic, partition.Partition)))
 	}
 
 	for i, z := range d.getAll(paths...) {
 		partition := &assignment.Partitions[i]
 		tp := model.TP(topic, partition.Partition)
-		leadership, present, err := model.DecodePartitionState(z.Path, z.Data)
+		leadership, present, err := znode.DecodePartitionState(z.Path, z.Data)
 		if z.Missing || !present || err != nil {
 			kept.empty = append(kept.empty, tp)
 			continue
@@ -152,7 +155,7 @@ func (d *draft) keepPartitions(topic string, assignment *model.TopicAssignment) 
 				d.requireUnchanged(z)
 			} else {
 				leadership.ISR = cancellation.ISR
-				d.setKeepingForeignFields(z, model.EncodePartitionState(leadership))
+				d.setKeepingForeignFields(z, znode.EncodePartitionState(leadership))
 			}
 		}
 	}
@@ -196,7 +199,7 @@ func (d *draft) describeKept(topic string, kept keptPartitions) {
 	}
 
 	if kept.untouched > 0 {
-		d.expect("%s: %s unchanged, because the deletion had not reached them", topic, model.Plural(kept.untouched, "partition"))
+		d.expect("%s: %s unchanged, because the deletion had not reached them", topic, text.Plural(kept.untouched, "partition"))
 	}
 	if len(kept.doubtful) > 0 {
 		d.warnOf(lossOfRecords, warnDoubtfulLogs, state.NameBrokers(kept.doubtful), topic)
@@ -205,7 +208,7 @@ func (d *draft) describeKept(topic string, kept keptPartitions) {
 		d.warnOf(lossOfRecords, "records that were written to %s after the surviving broker went down may be gone", topic)
 	}
 	if len(kept.empty) > 0 {
-		d.warnOf(lossOfRecords, warnComesBackEmpty, model.FirstOf(kept.empty, maxListed, ", "))
+		d.warnOf(lossOfRecords, warnComesBackEmpty, text.FirstOf(kept.empty, maxListed, ", "))
 	}
 }
 
@@ -218,7 +221,7 @@ func (p *Plan) followCancellation(topics []string) {
 	}
 
 	for _, topic := range topics {
-		p.Watch = append(p.Watch, model.TopicPath(topic))
+		p.Watch = append(p.Watch, znode.TopicPath(topic))
 	}
 	p.newFollower = func() Follower {
 		return &cancelDeletionFollower{move: newMoveFollower(), topics: topics, czxids: p.effects.topics}

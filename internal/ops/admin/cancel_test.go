@@ -7,6 +7,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // These tests cover plans for a topic whose deletion has stopped halfway. They use topic t of
@@ -49,11 +51,11 @@ func TestBrokerLogsDecidePlansForHalfDeletedTopic(t *testing.T) {
 	tests := []struct {
 		name     string
 		snap     *state.Snapshot
-		wantRisk model.Risk
+		wantRisk command.Risk
 	}{
-		{"brokers were not queried", halfDeletedNotQueried(), model.MayLoseData},
-		{"brokers still have the logs", halfDeletedWithLogs(), model.NoDataLoss},
-		{"logs are gone", halfDeletedWithoutLogs(), model.MayLoseData},
+		{"brokers were not queried", halfDeletedNotQueried(), command.MayLoseData},
+		{"brokers still have the logs", halfDeletedWithLogs(), command.NoDataLoss},
+		{"logs are gone", halfDeletedWithoutLogs(), command.MayLoseData},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -98,8 +100,8 @@ func TestCancellationRepairsISRIfLogsAreGone(t *testing.T) {
 	}
 }
 
-func setsISROfT1ToBroker3(plan *model.Plan) bool {
-	return slices.ContainsFunc(plan.Writes, func(w model.PlannedWrite) bool {
+func setsISROfT1ToBroker3(plan *command.Plan) bool {
+	return slices.ContainsFunc(plan.Writes, func(w command.PlannedWrite) bool {
 		return w.Op.Path == stateOfT1 && strings.Contains(string(w.Op.Data), `"isr":[3]`)
 	})
 }
@@ -150,10 +152,10 @@ func TestCancellationOfDoubtfulOutageEmptiesISR(t *testing.T) {
 		answers.Brokers[3].Logs["t"] = []state.Log{{Partition: 1, Bytes: 5}}
 	}
 	removeRequestByHand := func(snap *state.Snapshot) {
-		snap.Znodes.Edit(model.TopicsPath).Pzxid = testCzxid
-		snap.Znodes.Edit(model.DeleteTopicsPath).Pzxid = testCzxid + 1
-		snap.Znodes.Edit(model.ControllerPath).Czxid = testCzxid + 2
-		snap.Znodes.Edit(model.BrokerIDPath(3)).Czxid = testCzxid + 3
+		snap.Znodes.Edit(znode.TopicsPath).Pzxid = testCzxid
+		snap.Znodes.Edit(znode.DeleteTopicsPath).Pzxid = testCzxid + 1
+		snap.Znodes.Edit(znode.ControllerPath).Czxid = testCzxid + 2
+		snap.Znodes.Edit(znode.BrokerIDPath(3)).Czxid = testCzxid + 3
 		snap.Brokers.Brokers[3].Epoch = testCzxid + 3
 	}
 
@@ -181,8 +183,8 @@ func TestCancellationOfDoubtfulOutageEmptiesISR(t *testing.T) {
 	}
 }
 
-func emptiesISR(plan *model.Plan, statePath string) bool {
-	return slices.ContainsFunc(plan.Writes, func(w model.PlannedWrite) bool {
+func emptiesISR(plan *command.Plan, statePath string) bool {
+	return slices.ContainsFunc(plan.Writes, func(w command.PlannedWrite) bool {
 		return w.Op.Path == statePath && strings.Contains(string(w.Op.Data), `"isr":[]`)
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Most tests in this package start from the same small cluster. Brokers 1, 2 and 3 are up, and
@@ -55,7 +56,7 @@ func testCluster(changes ...znodes) *state.File {
 
 	withAncestors := map[string]bool{}
 	for path := range all {
-		for ; path != "/"; path = model.ParentPath(path) {
+		for ; path != "/"; path = znode.ParentPath(path) {
 			withAncestors[path] = true
 		}
 	}
@@ -119,9 +120,9 @@ func partitionState(leader int32, isr string) string {
 // Changes that many tests pass to testCluster.
 
 // brokerDown removes a broker's registration, but leaves the broker in the leaders and ISRs.
-func brokerDown(id int32) znodes { return znodes{model.BrokerIDPath(id): absent} }
+func brokerDown(id int32) znodes { return znodes{znode.BrokerIDPath(id): absent} }
 
-func markedForDeletion(topic string) znodes { return znodes{model.DeleteTopicPath(topic): ""} }
+func markedForDeletion(topic string) znodes { return znodes{znode.DeleteTopicPath(topic): ""} }
 
 var (
 	u0MovingFrom3To1 = znodes{
@@ -134,7 +135,7 @@ var (
 
 // extraTopic adds a topic with one partition, on broker 1.
 func extraTopic(name string) znodes {
-	return znodes{model.TopicPath(name): `{"version":1,"partitions":{"0":[1]}}`}
+	return znodes{znode.TopicPath(name): `{"version":1,"partitions":{"0":[1]}}`}
 }
 
 // largeTopic returns a topic in a znode of the given format version. All its partitions have the
@@ -144,9 +145,9 @@ func largeTopic(name string, partitions int32, version int) znodes {
 	var assignments []string
 	for n := range partitions {
 		assignments = append(assignments, fmt.Sprintf(`"%d":[1,2]`, n))
-		topic[model.TopicPartitionStatePath(model.TP(name, n))] = partitionState(2, "1,2")
+		topic[znode.TopicPartitionStatePath(model.TP(name, n))] = partitionState(2, "1,2")
 	}
-	topic[model.TopicPath(name)] = fmt.Sprintf(`{"version":%d,"partitions":{%s}}`, version, strings.Join(assignments, ","))
+	topic[znode.TopicPath(name)] = fmt.Sprintf(`{"version":%d,"partitions":{%s}}`, version, strings.Join(assignments, ","))
 	return topic
 }
 

@@ -9,14 +9,16 @@ import (
 	"kstate/internal/cluster/observe"
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
-// The dashboard asks for a change with a model.Command. This file turns each kind of command into an
+// The dashboard asks for a change with a command.Command. This file turns each kind of command into an
 // Operation, and chooses its route: a znode in ZooKeeper, a request to the cluster's controller, or a
 // request to kstate's own controller (the Engine).
 
 // Plan prepares an operation for a dashboard command. It doesn't change the cluster.
-func (a *Administrator) Plan(c model.Command) (observe.Operation, error) {
+func (a *Administrator) Plan(c command.Command) (observe.Operation, error) {
 	op, err := a.prepareCommand(c)
 	if err != nil {
 		return nil, err
@@ -36,27 +38,27 @@ func (a *Administrator) Plan(c model.Command) (observe.Operation, error) {
 	return op, nil
 }
 
-func (a *Administrator) prepareCommand(c model.Command) (*Operation, error) {
+func (a *Administrator) prepareCommand(c command.Command) (*Operation, error) {
 	switch c := c.(type) {
-	case model.CreateTopic:
+	case command.CreateTopic:
 		return a.Prepare(func(p *Planner) (*Plan, error) { return p.CreateTopic(c) })
-	case model.AddPartitions:
+	case command.AddPartitions:
 		return a.Prepare(func(p *Planner) (*Plan, error) { return p.AddPartitions(c) })
-	case model.DeleteTopic:
+	case command.DeleteTopic:
 		return a.Prepare(func(p *Planner) (*Plan, error) { return p.DeleteTopic(c.Topic) })
-	case model.CancelDeletion:
+	case command.CancelDeletion:
 		return a.Prepare(func(p *Planner) (*Plan, error) { return p.CancelDeletion(c.Topic) })
-	case model.MoveController:
+	case command.MoveController:
 		return a.Prepare((*Planner).MoveController)
-	case model.TakeOver:
+	case command.TakeOver:
 		if a.Engine != nil {
 			return a.TakeOver()
 		}
-	case model.Reassign:
+	case command.Reassign:
 		return a.prepareReassignCommand(c)
-	case model.RunElection:
+	case command.RunElection:
 		return a.prepareElectionCommand(c)
-	case model.MoveLeaders:
+	case command.MoveLeaders:
 		if c.Order == nil {
 			c.Order = a.SavedOrder()
 		}
@@ -67,10 +69,10 @@ func (a *Administrator) prepareCommand(c model.Command) (*Operation, error) {
 
 // prepareReassignCommand prepares the dashboard's reassignment of one partition, or its cancellation. It
 // writes a znode unless the command is a cancellation or kstate is the controller.
-func (a *Administrator) prepareReassignCommand(c model.Reassign) (*Operation, error) {
+func (a *Administrator) prepareReassignCommand(c command.Reassign) (*Operation, error) {
 	if !c.Cancel && a.Engine == nil {
 		return a.Prepare(func(p *Planner) (*Plan, error) {
-			return p.Reassign([]model.PartitionReassignment{{TopicPartition: c.TopicPartition, Replicas: c.Target}})
+			return p.Reassign([]znode.PartitionReassignment{{TopicPartition: c.TopicPartition, Replicas: c.Target}})
 		})
 	}
 	if a.via() == viaZooKeeper {
@@ -97,7 +99,7 @@ func (a *Administrator) prepareReassignCommand(c model.Reassign) (*Operation, er
 }
 
 // prepareElectionCommand prepares the dashboard's election, choosing the route by its strategy.
-func (a *Administrator) prepareElectionCommand(c model.RunElection) (*Operation, error) {
+func (a *Administrator) prepareElectionCommand(c command.RunElection) (*Operation, error) {
 	const canSendRequests = true // through the fallback client, if need be
 	if why := WhyElectionUnavailable(c.Strategy, canSendRequests); why != "" && a.Engine == nil {
 		return nil, errors.New(why)
@@ -133,7 +135,7 @@ func (a *Administrator) prepareElectionCommand(c model.RunElection) (*Operation,
 }
 
 // electionScopeOf returns the partitions that an election command selects.
-func electionScopeOf(c model.RunElection) electionScope {
+func electionScopeOf(c command.RunElection) electionScope {
 	scope := electionScope{broker: model.NoBroker, onlyOffline: c.Scope.OnlyOffline}
 	switch subject := c.Scope.Subject; subject.Kind {
 	case model.TopicSubject:

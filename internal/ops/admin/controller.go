@@ -5,7 +5,8 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/znode"
 )
 
 // anyEpoch is lower than every controller epoch. A follower that waits for a higher epoch than this
@@ -16,22 +17,22 @@ const anyEpoch int32 = -1
 // it fails if another controller has taken over in the meantime.
 func (p *Planner) MoveController() (*Plan, error) {
 	d := p.newDraft("move the controller", "controller")
-	if d.get(model.ControllerPath).Missing {
+	if d.get(znode.ControllerPath).Missing {
 		d.refuse("there is a controller to move", "there is no controller at the moment")
 		return d.finish()
 	}
 
 	d.planControllerElection()
 	d.plan.failover.kind = brokerElection
-	d.plan.Outcome = fmt.Sprintf("One of %s will take over.", model.Plural(len(d.brokers()), "broker"))
+	d.plan.Outcome = fmt.Sprintf("One of %s will take over.", text.Plural(len(d.brokers()), "broker"))
 	return d.finish()
 }
 
 // planControllerElection adds the deletion of /controller to the plan, with a follower that waits for the
 // next controller. It does nothing if there is no controller.
 func (d *draft) planControllerElection() {
-	controller := d.get(model.ControllerPath)
-	epoch := d.get(model.ControllerEpochPath)
+	controller := d.get(znode.ControllerPath)
+	epoch := d.get(znode.ControllerEpochPath)
 	if controller.Missing {
 		return
 	}
@@ -58,8 +59,8 @@ func (d *draft) planControllerElection() {
 	d.expect(expectNewController)
 	d.warnOf(sideEffect, warnNoControllerMeanwhile)
 
-	oldID, _, _ := model.DecodeController(controller.Path, controller.Data)
-	oldEpoch, err := model.DecodeControllerEpoch(epoch.Path, epoch.Data)
+	oldID, _, _ := znode.DecodeController(controller.Path, controller.Data)
+	oldEpoch, err := znode.DecodeControllerEpoch(epoch.Path, epoch.Data)
 	if err != nil {
 		oldEpoch = anyEpoch
 	}
@@ -78,7 +79,7 @@ type controllerMoveFollower struct {
 
 func (f *controllerMoveFollower) Poll(s *state.Cluster, _ time.Time) Progress {
 	c := s.Controller()
-	z, exists := s.Znode(model.ControllerPath)
+	z, exists := s.Znode(znode.ControllerPath)
 
 	// The new epoch and the new znode may become visible in either order, so wait for both.
 	isOldZnode := exists && z.Stat.Czxid == f.czxid

@@ -5,6 +5,8 @@ import (
 
 	"kstate/internal/util/progress"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // A draft is a plan under construction. Its methods read znodes, record checks and add writes to
@@ -59,7 +61,7 @@ func (d *draft) check(what string, ok bool, format string, args ...any) bool {
 	if d.err != nil {
 		return false
 	}
-	d.plan.Checks = append(d.plan.Checks, model.PlanCheck{What: what, OK: ok, Saw: fmt.Sprintf(format, args...)})
+	d.plan.Checks = append(d.plan.Checks, command.PlanCheck{What: what, OK: ok, Saw: fmt.Sprintf(format, args...)})
 	return ok
 }
 
@@ -79,7 +81,7 @@ func (d *draft) expect(format string, args ...any) { d.plan.expect(format, args.
 // controller epoch for requireSameEpoch.
 func (d *draft) checkController() {
 	// The epoch must be read first, or it could belong to a later controller than the one checked.
-	znodes := d.getAll(model.ControllerEpochPath, model.ControllerPath)
+	znodes := d.getAll(znode.ControllerEpochPath, znode.ControllerPath)
 	d.epochZnode = &znodes[0]
 	controller := znodes[1]
 	if d.err != nil {
@@ -87,7 +89,7 @@ func (d *draft) checkController() {
 	}
 
 	const what = "the cluster is not controlled by KRaft"
-	registration, err := model.DecodeControllerRegistration(controller.Path, controller.Data)
+	registration, err := znode.DecodeControllerRegistration(controller.Path, controller.Data)
 	switch {
 	case controller.Missing:
 		d.pass(what, "it has no controller at the moment")
@@ -100,15 +102,15 @@ func (d *draft) checkController() {
 		d.pass(what, "broker %d is the controller", registration.Broker)
 	}
 
-	if !d.get(model.MigrationPath).Missing {
-		d.warn("a migration to KRaft has begun (%s exists)", model.MigrationPath)
+	if !d.get(znode.MigrationPath).Missing {
+		d.warn("a migration to KRaft has begun (%s exists)", znode.MigrationPath)
 	}
 }
 
 // create plans a new znode. Its parents must exist or be planned.
 func (d *draft) create(path string, data []byte) {
 	acl := d.aclFor(path)
-	d.plan.Writes = append(d.plan.Writes, model.PlannedWrite{
+	d.plan.Writes = append(d.plan.Writes, command.PlannedWrite{
 		Op:     model.Op{Kind: model.OpCreate, Path: path, Data: data},
 		Before: model.Znode{Path: path, Missing: true},
 		ACL:    acl,
@@ -118,7 +120,7 @@ func (d *draft) create(path string, data []byte) {
 // createParents plans to create the missing ancestors of a path. Normally none is missing, because
 // brokers create them when they start.
 func (d *draft) createParents(path string) {
-	parent := model.ParentPath(path)
+	parent := znode.ParentPath(path)
 	if parent == "/" || parent == "" {
 		return
 	}
@@ -133,26 +135,26 @@ func (d *draft) createParents(path string) {
 // set plans new data for a znode, provided that it still has the version that was read.
 func (d *draft) set(before model.Znode, data []byte) {
 	op := model.Op{Kind: model.OpSet, Path: before.Path, Version: before.Stat.Version, Data: data}
-	d.plan.Writes = append(d.plan.Writes, model.PlannedWrite{Op: op, Before: before})
+	d.plan.Writes = append(d.plan.Writes, command.PlannedWrite{Op: op, Before: before})
 }
 
 // delete plans to delete a znode, provided that it still has the version that was read.
 func (d *draft) delete(z model.Znode) {
 	op := model.Op{Kind: model.OpDelete, Path: z.Path, Version: z.Stat.Version}
-	d.plan.Writes = append(d.plan.Writes, model.PlannedWrite{Op: op, Before: z})
+	d.plan.Writes = append(d.plan.Writes, command.PlannedWrite{Op: op, Before: z})
 }
 
 // requireUnchanged makes the whole transaction fail unless z still has the version that was read.
 func (d *draft) requireUnchanged(z model.Znode) {
 	op := model.Op{Kind: model.OpCheck, Path: z.Path, Version: z.Stat.Version}
-	d.plan.Writes = append(d.plan.Writes, model.PlannedWrite{Op: op, Before: z})
+	d.plan.Writes = append(d.plan.Writes, command.PlannedWrite{Op: op, Before: z})
 }
 
 // requireSameEpoch makes the transaction fail if another controller has taken over since
 // checkController ran. That matters most if it is a KRaft controller.
 func (d *draft) requireSameEpoch() {
 	hasEpoch := d.epochZnode != nil && !d.epochZnode.Missing
-	if hasEpoch && !hasOp(d.plan, model.OpCheck, model.ControllerEpochPath) {
+	if hasEpoch && !hasOp(d.plan, model.OpCheck, znode.ControllerEpochPath) {
 		d.requireUnchanged(*d.epochZnode)
 	}
 }

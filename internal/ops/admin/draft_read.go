@@ -8,7 +8,10 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -88,21 +91,21 @@ func (d *draft) brokers() []model.Broker {
 		return d.cachedBrokers
 	}
 
-	controllerZnode := d.get(model.ControllerPath)
-	controller, _ := model.DecodeControllerRegistration(controllerZnode.Path, controllerZnode.Data) // checkController reports an error
+	controllerZnode := d.get(znode.ControllerPath)
+	controller, _ := znode.DecodeControllerRegistration(controllerZnode.Path, controllerZnode.Data) // checkController reports an error
 
 	var paths []string
 	var brokers []model.Broker
-	for _, name := range d.children(model.BrokerIDsPath) {
-		id, isValid := model.ParseID(name)
+	for _, name := range d.children(znode.BrokerIDsPath) {
+		id, isValid := znode.ParseID(name)
 		isKstate := controller.Brokerless && id == controller.Broker
 		if isValid && !isKstate {
-			paths = append(paths, model.BrokerIDPath(id))
+			paths = append(paths, znode.BrokerIDPath(id))
 			brokers = append(brokers, model.Broker{ID: id})
 		}
 	}
 	for i, z := range d.getAll(paths...) {
-		if registration, err := model.DecodeBroker(z.Path, z.Data); err == nil && !z.Missing {
+		if registration, err := znode.DecodeBroker(z.Path, z.Data); err == nil && !z.Missing {
 			brokers[i].Rack = registration.Rack
 		}
 	}
@@ -114,16 +117,16 @@ func (d *draft) brokers() []model.Broker {
 
 // readExistingTopic reads and decodes a topic's znode. It refuses the plan and reports false if the
 // znode is missing or invalid. It records the czxid, so that the recheck notices a recreated topic.
-func (d *draft) readExistingTopic(topic string) (z model.Znode, assignment model.TopicAssignment, ok bool) {
+func (d *draft) readExistingTopic(topic string) (z model.Znode, assignment znode.TopicAssignment, ok bool) {
 	what := "topic " + topic + " exists"
-	z = d.get(model.TopicPath(topic))
+	z = d.get(znode.TopicPath(topic))
 	if z.Missing {
 		d.refuse(what, "there is no topic %s%s", topic, d.suggestTopics(topic))
 		return z, assignment, false
 	}
 	d.plan.effects.topics[topic] = z.Stat.Czxid
 
-	assignment, present, err := model.DecodeTopic(z.Path, z.Data)
+	assignment, present, err := znode.DecodeTopic(z.Path, z.Data)
 	if err != nil {
 		d.refuse(what, "%v", err)
 		return z, assignment, false
@@ -132,7 +135,7 @@ func (d *draft) readExistingTopic(topic string) (z model.Znode, assignment model
 		d.refuse(what, "the controller sees no partitions of %s, because %s is not JSON", topic, z.Path)
 		return z, assignment, false
 	}
-	d.pass(what, "%s, %s at version %d", model.Plural(len(assignment.Partitions), "partition"), z.Path, z.Stat.Version)
+	d.pass(what, "%s, %s at version %d", text.Plural(len(assignment.Partitions), "partition"), z.Path, z.Stat.Version)
 	return z, assignment, true
 }
 
@@ -143,7 +146,7 @@ func (d *draft) suggestTopics(topic string) string {
 		maxSuggestions = 5
 	)
 	var similar []string
-	for _, name := range d.children(model.TopicsPath) {
+	for _, name := range d.children(znode.TopicsPath) {
 		samePrefix := len(topic) >= prefixLength && strings.HasPrefix(name, topic[:prefixLength])
 		if samePrefix || strings.EqualFold(name, topic) || model.TopicNamesCollide(name, topic) {
 			similar = append(similar, name)
@@ -158,11 +161,11 @@ func (d *draft) suggestTopics(topic string) string {
 // checkNotBeingDeleted checks that a topic has no deletion marker, and reports whether the check passed.
 func (d *draft) checkNotBeingDeleted(topic string) bool {
 	const what = "the topic is not being deleted"
-	marker := d.get(model.DeleteTopicPath(topic))
+	marker := d.get(znode.DeleteTopicPath(topic))
 	if !marker.Missing {
 		subject := model.Subject{Kind: model.TopicSubject, Topic: topic}
 		d.refuse(what, "topic %s is being deleted. Wait until it is gone, or see what is blocking it: kstate why %s",
-			topic, model.WhyArguments(subject))
+			topic, finding.WhyArguments(subject))
 		return false
 	}
 	d.pass(what, "%s does not exist", marker.Path)
@@ -176,9 +179,9 @@ func (d *draft) releases() model.ReleaseRange {
 		return d.planner.queried.Releases()
 	}
 
-	paths := []string{model.ControllerPath, model.FeaturePath}
+	paths := []string{znode.ControllerPath, znode.FeaturePath}
 	for _, id := range model.BrokerIDs(d.brokers()) {
-		paths = append(paths, model.BrokerIDPath(id))
+		paths = append(paths, znode.BrokerIDPath(id))
 	}
 	paths = append(paths, d.sampleTopicPaths()...)
 

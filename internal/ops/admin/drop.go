@@ -9,6 +9,9 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // In control mode, the operator can drop the step at which kstate's own controller is paused. The
@@ -19,11 +22,11 @@ import (
 // To abandon a request is to withdraw it from ZooKeeper, so that the new term doesn't resume it.
 
 // PlanDrop returns a plan for discarding the step at which the controller is paused (see
-// model.DropStep). Discarding a step starts a new controller epoch, so PlanDrop simulates the
+// command.DropStep). Discarding a step starts a new controller epoch, so PlanDrop simulates the
 // resulting failover. Frame f holds the pending step. The snap argument is the cluster's snapshot,
 // and whole is its decoded state.
-func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state.Snapshot, whole *state.Cluster) *model.Plan {
-	withdrawal := model.WithStepped(f.Request.Withdrawn(c), f.Stepped)
+func PlanDrop(ctx context.Context, f *frame.Frame, c command.DropStep, snap *state.Snapshot, whole *state.Cluster) *command.Plan {
+	withdrawal := frame.WithStepped(f.Request.Withdrawn(c), f.Stepped)
 	withdrawal.Gone = f.Gone
 	p := &Plan{
 		effects:  newEffects(),
@@ -31,7 +34,7 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 	}
 	p.Source = f.Source
 	p.Context = f.Context
-	p.ClusterID, _ = model.DecodeClusterID(model.ClusterIDPath, snap.Znodes.Znode(model.ClusterIDPath).Data) // it is only shown
+	p.ClusterID, _ = znode.DecodeClusterID(znode.ClusterIDPath, snap.Znodes.Znode(znode.ClusterIDPath).Data) // it is only shown
 
 	abandoned := abandonedRequests(f, c)
 	p.What, p.Confirm = dropTitle(abandoned)
@@ -51,7 +54,7 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 
 // abandonedRequests returns the requests that a drop withdraws: f.Request if the operator has asked
 // for that, and f.Stepped in any case.
-func abandonedRequests(f *model.Frame, c model.DropStep) (requests []*model.HeldRequest) {
+func abandonedRequests(f *frame.Frame, c command.DropStep) (requests []*frame.HeldRequest) {
 	if c.Abandon && f.Request != f.Stepped {
 		requests = append(requests, f.Request)
 	}
@@ -62,7 +65,7 @@ func abandonedRequests(f *model.Frame, c model.DropStep) (requests []*model.Held
 }
 
 // dropTitle returns the title of a drop's plan, and the word that the operator types to confirm it.
-func dropTitle(abandoned []*model.HeldRequest) (title, confirmWord string) {
+func dropTitle(abandoned []*frame.HeldRequest) (title, confirmWord string) {
 	switch len(abandoned) {
 	case 0:
 		return "drop the outdated step", "drop"
@@ -75,7 +78,7 @@ func dropTitle(abandoned []*model.HeldRequest) (title, confirmWord string) {
 // simulateDrop is the preflight of a drop. If the drop can't be tested, the plan only gets a warning.
 func simulateDrop(ctx context.Context, p *Plan, before decodedSnapshot) {
 	withdrawal := &p.failover.withdrawal
-	hasElectionRequest := !before.snap.Znodes.Znode(model.PreferredReplicaElectionPath).Missing
+	hasElectionRequest := !before.snap.Znodes.Znode(znode.PreferredReplicaElectionPath).Missing
 	if withdrawal.Deletions != nil || withdrawal.Leaders != nil || hasElectionRequest {
 		before = decodeSnapshot(ctx, afterWithdrawal(before.snap, withdrawal))
 	}
@@ -91,11 +94,11 @@ func simulateDrop(ctx context.Context, p *Plan, before decodedSnapshot) {
 
 	// setRisk ignores the topics that would be deleted without the drop too. So if it has found no
 	// loss, all these topics are of that kind.
-	if p.Risk == model.NoDataLoss {
+	if p.Risk == command.NoDataLoss {
 		slices.Sort(deleted)
 		p.DeletedAnyway = slices.Compact(deleted)
 	}
-	p.Risk = model.MayLoseData
+	p.Risk = command.MayLoseData
 }
 
 // afterWithdrawal returns the cluster as it will be once its deletions are withdrawn. The simulation
@@ -103,20 +106,20 @@ func simulateDrop(ctx context.Context, p *Plan, before decodedSnapshot) {
 // gone. A preferred election's request is removed too, because the controller will pause before it.
 func afterWithdrawal(snap *state.Snapshot, w *model.Withdrawal) *state.Snapshot {
 	after := snap.Fork()
-	after.Znodes.Remove(model.PreferredReplicaElectionPath)
+	after.Znodes.Remove(znode.PreferredReplicaElectionPath)
 	for _, topic := range w.Deletions {
-		after.Znodes.Remove(model.DeleteTopicPath(topic))
+		after.Znodes.Remove(znode.DeleteTopicPath(topic))
 	}
 
 	for _, former := range w.Leaders {
-		z := after.Znodes.Znode(model.TopicPartitionStatePath(former.TopicPartition))
-		leadership, present, err := model.DecodePartitionState(z.Path, z.Data)
+		z := after.Znodes.Znode(znode.TopicPartitionStatePath(former.TopicPartition))
+		leadership, present, err := znode.DecodePartitionState(z.Path, z.Data)
 		if !present || err != nil {
 			continue
 		}
 		leadership.Leader = former.Leader
 		leadership.ISR = former.ISR
-		z.Data = model.EncodePartitionState(leadership)
+		z.Data = znode.EncodePartitionState(leadership)
 		after.Znodes.Apply(&z)
 	}
 	return after
@@ -126,7 +129,7 @@ const whatRemainsOfBatches = "Completed batches and any new replica order will r
 	"to undo a balance or drain, run kstate elect restore"
 
 // describeDrop adds the consequences of a drop that come before the new controller term.
-func describeDrop(p *Plan, c model.DropStep, abandoned []*model.HeldRequest) {
+func describeDrop(p *Plan, c command.DropStep, abandoned []*frame.HeldRequest) {
 	f := p.failover.pausedFrame
 	if failedBrokers := f.Gone; failedBrokers != nil {
 		p.Outcome = fmt.Sprintf("First kstate will take %s out of the ISRs, as after any failure. %s",
@@ -150,7 +153,7 @@ func describeDrop(p *Plan, c model.DropStep, abandoned []*model.HeldRequest) {
 }
 
 // describeAbandonment puts the consequences of abandoning a request at the start of the plan's Outcome.
-func describeAbandonment(p *Plan, r *model.HeldRequest, preventRepeat bool) {
+func describeAbandonment(p *Plan, r *frame.HeldRequest, preventRepeat bool) {
 	if r.Lost != "" {
 		p.Rescues = true
 		p.warnOf(lossOfRecords, "%s", r.Lost)
@@ -165,7 +168,7 @@ func describeAbandonment(p *Plan, r *model.HeldRequest, preventRepeat bool) {
 }
 
 // isMoreThanOneElection reports whether a batch run, which may be nil, is in progress and has several requests.
-func isMoreThanOneElection(b *model.BatchProgress) bool {
+func isMoreThanOneElection(b *command.BatchProgress) bool {
 	return b != nil && !b.Over && (b.Of > 1 || !b.OnlyElects)
 }
 
@@ -195,7 +198,7 @@ func isDeletable(v *model.View, topic string) bool {
 
 // reachesDeletionFirst reports whether the controller's current and queued events lead to a topic's
 // deletion before any reassignment that could block it.
-func reachesDeletionFirst(f *model.Frame, topic string) bool {
+func reachesDeletionFirst(f *frame.Frame, topic string) bool {
 	events := f.Queue
 	if f.Event != nil {
 		events = append([]model.QueuedEvent{*f.Event}, events...)

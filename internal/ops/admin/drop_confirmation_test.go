@@ -5,6 +5,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // When kstate is the controller and is paused, the operator may abandon (or "drop") the pending step. That
@@ -106,12 +108,12 @@ func TestDropAsksForYOnlyIfDeletionHappensAnyway(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			snap := snapshotWithKnownConfig(markedForDeletion("u"), tt.alsoMarked)
-			toAbandon := &model.HeldRequest{What: "the election"} // any request will do
-			paused := model.Frame{View: tt.memory, Event: tt.current, Queue: tt.queue, Request: toAbandon}
+			toAbandon := &frame.HeldRequest{What: "the election"} // any request will do
+			paused := frame.Frame{View: tt.memory, Event: tt.current, Queue: tt.queue, Request: toAbandon}
 
-			plan := planDropStep(t, snap, paused, model.DropStep{Abandon: true})
+			plan := planDropStep(t, snap, paused, command.DropStep{Abandon: true})
 
-			checkRisk(t, plan.Risk, model.MayLoseData)
+			checkRisk(t, plan.Risk, command.MayLoseData)
 			got := dataLossPrompt{word: plan.Asks(), warning: plan.RiskText()}
 			if got != tt.want {
 				t.Errorf("got the prompt %q, want %q", got, tt.want)

@@ -7,6 +7,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // When kstate is the controller and is paused, the operator may drop the pending step. That starts a
@@ -14,7 +16,7 @@ import (
 // withdraw the request that caused it. For testCluster and its topics t and u, see cluster_test.go.
 
 // planDropStep plans a drop while kstate is the controller and is paused at the given frame.
-func planDropStep(t *testing.T, snap *state.Snapshot, f model.Frame, drop model.DropStep) *model.Plan {
+func planDropStep(t *testing.T, snap *state.Snapshot, f frame.Frame, drop command.DropStep) *command.Plan {
 	f.Controller = model.ControllerStatus{ID: 1000, Self: true}
 	return PlanDrop(t.Context(), &f, drop, snap, decodeSnapshot(t.Context(), snap).cluster)
 }
@@ -31,13 +33,13 @@ func TestAbandoningDeletionInTimeLosesNoData(t *testing.T) {
 			{TopicPartition: model.TP("t", 1), Leader: 2, ISR: []int32{2, 3}},
 		},
 	}
-	f := model.Frame{
+	f := frame.Frame{
 		View:    &model.View{},
-		Request: &model.HeldRequest{What: "the deletion of t", Withdrawal: withdrawal},
+		Request: &frame.HeldRequest{What: "the deletion of t", Withdrawal: withdrawal},
 	}
 
-	abandoned := planDropStep(t, snap, f, model.DropStep{Abandon: true})
-	checkRisk(t, abandoned.Risk, model.NoDataLoss)
+	abandoned := planDropStep(t, snap, f, command.DropStep{Abandon: true})
+	checkRisk(t, abandoned.Risk, command.NoDataLoss)
 	if abandoned.Warnings != nil {
 		t.Errorf("got the warnings %q, want none", abandoned.Warnings)
 	}
@@ -46,8 +48,8 @@ func TestAbandoningDeletionInTimeLosesNoData(t *testing.T) {
 	}
 
 	// If the step is only dropped, the deletion continues in the next epoch.
-	dropped := planDropStep(t, snap, f, model.DropStep{Abandon: false})
-	if dropped.Risk == model.NoDataLoss {
+	dropped := planDropStep(t, snap, f, command.DropStep{Abandon: false})
+	if dropped.Risk == command.NoDataLoss {
 		t.Errorf("without abandoning: got the risk %q, want a higher one", dropped.Risk)
 	}
 }
@@ -65,12 +67,12 @@ func TestDropWarnsOfBalancerUnlessItIsStopped(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			withdrawal := model.Withdrawal{StopBalancer: tt.stopBalancer}
-			f := model.Frame{
+			f := frame.Frame{
 				View:    &model.View{},
-				Request: &model.HeldRequest{What: "the election", Withdrawal: withdrawal},
+				Request: &frame.HeldRequest{What: "the election", Withdrawal: withdrawal},
 			}
 
-			plan := planDropStep(t, snap, f, model.DropStep{Abandon: true})
+			plan := planDropStep(t, snap, f, command.DropStep{Abandon: true})
 
 			if got := slices.Contains(plan.WarningTexts(), balancerWarning(1)); got != tt.wantWarning {
 				t.Errorf("warns of the balancer = %t, want %t: %q", got, tt.wantWarning, plan.WarningTexts())

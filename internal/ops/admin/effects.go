@@ -8,7 +8,9 @@ import (
 	"slices"
 
 	"kstate/internal/diagnose/whatif"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // Time passes between showing a plan and writing it, so a confirmed plan is made again before the
@@ -150,7 +152,7 @@ func changedPartitions(confirmed, fresh *effects) string {
 	first := changed[0]
 	difference := fmt.Sprintf("for %s you confirmed %s, but now it would be %s", first, confirmed.partitions[first], fresh.partitions[first])
 	if len(changed) > 1 {
-		difference += "; the plan also differs for " + model.FirstOf(changed[1:], maxListed, ", ")
+		difference += "; the plan also differs for " + text.FirstOf(changed[1:], maxListed, ", ")
 	}
 	return difference
 }
@@ -171,7 +173,7 @@ func changedWrite(confirmed, fresh *Plan) string {
 	}
 
 	// Match each fresh write with the confirmed write to the same path.
-	unmatched := map[string]model.PlannedWrite{}
+	unmatched := map[string]command.PlannedWrite{}
 	for _, w := range confirmed.Writes {
 		if w.Op.Kind.Writes() {
 			unmatched[w.Op.Path] = w

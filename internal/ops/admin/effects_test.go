@@ -6,6 +6,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // Once the operator has confirmed a plan, kstate plans the change again. whatChanged compares the
@@ -15,8 +16,8 @@ import (
 func newConfirmedPlan() *Plan {
 	p := &Plan{effects: newEffects(), auditRequest: []string{"t-0"}}
 	p.ClusterID = "one"
-	p.Risk = model.NoDataLoss
-	p.Writes = []model.PlannedWrite{{
+	p.Risk = command.NoDataLoss
+	p.Writes = []command.PlannedWrite{{
 		Op:     model.Op{Kind: model.OpSet, Path: "/a", Data: []byte("new")},
 		Before: model.Znode{Data: []byte("old"), Stat: model.Stat{Czxid: 5}},
 	}}
@@ -60,7 +61,7 @@ func TestWhatChanged(t *testing.T) {
 		// The plan as a whole.
 		{"other cluster", func(p *Plan) { p.ClusterID = "two" }, "this is now cluster two"},
 		{"no cluster ID", func(p *Plan) { p.ClusterID = "" }, "this is now cluster without an id"},
-		{"refused", func(p *Plan) { p.Checks = []model.PlanCheck{{Saw: "there is no topic t"}} }, "there is no topic t"},
+		{"refused", func(p *Plan) { p.Checks = []command.PlanCheck{{Saw: "there is no topic t"}} }, "there is no topic t"},
 		{"nothing to do", func(p *Plan) { p.Nothing = "it is done already" }, "it is done already"},
 
 		// Topics and partitions.

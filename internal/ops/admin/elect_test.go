@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // These tests cover the plans for leader elections. In testCluster (see cluster_test.go), t-0 has the
@@ -44,9 +46,9 @@ func TestElectionWarnsIfLeadershipGetsLessBalanced(t *testing.T) {
 	var assignments []string
 	for n := range int32(12) {
 		assignments = append(assignments, fmt.Sprintf(`"%d":[1,2,3]`, n))
-		topic[model.TopicPartitionStatePath(model.TP("t", n))] = partitionState(n%3+1, "1,2,3")
+		topic[znode.TopicPartitionStatePath(model.TP("t", n))] = partitionState(n%3+1, "1,2,3")
 	}
-	topic[model.TopicPath("t")] = `{"version":1,"partitions":{` + strings.Join(assignments, ",") + `}}`
+	topic[znode.TopicPath("t")] = `{"version":1,"partitions":{` + strings.Join(assignments, ",") + `}}`
 
 	tests := []struct {
 		name        string
@@ -61,8 +63,8 @@ func TestElectionWarnsIfLeadershipGetsLessBalanced(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			plan := mustPlan(t, newPlanner(testCluster(topic)), tt.election)
 
-			warns := slices.ContainsFunc(plan.Warnings, func(w model.Warning) bool {
-				return w.Kind == model.LessEvenWarning && strings.HasPrefix(w.Text, "leadership will be less balanced")
+			warns := slices.ContainsFunc(plan.Warnings, func(w command.Warning) bool {
+				return w.Kind == command.LessEvenWarning && strings.HasPrefix(w.Text, "leadership will be less balanced")
 			})
 			if warns != tt.wantWarning {
 				t.Errorf("warns of imbalance = %t, want %t: %q", warns, tt.wantWarning, plan.WarningTexts())
@@ -99,7 +101,7 @@ func TestElectionRoundTripsDoNotGrowWithTopics(t *testing.T) {
 	}
 	moreTopics := znodes{}
 	for i := range 20 {
-		moreTopics[model.TopicPath(fmt.Sprint("more", i))] = `{"partitions":{"0":[1]},"version":1}`
+		moreTopics[znode.TopicPath(fmt.Sprint("more", i))] = `{"partitions":{"0":[1]},"version":1}`
 	}
 
 	if got, want := roundTrips(moreTopics), roundTrips(); got != want {

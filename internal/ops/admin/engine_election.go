@@ -8,7 +8,9 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // electInEngine prepares an election with a strategy for which Kafka has neither a request nor a
@@ -37,7 +39,7 @@ func (p *Planner) electInEngine(strategy model.Strategy, scope electionScope) (*
 	elections, _ := d.planElections(v, strategy, scope)
 	changes := elections.Changes
 	if scope.onlyOffline {
-		changes = slices.DeleteFunc(changes, func(c model.LeaderChange) bool {
+		changes = slices.DeleteFunc(changes, func(c command.LeaderChange) bool {
 			return v.PartitionState(c.TopicPartition) != model.OfflinePartition
 		})
 	}
@@ -47,7 +49,7 @@ func (p *Planner) electInEngine(strategy model.Strategy, scope electionScope) (*
 	}
 
 	partitions := partitionsOfChanges(changes)
-	title := fmt.Sprintf("%s election for %s", strategy, model.Plural(len(partitions), "partition"))
+	title := fmt.Sprintf("%s election for %s", strategy, text.Plural(len(partitions), "partition"))
 	d.addRequest(title, viaEngine, whatif.Names(partitions), &model.OperatorElects{Strategy: strategy, Partitions: partitions})
 	d.plan.Topics = topicsOf(partitions)
 	d.plan.Follow = "the leaders"
@@ -62,7 +64,7 @@ const engineElectionTimeout = 3 * time.Second
 // An engineElectionFollower checks whether an election run by kstate's own controller produced the
 // planned leaders.
 type engineElectionFollower struct {
-	changes     []model.LeaderChange
+	changes     []command.LeaderChange
 	missedSince time.Time // when a partition was first seen without its planned leader
 }
 
@@ -75,7 +77,7 @@ func (f *engineElectionFollower) Poll(s *state.Cluster, now time.Time) Progress 
 		}
 	}
 
-	summary := fmt.Sprintf("%d of %s with the planned leader", len(f.changes)-len(missed), model.Plural(len(f.changes), "partition"))
+	summary := fmt.Sprintf("%d of %s with the planned leader", len(f.changes)-len(missed), text.Plural(len(f.changes), "partition"))
 	if len(missed) == 0 {
 		return Progress{State: "done", Result: Done, Text: summary}
 	}
@@ -86,5 +88,5 @@ func (f *engineElectionFollower) Poll(s *state.Cluster, now time.Time) Progress 
 	if now.Sub(f.missedSince) < engineElectionTimeout {
 		return Progress{State: "running", Text: summary}
 	}
-	return Progress{State: "partly", Result: Partly, Text: summary + "; not " + model.FirstOf(missed, maxListed, ", ")}
+	return Progress{State: "partly", Result: Partly, Text: summary + "; not " + text.FirstOf(missed, maxListed, ", ")}
 }

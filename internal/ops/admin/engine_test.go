@@ -11,6 +11,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // In control mode, the cluster's controller is kstate's own Engine. These tests cover how it and the
@@ -42,7 +43,7 @@ func (e *recordingEngine) RetractWrite([]string) { e.announced = nil }
 // ZooKeeper doesn't show who has requested a deletion. The engine must take the marker for the
 // operator's only if the operator's write has succeeded.
 func TestEngineKnowsWhetherOperatorWroteMarker(t *testing.T) {
-	marker := model.DeleteTopicPath("t")
+	marker := znode.DeleteTopicPath("t")
 	tests := []struct {
 		name          string
 		announceErr   error
@@ -53,7 +54,7 @@ func TestEngineKnowsWhetherOperatorWroteMarker(t *testing.T) {
 		{name: "write succeeds", wantMarker: true, wantWritten: true},
 		{name: "engine forbids the write", announceErr: errors.New("the pause ended")},
 		{name: "another client creates the marker first", earlierWrites: []server.Op{createOp(marker)}, wantMarker: true},
-		{name: "controller epoch changes first", earlierWrites: []server.Op{setOp(model.ControllerEpochPath, "99")}},
+		{name: "controller epoch changes first", earlierWrites: []server.Op{setOp(znode.ControllerEpochPath, "99")}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -86,7 +87,7 @@ func TestSteppedDeletionIsRehearsedButNotWritten(t *testing.T) {
 	}{
 		{name: "write would succeed"},
 		{name: "permission is missing", forbidsCreate: true, wantErr: "NOAUTH"},
-		{name: "controller epoch has changed", earlierWrites: []server.Op{setOp(model.ControllerEpochPath, "99")}, wantErr: "BADVERSION"},
+		{name: "controller epoch has changed", earlierWrites: []server.Op{setOp(znode.ControllerEpochPath, "99")}, wantErr: "BADVERSION"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -95,12 +96,12 @@ func TestSteppedDeletionIsRehearsedButNotWritten(t *testing.T) {
 			rig.admin.Engine = engine
 			rig.apply(tt.earlierWrites...)
 			if tt.forbidsCreate {
-				rig.apply(server.Op{Kind: server.OpSetACL, Path: model.DeleteTopicsPath, ACL: readOnly, Version: server.AnyVersion})
+				rig.apply(server.Op{Kind: server.OpSetACL, Path: znode.DeleteTopicsPath, ACL: readOnly, Version: server.AnyVersion})
 			}
 
 			_, err := rig.operation.send(t.Context())
 
-			rig.checkExists(model.DeleteTopicPath("t"), false)
+			rig.checkExists(znode.DeleteTopicPath("t"), false)
 			if tt.wantErr == "" && (err != nil || engine.stepped == nil) {
 				t.Errorf("got error %v and the stepped deletions %v, want that of t", err, engine.stepped)
 			}

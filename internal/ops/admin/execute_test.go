@@ -9,6 +9,7 @@ import (
 	"kstate/internal/testkit/system"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // These tests cover Execute, which writes a plan in one transaction and records it in the audit log.
@@ -155,7 +156,7 @@ func TestExecuteWritesNothingIfAnotherClientWasFaster(t *testing.T) {
 func TestExecuteRejectsRefusedOrEmptyPlan(t *testing.T) {
 	zk := startServer(t, testCluster())
 	refused := zk.mustPlan(planDeletion("t"))
-	refused.Checks = append(refused.Checks, model.PlanCheck{OK: false, Saw: "it would do harm"})
+	refused.Checks = append(refused.Checks, command.PlanCheck{OK: false, Saw: "it would do harm"})
 
 	for name, plan := range map[string]*Plan{"refused": refused, "empty": {}} {
 		if err := zk.execute(plan); err == nil {
@@ -190,7 +191,7 @@ func TestOpenAuditFailsBelowRegularFile(t *testing.T) {
 func TestSecretsAreMaskedInPlanAndAuditLog(t *testing.T) {
 	const path = "/config/topics/t"
 	data := []byte(`{"version":1,"config":{"a.password":"hush","b":"c"}}`)
-	plan := &model.Plan{Writes: []model.PlannedWrite{{
+	plan := &command.Plan{Writes: []command.PlannedWrite{{
 		Op:     model.Op{Kind: model.OpSet, Path: path, Data: data},
 		Before: model.Znode{Path: path, Data: data},
 	}}}

@@ -8,7 +8,10 @@ import (
 	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // In a failover, a new controller term begins. The new controller elects leaders and resumes pending
@@ -36,7 +39,7 @@ type failoverDetails struct {
 	fixes engine.Fixes // for engineTakeover; they may let the engine start where Kafka's controller can't
 
 	// For droppedStep.
-	pausedFrame *model.Frame     // the frame with the step to drop
+	pausedFrame *frame.Frame     // the frame with the step to drop
 	withdrawal  model.Withdrawal // the requests to withdraw before the step is dropped
 }
 
@@ -46,7 +49,7 @@ func (f *failoverDetails) isByEngine() bool { return f.kind == engineTakeover ||
 // startsControllerTerm reports whether the plan causes a failover, even if that isn't its purpose.
 // For example, cancelling a deletion replaces the controller, but its kind is noFailover.
 func (p *Plan) startsControllerTerm() bool {
-	return p.failover.isByEngine() || hasOp(p, model.OpDelete, model.ControllerPath)
+	return p.failover.isByEngine() || hasOp(p, model.OpDelete, znode.ControllerPath)
 }
 
 // describeFailover lists the leaders that will change, and the deletions and reassignments that the
@@ -103,15 +106,15 @@ type failoverWork struct{ elections, deletions, reassignments int }
 func (w failoverWork) predicate() string {
 	var resumed []string
 	if w.deletions > 0 {
-		resumed = append(resumed, model.Plural(w.deletions, "deletion"))
+		resumed = append(resumed, text.Plural(w.deletions, "deletion"))
 	}
 	if w.reassignments > 0 {
-		resumed = append(resumed, model.Plural(w.reassignments, "reassignment"))
+		resumed = append(resumed, text.Plural(w.reassignments, "reassignment"))
 	}
 
 	var actions []string
 	if w.elections > 0 {
-		actions = append(actions, "change "+model.Plural(w.elections, "leader"))
+		actions = append(actions, "change "+text.Plural(w.elections, "leader"))
 	}
 	if len(resumed) > 0 {
 		actions = append(actions, "resume "+strings.Join(resumed, " and "))
@@ -161,5 +164,5 @@ func countImbalanced(c *state.Cluster) (count int) {
 }
 
 func balancerWarning(leaders int) string {
-	return "5 seconds later, the balancer will move up to " + model.Plural(leaders, "leader") + " to the preferred replicas"
+	return "5 seconds later, the balancer will move up to " + text.Plural(leaders, "leader") + " to the preferred replicas"
 }

@@ -7,7 +7,8 @@ import (
 	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // These tests cover the risks and warnings of plans that start a new controller. They use testCluster
@@ -18,7 +19,7 @@ func TestFailoverMayLoseDataIfPartitionHasNoState(t *testing.T) {
 
 	plan := mustPrepare(t, tree.Snapshot(), planControllerMove)
 
-	checkRisk(t, plan.Risk, model.MayLoseData)
+	checkRisk(t, plan.Risk, command.MayLoseData)
 }
 
 // A topic without any state znodes may have been removed by hand and created again.
@@ -27,7 +28,7 @@ func TestFailoverMayLoseDataOfRecreatedTopic(t *testing.T) {
 
 	plan := mustPrepare(t, withUncleanElection(tree.Snapshot(), "false"), planControllerMove)
 
-	checkRisk(t, plan.Risk, model.MayLoseData)
+	checkRisk(t, plan.Risk, command.MayLoseData)
 	if len(plan.Warnings) == 0 {
 		t.Fatal("got no warnings, want one about the recreated topic")
 	}
@@ -45,7 +46,7 @@ func TestFailoverWarnsOfPendingDeletion(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			plan := mustPrepare(t, snap, planControllerMove)
 
-			checkRisk(t, plan.Risk, model.MayLoseData)
+			checkRisk(t, plan.Risk, command.MayLoseData)
 			checkContains(t, "warnings", joinLines(plan.WarningTexts()), "deletion")
 		})
 	}
@@ -108,7 +109,7 @@ func (idleEngine) Terms() (notes, warnings []string, refusal error) { return nil
 // ACLs that admit only the brokers are normal. The simulated takeover must not report them as a problem.
 func TestTakeoverDoesNotWarnOfBrokersOwnACLs(t *testing.T) {
 	snap := testCluster().Snapshot()
-	for _, path := range []string{model.ControllerPath, model.DeleteTopicsPath} {
+	for _, path := range []string{znode.ControllerPath, znode.DeleteTopicsPath} {
 		snap.SetACL(path, []state.ACL{
 			{Scheme: "sasl", ID: "kafka", Perms: "cdrwa"},
 			{Scheme: "world", ID: "anyone", Perms: "r"},
@@ -123,6 +124,6 @@ func TestTakeoverDoesNotWarnOfBrokersOwnACLs(t *testing.T) {
 	}
 
 	plan := operation.Plan()
-	checkRisk(t, plan.Risk, model.NoDataLoss)
+	checkRisk(t, plan.Risk, command.NoDataLoss)
 	checkOmits(t, "warnings", joinLines(plan.WarningTexts()), "sasl:kafka")
 }

@@ -10,7 +10,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/kafka/client"
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // An unclean election can't be requested through a znode, and nobody should have to restart kstate
@@ -28,7 +28,7 @@ var errLoginOnlyReads = errors.New("an unclean election is a write, and kstate u
 
 // prepareLeadersCommand prepares the dashboard's change of leaders. If the new leader is out of sync, the
 // change needs an unclean election, and so it may need the fallback client.
-func (a *Administrator) prepareLeadersCommand(c model.MoveLeaders) (*Operation, error) {
+func (a *Administrator) prepareLeadersCommand(c command.MoveLeaders) (*Operation, error) {
 	const defaultOrderFile = ""
 	op, err := a.MoveLeaders(c, defaultOrderFile)
 	if err != nil {

@@ -8,7 +8,9 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/kafka/client"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // A Follower reports a change's progress from successive states of the cluster.
@@ -52,7 +54,7 @@ type Progress struct {
 	Denied  []client.ReassignResult // partitions whose reassignment the controller rejected
 	Missed  []leaders.Miss          // batched partitions that didn't end up as planned
 	Pending []model.TopicPartition  // batched partitions that were unfinished when the run ended
-	Batches *model.BatchProgress    // nil unless the change runs in batches
+	Batches *command.BatchProgress  // nil unless the change runs in batches
 
 	Moved, Moves int // finished and total partitions of a running reassignment
 }
@@ -138,7 +140,7 @@ func (f *newPartitionsFollower) Poll(s *state.Cluster, now time.Time) Progress {
 	}
 
 	total := int(f.to - f.from)
-	text := fmt.Sprintf("%d of %s with a leader", withLeader, model.Plural(total, "partition"))
+	text := fmt.Sprintf("%d of %s with a leader", withLeader, text.Plural(total, "partition"))
 	if withLeader == total {
 		return Progress{State: "done", Result: Done, Text: text}
 	}

@@ -7,7 +7,10 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // leaderVisibleDelay is how long to wait for a partition's leader once its reassignment has ended.
@@ -17,7 +20,7 @@ const leaderVisibleDelay = time.Second
 // replicas with its target. While none of them is moving, only the request znode shows whether the
 // controller has yet to start, or has finished or dropped the request.
 type reassignmentFollower struct {
-	list     []model.PartitionReassignment   // the targets
+	list     []znode.PartitionReassignment   // the targets
 	expected map[model.TopicPartition]effect // each partition's old replicas and predicted leader
 	request  requestTracker                  // tracks /admin/reassign_partitions
 	cancels  bool                            // the targets are the replicas from before cancelled reassignments
@@ -25,14 +28,14 @@ type reassignmentFollower struct {
 }
 
 func (f *reassignmentFollower) Poll(s *state.Cluster, now time.Time) Progress {
-	request, isRequested := s.Znode(model.ReassignPartitionsPath)
+	request, isRequested := s.Znode(znode.ReassignPartitionsPath)
 	f.request.observe(isRequested, now)
 
 	status := f.status(s.View())
 	total := len(f.list)
-	summary := fmt.Sprintf("%d of %s moved", status.onTarget, model.Plural(total, "partition"))
+	summary := fmt.Sprintf("%d of %s moved", status.onTarget, text.Plural(total, "partition"))
 	if f.cancels {
-		summary = fmt.Sprintf("%d of %s cancelled", status.onTarget, model.Plural(total, "reassignment"))
+		summary = fmt.Sprintf("%d of %s cancelled", status.onTarget, text.Plural(total, "reassignment"))
 	}
 	if status.moving != "" {
 		summary += "; " + cmp.Or(status.blocked, status.moving)
@@ -115,19 +118,19 @@ func (f *reassignmentFollower) progressAfterMoves(v *model.View, summary string,
 		return Progress{State: "running", Text: summary}
 	}
 	summary = fmt.Sprintf("%s, but there is no leader for %s. See: kstate why %s",
-		summary, model.FirstOf(offline, maxListed, ", "), model.WhyArguments(model.PartitionAsSubject(offline[0])))
+		summary, text.FirstOf(offline, maxListed, ", "), finding.WhyArguments(model.PartitionAsSubject(offline[0])))
 	return Progress{State: "partly", Result: Partly, Text: summary}
 }
 
 // isListedIn reports whether a request znode names one of f's partitions, or is invalid. That the
 // znode exists proves little, because other reassignments may keep it there for a long time.
 func (f *reassignmentFollower) isListedIn(request model.Znode) bool {
-	entries, err := model.DecodeReassignPartitions(request.Path, request.Data)
+	entries, err := znode.DecodeReassignPartitions(request.Path, request.Data)
 	if err != nil {
 		return true
 	}
 	listed := setOf(partitionsOfMoves(entries))
-	return slices.ContainsFunc(f.list, func(move model.PartitionReassignment) bool { return listed[move.TopicPartition] })
+	return slices.ContainsFunc(f.list, func(move znode.PartitionReassignment) bool { return listed[move.TopicPartition] })
 }
 
 func isrText(v *model.View, tp model.TopicPartition) string {

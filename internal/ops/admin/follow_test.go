@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A Follower reports the progress of a change from successive states of the cluster. These tests play
@@ -15,14 +15,14 @@ import (
 
 func TestReassignmentFollower(t *testing.T) {
 	const (
-		request      = model.ReassignPartitionsPath
+		request      = znode.ReassignPartitionsPath
 		otherRequest = `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[9]}]}`
 
 		// The topic's znode while and after t-0 moves to brokers 2 and 3.
 		moving = `{"partitions":{"0":[1,2,3],"1":[2,3]},"adding_replicas":{"0":[3]},"removing_replicas":{"0":[1]},"version":3}`
 		moved  = `{"partitions":{"0":[2,3],"1":[2,3]},"adding_replicas":{"0":[]},"removing_replicas":{"0":[]},"version":3}`
 	)
-	follow := func(moves ...model.PartitionReassignment) Follower { return &reassignmentFollower{list: moves} }
+	follow := func(moves ...znode.PartitionReassignment) Follower { return &reassignmentFollower{list: moves} }
 	requestDropped := []followerStep{
 		writeAt(0, request, "{}"),
 		deleteAt(time.Millisecond, request),
@@ -82,11 +82,11 @@ func TestReassignmentFollower(t *testing.T) {
 }
 
 func TestReassignmentIsRunningOncePartitionHasMoved(t *testing.T) {
-	moves := []model.PartitionReassignment{moveTo("t-0", 1), moveTo("t-1", 2, 3)} // t-1 is already there
+	moves := []znode.PartitionReassignment{moveTo("t-0", 1), moveTo("t-1", 2, 3)} // t-1 is already there
 	follower := mustPlanAccepted(t, newPlanner(testCluster()), planReassignment(moves...)).Follower()
 	cluster := clusterOf(testCluster())
 
-	applyZnode(cluster, model.ReassignPartitionsPath, string(model.EncodeReassignPartitions(moves)), testCzxid+1)
+	applyZnode(cluster, znode.ReassignPartitionsPath, string(znode.EncodeReassignPartitions(moves)), testCzxid+1)
 	if got := follower.Poll(cluster, firstPoll); got.State != "queued" {
 		t.Errorf("before the controller has acted: got %+v, want queued", got)
 	}

@@ -12,6 +12,8 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/diagnose/placement"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // A test describes a change as a PlanFunc, which one of the plan... functions below returns. It then
@@ -32,19 +34,19 @@ const (
 // planControllerMove plans to delete /controller, which forces a failover.
 var planControllerMove PlanFunc = (*Planner).MoveController
 
-func planCreation(cmd model.CreateTopic) PlanFunc {
+func planCreation(cmd command.CreateTopic) PlanFunc {
 	return func(p *Planner) (*Plan, error) { return p.CreateTopic(cmd) }
 }
 
 // planSmallTopic plans to create a topic with one partition and one replica.
 func planSmallTopic(topic string) PlanFunc {
-	return planCreation(model.CreateTopic{Topic: topic, Partitions: 1, ReplicationFactor: 1})
+	return planCreation(command.CreateTopic{Topic: topic, Partitions: 1, ReplicationFactor: 1})
 }
 
 // planAddPartitions plans to grow a topic to total partitions. It may be given the replicas of each
 // new partition.
 func planAddPartitions(topic string, total int, assignment ...[]int32) PlanFunc {
-	cmd := model.AddPartitions{Topic: topic, Total: total, Assignment: assignment}
+	cmd := command.AddPartitions{Topic: topic, Total: total, Assignment: assignment}
 	return func(p *Planner) (*Plan, error) { return p.AddPartitions(cmd) }
 }
 
@@ -69,29 +71,29 @@ func planElectionRequest(strategy model.Strategy) PlanFunc {
 
 // planDrain plans to move all leadership off a broker.
 func planDrain(broker int32, via string) PlanFunc {
-	cmd := model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{broker}}
+	cmd := command.MoveLeaders{Goal: command.DrainLeaders, Brokers: []int32{broker}}
 	return func(p *Planner) (*Plan, error) { return p.MoveLeaders(cmd, via, "") }
 }
 
 // planLeaderMove plans to carry out command in one topic only.
-func planLeaderMove(topic string, cmd model.MoveLeaders, via string) PlanFunc {
+func planLeaderMove(topic string, cmd command.MoveLeaders, via string) PlanFunc {
 	cmd.Scope.Subject = model.Subject{Kind: model.TopicSubject, Topic: topic}
 	return func(p *Planner) (*Plan, error) { return p.MoveLeaders(cmd, via, "") }
 }
 
 // planReassignment plans to write /admin/reassign_partitions.
-func planReassignment(moves ...model.PartitionReassignment) PlanFunc {
+func planReassignment(moves ...znode.PartitionReassignment) PlanFunc {
 	return func(p *Planner) (*Plan, error) { return p.Reassign(moves) }
 }
 
 // planReassignmentRequest plans to send an AlterPartitionReassignments request.
-func planReassignmentRequest(moves ...model.PartitionReassignment) PlanFunc {
+func planReassignmentRequest(moves ...znode.PartitionReassignment) PlanFunc {
 	return func(p *Planner) (*Plan, error) { return p.AskReassignment(Targets(moves, false), byRequest) }
 }
 
 // planCancelReassignment plans to send a request that cancels the reassignment of a partition.
 func planCancelReassignment(partition string) PlanFunc {
-	targets := Targets([]model.PartitionReassignment{moveTo(partition)}, true)
+	targets := Targets([]znode.PartitionReassignment{moveTo(partition)}, true)
 	return func(p *Planner) (*Plan, error) { return p.AskReassignment(targets, byRequest) }
 }
 
@@ -105,13 +107,13 @@ func planRollback(migration Migration) PlanFunc {
 }
 
 // moveTo returns the reassignment of a partition, such as "t-0", to the given brokers.
-func moveTo(partition string, replicas ...int32) model.PartitionReassignment {
+func moveTo(partition string, replicas ...int32) znode.PartitionReassignment {
 	dash := strings.LastIndex(partition, "-")
 	number, err := strconv.Atoi(partition[dash+1:])
 	if err != nil {
 		panic(err)
 	}
-	return model.PartitionReassignment{TopicPartition: model.TP(partition[:dash], int32(number)), Replicas: replicas}
+	return znode.PartitionReassignment{TopicPartition: model.TP(partition[:dash], int32(number)), Replicas: replicas}
 }
 
 // fixedTopicID is the ID of each topic that a test creates. In JSON, it is AAAAAAAAAAAAAAAAAAAACQ.
@@ -156,7 +158,7 @@ func newOfflineAdmin(t *testing.T, snap *state.Snapshot) *Administrator {
 }
 
 // prepare plans a change and runs its preflight. The plan may be refused.
-func prepare(t *testing.T, snap *state.Snapshot, change PlanFunc) (*model.Plan, error) {
+func prepare(t *testing.T, snap *state.Snapshot, change PlanFunc) (*command.Plan, error) {
 	useTempStateDir(t)
 	operation, err := newOfflineAdmin(t, snap).Prepare(change)
 	if err != nil {
@@ -165,7 +167,7 @@ func prepare(t *testing.T, snap *state.Snapshot, change PlanFunc) (*model.Plan, 
 	return operation.Plan(), nil
 }
 
-func mustPrepare(t *testing.T, snap *state.Snapshot, change PlanFunc) *model.Plan {
+func mustPrepare(t *testing.T, snap *state.Snapshot, change PlanFunc) *command.Plan {
 	t.Helper()
 	plan, err := prepare(t, snap, change)
 	if err != nil {
@@ -229,7 +231,7 @@ func checkRefused(t *testing.T, reason string, wantRefused bool) {
 	}
 }
 
-func checkRisk(t *testing.T, got, want model.Risk) {
+func checkRisk(t *testing.T, got, want command.Risk) {
 	t.Helper()
 	if got != want {
 		t.Errorf("got the risk %q, want %q", got, want)

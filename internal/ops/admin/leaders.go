@@ -7,7 +7,9 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // Elect plans a preferred or unclean election for the given partitions of topic. If partitions is empty, it
@@ -42,7 +44,7 @@ func (p *Planner) ElectListed(s model.Strategy, list []model.TopicPartition, via
 		onlyTopic = list[0].Topic
 	}
 
-	d := p.newDraft(fmt.Sprintf("elect %s leaders for %s", s, model.FirstOf(list, maxListed, ", ")), onlyTopic)
+	d := p.newDraft(fmt.Sprintf("elect %s leaders for %s", s, text.FirstOf(list, maxListed, ", ")), onlyTopic)
 	d.elect(s, electionScope{listed: list, broker: model.NoBroker}, via)
 	return d.finish()
 }
@@ -79,7 +81,7 @@ func (s electionScope) has(tp model.TopicPartition) bool {
 // elect plans, in batches, the elections that the partitions in scope need.
 func (d *draft) elect(strategy model.Strategy, scope electionScope, via string) {
 	if strategy == model.OfflineUncleanStrategy {
-		d.plan.Risk = model.MayLoseData
+		d.plan.Risk = command.MayLoseData
 		d.plan.namesLoss = true
 	}
 	d.referToKafkasTool(strategy, scope)
@@ -99,7 +101,7 @@ func (d *draft) elect(strategy model.Strategy, scope electionScope, via string) 
 		return
 	}
 
-	d.planBatches(cluster, elections.Changes, via, func(later *draft) (*model.View, *model.LeaderPlan) {
+	d.planBatches(cluster, elections.Changes, via, func(later *draft) (*model.View, *command.LeaderPlan) {
 		v := later.surveyElection(scope).View
 		remaining, _ := later.planElections(v, strategy, scope)
 		return v, remaining
@@ -155,8 +157,8 @@ type partitionCounts struct {
 // planElections returns the elections that the partitions in scope need, and describes them in the draft.
 func (d *draft) planElections(
 	v *model.View, strategy model.Strategy, scope electionScope,
-) (plan *model.LeaderPlan, counts partitionCounts) {
-	plan = &model.LeaderPlan{What: d.plan.What}
+) (plan *command.LeaderPlan, counts partitionCounts) {
+	plan = &command.LeaderPlan{What: d.plan.What}
 	isPreferred := strategy == model.PreferredStrategy
 
 	inScope := d.partitionsInScope(v, scope)
@@ -194,7 +196,7 @@ func (d *draft) planElections(
 		if scope.namesPartitions() || len(stateless) == len(inScope) {
 			d.refuse("the partitions have a state", "%s", why)
 		} else {
-			d.addNote("%s skipped. %s", model.Plural(len(stateless), "partition"), why)
+			d.addNote("%s skipped. %s", text.Plural(len(stateless), "partition"), why)
 			counts.skipped += len(stateless)
 		}
 	}
@@ -236,7 +238,7 @@ func (d *draft) withoutMovingPartitions(v *model.View, elections []model.Preview
 	}
 
 	if len(moving) > 0 {
-		d.addNote("%s", &model.LeaderSkip{Why: leaders.BeingMoved, Partitions: moving})
+		d.addNote("%s", &command.LeaderSkip{Why: leaders.BeingMoved, Partitions: moving})
 	}
 	return kept
 }

@@ -7,7 +7,10 @@ import (
 
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
 )
 
 // This file words the predicted results of elections for the operator. An election is given as a
@@ -30,14 +33,14 @@ const whyStatelessCannotElect = "Kafka cannot run an election for a partition th
 
 func explainStateless(partitions []model.TopicPartition) string {
 	return fmt.Sprintf("%s: %s. See: kstate why %s", whyStatelessCannotElect,
-		model.FirstOf(partitions, maxListed, ", "), model.WhyArguments(model.PartitionAsSubject(partitions[0])))
+		text.FirstOf(partitions, maxListed, ", "), finding.WhyArguments(model.PartitionAsSubject(partitions[0])))
 }
 
 // expectElections adds the elections to the expected results, those of Kafka's internal topics
 // last, and sums them up in the plan's Outcome. It returns their effect on each broker's leader count.
 func (d *draft) expectElections(v *model.View, elections []model.PreviewResult) []model.LeaderCount {
 	sorted := slices.Clone(elections)
-	slices.SortStableFunc(sorted, func(a, b model.PreviewResult) int { return model.InternalLast(a.Topic, b.Topic) })
+	slices.SortStableFunc(sorted, func(a, b model.PreviewResult) int { return finding.InternalLast(a.Topic, b.Topic) })
 	for i := range sorted {
 		d.plan.expectFor(sorted[i].TopicPartition, "%s", d.electionResultText(&sorted[i]))
 	}
@@ -74,7 +77,7 @@ func (d *draft) warnOfWorseBalance(v *model.View, counts []model.LeaderCount, sc
 	if scope.topic != "" || scope.namesPartitions() {
 		warning += ", not counting other topics"
 	}
-	d.plan.warnOfKind(hindrance, model.LessEvenWarning, warning+". To even it out instead, run kstate elect balance")
+	d.plan.warnOfKind(hindrance, command.LessEvenWarning, warning+". To even it out instead, run kstate elect balance")
 }
 
 // warnOfFailingElections warns of the elections that are predicted to fail, and returns their number.
@@ -87,7 +90,7 @@ func (d *draft) warnOfFailingElections(elections []model.PreviewResult) int {
 	}
 	if len(failing) > 0 {
 		d.warn("no new leader can be elected right now for %s: %s",
-			model.Plural(len(failing), "partition"), rules.Examples(failing))
+			text.Plural(len(failing), "partition"), rules.Examples(failing))
 	}
 	return len(failing)
 }
@@ -95,7 +98,7 @@ func (d *draft) warnOfFailingElections(elections []model.PreviewResult) int {
 // describeLosslessAlternative returns a sentence that names brokers whose return would make the plan's
 // unclean elections unnecessary. It returns "" if there is no unclean election, or if one of them has
 // no in-sync replica on a broker that is down.
-func describeLosslessAlternative(v *model.View, plan *model.LeaderPlan) string {
+func describeLosslessAlternative(v *model.View, plan *command.LeaderPlan) string {
 	up := v.LiveOrShuttingDown()
 	var toStart []int32
 	for _, c := range plan.Changes {

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // An unclean election is unnecessary if one in-sync replica of each offline partition comes back.
@@ -32,13 +33,13 @@ func TestUncleanElectionNamesBrokersToStartInstead(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			cluster := model.NewCluster()
 			cluster.AddTopic("orders")
-			plan := &model.LeaderPlan{}
+			plan := &command.LeaderPlan{}
 			for n, isr := range tt.isrs {
 				tp := model.TP("orders", int32(n))
 				offline := model.LeaderAndIsr{Leader: model.NoLeader, ISR: isr}
 				cluster.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: []int32{1, 2, 3}})
 				cluster.PutLeadership(tp, &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: offline})
-				plan.Changes = append(plan.Changes, model.LeaderChange{TopicPartition: tp, Unclean: true})
+				plan.Changes = append(plan.Changes, command.LeaderChange{TopicPartition: tp, Unclean: true})
 			}
 
 			if got := describeLosslessAlternative(cluster.Freeze(), plan); got != tt.want {

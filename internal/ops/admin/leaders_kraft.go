@@ -5,13 +5,15 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // referToKafkasTool helps an operator whose election was refused because a KRaft controller has
 // taken over. It appends the equivalent command of Kafka's own tool to the refusal, if there is one.
 func (d *draft) referToKafkasTool(strategy model.Strategy, scope electionScope) {
-	z := d.get(model.ControllerPath)
-	controller, err := model.DecodeControllerRegistration(z.Path, z.Data)
+	z := d.get(znode.ControllerPath)
+	controller, err := znode.DecodeControllerRegistration(z.Path, z.Data)
 	if err != nil || !controller.IsKRaft() || len(d.plan.Checks) == 0 {
 		return
 	}
@@ -31,8 +33,8 @@ func (d *draft) kafkaElectionCommand(strategy model.Strategy, scope electionScop
 
 	partitions := strings.ReplaceAll(model.JoinIDs(scope.partitions), ",", " ")
 	if isWholeTopic := scope.topic != "" && len(scope.partitions) == 0; isWholeTopic {
-		z := d.get(model.TopicPath(scope.topic))
-		assignment, _, err := model.DecodeTopic(z.Path, z.Data)
+		z := d.get(znode.TopicPath(scope.topic))
+		assignment, _, err := znode.DecodeTopic(z.Path, z.Data)
 		if err != nil || len(assignment.Partitions) == 0 {
 			return ""
 		}
@@ -46,7 +48,7 @@ func (d *draft) kafkaElectionCommand(strategy model.Strategy, scope electionScop
 	case scope.topic == "":
 		return tool + " --all-topic-partitions"
 	case len(scope.partitions) == 1:
-		return fmt.Sprintf("%s --topic %s --partition %s", tool, model.QuoteTopic(scope.topic), partitions)
+		return fmt.Sprintf("%s --topic %s --partition %s", tool, finding.QuoteTopic(scope.topic), partitions)
 	}
-	return fmt.Sprintf("for p in %s; do %s --topic %s --partition $p; done", partitions, tool, model.QuoteTopic(scope.topic))
+	return fmt.Sprintf("for p in %s; do %s --topic %s --partition $p; done", partitions, tool, finding.QuoteTopic(scope.topic))
 }

@@ -7,14 +7,17 @@ import (
 
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/ops/order"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
 )
 
 // MoveLeaders plans a change of partition leaders. Depending on command, it balances leaders,
 // drains them from brokers, restores them or sets them explicitly. The plan sends requests to the
 // brokers named by via, or writes znodes if via is empty. When balancing or draining, it saves the
 // previous replica order to the file saveTo (see order.For).
-func (p *Planner) MoveLeaders(cmd model.MoveLeaders, via, saveTo string) (*Plan, error) {
+func (p *Planner) MoveLeaders(cmd command.MoveLeaders, via, saveTo string) (*Plan, error) {
 	topic := cmd.Scope.Subject.Topic
 	d := p.newDraft("change leaders", topic)
 	d.plan.namesLoss = cmd.Unclean
@@ -34,7 +37,7 @@ func (p *Planner) MoveLeaders(cmd model.MoveLeaders, via, saveTo string) (*Plan,
 	}
 
 	d.describeLeaders(leaderPlan)
-	if cmd.Goal == model.RestoreLeaders && cmd.Order.File != "" {
+	if cmd.Goal == command.RestoreLeaders && cmd.Order.File != "" {
 		d.addNote("the previous order comes from %s", cmd.Order.File)
 	}
 	if leaders.Saves(cmd) {
@@ -44,7 +47,7 @@ func (p *Planner) MoveLeaders(cmd model.MoveLeaders, via, saveTo string) (*Plan,
 	if len(leaderPlan.Changes) == 0 {
 		// A balance only concerns the present. The other goals promise a lasting order, on which the
 		// operator's next step may rely, so no reassignment may be about to change it.
-		if cmd.Goal == model.BalanceLeaders || d.checkNoQueuedMoves(topic) {
+		if cmd.Goal == command.BalanceLeaders || d.checkNoQueuedMoves(topic) {
 			d.plan.Nothing = leaderPlan.Outcome
 		}
 		return d.finish()
@@ -52,14 +55,14 @@ func (p *Planner) MoveLeaders(cmd model.MoveLeaders, via, saveTo string) (*Plan,
 
 	d.plan.Outcome = leaderPlan.Outcome
 	if leaderPlan.LosesRecords() {
-		d.plan.Risk = model.MayLoseData
+		d.plan.Risk = command.MayLoseData
 		d.plan.Instead = describeLosslessAlternative(cluster.View, leaderPlan)
 		if why := WhyElectionUnavailable(model.OfflineUncleanStrategy, via != viaZooKeeper); why != "" {
 			d.refuse("the election can be requested", "broker %d is not in sync, and %s", cmd.Leader, why)
 		}
 	}
 	d.addNoteOnNewLeaders()
-	d.planBatches(cluster, leaderPlan.Changes, via, func(later *draft) (*model.View, *model.LeaderPlan) {
+	d.planBatches(cluster, leaderPlan.Changes, via, func(later *draft) (*model.View, *command.LeaderPlan) {
 		after := later.surveyTopicOrAll(topic, cmd.Partitions)
 		return after.View, leaders.Plan(after, cmd)
 	})
@@ -75,7 +78,7 @@ func (p *Planner) Restore(f *order.File, via string) (*Plan, error) {
 			f.Path, cmp.Or(f.ClusterID, "without an id"), cmp.Or(d.plan.ClusterID, "without an id"))
 		return d.finish()
 	}
-	return p.MoveLeaders(model.MoveLeaders{Goal: model.RestoreLeaders, Order: f.Order}, via, "")
+	return p.MoveLeaders(command.MoveLeaders{Goal: command.RestoreLeaders, Order: f.Order}, via, "")
 }
 
 // changesShown is how many partitions describeLeaders lists, apart from any further unclean
@@ -83,8 +86,8 @@ func (p *Planner) Restore(f *order.File, via string) (*Plan, error) {
 const changesShown = 10
 
 // describeLeaders adds the warnings, skipped partitions and expected results of a leader plan.
-func (d *draft) describeLeaders(plan *model.LeaderPlan) {
-	d.plan.Warnings = append(d.plan.Warnings, model.OtherWarnings(plan.Warnings...)...)
+func (d *draft) describeLeaders(plan *command.LeaderPlan) {
+	d.plan.Warnings = append(d.plan.Warnings, command.OtherWarnings(plan.Warnings...)...)
 	for i := range plan.Skips {
 		if skip := &plan.Skips[i]; skip.Unmet {
 			d.warn("%s", skip)
@@ -103,12 +106,12 @@ func (d *draft) describeLeaders(plan *model.LeaderPlan) {
 	}
 	for _, b := range plan.Brokers {
 		if b.Before != b.After {
-			d.expect("broker %d: %d -> %s%s", b.Broker, b.Before, model.Plural(b.After, "leader"), qualifier)
+			d.expect("broker %d: %d -> %s%s", b.Broker, b.Before, text.Plural(b.After, "leader"), qualifier)
 		}
 	}
 
 	changes := slices.Clone(plan.Changes)
-	slices.SortStableFunc(changes, func(a, b model.LeaderChange) int { return model.InternalLast(a.Topic, b.Topic) })
+	slices.SortStableFunc(changes, func(a, b command.LeaderChange) int { return finding.InternalLast(a.Topic, b.Topic) })
 	omitted := 0
 	for i := range changes {
 		if i < changesShown || changes[i].Unclean {
@@ -118,15 +121,15 @@ func (d *draft) describeLeaders(plan *model.LeaderPlan) {
 		}
 	}
 	if omitted > 0 {
-		text := "and " + model.Plural(omitted, "more partition")
-		d.plan.addExpectation(model.Expectation{Kind: model.OmittedExpectation, Text: text})
+		text := "and " + text.Plural(omitted, "more partition")
+		d.plan.addExpectation(command.Expectation{Kind: command.OmittedExpectation, Text: text})
 	}
 }
 
 // planOrderFile plans to save the current replica order at path, or in a default file if path is
 // empty. A file that the operator has named will exist afterwards even if nothing changes, so that a
 // script can go on to restore it.
-func (d *draft) planOrderFile(v *model.View, plan *model.LeaderPlan, path string) {
+func (d *draft) planOrderFile(v *model.View, plan *command.LeaderPlan, path string) {
 	isNamed := path != ""
 	if len(plan.Changes) == 0 {
 		earlier := order.Last(path, d.plan.ClusterID, plan.What)

@@ -7,7 +7,10 @@ import (
 
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
 )
 
 // An election can succeed in ZooKeeper while the new leader never takes over, for example because
@@ -31,7 +34,7 @@ const (
 // probe.Prober's methods that tests can replace.
 type leaderChecker interface {
 	Lost(context.Context, state.BrokerAnswers, []int32) string
-	NotFetching(context.Context, state.BrokerAnswers, []model.LeaderChange) string
+	NotFetching(context.Context, state.BrokerAnswers, []command.LeaderChange) string
 	NotLeading(context.Context, state.BrokerAnswers, map[model.TopicPartition]int32, time.Duration) map[model.TopicPartition]probe.Doubt
 }
 
@@ -100,10 +103,10 @@ func badLeadersText(outcomes []ElectionOutcome) string {
 	switch {
 	case len(refusing) > 0:
 		return fmt.Sprintf("clients can't write to %s because the new leader has not taken over (see kstate why %s)",
-			model.FirstOf(refusing, maxListed, ", "), model.WhyArguments(model.PartitionAsSubject(refusing[0])))
+			text.FirstOf(refusing, maxListed, ", "), finding.WhyArguments(model.PartitionAsSubject(refusing[0])))
 	case len(silent) > 0:
 		return fmt.Sprintf("%s may be unavailable because the new leader is not responding (see kstate why %s)",
-			model.FirstOf(silent, maxListed, ", "), model.WhyArguments(model.PartitionAsSubject(silent[0])))
+			text.FirstOf(silent, maxListed, ", "), finding.WhyArguments(model.PartitionAsSubject(silent[0])))
 	}
 	return ""
 }

@@ -6,7 +6,10 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -37,9 +40,9 @@ func (p *Planner) TakeBack(m Migration, opt RollbackOptions) (*Plan, error) {
 	d := p.newDraftAllowingKRaft("go back to ZooKeeper mode", "back")
 	d.plan.namesLoss = true
 	znodes := migrationZnodes{
-		controller: d.get(model.ControllerPath),
-		epoch:      d.get(model.ControllerEpochPath),
-		migration:  d.get(model.MigrationPath),
+		controller: d.get(znode.ControllerPath),
+		epoch:      d.get(znode.ControllerEpochPath),
+		migration:  d.get(znode.MigrationPath),
 	}
 	if d.err != nil {
 		return nil, d.err
@@ -62,7 +65,7 @@ type migrationZnodes struct{ controller, epoch, migration model.Znode }
 // Texts that the cleanup and the rollback share.
 const (
 	nothingToRollBack    = "there is nothing to roll back"
-	deletesMigrationOnly = "This will delete 1 znode, " + model.MigrationPath + "."
+	deletesMigrationOnly = "This will delete 1 znode, " + znode.MigrationPath + "."
 )
 
 // planCleanup plans to delete the /migration that an earlier migration has left behind.
@@ -87,9 +90,9 @@ func (d *draft) planCleanup(m Migration, znodes migrationZnodes) {
 
 // planRollback plans the steps of a rollback that are still needed.
 func (d *draft) planRollback(m Migration, znodes migrationZnodes, opt RollbackOptions) {
-	d.plan.Risk = model.MayLoseData // what was changed under KRaft may not be in ZooKeeper
+	d.plan.Risk = command.MayLoseData // what was changed under KRaft may not be in ZooKeeper
 
-	storedEpoch, _ := model.DecodeControllerEpoch(znodes.epoch.Path, znodes.epoch.Data) // 0 if there is none
+	storedEpoch, _ := znode.DecodeControllerEpoch(znodes.epoch.Path, znodes.epoch.Data) // 0 if there is none
 	highestEpoch := max(storedEpoch, m.HighestEpoch)
 	needsElection := blocksBrokers(znodes.controller) || highestEpoch > storedEpoch
 	hasWork := needsElection || !znodes.migration.Missing
@@ -121,7 +124,7 @@ func (d *draft) planRollback(m Migration, znodes migrationZnodes, opt RollbackOp
 	d.plan.Outcome = deletesMigrationOnly
 	if needsElection {
 		d.plan.Outcome = fmt.Sprintf(outcomeRaisesEpoch,
-			storedEpoch, highestEpoch+1, model.Plural(len(d.brokers()), "broker"))
+			storedEpoch, highestEpoch+1, text.Plural(len(d.brokers()), "broker"))
 		d.forceElection(znodes, highestEpoch+1)
 	}
 	if !znodes.migration.Missing {
@@ -150,7 +153,7 @@ const maxEpoch = math.MaxInt32 - 1
 func (d *draft) checkCanRaiseEpoch(highest int32) {
 	// Check the permission now, because a failure later would leave the cluster without a controller.
 	if _, isLive := d.planner.Source.(*zkwatch.Conn); isLive {
-		grants := d.grants(model.ControllerEpochPath)
+		grants := d.grants(znode.ControllerEpochPath)
 		if why := d.planner.Settings.explainDenial(grants, "write"); why != "" {
 			d.refuse("kstate may write to ZooKeeper", "%s", why)
 		}
@@ -158,19 +161,19 @@ func (d *draft) checkCanRaiseEpoch(highest int32) {
 
 	if highest >= maxEpoch {
 		d.refuse("the controller's epoch can be raised", refuseEpochOverflow,
-			highest, model.ControllerEpochPath, model.ControllerPath, model.MigrationPath)
+			highest, znode.ControllerEpochPath, znode.ControllerPath, znode.MigrationPath)
 	}
 }
 
 // blocksBrokers reports whether a /controller znode is invalid or belongs to a KRaft controller.
 func blocksBrokers(controller model.Znode) bool {
-	owner, err := model.DecodeControllerRegistration(controller.Path, controller.Data)
+	owner, err := znode.DecodeControllerRegistration(controller.Path, controller.Data)
 	return !controller.Missing && (err != nil || owner.IsKRaft())
 }
 
 // describeOwner says who owns /controller, as the evidence for a cleanup's check.
 func describeOwner(controller model.Znode) string {
-	owner, err := model.DecodeControllerRegistration(controller.Path, controller.Data)
+	owner, err := znode.DecodeControllerRegistration(controller.Path, controller.Data)
 	switch {
 	case controller.Missing:
 		return "there is no controller at the moment"
@@ -188,13 +191,13 @@ func describeLostTopicIDs(topics []string) string {
 	if len(topics) == 0 {
 		return "each has its id"
 	}
-	return fmt.Sprintf(refuseLostTopicIDs, model.FirstOf(topics, namesShown, ", "), model.TopicsPath)
+	return fmt.Sprintf(refuseLostTopicIDs, text.FirstOf(topics, namesShown, ", "), znode.TopicsPath)
 }
 
 // forceElection plans to store newEpoch and delete /controller, so that a broker becomes the
 // controller with an even higher epoch.
 func (d *draft) forceElection(znodes migrationZnodes, newEpoch int32) {
-	data := model.EncodeControllerEpoch(newEpoch)
+	data := znode.EncodeControllerEpoch(newEpoch)
 	if znodes.epoch.Missing {
 		d.create(znodes.epoch.Path, data)
 	} else {
@@ -209,7 +212,7 @@ func (d *draft) forceElection(znodes migrationZnodes, newEpoch int32) {
 // followRollback makes the plan wait for a controller whose epoch is above the given one.
 func (d *draft) followRollback(epoch int32) {
 	d.plan.Follow = "the cluster until a broker is the controller and every partition has a leader"
-	d.plan.Watch = []string{model.TopicsPath}
+	d.plan.Watch = []string{znode.TopicsPath}
 	d.plan.newFollower = func() Follower { return &rollbackFollower{epoch: epoch} }
 }
 
@@ -245,7 +248,7 @@ func (f *rollbackFollower) Poll(s *state.Cluster, _ time.Time) Progress {
 	total := s.View().PartitionCount()
 	online := s.View().PartitionCounts[model.OnlinePartition]
 	if online < total {
-		text := fmt.Sprintf("%s; %d of %s have a live leader", who, online, model.Plural(total, "partition"))
+		text := fmt.Sprintf("%s; %d of %s have a live leader", who, online, text.Plural(total, "partition"))
 		return Progress{State: "running", Blocked: true, Text: text}
 	}
 	return Progress{State: "done", Result: Done, Text: who + "; every partition has a leader"}

@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // These tests cover Planner.TakeBack, which rolls back a migration to KRaft. In testCluster (see
@@ -153,7 +154,7 @@ func TestRollbackPlan(t *testing.T) {
 }
 
 func TestRollbackIsRefusedIfControllersCannotBeChecked(t *testing.T) {
-	leftover := znodes{model.MigrationPath: "{}"}
+	leftover := znodes{znode.MigrationPath: "{}"}
 	tests := []struct {
 		name        string
 		cluster     znodes
@@ -198,7 +199,7 @@ func TestRollbackWarnsOfDataLoss(t *testing.T) {
 
 	plan := mustPlan(t, newPlanner(testCluster(kraftInCharge)), planRollback(Migration{Warnings: []string{warning}}))
 
-	checkRisk(t, plan.Risk, model.MayLoseData)
+	checkRisk(t, plan.Risk, command.MayLoseData)
 	if !slices.Contains(plan.WarningTexts(), warning) {
 		t.Errorf("got the warnings %q, want them to include %q", plan.WarningTexts(), warning)
 	}

@@ -7,20 +7,22 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // A Move describes the reassignment of one partition. The reassignment is either in progress or one
 // that VerifyMoves was asked to check.
 type Move struct {
-	Topic               string  `json:"topic"`
-	Partition           int32   `json:"partition"`
-	Replicas            []int32 `json:"replicas"`
-	Adding              []int32 `json:"adding"`
-	Removing            []int32 `json:"removing"`
-	Target              []int32 `json:"target,omitempty"`
-	State               string  `json:"state,omitempty"`       // set by VerifyMoves
-	WaitingFor          []int32 `json:"waiting_for,omitempty"` // see deadTargets
-	*model.CopyProgress         // nil unless the brokers were queried
+	Topic                 string  `json:"topic"`
+	Partition             int32   `json:"partition"`
+	Replicas              []int32 `json:"replicas"`
+	Adding                []int32 `json:"adding"`
+	Removing              []int32 `json:"removing"`
+	Target                []int32 `json:"target,omitempty"`
+	State                 string  `json:"state,omitempty"`       // set by VerifyMoves
+	WaitingFor            []int32 `json:"waiting_for,omitempty"` // see deadTargets
+	*finding.CopyProgress         // nil unless the brokers were queried
 }
 
 func (m *Move) String() string {
@@ -97,7 +99,7 @@ func Moves(v *model.View) []Move {
 }
 
 // VerifyMoves returns the status of each reassignment in list, and the number that aren't done.
-func VerifyMoves(v *model.View, list []model.PartitionReassignment) (moves []Move, unfinished int) {
+func VerifyMoves(v *model.View, list []znode.PartitionReassignment) (moves []Move, unfinished int) {
 	moves = []Move{}
 	for _, wanted := range list {
 		current := v.Assignment(wanted.TopicPartition)

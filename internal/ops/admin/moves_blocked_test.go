@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 func TestMoveToDeadBrokerIsBlocked(t *testing.T) {
@@ -15,13 +16,13 @@ func TestMoveToDeadBrokerIsBlocked(t *testing.T) {
 
 	for dead, wantBlocked := range map[int32]bool{1: false, 3: true} {
 		cluster := state.NewCluster(state.DefaultConfig())
-		cluster.Apply(model.Znode{Path: model.TopicPath("t"), Data: []byte(moving)})
+		cluster.Apply(model.Znode{Path: znode.TopicPath("t"), Data: []byte(moving)})
 		for _, id := range model.Without([]int32{1, 2, 3}, []int32{dead}) {
 			broker := &model.Broker{ID: id, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1"}}}
-			cluster.Apply(model.Znode{Path: model.BrokerIDPath(id), Data: model.EncodeBroker(broker, 5, -1, 1)})
+			cluster.Apply(model.Znode{Path: znode.BrokerIDPath(id), Data: znode.EncodeBroker(broker, 5, -1, 1)})
 		}
 
-		follower := &reassignmentFollower{list: []model.PartitionReassignment{move}}
+		follower := &reassignmentFollower{list: []znode.PartitionReassignment{move}}
 		if got := follower.Poll(cluster, time.Time{}); got.Blocked != wantBlocked {
 			t.Errorf("broker %d is down: got %+v, want blocked = %t", dead, got, wantBlocked)
 		}

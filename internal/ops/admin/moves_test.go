@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests cover the status of reassignments. In testCluster (see cluster_test.go), t-0 has the
@@ -35,7 +35,7 @@ func TestMovesListsRunningReassignments(t *testing.T) {
 
 func TestVerifyMovesReportsStatusOfEachPartition(t *testing.T) {
 	view := clusterOf(testCluster(t0Moving)).View()
-	requested := []model.PartitionReassignment{moveTo("t-0", 2, 3), moveTo("t-1", 2, 3), moveTo("t-2", 1), moveTo("u-0", 1)}
+	requested := []znode.PartitionReassignment{moveTo("t-0", 2, 3), moveTo("t-1", 2, 3), moveTo("t-2", 1), moveTo("u-0", 1)}
 
 	moves, unfinished := VerifyMoves(view, requested)
 
@@ -53,7 +53,7 @@ func TestVerifyMovesReportsStatusOfEachPartition(t *testing.T) {
 func TestStillThrottledNamesTopicWithLeftoverThrottle(t *testing.T) {
 	throttled := znodes{"/config/topics/t": `{"version":1,"config":{"leader.replication.throttled.replicas":"0:1"}}`}
 	cluster := clusterOf(testCluster(throttled))
-	finished, _ := VerifyMoves(cluster.View(), []model.PartitionReassignment{moveTo("t-0", 1, 2), moveTo("u-0", 3)})
+	finished, _ := VerifyMoves(cluster.View(), []znode.PartitionReassignment{moveTo("t-0", 1, 2), moveTo("u-0", 3)})
 
 	if got, want := StillThrottled(finished, cluster), []string{"t"}; !slices.Equal(got, want) {
 		t.Errorf("StillThrottled = %q, want %q", got, want)

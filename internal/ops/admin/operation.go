@@ -14,7 +14,8 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/util/progress"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
 	"kstate/zkwatch"
 )
 
@@ -47,7 +48,7 @@ type Operation struct {
 
 // RunOptions configures Operation.Run.
 type RunOptions struct {
-	Show     func(*model.Plan) error                     // called with the plan before anything else happens
+	Show     func(*command.Plan) error                   // called with the plan before anything else happens
 	DryRun   bool                                        // only show the plan
 	AuditLog string                                      // the path to pass to OpenAudit
 	Ask      func(word string) (typed string, err error) // prompts the operator to type Plan.Asks; nil skips confirmation
@@ -146,7 +147,7 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 }
 
 // confirm prompts the operator, and returns an error unless the plan's confirmation word is typed.
-func confirm(p *model.Plan, prompt func(word string) (string, error)) error {
+func confirm(p *command.Plan, prompt func(word string) (string, error)) error {
 	typed, err := prompt(p.Asks())
 	if err != nil {
 		return err
@@ -261,7 +262,7 @@ func (c *Operation) StatusCommand() string {
 	case len(p.Topics) > 1 || hasLaterBatches:
 		return "kstate topics describe"
 	case slices.Contains(p.effects.erased, p.Topics[0]):
-		return "kstate why topic " + model.QuoteTopic(p.Topics[0])
+		return "kstate why topic " + finding.QuoteTopic(p.Topics[0])
 	}
-	return "kstate topics describe --topic " + model.QuoteTopic(regexp.QuoteMeta(p.Topics[0]))
+	return "kstate topics describe --topic " + finding.QuoteTopic(regexp.QuoteMeta(p.Topics[0]))
 }

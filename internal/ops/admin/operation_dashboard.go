@@ -5,6 +5,8 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // These methods implement observe.Operation. The dashboard shows the result of Plan, calls Write once
@@ -12,7 +14,7 @@ import (
 // is done.
 
 // Plan returns the plan for the operator to confirm.
-func (c *Operation) Plan() *model.Plan { return &c.plan.Plan }
+func (c *Operation) Plan() *command.Plan { return &c.plan.Plan }
 
 // Write rechecks a confirmed plan and then executes it. It returns a message for the operator.
 func (c *Operation) Write() (string, error) {
@@ -32,16 +34,16 @@ func (c *Operation) Write() (string, error) {
 
 // Poll reports the change's progress according to the znodes in s. Once the change has ended, it
 // records that in the audit log.
-func (c *Operation) Poll(s *state.Cluster, now time.Time) (state string, line model.PlanLine, done bool) {
+func (c *Operation) Poll(s *state.Cluster, now time.Time) (state string, line command.PlanLine, done bool) {
 	if c.background != nil {
 		return c.background.poll(now)
 	}
 	if c.follower == nil {
-		return "done", model.PlanLine{At: now.UnixMilli(), Text: "the controller has responded"}, true
+		return "done", command.PlanLine{At: now.UnixMilli(), Text: "the controller has responded"}, true
 	}
 
 	current := c.pollForDashboard(s, now)
-	line = model.PlanLine{At: now.UnixMilli(), Level: model.Info, Text: current.summary()}
+	line = command.PlanLine{At: now.UnixMilli(), Level: model.Info, Text: current.summary()}
 	if current.Result == Open {
 		return current.State, line, false
 	}
@@ -88,8 +90,8 @@ func (c *Operation) noteMarker(s *state.Cluster) {
 	}
 
 	for _, topic := range c.plan.Topics {
-		if marker, exists := s.Znode(model.DeleteTopicPath(topic)); exists {
-			c.isUnwritten = model.IsUnwritten(marker.Path, marker.Stat.Version)
+		if marker, exists := s.Znode(znode.DeleteTopicPath(topic)); exists {
+			c.isUnwritten = znode.IsUnwritten(marker.Path, marker.Stat.Version)
 		}
 	}
 }

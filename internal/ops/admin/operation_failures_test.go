@@ -13,6 +13,8 @@ import (
 	"kstate/internal/kafka/client"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // Operation.Run shows a plan, has it confirmed, checks it again, and carries it out. It records its intent
@@ -31,7 +33,7 @@ func (pausedEngine) Urgent(context.Context) (string, error) { return "broker 2 h
 var errNoTerminal = errors.New("the terminal is closed")
 
 func failToShowPlan(rig *operationRig) {
-	rig.options.Show = func(*model.Plan) error { return errNoTerminal }
+	rig.options.Show = func(*command.Plan) error { return errNoTerminal }
 }
 
 func failToReadConfirmation(rig *operationRig) {
@@ -58,7 +60,7 @@ func denyWrites(rig *operationRig) { rig.rejectWrites(server.NoAuth) }
 
 func loseResponseAndRemoveMarker(rig *operationRig) {
 	rig.loseNextResponse()
-	rig.beforeReconnect(deleteOp(model.DeleteTopicPath("t")))
+	rig.beforeReconnect(deleteOp(znode.DeleteTopicPath("t")))
 }
 
 func closeAuditDuringWrite(rig *operationRig) {
@@ -75,7 +77,7 @@ func closeAuditAndTimeOutAfterWrite(rig *operationRig) {
 
 // The operation deletes topic t, which it does by creating a marker znode.
 func TestRunReportsFailuresAroundWrite(t *testing.T) {
-	marker := model.DeleteTopicPath("t")
+	marker := znode.DeleteTopicPath("t")
 	tests := []struct {
 		name        string
 		injectFault func(rig *operationRig)
@@ -258,8 +260,8 @@ func TestDryRunOfDrainSavesNoOrder(t *testing.T) {
 	if _, err := os.Stat(rig.operation.Plan().OrderFile); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("looking for the order file: got the error %v, want ErrNotExist", err)
 	}
-	rig.checkExists(model.ReassignPartitionsPath, false)
-	rig.checkExists(model.PreferredReplicaElectionPath, false)
+	rig.checkExists(znode.ReassignPartitionsPath, false)
+	rig.checkExists(znode.PreferredReplicaElectionPath, false)
 }
 
 func TestDrainWritesNothingIfOrderCannotBeSaved(t *testing.T) {
@@ -277,8 +279,8 @@ func TestDrainWritesNothingIfOrderCannotBeSaved(t *testing.T) {
 	_, err := batches.run()
 
 	checkError(t, err, "nothing was written because the previous order could not be saved")
-	rig.checkExists(model.ReassignPartitionsPath, false)
-	rig.checkExists(model.PreferredReplicaElectionPath, false)
+	rig.checkExists(znode.ReassignPartitionsPath, false)
+	rig.checkExists(znode.PreferredReplicaElectionPath, false)
 }
 
 func TestWrittenDespiteFailure(t *testing.T) {

@@ -9,6 +9,8 @@ import (
 	"kstate/internal/kafka/client"
 	"kstate/internal/ops/order"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // These methods prepare the operations that may send a request to the controller instead of writing
@@ -28,7 +30,7 @@ func (a *Administrator) ElectListed(s model.Strategy, list []model.TopicPartitio
 }
 
 // MoveLeaders prepares an operation that changes partition leaders (see Planner.MoveLeaders).
-func (a *Administrator) MoveLeaders(c model.MoveLeaders, saveTo string) (*Operation, error) {
+func (a *Administrator) MoveLeaders(c command.MoveLeaders, saveTo string) (*Operation, error) {
 	a.awaitLastBatch()
 	return a.prepareRequest(func(p *Planner) (*Plan, error) { return p.MoveLeaders(c, a.via(), saveTo) })
 }
@@ -142,7 +144,7 @@ func (a *Administrator) awaitLastBatch() {
 		return
 	}
 
-	requests, _ := model.ReadZnodes(a.Conn.Do, "plan", model.ReassignPartitionsPath, model.PreferredReplicaElectionPath)
+	requests, _ := model.ReadZnodes(a.Conn.Do, "plan", znode.ReassignPartitionsPath, znode.PreferredReplicaElectionPath)
 	for _, z := range requests {
 		age := max(time.Since(time.UnixMilli(z.Stat.Ctime)), 0) // ZooKeeper's clock may be ahead
 		if z.Missing || age >= lastBatchWait {

@@ -8,6 +8,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/kafka/client"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // Operation.Run, Operation.Write and each step of a batch run all change the cluster through send. It
@@ -101,6 +102,6 @@ func (a *Administrator) AwaitWrites() {
 }
 
 // recordEnd records the final result of a change in the audit log.
-func (a *Administrator) recordEnd(p *model.Plan, text string) error {
+func (a *Administrator) recordEnd(p *command.Plan, text string) error {
 	return a.Audit.End(p, a.Conn.State().SessionID, text)
 }

@@ -11,6 +11,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -43,7 +45,7 @@ func TestRunRechecksUnlessPlanIsFreshAndUnprompted(t *testing.T) {
 			zk := startServer(t, testCluster())
 			operation := &Operation{
 				admin:     &Administrator{Ctx: t.Context(), Conn: zk.conn, Planner: zk.planner, Audit: zk.audit},
-				plan:      zk.mustPlan(planCreation(model.CreateTopic{Topic: "new", Assignment: [][]int32{{1}}})),
+				plan:      zk.mustPlan(planCreation(command.CreateTopic{Topic: "new", Assignment: [][]int32{{1}}})),
 				plannedAt: tt.plannedAt,
 				planFunc:  failToPlanAgain,
 			}
@@ -57,20 +59,20 @@ func TestRunRechecksUnlessPlanIsFreshAndUnprompted(t *testing.T) {
 				t.Errorf("got the error %v, want a failed recheck: %t", err, tt.wantRecheck)
 			}
 			wantWritten := !tt.wantRecheck
-			zk.checkExists(model.TopicPath("new"), wantWritten)
+			zk.checkExists(znode.TopicPath("new"), wantWritten)
 		})
 	}
 }
 
 func TestRecheckAcceptsHarmlessChange(t *testing.T) {
 	rig := prepareOperation(t, testCluster(), planReassignment(moveTo("u-0", 1)))
-	rig.touch(model.TopicPath("u"))
+	rig.touch(znode.TopicPath("u"))
 
 	if err := rig.run(); err != nil {
 		t.Fatal(err)
 	}
 
-	rig.checkExists(model.ReassignPartitionsPath, true)
+	rig.checkExists(znode.ReassignPartitionsPath, true)
 }
 
 func TestRecheckStopsFailoverThatWouldNowChangeLeader(t *testing.T) {
@@ -165,7 +167,7 @@ func TestPollDoesNotNameBlockersOfDeletion(t *testing.T) {
 	// The deletion of t has been written, and is waiting for broker 1.
 	operation := &Operation{
 		admin:    &Administrator{},
-		plan:     &Plan{Plan: model.Plan{Erases: true}},
+		plan:     &Plan{Plan: command.Plan{Erases: true}},
 		follower: &deletionFollower{topic: "t", czxid: testCzxid},
 	}
 	blocked := clusterOf(testCluster(markedForDeletion("t"), brokerDown(1)))

@@ -6,7 +6,9 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The tallies in this file summarize a plan's replicas for the sentence in Plan.Outcome.
@@ -36,7 +38,7 @@ func (t *replicaTally) text(preposition string) string {
 		return "no replicas"
 	}
 	brokers := state.NameFirstBrokers(slices.Sorted(maps.Keys(t.byBroker)), brokersNamed)
-	return fmt.Sprintf("%s %s %s", model.Plural(t.total, "replica"), preposition, brokers)
+	return fmt.Sprintf("%s %s %s", text.Plural(t.total, "replica"), preposition, brokers)
 }
 
 // largestShare names the broker with the most replicas, as in " (278 of them to broker 2)". It
@@ -59,12 +61,12 @@ func (t *replicaTally) largestShare() string {
 }
 
 // describePartitions returns a phrase such as "2 partitions with 4 replicas on brokers 1, 2 and 3".
-func describePartitions(partitions []model.PartitionAssignment) string {
+func describePartitions(partitions []znode.PartitionAssignment) string {
 	var replicas replicaTally
 	for i := range partitions {
 		replicas.add(partitions[i].Replicas)
 	}
-	return model.Plural(len(partitions), "partition") + " with " + replicas.text("on")
+	return text.Plural(len(partitions), "partition") + " with " + replicas.text("on")
 }
 
 // A moveTally counts the partitions that a plan reassigns and the replicas that it adds and removes.
@@ -86,5 +88,5 @@ func (t *moveTally) add(current model.ReplicaAssignment, target []int32) {
 func (t *moveTally) String() string {
 	copied := t.copied.text("to") + t.copied.largestShare()
 	removed := t.removed.text("from")
-	return fmt.Sprintf("Reassigning %s will copy %s and remove %s.", model.Plural(t.partitions, "partition"), copied, removed)
+	return fmt.Sprintf("Reassigning %s will copy %s and remove %s.", text.Plural(t.partitions, "partition"), copied, removed)
 }

@@ -6,14 +6,16 @@ import (
 
 	"kstate/internal/ops/order"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
-// A Plan extends the model.Plan shown to the operator with the data that kstate needs to execute
+// A Plan extends the command.Plan shown to the operator with the data that kstate needs to execute
 // and follow it. It acts in one of three ways: by the transaction in Writes, by the request in Ask,
 // or by a series of these in batches. A takeover and a dropped step use none of them, because the
 // engine acts by itself.
 type Plan struct {
-	model.Plan
+	command.Plan
 	Topics []string          // the affected topics; nil means all
 	Ask    model.Request     // a request to send to the controller instead of Writes, or nil
 	Watch  []string          // subtrees that the Follower needs in addition to the default ones
@@ -34,7 +36,7 @@ type Plan struct {
 // reassignmentDetails describes the reassignments of a plan.
 type reassignmentDetails struct {
 	partitions        []model.TopicPartition        // the partitions to reassign
-	copies            []model.PartitionReassignment // the replicas that the reassignments add
+	copies            []znode.PartitionReassignment // the replicas that the reassignments add
 	repair            *Repair                       // nil unless kstate chose the new replicas
 	onlyCancels       bool                          // the plan cancels reassignments, and starts none
 	cancelsAllRunning bool                          // the operator has named no partitions; see CancelReassignments
@@ -49,7 +51,7 @@ type electionDetails struct {
 
 	// The replica order before the change is saved, so that the operator can restore it.
 	orderFile     *order.File // nil if it isn't saved
-	previousOrder *model.SavedOrder
+	previousOrder *command.SavedOrder
 }
 
 // Follower returns a new Follower for the change, or nil if there is nothing to follow.
@@ -62,13 +64,13 @@ func (p *Plan) Follower() Follower {
 
 // pass records that a precondition of a finished plan holds.
 func (p *Plan) pass(what, evidence string) {
-	p.Checks = append(p.Checks, model.PlanCheck{What: what, OK: true, Saw: evidence})
+	p.Checks = append(p.Checks, command.PlanCheck{What: what, OK: true, Saw: evidence})
 }
 
 // refuseAndClear records that a precondition of a finished plan doesn't hold. It also removes the
 // plan's actions, so that a refused plan can't be executed by mistake.
 func (p *Plan) refuseAndClear(what, reason string) {
-	p.Checks = append(p.Checks, model.PlanCheck{What: what, OK: false, Saw: reason})
+	p.Checks = append(p.Checks, command.PlanCheck{What: what, OK: false, Saw: reason})
 	p.clearActions()
 }
 
@@ -87,26 +89,26 @@ const maxExpectLines = 1000
 
 // expect adds a line to the plan's expected results.
 func (p *Plan) expect(format string, args ...any) {
-	p.addExpectation(model.Expectation{Text: fmt.Sprintf(format, args...)})
+	p.addExpectation(command.Expectation{Text: fmt.Sprintf(format, args...)})
 }
 
 // expectFor adds the expected result for one partition.
 func (p *Plan) expectFor(tp model.TopicPartition, format string, args ...any) {
-	p.addExpectation(model.ExpectationFor(tp, fmt.Sprintf(format, args...)))
+	p.addExpectation(command.ExpectationFor(tp, fmt.Sprintf(format, args...)))
 }
 
 // addExpectation adds e unless the list is full. Past the limit, a last line says that there are more.
-func (p *Plan) addExpectation(e model.Expectation) {
+func (p *Plan) addExpectation(e command.Expectation) {
 	if len(p.Expect) < maxExpectLines {
 		p.Expect = append(p.Expect, e)
 	} else if len(p.Expect) == maxExpectLines {
-		p.Expect = append(p.Expect, model.Expectation{Kind: model.OmittedExpectation, Text: "and more"})
+		p.Expect = append(p.Expect, command.Expectation{Kind: command.OmittedExpectation, Text: "and more"})
 	}
 }
 
 // hasOp reports whether the plan's transaction has an operation of the given kind on path.
 func hasOp(p *Plan, kind model.OpKind, path string) bool {
-	return slices.ContainsFunc(p.Writes, func(w model.PlannedWrite) bool { return w.Op.Kind == kind && w.Op.Path == path })
+	return slices.ContainsFunc(p.Writes, func(w command.PlannedWrite) bool { return w.Op.Kind == kind && w.Op.Path == path })
 }
 
 // opsOf returns the operations of the plan's transaction, including its version checks.

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kstate/internal/config"
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // These tests check that the planner refuses invalid changes, says why, and leaves nothing to write.
@@ -42,7 +42,7 @@ var t0AddingBroker3 = znodes{
 func TestCreateTopicRefusals(t *testing.T) {
 	withConfig := func(name, value string) PlanFunc {
 		configs := map[string]string{name: value}
-		return planCreation(model.CreateTopic{Topic: "new", Partitions: 1, ReplicationFactor: 1, Config: configs})
+		return planCreation(command.CreateTopic{Topic: "new", Partitions: 1, ReplicationFactor: 1, Config: configs})
 	}
 	runRefusalCases(t, []refusalCase{
 		{
@@ -80,17 +80,17 @@ func TestCreateTopicRefusals(t *testing.T) {
 		},
 		{
 			name:   "too few brokers",
-			change: planCreation(model.CreateTopic{Topic: "new", Partitions: 1, ReplicationFactor: 4}),
+			change: planCreation(command.CreateTopic{Topic: "new", Partitions: 1, ReplicationFactor: 4}),
 			want:   "larger than the number of available brokers (live brokers: 1,2,3)",
 		},
 		{
 			name:   "no partitions",
-			change: planCreation(model.CreateTopic{Topic: "new", ReplicationFactor: 1}),
+			change: planCreation(command.CreateTopic{Topic: "new", ReplicationFactor: 1}),
 			want:   "partitions must be larger than 0",
 		},
 		{
 			name:   "too many partitions",
-			change: planCreation(model.CreateTopic{Topic: "new", Partitions: 1 << 30, ReplicationFactor: 1}),
+			change: planCreation(command.CreateTopic{Topic: "new", Partitions: 1 << 30, ReplicationFactor: 1}),
 			want:   "partitions do not fit into one znode",
 		},
 		{
@@ -110,18 +110,18 @@ func TestCreateTopicRefusals(t *testing.T) {
 		},
 		{
 			name:   "duplicate replica",
-			change: planCreation(model.CreateTopic{Topic: "new", Assignment: [][]int32{{1, 1}}}),
+			change: planCreation(command.CreateTopic{Topic: "new", Assignment: [][]int32{{1, 1}}}),
 			want:   "the same broker twice",
 		},
 		{
 			name:   "replica lists of different lengths",
-			change: planCreation(model.CreateTopic{Topic: "new", Assignment: [][]int32{{1, 2}, {1}}}),
+			change: planCreation(command.CreateTopic{Topic: "new", Assignment: [][]int32{{1, 2}, {1}}}),
 			want:   "all need the same number",
 		},
 		{
 			name:    "replica on a dead broker",
 			cluster: brokerDown(3),
-			change:  planCreation(model.CreateTopic{Topic: "new", Assignment: [][]int32{{3}}}),
+			change:  planCreation(command.CreateTopic{Topic: "new", Assignment: [][]int32{{3}}}),
 			want:    "broker 3 is down or does not exist; choose from 1,2",
 		},
 		{

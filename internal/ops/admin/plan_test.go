@@ -7,7 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // These tests check what the basic kinds of plan write and say. They plan changes (see helpers_test.go) to
@@ -28,7 +28,7 @@ func TestPlanWrites(t *testing.T) {
 		checkEpoch = "check /controller_epoch v4"
 		electT0    = `create /admin/preferred_replica_election {"version":1,"partitions":[{"topic":"t","partition":0}]}`
 	)
-	createOnBroker3 := planCreation(model.CreateTopic{Topic: "new", Assignment: [][]int32{{3}}})
+	createOnBroker3 := planCreation(command.CreateTopic{Topic: "new", Assignment: [][]int32{{3}}})
 
 	tests := []struct {
 		name     string
@@ -39,7 +39,7 @@ func TestPlanWrites(t *testing.T) {
 	}{
 		{
 			name: "create topic",
-			change: planCreation(model.CreateTopic{
+			change: planCreation(command.CreateTopic{
 				Topic:             "new",
 				Partitions:        2,
 				ReplicationFactor: 2,
@@ -243,7 +243,7 @@ func TestPlanExplainsChange(t *testing.T) {
 		{
 			name:   "creation of a name with a period, without a controller",
 			tree:   testCluster(znodes{"/controller": absent}),
-			change: planCreation(model.CreateTopic{Topic: "n.w", Assignment: [][]int32{{3}}}),
+			change: planCreation(command.CreateTopic{Topic: "n.w", Assignment: [][]int32{{3}}}),
 			want: []string{
 				"n.w-0: replicas 3",
 				"topic id: yes, like the other topics",

@@ -12,6 +12,8 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -29,8 +31,8 @@ type Planner struct {
 	planCount   atomic.Uint64   // the number of the latest plan
 
 	// Operation.makePlan sets these before each plan, so that a recheck repeats the first plan's choices.
-	random    io.Reader         // the source of randomID; nil means the system's
-	confirmed *model.LeaderPlan // the confirmed plan during a recheck (see leaders.Cluster)
+	random    io.Reader           // the source of randomID; nil means the system's
+	confirmed *command.LeaderPlan // the confirmed plan during a recheck (see leaders.Cluster)
 
 	// Administrator.queryBrokers sets these before each plan.
 	queried         *state.Cluster                   // the cluster with the brokers' responses; nil if there are none
@@ -72,8 +74,8 @@ func (p *Planner) newDraftAllowingKRaft(title, confirmWord string) *draft {
 	plan.Context = p.Settings.Context
 
 	d := &draft{planner: p, plan: plan}
-	if z := d.get(model.ClusterIDPath); !z.Missing {
-		if id, err := model.DecodeClusterID(z.Path, z.Data); err == nil {
+	if z := d.get(znode.ClusterIDPath); !z.Missing {
+		if id, err := znode.DecodeClusterID(z.Path, z.Data); err == nil {
 			plan.ClusterID = id
 		} else {
 			d.warn("the cluster's id is unknown: %v", err)

@@ -8,7 +8,10 @@ import (
 	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // The preflight tests a plan before the operator sees it. It copies the affected part of the cluster
@@ -186,10 +189,10 @@ func refuseHarm(p *Plan, diff *whatif.Difference) {
 	}
 
 	_, sendsReassignment := p.Ask.(*model.AlterPartitionReassignments)
-	reassigns := sendsReassignment || hasOp(p, model.OpCreate, model.ReassignPartitionsPath)
+	reassigns := sendsReassignment || hasOp(p, model.OpCreate, znode.ReassignPartitionsPath)
 	if reassigns && len(diff.Offline) > 0 {
 		p.refuseAndClear("each partition keeps a leader",
-			"the only in-sync replica would be removed from "+model.FirstOf(diff.Offline, namesShown, ", "))
+			"the only in-sync replica would be removed from "+text.FirstOf(diff.Offline, namesShown, ", "))
 	}
 }
 
@@ -201,11 +204,11 @@ func (p *Plan) setRisk(diff *whatif.Difference, disputed []model.TopicPartition)
 	mayLoseInElection := len(diff.Lost) > 0 || len(diff.Guessed) > 0
 	switch {
 	case mayLoseInElection || len(deletedTopics) > 0:
-		p.Risk = model.MayLoseData
+		p.Risk = command.MayLoseData
 	case disputed != nil:
-		p.warnOf(lossOfService, warnDisputed, model.FirstOf(disputed, namesShown, ", "))
-	case p.Risk == model.Untested:
-		p.Risk = model.NoDataLoss
+		p.warnOf(lossOfService, warnDisputed, text.FirstOf(disputed, namesShown, ", "))
+	case p.Risk == command.Untested:
+		p.Risk = command.NoDataLoss
 	}
 }
 

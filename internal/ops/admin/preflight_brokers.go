@@ -7,7 +7,9 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These parts of the preflight depend on the brokers rather than on the controller: how fast they
@@ -21,7 +23,7 @@ func warnOfCopying(p *Plan, s *state.Cluster) {
 	if len(found.throttled) > 0 {
 		rest = "the other data"
 		p.warn("an existing throttle will limit replication for %s: %s. Use kafka-configs to change it",
-			model.FirstOf(found.throttled, maxListed, ", "), found.firstLimit)
+			text.FirstOf(found.throttled, maxListed, ", "), found.firstLimit)
 	}
 	if found.missing != nil {
 		p.warnOf(sideEffect, "kstate can't tell whether a throttle will limit how fast %s is copied: %s",
@@ -38,7 +40,7 @@ type throttleFindings struct {
 	missing    *state.MissingFacts    // the first reason why kstate can't tell for another partition, or nil
 }
 
-func findThrottles(copies []model.PartitionReassignment, s *state.Cluster) (found throttleFindings) {
+func findThrottles(copies []znode.PartitionReassignment, s *state.Cluster) (found throttleFindings) {
 	checker := rules.OfCluster(s)
 	for _, move := range copies {
 		if limit := checker.Throttle(move.TopicPartition, move.Replicas); limit != "" {
@@ -96,7 +98,7 @@ func warnOfLaggingReplicas(p *Plan, after *model.View) (delayed map[string]bool)
 	if len(partitions) > 0 {
 		slices.Sort(brokers)
 		p.warn("the reassignment of %s will wait for the out-of-sync replicas on %s",
-			model.FirstOf(partitions, maxListed, ", "), state.NameBrokers(slices.Compact(brokers)))
+			text.FirstOf(partitions, maxListed, ", "), state.NameBrokers(slices.Compact(brokers)))
 	}
 	return delayed
 }

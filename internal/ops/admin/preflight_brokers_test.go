@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // A plan must take into account the problems that kstate audit would find, including those that only
@@ -94,7 +95,7 @@ func TestPreflightKeepsLeadershipOffBrokerThatRejectsQueries(t *testing.T) {
 		{
 			name:     "new topic",
 			snap:     snap,
-			change:   planCreation(model.CreateTopic{Topic: "new", Assignment: [][]int32{{3, 1}}}),
+			change:   planCreation(command.CreateTopic{Topic: "new", Assignment: [][]int32{{3, 1}}}),
 			want:     "broker 3 must not become the leader",
 			unwanted: "no data loss",
 		},

@@ -8,7 +8,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // These parts of the preflight make sure that the cluster can still get a controller. A blocker is a
@@ -43,7 +43,7 @@ func checkNewController(ctx context.Context, p *Plan, s decodedSnapshot) error {
 		return nil
 	}
 
-	p.Risk = model.MayLoseData
+	p.Risk = command.MayLoseData
 	for _, text := range damage[:min(len(damage), namesShown)] {
 		p.warnOf(lossOfRecords, "%s", text)
 	}

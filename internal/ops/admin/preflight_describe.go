@@ -5,7 +5,11 @@ import (
 
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // namesShown is how many names or findings a warning lists before it counts the rest.
@@ -16,7 +20,7 @@ const namesShown = 12
 func describeTrial(p *Plan, diff *whatif.Difference, before, after decodedSnapshot) {
 	describeLosses(p, diff)
 	if len(diff.Guessed) > 0 {
-		p.warnOf(lossOfRecords, warnLossIfOutOfSync, model.FirstOf(diff.Guessed, namesShown, ", "))
+		p.warnOf(lossOfRecords, warnLossIfOutOfSync, text.FirstOf(diff.Guessed, namesShown, ", "))
 	}
 	describeErasedTopics(p, diff, before)
 
@@ -25,12 +29,12 @@ func describeTrial(p *Plan, diff *whatif.Difference, before, after decodedSnapsh
 		ignored = append(ignored, r.TopicPartition)
 	}
 	if len(ignored) > 0 {
-		p.warnOf(lossOfService, warnBrokersIgnoreController, model.FirstOf(slices.Compact(ignored), namesShown, ", "))
+		p.warnOf(lossOfService, warnBrokersIgnoreController, text.FirstOf(slices.Compact(ignored), namesShown, ", "))
 	}
 
 	if len(diff.Online) > 0 {
-		text := "these partitions get a leader: " + model.FirstOf(diff.Online, namesShown, ", ")
-		p.Expect = append(p.Expect, model.Expectation{Kind: model.OnlineExpectation, Text: text})
+		text := "these partitions get a leader: " + text.FirstOf(diff.Online, namesShown, ", ")
+		p.Expect = append(p.Expect, command.Expectation{Kind: command.OnlineExpectation, Text: text})
 		if !before.snap.Brokers.Informative() {
 			p.Notes = append(p.Notes, "a partition will stay offline if its log directory has failed (pass --ask-brokers)")
 		}
@@ -47,7 +51,7 @@ func describeLosses(p *Plan, diff *whatif.Difference) {
 		return
 	}
 
-	lost := model.FirstOf(diff.Lost, namesShown, ", ")
+	lost := text.FirstOf(diff.Lost, namesShown, ", ")
 	condition := whatif.Condition(diff.Losses)
 	switch {
 	case condition != "":
@@ -65,7 +69,7 @@ func describeErasedTopics(p *Plan, diff *whatif.Difference, before decodedSnapsh
 	for _, topic := range diff.Erased {
 		getsStuck := !slices.Contains(diff.Gone, topic)
 		if getsStuck {
-			p.Expect = append(p.Expect, model.Expectation{Text: describeLogDeletion(before.cluster, topic)})
+			p.Expect = append(p.Expect, command.Expectation{Text: describeLogDeletion(before.cluster, topic)})
 		}
 
 		if consequence := rules.IfDeleted(topic); consequence != "" {
@@ -80,10 +84,10 @@ func describeErasedTopics(p *Plan, diff *whatif.Difference, before decodedSnapsh
 // if the plan itself requests the deletion.
 func describeCompletedDeletions(p *Plan, topics []string) {
 	for _, topic := range topics {
-		marker := model.DeleteTopicPath(topic)
+		marker := znode.DeleteTopicPath(topic)
 		switch {
 		case hasOp(p, model.OpCreate, marker):
-			p.Expect = append(p.Expect, model.Expectation{Text: "nothing is blocking the deletion"})
+			p.Expect = append(p.Expect, command.Expectation{Text: "nothing is blocking the deletion"})
 		case hasOp(p, model.OpDelete, marker):
 			p.warnOf(lossOfRecords, warnMayFinishFirst, topic)
 		case p.wouldDeleteWithoutDrop(topic):
@@ -99,7 +103,7 @@ func describeCompletedDeletions(p *Plan, topics []string) {
 // partition name.
 func warnOfNewFindings(p *Plan, diff *whatif.Difference, before, after decodedSnapshot, delayed map[string]bool) {
 	described := setOf(whatif.Names(slices.Concat(diff.Lost, diff.Online)))
-	isIrrelevant := func(f model.Finding) bool {
+	isIrrelevant := func(f finding.Finding) bool {
 		kind := f.Kind
 		if kind == rules.ControllerNotRegistered {
 			return true // the simulated controller is not a broker

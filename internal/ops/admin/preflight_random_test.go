@@ -10,6 +10,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // A plan must never look safer because kstate knows less. This test plans several kinds of change for the
@@ -48,7 +49,7 @@ func TestPlanWithLessKnowledgePromisesNoMore(t *testing.T) {
 
 // checkHoldsWithUncleanElection checks that a promise of no data loss doesn't rest on the default of
 // unclean.leader.election.enable, unless that config is known.
-func checkHoldsWithUncleanElection(t *testing.T, snap *state.Snapshot, change PlanFunc, baseline *model.Plan) {
+func checkHoldsWithUncleanElection(t *testing.T, snap *state.Snapshot, change PlanFunc, baseline *command.Plan) {
 	t.Helper()
 	plan, err := prepare(t, withUncleanElection(snap, "true"), change)
 	_, isKnown := snap.Config.Settings.Lookup(model.UncleanSetting)
@@ -56,7 +57,7 @@ func checkHoldsWithUncleanElection(t *testing.T, snap *state.Snapshot, change Pl
 		return
 	}
 
-	if baseline.Risk == model.NoDataLoss && plan.Risk != model.NoDataLoss {
+	if baseline.Risk == command.NoDataLoss && plan.Risk != command.NoDataLoss {
 		t.Errorf("%s: promises no data loss, but the risk with unclean elections is %q", baseline.What, plan.Risk)
 	}
 }
@@ -64,7 +65,7 @@ func checkHoldsWithUncleanElection(t *testing.T, snap *state.Snapshot, change Pl
 // checkNoSaferWithUnreadableZnode plans the change again with path unreadable. Planning may fail for
 // lack of information. Otherwise the plan must be refused exactly if the baseline is, and may promise
 // no data loss only if the baseline does.
-func checkNoSaferWithUnreadableZnode(t *testing.T, snap *state.Snapshot, path string, change PlanFunc, baseline *model.Plan) {
+func checkNoSaferWithUnreadableZnode(t *testing.T, snap *state.Snapshot, path string, change PlanFunc, baseline *command.Plan) {
 	t.Helper()
 	partial := snap.Fork()
 	partial.Znodes.Remove(path)
@@ -80,7 +81,7 @@ func checkNoSaferWithUnreadableZnode(t *testing.T, snap *state.Snapshot, path st
 	}
 
 	refusalDiffers := (plan.Refused() == "") != (baseline.Refused() == "")
-	looksSafer := plan.Risk == model.NoDataLoss && baseline.Risk != model.NoDataLoss
+	looksSafer := plan.Risk == command.NoDataLoss && baseline.Risk != command.NoDataLoss
 	if refusalDiffers || looksSafer {
 		t.Errorf("without %s, got\n%v\nbut with it\n%v", path, plan.Summary(), baseline.Summary())
 	}

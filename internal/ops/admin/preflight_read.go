@@ -6,6 +6,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // readAffected reads the part of the cluster that the preflight copies. That is the plan's own
@@ -13,7 +14,7 @@ import (
 // For a plan without topics, it is the whole cluster.
 func (a *Administrator) readAffected(p *Plan) (*state.Snapshot, error) {
 	requests, err := model.ReadZnodes(a.Planner.Source.Do, "preflight",
-		model.ReassignPartitionsPath, model.PreferredReplicaElectionPath)
+		znode.ReassignPartitionsPath, znode.PreferredReplicaElectionPath)
 	if err != nil {
 		return nil, source.Unknown(err)
 	}
@@ -53,7 +54,7 @@ func checkStable(p *Plan, s *state.Cluster) error {
 
 	if p.startsControllerTerm() {
 		// A new controller leaves a partition alone if it has a leader.
-		unstable = unstable.Only(func(ref model.ZnodeRef) bool {
+		unstable = unstable.Only(func(ref znode.ZnodeRef) bool {
 			t := s.View().Topic(ref.Topic)
 			return t != nil && !s.View().IsQueued(ref.Topic) && t.PartitionCounts[model.OfflinePartition] > 0
 		})
@@ -63,7 +64,7 @@ func checkStable(p *Plan, s *state.Cluster) error {
 		}
 	} else {
 		topics := setOf(p.Topics)
-		unstable = unstable.Only(func(ref model.ZnodeRef) bool { return len(topics) == 0 || topics[ref.Topic] })
+		unstable = unstable.Only(func(ref znode.ZnodeRef) bool { return len(topics) == 0 || topics[ref.Topic] })
 	}
 
 	if unstable == nil {

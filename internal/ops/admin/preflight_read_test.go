@@ -8,6 +8,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/placement"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The preflight simulates a plan on a copy of the relevant part of the cluster. These tests cover what
@@ -23,13 +24,13 @@ func TestPreflightNeedsOnlyRelevantZnodesToBeStable(t *testing.T) {
 	}{
 		{
 			name:         "partition of the plan's topic",
-			unstablePath: model.TopicPartitionPath(model.TP("t", 0)),
+			unstablePath: znode.TopicPartitionPath(model.TP("t", 0)),
 			planTopics:   []string{"t"},
 			wantErr:      true,
 		},
-		{name: "topic in a plan for all topics", unstablePath: model.TopicPath("t"), wantErr: true},
-		{name: "broker list", unstablePath: model.BrokerIDsPath, planTopics: []string{"t"}, wantErr: true},
-		{name: "another topic", unstablePath: model.TopicPath("u"), planTopics: []string{"t"}, wantErr: false},
+		{name: "topic in a plan for all topics", unstablePath: znode.TopicPath("t"), wantErr: true},
+		{name: "broker list", unstablePath: znode.BrokerIDsPath, planTopics: []string{"t"}, wantErr: true},
+		{name: "another topic", unstablePath: znode.TopicPath("u"), planTopics: []string{"t"}, wantErr: false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -49,7 +50,7 @@ func TestPreflightNeedsOnlyRelevantZnodesToBeStable(t *testing.T) {
 // Brokers that come and go may be the very reason why the operator wants kstate to take over as the controller.
 func TestTakeoverToleratesUnstableBrokerList(t *testing.T) {
 	snap := state.NewSnapshot("")
-	snap.UnstablePaths = state.UnstablePaths{model.BrokerIDsPath}
+	snap.UnstablePaths = state.UnstablePaths{znode.BrokerIDsPath}
 	takeover := &Plan{failover: failoverDetails{kind: engineTakeover}}
 
 	if err := checkStable(takeover, state.ClusterOf(snap)); err != nil {
@@ -59,7 +60,7 @@ func TestTakeoverToleratesUnstableBrokerList(t *testing.T) {
 
 // A new controller leaves partitions with a leader alone, so only offline topics matter.
 func TestFailoverNeedsOfflineTopicsToBeStable(t *testing.T) {
-	onlineTopic, offlineTopic := model.TopicPath("t"), model.TopicPath("u")
+	onlineTopic, offlineTopic := znode.TopicPath("t"), znode.TopicPath("u")
 	tests := []struct {
 		name         string
 		unstable     state.UnstablePaths
@@ -69,7 +70,7 @@ func TestFailoverNeedsOfflineTopicsToBeStable(t *testing.T) {
 		{name: "offline topic", unstable: state.UnstablePaths{offlineTopic}, wantTryAgain: true},
 		{
 			name:         "broker list and offline topic",
-			unstable:     state.UnstablePaths{model.BrokerIDsPath, offlineTopic},
+			unstable:     state.UnstablePaths{znode.BrokerIDsPath, offlineTopic},
 			wantTryAgain: true,
 		},
 	}
@@ -90,7 +91,7 @@ func TestFailoverNeedsOfflineTopicsToBeStable(t *testing.T) {
 
 func TestPreflightCopyIncludesTopicsOfPendingRequests(t *testing.T) {
 	const requestForU = `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[1]}]}`
-	for _, path := range []string{model.ReassignPartitionsPath, model.PreferredReplicaElectionPath} {
+	for _, path := range []string{znode.ReassignPartitionsPath, znode.PreferredReplicaElectionPath} {
 		admin := newOfflineAdmin(t, testCluster(znodes{path: requestForU}).Snapshot())
 
 		copied, err := admin.readAffected(&Plan{Topics: []string{"t"}})
@@ -98,7 +99,7 @@ func TestPreflightCopyIncludesTopicsOfPendingRequests(t *testing.T) {
 			t.Fatalf("with %s: %v", path, err)
 		}
 
-		if copied.Znodes.Find(model.TopicPath("u")) == nil {
+		if copied.Znodes.Find(znode.TopicPath("u")) == nil {
 			t.Errorf("with %s: the copy lacks topic u", path)
 		}
 	}
@@ -121,8 +122,8 @@ func TestPreflightSampleIncludesUnusualPartitions(t *testing.T) {
 			controllerEpoch = futureEpoch // the controller refuses to change this partition
 		}
 		tp := model.TP(fmt.Sprintf("m%03d", i), 0)
-		topics[model.TopicPath(tp.Topic)] = `{"version":2,"partitions":{"0":[1,2]}}`
-		topics[model.TopicPartitionStatePath(tp)] = fmt.Sprintf(stateFormat, controllerEpoch)
+		topics[znode.TopicPath(tp.Topic)] = `{"version":2,"partitions":{"0":[1,2]}}`
+		topics[znode.TopicPartitionStatePath(tp)] = fmt.Sprintf(stateFormat, controllerEpoch)
 	}
 
 	plan := mustPrepare(t, testCluster(topics).Snapshot(), planDrain(1, byZnode))

@@ -6,6 +6,7 @@ import (
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The preflight tests a plan on a simulated copy of the cluster. This file turns a plan into the writes
@@ -25,22 +26,22 @@ func (p *Plan) simulationSteps() []simulationStep {
 		return []simulationStep{{writes: opsOf(p), request: p.Ask}}
 	}
 
-	var reorders []model.PartitionReassignment
+	var reorders []znode.PartitionReassignment
 	for _, c := range b.simulated {
 		if c.Reorders() {
-			reorders = append(reorders, model.PartitionReassignment{TopicPartition: c.TopicPartition, Replicas: c.To})
+			reorders = append(reorders, znode.PartitionReassignment{TopicPartition: c.TopicPartition, Replicas: c.To})
 		}
 	}
 
 	var steps []simulationStep
 	if len(reorders) > 0 {
-		data := model.EncodeReassignPartitions(reorders)
-		steps = append(steps, b.stepFor(leaders.ReorderRequest(reorders), model.ReassignPartitionsPath, data))
+		data := znode.EncodeReassignPartitions(reorders)
+		steps = append(steps, b.stepFor(leaders.ReorderRequest(reorders), znode.ReassignPartitionsPath, data))
 	}
 	for _, strategy := range leaders.Elections {
 		if partitions := partitionsToElect(b.simulated, strategy); len(partitions) > 0 {
-			data := model.EncodePreferredReplicaElection(partitions)
-			steps = append(steps, b.stepFor(electionRequest(strategy, partitions), model.PreferredReplicaElectionPath, data))
+			data := znode.EncodePreferredReplicaElection(partitions)
+			steps = append(steps, b.stepFor(electionRequest(strategy, partitions), znode.PreferredReplicaElectionPath, data))
 		}
 	}
 	return steps

@@ -8,6 +8,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/ops/admin"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // An election request may name a partition that has no state znode. The current controller survives
@@ -20,7 +22,7 @@ func TestPreflightRefusesWriteThatStopsNextController(t *testing.T) {
 	}
 	znodes := []string{
 		ephemeralZnode("/controller", `{"version":1,"brokerid":1,"timestamp":"1"}`),
-		ephemeralZnode("/brokers/ids/1", string(model.EncodeBroker(broker, 5, -1, 1))),
+		ephemeralZnode("/brokers/ids/1", string(znode.EncodeBroker(broker, 5, -1, 1))),
 		persistentZnode("/controller_epoch", "1"),
 		`{"path":"/admin/delete_topics"}`,
 	}
@@ -32,8 +34,8 @@ func TestPreflightRefusesWriteThatStopsNextController(t *testing.T) {
 		topic := fmt.Sprintf("t%03d", i)
 		topics = append(topics, topic)
 		znodes = append(znodes,
-			persistentZnode(model.TopicPath(topic), `{"version":1,"partitions":{"0":[1]}}`),
-			persistentZnode(model.TopicPartitionStatePath(model.TP(topic, 0)), healthyState))
+			persistentZnode(znode.TopicPath(topic), `{"version":1,"partitions":{"0":[1]}}`),
+			persistentZnode(znode.TopicPartitionStatePath(model.TP(topic, 0)), healthyState))
 	}
 	topics = append(topics, "z-later")
 	znodes = append(znodes, persistentZnode("/brokers/topics/z-later", `{"version":1,"partitions":{"0":[3]}}`))
@@ -66,10 +68,10 @@ func uncheckedElection(topics []string) *admin.Plan {
 	}
 	request := model.Op{
 		Kind: model.OpCreate,
-		Path: model.PreferredReplicaElectionPath,
-		Data: model.EncodePreferredReplicaElection(partitions),
+		Path: znode.PreferredReplicaElectionPath,
+		Data: znode.EncodePreferredReplicaElection(partitions),
 	}
-	return &admin.Plan{Plan: model.Plan{Writes: []model.PlannedWrite{{Op: request}}}, Topics: topics}
+	return &admin.Plan{Plan: command.Plan{Writes: []command.PlannedWrite{{Op: request}}}, Topics: topics}
 }
 
 // persistentZnode and ephemeralZnode return entries of a snapshot file.

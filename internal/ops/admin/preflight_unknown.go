@@ -7,7 +7,9 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // simulateUnknownSettings runs the trials of a plan. ZooKeeper doesn't show all the settings that a
@@ -71,14 +73,14 @@ func (p *Plan) addAssumption(a state.Assumption, ifWrong *Plan) {
 
 	p.Assumed = append(p.Assumed, a.String())
 	switch {
-	case p.Risk == model.NoDataLoss:
-		p.Risk = model.NoDataLossAssumed
-	case p.Risk == model.Untested && ifWrong.Risk == model.MayLoseData:
-		p.Risk = model.MayLoseData // one trial has shown a loss, and none has shown that the plan is safe
+	case p.Risk == command.NoDataLoss:
+		p.Risk = command.NoDataLossAssumed
+	case p.Risk == command.Untested && ifWrong.Risk == command.MayLoseData:
+		p.Risk = command.MayLoseData // one trial has shown a loss, and none has shown that the plan is safe
 	}
 	if len(alsoLost) > 0 {
 		p.effects.atRisk = append(p.effects.atRisk, alsoLost...)
 		p.warnOf(lossOfRecords, "unless %s is %s, records will be LOST from %s",
-			a.Setting, a.Value, model.FirstOf(alsoLost, namesShown, ", "))
+			a.Setting, a.Value, text.FirstOf(alsoLost, namesShown, ", "))
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // ZooKeeper doesn't show broker configs such as unclean.leader.election.enable. The preflight, which
@@ -28,32 +29,32 @@ func TestFailoverNamesAssumptionOnlyIfItMatters(t *testing.T) {
 	tests := []struct {
 		name           string
 		snap           *state.Snapshot
-		wantRisk       model.Risk
+		wantRisk       command.Risk
 		wantAssumption bool
 		wantYConfirms  bool // a plain "y" confirms the plan
 	}{
 		{
 			name:          "all partitions are online",
 			snap:          online,
-			wantRisk:      model.NoDataLoss,
+			wantRisk:      command.NoDataLoss,
 			wantYConfirms: true,
 		},
 		{
 			name:           "t-1 is offline, and unclean elections may be enabled",
 			snap:           offline,
-			wantRisk:       model.NoDataLossAssumed,
+			wantRisk:       command.NoDataLossAssumed,
 			wantAssumption: true,
 		},
 		{
 			name:          "t-1 is offline, and unclean elections are disabled",
 			snap:          withUncleanElection(offline, "false"),
-			wantRisk:      model.NoDataLoss,
+			wantRisk:      command.NoDataLoss,
 			wantYConfirms: true,
 		},
 		{
 			name:     "t-1 is offline, and unclean elections are enabled",
 			snap:     withUncleanElection(offline, "true"),
-			wantRisk: model.MayLoseData,
+			wantRisk: command.MayLoseData,
 		},
 	}
 	for _, tt := range tests {
@@ -118,17 +119,17 @@ func TestAssumptionIsAddedIfBeingWrongDoesMoreHarm(t *testing.T) {
 	assumption := state.Assumption{Setting: model.UncleanSetting, Value: "false", Missing: &state.MissingFacts{}}
 	tests := []struct {
 		name           string
-		riskIfRight    model.Risk // if the assumption is wrong, the risk is always MayLoseData
+		riskIfRight    command.Risk // if the assumption is wrong, the risk is always MayLoseData
 		lostIfWrong    []model.TopicPartition
 		wantAssumption bool
 		wantAtRisk     []model.TopicPartition
 		wantWarnings   int
 	}{
-		{name: "no difference", riskIfRight: model.MayLoseData, wantAssumption: false},
-		{name: "higher risk", riskIfRight: model.NoDataLoss, wantAssumption: true},
+		{name: "no difference", riskIfRight: command.MayLoseData, wantAssumption: false},
+		{name: "higher risk", riskIfRight: command.NoDataLoss, wantAssumption: true},
 		{
 			name:           "further losses",
-			riskIfRight:    model.MayLoseData,
+			riskIfRight:    command.MayLoseData,
 			lostIfWrong:    []model.TopicPartition{model.TP("t", 0)},
 			wantAssumption: true,
 			wantAtRisk:     []model.TopicPartition{model.TP("t", 0)},
@@ -137,8 +138,8 @@ func TestAssumptionIsAddedIfBeingWrongDoesMoreHarm(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			plan := &Plan{Plan: model.Plan{Risk: tt.riskIfRight}}
-			ifWrong := &Plan{Plan: model.Plan{Risk: model.MayLoseData}, effects: effects{lost: tt.lostIfWrong}}
+			plan := &Plan{Plan: command.Plan{Risk: tt.riskIfRight}}
+			ifWrong := &Plan{Plan: command.Plan{Risk: command.MayLoseData}, effects: effects{lost: tt.lostIfWrong}}
 
 			plan.addAssumption(assumption, ifWrong)
 
@@ -158,9 +159,9 @@ func TestAssumptionIsAddedIfBeingWrongDoesMoreHarm(t *testing.T) {
 // The brokers may dispute a partition, which leaves a plan untested. That must not hide a loss.
 func TestUntestedPlanMayLoseDataIfAssumptionIsWrong(t *testing.T) {
 	assumption := state.Assumption{Setting: model.UncleanSetting, Value: "false", Missing: &state.MissingFacts{}}
-	plan := &Plan{Plan: model.Plan{Risk: model.Untested}}
+	plan := &Plan{Plan: command.Plan{Risk: command.Untested}}
 
-	plan.addAssumption(assumption, &Plan{Plan: model.Plan{Risk: model.MayLoseData}})
+	plan.addAssumption(assumption, &Plan{Plan: command.Plan{Risk: command.MayLoseData}})
 
-	checkRisk(t, plan.Risk, model.MayLoseData)
+	checkRisk(t, plan.Risk, command.MayLoseData)
 }

@@ -8,6 +8,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // The preflight simulates a plan on a copy of the cluster. These tests cover what it concludes: a
@@ -24,13 +26,13 @@ var (
 // planUnchecked plans a write without any of the planner's checks, so that only the preflight can refuse it.
 func planUnchecked(op model.Op) PlanFunc {
 	return func(*Planner) (*Plan, error) {
-		return &Plan{Plan: model.Plan{Writes: []model.PlannedWrite{{Op: op}}}, effects: newEffects()}, nil
+		return &Plan{Plan: command.Plan{Writes: []command.PlannedWrite{{Op: op}}}, effects: newEffects()}, nil
 	}
 }
 
-func planUncheckedReassignment(move model.PartitionReassignment) PlanFunc {
-	data := model.EncodeReassignPartitions([]model.PartitionReassignment{move})
-	return planUnchecked(model.Op{Kind: model.OpCreate, Path: model.ReassignPartitionsPath, Data: data})
+func planUncheckedReassignment(move znode.PartitionReassignment) PlanFunc {
+	data := znode.EncodeReassignPartitions([]znode.PartitionReassignment{move})
+	return planUnchecked(model.Op{Kind: model.OpCreate, Path: znode.ReassignPartitionsPath, Data: data})
 }
 
 func TestPreflightVerdictAppearsInSummary(t *testing.T) {
@@ -54,7 +56,7 @@ func TestPreflightVerdictAppearsInSummary(t *testing.T) {
 		},
 		{
 			name:   "drain while a reassignment is pending",
-			tree:   testCluster(znodes{model.ReassignPartitionsPath: `{"version":1,"partitions":[]}`}),
+			tree:   testCluster(znodes{znode.ReassignPartitionsPath: `{"version":1,"partitions":[]}`}),
 			change: planDrain(2, byZnode),
 			want:   "has not finished the last reassignment",
 		},
@@ -98,7 +100,7 @@ func TestPreflightStopsAtFirstRefusal(t *testing.T) {
 		{
 			name:   "failover before the write",
 			tree:   testCluster(malformedBrokerID),
-			change: planUnchecked(model.Op{Kind: model.OpDelete, Path: model.ControllerPath, Version: model.AnyVersion}),
+			change: planUnchecked(model.Op{Kind: model.OpDelete, Path: znode.ControllerPath, Version: model.AnyVersion}),
 			want:   "no other broker can become the controller",
 		},
 		{
@@ -125,7 +127,7 @@ func TestPreflightStopsAtFirstRefusal(t *testing.T) {
 			plan := mustPrepare(t, tt.tree.Snapshot(), tt.change)
 
 			checkContains(t, "refusal", plan.Refused(), tt.want)
-			checkRisk(t, plan.Risk, model.Untested)
+			checkRisk(t, plan.Risk, command.Untested)
 			if len(plan.Checks) != 1 {
 				t.Errorf("got the checks %+v, want only the failed one", plan.Checks)
 			}
@@ -139,7 +141,7 @@ func TestPreflightStopsAtFirstRefusal(t *testing.T) {
 func TestRefuseHarm(t *testing.T) {
 	t0Offline := whatif.Difference{Offline: []model.TopicPartition{model.TP("t", 0)}}
 	planThatCreates := func(path string) *Plan {
-		return &Plan{Plan: model.Plan{Writes: []model.PlannedWrite{{Op: model.Op{Kind: model.OpCreate, Path: path}}}}}
+		return &Plan{Plan: command.Plan{Writes: []command.PlannedWrite{{Op: model.Op{Kind: model.OpCreate, Path: path}}}}}
 	}
 	tests := []struct {
 		name        string
@@ -148,9 +150,9 @@ func TestRefuseHarm(t *testing.T) {
 		wantRefused bool
 	}{
 		{"no controller is left", &Plan{}, whatif.Difference{NoController: errors.New("it fails")}, true},
-		{"reassignment by znode takes a partition offline", planThatCreates(model.ReassignPartitionsPath), t0Offline, true},
+		{"reassignment by znode takes a partition offline", planThatCreates(znode.ReassignPartitionsPath), t0Offline, true},
 		{"reassignment by request takes a partition offline", &Plan{Ask: &model.AlterPartitionReassignments{}}, t0Offline, true},
-		{"deletion takes a partition offline", planThatCreates(model.DeleteTopicPath("t")), t0Offline, false},
+		{"deletion takes a partition offline", planThatCreates(znode.DeleteTopicPath("t")), t0Offline, false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -168,50 +170,50 @@ func TestSimulatedHarmSetsRiskAndWarning(t *testing.T) {
 	tests := []struct {
 		name        string
 		diff        whatif.Difference
-		wantRisk    model.Risk
+		wantRisk    command.Risk
 		wantWarning string
 	}{
 		{
 			name:        "lost records",
 			diff:        whatif.Difference{Lost: []model.TopicPartition{t0}},
-			wantRisk:    model.MayLoseData,
+			wantRisk:    command.MayLoseData,
 			wantWarning: "records will be LOST: t-0",
 		},
 		{
 			name:        "guessed leader",
 			diff:        whatif.Difference{Guessed: []model.TopicPartition{t0}},
-			wantRisk:    model.MayLoseData,
+			wantRisk:    command.MayLoseData,
 			wantWarning: "LOST if any of a partition's replicas was not in sync",
 		},
 		{
 			name:        "erased logs",
 			diff:        whatif.Difference{Erased: []string{model.GroupMetadataTopic}},
-			wantRisk:    model.MayLoseData,
+			wantRisk:    command.MayLoseData,
 			wantWarning: "the deletion of __consumer_offsets will continue",
 		},
 		{
 			name:        "another deletion finishes",
 			diff:        whatif.Difference{Gone: []string{"t"}},
-			wantRisk:    model.MayLoseData,
+			wantRisk:    command.MayLoseData,
 			wantWarning: "a blocked deletion will resume",
 		},
 		{
 			name:        "cancelled deletion finishes",
 			diff:        whatif.Difference{Gone: []string{"u"}},
-			wantRisk:    model.MayLoseData,
+			wantRisk:    command.MayLoseData,
 			wantWarning: "it may finish before you cancel it",
 		},
 		{
 			name:        "replica ignores the controller",
 			diff:        whatif.Difference{Rejecting: []whatif.RejectingReplica{{Replica: model.Replica{TopicPartition: t0}}}},
-			wantRisk:    model.NoDataLoss,
+			wantRisk:    command.NoDataLoss,
 			wantWarning: "will ignore the controller for t-0",
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			plan := &Plan{}
-			plan.Writes = []model.PlannedWrite{{Op: model.Op{Kind: model.OpDelete, Path: model.DeleteTopicPath("u")}}}
+			plan.Writes = []command.PlannedWrite{{Op: model.Op{Kind: model.OpDelete, Path: znode.DeleteTopicPath("u")}}}
 
 			describeTrial(plan, &tt.diff, cluster, cluster)
 			plan.setRisk(&tt.diff, nil)
@@ -223,9 +225,9 @@ func TestSimulatedHarmSetsRiskAndWarning(t *testing.T) {
 }
 
 func TestHarmlessSimulationDoesNotLowerRisk(t *testing.T) {
-	plan := &Plan{Plan: model.Plan{Risk: model.MayLoseData}}
+	plan := &Plan{Plan: command.Plan{Risk: command.MayLoseData}}
 
 	plan.setRisk(&whatif.Difference{}, nil)
 
-	checkRisk(t, plan.Risk, model.MayLoseData)
+	checkRisk(t, plan.Risk, command.MayLoseData)
 }

@@ -5,7 +5,11 @@ import (
 	"slices"
 
 	"kstate/internal/diagnose/leaders"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // A move is the reassignment of one partition. A reorder is a move that keeps the same brokers and only
@@ -15,7 +19,7 @@ import (
 // Reassign plans the reassignment of partitions to the replicas given in list. It writes the request
 // to ZooKeeper, whereas AskReassignment sends it to the controller.
 // Kafka: ReassignPartitionsCommand.executeAssignment.
-func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
+func (p *Planner) Reassign(list []znode.PartitionReassignment) (*Plan, error) {
 	topics := topicsOf(partitionsOfMoves(list))
 	confirmWord := ""
 	if len(topics) == 1 {
@@ -31,12 +35,12 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 	if handled := d.planAsReorder(list, viaZooKeeper); handled {
 		return d.finish()
 	}
-	if !d.checkNoPendingRequest(model.ReassignPartitionsPath, "reassignment") {
+	if !d.checkNoPendingRequest(znode.ReassignPartitionsPath, "reassignment") {
 		return d.finish()
 	}
 
-	d.createParents(model.ReassignPartitionsPath)
-	d.create(model.ReassignPartitionsPath, model.EncodeReassignPartitions(list))
+	d.createParents(znode.ReassignPartitionsPath)
+	d.create(znode.ReassignPartitionsPath, znode.EncodeReassignPartitions(list))
 	for _, z := range topicZnodes {
 		d.requireUnchanged(z)
 	}
@@ -59,25 +63,25 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 	return d.finish()
 }
 
-func reassignmentTitle(list []model.PartitionReassignment, topics []string) string {
+func reassignmentTitle(list []znode.PartitionReassignment, topics []string) string {
 	switch {
 	case len(list) == 1:
 		return fmt.Sprintf("reassign %s to %s", list[0].TopicPartition, model.JoinIDs(list[0].Replicas))
 	case len(topics) == 1:
-		return fmt.Sprintf("reassign %s of topic %s", model.Plural(len(list), "partition"), topics[0])
+		return fmt.Sprintf("reassign %s of topic %s", text.Plural(len(list), "partition"), topics[0])
 	}
-	return fmt.Sprintf("reassign %s of %s", model.Plural(len(list), "partition"), model.Plural(len(topics), "topic"))
+	return fmt.Sprintf("reassign %s of %s", text.Plural(len(list), "partition"), text.Plural(len(topics), "topic"))
 }
 
 // checkReassignment checks each entry of list and adds it to the expected results. It sets
 // Plan.Nothing if there is nothing to request. It returns the znodes of the topics.
-func (d *draft) checkReassignment(list []model.PartitionReassignment, topics []string) (topicZnodes []model.Znode) {
+func (d *draft) checkReassignment(list []znode.PartitionReassignment, topics []string) (topicZnodes []model.Znode) {
 	if len(list) == 0 {
 		d.refuse("there is something to reassign", "the list of partitions is empty")
 		return nil
 	}
 
-	assignments := map[string]model.TopicAssignment{}
+	assignments := map[string]znode.TopicAssignment{}
 	for _, topic := range topics {
 		z, assignment, ok := d.readExistingTopic(topic)
 		if !ok || !d.checkNotBeingDeleted(topic) {
@@ -103,7 +107,7 @@ func (d *draft) checkReassignment(list []model.PartitionReassignment, topics []s
 // planMoves checks each move and adds the valid ones to the expected results. It returns the number
 // of moves that change nothing. The requested argument holds the targets of pending reassignments.
 func (d *draft) planMoves(
-	list []model.PartitionReassignment, assignments map[string]model.TopicAssignment,
+	list []znode.PartitionReassignment, assignments map[string]znode.TopicAssignment,
 	requested map[model.TopicPartition][]int32,
 ) (unchanged int) {
 	// Since Kafka 2.4, a reorder completes even if a replica is down. An older controller waits for it.
@@ -143,7 +147,7 @@ func (d *draft) checkListedOnce(tp model.TopicPartition, seen map[model.TopicPar
 }
 
 // checkCanMove reports whether a move can be requested through ZooKeeper, and refuses the plan if not.
-func (d *draft) checkCanMove(move model.PartitionReassignment, assignment *model.TopicAssignment) bool {
+func (d *draft) checkCanMove(move znode.PartitionReassignment, assignment *znode.TopicAssignment) bool {
 	tp := move.TopicPartition
 	current, exists := assignment.Assignment(tp.Partition)
 	switch {
@@ -164,7 +168,7 @@ func (d *draft) checkCanMove(move model.PartitionReassignment, assignment *model
 
 // planAsReorder plans a reassignment in batches if it changes only the order of replicas. It reports
 // whether it has dealt with the reassignment, by either planning or refusing it.
-func (d *draft) planAsReorder(list []model.PartitionReassignment, via string) (handled bool) {
+func (d *draft) planAsReorder(list []znode.PartitionReassignment, via string) (handled bool) {
 	partitions := partitionsOfMoves(list)
 	cluster := d.survey(topicsOf(partitions), nil)
 	v := cluster.View
@@ -175,12 +179,12 @@ func (d *draft) planAsReorder(list []model.PartitionReassignment, via string) (h
 		whyUnsafe := cluster.Edited(tp)
 		if whyUnsafe != "" && leaders.SameReplicas(v.Assignment(tp).Replicas, move.Replicas) {
 			d.refuse("a reorder copies no data", "a reorder of %s could move its data: %s. See: kstate why %s",
-				tp, whyUnsafe, model.WhyArguments(model.PartitionAsSubject(tp)))
+				tp, whyUnsafe, finding.WhyArguments(model.PartitionAsSubject(tp)))
 			return true
 		}
 	}
 
-	var changes []model.LeaderChange
+	var changes []command.LeaderChange
 	for _, move := range list {
 		tp := move.TopicPartition
 		current := v.Assignment(tp).Replicas
@@ -189,7 +193,7 @@ func (d *draft) planAsReorder(list []model.PartitionReassignment, via string) (h
 		}
 		if !slices.Equal(current, move.Replicas) {
 			leader := v.Partition(tp).Leader()
-			changes = append(changes, model.LeaderChange{
+			changes = append(changes, command.LeaderChange{
 				TopicPartition: tp,
 				From:           current,
 				To:             move.Replicas,
@@ -201,25 +205,25 @@ func (d *draft) planAsReorder(list []model.PartitionReassignment, via string) (h
 	if len(changes) == 0 {
 		return false
 	}
-	slices.SortFunc(changes, func(a, b model.LeaderChange) int { return a.Compare(b.TopicPartition) })
+	slices.SortFunc(changes, func(a, b command.LeaderChange) int { return a.Compare(b.TopicPartition) })
 
-	d.plan.Leaders = &model.LeaderPlan{What: d.plan.What, Changes: changes}
-	d.plan.Outcome = model.Plural(len(changes), "reordered partition") + ". No data will be copied."
+	d.plan.Leaders = &command.LeaderPlan{What: d.plan.What, Changes: changes}
+	d.plan.Outcome = text.Plural(len(changes), "reordered partition") + ". No data will be copied."
 	d.plan.reassignment.partitions = partitions
-	d.planBatches(cluster, changes, via, func(later *draft) (*model.View, *model.LeaderPlan) {
-		return later.surveyPartitions(partitions).View, &model.LeaderPlan{} // a reorder has no goal beyond its changes
+	d.planBatches(cluster, changes, via, func(later *draft) (*model.View, *command.LeaderPlan) {
+		return later.surveyPartitions(partitions).View, &command.LeaderPlan{} // a reorder has no goal beyond its changes
 	})
 	return true
 }
 
 // followMoves makes the plan follow the moves until they have finished. The description tells the
 // operator what is followed.
-func (p *Plan) followMoves(description string, moves []model.PartitionReassignment) {
+func (p *Plan) followMoves(description string, moves []znode.PartitionReassignment) {
 	p.reassignment.partitions = partitionsOfMoves(moves)
 	p.Follow = description
-	p.Watch = []string{model.ReassignPartitionsPath}
+	p.Watch = []string{znode.ReassignPartitionsPath}
 	for _, topic := range topicsOf(p.reassignment.partitions) {
-		p.Watch = append(p.Watch, model.TopicPath(topic))
+		p.Watch = append(p.Watch, znode.TopicPath(topic))
 	}
 	p.newFollower = func() Follower {
 		return &reassignmentFollower{list: moves, expected: p.effects.partitions, cancels: p.reassignment.onlyCancels}

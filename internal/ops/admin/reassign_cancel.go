@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -71,13 +72,13 @@ func (d *draft) findCancellations(topics []string) (targets []model.Reassignment
 	}
 
 	if len(beingDeleted) > 0 {
-		skipped = append(skipped, model.FirstOf(beingDeleted, maxListed, ", ")+skipBeingDeleted)
+		skipped = append(skipped, text.FirstOf(beingDeleted, maxListed, ", ")+skipBeingDeleted)
 	}
 	if len(notStarted) > 0 {
-		skipped = append(skipped, model.FirstOf(notStarted, maxListed, ", ")+skipNotStarted)
+		skipped = append(skipped, text.FirstOf(notStarted, maxListed, ", ")+skipNotStarted)
 	}
 	if unparsable := d.unparsableTopics(); len(unparsable) > 0 {
-		skipped = append(skipped, model.FirstOf(unparsable, maxListed, ", ")+skipUnparsable)
+		skipped = append(skipped, text.FirstOf(unparsable, maxListed, ", ")+skipUnparsable)
 	}
 	return targets, skipped
 }
@@ -116,7 +117,7 @@ func excuseEndedMoves(confirmed, fresh *Plan) *Plan {
 	for _, tp := range ended {
 		delete(rest.effects.partitions, tp)
 	}
-	fresh.setShortfall([]string{model.FirstOf(ended, maxListed, ", ") + skipEnded})
+	fresh.setShortfall([]string{text.FirstOf(ended, maxListed, ", ") + skipEnded})
 	return &rest
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // In these clusters, broker 1 is being added to t-1 and to u-0, and has not caught up.
@@ -34,8 +35,8 @@ func cancelledBy(plan *Plan) string {
 }
 
 func TestRunningReassignmentsAreCancelledTogether(t *testing.T) {
-	uIsMarked := znodes{model.DeleteTopicPath("u"): ""}
-	t0IsRequested := znodes{model.ReassignPartitionsPath: `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[3]}]}`}
+	uIsMarked := znodes{znode.DeleteTopicPath("u"): ""}
+	t0IsRequested := znodes{znode.ReassignPartitionsPath: `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[3]}]}`}
 	tests := []struct {
 		name, topic string
 		cluster     []znodes

@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file adds the effects of reassignments to a plan, and warns of those that the operator may not
@@ -29,7 +31,7 @@ func (d *draft) expectMove(tp model.TopicPartition, current model.ReplicaAssignm
 
 	original := current.Origin()
 	if added := model.Without(target, original); len(added) > 0 {
-		copied := model.PartitionReassignment{TopicPartition: tp, Replicas: added}
+		copied := znode.PartitionReassignment{TopicPartition: tp, Replicas: added}
 		d.plan.reassignment.copies = append(d.plan.reassignment.copies, copied)
 	}
 	if len(target) < len(original) {
@@ -83,7 +85,7 @@ type shrinking struct {
 }
 
 func (s shrinking) String() string {
-	return fmt.Sprintf("%s has %s and will have %d", s.partition, model.Plural(s.before, "replica"), s.after)
+	return fmt.Sprintf("%s has %s and will have %d", s.partition, text.Plural(s.before, "replica"), s.after)
 }
 
 // compare sorts the worst case first: the fewest replicas left, and then the most replicas lost.
@@ -108,31 +110,31 @@ func (d *draft) warnOfShrinking() {
 
 // warnOfOtherMoves warns if other reassignments than the plan's own are already loading the brokers.
 // In that case, Kafka's tool would start none without --additional.
-func (d *draft) warnOfOtherMoves(moves []model.PartitionReassignment) {
+func (d *draft) warnOfOtherMoves(moves []znode.PartitionReassignment) {
 	own := setOf(partitionsOfMoves(moves))
 	running, unreadable := d.runningMoves()
 	others := slices.DeleteFunc(running, func(tp model.TopicPartition) bool { return own[tp] })
 
 	if len(others) > 0 {
 		d.warnOf(sideEffect, "other partitions are being reassigned, and this reassignment will add to the load: %s",
-			model.FirstOf(others, maxListed, ", "))
+			text.FirstOf(others, maxListed, ", "))
 	}
 	if len(unreadable) > 0 {
 		d.addNote("kstate cannot tell whether these topics are being reassigned, because it cannot read them: %s",
-			model.FirstOf(unreadable, maxListed, ", "))
+			text.FirstOf(unreadable, maxListed, ", "))
 	}
 }
 
 // runningMoves returns the cluster's partitions that are being reassigned, and the topics that can't
 // be read. An unrelated topic must not fail the plan, so the read bypasses draft.readOps.
 func (d *draft) runningMoves() (running []model.TopicPartition, unreadable []string) {
-	topics := d.children(model.TopicsPath)
+	topics := d.children(znode.TopicsPath)
 	if len(topics) == 0 {
 		return nil, nil
 	}
 	ops := make([]model.Op, len(topics))
 	for i, topic := range topics {
-		ops[i] = model.Op{Kind: model.OpGet, Path: model.TopicPath(topic)}
+		ops[i] = model.Op{Kind: model.OpGet, Path: znode.TopicPath(topic)}
 	}
 	results := d.planner.Source.Do(&model.Call{Purpose: "plan", Ops: ops}).Ops
 	if len(results) != len(ops) {
@@ -140,7 +142,7 @@ func (d *draft) runningMoves() (running []model.TopicPartition, unreadable []str
 	}
 
 	for i, topic := range topics {
-		assignment, _, err := model.DecodeTopic(ops[i].Path, results[i].Data)
+		assignment, _, err := znode.DecodeTopic(ops[i].Path, results[i].Data)
 		isValid := results[i].Code == model.CodeOK && err == nil
 		if !isValid && results[i].Code != model.CodeNoNode {
 			unreadable = append(unreadable, topic)

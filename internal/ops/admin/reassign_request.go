@@ -6,7 +6,9 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Since Kafka 2.4, the controller accepts reassignments as a request. Unlike the znode, the request can
@@ -56,7 +58,7 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 	}
 
 	if len(d.moves.replaced) > 0 {
-		d.warn("this will replace the running reassignment of %s", model.FirstOf(d.moves.replaced, maxListed, ", "))
+		d.warn("this will replace the running reassignment of %s", text.FirstOf(d.moves.replaced, maxListed, ", "))
 	}
 	if !d.plan.reassignment.onlyCancels {
 		d.checkSpace()
@@ -80,9 +82,9 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 // requestTitle returns the title of a reassignment request, and the word that the operator types to
 // confirm it. The word is empty unless the request is about a single topic.
 func requestTitle(partitions, cancellations int, topics []string) (title, confirmWord string) {
-	title = "reassign " + model.Plural(partitions, "partition")
+	title = "reassign " + text.Plural(partitions, "partition")
 	if cancellations > 0 {
-		title = "cancel the reassignment of " + model.Plural(partitions, "partition")
+		title = "cancel the reassignment of " + text.Plural(partitions, "partition")
 	}
 	if len(topics) == 1 {
 		return title + " of topic " + topics[0], topics[0]
@@ -94,8 +96,8 @@ func requestTitle(partitions, cancellations int, topics []string) (title, confir
 // that each partition will end up with, and the topics' current assignments.
 func (d *draft) planTargetsByTopic(
 	list []model.ReassignmentTarget, topics []string,
-) (moves []model.PartitionReassignment, assignments map[string]model.TopicAssignment) {
-	assignments = map[string]model.TopicAssignment{}
+) (moves []znode.PartitionReassignment, assignments map[string]znode.TopicAssignment) {
+	assignments = map[string]znode.TopicAssignment{}
 	seen := map[model.TopicPartition]bool{}
 	for _, topic := range topics {
 		_, assignment, ok := d.readExistingTopic(topic)
@@ -110,7 +112,7 @@ func (d *draft) planTargetsByTopic(
 				continue
 			}
 			if replicas, ok := d.planTarget(target, &assignment); ok {
-				moves = append(moves, model.PartitionReassignment{TopicPartition: target.TopicPartition, Replicas: replicas})
+				moves = append(moves, znode.PartitionReassignment{TopicPartition: target.TopicPartition, Replicas: replicas})
 			}
 		}
 	}
@@ -122,7 +124,7 @@ func (d *draft) planTargetsByTopic(
 
 // planTarget checks and plans one entry, and returns the replicas that its partition will have. If
 // the entry is invalid, it refuses the plan and reports false.
-func (d *draft) planTarget(target *model.ReassignmentTarget, assignment *model.TopicAssignment) (replicas []int32, ok bool) {
+func (d *draft) planTarget(target *model.ReassignmentTarget, assignment *znode.TopicAssignment) (replicas []int32, ok bool) {
 	tp := target.TopicPartition
 	current, exists := assignment.Assignment(tp.Partition)
 	if !exists {
@@ -161,7 +163,7 @@ func (d *draft) planTarget(target *model.ReassignmentTarget, assignment *model.T
 
 // checkCancellable reports whether a partition has a reassignment that can be cancelled, and refuses
 // the plan if not.
-func (d *draft) checkCancellable(tp model.TopicPartition, assignment *model.TopicAssignment) bool {
+func (d *draft) checkCancellable(tp model.TopicPartition, assignment *znode.TopicAssignment) bool {
 	if d.isMovingBefore24(tp, assignment) {
 		d.refuse("the reassignment can be cancelled", "%s", state.NoCancelBefore24)
 		return false
@@ -180,20 +182,20 @@ func (d *draft) checkCancellable(tp model.TopicPartition, assignment *model.Topi
 }
 
 // isMovingBefore24 reports whether a controller older than Kafka 2.4 is reassigning a partition.
-func (d *draft) isMovingBefore24(tp model.TopicPartition, assignment *model.TopicAssignment) bool {
+func (d *draft) isMovingBefore24(tp model.TopicPartition, assignment *znode.TopicAssignment) bool {
 	if assignment.Version > 1 {
 		return false // Kafka 2.4 or later has written the topic's znode
 	}
 
 	cluster := state.NewCluster(state.Config{Inferred: state.Inferred{Releases: d.releases()}})
-	for _, z := range d.getAll(model.TopicPath(tp.Topic), model.TopicPartitionStatePath(tp), model.ReassignPartitionsPath) {
+	for _, z := range d.getAll(znode.TopicPath(tp.Topic), znode.TopicPartitionStatePath(tp), znode.ReassignPartitionsPath) {
 		cluster.Apply(z)
 	}
 	return cluster.View().IsBeingReassigned(tp) && cluster.Predates24()
 }
 
 // Targets converts moves to the entries of a request that starts them or, if cancel is set, cancels them.
-func Targets(moves []model.PartitionReassignment, cancel bool) []model.ReassignmentTarget {
+func Targets(moves []znode.PartitionReassignment, cancel bool) []model.ReassignmentTarget {
 	targets := make([]model.ReassignmentTarget, len(moves))
 	for i, move := range moves {
 		targets[i] = model.ReassignmentTarget{TopicPartition: move.TopicPartition, Target: move.Replicas, Cancel: cancel}

@@ -7,7 +7,9 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // A broker stops, or takes a log directory offline, when a copy fills its disk. This file says how much each target
@@ -38,25 +40,25 @@ func (d *draft) checkSpace() {
 		return
 	}
 
-	var lines []model.Expectation
+	var lines []command.Expectation
 	var shortages []string
 	for _, in := range d.intakes(cluster) {
 		if in.planned == 0 && in.unknown == 0 {
 			continue
 		}
-		lines = append(lines, model.Expectation{Text: in.String()})
+		lines = append(lines, command.Expectation{Text: in.String()})
 
 		if shortage := in.shortage(); shortage != "" {
 			shortages = append(shortages, shortage)
 		} else if dir, needed := in.overfullDir(worstCase); dir != nil {
 			d.warnOf(lossOfService, warnDirMayFill,
-				in.broker, model.ByteSize(needed), dir.Path, model.ByteSize(dir.Usable))
+				in.broker, text.ByteSize(needed), dir.Path, text.ByteSize(dir.Usable))
 		}
 	}
 
 	d.plan.Expect = slices.Insert(d.plan.Expect, 0, lines...)
 	if shortages != nil {
-		d.refuse("the new replicas fit", refuseNoSpace, model.FirstOf(shortages, maxListed, "; "))
+		d.refuse("the new replicas fit", refuseNoSpace, text.FirstOf(shortages, maxListed, "; "))
 	}
 }
 
@@ -143,21 +145,21 @@ func (in *intake) free() (bytes int64, known bool) {
 func (in *intake) String() string {
 	var amounts []string
 	if in.planned > 0 {
-		amounts = append(amounts, model.ByteSize(in.planned))
+		amounts = append(amounts, text.ByteSize(in.planned))
 	}
 	if in.unknown > 0 {
-		amounts = append(amounts, model.Plural(in.unknown, "replica")+" of unknown size")
+		amounts = append(amounts, text.Plural(in.unknown, "replica")+" of unknown size")
 	}
 	warning := fmt.Sprintf("broker %d will receive %s", in.broker, strings.Join(amounts, " and "))
 	if in.running > 0 {
-		warning += ", besides " + model.ByteSize(in.running) + " from running reassignments"
+		warning += ", besides " + text.ByteSize(in.running) + " from running reassignments"
 	}
 
 	free, known := in.free()
 	if !known {
 		return warning + "; its free space is unknown"
 	}
-	return warning + ", and has " + model.ByteSize(free) + " free"
+	return warning + ", and has " + text.ByteSize(free) + " free"
 }
 
 // shortage says why the intake can't fit, or returns "" if it may.
@@ -168,15 +170,15 @@ func (in *intake) shortage() string {
 	}
 	if needed := in.planned + in.running; needed > free {
 		return fmt.Sprintf("broker %d would receive %s, but has only %s free",
-			in.broker, model.ByteSize(needed), model.ByteSize(free))
+			in.broker, text.ByteSize(needed), text.ByteSize(free))
 	}
 	if dir, needed := in.overfullDir(bestCase); dir != nil {
 		return fmt.Sprintf("broker %d would put at least %s in %s, which has only %s free",
-			in.broker, model.ByteSize(needed), dir.Path, model.ByteSize(dir.Usable))
+			in.broker, text.ByteSize(needed), dir.Path, text.ByteSize(dir.Usable))
 	}
 	if largest := in.largestNewLog(); largest > in.mostFreeInOneDir() {
 		return fmt.Sprintf("broker %d would receive a replica of %s, but none of its log directories has that much free",
-			in.broker, model.ByteSize(largest))
+			in.broker, text.ByteSize(largest))
 	}
 	return ""
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests cover the checks of a reassignment, which kstate can submit as a znode or as a request.
@@ -15,33 +16,33 @@ func TestReassignmentGetsSameChecksByZnodeAndByRequest(t *testing.T) {
 	tests := []struct {
 		name        string
 		cluster     znodes
-		moves       []model.PartitionReassignment
+		moves       []znode.PartitionReassignment
 		wantRefused bool
 		want        string // in the refusal, the warnings or the notes
 	}{
 		{
 			name:        "duplicate partition",
 			cluster:     withoutU,
-			moves:       []model.PartitionReassignment{moveTo("t-0", 2, 3), moveTo("t-0", 3, 1)},
+			moves:       []znode.PartitionReassignment{moveTo("t-0", 2, 3), moveTo("t-0", 3, 1)},
 			wantRefused: true,
 			want:        "t-0 is listed twice",
 		},
 		{
 			name:    "fewer replicas",
 			cluster: withoutU,
-			moves:   []model.PartitionReassignment{moveTo("t-0", 3)},
+			moves:   []znode.PartitionReassignment{moveTo("t-0", 3)},
 			want:    "t-0 has 2 replicas and will have 1",
 		},
 		{
 			name:    "another reassignment is running",
 			cluster: u0MovingFrom3To1,
-			moves:   []model.PartitionReassignment{moveTo("t-0", 2, 3)},
+			moves:   []znode.PartitionReassignment{moveTo("t-0", 2, 3)},
 			want:    "will add to the load: u-0",
 		},
 		{
 			name:    "another topic is unreadable",
 			cluster: znodes{"/brokers/topics/u": unreadable},
-			moves:   []model.PartitionReassignment{moveTo("t-0", 2, 3)},
+			moves:   []znode.PartitionReassignment{moveTo("t-0", 2, 3)},
 			want:    "cannot read them: u",
 		},
 	}
@@ -65,7 +66,7 @@ func TestReassignmentGetsSameChecksByZnodeAndByRequest(t *testing.T) {
 func TestReassignmentRequestMayKeepDeadReplicaOnlyInReorder(t *testing.T) {
 	tests := []struct {
 		name        string
-		move        model.PartitionReassignment
+		move        znode.PartitionReassignment
 		wantRefused bool
 	}{
 		{"reorder", moveTo("t-0", 2, 1), false},
@@ -98,7 +99,7 @@ func TestReassignmentCannotBeCancelledBeforeKafka24(t *testing.T) {
 	})
 
 	t.Run("cancellation is refused", func(t *testing.T) {
-		running := znodes{model.ReassignPartitionsPath: `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[1]}]}`}
+		running := znodes{znode.ReassignPartitionsPath: `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[1]}]}`}
 		cancellation := []model.ReassignmentTarget{{TopicPartition: model.TP("u", 0), Cancel: true}}
 
 		plan, err := newPlanner(testCluster(oldFormats, running)).AskReassignment(cancellation, byZnode)

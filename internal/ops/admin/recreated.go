@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -80,7 +81,7 @@ func (d *draft) warnOfReaders(topic string) {
 
 // nameGroups lists the first few groups. Clients choose the names, so they may be unprintable.
 func nameGroups(groups []string) string {
-	return model.Printable(model.FirstOf(groups, namesShown, ", "))
+	return text.Printable(text.FirstOf(groups, namesShown, ", "))
 }
 
 // The longer warnings about the clients of a deleted topic.

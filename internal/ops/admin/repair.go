@@ -8,7 +8,10 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/placement"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // A Repair is a reassignment whose target brokers were chosen by kstate. It either replaces the
@@ -45,7 +48,7 @@ func (p *Planner) Repair(goal placement.Goal, via string) (*Plan, error) {
 	skipped := repair.reasonsLeftOut(goal)
 	if topics := d.unparsableTopics(); len(topics) > 0 && goal.Topic == "" {
 		const why = " can't be reassigned because the topic's znode cannot be read. See: kstate audit"
-		skipped = append(skipped, model.FirstOf(topics, maxListed, ", ")+why)
+		skipped = append(skipped, text.FirstOf(topics, maxListed, ", ")+why)
 	}
 	if len(repair.Moves) == 0 {
 		d.planRepairWithoutMoves(repair, goal, skipped)
@@ -102,9 +105,9 @@ func (d *draft) planRepair(repair *Repair, skipped []string, via string) (*Plan,
 	}
 
 	plan.reassignment.repair = repair
-	plan.Expect = slices.Insert(plan.Expect, 0, model.Expectation{Text: copySummary(plan.reassignment.copies)})
+	plan.Expect = slices.Insert(plan.Expect, 0, command.Expectation{Text: copySummary(plan.reassignment.copies)})
 	if len(repair.Running) > 0 && plan.newFollower != nil {
-		plan.Outcome += fmt.Sprintf(" It will also wait for %s.", model.Plural(len(repair.Running), "running reassignment"))
+		plan.Outcome += fmt.Sprintf(" It will also wait for %s.", text.Plural(len(repair.Running), "running reassignment"))
 		plan.Notes = append(plan.Notes, stillMoving(repair.Running))
 		plan.followMoves(plan.Follow, allMoves)
 	}
@@ -150,7 +153,7 @@ func (d *draft) planRepairWithoutMoves(repair *Repair, goal placement.Goal, skip
 	case len(skipped) > 0:
 		d.refuse("the partitions can be reassigned", "%s", strings.Join(skipped, "; "))
 	case goal.Replace == nil:
-		d.plan.Nothing = "every partition already has at least " + model.Plural(goal.Factor, "replica")
+		d.plan.Nothing = "every partition already has at least " + text.Plural(goal.Factor, "replica")
 	case unknownBrokers != "":
 		d.plan.Nothing = unknownBrokers
 	case goal.Topic != "":
@@ -176,7 +179,7 @@ func (p *Plan) setShortfall(reasons []string) {
 // replicas on any broker.
 func (d *draft) unparsableTopics() (topics []string) {
 	for _, name := range slices.Sorted(maps.Keys(d.lastSurvey.topicZnodes)) {
-		if _, unparsable := d.lastSurvey.cluster.ZnodeError(model.TopicPath(name)); unparsable {
+		if _, unparsable := d.lastSurvey.cluster.ZnodeError(znode.TopicPath(name)); unparsable {
 			topics = append(topics, name)
 		}
 	}

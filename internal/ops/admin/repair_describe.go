@@ -8,7 +8,10 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/placement"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // A repair is a reassignment whose new replicas kstate has chosen. This file words its plan: how much
@@ -25,7 +28,7 @@ func repairTitle(goal placement.Goal) string {
 }
 
 // copySummary says how many new replicas each broker gets.
-func copySummary(copies []model.PartitionReassignment) string {
+func copySummary(copies []znode.PartitionReassignment) string {
 	var added replicaTally
 	for _, move := range copies {
 		added.add(move.Replicas)
@@ -36,9 +39,9 @@ func copySummary(copies []model.PartitionReassignment) string {
 
 	var shares []string
 	for _, id := range slices.Sorted(maps.Keys(added.byBroker)) {
-		shares = append(shares, fmt.Sprintf("%s to broker %d", model.Plural(added.byBroker[id], "replica"), id))
+		shares = append(shares, fmt.Sprintf("%s to broker %d", text.Plural(added.byBroker[id], "replica"), id))
 	}
-	return fmt.Sprintf("this will copy data for %s (%s)", model.Plural(len(copies), "partition"), strings.Join(shares, ", "))
+	return fmt.Sprintf("this will copy data for %s (%s)", text.Plural(len(copies), "partition"), strings.Join(shares, ", "))
 }
 
 // reasonsLeftOut explains why partitions can't be reassigned, with one message for each group of
@@ -58,7 +61,7 @@ func (r *Repair) reasonsLeftOut(goal placement.Goal) (reasons []string) {
 		for _, group := range [][]model.TopicPartition{electable, others} {
 			if len(group) > 0 {
 				why := r.explain(obstacle, group[0], goal)
-				reasons = append(reasons, model.FirstOf(group, maxListed, ", ")+" can't be reassigned because "+why)
+				reasons = append(reasons, text.FirstOf(group, maxListed, ", ")+" can't be reassigned because "+why)
 			}
 		}
 	}
@@ -73,7 +76,7 @@ func (r *Repair) hasReplicaUp(tp model.TopicPartition) bool {
 // explain describes an obstacle and what to do about it, using one of its partitions as the example.
 func (r *Repair) explain(obstacle placement.Obstacle, example model.TopicPartition, goal placement.Goal) string {
 	live := r.Cluster.View().Live()
-	see := "See: kstate why " + model.WhyArguments(model.PartitionAsSubject(example)).String()
+	see := "See: kstate why " + finding.WhyArguments(model.PartitionAsSubject(example)).String()
 	if down := model.Without(goal.Replace, live); len(down) > 0 {
 		see = fmt.Sprintf("See: kstate why broker %d", down[0])
 	}
@@ -126,7 +129,7 @@ func (p *Plan) warnOfRefilling(v *model.View, goal placement.Goal) {
 	var refilled []int32
 	for _, id := range slices.Sorted(maps.Keys(removalsByBroker)) {
 		isBeingEmptied := removalsByBroker[id] == v.Hosts(id)
-		getsCopy := slices.ContainsFunc(p.reassignment.copies, func(c model.PartitionReassignment) bool {
+		getsCopy := slices.ContainsFunc(p.reassignment.copies, func(c znode.PartitionReassignment) bool {
 			return slices.Contains(c.Replicas, id)
 		})
 		if isBeingEmptied && getsCopy {

@@ -8,7 +8,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/placement"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A repair is a reassignment whose replicas kstate chooses, for example to replace a broker. In
@@ -86,7 +86,7 @@ func TestRepairAvoidsSilentBroker(t *testing.T) {
 
 func TestRepairIsRefusedIfPartitionChangesDuringPlanning(t *testing.T) {
 	repair := &Repair{Cluster: clusterOf(testCluster())}
-	repair.Moves = []model.PartitionReassignment{moveTo("u-0", 1)}
+	repair.Moves = []znode.PartitionReassignment{moveTo("u-0", 1)}
 	later := testCluster(znodes{"/brokers/topics/u": `{"version":2,"partitions":{"0":[3,2]}}`})
 
 	plan, err := newPlanner(later).newDraft("replace broker 3", "").planRepair(repair, nil, byZnode)

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // A change that is sent to the controller over Kafka's protocol is planned from the znodes, like any
@@ -41,7 +43,7 @@ func (d *draft) addRequest(title, via string, lines []string, request model.Requ
 // too, and for a cancellation.
 const (
 	adviceUseZooKeeper = "leave out --bootstrap-server, so that kstate writes to ZooKeeper"
-	adviceAbandonMoves = "wait for it, or abandon all moves: delete " + model.ReassignPartitionsPath +
+	adviceAbandonMoves = "wait for it, or abandon all moves: delete " + znode.ReassignPartitionsPath +
 		", then move the controller. The partitions will then keep both their old and new replicas"
 )
 
@@ -69,8 +71,8 @@ func (d *draft) checkRequestSupported(via, purpose, alternative string) bool {
 // controllerReleases returns the range of releases that the controller may run. It can be narrower
 // than that of the whole cluster, for example in the middle of an upgrade.
 func (d *draft) controllerReleases() model.ReleaseRange {
-	z := d.get(model.ControllerPath)
-	controller, err := model.DecodeControllerRegistration(z.Path, z.Data)
+	z := d.get(znode.ControllerPath)
+	controller, err := znode.DecodeControllerRegistration(z.Path, z.Data)
 	if err != nil || z.Missing {
 		return d.releases()
 	}
@@ -101,8 +103,8 @@ func reassignmentLine(tp model.TopicPartition, from, to []int32) string {
 	return reassignmentResult(tp, from, to).String()
 }
 
-func reassignmentResult(tp model.TopicPartition, from, to []int32) model.Expectation {
-	return model.ExpectationFor(tp, fmt.Sprintf("replicas %s -> %s", model.JoinIDs(from), model.JoinIDs(to)))
+func reassignmentResult(tp model.TopicPartition, from, to []int32) command.Expectation {
+	return command.ExpectationFor(tp, fmt.Sprintf("replicas %s -> %s", model.JoinIDs(from), model.JoinIDs(to)))
 }
 
 // topicsOf returns the topics of the partitions, sorted and without duplicates.

@@ -6,6 +6,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/placement"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // newPlannerWithControllerOn returns a planner that has queried the brokers' releases. The controller,
@@ -54,7 +55,7 @@ func TestRequestIsRefusedIfControllerPredatesKafka24(t *testing.T) {
 		{
 			name:       "unclean election of a named leader",
 			tree:       u0Offline,
-			change:     planLeaderMove("u", model.MoveLeaders{Goal: model.NamedLeader, Leader: 3, Unclean: true}, byRequest),
+			change:     planLeaderMove("u", command.MoveLeaders{Goal: command.NamedLeader, Leader: 3, Unclean: true}, byRequest),
 			wantAdvice: model.UncleanSetting,
 		},
 		{

@@ -13,7 +13,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/command"
 	"kstate/zkwatch"
 )
 
@@ -266,7 +266,7 @@ func prepareOperation(t *testing.T, tree *state.File, change PlanFunc) *operatio
 // confirmingOptions returns the options of an operator who confirms any plan, and ignores all output.
 func confirmingOptions() RunOptions {
 	return RunOptions{
-		Show:   func(*model.Plan) error { return nil },
+		Show:   func(*command.Plan) error { return nil },
 		Ask:    func(word string) (string, error) { return word, nil },
 		Wrote:  func() {},
 		Report: func(Progress) {},

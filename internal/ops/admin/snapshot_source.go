@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -47,7 +48,7 @@ func (s SnapshotSource) serve(op *model.Op) model.OpResult {
 // codeOfUnlisted returns the error for a znode that is not in the snapshot. If its nearest ancestor
 // couldn't be read, the znode may well exist, so the result is that ancestor's error, not NONODE.
 func (s SnapshotSource) codeOfUnlisted(path string) model.Code {
-	for parent := model.ParentPath(path); parent != ""; parent = model.ParentPath(parent) {
+	for parent := znode.ParentPath(path); parent != ""; parent = znode.ParentPath(parent) {
 		ancestor := s.snap.Znodes.Find(parent)
 		if ancestor == nil {
 			continue

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A znode's Pzxid is the last change to its list of children. The dashboard's prober reads through a
@@ -12,9 +13,9 @@ import (
 func TestSnapshotSourceKeepsPzxid(t *testing.T) {
 	const pzxid = 60
 	snap := state.NewSnapshot("")
-	snap.Znodes.ApplyWatched(&model.Znode{Path: model.BrokerIDsPath, Stat: model.Stat{Pzxid: pzxid}}, false)
+	snap.Znodes.ApplyWatched(&model.Znode{Path: znode.BrokerIDsPath, Stat: model.Stat{Pzxid: pzxid}}, false)
 
-	read, err := model.ReadZnodes(OfSnapshot(snap).Do, "read the brokers", model.BrokerIDsPath)
+	read, err := model.ReadZnodes(OfSnapshot(snap).Do, "read the brokers", znode.BrokerIDsPath)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,6 +7,7 @@ import (
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/util/progress"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A survey is a bulk read of the znodes that elections and reassignments depend on: the brokers, the
@@ -31,7 +32,7 @@ func (d *draft) survey(topics []string, wanted func(model.TopicPartition) bool) 
 		d.cachedReleases = new(d.releases())
 	}
 	if topics == nil {
-		topics = d.children(model.TopicsPath)
+		topics = d.children(znode.TopicsPath)
 	}
 
 	cluster := state.NewCluster(state.Config{Inferred: state.Inferred{Releases: *d.cachedReleases}})
@@ -61,12 +62,12 @@ func (d *draft) surveyPartitions(partitions []model.TopicPartition) leaders.Clus
 // readBrokersAndRequests adds the controller, the brokers, and the pending reassignments and
 // deletions to cluster.
 func (d *draft) readBrokersAndRequests(cluster *state.Cluster) {
-	paths := []string{model.ControllerPath, model.ControllerEpochPath, model.ReassignPartitionsPath}
+	paths := []string{znode.ControllerPath, znode.ControllerEpochPath, znode.ReassignPartitionsPath}
 	for _, id := range model.BrokerIDs(d.brokers()) {
-		paths = append(paths, model.BrokerIDPath(id))
+		paths = append(paths, znode.BrokerIDPath(id))
 	}
-	for _, topic := range d.children(model.DeleteTopicsPath) {
-		paths = append(paths, model.DeleteTopicPath(topic))
+	for _, topic := range d.children(znode.DeleteTopicsPath) {
+		paths = append(paths, znode.DeleteTopicPath(topic))
 	}
 
 	for _, z := range d.getAll(paths...) {
@@ -78,7 +79,7 @@ func (d *draft) readBrokersAndRequests(cluster *state.Cluster) {
 func (d *draft) readTopics(cluster *state.Cluster, topics []string) map[string]model.Znode {
 	var paths []string
 	for _, topic := range topics {
-		paths = append(paths, model.TopicPath(topic))
+		paths = append(paths, znode.TopicPath(topic))
 	}
 
 	znodes := map[string]model.Znode{}
@@ -96,7 +97,7 @@ func (d *draft) readPartitionStates(cluster *state.Cluster, wanted func(model.To
 	for t := range cluster.View().Topics() {
 		for n := range t.Partitions() {
 			if tp := model.TP(t.Name, n); wanted == nil || wanted(tp) {
-				paths = append(paths, model.TopicPartitionStatePath(tp))
+				paths = append(paths, znode.TopicPartitionStatePath(tp))
 			}
 		}
 	}

@@ -8,7 +8,8 @@ import (
 	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // TakeOver prepares an operation that makes a.Engine the cluster's controller.
@@ -39,12 +40,12 @@ func (d *draft) planTakeover(e Engine) {
 	// The engine's terms replace the draft's warning that nothing happens without a controller.
 	notes, warnings, refusal := e.Terms()
 	p.Notes = notes
-	p.Warnings = model.OtherWarnings(warnings...)
+	p.Warnings = command.OtherWarnings(warnings...)
 
 	p.failover.oldController = engine.NoController
-	firstWrite := "create " + model.ControllerPath
-	if z := d.get(model.ControllerPath); !z.Missing {
-		p.failover.oldController, _, _ = model.DecodeController(z.Path, z.Data) // checkController has refused an invalid one
+	firstWrite := "create " + znode.ControllerPath
+	if z := d.get(znode.ControllerPath); !z.Missing {
+		p.failover.oldController, _, _ = znode.DecodeController(z.Path, z.Data) // checkController has refused an invalid one
 		p.What = fmt.Sprintf("take over from broker %d as the controller", p.failover.oldController)
 		firstWrite = fmt.Sprintf("replace %s, which is %s", z.Path, z.Data)
 	}
@@ -56,7 +57,7 @@ func (d *draft) planTakeover(e Engine) {
 	p.Request = []string{
 		fmt.Sprintf("kstate, with id %d, in one transaction:", e.ID()),
 		firstWrite,
-		"raise " + model.ControllerEpochPath,
+		"raise " + znode.ControllerEpochPath,
 	}
 	p.auditRequest = p.Request
 	d.warnOfBrokers()
@@ -69,7 +70,7 @@ func (d *draft) planTakeover(e Engine) {
 func (a *Administrator) simulateTakeover(p *Plan, whole decodedSnapshot) (*trial, error) {
 	before := whole.narrowForFailover(a.Ctx, p.failover.withdrawal.Gone...)
 	withoutController := before.snap.Fork()
-	withoutController.Znodes.Remove(model.ControllerPath)
+	withoutController.Znodes.Remove(znode.ControllerPath)
 	withoutController.Config.ControllerID = p.failover.engineID
 
 	after, err := whatif.NewTerm(withoutController, whole.cluster, p.failover.withdrawal)
@@ -88,8 +89,8 @@ func (a *Administrator) simulateTakeover(p *Plan, whole decodedSnapshot) (*trial
 	}
 
 	// Keep the ACL of the old /controller, because nothing else shows the brokers' identity.
-	if acl := before.snap.ACL(model.ControllerPath); acl != nil {
-		end.SetACL(model.ControllerPath, acl)
+	if acl := before.snap.ACL(znode.ControllerPath); acl != nil {
+		end.SetACL(znode.ControllerPath, acl)
 	}
 	return &trial{diff: diff, start: before, end: decodeSnapshot(a.Ctx, end)}, nil
 }

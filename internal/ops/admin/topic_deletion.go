@@ -5,6 +5,8 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // DeleteTopic plans the deletion of a topic. The write will fail if the topic changes after planning.
@@ -12,7 +14,7 @@ import (
 func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	d := p.newDraft("delete topic "+topic, topic)
 	d.plan.Topics = []string{topic}
-	d.plan.Risk = model.MayLoseData
+	d.plan.Risk = command.MayLoseData
 	d.plan.Erases = true
 	d.plan.namesLoss = true
 
@@ -33,8 +35,8 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 		d.plan.effects.partitions[model.TP(topic, partition.Partition)] = effect{deleted: true}
 	}
 	d.requireUnchanged(topicZnode)
-	d.createParents(model.DeleteTopicPath(topic))
-	d.create(model.DeleteTopicPath(topic), nil)
+	d.createParents(znode.DeleteTopicPath(topic))
+	d.create(znode.DeleteTopicPath(topic), nil)
 
 	undo := "This can't be undone once the deletion starts"
 	if p.canAbandon {
@@ -48,7 +50,7 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	d.describeTieredData(topic)
 
 	d.plan.Follow = "the deletion until the topic is gone or the request is rejected"
-	d.plan.Watch = []string{model.TopicPath(topic), model.ReassignPartitionsPath}
+	d.plan.Watch = []string{znode.TopicPath(topic), znode.ReassignPartitionsPath}
 	d.plan.newFollower = func() Follower { return &deletionFollower{topic: topic, czxid: topicZnode.Stat.Czxid} }
 	return d.finish()
 }
@@ -59,7 +61,7 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 // Kafka: DynamicConfig.Broker.nonDynamicProps.
 func (d *draft) checkDeletionEnabled() {
 	const what = "topic deletion is enabled"
-	flag := d.get(model.TopicDeletionFlagPath)
+	flag := d.get(znode.TopicDeletionFlagPath)
 	if enabled, isSet := state.DeletionFlag(flag.Data); isSet {
 		if enabled {
 			d.pass(what, "%s is true", flag.Path)
@@ -91,13 +93,13 @@ func (d *draft) describeTieredData(topic string) {
 		return
 	}
 
-	path := model.TopicConfigPath(topic)
+	path := znode.TopicConfigPath(topic)
 	read := d.doWithProgress(&model.Call{Purpose: "plan", Ops: []model.Op{{Kind: model.OpGet, Path: path}}})
 	if len(read.Ops) != 1 || read.Ops[0].Code != model.CodeOK {
 		return
 	}
 
-	overrides, _ := model.DecodeConfig(path, read.Ops[0].Data) // the brokers would not follow an invalid one
+	overrides, _ := znode.DecodeConfig(path, read.Ops[0].Data) // the brokers would not follow an invalid one
 	if model.IsOn(overrides["remote.storage.enable"]) {
 		d.plan.Outcome += " Its data in tiered storage will be erased too."
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // In control mode, the operator can step through a topic's deletion. Its marker is then written only once the
@@ -20,7 +21,7 @@ func (c *Operation) requestStepped(ctx context.Context) error {
 
 	intent := c.plan.Plan
 	intent.Writes = nil
-	intent.Request = []string{"step through the deletion, without creating " + model.DeleteTopicPath(topic) + " yet"}
+	intent.Request = []string{"step through the deletion, without creating " + znode.DeleteTopicPath(topic) + " yet"}
 	if err := a.Audit.Intent(&intent, session); err != nil {
 		return fmt.Errorf("nothing was requested, because it could not be recorded first: %w", err)
 	}
@@ -43,7 +44,7 @@ func (c *Operation) requestStepped(ctx context.Context) error {
 func (c *Operation) rehearse(ctx context.Context) error {
 	const impossibleVersion = -2
 	p := c.plan
-	ops := append(opsOf(p), model.Op{Kind: model.OpCheck, Path: model.ControllerEpochPath, Version: impossibleVersion})
+	ops := append(opsOf(p), model.Op{Kind: model.OpCheck, Path: znode.ControllerEpochPath, Version: impossibleVersion})
 
 	failure, err := tryTransaction(ctx, c.admin.Conn, p, ops)
 	switch {

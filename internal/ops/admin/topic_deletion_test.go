@@ -8,7 +8,7 @@ import (
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests cover what the plan for a deletion tells the operator. They delete topic t of testCluster
@@ -141,7 +141,7 @@ func TestDeletionMentionsTieredStorage(t *testing.T) {
 // In LinkedIn's fork of Kafka, the znode /topic_deletion_flag overrides delete.topic.enable.
 func TestDeletionFlagZnodeOverridesBrokerConfig(t *testing.T) {
 	planWith := func(flag, brokerConfig string) *Plan {
-		tree := testCluster(znodes{model.TopicDeletionFlagPath: flag})
+		tree := testCluster(znodes{znode.TopicDeletionFlagPath: flag})
 		return mustPlan(t, newPlannerWith(tree, serverProperties(config.DeleteTopicEnable, brokerConfig)), planDeletion("t"))
 	}
 

@@ -3,6 +3,7 @@ package admin
 import (
 	"kstate/internal/config"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A topic znode has one of three JSON formats. Version 2 came with Kafka 2.4 and lists the replicas
@@ -19,7 +20,7 @@ type topicFormat struct {
 }
 
 // chooseFormat sets the znode version of a new topic, and gives it a topic ID if the cluster uses them.
-func (d *draft) chooseFormat(assignment *model.TopicAssignment) {
+func (d *draft) chooseFormat(assignment *znode.TopicAssignment) {
 	format := d.clusterTopicFormat()
 	assignment.Version = format.version
 	if !format.hasID {
@@ -52,13 +53,13 @@ func (d *draft) clusterTopicFormat() topicFormat {
 		return sampled
 	}
 
-	z := d.get(model.FeaturePath)
-	features, err := model.DecodeFeatures(z.Path, z.Data)
+	z := d.get(znode.FeaturePath)
+	features, err := znode.DecodeFeatures(z.Path, z.Data)
 	format := topicFormat{version: topicVersion(d.releases()), hasID: !z.Missing && err == nil && features.Version >= 2}
 	if format.hasID {
-		d.addNote(noteIDByFeature, model.FeaturePath)
+		d.addNote(noteIDByFeature, znode.FeaturePath)
 	} else {
-		d.addNote(noteNoEvidenceForID, model.FeaturePath)
+		d.addNote(noteNoEvidenceForID, znode.FeaturePath)
 	}
 	return format
 }
@@ -67,7 +68,7 @@ func (d *draft) clusterTopicFormat() topicFormat {
 // has an ID. It reports false if none of them is valid.
 func (d *draft) sampleTopicFormat() (newest topicFormat, found bool) {
 	for _, z := range d.getAll(d.sampleTopicPaths()...) {
-		assignment, present, err := model.DecodeTopic(z.Path, z.Data)
+		assignment, present, err := znode.DecodeTopic(z.Path, z.Data)
 		if z.Missing || !present || err != nil {
 			continue
 		}
@@ -83,9 +84,9 @@ func (d *draft) sampleTopicFormat() (newest topicFormat, found bool) {
 
 // sampleTopicPaths returns the znode paths of the first topicsSampled topics.
 func (d *draft) sampleTopicPaths() (paths []string) {
-	names := d.children(model.TopicsPath)
+	names := d.children(znode.TopicsPath)
 	for _, name := range names[:min(len(names), topicsSampled)] {
-		paths = append(paths, model.TopicPath(name))
+		paths = append(paths, znode.TopicPath(name))
 	}
 	return paths
 }
@@ -103,14 +104,14 @@ func topicVersion(r model.ReleaseRange) int32 {
 }
 
 // encodeTopic returns the data of a topic znode in the assignment's own version.
-func encodeTopic(assignment model.TopicAssignment) []byte {
+func encodeTopic(assignment znode.TopicAssignment) []byte {
 	switch {
 	case assignment.Version <= 1:
-		return model.EncodeTopicV1(assignment)
+		return znode.EncodeTopicV1(assignment)
 	case assignment.Version == 2:
-		return model.EncodeTopicV2(assignment)
+		return znode.EncodeTopicV2(assignment)
 	}
-	return model.EncodeTopic(assignment)
+	return znode.EncodeTopic(assignment)
 }
 
 // The longer notes on the evidence for a format.

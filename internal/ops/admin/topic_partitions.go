@@ -5,12 +5,15 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // AddPartitions plans to add partitions to a topic.
 // Kafka: AdminZkClient.addPartitions.
-func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
+func (p *Planner) AddPartitions(c command.AddPartitions) (*Plan, error) {
 	d := p.newDraft("add partitions to topic "+c.Topic, c.Topic)
 	d.plan.Topics = []string{c.Topic}
 	before, assignment, ok := d.readExistingTopic(c.Topic)
@@ -45,7 +48,7 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 
 	d.plan.Outcome = fmt.Sprintf("This will add %s, for a total of %d partitions.", describePartitions(added), c.Total)
 	d.plan.Follow = "each new partition until it has a leader"
-	d.plan.Watch = []string{model.TopicPath(c.Topic)}
+	d.plan.Watch = []string{znode.TopicPath(c.Topic)}
 	d.plan.newFollower = func() Follower {
 		return &newPartitionsFollower{topic: c.Topic, czxid: before.Stat.Czxid, from: int32(oldCount), to: int32(c.Total)}
 	}
@@ -53,7 +56,7 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 }
 
 // checkNotReassigning checks that no partition of a topic is being reassigned.
-func (d *draft) checkNotReassigning(topic string, assignment *model.TopicAssignment) {
+func (d *draft) checkNotReassigning(topic string, assignment *znode.TopicAssignment) {
 	const what = "none of its partitions are being reassigned"
 	for _, p := range assignment.Partitions {
 		if p.IsBeingReassigned() {
@@ -64,12 +67,12 @@ func (d *draft) checkNotReassigning(topic string, assignment *model.TopicAssignm
 	}
 
 	// Before Kafka 2.4, only the request znode shows a reassignment.
-	request := d.get(model.ReassignPartitionsPath)
+	request := d.get(znode.ReassignPartitionsPath)
 	if state.RequestedTopics(request, model.Znode{})[topic] {
 		d.refuse(what, "topic %s is being reassigned: %s names it. Wait until that is done", topic, request.Path)
 		return
 	}
-	d.pass(what, "checked %s", model.Plural(len(assignment.Partitions), "partition"))
+	d.pass(what, "checked %s", text.Plural(len(assignment.Partitions), "partition"))
 }
 
 // hashedContents describes the contents of Kafka's internal topics. Kafka finds them by a hash
@@ -80,7 +83,7 @@ var hashedContents = map[string]string{
 }
 
 // checkCanGrow checks that a topic with the given assignment can grow to c.Total partitions.
-func (d *draft) checkCanGrow(c model.AddPartitions, assignment *model.TopicAssignment) {
+func (d *draft) checkCanGrow(c command.AddPartitions, assignment *znode.TopicAssignment) {
 	if contents, isInternal := hashedContents[c.Topic]; isInternal {
 		d.refuse("its partition count can be changed", "%s cannot get more partitions: Kafka would no longer find %s",
 			c.Topic, contents)
@@ -91,12 +94,12 @@ func (d *draft) checkCanGrow(c model.AddPartitions, assignment *model.TopicAssig
 	partition0, hasPartition0 := assignment.Assignment(0)
 	switch {
 	case c.Total < oldCount:
-		d.refuse(what, "topic %s has %s, and Kafka cannot remove any", c.Topic, model.Plural(oldCount, "partition"))
+		d.refuse(what, "topic %s has %s, and Kafka cannot remove any", c.Topic, text.Plural(oldCount, "partition"))
 	case c.Total == oldCount:
-		d.refuse(what, "topic %s already has %s", c.Topic, model.Plural(oldCount, "partition"))
+		d.refuse(what, "topic %s already has %s", c.Topic, text.Plural(oldCount, "partition"))
 	case !hasPartition0 || len(partition0.Replicas) == 0:
 		d.refuse(what, "new partitions take their replica count from partition 0, which is missing from %s",
-			model.TopicPath(c.Topic))
+			znode.TopicPath(c.Topic))
 	default:
 		d.pass(what, "%d -> %d", oldCount, c.Total)
 	}
@@ -105,21 +108,21 @@ func (d *draft) checkCanGrow(c model.AddPartitions, assignment *model.TopicAssig
 	for _, p := range assignment.Partitions {
 		if int(p.Partition) >= oldCount {
 			d.refuse("its partitions are numbered consecutively", refuseNumberingGap,
-				c.Topic, model.Plural(oldCount, "partition"), p.Partition)
+				c.Topic, text.Plural(oldCount, "partition"), p.Partition)
 			return
 		}
 	}
 }
 
 // replicasOfAddedPartitions is like replicasOfNewTopic, but for a topic that has passed checkCanGrow.
-func (d *draft) replicasOfAddedPartitions(c model.AddPartitions, old *model.TopicAssignment, brokers []model.Broker) [][]int32 {
+func (d *draft) replicasOfAddedPartitions(c command.AddPartitions, old *znode.TopicAssignment, brokers []model.Broker) [][]int32 {
 	oldCount := len(old.Partitions)
 	addedCount := c.Total - oldCount
 	partition0, _ := old.Assignment(0)
 
 	if c.Assignment != nil {
 		isComplete := d.check("each new partition has its replicas", len(c.Assignment) == addedCount,
-			"you specified replicas for %s, but are adding %d", model.Plural(len(c.Assignment), "partition"), addedCount)
+			"you specified replicas for %s, but are adding %d", text.Plural(len(c.Assignment), "partition"), addedCount)
 		if isComplete {
 			d.checkAssignment(c.Assignment, oldCount, partition0.Replicas)
 		}

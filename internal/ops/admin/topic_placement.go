@@ -4,7 +4,9 @@ import (
 	"slices"
 
 	"kstate/engine"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // New partitions get their replicas in one of two ways: kstate places them as a controller would, or
@@ -70,14 +72,14 @@ func (d *draft) checkAssignment(replicaLists [][]int32, firstPartition int, part
 			return
 		case len(replicas) != factor:
 			d.refuse(what, "partition %d has %s, but the others have %d; all need the same number",
-				partition, model.Plural(len(replicas), "replica"), factor)
+				partition, text.Plural(len(replicas), "replica"), factor)
 			return
 		case slices.Min(replicas) < 0:
 			d.refuse(what, "partition %d has a negative broker id: %s", partition, model.JoinIDs(replicas))
 			return
 		}
 	}
-	d.pass(what, "%s with %s each", model.Plural(len(replicaLists), "partition"), model.Plural(factor, "replica"))
+	d.pass(what, "%s with %s each", text.Plural(len(replicaLists), "partition"), text.Plural(factor, "replica"))
 }
 
 // checkLive checks that each replica in the lists is on one of the live brokers.
@@ -109,7 +111,7 @@ func (d *draft) checkPartitionLimit(partitions int) {
 
 // expectNewPartition adds a new partition to the plan's expected results, and checks that its
 // preferred replica can lead.
-func (d *draft) expectNewPartition(topic string, p *model.PartitionAssignment) {
+func (d *draft) expectNewPartition(topic string, p *znode.PartitionAssignment) {
 	tp := model.TP(topic, p.Partition)
 	d.checkPreferred(tp, p.Replicas, "Choose the brokers with --replica-assignment")
 	d.plan.effects.partitions[tp] = effect{from: p.Replicas, to: p.Replicas}
@@ -117,8 +119,8 @@ func (d *draft) expectNewPartition(topic string, p *model.PartitionAssignment) {
 }
 
 // numberPartitions turns replica lists into partitions that are numbered from first.
-func numberPartitions(replicaLists [][]int32, first int) []model.PartitionAssignment {
-	partitions := make([]model.PartitionAssignment, len(replicaLists))
+func numberPartitions(replicaLists [][]int32, first int) []znode.PartitionAssignment {
+	partitions := make([]znode.PartitionAssignment, len(replicaLists))
 	for i, replicas := range replicaLists {
 		partitions[i].Partition = int32(first + i)
 		partitions[i].Replicas = replicas

@@ -5,11 +5,13 @@ import (
 
 	"kstate/internal/config"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // CreateTopic plans the creation of a topic, writing its config and assignment in one transaction.
 // Kafka: AdminZkClient.createTopicWithAssignment.
-func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
+func (p *Planner) CreateTopic(c command.CreateTopic) (*Plan, error) {
 	d := p.newDraft("create topic "+c.Topic, c.Topic)
 	d.plan.Topics = []string{c.Topic}
 	d.checkNewName(c.Topic)
@@ -21,9 +23,9 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 	if !d.refused() {
 		replicaLists = d.replicasOfNewTopic(c, brokers)
 	}
-	assignment := model.TopicAssignment{Partitions: numberPartitions(replicaLists, 0)}
+	assignment := znode.TopicAssignment{Partitions: numberPartitions(replicaLists, 0)}
 	d.chooseFormat(&assignment)
-	oldConfig := d.get(model.TopicConfigPath(c.Topic))
+	oldConfig := d.get(znode.TopicConfigPath(c.Topic))
 	if d.refused() {
 		return d.finish()
 	}
@@ -41,7 +43,7 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 	d.warnOfOldLogs(c.Topic)
 
 	d.writeTopicConfig(oldConfig, c.Config)
-	topicPath := model.TopicPath(c.Topic)
+	topicPath := znode.TopicPath(c.Topic)
 	d.createParents(topicPath)
 	d.create(topicPath, encodeTopic(assignment))
 	d.checkSize(splitTheChange)
@@ -74,19 +76,19 @@ func (d *draft) checkNewName(topic string) {
 	}
 	d.pass("the name is valid", "%s", topic)
 
-	exists := !d.get(model.TopicPath(topic)).Missing
+	exists := !d.get(znode.TopicPath(topic)).Missing
 	if exists {
-		if d.get(model.DeleteTopicPath(topic)).Missing {
+		if d.get(znode.DeleteTopicPath(topic)).Missing {
 			d.refuse("the name is available", "topic %s already exists", topic)
 		} else {
 			d.checkNotBeingDeleted(topic) // refuses the plan with more specific advice
 		}
 		return
 	}
-	d.pass("the name is available", "%s does not exist", model.TopicPath(topic))
+	d.pass("the name is available", "%s does not exist", znode.TopicPath(topic))
 	d.checkNotBeingDeleted(topic)
 
-	for _, other := range d.children(model.TopicsPath) {
+	for _, other := range d.children(znode.TopicsPath) {
 		if model.TopicNamesCollide(other, topic) {
 			d.refuse("its metric names are unique", refuseMetricCollision, other)
 			return
@@ -99,7 +101,7 @@ func (d *draft) checkNewName(topic string) {
 
 // replicasOfNewTopic returns the replica list of each partition. It checks the lists that the
 // operator has given, or else places the replicas from a random start, as a controller does.
-func (d *draft) replicasOfNewTopic(c model.CreateTopic, brokers []model.Broker) [][]int32 {
+func (d *draft) replicasOfNewTopic(c command.CreateTopic, brokers []model.Broker) [][]int32 {
 	if c.Assignment != nil {
 		d.checkAssignment(c.Assignment, 0, nil)
 		d.checkLive(c.Assignment, brokers)
@@ -120,11 +122,11 @@ func (d *draft) replicasOfNewTopic(c model.CreateTopic, brokers []model.Broker) 
 func (d *draft) writeTopicConfig(before model.Znode, overrides map[string]string) {
 	d.createParents(before.Path)
 	if before.Missing {
-		d.create(before.Path, model.EncodeConfig(overrides))
+		d.create(before.Path, znode.EncodeConfig(overrides))
 		return
 	}
 	d.addNote("%s is left over from an earlier topic with this name and will be overwritten", before.Path)
-	d.set(before, model.EncodeConfig(overrides))
+	d.set(before, znode.EncodeConfig(overrides))
 }
 
 // The longer messages about a new topic.

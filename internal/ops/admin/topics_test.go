@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/config"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // These tests cover special cases of creating topics and adding partitions. They plan changes (see
@@ -12,7 +13,7 @@ import (
 
 // Writing znodes bypasses the brokers' checks. That deserves a warning only if a policy is known to exist.
 func TestCreateTopicSaysThatItBypassesBrokerPolicies(t *testing.T) {
-	creation := planCreation(model.CreateTopic{Topic: "x", Partitions: 1, ReplicationFactor: 2})
+	creation := planCreation(command.CreateTopic{Topic: "x", Partitions: 1, ReplicationFactor: 2})
 
 	t.Run("no known policy", func(t *testing.T) {
 		plan := mustPlan(t, newPlanner(testCluster()), creation)

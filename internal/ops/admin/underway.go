@@ -7,7 +7,10 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/diagnose/leaders"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // If a command is repeated while its work is still running, it has nothing to write, but it hasn't
@@ -15,7 +18,7 @@ import (
 // waits for the earlier work.
 
 // UnderWay reports whether p has nothing to write and only waits for work that was requested earlier.
-func UnderWay(p *model.Plan) bool { return p.Nothing != "" && p.Follow != "" }
+func UnderWay(p *command.Plan) bool { return p.Nothing != "" && p.Follow != "" }
 
 // awaitEarlier follows a plan that is UnderWay. It writes nothing, so the audit log gets no record.
 func (c *Operation) awaitEarlier(opt *RunOptions) (*Progress, error) {
@@ -36,21 +39,21 @@ func (c *Operation) awaitEarlier(opt *RunOptions) (*Progress, error) {
 const followUntilMoved = "each partition until it has been reassigned"
 
 // awaitMoves makes the plan only wait for reassignments that are already running.
-func (d *draft) awaitMoves(running []model.PartitionReassignment) {
+func (d *draft) awaitMoves(running []znode.PartitionReassignment) {
 	d.plan.Nothing = stillMoving(running)
 	d.plan.followMoves(followUntilMoved, running)
 }
 
-func stillMoving(running []model.PartitionReassignment) string {
+func stillMoving(running []znode.PartitionReassignment) string {
 	return fmt.Sprintf("the reassignment of %s is still running: %s",
-		model.Plural(len(running), "partition"), model.FirstOf(partitionsOfMoves(running), maxListed, ", "))
+		text.Plural(len(running), "partition"), text.FirstOf(partitionsOfMoves(running), maxListed, ", "))
 }
 
 // alreadyRunning returns the moves in list that are running, provided that all the others are
 // complete. Otherwise it returns nil. A move also counts as running if its target is in requested.
 func alreadyRunning(
-	list []model.PartitionReassignment, assignments map[string]model.TopicAssignment, requested map[model.TopicPartition][]int32,
-) (running []model.PartitionReassignment) {
+	list []znode.PartitionReassignment, assignments map[string]znode.TopicAssignment, requested map[model.TopicPartition][]int32,
+) (running []znode.PartitionReassignment) {
 	for _, move := range list {
 		assignment := assignments[move.Topic]
 		current, exists := assignment.Assignment(move.Partition)
@@ -73,12 +76,12 @@ func alreadyRunning(
 // else shows a reassignment, because the topic's znode has the new replicas from the start.
 func (d *draft) requestedMoves() map[model.TopicPartition][]int32 {
 	targets := map[model.TopicPartition][]int32{}
-	z := d.get(model.ReassignPartitionsPath)
+	z := d.get(znode.ReassignPartitionsPath)
 	if z.Missing {
 		return targets
 	}
 
-	moves, _ := model.DecodeReassignPartitions(z.Path, z.Data) // the controller moves nothing for an invalid request
+	moves, _ := znode.DecodeReassignPartitions(z.Path, z.Data) // the controller moves nothing for an invalid request
 	for _, move := range moves {
 		targets[move.TopicPartition] = move.Replicas
 	}
@@ -113,10 +116,10 @@ func (d *draft) checkNoQueuedMoves(topic string) bool {
 func (d *draft) refuseQueued(queued []model.TopicPartition) {
 	const reason = "a reassignment of %s has been requested, but the controller has not started it yet. " +
 		"Wait until it has, or see what is blocking it: kstate why controller"
-	d.refuse("no other reassignment is waiting", reason, model.FirstOf(queued, maxListed, ", "))
+	d.refuse("no other reassignment is waiting", reason, text.FirstOf(queued, maxListed, ", "))
 }
 
-func partitionsOfMoves(moves []model.PartitionReassignment) []model.TopicPartition {
+func partitionsOfMoves(moves []znode.PartitionReassignment) []model.TopicPartition {
 	partitions := make([]model.TopicPartition, len(moves))
 	for i := range moves {
 		partitions[i] = moves[i].TopicPartition

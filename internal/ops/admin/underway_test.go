@@ -7,6 +7,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/placement"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // If a change was requested earlier and is still running, its plan writes nothing, but must not report
@@ -79,7 +81,7 @@ func TestRunningChangeIsUnderWayNotDone(t *testing.T) {
 			options := RunOptions{
 				DryRun:  true,
 				Timeout: time.Minute,
-				Show:    func(*model.Plan) error { return nil },
+				Show:    func(*command.Plan) error { return nil },
 				Report:  func(Progress) {},
 			}
 			if _, err := operation.Run(options); isUnknownError(err) != tt.wantUnderWay {
@@ -97,19 +99,19 @@ func TestRunningChangeIsUnderWayNotDone(t *testing.T) {
 
 // withQueuedMove returns a cluster with a reassignment request that the controller hasn't started. The
 // topic znodes don't show such a reassignment yet.
-func withQueuedMove(move model.PartitionReassignment) *state.File {
-	request := model.EncodeReassignPartitions([]model.PartitionReassignment{move})
-	return testCluster(znodes{model.ReassignPartitionsPath: string(request)})
+func withQueuedMove(move znode.PartitionReassignment) *state.File {
+	request := znode.EncodeReassignPartitions([]znode.PartitionReassignment{move})
+	return testCluster(znodes{znode.ReassignPartitionsPath: string(request)})
 }
 
 // The cluster already meets each goal, because u-0 is only on broker 3.
 func TestGoalIsNotMetWhileQueuedMoveMayUndoIt(t *testing.T) {
 	goals := map[string]PlanFunc{
 		"replace broker 1":   planRepair(placement.Goal{Topic: "u", Replace: []int32{1}}),
-		"make broker 3 lead": planLeaderMove("u", model.MoveLeaders{Goal: model.NamedLeader, Leader: 3}, byZnode),
-		"drain broker 1":     planLeaderMove("u", model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}}, byZnode),
+		"make broker 3 lead": planLeaderMove("u", command.MoveLeaders{Goal: command.NamedLeader, Leader: 3}, byZnode),
+		"drain broker 1":     planLeaderMove("u", command.MoveLeaders{Goal: command.DrainLeaders, Brokers: []int32{1}}, byZnode),
 	}
-	harmlessMoves := []model.PartitionReassignment{moveTo("u-0", 3), moveTo("t-0", 1, 3), moveTo("gone-0", 1)}
+	harmlessMoves := []znode.PartitionReassignment{moveTo("u-0", 3), moveTo("t-0", 1, 3), moveTo("gone-0", 1)}
 
 	for name, goal := range goals {
 		t.Run(name, func(t *testing.T) {
@@ -138,7 +140,7 @@ func TestQueuedMoveCannotBeCancelled(t *testing.T) {
 func TestDashboardRefusesReassignmentThatIsRunning(t *testing.T) {
 	admin := newOfflineAdmin(t, testCluster(u0MovingFrom3To1).Snapshot())
 
-	operation, err := admin.Plan(model.Reassign{TopicPartition: model.TP("u", 0), Target: []int32{1}})
+	operation, err := admin.Plan(command.Reassign{TopicPartition: model.TP("u", 0), Target: []int32{1}})
 	if err != nil {
 		t.Fatal(err)
 	}

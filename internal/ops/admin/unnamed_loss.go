@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // Skipping the confirmation accepts only a loss that the request itself names, as a deletion does.
@@ -22,9 +22,9 @@ func (p *Plan) checkLossIsNamed() error {
 	}
 
 	switch p.Risk {
-	case model.MayLoseData:
+	case command.MayLoseData:
 		return fmt.Errorf(refuseLoss, p.What, ErrLossNotAccepted)
-	case model.NoDataLossAssumed:
+	case command.NoDataLossAssumed:
 		return fmt.Errorf(refuseAssumedLoss, p.What, strings.Join(p.Assumed, ", and that "), ErrLossNotAccepted)
 	}
 	return nil

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // These tests run operations as a script does, without a prompt. They use testCluster (see
@@ -13,7 +15,7 @@ import (
 
 // t1NeedsUncleanElection takes t-1 offline. Its only live replica, on broker 3, is out of sync.
 var t1NeedsUncleanElection = znodes{
-	model.BrokerIDPath(2): absent,
+	znode.BrokerIDPath(2): absent,
 	stateOfT0:             partitionState(1, "1"),
 	stateOfT1:             partitionState(model.NoLeader, "2"),
 }
@@ -23,25 +25,25 @@ func TestUnnamedLossNeedsAcceptanceOrPrompt(t *testing.T) {
 		name     string
 		cluster  znodes
 		change   PlanFunc
-		wantRisk model.Risk
+		wantRisk command.Risk
 	}{
 		{
 			name:     "a new controller resumes a deletion",
 			cluster:  markedForDeletion("u"),
 			change:   planControllerMove,
-			wantRisk: model.MayLoseData,
+			wantRisk: command.MayLoseData,
 		},
 		{
 			name:     "a new controller may elect uncleanly",
 			cluster:  t1NeedsUncleanElection,
 			change:   planControllerMove,
-			wantRisk: model.NoDataLossAssumed,
+			wantRisk: command.NoDataLossAssumed,
 		},
 		{
 			name:     "a deletion is cancelled",
 			cluster:  markedForDeletion("u"),
 			change:   func(p *Planner) (*Plan, error) { return p.CancelDeletion("u") },
-			wantRisk: model.MayLoseData,
+			wantRisk: command.MayLoseData,
 		},
 	}
 	for _, tt := range tests {
@@ -53,27 +55,27 @@ func TestUnnamedLossNeedsAcceptanceOrPrompt(t *testing.T) {
 			if err := scripted.run(); !errors.Is(err, ErrLossNotAccepted) {
 				t.Errorf("got the error %v, want ErrLossNotAccepted", err)
 			}
-			scripted.checkExists(model.ControllerPath, true)
+			scripted.checkExists(znode.ControllerPath, true)
 
 			scripted.options.AcceptDataLoss = true
 			if err := scripted.run(); err != nil {
 				t.Errorf("with AcceptDataLoss: %v", err)
 			}
-			scripted.checkExists(model.ControllerPath, false)
+			scripted.checkExists(znode.ControllerPath, false)
 
 			prompted := prepareOperation(t, testCluster(tt.cluster), tt.change)
 			if err := prompted.run(); err != nil {
 				t.Errorf("with a prompt: %v", err)
 			}
-			prompted.checkExists(model.ControllerPath, false)
+			prompted.checkExists(znode.ControllerPath, false)
 		})
 	}
 }
 
 func TestRequestsThatNameTheirLoss(t *testing.T) {
 	const viaBroker = "h:9091"
-	electBroker3 := model.MoveLeaders{
-		Goal:       model.NamedLeader,
+	electBroker3 := command.MoveLeaders{
+		Goal:       command.NamedLeader,
 		Scope:      model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "t"}},
 		Partitions: []int32{1},
 		Leader:     3,
@@ -97,7 +99,7 @@ func TestRequestsThatNameTheirLoss(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			plan := prepareOperation(t, testCluster(tt.cluster), tt.change).operation.plan
 
-			checkRisk(t, plan.Risk, model.MayLoseData)
+			checkRisk(t, plan.Risk, command.MayLoseData)
 			if err := plan.checkLossIsNamed(); err != nil {
 				t.Error(err)
 			}
@@ -106,7 +108,7 @@ func TestRequestsThatNameTheirLoss(t *testing.T) {
 }
 
 func TestUntestedPlanNeedsNoAcceptance(t *testing.T) {
-	plan := &Plan{Plan: model.Plan{Risk: model.Untested}}
+	plan := &Plan{Plan: command.Plan{Risk: command.Untested}}
 
 	if err := plan.checkLossIsNamed(); err != nil {
 		t.Error(err)
@@ -115,12 +117,12 @@ func TestUntestedPlanNeedsNoAcceptance(t *testing.T) {
 
 func TestRecheckStopsLossThatAppearsAfterPlanning(t *testing.T) {
 	allOnline := znodes{
-		model.BrokerIDPath(2): absent,
+		znode.BrokerIDPath(2): absent,
 		stateOfT0:             partitionState(1, "1"),
 		stateOfT1:             partitionState(3, "3"),
 	}
 	rig := prepareOperation(t, testCluster(allOnline), planControllerMove)
-	checkRisk(t, rig.operation.Plan().Risk, model.NoDataLoss)
+	checkRisk(t, rig.operation.Plan().Risk, command.NoDataLoss)
 	rig.options.Ask = nil
 	rig.operation.plannedAt = time.Time{} // long ago
 
@@ -128,5 +130,5 @@ func TestRecheckStopsLossThatAppearsAfterPlanning(t *testing.T) {
 	err := rig.run()
 
 	checkError(t, err, "t-1 could now lose records")
-	rig.checkExists(model.ControllerPath, true)
+	rig.checkExists(znode.ControllerPath, true)
 }

@@ -11,6 +11,8 @@ import (
 
 	"kstate/internal/util/progress"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -143,14 +145,14 @@ func (s *sentWrite) readVerdict(d *draft) verdict {
 }
 
 // isUntouched reports whether a znode is still as the plan found it, and has been all along.
-func (s *sentWrite) isUntouched(d *draft, w *model.PlannedWrite, current model.Znode) bool {
+func (s *sentWrite) isUntouched(d *draft, w *command.PlannedWrite, current model.Znode) bool {
 	if w.Op.Kind == model.OpCreate {
 		if !current.Missing {
 			return false
 		}
 		// The controller may have removed a request already. Only the parent shows that, because
 		// its Pzxid is the last change to its list of children.
-		parent := d.get(model.ParentPath(current.Path))
+		parent := d.get(znode.ParentPath(current.Path))
 		return parent.Stat.Pzxid <= s.zxid
 	}
 
@@ -160,14 +162,14 @@ func (s *sentWrite) isUntouched(d *draft, w *model.PlannedWrite, current model.Z
 
 // mayHaveExpired reports whether w deletes a /controller znode that belongs to a kstate. The same
 // outage may have ended that kstate's session, which would have removed the znode too.
-func (s *sentWrite) mayHaveExpired(w *model.PlannedWrite) bool {
-	owner, _ := model.DecodeControllerRegistration(w.Op.Path, w.Before.Data)
+func (s *sentWrite) mayHaveExpired(w *command.PlannedWrite) bool {
+	owner, _ := znode.DecodeControllerRegistration(w.Op.Path, w.Before.Data)
 	return owner.Brokerless && !s.hasSameSession()
 }
 
 // showsWrite reports whether a znode that has been touched is as the write left it, or as the
 // controller has changed it in response.
-func (d *draft) showsWrite(w *model.PlannedWrite, current model.Znode) bool {
+func (d *draft) showsWrite(w *command.PlannedWrite, current model.Znode) bool {
 	op := &w.Op
 	writtenOnce := op.Kind == model.OpCreate || current.Stat.Version == op.Version+1
 	isAsWritten := !current.Missing && writtenOnce && bytes.Equal(current.Data, op.Data)
@@ -176,21 +178,21 @@ func (d *draft) showsWrite(w *model.PlannedWrite, current model.Znode) bool {
 	}
 
 	// The znode differs from what was written, so look for the controller's response to the write.
-	ref := model.ParsePath(op.Path)
+	ref := znode.ParsePath(op.Path)
 	switch {
-	case ref.Kind == model.DeleteTopicZnode: // it has deleted the topic
-		return d.get(model.TopicPath(ref.Topic)).Stat.Czxid != d.plan.effects.topics[ref.Topic]
-	case op.Path == model.ReassignPartitionsPath:
+	case ref.Kind == znode.DeleteTopicZnode: // it has deleted the topic
+		return d.get(znode.TopicPath(ref.Topic)).Stat.Czxid != d.plan.effects.topics[ref.Topic]
+	case op.Path == znode.ReassignPartitionsPath:
 		return d.showsMoves(op)
-	case op.Path == model.PreferredReplicaElectionPath:
+	case op.Path == znode.PreferredReplicaElectionPath:
 		return d.showsElection(op)
-	case op.Path == model.ControllerEpochPath: // the next controller has raised the epoch further
-		writtenEpoch, _ := model.DecodeControllerEpoch(op.Path, op.Data)
-		currentEpoch, err := model.DecodeControllerEpoch(op.Path, current.Data)
+	case op.Path == znode.ControllerEpochPath: // the next controller has raised the epoch further
+		writtenEpoch, _ := znode.DecodeControllerEpoch(op.Path, op.Data)
+		currentEpoch, err := znode.DecodeControllerEpoch(op.Path, current.Data)
 		return err == nil && currentEpoch >= writtenEpoch
-	case op.Path == model.TopicPath(ref.Topic): // it has added a missing topic ID
-		writtenTopic, _, _ := model.DecodeTopic(op.Path, op.Data)
-		currentTopic, _, _ := model.DecodeTopic(op.Path, current.Data)
+	case op.Path == znode.TopicPath(ref.Topic): // it has added a missing topic ID
+		writtenTopic, _, _ := znode.DecodeTopic(op.Path, op.Data)
+		currentTopic, _, _ := znode.DecodeTopic(op.Path, current.Data)
 		sameID := writtenTopic.ID.IsZero() || writtenTopic.ID == currentTopic.ID
 		return sameID && reflect.DeepEqual(writtenTopic.Partitions, currentTopic.Partitions)
 	}
@@ -199,7 +201,7 @@ func (d *draft) showsWrite(w *model.PlannedWrite, current model.Znode) bool {
 
 // showsMoves reports whether each partition of a reassignment is on its target, or on its way there.
 func (d *draft) showsMoves(request *model.Op) bool {
-	moves, _ := model.DecodeReassignPartitions(request.Path, request.Data)
+	moves, _ := znode.DecodeReassignPartitions(request.Path, request.Data)
 
 	// Read the request first, because the controller removes an entry after it has changed the topic.
 	requested := d.requestedMoves()
@@ -217,7 +219,7 @@ func (d *draft) showsMoves(request *model.Op) bool {
 // showsElection reports whether any partition of an election is led by its preferred replica. None
 // of them was before the write.
 func (d *draft) showsElection(request *model.Op) bool {
-	partitions, _ := model.DecodePreferredReplicaElection(request.Path, request.Data)
+	partitions, _ := znode.DecodePreferredReplicaElection(request.Path, request.Data)
 	v := d.surveyPartitions(partitions).View
 	return slices.ContainsFunc(partitions, func(tp model.TopicPartition) bool {
 		l := v.Leadership(tp)

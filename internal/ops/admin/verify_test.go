@@ -7,6 +7,8 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // If the response to a write is lost, kstate reads the znodes and reaches a verdict: the write was
@@ -46,7 +48,7 @@ func TestVerdictIsUnclearIfRequestsParentIsUnreadable(t *testing.T) {
 	zk := startServer(t, testCluster())
 	plan := zk.mustPlan(planDeletion("t"))
 	writeOnly := []server.ACL{{Perms: server.PermWrite, Scheme: "world", ID: "anyone"}}
-	zk.apply(server.Op{Kind: server.OpSetACL, Path: model.DeleteTopicsPath, ACL: writeOnly, Version: server.AnyVersion})
+	zk.apply(server.Op{Kind: server.OpSetACL, Path: znode.DeleteTopicsPath, ACL: writeOnly, Version: server.AnyVersion})
 
 	got := waitForVerdict(t, unansweredWrite(zk, plan))
 
@@ -121,14 +123,14 @@ func unansweredOp(t *testing.T, zk *testServer, op model.Op) *sentWrite {
 	}
 
 	plan := &Plan{}
-	plan.Writes = []model.PlannedWrite{{Op: op, Before: read[0]}}
+	plan.Writes = []command.PlannedWrite{{Op: op, Before: read[0]}}
 	return unansweredWrite(zk, plan)
 }
 
 func TestVerdictIsNotMisledByOtherClients(t *testing.T) {
 	ourID, otherID := fixedTopicID(), model.Uuid{15: 1} // the test's planner always draws fixedTopicID
-	planOurTopic := planCreation(model.CreateTopic{Topic: "new", Assignment: [][]int32{{1}}})
-	createConfig := server.Create("/config/topics/new", model.EncodeConfig(nil), 0)
+	planOurTopic := planCreation(command.CreateTopic{Topic: "new", Assignment: [][]int32{{1}}})
+	createConfig := server.Create("/config/topics/new", znode.EncodeConfig(nil), 0)
 	createTopic := func(id model.Uuid, broker int32) server.Op {
 		data := fmt.Appendf(nil, `{"version":3,"topic_id":"%s","partitions":{"0":[%d]}}`, id, broker)
 		return server.Create("/brokers/topics/new", data, 0)
@@ -213,7 +215,7 @@ func TestVerdictWaitsForWriteThatMayStillArrive(t *testing.T) {
 	zk := startServer(t, testCluster())
 	write := unansweredWriteOfOtherSession(zk, zk.mustPlan(planDeletion("t")))
 	zk.syncs.Store(0)
-	deliverWrite := func() { zk.store.Apply(noSession, createOp(model.DeleteTopicPath("t"))) }
+	deliverWrite := func() { zk.store.Apply(noSession, createOp(znode.DeleteTopicPath("t"))) }
 	time.AfterFunc(3*rereadInterval, deliverWrite) // late enough for kstate's first reads to miss it
 
 	got := waitForVerdict(t, write)
@@ -228,12 +230,12 @@ func TestVerdictWaitsForWriteThatMayStillArrive(t *testing.T) {
 // That would also have removed /controller.
 func TestVerdictIsUnclearIfKstateControllerMayHaveExpired(t *testing.T) {
 	const kstateID, electedAt = 1000, 1
-	kstateAsController := string(model.EncodeBrokerless(kstateID, electedAt))
-	zk := startServer(t, testCluster(znodes{model.ControllerPath: kstateAsController}))
+	kstateAsController := string(znode.EncodeBrokerless(kstateID, electedAt))
+	zk := startServer(t, testCluster(znodes{znode.ControllerPath: kstateAsController}))
 	write := unansweredWriteOfOtherSession(zk, zk.mustPlan(planControllerMove))
 	write.session.Timeout = 0 // that session has expired
 
-	zk.apply(deleteOp(model.ControllerPath))
+	zk.apply(deleteOp(znode.ControllerPath))
 
 	checkVerdict(t, waitForVerdict(t, write), unclear)
 }

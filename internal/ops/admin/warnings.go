@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // A severity is the rank of a plan's warning.
@@ -21,13 +21,13 @@ const (
 )
 
 // warnOfKind adds a warning that the dashboard needs to recognize.
-func (p *Plan) warnOfKind(s severity, kind model.WarningKind, text string) {
-	p.Warnings = append(p.Warnings, model.Warning{Kind: kind, Text: text, Rank: int(s)})
+func (p *Plan) warnOfKind(s severity, kind command.WarningKind, text string) {
+	p.Warnings = append(p.Warnings, command.Warning{Kind: kind, Text: text, Rank: int(s)})
 }
 
 // warnOf adds a warning with the given severity.
 func (p *Plan) warnOf(s severity, format string, args ...any) {
-	p.warnOfKind(s, model.OtherWarning, fmt.Sprintf(format, args...))
+	p.warnOfKind(s, command.OtherWarning, fmt.Sprintf(format, args...))
 }
 
 // warn adds a warning of a hindrance.
@@ -35,7 +35,7 @@ func (p *Plan) warn(format string, args ...any) { p.warnOf(hindrance, format, ar
 
 // rankWarnings sorts the warnings by severity, worst first.
 func (p *Plan) rankWarnings() {
-	slices.SortStableFunc(p.Warnings, func(a, b model.Warning) int { return cmp.Compare(a.Rank, b.Rank) })
+	slices.SortStableFunc(p.Warnings, func(a, b command.Warning) int { return cmp.Compare(a.Rank, b.Rank) })
 }
 
 func (d *draft) warn(format string, args ...any) { d.plan.warn(format, args...) }
@@ -44,8 +44,8 @@ func (d *draft) warnOf(s severity, format string, args ...any) { d.plan.warnOf(s
 
 // warnOfUnknown adds a warning that only says that a setting is unknown, and marks it as such.
 func (d *draft) warnOfUnknown(s severity, setting, format string, args ...any) {
-	d.plan.Warnings = append(d.plan.Warnings, model.Warning{
-		Kind:    model.UnknownSettingWarning,
+	d.plan.Warnings = append(d.plan.Warnings, command.Warning{
+		Kind:    command.UnknownSettingWarning,
 		Text:    fmt.Sprintf(format, args...),
 		Setting: setting,
 		Rank:    int(s),

@@ -6,7 +6,7 @@ import (
 
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/ops/admin"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Back determines whether the observed migration can be rolled back. It returns the facts that
@@ -105,7 +105,7 @@ func (b *statusBuilder) topicsWithLostID() []string {
 
 	var withoutID []string
 	for t := range b.Cluster.View().Topics() {
-		if t.Unreadable != "" || b.Cluster.Lookup(model.DeleteTopicPath(t.Name)).Exists {
+		if t.Unreadable != "" || b.Cluster.Lookup(znode.DeleteTopicPath(t.Name)).Exists {
 			continue
 		}
 		if t.ID.IsZero() {

@@ -9,6 +9,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A Report predicts the result of starting a migration now with a new KRaft quorum.
@@ -196,7 +197,7 @@ func (r *Report) sort() {
 
 // decodeProblem describes what is wrong with a znode's data, without the znode's path.
 func decodeProblem(err error) string {
-	if bad, ok := errors.AsType[*model.DecodeError](err); ok {
+	if bad, ok := errors.AsType[*znode.DecodeError](err); ok {
 		return bad.Problem()
 	}
 	return err.Error()
@@ -214,7 +215,7 @@ func (c *checker) isHidden(path string) bool {
 // is unreadable. Then a migration is running or finished, or was abandoned without a cleanup.
 func (c *checker) hasMigrationBegun() bool {
 	_, kraftOwnsController := c.cluster.KRaftController()
-	migration := c.cluster.Lookup(model.MigrationPath)
+	migration := c.cluster.Lookup(znode.MigrationPath)
 	return kraftOwnsController && (migration.Exists || migration.Err != "")
 }
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"kstate/internal/config"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A migration doesn't copy server.properties, so the operator must carry some settings over to the
@@ -250,7 +250,7 @@ func (c *checker) hasClusterDefault(name string) bool {
 		return false
 	}
 
-	z, _ := c.cluster.Znode(model.ConfigBrokersPath + "/" + model.DefaultEntity)
+	z, _ := c.cluster.Znode(znode.ConfigBrokersPath + "/" + znode.DefaultEntity)
 	readable := z.Err == "" && z.Data != nil
 	defaults, _ := decodeConfig(z.Path, z.Data, readable) // addUnparsableConfig reports the error
 	return defaults[name] != ""

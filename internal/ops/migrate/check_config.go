@@ -8,18 +8,18 @@ import (
 	"strconv"
 	"strings"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file checks the znodes below /config for values that the brokers tolerate, but that the
 // migration fails to copy or to write back.
 
 // checkConfig checks the config of a topic, broker, user, client or IP address.
-func (c *checker) checkConfig(ref model.ZnodeRef, path string, data []byte, readable bool) {
+func (c *checker) checkConfig(ref znode.ZnodeRef, path string, data []byte, readable bool) {
 	switch ref.Entity {
-	case model.ConfigTypeTopics:
+	case znode.ConfigTypeTopics:
 		// A topic's config only has to parse, which addUnparsableConfig checks.
-	case model.ConfigTypeBrokers:
+	case znode.ConfigTypeBrokers:
 		c.checkBrokerConfig(ref.Name, path, data, readable)
 	default:
 		c.checkQuotas(ref, path, data, readable)
@@ -31,7 +31,7 @@ func decodeConfig(path string, data []byte, readable bool) (map[string]string, e
 	if !readable {
 		return nil, nil
 	}
-	return model.DecodeConfig(path, data)
+	return znode.DecodeConfig(path, data)
 }
 
 // passwordSuffixes identifies the settings that Kafka encrypts in ZooKeeper.
@@ -46,9 +46,9 @@ func isPasswordSetting(name string) bool {
 }
 
 func (c *checker) checkBrokerConfig(name, path string, data []byte, readable bool) {
-	if id, ok := model.ParseID(name); ok {
+	if id, ok := znode.ParseID(name); ok {
 		c.takenIDs[id] = true
-	} else if name != model.DefaultEntity {
+	} else if name != znode.DefaultEntity {
 		c.add("broker-config-name-invalid", path)
 	}
 
@@ -85,10 +85,10 @@ var (
 )
 
 // checkQuotas checks the config of a user, a client, a user's client or an IP address.
-func (c *checker) checkQuotas(ref model.ZnodeRef, path string, data []byte, readable bool) {
+func (c *checker) checkQuotas(ref znode.ZnodeRef, path string, data []byte, readable bool) {
 	// ref.Name is a single name, or USER/clients/CLIENT.
 	segments := strings.Split(ref.Name, "/")
-	isUserClient := len(segments) == 3 && segments[1] == model.ConfigTypeClients
+	isUserClient := len(segments) == 3 && segments[1] == znode.ConfigTypeClients
 	if len(segments) > 1 && !isUserClient {
 		return // a parent znode, or one that Kafka doesn't read
 	}
@@ -106,7 +106,7 @@ func (c *checker) checkQuotas(ref model.ZnodeRef, path string, data []byte, read
 	}
 
 	quotaTypes := userQuotas
-	if ref.Entity == model.ConfigTypeIPs {
+	if ref.Entity == znode.ConfigTypeIPs {
 		quotaTypes = ipQuotas
 	}
 	keysByKind := map[string][]string{}
@@ -115,7 +115,7 @@ func (c *checker) checkQuotas(ref model.ZnodeRef, path string, data []byte, read
 		kind := ""
 		if !isCredential {
 			kind = quotaFault(quotaTypes[key], config[key])
-		} else if model.CheckScramCredential(config[key]) != nil {
+		} else if znode.CheckScramCredential(config[key]) != nil {
 			kind = "scram-malformed"
 		}
 		if kind != "" {

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"kstate/internal/kafka/security"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file checks that the server of a link, which is a connection between two nodes that a
@@ -108,7 +108,7 @@ var clusterOperations = map[string]security.Operation{"clusteraction": security.
 func (c *checker) mayActOnCluster(user string, openWithoutACL bool) bool {
 	var rules []security.Rule
 	for _, name := range []string{security.ClusterName, "*"} {
-		z := c.snapshot.Znodes.Znode(model.ACLTypePath(model.LiteralPattern, "CLUSTER") + "/" + name)
+		z := c.snapshot.Znodes.Znode(znode.ACLTypePath(znode.LiteralPattern, "CLUSTER") + "/" + name)
 		if z.Err != "" {
 			return true // the no-permission finding covers this
 		}

@@ -6,14 +6,15 @@ import (
 	"strconv"
 
 	"kstate/internal/diagnose/rules"
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // addAuditFindings reports the problems that kstate audit finds too, in terms of what they mean
 // for a migration.
 func (c *checker) addAuditFindings() {
 	unread := c.audit.FindingsOf(rules.NoPermission, rules.ReadFailed)
-	slices.SortFunc(unread, func(a, b model.Finding) int { return cmp.Compare(a.Path, b.Path) })
+	slices.SortFunc(unread, func(a, b finding.Finding) int { return cmp.Compare(a.Path, b.Path) })
 	for _, f := range unread {
 		c.add("no-permission", f.Path)
 	}
@@ -54,7 +55,7 @@ func (c *checker) addAuditFindings() {
 
 // addUnparsableConfig reports a topic or broker config that can't be parsed, if the migration would
 // read it.
-func (c *checker) addUnparsableConfig(f *model.Finding) {
+func (c *checker) addUnparsableConfig(f *finding.Finding) {
 	bad, _ := c.cluster.ZnodeError(f.Path)
 	if at := c.configReadStage(f.Topic); at != harmless && !bad.Ignored {
 		c.add("config-value-not-a-string", f.Path).atStage(at).because(bad.Short())
@@ -67,7 +68,7 @@ func (c *checker) configReadStage(topic string) stage {
 	switch {
 	case topic == "":
 		return copyingRest
-	case c.cluster.Lookup(model.TopicPath(topic)).Exists && !c.view.IsQueued(topic):
+	case c.cluster.Lookup(znode.TopicPath(topic)).Exists && !c.view.IsQueued(topic):
 		return copyingRest
 	case c.orphans[topic]:
 		return writingBackRest

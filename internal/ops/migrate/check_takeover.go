@@ -10,6 +10,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Before it copies anything, a KRaft controller reads /migration, waits until every broker has
@@ -20,22 +21,22 @@ func (c *checker) checkTakeover() {
 	c.checkMigrationZnode()
 	c.checkControllerZnodes()
 
-	if c.isHidden(model.ClusterIDPath) {
+	if c.isHidden(znode.ClusterIDPath) {
 		return
 	}
-	z, _ := c.cluster.Znode(model.ClusterIDPath)
-	if _, err := model.DecodeClusterID(model.ClusterIDPath, z.Data); err != nil {
-		c.add("cluster-id-missing", model.ClusterIDPath)
+	z, _ := c.cluster.Znode(znode.ClusterIDPath)
+	if _, err := znode.DecodeClusterID(znode.ClusterIDPath, z.Data); err != nil {
+		c.add("cluster-id-missing", znode.ClusterIDPath)
 	}
 }
 
 func (c *checker) checkMigrationZnode() {
-	z, exists := c.cluster.Znode(model.MigrationPath)
+	z, exists := c.cluster.Znode(znode.MigrationPath)
 	if !exists || z.Err != "" {
 		return
 	}
 
-	m, err := model.DecodeMigration(z.Path, z.Data)
+	m, err := znode.DecodeMigration(z.Path, z.Data)
 	switch {
 	case z.Data == nil:
 		c.add("migration-znode-empty", z.Path)
@@ -64,25 +65,25 @@ func (c *checker) hasTopicsToKeep() bool {
 // because audit reports only the worst fault in these two znodes and a migration needs all of them.
 func (c *checker) checkControllerZnodes() {
 	kraftOwnsController := false
-	if bad, ok := c.unparsable(model.ControllerPath); ok {
+	if bad, ok := c.unparsable(znode.ControllerPath); ok {
 		c.add("controller-znode-unreadable", bad.Path).because(bad.Short())
 	} else if owner, ok := c.cluster.KRaftController(); ok {
 		why := fmt.Sprintf("id %d, epoch %d", owner.Broker, owner.KRaftEpoch)
-		c.add("kraft-controller-epoch-too-high", model.ControllerPath).because(why)
+		c.add("kraft-controller-epoch-too-high", znode.ControllerPath).because(why)
 		c.takenIDs[owner.Broker] = true
 		kraftOwnsController = true
 	}
 
-	if c.isHidden(model.ControllerEpochPath) {
+	if c.isHidden(znode.ControllerEpochPath) {
 		return
 	}
-	_, unparsable := c.unparsable(model.ControllerEpochPath)
+	_, unparsable := c.unparsable(znode.ControllerEpochPath)
 	switch {
 	case unparsable || c.audit.EpochMissing():
-		c.add("controller-epoch-missing", model.ControllerEpochPath)
+		c.add("controller-epoch-missing", znode.ControllerEpochPath)
 	case !kraftOwnsController && rules.EpochAboveController(c.cluster):
 		why := fmt.Sprintf("it is %d, and they have epoch %d", c.view.Epoch, rules.HighestEpoch(c.view))
-		c.add("state-epoch-above-controller-epoch", model.ControllerEpochPath).because(why)
+		c.add("state-epoch-above-controller-epoch", znode.ControllerEpochPath).because(why)
 	}
 }
 
@@ -99,8 +100,8 @@ const maxStaticID = 1000
 // checkRegistrations checks the znodes below /brokers/ids, and records their IDs in c.registered
 // and c.takenIDs.
 func (c *checker) checkRegistrations() {
-	for _, z := range c.cluster.Children(model.BrokerIDsPath) {
-		id, ok := model.ParseID(model.ChildName(z.Path))
+	for _, z := range c.cluster.Children(znode.BrokerIDsPath) {
+		id, ok := znode.ParseID(znode.ChildName(z.Path))
 		if !ok {
 			continue // addAuditFindings reports it
 		}
@@ -126,15 +127,15 @@ func (c *checker) checkRegistrations() {
 		}
 	}
 
-	if len(c.registered) == 0 && !c.isHidden(model.BrokerIDsPath) {
-		c.add("no-broker-registered", model.BrokerIDsPath)
+	if len(c.registered) == 0 && !c.isHidden(znode.BrokerIDsPath) {
+		c.add("no-broker-registered", znode.BrokerIDsPath)
 	}
 }
 
 // registeredListeners returns the names of the listeners in a broker's registration.
 func registeredListeners(z *model.Znode) []string {
 	var names []string
-	if broker, err := model.DecodeBroker(z.Path, z.Data); err == nil {
+	if broker, err := znode.DecodeBroker(z.Path, z.Data); err == nil {
 		for _, e := range broker.Endpoints {
 			names = append(names, e.Listener)
 		}

@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // checkTopics checks the topics and their partitions. idsOnBrokers holds the topic IDs that the
@@ -59,7 +60,7 @@ func (c *checker) checkDeletions() {
 	pending := c.auditSubjects(rules.DeletionBlocked, rules.DeletionNotBlocked)
 	for t := range c.cluster.Topics() {
 		if t.Deleting && c.audit.MarkerHasChildren(t.Name) {
-			c.add("delete-marker-not-removable", model.DeleteTopicPath(t.Name))
+			c.add("delete-marker-not-removable", znode.DeleteTopicPath(t.Name))
 		}
 		switch {
 		case disabled[t.Name]:
@@ -72,7 +73,7 @@ func (c *checker) checkDeletions() {
 
 // checkMissingBrokers reports the unregistered brokers for which the new controllers would wait.
 func (c *checker) checkMissingBrokers(needed map[int32]bool) {
-	if c.isHidden(model.BrokerIDsPath) {
+	if c.isHidden(znode.BrokerIDsPath) {
 		return
 	}
 	for _, id := range c.audit.Unregistered() {
@@ -168,7 +169,7 @@ type auditedPartitions struct {
 // checkPartitionState reports a partition that has no valid state znode. Kafka treats data that
 // isn't JSON like a missing state, and makes one up from the replicas.
 func (c *checker) checkPartitionState(tp model.TopicPartition, p *model.Partition, audited auditedPartitions) {
-	path := model.TopicPartitionStatePath(tp)
+	path := znode.TopicPartitionStatePath(tp)
 	if p.Leadership != nil || c.isHidden(path) {
 		return
 	}

@@ -3,7 +3,7 @@ package migrate
 import (
 	"strings"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // checkOtherZnodes visits each znode of the snapshot once. It checks the ZooKeeper ACLs, and the data
@@ -21,29 +21,29 @@ func (c *checker) checkOtherZnodes() {
 
 // checkZnode checks one znode. Its data is unknown unless readable is true.
 func (c *checker) checkZnode(path string, data []byte, readable bool) {
-	ref := model.ParsePath(path)
+	ref := znode.ParsePath(path)
 	switch ref.Kind {
-	case model.ProducerIDBlockZnode:
-		_, err := model.DecodeProducerIDBlock(path, data)
+	case znode.ProducerIDBlockZnode:
+		_, err := znode.DecodeProducerIDBlock(path, data)
 		if readable && data != nil && err != nil {
 			c.add("producer-id-block-malformed", path)
 		}
-	case model.ConfigEntityZnode:
+	case znode.ConfigEntityZnode:
 		c.checkConfig(ref, path, data, readable)
-	case model.ConsumersZnode:
+	case znode.ConsumersZnode:
 		// Old consumers keep their offsets below /consumers/GROUP/offsets.
 		group, offsets, ok := strings.Cut(ref.Name, "/offsets/")
 		if ok && !strings.Contains(group, "/") && offsets != "" {
-			c.addOnce("old-consumer-offsets", model.ConsumersPath+"/"+group)
+			c.addOnce("old-consumer-offsets", znode.ConsumersPath+"/"+group)
 		}
-	case model.DelegationTokenZnode:
-		if model.ParentPath(path) == model.DelegationTokensPath {
-			c.addOnce("delegation-tokens", model.DelegationTokensPath)
-			if readable && model.CheckDelegationToken(path, data) != nil {
+	case znode.DelegationTokenZnode:
+		if znode.ParentPath(path) == znode.DelegationTokensPath {
+			c.addOnce("delegation-tokens", znode.DelegationTokensPath)
+			if readable && znode.CheckDelegationToken(path, data) != nil {
 				c.add("delegation-token-malformed", path)
 			}
 		}
-	case model.ACLZnode:
+	case znode.ACLZnode:
 		c.checkACL(path, data, readable)
 	}
 }
@@ -51,7 +51,7 @@ func (c *checker) checkZnode(path string, data []byte, readable bool) {
 // checkACL checks a znode that stores Kafka's ACLs. Below one of the two roots, its path is TYPE for
 // a resource type, or TYPE/NAME for the ACLs of one resource.
 func (c *checker) checkACL(path string, data []byte, readable bool) {
-	for _, root := range []string{model.ACLPath, model.PrefixedACLPath} {
+	for _, root := range []string{znode.ACLPath, znode.PrefixedACLPath} {
 		relative, ok := strings.CutPrefix(path, root+"/")
 		if !ok {
 			continue
@@ -60,10 +60,10 @@ func (c *checker) checkACL(path string, data []byte, readable bool) {
 		resourceType, name, hasName := strings.Cut(relative, "/")
 		isResource := hasName && !strings.Contains(name, "/")
 		switch {
-		case !model.IsACLType(resourceType):
+		case !znode.IsACLType(resourceType):
 			c.addOnce("acl-resource-type-unknown", root+"/"+resourceType)
 		case isResource && readable:
-			if err := model.CheckACL(path, data); err != nil {
+			if err := znode.CheckACL(path, data); err != nil {
 				c.add("acl-malformed", path).because(decodeProblem(err))
 			}
 		}

@@ -10,6 +10,7 @@ import (
 
 	"kstate/internal/testkit/texttest"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A wrong address may lead kstate to the nodes of another cluster. These tests check that it notices
@@ -112,7 +113,7 @@ func startTheirController(t *testing.T, describeError int16) (address string) {
 func observeBeforeTakeover(t *testing.T, controller, clusterID string) Observation {
 	justBegun := moment{owner: zkController, migration: migrationInitial, age: time.Second, modes: bothHybrid}
 	seen := justBegun.observation()
-	seen.Cluster.Apply(model.Znode{Path: model.ClusterIDPath, Data: model.EncodeClusterID(clusterID)})
+	seen.Cluster.Apply(model.Znode{Path: znode.ClusterIDPath, Data: znode.EncodeClusterID(clusterID)})
 	seen.Quorum.Controllers = Controllers{{ID: 3001, Address: controller, Contact: Answered, Flag: new(withoutFlag)}}
 	seen.SuspectedEarlier = []Danger{Stalled} // a stall is reported only when it is seen a second time
 

@@ -11,6 +11,7 @@ import (
 	"kstate/internal/kafka/client"
 	"kstate/internal/kafka/security"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file queries a single KRaft controller: whether it runs and accepts kstate's login, whether it
@@ -18,7 +19,7 @@ import (
 
 // ask queries the controller and fills in k. It returns the quorum's state if k is the leader, and
 // otherwise nil.
-func (k *Controller) ask(ctx context.Context, c *client.Client, migration *model.MigrationState) *Leader {
+func (k *Controller) ask(ctx context.Context, c *client.Client, migration *znode.MigrationState) *Leader {
 	// A controller reveals its migration flag without a login, unless it insists on TLS.
 	var tlsErr error
 	versions, err := c.APIVersionsBeforeLogin(ctx, k.Address)

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"kstate/internal/diagnose/rules"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A Danger is a condition that will cause harm unless the operator acts.
@@ -95,7 +95,7 @@ func (b *statusBuilder) checkSkippedCopy() {
 // secondsUntilDeletion returns the least time until a quorum that has skipped the copy deletes the
 // topics. It does so once its log has passed the offset or the epoch that an earlier quorum left in
 // /migration.
-func secondsUntilDeletion(leader *Leader, stale *model.MigrationState) int64 {
+func secondsUntilDeletion(leader *Leader, stale *znode.MigrationState) int64 {
 	if leader.Epoch > stale.KRaftMetadataEpoch {
 		return 0
 	}

@@ -6,14 +6,14 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/kafka/client"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // Follow returns a function that reports the current migration status, for use as
 // observe.Options.Migration. The function queries the brokers in the background, but only if the
 // znodes show a migration or the cluster's settings name KRaft controllers. If brokers is nil, it
 // relies on the znodes alone.
-func Follow(ctx context.Context, brokers *client.Client) func(*state.Cluster) *model.Migration {
+func Follow(ctx context.Context, brokers *client.Client) func(*state.Cluster) *finding.Migration {
 	t := &tracker{ctx: ctx, brokers: brokers, suspicions: suspicions{}}
 	t.reset()
 	return t.poll
@@ -38,7 +38,7 @@ type queryResult struct {
 
 // poll returns the migration's status, or nil if there is no sign of one. It starts the next query
 // if one is needed.
-func (t *tracker) poll(s *state.Cluster) *model.Migration {
+func (t *tracker) poll(s *state.Cluster) *finding.Migration {
 	select {
 	case t.last = <-t.pending:
 		t.pending = nil

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/kafka/client"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The KRaft controllers record each change of a migration's state in their metadata log. This file
@@ -162,7 +162,7 @@ func migrationState(b *kmsg.RecordBatch) int {
 
 // readLog sets l.Copied and l.Finalized from the metadata log. The migration argument is the content
 // of /migration, or nil.
-func (l *Leader) readLog(ctx context.Context, c *client.Client, address string, migration *model.MigrationState) {
+func (l *Leader) readLog(ctx context.Context, c *client.Client, address string, migration *znode.MigrationState) {
 	node, err := c.At(address)
 	if err != nil {
 		return

@@ -13,6 +13,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/kafka/client"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // In dual-write mode, the KRaft controller sends metadata to the brokers that still run in ZooKeeper
@@ -99,7 +100,7 @@ func (changes *recentChanges) listsCreated(t kmsg.MetadataResponseTopic) bool {
 // controller has sent, and a new controller may rewrite a state znode without changing it.
 // Kafka: KRaftMigrationDriver.MetadataChangeEvent, KRaftMigrationZkWriter.handleTopicsSnapshot.
 func createdInThisEpoch(s *state.Cluster) leaderEpochs {
-	claim, _ := s.Znode(model.ControllerPath)
+	claim, _ := s.Znode(znode.ControllerPath)
 	var names []string
 	for t := range s.View().Topics() {
 		if s.TopicCzxid(t.Name) > claim.Stat.Mzxid {

@@ -8,7 +8,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/kafka/client"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // In dual-write mode, the KRaft controller must send metadata to the brokers that still run in
@@ -25,7 +25,7 @@ func (b *statusBuilder) checkMetadataSync() {
 
 	overdue := false
 	for _, name := range b.status.zooKeeperBrokers() {
-		id, _ := model.ParseID(name)
+		id, _ := znode.ParseID(name)
 		switch b.Nodes[id].MetadataSync {
 		case SyncQueryFailed:
 			b.addUnknown("whether broker %d hears from the KRaft controller: it does not answer a request for metadata", id)
@@ -35,7 +35,7 @@ func (b *statusBuilder) checkMetadataSync() {
 			b.status.UnsyncedBrokers = append(b.status.UnsyncedBrokers, name)
 		case SyncNeverStarted, SyncOutdated:
 			b.status.UnsyncedBrokers = append(b.status.UnsyncedBrokers, name)
-			if b.hasElapsedSince(metadataSyncTime, b.modifiedAt(model.ControllerPath), b.Cluster.RegisteredAt(id)) {
+			if b.hasElapsedSince(metadataSyncTime, b.modifiedAt(znode.ControllerPath), b.Cluster.RegisteredAt(id)) {
 				overdue = true
 			}
 		}

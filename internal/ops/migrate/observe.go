@@ -8,7 +8,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/kafka/client"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file completes an Observation, which starts with the znodes, by querying the brokers and the
@@ -57,7 +57,7 @@ func observeNodesWith(ctx context.Context, brokers *client.Client, seen *Observa
 // Unlike a state.Cluster, it is safe to pass to another goroutine.
 type queryInputs struct {
 	noTopics            bool
-	migration           *model.MigrationState // nil if /migration is missing or unreadable
+	migration           *znode.MigrationState // nil if /migration is missing or unreadable
 	fileSettings        map[string]string     // the settings from the operator's config files
 	clusterID           string                // the cluster ID in ZooKeeper; empty if unknown
 	kraftOwnsController bool                  // a KRaft controller has taken over
@@ -74,8 +74,8 @@ func queryInputsOf(s *state.Cluster) queryInputs {
 	if inputs.kraftOwnsController && s.Config().DualWrite {
 		inputs.recentChanges = recentChangesOf(s)
 	}
-	if z, ok := s.Znode(model.MigrationPath); ok {
-		if m, err := model.DecodeMigration(z.Path, z.Data); err == nil {
+	if z, ok := s.Znode(znode.MigrationPath); ok {
+		if m, err := znode.DecodeMigration(z.Path, z.Data); err == nil {
 			inputs.migration = &m
 		}
 	}
@@ -84,8 +84,8 @@ func queryInputsOf(s *state.Cluster) queryInputs {
 
 // clusterIDIn returns the ID in /cluster/id, or "" if that is missing or malformed, which Check reports.
 func clusterIDIn(s *state.Cluster) string {
-	z, _ := s.Znode(model.ClusterIDPath)
-	id, _ := model.DecodeClusterID(z.Path, z.Data)
+	z, _ := s.Znode(znode.ClusterIDPath)
+	id, _ := znode.DecodeClusterID(z.Path, z.Data)
 	return id
 }
 

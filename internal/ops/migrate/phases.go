@@ -3,7 +3,7 @@ package migrate
 import (
 	"slices"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A Phase is a stage of a migration's progress.
@@ -89,7 +89,7 @@ func (b *statusBuilder) phasesAfterTakeover() []Phase {
 // phasesWithUnclearZnodes returns the phases that fit what little is known if one of the znodes is
 // unreadable, or if they contradict each other.
 func (b *statusBuilder) phasesWithUnclearZnodes() []Phase {
-	_, hasMigrationZnode := b.Cluster.Znode(model.MigrationPath)
+	_, hasMigrationZnode := b.Cluster.Znode(znode.MigrationPath)
 	var phases []Phase
 	switch {
 	case !hasMigrationZnode && !b.kraftOwnsController():

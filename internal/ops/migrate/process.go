@@ -9,7 +9,8 @@ import (
 	"strings"
 
 	"kstate/internal/config"
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/znode"
 )
 
 // A Process is a broker or KRaft controller and its settings, as reported by the node itself or
@@ -49,7 +50,7 @@ func ProcessesOf(file string, found []config.Process) (list []Process, err error
 		}
 		for _, setting := range []string{rolesSetting, "node.id", flagSetting, votersSetting, config.Protocol} {
 			if value := p.Values[setting]; placeholder.MatchString(value) || strings.ContainsAny(value, `"'`) {
-				return nil, fmt.Errorf(placeholderError, name, setting, model.Printable(value), config.GiveSettings)
+				return nil, fmt.Errorf(placeholderError, name, setting, text.Printable(value), config.GiveSettings)
 			}
 		}
 
@@ -102,7 +103,7 @@ func firstController(all []Process) *Process {
 	return nil
 }
 
-var nonSecretSettings = model.PlainBrokerSettings()
+var nonSecretSettings = znode.PlainBrokerSettings()
 
 // isNonSecret reports whether a setting is known not to be a secret.
 func isNonSecret(name string) bool { return slices.Contains(nonSecretSettings, name) }
@@ -161,7 +162,7 @@ func listenerPrefix(listener string) string {
 // id returns p's node.id or broker.id, or unknownID if it has neither.
 func (p *Process) id() int32 {
 	text := cmp.Or(p.Settings["node.id"], p.Settings["broker.id"])
-	if id, ok := model.ParseID(strings.TrimSpace(text)); ok {
+	if id, ok := znode.ParseID(strings.TrimSpace(text)); ok {
 		return id
 	}
 	return unknownID
@@ -171,7 +172,7 @@ func (p *Process) id() int32 {
 func (p *Process) voters() (ids []int32) {
 	for _, voter := range splitList(p.Settings[votersSetting]) {
 		text, _, _ := strings.Cut(voter, "@")
-		if id, ok := model.ParseID(text); ok {
+		if id, ok := znode.ParseID(text); ok {
 			ids = append(ids, id)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 
 	"kstate/internal/kafka/client"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file finds the KRaft controllers, queries them all (see controller_ask.go), and works out from
@@ -26,7 +27,7 @@ var electionTime = 3 * time.Second
 // AskQuorum queries the KRaft controllers. It finds their addresses in the settings of the brokers
 // in nodes. If those name no controllers, it uses fileSettings instead. The migration argument
 // is the content of the /migration znode, or nil.
-func AskQuorum(ctx context.Context, c *client.Client, nodes map[int32]*Node, fileSettings map[string]string, migration *model.MigrationState) Quorum {
+func AskQuorum(ctx context.Context, c *client.Client, nodes map[int32]*Node, fileSettings map[string]string, migration *znode.MigrationState) Quorum {
 	known := controllersOf(nodes)
 	if len(known) == 0 {
 		known = controllersOf(map[int32]*Node{unknownID: {Settings: fileSettings}})
@@ -73,7 +74,7 @@ func controllersInSetting(nodes map[int32]*Node, setting string) Controllers {
 			c := Controller{ID: unknownID, Address: entry}
 			if idText, address, ok := strings.Cut(entry, "@"); ok {
 				c.Address = address
-				if id, ok := model.ParseID(idText); ok {
+				if id, ok := znode.ParseID(idText); ok {
 					c.ID = id
 				}
 			}
@@ -86,7 +87,7 @@ func controllersInSetting(nodes map[int32]*Node, setting string) Controllers {
 }
 
 // queryControllers queries the known controllers concurrently.
-func queryControllers(ctx context.Context, c *client.Client, known Controllers, migration *model.MigrationState) Quorum {
+func queryControllers(ctx context.Context, c *client.Client, known Controllers, migration *znode.MigrationState) Quorum {
 	q := Quorum{Controllers: slices.Clone(known)}
 	leaders := make([]*Leader, len(known))
 	var all sync.WaitGroup

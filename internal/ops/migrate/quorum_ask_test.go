@@ -10,6 +10,7 @@ import (
 	"kstate/internal/kafka/client"
 	"kstate/internal/kafka/security"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // AskQuorum finds the KRaft controllers in the settings of the brokers or of a file, and queries them.
@@ -19,7 +20,7 @@ import (
 func TestAskQuorumMatchesScenario(t *testing.T) {
 	skipElectionWait(t)
 	// This is the content of /migration: the first KRaft leader has written it, up to writtenOffset.
-	migration := &model.MigrationState{
+	migration := &znode.MigrationState{
 		KRaftControllerEpoch: claimedEpoch,
 		KRaftMetadataOffset:  writtenOffset,
 		KRaftMetadataEpoch:   claimedEpoch,

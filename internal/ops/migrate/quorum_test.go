@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // These tests check the status of a migration with three KRaft controllers and one broker. A quorumScenario
@@ -212,7 +213,7 @@ func TestHighKRaftEpochIsOnlyNoteInDualWrite(t *testing.T) {
 	if dashboard.Next != status.Next() {
 		t.Errorf("next step on the dashboard = %q, want %q", dashboard.Next, status.Next())
 	}
-	if got := dashboard.Dangers[0].Severity; got != model.SeverityInfo {
-		t.Errorf("severity on the dashboard = %v, want %v", got, model.SeverityInfo)
+	if got := dashboard.Dangers[0].Severity; got != finding.SeverityInfo {
+		t.Errorf("severity on the dashboard = %v, want %v", got, finding.SeverityInfo)
 	}
 }

@@ -13,7 +13,8 @@ import (
 	"kstate/internal/config"
 	"kstate/internal/kafka/client"
 	"kstate/internal/ops/admin"
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file has the entry points that read ZooKeeper and query the nodes. They pass what they find
@@ -38,8 +39,8 @@ func CheckCluster(ctx context.Context, from source.Source, files []Process, over
 	if brokers == nil {
 		notChecked = append(notChecked, notCheckedWithoutBrokers)
 	} else {
-		z := snapshot.Znodes.Znode(model.ClusterIDPath)
-		clusterID, _ := model.DecodeClusterID(model.ClusterIDPath, z.Data) // Check reports the error
+		z := snapshot.Znodes.Znode(znode.ClusterIDPath)
+		clusterID, _ := znode.DecodeClusterID(znode.ClusterIDPath, z.Data) // Check reports the error
 		nodes, err := askOwnBrokers(ctx, brokers, clusterID)
 		if err != nil {
 			return nil, err
@@ -132,7 +133,7 @@ func identities(ctx context.Context, live source.Live) ([]string, error) {
 		return nil, err
 	}
 	defer conn.Close()
-	names, err := conn.Identities(ctx, model.SecureRootPaths()...)
+	names, err := conn.Identities(ctx, znode.SecureRootPaths()...)
 	if err != nil {
 		return nil, source.Unknown(err)
 	}
@@ -168,7 +169,7 @@ func readStatus(ctx context.Context, from source.Source, brokers *client.Client,
 		if seen.Cluster, err = source.ReadCluster(ctx, conn, live.Given); err != nil {
 			return nil, err
 		}
-		seen.LacksLogin = HasTraces(seen.Cluster) && admin.LacksLogin(ctx, conn, model.ControllerEpochPath)
+		seen.LacksLogin = HasTraces(seen.Cluster) && admin.LacksLogin(ctx, conn, znode.ControllerEpochPath)
 	} else {
 		snap, err := from.Snapshot(ctx, source.ControllerZnodes)
 		if err != nil {
@@ -213,6 +214,6 @@ func planBack(a *admin.Administrator, opt admin.RollbackOptions) (*admin.Plan, e
 }
 
 // SummaryByZnodes returns the migration status for the dashboard, based only on the znodes.
-func SummaryByZnodes(s *state.Cluster) *model.Migration {
+func SummaryByZnodes(s *state.Cluster) *finding.Migration {
 	return Summary(Observation{Cluster: s}, "only real brokers can say in which mode they run")
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"kstate/internal/config"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file runs all checks of the nodes' settings. The larger checks have check_*.go files of their
@@ -176,7 +176,7 @@ func (c *checker) checkInterBrokerListener(p *Process) {
 		return // checkRegistrations reports a broker without it
 	}
 
-	for _, z := range c.cluster.Children(model.BrokerIDsPath) {
+	for _, z := range c.cluster.Children(znode.BrokerIDsPath) {
 		if names := registeredListeners(&z); len(names) > 0 && !slices.Contains(names, expected) {
 			why := fmt.Sprintf("%s. Set %s=%s", expected, config.ListenerName, used)
 			c.add("controller-expects-other-listener", p.Name).because(why)

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A migration is stalled if the KRaft controllers run, but don't take their next step. This file
@@ -68,7 +68,7 @@ func (b *statusBuilder) findStallWhileWaiting() stall {
 	}
 
 	// The controllers can't begin before they have written /migration and every broker has started.
-	readyTimes := []int64{b.modifiedAt(model.MigrationPath)}
+	readyTimes := []int64{b.modifiedAt(znode.MigrationPath)}
 	for _, id := range b.Cluster.View().Live() {
 		readyTimes = append(readyTimes, b.Cluster.RegisteredAt(id))
 	}
@@ -87,7 +87,7 @@ func (b *statusBuilder) findStallAfterTakeover() stall {
 	if b.mayBe(Finalized) && len(b.status.zooKeeperBrokers()) == 0 {
 		return noStall // nobody needs ZooKeeper
 	}
-	lastWrite := max(b.modifiedAt(model.ControllerPath), b.modifiedAt(model.MigrationPath))
+	lastWrite := max(b.modifiedAt(znode.ControllerPath), b.modifiedAt(znode.MigrationPath))
 
 	// After a failover, the new leader must write its epoch to /controller.
 	leader := b.Quorum.Leader

@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // StatusOf returns the migration status implied by seen.
@@ -24,8 +25,8 @@ type statusBuilder struct {
 
 	// The two znodes.
 	owner         controllerOwner
-	kraftOwner    model.ControllerRegistration // the content of /controller if owner is ownedByKRaft; else zero
-	migration     *model.MigrationState        // the content of /migration; nil if missing or unreadable
+	kraftOwner    znode.ControllerRegistration // the content of /controller if owner is ownedByKRaft; else zero
+	migration     *znode.MigrationState        // the content of /migration; nil if missing or unreadable
 	znodesUnclear bool                         // one of the two can't be read, or they contradict each other
 
 	dualWriting bool   // the KRaft controller is keeping ZooKeeper up to date
@@ -113,13 +114,13 @@ func (b *statusBuilder) brokers(modes ...Mode) []string { return b.status.Broker
 func (b *statusBuilder) copySkipped() bool { return slices.Contains(b.status.Dangers, CopySkipped) }
 
 func (b *statusBuilder) readControllerZnode() {
-	z, exists := b.Cluster.Znode(model.ControllerPath)
+	z, exists := b.Cluster.Znode(znode.ControllerPath)
 	if !exists {
 		b.owner = ownedByBrokerOrNobody
 		return
 	}
 
-	registration, err := model.DecodeControllerRegistration(z.Path, z.Data)
+	registration, err := znode.DecodeControllerRegistration(z.Path, z.Data)
 	switch {
 	case z.Err != "" || err != nil:
 		b.addUnreadableZnode(&z, err)
@@ -136,7 +137,7 @@ const migrationZnodeGone = "whether there is a controller: " +
 	"If no KRaft controller is running, run kstate migrate back"
 
 func (b *statusBuilder) readMigrationZnode() {
-	z, exists := b.Cluster.Znode(model.MigrationPath)
+	z, exists := b.Cluster.Znode(znode.MigrationPath)
 	if !exists {
 		if b.kraftOwnsController() {
 			b.znodesUnclear = true
@@ -145,7 +146,7 @@ func (b *statusBuilder) readMigrationZnode() {
 		return
 	}
 
-	migration, err := model.DecodeMigration(z.Path, z.Data)
+	migration, err := znode.DecodeMigration(z.Path, z.Data)
 	if z.Err != "" || err != nil {
 		b.addUnreadableZnode(&z, err)
 		return
@@ -168,7 +169,7 @@ func (b *statusBuilder) addUnreadableZnode(z *model.Znode, decodeErr error) {
 // the controller epochs of all partitions.
 func (b *statusBuilder) findDeniedTopicZnode() {
 	for _, e := range b.Cluster.ZnodeErrors() {
-		if e.ReadFailed && strings.HasPrefix(e.Path, model.TopicsPath+"/") {
+		if e.ReadFailed && strings.HasPrefix(e.Path, znode.TopicsPath+"/") {
 			b.deniedPath = e.Path
 			b.addUnknown("the controller epochs of all partitions: permission denied on %s", e.Path)
 			return
@@ -229,9 +230,9 @@ func (b *statusBuilder) phaseStart() int64 {
 	case b.status.nodes.leaderless, b.is(Finalized):
 		return 0 // nothing shows when the quorum was lost, or when the migration was finalized
 	case b.kraftOwnsController():
-		return b.modifiedAt(model.ControllerPath)
+		return b.modifiedAt(znode.ControllerPath)
 	case b.is(Waiting):
-		return b.modifiedAt(model.MigrationPath)
+		return b.modifiedAt(znode.MigrationPath)
 	}
 	return 0
 }

@@ -8,7 +8,9 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/util/jsonout"
 	"kstate/internal/util/term"
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // WriteJSON writes the report as JSON, for `kstate migrate check --json`.
@@ -67,7 +69,7 @@ func (r *Report) printVerdict(p *term.Printer) (shown []string) {
 
 	switch {
 	case r.DualWrite:
-		tally := model.Plural(r.count(Error), "error") + ", " + model.Plural(r.count(Warning), "warning")
+		tally := text.Plural(r.count(Error), "error") + ", " + text.Plural(r.count(Warning), "warning")
 		p.Verdict(style, style.Of("The migration is in dual-write, so only the settings were checked: "+tally+"."))
 		p.Line(term.Plain.Of("For the next step: kstate migrate status"))
 	case r.Begun:
@@ -156,7 +158,7 @@ func blockOf(group []Finding, maxNames int) *rules.Block {
 		texts = []string{strings.Replace(first.rule.textForMany, "%s", rules.NameSubjects(subjects, maxNames), 1)}
 	}
 
-	b := &rules.Block{Severity: model.Severity(first.Severity)}
+	b := &rules.Block{Severity: finding.Severity(first.Severity)}
 	for _, text := range texts {
 		b.Lines = append(b.Lines, rules.BlockLine{Severity: b.Severity, Text: term.Strong.Each(text)})
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // New KRaft controllers take over only once all of them and all brokers are ready. This file finds the
@@ -30,7 +30,7 @@ func (b *statusBuilder) setWaitsFor() {
 	}
 	if leader := b.Quorum.Leader; leader != nil {
 		for _, id := range b.brokers(HybridMode) {
-			if n, ok := model.ParseID(id); ok && !slices.Contains(leader.Brokers, n) {
+			if n, ok := znode.ParseID(id); ok && !slices.Contains(leader.Brokers, n) {
 				b.addWaitsFor("broker "+id, noRouteObstacle)
 			}
 		}

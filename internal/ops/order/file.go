@@ -11,6 +11,7 @@ import (
 	"kstate/internal/util/limit"
 	"kstate/internal/util/userfile"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // The values of "kind" and "format" in the files that this version reads and writes.
@@ -23,9 +24,9 @@ const (
 type File struct {
 	Path      string
 	ClusterID string
-	SavedAt   string            // informational only
-	Finished  bool              // the change has reached its goal
-	Order     *model.SavedOrder // nil until Save is called or the file is read
+	SavedAt   string              // informational only
+	Finished  bool                // the change has reached its goal
+	Order     *command.SavedOrder // nil until Save is called or the file is read
 
 	exists bool // the file is on disk, and kstate may overwrite it
 }
@@ -145,7 +146,7 @@ func decode(data []byte) (*File, error) {
 		ClusterID: whole.ClusterID,
 		SavedAt:   whole.SavedAt,
 		Finished:  whole.Finished,
-		Order:     &model.SavedOrder{What: whole.What, Partitions: partitions},
+		Order:     &command.SavedOrder{What: whole.What, Partitions: partitions},
 	}, nil
 }
 
@@ -193,7 +194,7 @@ func lineAt(data []byte, offset int64) int {
 }
 
 // savedPartitions validates and converts a file's entries, and sorts them by partition.
-func savedPartitions(entries []partitionJSON) (list []model.SavedPartition, err error) {
+func savedPartitions(entries []partitionJSON) (list []command.SavedPartition, err error) {
 	seen := map[model.TopicPartition]bool{}
 	for i, e := range entries {
 		if e.Topic == "" || e.Partition == nil {
@@ -212,9 +213,9 @@ func savedPartitions(entries []partitionJSON) (list []model.SavedPartition, err 
 		}
 
 		seen[tp] = true
-		list = append(list, model.SavedPartition{TopicPartition: tp, TopicID: e.TopicID, Replicas: e.Replicas, Reordered: e.Reordered})
+		list = append(list, command.SavedPartition{TopicPartition: tp, TopicID: e.TopicID, Replicas: e.Replicas, Reordered: e.Reordered})
 	}
 
-	slices.SortFunc(list, func(a, b model.SavedPartition) int { return a.Compare(b.TopicPartition) })
+	slices.SortFunc(list, func(a, b command.SavedPartition) int { return a.Compare(b.TopicPartition) })
 	return list, nil
 }

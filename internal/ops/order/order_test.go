@@ -11,6 +11,8 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/util/userfile"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // readSample returns an order file of four lines: a header, clicks-0, views-4, and the closing brackets.
@@ -113,7 +115,7 @@ func TestReadAcceptsFileWithLastPartitionRemoved(t *testing.T) {
 func viewWithReplicas(replicas string) *model.View {
 	cluster := state.NewCluster(state.Config{})
 	data := `{"version":1,"partitions":{"0":[` + replicas + `]}}`
-	cluster.Apply(model.Znode{Path: model.TopicPath("t"), Data: []byte(data)})
+	cluster.Apply(model.Znode{Path: znode.TopicPath("t"), Data: []byte(data)})
 	return cluster.View()
 }
 
@@ -139,12 +141,12 @@ func TestForReusesOnlyFileOfUnfinishedRun(t *testing.T) {
 	const clusterID, drain = "a", "drain broker 1"
 	original := viewWithReplicas("1,2")
 	drained := viewWithReplicas("2,1")
-	partition := model.SavedPartition{
+	partition := command.SavedPartition{
 		TopicPartition: model.TP("t", 0),
 		Replicas:       []int32{1, 2},
 		Reordered:      [][]int32{{2, 1}},
 	}
-	order := model.SavedOrder{What: drain, Partitions: []model.SavedPartition{partition}}
+	order := command.SavedOrder{What: drain, Partitions: []command.SavedPartition{partition}}
 
 	tests := []struct{ name, path string }{
 		{"default path", ""},
@@ -192,7 +194,7 @@ func TestNewestReturnsClustersOrdersNewestFirst(t *testing.T) {
 	const clusterID = "a"
 	for _, what := range []string{"drain broker 2", "balance", "drain broker 1"} {
 		file := mustFor(t, "", clusterID, what, viewWithReplicas("1"))
-		if err := file.Save(model.SavedOrder{What: what}); err != nil {
+		if err := file.Save(command.SavedOrder{What: what}); err != nil {
 			t.Fatal(err)
 		}
 

@@ -15,6 +15,7 @@ import (
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/util/userfile"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // For returns the File in which to save the replica order before a change, but doesn't write it.
@@ -65,9 +66,9 @@ const maxLinked = 10
 
 // Newest returns the cluster's most recently saved replica order in config.StateDir, or nil if
 // there is none or it can't be read. The result's Earlier field links to older orders.
-func Newest(clusterID string) *model.SavedOrder {
+func Newest(clusterID string) *command.SavedOrder {
 	paths := listSavedPaths(clusterID, "")
-	var newest, oldest *model.SavedOrder
+	var newest, oldest *command.SavedOrder
 	for _, path := range paths[:min(len(paths), maxLinked)] {
 		f, err := Open(path)
 		if err != nil || f.ClusterID != clusterID {
@@ -154,7 +155,7 @@ func safeName(text string) string {
 }
 
 // Save writes order to the file. It fails if something else has created the file since the call to For.
-func (f *File) Save(order model.SavedOrder) error {
+func (f *File) Save(order command.SavedOrder) error {
 	if f.Order == nil {
 		f.SavedAt = time.Now().UTC().Format(time.RFC3339)
 	}

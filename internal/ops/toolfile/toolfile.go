@@ -12,6 +12,7 @@ import (
 	"kstate/internal/util/limit"
 	"kstate/internal/util/userfile"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The titles that kafka-reassign-partitions prints before its two plans.
@@ -22,7 +23,7 @@ const (
 
 // Reassignments holds the contents of a kafka-reassign-partitions file.
 type Reassignments struct {
-	List []model.PartitionReassignment
+	List []znode.PartitionReassignment
 	// Proposed is true if the file is the output of --generate, in which case List is the proposed
 	// plan rather than the current assignment.
 	Proposed bool
@@ -92,8 +93,8 @@ type listedReassignment struct {
 }
 
 // reassignment validates and converts the entry. Its index in the file is used in errors.
-func (e listedReassignment) reassignment(index int) (model.PartitionReassignment, error) {
-	var none model.PartitionReassignment
+func (e listedReassignment) reassignment(index int) (znode.PartitionReassignment, error) {
+	var none znode.PartitionReassignment
 	tp, err := e.topicPartition(index)
 	if err != nil {
 		return none, err
@@ -105,7 +106,7 @@ func (e listedReassignment) reassignment(index int) (model.PartitionReassignment
 		return none, fmt.Errorf("%s: kstate cannot move replicas between log directories (log_dirs): use kafka-reassign-partitions", tp)
 	}
 
-	reassignment := model.PartitionReassignment{TopicPartition: tp}
+	reassignment := znode.PartitionReassignment{TopicPartition: tp}
 	for _, id := range e.Replicas {
 		if id == nil {
 			return none, fmt.Errorf("%s: replicas cannot have a JSON null", tp)

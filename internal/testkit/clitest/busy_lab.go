@@ -11,6 +11,8 @@ import (
 	"kstate/internal/lab/broker"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // BusyLab is a simulated cluster on which every kind of change has something to do. Of its five
@@ -25,19 +27,19 @@ type BusyLab struct {
 	*labtest.Lab
 	Changer *Changer
 	Rand    *rand.Rand
-	Topic   model.CreateTopic // topic t
+	Topic   command.CreateTopic // topic t
 }
 
 // StartBusyLab starts a BusyLab. The seed determines the assignment of topic t, and initializes Rand.
 func StartBusyLab(t *testing.T, seed uint64) *BusyLab {
 	b := &BusyLab{Rand: rand.New(rand.NewPCG(seed, 0))}
-	b.Topic = model.CreateTopic{Topic: "t", Assignment: [][]int32{{1, 2}}}
+	b.Topic = command.CreateTopic{Topic: "t", Assignment: [][]int32{{1, 2}}}
 	for range 2 + b.Rand.IntN(3) {
 		choices := [][]int32{{1, 2, 3}, {1, 3, 2}, {1, 3}}
 		b.Topic.Assignment = append(b.Topic.Assignment, choices[b.Rand.IntN(len(choices))])
 	}
 
-	topics := []model.CreateTopic{
+	topics := []command.CreateTopic{
 		b.Topic,
 		{Topic: "dark", Assignment: [][]int32{{5, 4}}},
 		{Topic: "doomed", Assignment: [][]int32{{5, 3}}},
@@ -50,7 +52,7 @@ func StartBusyLab(t *testing.T, seed uint64) *BusyLab {
 	}
 	b.Lab = labtest.Start(t, lab.Options{Brokers: 5, Topics: topics})
 	b.Changer = NewChanger(t, b.Cluster().Addr())
-	b.Await("all partitions are online", func(f *model.Frame) bool {
+	b.Await("all partitions are online", func(f *frame.Frame) bool {
 		return f.View.PartitionCounts[model.OnlinePartition] == partitions
 	})
 
@@ -58,13 +60,13 @@ func StartBusyLab(t *testing.T, seed uint64) *BusyLab {
 	b.KillAndExpire(4)
 	b.KillAndExpire(5)
 	b.RestartBroker(4)
-	b.Do(model.SetBehavior{Broker: 4, Behavior: model.Lagging})
+	b.Do(command.SetBehavior{Broker: 4, Behavior: command.Lagging})
 
-	b.Do(model.DeleteTopic{Topic: "doomed"})
+	b.Do(command.DeleteTopic{Topic: "doomed"})
 	b.Changer.RunJSON(ExitOK, "reassign --topic skewed --partition 0 --replicas 3,2")
 	moving := model.TP("moving", 0)
-	b.Do(model.Reassign{TopicPartition: moving, Target: []int32{2, 4}})
-	b.Await("broker 2 has caught up", func(f *model.Frame) bool { return len(f.View.Partition(moving).ISR()) == 2 })
+	b.Do(command.Reassign{TopicPartition: moving, Target: []int32{2, 4}})
+	b.Await("broker 2 has caught up", func(f *frame.Frame) bool { return len(f.View.Partition(moving).ISR()) == 2 })
 	return b
 }
 
@@ -78,4 +80,4 @@ func (b *BusyLab) Expand(line string) string {
 }
 
 // Lagging is the behavior of a simulated broker that doesn't catch up with its leaders.
-var Lagging = broker.Behavior{Mode: model.Lagging}
+var Lagging = broker.Behavior{Mode: command.Lagging}

@@ -13,7 +13,7 @@ import (
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // ListenWith starts a TCP server on loopback and returns its address. It calls serve for each
@@ -57,7 +57,7 @@ func PlainClusterTopic(t *testing.T) (name, markerPath string) {
 	t.Helper()
 	tree := LoadReport(t, plainReport)
 	for topic := range state.ClusterOf(tree.Snapshot()).Topics() {
-		return topic.Name, model.JoinChroot(tree.Chroot, model.DeleteTopicPath(topic.Name))
+		return topic.Name, znode.JoinChroot(tree.Chroot, znode.DeleteTopicPath(topic.Name))
 	}
 	t.Fatalf("%s has no topic", plainReport)
 	return "", ""

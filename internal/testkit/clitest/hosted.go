@@ -13,7 +13,8 @@ import (
 	"kstate/internal/lab/hosted"
 	"kstate/internal/lab/script"
 	"kstate/internal/testkit/labtest"
-	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // A hosted lab is a simulated cluster that keeps its znodes on an external ZooKeeper, in a chroot of its
@@ -27,7 +28,7 @@ func LabChroots(t *testing.T, servers string) []string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return slices.DeleteFunc(names, func(name string) bool { return !strings.HasPrefix("/"+name, model.LabChrootPrefix) })
+	return slices.DeleteFunc(names, func(name string) bool { return !strings.HasPrefix("/"+name, znode.LabChrootPrefix) })
 }
 
 // dialFirst connects to the first of the comma-separated servers.
@@ -46,7 +47,7 @@ func checkNoLabsLeft(t *testing.T, servers string) {
 // scenarioLog is an app.ScenarioReport that logs the outcome of each line.
 type scenarioLog struct{ t *testing.T }
 
-func (scenarioLog) Record(model.Record)    {}
+func (scenarioLog) Record(history.Record)  {}
 func (scenarioLog) Begin(script.Line)      {}
 func (l scenarioLog) End(o script.Outcome) { l.t.Logf("%+v", o) }
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"kstate/internal/testkit/wait"
-	"kstate/model"
+	"kstate/internal/util/text"
 )
 
 // While the controller is paused, the dashboard describes the next step on a line "Next ═ ...". Its
@@ -87,7 +87,7 @@ func (p *Pane) predictZnodes(screen string, readZnode func(path string) string) 
 
 	// If the panel's title has a count, it shows whether the patterns have missed a write.
 	const titleWithCount = "─ Writes ─ "
-	wantTitle := titleWithCount + model.Plural(len(predicted), "znode")
+	wantTitle := titleWithCount + text.Plural(len(predicted), "znode")
 	if strings.Contains(screen, titleWithCount) && !strings.Contains(screen, wantTitle) {
 		p.T.Fatalf("found %d znodes in the Writes panel, but its title has another count:\n%s", len(predicted), screen)
 	}

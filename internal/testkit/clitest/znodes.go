@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // ClusterZnodes returns the znodes of a cluster without /controller, parents first. place chooses each
@@ -14,29 +15,29 @@ func ClusterZnodes(
 ) []server.Znode {
 	znodes := []server.Znode{
 		{Path: "/brokers"},
-		{Path: model.BrokerIDsPath},
-		{Path: model.TopicsPath},
+		{Path: znode.BrokerIDsPath},
+		{Path: znode.TopicsPath},
 		{Path: "/admin"},
-		{Path: model.DeleteTopicsPath},
-		{Path: model.ControllerEpochPath, Data: []byte("1")},
+		{Path: znode.DeleteTopicsPath},
+		{Path: znode.ControllerEpochPath, Data: []byte("1")},
 	}
 	for id := int32(1); id <= brokers; id++ {
-		znodes = append(znodes, server.Znode{Path: model.BrokerIDPath(id), Data: BrokerRegistration(id)})
+		znodes = append(znodes, server.Znode{Path: znode.BrokerIDPath(id), Data: BrokerRegistration(id)})
 	}
 
 	for i := range topics {
 		name := fmt.Sprintf("orders-of-the-day-%04d", i)
-		topic := model.TopicAssignment{Version: 2}
-		descendants := []server.Znode{{Path: model.TopicPath(name) + "/partitions"}}
+		topic := znode.TopicAssignment{Version: 2}
+		descendants := []server.Znode{{Path: znode.TopicPath(name) + "/partitions"}}
 		for n := range int32(partitions) {
 			replicas, leader := place(i, int(n))
-			topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+			topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{
 				Partition:         n,
 				ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
 			})
 			descendants = append(descendants, partitionZnodes(model.TP(name, n), leader, replicas)...)
 		}
-		znodes = append(znodes, server.Znode{Path: model.TopicPath(name), Data: model.EncodeTopic(topic)})
+		znodes = append(znodes, server.Znode{Path: znode.TopicPath(name), Data: znode.EncodeTopic(topic)})
 		znodes = append(znodes, descendants...)
 	}
 	return znodes
@@ -49,8 +50,8 @@ func partitionZnodes(tp model.TopicPartition, leader int32, isr []int32) []serve
 		ControllerEpoch: 1,
 	}
 	return []server.Znode{
-		{Path: model.TopicPartitionPath(tp)},
-		{Path: model.TopicPartitionStatePath(tp), Data: model.EncodePartitionState(leadership)},
+		{Path: znode.TopicPartitionPath(tp)},
+		{Path: znode.TopicPartitionStatePath(tp), Data: znode.EncodePartitionState(leadership)},
 	}
 }
 
@@ -58,11 +59,11 @@ func partitionZnodes(tp model.TopicPartition, leader int32, isr []int32) []serve
 func BrokerRegistration(id int32) []byte {
 	const version, noJMXPort, timestamp = 5, -1, 0
 	endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9090 + id}
-	return model.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, version, noJMXPort, timestamp)
+	return znode.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, version, noJMXPort, timestamp)
 }
 
 // ControllerData returns the data of /controller when broker 1 is the controller.
 func ControllerData() []byte {
 	const version, broker, timestamp, noKRaftEpoch = 2, 1, 1, -1
-	return model.EncodeController(version, broker, timestamp, noKRaftEpoch)
+	return znode.EncodeController(version, broker, timestamp, noKRaftEpoch)
 }

@@ -12,6 +12,8 @@ import (
 	"kstate/internal/lab/broker"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // OnLab returns a Site with simulated brokers. Their controller is kstate's engine, which runs
@@ -56,7 +58,7 @@ func startLab(t testing.TB, brokers []int32, initial software) cluster {
 func (c *labCluster) broker(id int32) *broker.Broker { return c.lab.Cluster().Cluster().Broker(id) }
 
 // operate executes one of the lab's commands.
-func (c *labCluster) operate(cmd model.Command) {
+func (c *labCluster) operate(cmd command.Command) {
 	_, err := c.lab.Cluster().Operate(c.t.Context(), cmd)
 	must(c.t, err)
 }
@@ -109,11 +111,11 @@ func hasQueuedRequests(channels []model.Channel, id int32) bool {
 }
 
 func (c *labCluster) createTopic(name string, assignment [][]int32, config map[string]string) {
-	c.operate(model.CreateTopic{Topic: name, Assignment: assignment, Config: config})
+	c.operate(command.CreateTopic{Topic: name, Assignment: assignment, Config: config})
 }
 
 func (c *labCluster) isRunning(id int32) bool { return c.broker(id).Status().Up }
-func (c *labCluster) start(id int32)          { c.operate(model.StartBroker{Broker: id}) }
+func (c *labCluster) start(id int32)          { c.operate(command.StartBroker{Broker: id}) }
 
 func (c *labCluster) stop(id int32) {
 	_, err := c.broker(id).Stop(c.t.Context())
@@ -126,16 +128,16 @@ func (c *labCluster) kill(id int32) {
 }
 
 func (c *labCluster) setPaused(id int32, paused bool) {
-	mode := model.Well
+	mode := command.Well
 	if paused {
-		mode = model.Frozen
+		mode = command.Frozen
 	}
 	c.changeBehavior(id, func(b *broker.Behavior) { b.Mode = mode })
 }
 
 func (c *labCluster) withoutController(do func()) {
 	c.lab.Pause()
-	c.operate(model.ExpireSession{Broker: -1}) // -1 selects the controller's session
+	c.operate(command.ExpireSession{Broker: -1}) // -1 selects the controller's session
 	do()
 	c.lab.Continue()
 }
@@ -161,7 +163,7 @@ func (c *labCluster) endSession(id int32) {
 	c.changeBehavior(id, func(b *broker.Behavior) { b.ZooKeeperCut = true })
 
 	store := c.lab.Cluster().Store()
-	registration, _ := store.Exists(model.BrokerIDPath(id))
+	registration, _ := store.Exists(znode.BrokerIDPath(id))
 	if registration.EphemeralOwner != 0 {
 		store.Expire(registration.EphemeralOwner)
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // runTool imitates one of Kafka's scripts by making its changes directly in ZooKeeper. Only a round
@@ -47,7 +47,7 @@ func (c *labCluster) alterConfig(flags *flag.FlagSet, args []string) error {
 	}
 
 	client := zkClient{conn: c.conn}
-	return client.changeConfig(*entityType, cmp.Or(*entityName, model.DefaultEntity), func(config map[string]string) {
+	return client.changeConfig(*entityType, cmp.Or(*entityName, znode.DefaultEntity), func(config map[string]string) {
 		for key := range strings.SplitSeq(*deleted, ",") {
 			delete(config, key)
 		}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A harness operates one cluster and remembers what it has done to it. The oracles compare kstate's
@@ -88,7 +89,7 @@ func (h *harness) znodeExists(path string) bool {
 // isBroker reports whether id belongs to a broker. The lab's controller has an ID but isn't a broker.
 func (h *harness) isBroker(id int32) bool { return slices.Contains(h.brokers, id) }
 
-func (h *harness) isRegistered(id int32) bool { return h.znodeExists(model.BrokerIDPath(id)) }
+func (h *harness) isRegistered(id int32) bool { return h.znodeExists(znode.BrokerIDPath(id)) }
 
 // isResponsive reports whether a broker is running and not suspended. The lab's controller always
 // counts as responsive.

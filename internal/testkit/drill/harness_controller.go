@@ -6,13 +6,13 @@ import (
 	"path/filepath"
 	"slices"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // moveController forces a controller election by deleting /controller, as kstate controller move does.
 func (h *harness) moveController() {
-	if h.znodeExists(model.ControllerPath) {
-		must(h.t, h.zk.remove(model.ControllerPath))
+	if h.znodeExists(znode.ControllerPath) {
+		must(h.t, h.zk.remove(znode.ControllerPath))
 	}
 }
 
@@ -28,7 +28,7 @@ func (h *harness) saveExportWithController(export string, controller int32) stri
 	// A znode's data is exported as a string, so this JSON gets encoded twice.
 	controllerData := h.toJSON(map[string]any{"version": 1, "brokerid": controller, "timestamp": "1"})
 	for _, fields := range znodes {
-		if slices.Equal(fields["path"], h.toJSON(model.ControllerPath)) {
+		if slices.Equal(fields["path"], h.toJSON(znode.ControllerPath)) {
 			fields["data"] = h.toJSON(string(controllerData))
 		}
 	}

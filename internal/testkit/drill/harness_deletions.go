@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file does what operators do about a topic deletion that doesn't finish. Withdrawing such a
@@ -16,7 +17,7 @@ func (h *harness) removeDeletionRequest(topic string) {
 		return
 	}
 	h.withdrawnDeletions[topic] = h.controllerEpoch()
-	must(h.t, h.zk.remove(model.DeleteTopicPath(topic)))
+	must(h.t, h.zk.remove(znode.DeleteTopicPath(topic)))
 }
 
 // cancelDeletion withdraws a pending deletion with kstate's own command. That command warns of data
@@ -45,9 +46,9 @@ func (h *harness) hasForgottenDeletion(topic string) bool {
 }
 
 func (h *harness) controllerEpoch() int32 {
-	data, _, err := h.zk.conn.Get(h.zk.chroot + model.ControllerEpochPath)
+	data, _, err := h.zk.conn.Get(h.zk.chroot + znode.ControllerEpochPath)
 	must(h.t, err)
-	epoch, err := model.DecodeControllerEpoch(model.ControllerEpochPath, data)
+	epoch, err := znode.DecodeControllerEpoch(znode.ControllerEpochPath, data)
 	must(h.t, err)
 	return epoch
 }
@@ -72,16 +73,16 @@ func (h *harness) recreate(topic string, replicas []int32) {
 
 	if slices.Contains(state.topics, topic) {
 		h.topicRemovedByHand = true
-		must(h.t, h.zk.remove(model.TopicPath(topic)))
+		must(h.t, h.zk.remove(znode.TopicPath(topic)))
 		h.settle()
 	} else {
 		// The old topic was deleted properly, so its records are meant to be gone.
 		maps.DeleteFunc(h.acked, func(rec record, _ bool) bool { return rec.tp.Topic == topic })
 	}
 
-	assignment := model.TopicAssignment{Partitions: []model.PartitionAssignment{
+	assignment := znode.TopicAssignment{Partitions: []znode.PartitionAssignment{
 		{Partition: 0, ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}},
 	}}
-	h.setZnode(model.TopicConfigPath(topic), model.EncodeConfig(map[string]string{"min.insync.replicas": "1"}))
-	h.setZnode(model.TopicPath(topic), model.EncodeTopicV2(assignment))
+	h.setZnode(znode.TopicConfigPath(topic), znode.EncodeConfig(map[string]string{"min.insync.replicas": "1"}))
+	h.setZnode(znode.TopicPath(topic), znode.EncodeTopicV2(assignment))
 }

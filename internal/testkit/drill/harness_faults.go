@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file injects and undoes faults in processes, the network and disks. It records each fault in
@@ -210,6 +210,6 @@ func (h *harness) heal() {
 
 	h.removeThrottleRates()
 	for _, topic := range h.readState().topics {
-		h.removeThrottles(model.ConfigTypeTopics, topic)
+		h.removeThrottles(znode.ConfigTypeTopics, topic)
 	}
 }

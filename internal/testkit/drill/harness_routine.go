@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file does an operator's routine work, in the same way as Kafka's own tools.
@@ -71,8 +72,8 @@ func (h *harness) moveSlowly(topic string, target []int32) {
 	h.throttleReplicas(topic, "follower.replication.throttled.replicas", model.Without(target, current.replicas))
 	for _, id := range slices.Concat(current.replicas, target) {
 		h.disturbed.add(id)
-		h.setConfig(model.ConfigTypeBrokers, fmt.Sprint(id), "leader.replication.throttled.rate", bytesPerSecond)
-		h.setConfig(model.ConfigTypeBrokers, fmt.Sprint(id), "follower.replication.throttled.rate", bytesPerSecond)
+		h.setConfig(znode.ConfigTypeBrokers, fmt.Sprint(id), "leader.replication.throttled.rate", bytesPerSecond)
+		h.setConfig(znode.ConfigTypeBrokers, fmt.Sprint(id), "follower.replication.throttled.rate", bytesPerSecond)
 	}
 	h.settle()
 
@@ -85,7 +86,7 @@ func (h *harness) throttleReplicas(topic, key string, brokers []int32) {
 	for _, id := range brokers {
 		replicas = append(replicas, fmt.Sprint("0:", id))
 	}
-	h.setConfig(model.ConfigTypeTopics, topic, key, strings.Join(replicas, ","))
+	h.setConfig(znode.ConfigTypeTopics, topic, key, strings.Join(replicas, ","))
 }
 
 // setConfig sets one dynamic config of a topic or broker.
@@ -105,7 +106,7 @@ func (h *harness) removeThrottles(entityType, name string) {
 // removeThrottleRates lets throttled reassignments finish at once, instead of waiting minutes for them.
 func (h *harness) removeThrottleRates() {
 	for _, id := range h.brokers {
-		h.removeThrottles(model.ConfigTypeBrokers, fmt.Sprint(id))
+		h.removeThrottles(znode.ConfigTypeBrokers, fmt.Sprint(id))
 	}
 }
 
@@ -113,10 +114,10 @@ func (h *harness) removeThrottleRates() {
 // preferred brokers if they are registered, and others if not. Like Kafka, it does nothing if there
 // are too few registered brokers or the first partition is being reassigned.
 func (h *harness) addPartition(topic string, preferred []int32) {
-	path := model.TopicPath(topic)
+	path := znode.TopicPath(topic)
 	data, _, err := h.zk.conn.Get(h.zk.chroot + path)
 	must(h.t, err)
-	assignment, _, err := model.DecodeTopic(path, data)
+	assignment, _, err := znode.DecodeTopic(path, data)
 	must(h.t, err)
 
 	first := assignment.Partitions[0]
@@ -127,14 +128,14 @@ func (h *harness) addPartition(topic string, preferred []int32) {
 		return
 	}
 
-	assignment.Partitions = append(assignment.Partitions, model.PartitionAssignment{
+	assignment.Partitions = append(assignment.Partitions, znode.PartitionAssignment{
 		Partition:         int32(len(assignment.Partitions)),
 		ReplicaAssignment: model.ReplicaAssignment{Replicas: candidates[:len(first.Replicas)]},
 	})
 	if assignment.ID.IsZero() { // the znode has the format from before topic IDs
-		h.setZnode(path, model.EncodeTopicV2(assignment))
+		h.setZnode(path, znode.EncodeTopicV2(assignment))
 	} else {
-		h.setZnode(path, model.EncodeTopic(assignment))
+		h.setZnode(path, znode.EncodeTopic(assignment))
 	}
 }
 
@@ -142,8 +143,8 @@ func (h *harness) addPartition(topic string, preferred []int32) {
 func (h *harness) electPreferred() {
 	state := h.readState()
 	if h.isResponsive(state.controller) && len(state.partitions) > 0 {
-		request := model.EncodePreferredReplicaElection(sortedPartitions(state.partitions))
-		h.setZnode(model.PreferredReplicaElectionPath, request)
+		request := znode.EncodePreferredReplicaElection(sortedPartitions(state.partitions))
+		h.setZnode(znode.PreferredReplicaElectionPath, request)
 	}
 }
 

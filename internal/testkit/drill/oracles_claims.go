@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // A claim is kstate's statement that an action is safe or loses no data. This file asks kstate about
@@ -145,7 +146,7 @@ func (r *round) followFirstFix() {
 			continue
 		}
 
-		claimsNoLoss := offered.Worst() < model.LosesRecords
+		claimsNoLoss := offered.Worst() < finding.LosesRecords
 		if claimsNoLoss && fix.changesSomething() && !slices.ContainsFunc(fix.Order, step.needsPerson) {
 			r.testClaim(fromDashboard, "the dashboard's first fix: "+offered.Text(nil), func() { r.follow(fix) })
 		}
@@ -154,7 +155,7 @@ func (r *round) followFirstFix() {
 }
 
 // toRemedy converts one of the dashboard's remedies to the drill's own type, by way of its JSON.
-func (r *round) toRemedy(offered *model.Remedy) remedy {
+func (r *round) toRemedy(offered *finding.Remedy) remedy {
 	var fix remedy
 	must(r.t, json.Unmarshal(r.toJSON(offered), &fix))
 	return fix

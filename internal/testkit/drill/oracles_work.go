@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file checks a round of routine work. kstate must raise no false alarm while a job is running
@@ -160,8 +161,8 @@ func (r *workRound) isWaitingForController(before zkState) bool {
 		}
 	}
 
-	reassignmentNotBegun := r.znodeExists(model.ReassignPartitionsPath) && now.equal(before)
-	return reassignmentNotBegun || r.znodeExists(model.PreferredReplicaElectionPath)
+	reassignmentNotBegun := r.znodeExists(znode.ReassignPartitionsPath) && now.equal(before)
+	return reassignmentNotBegun || r.znodeExists(znode.PreferredReplicaElectionPath)
 }
 
 // checkControllerIsBlamed checks that kstate attributes a stuck job to the controller. If so, it
@@ -193,7 +194,7 @@ func (r *workRound) checkControllerIsBlamed(job Job) (first remedy, blamed bool)
 // The commands may wait for a new controller, and the lab's controller is its own successor. So they
 // run in the background, and the controller is released as soon as it has lost its role.
 func (r *workRound) followWhileHeld(fix remedy, release func()) {
-	_, _, controllerChanged, err := r.zk.conn.ExistsW(r.zk.chroot + model.ControllerPath)
+	_, _, controllerChanged, err := r.zk.conn.ExistsW(r.zk.chroot + znode.ControllerPath)
 	must(r.t, err)
 
 	commandsDone := make(chan struct{})
@@ -205,7 +206,7 @@ func (r *workRound) followWhileHeld(fix remedy, release func()) {
 			}
 		}
 		// Flush the watch: ZooKeeper delivers a pending event before it responds to this read.
-		r.znodeExists(model.ControllerPath)
+		r.znodeExists(znode.ControllerPath)
 	}()
 
 	var deposed bool

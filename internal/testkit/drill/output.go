@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file declares the parts of kstate's output that the drill reads. The JSON fields are described
@@ -76,7 +77,7 @@ func (f auditFinding) blamedBroker() int32 {
 	}
 
 	afterLastColon := f.Because[strings.LastIndex(f.Because, ":")+1:]
-	if id, ok := model.ParseID(afterLastColon); ok {
+	if id, ok := znode.ParseID(afterLastColon); ok {
 		return id
 	}
 	return noBroker

@@ -3,7 +3,7 @@ package drill
 import (
 	"slices"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A verb is a kind of action in a Plan, such as the "kill" in "kill:b". The verbs are described in
@@ -86,7 +86,7 @@ var routineVerbs = []*verb{
 	}},
 	{name: "delete", operands: oneTopic, weight: 4, do: func(r *round, a action) {
 		if topic := topicName(a.topic); r.canAlter(topic) {
-			r.setZnode(model.DeleteTopicPath(topic), nil)
+			r.setZnode(znode.DeleteTopicPath(topic), nil)
 		}
 	}},
 	{name: "unmark", operands: oneTopic, weight: 1, do: func(r *round, a action) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A Job is a kind of routine work on a cluster.
@@ -92,7 +93,7 @@ func (r *workRound) begin(job Job) {
 	case Creation:
 		r.requestTopic()
 	case Deletion:
-		r.setZnode(model.DeleteTopicPath(pick(r.gen.Rand, state.topics...)), nil)
+		r.setZnode(znode.DeleteTopicPath(pick(r.gen.Rand, state.topics...)), nil)
 	case Reassignment:
 		r.requestReassignment(state)
 	case Election:
@@ -116,26 +117,26 @@ func (r *workRound) requestTopic() {
 	name := topicName(r.topicsCreated)
 	r.topicsCreated++
 
-	assignment := model.TopicAssignment{ID: model.Uuid{1, byte(r.topicsCreated)}}
+	assignment := znode.TopicAssignment{ID: model.Uuid{1, byte(r.topicsCreated)}}
 	for partition := range int32(1 + r.gen.IntN(4)) {
-		assignment.Partitions = append(assignment.Partitions, model.PartitionAssignment{
+		assignment.Partitions = append(assignment.Partitions, znode.PartitionAssignment{
 			Partition:         partition,
 			ReplicaAssignment: model.ReplicaAssignment{Replicas: r.gen.someBrokers(2).ids()},
 		})
 	}
 
-	r.setZnode(model.TopicConfigPath(name), model.EncodeConfig(map[string]string{"min.insync.replicas": "1"}))
-	r.setZnode(model.TopicPath(name), model.EncodeTopic(assignment))
+	r.setZnode(znode.TopicConfigPath(name), znode.EncodeConfig(map[string]string{"min.insync.replicas": "1"}))
+	r.setZnode(znode.TopicPath(name), znode.EncodeTopic(assignment))
 }
 
 // requestReassignment asks the controller to move every partition to random brokers.
 func (r *workRound) requestReassignment(state zkState) {
-	var moves []model.PartitionReassignment
+	var moves []znode.PartitionReassignment
 	for _, tp := range sortedPartitions(state.partitions) {
 		target := r.gen.someBrokers(pick(r.gen.Rand, 2, 2, 3))
-		moves = append(moves, model.PartitionReassignment{TopicPartition: tp, Replicas: target.ids()})
+		moves = append(moves, znode.PartitionReassignment{TopicPartition: tp, Replicas: target.ids()})
 	}
-	r.setZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions(moves))
+	r.setZnode(znode.ReassignPartitionsPath, znode.EncodeReassignPartitions(moves))
 }
 
 // drainAndRestore moves leadership off a broker, and then restores the original replica order.
@@ -153,7 +154,7 @@ func (r *workRound) drainAndRestore(id int32) {
 // waitForWork waits until no request is pending and the cluster is fully in sync.
 func (r *workRound) waitForWork() {
 	waitUntil(r.t, "the work has ended", func() bool {
-		isPending := r.znodeExists(model.ReassignPartitionsPath) || r.znodeExists(model.PreferredReplicaElectionPath)
+		isPending := r.znodeExists(znode.ReassignPartitionsPath) || r.znodeExists(znode.PreferredReplicaElectionPath)
 		return !isPending && r.isFullyInSync(r.readState())
 	})
 }

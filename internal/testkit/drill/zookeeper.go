@@ -10,6 +10,7 @@ import (
 
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // noBroker is the ID of a missing leader or controller.
@@ -78,7 +79,7 @@ func (c zkClient) read() (zkState, error) {
 		state.controller = *snapshot.Controller
 	}
 	for _, name := range snapshot.Brokers {
-		id, _ := model.ParseID(name)
+		id, _ := znode.ParseID(name)
 		state.live = append(state.live, id)
 	}
 
@@ -93,7 +94,7 @@ func (c zkClient) read() (zkState, error) {
 				p.leader = znode.Leader
 				p.isr = sorted(znode.ISR)
 			}
-			number, _ := model.ParseID(partition)
+			number, _ := znode.ParseID(partition)
 			state.partitions[model.TP(topic, number)] = p
 		}
 	}
@@ -112,7 +113,7 @@ func (c zkClient) write(path string, data []byte) error {
 // changeConfig lets change edit the dynamic config of a topic or broker. If the result differs, it
 // stores it and notifies the brokers. Kafka: AdminZkClient.changeEntityConfig.
 func (c zkClient) changeConfig(entityType, name string, change func(config map[string]string)) error {
-	path := model.ConfigEntityPath(entityType, name)
+	path := znode.ConfigEntityPath(entityType, name)
 	before, err := c.readConfig(path)
 	if err != nil {
 		return err
@@ -125,11 +126,11 @@ func (c zkClient) changeConfig(entityType, name string, change func(config map[s
 		return nil
 	}
 
-	if err := c.write(path, model.EncodeConfig(after)); err != nil {
+	if err := c.write(path, znode.EncodeConfig(after)); err != nil {
 		return err
 	}
-	notification := model.EncodeConfigChange(entityType + "/" + name)
-	_, err = c.conn.Create(c.chroot+model.ConfigChangePath(""), notification, zk.FlagSequence, zk.WorldACL(zk.PermAll))
+	notification := znode.EncodeConfigChange(entityType + "/" + name)
+	_, err = c.conn.Create(c.chroot+znode.ConfigChangePath(""), notification, zk.FlagSequence, zk.WorldACL(zk.PermAll))
 	return err
 }
 
@@ -142,7 +143,7 @@ func (c zkClient) readConfig(path string) (map[string]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	return model.DecodeConfig(path, data)
+	return znode.DecodeConfig(path, data)
 }
 
 // remove deletes a znode and its descendants, like deleteall in zookeeper-shell.sh.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // checkBetweenEvents checks the invariants that an active controller's in-memory state must satisfy
@@ -93,7 +94,7 @@ func (c *Checker) checkNewPartition(view *model.View, tp model.TopicPartition, p
 		return
 	}
 
-	state, _, ok := c.readStateZnode(model.TopicPartitionStatePath(tp))
+	state, _, ok := c.readStateZnode(znode.TopicPartitionStatePath(tp))
 	if ok && state.ControllerEpoch == view.Epoch {
 		c.report(invNewHasNoLeadership, "%s is new and has a znode of this controller: %s", tp, state)
 	}
@@ -169,7 +170,7 @@ func (c *Checker) checkDeletions(view *model.View) {
 		c.report(invDeletionDisabled, "%d topics are queued, deletion is disabled", queued)
 	}
 	for _, topic := range c.event.deleteMarkers {
-		path := model.DeleteTopicPath(topic)
+		path := znode.DeleteTopicPath(topic)
 		if c.znodeExists(path) && !c.event.missingPaths[path] && !c.hadFault() {
 			c.report(invDeletionDisabled, "the marker of %s is still there, deletion is disabled", topic)
 		}

@@ -3,6 +3,7 @@ package invariants
 import (
 	"kstate/engine"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Each of the controller's ZooKeeper calls is labeled with its purpose. These get special treatment.
@@ -69,9 +70,9 @@ func (c *Checker) checkFence(call *model.Call) {
 // checkDelete checks that op doesn't delete a topic's znodes or its entry in /admin/delete_topics
 // too early. The check applies even if op failed.
 func (c *Checker) checkDelete(call *model.Call, op *model.Op) {
-	ref := model.ParsePath(op.Path)
+	ref := znode.ParsePath(op.Path)
 	switch {
-	case ref.Kind == model.DeleteTopicZnode && c.engine.View().IsQueued(ref.Topic):
+	case ref.Kind == znode.DeleteTopicZnode && c.engine.View().IsQueued(ref.Topic):
 		c.checkTopicIsGone(call, ref.Topic)
 	case call.Purpose == purposeDeleteZnode && ref.Topic != "":
 		c.event.deletedTopics[ref.Topic] = true
@@ -81,11 +82,11 @@ func (c *Checker) checkDelete(call *model.Call, op *model.Op) {
 
 func (c *Checker) checkTopicIsGone(call *model.Call, topic string) {
 	// A znode that the controller saw disappear is exempt, because somebody else has recreated it.
-	path := model.TopicPath(topic)
+	path := znode.TopicPath(topic)
 	if c.znodeExists(path) && !c.event.missingPaths[path] {
 		c.report(invTopicBeforeMarker, "%s while the topic's znode is there", call)
 	}
-	if c.znodeExists(model.TopicConfigPath(topic)) && !c.hadFault() {
+	if c.znodeExists(znode.TopicConfigPath(topic)) && !c.hadFault() {
 		c.report(invTopicBeforeMarker, "%s while the topic's config is there", call)
 	}
 }
@@ -114,14 +115,14 @@ func (c *Checker) handleSuccess(call *model.Call, op *model.Op, result *model.Op
 		c.checkFenceHeld(call)
 	}
 
-	ref := model.ParsePath(op.Path)
-	isState := ref.Kind == model.PartitionStateZnode
+	ref := znode.ParsePath(op.Path)
+	isState := ref.Kind == znode.PartitionStateZnode
 	switch {
 	case isState && op.Kind == model.OpGet:
 		c.recordStateRead(ref.TopicPartition(), op, result)
 	case isState && (op.Kind == model.OpCreate || op.Kind == model.OpSet):
 		c.checkStateWrite(call, ref.TopicPartition(), op, result)
-	case op.Path == model.DeleteTopicsPath && op.Kind == model.OpChildren:
+	case op.Path == znode.DeleteTopicsPath && op.Kind == model.OpChildren:
 		c.event.deleteMarkers = result.Children
 	}
 }
@@ -136,13 +137,13 @@ func (c *Checker) handleMissingZnode(call *model.Call, op *model.Op, result *mod
 
 // recordConfig records whether a topic config that the controller has read allows unclean elections.
 func (c *Checker) recordConfig(config model.Znode) {
-	topic := model.ParsePath(config.Path).Name
+	topic := znode.ParsePath(config.Path).Name
 	c.uncleanAllowed[topic], _ = engine.UncleanAllowed(c.engine.Config().BrokerConfig, config)
 }
 
 // checkFenceHeld checks that a fenced write didn't succeed after another controller was elected.
 func (c *Checker) checkFenceHeld(call *model.Call) {
-	_, stat, present := c.readZnode(model.ControllerEpochPath)
+	_, stat, present := c.readZnode(znode.ControllerEpochPath)
 	if present && stat.Version != call.Epoch {
 		c.report(invWritesAreFenced, "%s took effect under fence %d, the epoch's version is %d",
 			call, call.Epoch, stat.Version)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file checks the state znodes, /brokers/topics/TOPIC/partitions/N/state, which hold each
@@ -51,7 +52,7 @@ func (h *stateZnodeHistory) everHad(tp model.TopicPartition, state model.LeaderA
 
 // recordStateRead records a successful read of tp's state znode, unless it can't be decoded.
 func (c *Checker) recordStateRead(tp model.TopicPartition, op *model.Op, result *model.OpResult) {
-	state, present, err := model.DecodePartitionState(op.Path, result.Data)
+	state, present, err := znode.DecodePartitionState(op.Path, result.Data)
 	if err != nil || !present {
 		return
 	}
@@ -62,7 +63,7 @@ func (c *Checker) recordStateRead(tp model.TopicPartition, op *model.Op, result 
 // checkStateWrite checks a successful create or set of tp's state znode against the contents that
 // the controller last read or wrote.
 func (c *Checker) checkStateWrite(call *model.Call, tp model.TopicPartition, op *model.Op, result *model.OpResult) {
-	written, present, err := model.DecodePartitionState(op.Path, op.Data)
+	written, present, err := znode.DecodePartitionState(op.Path, op.Data)
 	if err != nil || !present {
 		c.report(invEpochRisesByOne, "%s writes what cannot be read: %s", call, op.Data)
 		return
@@ -159,7 +160,7 @@ func hasLeaderOutsideISR(state partitionState) bool {
 // checkStateZnode checks tp's state znode at the end of an event. It compares the znode with its
 // earlier contents, and with cachedVersion, the znode version that the controller has in memory.
 func (c *Checker) checkStateZnode(tp model.TopicPartition, cachedVersion int32) {
-	path := model.TopicPartitionStatePath(tp)
+	path := znode.TopicPartitionStatePath(tp)
 	state, stat, ok := c.readStateZnode(path)
 	if !ok {
 		return
@@ -191,16 +192,16 @@ func (c *Checker) readStateZnode(path string) (partitionState, model.Stat, bool)
 	if !present {
 		return partitionState{}, stat, false
 	}
-	state, ok, err := model.DecodePartitionState(path, data)
+	state, ok, err := znode.DecodePartitionState(path, data)
 	return state, stat, ok && err == nil
 }
 
 // readControllerEpoch reads /controller_epoch. It returns false if the znode is missing or invalid.
 func (c *Checker) readControllerEpoch() (int32, bool) {
-	data, _, present := c.readZnode(model.ControllerEpochPath)
+	data, _, present := c.readZnode(znode.ControllerEpochPath)
 	if !present {
 		return 0, false
 	}
-	epoch, err := model.DecodeControllerEpoch(model.ControllerEpochPath, data)
+	epoch, err := znode.DecodeControllerEpoch(znode.ControllerEpochPath, data)
 	return epoch, err == nil
 }

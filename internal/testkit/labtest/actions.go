@@ -6,19 +6,21 @@ import (
 
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // These methods of Lab (see labtest.go) wait for common states of the controller, or cause them. Those
 // that return a frame return one that shows the state.
 
 // Idle reports whether the controller has nothing to do.
-func Idle(f *model.Frame) bool {
-	return f.PendingStep == nil && f.QueueLen == 0 && f.Run != model.Waiting
+func Idle(f *frame.Frame) bool {
+	return f.PendingStep == nil && f.QueueLen == 0 && f.Run != frame.Waiting
 }
 
 // AwaitSettled waits until the controller has handled everything that happened before the call, is active
 // and idle, and has a response to each of its requests.
-func (l *Lab) AwaitSettled() model.Frame {
+func (l *Lab) AwaitSettled() frame.Frame {
 	l.T.Helper()
 	var position uint64
 	wait.For(l.T, "the controller has settled", func() bool {
@@ -29,21 +31,21 @@ func (l *Lab) AwaitSettled() model.Frame {
 		position = shown.Position
 		return err == nil && unchanged && isSettled(&shown)
 	})
-	return l.Await("the controller has settled", func(f *model.Frame) bool {
+	return l.Await("the controller has settled", func(f *frame.Frame) bool {
 		return f.Position >= position && isSettled(f)
 	})
 }
 
-func isSettled(f *model.Frame) bool {
+func isSettled(f *frame.Frame) bool {
 	unanswered := slices.ContainsFunc(f.Channels, func(c model.Channel) bool { return c.Depth > 0 })
 	return Idle(f) && f.Controller.Self && !unanswered
 }
 
 // AwaitOnline waits until this many partitions and replicas are online.
-func (l *Lab) AwaitOnline(partitions, replicas int) model.Frame {
+func (l *Lab) AwaitOnline(partitions, replicas int) frame.Frame {
 	l.T.Helper()
 	what := fmt.Sprintf("%d partitions and %d replicas are online", partitions, replicas)
-	return l.Await(what, func(f *model.Frame) bool {
+	return l.Await(what, func(f *frame.Frame) bool {
 		return Idle(f) &&
 			f.View.PartitionCounts[model.OnlinePartition] == partitions &&
 			f.View.ReplicaCounts[model.OnlineReplica] == replicas
@@ -52,57 +54,57 @@ func (l *Lab) AwaitOnline(partitions, replicas int) model.Frame {
 
 // AwaitDefaultTopics waits until the default topics, with 6 partitions and 15 replicas, are online and the controller
 // has settled.
-func (l *Lab) AwaitDefaultTopics() model.Frame {
+func (l *Lab) AwaitDefaultTopics() frame.Frame {
 	l.T.Helper()
 	l.AwaitOnline(6, 15)
 	return l.AwaitSettled()
 }
 
 // KillAndExpire kills a broker, expires its session at once, and waits until the controller has handled that.
-func (l *Lab) KillAndExpire(id int32) model.Frame {
+func (l *Lab) KillAndExpire(id int32) frame.Frame {
 	l.T.Helper()
 	session := l.Cluster().Cluster().Broker(id).SessionID()
-	l.Do(model.KillBroker{Broker: id})
+	l.Do(command.KillBroker{Broker: id})
 	l.Cluster().Store().Expire(session)
-	return l.Await(fmt.Sprintf("broker %d is gone", id), func(f *model.Frame) bool {
+	return l.Await(fmt.Sprintf("broker %d is gone", id), func(f *frame.Frame) bool {
 		return f.View.Broker(id) == nil && Idle(f)
 	})
 }
 
 // RestartBroker starts a broker, and waits until the controller has noticed it and settled.
-func (l *Lab) RestartBroker(id int32) model.Frame {
+func (l *Lab) RestartBroker(id int32) frame.Frame {
 	l.T.Helper()
-	l.Do(model.StartBroker{Broker: id})
-	l.Await(fmt.Sprintf("broker %d is back", id), func(f *model.Frame) bool {
+	l.Do(command.StartBroker{Broker: id})
+	l.Await(fmt.Sprintf("broker %d is back", id), func(f *frame.Frame) bool {
 		return f.View.Broker(id) != nil && Idle(f)
 	})
 	return l.AwaitSettled()
 }
 
 // Step lets the controller take a step of the given size, and waits until it is paused again.
-func (l *Lab) Step(grain model.Grain) model.Frame {
+func (l *Lab) Step(grain model.Grain) frame.Frame {
 	l.T.Helper()
 	from := l.Frame().Position
-	l.Session().Do(model.StepBy{Grain: grain, Position: from})
-	return l.Await("the step is taken", func(f *model.Frame) bool { return f.Run == model.Paused && f.Position > from })
+	l.Session().Do(command.StepBy{Grain: grain, Position: from})
+	return l.Await("the step is taken", func(f *frame.Frame) bool { return f.Run == frame.Paused && f.Position > from })
 }
 
 // AwaitPendingStep waits until the controller is paused before a step.
-func (l *Lab) AwaitPendingStep() model.Frame {
+func (l *Lab) AwaitPendingStep() frame.Frame {
 	l.T.Helper()
-	return l.Await("a step is pending", func(f *model.Frame) bool { return f.Run == model.Paused && f.PendingStep != nil })
+	return l.Await("a step is pending", func(f *frame.Frame) bool { return f.Run == frame.Paused && f.PendingStep != nil })
 }
 
 // Pause pauses the controller.
 func (l *Lab) Pause() {
 	l.T.Helper()
-	l.Session().Do(model.Pause{})
-	l.Await("it is paused", func(f *model.Frame) bool { return f.Run == model.Paused })
+	l.Session().Do(command.Pause{})
+	l.Await("it is paused", func(f *frame.Frame) bool { return f.Run == frame.Paused })
 }
 
 // Continue lets the controller run again.
 func (l *Lab) Continue() {
 	l.T.Helper()
-	l.Session().Do(model.Continue{})
-	l.Await("it runs", func(f *model.Frame) bool { return f.Run != model.Paused })
+	l.Session().Do(command.Continue{})
+	l.Await("it runs", func(f *frame.Frame) bool { return f.Run != frame.Paused })
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // ClosedAddress returns a loopback address that refuses connections until the test ends.
@@ -28,7 +28,7 @@ func ClosedAddress(t testing.TB) string {
 }
 
 var (
-	brokerPath      = regexp.MustCompile(model.BrokerIDsPath + `/\d+$`) // below any chroot
+	brokerPath      = regexp.MustCompile(znode.BrokerIDsPath + `/\d+$`) // below any chroot
 	endpointAddress = regexp.MustCompile(`://[^"]*:\d+"`)               // in a registration
 )
 

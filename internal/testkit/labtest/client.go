@@ -6,7 +6,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // silentLogger drops the log lines of the ZooKeeper client.
@@ -39,7 +39,7 @@ func Client(t testing.TB, addr string) *zk.Conn {
 // CreateMarker marks a topic for deletion in ZooKeeper, as old admin clients do.
 func CreateMarker(t testing.TB, conn *zk.Conn, topic string) {
 	t.Helper()
-	if _, err := conn.Create(model.DeleteTopicPath(topic), nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
+	if _, err := conn.Create(znode.DeleteTopicPath(topic), nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -11,6 +11,9 @@ import (
 	"kstate/internal/lab/broker"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // These helpers inspect what has happened in a Lab (see labtest.go): in the brokers, in the controller's
@@ -60,7 +63,7 @@ func (l *Lab) LeaderAndISRRecipients(skipEvents int, tp model.TopicPartition, ep
 }
 
 // Tail returns the last n records of the history, the notices and the next step as text.
-func Tail(f *model.Frame, n int) string {
+func Tail(f *frame.Frame, n int) string {
 	var b strings.Builder
 	for i := max(0, f.History.N-n); i < f.History.N; i++ {
 		b.WriteString(RecordText(f.History.At(i)) + "\n")
@@ -73,7 +76,7 @@ func Tail(f *model.Frame, n int) string {
 }
 
 // RecordText returns a history record as one line. "»" marks an input, and "·" a step.
-func RecordText(r *model.Record) string {
+func RecordText(r *history.Record) string {
 	if r.Input != nil {
 		return "» " + r.Input.String()
 	}
@@ -81,7 +84,7 @@ func RecordText(r *model.Record) string {
 }
 
 // Steps returns the steps of one type that come after position from in the history.
-func Steps[S model.Step](f *model.Frame, from uint64) []S {
+func Steps[S model.Step](f *frame.Frame, from uint64) []S {
 	var steps []S
 	for i := range f.History.N {
 		record := f.History.At(i)
@@ -93,7 +96,7 @@ func Steps[S model.Step](f *model.Frame, from uint64) []S {
 }
 
 // LastPosition returns the position of the newest record in the history, or 0.
-func LastPosition(f *model.Frame) uint64 {
+func LastPosition(f *frame.Frame) uint64 {
 	if f.History.N == 0 {
 		return 0
 	}
@@ -103,13 +106,13 @@ func LastPosition(f *model.Frame) uint64 {
 // State reads the state znode of a partition.
 func (l *Lab) State(tp model.TopicPartition) model.LeaderIsrAndControllerEpoch {
 	l.T.Helper()
-	path := model.TopicPartitionStatePath(tp)
+	path := znode.TopicPartitionStatePath(tp)
 	data, stat, code := l.Cluster().Store().Get(path)
 	if code != server.OK {
 		l.T.Fatalf("get %s: %s", path, code)
 	}
 
-	leadership, ok, err := model.DecodePartitionState(path, data)
+	leadership, ok, err := znode.DecodePartitionState(path, data)
 	if err != nil || !ok {
 		l.T.Fatalf("decode %s: %q: %v", path, data, err)
 	}

@@ -13,6 +13,8 @@ import (
 	"kstate/internal/lab/broker"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // Timeout is how long a test waits for something that must happen.
@@ -22,16 +24,16 @@ const Timeout = wait.Timeout
 // commands, and waits for frames, which are snapshots of the controller's state.
 //
 //	l := labtest.Start(t, options)
-//	l.Do(model.KillBroker{Broker: 2})
-//	l.Await("broker 2 is gone", func(f *model.Frame) bool { return f.View.Broker(2) == nil })
+//	l.Do(command.KillBroker{Broker: 2})
+//	l.Await("broker 2 is gone", func(f *frame.Frame) bool { return f.View.Broker(2) == nil })
 type Lab struct {
 	*app.Lab
 	T testing.TB
 	// Press sends a command through the screen. It is nil unless the lab was started by StartWithScreen.
-	Press func(model.Command)
+	Press func(command.Command)
 
 	mu      sync.Mutex
-	latest  model.Frame
+	latest  frame.Frame
 	events  []broker.Event
 	updated chan struct{} // closed and replaced when a frame or event arrives
 }
@@ -84,7 +86,7 @@ func startLab(t testing.TB, cluster lab.Options, adjust []func(*app.LabOptions))
 }
 
 // collect records frames until the test ends. If the test has failed, it then logs the history's end.
-func (l *Lab) collect(frames <-chan model.Frame) {
+func (l *Lab) collect(frames <-chan frame.Frame) {
 	stop := make(chan struct{})
 	var collector sync.WaitGroup
 	collector.Go(func() {
@@ -112,7 +114,7 @@ func (l *Lab) collect(frames <-chan model.Frame) {
 	})
 }
 
-func (l *Lab) recordFrame(f model.Frame) {
+func (l *Lab) recordFrame(f frame.Frame) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.latest = f
@@ -129,14 +131,14 @@ func (l *Lab) recordEvent(e broker.Event) {
 }
 
 // Frame returns the newest frame.
-func (l *Lab) Frame() model.Frame {
+func (l *Lab) Frame() frame.Frame {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.latest
 }
 
 // Await waits until the condition is true for a frame, and returns that frame.
-func (l *Lab) Await(what string, holds func(f *model.Frame) bool) model.Frame {
+func (l *Lab) Await(what string, holds func(f *frame.Frame) bool) frame.Frame {
 	l.T.Helper()
 	deadline := time.After(Timeout)
 	for {
@@ -158,7 +160,7 @@ func (l *Lab) Await(what string, holds func(f *model.Frame) bool) model.Frame {
 
 // Do sends a command and returns the text of the resulting notice. If the notice is a warning or an
 // error, the test fails.
-func (l *Lab) Do(cmd model.Command) string {
+func (l *Lab) Do(cmd command.Command) string {
 	l.T.Helper()
 	notice := l.Try(cmd)
 	if notice.Level > model.Info {
@@ -168,22 +170,22 @@ func (l *Lab) Do(cmd model.Command) string {
 }
 
 // Try sends a command and returns the resulting notice, whatever its level.
-func (l *Lab) Try(cmd model.Command) model.Notice {
+func (l *Lab) Try(cmd command.Command) frame.Notice {
 	l.T.Helper()
 	shown := l.Frame()
 	previousSeq := lastNoticeSeq(&shown)
 
 	l.Session().Do(cmd)
-	shown = l.Await(fmt.Sprintf("%T is answered", cmd), func(f *model.Frame) bool {
+	shown = l.Await(fmt.Sprintf("%T is answered", cmd), func(f *frame.Frame) bool {
 		return lastNoticeSeq(f) > previousSeq
 	})
 
 	// The sequence numbers may have a gap, left by the notices of a scenario's setup.
-	first := slices.IndexFunc(shown.Notices, func(n model.Notice) bool { return n.Seq > previousSeq })
+	first := slices.IndexFunc(shown.Notices, func(n frame.Notice) bool { return n.Seq > previousSeq })
 	return shown.Notices[first]
 }
 
-func lastNoticeSeq(f *model.Frame) uint64 {
+func lastNoticeSeq(f *frame.Frame) uint64 {
 	if len(f.Notices) == 0 {
 		return 0
 	}

@@ -7,13 +7,13 @@ import (
 
 	"kstate/internal/app"
 	"kstate/internal/cluster/source"
-	"kstate/model"
+	"kstate/model/finding"
 	"kstate/zkwatch"
 )
 
 // Observer is the dashboard of kstate observe without a terminal. It does not query the brokers.
 type Observer struct {
-	attention atomic.Pointer[model.Attention]
+	attention atomic.Pointer[finding.Attention]
 }
 
 // Observe starts an observer, which ends with the test.
@@ -50,4 +50,4 @@ func Observe(t testing.TB, zooKeeper string) *Observer {
 }
 
 // Attention returns the findings of the newest frame, or nil.
-func (o *Observer) Attention() *model.Attention { return o.attention.Load() }
+func (o *Observer) Attention() *finding.Attention { return o.attention.Load() }

@@ -15,7 +15,7 @@ import (
 	"kstate/internal/kafka/security"
 	"kstate/internal/ops/order"
 	"kstate/internal/util/userfile"
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // These targets fuzz the parsers of configuration files, credentials and files that kstate saves. A
@@ -132,7 +132,7 @@ func FuzzOrder(f *testing.F) {
 
 // FuzzBreakpoints covers the debugger's saved breakpoints.
 func FuzzBreakpoints(f *testing.F) {
-	saved := must(json.Marshal([]model.Breakpoint{{When: "state=OfflinePartition topic~a"}}))
+	saved := must(json.Marshal([]command.Breakpoint{{When: "state=OfflinePartition topic~a"}}))
 	f.Add(string(saved))
 
 	f.Fuzz(func(t *testing.T, text string) {

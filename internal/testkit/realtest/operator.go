@@ -17,7 +17,8 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // An Operator proves that kstate's remedies work. It acts as an operator who does exactly what kstate
@@ -37,21 +38,21 @@ type Operator struct {
 	Flags  []string // extra flags for kstate why
 	OnWait func()   // called when a remedy says to wait; must bring about what it waits for
 
-	Down            map[int32]bool     // brokers that are stopped
-	AppliedRemedies []model.RemedyKind // the remedies carried out so far, in order
+	Down            map[int32]bool       // brokers that are stopped
+	AppliedRemedies []finding.RemedyKind // the remedies carried out so far, in order
 	writers         []*Writer
 }
 
 // whyReport is the part of the output of kstate why --json that an Operator reads.
 type whyReport struct {
-	Problems []model.Finding
-	Causes   []struct{ Fix []model.Remedy }
+	Problems []finding.Finding
+	Causes   []struct{ Fix []finding.Remedy }
 }
 
 func (r *whyReport) hasFinding(kind rules.Kind) bool { return rules.First(r.Problems, kind) != nil }
 
 // findRemedy returns the first remedy of the given kind, or nil. It also searches the alternatives.
-func (r *whyReport) findRemedy(kind model.RemedyKind) *model.Remedy {
+func (r *whyReport) findRemedy(kind finding.RemedyKind) *finding.Remedy {
 	for _, cause := range r.Causes {
 		for _, fix := range cause.Fix {
 			for remedy := &fix; remedy != nil; remedy = remedy.Else {
@@ -105,7 +106,7 @@ func (p *Operator) awaitWhy(what, subject string, accept func(*whyReport) bool) 
 
 // ApplyRemedy waits until kstate why reports a finding and a remedy of the given kinds for subject. It
 // carries out the remedy, waits until the finding is gone, and returns the remedy.
-func (p *Operator) ApplyRemedy(kind model.RemedyKind, finding rules.Kind, subject string) model.Remedy {
+func (p *Operator) ApplyRemedy(kind finding.RemedyKind, finding rules.Kind, subject string) finding.Remedy {
 	p.T.Helper()
 	report := p.awaitWhy("the remedy "+string(kind)+" is offered", subject, func(r *whyReport) bool {
 		return r.findRemedy(kind) != nil && r.hasFinding(finding)
@@ -138,14 +139,14 @@ func (p *Operator) ApplyAdvice(prefix string, flags ...string) {
 	p.T.Helper()
 	args := withWitnesses(slices.Concat([]string{"audit", "--limit", "0", "--zookeeper", p.Cluster.Connect()}, flags))
 	asJSON := clitest.Kstate(p.T, append(args, "--json")...).Out
-	var report struct{ Advice []model.Remedy }
+	var report struct{ Advice []finding.Remedy }
 	if err := json.Unmarshal([]byte(asJSON), &report); err != nil {
 		p.T.Fatal(err)
 	}
 	printed := clitest.Kstate(p.T, args...).Out
 	p.T.Log(printed)
 
-	i := slices.IndexFunc(report.Advice, func(r model.Remedy) bool {
+	i := slices.IndexFunc(report.Advice, func(r finding.Remedy) bool {
 		withoutCondition := strings.TrimPrefix(r.Do, r.If+", ")
 		return strings.HasPrefix(r.Do, prefix) || strings.HasPrefix(withoutCondition, prefix)
 	})
@@ -159,9 +160,9 @@ func (p *Operator) ApplyAdvice(prefix string, flags ...string) {
 
 // carryOut performs an action from kstate's JSON output, after checking that the text output, printed,
 // has the same action. To a kstate command it adds only an audit log and the flags that confirm any plan.
-func (p *Operator) carryOut(action model.Action, printed string) {
+func (p *Operator) carryOut(action finding.Action, printed string) {
 	p.T.Helper()
-	if action.Kind != model.ActionRun {
+	if action.Kind != finding.ActionRun {
 		p.DoManualAction(action, printed)
 		return
 	}
@@ -198,17 +199,17 @@ var removeLogInstruction = regexp.MustCompile(`stop the broker, remove (\S+) fro
 
 // DoManualAction performs an action that has no command, such as restarting a broker. The action must appear
 // in kstate's text output, printed.
-func (p *Operator) DoManualAction(action model.Action, printed string) {
+func (p *Operator) DoManualAction(action finding.Action, printed string) {
 	p.T.Helper()
 	if !strings.Contains(printed, action.Do) {
 		p.T.Fatalf("the text output lacks the action %q:\n%s", action.Do, printed)
 	}
 
 	switch action.Kind {
-	case model.ActionWait:
+	case finding.ActionWait:
 		p.OnWait()
 		return
-	case model.ActionLook, model.ActionSaveLogs:
+	case finding.ActionLook, finding.ActionSaveLogs:
 		return // these don't change the cluster
 	}
 
@@ -219,9 +220,9 @@ func (p *Operator) DoManualAction(action model.Action, printed string) {
 		case removeLog != nil:
 			p.Stop(id)
 			p.RemoveData(id, removeLog[1])
-		case action.Kind == model.ActionRestart:
+		case action.Kind == finding.ActionRestart:
 			p.Stop(id)
-		case action.Kind != model.ActionStart && action.Kind != model.ActionStartEmpty:
+		case action.Kind != finding.ActionStart && action.Kind != finding.ActionStartEmpty:
 			p.T.Fatalf("unsupported action: %s", action.Do)
 		}
 		p.Start(id)
@@ -234,14 +235,14 @@ func (p *Operator) DoManualAction(action model.Action, printed string) {
 
 // CheckRecovered checks that the writer's topic works after a remedy: it accepts writes before and after a
 // leader change, has lost no more than the remedy allows, and can be deleted.
-func (p *Operator) CheckRecovered(writer *Writer, remedy model.Remedy) {
+func (p *Operator) CheckRecovered(writer *Writer, remedy finding.Remedy) {
 	p.T.Helper()
 	writer.AwaitWrites()
 	p.ChangeLeader(writer.Topic)
 	writer.AwaitWrites()
 	writer.CheckLosses(&remedy)
 
-	marker := model.DeleteTopicPath(writer.Topic)
+	marker := znode.DeleteTopicPath(writer.Topic)
 	p.Cluster.Put(marker, "")
 	p.awaitZnodeGone(writer.Topic+" is deleted", marker)
 }

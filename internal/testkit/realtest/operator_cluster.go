@@ -16,6 +16,7 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These methods of Operator (see operator.go) change and inspect the cluster without using kstate. Those
@@ -156,8 +157,8 @@ func (p *Operator) AwaitForgotten(topic string) {
 // AwaitController waits until the controller has started and handled all earlier events. It requests
 // a preferred election of no partitions, which the controller removes only after that.
 func (p *Operator) AwaitController() {
-	p.Cluster.Put(model.PreferredReplicaElectionPath, string(model.EncodePreferredReplicaElection(nil)))
-	p.awaitZnodeGone("the controller has caught up", model.PreferredReplicaElectionPath)
+	p.Cluster.Put(znode.PreferredReplicaElectionPath, string(znode.EncodePreferredReplicaElection(nil)))
+	p.awaitZnodeGone("the controller has caught up", znode.PreferredReplicaElectionPath)
 }
 
 func (p *Operator) awaitZnodeGone(what, path string) {

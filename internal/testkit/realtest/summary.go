@@ -12,6 +12,8 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // A Summary summarizes a cluster, so that what the dashboard shows can be compared with what
@@ -26,7 +28,7 @@ type Summary struct {
 func (p *Summary) String() string { return fmt.Sprintf("%+v", *p) }
 
 // SummaryOfFrame summarizes what a frame shows.
-func SummaryOfFrame(f *model.Frame) *Summary {
+func SummaryOfFrame(f *frame.Frame) *Summary {
 	p := &Summary{}
 	view := f.View
 	if view == nil {
@@ -45,7 +47,7 @@ func SummaryOfFrame(f *model.Frame) *Summary {
 
 	var live []string
 	for _, broker := range f.Brokers {
-		if broker.State == model.BrokerLive {
+		if broker.State == history.BrokerLive {
 			live = append(live, fmt.Sprint(broker.ID))
 		}
 	}

@@ -11,7 +11,7 @@ import (
 
 	"kstate/internal/cluster/observe"
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/frame"
 	"kstate/zkwatch"
 )
 
@@ -22,7 +22,7 @@ type Watcher struct {
 	Conn *zkwatch.Conn
 
 	mu            sync.Mutex
-	latest        model.Frame
+	latest        frame.Frame
 	notices       []string // from all frames so far
 	lastNoticeSeq uint64
 	updated       chan struct{} // closed and replaced when a frame arrives
@@ -71,7 +71,7 @@ func WatchAs(t testing.TB, servers string, sessionTimeout time.Duration, digest 
 	return w
 }
 
-func (w *Watcher) record(f model.Frame) {
+func (w *Watcher) record(f frame.Frame) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.latest = f
@@ -87,7 +87,7 @@ func (w *Watcher) record(f model.Frame) {
 }
 
 // Frame returns the latest frame.
-func (w *Watcher) Frame() model.Frame {
+func (w *Watcher) Frame() frame.Frame {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.latest
@@ -101,7 +101,7 @@ func (w *Watcher) Notices() string {
 }
 
 // Await waits for a frame that meets a condition.
-func (w *Watcher) Await(limit time.Duration, what string, holds func(f *model.Frame) bool) {
+func (w *Watcher) Await(limit time.Duration, what string, holds func(f *frame.Frame) bool) {
 	w.t.Helper()
 	deadline := time.After(limit)
 	for {
@@ -123,4 +123,4 @@ func (w *Watcher) Await(limit time.Duration, what string, holds func(f *model.Fr
 }
 
 // Synced reports whether the observer is connected and has read everything.
-func Synced(f *model.Frame) bool { return f.Connection.Connected && f.Progress == nil }
+func Synced(f *frame.Frame) bool { return f.Connection.Connected && f.Progress == nil }

@@ -14,7 +14,7 @@ import (
 
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/wait"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // A Writer keeps writing to a single-partition topic with acks=all, and remembers which records were
@@ -106,13 +106,13 @@ func (w *Writer) AwaitWrites() {
 func (w *Writer) MarkAtRisk() { w.riskStart = w.Count() }
 
 // mayLoseRecords reports whether a remedy warns of data loss in the writer's topic.
-func (w *Writer) mayLoseRecords(remedy *model.Remedy) bool {
+func (w *Writer) mayLoseRecords(remedy *finding.Remedy) bool {
 	return slices.Contains(remedy.Loses, w.Topic+"-0")
 }
 
 // CheckLosses stops the writer and reads the topic back. An acknowledged record may be missing only
 // if it was at risk and the remedy warned of the loss.
-func (w *Writer) CheckLosses(remedy *model.Remedy) {
+func (w *Writer) CheckLosses(remedy *finding.Remedy) {
 	w.t.Helper()
 	w.stop()
 	consumer, err := w.newClient(kgo.ConsumeTopics(w.Topic), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))

@@ -12,6 +12,7 @@ import (
 
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A StubCluster plays everyone but the controller: it registers stub brokers, writes znodes as an
@@ -49,10 +50,10 @@ func (s *StubCluster) RegisterBroker(id int32) {
 	s.T.Helper()
 	const version, noJMXPort, timestamp = 5, -1, 1
 	endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: s.Brokers.Ports[id]}
-	data := model.EncodeBroker(&model.Broker{ID: id, Endpoints: []model.Endpoint{endpoint}}, version, noJMXPort, timestamp)
+	data := znode.EncodeBroker(&model.Broker{ID: id, Endpoints: []model.Endpoint{endpoint}}, version, noJMXPort, timestamp)
 
 	session := realkafka.Dial(s.T, s.ZKAddr)
-	path := s.Chroot + model.BrokerIDPath(id)
+	path := s.Chroot + znode.BrokerIDPath(id)
 	if _, err := session.Create(path, data, zk.FlagEphemeral, zk.WorldACL(zk.PermAll)); err != nil {
 		s.T.Fatalf("register broker %d: %v", id, err)
 	}
@@ -94,21 +95,21 @@ func (s *StubCluster) Set(path string, data []byte) {
 // createTopic creates a topic's znodes in the same order as Kafka: its configs first.
 func (s *StubCluster) createTopic(name string, id byte, assignment ...[]int32) {
 	s.T.Helper()
-	s.Create(model.TopicConfigPath(name), `{"version":1,"config":{}}`, zk.FlagPersistent)
-	s.Create(model.TopicPath(name), string(TopicZnode(id, assignment...)), zk.FlagPersistent)
+	s.Create(znode.TopicConfigPath(name), `{"version":1,"config":{}}`, zk.FlagPersistent)
+	s.Create(znode.TopicPath(name), string(TopicZnode(id, assignment...)), zk.FlagPersistent)
 }
 
 // TopicZnode returns the data of a topic's znode. id is the last byte of the topic ID, and
 // assignment[p] lists the replicas of partition p.
 func TopicZnode(id byte, assignment ...[]int32) []byte {
-	topic := model.TopicAssignment{Version: 3, ID: model.Uuid{15: id}}
+	topic := znode.TopicAssignment{Version: 3, ID: model.Uuid{15: id}}
 	for p, replicas := range assignment {
-		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+		topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{
 			Partition:         int32(p),
 			ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
 		})
 	}
-	return model.EncodeTopic(topic)
+	return znode.EncodeTopic(topic)
 }
 
 // restoreISRs puts all of a topic's replicas back into the ISRs. Like a leader before Kafka 2.7, it
@@ -117,15 +118,15 @@ func (s *StubCluster) restoreISRs(topic string, assignment ...[]int32) {
 	s.T.Helper()
 	var changed []string
 	for p, replicas := range assignment {
-		path := model.TopicPartitionStatePath(model.TP(topic, int32(p)))
-		state, _, err := model.DecodePartitionState(path, s.Get(path))
+		path := znode.TopicPartitionStatePath(model.TP(topic, int32(p)))
+		state, _, err := znode.DecodePartitionState(path, s.Get(path))
 		if err != nil {
 			s.T.Fatal(err)
 		}
 
 		leader := []int32{state.LeaderAndIsr.Leader}
 		state.LeaderAndIsr.ISR = slices.Concat(leader, model.Without(replicas, leader))
-		s.Set(path, model.EncodePartitionState(state))
+		s.Set(path, znode.EncodePartitionState(state))
 		changed = append(changed, fmt.Sprintf(`{"topic":%q,"partition":%d}`, topic, p))
 	}
 

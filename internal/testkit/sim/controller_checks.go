@@ -5,6 +5,7 @@ import (
 	"kstate/internal/testkit/invariants"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file checks a single controller after each of its steps, and records the dead ends that it
@@ -103,7 +104,7 @@ func (c *controller) recordResult(op *model.Op, result *model.OpResult) {
 	if !succeeded || op.Kind == model.OpDelete || op.Kind == model.OpExists {
 		return
 	}
-	if ref := model.ParsePath(op.Path); ref.Kind == model.PartitionStateZnode {
+	if ref := znode.ParsePath(op.Path); ref.Kind == znode.PartitionStateZnode {
 		c.stateCzxids[ref.TopicPartition()] = result.Stat.Czxid
 	}
 }
@@ -120,13 +121,13 @@ func (existed topicExistence) record(s *Sim, ops []model.Op) {
 		if op.Kind != model.OpDelete {
 			continue
 		}
-		marker := model.ParsePath(op.Path)
-		if marker.Kind != model.DeleteTopicZnode {
+		marker := znode.ParsePath(op.Path)
+		if marker.Kind != znode.DeleteTopicZnode {
 			continue
 		}
 
 		damaged := s.monitor.damagedTopics[marker.Topic]
-		for _, path := range []string{model.TopicPath(marker.Topic), model.TopicConfigPath(marker.Topic)} {
+		for _, path := range []string{znode.TopicPath(marker.Topic), znode.TopicConfigPath(marker.Topic)} {
 			stat, code := s.store.Exists(path)
 			existed[path] = code == server.OK && !damaged && !s.monitor.isRecreated(path, stat.Czxid)
 		}
@@ -143,12 +144,12 @@ func (c *controller) znode(path string) (data []byte, stat model.Stat, exists bo
 		return data, stat, exists
 	}
 
-	if path == model.ControllerEpochPath {
+	if path == znode.ControllerEpochPath {
 		stat.Version = c.checkedCall.call.Epoch // SIM1 has checked it at the time of the write
 		return data, stat, exists
 	}
-	switch model.ParsePath(path).Kind {
-	case model.TopicZnode, model.ConfigEntityZnode:
+	switch znode.ParsePath(path).Kind {
+	case znode.TopicZnode, znode.ConfigEntityZnode:
 		exists = c.checkedCall.topicExistence[path] // false if the marker's deletion was not executed
 	}
 	return data, stat, exists

@@ -6,6 +6,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A dead end is a state from which Kafka's own controller doesn't recover. Some can't be recognized
@@ -135,5 +136,5 @@ func (s *Sim) repairTopic(topic string) {
 
 	s.tracef("somebody repairs the znode of %s", topic)
 	s.countDeadEnd(noControllerCanStart)
-	s.apply(server.Set(model.TopicPath(topic), model.EncodeTopic(assignment), server.AnyVersion))
+	s.apply(server.Set(znode.TopicPath(topic), znode.EncodeTopic(assignment), server.AnyVersion))
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file injects the faults that the plan enables, and ends them all when healing begins.
@@ -115,7 +115,7 @@ func (f Fault) isDue(call *zkCall, write *zkRequest) bool {
 func (s *Sim) injectIntoZnodes(fault Fault) bool {
 	switch fault {
 	case RoleTaken:
-		return s.apply(server.Delete(model.ControllerPath, server.AnyVersion)) == server.OK
+		return s.apply(server.Delete(znode.ControllerPath, server.AnyVersion)) == server.OK
 	case OutsideWrite:
 		return s.operator.overwrite()
 	case HalfDeletion:
@@ -132,10 +132,10 @@ func (o *operator) halfDelete() bool {
 		return false
 	}
 	path := pick(o.s.rng, []string{
-		model.TopicPath(tp.Topic),
-		model.TopicPartitionStatePath(tp),
-		model.DeleteTopicPath(tp.Topic),
-		model.TopicPartitionsPath(tp.Topic),
+		znode.TopicPath(tp.Topic),
+		znode.TopicPartitionStatePath(tp),
+		znode.DeleteTopicPath(tp.Topic),
+		znode.TopicPartitionsPath(tp.Topic),
 	})
 	if !o.s.hasZnode(path) {
 		return false
@@ -159,7 +159,7 @@ func (o *operator) overwrite() bool {
 	if !ok {
 		return false
 	}
-	path := model.TopicPartitionStatePath(tp)
+	path := znode.TopicPartitionStatePath(tp)
 	data, _, code := o.s.store.Get(path)
 	if code != server.OK {
 		return false
@@ -192,9 +192,9 @@ func (s *Sim) heal() {
 		s.after(s.upTo(10*time.Second), n.start)
 	}
 
-	if s.hasZnode(model.ReassignPartitionsPath) {
+	if s.hasZnode(znode.ReassignPartitionsPath) {
 		// If this znode was overwritten, the controller ignores it until its next term.
-		s.after(60*time.Second, func() { s.deleteRecursive(model.ReassignPartitionsPath) })
+		s.after(60*time.Second, func() { s.deleteRecursive(znode.ReassignPartitionsPath) })
 	}
 }
 

@@ -10,6 +10,8 @@ import (
 	"kstate/engine"
 	"kstate/internal/debug/debugger"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // A Held is a simulation in which one controller is driven by the debugger, starting at a given
@@ -81,7 +83,7 @@ func (h *Held) Options() debugger.Options {
 		Env:    h,
 		Begun:  true,
 		Paused: true,
-		Mode:   model.LabMode,
+		Mode:   frame.LabMode,
 		Source: fmt.Sprintf("seed %d", h.s.opt.Seed),
 		Clock:  h.nowMillis.Load,
 	}
@@ -186,15 +188,15 @@ func (h *Held) ExpireSession() error {
 func (h *Held) Channels() []model.Channel { return nil }
 
 // Connection always reports that ZooKeeper is connected.
-func (h *Held) Connection() model.Connection {
-	return model.Connection{Connected: true, Text: "connected", Since: h.nowMillis.Load()}
+func (h *Held) Connection() frame.Connection {
+	return frame.Connection{Connected: true, Text: "connected", Since: h.nowMillis.Load()}
 }
 
 // Brokers returns each broker's status according to the controller's view v.
-func (h *Held) Brokers(v *model.View) []model.BrokerStatus {
-	var out []model.BrokerStatus
+func (h *Held) Brokers(v *model.View) []history.BrokerStatus {
+	var out []history.BrokerStatus
 	for id := int32(1); int(id) <= h.s.plan.brokers; id++ {
-		out = append(out, model.BrokerStatusOf(v, id))
+		out = append(out, history.BrokerStatusOf(v, id))
 	}
 	return out
 }

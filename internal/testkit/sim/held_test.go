@@ -12,6 +12,7 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // A failing seed can be investigated in two ways: by replaying a controller's journal, or by holding
@@ -35,7 +36,7 @@ func findFailingSeed(t *testing.T, bug Plant) (Options, *Failure) {
 func TestFailingSeedLeavesReplayableJournal(t *testing.T) {
 	opt, failure := findFailingSeed(t, BadVersionIgnored)
 	path := filepath.Join(t.TempDir(), "seed.journal")
-	header := journal.Header{Mode: model.LabMode, Source: "a seed"}
+	header := journal.Header{Mode: frame.LabMode, Source: "a seed"}
 	writer, err := journal.Create(journal.Options{Path: path, Header: header})
 	if err != nil {
 		t.Fatal(err)

@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A livenessCheck examines a cluster that has come to rest after its faults, with all processes
@@ -145,7 +146,7 @@ func (lc *livenessCheck) checkDeletions() {
 			topic, lc.view.IneligibleReason(topic), describeTopic(lc.view.Topic(topic)))
 	}
 
-	markers, _, _ := lc.s.store.Children(model.DeleteTopicsPath)
+	markers, _, _ := lc.s.store.Children(znode.DeleteTopicsPath)
 	for _, topic := range markers {
 		lc.addf(topic, "LIVE4: the marker of %s is left", topic)
 	}
@@ -182,7 +183,7 @@ func (lc *livenessCheck) checkReassignments() {
 		}
 	}
 
-	for _, path := range []string{model.ReassignPartitionsPath, model.PreferredReplicaElectionPath} {
+	for _, path := range []string{znode.ReassignPartitionsPath, znode.PreferredReplicaElectionPath} {
 		if data, _, code := lc.s.store.Get(path); code == server.OK {
 			lc.addf(wholeCluster, "LIVE5: %s is there: %s", path, data)
 		}

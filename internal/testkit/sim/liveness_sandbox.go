@@ -9,6 +9,7 @@ import (
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The two liveness checks in this file try something out on a cluster that has come to rest: a
@@ -99,7 +100,7 @@ func describePartition(p *model.Partition) string {
 func (lc *livenessCheck) checkFreeNames() {
 	request := &model.CreateTopics{ValidateOnly: true}
 	for _, name := range lc.s.operator.topicNames {
-		if !lc.s.hasZnode(model.TopicPath(name)) {
+		if !lc.s.hasZnode(znode.TopicPath(name)) {
 			request.Topics = append(request.Topics, model.NewTopic{Topic: name, Partitions: 1, ReplicationFactor: 1})
 		}
 	}
@@ -134,7 +135,7 @@ func (s *Sim) copyStore() (*server.Store, error) {
 	var znodes []server.Znode
 	s.store.Walk("/", func(path string, data []byte, stat server.Stat) bool {
 		builtIn := path == "/" || strings.HasPrefix(path, "/zookeeper")
-		if !builtIn && path != model.ControllerPath {
+		if !builtIn && path != znode.ControllerPath {
 			znodes = append(znodes, server.Znode{
 				Path:    path,
 				Data:    data,

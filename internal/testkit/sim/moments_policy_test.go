@@ -1,6 +1,6 @@
 package sim_test
 
-import "kstate/model"
+import "kstate/model/history"
 
 // A largeClusterPolicy decides which records of a small cluster's history get a stored moment
 // (see moments_test.go), as if the cluster were large.
@@ -8,7 +8,7 @@ import "kstate/model"
 // History.NeedsMoment omits moments only in a run of more than 32 similar steps, such as one for each
 // partition, or of more than 256 znode changes. A small cluster has no such runs, and the limits are not
 // configurable. So the policy asks a history of its own, in which it repeats every record.
-type largeClusterPolicy struct{ inflated *model.History }
+type largeClusterPolicy struct{ inflated *history.History }
 
 // recordRepeats must exceed 32, so that one record makes a long run.
 //
@@ -18,15 +18,15 @@ const recordRepeats = 33
 
 func newLargeClusterPolicy() *largeClusterPolicy {
 	const defaultLimit = 0
-	return &largeClusterPolicy{inflated: model.NewHistory(defaultLimit)}
+	return &largeClusterPolicy{inflated: history.NewHistory(defaultLimit)}
 }
 
 // needsMoment reports whether the next record must be stored with its moment.
-func (p *largeClusterPolicy) needsMoment(next model.Record) bool {
+func (p *largeClusterPolicy) needsMoment(next history.Record) bool {
 	return p.inflated.NeedsMoment(&next)
 }
 
-func (p *largeClusterPolicy) append(record model.Record) {
+func (p *largeClusterPolicy) append(record history.Record) {
 	for range recordRepeats {
 		p.inflated.Append(record)
 	}

@@ -13,6 +13,8 @@ import (
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/testkit/sim"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // A moment is the controller's state just before a record of its history. To save memory, a history
@@ -35,7 +37,7 @@ func TestHistoryRebuildsEveryMoment(t *testing.T) {
 }
 
 // checkMoments checks that the view in the moment before record n is wantViews[n].
-func checkMoments(t *testing.T, seed uint64, records model.HistoryView, wantViews []string) {
+func checkMoments(t *testing.T, seed uint64, records history.HistoryView, wantViews []string) {
 	for n := range records.N {
 		step := records.At(n).Step
 		moment, mismatch := records.Moment(n)
@@ -49,7 +51,7 @@ func checkMoments(t *testing.T, seed uint64, records model.HistoryView, wantView
 }
 
 // countOmittedMoments counts the records whose moment the history has to rebuild.
-func countOmittedMoments(records model.HistoryView) int {
+func countOmittedMoments(records history.HistoryView) int {
 	count := 0
 	for n := range records.N {
 		if storedMoment := records.At(n).Before; storedMoment == nil {
@@ -63,7 +65,7 @@ func countOmittedMoments(records model.HistoryView) int {
 func recordSimulation(t *testing.T, seed uint64) string {
 	const FirstControllerID = 1000
 	path := filepath.Join(t.TempDir(), "journal")
-	writer, err := journal.Create(journal.Options{Path: path, Header: journal.Header{Mode: model.LabMode}})
+	writer, err := journal.Create(journal.Options{Path: path, Header: journal.Header{Mode: frame.LabMode}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -77,7 +79,7 @@ func recordSimulation(t *testing.T, seed uint64) string {
 
 // replayIntoHistory replays a journal. It returns a history that stores few moments, and the
 // engine's actual view before each record.
-func replayIntoHistory(t *testing.T, path string) (model.HistoryView, []string) {
+func replayIntoHistory(t *testing.T, path string) (history.HistoryView, []string) {
 	const newestFileOnly = false
 	reader, err := journal.Open(path, newestFileOnly)
 	if err != nil {
@@ -91,7 +93,7 @@ func replayIntoHistory(t *testing.T, path string) (model.HistoryView, []string) 
 	defer replay.Close()
 
 	recorder := newSparseRecorder()
-	onEachRecord := func(next model.Record) { recorder.add(next, replay.Engine) }
+	onEachRecord := func(next history.Record) { recorder.add(next, replay.Engine) }
 	replay.Before = onEachRecord
 	for {
 		_, err := replay.Next()
@@ -106,18 +108,18 @@ func replayIntoHistory(t *testing.T, path string) (model.HistoryView, []string) 
 
 // A sparseRecorder builds a history that stores as few moments as that of a large cluster.
 type sparseRecorder struct {
-	history *model.History
+	history *history.History
 	policy  *largeClusterPolicy // decides which records get a moment
 	views   []string            // the engine's view before each record
 }
 
 func newSparseRecorder() *sparseRecorder {
 	const keepAllRecords = 1 << 30 // bytes
-	return &sparseRecorder{history: model.NewHistory(keepAllRecords), policy: newLargeClusterPolicy()}
+	return &sparseRecorder{history: history.NewHistory(keepAllRecords), policy: newLargeClusterPolicy()}
 }
 
 // add appends a record that the controller is about to process.
-func (r *sparseRecorder) add(record model.Record, controller *engine.Engine) {
+func (r *sparseRecorder) add(record history.Record, controller *engine.Engine) {
 	record.Digest = controller.Digest() // lets History.Moment verify what it rebuilds
 	needsMoment := r.policy.needsMoment(record)
 	r.policy.append(record)
@@ -135,7 +137,7 @@ func viewAsJSON(v *model.View) string {
 		"view":                  v,
 		"brokers":               v.Brokers(),
 		"shuttingDown":          v.ShuttingDown(),
-		"brokerStatuses":        model.BrokerStatuses(v),
+		"brokerStatuses":        history.BrokerStatuses(v),
 		"toBeDeleted":           v.TopicsToBeDeleted.Slice(),
 		"deletionStarted":       v.TopicsWithDeletionStarted.Slice(),
 		"ineligibleForDeletion": v.TopicsIneligibleForDeletion.Slice(),

@@ -6,6 +6,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A monitor checks the cluster-wide invariants, which docs/dev/sim.md lists as SIM1 to SIM9.
@@ -88,11 +89,11 @@ func (m *monitor) onTxn(txn server.Txn) {
 
 	// This comes last, because a fence is compared with the version before the transaction.
 	for _, change := range txn.Changes {
-		if change.Path != model.ControllerEpochPath || change.After == nil {
+		if change.Path != znode.ControllerEpochPath || change.After == nil {
 			continue
 		}
 		m.zk.fence = change.After.Stat.Version
-		if epoch, err := model.DecodeControllerEpoch(change.Path, change.After.Data); err == nil {
+		if epoch, err := znode.DecodeControllerEpoch(change.Path, change.After.Data); err == nil {
 			m.zk.controllerEpoch = epoch
 		}
 	}
@@ -113,37 +114,37 @@ func (m *monitor) checkFence(session int64) {
 
 // onChange records and checks the change of one znode.
 func (m *monitor) onChange(change *server.Mutation) {
-	ref := model.ParsePath(change.Path)
+	ref := znode.ParsePath(change.Path)
 	created := change.Before == nil
 	deleted := change.After == nil
 
 	switch ref.Kind {
-	case model.ControllerZnode:
+	case znode.ControllerZnode:
 		if deleted {
 			m.vacatedZxid = m.zk.zxid
 			m.zk.controllerID = engine.NoController
 		} else {
-			m.zk.controllerID, _, _ = model.DecodeController(change.Path, change.After.Data)
+			m.zk.controllerID, _, _ = znode.DecodeController(change.Path, change.After.Data)
 		}
-	case model.TopicZnode:
+	case znode.TopicZnode:
 		if created {
 			m.zk.topicCzxids[ref.Topic] = change.After.Stat.Czxid
 		} else if deleted {
 			delete(m.zk.topicCzxids, ref.Topic)
 		}
-	case model.DeleteTopicZnode:
+	case znode.DeleteTopicZnode:
 		if deleted && m.caller != nil {
 			m.checkMarkerDeletion(ref.Topic)
 		}
-	case model.PartitionStateZnode:
+	case znode.PartitionStateZnode:
 		if !created && !deleted {
 			m.checkStateChange(ref.TopicPartition(), change)
 		}
-	case model.ConfigEntityZnode:
+	case znode.ConfigEntityZnode:
 		if ref.Entity != "topics" || deleted {
 			return
 		}
-		overrides, err := model.DecodeConfig(change.Path, change.After.Data)
+		overrides, err := znode.DecodeConfig(change.Path, change.After.Data)
 		if err == nil && model.IsOn(overrides[model.UncleanSetting]) {
 			m.uncleanTopics[ref.Name] = true
 		}
@@ -157,7 +158,7 @@ func (m *monitor) checkMarkerDeletion(topic string) {
 	if !exists || !m.s.plan.deletion || m.damagedTopics[topic] {
 		return
 	}
-	if m.caller.eng.View().IsQueued(topic) && !m.isRecreated(model.TopicPath(topic), czxid) {
+	if m.caller.eng.View().IsQueued(topic) && !m.isRecreated(znode.TopicPath(topic), czxid) {
 		m.s.fail("SIM9: %s deletes the marker of %s, whose znode is there", m.caller, topic)
 	}
 
@@ -177,8 +178,8 @@ func (m *monitor) isRecreated(path string, czxid int64) bool {
 // unclean elections were allowed (SIM4).
 func (m *monitor) checkStateChange(tp model.TopicPartition, change *server.Mutation) {
 	path := change.Path
-	before, hadState, beforeErr := model.DecodePartitionState(path, change.Before.Data)
-	after, hasState, afterErr := model.DecodePartitionState(path, change.After.Data)
+	before, hadState, beforeErr := znode.DecodePartitionState(path, change.Before.Data)
+	after, hasState, afterErr := znode.DecodePartitionState(path, change.After.Data)
 	if !hadState || !hasState || beforeErr != nil || afterErr != nil {
 		m.s.fail("SIM3: %s holds %q after %q", path, change.After.Data, change.Before.Data)
 		return

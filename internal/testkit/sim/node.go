@@ -8,6 +8,7 @@ import (
 	"kstate/internal/lab/broker"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 const (
@@ -129,8 +130,8 @@ func (n *node) register() {
 	// broker epoch.
 	const initialVersion = 0
 	info := model.Broker{ID: n.id, Endpoints: localEndpoints(brokerPortBase + n.id)}
-	path := model.BrokerIDPath(n.id)
-	data := model.EncodeBroker(&info, n.s.plan.ibp.BrokerZnodeVersion(), noJMXPort, n.s.unixMillis())
+	path := znode.BrokerIDPath(n.id)
+	data := znode.EncodeBroker(&info, n.s.plan.ibp.BrokerZnodeVersion(), noJMXPort, n.s.unixMillis())
 	results, _ := n.s.store.Multi(n.session, []server.Op{
 		server.Create(path, nil, server.Ephemeral),
 		server.Set(path, data, initialVersion),

@@ -3,7 +3,7 @@ package sim
 import (
 	"time"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // nodeFaults holds the injected faults that a simulated broker suffers for a while.
@@ -111,7 +111,7 @@ func (n *node) failDir() bool {
 		n.die(n.s.upTo(n.s.plan.sessionTimeout))
 		return true
 	}
-	n.afterIfAlive(n.s.latency(), func() { n.notifyController(model.LogDirEventPath(""), model.EncodeLogDirEvent(n.id)) })
+	n.afterIfAlive(n.s.latency(), func() { n.notifyController(znode.LogDirEventPath(""), znode.EncodeLogDirEvent(n.id)) })
 	return true
 }
 

@@ -6,6 +6,7 @@ import (
 	"kstate/internal/lab/broker"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file simulates how leaders maintain their ISRs. A broker marks a partition as touched when
@@ -184,9 +185,9 @@ func (n *node) executeISRWrite(p *broker.Proposal) {
 		return
 	}
 
-	path := model.TopicPartitionStatePath(p.TopicPartition)
+	path := znode.TopicPartitionStatePath(p.TopicPartition)
 	state := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: p.To, ControllerEpoch: p.ControllerEpoch}
-	data := model.EncodePartitionState(state)
+	data := znode.EncodePartitionState(state)
 	result, _ := n.s.store.Apply(n.session, server.Set(path, data, p.To.PartitionEpoch))
 	n.s.markActivity()
 
@@ -208,7 +209,7 @@ func (n *node) executeISRWrite(p *broker.Proposal) {
 func (n *node) announceISR() {
 	if n.canUseZooKeeper() {
 		if due := n.isrChanges.Due(n.s.clock(), isrLinger, isrMaxDelay); due != nil {
-			n.notifyController(model.IsrChangePath(""), model.EncodeIsrChange(due))
+			n.notifyController(znode.IsrChangePath(""), znode.EncodeIsrChange(due))
 			return
 		}
 	}

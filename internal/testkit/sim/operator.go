@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // An operator simulates administrators, tools and clients. Until the faults stop, it takes random
@@ -77,14 +78,14 @@ func (o *operator) cancelReassignment() {
 
 func (o *operator) reassignByZnode() {
 	tp, _, ok := o.pickPartition()
-	if !ok || o.s.hasZnode(model.ReassignPartitionsPath) {
+	if !ok || o.s.hasZnode(znode.ReassignPartitionsPath) {
 		return
 	}
 	replicas := o.randomReplicas()
 	o.recordAction("reassigns %s to %v by znode", tp, replicas)
 	o.s.stats.Reassignments++
-	data := model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: tp, Replicas: replicas}})
-	o.s.createZnode(model.ReassignPartitionsPath, data)
+	data := znode.EncodeReassignPartitions([]znode.PartitionReassignment{{TopicPartition: tp, Replicas: replicas}})
+	o.s.createZnode(znode.ReassignPartitionsPath, data)
 }
 
 func (o *operator) electPreferred() { o.elect(model.PreferredElection) }
@@ -107,14 +108,14 @@ func (o *operator) elect(kind model.ElectionType) {
 
 func (o *operator) electPreferredByZnode() {
 	tp, _, ok := o.pickPartition()
-	if !ok || o.s.hasZnode(model.PreferredReplicaElectionPath) || o.s.hasZnode(model.DeleteTopicPath(tp.Topic)) {
+	if !ok || o.s.hasZnode(znode.PreferredReplicaElectionPath) || o.s.hasZnode(znode.DeleteTopicPath(tp.Topic)) {
 		return
 	}
 	if _, _, hasState := o.s.partitionState(tp); !hasState {
 		return // an election for a partition that never had a leader would stop every new controller
 	}
 	o.recordAction("asks for a preferred election of %s by znode", tp)
-	o.s.createZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{tp}))
+	o.s.createZnode(znode.PreferredReplicaElectionPath, znode.EncodePreferredReplicaElection([]model.TopicPartition{tp}))
 }
 
 // configureUnclean allows or forbids unclean leader elections for a topic. If it allows them, it
@@ -127,8 +128,8 @@ func (o *operator) configureUnclean() {
 	allow := o.s.chance(30)
 	o.recordAction("sets unclean.leader.election.enable of %s to %t", topic, allow)
 
-	path := model.TopicConfigPath(topic)
-	data := model.EncodeConfig(map[string]string{model.UncleanSetting: fmt.Sprint(allow)})
+	path := znode.TopicConfigPath(topic)
+	data := znode.EncodeConfig(map[string]string{model.UncleanSetting: fmt.Sprint(allow)})
 	if code := o.s.createZnode(path, data); code == server.NodeExists {
 		o.s.apply(server.Set(path, data, server.AnyVersion))
 	}
@@ -176,10 +177,10 @@ func (o *operator) pickController() *controller {
 }
 
 // pickTopic returns a random topic. ok is false if there is none, or if it has no partitions.
-func (o *operator) pickTopic() (topic string, assignment model.TopicAssignment, ok bool) {
+func (o *operator) pickTopic() (topic string, assignment znode.TopicAssignment, ok bool) {
 	topics := o.s.topics()
 	if len(topics) == 0 {
-		return "", model.TopicAssignment{}, false
+		return "", znode.TopicAssignment{}, false
 	}
 	topic = pick(o.s.rng, topics)
 	assignment, ok = o.s.assignment(topic)
@@ -187,7 +188,7 @@ func (o *operator) pickTopic() (topic string, assignment model.TopicAssignment, 
 }
 
 // pickPartition returns a random partition of a random topic.
-func (o *operator) pickPartition() (tp model.TopicPartition, p model.PartitionAssignment, ok bool) {
+func (o *operator) pickPartition() (tp model.TopicPartition, p znode.PartitionAssignment, ok bool) {
 	topic, assignment, ok := o.pickTopic()
 	if !ok {
 		return tp, p, false
@@ -196,8 +197,8 @@ func (o *operator) pickPartition() (tp model.TopicPartition, p model.PartitionAs
 	return model.TP(topic, p.Partition), p, true
 }
 
-func (o *operator) randomAssignment(partition int32) model.PartitionAssignment {
-	return model.PartitionAssignment{
+func (o *operator) randomAssignment(partition int32) znode.PartitionAssignment {
+	return znode.PartitionAssignment{
 		Partition:         partition,
 		ReplicaAssignment: model.ReplicaAssignment{Replicas: o.randomReplicas()},
 	}

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file has the simulated operator's actions that create, grow and delete topics. Most of them
@@ -35,7 +36,7 @@ func (o *operator) create() {
 		return
 	}
 
-	assignment := model.TopicAssignment{Version: topicZnodeWithoutID}
+	assignment := znode.TopicAssignment{Version: topicZnodeWithoutID}
 	if o.s.plan.ibp.TopicIDs() && o.s.chance(80) {
 		assignment.Version = topicZnodeWithID
 		assignment.ID = o.s.randomTopicID()
@@ -44,13 +45,13 @@ func (o *operator) create() {
 		assignment.Partitions = append(assignment.Partitions, o.randomAssignment(i))
 	}
 	o.recordAction("creates %s %v", topic, assignment.Partitions)
-	o.s.createZnode(model.TopicPath(topic), model.EncodeTopic(assignment))
+	o.s.createZnode(znode.TopicPath(topic), znode.EncodeTopic(assignment))
 }
 
 // nameInUse reports whether a topic exists or is marked for deletion. Kafka refuses to create the
 // former, and creating the latter only causes trouble.
 func (o *operator) nameInUse(topic string) bool {
-	return o.s.hasZnode(model.TopicPath(topic)) || o.s.hasZnode(model.DeleteTopicPath(topic))
+	return o.s.hasZnode(znode.TopicPath(topic)) || o.s.hasZnode(znode.DeleteTopicPath(topic))
 }
 
 func (o *operator) delete() {
@@ -90,7 +91,7 @@ func (o *operator) requestDeletion(topic string) {
 
 func (o *operator) markForDeletion(topic string) {
 	czxid := o.topicCzxid(topic)
-	code := o.s.createZnode(model.DeleteTopicPath(topic), nil)
+	code := o.s.createZnode(znode.DeleteTopicPath(topic), nil)
 	if code == server.OK && o.s.plan.deletion {
 		o.expectDeletion(topic, czxid)
 	}
@@ -104,7 +105,7 @@ func (o *operator) expectDeletion(topic string, czxid int64) {
 
 // topicCzxid returns the zxid that created a topic's znode, or 0 if there is no such znode.
 func (o *operator) topicCzxid(topic string) int64 {
-	stat, _ := o.s.store.Exists(model.TopicPath(topic))
+	stat, _ := o.s.store.Exists(znode.TopicPath(topic))
 	return stat.Czxid
 }
 
@@ -132,11 +133,11 @@ func (o *operator) createWhenGone(topic string) {
 		}
 
 		o.recordAction("creates %s anew", topic)
-		assignment := model.TopicAssignment{
+		assignment := znode.TopicAssignment{
 			Version:    topicZnodeWithoutID,
-			Partitions: []model.PartitionAssignment{o.randomAssignment(0)},
+			Partitions: []znode.PartitionAssignment{o.randomAssignment(0)},
 		}
-		o.s.createZnode(model.TopicPath(topic), model.EncodeTopic(assignment))
+		o.s.createZnode(znode.TopicPath(topic), znode.EncodeTopic(assignment))
 	})
 }
 
@@ -158,5 +159,5 @@ func (o *operator) grow() {
 	last := assignment.Partitions[count-1].Partition
 	assignment.Partitions = append(assignment.Partitions, o.randomAssignment(last+1))
 	o.recordAction("grows %s", topic)
-	o.s.apply(server.Set(model.TopicPath(topic), model.EncodeTopic(assignment), server.AnyVersion))
+	o.s.apply(server.Set(znode.TopicPath(topic), znode.EncodeTopic(assignment), server.AnyVersion))
 }

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A Plant is a deliberate bug, used to prove that the simulation detects it. It leaves the engine
@@ -27,14 +28,14 @@ var Plants = []Plant{FenceSkipped, DeadMemberKept, MarkerFirst, StartedWithoutOf
 // it keeps op but deletes the topic's marker beforehand.
 func (p Plant) alterWrite(c *zkCall, op *model.Op) *model.Op {
 	s := c.session.s
-	ref := model.ParsePath(op.Path)
+	ref := znode.ParsePath(op.Path)
 	switch {
-	case p == DeadMemberKept && ref.Kind == model.PartitionStateZnode && op.Kind == model.OpSet:
+	case p == DeadMemberKept && ref.Kind == znode.PartitionStateZnode && op.Kind == model.OpSet:
 		return withOldISRMembers(s, ref.TopicPartition(), op)
 	case p == MarkerFirst && c.call.Purpose == "delete" && ref.Topic != "":
 		s.store.Multi(c.session.id, []server.Op{
-			server.Check(model.ControllerEpochPath, c.call.Epoch),
-			server.Delete(model.DeleteTopicPath(ref.Topic), server.AnyVersion),
+			server.Check(znode.ControllerEpochPath, c.call.Epoch),
+			server.Delete(znode.DeleteTopicPath(ref.Topic), server.AnyVersion),
 		})
 	}
 	return op
@@ -44,7 +45,7 @@ func (p Plant) alterWrite(c *zkCall, op *model.Op) *model.Op {
 // It returns op itself if the write doesn't change the leader epoch.
 func withOldISRMembers(s *Sim, tp model.TopicPartition, op *model.Op) *model.Op {
 	old, _, exists := s.partitionState(tp)
-	state, present, err := model.DecodePartitionState(op.Path, op.Data)
+	state, present, err := znode.DecodePartitionState(op.Path, op.Data)
 	if !exists || !present || err != nil || state.LeaderEpoch == old.LeaderEpoch {
 		return op
 	}
@@ -55,7 +56,7 @@ func withOldISRMembers(s *Sim, tp model.TopicPartition, op *model.Op) *model.Op 
 		}
 	}
 	altered := *op
-	altered.Data = model.EncodePartitionState(state)
+	altered.Data = znode.EncodePartitionState(state)
 	return &altered
 }
 

@@ -7,6 +7,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file carries requests from brokers and clients to a controller, and the responses back. A
@@ -135,11 +136,11 @@ func (s *Sim) controller(id int32) *controller {
 
 // registeredController returns the id in /controller, or engine.NoController if there is none.
 func (s *Sim) registeredController() int32 {
-	data, _, code := s.store.Get(model.ControllerPath)
+	data, _, code := s.store.Get(znode.ControllerPath)
 	if code != server.OK {
 		return engine.NoController
 	}
-	id, present, err := model.DecodeController(model.ControllerPath, data)
+	id, present, err := znode.DecodeController(znode.ControllerPath, data)
 	if err != nil || !present {
 		return engine.NoController
 	}

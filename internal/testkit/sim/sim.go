@@ -9,7 +9,7 @@ import (
 	"kstate/internal/debug/journal"
 	"kstate/internal/lab/broker"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Options configures a Sim.
@@ -100,7 +100,7 @@ func New(opt Options) *Sim {
 		Random:    &seededBytes{state: opt.Seed},
 		OnTxn:     s.monitor.onTxn,
 	})
-	for _, path := range model.PersistentPaths() {
+	for _, path := range znode.PersistentPaths() {
 		s.createZnode(path, nil)
 	}
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A zkCall is a controller's ZooKeeper call that has not finished yet.
@@ -165,11 +166,11 @@ func (c *zkCall) recordLostResponse(op *model.Op) {
 		owner.s.stats.countFault(LostAfter)
 	}
 
-	ref := model.ParsePath(op.Path)
+	ref := znode.ParsePath(op.Path)
 	switch {
 	case op.Kind == model.OpCreate:
 		owner.recordLastingFault(createResponseLost, ref.Topic)
-	case op.Kind == model.OpSet && ref.Kind == model.PartitionStateZnode:
+	case op.Kind == model.OpSet && ref.Kind == znode.PartitionStateZnode:
 		owner.deadEnds[ref.Topic] = isrResponseLost
 	}
 }

@@ -3,6 +3,7 @@ package sim
 import (
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file is the server's side of a controller's ZooKeeper call (zkCall). It translates the engine's
@@ -86,7 +87,7 @@ func (c *zkCall) writeFenced(op *model.Op) model.OpResult {
 		return c.write(op)
 	}
 
-	fence := server.Check(model.ControllerEpochPath, c.call.Epoch)
+	fence := server.Check(znode.ControllerEpochPath, c.call.Epoch)
 	results, _ := s.store.Multi(c.session.id, []server.Op{fence, server.OpOf(op)})
 	if fenceResult := results[0]; fenceResult.Code != server.OK {
 		return model.OpResult{Code: model.CodeRuntimeInconsistency, Check: fenceResult.Code}

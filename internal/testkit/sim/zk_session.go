@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A session simulates a controller's ZooKeeper session: the client, the server's side and the
@@ -66,7 +67,7 @@ func (z *session) submit(call *model.Call, onDone func(*zkCall, model.Result)) {
 
 // Notify receives watch events from the store. It implements server.Watcher.
 func (z *session) Notify(e server.Event) {
-	if e.Path == model.ControllerPath && e.Type == model.NodeDeleted {
+	if e.Path == znode.ControllerPath && e.Type == model.NodeDeleted {
 		z.s.monitor.notifiedZxid = e.Zxid
 	}
 

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The methods in this file read and change ZooKeeper directly, without a session and without
@@ -42,30 +43,30 @@ func (s *Sim) deleteRecursive(path string) {
 
 // partitionState reads a partition's state znode. ok is false if the znode is missing or invalid.
 func (s *Sim) partitionState(tp model.TopicPartition) (state model.LeaderIsrAndControllerEpoch, stat server.Stat, ok bool) {
-	path := model.TopicPartitionStatePath(tp)
+	path := znode.TopicPartitionStatePath(tp)
 	data, stat, code := s.store.Get(path)
 	if code != server.OK {
 		return state, stat, false
 	}
-	state, present, err := model.DecodePartitionState(path, data)
+	state, present, err := znode.DecodePartitionState(path, data)
 	state.PartitionEpoch = stat.Version
 	return state, stat, present && err == nil
 }
 
 // assignment reads a topic's znode. It returns false if the znode is missing or invalid.
-func (s *Sim) assignment(topic string) (model.TopicAssignment, bool) {
-	path := model.TopicPath(topic)
+func (s *Sim) assignment(topic string) (znode.TopicAssignment, bool) {
+	path := znode.TopicPath(topic)
 	data, _, code := s.store.Get(path)
 	if code != server.OK {
-		return model.TopicAssignment{}, false
+		return znode.TopicAssignment{}, false
 	}
-	assignment, present, err := model.DecodeTopic(path, data)
+	assignment, present, err := znode.DecodeTopic(path, data)
 	return assignment, present && err == nil
 }
 
 // topics returns the names of the topics that have a znode.
 func (s *Sim) topics() []string {
-	names, _, _ := s.store.Children(model.TopicsPath)
+	names, _, _ := s.store.Children(znode.TopicsPath)
 	return names
 }
 

@@ -56,9 +56,15 @@ func mayImport(pkg, importPath string) bool {
 		return slices.ContainsFunc(rule.modules, func(allowed string) bool { return isWithin(importPath, allowed) })
 	}
 	if group := groupIndex(pkg); group >= 0 && rule.own == nil {
-		return groupIndex(imported) >= group || slices.Contains(foundation, imported)
+		return groupIndex(imported) >= group || isListedIn(foundation, imported)
 	}
-	return slices.Contains(rule.own, imported)
+	return isListedIn(rule.own, imported)
+}
+
+// isListedIn reports whether a list of directories includes pkg.
+func isListedIn(list []string, pkg string) bool {
+	isOfModel := isWithin(pkg, "model") || pkg == "internal/util/text"
+	return slices.Contains(list, pkg) || (isOfModel && slices.Contains(list, wholeModel))
 }
 
 func isStandardLibrary(importPath string) bool {
@@ -82,7 +88,14 @@ func TestMayImport(t *testing.T) {
 		{"engine", "kstate/model", allowed},
 		{"engine", "kstate/ui", forbidden},
 		{"engine", zookeeper, forbidden},
+		{"engine", "kstate/model/znode", allowed},
+		{"engine", "kstate/model/command", forbidden},
+		{"zkwatch", "kstate/model/frame", forbidden},
 		{"model", "kstate/engine", forbidden},
+		{"model", "kstate/model/znode", forbidden},
+		{"model/history", "kstate/model/finding", forbidden},
+		{"internal/util/term", "kstate/model", forbidden},
+		{"ui", "kstate/model/frame", allowed},
 		{"ui", "kstate/engine", forbidden},
 		{"ui", "kstate/internal/debug/debugger", forbidden},
 		{"cmd/kstate", "kstate/engine", forbidden},

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // opCode is the type of a transaction.
@@ -94,20 +95,20 @@ func BusyCluster(t testing.TB, transactions int) string {
 		stateFormat = `{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":0,"isr":%s}`
 	)
 	w := &logWriter{log: NewLog()}
-	for _, path := range []string{model.BrokersPath, model.BrokerIDsPath, model.TopicsPath} {
+	for _, path := range []string{znode.BrokersPath, znode.BrokerIDsPath, znode.TopicsPath} {
 		w.create(controller, path, "", persistent)
 	}
 	for id := int32(1); id <= 3; id++ {
 		endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "b", Port: id}
-		registration := model.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, 5, -1, 0)
-		w.create(id, model.BrokerIDPath(id), string(registration), ephemeral)
+		registration := znode.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, 5, -1, 0)
+		w.create(id, znode.BrokerIDPath(id), string(registration), ephemeral)
 	}
-	w.create(controller, model.ControllerEpochPath, "1", persistent)
-	w.create(controller, model.ControllerPath, `{"version":1,"brokerid":1,"timestamp":"1"}`, ephemeral)
+	w.create(controller, znode.ControllerEpochPath, "1", persistent)
+	w.create(controller, znode.ControllerPath, `{"version":1,"brokerid":1,"timestamp":"1"}`, ephemeral)
 
 	// The first pass over the topics creates them. Each later pass changes their ISRs.
 	for i := 0; w.count < transactions; i++ {
-		topicPath := model.TopicPath(fmt.Sprint("t", i%topics))
+		topicPath := znode.TopicPath(fmt.Sprint("t", i%topics))
 		pass := i / topics
 		isr := "[1,2,3]"
 		if pass%2 == 1 {

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"io"
 
-	"kstate/model"
+	"kstate/internal/util/text"
 )
 
 // A Style is a set of JSON formatting flags. They don't affect the encoded values.
@@ -18,7 +18,7 @@ const (
 
 // NewEncoder returns an encoder that writes to w in the given style, with a newline after each value.
 func NewEncoder(w io.Writer, style Style) *json.Encoder {
-	e := json.NewEncoder(model.JSONWriter(w))
+	e := json.NewEncoder(text.JSONWriter(w))
 	e.SetEscapeHTML(style&EscapeHTML != 0)
 	if style&Indented != 0 {
 		e.SetIndent("", " ")

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"kstate/model"
+	"kstate/internal/util/text"
 )
 
 // A Unit is the singular name of the items that a task counts.
@@ -52,9 +52,9 @@ func (s Status) count() string {
 	case s.Unit == Bytes:
 		return fmt.Sprintf("%d of %d MB", s.Done/megabyte, (s.Total+megabyte-1)/megabyte)
 	case s.Total == 0:
-		return model.Plural(s.Done, string(s.Unit))
+		return text.Plural(s.Done, string(s.Unit))
 	}
-	return fmt.Sprintf("%d of %s", s.Done, model.Plural(s.Total, string(s.Unit)))
+	return fmt.Sprintf("%d of %s", s.Done, text.Plural(s.Total, string(s.Unit)))
 }
 
 // A Task tracks the progress of one piece of work. Its methods are safe for concurrent use and

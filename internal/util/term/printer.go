@@ -8,7 +8,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
-	"kstate/model"
+	"kstate/internal/util/text"
 )
 
 // A Printer writes human-readable output. On a terminal, it uses colours and symbols and wraps long
@@ -109,7 +109,7 @@ func (p *Printer) Fields(fields ...Span) {
 		if i > 0 {
 			p.out.WriteByte('\t')
 		}
-		p.write(f.Style.Of(model.Printable(f.Text)))
+		p.write(f.Style.Of(text.Printable(f.Text)))
 	}
 	p.out.WriteByte('\n')
 }
@@ -132,7 +132,7 @@ func (p *Printer) write(text ...Span) {
 func escaped(spans []Span) []Span {
 	out := make([]Span, len(spans))
 	for i, s := range spans {
-		out[i] = Span{s.Style, model.Printable(s.Text)}
+		out[i] = Span{s.Style, text.Printable(s.Text)}
 	}
 	return out
 }

@@ -5,7 +5,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
-	"kstate/model"
+	"kstate/internal/util/text"
 )
 
 const (
@@ -18,7 +18,7 @@ const (
 // drawBar replaces the current line of a terminal with a progress bar and text, and leaves the
 // cursor on that line. The bar gets the room that the text leaves. If total is 0, there is no bar.
 func (p *Printer) drawBar(done, total int, label string) {
-	label = model.Printable(label)
+	label = text.Printable(label)
 	barWidth := maxBarWidth
 	if p.terminal.Width > 0 {
 		// Leave the last column free, because a line that has wrapped can't be redrawn.

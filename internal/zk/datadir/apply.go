@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"kstate/internal/zk/znodes"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file applies logged transactions to a State, as ZooKeeper does when it starts. Each change
@@ -34,7 +34,7 @@ func (s *State) apply(t *Txn) {
 
 func (s *State) applyOp(t *Txn, op *Op) {
 	// Give a partial tree the znodes that must have existed for the operation to succeed.
-	parent := model.ParentPath(op.Path)
+	parent := znode.ParentPath(op.Path)
 	if s.partial && parent != "" {
 		s.Tree.Make(parent)
 		if op.Type == SetData {
@@ -64,7 +64,7 @@ func (s *State) applyOp(t *Txn, op *Op) {
 
 // create adds a znode and updates its parent's count of created children.
 func (s *State) create(t *Txn, op *Op) {
-	parentPath := model.ParentPath(op.Path)
+	parentPath := znode.ParentPath(op.Path)
 	if parentPath == "" || s.Tree.Find(parentPath) == nil {
 		return
 	}
@@ -125,10 +125,10 @@ func (s *State) remove(t *Txn, path string) {
 		return true
 	})
 	s.Tree.Remove(path)
-	if strings.HasSuffix(model.ParentPath(path), model.BrokerIDsPath) {
+	if strings.HasSuffix(znode.ParentPath(path), znode.BrokerIDsPath) {
 		s.Unregistered[path] = t.Time
 	}
-	s.edit(model.ParentPath(path), func(parent *znodes.Node) { parent.Pzxid = max(parent.Pzxid, t.Zxid) })
+	s.edit(znode.ParentPath(path), func(parent *znodes.Node) { parent.Pzxid = max(parent.Pzxid, t.Zxid) })
 }
 
 // edit changes a znode, if it exists, and updates the digest.

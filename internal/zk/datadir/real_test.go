@@ -13,6 +13,7 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A real ZooKeeper goes through a random history, which includes snapshots taken during writes,
@@ -134,7 +135,7 @@ func readSubtree(t *testing.T, conn *zk.Conn, path string, tree treeListing) {
 	}
 	for _, name := range names {
 		if name != "zookeeper" {
-			readSubtree(t, conn, model.ChildPath(path, name), tree)
+			readSubtree(t, conn, znode.ChildPath(path, name), tree)
 		}
 	}
 }
@@ -150,7 +151,7 @@ func compareTrees(t *testing.T, d *Dir, zxid int64, want treeListing) {
 
 	count := 0
 	state.Tree.Walk("/", func(path string, node *znodes.Node) bool {
-		if _, builtin := model.StripChroot("/zookeeper", path); builtin {
+		if _, builtin := znode.StripChroot("/zookeeper", path); builtin {
 			return true
 		}
 		count++

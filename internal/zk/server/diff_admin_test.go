@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"kstate/internal/zk/jute"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // TestRealDifferential runs many sequences of random steps on our server and on a real ZooKeeper, each
@@ -106,7 +106,7 @@ func (p *diffPeer) deleteAll(path string) error {
 	}
 
 	for _, name := range decodeSortedTexts(jute.NewDecoder(reply.body)) {
-		if err := p.deleteAll(model.ChildPath(path, name)); err != nil {
+		if err := p.deleteAll(znode.ChildPath(path, name)); err != nil {
 			return err
 		}
 	}

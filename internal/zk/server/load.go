@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Load adds znodes with the given versions and owners in a single transaction, without triggering
@@ -153,8 +154,8 @@ func NewStoreOf(t znodes.Tree, o Options) (s *Store, owner int64) {
 			ephemeral.Czxid = cmp.Or(n.Czxid, loadZxid) // a broker's epoch is its czxid, and is never 0
 			s.content.indexEphemeral(path, owner)
 		}
-		if number, ok := sequenceOf(model.ChildName(path)); ok {
-			parent := s.content.Edit(model.ParentPath(path))
+		if number, ok := sequenceOf(znode.ChildName(path)); ok {
+			parent := s.content.Edit(znode.ParentPath(path))
 			parent.Created = max(parent.Created, number+1)
 		}
 		return true

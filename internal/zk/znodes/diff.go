@@ -5,6 +5,8 @@ import (
 	"reflect"
 
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // Diff calls changed for each znode below the root that was created, modified or deleted between
@@ -109,7 +111,7 @@ func (t *Tree) Apply(z *model.Znode) {
 
 	// The last change to these lists dates events that leave no znode behind, such as a broker's departure.
 	switch z.Path {
-	case model.BrokerIDsPath, model.TopicsPath, model.DeleteTopicsPath:
+	case znode.BrokerIDsPath, znode.TopicsPath, znode.DeleteTopicsPath:
 		n.Pzxid = max(n.Pzxid, z.Stat.Pzxid)
 	}
 }
@@ -122,11 +124,11 @@ func (t *Tree) Apply(z *model.Znode) {
 func (t *Tree) ApplyWatched(z *model.Znode, inOrder bool) {
 	t.Apply(z)
 
-	switch model.ParentPath(z.Path) {
-	case model.BrokerIDsPath:
+	switch znode.ParentPath(z.Path) {
+	case znode.BrokerIDsPath:
 		t.noteBrokerChange(z, inOrder)
-	case model.DeleteTopicsPath:
-		requests := t.Edit(model.DeleteTopicsPath)
+	case znode.DeleteTopicsPath:
+		requests := t.Edit(znode.DeleteTopicsPath)
 		if requests != nil && z.Missing {
 			requests.Pzxid = 0 // the removal's zxid is unknown
 		}
@@ -136,7 +138,7 @@ func (t *Tree) ApplyWatched(z *model.Znode, inOrder bool) {
 // noteBrokerChange raises the Pzxid of /brokers/ids after z, a registration, has come or gone. The
 // value is only a lower bound.
 func (t *Tree) noteBrokerChange(z *model.Znode, inOrder bool) {
-	brokers := t.Edit(model.BrokerIDsPath)
+	brokers := t.Edit(znode.BrokerIDsPath)
 	if brokers == nil {
 		return
 	}
@@ -146,7 +148,7 @@ func (t *Tree) noteBrokerChange(z *model.Znode, inOrder bool) {
 	}
 
 	// The deletion's zxid is unknown, but it is higher than any that the initial read returned.
-	if requests := t.Find(model.DeleteTopicsPath); requests != nil {
+	if requests := t.Find(znode.DeleteTopicsPath); requests != nil {
 		brokers.Pzxid = max(brokers.Pzxid, requests.Pzxid)
 	}
 	if inOrder {
@@ -180,7 +182,7 @@ func (n *Node) setFrom(z *model.Znode) {
 	}
 }
 
-// Znode returns the znode at path, with Missing set if it doesn't exist. It implements model.Znodes.
+// Znode returns the znode at path, with Missing set if it doesn't exist. It implements history.Znodes.
 func (t *Tree) Znode(path string) model.Znode {
 	if n := t.Find(path); n != nil {
 		return n.Znode(path)
@@ -190,7 +192,7 @@ func (t *Tree) Znode(path string) model.Znode {
 
 // Of returns a fork of the Tree in m.Znodes. It returns false if m doesn't hold a Tree. It is safe
 // to call from any goroutine.
-func Of(m *model.Moment) (Tree, bool) {
+func Of(m *history.Moment) (Tree, bool) {
 	shared, ok := m.Znodes.(*Tree)
 	if !ok {
 		return Tree{}, false

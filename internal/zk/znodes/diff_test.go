@@ -4,16 +4,17 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // watchedTree returns a tree in which broker 1 registered at zxid 10, and a deletion request came or went at zxid 20.
 func watchedTree() *Tree {
 	tree := new(New())
 	for _, z := range []model.Znode{
-		{Path: model.BrokerIDsPath, Stat: model.Stat{Pzxid: 10}},
-		{Path: model.BrokerIDPath(1), Stat: model.Stat{Czxid: 10}},
-		{Path: model.DeleteTopicsPath, Stat: model.Stat{Pzxid: 20}},
-		{Path: model.DeleteTopicPath("t"), Stat: model.Stat{Czxid: 20}},
+		{Path: znode.BrokerIDsPath, Stat: model.Stat{Pzxid: 10}},
+		{Path: znode.BrokerIDPath(1), Stat: model.Stat{Czxid: 10}},
+		{Path: znode.DeleteTopicsPath, Stat: model.Stat{Pzxid: 20}},
+		{Path: znode.DeleteTopicPath("t"), Stat: model.Stat{Czxid: 20}},
 	} {
 		tree.ApplyWatched(&z, false)
 	}
@@ -25,9 +26,9 @@ func TestWatchedDepartureIsNotDatedBeforeAnEarlierRequest(t *testing.T) {
 	for _, inOrder := range []bool{true, false} {
 		tree := watchedTree()
 
-		tree.ApplyWatched(&model.Znode{Path: model.BrokerIDPath(1), Missing: true}, inOrder)
+		tree.ApplyWatched(&model.Znode{Path: znode.BrokerIDPath(1), Missing: true}, inOrder)
 
-		if got := tree.Find(model.BrokerIDsPath).Pzxid; got < 20 {
+		if got := tree.Find(znode.BrokerIDsPath).Pzxid; got < 20 {
 			t.Errorf("with inOrder=%t: got the Pzxid %d, want at least 20", inOrder, got)
 		}
 	}
@@ -37,9 +38,9 @@ func TestWatchedDepartureIsNotDatedBeforeAnEarlierRequest(t *testing.T) {
 func TestWatchedRemovalOfRequestHasNoZxid(t *testing.T) {
 	tree := watchedTree()
 
-	tree.ApplyWatched(&model.Znode{Path: model.DeleteTopicPath("t"), Missing: true}, true)
+	tree.ApplyWatched(&model.Znode{Path: znode.DeleteTopicPath("t"), Missing: true}, true)
 
-	if got := tree.Find(model.DeleteTopicsPath).Pzxid; got != 0 {
+	if got := tree.Find(znode.DeleteTopicsPath).Pzxid; got != 0 {
 		t.Errorf("got the Pzxid %d, want 0", got)
 	}
 }

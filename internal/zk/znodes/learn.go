@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // unknownSession is the owner of a new ephemeral znode if the caller doesn't know its session. An
@@ -58,7 +59,7 @@ func (u *callUpdate) applyOp(op *model.Op, result *model.OpResult) {
 		u.removeSubtree(op.Path)
 	case op.Kind == model.OpChildren:
 		u.applyChildren(op.Path, result.Children)
-		if op.Path == model.DeleteTopicsPath {
+		if op.Path == znode.DeleteTopicsPath {
 			u.applyMarkers(result)
 		}
 	case op.Kind == model.OpCreate && n == nil:
@@ -81,7 +82,7 @@ func (u *callUpdate) applyChildren(path string, names []string) {
 	}
 	for _, name := range u.tree.Find(path).Names() {
 		if _, listed := slices.BinarySearch(names, name); !listed {
-			u.removeSubtree(model.ChildPath(path, name))
+			u.removeSubtree(znode.ChildPath(path, name))
 		}
 	}
 }
@@ -91,7 +92,7 @@ func (u *callUpdate) applyChildren(path string, names []string) {
 func (u *callUpdate) applyMarkers(listing *model.OpResult) {
 	unwritten := listing.Unwritten()
 	for _, topic := range listing.Children {
-		marker := model.UnwrittenMarker(topic, u.at)
+		marker := znode.UnwrittenMarker(topic, u.at)
 		if !slices.Contains(unwritten, topic) {
 			marker.Stat.Version = 0
 		}
@@ -111,7 +112,7 @@ func (u *callUpdate) removeSubtree(path string) {
 		return
 	}
 	for _, name := range n.Names() {
-		u.removeSubtree(model.ChildPath(path, name))
+		u.removeSubtree(znode.ChildPath(path, name))
 	}
 	u.put(model.Znode{Path: path, Missing: true})
 }

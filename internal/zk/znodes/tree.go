@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A Node is a single znode. It doesn't store its own name, and is kept small because a tree can
@@ -96,7 +97,7 @@ func (t *Tree) Subtree(path string) Tree {
 func (t *Tree) Gen() uint64 { return t.gen }
 
 // Copied returns roughly how many bytes have been copied or replaced by changes to the tree. It
-// implements model.Znodes.
+// implements history.Znodes.
 func (t *Tree) Copied() int64 { return t.copied }
 
 // Len returns the number of znodes in the tree, including the root.
@@ -187,7 +188,7 @@ func (t *Tree) unshare(n *Node) *Node {
 // Add inserts n at path as a leaf and returns its parent, which the caller may modify. If the
 // parent doesn't exist, Add adds nothing and returns nil.
 func (t *Tree) Add(path string, n *Node) (parent *Node) {
-	parent = t.Edit(model.ParentPath(path))
+	parent = t.Edit(znode.ParentPath(path))
 	if parent == nil {
 		return nil
 	}
@@ -195,7 +196,7 @@ func (t *Tree) Add(path string, n *Node) (parent *Node) {
 	n.gen = t.gen
 	n.children = nil
 	before := parent.Len()
-	t.setChild(parent, model.ChildName(path), n)
+	t.setChild(parent, znode.ChildName(path), n)
 	t.size += parent.Len() - before // 0 if n has replaced a node
 	return parent
 }
@@ -208,8 +209,8 @@ func (t *Tree) Remove(path string) (parent *Node) {
 		return nil
 	}
 
-	parent = t.Edit(model.ParentPath(path))
-	name := model.ChildName(path)
+	parent = t.Edit(znode.ParentPath(path))
+	name := znode.ChildName(path)
 	t.copied += nodeBytes + int64(len(n.Data)) + parent.children.cost(t.gen, name)
 	parent.children = parent.children.without(t.gen, name)
 	t.size -= 1 + n.Below()
@@ -238,7 +239,7 @@ func walk(path string, n *Node, visit func(path string, n *Node) bool) bool {
 		return false
 	}
 	for name, child := range n.Children() {
-		if !walk(model.ChildPath(path, name), child, visit) {
+		if !walk(znode.ChildPath(path, name), child, visit) {
 			return false
 		}
 	}

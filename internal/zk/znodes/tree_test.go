@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"kstate/internal/testkit/property"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Trees share their nodes after a fork. This test forks and changes them at random, and checks that
@@ -86,7 +86,7 @@ func (tt *trackedTree) add(t *rapid.T, path, data string) {
 		return
 	}
 	added := tt.tree.Add(path, &Node{Data: []byte(data)}) != nil
-	if hasParent := tt.has(model.ParentPath(path)); added != hasParent {
+	if hasParent := tt.has(znode.ParentPath(path)); added != hasParent {
 		t.Fatalf("Add(%s): got success = %v, want %v", path, added, hasParent)
 	}
 	if added {

@@ -5,7 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // Differences are grouped into ranks, most important first. Otherwise the few that matter in a
@@ -40,9 +43,9 @@ type Row [3]string
 type Differences struct {
 	// These arrays are indexed by side. The views are built from the znodes, because the in-memory
 	// state of a controller that is paused or has resigned doesn't reflect them.
-	frames [2]*model.Frame
+	frames [2]*frame.Frame
 	views  [2]*model.View
-	losses [2]*model.Losses
+	losses [2]*frame.Losses
 
 	// copyHasNewController is set if the original's controller isn't kstate's own, so that the copy
 	// had to start another one.
@@ -55,11 +58,11 @@ type Differences struct {
 }
 
 // Frames compares the latest frame of the original cluster with the latest frame of its copy.
-func Frames(original, copied *model.Frame) *Differences {
+func Frames(original, copied *frame.Frame) *Differences {
 	onlyObserves := original.Mode.Observes()
 	standsByForAnother := original.OnStandby() && original.Controller.ID >= 0
 	d := &Differences{
-		frames:               [2]*model.Frame{original, copied},
+		frames:               [2]*frame.Frame{original, copied},
 		copyHasNewController: onlyObserves || standsByForAnother,
 	}
 	d.losses[originalSide], d.losses[copySide] = copied.Losses()
@@ -103,8 +106,8 @@ func (d *Differences) loadSide(s side, name string) {
 		addCaveat(" is shown at the end of its recording")
 	case isMidEvent(f):
 		addCaveat(" is in the middle of " + f.Event.Event.String())
-	case f.Run == model.Paused && f.QueueLen > 0:
-		addCaveat(" is paused with " + model.Plural(f.QueueLen, "event") + " in its queue")
+	case f.Run == frame.Paused && f.QueueLen > 0:
+		addCaveat(" is paused with " + text.Plural(f.QueueLen, "event") + " in its queue")
 	}
 
 	if d.losses[s].Partial {
@@ -113,14 +116,14 @@ func (d *Differences) loadSide(s side, name string) {
 }
 
 // isMidEvent reports whether kstate's own controller has started an event and has more to do for it.
-func isMidEvent(f *model.Frame) bool {
+func isMidEvent(f *frame.Frame) bool {
 	_, isAboutToEnd := f.PendingStep.(*model.End)
 	return f.Event != nil && !isAboutToEnd && !f.Mode.Observes()
 }
 
 // hasLoadedController reports whether kstate is the active controller in f and has finished taking
 // over. Only then is f.View a controller's complete in-memory state.
-func hasLoadedController(f *model.Frame) bool {
+func hasLoadedController(f *frame.Frame) bool {
 	isTakingOver := isMidEvent(f) && f.Event.Event.State() == model.StateControllerChange
 	return !f.Mode.Observes() && f.Controller.Self && !isTakingOver
 }
@@ -166,7 +169,7 @@ func (d *Differences) controllerText(s side) string {
 func (d *Differences) compareLosses() {
 	d.add(rankCluster, "lost records", func(s side) string {
 		if n := len(d.losses[s].Records); n > 0 {
-			return "in " + model.Plural(n, "partition")
+			return "in " + text.Plural(n, "partition")
 		}
 		return "none seen"
 	})
@@ -174,7 +177,7 @@ func (d *Differences) compareLosses() {
 	// A new controller deletes replicas again that are already gone, which would distort the count.
 	if !d.copyHasNewController {
 		d.add(rankCluster, "deleted since", func(s side) string {
-			return model.Plural(len(d.losses[s].Replicas), "replica")
+			return text.Plural(len(d.losses[s].Replicas), "replica")
 		})
 	}
 }
@@ -183,20 +186,20 @@ func (d *Differences) compareLosses() {
 func (d *Differences) compareHealth() {
 	d.add(rankCluster, "a new controller", func(s side) string {
 		for concern := range d.frames[s].Attention.All {
-			if concern.Is(model.FindingControllerCannotStart) {
+			if concern.Is(finding.FindingControllerCannotStart) {
 				return "cannot start"
 			}
 		}
 		return "can start"
 	})
 	d.add(rankCluster, "offline", func(s side) string {
-		return model.Plural(d.frames[s].Attention.Offline, "partition")
+		return text.Plural(d.frames[s].Attention.Offline, "partition")
 	})
 	d.add(rankCluster, "rejecting acks=all", func(s side) string {
-		return model.Plural(d.frames[s].Attention.UnderMinISR, "partition")
+		return text.Plural(d.frames[s].Attention.UnderMinISR, "partition")
 	})
 	d.add(rankCluster, "under-replicated", func(s side) string {
-		return model.Plural(d.frames[s].Attention.UnderReplicated, "partition")
+		return text.Plural(d.frames[s].Attention.UnderReplicated, "partition")
 	})
 }
 
@@ -249,7 +252,7 @@ func (d *Differences) compareTopic(name string) {
 		case v.IsQueued(name):
 			return "is being deleted"
 		default:
-			return model.Plural(v.Topic(name).PartitionCount(), "partition")
+			return text.Plural(v.Topic(name).PartitionCount(), "partition")
 		}
 	})
 }

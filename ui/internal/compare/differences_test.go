@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/sample"
 )
 
@@ -11,7 +12,7 @@ import (
 // controller of its own. That is expected, so it must not be listed as a difference.
 func TestFramesIgnoresNewControllerInCopyOfStandby(t *testing.T) {
 	original := sample.LabFrame()
-	original.Mode = model.ControlMode
+	original.Mode = frame.ControlMode
 	original.Controller = model.ControllerStatus{Status: model.ControllerActive, ID: 1, Epoch: -1}
 
 	copied := sample.LabFrame() // kstate is its controller

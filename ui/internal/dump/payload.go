@@ -9,7 +9,8 @@ import (
 
 	"github.com/alecthomas/chroma/v2"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // HighlightLimit is the size in bytes of the largest text that gets syntax highlighting.
@@ -44,7 +45,7 @@ func (p *Payloads) Lines(data []byte) []line {
 
 // OfZnode formats the data of the znode at path, with any secrets masked.
 func (p *Payloads) OfZnode(path string, data []byte) []line {
-	return p.Lines(model.MaskedData(KafkaPath(path), data))
+	return p.Lines(command.MaskedData(KafkaPath(path), data))
 }
 
 // Changed formats a line diff between a znode's old and new data, marking removed lines with "-"
@@ -240,7 +241,7 @@ func tokenStyle(t chroma.TokenType) style {
 // KafkaPath returns a znode path without its chroot prefix. If it can't tell where the chroot ends,
 // it returns the path unchanged.
 func KafkaPath(path string) string {
-	if model.ParsePath(path).Kind != model.UnknownZnode {
+	if znode.ParsePath(path).Kind != znode.UnknownZnode {
 		return path
 	}
 	for _, root := range []string{"/brokers/", "/admin/", "/config/"} {

@@ -5,7 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/history"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/words"
@@ -106,7 +108,7 @@ func callTitle(call *model.Call) string {
 	if call.Purpose != "" {
 		title += " " + call.Purpose
 	}
-	title += ": " + model.Plural(len(call.Ops), "operation")
+	title += ": " + text.Plural(len(call.Ops), "operation")
 
 	switch {
 	case call.Atomic:
@@ -229,7 +231,7 @@ func opQualifier(op *model.Op) string {
 
 // RecordLine returns a one-line summary of a history record's step or input. The result is empty if
 // the record has neither.
-func RecordLine(record *model.Record) span {
+func RecordLine(record *history.Record) span {
 	switch {
 	case record.Step != nil:
 		return span{StepStyle(record.Step), record.Step.String()}

@@ -5,11 +5,12 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 func TestCallLinesMaskSecrets(t *testing.T) {
 	// The config appears twice: as the data of a write, and as the result of a read.
-	path := model.TopicConfigPath("orders")
+	path := znode.TopicConfigPath("orders")
 	config := []byte(`{"version":1,"config":{"ssl.keystore.password":"hunter2","retention.ms":"1"}}`)
 	call := &model.Call{Ops: []model.Op{{Kind: model.OpSet, Path: path, Data: config}, {Kind: model.OpGet, Path: path}}}
 	result := &model.Result{Ops: []model.OpResult{{}, {Data: config}}}

@@ -8,22 +8,25 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/words"
 )
 
 // A BrokerRow gathers everything that a frame knows about one broker, for a row in a list.
 type BrokerRow struct {
-	*model.BrokerStatus
-	Report model.BrokerReport // the broker's response to kstate's queries; zero if it wasn't queried
-	Rack   string             // for a broker that is down, its last known rack
+	*history.BrokerStatus
+	Report finding.BrokerReport // the broker's response to kstate's queries; zero if it wasn't queried
+	Rack   string               // for a broker that is down, its last known rack
 
-	departure    model.Departure // zero unless kstate saw the broker go down
-	drain        model.Drain     // zero unless the broker is drained
+	departure    finding.Departure // zero unless kstate saw the broker go down
+	drain        finding.Drain     // zero unless the broker is drained
 	isController bool
 }
 
 // BrokerRowOf returns the row for the broker with the given ID, or nil if f has no such broker.
-func BrokerRowOf(f *model.Frame, id int32) *BrokerRow {
+func BrokerRowOf(f *frame.Frame, id int32) *BrokerRow {
 	if b := BrokerOf(f, id); b != nil {
 		return NewBrokerRow(f, b)
 	}
@@ -31,7 +34,7 @@ func BrokerRowOf(f *model.Frame, id int32) *BrokerRow {
 }
 
 // NewBrokerRow returns the row for b, which is one of f's brokers.
-func NewBrokerRow(f *model.Frame, b *model.BrokerStatus) *BrokerRow {
+func NewBrokerRow(f *frame.Frame, b *history.BrokerStatus) *BrokerRow {
 	departure, _ := DepartureOf(f, b.ID)
 	row := &BrokerRow{
 		BrokerStatus: b,
@@ -48,7 +51,7 @@ func NewBrokerRow(f *model.Frame, b *model.BrokerStatus) *BrokerRow {
 
 // DepartureOf returns what kstate recorded when the broker went down. The boolean result is false
 // if the broker is up or kstate didn't see it go down.
-func DepartureOf(f *model.Frame, id int32) (departure model.Departure, seen bool) {
+func DepartureOf(f *frame.Frame, id int32) (departure finding.Departure, seen bool) {
 	if f.Attention != nil && f.Cluster().Broker(id) == nil {
 		departure, seen = f.Attention.Departed[id]
 	}
@@ -56,7 +59,7 @@ func DepartureOf(f *model.Frame, id int32) (departure model.Departure, seen bool
 }
 
 // registeredRack returns the rack in a broker's registration, or "" if it has none or is down.
-func registeredRack(f *model.Frame, id int32) string {
+func registeredRack(f *frame.Frame, id int32) string {
 	if b := f.Cluster().Broker(id); b != nil {
 		return b.Rack
 	}
@@ -64,16 +67,16 @@ func registeredRack(f *model.Frame, id int32) string {
 }
 
 // ReportOf returns the status that a broker reported when queried, or the zero value if it wasn't queried.
-func ReportOf(f *model.Frame, id int32) model.BrokerReport {
+func ReportOf(f *frame.Frame, id int32) finding.BrokerReport {
 	if f.Attention == nil {
-		return model.BrokerReport{}
+		return finding.BrokerReport{}
 	}
 	return f.Attention.Brokers[id]
 }
 
 // ReportsTrouble reports whether querying the broker showed that it is unfit to lead or has a failed disk.
 func (b *BrokerRow) ReportsTrouble() bool {
-	return b.Report.Unfit != "" || slices.ContainsFunc(b.Report.Disks, func(d model.Disk) bool { return d.Failed })
+	return b.Report.Unfit != "" || slices.ContainsFunc(b.Report.Disks, func(d finding.Disk) bool { return d.Failed })
 }
 
 // DisksText formats how full each of the broker's disks is, as in "75% failed up". A working disk of
@@ -103,7 +106,7 @@ func (b *BrokerRow) seenGoingDown() bool { return !b.departure.At.IsZero() }
 // StateText describes the broker's state. If kstate saw the broker go down, the text includes the time.
 func (b *BrokerRow) StateText() string {
 	text := words.BrokerState(b.BrokerStatus)
-	isLive := b.State == model.BrokerLive
+	isLive := b.State == history.BrokerLive
 
 	switch {
 	case b.seenGoingDown():
@@ -136,8 +139,8 @@ func EndpointsText(b *BrokerRow) string {
 }
 
 // WorstBrokers returns n of the given brokers, with the unhealthy ones first. n must not exceed len(brokers).
-func WorstBrokers(f *model.Frame, brokers []model.BrokerStatus, n int) []model.BrokerStatus {
-	var unhealthy, healthy []model.BrokerStatus
+func WorstBrokers(f *frame.Frame, brokers []history.BrokerStatus, n int) []history.BrokerStatus {
+	var unhealthy, healthy []history.BrokerStatus
 	for i := range brokers {
 		b := &brokers[i]
 		if NewBrokerRow(f, b).IsBad() {
@@ -150,7 +153,7 @@ func WorstBrokers(f *model.Frame, brokers []model.BrokerStatus, n int) []model.B
 }
 
 // BrokerOf returns the status of the broker with the given ID, or nil if f has no such broker.
-func BrokerOf(f *model.Frame, id int32) *model.BrokerStatus {
+func BrokerOf(f *frame.Frame, id int32) *history.BrokerStatus {
 	for i := range f.Brokers {
 		if f.Brokers[i].ID == id {
 			return &f.Brokers[i]
@@ -162,10 +165,10 @@ func BrokerOf(f *model.Frame, id int32) *model.BrokerStatus {
 // IsBad reports whether the broker needs the operator's attention.
 func (b *BrokerRow) IsBad() bool {
 	hasSimulatedFault := b.Behavior != ""
-	return b.State != model.BrokerLive || hasSimulatedFault || b.ReportsTrouble() || b.Drained()
+	return b.State != history.BrokerLive || hasSimulatedFault || b.ReportsTrouble() || b.Drained()
 }
 
 // IsUp reports whether the broker's process is running.
-func IsUp(b *model.BrokerStatus) bool {
-	return b.State == model.BrokerLive || b.State == model.BrokerShuttingDown || b.State == model.BrokerRunning
+func IsUp(b *history.BrokerStatus) bool {
+	return b.State == history.BrokerLive || b.State == history.BrokerShuttingDown || b.State == history.BrokerRunning
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // This file builds frames for the tests. A topic is written as the list of its partitions' states:
@@ -14,16 +16,16 @@ import (
 
 // A testPartition is a partition with replicas on brokers 1 and 2.
 type testPartition struct {
-	service model.Service
+	service finding.Service
 	isr     []int32 // the first member is the leader; nil if there is no leader
 }
 
 var (
-	fullISR      = testPartition{service: model.ServiceOK, isr: []int32{1, 2}}
-	notPreferred = testPartition{service: model.ServiceOK, isr: []int32{2, 1}}
-	shrunkISR    = testPartition{service: model.ServiceOK, isr: []int32{1}}
-	belowMinISR  = testPartition{service: model.ServiceNoAcksAll, isr: []int32{1}}
-	leaderless   = testPartition{service: model.ServiceOffline}
+	fullISR      = testPartition{service: finding.ServiceOK, isr: []int32{1, 2}}
+	notPreferred = testPartition{service: finding.ServiceOK, isr: []int32{2, 1}}
+	shrunkISR    = testPartition{service: finding.ServiceOK, isr: []int32{1}}
+	belowMinISR  = testPartition{service: finding.ServiceNoAcksAll, isr: []int32{1}}
+	leaderless   = testPartition{service: finding.ServiceOffline}
 )
 
 func (p testPartition) addTo(cluster *model.Cluster, tp model.TopicPartition) {
@@ -41,16 +43,16 @@ func (p testPartition) addTo(cluster *model.Cluster, tp model.TopicPartition) {
 
 // newFrame returns a frame with the given topics. Its health assessment ranks the troubled topics
 // in the given order, worst first. The topic "old" is queued for deletion.
-func newFrame(topics map[string][]testPartition, troubled ...string) *model.Frame {
+func newFrame(topics map[string][]testPartition, troubled ...string) *frame.Frame {
 	cluster := model.NewCluster()
-	services := &model.Services{Topics: map[string]model.TopicService{}, Troubled: troubled}
+	services := &finding.Services{Topics: map[string]finding.TopicService{}, Troubled: troubled}
 	for name, partitions := range topics {
 		cluster.AddTopic(name)
-		health := model.TopicService{Rank: slices.Index(troubled, name) + 1} // 0 if not troubled
+		health := finding.TopicService{Rank: slices.Index(troubled, name) + 1} // 0 if not troubled
 		for n, p := range partitions {
 			p.addTo(cluster, model.TP(name, int32(n)))
 			health.Counts[p.service]++
-			health.Partitions = append(health.Partitions, model.PartitionService{Partition: int32(n), Service: p.service})
+			health.Partitions = append(health.Partitions, finding.PartitionService{Partition: int32(n), Service: p.service})
 			if len(p.isr) == 1 {
 				health.UnderReplicated++
 			}
@@ -60,11 +62,11 @@ func newFrame(topics map[string][]testPartition, troubled ...string) *model.Fram
 	cluster.QueueTopicDeletion("old")
 
 	view := cluster.Freeze()
-	return &model.Frame{View: view, Attention: &model.Attention{View: view, Services: services}}
+	return &frame.Frame{View: view, Attention: &finding.Attention{View: view, Services: services}}
 }
 
 // newIncidentFrame returns a frame with a partition in each of the states above.
-func newIncidentFrame() *model.Frame {
+func newIncidentFrame() *frame.Frame {
 	topics := map[string][]testPartition{
 		"orders":                 {fullISR, shrunkISR, leaderless},
 		"ledger":                 {shrunkISR, belowMinISR},

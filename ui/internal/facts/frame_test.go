@@ -3,20 +3,21 @@ package facts
 import (
 	"testing"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 func TestIsStaleOnlyWhenDisconnectedFromRealCluster(t *testing.T) {
 	tests := []struct {
-		mode                 model.Mode
+		mode                 frame.Mode
 		wantWhenDisconnected bool
 	}{
-		{model.AdminMode, true},
-		{model.ControlMode, true},
-		{model.LabMode, false},
+		{frame.AdminMode, true},
+		{frame.ControlMode, true},
+		{frame.LabMode, false},
 	}
 	for _, tt := range tests {
-		f := &model.Frame{Mode: tt.mode}
+		f := &frame.Frame{Mode: tt.mode}
 		if got := IsStale(f); got != tt.wantWhenDisconnected {
 			t.Errorf("%s, disconnected: IsStale() = %t, want %t", tt.mode, got, tt.wantWhenDisconnected)
 		}
@@ -29,14 +30,14 @@ func TestIsStaleOnlyWhenDisconnectedFromRealCluster(t *testing.T) {
 }
 
 func TestOutcomeOfIgnoresEarlierPlan(t *testing.T) {
-	f := &model.Frame{Outcome: &model.PlanProgress{Number: 1}}
+	f := &frame.Frame{Outcome: &command.PlanProgress{Number: 1}}
 	tests := []struct {
 		name string
-		plan *model.Plan
-		want *model.PlanProgress
+		plan *command.Plan
+		want *command.PlanProgress
 	}{
-		{"same plan", &model.Plan{Number: 1}, f.Outcome},
-		{"later plan", &model.Plan{Number: 2}, nil},
+		{"same plan", &command.Plan{Number: 1}, f.Outcome},
+		{"later plan", &command.Plan{Number: 2}, nil},
 		{"no plan", nil, nil},
 	}
 	for _, tt := range tests {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // These tests check the order of the topic and partition lists. In newIncidentFrame (see
@@ -29,8 +30,8 @@ func TestPartitionsAreWorstFirst(t *testing.T) {
 	otherTopics := newFrame(map[string][]testPartition{"a": {fullISR}, "b": {fullISR, fullISR}})
 	tests := []struct {
 		name   string
-		ranked *model.Frame // the frame from which the ranking is made
-		shown  *model.Frame // the same or a later frame, whose partitions are listed
+		ranked *frame.Frame // the frame from which the ranking is made
+		shown  *frame.Frame // the same or a later frame, whose partitions are listed
 		want   string
 	}{
 		{
@@ -46,7 +47,7 @@ func TestPartitionsAreWorstFirst(t *testing.T) {
 			want:   "[orders-2 orders-1 orders-0 orders-3]",
 		},
 		{name: "all ranked topics are gone", ranked: newIncidentFrame(), shown: otherTopics, want: "[a-0 b-0 b-1]"},
-		{name: "no health assessment yet", ranked: &model.Frame{}, shown: otherTopics, want: "[a-0 b-0 b-1]"},
+		{name: "no health assessment yet", ranked: &frame.Frame{}, shown: otherTopics, want: "[a-0 b-0 b-1]"},
 		{name: "no topics", ranked: newIncidentFrame(), shown: newFrame(nil), want: "[]"},
 	}
 	for _, tt := range tests {
@@ -61,7 +62,7 @@ func TestPartitionsAreWorstFirst(t *testing.T) {
 
 // listPartitions returns the frame's partitions in list order. It checks that stepping forwards,
 // stepping backwards, AllPartitions and Compare agree on that order.
-func listPartitions(t *testing.T, f *model.Frame, ranking *PartitionRanking) []model.TopicPartition {
+func listPartitions(t *testing.T, f *frame.Frame, ranking *PartitionRanking) []model.TopicPartition {
 	t.Helper()
 	source := PartitionSource{View: f.View, Ranking: ranking}
 

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // A PartitionSource lists all partitions, least healthy first. Partitions with equally severe
@@ -107,7 +108,7 @@ func (s PartitionSource) firstFrom(start int) (model.TopicPartition, bool) {
 
 // AllPartitions yields every partition in the same order as a PartitionSource, but faster. Unlike a
 // PartitionSource, it is safe to use from any goroutine.
-func AllPartitions(f *model.Frame, ranking *PartitionRanking) iter.Seq2[model.TopicPartition, query.Partition] {
+func AllPartitions(f *frame.Frame, ranking *PartitionRanking) iter.Seq2[model.TopicPartition, query.Partition] {
 	source := PartitionSource{View: f.Cluster(), Ranking: ranking}
 	return func(yield func(model.TopicPartition, query.Partition) bool) {
 		// The unhealthy section. This bypasses the ranking's cache, which isn't safe for concurrent use.

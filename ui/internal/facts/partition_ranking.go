@@ -1,6 +1,10 @@
 package facts
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
+)
 
 // A healthLevel classifies a partition by its worst problem. Lower levels are worse and sort first.
 type healthLevel int
@@ -22,7 +26,7 @@ type problemCounts [healthy]int
 // partitions is built lazily as the operator scrolls, and is cached. A nil ranking treats all
 // partitions as healthy.
 type PartitionRanking struct {
-	assessment *model.Attention // only View and Services are set
+	assessment *finding.Attention // only View and Services are set
 
 	// unhealthy holds the unhealthy partitions that have been loaded so far, worst first. Loading
 	// makes one pass over the troubled topics for each level, and resumes at nextLevel and nextTopic.
@@ -33,18 +37,18 @@ type PartitionRanking struct {
 
 // RankPartitions returns a ranking based on f's health assessment, or nil if no topic is known to
 // have a problem.
-func RankPartitions(f *model.Frame) *PartitionRanking {
+func RankPartitions(f *frame.Frame) *PartitionRanking {
 	if len(WorstFirst(f).Troubled()) == 0 {
 		return nil
 	}
 
 	// A list may keep its ranking for a long time, so don't hold on to the rest of f.Attention.
-	assessment := &model.Attention{View: f.Attention.View, Services: f.Attention.Services}
+	assessment := &finding.Attention{View: f.Attention.View, Services: f.Attention.Services}
 	return &PartitionRanking{assessment: assessment}
 }
 
 // services returns the assessment's summaries by topic, or nil if r is nil.
-func (r *PartitionRanking) services() *model.Services {
+func (r *PartitionRanking) services() *finding.Services {
 	if r == nil {
 		return nil
 	}
@@ -63,9 +67,9 @@ func (r *PartitionRanking) countProblems(topic string) problemCounts {
 	}
 
 	return problemCounts{
-		offline:         summary.Counts[model.ServiceOffline],
+		offline:         summary.Counts[finding.ServiceOffline],
 		rejectingWrites: summary.Counts.Refusing(),
-		healthUnknown:   summary.Counts[model.ServiceUnknown],
+		healthUnknown:   summary.Counts[finding.ServiceUnknown],
 		underReplicated: summary.UnderReplicated,
 	}
 }
@@ -84,11 +88,11 @@ func (r *PartitionRanking) healthOf(tp model.TopicPartition) healthLevel {
 		return healthy
 	case r.assessment.View.IsQueued(tp.Topic):
 		return beingDeleted
-	case service == model.ServiceOffline:
+	case service == finding.ServiceOffline:
 		return offline
-	case service >= model.ServiceNoAcksAll:
+	case service >= finding.ServiceNoAcksAll:
 		return rejectingWrites
-	case service == model.ServiceUnknown:
+	case service == finding.ServiceUnknown:
 		return healthUnknown
 	case p.IsUnderReplicated():
 		return underReplicated

@@ -6,16 +6,18 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // PartitionRowOf returns the row for partition tp, which a list can filter and display.
-func PartitionRowOf(f *model.Frame, tp model.TopicPartition) query.Partition {
+func PartitionRowOf(f *frame.Frame, tp model.TopicPartition) query.Partition {
 	return PartitionRow(f, tp, f.View.Partition(tp), f.View.IsQueued(tp.Topic))
 }
 
 // PartitionRow is like PartitionRowOf, for a caller that has already looked up the partition and
 // knows whether its topic is being deleted.
-func PartitionRow(f *model.Frame, tp model.TopicPartition, p *model.Partition, deleting bool) query.Partition {
+func PartitionRow(f *frame.Frame, tp model.TopicPartition, p *model.Partition, deleting bool) query.Partition {
 	row := query.Partition{Partition: p, Name: tp, Deleting: deleting, Found: f.Attention}
 	if f.Attention != nil {
 		row.MinISR = f.Attention.MinISR
@@ -29,8 +31,8 @@ func ServiceText(p query.Partition) string {
 
 	// There is no assessment for a partition that is being deleted, or that is known only from the
 	// controller's log. Its state can still show that it is offline.
-	if service == model.ServiceUnknown && p.IsOffline() {
-		service = model.ServiceOffline
+	if service == finding.ServiceUnknown && p.IsOffline() {
+		service = finding.ServiceOffline
 	}
 	return serviceLabels[service]
 }

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/history"
 )
 
 // These tests check the cells of the partition and broker tables. The frames come from fixtures_test.go.
@@ -42,15 +44,15 @@ func TestBrokerRows(t *testing.T) {
 	frame := newFrame(nil)
 	frame.Controller = model.ControllerStatus{Status: model.ControllerActive, ID: 0}
 	for id := range int32(4) {
-		frame.Brokers = append(frame.Brokers, model.BrokerStatus{ID: id, State: model.BrokerLive})
+		frame.Brokers = append(frame.Brokers, history.BrokerStatus{ID: id, State: history.BrokerLive})
 	}
-	frame.Brokers = append(frame.Brokers, model.BrokerStatus{ID: 4, State: model.BrokerDead})
-	frame.Attention.Brokers = map[int32]model.BrokerReport{
-		1: {Disks: []model.Disk{{Total: 200, Usable: 50}, {Failed: true}, {}}},
+	frame.Brokers = append(frame.Brokers, history.BrokerStatus{ID: 4, State: history.BrokerDead})
+	frame.Attention.Brokers = map[int32]finding.BrokerReport{
+		1: {Disks: []finding.Disk{{Total: 200, Usable: 50}, {Failed: true}, {}}},
 		2: {Stopped: true, Unfit: "it takes no connections"},
 	}
-	frame.Attention.Drained = map[int32]model.Drain{3: {Since: since}}
-	frame.Attention.Departed = map[int32]model.Departure{4: {At: since}}
+	frame.Attention.Drained = map[int32]finding.Drain{3: {Since: since}}
+	frame.Attention.Departed = map[int32]finding.Departure{4: {At: since}}
 
 	type cells struct {
 		state, disks string

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // A TopicSource lists all topics in display order. Unhealthy topics come first, most severe at the
@@ -20,8 +22,8 @@ import (
 //	 1  __consumer_offsets
 //	 2  __transaction_state
 type TopicSource struct {
-	View     *model.View     // determines which topics exist
-	Services *model.Services // determines their order; may be nil or come from an earlier frame
+	View     *model.View       // determines which topics exist
+	Services *finding.Services // determines their order; may be nil or come from an earlier frame
 }
 
 var internalTopics = []string{model.GroupMetadataTopic, model.TransactionStateTopic}
@@ -141,6 +143,6 @@ func (s TopicSource) All(yield func(*model.Topic) bool) {
 }
 
 // WorstFirst returns f's topics ordered by its current health assessment, least healthy first.
-func WorstFirst(f *model.Frame) TopicSource {
+func WorstFirst(f *frame.Frame) TopicSource {
 	return TopicSource{View: f.Cluster(), Services: ServicesOf(f)}
 }

@@ -5,7 +5,10 @@ import (
 	"strconv"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -25,13 +28,13 @@ type TopicRow struct {
 	*model.Topic
 	View *model.View
 
-	attention *model.Attention           // the cluster's problems; nil until they have been assessed
-	service   model.TopicService         // how well the topic's partitions serve clients
-	sizes     map[string]model.TopicSize // the known sizes of all topics
+	attention *finding.Attention           // the cluster's problems; nil until they have been assessed
+	service   finding.TopicService         // how well the topic's partitions serve clients
+	sizes     map[string]finding.TopicSize // the known sizes of all topics
 }
 
 // TopicRowOf returns the row for the named topic. If the topic doesn't exist, the row has no partitions.
-func TopicRowOf(f *model.Frame, name string) TopicRow {
+func TopicRowOf(f *frame.Frame, name string) TopicRow {
 	topic := f.View.Topic(name)
 	if topic == nil { // a sorted list can briefly outlive a deleted topic
 		topic = &model.Topic{Name: name}
@@ -65,12 +68,12 @@ func (t TopicRow) UnreadableStates() int {
 func (t TopicRow) Deleting() bool { return t.View.IsQueued(t.Name) }
 
 // Blockers returns whatever is blocking the topic's deletion, or nil.
-func (t TopicRow) Blockers() *model.Blockers {
+func (t TopicRow) Blockers() *finding.Blockers {
 	return story.DeletionFindings(t.attention, t.Name).Waits
 }
 
 // Offline reports whether any partition is offline.
-func (t TopicRow) Offline() bool { return t.service.Counts[model.ServiceOffline] > 0 }
+func (t TopicRow) Offline() bool { return t.service.Counts[finding.ServiceOffline] > 0 }
 
 // Refusing reports whether any partition has a leader but doesn't accept acks=all writes.
 func (t TopicRow) Refusing() bool { return t.service.Counts.Refusing() > 0 }
@@ -145,7 +148,7 @@ func (t TopicRow) MinISRText() string {
 }
 
 // Size returns the total size of the topic's replicas, or the zero value if it is unknown.
-func (t TopicRow) Size() model.TopicSize { return t.sizes[t.Name] }
+func (t TopicRow) Size() finding.TopicSize { return t.sizes[t.Name] }
 
 // SizeUnknown explains why the topic's size is unknown. It returns "" if the size, or at least a
 // lower bound, is known.
@@ -169,9 +172,9 @@ func (t TopicRow) SizeText() string {
 	case !known:
 		return "unknown"
 	case !size.Exact:
-		return ">=" + model.ByteSize(size.Bytes)
+		return ">=" + text.ByteSize(size.Bytes)
 	}
-	return model.ByteSize(size.Bytes)
+	return text.ByteSize(size.Bytes)
 }
 
 // Notes returns a comma-separated list of the topic's problems and operations in progress, most urgent first.
@@ -186,7 +189,7 @@ func (t TopicRow) notes() []string {
 		notes = append(notes, "unreadable: "+t.Unreadable)
 	}
 	if n := t.UnreadableStates(); n > 0 {
-		notes = append(notes, model.Plural(n, "partition")+" unreadable")
+		notes = append(notes, text.Plural(n, "partition")+" unreadable")
 	}
 	notes = append(notes, serviceNotes(t.service)...)
 

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // These tests check the cells of the topic table. See fixtures_test.go for the topics of newIncidentFrame.
@@ -47,7 +49,7 @@ func TestReplicationFactorExcludesReplicasBeingRemoved(t *testing.T) {
 			fullISR.addTo(cluster, model.TP("orders", 0))
 			cluster.UpdateAssignment(model.TP("orders", 1), tt.partition1)
 
-			row := TopicRowOf(&model.Frame{View: cluster.Freeze()}, "orders")
+			row := TopicRowOf(&frame.Frame{View: cluster.Freeze()}, "orders")
 
 			if got := row.ReplicationFactorText(); got != tt.want {
 				t.Errorf("ReplicationFactorText() = %q, want %q", got, tt.want)
@@ -75,8 +77,8 @@ func TestWorstNoteNamesAllBrokersBlockingDeletion(t *testing.T) {
 	cluster := model.NewCluster()
 	cluster.AddTopic("orders")
 	cluster.QueueTopicDeletion("orders")
-	deletions := map[string]model.Deletion{"orders": {Waits: &model.Blockers{Brokers: []int32{1, 2, 3}}}}
-	f := &model.Frame{View: cluster.Freeze(), Attention: &model.Attention{Deletions: deletions}}
+	deletions := map[string]finding.Deletion{"orders": {Waits: &finding.Blockers{Brokers: []int32{1, 2, 3}}}}
+	f := &frame.Frame{View: cluster.Freeze(), Attention: &finding.Attention{Deletions: deletions}}
 
 	const want = "deletion waiting for brokers 1, 2 and 3"
 	if got := TopicRowOf(f, "orders").WorstNote(); got != want {

@@ -4,14 +4,14 @@ import (
 	"fmt"
 
 	"kstate/internal/statetree"
-	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 )
 
 // changePeriod names the period that the reported changes cover, as a phrase to follow "changed".
 // Unless the operator is stepping through the controller, that is a whole event.
 func (in *Inspector) changePeriod() string {
-	runsAtFullSpeed := in.frame.Run == model.Running && in.frame.Pace == 0
+	runsAtFullSpeed := in.frame.Run == frame.Running && in.frame.Pace == 0
 	if statetree.FollowsZnodes(in.frame) || runsAtFullSpeed {
 		return "by the last event"
 	}
@@ -24,7 +24,7 @@ func (in *Inspector) isUpdating() bool {
 	if !in.hasInspection() {
 		return true
 	}
-	return in.frame.Run == model.Paused && in.inspection.Record != in.frame.NextRecord()
+	return in.frame.Run == frame.Paused && in.inspection.Record != in.frame.NextRecord()
 }
 
 // DrawChanges draws the pane that summarizes recent changes, with one entry per kind of change. If

@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/statetree"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/ui/internal/canvas"
 )
 
@@ -49,7 +50,7 @@ func (in *Inspector) detailLines(id statetree.ID, w int) []line {
 		}
 	}
 
-	for _, path := range model.PathsOf(subject) {
+	for _, path := range znode.PathsOf(subject) {
 		lines = append(lines, sectionHeading(path, w))
 		lines = append(lines, in.cachedLines(statetree.ID(path), w)...)
 	}

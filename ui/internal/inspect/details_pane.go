@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/statetree"
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/words"
 )
@@ -30,7 +31,7 @@ func (in *Inspector) drawDetails(a area) {
 }
 
 // detailsTitle returns the title for a row's details, shortened to fit the pane.
-func detailsTitle(f *model.Frame, tree *statetree.Tree, id statetree.ID, paneWidth int) string {
+func detailsTitle(f *frame.Frame, tree *statetree.Tree, id statetree.ID, paneWidth int) string {
 	w := paneWidth - canvas.FrameWidth
 	subject := id.Subject()
 	if subject.Kind == model.NoSubject {
@@ -47,10 +48,10 @@ func detailsTitle(f *model.Frame, tree *statetree.Tree, id statetree.ID, paneWid
 
 // isInferred reports whether a row's values are deduced rather than read. That is the case for the
 // in-memory state of a controller that kstate only observes.
-func isInferred(f *model.Frame, id statetree.ID) bool { return f.Mode.Observes() && !id.IsZnode() }
+func isInferred(f *frame.Frame, id statetree.ID) bool { return f.Mode.Observes() && !id.IsZnode() }
 
 // inferredNote returns the note for the title bar of an inferred row, or "" for any other row.
-func inferredNote(f *model.Frame, id statetree.ID) string {
+func inferredNote(f *frame.Frame, id statetree.ID) string {
 	if isInferred(f, id) {
 		return "~ inferred"
 	}
@@ -59,7 +60,7 @@ func inferredNote(f *model.Frame, id statetree.ID) string {
 
 // DrawSubject draws the details pane for the subject that is selected in a list, using only the
 // data already in f. Details that don't fit vertically flow into additional columns.
-func DrawSubject(a area, f *model.Frame, subject model.Subject) {
+func DrawSubject(a area, f *frame.Frame, subject model.Subject) {
 	const minColumnWidth = 38
 
 	id := statetree.IDOf(subject)
@@ -67,7 +68,7 @@ func DrawSubject(a area, f *model.Frame, subject model.Subject) {
 
 	// The list above may be more up to date than a paused controller, so name the source.
 	info := inferredNote(f, id)
-	if f.Run == model.Paused && !f.Mode.Observes() {
+	if f.Run == frame.Paused && !f.Mode.Observes() {
 		info = "controller's memory"
 	}
 	a = a.Pane(detailsTitle(f, tree, id, a.W), false, info)

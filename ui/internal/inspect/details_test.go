@@ -9,6 +9,8 @@ import (
 	"kstate/internal/debug/analysis"
 	"kstate/internal/statetree"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 	"kstate/ui/internal/canvas"
 )
 
@@ -40,7 +42,7 @@ func TestDetails(t *testing.T) {
 		rightBorder  = "│"
 	)
 	observeDeletion := func(f *fixture) {
-		f.mode = model.ObserveMode
+		f.mode = frame.ObserveMode
 		f.cluster.QueueTopicDeletion("orders")
 	}
 	tests := []struct {
@@ -118,8 +120,8 @@ func TestDetails(t *testing.T) {
 		{
 			name: "observer cannot read the deletion markers",
 			change: func(f *fixture) {
-				f.mode = model.ObserveMode
-				f.znodes.Apply(&model.Znode{Path: model.DeleteTopicsPath, Err: "NOAUTH"})
+				f.mode = frame.ObserveMode
+				f.znodes.Apply(&model.Znode{Path: znode.DeleteTopicsPath, Err: "NOAUTH"})
 			},
 			row:      "Controller/topicsToBeDeleted",
 			want:     `Unknown: /admin/delete_topics cannot be read`,
@@ -253,7 +255,7 @@ func TestNoSecretIsShownOrCopied(t *testing.T) {
 // selected row, without the whole tree.
 func TestInspectionWithoutTreeShowsSelectedRow(t *testing.T) {
 	f := newFixture()
-	shown := &model.Frame{Mode: model.ObserveMode, View: f.cluster.Freeze()}
+	shown := &frame.Frame{Mode: frame.ObserveMode, View: f.cluster.Freeze()}
 	f.inspector.Reveal("Controller/allTopics/orders")
 	f.inspector.SetFrame(shown)
 
@@ -263,7 +265,7 @@ func TestInspectionWithoutTreeShowsSelectedRow(t *testing.T) {
 	}
 	request := f.inspector.Request(anyStepSize)
 	nextFrame := *shown
-	nextFrame.Inspection = &model.Inspection{Subject: request.Subject, Znodes: []model.Znode{config}}
+	nextFrame.Inspection = &frame.Inspection{Subject: request.Subject, Znodes: []model.Znode{config}}
 	f.inspector.SetFrame(&nextFrame)
 
 	if got, want := f.copyableText(), `"a.password": "***"`; !strings.Contains(got, want) {

@@ -10,6 +10,9 @@ import (
 	"kstate/internal/debug/analysis"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 	"kstate/ui/internal/canvas"
 )
 
@@ -27,8 +30,8 @@ type fixture struct {
 	cluster    *model.Cluster
 	znodes     znodes.Tree
 	znodesErr  error // why the znodes are unavailable, if they are
-	mode       model.Mode
-	beforeStep *model.Moment // set by beginStep
+	mode       frame.Mode
+	beforeStep *history.Moment // set by beginStep
 
 	screen        canvas.Canvas
 	width, height int
@@ -43,7 +46,7 @@ func newFixture() *fixture {
 		inspector: New(time.UTC),
 		cluster:   model.NewCluster(),
 		znodes:    znodes.New(),
-		mode:      model.LabMode,
+		mode:      frame.LabMode,
 		width:     150,
 		height:    40,
 	}
@@ -60,7 +63,7 @@ func newFixture() *fixture {
 // partitions, each with one replica on broker 1.
 func (f *fixture) addTopic(name string) {
 	f.cluster.AddTopic(name)
-	topic := model.TopicAssignment{Version: 2}
+	topic := znode.TopicAssignment{Version: 2}
 	for n := range int32(12) {
 		tp := model.TP(name, n)
 		assignment := model.ReplicaAssignment{Replicas: []int32{1}}
@@ -71,10 +74,10 @@ func (f *fixture) addTopic(name string) {
 		f.cluster.PutPartitionState(tp, model.OnlinePartition)
 		f.cluster.PutReplicaState(model.Replica{TopicPartition: tp, Broker: 1}, model.OnlineReplica)
 
-		f.putZnode(model.TopicPartitionStatePath(tp), string(model.EncodePartitionState(leadership)))
-		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: assignment})
+		f.putZnode(znode.TopicPartitionStatePath(tp), string(znode.EncodePartitionState(leadership)))
+		topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{Partition: n, ReplicaAssignment: assignment})
 	}
-	f.putZnode(model.TopicPath(name), string(model.EncodeTopic(topic)))
+	f.putZnode(znode.TopicPath(name), string(znode.EncodeTopic(topic)))
 }
 
 func (f *fixture) putZnode(path, data string) {
@@ -84,7 +87,7 @@ func (f *fixture) putZnode(path, data string) {
 
 // beginStep saves the current state, so that later edits are shown as the last step's changes.
 func (f *fixture) beginStep() {
-	f.beforeStep = &model.Moment{View: f.cluster.Freeze(), Znodes: new(f.znodes.Fork()), Controller: activeController}
+	f.beforeStep = &history.Moment{View: f.cluster.Freeze(), Znodes: new(f.znodes.Fork()), Controller: activeController}
 }
 
 // anyStepSize is for requests in which the size of the controller's steps doesn't matter.
@@ -95,11 +98,11 @@ func (f *fixture) load() { f.draw() }
 
 // draw draws the inspector for the current state, and returns the text on the screen.
 func (f *fixture) draw() string {
-	h := model.NewHistory(1 << 30)
-	h.Append(model.Record{Step: &model.Call{}, Stop: true, Before: f.beforeStep})
-	shown := &model.Frame{
+	h := history.NewHistory(1 << 30)
+	h.Append(history.Record{Step: &model.Call{}, Stop: true, Before: f.beforeStep})
+	shown := &frame.Frame{
 		Mode:       f.mode,
-		Run:        model.Paused,
+		Run:        frame.Paused,
 		View:       f.cluster.Freeze(),
 		Controller: activeController,
 		History:    h.Snapshot(),

@@ -7,6 +7,8 @@ import (
 
 	"kstate/internal/statetree"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/dump"
 )
@@ -21,8 +23,8 @@ type Inspector struct {
 	zone *time.Location
 
 	// The data on display.
-	frame      *model.Frame
-	inspection *model.Inspection // the latest one that includes the tree; see hasInspection
+	frame      *frame.Frame
+	inspection *frame.Inspection // the latest one that includes the tree; see hasInspection
 	tree       *statetree.Tree
 
 	// Caches, which are filled on demand. The first two are emptied whenever the tree is rebuilt.
@@ -60,14 +62,14 @@ func (in *Inspector) hasInspection() bool { return in.inspection != nil }
 
 // Request returns a command that requests the inspector's data. The caller must send the command so
 // that later frames include the data.
-func (in *Inspector) Request(stepSize model.Grain) model.Inspect {
-	cmd := model.Inspect{Tree: true, Grain: stepSize, Find: in.query}
+func (in *Inspector) Request(stepSize model.Grain) command.Inspect {
+	cmd := command.Inspect{Tree: true, Grain: stepSize, Find: in.query}
 
 	// The tree doesn't include a lab broker's log directories, so those are requested by subject.
 	// The subject is also the fallback until a tree arrives, because a program that embeds the
 	// dashboard through ui.Run may only know how to inspect subjects.
 	subject := in.cursor.Subject()
-	isLabBroker := subject.Kind == model.BrokerSubject && in.frame.Mode == model.LabMode
+	isLabBroker := subject.Kind == model.BrokerSubject && in.frame.Mode == frame.LabMode
 	if isLabBroker || !in.hasInspection() {
 		cmd.Subject = subject
 	}
@@ -76,7 +78,7 @@ func (in *Inspector) Request(stepSize model.Grain) model.Inspect {
 
 // SetFrame updates the inspector with the latest frame. If the frame's inspection isn't ready yet,
 // the previous one stays on screen to avoid flicker.
-func (in *Inspector) SetFrame(f *model.Frame) {
+func (in *Inspector) SetFrame(f *frame.Frame) {
 	isNewFrame := f != in.frame
 	in.frame = f
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"kstate/internal/statetree"
-	"kstate/model"
+	"kstate/internal/util/text"
 	"kstate/ui/internal/canvas"
 )
 
@@ -100,5 +100,5 @@ func (in *Inspector) treeStatus() string {
 	if total > listed {
 		return fmt.Sprintf("first %d of %d matching %s", listed, total, in.query)
 	}
-	return model.Plural(total, "row") + " matching " + in.query
+	return text.Plural(total, "row") + " matching " + in.query
 }

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/statetree"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/sample"
 )
@@ -170,7 +171,7 @@ func TestPathsOfSimilarTopicsStayDistinct(t *testing.T) {
 	view := cluster.Freeze()
 
 	const width = 45
-	for _, pathOf := range []func(string) string{model.TopicPath, model.TopicConfigPath} {
+	for _, pathOf := range []func(string) string{znode.TopicPath, znode.TopicConfigPath} {
 		topicOf := map[string]string{}
 		for _, topic := range topics {
 			short := shortenRowName(view, statetree.Controller, pathOf(topic), width)

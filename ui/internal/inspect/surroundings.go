@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/statetree"
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
@@ -17,7 +18,7 @@ import (
 
 // brokerValues describes a broker's process and the controller's request queue for it. It returns
 // nil if the subject isn't a broker.
-func brokerValues(f *model.Frame, subject model.Subject) []statetree.Value {
+func brokerValues(f *frame.Frame, subject model.Subject) []statetree.Value {
 	if subject.Kind != model.BrokerSubject {
 		return nil
 	}
@@ -55,7 +56,7 @@ func brokerValues(f *model.Frame, subject model.Subject) []statetree.Value {
 
 // logDirLines formats the log directories of a simulated broker. Under each directory, it lists the
 // partitions stored there, followed by the logs that are being deleted.
-func logDirLines(dirs []model.LogDir, w int) []line {
+func logDirLines(dirs []frame.LogDir, w int) []line {
 	if dirs == nil {
 		return nil
 	}

@@ -10,16 +10,19 @@ import (
 
 	"kstate/internal/statetree"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/dump"
 )
 
 // mayLackZnodes reports whether ZooKeeper may have znodes that the tree doesn't show. kstate sees
 // them all only in the lab, its built-in simulated cluster.
-func mayLackZnodes(f *model.Frame) bool { return f.Mode != model.LabMode }
+func mayLackZnodes(f *frame.Frame) bool { return f.Mode != frame.LabMode }
 
 // coverageText explains which znodes the tree shows and what it leaves out.
-func coverageText(f *model.Frame) string {
+func coverageText(f *frame.Frame) string {
 	const secrets = "Secrets are masked, and delegation tokens are only counted."
 	switch {
 	case f.Mode.Replays():
@@ -53,7 +56,7 @@ func (in *Inspector) subjectZnodeLines(znodes []model.Znode, w int) []line {
 	var lines []line
 	for _, raw := range znodes {
 		shown := statetree.Znode{Znode: raw}
-		shown.Data = model.MaskedData(dump.KafkaPath(raw.Path), raw.Data)
+		shown.Data = command.MaskedData(dump.KafkaPath(raw.Path), raw.Data)
 		shown.Masked = !bytes.Equal(shown.Data, raw.Data)
 
 		lines = append(lines, sectionHeading(raw.Path, w))
@@ -74,14 +77,14 @@ func (in *Inspector) contentLines(z statetree.Znode, w int) []line {
 	case z.Change == statetree.Removed:
 		addText(warn, "This znode has been deleted.")
 		lines = append(lines, in.dataCache.lines(&z, w)...)
-	case z.Missing && in.frame.Mode == model.ReplayMode:
+	case z.Missing && in.frame.Mode == frame.ReplayMode:
 		addText(faint, "This znode is not in the journal at this point.")
 	case z.Missing:
 		addText(faint, "This znode does not exist.")
 	case z.Err != "":
 		addText(bad, "This znode cannot be read: "+z.Err)
-	case model.IsUnwritten(z.Path, z.Stat.Version):
-		addText(warn, "This znode is "+model.UnwrittenText+".")
+	case znode.IsUnwritten(z.Path, z.Stat.Version):
+		addText(warn, "This znode is "+znode.UnwrittenText+".")
 	case statetree.IsImplied(&z.Znode):
 		addText(faint, "Its data and stat are unknown, and it may have more children.")
 	default:
@@ -151,18 +154,18 @@ func (in *Inspector) statLines(z *statetree.Znode, w int) []line {
 func watchText(path string) string {
 	var sentences []string
 
-	kind := model.ParsePath(path).Kind
+	kind := znode.ParsePath(path).Kind
 	watch := kind.Watch()
 	switch {
 	case watch.Child:
 		sentences = append(sentences, "Adding or deleting a child triggers "+watch.Events+".")
-	case kind == model.PartitionStateZnode:
+	case kind == znode.PartitionStateZnode:
 		sentences = append(sentences, "During a reassignment, a change triggers "+watch.Events+".")
 	case watch.Events != "":
 		sentences = append(sentences, "Its watch triggers "+watch.Events+".")
 	}
 
-	parentWatch := model.ParsePath(model.ParentPath(path)).Kind.Watch()
+	parentWatch := znode.ParsePath(znode.ParentPath(path)).Kind.Watch()
 	if parentWatch.Child {
 		sentences = append(sentences, "Creating or deleting it triggers "+parentWatch.Events+".")
 	}

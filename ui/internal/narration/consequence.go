@@ -3,7 +3,9 @@ package narration
 import (
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -126,12 +128,12 @@ func (s *ShownStep) writesText(onlyPhase *story.Phase) string {
 func (s *ShownStep) offlineWritesText() string {
 	var changedLeaders, shrunkISRs int
 	for _, write := range s.Writes {
-		before, known, _ := model.DecodePartitionState(write.Op.Path, write.Before.Data)
+		before, known, _ := znode.DecodePartitionState(write.Op.Path, write.Before.Data)
 		if !known {
 			return "Writes to ZooKeeper"
 		}
 
-		after, _, _ := model.DecodePartitionState(write.Op.Path, write.Op.Data)
+		after, _, _ := znode.DecodePartitionState(write.Op.Path, write.Op.Data)
 		if after.Leader != before.Leader {
 			changedLeaders++
 		}
@@ -149,7 +151,7 @@ func (s *ShownStep) offlineWritesText() string {
 		return "Bumps the leader epoch in ZooKeeper"
 	case len(s.Moved.Brokers) == 1:
 		broker := words.BrokersText(s.Moved.Brokers)
-		return "Drops " + broker + " from " + model.Plural(shrunkISRs, "ISR") + " in ZooKeeper"
+		return "Drops " + broker + " from " + text.Plural(shrunkISRs, "ISR") + " in ZooKeeper"
 	}
 	return "Updates the ISR in ZooKeeper"
 }

@@ -5,13 +5,14 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check the sentence that says what the next step will write and send. Each pauses a
 // made-up controller between the steps taken and the steps ahead; see steps_test.go.
 
 func TestConsequence(t *testing.T) {
-	deleteZnode := zkCall(model.OpDelete, model.TopicPath("orders"))
+	deleteZnode := zkCall(model.OpDelete, znode.TopicPath("orders"))
 	dequeueTopic := &model.Mark{Topic: "orders", Set: model.ToBeDeleted}
 	tests := []struct {
 		name         string
@@ -115,7 +116,7 @@ func TestConsequenceDescribesChangeOfPartitionState(t *testing.T) {
 		},
 	}
 	encode := func(state model.LeaderAndIsr) []byte {
-		return model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: state})
+		return znode.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: state})
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -4,7 +4,10 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
@@ -50,11 +53,11 @@ func StrategySuffix(e *story.Election) string {
 func PartitionsText(e *story.Election, count int) string {
 	switch {
 	case e.Partial:
-		return "at least " + model.Plural(count, "partition")
+		return "at least " + text.Plural(count, "partition")
 	case count == 1:
 		return e.Selected.TopicPartition.String()
 	}
-	return model.Plural(count, "partition")
+	return text.Plural(count, "partition")
 }
 
 // electionSentence says what a whole election does, without a full stop. An example is "Elected leaders for
@@ -117,7 +120,7 @@ func newLeadersText(e *story.Election, count int) string {
 
 // unwrittenElectionSentence describes an election that chose leaders, but couldn't write any of them to ZooKeeper.
 func unwrittenElectionSentence(e *story.Election) string {
-	leaders := model.Plural(e.Elected(), "leader")
+	leaders := text.Plural(e.Elected(), "leader")
 	if e.Count() == 1 {
 		leaders = "the leader of " + PartitionsText(e, 1)
 	}
@@ -161,10 +164,10 @@ func noLeaderConsequence(e *story.Election) string {
 
 // uncleanElectionWarning says which records the unclean election e can lose. The last argument is a clause such as
 // "notifies broker 1", or "". It is appended unless there is an estimate of the loss to show instead.
-func uncleanElectionWarning(f *model.Frame, e *story.Election, notifies string) string {
+func uncleanElectionWarning(f *frame.Frame, e *story.Election, notifies string) string {
 	warning := "Records can be lost"
 	if e.Count() > 1 {
-		warning += " in " + model.Plural(e.Tally[model.ChangesUncleanly], "partition")
+		warning += " in " + text.Plural(e.Tally[model.ChangesUncleanly], "partition")
 	} else if estimate := estimatedLoss(f, e.Selected); estimate != "" {
 		return words.Capitalized(estimate)
 	}
@@ -177,7 +180,7 @@ func uncleanElectionWarning(f *model.Frame, e *story.Election, notifies string) 
 
 // estimatedLoss returns kstate's earlier estimate of the records that choice loses, or "" if there is none. It
 // prefers the plan that the operator confirmed to the preview of the election.
-func estimatedLoss(f *model.Frame, choice story.Choice) string {
+func estimatedLoss(f *frame.Frame, choice story.Choice) string {
 	if loss := lossInPlan(f, choice); loss != "" {
 		return loss
 	}
@@ -185,14 +188,14 @@ func estimatedLoss(f *model.Frame, choice story.Choice) string {
 }
 
 // lossInPlan returns the loss that the running plan expects from choice, or "" if no such plan elects that leader.
-func lossInPlan(f *model.Frame, choice story.Choice) string {
+func lossInPlan(f *frame.Frame, choice story.Choice) string {
 	progress := facts.OutcomeOf(f, f.Plan)
 	if progress == nil || progress.Done || f.Plan.Leaders == nil {
 		return ""
 	}
 
 	changes := f.Plan.Leaders.Changes
-	i, found := slices.BinarySearchFunc(changes, choice.TopicPartition, model.LeaderChange.Compare)
+	i, found := slices.BinarySearchFunc(changes, choice.TopicPartition, command.LeaderChange.Compare)
 	if !found || changes[i].Leader != choice.Verdict.Leader {
 		return ""
 	}

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/history"
 	"kstate/ui/internal/words"
 )
 
@@ -15,7 +17,7 @@ import (
 // as a znode change that kstate has observed or a note about something that the operator did.
 
 // EpisodeTitle returns an episode's title for the log, which describes its cause.
-func EpisodeTitle(e *model.Episode) string {
+func EpisodeTitle(e *history.Episode) string {
 	title := "changes"
 	switch {
 	case e.Event != nil:
@@ -49,31 +51,31 @@ func EpisodeTitle(e *model.Episode) string {
 }
 
 // titleNamesGoneBrokers reports whether the description of e's cause already names the brokers that went down.
-func titleNamesGoneBrokers(e *model.Episode) bool {
+func titleNamesGoneBrokers(e *history.Episode) bool {
 	if e.Event != nil {
 		_, isBrokerChange := e.Event.(*model.BrokerChange)
 		return isBrokerChange
 	}
-	_, isReplayedTransaction := e.Input.(*model.Written)
+	_, isReplayedTransaction := e.Input.(*history.Written)
 	return isReplayedTransaction
 }
 
 // isLeaderChange reports whether e is a change of leaders, such as a drain, whether finished or not. Such an episode
 // has a note that sums it up.
-func isLeaderChange(e *model.Episode) bool { return e.Leaders() != 0 }
+func isLeaderChange(e *history.Episode) bool { return e.Leaders() != 0 }
 
 // groupsZnodeChanges reports whether e has several observed znode changes, and no note that sums them up.
-func groupsZnodeChanges(e *model.Episode) bool { return e.Seen > 1 && !isLeaderChange(e) }
+func groupsZnodeChanges(e *history.Episode) bool { return e.Seen > 1 && !isLeaderChange(e) }
 
 // inputTitle describes the note or the znode changes that started e.
-func inputTitle(e *model.Episode) string {
+func inputTitle(e *history.Episode) string {
 	// Routine notes report a producer's records, and consecutive ones are merged into one episode.
 	if note, ok := e.Input.(*model.Remarked); ok && note.Routine && e.Folded > 0 {
 		return "a producer sent records " + itoa(e.Folded+1) + " times"
 	}
 
 	title := e.Input.String()
-	if transaction, ok := e.Input.(*model.Written); ok {
+	if transaction, ok := e.Input.(*history.Written); ok {
 		title = strings.ReplaceAll(transaction.What, " -> ", " → ")
 		if transaction.Who != "" && !strings.Contains(transaction.What, transaction.Who+" ") {
 			title += " (by " + transaction.Who + ")"
@@ -81,7 +83,7 @@ func inputTitle(e *model.Episode) string {
 	}
 
 	if groupsZnodeChanges(e) {
-		title += ", and " + model.Plural(e.Seen-1, "more change")
+		title += ", and " + text.Plural(e.Seen-1, "more change")
 	}
 	return title
 }
@@ -97,15 +99,15 @@ func isControllerChange(event model.Event) bool {
 }
 
 // wasElected reports whether the controller election in e was won. Only a winner connects to the brokers.
-func wasElected(e *model.Episode) bool {
-	return slices.ContainsFunc(e.Effects, func(effect model.Effect) bool {
+func wasElected(e *history.Episode) bool {
+	return slices.ContainsFunc(e.Effects, func(effect history.Effect) bool {
 		_, isConnection := effect.Step.(*model.Link)
 		return isConnection
 	})
 }
 
 // controllerChangeTitle says whether the controller was elected or resigned in e, or both.
-func controllerChangeTitle(e *model.Episode) string {
+func controllerChangeTitle(e *history.Episode) string {
 	elected := wasElected(e)
 	switch {
 	case elected && e.Resigned:
@@ -120,7 +122,7 @@ func controllerChangeTitle(e *model.Episode) string {
 
 // EventTitle describes e.Event, which must not be nil. Many events carry no details, so the title takes those from
 // the episode's effects, if it has any.
-func EventTitle(e *model.Episode) string {
+func EventTitle(e *history.Episode) string {
 	switch event := e.Event.(type) {
 	// The controller's life cycle.
 	case *model.Startup, *model.Reelect, *model.RegisterBrokerAndReelect, *model.ControllerChange:
@@ -175,7 +177,7 @@ func EventTitle(e *model.Episode) string {
 			return isrChangeTitle(e)
 		}
 		request := event.Request
-		return "broker " + itoa(request.BrokerID) + " asked to change " + model.Plural(len(request.Partitions), "ISR")
+		return "broker " + itoa(request.BrokerID) + " asked to change " + text.Plural(len(request.Partitions), "ISR")
 	case *model.PartitionReassignmentIsrChange:
 		return "the ISR of " + event.TopicPartition.String() + " changed during its reassignment"
 	case *model.OperatorElection:
@@ -202,7 +204,7 @@ func EventTitle(e *model.Episode) string {
 
 // titleByControllerState describes e.Event by the state that Kafka's controller reports while handling it. This
 // also works for an event with a request in an observer's journal, which stores only the event's name and that state.
-func titleByControllerState(e *model.Episode) string {
+func titleByControllerState(e *history.Episode) string {
 	switch e.Event.State() {
 	case model.StateIsrChange:
 		return isrChangeTitle(e)
@@ -219,7 +221,7 @@ func titleByControllerState(e *model.Episode) string {
 }
 
 // brokerChangeTitle names the brokers that came up or went down in e, and any that have a new address.
-func brokerChangeTitle(e *model.Episode) string {
+func brokerChangeTitle(e *history.Episode) string {
 	// The controller opens its link to a broker that came up, and closes it to one that went down.
 	var changes []string
 	for _, effect := range e.Effects {
@@ -238,13 +240,13 @@ func brokerChangeTitle(e *model.Episode) string {
 	for _, broker := range e.Relocated {
 		endpoint := broker.Endpoints[0]
 		address := net.JoinHostPort(endpoint.Host, itoa(endpoint.Port))
-		title += "; broker " + itoa(broker.ID) + " has a new address, " + model.Printable(address)
+		title += "; broker " + itoa(broker.ID) + " has a new address, " + text.Printable(address)
 	}
 	return title
 }
 
 // topicChangeTitle names the topic that e has created, if any.
-func topicChangeTitle(e *model.Episode) string {
+func topicChangeTitle(e *history.Episode) string {
 	for _, effect := range e.Effects {
 		if move, ok := effect.Step.(*model.MovePartition); ok && move.To == model.NewPartition {
 			if effect.SeveralTopics {
@@ -258,11 +260,11 @@ func topicChangeTitle(e *model.Episode) string {
 
 // deletionRequestTitle names the topics that e has queued for deletion. There may be none, because the event also
 // fires when a request is removed.
-func deletionRequestTitle(e *model.Episode) string {
+func deletionRequestTitle(e *history.Episode) string {
 	for _, effect := range e.Effects {
 		if mark, ok := effect.Step.(*model.Mark); ok && queuesDeletion(mark) {
 			if effect.Count > 1 {
-				return "deletion of " + model.Plural(effect.Count, "topic") + " requested"
+				return "deletion of " + text.Plural(effect.Count, "topic") + " requested"
 			}
 			return "deletion of " + mark.Topic + " requested"
 		}
@@ -284,7 +286,7 @@ func deletionResponseTitle(response *model.TopicDeletionStopReplicaResponseRecei
 	}
 
 	if failed > 0 {
-		return "broker " + itoa(response.Broker) + " failed to delete " + model.Plural(failed, "replica")
+		return "broker " + itoa(response.Broker) + " failed to delete " + text.Plural(failed, "replica")
 	}
-	return "broker " + itoa(response.Broker) + " deleted " + model.Plural(len(response.Partitions), "replica")
+	return "broker " + itoa(response.Broker) + " deleted " + text.Plural(len(response.Partitions), "replica")
 }

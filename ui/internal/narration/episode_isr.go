@@ -4,13 +4,16 @@ import (
 	"cmp"
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // This file makes the log's title for an episode that changed ISRs, such as "broker 3 rejoined 26 ISRs".
 
 // isrChangeTitle names the brokers that joined or left ISRs in e.
-func isrChangeTitle(e *model.Episode) string {
+func isrChangeTitle(e *history.Episode) string {
 	if completesReassignment(e) {
 		return cmp.Or(isrChangesText(isrChangesWithoutRemovedReplicas(e)), "new replicas caught up")
 	}
@@ -26,7 +29,7 @@ func isrChangeTitle(e *model.Episode) string {
 
 // isrChangesWithoutRemovedReplicas returns e's ISR changes, except those in which a reassignment's old replicas
 // leave. OutcomesOf counts all of those replicas, whereas an observer sees only some of their writes individually.
-func isrChangesWithoutRemovedReplicas(e *model.Episode) []model.ISRChange {
+func isrChangesWithoutRemovedReplicas(e *history.Episode) []model.ISRChange {
 	removed := replicasMovedTo(e, model.ReplicaDeletionStarted)
 	return slices.DeleteFunc(slices.Clone(e.ISRChanges), func(change model.ISRChange) bool {
 		return change.Left && slices.Contains(removed.Brokers, change.Broker)
@@ -35,7 +38,7 @@ func isrChangesWithoutRemovedReplicas(e *model.Episode) []model.ISRChange {
 
 // completesReassignment reports whether the ISR change in e completes a reassignment, which is the only case in
 // which an ISR change causes replica transitions.
-func completesReassignment(e *model.Episode) bool {
+func completesReassignment(e *history.Episode) bool {
 	transitions, _ := sumEffects(e, func(*model.MoveReplica) bool { return true })
 	return transitions.Count > 0
 }
@@ -45,7 +48,7 @@ func changesOnlyISRZnodes(input model.Input) bool {
 	switch input := input.(type) {
 	case *model.ZnodeSeen:
 		return isISRZnode(input.Path)
-	case *model.Written:
+	case *history.Written:
 		return !slices.ContainsFunc(input.Paths, func(path string) bool { return !isISRZnode(path) })
 	}
 	return false
@@ -53,8 +56,8 @@ func changesOnlyISRZnodes(input model.Input) bool {
 
 // isISRZnode reports whether path is a partition's state znode or an ISR change notification.
 func isISRZnode(path string) bool {
-	kind := model.ParsePath(path).Kind
-	return kind == model.PartitionStateZnode || kind == model.IsrChangeZnode
+	kind := znode.ParsePath(path).Kind
+	return kind == znode.PartitionStateZnode || kind == znode.IsrChangeZnode
 }
 
 // isrChangesText lists the first few changes, as in "broker 3 joined 26 ISRs, broker 2 left 1 ISR". It returns ""
@@ -70,7 +73,7 @@ func isrChangesText(changes []model.ISRChange) string {
 		} else if change.Adding {
 			verb = " joined "
 		}
-		clauses = append(clauses, "broker "+itoa(change.Broker)+verb+model.Plural(change.Count, "ISR"))
+		clauses = append(clauses, "broker "+itoa(change.Broker)+verb+text.Plural(change.Count, "ISR"))
 	}
-	return model.FirstOf(clauses, maxListed, ", ")
+	return text.FirstOf(clauses, maxListed, ", ")
 }

@@ -3,7 +3,9 @@ package narration
 import (
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/history"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/words"
 )
@@ -13,7 +15,7 @@ import (
 //
 // The phrases cover partitions first, then topics, then replicas. They omit the intermediate steps, which are in the
 // episode's records.
-func OutcomesOf(e *model.Episode) []span {
+func OutcomesOf(e *history.Episode) []span {
 	// The title of a change of leaders already sums it up.
 	if isLeaderChange(e) {
 		return nil
@@ -30,12 +32,12 @@ func OutcomesOf(e *model.Episode) []span {
 
 // outcomes accumulates the phrases that OutcomesOf returns for one episode.
 type outcomes struct {
-	episode *model.Episode
+	episode *history.Episode
 	phrases []span
 }
 
 // add appends a phrase that describes effect, unless the effect's count is zero.
-func (o *outcomes) add(effect model.Effect, textStyle style, text string) {
+func (o *outcomes) add(effect history.Effect, textStyle style, text string) {
 	if effect.Count <= 0 {
 		return
 	}
@@ -45,11 +47,11 @@ func (o *outcomes) add(effect model.Effect, textStyle style, text string) {
 	o.phrases = append(o.phrases, span{textStyle, words.MarkInferred(text, needsMark)})
 }
 
-// sumEffects adds up the matching effects of e. Each model.Effect counts a group of similar steps, and keeps the
+// sumEffects adds up the matching effects of e. Each history.Effect counts a group of similar steps, and keeps the
 // first of them. It matches if that step has type S and satisfies the predicate.
 //
 // The second result is the step of the first matching effect, or nil if there is none.
-func sumEffects[S model.Step](e *model.Episode, matches func(S) bool) (sum model.Effect, first S) {
+func sumEffects[S model.Step](e *history.Episode, matches func(S) bool) (sum history.Effect, first S) {
 	for _, effect := range e.Effects {
 		step, ok := effect.Step.(S)
 		if !ok || !matches(step) {
@@ -70,7 +72,7 @@ func sumEffects[S model.Step](e *model.Episode, matches func(S) bool) (sum model
 }
 
 // partitionsOnlineFrom adds up e's transitions from the given state to OnlinePartition.
-func partitionsOnlineFrom(e *model.Episode, from model.PartitionState) model.Effect {
+func partitionsOnlineFrom(e *history.Episode, from model.PartitionState) history.Effect {
 	sum, _ := sumEffects(e, func(s *model.MovePartition) bool {
 		return s.From == from && s.To == model.OnlinePartition
 	})
@@ -78,19 +80,19 @@ func partitionsOnlineFrom(e *model.Episode, from model.PartitionState) model.Eff
 }
 
 // replicasMovedTo adds up e's replica transitions from any state to the given one.
-func replicasMovedTo(e *model.Episode, to model.ReplicaState) model.Effect {
+func replicasMovedTo(e *history.Episode, to model.ReplicaState) history.Effect {
 	sum, _ := sumEffects(e, func(s *model.MoveReplica) bool { return s.To == to })
 	return sum
 }
 
 // replicasMovedBetween adds up e's replica transitions from one given state to another.
-func replicasMovedBetween(e *model.Episode, from, to model.ReplicaState) model.Effect {
+func replicasMovedBetween(e *history.Episode, from, to model.ReplicaState) history.Effect {
 	sum, _ := sumEffects(e, func(s *model.MoveReplica) bool { return s.From == from && s.To == to })
 	return sum
 }
 
 // uncleanElections adds up the decisions in e that chose a leader from outside the ISR.
-func uncleanElections(e *model.Episode) model.Effect {
+func uncleanElections(e *history.Episode) history.Effect {
 	sum, _ := sumEffects(e, func(s *model.Elect) bool { return s.Verdict.Unclean })
 	return sum
 }
@@ -99,7 +101,7 @@ func uncleanElections(e *model.Episode) model.Effect {
 func (o *outcomes) addLeaders() {
 	e := o.episode
 	created := partitionsOnlineFrom(e, model.NewPartition)
-	o.add(created, plain, model.Plural(created.Count, "new partition")+" online")
+	o.add(created, plain, text.Plural(created.Count, "new partition")+" online")
 
 	o.addElectedLeaders()
 
@@ -107,7 +109,7 @@ func (o *outcomes) addLeaders() {
 	offline, _ := sumEffects(e, func(s *model.MovePartition) bool { return s.To == model.OfflinePartition })
 	offline.Count = e.Offline
 	if offline.Count > 0 {
-		o.add(offline, bad, model.Plural(offline.Count, "partition")+" offline")
+		o.add(offline, bad, text.Plural(offline.Count, "partition")+" offline")
 	} else {
 		o.addFailedElections()
 	}
@@ -123,7 +125,7 @@ func (o *outcomes) addElectedLeaders() {
 
 	if newLeaders > 0 {
 		unclean := uncleanElections(e)
-		o.add(unclean, bad, model.Plural(unclean.Count, "UNCLEAN election"))
+		o.add(unclean, bad, text.Plural(unclean.Count, "UNCLEAN election"))
 	}
 
 	elected, first := sumEffects(e, func(s *model.Elect) bool { return s.Verdict.Leader != model.NoLeader })
@@ -143,8 +145,8 @@ func (o *outcomes) addElectedLeaders() {
 		verb = " elected"
 	}
 
-	o.add(moved, plain, model.Plural(moved.Count, "leader")+verb)
-	o.add(backOnline, plain, model.Plural(backOnline.Count, "partition")+" back online")
+	o.add(moved, plain, text.Plural(moved.Count, "leader")+verb)
+	o.add(backOnline, plain, text.Plural(backOnline.Count, "partition")+" back online")
 }
 
 // addFailedElections describes the elections that found no eligible leader. Unless it was offline, a partition then
@@ -158,11 +160,11 @@ func (o *outcomes) addFailedElections() {
 	var outcome string
 	switch first.Verdict.Strategy {
 	case model.OfflineStrategy, model.OfflineUncleanStrategy:
-		outcome = model.Plural(failed.Count, "election") + " found no leader"
+		outcome = text.Plural(failed.Count, "election") + " found no leader"
 	case model.PreferredStrategy:
-		outcome = model.Plural(failed.Count, "leader") + " unchanged: the preferred replica is down or out of sync"
+		outcome = text.Plural(failed.Count, "leader") + " unchanged: the preferred replica is down or out of sync"
 	default:
-		outcome = model.Plural(failed.Count, "leader") + " unchanged: no other replica can take over"
+		outcome = text.Plural(failed.Count, "leader") + " unchanged: no other replica can take over"
 	}
 	o.add(failed, warn, outcome)
 }
@@ -182,7 +184,7 @@ func (o *outcomes) addTopicDeletions() {
 
 		topics := mark.Topic
 		if effect.Count > 1 {
-			topics = model.Plural(effect.Count, "topic")
+			topics = text.Plural(effect.Count, "topic")
 		}
 		isInTitle := titleNamesTopic && effect.Count == 1 && mark.Topic == firstQueued.Topic
 		finished := mark.Set == model.ToBeDeleted && !mark.On
@@ -219,7 +221,7 @@ func (o *outcomes) addFailures() {
 // failedTransitionsText describes count failed transitions, given the first. Kafka refuses an illegal transition
 // without trying it. A legal one has failed for some other reason, such as a rejected write, which the text names.
 func failedTransitionsText(first graph.Transition, count int) string {
-	members := model.Plural(count, first.To.Noun())
+	members := text.Plural(count, first.To.Noun())
 	if first.Illegal {
 		return members + " can't transition " + graph.EdgeText(first.Edge)
 	}
@@ -227,7 +229,7 @@ func failedTransitionsText(first graph.Transition, count int) string {
 	outcome := "could not move " + members + " to " + first.To.Short()
 	isReelection := first.From == first.To && first.To.Partition == model.OnlinePartition
 	if isReelection {
-		outcome = model.Plural(count, "election") + " failed"
+		outcome = text.Plural(count, "election") + " failed"
 	}
 
 	if first.Reason == "" {
@@ -239,7 +241,7 @@ func failedTransitionsText(first graph.Transition, count int) string {
 // logLinesText describes count log lines of the same level, given the first.
 func logLinesText(first *model.Log, count int) string {
 	if count > 1 {
-		return model.Plural(count, first.Level.String()+" line") + ", first: " + first.Text
+		return text.Plural(count, first.Level.String()+" line") + ", first: " + first.Text
 	}
 	return first.Level.String() + " " + first.Text
 }
@@ -264,7 +266,7 @@ func (o *outcomes) addReplicas() {
 }
 
 // addReplicaDeletions describes the progress of the replica deletions that the episode has started.
-func (o *outcomes) addReplicaDeletions(started model.Effect) {
+func (o *outcomes) addReplicaDeletions(started history.Effect) {
 	// A reassignment counts its old replicas as deleted without waiting for the brokers' responses. Only a topic
 	// deletion waits for them, and it can be recognized by its changes to the controller's sets of topics.
 	deleted := replicasMovedTo(o.episode, model.ReplicaDeletionSuccessful)
@@ -275,15 +277,15 @@ func (o *outcomes) addReplicaDeletions(started model.Effect) {
 	case !brokersResponded:
 		o.addReplicaPhrase(started, " to be deleted")
 	case deleted.Count >= started.Count:
-		o.add(deleted, plain, model.Plural(deleted.Count, "replica")+" deleted")
+		o.add(deleted, plain, text.Plural(deleted.Count, "replica")+" deleted")
 	default:
-		o.add(deleted, plain, itoa(deleted.Count)+" of "+model.Plural(started.Count, "replica")+" deleted")
+		o.add(deleted, plain, itoa(deleted.Count)+" of "+text.Plural(started.Count, "replica")+" deleted")
 	}
 }
 
 // addReplicaPhrase adds a phrase such as "3 replicas on broker 2 went offline", which ends in suffix.
-func (o *outcomes) addReplicaPhrase(transitions model.Effect, suffix string) {
-	replicas := model.Plural(transitions.Count, "replica")
+func (o *outcomes) addReplicaPhrase(transitions history.Effect, suffix string) {
+	replicas := text.Plural(transitions.Count, "replica")
 	if _, titleNamesBrokers := o.episode.Event.(*model.BrokerChange); !titleNamesBrokers {
 		replicas += " on " + words.BrokersText(transitions.Brokers)
 	}
@@ -304,5 +306,5 @@ func (o *outcomes) addISRJoins() {
 	}
 
 	joins := slices.DeleteFunc(slices.Clone(o.episode.ISRChanges), func(c model.ISRChange) bool { return c.Left })
-	o.add(model.Effect{Count: len(joins)}, plain, isrChangesText(joins))
+	o.add(history.Effect{Count: len(joins)}, plain, isrChangesText(joins))
 }

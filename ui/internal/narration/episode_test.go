@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // An episode is the history's summary of one controller event. These tests check its title, which
@@ -12,22 +14,22 @@ import (
 // partitionOffline and cleanElection act on clicks-0, and are defined in steps_test.go.
 
 // newEpisode returns the episode that the history makes of an event and its steps.
-func newEpisode(event model.Event, taken steps) *model.Episode {
-	return appendEpisode(model.NewHistory(0), event, taken)
+func newEpisode(event model.Event, taken steps) *history.Episode {
+	return appendEpisode(history.NewHistory(0), event, taken)
 }
 
 // appendEpisode records an event and its steps, and returns the history's first episode.
-func appendEpisode(h *model.History, event model.Event, taken steps) *model.Episode {
+func appendEpisode(h *history.History, event model.Event, taken steps) *history.Episode {
 	queued := model.QueuedEvent{Seq: 1, Event: event}
-	h.Append(model.Record{EventSeq: 1, Step: &model.Begin{Event: queued}})
+	h.Append(history.Record{EventSeq: 1, Step: &model.Begin{Event: queued}})
 	for _, step := range taken {
-		h.Append(model.Record{EventSeq: 1, Step: step})
+		h.Append(history.Record{EventSeq: 1, Step: step})
 	}
-	h.Append(model.Record{EventSeq: 1, Step: &model.End{Event: queued}})
+	h.Append(history.Record{EventSeq: 1, Step: &model.End{Event: queued}})
 	return h.Snapshot().Episodes.At(0)
 }
 
-func outcomesText(episode *model.Episode) string {
+func outcomesText(episode *history.Episode) string {
 	var texts []string
 	for _, outcome := range OutcomesOf(episode) {
 		texts = append(texts, outcome.Text)
@@ -39,9 +41,9 @@ func outcomesText(episode *model.Episode) string {
 // deleted. The title must not report that as well.
 func TestEpisodeTitleOmitsISRChangesOfDeletedReplicas(t *testing.T) {
 	deleteReplica := &model.MoveReplica{To: model.ReplicaDeletionStarted}
-	episode := &model.Episode{
+	episode := &history.Episode{
 		Event:   &model.AlterPartitionReceived{},
-		Effects: []model.Effect{{Step: deleteReplica, Count: 26, Brokers: []int32{1}}},
+		Effects: []history.Effect{{Step: deleteReplica, Count: 26, Brokers: []int32{1}}},
 		ISRChanges: []model.ISRChange{
 			{Broker: 3, Adding: true, Count: 26},
 			{Broker: 1, Left: true, Count: 15},
@@ -54,9 +56,9 @@ func TestEpisodeTitleOmitsISRChangesOfDeletedReplicas(t *testing.T) {
 
 func TestEpisodeTitleNamesNewAddressOfBroker(t *testing.T) {
 	broker := model.Broker{ID: 1, Endpoints: []model.Endpoint{{Host: "spare", Port: 9092}}}
-	episode := &model.Episode{
+	episode := &history.Episode{
 		Event:     &model.BrokerChange{},
-		Effects:   []model.Effect{{Step: &model.Link{Broker: broker, Up: true}, Count: 1, Brokers: []int32{1}}},
+		Effects:   []history.Effect{{Step: &model.Link{Broker: broker, Up: true}, Count: 1, Brokers: []int32{1}}},
 		Relocated: []model.Broker{broker},
 	}
 
@@ -65,9 +67,9 @@ func TestEpisodeTitleNamesNewAddressOfBroker(t *testing.T) {
 
 func TestEpisodeTitleOfFailoverNamesLostBroker(t *testing.T) {
 	// The controller's znode and broker 2's registration disappear together.
-	h := model.NewHistory(0)
-	for _, path := range []string{model.ControllerPath, model.BrokerIDPath(2)} {
-		record := model.Record{Input: &model.ZnodeSeen{Path: path}}
+	h := history.NewHistory(0)
+	for _, path := range []string{znode.ControllerPath, znode.BrokerIDPath(2)} {
+		record := history.Record{Input: &model.ZnodeSeen{Path: path}}
 		record.Keep(model.Znode{Path: path}, model.Znode{Path: path, Missing: true})
 		h.Append(record)
 	}
@@ -138,7 +140,7 @@ func TestEpisodeTitlesAndOutcomes(t *testing.T) {
 	)
 	tests := []struct {
 		name                    string
-		episode                 *model.Episode
+		episode                 *history.Episode
 		wantTitle, wantOutcomes string
 	}{
 		{
@@ -176,32 +178,32 @@ func TestEpisodeTitlesAndOutcomes(t *testing.T) {
 func TestEpisodeTitleMentionsUnusualCircumstances(t *testing.T) {
 	tests := []struct {
 		name    string
-		episode *model.Episode
+		episode *history.Episode
 		want    string
 	}{
 		{
 			name:    "inferred event",
-			episode: &model.Episode{Event: &model.TopicChange{}, Assumed: true},
+			episode: &history.Episode{Event: &model.TopicChange{}, Assumed: true},
 			want:    "~ the topic list changed",
 		},
 		{
 			name:    "dropped event",
-			episode: &model.Episode{Event: &model.TopicChange{}, Dropped: true},
+			episode: &history.Episode{Event: &model.TopicChange{}, Dropped: true},
 			want:    "the topic list changed (dropped)",
 		},
 		{
 			name:    "resignation during another event",
-			episode: &model.Episode{Event: &model.TopicChange{}, Resigned: true},
+			episode: &history.Episode{Event: &model.TopicChange{}, Resigned: true},
 			want:    "the topic list changed, then the controller resigned",
 		},
 		{
 			name:    "resignation in a re-election",
-			episode: &model.Episode{Event: &model.Reelect{}, Resigned: true},
+			episode: &history.Episode{Event: &model.Reelect{}, Resigned: true},
 			want:    "controller resigned",
 		},
 		{
 			name:    "writes from outside the controller",
-			episode: &model.Episode{Input: &model.Written{What: "leader 1 -> 2", Who: "broker 3"}, Seen: 3},
+			episode: &history.Episode{Input: &history.Written{What: "leader 1 -> 2", Who: "broker 3"}, Seen: 3},
 			want:    "leader 1 → 2 (by broker 3), and 2 more changes",
 		},
 	}

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -106,7 +108,7 @@ func endedBeforeRequest(phase *story.Phase, job *story.Job) bool {
 
 // isInLaterEvent reports whether the controller is in the middle of an event that began after phase. It returns
 // false if the phase is no longer in the history.
-func isInLaterEvent(f *model.Frame, phase *story.Phase) bool {
+func isInLaterEvent(f *frame.Frame, phase *story.Phase) bool {
 	if !phase.Exists() || phase.Last < f.History.First {
 		return false
 	}
@@ -192,7 +194,7 @@ func (n *Narrator) lastSentenceWithoutPhase() span {
 }
 
 // lastEventSentence names the last event and says how far it has got. It returns an empty span if there is none.
-func lastEventSentence(f *model.Frame) span {
+func lastEventSentence(f *frame.Frame) span {
 	event, running := lastEvent(f)
 	if event.Event == nil {
 		return span{}
@@ -211,7 +213,7 @@ func lastEventSentence(f *model.Frame) span {
 
 // lastEvent returns the event that the controller is handling in frame f, or else the one that has just ended. It
 // returns the zero value if there is neither.
-func lastEvent(f *model.Frame) (event model.QueuedEvent, running bool) {
+func lastEvent(f *frame.Frame) (event model.QueuedEvent, running bool) {
 	_, isAboutToBegin := f.PendingStep.(*model.Begin)
 	if f.Event != nil && !isAboutToBegin {
 		return *f.Event, true
@@ -229,17 +231,17 @@ func lastEvent(f *model.Frame) (event model.QueuedEvent, running bool) {
 }
 
 // lastEpisode returns the history's summary of event, which is the result of lastEvent. See EpisodeAt.
-func lastEpisode(f *model.Frame, event model.QueuedEvent) *model.Episode {
+func lastEpisode(f *frame.Frame, event model.QueuedEvent) *history.Episode {
 	return EpisodeAt(f, f.NextRecord()-1, event.Event)
 }
 
 // lastRecord returns the last record before frame f that counts as a step, or an empty record if there is none.
 // Inputs count only if kstate is observing another controller.
-func lastRecord(f *model.Frame) *model.Record {
+func lastRecord(f *frame.Frame) *history.Record {
 	for i := f.NextRecord() - 1; i >= f.History.First; i-- {
 		if record := f.History.Record(i); record.Step != nil || f.Mode.Observes() {
 			return record
 		}
 	}
-	return &model.Record{}
+	return &history.Record{}
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/story"
@@ -11,7 +13,7 @@ import (
 
 // This file warns the operator before a step that loses data. The best evidence is the forecast, a simulation of
 // everything that the step key will execute. But the forecast may be late or fail, and a warning must not wait for
-// it. So these functions also examine the pending step (model.Frame.PendingStep), which is the controller's very next action.
+// it. So these functions also examine the pending step (frame.Frame.PendingStep), which is the controller's very next action.
 // A forecast can add a warning, but can't take one away.
 
 // NoWayBackBadge is the badge for a step after which records are gone.
@@ -96,7 +98,7 @@ func (n *Narrator) pendingStepDeletesLogs() bool {
 
 // sendsLogDeletion reports whether the pending step sends a StopReplica request that deletes a log of a topic in
 // the deletion queue. Other topics don't count, because a reassignment deletes its old replicas in the same way.
-func sendsLogDeletion(f *model.Frame) bool {
+func sendsLogDeletion(f *frame.Frame) bool {
 	send, ok := f.PendingStep.(*model.Send)
 	if !ok {
 		return false
@@ -113,14 +115,14 @@ func sendsLogDeletion(f *model.Frame) bool {
 }
 
 // startsLogDeletion reports whether the pending step starts deleting a replica of a topic in the deletion queue.
-func startsLogDeletion(f *model.Frame) bool {
+func startsLogDeletion(f *frame.Frame) bool {
 	move, ok := f.PendingStep.(*model.MoveReplica)
 	return ok && move.To == model.ReplicaDeletionStarted && f.Cluster().IsQueued(move.Topic)
 }
 
 // hasUnsentLogDeletions reports whether the controller may still be holding a batch of requests that delete the
 // logs of a topic in the deletion queue.
-func hasUnsentLogDeletions(f *model.Frame) bool {
+func hasUnsentLogDeletions(f *frame.Frame) bool {
 	lastMove := f.LastReplicaEdge
 	if lastMove == nil || lastMove.To != model.ReplicaDeletionStarted {
 		return false
@@ -146,7 +148,7 @@ func fitsDeletionBatch(step model.Step) bool {
 
 // eventDeletesTopic reports whether finishing the current event, or the one that is about to begin, carries out a
 // newly requested topic deletion.
-func eventDeletesTopic(f *model.Frame) bool {
+func eventDeletesTopic(f *frame.Frame) bool {
 	event := f.Event
 	if begin, ok := f.PendingStep.(*model.Begin); ok {
 		event = &begin.Event
@@ -159,18 +161,18 @@ func eventDeletesTopic(f *model.Frame) bool {
 	}
 
 	// When kstate controls a real cluster, a step of any size stops before it erases anything.
-	if f.Mode == model.ControlMode {
+	if f.Mode == frame.ControlMode {
 		return false
 	}
 
 	// The event also fires at the end of a deletion, so check that a request is left.
-	return f.Znodes != nil && f.Znodes.HasChildren(model.DeleteTopicsPath)
+	return f.Znodes != nil && f.Znodes.HasChildren(znode.DeleteTopicsPath)
 }
 
 // erasesOffsets reports whether the pending step is part of the phase that tells the brokers to drop a topic from
 // their metadata. The group coordinators then erase the topic's committed offsets.
 // Kafka: KafkaApis.handleUpdateMetadataRequest, GroupCoordinator.onPartitionsDeleted.
-func erasesOffsets(f *model.Frame) bool {
+func erasesOffsets(f *frame.Frame) bool {
 	// On real brokers, the frame itself says what the phase erases.
 	if f.Erases {
 		return !f.ErasesLogs

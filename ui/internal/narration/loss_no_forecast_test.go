@@ -4,6 +4,9 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // The warning before a step that loses records must not wait for the forecast of that step. In these tests,
@@ -225,7 +228,7 @@ func TestElectionWarningWithoutForecast(t *testing.T) {
 
 // fakeZnodes is a tree of znodes in which at most one path has children.
 type fakeZnodes struct {
-	model.Znodes
+	history.Znodes
 	parent string
 }
 
@@ -252,7 +255,7 @@ func TestLossWarningForWholeDeletionEvent(t *testing.T) {
 		{"another event", func(n *Narrator) { n.Frame.PendingStep = beginBrokerChange }, noWarning},
 		{"a smaller step", func(n *Narrator) { n.StepSize = onePhase }, noWarning},
 		{"no request is left", func(n *Narrator) { n.Frame.Znodes = fakeZnodes{} }, noWarning},
-		{"control mode stops before it erases", func(n *Narrator) { n.Frame.Mode = model.ControlMode }, noWarning},
+		{"control mode stops before it erases", func(n *Narrator) { n.Frame.Mode = frame.ControlMode }, noWarning},
 		{
 			name: "deletion is disabled",
 			change: func(n *Narrator) {
@@ -264,7 +267,7 @@ func TestLossWarningForWholeDeletionEvent(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			narrator := newPausedNarrator(wholeEvent, nil, steps{beginEvent(&model.TopicDeletion{})})
-			narrator.Frame.Znodes = fakeZnodes{parent: model.DeleteTopicsPath}
+			narrator.Frame.Znodes = fakeZnodes{parent: znode.DeleteTopicsPath}
 			tt.change(narrator)
 
 			checkText(t, narrator.LossWarning(), tt.want)

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // A topic's deletion erases data in two phases. First the brokers drop the topic from their
@@ -16,25 +17,25 @@ func TestLossOnRealBrokers(t *testing.T) {
 		name               string
 		stepSize           model.Grain
 		erases, erasesLogs bool
-		outdated           *model.Outdated
+		outdated           *frame.Outdated
 
 		wantWarning         string
 		wantTransactionRisk bool
 	}{
 		{name: "nothing", stepSize: model.PhaseGrain},
 		{name: "offsets", stepSize: model.PhaseGrain, erases: true, wantTransactionRisk: true},
-		{name: "offsets, but the step is dropped", stepSize: model.PhaseGrain, erases: true, outdated: &model.Outdated{}},
+		{name: "offsets, but the step is dropped", stepSize: model.PhaseGrain, erases: true, outdated: &frame.Outdated{}},
 		{name: "logs", stepSize: model.PhaseGrain, erases: true, erasesLogs: true, wantWarning: deletionWarning},
 		{
 			name:     "logs, but the step is dropped",
-			stepSize: model.PhaseGrain, erases: true, erasesLogs: true, outdated: &model.Outdated{},
+			stepSize: model.PhaseGrain, erases: true, erasesLogs: true, outdated: &frame.Outdated{},
 		},
 		{name: "logs, but the step sends nothing", stepSize: model.IOGrain, erases: true, erasesLogs: true},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			narrator := newPausedNarrator(tt.stepSize, nil, steps{logLine})
-			narrator.Frame.Mode = model.ControlMode
+			narrator.Frame.Mode = frame.ControlMode
 			narrator.Frame.Erases = tt.erases
 			narrator.Frame.ErasesLogs = tt.erasesLogs
 			narrator.Frame.Outdated = tt.outdated
@@ -62,23 +63,23 @@ func TestErasesOffsets(t *testing.T) {
 		cluster.PutPartitionState(tp, state)
 	}
 
-	deleting := func(topic, alreadyLost string) *model.HeldRequest {
-		return &model.HeldRequest{Lost: alreadyLost, Withdrawal: model.Withdrawal{Deletions: []string{topic}}}
+	deleting := func(topic, alreadyLost string) *frame.HeldRequest {
+		return &frame.HeldRequest{Lost: alreadyLost, Withdrawal: model.Withdrawal{Deletions: []string{topic}}}
 	}
 	tests := []struct {
 		name  string
-		frame model.Frame
+		frame frame.Frame
 		want  bool
 	}{
-		{"real brokers erase offsets", model.Frame{Erases: true}, true},
-		{"real brokers erase logs", model.Frame{Erases: true, ErasesLogs: true}, false},
-		{"partition is removed", model.Frame{PendingStep: removePartition}, true},
-		{"partition goes offline", model.Frame{PendingStep: partitionOffline}, false},
-		{"brokers have yet to be notified", model.Frame{PendingStep: sendMetadata, Request: deleting("orders", "")}, true},
-		{"brokers have been notified", model.Frame{PendingStep: sendMetadata, Request: deleting("orders", "the offsets")}, false},
-		{"no partition is removed yet", model.Frame{PendingStep: sendMetadata, Request: deleting("clicks", "")}, false},
-		{"topic is gone", model.Frame{PendingStep: sendMetadata, Request: deleting("gone", "")}, false},
-		{"request is not a deletion", model.Frame{PendingStep: sendMetadata, Request: &model.HeldRequest{}}, false},
+		{"real brokers erase offsets", frame.Frame{Erases: true}, true},
+		{"real brokers erase logs", frame.Frame{Erases: true, ErasesLogs: true}, false},
+		{"partition is removed", frame.Frame{PendingStep: removePartition}, true},
+		{"partition goes offline", frame.Frame{PendingStep: partitionOffline}, false},
+		{"brokers have yet to be notified", frame.Frame{PendingStep: sendMetadata, Request: deleting("orders", "")}, true},
+		{"brokers have been notified", frame.Frame{PendingStep: sendMetadata, Request: deleting("orders", "the offsets")}, false},
+		{"no partition is removed yet", frame.Frame{PendingStep: sendMetadata, Request: deleting("clicks", "")}, false},
+		{"topic is gone", frame.Frame{PendingStep: sendMetadata, Request: deleting("gone", "")}, false},
+		{"request is not a deletion", frame.Frame{PendingStep: sendMetadata, Request: &frame.HeldRequest{}}, false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // These tests check the warning before a step that loses records, by deleting a topic's logs or by
@@ -135,7 +137,7 @@ func TestLossWarningFitsNarrowScreen(t *testing.T) {
 // A running controller has no next step to describe, but a request that deletes logs still gets a warning.
 func TestLossWarningWhileRunning(t *testing.T) {
 	narrator := newPausedNarrator(oneAction, nil, steps{sendDelete("orders")})
-	narrator.Pace.Update(&model.Frame{Run: model.Running}) // the operator no longer holds it paused
+	narrator.Pace.Update(&frame.Frame{Run: frame.Running}) // the operator no longer holds it paused
 
 	checkText(t, narrator.LossWarning(), deletionWarning)
 }
@@ -153,9 +155,9 @@ func TestLossEstimateAppliesOnlyToPlannedLeader(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			narrator := newPausedNarrator(onePhase, steps{uncleanElection}, steps{writeState})
-			change := model.LeaderChange{TopicPartition: clicks0, Leader: tt.plannedLeader, Loss: "about 40 records are lost"}
-			narrator.Frame.Plan = &model.Plan{Leaders: &model.LeaderPlan{Changes: []model.LeaderChange{change}}}
-			narrator.Frame.Outcome = &model.PlanProgress{} // a plan has progress once it is confirmed
+			change := command.LeaderChange{TopicPartition: clicks0, Leader: tt.plannedLeader, Loss: "about 40 records are lost"}
+			narrator.Frame.Plan = &command.Plan{Leaders: &command.LeaderPlan{Changes: []command.LeaderChange{change}}}
+			narrator.Frame.Outcome = &command.PlanProgress{} // a plan has progress once it is confirmed
 
 			checkText(t, narrator.LossWarning(), tt.want)
 		})

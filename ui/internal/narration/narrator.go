@@ -2,6 +2,8 @@ package narration
 
 import (
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/dump"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
@@ -10,7 +12,7 @@ import (
 // A Narrator describes what the debugger's last step did and what its next one will do. It is valid for a single
 // frame. The methods for those two steps are in last_step.go and next_step.go.
 type Narrator struct {
-	Frame    *model.Frame
+	Frame    *frame.Frame
 	Index    *story.Index // the history, grouped into phases for the cluster and for the followed topic
 	Pace     *Pace        // knows whether the display is paused
 	StepSize model.Grain  // how far one press of the step key (→) goes
@@ -58,7 +60,7 @@ func (n *Narrator) AwaitedText() string {
 }
 
 // recordSentence describes the single record r, regardless of the phase that it belongs to.
-func (n *Narrator) recordSentence(r *model.Record, tense Tense) span {
+func (n *Narrator) recordSentence(r *history.Record, tense Tense) span {
 	// A transition or a change to the deletion queue is worded like a phase that consists of nothing else.
 	if phase := n.Index.Cluster.Single(r); phase.Count > 0 {
 		return styledPhaseSentence(&phase, tense)
@@ -79,12 +81,12 @@ func EndsEvent(s model.Step) bool {
 
 // EpisodeAt returns the episode, which is the history's summary of an event, for the event that contains the given
 // record number. If the history has no such episode, EpisodeAt returns one with only its Event field set.
-func EpisodeAt(f *model.Frame, record int, event model.Event) *model.Episode {
+func EpisodeAt(f *frame.Frame, record int, event model.Event) *history.Episode {
 	// Only the last episode that starts at or before the record can be the right one.
 	episodes := f.History.Episodes
 	i := episodes.Search(record+1) - 1
 	if i >= 0 && episodes.At(i).Event == event {
 		return episodes.At(i)
 	}
-	return &model.Episode{Event: event}
+	return &history.Episode{Event: event}
 }

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // These tests check how the narration depends on the step size, the width and the mode. From small
@@ -88,8 +90,8 @@ func TestNextSentenceFitsWheneverItsShortestFormDoes(t *testing.T) {
 // On a real cluster, an outdated step is discarded, so its writes and requests must not be shown.
 func TestOutdatedStepIsAnnouncedAsDropped(t *testing.T) {
 	narrator := newPausedNarrator(model.PhaseGrain, nil, steps{writeState, sendMetadata})
-	narrator.Frame.Mode = model.ControlMode
-	narrator.Frame.Outdated = &model.Outdated{}
+	narrator.Frame.Mode = frame.ControlMode
+	narrator.Frame.Outdated = &frame.Outdated{}
 
 	checkText(t, narrator.NextSentence(Imperative, 100).Text, "Drop the outdated step and start a new controller epoch")
 
@@ -104,13 +106,13 @@ func TestOutdatedStepIsAnnouncedAsDropped(t *testing.T) {
 
 func TestDisplayedStepIsLastStepForObserver(t *testing.T) {
 	taken := steps{writeState}
-	ahead := steps{zkCall(model.OpDelete, model.TopicPath("orders")), logLine}
+	ahead := steps{zkCall(model.OpDelete, znode.TopicPath("orders")), logLine}
 	tests := []struct {
-		mode model.Mode
+		mode frame.Mode
 		want string
 	}{
-		{model.LabMode, "deletes 1 znode"},
-		{model.ObserveMode, "wrote 1 znode"},
+		{frame.LabMode, "deletes 1 znode"},
+		{frame.ObserveMode, "wrote 1 znode"},
 	}
 	for _, tt := range tests {
 		narrator := newPausedNarrator(model.PhaseGrain, taken, ahead)

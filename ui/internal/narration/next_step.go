@@ -1,7 +1,11 @@
 package narration
 
 import (
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
 )
@@ -11,11 +15,11 @@ import (
 
 // NextRecord returns the record that comes next after frame f. If f shows the present, the record
 // contains only the pending step, which may be nil.
-func NextRecord(f *model.Frame) *model.Record {
+func NextRecord(f *frame.Frame) *history.Record {
 	if f.Past != nil {
 		return f.History.Record(f.Past.Record)
 	}
-	return &model.Record{Step: f.PendingStep}
+	return &history.Record{Step: f.PendingStep}
 }
 
 // NextPhase returns the phase that the step key (→) would execute at the current step size. It
@@ -41,7 +45,7 @@ func (n *Narrator) NextPhaseOf(followed *story.PhaseLog) story.Phase {
 
 // upcomingPhase returns the first phase of story s after the frame. If the step size is smaller than a phase, it
 // returns only the part for the next record.
-func (n *Narrator) upcomingPhase(phases *story.PhaseLog, next *model.Record) story.Phase {
+func (n *Narrator) upcomingPhase(phases *story.PhaseLog, next *history.Record) story.Phase {
 	_, phase := phases.Around(n.Frame)
 
 	// An election writes all of its leaders in one call, which even the smallest step can't divide.
@@ -150,7 +154,7 @@ func (n *Narrator) furtherPhasesText(step *ShownStep, first *story.Phase) string
 		if _, beginsEvent := n.Frame.PendingStep.(*model.Begin); beginsEvent {
 			return "" // "Handle event" already covers all of the event's phases
 		}
-		return ", then " + model.Plural(further, "more phase")
+		return ", then " + text.Plural(further, "more phase")
 	}
 
 	if step.Elects && first.Election == nil {
@@ -210,11 +214,11 @@ func partitionStateDetail(step model.Step) string {
 		return ""
 	}
 	op := &call.Ops[0]
-	if op.Kind != model.OpSet || model.ParsePath(op.Path).Kind != model.PartitionStateZnode {
+	if op.Kind != model.OpSet || znode.ParsePath(op.Path).Kind != znode.PartitionStateZnode {
 		return ""
 	}
 
-	state, present, err := model.DecodePartitionState(op.Path, op.Data)
+	state, present, err := znode.DecodePartitionState(op.Path, op.Data)
 	if err != nil || !present {
 		return ""
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
@@ -138,7 +139,7 @@ func membersText(p *story.Phase) string {
 		if p.Count == 1 {
 			return p.Topic
 		}
-		return model.Plural(p.Count, "topic")
+		return text.Plural(p.Count, "topic")
 	}
 
 	if p.Count == 1 {
@@ -155,7 +156,7 @@ func membersText(p *story.Phase) string {
 	}
 
 	// Name the topic only if it isn't the one that the operator is following.
-	count := model.Plural(p.Count, p.FirstMember.To.Noun())
+	count := text.Plural(p.Count, p.FirstMember.To.Noun())
 	switch {
 	case !p.OfOtherTopic:
 		return count
@@ -257,7 +258,7 @@ func PhaseBrief(p *story.Phase, tense Tense, topic string, width int) string {
 	}
 
 	target := p.FirstMember.To
-	members := words.MarkInferred(model.Plural(p.Count, target.Noun()), p.Inferred)
+	members := words.MarkInferred(text.Plural(p.Count, target.Noun()), p.Inferred)
 	brief := members + " → " + target.Short()
 
 	if p.Brokers != nil {

@@ -3,7 +3,9 @@ package narration
 import (
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -19,9 +21,9 @@ func effectSentence(p *story.Phase, tense Tense) string {
 	// Reordering the replicas of many partitions takes many writes, which form one phase.
 	switch {
 	case p.Reorders > 0 && p.IsRemainder:
-		return "Finish reordering replicas for " + model.Plural(p.Reorders, "partition")
+		return "Finish reordering replicas for " + text.Plural(p.Reorders, "partition")
 	case p.Reorders > 1 && !failed:
-		return tense.Choose("Reordered", "Reorder") + " replicas for " + model.Plural(p.Reorders, "partition")
+		return tense.Choose("Reordered", "Reorder") + " replicas for " + text.Plural(p.Reorders, "partition")
 	}
 
 	switch first := p.Effect.(type) {
@@ -59,24 +61,24 @@ func failedWriteSentence(call *model.Call, p *story.Phase) string {
 // exist. That isn't a real failure, because every new controller makes this attempt as its last write.
 func foundNoElectionRequest(p *story.Phase) bool {
 	call, ok := p.Effect.(*model.Call)
-	return ok && call.Ops[0].Path == model.PreferredReplicaElectionPath && p.Failure == model.CodeNoNode
+	return ok && call.Ops[0].Path == znode.PreferredReplicaElectionPath && p.Failure == model.CodeNoNode
 }
 
 // writePurposes describes the controller's writes to the znodes that it writes for just one purpose.
-var writePurposes = map[model.ZnodeKind]wording{
-	model.ControllerEpochZnode: {"Created the controller epoch znode", "Create the controller epoch znode"},
-	model.FeatureZnode:         {"Published the cluster's features", "Publish the cluster's features"},
-	model.ProducerIDBlockZnode: {"Reserved a block of producer ids", "Reserve a block of producer ids"},
-	model.IsrChangeZnode:       {"Cleared the ISR change notifications", "Clear the ISR change notifications"},
-	model.ReassignPartitionsZnode: {
+var writePurposes = map[znode.ZnodeKind]wording{
+	znode.ControllerEpochZnode: {"Created the controller epoch znode", "Create the controller epoch znode"},
+	znode.FeatureZnode:         {"Published the cluster's features", "Publish the cluster's features"},
+	znode.ProducerIDBlockZnode: {"Reserved a block of producer ids", "Reserve a block of producer ids"},
+	znode.IsrChangeZnode:       {"Cleared the ISR change notifications", "Clear the ISR change notifications"},
+	znode.ReassignPartitionsZnode: {
 		"Updated the list of requested moves",
 		"Update the list of requested moves",
 	},
-	model.PreferredReplicaElectionZnode: {
+	znode.PreferredReplicaElectionZnode: {
 		"Cleared the preferred election request",
 		"Clear any preferred election request",
 	},
-	model.LogDirEventZnode: {
+	znode.LogDirEventZnode: {
 		"Cleared the log directory failure notifications",
 		"Clear the log directory failure notifications",
 	},
@@ -84,10 +86,10 @@ var writePurposes = map[model.ZnodeKind]wording{
 
 // writeSentence says what a ZooKeeper write changes. If that is unknown, it names the znode instead.
 func writeSentence(call *model.Call, tense Tense) string {
-	kind := model.ParsePath(mainOp(call).Path).Kind
+	kind := znode.ParsePath(mainOp(call).Path).Kind
 
 	// A controller election or a takeover writes /controller and the epoch in one transaction.
-	if kind == model.ControllerZnode && call.Atomic {
+	if kind == znode.ControllerZnode && call.Atomic {
 		return tense.Choose("Became", "Become") + " the controller with a new epoch"
 	}
 	if purpose, ok := writePurposes[kind]; ok {
@@ -150,7 +152,7 @@ func isrWriteSentence(intent *model.Intent, partitionCount int, tense Tense) str
 	case change.Count:
 		isrs = "the ISRs of " + intent.First.String() + " and " + itoa(partitionCount-1) + " more"
 	default:
-		isrs = model.Plural(change.Count, "ISR")
+		isrs = text.Plural(change.Count, "ISR")
 	}
 
 	var text string
@@ -171,13 +173,13 @@ func requestsSentence(first *model.Send, p *story.Phase, tense Tense) string {
 	// p.Requests counts the requests of each kind. The largest count is taken as the number of recipients.
 	recipients := "broker " + itoa(first.Broker)
 	if count := slices.Max(p.Requests[:]); count > 1 {
-		recipients = model.Plural(count, "broker")
+		recipients = text.Plural(count, "broker")
 	}
 	opening := tense.Choose("Told ", "Tell ") + recipients
 
 	switch request := first.Request.(type) {
 	case *model.StopReplicaRequest:
-		return opening + " to stop " + model.Plural(len(request.Entries), "replica")
+		return opening + " to stop " + text.Plural(len(request.Entries), "replica")
 	case *model.UpdateMetadataRequest:
 		return metadataSentence(opening, request, p.FollowsISRReport)
 	case *model.LeaderAndIsrRequest:
@@ -210,5 +212,5 @@ func metadataSentence(opening string, request *model.UpdateMetadataRequest, foll
 	if followsISRReport {
 		return opening + " about the ISRs of " + first.TopicPartition.String() + " and " + itoa(count-1) + " more"
 	}
-	return opening + " about leaders and replicas for " + model.Plural(count, "partition")
+	return opening + " about leaders and replicas for " + text.Plural(count, "partition")
 }

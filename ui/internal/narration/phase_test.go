@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check the two sentences about a phase: the "Next" one, shown before it runs, and the
@@ -163,7 +164,7 @@ func TestSentencesOfWritesAndRequests(t *testing.T) {
 		},
 		{
 			name:     "write without an intent",
-			step:     zkCall(model.OpSet, model.TopicPath("clicks")),
+			step:     zkCall(model.OpSet, znode.TopicPath("clicks")),
 			wantNext: "Write the assignment for clicks",
 			wantLast: "Wrote the assignment for clicks",
 		},

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/history"
 	"kstate/ui/internal/graph"
 )
 
@@ -57,7 +58,7 @@ func reasonAt(stack *model.CallStack, a action) string {
 }
 
 // actionOf returns what the step of r does. A write or request counts as part of the transitions that it serves.
-func actionOf(r *model.Record) action {
+func actionOf(r *history.Record) action {
 	if transition, ok := graph.TransitionOf(r.Step); ok {
 		return action{targetState: transition.To}
 	}

@@ -12,6 +12,7 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/lab/script"
 	"kstate/model"
+	"kstate/model/history"
 	"kstate/ui/internal/story"
 )
 
@@ -32,7 +33,7 @@ type reasonChecker struct {
 func (*reasonChecker) Begin(script.Line)  {}
 func (*reasonChecker) End(script.Outcome) {}
 
-func (c *reasonChecker) Record(record model.Record) {
+func (c *reasonChecker) Record(record history.Record) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 

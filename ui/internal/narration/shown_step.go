@@ -2,6 +2,8 @@ package narration
 
 import (
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/story"
 )
 
@@ -39,7 +41,7 @@ type StepSource struct {
 	followedTopic string // the topic that the StepTransitions counts separately; set only for the next step
 
 	firstRecord int             // set for fromHistory
-	forecast    *model.Forecast // set for fromForecast
+	forecast    *frame.Forecast // set for fromForecast
 	pendingStep model.Step      // set for fromPendingStep
 }
 
@@ -55,7 +57,7 @@ const (
 )
 
 // readHistory adds the history's records from s.firstUnread up to, but not including, end.
-func (s *ShownStep) readHistory(records model.HistoryView, end int) {
+func (s *ShownStep) readHistory(records history.HistoryView, end int) {
 	// The history discards its oldest records when it is full.
 	if s.firstUnread < end && s.firstUnread < records.First {
 		s.firstUnread = records.First
@@ -77,7 +79,7 @@ func (s *ShownStep) readHistory(records model.HistoryView, end int) {
 }
 
 // awaitsResult reports whether call is a ZooKeeper call by kstate's own controller that has no result yet.
-func awaitsResult(call *model.Record) bool {
+func awaitsResult(call *history.Record) bool {
 	// Records that kstate has inferred by observing another controller have no digest.
 	byOwnController := call.Digest != 0
 	return byOwnController && call.Result == nil
@@ -85,7 +87,7 @@ func awaitsResult(call *model.Record) bool {
 
 // addRecord adds r to the summary. A long forecast keeps only one record for a run of similar transitions, and
 // omitted is the number of others that r stands for.
-func (s *ShownStep) addRecord(r *model.Record, omitted int) {
+func (s *ShownStep) addRecord(r *history.Record, omitted int) {
 	s.StepIO.Add(r)
 	s.StepIO.Total += omitted
 	if s.isNextStep() {

@@ -4,7 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -43,9 +45,9 @@ func (s *ShownStep) WriteCountText() string {
 	}
 
 	if rejected > 0 {
-		return itoa(total-rejected) + " of " + model.Plural(total, noun)
+		return itoa(total-rejected) + " of " + text.Plural(total, noun)
 	}
-	return model.Plural(total, noun)
+	return text.Plural(total, noun)
 }
 
 // DeletedZnodesText returns a sentence that lists the znodes that the step deletes, or "" if there are
@@ -114,7 +116,7 @@ func RequestName(s *story.Sends) span {
 
 // SendsNote returns the note to show with the list of the step's requests, which says why the list is incomplete
 // or that it is empty. It returns "" if no note is needed.
-func (s *ShownStep) SendsNote(f *model.Frame) string {
+func (s *ShownStep) SendsNote(f *frame.Frame) string {
 	switch {
 	case s.WhyIncomplete != "":
 		return "The rest is unknown: " + s.WhyIncomplete
@@ -125,7 +127,7 @@ func (s *ShownStep) SendsNote(f *model.Frame) string {
 	case s.Sends != nil:
 		return ""
 	case s.ISRReports > 0:
-		return "only for " + model.Plural(s.ISRReports, "ISR report")
+		return "only for " + text.Plural(s.ISRReports, "ISR report")
 	}
 	return "nothing"
 }

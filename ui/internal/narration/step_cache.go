@@ -2,6 +2,7 @@ package narration
 
 import (
 	"kstate/model"
+	"kstate/model/history"
 	"kstate/ui/internal/story"
 )
 
@@ -93,9 +94,9 @@ func (n *Narrator) lastStepRange(phase *story.Phase) (first, end int) {
 }
 
 // stopsBefore reports whether the debugger pauses before r at the current step size.
-func (n *Narrator) stopsBefore(r *model.Record) bool {
+func (n *Narrator) stopsBefore(r *history.Record) bool {
 	// StopsAt uses its second argument only for TransitionRunGrain, which isn't one of the dashboard's step sizes.
-	return model.StopsAt(n.StepSize, r, model.TransitionRun{})
+	return history.StopsAt(n.StepSize, r, history.TransitionRun{})
 }
 
 // NextStep returns a summary of everything that the step key (→) will do. The summary comes from the
@@ -155,7 +156,7 @@ func (n *Narrator) startNextStep(source StepSource) {
 	switch source.kind {
 	case fromPendingStep:
 		next.WhyIncomplete = "still calculating"
-		next.addRecord(&model.Record{Step: f.PendingStep, CallStack: f.CallStack, Before: &model.Moment{Znodes: f.Znodes}}, 0)
+		next.addRecord(&history.Record{Step: f.PendingStep, CallStack: f.CallStack, Before: &history.Moment{Znodes: f.Znodes}}, 0)
 	case fromForecast:
 		next.WhyIncomplete = f.Forecast.Unknown
 		for i := range f.Forecast.Records {

@@ -3,7 +3,10 @@ package narration
 import (
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 	"kstate/ui/internal/words"
 )
 
@@ -54,7 +57,7 @@ func stepSentence(step model.Step, tense Tense) string {
 
 // bareEventTitle returns the title of event without any of the details that come from its effects.
 func bareEventTitle(event model.Event) string {
-	return EventTitle(&model.Episode{Event: event})
+	return EventTitle(&history.Episode{Event: event})
 }
 
 // shutdownResponseText summarizes the controller's response to a ControlledShutdown request.
@@ -63,7 +66,7 @@ func shutdownResponseText(response *model.ControlledShutdownResponse) string {
 	case response.Error != model.ErrNone:
 		return response.Error.String()
 	case len(response.Remaining) > 0:
-		return "the broker still leads " + model.Plural(len(response.Remaining), "partition")
+		return "the broker still leads " + text.Plural(len(response.Remaining), "partition")
 	}
 	return "approved"
 }
@@ -80,19 +83,19 @@ func callSentence(call *model.Call, tense Tense) string {
 
 	// The most frequent writes are described in Kafka's terms rather than by their paths.
 	if op.Kind == model.OpSet {
-		ref := model.ParsePath(op.Path)
+		ref := znode.ParsePath(op.Path)
 		switch {
-		case ref.Kind == model.PartitionStateZnode && count > 1:
-			return verb + " the state of " + model.Plural(count, "partition")
-		case ref.Kind == model.PartitionStateZnode:
+		case ref.Kind == znode.PartitionStateZnode && count > 1:
+			return verb + " the state of " + text.Plural(count, "partition")
+		case ref.Kind == znode.PartitionStateZnode:
 			return verb + " the state of " + ref.TopicPartition().String()
-		case ref.Kind == model.TopicZnode && count == 1:
+		case ref.Kind == znode.TopicZnode && count == 1:
 			return verb + " the assignment for " + ref.Topic
 		}
 	}
 
 	if count > 1 {
-		return verb + " " + op.Path + " and " + model.Plural(count-1, "more znode")
+		return verb + " " + op.Path + " and " + text.Plural(count-1, "more znode")
 	}
 	return verb + " " + op.Path
 }

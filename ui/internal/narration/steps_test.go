@@ -4,6 +4,9 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 	"kstate/ui/internal/story"
 )
 
@@ -38,7 +41,7 @@ var (
 	partitionOnline  = movePartition(clicks0, model.OfflinePartition, model.OnlinePartition)
 	cleanElection    = elect(clicks0, 1)
 	uncleanElection  = electUncleanly(clicks0)
-	writeState       = zkCall(model.OpSet, model.TopicPartitionStatePath(clicks0))
+	writeState       = zkCall(model.OpSet, znode.TopicPartitionStatePath(clicks0))
 )
 
 // Steps that involve no partition.
@@ -99,25 +102,25 @@ func newPausedNarrator(stepSize model.Grain, taken, ahead steps) *Narrator {
 	cluster := model.NewCluster()
 	cluster.QueueTopicDeletion("orders")
 
-	h := model.NewHistory(0)
-	h.Append(model.Record{EventSeq: 1, Step: logLine}) // no real history begins with an effect
+	h := history.NewHistory(0)
+	h.Append(history.Record{EventSeq: 1, Step: logLine}) // no real history begins with an effect
 	for _, step := range taken {
-		h.Append(model.Record{EventSeq: 1, Step: step})
+		h.Append(history.Record{EventSeq: 1, Step: step})
 	}
 
-	f := &model.Frame{
-		Mode:        model.LabMode,
-		Run:         model.Paused,
+	f := &frame.Frame{
+		Mode:        frame.LabMode,
+		Run:         frame.Paused,
 		View:        cluster.Freeze(),
 		History:     h.Snapshot(),
 		PendingStep: ahead[0],
 	}
 	f.LastReplicaEdge = f.History.LastReplicaEdge(f.NextRecord())
 	if len(ahead) > 1 {
-		f.Forecast = &model.Forecast{}
+		f.Forecast = &frame.Forecast{}
 		beginsPhase := f.History.PhaseTracker()
 		for _, step := range ahead {
-			record := model.Record{EventSeq: 1, Step: step}
+			record := history.Record{EventSeq: 1, Step: step}
 			record.BeginsPhase = beginsPhase(&record)
 			f.Forecast.Records = append(f.Forecast.Records, record)
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/history"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
@@ -82,7 +83,7 @@ func (n *Narrator) explainStep(step *ShownStep, phase *story.Phase) []string {
 
 // mainRecord returns the record that a step's sentence is about, given its first phase. It returns nil if the step
 // only begins an event, reads znodes or does bookkeeping outside the state machines.
-func mainRecord(step *ShownStep, phase *story.Phase) *model.Record {
+func mainRecord(step *ShownStep, phase *story.Phase) *history.Record {
 	// Prefer the first record of a phase. If other records precede it, the sentence must be about a phase too.
 	i := slices.IndexFunc(step.Records, story.InPhase)
 	if i == 0 || (i > 0 && phase.Exists()) {
@@ -97,7 +98,7 @@ func mainRecord(step *ShownStep, phase *story.Phase) *model.Record {
 
 // reasonFor returns the reason for the step of r, which belongs to the given event. It returns "" if the record
 // doesn't show where in Kafka's code the step was taken.
-func reasonFor(r *model.Record, event model.Event) string {
+func reasonFor(r *history.Record, event model.Event) string {
 	// An election that finds no leader is explained like any other election, but other failures share one reason.
 	transition, ok := graph.TransitionOf(r.Step)
 	if ok && transition.Refused && transition.NoLeader == "" {

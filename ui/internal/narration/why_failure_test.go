@@ -5,11 +5,13 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 func TestExplanationOfFailedWrite(t *testing.T) {
 	tp := model.TP("orders", 0)
-	statePath := model.TopicPartitionStatePath(tp)
+	statePath := znode.TopicPartitionStatePath(tp)
 	tests := []struct {
 		name string
 		op   model.OpKind
@@ -17,10 +19,10 @@ func TestExplanationOfFailedWrite(t *testing.T) {
 		code model.Code
 		want string // "" if the step hasn't failed
 	}{
-		{"the partitions' parent exists", model.OpCreate, model.TopicPartitionsPath("orders"), model.CodeNodeExists, ""},
-		{"the state's parent exists", model.OpCreate, model.TopicPartitionPath(tp), model.CodeNodeExists, ""},
+		{"the partitions' parent exists", model.OpCreate, znode.TopicPartitionsPath("orders"), model.CodeNodeExists, ""},
+		{"the state's parent exists", model.OpCreate, znode.TopicPartitionPath(tp), model.CodeNodeExists, ""},
 		{"the state exists", model.OpCreate, statePath, model.CodeNodeExists, "The znode was already there"},
-		{"a parent is forbidden", model.OpCreate, model.TopicPartitionPath(tp), model.CodeNoAuth, "znode's parent"},
+		{"a parent is forbidden", model.OpCreate, znode.TopicPartitionPath(tp), model.CodeNoAuth, "znode's parent"},
 		{"a delete is forbidden", model.OpDelete, statePath, model.CodeNoAuth, "znode's parent"},
 		{"a set is forbidden", model.OpSet, statePath, model.CodeNoAuth, "The znode's ACL"},
 	}
@@ -28,7 +30,7 @@ func TestExplanationOfFailedWrite(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			var step ShownStep
 			result := &model.Result{Ops: []model.OpResult{{Code: tt.code}}}
-			step.Add(&model.Record{Step: zkCall(tt.op, tt.path), Result: result})
+			step.Add(&history.Record{Step: zkCall(tt.op, tt.path), Result: result})
 
 			explanation, failed := step.explainFailure()
 

@@ -4,7 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/words"
 )
@@ -15,14 +17,14 @@ const queriesFailedText = "No broker could be queried; see --command-config and 
 // AssumptionLines returns a note on the assumptions and missing data that affect the health counts.
 // The note appears below the health strip. If there are no findings, AssumptionLines returns nil
 // because the Home tab shows the assumptions instead.
-func AssumptionLines(f *model.Frame, w int) []line {
+func AssumptionLines(f *frame.Frame, w int) []line {
 	attention := f.Attention
 	if attention == nil || attention.Unknown != "" || len(attention.Concerns) == 0 {
 		return nil
 	}
 
 	// Nothing that the brokers would tell is known, so one line covers the assumptions too.
-	if f.Asking != nil && f.Asking.Failed && f.Mode != model.LabMode {
+	if f.Asking != nil && f.Asking.Failed && f.Mode != frame.LabMode {
 		return noticeLines(warn, queriesFailedText, w)[:1]
 	}
 
@@ -50,24 +52,24 @@ func AssumptionLines(f *model.Frame, w int) []line {
 }
 
 // canStartPolling reports whether kstate could query the brokers, but isn't doing so.
-func canStartPolling(f *model.Frame) bool { return f.Asking != nil && !f.Asking.On }
+func canStartPolling(f *frame.Frame) bool { return f.Asking != nil && !f.Asking.On }
 
 // missingDataText says which data kstate lacks from the brokers. It returns "" if there is nothing
 // to report. f.Attention must not be nil.
-func missingDataText(f *model.Frame) string {
+func missingDataText(f *frame.Frame) string {
 	polling := f.Asking
 	switch {
 	case polling == nil:
 		return ""
 	case !polling.On:
 		return "brokers not queried (press a to query)"
-	case f.Mode == model.LabMode:
+	case f.Mode == frame.LabMode:
 		// If a simulated broker doesn't respond, the operator has caused that.
 		return ""
 	case polling.Problem != "":
 		return polling.Problem
 	case len(f.Attention.Gaps) > 0:
-		return "unknown: " + model.FirstOf(f.Attention.Gaps, 1, "")
+		return "unknown: " + text.FirstOf(f.Attention.Gaps, 1, "")
 	}
 	return ""
 }
@@ -75,8 +77,8 @@ func missingDataText(f *model.Frame) string {
 // NoKafkaLines returns a notice if the live ZooKeeper server has no brokers or topics, and nil
 // otherwise. The notice suggests starting a simulated cluster. It doesn't suggest trying another
 // chroot, because kstate would have exited at startup if it had found a cluster there.
-func NoKafkaLines(f *model.Frame, w int) []line {
-	isLive := f.Mode != model.LabMode && !f.Mode.Replays()
+func NoKafkaLines(f *frame.Frame, w int) []line {
+	isLive := f.Mode != frame.LabMode && !f.Mode.Replays()
 	if !isLive || !showsEmptyZooKeeper(f.Attention) {
 		return nil
 	}
@@ -90,7 +92,7 @@ func NoKafkaLines(f *model.Frame, w int) []line {
 }
 
 // showsEmptyZooKeeper reports whether ZooKeeper is known to have no brokers and no topics.
-func showsEmptyZooKeeper(attention *model.Attention) bool {
+func showsEmptyZooKeeper(attention *finding.Attention) bool {
 	if attention == nil || attention.Unknown != "" || attention.View == nil {
 		return false
 	}
@@ -106,7 +108,7 @@ func noticeLines(st style, text string, w int) []line {
 // WithAskKey adapts a command-line message for the dashboard. Where the message advises passing
 // --ask-brokers, WithAskKey substitutes the given key instruction, such as "press a". Shell
 // commands within the message keep the flag.
-func WithAskKey(f *model.Frame, text, instruction string) string {
+func WithAskKey(f *frame.Frame, text, instruction string) string {
 	const flag = "--ask-brokers"
 	if !canStartPolling(f) || !strings.Contains(text, flag) {
 		return text

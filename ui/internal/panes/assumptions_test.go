@@ -5,60 +5,62 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/sample"
 )
 
 // Below a list of problems, AssumptionLines says what the diagnosis assumed or couldn't find out.
 func TestAssumptionLines(t *testing.T) {
-	oneProblem := []model.Concern{{}}
+	oneProblem := []finding.Concern{{}}
 	tests := []struct {
 		name      string
-		polling   *model.Asking // nil if the brokers can't be queried
-		attention model.Attention
+		polling   *frame.Asking // nil if the brokers can't be queried
+		attention finding.Attention
 		want      string
 	}{
-		{name: "nothing is wrong", attention: model.Attention{Assumed: "x is 1"}},
-		{name: "nothing is assumed", attention: model.Attention{Concerns: oneProblem}},
+		{name: "nothing is wrong", attention: finding.Attention{Assumed: "x is 1"}},
+		{name: "nothing is assumed", attention: finding.Attention{Concerns: oneProblem}},
 		{
 			name:      "brokers cannot be queried",
-			attention: model.Attention{Concerns: oneProblem, Assumed: "x is 1 (--flag)"},
+			attention: finding.Attention{Concerns: oneProblem, Assumed: "x is 1 (--flag)"},
 			want:      " Assuming x is 1 (--flag)",
 		},
 		{
 			name:      "polling is off",
-			polling:   &model.Asking{},
-			attention: model.Attention{Concerns: oneProblem, Assumed: "x is 1 (--flag)"},
+			polling:   &frame.Asking{},
+			attention: finding.Attention{Concerns: oneProblem, Assumed: "x is 1 (--flag)"},
 			want:      " Assuming x is 1; brokers not queried (press a to query)",
 		},
 		{
 			name:      "polling fails",
-			polling:   &model.Asking{On: true, Problem: "no listener fits"},
-			attention: model.Attention{Concerns: oneProblem},
+			polling:   &frame.Asking{On: true, Problem: "no listener fits"},
+			attention: finding.Attention{Concerns: oneProblem},
 			want:      " No listener fits",
 		},
 		{
 			name:      "polling fails for every broker",
-			polling:   &model.Asking{On: true, Problem: strings.Repeat("a long reason ", 20), Failed: true},
-			attention: model.Attention{Concerns: oneProblem, Assumed: "x is 1 (--flag)"},
+			polling:   &frame.Asking{On: true, Problem: strings.Repeat("a long reason ", 20), Failed: true},
+			attention: finding.Attention{Concerns: oneProblem, Assumed: "x is 1 (--flag)"},
 			want:      " No broker could be queried; see --command-config and --zookeeper-only",
 		},
 		{
 			name:      "polling leaves a gap",
-			polling:   &model.Asking{On: true},
-			attention: model.Attention{Concerns: oneProblem, Gaps: []string{"disks"}},
+			polling:   &frame.Asking{On: true},
+			attention: finding.Attention{Concerns: oneProblem, Gaps: []string{"disks"}},
 			want:      " Unknown: disks",
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			f := &model.Frame{Mode: model.ObserveMode, Asking: tt.polling, Attention: &tt.attention}
+			f := &frame.Frame{Mode: frame.ObserveMode, Asking: tt.polling, Attention: &tt.attention}
 			checkScreen(t, renderLines(AssumptionLines(f, 80)), tt.want)
 		})
 	}
 }
 
 func TestNoKafkaLinesOfferLabOnlyOnEmptyServer(t *testing.T) {
-	f := &model.Frame{Mode: model.ObserveMode, Source: "zk:2181/kafka", Attention: &model.Attention{}}
+	f := &frame.Frame{Mode: frame.ObserveMode, Source: "zk:2181/kafka", Attention: &finding.Attention{}}
 
 	f.Attention.View = model.NewCluster().Freeze()
 	checkScreen(t, renderLines(NoKafkaLines(f, 80)), `
@@ -71,7 +73,7 @@ func TestNoKafkaLinesOfferLabOnlyOnEmptyServer(t *testing.T) {
 }
 
 func TestWithAskKeyReplacesFlagExceptInCommands(t *testing.T) {
-	f := &model.Frame{Asking: &model.Asking{}}
+	f := &frame.Frame{Asking: &frame.Asking{}}
 	tests := []struct{ text, want string }{
 		{"not queried (--ask-brokers)", "not queried (press a to query them)"},
 		{"Pass --ask-brokers or a file", "Press a, or pass a file"},

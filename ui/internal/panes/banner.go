@@ -3,7 +3,7 @@ package panes
 import (
 	"cmp"
 
-	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 )
 
@@ -18,7 +18,7 @@ const (
 
 // DrawBanner draws the goal or setup status of the current scenario (an exercise on a simulated
 // cluster) at the top of the area. It then shrinks the area to exclude the rows that it used.
-func DrawBanner(a *area, f *model.Frame) {
+func DrawBanner(a *area, f *frame.Frame) {
 	scenario := f.Scenario
 	goal := line{{heading, "Goal: "}, {strong, scenario.Goal}}
 

@@ -1,7 +1,8 @@
 package panes
 
 import (
-	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
@@ -15,7 +16,7 @@ const LeadersTitle = "Leaders by broker"
 //
 //	broker 2 down                 broker 3  1 ▇▇▇▇▇▇▇▇
 //	broker 1  2 ▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇
-func DrawBrokerBars(a area, f *model.Frame) {
+func DrawBrokerBars(a area, f *frame.Frame) {
 	const minColumnWidth = 30
 
 	rows := max(0, a.H-titleRows)
@@ -88,7 +89,7 @@ func brokerTroubleText(b *facts.BrokerRow) string {
 	text := b.StateText()
 
 	// A broker that looks live may have shown a problem when it was queried.
-	if text == model.BrokerLive.Text() {
+	if text == history.BrokerLive.Text() {
 		if b.Report.Unfit != "" {
 			text = b.Report.Answers
 		} else if b.ReportsTrouble() {

@@ -3,14 +3,16 @@ package panes
 import (
 	"sort"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // TopicSuffixCache caches the result of topicsSuffix for each entry in the "Needs attention" list.
-type TopicSuffixCache map[*model.Concern]string
+type TopicSuffixCache map[*finding.Concern]string
 
 // get returns the suffix for c's partitions, computing it on first use.
-func (cache TopicSuffixCache) get(c *model.Concern) string {
+func (cache TopicSuffixCache) get(c *finding.Concern) string {
 	if cache[c] == "" {
 		cache[c] = topicsSuffix(c.Partitions)
 	}
@@ -25,7 +27,7 @@ func topicsSuffix(partitions []model.TopicPartition) string {
 	topics := 0
 	for rest := partitions; len(rest) > 0; topics++ {
 		if topics == maxCounted {
-			return " in over " + model.Plural(maxCounted, "topic")
+			return " in over " + text.Plural(maxCounted, "topic")
 		}
 		nextTopic := sort.Search(len(rest), func(i int) bool { return rest[i].Topic != rest[0].Topic })
 		rest = rest[nextTopic:]
@@ -34,5 +36,5 @@ func topicsSuffix(partitions []model.TopicPartition) string {
 	if topics == 1 {
 		return " in " + partitions[0].Topic
 	}
-	return " in " + model.Plural(topics, "topic")
+	return " in " + text.Plural(topics, "topic")
 }

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
 )
@@ -37,7 +37,7 @@ const (
 //
 // The topic, the count and the blockers come first. The cells that they leave go to the fix, then to
 // the bar, and last to a separate column for the stage.
-func FitDeletions(f *model.Frame, deletions []story.Deletion, w int) DeletionColumns {
+func FitDeletions(f *frame.Frame, deletions []story.Deletion, w int) DeletionColumns {
 	c := contentWidths(f, deletions)
 	c.makeRoomForTopic(w)
 
@@ -94,7 +94,7 @@ func (c *DeletionColumns) sharedWidth() int { return max(c.stage, c.blockers) }
 func withGap(width int) int { return width + columnGap }
 
 // contentWidths returns text columns that are wide enough to show every deletion in full.
-func contentWidths(f *model.Frame, deletions []story.Deletion) DeletionColumns {
+func contentWidths(f *frame.Frame, deletions []story.Deletion) DeletionColumns {
 	const minAgeWidth = len("59s")
 
 	var c DeletionColumns

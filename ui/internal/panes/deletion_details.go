@@ -3,7 +3,9 @@ package panes
 import (
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
@@ -16,7 +18,7 @@ import (
 const deletionDetailIndent = "   "
 
 // DeletionLines returns the detail lines for a deletion, most useful first.
-func DeletionLines(f *model.Frame, d *story.Deletion) []line {
+func DeletionLines(f *frame.Frame, d *story.Deletion) []line {
 	lines := []line{deletionStagesLine(d.Stage)}
 	if fix := deletionFixLine(f, d.Topic); fix != nil && d.BlockedBy != nil {
 		lines = append(lines, append(line{{plain, deletionDetailIndent}}, fix...))
@@ -50,13 +52,13 @@ func deletionStagesLine(stage story.DeletionStage) line {
 
 // DeletionSetsLine names the controller's deletion sets that contain d's topic, such as topicsToBeDeleted.
 func DeletionSetsLine(d *story.Deletion) line {
-	names := model.FirstOf(d.Sets, len(d.Sets), ", ")
+	names := text.FirstOf(d.Sets, len(d.Sets), ", ")
 	return line{{plain, deletionDetailIndent}, {faint, words.MarkInferred("in "+names, d.Inferred)}}
 }
 
 // WithIneligibleCount appends the number of topics that are ineligible for deletion to the deletion
 // queue's title text. If no topics are ineligible, it returns the text unchanged.
-func WithIneligibleCount(text string, f *model.Frame, deletions []story.Deletion) string {
+func WithIneligibleCount(text string, f *frame.Frame, deletions []story.Deletion) string {
 	ineligible := 0
 	for i := range deletions {
 		if slices.Contains(deletions[i].Sets, model.IneligibleForDeletion) {
@@ -84,7 +86,7 @@ func WithIneligibleCount(text string, f *model.Frame, deletions []story.Deletion
 func DeletionSetsTitle(fallback string, d *story.Deletion, w int) string {
 	prefix := "in "
 	for first := range d.Sets {
-		names := model.FirstOf(d.Sets[first:], len(d.Sets), ", ")
+		names := text.FirstOf(d.Sets[first:], len(d.Sets), ", ")
 		text := words.MarkInferred(prefix+names, d.Inferred)
 		if canvas.Width(text) <= w {
 			return text

@@ -3,7 +3,8 @@ package panes
 import (
 	"fmt"
 
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/story"
@@ -26,7 +27,7 @@ var deletionStageLabels = [...]stageLabel{
 }
 
 // Draw draws deletion d in the area's first row. It marks the row if the dashboard follows d's topic.
-func (c DeletionColumns) Draw(a area, f *model.Frame, d *story.Deletion, followed bool) {
+func (c DeletionColumns) Draw(a area, f *frame.Frame, d *story.Deletion, followed bool) {
 	if followed {
 		a.Put(canvas.Margin, 0, heading, "►")
 	}
@@ -77,7 +78,7 @@ func drawProgressBar(a area, x, width int, d *story.Deletion) {
 }
 
 // drawDeletionFix draws the best fix for a topic's blocked deletion, if there is one.
-func drawDeletionFix(a area, f *model.Frame, topic string) {
+func drawDeletionFix(a area, f *frame.Frame, topic string) {
 	fix := deletionFixLine(f, topic)
 	if fix == nil {
 		return
@@ -93,7 +94,7 @@ func drawDeletionFix(a area, f *model.Frame, topic string) {
 
 // DrawNarrowDeletion draws a topic deletion on two rows, for use when the pane is too narrow to fit it on a
 // single row. The first row has the topic name and replica count, and the second has the progress.
-func DrawNarrowDeletion(first, second area, f *model.Frame, d *story.Deletion, followed bool) {
+func DrawNarrowDeletion(first, second area, f *frame.Frame, d *story.Deletion, followed bool) {
 	upper, lower := fitNarrowDeletion(d, first.W)
 	upper.Draw(first, f, d, followed)
 	lower.Draw(second, f, d, false)
@@ -134,7 +135,7 @@ func retriesText(d *story.Deletion) string {
 	return itoa(d.Retries) + " retries"
 }
 
-func deletionAgeText(f *model.Frame, d *story.Deletion) string {
+func deletionAgeText(f *frame.Frame, d *story.Deletion) string {
 	if d.Since == 0 {
 		return ""
 	}
@@ -142,7 +143,7 @@ func deletionAgeText(f *model.Frame, d *story.Deletion) string {
 }
 
 // deletionFixLine returns the best fix for a topic's blocked deletion and its cost, or nil if there is no fix.
-func deletionFixLine(f *model.Frame, topic string) line {
+func deletionFixLine(f *frame.Frame, topic string) line {
 	fix := facts.BestFix(f, topic)
 	if fix == nil {
 		return nil
@@ -150,7 +151,7 @@ func deletionFixLine(f *model.Frame, topic string) line {
 
 	// The usual label for a harmless fix promises "no data loss". That holds only for the other
 	// topics, so it would mislead here.
-	cost := FixCostLabel(fix, &model.Concern{})
+	cost := FixCostLabel(fix, &finding.Concern{})
 	if cost.Style == good {
 		cost = span{faint, "the topic will be deleted"}
 	}

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/finding"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/sample"
 	"kstate/ui/internal/story"
@@ -19,7 +20,7 @@ func newBlockedDeletion() *story.Deletion {
 		Stage:     story.DeletesReplicas,
 		Since:     sample.Now - 8000,
 		Retries:   1,
-		BlockedBy: &model.Blockers{Brokers: []int32{3}},
+		BlockedBy: &finding.Blockers{Brokers: []int32{3}},
 		Sets:      []model.DeletionSet{model.ToBeDeleted, model.IneligibleForDeletion},
 	}
 	deletion.Census.Known = true

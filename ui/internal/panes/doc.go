@@ -1,5 +1,5 @@
 // Package panes draws the panes of the Step and Home tabs that have no key bindings of their own.
-// Their content is derived from frames. A frame (model.Frame) is an immutable value with everything
+// Their content is derived from frames. A frame (frame.Frame) is an immutable value with everything
 // needed to draw the dashboard once.
 //
 // Sizes and positions are in terminal cells. Throughout the package, w is a width in columns and h

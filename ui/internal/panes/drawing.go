@@ -3,7 +3,7 @@ package panes
 import (
 	"strconv"
 
-	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/words"
 )
@@ -55,6 +55,6 @@ func itoa[N int | int32 | int64 | uint64](n N) string { return strconv.FormatInt
 
 // fitNames shortens the lists of names in text, and then its long topic and partition names, as far
 // as is needed to fit w columns. The result may still be wider than w.
-func fitNames(f *model.Frame, text string, w int) string {
+func fitNames(f *frame.Frame, text string, w int) string {
 	return words.FitNames(f.Cluster(), line{{plain, text}}, w).Text()
 }

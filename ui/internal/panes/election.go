@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/narration"
 	"kstate/ui/internal/story"
@@ -25,7 +26,7 @@ const MinElectionHeight = 5
 // DrawElection draws the election pane, which explains why each replica was elected or skipped. The
 // title shows the election's stages, unless another pane is already showing the stages of request
 // r. The request may be nil.
-func DrawElection(a area, f *model.Frame, e *story.Election, job *story.Job) {
+func DrawElection(a area, f *frame.Frame, e *story.Election, job *story.Job) {
 	title := words.MarkInferred("Election for "+narration.PartitionsText(e, e.Count()), e.Inferred)
 
 	// Without the stages, the title bar has room for the strategy. Prefer Kafka's class name for it.
@@ -48,7 +49,7 @@ func DrawElection(a area, f *model.Frame, e *story.Election, job *story.Job) {
 
 // electionLines explains the selected partition, then the worst of the others, and counts the rest.
 // It returns at most h lines, unless that is too few for one partition and its new leader.
-func electionLines(f *model.Frame, e *story.Election, w, h int) []line {
+func electionLines(f *frame.Frame, e *story.Election, w, h int) []line {
 	omitted := omittedChoices{count: e.Count(), tally: e.Tally}
 
 	lines := explainChoice(f, e, e.Selected, w, h)
@@ -109,13 +110,13 @@ func roomForChoice(freeRows, later int) choiceRoom {
 }
 
 // explainChoiceBriefly returns a line for the partition, followed by its replicas side by side.
-func explainChoiceBriefly(f *model.Frame, e *story.Election, c story.Choice, w int) []line {
+func explainChoiceBriefly(f *frame.Frame, e *story.Election, c story.Choice, w int) []line {
 	return append([]line{choiceLine(f, e, c, w)}, briefReasonLines(replicaReasons(f, c), w, e.Inferred)...)
 }
 
 // explainChoice returns a line for the partition and one for each replica, as far as h lines allow.
 // If the config for unclean elections affects the choice, a last line describes it.
-func explainChoice(f *model.Frame, e *story.Election, c story.Choice, w, h int) []line {
+func explainChoice(f *frame.Frame, e *story.Election, c story.Choice, w, h int) []line {
 	lines := []line{choiceLine(f, e, c, w)}
 	lines = append(lines, reasonLines(replicaReasons(f, c), h-1, e.Inferred)...)
 
@@ -132,7 +133,7 @@ func hasOnlineCandidate(v *model.Verdict) bool {
 }
 
 // choiceLine says what the election does to one partition.
-func choiceLine(f *model.Frame, e *story.Election, c story.Choice, w int) line {
+func choiceLine(f *frame.Frame, e *story.Election, c story.Choice, w int) line {
 	sign := span{plain, "   "}
 	if c.IsHarmful() {
 		sign = span{bad, " ✗ "}

@@ -5,13 +5,14 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
 )
 
 // DrawElectionLeaders draws how election e changes each broker's leader count. If e is nil or its effect
 // isn't fully known, it draws only the current counts.
-func DrawElectionLeaders(a area, f *model.Frame, e *story.Election) {
+func DrawElectionLeaders(a area, f *frame.Frame, e *story.Election) {
 	if counts, label := leadersInElection(f, e); counts != nil {
 		DrawLeaderChanges(a, f, label, counts)
 	} else {
@@ -23,7 +24,7 @@ func DrawElectionLeaders(a area, f *model.Frame, e *story.Election) {
 // broker, it keeps those with the largest changes:
 //
 //	Leaders  broker 1: 3 → 2   broker 2: 0 → 3   and 4 more
-func DrawElectionLeadersRow(a area, f *model.Frame, e *story.Election) {
+func DrawElectionLeadersRow(a area, f *frame.Frame, e *story.Election) {
 	counts, _ := leadersInElection(f, e)
 	if counts == nil {
 		counts = LeadersNow(f)
@@ -61,7 +62,7 @@ func leadersRow(counts []model.LeaderCount, omitted int) line {
 
 // leadersInElection returns each broker's leader count before and after election e, and a label for
 // the two. It returns nil if e is nil or its effect isn't fully known.
-func leadersInElection(f *model.Frame, e *story.Election) (counts []model.LeaderCount, label string) {
+func leadersInElection(f *frame.Frame, e *story.Election) (counts []model.LeaderCount, label string) {
 	if e == nil || e.Unwritten > 0 || e.Partial || e.Selected.Was == nil {
 		return nil, ""
 	}

@@ -2,6 +2,7 @@ package panes
 
 import (
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/story"
 )
 
@@ -22,7 +23,7 @@ var outcomeStyles = [...]style{
 }
 
 // outcomeCounts returns a row that gives the tally's number of partitions for each outcome.
-func outcomeCounts(f *model.Frame, e *story.Election, tally model.ElectionTally) line {
+func outcomeCounts(f *frame.Frame, e *story.Election, tally model.ElectionTally) line {
 	var row line
 	for _, effect := range OutcomesByUrgency {
 		n := tally[effect]

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/sample"
 	"kstate/ui/internal/story"
 )
@@ -51,7 +52,7 @@ func TestElectionShowsPartitionsThatFitAndCountsRest(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			f := &model.Frame{Mode: model.ObserveMode}
+			f := &frame.Frame{Mode: frame.ObserveMode}
 
 			lines := electionLines(f, newFailoverElection(tt.partitions), 80, tt.height)
 

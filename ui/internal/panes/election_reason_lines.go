@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/model"
+	"kstate/internal/util/text"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/words"
 )
@@ -75,7 +75,7 @@ func reasonLines(reasons []replicaReason, h int, inferred bool) []line {
 	}
 
 	if omitted > 0 {
-		lines = append(lines, line{{faint, reasonIndent + "and " + model.Plural(omitted, "more replica")}})
+		lines = append(lines, line{{faint, reasonIndent + "and " + text.Plural(omitted, "more replica")}})
 	}
 	return lines
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -32,7 +33,7 @@ var winnerPhrases = [...]string{
 // replicaReasons returns a reason for each replica of c's partition. The candidates come first, in
 // the order in which the election considered them. They are followed by the replicas that the
 // strategy doesn't consider.
-func replicaReasons(f *model.Frame, c story.Choice) []replicaReason {
+func replicaReasons(f *frame.Frame, c story.Choice) []replicaReason {
 	verdict := &c.Verdict
 	if verdict.Candidates == nil {
 		return inferReasons(f, c)
@@ -66,7 +67,7 @@ func replicaReasons(f *model.Frame, c story.Choice) []replicaReason {
 
 // candidateReason explains why a candidate won or was skipped. If its broker has gone down or come
 // back since the election, the reason says that instead.
-func candidateReason(f *model.Frame, c *model.Candidate, verdict *model.Verdict) replicaReason {
+func candidateReason(f *frame.Frame, c *model.Candidate, verdict *model.Verdict) replicaReason {
 	reason := replicaReason{broker: c.Broker}
 	if c.Broker == verdict.Leader {
 		reason = winnerReason(verdict)
@@ -83,7 +84,7 @@ func candidateReason(f *model.Frame, c *model.Candidate, verdict *model.Verdict)
 
 // changeSinceElection says whether a candidate's broker has gone down or come back since the leader
 // was chosen. It returns "" if neither is known to have happened.
-func changeSinceElection(f *model.Frame, c *model.Candidate) string {
+func changeSinceElection(f *frame.Frame, c *model.Candidate) string {
 	// The comparison is made only while kstate runs the controller itself.
 	if f.Mode.Observes() || f.Mode.Replays() || c.Unknown {
 		return ""
@@ -151,7 +152,7 @@ func whySkipped(c *model.Candidate, verdict *model.Verdict) (full span, brief st
 
 // inferReasons is like replicaReasons, for a recording that has the election's outcome but not its
 // candidates. It explains what it can from the order of the replicas and the brokers that are down.
-func inferReasons(f *model.Frame, c story.Choice) []replicaReason {
+func inferReasons(f *frame.Frame, c story.Choice) []replicaReason {
 	verdict := &c.Verdict
 	cluster := f.Cluster()
 	replicas := cluster.Assignment(c.TopicPartition).Replicas

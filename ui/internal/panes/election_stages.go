@@ -1,7 +1,7 @@
 package panes
 
 import (
-	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
 )
@@ -12,7 +12,7 @@ import (
 //
 // One key press takes the debugger through both the write and the notification. They therefore
 // appear as a single stage while both are pending, and again when both have succeeded.
-func electionStages(f *model.Frame, e *story.Election, writeLabel string) line {
+func electionStages(f *frame.Frame, e *story.Election, writeLabel string) line {
 	const notifyLabel = "brokers notified"
 
 	stage := story.Choosing
@@ -54,7 +54,7 @@ func electionStages(f *model.Frame, e *story.Election, writeLabel string) line {
 
 // titleBarStages returns the election's stages for the pane's title bar, or nil if the pane of
 // request r already shows the progress. r may be nil.
-func titleBarStages(f *model.Frame, e *story.Election, job *story.Job) line {
+func titleBarStages(f *frame.Frame, e *story.Election, job *story.Job) line {
 	if job != nil && job.Kind == story.Elects {
 		return nil
 	}
@@ -75,7 +75,7 @@ func titleBarStages(f *model.Frame, e *story.Election, job *story.Job) line {
 
 // unresponsiveBrokers returns the brokers that leave the controller's requests unanswered, because
 // they are cut off or silent. It returns nil if f shows the past.
-func unresponsiveBrokers(f *model.Frame) []int32 {
+func unresponsiveBrokers(f *frame.Frame) []int32 {
 	if f.Past != nil {
 		return nil
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/words"
 )
@@ -59,7 +60,7 @@ func latencyText(server model.EnsembleServer) string {
 }
 
 // WhyNoConnection returns the reason why the connection to ZooKeeper is down.
-func WhyNoConnection(c model.Connection) string {
+func WhyNoConnection(c frame.Connection) string {
 	if c.Ensemble.LacksQuorum() {
 		return "ZooKeeper has no quorum"
 	}

@@ -5,12 +5,13 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 )
 
 // DrawEventQueue draws the controller's running event and its queued events, using Kafka's event names.
 // Each gets one line, which also counts the events of the same name that follow it.
-func DrawEventQueue(a area, f *model.Frame) {
+func DrawEventQueue(a area, f *frame.Frame) {
 	const title = "Event queue"
 	if f.Mode.Observes() { // kstate only observes the controller
 		a.Title(title, false, "").Put(canvas.Margin, 0, faint, "only the controller can see it")

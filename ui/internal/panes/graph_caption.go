@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
@@ -93,5 +94,5 @@ func (s *Scene) failuresWithoutEdge(pic *graph.Picture, machine model.Machine, w
 			return text
 		}
 	}
-	return failureLabel(total) + " in " + model.Plural(len(withTarget), "transition")
+	return failureLabel(total) + " in " + text.Plural(len(withTarget), "transition")
 }

@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
@@ -30,7 +33,7 @@ const (
 type gridPane struct {
 	rows    []GridRow // the first partitions, most important first
 	total   int       // the number of partitions, including those that have no row
-	brokers []model.BrokerStatus
+	brokers []history.BrokerStatus
 	labels  rowLabeling
 }
 
@@ -44,7 +47,7 @@ const (
 )
 
 // draw draws the header, as many of the rows as fit, and the footer.
-func (p *gridPane) draw(a area, f *model.Frame) {
+func (p *gridPane) draw(a area, f *frame.Frame) {
 	header := a.Sub(0, 0, a.W, titleRows)
 	body := a.Below(titleRows)
 	grid := p.fitGrid(f, a.W)
@@ -71,13 +74,13 @@ func (p *gridPane) draw(a area, f *model.Frame) {
 }
 
 // fitGrid lays out the columns in a width of w. If only some brokers fit, it prefers the unhealthy ones.
-func (p *gridPane) fitGrid(f *model.Frame, w int) ReplicaGrid {
+func (p *gridPane) fitGrid(f *frame.Frame, w int) ReplicaGrid {
 	grid := FitGrid(w, p.preferredNameWidth(), p.brokers)
 	grid.rowLabels = p.labels
 
 	if len(grid.Brokers) < len(p.brokers) {
 		grid.Brokers = facts.WorstBrokers(f, p.brokers, len(grid.Brokers))
-		slices.SortFunc(grid.Brokers, func(a, b model.BrokerStatus) int { return cmp.Compare(a.ID, b.ID) })
+		slices.SortFunc(grid.Brokers, func(a, b history.BrokerStatus) int { return cmp.Compare(a.ID, b.ID) })
 	}
 	return grid
 }
@@ -130,7 +133,7 @@ func (p *gridPane) footer(grid *ReplicaGrid, shown, w int) line {
 // omissionsLine says how many partitions and brokers a grid leaves out. It returns nil if the grid is complete.
 func omissionsLine(shownPartitions, partitions, shownBrokers, brokers int) line {
 	if shownPartitions == 0 && partitions > 0 {
-		return line{{faint, " no room for " + model.Plural(partitions, "partition") + " "}}
+		return line{{faint, " no room for " + text.Plural(partitions, "partition") + " "}}
 	}
 
 	var row line

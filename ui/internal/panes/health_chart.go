@@ -2,6 +2,7 @@ package panes
 
 import (
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
@@ -55,7 +56,7 @@ var chartSeries = [...]struct {
 type seriesCounts [len(chartSeries)]int
 
 // currentCounts returns f's count for each series. If the counts are unknown, it returns zeros and false.
-func currentCounts(f *model.Frame) (counts seriesCounts, known bool) {
+func currentCounts(f *frame.Frame) (counts seriesCounts, known bool) {
 	attention := f.Attention
 	if attention == nil || attention.Unknown != "" || facts.IsStale(f) {
 		return seriesCounts{}, false
@@ -64,7 +65,7 @@ func currentCounts(f *model.Frame) (counts seriesCounts, known bool) {
 }
 
 // Record adds f's counts to the chart. f must show the present, not a point in the history.
-func (c *HealthChart) Record(f *model.Frame) {
+func (c *HealthChart) Record(f *frame.Frame) {
 	counts, known := currentCounts(f)
 	disconnected := !f.Connection.Connected && f.Attention != nil
 	if f.Now <= 0 || (!known && !disconnected) {
@@ -74,7 +75,7 @@ func (c *HealthChart) Record(f *model.Frame) {
 	// The topics of a new lab (a simulated cluster) have no leaders until its controller has
 	// started. That isn't an outage, so leave it out of the chart.
 	if known && !c.sawOnlinePartition {
-		if f.Mode == model.LabMode && hasPartitionIn(f.Attention.View, model.NewPartition) {
+		if f.Mode == frame.LabMode && hasPartitionIn(f.Attention.View, model.NewPartition) {
 			return
 		}
 		c.sawOnlinePartition = hasPartitionIn(f.Attention.View, model.OnlinePartition)
@@ -121,7 +122,7 @@ func (c *HealthChart) ensureInterval(number int64) *healthInterval {
 }
 
 // Draw draws the chart with f's time at the right edge. Each series has its own vertical scale.
-func (c *HealthChart) Draw(a area, f *model.Frame) {
+func (c *HealthChart) Draw(a area, f *frame.Frame) {
 	const intervalsPerMinute = 60_000 / IntervalMillis
 
 	columns := min(a.W-2*canvas.Margin, ChartIntervals)

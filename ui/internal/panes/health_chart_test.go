@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // The partitions of a new lab have no leaders until its controller has started. That isn't an outage.
@@ -20,11 +22,11 @@ func TestHealthChartSkipsNewPartitionsOnlyAtLabStart(t *testing.T) {
 	var chart HealthChart
 	for i, step := range sequence {
 		interval := int64(i + 1)
-		f := &model.Frame{
-			Mode:       model.LabMode,
+		f := &frame.Frame{
+			Mode:       frame.LabMode,
 			Now:        interval * IntervalMillis,
-			Connection: model.Connection{Connected: true},
-			Attention:  &model.Attention{View: &model.View{}},
+			Connection: frame.Connection{Connected: true},
+			Attention:  &finding.Attention{View: &model.View{}},
 		}
 		f.Attention.View.PartitionCounts[step.state] = 1
 
@@ -41,7 +43,7 @@ func TestHealthChartScalesEachSeriesAndLeavesGaps(t *testing.T) {
 	offlineByInterval := []int{0, 0, 100, 75, disconnected, disconnected, 25, 0}
 
 	var chart HealthChart
-	f := &model.Frame{Mode: model.ObserveMode, Now: 1000 * IntervalMillis, Attention: &model.Attention{}}
+	f := &frame.Frame{Mode: frame.ObserveMode, Now: 1000 * IntervalMillis, Attention: &finding.Attention{}}
 	f.Attention.UnderReplicated = 3
 	for _, offline := range offlineByInterval {
 		f.Now += IntervalMillis

@@ -2,6 +2,8 @@ package panes
 
 import (
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
@@ -31,7 +33,7 @@ var taskLabels = [...]stageLabel{
 
 // DrawRequest draws the title and progress of request r. If r is nil, it draws only a generic title.
 // clock formats a Unix time for display.
-func DrawRequest(a area, f *model.Frame, index *story.Index, job *story.Job,
+func DrawRequest(a area, f *frame.Frame, index *story.Index, job *story.Job,
 	clock func(millis int64) string) {
 	const indent = 3 // aligns a sentence with a row of stages
 
@@ -71,7 +73,7 @@ func DrawRequest(a area, f *model.Frame, index *story.Index, job *story.Job,
 
 // batchProgress returns the progress of r's batches if r is a leadership change, such as a drain.
 // It returns nil for other requests, if f shows the past, or if f has no progress to report.
-func batchProgress(f *model.Frame, job *story.Job) *model.BatchProgress {
+func batchProgress(f *frame.Frame, job *story.Job) *command.BatchProgress {
 	if !job.IsLeaderChange || f.Past != nil {
 		return nil
 	}
@@ -88,7 +90,7 @@ func runningEventText(event model.Event) string {
 
 // requestStages returns the row of r's stages. current is the index of the stage in progress, and e
 // is the request's last election, or nil.
-func requestStages(f *model.Frame, job *story.Job, current int, e *story.Election) line {
+func requestStages(f *frame.Frame, job *story.Job, current int, e *story.Election) line {
 	var stages []line
 	for i, task := range job.Stages() {
 		stage := stageLine(taskLabels[task], i, current)
@@ -112,7 +114,7 @@ func requestStages(f *model.Frame, job *story.Job, current int, e *story.Electio
 
 // finishedElectionStage says how the stage that elects r's leaders has ended. e is the request's last
 // election, or nil.
-func finishedElectionStage(f *model.Frame, job *story.Job, e *story.Election) line {
+func finishedElectionStage(f *frame.Frame, job *story.Job, e *story.Election) line {
 	if e == nil && job.Kind != story.MovesLeaders {
 		return doneStage("no leader change")
 	}

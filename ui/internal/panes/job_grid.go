@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/story"
 )
@@ -11,7 +12,7 @@ import (
 // DrawRequestGrid draws the replica grid for r's partitions, marking their old and new leaders. If
 // e is not nil and the rows fill the pane, the grid makes room for e.Selected, the partition shown in
 // the election pane.
-func DrawRequestGrid(a area, f *model.Frame, job *story.Job, e *story.Election, failed ...model.Replica) {
+func DrawRequestGrid(a area, f *frame.Frame, job *story.Job, e *story.Election, failed ...model.Replica) {
 	var rows []GridRow
 	for _, partition := range job.Partitions {
 		if row, ok := existingRow(f, partition.TopicPartition); ok && len(rows) < a.H {
@@ -36,7 +37,7 @@ func DrawRequestGrid(a area, f *model.Frame, job *story.Job, e *story.Election, 
 
 // ensureVisible moves the partition's row into the last visible position, unless it already comes
 // earlier. It does nothing if the rows don't reach that position.
-func ensureVisible(f *model.Frame, rows []GridRow, visible int, partition model.TopicPartition) {
+func ensureVisible(f *frame.Frame, rows []GridRow, visible int, partition model.TopicPartition) {
 	if visible <= 0 || visible > len(rows) {
 		return
 	}
@@ -54,7 +55,7 @@ func ensureVisible(f *model.Frame, rows []GridRow, visible int, partition model.
 }
 
 // existingRow returns the grid row for a partition, or false if f has no assignment for it.
-func existingRow(f *model.Frame, tp model.TopicPartition) (GridRow, bool) {
+func existingRow(f *frame.Frame, tp model.TopicPartition) (GridRow, bool) {
 	if p := f.Cluster().Partition(tp); p == nil || p.Assignment == nil {
 		return GridRow{}, false
 	}

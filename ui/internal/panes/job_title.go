@@ -1,7 +1,9 @@
 package panes
 
 import (
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/narration"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
@@ -9,7 +11,7 @@ import (
 
 // requestTitle says what was requested, or what has happened to the cluster. e is the request's last
 // election, or nil.
-func requestTitle(f *model.Frame, job *story.Job, e *story.Election) string {
+func requestTitle(f *frame.Frame, job *story.Job, e *story.Election) string {
 	switch {
 	case job.IsLeaderChange:
 		return job.What
@@ -80,7 +82,7 @@ func reassignmentTitle(job *story.Job) string {
 		return "reassignment"
 	}
 	if job.Count > 1 || len(job.Partitions) == 0 {
-		return "reassignment of " + model.Plural(job.Count, "partition")
+		return "reassignment of " + text.Plural(job.Count, "partition")
 	}
 
 	partition := job.Partitions[0]

@@ -5,7 +5,10 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
@@ -13,7 +16,7 @@ import (
 
 // LeadersNow returns the number of partitions that each broker currently leads. The fields that
 // describe a change are left at zero.
-func LeadersNow(f *model.Frame) []model.LeaderCount {
+func LeadersNow(f *frame.Frame) []model.LeaderCount {
 	var counts []model.LeaderCount
 	for _, b := range f.Brokers {
 		counts = append(counts, model.LeaderCount{Broker: b.ID, Before: b.Leads})
@@ -46,7 +49,7 @@ const (
 //
 //	broker 3  6 → 3  -3  ▇▇▇▇▇░░░░
 //	3 more brokers: 0 to +2 each
-func DrawLeaderChanges(a area, f *model.Frame, label string, counts []model.LeaderCount) {
+func DrawLeaderChanges(a area, f *frame.Frame, label string, counts []model.LeaderCount) {
 	title := "Leaders per broker: " + label
 	if canvas.Width(title)+frameWidth > a.W {
 		title = "Leaders: " + label
@@ -82,9 +85,9 @@ func largestChangeFirst(a, b model.LeaderCount) int {
 	return cmp.Or(size(b)-size(a), b.Before-a.Before)
 }
 
-func isKnownDown(f *model.Frame, broker int32) bool {
+func isKnownDown(f *frame.Frame, broker int32) bool {
 	b := facts.BrokerOf(f, broker)
-	return b != nil && !facts.IsUp(b) && b.State != model.BrokerUnknown
+	return b != nil && !facts.IsUp(b) && b.State != history.BrokerUnknown
 }
 
 // drawLeaderChange draws one broker's counts, its gain or loss, and its bar.
@@ -119,7 +122,7 @@ func omittedBrokersText(omitted []model.LeaderCount) string {
 	lowest := leaderGain(slices.MinFunc(omitted, byGain))
 	highest := leaderGain(slices.MaxFunc(omitted, byGain))
 
-	prefix := model.Plural(len(omitted), "more broker") + ": "
+	prefix := text.Plural(len(omitted), "more broker") + ": "
 	switch {
 	case lowest == 0 && highest == 0:
 		return prefix + "no change"

@@ -3,7 +3,8 @@ package panes
 import (
 	"strings"
 
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
@@ -11,7 +12,7 @@ import (
 
 // brokerModes lists the modes that a broker goes through during a migration, in order.
 var brokerModes = []struct {
-	key   string // in model.Migration.Brokers
+	key   string // in finding.Migration.Brokers
 	title string
 }{
 	{"zookeeper", "ZooKeeper"},
@@ -31,7 +32,7 @@ const modeBoxRows = 3
 //	╰──────────────╯   ╰──────────────╯   ╰──────────────╯
 //	Next: restart broker 2
 type MigrationPane struct {
-	*model.Migration
+	*finding.Migration
 
 	titleInfo  string // names the phase in the title bar
 	phaseLines []line // describes the phase; nil if there is no room
@@ -40,7 +41,7 @@ type MigrationPane struct {
 
 // NewMigrationPane lays out the migration pane within an area of w by h cells, which the pane shares with a
 // view. The description of the migration phase gets its own row only on a tall screen (isTall).
-func NewMigrationPane(f *model.Frame, w, h int, isTall bool) MigrationPane {
+func NewMigrationPane(f *frame.Frame, w, h int, isTall bool) MigrationPane {
 	if f.Attention == nil {
 		return MigrationPane{}
 	}
@@ -62,7 +63,7 @@ func NewMigrationPane(f *model.Frame, w, h int, isTall bool) MigrationPane {
 }
 
 // migrationTitleInfo names the migration's phase, or the possible phases if several fit the evidence.
-func migrationTitleInfo(f *model.Frame, migration *model.Migration) string {
+func migrationTitleInfo(f *frame.Frame, migration *finding.Migration) string {
 	phase := strings.Join(migration.Phases, " or ")
 	switch {
 	case facts.IsStale(f):
@@ -74,7 +75,7 @@ func migrationTitleInfo(f *model.Frame, migration *model.Migration) string {
 }
 
 // nextStepLines wraps the advice on what to do next, and truncates it to about a quarter of h rows.
-func nextStepLines(migration *model.Migration, w, h int) []line {
+func nextStepLines(migration *finding.Migration, w, h int) []line {
 	const label = "Next: "
 	lines := canvas.Wrap(line{{faint, label}, {plain, migration.Next}}, w, len(label))
 
@@ -110,7 +111,7 @@ func (p *MigrationPane) Draw(a area) {
 }
 
 // drawModeBoxes draws a box with the brokers in each mode, followed by the number of brokers that are down.
-func drawModeBoxes(a area, migration *model.Migration) {
+func drawModeBoxes(a area, migration *finding.Migration) {
 	const (
 		arrow          = "──►"
 		middleRow      = modeBoxRows / 2

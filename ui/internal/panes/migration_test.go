@@ -3,7 +3,7 @@ package panes
 import (
 	"testing"
 
-	"kstate/model"
+	"kstate/model/finding"
 	"kstate/ui/internal/sample"
 )
 
@@ -42,7 +42,7 @@ func TestMigrationPane(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			const width, maxHeight = 64, 20
 			frame := sample.LabFrame()
-			frame.Attention = &model.Attention{Migration: &model.Migration{
+			frame.Attention = &finding.Attention{Migration: &finding.Migration{
 				Exists:  true,
 				Phases:  []string{"dual-write"},
 				Text:    "KRaft is in charge",

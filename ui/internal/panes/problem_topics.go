@@ -1,7 +1,7 @@
 package panes
 
 import (
-	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
@@ -30,7 +30,7 @@ func fitTopicEntry(w int) topicEntryLayout {
 }
 
 // drawProblemTopics lists the worst topics, each with a note on its most urgent problem.
-func drawProblemTopics(a area, f *model.Frame) {
+func drawProblemTopics(a area, f *frame.Frame) {
 	layout := fitTopicEntry(a.W)
 	names := facts.WorstFirst(f).Troubled()
 	shown := min(len(names), (a.H-titleRows)/layout.rows)

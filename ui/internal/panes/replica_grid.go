@@ -3,7 +3,8 @@ package panes
 import (
 	"slices"
 
-	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/words"
 )
@@ -15,9 +16,9 @@ import (
 //	orders-0  ● leader       ✗ down                 orders-0  ●  ✗
 //	orders-1  ◌ out of sync  ✗ down                 orders-1  ◌  ✗
 type ReplicaGrid struct {
-	Brokers   []model.BrokerStatus // the brokers that fit
-	NameWidth int                  // the width of the first column, including its margin
-	CellWidth int                  // the width of each broker's column
+	Brokers   []history.BrokerStatus // the brokers that fit
+	NameWidth int                    // the width of the first column, including its margin
+	CellWidth int                    // the width of each broker's column
 
 	isWide     bool
 	rowLabels  rowLabeling
@@ -35,7 +36,7 @@ const (
 // FitGrid lays out a grid that is w columns wide and has as many brokers as fit. nameWidth is the
 // preferred width for partition names. Each cell shows a symbol, and also a label if there is room
 // for one in every broker's column.
-func FitGrid(w, nameWidth int, brokers []model.BrokerStatus) ReplicaGrid {
+func FitGrid(w, nameWidth int, brokers []history.BrokerStatus) ReplicaGrid {
 	const maxWideCell = len("broker 1001 (down)") + 1
 
 	// Long names get what narrow cells leave over, but at least a quarter of the grid.
@@ -59,7 +60,7 @@ func FitGrid(w, nameWidth int, brokers []model.BrokerStatus) ReplicaGrid {
 }
 
 // narrowCellWidth returns the width of a column in the narrow form, which holds a broker's ID and a space.
-func narrowCellWidth(brokers []model.BrokerStatus) int {
+func narrowCellWidth(brokers []history.BrokerStatus) int {
 	const minWidth = 3
 
 	width := minWidth
@@ -95,7 +96,7 @@ func (g *ReplicaGrid) DrawHeader(a area) {
 }
 
 // DrawRow draws one partition in row y, and remembers the signs that it used.
-func (g *ReplicaGrid) DrawRow(a area, y int, f *model.Frame, row GridRow) {
+func (g *ReplicaGrid) DrawRow(a area, y int, f *frame.Frame, row GridRow) {
 	name := "partition " + itoa(row.Name.Partition)
 	if g.rowLabels == labelByName {
 		name = words.ShortPartition(f.Cluster(), row.Name, g.NameWidth-canvas.Margin)

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/sample"
 	"kstate/ui/internal/story"
 )
@@ -13,7 +14,7 @@ import (
 func TestReplicaSignsFollowLeaderChange(t *testing.T) {
 	tests := []struct {
 		name   string
-		frame  *model.Frame
+		frame  *frame.Frame
 		change story.LeaderChange
 		want   map[int32]ReplicaSign // by broker
 	}{

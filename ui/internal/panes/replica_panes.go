@@ -4,6 +4,9 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/words"
@@ -15,7 +18,7 @@ import (
 
 // DrawTopicGrid draws the replica grid for a topic, with unhealthy partitions first. It marks the
 // replicas whose transition has failed.
-func DrawTopicGrid(a area, f *model.Frame, topic *model.Topic, failed ...model.Replica) {
+func DrawTopicGrid(a area, f *frame.Frame, topic *model.Topic, failed ...model.Replica) {
 	isQueued := f.Cluster().IsQueued(topic.Name)
 	rowOf := func(tp model.TopicPartition) GridRow {
 		row := GridRowOf(f, facts.PartitionRow(f, tp, topic.Partition(tp.Partition), isQueued))
@@ -44,12 +47,12 @@ func DrawTopicGrid(a area, f *model.Frame, topic *model.Topic, failed ...model.R
 type topicScan struct {
 	withBadReplica []model.TopicPartition // the first partitions with a replica whose sign is in the bad style
 	others         []model.TopicPartition // the first partitions without one
-	brokers        []model.BrokerStatus   // the brokers that may have a replica of the topic
+	brokers        []history.BrokerStatus // the brokers that may have a replica of the topic
 }
 
 // scanTopic divides a topic's partitions into two lists of at most limit entries, and finds their
 // brokers. It stops early in a very large topic, because it runs for each frame.
-func scanTopic(f *model.Frame, topic *model.Topic, limit int, rowOf func(model.TopicPartition) GridRow) topicScan {
+func scanTopic(f *frame.Frame, topic *model.Topic, limit int, rowOf func(model.TopicPartition) GridRow) topicScan {
 	var scan topicScan
 	hasReplica := map[int32]bool{}
 	scanned := 0
@@ -83,7 +86,7 @@ func scanTopic(f *model.Frame, topic *model.Topic, limit int, rowOf func(model.T
 	// Only a complete scan can rule a broker out.
 	scan.brokers = slices.Clone(f.Brokers)
 	if scanned == topic.PartitionCount() {
-		scan.brokers = slices.DeleteFunc(scan.brokers, func(b model.BrokerStatus) bool { return !hasReplica[b.ID] })
+		scan.brokers = slices.DeleteFunc(scan.brokers, func(b history.BrokerStatus) bool { return !hasReplica[b.ID] })
 	}
 	return scan
 }
@@ -91,7 +94,7 @@ func scanTopic(f *model.Frame, topic *model.Topic, limit int, rowOf func(model.T
 // DrawWorstPartitions draws a replica grid that lists the partitions with the most severe problems
 // first. If the cluster has more than MaxDots partitions, it lists unhealthy topics instead,
 // because a few rows wouldn't be representative.
-func DrawWorstPartitions(a area, f *model.Frame, failed ...model.Replica) {
+func DrawWorstPartitions(a area, f *frame.Frame, failed ...model.Replica) {
 	if f.Cluster().PartitionCount() > MaxDots {
 		drawProblemTopics(a, f)
 		return
@@ -122,11 +125,11 @@ const anyTopic = ""
 
 // reportedPartitions returns the topic's partitions that appear in the "Needs attention" list. Those
 // with errors come first, then those with warnings. It takes at most limit from each entry of the list.
-func reportedPartitions(attention *model.Attention, topic string, limit int) []model.TopicPartition {
+func reportedPartitions(attention *finding.Attention, topic string, limit int) []model.TopicPartition {
 	beforeTopic := model.TP(topic, -1) // sorts just before the topic's first partition
 
 	var reported []model.TopicPartition
-	for _, severity := range []model.Severity{model.SeverityError, model.SeverityWarning} {
+	for _, severity := range []finding.Severity{finding.SeverityError, finding.SeverityWarning} {
 		for concern := range attention.All {
 			if concern.Severity != severity {
 				continue

@@ -5,6 +5,9 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/sample"
 )
 
@@ -14,7 +17,7 @@ import (
 func TestTopicGrid(t *testing.T) {
 	tests := []struct {
 		name          string
-		frame         *model.Frame
+		frame         *frame.Frame
 		width, height int
 		want          string
 	}{
@@ -74,9 +77,9 @@ func TestTopicGrid(t *testing.T) {
 
 func TestWorstPartitionsPutErrorsBeforeWarnings(t *testing.T) {
 	f := sample.OfflineFrame()
-	f.Attention = &model.Attention{Concerns: []model.Concern{
-		{Severity: model.SeverityWarning, Partitions: []model.TopicPartition{model.TP("unclean", 0)}},
-		{Severity: model.SeverityError, Partitions: []model.TopicPartition{model.TP("orders", 1)}},
+	f.Attention = &finding.Attention{Concerns: []finding.Concern{
+		{Severity: finding.SeverityWarning, Partitions: []model.TopicPartition{model.TP("unclean", 0)}},
+		{Severity: finding.SeverityError, Partitions: []model.TopicPartition{model.TP("orders", 1)}},
 	}}
 
 	checkScreen(t, render(66, 5, func(a area) { DrawWorstPartitions(a, f) }), `
@@ -92,7 +95,7 @@ func TestTopicGridNeverOmitsDeadBroker(t *testing.T) {
 	cluster.RemoveBroker(3)
 	f := sample.LabFrame()
 	f.View = cluster.Freeze()
-	f.Brokers[2].State = model.BrokerDown
+	f.Brokers[2].State = history.BrokerDown
 
 	// The pane has room for only two of the three brokers.
 	got := render(18, 5, func(a area) { DrawTopicGrid(a, f, f.View.Topic("orders")) })

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/story"
 )
@@ -82,7 +83,7 @@ type GridRow struct {
 }
 
 // GridRowOf returns the row for partition p, with nothing highlighted.
-func GridRowOf(f *model.Frame, p query.Partition) GridRow {
+func GridRowOf(f *frame.Frame, p query.Partition) GridRow {
 	// If kstate only observes the controller, it has to infer the progress of a deletion.
 	cluster := f.Cluster()
 	topic := p.Name.Topic
@@ -92,7 +93,7 @@ func GridRowOf(f *model.Frame, p query.Partition) GridRow {
 
 // sign returns the sign for the partition's replica on the given broker. If several signs apply,
 // it returns the one that is checked first.
-func (row *GridRow) sign(f *model.Frame, broker int32) ReplicaSign {
+func (row *GridRow) sign(f *frame.Frame, broker int32) ReplicaSign {
 	replica, _ := row.Replica(broker)
 	state := replica.State
 	isAssigned := slices.Contains(row.Assignment.Replicas, broker)

@@ -3,7 +3,9 @@ package panes
 import (
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/narration"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
@@ -17,7 +19,7 @@ import (
 func RecipientsSuffix(brokers []int32) string {
 	const maxListed = 6
 	if len(brokers) > maxListed {
-		return " to " + model.Plural(len(brokers), "broker")
+		return " to " + text.Plural(len(brokers), "broker")
 	}
 	return " to " + model.JoinIDs(brokers)
 }
@@ -28,7 +30,7 @@ func RecipientsSuffix(brokers []int32) string {
 //	StopReplica delete=true to 1,2
 //	  orders-0
 //	  orders-1
-func DrawSends(a area, f *model.Frame, step *narration.ShownStep) {
+func DrawSends(a area, f *frame.Frame, step *narration.ShownStep) {
 	tense := step.Source.Tense
 
 	// Requests that kstate has only inferred are "expected" before the step, and marked after it.
@@ -116,7 +118,7 @@ func distinctEntries(requests []*model.Send, limit int) []string {
 
 // requestSizesText says how many partitions the requests contain, as in "2 to 3 partitions each".
 func requestSizesText(sends *story.Sends) string {
-	largest := model.Plural(sends.Most, "partition")
+	largest := text.Plural(sends.Most, "partition")
 	switch {
 	case sends.Fewest < sends.Most:
 		return itoa(sends.Fewest) + " to " + largest + " each"

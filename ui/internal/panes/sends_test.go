@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/narration"
 	"kstate/ui/internal/sample"
 )
@@ -24,7 +26,7 @@ func newStopReplicaStep() *narration.ShownStep {
 
 	step := &narration.ShownStep{Source: narration.StepSource{Tense: narration.Imperative}}
 	for _, broker := range []int32{1, 2} {
-		step.Add(&model.Record{Step: &model.Send{Broker: broker, Request: request}, CallStack: callStack})
+		step.Add(&history.Record{Step: &model.Send{Broker: broker, Request: request}, CallStack: callStack})
 	}
 	return step
 }
@@ -73,7 +75,7 @@ func TestStepSummaryShortensToFit(t *testing.T) {
 func TestEventQueue(t *testing.T) {
 	tests := []struct {
 		name  string
-		frame *model.Frame
+		frame *frame.Frame
 		want  string
 	}{
 		{
@@ -95,7 +97,7 @@ func TestEventQueue(t *testing.T) {
 		},
 		{
 			name: "repeats",
-			frame: &model.Frame{QueueLen: 4, Queue: []model.QueuedEvent{
+			frame: &frame.Frame{QueueLen: 4, Queue: []model.QueuedEvent{
 				{Event: &model.UpdateMetadataResponseReceived{Broker: 1}},
 				{Event: &model.UpdateMetadataResponseReceived{Broker: 2}},
 				{Event: &model.PartitionModifications{Topic: "orders"}},
@@ -110,7 +112,7 @@ func TestEventQueue(t *testing.T) {
 		},
 		{
 			name:  "observed",
-			frame: &model.Frame{Mode: model.ObserveMode},
+			frame: &frame.Frame{Mode: frame.ObserveMode},
 			want: `
 ─ Event queue ──────────────────────────
  only the controller can see it`,

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kstate/internal/query"
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/narration"
@@ -82,7 +83,7 @@ func DrawStack(a area, step *narration.ShownStep) {
 		i := leastImportantCall(calls, highlighted)
 		calls = slices.Delete(calls, i, i+1)
 		lines = StackLines(calls, step, a.W)
-		lines[0] = append(lines[0], span{faint, " (+" + model.Plural(omitted, "call") + ")"})
+		lines[0] = append(lines[0], span{faint, " (+" + text.Plural(omitted, "call") + ")"})
 	}
 	a.PutLines(lines)
 }

@@ -3,7 +3,7 @@ package panes
 import (
 	"strings"
 
-	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/narration"
 	"kstate/ui/internal/words"
@@ -14,7 +14,7 @@ import (
 // wider than w columns, StepSummaryLine omits the class name and then, if necessary, the recipients.
 //
 //	TopicDeletionManager.onTopicDeletion: no writes; StopReplica delete=true to 1,2
-func StepSummaryLine(f *model.Frame, step *narration.ShownStep, w int) line {
+func StepSummaryLine(f *frame.Frame, step *narration.ShownStep, w int) line {
 	if step.CallStack == nil || len(*step.CallStack) == 0 {
 		return nil
 	}
@@ -45,7 +45,7 @@ func StepSummaryLine(f *model.Frame, step *narration.ShownStep, w int) line {
 }
 
 // stepSummary returns one form of StepSummaryLine, which begins with the given method name.
-func stepSummary(f *model.Frame, step *narration.ShownStep, name string, withRecipients bool) line {
+func stepSummary(f *frame.Frame, step *narration.ShownStep, name string, withRecipients bool) line {
 	summary := line{{jsonName, words.MarkInferred(name, step.Inferred)}, {plain, ": "}}
 	isFullyKnown := step.WhyIncomplete == ""
 

@@ -3,6 +3,8 @@ package panes
 import (
 	"kstate/internal/query"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/history"
 	"kstate/ui/internal/facts"
 )
 
@@ -21,13 +23,13 @@ func BrokerStyle(b *facts.BrokerRow) style {
 }
 
 // BrokerStateStyle returns the style for a broker of which only the state matters.
-func BrokerStateStyle(state model.BrokerState) style {
+func BrokerStateStyle(state history.BrokerState) style {
 	switch state {
-	case model.BrokerLive:
+	case history.BrokerLive:
 		return plain
-	case model.BrokerUnknown:
+	case history.BrokerUnknown:
 		return faint
-	case model.BrokerShuttingDown, model.BrokerRunning:
+	case history.BrokerShuttingDown, history.BrokerRunning:
 		return warn
 	}
 	return bad
@@ -58,7 +60,7 @@ func PartitionStyle(p query.Partition) style {
 	case p.Deleting:
 		// It is normal for a partition to go offline while it is being deleted.
 		return plain
-	case p.IsOffline() || p.Found.Service(p.Name) >= model.ServiceNoAcksAll:
+	case p.IsOffline() || p.Found.Service(p.Name) >= finding.ServiceNoAcksAll:
 		return bad
 	case p.IsUnderReplicated():
 		return warn

@@ -3,14 +3,15 @@ package panes
 import (
 	"strings"
 
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 )
 
 // ShowsSummary reports whether the Home tab should show the summary of Kafka's logs. The summary
 // appears at the end of a log replay. It also appears earlier in the replay if no topics are known
 // at that point. Otherwise the tab shows its usual findings and diagrams.
-func ShowsSummary(f *model.Frame) bool {
+func ShowsSummary(f *frame.Frame) bool {
 	if f.Summary == nil {
 		return false
 	}
@@ -24,7 +25,7 @@ func ShowsSummary(f *model.Frame) bool {
 //	✗ broker 3 has stopped
 //	  Cause: its only log
 //	    directory is full
-func SummaryLines(entries []model.SummaryEntry, w int) []line {
+func SummaryLines(entries []frame.SummaryEntry, w int) []line {
 	const (
 		indent           = "   " // aligns a row with the text after the severity's sign
 		detailWrapIndent = len(indent) + 2
@@ -32,7 +33,7 @@ func SummaryLines(entries []model.SummaryEntry, w int) []line {
 
 	var lines []line
 	for _, entry := range entries {
-		printable := model.Printable(entry.Text)
+		printable := text.Printable(entry.Text)
 
 		// An entry without a severity is the overall verdict, a heading or a count.
 		if entry.Severity == "" {
@@ -45,7 +46,7 @@ func SummaryLines(entries []model.SummaryEntry, w int) []line {
 		lines = append(lines, canvas.Wrap(problem, w, len(indent))...)
 
 		for _, detail := range entry.Details {
-			label, sentence, _ := strings.Cut(model.Printable(detail), ": ")
+			label, sentence, _ := strings.Cut(text.Printable(detail), ": ")
 			row := line{{plain, indent}, {faint, label + ": "}, {plain, sentence}}
 			lines = append(lines, canvas.Wrap(row, w, detailWrapIndent)...)
 		}

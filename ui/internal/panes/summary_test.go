@@ -3,14 +3,15 @@ package panes
 import (
 	"testing"
 
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 func TestSummaryLines(t *testing.T) {
-	entries := []model.SummaryEntry{
+	entries := []frame.SummaryEntry{
 		{Text: "One broker has failed."},
 		{
-			Severity: model.SeverityError,
+			Severity: finding.SeverityError,
 			Text:     "broker 3 has stopped",
 			Details:  []string{"cause: its only log directory is full"},
 		},

@@ -5,12 +5,14 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/facts"
 )
 
 // AllClear returns the message to show when there are no findings, and its style. The message
 // distinguishes a healthy cluster from one that hasn't been fully checked.
-func AllClear(f *model.Frame) (style, string) {
+func AllClear(f *frame.Frame) (style, string) {
 	switch {
 	case f.Attention == nil:
 		return faint, "Checking the cluster …"
@@ -29,7 +31,7 @@ func AllClear(f *model.Frame) (style, string) {
 
 // noProblemsMessage says that no problems were found, and whether that rests on ZooKeeper alone or
 // also on the brokers' responses.
-func noProblemsMessage(f *model.Frame) (style, string) {
+func noProblemsMessage(f *frame.Frame) (style, string) {
 	const zooKeeperOK = "ZooKeeper shows no problems"
 	attention := f.Attention
 
@@ -63,7 +65,7 @@ func noProblemsMessage(f *model.Frame) (style, string) {
 }
 
 // awaitsBrokerReports reports whether the result of querying some broker has yet to arrive.
-func awaitsBrokerReports(attention *model.Attention) bool {
+func awaitsBrokerReports(attention *finding.Attention) bool {
 	if attention.Brokers == nil {
 		return true
 	}

@@ -3,66 +3,67 @@ package panes
 import (
 	"testing"
 
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/sample"
 )
 
 // When there are no findings, the message must distinguish a healthy cluster from one that hasn't
 // been fully checked.
 func TestAllClearSaysWhatWasChecked(t *testing.T) {
-	allResponded := map[int32]model.BrokerReport{1: {}, 2: {}, 3: {}}
-	pollingOn := &model.Asking{On: true}
+	allResponded := map[int32]finding.BrokerReport{1: {}, 2: {}, 3: {}}
+	pollingOn := &frame.Asking{On: true}
 	tests := []struct {
 		name      string
-		polling   *model.Asking
-		attention model.Attention
+		polling   *frame.Asking
+		attention finding.Attention
 		wantStyle style
 		wantText  string
 	}{
 		{
 			name:      "everything checked",
 			polling:   pollingOn,
-			attention: model.Attention{Brokers: allResponded},
+			attention: finding.Attention{Brokers: allResponded},
 			wantStyle: good,
 			wantText:  "✓ No problems found.",
 		},
 		{
 			name:      "something assumed",
 			polling:   pollingOn,
-			attention: model.Attention{Brokers: allResponded, Assumed: "x is 1"},
+			attention: finding.Attention{Brokers: allResponded, Assumed: "x is 1"},
 			wantStyle: good,
 			wantText:  "✓ No problems found. Assuming x is 1.",
 		},
 		{
 			name:      "some checks failed",
 			polling:   pollingOn,
-			attention: model.Attention{Brokers: allResponded, Gaps: []string{"disks", "ACLs"}},
+			attention: finding.Attention{Brokers: allResponded, Gaps: []string{"disks", "ACLs"}},
 			wantStyle: warn,
 			wantText:  "No problems found. Unknown: disks; ACLs.",
 		},
 		{
 			name:      "only one broker has responded",
 			polling:   pollingOn,
-			attention: model.Attention{Brokers: map[int32]model.BrokerReport{1: {}}},
+			attention: finding.Attention{Brokers: map[int32]finding.BrokerReport{1: {}}},
 			wantStyle: faint,
 			wantText:  "ZooKeeper shows no problems; querying brokers …",
 		},
 		{
 			name:      "nothing could be checked",
 			polling:   pollingOn,
-			attention: model.Attention{Unknown: "no znodes"},
+			attention: finding.Attention{Unknown: "no znodes"},
 			wantStyle: warn,
 			wantText:  "Unknown: no znodes.",
 		},
 		{
 			name:      "polling fails",
-			polling:   &model.Asking{On: true, Problem: "no listener fits"},
+			polling:   &frame.Asking{On: true, Problem: "no listener fits"},
 			wantStyle: warn,
 			wantText:  "ZooKeeper shows no problems, but no listener fits.",
 		},
 		{
 			name:      "polling is off",
-			polling:   &model.Asking{},
+			polling:   &frame.Asking{},
 			wantStyle: good,
 			wantText:  "✓ ZooKeeper shows no problems; brokers were not queried (press a to query).",
 		},
@@ -94,23 +95,23 @@ func TestAllClearSaysWhatWasChecked(t *testing.T) {
 func TestAllClearWithoutLiveCluster(t *testing.T) {
 	tests := []struct {
 		name  string
-		frame *model.Frame
+		frame *frame.Frame
 		want  string
 	}{
 		{
 			name:  "disconnected",
-			frame: &model.Frame{Mode: model.ObserveMode},
+			frame: &frame.Frame{Mode: frame.ObserveMode},
 			want:  "No problems had been found when the connection was lost.",
 		},
 		{
 			name:  "replay",
-			frame: &model.Frame{Mode: model.ReplayMode, Connection: model.Connection{Connected: true}},
+			frame: &frame.Frame{Mode: frame.ReplayMode, Connection: frame.Connection{Connected: true}},
 			want:  "✓ ZooKeeper shows no problems; brokers were not queried.",
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			tt.frame.Attention = &model.Attention{}
+			tt.frame.Attention = &finding.Attention{}
 			if _, got := AllClear(tt.frame); got != tt.want {
 				t.Errorf("got %q, want %q", got, tt.want)
 			}

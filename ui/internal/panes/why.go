@@ -3,7 +3,8 @@ package panes
 import (
 	"slices"
 
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/narration"
 )
@@ -16,8 +17,8 @@ import (
 // other methods work on the page as it was last drawn.
 type Why struct {
 	scroll           canvas.Scroll
-	expanded         []model.RemedyKey
-	selected         model.RemedyKey
+	expanded         []finding.RemedyKey
+	selected         finding.RemedyKey
 	scrollToSelected bool // the selected fold was just toggled, so the next Draw brings it into view
 
 	// The results of the last Draw.
@@ -28,8 +29,8 @@ type Why struct {
 // Draw draws the paragraphs about a debugger step, if there are any, and then explanation e. The
 // area should not include the title. For each visible remedy that can be expanded or collapsed,
 // Draw calls onFold with the remedy's first row.
-func (v *Why) Draw(a area, f *model.Frame, step []narration.Paragraph, e *model.Explanation,
-	onFold func(area, model.RemedyKey)) {
+func (v *Why) Draw(a area, f *frame.Frame, step []narration.Paragraph, e *finding.Explanation,
+	onFold func(area, finding.RemedyKey)) {
 	textArea := a.Sub(canvas.Margin, 0, a.W-2*canvas.Margin, a.H)
 	v.page = whyPage{
 		frame:       f,
@@ -93,7 +94,7 @@ func (v *Why) drawSectionTitles(a area) {
 }
 
 // drawFolds passes the first row of each visible fold to onFold, and highlights the selected one.
-func (v *Why) drawFolds(a area, onFold func(area, model.RemedyKey)) {
+func (v *Why) drawFolds(a area, onFold func(area, finding.RemedyKey)) {
 	for i, fold := range v.page.folds {
 		if !v.isFoldVisible(i) {
 			continue
@@ -140,13 +141,13 @@ func (v *Why) Move(m canvas.Movement) {
 func (v *Why) HasFolds() bool { return len(v.page.folds) > 0 }
 
 // Selected returns the key of the selected remedy. It panics unless HasFolds is true.
-func (v *Why) Selected() model.RemedyKey { return v.page.folds[v.selectedIndex()].key }
+func (v *Why) Selected() finding.RemedyKey { return v.page.folds[v.selectedIndex()].key }
 
 // IsOpen reports whether the selected remedy is expanded to show its steps.
 func (v *Why) IsOpen() bool { return v.HasFolds() && slices.Contains(v.expanded, v.Selected()) }
 
 // Toggle selects the remedy with the given key and expands or collapses it.
-func (v *Why) Toggle(key model.RemedyKey) {
+func (v *Why) Toggle(key finding.RemedyKey) {
 	v.selected = key
 	v.scrollToSelected = true
 

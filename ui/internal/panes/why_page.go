@@ -4,7 +4,8 @@ import (
 	"regexp"
 	"strings"
 
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
 	"kstate/ui/internal/narration"
@@ -25,22 +26,22 @@ const signWidth = 2
 // the page moves it up to follow the first fix.
 type whyPage struct {
 	// The input.
-	frame       *model.Frame
-	explanation *model.Explanation
+	frame       *frame.Frame
+	explanation *finding.Explanation
 	width       int
-	expanded    []model.RemedyKey // the remedies that the operator has expanded
+	expanded    []finding.RemedyKey // the remedies that the operator has expanded
 
 	// The result.
 	rows     []line
 	titles   map[int]string // section titles, by the index of the empty row reserved for each
 	folds    []fold
-	commands []string      // the shell commands that the rows show
-	firstFix *model.Remedy // the first remedy, which is always shown in full; may be nil
+	commands []string        // the shell commands that the rows show
+	firstFix *finding.Remedy // the first remedy, which is always shown in full; may be nil
 }
 
 // A fold records which rows belong to an expandable remedy.
 type fold struct {
-	key      model.RemedyKey
+	key      finding.RemedyKey
 	firstRow int
 	endRow   int // exclusive
 }
@@ -114,17 +115,17 @@ func (p *whyPage) addLines(lines whyLines) {
 }
 
 // addLine adds the rows for a line that doesn't describe a remedy.
-func (p *whyPage) addLine(l model.ExplanationLine) {
+func (p *whyPage) addLine(l finding.ExplanationLine) {
 	switch l.Kind {
-	case model.AnswerLine:
+	case finding.AnswerLine:
 		p.addAnswer(l.Text)
 
-	case model.TableLine, model.HeadingLine:
+	case finding.TableLine, finding.HeadingLine:
 		// Shorten a state's name as the diagrams do, so that the table fits in 80 columns.
 		row := strings.Replace(strings.TrimSpace(l.Text), "Replica", "", 1)
 		p.rows = append(p.rows, line{{whyLineStyles[l.Kind], row}})
 
-	case model.NotKnownLine:
+	case finding.NotKnownLine:
 		p.addWrapped(line{{faint, l.Text}}, l.Indent)
 
 	default:
@@ -139,11 +140,11 @@ func (p *whyPage) addLine(l model.ExplanationLine) {
 var whyLinePrefix = regexp.MustCompile(`^(-|/\S*|[\w ]+:) `)
 
 // whyLineStyles holds the style for each kind of line that isn't plain.
-var whyLineStyles = map[model.LineKind]style{
-	model.BlockingLine: bad,  // a cause that makes the subject unavailable or stuck
-	model.RemarkLine:   warn, // a cause that is only informational
-	model.HeadingLine:  faint,
-	model.EvidenceLine: jsonName,
+var whyLineStyles = map[finding.LineKind]style{
+	finding.BlockingLine: bad,  // a cause that makes the subject unavailable or stuck
+	finding.RemarkLine:   warn, // a cause that is only informational
+	finding.HeadingLine:  faint,
+	finding.EvidenceLine: jsonName,
 }
 
 // addAnswer adds the explanation's conclusion. For a broker that kstate saw go down, it also says

@@ -3,7 +3,7 @@ package panes
 import (
 	"slices"
 
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // whyParts holds the output of "kstate why", split into the parts that a whyPage rearranges. The
@@ -18,7 +18,7 @@ type whyParts struct {
 }
 
 // splitExplanation splits an explanation into its parts, and drops its section titles.
-func splitExplanation(e *model.Explanation) whyParts {
+func splitExplanation(e *finding.Explanation) whyParts {
 	var parts whyParts
 	causes, rest := whyLines(e.Lines(MaxCausesShown)).cutBefore(isSectionTitle)
 	rest = slices.DeleteFunc(rest, isSectionTitle)
@@ -31,7 +31,7 @@ func splitExplanation(e *model.Explanation) whyParts {
 }
 
 // firstFix returns the explanation's first remedy, or nil.
-func (p *whyParts) firstFix() *model.Remedy {
+func (p *whyParts) firstFix() *finding.Remedy {
 	if len(p.fix) == 0 {
 		return nil
 	}
@@ -65,10 +65,10 @@ func (p *whyParts) leadingEvidenceLines(h int) int {
 }
 
 // whyLines holds consecutive lines of an explanation.
-type whyLines []model.ExplanationLine
+type whyLines []finding.ExplanationLine
 
 // cutWhile returns the leading lines that match, and the rest.
-func (lines whyLines) cutWhile(matches func(model.ExplanationLine) bool) (head, rest whyLines) {
+func (lines whyLines) cutWhile(matches func(finding.ExplanationLine) bool) (head, rest whyLines) {
 	n := 0
 	for n < len(lines) && matches(lines[n]) {
 		n++
@@ -77,14 +77,14 @@ func (lines whyLines) cutWhile(matches func(model.ExplanationLine) bool) (head, 
 }
 
 // cutBefore returns the lines before the first one that matches, and the rest.
-func (lines whyLines) cutBefore(matches func(model.ExplanationLine) bool) (head, rest whyLines) {
-	return lines.cutWhile(func(l model.ExplanationLine) bool { return !matches(l) })
+func (lines whyLines) cutBefore(matches func(finding.ExplanationLine) bool) (head, rest whyLines) {
+	return lines.cutWhile(func(l finding.ExplanationLine) bool { return !matches(l) })
 }
 
 // cutRemedy returns the leading lines that describe remedy r, and the rest. The lines of the
 // alternative in r.Else belong to the rest.
-func (lines whyLines) cutRemedy(r *model.Remedy) (head, rest whyLines) {
-	return lines.cutWhile(func(l model.ExplanationLine) bool { return isRemedy(l) && l.Parts.Case == r })
+func (lines whyLines) cutRemedy(r *finding.Remedy) (head, rest whyLines) {
+	return lines.cutWhile(func(l finding.ExplanationLine) bool { return isRemedy(l) && l.Parts.Case == r })
 }
 
 // cutRemedyAndAlternatives returns the lines of the leading remedy and its alternatives, and the
@@ -101,13 +101,15 @@ func (lines whyLines) cutRemedyAndAlternatives() (head, rest whyLines) {
 	return lines[:len(lines)-len(rest)], rest
 }
 
-func isRemedy(l model.ExplanationLine) bool { return l.Kind == model.RemedyLine }
+func isRemedy(l finding.ExplanationLine) bool { return l.Kind == finding.RemedyLine }
 
-func isBlank(l model.ExplanationLine) bool { return l.Kind == model.BlankLine }
+func isBlank(l finding.ExplanationLine) bool { return l.Kind == finding.BlankLine }
 
 // isSectionTitle reports whether l is a title such as "Evidence". Other headings, such as a table's, have parts.
-func isSectionTitle(l model.ExplanationLine) bool {
-	return l.Kind == model.HeadingLine && l.Parts == nil
+func isSectionTitle(l finding.ExplanationLine) bool {
+	return l.Kind == finding.HeadingLine && l.Parts == nil
 }
 
-func endsEvidence(l model.ExplanationLine) bool { return isBlank(l) || l.Kind == model.NotKnownLine }
+func endsEvidence(l finding.ExplanationLine) bool {
+	return isBlank(l) || l.Kind == finding.NotKnownLine
+}

@@ -5,7 +5,8 @@ import (
 	"strings"
 
 	"kstate/internal/util/shell"
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/finding"
 	"kstate/ui/internal/canvas"
 )
 
@@ -24,7 +25,7 @@ const noSign = "  "
 const dataLossLabel = "DATA LOSS"
 
 // splitRemedyLine returns the label and the text of one of a remedy's lines.
-func splitRemedyLine(l model.ExplanationLine) (label, text string) {
+func splitRemedyLine(l finding.ExplanationLine) (label, text string) {
 	return l.Text[signWidth:l.Indent], l.Text[l.Indent:]
 }
 
@@ -55,12 +56,12 @@ func (p *whyPage) addRemedyInFull(sign string, lines whyLines) {
 
 		part := l.Parts.Remedy[0]
 		switch part.Kind {
-		case model.RemedyCommand:
+		case finding.RemedyCommand:
 			p.commands = append(p.commands, canvas.Clean(part.Text))
 			rows := wrapCommand(l.Parts.Command, p.width-l.Indent)
 			p.rows = append(p.rows, canvas.Indented(prefix.Text(), rows)...)
 
-		case model.RemedySideEffects:
+		case finding.RemedySideEffects:
 			p.addWrapped(append(prefix, span{bad, text}), l.Indent)
 
 		default:
@@ -74,8 +75,8 @@ func (p *whyPage) addRemedyInFull(sign string, lines whyLines) {
 }
 
 // remedyStyle returns the style for a remedy's text. It is green only for a tested fix that gives nothing up.
-func remedyStyle(r *model.Remedy) style {
-	if r.Tested && !r.Retreat && r.Worst() == model.Harmless && len(r.SideEffects) == 0 {
+func remedyStyle(r *finding.Remedy) style {
+	if r.Tested && !r.Retreat && r.Worst() == finding.Harmless && len(r.SideEffects) == 0 {
 		return good
 	}
 	return plain
@@ -99,7 +100,7 @@ func collapsedRemedy(lines whyLines, w int) line {
 	action := remedy.Actions()[0].Do
 	stepCount := ""
 	if len(remedy.Order) > 1 {
-		stepCount = "(" + model.Plural(len(remedy.Order), "step") + ") "
+		stepCount = "(" + text.Plural(len(remedy.Order), "step") + ") "
 
 		// Leave room in the first row for the price's label, such as "DATA LOSS".
 		priceLabel, _, _ := strings.Cut(price, ":")
@@ -120,7 +121,7 @@ func collapsedRemedy(lines whyLines, w int) line {
 func sideEffectsText(lines whyLines) string {
 	joined := ""
 	for _, l := range lines {
-		if l.Parts.Remedy[0].Kind == model.RemedySideEffects {
+		if l.Parts.Remedy[0].Kind == finding.RemedySideEffects {
 			_, text := splitRemedyLine(l)
 			joined += text + " "
 		}
@@ -130,13 +131,13 @@ func sideEffectsText(lines whyLines) string {
 
 // summarizeSteps joins the steps that change something, and cuts the text after the last word that
 // fits in w columns.
-func summarizeSteps(steps []model.Action, w int) string {
+func summarizeSteps(steps []finding.Action, w int) string {
 	const maxWidth = 80
 	w = min(w, maxWidth)
 
 	var changes []string
 	for _, step := range steps {
-		if step.Kind != model.ActionLook {
+		if step.Kind != finding.ActionLook {
 			changes = append(changes, step.Do)
 		}
 	}
@@ -160,7 +161,7 @@ func wrapCommand(command shell.Args, w int) []line {
 	row := ""
 	overflows := false
 	for _, arg := range command {
-		word := model.Printable(arg.String())
+		word := text.Printable(arg.String())
 		switch {
 		case row == "":
 			row = word

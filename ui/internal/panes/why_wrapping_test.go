@@ -9,7 +9,7 @@ import (
 
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/util/shell"
-	"kstate/model"
+	"kstate/model/finding"
 	"kstate/ui/internal/canvas"
 )
 
@@ -31,12 +31,12 @@ func randomSentence(r *rand.Rand) string { return strings.Join(randomWords(r, 30
 func randomWidth(r *rand.Rand) int { return 58 + r.IntN(140) }
 
 // randomHarmfulRemedy returns a remedy with a condition, two side effects, and one or two steps.
-func randomHarmfulRemedy(r *rand.Rand) model.Remedy {
+func randomHarmfulRemedy(r *rand.Rand) finding.Remedy {
 	remedy := newLossyRemedy()
 	remedy.If = "if " + randomSentence(r)
 	remedy.Do = remedy.If + ", do it"
-	remedy.SideEffects = model.Clauses{randomSentence(r), randomSentence(r)}
-	remedy.Harm = model.Harm(1 + r.IntN(3)) // HarmsWrites, LosesRecords or LosesAll
+	remedy.SideEffects = finding.Clauses{randomSentence(r), randomSentence(r)}
+	remedy.Harm = finding.Harm(1 + r.IntN(3)) // HarmsWrites, LosesRecords or LosesAll
 	remedy.Order[1].Do = randomSentence(r)
 	remedy.Order = remedy.Order[r.IntN(2):]
 	return remedy
@@ -70,7 +70,7 @@ func TestWhyWrapsCommandOnlyBetweenArguments(t *testing.T) {
 		r.Shuffle(len(args), reflect.Swapper(args))
 		command := strings.Join(args, " ")
 
-		remedy := model.Remedy{Do: "run"}
+		remedy := finding.Remedy{Do: "run"}
 		for _, arg := range args {
 			remedy.Command = append(remedy.Command, shell.Unquoted(arg))
 		}

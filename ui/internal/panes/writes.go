@@ -4,7 +4,10 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/dump"
 	"kstate/ui/internal/narration"
@@ -50,7 +53,7 @@ func noWritesText(step *narration.ShownStep) string {
 	case step.WhyIncomplete != "":
 		return "unknown"
 	case step.ISRReportWrites:
-		return "only for " + model.Plural(step.ISRReports, "ISR report")
+		return "only for " + text.Plural(step.ISRReports, "ISR report")
 	case step.Total > 0:
 		return "nothing"
 	}
@@ -111,7 +114,7 @@ func WriteLines(stepIO *story.StepIO, foldTopics bool, w, h int) (rows []line, c
 }
 
 func deletesTopicZnode(write story.Write) bool {
-	return write.Op.Kind == model.OpDelete && model.ParsePath(write.Op.Path).Kind == model.TopicZnode
+	return write.Op.Kind == model.OpDelete && znode.ParsePath(write.Op.Path).Kind == znode.TopicZnode
 }
 
 var opStyles = map[model.OpKind]style{
@@ -144,8 +147,8 @@ func describeWrite(write *story.Write, w int) []line {
 
 	// Configs can contain passwords, so compare the data with its secrets masked.
 	path := dump.KafkaPath(op.Path)
-	before := model.MaskedData(path, write.Before.Data)
-	after := model.MaskedData(path, op.Data)
+	before := command.MaskedData(path, write.Before.Data)
+	after := command.MaskedData(path, op.Data)
 	return append(rows, packIntoRows(fieldChanges(before, after), w)...)
 }
 
@@ -153,7 +156,7 @@ func describeWrite(write *story.Write, w int) []line {
 // share, because the topic's name says more.
 func shortZnodePath(path string, w int) string {
 	if len(path) > w && story.IsBelowTopic(path) {
-		path = canvas.Ellipsis + strings.TrimPrefix(path, model.TopicsPath)
+		path = canvas.Ellipsis + strings.TrimPrefix(path, znode.TopicsPath)
 	}
 	if canvas.Width(path) > w {
 		path = strings.Replace(path, "/partitions/", "/"+canvas.Ellipsis+"/", 1)

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 	"kstate/ui/internal/narration"
 	"kstate/ui/internal/story"
 )
@@ -15,7 +17,7 @@ import (
 func newSetWrite(path, before, after string) story.Write {
 	op := model.Op{Kind: model.OpSet, Path: path, Data: []byte(after)}
 	old := model.Znode{Path: path, Data: []byte(before)}
-	return story.Write{Times: 1, ZnodeChange: model.ZnodeChange{Op: op, Before: old}}
+	return story.Write{Times: 1, ZnodeChange: history.ZnodeChange{Op: op, Before: old}}
 }
 
 func TestWritesShowMostDetailThatFits(t *testing.T) {
@@ -25,7 +27,7 @@ func TestWritesShowMostDetailThatFits(t *testing.T) {
 	)
 	step := &narration.ShownStep{Source: narration.StepSource{Tense: narration.Imperative}}
 	for n := range int32(2) {
-		path := model.TopicPartitionStatePath(model.TP("orders", n))
+		path := znode.TopicPartitionStatePath(model.TP("orders", n))
 		step.Writes = append(step.Writes, newSetWrite(path, before, after))
 	}
 	draw := func(a area) { DrawWrites(a, step) }
@@ -99,8 +101,8 @@ func TestRefusedWriteIsNotCountedAsWritten(t *testing.T) {
 // it must not claim that nothing is written.
 func TestWritesMentionPassedISRUpdates(t *testing.T) {
 	step := &narration.ShownStep{Source: narration.StepSource{Tense: narration.Imperative}}
-	step.Add(&model.Record{Step: &model.Log{}})
-	step.Add(&model.Record{Step: &model.Call{Ops: []model.Op{{Kind: model.OpSet}}}, SteppedOver: true, EventSeq: 2})
+	step.Add(&history.Record{Step: &model.Log{}})
+	step.Add(&history.Record{Step: &model.Call{Ops: []model.Op{{Kind: model.OpSet}}}, SteppedOver: true, EventSeq: 2})
 
 	checkScreen(t, render(24, 2, func(a area) { DrawWrites(a, step) }), `
 ─ Writes ───────────────

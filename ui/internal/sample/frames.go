@@ -4,6 +4,9 @@ import (
 	"fmt"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // Now is the time that all sample frames show, in Unix milliseconds: 2026-11-29 18:38:14 UTC.
@@ -59,13 +62,13 @@ func Leadership(leader, leaderEpoch int32, isr ...int32) *model.LeaderIsrAndCont
 }
 
 // LabFrame returns a frame for an idle, healthy lab cluster.
-func LabFrame() *model.Frame {
-	return &model.Frame{
-		Mode:       model.LabMode,
+func LabFrame() *frame.Frame {
+	return &frame.Frame{
+		Mode:       frame.LabMode,
 		Source:     "127.0.0.1:42811",
 		Now:        Now,
-		Run:        model.Running,
-		Connection: model.Connection{Connected: true, Since: Now - 60_000},
+		Run:        frame.Running,
+		Connection: frame.Connection{Connected: true, Since: Now - 60_000},
 		Controller: model.ControllerStatus{Status: model.ControllerActive, ID: 1000, Epoch: 1, Self: true},
 		View:       Cluster().Freeze(),
 		Brokers:    Brokers(),
@@ -79,13 +82,13 @@ func LabFrame() *model.Frame {
 }
 
 // Brokers returns a live status for each broker in Cluster.
-func Brokers() []model.BrokerStatus {
-	var brokers []model.BrokerStatus
+func Brokers() []history.BrokerStatus {
+	var brokers []history.BrokerStatus
 	for id := int32(1); id <= brokerCount; id++ {
-		brokers = append(brokers, model.BrokerStatus{
+		brokers = append(brokers, history.BrokerStatus{
 			ID:        id,
 			Epoch:     baseEpoch + int64(id),
-			State:     model.BrokerLive,
+			State:     history.BrokerLive,
 			Leads:     2,
 			Replicas:  4,
 			Endpoints: []string{fmt.Sprintf("PLAINTEXT://127.0.0.1:%d", basePort+id)},
@@ -95,10 +98,10 @@ func Brokers() []model.BrokerStatus {
 }
 
 // DeletionFrame returns a frame in which the controller is paused partway through deleting the topic orders.
-func DeletionFrame() *model.Frame {
+func DeletionFrame() *frame.Frame {
 	f := LabFrame()
 	f.View = deletingCluster().Freeze()
-	f.Run = model.Paused
+	f.Run = frame.Paused
 	f.Position = 977
 	f.History = History(40).Snapshot()
 
@@ -178,15 +181,15 @@ func deletingCluster() *model.Cluster {
 
 // History returns a history of n records that cycles through an input and several kinds of steps,
 // including a failed ZooKeeper call.
-func History(n int) *model.History {
+func History(n int) *history.History {
 	const (
 		recordsPerEvent = 6
 		intervalMillis  = 37
 	)
 
-	h := model.NewHistory(1 << 20)
+	h := history.NewHistory(1 << 20)
 	for i := range n {
-		record := model.Record{
+		record := history.Record{
 			Position: uint64(i + 1),
 			At:       Now - int64(n-i)*intervalMillis,
 			EventSeq: uint64(i/recordsPerEvent + 1),
@@ -196,7 +199,7 @@ func History(n int) *model.History {
 
 		switch i % recordsPerEvent {
 		case 0:
-			record.Input = &model.WatchFired{Path: model.DeleteTopicsPath, Kind: model.NodeChildrenChanged}
+			record.Input = &model.WatchFired{Path: znode.DeleteTopicsPath, Kind: model.NodeChildrenChanged}
 		case 1:
 			record.Step = &model.Begin{Event: event}
 		case 2:
@@ -207,7 +210,7 @@ func History(n int) *model.History {
 				Reason:  "its topic is being deleted",
 			}
 		case 3:
-			write := model.Op{Kind: model.OpSet, Path: model.TopicPartitionStatePath(tp), Version: 3}
+			write := model.Op{Kind: model.OpSet, Path: znode.TopicPartitionStatePath(tp), Version: 3}
 			record.Step = &model.Call{Ops: []model.Op{write}, Fenced: true}
 			record.Result = &model.Result{Ops: []model.OpResult{{Code: model.CodeBadVersion}}}
 		case 4:
@@ -229,7 +232,7 @@ func History(n int) *model.History {
 
 // OfflineFrame returns a frame in which broker 2 is down and two partitions have no leader. In
 // addition, orders-2 is in a failed log directory on broker 3, and orders-0 is being reassigned.
-func OfflineFrame() *model.Frame {
+func OfflineFrame() *frame.Frame {
 	const downBroker = 2
 	ledByDownBroker := []model.TopicPartition{model.TP("clicks", 1), model.TP("orders", 1)}
 	onDownBroker := []model.TopicPartition{
@@ -253,13 +256,13 @@ func OfflineFrame() *model.Frame {
 	f := LabFrame()
 	f.View = c.Freeze()
 	status := &f.Brokers[downBroker-1]
-	status.State = model.BrokerDown
+	status.State = history.BrokerDown
 	status.Epoch = 0
 	status.Leads = 0
 
 	// The controller is waiting for ZooKeeper to return the state of orders-1.
-	read := model.Op{Kind: model.OpGet, Path: model.TopicPartitionStatePath(model.TP("orders", 1))}
-	f.Run = model.Waiting
+	read := model.Op{Kind: model.OpGet, Path: znode.TopicPartitionStatePath(model.TP("orders", 1))}
+	f.Run = frame.Waiting
 	f.PendingStep = &model.Call{Ops: []model.Op{read}}
 	return f
 }

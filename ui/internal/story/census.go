@@ -2,6 +2,7 @@ package story
 
 import (
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/graph"
 )
 
@@ -68,7 +69,7 @@ func (c *Census) Undo(edges ...EdgeCount) {
 
 // Census returns the number of partitions and replicas in each state for topic, or for the whole
 // cluster if topic is "".
-func (ix *Index) Census(f *model.Frame, topic string) Census {
+func (ix *Index) Census(f *frame.Frame, topic string) Census {
 	// A controller that isn't active has no in-memory state, but the findings include a view of the znodes.
 	if observed := f.AsObserved(); observed != f {
 		return censusOfZnodes(observed.View, topic)
@@ -98,7 +99,7 @@ func censusOfZnodes(v *model.View, topic string) Census {
 }
 
 // topicCensus returns the census of one topic. f.View must not be nil.
-func (ix *Index) topicCensus(f *model.Frame, topic string) Census {
+func (ix *Index) topicCensus(f *frame.Frame, topic string) Census {
 	// A deletion has its own counts. If those are unknown, a frame that was built from Kafka's logs
 	// still has the states that were logged.
 	isFromLogs := f.Past != nil && f.Past.NoZnodes
@@ -126,7 +127,7 @@ const maxUndonePhases = 1000
 // When kstate observes another controller, it first sees a znode change and then infers the steps
 // that caused it. In the history those steps follow the change, so a frame in the middle of them
 // has znodes that show the result of them all.
-func (ix *Index) undoStepsAhead(f *model.Frame, phases *PhaseLog, c *Census) {
+func (ix *Index) undoStepsAhead(f *frame.Frame, phases *PhaseLog, c *Census) {
 	if f.Past == nil || !f.Mode.Observes() || phases.znodeChanges == 0 || f.History.Record(f.Past.Record).Step == nil {
 		return
 	}

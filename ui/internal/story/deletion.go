@@ -6,6 +6,8 @@ import (
 	"sort"
 
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 	"kstate/ui/internal/graph"
 )
 
@@ -18,9 +20,9 @@ type Deletion struct {
 	Census   Census // the replica states are unknown while kstate can't track an observed controller
 	Inferred bool   // kstate deduced the progress by observing another controller
 
-	Since     int64           // when the deletion was requested, in Unix milliseconds; 0 if unknown
-	Retries   int             // the number of retries that the history shows
-	BlockedBy *model.Blockers // what is blocking the deletion; nil if nothing is known to
+	Since     int64             // when the deletion was requested, in Unix milliseconds; 0 if unknown
+	Retries   int               // the number of retries that the history shows
+	BlockedBy *finding.Blockers // what is blocking the deletion; nil if nothing is known to
 
 	// Uncounted reports that no replica is known to be deleted, although some may be.
 	Uncounted bool
@@ -39,12 +41,12 @@ func (d *Deletion) isIn(set model.DeletionSet) bool { return slices.Contains(d.S
 
 // Deletion returns the progress of a topic's deletion as of frame f. ok is false if the topic is
 // neither being deleted nor already deleted at that point.
-func (ix *Index) Deletion(f *model.Frame, topic string) (d Deletion, ok bool) {
+func (ix *Index) Deletion(f *frame.Frame, topic string) (d Deletion, ok bool) {
 	v := f.Cluster()
 	exists := v.KnowsTopic(topic)
 	milestones := ix.deletions.byTopic[topic]
 	findings := DeletionFindings(f.Attention, topic)
-	hasFindings := findings != model.Deletion{}
+	hasFindings := findings != finding.Deletion{}
 
 	d = Deletion{Topic: topic, Since: findings.Since, BlockedBy: findings.Waits, Sets: deletionSetsOf(v, topic)}
 	switch {
@@ -69,7 +71,7 @@ const (
 
 // RecentlyDeleted returns the deletions that finished in the minute before frame f, newest first, and their number.
 // The list has at most limit entries. It leaves out the followed topic, and topics that exist again.
-func (ix *Index) RecentlyDeleted(f *model.Frame, limit int) (list []Deletion, total int) {
+func (ix *Index) RecentlyDeleted(f *frame.Frame, limit int) (list []Deletion, total int) {
 	entries := ix.deletions.finished[:ix.deletions.finishedBefore(f.NextRecord())]
 	firstRecent := sort.Search(len(entries), func(i int) bool { return f.Now-entries[i].at < finishedListedMillis })
 	recent := entries[firstRecent:]
@@ -96,7 +98,7 @@ func (ix *Index) RecentlyDeleted(f *model.Frame, limit int) (list []Deletion, to
 
 // describeRequested completes d for a topic whose deletion request is in ZooKeeper, but which isn't
 // in the controller's queue yet.
-func (d *Deletion) describeRequested(f *model.Frame) {
+func (d *Deletion) describeRequested(f *frame.Frame) {
 	t := f.Cluster().Topic(d.Topic)
 	d.Stage = Requested
 	d.Census = Census{partitions: t.PartitionCounts, replicas: t.ReplicaCounts, Known: true}
@@ -106,7 +108,7 @@ func (d *Deletion) describeRequested(f *model.Frame) {
 }
 
 // describeQueued completes d for a topic that is in the controller's deletion queue. m may be nil.
-func (d *Deletion) describeQueued(f *model.Frame, m *deletionMilestones) {
+func (d *Deletion) describeQueued(f *frame.Frame, m *deletionMilestones) {
 	v := f.Cluster()
 	t := v.Topic(d.Topic)
 	observing := f.Mode.Observes()
@@ -125,7 +127,7 @@ func (d *Deletion) describeQueued(f *model.Frame, m *deletionMilestones) {
 
 // finishedDeletion describes a topic that is gone. The controller has forgotten it, so the counts come
 // from the history alone.
-func finishedDeletion(f *model.Frame, topic string, m *deletionMilestones) Deletion {
+func finishedDeletion(f *frame.Frame, topic string, m *deletionMilestones) Deletion {
 	d := Deletion{Topic: topic, Stage: Deleted, Census: Census{Known: true, Deleting: true}, Inferred: f.Mode.Observes()}
 	d.Census.partitions[model.NonExistentPartition] = m.partitionsRemoved
 	d.addMilestones(m, f.NextRecord())
@@ -148,14 +150,14 @@ func deletionSetsOf(v *model.View, topic string) (sets []model.DeletionSet) {
 
 // isDeletionCancelled reports whether a deletion that was under way has been cancelled. This is the
 // case if, in the present, the controller is idle and still has the topic but no longer has it queued.
-func isDeletionCancelled(f *model.Frame, topic string) bool {
+func isDeletionCancelled(f *frame.Frame, topic string) bool {
 	isIdle := f.PendingStep == nil && f.Event == nil
 	return f.Past == nil && isIdle && f.Cluster().KnowsTopic(topic) && !f.Cluster().IsQueued(topic)
 }
 
 // isGoneFromZooKeeper reports whether an observed cluster now has neither the topic nor the request
 // to delete it. The znodes can show this before kstate has inferred the deletion's last steps.
-func isGoneFromZooKeeper(f *model.Frame, topic string) bool {
+func isGoneFromZooKeeper(f *frame.Frame, topic string) bool {
 	return f.Mode.Observes() && f.Past == nil && f.View != nil && !f.View.KnowsTopic(topic) && !f.View.IsQueued(topic)
 }
 
@@ -184,9 +186,9 @@ func (d *Deletion) addMilestones(m *deletionMilestones, n int) {
 }
 
 // DeletionFindings returns the findings about a topic's deletion, or the zero value if a is nil or has none.
-func DeletionFindings(a *model.Attention, topic string) model.Deletion {
+func DeletionFindings(a *finding.Attention, topic string) finding.Deletion {
 	if a == nil {
-		return model.Deletion{}
+		return finding.Deletion{}
 	}
 	return a.Deletions[topic]
 }

@@ -6,11 +6,13 @@ import (
 	"sort"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/history"
 )
 
 // deletionMilestones holds the facts about one topic's deletion that appear in the history but not
 // in the controller's in-memory state. Most are stored as record numbers, so that they can be
-// compared with any point in the history. A milestone that hasn't been reached is model.Now, which
+// compared with any point in the history. A milestone that hasn't been reached is command.Now, which
 // is greater than any record number.
 type deletionMilestones struct {
 	firstRecord     int   // the deletion's earliest record
@@ -60,7 +62,7 @@ type deletionLog struct {
 }
 
 // update reads the new records in h, and forgets what refers to records that h has dropped.
-func (l *deletionLog) update(h model.HistoryView) {
+func (l *deletionLog) update(h history.HistoryView) {
 	l.justAbandoned = nil
 	for n := max(l.nextRecord, h.First); n < h.End(); n++ {
 		l.readRecord(h.Record(n), n)
@@ -97,7 +99,7 @@ func (l *deletionLog) abandon(topic string) {
 }
 
 // readRecord updates the log with r, which is record number n.
-func (l *deletionLog) readRecord(r *model.Record, n int) {
+func (l *deletionLog) readRecord(r *history.Record, n int) {
 	// Discarding the paused controller's next step also cancels the deletions that it withdraws.
 	if dropped, ok := r.Input.(*model.StepDropped); ok {
 		for _, topic := range dropped.Withdraw.Deletions {
@@ -137,7 +139,7 @@ func (l *deletionLog) readRecord(r *model.Record, n int) {
 }
 
 // readMark handles a change to one of the deletion sets. The mark is the step in r, record number n.
-func (l *deletionLog) readMark(mark *model.Mark, r *model.Record, n int) {
+func (l *deletionLog) readMark(mark *model.Mark, r *history.Record, n int) {
 	entersQueue := mark.Set == model.ToBeDeleted && mark.On
 	leavesQueue := mark.Set == model.ToBeDeleted && !mark.On
 
@@ -152,7 +154,7 @@ func (l *deletionLog) readMark(mark *model.Mark, r *model.Record, n int) {
 	}
 
 	switch {
-	case entersQueue && m.queuedRecord == model.Now:
+	case entersQueue && m.queuedRecord == command.Now:
 		m.queuedRecord = n
 		m.queuedAt = r.At
 		l.lastQueuedTopic = mark.Topic
@@ -172,13 +174,13 @@ func (l *deletionLog) readMark(mark *model.Mark, r *model.Record, n int) {
 
 // startDeletion starts tracking a deletion whose first record is r, number n. It replaces any
 // earlier deletion of the topic.
-func (l *deletionLog) startDeletion(topic string, r *model.Record, n int) *deletionMilestones {
+func (l *deletionLog) startDeletion(topic string, r *history.Record, n int) *deletionMilestones {
 	m := &deletionMilestones{
 		firstRecord:     n,
 		requestRecord:   n,
-		queuedRecord:    model.Now,
-		inheritedRecord: model.Now,
-		deletedRecord:   model.Now,
+		queuedRecord:    command.Now,
+		inheritedRecord: command.Now,
+		deletedRecord:   command.Now,
 	}
 	if r.EventSeq != 0 && r.EventSeq == l.eventSeq {
 		m.requestRecord = l.eventFirstRecord
@@ -192,7 +194,7 @@ func (l *deletionLog) startDeletion(topic string, r *model.Record, n int) *delet
 }
 
 // addRetry counts r, which is record number n, as a retry, unless its event has been counted already.
-func (m *deletionMilestones) addRetry(r *model.Record, n int) {
+func (m *deletionMilestones) addRetry(r *history.Record, n int) {
 	if m.retryRecords == nil || r.EventSeq != m.lastRetryEvent {
 		m.retryRecords = append(m.retryRecords, n)
 		m.lastRetryEvent = r.EventSeq
@@ -201,7 +203,7 @@ func (m *deletionMilestones) addRetry(r *model.Record, n int) {
 
 // underWay returns the milestones of the topic's unfinished deletion, or nil if there is none.
 func (l *deletionLog) underWay(topic string) *deletionMilestones {
-	if m := l.byTopic[topic]; m != nil && m.deletedRecord == model.Now {
+	if m := l.byTopic[topic]; m != nil && m.deletedRecord == command.Now {
 		return m
 	}
 	return nil

@@ -2,6 +2,7 @@ package story
 
 import (
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui/internal/graph"
 )
 
@@ -57,7 +58,7 @@ func (e deletionEvidence) stage() DeletionStage {
 }
 
 // setProgress sets d.Stage and d.Uncounted for a topic that is in the deletion queue. m may be nil.
-func (d *Deletion) setProgress(f *model.Frame, m *deletionMilestones) {
+func (d *Deletion) setProgress(f *frame.Frame, m *deletionMilestones) {
 	deletedReplicas, allReplicas := d.Progress()
 	removedPartitions, allPartitions := d.Census.Count(graph.OfPartitions(model.NonExistentPartition))
 	evidence := deletionEvidence{
@@ -85,7 +86,7 @@ func (d *Deletion) setProgress(f *model.Frame, m *deletionMilestones) {
 }
 
 // isInherited reports whether an earlier controller left the deletion unfinished. m may be nil.
-func (d *Deletion) isInherited(f *model.Frame, m *deletionMilestones) bool {
+func (d *Deletion) isInherited(f *frame.Frame, m *deletionMilestones) bool {
 	if m != nil && m.firstRecord <= f.NextRecord() {
 		return m.inheritedRecord <= f.NextRecord()
 	}

@@ -4,17 +4,18 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // The topic is absent, as it would be after a deletion, but its deletion request is still in ZooKeeper.
 func TestLeftBehindDeletionRequestIsNotReportedAsDeleted(t *testing.T) {
 	var index Index
 	index.deletions.byTopic = map[string]*deletionMilestones{"t": {}}
-	f := &model.Frame{
-		Mode:      model.ObserveMode,
+	f := &frame.Frame{
+		Mode:      frame.ObserveMode,
 		View:      state.NewCluster(state.DefaultConfig()).View(),
-		Attention: &model.Attention{Deletions: map[string]model.Deletion{"t": {LeftBehind: true}}},
+		Attention: &finding.Attention{Deletions: map[string]finding.Deletion{"t": {LeftBehind: true}}},
 	}
 
 	deletion, ok := index.Deletion(f, "t")

@@ -4,7 +4,7 @@
 // draws nothing.
 //
 // The history is a numbered list of records. Each record holds either an input to the controller or
-// one of its steps, such as a ZooKeeper call or a state transition. A frame (model.Frame) shows the
+// one of its steps, such as a ZooKeeper call or a state transition. A frame (frame.Frame) shows the
 // cluster at one point in the history, which may be the present or a moment in the past. The
 // package groups records at several levels:
 //

@@ -5,6 +5,7 @@ import (
 	"sort"
 
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // An Election is one round of leader election, including the controller's decisions, the ZooKeeper
@@ -113,7 +114,7 @@ func (e *Election) FirstFailure() model.Code {
 
 // takeResult stores the result of the election's write and counts its failures. It does nothing
 // until the result is in h, or if it has stored the result already.
-func (e *Election) takeResult(h model.HistoryView) {
+func (e *Election) takeResult(h history.HistoryView) {
 	if e.writeResult != nil || !e.hasWriteIn(h) {
 		return
 	}

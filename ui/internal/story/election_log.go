@@ -4,6 +4,7 @@ import (
 	"sort"
 
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // An electionLog scans the history incrementally and groups its records into Elections.
@@ -18,7 +19,7 @@ type electionLog struct {
 
 // update reads the new records in h, and forgets old elections whose records h has dropped. The
 // caller must update requests first.
-func (l *electionLog) update(h model.HistoryView, requests *requestLog) {
+func (l *electionLog) update(h history.HistoryView, requests *requestLog) {
 	// If the history has dropped records that were never read, an election that starts with the first
 	// step after the gap may have lost some of its decisions.
 	afterGap := h.First > l.nextRecord
@@ -108,7 +109,7 @@ func (l *electionLog) start(n int, strategy model.Strategy) *Election {
 }
 
 // readRecord updates the log with record n.
-func (l *electionLog) readRecord(h model.HistoryView, n int, requests *requestLog) {
+func (l *electionLog) readRecord(h history.HistoryView, n int, requests *requestLog) {
 	r := h.Record(n)
 	if _, dropped := r.Input.(*model.StepDropped); dropped {
 		l.endOngoing()
@@ -147,7 +148,7 @@ func (l *electionLog) readRecord(h model.HistoryView, n int, requests *requestLo
 }
 
 // readEffect adds r, which is record number n, to the election that it is an effect of, if any.
-func (l *electionLog) readEffect(r *model.Record, n int) {
+func (l *electionLog) readEffect(r *history.Record, n int) {
 	if e := l.ongoing(); e != nil && e.hasEffects() && r.BeginsPhase {
 		l.endOngoing()
 	}

@@ -1,6 +1,11 @@
 package story
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/history"
+)
 
 // An ElectionStage indicates how far an election has progressed.
 type ElectionStage uint8
@@ -15,10 +20,10 @@ const (
 // electionProgress holds what the history shows of an Election's course: first its decisions, and then
 // its effects.
 type electionProgress struct {
-	// Record numbers in the history. model.Now is later than any record.
+	// Record numbers in the history. command.Now is later than any record.
 	firstRecord       int
-	firstEffectRecord int // model.Now until there is an effect
-	writeRecord       int // model.Now until there is a write
+	firstEffectRecord int // command.Now until there is an effect
+	writeRecord       int // command.Now until there is a write
 	lastEffectRecord  int // 0 until there is an effect
 
 	writeResult  *model.Result // nil until ZooKeeper responds
@@ -30,11 +35,11 @@ type electionProgress struct {
 
 // progressFrom returns the progress of an election that has only just started, in record n.
 func progressFrom(n int) electionProgress {
-	return electionProgress{firstRecord: n, firstEffectRecord: model.Now, writeRecord: model.Now}
+	return electionProgress{firstRecord: n, firstEffectRecord: command.Now, writeRecord: command.Now}
 }
 
 // Stage returns the election's stage as of frame f.
-func (e *Election) Stage(f *model.Frame) ElectionStage {
+func (e *Election) Stage(f *frame.Frame) ElectionStage {
 	beforeFirstEffect := f.NextRecord() <= e.firstEffectRecord
 	beforeLastEffect := f.NextRecord() <= e.lastEffectRecord
 
@@ -62,22 +67,22 @@ func (e *Election) Stage(f *model.Frame) ElectionStage {
 }
 
 // hasEffects reports whether the controller has started to act on its decisions.
-func (e *Election) hasEffects() bool { return e.firstEffectRecord != model.Now }
+func (e *Election) hasEffects() bool { return e.firstEffectRecord != command.Now }
 
 // hasWriteIn reports whether h contains the record of the election's write.
-func (e *Election) hasWriteIn(h model.HistoryView) bool {
+func (e *Election) hasWriteIn(h history.HistoryView) bool {
 	return e.writeRecord >= h.First && e.writeRecord < h.End()
 }
 
 // isWriteInFlight reports whether f shows the present and ZooKeeper has yet to respond to the
 // election's write. The write is then in the history, but is also still the next step.
-func (e *Election) isWriteInFlight(f *model.Frame) bool {
+func (e *Election) isWriteInFlight(f *frame.Frame) bool {
 	return f.Past == nil && f.PendingStep != nil && e.hasWriteIn(f.History) && f.History.Record(e.writeRecord).Step == f.PendingStep
 }
 
 // isNext reports whether f shows the present and the election's first effect is yet to come or is
 // in flight. It returns false if e is nil.
-func (e *Election) isNext(f *model.Frame) bool {
+func (e *Election) isNext(f *frame.Frame) bool {
 	if e == nil || f.Past != nil {
 		return false
 	}

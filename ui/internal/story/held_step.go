@@ -1,16 +1,19 @@
 package story
 
-import "kstate/model"
+import (
+	"kstate/model/command"
+	"kstate/model/frame"
+)
 
 // MustDrop reports whether the paused controller's next step must be discarded because it is
 // outdated, meaning that the cluster has changed and the step would now do harm. This applies only
 // when kstate controls a real cluster. A simulated cluster executes outdated steps, as Kafka would.
-func MustDrop(f *model.Frame) bool { return f.Outdated != nil && f.Mode == model.ControlMode }
+func MustDrop(f *frame.Frame) bool { return f.Outdated != nil && f.Mode == frame.ControlMode }
 
 // LetsRun reports whether c resumes or steps a paused controller.
-func LetsRun(c model.Command) bool {
+func LetsRun(c command.Command) bool {
 	switch c.(type) {
-	case model.Continue, model.StepBy, model.RunUntil:
+	case command.Continue, command.StepBy, command.RunUntil:
 		return true
 	}
 	return false
@@ -18,10 +21,10 @@ func LetsRun(c model.Command) bool {
 
 // EndsPause reports whether the slice holds exactly one command, and that command either executes
 // or discards the pending step.
-func EndsPause(commands []model.Command) bool {
+func EndsPause(commands []command.Command) bool {
 	if len(commands) != 1 {
 		return false
 	}
-	_, drops := commands[0].(model.DropStep)
+	_, drops := commands[0].(command.DropStep)
 	return drops || LetsRun(commands[0])
 }

@@ -3,18 +3,19 @@ package story
 import (
 	"testing"
 
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 func TestMustDropOnlyOutdatedStepOnRealCluster(t *testing.T) {
 	tests := []struct {
 		name  string
-		frame *model.Frame
+		frame *frame.Frame
 		want  bool
 	}{
-		{"outdated, in control mode", &model.Frame{Mode: model.ControlMode, Outdated: &model.Outdated{}}, true},
-		{"current, in control mode", &model.Frame{Mode: model.ControlMode}, false},
-		{"outdated, in the lab", &model.Frame{Mode: model.LabMode, Outdated: &model.Outdated{}}, false},
+		{"outdated, in control mode", &frame.Frame{Mode: frame.ControlMode, Outdated: &frame.Outdated{}}, true},
+		{"current, in control mode", &frame.Frame{Mode: frame.ControlMode}, false},
+		{"outdated, in the lab", &frame.Frame{Mode: frame.LabMode, Outdated: &frame.Outdated{}}, false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -27,25 +28,25 @@ func TestMustDropOnlyOutdatedStepOnRealCluster(t *testing.T) {
 
 func TestLetsRunAndEndsPause(t *testing.T) {
 	tests := []struct {
-		command                    model.Command
+		command                    command.Command
 		wantLetsRun, wantEndsPause bool
 	}{
-		{command: model.Continue{}, wantLetsRun: true, wantEndsPause: true},
-		{command: model.StepBy{}, wantLetsRun: true, wantEndsPause: true},
-		{command: model.RunUntil{}, wantLetsRun: true, wantEndsPause: true},
-		{command: model.DropStep{}, wantLetsRun: false, wantEndsPause: true},
-		{command: model.StartBroker{}, wantLetsRun: false, wantEndsPause: false},
+		{command: command.Continue{}, wantLetsRun: true, wantEndsPause: true},
+		{command: command.StepBy{}, wantLetsRun: true, wantEndsPause: true},
+		{command: command.RunUntil{}, wantLetsRun: true, wantEndsPause: true},
+		{command: command.DropStep{}, wantLetsRun: false, wantEndsPause: true},
+		{command: command.StartBroker{}, wantLetsRun: false, wantEndsPause: false},
 	}
 	for _, tt := range tests {
 		if got := LetsRun(tt.command); got != tt.wantLetsRun {
 			t.Errorf("LetsRun(%T) = %t, want %t", tt.command, got, tt.wantLetsRun)
 		}
-		if got := EndsPause([]model.Command{tt.command}); got != tt.wantEndsPause {
+		if got := EndsPause([]command.Command{tt.command}); got != tt.wantEndsPause {
 			t.Errorf("EndsPause(%T) = %t, want %t", tt.command, got, tt.wantEndsPause)
 		}
 
 		// EndsPause holds only for a command that comes alone.
-		if EndsPause([]model.Command{tt.command, model.StartBroker{}}) {
+		if EndsPause([]command.Command{tt.command, command.StartBroker{}}) {
 			t.Errorf("EndsPause(%T, StartBroker) = true, want false", tt.command)
 		}
 	}

@@ -1,6 +1,6 @@
 package story
 
-import "kstate/model"
+import "kstate/model/frame"
 
 // An Index tracks the controller's progress across the whole cluster. It can also track one
 // topic in particular, called the followed topic. It supplies the data for the state diagrams, the
@@ -43,7 +43,7 @@ func (ix *Index) DeletionStartRecord() int {
 // Vanished reports whether the followed topic has disappeared from ZooKeeper. It can be true only
 // while kstate is observing another controller, because kstate may never learn the steps of that
 // controller's deletions.
-func (ix *Index) Vanished(f *model.Frame) bool {
+func (ix *Index) Vanished(f *frame.Frame) bool {
 	return ix.topicExisted && f.Mode.Observes() && f.Past == nil && !f.Cluster().KnowsTopic(ix.Topic())
 }
 
@@ -58,7 +58,7 @@ func (ix *Index) Restart() {
 
 // Update reads the new records in f. When a topic deletion starts, Update begins following that
 // topic. It doesn't switch if the operator has chosen another topic or is viewing the past.
-func (ix *Index) Update(f *model.Frame) {
+func (ix *Index) Update(f *frame.Frame) {
 	// A history only grows, so one that ends earlier than before must be a different history.
 	if f.Past == nil && f.History.End() < ix.Cluster.nextRecord {
 		ix.Restart()
@@ -82,7 +82,7 @@ func (ix *Index) Update(f *model.Frame) {
 // Election returns the election to display for frame f, or nil if there is none. This is the latest
 // election in the current Job. If there is no Job, Election looks in the phases just before
 // and after f. It always returns nil while the followed topic is being deleted or has been deleted.
-func (ix *Index) Election(f *model.Frame) *Election {
+func (ix *Index) Election(f *frame.Frame) *Election {
 	e := ix.elections.at(f.NextRecord())
 	if e == nil || e.Incidental || ix.FollowsDeletion(f) {
 		return nil
@@ -101,7 +101,7 @@ func (ix *Index) Election(f *model.Frame) *Election {
 }
 
 // FollowsDeletion reports whether the followed topic is being deleted or has been deleted.
-func (ix *Index) FollowsDeletion(f *model.Frame) bool {
+func (ix *Index) FollowsDeletion(f *frame.Frame) bool {
 	storyStartsAtDeletion := ix.topicPhaseLog.From > 0
 	return ix.Topic() != "" && (storyStartsAtDeletion || f.Cluster().IsQueued(ix.Topic()))
 }
@@ -109,7 +109,7 @@ func (ix *Index) FollowsDeletion(f *model.Frame) bool {
 // UnqueuedDeletion returns the followed topic's deletion if the topic is not in the controller's deletion
 // queue. This is the case before the topic is queued and after it leaves the queue. The result is a
 // one-element slice in that case, and nil otherwise.
-func (ix *Index) UnqueuedDeletion(f *model.Frame) []Deletion {
+func (ix *Index) UnqueuedDeletion(f *frame.Frame) []Deletion {
 	if d, ok := ix.Deletion(f, ix.Topic()); ok && !f.Cluster().IsQueued(d.Topic) {
 		return []Deletion{d}
 	}

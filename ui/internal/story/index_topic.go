@@ -3,7 +3,8 @@ package story
 import (
 	"slices"
 
-	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // This file decides which topic the dashboard follows. The operator can choose one. Otherwise the
@@ -19,7 +20,7 @@ const (
 )
 
 // Follow starts following the given topic, or the whole cluster if the name is "".
-func (ix *Index) Follow(f *model.Frame, topic string, chooser Chooser) {
+func (ix *Index) Follow(f *frame.Frame, topic string, chooser Chooser) {
 	ix.operatorChose = chooser == ByOperator
 	if topic != ix.Topic() {
 		ix.resetTopicStory(topic, 0)
@@ -28,7 +29,7 @@ func (ix *Index) Follow(f *model.Frame, topic string, chooser Chooser) {
 }
 
 // updateTopicStory reads the new records in f into the story of the followed topic, if there is one.
-func (ix *Index) updateTopicStory(f *model.Frame) {
+func (ix *Index) updateTopicStory(f *frame.Frame) {
 	topic := ix.Topic()
 
 	// If the topic has a deletion, leave out whatever happened before that.
@@ -45,7 +46,7 @@ func (ix *Index) updateTopicStory(f *model.Frame) {
 }
 
 // AwaitDeletion starts following a topic whose deletion is about to be requested.
-func (ix *Index) AwaitDeletion(f *model.Frame, topic string) {
+func (ix *Index) AwaitDeletion(f *frame.Frame, topic string) {
 	if !f.Cluster().IsQueued(topic) {
 		ix.resetTopicStory(topic, f.History.End())
 	}
@@ -61,7 +62,7 @@ func (ix *Index) resetTopicStory(topic string, firstRecord int) {
 }
 
 // switchTopicIfNeeded changes the followed topic as deletions start, stall and end.
-func (ix *Index) switchTopicIfNeeded(f *model.Frame) {
+func (ix *Index) switchTopicIfNeeded(f *frame.Frame) {
 	deletionStarted := ix.deletions.queuedCount != ix.deletionsSeen
 	ix.deletionsSeen = ix.deletions.queuedCount
 
@@ -88,14 +89,14 @@ func (ix *Index) switchTopicIfNeeded(f *model.Frame) {
 }
 
 // followCluster stops following a topic.
-func (ix *Index) followCluster(f *model.Frame) { ix.Follow(f, "", Automatically) }
+func (ix *Index) followCluster(f *frame.Frame) { ix.Follow(f, "", Automatically) }
 
 // lingerMillis is how long a finished deletion stays on the screen while an observed controller
 // does other work.
 const lingerMillis = 10_000
 
 // isDoneWithTopic reports whether the followed topic is gone and the controller has moved on.
-func (ix *Index) isDoneWithTopic(f *model.Frame) bool {
+func (ix *Index) isDoneWithTopic(f *frame.Frame) bool {
 	if ix.Topic() == "" || f.Past != nil || f.View == nil || f.View.KnowsTopic(ix.Topic()) {
 		return false
 	}
@@ -107,8 +108,8 @@ func (ix *Index) isDoneWithTopic(f *model.Frame) bool {
 	}
 
 	// The controller has moved on if it is paused just before it changes something else.
-	next := model.Record{Step: f.PendingStep}
-	if next.IsEffect() && f.Run == model.Paused {
+	next := history.Record{Step: f.PendingStep}
+	if next.IsEffect() && f.Run == frame.Paused {
 		return true
 	}
 
@@ -119,7 +120,7 @@ func (ix *Index) isDoneWithTopic(f *model.Frame) bool {
 
 // isDeletionSuperseded reports whether a topic's deletion is blocked and the controller has turned
 // to a later request, which should be shown instead.
-func (ix *Index) isDeletionSuperseded(f *model.Frame, topic string) bool {
+func (ix *Index) isDeletionSuperseded(f *frame.Frame, topic string) bool {
 	v := f.Cluster()
 	isBlocked := v.TopicsIneligibleForDeletion.Has(topic) || DeletionFindings(f.Attention, topic).Waits != nil
 	if f.Past != nil || !v.IsQueued(topic) || !isBlocked {

@@ -1,6 +1,10 @@
 package story
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+)
 
 // A JobKind classifies the controller's work by its trigger, such as a reassignment request or
 // a broker failure.
@@ -58,12 +62,12 @@ type requestMilestones struct {
 }
 
 // noMilestones is the progress of a new request. The records that will end it don't exist yet, so
-// their numbers are model.Now, which is later than any record.
-var noMilestones = requestMilestones{closingRecord: model.Now, nextRequestRecord: model.Now}
+// their numbers are command.Now, which is later than any record.
+var noMilestones = requestMilestones{closingRecord: command.Now, nextRequestRecord: command.Now}
 
 // isOpen reports whether the request's closing record has yet to be read.
-func (job *Job) isOpen() bool { return job.milestones.closingRecord == model.Now }
+func (job *Job) isOpen() bool { return job.milestones.closingRecord == command.Now }
 
 // isClosed reports whether a leader change has ended, or a broker that shuts down has exited, as of
 // frame f.
-func (job *Job) isClosed(f *model.Frame) bool { return job.milestones.closingRecord < f.NextRecord() }
+func (job *Job) isClosed(f *frame.Frame) bool { return job.milestones.closingRecord < f.NextRecord() }

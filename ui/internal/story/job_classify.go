@@ -1,6 +1,9 @@
 package story
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/frame"
+)
 
 // This file works out the kind of a new Request, and the brokers that it is about. The event that
 // starts the request gives a first guess, which the event's first step then refines.
@@ -66,7 +69,7 @@ func (job *Job) classifyByStep(step model.Step) {
 
 // classifyByRegistrations sets the kind and brokers of a broker change before the controller has
 // read the registrations in ZooKeeper. As in Kafka, brokers that have started come first.
-func (job *Job) classifyByRegistrations(f *model.Frame) {
+func (job *Job) classifyByRegistrations(f *frame.Frame) {
 	var started []int32
 	for id, epoch := range f.Registered {
 		if b := f.Cluster().Broker(id); b == nil || b.Epoch != epoch {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // This file decides whether a controller event starts a new Job or continues the newest one.
@@ -48,7 +49,7 @@ func resumeLeaderChange(interrupted *Job, queued *model.QueuedEvent) *Job {
 	remainder.Cause = queued.Event
 	remainder.QueuedAt = queued.EnqueuedAt
 	remainder.At = 0
-	remainder.milestones.nextRequestRecord = model.Now
+	remainder.milestones.nextRequestRecord = command.Now
 	remainder.Partitions = slices.Clone(interrupted.Partitions)
 	return &remainder
 }

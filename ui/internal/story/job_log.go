@@ -4,6 +4,7 @@ import (
 	"sort"
 
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // A requestLog groups the history's controller events into Requests.
@@ -33,7 +34,7 @@ type requestLog struct {
 const maxRunRecords = 1000
 
 // update reads the new records in h, and forgets old requests whose records h has dropped.
-func (l *requestLog) update(h model.HistoryView) {
+func (l *requestLog) update(h history.HistoryView) {
 	for n := max(l.nextRecord, h.First); n < h.End(); n++ {
 		if l.leaderChange != nil {
 			l.leaderChange.checkLastReorder(h)
@@ -60,7 +61,7 @@ func (l *requestLog) update(h model.HistoryView) {
 
 // measureRun updates l.runLength for the next record. When a long run ends, its length serves as the
 // number of partitions in the request, which has too many to list.
-func (l *requestLog) measureRun(rec *model.Record) {
+func (l *requestLog) measureRun(rec *history.Record) {
 	switch rec.Step.(type) {
 	case *model.MovePartition, *model.MoveReplica, *model.RefusePartition, *model.Elect:
 		if !rec.BeginsPhase {
@@ -113,7 +114,7 @@ func (l *requestLog) add(job *Job) {
 }
 
 // readInput handles rec, record number n, which isn't a step. Such records matter only to leader changes.
-func (l *requestLog) readInput(rec *model.Record, n int) {
+func (l *requestLog) readInput(rec *history.Record, n int) {
 	note, isNote := rec.Input.(*model.Remarked)
 	switch {
 	case isNote && note.Leaders == model.Begins:
@@ -152,7 +153,7 @@ func (l *requestLog) endLeaderChange(n int) {
 
 // readZnodeChanges passes the changes in record n to an unfinished leader change. If kstate only
 // observes the controller, that is how it learns the new leaders.
-func (l *requestLog) readZnodeChanges(changes []model.ZnodeChange, n int) {
+func (l *requestLog) readZnodeChanges(changes []history.ZnodeChange, n int) {
 	job := l.newest()
 	if job == nil || job.Kind != MovesLeaders || !job.isOpen() {
 		return
@@ -163,7 +164,7 @@ func (l *requestLog) readZnodeChanges(changes []model.ZnodeChange, n int) {
 }
 
 // readStep handles rec, record number n, which is a step of the controller.
-func (l *requestLog) readStep(rec *model.Record, n int) {
+func (l *requestLog) readStep(rec *history.Record, n int) {
 	if begin, ok := rec.Step.(*model.Begin); ok {
 		l.event = begin.Event
 		l.eventFirstRecord = n
@@ -198,7 +199,7 @@ func (l *requestLog) readStep(rec *model.Record, n int) {
 }
 
 // addEvent adds l.event to the newest request or to a new one, given the record of its first work.
-func (l *requestLog) addEvent(firstWork *model.Record) {
+func (l *requestLog) addEvent(firstWork *history.Record) {
 	l.lastAddedEvent = l.event.Seq
 	if job := l.jobStartedBy(&l.event, firstWork.Step); job != nil {
 		job.First = l.eventFirstRecord
@@ -219,5 +220,5 @@ func isWork(step model.Step) bool {
 	case *model.Elect, *model.Link:
 		return true
 	}
-	return InPhase(&model.Record{Step: step})
+	return InPhase(&history.Record{Step: step})
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // A PartitionList tracks the partitions that a Request affects. It keeps the details of the first
@@ -51,8 +53,8 @@ func (l *PartitionList) findOrAdd(tp model.TopicPartition) *Partition {
 		TopicPartition: tp,
 		oldLeader:      model.NoLeader,
 		newLeader:      model.NoLeader,
-		chosenRecord:   model.Now,
-		electedRecord:  model.Now,
+		chosenRecord:   command.Now,
+		electedRecord:  command.Now,
 	}
 
 	// A user's partition goes before those of internal topics, and may push one of them off the list.
@@ -82,8 +84,8 @@ type Partition struct {
 
 	// These record numbers let Leaders describe any point in the history.
 	rejectedRecord int // ZooKeeper rejected the reorder; 0 if it hasn't
-	chosenRecord   int // the new leader became known; model.Now until then
-	electedRecord  int // the new leader took over; model.Now until then
+	chosenRecord   int // the new leader became known; command.Now until then
+	electedRecord  int // the new leader took over; command.Now until then
 
 	election *Election // the partition's latest election; nil if it has had none
 	choice   Choice    // that election's decision for the partition
@@ -98,7 +100,7 @@ type LeaderChange struct {
 
 // Leaders returns the partition's leader change as of frame f. If kstate is observing another
 // controller, the result may lag behind the znodes in f.
-func (p *Partition) Leaders(f *model.Frame) *LeaderChange {
+func (p *Partition) Leaders(f *frame.Frame) *LeaderChange {
 	moment := f.NextRecord()
 	c := &LeaderChange{
 		From:    p.oldLeader,

@@ -1,6 +1,10 @@
 package story
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
+)
 
 // reorderProgress tracks the first stage of a leader change, such as a drain, which puts each
 // partition's intended leader first among its replicas. A reorder is the write that does so for one
@@ -14,18 +18,18 @@ type reorderProgress struct {
 // Reordered returns the progress of a request that changes leaders by reordering replicas. The
 // first result is the number of partitions reordered as of frame f. The second is the number of
 // partitions for which a reordering has been requested so far.
-func (job *Job) Reordered(f *model.Frame) (done, requested int) {
+func (job *Job) Reordered(f *frame.Frame) (done, requested int) {
 	return countBefore(job.reorders.records, f.NextRecord()), job.reorders.requested
 }
 
 // RejectedReorders returns how many of the request's replica reorders ZooKeeper has rejected as of frame f.
-func (job *Job) RejectedReorders(f *model.Frame) int {
+func (job *Job) RejectedReorders(f *frame.Frame) int {
 	return countBefore(job.reorders.rejectedRecords, f.NextRecord())
 }
 
 // checkLastReorder records whether ZooKeeper has rejected the latest reorder. This is a separate
 // step because a write may get its result only after its record has been read.
-func (job *Job) checkLastReorder(h model.HistoryView) {
+func (job *Job) checkLastReorder(h history.HistoryView) {
 	sent, rejected := job.reorders.records, job.reorders.rejectedRecords
 	if len(sent) == 0 {
 		return

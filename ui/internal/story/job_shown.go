@@ -1,6 +1,10 @@
 package story
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
+)
 
 // This file chooses the Request that the dashboard names as the controller's current job. Usually
 // that is one from the requestLog. For the present, it may also be one that the log doesn't have yet:
@@ -8,7 +12,7 @@ import "kstate/model"
 
 // Job returns the request to display for frame f, or nil if the history has none. This is the
 // request that the controller is working on, is about to start or has most recently finished.
-func (ix *Index) Job(f *model.Frame) *Job {
+func (ix *Index) Job(f *frame.Frame) *Job {
 	job := ix.requests.pending(f)
 	if job == nil {
 		job = ix.requests.at(f.NextRecord())
@@ -35,10 +39,10 @@ func (ix *Index) Job(f *model.Frame) *Job {
 
 // killedBrokersJob returns a request that stands for the killed brokers in f, or nil if there are
 // none. latest is the request that it would replace on the screen, and may be nil.
-func killedBrokersJob(f *model.Frame, latest *Job) *Job {
+func killedBrokersJob(f *frame.Frame, latest *Job) *Job {
 	var brokers []int32
 	for _, b := range f.Brokers {
-		if b.State == model.BrokerKilled {
+		if b.State == history.BrokerKilled {
 			brokers = append(brokers, b.ID)
 		}
 	}
@@ -58,7 +62,7 @@ func killedBrokersJob(f *model.Frame, latest *Job) *Job {
 
 // pending returns the request that the current event is about to start, if f shows the present and
 // that event has done no work yet. Otherwise it returns nil. The request isn't added to the log.
-func (l *requestLog) pending(f *model.Frame) *Job {
+func (l *requestLog) pending(f *frame.Frame) *Job {
 	event := eventOfNextStep(f)
 	if f.Past != nil || f.PendingStep == nil || event == nil || event.Seq == l.lastAddedEvent {
 		return nil
@@ -82,7 +86,7 @@ func (l *requestLog) pending(f *model.Frame) *Job {
 
 // isLikelyToWork reports whether an event can be expected to do some work. It is false for those that
 // usually change nothing, such as broker responses and timers.
-func isLikelyToWork(f *model.Frame, event model.Event) bool {
+func isLikelyToWork(f *frame.Frame, event model.Event) bool {
 	switch event.(type) {
 	case *model.ZkPartitionReassignment, *model.ReplicaLeaderElection, *model.TopicDeletion:
 		// These watches also fire when the controller itself removes a request from ZooKeeper.
@@ -97,7 +101,7 @@ func isLikelyToWork(f *model.Frame, event model.Event) bool {
 
 // isRunning reports whether the controller is in the middle of one of r's events, or is about to
 // begin the first. Frame f must show the present, and r must be the request displayed for it.
-func (l *requestLog) isRunning(f *model.Frame, job *Job) bool {
+func (l *requestLog) isRunning(f *frame.Frame, job *Job) bool {
 	// Unless r is the newest request, it isn't in the log (see pending and killedBrokersJob).
 	if job != l.newest() {
 		return true
@@ -110,13 +114,13 @@ func (l *requestLog) isRunning(f *model.Frame, job *Job) bool {
 
 // isHandlingISRReport reports whether the event that is running in f, or is about to, is a leader's
 // report of ISR changes.
-func isHandlingISRReport(f *model.Frame) bool {
+func isHandlingISRReport(f *frame.Frame) bool {
 	event := eventOfNextStep(f)
 	return event != nil && event.Event.State() == model.StateIsrChange
 }
 
 // eventOfNextStep returns the event that the next step in f starts or belongs to, or nil.
-func eventOfNextStep(f *model.Frame) *model.QueuedEvent {
+func eventOfNextStep(f *frame.Frame) *model.QueuedEvent {
 	if begin, ok := f.PendingStep.(*model.Begin); ok {
 		return &begin.Event
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // A JobStage is one stage of a Job. The history doesn't record stages, so they are deduced from the
@@ -91,7 +92,7 @@ func reassignmentStage(p *Phase) JobStage {
 // AwaitedStage returns the stage in which r is waiting for something outside the controller, for example
 // for new replicas to catch up. It returns noStage if r is finished. Call it only when the
 // controller has no work to do for r.
-func (job *Job) AwaitedStage(f *model.Frame) JobStage {
+func (job *Job) AwaitedStage(f *frame.Frame) JobStage {
 	switch {
 	case job.Kind == MovesLeaders && !job.isClosed(f):
 		return ElectsLeaders
@@ -117,7 +118,7 @@ func (job *Job) isStillReassigning(v *model.View) bool {
 
 // Stage returns the index in r.Tasks of the stage in progress as of frame f, or len(r.Tasks()) if r
 // is finished.
-func (ix *Index) Stage(f *model.Frame, job *Job) int {
+func (ix *Index) Stage(f *frame.Frame, job *Job) int {
 	stages := job.Stages()
 	last, next := ix.Cluster.Around(f)
 	if ix.hasWorkFor(f, job, &next) {
@@ -138,7 +139,7 @@ func (ix *Index) Stage(f *model.Frame, job *Job) int {
 
 // hasWorkFor reports whether the controller has more to do for r right after frame f. The phase that
 // follows f is next.
-func (ix *Index) hasWorkFor(f *model.Frame, job *Job, next *Phase) bool {
+func (ix *Index) hasWorkFor(f *frame.Frame, job *Job, next *Phase) bool {
 	// ISR changes are a stage of a reassignment. For other requests, they are only a side effect.
 	isSideEffect := job.Kind != Reassigns && next.Intent().ISRs != nil
 	if next.Exists() && next.First < job.milestones.nextRequestRecord && !isSideEffect {
@@ -152,7 +153,7 @@ const maxPhasesSearched = 16
 
 // activeStage is like Stage, for a request that the controller is working on. The phase that follows
 // f is next.
-func (ix *Index) activeStage(f *model.Frame, job *Job, next *Phase) int {
+func (ix *Index) activeStage(f *frame.Frame, job *Job, next *Phase) int {
 	stages := job.Stages()
 	if job.Kind == BrokerShutsDown && job.isClosed(f) {
 		return slices.Index(stages, StopsReplicas)

@@ -4,6 +4,9 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/history"
+	"kstate/model/znode"
 	"kstate/ui/internal/graph"
 )
 
@@ -119,7 +122,7 @@ func (job *Job) readPartitionWrite(intent *model.Intent, n int) {
 // readISRWrite adds the partitions and brokers in a write of ISR changes.
 func (job *Job) readISRWrite(write *model.Call) {
 	for _, op := range write.Ops[:min(len(write.Ops), maxListedPartitions)] {
-		job.findOrAdd(model.ParsePath(op.Path).TopicPartition())
+		job.findOrAdd(znode.ParsePath(op.Path).TopicPartition())
 	}
 	job.raiseCount(len(write.Ops))
 
@@ -148,7 +151,7 @@ func (job *Job) readDecision(decision *model.Elect, n int) {
 	}
 	p.newLeader = decision.Verdict.Leader
 	p.chosenRecord = min(p.chosenRecord, n)
-	p.electedRecord = model.Now
+	p.electedRecord = command.Now
 	if decision.Was != nil {
 		p.oldLeader = decision.Was.Leader
 		p.knowsOldLeader = true
@@ -165,15 +168,15 @@ func (job *Job) linkElection(e *Election, c Choice) {
 }
 
 // readZnodeChange records a partition's new leader, if an observed znode change shows one.
-func (job *Job) readZnodeChange(change model.ZnodeChange, n int) {
+func (job *Job) readZnodeChange(change history.ZnodeChange, n int) {
 	path := change.Op.Path
-	ref := model.ParsePath(path)
-	if ref.Kind != model.PartitionStateZnode {
+	ref := znode.ParsePath(path)
+	if ref.Kind != znode.PartitionStateZnode {
 		return
 	}
 
-	before, _, errBefore := model.DecodePartitionState(path, change.Before.Data)
-	after, _, errAfter := model.DecodePartitionState(path, change.Op.Data)
+	before, _, errBefore := znode.DecodePartitionState(path, change.Before.Data)
+	after, _, errAfter := znode.DecodePartitionState(path, change.Op.Data)
 	if errBefore != nil || errAfter != nil || before.Leader == after.Leader {
 		return
 	}

@@ -6,10 +6,12 @@ import (
 	"sort"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/graph"
 )
 
-// This file adds up state transitions ("moves") for the state diagrams. An episode (model.Episode)
+// This file adds up state transitions ("moves") for the state diagrams. An episode (history.Episode)
 // is the history's summary of one controller event or outside change.
 
 // maxEpisodesSearched limits the work that LastMoves does for one frame.
@@ -20,7 +22,7 @@ const maxEpisodesSearched = 500
 // history tried to change the state of a partition or replica.
 //
 // The thing is a whole Request, such as a controlled shutdown, which may take several events.
-func (ix *Index) LastMoves(episodes model.Episodes) (cause *model.Episode, moves Moves) {
+func (ix *Index) LastMoves(episodes history.Episodes) (cause *history.Episode, moves Moves) {
 	last, moves := lastEventWithMoves(episodes)
 	if last == nil {
 		return nil, moves
@@ -32,7 +34,7 @@ func (ix *Index) LastMoves(episodes model.Episodes) (cause *model.Episode, moves
 
 // includeEarlier adds the transitions of the earlier events that form one thing with last to moves. It
 // returns the first of all those events.
-func (ix *Index) includeEarlier(episodes model.Episodes, last *model.Episode, moves *Moves) *model.Episode {
+func (ix *Index) includeEarlier(episodes history.Episodes, last *history.Episode, moves *Moves) *history.Episode {
 	first := last
 	for earlier := range ix.requests.episodesBefore(episodes, last) {
 		if attempted := transitionsOf(earlier); !attempted.isEmpty() {
@@ -51,7 +53,7 @@ func (ix *Index) includeEarlier(episodes model.Episodes, last *model.Episode, mo
 // shutdownsBefore returns the requests for a controlled shutdown that have led to event, newest first,
 // if that is a broker's exit or a failover. The requestLog doesn't join these: an observer may not have
 // the shutdown as a Request, and the controller's own broker exits with a failover.
-func shutdownsBefore(episodes model.Episodes, event *model.Episode) (shutdowns []*model.Episode) {
+func shutdownsBefore(episodes history.Episodes, event *history.Episode) (shutdowns []*history.Episode) {
 	isFailover := event.Event != nil && event.Event.State() == model.StateControllerChange
 	_, isBrokerChange := event.Event.(*model.BrokerChange)
 	isExit := isBrokerChange && slices.ContainsFunc(transitionsOf(event).Edges, stopsReplica)
@@ -79,8 +81,8 @@ func shutdownsBefore(episodes model.Episodes, event *model.Episode) (shutdowns [
 
 // episodesBefore yields the episodes between the start of last's request and last itself, newest
 // first. It yields none unless last has the request's last transition.
-func (l *requestLog) episodesBefore(episodes model.Episodes, last *model.Episode) iter.Seq[*model.Episode] {
-	return func(yield func(*model.Episode) bool) {
+func (l *requestLog) episodesBefore(episodes history.Episodes, last *history.Episode) iter.Seq[*history.Episode] {
+	return func(yield func(*history.Episode) bool) {
 		job := l.at(last.Last)
 		if job == nil || job.milestones.lastTransitionRecord < last.First {
 			return
@@ -101,8 +103,8 @@ func (l *requestLog) episodesBefore(episodes model.Episodes, last *model.Episode
 //
 // A broker's response to a replica deletion request is attributed to the event that sent the
 // request, even if other events came in between.
-func lastEventWithMoves(episodes model.Episodes) (cause *model.Episode, moves Moves) {
-	var lastResponse *model.Episode
+func lastEventWithMoves(episodes history.Episodes) (cause *history.Episode, moves Moves) {
+	var lastResponse *history.Episode
 	for i := episodes.Len() - 1; i >= max(0, episodes.Len()-maxEpisodesSearched); i-- {
 		e := episodes.At(i)
 		attempted := transitionsOf(e)
@@ -135,7 +137,7 @@ func startsReplicaDeletion(e EdgeCount) bool { return e.To.Replica == model.Repl
 // returns the phase that contains that transition, but its Edges and Refusals cover the whole
 // request. Routine work that follows, such as the ISR updates after a broker restarts, is ignored. ok
 // is false if the transition isn't in the history.
-func (ix *Index) MainEvent(f *model.Frame, job *Job) (summary Phase, ok bool) {
+func (ix *Index) MainEvent(f *frame.Frame, job *Job) (summary Phase, ok bool) {
 	if job == nil || job.milestones.lastTransitionRecord <= f.History.First {
 		return Phase{}, false
 	}
@@ -158,7 +160,7 @@ func (ix *Index) MainEvent(f *model.Frame, job *Job) (summary Phase, ok bool) {
 }
 
 // episodeContaining returns the last episode that spans the given record number, or nil.
-func episodeContaining(episodes model.Episodes, record int) *model.Episode {
+func episodeContaining(episodes history.Episodes, record int) *history.Episode {
 	// The last episode to start before the record isn't always the one. A note that was added to the
 	// history in the middle of an event has an episode of its own.
 	for i := episodes.Search(record+1) - 1; i >= 0; i-- {
@@ -170,7 +172,7 @@ func episodeContaining(episodes model.Episodes, record int) *model.Episode {
 }
 
 // transitionsOf counts an episode's transitions. It leaves RefusedMembers empty.
-func transitionsOf(e *model.Episode) (attempted Moves) {
+func transitionsOf(e *history.Episode) (attempted Moves) {
 	for _, effect := range e.Effects {
 		t, ok := graph.TransitionOf(effect.Step)
 		if !ok {

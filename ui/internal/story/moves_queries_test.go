@@ -5,23 +5,25 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 	"kstate/ui/internal/graph"
 )
 
 // appendEvent adds a controller event with a single step to the history.
-func appendEvent(h *model.History, seq uint64, event model.Event, step model.Step) {
+func appendEvent(h *history.History, seq uint64, event model.Event, step model.Step) {
 	queued := model.QueuedEvent{Seq: seq, Event: event}
 	for _, s := range []model.Step{&model.Begin{Event: queued}, step, &model.End{Event: queued}} {
-		h.Append(model.Record{Step: s, EventSeq: seq})
+		h.Append(history.Record{Step: s, EventSeq: seq})
 	}
 }
 
-func appendBrokerExit(h *model.History, broker int32) {
-	path := model.BrokerIDPath(broker)
-	exit := model.ZnodeChange{Op: model.Op{Kind: model.OpDelete, Path: path}}
-	h.Append(model.Record{
+func appendBrokerExit(h *history.History, broker int32) {
+	path := znode.BrokerIDPath(broker)
+	exit := history.ZnodeChange{Op: model.Op{Kind: model.OpDelete, Path: path}}
+	h.Append(history.Record{
 		Input:   &model.ZnodeSeen{Path: path, Gone: true},
-		Changed: &model.StepZnodes{Changes: []model.ZnodeChange{exit}},
+		Changed: &history.StepZnodes{Changes: []history.ZnodeChange{exit}},
 	})
 }
 
@@ -52,7 +54,7 @@ func TestShutdownIsLitTogetherWithItsExit(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			h := model.NewHistory(0)
+			h := history.NewHistory(0)
 			appendEvent(h, 1, shutdown, election)
 			if !tt.exitFirst {
 				appendBrokerExit(h, tt.exiting)

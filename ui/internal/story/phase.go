@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/history"
 	"kstate/ui/internal/graph"
 )
 
@@ -59,7 +60,7 @@ type Requests [model.StopReplicaKind + 1]int
 
 // InPhase reports whether record r is part of a phase. This is true of state transitions, changes
 // to the deletion queue and records for which IsEffect is true.
-func InPhase(r *model.Record) bool {
+func InPhase(r *history.Record) bool {
 	_, _, isMember := memberOf(r)
 	return isMember || r.IsEffect()
 }
@@ -68,11 +69,11 @@ func InPhase(r *model.Record) bool {
 func (p *Phase) Exists() bool { return p.Count > 0 || p.Effect != nil }
 
 // accepts reports whether a member with the given topic and queue change can join p. The history may
-// still start a new phase for it (see model.Record.BeginsPhase).
+// still start a new phase for it (see history.Record.BeginsPhase).
 func (p *Phase) accepts(topic string, change queueChange) bool {
 	// A topic leaves the deletion queue in the phase that deletes its znodes.
 	if call, ok := p.Effect.(*model.Call); ok && change.Deleted {
-		return model.TopicDeletedIn(call) == topic
+		return history.TopicDeletedIn(call) == topic
 	}
 	return change == p.QueueChange
 }

@@ -1,6 +1,9 @@
 package story
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/history"
+)
 
 // A phaseList groups records into phases, for one topic or for the whole cluster.
 //
@@ -53,7 +56,7 @@ func (l *phaseList) startedAt(n int) bool { return l.state.open && l.current().F
 //
 // A transition is counted the given number of times, because one record in a forecast may stand for
 // several similar transitions.
-func (l *phaseList) addRecord(r *model.Record, n, times int) {
+func (l *phaseList) addRecord(r *history.Record, n, times int) {
 	member, change, isMember := memberOf(r)
 	if !isMember && !r.IsEffect() {
 		return
@@ -109,7 +112,7 @@ func (l *phaseList) addRecord(r *model.Record, n, times int) {
 // deletesZnodesOf reports whether step is a ZooKeeper call that deletes znodes of topic.
 func deletesZnodesOf(step model.Step, topic string) bool {
 	call, ok := step.(*model.Call)
-	return ok && model.TopicDeletedIn(call) == topic
+	return ok && history.TopicDeletedIn(call) == topic
 }
 
 // startPhase replaces the current phase with an empty one that starts at record n.
@@ -130,7 +133,7 @@ func (l *phaseList) leaveCurrent() {
 }
 
 // addWrite adds the ZooKeeper write in r, which is record number n, to the current phase.
-func (l *phaseList) addWrite(r *model.Record, n int) {
+func (l *phaseList) addWrite(r *history.Record, n int) {
 	p := l.current()
 	p.Writes = true
 	if isReorder(r.Step) {
@@ -142,7 +145,7 @@ func (l *phaseList) addWrite(r *model.Record, n int) {
 }
 
 // takeLateResult looks in h for the result of a write that had none when its record was added.
-func (l *phaseList) takeLateResult(h model.HistoryView) {
+func (l *phaseList) takeLateResult(h history.HistoryView) {
 	write := l.lastWrite
 	if write.awaitsResult && write.record >= h.First && write.record < h.End() {
 		l.takeResult(h.Record(write.record))
@@ -150,7 +153,7 @@ func (l *phaseList) takeLateResult(h model.HistoryView) {
 }
 
 // takeResult copies the result of a write into the current phase, if ZooKeeper has responded.
-func (l *phaseList) takeResult(write *model.Record) {
+func (l *phaseList) takeResult(write *history.Record) {
 	if write.Result == nil {
 		return
 	}

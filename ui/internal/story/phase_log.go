@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // A PhaseLog is the sequence of phases for one topic or for the whole cluster. A phase is a group of
@@ -32,7 +34,7 @@ func newPhaseLog(topic string, from int) PhaseLog {
 
 // update reads the new records in h, and forgets the phases whose records the history has dropped.
 // The caller must update elections first.
-func (phases *PhaseLog) update(h model.HistoryView, elections *electionLog) {
+func (phases *PhaseLog) update(h history.HistoryView, elections *electionLog) {
 	phases.takeLateResult(h)
 
 	for n := max(phases.nextRecord, phases.From, h.First); n < h.End(); n++ {
@@ -47,7 +49,7 @@ func (phases *PhaseLog) update(h model.HistoryView, elections *electionLog) {
 }
 
 // readCircumstances notes what r, which is record number n, says about the surroundings of the phases.
-func (phases *PhaseLog) readCircumstances(r *model.Record, n int) {
+func (phases *PhaseLog) readCircumstances(r *history.Record, n int) {
 	if r.Step == nil && r.ChangesZnodes() {
 		phases.znodeChanges++
 	}
@@ -63,17 +65,17 @@ func (phases *PhaseLog) readCircumstances(r *model.Record, n int) {
 }
 
 // startsEpoch reports whether r raises the controller epoch, or shows that another controller has.
-func startsEpoch(r *model.Record) bool {
+func startsEpoch(r *history.Record) bool {
 	if seen, ok := r.Input.(*model.ZnodeSeen); ok {
-		return seen.Path == model.ControllerEpochPath
+		return seen.Path == znode.ControllerEpochPath
 	}
-	setsEpoch := func(op model.Op) bool { return op.Kind == model.OpSet && op.Path == model.ControllerEpochPath }
+	setsEpoch := func(op model.Op) bool { return op.Kind == model.OpSet && op.Path == znode.ControllerEpochPath }
 	call, ok := r.Step.(*model.Call)
 	return ok && slices.ContainsFunc(call.Ops, setsEpoch)
 }
 
 // readWork adds r, which is record number n, to the phase that it belongs to, if any.
-func (phases *PhaseLog) readWork(r *model.Record, n int, elections *electionLog) {
+func (phases *PhaseLog) readWork(r *history.Record, n int, elections *electionLog) {
 	// An ISR report that the debugger ran through without pausing gets no phase. If a pause
 	// interrupts the report, its remaining steps must not join the phase before it.
 	if r.SteppedOver {
@@ -126,6 +128,6 @@ func (phases *PhaseLog) startAbandonment(begin *model.Begin, n int, atMillis int
 }
 
 // continuesAbandonment reports whether r belongs to a phase that startAbandonment has added.
-func (phases *PhaseLog) continuesAbandonment(r *model.Record) bool {
+func (phases *PhaseLog) continuesAbandonment(r *history.Record) bool {
 	return phases.abandoningEvent != 0 && r.EventSeq == phases.abandoningEvent && len(phases.Phases) > 0
 }

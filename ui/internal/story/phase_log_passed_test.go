@@ -4,20 +4,22 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // The debugger doesn't stop for the work that a leader's ISR update causes, and marks it as SteppedOver.
 // If a pause interrupts that work, the next step takes the rest of it, which must then be a phase
 // of its own.
 func TestRestOfInterruptedISRUpdateIsOwnPhase(t *testing.T) {
-	statePath := model.TopicPartitionStatePath(model.TP("orders", 0))
+	statePath := znode.TopicPartitionStatePath(model.TP("orders", 0))
 	write := &model.Call{Ops: []model.Op{{Kind: model.OpSet, Path: statePath}}}
 	send := &model.Send{Broker: 1, Request: &model.UpdateMetadataRequest{}}
 
-	h := model.NewHistory(1 << 20)
-	h.Append(model.Record{Step: &model.MoveReplica{From: model.OfflineReplica, To: model.OnlineReplica}})
-	h.Append(model.Record{Step: write, SteppedOver: true})
-	h.Append(model.Record{Step: send, Stop: true})
+	h := history.NewHistory(1 << 20)
+	h.Append(history.Record{Step: &model.MoveReplica{From: model.OfflineReplica, To: model.OnlineReplica}})
+	h.Append(history.Record{Step: write, SteppedOver: true})
+	h.Append(history.Record{Step: send, Stop: true})
 
 	var phaseLog PhaseLog
 	phaseLog.update(h.Snapshot(), &electionLog{})

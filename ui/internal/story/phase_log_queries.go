@@ -5,6 +5,8 @@ import (
 	"sort"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/graph"
 )
 
@@ -14,7 +16,7 @@ import (
 
 // PhasesDone returns the number of phases that have ended as of frame f. If f shows the present, the last
 // of them may still be extended by later steps.
-func (phases *PhaseLog) PhasesDone(f *model.Frame) int {
+func (phases *PhaseLog) PhasesDone(f *frame.Frame) int {
 	done := sort.Search(len(phases.Phases), func(i int) bool { return phases.Phases[i].Last >= f.NextRecord() })
 
 	// A write enters the history when it is sent, but remains the next step until ZooKeeper responds.
@@ -26,7 +28,7 @@ func (phases *PhaseLog) PhasesDone(f *model.Frame) int {
 
 // Around returns the phases just before and just after frame f. Either may be the zero Phase. If f
 // falls in the middle of a phase, Around returns the two parts of that phase.
-func (phases *PhaseLog) Around(f *model.Frame) (last, next Phase) {
+func (phases *PhaseLog) Around(f *frame.Frame) (last, next Phase) {
 	done := phases.PhasesDone(f)
 	if done > 0 {
 		last = phases.Phases[done-1]
@@ -66,7 +68,7 @@ func (p *splitPhase) invalidate() { p.record = 0 }
 
 // partOf returns the part of a phase from record first through record last. It returns the zero
 // Phase if none of those records concerns the story's topic.
-func (phases *PhaseLog) partOf(h model.HistoryView, whole *Phase, first, last int) Phase {
+func (phases *PhaseLog) partOf(h history.HistoryView, whole *Phase, first, last int) Phase {
 	scratch := phaseList{Topic: phases.Topic}
 	for n := max(first, h.First); n <= last && n < h.End(); n++ {
 		scratch.addRecord(h.Record(n), n, 1)
@@ -96,8 +98,8 @@ func (phases *PhaseLog) WasPaused(from int) bool {
 
 // ContinuesAfterWrite reports whether the next step in f continues a phase that has already written to
 // ZooKeeper. The receiver must be the story of the whole cluster, not of one topic.
-func (phases *PhaseLog) ContinuesAfterWrite(f *model.Frame) bool {
-	next := &model.Record{Step: f.PendingStep}
+func (phases *PhaseLog) ContinuesAfterWrite(f *frame.Frame) bool {
+	next := &history.Record{Step: f.PendingStep}
 	if f.Past != nil {
 		next = f.History.Record(f.Past.Record)
 	} else {
@@ -117,7 +119,7 @@ func (phases *PhaseLog) ContinuesAfterWrite(f *model.Frame) bool {
 // Retries returns the transitions that the step before frame f could not make because of a conflict
 // (see Phase.Conflicts), as refusals. It counts only the given topic, or all topics
 // if that is "". The receiver must be the story of the whole cluster.
-func (phases *PhaseLog) Retries(f *model.Frame, topic string) (retries Moves) {
+func (phases *PhaseLog) Retries(f *frame.Frame, topic string) (retries Moves) {
 	// A write doesn't say which transition it is for, but the retry that follows it does.
 	last, next := phases.Around(f)
 	if last.Conflicts == nil || !next.Writes || !next.HasTransitions() {
@@ -136,7 +138,7 @@ func (phases *PhaseLog) Retries(f *model.Frame, topic string) (retries Moves) {
 
 // Single returns a phase that consists of record r alone. The record must belong to this story and
 // be a transition or a change to the deletion queue. Otherwise Single returns the zero Phase.
-func (phases *PhaseLog) Single(r *model.Record) Phase {
+func (phases *PhaseLog) Single(r *history.Record) Phase {
 	member, change, ok := memberOf(r)
 	if !ok || !phases.covers(member.Subject.Topic) {
 		return Phase{}
@@ -151,7 +153,7 @@ func (phases *PhaseLog) Single(r *model.Record) Phase {
 
 // LastMember returns the last record in p that is a transition or a change to the deletion queue,
 // or nil if there is none. It ignores records that don't belong to this story.
-func (phases *PhaseLog) LastMember(f *model.Frame, p *Phase) *model.Record {
+func (phases *PhaseLog) LastMember(f *frame.Frame, p *Phase) *history.Record {
 	if p.Count == 0 {
 		return nil
 	}

@@ -10,6 +10,8 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // An Index reads the frames of a controller, and tells the dashboard how far a deletion or an election
@@ -24,7 +26,7 @@ func withHistory(o *app.LabOptions) { o.Time.HistoryBytes = 64 << 20 }
 type phaseStepper struct {
 	cluster *labtest.Lab
 	index   Index
-	frame   model.Frame // the latest
+	frame   frame.Frame // the latest
 	taken   []takenPhase
 }
 
@@ -32,7 +34,7 @@ type phaseStepper struct {
 type takenPhase struct{ forecast, actual Phase }
 
 // startStepping pauses the controller, sends the command, and waits until there is a step to take.
-func startStepping(cluster *labtest.Lab, cmd model.Command) *phaseStepper {
+func startStepping(cluster *labtest.Lab, cmd command.Command) *phaseStepper {
 	s := &phaseStepper{cluster: cluster}
 	s.show(cluster.AwaitSettled())
 
@@ -42,7 +44,7 @@ func startStepping(cluster *labtest.Lab, cmd model.Command) *phaseStepper {
 	return s
 }
 
-func (s *phaseStepper) show(f model.Frame) {
+func (s *phaseStepper) show(f frame.Frame) {
 	s.frame = f
 	s.index.Update(&s.frame)
 }
@@ -114,7 +116,7 @@ func TestDeletionGoesThroughItsStages(t *testing.T) {
 	cluster := labtest.Start(t, lab.Options{Brokers: 3}, withHistory)
 	cluster.AwaitDefaultTopics()
 
-	s := startStepping(cluster, model.DeleteTopic{Topic: "orders"})
+	s := startStepping(cluster, command.DeleteTopic{Topic: "orders"})
 	reports := s.stepThroughDeletion("orders")
 
 	checkForecasts(t, s.taken)
@@ -174,9 +176,9 @@ func TestPreferredElectionIsChosenBeforeItIsWritten(t *testing.T) {
 	tp := model.TP("orders", 2)
 	cluster.KillAndExpire(3)
 	cluster.RestartBroker(3)
-	cluster.Await("broker 3 is in sync", func(f *model.Frame) bool { return !f.View.Partition(tp).IsUnderReplicated() })
+	cluster.Await("broker 3 is in sync", func(f *frame.Frame) bool { return !f.View.Partition(tp).IsUnderReplicated() })
 
-	elect := model.RunElection{Strategy: model.PreferredStrategy, Scope: model.Scope{Subject: model.PartitionAsSubject(tp)}}
+	elect := command.RunElection{Strategy: model.PreferredStrategy, Scope: model.Scope{Subject: model.PartitionAsSubject(tp)}}
 	s := startStepping(cluster, elect)
 	reports := s.stepThroughPreferredElection(tp)
 
@@ -206,11 +208,11 @@ func TestBlockedDeletionStaysFollowedWhileBrokerReturns(t *testing.T) {
 	t.Parallel()
 	cluster := labtest.Start(t, lab.Options{Brokers: 3})
 	cluster.AwaitDefaultTopics()
-	isBlocked := func(f *model.Frame) bool { return f.View.TopicsIneligibleForDeletion.Has("orders") }
+	isBlocked := func(f *frame.Frame) bool { return f.View.TopicsIneligibleForDeletion.Has("orders") }
 
 	// Delete orders while broker 3 is down.
 	cluster.KillAndExpire(3)
-	cluster.Do(model.DeleteTopic{Topic: "orders"})
+	cluster.Do(command.DeleteTopic{Topic: "orders"})
 	cluster.Await("the deletion is blocked", isBlocked)
 	var index Index
 	shown := cluster.AwaitSettled()
@@ -218,7 +220,7 @@ func TestBlockedDeletionStaysFollowedWhileBrokerReturns(t *testing.T) {
 
 	// Start the broker, and take the smallest steps until the deletion resumes.
 	cluster.Pause()
-	cluster.Session().Do(model.StartBroker{Broker: 3})
+	cluster.Session().Do(command.StartBroker{Broker: 3})
 	for {
 		shown = withoutBrokerList(cluster.AwaitPendingStep())
 		index.Update(&shown)
@@ -234,7 +236,7 @@ func TestBlockedDeletionStaysFollowedWhileBrokerReturns(t *testing.T) {
 
 // withoutBrokerList removes from a frame which brokers are registered, so that it doesn't reveal the start
 // of a broker before the controller has read that. The frames of a running controller can lag in this way.
-func withoutBrokerList(f model.Frame) model.Frame {
+func withoutBrokerList(f frame.Frame) frame.Frame {
 	f.Registered = nil
 	f.Brokers = nil
 	return f

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/history"
 	"kstate/ui/internal/graph"
 )
 
@@ -46,7 +47,7 @@ func (m *Members) add(member graph.Transition, n int) {
 
 // memberOf returns the member that record r adds to a phase. ok is false unless r is a transition
 // or a change to the deletion queue.
-func memberOf(r *model.Record) (member graph.Transition, change queueChange, ok bool) {
+func memberOf(r *history.Record) (member graph.Transition, change queueChange, ok bool) {
 	member, ok = graph.TransitionOf(r.Step)
 	if ok {
 		return member, queueChange{}, true

@@ -5,13 +5,15 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // StepIO summarizes the ZooKeeper writes and broker requests in the records of one debugger step.
 // It keeps a bounded amount of detail, however large the step is.
 //
 // The debugger may run through leaders' ISR reports during a step without pausing for them (see
-// model.Record.SteppedOver). Those reports are counted, but their writes and requests are left out.
+// history.Record.SteppedOver). Those reports are counted, but their writes and requests are left out.
 type StepIO struct {
 	CallStack *model.CallStack // Kafka's call stack for the first record; nil if unknown
 	Inferred  bool             // the first record was inferred
@@ -20,9 +22,9 @@ type StepIO struct {
 	Unlisted int     // number of writes to znodes beyond that limit
 	Sends    []Sends // one entry for each kind of broker request
 
-	Records    []*model.Record // the step's first records, up to maxEffectRecords
-	Total      int             // number of records, including those beyond that limit
-	ISRReports int             // number of ISR reports that the step runs through
+	Records    []*history.Record // the step's first records, up to maxEffectRecords
+	Total      int               // number of records, including those beyond that limit
+	ISRReports int               // number of ISR reports that the step runs through
 
 	UnlistedRejected int  // how many of the unlisted writes ZooKeeper rejected
 	ISRReportWrites  bool // at least one of the ISR reports writes to ZooKeeper
@@ -33,7 +35,7 @@ type StepIO struct {
 // A Write summarizes a step's writes to one znode. It holds the znode as it was before the first
 // write, and the last operation applied to it.
 type Write struct {
-	model.ZnodeChange
+	history.ZnodeChange
 	Times    int // how often the znode was written
 	Inferred bool
 	Failure  model.Code // the error from the last write
@@ -85,7 +87,7 @@ const (
 )
 
 // Add adds the step's next record to the summary.
-func (e *StepIO) Add(r *model.Record) {
+func (e *StepIO) Add(r *history.Record) {
 	if r.SteppedOver {
 		e.addISRReport(r)
 		return
@@ -114,7 +116,7 @@ func (e *StepIO) Add(r *model.Record) {
 }
 
 // addISRReport accounts for one of the records of an ISR report that the step runs through.
-func (e *StepIO) addISRReport(r *model.Record) {
+func (e *StepIO) addISRReport(r *history.Record) {
 	if r.EventSeq != e.lastReportEvent {
 		e.lastReportEvent = r.EventSeq
 		e.ISRReports++
@@ -125,7 +127,7 @@ func (e *StepIO) addISRReport(r *model.Record) {
 }
 
 // addWrites adds the write operations in call, which is r's step.
-func (e *StepIO) addWrites(r *model.Record, call *model.Call) {
+func (e *StepIO) addWrites(r *history.Record, call *model.Call) {
 	if !call.Writes() {
 		return
 	}
@@ -178,8 +180,8 @@ func (e *StepIO) hasRoomFor(op *model.Op) bool {
 
 // IsBelowTopic reports whether path is one of the partition znodes under a topic's znode.
 func IsBelowTopic(path string) bool {
-	switch model.ParsePath(path).Kind {
-	case model.TopicPartitionsZnode, model.TopicPartitionZnode, model.PartitionStateZnode:
+	switch znode.ParsePath(path).Kind {
+	case znode.TopicPartitionsZnode, znode.TopicPartitionZnode, znode.PartitionStateZnode:
 		return true
 	}
 	return false
@@ -187,29 +189,29 @@ func IsBelowTopic(path string) bool {
 
 // ChangeOf returns the znode change made by op, which is one of the writes in record r. The result's
 // Before field holds the znode's previous contents. If those are unknown, Before.Err is set.
-func ChangeOf(r *model.Record, op model.Op) model.ZnodeChange {
+func ChangeOf(r *history.Record, op model.Op) history.ZnodeChange {
 	// If kstate observed the change, the record holds both the old and the new contents.
 	if r.Changed != nil {
-		i := slices.IndexFunc(r.Changed.Changes, func(c model.ZnodeChange) bool { return c.Op.Path == op.Path })
+		i := slices.IndexFunc(r.Changed.Changes, func(c history.ZnodeChange) bool { return c.Op.Path == op.Path })
 		if i >= 0 {
 			return r.Changed.Changes[i]
 		}
 	}
 
 	if op.Kind == model.OpCreate {
-		return model.ZnodeChange{Op: op, Before: model.Znode{Path: op.Path, Missing: true}}
+		return history.ZnodeChange{Op: op, Before: model.Znode{Path: op.Path, Missing: true}}
 	}
 	if r.Before != nil && r.Before.Znodes != nil {
 		if stored := r.Before.Znodes.Znode(op.Path); precedesWrite(&stored, &op, r) {
-			return model.ZnodeChange{Op: op, Before: stored}
+			return history.ZnodeChange{Op: op, Before: stored}
 		}
 	}
-	return model.ZnodeChange{Op: op, Before: model.Znode{Path: op.Path, Err: "it was not recorded"}}
+	return history.ZnodeChange{Op: op, Before: model.Znode{Path: op.Path, Err: "it was not recorded"}}
 }
 
 // precedesWrite reports whether a znode that was stored with record r can be taken as the contents
 // that op replaced. The stored znodes may be ahead of the record or behind it.
-func precedesWrite(stored *model.Znode, op *model.Op, r *model.Record) bool {
+func precedesWrite(stored *model.Znode, op *model.Op, r *history.Record) bool {
 	if stored.Missing {
 		return false
 	}
@@ -224,7 +226,7 @@ func precedesWrite(stored *model.Znode, op *model.Op, r *model.Record) bool {
 }
 
 // addSend adds the broker request in send, which is r's step.
-func (e *StepIO) addSend(r *model.Record, send *model.Send) {
+func (e *StepIO) addSend(r *history.Record, send *model.Send) {
 	kind := send.Request.Kind()
 	size := send.Request.Size()
 	deletes := deletesLogs(send)

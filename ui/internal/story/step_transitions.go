@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
 	"kstate/ui/internal/graph"
 )
 
@@ -30,7 +32,7 @@ type StepTransitions struct {
 }
 
 // NewStepTransitions returns an empty StepTransitions for the next step after frame f.
-func (ix *Index) NewStepTransitions(f *model.Frame) StepTransitions {
+func (ix *Index) NewStepTransitions(f *frame.Frame) StepTransitions {
 	st := StepTransitions{followedTopic: ix.Topic(), viewBefore: f.Cluster(), queuedByStep: map[string]bool{}}
 
 	// The controller may be paused between an election's decisions and its write.
@@ -43,7 +45,7 @@ func (ix *Index) NewStepTransitions(f *model.Frame) StepTransitions {
 
 // Count adds the step's next record to the outlook. If the record is a transition, it is counted the
 // given number of times, because one record in a forecast may stand for several similar transitions.
-func (st *StepTransitions) Count(r *model.Record, times int) {
+func (st *StepTransitions) Count(r *history.Record, times int) {
 	// Skip admin requests that run outside the event queue, and ISR reports that the step runs through.
 	if r.AdminRequestID != 0 || r.SteppedOver {
 		return

@@ -1,10 +1,14 @@
 package story
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/history"
+)
 
 // A forecastPhase holds the first phase of a forecast.
 type forecastPhase struct {
-	forecast *model.Forecast
+	forecast *frame.Forecast
 	phase    Phase
 }
 
@@ -13,8 +17,8 @@ type forecastPhase struct {
 //
 // A forecast lists the records that the controller is expected to produce next. Upcoming groups them
 // into phases just like real records, but in a scratch phaseList.
-func (phases *PhaseLog) Upcoming(f *model.Frame) Phase {
-	pending := model.Record{Step: f.PendingStep}
+func (phases *PhaseLog) Upcoming(f *frame.Frame) Phase {
+	pending := history.Record{Step: f.PendingStep}
 	if !pending.IsEffect() {
 		return phases.Single(&pending)
 	}
@@ -23,7 +27,7 @@ func (phases *PhaseLog) Upcoming(f *model.Frame) Phase {
 	switch {
 	case f.Forecast == nil || f.Forecast.Unknown != "":
 		scratch := phaseList{Topic: phases.Topic, isrReportStarted: phases.isrReportStarted}
-		p = scratch.readFirstPhase(&model.Forecast{Records: []model.Record{pending}})
+		p = scratch.readFirstPhase(&frame.Forecast{Records: []history.Record{pending}})
 	case f.Forecast == phases.upcoming.forecast:
 		p = phases.upcoming.phase
 	default:
@@ -46,7 +50,7 @@ func (phases *PhaseLog) Upcoming(f *model.Frame) Phase {
 
 // continuation returns a scratch list for the records from the pending step on. If that step is in
 // the middle of an election or a reorder, the list starts with an open phase for the remainder.
-func (phases *PhaseLog) continuation(f *model.Frame) *phaseList {
+func (phases *PhaseLog) continuation(f *frame.Frame) *phaseList {
 	scratch := &phaseList{Topic: phases.Topic, isrReportStarted: phases.isrReportStarted}
 	if f.History.BeginsPhase(f.PendingStep) || isReorder(f.PendingStep) {
 		return scratch
@@ -69,7 +73,7 @@ func (phases *PhaseLog) continuation(f *model.Frame) *phaseList {
 
 // readFirstPhase reads a forecast into l, which must be a scratch list, and returns the forecast's
 // first phase. It returns the zero Phase if that phase doesn't concern the list's topic.
-func (l *phaseList) readFirstPhase(forecast *model.Forecast) Phase {
+func (l *phaseList) readFirstPhase(forecast *frame.Forecast) Phase {
 	for i := range forecast.Records {
 		r := &forecast.Records[i]
 		if r.SteppedOver {

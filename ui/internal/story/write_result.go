@@ -4,7 +4,11 @@ package story
 // each of its operations. Each fenced write is paired with a check of /controller_epoch, which fails
 // if another controller has taken over.
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
+)
 
 // failureOf returns the error of the operation with the given index in a call. It returns
 // model.CodeOK if the operation succeeded or if r is nil because ZooKeeper hasn't responded yet.
@@ -38,12 +42,12 @@ func isExistingParent(op *model.Op, code model.Code) bool {
 	if op.Kind != model.OpCreate || code != model.CodeNodeExists {
 		return false
 	}
-	kind := model.ParsePath(op.Path).Kind
-	return kind == model.TopicPartitionsZnode || kind == model.TopicPartitionZnode
+	kind := znode.ParsePath(op.Path).Kind
+	return kind == znode.TopicPartitionsZnode || kind == znode.TopicPartitionZnode
 }
 
 // failureOfWrite is like firstFailure, but doesn't count parents that exist already. The record must have a result.
-func failureOfWrite(write *model.Record) model.Code {
+func failureOfWrite(write *history.Record) model.Code {
 	call, ok := write.Step.(*model.Call)
 	if !ok {
 		return firstFailure(write.Result)
@@ -66,7 +70,7 @@ func isConflict(result *model.OpResult) bool {
 
 // conflictsOf returns the partitions whose state znode a write could not set because of a conflict.
 // The record must have a result.
-func conflictsOf(write *model.Record) []model.TopicPartition {
+func conflictsOf(write *history.Record) []model.TopicPartition {
 	call, ok := write.Step.(*model.Call)
 	if !ok {
 		return nil
@@ -77,7 +81,7 @@ func conflictsOf(write *model.Record) []model.TopicPartition {
 		if !isConflict(&write.Result.Ops[i]) {
 			continue
 		}
-		if ref := model.ParsePath(call.Ops[i].Path); ref.Kind == model.PartitionStateZnode {
+		if ref := znode.ParsePath(call.Ops[i].Path); ref.Kind == znode.PartitionStateZnode {
 			conflicts = append(conflicts, ref.TopicPartition())
 		}
 	}

@@ -3,12 +3,14 @@ package words
 import (
 	"time"
 
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
+	"kstate/model/history"
 )
 
 // BrokerState describes a broker's state, followed by any fault that the lab simulates for it, as
 // in "up, silent".
-func BrokerState(b *model.BrokerStatus) string {
+func BrokerState(b *history.BrokerStatus) string {
 	if b.Behavior == "" {
 		return b.State.Text()
 	}
@@ -17,7 +19,7 @@ func BrokerState(b *model.BrokerStatus) string {
 
 // LastSeen describes when a broker was last registered and what its endpoints were. The boolean
 // argument says whether kstate saw the broker go down. If it is false, LastSeen returns "".
-func LastSeen(departure model.Departure, seen bool) string {
+func LastSeen(departure finding.Departure, seen bool) string {
 	if !seen {
 		return ""
 	}
@@ -26,7 +28,7 @@ func LastSeen(departure model.Departure, seen bool) string {
 
 // AskedAgo returns a suffix such as " (queried 2m ago)" that gives the age of the brokers' responses. It
 // returns "" if the brokers haven't been queried or the responses are less than 10 seconds old.
-func AskedAgo(f *model.Frame) string {
+func AskedAgo(f *frame.Frame) string {
 	const minAgeMillis = 10_000
 	if f.Asking == nil || f.Asking.At == 0 {
 		return ""

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kstate/internal/util/shell"
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // A command that is suggested for a simulated copy or a replay must not connect to the live cluster.
@@ -13,30 +13,30 @@ func TestClusterFlagsMatchDisplayedCluster(t *testing.T) {
 	tests := []struct {
 		name  string
 		flags ClusterFlags
-		frame *model.Frame
+		frame *frame.Frame
 		want  string
 	}{
 		{
 			name:  "live cluster",
 			flags: liveFlags,
-			frame: &model.Frame{Mode: model.AdminMode},
+			frame: &frame.Frame{Mode: frame.AdminMode},
 			want:  "--zookeeper zk:2281 --properties server.properties",
 		},
 		{
 			name:  "simulated copy",
 			flags: liveFlags,
-			frame: &model.Frame{Mode: model.LabMode, Source: "copy", Address: "127.0.0.1:4281"},
+			frame: &frame.Frame{Mode: frame.LabMode, Source: "copy", Address: "127.0.0.1:4281"},
 			want:  "--zookeeper 127.0.0.1:4281",
 		},
 		{
 			name:  "replay",
 			flags: liveFlags,
-			frame: &model.Frame{Mode: model.ReplayMode},
+			frame: &frame.Frame{Mode: frame.ReplayMode},
 			want:  "--zookeeper ...",
 		},
 		{
 			name:  "live cluster without flags",
-			frame: &model.Frame{Mode: model.ObserveMode, Source: "zk:2181"},
+			frame: &frame.Frame{Mode: frame.ObserveMode, Source: "zk:2181"},
 			want:  "--zookeeper zk:2181",
 		},
 	}

@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"strings"
 
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // FixTitle returns a remedy's description for use as a title. A long, multi-step description is cut
 // off after its first step, as in "start broker 1, … (3 steps)", since the fix dialog lists every step.
-func FixTitle(remedy *model.Remedy) string {
+func FixTitle(remedy *finding.Remedy) string {
 	const maxUncutLen = 120
 	if len(remedy.Do) <= maxUncutLen {
 		return remedy.Do
@@ -36,6 +36,6 @@ func FixTitle(remedy *model.Remedy) string {
 
 // BeginsByAbandoning reports whether the remedy's first step cancels a request that kstate's own
 // controller is working on.
-func BeginsByAbandoning(remedy *model.Remedy) bool {
+func BeginsByAbandoning(remedy *finding.Remedy) bool {
 	return len(remedy.Order) > 0 && remedy.Order[0].Abandons
 }

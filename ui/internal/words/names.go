@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/ui/internal/canvas"
 )
 
@@ -23,7 +24,7 @@ var (
 	// longMention matches a long name together with the word "topic", if that precedes it as in SubjectName.
 	longMention = regexp.MustCompile("(" + model.TopicSubject.String() + " )?" + longName.String())
 
-	// nameList matches a list of topics or partitions as model.FirstOf writes it, such as
+	// nameList matches a list of topics or partitions as text.FirstOf writes it, such as
 	// "a-0, a-1 and 3 more". Its groups are the names and the number of omitted names.
 	nameList = regexp.MustCompile(`(\w+(?:[.-]+\w+)+(?:, \w+(?:[.-]+\w+)+)+)(?: and (\d+) more\b)?`)
 
@@ -224,7 +225,7 @@ func looksLikeTopic(name string) bool {
 	}
 
 	// Every unknown name counts as secret, so a name that isn't secret is one of Kafka's configs.
-	isKafkaConfig := !model.IsSecretBrokerSetting(name)
+	isKafkaConfig := !znode.IsSecretBrokerSetting(name)
 	return !isKafkaConfig
 }
 

@@ -3,7 +3,9 @@ package words
 import (
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // ExpectedByResult returns p.Expect with each result of its unclean elections stated once, above the names
@@ -13,7 +15,7 @@ import (
 //	  orders-0, orders-1
 //
 // It returns nil if no two of them share a result.
-func ExpectedByResult(p *model.Plan) []model.Expectation {
+func ExpectedByResult(p *command.Plan) []command.Expectation {
 	if p.Leaders == nil {
 		return nil
 	}
@@ -24,7 +26,9 @@ func ExpectedByResult(p *model.Plan) []model.Expectation {
 			unclean[change.TopicPartition] = true
 		}
 	}
-	isUnclean := func(e model.Expectation) bool { return e.Kind == model.PartitionExpectation && unclean[e.Partition] }
+	isUnclean := func(e command.Expectation) bool {
+		return e.Kind == command.PartitionExpectation && unclean[e.Partition]
+	}
 
 	partitionsByResult := map[string][]string{}
 	for _, e := range p.Expect {
@@ -34,7 +38,7 @@ func ExpectedByResult(p *model.Plan) []model.Expectation {
 	}
 
 	// A shared result takes the place of its first partition.
-	var lines []model.Expectation
+	var lines []command.Expectation
 	anyShared := false
 	for _, e := range p.Expect {
 		sharing := partitionsByResult[e.Text]
@@ -44,8 +48,8 @@ func ExpectedByResult(p *model.Plan) []model.Expectation {
 		case e.Partition.String() == sharing[0]:
 			anyShared = true
 			lines = append(lines,
-				model.Expectation{Text: model.Plural(len(sharing), "partition") + ": " + e.Text},
-				model.Expectation{Text: "  " + strings.Join(sharing, ", ")})
+				command.Expectation{Text: text.Plural(len(sharing), "partition") + ": " + e.Text},
+				command.Expectation{Text: "  " + strings.Join(sharing, ", ")})
 		}
 	}
 	if !anyShared {

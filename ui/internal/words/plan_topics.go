@@ -6,7 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/model"
+	"kstate/internal/util/text"
+	"kstate/model/command"
+	"kstate/model/finding"
 )
 
 const (
@@ -16,8 +18,8 @@ const (
 
 // ExpectedByTopic returns p.Expect with the per-partition leader changes summarized as one line per topic. It
 // returns nil if there are few enough changes to list individually or if the plan could lose records.
-func ExpectedByTopic(p *model.Plan) []model.Expectation {
-	if p.Leaders == nil || len(p.Leaders.Changes) <= maxPlanPartitions || p.Risk == model.MayLoseData {
+func ExpectedByTopic(p *command.Plan) []command.Expectation {
+	if p.Leaders == nil || len(p.Leaders.Changes) <= maxPlanPartitions || p.Risk == command.MayLoseData {
 		return nil
 	}
 
@@ -36,25 +38,25 @@ func ExpectedByTopic(p *model.Plan) []model.Expectation {
 	}
 
 	// Drop the lines that the summary replaces.
-	lines := slices.DeleteFunc(slices.Clone(p.Expect), func(e model.Expectation) bool {
-		isSummarized := e.Kind == model.PartitionExpectation && partitions[e.Partition.Topic] > 0
-		return isSummarized || e.Kind == model.OmittedExpectation
+	lines := slices.DeleteFunc(slices.Clone(p.Expect), func(e command.Expectation) bool {
+		isSummarized := e.Kind == command.PartitionExpectation && partitions[e.Partition.Topic] > 0
+		return isSummarized || e.Kind == command.OmittedExpectation
 	})
 
 	topics := slices.SortedFunc(maps.Keys(partitions), func(a, b string) int {
-		return cmp.Or(model.InternalLast(a, b), strings.Compare(a, b))
+		return cmp.Or(finding.InternalLast(a, b), strings.Compare(a, b))
 	})
 	for i, topic := range topics {
 		if i == maxPlanTopics {
-			text := "and " + model.Plural(len(topics)-i, "more topic")
-			return append(lines, model.Expectation{Kind: model.OmittedExpectation, Text: text})
+			text := "and " + text.Plural(len(topics)-i, "more topic")
+			return append(lines, command.Expectation{Kind: command.OmittedExpectation, Text: text})
 		}
 
-		line := topic + ": " + model.Plural(newLeaders[topic], "new leader")
+		line := topic + ": " + text.Plural(newLeaders[topic], "new leader")
 		if unchanged := partitions[topic] - newLeaders[topic]; unchanged > 0 {
 			line += ", " + itoa(unchanged) + " unchanged"
 		}
-		lines = append(lines, model.Expectation{Text: line})
+		lines = append(lines, command.Expectation{Text: line})
 	}
 	return lines
 }

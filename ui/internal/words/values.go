@@ -6,7 +6,9 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // Lengths of time, in milliseconds.
@@ -121,14 +123,14 @@ func MarkInferred(text string, inferred bool) string {
 func BrokersText(ids []int32) string {
 	const maxListed = 6
 	if len(ids) == 0 || len(ids) > maxListed {
-		return model.Plural(len(ids), "broker")
+		return text.Plural(len(ids), "broker")
 	}
 	if len(ids) == 1 {
 		return "broker " + itoa(ids[0])
 	}
 
 	last := len(ids) - 1
-	return "brokers " + model.FirstOf(ids[:last], maxListed, ", ") + " and " + itoa(ids[last])
+	return "brokers " + text.FirstOf(ids[:last], maxListed, ", ") + " and " + itoa(ids[last])
 }
 
 // AgeText formats an age in milliseconds as "12s", "2m", "5h03m" or "12d". It omits seconds after
@@ -166,12 +168,12 @@ const NotKnown = "-"
 
 // RefusingText returns a phrase such as "reject acks=all" or "reject all writes". The phrase describes
 // partitions that reject writes despite having a leader, and is meant to follow their count.
-func RefusingText(c model.ServiceCounts) string {
+func RefusingText(c finding.ServiceCounts) string {
 	verb := "reject"
 	if c.Refusing() == 1 {
 		verb = "rejects"
 	}
-	if c[model.ServiceNoAcksAll] == 0 {
+	if c[finding.ServiceNoAcksAll] == 0 {
 		return verb + " all writes"
 	}
 	return verb + " acks=all"
@@ -179,7 +181,7 @@ func RefusingText(c model.ServiceCounts) string {
 
 // BlockersText lists what a topic deletion is waiting for, as in "broker 3 and a reassignment". It
 // returns "" if b is nil.
-func BlockersText(b *model.Blockers) string {
+func BlockersText(b *finding.Blockers) string {
 	if b == nil {
 		return ""
 	}

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 func checkText(t *testing.T, got, want string) {
@@ -62,10 +63,10 @@ func TestBar(t *testing.T) {
 }
 
 func TestRefusingText(t *testing.T) {
-	onePartition := model.ServiceCounts{model.ServiceRefused: 1}
+	onePartition := finding.ServiceCounts{finding.ServiceRefused: 1}
 	checkText(t, RefusingText(onePartition), "rejects all writes")
 
-	mixed := model.ServiceCounts{model.ServiceRefused: 1, model.ServiceNoAcksAll: 1}
+	mixed := finding.ServiceCounts{finding.ServiceRefused: 1, finding.ServiceNoAcksAll: 1}
 	checkText(t, RefusingText(mixed), "reject acks=all")
 }
 
@@ -77,9 +78,9 @@ func TestBrokersAreNamedOrCounted(t *testing.T) {
 
 func TestBlockersText(t *testing.T) {
 	checkText(t, BlockersText(nil), "")
-	checkText(t, BlockersText(&model.Blockers{Other: "a reassignment"}), "a reassignment")
+	checkText(t, BlockersText(&finding.Blockers{Other: "a reassignment"}), "a reassignment")
 
-	both := &model.Blockers{Brokers: []int32{3}, Other: "a reassignment"}
+	both := &finding.Blockers{Brokers: []int32{3}, Other: "a reassignment"}
 	checkText(t, BlockersText(both), "broker 3 and a reassignment")
 }
 

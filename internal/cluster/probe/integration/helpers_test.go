@@ -25,6 +25,8 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -39,8 +41,8 @@ type probedLab struct {
 // is its leader, and broker 2 its follower.
 func startProbedLab(t *testing.T) *probedLab {
 	t.Parallel()
-	topic := model.CreateTopic{Topic: "t", Assignment: [][]int32{{1, 2}}}
-	running := labtest.Start(t, lab.Options{Brokers: 2, Topics: []model.CreateTopic{topic}})
+	topic := command.CreateTopic{Topic: "t", Assignment: [][]int32{{1, 2}}}
+	running := labtest.Start(t, lab.Options{Brokers: 2, Topics: []command.CreateTopic{topic}})
 	running.AwaitOnline(1, 2)
 	running.AwaitSettled()
 
@@ -69,7 +71,7 @@ func (l *probedLab) askWith(edit func(*model.Broker)) *state.Cluster {
 	}
 	for _, b := range state.ClusterOf(snap).View().Brokers() {
 		edit(&b)
-		snap.Znodes.Edit(model.BrokerIDPath(b.ID)).Data = model.EncodeBroker(&b, 5, -1, 0)
+		snap.Znodes.Edit(znode.BrokerIDPath(b.ID)).Data = znode.EncodeBroker(&b, 5, -1, 0)
 	}
 	snap.Brokers = l.previous
 
@@ -82,7 +84,7 @@ func (l *probedLab) askWith(edit func(*model.Broker)) *state.Cluster {
 
 // produce appends a few records to t-0.
 func (l *probedLab) produce() {
-	l.Do(model.Produce{TopicPartition: model.TP("t", 0), Records: 5, Size: 10})
+	l.Do(command.Produce{TopicPartition: model.TP("t", 0), Records: 5, Size: 10})
 }
 
 // A proxyAction is what a proxy does with a request.

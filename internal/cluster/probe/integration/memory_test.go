@@ -10,6 +10,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/kafka/security"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // A broker logs each denied request and each failed login, so these tests count what reaches it.
@@ -34,8 +35,8 @@ func countRequests(t *testing.T, count map[kmsg.Key]*atomic.Int32, action proxyA
 func TestDeniedRequestsAreNotRepeated(t *testing.T) {
 	l := startProbedLab(t)
 	l.prober.Memory = &probe.Memory{}
-	l.Do(model.SetBehavior{Broker: 1, Behavior: model.Denying})
-	l.Do(model.SetBehavior{Broker: 2, Behavior: model.Denying})
+	l.Do(command.SetBehavior{Broker: 1, Behavior: command.Denying})
+	l.Do(command.SetBehavior{Broker: 2, Behavior: command.Denying})
 	count := map[kmsg.Key]*atomic.Int32{kmsg.DescribeConfigs: {}, kmsg.DescribeLogDirs: {}, kmsg.ListOffsets: {}}
 	viaProxy := countRequests(t, count, forward)
 	checkCounts := func(perKind int32) {

@@ -16,6 +16,7 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/model/command"
 )
 
 // askAndCount probes the lab once, and counts the requests to broker 1 whose API key matches.
@@ -90,14 +91,14 @@ func TestControlPlaneListenerIsNotUsed(t *testing.T) {
 func TestNotFetchingDetectsStoppedFollower(t *testing.T) {
 	probed := startProbedLab(t)
 	atPlanning := probed.ask().BrokerAnswers()
-	changes := []model.LeaderChange{{TopicPartition: model.TP("t", 0), OldLeader: 1, Leader: 2}}
+	changes := []command.LeaderChange{{TopicPartition: model.TP("t", 0), OldLeader: 1, Leader: 2}}
 
 	probed.produce()
 	if got := probed.prober.NotFetching(t.Context(), atPlanning, changes); got != "" {
 		t.Errorf("with a healthy follower: got %q, want no complaint", got)
 	}
 
-	probed.Do(model.SetBehavior{Broker: 2, Behavior: model.Lagging})
+	probed.Do(command.SetBehavior{Broker: 2, Behavior: command.Lagging})
 	probed.produce()
 	const want = "broker 2 has stopped fetching t-0"
 	if got := probed.prober.NotFetching(t.Context(), atPlanning, changes); !strings.HasPrefix(got, want) {

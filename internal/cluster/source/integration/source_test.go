@@ -14,6 +14,8 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/model/frame"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -43,7 +45,7 @@ func mustSnapshot(t *testing.T, from source.Source, extent source.Extent) *state
 func TestLiveClusterMatchesItsTreeFile(t *testing.T) {
 	const consumerPath = "/consumers/group"
 	file := loadReportTree(t, "35-auto-rebalance-imbalance.json")
-	file.Znodes = append(file.Znodes, state.Znode{Path: model.JoinChroot(file.Chroot, consumerPath)})
+	file.Znodes = append(file.Znodes, state.Znode{Path: znode.JoinChroot(file.Chroot, consumerPath)})
 	live := serveLive(t, file)
 	saved := file.Snapshot()
 	saved.Source = "a file"
@@ -91,9 +93,9 @@ func TestLiveSnapshotShowsThatControllerIsLockedOut(t *testing.T) {
 	file := loadReportTree(t, "20-isr-only-member-dead.json")
 	for i, z := range file.Znodes {
 		switch z.Path {
-		case model.JoinChroot(file.Chroot, model.ControllerPath):
+		case znode.JoinChroot(file.Chroot, znode.ControllerPath):
 			file.Znodes[i].ACL = writableOnlyBy("broker-1")
-		case model.JoinChroot(file.Chroot, model.TopicPartitionStatePath(model.TP("payments", 2))):
+		case znode.JoinChroot(file.Chroot, znode.TopicPartitionStatePath(model.TP("payments", 2))):
 			file.Znodes[i].ACL = writableOnlyBy("broker-2")
 		}
 	}
@@ -118,14 +120,14 @@ func TestLiveSnapshotShowsThatControllerIsLockedOut(t *testing.T) {
 func TestControllerThatKeepsResigningIsUnstable(t *testing.T) {
 	znodes := app.LabZnodes(loadReportTree(t, "55-topic-znode-null-data.json").Snapshot())
 	running := labtest.Start(t, lab.Options{Brokers: 1, Znodes: znodes})
-	running.Await("several elections", func(f *model.Frame) bool { return f.Controller.Epoch > 10 })
+	running.Await("several elections", func(f *frame.Frame) bool { return f.Controller.Epoch > 10 })
 	live := source.Live{ZooKeeper: zkwatch.Options{Servers: running.Cluster().Addr()}}
 
 	// On a busy machine, the lab may not manage two elections during a read.
 	const attempts = 50
 	for range attempts {
 		snap := mustSnapshot(t, live, source.ControllerZnodes)
-		if snap.Znodes.Find(model.ControllerEpochPath).Mtime == 0 {
+		if snap.Znodes.Find(znode.ControllerEpochPath).Mtime == 0 {
 			t.Fatal("the snapshot has no timestamps")
 		}
 

@@ -18,6 +18,7 @@ import (
 	"kstate/internal/util/userfile"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // writeBundle writes a bundle and opens it again. It also returns the content of all the bundle's files.
@@ -41,7 +42,7 @@ func writeBundle(t *testing.T, opt replay.BundleOptions) (bundle *replay.Source,
 func TestBundleHasNoSecrets(t *testing.T) {
 	// "hunter2" stands for a secret, and "name" for the name of a host, listener or topic.
 	data := map[string]string{
-		"/controller":                string(model.EncodeBrokerless(1000, 0)),
+		"/controller":                string(znode.EncodeBrokerless(1000, 0)),
 		"/brokers/ids/1":             `{"version":1,"host":"name.example","port":9092}`,
 		"/brokers/ids/2":             `name.example`,
 		"/brokers/ids/3":             `{"version":4,"endpoints":["NAME://h:1"],"listener_security_protocol_map":{"NAME":"SSL"}}`,

@@ -16,6 +16,7 @@ import (
 	"kstate/internal/debug/replay"
 	"kstate/internal/util/userfile"
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // This file has the helpers that make a replay.Source from logs, and that query any Source. For example,
@@ -126,7 +127,7 @@ const ampleBytes = 1 << 30
 func loadAll(source *replay.Source) *replay.Loaded { return must(loadLatest(source, ampleBytes)) }
 
 // lastMoment returns the last known state of the cluster in source.
-func lastMoment(source *replay.Source) *model.Moment {
+func lastMoment(source *replay.Source) *history.Moment {
 	loaded := loadAll(source)
 	moment, _ := loaded.Frame.History.Moment(loaded.Last)
 	return moment

@@ -15,6 +15,8 @@ import (
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/util/userfile"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // These tests record a journal in a lab with three brokers and the topics orders and clicks, and replay it.
@@ -37,8 +39,8 @@ func recordLab(t *testing.T, scenario func(*labtest.Lab)) string {
 func recordHangingDeletion(t *testing.T) string {
 	return recordLab(t, func(cluster *labtest.Lab) {
 		cluster.KillAndExpire(3)
-		cluster.Do(model.DeleteTopic{Topic: "orders"})
-		cluster.Await("it hangs", func(f *model.Frame) bool {
+		cluster.Do(command.DeleteTopic{Topic: "orders"})
+		cluster.Await("it hangs", func(f *frame.Frame) bool {
 			return f.View.ReplicaCounts[model.ReplicaDeletionSuccessful] == 6 && labtest.Idle(f)
 		})
 	})
@@ -111,14 +113,14 @@ func TestJournalOfAbandonedDeletion(t *testing.T) {
 	// Step through a deletion until a replica is offline, and then abandon it.
 	path := recordLab(t, func(cluster *labtest.Lab) {
 		cluster.Pause()
-		cluster.Do(model.DeleteTopic{Topic: "orders"})
+		cluster.Do(command.DeleteTopic{Topic: "orders"})
 		shown := cluster.AwaitPendingStep()
 		for shown.View.ReplicaCounts[model.OfflineReplica] == 0 {
 			shown = cluster.Step(model.PhaseGrain)
 		}
-		cluster.Session().Do(model.DropStep{Abandon: true})
-		cluster.Await("the pause in the new epoch", func(f *model.Frame) bool {
-			return f.Controller.Epoch == 2 && f.Run == model.Paused
+		cluster.Session().Do(command.DropStep{Abandon: true})
+		cluster.Await("the pause in the new epoch", func(f *frame.Frame) bool {
+			return f.Controller.Epoch == 2 && f.Run == frame.Paused
 		})
 	})
 	source := must(replay.Open(path))

@@ -16,7 +16,7 @@ import (
 	"kstate/internal/debug/replay"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/testkit/sim"
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // A journal records a controller's inputs and steps, as gzipped lines of JSON. A replay reruns it on today's
@@ -28,7 +28,7 @@ import (
 func recordSimulation(t *testing.T, seed uint64) string {
 	const recordedController = 1000 // the ID of the first one
 	path := filepath.Join(t.TempDir(), "journal")
-	w := must(journal.Create(journal.Options{Path: path, Header: journal.Header{Mode: model.LabMode}}))
+	w := must(journal.Create(journal.Options{Path: path, Header: journal.Header{Mode: frame.LabMode}}))
 	sim.Play(sim.Options{Seed: seed, Journal: w, Of: recordedController})
 	mustSucceed(w.Close())
 	return path

@@ -11,6 +11,7 @@ import (
 	"kstate/internal/debug/replay"
 	"kstate/internal/util/userfile"
 	"kstate/model"
+	"kstate/model/history"
 )
 
 // A replay reconstructs a cluster's history from Kafka's state-change logs. These tests check that it draws what
@@ -69,7 +70,7 @@ func TestLogFragmentShowsItsElection(t *testing.T) {
 				t.Fatal("got no brokers, want those that the log mentions")
 			}
 			for _, broker := range brokers {
-				if broker.State != model.BrokerUnknown {
+				if broker.State != history.BrokerUnknown {
 					t.Errorf("got the broker %+v, want its state unknown", broker)
 				}
 			}

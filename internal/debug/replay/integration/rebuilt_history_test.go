@@ -6,15 +6,17 @@ import (
 	"testing"
 
 	"kstate/model"
+	"kstate/model/history"
+	"kstate/model/znode"
 )
 
 // This file compares a history that a replay has rebuilt from a journal's records alone (got) with the one
 // that the controller engine reproduces from the same journal (want). journal_test.go uses it.
 //
-// A model.Moment is the state before a record. To save memory, a history stores one for only some records, in
+// A history.Moment is the state before a record. To save memory, a history stores one for only some records, in
 // Record.Before, and its method Moment reconstructs the others.
 
-func checkRebuiltHistory(t *testing.T, got, want model.HistoryView) {
+func checkRebuiltHistory(t *testing.T, got, want history.HistoryView) {
 	if got.N != want.N {
 		t.Errorf("got %d records, want %d", got.N, want.N)
 	}
@@ -28,7 +30,7 @@ func checkRebuiltHistory(t *testing.T, got, want model.HistoryView) {
 
 // checkRebuiltRecord checks what holds even in the middle of an event: record n is of the right kind, and has
 // an exact state with a plausible event queue.
-func checkRebuiltRecord(t *testing.T, n int, got, want model.HistoryView) {
+func checkRebuiltRecord(t *testing.T, n int, got, want history.HistoryView) {
 	gotRecord, wantRecord := got.Record(n), want.Record(n)
 	if kindOfRecord(gotRecord) != kindOfRecord(wantRecord) {
 		t.Fatalf("record %d: got %+v, want %+v", n, gotRecord, wantRecord)
@@ -46,7 +48,7 @@ func checkRebuiltRecord(t *testing.T, n int, got, want model.HistoryView) {
 }
 
 // checkStateAtEndOfEvent compares the whole state at record n, which ends a controller event.
-func checkStateAtEndOfEvent(t *testing.T, n int, got, want model.HistoryView) {
+func checkStateAtEndOfEvent(t *testing.T, n int, got, want history.HistoryView) {
 	where := fmt.Sprintf("record %d, %s", n, got.Record(n).Step)
 	gotState, _ := got.Moment(n)
 	wantState := want.Record(n).Before
@@ -63,13 +65,13 @@ type recordKind struct {
 	hasResult           bool
 }
 
-func kindOfRecord(r *model.Record) recordKind {
+func kindOfRecord(r *history.Record) recordKind {
 	return recordKind{reflect.TypeOf(r.Step), reflect.TypeOf(r.Input), r.Result != nil}
 }
 
 // checkRebuiltQueue checks the event queue. It may lack events, but must not have more than the real one,
 // and its first event must not be older.
-func checkRebuiltQueue(t *testing.T, record int, got, want *model.Moment) {
+func checkRebuiltQueue(t *testing.T, record int, got, want *history.Moment) {
 	if got.QueueLen == 0 {
 		return
 	}
@@ -82,7 +84,7 @@ func checkRebuiltQueue(t *testing.T, record int, got, want *model.Moment) {
 }
 
 // checkRebuiltLeaders checks each partition's leader and ISR.
-func checkRebuiltLeaders(t *testing.T, where string, got, want *model.Moment) {
+func checkRebuiltLeaders(t *testing.T, where string, got, want *history.Moment) {
 	t.Helper()
 	for topic := range want.View.Entries() {
 		for n, partition := range topic.Partitions() {
@@ -102,7 +104,7 @@ func checkRebuiltLeaders(t *testing.T, where string, got, want *model.Moment) {
 // isAcceptableLeadership reports whether tp's leader and ISR in m are those that the controller remembers, or
 // are as new as the state znode. A controller sometimes reads that znode without keeping the result, and the
 // records don't show when.
-func isAcceptableLeadership(m *model.Moment, tp model.TopicPartition, remembered model.LeaderAndIsr) bool {
+func isAcceptableLeadership(m *history.Moment, tp model.TopicPartition, remembered model.LeaderAndIsr) bool {
 	rebuilt := m.View.Leadership(tp).LeaderAndIsr
 	isRemembered := fmt.Sprint(rebuilt) == fmt.Sprint(remembered) // in print, a nil ISR equals an empty one
 	return isRemembered || hasVersionOfStateZnode(m, tp)
@@ -110,16 +112,16 @@ func isAcceptableLeadership(m *model.Moment, tp model.TopicPartition, remembered
 
 // hasVersionOfStateZnode reports whether tp's partition epoch in m is the version of its state znode in m.
 // describeState separately checks that znode against the reference.
-func hasVersionOfStateZnode(m *model.Moment, tp model.TopicPartition) bool {
+func hasVersionOfStateZnode(m *history.Moment, tp model.TopicPartition) bool {
 	if m.Znodes == nil {
 		return false
 	}
-	stored := m.Znodes.Znode(model.TopicPartitionStatePath(tp))
+	stored := m.Znodes.Znode(znode.TopicPartitionStatePath(tp))
 	return m.View.Leadership(tp).PartitionEpoch == stored.Stat.Version
 }
 
 // describeState returns the parts of a state that don't depend on having an engine, as lines to compare.
-func describeState(m *model.Moment) (lines []string) {
+func describeState(m *history.Moment) (lines []string) {
 	addf := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
 	view := m.View
 	currentEvent := m.Event.Event
@@ -155,7 +157,7 @@ func describeState(m *model.Moment) (lines []string) {
 				addf("%v on broker %d: state %v, log dir offline %v", tp, broker, state, view.OnOfflineDir(broker, tp))
 			}
 			if m.Znodes != nil {
-				addf("%v: state znode %+v", tp, m.Znodes.Znode(model.TopicPartitionStatePath(tp)))
+				addf("%v: state znode %+v", tp, m.Znodes.Znode(znode.TopicPartitionStatePath(tp)))
 			}
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"kstate/internal/testkit/cost"
 	"kstate/internal/testkit/txnlog"
 	"kstate/internal/zk/datadir"
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // This file measures "kstate replay --zookeeper-data", which reads ZooKeeper's transaction log. Its input comes
@@ -99,7 +99,7 @@ func BenchmarkMillionTransactionsOnTheScreen(b *testing.B) {
 	runtime.GC()
 	b.ReportAllocs()
 
-	var f model.Frame
+	var f frame.Frame
 	for b.Loop() {
 		screen, err := app.ReplayScreen(b.Context(), past, app.TimeOptions{HistoryBytes: historyBytes})
 		if err != nil {
@@ -126,7 +126,7 @@ func BenchmarkMillionTransactionsOnTheScreen(b *testing.B) {
 
 // waitForFindings returns the first frame that has a summary of the cluster's problems. That summary, Attention,
 // is computed in the background and is nil until then.
-func waitForFindings(frames <-chan model.Frame) model.Frame {
+func waitForFindings(frames <-chan frame.Frame) frame.Frame {
 	for {
 		f := <-frames
 		if f.Attention != nil {

@@ -9,6 +9,7 @@ import (
 	"kstate/internal/zk/server"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // Options configures a World. Store is required.
@@ -131,7 +132,7 @@ func (w *World) Notify(e server.Event) {
 
 	// Creating or deleting a znode also changes its parent's children.
 	if e.Type != model.NodeDataChanged {
-		w.fireWatch(model.ParentPath(e.Path), model.NodeChildrenChanged)
+		w.fireWatch(znode.ParentPath(e.Path), model.NodeChildrenChanged)
 	}
 }
 

@@ -3,6 +3,7 @@ package world
 import (
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file executes the controller's ZooKeeper calls against the in-memory store. A call is a batch
@@ -103,7 +104,7 @@ func (w *World) writeFenced(op *model.Op, epochVersion int32) model.OpResult {
 	permitted := w.isPermitted(op)
 
 	transaction := make([]server.Op, 0, 2)
-	transaction = append(transaction, server.Check(model.ControllerEpochPath, epochVersion))
+	transaction = append(transaction, server.Check(znode.ControllerEpochPath, epochVersion))
 	if permitted {
 		transaction = append(transaction, server.OpOf(op))
 	}

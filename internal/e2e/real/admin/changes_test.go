@@ -15,6 +15,7 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file is the last part of TestRealObserveAndStateBesideKafka. It changes the cluster in each
@@ -97,9 +98,9 @@ func (s *adminSession) checkInvalidChanges() {
 }
 
 func (s *adminSession) checkDeletionWithoutPermission() {
-	s.mustSetPermissions(model.DeleteTopicsPath, zk.PermAll&^zk.PermCreate)
+	s.mustSetPermissions(znode.DeleteTopicsPath, zk.PermAll&^zk.PermCreate)
 	s.checkRejected("topics delete --topic changed", clitest.ExitUnknown, "NOAUTH")
-	s.mustSetPermissions(model.DeleteTopicsPath, zk.PermAll)
+	s.mustSetPermissions(znode.DeleteTopicsPath, zk.PermAll)
 }
 
 // checkDeletionWithDeadReplica leaves the deletion of "unclean" waiting for broker 3.
@@ -161,9 +162,9 @@ func (s *adminSession) checkChangesFromDashboard() {
 		return !strings.Contains(screen, "ADMIN")
 	})
 
-	checkZnodeAbsent(s.t, s.cluster, model.TopicPath("changed"))
-	checkZnodeAbsent(s.t, s.cluster, model.TopicConfigPath("changed"))
-	checkZnodeAbsent(s.t, s.cluster, model.DeleteTopicPath("changed"))
+	checkZnodeAbsent(s.t, s.cluster, znode.TopicPath("changed"))
+	checkZnodeAbsent(s.t, s.cluster, znode.TopicConfigPath("changed"))
+	checkZnodeAbsent(s.t, s.cluster, znode.DeleteTopicPath("changed"))
 	checkContains(s.t, "audit log", string(clitest.MustReadFile(s.t, s.kstate.Log)), `"what":"delete topic changed"`)
 }
 
@@ -181,7 +182,7 @@ func (s *adminSession) checkUncleanElection() {
 
 	// Kill broker 1, and delete its ephemeral znodes instead of waiting for its session to expire.
 	s.cluster.KillBroker(1)
-	for _, path := range []string{model.BrokerIDPath(1), model.ControllerPath} {
+	for _, path := range []string{znode.BrokerIDPath(1), znode.ControllerPath} {
 		if err := s.cluster.Conn.Delete(s.cluster.Chroot+path, -1); err != nil {
 			s.t.Fatalf("delete %s: %v", path, err)
 		}
@@ -241,13 +242,13 @@ func (s *adminSession) checkElectedLeader(report clitest.ChangeOutput, partition
 
 func (s *adminSession) waitForLeaderAndISR(partition model.TopicPartition, leader int32, isr []int32) {
 	s.t.Helper()
-	path := s.cluster.Chroot + model.TopicPartitionStatePath(partition)
+	path := s.cluster.Chroot + znode.TopicPartitionStatePath(partition)
 	wait.For(s.t, fmt.Sprintf("leader %d and ISR %v of %s", leader, isr, partition), func() bool {
 		data, _, err := s.cluster.Conn.Get(path)
 		if err != nil {
 			s.t.Fatalf("get %s: %v", path, err)
 		}
-		got, _, err := model.DecodePartitionState(path, data)
+		got, _, err := znode.DecodePartitionState(path, data)
 		return err == nil && got.Leader == leader && slices.Equal(got.ISR, isr)
 	})
 }

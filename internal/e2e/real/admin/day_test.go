@@ -15,6 +15,7 @@ import (
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // On new and old releases, an operator does a day's routine work with kstate while a producer
@@ -47,7 +48,7 @@ func TestRealOperatorsDayOnReleases(t *testing.T) {
 			day.recoverFromLostBroker()
 
 			producer.AwaitWrites()
-			producer.CheckLosses(&model.Remedy{}) // an empty remedy permits no loss
+			producer.CheckLosses(&finding.Remedy{}) // an empty remedy permits no loss
 		})
 	}
 }

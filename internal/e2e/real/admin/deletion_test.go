@@ -12,6 +12,7 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // A deletion is blocked by a dead broker, inherited by a new controller, cancelled and requested
@@ -57,7 +58,7 @@ func testInterruptedDeletion(t *testing.T, version string) {
 	logged.update()
 
 	// The dashboard infers ("~") that six of the nine replicas are deleted.
-	cluster.Put(model.DeleteTopicPath("orders"), "")
+	cluster.Put(znode.DeleteTopicPath("orders"), "")
 	waitForStage(deletionStage{
 		name:       "the blocked deletion",
 		want:       []string{"~ 6 of 9", "broker 3", "topicsWithDeletionStarted"},
@@ -78,7 +79,7 @@ func testInterruptedDeletion(t *testing.T, version string) {
 	kstate("topics", "delete", "orders", "--cancel", "--accept-data-loss")
 	waitForStage(deletionStage{name: "the cancellation", wantAbsent: "topicsToBeDeleted"})
 
-	cluster.Put(model.DeleteTopicPath("orders"), "")
+	cluster.Put(znode.DeleteTopicPath("orders"), "")
 	waitForStage(deletionStage{
 		name:       "the second deletion",
 		want:       []string{"~ 6 of 9", "broker 3", "topicsWithDeletionStarted"},

@@ -21,6 +21,7 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // maintenancePartitions is the size of the topic "kept", which has three replicas per partition.
@@ -99,18 +100,18 @@ type maintenance struct {
 // createTopic creates "kept", with half of its leaders on broker 1. It writes znodes, because a
 // request to create so many partitions would time out on a busy machine.
 func (m *maintenance) createTopic() {
-	config := model.EncodeConfig(map[string]string{"min.insync.replicas": "2"})
-	m.cluster.Put(model.TopicConfigPath("kept"), string(config))
+	config := znode.EncodeConfig(map[string]string{"min.insync.replicas": "2"})
+	m.cluster.Put(znode.TopicConfigPath("kept"), string(config))
 
-	topic := model.TopicAssignment{Version: 2}
+	topic := znode.TopicAssignment{Version: 2}
 	assignment := slices.Repeat([][]int32{{1, 2, 3}, {1, 3, 2}, {2, 3, 1}, {3, 1, 2}}, maintenancePartitions/4)
 	for n, replicas := range assignment {
-		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+		topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{
 			Partition:         int32(n),
 			ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
 		})
 	}
-	m.cluster.Put(model.TopicPath("kept"), string(model.EncodeTopic(topic)))
+	m.cluster.Put(znode.TopicPath("kept"), string(znode.EncodeTopic(topic)))
 }
 
 // newProducer returns a client that writes to all partitions in turn.

@@ -11,6 +11,7 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // Observing, auditing, deleting a topic and electing leaders must work on the oldest Kafka release
@@ -60,7 +61,7 @@ type ordersState struct {
 	underReplicated bool
 }
 
-func (want ordersState) matches(f *model.Frame) bool {
+func (want ordersState) matches(f *frame.Frame) bool {
 	if !realtest.Synced(f) {
 		return false
 	}

@@ -16,6 +16,7 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // A topic that is deleted under a running consumer is auto-created again. The deletion's plan must
@@ -55,14 +56,14 @@ func testRecreatedTopic(t *testing.T, version string) {
 	deletion.Check(t, clitest.ExitOK, "but no subscribed members: archive.", "")
 
 	// The topic comes back with a new id.
-	watcher.Await(clitest.Timeout, "it was recreated", func(f *model.Frame) bool {
+	watcher.Await(clitest.Timeout, "it was recreated", func(f *frame.Frame) bool {
 		id := topicID(f.View, "orders")
 		return !id.IsZero() && id != oldID
 	})
 	newID := topicID(watcher.Frame().View, "orders")
 
 	want := "its id was " + oldID.String() + ", and is now " + newID.String()
-	watcher.Await(clitest.Timeout, "a notice has both ids", func(*model.Frame) bool {
+	watcher.Await(clitest.Timeout, "a notice has both ids", func(*frame.Frame) bool {
 		return strings.Contains(watcher.Notices(), want)
 	})
 	why := clitest.Kstate(t, "why", "topic", "orders", "--zookeeper-data", cluster.ZooKeeper.DataDir)

@@ -14,6 +14,7 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/model"
+	"kstate/model/frame"
 )
 
 // The dashboard can preview which leaders would be elected if a broker stopped. Kafka's own
@@ -91,7 +92,7 @@ func readPreview(t *testing.T, dashboard *clitest.Pane, current *model.View, bro
 }
 
 func waitForLeadersAfterStop(watcher *realtest.Watcher, stopped int32, want map[string]string) {
-	watcher.Await(clitest.Timeout, fmt.Sprint("the leaders ", want), func(f *model.Frame) bool {
+	watcher.Await(clitest.Timeout, fmt.Sprint("the leaders ", want), func(f *frame.Frame) bool {
 		return f.View.Broker(stopped) == nil && maps.Equal(leadersOfOrders(f.View), want)
 	})
 }

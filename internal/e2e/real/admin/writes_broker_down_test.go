@@ -11,7 +11,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These parts of TestRealWritesBesideKafkasTools compare kstate with Kafka's tools while broker 3 is down.
@@ -53,8 +53,8 @@ func (c *toolComparison) stopBroker3() {
 	c.cluster.StartBroker(2)
 	c.cluster.WaitBrokers(1, 2)
 
-	c.cluster.Put(model.TopicConfigPath("never-led"), string(model.EncodeConfig(nil)))
-	c.cluster.Put(model.TopicPath("never-led"), `{"version":1,"partitions":{"0":[3]}}`)
+	c.cluster.Put(znode.TopicConfigPath("never-led"), string(znode.EncodeConfig(nil)))
+	c.cluster.Put(znode.TopicPath("never-led"), `{"version":1,"partitions":{"0":[3]}}`)
 	wait.For(c.t, "broker 2 is in sync again", c.broker2HasCaughtUp)
 }
 

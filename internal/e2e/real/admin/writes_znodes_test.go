@@ -16,6 +16,7 @@ import (
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These methods of toolComparison (see writes_rig_test.go) prepare topics and read them back from
@@ -65,7 +66,7 @@ const (
 func (c *toolComparison) describeZnodes(topic string, detail brokerDetail) string {
 	c.t.Helper()
 	var lines []string
-	for _, root := range []string{model.TopicPath(topic), model.TopicConfigPath(topic), model.DeleteTopicPath(topic)} {
+	for _, root := range []string{znode.TopicPath(topic), znode.TopicConfigPath(topic), znode.DeleteTopicPath(topic)} {
 		tree, err := realkafka.ReadTree(c.cluster.Conn, c.cluster.Chroot+root)
 		if err != nil {
 			c.t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The operator can abandon the request at which the controller is paused. These tests check that the
@@ -54,7 +55,7 @@ func testAbandonedReassignment(op *operator, topic string) {
 	writes := op.createTopicWithProducer(topic, []int32{1, 2})
 	op.waitUntilIdle("RUNNING")
 	op.pause()
-	op.cluster.Put(model.ReassignPartitionsPath, reassignmentJSON(model.TP(topic, 0), []int32{3, 2}))
+	op.cluster.Put(znode.ReassignPartitionsPath, reassignmentJSON(model.TP(topic, 0), []int32{3, 2}))
 	op.stepUntilNext("Elect broker 3 for " + topic)
 	if isr := op.stateOf(topic).ISR; !slices.Contains(isr, 3) {
 		op.t.Fatalf("got ISR %v before the election, want broker 3 in it", isr)
@@ -66,7 +67,7 @@ func testAbandonedReassignment(op *operator, topic string) {
 
 	op.waitForISR(topic, 1, 2)
 	op.waitForLogsOnDisk(topic, 2) // broker 3 has deleted its copy
-	assignment, _, err := op.cluster.Conn.Get(op.cluster.Chroot + model.TopicPath(topic))
+	assignment, _, err := op.cluster.Conn.Get(op.cluster.Chroot + znode.TopicPath(topic))
 	if err != nil {
 		op.t.Errorf("read the assignment: %v", err)
 	}

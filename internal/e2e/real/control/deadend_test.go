@@ -13,6 +13,7 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // If a controller dies while it deletes a topic that is being reassigned, the two can wait for each
@@ -38,7 +39,7 @@ func TestRealAdviceUnblocksDeletionDuringReassignment(t *testing.T) {
 		t.Helper()
 		sim.waitForNewController(t)
 		waitUntilProcessIdle(t, cluster.PID(1))
-		exists, _, err := sim.conn.Exists(sim.chroot + model.TopicPath(topic))
+		exists, _, err := sim.conn.Exists(sim.chroot + znode.TopicPath(topic))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -66,24 +67,24 @@ func TestRealAdviceUnblocksDeletionDuringReassignment(t *testing.T) {
 // from broker 101 to broker 103, has no leader, and is marked for deletion.
 func writeDeadEnd(t *testing.T, sim *simulatedCluster, topic string) {
 	moving := model.ReplicaAssignment{Replicas: []int32{103, 101, 102}, Adding: []int32{103}, Removing: []int32{101}}
-	assignment := model.EncodeTopic(model.TopicAssignment{
+	assignment := znode.EncodeTopic(znode.TopicAssignment{
 		Version:    3,
 		ID:         model.Uuid{1},
-		Partitions: []model.PartitionAssignment{{ReplicaAssignment: moving}},
+		Partitions: []znode.PartitionAssignment{{ReplicaAssignment: moving}},
 	})
-	if _, err := sim.conn.Set(sim.chroot+model.TopicPath(topic), assignment, -1); err != nil {
+	if _, err := sim.conn.Set(sim.chroot+znode.TopicPath(topic), assignment, -1); err != nil {
 		t.Fatal(err)
 	}
 
-	leaderless := model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
+	leaderless := znode.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
 		LeaderAndIsr:    model.LeaderAndIsr{Leader: model.NoLeader, LeaderEpoch: 3, ISR: []int32{102}},
 		ControllerEpoch: 1,
 	})
-	if _, err := sim.conn.Set(sim.chroot+model.TopicPartitionStatePath(model.TP(topic, 0)), leaderless, -1); err != nil {
+	if _, err := sim.conn.Set(sim.chroot+znode.TopicPartitionStatePath(model.TP(topic, 0)), leaderless, -1); err != nil {
 		t.Fatal(err)
 	}
 
-	if _, err := sim.conn.Create(sim.chroot+model.DeleteTopicPath(topic), nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
+	if _, err := sim.conn.Create(sim.chroot+znode.DeleteTopicPath(topic), nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
 		t.Fatal(err)
 	}
 }

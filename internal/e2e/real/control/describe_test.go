@@ -16,6 +16,7 @@ import (
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // An operator (see rig_test.go) runs "kstate control" in a terminal, as the controller of a real
@@ -127,19 +128,19 @@ func mustNotShowShortCountdown(t *testing.T, stop int, screen string) {
 // startEndlessReassignment adds a replica on broker 9, which does not exist. The next controller
 // finds that reassignment in the topic's znode.
 func startEndlessReassignment(t *testing.T, cluster *realkafka.Cluster, topic string) {
-	path := model.TopicPath(topic)
+	path := znode.TopicPath(topic)
 	data, _, err := cluster.Conn.Get(cluster.Chroot + path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	assignment, _, err := model.DecodeTopic(path, data)
+	assignment, _, err := znode.DecodeTopic(path, data)
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	assignment.Partitions[0].ReplicaAssignment = model.ReplicaAssignment{Replicas: []int32{1, 9}, Adding: []int32{9}}
 	const anyVersion = -1
-	if _, err := cluster.Conn.Set(cluster.Chroot+path, model.EncodeTopic(assignment), anyVersion); err != nil {
+	if _, err := cluster.Conn.Set(cluster.Chroot+path, znode.EncodeTopic(assignment), anyVersion); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // op is the operator rig of rig_test.go. op.press(key).waitFor(texts...) presses a key in
@@ -50,7 +51,7 @@ func TestRealControlStepsThroughElections(t *testing.T) {
 
 	// The partition is moved away from its leader.
 	op.pause()
-	cluster.Put(model.ReassignPartitionsPath, reassignmentJSON(model.TP("orders", 0), []int32{3}))
+	cluster.Put(znode.ReassignPartitionsPath, reassignmentJSON(model.TP("orders", 0), []int32{3}))
 	stepThroughElection(op, wantElection{strategy: "reassignment", from: 2, to: 3, reason: "not a reassignment target"})
 
 	stopProducing()

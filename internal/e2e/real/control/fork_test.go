@@ -12,6 +12,8 @@ import (
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 // checkForkLeavesClusterUntouched is a part of TestRealControlTour. It copies the real cluster into
@@ -28,18 +30,18 @@ func checkForkLeavesClusterUntouched(t *testing.T, cluster *realkafka.Cluster) {
 	export := clitest.Kstate(t, "export", "--zookeeper", headless.Addr, "--out", exportFile)
 	export.Check(t, clitest.ExitOK, "", "znodes written")
 	fork := labtest.Start(t, lab.Options{Brokers: 3, Znodes: app.LabZnodes(labtest.LoadSnapshot(t, exportFile))})
-	fork.Await("all three partitions are online, and broker 3 is down", func(f *model.Frame) bool {
+	fork.Await("all three partitions are online, and broker 3 is down", func(f *frame.Frame) bool {
 		ready := labtest.Idle(f) && f.Controller.Self
 		return ready && f.View.PartitionCounts[model.OnlinePartition] == 3 && !f.View.IsLive(3)
 	})
 
 	// In the fork, the deletion waits for broker 3, and completes once that is started.
-	fork.Do(model.DeleteTopic{Topic: "clicks"})
-	fork.Await("the deletion waits for broker 3", func(f *model.Frame) bool {
+	fork.Do(command.DeleteTopic{Topic: "clicks"})
+	fork.Await("the deletion waits for broker 3", func(f *frame.Frame) bool {
 		return labtest.Idle(f) && f.View.IneligibleReason("clicks") == model.OfflineReplicas
 	})
-	fork.Do(model.StartBroker{Broker: 3})
-	fork.Await("the topic is gone from the copy", func(f *model.Frame) bool {
+	fork.Do(command.StartBroker{Broker: 3})
+	fork.Await("the topic is gone from the copy", func(f *frame.Frame) bool {
 		return labtest.Idle(f) && f.View.TopicsToBeDeleted.Len() == 0 && !f.View.KnowsTopic("clicks")
 	})
 

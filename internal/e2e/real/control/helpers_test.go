@@ -18,6 +18,7 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // kstateBrokerID is the id that "kstate control" uses if no broker has it.
@@ -58,7 +59,7 @@ func waitForSnapshot(t *testing.T, cluster *realkafka.Cluster, what string, cond
 // checkTopicExists checks that ZooKeeper still has a topic.
 func checkTopicExists(t *testing.T, cluster *realkafka.Cluster, topic string) {
 	t.Helper()
-	exists, _, err := cluster.Conn.Exists(cluster.Chroot + model.TopicPath(topic))
+	exists, _, err := cluster.Conn.Exists(cluster.Chroot + znode.TopicPath(topic))
 	if err != nil || !exists {
 		t.Errorf("topic %s exists: got %v, %v; want true", topic, exists, err)
 	}
@@ -67,7 +68,7 @@ func checkTopicExists(t *testing.T, cluster *realkafka.Cluster, topic string) {
 // waitForTopicRemoval waits until a topic, its config and its deletion marker are gone from ZooKeeper.
 func waitForTopicRemoval(t *testing.T, cluster *realkafka.Cluster, topic string) {
 	t.Helper()
-	paths := []string{model.TopicPath(topic), model.TopicConfigPath(topic), model.DeleteTopicPath(topic)}
+	paths := []string{znode.TopicPath(topic), znode.TopicConfigPath(topic), znode.DeleteTopicPath(topic)}
 	var remaining []string
 	removed := wait.Within(2*time.Minute, func() bool {
 		remaining = nil

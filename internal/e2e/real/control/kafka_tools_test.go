@@ -12,6 +12,7 @@ import (
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // testKafkaTools is a part of TestRealControlServesClients. It takes the topic "tooled" from its
@@ -154,7 +155,7 @@ func (k *kafkaTools) waitForReplicas(partition string, want []int32) {
 func (k *kafkaTools) deleteTopic() {
 	k.mustRun(topicsTool, "--delete", "--topic", "tooled")
 	wait.For(k.t, "the topic is gone", func() bool {
-		_, _, err := k.cluster.Conn.Get(k.cluster.Chroot + model.TopicPath("tooled"))
+		_, _, err := k.cluster.Conn.Get(k.cluster.Chroot + znode.TopicPath("tooled"))
 		return err != nil
 	})
 

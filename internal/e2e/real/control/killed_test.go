@@ -14,7 +14,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // An operator (see rig_test.go) steps through a deletion, and kstate is killed at each stop. Sometimes the
@@ -114,8 +114,8 @@ func restartBroker1(op *operator, topic string) {
 func waitForBrokerAsController(op *operator) {
 	op.t.Helper()
 	wait.For(op.t, "a broker as the controller", func() bool {
-		data, _, err := op.cluster.Conn.Get(op.cluster.Chroot + model.ControllerPath)
-		id, present, _ := model.DecodeController(model.ControllerPath, data)
+		data, _, err := op.cluster.Conn.Get(op.cluster.Chroot + znode.ControllerPath)
+		id, present, _ := znode.DecodeController(znode.ControllerPath, data)
 		return err == nil && present && id != kstateBrokerID
 	})
 }

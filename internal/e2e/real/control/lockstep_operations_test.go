@@ -14,6 +14,7 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/requesttest"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file generates the random operations of TestRealControlInLockstepWithKafka.
@@ -108,9 +109,9 @@ func createTopic(a operationArgs) *clusterOperation {
 	return &clusterOperation{
 		name: fmt.Sprint("create ", a.tp.Topic, a.assignment, " unclean ", a.unclean),
 		apply: func(s *requesttest.StubCluster) {
-			config := model.EncodeConfig(map[string]string{model.UncleanSetting: strconv.FormatBool(a.unclean)})
-			s.Create(model.TopicConfigPath(a.tp.Topic), string(config), zk.FlagPersistent)
-			s.Create(model.TopicPath(a.tp.Topic), string(requesttest.TopicZnode(a.topicID, a.assignment...)), zk.FlagPersistent)
+			config := znode.EncodeConfig(map[string]string{model.UncleanSetting: strconv.FormatBool(a.unclean)})
+			s.Create(znode.TopicConfigPath(a.tp.Topic), string(config), zk.FlagPersistent)
+			s.Create(znode.TopicPath(a.tp.Topic), string(requesttest.TopicZnode(a.topicID, a.assignment...)), zk.FlagPersistent)
 		},
 	}
 }
@@ -122,16 +123,16 @@ func addPartition(a operationArgs) *clusterOperation {
 	return &clusterOperation{
 		name: fmt.Sprint("grow ", a.tp.Topic, a.assignment[0]),
 		apply: func(s *requesttest.StubCluster) {
-			path := model.TopicPath(a.tp.Topic)
-			topic, _, err := model.DecodeTopic(path, s.Get(path))
+			path := znode.TopicPath(a.tp.Topic)
+			topic, _, err := znode.DecodeTopic(path, s.Get(path))
 			if err != nil {
 				s.T.Fatal(err)
 			}
-			topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+			topic.Partitions = append(topic.Partitions, znode.PartitionAssignment{
 				Partition:         int32(len(topic.Partitions)),
 				ReplicaAssignment: model.ReplicaAssignment{Replicas: a.assignment[0]},
 			})
-			s.Set(path, model.EncodeTopic(topic))
+			s.Set(path, znode.EncodeTopic(topic))
 		},
 	}
 }
@@ -142,7 +143,7 @@ func deleteTopic(a operationArgs) *clusterOperation {
 	}
 	return &clusterOperation{
 		name:  "delete " + a.tp.Topic,
-		apply: func(s *requesttest.StubCluster) { s.Create(model.DeleteTopicPath(a.tp.Topic), "", zk.FlagPersistent) },
+		apply: func(s *requesttest.StubCluster) { s.Create(znode.DeleteTopicPath(a.tp.Topic), "", zk.FlagPersistent) },
 	}
 }
 
@@ -185,7 +186,7 @@ func electPreferredLeaders(a operationArgs) *clusterOperation {
 	return &clusterOperation{
 		name: "preferred election",
 		apply: func(s *requesttest.StubCluster) {
-			s.Create(model.PreferredReplicaElectionPath, request, zk.FlagPersistent)
+			s.Create(znode.PreferredReplicaElectionPath, request, zk.FlagPersistent)
 		},
 	}
 }
@@ -197,7 +198,7 @@ func reassignPartition(a operationArgs) *clusterOperation {
 	request := reassignmentJSON(a.tp, a.assignment[0])
 	return &clusterOperation{
 		name:  "reassign " + request,
-		apply: func(s *requesttest.StubCluster) { s.Create(model.ReassignPartitionsPath, request, zk.FlagPersistent) },
+		apply: func(s *requesttest.StubCluster) { s.Create(znode.ReassignPartitionsPath, request, zk.FlagPersistent) },
 	}
 }
 
@@ -218,16 +219,16 @@ func expandISR(a operationArgs) *clusterOperation {
 	return &clusterOperation{
 		name: fmt.Sprint(joining, " join the ISR of ", a.tp),
 		apply: func(s *requesttest.StubCluster) {
-			path := model.TopicPartitionStatePath(a.tp)
-			state, _, err := model.DecodePartitionState(path, s.Get(path))
+			path := znode.TopicPartitionStatePath(a.tp)
+			state, _, err := znode.DecodePartitionState(path, s.Get(path))
 			if err != nil {
 				s.T.Fatal(err)
 			}
 			state.ISR = slices.Concat(state.ISR, joining)
-			s.Set(path, model.EncodePartitionState(state))
+			s.Set(path, znode.EncodePartitionState(state))
 
-			notification := model.EncodeIsrChange([]model.TopicPartition{a.tp})
-			s.Create(model.IsrChangeNotificationPath+"/isr_change_", string(notification), zk.FlagSequence)
+			notification := znode.EncodeIsrChange([]model.TopicPartition{a.tp})
+			s.Create(znode.IsrChangeNotificationPath+"/isr_change_", string(notification), zk.FlagSequence)
 		},
 	}
 }
@@ -236,7 +237,7 @@ func forceControllerElection(operationArgs) *clusterOperation {
 	return &clusterOperation{
 		name: "failover",
 		apply: func(s *requesttest.StubCluster) {
-			if err := s.Conn.Delete(s.Chroot+model.ControllerPath, -1); err != nil {
+			if err := s.Conn.Delete(s.Chroot+znode.ControllerPath, -1); err != nil {
 				s.T.Fatal(err)
 			}
 		},

@@ -10,6 +10,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // An operator (see rig_test.go) runs "kstate control" in a terminal, as the controller of a real
@@ -123,7 +124,7 @@ func mustDeleteTopic(op *operator, topic string) {
 		op.t.Fatal(err)
 	}
 	wait.For(op.t, "the deletion of "+topic, func() bool {
-		exists, _, err := op.cluster.Conn.Exists(op.cluster.Chroot + model.TopicPath(topic))
+		exists, _, err := op.cluster.Conn.Exists(op.cluster.Chroot + znode.TopicPath(topic))
 		return err == nil && !exists
 	})
 }

@@ -15,7 +15,7 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // A producer writes to a topic of one partition in the background, with acks=all. It tolerates
@@ -49,7 +49,7 @@ func (p *producer) waitForTotalAcks(n int) {
 // checkNothingLost stops the producer, and checks that every acknowledged record can be read.
 func (p *producer) checkNothingLost() {
 	p.t.Helper()
-	p.writer.CheckLosses(&model.Remedy{}) // an empty remedy permits no loss
+	p.writer.CheckLosses(&finding.Remedy{}) // an empty remedy permits no loss
 }
 
 // produceWithoutErrors writes to all partitions of a topic until stop is called or the test ends.

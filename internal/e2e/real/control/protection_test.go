@@ -17,7 +17,7 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The brokers have an ACL that protects the topic "payroll", and a topic policy. What their own controller
@@ -42,7 +42,7 @@ func TestRealControlRefusesWhatKafkaRefuses(t *testing.T) {
 	standby.AwaitStderr(time.Minute, "waiting: the controller is")
 	cluster.PauseBroker(1)
 	cluster.PauseBroker(2)
-	if err := cluster.Conn.Delete(cluster.Chroot+model.ControllerPath, -1); err != nil {
+	if err := cluster.Conn.Delete(cluster.Chroot+znode.ControllerPath, -1); err != nil {
 		t.Fatal(err)
 	}
 	standby.AwaitStderr(time.Minute, "waiting: there is no controller")

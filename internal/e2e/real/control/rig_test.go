@@ -14,6 +14,7 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // An operator runs "kstate control" in a terminal as the controller of a real cluster, and checks
@@ -43,7 +44,7 @@ const pauseTimeoutFlag = "--dead-man"
 // breakBeforeElection returns the flags for a breakpoint at which the controller is about to write the
 // state of a topic's partition. Unlike other pauses, that one outlasts a broker's death.
 func breakBeforeElection(topic string) []string {
-	return []string{"--break", "write znode=" + model.TopicPartitionStatePath(model.TP(topic, 0))}
+	return []string{"--break", "write znode=" + znode.TopicPartitionStatePath(model.TP(topic, 0))}
 }
 
 func newOperator(t *testing.T, cluster *realkafka.Cluster) *operator {
@@ -106,26 +107,26 @@ func (op *operator) reorderReplicas(topic, replicas string) {
 // requestPreferredElection requests an election by znode, as someone other than the operator would.
 func (op *operator) requestPreferredElection(topic string) {
 	op.t.Helper()
-	request := model.EncodePreferredReplicaElection([]model.TopicPartition{model.TP(topic, 0)})
-	op.cluster.Put(model.PreferredReplicaElectionPath, string(request))
+	request := znode.EncodePreferredReplicaElection([]model.TopicPartition{model.TP(topic, 0)})
+	op.cluster.Put(znode.PreferredReplicaElectionPath, string(request))
 }
 
 // markForDeletion requests a deletion by znode, as someone other than the operator would.
 func (op *operator) markForDeletion(topic string) {
 	op.t.Helper()
-	op.cluster.Put(model.DeleteTopicPath(topic), "")
+	op.cluster.Put(znode.DeleteTopicPath(topic), "")
 }
 
 // isMarkedForDeletion reports whether a topic's deletion is pending. If ZooKeeper can't be read, it
 // assumes so.
 func (op *operator) isMarkedForDeletion(topic string) bool {
-	exists, _, err := op.cluster.Conn.Exists(op.cluster.Chroot + model.DeleteTopicPath(topic))
+	exists, _, err := op.cluster.Conn.Exists(op.cluster.Chroot + znode.DeleteTopicPath(topic))
 	return err != nil || exists
 }
 
 // topicExists reports whether a topic has its znode. If ZooKeeper can't be read, it assumes so.
 func (op *operator) topicExists(topic string) bool {
-	exists, _, err := op.cluster.Conn.Exists(op.cluster.Chroot + model.TopicPath(topic))
+	exists, _, err := op.cluster.Conn.Exists(op.cluster.Chroot + znode.TopicPath(topic))
 	return err != nil || exists
 }
 
@@ -144,7 +145,7 @@ type leaderAndISR struct {
 
 // stateOfPartition reads a state znode. If that fails, the result has no leader.
 func (op *operator) stateOfPartition(tp model.TopicPartition) leaderAndISR {
-	data, _, err := op.cluster.Conn.Get(op.cluster.Chroot + model.TopicPartitionStatePath(tp))
+	data, _, err := op.cluster.Conn.Get(op.cluster.Chroot + znode.TopicPartitionStatePath(tp))
 	if err != nil {
 		return leaderAndISR{Leader: model.NoLeader}
 	}
@@ -209,7 +210,7 @@ func (op *operator) cutPowerOfBroker1(topic string) {
 }
 
 func (op *operator) isRegistered(broker int32) bool {
-	exists, _, err := op.cluster.Conn.Exists(op.cluster.Chroot + model.BrokerIDPath(broker))
+	exists, _, err := op.cluster.Conn.Exists(op.cluster.Chroot + znode.BrokerIDPath(broker))
 	return err == nil && exists
 }
 

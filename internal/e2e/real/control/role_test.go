@@ -15,6 +15,7 @@ import (
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/system"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // The controller fails three times in the middle of a deletion, and each time its successor must
@@ -81,7 +82,7 @@ func startDeletion(t *testing.T, cluster *realkafka.Cluster, topic, controllerLo
 		oldSize = info.Size()
 	}
 
-	cluster.Put(model.DeleteTopicPath(topic), "")
+	cluster.Put(znode.DeleteTopicPath(topic), "")
 
 	// Poll more often than wait.For does, so that the deletion is still under way on return.
 	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(time.Millisecond) {
@@ -97,7 +98,7 @@ func startDeletion(t *testing.T, cluster *realkafka.Cluster, topic, controllerLo
 // after the latest controller was elected.
 func checkNoWritesFromOldEpochs(t *testing.T, cluster *realkafka.Cluster) {
 	t.Helper()
-	data, epochStat, err := cluster.Conn.Get(cluster.Chroot + model.ControllerEpochPath)
+	data, epochStat, err := cluster.Conn.Get(cluster.Chroot + znode.ControllerEpochPath)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -107,7 +108,7 @@ func checkNoWritesFromOldEpochs(t *testing.T, cluster *realkafka.Cluster) {
 	}
 
 	for name, partition := range mustSnapshot(t, cluster).Partitions {
-		path := model.TopicPartitionStatePath(mustParsePartition(t, name))
+		path := znode.TopicPartitionStatePath(mustParsePartition(t, name))
 		_, stat, err := cluster.Conn.Get(cluster.Chroot + path)
 		writtenAfterElection := err == nil && stat.Mzxid > epochStat.Mzxid
 		if writtenAfterElection && int(partition.ControllerEpoch) < epoch {

@@ -22,7 +22,7 @@ import (
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/testcert"
 	"kstate/internal/testkit/wait"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 const (
@@ -100,8 +100,8 @@ func storeScramCredential(t *testing.T, cluster *realkafka.Cluster, user string)
 	if err != nil {
 		t.Fatal(err)
 	}
-	config := model.EncodeConfig(map[string]string{string(security.ScramSHA512): credential.Encode()})
-	cluster.Put(model.ConfigEntityPath(model.ConfigTypeUsers, user), string(config))
+	config := znode.EncodeConfig(map[string]string{string(security.ScramSHA512): credential.Encode()})
+	cluster.Put(znode.ConfigEntityPath(znode.ConfigTypeUsers, user), string(config))
 }
 
 // checkRoundTrip creates the topic "secure", writes a record, and reads it back.

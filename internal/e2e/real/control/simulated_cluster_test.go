@@ -17,6 +17,7 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/requesttest"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // slowTakeoverLimit is how long to wait for a controller of even the largest simulated cluster.
@@ -87,7 +88,7 @@ func (s *simulatedCluster) znode(path string, data []byte) *zk.CreateRequest {
 func (s *simulatedCluster) baseZnodes() []any {
 	requests := []any{s.znode("", nil)}
 	added := map[string]bool{}
-	for _, path := range model.PersistentPaths() {
+	for _, path := range znode.PersistentPaths() {
 		prefix := ""
 		for name := range strings.SplitSeq(strings.TrimPrefix(path, "/"), "/") {
 			prefix += "/" + name
@@ -103,27 +104,27 @@ func (s *simulatedCluster) baseZnodes() []any {
 // topicZnodes returns a topic's assignment and partition states, with the leaders spread evenly.
 func (s *simulatedCluster) topicZnodes(number, partitions int) []any {
 	topic := fmt.Sprintf("topic-%05d", number)
-	assignment := model.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(number >> 8), byte(number)}}
+	assignment := znode.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(number >> 8), byte(number)}}
 
 	var partitionZnodes []any
 	for p := range int32(partitions) {
 		replicas := []int32{101 + p%3, 101 + (p+1)%3, 101 + (p+2)%3}
-		assignment.Partitions = append(assignment.Partitions, model.PartitionAssignment{
+		assignment.Partitions = append(assignment.Partitions, znode.PartitionAssignment{
 			Partition:         p,
 			ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
 		})
-		state := model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
+		state := znode.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
 			LeaderAndIsr:    model.LeaderAndIsr{Leader: replicas[0], ISR: replicas},
 			ControllerEpoch: 1,
 		})
 		partitionZnodes = append(partitionZnodes,
-			s.znode(fmt.Sprintf("%s/%d", model.TopicPartitionsPath(topic), p), nil),
-			s.znode(model.TopicPartitionStatePath(model.TP(topic, p)), state))
+			s.znode(fmt.Sprintf("%s/%d", znode.TopicPartitionsPath(topic), p), nil),
+			s.znode(znode.TopicPartitionStatePath(model.TP(topic, p)), state))
 	}
 
 	parents := []any{
-		s.znode(model.TopicPath(topic), model.EncodeTopic(assignment)),
-		s.znode(model.TopicPartitionsPath(topic), nil),
+		s.znode(znode.TopicPath(topic), znode.EncodeTopic(assignment)),
+		s.znode(znode.TopicPartitionsPath(topic), nil),
 	}
 	return append(parents, partitionZnodes...)
 }
@@ -133,7 +134,7 @@ func (s *simulatedCluster) brokerZnode(id int32) *zk.CreateRequest {
 	endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: s.brokers.Ports[id]}
 	broker := &model.Broker{ID: id, Endpoints: []model.Endpoint{endpoint}}
 
-	request := s.znode(model.BrokerIDPath(id), model.EncodeBroker(broker, formatVersion, noJMXPort, timestampMs))
+	request := s.znode(znode.BrokerIDPath(id), znode.EncodeBroker(broker, formatVersion, noJMXPort, timestampMs))
 	request.Flags = zk.FlagEphemeral
 	return request
 }
@@ -141,7 +142,7 @@ func (s *simulatedCluster) brokerZnode(id int32) *zk.CreateRequest {
 // mustDeleteControllerZnode forces a new election of the controller.
 func (s *simulatedCluster) mustDeleteControllerZnode(t testing.TB) {
 	t.Helper()
-	if err := s.conn.Delete(s.chroot+model.ControllerPath, -1); err != nil {
+	if err := s.conn.Delete(s.chroot+znode.ControllerPath, -1); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -152,7 +153,7 @@ func (s *simulatedCluster) waitForNewController(t testing.TB) (electedAt time.Ti
 	t.Helper()
 	deadline := time.After(slowTakeoverLimit)
 	for {
-		exists, controllerStat, changed, err := s.conn.ExistsW(s.chroot + model.ControllerPath)
+		exists, controllerStat, changed, err := s.conn.ExistsW(s.chroot + znode.ControllerPath)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -175,7 +176,7 @@ func (s *simulatedCluster) waitForNewController(t testing.TB) (electedAt time.Ti
 
 func (s *simulatedCluster) mustReadEpoch(t testing.TB) (int32, *zk.Stat) {
 	t.Helper()
-	data, stat, err := s.conn.Get(s.chroot + model.ControllerEpochPath)
+	data, stat, err := s.conn.Get(s.chroot + znode.ControllerEpochPath)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -21,6 +21,7 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -225,7 +226,7 @@ func (c *incidentCluster) startAndWait(id int32) {
 
 // statePath returns the full path of the state znode of a topic's partition 0.
 func (c *incidentCluster) statePath(topic string) string {
-	return c.Chroot + model.TopicPartitionStatePath(model.TP(topic, 0))
+	return c.Chroot + znode.TopicPartitionStatePath(model.TP(topic, 0))
 }
 
 // readState returns the state znode of a topic's partition 0.
@@ -234,7 +235,7 @@ func (c *incidentCluster) readState(topic string) model.LeaderIsrAndControllerEp
 	path := c.statePath(topic)
 	data, _, err := c.Conn.Get(path)
 	c.must(err)
-	state, _, _ := model.DecodePartitionState(path, data)
+	state, _, _ := znode.DecodePartitionState(path, data)
 	return state
 }
 
@@ -243,7 +244,7 @@ func (c *incidentCluster) editState(topic string, edit func(*model.LeaderIsrAndC
 	c.t.Helper()
 	state := c.readState(topic)
 	edit(&state)
-	_, err := c.Conn.Set(c.statePath(topic), model.EncodePartitionState(state), -1)
+	_, err := c.Conn.Set(c.statePath(topic), znode.EncodePartitionState(state), -1)
 	c.must(err)
 }
 

@@ -9,6 +9,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check the diagnosis and the advice for incidents that look different on Kafka 2.2.
@@ -27,7 +28,7 @@ func TestRealRestoredStateIsDetectedOnKafka22(t *testing.T) {
 
 	// Raise the epochs, as the remedy does. kstate must notice that, and advise the next step.
 	c.editState("steady", func(state *model.LeaderIsrAndControllerEpoch) { state.LeaderEpoch = 9 })
-	_, err := c.Conn.Set(c.Chroot+model.ControllerEpochPath, []byte("100001"), -1)
+	_, err := c.Conn.Set(c.Chroot+znode.ControllerEpochPath, []byte("100001"), -1)
 	c.must(err)
 	c.waitForAudit(onlyAlarm("state-differs-from-brokers"))
 	advice := c.kstate("audit").Out
@@ -51,9 +52,9 @@ func TestRealAbandonedReassignmentIsRepairedOnKafka22(t *testing.T) {
 
 	// The controller's last step in starting a reassignment is to rewrite the request. Wait for that,
 	// or it would recreate the deleted znode.
-	c.Put(model.ReassignPartitionsPath,
+	c.Put(znode.ReassignPartitionsPath,
 		`{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,9]}]}`)
-	requestPath := c.Chroot + model.ReassignPartitionsPath
+	requestPath := c.Chroot + znode.ReassignPartitionsPath
 	wait.For(t, "the start of the reassignment", func() bool {
 		exists, stat, _ := c.Conn.Exists(requestPath)
 		return exists && stat.Version > 0

@@ -14,7 +14,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file has the maintenance that the operator does in TestRealRoutineRaisesNoAlarm. kstate audit
@@ -85,12 +85,12 @@ func setDynamicConfig(c *incidentCluster, entity string, config map[string]strin
 
 	// Neither /config/brokers nor the entity's znode has to exist yet.
 	for _, path := range []string{"brokers", entity} {
-		_, err := c.Conn.Create(configRoot+path, model.EncodeConfig(nil), 0, openACL)
+		_, err := c.Conn.Create(configRoot+path, znode.EncodeConfig(nil), 0, openACL)
 		if err != nil && !errors.Is(err, zk.ErrNodeExists) {
 			c.t.Fatal(err)
 		}
 	}
-	_, err := c.Conn.Set(configRoot+entity, model.EncodeConfig(config), -1)
+	_, err := c.Conn.Set(configRoot+entity, znode.EncodeConfig(config), -1)
 	c.must(err)
 
 	notification := fmt.Appendf(nil, `{"version":2,"entity_path":%q}`, entity)

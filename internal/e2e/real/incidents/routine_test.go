@@ -16,6 +16,9 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/frame"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -124,10 +127,10 @@ func monitorForAlarms(ctx context.Context, c *incidentCluster) {
 			return err
 		}
 
-		f := &model.Frame{Now: time.Now().UnixMilli(), View: state.ClusterOf(snap).View()}
+		f := &frame.Frame{Now: time.Now().UnixMilli(), View: state.ClusterOf(snap).View()}
 		for concern := range monitor.Check(snap, f).All {
 			now := time.Now().Format(time.TimeOnly)
-			if slices.Contains(neverInRoutine, concern.Kind) || concern.Severity == model.SeverityError {
+			if slices.Contains(neverInRoutine, concern.Kind) || concern.Severity == finding.SeverityError {
 				t.Errorf("%s false alarm %s: %s", now, concern.Kind, concern.Text)
 				logSnapshot(t, snap)
 			} else if !seenKinds[concern.Kind] {
@@ -147,14 +150,14 @@ func monitorForAlarms(ctx context.Context, c *incidentCluster) {
 // logSnapshot logs the broker responses and znodes from which a false alarm was derived. The cluster
 // will have moved on by the end of the test.
 func logSnapshot(t *testing.T, snap *state.Snapshot) {
-	paths := []string{model.ControllerPath, model.BrokerIDsPath}
+	paths := []string{znode.ControllerPath, znode.BrokerIDsPath}
 	for id, response := range snap.Brokers.Brokers {
 		t.Logf("broker %d, queried at %d: %s, logs %+v", id, snap.Brokers.At, response.Contact, response.Logs)
-		paths = append(paths, model.BrokerIDPath(id))
+		paths = append(paths, znode.BrokerIDPath(id))
 	}
 	for topic := range state.ClusterOf(snap).View().Topics() {
 		for partition := range topic.Partitions() {
-			paths = append(paths, model.TopicPartitionStatePath(model.TP(topic.Name, partition)))
+			paths = append(paths, znode.TopicPartitionStatePath(model.TP(topic.Name, partition)))
 		}
 	}
 

@@ -22,6 +22,7 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // migrationTimeout keeps any single wait from hanging.
@@ -210,7 +211,7 @@ func (m *migration) waitForActiveController() (active int32, followers []int32) 
 // parseIDs returns the numbers in a text such as "1, 2, 3".
 func parseIDs(text string) (ids []int32) {
 	for _, digits := range regexp.MustCompile(`\d+`).FindAllString(text, -1) {
-		id, _ := model.ParseID(digits)
+		id, _ := znode.ParseID(digits)
 		ids = append(ids, id)
 	}
 	return ids

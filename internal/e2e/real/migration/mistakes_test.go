@@ -17,7 +17,7 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // An operator migrates a cluster with mutual TLS and a ZooKeeper login, and makes one mistake after
@@ -177,7 +177,7 @@ func checkNewZnodesAreProtected(m *securedMigration) {
 		wait.For(t, path+" to exist", func() bool { return !errors.Is(m.tryAnonymousWrite(path), zk.ErrNoNode) })
 		m.checkWriteProtected(path)
 	}
-	for _, root := range model.SecureRootPaths() {
+	for _, root := range znode.SecureRootPaths() {
 		m.checkWriteProtected(root)
 	}
 }

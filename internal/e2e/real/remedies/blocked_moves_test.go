@@ -12,7 +12,8 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // Each of these tests blocks a reassignment to broker 3 in a way that ZooKeeper doesn't show. The first
@@ -40,7 +41,7 @@ func moveOntoOldLog(op *realtest.Operator, logDirs []string) {
 	op.Stop(3)
 	op.Reassign("reused", 1, 2)
 	op.AwaitReplicas("reused", 1, 2)
-	marker := model.DeleteTopicPath("reused")
+	marker := znode.DeleteTopicPath("reused")
 	op.Cluster.Put(marker, "")
 	wait.For(op.T, "the topic to be deleted", func() bool {
 		exists, _, err := op.Cluster.Conn.Exists(op.Cluster.Chroot + marker)
@@ -59,7 +60,7 @@ func moveOntoOldLog(op *realtest.Operator, logDirs []string) {
 	op.Start(3)
 
 	op.AwaitReplicas("reused", 3, 1)
-	op.CheckRecovered(producer, model.Remedy{})
+	op.CheckRecovered(producer, finding.Remedy{})
 }
 
 // moveIntoFailedDir makes the directory fail into which broker 3 is copying a partition.
@@ -83,7 +84,7 @@ func moveIntoFailedDir(op *realtest.Operator, logDirs []string) {
 	op.Start(3)
 
 	op.AwaitReplicas("bulk", 3, 1)
-	op.CheckRecovered(producer, model.Remedy{})
+	op.CheckRecovered(producer, finding.Remedy{})
 }
 
 // findLog waits until one of the directories has a partition's log, and returns the log's path.

@@ -12,6 +12,8 @@ import (
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // In these incidents, an obvious remedy does harm. The operator does only the first thing that audit prints, and the
@@ -54,7 +56,7 @@ func TestRealFirstRemedyForHalfDeletedTopicWithTwoBrokersDown(t *testing.T) {
 	_, isr, _ := op.Partition0(producer.Topic)
 	op.Stop(isr[0])
 	op.AwaitController()
-	op.RemoveTree(model.DeleteTopicPath(producer.Topic))
+	op.RemoveTree(znode.DeleteTopicPath(producer.Topic))
 
 	for range maxRemedies {
 		if leader, _, _ := op.Partition0(producer.Topic); leader != model.NoLeader {
@@ -65,17 +67,17 @@ func TestRealFirstRemedyForHalfDeletedTopicWithTwoBrokersDown(t *testing.T) {
 
 	op.AwaitISR(producer.Topic, 1, 2, 3)
 	producer.AwaitWrites()
-	producer.CheckLosses(&model.Remedy{}) // no announcement excuses a loss
+	producer.CheckLosses(&finding.Remedy{}) // no announcement excuses a loss
 }
 
 // awaitFirstRemedy returns audit's first remedy, once that is more than to wait.
-func awaitFirstRemedy(op *realtest.Operator) model.Remedy {
-	var report struct{ Advice []model.Remedy }
+func awaitFirstRemedy(op *realtest.Operator) finding.Remedy {
+	var report struct{ Advice []finding.Remedy }
 	wait.For(op.T, "a remedy", func() bool {
 		report.Advice = nil
 		output := clitest.Kstate(op.T, "audit", "--json", "--ask-brokers", "--zookeeper", op.Cluster.Connect())
 		must(op.T, json.Unmarshal([]byte(output.Out), &report))
-		return len(report.Advice) > 0 && report.Advice[0].Order[0].Kind != model.ActionWait
+		return len(report.Advice) > 0 && report.Advice[0].Order[0].Kind != finding.ActionWait
 	})
 	return report.Advice[0]
 }

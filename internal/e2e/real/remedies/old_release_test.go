@@ -11,6 +11,7 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/finding"
 )
 
 // Kafka before 2.4 has no API for reassignments or unclean elections, so the remedy for a lost disk
@@ -51,7 +52,7 @@ func TestRealLostDiskRemedyBeforeKafka24(t *testing.T) {
 	edited := r.encodeState(model.LeaderAndIsr{Leader: 1, LeaderEpoch: 9, ISR: []int32{1}})
 	original := r.overwriteZnode(r.statePath(0), edited)
 	r.waitForAudit("audit to notice the edit", func(report *auditReport) bool {
-		return slices.ContainsFunc(report.Problems, func(f model.Finding) bool {
+		return slices.ContainsFunc(report.Problems, func(f finding.Finding) bool {
 			return f.Kind == "state-differs-from-brokers"
 		})
 	})

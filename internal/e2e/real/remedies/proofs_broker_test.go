@@ -7,6 +7,7 @@ import (
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file has the proofs of TestRealRemediesHold for brokers that are down or have lost their disk.
@@ -49,13 +50,13 @@ func proveNoSafeOrder(op *realtest.Operator) {
 	op.AwaitController()
 
 	// Allow unclean elections without a notification, so that the controller doesn't act on that yet.
-	allowUnclean := model.EncodeConfig(map[string]string{model.UncleanSetting: "true"})
+	allowUnclean := znode.EncodeConfig(map[string]string{model.UncleanSetting: "true"})
 	for _, topic := range []string{needs2.Topic, needs3.Topic} {
 		wait.For(op.T, topic+" to go offline", func() bool {
 			leader, _, _ := op.Partition0(topic)
 			return leader == model.NoLeader
 		})
-		_, err := op.Cluster.Conn.Set(op.Cluster.Chroot+model.TopicConfigPath(topic), allowUnclean, anyVersion)
+		_, err := op.Cluster.Conn.Set(op.Cluster.Chroot+znode.TopicConfigPath(topic), allowUnclean, anyVersion)
 		must(op.T, err)
 	}
 
@@ -70,7 +71,7 @@ func proveLostDisk(op *realtest.Operator) {
 	producer := createTopicWithProducer(op, "copied", onBrokers(3, 1))
 	op.Cluster.CreateTopic("scratch", [][]int32{{1, 3}}, nil)
 	stopAndWipe(op, 3)
-	op.Cluster.Put(model.DeleteTopicPath("scratch"), "")
+	op.Cluster.Put(znode.DeleteTopicPath("scratch"), "")
 
 	remedy := op.ApplyRemedy(rules.StartEmptyBroker, rules.DeletionBlocked, "topic scratch")
 	op.CheckRecovered(producer, remedy)

@@ -14,6 +14,7 @@ import (
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file has the proofs of TestRealRemediesHold for deletion markers that were changed by hand.
@@ -64,8 +65,8 @@ func proveOffsetsMarked(op *realtest.Operator) {
 func markOffsetsTopicDuringFailover(op *realtest.Operator) {
 	chroot := op.Cluster.Chroot
 	_, err := op.Cluster.Conn.Multi(
-		&zk.DeleteRequest{Path: chroot + model.ControllerPath, Version: anyVersion},
-		&zk.CreateRequest{Path: chroot + model.DeleteTopicPath(model.GroupMetadataTopic), Acl: zk.WorldACL(zk.PermAll)},
+		&zk.DeleteRequest{Path: chroot + znode.ControllerPath, Version: anyVersion},
+		&zk.CreateRequest{Path: chroot + znode.DeleteTopicPath(model.GroupMetadataTopic), Acl: zk.WorldACL(zk.PermAll)},
 	)
 	must(op.T, err)
 }
@@ -81,7 +82,7 @@ func proveMarkerRemoved(op *realtest.Operator) {
 // brokers 1 and 2 recreate their logs, empty.
 func proveMarkerRemovedAfterFailover(op *realtest.Operator) {
 	producer := startBlockedDeletion(op)
-	op.RemoveTree(model.ControllerPath)
+	op.RemoveTree(znode.ControllerPath)
 	waitForLogCount(op, producer.Topic, 2)
 	removeMarkerAndRecover(op, producer)
 }
@@ -92,13 +93,13 @@ func startBlockedDeletion(op *realtest.Operator) *realtest.Writer {
 	// With min.insync.replicas=3, broker 3 has every acknowledged record.
 	producer := createTopicWithProducer(op, "unmarked", onBrokers(1, 2, 3), "min.insync.replicas=3")
 	op.Stop(3)
-	op.Cluster.Put(model.DeleteTopicPath(producer.Topic), "")
+	op.Cluster.Put(znode.DeleteTopicPath(producer.Topic), "")
 	waitForLogCount(op, producer.Topic, 0)
 	return producer
 }
 
 func removeMarkerAndRecover(op *realtest.Operator, producer *realtest.Writer) {
-	op.RemoveTree(model.DeleteTopicPath(producer.Topic))
+	op.RemoveTree(znode.DeleteTopicPath(producer.Topic))
 	subject := "topic " + producer.Topic
 
 	// The znodes look like a controller takeover in progress, so kstate first gives a new controller time.

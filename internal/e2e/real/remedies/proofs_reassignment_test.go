@@ -11,7 +11,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file has the proofs of TestRealRemediesHold for reassignments and replica placement.
@@ -61,7 +61,7 @@ func proveSlowMove(op *realtest.Operator) {
 
 	// Erase the throttle from ZooKeeper without notifying the broker. kstate then sees an ordinary
 	// reassignment that is merely slow.
-	_, err := op.Cluster.Conn.Set(op.Cluster.Chroot+model.BrokerConfigPath(3), model.EncodeConfig(nil), anyVersion)
+	_, err := op.Cluster.Conn.Set(op.Cluster.Chroot+znode.BrokerConfigPath(3), znode.EncodeConfig(nil), anyVersion)
 	must(op.T, err)
 	op.Reassign("slow", 3, 1)
 
@@ -108,7 +108,7 @@ func proveStuckMoves(op *realtest.Operator) {
 	replaced := createTopicWithProducer(op, "replaced", onBrokers(1, 2), minISR2)
 	wayBack := createTopicWithProducer(op, "wayback", onBrokers(1, 3), minISR2)
 	lowered := createTopicWithProducer(op, "lowered", onBrokers(1, 3), minISR2)
-	op.Cluster.Put(model.ReassignPartitionsPath, `{"version":1,"partitions":[
+	op.Cluster.Put(znode.ReassignPartitionsPath, `{"version":1,"partitions":[
 		{"topic":"cancelled","partition":0,"replicas":[1,9]},
 		{"topic":"replaced","partition":0,"replicas":[3,9]},
 		{"topic":"wayback","partition":0,"replicas":[2,8]}]}`)

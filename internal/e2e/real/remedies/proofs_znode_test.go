@@ -11,6 +11,8 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/realtest"
 	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // This file has the proofs of TestRealRemediesHold for znodes that were changed by hand.
@@ -24,8 +26,8 @@ import (
 // proveLostWatch recreates /admin/delete_topics, which costs the controller its watch on that znode.
 func proveLostWatch(op *realtest.Operator) {
 	producer := createTopicWithProducer(op, "watched", onBrokers(1, 2))
-	op.RemoveTree(model.DeleteTopicsPath)
-	op.Cluster.Put(model.DeleteTopicsPath, "")
+	op.RemoveTree(znode.DeleteTopicsPath)
+	op.Cluster.Put(znode.DeleteTopicsPath, "")
 
 	remedy := op.ApplyRemedy(rules.MoveController, rules.ControllerWatchLost, "controller")
 	op.CheckRecovered(producer, remedy)
@@ -40,7 +42,7 @@ func proveRemovedState(op *realtest.Operator) {
 	oldEnough := time.After(minAgeForRecreatedState)
 	raiseLeaderEpoch(op, "meters")
 	<-oldEnough
-	op.RemoveTree(model.TopicPartitionPath(model.TP("meters", 0)))
+	op.RemoveTree(znode.TopicPartitionPath(model.TP("meters", 0)))
 
 	remedy := op.ApplyRemedy(moveControllerThenRestartBroker, rules.PartitionNotInitialized, "partition meters-0")
 	giveFollowerTimeToCatchUp(producer)
@@ -72,22 +74,22 @@ func proveEarlierTopic(op *realtest.Operator) {
 }
 
 // changeTopicIDAndRecover also checks that the remedy keeps the topic's config.
-func changeTopicIDAndRecover(op *realtest.Operator, topic string, newID model.Uuid, kind model.RemedyKind) {
+func changeTopicIDAndRecover(op *realtest.Operator, topic string, newID model.Uuid, kind finding.RemedyKind) {
 	const retentionMs = "7200000"
 	producer := createTopicWithProducer(op, topic, onBrokers(2, 3), "retention.ms="+retentionMs)
-	op.RemoveTree(model.TopicPath(topic))
+	op.RemoveTree(znode.TopicPath(topic))
 	op.AwaitForgotten(topic)
 	sameReplicas := model.ReplicaAssignment{Replicas: []int32{2, 3}}
-	recreated := model.TopicAssignment{
+	recreated := znode.TopicAssignment{
 		Version:    3,
 		ID:         newID,
-		Partitions: []model.PartitionAssignment{{ReplicaAssignment: sameReplicas}},
+		Partitions: []znode.PartitionAssignment{{ReplicaAssignment: sameReplicas}},
 	}
-	op.Cluster.Put(model.TopicPath(topic), string(model.EncodeTopic(recreated)))
+	op.Cluster.Put(znode.TopicPath(topic), string(znode.EncodeTopic(recreated)))
 
 	remedy := op.ApplyRemedy(kind, rules.PartitionNotInitialized, "partition "+topic+"-0")
 
-	config, _, _ := op.Cluster.Conn.Get(op.Cluster.Chroot + model.TopicConfigPath(topic))
+	config, _, _ := op.Cluster.Conn.Get(op.Cluster.Chroot + znode.TopicConfigPath(topic))
 	if !strings.Contains(string(config), retentionMs) {
 		op.T.Errorf("config of %s = %s, want retention.ms=%s", topic, config, retentionMs)
 	}
@@ -98,8 +100,8 @@ func changeTopicIDAndRecover(op *realtest.Operator, topic string, newID model.Uu
 func proveRestored(op *realtest.Operator) {
 	producer := createTopicWithProducer(op, "restored", onBrokers(1, 2))
 	conn := op.Cluster.Conn
-	topicPath := op.Cluster.Chroot + model.TopicPath("restored")
-	statePath := op.Cluster.Chroot + model.TopicPartitionStatePath(model.TP("restored", 0))
+	topicPath := op.Cluster.Chroot + znode.TopicPath("restored")
+	statePath := op.Cluster.Chroot + znode.TopicPartitionStatePath(model.TP("restored", 0))
 	oldTopic, _, err := conn.Get(topicPath)
 	must(op.T, err)
 	oldState, _, err := conn.Get(statePath)
@@ -119,5 +121,5 @@ func proveRestored(op *realtest.Operator) {
 
 	op.ApplyAdvice("leave all brokers and the controller running", "--ask-brokers")
 	op.ApplyAdvice("move the controller to another broker, then restart", "--ask-brokers")
-	op.CheckRecovered(producer, model.Remedy{}) // no loss was announced
+	op.CheckRecovered(producer, finding.Remedy{}) // no loss was announced
 }

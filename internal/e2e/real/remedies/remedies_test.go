@@ -9,7 +9,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
-	"kstate/model"
+	"kstate/model/finding"
 )
 
 // kstate labels a remedy as a fix only if its kind is in rules.TestedKinds. Each such kind needs a
@@ -40,7 +40,7 @@ var (
 	removeLogsThenMoveController     = rules.InOrder(rules.RemoveLogs, rules.MoveController)
 )
 
-type remedyKinds = []model.RemedyKind
+type remedyKinds = []finding.RemedyKind
 
 // proofs run in this order, on one cluster.
 var proofs = []struct {

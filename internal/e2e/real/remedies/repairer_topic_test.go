@@ -15,6 +15,7 @@ import (
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file has the methods with which a repairer (see repairer_test.go) fills and reads its topic,
@@ -122,39 +123,39 @@ func (r *repairer) createRequest(path, data string) *zk.CreateRequest {
 
 // overwriteConfig replaces the topic's config with JSON members such as `"segment.ms":"1"`.
 func (r *repairer) overwriteConfig(members string) {
-	r.overwriteZnode(model.TopicConfigPath(r.topic), `{"version":1,"config":{`+members+`}}`)
+	r.overwriteZnode(znode.TopicConfigPath(r.topic), `{"version":1,"config":{`+members+`}}`)
 }
 
 // editTopic changes the topic's znode, and returns its original data.
-func (r *repairer) editTopic(edit func(*model.TopicAssignment)) (original string) {
-	path := model.TopicPath(r.topic)
-	topic, _, err := model.DecodeTopic(path, []byte(r.readZnode(path)))
+func (r *repairer) editTopic(edit func(*znode.TopicAssignment)) (original string) {
+	path := znode.TopicPath(r.topic)
+	topic, _, err := znode.DecodeTopic(path, []byte(r.readZnode(path)))
 	must(r.T, err)
 	edit(&topic)
-	return r.overwriteZnode(path, string(model.EncodeTopic(topic)))
+	return r.overwriteZnode(path, string(znode.EncodeTopic(topic)))
 }
 
 // putTopicZnode creates another topic, with one partition, by writing its znode. Unlike the admin API,
 // that allows replicas on brokers that don't exist. replicas is a list such as "1,9".
 func (r *repairer) putTopicZnode(name, replicas string) {
-	r.Cluster.Put(model.TopicPath(name), `{"version":1,"partitions":{"0":[`+replicas+`]}}`)
+	r.Cluster.Put(znode.TopicPath(name), `{"version":1,"partitions":{"0":[`+replicas+`]}}`)
 	r.AwaitController()
 }
 
 func (r *repairer) statePath(partition int32) string {
-	return model.TopicPartitionStatePath(model.TP(r.topic, partition))
+	return znode.TopicPartitionStatePath(model.TP(r.topic, partition))
 }
 
 // encodeState returns the data of a state znode, with the current controller epoch.
 func (r *repairer) encodeState(state model.LeaderAndIsr) string {
 	return fmt.Sprintf(`{"version":1,"controller_epoch":%s,"leader":%d,"leader_epoch":%d,"isr":[%s]}`,
-		r.readZnode(model.ControllerEpochPath), state.Leader, state.LeaderEpoch, model.JoinIDs(state.ISR))
+		r.readZnode(znode.ControllerEpochPath), state.Leader, state.LeaderEpoch, model.JoinIDs(state.ISR))
 }
 
 // moveController forces a controller election, and waits until the winner has started.
 func (r *repairer) moveController() {
-	oldEpoch := r.readZnode(model.ControllerEpochPath)
-	r.RemoveTree(model.ControllerPath)
-	wait.For(r.T, "a new controller epoch", func() bool { return r.readZnode(model.ControllerEpochPath) != oldEpoch })
+	oldEpoch := r.readZnode(znode.ControllerEpochPath)
+	r.RemoveTree(znode.ControllerPath)
+	wait.For(r.T, "a new controller epoch", func() bool { return r.readZnode(znode.ControllerEpochPath) != oldEpoch })
 	r.AwaitController()
 }

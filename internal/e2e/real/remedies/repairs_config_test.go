@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"kstate/internal/testkit/clitest"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file has the cases of TestRealRemediesSurviveRestarts for invalid or harmful configs.
@@ -48,7 +48,7 @@ var configRepairs = []repairCase{
 		proposedBy: []string{"ConfigUnparsable", "correctInvalidSettings"},
 		run: func(r *repairer) {
 			const unquotedValue = `{"version":1,"config":{"retention.ms":-1}}`
-			original := r.overwriteZnode(model.TopicConfigPath(r.topic), unquotedValue)
+			original := r.overwriteZnode(znode.TopicConfigPath(r.topic), unquotedValue)
 			r.applyRemedy("write the configuration", original)
 		},
 	},
@@ -57,7 +57,7 @@ var configRepairs = []repairCase{
 		name:       "orphan-config",
 		proposedBy: []string{"OrphanTopicConfig"},
 		run: func(r *repairer) {
-			r.Cluster.Put(model.TopicConfigPath("gone"), string(model.EncodeConfig(nil)))
+			r.Cluster.Put(znode.TopicConfigPath("gone"), string(znode.EncodeConfig(nil)))
 			r.applyRemedy("delete /config/topics/gone")
 		},
 	},
@@ -66,7 +66,7 @@ var configRepairs = []repairCase{
 		proposedBy: []string{"removeFatalSettings"},
 		minVersion: "3.6",
 		run: func(r *repairer) {
-			r.Cluster.Put(model.TopicConfigPath("gone"), `{"version":1,"config":{"retention.ms":"soon"}}`)
+			r.Cluster.Put(znode.TopicConfigPath("gone"), `{"version":1,"config":{"retention.ms":"soon"}}`)
 			r.applyRemedy("delete /config/topics/gone")
 		},
 	},

@@ -5,7 +5,7 @@ package remedies_test
 import (
 	"github.com/go-zookeeper/zk"
 
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file has the cases of TestRealRemediesSurviveRestarts for damaged broker and controller znodes,
@@ -17,13 +17,13 @@ var controllerRepairs = []repairCase{
 	{
 		name:       "no-broker-id",
 		proposedBy: []string{"BrokerIDNotInteger"},
-		run:        createAndRemove(model.BrokerIDsPath+"/one", ""),
+		run:        createAndRemove(znode.BrokerIDsPath+"/one", ""),
 	},
 	{
 		name:       "broken-registration",
 		proposedBy: []string{"BrokerZnodeUnparsable"},
 		run: func(r *repairer) {
-			path := model.BrokerIDPath(9)
+			path := znode.BrokerIDPath(9)
 			acl := zk.WorldACL(zk.PermAll)
 			_, err := r.Cluster.Conn.Create(r.Cluster.Chroot+path, []byte("{"), zk.FlagEphemeral, acl)
 			must(r.T, err)
@@ -34,7 +34,7 @@ var controllerRepairs = []repairCase{
 		name:       "lasting-registration",
 		proposedBy: []string{"BrokerZnodePersistent"},
 		run: func(r *repairer) {
-			path := model.BrokerIDPath(3)
+			path := znode.BrokerIDPath(3)
 			r.recreateZnode(path, r.readZnode(path))
 			r.applyRemedy("delete " + path)
 		},
@@ -43,7 +43,7 @@ var controllerRepairs = []repairCase{
 		name:       "lasting-controller",
 		proposedBy: []string{"ControllerZnodePersistent"},
 		run: func(r *repairer) {
-			r.recreateZnode(model.ControllerPath, `{"version":1,"brokerid":9,"timestamp":"1"}`)
+			r.recreateZnode(znode.ControllerPath, `{"version":1,"brokerid":9,"timestamp":"1"}`)
 			r.applyRemedy("delete /controller")
 		},
 	},
@@ -51,7 +51,7 @@ var controllerRepairs = []repairCase{
 		name:       "broken-controller",
 		proposedBy: []string{"ControllerZnodeUnparsable"},
 		run: func(r *repairer) {
-			r.overwriteZnode(model.ControllerPath, "{}")
+			r.overwriteZnode(znode.ControllerPath, "{}")
 			r.applyRemedy("delete /controller")
 		},
 	},
@@ -60,7 +60,7 @@ var controllerRepairs = []repairCase{
 		proposedBy: []string{"raiseEpoch"},
 		run: func(r *repairer) {
 			advanceControllerEpoch(r)
-			r.RemoveTree(model.ControllerEpochPath)
+			r.RemoveTree(znode.ControllerEpochPath)
 			r.applyRemedy("to /controller_epoch")
 			checkBrokersObeyController(r)
 		},
@@ -70,7 +70,7 @@ var controllerRepairs = []repairCase{
 		proposedBy: []string{"raiseEpoch"},
 		run: func(r *repairer) {
 			advanceControllerEpoch(r)
-			r.overwriteZnode(model.ControllerEpochPath, "0")
+			r.overwriteZnode(znode.ControllerEpochPath, "0")
 			r.applyRemedy("to /controller_epoch")
 			checkBrokersObeyController(r)
 		},
@@ -101,9 +101,9 @@ var aclRepairs = []repairCase{
 		proposedBy: []string{"openMarkers"},
 		run: func(r *repairer) {
 			r.putTopicZnode("doomed", "1")
-			makeReadOnlyForBrokers(r, model.DeleteTopicsPath)
+			makeReadOnlyForBrokers(r, znode.DeleteTopicsPath)
 			r.applyRemedy("the same ACL as", openACL)
-			r.Cluster.Put(model.DeleteTopicPath("doomed"), "")
+			r.Cluster.Put(znode.DeleteTopicPath("doomed"), "")
 		},
 	},
 	{

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/testkit/wait"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file has the cases of TestRealRemediesSurviveRestarts for damaged or outdated state znodes.
@@ -76,7 +77,7 @@ var stateRepairs = []repairCase{
 			raiseLeaderEpoch(r.Operator, r.topic)
 			r.writeRecords()
 			time.Sleep(minAgeForRecreatedState)
-			r.RemoveTree(model.ParentPath(r.statePath(0)))
+			r.RemoveTree(znode.ParentPath(r.statePath(0)))
 
 			r.applyRemedy("to clear the old leader epoch")
 			waitUntilOtherTopicsAreInSync(r)
@@ -88,14 +89,14 @@ var stateRepairs = []repairCase{
 		name:       "missing-topic",
 		proposedBy: []string{"createZnodesOf"},
 		run: func(r *repairer) {
-			configData := r.readZnode(model.TopicConfigPath(r.topic))
-			topicData := r.readZnode(model.TopicPath(r.topic))
-			r.RemoveTree(model.TopicPath(r.topic))
-			r.RemoveTree(model.TopicConfigPath(r.topic))
+			configData := r.readZnode(znode.TopicConfigPath(r.topic))
+			topicData := r.readZnode(znode.TopicPath(r.topic))
+			r.RemoveTree(znode.TopicPath(r.topic))
+			r.RemoveTree(znode.TopicConfigPath(r.topic))
 
 			const advisedEpoch = 1_000_000 // as the remedy says, so that it is above any in the brokers' logs
 			stateData := r.encodeState(model.LeaderAndIsr{Leader: 3, LeaderEpoch: advisedEpoch, ISR: []int32{3, 2, 1}})
-			r.applyRemedy("create "+model.TopicPath(r.topic), configData, topicData, stateData)
+			r.applyRemedy("create "+znode.TopicPath(r.topic), configData, topicData, stateData)
 		},
 	},
 	{
@@ -145,7 +146,7 @@ func moveControllerOffBroker3(r *repairer) {
 // reassignAndRestoreZnodes moves the topic to brokers 3 and 2, and then rolls its znodes back, as
 // restoring a backup of ZooKeeper would.
 func reassignAndRestoreZnodes(r *repairer) {
-	oldTopic := r.readZnode(model.TopicPath(r.topic))
+	oldTopic := r.readZnode(znode.TopicPath(r.topic))
 	oldState := r.readZnode(r.statePath(0))
 
 	r.Reassign(r.topic, 3, 2)
@@ -158,6 +159,6 @@ func reassignAndRestoreZnodes(r *repairer) {
 		time.Sleep(10 * time.Second)
 	}
 
-	r.overwriteZnode(model.TopicPath(r.topic), oldTopic)
+	r.overwriteZnode(znode.TopicPath(r.topic), oldTopic)
 	r.recreateZnode(r.statePath(0), oldState)
 }

@@ -2,7 +2,10 @@
 
 package remedies_test
 
-import "kstate/model"
+import (
+	"kstate/model"
+	"kstate/model/znode"
+)
 
 // This file has the cases of TestRealRemediesSurviveRestarts for damaged topic znodes and admin requests.
 // r.applyRemedy(phrase, values...) waits until kstate audit offers a remedy that contains the phrase,
@@ -13,7 +16,7 @@ var topicRepairs = []repairCase{
 		name:       "broken-topic",
 		proposedBy: []string{"repairTopic"},
 		run: func(r *repairer) {
-			original := r.overwriteZnode(model.TopicPath(r.topic), "{")
+			original := r.overwriteZnode(znode.TopicPath(r.topic), "{")
 			r.applyRemedy("with each partition's replicas", original)
 		},
 	},
@@ -23,7 +26,7 @@ var topicRepairs = []repairCase{
 		minVersion: "2.8",
 		run: func(r *repairer) {
 			r.Cluster.CreateTopic("with-id", [][]int32{{1, 2, 3}}, nil) // shows that the cluster uses topic IDs
-			original := r.editTopic(func(topic *model.TopicAssignment) { topic.ID = model.Uuid{} })
+			original := r.editTopic(func(topic *znode.TopicAssignment) { topic.ID = model.Uuid{} })
 			r.applyRemedy("topic_id", original)
 		},
 	},
@@ -31,7 +34,7 @@ var topicRepairs = []repairCase{
 		name:       "no-replicas",
 		proposedBy: []string{"assignReplicas"},
 		run: func(r *repairer) {
-			original := r.editTopic(func(topic *model.TopicAssignment) { topic.Partitions[0].Replicas = nil })
+			original := r.editTopic(func(topic *znode.TopicAssignment) { topic.Partitions[0].Replicas = nil })
 			r.applyRemedy("write replicas", original)
 		},
 	},
@@ -40,7 +43,7 @@ var topicRepairs = []repairCase{
 		name:       "move-to-nobody",
 		proposedBy: []string{"eraseChosenMoves"},
 		run: func(r *repairer) {
-			r.editTopic(func(topic *model.TopicAssignment) {
+			r.editTopic(func(topic *znode.TopicAssignment) {
 				topic.Partitions[0].Removing = topic.Partitions[0].Replicas
 			})
 			r.applyRemedy("remove adding_replicas")
@@ -72,7 +75,7 @@ var topicRepairs = []repairCase{
 		name:       "orphan-unused",
 		proposedBy: []string{"settleOrphan"},
 		run: func(r *repairer) {
-			partitionPath := model.ParentPath(r.statePath(1))
+			partitionPath := znode.ParentPath(r.statePath(1))
 			r.Cluster.Put(partitionPath, "")
 			r.Cluster.Put(r.statePath(1), r.encodeState(model.LeaderAndIsr{Leader: 1, ISR: []int32{1}}))
 			r.applyRemedy("delete " + partitionPath)
@@ -80,24 +83,24 @@ var topicRepairs = []repairCase{
 	},
 }
 
-func dropSecondPartition(topic *model.TopicAssignment) { topic.Partitions = topic.Partitions[:1] }
+func dropSecondPartition(topic *znode.TopicAssignment) { topic.Partitions = topic.Partitions[:1] }
 
 // In these cases, broker 9 doesn't exist.
 var requestRepairs = []repairCase{
 	{
 		name:       "broken-election",
 		proposedBy: []string{"withdrawRequest"},
-		run:        createAndRemove(model.PreferredReplicaElectionPath, `{"version":1}`),
+		run:        createAndRemove(znode.PreferredReplicaElectionPath, `{"version":1}`),
 	},
 	{
 		name:       "broken-reassignment",
 		proposedBy: []string{"withdrawRequest"},
 		run: func(r *repairer) {
-			r.Cluster.Put(model.ReassignPartitionsPath, "{")
-			r.applyRemedy("delete " + model.ReassignPartitionsPath)
+			r.Cluster.Put(znode.ReassignPartitionsPath, "{")
+			r.applyRemedy("delete " + znode.ReassignPartitionsPath)
 
 			// The controller must act on the next request.
-			r.Cluster.Put(model.ReassignPartitionsPath,
+			r.Cluster.Put(znode.ReassignPartitionsPath,
 				`{"version":1,"partitions":[{"topic":"`+r.topic+`","partition":0,"replicas":[3,1,2]}]}`)
 			r.AwaitReplicas(r.topic, 3, 1, 2)
 		},
@@ -105,17 +108,17 @@ var requestRepairs = []repairCase{
 	{
 		name:       "empty-migration",
 		proposedBy: []string{"continueMigration"},
-		run:        createAndRemove(model.MigrationPath, ""),
+		run:        createAndRemove(znode.MigrationPath, ""),
 	},
 	{
 		name:       "impossible-election",
 		proposedBy: []string{"withdrawRequest"},
 		run: func(r *repairer) {
 			r.putTopicZnode("nowhere", "9")
-			r.Cluster.Put(model.PreferredReplicaElectionPath,
+			r.Cluster.Put(znode.PreferredReplicaElectionPath,
 				`{"version":1,"partitions":[{"topic":"nowhere","partition":0}]}`)
-			r.applyRemedy("delete " + model.PreferredReplicaElectionPath)
-			r.RemoveTree(model.TopicPath("nowhere"))
+			r.applyRemedy("delete " + znode.PreferredReplicaElectionPath)
+			r.RemoveTree(znode.TopicPath("nowhere"))
 		},
 	},
 	{
@@ -124,7 +127,7 @@ var requestRepairs = []repairCase{
 		proposedBy: []string{"DeleteMarkerNotRemovable"},
 		run: func(r *repairer) {
 			r.putTopicZnode("marked", "1")
-			marker := model.DeleteTopicPath("marked")
+			marker := znode.DeleteTopicPath("marked")
 			_, err := r.Cluster.Conn.Multi(r.createRequest(marker, ""), r.createRequest(marker+"/child", ""))
 			must(r.T, err)
 
@@ -138,7 +141,7 @@ var requestRepairs = []repairCase{
 		proposedBy: []string{"removeFromAssignments"},
 		run: func(r *repairer) {
 			r.putTopicZnode("blocked", "1,9")
-			r.Cluster.Put(model.DeleteTopicPath("blocked"), "")
+			r.Cluster.Put(znode.DeleteTopicPath("blocked"), "")
 			r.applyRemedy("remove broker 9 from")
 		},
 	},
@@ -148,10 +151,10 @@ var requestRepairs = []repairCase{
 		proposedBy: []string{"unblockTopic"},
 		run: func(r *repairer) {
 			r.putTopicZnode("half", "9")
-			r.Cluster.Put(model.DeleteTopicPath("half"), "")
+			r.Cluster.Put(znode.DeleteTopicPath("half"), "")
 			r.AwaitController()
-			r.overwriteZnode(model.TopicPath("half"), `{"version":1,"partitions":{"0":"x"}}`)
-			r.applyRemedy("delete " + model.TopicPath("half"))
+			r.overwriteZnode(znode.TopicPath("half"), `{"version":1,"partitions":{"0":"x"}}`)
+			r.applyRemedy("delete " + znode.TopicPath("half"))
 		},
 	},
 }

@@ -14,7 +14,8 @@ import (
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
-	"kstate/model"
+	"kstate/model/finding"
+	"kstate/model/znode"
 )
 
 // To retire a broker is to remove it from all replica lists once it is gone for good. This test does so
@@ -63,12 +64,12 @@ func retireBroker4(op *realtest.Operator) {
 // kstate is the controller, and they remain if it crashes before it can repair them.
 func retireCrashedKstate(op *realtest.Operator) {
 	// In these partitions, kstate is the only replica, the preferred one, and the last of four.
-	op.Cluster.Put(model.TopicPath("auto"), `{"version":1,"partitions":{"0":[1000],"1":[1000,1],"2":[1,2,3,1000]}}`)
+	op.Cluster.Put(znode.TopicPath("auto"), `{"version":1,"partitions":{"0":[1000],"1":[1000,1],"2":[1,2,3,1000]}}`)
 
 	// This topic's deletion waits for its replicas on kstate.
-	op.Cluster.Put(model.TopicPath("doomed"), `{"version":1,"partitions":{"0":[1,1000],"1":[1000]}}`)
+	op.Cluster.Put(znode.TopicPath("doomed"), `{"version":1,"partitions":{"0":[1,1000],"1":[1000]}}`)
 	op.AwaitISR("doomed", 1)
-	op.Cluster.Put(model.DeleteTopicPath("doomed"), "")
+	op.Cluster.Put(znode.DeleteTopicPath("doomed"), "")
 	waitForRetirementAdvice(op, 1000)
 
 	op.ApplyAdvice("if broker 1000 is gone for good, or was kstate")
@@ -110,7 +111,7 @@ func waitUntilCheckPasses(op *realtest.Operator) {
 func checkNoRecordsLost(producers []*realtest.Writer) {
 	for _, producer := range producers {
 		producer.AwaitWrites()
-		producer.CheckLosses(&model.Remedy{}) // a remedy that announces no loss
+		producer.CheckLosses(&finding.Remedy{}) // a remedy that announces no loss
 	}
 }
 

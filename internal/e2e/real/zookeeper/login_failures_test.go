@@ -13,7 +13,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
-	"kstate/model"
+	"kstate/model/znode"
 )
 
 // These tests check that kstate explains why a real ZooKeeper rejects a login. A login is the body of
@@ -129,7 +129,7 @@ func startZooKeeperWithTopic(t *testing.T, setup *realtest.SecuredSetup) *realka
 	conn := realkafka.Dial(t, c.ZooKeepers[0].Addr)
 
 	topicData := []byte(`{"version":1,"partitions":{"0":[1]}}`) // ignored in the parent znodes
-	paths := []string{"", model.BrokersPath, model.BrokerIDsPath, model.TopicsPath, model.TopicPath(existingTopic)}
+	paths := []string{"", znode.BrokersPath, znode.BrokerIDsPath, znode.TopicsPath, znode.TopicPath(existingTopic)}
 	for _, path := range paths {
 		if _, err := conn.Create("/kafka"+path, topicData, zk.FlagPersistent, zk.WorldACL(zk.PermAll)); err != nil {
 			t.Fatal(err)

@@ -13,7 +13,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // This test changes znodes in a real ZooKeeper, and checks that kstate's observer keeps up. A
@@ -61,7 +61,7 @@ func waitUntilUpToDate(c *recordedCluster, observer *realtest.Watcher) {
 		c.t.Fatal(err)
 	}
 	want := realtest.SummaryOfTree(&snap)
-	observer.Await(clitest.Timeout, want.String(), func(f *model.Frame) bool { return *realtest.SummaryOfFrame(f) == want })
+	observer.Await(clitest.Timeout, want.String(), func(f *frame.Frame) bool { return *realtest.SummaryOfFrame(f) == want })
 }
 
 // checkFollowsChanges takes a topic from its creation to its deletion.
@@ -132,7 +132,7 @@ func checkReportsMalformedZnodes(c *recordedCluster, observer *realtest.Watcher)
 	}
 
 	c.kstate("state --json").Check(t, clitest.ExitOK, `"topic": "clicks", "partition": 1, "state": "unreadable"`, "")
-	observer.Await(clitest.Timeout, "one topic and one partition are unreadable", func(f *model.Frame) bool {
+	observer.Await(clitest.Timeout, "one topic and one partition are unreadable", func(f *frame.Frame) bool {
 		topics, partitions := f.View.UnreadableCounts()
 		return topics == 1 && partitions == 1
 	})
@@ -141,7 +141,7 @@ func checkReportsMalformedZnodes(c *recordedCluster, observer *realtest.Watcher)
 // waitForNotice waits until the observer's notices contain all the given texts.
 func waitForNotice(observer *realtest.Watcher, texts ...string) {
 	containsAll := clitest.ContainsAll(texts...)
-	observer.Await(clitest.Timeout, fmt.Sprintf("the notices contain %q", texts), func(*model.Frame) bool {
+	observer.Await(clitest.Timeout, fmt.Sprintf("the notices contain %q", texts), func(*frame.Frame) bool {
 		return containsAll(observer.Notices())
 	})
 }
@@ -218,7 +218,7 @@ func checkSurvivesHang(c *recordedCluster, observer *realtest.Watcher, dashboard
 	observer.Await(clitest.Timeout, "the observer is up to date again", realtest.Synced)
 	dashboard.Await(clitest.Timeout, "the restored connection", showsConnected)
 	c.set("/controller_epoch", "7")
-	observer.Await(clitest.Timeout, "the controller epoch is 7", func(f *model.Frame) bool {
+	observer.Await(clitest.Timeout, "the controller epoch is 7", func(f *frame.Frame) bool {
 		return f.Controller.Epoch == 7
 	})
 }
@@ -236,13 +236,13 @@ func checkSurvivesRestart(c *recordedCluster, observer *realtest.Watcher, dashbo
 	}
 
 	observer.Await(clitest.Timeout, "the observer is up to date again", realtest.Synced)
-	observer.Await(clitest.Timeout, "the deletion is queued", func(f *model.Frame) bool {
+	observer.Await(clitest.Timeout, "the deletion is queued", func(f *frame.Frame) bool {
 		return f.View.IsQueued("unclean")
 	})
 	dashboard.Await(clitest.Timeout, "the restored connection", showsConnected)
 }
 
-func isDisconnected(f *model.Frame) bool { return !f.Connection.Connected }
+func isDisconnected(f *frame.Frame) bool { return !f.Connection.Connected }
 
 func showsConnected(screen string) bool {
 	return strings.Contains(screen, "connected") && !strings.Contains(screen, "STALE")

@@ -16,6 +16,9 @@ import (
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/model/znode"
 )
 
 // These tests drain broker 1 of the lab from startCluster, and check what stops the drain. Its first
@@ -43,7 +46,7 @@ func runDrain(t *testing.T, administrator *admin.Administrator, timeout time.Dur
 
 func TestDrainStopsBeforeNextBatchIfClusterChanges(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	killBroker2 := func(cluster *labtest.Lab) { cluster.Do(model.KillBroker{Broker: 2}) }
+	killBroker2 := func(cluster *labtest.Lab) { cluster.Do(command.KillBroker{Broker: 2}) }
 	tests := []struct {
 		name         string
 		afterBatches int // when the event happens
@@ -78,7 +81,7 @@ func TestDrainStopsBeforeNextBatchIfClusterChanges(t *testing.T) {
 				writeOnly := []server.ACL{{Perms: server.PermWrite, Scheme: "world", ID: "anyone"}}
 				cluster.Cluster().Store().Apply(0, server.Op{
 					Kind:    server.OpSetACL,
-					Path:    model.ControllerEpochPath,
+					Path:    znode.ControllerEpochPath,
 					ACL:     writeOnly,
 					Version: server.AnyVersion,
 				})
@@ -90,9 +93,9 @@ func TestDrainStopsBeforeNextBatchIfClusterChanges(t *testing.T) {
 			afterBatches: 1,
 			event: func(cluster *labtest.Lab) {
 				const formatVersion, kraftID, timestamp, kraftEpoch = 2, 3000, 1, 5
-				kraft := model.EncodeController(formatVersion, kraftID, timestamp, kraftEpoch)
+				kraft := znode.EncodeController(formatVersion, kraftID, timestamp, kraftEpoch)
 				cluster.Pause()
-				cluster.Cluster().Store().Apply(0, server.Set(model.ControllerPath, kraft, server.AnyVersion))
+				cluster.Cluster().Store().Apply(0, server.Set(znode.ControllerPath, kraft, server.AnyVersion))
 			},
 			wantErr: "KRaft controller 3000",
 		},
@@ -100,7 +103,7 @@ func TestDrainStopsBeforeNextBatchIfClusterChanges(t *testing.T) {
 			name:         "next partition is reassigned",
 			afterBatches: 1,
 			event: func(cluster *labtest.Lab) {
-				cluster.Do(model.Reassign{TopicPartition: t1, Target: []int32{1}})
+				cluster.Do(command.Reassign{TopicPartition: t1, Target: []int32{1}})
 				cluster.AwaitOnline(2, 3) // partitions, replicas
 			},
 			wantErr: "t-1",
@@ -125,7 +128,7 @@ func TestDrainStopsBeforeNextBatchIfClusterChanges(t *testing.T) {
 			if leader := cluster.State(t1).Leader; leader != 1 {
 				t.Errorf("broker %d leads t-1, want broker 1", leader)
 			}
-			topic, _, _ := cluster.Cluster().Store().Get(model.TopicPath("t"))
+			topic, _, _ := cluster.Cluster().Store().Get(znode.TopicPath("t"))
 			if strings.Contains(string(topic), `"1":[2,1]`) {
 				t.Errorf("t-1 has been reordered: %s", topic)
 			}
@@ -139,14 +142,14 @@ func TestDrainStopsIfElectedLeaderDoesNotRespond(t *testing.T) {
 	administrator.Probe = newProber()
 
 	// Reorder t-0 beforehand, so that the drain's first write is the election.
-	cluster.Do(model.Reassign{TopicPartition: t0, Target: []int32{2, 1}})
-	cluster.Await("t-0 is reordered", func(f *model.Frame) bool {
+	cluster.Do(command.Reassign{TopicPartition: t0, Target: []int32{2, 1}})
+	cluster.Await("t-0 is reordered", func(f *frame.Frame) bool {
 		return f.View.Assignment(t0).Replicas[0] == 2 && labtest.Idle(f)
 	})
 
 	err := runDrain(t, administrator, labtest.Timeout, func(batchesDone int) {
 		if batchesDone == 0 {
-			cluster.Do(model.KillBroker{Broker: 2})
+			cluster.Do(command.KillBroker{Broker: 2})
 		}
 	})
 
@@ -160,7 +163,7 @@ type faultyLeader struct {
 	stalled, refused model.TopicPartition
 }
 
-func (f faultyLeader) NotFetching(_ context.Context, _ state.BrokerAnswers, batch []model.LeaderChange) string {
+func (f faultyLeader) NotFetching(_ context.Context, _ state.BrokerAnswers, batch []command.LeaderChange) string {
 	if batch[0].TopicPartition == f.stalled {
 		return "it does not fetch"
 	}
@@ -232,7 +235,7 @@ func TestDrainWithZeroTimeoutRunsEveryBatch(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	cluster.Await("broker 2 leads both partitions", func(f *model.Frame) bool { return f.View.Leads(2) == 2 })
+	cluster.Await("broker 2 leads both partitions", func(f *frame.Frame) bool { return f.View.Leads(2) == 2 })
 }
 
 func TestDrainRefusesBootstrapServerOfAnotherCluster(t *testing.T) {

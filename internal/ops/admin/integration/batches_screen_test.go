@@ -12,7 +12,8 @@ import (
 	"kstate/internal/ops/admin"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/wait"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/zkwatch"
 )
 
@@ -20,8 +21,8 @@ import (
 // undo it. Broker 1 starts out as the leader of four partitions, and each batch moves one of them.
 func TestBackgroundDrainCanBeStoppedResumedAndRestored(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	topic := model.CreateTopic{Topic: "t", Assignment: slices.Repeat([][]int32{{1, 2}}, 4)}
-	cluster := labtest.Start(t, lab.Options{Brokers: 2, Topics: []model.CreateTopic{topic}})
+	topic := command.CreateTopic{Topic: "t", Assignment: slices.Repeat([][]int32{{1, 2}}, 4)}
+	cluster := labtest.Start(t, lab.Options{Brokers: 2, Topics: []command.CreateTopic{topic}})
 	cluster.AwaitOnline(4, 8) // partitions, replicas
 
 	administrator := connect(t, zkwatch.Options{Servers: cluster.Cluster().Addr()})
@@ -31,7 +32,7 @@ func TestBackgroundDrainCanBeStoppedResumedAndRestored(t *testing.T) {
 	}
 	administrator.Audit = audit
 
-	startBatches := func(cmd model.MoveLeaders, pause time.Duration) {
+	startBatches := func(cmd command.MoveLeaders, pause time.Duration) {
 		t.Helper()
 		administrator.Planner.Pace = leaders.Pace{BatchSize: 1, Pause: pause}
 		if _, err := mustPlan(t, administrator, cmd).Write(); err != nil {
@@ -47,7 +48,7 @@ func TestBackgroundDrainCanBeStoppedResumedAndRestored(t *testing.T) {
 	}
 	waitUntilBroker1Leads := func(partitions int) {
 		t.Helper()
-		cluster.Await("broker 1 leads what it should", func(f *model.Frame) bool { return f.View.Leads(1) == partitions })
+		cluster.Await("broker 1 leads what it should", func(f *frame.Frame) bool { return f.View.Leads(1) == partitions })
 	}
 
 	// The long pause keeps the drain at its first batch. Meanwhile, no second run may begin.
@@ -66,7 +67,7 @@ func TestBackgroundDrainCanBeStoppedResumedAndRestored(t *testing.T) {
 
 	// The saved order covers both runs, even if it is read from its file as after a restart.
 	administrator.FollowOrders()
-	startBatches(model.MoveLeaders{Goal: model.RestoreLeaders}, 0)
+	startBatches(command.MoveLeaders{Goal: command.RestoreLeaders}, 0)
 	waitForResult("done: 4 of 4")
 	waitUntilBroker1Leads(4)
 }

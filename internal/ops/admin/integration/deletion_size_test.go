@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kstate/model"
+	"kstate/model/command"
 )
 
 // If kstate queries the brokers, the plan for a deletion says how many bytes it will erase. The lab from
@@ -17,13 +17,13 @@ func TestDeletionSizeCostsNoExtraRequest(t *testing.T) {
 	cluster.AwaitSettled()
 
 	// plan returns the predicted outcome of a command, and how many DescribeLogDirs requests that took.
-	plan := func(cmd model.Command) (outcome string, requests int) {
+	plan := func(cmd command.Command) (outcome string, requests int) {
 		before := cluster.Received(kmsg.DescribeLogDirs)
 		outcome = mustPlan(t, administrator, cmd).Plan().Outcome
 		return outcome, cluster.Received(kmsg.DescribeLogDirs) - before
 	}
 
-	outcome, requests := plan(model.DeleteTopic{Topic: "t"})
+	outcome, requests := plan(command.DeleteTopic{Topic: "t"})
 	if requests > 0 {
 		t.Errorf("with queries off: got %d requests, want none", requests)
 	}
@@ -32,11 +32,11 @@ func TestDeletionSizeCostsNoExtraRequest(t *testing.T) {
 	}
 
 	administrator.Probe = newProber()
-	_, usualRequests := plan(model.AddPartitions{Topic: "t", Total: 3})
+	_, usualRequests := plan(command.AddPartitions{Topic: "t", Total: 3})
 	if usualRequests == 0 {
 		t.Error("with queries on: got no requests for adding partitions, want some")
 	}
-	outcome, requests = plan(model.DeleteTopic{Topic: "t"})
+	outcome, requests = plan(command.DeleteTopic{Topic: "t"})
 	if requests != usualRequests {
 		t.Errorf("with queries on: got %d requests, want %d as for adding partitions", requests, usualRequests)
 	}
@@ -56,7 +56,7 @@ func TestDeletionSizeMayChangeBeforeConfirmation(t *testing.T) {
 	options := newRunOptions(t)
 	options.Timeout = 0 // don't wait for the deletion
 	options.Ask = func(string) (string, error) {
-		cluster.Do(model.Produce{TopicPartition: t0, Records: 5, Size: 10})
+		cluster.Do(command.Produce{TopicPartition: t0, Records: 5, Size: 10})
 		return "t", nil
 	}
 	if _, err := operation.Run(options); err != nil {

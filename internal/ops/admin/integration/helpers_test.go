@@ -16,6 +16,7 @@ import (
 	"kstate/internal/ops/admin"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
+	"kstate/model/command"
 	"kstate/zkwatch"
 )
 
@@ -25,7 +26,7 @@ var (
 	t1 = model.TP("t", 1)
 )
 
-var drainBroker1 = model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}}
+var drainBroker1 = command.MoveLeaders{Goal: command.DrainLeaders, Brokers: []int32{1}}
 
 // startCluster starts a lab with three brokers, and connects an Administrator to it. Broker 1 leads t-0
 // and t-1, and broker 2 follows. A killed broker stays registered. Elections run in batches of one
@@ -34,7 +35,7 @@ func startCluster(t *testing.T) (*labtest.Lab, *admin.Administrator) {
 	cluster := labtest.Start(t, lab.Options{
 		Brokers:        3,
 		SessionTimeout: labtest.Timeout,
-		Topics:         []model.CreateTopic{{Topic: "t", Assignment: [][]int32{{1, 2}, {1, 2}}}},
+		Topics:         []command.CreateTopic{{Topic: "t", Assignment: [][]int32{{1, 2}, {1, 2}}}},
 	})
 	cluster.AwaitOnline(2, 4) // partitions, replicas
 
@@ -72,7 +73,7 @@ func newProber() *probe.Prober {
 }
 
 // mustPlan prepares a command as the dashboard does.
-func mustPlan(t *testing.T, administrator *admin.Administrator, cmd model.Command) *admin.Operation {
+func mustPlan(t *testing.T, administrator *admin.Administrator, cmd command.Command) *admin.Operation {
 	t.Helper()
 	operation, err := administrator.Plan(cmd)
 	if err != nil {
@@ -100,7 +101,7 @@ func newRunOptions(t *testing.T) admin.RunOptions {
 	return admin.RunOptions{
 		AuditLog: filepath.Join(t.TempDir(), "audit.log"),
 		Timeout:  labtest.Timeout,
-		Show:     func(*model.Plan) error { return nil },
+		Show:     func(*command.Plan) error { return nil },
 		Wrote:    func() {},
 		Report:   func(admin.Progress) {},
 	}

@@ -12,7 +12,8 @@ import (
 	"kstate/internal/ops/admin"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/zkwatch"
 )
 
@@ -89,14 +90,14 @@ func startUnbalancedLab(t *testing.T) *labtest.Lab {
 		Brokers:        3,
 		SessionTimeout: labtest.Timeout,
 		ClusterID:      fmt.Sprint("lab-", labsStarted.Add(1)),
-		Topics:         []model.CreateTopic{{Topic: "t", Assignment: [][]int32{{1, 2}, {1, 2}}}},
+		Topics:         []command.CreateTopic{{Topic: "t", Assignment: [][]int32{{1, 2}, {1, 2}}}},
 	})
 	cluster.AwaitOnline(2, 4) // partitions, replicas
 
 	// Restart broker 1, so that it loses its leaderships.
 	cluster.KillAndExpire(1)
 	cluster.RestartBroker(1)
-	cluster.Await("broker 1 is in sync", func(*model.Frame) bool {
+	cluster.Await("broker 1 is in sync", func(*frame.Frame) bool {
 		return len(cluster.State(t0).ISR) == 2 && len(cluster.State(t1).ISR) == 2
 	})
 	return cluster

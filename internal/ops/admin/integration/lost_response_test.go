@@ -13,17 +13,19 @@ import (
 	"kstate/internal/ops/admin"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 // If kstate loses its ZooKeeper connection during a change, what it then reports must be true: that the
 // change was written, that it was not, or that kstate can't tell. The tests run on a lab, which is a
 // simulated cluster with the partitions t-0 and t-1. For that and the kinds of outage, see link_test.go.
 
-var preferredElection = model.RunElection{Strategy: model.PreferredStrategy}
+var preferredElection = command.RunElection{Strategy: model.PreferredStrategy}
 
 // A lostResponseCase breaks the connection at the first write of a change.
 type lostResponseCase struct {
-	change  model.Command
+	change  command.Command
 	applied bool // ZooKeeper applies the write just before the connection breaks
 	outage  outage
 }
@@ -31,14 +33,14 @@ type lostResponseCase struct {
 // lostResponseCases returns several rounds of cases, each with one case for every kind of change. The write
 // is applied in even rounds and lost in odd ones. After the first round, the kind of outage is random.
 func lostResponseCases() []lostResponseCase {
-	changes := []model.Command{
-		model.CreateTopic{Topic: "new", Partitions: 2, ReplicationFactor: 2},
-		model.AddPartitions{Topic: "t", Total: 3},
-		model.DeleteTopic{Topic: "t"},
-		model.Reassign{TopicPartition: t0, Target: []int32{2, 3}},
+	changes := []command.Command{
+		command.CreateTopic{Topic: "new", Partitions: 2, ReplicationFactor: 2},
+		command.AddPartitions{Topic: "t", Total: 3},
+		command.DeleteTopic{Topic: "t"},
+		command.Reassign{TopicPartition: t0, Target: []int32{2, 3}},
 		preferredElection,
 		drainBroker1,
-		model.MoveController{},
+		command.MoveController{},
 	}
 
 	// The first round tests each change with a controller that finishes it during the outage.
@@ -66,7 +68,7 @@ func randomOutage(seed uint64) outage {
 // It may also be unable to tell who has removed /controller, because the lab's controller is a kstate too,
 // whose session may have expired in the same outage.
 func (c lostResponseCase) mayEndUnknown() bool {
-	_, movesController := c.change.(model.MoveController)
+	_, movesController := c.change.(command.MoveController)
 	return c.outage == linkStaysDown || (movesController && c.outage == sessionExpires)
 }
 
@@ -138,8 +140,8 @@ func (c lostResponseCase) test(t *testing.T) {
 }
 
 // firstWriteOf returns the plan's first operation that isn't just a version check.
-func firstWriteOf(plan *model.Plan) model.Op {
-	i := slices.IndexFunc(plan.Writes, func(w model.PlannedWrite) bool { return w.Op.Kind.Writes() })
+func firstWriteOf(plan *command.Plan) model.Op {
+	i := slices.IndexFunc(plan.Writes, func(w command.PlannedWrite) bool { return w.Op.Kind.Writes() })
 	return plan.Writes[i].Op
 }
 
@@ -175,7 +177,7 @@ func checkWriteWasNotRepeated(t *testing.T, auditLog string) {
 // Without a connection, kstate can't see the change's progress, so it must not call it unfinished.
 func TestOutageAfterWriteLeavesOutcomeUnknown(t *testing.T) {
 	t.Parallel()
-	for _, change := range []model.Command{model.DeleteTopic{Topic: "t"}, preferredElection} {
+	for _, change := range []command.Command{command.DeleteTopic{Topic: "t"}, preferredElection} {
 		t.Run(fmt.Sprintf("%T", change), func(t *testing.T) {
 			t.Parallel()
 			administrator, link := connectThroughLink(t, startUnbalancedLab(t), linkStaysDown)
@@ -228,7 +230,7 @@ func TestLostLaterStepDoesNotClaimThatNothingWasWritten(t *testing.T) {
 	options := newRunOptions(t)
 	options.Wrote = func() {
 		const applied = false
-		nextElection := model.Op{Kind: model.OpCreate, Path: model.PreferredReplicaElectionPath}
+		nextElection := model.Op{Kind: model.OpCreate, Path: znode.PreferredReplicaElectionPath}
 		cluster.Cluster().DropConnectionAt(administrator.Conn.State().SessionID, nextElection, applied)
 	}
 

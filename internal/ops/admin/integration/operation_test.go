@@ -10,7 +10,8 @@ import (
 	"kstate/internal/ops/admin"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/zk/server"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 	"kstate/zkwatch"
 )
 
@@ -43,7 +44,7 @@ func newDeletionTest(t *testing.T) *deletionTest {
 func (d *deletionTest) withoutPrompt() admin.RunOptions {
 	return admin.RunOptions{
 		AuditLog: d.auditLog,
-		Show: func(*model.Plan) error {
+		Show: func(*command.Plan) error {
 			d.calls = append(d.calls, "show")
 			return nil
 		},
@@ -69,7 +70,7 @@ func (d *deletionTest) deleteTopic(topic string, options admin.RunOptions) (*adm
 }
 
 func (d *deletionTest) isMarkedForDeletion(topic string) bool {
-	_, code := d.store.Exists(model.DeleteTopicPath(topic))
+	_, code := d.store.Exists(znode.DeleteTopicPath(topic))
 	return code == server.OK
 }
 
@@ -77,7 +78,7 @@ func (d *deletionTest) isMarkedForDeletion(topic string) bool {
 func (d *deletionTest) removeRequest(topic string) {
 	if d.isMarkedForDeletion(topic) {
 		const noSession = 0
-		d.store.Apply(noSession, server.Delete(model.DeleteTopicPath(topic), server.AnyVersion))
+		d.store.Apply(noSession, server.Delete(znode.DeleteTopicPath(topic), server.AnyVersion))
 	}
 }
 

@@ -6,11 +6,13 @@ import (
 
 	"kstate/internal/ops/admin"
 	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/znode"
 )
 
 func TestReassignmentPlanNamesTheLeader(t *testing.T) {
 	cluster, administrator := startCluster(t)
-	cluster.Do(model.CreateTopic{Topic: "moved", Assignment: [][]int32{{1, 2}}})
+	cluster.Do(command.CreateTopic{Topic: "moved", Assignment: [][]int32{{1, 2}}})
 	cluster.AwaitSettled()
 
 	tests := []struct {
@@ -24,7 +26,7 @@ func TestReassignmentPlanNamesTheLeader(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			moves := []model.PartitionReassignment{{TopicPartition: model.TP("moved", 0), Replicas: tt.target}}
+			moves := []znode.PartitionReassignment{{TopicPartition: model.TP("moved", 0), Replicas: tt.target}}
 
 			operation := mustPrepare(t, administrator, func(p *admin.Planner) (*admin.Plan, error) { return p.Reassign(moves) })
 

@@ -8,17 +8,18 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/ops/admin"
 	"kstate/internal/testkit/labtest"
-	"kstate/model"
+	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/zkwatch"
 )
 
 // In these tests, someone else changes the cluster after a plan has been made.
 
 func TestPreflightRefusesPlanWhoseZnodeHasAppeared(t *testing.T) {
-	cluster := labtest.Start(t, lab.Options{Brokers: 1, Topics: []model.CreateTopic{{Topic: "t", Assignment: [][]int32{{1}}}}})
+	cluster := labtest.Start(t, lab.Options{Brokers: 1, Topics: []command.CreateTopic{{Topic: "t", Assignment: [][]int32{{1}}}}})
 	cluster.AwaitOnline(1, 1) // partitions, replicas
 	administrator := connect(t, zkwatch.Options{Servers: cluster.Cluster().Addr()})
-	creation := model.CreateTopic{Topic: "new", Assignment: [][]int32{{1}}}
+	creation := command.CreateTopic{Topic: "new", Assignment: [][]int32{{1}}}
 	stalePlan, err := administrator.Planner.CreateTopic(creation)
 	if err != nil {
 		t.Fatal(err)
@@ -36,17 +37,17 @@ func TestPreflightRefusesPlanWhoseZnodeHasAppeared(t *testing.T) {
 
 func TestDashboardRechecksPlanBeforeWriting(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	topic := model.CreateTopic{Topic: "t", Assignment: [][]int32{{1, 2}}}
-	commands := []model.Command{model.Reassign{TopicPartition: t0, Target: []int32{1, 3}}, drainBroker1}
+	topic := command.CreateTopic{Topic: "t", Assignment: [][]int32{{1, 2}}}
+	commands := []command.Command{command.Reassign{TopicPartition: t0, Target: []int32{1, 3}}, drainBroker1}
 
 	for _, cmd := range commands {
 		t.Run(fmt.Sprintf("%T", cmd), func(t *testing.T) {
-			cluster := labtest.Start(t, lab.Options{Brokers: 3, Topics: []model.CreateTopic{topic}})
+			cluster := labtest.Start(t, lab.Options{Brokers: 3, Topics: []command.CreateTopic{topic}})
 			cluster.AwaitOnline(1, 2) // partitions, replicas
 			operation := mustPlan(t, connect(t, zkwatch.Options{Servers: cluster.Cluster().Addr()}), cmd)
 
-			cluster.Do(model.Reassign{TopicPartition: t0, Target: []int32{1, 2, 3}})
-			cluster.Await("t-0 has three replicas", func(f *model.Frame) bool {
+			cluster.Do(command.Reassign{TopicPartition: t0, Target: []int32{1, 2, 3}})
+			cluster.Await("t-0 has three replicas", func(f *frame.Frame) bool {
 				return len(f.View.Partition(t0).ISR()) == 3 && !f.View.IsBeingReassigned(t0) && labtest.Idle(f)
 			})
 			_, err := operation.Write()

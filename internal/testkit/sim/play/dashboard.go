@@ -9,7 +9,7 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/testkit/sim"
 	"kstate/internal/util/term"
-	"kstate/model"
+	"kstate/model/frame"
 	"kstate/ui"
 )
 
@@ -43,7 +43,7 @@ func (p *player) showSeed(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	session := debugger.NewSession(held.Options())
 	held.Attach(session.Input)
-	frames := make(chan model.Frame, 1)
+	frames := make(chan frame.Frame, 1)
 	var goroutines sync.WaitGroup
 	goroutines.Go(func() { session.Run(ctx) })
 	goroutines.Go(func() { forwardFrames(ctx, session, held, frames) })
@@ -56,7 +56,7 @@ func (p *player) showSeed(ctx context.Context) error {
 
 // forwardFrames passes the session's frames to the dashboard until ctx is done. Whenever a frame
 // shows that the controller is idle, it advances the simulation's virtual time.
-func forwardFrames(ctx context.Context, session *debugger.Session, held *sim.Held, frames chan model.Frame) {
+func forwardFrames(ctx context.Context, session *debugger.Session, held *sim.Held, frames chan frame.Frame) {
 	for {
 		select {
 		case <-ctx.Done():
@@ -69,7 +69,7 @@ func forwardFrames(ctx context.Context, session *debugger.Session, held *sim.Hel
 			}
 			frames <- f
 
-			idle := f.PendingStep == nil && f.QueueLen == 0 && f.Run != model.Waiting
+			idle := f.PendingStep == nil && f.QueueLen == 0 && f.Run != frame.Waiting
 			if idle {
 				held.Pass()
 			}

@@ -17,7 +17,7 @@ import (
 
 	"kstate/internal/debug/journal"
 	"kstate/internal/testkit/sim"
-	"kstate/model"
+	"kstate/model/frame"
 )
 
 // maxTraces is the number of failed seeds for which a trace is written.
@@ -156,7 +156,7 @@ func (p *player) traceSeed(outcome sim.Outcome) (err error) {
 
 	if outcome.Failure != nil {
 		journalPath := basePath + ".journal"
-		header := journal.Header{Kstate: "sim", Mode: model.LabMode, Source: fmt.Sprintf("seed %d", outcome.Seed)}
+		header := journal.Header{Kstate: "sim", Mode: frame.LabMode, Source: fmt.Sprintf("seed %d", outcome.Seed)}
 		opt.Of = outcome.Failure.Controller
 		if opt.Journal, err = journal.Create(journal.Options{Path: journalPath, Header: header}); err != nil {
 			return err
