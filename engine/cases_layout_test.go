@@ -54,9 +54,9 @@ func (c *pathCase) check(t *testing.T) {
 	}
 
 	switch kind := znode.ParsePath(path).Kind; kind {
-	case znode.UnknownZnode:
+	case znode.UnknownKind:
 		t.Errorf("ParsePath(%q) doesn't recognize the path", path)
-	case znode.ACLZnode, znode.DelegationTokenZnode:
+	case znode.ACLKind, znode.DelegationTokenKind:
 		// Each of these kinds covers a whole subtree, whose znodes may differ in mode.
 	default:
 		wantEqual(t, "creation mode of "+path, kind.Mode().String(), c.Mode)

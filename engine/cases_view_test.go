@@ -146,7 +146,7 @@ func znodeChange(how, path string, node server.Value) engine.Object {
 	}
 
 	change["version"] = node.Stat.Version
-	isBroker := znode.ParsePath(path).Kind == znode.BrokerZnode
+	isBroker := znode.ParsePath(path).Kind == znode.BrokerKind
 	if data := decodeZnodeData(node.Data); data != nil && !isBroker {
 		change["data"] = data
 	}
@@ -163,6 +163,6 @@ func deletedPaths(before, after *labSnapshot) []string {
 	return paths
 }
 
-func isStatePath(path string) bool { return znode.ParsePath(path).Kind == znode.PartitionStateZnode }
+func isStatePath(path string) bool { return znode.ParsePath(path).Kind == znode.PartitionStateKind }
 
 func partitionNameIn(path string) string { return znode.ParsePath(path).TopicPartition().String() }

@@ -9,18 +9,18 @@ import (
 
 // watchedKinds lists the kinds of znodes that a controller can watch, in the order in which a
 // failover sets the watches.
-var watchedKinds = []znode.ZnodeKind{
-	znode.ControllerZnode,
-	znode.BrokerIDsZnode,
-	znode.TopicsZnode,
-	znode.DeleteTopicsZnode,
-	znode.LogDirEventsZnode,
-	znode.IsrChangesZnode,
-	znode.PreferredReplicaElectionZnode,
-	znode.ReassignPartitionsZnode,
-	znode.TopicZnode,
-	znode.BrokerZnode,
-	znode.PartitionStateZnode,
+var watchedKinds = []znode.Kind{
+	znode.ControllerKind,
+	znode.BrokerIDsKind,
+	znode.TopicsKind,
+	znode.DeleteTopicsKind,
+	znode.LogDirEventsKind,
+	znode.IsrChangesKind,
+	znode.PreferredReplicaElectionKind,
+	znode.ReassignPartitionsKind,
+	znode.TopicKind,
+	znode.BrokerKind,
+	znode.PartitionStateKind,
 }
 
 // ControllerDetails returns a summary of the controller's settings and ZooKeeper watches. Watches are counted by

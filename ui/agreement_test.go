@@ -55,13 +55,13 @@ type unhealthyCounts struct {
 	underReplicated int
 }
 
-func (c *unhealthyCounts) add(kind finding.FindingKind, n int) {
+func (c *unhealthyCounts) add(kind finding.Kind, n int) {
 	switch kind {
-	case finding.FindingOfflinePartition:
+	case finding.OfflinePartition:
 		c.offline += n
-	case finding.FindingUnderMinISR:
+	case finding.UnderMinISR:
 		c.underMinISR += n
-	case finding.FindingUnderReplicated:
+	case finding.UnderReplicated:
 		c.underReplicated += n
 	}
 }

@@ -41,14 +41,14 @@ func (s *randomStepper) checkWritesAreAnnounced(step takenStep) {
 
 	znodes.Diff(step.before, step.after, func(z model.Znode) {
 		ref := znode.ParsePath(z.Path)
-		if ref.Topic == "" && ref.Kind != znode.ReassignPartitionsZnode {
+		if ref.Topic == "" && ref.Kind != znode.ReassignPartitionsKind {
 			return // a broker may have written it
 		}
 
 		if !writePhrases.MatchString(sentences) {
 			s.violationf("%s has changed, but no write was announced:\n%s", z.Path, screen)
 		}
-		removesTopic := z.Missing && ref.Kind == znode.TopicZnode
+		removesTopic := z.Missing && ref.Kind == znode.TopicKind
 		if removesTopic && !strings.HasPrefix(sentences, "Remove znodes for "+ref.Topic) {
 			s.violationf("%s is gone, but its removal was not announced:\n%s", z.Path, screen)
 		}
@@ -146,7 +146,7 @@ func (e *stepEffects) stateChanges() []stateZnodeChange {
 	var changes []stateZnodeChange
 	znodes.Diff(e.before, e.after, func(z model.Znode) {
 		ref := znode.ParsePath(z.Path)
-		if ref.Kind != znode.PartitionStateZnode || z.Missing {
+		if ref.Kind != znode.PartitionStateKind || z.Missing {
 			return
 		}
 		tp := ref.TopicPartition()

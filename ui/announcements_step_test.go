@@ -63,8 +63,8 @@ type takenStep struct {
 	sabotage  writeSabotage
 	stepEffects
 
-	history     history.HistoryView // at the end of the step
-	firstRecord int                 // where the step begins in the history
+	history     history.View // at the end of the step
+	firstRecord int          // where the step begins in the history
 
 	// The screen after the step.
 	elections   shownElections
@@ -113,7 +113,7 @@ func (s *randomStepper) znodesAfterStep(firstRecord int) znodes.Tree {
 func isFromLeadersISRChange(r *history.Record) bool { return r.SteppedOver }
 
 // recordsFrom returns the history's records from the given index on.
-func recordsFrom(h history.HistoryView, first int) []*history.Record {
+func recordsFrom(h history.View, first int) []*history.Record {
 	var records []*history.Record
 	for n := first; n < h.End(); n++ {
 		records = append(records, h.Record(n))

@@ -21,7 +21,7 @@ func newLargeCluster(partitions int) *simCluster {
 			s.createTopic(numberedTopic(i), onThreeBrokers(100)...)
 		}
 	})
-	cluster.history = history.NewHistory(ampleHistoryBytes)
+	cluster.history = history.New(ampleHistoryBytes)
 	return cluster
 }
 

@@ -86,7 +86,7 @@ func framesOfDeletion(topics, partitionsPerTopic int) []*frame.Frame {
 	cluster.QueueTopicDeletion(deleted)
 
 	var frames []*frame.Frame
-	h := history.NewHistory(ampleHistoryBytes)
+	h := history.New(ampleHistoryBytes)
 	for i := range frameCount * transitionsPerFrame {
 		replica := model.Replica{TopicPartition: model.TP(deleted, int32(i%partitionsPerTopic)), Broker: 1}
 		step := &model.MoveReplica{Replica: replica, From: model.OnlineReplica, To: model.OfflineReplica}

@@ -73,7 +73,7 @@ func newInspectBenchCluster() *simCluster {
 			s.createTopic(numberedTopic(i), tenPartitions...)
 		}
 	})
-	cluster.history = history.NewHistory(ampleHistoryBytes) // forget the start-up
+	cluster.history = history.New(ampleHistoryBytes) // forget the start-up
 	return cluster
 }
 

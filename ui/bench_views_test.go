@@ -104,7 +104,7 @@ func touchStateZnode(cluster *model.Cluster, tp model.TopicPartition) {
 // has inferred that the deletion of the first deletedTopics topics has started.
 func observedDeletions(topics, deletedTopics, topicSize int) (*model.Cluster, *history.History) {
 	cluster := sampleCluster()
-	h := history.NewHistory(ampleHistoryBytes)
+	h := history.New(ampleHistoryBytes)
 	for i := range topics {
 		name := numberedTopic(i)
 		addTopic(cluster, name, onThreeBrokers(topicSize)...)

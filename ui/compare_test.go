@@ -155,7 +155,7 @@ func TestComparisonIgnoresLossFromBeforeCopy(t *testing.T) {
 }
 
 // lastUncleanElection returns the index of the history's last record that chooses a leader from outside the ISR.
-func lastUncleanElection(t *testing.T, records history.HistoryView) int {
+func lastUncleanElection(t *testing.T, records history.View) int {
 	t.Helper()
 	for n := records.End() - 1; n >= records.First; n-- {
 		if election, ok := records.Record(n).Step.(*model.Elect); ok && election.Verdict.Unclean {

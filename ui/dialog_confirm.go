@@ -165,7 +165,7 @@ func describeChange(c command.Command) []string {
 	}
 
 	// Describe any other command by the statement that a scenario would use for it, if there is one.
-	if statement := command.CommandText(c); statement != "" {
+	if statement := command.Text(c); statement != "" {
 		return []string{statement}
 	}
 	return nil

@@ -93,7 +93,7 @@ func (q *electionQuestion) describe(fc *forecast) string {
 	if election, ok := fc.command.(command.RunElection); ok {
 		return q.election.chosenMethod().paletteName + " for " + scopeName(election.Scope)
 	}
-	return cmp.Or(fc.description, command.CommandText(fc.command))
+	return cmp.Or(fc.description, command.Text(fc.command))
 }
 
 func (q *electionQuestion) wrapped(width int) (rows []line) {

@@ -214,7 +214,7 @@ func addIllegalTransitions(m *menu, d *dashboard) {
 	addIfIllegal := func(t model.Transition) {
 		if t.Illegal(v) {
 			force := command.ForceMove{Transition: t}
-			m.add(command.CommandText(force), "illegal: will be rejected", force)
+			m.add(command.Text(force), "illegal: will be rejected", force)
 		}
 	}
 	t := model.Transition{TopicPartition: model.TP(subject.Topic, subject.Partition)}

@@ -217,7 +217,7 @@ func (b *faultMenuBuilder) addRequestFaults(send *model.Send) {
 	b.menu.addHeading("before it is sent")
 	for _, failure := range failures {
 		effect := command.FaultEffect{Kind: command.DoFirst, Do: failure}
-		b.add(request, faultOption{effect: effect, text: command.CommandText(failure)})
+		b.add(request, faultOption{effect: effect, text: command.Text(failure)})
 	}
 }
 

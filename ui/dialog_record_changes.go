@@ -70,7 +70,7 @@ func znodeDiffLines(change *history.ZnodeChange, payloads *dump.Payloads) []line
 
 // recordChanges returns the znode changes in the history's record number n. For a ZooKeeper call, these are the updates
 // and deletions of the znodes whose old content is known.
-func recordChanges(records history.HistoryView, n int) (changes []history.ZnodeChange) {
+func recordChanges(records history.View, n int) (changes []history.ZnodeChange) {
 	record := records.Record(n)
 	if record.Changed != nil {
 		return record.Changed.Changes
@@ -98,7 +98,7 @@ func recordChanges(records history.HistoryView, n int) (changes []history.ZnodeC
 
 // beforeAndAfterLines returns the section of a record's details that shows the znodes it changed, or nil if there are
 // none.
-func beforeAndAfterLines(records history.HistoryView, n int, payloads *dump.Payloads) []line {
+func beforeAndAfterLines(records history.View, n int, payloads *dump.Payloads) []line {
 	changes := recordChanges(records, n)
 	if len(changes) == 0 {
 		return nil

@@ -117,8 +117,8 @@ func observedDeletionFrame() *frame.Frame {
 
 // inferredView returns an observer's view of a cluster, given the state that it has read from
 // ZooKeeper and the controller steps that it has inferred.
-func inferredView(steps history.HistoryView, fromZnodes *model.View) *model.View {
-	h := history.NewHistory(0)
+func inferredView(steps history.View, fromZnodes *model.View) *model.View {
+	h := history.New(0)
 	for i := range steps.N {
 		h.Append(history.Record{Step: steps.At(i).Step, Inferred: true, Before: &history.Moment{View: fromZnodes}})
 	}

@@ -22,7 +22,7 @@ func recordsFrame() *frame.Frame {
 		sampleBookkeepingRecords(tp),
 	)
 
-	h := history.NewHistory(0)
+	h := history.New(0)
 	for i, record := range records {
 		record.Position = uint64(i + 1)
 		record.At = testNow + int64(i+1)

@@ -90,7 +90,7 @@ func pausedFrame() *frame.Frame {
 
 // frameAfterSteps shows a paused lab whose history consists of steps.
 func frameAfterSteps(steps ...model.Step) *frame.Frame {
-	h := history.NewHistory(0)
+	h := history.New(0)
 	for _, step := range steps {
 		h.Append(history.Record{At: testNow, Step: step})
 	}
@@ -151,7 +151,7 @@ var hostileNames = []string{
 // hostileNamesFrame has hostileNames in its topics, history, next step, source and notice.
 func hostileNamesFrame() *frame.Frame {
 	c := sampleCluster()
-	h := history.NewHistory(0)
+	h := history.New(0)
 	for i, name := range hostileNames {
 		addTopic(c, name, []int32{1, 2, 3})
 		c.QueueTopicDeletion(name)

@@ -97,7 +97,7 @@ func (c *homeIncident) causeOneEvent() string {
 type edgeCounts struct{ made, failed int }
 
 // recordedEdgeCounts counts the transitions in the records from start on.
-func recordedEdgeCounts(records history.HistoryView, start int) map[graph.Edge]edgeCounts {
+func recordedEdgeCounts(records history.View, start int) map[graph.Edge]edgeCounts {
 	byEdge := map[graph.Edge]edgeCounts{}
 	for n := start; n < records.End(); n++ {
 		transition, ok := graph.TransitionOf(records.Record(n).Step)

@@ -20,7 +20,7 @@ type recordingEngine struct {
 }
 
 func newRecordingEngine(e *engine.Engine) *recordingEngine {
-	return &recordingEngine{Engine: e, history: history.NewHistory(ampleHistoryBytes), external: debugger.NewExternalState()}
+	return &recordingEngine{Engine: e, history: history.New(ampleHistoryBytes), external: debugger.NewExternalState()}
 }
 
 func (e *recordingEngine) Accept(in model.TimedInput) {

@@ -91,7 +91,7 @@ func newSimClusterWith(populate func(*simCluster)) *simCluster {
 	const controllerID = 1000
 	cfg := engine.DefaultConfig(controllerID)
 	cfg.Self = &model.Broker{ID: controllerID, Endpoints: loopbackEndpoints(9000)}
-	s := &simCluster{engine: engine.New(cfg), history: history.NewHistory(0), settings: configWithMinISR(1)}
+	s := &simCluster{engine: engine.New(cfg), history: history.New(0), settings: configWithMinISR(1)}
 	s.recorder = newRecordingEngine(s.engine)
 
 	store := server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(testNow) }})

@@ -91,7 +91,7 @@ func TestStandbyHomeTakesItsPanesFromFindings(t *testing.T) {
 	// Leave nothing but the findings.
 	f.View = model.NewCluster().Freeze()
 	f.Brokers = nil
-	f.History = history.HistoryView{}
+	f.History = history.View{}
 
 	text := newScreen(f, 120, 36).text()
 

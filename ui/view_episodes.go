@@ -29,7 +29,7 @@ type episodeList struct {
 // An episodeRow is an episode together with the history that holds its records.
 type episodeRow struct {
 	*history.Episode
-	history *history.HistoryView
+	history *history.View
 }
 
 var episodeRows = &rowKind[int, episodeRow]{

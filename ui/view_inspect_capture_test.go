@@ -72,7 +72,7 @@ func (s *randomStepper) waitForRecordOf(step model.Step, from int) int {
 	return number
 }
 
-func findRecordOfStep(records history.HistoryView, step model.Step, from int) (number int, found bool) {
+func findRecordOfStep(records history.View, step model.Step, from int) (number int, found bool) {
 	for n := from; n < records.End(); n++ {
 		if records.Record(n).Step == step {
 			return n, true

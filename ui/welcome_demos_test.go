@@ -120,7 +120,7 @@ func TestFindingsComeBeforeDemos(t *testing.T) {
 	defer cluster.engine.Close()
 	f := cluster.startBroker(4).frameWhenIdle()
 	f.Scenarios = make([]frame.Scenario, 2) // only a lab with scenarios offers demos
-	f.History = history.HistoryView{}       // the lab is otherwise untouched
+	f.History = history.View{}              // the lab is otherwise untouched
 
 	s := newScreen(f, 80, 24)
 

@@ -57,11 +57,11 @@ func (r *read) classify(chroot string) sizeClass {
 	path, _ := znode.StripChroot(chroot, r.path)
 	ref := znode.ParsePath(path)
 	switch ref.Kind {
-	case znode.TopicPartitionsZnode, znode.TopicPartitionZnode, znode.PartitionStateZnode:
+	case znode.TopicPartitionsKind, znode.TopicPartitionKind, znode.PartitionStateKind:
 		return sizeSmall
-	case znode.UnknownZnode, znode.ConsumersZnode, znode.ACLZnode, znode.DelegationTokenZnode, znode.ConfigTypeZnode:
+	case znode.UnknownKind, znode.ConsumersKind, znode.ACLKind, znode.DelegationTokenKind, znode.ConfigTypeKind:
 		return sizeUnknown
-	case znode.ConfigEntityZnode:
+	case znode.ConfigEntityKind:
 		// Other programs use /config too, so only a topic's config is certain to be Kafka's.
 		if ref.Topic == "" {
 			return sizeUnknown

@@ -61,7 +61,7 @@ func (s *chrootSearch) handleChildren(r read, res *readResult) []read {
 		}
 
 		// Don't search a cluster's own subtrees, such as /config, for further clusters.
-		isKafkaName := znode.ParsePath("/"+name).Kind != znode.UnknownZnode
+		isKafkaName := znode.ParsePath("/"+name).Kind != znode.UnknownKind
 		if looksLikeCluster && isKafkaName && name != "brokers" {
 			continue
 		}

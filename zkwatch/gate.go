@@ -216,20 +216,20 @@ const (
 // controllerWrites says which kinds of znodes a controller may write, and how.
 // Kafka: the callers of KafkaZkClient in KafkaController, its state machines,
 // TopicDeletionManager, and ZkAdminManager for the topic requests it serves.
-var controllerWrites = map[znode.ZnodeKind]writeSet{
-	znode.ControllerZnode:               mayCreate | mayDelete,
-	znode.ControllerEpochZnode:          mayCreate | maySet,
-	znode.TopicZnode:                    mayCreate | maySet | mayDelete,
-	znode.TopicPartitionsZnode:          mayCreate | mayDelete,
-	znode.TopicPartitionZnode:           mayCreate | mayDelete,
-	znode.PartitionStateZnode:           mayCreate | maySet | mayDelete,
-	znode.DeleteTopicZnode:              mayCreate | mayDelete,
-	znode.ReassignPartitionsZnode:       maySet | mayDelete,
-	znode.PreferredReplicaElectionZnode: mayDelete,
-	znode.IsrChangeZnode:                mayDelete,
-	znode.LogDirEventZnode:              mayDelete,
-	znode.FeatureZnode:                  mayCreate | maySet,
-	znode.ProducerIDBlockZnode:          mayCreate | maySet,
+var controllerWrites = map[znode.Kind]writeSet{
+	znode.ControllerKind:               mayCreate | mayDelete,
+	znode.ControllerEpochKind:          mayCreate | maySet,
+	znode.TopicKind:                    mayCreate | maySet | mayDelete,
+	znode.TopicPartitionsKind:          mayCreate | mayDelete,
+	znode.TopicPartitionKind:           mayCreate | mayDelete,
+	znode.PartitionStateKind:           mayCreate | maySet | mayDelete,
+	znode.DeleteTopicKind:              mayCreate | mayDelete,
+	znode.ReassignPartitionsKind:       maySet | mayDelete,
+	znode.PreferredReplicaElectionKind: mayDelete,
+	znode.IsrChangeKind:                mayDelete,
+	znode.LogDirEventKind:              mayDelete,
+	znode.FeatureKind:                  mayCreate | maySet,
+	znode.ProducerIDBlockKind:          mayCreate | maySet,
 }
 
 var writeSetOf = map[model.OpKind]writeSet{
@@ -249,13 +249,13 @@ func controllerRejection(op *model.Op) string {
 	}
 
 	ref := znode.ParsePath(op.Path)
-	isConfig := ref.Kind == znode.ConfigEntityZnode
+	isConfig := ref.Kind == znode.ConfigEntityKind
 	isTopicConfig := isConfig && ref.Entity == znode.ConfigTypeTopics
 	isUserConfig := isConfig && ref.Entity == znode.ConfigTypeUsers && !strings.Contains(ref.Name, "/")
 	isCreate := op.Kind == model.OpCreate
 
 	// Only new topics need a valid name. One that somebody created by hand may have any name.
-	if isCreate && (ref.Kind == znode.TopicZnode || isTopicConfig) {
+	if isCreate && (ref.Kind == znode.TopicKind || isTopicConfig) {
 		if err := model.ValidateTopicName(ref.Topic); err != nil {
 			return err.Error()
 		}

@@ -25,9 +25,9 @@ const (
 // there is no such child. The path excludes the chroot.
 func guessedChild(path string) string {
 	switch znode.ParsePath(path).Kind {
-	case znode.TopicZnode:
+	case znode.TopicKind:
 		return partitionsChild
-	case znode.TopicPartitionZnode:
+	case znode.TopicPartitionKind:
 		return stateChild
 	}
 	return ""
@@ -47,7 +47,7 @@ func guessedStates(path string, stat *model.Stat) []string {
 		return nil
 	}
 	// The suffix is much cheaper to test than the path is to parse.
-	if !strings.HasSuffix(path, partitionsChild) || znode.ParsePath(path).Kind != znode.TopicPartitionsZnode {
+	if !strings.HasSuffix(path, partitionsChild) || znode.ParsePath(path).Kind != znode.TopicPartitionsKind {
 		return nil
 	}
 	return stateSuffixes[:partitions]

@@ -25,7 +25,7 @@ func guessedGrandchild(path string) string {
 	switch {
 	case path == znode.TopicsPath:
 		return partitionsChild
-	case znode.ParsePath(path).Kind == znode.TopicPartitionsZnode:
+	case znode.ParsePath(path).Kind == znode.TopicPartitionsKind:
 		return stateChild
 	}
 	return ""

@@ -15,13 +15,13 @@ import (
 // mirror watches only what is expected.
 func expectedContent(path string) (data, children bool) {
 	switch znode.ParsePath(path).Kind {
-	case znode.UnknownZnode, znode.TopicZnode, znode.ConfigEntityZnode, znode.DelegationTokenZnode, znode.ACLZnode:
+	case znode.UnknownKind, znode.TopicKind, znode.ConfigEntityKind, znode.DelegationTokenKind, znode.ACLKind:
 		return true, true
-	case znode.RootZnode, znode.ClusterZnode, znode.ConsumersZnode,
-		znode.BrokersZnode, znode.BrokerIDsZnode,
-		znode.TopicsZnode, znode.TopicPartitionsZnode, znode.TopicPartitionZnode,
-		znode.AdminZnode, znode.DeleteTopicsZnode, znode.IsrChangesZnode, znode.LogDirEventsZnode,
-		znode.ConfigZnode, znode.ConfigTypeZnode, znode.ConfigChangesZnode:
+	case znode.RootKind, znode.ClusterKind, znode.ConsumersKind,
+		znode.BrokersKind, znode.BrokerIDsKind,
+		znode.TopicsKind, znode.TopicPartitionsKind, znode.TopicPartitionKind,
+		znode.AdminKind, znode.DeleteTopicsKind, znode.IsrChangesKind, znode.LogDirEventsKind,
+		znode.ConfigKind, znode.ConfigTypeKind, znode.ConfigChangesKind:
 		return false, true
 	default:
 		return true, false

@@ -61,7 +61,7 @@ func (c clusterShape) observe() (*frame.Frame, snapshotFunc) {
 		Mode:    frame.ObserveMode,
 		View:    view,
 		Brokers: history.BrokerStatuses(view),
-		History: history.NewHistory(0).Snapshot(),
+		History: history.New(0).Snapshot(),
 	}
 	return f, func(context.Context) (*state.Snapshot, error) { return snap, nil }
 }

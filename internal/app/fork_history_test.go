@@ -32,7 +32,7 @@ func TestForkMatchesHistoryAtEveryRecord(t *testing.T) {
 }
 
 // simulateHistory runs a simulation, and returns the history of its first controller.
-func simulateHistory(t *testing.T, seed uint64) history.HistoryView {
+func simulateHistory(t *testing.T, seed uint64) history.View {
 	const firstControllerID = 1000
 	path := filepath.Join(t.TempDir(), "journal")
 	writer, err := journal.Create(journal.Options{Path: path, Header: journal.Header{Mode: frame.LabMode}})
@@ -45,7 +45,7 @@ func simulateHistory(t *testing.T, seed uint64) history.HistoryView {
 
 // compareForkWithHistory forks at record n, and returns an error if the fork's state or next step
 // differs from the history.
-func compareForkWithHistory(records history.HistoryView, n int) error {
+func compareForkWithHistory(records history.View, n int) error {
 	fork, err := debugger.ForkAt(records, n)
 	if err != nil {
 		return err

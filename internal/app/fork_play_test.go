@@ -91,7 +91,7 @@ func currentFrame(t *testing.T, l *Lab) frame.Frame {
 }
 
 // firstEventFrom returns the first record, from start on, at which a controller event begins.
-func firstEventFrom(t *testing.T, records history.HistoryView, start int) int {
+func firstEventFrom(t *testing.T, records history.View, start int) int {
 	for n := start; n < records.End(); n++ {
 		if _, beginsEvent := records.Record(n).Step.(*model.Begin); beginsEvent {
 			return n

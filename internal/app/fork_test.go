@@ -153,7 +153,7 @@ func waitForState(t *testing.T, l *Lab, wantView *model.View) {
 	}
 }
 
-func logFirstRecords(t *testing.T, records history.HistoryView) {
+func logFirstRecords(t *testing.T, records history.View) {
 	for i := range min(records.N, 100) {
 		if record := records.At(i); record.Step != nil {
 			t.Log(record.Step)

@@ -60,7 +60,7 @@ func (o *forkPoint) znodesBeforeFork() znodes.Tree {
 
 // znodesFromCalls builds the znodes from the calls that were replayed to make the fork. That is
 // enough, because a controller reads all the znodes that matter when it takes over.
-func znodesFromCalls(records history.HistoryView, fork *debugger.Fork) znodes.Tree {
+func znodesFromCalls(records history.View, fork *debugger.Fork) znodes.Tree {
 	tree := znodes.New()
 	for n := fork.From; n < fork.Record; n++ {
 		record := records.Record(n)

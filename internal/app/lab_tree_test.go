@@ -100,7 +100,7 @@ func hasNextBrokerID(ids []int32) bool { return len(ids) > 0 && slices.Max(ids) 
 func registeredBrokers(znodes []server.Znode) []int32 {
 	var ids []int32
 	for _, node := range znodes {
-		if ref := znode.ParsePath(node.Path); ref.Kind == znode.BrokerZnode {
+		if ref := znode.ParsePath(node.Path); ref.Kind == znode.BrokerKind {
 			ids = append(ids, ref.Broker)
 		}
 	}

@@ -35,7 +35,7 @@ func labZnodes(ctx context.Context, snap *state.Snapshot) (znodes []server.Znode
 		}
 
 		persistent := z.Stat.EphemeralOwner == 0
-		if persistent || znode.ParsePath(z.Path).Kind == znode.BrokerZnode {
+		if persistent || znode.ParsePath(z.Path).Kind == znode.BrokerKind {
 			znodes = append(znodes, server.Znode{Path: z.Path, Data: z.Data, Version: z.Stat.Version, Czxid: z.Stat.Czxid})
 		}
 	}

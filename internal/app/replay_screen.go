@@ -73,7 +73,7 @@ func ReplayScreen(ctx context.Context, opt replay.PastOptions, t TimeOptions) (S
 
 // hasStacks reports whether any record has a call stack. Only the steps of kstate's engine do, so
 // there are none in Kafka's logs or in an observer's journal.
-func hasStacks(h history.HistoryView) bool {
+func hasStacks(h history.View) bool {
 	for i := range h.N {
 		if h.At(i).CallStack != nil {
 			return true

@@ -158,7 +158,7 @@ func writeTreeWithBroker2Down(t testing.TB, topics, partitionsPerTopic int) stri
 // would start by assigning them, and that would be measured too.
 func giveTopicsDistinctIDs(znodes []server.Znode) {
 	for i, z := range znodes {
-		if znode.ParsePath(z.Path).Kind == znode.TopicZnode {
+		if znode.ParsePath(z.Path).Kind == znode.TopicKind {
 			topic, _, _ := znode.DecodeTopic(z.Path, z.Data)
 			binary.BigEndian.PutUint64(topic.ID[:], uint64(i))
 			znodes[i].Data = znode.EncodeTopic(topic)

@@ -48,7 +48,7 @@ func placeLikeKafka(topic, partition int) (replicas []int32, leader int32) {
 func removeFromISRs(znodes []server.Znode, dead []int32) {
 	for i := range znodes {
 		z := &znodes[i]
-		if znode.ParsePath(z.Path).Kind != znode.PartitionStateZnode {
+		if znode.ParsePath(z.Path).Kind != znode.PartitionStateKind {
 			continue
 		}
 
@@ -95,7 +95,7 @@ func withIDsAndConfigs(b *testing.B, znodes []server.Znode) []server.Znode {
 	for i := range znodes {
 		z := &znodes[i]
 		ref := znode.ParsePath(z.Path)
-		if ref.Kind != znode.TopicZnode {
+		if ref.Kind != znode.TopicKind {
 			continue
 		}
 

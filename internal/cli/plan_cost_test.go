@@ -69,7 +69,7 @@ func treeAfterDeathOf(dead int32, isBack bool) *state.File {
 	}
 
 	for i, z := range znodes {
-		if znode.ParsePath(z.Path).Kind != znode.PartitionStateZnode {
+		if znode.ParsePath(z.Path).Kind != znode.PartitionStateKind {
 			continue
 		}
 		if leadership, _, _ := znode.DecodePartitionState(z.Path, z.Data); slices.Contains(leadership.ISR, dead) {

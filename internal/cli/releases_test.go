@@ -119,7 +119,7 @@ func checkLabKeptZnodes(t *testing.T, addr, treeFile string) {
 	current := dataByPath(t, runKstate(t, "export --out - --zookeeper", addr).stdout)
 	for path, want := range dataByPath(t, mustReadFile(t, treeFile)) {
 		switch znode.ParsePath(path).Kind {
-		case znode.TopicZnode, znode.ConfigEntityZnode, znode.ClusterIDZnode:
+		case znode.TopicKind, znode.ConfigEntityKind, znode.ClusterIDKind:
 			if got, exists := current[path]; !exists || got != want {
 				t.Errorf("%s: got %v (exists: %t), want %v", path, got, exists, want)
 			}
@@ -179,7 +179,7 @@ func checkPartitionZnodes(t *testing.T, got history.Znodes, releaseDir string) {
 	t.Helper()
 	for path, data := range dataByPath(t, mustReadFile(t, releaseDir+"/tree.json")) {
 		kind := znode.ParsePath(path).Kind
-		if kind != znode.TopicZnode && kind != znode.PartitionStateZnode {
+		if kind != znode.TopicKind && kind != znode.PartitionStateKind {
 			continue
 		}
 

@@ -68,7 +68,7 @@ func (l *Lab) changeSetting(c command.ChangeSetting) (string, error) {
 	if code != server.OK {
 		return "", fmt.Errorf("announce the change of %s: %s", path, code)
 	}
-	return command.CommandText(c) + ": written to " + path + " and announced", nil
+	return command.Text(c) + ": written to " + path + " and announced", nil
 }
 
 // readConfig returns the settings in a config znode, in a map that the caller may change. The map is

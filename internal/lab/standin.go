@@ -41,10 +41,10 @@ func prepareCopy(znodes []server.Znode, listener string) copiedCluster {
 	listeners := map[int32][]string{} // by broker ID
 	for _, z := range znodes {
 		ref := znode.ParsePath(z.Path)
-		if ref.Kind == znode.ControllerZnode {
+		if ref.Kind == znode.ControllerKind {
 			continue
 		}
-		if ref.Kind != znode.BrokerZnode {
+		if ref.Kind != znode.BrokerKind {
 			c.znodes = append(c.znodes, z)
 			continue
 		}
@@ -103,7 +103,7 @@ func (l *Lab) Resume(ctx context.Context, memories map[int32]*broker.Memory, new
 	// czxid, but with the simulated broker's data and session. The first znode advances the zxid.
 	znodes := []server.Znode{{Path: znode.BrokerIDsPath, Czxid: newestZxid}}
 	for _, z := range l.opt.Znodes {
-		if znode.ParsePath(z.Path).Kind == znode.BrokerZnode {
+		if znode.ParsePath(z.Path).Kind == znode.BrokerKind {
 			data, stat, _ := l.embedded.store.Get(z.Path)
 			z.Data = data
 			z.Owner = stat.EphemeralOwner

@@ -31,7 +31,7 @@ func RecordsWith(methods []string) Fields[Record] {
 }
 
 // RecordAt returns record n of h as a row that queries can match.
-func RecordAt(h *history.HistoryView, n int) Record {
+func RecordAt(h *history.View, n int) Record {
 	r := Record{Record: h.Record(n), Number: n}
 	if r.CallStack != nil {
 		r.Previous = previousStack(h, n)
@@ -42,7 +42,7 @@ func RecordAt(h *history.HistoryView, n int) Record {
 // previousStack returns the call stack of the last step before record n on the same thread, or nil
 // if there is none. The event thread is one thread, and each admin request that runs outside the
 // event queue (an aside) is another.
-func previousStack(h *history.HistoryView, n int) *model.CallStack {
+func previousStack(h *history.View, n int) *model.CallStack {
 	aside := h.Record(n).AdminRequestID // the ID of the admin request, or 0 on the event thread
 	for i := n - 1; i >= h.First; i-- {
 		earlier := h.Record(i)

@@ -46,7 +46,7 @@ func TestMethodMatchesWhereItIsEntered(t *testing.T) {
 		{"second event begins", beginEvent},
 		{"second event moves online", eventStep(inMoveOnline)},
 	}
-	h := history.NewHistory(0)
+	h := history.New(0)
 	for _, step := range steps {
 		h.Append(step.record)
 	}

@@ -184,7 +184,7 @@ func (r Record) broker() int {
 	}
 	if r.ChangesZnodes() {
 		for _, path := range r.Paths() {
-			if ref := znode.ParsePath(path); ref.Kind == znode.BrokerZnode {
+			if ref := znode.ParsePath(path); ref.Kind == znode.BrokerKind {
 				return int(ref.Broker)
 			}
 		}
@@ -200,7 +200,7 @@ func (r Record) subjectNames(kind model.SubjectKind) (names []string) {
 
 	for _, path := range r.Paths() {
 		ref := znode.ParsePath(path)
-		if ref.Kind == znode.PartitionStateZnode {
+		if ref.Kind == znode.PartitionStateKind {
 			names = appendName(names, kind, ref.Topic, ref.Partition)
 		} else {
 			names = appendName(names, kind, ref.Topic, noPartition)

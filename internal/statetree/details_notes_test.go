@@ -165,7 +165,7 @@ func listFrame(f *fixture) *frame.Frame {
 func pastListFrame(f *fixture) *frame.Frame {
 	present := listFrame(f)
 	const historyBytes = 1 << 20
-	h := history.NewHistory(historyBytes)
+	h := history.New(historyBytes)
 	h.Append(history.Record{Step: &model.Call{}, Before: MomentOf(present)})
 	return &frame.Frame{Mode: frame.ObserveMode, View: present.View, Past: &frame.Past{}, History: h.Snapshot()}
 }

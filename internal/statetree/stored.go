@@ -136,12 +136,12 @@ func (s *storedState) readPartitionOrReplica(subject model.Subject) {
 }
 
 // storedIn lists the attributes that each kind of znode holds.
-var storedIn = map[znode.ZnodeKind][]attribute{
-	znode.ControllerZnode:      {attrControllerID},
-	znode.ControllerEpochZnode: {attrEpoch, attrEpochZkVersion},
-	znode.BrokerZnode:          {attrRegistered, attrBrokerEpoch, attrEndpoints, attrRack},
-	znode.TopicZnode:           {attrTopicID, attrPartitions, attrReplicas, attrAssignment, attrAdding, attrRemoving},
-	znode.PartitionStateZnode: {
+var storedIn = map[znode.Kind][]attribute{
+	znode.ControllerKind:      {attrControllerID},
+	znode.ControllerEpochKind: {attrEpoch, attrEpochZkVersion},
+	znode.BrokerKind:          {attrRegistered, attrBrokerEpoch, attrEndpoints, attrRack},
+	znode.TopicKind:           {attrTopicID, attrPartitions, attrReplicas, attrAssignment, attrAdding, attrRemoving},
+	znode.PartitionStateKind: {
 		attrLeader, attrISR, attrLeaderEpoch, attrPartitionEpoch, attrControllerEpoch, attrRecovery,
 		attrInISR, attrLeads,
 	},

@@ -66,7 +66,7 @@ type (
 	}
 
 	// LookAt shows the state just before the given history record. Records are numbered as in
-	// HistoryView.Record. To return to the present, set the Record field to the constant Now.
+	// View.Record. To return to the present, set the Record field to the constant Now.
 	LookAt struct {
 		Record int
 		Time   int64 // optional time between Record and the previous record, in Unix milliseconds

@@ -142,7 +142,7 @@ func (f *Fault) Check() error {
 	switch effect.Kind {
 	case DoFirst:
 		if effect.Do == nil || !CanBeFault(effect.Do) {
-			return fmt.Errorf("%s cannot be done while the controller waits", CommandText(effect.Do))
+			return fmt.Errorf("%s cannot be done while the controller waits", Text(effect.Do))
 		}
 		return nil
 	case AnswerCode, FenceFails, LeavesDirty, LostBefore, LostAfter, ExpiresSession:
@@ -281,7 +281,7 @@ func (e *FaultEffect) String() string {
 	case ErrorAnswer:
 		return "error " + e.Error.String()
 	case DoFirst:
-		return "do " + CommandText(e.Do)
+		return "do " + Text(e.Do)
 	}
 	return "no effect"
 }

@@ -10,7 +10,7 @@ import (
 func TestCommandTextDoesNotQuoteSecrets(t *testing.T) {
 	command := WriteZnode{Path: "/config/brokers/1", Data: []byte(`{"version":1,"config":{"my.passphrase":"4711"}}`)}
 
-	if got := CommandText(command); strings.Contains(got, "4711") {
+	if got := Text(command); strings.Contains(got, "4711") {
 		t.Errorf("got %q, want a text without the passphrase", got)
 	}
 }

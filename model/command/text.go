@@ -9,10 +9,10 @@ import (
 	"kstate/model"
 )
 
-// CommandText returns c as a line in the scenario language, such as "kill broker 2". Scenarios are
+// Text returns c as a line in the scenario language, such as "kill broker 2". Scenarios are
 // the scripts that set up a situation in the lab, kstate's simulated cluster. The result is "" if
 // the language has no equivalent of c.
-func CommandText(c Command) string {
+func Text(c Command) string {
 	switch c := c.(type) {
 	// Brokers.
 	case KillBroker:
@@ -73,7 +73,7 @@ func CommandText(c Command) string {
 	return labCommandText(c)
 }
 
-// labCommandText is CommandText for the commands that simulate failures and client activity.
+// labCommandText is Text for the commands that simulate failures and client activity.
 func labCommandText(c Command) string {
 	switch c := c.(type) {
 	case WriteZnode:

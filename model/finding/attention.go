@@ -92,8 +92,8 @@ type Blockers struct {
 // A Concern is one line in the dashboard's "Needs attention" list. It represents a single finding
 // or several of the same kind.
 type Concern struct {
-	Key      string      // identifier that is stable for as long as the concern exists
-	Kind     FindingKind // the Kind of its findings
+	Key      string // identifier that is stable for as long as the concern exists
+	Kind     Kind   // the Kind of its findings
 	Severity Severity
 
 	Text     string // the whole line

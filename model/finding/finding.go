@@ -31,9 +31,9 @@ func TopicArg(topic string) shell.Arg {
 // A Finding describes a problem or noteworthy condition in a cluster. Fields such as Partition, Topic and
 // Broker identify its subject. Which of these fields are set depends on the finding's Kind.
 type Finding struct {
-	Kind     FindingKind `json:"kind"`
-	Severity Severity    `json:"severity"`
-	Text     string      `json:"text"` // one sentence, without a final period
+	Kind     Kind     `json:"kind"`
+	Severity Severity `json:"severity"`
+	Text     string   `json:"text"` // one sentence, without a final period
 
 	// Headline is the prefix of Text that omits the details. It is empty if Text has no details.
 	Headline string `json:"-"`
@@ -90,7 +90,7 @@ type Finding struct {
 
 // About returns the Subject that the finding is about. The Explanation for that subject covers the finding.
 func (x *Finding) About() model.Subject {
-	if x.Is(FindingPreferredReplicasUneven) {
+	if x.Is(PreferredReplicasUneven) {
 		return model.Subject{Kind: model.LeadershipSubject}
 	}
 
@@ -105,7 +105,7 @@ func (x *Finding) About() model.Subject {
 		return model.Subject{Kind: model.TopicSubject, Topic: x.Topics[0]}
 	case len(x.Brokers) > 0:
 		return model.Subject{Kind: model.BrokerSubject, Broker: x.Brokers[0]}
-	case x.Broker != nil && !x.Is(controllerFindingKinds...):
+	case x.Broker != nil && !x.Is(controllerKinds...):
 		return model.Subject{Kind: model.BrokerSubject, Broker: *x.Broker}
 	}
 
@@ -113,9 +113,9 @@ func (x *Finding) About() model.Subject {
 	// keeps the controller from starting, the subject is still the controller.
 	ref := znode.ParsePath(x.Path)
 	switch {
-	case ref.Kind == znode.PartitionStateZnode || ref.Kind == znode.TopicPartitionZnode:
+	case ref.Kind == znode.PartitionStateKind || ref.Kind == znode.TopicPartitionKind:
 		return model.Subject{Kind: model.PartitionSubject, Topic: ref.Topic, Partition: ref.Partition}
-	case ref.Topic != "" && !x.Is(FindingControllerCannotStart):
+	case ref.Topic != "" && !x.Is(ControllerCannotStart):
 		return model.Subject{Kind: model.TopicSubject, Topic: ref.Topic}
 	}
 	return model.Subject{Kind: model.ControllerSubject}

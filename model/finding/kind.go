@@ -2,40 +2,40 @@ package finding
 
 import "slices"
 
-// A FindingKind identifies a kind of Finding, which is a problem or notable condition in a cluster.
+// A Kind identifies a kind of Finding, which is a problem or notable condition in a cluster.
 // Its values appear in JSON output, so they never change.
-type FindingKind string
+type Kind string
 
 // The finding kinds that this package and the dashboard need to recognise. See docs/findings.md for
 // the full list.
 const (
-	FindingControllerNotRegistered FindingKind = "controller-not-registered"
-	FindingControllerNotDraining   FindingKind = "controller-not-draining"
-	FindingControllerNotReacting   FindingKind = "controller-not-reacting"
-	FindingControllerZnodeEdited   FindingKind = "controller-znode-edited"
-	FindingControllerCannotStart   FindingKind = "controller-cannot-start"
+	ControllerNotRegistered Kind = "controller-not-registered"
+	ControllerNotDraining   Kind = "controller-not-draining"
+	ControllerNotReacting   Kind = "controller-not-reacting"
+	ControllerZnodeEdited   Kind = "controller-znode-edited"
+	ControllerCannotStart   Kind = "controller-cannot-start"
 
-	FindingOfflinePartition        FindingKind = "offline-partition"
-	FindingPartitionNotInitialized FindingKind = "partition-not-initialized"
-	FindingStateZnodeUnparsable    FindingKind = "state-znode-unparsable"
-	FindingUnderMinISR             FindingKind = "under-min-isr"
-	FindingUnderReplicated         FindingKind = "under-replicated"
+	OfflinePartition        Kind = "offline-partition"
+	PartitionNotInitialized Kind = "partition-not-initialized"
+	StateZnodeUnparsable    Kind = "state-znode-unparsable"
+	UnderMinISR             Kind = "under-min-isr"
+	UnderReplicated         Kind = "under-replicated"
 
-	FindingLeaderNotPreferred      FindingKind = "leader-not-preferred"
-	FindingPreferredReplicasUneven FindingKind = "preferred-replicas-uneven"
+	LeaderNotPreferred      Kind = "leader-not-preferred"
+	PreferredReplicasUneven Kind = "preferred-replicas-uneven"
 )
 
 // Is reports whether the finding is of one of the given kinds.
-func (x *Finding) Is(kinds ...FindingKind) bool { return slices.Contains(kinds, x.Kind) }
+func (x *Finding) Is(kinds ...Kind) bool { return slices.Contains(kinds, x.Kind) }
 
 // Is reports whether the concern is of one of the given kinds.
-func (c *Concern) Is(kinds ...FindingKind) bool { return slices.Contains(kinds, c.Kind) }
+func (c *Concern) Is(kinds ...Kind) bool { return slices.Contains(kinds, c.Kind) }
 
-// controllerFindingKinds lists the kinds of finding that name a broker only because it is the
+// controllerKinds lists the kinds of finding that name a broker only because it is the
 // controller. Their subject is the controller, not that broker.
-var controllerFindingKinds = []FindingKind{
-	FindingControllerNotRegistered,
-	FindingControllerNotDraining,
-	FindingControllerNotReacting,
-	FindingControllerZnodeEdited,
+var controllerKinds = []Kind{
+	ControllerNotRegistered,
+	ControllerNotDraining,
+	ControllerNotReacting,
+	ControllerZnodeEdited,
 }

@@ -159,7 +159,7 @@ type Frame struct {
 
 	LastReplicaEdge *history.ReplicaEdge // nil if no replica has changed state
 
-	History history.HistoryView
+	History history.View
 	Resets  int // number of times the history has been reset
 	Doubts  int // number of damaged or missing sections in a replayed recording
 
@@ -238,7 +238,7 @@ type GoalCheck struct {
 
 // Past describes which earlier moment in the history a Frame shows.
 type Past struct {
-	Record  int    // the frame shows the moment just before this record; see HistoryView.Record
+	Record  int    // the frame shows the moment just before this record; see View.Record
 	Present *Frame // the frame for the present
 
 	Differs  string // how the frame differs from the actual state at the time; empty if it is exact

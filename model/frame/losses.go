@@ -80,7 +80,7 @@ func (f *Frame) lossesIn(side *Frame, firstAfterFork, eventStart int) *Losses {
 
 // scan adds the losses shown by the records in the range [from, to). It skips any records that the
 // history no longer has.
-func (l *Losses) scan(h history.HistoryView, from, to int) {
+func (l *Losses) scan(h history.View, from, to int) {
 	for n := max(from, h.First); n < min(to, h.End()); n++ {
 		switch s := h.Record(n).Step.(type) {
 		case *model.Elect:

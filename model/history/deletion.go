@@ -96,7 +96,7 @@ func (h *History) WithDeletions(znodes *model.View) *model.View {
 
 // WithDeletions is like History.WithDeletions, but adds the deletion state from just before record
 // n. That record must still be in the history.
-func (v HistoryView) WithDeletions(znodes *model.View, n int) *model.View {
+func (v View) WithDeletions(znodes *model.View, n int) *model.View {
 	d := v.chunkDeletions[(n-v.First)/recordsPerChunk].thaw()
 	chunkStart := n - n%recordsPerChunk
 	for i := chunkStart; i < n; i++ {
@@ -118,7 +118,7 @@ func (v HistoryView) WithDeletions(znodes *model.View, n int) *model.View {
 // undoRestOfEvent reverts the transitions from record n to the end of the running event. This
 // corrects the initial states of newly tracked deletions. Those states come from znodes that already
 // reflect the event's writes or no longer contain the topic.
-func (d *deletionTracker) undoRestOfEvent(v HistoryView, n int) {
+func (d *deletionTracker) undoRestOfEvent(v View, n int) {
 	end := n
 	for end < v.End() && !isEventBoundary(v.Record(end).Step) {
 		end++

@@ -75,9 +75,9 @@ func (d *deletionTracker) applyInput(r *Record) {
 func (d *deletionTracker) applyZnodeChange(path string, created bool) {
 	ref := znode.ParsePath(path)
 	switch {
-	case ref.Kind == znode.ControllerEpochZnode:
+	case ref.Kind == znode.ControllerEpochKind:
 		d.Reset()
-	case ref.Kind == znode.TopicZnode && created:
+	case ref.Kind == znode.TopicKind && created:
 		d.Untrack(ref.Topic)
 	}
 }

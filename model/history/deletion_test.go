@@ -53,7 +53,7 @@ func newObservedDeletion(partitions int32) (h *History, znodes *model.Cluster) {
 		znodes.PutReplicaState(model.Replica{tp, 2}, model.OfflineReplica)
 	}
 
-	h = NewHistory(1 << 20)
+	h = New(1 << 20)
 	h.Append(Record{Input: &model.ZnodeSeen{Path: znode.DeleteTopicPath("t")}})
 	h.Append(Record{Step: &model.Mark{Topic: "t", Set: model.ToBeDeleted, On: true}, Before: &Moment{View: znodes.Freeze()}})
 	h.Append(deletionStarted)

@@ -20,7 +20,7 @@ func ReplicaEdgeOf(step model.Step) *ReplicaEdge {
 }
 
 // LastReplicaEdge returns the last replica transition before record n, or nil. n may be v.End().
-func (v HistoryView) LastReplicaEdge(n int) *ReplicaEdge {
+func (v View) LastReplicaEdge(n int) *ReplicaEdge {
 	for i := n - 1; i >= v.First; i-- {
 		if edge := ReplicaEdgeOf(v.Record(i).Step); edge != nil {
 			return edge

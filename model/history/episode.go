@@ -15,7 +15,7 @@ import (
 // thousands of records. Its episode says only that a BrokerChange event moved 500 replicas to
 // OfflineReplica, elected 170 leaders and so on.
 type Episode struct {
-	First, Last int   // numbers of its first and last records; see HistoryView.Record
+	First, Last int   // numbers of its first and last records; see View.Record
 	At          int64 // Unix time in milliseconds
 
 	// Event is the controller event, or nil if the episode is not one.

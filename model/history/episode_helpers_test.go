@@ -15,7 +15,7 @@ type recorder struct {
 	added     int // the number of calls to add
 }
 
-func newRecorder() *recorder { return &recorder{History: NewHistory(0)} }
+func newRecorder() *recorder { return &recorder{History: New(0)} }
 
 func (h *recorder) add(r Record) {
 	h.nowMillis++

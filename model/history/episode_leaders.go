@@ -82,7 +82,7 @@ func (x Effect) affectsData() bool {
 // isLeaderChangeZnode reports whether a leader change may write the znode at path.
 func isLeaderChangeZnode(path string) bool {
 	switch znode.ParsePath(path).Kind {
-	case znode.TopicZnode, znode.PartitionStateZnode, znode.IsrChangeZnode:
+	case znode.TopicKind, znode.PartitionStateKind, znode.IsrChangeKind:
 		return true
 	}
 	return path == znode.ReassignPartitionsPath || path == znode.PreferredReplicaElectionPath

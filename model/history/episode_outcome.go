@@ -73,7 +73,7 @@ func (t *outcomeTracker) addTransition(e *Episode, s *model.MovePartition) {
 func (t *outcomeTracker) addStateReads(c *model.Call) {
 	for i := range c.Ops {
 		op := &c.Ops[i]
-		if ref := znode.ParsePath(op.Path); ref.Kind == znode.PartitionStateZnode && op.Kind == model.OpGet {
+		if ref := znode.ParsePath(op.Path); ref.Kind == znode.PartitionStateKind && op.Kind == model.OpGet {
 			t.reread = append(t.reread, ref.TopicPartition())
 		}
 	}
@@ -104,7 +104,7 @@ func (t *outcomeTracker) addZnodeChanges(e *Episode, changes []ZnodeChange) {
 				e.Gone = model.Distinct(append(slices.Clip(e.Gone), id)) // a snapshot may share the old slice
 			}
 		case model.OpSet:
-			if ref := znode.ParsePath(path); ref.Kind == znode.PartitionStateZnode {
+			if ref := znode.ParsePath(path); ref.Kind == znode.PartitionStateKind {
 				t.compareStateZnodes(e, ref.TopicPartition(), change)
 			}
 		}

@@ -129,5 +129,5 @@ func (e *Episode) addZnodeChange(r *Record) {
 // isStateZnode reports whether path is a partition's state znode or an ISR change notification.
 func isStateZnode(path string) bool {
 	kind := znode.ParsePath(path).Kind
-	return kind == znode.PartitionStateZnode || kind == znode.IsrChangeZnode
+	return kind == znode.PartitionStateKind || kind == znode.IsrChangeKind
 }

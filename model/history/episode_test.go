@@ -18,7 +18,7 @@ func disconnect(broker int32) model.Step { return &model.Link{Broker: model.Brok
 // newForgetfulRecorder returns a recorder whose history keeps only the newest few hundred records.
 func newForgetfulRecorder() *recorder {
 	const maxBytes = 10
-	return &recorder{History: NewHistory(maxBytes)}
+	return &recorder{History: New(maxBytes)}
 }
 
 // replicaGoesOffline returns the record of a step that takes a replica on the given broker offline.
@@ -203,7 +203,7 @@ func stateZnodeWithISR(path string, isr []int32) model.Znode {
 // precedes the new leader, so the election's episode then starts at the write, not at its Begin step.
 func TestNoteIsListedBeforePausedElection(t *testing.T) {
 	const noteAt, writeAt = 5, 9 // in milliseconds after the election's Begin step
-	h := NewHistory(0)
+	h := New(0)
 
 	h.Append(Record{Step: &model.Begin{model.QueuedEvent{Event: &model.OperatorElection{}}}})
 	h.Append(Record{Step: &model.Elect{}})

@@ -32,7 +32,7 @@ type Record struct {
 
 	Digest    uint32           // View.Digest of the controller's state before the record; 0 if unknown
 	CallStack *model.CallStack // the step's call stack; nil if unknown
-	Before    *Moment          // the state before this record; if nil, HistoryView.Moment reconstructs it
+	Before    *Moment          // the state before this record; if nil, View.Moment reconstructs it
 
 	AdminRequestID uint64 // ID of the admin request that the step belongs to, or 0
 	Overtaken      int    // number of records appended while the step waited for its Result
@@ -110,10 +110,10 @@ type History struct {
 	shared        sharedData
 }
 
-// NewHistory returns an empty History with the given approximate memory limit in bytes. The limit
+// New returns an empty History with the given approximate memory limit in bytes. The limit
 // covers both records and their Moment snapshots, but the newest 256 records are always kept. A
 // limit of 0 selects 16 MiB, which suits a history without snapshots.
-func NewHistory(bytes int64) *History {
+func New(bytes int64) *History {
 	return &History{maxBytes: cmp.Or(bytes, defaultHistoryBytes)}
 }
 
@@ -202,8 +202,8 @@ func (h *History) SetResult(call model.Step, res model.Result) {
 }
 
 // Snapshot returns an immutable view of the current history.
-func (h *History) Snapshot() HistoryView {
-	return HistoryView{
+func (h *History) Snapshot() View {
+	return View{
 		chunks:         append([][]Record(nil), h.chunks...),
 		chunkDeletions: h.chunkDeletions,
 		phase:          h.phase,
@@ -213,9 +213,9 @@ func (h *History) Snapshot() HistoryView {
 	}
 }
 
-// A HistoryView is an immutable snapshot of a History. Records are numbered from 0, including those
+// A View is an immutable snapshot of a History. Records are numbered from 0, including those
 // that have been dropped.
-type HistoryView struct {
+type View struct {
 	// These fields are copied from the History.
 	chunks         [][]Record
 	chunkDeletions []frozenDeletions
@@ -227,17 +227,17 @@ type HistoryView struct {
 }
 
 // At returns the i'th retained record, where 0 is the oldest.
-func (v HistoryView) At(i int) *Record { return &v.chunks[i/recordsPerChunk][i%recordsPerChunk] }
+func (v View) At(i int) *Record { return &v.chunks[i/recordsPerChunk][i%recordsPerChunk] }
 
 // End returns the total number of records ever appended, which is one more than the newest record's number.
-func (v HistoryView) End() int { return v.First + v.N }
+func (v View) End() int { return v.First + v.N }
 
 // Record returns record number n, which must be in the range [v.First, v.End()).
-func (v HistoryView) Record(n int) *Record { return v.At(n - v.First) }
+func (v View) Record(n int) *Record { return v.At(n - v.First) }
 
 // After returns the number of the first retained record that is later than the given Unix time in
 // milliseconds. It returns v.End() if there is none.
-func (v HistoryView) After(at int64) int {
+func (v View) After(at int64) int {
 	return v.First + sort.Search(v.N, func(i int) bool { return v.At(i).At > at })
 }
 

@@ -44,7 +44,7 @@ type Znodes interface {
 
 // Most of a large cluster's records come in long runs of similar records, such as one transition
 // for each partition. To save memory, only the first records in a run each get a Moment. Later ones
-// get one only at intervals, and HistoryView.Moment fills the gaps from the nearest earlier Moment.
+// get one only at intervals, and View.Moment fills the gaps from the nearest earlier Moment.
 const (
 	runStepsWithMoment   = 32  // in a run of steps, about this many get a Moment
 	runChangesWithMoment = 256 // in a run of observed znode changes, about this many get a Moment
@@ -74,7 +74,7 @@ func (h *History) continuesRun(r *Record) bool {
 	if h.retained == 0 {
 		return false
 	}
-	last := HistoryView{chunks: h.chunks}.At(h.retained - 1)
+	last := View{chunks: h.chunks}.At(h.retained - 1)
 
 	switch s := r.Step.(type) {
 	case nil: // r is an input
@@ -95,7 +95,7 @@ func (h *History) continuesRun(r *Record) bool {
 // Moment returns the state just before record n, which must still be in the history. If that state
 // wasn't stored, Moment reconstructs it from an earlier one. The second result is a warning if the
 // state is inexact, and empty otherwise. The state is nil if the history stores no snapshots.
-func (v HistoryView) Moment(n int) (m *Moment, differs string) {
+func (v View) Moment(n int) (m *Moment, differs string) {
 	// Find the nearest stored Moment in n's chunk.
 	from := n
 	for v.Record(from).Before == nil {
@@ -127,7 +127,7 @@ func (v HistoryView) Moment(n int) (m *Moment, differs string) {
 
 // rebuildMoment returns the state just before record n. It starts from the Moment stored in the
 // earlier record from, and applies the transitions between the two.
-func (v HistoryView) rebuildMoment(from, n int) *Moment {
+func (v View) rebuildMoment(from, n int) *Moment {
 	m := *v.Record(from).Before
 
 	c := m.View.Thaw()

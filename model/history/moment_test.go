@@ -12,7 +12,7 @@ import (
 func TestMomentWarnsAboutUnrecordedChange(t *testing.T) {
 	const lastExact = 70
 	cluster := model.NewCluster()
-	h := history.NewHistory(0)
+	h := history.New(0)
 	for n := range int32(100) {
 		step := &model.MovePartition{TopicPartition: model.TP("t", n), To: model.NewPartition}
 		record := history.Record{Digest: cluster.Digest(), Step: step}

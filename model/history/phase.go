@@ -41,11 +41,11 @@ func (r *Record) IsEffect() bool {
 func (h *History) BeginsPhase(next model.Step) bool { return h.phase.wouldBegin(next) }
 
 // BeginsPhase is like History.BeginsPhase, for a step that follows the last record in v.
-func (v HistoryView) BeginsPhase(next model.Step) bool { return v.phase.wouldBegin(next) }
+func (v View) BeginsPhase(next model.Step) bool { return v.phase.wouldBegin(next) }
 
 // PhaseTracker returns a function that reports whether a record begins a phase. The caller must
 // pass it each record that comes after v's last one, in order.
-func (v HistoryView) PhaseTracker() func(*Record) bool { return v.phase.advance }
+func (v View) PhaseTracker() func(*Record) bool { return v.phase.advance }
 
 // TopicDeletedIn returns the topic whose znodes c deletes, or "" if c does something else.
 func TopicDeletedIn(c *model.Call) string {

@@ -42,14 +42,14 @@ func phaseKindOf(effect model.Step) phaseKind {
 func phaseKindOfWrite(write *model.Call) phaseKind {
 	op := &write.Ops[0]
 	kind := znode.ParsePath(op.Path).Kind
-	isPartitionZnode := kind == znode.TopicPartitionsZnode || kind == znode.TopicPartitionZnode || kind == znode.PartitionStateZnode
+	isPartitionZnode := kind == znode.TopicPartitionsKind || kind == znode.TopicPartitionKind || kind == znode.PartitionStateKind
 
 	switch {
 	case TopicDeletedIn(write) != "":
 		return topicRemovalPhase
 	case reordersReplicas(write):
 		return reorderPhase
-	case op.Kind == model.OpSet && kind == znode.PartitionStateZnode:
+	case op.Kind == model.OpSet && kind == znode.PartitionStateKind:
 		return stateWritePhase
 	case op.Kind == model.OpCreate && isPartitionZnode:
 		return newPartitionsPhase

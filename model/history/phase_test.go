@@ -14,7 +14,7 @@ import (
 func TestPhaseBoundaries(t *testing.T) {
 	for _, tt := range phaseCases() {
 		t.Run(tt.name, func(t *testing.T) {
-			h := NewHistory(0)
+			h := New(0)
 			for i, step := range tt.flatten() {
 				appendAndCheckStep(t, h, i, step)
 			}
@@ -29,7 +29,7 @@ func TestAdminWritesDoNotAffectPhases(t *testing.T) {
 
 	for _, tt := range phaseCases() {
 		t.Run(tt.name, func(t *testing.T) {
-			h := NewHistory(0)
+			h := New(0)
 			for i, step := range tt.flatten() {
 				appendAndCheckStep(t, h, i, step)
 
@@ -91,7 +91,7 @@ func TestPauseEndsPhaseIfEventsAreUnknown(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			h := NewHistory(0)
+			h := New(0)
 
 			h.Append(Record{EventSeq: tt.eventSeq, At: 1000, Step: &model.MovePartition{To: model.OnlinePartition}})
 			h.Append(Record{EventSeq: tt.eventSeq, At: 1000 + tt.pauseMillis, Step: &model.MovePartition{To: model.OnlinePartition}})

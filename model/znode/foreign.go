@@ -9,11 +9,11 @@ import "strings"
 // stores none there. The path must not include the chroot.
 func HasForeignData(path string) bool {
 	switch ref := ParsePath(path); ref.Kind {
-	case UnknownZnode:
+	case UnknownKind:
 		return path != TopicDeletionFlagPath
-	case RootZnode, BrokersZnode, AdminZnode, ConfigZnode, ConfigTypeZnode, ClusterZnode:
+	case RootKind, BrokersKind, AdminKind, ConfigKind, ConfigTypeKind, ClusterKind:
 		return true // to Kafka, these are only parents
-	case ConsumersZnode:
+	case ConsumersKind:
 		return !hasConsumerData(ref.Name)
 	}
 	return false
@@ -31,7 +31,7 @@ func hasConsumerData(subpath string) bool {
 	case "ids":
 		return name != "" && belowName == ""
 	case "offsets", "owners":
-		_, isPartition := ParseZnodeNumber(belowName)
+		_, isPartition := ParseNumber(belowName)
 		return isPartition
 	}
 	return false
@@ -39,6 +39,6 @@ func hasConsumerData(subpath string) bool {
 
 // IsForeignRoot reports whether path is a top-level znode that doesn't belong to Kafka.
 func IsForeignRoot(path string) bool {
-	isUnknown := ParsePath(path).Kind == UnknownZnode && path != TopicDeletionFlagPath
+	isUnknown := ParsePath(path).Kind == UnknownKind && path != TopicDeletionFlagPath
 	return isUnknown && ParentPath(path) == "/"
 }

@@ -10,36 +10,36 @@ import (
 )
 
 func TestParsePath(t *testing.T) {
-	tests := map[string]ZnodeRef{
-		"/": {Kind: RootZnode},
+	tests := map[string]Ref{
+		"/": {Kind: RootKind},
 
 		// Brokers.
-		"/brokers/ids/7":           {Kind: BrokerZnode, Broker: 7},
-		"/brokers/ids/-1":          {Kind: BrokerZnode, Broker: -1},
-		"/brokers/ids/2147483647":  {Kind: BrokerZnode, Broker: 2147483647},
-		"/brokers/ids/-2147483648": {Kind: BrokerZnode, Broker: -2147483648},
+		"/brokers/ids/7":           {Kind: BrokerKind, Broker: 7},
+		"/brokers/ids/-1":          {Kind: BrokerKind, Broker: -1},
+		"/brokers/ids/2147483647":  {Kind: BrokerKind, Broker: 2147483647},
+		"/brokers/ids/-2147483648": {Kind: BrokerKind, Broker: -2147483648},
 
 		// Topics, whose names are taken as they are.
-		"/brokers/topics/a%2Fb":                        {Kind: TopicZnode, Topic: "a%2Fb"},
-		"/brokers/topics/bad name/partitions/12/state": {Kind: PartitionStateZnode, Topic: "bad name", Partition: 12},
-		"/brokers/topics/partitions/partitions/0":      {Kind: TopicPartitionZnode, Topic: "partitions"},
-		"/admin/delete_topics/orders":                  {Kind: DeleteTopicZnode, Topic: "orders"},
+		"/brokers/topics/a%2Fb":                        {Kind: TopicKind, Topic: "a%2Fb"},
+		"/brokers/topics/bad name/partitions/12/state": {Kind: PartitionStateKind, Topic: "bad name", Partition: 12},
+		"/brokers/topics/partitions/partitions/0":      {Kind: TopicPartitionKind, Topic: "partitions"},
+		"/admin/delete_topics/orders":                  {Kind: DeleteTopicKind, Topic: "orders"},
 
 		// Notifications.
-		"/isr_change_notification/isr_change_0000000102":       {Kind: IsrChangeZnode, Name: "0000000102"},
-		"/log_dir_event_notification/log_dir_event_0000000001": {Kind: LogDirEventZnode, Name: "0000000001"},
-		"/config/changes/config_change_0000000003":             {Kind: ConfigChangeZnode, Name: "0000000003"},
+		"/isr_change_notification/isr_change_0000000102":       {Kind: IsrChangeKind, Name: "0000000102"},
+		"/log_dir_event_notification/log_dir_event_0000000001": {Kind: LogDirEventKind, Name: "0000000001"},
+		"/config/changes/config_change_0000000003":             {Kind: ConfigChangeKind, Name: "0000000003"},
 
 		// Configs.
-		"/config/topics/orders":     {Kind: ConfigEntityZnode, Entity: "topics", Name: "orders", Topic: "orders"},
-		"/config/brokers/<default>": {Kind: ConfigEntityZnode, Entity: "brokers", Name: "<default>"},
-		"/config/users/u/clients/c": {Kind: ConfigEntityZnode, Entity: "users", Name: "u/clients/c"},
+		"/config/topics/orders":     {Kind: ConfigEntityKind, Entity: "topics", Name: "orders", Topic: "orders"},
+		"/config/brokers/<default>": {Kind: ConfigEntityKind, Entity: "brokers", Name: "<default>"},
+		"/config/users/u/clients/c": {Kind: ConfigEntityKind, Entity: "users", Name: "u/clients/c"},
 
 		// Subtrees whose paths aren't split further.
-		"/consumers/g/offsets/t/0":   {Kind: ConsumersZnode, Name: "g/offsets/t/0"},
-		"/delegation_token/tokens/x": {Kind: DelegationTokenZnode, Name: "tokens/x"},
+		"/consumers/g/offsets/t/0":   {Kind: ConsumersKind, Name: "g/offsets/t/0"},
+		"/delegation_token/tokens/x": {Kind: DelegationTokenKind, Name: "tokens/x"},
 		"/kafka-acl-changes/acl_changes_0000000000": {
-			Kind: ACLZnode, Name: "kafka-acl-changes/acl_changes_0000000000",
+			Kind: ACLKind, Name: "kafka-acl-changes/acl_changes_0000000000",
 		},
 	}
 	for path, want := range tests {
@@ -70,7 +70,7 @@ func TestParsePathOfUnknownZnodes(t *testing.T) {
 		"/zookeeper", "/kafka/controller",
 	}
 	for _, path := range paths {
-		if got := ParsePath(path); got != (ZnodeRef{}) {
+		if got := ParsePath(path); got != (Ref{}) {
 			t.Errorf("ParsePath(%q) = %+v, want the zero ZnodeRef", path, got)
 		}
 	}
@@ -112,54 +112,54 @@ func TestParsePathInvertsPathBuilders(t *testing.T) {
 }
 
 // fixedPaths holds the path for each kind of znode that exists only once.
-var fixedPaths = map[ZnodeKind]string{
-	RootZnode:                     "/",
-	ControllerZnode:               ControllerPath,
-	ControllerEpochZnode:          ControllerEpochPath,
-	BrokersZnode:                  BrokersPath,
-	BrokerIDsZnode:                BrokerIDsPath,
-	BrokerSequenceIDZnode:         BrokerSequenceIDPath,
-	TopicsZnode:                   TopicsPath,
-	AdminZnode:                    AdminPath,
-	DeleteTopicsZnode:             DeleteTopicsPath,
-	ReassignPartitionsZnode:       ReassignPartitionsPath,
-	PreferredReplicaElectionZnode: PreferredReplicaElectionPath,
-	IsrChangesZnode:               IsrChangeNotificationPath,
-	LogDirEventsZnode:             LogDirEventNotificationPath,
-	ConfigZnode:                   ConfigPath,
-	ConfigChangesZnode:            ConfigChangesPath,
-	ClusterZnode:                  ClusterPath,
-	ClusterIDZnode:                ClusterIDPath,
-	FeatureZnode:                  FeaturePath,
-	ProducerIDBlockZnode:          ProducerIDBlockPath,
-	MigrationZnode:                MigrationPath,
+var fixedPaths = map[Kind]string{
+	RootKind:                     "/",
+	ControllerKind:               ControllerPath,
+	ControllerEpochKind:          ControllerEpochPath,
+	BrokersKind:                  BrokersPath,
+	BrokerIDsKind:                BrokerIDsPath,
+	BrokerSequenceIDKind:         BrokerSequenceIDPath,
+	TopicsKind:                   TopicsPath,
+	AdminKind:                    AdminPath,
+	DeleteTopicsKind:             DeleteTopicsPath,
+	ReassignPartitionsKind:       ReassignPartitionsPath,
+	PreferredReplicaElectionKind: PreferredReplicaElectionPath,
+	IsrChangesKind:               IsrChangeNotificationPath,
+	LogDirEventsKind:             LogDirEventNotificationPath,
+	ConfigKind:                   ConfigPath,
+	ConfigChangesKind:            ConfigChangesPath,
+	ClusterKind:                  ClusterPath,
+	ClusterIDKind:                ClusterIDPath,
+	FeatureKind:                  FeaturePath,
+	ProducerIDBlockKind:          ProducerIDBlockPath,
+	MigrationKind:                MigrationPath,
 }
 
 // buildPath is the inverse of ParsePath. It returns false for unknown znodes, and for those of
 // consumers, ACLs and delegation tokens.
-func buildPath(ref ZnodeRef) (string, bool) {
+func buildPath(ref Ref) (string, bool) {
 	switch ref.Kind {
-	case BrokerZnode:
+	case BrokerKind:
 		return BrokerIDPath(ref.Broker), true
-	case TopicZnode:
+	case TopicKind:
 		return TopicPath(ref.Topic), true
-	case TopicPartitionsZnode:
+	case TopicPartitionsKind:
 		return TopicPartitionsPath(ref.Topic), true
-	case TopicPartitionZnode:
+	case TopicPartitionKind:
 		return TopicPartitionPath(ref.TopicPartition()), true
-	case PartitionStateZnode:
+	case PartitionStateKind:
 		return TopicPartitionStatePath(ref.TopicPartition()), true
-	case DeleteTopicZnode:
+	case DeleteTopicKind:
 		return DeleteTopicPath(ref.Topic), true
-	case IsrChangeZnode:
+	case IsrChangeKind:
 		return IsrChangePath(ref.Name), true
-	case LogDirEventZnode:
+	case LogDirEventKind:
 		return LogDirEventPath(ref.Name), true
-	case ConfigChangeZnode:
+	case ConfigChangeKind:
 		return ConfigChangePath(ref.Name), true
-	case ConfigTypeZnode:
+	case ConfigTypeKind:
 		return ConfigPath + "/" + ref.Entity, true
-	case ConfigEntityZnode:
+	case ConfigEntityKind:
 		return ConfigEntityPath(ref.Entity, ref.Name), true
 	}
 	path, ok := fixedPaths[ref.Kind]
@@ -168,7 +168,7 @@ func buildPath(ref ZnodeRef) (string, bool) {
 
 func TestZnodeKindsHaveUniqueNames(t *testing.T) {
 	seen := map[string]bool{}
-	for kind := UnknownZnode; kind <= ACLZnode; kind++ {
+	for kind := UnknownKind; kind <= ACLKind; kind++ {
 		name := kind.String()
 		if name == "" || seen[name] {
 			t.Errorf("kind %d is named %q, want a name of its own", kind, name)
@@ -176,7 +176,7 @@ func TestZnodeKindsHaveUniqueNames(t *testing.T) {
 		seen[name] = true
 	}
 
-	checkEqual(t, "name of an undefined kind", ZnodeKind(200).String(), "unknown")
+	checkEqual(t, "name of an undefined kind", Kind(200).String(), "unknown")
 }
 
 func TestParsePathAllocatesNothing(t *testing.T) {

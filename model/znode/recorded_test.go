@@ -19,7 +19,7 @@ func TestRecordedZnodes(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	recorded := map[ZnodeKind]bool{}
+	recorded := map[Kind]bool{}
 	for _, znode := range znodes {
 		kind := ParsePath(znode.Path).Kind
 		recorded[kind] = true
@@ -32,9 +32,9 @@ func TestRecordedZnodes(t *testing.T) {
 		}
 	}
 
-	wantKinds := []ZnodeKind{
-		ControllerZnode, ControllerEpochZnode, BrokerZnode, TopicZnode, PartitionStateZnode,
-		ConfigEntityZnode, ClusterIDZnode, FeatureZnode, ProducerIDBlockZnode,
+	wantKinds := []Kind{
+		ControllerKind, ControllerEpochKind, BrokerKind, TopicKind, PartitionStateKind,
+		ConfigEntityKind, ClusterIDKind, FeatureKind, ProducerIDBlockKind,
 	}
 	for _, kind := range wantKinds {
 		if !recorded[kind] {
@@ -44,38 +44,38 @@ func TestRecordedZnodes(t *testing.T) {
 }
 
 // reencode decodes a znode and encodes it again in the same format version.
-func reencode(kind ZnodeKind, path string, data []byte) ([]byte, error) {
+func reencode(kind Kind, path string, data []byte) ([]byte, error) {
 	switch kind {
-	case ControllerZnode:
+	case ControllerKind:
 		reg, err := DecodeControllerRegistration(path, data)
 		millis, _ := strconv.ParseInt(reg.Timestamp, 10, 64)
 		return EncodeController(reg.Version, reg.Broker, millis, reg.KRaftEpoch), err
-	case ControllerEpochZnode:
+	case ControllerEpochKind:
 		epoch, err := DecodeControllerEpoch(path, data)
 		return EncodeControllerEpoch(epoch), err
-	case BrokerZnode:
+	case BrokerKind:
 		reg, err := DecodeBroker(path, data)
 		millis, _ := strconv.ParseInt(reg.Timestamp, 10, 64)
 		return EncodeBroker(&reg.Broker, reg.Version, reg.JMXPort, millis), err
-	case TopicZnode:
+	case TopicKind:
 		topic, _, err := DecodeTopic(path, data)
 		if topic.Version == 2 {
 			return EncodeTopicV2(topic), err
 		}
 		return EncodeTopic(topic), err
-	case PartitionStateZnode:
+	case PartitionStateKind:
 		state, _, err := DecodePartitionState(path, data)
 		return EncodePartitionState(state), err
-	case ConfigEntityZnode:
+	case ConfigEntityKind:
 		config, err := DecodeConfig(path, data)
 		return EncodeConfig(config), err
-	case ClusterIDZnode:
+	case ClusterIDKind:
 		id, err := DecodeClusterID(path, data)
 		return EncodeClusterID(id), err
-	case FeatureZnode:
+	case FeatureKind:
 		features, err := DecodeFeatures(path, data)
 		return EncodeFeatures(features), err
-	case ProducerIDBlockZnode:
+	case ProducerIDBlockKind:
 		block, err := DecodeProducerIDBlock(path, data)
 		return EncodeProducerIDBlock(block), err
 	}

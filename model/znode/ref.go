@@ -7,97 +7,97 @@ import (
 	"kstate/model"
 )
 
-// A ZnodeKind identifies a znode's role in Kafka's ZooKeeper layout.
-type ZnodeKind uint8
+// A Kind identifies a znode's role in Kafka's ZooKeeper layout.
+type Kind uint8
 
-// Kinds of znodes. UnknownZnode covers every path that Kafka does not use.
+// Kinds of znodes. UnknownKind covers every path that Kafka does not use.
 const (
-	UnknownZnode         ZnodeKind = iota
-	RootZnode                      // /
-	ControllerZnode                // /controller
-	ControllerEpochZnode           // /controller_epoch
+	UnknownKind         Kind = iota
+	RootKind                 // /
+	ControllerKind           // /controller
+	ControllerEpochKind      // /controller_epoch
 
-	BrokersZnode          // /brokers
-	BrokerIDsZnode        // /brokers/ids
-	BrokerZnode           // /brokers/ids/ID
-	BrokerSequenceIDZnode // /brokers/seqid
-	TopicsZnode           // /brokers/topics
-	TopicZnode            // /brokers/topics/TOPIC
-	TopicPartitionsZnode  // /brokers/topics/TOPIC/partitions
-	TopicPartitionZnode   // /brokers/topics/TOPIC/partitions/N
-	PartitionStateZnode   // /brokers/topics/TOPIC/partitions/N/state
+	BrokersKind          // /brokers
+	BrokerIDsKind        // /brokers/ids
+	BrokerKind           // /brokers/ids/ID
+	BrokerSequenceIDKind // /brokers/seqid
+	TopicsKind           // /brokers/topics
+	TopicKind            // /brokers/topics/TOPIC
+	TopicPartitionsKind  // /brokers/topics/TOPIC/partitions
+	TopicPartitionKind   // /brokers/topics/TOPIC/partitions/N
+	PartitionStateKind   // /brokers/topics/TOPIC/partitions/N/state
 
-	AdminZnode                    // /admin
-	DeleteTopicsZnode             // /admin/delete_topics
-	DeleteTopicZnode              // /admin/delete_topics/TOPIC
-	ReassignPartitionsZnode       // /admin/reassign_partitions
-	PreferredReplicaElectionZnode // /admin/preferred_replica_election
+	AdminKind                    // /admin
+	DeleteTopicsKind             // /admin/delete_topics
+	DeleteTopicKind              // /admin/delete_topics/TOPIC
+	ReassignPartitionsKind       // /admin/reassign_partitions
+	PreferredReplicaElectionKind // /admin/preferred_replica_election
 
-	IsrChangesZnode   // /isr_change_notification
-	IsrChangeZnode    // /isr_change_notification/isr_change_N
-	LogDirEventsZnode // /log_dir_event_notification
-	LogDirEventZnode  // /log_dir_event_notification/log_dir_event_N
+	IsrChangesKind   // /isr_change_notification
+	IsrChangeKind    // /isr_change_notification/isr_change_N
+	LogDirEventsKind // /log_dir_event_notification
+	LogDirEventKind  // /log_dir_event_notification/log_dir_event_N
 
-	ConfigZnode        // /config
-	ConfigTypeZnode    // /config/TYPE
-	ConfigEntityZnode  // /config/TYPE/NAME
-	ConfigChangesZnode // /config/changes
-	ConfigChangeZnode  // /config/changes/config_change_N
+	ConfigKind        // /config
+	ConfigTypeKind    // /config/TYPE
+	ConfigEntityKind  // /config/TYPE/NAME
+	ConfigChangesKind // /config/changes
+	ConfigChangeKind  // /config/changes/config_change_N
 
-	ClusterZnode         // /cluster
-	ClusterIDZnode       // /cluster/id
-	FeatureZnode         // /feature
-	ProducerIDBlockZnode // /latest_producer_id_block
-	MigrationZnode       // /migration
+	ClusterKind         // /cluster
+	ClusterIDKind       // /cluster/id
+	FeatureKind         // /feature
+	ProducerIDBlockKind // /latest_producer_id_block
+	MigrationKind       // /migration
 
 	// Each of these kinds covers whole subtrees.
-	ConsumersZnode       // /consumers
-	DelegationTokenZnode // /delegation_token
-	ACLZnode             // /kafka-acl, /kafka-acl-extended and their change notifications
+	ConsumersKind       // /consumers
+	DelegationTokenKind // /delegation_token
+	ACLKind             // /kafka-acl, /kafka-acl-extended and their change notifications
 )
 
-var znodeKindNames = [...]string{
-	UnknownZnode:                  "unknown",
-	RootZnode:                     "root",
-	ControllerZnode:               "controller",
-	ControllerEpochZnode:          "controller epoch",
-	BrokersZnode:                  "brokers",
-	BrokerIDsZnode:                "broker ids",
-	BrokerZnode:                   "broker",
-	BrokerSequenceIDZnode:         "broker sequence id",
-	TopicsZnode:                   "topics",
-	TopicZnode:                    "topic",
-	TopicPartitionsZnode:          "topic partitions",
-	TopicPartitionZnode:           "partition",
-	PartitionStateZnode:           "partition state",
-	AdminZnode:                    "admin",
-	DeleteTopicsZnode:             "delete topics",
-	DeleteTopicZnode:              "delete topic",
-	ReassignPartitionsZnode:       "reassign partitions",
-	PreferredReplicaElectionZnode: "preferred replica election",
-	IsrChangesZnode:               "ISR change notifications",
-	IsrChangeZnode:                "ISR change notification",
-	LogDirEventsZnode:             "log dir event notifications",
-	LogDirEventZnode:              "log dir event notification",
-	ConfigZnode:                   "config",
-	ConfigTypeZnode:               "config type",
-	ConfigEntityZnode:             "config entity",
-	ConfigChangesZnode:            "config changes",
-	ConfigChangeZnode:             "config change notification",
-	ClusterZnode:                  "cluster",
-	ClusterIDZnode:                "cluster id",
-	FeatureZnode:                  "feature",
-	ProducerIDBlockZnode:          "producer id block",
-	MigrationZnode:                "migration",
-	ConsumersZnode:                "consumers",
-	DelegationTokenZnode:          "delegation token",
-	ACLZnode:                      "acl",
+var kindNames = [...]string{
+	UnknownKind:                  "unknown",
+	RootKind:                     "root",
+	ControllerKind:               "controller",
+	ControllerEpochKind:          "controller epoch",
+	BrokersKind:                  "brokers",
+	BrokerIDsKind:                "broker ids",
+	BrokerKind:                   "broker",
+	BrokerSequenceIDKind:         "broker sequence id",
+	TopicsKind:                   "topics",
+	TopicKind:                    "topic",
+	TopicPartitionsKind:          "topic partitions",
+	TopicPartitionKind:           "partition",
+	PartitionStateKind:           "partition state",
+	AdminKind:                    "admin",
+	DeleteTopicsKind:             "delete topics",
+	DeleteTopicKind:              "delete topic",
+	ReassignPartitionsKind:       "reassign partitions",
+	PreferredReplicaElectionKind: "preferred replica election",
+	IsrChangesKind:               "ISR change notifications",
+	IsrChangeKind:                "ISR change notification",
+	LogDirEventsKind:             "log dir event notifications",
+	LogDirEventKind:              "log dir event notification",
+	ConfigKind:                   "config",
+	ConfigTypeKind:               "config type",
+	ConfigEntityKind:             "config entity",
+	ConfigChangesKind:            "config changes",
+	ConfigChangeKind:             "config change notification",
+	ClusterKind:                  "cluster",
+	ClusterIDKind:                "cluster id",
+	FeatureKind:                  "feature",
+	ProducerIDBlockKind:          "producer id block",
+	MigrationKind:                "migration",
+	ConsumersKind:                "consumers",
+	DelegationTokenKind:          "delegation token",
+	ACLKind:                      "acl",
 }
 
 // String returns a short name for the kind, for use in messages.
-func (k ZnodeKind) String() string {
-	if int(k) < len(znodeKindNames) {
-		return znodeKindNames[k]
+func (k Kind) String() string {
+	if int(k) < len(kindNames) {
+		return kindNames[k]
 	}
 	return "unknown"
 }
@@ -123,41 +123,41 @@ func (m CreateMode) String() string {
 }
 
 // Mode returns the mode in which Kafka creates znodes of kind k. Kinds that cover a whole subtree,
-// such as ACLZnode, count as persistent.
-func (k ZnodeKind) Mode() CreateMode {
+// such as ACLKind, count as persistent.
+func (k Kind) Mode() CreateMode {
 	switch k {
-	case ControllerZnode, BrokerZnode:
+	case ControllerKind, BrokerKind:
 		return Ephemeral
-	case IsrChangeZnode, LogDirEventZnode, ConfigChangeZnode:
+	case IsrChangeKind, LogDirEventKind, ConfigChangeKind:
 		return PersistentSequential
 	}
 	return Persistent
 }
 
-// A ZnodeRef is a parsed znode path. Only the fields that apply to its Kind are set.
-type ZnodeRef struct {
-	Kind      ZnodeKind
-	Topic     string // for TopicZnode and its descendants, DeleteTopicZnode, and a topic's ConfigEntityZnode
-	Partition int32  // for TopicPartitionZnode and PartitionStateZnode
-	Broker    int32  // for BrokerZnode
-	Entity    string // entity type, e.g. "topics", for ConfigTypeZnode and ConfigEntityZnode
-	// Name is the entity name for a ConfigEntityZnode and the sequence number for a notification.
-	// For ConsumersZnode and DelegationTokenZnode, it is the path below the subtree's root. For
+// A Ref is a parsed znode path. Only the fields that apply to its Kind are set.
+type Ref struct {
+	Kind      Kind
+	Topic     string // for TopicKind and its descendants, DeleteTopicKind, and a topic's ConfigEntityKind
+	Partition int32  // for TopicPartitionKind and PartitionStateKind
+	Broker    int32  // for BrokerKind
+	Entity    string // entity type, e.g. "topics", for ConfigTypeKind and ConfigEntityKind
+	// Name is the entity name for a ConfigEntityKind and the sequence number for a notification.
+	// For ConsumersKind and DelegationTokenKind, it is the path below the subtree's root. For
 	// ACLZnode, it is the whole path without the leading slash.
 	Name string
 }
 
-// TopicPartition returns the partition that a TopicPartitionZnode or PartitionStateZnode belongs to.
-func (r ZnodeRef) TopicPartition() model.TopicPartition { return model.TP(r.Topic, r.Partition) }
+// TopicPartition returns the partition that a TopicPartitionKind or PartitionStateKind belongs to.
+func (r Ref) TopicPartition() model.TopicPartition { return model.TP(r.Topic, r.Partition) }
 
 // ParsePath classifies a znode by its path, which must not include the chroot. A path that Kafka
-// would not write, such as /brokers/ids/07, has kind UnknownZnode. ParsePath does not allocate.
-func ParsePath(path string) ZnodeRef {
+// would not write, such as /brokers/ids/07, has kind UnknownKind. ParsePath does not allocate.
+func ParsePath(path string) Ref {
 	if path == "/" {
-		return ZnodeRef{Kind: RootZnode}
+		return Ref{Kind: RootKind}
 	}
 	if !strings.HasPrefix(path, "/") || strings.HasSuffix(path, "/") || strings.Contains(path, "//") {
-		return ZnodeRef{Kind: UnknownZnode}
+		return Ref{Kind: UnknownKind}
 	}
 
 	// Each helper parses the part of the path below its subtree's root. No name in the path is
@@ -171,46 +171,46 @@ func ParsePath(path string) ZnodeRef {
 	case "config":
 		return parseConfigPath(subpath)
 	case "isr_change_notification":
-		return parseNotificationPath(subpath, isrChangePrefix, IsrChangesZnode, IsrChangeZnode)
+		return parseNotificationPath(subpath, isrChangePrefix, IsrChangesKind, IsrChangeKind)
 	case "log_dir_event_notification":
-		return parseNotificationPath(subpath, logDirEventPrefix, LogDirEventsZnode, LogDirEventZnode)
+		return parseNotificationPath(subpath, logDirEventPrefix, LogDirEventsKind, LogDirEventKind)
 	case "cluster":
 		if subpath == "id" {
-			return ZnodeRef{Kind: ClusterIDZnode}
+			return Ref{Kind: ClusterIDKind}
 		}
-		return parseLeafPath(subpath, ClusterZnode)
+		return parseLeafPath(subpath, ClusterKind)
 	case "controller":
-		return parseLeafPath(subpath, ControllerZnode)
+		return parseLeafPath(subpath, ControllerKind)
 	case "controller_epoch":
-		return parseLeafPath(subpath, ControllerEpochZnode)
+		return parseLeafPath(subpath, ControllerEpochKind)
 	case "feature":
-		return parseLeafPath(subpath, FeatureZnode)
+		return parseLeafPath(subpath, FeatureKind)
 	case "latest_producer_id_block":
-		return parseLeafPath(subpath, ProducerIDBlockZnode)
+		return parseLeafPath(subpath, ProducerIDBlockKind)
 	case "migration":
-		return parseLeafPath(subpath, MigrationZnode)
+		return parseLeafPath(subpath, MigrationKind)
 	case "consumers":
-		return ZnodeRef{Kind: ConsumersZnode, Name: subpath}
+		return Ref{Kind: ConsumersKind, Name: subpath}
 	case "delegation_token":
-		return ZnodeRef{Kind: DelegationTokenZnode, Name: subpath}
+		return Ref{Kind: DelegationTokenKind, Name: subpath}
 	case "kafka-acl", "kafka-acl-changes", "kafka-acl-extended", "kafka-acl-extended-changes":
-		return ZnodeRef{Kind: ACLZnode, Name: path[1:]}
+		return Ref{Kind: ACLKind, Name: path[1:]}
 	}
-	return ZnodeRef{Kind: UnknownZnode}
+	return Ref{Kind: UnknownKind}
 }
 
 // parseLeafPath classifies a znode of the given kind, below which any path is unknown.
-func parseLeafPath(subpath string, kind ZnodeKind) ZnodeRef {
+func parseLeafPath(subpath string, kind Kind) Ref {
 	if subpath != "" {
-		return ZnodeRef{Kind: UnknownZnode}
+		return Ref{Kind: UnknownKind}
 	}
-	return ZnodeRef{Kind: kind}
+	return Ref{Kind: kind}
 }
 
 // parseBrokersPath classifies /brokers and its descendants.
-func parseBrokersPath(subpath string) ZnodeRef {
+func parseBrokersPath(subpath string) Ref {
 	if subpath == "" {
-		return ZnodeRef{Kind: BrokersZnode}
+		return Ref{Kind: BrokersKind}
 	}
 
 	name, rest, _ := strings.Cut(subpath, "/")
@@ -218,102 +218,102 @@ func parseBrokersPath(subpath string) ZnodeRef {
 	case "topics":
 		return parseTopicsPath(rest)
 	case "seqid":
-		return parseLeafPath(rest, BrokerSequenceIDZnode)
+		return parseLeafPath(rest, BrokerSequenceIDKind)
 	case "ids":
 		if rest == "" {
-			return ZnodeRef{Kind: BrokerIDsZnode}
+			return Ref{Kind: BrokerIDsKind}
 		}
-		if id, ok := ParseZnodeNumber(rest); ok {
-			return ZnodeRef{Kind: BrokerZnode, Broker: id}
+		if id, ok := ParseNumber(rest); ok {
+			return Ref{Kind: BrokerKind, Broker: id}
 		}
 	}
-	return ZnodeRef{Kind: UnknownZnode}
+	return Ref{Kind: UnknownKind}
 }
 
 // parseTopicsPath classifies /brokers/topics and its descendants.
-func parseTopicsPath(subpath string) ZnodeRef {
+func parseTopicsPath(subpath string) Ref {
 	if subpath == "" {
-		return ZnodeRef{Kind: TopicsZnode}
+		return Ref{Kind: TopicsKind}
 	}
 
 	topic, belowTopic, _ := strings.Cut(subpath, "/")
 	switch belowTopic {
 	case "":
-		return ZnodeRef{Kind: TopicZnode, Topic: topic}
+		return Ref{Kind: TopicKind, Topic: topic}
 	case "partitions":
-		return ZnodeRef{Kind: TopicPartitionsZnode, Topic: topic}
+		return Ref{Kind: TopicPartitionsKind, Topic: topic}
 	}
 
 	belowPartitions, ok := strings.CutPrefix(belowTopic, "partitions/")
 	if !ok {
-		return ZnodeRef{Kind: UnknownZnode}
+		return Ref{Kind: UnknownKind}
 	}
 	number, belowNumber, _ := strings.Cut(belowPartitions, "/")
-	partition, ok := ParseZnodeNumber(number)
+	partition, ok := ParseNumber(number)
 	if !ok {
-		return ZnodeRef{Kind: UnknownZnode}
+		return Ref{Kind: UnknownKind}
 	}
 
 	switch belowNumber {
 	case "":
-		return ZnodeRef{Kind: TopicPartitionZnode, Topic: topic, Partition: partition}
+		return Ref{Kind: TopicPartitionKind, Topic: topic, Partition: partition}
 	case "state":
-		return ZnodeRef{Kind: PartitionStateZnode, Topic: topic, Partition: partition}
+		return Ref{Kind: PartitionStateKind, Topic: topic, Partition: partition}
 	}
-	return ZnodeRef{Kind: UnknownZnode}
+	return Ref{Kind: UnknownKind}
 }
 
 // parseAdminPath classifies /admin and its descendants.
-func parseAdminPath(subpath string) ZnodeRef {
+func parseAdminPath(subpath string) Ref {
 	if subpath == "" {
-		return ZnodeRef{Kind: AdminZnode}
+		return Ref{Kind: AdminKind}
 	}
 
 	name, rest, _ := strings.Cut(subpath, "/")
 	switch name {
 	case "delete_topics":
 		if rest == "" {
-			return ZnodeRef{Kind: DeleteTopicsZnode}
+			return Ref{Kind: DeleteTopicsKind}
 		}
 		if !strings.Contains(rest, "/") {
-			return ZnodeRef{Kind: DeleteTopicZnode, Topic: rest}
+			return Ref{Kind: DeleteTopicKind, Topic: rest}
 		}
 	case "reassign_partitions":
-		return parseLeafPath(rest, ReassignPartitionsZnode)
+		return parseLeafPath(rest, ReassignPartitionsKind)
 	case "preferred_replica_election":
-		return parseLeafPath(rest, PreferredReplicaElectionZnode)
+		return parseLeafPath(rest, PreferredReplicaElectionKind)
 	}
-	return ZnodeRef{Kind: UnknownZnode}
+	return Ref{Kind: UnknownKind}
 }
 
 // parseConfigPath classifies /config and its descendants.
-func parseConfigPath(subpath string) ZnodeRef {
+func parseConfigPath(subpath string) Ref {
 	if subpath == "" {
-		return ZnodeRef{Kind: ConfigZnode}
+		return Ref{Kind: ConfigKind}
 	}
 
 	name, rest, _ := strings.Cut(subpath, "/")
 	switch name {
 	case "changes":
-		return parseNotificationPath(rest, configChangePrefix, ConfigChangesZnode, ConfigChangeZnode)
+		return parseNotificationPath(rest, configChangePrefix, ConfigChangesKind, ConfigChangeKind)
 	case ConfigTypeTopics, ConfigTypeClients, ConfigTypeUsers, ConfigTypeBrokers, ConfigTypeIPs:
 		return parseConfigTypePath(name, rest)
 	}
-	return ZnodeRef{Kind: UnknownZnode}
+	return Ref{Kind: UnknownKind}
 }
 
 // parseConfigTypePath classifies /config/TYPE and its descendants.
-func parseConfigTypePath(entityType, entityName string) ZnodeRef {
+func parseConfigTypePath(entityType, entityName string) Ref {
 	if entityName == "" {
-		return ZnodeRef{Kind: ConfigTypeZnode, Entity: entityType}
+		return Ref{Kind: ConfigTypeKind, Entity: entityType}
 	}
 
 	// Only users have nested entities, as in /config/users/USER/clients/CLIENT.
 	if entityType != ConfigTypeUsers && strings.Contains(entityName, "/") {
-		return ZnodeRef{Kind: UnknownZnode}
+		return Ref{Kind: UnknownKind}
 	}
 
-	ref := ZnodeRef{Kind: ConfigEntityZnode, Entity: entityType, Name: entityName}
+	ref := Ref{Kind: ConfigEntityKind, Entity: entityType, Name: entityName}
 	if entityType == ConfigTypeTopics {
 		ref.Topic = entityName
 	}
@@ -322,21 +322,21 @@ func parseConfigTypePath(entityType, entityName string) ZnodeRef {
 
 // parseNotificationPath classifies a znode that holds notifications, and its children. Each child's
 // name consists of namePrefix and a sequence number.
-func parseNotificationPath(subpath, namePrefix string, parentKind, childKind ZnodeKind) ZnodeRef {
+func parseNotificationPath(subpath, namePrefix string, parentKind, childKind Kind) Ref {
 	if subpath == "" {
-		return ZnodeRef{Kind: parentKind}
+		return Ref{Kind: parentKind}
 	}
 
 	sequence, hasPrefix := strings.CutPrefix(subpath, namePrefix)
 	if !hasPrefix || sequence == "" || strings.Contains(sequence, "/") {
-		return ZnodeRef{Kind: UnknownZnode}
+		return Ref{Kind: UnknownKind}
 	}
-	return ZnodeRef{Kind: childKind, Name: sequence}
+	return Ref{Kind: childKind, Name: sequence}
 }
 
-// ParseZnodeNumber parses a decimal number and reports whether it is in the form that Kafka writes.
+// ParseNumber parses a decimal number and reports whether it is in the form that Kafka writes.
 // Unlike ParseID, it rejects a plus sign, leading zeros and "-0".
-func ParseZnodeNumber(s string) (int32, bool) {
+func ParseNumber(s string) (int32, bool) {
 	digits, negative := strings.CutPrefix(s, "-")
 	if digits == "" || len(digits) > maxInt32Digits {
 		return 0, false

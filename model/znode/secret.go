@@ -83,7 +83,7 @@ func SecretSettings(path string, data []byte) (config map[string]string, secret 
 		return nil, nil, true
 	case HasForeignData(path):
 		return nil, nil, false
-	case ref.Kind != ConfigEntityZnode:
+	case ref.Kind != ConfigEntityKind:
 		return nil, nil, true
 	}
 
@@ -110,5 +110,5 @@ func SecretSettings(path string, data []byte) (config map[string]string, secret 
 // field's value, because it may be a secret.
 func mustMaskValue(path, field string) bool {
 	ref := ParsePath(path)
-	return ref.Kind == ConfigEntityZnode && (ref.Entity != ConfigTypeTopics || IsSecret(field))
+	return ref.Kind == ConfigEntityKind && (ref.Entity != ConfigTypeTopics || IsSecret(field))
 }

@@ -35,7 +35,7 @@ func FindSetting(key, topic string, broker int32, read func(path string) []byte)
 // The result is UncleanEnabled if the znode is a topic config that enables unclean election. If the
 // controller's default has changed, the result is UncleanEnabled or UncleanDisabled.
 // Kafka: TopicConfigHandler.processConfigChanges, DynamicLogConfig.reconfigure.
-func UncleanChange(changed ZnodeRef, controller int32, wasOn, staticOn bool, read func(path string) []byte) model.Input {
+func UncleanChange(changed Ref, controller int32, wasOn, staticOn bool, read func(path string) []byte) model.Input {
 	switch changed.Entity {
 	case ConfigTypeTopics:
 		path := TopicConfigPath(changed.Topic)

@@ -55,7 +55,7 @@ func (a *Administration) startWrite() {
 func (a *Administration) rememberDeletions(plan *command.Plan) {
 	for i := range plan.Writes {
 		op := &plan.Writes[i].Op
-		if ref := znode.ParsePath(op.Path); op.Kind == model.OpCreate && ref.Kind == znode.DeleteTopicZnode {
+		if ref := znode.ParsePath(op.Path); op.Kind == model.OpCreate && ref.Kind == znode.DeleteTopicKind {
 			a.ownDeletions[ref.Topic] = true
 		}
 	}

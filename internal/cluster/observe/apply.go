@@ -112,10 +112,10 @@ func (o *Observer) handleSynced(now int64) {
 func (o *Observer) loadZnode(c *zkwatch.Change, now int64) {
 	z := c.Znode()
 	ref := znode.ParsePath(c.Path)
-	if ref.Kind == znode.TopicZnode && z.Missing {
+	if ref.Kind == znode.TopicKind && z.Missing {
 		o.deletions.noteTopicRemoved(ref.Topic, now)
 	}
-	if ref.Kind == znode.MigrationZnode {
+	if ref.Kind == znode.MigrationKind {
 		o.trackMigrationZnode(&z, time.UnixMilli(now))
 	}
 
@@ -130,7 +130,7 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 
 	// A KRaft controller writes /migration twice a second. Such a heartbeat stays out of the history,
 	// which it would flood, and out of the tree, where each change causes a new diagnosis.
-	if ref.Kind == znode.MigrationZnode {
+	if ref.Kind == znode.MigrationKind {
 		heartbeat := o.trackMigrationZnode(&z, time.UnixMilli(now))
 		if heartbeat {
 			o.cluster.Apply(z)
@@ -139,7 +139,7 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	}
 
 	// Compare the new znode with the cluster before storing it, while the old state is still there.
-	if ref.Kind == znode.TopicZnode && z.Missing {
+	if ref.Kind == znode.TopicKind && z.Missing {
 		o.deletions.noteTopicRemoved(ref.Topic, now)
 	}
 	o.recordChange(c, now)
@@ -147,7 +147,7 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 	o.updateChangeTrackers(&z, now)
 
 	// A different czxid, the transaction that created the znode, means a new topic.
-	topicCreated := ref.Kind == znode.TopicZnode && !z.Missing && z.Stat.Czxid != o.cluster.TopicCzxid(ref.Topic)
+	topicCreated := ref.Kind == znode.TopicKind && !z.Missing && z.Stat.Czxid != o.cluster.TopicCzxid(ref.Topic)
 	oldError, hadError := o.cluster.ZnodeError(c.Path)
 	wasInvalid := hadError && !oldError.ReadFailed
 
@@ -157,7 +157,7 @@ func (o *Observer) applyZnode(c *zkwatch.Change, now int64) {
 
 	// Report the change and its consequences.
 	o.emitZnode(&z, ref, now)
-	if ref.Kind == znode.ControllerZnode || ref.Kind == znode.ControllerEpochZnode {
+	if ref.Kind == znode.ControllerKind || ref.Kind == znode.ControllerEpochKind {
 		o.controller.checkCrashLoop(&o.out, o.cluster, now)
 		o.controller.reportChange(&o.out, o.cluster, now)
 	}

@@ -89,9 +89,9 @@ func (w *deletionWatch) noteTopicRemoved(topic string, now int64) {
 // noteChange updates the tracked deletions after a znode was written or deleted. It reports the
 // start and end of a deletion immediately. For other changes, which can arrive by the thousand, it
 // only flags the topic for the next pollDue.
-func (w *deletionWatch) noteChange(ref znode.ZnodeRef, deleted bool, now int64) {
+func (w *deletionWatch) noteChange(ref znode.Ref, deleted bool, now int64) {
 	switch ref.Kind {
-	case znode.DeleteTopicZnode:
+	case znode.DeleteTopicKind:
 		// After a fast deletion, the removal of the request may be the first sign of it.
 		_, topicWasRemoved := w.recentlyRemoved[ref.Topic]
 		if !deleted || topicWasRemoved {
@@ -99,14 +99,14 @@ func (w *deletionWatch) noteChange(ref znode.ZnodeRef, deleted bool, now int64) 
 		} else {
 			w.pollRemovedRequest(ref.Topic, now)
 		}
-	case znode.TopicZnode:
+	case znode.TopicKind:
 		w.poll(ref.Topic, now)
 		w.finishUnrequested(ref.Topic, now)
-	case znode.PartitionStateZnode:
+	case znode.PartitionStateKind:
 		if w.isFollowed(ref.Topic) {
 			w.needsPoll[ref.Topic] = true
 		}
-	case znode.BrokerZnode, znode.ControllerEpochZnode:
+	case znode.BrokerKind, znode.ControllerEpochKind:
 		for topic := range w.followed {
 			w.needsPoll[topic] = true
 		}

@@ -12,7 +12,7 @@ import (
 // This file builds the events of "kstate watch" that report znode changes and state transitions.
 
 // emitZnode emits an event for a changed znode. It must be called after z is applied.
-func (o *Observer) emitZnode(z *model.Znode, ref znode.ZnodeRef, at int64) {
+func (o *Observer) emitZnode(z *model.Znode, ref znode.Ref, at int64) {
 	if !o.out.wantsEvents() {
 		return
 	}
@@ -35,11 +35,11 @@ func (o *Observer) emitZnode(z *model.Znode, ref znode.ZnodeRef, at int64) {
 	}
 
 	switch ref.Kind {
-	case znode.BrokerZnode:
+	case znode.BrokerKind:
 		e.Broker = &ref.Broker
-	case znode.TopicPartitionZnode:
+	case znode.TopicPartitionKind:
 		e.Partition = &ref.Partition
-	case znode.PartitionStateZnode:
+	case znode.PartitionStateKind:
 		e.Partition = &ref.Partition
 		if l := o.cluster.View().Leadership(ref.TopicPartition()); l != nil && !z.Missing {
 			e.Leader = &l.Leader

@@ -80,26 +80,26 @@ func (s *gapSummary) add(c *zkwatch.Change, was model.Znode) {
 	recreated := created && !was.Missing
 
 	switch {
-	case ref.Kind == znode.BrokerZnode && c.Deleted:
+	case ref.Kind == znode.BrokerKind && c.Deleted:
 		s.brokerClauses = append(s.brokerClauses, fmt.Sprintf("broker %d went down", ref.Broker))
-	case ref.Kind == znode.BrokerZnode && was.Missing:
+	case ref.Kind == znode.BrokerKind && was.Missing:
 		s.brokerClauses = append(s.brokerClauses, fmt.Sprintf("broker %d came up", ref.Broker))
-	case ref.Kind == znode.BrokerZnode && recreated:
+	case ref.Kind == znode.BrokerKind && recreated:
 		s.brokerClauses = append(s.brokerClauses, fmt.Sprintf("broker %d registered again", ref.Broker))
 
-	case ref.Kind == znode.ControllerEpochZnode && (c.Deleted || recreated):
+	case ref.Kind == znode.ControllerEpochKind && (c.Deleted || recreated):
 		// Kafka doesn't delete this znode, so this is the most important news and comes first.
 		clause := c.Path + " was removed (ZooKeeper may have lost its data)"
 		s.brokerClauses = slices.Insert(s.brokerClauses, 0, clause)
-	case ref.Kind == znode.ControllerEpochZnode:
+	case ref.Kind == znode.ControllerEpochKind:
 		s.brokerClauses = append(s.brokerClauses, "a controller was elected")
 
-	case ref.Kind == znode.TopicZnode && c.Deleted:
+	case ref.Kind == znode.TopicKind && c.Deleted:
 		s.topicClauses = append(s.topicClauses, "topic "+ref.Topic+" was deleted")
-	case ref.Kind == znode.TopicZnode && created:
+	case ref.Kind == znode.TopicKind && created:
 		s.topicClauses = append(s.topicClauses, "topic "+ref.Topic+" was created")
 
-	case ref.Kind == znode.PartitionStateZnode && !c.Deleted && !created:
+	case ref.Kind == znode.PartitionStateKind && !c.Deleted && !created:
 		s.changedPartitions++
 	default:
 		s.otherZnodes++

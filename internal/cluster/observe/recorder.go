@@ -22,7 +22,7 @@ type recorder struct {
 
 func newRecorder(historyBytes int64, listeners []func(history.Record)) recorder {
 	return recorder{
-		history:     history.NewHistory(historyBytes),
+		history:     history.New(historyBytes),
 		keepMoments: historyBytes > 0,
 		listeners:   listeners,
 	}

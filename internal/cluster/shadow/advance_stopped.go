@@ -36,7 +36,7 @@ func (tr *tracker) stepWithoutEngine() bool {
 		tr.restarts.bringForward(tr.clock.now)
 	}
 	// A broker that leaves or returns halts or resumes topic deletions, and no engine sees that.
-	if p.ref.Kind == znode.BrokerZnode {
+	if p.ref.Kind == znode.BrokerKind {
 		tr.reportLostDeletions(allTopics)
 	}
 	tr.applyPending(p)

@@ -19,22 +19,22 @@ func isControllerWrite(p *pendingChange, before *znodes.Node) bool {
 	existed := before != nil
 
 	switch p.ref.Kind {
-	case znode.PartitionStateZnode, znode.TopicPartitionZnode, znode.TopicPartitionsZnode, znode.FeatureZnode:
+	case znode.PartitionStateKind, znode.TopicPartitionKind, znode.TopicPartitionsKind, znode.FeatureKind:
 		return true
 
-	case znode.TopicZnode:
+	case znode.TopicKind:
 		// Others create topics and add partitions. The controller reassigns and deletes them.
 		return deleted || (existed && !addsPartitions(p.Znode.Path, before.Data, p.Znode.Data))
 
-	case znode.DeleteTopicZnode, znode.IsrChangeZnode, znode.LogDirEventZnode, znode.PreferredReplicaElectionZnode:
+	case znode.DeleteTopicKind, znode.IsrChangeKind, znode.LogDirEventKind, znode.PreferredReplicaElectionKind:
 		// Others create these requests and notifications, and the controller deletes them.
 		return deleted
 
-	case znode.ReassignPartitionsZnode:
+	case znode.ReassignPartitionsKind:
 		// A tool creates the request. The controller removes finished partitions from it.
 		return deleted || existed
 
-	case znode.ConfigEntityZnode:
+	case znode.ConfigEntityKind:
 		// The controller deletes a topic's config together with the topic.
 		return deleted && p.ref.Topic != ""
 	}

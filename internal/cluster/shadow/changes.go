@@ -27,10 +27,10 @@ type changeQueue struct {
 // A pendingChange is an entry in a changeQueue.
 type pendingChange struct {
 	Update
-	ref     znode.ZnodeRef // the parsed path
-	sortKey int64          // the zxid that gives its place in the queue
-	seenAt  int64          // Unix milliseconds
-	removed bool           // see changeQueue.list
+	ref     znode.Ref // the parsed path
+	sortKey int64     // the zxid that gives its place in the queue
+	seenAt  int64     // Unix milliseconds
+	removed bool      // see changeQueue.list
 
 	// The tracker makes each of these attempts only once for a change.
 	causeSought   bool // it has looked for an input that makes its engine propose this write
@@ -40,7 +40,7 @@ type pendingChange struct {
 // removesPartOf reports whether p deletes topic's znode or one of its descendants.
 func (p *pendingChange) removesPartOf(topic string) bool {
 	switch p.ref.Kind {
-	case znode.TopicZnode, znode.TopicPartitionsZnode, znode.TopicPartitionZnode, znode.PartitionStateZnode:
+	case znode.TopicKind, znode.TopicPartitionsKind, znode.TopicPartitionKind, znode.PartitionStateKind:
 		return p.Znode.Missing && p.ref.Topic == topic
 	}
 	return false
@@ -48,12 +48,12 @@ func (p *pendingChange) removesPartOf(topic string) bool {
 
 // requestsDeletion reports whether p writes a request under /admin/delete_topics.
 func (p *pendingChange) requestsDeletion() bool {
-	return p.ref.Kind == znode.DeleteTopicZnode && !p.Znode.Missing
+	return p.ref.Kind == znode.DeleteTopicKind && !p.Znode.Missing
 }
 
 // isFailover reports whether p is part of a controller's resignation or election.
 func (p *pendingChange) isFailover() bool {
-	return p.ref.Kind == znode.ControllerZnode || p.ref.Kind == znode.ControllerEpochZnode
+	return p.ref.Kind == znode.ControllerKind || p.ref.Kind == znode.ControllerEpochKind
 }
 
 // add inserts c into the queue in zxid order and returns the new entry. treeCzxid is the znode's

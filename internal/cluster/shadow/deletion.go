@@ -69,7 +69,7 @@ func (l *deletionLedger) track(e deletionEvidence, topic string) *deletion {
 // recordChange updates the ledger for p. It must be called for every change, before the change is
 // applied to the tree.
 func (l *deletionLedger) recordChange(e deletionEvidence, p *pendingChange) {
-	if p.ref.Kind == znode.BrokerZnode {
+	if p.ref.Kind == znode.BrokerKind {
 		for topic, d := range l.topics {
 			d.seenBrokers[p.ref.Broker] = true
 			l.due.add(topic)
@@ -80,11 +80,11 @@ func (l *deletionLedger) recordChange(e deletionEvidence, p *pendingChange) {
 	topic := p.ref.Topic
 	d := l.topics[topic]
 	switch {
-	case p.ref.Kind == znode.DeleteTopicZnode:
+	case p.ref.Kind == znode.DeleteTopicKind:
 		l.recordRequestChange(e, p)
 	case p.removesPartOf(topic):
 		l.track(e, topic)
-	case d != nil && p.ref.Kind == znode.TopicZnode && p.Znode.Stat.Czxid == d.czxid:
+	case d != nil && p.ref.Kind == znode.TopicKind && p.Znode.Stat.Czxid == d.czxid:
 		d.assignment = p.Znode.Data
 	}
 

@@ -27,7 +27,7 @@ func (tr *tracker) inferDeletionSetting(p *pendingChange) {
 
 	controllerChangesTopic := tr.changes.containsFunc(func(later *pendingChange) bool {
 		return later.ref.Topic == topic &&
-			later.ref.Kind != znode.DeleteTopicZnode &&
+			later.ref.Kind != znode.DeleteTopicKind &&
 			isControllerWrite(later, tr.tree.Find(later.Znode.Path))
 	})
 	if controllerChangesTopic {
@@ -47,7 +47,7 @@ func (tr *tracker) inferDeletionSetting(p *pendingChange) {
 
 // noteDeletionProgress records whether p shows the controller at work on a requested deletion.
 func (tr *tracker) noteDeletionProgress(p *pendingChange) {
-	if p.ref.Kind != znode.PartitionStateZnode || !tr.hasSeen(znode.DeleteTopicPath(p.ref.Topic)) {
+	if p.ref.Kind != znode.PartitionStateKind || !tr.hasSeen(znode.DeleteTopicPath(p.ref.Topic)) {
 		return
 	}
 	if written, ok := decodeState(p.Znode.Path, p.Znode.Data); ok && written.Leader == model.NoLeader {

@@ -9,7 +9,7 @@ import (
 
 // describePath returns the partition's name if path is a partition state znode, and otherwise path.
 func describePath(path string) string {
-	if ref := znode.ParsePath(path); ref.Kind == znode.PartitionStateZnode {
+	if ref := znode.ParsePath(path); ref.Kind == znode.PartitionStateKind {
 		return ref.TopicPartition().String()
 	}
 	return path
@@ -17,7 +17,7 @@ func describePath(path string) string {
 
 // describeWrite formats a ZooKeeper write for a log message.
 func describeWrite(op *model.Op) string {
-	if znode.ParsePath(op.Path).Kind == znode.PartitionStateZnode && op.Data != nil {
+	if znode.ParsePath(op.Path).Kind == znode.PartitionStateKind && op.Data != nil {
 		return describeState(op.Path, op.Data)
 	}
 	return op.Kind.String() + " " + op.Path

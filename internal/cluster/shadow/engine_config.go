@@ -39,7 +39,7 @@ func (tr *tracker) listener() string {
 // election. This is necessary because the real controller learns of the change from its broker, not
 // through a watch.
 func (tr *tracker) forwardConfigChange(p *pendingChange) {
-	if p.ref.Kind != znode.ConfigEntityZnode {
+	if p.ref.Kind != znode.ConfigEntityKind {
 		return
 	}
 

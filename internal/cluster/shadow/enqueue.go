@@ -35,8 +35,8 @@ func (tr *tracker) enqueue(c Update) {
 // caused. found is false if there is none, or if the zxid order puts z before it anyway.
 func (tr *tracker) findEarlyRemoval(z model.Znode) (index int, found bool) {
 	ref := znode.ParsePath(z.Path)
-	isRequest := ref.Kind == znode.DeleteTopicZnode
-	isRegistration := ref.Kind == znode.BrokerZnode && !z.Missing
+	isRequest := ref.Kind == znode.DeleteTopicKind
+	isRegistration := ref.Kind == znode.BrokerKind && !z.Missing
 
 	var causedDeletions map[string]bool // by topic
 	switch {

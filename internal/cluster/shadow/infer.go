@@ -89,7 +89,7 @@ func (tr *tracker) addQueuedElections(request *model.ElectLeaders) {
 // bringsPartitionOnline reports whether p gives a leader to a partition that the engine considers
 // new or offline.
 func (tr *tracker) bringsPartitionOnline(p *pendingChange) bool {
-	if p.ref.Kind != znode.PartitionStateZnode || p.Znode.Missing {
+	if p.ref.Kind != znode.PartitionStateKind || p.Znode.Missing {
 		return false
 	}
 	written, ok := decodeState(p.Znode.Path, p.Znode.Data)
@@ -104,8 +104,8 @@ func (tr *tracker) bringsPartitionOnline(p *pendingChange) bool {
 // applyUnexplained applies a write by the real controller for which no cause could be inferred.
 func (tr *tracker) applyUnexplained(p *pendingChange) {
 	view := tr.run.engine.View()
-	removesRequest := p.ref.Kind == znode.DeleteTopicZnode && p.Znode.Missing
-	writesState := p.ref.Kind == znode.PartitionStateZnode && !p.Znode.Missing
+	removesRequest := p.ref.Kind == znode.DeleteTopicKind && p.Znode.Missing
+	writesState := p.ref.Kind == znode.PartitionStateKind && !p.Znode.Missing
 
 	switch {
 	case removesRequest:

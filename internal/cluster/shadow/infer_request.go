@@ -28,9 +28,9 @@ func (tr *tracker) inferRequest(p *pendingChange) model.Request {
 	}
 
 	switch p.ref.Kind {
-	case znode.TopicZnode:
+	case znode.TopicKind:
 		return inferReassignment(p, current.Data)
-	case znode.PartitionStateZnode:
+	case znode.PartitionStateKind:
 		if change, ok := tr.stateChangeOf(p); ok {
 			return inferStateRequest(tr.run.engine.View(), p.ref.TopicPartition(), &change)
 		}

@@ -28,7 +28,7 @@ func (f logDirFailure) mayExplain(p *pendingChange, broker int32) bool {
 
 // recordLogDirFailure records the newly queued change p if it is under /log_dir_event_notification.
 func (tr *tracker) recordLogDirFailure(p *pendingChange) {
-	if p.ref.Kind != znode.LogDirEventZnode {
+	if p.ref.Kind != znode.LogDirEventKind {
 		return
 	}
 

@@ -123,7 +123,7 @@ func (tr *tracker) applyThroughDeletion(path string) {
 func (tr *tracker) confirm(p *pendingChange) model.OpResult {
 	tr.applyPending(p)
 	tr.run.event.confirmed[p.Znode.Path] = true
-	if p.ref.Kind == znode.PartitionStateZnode {
+	if p.ref.Kind == znode.PartitionStateKind {
 		tr.out.clearDivergence(p.ref.TopicPartition())
 	}
 	return model.OpResult{Stat: p.Znode.Stat}
@@ -142,7 +142,7 @@ func (tr *tracker) applyUnreadWrite(op *model.Op, stat model.Stat) model.OpResul
 // applyDifferentWrite reports and applies p, a change that the real controller made instead of the
 // proposed write op.
 func (tr *tracker) applyDifferentWrite(op *model.Op, p *pendingChange) model.OpResult {
-	if p.ref.Kind == znode.PartitionStateZnode {
+	if p.ref.Kind == znode.PartitionStateKind {
 		proposed := describeState(op.Path, op.Data)
 		actual := describeState(op.Path, p.Znode.Data)
 		tr.reportUnexpectedState(p, "expected "+proposed+", but it wrote "+actual)

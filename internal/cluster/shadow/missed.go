@@ -28,7 +28,7 @@ type missedMoves struct {
 // znode. It must be called before the change is applied to the tree.
 func (tr *tracker) recordLeaderChange(node *model.Znode) {
 	ref := znode.ParsePath(node.Path)
-	if ref.Kind != znode.PartitionStateZnode || node.Missing || tr.isBeingDeleted(ref.Topic) {
+	if ref.Kind != znode.PartitionStateKind || node.Missing || tr.isBeingDeleted(ref.Topic) {
 		return
 	}
 	written, ok := decodeState(node.Path, node.Data)

@@ -71,7 +71,7 @@ func (tr *tracker) electionIsNext(path string) bool {
 func (tr *tracker) laterWrite() *pendingChange {
 	for _, p := range slices.Backward(tr.changes.list) {
 		path := p.Znode.Path
-		relevant := p.ref.Kind == znode.PartitionStateZnode || path == znode.ReassignPartitionsPath
+		relevant := p.ref.Kind == znode.PartitionStateKind || path == znode.ReassignPartitionsPath
 		if p.removed || !relevant {
 			continue
 		}

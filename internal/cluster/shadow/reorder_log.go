@@ -28,7 +28,7 @@ func (r *ReorderLog) inProgress() bool { return r.lastActiveAt != 0 }
 func (r *ReorderLog) Note(path string, before, after []byte, now int64) (begins *model.Remarked) {
 	kind := znode.ParsePath(path).Kind
 	switch {
-	case kind == znode.TopicZnode && reordersReplicas(path, before, after):
+	case kind == znode.TopicKind && reordersReplicas(path, before, after):
 		if !r.inProgress() {
 			r.topicPaths = map[string]bool{}
 			begins = &model.Remarked{Text: "replicas are being reordered", Leaders: model.Begins}
@@ -36,7 +36,7 @@ func (r *ReorderLog) Note(path string, before, after []byte, now int64) (begins 
 		r.lastActiveAt = now
 		r.topicPaths[path] = true
 
-	case kind == znode.PartitionStateZnode && r.inProgress() && movesLeader(path, before, after):
+	case kind == znode.PartitionStateKind && r.inProgress() && movesLeader(path, before, after):
 		r.lastActiveAt = now
 		r.movedLeaders++
 	}

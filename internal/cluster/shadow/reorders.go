@@ -23,7 +23,7 @@ const whyReordering = "it is reordering replicas"
 // called before c is queued.
 func (tr *tracker) stopIfReplicasReordered(c *Update) {
 	path := c.Znode.Path
-	if c.Znode.Missing || znode.ParsePath(path).Kind != znode.TopicZnode {
+	if c.Znode.Missing || znode.ParsePath(path).Kind != znode.TopicKind {
 		return
 	}
 

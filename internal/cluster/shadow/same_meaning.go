@@ -15,7 +15,7 @@ func sameMeaning(path string, proposed, actual []byte) bool {
 	}
 
 	switch znode.ParsePath(path).Kind {
-	case znode.PartitionStateZnode:
+	case znode.PartitionStateKind:
 		a, okA := decodeState(path, proposed)
 		b, okB := decodeState(path, actual)
 		return okA && okB &&
@@ -24,13 +24,13 @@ func sameMeaning(path string, proposed, actual []byte) bool {
 			a.ControllerEpoch == b.ControllerEpoch &&
 			sameIDs(a.ISR, b.ISR)
 
-	case znode.TopicZnode:
+	case znode.TopicKind:
 		a, okA, errA := znode.DecodeTopic(path, proposed)
 		b, okB, errB := znode.DecodeTopic(path, actual)
 		valid := errA == nil && errB == nil && okA && okB
 		return valid && slices.EqualFunc(a.Partitions, b.Partitions, sameAssignment)
 
-	case znode.ReassignPartitionsZnode:
+	case znode.ReassignPartitionsKind:
 		// Only the number of remaining partitions is compared.
 		a, errA := znode.DecodeReassignPartitions(path, proposed)
 		b, errB := znode.DecodeReassignPartitions(path, actual)

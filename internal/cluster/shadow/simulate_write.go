@@ -17,7 +17,7 @@ func (tr *tracker) simulateWrite(op *model.Op) model.OpResult {
 	node := tr.tree.Find(op.Path)
 
 	ref := znode.ParsePath(op.Path)
-	if ref.Kind == znode.PartitionStateZnode && op.Kind != model.OpDelete {
+	if ref.Kind == znode.PartitionStateKind && op.Kind != model.OpDelete {
 		if !agreesOnLeader(op, node) {
 			return model.OpResult{Code: codeNotWritten}
 		}

@@ -31,7 +31,7 @@ func decodeStateChange(path string, before, after []byte) (change stateChange, o
 // valid.
 func (tr *tracker) stateChangeOf(p *pendingChange) (change stateChange, ok bool) {
 	current := tr.tree.Find(p.Znode.Path)
-	if current == nil || p.Znode.Missing || p.ref.Kind != znode.PartitionStateZnode {
+	if current == nil || p.Znode.Missing || p.ref.Kind != znode.PartitionStateKind {
 		return stateChange{}, false
 	}
 

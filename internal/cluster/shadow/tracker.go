@@ -154,7 +154,7 @@ func (tr *tracker) applyPending(p *pendingChange) {
 	tr.applyToTree(p.Update)
 
 	// Assumptions about a finished deletion must not carry over to a new topic of the same name.
-	isTopicOrRequest := p.ref.Kind == znode.TopicZnode || p.ref.Kind == znode.DeleteTopicZnode
+	isTopicOrRequest := p.ref.Kind == znode.TopicKind || p.ref.Kind == znode.DeleteTopicKind
 	if isTopicOrRequest && p.Znode.Missing && !tr.isBeingDeleted(p.ref.Topic) {
 		tr.assumptions.forget(p.ref.Topic)
 	}

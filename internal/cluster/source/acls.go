@@ -58,7 +58,7 @@ func ReadACLs(ctx context.Context, conn *zkwatch.Conn, snap *state.Snapshot) err
 func leaderlessStatePaths(snap *state.Snapshot) []string {
 	registered := map[int32]bool{}
 	for z := range snap.Below(znode.BrokerIDsPath) {
-		if ref := znode.ParsePath(z.Path); ref.Kind == znode.BrokerZnode {
+		if ref := znode.ParsePath(z.Path); ref.Kind == znode.BrokerKind {
 			registered[ref.Broker] = true
 		}
 	}
@@ -87,5 +87,5 @@ func leaderlessStatePaths(snap *state.Snapshot) []string {
 func scanLeader(stateJSON []byte) (id int32, ok bool) {
 	_, rest, _ := bytes.Cut(stateJSON, []byte(`"leader":`))
 	number, _, _ := bytes.Cut(rest, []byte(","))
-	return znode.ParseZnodeNumber(string(number))
+	return znode.ParseNumber(string(number))
 }

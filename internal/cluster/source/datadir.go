@@ -187,7 +187,7 @@ func (p *DataDir) timing() state.Timing {
 	for path, at := range p.rebuilt.Unregistered {
 		inCluster, ok := znode.StripChroot(p.Chroot, path)
 		ref := znode.ParsePath(inCluster)
-		if ok && ref.Kind == znode.BrokerZnode && p.rebuilt.Tree.Find(path) == nil {
+		if ok && ref.Kind == znode.BrokerKind && p.rebuilt.Tree.Find(path) == nil {
 			t.Departed[ref.Broker] = at
 		}
 	}

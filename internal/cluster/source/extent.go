@@ -57,8 +57,8 @@ func (e Extent) walkOptions(snap *state.Snapshot) zkwatch.WalkOptions {
 // need, reach adds the topic to snap.Unread.
 func (e Extent) reach(snap *state.Snapshot, path string) zkwatch.Reach {
 	ref := znode.ParsePath(path)
-	isTopic := ref.Kind == znode.TopicZnode
-	isTopicConfig := ref.Kind == znode.ConfigEntityZnode && ref.Topic != ""
+	isTopic := ref.Kind == znode.TopicKind
+	isTopicConfig := ref.Kind == znode.ConfigEntityKind && ref.Topic != ""
 
 	switch {
 	case e.Scope == ScopeKafka && znode.IsForeignRoot(path):

@@ -18,7 +18,7 @@ import (
 func (r *reader) markNewerZnode(path string, pzxid int64) {
 	ref := znode.ParsePath(path)
 	switch {
-	case ref.Kind == znode.PartitionStateZnode, ref.Kind == znode.TopicPartitionZnode:
+	case ref.Kind == znode.PartitionStateKind, ref.Kind == znode.TopicPartitionKind:
 		r.dirty.addPartition(ref.TopicPartition())
 	case ref.Topic == "" || !r.extent.needsTopic(ref.Topic):
 		// The znode belongs to no topic that the snapshot needs.
@@ -42,12 +42,12 @@ func (r *reader) markDependents(todo *dirtySet, before *znodes.Tree) {
 		createdOrDeleted := was.Missing || now.Missing || was.Stat.Czxid != now.Stat.Czxid
 
 		switch {
-		case ref.Kind == znode.BrokerZnode:
+		case ref.Kind == znode.BrokerKind:
 			changedBrokers = append(changedBrokers, ref.Broker)
 			r.dirty.brokersOrController = true
-		case ref.Kind == znode.ControllerZnode, ref.Kind == znode.ControllerEpochZnode:
+		case ref.Kind == znode.ControllerKind, ref.Kind == znode.ControllerEpochKind:
 			r.dirty.brokersOrController = true
-		case ref.Kind == znode.ReassignPartitionsZnode, ref.Kind == znode.PreferredReplicaElectionZnode:
+		case ref.Kind == znode.ReassignPartitionsKind, ref.Kind == znode.PreferredReplicaElectionKind:
 			for _, tp := range slices.Concat(requestedPartitions(was), requestedPartitions(now)) {
 				todo.addPartition(tp)
 			}
@@ -56,7 +56,7 @@ func (r *reader) markDependents(todo *dirtySet, before *znodes.Tree) {
 		case createdOrDeleted:
 			todo.addWholeTopic(ref.Topic)
 			r.dirty.addWholeTopic(ref.Topic)
-		case ref.Kind == znode.TopicZnode:
+		case ref.Kind == znode.TopicKind:
 			todo.addReassigned(ref.Topic, was, now)
 		}
 	})

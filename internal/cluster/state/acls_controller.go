@@ -22,7 +22,7 @@ type ACLs struct {
 func (s *Snapshot) ACLs() *ACLs {
 	candidates := []string{znode.ControllerPath}
 	for z := range s.Below(znode.BrokerIDsPath) {
-		if znode.ParsePath(z.Path).Kind == znode.BrokerZnode {
+		if znode.ParsePath(z.Path).Kind == znode.BrokerKind {
 			candidates = append(candidates, z.Path)
 		}
 	}

@@ -64,7 +64,7 @@ func (s *Cluster) ZnodeError(path string) (ZnodeError, bool) {
 func (s *Cluster) Refused() bool { return s.unreadableCount > 0 && !s.readAnyContent }
 
 // recordRead clears any earlier error for z and records a new one if z could not be read.
-func (s *Cluster) recordRead(kind znode.ZnodeKind, z *model.Znode) {
+func (s *Cluster) recordRead(kind znode.Kind, z *model.Znode) {
 	if old, ok := s.znodeErrors[z.Path]; ok {
 		if old.ReadFailed {
 			s.unreadableCount--
@@ -91,10 +91,10 @@ func (s *Cluster) recordRead(kind znode.ZnodeKind, z *model.Znode) {
 // isContainer reports whether znodes of this kind serve only as parents. A successful read of such
 // a znode doesn't show that the cluster is readable, because parents often have looser ACLs than
 // their children.
-func isContainer(kind znode.ZnodeKind) bool {
+func isContainer(kind znode.Kind) bool {
 	switch kind {
-	case znode.UnknownZnode, znode.RootZnode, znode.ConsumersZnode, znode.BrokersZnode,
-		znode.AdminZnode, znode.ConfigZnode, znode.ClusterZnode:
+	case znode.UnknownKind, znode.RootKind, znode.ConsumersKind, znode.BrokersKind,
+		znode.AdminKind, znode.ConfigKind, znode.ClusterKind:
 		return true
 	}
 	return false

@@ -39,14 +39,14 @@ func (s *Cluster) Children(path string) []model.Znode {
 // storesRaw reports whether the Cluster stores the znode at path in raw form. It excludes kinds
 // that can number in the thousands, namely topics, their configs and partitions, consumers, tokens
 // and ACLs.
-func (s *Cluster) storesRaw(ref znode.ZnodeRef, path string) bool {
+func (s *Cluster) storesRaw(ref znode.Ref, path string) bool {
 	switch ref.Kind {
-	case znode.PartitionStateZnode, znode.TopicPartitionZnode, znode.TopicPartitionsZnode, znode.TopicZnode,
-		znode.ConsumersZnode, znode.DelegationTokenZnode, znode.ACLZnode, znode.RootZnode:
+	case znode.PartitionStateKind, znode.TopicPartitionKind, znode.TopicPartitionsKind, znode.TopicKind,
+		znode.ConsumersKind, znode.DelegationTokenKind, znode.ACLKind, znode.RootKind:
 		return false
-	case znode.ConfigEntityZnode:
+	case znode.ConfigEntityKind:
 		return ref.Topic == ""
-	case znode.UnknownZnode:
+	case znode.UnknownKind:
 		return underKafkaRoot(path)
 	}
 	return true

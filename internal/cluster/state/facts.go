@@ -129,43 +129,43 @@ func FactsAt(path string) Facts {
 	)
 
 	switch ref := znode.ParsePath(path); ref.Kind {
-	case znode.RootZnode:
+	case znode.RootKind:
 		return (AllFacts &^ Znodes) | BrokerSettings
-	case znode.ControllerZnode:
+	case znode.ControllerKind:
 		return ControllerID
-	case znode.ControllerEpochZnode:
+	case znode.ControllerEpochKind:
 		return ControllerEpoch
-	case znode.BrokersZnode:
+	case znode.BrokersKind:
 		return ofBrokers | ofTopics
-	case znode.BrokerIDsZnode:
+	case znode.BrokerIDsKind:
 		return ofBrokers
-	case znode.BrokerZnode:
+	case znode.BrokerKind:
 		return Registrations
-	case znode.TopicsZnode:
+	case znode.TopicsKind:
 		return ofTopics
-	case znode.TopicZnode:
+	case znode.TopicKind:
 		return Assignments | States
-	case znode.TopicPartitionsZnode, znode.TopicPartitionZnode, znode.PartitionStateZnode:
+	case znode.TopicPartitionsKind, znode.TopicPartitionKind, znode.PartitionStateKind:
 		return States
-	case znode.AdminZnode:
+	case znode.AdminKind:
 		return Deletions | Requests
-	case znode.DeleteTopicsZnode:
+	case znode.DeleteTopicsKind:
 		return Deletions
-	case znode.ReassignPartitionsZnode, znode.PreferredReplicaElectionZnode, znode.FeatureZnode,
-		znode.IsrChangesZnode, znode.IsrChangeZnode, znode.LogDirEventsZnode, znode.LogDirEventZnode:
+	case znode.ReassignPartitionsKind, znode.PreferredReplicaElectionKind, znode.FeatureKind,
+		znode.IsrChangesKind, znode.IsrChangeKind, znode.LogDirEventsKind, znode.LogDirEventKind:
 		return Requests
-	case znode.DeleteTopicZnode, znode.ClusterZnode, znode.ClusterIDZnode, znode.MigrationZnode:
+	case znode.DeleteTopicKind, znode.ClusterKind, znode.ClusterIDKind, znode.MigrationKind:
 		return OtherZnodes
-	case znode.ConfigZnode:
+	case znode.ConfigKind:
 		return TopicSettings | BrokerSettings
-	case znode.ConfigTypeZnode, znode.ConfigEntityZnode:
+	case znode.ConfigTypeKind, znode.ConfigEntityKind:
 		switch ref.Entity {
 		case znode.ConfigTypeTopics:
 			return TopicSettings
 		case znode.ConfigTypeBrokers:
 			return BrokerSettings
 		}
-	case znode.UnknownZnode:
+	case znode.UnknownKind:
 		if path == znode.TopicDeletionFlagPath || znode.ParentPath(path) == znode.BrokerIDsPath {
 			return OtherZnodes
 		}

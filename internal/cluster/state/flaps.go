@@ -84,12 +84,12 @@ func (t *FlapTracker) NoteZnode(s *Cluster, z *model.Znode, now int64) {
 	}
 
 	switch ref := znode.ParsePath(z.Path); ref.Kind {
-	case znode.BrokerZnode:
+	case znode.BrokerKind:
 		// A broker's epoch is the zxid that created its znode, so a mere rewrite keeps it.
 		if previous, wasUp := s.registered[ref.Broker]; !wasUp || previous.Epoch != z.Stat.Czxid {
 			t.recordRegistration(ref.Broker, now)
 		}
-	case znode.PartitionStateZnode:
+	case znode.PartitionStateKind:
 		t.recordStateChange(s, ref.TopicPartition(), z, now)
 	}
 }

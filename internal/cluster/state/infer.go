@@ -81,13 +81,13 @@ type formatEvidence struct {
 func (f *formatEvidence) add(path string, data []byte) {
 	kind := znode.ParsePath(path).Kind
 	switch {
-	case kind == znode.BrokerZnode:
+	case kind == znode.BrokerKind:
 		f.addBroker(path, data)
 	case path == znode.FeaturePath:
 		f.addFeatures(path, data)
 	case path == znode.ControllerPath:
 		f.addController(path, data)
-	case kind == znode.TopicZnode && !f.hasTopicID:
+	case kind == znode.TopicKind && !f.hasTopicID:
 		f.addTopic(path, data)
 	}
 }

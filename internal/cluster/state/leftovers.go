@@ -147,7 +147,7 @@ func (s *Cluster) canCreateStates(topic string) bool {
 
 	// The controller reads new topics together, so one bad topic znode makes it fail for all of them.
 	for path := range s.znodeErrors {
-		if znode.ParsePath(path).Kind == znode.TopicZnode {
+		if znode.ParsePath(path).Kind == znode.TopicKind {
 			return false
 		}
 	}

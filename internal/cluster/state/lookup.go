@@ -46,11 +46,11 @@ func (s *Cluster) lookup(path string) ZnodeInfo {
 
 	// The Cluster keeps the znodes of topics and partitions only in decoded form.
 	switch {
-	case ref.Kind == znode.TopicZnode && entry != nil && entry.exists:
+	case ref.Kind == znode.TopicKind && entry != nil && entry.exists:
 		return ZnodeInfo{Exists: true, Version: new(entry.version)}
-	case ref.Kind == znode.TopicPartitionZnode && entry != nil:
+	case ref.Kind == znode.TopicPartitionKind && entry != nil:
 		return ZnodeInfo{Exists: slices.Contains(entry.partitionZnodes, ref.Partition)}
-	case ref.Kind == znode.PartitionStateZnode && entry != nil:
+	case ref.Kind == znode.PartitionStateKind && entry != nil:
 		leadership := s.cluster.Leadership(ref.TopicPartition())
 		if leadership == nil {
 			// The znode may belong to a partition that is missing from the topic's assignment.

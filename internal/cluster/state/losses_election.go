@@ -12,7 +12,7 @@ import (
 // kstate may have missed the update that added it to the ISR.
 func (s *Cluster) UncleanElection(z *model.Znode) (loss Loss, proven bool) {
 	ref := znode.ParsePath(z.Path)
-	if ref.Kind != znode.PartitionStateZnode {
+	if ref.Kind != znode.PartitionStateKind {
 		return loss, false
 	}
 	tp := ref.TopicPartition()

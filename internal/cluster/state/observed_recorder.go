@@ -27,11 +27,11 @@ const dirFailureHandlingTime = 5 * time.Second
 func (r *ChangeRecorder) NoteZnode(s *Cluster, z *model.Znode, now int64) {
 	ref := znode.ParsePath(z.Path)
 	switch {
-	case ref.Kind == znode.TopicZnode && z.Missing:
+	case ref.Kind == znode.TopicKind && z.Missing:
 		r.noteTopicRemoved(s, ref.Topic)
-	case ref.Kind == znode.LogDirEventZnode && z.Missing:
+	case ref.Kind == znode.LogDirEventKind && z.Missing:
 		r.noteDirNotificationRemoved(s, z.Path, now)
-	case ref.Kind == znode.PartitionStateZnode && now < r.blameOfflineUntil:
+	case ref.Kind == znode.PartitionStateKind && now < r.blameOfflineUntil:
 		for _, id := range s.takenOffline(ref.TopicPartition(), z) {
 			r.noteFailedDir(s, id)
 		}

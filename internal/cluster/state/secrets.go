@@ -53,7 +53,7 @@ func dropSecrets(t *znodes.Tree, path string, n *znodes.Node) (withSecrets int) 
 // isNestedCluster reports whether n is the root of another cluster inside one of Kafka's paths, as
 // with the chroot /cluster/test.
 func isNestedCluster(path string, n *znodes.Node) bool {
-	return znode.ParsePath(path).Kind == znode.UnknownZnode && beginsCluster(path, n)
+	return znode.ParsePath(path).Kind == znode.UnknownKind && beginsCluster(path, n)
 }
 
 // PathInCluster converts a znode's full path to a path relative to the nearest enclosing Kafka

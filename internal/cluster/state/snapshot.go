@@ -151,7 +151,7 @@ func (s *Snapshot) States(yield func(model.TopicPartition, *znodes.Node) bool) {
 			continue
 		}
 		for name, partitionNode := range partitions.Children() {
-			number, ok := znode.ParseZnodeNumber(name)
+			number, ok := znode.ParseNumber(name)
 			stateNode := partitionNode.Child("state")
 			if !ok || stateNode == nil {
 				continue

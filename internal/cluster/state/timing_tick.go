@@ -84,7 +84,7 @@ type tickChanges struct {
 }
 
 // note records a change to z, a znode of the given kind.
-func (t *tickChanges) note(kind znode.ZnodeKind, z *model.Znode) {
+func (t *tickChanges) note(kind znode.Kind, z *model.Znode) {
 	t.changed = true
 	if z.Stat.Mtime > t.newestMtime {
 		t.newestMtime = z.Stat.Mtime
@@ -92,8 +92,8 @@ func (t *tickChanges) note(kind znode.ZnodeKind, z *model.Znode) {
 	}
 
 	switch kind {
-	case znode.IsrChangeZnode, znode.LogDirEventZnode, znode.PreferredReplicaElectionZnode,
-		znode.ReassignPartitionsZnode, znode.DeleteTopicZnode, znode.PartitionStateZnode:
+	case znode.IsrChangeKind, znode.LogDirEventKind, znode.PreferredReplicaElectionKind,
+		znode.ReassignPartitionsKind, znode.DeleteTopicKind, znode.PartitionStateKind:
 		if z.Missing {
 			t.sawTaskEnded = true
 		}

@@ -30,7 +30,7 @@ func (c UnstablePaths) Partition(tp model.TopicPartition) bool {
 }
 
 // Only returns the topic and partition paths for which matters returns true. It always keeps /brokers/ids.
-func (c UnstablePaths) Only(matters func(znode.ZnodeRef) bool) (kept UnstablePaths) {
+func (c UnstablePaths) Only(matters func(znode.Ref) bool) (kept UnstablePaths) {
 	for _, path := range c {
 		if path == znode.BrokerIDsPath || matters(znode.ParsePath(path)) {
 			kept = append(kept, path)
@@ -46,9 +46,9 @@ func (c UnstablePaths) String() string {
 	names := make([]string, len(c))
 	for i, path := range c {
 		switch ref := znode.ParsePath(path); ref.Kind {
-		case znode.TopicZnode:
+		case znode.TopicKind:
 			names[i] = ref.Topic
-		case znode.TopicPartitionZnode:
+		case znode.TopicPartitionKind:
 			names[i] = ref.TopicPartition().String()
 		default:
 			names[i] = "the brokers or the controller"

@@ -32,7 +32,7 @@ func treeOf(data map[string]string) znodes.Tree {
 func frameAfterStep(mode frame.Mode, record history.Record, before, after znodes.Tree) *frame.Frame {
 	record.Stop = true
 	record.Before = &history.Moment{View: &model.View{}, Znodes: &before}
-	h := history.NewHistory(1 << 20)
+	h := history.New(1 << 20)
 	h.Append(record)
 	return &frame.Frame{Mode: mode, Run: frame.Paused, View: &model.View{}, History: h.Snapshot(), Znodes: &after}
 }

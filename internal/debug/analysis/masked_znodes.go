@@ -28,7 +28,7 @@ func (m *maskedZnodes) Copied() int64 { return 0 }
 // nodes below /delegation_token, because a delegation token's name is part of the credential.
 func (m *maskedZnodes) find(path string) (n *znodes.Node, inCluster string) {
 	// Most znodes belong to partitions. These have no secrets, so skip the search for a chroot.
-	if kind := znode.ParsePath(path).Kind; kind == znode.TopicPartitionZnode || kind == znode.PartitionStateZnode {
+	if kind := znode.ParsePath(path).Kind; kind == znode.TopicPartitionKind || kind == znode.PartitionStateKind {
 		return m.tree.Find(path), path
 	}
 

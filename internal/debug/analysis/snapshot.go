@@ -76,7 +76,7 @@ func IsMirrored(f *frame.Frame) bool {
 // lag behind. It applies the writes made shortly before record n, as well as the current event's
 // reads. nowMillis is the timestamp of record n, and session is the ID of the controller's
 // ZooKeeper session.
-func CatchUp(t *znodes.Tree, h history.HistoryView, n int, nowMillis, session int64) {
+func CatchUp(t *znodes.Tree, h history.View, n int, nowMillis, session int64) {
 	for i := h.After(nowMillis - MirrorLagMillis); i < n; i++ {
 		record := h.Record(i)
 		call, isCall := record.Step.(*model.Call)

@@ -26,7 +26,7 @@ type checkpoint struct {
 // the forked controller are suitable only for a Forecast. Their ExternalState lacks the watches and
 // other state that the original had set up.
 type inheritedCheckpoint struct {
-	history history.HistoryView
+	history history.View
 	record  int
 }
 

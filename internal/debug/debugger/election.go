@@ -88,7 +88,7 @@ func (s *Session) electionToReport(event model.Event) *model.OperatorElection {
 // failedElections returns the partitions whose election failed during the most recent event in history.
 // The caller must pass that event's sequence number. Partitions with no eligible leader are omitted
 // because the election preview has already listed them.
-func failedElections(records history.HistoryView, eventSeq uint64) (failed []model.TopicPartition) {
+func failedElections(records history.View, eventSeq uint64) (failed []model.TopicPartition) {
 	for n := records.End() - 1; n >= records.First; n-- {
 		step := records.Record(n).Step
 		if begin, ok := step.(*model.Begin); ok && begin.Event.Seq == eventSeq {

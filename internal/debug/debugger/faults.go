@@ -59,9 +59,9 @@ func (s *Session) clearFault(c command.ClearFault) {
 func (s *Session) runFaultCommand(ctx context.Context, lab Lab, c command.Command) {
 	text, err := lab.Operate(ctx, c)
 	if err != nil {
-		text = "could not " + command.CommandText(c) + ": " + err.Error()
+		text = "could not " + command.Text(c) + ": " + err.Error()
 	}
-	s.remarkFault(cmp.Or(text, command.CommandText(c)))
+	s.remarkFault(cmp.Or(text, command.Text(c)))
 }
 
 // injectBeforeStep runs the commands of any faults that fire before step, in the background, and

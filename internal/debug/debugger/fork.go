@@ -25,7 +25,7 @@ type Fork struct {
 
 	// The fork was made by replaying the records of history in the range [From, Record).
 	From, Record int
-	history      history.HistoryView
+	history      history.View
 
 	// The caller may set the injected faults and withheld responses that a Session starts with.
 	Faults []command.ArmedFault
@@ -38,7 +38,7 @@ var ErrNoCheckpoint = errors.New("the history has no earlier state of the contro
 // ForkAt returns a copy of the controller as it was just before record n of history, where n may be
 // history.End(). If the controller was waiting for a ZooKeeper call at that point, it is unknown whether
 // the call had taken effect. In that case, the fork stops before the call.
-func ForkAt(records history.HistoryView, n int) (*Fork, error) {
+func ForkAt(records history.View, n int) (*Fork, error) {
 	// A fork must be a running controller, so it includes the input that starts one.
 	end := n
 	if end < records.End() {
@@ -64,7 +64,7 @@ func ForkAt(records history.HistoryView, n int) (*Fork, error) {
 }
 
 // forkFromCheckpoint restores the checkpoint at record start and replays the records before end.
-func forkFromCheckpoint(records history.HistoryView, start, end int) (*Fork, error) {
+func forkFromCheckpoint(records history.View, start, end int) (*Fork, error) {
 	f, err := restoreCheckpoint(records.Record(start).Before)
 	if err != nil {
 		return nil, err

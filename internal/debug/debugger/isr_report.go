@@ -44,7 +44,7 @@ func (r *isrReport) includes(step model.Step) bool {
 			return false
 		}
 		// After the broadcast, the only routine write is the one that deletes the notifications.
-		return !r.sentToBrokers || znode.ParsePath(step.Ops[0].Path).Kind == znode.IsrChangeZnode
+		return !r.sentToBrokers || znode.ParsePath(step.Ops[0].Path).Kind == znode.IsrChangeKind
 	}
 	return false
 }

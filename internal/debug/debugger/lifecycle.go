@@ -16,7 +16,7 @@ import (
 // resetState clears the history and injected faults, resets the pause and slow motion settings, and
 // attaches the engine.
 func (s *Session) resetState() {
-	s.history = history.NewHistory(s.opt.HistoryBytes)
+	s.history = history.New(s.opt.HistoryBytes)
 	s.recordCount = 0
 	s.latest.replicaMove = nil
 

@@ -59,7 +59,7 @@ func (s *Session) restartController(ctx context.Context, cmd pendingCommand) (as
 // describeRestart returns the message for a controller restart that was caused by c.
 func describeRestart(c command.Command) string {
 	if _, ok := c.(command.ChangeSetting); ok {
-		return "the controller was restarted because Kafka reads this config only at startup: " + command.CommandText(c)
+		return "the controller was restarted because Kafka reads this config only at startup: " + command.Text(c)
 	}
 	return "the controller was restarted"
 }

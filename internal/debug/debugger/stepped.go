@@ -59,7 +59,7 @@ func (s *Session) admitWrite(created []string, planned time.Time) (mustStep bool
 }
 
 // isDeletionMarker reports whether the znode at path requests the deletion of a topic.
-func isDeletionMarker(path string) bool { return znode.ParsePath(path).Kind == znode.DeleteTopicZnode }
+func isDeletionMarker(path string) bool { return znode.ParsePath(path).Kind == znode.DeleteTopicKind }
 
 // isPausedForOperator reports whether the controller is paused, or will be as soon as it has taken over.
 func (s *Session) isPausedForOperator() bool {

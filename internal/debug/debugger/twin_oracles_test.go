@@ -22,14 +22,14 @@ func (c *twinCluster) beforeCall(call *model.Call) {
 
 		// A client's marker comes from an admin request, which is not fenced by the controller epoch.
 		ref := znode.ParsePath(op.Path)
-		if call.Fenced && op.Kind == model.OpCreate && ref.Kind == znode.DeleteTopicZnode {
+		if call.Fenced && op.Kind == model.OpCreate && ref.Kind == znode.DeleteTopicKind {
 			c.checkConsent(ref.Topic)
 		}
 	}
 }
 
 func isStateWrite(op model.Op) bool {
-	return op.Kind == model.OpSet && znode.ParsePath(op.Path).Kind == znode.PartitionStateZnode
+	return op.Kind == model.OpSet && znode.ParsePath(op.Path).Kind == znode.PartitionStateKind
 }
 
 func (c *twinCluster) beforeStateWrite(op model.Op) {

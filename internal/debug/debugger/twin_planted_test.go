@@ -195,7 +195,7 @@ func (c markerRestorer) Perform(step model.Step) model.Result {
 
 	path := call.Ops[0].Path
 	c.withLock(func() {
-		if ref := znode.ParsePath(path); ref.Kind == znode.DeleteTopicZnode && c.topicExists(ref.Topic) {
+		if ref := znode.ParsePath(path); ref.Kind == znode.DeleteTopicKind && c.topicExists(ref.Topic) {
 			c.store.Apply(noZKSession, server.Create(path, nil, 0))
 		}
 	})

@@ -147,7 +147,7 @@ func (c *configFollower) handleNotification(path string) (ok bool) {
 
 // rereadConfig reads the given topic or broker config and notifies the controller of any relevant
 // change to unclean leader election. It returns false if a read failed and should be retried.
-func (c *configFollower) rereadConfig(config znode.ZnodeRef) (ok bool) {
+func (c *configFollower) rereadConfig(config znode.Ref) (ok bool) {
 	readFailed := false
 	read := func(path string) []byte {
 		data, ok := c.readZnode(path)

@@ -13,7 +13,7 @@ import (
 // controller won't handle that change for a while, so h starts polling the brokers itself.
 func (h *Hold) trackBrokerWatch(watch *model.WatchFired) {
 	ref := znode.ParsePath(watch.Path)
-	died := watch.Kind == model.NodeDeleted && ref.Kind == znode.BrokerZnode
+	died := watch.Kind == model.NodeDeleted && ref.Kind == znode.BrokerKind
 	if died {
 		h.departures.add(ref.Broker, h.opt.IsHeld())
 	}

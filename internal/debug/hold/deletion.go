@@ -104,7 +104,7 @@ func (h *Hold) trackReplacedStates(call *model.Call, result model.Result) {
 	for i := range result.Ops {
 		op := &call.Ops[i]
 		ref := znode.ParsePath(op.Path)
-		writesState := op.Kind == model.OpSet && ref.Kind == znode.PartitionStateZnode
+		writesState := op.Kind == model.OpSet && ref.Kind == znode.PartitionStateKind
 		if !writesState || h.deletions[ref.Topic] == nil {
 			continue
 		}

@@ -80,7 +80,7 @@ func RewrittenTopics(s model.Step) (topics []string) {
 
 	for i := range call.Ops {
 		ref := znode.ParsePath(call.Ops[i].Path)
-		if call.Ops[i].Kind.Writes() && ref.Topic != "" && ref.Kind != znode.DeleteTopicZnode {
+		if call.Ops[i].Kind.Writes() && ref.Topic != "" && ref.Kind != znode.DeleteTopicKind {
 			topics = append(topics, ref.Topic)
 		}
 	}

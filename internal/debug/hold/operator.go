@@ -18,7 +18,7 @@ func (h *Hold) OperatorWrites(paths []string) {
 
 	for _, path := range paths {
 		switch znode.ParsePath(path).Kind {
-		case znode.DeleteTopicZnode, znode.PreferredReplicaElectionZnode, znode.ReassignPartitionsZnode:
+		case znode.DeleteTopicKind, znode.PreferredReplicaElectionKind, znode.ReassignPartitionsKind:
 			h.operator.znodes[path] = true
 		}
 	}

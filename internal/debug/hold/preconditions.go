@@ -80,9 +80,9 @@ func (h *Hold) checkPolledPreconditions(polled []model.Znode) (broken []string) 
 	for _, z := range polled {
 		var holds bool
 		switch znode.ParsePath(z.Path).Kind {
-		case znode.ConfigEntityZnode:
+		case znode.ConfigEntityKind:
 			holds = h.allowsUnclean(z)
-		case znode.TopicZnode:
+		case znode.TopicKind:
 			holds = !h.wouldShrink(z)
 		default: // a request
 			holds = !z.Missing

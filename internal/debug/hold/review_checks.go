@@ -110,7 +110,7 @@ func (r *review) checkWrite(call *model.Call, lastRead *stateRead) {
 		op := &call.Ops[i]
 		ref := znode.ParsePath(op.Path)
 		tp := ref.TopicPartition()
-		writesState := op.Data != nil && ref.Kind == znode.PartitionStateZnode
+		writesState := op.Data != nil && ref.Kind == znode.PartitionStateKind
 		if !writesState || !r.isAffected(tp) {
 			continue
 		}

@@ -62,17 +62,17 @@ func (r *review) checkPrecondition(path string, choices []*model.Elect) {
 	const withdrawn = "the request was withdrawn"
 
 	switch znode.ParsePath(path).Kind {
-	case znode.ConfigEntityZnode:
+	case znode.ConfigEntityKind:
 		for _, choice := range choices {
 			if choice.Verdict.Unclean && znode.TopicConfigPath(choice.Topic) == path {
 				r.flag(losesRecords, choice.TopicPartition.String(), "unclean election has been disabled")
 			}
 		}
-	case znode.TopicZnode:
+	case znode.TopicKind:
 		r.flag(removesPartitions, znode.ChildName(path), "partitions were added to the topic")
-	case znode.PreferredReplicaElectionZnode:
+	case znode.PreferredReplicaElectionKind:
 		r.flag(proceedsAnyway, "the election", withdrawn)
-	case znode.ReassignPartitionsZnode:
+	case znode.ReassignPartitionsKind:
 		r.flag(proceedsAnyway, "the reassignment", withdrawn)
 	default: // a topic deletion request
 		r.flag(deletesAnyway, znode.ChildName(path), withdrawn)

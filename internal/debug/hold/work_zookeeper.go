@@ -19,10 +19,10 @@ func (h *Hold) trackRead(call *model.Call, result model.Result) {
 	}
 
 	switch znode.ParsePath(first.Path).Kind {
-	case znode.PartitionStateZnode:
+	case znode.PartitionStateKind:
 		h.work.lastStateRead = stateRead{ops: call.Ops, results: result.Ops}
 
-	case znode.PreferredReplicaElectionZnode, znode.ReassignPartitionsZnode:
+	case znode.PreferredReplicaElectionKind, znode.ReassignPartitionsKind:
 		exists := result.Ops[0].Code == model.CodeOK
 		if exists && !h.work.hasWritten && isRequestByZnode(h.engine.Current().Event) {
 			h.addWritePrecondition(first.Path)
@@ -84,7 +84,7 @@ func isRemoved(r *model.OpResult) bool {
 func (h *Hold) trackRemoval(path string) {
 	h.Disown(path)
 
-	if ref := znode.ParsePath(path); ref.Kind == znode.DeleteTopicZnode && h.IsDropping() {
+	if ref := znode.ParsePath(path); ref.Kind == znode.DeleteTopicKind && h.IsDropping() {
 		d := h.drops.inProgress
 		d.leftoverMarkers = slices.DeleteFunc(d.leftoverMarkers, func(topic string) bool { return topic == ref.Topic })
 	}

@@ -34,7 +34,7 @@ func TestRecordedEventsAreFoldedLikeLiveOnes(t *testing.T) {
 // countEpisodes returns the number of episodes in a history where event occurs three times, and writes the
 // state of another partition each time. If duringDrain is set, they happen while a broker is being drained.
 func countEpisodes(event model.Event, duringDrain bool) int {
-	h := history.NewHistory(1 << 20)
+	h := history.New(1 << 20)
 	if duringDrain {
 		h.Append(history.Record{Input: &model.Remarked{Text: "drain broker 1", Leaders: model.Begins}})
 	}

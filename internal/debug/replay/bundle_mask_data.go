@@ -21,7 +21,7 @@ func (m *mask) data(path string, data []byte) []byte {
 		return data
 	case znode.HasForeignData(path):
 		return nil
-	case kind == znode.ConfigEntityZnode:
+	case kind == znode.ConfigEntityKind:
 		return m.configData(path, data)
 	case !m.masksNames():
 		return data
@@ -59,29 +59,29 @@ func (m *mask) configData(path string, data []byte) []byte {
 }
 
 // reencode decodes a znode's data and encodes it again, with aliases in place of the names.
-func (m *mask) reencode(kind znode.ZnodeKind, path string, data []byte) ([]byte, error) {
+func (m *mask) reencode(kind znode.Kind, path string, data []byte) ([]byte, error) {
 	switch kind {
-	case znode.BrokerZnode:
+	case znode.BrokerKind:
 		return m.registrationData(path, data)
-	case znode.ReassignPartitionsZnode:
+	case znode.ReassignPartitionsKind:
 		reassignments, err := znode.DecodeReassignPartitions(path, data)
 		for i := range reassignments {
 			reassignments[i].Topic = m.topic(reassignments[i].Topic)
 		}
 		return znode.EncodeReassignPartitions(reassignments), err
-	case znode.PreferredReplicaElectionZnode, znode.IsrChangeZnode: // These have the same format.
+	case znode.PreferredReplicaElectionKind, znode.IsrChangeKind: // These have the same format.
 		partitions, err := znode.DecodeIsrChange(path, data)
 		for i := range partitions {
 			partitions[i].Topic = m.topic(partitions[i].Topic)
 		}
 		return znode.EncodeIsrChange(partitions), err
-	case znode.TopicZnode, znode.PartitionStateZnode, znode.ControllerZnode, znode.LogDirEventZnode,
-		znode.FeatureZnode, znode.ProducerIDBlockZnode, znode.MigrationZnode:
+	case znode.TopicKind, znode.PartitionStateKind, znode.ControllerKind, znode.LogDirEventKind,
+		znode.FeatureKind, znode.ProducerIDBlockKind, znode.MigrationKind:
 		return keepNumericFields(data)
-	case znode.ControllerEpochZnode:
+	case znode.ControllerEpochKind:
 		_, err := znode.DecodeControllerEpoch(path, data)
 		return data, err
-	case znode.ClusterIDZnode:
+	case znode.ClusterIDKind:
 		return znode.EncodeClusterID(maskedText), nil
 	}
 

@@ -81,17 +81,17 @@ func (m *mask) path(path string) (masked string, ok bool) {
 
 // omits reports whether a bundle leaves out the znode at path. Bundles omit users, delegation
 // tokens, ACLs, consumers and anything that doesn't belong to Kafka.
-func (m *mask) omits(path string, ref znode.ZnodeRef) bool {
+func (m *mask) omits(path string, ref znode.Ref) bool {
 	switch ref.Kind {
-	case znode.UnknownZnode, znode.ConsumersZnode, znode.DelegationTokenZnode, znode.ACLZnode, znode.ConfigChangeZnode:
+	case znode.UnknownKind, znode.ConsumersKind, znode.DelegationTokenKind, znode.ACLKind, znode.ConfigChangeKind:
 		return true
-	case znode.ConfigEntityZnode:
+	case znode.ConfigEntityKind:
 		return m.omitsConfig(path, ref)
 	}
 	return false
 }
 
-func (m *mask) omitsConfig(path string, ref znode.ZnodeRef) bool {
+func (m *mask) omitsConfig(path string, ref znode.Ref) bool {
 	isTopicOrBroker := ref.Entity == znode.ConfigTypeTopics || ref.Entity == znode.ConfigTypeBrokers
 	if !isTopicOrBroker || strings.Count(path, "/") > entityDepth {
 		return true

@@ -111,9 +111,9 @@ func popThrough[T any](queue *[]*T, matches func(*T) bool) *T {
 func (m *controllerMemory) applyObservedZnode(z *model.ZnodeSeen) {
 	ref := znode.ParsePath(z.Path)
 	switch {
-	case ref.Kind == znode.TopicZnode && z.Gone && z.Missed:
+	case ref.Kind == znode.TopicKind && z.Gone && z.Missed:
 		m.DropTopic(ref.Topic)
-	case ref.Kind == znode.ControllerEpochZnode:
+	case ref.Kind == znode.ControllerEpochKind:
 		m.forgetDeletions()
 	}
 }

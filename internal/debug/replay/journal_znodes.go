@@ -38,17 +38,17 @@ func (m *controllerMemory) applyOpResult(op *model.Op, result *model.OpResult) {
 	isWrite := op.Kind == model.OpCreate || op.Kind == model.OpSet
 
 	switch {
-	case op.Kind == model.OpGet && ref.Kind == znode.ControllerZnode && result.Code == model.CodeNoNode:
+	case op.Kind == model.OpGet && ref.Kind == znode.ControllerKind && result.Code == model.CodeNoNode:
 		m.setController(model.NoBroker)
 	case result.Code != model.CodeOK || result.Check != model.CodeOK:
 		// Any other failure tells the controller nothing.
-	case op.Kind == model.OpSet && ref.Kind == znode.ControllerEpochZnode:
+	case op.Kind == model.OpSet && ref.Kind == znode.ControllerEpochKind:
 		m.becomeController()
-	case op.Kind == model.OpChildren && ref.Kind == znode.TopicsZnode:
+	case op.Kind == model.OpChildren && ref.Kind == znode.TopicsKind:
 		m.setTopics(result.Children)
 	case op.Kind == model.OpGet:
 		m.learnZnode(ref, &model.Znode{Path: op.Path, Data: result.Data, Stat: result.Stat}, readAccess)
-	case isWrite && ref.Kind != znode.ControllerZnode:
+	case isWrite && ref.Kind != znode.ControllerKind:
 		m.learnZnode(ref, &model.Znode{Path: op.Path, Data: op.Data, Stat: result.Stat}, writeAccess)
 	}
 }
@@ -74,7 +74,7 @@ func (m *controllerMemory) noteCandidacy(call *model.Call) {
 func (m *controllerMemory) applyObservedWrites(call *model.Call) {
 	for _, op := range call.Ops {
 		ref := znode.ParsePath(op.Path)
-		if ref.Kind != znode.PartitionStateZnode {
+		if ref.Kind != znode.PartitionStateKind {
 			continue
 		}
 
@@ -108,26 +108,26 @@ func (m *controllerMemory) setTopics(names []string) {
 
 // learnZnode updates the in-memory state from a znode that the controller read or wrote. Like the
 // controller, it learns nothing from a znode that can't be decoded.
-func (m *controllerMemory) learnZnode(ref znode.ZnodeRef, z *model.Znode, how access) {
+func (m *controllerMemory) learnZnode(ref znode.Ref, z *model.Znode, how access) {
 	switch ref.Kind {
-	case znode.ControllerZnode:
+	case znode.ControllerKind:
 		if id, present, err := znode.DecodeController(z.Path, z.Data); present && err == nil {
 			m.setController(id)
 		}
-	case znode.ControllerEpochZnode:
+	case znode.ControllerEpochKind:
 		// After a lost response, the controller reads the epoch to find out whether it was elected.
 		epoch, err := znode.DecodeControllerEpoch(z.Path, z.Data)
 		isRegistered := m.candidate.Self && m.candidate.ID == m.controller.ID
 		if err == nil && isRegistered && epoch == m.candidate.Epoch {
 			m.becomeController()
 		}
-	case znode.BrokerZnode:
+	case znode.BrokerKind:
 		m.learnBroker(ref.Broker, z)
-	case znode.TopicZnode:
+	case znode.TopicKind:
 		if assignment, present, err := znode.DecodeTopic(z.Path, z.Data); present && err == nil {
 			m.learnAssignment(ref.Topic, &assignment, how)
 		}
-	case znode.PartitionStateZnode:
+	case znode.PartitionStateKind:
 		m.learnPartitionState(ref.TopicPartition(), z)
 	}
 }

@@ -26,7 +26,7 @@ func (s *Source) Load(span Span, bytes int64, isStart func(*Entry) bool) (*Loade
 		player:      p,
 		isStart:     isStart,
 		budgetBytes: bytes,
-		history:     history.NewHistory(bytes),
+		history:     history.New(bytes),
 		result: &Loaded{
 			Frame:      frame.Frame{Mode: s.Mode, ReadOnly: true, Source: s.Name},
 			Start:      notFound,

@@ -16,7 +16,7 @@ import (
 type znodeChange struct {
 	fullPath string // as in the transaction log
 	path     string // without the chroot
-	ref      znode.ZnodeRef
+	ref      znode.Ref
 
 	// What happened to the znode. If none of these is set, its data was changed.
 	created    bool
@@ -48,23 +48,23 @@ func (c *znodeChange) inKafkaTerms() string {
 	}
 
 	switch c.ref.Kind {
-	case znode.PartitionStateZnode:
+	case znode.PartitionStateKind:
 		return c.describePartitionState()
-	case znode.TopicZnode:
+	case znode.TopicKind:
 		return c.describeTopic()
-	case znode.BrokerZnode:
+	case znode.BrokerKind:
 		return c.describeBroker()
-	case znode.ControllerZnode:
+	case znode.ControllerKind:
 		return c.describeController()
-	case znode.ControllerEpochZnode:
+	case znode.ControllerEpochKind:
 		return c.describeControllerEpoch()
-	case znode.DeleteTopicZnode:
+	case znode.DeleteTopicKind:
 		return c.describeDeletionRequest()
-	case znode.ReassignPartitionsZnode:
+	case znode.ReassignPartitionsKind:
 		return c.describeReassignmentRequest()
-	case znode.PreferredReplicaElectionZnode:
+	case znode.PreferredReplicaElectionKind:
 		return c.describeElectionRequest()
-	case znode.ConfigEntityZnode:
+	case znode.ConfigEntityKind:
 		return c.describeConfig()
 	}
 	return ""

@@ -100,7 +100,7 @@ func (d *describer) clusterPath(path string) (string, bool) {
 }
 
 // isKafkaZnode reports whether Kafka uses znodes of the given kind. The root doesn't count.
-func isKafkaZnode(kind znode.ZnodeKind) bool { return kind > znode.RootZnode }
+func isKafkaZnode(kind znode.Kind) bool { return kind > znode.RootKind }
 
 // noteBrokerSession records which broker owns txn's session if txn is a broker registration. Calling
 // it in a first pass allows even the session's earlier transactions to be attributed to that broker.
@@ -138,5 +138,5 @@ func (d *describer) findBroker(step *datadir.Step) *int32 {
 func (d *describer) registeredBroker(path string) (id int32, ok bool) {
 	path, _ = d.clusterPath(path)
 	ref := znode.ParsePath(path)
-	return ref.Broker, ref.Kind == znode.BrokerZnode
+	return ref.Broker, ref.Kind == znode.BrokerKind
 }

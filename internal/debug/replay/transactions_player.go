@@ -164,7 +164,7 @@ func (t *transactionPlayer) playedPath(fullPath string) (string, bool) {
 
 	kind := znode.ParsePath(path).Kind
 	belongsToKafka := isKafkaZnode(kind) || strings.HasPrefix(path, znode.BrokersPath+"/")
-	return path, belongsToKafka && kind != znode.ConsumersZnode
+	return path, belongsToKafka && kind != znode.ConsumersKind
 }
 
 // readZnode returns the current state of the cluster's znode at path, as a client would see it.

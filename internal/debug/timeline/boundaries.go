@@ -44,7 +44,7 @@ func (t *timeline) isStepBoundary(c command.Travel, n int) bool {
 
 // beginsTransitionPhase reports whether record n begins a phase of model.TransitionRunGrain that involves the
 // given topic. If the topic is empty, any phase qualifies.
-func beginsTransitionPhase(h history.HistoryView, n int, topic string) bool {
+func beginsTransitionPhase(h history.View, n int, topic string) bool {
 	record := h.Record(n)
 	if !involvesTopic(record, topic) {
 		return false
@@ -62,7 +62,7 @@ func beginsTransitionPhase(h history.HistoryView, n int, topic string) bool {
 
 // runBefore returns the phase of the last transition before record n that involves the given
 // topic, or the zero TransitionRun if there is none.
-func runBefore(h history.HistoryView, n int, topic string) history.TransitionRun {
+func runBefore(h history.View, n int, topic string) history.TransitionRun {
 	for i := n - 1; i >= h.First; i-- {
 		if r := h.Record(i); r.IsTransition() && involvesTopic(r, topic) {
 			return r.TransitionRun()
@@ -73,7 +73,7 @@ func runBefore(h history.HistoryView, n int, topic string) history.TransitionRun
 
 // beginsEffectPhase reports whether record n begins a phase of model.PhaseGrain that involves the
 // given topic. If the topic is empty, it accepts any phase that the debugger didn't skip.
-func beginsEffectPhase(h history.HistoryView, n int, topic string) bool {
+func beginsEffectPhase(h history.View, n int, topic string) bool {
 	first := h.Record(n)
 	if topic == "" {
 		return first.BeginsPhase && !first.SteppedOver

@@ -156,7 +156,7 @@ func newRecordedCluster(t testing.TB, size clusterSize, historyBytes int64) *rec
 	c := &recordedCluster{
 		World:   world.New(world.Options{Store: store, Respond: world.Obey}),
 		engine:  engine.New(engine.DefaultConfig(1)),
-		history: history.NewHistory(historyBytes),
+		history: history.New(historyBytes),
 	}
 	t.Cleanup(c.engine.Close)
 	c.brokerSession, _ = store.CreateSession(time.Hour)

@@ -11,7 +11,7 @@ const pastPositionOffset = 1 << 62
 
 // FrameAt returns a frame that shows the state just before record n of h. The frame has no
 // findings. FrameAt returns nil if h stores no snapshots (see history.Moment).
-func FrameAt(present *frame.Frame, h history.HistoryView, n int) *frame.Frame {
+func FrameAt(present *frame.Frame, h history.View, n int) *frame.Frame {
 	moment, differs := h.Moment(n)
 	if moment == nil {
 		return nil

@@ -20,7 +20,7 @@ func (t *timeline) position() int {
 
 // lastPosition returns the latest position in h that the operator can move to. A replay has no
 // present. It stops before its last record, which only marks the end.
-func (t *timeline) lastPosition(h history.HistoryView) int {
+func (t *timeline) lastPosition(h history.View) int {
 	if t.present.Mode.Replays() {
 		return h.End() - 1
 	}

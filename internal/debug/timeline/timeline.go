@@ -55,7 +55,7 @@ type timeline struct {
 
 	// history is the history that the operator browses. It follows present.History, but stays
 	// behind once the live history has discarded the moment on the screen.
-	history history.HistoryView
+	history history.View
 
 	pace      command.Pace // the playback speed
 	playTimer timer        // fires when playback should advance

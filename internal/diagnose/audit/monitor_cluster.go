@@ -89,8 +89,8 @@ func (t *trackedCluster) start(snap *state.Snapshot, decode func(*state.Snapshot
 
 // invalidatesSize reports whether z deletes or recreates a topic whose size is known. A recreated
 // topic must not inherit the old one's size. Call it before z is applied.
-func (t *trackedCluster) invalidatesSize(ref znode.ZnodeRef, z *model.Znode) bool {
-	if ref.Kind != znode.TopicZnode {
+func (t *trackedCluster) invalidatesSize(ref znode.Ref, z *model.Znode) bool {
+	if ref.Kind != znode.TopicKind {
 		return false
 	}
 	_, hasSize := t.sizes[ref.Topic]
@@ -98,7 +98,7 @@ func (t *trackedCluster) invalidatesSize(ref znode.ZnodeRef, z *model.Znode) boo
 }
 
 // applyZnode applies one changed znode, and marks the topics that it affects for rechecking.
-func (t *trackedCluster) applyZnode(ref znode.ZnodeRef, z model.Znode, now int64) {
+func (t *trackedCluster) applyZnode(ref znode.Ref, z model.Znode, now int64) {
 	// The trackers compare z with the cluster as it was before.
 	t.lossTracker.NoteZnode(t.cluster, &z)
 	t.flapTracker.NoteZnode(t.cluster, &z, now)
@@ -107,7 +107,7 @@ func (t *trackedCluster) applyZnode(ref znode.ZnodeRef, z model.Znode, now int64
 	switch {
 	case ref.Topic != "":
 		delete(t.soundTopics, ref.Topic)
-	case ref.Kind != znode.IsrChangeZnode:
+	case ref.Kind != znode.IsrChangeKind:
 		// Brokers, epochs and settings matter to every topic.
 		clear(t.soundTopics)
 	}

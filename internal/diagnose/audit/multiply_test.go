@@ -82,5 +82,5 @@ func multiplyPartitions(snap *state.Snapshot, factor int) *state.Snapshot {
 // assignmentIn decodes a topic's znode. ok is false if it is malformed or another kind of znode.
 func assignmentIn(node model.Znode) (assignment znode.TopicAssignment, ok bool) {
 	assignment, ok, err := znode.DecodeTopic(node.Path, node.Data)
-	return assignment, ok && err == nil && znode.ParsePath(node.Path).Kind == znode.TopicZnode
+	return assignment, ok && err == nil && znode.ParsePath(node.Path).Kind == znode.TopicKind
 }

@@ -22,9 +22,9 @@ import (
 // brokers can safely stop.
 func (a *Result) unstablePathsFor(brokers []int32) state.UnstablePaths {
 	v := a.Cluster.View()
-	return a.Cluster.UnstablePaths().Only(func(ref znode.ZnodeRef) bool {
+	return a.Cluster.UnstablePaths().Only(func(ref znode.Ref) bool {
 		p := v.Partition(ref.TopicPartition())
-		replicasUnknown := ref.Kind == znode.TopicZnode || p == nil || p.Assignment == nil
+		replicasUnknown := ref.Kind == znode.TopicKind || p == nil || p.Assignment == nil
 		if replicasUnknown {
 			return v.KnowsTopic(ref.Topic) && !v.IsQueued(ref.Topic)
 		}

@@ -76,7 +76,7 @@ func (w *watchedCluster) runLongestTakeover() {
 // hook with which a world.World checks each write's permission, and allows them all.
 func (w *watchedCluster) delayState(op *model.Op) (isAllowed bool) {
 	work := &w.longWork
-	writesState := op.Data != nil && znode.ParsePath(op.Path).Kind == znode.PartitionStateZnode
+	writesState := op.Data != nil && znode.ParsePath(op.Path).Kind == znode.PartitionStateKind
 	if !writesState || !w.now.Before(work.endsBy) {
 		return true
 	}

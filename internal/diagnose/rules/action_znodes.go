@@ -144,17 +144,17 @@ func (pl *planner) editZnode(a action, value string) Plan {
 // partition state, a topic or a config.
 func (pl *planner) znodeFormatHint(path string) string {
 	switch ref := znode.ParsePath(path); {
-	case ref.Kind == znode.PartitionStateZnode:
+	case ref.Kind == znode.PartitionStateKind:
 		return fmt.Sprintf(`a state has the form {"version":1,"controller_epoch":%d,"leader":L,"leader_epoch":E,"isr":[L,F]}`, pl.view.Epoch) +
 			", where E is higher than the brokers' leader epoch"
-	case ref.Kind == znode.TopicZnode && pl.protocol().TopicIDs():
+	case ref.Kind == znode.TopicKind && pl.protocol().TopicIDs():
 		return `a topic has the form {"version":3,"topic_id":"ID","partitions":{"0":[L,F]}}`
-	case ref.Kind == znode.TopicZnode:
+	case ref.Kind == znode.TopicKind:
 		return `a topic has the form {"version":1,"partitions":{"0":[L,F]}}`
-	case ref.Kind == znode.ConfigEntityZnode && ref.Topic != "":
+	case ref.Kind == znode.ConfigEntityKind && ref.Topic != "":
 		return `a configuration has the form {"version":1,"config":{"retention.ms":"-1"}}: ` +
 			"if you omit its retention or cleanup.policy settings, brokers may delete records when they next start"
-	case ref.Kind == znode.ConfigEntityZnode:
+	case ref.Kind == znode.ConfigEntityKind:
 		return `a configuration has the form {"version":1,"config":{"KEY":"VALUE"}}`
 	}
 	return ""
@@ -185,7 +185,7 @@ func (pl *planner) remove(paths ...string) Plan {
 
 		// A partition's znode is empty. The value worth saving is in its child, the state znode.
 		toSave := path
-		if znode.ParsePath(path).Kind == znode.TopicPartitionZnode && hasChildren {
+		if znode.ParsePath(path).Kind == znode.TopicPartitionKind && hasChildren {
 			toSave = subtree[1]
 		}
 		steps = append(steps, saveValue(toSave), planOf(a).withCaveat(caveat))

@@ -13,7 +13,7 @@ import (
 func (e *explainer) evidenceOf(f *finding.Finding) []finding.Evidence {
 	s := f.About()
 	switch {
-	case znode.ParsePath(f.Path).Kind == znode.TopicPartitionZnode:
+	case znode.ParsePath(f.Path).Kind == znode.TopicPartitionKind:
 		// A partition's own znode has no content, so cite its topic instead.
 		return []finding.Evidence{e.znodeEvidence(znode.TopicPath(s.Topic))}
 	case f.Path != "":
@@ -42,13 +42,13 @@ func (e *explainer) evidenceOf(f *finding.Finding) []finding.Evidence {
 func (e *explainer) znodeEvidence(path string) finding.Evidence {
 	description := "it exists"
 	switch ref := znode.ParsePath(path); ref.Kind {
-	case znode.TopicZnode:
+	case znode.TopicKind:
 		if t := e.view.Topic(ref.Topic); t != nil {
 			description = text.Plural(t.PartitionCount(), "partition")
 		}
-	case znode.ConfigEntityZnode:
+	case znode.ConfigEntityKind:
 		description = "the configuration for " + znode.ChildName(path)
-	case znode.PartitionStateZnode:
+	case znode.PartitionStateKind:
 		return e.stateEvidence(ref.TopicPartition())
 	}
 

@@ -16,11 +16,11 @@ func (e *explainer) explainInFlux() opening {
 		return noSuchSubject
 	}
 
-	unstable := e.znodes.UnstablePaths().Only(func(ref znode.ZnodeRef) bool {
+	unstable := e.znodes.UnstablePaths().Only(func(ref znode.Ref) bool {
 		if ref.Topic != s.Topic {
 			return false
 		}
-		return s.Kind == model.TopicSubject || ref.Kind == znode.TopicZnode || ref.Partition == s.Partition
+		return s.Kind == model.TopicSubject || ref.Kind == znode.TopicKind || ref.Partition == s.Partition
 	})
 	if unstable != nil && !unstable.Members() {
 		e.State = notKnown

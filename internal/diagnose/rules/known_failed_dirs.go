@@ -75,7 +75,7 @@ type dirFailure struct {
 
 // dirFailures returns the pending notifications that can be decoded.
 func (c *knownCluster) dirFailures() (failures []dirFailure) {
-	for _, z := range c.znodesOf(znode.LogDirEventZnode) {
+	for _, z := range c.znodesOf(znode.LogDirEventKind) {
 		if id, ok, err := znode.DecodeLogDirEvent(z.Path, z.Data); err == nil && ok {
 			failures = append(failures, dirFailure{path: z.Path, broker: id})
 		}

@@ -54,14 +54,14 @@ func (c *knownCluster) content(path string) []byte {
 // znodeIndex indexes all znodes other than those for topics, topic configs and partitions. Each
 // list is sorted by path. The index is empty when checking a controller's in-memory state.
 type znodeIndex struct {
-	byKind   map[znode.ZnodeKind][]*model.Znode
+	byKind   map[znode.Kind][]*model.Znode
 	byParent map[string][]*model.Znode // keyed by the parent's path
 	errors   []state.ZnodeError        // for all znodes, including those that aren't indexed
 }
 
 func (c *knownCluster) indexZnodes() *znodeIndex {
 	index := &znodeIndex{
-		byKind:   map[znode.ZnodeKind][]*model.Znode{},
+		byKind:   map[znode.Kind][]*model.Znode{},
 		byParent: map[string][]*model.Znode{},
 	}
 	for _, z := range c.znodes.Znodes() {
@@ -76,12 +76,12 @@ func (c *knownCluster) indexZnodes() *znodeIndex {
 }
 
 // znodesOf returns the indexed znodes of the given kind, sorted by path.
-func (c *knownCluster) znodesOf(kind znode.ZnodeKind) []*model.Znode {
+func (c *knownCluster) znodesOf(kind znode.Kind) []*model.Znode {
 	return c.indexedZnodes().byKind[kind]
 }
 
 // unparsable returns the errors for znodes of the given kind that were read but couldn't be decoded.
-func (c *knownCluster) unparsable(kind znode.ZnodeKind) (errs []state.ZnodeError) {
+func (c *knownCluster) unparsable(kind znode.Kind) (errs []state.ZnodeError) {
 	for _, znodeErr := range c.indexedZnodes().errors {
 		if !znodeErr.ReadFailed && znode.ParsePath(znodeErr.Path).Kind == kind {
 			errs = append(errs, znodeErr)

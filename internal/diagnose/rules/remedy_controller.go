@@ -16,13 +16,13 @@ import (
 func (adv *adviser) unblock(f *finding.Finding) []Plan {
 	ref := znode.ParsePath(f.Path)
 	switch ref.Kind {
-	case znode.PreferredReplicaElectionZnode, znode.ReassignPartitionsZnode:
+	case znode.PreferredReplicaElectionKind, znode.ReassignPartitionsKind:
 		return adv.withdrawRequest(f)
-	case znode.BrokerZnode:
+	case znode.BrokerKind:
 		return []Plan{correctRegistration(ref.Broker)}
-	case znode.TopicZnode:
+	case znode.TopicKind:
 		return adv.unblockTopic(ref.Topic)
-	case znode.PartitionStateZnode:
+	case znode.PartitionStateKind:
 		return append(adv.unblockTopic(ref.Topic), adv.unblockPartitionState(ref.TopicPartition())...)
 	}
 	return nil

@@ -119,4 +119,4 @@ func (adv *adviser) restartAny(effect string) []Plan {
 // noticesRestarts reports whether the controller can detect broker restarts. It reads all broker
 // registrations together, so a single unparsable one makes it miss every change.
 // Kafka: KafkaController.processBrokerChange.
-func (adv *adviser) noticesRestarts() bool { return len(adv.unparsable(znode.BrokerZnode)) == 0 }
+func (adv *adviser) noticesRestarts() bool { return len(adv.unparsable(znode.BrokerKind)) == 0 }

@@ -76,7 +76,7 @@ func (adv *adviser) repairBeforeFailover(p Plan) Plan {
 	// Restarting a broker replaces its registration.
 	for _, blocker := range adv.facts.StartupBlockers {
 		ref := znode.ParsePath(blocker.Path)
-		registersAgain := ref.Kind == znode.BrokerZnode && slices.Contains(adv.stoppedBy(p), ref.Broker)
+		registersAgain := ref.Kind == znode.BrokerKind && slices.Contains(adv.stoppedBy(p), ref.Broker)
 		if !p.edits(blocker.Path) && !registersAgain {
 			return byHand("no other broker can become the controller now, so fix that first (see kstate why controller)")
 		}

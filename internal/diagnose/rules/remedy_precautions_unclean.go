@@ -93,7 +93,7 @@ func (adv *adviser) endangeredByStops(stopped []int32) (endangered []model.Topic
 func uncleanDisabledBy(p Plan) map[string]bool {
 	topics := map[string]bool{}
 	for _, change := range p.Changes() {
-		if ref := znode.ParsePath(change.Path); ref.Kind == znode.ConfigEntityZnode {
+		if ref := znode.ParsePath(change.Path); ref.Kind == znode.ConfigEntityKind {
 			settings, _ := znode.DecodeConfig(change.Path, change.Content()) // a deleted znode has no settings
 			topics[ref.Topic] = settings[model.UncleanSetting] == "false"
 		}

@@ -7,7 +7,7 @@ import (
 )
 
 // PreferredReplicasUneven is the kind of finding about which brokers are first in the lists of replicas.
-const PreferredReplicasUneven Kind = finding.FindingPreferredReplicasUneven
+const PreferredReplicasUneven Kind = finding.PreferredReplicasUneven
 
 var leadershipRules = []Rule{
 	{

@@ -12,8 +12,8 @@ import (
 
 // Kinds of findings about partitions that have no leader, or whose leader can't be changed.
 const (
-	OfflinePartition        Kind = finding.FindingOfflinePartition
-	PartitionNotInitialized Kind = finding.FindingPartitionNotInitialized
+	OfflinePartition        Kind = finding.OfflinePartition
+	PartitionNotInitialized Kind = finding.PartitionNotInitialized
 	UncleanElectionImminent Kind = "unclean-election-imminent"
 	StateFromNewerEpoch     Kind = "state-from-newer-controller-epoch"
 )

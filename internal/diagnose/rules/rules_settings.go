@@ -200,7 +200,7 @@ func (r *finder) warnIfABrokerIsDown(f *finding.Finding) {
 }
 
 func findConfigUnparsable(r *finder) {
-	for _, bad := range r.unparsable(znode.ConfigEntityZnode) {
+	for _, bad := range r.unparsable(znode.ConfigEntityKind) {
 		r.add(ofZnode(bad.Path), "the configuration in %s cannot be read", bad.Path)
 	}
 }
@@ -290,7 +290,7 @@ func (c *knownCluster) throttledReplicaKeysOf(topic string) []string {
 }
 
 func findConfigChangesPending(r *finder) {
-	if n := len(r.znodesOf(znode.ConfigChangeZnode)); n >= state.ManyNotifications {
+	if n := len(r.znodesOf(znode.ConfigChangeKind)); n >= state.ManyNotifications {
 		subject := finding.Finding{Path: znode.ConfigChangesPath, Count: n}
 		r.add(subject, "there are %d configuration change notifications", n)
 	}

@@ -41,7 +41,7 @@ func (c *Checker) Related(e *finding.Explanation, ofFrame []finding.Finding) (re
 func (c *Checker) summarizedFindings(cause *finding.Cause, subject model.Subject) []finding.Finding {
 	kinds := summarizedKinds[cause.Kind]
 	i := slices.IndexFunc(cause.Evidence, func(e finding.Evidence) bool {
-		return znode.ParsePath(e.Path).Kind == znode.PartitionStateZnode
+		return znode.ParsePath(e.Path).Kind == znode.PartitionStateKind
 	})
 	if i < 0 || kinds == nil {
 		return nil

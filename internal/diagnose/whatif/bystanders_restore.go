@@ -26,7 +26,7 @@ func WithChanges(whole *state.Snapshot, before, after *Copy) *state.Snapshot {
 	oldTree := before.Snapshot().Znodes
 	newTree := after.Snapshot().Znodes
 	znodes.Diff(&oldTree, &newTree, func(z model.Znode) {
-		if !z.Missing && znode.ParsePath(z.Path).Kind == znode.TopicZnode {
+		if !z.Missing && znode.ParsePath(z.Path).Kind == znode.TopicKind {
 			complete := whole.Znodes.Znode(z.Path).Data
 			if isReduced := !bytes.Equal(oldTree.Znode(z.Path).Data, complete); isReduced {
 				z.Data = withBystanders(z, complete)

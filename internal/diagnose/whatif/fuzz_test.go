@@ -137,7 +137,7 @@ func seedsFromReports(f *testing.F) []fuzzSeed {
 			kind := znode.ParsePath(node.Path).Kind
 			index := slices.IndexFunc(fuzzPaths, func(path string) bool { return znode.ParsePath(path).Kind == kind })
 			key := kind.String() + string(node.Data)
-			if kind == znode.UnknownZnode || index < 0 || seen[key] {
+			if kind == znode.UnknownKind || index < 0 || seen[key] {
 				continue
 			}
 			seen[key] = true

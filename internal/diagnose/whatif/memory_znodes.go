@@ -37,7 +37,7 @@ func (c *Copy) changedZnodes() Znodes {
 			diff.Deleted = append(diff.Deleted, z.Path)
 		case old == nil:
 			diff.Created = append(diff.Created, z.Path)
-		case !bytes.Equal(old.Data, z.Data) && znode.ParsePath(z.Path).Kind != znode.PartitionStateZnode:
+		case !bytes.Equal(old.Data, z.Data) && znode.ParsePath(z.Path).Kind != znode.PartitionStateKind:
 			if diff.Changed == nil {
 				diff.Changed = map[string]json.RawMessage{}
 			}

@@ -43,7 +43,7 @@ func PartFor(q Question, snap *state.Snapshot, whole *state.Cluster, maxPartitio
 
 	// Drop the topics that are broken or unreadable, because they would keep the Copy from starting.
 	for _, path := range q.Repaired {
-		if ref := znode.ParsePath(path); ref.Kind == znode.TopicZnode {
+		if ref := znode.ParsePath(path); ref.Kind == znode.TopicKind {
 			delete(topics, ref.Topic)
 		}
 	}
@@ -58,7 +58,7 @@ func PartFor(q Question, snap *state.Snapshot, whole *state.Cluster, maxPartitio
 	// Remove the repaired znodes. A live broker keeps a valid registration, or it would appear dead.
 	for _, path := range q.Repaired {
 		ref := znode.ParsePath(path)
-		if ref.Kind == znode.BrokerZnode && whole.View().IsLive(ref.Broker) {
+		if ref.Kind == znode.BrokerKind && whole.View().IsLive(ref.Broker) {
 			registration := snap.Znodes.Znode(path)
 			registration.Data = []byte(placeholderRegistration)
 			part.Apply(registration)

@@ -24,7 +24,7 @@ func (c *Copy) Change(steps ...finding.Change) error {
 
 		// The controller doesn't watch config znodes, and there may be one such step for each topic,
 		// so running the simulation after each of them would waste time.
-		changesConfig := znode.ParsePath(step.Path).Kind == znode.ConfigEntityZnode
+		changesConfig := znode.ParsePath(step.Path).Kind == znode.ConfigEntityKind
 		isLast := i == len(steps)-1
 		if changesConfig && !isLast {
 			continue

@@ -26,11 +26,11 @@ func newRackedTree() *state.File {
 	tree := &state.File{Config: state.DefaultConfig()}
 	for _, node := range znodes {
 		ref := znode.ParsePath(node.Path)
-		if ref.Kind == znode.BrokerZnode {
+		if ref.Kind == znode.BrokerKind {
 			// Insert the rack after the registration's opening brace.
 			node.Data = fmt.Appendf(nil, `{"rack":%q,%s`, racks[ref.Broker], node.Data[1:])
 		}
-		ephemeral := ref.Kind == znode.BrokerZnode || ref.Kind == znode.ControllerZnode
+		ephemeral := ref.Kind == znode.BrokerKind || ref.Kind == znode.ControllerKind
 		tree.Znodes = append(tree.Znodes, state.Znode{Path: node.Path, Data: node.Data, Ephemeral: ephemeral})
 	}
 	return tree

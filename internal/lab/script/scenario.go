@@ -118,7 +118,7 @@ func (*Wait) statement()   {}
 func (*Expect) statement() {}
 func (*Say) statement()    {}
 
-func (a *Act) String() string { return command.CommandText(a.Command) }
+func (a *Act) String() string { return command.Text(a.Command) }
 
 func (w *Wait) String() string {
 	if w.Idle {
@@ -176,10 +176,10 @@ func (s *Scenario) writeHeader(b *strings.Builder) {
 		fmt.Fprintln(b, overrides)
 	}
 	for _, topic := range s.Topics { // written like the statement "create topic ...", without its verb
-		fmt.Fprintln(b, strings.TrimPrefix(command.CommandText(topic), "create "))
+		fmt.Fprintln(b, strings.TrimPrefix(command.Text(topic), "create "))
 	}
 	for _, setting := range s.Settings {
-		fmt.Fprintln(b, command.CommandText(setting))
+		fmt.Fprintln(b, command.Text(setting))
 	}
 	for _, name := range timeNames {
 		if d, ok := s.Times[name]; ok {

@@ -54,7 +54,7 @@ func checkStable(p *Plan, s *state.Cluster) error {
 
 	if p.startsControllerTerm() {
 		// A new controller leaves a partition alone if it has a leader.
-		unstable = unstable.Only(func(ref znode.ZnodeRef) bool {
+		unstable = unstable.Only(func(ref znode.Ref) bool {
 			t := s.View().Topic(ref.Topic)
 			return t != nil && !s.View().IsQueued(ref.Topic) && t.PartitionCounts[model.OfflinePartition] > 0
 		})
@@ -64,7 +64,7 @@ func checkStable(p *Plan, s *state.Cluster) error {
 		}
 	} else {
 		topics := setOf(p.Topics)
-		unstable = unstable.Only(func(ref znode.ZnodeRef) bool { return len(topics) == 0 || topics[ref.Topic] })
+		unstable = unstable.Only(func(ref znode.Ref) bool { return len(topics) == 0 || topics[ref.Topic] })
 	}
 
 	if unstable == nil {

@@ -180,7 +180,7 @@ func (d *draft) showsWrite(w *command.PlannedWrite, current model.Znode) bool {
 	// The znode differs from what was written, so look for the controller's response to the write.
 	ref := znode.ParsePath(op.Path)
 	switch {
-	case ref.Kind == znode.DeleteTopicZnode: // it has deleted the topic
+	case ref.Kind == znode.DeleteTopicKind: // it has deleted the topic
 		return d.get(znode.TopicPath(ref.Topic)).Stat.Czxid != d.plan.effects.topics[ref.Topic]
 	case op.Path == znode.ReassignPartitionsPath:
 		return d.showsMoves(op)

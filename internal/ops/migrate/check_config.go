@@ -15,7 +15,7 @@ import (
 // migration fails to copy or to write back.
 
 // checkConfig checks the config of a topic, broker, user, client or IP address.
-func (c *checker) checkConfig(ref znode.ZnodeRef, path string, data []byte, readable bool) {
+func (c *checker) checkConfig(ref znode.Ref, path string, data []byte, readable bool) {
 	switch ref.Entity {
 	case znode.ConfigTypeTopics:
 		// A topic's config only has to parse, which addUnparsableConfig checks.
@@ -85,7 +85,7 @@ var (
 )
 
 // checkQuotas checks the config of a user, a client, a user's client or an IP address.
-func (c *checker) checkQuotas(ref znode.ZnodeRef, path string, data []byte, readable bool) {
+func (c *checker) checkQuotas(ref znode.Ref, path string, data []byte, readable bool) {
 	// ref.Name is a single name, or USER/clients/CLIENT.
 	segments := strings.Split(ref.Name, "/")
 	isUserClient := len(segments) == 3 && segments[1] == znode.ConfigTypeClients

@@ -23,27 +23,27 @@ func (c *checker) checkOtherZnodes() {
 func (c *checker) checkZnode(path string, data []byte, readable bool) {
 	ref := znode.ParsePath(path)
 	switch ref.Kind {
-	case znode.ProducerIDBlockZnode:
+	case znode.ProducerIDBlockKind:
 		_, err := znode.DecodeProducerIDBlock(path, data)
 		if readable && data != nil && err != nil {
 			c.add("producer-id-block-malformed", path)
 		}
-	case znode.ConfigEntityZnode:
+	case znode.ConfigEntityKind:
 		c.checkConfig(ref, path, data, readable)
-	case znode.ConsumersZnode:
+	case znode.ConsumersKind:
 		// Old consumers keep their offsets below /consumers/GROUP/offsets.
 		group, offsets, ok := strings.Cut(ref.Name, "/offsets/")
 		if ok && !strings.Contains(group, "/") && offsets != "" {
 			c.addOnce("old-consumer-offsets", znode.ConsumersPath+"/"+group)
 		}
-	case znode.DelegationTokenZnode:
+	case znode.DelegationTokenKind:
 		if znode.ParentPath(path) == znode.DelegationTokensPath {
 			c.addOnce("delegation-tokens", znode.DelegationTokensPath)
 			if readable && znode.CheckDelegationToken(path, data) != nil {
 				c.add("delegation-token-malformed", path)
 			}
 		}
-	case znode.ACLZnode:
+	case znode.ACLKind:
 		c.checkACL(path, data, readable)
 	}
 }

@@ -72,7 +72,7 @@ func (c *Checker) checkFence(call *model.Call) {
 func (c *Checker) checkDelete(call *model.Call, op *model.Op) {
 	ref := znode.ParsePath(op.Path)
 	switch {
-	case ref.Kind == znode.DeleteTopicZnode && c.engine.View().IsQueued(ref.Topic):
+	case ref.Kind == znode.DeleteTopicKind && c.engine.View().IsQueued(ref.Topic):
 		c.checkTopicIsGone(call, ref.Topic)
 	case call.Purpose == purposeDeleteZnode && ref.Topic != "":
 		c.event.deletedTopics[ref.Topic] = true
@@ -116,7 +116,7 @@ func (c *Checker) handleSuccess(call *model.Call, op *model.Op, result *model.Op
 	}
 
 	ref := znode.ParsePath(op.Path)
-	isState := ref.Kind == znode.PartitionStateZnode
+	isState := ref.Kind == znode.PartitionStateKind
 	switch {
 	case isState && op.Kind == model.OpGet:
 		c.recordStateRead(ref.TopicPartition(), op, result)

@@ -104,7 +104,7 @@ func (c *controller) recordResult(op *model.Op, result *model.OpResult) {
 	if !succeeded || op.Kind == model.OpDelete || op.Kind == model.OpExists {
 		return
 	}
-	if ref := znode.ParsePath(op.Path); ref.Kind == znode.PartitionStateZnode {
+	if ref := znode.ParsePath(op.Path); ref.Kind == znode.PartitionStateKind {
 		c.stateCzxids[ref.TopicPartition()] = result.Stat.Czxid
 	}
 }
@@ -122,7 +122,7 @@ func (existed topicExistence) record(s *Sim, ops []model.Op) {
 			continue
 		}
 		marker := znode.ParsePath(op.Path)
-		if marker.Kind != znode.DeleteTopicZnode {
+		if marker.Kind != znode.DeleteTopicKind {
 			continue
 		}
 
@@ -149,7 +149,7 @@ func (c *controller) znode(path string) (data []byte, stat model.Stat, exists bo
 		return data, stat, exists
 	}
 	switch znode.ParsePath(path).Kind {
-	case znode.TopicZnode, znode.ConfigEntityZnode:
+	case znode.TopicKind, znode.ConfigEntityKind:
 		exists = c.checkedCall.topicExistence[path] // false if the marker's deletion was not executed
 	}
 	return data, stat, exists

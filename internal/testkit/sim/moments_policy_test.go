@@ -18,7 +18,7 @@ const recordRepeats = 33
 
 func newLargeClusterPolicy() *largeClusterPolicy {
 	const defaultLimit = 0
-	return &largeClusterPolicy{inflated: history.NewHistory(defaultLimit)}
+	return &largeClusterPolicy{inflated: history.New(defaultLimit)}
 }
 
 // needsMoment reports whether the next record must be stored with its moment.

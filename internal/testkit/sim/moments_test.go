@@ -37,7 +37,7 @@ func TestHistoryRebuildsEveryMoment(t *testing.T) {
 }
 
 // checkMoments checks that the view in the moment before record n is wantViews[n].
-func checkMoments(t *testing.T, seed uint64, records history.HistoryView, wantViews []string) {
+func checkMoments(t *testing.T, seed uint64, records history.View, wantViews []string) {
 	for n := range records.N {
 		step := records.At(n).Step
 		moment, mismatch := records.Moment(n)
@@ -51,7 +51,7 @@ func checkMoments(t *testing.T, seed uint64, records history.HistoryView, wantVi
 }
 
 // countOmittedMoments counts the records whose moment the history has to rebuild.
-func countOmittedMoments(records history.HistoryView) int {
+func countOmittedMoments(records history.View) int {
 	count := 0
 	for n := range records.N {
 		if storedMoment := records.At(n).Before; storedMoment == nil {
@@ -79,7 +79,7 @@ func recordSimulation(t *testing.T, seed uint64) string {
 
 // replayIntoHistory replays a journal. It returns a history that stores few moments, and the
 // engine's actual view before each record.
-func replayIntoHistory(t *testing.T, path string) (history.HistoryView, []string) {
+func replayIntoHistory(t *testing.T, path string) (history.View, []string) {
 	const newestFileOnly = false
 	reader, err := journal.Open(path, newestFileOnly)
 	if err != nil {
@@ -115,7 +115,7 @@ type sparseRecorder struct {
 
 func newSparseRecorder() *sparseRecorder {
 	const keepAllRecords = 1 << 30 // bytes
-	return &sparseRecorder{history: history.NewHistory(keepAllRecords), policy: newLargeClusterPolicy()}
+	return &sparseRecorder{history: history.New(keepAllRecords), policy: newLargeClusterPolicy()}
 }
 
 // add appends a record that the controller is about to process.

@@ -119,28 +119,28 @@ func (m *monitor) onChange(change *server.Mutation) {
 	deleted := change.After == nil
 
 	switch ref.Kind {
-	case znode.ControllerZnode:
+	case znode.ControllerKind:
 		if deleted {
 			m.vacatedZxid = m.zk.zxid
 			m.zk.controllerID = engine.NoController
 		} else {
 			m.zk.controllerID, _, _ = znode.DecodeController(change.Path, change.After.Data)
 		}
-	case znode.TopicZnode:
+	case znode.TopicKind:
 		if created {
 			m.zk.topicCzxids[ref.Topic] = change.After.Stat.Czxid
 		} else if deleted {
 			delete(m.zk.topicCzxids, ref.Topic)
 		}
-	case znode.DeleteTopicZnode:
+	case znode.DeleteTopicKind:
 		if deleted && m.caller != nil {
 			m.checkMarkerDeletion(ref.Topic)
 		}
-	case znode.PartitionStateZnode:
+	case znode.PartitionStateKind:
 		if !created && !deleted {
 			m.checkStateChange(ref.TopicPartition(), change)
 		}
-	case znode.ConfigEntityZnode:
+	case znode.ConfigEntityKind:
 		if ref.Entity != "topics" || deleted {
 			return
 		}

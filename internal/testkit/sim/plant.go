@@ -30,7 +30,7 @@ func (p Plant) alterWrite(c *zkCall, op *model.Op) *model.Op {
 	s := c.session.s
 	ref := znode.ParsePath(op.Path)
 	switch {
-	case p == DeadMemberKept && ref.Kind == znode.PartitionStateZnode && op.Kind == model.OpSet:
+	case p == DeadMemberKept && ref.Kind == znode.PartitionStateKind && op.Kind == model.OpSet:
 		return withOldISRMembers(s, ref.TopicPartition(), op)
 	case p == MarkerFirst && c.call.Purpose == "delete" && ref.Topic != "":
 		s.store.Multi(c.session.id, []server.Op{

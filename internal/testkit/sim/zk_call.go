@@ -170,7 +170,7 @@ func (c *zkCall) recordLostResponse(op *model.Op) {
 	switch {
 	case op.Kind == model.OpCreate:
 		owner.recordLastingFault(createResponseLost, ref.Topic)
-	case op.Kind == model.OpSet && ref.Kind == znode.PartitionStateZnode:
+	case op.Kind == model.OpSet && ref.Kind == znode.PartitionStateKind:
 		owner.deadEnds[ref.Topic] = isrResponseLost
 	}
 }

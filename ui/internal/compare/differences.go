@@ -186,7 +186,7 @@ func (d *Differences) compareLosses() {
 func (d *Differences) compareHealth() {
 	d.add(rankCluster, "a new controller", func(s side) string {
 		for concern := range d.frames[s].Attention.All {
-			if concern.Is(finding.FindingControllerCannotStart) {
+			if concern.Is(finding.ControllerCannotStart) {
 				return "cannot start"
 			}
 		}

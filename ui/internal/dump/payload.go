@@ -241,7 +241,7 @@ func tokenStyle(t chroma.TokenType) style {
 // KafkaPath returns a znode path without its chroot prefix. If it can't tell where the chroot ends,
 // it returns the path unchanged.
 func KafkaPath(path string) string {
-	if znode.ParsePath(path).Kind != znode.UnknownZnode {
+	if znode.ParsePath(path).Kind != znode.UnknownKind {
 		return path
 	}
 	for _, root := range []string{"/brokers/", "/admin/", "/config/"} {

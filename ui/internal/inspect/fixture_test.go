@@ -98,7 +98,7 @@ func (f *fixture) load() { f.draw() }
 
 // draw draws the inspector for the current state, and returns the text on the screen.
 func (f *fixture) draw() string {
-	h := history.NewHistory(1 << 30)
+	h := history.New(1 << 30)
 	h.Append(history.Record{Step: &model.Call{}, Stop: true, Before: f.beforeStep})
 	shown := &frame.Frame{
 		Mode:       f.mode,

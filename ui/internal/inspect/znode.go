@@ -159,7 +159,7 @@ func watchText(path string) string {
 	switch {
 	case watch.Child:
 		sentences = append(sentences, "Adding or deleting a child triggers "+watch.Events+".")
-	case kind == znode.PartitionStateZnode:
+	case kind == znode.PartitionStateKind:
 		sentences = append(sentences, "During a reassignment, a change triggers "+watch.Events+".")
 	case watch.Events != "":
 		sentences = append(sentences, "Its watch triggers "+watch.Events+".")

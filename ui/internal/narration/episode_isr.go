@@ -57,7 +57,7 @@ func changesOnlyISRZnodes(input model.Input) bool {
 // isISRZnode reports whether path is a partition's state znode or an ISR change notification.
 func isISRZnode(path string) bool {
 	kind := znode.ParsePath(path).Kind
-	return kind == znode.PartitionStateZnode || kind == znode.IsrChangeZnode
+	return kind == znode.PartitionStateKind || kind == znode.IsrChangeKind
 }
 
 // isrChangesText lists the first few changes, as in "broker 3 joined 26 ISRs, broker 2 left 1 ISR". It returns ""

@@ -15,7 +15,7 @@ import (
 
 // newEpisode returns the episode that the history makes of an event and its steps.
 func newEpisode(event model.Event, taken steps) *history.Episode {
-	return appendEpisode(history.NewHistory(0), event, taken)
+	return appendEpisode(history.New(0), event, taken)
 }
 
 // appendEpisode records an event and its steps, and returns the history's first episode.
@@ -67,7 +67,7 @@ func TestEpisodeTitleNamesNewAddressOfBroker(t *testing.T) {
 
 func TestEpisodeTitleOfFailoverNamesLostBroker(t *testing.T) {
 	// The controller's znode and broker 2's registration disappear together.
-	h := history.NewHistory(0)
+	h := history.New(0)
 	for _, path := range []string{znode.ControllerPath, znode.BrokerIDPath(2)} {
 		record := history.Record{Input: &model.ZnodeSeen{Path: path}}
 		record.Keep(model.Znode{Path: path}, model.Znode{Path: path, Missing: true})

@@ -214,7 +214,7 @@ func partitionStateDetail(step model.Step) string {
 		return ""
 	}
 	op := &call.Ops[0]
-	if op.Kind != model.OpSet || znode.ParsePath(op.Path).Kind != znode.PartitionStateZnode {
+	if op.Kind != model.OpSet || znode.ParsePath(op.Path).Kind != znode.PartitionStateKind {
 		return ""
 	}
 

@@ -65,20 +65,20 @@ func foundNoElectionRequest(p *story.Phase) bool {
 }
 
 // writePurposes describes the controller's writes to the znodes that it writes for just one purpose.
-var writePurposes = map[znode.ZnodeKind]wording{
-	znode.ControllerEpochZnode: {"Created the controller epoch znode", "Create the controller epoch znode"},
-	znode.FeatureZnode:         {"Published the cluster's features", "Publish the cluster's features"},
-	znode.ProducerIDBlockZnode: {"Reserved a block of producer ids", "Reserve a block of producer ids"},
-	znode.IsrChangeZnode:       {"Cleared the ISR change notifications", "Clear the ISR change notifications"},
-	znode.ReassignPartitionsZnode: {
+var writePurposes = map[znode.Kind]wording{
+	znode.ControllerEpochKind: {"Created the controller epoch znode", "Create the controller epoch znode"},
+	znode.FeatureKind:         {"Published the cluster's features", "Publish the cluster's features"},
+	znode.ProducerIDBlockKind: {"Reserved a block of producer ids", "Reserve a block of producer ids"},
+	znode.IsrChangeKind:       {"Cleared the ISR change notifications", "Clear the ISR change notifications"},
+	znode.ReassignPartitionsKind: {
 		"Updated the list of requested moves",
 		"Update the list of requested moves",
 	},
-	znode.PreferredReplicaElectionZnode: {
+	znode.PreferredReplicaElectionKind: {
 		"Cleared the preferred election request",
 		"Clear any preferred election request",
 	},
-	znode.LogDirEventZnode: {
+	znode.LogDirEventKind: {
 		"Cleared the log directory failure notifications",
 		"Clear the log directory failure notifications",
 	},
@@ -89,7 +89,7 @@ func writeSentence(call *model.Call, tense Tense) string {
 	kind := znode.ParsePath(mainOp(call).Path).Kind
 
 	// A controller election or a takeover writes /controller and the epoch in one transaction.
-	if kind == znode.ControllerZnode && call.Atomic {
+	if kind == znode.ControllerKind && call.Atomic {
 		return tense.Choose("Became", "Become") + " the controller with a new epoch"
 	}
 	if purpose, ok := writePurposes[kind]; ok {

@@ -57,7 +57,7 @@ const (
 )
 
 // readHistory adds the history's records from s.firstUnread up to, but not including, end.
-func (s *ShownStep) readHistory(records history.HistoryView, end int) {
+func (s *ShownStep) readHistory(records history.View, end int) {
 	// The history discards its oldest records when it is full.
 	if s.firstUnread < end && s.firstUnread < records.First {
 		s.firstUnread = records.First

@@ -85,11 +85,11 @@ func callSentence(call *model.Call, tense Tense) string {
 	if op.Kind == model.OpSet {
 		ref := znode.ParsePath(op.Path)
 		switch {
-		case ref.Kind == znode.PartitionStateZnode && count > 1:
+		case ref.Kind == znode.PartitionStateKind && count > 1:
 			return verb + " the state of " + text.Plural(count, "partition")
-		case ref.Kind == znode.PartitionStateZnode:
+		case ref.Kind == znode.PartitionStateKind:
 			return verb + " the state of " + ref.TopicPartition().String()
-		case ref.Kind == znode.TopicZnode && count == 1:
+		case ref.Kind == znode.TopicKind && count == 1:
 			return verb + " the assignment for " + ref.Topic
 		}
 	}

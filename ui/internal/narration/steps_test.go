@@ -102,7 +102,7 @@ func newPausedNarrator(stepSize model.Grain, taken, ahead steps) *Narrator {
 	cluster := model.NewCluster()
 	cluster.QueueTopicDeletion("orders")
 
-	h := history.NewHistory(0)
+	h := history.New(0)
 	h.Append(history.Record{EventSeq: 1, Step: logLine}) // no real history begins with an effect
 	for _, step := range taken {
 		h.Append(history.Record{EventSeq: 1, Step: step})

@@ -114,7 +114,7 @@ func WriteLines(stepIO *story.StepIO, foldTopics bool, w, h int) (rows []line, c
 }
 
 func deletesTopicZnode(write story.Write) bool {
-	return write.Op.Kind == model.OpDelete && znode.ParsePath(write.Op.Path).Kind == znode.TopicZnode
+	return write.Op.Kind == model.OpDelete && znode.ParsePath(write.Op.Path).Kind == znode.TopicKind
 }
 
 var opStyles = map[model.OpKind]style{

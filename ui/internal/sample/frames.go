@@ -187,7 +187,7 @@ func History(n int) *history.History {
 		intervalMillis  = 37
 	)
 
-	h := history.NewHistory(1 << 20)
+	h := history.New(1 << 20)
 	for i := range n {
 		record := history.Record{
 			Position: uint64(i + 1),

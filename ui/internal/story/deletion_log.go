@@ -62,7 +62,7 @@ type deletionLog struct {
 }
 
 // update reads the new records in h, and forgets what refers to records that h has dropped.
-func (l *deletionLog) update(h history.HistoryView) {
+func (l *deletionLog) update(h history.View) {
 	l.justAbandoned = nil
 	for n := max(l.nextRecord, h.First); n < h.End(); n++ {
 		l.readRecord(h.Record(n), n)

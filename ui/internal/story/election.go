@@ -114,7 +114,7 @@ func (e *Election) FirstFailure() model.Code {
 
 // takeResult stores the result of the election's write and counts its failures. It does nothing
 // until the result is in h, or if it has stored the result already.
-func (e *Election) takeResult(h history.HistoryView) {
+func (e *Election) takeResult(h history.View) {
 	if e.writeResult != nil || !e.hasWriteIn(h) {
 		return
 	}

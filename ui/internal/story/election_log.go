@@ -19,7 +19,7 @@ type electionLog struct {
 
 // update reads the new records in h, and forgets old elections whose records h has dropped. The
 // caller must update requests first.
-func (l *electionLog) update(h history.HistoryView, requests *requestLog) {
+func (l *electionLog) update(h history.View, requests *requestLog) {
 	// If the history has dropped records that were never read, an election that starts with the first
 	// step after the gap may have lost some of its decisions.
 	afterGap := h.First > l.nextRecord
@@ -109,7 +109,7 @@ func (l *electionLog) start(n int, strategy model.Strategy) *Election {
 }
 
 // readRecord updates the log with record n.
-func (l *electionLog) readRecord(h history.HistoryView, n int, requests *requestLog) {
+func (l *electionLog) readRecord(h history.View, n int, requests *requestLog) {
 	r := h.Record(n)
 	if _, dropped := r.Input.(*model.StepDropped); dropped {
 		l.endOngoing()

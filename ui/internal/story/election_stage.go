@@ -70,7 +70,7 @@ func (e *Election) Stage(f *frame.Frame) ElectionStage {
 func (e *Election) hasEffects() bool { return e.firstEffectRecord != command.Now }
 
 // hasWriteIn reports whether h contains the record of the election's write.
-func (e *Election) hasWriteIn(h history.HistoryView) bool {
+func (e *Election) hasWriteIn(h history.View) bool {
 	return e.writeRecord >= h.First && e.writeRecord < h.End()
 }
 

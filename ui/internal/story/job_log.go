@@ -34,7 +34,7 @@ type requestLog struct {
 const maxRunRecords = 1000
 
 // update reads the new records in h, and forgets old requests whose records h has dropped.
-func (l *requestLog) update(h history.HistoryView) {
+func (l *requestLog) update(h history.View) {
 	for n := max(l.nextRecord, h.First); n < h.End(); n++ {
 		if l.leaderChange != nil {
 			l.leaderChange.checkLastReorder(h)

@@ -29,7 +29,7 @@ func (job *Job) RejectedReorders(f *frame.Frame) int {
 
 // checkLastReorder records whether ZooKeeper has rejected the latest reorder. This is a separate
 // step because a write may get its result only after its record has been read.
-func (job *Job) checkLastReorder(h history.HistoryView) {
+func (job *Job) checkLastReorder(h history.View) {
 	sent, rejected := job.reorders.records, job.reorders.rejectedRecords
 	if len(sent) == 0 {
 		return

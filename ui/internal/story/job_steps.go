@@ -171,7 +171,7 @@ func (job *Job) linkElection(e *Election, c Choice) {
 func (job *Job) readZnodeChange(change history.ZnodeChange, n int) {
 	path := change.Op.Path
 	ref := znode.ParsePath(path)
-	if ref.Kind != znode.PartitionStateZnode {
+	if ref.Kind != znode.PartitionStateKind {
 		return
 	}
 

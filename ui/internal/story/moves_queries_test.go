@@ -54,7 +54,7 @@ func TestShutdownIsLitTogetherWithItsExit(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			h := history.NewHistory(0)
+			h := history.New(0)
 			appendEvent(h, 1, shutdown, election)
 			if !tt.exitFirst {
 				appendBrokerExit(h, tt.exiting)

@@ -145,7 +145,7 @@ func (l *phaseList) addWrite(r *history.Record, n int) {
 }
 
 // takeLateResult looks in h for the result of a write that had none when its record was added.
-func (l *phaseList) takeLateResult(h history.HistoryView) {
+func (l *phaseList) takeLateResult(h history.View) {
 	write := l.lastWrite
 	if write.awaitsResult && write.record >= h.First && write.record < h.End() {
 		l.takeResult(h.Record(write.record))

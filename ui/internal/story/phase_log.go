@@ -34,7 +34,7 @@ func newPhaseLog(topic string, from int) PhaseLog {
 
 // update reads the new records in h, and forgets the phases whose records the history has dropped.
 // The caller must update elections first.
-func (phases *PhaseLog) update(h history.HistoryView, elections *electionLog) {
+func (phases *PhaseLog) update(h history.View, elections *electionLog) {
 	phases.takeLateResult(h)
 
 	for n := max(phases.nextRecord, phases.From, h.First); n < h.End(); n++ {

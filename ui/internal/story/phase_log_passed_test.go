@@ -16,7 +16,7 @@ func TestRestOfInterruptedISRUpdateIsOwnPhase(t *testing.T) {
 	write := &model.Call{Ops: []model.Op{{Kind: model.OpSet, Path: statePath}}}
 	send := &model.Send{Broker: 1, Request: &model.UpdateMetadataRequest{}}
 
-	h := history.NewHistory(1 << 20)
+	h := history.New(1 << 20)
 	h.Append(history.Record{Step: &model.MoveReplica{From: model.OfflineReplica, To: model.OnlineReplica}})
 	h.Append(history.Record{Step: write, SteppedOver: true})
 	h.Append(history.Record{Step: send, Stop: true})

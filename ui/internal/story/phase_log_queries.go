@@ -68,7 +68,7 @@ func (p *splitPhase) invalidate() { p.record = 0 }
 
 // partOf returns the part of a phase from record first through record last. It returns the zero
 // Phase if none of those records concerns the story's topic.
-func (phases *PhaseLog) partOf(h history.HistoryView, whole *Phase, first, last int) Phase {
+func (phases *PhaseLog) partOf(h history.View, whole *Phase, first, last int) Phase {
 	scratch := phaseList{Topic: phases.Topic}
 	for n := max(first, h.First); n <= last && n < h.End(); n++ {
 		scratch.addRecord(h.Record(n), n, 1)

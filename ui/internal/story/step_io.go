@@ -181,7 +181,7 @@ func (e *StepIO) hasRoomFor(op *model.Op) bool {
 // IsBelowTopic reports whether path is one of the partition znodes under a topic's znode.
 func IsBelowTopic(path string) bool {
 	switch znode.ParsePath(path).Kind {
-	case znode.TopicPartitionsZnode, znode.TopicPartitionZnode, znode.PartitionStateZnode:
+	case znode.TopicPartitionsKind, znode.TopicPartitionKind, znode.PartitionStateKind:
 		return true
 	}
 	return false

@@ -43,7 +43,7 @@ func isExistingParent(op *model.Op, code model.Code) bool {
 		return false
 	}
 	kind := znode.ParsePath(op.Path).Kind
-	return kind == znode.TopicPartitionsZnode || kind == znode.TopicPartitionZnode
+	return kind == znode.TopicPartitionsKind || kind == znode.TopicPartitionKind
 }
 
 // failureOfWrite is like firstFailure, but doesn't count parents that exist already. The record must have a result.
@@ -81,7 +81,7 @@ func conflictsOf(write *history.Record) []model.TopicPartition {
 		if !isConflict(&write.Result.Ops[i]) {
 			continue
 		}
-		if ref := znode.ParsePath(call.Ops[i].Path); ref.Kind == znode.PartitionStateZnode {
+		if ref := znode.ParsePath(call.Ops[i].Path); ref.Kind == znode.PartitionStateKind {
 			conflicts = append(conflicts, ref.TopicPartition())
 		}
 	}

@@ -16,7 +16,7 @@ import (
 // A history.Moment is the state before a record. To save memory, a history stores one for only some records, in
 // Record.Before, and its method Moment reconstructs the others.
 
-func checkRebuiltHistory(t *testing.T, got, want history.HistoryView) {
+func checkRebuiltHistory(t *testing.T, got, want history.View) {
 	if got.N != want.N {
 		t.Errorf("got %d records, want %d", got.N, want.N)
 	}
@@ -30,7 +30,7 @@ func checkRebuiltHistory(t *testing.T, got, want history.HistoryView) {
 
 // checkRebuiltRecord checks what holds even in the middle of an event: record n is of the right kind, and has
 // an exact state with a plausible event queue.
-func checkRebuiltRecord(t *testing.T, n int, got, want history.HistoryView) {
+func checkRebuiltRecord(t *testing.T, n int, got, want history.View) {
 	gotRecord, wantRecord := got.Record(n), want.Record(n)
 	if kindOfRecord(gotRecord) != kindOfRecord(wantRecord) {
 		t.Fatalf("record %d: got %+v, want %+v", n, gotRecord, wantRecord)
@@ -48,7 +48,7 @@ func checkRebuiltRecord(t *testing.T, n int, got, want history.HistoryView) {
 }
 
 // checkStateAtEndOfEvent compares the whole state at record n, which ends a controller event.
-func checkStateAtEndOfEvent(t *testing.T, n int, got, want history.HistoryView) {
+func checkStateAtEndOfEvent(t *testing.T, n int, got, want history.View) {
 	where := fmt.Sprintf("record %d, %s", n, got.Record(n).Step)
 	gotState, _ := got.Moment(n)
 	wantState := want.Record(n).Before
