@@ -121,7 +121,7 @@ func (ix *Index) topicCensus(f *frame.Frame, topic string) Census {
 // maxUndonePhases limits the work that undoStepsAhead does for one frame.
 const maxUndonePhases = 1000
 
-// undoStepsAhead removes from c the transitions in story s that come after the past frame f but are
+// undoStepsAhead removes from c the transitions in the phase log that come after the past frame f but are
 // already visible in its znodes.
 //
 // When kstate observes another controller, it first sees a znode change and then infers the steps

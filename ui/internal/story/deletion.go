@@ -128,7 +128,12 @@ func (d *Deletion) describeQueued(f *frame.Frame, m *deletionMilestones) {
 // finishedDeletion describes a topic that is gone. The controller has forgotten it, so the counts come
 // from the history alone.
 func finishedDeletion(f *frame.Frame, topic string, m *deletionMilestones) Deletion {
-	d := Deletion{Topic: topic, Stage: Deleted, Census: Census{Known: true, Deleting: true}, Inferred: f.Mode.Observes()}
+	d := Deletion{
+		Topic:    topic,
+		Stage:    Deleted,
+		Census:   Census{Known: true, Deleting: true},
+		Inferred: f.Mode.Observes(),
+	}
 	d.Census.partitions[model.NonExistentPartition] = m.partitionsRemoved
 	d.addMilestones(m, f.NextRecord())
 	return d

@@ -1,5 +1,5 @@
 // Package story analyzes the controller's history for the Step view and the state diagrams. It
-// groups records into phases, tracks the progress of requests, deletions and elections, chooses the
+// groups records into phases, tracks the progress of jobs, deletions and elections, chooses the
 // topic to follow, and determines whether the pending step may be taken. It produces no text and
 // draws nothing.
 //
@@ -10,11 +10,11 @@
 //
 //   - A [Phase] is one piece of work within a controller event, such as taking a set of replicas
 //     offline. Its members are the partitions, replicas or topics that it acts on.
-//   - A [Story] is the list of phases for one topic or for the whole cluster.
-//   - A [Request] is all the work that results from one trigger, such as a broker failure. It may
+//   - A [PhaseLog] is the list of phases for one topic or for the whole cluster.
+//   - A [Job] is all the work that results from one trigger, such as a broker failure. It may
 //     span several events.
 //
-// A [Following] holds all of these and is the package's entry point. Call Following.Update with
+// An [Index] holds all of these and is the package's entry point. Call [Index.Update] with
 // each frame before making any queries about that frame. Update reads only new records, so its cost
 // doesn't grow with the size of the cluster.
 package story

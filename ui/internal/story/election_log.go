@@ -18,17 +18,17 @@ type electionLog struct {
 }
 
 // update reads the new records in h, and forgets old elections whose records h has dropped. The
-// caller must update requests first.
-func (l *electionLog) update(h history.View, requests *requestLog) {
+// caller must update jobs first.
+func (l *electionLog) update(h history.View, jobs *jobLog) {
 	// If the history has dropped records that were never read, an election that starts with the first
 	// step after the gap may have lost some of its decisions.
 	afterGap := h.First > l.nextRecord
 
 	for n := max(l.nextRecord, h.First); n < h.End(); n++ {
-		l.readRecord(h, n, requests)
+		l.readRecord(h, n, jobs)
 		if e := l.newest(); e != nil && e.firstRecord == n {
 			e.Partial = afterGap
-			e.Incidental = isPartOfReorder(e, requests.at(n)) && e.elected == 0
+			e.Incidental = isPartOfReorder(e, jobs.at(n)) && e.elected == 0
 		}
 		if afterGap && h.Record(n).Step != nil {
 			afterGap = false
@@ -46,7 +46,7 @@ func (l *electionLog) update(h history.View, requests *requestLog) {
 	}
 }
 
-// isPartOfReorder reports whether Kafka ran election e only because request r, which may be nil,
+// isPartOfReorder reports whether Kafka ran election e only because job, which may be nil,
 // was reordering replicas. The election that is meant to change the leaders comes later.
 func isPartOfReorder(e *Election, job *Job) bool {
 	return job != nil && job.Kind == MovesLeaders && e.Strategy == model.ReassignStrategy
@@ -109,7 +109,7 @@ func (l *electionLog) start(n int, strategy model.Strategy) *Election {
 }
 
 // readRecord updates the log with record n.
-func (l *electionLog) readRecord(h history.View, n int, requests *requestLog) {
+func (l *electionLog) readRecord(h history.View, n int, jobs *jobLog) {
 	r := h.Record(n)
 	if _, dropped := r.Input.(*model.StepDropped); dropped {
 		l.endOngoing()
@@ -134,8 +134,8 @@ func (l *electionLog) readRecord(h history.View, n int, requests *requestLog) {
 		e.Inferred = e.Inferred || r.Inferred
 		choice := e.addDecision(step)
 
-		// A request lists only its first partitions, so don't search it for all of a large election.
-		if job := requests.at(n); job != nil && e.Count() <= maxRunRecords {
+		// A job lists only its first partitions, so don't search it for all of a large election.
+		if job := jobs.at(n); job != nil && e.Count() <= maxRunRecords {
 			job.linkElection(e, choice)
 		}
 	case *model.OpenBatch, *model.Begin, *model.End:

@@ -77,7 +77,8 @@ func (e *Election) hasWriteIn(h history.View) bool {
 // isWriteInFlight reports whether f shows the present and ZooKeeper has yet to respond to the
 // election's write. The write is then in the history, but is also still the next step.
 func (e *Election) isWriteInFlight(f *frame.Frame) bool {
-	return f.Past == nil && f.PendingStep != nil && e.hasWriteIn(f.History) && f.History.Record(e.writeRecord).Step == f.PendingStep
+	return f.Past == nil && f.PendingStep != nil && e.hasWriteIn(f.History) &&
+		f.History.Record(e.writeRecord).Step == f.PendingStep
 }
 
 // isNext reports whether f shows the present and the election's first effect is yet to come or is

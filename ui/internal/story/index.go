@@ -13,7 +13,7 @@ type Index struct {
 
 	deletions deletionLog
 	elections electionLog
-	requests  requestLog
+	jobs      jobLog
 
 	operatorChose bool // the operator chose what to follow, so a new deletion doesn't replace it
 	topicExisted  bool // a frame of the present has contained the followed topic
@@ -23,7 +23,7 @@ type Index struct {
 // Topic returns the followed topic, or "" if there is none.
 func (ix *Index) Topic() string { return ix.topicPhaseLog.Topic }
 
-// PhaseLog returns the followed topic's story, or the cluster's if no topic is followed.
+// PhaseLog returns the followed topic's phase log, or the cluster's if no topic is followed.
 func (ix *Index) PhaseLog() *PhaseLog {
 	if ix.Topic() == "" {
 		return &ix.Cluster
@@ -64,9 +64,9 @@ func (ix *Index) Update(f *frame.Frame) {
 		ix.Restart()
 	}
 
-	// The order matters: elections refer to requests, and phases refer to elections.
-	ix.requests.update(f.History)
-	ix.elections.update(f.History, &ix.requests)
+	// The order matters: elections refer to jobs, and phases refer to elections.
+	ix.jobs.update(f.History)
+	ix.elections.update(f.History, &ix.jobs)
 	ix.Cluster.update(f.History, &ix.elections)
 
 	ix.deletions.update(f.History)
@@ -74,8 +74,8 @@ func (ix *Index) Update(f *frame.Frame) {
 		ix.deletions.abandon(ix.Topic())
 	}
 
-	// Bring the followed topic's story up to date before deciding whether to keep following it.
-	ix.updateTopicStory(f)
+	// Bring the followed topic's phase log up to date before deciding whether to keep following it.
+	ix.updateTopicPhaseLog(f)
 	ix.switchTopicIfNeeded(f)
 }
 
@@ -102,8 +102,8 @@ func (ix *Index) Election(f *frame.Frame) *Election {
 
 // FollowsDeletion reports whether the followed topic is being deleted or has been deleted.
 func (ix *Index) FollowsDeletion(f *frame.Frame) bool {
-	storyStartsAtDeletion := ix.topicPhaseLog.From > 0
-	return ix.Topic() != "" && (storyStartsAtDeletion || f.Cluster().IsQueued(ix.Topic()))
+	startsAtDeletion := ix.topicPhaseLog.From > 0
+	return ix.Topic() != "" && (startsAtDeletion || f.Cluster().IsQueued(ix.Topic()))
 }
 
 // UnqueuedDeletion returns the followed topic's deletion if the topic is not in the controller's deletion

@@ -23,18 +23,18 @@ const (
 func (ix *Index) Follow(f *frame.Frame, topic string, chooser Chooser) {
 	ix.operatorChose = chooser == ByOperator
 	if topic != ix.Topic() {
-		ix.resetTopicStory(topic, 0)
+		ix.resetTopicPhaseLog(topic, 0)
 	}
-	ix.updateTopicStory(f)
+	ix.updateTopicPhaseLog(f)
 }
 
-// updateTopicStory reads the new records in f into the story of the followed topic, if there is one.
-func (ix *Index) updateTopicStory(f *frame.Frame) {
+// updateTopicPhaseLog reads the new records in f into the phase log of the followed topic, if there is one.
+func (ix *Index) updateTopicPhaseLog(f *frame.Frame) {
 	topic := ix.Topic()
 
 	// If the topic has a deletion, leave out whatever happened before that.
 	if deletion := ix.deletions.byTopic[topic]; deletion != nil && deletion.firstRecord > ix.topicPhaseLog.From {
-		ix.resetTopicStory(topic, deletion.firstRecord)
+		ix.resetTopicPhaseLog(topic, deletion.firstRecord)
 	}
 
 	if topic != "" {
@@ -48,13 +48,13 @@ func (ix *Index) updateTopicStory(f *frame.Frame) {
 // AwaitDeletion starts following a topic whose deletion is about to be requested.
 func (ix *Index) AwaitDeletion(f *frame.Frame, topic string) {
 	if !f.Cluster().IsQueued(topic) {
-		ix.resetTopicStory(topic, f.History.End())
+		ix.resetTopicPhaseLog(topic, f.History.End())
 	}
 	ix.Follow(f, topic, Automatically)
 }
 
-// resetTopicStory makes topic the followed topic, with an empty story that starts at firstRecord.
-func (ix *Index) resetTopicStory(topic string, firstRecord int) {
+// resetTopicPhaseLog makes topic the followed topic, with an empty phase log that starts at firstRecord.
+func (ix *Index) resetTopicPhaseLog(topic string, firstRecord int) {
 	if topic != ix.Topic() {
 		ix.topicExisted = false
 	}
@@ -119,7 +119,7 @@ func (ix *Index) isDoneWithTopic(f *frame.Frame) bool {
 }
 
 // isDeletionSuperseded reports whether a topic's deletion is blocked and the controller has turned
-// to a later request, which should be shown instead.
+// to a later job, which should be shown instead.
 func (ix *Index) isDeletionSuperseded(f *frame.Frame, topic string) bool {
 	v := f.Cluster()
 	isBlocked := v.TopicsIneligibleForDeletion.Has(topic) || DeletionFindings(f.Attention, topic).Waits != nil

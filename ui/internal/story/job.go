@@ -20,12 +20,11 @@ const (
 	BrokerShutsDown                // a controlled shutdown
 	BrokerStarts                   // a broker has registered
 	ChangesISRs                    // leaders report that replicas have joined or left their ISRs
-	Abandons                       // the operator has cancelled another request
+	Abandons                       // the operator has abandoned a request
 )
 
 // A Job is a unit of controller work, such as draining a broker or handling its failure. It may
-// span several controller events. It is what the dashboard names as the controller's current job,
-// and need not be a request in Kafka's protocol.
+// span several controller events. The Step view's heading names the current one.
 type Job struct {
 	Kind  JobKind
 	Cause model.Event // its first event; nil if it starts with a note in the history instead
@@ -47,25 +46,25 @@ type Job struct {
 	What           string // the text of the note, such as "drain broker 1"
 
 	// How far it has got.
-	milestones           requestMilestones
+	milestones           jobMilestones
 	reorders             reorderProgress
 	reassignmentsStarted int
 }
 
-// requestMilestones holds the points in the history that show how far a Job has got.
-type requestMilestones struct {
+// jobMilestones holds the points in the history that show how far a Job has got.
+type jobMilestones struct {
 	lastStepAt           int64 // in Unix milliseconds; ignores the handling of ISR reports
 	lastTransitionRecord int   // 0 if there has been no transition
 
-	closingRecord     int // the note that ends a leader change, or the exit of a broker that shuts down
-	nextRequestRecord int // the first record of the next request
+	closingRecord int // the note that ends a leader change, or the exit of a broker that shuts down
+	nextJobRecord int // the first record of the next job
 }
 
-// noMilestones is the progress of a new request. The records that will end it don't exist yet, so
+// noMilestones is the progress of a new job. The records that will end it don't exist yet, so
 // their numbers are command.Now, which is later than any record.
-var noMilestones = requestMilestones{closingRecord: command.Now, nextRequestRecord: command.Now}
+var noMilestones = jobMilestones{closingRecord: command.Now, nextJobRecord: command.Now}
 
-// isOpen reports whether the request's closing record has yet to be read.
+// isOpen reports whether the job's closing record has yet to be read.
 func (job *Job) isOpen() bool { return job.milestones.closingRecord == command.Now }
 
 // isClosed reports whether a leader change has ended, or a broker that shuts down has exited, as of

@@ -5,10 +5,10 @@ import (
 	"kstate/model/frame"
 )
 
-// This file works out the kind of a new Request, and the brokers that it is about. The event that
-// starts the request gives a first guess, which the event's first step then refines.
+// This file works out the kind of a new Job, and the brokers that it is about. The event that
+// starts the job gives a first guess, which the event's first step then refines.
 
-// newJob returns a request for the given event, without its position in the history. The step is
+// newJob returns a job for the given event, without its position in the history. The step is
 // the event's first piece of work, or its pending step if it has done none yet.
 func newJob(queued *model.QueuedEvent, step model.Step) *Job {
 	job := &Job{Cause: queued.Event, QueuedAt: queued.EnqueuedAt, milestones: noMilestones}
@@ -17,7 +17,7 @@ func newJob(queued *model.QueuedEvent, step model.Step) *Job {
 	return job
 }
 
-// classifyByCause sets r's kind, and if possible its brokers, from its first event.
+// classifyByCause sets the job's kind, and if possible its brokers, from its first event.
 func (job *Job) classifyByCause() {
 	switch job.Cause.State() {
 	case model.StateAutoLeaderBalance, model.StateManualLeaderBalance,
@@ -44,7 +44,7 @@ func (job *Job) classifyByCause() {
 	}
 }
 
-// classifyByStep refines r's kind and brokers with what a step of its first event reveals.
+// classifyByStep refines the job's kind and brokers with what a step of its first event reveals.
 func (job *Job) classifyByStep(step model.Step) {
 	switch step := step.(type) {
 	case *model.Link:

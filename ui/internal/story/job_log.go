@@ -7,34 +7,34 @@ import (
 	"kstate/model/history"
 )
 
-// A requestLog groups the history's controller events into Requests.
+// A jobLog groups the history's controller events into Jobs.
 //
-// An event is added to a request only after the event has done some work: made a decision or had an
+// An event is added to a job only after the event has done some work: made a decision or had an
 // effect. Many events change nothing, and this rule keeps them out of the display. At that point,
-// the event either joins the newest request or starts a new one (see jobStartedBy).
+// the event either joins the newest job or starts a new one (see jobStartedBy).
 //
 // A leader change, such as draining a broker, is special. It consists of reassignments that reorder
 // replicas, followed by elections, and nothing in those events shows that they belong together. So
 // the history has a note (model.Remarked) where it begins and another where it ends. If other work
 // interrupts a leader change, its remainder becomes a separate Job.
-type requestLog struct {
+type jobLog struct {
 	nextRecord int    // the first record that hasn't been read
 	jobs       []*Job // oldest first
 
 	event            model.QueuedEvent // the event that began most recently
 	eventFirstRecord int
-	lastAddedEvent   uint64 // sequence number of the last event that was added to a request
+	lastAddedEvent   uint64 // sequence number of the last event that was added to a job
 
 	leaderChange *Job // the latest part of the leader change in progress; nil if there is none
 	runLength    int  // number of consecutive transitions or decisions up to the last record
 }
 
 // maxRunRecords is how many records are examined in a run of transitions or election decisions. The
-// rest can be skipped, because a run is sorted by partition and a request lists only the first few.
+// rest can be skipped, because a run is sorted by partition and a job lists only the first few.
 const maxRunRecords = 1000
 
-// update reads the new records in h, and forgets old requests whose records h has dropped.
-func (l *requestLog) update(h history.View) {
+// update reads the new records in h, and forgets old jobs whose records h has dropped.
+func (l *jobLog) update(h history.View) {
 	for n := max(l.nextRecord, h.First); n < h.End(); n++ {
 		if l.leaderChange != nil {
 			l.leaderChange.checkLastReorder(h)
@@ -60,8 +60,8 @@ func (l *requestLog) update(h history.View) {
 }
 
 // measureRun updates l.runLength for the next record. When a long run ends, its length serves as the
-// number of partitions in the request, which has too many to list.
-func (l *requestLog) measureRun(rec *history.Record) {
+// number of partitions in the job, which has too many to list.
+func (l *jobLog) measureRun(rec *history.Record) {
 	switch rec.Step.(type) {
 	case *model.MovePartition, *model.MoveReplica, *model.RefusePartition, *model.Elect:
 		if !rec.BeginsPhase {
@@ -80,8 +80,8 @@ func (l *requestLog) measureRun(rec *history.Record) {
 	}
 }
 
-// at returns the last request that started at or before record n, or nil.
-func (l *requestLog) at(n int) *Job {
+// at returns the last job that started at or before record n, or nil.
+func (l *jobLog) at(n int) *Job {
 	started := sort.Search(len(l.jobs), func(i int) bool { return l.jobs[i].First > n })
 	if started == 0 {
 		return nil
@@ -89,23 +89,23 @@ func (l *requestLog) at(n int) *Job {
 	return l.jobs[started-1]
 }
 
-// newest returns the latest request, or nil if there is none.
-func (l *requestLog) newest() *Job {
+// newest returns the latest job, or nil if there is none.
+func (l *jobLog) newest() *Job {
 	if len(l.jobs) == 0 {
 		return nil
 	}
 	return l.jobs[len(l.jobs)-1]
 }
 
-// inLeaderChange reports whether a leader change is in progress and is also the newest request.
-func (l *requestLog) inLeaderChange() bool {
+// inLeaderChange reports whether a leader change is in progress and is also the newest job.
+func (l *jobLog) inLeaderChange() bool {
 	return l.leaderChange != nil && l.newest() == l.leaderChange
 }
 
-// add makes r the newest request.
-func (l *requestLog) add(job *Job) {
+// add makes job the newest one.
+func (l *jobLog) add(job *Job) {
 	if previous := l.newest(); previous != nil {
-		previous.milestones.nextRequestRecord = job.First
+		previous.milestones.nextJobRecord = job.First
 	}
 	if job.IsLeaderChange {
 		l.leaderChange = job
@@ -114,7 +114,7 @@ func (l *requestLog) add(job *Job) {
 }
 
 // readInput handles rec, record number n, which isn't a step. Such records matter only to leader changes.
-func (l *requestLog) readInput(rec *history.Record, n int) {
+func (l *jobLog) readInput(rec *history.Record, n int) {
 	note, isNote := rec.Input.(*model.Remarked)
 	switch {
 	case isNote && note.Leaders == model.Begins:
@@ -126,8 +126,8 @@ func (l *requestLog) readInput(rec *history.Record, n int) {
 	}
 }
 
-// beginLeaderChange starts a request for the leader change that the note in record n announces.
-func (l *requestLog) beginLeaderChange(what string, n int, atMillis int64) {
+// beginLeaderChange starts a job for the leader change that the note in record n announces.
+func (l *jobLog) beginLeaderChange(what string, n int, atMillis int64) {
 	// A change can be announced twice: by kstate when it requests the change, and again when it
 	// observes the reorders. Keep the first note, which has the better description.
 	if l.leaderChange != nil {
@@ -144,7 +144,7 @@ func (l *requestLog) beginLeaderChange(what string, n int, atMillis int64) {
 }
 
 // endLeaderChange handles the note in record n that ends a leader change.
-func (l *requestLog) endLeaderChange(n int) {
+func (l *jobLog) endLeaderChange(n int) {
 	l.leaderChange = nil
 	if job := l.newest(); job != nil && job.IsLeaderChange && job.isOpen() {
 		job.milestones.closingRecord = n
@@ -153,7 +153,7 @@ func (l *requestLog) endLeaderChange(n int) {
 
 // readZnodeChanges passes the changes in record n to an unfinished leader change. If kstate only
 // observes the controller, that is how it learns the new leaders.
-func (l *requestLog) readZnodeChanges(changes []history.ZnodeChange, n int) {
+func (l *jobLog) readZnodeChanges(changes []history.ZnodeChange, n int) {
 	job := l.newest()
 	if job == nil || job.Kind != MovesLeaders || !job.isOpen() {
 		return
@@ -164,7 +164,7 @@ func (l *requestLog) readZnodeChanges(changes []history.ZnodeChange, n int) {
 }
 
 // readStep handles rec, record number n, which is a step of the controller.
-func (l *requestLog) readStep(rec *history.Record, n int) {
+func (l *jobLog) readStep(rec *history.Record, n int) {
 	if begin, ok := rec.Step.(*model.Begin); ok {
 		l.event = begin.Event
 		l.eventFirstRecord = n
@@ -198,8 +198,8 @@ func (l *requestLog) readStep(rec *history.Record, n int) {
 	}
 }
 
-// addEvent adds l.event to the newest request or to a new one, given the record of its first work.
-func (l *requestLog) addEvent(firstWork *history.Record) {
+// addEvent adds l.event to the newest job or to a new one, given the record of its first work.
+func (l *jobLog) addEvent(firstWork *history.Record) {
 	l.lastAddedEvent = l.event.Seq
 	if job := l.jobStartedBy(&l.event, firstWork.Step); job != nil {
 		job.First = l.eventFirstRecord
@@ -207,7 +207,7 @@ func (l *requestLog) addEvent(firstWork *history.Record) {
 		l.add(job)
 	}
 
-	// If the event began during a leader change, readStep has already passed it to that request.
+	// If the event began during a leader change, readStep has already passed it to that job.
 	alreadyRead := l.inLeaderChange() && l.leaderChange.First != l.eventFirstRecord
 	if !alreadyRead {
 		l.newest().readEvent(l.event.Event, l.eventFirstRecord)

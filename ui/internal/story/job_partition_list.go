@@ -8,7 +8,7 @@ import (
 	"kstate/model/frame"
 )
 
-// A PartitionList tracks the partitions that a Request affects. It keeps the details of the first
+// A PartitionList tracks the partitions that a Job affects. It keeps the details of the first
 // few, and only estimates the number of the rest.
 type PartitionList struct {
 	Partitions []*Partition // those of Kafka's internal topics come last
@@ -73,7 +73,7 @@ func (l *PartitionList) findOrAdd(tp model.TopicPartition) *Partition {
 	return l.Partitions[i]
 }
 
-// A Partition tracks one of the partitions affected by a Request.
+// A Partition tracks one of the partitions affected by a Job.
 type Partition struct {
 	model.TopicPartition
 	Target []int32 // the replicas that a reassignment will leave it with; nil if unknown
@@ -101,17 +101,17 @@ type LeaderChange struct {
 // Leaders returns the partition's leader change as of frame f. If kstate is observing another
 // controller, the result may lag behind the znodes in f.
 func (p *Partition) Leaders(f *frame.Frame) *LeaderChange {
-	moment := f.NextRecord()
+	next := f.NextRecord()
 	c := &LeaderChange{
 		From:    p.oldLeader,
 		To:      p.newLeader,
-		Elected: p.electedRecord < moment,
-		Failed:  p.rejectedRecord > 0 && p.rejectedRecord < moment,
+		Elected: p.electedRecord < next,
+		Failed:  p.rejectedRecord > 0 && p.rejectedRecord < next,
 	}
 	if !p.knowsOldLeader && !c.Elected {
 		c.From = f.Cluster().Partition(p.TopicPartition).Leader()
 	}
-	if p.chosenRecord > moment {
+	if p.chosenRecord > next {
 		c.To = model.NoLeader
 	}
 

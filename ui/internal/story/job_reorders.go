@@ -15,14 +15,14 @@ type reorderProgress struct {
 	rejectedRecords []int // the reorders that ZooKeeper has rejected
 }
 
-// Reordered returns the progress of a request that changes leaders by reordering replicas. The
+// Reordered returns the progress of a job that changes leaders by reordering replicas. The
 // first result is the number of partitions reordered as of frame f. The second is the number of
 // partitions for which a reordering has been requested so far.
 func (job *Job) Reordered(f *frame.Frame) (done, requested int) {
 	return countBefore(job.reorders.records, f.NextRecord()), job.reorders.requested
 }
 
-// RejectedReorders returns how many of the request's replica reorders ZooKeeper has rejected as of frame f.
+// RejectedReorders returns how many of the job's replica reorders ZooKeeper has rejected as of frame f.
 func (job *Job) RejectedReorders(f *frame.Frame) int {
 	return countBefore(job.reorders.rejectedRecords, f.NextRecord())
 }

@@ -6,22 +6,22 @@ import (
 	"kstate/model/history"
 )
 
-// This file chooses the Request that the dashboard names as the controller's current job. Usually
-// that is one from the requestLog. For the present, it may also be one that the log doesn't have yet:
+// This file chooses the Job that the dashboard shows as the controller's current work. Usually
+// that is one from the jobLog. For the present, it may also be one that the log doesn't have yet:
 // the work that an event is about to start, or the failure of a broker that has just been killed.
 
-// Job returns the request to display for frame f, or nil if the history has none. This is the
-// request that the controller is working on, is about to start or has most recently finished.
+// Job returns the job to display for frame f, or nil if the history has none. This is the
+// job that the controller is working on, is about to start or has most recently finished.
 func (ix *Index) Job(f *frame.Frame) *Job {
-	job := ix.requests.pending(f)
+	job := ix.jobs.pending(f)
 	if job == nil {
-		job = ix.requests.at(f.NextRecord())
+		job = ix.jobs.at(f.NextRecord())
 	}
 	if f.Past != nil {
 		return job
 	}
 
-	// Don't show a request from before an observed failover, unless it is a leader change. kstate
+	// Don't show a job from before an observed failover, unless it is a leader change. kstate
 	// hasn't inferred the new controller's first steps, and may never do so.
 	if job != nil && !job.IsLeaderChange && job.First < ix.Cluster.epochStartRecord && f.Mode.Observes() {
 		return nil
@@ -37,8 +37,8 @@ func (ix *Index) Job(f *frame.Frame) *Job {
 	return job
 }
 
-// killedBrokersJob returns a request that stands for the killed brokers in f, or nil if there are
-// none. latest is the request that it would replace on the screen, and may be nil.
+// killedBrokersJob returns a job that stands for the killed brokers in f, or nil if there are
+// none. latest is the job that it would replace on the screen, and may be nil.
 func killedBrokersJob(f *frame.Frame, latest *Job) *Job {
 	var brokers []int32
 	for _, b := range f.Brokers {
@@ -60,9 +60,9 @@ func killedBrokersJob(f *frame.Frame, latest *Job) *Job {
 	return killed
 }
 
-// pending returns the request that the current event is about to start, if f shows the present and
-// that event has done no work yet. Otherwise it returns nil. The request isn't added to the log.
-func (l *requestLog) pending(f *frame.Frame) *Job {
+// pending returns the job that the current event is about to start, if f shows the present and
+// that event has done no work yet. Otherwise it returns nil. The job isn't added to the log.
+func (l *jobLog) pending(f *frame.Frame) *Job {
 	event := eventOfNextStep(f)
 	if f.Past != nil || f.PendingStep == nil || event == nil || event.Seq == l.lastAddedEvent {
 		return nil
@@ -99,10 +99,10 @@ func isLikelyToWork(f *frame.Frame, event model.Event) bool {
 	return event.State() == model.StateControllerChange
 }
 
-// isRunning reports whether the controller is in the middle of one of r's events, or is about to
-// begin the first. Frame f must show the present, and r must be the request displayed for it.
-func (l *requestLog) isRunning(f *frame.Frame, job *Job) bool {
-	// Unless r is the newest request, it isn't in the log (see pending and killedBrokersJob).
+// isRunning reports whether the controller is in the middle of one of the job's events, or is about to
+// begin the first. Frame f must show the present, and job must be the one displayed for it.
+func (l *jobLog) isRunning(f *frame.Frame, job *Job) bool {
+	// Unless the job is the newest one, it isn't in the log (see pending and killedBrokersJob).
 	if job != l.newest() {
 		return true
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 // A JobStage is one stage of a Job. The history doesn't record stages, so they are deduced from the
-// request's phases.
+// job's phases.
 type JobStage uint8
 
 const (
@@ -34,7 +34,7 @@ var stagesByKind = map[JobKind][]JobStage{
 	BrokerStarts:    {Announces, StartsReplicas, ElectsLeaders},
 }
 
-// Stages returns the request's stages in order, or nil if its kind has none. A standalone election
+// Stages returns the job's stages in order, or nil if its kind has none. A standalone election
 // uses ElectionStage instead.
 func (job *Job) Stages() []JobStage { return stagesByKind[job.Kind] }
 
@@ -68,7 +68,7 @@ func (job *Job) stageOf(p *Phase) JobStage {
 	return noStage
 }
 
-// reassignmentStage is like taskOf, for a phase of a partition reassignment.
+// reassignmentStage is like stageOf, for a phase of a partition reassignment.
 //
 // Kafka: KafkaController.onPartitionReassignment, phases A and B.
 func reassignmentStage(p *Phase) JobStage {
@@ -89,9 +89,9 @@ func reassignmentStage(p *Phase) JobStage {
 	return noStage
 }
 
-// AwaitedStage returns the stage in which r is waiting for something outside the controller, for example
-// for new replicas to catch up. It returns noStage if r is finished. Call it only when the
-// controller has no work to do for r.
+// AwaitedStage returns the stage in which the job is waiting for something outside the controller, for example
+// for new replicas to catch up. It returns noStage if the job is finished. Call it only when the
+// controller has no work to do for the job.
 func (job *Job) AwaitedStage(f *frame.Frame) JobStage {
 	switch {
 	case job.Kind == MovesLeaders && !job.isClosed(f):
@@ -104,7 +104,7 @@ func (job *Job) AwaitedStage(f *frame.Frame) JobStage {
 	return noStage
 }
 
-// isStillReassigning reports whether any of r's partitions is being reassigned in v.
+// isStillReassigning reports whether any of the job's partitions is being reassigned in v.
 func (job *Job) isStillReassigning(v *model.View) bool {
 	for _, p := range job.Partitions {
 		if v.Assignment(p.TopicPartition).IsBeingReassigned() {
@@ -112,12 +112,12 @@ func (job *Job) isStillReassigning(v *model.View) bool {
 		}
 	}
 
-	// If r has more partitions than it lists, any reassignment may be one of them.
+	// If the job has more partitions than it lists, any reassignment may be one of them.
 	return job.hasUnlistedPartitions() && v.ReassigningCount() > 0
 }
 
-// Stage returns the index in r.Tasks of the stage in progress as of frame f, or len(r.Tasks()) if r
-// is finished.
+// Stage returns the index in job.Stages of the stage in progress as of frame f, or len(job.Stages())
+// if the job is finished.
 func (ix *Index) Stage(f *frame.Frame, job *Job) int {
 	stages := job.Stages()
 	last, next := ix.Cluster.Around(f)
@@ -137,21 +137,21 @@ func (ix *Index) Stage(f *frame.Frame, job *Job) int {
 	return len(stages)
 }
 
-// hasWorkFor reports whether the controller has more to do for r right after frame f. The phase that
+// hasWorkFor reports whether the controller has more to do for the job right after frame f. The phase that
 // follows f is next.
 func (ix *Index) hasWorkFor(f *frame.Frame, job *Job, next *Phase) bool {
-	// ISR changes are a stage of a reassignment. For other requests, they are only a side effect.
+	// ISR changes are a stage of a reassignment. For other jobs, they are only a side effect.
 	isSideEffect := job.Kind != Reassigns && next.Intent().ISRs != nil
-	if next.Exists() && next.First < job.milestones.nextRequestRecord && !isSideEffect {
+	if next.Exists() && next.First < job.milestones.nextJobRecord && !isSideEffect {
 		return true
 	}
-	return f.Past == nil && ix.requests.isRunning(f, job)
+	return f.Past == nil && ix.jobs.isRunning(f, job)
 }
 
 // maxPhasesSearched is how far activeStage looks back for a phase that identifies the stage.
 const maxPhasesSearched = 16
 
-// activeStage is like Stage, for a request that the controller is working on. The phase that follows
+// activeStage is like Stage, for a job that the controller is working on. The phase that follows
 // f is next.
 func (ix *Index) activeStage(f *frame.Frame, job *Job, next *Phase) int {
 	stages := job.Stages()

@@ -10,10 +10,10 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// This file collects the partitions and brokers that a Request affects, from the events and steps
-// that the requestLog passes to it. Throughout, n is the number of the history record being read.
+// This file collects the partitions and brokers that a Job affects, from the events and steps
+// that the jobLog passes to it. Throughout, n is the number of the history record being read.
 //
-// A request that changes leaders (MovesLeaders) has two stages. It first reorders each partition's
+// A job that changes leaders (MovesLeaders) has two stages. It first reorders each partition's
 // replicas so that the intended leader comes first, and then runs a preferred leader election.
 
 // readEvent adds the partitions of an AlterPartitionReassignments request, which is also how a
@@ -38,7 +38,7 @@ func (job *Job) readEvent(event model.Event, n int) {
 	}
 }
 
-// readStep adds the partitions and brokers that one of the request's steps acts on.
+// readStep adds the partitions and brokers that one of the job's steps acts on.
 func (job *Job) readStep(step model.Step, n int) {
 	if job.Kind == OtherWork {
 		return
@@ -75,7 +75,7 @@ func (job *Job) readLink(link *model.Link, n int) {
 		return
 	}
 
-	// One event may handle both started and failed brokers. List only those that match the request.
+	// One event may handle both started and failed brokers. List only those that match the job.
 	wantsStarted := job.Kind == BrokerStarts
 	if link.Up == wantsStarted {
 		job.Brokers = withBroker(job.Brokers, link.Broker.ID)
@@ -89,8 +89,8 @@ func (job *Job) readWrite(write *model.Call, n int) {
 		return
 	}
 
-	// Most ISR changes are a side effect, and their partitions may be unrelated to the request. The
-	// exceptions are a reassignment's new replicas and a request that consists of ISR changes.
+	// Most ISR changes are a side effect, and their partitions may be unrelated to the job. The
+	// exceptions are a reassignment's new replicas and a job that consists of ISR changes.
 	switch {
 	case intent.ISRs == nil, job.Kind == Reassigns && intent.ISRs[0].Adding:
 		job.readPartitionWrite(intent, n)
@@ -126,7 +126,7 @@ func (job *Job) readISRWrite(write *model.Call) {
 	}
 	job.raiseCount(len(write.Ops))
 
-	// The first broker determines whether the request is about leaving or joining ISRs. Brokers that
+	// The first broker determines whether the job is about leaving or joining ISRs. Brokers that
 	// go the other way aren't listed.
 	for _, change := range write.Intent.ISRs {
 		if job.Brokers == nil {

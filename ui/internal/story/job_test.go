@@ -12,11 +12,11 @@ func TestAssignmentWriteIsReorderingStageOfLeaderMove(t *testing.T) {
 	write := &model.Call{Intent: &model.Intent{Is: &model.ReplicaAssignment{Replicas: []int32{2, 1}}}}
 
 	if got := job.stageOf(&Phase{Effect: write}); got != Reorders {
-		t.Errorf("taskOf() = %d, want %d (Reorders)", got, Reorders)
+		t.Errorf("stageOf() = %d, want %d (Reorders)", got, Reorders)
 	}
 }
 
-// If some brokers leave ISRs while another joins, the request names only those that go the same way.
+// If some brokers leave ISRs while another joins, the job names only those that go the same way.
 func TestISRChangeNamesBrokersOfOneDirection(t *testing.T) {
 	job := &Job{Kind: ChangesISRs}
 	changes := []model.ISRChange{{Broker: 3, Left: true}, {Broker: 1}, {Broker: 2, Left: true}}

@@ -21,7 +21,7 @@ const maxEpisodesSearched = 500
 // those that failed, and the event with which it began. That event is nil if nothing in the recent
 // history tried to change the state of a partition or replica.
 //
-// The thing is a whole Request, such as a controlled shutdown, which may take several events.
+// The thing is a whole Job, such as a controlled shutdown, which may take several events.
 func (ix *Index) LastMoves(episodes history.Episodes) (cause *history.Episode, moves Moves) {
 	last, moves := lastEventWithMoves(episodes)
 	if last == nil {
@@ -36,7 +36,7 @@ func (ix *Index) LastMoves(episodes history.Episodes) (cause *history.Episode, m
 // returns the first of all those events.
 func (ix *Index) includeEarlier(episodes history.Episodes, last *history.Episode, moves *Moves) *history.Episode {
 	first := last
-	for earlier := range ix.requests.episodesBefore(episodes, last) {
+	for earlier := range ix.jobs.episodesBefore(episodes, last) {
 		if attempted := transitionsOf(earlier); !attempted.isEmpty() {
 			moves.Include(&attempted)
 			first = earlier
@@ -51,8 +51,8 @@ func (ix *Index) includeEarlier(episodes history.Episodes, last *history.Episode
 }
 
 // shutdownsBefore returns the requests for a controlled shutdown that have led to event, newest first,
-// if that is a broker's exit or a failover. The requestLog doesn't join these: an observer may not have
-// the shutdown as a Request, and the controller's own broker exits with a failover.
+// if that is a broker's exit or a failover. The jobLog doesn't join these: an observer may not have
+// the shutdown as a Job, and the controller's own broker exits with a failover.
 func shutdownsBefore(episodes history.Episodes, event *history.Episode) (shutdowns []*history.Episode) {
 	isFailover := event.Event != nil && event.Event.State() == model.StateControllerChange
 	_, isBrokerChange := event.Event.(*model.BrokerChange)
@@ -79,9 +79,9 @@ func shutdownsBefore(episodes history.Episodes, event *history.Episode) (shutdow
 	return shutdowns
 }
 
-// episodesBefore yields the episodes between the start of last's request and last itself, newest
-// first. It yields none unless last has the request's last transition.
-func (l *requestLog) episodesBefore(episodes history.Episodes, last *history.Episode) iter.Seq[*history.Episode] {
+// episodesBefore yields the episodes between the start of last's job and last itself, newest
+// first. It yields none unless last has the job's last transition.
+func (l *jobLog) episodesBefore(episodes history.Episodes, last *history.Episode) iter.Seq[*history.Episode] {
 	return func(yield func(*history.Episode) bool) {
 		job := l.at(last.Last)
 		if job == nil || job.milestones.lastTransitionRecord < last.First {
@@ -133,9 +133,9 @@ func stopsReplica(e EdgeCount) bool { return e.To.Replica == model.OfflineReplic
 
 func startsReplicaDeletion(e EdgeCount) bool { return e.To.Replica == model.ReplicaDeletionStarted }
 
-// MainEvent summarizes the controller event in which request r made its last state transition. It
+// MainEvent summarizes the controller event in which the job made its last state transition. It
 // returns the phase that contains that transition, but its Edges and Refusals cover the whole
-// request. Routine work that follows, such as the ISR updates after a broker restarts, is ignored. ok
+// job. Routine work that follows, such as the ISR updates after a broker restarts, is ignored. ok
 // is false if the transition isn't in the history.
 func (ix *Index) MainEvent(f *frame.Frame, job *Job) (summary Phase, ok bool) {
 	if job == nil || job.milestones.lastTransitionRecord <= f.History.First {
@@ -193,11 +193,11 @@ func transitionsOf(e *history.Episode) (attempted Moves) {
 	return attempted
 }
 
-// AllMoves adds up all of the story's transitions in the current controller epoch. It leaves
+// AllMoves adds up all of the phase log's transitions in the current controller epoch. It leaves
 // RefusedMembers empty.
-func (phases *PhaseLog) AllMoves() (moves Moves) {
-	for i := range phases.Phases {
-		if p := &phases.Phases[i]; !phases.IsOfEarlierTerm(p) {
+func (l *PhaseLog) AllMoves() (moves Moves) {
+	for i := range l.Phases {
+		if p := &l.Phases[i]; !l.IsOfEarlierTerm(p) {
 			moves.Edges.Add(p.Edges...)
 			moves.Refusals.Add(p.Refusals...)
 		}

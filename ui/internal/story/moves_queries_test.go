@@ -27,7 +27,7 @@ func appendBrokerExit(h *history.History, broker int32) {
 	})
 }
 
-// The history has no Requests here, as an observer's may not.
+// The history has no jobs here, as an observer's may not.
 func TestShutdownIsLitTogetherWithItsExit(t *testing.T) {
 	const stopping = 1
 	shutdown := &model.ControlledShutdownEvent{Request: &model.ControlledShutdown{BrokerID: stopping}}

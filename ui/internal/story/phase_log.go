@@ -14,7 +14,7 @@ import (
 // A PhaseLog is built incrementally, so only new records are processed for each frame.
 type PhaseLog struct {
 	phaseList     // provides Topic and Phases
-	From      int // number of the first record that the story may include
+	From      int // number of the first record that the phase log may include
 
 	// What has been read so far. A number is 0 if there has been no such record or event.
 	nextRecord       int       // the first record that hasn't been read
@@ -27,40 +27,40 @@ type PhaseLog struct {
 	upcoming forecastPhase // cached by Upcoming
 }
 
-// newPhaseLog returns an empty story of topic that starts at record number from.
+// newPhaseLog returns an empty phase log of topic that starts at record number from.
 func newPhaseLog(topic string, from int) PhaseLog {
 	return PhaseLog{phaseList: phaseList{Topic: topic}, From: from}
 }
 
 // update reads the new records in h, and forgets the phases whose records the history has dropped.
 // The caller must update elections first.
-func (phases *PhaseLog) update(h history.View, elections *electionLog) {
-	phases.takeLateResult(h)
+func (l *PhaseLog) update(h history.View, elections *electionLog) {
+	l.takeLateResult(h)
 
-	for n := max(phases.nextRecord, phases.From, h.First); n < h.End(); n++ {
+	for n := max(l.nextRecord, l.From, h.First); n < h.End(); n++ {
 		r := h.Record(n)
-		phases.readCircumstances(r, n)
-		phases.readWork(r, n, elections)
+		l.readCircumstances(r, n)
+		l.readWork(r, n, elections)
 	}
-	phases.nextRecord = max(phases.nextRecord, h.End())
-	phases.newestElection = elections.newest()
+	l.nextRecord = max(l.nextRecord, h.End())
+	l.newestElection = elections.newest()
 
-	phases.forgetBefore(h.First)
+	l.forgetBefore(h.First)
 }
 
 // readCircumstances notes what r, which is record number n, says about the surroundings of the phases.
-func (phases *PhaseLog) readCircumstances(r *history.Record, n int) {
+func (l *PhaseLog) readCircumstances(r *history.Record, n int) {
 	if r.Step == nil && r.ChangesZnodes() {
-		phases.znodeChanges++
+		l.znodeChanges++
 	}
 	if begin, ok := r.Step.(*model.Begin); ok {
-		phases.isrReportStarted = begin.Event.Event.State() == model.StateIsrChange
+		l.isrReportStarted = begin.Event.Event.State() == model.StateIsrChange
 	}
 	if startsEpoch(r) {
-		phases.epochStartRecord = n
+		l.epochStartRecord = n
 	}
 	if r.Stop {
-		phases.lastPauseRecord = n
+		l.lastPauseRecord = n
 	}
 }
 
@@ -75,34 +75,34 @@ func startsEpoch(r *history.Record) bool {
 }
 
 // readWork adds r, which is record number n, to the phase that it belongs to, if any.
-func (phases *PhaseLog) readWork(r *history.Record, n int, elections *electionLog) {
+func (l *PhaseLog) readWork(r *history.Record, n int, elections *electionLog) {
 	// An ISR report that the debugger ran through without pausing gets no phase. If a pause
 	// interrupts the report, its remaining steps must not join the phase before it.
 	if r.SteppedOver {
-		phases.isrReportStarted = false
-		phases.state.open = false
+		l.isrReportStarted = false
+		l.state.open = false
 		return
 	}
 
 	begin, beginsEvent := r.Step.(*model.Begin)
 	if beginsEvent {
-		phases.abandoningEvent = 0
+		l.abandoningEvent = 0
 	}
 
 	switch {
-	case beginsEvent && phases.Topic == "" && abandonsRequest(begin.Event.Event):
-		phases.startAbandonment(begin, n, r.At)
+	case beginsEvent && l.Topic == "" && abandonsRequest(begin.Event.Event):
+		l.startAbandonment(begin, n, r.At)
 
-	case phases.continuesAbandonment(r):
-		phases.Phases[len(phases.Phases)-1].Last = n
-		phases.split.invalidate()
+	case l.continuesAbandonment(r):
+		l.Phases[len(l.Phases)-1].Last = n
+		l.split.invalidate()
 
 	case InPhase(r):
-		phases.addRecord(r, n, 1)
-		if phases.startedAt(n) {
-			phases.current().Election = elections.withEffect(n)
+		l.addRecord(r, n, 1)
+		if l.startedAt(n) {
+			l.current().Election = elections.withEffect(n)
 		}
-		phases.split.invalidate()
+		l.split.invalidate()
 	}
 }
 
@@ -115,19 +115,19 @@ func abandonsRequest(event model.Event) bool {
 
 // startAbandonment adds a single phase for the whole of an event that abandons a request. The event
 // is a failover, whose individual steps say nothing about that request. It begins in record number n.
-func (phases *PhaseLog) startAbandonment(begin *model.Begin, n int, atMillis int64) {
-	phases.abandoningEvent = begin.Event.Seq
-	phases.Phases = append(phases.Phases, Phase{
+func (l *PhaseLog) startAbandonment(begin *model.Begin, n int, atMillis int64) {
+	l.abandoningEvent = begin.Event.Seq
+	l.Phases = append(l.Phases, Phase{
 		First:         n,
 		Last:          n,
 		At:            atMillis,
 		Effect:        begin,
-		Circumstances: Circumstances{znodeChanges: phases.znodeChanges},
+		Circumstances: Circumstances{znodeChanges: l.znodeChanges},
 	})
-	phases.leaveCurrent()
+	l.leaveCurrent()
 }
 
 // continuesAbandonment reports whether r belongs to a phase that startAbandonment has added.
-func (phases *PhaseLog) continuesAbandonment(r *history.Record) bool {
-	return phases.abandoningEvent != 0 && r.EventSeq == phases.abandoningEvent && len(phases.Phases) > 0
+func (l *PhaseLog) continuesAbandonment(r *history.Record) bool {
+	return l.abandoningEvent != 0 && r.EventSeq == l.abandoningEvent && len(l.Phases) > 0
 }

@@ -16,11 +16,11 @@ import (
 
 // PhasesDone returns the number of phases that have ended as of frame f. If f shows the present, the last
 // of them may still be extended by later steps.
-func (phases *PhaseLog) PhasesDone(f *frame.Frame) int {
-	done := sort.Search(len(phases.Phases), func(i int) bool { return phases.Phases[i].Last >= f.NextRecord() })
+func (l *PhaseLog) PhasesDone(f *frame.Frame) int {
+	done := sort.Search(len(l.Phases), func(i int) bool { return l.Phases[i].Last >= f.NextRecord() })
 
 	// A write enters the history when it is sent, but remains the next step until ZooKeeper responds.
-	if done > 0 && f.Past == nil && f.PendingStep != nil && phases.Phases[done-1].Effect == f.PendingStep {
+	if done > 0 && f.Past == nil && f.PendingStep != nil && l.Phases[done-1].Effect == f.PendingStep {
 		return done - 1
 	}
 	return done
@@ -28,33 +28,33 @@ func (phases *PhaseLog) PhasesDone(f *frame.Frame) int {
 
 // Around returns the phases just before and just after frame f. Either may be the zero Phase. If f
 // falls in the middle of a phase, Around returns the two parts of that phase.
-func (phases *PhaseLog) Around(f *frame.Frame) (last, next Phase) {
-	done := phases.PhasesDone(f)
+func (l *PhaseLog) Around(f *frame.Frame) (last, next Phase) {
+	done := l.PhasesDone(f)
 	if done > 0 {
-		last = phases.Phases[done-1]
+		last = l.Phases[done-1]
 	}
 
 	moment := f.NextRecord()
 	switch {
 	case f.Past == nil:
-		return last, phases.Upcoming(f)
-	case done == len(phases.Phases):
+		return last, l.Upcoming(f)
+	case done == len(l.Phases):
 		return last, Phase{}
-	case phases.Phases[done].First >= moment:
-		return last, phases.Phases[done]
+	case l.Phases[done].First >= moment:
+		return last, l.Phases[done]
 	}
 
 	// The frame falls inside a phase. Splitting it means rereading its records, so cache the halves.
-	if phases.split.record != moment {
-		whole := &phases.Phases[done]
-		phases.split = splitPhase{
+	if l.split.record != moment {
+		whole := &l.Phases[done]
+		l.split = splitPhase{
 			record: moment,
-			before: phases.partOf(f.History, whole, whole.First, moment-1),
-			after:  phases.partOf(f.History, whole, moment, whole.Last),
+			before: l.partOf(f.History, whole, whole.First, moment-1),
+			after:  l.partOf(f.History, whole, moment, whole.Last),
 		}
-		phases.split.after.IsRemainder = true
+		l.split.after.IsRemainder = true
 	}
-	return phases.split.before, phases.split.after
+	return l.split.before, l.split.after
 }
 
 // A splitPhase holds the two halves of a phase that a frame falls inside.
@@ -67,9 +67,9 @@ type splitPhase struct {
 func (p *splitPhase) invalidate() { p.record = 0 }
 
 // partOf returns the part of a phase from record first through record last. It returns the zero
-// Phase if none of those records concerns the story's topic.
-func (phases *PhaseLog) partOf(h history.View, whole *Phase, first, last int) Phase {
-	scratch := phaseList{Topic: phases.Topic}
+// Phase if none of those records concerns the phase log's topic.
+func (l *PhaseLog) partOf(h history.View, whole *Phase, first, last int) Phase {
+	scratch := phaseList{Topic: l.Topic}
 	for n := max(first, h.First); n <= last && n < h.End(); n++ {
 		scratch.addRecord(h.Record(n), n, 1)
 
@@ -89,16 +89,16 @@ func (phases *PhaseLog) partOf(h history.View, whole *Phase, first, last int) Ph
 }
 
 // IsOfEarlierTerm reports whether p took place in an earlier controller epoch.
-func (phases *PhaseLog) IsOfEarlierTerm(p *Phase) bool { return p.Last < phases.epochStartRecord }
+func (l *PhaseLog) IsOfEarlierTerm(p *Phase) bool { return p.Last < l.epochStartRecord }
 
 // WasPaused reports whether the controller was paused just before the given record or any later one.
-func (phases *PhaseLog) WasPaused(from int) bool {
-	return phases.lastPauseRecord > 0 && phases.lastPauseRecord >= from
+func (l *PhaseLog) WasPaused(from int) bool {
+	return l.lastPauseRecord > 0 && l.lastPauseRecord >= from
 }
 
 // ContinuesAfterWrite reports whether the next step in f continues a phase that has already written to
-// ZooKeeper. The receiver must be the story of the whole cluster, not of one topic.
-func (phases *PhaseLog) ContinuesAfterWrite(f *frame.Frame) bool {
+// ZooKeeper. The receiver must be the phase log of the whole cluster, not of one topic.
+func (l *PhaseLog) ContinuesAfterWrite(f *frame.Frame) bool {
 	next := &history.Record{Step: f.PendingStep}
 	if f.Past != nil {
 		next = f.History.Record(f.Past.Record)
@@ -112,16 +112,16 @@ func (phases *PhaseLog) ContinuesAfterWrite(f *frame.Frame) bool {
 	}
 
 	transition, _ := graph.TransitionOf(next.Step)
-	soFar, _ := phases.Around(f)
+	soFar, _ := l.Around(f)
 	return soFar.Writes && !transition.Refused && soFar.Reorders == 0
 }
 
 // Retries returns the transitions that the step before frame f could not make because of a conflict
 // (see Phase.Conflicts), as refusals. It counts only the given topic, or all topics
-// if that is "". The receiver must be the story of the whole cluster.
-func (phases *PhaseLog) Retries(f *frame.Frame, topic string) (retries Moves) {
+// if that is "". The receiver must be the phase log of the whole cluster.
+func (l *PhaseLog) Retries(f *frame.Frame, topic string) (retries Moves) {
 	// A write doesn't say which transition it is for, but the retry that follows it does.
-	last, next := phases.Around(f)
+	last, next := l.Around(f)
 	if last.Conflicts == nil || !next.Writes || !next.HasTransitions() {
 		return Moves{}
 	}
@@ -136,11 +136,11 @@ func (phases *PhaseLog) Retries(f *frame.Frame, topic string) (retries Moves) {
 	return retries
 }
 
-// Single returns a phase that consists of record r alone. The record must belong to this story and
+// Single returns a phase that consists of record r alone. The record must belong to this phase log and
 // be a transition or a change to the deletion queue. Otherwise Single returns the zero Phase.
-func (phases *PhaseLog) Single(r *history.Record) Phase {
+func (l *PhaseLog) Single(r *history.Record) Phase {
 	member, change, ok := memberOf(r)
-	if !ok || !phases.covers(member.Subject.Topic) {
+	if !ok || !l.covers(member.Subject.Topic) {
 		return Phase{}
 	}
 
@@ -152,14 +152,14 @@ func (phases *PhaseLog) Single(r *history.Record) Phase {
 }
 
 // LastMember returns the last record in p that is a transition or a change to the deletion queue,
-// or nil if there is none. It ignores records that don't belong to this story.
-func (phases *PhaseLog) LastMember(f *frame.Frame, p *Phase) *history.Record {
+// or nil if there is none. It ignores records that don't belong to this phase log.
+func (l *PhaseLog) LastMember(f *frame.Frame, p *Phase) *history.Record {
 	if p.Count == 0 {
 		return nil
 	}
 	for n := p.Last; n >= max(p.First, f.History.First); n-- {
 		r := f.History.Record(n)
-		if member, _, ok := memberOf(r); ok && phases.covers(member.Subject.Topic) {
+		if member, _, ok := memberOf(r); ok && l.covers(member.Subject.Topic) {
 			return r
 		}
 	}
@@ -169,14 +169,14 @@ func (phases *PhaseLog) LastMember(f *frame.Frame, p *Phase) *history.Record {
 // Between returns the phases that made transitions between two points in the history. To specify a
 // point, pass the phase that precedes it, which is the first result of Around. If a phase is only
 // partly inside the interval, the transitions outside the interval are left out.
-func (s *PhaseLog) Between(from, to *Phase) (phases []Phase) {
+func (l *PhaseLog) Between(from, to *Phase) (phases []Phase) {
 	if !to.Exists() {
 		return nil
 	}
 
-	first := sort.Search(len(s.Phases), func(i int) bool { return s.Phases[i].Last >= from.First })
-	for i := first; i < len(s.Phases) && s.Phases[i].First <= to.First; i++ {
-		p := s.Phases[i]
+	first := sort.Search(len(l.Phases), func(i int) bool { return l.Phases[i].Last >= from.First })
+	for i := first; i < len(l.Phases) && l.Phases[i].First <= to.First; i++ {
+		p := l.Phases[i]
 
 		// The interval may end inside its last phase. The part before that point is to.
 		if p.Last >= to.First {

@@ -11,7 +11,7 @@ import (
 // Members summarizes what a Phase acts on: the partitions or replicas that it tries to move to another
 // state, or the topics that it adds to or removes from the deletion queue.
 //
-// In the story of one topic, members from other topics are only counted in Others.
+// In the phase log of one topic, members from other topics are only counted in Others.
 type Members struct {
 	FirstMember graph.Transition // the first member and its transition; see topicMember for a topic
 	Count       int

@@ -22,7 +22,7 @@ type StepIO struct {
 	Unlisted int     // number of writes to znodes beyond that limit
 	Sends    []Sends // one entry for each kind of broker request
 
-	Records    []*history.Record // the step's first records, up to maxEffectRecords
+	Records    []*history.Record // the step's first records, up to maxStepRecords
 	Total      int               // number of records, including those beyond that limit
 	ISRReports int               // number of ISR reports that the step runs through
 
@@ -70,7 +70,7 @@ type Sends struct {
 	Kind     model.RequestKind
 	Deletes  bool          // these are StopReplica requests that delete logs
 	Brokers  []int32       // the recipients, sorted
-	Requests []*model.Send // the first requests, up to maxEffectRequests
+	Requests []*model.Send // the first requests, up to maxStepRequests
 
 	// Fewest and Most are the smallest and largest number of partitions in one request.
 	Fewest int
@@ -81,15 +81,15 @@ type Sends struct {
 
 // These limits bound the detail in StepIO.
 const (
-	maxEffectWrites   = 40 // but see hasRoomFor
-	maxEffectRequests = 40
-	maxEffectRecords  = 200
+	maxStepWrites   = 40 // but see hasRoomFor
+	maxStepRequests = 40
+	maxStepRecords  = 200
 )
 
 // Add adds the step's next record to the summary.
-func (e *StepIO) Add(r *history.Record) {
+func (io *StepIO) Add(r *history.Record) {
 	if r.SteppedOver {
-		e.addISRReport(r)
+		io.addISRReport(r)
 		return
 	}
 
@@ -98,42 +98,42 @@ func (e *StepIO) Add(r *history.Record) {
 		return
 	}
 
-	if e.Total == 0 {
-		e.CallStack = r.CallStack
-		e.Inferred = r.Inferred
+	if io.Total == 0 {
+		io.CallStack = r.CallStack
+		io.Inferred = r.Inferred
 	}
-	e.Total++
-	if len(e.Records) < maxEffectRecords {
-		e.Records = append(e.Records, r)
+	io.Total++
+	if len(io.Records) < maxStepRecords {
+		io.Records = append(io.Records, r)
 	}
 
 	switch step := r.Step.(type) {
 	case *model.Call:
-		e.addWrites(r, step)
+		io.addWrites(r, step)
 	case *model.Send:
-		e.addSend(r, step)
+		io.addSend(r, step)
 	}
 }
 
 // addISRReport accounts for one of the records of an ISR report that the step runs through.
-func (e *StepIO) addISRReport(r *history.Record) {
-	if r.EventSeq != e.lastReportEvent {
-		e.lastReportEvent = r.EventSeq
-		e.ISRReports++
+func (io *StepIO) addISRReport(r *history.Record) {
+	if r.EventSeq != io.lastReportEvent {
+		io.lastReportEvent = r.EventSeq
+		io.ISRReports++
 	}
 	if call, ok := r.Step.(*model.Call); ok && call.Writes() {
-		e.ISRReportWrites = true
+		io.ISRReportWrites = true
 	}
 }
 
 // addWrites adds the write operations in call, which is r's step.
-func (e *StepIO) addWrites(r *history.Record, call *model.Call) {
+func (io *StepIO) addWrites(r *history.Record, call *model.Call) {
 	if !call.Writes() {
 		return
 	}
 	indexByPath := map[string]int{}
-	for i := range e.Writes {
-		indexByPath[e.Writes[i].Op.Path] = i
+	for i := range io.Writes {
+		indexByPath[io.Writes[i].Op.Path] = i
 	}
 
 	for i, op := range call.Ops {
@@ -143,22 +143,22 @@ func (e *StepIO) addWrites(r *history.Record, call *model.Call) {
 		failure := failureOf(r.Result, i)
 
 		index, isListed := indexByPath[op.Path]
-		if !isListed && !e.hasRoomFor(&op) {
-			e.Unlisted++
+		if !isListed && !io.hasRoomFor(&op) {
+			io.Unlisted++
 			if isRejection(&op, failure) {
-				e.UnlistedRejected++
+				io.UnlistedRejected++
 			}
 			continue
 		}
 
 		change := ChangeOf(r, op)
 		if !isListed {
-			index = len(e.Writes)
+			index = len(io.Writes)
 			indexByPath[op.Path] = index
-			e.Writes = append(e.Writes, Write{ZnodeChange: change})
+			io.Writes = append(io.Writes, Write{ZnodeChange: change})
 		}
 
-		w := &e.Writes[index]
+		w := &io.Writes[index]
 		w.Op = change.Op
 		w.Times++
 		w.Inferred = w.Inferred || r.Inferred
@@ -168,14 +168,14 @@ func (e *StepIO) addWrites(r *history.Record, call *model.Call) {
 }
 
 // hasRoomFor reports whether op's znode can be added to e.Writes.
-func (e *StepIO) hasRoomFor(op *model.Op) bool {
-	if len(e.Writes) < maxEffectWrites {
+func (io *StepIO) hasRoomFor(op *model.Op) bool {
+	if len(io.Writes) < maxStepWrites {
 		return true
 	}
 
 	// A topic deletion removes the partitions' znodes first, and those may fill the list. Allow extra
 	// room for the znodes that it removes afterwards, such as the topic's own.
-	return op.Kind == model.OpDelete && len(e.Writes) < 2*maxEffectWrites && !IsBelowTopic(op.Path)
+	return op.Kind == model.OpDelete && len(io.Writes) < 2*maxStepWrites && !IsBelowTopic(op.Path)
 }
 
 // IsBelowTopic reports whether path is one of the partition znodes under a topic's znode.
@@ -226,23 +226,23 @@ func precedesWrite(stored *model.Znode, op *model.Op, r *history.Record) bool {
 }
 
 // addSend adds the broker request in send, which is r's step.
-func (e *StepIO) addSend(r *history.Record, send *model.Send) {
+func (io *StepIO) addSend(r *history.Record, send *model.Send) {
 	kind := send.Request.Kind()
 	size := send.Request.Size()
 	deletes := deletesLogs(send)
 
-	i := slices.IndexFunc(e.Sends, func(s Sends) bool { return s.Kind == kind && s.Deletes == deletes })
+	i := slices.IndexFunc(io.Sends, func(s Sends) bool { return s.Kind == kind && s.Deletes == deletes })
 	if i < 0 {
-		i = len(e.Sends)
-		e.Sends = append(e.Sends, Sends{Kind: kind, Deletes: deletes, Fewest: size})
+		i = len(io.Sends)
+		io.Sends = append(io.Sends, Sends{Kind: kind, Deletes: deletes, Fewest: size})
 	}
 
-	s := &e.Sends[i]
+	s := &io.Sends[i]
 	s.Brokers = withBroker(s.Brokers, send.Broker)
 	s.Fewest = min(s.Fewest, size)
 	s.Most = max(s.Most, size)
 	s.Inferred = s.Inferred || r.Inferred
-	if len(s.Requests) < maxEffectRequests {
+	if len(s.Requests) < maxStepRequests {
 		s.Requests = append(s.Requests, send)
 	}
 }

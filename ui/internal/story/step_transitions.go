@@ -9,8 +9,9 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// A StepTransitions summarizes the transitions that an upcoming debugger step will make and any data loss
-// that it could cause. Create one with NewStepTransitions, and pass each of the step's records to Count.
+// StepTransitions summarizes the transitions that an upcoming debugger step will make and any data
+// loss that it could cause. Create one with NewStepTransitions, and pass each of the step's records
+// to Count.
 type StepTransitions struct {
 	Phases     int     // number of phases that the step starts or continues
 	Moved      Members // the partitions and replicas that it moves successfully
@@ -43,7 +44,7 @@ func (ix *Index) NewStepTransitions(f *frame.Frame) StepTransitions {
 	return st
 }
 
-// Count adds the step's next record to the outlook. If the record is a transition, it is counted the
+// Count adds the step's next record to the summary. If the record is a transition, it is counted the
 // given number of times, because one record in a forecast may stand for several similar transitions.
 func (st *StepTransitions) Count(r *history.Record, times int) {
 	// Skip admin requests that run outside the event queue, and ISR reports that the step runs through.

@@ -17,32 +17,32 @@ type forecastPhase struct {
 //
 // A forecast lists the records that the controller is expected to produce next. Upcoming groups them
 // into phases just like real records, but in a scratch phaseList.
-func (phases *PhaseLog) Upcoming(f *frame.Frame) Phase {
+func (l *PhaseLog) Upcoming(f *frame.Frame) Phase {
 	pending := history.Record{Step: f.PendingStep}
 	if !pending.IsEffect() {
-		return phases.Single(&pending)
+		return l.Single(&pending)
 	}
 
 	var p Phase
 	switch {
 	case f.Forecast == nil || f.Forecast.Unknown != "":
-		scratch := phaseList{Topic: phases.Topic, isrReportStarted: phases.isrReportStarted}
+		scratch := phaseList{Topic: l.Topic, isrReportStarted: l.isrReportStarted}
 		p = scratch.readFirstPhase(&frame.Forecast{Records: []history.Record{pending}})
-	case f.Forecast == phases.upcoming.forecast:
-		p = phases.upcoming.phase
+	case f.Forecast == l.upcoming.forecast:
+		p = l.upcoming.phase
 	default:
-		p = phases.continuation(f).readFirstPhase(f.Forecast)
-		phases.upcoming = forecastPhase{forecast: f.Forecast, phase: p}
+		p = l.continuation(f).readFirstPhase(f.Forecast)
+		l.upcoming = forecastPhase{forecast: f.Forecast, phase: p}
 	}
 
 	// An election's decisions precede its first effect, so they are in the history, not the forecast.
-	if phases.newestElection.isNext(f) {
-		p.Election = phases.newestElection
+	if l.newestElection.isNext(f) {
+		p.Election = l.newestElection
 	}
 
 	// Elections and replica reorders are described with counts for all topics, so they don't belong
-	// in the story of one topic.
-	if phases.Topic != "" && (p.Election != nil || p.Reorders > 0) {
+	// in the phase log of one topic.
+	if l.Topic != "" && (p.Election != nil || p.Reorders > 0) {
 		return Phase{}
 	}
 	return p
@@ -50,14 +50,14 @@ func (phases *PhaseLog) Upcoming(f *frame.Frame) Phase {
 
 // continuation returns a scratch list for the records from the pending step on. If that step is in
 // the middle of an election or a reorder, the list starts with an open phase for the remainder.
-func (phases *PhaseLog) continuation(f *frame.Frame) *phaseList {
-	scratch := &phaseList{Topic: phases.Topic, isrReportStarted: phases.isrReportStarted}
+func (l *PhaseLog) continuation(f *frame.Frame) *phaseList {
+	scratch := &phaseList{Topic: l.Topic, isrReportStarted: l.isrReportStarted}
 	if f.History.BeginsPhase(f.PendingStep) || isReorder(f.PendingStep) {
 		return scratch
 	}
 
 	remainder := &scratch.unlisted
-	switch current := phases.current(); {
+	switch current := l.current(); {
 	case current.Reorders > 0:
 		remainder.Effect = f.PendingStep
 		remainder.Reorders = 1
