@@ -76,9 +76,9 @@ func largestGraphs(width, height int) *graph.Pair {
 }
 
 // stepGraphs chooses the diagrams for the Step view. They share the given height with the grid of
-// replicas and, if the request is about leaders or brokers, with an election.
+// replicas and, if the job is about leaders or brokers, with an election.
 func stepGraphs(drawing graph.Drawing, need graph.Need, height int) sizedGraphs {
-	// Show more states than the request needs if that leaves ample room for the other panes.
+	// Show more states than the job needs if that leaves ample room for the other panes.
 	const ampleRoom = panes.MinGridHeight + 2*panes.MinElectionHeight
 	for more := graph.AllStates; more < need; more++ {
 		if graphs := fittingGraphs(drawing, more, height-ampleRoom); graphs.hasDiagrams() {

@@ -23,8 +23,8 @@ func statePlaces(s *screen) map[graph.State]graph.Node {
 	return places
 }
 
-// framesOfEachRequest returns a paused deletion, broker failure and election.
-func framesOfEachRequest() map[string]*frame.Frame {
+// framesOfEachJob returns a paused deletion, broker failure and election.
+func framesOfEachJob() map[string]*frame.Frame {
 	deletion := newSimCluster().deleteTopic("orders")
 	deletion.runUntil(startsReplicaDeletion)
 
@@ -42,7 +42,7 @@ func framesOfEachRequest() map[string]*frame.Frame {
 }
 
 func TestHomeAndStepHaveEachStateInTheSamePlace(t *testing.T) {
-	for name, f := range framesOfEachRequest() {
+	for name, f := range framesOfEachJob() {
 		s := newScreen(f, usualWidth, usualHeight)
 
 		for _, width := range []int{80, 115, 116, 159, 160, 184, 200} {
@@ -63,7 +63,7 @@ func TestHomeAndStepHaveEachStateInTheSamePlace(t *testing.T) {
 
 func TestLargeStepViewGivesReasonWithoutKey(t *testing.T) {
 	const reason = "The logs are on the brokers"
-	f := framesOfEachRequest()["a deletion"]
+	f := framesOfEachJob()["a deletion"]
 
 	for _, size := range []terminalSize{{160, 48}, {200, 50}} {
 		text := newScreen(f, size.w, size.h).openPage("Step").text()

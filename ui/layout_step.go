@@ -9,11 +9,11 @@ import (
 )
 
 // This file lays out the Step view, in which the operator follows the controller one step at a time.
-// The view is about one request, which is a piece of work such as an election or a broker's failure.
+// The view is about one job, which is a piece of work such as an election or a broker's failure.
 //
 // layout_step_large.go and layout_step_small.go arrange the panes for the two sizes of screen. This
 // file chooses between them, and has the panes that both use. Sizes depend on the screen and on the
-// kind of request, so that the panes stay in place from its first step to its last.
+// kind of job, so that the panes stay in place from its first step to its last.
 
 // drawStepView draws the Step view. The remarks are messages that appear only at times, so they take
 // their rows from the lowest panes.
@@ -27,7 +27,7 @@ func (d *dashboard) drawStepView(a area, remarks []line) {
 	d.drawNarration(narration)
 }
 
-// graphsFor returns which parts of the state diagrams are needed to follow r, which may be nil.
+// graphsFor returns which parts of the state diagrams are needed to follow job, which may be nil.
 func graphsFor(job *story.Job) graph.Need {
 	if job == nil {
 		return graph.AllStates
@@ -41,12 +41,12 @@ func graphsFor(job *story.Job) graph.Need {
 	return graph.AllStates
 }
 
-// reservesElectionPane reports whether to keep rows free for an election. That is the case for requests
+// reservesElectionPane reports whether to keep rows free for an election. That is the case for jobs
 // about leaders or brokers, which are the ones for which graphsFor leaves out some states.
 func reservesElectionPane(need graph.Need) bool { return need != graph.AllStates }
 
 // isElecting reports whether e is still the main subject of the view. It stops being so when the brokers
-// have been told the result and the request, if it is more than an election, turns to other work.
+// have been told the result and the job, if it is more than an election, turns to other work.
 func (d *dashboard) isElecting(e *story.Election) bool {
 	job := d.shownJob()
 	return job == nil || job.Kind == story.Elects || e.Stage(d.frame) < story.BrokersNotified
@@ -62,7 +62,7 @@ func (d *dashboard) drawElectionOrGrid(a area) {
 }
 
 // drawStepGrid draws a grid of the replicas that matter most: those of the topic that the view
-// follows, or else those of the request, or else those of the cluster's worst partitions.
+// follows, or else those of the job, or else those of the cluster's worst partitions.
 func (d *dashboard) drawStepGrid(a area) {
 	f := d.frame
 	job := d.shownJob()
@@ -85,7 +85,7 @@ func (d *dashboard) drawStepGrid(a area) {
 		}
 		a.PutLines(canvas.CutLines(panes.NoteLines(text, a.W), a.H))
 	case job != nil && len(job.Partitions) > 0:
-		panes.DrawRequestGrid(a, f, job, d.election(), failed...)
+		panes.DrawJobGrid(a, f, job, d.election(), failed...)
 	default:
 		panes.DrawWorstPartitions(a, f, failed...)
 	}

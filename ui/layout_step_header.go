@@ -5,7 +5,7 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// The header is the top pane of the Step view. It shows either the current request or the queue of
+// The header is the top pane of the Step view. It shows either the current job or the queue of
 // topics that are being deleted.
 
 // Heights of the Step view's header.
@@ -15,8 +15,8 @@ const (
 	stepHeaderDetailRows = maxDeletionDetails - 1
 )
 
-// shownJob returns the request in the Step view's header. It returns nil if the header shows the
-// deletion queue, or if the history has no request.
+// shownJob returns the job in the Step view's header. It returns nil if the header shows the
+// deletion queue, or if the history has no job.
 func (d *dashboard) shownJob() *story.Job {
 	if d.showsDeletionQueue() {
 		return nil
@@ -24,7 +24,7 @@ func (d *dashboard) shownJob() *story.Job {
 	return d.index.Job(d.frame)
 }
 
-// showsDeletionQueue reports whether the Step view's header shows the deletion queue instead of a request.
+// showsDeletionQueue reports whether the Step view's header shows the deletion queue instead of a job.
 func (d *dashboard) showsDeletionQueue() bool {
 	f := d.frame
 	if d.view == &d.deletion || d.index.FollowsDeletion(f) {
@@ -32,15 +32,15 @@ func (d *dashboard) showsDeletionQueue() bool {
 	}
 
 	job := d.index.Job(f)
-	hasNotableRequest := job != nil && job.Kind != story.OtherWork
-	return !hasNotableRequest && d.deletion.count(f) > 0
+	hasNotableJob := job != nil && job.Kind != story.OtherWork
+	return !hasNotableJob && d.deletion.count(f) > 0
 }
 
 func (d *dashboard) drawStepHeader(a area) {
 	if d.showsDeletionQueue() {
 		d.drawView(a, &d.deletion)
 	} else {
-		panes.DrawRequest(a, d.frame, &d.index, d.shownJob(), d.formatTime)
+		panes.DrawJob(a, d.frame, &d.index, d.shownJob(), d.formatTime)
 	}
 }
 
@@ -68,7 +68,7 @@ func (d *dashboard) smallStepHeaderHeight(columnHeight int) int {
 	case d.showsDeletionQueue():
 		return d.unfocusedQueueHeight(columnHeight)
 	}
-	return panes.RequestHeight
+	return panes.JobHeight
 }
 
 // focusedQueueHeight returns the height of the deletion queue while it has the keyboard. Its topics may

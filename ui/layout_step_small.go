@@ -9,7 +9,7 @@ import (
 //
 //	header
 //	state diagrams
-//	a row with the leaders per broker, if the request is about leaders
+//	a row with the leaders per broker, if the job is about leaders
 //	grid of replicas, election or list of steps: one or two of these
 //	remarks
 //	a row that sums up the step's call stack, writes and requests
@@ -23,7 +23,7 @@ type smallStepSizes struct {
 
 func (d *dashboard) measureSmallStepView(height int) smallStepSizes {
 	var s smallStepSizes
-	essentialHeight := panes.RequestHeight + panes.CountsHeight + panes.MinElectionHeight
+	essentialHeight := panes.JobHeight + panes.CountsHeight + panes.MinElectionHeight
 	if height > essentialHeight {
 		s.summary = 1
 	}

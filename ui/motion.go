@@ -32,14 +32,14 @@ type motion struct {
 
 // A diagramState is what the diagrams show for one frame.
 type diagramState struct {
-	story     storyID
+	log       phaseLogID
 	lastPhase story.Phase
 	counts    story.Census // the number of partitions and replicas in each state
 }
 
-// A storyID identifies the story.PhaseLog that the state diagrams are showing, so that a switch to
-// another story can be detected. It is the zero value if the diagrams aren't on screen.
-type storyID struct {
+// A phaseLogID identifies the story.PhaseLog that the state diagrams are showing, so that a switch to
+// another phase log can be detected. It is the zero value if the diagrams aren't on screen.
+type phaseLogID struct {
 	phaseLog *story.PhaseLog
 	topic    string
 	from     int
@@ -70,7 +70,7 @@ func (m *motion) isActive() bool { return len(m.queue) > 0 }
 // stop cancels all animations and forgets the previous frame, so that the next one is shown at once.
 func (m *motion) stop() { *m = motion{enabled: m.enabled, now: m.now} }
 
-// observeFrame queues the animations that lead from the previous frame to f. The diagrams show the story s,
+// observeFrame queues the animations that lead from the previous frame to f. The diagrams show the phase log,
 // which is nil if they aren't on the screen. While the operator is stepping, each step's animations
 // replace those of the step before.
 func (m *motion) observeFrame(f *frame.Frame, index *story.Index, phases *story.PhaseLog, isStepping bool) {
@@ -79,26 +79,26 @@ func (m *motion) observeFrame(f *frame.Frame, index *story.Index, phases *story.
 		return
 	}
 
-	id := storyID{phaseLog: phases, topic: phases.Topic, from: phases.From}
+	id := phaseLogID{phaseLog: phases, topic: phases.Topic, from: phases.From}
 	counts := index.Census(f, phases.Topic)
 	if counts != m.shown.counts {
 		m.countsChangedAt = m.now
 	}
 	lastPhase, _ := phases.Around(f)
-	lastPhase.Edges = slices.Clone(lastPhase.Edges) // the story may still add to this phase
+	lastPhase.Edges = slices.Clone(lastPhase.Edges) // the phase log may still add to this phase
 
-	// There is something to animate only if the previous frame showed the same story.
-	if id == m.shown.story && m.shown.counts.Known {
+	// There is something to animate only if the previous frame showed the same phase log.
+	if id == m.shown.log && m.shown.counts.Known {
 		animations := animationsBetween(phases, &m.shown.lastPhase, &lastPhase)
 		m.enqueue(m.withDeadlines(f, animations), isStepping)
 	} else {
 		m.stop()
 	}
 
-	m.shown = diagramState{story: id, lastPhase: lastPhase, counts: counts}
+	m.shown = diagramState{log: id, lastPhase: lastPhase, counts: counts}
 }
 
-// animationsBetween returns the animations that lead from one point in s to another, forwards or
+// animationsBetween returns the animations that lead from one point in phases to another, forwards or
 // backwards. Each point is given as the phase that precedes it.
 func animationsBetween(phases *story.PhaseLog, from, to *story.Phase) []animation {
 	backwards := to.Last < from.Last || !to.Exists()

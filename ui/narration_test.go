@@ -59,7 +59,7 @@ func TestReassignmentNarrationRepeatsNoSentence(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			o, _ := startScenario(t, "requests", requestsScenario)
+			o, _ := startScenario(t, "requests", jobsScenario)
 			o.resize(200, 40)
 			o.pauseIdleInStepView()
 

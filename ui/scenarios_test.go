@@ -20,9 +20,9 @@ start:
  wait idle
 `
 
-// requestsScenario is a healthy cluster in which broker 1 leads both partitions. Its lag
+// jobsScenario is a healthy cluster in which broker 1 leads both partitions. Its lag
 // (replica.lag.time.max.ms) is so long that leaders don't shrink their ISRs on their own during a test.
-const requestsScenario = `brokers 4
+const jobsScenario = `brokers 4
 topic orders assignment 1,2,3;1,3,4
 lag 1m
 start:

@@ -19,8 +19,8 @@ import (
 // node is a state, with the number of partitions or replicas in it, and each edge is a transition. The graphs light
 // up the edges that were just taken in one style (lastEdge), and those of the next step in another (nextEdge).
 //
-// The transitions come from a story, which is the controller's recorded work for one topic or for the whole cluster.
-// A story is divided into phases, each of which is a batch of transitions to the same state.
+// The transitions come from a phase log, which is the controller's recorded work for one topic or for the whole cluster.
+// A phase log is divided into phases, each of which is a batch of transitions to the same state.
 
 // litEvent returns the first event of the last thing that happened, along with all of its transitions. Home lights
 // these while the controller runs. The event is nil if there is none, or if the graphs show single steps.
@@ -59,7 +59,7 @@ func litEventTitle(event *history.Episode) string {
 	return narration.EpisodeTitle(event)
 }
 
-// shownPhaseLog returns the story that the graphs show, or nil if they are not on the screen. Home shows the whole
+// shownPhaseLog returns the phase log that the graphs show, or nil if they are not on the screen. Home shows the whole
 // cluster, while Step may follow a single topic.
 func (d *dashboard) shownPhaseLog() *story.PhaseLog {
 	switch {
@@ -108,7 +108,7 @@ func (d *dashboard) lightLastEdges(scene *panes.Scene, shown *story.PhaseLog) {
 		scene.LightMoves(&eventTransitions, lastEdge)
 	case shown.Topic != "" && d.index.FollowsDeletion(f) && d.atFullSpeed():
 		scene.LightMoves(new(shown.AllMoves()), lastEdge)
-	case animation != nil && !isPaused && !d.narrator().SummarizesRequest:
+	case animation != nil && !isPaused && !d.narrator().SummarizesJob:
 		scene.Light(&animation.Phase, lastEdge)
 	case isPaused || d.showsSteps() || f.Past != nil:
 		scene.Light(new(d.narrator().LastPhase(shown)), lastEdge)

@@ -14,7 +14,7 @@ import (
 
 // This file draws the "Steps" pane of the Step tab. Each entry is a phase, which is the work that the controller does
 // in one step of the default size, such as a batch of state transitions with its writes and requests. The phases come
-// from a story, which is the recorded work for the followed topic or for the whole cluster. The pane marks the last
+// from a phase log, which is the recorded work for the followed topic or for the whole cluster. The pane marks the last
 // phase with ━ and the next one with ═. While the screen shows the past, later phases follow in a faint style.
 
 const (
@@ -111,7 +111,7 @@ func (d *dashboard) fittingStepEntries(phases *phaseRange, width, height int) []
 }
 
 // firstListedPhase returns the index in s.Phases at which the list starts. If the tab shows the whole cluster and a
-// request, such as a reassignment, the list omits the phases before that request.
+// job, such as a reassignment, the list omits the phases before that job.
 func (d *dashboard) firstListedPhase(phases *story.PhaseLog) int {
 	job := d.shownJob()
 	if job == nil || job.Kind == story.OtherWork || phases.Topic != "" {

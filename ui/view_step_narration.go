@@ -35,9 +35,9 @@ func (d *dashboard) narrator() *narration.Narrator {
 		Cache:      &d.shownSteps,
 	}
 
-	// Nobody is stepping at full speed, so sum up the request's main event and ignore the chosen step size.
+	// Nobody is stepping at full speed, so sum up the job's main event and ignore the chosen step size.
 	if d.showsSteps() && d.atFullSpeed() && d.index.Topic() == "" {
-		n.SummarizesRequest = true
+		n.SummarizesJob = true
 		n.StepSize = model.PhaseGrain
 	}
 	return n

@@ -11,7 +11,7 @@ import (
 )
 
 // To move leaders, kstate reorders the replicas of the partitions, and then runs an election. These tests step
-// through such requests in a paused lab. The Step view's rows "Last ━" and "Next ═" describe the last and the next
+// through such jobs in a paused lab. The Step view's rows "Last ━" and "Next ═" describe the last and the next
 // step. By default, a step is a whole phase, such as all the reorders. It can be as small as one call to ZooKeeper.
 
 // Broker 1 leads 10 of the 30 partitions. The drain has two stages, the reorders and the election, and each takes

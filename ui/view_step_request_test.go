@@ -10,7 +10,7 @@ import (
 	"kstate/model/command"
 )
 
-// The Step view begins with the request that the controller is working on, and with its stages. ✓ marks
+// The Step view begins with the job that the controller is working on, and with its stages. ✓ marks
 // those that are done, and ● the current one. The rows at the bottom describe the last and the next step:
 //
 //	─ Broker 3 went down ─ 18:36:04 ─────────────────────────────────────
@@ -24,7 +24,7 @@ func killBrokerAndExpireSession(id int32) command.Command {
 	return command.Sequence{Commands: []command.Command{command.KillBroker{Broker: id}, command.ExpireSession{Broker: id}}}
 }
 
-func TestRequestKeepsItsTitleThroughItsStages(t *testing.T) {
+func TestJobKeepsItsTitleThroughItsStages(t *testing.T) {
 	t.Parallel()
 	orders0 := model.TP("orders", 0) // on brokers 1, 2 and 3
 	tests := []struct {
@@ -96,17 +96,17 @@ func TestRequestKeepsItsTitleThroughItsStages(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.wantTitle, func(t *testing.T) {
 			t.Parallel()
-			o, _ := startScenario(t, "requests", requestsScenario)
+			o, _ := startScenario(t, "requests", jobsScenario)
 			o.pauseIdleInStepView()
 
 			o.submitCommand(tt.command)
 			o.waitForText("─ " + tt.wantTitle + " ─")
-			screens := stepToEndOfRequest(o)
+			screens := stepToEndOfJob(o)
 
 			allText := strings.Join(screens, "\n")
 			var stages []string
 			for _, text := range screens {
-				heading := parseRequestHeading(t, text)
+				heading := parseJobHeading(t, text)
 				if heading.title != tt.wantTitle {
 					t.Fatalf("got title %q, want %q:\n%s", heading.title, tt.wantTitle, allText)
 				}
@@ -122,11 +122,11 @@ func TestRequestKeepsItsTitleThroughItsStages(t *testing.T) {
 	}
 }
 
-// stepToEndOfRequest steps until no stage of the request is left, and returns the screen at each pause. It fails the
+// stepToEndOfJob steps until no stage of the job is left, and returns the screen at each pause. It fails the
 // test if the graphs move meanwhile, which can be measured only during a pause.
-func stepToEndOfRequest(o *operator) (screens []string) {
+func stepToEndOfJob(o *operator) (screens []string) {
 	checkGraphsStayInPlace := newGraphPositionCheck(o)
-	isDone := func() bool { return parseRequestHeading(o.t, o.text()).isDone }
+	isDone := func() bool { return parseJobHeading(o.t, o.text()).isDone }
 	for {
 		o.waitFor("a step or the end", func() bool { return o.controllerIsPaused() && (o.hasPendingStep() || isDone()) })
 		checkGraphsStayInPlace()
@@ -146,29 +146,29 @@ func newGraphPositionCheck(o *operator) func() {
 	return func() { stepper.checkBoxPositions(stepper.captureGraphsAtEachSize()) }
 }
 
-// A stepViewHeading has the title of a request and its current stage.
+// A stepViewHeading has the title of a job and its current stage.
 type stepViewHeading struct {
 	title, stage string
 	isDone       bool // no stage is current
 }
 
 var (
-	// requestHeadingRows captures the title, and the row of stages below it. See the top of this file.
-	requestHeadingRows = regexp.MustCompile(`(?m)^─ ([^─]+) ─.*\n   (.*)`)
+	// jobHeadingRows captures the title, and the row of stages below it. See the top of this file.
+	jobHeadingRows = regexp.MustCompile(`(?m)^─ ([^─]+) ─.*\n   (.*)`)
 
-	// currentRequestStage captures "electing leaders" in "● electing leaders ─ ○ replicas offline".
-	currentRequestStage = regexp.MustCompile(`.*● ([a-z ]+[a-z])`)
+	// currentJobStage captures "electing leaders" in "● electing leaders ─ ○ replicas offline".
+	currentJobStage = regexp.MustCompile(`.*● ([a-z ]+[a-z])`)
 )
 
-func parseRequestHeading(t *testing.T, text string) stepViewHeading {
+func parseJobHeading(t *testing.T, text string) stepViewHeading {
 	t.Helper()
-	rows := requestHeadingRows.FindStringSubmatch(text)
+	rows := jobHeadingRows.FindStringSubmatch(text)
 	if rows == nil {
-		t.Fatalf("got no request heading:\n%s", text)
+		t.Fatalf("got no job heading:\n%s", text)
 	}
 	title, stagesRow := rows[1], rows[2]
 
-	current := currentRequestStage.FindStringSubmatch(stagesRow)
+	current := currentJobStage.FindStringSubmatch(stagesRow)
 	if current == nil {
 		return stepViewHeading{title: title, isDone: true}
 	}

@@ -14,12 +14,12 @@ import (
 // transition (TransitionGrain), one controller event (EventGrain) or, by default, one phase: a batch of transitions
 // with its writes and requests. A story.PhaseLog lists the phases of one topic or of the whole cluster.
 
-// LastPhase returns the part of story s that the most recent step executed. The result depends on
+// LastPhase returns the part of the phase log that the most recent step executed. The result depends on
 // the current step size. The dashboard describes this phase in its "Last" row and highlights it in
 // the state diagrams. It is the zero Phase if there is nothing to describe.
 func (n *Narrator) LastPhase(phases *story.PhaseLog) story.Phase {
 	f := n.Frame
-	if n.SummarizesRequest {
+	if n.SummarizesJob {
 		if mainEvent, ok := n.Index.MainEvent(f, n.Job); ok {
 			return mainEvent
 		}
@@ -48,7 +48,7 @@ func (n *Narrator) LastPhase(phases *story.PhaseLog) story.Phase {
 	return n.fitToStepSize(phases, &last)
 }
 
-// fitToStepSize narrows or widens last, the latest phase of story s, to the last step of the current size.
+// fitToStepSize narrows or widens last, the latest phase in the log, to the last step of the current size.
 func (n *Narrator) fitToStepSize(phases *story.PhaseLog, last *story.Phase) story.Phase {
 	switch n.StepSize {
 	case model.IOGrain:
@@ -87,7 +87,7 @@ func (n *Narrator) isStale(last *story.Phase) bool {
 		return false
 	}
 
-	if endedBeforeRequest(last, n.Job) {
+	if endedBeforeJob(last, n.Job) {
 		return true
 	}
 
@@ -95,9 +95,9 @@ func (n *Narrator) isStale(last *story.Phase) bool {
 	return pausedAfter && n.isSteppingLive() && isInLaterEvent(n.Frame, last)
 }
 
-// endedBeforeRequest reports whether phase was over before request arrived. It returns false if request is nil or
+// endedBeforeJob reports whether phase was over before job arrived. It returns false if job is nil or
 // of no particular kind.
-func endedBeforeRequest(phase *story.Phase, job *story.Job) bool {
+func endedBeforeJob(phase *story.Phase, job *story.Job) bool {
 	if job == nil || job.Kind == story.OtherWork {
 		return false
 	}
@@ -117,7 +117,7 @@ func isInLaterEvent(f *frame.Frame, phase *story.Phase) bool {
 	return running && f.History.Record(phase.Last).EventSeq != event.Seq
 }
 
-// transitionsOfLastEvent merges the transitions that the last event has made in story s, up to and including those
+// transitionsOfLastEvent merges the transitions that the last event has made in the phase log, up to and including those
 // of the phase last. Only the Moves of the result are set.
 func (n *Narrator) transitionsOfLastEvent(phases *story.PhaseLog, last *story.Phase) story.Phase {
 	records := n.Frame.History

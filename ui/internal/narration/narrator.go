@@ -19,9 +19,9 @@ type Narrator struct {
 
 	// ShowsSteps is set if the Step or Inspect view is open. These views have the "Last" and "Next" rows.
 	ShowsSteps bool
-	// SummarizesRequest is set if the main event of Job should be described in place of the last step. The Step view
+	// SummarizesJob is set if the main event of Job should be described in place of the last step. The Step view
 	// does that while the controller runs at full speed.
-	SummarizesRequest bool
+	SummarizesJob bool
 	// Job is the work that the Step view's heading names, such as draining a broker. It may be nil.
 	Job *story.Job
 
@@ -41,8 +41,8 @@ func (n *Narrator) Retries(topic string) story.Moves {
 	return n.Index.Cluster.Retries(n.Frame, topic)
 }
 
-// AwaitedText describes what the displayed request is waiting for, such as "for the broker to
-// stop". It returns "" if the request isn't waiting.
+// AwaitedText describes what the displayed job is waiting for, such as "for the broker to
+// stop". It returns "" if the job isn't waiting.
 func (n *Narrator) AwaitedText() string {
 	if n.Job == nil {
 		return ""
@@ -59,7 +59,7 @@ func (n *Narrator) AwaitedText() string {
 	return ""
 }
 
-// recordSentence describes the single record r, regardless of the phase that it belongs to.
+// recordSentence describes the single record the job, regardless of the phase that it belongs to.
 func (n *Narrator) recordSentence(r *history.Record, tense Tense) span {
 	// A transition or a change to the deletion queue is worded like a phase that consists of nothing else.
 	if phase := n.Index.Cluster.Single(r); phase.Count > 0 {

@@ -26,7 +26,7 @@ func NextRecord(f *frame.Frame) *history.Record {
 // returns the zero Phase if the next record isn't part of a phase.
 func (n *Narrator) NextPhase() story.Phase { return n.NextPhaseOf(n.Index.PhaseLog()) }
 
-// NextPhaseOf is like NextPhase, but takes the story to follow, which lists the phases of one topic or of the whole
+// NextPhaseOf is like NextPhase, but takes the phase log to follow, which lists the phases of one topic or of the whole
 // cluster. If the next phase is about another topic, the result has its OfOtherTopic field set.
 func (n *Narrator) NextPhaseOf(followed *story.PhaseLog) story.Phase {
 	record := NextRecord(n.Frame)
@@ -43,7 +43,7 @@ func (n *Narrator) NextPhaseOf(followed *story.PhaseLog) story.Phase {
 	return phase
 }
 
-// upcomingPhase returns the first phase of story s after the frame. If the step size is smaller than a phase, it
+// upcomingPhase returns the first phase of the phase log after the frame. If the step size is smaller than a phase, it
 // returns only the part for the next record.
 func (n *Narrator) upcomingPhase(phases *story.PhaseLog, next *history.Record) story.Phase {
 	_, phase := phases.Around(n.Frame)

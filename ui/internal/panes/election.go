@@ -24,8 +24,8 @@ import (
 const MinElectionHeight = 5
 
 // DrawElection draws the election pane, which explains why each replica was elected or skipped. The
-// title shows the election's stages, unless another pane is already showing the stages of request
-// r. The request may be nil.
+// title shows the election's stages, unless another pane is already showing the stages of job,
+// which may be nil.
 func DrawElection(a area, f *frame.Frame, e *story.Election, job *story.Job) {
 	title := words.MarkInferred("Election for "+narration.PartitionsText(e, e.Count()), e.Inferred)
 

@@ -9,15 +9,14 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// This file draws the title and the stages of a request in the Step view. A request here is not a
-// Kafka RPC. It is a unit of controller work that may span several events, such as draining a
-// broker or handling its failure.
+// This file draws the title and the stages of a job in the Step view. A job is a unit of controller
+// work that may span several events, such as draining a broker or handling its failure.
 
-// RequestHeight is the number of rows for a request's title and stages.
-const RequestHeight = 2
+// JobHeight is the number of rows for a job's title and stages.
+const JobHeight = 2
 
-// taskLabels names each stage of a request, while it is in progress and once it is done.
-var taskLabels = [...]stageLabel{
+// jobStageLabels names each stage of a job, while it is in progress and once it is done.
+var jobStageLabels = [...]stageLabel{
 	story.Reorders:        {"reordering replicas", "replicas reordered"},
 	story.TakesOffline:    {"taking partitions offline", "partitions offline"},
 	story.ElectsLeaders:   {"electing leaders", "leaders elected"},
@@ -31,10 +30,9 @@ var taskLabels = [...]stageLabel{
 	story.RemovesReplicas: {"removing old replicas", "old replicas removed"},
 }
 
-// DrawRequest draws the title and progress of request r. If r is nil, it draws only a generic title.
+// DrawJob draws the title and progress of a job. If job is nil, it draws only a generic title.
 // clock formats a Unix time for display.
-func DrawRequest(a area, f *frame.Frame, index *story.Index, job *story.Job,
-	clock func(millis int64) string) {
+func DrawJob(a area, f *frame.Frame, index *story.Index, job *story.Job, clock func(millis int64) string) {
 	const indent = 3 // aligns a sentence with a row of stages
 
 	election := index.Election(f)
@@ -50,7 +48,7 @@ func DrawRequest(a area, f *frame.Frame, index *story.Index, job *story.Job,
 	if batches := batchProgress(f, job); batches != nil && !batches.Over && batches.Of > 1 {
 		info += ", batch " + itoa(batches.Batch+1) + " of " + itoa(batches.Of)
 	}
-	title := words.Capitalized(requestTitle(f, job, election))
+	title := words.Capitalized(jobTitle(f, job, election))
 	titleWidth := a.W - frameWidth - canvas.Width(info) - columnGap
 	a = a.Title(fitNames(f, title, titleWidth), true, info)
 
@@ -58,21 +56,21 @@ func DrawRequest(a area, f *frame.Frame, index *story.Index, job *story.Job,
 	case job.Kind == story.Elects:
 		a.PutLine(0, electionStages(f, election, "written to ZooKeeper"))
 	case job.Stages() != nil:
-		a.PutLine(0, requestStages(f, job, index.Stage(f, job), election))
+		a.PutLine(0, jobStages(f, job, index.Stage(f, job), election))
 	case job.Kind == story.BrokerKilled:
 		a.Put(indent, 0, faint, "The controller will notice when the broker's ZooKeeper session expires.")
 	case job.Kind == story.ChangesISRs:
 		a.Put(indent, 0, faint, "Leaders report their in-sync followers, and the controller records them.")
 	}
 
-	// This row is visible only if the area is taller than RequestHeight.
+	// This row is visible only if the area is taller than JobHeight.
 	if f.Event != nil {
 		a.Put(indent, 1, faint, runningEventText(f.Event.Event))
 	}
 }
 
-// batchProgress returns the progress of r's batches if r is a leadership change, such as a drain.
-// It returns nil for other requests, if f shows the past, or if f has no progress to report.
+// batchProgress returns the progress of the job's batches if it is a leadership change, such as a drain.
+// It returns nil for other jobs, if f shows the past, or if f has no progress to report.
 func batchProgress(f *frame.Frame, job *story.Job) *command.BatchProgress {
 	if !job.IsLeaderChange || f.Past != nil {
 		return nil
@@ -88,31 +86,31 @@ func runningEventText(event model.Event) string {
 	return "Event: " + event.String()
 }
 
-// requestStages returns the row of r's stages. current is the index of the stage in progress, and e
-// is the request's last election, or nil.
-func requestStages(f *frame.Frame, job *story.Job, current int, e *story.Election) line {
+// jobStages returns the row of the job's stages. current is the index of the stage in progress, and e
+// is its last election, or nil.
+func jobStages(f *frame.Frame, job *story.Job, current int, e *story.Election) line {
 	var stages []line
-	for i, task := range job.Stages() {
-		stage := stageLine(taskLabels[task], i, current)
+	for i, stage := range job.Stages() {
+		label := stageLine(jobStageLabels[stage], i, current)
 
 		// Two kinds of stage can have more to say than their labels.
 		switch {
-		case task == story.Reorders:
+		case stage == story.Reorders:
 			reordered, total := job.Reordered(f)
 			if rejected := job.RejectedReorders(f); rejected > 0 {
-				stage = line{{bad, "✗ " + itoa(rejected) + " not reordered"}}
+				label = line{{bad, "✗ " + itoa(rejected) + " not reordered"}}
 			} else if i == current && total > 1 {
-				stage = append(stage, span{plain, ": " + itoa(reordered) + " of " + itoa(total)})
+				label = append(label, span{plain, ": " + itoa(reordered) + " of " + itoa(total)})
 			}
-		case task == story.ElectsLeaders && i < current:
-			stage = finishedElectionStage(f, job, e)
+		case stage == story.ElectsLeaders && i < current:
+			label = finishedElectionStage(f, job, e)
 		}
-		stages = append(stages, stage)
+		stages = append(stages, label)
 	}
 	return joinStages(stages...)
 }
 
-// finishedElectionStage says how the stage that elects r's leaders has ended. e is the request's last
+// finishedElectionStage says how the stage that elects the job's leaders has ended. e is its last
 // election, or nil.
 func finishedElectionStage(f *frame.Frame, job *story.Job, e *story.Election) line {
 	if e == nil && job.Kind != story.MovesLeaders {
@@ -127,5 +125,5 @@ func finishedElectionStage(f *frame.Frame, job *story.Job, e *story.Election) li
 			return line{{bad, "✗ " + itoa(failed) + " not elected"}}
 		}
 	}
-	return doneStage(taskLabels[story.ElectsLeaders].done)
+	return doneStage(jobStageLabels[story.ElectsLeaders].done)
 }

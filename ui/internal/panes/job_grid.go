@@ -9,10 +9,10 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// DrawRequestGrid draws the replica grid for r's partitions, marking their old and new leaders. If
+// DrawJobGrid draws the replica grid for the job's partitions, marking their old and new leaders. If
 // e is not nil and the rows fill the pane, the grid makes room for e.Selected, the partition shown in
 // the election pane.
-func DrawRequestGrid(a area, f *frame.Frame, job *story.Job, e *story.Election, failed ...model.Replica) {
+func DrawJobGrid(a area, f *frame.Frame, job *story.Job, e *story.Election, failed ...model.Replica) {
 	var rows []GridRow
 	for _, partition := range job.Partitions {
 		if row, ok := existingRow(f, partition.TopicPartition); ok && len(rows) < a.H {
@@ -28,7 +28,7 @@ func DrawRequestGrid(a area, f *frame.Frame, job *story.Job, e *story.Election, 
 		const headerAndFooterRows = 2
 		ensureVisible(f, rows, a.H-headerAndFooterRows, e.Selected.TopicPartition)
 
-		// Until the election is written, the request has counted only its first partitions.
+		// Until the election is written, the job has counted only its first partitions.
 		total = max(total, e.Count())
 	}
 	pane := gridPane{rows: rows, total: total, brokers: f.Brokers, labels: labelByName}

@@ -10,7 +10,7 @@ import (
 
 // A story.Job is all the controller's work that results from one trigger, such as a broker failure.
 
-func TestRequestTitle(t *testing.T) {
+func TestJobTitle(t *testing.T) {
 	broker1 := []int32{1}
 	moved := []*story.Partition{{TopicPartition: model.TP("orders", 0), Target: []int32{3}}}
 	tests := []struct {
@@ -38,13 +38,13 @@ func TestRequestTitle(t *testing.T) {
 		},
 	}
 	for _, tt := range tests {
-		if got := requestTitle(sample.LabFrame(), &tt.job, nil); got != tt.want {
-			t.Errorf("requestTitle() = %q, want %q", got, tt.want)
+		if got := jobTitle(sample.LabFrame(), &tt.job, nil); got != tt.want {
+			t.Errorf("jobTitle() = %q, want %q", got, tt.want)
 		}
 	}
 }
 
-func TestRequestStages(t *testing.T) {
+func TestJobStages(t *testing.T) {
 	tests := []struct {
 		name    string
 		kind    story.JobKind
@@ -72,7 +72,7 @@ func TestRequestStages(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			got := requestStages(sample.LabFrame(), &story.Job{Kind: tt.kind}, tt.current, nil)
+			got := jobStages(sample.LabFrame(), &story.Job{Kind: tt.kind}, tt.current, nil)
 			checkScreen(t, got.Text(), tt.want)
 		})
 	}

@@ -9,14 +9,14 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// requestTitle says what was requested, or what has happened to the cluster. e is the request's last
+// jobTitle says what was requested, or what has happened to the cluster. e is the job's last
 // election, or nil.
-func requestTitle(f *frame.Frame, job *story.Job, e *story.Election) string {
+func jobTitle(f *frame.Frame, job *story.Job, e *story.Election) string {
 	switch {
 	case job.IsLeaderChange:
 		return job.What
 	case job.Kind == story.Elects:
-		return electionRequestTitle(job, e)
+		return electionJobTitle(job, e)
 	case job.Kind == story.Reassigns:
 		return reassignmentTitle(job)
 	case job.Kind == story.Abandons:
@@ -30,8 +30,8 @@ func requestTitle(f *frame.Frame, job *story.Job, e *story.Election) string {
 	return narration.EventTitle(narration.EpisodeAt(f, job.First, job.Cause))
 }
 
-// brokersVerb says what has happened to r's brokers, such as "went down". It returns "" for a kind
-// of request that isn't about brokers.
+// brokersVerb says what has happened to the job's brokers, such as "went down". It returns "" for a kind
+// of job that isn't about brokers.
 func brokersVerb(job *story.Job) string {
 	isSingle := len(job.Brokers) == 1
 	switch job.Kind {
@@ -58,8 +58,8 @@ func brokersVerb(job *story.Job) string {
 	return ""
 }
 
-// electionRequestTitle names the strategy and the trigger of a standalone election. e may be nil.
-func electionRequestTitle(job *story.Job, e *story.Election) string {
+// electionJobTitle names the strategy and the trigger of a standalone election. e may be nil.
+func electionJobTitle(job *story.Job, e *story.Election) string {
 	strategy := "leader"
 	if requested, ok := job.Cause.(*model.OperatorElection); ok {
 		strategy = narration.StrategyNames[requested.Strategy]

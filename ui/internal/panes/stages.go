@@ -1,6 +1,6 @@
 package panes
 
-// Requests, elections and deletions show their progress as a row of stages, in which each stage is
+// Jobs, elections and deletions show their progress as a row of stages, in which each stage is
 // done, active or pending:
 //
 //	✓ partitions offline ─ ● electing leaders ─ ○ replicas offline

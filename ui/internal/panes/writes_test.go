@@ -99,7 +99,7 @@ func TestRefusedWriteIsNotCountedAsWritten(t *testing.T) {
 
 // A step may pass over the writes that leaders' ISR updates cause. The pane doesn't list those, but
 // it must not claim that nothing is written.
-func TestWritesMentionPassedISRUpdates(t *testing.T) {
+func TestWritesMentionSteppedOverISRUpdates(t *testing.T) {
 	step := &narration.ShownStep{Source: narration.StepSource{Tense: narration.Imperative}}
 	step.Add(&history.Record{Step: &model.Log{}})
 	step.Add(&history.Record{Step: &model.Call{Ops: []model.Op{{Kind: model.OpSet}}}, SteppedOver: true, EventSeq: 2})
