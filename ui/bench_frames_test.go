@@ -69,7 +69,8 @@ func busyFrames(n int) []*frame.Frame {
 		f.View = cluster.Freeze()
 		f.History = h.Snapshot()
 		f.Position = position
-		f.PendingStep = &model.MoveReplica{Replica: model.Replica{TopicPartition: tp, Broker: 1}, From: edge.From, To: edge.To}
+		replica := model.Replica{TopicPartition: tp, Broker: 1}
+		f.PendingStep = &model.MoveReplica{Replica: replica, From: edge.From, To: edge.To}
 		frames = append(frames, f)
 	}
 	return frames

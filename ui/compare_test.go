@@ -62,7 +62,8 @@ func copyDuringUncleanElection(t *testing.T, step command.Pattern) (o *operator,
 
 // faultInWriteOfU1 returns a command that gives the next write of u-1's state the given effect.
 func faultInWriteOfU1(effect command.FaultEffect) command.InjectFault {
-	match := command.FaultMatch{At: command.AtOp, Op: command.SetOp, Path: "/brokers/topics/u/partitions/1/state", Nth: 1}
+	const path = "/brokers/topics/u/partitions/1/state"
+	match := command.FaultMatch{At: command.AtOp, Op: command.SetOp, Path: path, Nth: 1}
 	return command.InjectFault{Fault: command.Fault{Match: match, Effect: effect}}
 }
 

@@ -63,7 +63,7 @@ func (d *dashboard) guardRun(c command.Command) command.Command {
 		return nil
 	}
 	if story.MustDrop(d.frame) {
-		// The cluster has changed, so the pending step must be discarded instead of executed.
+		// The cluster has changed, so the pending step must be dropped instead of executed.
 		d.dropOutdated()
 		return nil
 	}

@@ -13,9 +13,9 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// A dropDialog asks the operator to confirm that the paused controller should drop (discard) its
+// A dropDialog asks the operator to confirm that the paused controller should drop its
 // pending step. The same command, command.DropStep, can also abandon the request that the controller
-// is working on, such as an election. Any drop cancels the topic deletions that the operator is
+// is working on, such as an election. Any drop abandons the topic deletions that the operator is
 // stepping through.
 //
 // Unlike in a planDialog, the plan shown is only a preview. Once the operator confirms, the

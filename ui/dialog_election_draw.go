@@ -98,7 +98,9 @@ func (e *leaderElectionDialog) summaryLines(d *dashboard, risk line, hasWarnings
 
 // fitWarnings returns as many warnings as fit into a below its first usedRows, followed by a line that
 // counts the rest. It also returns that count.
-func (e *leaderElectionDialog) fitWarnings(warnings []command.Warning, a area, usedRows int) (lines []line, hidden int) {
+func (e *leaderElectionDialog) fitWarnings(
+	warnings []command.Warning, a area, usedRows int,
+) (lines []line, hidden int) {
 	const hangingIndent = len("! ")
 
 	// Leave half of the height to the panes, unless the warnings are about a real cluster's plan.

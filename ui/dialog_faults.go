@@ -146,7 +146,11 @@ func (b *faultMenuBuilder) addCallFaults(call *model.Call) {
 		}
 
 		op := &call.Ops[i]
-		match := command.FaultMatch{At: command.AtOp, Op: command.OpMatch(op.Kind.String()), Path: command.Pattern(op.Path)}
+		match := command.FaultMatch{
+			At:   command.AtOp,
+			Op:   command.OpMatch(op.Kind.String()),
+			Path: command.Pattern(op.Path),
+		}
 
 		b.menu.addHeading(op.String())
 		for _, code := range possibleZKErrors(op.Kind) {

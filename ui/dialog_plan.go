@@ -15,8 +15,8 @@ import (
 //
 // The command for such a change only requests a plan, which says what would be written and at what risk. The dialog
 // opens at once, and the plan arrives with a later frame (snapshot of the cluster). Nothing is written until the dialog
-// sends command.Consent. The exception is command.DropStep: its plan is only a preview, so confirming it sends the command
-// itself.
+// sends command.Consent. The exception is command.DropStep: its plan is only a preview, so confirming it sends the
+// command itself.
 type planDialog struct {
 	command command.Command
 	stage   planStage
@@ -94,7 +94,7 @@ func (c *planDialog) awaitsConfirmation() bool {
 // needsName reports whether the operator has yet to type a name, because y is not enough.
 func (c *planDialog) needsName() bool { return c.stage == planAsksName }
 
-// dropsStep reports whether the dialog is about discarding the paused controller's pending step.
+// dropsStep reports whether the dialog is about dropping the paused controller's pending step.
 func (c *planDialog) dropsStep() bool {
 	_, drops := c.command.(command.DropStep)
 	return drops
@@ -134,7 +134,8 @@ func (c *planDialog) follow(d *dashboard) {
 			d.applyOutcome(outcome{close: 1, then: (*dashboard).showDeletion})
 		}
 	case command.TakeOver:
-		hasWarnings := slices.ContainsFunc(progress.Lines, func(l command.PlanLine) bool { return l.Level >= model.Warn })
+		isWarning := func(l command.PlanLine) bool { return l.Level >= model.Warn }
+		hasWarnings := slices.ContainsFunc(progress.Lines, isWarning)
 		if progress.Done && d.frame.Controller.Self && !hasWarnings {
 			d.applyOutcome(outcome{close: 1})
 		}

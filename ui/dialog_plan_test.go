@@ -64,7 +64,10 @@ func TestRiskyPlanIsConfirmedByTypedName(t *testing.T) {
 
 func TestImpossibleOrNeedlessPlanCannotBeConfirmed(t *testing.T) {
 	impossible := samplePlan(2)
-	impossible.Checks[0] = command.PlanCheck{What: "the topic is not being deleted", Saw: "topic orders is being deleted"}
+	impossible.Checks[0] = command.PlanCheck{
+		What: "the topic is not being deleted",
+		Saw:  "topic orders is being deleted",
+	}
 	needless := samplePlan(2)
 	needless.Nothing = "it is so already"
 

@@ -119,7 +119,10 @@ func TestScenarioPictures(t *testing.T) {
 	// A request to a broker has other faults than a write to ZooKeeper.
 	entry := model.StopReplicaEntry{TopicPartition: model.TP("orders", 0), Delete: true}
 	atRequest := scenarioFrame()
-	atRequest.PendingStep = &model.Send{Broker: 2, Request: &model.StopReplicaRequest{Entries: []model.StopReplicaEntry{entry}}}
+	atRequest.PendingStep = &model.Send{
+		Broker:  2,
+		Request: &model.StopReplicaRequest{Entries: []model.StopReplicaEntry{entry}},
+	}
 	atRequest.Forecast = nil
 	pictures.add("F at a request", dialogText(newScreen(atRequest, 80, 24).pressKeys("F")))
 

@@ -27,7 +27,8 @@ func startsWork(c command.Command) bool {
 		command.StartBroker, command.KillBroker, command.ShutDownBroker, command.RestartBroker, command.ExpireSession,
 		command.CutBroker, command.HealBroker, command.SetBehavior,
 		command.FailLogDir, command.RepairLogDirs, command.FillDisk,
-		command.WriteZnode, command.ChangeSetting, command.ForceMove, command.Produce, command.ReleaseAnswers, command.RivalLeaves:
+		command.WriteZnode, command.ChangeSetting, command.ForceMove, command.Produce,
+		command.ReleaseAnswers, command.RivalLeaves:
 		return true
 	}
 	return false

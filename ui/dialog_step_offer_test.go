@@ -39,10 +39,12 @@ func TestEveryQuestionOffersToStep(t *testing.T) {
 	outage := cluster.killBroker(3).frameWhenIdle()
 
 	adminChanges := []command.Command{
-		command.DeleteTopic{}, command.CreateTopic{}, command.AddPartitions{}, command.Reassign{}, command.RunElection{},
+		command.DeleteTopic{}, command.CreateTopic{}, command.AddPartitions{},
+		command.Reassign{}, command.RunElection{},
 	}
 	labChanges := []command.Command{
-		command.KillBroker{}, command.ShutDownBroker{}, command.StartBroker{}, command.CutBroker{}, command.ChangeSetting{},
+		command.KillBroker{}, command.ShutDownBroker{}, command.StartBroker{},
+		command.CutBroker{}, command.ChangeSetting{},
 	}
 	bothRisks := []command.Risk{command.NoDataLoss, command.MayLoseData}
 	tests := []struct {

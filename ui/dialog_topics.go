@@ -14,8 +14,8 @@ import (
 
 // This file has the forms that add partitions, delete a topic and reassign a partition.
 //
-// On a real cluster, submitting a form only requests a plan, which the operator then confirms (Mode.NeedsConfirmation is true). The
-// lab, which is kstate's simulated cluster, has no plans.
+// On a real cluster, submitting a form only requests a plan, which the operator then confirms (Mode.NeedsConfirmation
+// is true). The lab, which is kstate's simulated cluster, has no plans.
 
 func newAddPartitions(d *dashboard) dialog {
 	topic := d.subjectToChange().Topic

@@ -6,9 +6,8 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// When the paused controller's next step is dropped (discarded by starting a new controller epoch),
-// Frame.Dropped says how that went. The screen shows this outcome until the operator has had a chance
-// to read it, and then presses a key.
+// When the paused controller's next step is dropped, Frame.Dropped says how that went. The screen
+// shows this outcome until the operator has had a chance to read it, and then presses a key.
 
 // hasUnreadDrop reports whether a step has been dropped, and no key has dismissed the outcome yet.
 func (d *dashboard) hasUnreadDrop() bool {

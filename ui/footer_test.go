@@ -176,7 +176,10 @@ func TestPausedIdleControllerIsNotCalledRunning(t *testing.T) {
 func TestStatusShortensOnlyTopicOfNextStep(t *testing.T) {
 	f := pausedFrame() // its next step records that broker 2 has deleted its replica of partition 0
 	f.PendingStep.(*model.MoveReplica).Topic = "an.extremely.long.topic.name." + strings.Repeat("x", 200)
-	f.Forecast = &frame.Forecast{Step: command.StepBy{Grain: model.PhaseGrain}, Records: []history.Record{{Step: f.PendingStep}}}
+	f.Forecast = &frame.Forecast{
+		Step:    command.StepBy{Grain: model.PhaseGrain},
+		Records: []history.Record{{Step: f.PendingStep}},
+	}
 
 	s := newScreen(f, 80, 24)
 

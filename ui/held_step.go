@@ -9,8 +9,8 @@ import (
 // kstate's paused controller. The operator may not want that step any more, or it may be outdated,
 // meaning that the cluster has changed and the step would now do harm.
 //
-// To drop the step is to discard it by starting a new controller epoch. To abandon is also to cancel
-// the request that the step belongs to (Frame.Request): an election, a deletion or a reassignment.
+// The keys drop the step, or also abandon the request that it belongs to (Frame.Request): an
+// election, a deletion or a reassignment. Package hold defines both operations.
 //
 // A stepped deletion (Frame.Stepped) is a topic deletion that the operator has requested during a
 // pause and is stepping through. Every drop abandons it, whichever request is being worked on.
@@ -24,11 +24,11 @@ var abandonKey = binding{
 }
 
 // abandon asks the operator to confirm abandoning the current request. If there is a stepped deletion,
-// the drop alone cancels that, and a request that somebody else made is left in place.
+// the drop alone abandons that, and a request that somebody else made is left in place.
 func (d *dashboard) abandon() {
 	f := d.frame
-	cancelsRequest := f.Stepped == nil || (holdsAnotherRequest(f) && f.Request.Own)
-	d.askToDrop(command.DropStep{Abandon: cancelsRequest, Prevent: cancelsRequest})
+	abandonsRequest := f.Stepped == nil || (holdsAnotherRequest(f) && f.Request.Own)
+	d.askToDrop(command.DropStep{Abandon: abandonsRequest, Prevent: abandonsRequest})
 }
 
 // holdsAnotherRequest reports whether a request other than the stepped deletions can be abandoned.

@@ -58,17 +58,17 @@ func quitConsequence(f *frame.Frame) string {
 
 	switch {
 	case stepsDeletion && (f.Request == nil || f.Request == f.Stepped):
-		return discardedWorkText(f)
+		return droppedWorkText(f)
 	case !stepsDeletion && f.PendingStep == nil:
 		return ""
 	case runsAtFullSpeed:
 		return "Quitting cancels nothing. " + leftoverRequestsText
 	}
-	return discardedWorkText(f) + " " + requestFateText(f.Request)
+	return droppedWorkText(f) + " " + requestFateText(f.Request)
 }
 
-// discardedWorkText says what quitting discards: the stepped deletions, if any, and the held step.
-func discardedWorkText(f *frame.Frame) string {
+// droppedWorkText says what quitting gives up: the stepped deletions, if any, and the held step.
+func droppedWorkText(f *frame.Frame) string {
 	text := "The pending step will be discarded, with nothing written or sent."
 	if f.Gone != nil {
 		text += " kstate will take " + words.BrokersText(f.Gone) + " out of the ISRs, as after any failure."

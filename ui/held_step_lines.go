@@ -11,9 +11,8 @@ import (
 )
 
 // This file has the messages about the held step, which is the next action of kstate's paused controller.
-// The step is outdated if the cluster has changed and it would now do harm. Space then drops it, which
-// means discarding it by starting a new controller epoch. Frame.Stepped is a topic deletion that the
-// operator is stepping through, and that a drop would abandon.
+// The step is outdated if the cluster has changed and it would now do harm. Space then drops it.
+// Frame.Stepped is a topic deletion that the operator is stepping through, and that a drop would abandon.
 
 const maxHeldStepLines = 5
 
@@ -39,7 +38,10 @@ func (d *dashboard) heldStepMessage(width int) []line {
 		return d.dropOutcomeLines(width)
 
 	case f.ContinuedBecause == command.RequestEnded && f.Present().Now-f.ContinuedAt < noticeMillis:
-		message := line{{strong, " The controller is running again,"}, {plain, " because " + command.RequestEnded + "."}}
+		message := line{
+			{strong, " The controller is running again,"},
+			{plain, " because " + command.RequestEnded + "."},
+		}
 		return canvas.Wrap(message, width, keyGap)
 
 	case d.isPausedAfterRequest():

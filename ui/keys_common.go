@@ -99,7 +99,7 @@ func pauseKeyLabel(d *dashboard) string {
 	switch {
 	case isPaused && f.Past != nil:
 		return "play"
-	case story.MustDrop(f): // the pending step is outdated, so space discards it
+	case story.MustDrop(f): // the pending step is outdated, so space drops it
 		return "drop"
 	case isPaused && f.Stepped != nil: // continuing completes the deletion that is being stepped
 		return "delete topic"

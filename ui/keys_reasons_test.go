@@ -197,7 +197,11 @@ func TestRemedyIsRefusedInWrongMode(t *testing.T) {
 	}{
 		{"in the past", frameInMode(frame.LabMode, inHistory), []command.Command{startBroker1}},
 		{"without a plan", frameInMode(frame.AdminMode), []command.Command{startBroker1}},
-		{"with several plans", frameInMode(frame.AdminMode), []command.Command{electPreferred, command.MoveController{}}},
+		{
+			"with several plans",
+			frameInMode(frame.AdminMode),
+			[]command.Command{electPreferred, command.MoveController{}},
+		},
 		{"that deposes kstate", frameInMode(frame.ControlMode), []command.Command{command.MoveController{}}},
 	}
 	for _, tt := range tests {

@@ -36,7 +36,9 @@ func TestPastAndItsCopyKeepTheirOwnSettings(t *testing.T) {
 	o.waitForText("COPY")
 	o.onCommand(command.Continue{})
 	o.onCommand(command.RestartController{})
-	o.waitFor("the new controller to be idle", func() bool { return o.frame.View.Epoch == 2 && o.frame.PendingStep == nil })
+	o.waitFor("the new controller to be idle", func() bool {
+		return o.frame.View.Epoch == 2 && o.frame.PendingStep == nil
+	})
 	if got := o.frame.View.PartitionCounts[model.OfflinePartition]; got != 2 {
 		t.Errorf("got %d offline partitions, want 2", got)
 	}

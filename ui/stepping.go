@@ -16,8 +16,8 @@ import (
 // the present lets the paused controller do more work. A step back, or any step in the past, only moves the screen
 // through the recorded history.
 //
-// The controller's state comes from the current frame (snapshot): PendingStep is its next step, or nil if it is idle, and
-// Past is set while the screen shows the history. The lab is kstate's simulated cluster.
+// The controller's state comes from the current frame (snapshot): PendingStep is its next step, or nil if it is idle,
+// and Past is set while the screen shows the history. The lab is kstate's simulated cluster.
 //
 // The controller runs in another goroutine, so the result of a key arrives only with a later frame. d.steps keeps
 // track of keys that are pressed meanwhile.

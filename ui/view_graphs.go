@@ -19,8 +19,8 @@ import (
 // node is a state, with the number of partitions or replicas in it, and each edge is a transition. The graphs light
 // up the edges that were just taken in one style (lastEdge), and those of the next step in another (nextEdge).
 //
-// The transitions come from a phase log, which is the controller's recorded work for one topic or for the whole cluster.
-// A phase log is divided into phases, each of which is a batch of transitions to the same state.
+// The transitions come from a phase log, which is the controller's recorded work for one topic or for the whole
+// cluster. A phase log is divided into phases, each of which is a batch of transitions to the same state.
 
 // litEvent returns the first event of the last thing that happened, along with all of its transitions. Home lights
 // these while the controller runs. The event is nil if there is none, or if the graphs show single steps.

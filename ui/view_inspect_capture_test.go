@@ -100,6 +100,8 @@ func pausesBefore(record *history.Record, size model.Grain) bool {
 	if record.SteppedOver {
 		return false // the debugger skips the pause for a leader's ISR update
 	}
-	var previousRun history.TransitionRun // matters only for model.TransitionRunGrain, which is not a size of these tests
+
+	// The previous run matters only for model.TransitionRunGrain, which is not a size of these tests.
+	var previousRun history.TransitionRun
 	return history.StopsAt(size, record, previousRun)
 }

@@ -65,7 +65,9 @@ func partitionLeaderCell(p query.Partition) string {
 
 // rankPartitionRows moves the partitions that are worst off as of f to the top of the list. If services is nil, the
 // list is not to be ranked, and the partitions stay in the order of their topics and numbers.
-func rankPartitionRows(kind *rowKind[model.TopicPartition, query.Partition], f *frame.Frame, services *finding.Services) {
+func rankPartitionRows(
+	kind *rowKind[model.TopicPartition, query.Partition], f *frame.Frame, services *finding.Services,
+) {
 	var ranking *facts.PartitionRanking
 	if services != nil {
 		ranking = facts.RankPartitions(f)

@@ -72,7 +72,12 @@ func (r *phaseRange) at(index int) *story.Phase {
 // slow motion.
 func (d *dashboard) listedPhases(phases *story.PhaseLog) phaseRange {
 	f := d.frame
-	r := phaseRange{recorded: phases.Phases, first: d.firstListedPhase(phases), end: len(phases.Phases), next: phases.PhasesDone(f)}
+	r := phaseRange{
+		recorded: phases.Phases,
+		first:    d.firstListedPhase(phases),
+		end:      len(phases.Phases),
+		next:     phases.PhasesDone(f),
+	}
 
 	isAtEnd := f.Past == nil && r.next == r.end
 	if isAtEnd && (d.pace.Held || f.Pace > 0) {
@@ -110,7 +115,7 @@ func (d *dashboard) fittingStepEntries(phases *phaseRange, width, height int) []
 	return entries
 }
 
-// firstListedPhase returns the index in s.Phases at which the list starts. If the tab shows the whole cluster and a
+// firstListedPhase returns the index in phases.Phases at which the list starts. If the tab shows the whole cluster and a
 // job, such as a reassignment, the list omits the phases before that job.
 func (d *dashboard) firstListedPhase(phases *story.PhaseLog) int {
 	job := d.shownJob()

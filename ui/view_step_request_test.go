@@ -21,7 +21,9 @@ import (
 
 // killBrokerAndExpireSession returns a command that kills a broker, without the delay until ZooKeeper notices.
 func killBrokerAndExpireSession(id int32) command.Command {
-	return command.Sequence{Commands: []command.Command{command.KillBroker{Broker: id}, command.ExpireSession{Broker: id}}}
+	return command.Sequence{
+		Commands: []command.Command{command.KillBroker{Broker: id}, command.ExpireSession{Broker: id}},
+	}
 }
 
 func TestJobKeepsItsTitleThroughItsStages(t *testing.T) {

@@ -79,11 +79,11 @@ func batchLines(batch *model.OpenBatch) []line {
 
 // WithCallStack adds a step's Kafka call stack to its formatted lines. The innermost method goes below
 // the title, and its callers go at the end.
-func WithCallStack(lines []line, origin *model.CallStack) []line {
-	if origin == nil || len(*origin) == 0 {
+func WithCallStack(lines []line, callStack *model.CallStack) []line {
+	if callStack == nil || len(*callStack) == 0 {
 		return lines
 	}
-	stack := *origin
+	stack := *callStack
 
 	lines = slices.Insert(lines, 1, line{{faint, "in Kafka: "}, {plain, stack[0]}})
 	lines = append(lines, blankLine)

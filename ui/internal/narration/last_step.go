@@ -117,8 +117,8 @@ func isInLaterEvent(f *frame.Frame, phase *story.Phase) bool {
 	return running && f.History.Record(phase.Last).EventSeq != event.Seq
 }
 
-// transitionsOfLastEvent merges the transitions that the last event has made in the phase log, up to and including those
-// of the phase last. Only the Moves of the result are set.
+// transitionsOfLastEvent merges the transitions that the last event has made in the phase log, up to and including
+// those of the phase last. Only the Moves of the result are set.
 func (n *Narrator) transitionsOfLastEvent(phases *story.PhaseLog, last *story.Phase) story.Phase {
 	records := n.Frame.History
 	event, _ := lastEvent(n.Frame)

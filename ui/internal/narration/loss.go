@@ -13,7 +13,7 @@ import (
 
 // This file warns the operator before a step that loses data. The best evidence is the forecast, a simulation of
 // everything that the step key will execute. But the forecast may be late or fail, and a warning must not wait for
-// it. So these functions also examine the pending step (frame.Frame.PendingStep), which is the controller's very next action.
+// it. So these functions also examine the pending step (Frame.PendingStep), which is the controller's very next action.
 // A forecast can add a warning, but can't take one away.
 
 // NoWayBackBadge is the badge for a step after which records are gone.
@@ -34,7 +34,7 @@ func (n *Narrator) RisksTransactions() bool {
 // LossWarning returns a warning if Kafka records could be lost by taking one more step of the current
 // size. Otherwise it returns "". The warning's first clause can be shown on its own.
 func (n *Narrator) LossWarning() string {
-	// An outdated step is discarded rather than executed.
+	// An outdated step is dropped rather than executed.
 	if story.MustDrop(n.Frame) {
 		return ""
 	}

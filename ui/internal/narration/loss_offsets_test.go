@@ -76,7 +76,11 @@ func TestErasesOffsets(t *testing.T) {
 		{"partition is removed", frame.Frame{PendingStep: removePartition}, true},
 		{"partition goes offline", frame.Frame{PendingStep: partitionOffline}, false},
 		{"brokers have yet to be notified", frame.Frame{PendingStep: sendMetadata, Request: deleting("orders", "")}, true},
-		{"brokers have been notified", frame.Frame{PendingStep: sendMetadata, Request: deleting("orders", "the offsets")}, false},
+		{
+			"brokers have been notified",
+			frame.Frame{PendingStep: sendMetadata, Request: deleting("orders", "the offsets")},
+			false,
+		},
 		{"no partition is removed yet", frame.Frame{PendingStep: sendMetadata, Request: deleting("clicks", "")}, false},
 		{"topic is gone", frame.Frame{PendingStep: sendMetadata, Request: deleting("gone", "")}, false},
 		{"request is not a deletion", frame.Frame{PendingStep: sendMetadata, Request: &frame.HeldRequest{}}, false},

@@ -59,7 +59,7 @@ func (n *Narrator) AwaitedText() string {
 	return ""
 }
 
-// recordSentence describes the single record the job, regardless of the phase that it belongs to.
+// recordSentence describes the single record r, regardless of the phase that it belongs to.
 func (n *Narrator) recordSentence(r *history.Record, tense Tense) span {
 	// A transition or a change to the deletion queue is worded like a phase that consists of nothing else.
 	if phase := n.Index.Cluster.Single(r); phase.Count > 0 {

@@ -87,7 +87,7 @@ func TestNextSentenceFitsWheneverItsShortestFormDoes(t *testing.T) {
 	}
 }
 
-// On a real cluster, an outdated step is discarded, so its writes and requests must not be shown.
+// On a real cluster, an outdated step is dropped, so its writes and requests must not be shown.
 func TestOutdatedStepIsAnnouncedAsDropped(t *testing.T) {
 	narrator := newPausedNarrator(model.PhaseGrain, nil, steps{writeState, sendMetadata})
 	narrator.Frame.Mode = frame.ControlMode

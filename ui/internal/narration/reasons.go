@@ -12,7 +12,7 @@ import (
 //
 // The same action has different reasons in different places. For example, a replica goes offline both when its
 // broker fails and when its topic is deleted. So a reason is looked up by the action and by a method in the step's
-// origin, which is the call stack that Kafka's controller would have at that step.
+// call stack, which lists the calls that Kafka's controller would be in at that step.
 
 // An action classifies a step for looking up its reason. At most one of the fields is set.
 type action struct {
@@ -43,7 +43,7 @@ func partitionsTo(s model.PartitionState) action { return action{targetState: gr
 
 func replicasTo(s model.ReplicaState) action { return action{targetState: graph.OfReplicas(s)} }
 
-// reasonAt returns the reason for an action, from the innermost method in origin that has one, or "" if none has.
+// reasonAt returns the reason for an action, from the innermost method in the stack that has one, or "" if none has.
 func reasonAt(stack *model.CallStack, a action) string {
 	if stack == nil {
 		return ""
@@ -79,7 +79,7 @@ func actionOf(r *history.Record) action {
 	return action{}
 }
 
-// targetStateIn returns the target state of the innermost call of a state machine in origin, which may be nil.
+// targetStateIn returns the target state of the innermost call of a state machine in the stack, which may be nil.
 func targetStateIn(stack *model.CallStack) (graph.State, bool) {
 	if stack == nil {
 		return graph.State{}, false

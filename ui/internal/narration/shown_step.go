@@ -53,7 +53,7 @@ const (
 	fromHistory                       // the step has already been executed
 	fromForecast                      // the step has been simulated on a copy of the paused controller
 	fromPendingStep                   // the forecast isn't ready, so only the step's first action is known
-	droppedStep                       // the step is outdated, and will be discarded instead of executed
+	droppedStep                       // the step is outdated, and will be dropped instead of executed
 )
 
 // readHistory adds the history's records from s.firstUnread up to, but not including, end.

@@ -156,7 +156,8 @@ func (n *Narrator) startNextStep(source StepSource) {
 	switch source.kind {
 	case fromPendingStep:
 		next.WhyIncomplete = "still calculating"
-		next.addRecord(&history.Record{Step: f.PendingStep, CallStack: f.CallStack, Before: &history.Moment{Znodes: f.Znodes}}, 0)
+		before := &history.Moment{Znodes: f.Znodes}
+		next.addRecord(&history.Record{Step: f.PendingStep, CallStack: f.CallStack, Before: before}, 0)
 	case fromForecast:
 		next.WhyIncomplete = f.Forecast.Unknown
 		for i := range f.Forecast.Records {

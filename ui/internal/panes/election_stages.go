@@ -53,7 +53,7 @@ func electionStages(f *frame.Frame, e *story.Election, writeLabel string) line {
 }
 
 // titleBarStages returns the election's stages for the pane's title bar, or nil if the pane of
-// job already shows the progress. The job may be nil.
+// the job already shows the progress. The job may be nil.
 func titleBarStages(f *frame.Frame, e *story.Election, job *story.Job) line {
 	if job != nil && job.Kind == story.Elects {
 		return nil

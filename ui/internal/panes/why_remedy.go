@@ -11,7 +11,7 @@ import (
 )
 
 // This file lays out the remedies on a whyPage. A remedy arrives as the lines that "kstate why"
-// prints for it, which give its steps, their shell commands and its price (its side effects). Each
+// prints for it, which give its steps, their shell commands and its side effects. Each
 // line has three parts, as in "  Fix: start broker 3": a blank margin of signWidth columns, a label
 // that may be blank or empty, and the text, which starts at the line's Indent.
 
@@ -65,11 +65,11 @@ func (p *whyPage) addRemedyInFull(sign string, lines whyLines) {
 			p.addWrapped(append(prefix, span{bad, text}), l.Indent)
 
 		default:
-			// A remedy that only refers to another one has no separate line for its price, and states
-			// the price at the end of this line instead.
+			// A remedy that only refers to another one has no separate line for its side effects, and states
+			// them at the end of this line instead.
 			action, _, _ := strings.Cut(text, dataLossLabel)
-			price := text[len(action):]
-			p.addWrapped(append(prefix, span{remedyStyle(l.Parts.Case), action}, span{bad, price}), l.Indent)
+			sideEffects := text[len(action):]
+			p.addWrapped(append(prefix, span{remedyStyle(l.Parts.Case), action}, span{bad, sideEffects}), l.Indent)
 		}
 	}
 }
@@ -83,7 +83,7 @@ func remedyStyle(r *finding.Remedy) style {
 }
 
 // collapsedRemedy summarizes a remedy in one line, for the caller to wrap to w columns. The line
-// always has the remedy's whole condition and its whole price. Only a list of steps is shortened.
+// always has the remedy's whole condition and all its side effects. Only a list of steps is shortened.
 func collapsedRemedy(lines whyLines, w int) line {
 	remedy := lines[0].Parts.Case
 	label, firstText := splitRemedyLine(lines[0])
@@ -96,15 +96,15 @@ func collapsedRemedy(lines whyLines, w int) line {
 		condition = remedy.If + ", "
 	}
 
-	price := sideEffectsText(lines)
+	sideEffects := sideEffectsText(lines)
 	action := remedy.Actions()[0].Do
 	stepCount := ""
 	if len(remedy.Order) > 1 {
 		stepCount = "(" + text.Plural(len(remedy.Order), "step") + ") "
 
-		// Leave room in the first row for the price's label, such as "DATA LOSS".
-		priceLabel, _, _ := strings.Cut(price, ":")
-		room := w - signWidth - canvas.Width(label+condition+stepCount+priceLabel+": ")
+		// Leave room in the first row for the label of the side effects, such as "DATA LOSS".
+		sideEffectsLabel, _, _ := strings.Cut(sideEffects, ":")
+		room := w - signWidth - canvas.Width(label+condition+stepCount+sideEffectsLabel+": ")
 		action = summarizeSteps(remedy.Order, room)
 	}
 
@@ -113,7 +113,7 @@ func collapsedRemedy(lines whyLines, w int) line {
 		{strong, label},
 		{remedyStyle(remedy), condition + action + " "},
 		{faint, stepCount},
-		{bad, price},
+		{bad, sideEffects},
 	}
 }
 

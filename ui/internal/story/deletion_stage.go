@@ -24,7 +24,7 @@ const (
 	LeftBehind   // only the request remains, and the controller is not going to remove it
 )
 
-// deletionEvidence holds the facts from which the Stage of a queued deletion follows.
+// deletionEvidence holds the facts from which the stage of a queued deletion follows.
 type deletionEvidence struct {
 	isStarted   bool // the topic is in topicsWithDeletionStarted
 	isBlocked   bool // it is ineligible for deletion, or something else is known to block it

@@ -89,9 +89,9 @@ func reassignmentStage(p *Phase) JobStage {
 	return noStage
 }
 
-// AwaitedStage returns the stage in which the job is waiting for something outside the controller, for example
-// for new replicas to catch up. It returns noStage if the job is finished. Call it only when the
-// controller has no work to do for the job.
+// AwaitedStage returns the stage in which the job is waiting for something outside the controller,
+// for example for new replicas to catch up. It returns noStage if the job is finished. Call it only
+// when the controller has no work to do for it.
 func (job *Job) AwaitedStage(f *frame.Frame) JobStage {
 	switch {
 	case job.Kind == MovesLeaders && !job.isClosed(f):

@@ -12,7 +12,7 @@ type forecastPhase struct {
 	phase    Phase
 }
 
-// Upcoming returns the phase that the pending step (f.At) will start or continue, as predicted by
+// Upcoming returns the phase that the pending step (f.PendingStep) will start or continue, as predicted by
 // f's forecast. If the forecast is missing or incomplete, the phase contains only the pending step.
 //
 // A forecast lists the records that the controller is expected to produce next. Upcoming groups them

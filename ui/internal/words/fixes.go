@@ -34,7 +34,7 @@ func FixTitle(remedy *finding.Remedy) string {
 	return remedy.Do
 }
 
-// BeginsByAbandoning reports whether the remedy's first step cancels a request that kstate's own
+// BeginsByAbandoning reports whether the remedy's first step abandons a request that kstate's own
 // controller is working on.
 func BeginsByAbandoning(remedy *finding.Remedy) bool {
 	return len(remedy.Order) > 0 && remedy.Order[0].Abandons
