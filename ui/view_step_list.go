@@ -115,8 +115,8 @@ func (d *dashboard) fittingStepEntries(phases *phaseRange, width, height int) []
 	return entries
 }
 
-// firstListedPhase returns the index in phases.Phases at which the list starts. If the tab shows the whole cluster and a
-// job, such as a reassignment, the list omits the phases before that job.
+// firstListedPhase returns the index in phases.Phases at which the list starts. If the tab shows the whole cluster
+// and a job, such as a reassignment, the list omits the phases before that job.
 func (d *dashboard) firstListedPhase(phases *story.PhaseLog) int {
 	job := d.shownJob()
 	if job == nil || job.Kind == story.OtherWork || phases.Topic != "" {

@@ -11,7 +11,7 @@ import (
 )
 
 // This file answers questions about a PhaseLog at the point in the history that a frame shows. That
-// point is just before record number f.Moment(). If f.Past is nil, the frame shows the present, and
+// point is just before record number f.NextRecord(). If f.Past is nil, the frame shows the present, and
 // f.PendingStep is the step that the controller will take next, if any.
 
 // PhasesDone returns the number of phases that have ended as of frame f. If f shows the present, the last

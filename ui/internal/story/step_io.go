@@ -167,7 +167,7 @@ func (io *StepIO) addWrites(r *history.Record, call *model.Call) {
 	}
 }
 
-// hasRoomFor reports whether op's znode can be added to e.Writes.
+// hasRoomFor reports whether op's znode can be added to io.Writes.
 func (io *StepIO) hasRoomFor(op *model.Op) bool {
 	if len(io.Writes) < maxStepWrites {
 		return true
