@@ -10,7 +10,7 @@ import (
 // An adminRequest is a CreateTopics, DeleteTopics or CreatePartitions request in progress. As in Kafka,
 // these requests run outside the event queue, so they continue while an event is paused.
 //
-// Like an event, an aside runs in its own coroutine. It is suspended at each step, such as a
+// Like an event, an admin request runs in its own coroutine. It is suspended at each step, such as a
 // ZooKeeper call, until the engine's caller has performed the step and supplied its result.
 type adminRequest struct {
 	requestID   uint64
@@ -29,7 +29,7 @@ func (e *Engine) AdminSteps() []model.AdminStep {
 }
 
 // SettleAdminStep completes the pending step of the admin request with the given ID, using r as its
-// result. It does nothing if [Engine.Asides] does not list the request.
+// result. It does nothing if [Engine.AdminSteps] does not list the request.
 func (e *Engine) SettleAdminStep(id uint64, r model.Result) {
 	i := slices.IndexFunc(e.adminRequests, func(a *adminRequest) bool { return a.requestID == id })
 	if i < 0 {

@@ -8,19 +8,19 @@ import (
 	"kstate/model/znode"
 )
 
-// This file supports an outsider: a controller that is not a broker (Config.Self is set). Kafka has
-// no such thing, so an outsider must solve problems that Kafka's controller doesn't have:
+// This file supports a brokerless controller: one that is not a broker (Config.Self is set). Kafka has
+// no such thing, so it must solve problems that Kafka's controller doesn't have:
 //   - Unless it is told the inter-broker protocol, it must query the brokers for it.
 //   - Brokers must be able to find it. Old ones need a registration in /brokers/ids for that, which
 //     the controller must not mistake for a live broker.
-//   - A real broker may register with the same ID. The outsider then resigns permanently.
-//   - A broker usually is the controller already, and the outsider must replace it.
+//   - A real broker may register with the same ID. The controller then resigns permanently.
+//   - A broker usually is the controller already, and must be replaced.
 
 // firstProtocolWithoutLookup is the first release whose brokers learn the controller's address from
 // UpdateMetadata. Older brokers look it up in /brokers/ids/ID when they shut down.
 const firstProtocolWithoutLookup = model.IBP_3_0_IV0
 
-// isBrokerless reports whether the controller is an outsider.
+// isBrokerless reports whether the controller runs outside any broker.
 func (s *settings) isBrokerless() bool { return s.Self != nil }
 
 // controllerZnodeData returns the data that this process writes to /controller when it is elected.
@@ -201,8 +201,8 @@ func (kc *controller) deleteOwnRegistration() error {
 	return nil
 }
 
-// isOwnBrokerZnode reports whether a znode in /brokers/ids is this outsider's own registration. It
-// returns an idTaken error if a real broker has registered with the outsider's ID.
+// isOwnBrokerZnode reports whether a znode in /brokers/ids is this controller's own registration. It
+// returns an idTaken error if a real broker has registered with the controller's ID.
 func (zk *zkClient) isOwnBrokerZnode(id int32, stat model.Stat) (bool, error) {
 	if !zk.cfg.isBrokerless() || id != zk.cfg.ID {
 		return false, nil

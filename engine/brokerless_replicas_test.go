@@ -9,15 +9,15 @@ import (
 	"kstate/model/znode"
 )
 
-// An outsider is a controller that isn't a broker. It lists itself among the live brokers, under engineID, so
+// A brokerless controller isn't a broker, but it lists itself among the live brokers, under engineID, so
 // that they can find it. A broker that creates a topic chooses among all listed brokers, so it may choose the
-// outsider, which must then move those replicas away. These tests use a cluster (see cluster_test.go).
+// controller, which must then move those replicas away. These tests use a cluster (see cluster_test.go).
 // putTopic writes a topic's znode, with one list of replicas for each partition.
 
-// rewritePurpose is the Call.Purpose of the write that takes the outsider out of a topic's znode.
+// rewritePurpose is the Call.Purpose of the write that takes the controller out of a topic's znode.
 const rewritePurpose = "leave_out_controller"
 
-// Each replica on the outsider goes to the free broker that has the fewest replicas of the topic.
+// Each replica on the controller goes to the free broker that has the fewest replicas of the topic.
 func TestBrokerlessHoldsNoReplicas(t *testing.T) {
 	c := newBrokerlessCluster(t, 1, 2, 3)
 
@@ -43,7 +43,7 @@ func TestBrokerlessHoldsNoReplicas(t *testing.T) {
 
 	for _, move := range engine.OfType[*model.MoveReplica](c.steps) {
 		if move.Broker == engineID {
-			t.Errorf("got the step %q, want none for a replica on the outsider", move)
+			t.Errorf("got the step %q, want none for a replica on the controller", move)
 		}
 	}
 	for _, call := range engine.OfType[*model.Call](c.steps) {
@@ -65,7 +65,7 @@ func TestBrokerlessHoldsNoReplicasOfAddedPartition(t *testing.T) {
 
 	added := c.storedTopic("t").Partitions[1].Replicas
 	wantEqual(t, "replicas of the added partition", len(added), 2)
-	wantEqual(t, "the added partition is on the outsider", slices.Contains(added, engineID), false)
+	wantEqual(t, "the added partition is on the controller", slices.Contains(added, engineID), false)
 	c.wantOnlinePartitions(2)
 }
 
@@ -77,12 +77,12 @@ func TestBrokerlessPlacesNoReplicasOnItself(t *testing.T) {
 
 	for _, replicas := range replicasOf(c.storedTopic("own")) {
 		if slices.Contains(replicas, engineID) {
-			t.Errorf("the outsider placed a partition on %v, want only brokers", replicas)
+			t.Errorf("the controller placed a partition on %v, want only brokers", replicas)
 		}
 	}
 }
 
-// Somebody else adds a replica to the topic's znode between the outsider's read and its write.
+// Somebody else adds a replica to the topic's znode between the controller's read and its write.
 func TestBrokerlessRereadsTopicAfterConcurrentWrite(t *testing.T) {
 	c := newBrokerlessCluster(t, 1, 2)
 	raced := false
@@ -98,6 +98,6 @@ func TestBrokerlessRereadsTopicAfterConcurrentWrite(t *testing.T) {
 	c.putTopic("t", []int32{engineID})
 	c.run()
 
-	wantEqual(t, "the outsider tried to rewrite the topic", raced, true)
+	wantEqual(t, "the controller tried to rewrite the topic", raced, true)
 	wantEqual(t, "stored replicas", c.storedTopic("t").Partitions[0].Replicas, []int32{2, 1})
 }

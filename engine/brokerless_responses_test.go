@@ -8,8 +8,8 @@ import (
 	"kstate/model"
 )
 
-// When a client hears that its topic was created or deleted, most brokers must know that too. So an outsider,
-// which is a controller that isn't a broker, delays its response until they have acknowledged the metadata.
+// When a client hears that its topic was created or deleted, most brokers must know that too. So a
+// brokerless controller delays its response until they have acknowledged the metadata.
 
 // A slowCluster is a cluster (see cluster_test.go) whose brokers 1 to 3 hold back their responses to
 // UpdateMetadata requests about partitions.

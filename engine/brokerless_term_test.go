@@ -9,11 +9,11 @@ import (
 	"kstate/model/znode"
 )
 
-// An outsider is a controller that isn't a broker. It lists itself among the live brokers, under engineID, so
+// A brokerless controller isn't a broker, but it lists itself among the live brokers, under engineID, so
 // that they can find it. These tests cover its registration for old brokers, and how its term as controller
 // ends. They use a cluster (see cluster_test.go), in which run lets the controller react to a change.
 
-// forOldBrokers makes the outsider create /brokers/ids/<engineID>, where old brokers look for the controller.
+// forOldBrokers makes the controller create /brokers/ids/<engineID>, where old brokers look for it.
 func forOldBrokers(cfg *engine.Config) {
 	cfg.IBP = model.IBP_2_8_IV1
 	cfg.RegisterForOldBrokers = true
@@ -24,7 +24,7 @@ func (c *cluster) registerBrokerInRack(id int32, rack string) {
 	c.putZnode(znode.BrokerIDPath(id), engine.BrokerZnode(broker))
 }
 
-// brokerlessRegistration returns the content of the outsider's broker znode, and the session that owns it.
+// brokerlessRegistration returns the content of the controller's broker znode, and the session that owns it.
 func (c *cluster) brokerlessRegistration() (znode.BrokerRegistration, int64) {
 	c.t.Helper()
 	path := znode.BrokerIDPath(engineID)
@@ -51,7 +51,8 @@ func (c *cluster) electBroker1() {
 
 func (c *cluster) stopController() { c.world.Push(&model.Stopping{}) }
 
-// The outsider's registration takes the brokers' rack, whatever is configured, and whichever of them starts first.
+// The controller's registration takes the brokers' rack, whatever is configured, and whichever of
+// them starts first.
 func TestBrokerlessRegistersInBrokersRack(t *testing.T) {
 	tests := []struct{ name, configuredRack, brokerRack string }{
 		{name: "no rack configured", configuredRack: "", brokerRack: "a"},
@@ -71,7 +72,7 @@ func TestBrokerlessRegistersInBrokersRack(t *testing.T) {
 			registration, _ := c.brokerlessRegistration()
 			wantEqual(t, "rack", registration.Rack, tt.brokerRack)
 		})
-		t.Run(tt.name+", outsider starts first", func(t *testing.T) {
+		t.Run(tt.name+", controller starts first", func(t *testing.T) {
 			c := newClusterWithoutController(t)
 			c.startBrokerless(forOldBrokers, withRack)
 
@@ -90,7 +91,7 @@ func TestBrokerlessRegistrationEndsWithItsTerm(t *testing.T) {
 		endTerm func(*cluster)
 	}{
 		{"a broker is elected", (*cluster).electBroker1},
-		{"the outsider stops", (*cluster).stopController},
+		{"the controller stops", (*cluster).stopController},
 		{"a broker is elected between two sessions", func(c *cluster) {
 			c.expireControllerSession()
 			c.run()
@@ -111,7 +112,7 @@ func TestBrokerlessRegistrationEndsWithItsTerm(t *testing.T) {
 	}
 }
 
-// When it stops, an outsider removes itself from the assignments that it hasn't handled yet.
+// When it stops, a brokerless controller removes itself from the assignments that it hasn't handled yet.
 func TestBrokerlessRepairsAssignmentsOnlyWhileController(t *testing.T) {
 	t.Run("still the controller", func(t *testing.T) {
 		c := newClusterWithUnhandledChanges(t)
@@ -134,7 +135,7 @@ func TestBrokerlessRepairsAssignmentsOnlyWhileController(t *testing.T) {
 	})
 }
 
-// newClusterWithUnhandledChanges returns a cluster whose outsider hasn't yet noticed that topic t has a
+// newClusterWithUnhandledChanges returns a cluster whose controller hasn't yet noticed that topic t has a
 // replica on it, and that broker 3 is gone.
 func newClusterWithUnhandledChanges(t *testing.T) *cluster {
 	c := newClusterWithoutController(t)

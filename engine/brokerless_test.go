@@ -11,20 +11,21 @@ import (
 	"kstate/model/znode"
 )
 
-// An outsider is a controller that isn't a broker. It lists itself among the live brokers, under engineID, so
+// A brokerless controller isn't a broker, but it lists itself among the live brokers, under engineID, so
 // that they can find it. These tests cover how it takes the role and learns the brokers' protocol.
 // They use a cluster (see cluster_test.go), in which run lets the controller react to a change.
 
-// withUnknownProtocol makes the outsider ask the brokers for their inter-broker protocol. The tests supply
+// withUnknownProtocol makes the controller ask the brokers for their inter-broker protocol. The tests supply
 // the answer as model.ProtocolLearned.
 func withUnknownProtocol(cfg *engine.Config) { cfg.IBP = model.NoIBP }
 
-// withRegistration lets the outsider create /brokers/ids/<engineID> if the brokers are old enough to need it.
+// withRegistration lets the controller create /brokers/ids/<engineID> if the brokers are old enough
+// to need it.
 func withRegistration(cfg *engine.Config) { cfg.RegisterForOldBrokers = true }
 
 const protocolQuery = "ask brokers [1,2] what they speak"
 
-// An outsider that starts before the brokers asks the first ones for their protocol.
+// A brokerless controller that starts before the brokers asks the first ones for their protocol.
 func TestBrokerlessLearnsProtocolFromBrokers(t *testing.T) {
 	c := newClusterWithoutController(t)
 	c.startBrokerless(withUnknownProtocol, withRegistration)
@@ -53,7 +54,7 @@ func TestBrokerlessLearnsProtocolFromBrokers(t *testing.T) {
 	}
 }
 
-// newClusterOfOldBrokers returns a cluster whose outsider has learned that brokers 1 and 2 speak the
+// newClusterOfOldBrokers returns a cluster whose controller has learned that brokers 1 and 2 speak the
 // protocol of Kafka 2.4.
 func newClusterOfOldBrokers(t *testing.T) *cluster {
 	c := newClusterWithoutController(t)
@@ -84,7 +85,7 @@ func TestBrokerlessKeepsFirstProtocol(t *testing.T) {
 	wantEqual(t, "owner of the new registration", owner, c.world.Session)
 }
 
-// Old brokers look for the controller in /brokers/ids. The outsider doesn't count its znode there as a broker.
+// Old brokers look for the controller in /brokers/ids. It doesn't count its own znode there as a broker.
 func TestBrokerlessRegistersForOldBrokersInEachSession(t *testing.T) {
 	c := newClusterOfOldBrokers(t)
 
@@ -104,7 +105,7 @@ func TestBrokerlessRegistersForOldBrokersInEachSession(t *testing.T) {
 	c.wantActive()
 }
 
-// If there are brokers already, the outsider waits for their protocol before it tries to get elected.
+// If there are brokers already, the controller waits for their protocol before it tries to get elected.
 // Otherwise it would act as if they were down, and take their partitions offline.
 func TestBrokerlessDoesNotTakeOverWithoutProtocol(t *testing.T) {
 	c := newClusterWithoutController(t, 1, 2)
@@ -132,7 +133,7 @@ func TestBrokerlessResignsIfBrokerTakesItsID(t *testing.T) {
 	wantContains(t, "Disqualified()", fmt.Sprint(c.engine.Disqualified()), "a broker with id 1000 has registered")
 }
 
-// An outsider replaces a running controller only with Config.TakeOver, and never a KRaft controller.
+// A brokerless controller replaces a running one only with Config.TakeOver, and never a KRaft controller.
 func TestBrokerlessTakeOver(t *testing.T) {
 	withTakeOver := func(cfg *engine.Config) { cfg.TakeOver = true }
 

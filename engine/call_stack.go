@@ -11,10 +11,10 @@ import (
 	"kstate/model"
 )
 
-// This file computes the origin of a step: the call stack that Kafka's own controller would have at
-// that point. The debugger displays origins and matches breakpoints against them.
+// This file computes the call stack that Kafka's own controller would have at a step. The debugger
+// displays these stacks and matches breakpoints against them.
 //
-// The engine's methods mirror Kafka's, so an origin is a translation of the Go call stack. For
+// The engine's methods mirror Kafka's, so Kafka's call stack is a translation of the Go one. For
 // example, a frame of (*controller).elect becomes "KafkaController.elect". Frames of functions that
 // have no counterpart in Kafka are left out.
 
@@ -67,7 +67,7 @@ func parseMethodsText(text string) map[string]string {
 
 // electionMethods lists the Kafka methods that decide each kind of leader election, innermost
 // first. Their Go counterparts have already returned when the model.Elect step reports the verdict,
-// so these names are added to the top of that step's origin.
+// so these names are added to the top of that step's call stack.
 var electionMethods = map[model.Strategy][]string{
 	model.OfflineStrategy: {
 		"PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection",
@@ -101,7 +101,7 @@ const (
 // eventLoopMethod is the outermost call of every event in Kafka.
 const eventLoopMethod = "ControllerEventThread.doWork"
 
-// stackBetweenEvents is the origin while no event is running.
+// stackBetweenEvents is the call stack while no event is running.
 var stackBetweenEvents = &model.CallStack{eventLoopMethod}
 
 // Methods returns the sorted names of all Kafka methods that can appear in a [model.CallStack].
@@ -121,22 +121,22 @@ func Methods() []string {
 	return slices.Compact(names)
 }
 
-// A callSite holds the data that determines a step's CallStack. It serves as the key for caching origins.
+// A callSite holds the data that determines a step's call stack. It is the key in stepper.stacks.
 type callSite struct {
 	callers     [64]uintptr    // the return addresses of the coroutine, innermost first
 	targetState string         // the state to which the latest batch of transitions leads
 	strategy    model.Strategy // 0 unless the step is a model.Elect
 }
 
-// TraceCallStacks enables [Engine.Origin], at a cost of about a microsecond per step. Forks don't
+// TraceCallStacks enables [Engine.CallStack], at a cost of about a microsecond per step. Forks don't
 // inherit the setting.
 func (e *Engine) TraceCallStacks() { e.stacks = map[callSite]*model.CallStack{} }
 
 // CallStack returns the call stack that Kafka's controller would have at the pending step. By default,
 // it describes the event thread. To get the stack of a running admin request instead, pass that
-// request's ID (see [Engine.Asides]).
+// request's ID (see [Engine.AdminSteps]).
 //
-// Origin returns nil unless [Engine.TraceCallStacks] has been called.
+// CallStack returns nil unless [Engine.TraceCallStacks] has been called.
 func (e *Engine) CallStack(requestID uint64) *model.CallStack {
 	if e.stacks == nil {
 		return nil
@@ -154,14 +154,14 @@ func (e *Engine) CallStack(requestID uint64) *model.CallStack {
 	return co.stack
 }
 
-// recordCallStack sets co.origin for the step that co, the running coroutine, is about to propose.
+// recordCallStack sets co.stack for the step that co, the running coroutine, is about to propose.
 func (st *stepper) recordCallStack(co *coroutine, step model.Step) {
 	if batch, ok := step.(*model.OpenBatch); ok && batch.Target != "" {
 		co.targetState = batch.Target
 	}
 
 	// Most steps move a replica, so it pays not to read the stack for each of them. Consecutive
-	// moves have the same origin: one function moves all the replicas of a batch, and the next
+	// moves have the same stack: one function moves all the replicas of a batch, and the next
 	// batch begins with a step of another kind.
 	_, movesReplica := step.(*model.MoveReplica)
 	sameStack := movesReplica && co.movesReplica
@@ -189,7 +189,7 @@ func (st *stepper) currentCallStack(step model.Step) *model.CallStack {
 	return stack
 }
 
-// translate returns the origin for the first depth entries of site.callers. inEvent is false for
+// translate returns Kafka's call stack for the first depth entries of site.callers. inEvent is false for
 // an admin request, which Kafka doesn't run on the event thread.
 func (site *callSite) translate(depth int, inEvent bool) *model.CallStack {
 	var stack model.CallStack

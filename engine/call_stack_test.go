@@ -93,7 +93,7 @@ func stepTakers(functions []*ast.FuncDecl, info *types.Info) map[*ast.FuncDecl]b
 				callee := info.Uses[name].Pos()
 				callers[callee] = append(callers[callee], fn)
 			}
-			return !startsAside(node) // the work passed to startAdminRequest runs on a stack of its own
+			return !startsAdminRequest(node) // the work passed to startAdminRequest runs on a stack of its own
 		})
 	}
 
@@ -116,7 +116,7 @@ func stepTakers(functions []*ast.FuncDecl, info *types.Info) map[*ast.FuncDecl]b
 	return takers
 }
 
-func startsAside(node ast.Node) bool {
+func startsAdminRequest(node ast.Node) bool {
 	call, ok := node.(*ast.CallExpr)
-	return ok && strings.HasSuffix(types.ExprString(call.Fun), ".startAside")
+	return ok && strings.HasSuffix(types.ExprString(call.Fun), ".startAdminRequest")
 }

@@ -34,7 +34,7 @@ func newCluster(t testing.TB, brokers ...int32) *cluster {
 	return c
 }
 
-// newBrokerlessCluster is like newCluster, but the controller is an outsider (see startBrokerless).
+// newBrokerlessCluster is like newCluster, but the controller is brokerless (see startBrokerless).
 func newBrokerlessCluster(t testing.TB, brokers ...int32) *cluster {
 	c := newClusterWithoutController(t, brokers...)
 	c.startBrokerless()
@@ -79,7 +79,7 @@ func (c *cluster) startController(changes ...func(*engine.Config)) {
 
 const brokerlessPort = 9999
 
-// startBrokerless is like startController for an outsider, which is a controller that is not a broker.
+// startBrokerless is like startController for a controller that is not a broker.
 func (c *cluster) startBrokerless(changes ...func(*engine.Config)) {
 	asBrokerless := func(cfg *engine.Config) {
 		cfg.Self = &model.Broker{ID: engineID, Endpoints: engine.LocalEndpoints(brokerlessPort)}
@@ -196,8 +196,8 @@ func (c *cluster) call(request model.Request) model.Response {
 	return c.response(id)
 }
 
-// callWithoutEventLoop is like call, but takes only the steps of a request that bypasses the event queue.
-// The engine calls such a request an "aside".
+// callWithoutEventLoop is like call, but takes only the steps of an admin request, which bypasses
+// the event queue.
 func (c *cluster) callWithoutEventLoop(request model.Request) model.Response {
 	id := c.send(request)
 	c.deliverInputs()

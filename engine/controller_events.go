@@ -50,7 +50,7 @@ func (kc *controller) dispatch(ev model.Event) error {
 		return kc.processRegisterBrokerAndReelect()
 	case *model.Expire:
 		// This event has cleared the queue, so it responds to the requests that were in it. The
-		// corrections for a step that the operator has discarded can't be written any more.
+		// corrections for a step that the operator has dropped can't be written any more.
 		kc.clients.sendStoredResponses()
 		kc.restoration = restoration{}
 		return kc.processExpire()

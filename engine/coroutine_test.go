@@ -31,7 +31,7 @@ func TestStepAllocatesNothing(t *testing.T) {
 	}
 }
 
-// A step should take less than 1 µs when no debugger is recording origins.
+// A step should take less than 1 µs when no debugger is recording call stacks.
 func BenchmarkStep(b *testing.B) {
 	e := newEndlessEngine(b)
 	for b.Loop() {

@@ -18,18 +18,19 @@ type tapeEntry struct {
 	step   model.Step
 	result model.Result
 
-	// aside is the ID of the admin request that took the step outside the event queue, or 0 if an event took it.
-	aside uint64
+	// adminRequestID is the ID of the admin request that took the step outside the event queue, or
+	// 0 if an event took it.
+	adminRequestID uint64
 }
 
 func (entry tapeEntry) isInput() bool     { return entry.step == nil }
-func (entry tapeEntry) isAdminStep() bool { return entry.aside != 0 }
+func (entry tapeEntry) isAdminStep() bool { return entry.adminRequestID != 0 }
 
 func (entry tapeEntry) String() string {
 	if entry.isInput() {
 		return entry.input.Of.String()
 	}
-	return fmt.Sprint(entry.aside, describeFully(entry.step), entry.result.Ops)
+	return fmt.Sprint(entry.adminRequestID, describeFully(entry.step), entry.result.Ops)
 }
 
 func commonPrefixLength(a, b tape) int {
@@ -64,7 +65,7 @@ func (r *replayer) replayNext() error {
 	}
 
 	if entry.isAdminStep() {
-		r.engine.SettleAdminStep(entry.aside, entry.result)
+		r.engine.SettleAdminStep(entry.adminRequestID, entry.result)
 	} else {
 		r.engine.Settle(entry.result)
 	}
@@ -77,7 +78,7 @@ func (r *replayer) proposedStep(entry tapeEntry) model.Step {
 		return r.engine.At()
 	}
 	for _, adminStep := range r.engine.AdminSteps() {
-		if adminStep.ID == entry.aside {
+		if adminStep.ID == entry.adminRequestID {
 			return adminStep.Step
 		}
 	}

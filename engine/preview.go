@@ -135,7 +135,8 @@ func (sp *scopePreviewer) mostUsefulPreview() *model.ElectionPreview {
 	// If nothing in the scope needs a preferred election, try the whole cluster.
 	isWholeCluster := sp.scope == model.Scope{}
 	if !isWholeCluster && preferred.Tally[model.CannotChange] == 0 {
-		wholeCluster := PreviewScope(sp.view, sp.ibp, model.PreferredStrategy, model.Scope{}, sp.brokerConfig, sp.readConfig)
+		wholeCluster := PreviewScope(sp.view, sp.ibp, model.PreferredStrategy, model.Scope{},
+			sp.brokerConfig, sp.readConfig)
 		if wholeCluster.Tally.Changes() > 0 {
 			return wholeCluster
 		}

@@ -182,7 +182,7 @@ func (s *simulation) deliverInputs() {
 	}
 }
 
-// takeAdminStep performs one step of an "aside", which is an admin request that runs outside the
+// takeAdminStep performs one step of an admin request, which runs outside the
 // event queue. It returns false if there is none.
 func (s *simulation) takeAdminStep() bool {
 	adminSteps := s.engine.AdminSteps()
@@ -194,7 +194,7 @@ func (s *simulation) takeAdminStep() bool {
 	s.engine.SettleAdminStep(adminStep.ID, result)
 
 	s.transcribe("aside", adminStep.Step, result)
-	s.tape = append(s.tape, tapeEntry{aside: adminStep.ID, step: adminStep.Step, result: result})
+	s.tape = append(s.tape, tapeEntry{adminRequestID: adminStep.ID, step: adminStep.Step, result: result})
 	s.recordStep(adminStep.Step)
 	return true
 }
