@@ -20,7 +20,7 @@ func wantZxids(t *testing.T, what string, changes []Change, want ...int64) {
 	}
 }
 
-// A receiver that falls behind gets the latest change to each path, in order, and every mark.
+// A receiver that falls behind gets the latest change to each path, in order, and every sync status.
 func TestSlowReceiverGetsLatestChanges(t *testing.T) {
 	const paths, changes = 10, 10000
 	stop := make(chan struct{})
@@ -36,12 +36,12 @@ func TestSlowReceiverGetsLatestChanges(t *testing.T) {
 	go queue.run()
 	received := <-queue.out
 
-	var syncStatus []SyncStatus
+	var statuses []SyncStatus
 	var previousZxid int64
 	latestZxid := map[string]int64{}
 	for _, change := range received {
 		if change.SyncStatus != NoSyncStatus {
-			syncStatus = append(syncStatus, change.SyncStatus)
+			statuses = append(statuses, change.SyncStatus)
 			continue
 		}
 		if change.Zxid < previousZxid {
@@ -56,8 +56,8 @@ func TestSlowReceiverGetsLatestChanges(t *testing.T) {
 			t.Errorf("%s: got zxid %d, want %d", path, got, want)
 		}
 	}
-	if want := []SyncStatus{Lost, Synced}; !slices.Equal(syncStatus, want) {
-		t.Errorf("got marks %v, want %v", syncStatus, want)
+	if want := []SyncStatus{Lost, Synced}; !slices.Equal(statuses, want) {
+		t.Errorf("got sync statuses %v, want %v", statuses, want)
 	}
 
 	// Now that the receiver has caught up, a further change arrives alone.

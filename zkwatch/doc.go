@@ -11,7 +11,7 @@
 //   - [Conn.Mirror] reads subtrees and then streams their changes, for callers that only observe a cluster.
 //
 // Every write must be allowed by the connection's [Gate]. The default gate is [ReadOnly]. To allow
-// writes, set Options.Gate to [Controller], [Outsider], [Admin] or [Lab].
+// writes, set Options.Gate to [Controller], [Brokerless], [Admin] or [Lab].
 //
 // # Rules for callers
 //

@@ -46,20 +46,20 @@ func TestEndlessTreeIsAnError(t *testing.T) {
 			}
 			wantError(t, "ReadTree", err, tt.wantErr)
 
-			// A Mirror delivers it with a Lost mark.
+			// A Mirror delivers it with a Lost status.
 			mirror, err := conn.Mirror(MirrorOptions{Paths: roots})
 			must(t, err)
 			defer mirror.Close()
 			mustFinish(t, "the wait for ErrEndless", func() {
 				if !reportsEndless(mirror) {
-					t.Errorf("the mirror ended with %v, want a Lost mark with ErrEndless", mirror.Err())
+					t.Errorf("the mirror ended with %v, want a Lost status with ErrEndless", mirror.Err())
 				}
 			})
 		})
 	}
 }
 
-// reportsEndless reports whether the mirror delivers a Lost mark with ErrEndless before it ends.
+// reportsEndless reports whether the mirror delivers a Lost status with ErrEndless before it ends.
 func reportsEndless(mirror *Mirror) bool {
 	for changes := range mirror.Changes() {
 		for _, change := range changes {

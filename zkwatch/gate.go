@@ -152,7 +152,7 @@ func (g *Gate) checkControllerWrites(ops []model.Op) error {
 	for i := range ops {
 		op := &ops[i]
 
-		// An outsider may write its own registration, but not create it as a persistent znode.
+		// A brokerless controller may write its own registration, but not create it as a persistent znode.
 		isOwnRegistration := g.brokerPath != "" && op.Path == g.brokerPath
 		if isOwnRegistration && (op.Kind != model.OpCreate || op.Ephemeral) {
 			continue

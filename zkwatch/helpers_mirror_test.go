@@ -22,8 +22,8 @@ type mirrorCopy struct {
 	mirror *Mirror
 
 	znodes     map[string]string // by path: the result of describeZnode, or the text of a read error
-	synced     bool              // the last mark was Synced
-	syncedZxid int64             // the zxid of the last Synced mark
+	synced     bool              // the last sync status was Synced
+	syncedZxid int64             // the zxid of the last Synced status
 
 	// log has an entry for each change: "updated PATH", "deleted PATH", "unreadable PATH", "lost" or "synced".
 	log []string

@@ -16,7 +16,7 @@ import (
 // rather than to one znode.
 type SyncStatus uint8
 
-// The marks that a [Change] can carry:
+// The statuses that a [Change] can carry:
 //   - NoSyncStatus: the Change describes a single znode.
 //   - Synced: the changes delivered so far form a complete copy as of Change.Zxid.
 //   - Lost: the copy may be stale until the next Synced, for example because the connection was
@@ -36,12 +36,12 @@ type Change struct {
 	Data    []byte
 	Stat    model.Stat
 	Deleted bool
-	// Err is a *PathError if the znode exists but access is denied. For a Lost mark, it holds the cause.
+	// Err is a *PathError if the znode exists but access is denied. For a Lost status, it holds the cause.
 	Err  error
 	Zxid int64 // the server's latest transaction ID at the time of the read
 }
 
-// Znode converts c to a model.Znode. c.Mark must be NoSyncStatus.
+// Znode converts c to a model.Znode. c.SyncStatus must be NoSyncStatus.
 func (c *Change) Znode() model.Znode {
 	z := (&Znode{Path: c.Path, Data: c.Data, Stat: c.Stat, Err: c.Err}).Model()
 	z.Missing = c.Deleted
@@ -130,8 +130,8 @@ type Mirror struct {
 }
 
 // A copyState says how the receiver's copy of the tree relates to ZooKeeper. A mirror starts in
-// copyInitial and then alternates between the other two states. It sends a Synced mark on entering
-// copySynced, and a Lost mark on entering copyStale. An endless tree causes a final Lost mark in
+// copyInitial and then alternates between the other two states. It sends a Synced status on entering
+// copySynced, and a Lost status on entering copyStale. An endless tree causes a final Lost status in
 // any state, and leaves the state as it is (see abandonTree).
 type copyState uint8
 
@@ -211,7 +211,7 @@ func (c *Conn) Mirror(opt MirrorOptions) (*Mirror, error) {
 // Changes returns the channel that delivers the changes, oldest first. A receiver that falls behind
 // gets only the latest change for each path.
 //
-// Apply the whole slice before acting on a Synced mark in it. A change that preceded the mark may
+// Apply the whole slice before acting on a Synced status in it. A change that preceded the status may
 // have been replaced by a newer one later in the slice.
 //
 // The channel is closed when the Mirror or its Conn is closed. During the initial read, it is also

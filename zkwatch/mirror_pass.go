@@ -10,7 +10,7 @@ import (
 // it may have missed changes. A pass visits each root, which means that it queues a read of the
 // znode, and each result leads it to visit that znode's children. A znode is delivered only if it
 // differs from what the receiver already has. When no reads are left, the known znodes that the pass
-// didn't reach are reported as deleted, and a Synced mark follows.
+// didn't reach are reported as deleted, and a Synced status follows.
 //
 // Watch events and the results of reads reach the mirror through separate queues, so it may handle
 // them out of order. Their sequence numbers (seq) show which one the server sent first.
@@ -196,7 +196,7 @@ func (m *Mirror) apply(path string, old znodeState, res *readResult) znodeState 
 	return z
 }
 
-// finishPassIfDone sends a Synced mark if the copy is out of sync and nothing is left to read.
+// finishPassIfDone sends a Synced status if the copy is out of sync and nothing is left to read.
 func (m *Mirror) finishPassIfDone() {
 	if m.state == copySynced || !m.isConnected() || m.bulk.busy() || len(m.listings) > 0 {
 		return

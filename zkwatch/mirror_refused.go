@@ -16,7 +16,7 @@ const (
 	deniedRetryReads  = 100
 )
 
-// errAccessGranted is the cause in the Lost mark that precedes such a reread.
+// errAccessGranted is the cause in the Lost status that precedes such a reread.
 var errAccessGranted = errors.New("it may now read more than before, and reads the cluster again")
 
 // deniedReads tracks a mirror's retries of the znodes that it isn't authorized to read.
