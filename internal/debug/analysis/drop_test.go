@@ -41,7 +41,9 @@ func (w *workerFixture) planForOutdatedStep(t *testing.T) *command.Plan {
 }
 
 // planForRequest returns the plan for a drop, while the controller is paused in request.
-func (w *workerFixture) planForRequest(t *testing.T, request *frame.HeldRequest, drop command.PreviewDrop) *command.Plan {
+func (w *workerFixture) planForRequest(
+	t *testing.T, request *frame.HeldRequest, drop command.PreviewDrop,
+) *command.Plan {
 	t.Helper()
 	f := w.pausedFrame()
 	f.Request = request

@@ -8,7 +8,7 @@ import (
 )
 
 // This file takes the steps of admin requests, such as CreateTopics, which run outside the controller's
-// event queue. The engine calls these requests "asides".
+// event queue.
 
 // takeAdminSteps advances each admin request by one step, even while the controller is paused. It
 // reports whether more steps may be ready.
@@ -27,7 +27,8 @@ func (s *Session) takeAdminSteps(ctx context.Context) (more bool) {
 			continue
 		}
 
-		r := s.record(history.Record{At: s.opt.Clock(), Step: step, AdminRequestID: id, CallStack: s.opt.Engine.CallStack(id)})
+		stack := s.opt.Engine.CallStack(id)
+		r := s.record(history.Record{At: s.opt.Clock(), Step: step, AdminRequestID: id, CallStack: stack})
 		s.checkBreakpoints(&r, s.latest.adminStacks[id])
 		s.latest.adminStacks[id] = r.CallStack
 		s.dirty = true

@@ -19,14 +19,16 @@ type advance struct {
 }
 
 // endsBefore implements stepper.stopsBefore while stepping.
-func (a *advance) endsBefore(next *history.Record, position uint64, lastRun history.TransitionRun) (reason string, stop bool) {
+func (a *advance) endsBefore(
+	next *history.Record, position uint64, lastRun history.TransitionRun,
+) (reason string, stop bool) {
 	switch {
 	case position == a.firstPosition:
 		// The keypress was meant for this step, which couldn't be taken right away.
 		return "", false
 
 	case a.grain == model.PhaseGrain:
-		// An operator who steps by effects from a read or a log line has not been shown the coming
+		// An operator who steps by phases from a read or a log line has not been shown the coming
 		// effect. Stop before it, even in the middle of a phase.
 		unseenEffect := !a.firstWasEffect && next.IsEffect()
 		return "", !next.SteppedOver && (unseenEffect || next.BeginsPhase)

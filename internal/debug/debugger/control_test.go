@@ -131,7 +131,9 @@ func TestStepEndsWhenQueueIsEmpty(t *testing.T) {
 	start := session.waitFor("a pause before an event without transitions", isPausedAtStep)
 
 	session.Do(command.StepBy{Grain: model.TransitionRunGrain, Position: start.Position})
-	session.waitFor("an empty queue", func(f *frame.Frame) bool { return f.Position > start.Position && f.PendingStep == nil })
+	session.waitFor("an empty queue", func(f *frame.Frame) bool {
+		return f.Position > start.Position && f.PendingStep == nil
+	})
 	cluster.createTopics("extra")
 
 	shown := session.waitFor("a pause at the next event", isPausedAtStep)

@@ -127,7 +127,9 @@ func changedLeaders(partitions []model.TopicPartition, before, after *model.View
 			changed = append(changed, tp)
 		}
 	}
-	slices.SortStableFunc(changed, func(a, b model.TopicPartition) int { return finding.InternalLast(a.Topic, b.Topic) })
+	slices.SortStableFunc(changed, func(a, b model.TopicPartition) int {
+		return finding.InternalLast(a.Topic, b.Topic)
+	})
 	return changed
 }
 

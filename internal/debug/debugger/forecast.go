@@ -69,12 +69,18 @@ func fillForecast(forecast *frame.Forecast, f *frame.Frame, tree *znodes.Tree) e
 	hasRead := false // steps after a simulated read are uncertain, since the real read may differ
 
 	for position := uint64(0); e.At() != nil; position++ {
-		r := history.Record{Step: e.At(), EventSeq: e.EventSeq(), CallStack: e.CallStack(0), Inferred: hasRead, Before: before}
+		r := history.Record{
+			Step:      e.At(),
+			EventSeq:  e.EventSeq(),
+			CallStack: e.CallStack(0),
+			Inferred:  hasRead,
+			Before:    before,
+		}
 		r.BeginsPhase = beginsPhase(&r)
 
 		// The keypress itself takes the first step, so only later ones can be stopping points.
 		if position > 0 {
-			stops.markIfPassed(&r)
+			stops.markIfSteppedOver(&r)
 			_, stop := stops.stopsBefore(&r, position, history.TransitionRun{})
 			if stop || (f.Mode == frame.ControlMode && beginsErasure(f, e, &r)) {
 				return nil

@@ -36,7 +36,7 @@ type Fork struct {
 var ErrNoCheckpoint = errors.New("the history has no earlier state of the controller")
 
 // ForkAt returns a copy of the controller as it was just before record n of history, where n may be
-// history.End(). If the controller was waiting for a ZooKeeper call at that point, it is unknown whether
+// records.End(). If the controller was waiting for a ZooKeeper call at that point, it is unknown whether
 // the call had taken effect. In that case, the fork stops before the call.
 func ForkAt(records history.View, n int) (*Fork, error) {
 	// A fork must be a running controller, so it includes the input that starts one.

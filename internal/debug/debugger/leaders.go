@@ -56,7 +56,9 @@ func (s *Session) moveLeaders(c command.MoveLeaders) {
 
 // planLargeElection returns a batched plan for a preferred or unclean election that is too large for
 // one batch. It returns nil for any other election.
-func planLargeElection(view *model.View, strategy model.Strategy, partitions []model.TopicPartition) *command.LeaderPlan {
+func planLargeElection(
+	view *model.View, strategy model.Strategy, partitions []model.TopicPartition,
+) *command.LeaderPlan {
 	if len(partitions) <= leaders.ElectionBatch || !slices.Contains(leaders.Elections, strategy) {
 		return nil
 	}

@@ -133,7 +133,7 @@ func (p *Replay) replayInput(rec *journal.Record) error {
 
 // replayStep replays the ith step in rec, returning an error if the engine proposes a different step.
 func (p *Replay) replayStep(rec *journal.Record, i int) error {
-	step := pendingStep(p.Engine, rec.Aside)
+	step := pendingStep(p.Engine, rec.AdminRequestID)
 	if err := rec.Matches(step, i); err != nil {
 		return fmt.Errorf("the engine takes another step than the journal has: %w", err)
 	}
@@ -147,9 +147,9 @@ func (p *Replay) replayStep(rec *journal.Record, i int) error {
 		p.awaitingResponse[rec.N] = send.Request
 	}
 	if rec.Settled { // the record includes the result
-		p.settle(rec.Aside, rec.Result)
+		p.settle(rec.AdminRequestID, rec.Result)
 	} else {
-		p.awaitingResult[rec.N] = rec.Aside
+		p.awaitingResult[rec.N] = rec.AdminRequestID
 	}
 	return nil
 }
@@ -174,8 +174,8 @@ func (p *Replay) callBefore(rec *journal.Record, step model.Step) {
 		EventSeq:       p.Engine.EventSeq(),
 		Input:          rec.Input,
 		Step:           step,
-		AdminRequestID: rec.Aside,
-		CallStack:      p.Engine.CallStack(rec.Aside),
+		AdminRequestID: rec.AdminRequestID,
+		CallStack:      p.Engine.CallStack(rec.AdminRequestID),
 	})
 }
 

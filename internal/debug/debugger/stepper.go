@@ -23,7 +23,7 @@ const noPosition = 0
 //
 // A step is a single controller action, such as a ZooKeeper call or a state transition, and its
 // position is its 1-based number. A grain is the distance covered by one keypress, such as a whole
-// event or a phase (the transitions that take a group of partitions or replicas to the same state).
+// event or a phase (one kind of work, with the requests that tell the brokers about it).
 // An effect is a step that changes something, unlike a read or a log line.
 //
 // The zero value lets the controller run freely.
@@ -95,13 +95,13 @@ func (p *stepper) stepBy(grain model.Grain, first model.Step, position uint64) {
 // idle. It must be called after every step.
 func (p *stepper) stepTaken(idle bool) { p.advance.queueEmptied = idle }
 
-// markIfPassed sets next.Passed if stepping should continue past next's step, even though the step
+// markIfSteppedOver sets next.SteppedOver if stepping should continue past next's step, even though the step
 // changes something. It must be called exactly once per step.
 //
 // This applies only to ISR changes reported by leaders. Leaders send them on their own schedule, so
 // stopping at them would make the stopping points depend on the operator's pace. If the controller
 // was paused in the middle of an ISR change event, that event is stepped through as usual.
-func (p *stepper) markIfPassed(next *history.Record) {
+func (p *stepper) markIfSteppedOver(next *history.Record) {
 	if p.mode == stepping && p.advance.grain == model.PhaseGrain {
 		p.advance.isrReport.track(next.Step)
 		next.SteppedOver = p.advance.isrReport.includes(next.Step)
@@ -118,8 +118,10 @@ func (p *stepper) controllerRestarted() {
 }
 
 // stopsBefore reports whether stepping or seeking should stop before the given step. It also
-// returns the reason to show in the UI. lastPhase is the phase of the most recent state transition.
-func (p *stepper) stopsBefore(next *history.Record, position uint64, lastRun history.TransitionRun) (reason string, stop bool) {
+// returns the reason to show in the UI. lastRun is the run to which the latest state transition belongs.
+func (p *stepper) stopsBefore(
+	next *history.Record, position uint64, lastRun history.TransitionRun,
+) (reason string, stop bool) {
 	switch p.mode {
 	case stepping:
 		return p.advance.endsBefore(next, position, lastRun)

@@ -10,9 +10,8 @@ import (
 )
 
 // These tests cover the commands Pause, Continue and StepBy. A step is one action of the controller. A frame
-// is a snapshot of the controller: PendingStep is the step that it will take next, and Position is that step's number
-// among all inputs and steps.
-// See testSession in helpers_test.go.
+// is a snapshot of the controller: PendingStep is the step that it will take next, and Position is
+// that step's number among all inputs and steps. See testSession in helpers_test.go.
 
 func TestPauseHoldsEventUntilContinue(t *testing.T) {
 	const existingTopics = 2 // of one partition each

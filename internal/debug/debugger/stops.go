@@ -61,7 +61,7 @@ func (s *Session) examineNewStep(step model.Step) {
 		BeginsPhase: s.history.BeginsPhase(step),
 		CallStack:   s.opt.Engine.CallStack(0),
 	}
-	s.stepper.markIfPassed(&s.nextRecord)
+	s.stepper.markIfSteppedOver(&s.nextRecord)
 	s.checkBreakpoints(&s.nextRecord, s.latest.stack)
 }
 

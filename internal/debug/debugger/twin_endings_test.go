@@ -100,16 +100,16 @@ func offersToAbandon(screen *frame.Frame) bool {
 // walkAway gives no command. The pause times out afterwards, since runPause waits after each ending. An election
 // that could lose records must not go ahead then.
 func (tw *twin) walkAway() {
-	if screen := tw.frame(); timeoutDiscardsLossyElection(screen) {
+	if screen := tw.frame(); timeoutDropsLossyElection(screen) {
 		nothingToUndo := model.Withdrawal{}
 		tw.expectAbandoned(screen.Request.What, nothingToUndo)
 	}
 }
 
-// timeoutDiscardsLossyElection reports whether screen announces that the timeout will drop the step of an
+// timeoutDropsLossyElection reports whether screen announces that the timeout will drop the step of an
 // election that could lose records. The request must be only in memory, since a new epoch would find one that
 // is stored in ZooKeeper.
-func timeoutDiscardsLossyElection(screen *frame.Frame) bool {
+func timeoutDropsLossyElection(screen *frame.Frame) bool {
 	request := screen.Request
 	return screen.DropsStep && request != nil && request.LosesRecords && request.InMemory
 }

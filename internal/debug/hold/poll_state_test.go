@@ -64,7 +64,11 @@ func TestCorrectBrokersFollowsPolledRegistrations(t *testing.T) {
 
 	tests := []struct{ state, wantIfRegistered, wantOtherwise history.BrokerState }{
 		{state: history.BrokerLive, wantIfRegistered: history.BrokerLive, wantOtherwise: history.BrokerDead},
-		{state: history.BrokerShuttingDown, wantIfRegistered: history.BrokerShuttingDown, wantOtherwise: history.BrokerDead},
+		{
+			state:            history.BrokerShuttingDown,
+			wantIfRegistered: history.BrokerShuttingDown,
+			wantOtherwise:    history.BrokerDead,
+		},
 		{state: history.BrokerDead, wantIfRegistered: history.BrokerLive, wantOtherwise: history.BrokerDead},
 		{state: history.BrokerRunning, wantIfRegistered: history.BrokerLive, wantOtherwise: history.BrokerRunning},
 		{state: history.BrokerKilled, wantIfRegistered: history.BrokerKilled, wantOtherwise: history.BrokerDown},

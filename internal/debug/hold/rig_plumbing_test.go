@@ -15,7 +15,7 @@ func (r *rig) inject(in model.Input) {
 }
 
 // deliverInputs passes on the queued inputs. It also runs CreateTopics, DeleteTopics and CreatePartitions
-// requests, which the engine calls asides because they bypass the event queue.
+// requests, which bypass the event queue.
 func (r *rig) deliverInputs() {
 	for {
 		for in, ok := r.world.Next(); ok; in, ok = r.world.Next() {

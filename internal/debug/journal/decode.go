@@ -14,13 +14,13 @@ import (
 // must pass their contents to addOps and addOpResults.
 func decodeRecord(line *rawLine) (*Record, error) {
 	rec := &Record{
-		N:     line.N,
-		To:    max(line.N, line.To),
-		At:    line.At,
-		Event: line.Event,
-		Aside: line.Aside,
-		Text:  line.Text,
-		raw:   line,
+		N:              line.N,
+		To:             max(line.N, line.To),
+		At:             line.At,
+		Event:          line.Event,
+		AdminRequestID: line.AdminRequestID,
+		Text:           line.Text,
+		raw:            line,
 	}
 	if line.Gap != nil {
 		rec.To = line.Gap.To

@@ -6,12 +6,12 @@ import "encoding/json"
 // kind of line, so most of them are empty. docs/dev/formats.md describes the format.
 type rawLine struct {
 	// These are common to several kinds of line. See Record for their meaning.
-	N     uint64 `json:"n"`
-	To    uint64 `json:"to"`
-	At    int64  `json:"at"`
-	Event uint64 `json:"event"`
-	Aside uint64 `json:"aside"`
-	Text  string `json:"text"`
+	N              uint64 `json:"n"`
+	To             uint64 `json:"to"`
+	At             int64  `json:"at"`
+	Event          uint64 `json:"event"`
+	AdminRequestID uint64 `json:"aside"`
+	Text           string `json:"text"`
 
 	// The first line of a record has one of these fields, which determines the record's kind.
 	Input    string          `json:"input"`     // the name of the input's type

@@ -14,11 +14,11 @@ type entry struct {
 	kind   Kind
 
 	// These describe a step. A Result entry also has the step that it belongs to.
-	settled  bool   // no Result entry will follow, and at is the time of the step's result
-	inferred bool   // kstate deduced the step instead of seeing it
-	event    uint64 // number of the controller event that the step belongs to, or 0
-	aside    uint64 // number of the admin request that the step belongs to, or 0
-	step     model.Step
+	settled        bool   // no Result entry will follow, and at is the time of the step's result
+	inferred       bool   // kstate deduced the step instead of seeing it
+	event          uint64 // number of the controller event that the step belongs to, or 0
+	adminRequestID uint64 // ID of the admin request that the step belongs to, or 0
+	step           model.Step
 
 	// These describe a step's result.
 	stepNumber uint64

@@ -45,8 +45,8 @@ func (e *encoder) beginStepLine(x *entry, lastNumber uint64, stepName string) {
 	if x.event > 0 {
 		e.uintField("event", x.event)
 	}
-	if x.aside > 0 {
-		e.uintField("aside", x.aside)
+	if x.adminRequestID > 0 {
+		e.uintField("aside", x.adminRequestID)
 	}
 	e.stringField("step", stepName)
 }

@@ -92,7 +92,7 @@ func (r *transitionRun) accepts(x *entry, m *move) bool {
 	isNextStep := x.kind == Taken && x.settled && x.number == r.lastNumber+1
 	sameContext := x.at == r.first.at &&
 		x.event == r.first.event &&
-		x.aside == r.first.aside &&
+		x.adminRequestID == r.first.adminRequestID &&
 		x.inferred == r.first.inferred
 	return isNextStep && sameContext && m.stateChange == r.change
 }

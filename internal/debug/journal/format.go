@@ -71,10 +71,10 @@ type Record struct {
 	// run of state transitions, for a step that includes its result, and for a gap.
 	N, To uint64
 
-	At    int64  // Unix milliseconds
-	Event uint64 // number of the controller event in progress, or 0
-	Aside uint64 // number of the admin request that the step belongs to, or 0
-	Text  string // a one-line description
+	At             int64  // Unix milliseconds
+	Event          uint64 // number of the controller event in progress, or 0
+	AdminRequestID uint64 // ID of the admin request that the step belongs to, or 0
+	Text           string // a one-line description
 
 	// Input is set for Kind Input. In a Responded, the original request has only its kind.
 	Input model.Input

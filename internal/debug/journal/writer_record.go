@@ -18,13 +18,13 @@ func (w *Writer) Input(in model.TimedInput) {
 }
 
 // Step records step s before it is executed and returns a record number to pass to Settled. The
-// event parameter is the current event's number. If s belongs to a client request, the aside
-// parameter is that request's number. Otherwise it is 0.
-func (w *Writer) Step(at int64, event, aside uint64, s model.Step) uint64 {
+// event parameter is the current event's number. If s belongs to an admin request, adminRequestID
+// is that request's ID. Otherwise it is 0.
+func (w *Writer) Step(at int64, event, adminRequestID uint64, s model.Step) uint64 {
 	if w == nil {
 		return 0
 	}
-	return w.enqueue(entry{kind: Taken, at: at, event: event, aside: aside, step: s})
+	return w.enqueue(entry{kind: Taken, at: at, event: event, adminRequestID: adminRequestID, step: s})
 }
 
 // Settled records the result r of step s. stepNumber is the record number that Step returned for s.
@@ -43,11 +43,11 @@ func (w *Writer) Settled(stepNumber uint64, s model.Step, r model.Result) {
 
 // Taken records a step that the engine completes internally, such as a state transition. The first
 // argument is the time of the step's result.
-func (w *Writer) Taken(at int64, event, aside uint64, s model.Step) {
+func (w *Writer) Taken(at int64, event, adminRequestID uint64, s model.Step) {
 	if w == nil {
 		return
 	}
-	w.enqueue(entry{kind: Taken, settled: true, at: at, event: event, aside: aside, step: s})
+	w.enqueue(entry{kind: Taken, settled: true, at: at, event: event, adminRequestID: adminRequestID, step: s})
 }
 
 // Seen records an input or step of a controller that kstate is only observing.

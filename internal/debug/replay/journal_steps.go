@@ -51,7 +51,7 @@ func (c *journalController) decodeStep(rec *journal.Record, i int) history.Recor
 	r := history.Record{
 		At:             rec.At,
 		EventSeq:       rec.Event,
-		AdminRequestID: rec.Aside,
+		AdminRequestID: rec.AdminRequestID,
 		Inferred:       rec.Inferred,
 		Step:           rec.StepAt(i),
 	}

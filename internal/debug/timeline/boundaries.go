@@ -8,15 +8,15 @@ import (
 )
 
 // This file finds the records at which a step through the history ends. That depends on the step's
-// size, which is called its grain. Two grains step by phases:
+// size, which is called its grain. Two grains step over groups of records:
 //
-//   - For model.TransitionRunGrain, a phase is a run of transitions to the same state within one event.
-//   - For model.PhaseGrain, the history marks the first record of each phase.
+//   - model.TransitionRunGrain steps over a run of transitions to the same state within one event.
+//   - model.PhaseGrain steps over a phase, whose first record the history marks.
 //
-// The operator may be following one topic's deletion. Steps by phase or by transition then skip the
-// other topics, and the record that queues the deletion counts as the start of a phase.
+// The operator may be following one topic's deletion. Steps by phase, run or transition then skip
+// the other topics, and the record that queues the deletion counts as the start of a phase or run.
 
-// isStepBoundary reports whether the step c should stop at record n. It is like StopsAt, but
+// isStepBoundary reports whether the step c should stop at record n. It is like history.StopsAt, but
 // also stops at observed changes if kstate is only observing the controller.
 func (t *timeline) isStepBoundary(c command.Travel, n int) bool {
 	h := t.history
@@ -24,9 +24,9 @@ func (t *timeline) isStepBoundary(c command.Travel, n int) bool {
 
 	switch c.Grain {
 	case model.PhaseGrain:
-		return beginsEffectPhase(h, n, c.Topic)
+		return beginsPhase(h, n, c.Topic)
 	case model.TransitionRunGrain:
-		return beginsTransitionPhase(h, n, c.Topic)
+		return beginsTransitionRun(h, n, c.Topic)
 	case model.TransitionGrain:
 		if !involvesTopic(record, c.Topic) {
 			return false
@@ -42,9 +42,9 @@ func (t *timeline) isStepBoundary(c command.Travel, n int) bool {
 	return history.StopsAt(c.Grain, record, history.TransitionRun{})
 }
 
-// beginsTransitionPhase reports whether record n begins a phase of model.TransitionRunGrain that involves the
-// given topic. If the topic is empty, any phase qualifies.
-func beginsTransitionPhase(h history.View, n int, topic string) bool {
+// beginsTransitionRun reports whether record n begins a run of transitions that involves the
+// given topic. If the topic is empty, any run qualifies.
+func beginsTransitionRun(h history.View, n int, topic string) bool {
 	record := h.Record(n)
 	if !involvesTopic(record, topic) {
 		return false
@@ -60,7 +60,7 @@ func beginsTransitionPhase(h history.View, n int, topic string) bool {
 	return history.StopsAt(model.TransitionRunGrain, record, previous)
 }
 
-// runBefore returns the phase of the last transition before record n that involves the given
+// runBefore returns the run of the last transition before record n that involves the given
 // topic, or the zero TransitionRun if there is none.
 func runBefore(h history.View, n int, topic string) history.TransitionRun {
 	for i := n - 1; i >= h.First; i-- {
@@ -71,9 +71,9 @@ func runBefore(h history.View, n int, topic string) history.TransitionRun {
 	return history.TransitionRun{}
 }
 
-// beginsEffectPhase reports whether record n begins a phase of model.PhaseGrain that involves the
-// given topic. If the topic is empty, it accepts any phase that the debugger didn't skip.
-func beginsEffectPhase(h history.View, n int, topic string) bool {
+// beginsPhase reports whether record n begins a phase that involves the given topic. If the topic
+// is empty, it accepts any phase that the debugger didn't skip.
+func beginsPhase(h history.View, n int, topic string) bool {
 	first := h.Record(n)
 	if topic == "" {
 		return first.BeginsPhase && !first.SteppedOver

@@ -120,7 +120,7 @@ func TestDeletedTopicIsGoneInIncompleteLogs(t *testing.T) {
 }
 
 // A source that never lists the brokers does not show that one is down.
-func TestUnlistedBrokersDoNotCountAsDown(t *testing.T) {
+func TestUnknownBrokersDoNotCountAsDown(t *testing.T) {
 	log := timestamped("INFO [Controller id=3 epoch=6] Changed partition a-1 from OfflinePartition to OnlinePartition with state LeaderAndIsr(leader=5, leaderEpoch=1, isr=List(5, 6), zkVersion=1)")
 
 	view := lastMoment(readLogs(log)).View
