@@ -11,9 +11,8 @@ import (
 	"kstate/model/frame"
 )
 
-// A dropBasis holds the inputs to the simulation that previews a DropStep command, which discards
-// the pending step and starts a new controller epoch. The simulation is as slow as that of a
-// takeover, so it is repeated only when the inputs change.
+// A dropBasis holds the inputs to the simulation that previews a command.DropStep. The simulation starts a
+// new controller epoch and is as slow as that of a takeover, so it is repeated only when the inputs change.
 type dropBasis struct {
 	command   command.DropStep
 	request   *frame.HeldRequest

@@ -30,7 +30,7 @@ type Answers struct {
 	// These predict the effects of a command.
 	Preview  *model.ElectionPreview // of an election or a broker's stop; see Worker.Preview
 	Leaders  *command.LeaderPlan    // of moving leaders; see Worker.PreviewLeaders
-	Drop     *frame.DropPlan        // of discarding a paused controller's next step; see Worker.PreviewDrop
+	Drop     *frame.DropPlan        // of dropping a paused controller's next step; see Worker.PreviewDrop
 	Forecast *frame.Forecast        // of taking that step
 }
 

@@ -11,9 +11,8 @@ import (
 )
 
 // While the controller is paused or in slow motion (a "hold"), the cluster keeps changing, so the
-// controller's pending step can become outdated and harmful. Such a step can be dropped: the controller
-// ends its epoch without taking the step and starts a new epoch, as if it had crashed. A drop can also
-// abandon the request that the controller was working on, which means withdrawing it.
+// controller's pending step can become outdated and harmful. Such a step can be dropped, and its
+// request abandoned (package hold defines these words).
 //
 // The session's hold.Hold makes these decisions (see hold.go), and this file carries them out. Once the
 // Hold has scheduled a drop, dropIfDue starts it, and finishDrop later reports the outcome.
@@ -22,7 +21,7 @@ import (
 var ErrDropped = errors.New("the request was dropped")
 
 // dropStep handles the operator's command to drop the pending step. If c.Abandon is set, the request
-// that the controller is working on is also withdrawn.
+// that the controller is working on is also abandoned.
 func (s *Session) dropStep(c command.DropStep) {
 	if err := s.scheduleDrop(c); err != nil {
 		s.notify(model.Warn, "nothing was dropped: "+err.Error())

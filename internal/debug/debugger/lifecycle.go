@@ -90,7 +90,7 @@ func (s *Session) adoptFork(fork *Fork) {
 }
 
 // Resign shuts the controller down and waits until it has given up its role. In control mode, a
-// paused controller's pending step is discarded instead of taken. Resign returns ctx.Err() if ctx
+// paused controller's pending step is dropped instead of taken. Resign returns ctx.Err() if ctx
 // is done first.
 func (s *Session) Resign(ctx context.Context) error {
 	s.runInLoop(func() {
@@ -109,7 +109,7 @@ func (s *Session) Resign(ctx context.Context) error {
 	}
 }
 
-// reportUnfinishedDrop passes a provisional outcome to Options.Dropped if an attempt to discard the
+// reportUnfinishedDrop passes a provisional outcome to Options.Dropped if an attempt to drop the
 // pending step is still waiting for ZooKeeper.
 func (s *Session) reportUnfinishedDrop() {
 	reported := make(chan struct{})

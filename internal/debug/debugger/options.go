@@ -64,8 +64,7 @@ type Options struct {
 
 	// The following callbacks may be nil. They are called on Run's goroutine.
 
-	// Dropping is called before a step is dropped (discarded by ending the controller epoch), and
-	// before any request is withdrawn.
+	// Dropping is called before a step is dropped, and before any request is withdrawn.
 	Dropping func(*hold.Drop)
 	// Dropped is called when the dropped step's epoch has ended, or when Resign stops waiting for that.
 	Dropped func(*hold.Outcome)

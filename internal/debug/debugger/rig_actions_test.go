@@ -35,8 +35,7 @@ var (
 	startSlowMotion = execute(command.SetPace{Pace: slowMotionPace})
 	pressAnyKey     = execute(command.KeepPaused{})
 
-	// dropStep discards the pending step by starting a new controller epoch. abandonRequest also
-	// cancels the request that the step belongs to.
+	// dropStep drops the pending step. abandonRequest also abandons the request that the step belongs to.
 	dropStep       = execute(command.DropStep{})
 	abandonRequest = execute(command.DropStep{Abandon: true})
 )

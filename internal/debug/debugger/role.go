@@ -29,7 +29,7 @@ type postponement string
 const (
 	notPostponed  postponement = ""
 	afterTakeover postponement = "paused after the takeover" // kstate was not the controller yet
-	afterDrop     postponement = "paused again"              // the operator ended the epoch to discard a step
+	afterDrop     postponement = "paused again"              // the operator ended the epoch to drop a step
 )
 
 func (r *roleTracker) isDeposed() bool                  { return r.deposed }

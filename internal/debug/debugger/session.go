@@ -76,7 +76,7 @@ type Session struct {
 	// Informing the operator.
 	notices       frame.Notices    // messages on the screen
 	reported      reportedProblems // keeps those messages from being repeated
-	dropNotice    *frame.Notice    // the outcome of the last discarded step; may be nil
+	dropNotice    *frame.Notice    // the outcome of the last dropped step; may be nil
 	autoResumed   resumption       // when and why a pause ended without the operator
 	newTopicEvent uint64           // the sequence number of the last event that was seen to add a topic
 	dirty         bool             // something has changed since the last frame

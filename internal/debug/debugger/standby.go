@@ -20,7 +20,7 @@ const takeoverResponseTimeout = 3 * time.Second
 
 // onStandby reports whether kstate is waiting to become the controller. In control mode, this is
 // true whenever it isn't the controller. In every mode, it is also true while kstate is starting a
-// new controller epoch in order to discard a step.
+// new controller epoch in order to drop a step.
 func (s *Session) onStandby() bool {
 	lacksRole := s.role.isDeposed() || !s.opt.Engine.IsActive()
 	return s.hold.IsDropping() || (s.opt.Mode == frame.ControlMode && lacksRole)

@@ -20,8 +20,8 @@ import (
 //	operatorStepsIntoDeletion   the same, and then steps until the logs are about to be erased
 //	exceedReadingTime           the pause times out, at the long limit for the operator's own request
 //	exceedPauseLimit            it times out at the short limit, which applies while a client is waiting
-//	dropStep                    the operator discards the pending step, by starting a new controller epoch
-//	abandonRequest              the same, but the request that the step belongs to is cancelled too
+//	dropStep                    the operator drops the pending step
+//	abandonRequest              the same, but the request that the step belongs to is abandoned too
 //	stallZooKeeper              ZooKeeper calls don't return until releaseZooKeeper
 //
 // wantT0Intact checks that ZooKeeper still has t0, with its full ISR and no request to delete it.

@@ -112,8 +112,7 @@ func (tw *twin) debuggerOptions() debugger.Options {
 	return options
 }
 
-// attachChecks has the debugger call the test's checks. To drop a step is to start a new controller epoch
-// instead of taking that step.
+// attachChecks has the debugger call the test's checks.
 func (tw *twin) attachChecks(options *debugger.Options) {
 	c := tw.cluster
 	options.Dropping = func(drop *hold.Drop) { // before a drop

@@ -8,13 +8,8 @@ import (
 	"kstate/model/frame"
 )
 
-// These checks of the twin test (see twin_test.go) compare what kstate offers and reports about cancelling a
-// request with what has really happened. They use three of kstate's terms:
-//
-//   - To drop a step is to start a new controller epoch instead of taking it. The operator can ask for that,
-//     and kstate may also do it by itself when a pause ends.
-//   - To withdraw a request is to remove it from ZooKeeper during a drop, so that the new epoch won't resume it.
-//   - To abandon a request is to decide on its withdrawal.
+// These checks of the twin test (see twin_test.go) compare what kstate offers and reports about abandoning a
+// request with what has really happened. Package hold defines drop, abandon and withdraw.
 
 // checkOffer checks kstate's description of what abandoning a request would save. That must not include data
 // that is already erased.

@@ -7,8 +7,8 @@ import (
 )
 
 // These tests check that abandoning a request undoes it, and what its client and the operator are told.
-// To abandon a request is to discard the paused controller's next step, and to withdraw the request.
-// Beforehand, Hold.Request describes it: Done says what has happened so far, and Lost what can't be undone.
+// Beforehand, Hold.Request describes the request: Done says what has happened so far, and Lost what
+// can't be undone.
 //
 // They run on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
 // pauseBefore steps the controller up to the named step, and leaves it paused there.
@@ -117,7 +117,7 @@ func TestReassignmentOfUnknownPartitionHasNothingToAbandon(t *testing.T) {
 	r.pauseBefore(startOf("ApiPartitionReassignment"))
 
 	wantEqual(t, "held request", r.hold.Request(), nil)
-	wantEqual(t, "a timeout would discard the step", r.hold.DropsUnattended(), false)
+	wantEqual(t, "a timeout would drop the step", r.hold.DropsUnattended(), false)
 }
 
 // The controller still remembers the ISR 1,2,3, but broker 2 has left it.

@@ -8,8 +8,7 @@ import (
 )
 
 // The operator can abandon a topic deletion until the brokers are told to delete its logs. These tests cover
-// deletions that continue in a new controller epoch. That follows a failover, or a drop: the discarding of
-// a paused controller's next step.
+// deletions that continue in a new controller epoch. That follows a failover or a drop.
 //
 //	offered     The deletion is the held request: the one that the operator is shown, and may abandon.
 //	inherited   An earlier controller may have begun the deletion.

@@ -66,7 +66,7 @@ func (d *departures) endHold() {
 }
 
 // DepartedBrokers returns the brokers that have gone down and whose departure the controller hasn't handled
-// yet. They are listed in the order in which they first went down. Discarding the pending step
+// yet. They are listed in the order in which they first went down. Dropping the pending step
 // would remove them from the ISRs.
 func (h *Hold) DepartedBrokers() (brokers []int32) {
 	for _, gone := range h.departures.gone {

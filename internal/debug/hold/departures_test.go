@@ -10,7 +10,7 @@ import (
 )
 
 // A departure is a broker's death or restart that the controller has not handled yet. The Hold tracks them in
-// case it has to drop the paused controller's next step, that is, start a new controller epoch in its place.
+// case it has to drop the paused controller's next step.
 // The new epoch would not notice a restart, and would keep the broker in the ISRs.
 //
 // The rig (see rig_test.go) has brokers 1 to 4, and partition t-0 on brokers 1, 2 and 3, led by broker 1.

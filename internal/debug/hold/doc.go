@@ -1,11 +1,20 @@
 // Package hold decides what happens to the controller's pending step when the operator ends a pause
 // or slow motion, either of which is called a hold. The step is either taken or dropped.
 //
+// These words have one meaning throughout kstate. The first two name the operations:
+//   - To drop a step is to end the controller epoch without taking the step. Unless kstate gives up
+//     the role, it then starts a new epoch, which reloads the cluster's state from ZooKeeper. This is
+//     always legal, because Kafka's controller may crash before any step.
+//   - To abandon a request (an election, a deletion or a reassignment) is to drop its step and undo
+//     the request, so that the next epoch won't resume it.
+//   - To withdraw is the part of abandoning that writes to ZooKeeper (see model.Withdrawal).
+//   - Rescue is the label for abandoning once the brokers have heard of the request, when part of
+//     its effect can no longer be undone.
+//   - To cancel is to use the flag --cancel, as in "kstate topics delete --cancel". It needs no hold.
+//
 // A pending step is based on what the controller knew when it stopped, so it can become outdated.
-// Dropping the step means ending the controller epoch without taking it and starting a new epoch.
-// This is always legal, because Kafka's controller may crash before any step. A Hold tracks the
-// request that the controller is working on, the changes in the cluster since it stopped, and the
-// work that the new epoch must undo. In control mode, the result depends on how the hold ends:
+// A Hold tracks the request that the controller is working on, the changes in the cluster since it stopped,
+// and the work that the new epoch must undo. In control mode, the result depends on how the hold ends:
 //
 //	the hold ends by              a current step                    an outdated step
 //	a keypress                    is taken                          is shown; command.DropStep then drops it

@@ -7,8 +7,7 @@ import (
 )
 
 // This file decides whether the controller's pending step is taken or dropped when a hold (a pause or
-// slow motion) ends. To drop a step is to end the controller epoch without taking it. The table in
-// doc.go lists the decisions. A drop goes through these states:
+// slow motion) ends. The table in doc.go lists the decisions. A drop goes through these states:
 //
 //	none          Release, Judge or RequestDrop may schedule a drop.
 //	scheduled     The caller waits for any step in flight and then calls BeginDrop.
@@ -54,7 +53,7 @@ type release struct {
 }
 
 // Release ends a pause or slow motion. Depending on the given Exit, it may arrange for the pending
-// step to be discarded instead of taken. The caller should then let the controller run, but must
+// step to be dropped instead of taken. The caller should then let the controller run, but must
 // still check each step with Judge.
 func (h *Hold) Release(by Exit) {
 	// A topic's config can change without any input, so nothing that was computed earlier can be trusted.
@@ -160,10 +159,10 @@ func (h *Hold) reviewsSteps() bool {
 	return h.opt.HasRealBrokers && h.isWatching() && !h.IsDropping()
 }
 
-// RequestDrop handles the operator's command to discard the pending step. It only schedules the drop, which
-// BeginDrop carries out. If c.Abandon is set, RequestDrop returns an error if there is no request to
-// withdraw or it is too late to withdraw it. Otherwise it returns an error if there is no reason to
-// discard the step.
+// RequestDrop handles the operator's command to drop the pending step. It only schedules the drop, which
+// BeginDrop carries out. If c.Abandon is set, RequestDrop returns an error if there is no request
+// to abandon or it is too late to abandon it. Otherwise it returns an error if there is no reason
+// to drop the step.
 func (h *Hold) RequestDrop(c command.DropStep) error {
 	if c.Abandon {
 		r := h.Request()

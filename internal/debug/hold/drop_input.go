@@ -15,12 +15,11 @@ import (
 )
 
 // This file works out what the engine must do when it drops a step: which work to undo, and which of
-// the waiting clients to reject. A drop may also abandon a request, which means withdrawing it so that
-// the next controller epoch won't resume it. It abandons the controller's current request if the
-// operator asks for that. It always abandons the stepped deletions, which are the topic deletions
-// that the operator requested during a pause.
+// the waiting clients to reject. A drop may also abandon a request. It abandons the controller's
+// current request if the operator asks for that. It always abandons the stepped deletions, which
+// are the topic deletions that the operator requested during a pause.
 
-// A Drop describes a decision to discard the pending step by ending the controller epoch without taking it.
+// A Drop describes a decision to drop the pending step.
 type Drop struct {
 	Input   model.StepDropped  // the input to pass to the engine
 	Request *frame.HeldRequest // the request that the controller was working on; may be nil

@@ -8,11 +8,9 @@ import (
 	"kstate/model/znode"
 )
 
-// To drop a paused controller's next step is to discard it, by starting a new controller epoch in its place.
 // These tests check when the operator may ask for a drop, and what a drop takes with it. Hold.BeginDrop
 // returns that as an input for the controller.
 //
-//	abandon    To drop the step, and also withdraw the request that it belongs to.
 //	outdated   The cluster has changed during the pause, so that the step would do harm.
 //	stepped    Describes a topic deletion that the operator requested during a pause. Any drop withdraws it.
 //	spare      To carry a queued request over to the new epoch.
@@ -160,7 +158,7 @@ func TestDropOfSteppedDeletionDependsOnExit(t *testing.T) {
 	}
 }
 
-// Abandoning a reassignment of t-0 also discards its retry. Any other client request is spared, even an
+// Abandoning a reassignment of t-0 also refuses its retry. Any other client request is spared, even an
 // election for the same partition.
 func TestDropSparesUnrelatedClientRequests(t *testing.T) {
 	r := newRig(t)

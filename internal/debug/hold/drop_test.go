@@ -11,7 +11,6 @@ import (
 // These tests check whether the controller's next step is taken or dropped when a pause ends: by a keypress,
 // by the pause's timer, or because the operator quits (see the table in doc.go).
 //
-//	drop       To discard the step, by starting a new controller epoch in its place.
 //	outdated   The cluster has changed during the pause, so that the step would do harm.
 //	stepped    Describes a topic deletion that the operator requested during a pause.
 //	held       Describes the next step of a paused controller.

@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// This file determines the result of a drop, which discards the controller's pending step and may also
-// abandon (withdraw) a request. The parts of the operator's message are in outcome_text.go.
+// This file determines the result of a drop, which may also abandon a request. The parts of the
+// operator's message are in outcome_text.go.
 
 // An Outcome describes the result of dropping a step, including the message to show to the operator.
 type Outcome struct {

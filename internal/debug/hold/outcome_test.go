@@ -12,7 +12,6 @@ import (
 )
 
 // An Outcome is the message that the operator gets after a step is dropped. These tests check what it claims.
-// Dropping a step means starting a new controller epoch instead of taking it.
 //
 // The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
 // pauseBefore steps the controller up to the named step, and leaves it paused there.
@@ -155,7 +154,7 @@ func TestOutcomeClaimsWhatHappenedAndNothingElse(t *testing.T) {
 			wantClaims:  []string{saysAbandoned, saysWhyAbandoned},
 		},
 		{
-			name:        "quitting discards a client's request",
+			name:        "quitting loses a client's request",
 			cause:       requestReassignmentThenDeletion,
 			pauseBefore: startOfEvent,
 			end:         endByQuitting,

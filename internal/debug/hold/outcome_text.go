@@ -9,18 +9,17 @@ import (
 	"kstate/model"
 )
 
-// This file words the message that the operator sees after a drop, which discards the controller's pending
-// step and may also abandon (withdraw) a request. The message says what state the cluster has returned
-// to and what could not be restored.
+// This file words the message that the operator sees after a drop, which may also abandon a
+// request. The message says what state the cluster has returned to and what could not be restored.
 
 // String returns a message that explains why the step was dropped and mentions any request that was
-// discarded with it.
+// lost with it.
 func (d *Drop) String() string {
 	return sentences("the step was dropped: "+d.Input.Why, d.describeLostRequest())
 }
 
 // describeLostRequest returns a message if dropping the step will lose a request that exists only in the
-// controller's memory. It returns "" if no request is lost or the operator chose to withdraw it.
+// controller's memory. It returns "" if no request is lost or the operator chose to abandon it.
 func (d *Drop) describeLostRequest() string {
 	if d.held == nil || !d.held.InMemory || d.command.Abandon {
 		return ""

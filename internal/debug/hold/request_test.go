@@ -116,7 +116,7 @@ func TestRequestZnodeMayBeRemovedOnceItIsCarriedOut(t *testing.T) {
 }
 
 func TestWithdrawnRequestDoesNotOutdateLaterEvents(t *testing.T) {
-	// An election is withdrawn during a pause, and its outdated step is discarded when the pause times out.
+	// An election is withdrawn during a pause, and its outdated step is dropped when the pause times out.
 	r := newRig(t)
 	requestPreferredElectionByZnode(r)
 	r.pauseBefore(leaderAndISRWrite)

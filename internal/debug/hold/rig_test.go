@@ -20,12 +20,11 @@ import (
 // 1, 2 and 3. Broker 1 leads it.
 //
 // The operator can pause the controller before any step, such as a ZooKeeper write. The Hold is the code under
-// test, which decides whether that step is still safe to take afterwards. Its terms are:
+// test, which decides whether that step is still safe to take afterwards. Besides those in doc.go,
+// its terms are:
 //
 //	poll       the Hold's own read of ZooKeeper, which finds the changes that a paused controller misses
 //	outdated   describes a step that those changes have made harmful
-//	drop       to discard the step, by starting a new controller epoch in its place
-//	abandon    to drop the step and also withdraw the request, such as a deletion, that it belongs to
 //
 // The controller takes steps only when a test lets it. A typical test gives it work, pauses it before
 // one of its steps, changes the cluster, and checks what the Hold makes of that:

@@ -9,8 +9,6 @@ import (
 
 // This file keeps a Hold up to date as the controller runs. Input sees the engine's inputs, and Take sees
 // the steps of its events. Both increment h.revision, which invalidates the Hold's cached results.
-//
-// A drop, mentioned below, discards the controller's pending step by starting a new controller epoch.
 
 // Input updates h for a controller input. It must be called before the input is passed to the engine.
 func (h *Hold) Input(in model.Input) {
