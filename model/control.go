@@ -1,8 +1,7 @@
 package model
 
-// This file defines the events and commands that exist only in control mode, in which kstate's own
-// controller runs a cluster of real brokers. Kafka has none of them. An Event is an entry in the
-// controller's queue, and a Command is an action that the operator takes in the dashboard.
+// This file defines the settings and events that exist only in control mode, in which kstate's own
+// controller runs a cluster of real brokers. Kafka has none of them.
 
 // ControllerSettings holds the broker configs that affect the controller. kstate's controller runs
 // outside any broker, so it copies these configs from a broker in the cluster.
@@ -36,6 +35,6 @@ type (
 func (*SettingsChange) State() ControllerState   { return StateControllerChange }
 func (*OperatorTakeover) State() ControllerState { return StateControllerChange }
 
-// RequestName implements Request, so that a Plan can treat an operator's election like a Kafka
+// RequestName implements Request, so that a command.Plan can treat an operator's election like a Kafka
 // request. OperatorElects has no matching Response.
 func (*OperatorElects) RequestName() string { return "OperatorElects" }

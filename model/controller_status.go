@@ -1,5 +1,7 @@
 package model
 
+// This file describes a controller from the outside: who holds the role, and its settings and watches.
+
 // A RoleState is the status of the controller role, as shown by the /controller znode.
 type RoleState string
 
@@ -22,7 +24,7 @@ type ControllerStatus struct {
 	Self   bool  // kstate's own engine is the active controller
 }
 
-// A ControllerDetails holds the parts of a controller's state that aren't in its View.
+// ControllerDetails holds the parts of a controller's state that aren't in its View.
 type ControllerDetails struct {
 	Settings []string // configs that affect the controller's behaviour, as key=value
 	Watches  []WatchGroup

@@ -210,7 +210,7 @@ type (
 		Partitions []TopicPartition
 	}
 
-	// NewTerm starts a new controller epoch after the pending step has been discarded (see
+	// NewTerm starts a new controller epoch after the pending step has been dropped (see
 	// StepDropped). Kafka has no such event.
 	NewTerm struct {
 		Withdraw Withdrawal // the changes to undo first

@@ -135,19 +135,19 @@ type (
 	// The From field is that controller's ID, or -1 if there is none.
 	OperatorTakesOver struct{ From int32 }
 
-	// StepDropped tells the controller to discard its pending step, abort the current event and end
+	// StepDropped tells the controller to drop its pending step, abort the current event and end
 	// its current controller epoch.
 	StepDropped struct {
 		Why      string
 		Withdraw Withdrawal `json:",omitzero"`
-		Abandons string     `json:",omitempty"` // the request being cancelled, as in HeldRequest.What
+		Abandons string     `json:",omitempty"` // the request being abandoned, as in frame.HeldRequest.What
 
 		// Refuse lists the partitions for which waiting clients get POLICY_VIOLATION instead of
 		// NOT_CONTROLLER, which they would retry.
 		Refuse []TopicPartition `json:",omitempty"`
 
 		// Spare lists the IDs of waiting election and reassignment requests that are unrelated to
-		// the discarded step. They aren't rejected, and are handled in the next controller epoch.
+		// the dropped step. They aren't rejected, and are handled in the next controller epoch.
 		Spare []uint64 `json:",omitempty"`
 
 		// Pauses is set if the operator will continue stepping. See NewTerm.Pauses.
@@ -181,9 +181,9 @@ type (
 	Remarked struct {
 		Text    string
 		Leaders Bracket `json:",omitempty"` // set if the note starts or ends a leader change
-		Routine bool    `json:"-"`          // consecutive routine notes are merged into one Episode
+		Routine bool    `json:"-"`          // consecutive routine notes are merged into one episode
 
-		// Background marks a note about how kstate is set up. Nothing has happened, so it gets no Episode.
+		// Background marks a note about how kstate is set up. Nothing has happened, so it gets no episode.
 		Background bool `json:",omitempty"`
 	}
 )
@@ -202,7 +202,7 @@ func (s *ZnodeSeen) String() string {
 func (s *Remarked) String() string { return s.Text }
 
 // A Bracket marks a note in the history (see Remarked) as the start or end of a leader change. The
-// replica reorderings and elections between the two notes are merged into one Episode.
+// replica reorderings and elections between the two notes are merged into one history.Episode.
 type Bracket uint8
 
 // Values for Remarked.Leaders.

@@ -9,7 +9,7 @@ import (
 	"kstate/internal/util/text"
 )
 
-// An ElectionPreview is the result of a PreviewElection command. Each result is a newly allocated
+// An ElectionPreview is the result of a command.PreviewElection. Each result is a newly allocated
 // value, so the dashboard can detect a new one by comparing pointers.
 type ElectionPreview struct {
 	Strategy Strategy
@@ -42,13 +42,13 @@ type ElectionPreview struct {
 	// the election changes no leaders.
 	Drained []int32
 
-	// Stop says whether the broker is safe to stop. It is nil unless PreviewElection.Stops was set.
+	// Stop says whether the broker is safe to stop. It is nil unless the command set Stops.
 	// If the resulting elections can't be simulated, the Leaders field is nil.
 	Stop *StopVerdict
 
-	// Move is the PreviewElection.Move that this preview answers, or nil. MoveOutcome describes whether
-	// that reassignment will change the leader, and to which broker. If it could not be simulated,
-	// Results is empty.
+	// Move is the reassignment (command.PreviewElection.Move) that this preview answers, or nil.
+	// MoveOutcome describes whether that reassignment will change the leader, and to which broker.
+	// If it could not be simulated, Results is empty.
 	Move        *ReassignmentTarget
 	MoveOutcome string
 }

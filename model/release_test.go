@@ -4,7 +4,7 @@ import "testing"
 
 // A ReleaseRange is the range of Kafka releases that a cluster may be running. If the range spans 3.7, it
 // neither has nor lacks that version for certain.
-func TestRelease(t *testing.T) {
+func TestReleaseRange(t *testing.T) {
 	var unknown ReleaseRange
 	tests := []struct {
 		name               string

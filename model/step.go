@@ -67,7 +67,7 @@ func (g *Group) Add(r Replica) {
 	}
 }
 
-// A CallStack is the call stack that Kafka's own controller would have at a step, innermost call
+// A CallStack is the stack that Kafka's own controller would have at a step, innermost call
 // first. Each entry has the form "Class.method". The entry for handleStateChanges ends with the
 // target state, as in "(OfflineReplica)".
 type CallStack []string

@@ -17,17 +17,17 @@ const (
 	// Step.Grain never returns this value.
 	TransitionRunGrain
 
-	// StopGrain makes the Travel command jump between stopping points. These are the records at
+	// StopGrain makes command.Travel jump between stopping points. These are the records at
 	// which the controller paused or a breakpoint matches.
 	StopGrain
 
-	// PhaseGrain steps over a whole phase (see TransitionRun), including its writes and requests. It
-	// pauses just before a phase first changes anything (see Record.IsEffect), once the reads and
+	// PhaseGrain steps over a whole phase (see history/phase.go), including its writes and requests. It
+	// pauses just before a phase first changes anything (see history.Record.IsEffect), once the reads and
 	// decisions are done. TransitionRunGrain pauses at the first transition instead, by which time the
 	// controller may already have written to ZooKeeper.
 	//
-	// Consecutive changes to the replica order within one event count as one phase. A StepBy with
-	// this grain doesn't pause for ISR changes reported by leaders (see Record.SteppedOver).
+	// Consecutive changes to the replica order within one event count as one phase. A step with
+	// this grain doesn't pause for ISR changes reported by leaders (see history.Record.SteppedOver).
 	PhaseGrain
 )
 

@@ -1,10 +1,10 @@
 package model
 
-// A Withdrawal lists the changes to undo when the operator discards a pending step (see DropStep).
-// The controller undoes them before it reloads the cluster's state, so that it won't resume a
-// cancelled request in its next epoch.
+// A Withdrawal lists the changes to undo when the operator drops a pending step (see command.DropStep).
+// The controller undoes them before it reloads the cluster's state, so that it won't resume an
+// abandoned request in its next epoch.
 type Withdrawal struct {
-	Deletions []string `json:",omitempty"` // the topics whose deletion to cancel
+	Deletions []string `json:",omitempty"` // the topics whose deletion to withdraw
 
 	// Leaders holds the leaders and ISRs to restore in ZooKeeper because a topic deletion overwrote them.
 	Leaders []FormerLeader `json:",omitempty"`
@@ -17,11 +17,11 @@ type Withdrawal struct {
 	// Reassignments lists the reassignments to undo, each with the replicas to restore.
 	Reassignments []ReassignmentTarget `json:",omitempty"`
 
-	// PreferredElection is set to delete the election request at PreferredReplicaElectionPath.
+	// PreferredElection is set to delete the election request at znode.PreferredReplicaElectionPath.
 	PreferredElection bool `json:",omitempty"`
 
-	// These two changes keep the controller from repeating the cancelled work of its own accord.
-	// They are made only if DropStep.Prevent is set.
+	// These two changes keep the controller from repeating the abandoned work of its own accord.
+	// They are made only if command.DropStep.Prevent is set.
 	StopBalancer  bool     `json:",omitempty"` // turn off auto.leader.rebalance.enable for this process
 	ForbidUnclean []string `json:",omitempty"` // topics for which to set UncleanSetting to false
 }

@@ -213,7 +213,7 @@ func ReadZnodes(execute func(*Call) Result, purpose string, paths ...string) ([]
 	return znodes, firstErr
 }
 
-// AddUnwritten adds topics to r, a listing of DeleteTopicsPath that lacks them. It also names them in
+// AddUnwritten adds topics to r, a listing of znode.DeleteTopicsPath that lacks them. It also names them in
 // r.Data, which a listing doesn't use, so that a journal's reader can tell them from real markers.
 func (r *OpResult) AddUnwritten(topics []string) {
 	if len(topics) > 0 {

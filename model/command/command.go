@@ -7,7 +7,7 @@ import (
 )
 
 // A Command is an instruction from the operator to kstate. Its result appears in a subsequent
-// Frame, and a rejected command produces a Notice.
+// frame, and a rejected command produces a frame.Notice.
 //
 // Some commands work only in the lab, which is kstate's simulated cluster.
 type Command interface{ command() }
@@ -32,13 +32,13 @@ type (
 	}
 
 	// StepBy executes the pending step and pauses again at the next boundary of the given Grain
-	// (see StopsAt). Position identifies the step that the operator saw. The command is
+	// (see history.StopsAt). Position identifies the step that the operator saw. The command is
 	// rejected if the engine has already moved past that step.
 	StepBy struct {
 		Grain    model.Grain
 		Position uint64
 
-		// Confirms is set if the operator has agreed to the erasure in Frame.Unconfirmed. Without it,
+		// Confirms is set if the operator has agreed to the erasure in frame.Frame.Unconfirmed. Without it,
 		// such a step is rejected.
 		Confirms bool `json:"-"`
 	}
@@ -66,7 +66,7 @@ type (
 	}
 
 	// LookAt shows the state just before the given history record. Records are numbered as in
-	// View.Record. To return to the present, set the Record field to the constant Now.
+	// history.View.Record. To return to the present, set the Record field to the constant Now.
 	LookAt struct {
 		Record int
 		Time   int64 // optional time between Record and the previous record, in Unix milliseconds
@@ -90,7 +90,7 @@ type Screen struct {
 	StopsToErase  bool     // it promised a pause before each destructive phase of those deletions
 }
 
-// RequestEnded is the value of Frame.ContinuedBecause when a pause has ended because its plan was
+// RequestEnded is the value of frame.Frame.ContinuedBecause when a pause has ended because its plan was
 // carried out (see Pause.ForPlan).
 const RequestEnded = "your request has ended"
 
@@ -166,33 +166,33 @@ type (
 		Scope    model.Scope
 
 		// Stops requests a preview of all the elections that would follow if the broker in Scope
-		// stopped. The broker shuts down cleanly if Strategy is ControlledShutdownStrategy, and
+		// stopped. The broker shuts down cleanly if Strategy is model.ControlledShutdownStrategy, and
 		// crashes otherwise.
 		Stops bool
 
 		// Move previews the election that would complete this reassignment. The caller must not
-		// modify it afterwards. See ElectionPreview.Move.
+		// modify it afterwards. See model.ElectionPreview.Move.
 		Move *model.ReassignmentTarget `json:"-"`
 	}
 
-	// Inspect selects what the dashboard's inspector shows. The result appears in Frame.Inspection.
+	// Inspect selects what the dashboard's inspector shows. The result appears in frame.Frame.Inspection.
 	Inspect struct {
 		Subject model.Subject
 		Tree    bool        // also load the controller's whole in-memory state, all znodes and the last step's changes
-		Grain   model.Grain // the step size used to find those changes; 0 for PhaseGrain
+		Grain   model.Grain // the step size used to find those changes; 0 for model.PhaseGrain
 		Find    string      // text to search for in the tree
 	}
 
-	// Explain selects the subject of Frame.Explanation. A Subject of kind NoSubject clears it.
+	// Explain selects the subject of frame.Frame.Explanation. A Subject of kind model.NoSubject clears it.
 	Explain struct{ Subject model.Subject }
 
-	// AskBrokers turns broker polling on or off. See Frame.Asking.
+	// AskBrokers turns broker polling on or off. See frame.Frame.Asking.
 	AskBrokers struct{ On bool }
 )
 
 // Commands that set up a lab.
 type (
-	// ResetLab restarts the lab from scratch, optionally with one of Frame.Scenarios.
+	// ResetLab restarts the lab from scratch, optionally with one of frame.Frame.Scenarios.
 	ResetLab struct {
 		Scenario string
 		Plain    bool `json:",omitempty"` // leave the current scenario and start a lab without one

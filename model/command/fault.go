@@ -312,7 +312,7 @@ func QuoteWord(s string) string {
 	return s
 }
 
-// An ArmedFault holds an injected fault and its statistics. A fault stays in Frame.Faults until it
+// An ArmedFault holds an injected fault and its statistics. A fault stays in frame.Frame.Faults until it
 // is cleared.
 type ArmedFault struct {
 	ID    uint64

@@ -24,10 +24,10 @@ type (
 	// MoveLeaders is the command that changes partition leaders by reordering replicas and running
 	// elections in batches. It moves no data.
 	//
-	// Send PreviewLeaders first, show Frame.LeaderPreview to the operator, and then send the
+	// Send PreviewLeaders first, show frame.Frame.LeaderPreview to the operator, and then send the
 	// preview's Command. In admin mode, kstate responds with a Plan that the operator must confirm
 	// (see Consent). In the lab and in control mode, the change starts immediately. In all three
-	// modes, Frame.Batches shows the progress and StopBatches stops the change.
+	// modes, frame.Frame.Batches shows the progress and StopBatches stops the change.
 	MoveLeaders struct {
 		Goal       LeaderGoal
 		Scope      model.Scope // ignored by RestoreLeaders
@@ -39,7 +39,7 @@ type (
 		Leader  int32 // the broker to elect, for NamedLeader
 		Unclean bool  // allow Leader to be elected even if it is out of sync
 
-		Order *SavedOrder `json:"-"` // the order to restore; nil to use Frame.SavedOrder
+		Order *SavedOrder `json:"-"` // the order to restore; nil to use frame.Frame.SavedOrder
 
 		// Unfit maps the brokers that must not be made leaders to the reason. PreviewLeaders fills
 		// it in from the brokers' responses.
@@ -49,7 +49,7 @@ type (
 	}
 
 	// PreviewLeaders is the command that computes what MoveLeaders would do. The result appears in
-	// Frame.LeaderPreview.
+	// frame.Frame.LeaderPreview.
 	PreviewLeaders MoveLeaders
 
 	// StopBatches is the command that stops a leadership change after the current batch.

@@ -8,17 +8,17 @@ import (
 )
 
 type (
-	// DropStep is a command that discards the pending step instead of executing it. The controller
-	// ends its current epoch, starts a new one and pauses again. The command also cancels any topic
-	// deletions that the operator is stepping through (see Frame.Stepped).
+	// DropStep is a command that drops the pending step instead of executing it. The controller
+	// ends its current epoch, starts a new one and pauses again. The command also abandons any topic
+	// deletions that the operator is stepping through (see frame.Frame.Stepped).
 	DropStep struct {
 		Position uint64 // position of the step that the operator saw; 0 for whichever step is pending
-		Abandon  bool   // also cancel Frame.Request
+		Abandon  bool   // also abandon frame.Frame.Request
 		Prevent  bool   // with Abandon, also apply the request's Prevention
 	}
 
 	// PreviewDrop is the command that simulates a DropStep on a copy of the cluster. The result
-	// appears in Frame.Drop. The zero value ends the preview.
+	// appears in frame.Frame.Drop. The zero value ends the preview.
 	PreviewDrop DropStep
 )
 
@@ -32,7 +32,7 @@ type (
 
 	// KeepPaused is the command that says that the operator is still present. A paused controller
 	// resumes by itself after a timeout, and this command postpones that. It doesn't postpone the
-	// timeout while Frame.Urgent or Frame.ClientWaits is set.
+	// timeout while frame.Frame.Urgent or frame.Frame.ClientWaits is set.
 	KeepPaused struct{}
 )
 
@@ -40,7 +40,8 @@ func (TakeOver) command() {}
 
 func (KeepPaused) command() {}
 
-// PreviewStep is the command that sets the step size for Frame.Forecast. The default is PhaseGrain.
+// PreviewStep is the command that sets the step size for frame.Frame.Forecast. The default is
+// model.PhaseGrain.
 type PreviewStep struct{ Grain model.Grain }
 
 func (PreviewStep) command() {}

@@ -45,14 +45,14 @@ type Plan struct {
 
 	// Erases reports whether deleting data is the purpose of the change.
 	Erases bool `json:"-"`
-	// Rescues reports whether the plan cancels a request partway through, but can't restore what is
+	// Rescues reports whether the plan abandons a request partway through, but can't restore what is
 	// already lost.
 	Rescues bool `json:"-"`
 	// Instead is a sentence that suggests an alternative without data loss. It is empty if none is known.
 	Instead string `json:"-"`
 
 	// DeletedAnyway lists the topics that will be deleted even if the operator confirms this plan
-	// to discard a step (see DropStep). Resuming the controller would delete them too. The field is
+	// to drop a step (see DropStep). Resuming the controller would delete them too. The field is
 	// set only if the plan loses no other data.
 	DeletedAnyway []string `json:"-"`
 }

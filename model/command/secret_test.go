@@ -7,7 +7,7 @@ import (
 	"kstate/model/znode"
 )
 
-func TestCommandTextDoesNotQuoteSecrets(t *testing.T) {
+func TestTextDoesNotQuoteSecrets(t *testing.T) {
 	command := WriteZnode{Path: "/config/brokers/1", Data: []byte(`{"version":1,"config":{"my.passphrase":"4711"}}`)}
 
 	if got := Text(command); strings.Contains(got, "4711") {

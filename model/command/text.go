@@ -70,11 +70,11 @@ func Text(c Command) string {
 		}
 		return fmt.Sprintf("release answers of broker %d", c.Broker)
 	}
-	return labCommandText(c)
+	return labText(c)
 }
 
-// labCommandText is Text for the commands that simulate failures and client activity.
-func labCommandText(c Command) string {
+// labText is Text for the commands that simulate failures and client activity.
+func labText(c Command) string {
 	switch c := c.(type) {
 	case WriteZnode:
 		if c.Delete {

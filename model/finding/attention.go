@@ -15,7 +15,7 @@ type Attention struct {
 	DeletionsWaiting int
 
 	// OfflineDeleting is the number of offline partitions in topics that are being deleted. These
-	// partitions are excluded from the counts in Health.
+	// partitions are excluded from the counts in model.Health.
 	OfflineDeleting int
 
 	MinISR *model.MinISR // the known min.insync.replicas values; nil if no znodes are available

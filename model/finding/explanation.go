@@ -13,7 +13,7 @@ import (
 type Explanation struct {
 	Subject model.Subject `json:"-"`
 	Kind    string        `json:"kind"` // topic, partition, replica, broker, leadership or controller
-	Name    string        `json:"name"` // e.g. "orders-0@3"; see Subject.Name
+	Name    string        `json:"name"` // e.g. "orders-0@3"; see model.Subject.Name
 
 	Found bool `json:"found"` // a problem was found
 	// Undecided reports whether the result is inconclusive. No problem was found, but some evidence
@@ -137,7 +137,7 @@ type ReplicaVerdict struct {
 	Leader   bool   `json:"leader"`
 	Adding   bool   `json:"adding"`             // a reassignment is adding the replica
 	Removing bool   `json:"removing"`           // a reassignment is removing the replica
-	Observer bool   `json:"observer,omitempty"` // see Partition.IsObserver
+	Observer bool   `json:"observer,omitempty"` // see model.Partition.IsObserver
 	State    string `json:"state"`
 }
 

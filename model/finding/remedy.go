@@ -236,7 +236,8 @@ func (r *Remedy) Parts(flags shell.Args) []RemedyPart {
 	return parts
 }
 
-// statedSideEffects returns r.Price. If that is empty, it describes the losses in r.Loses instead, if any.
+// statedSideEffects returns r.SideEffects. If that is empty, it describes the losses in r.Loses
+// instead, if any.
 func (r *Remedy) statedSideEffects() Clauses {
 	if len(r.SideEffects) > 0 || len(r.Loses) == 0 {
 		return r.SideEffects

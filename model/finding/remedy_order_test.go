@@ -39,6 +39,6 @@ func TestHarmlessRetreatOfAnEffectComesBeforeHarmfulFixOfItsCause(t *testing.T) 
 	}
 
 	if want := []string{"cancel", "restart", "otherwise"}; !slices.Equal(got, want) {
-		t.Errorf("got the advice %q, want %q", got, want)
+		t.Errorf("got the remedies %q, want %q", got, want)
 	}
 }

@@ -7,17 +7,10 @@ import (
 	"kstate/model/command"
 )
 
-// The operator can pause kstate's own controller before a step, such as a ZooKeeper write or a
-// request to a broker, and then decide not to run it. This is called dropping the step. It is
-// possible because Kafka's controller may die before any step, and its successor reloads everything
-// from ZooKeeper. To drop a step, kstate does the same: it ends the controller epoch without running
-// the step, and starts a new one.
-//
-// The new epoch would often redo the same work, because the request for it is still in ZooKeeper.
-// So the operator can also abandon the request. A HeldRequest describes that request, and a
-// Withdrawal lists what must be undone before the new epoch begins.
+// This file describes what the operator needs to know before dropping a paused controller's pending
+// step, or abandoning the request that it belongs to. Package internal/debug/hold defines these words.
 
-// A DropPlan describes what a DropStep command would do. It is immutable.
+// A DropPlan describes what a command.DropStep would do. It is immutable.
 type DropPlan struct {
 	Command command.DropStep
 	Plan    *command.Plan
@@ -29,27 +22,27 @@ type HeldRequest struct {
 	What string // e.g. "the unclean election of ledger-0"
 	Own  bool   // the operator made the request
 
-	// TooLate explains why it is too late to cancel the request. If it is set, all the following
+	// TooLate explains why it is too late to abandon the request. If it is set, all the following
 	// fields are empty.
 	TooLate string
 
-	// These sentences tell the operator what cancelling the request would mean.
+	// These sentences tell the operator what abandoning the request would mean.
 	Done    string // what has happened so far
-	Lost    string // any loss that cancelling the request can't undo; may be empty
-	Returns string // the state that the cluster returns to after the request is cancelled
+	Lost    string // any loss that abandoning the request can't undo; may be empty
+	Returns string // the state that the cluster returns to after the request is abandoned
 	Repeats string // why the controller would repeat the work in its next epoch; empty if it wouldn't
 
-	// Prevention describes how kstate can stop the controller from redoing the cancelled request
-	// (see DropStep.Prevent). It is empty if kstate has no way to do so.
+	// Prevention describes how kstate can stop the controller from redoing the abandoned request
+	// (see command.DropStep.Prevent). It is empty if kstate has no way to do so.
 	Prevention string
 
-	Withdrawal   model.Withdrawal // the changes needed to cancel the request and to apply Prevention
+	Withdrawal   model.Withdrawal // the changes needed to abandon the request and to apply Prevention
 	InMemory     bool             // the request isn't stored in ZooKeeper, so it ends with the controller epoch
 	LosesRecords bool             // the request is an election that can lose records
 }
 
-// Withdrawn returns the changes to undo when drop discards one of r's steps. If a topic deletion has
-// shrunk any ISRs, the result restores them even if drop doesn't cancel the request. The controller
+// Withdrawn returns the changes to undo when drop is applied to one of r's steps. If a topic deletion has
+// shrunk any ISRs, the result restores them even if drop doesn't abandon the request. The controller
 // would be unable to recover those ISRs in a later epoch. If r is nil, the result is empty.
 func (r *HeldRequest) Withdrawn(drop command.DropStep) model.Withdrawal {
 	if r == nil {
@@ -67,7 +60,7 @@ func (r *HeldRequest) Withdrawn(drop command.DropStep) model.Withdrawal {
 	return w
 }
 
-// WithStepped returns a copy of w that also cancels the topic deletions that the operator is
+// WithStepped returns a copy of w that also withdraws the topic deletions that the operator is
 // stepping through (see Frame.Stepped). If the argument is nil, it returns w unchanged.
 func WithStepped(w model.Withdrawal, stepped *HeldRequest) model.Withdrawal {
 	if stepped == nil {
@@ -109,7 +102,7 @@ func (f *Frame) StopsToErase() bool {
 	return f.Pace > 0 || slices.ContainsFunc(f.Breakpoints, command.Breakpoint.Stops)
 }
 
-// Screen returns what a Continue command has to say about f.
+// Screen returns the facts about f that a command.Continue carries, to say what the operator saw.
 func (f *Frame) Screen() *command.Screen {
 	return &command.Screen{
 		Past:          f.Past != nil,

@@ -5,7 +5,7 @@ import (
 	"kstate/model/history"
 )
 
-// A Forecast predicts the effects of a StepBy command by running it on a copy of the paused
+// A Forecast predicts the effects of a command.StepBy by running it on a copy of the paused
 // controller and its znodes.
 type Forecast struct {
 	Step command.StepBy // the command whose effects are predicted

@@ -95,15 +95,15 @@ type Frame struct {
 	// ClientRequest describes what the waiting client wants, such as "to delete orders".
 	ClientRequest string
 
-	// DropsStep reports whether the controller will discard the pending step if the pause times out
+	// DropsStep reports whether the controller will drop the pending step if the pause times out
 	// (see ContinuesAt). Otherwise it will execute the step.
 	DropsStep bool
 
-	// What the operator needs to know before running the pending step or discarding it (see DropStep).
+	// What the operator needs to know before running the pending step or dropping it (see drop.go).
 
 	// Stepped describes the topic deletions that the operator is stepping through in control mode,
 	// or is nil if there are none. They are not in ZooKeeper until the operator confirms the loss of
-	// their logs. Any DropStep command cancels these deletions. The Request field points to the same
+	// their logs. Any DropStep command abandons these deletions. The Request field points to the same
 	// value, unless the controller is paused while handling a different request.
 	Stepped *HeldRequest
 
@@ -111,17 +111,17 @@ type Frame struct {
 	ErasesLogs bool // the next step belongs to a phase that deletes logs on real brokers
 
 	// Unconfirmed lists the topics whose offsets or logs that phase erases. It is nil if there is no
-	// such phase, or the operator has confirmed it. See StepBy.Confirms.
+	// such phase, or the operator has confirmed it. See command.StepBy.Confirms.
 	Unconfirmed []string
 
 	// Registered maps the ID of each broker now registered in ZooKeeper to its broker epoch. It is
 	// set only if a broker has started or stopped and the paused controller has yet to handle that.
 	Registered map[int32]int64
 
-	Gone     []int32      // brokers that a DropStep would remove from the ISRs; see Withdrawal
+	Gone     []int32      // brokers that a DropStep would remove from the ISRs; see model.Withdrawal
 	Outdated *Outdated    // why the pending step has become harmful; nil if it hasn't
 	Request  *HeldRequest // the request that the paused controller is working on, or nil
-	Dropped  *Notice      // notice about the last step that was discarded, or nil
+	Dropped  *Notice      // notice about the last step that was dropped, or nil
 	Position uint64       // position of the next step, which a StepBy command must match
 
 	// The status of ZooKeeper, the controller and kstate itself.
@@ -171,7 +171,7 @@ type Frame struct {
 	Channels  []model.Channel     // the request queue for each broker
 	ReachedBy []int32             // the brokers that have sent a request to kstate's listener in control mode
 
-	// The results of the operator's commands.
+	// The results of the operator's commands (see package command).
 
 	Inspection  *Inspection            // result of the Inspect command
 	Explanation *finding.Explanation   // result of the Explain command; nil until ready
@@ -202,7 +202,7 @@ type Frame struct {
 	Original  *Frame               // latest frame of the original cluster, if this lab is a copy made by Rehearse
 
 	// Copying describes the progress of copying the cluster into the lab, while a Rehearse command
-	// is running. To cancel the copy, send Rehearse{On: false}.
+	// is running. To cancel the copy, send command.Rehearse{On: false}.
 	Copying string
 
 	ForkedAt   int         // number of the first record in the original cluster's history after the copy was made
@@ -210,8 +210,11 @@ type Frame struct {
 
 	// Further state that the inspector can show.
 
-	Znodes            history.Znodes           // the znodes that correspond to View; nil in a past frame or if unknown
-	ControllerDetails *model.ControllerDetails // the controller state that isn't in View; nil unless the controller is kstate's own
+	Znodes history.Znodes // the znodes that correspond to View; nil in a past frame or if unknown
+
+	// ControllerDetails holds the controller's state that isn't in View. It is nil unless the
+	// controller is kstate's own.
+	ControllerDetails *model.ControllerDetails
 }
 
 // A Scenario describes a lab exercise and the operator's progress in it.
@@ -238,7 +241,7 @@ type GoalCheck struct {
 
 // Past describes which earlier moment in the history a Frame shows.
 type Past struct {
-	Record  int    // the frame shows the moment just before this record; see View.Record
+	Record  int    // the frame shows the moment just before this record; see history.View.Record
 	Present *Frame // the frame for the present
 
 	Differs  string // how the frame differs from the actual state at the time; empty if it is exact

@@ -17,7 +17,7 @@ type LogDir struct {
 	Deleting []string               // logs renamed to topic-partition.<id>-delete but not yet deleted
 }
 
-// An Inspection is the result of an Inspect command.
+// An Inspection is the result of a command.Inspect.
 type Inspection struct {
 	Subject model.Subject
 	Znodes  []model.Znode // the subject's znodes
@@ -43,6 +43,6 @@ type Inspection struct {
 	Matches int      // total number of matching rows
 
 	// Index holds the inspector's rows grouped by state, along with change counts. Like
-	// Moment.Checkpoint, it is opaque outside kstate.
+	// history.Moment.Checkpoint, it is opaque outside kstate.
 	Index any
 }

@@ -5,6 +5,8 @@ import (
 	"kstate/model/history"
 )
 
+// This file answers questions about a Frame: which time it shows, and what it knows of the cluster.
+
 // emptyView stands in for a missing View. It is shared and must not be modified.
 var emptyView = &model.View{}
 
@@ -49,9 +51,9 @@ func (f *Frame) HasNoControllerState() bool {
 	return showsOwnController && !f.Controller.Self && f.Cluster().TopicCount == 0
 }
 
-// AsObserved returns a copy of an unaware frame that shows the cluster as the znodes describe it, as observe mode
-// would. The znodes' state comes from the background analysis in f.Attention. If f is not HasNoControllerState, or the analysis is
-// missing or unreliable, AsObserved returns f itself.
+// AsObserved returns a copy of f that shows the cluster as the znodes describe it, as observe mode
+// would. The znodes' state comes from the background analysis in f.Attention. If f has controller
+// state to show, or the analysis is missing or unreliable, AsObserved returns f itself.
 func (f *Frame) AsObserved() *Frame {
 	analysis := f.Attention
 	isReliable := analysis != nil && analysis.View != nil && analysis.Unknown == ""
@@ -66,7 +68,7 @@ func (f *Frame) AsObserved() *Frame {
 	return &observed
 }
 
-// NeedsConfirmation reports whether changes in mode m affect a real cluster and so require a Plan and the
+// NeedsConfirmation reports whether changes in mode m affect a real cluster and so require a plan and the
 // operator's confirmation.
 func (m Mode) NeedsConfirmation() bool { return m == AdminMode || m == ControlMode }
 

@@ -3,7 +3,7 @@ package frame
 import "kstate/model"
 
 // This file defines the parts of a Frame, the dashboard's snapshot of a cluster, that give the status
-// of the controller, of the ZooKeeper connection and of kstate's own background work.
+// of the ZooKeeper connection and of kstate's own background work.
 
 // A Connection describes the ZooKeeper connection.
 type Connection struct {
@@ -31,7 +31,7 @@ type JournalStatus struct {
 	Failing string // why writes are currently failing; empty if they aren't
 }
 
-// InferenceStatus describes how well kstate is tracking a controller in another process, whose in-memory
+// An InferenceStatus describes how well kstate is tracking a controller in another process, whose in-memory
 // state it has to infer.
 type InferenceStatus struct {
 	On       bool   // kstate is tracking the controller
@@ -41,7 +41,7 @@ type InferenceStatus struct {
 
 // Asking is the status of broker polling, which the dashboard uses to learn facts that aren't in ZooKeeper.
 type Asking struct {
-	On      bool   // polling is turned on; see AskBrokers
+	On      bool   // polling is turned on; see command.AskBrokers
 	At      int64  // time of the latest results from the brokers, in Unix milliseconds; 0 if there are none
 	Problem string // why some or all brokers couldn't be queried; empty if there was no problem
 	Failed  bool   // the Problem concerns every broker, so the findings rest on the znodes alone

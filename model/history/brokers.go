@@ -59,7 +59,7 @@ type BrokerStatus struct {
 }
 
 // BrokerStatusOf returns the status of the broker with the given ID. An unregistered broker has state
-// BrokerDead, or BrokerUnknown if it may still be up (see ShowsWhoIsDown).
+// BrokerDead, or BrokerUnknown if it may still be up (see model.View.ShowsWhoIsDown).
 func BrokerStatusOf(v *model.View, id int32) BrokerStatus {
 	status := BrokerStatus{ID: id, Leads: v.Leads(id), Replicas: v.Hosts(id)}
 

@@ -2,12 +2,12 @@ package history
 
 import "kstate/model"
 
-// When kstate only observes a controller, it builds its View from the znodes. But ZooKeeper shows
+// When kstate only observes a controller, it builds its model.View from the znodes. But ZooKeeper shows
 // neither the partition and replica states of a topic deletion nor two of the three sets in which
-// the controller tracks deletions (see DeletionSet).
+// the controller tracks deletions (see model.DeletionSet).
 //
-// kstate does infer the controller's steps, so the history applies those steps to a DeletionOverlay.
-// WithDeletions then lays its topics over the View from the znodes. The history stores states rather
+// kstate does infer the controller's steps, so the history applies those steps to a model.DeletionOverlay.
+// WithDeletions then lays its topics over the view from the znodes. The history stores states rather
 // than steps, so the data does not grow with retries and outlives the records it was derived from.
 //
 // To show the past, the history freezes the tracked state at the start of each chunk of records,
@@ -80,7 +80,7 @@ func (d *deletionTracker) takeCopiedBytes() int64 {
 
 // WithDeletions returns a copy of an observed cluster's current view, adding the inferred state of
 // its topic deletions. This state isn't stored in ZooKeeper. It consists of partition states,
-// replica states and the topics in each DeletionSet.
+// replica states and the topics in each model.DeletionSet.
 //
 // The result's InferredDeletions field lists the topics whose deletion kstate could track. If there
 // are none, WithDeletions returns the original view.

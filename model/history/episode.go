@@ -20,7 +20,7 @@ type Episode struct {
 
 	// Event is the controller event, or nil if the episode is not one.
 	Event model.Event
-	// Input is the note (see Remarked) or znode change that started the episode, if any. If Event
+	// Input is the note (see model.Remarked) or znode change that started the episode, if any. If Event
 	// is also set, kstate inferred the event from the episode's znode changes.
 	Input model.Input
 
@@ -30,7 +30,7 @@ type Episode struct {
 	Inferred bool // part of the episode was inferred and is uncertain
 	Assumed  bool // the cause itself was inferred and is uncertain
 	Resigned bool // the controller resigned
-	Dropped  bool // the event was cut short because its pending step was discarded
+	Dropped  bool // the event was cut short because its pending step was dropped
 	Trouble  bool // something failed or went offline unintentionally
 
 	// Effects summarizes the episode's steps by kind, in order of first occurrence.
@@ -93,7 +93,7 @@ func (e *Episode) addStep(r *Record, kind effectKind) {
 }
 
 // isPartOfSelfTakeover reports whether s only ends the old controller epoch in a NewTerm event. In
-// that event, kstate takes over from itself after a step was discarded. Like any takeover, this
+// that event, kstate takes over from itself after a step was dropped. Like any takeover, this
 // first closes all links and logs a warning, but nothing has gone wrong.
 func (e *Episode) isPartOfSelfTakeover(s model.Step) bool {
 	if _, ok := e.Event.(*model.NewTerm); !ok {

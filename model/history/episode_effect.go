@@ -80,7 +80,7 @@ func (x *Effect) addTopic(topic string) {
 	x.topicNames[topic] = true
 }
 
-// addBroker inserts id into x.Brokers, unless it is NoBroker or already there.
+// addBroker inserts id into x.Brokers, unless it is model.NoBroker or already there.
 func (x *Effect) addBroker(id int32) {
 	i, found := slices.BinarySearch(x.Brokers, id)
 	if found || id == model.NoBroker {

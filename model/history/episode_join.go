@@ -19,7 +19,7 @@ const (
 	joinRepetition    // the same routine event, such as an ISR change, happened again
 	joinConfirmation  // a broker confirmed that it has deleted replicas, as the controller asked
 
-	// A leader change, such as draining a broker, lies between two notes (see Bracket).
+	// A leader change, such as draining a broker, lies between two notes (see model.Bracket).
 
 	joinLeaderChangeStart // its first note follows the znode changes that requested it
 	joinLeaderChangeWork  // it reordered replicas or elected leaders

@@ -3,7 +3,7 @@ package history
 // To keep the dashboard's log short, a History merges related episodes. It folds similar routine
 // events into one entry, and joins an inferred event with the znode changes that revealed it.
 // An episode's Folded field counts the events that were merged into its first one, and Seen counts its
-// znode changes. The recorder and the other helpers are in history_episode_helpers_test.go.
+// znode changes. The recorder and the other helpers are in episode_helpers_test.go.
 
 import (
 	"testing"

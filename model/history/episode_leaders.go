@@ -13,7 +13,7 @@ import (
 // file recognizes the episodes that belong between them.
 
 // Leaders returns the status of the leader change that e describes. The result is the constant
-// Begins while the change is in progress, and Ends once it has finished. It is 0 if e isn't a
+// model.Begins while the change is in progress, and model.Ends once it has finished. It is 0 if e isn't a
 // leader change.
 func (e *Episode) Leaders() model.Bracket {
 	if note, ok := e.Input.(*model.Remarked); ok {

@@ -89,7 +89,7 @@ func (e *Episode) isInferredReassignment() bool {
 	return e.Inferred && e.controllerState() == model.StateAlterPartitionReassignment && !requestedByZnode
 }
 
-// controllerState returns the kind of work that the episode's event does. It returns StateIdle if
+// controllerState returns the kind of work that the episode's event does. It returns model.StateIdle if
 // there is no event, or if the event must not be folded.
 //
 // Episodes are folded by this state instead of by the event's type. A journal stores only the name

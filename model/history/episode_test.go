@@ -2,7 +2,7 @@ package history
 
 // A History groups its records into episodes. An episode is one entry in the dashboard's log: a cause,
 // such as a controller event, with a summary of its effects. These tests cover what an episode
-// reports. The recorder and the other helpers are in history_episode_helpers_test.go.
+// reports. The recorder and the other helpers are in episode_helpers_test.go.
 
 import (
 	"slices"

@@ -2,8 +2,8 @@ package history
 
 import "kstate/model"
 
-// StopsAt reports whether the debugger pauses before r when its step size is g. The second argument
-// is the phase of the preceding transition.
+// StopsAt reports whether the debugger pauses before r when its step size is g. The last argument
+// is the run to which the preceding transition belongs.
 func StopsAt(g model.Grain, r *Record, before TransitionRun) bool {
 	if r.Step == nil {
 		return false
@@ -11,7 +11,7 @@ func StopsAt(g model.Grain, r *Record, before TransitionRun) bool {
 
 	switch g {
 	case model.StopGrain:
-		return false // this grain applies only to the Travel command
+		return false // this grain applies only to command.Travel
 	case model.PhaseGrain:
 		return r.BeginsPhase
 	case model.TransitionRunGrain:
@@ -24,9 +24,9 @@ func StopsAt(g model.Grain, r *Record, before TransitionRun) bool {
 	}
 }
 
-// A TransitionRun identifies a group of transitions that move partitions or replicas to the same state in
+// A TransitionRun identifies consecutive transitions that move partitions or replicas to the same state in
 // one event. The states that they move from don't matter. The controller processes a batch in name
-// order, so grouping by those states would split the batch into many small phases.
+// order, so grouping by those states would split the batch into many short runs.
 type TransitionRun struct {
 	eventSeq   uint64
 	transition effectKind // without the old state
@@ -35,7 +35,7 @@ type TransitionRun struct {
 // IsTransition reports whether r is a partition or replica state transition, including a rejected one.
 func (r *Record) IsTransition() bool { return r.Step != nil && r.Step.Grain() == model.TransitionGrain }
 
-// TransitionRun returns the phase of r, which should be a transition.
+// TransitionRun returns the run that r belongs to. r should be a transition.
 func (r *Record) TransitionRun() TransitionRun {
 	return TransitionRun{eventSeq: r.EventSeq, transition: transitionOf(r.Step)}
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // Users can compare the results of Record.TransitionRun, even for steps that aren't transitions.
-func TestRecordPhaseEquality(t *testing.T) {
+func TestTransitionRunEquality(t *testing.T) {
 	tests := []struct {
 		differIn  string
 		a, b      model.Step

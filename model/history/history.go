@@ -23,14 +23,14 @@ type Record struct {
 	Stop     bool // the controller was paused before this record
 
 	// SteppedOver reports whether the debugger skipped a pause at this record because the record results
-	// from a leader's ISR update. The debugger does this only when its step size is PhaseGrain.
+	// from a leader's ISR update. The debugger does this only when its step size is model.PhaseGrain.
 	SteppedOver bool
 
 	// BeginsPhase reports whether the record is the first step in its phase that changes anything
-	// (see PhaseGrain and IsEffect). History.Append sets it.
+	// (see model.PhaseGrain and IsEffect). History.Append sets it.
 	BeginsPhase bool
 
-	Digest    uint32           // View.Digest of the controller's state before the record; 0 if unknown
+	Digest    uint32           // model.View.Digest of the controller's state before the record; 0 if unknown
 	CallStack *model.CallStack // the step's call stack; nil if unknown
 	Before    *Moment          // the state before this record; if nil, View.Moment reconstructs it
 

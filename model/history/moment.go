@@ -8,7 +8,7 @@ import (
 )
 
 // A Moment holds the state of a cluster and its controller just before a history record. Its fields
-// correspond to those of Frame. Consecutive moments share any data that has not changed.
+// correspond to those of frame.Frame. Consecutive moments share any data that has not changed.
 type Moment struct {
 	// The cluster.
 	View       *model.View
@@ -151,6 +151,6 @@ func (v View) rebuildMoment(from, n int) *Moment {
 	return &m
 }
 
-// NotKept is the value of OpenRequests.Total when the unsent requests are unknown because the
+// NotKept is the value of model.OpenRequests.Total when the unsent requests are unknown because the
 // Moment was reconstructed.
 const NotKept = -1

@@ -13,7 +13,7 @@ import (
 //   - Deciding an election or opening a new batch ends the phase, so the next change begins another.
 
 // A phaseCase is a sequence of steps, grouped into the phases that the history must find in it.
-// TestPhaseBoundaries (history_phase_test.go) appends the steps in order. The first step of each group
+// TestPhaseBoundaries (phase_test.go) appends the steps in order. The first step of each group
 // must begin a phase, and no other step may.
 type phaseCase struct {
 	name   string

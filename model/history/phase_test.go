@@ -1,7 +1,7 @@
 package history
 
-// A phase is the group of steps that the debugger runs for one keypress (see history_phase.go). Each of
-// the phaseCases (history_phase_cases_test.go) is a sequence of steps, grouped into the expected phases.
+// A phase is the group of steps that the debugger runs for one keypress (see phase.go). Each of
+// the phaseCases (phase_cases_test.go) is a sequence of steps, grouped into the expected phases.
 // The history must both predict and record which steps begin one.
 
 import (

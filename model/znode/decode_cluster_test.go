@@ -2,7 +2,7 @@ package znode
 
 // These tests feed unusual data to the decoders of cluster-wide znodes and configs, which must accept and reject
 // the same data as Kafka. Each expectation was observed in a run of Kafka 3.9.1. A case wants either an
-// error or a summary of the value, as built by the function passed to checkDecoder (znode_decode_test.go).
+// error or a summary of the value, as built by the function passed to checkDecoder (decode_test.go).
 
 import (
 	"fmt"

@@ -2,7 +2,7 @@ package znode
 
 // These tests feed unusual data to the decoder of /admin/reassign_partitions, which must accept and reject
 // the same data as Kafka. Each expectation was observed in a run of Kafka 3.9.1. A case wants either an
-// error or the result of summarizeReassignment (see checkDecoder in znode_decode_test.go).
+// error or the result of summarizeReassignment (see checkDecoder in decode_test.go).
 //
 // Kafka binds this znode to a class with Jackson, which converts many values to the field's type. If
 // Jackson fails, the controller logs a warning and ignores the znode. Those cases set wantIgnored.

@@ -166,7 +166,7 @@ func buildPath(ref Ref) (string, bool) {
 	return path, ok
 }
 
-func TestZnodeKindsHaveUniqueNames(t *testing.T) {
+func TestKindsHaveUniqueNames(t *testing.T) {
 	seen := map[string]bool{}
 	for kind := UnknownKind; kind <= ACLKind; kind++ {
 		name := kind.String()

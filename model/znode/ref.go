@@ -143,7 +143,7 @@ type Ref struct {
 	Entity    string // entity type, e.g. "topics", for ConfigTypeKind and ConfigEntityKind
 	// Name is the entity name for a ConfigEntityKind and the sequence number for a notification.
 	// For ConsumersKind and DelegationTokenKind, it is the path below the subtree's root. For
-	// ACLZnode, it is the whole path without the leading slash.
+	// ACLKind, it is the whole path without the leading slash.
 	Name string
 }
 

@@ -28,7 +28,7 @@ func FindSetting(key, topic string, broker int32, read func(path string) []byte)
 	return "", ""
 }
 
-// UncleanChange returns the Input that notifies a controller of a change to the unclean election
+// UncleanChange returns the input that notifies a controller of a change to the unclean election
 // config, or nil if no notification is needed. Call it after a config znode changes. The wasOn
 // argument is the controller's previous default, and staticOn is the value in its server.properties.
 //

@@ -63,7 +63,7 @@ func decodePartitionStateSlow(path string, data []byte) (model.LeaderIsrAndContr
 	return l, true, nil
 }
 
-// recoveryState reads the leader's recovery state, which is Recovered if the field is missing.
+// recoveryState reads the leader's recovery state, which is model.Recovered if the field is missing.
 func (r *fieldReader) recoveryState() model.RecoveryState {
 	const field = "leader_recovery_state"
 	n := r.obj.get(field)

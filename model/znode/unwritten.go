@@ -2,8 +2,9 @@ package znode
 
 import "kstate/model"
 
-// The marker of a stepped deletion (see Frame.Stepped) is not written to ZooKeeper until the operator has
-// confirmed the loss of the records. Until then, the controller and the dashboard get a stand-in for it.
+// The marker of a stepped deletion (see frame.Frame.Stepped) is not written to ZooKeeper until the
+// operator has confirmed the loss of the records. Until then, the controller and the dashboard get
+// a stand-in for it.
 
 // UnwrittenVersion is the version of a stand-in. ZooKeeper counts from 0.
 const UnwrittenVersion int32 = -1
