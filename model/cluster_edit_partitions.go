@@ -80,6 +80,20 @@ func (p *Partition) findOrAddReplica(broker int32) *ReplicaStatus {
 	return &p.Replicas[i]
 }
 
+// Apply performs the state change that a MovePartition or MoveReplica step describes. It ignores
+// all other steps.
+func (c *Cluster) Apply(s Step) {
+	switch s := s.(type) {
+	case *MovePartition:
+		c.PutPartitionState(s.TopicPartition, s.To)
+	case *MoveReplica:
+		c.PutReplicaState(s.Replica, s.To)
+		if s.To == NonExistentReplica {
+			c.RemoveReplicaState(s.Replica)
+		}
+	}
+}
+
 // UpdateAssignment sets the replica assignment of tp.
 // Kafka: ControllerContext.updatePartitionFullReplicaAssignment.
 func (c *Cluster) UpdateAssignment(tp TopicPartition, a ReplicaAssignment) {
@@ -97,6 +111,12 @@ func (c *Cluster) UpdateAssignment(tp TopicPartition, a ReplicaAssignment) {
 
 	p.observers = 0 // its bits stood for positions in the old replica list
 	c.updateImbalanceCount(tp.Topic, wasImbalanced, isImbalanced(p))
+}
+
+// Unassign removes r from its partition's replica assignment.
+func (c *Cluster) Unassign(r Replica) {
+	a := c.Assignment(r.TopicPartition)
+	c.UpdateAssignment(r.TopicPartition, a.RemoveReplica(r.Broker))
 }
 
 // PutLeadership sets the leader and ISR of tp. It retains l without copying it.
@@ -222,24 +242,4 @@ func (c *Cluster) updateImbalanceCount(topic string, wasImbalanced, nowImbalance
 	} else {
 		c.PreferredReplicaImbalanceCount--
 	}
-}
-
-// Apply performs the state change that a MovePartition or MoveReplica step describes. It ignores
-// all other steps.
-func (c *Cluster) Apply(s Step) {
-	switch s := s.(type) {
-	case *MovePartition:
-		c.PutPartitionState(s.TopicPartition, s.To)
-	case *MoveReplica:
-		c.PutReplicaState(s.Replica, s.To)
-		if s.To == NonExistentReplica {
-			c.RemoveReplicaState(s.Replica)
-		}
-	}
-}
-
-// Unassign removes r from its partition's replica assignment.
-func (c *Cluster) Unassign(r Replica) {
-	a := c.Assignment(r.TopicPartition)
-	c.UpdateAssignment(r.TopicPartition, a.RemoveReplica(r.Broker))
 }

@@ -83,6 +83,22 @@ func DuringDelete(isr []int32) LeaderAndIsr {
 	return LeaderAndIsr{Leader: LeaderDuringDelete, ISR: isr}
 }
 
+// WithoutBrokers returns a copy of l with the given brokers removed from the ISR one by one. It
+// never removes the last ISR member. If it removes the leader, the Leader field becomes NoLeader.
+// The epochs are unchanged.
+func (l LeaderAndIsr) WithoutBrokers(gone []int32) LeaderAndIsr {
+	for _, id := range gone {
+		if len(l.ISR) < 2 || !slices.Contains(l.ISR, id) {
+			continue
+		}
+		l.ISR = Without(l.ISR, []int32{id})
+		if l.Leader == id {
+			l.Leader = NoLeader
+		}
+	}
+	return l
+}
+
 // Equal reports whether l and o have equal fields, including the order of the ISR.
 func (l LeaderAndIsr) Equal(o LeaderAndIsr) bool {
 	return l.Leader == o.Leader &&
@@ -189,6 +205,13 @@ func Distinct(list []int32) []int32 {
 	return out
 }
 
+// SortedUnion returns the values that are in a or b, sorted and without duplicates.
+func SortedUnion[T int32 | string](a, b []T) []T {
+	all := slices.Concat(a, b)
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
 // Repeats reports whether list contains any ID more than once.
 func Repeats(list []int32) bool {
 	// For a short list, comparing all pairs is cheaper than making a copy.
@@ -268,27 +291,4 @@ func (b *Broker) Endpoint(listener string) (Endpoint, bool) {
 		}
 	}
 	return Endpoint{}, false
-}
-
-// WithoutBrokers returns a copy of l with the given brokers removed from the ISR one by one. It
-// never removes the last ISR member. If it removes the leader, the Leader field becomes NoLeader.
-// The epochs are unchanged.
-func (l LeaderAndIsr) WithoutBrokers(gone []int32) LeaderAndIsr {
-	for _, id := range gone {
-		if len(l.ISR) < 2 || !slices.Contains(l.ISR, id) {
-			continue
-		}
-		l.ISR = Without(l.ISR, []int32{id})
-		if l.Leader == id {
-			l.Leader = NoLeader
-		}
-	}
-	return l
-}
-
-// SortedUnion returns the values that are in a or b, sorted and without duplicates.
-func SortedUnion[T int32 | string](a, b []T) []T {
-	all := slices.Concat(a, b)
-	slices.Sort(all)
-	return slices.Compact(all)
 }

@@ -9,6 +9,16 @@ import (
 	"kstate/internal/util/text"
 )
 
+// A Scope selects the partitions for an election: a single partition, a topic's partitions, the
+// partitions with a replica on a given broker, or all partitions.
+type Scope struct {
+	Subject Subject // a Subject of kind NoSubject selects all partitions
+
+	// OnlyOffline restricts the scope to offline partitions, the ones for which Kafka would use
+	// OfflineStrategy.
+	OnlyOffline bool `json:"-"`
+}
+
 // An ElectionPreview is the result of a command.PreviewElection. Each result is a newly allocated
 // value, so the dashboard can detect a new one by comparing pointers.
 type ElectionPreview struct {
@@ -246,16 +256,6 @@ func (r *PreviewResult) groupKey() previewGroupKey {
 		key.why = r.Why
 	}
 	return key
-}
-
-// A Scope selects the partitions for an election: a single partition, a topic's partitions, the
-// partitions with a replica on a given broker, or all partitions.
-type Scope struct {
-	Subject Subject // a Subject of kind NoSubject selects all partitions
-
-	// OnlyOffline restricts the scope to offline partitions, the ones for which Kafka would use
-	// OfflineStrategy.
-	OnlyOffline bool `json:"-"`
 }
 
 // LogEnds holds the log end offsets of a partition's replicas at the time the brokers were queried.

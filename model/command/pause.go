@@ -7,6 +7,8 @@ import (
 	"kstate/model"
 )
 
+// This file defines the commands that concern a paused or slowed controller, and taking over its role.
+
 type (
 	// DropStep is a command that drops the pending step instead of executing it. The controller
 	// ends its current epoch, starts a new one and pauses again. The command also abandons any topic
@@ -22,8 +24,7 @@ type (
 	PreviewDrop DropStep
 )
 
-func (DropStep) command() {}
-
+func (DropStep) command()    {}
 func (PreviewDrop) command() {}
 
 type (
@@ -36,8 +37,7 @@ type (
 	KeepPaused struct{}
 )
 
-func (TakeOver) command() {}
-
+func (TakeOver) command()   {}
 func (KeepPaused) command() {}
 
 // PreviewStep is the command that sets the step size for frame.Frame.Forecast. The default is

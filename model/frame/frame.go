@@ -1,6 +1,8 @@
 package frame
 
 import (
+	"time"
+
 	"kstate/model"
 	"kstate/model/command"
 	"kstate/model/finding"
@@ -22,6 +24,10 @@ const (
 // Observes reports whether kstate only observes the cluster's controller in mode m, instead of
 // running its own.
 func (m Mode) Observes() bool { return m == ObserveMode || m == AdminMode || m == TraceMode }
+
+// NeedsConfirmation reports whether changes in mode m affect a real cluster and so require a plan and the
+// operator's confirmation.
+func (m Mode) NeedsConfirmation() bool { return m == AdminMode || m == ControlMode }
 
 // Replays reports whether mode m shows recorded history instead of a running cluster.
 func (m Mode) Replays() bool { return m == ReplayMode || m == TraceMode }
@@ -217,6 +223,37 @@ type Frame struct {
 	ControllerDetails *model.ControllerDetails
 }
 
+// Past describes which earlier moment in the history a Frame shows.
+type Past struct {
+	Record  int    // the frame shows the moment just before this record; see history.View.Record
+	Present *Frame // the frame for the present
+
+	Differs  string // how the frame differs from the actual state at the time; empty if it is exact
+	NoZnodes bool   // the znodes at that moment are unknown
+}
+
+// A ForkOrigin records which cluster a lab (a simulated cluster) was copied from, and when.
+type ForkOrigin struct {
+	Source string // the original cluster's name, even for a copy of a copy
+	At     int64  // the time of the copied state, in Unix milliseconds
+}
+
+// Time returns o.At formatted in UTC for display.
+func (o *ForkOrigin) Time() string {
+	return time.UnixMilli(o.At).UTC().Format("2006-01-02 15:04:05Z")
+}
+
+// String returns the copy's display name, which includes its source and time.
+func (o *ForkOrigin) String() string { return "COPY of " + o.Source + " at " + o.Time() }
+
+// A SummaryEntry is one item in the analysis of Kafka's logs. It describes a problem, explains how
+// a log ends, or gives an overview of all the logs.
+type SummaryEntry struct {
+	Severity finding.Severity // empty for the overall verdict, a heading or a count
+	Text     string
+	Details  []string // labelled sentences, such as "Cause: ..." and "Next: ..."
+}
+
 // A Scenario describes a lab exercise and the operator's progress in it.
 type Scenario struct {
 	Name, Title string
@@ -237,13 +274,4 @@ type GoalCheck struct {
 	Text  string // the condition in words
 	Holds bool   // the condition is met
 	Found string // what the check actually found; empty for a yes-or-no condition
-}
-
-// Past describes which earlier moment in the history a Frame shows.
-type Past struct {
-	Record  int    // the frame shows the moment just before this record; see history.View.Record
-	Present *Frame // the frame for the present
-
-	Differs  string // how the frame differs from the actual state at the time; empty if it is exact
-	NoZnodes bool   // the znodes at that moment are unknown
 }

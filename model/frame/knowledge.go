@@ -29,6 +29,14 @@ func (f *Frame) IsRegistered(broker int32) bool {
 	return registered
 }
 
+// Present returns the frame for the present. This is f itself unless f shows a past moment.
+func (f *Frame) Present() *Frame {
+	if f.Past != nil {
+		return f.Past.Present
+	}
+	return f
+}
+
 // NextRecord returns the number of the first history record after the state shown in f.
 func (f *Frame) NextRecord() int {
 	if f.Past != nil {
@@ -66,16 +74,4 @@ func (f *Frame) AsObserved() *Frame {
 	observed.View = analysis.View
 	observed.Brokers = history.BrokerStatuses(analysis.View)
 	return &observed
-}
-
-// NeedsConfirmation reports whether changes in mode m affect a real cluster and so require a plan and the
-// operator's confirmation.
-func (m Mode) NeedsConfirmation() bool { return m == AdminMode || m == ControlMode }
-
-// Present returns the frame for the present. This is f itself unless f shows a past moment.
-func (f *Frame) Present() *Frame {
-	if f.Past != nil {
-		return f.Past.Present
-	}
-	return f
 }

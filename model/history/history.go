@@ -46,6 +46,17 @@ type Record struct {
 	Untraced string
 }
 
+// StepZnodes lists the znodes that a step changes, with their contents before and after.
+type StepZnodes struct {
+	Changes []ZnodeChange
+}
+
+// A ZnodeChange is one write to a znode, along with the znode's previous contents.
+type ZnodeChange struct {
+	Op     model.Op
+	Before model.Znode
+}
+
 // maxZnodesPerRecord is the number of znodes whose contents Record.Changed can hold.
 const maxZnodesPerRecord = 40
 
@@ -258,14 +269,3 @@ type ReplayEnd struct{}
 
 // String returns "end of the replay".
 func (*ReplayEnd) String() string { return "end of the replay" }
-
-// StepZnodes lists the znodes that a step changes, with their contents before and after.
-type StepZnodes struct {
-	Changes []ZnodeChange
-}
-
-// A ZnodeChange is one write to a znode, along with the znode's previous contents.
-type ZnodeChange struct {
-	Op     model.Op
-	Before model.Znode
-}

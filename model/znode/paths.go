@@ -198,6 +198,24 @@ func ConfigChangePath(sequence string) string {
 
 func itoa(n int32) string { return strconv.FormatInt(int64(n), 10) }
 
+// PathsOf returns the paths of the znodes that describe the subject.
+func PathsOf(s model.Subject) []string {
+	tp := model.TP(s.Topic, s.Partition)
+	switch s.Kind {
+	case model.TopicSubject:
+		return []string{TopicPath(s.Topic), TopicConfigPath(s.Topic), DeleteTopicPath(s.Topic)}
+	case model.PartitionSubject:
+		return []string{TopicPartitionStatePath(tp), TopicPath(s.Topic)}
+	case model.ReplicaSubject:
+		return []string{TopicPartitionStatePath(tp), BrokerIDPath(s.Broker)}
+	case model.BrokerSubject:
+		return []string{BrokerIDPath(s.Broker)}
+	case model.ControllerSubject:
+		return []string{ControllerPath, ControllerEpochPath}
+	}
+	return nil
+}
+
 // ParentPath returns the path of a znode's parent, or "" if path is "/" or contains no slash.
 func ParentPath(path string) string {
 	lastSlash := strings.LastIndexByte(path, '/')
@@ -253,22 +271,4 @@ func StripChroot(chroot, path string) (string, bool) {
 		return "", false
 	}
 	return rest, true
-}
-
-// PathsOf returns the paths of the znodes that describe the subject.
-func PathsOf(s model.Subject) []string {
-	tp := model.TP(s.Topic, s.Partition)
-	switch s.Kind {
-	case model.TopicSubject:
-		return []string{TopicPath(s.Topic), TopicConfigPath(s.Topic), DeleteTopicPath(s.Topic)}
-	case model.PartitionSubject:
-		return []string{TopicPartitionStatePath(tp), TopicPath(s.Topic)}
-	case model.ReplicaSubject:
-		return []string{TopicPartitionStatePath(tp), BrokerIDPath(s.Broker)}
-	case model.BrokerSubject:
-		return []string{BrokerIDPath(s.Broker)}
-	case model.ControllerSubject:
-		return []string{ControllerPath, ControllerEpochPath}
-	}
-	return nil
 }
