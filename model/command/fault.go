@@ -117,7 +117,9 @@ type FaultEffect struct {
 
 // FaultCodes lists the ZooKeeper error codes that a fault can return. It omits SESSIONEXPIRED,
 // which affects more than a single operation. Use ExpiresSession for that.
-var FaultCodes = []model.Code{model.CodeNoNode, model.CodeNodeExists, model.CodeBadVersion, model.CodeNotEmpty, model.CodeNoAuth}
+var FaultCodes = []model.Code{
+	model.CodeNoNode, model.CodeNodeExists, model.CodeBadVersion, model.CodeNotEmpty, model.CodeNoAuth,
+}
 
 // CanBeFault reports whether command c can be used as a fault's effect. The controller is blocked while the
 // command runs, so the command must complete immediately and without the controller's help.

@@ -158,7 +158,8 @@ func TestFaultMatchesZooKeeperOps(t *testing.T) {
 
 func TestFaultMatchesRequestsAndResponses(t *testing.T) {
 	onSend := FaultMatch{At: AtSend, Broker: 2, Request: model.StopReplicaKind, Nth: 2}
-	checkEqual(t, "same broker and kind", onSend.StepIs(&model.Send{Broker: 2, Request: &model.StopReplicaRequest{}}), true)
+	stopReplica := &model.Send{Broker: 2, Request: &model.StopReplicaRequest{}}
+	checkEqual(t, "same broker and kind", onSend.StepIs(stopReplica), true)
 	checkEqual(t, "other broker", onSend.StepIs(&model.Send{Broker: 1, Request: &model.StopReplicaRequest{}}), false)
 	checkEqual(t, "other kind", onSend.StepIs(&model.Send{Broker: 2, Request: &model.UpdateMetadataRequest{}}), false)
 	checkEqual(t, "step that sends nothing", onSend.StepIs(&model.Draw{}), false)

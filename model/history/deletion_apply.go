@@ -138,7 +138,8 @@ func (d *deletionTracker) markStarted(topic string) {
 	for n, p := range d.Topic(topic).Partitions() {
 		for _, r := range p.Replicas {
 			if r.State == model.ReplicaDeletionSuccessful {
-				d.PutReplicaState(model.Replica{model.TP(topic, n), r.Broker}, model.ReplicaDeletionStarted)
+				replica := model.Replica{TopicPartition: model.TP(topic, n), Broker: r.Broker}
+				d.PutReplicaState(replica, model.ReplicaDeletionStarted)
 			}
 		}
 	}

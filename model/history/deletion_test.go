@@ -15,8 +15,10 @@ import (
 // These records are about the deletion of topic t. A Mark adds a topic to one of the controller's sets,
 // or removes it.
 var (
-	deletionStarted   = Record{Step: &model.Mark{Topic: "t", Set: model.DeletionStarted, On: true}}
-	deletionHalted    = Record{Step: &model.Mark{Topic: "t", Set: model.IneligibleForDeletion, On: true, Why: model.OfflineReplicas}}
+	deletionStarted = Record{Step: &model.Mark{Topic: "t", Set: model.DeletionStarted, On: true}}
+	deletionHalted  = Record{
+		Step: &model.Mark{Topic: "t", Set: model.IneligibleForDeletion, On: true, Why: model.OfflineReplicas},
+	}
 	deletionResumed   = Record{Step: &model.Mark{Topic: "t", Set: model.IneligibleForDeletion, On: false}}
 	deletionCompleted = Record{Step: &model.Mark{Topic: "t", Set: model.ToBeDeleted, On: false}}
 
@@ -49,18 +51,22 @@ func newObservedDeletion(partitions int32) (h *History, znodes *model.Cluster) {
 		tp := model.TP("t", n)
 		znodes.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: []int32{1, 2}})
 		znodes.PutPartitionState(tp, model.OfflinePartition)
-		znodes.PutReplicaState(model.Replica{tp, 1}, model.OnlineReplica)
-		znodes.PutReplicaState(model.Replica{tp, 2}, model.OfflineReplica)
+		znodes.PutReplicaState(model.Replica{TopicPartition: tp, Broker: 1}, model.OnlineReplica)
+		znodes.PutReplicaState(model.Replica{TopicPartition: tp, Broker: 2}, model.OfflineReplica)
 	}
 
 	h = New(1 << 20)
 	h.Append(Record{Input: &model.ZnodeSeen{Path: znode.DeleteTopicPath("t")}})
-	h.Append(Record{Step: &model.Mark{Topic: "t", Set: model.ToBeDeleted, On: true}, Before: &Moment{View: znodes.Freeze()}})
+	h.Append(Record{
+		Step:   &model.Mark{Topic: "t", Set: model.ToBeDeleted, On: true},
+		Before: &Moment{View: znodes.Freeze()},
+	})
 	h.Append(deletionStarted)
 	for n := range partitions {
 		tp := model.TP("t", n)
 		h.Append(Record{Step: &model.MovePartition{TopicPartition: tp, From: model.OnlinePartition, To: model.NonExistentPartition}})
-		h.Append(Record{Step: &model.MoveReplica{Replica: model.Replica{tp, 1}, From: model.OnlineReplica, To: model.ReplicaDeletionSuccessful}})
+		deleted := model.Replica{TopicPartition: tp, Broker: 1}
+		h.Append(replicaMove(deleted, model.OnlineReplica, model.ReplicaDeletionSuccessful))
 	}
 	h.Append(Record{Step: &model.End{Event: model.QueuedEvent{Event: &model.TopicDeletion{}}}})
 	return h, znodes
@@ -77,9 +83,18 @@ func TestDeletionTrackingEnds(t *testing.T) {
 		wantTracked bool // after the record
 	}{
 		// These records end the tracking.
-		{name: "missed znode changes", record: Record{Input: &model.ZnodeSeen{Path: znode.BrokerIDPath(2), Missed: true}}},
-		{name: "new controller epoch", record: Record{Input: &model.ZnodeSeen{Path: znode.ControllerEpochPath, Version: 2}}},
-		{name: "controller startup", record: Record{Step: &model.Begin{Event: model.QueuedEvent{Event: &model.Startup{}}}}},
+		{
+			name:   "missed znode changes",
+			record: Record{Input: &model.ZnodeSeen{Path: znode.BrokerIDPath(2), Missed: true}},
+		},
+		{
+			name:   "new controller epoch",
+			record: Record{Input: &model.ZnodeSeen{Path: znode.ControllerEpochPath, Version: 2}},
+		},
+		{
+			name:   "controller startup",
+			record: Record{Step: &model.Begin{Event: model.QueuedEvent{Event: &model.Startup{}}}},
+		},
 		{name: "topic recreated", record: Record{Input: &model.ZnodeSeen{Path: znode.TopicPath("t"), Version: 0}}},
 		{name: "topic recreated in a transaction", record: creationInTransaction(znode.TopicPath("t"))},
 		{name: "lost steps", record: deletionStepsLost},
@@ -148,13 +163,13 @@ func TestDeletionTrackingShowsPastStates(t *testing.T) {
 func TestDeletionTrackingStaysSmallDuringRetries(t *testing.T) {
 	const partitions = 3 // each has one deleted replica
 	h, znodes := newObservedDeletion(partitions)
-	offline := model.Replica{model.TP("t", 0), 2}
+	offline := model.Replica{TopicPartition: model.TP("t", 0), Broker: 2}
 	retry := func(times int) {
 		for range times {
 			h.Append(deletionResumed)
-			h.Append(Record{Step: &model.MoveReplica{Replica: offline, From: model.OfflineReplica, To: model.ReplicaDeletionIneligible}})
+			h.Append(replicaMove(offline, model.OfflineReplica, model.ReplicaDeletionIneligible))
 			h.Append(deletionHalted)
-			h.Append(Record{Step: &model.MoveReplica{Replica: offline, From: model.ReplicaDeletionIneligible, To: model.OfflineReplica}})
+			h.Append(replicaMove(offline, model.ReplicaDeletionIneligible, model.OfflineReplica))
 		}
 	}
 

@@ -26,7 +26,7 @@ func (h *recorder) add(r Record) {
 
 // addEvent records that the controller processed an event by taking the given steps.
 func (h *recorder) addEvent(event model.Event, steps ...model.Step) {
-	h.add(Record{Step: &model.Begin{model.QueuedEvent{Event: event}}})
+	h.add(Record{Step: &model.Begin{Event: model.QueuedEvent{Event: event}}})
 	for _, step := range steps {
 		h.add(Record{Step: step})
 	}

@@ -18,7 +18,8 @@ func (h *recorder) addISRChange() { h.addEvent(&model.AlterPartitionReceived{}, 
 // addReassignmentCompletion records an ISR change that also takes a replica offline, because it
 // completes a reassignment.
 func (h *recorder) addReassignmentCompletion() {
-	h.addEvent(&model.AlterPartitionReceived{}, &model.MoveReplica{From: model.OnlineReplica, To: model.OfflineReplica}, znodeWrite)
+	goesOffline := &model.MoveReplica{From: model.OnlineReplica, To: model.OfflineReplica}
+	h.addEvent(&model.AlterPartitionReceived{}, goesOffline, znodeWrite)
 }
 
 func TestRoutineEventsAreFolded(t *testing.T) {
@@ -78,10 +79,14 @@ func TestReassignmentRequestsAreFoldedOnlyIfInferred(t *testing.T) {
 			h := newRecorder()
 
 			// Two requests start a reassignment, and two cancel one.
-			for _, to := range []model.ReplicaState{model.NewReplica, model.NewReplica, model.ReplicaDeletionStarted, model.ReplicaDeletionStarted} {
+			targets := []model.ReplicaState{
+				model.NewReplica, model.NewReplica, model.ReplicaDeletionStarted, model.ReplicaDeletionStarted,
+			}
+			for _, to := range targets {
 				h.addZnodeChange(znode.TopicConfigPath("t"))
 				h.addZnodeChange(znode.TopicPath("t"))
-				h.add(Record{Step: &model.Begin{model.QueuedEvent{Event: &model.ApiPartitionReassignment{}}}, Inferred: tt.inferred})
+				begin := &model.Begin{Event: model.QueuedEvent{Event: &model.ApiPartitionReassignment{}}}
+				h.add(Record{Step: begin, Inferred: tt.inferred})
 				h.add(Record{Step: &model.MoveReplica{To: to}})
 				h.add(Record{Step: &model.End{}})
 			}
@@ -97,7 +102,7 @@ func TestInferredEventJoinsItsZnodeChanges(t *testing.T) {
 
 	// A broker registers. The event joins the znode change even before it ends.
 	h.addZnodeChange(znode.BrokerIDPath(2))
-	h.add(Record{Step: &model.Begin{model.QueuedEvent{Event: &model.BrokerChange{}}}})
+	h.add(Record{Step: &model.Begin{Event: model.QueuedEvent{Event: &model.BrokerChange{}}}})
 	h.add(Record{Step: &model.Link{Broker: model.Broker{ID: 2}, Up: true}})
 	checkEqual(t, "episodes while the event runs", h.Snapshot().Episodes.Len(), 1)
 	h.add(Record{Step: &model.End{}})
@@ -161,7 +166,8 @@ func TestLeaderChangeEpisodeKeepsItsEffects(t *testing.T) {
 		h.add(Record{Input: &model.Remarked{Text: "electing", Leaders: model.Begins}})
 		h.addZnodeChange(znode.TopicPartitionStatePath(model.TP("t", 0)))
 		h.add(Record{Input: &model.Remarked{Text: "1 leader moved", Leaders: model.Ends}})
-		h.addEvent(&model.ReplicaLeaderElection{}, &model.MovePartition{From: model.OnlinePartition, To: model.OnlinePartition})
+		reelected := &model.MovePartition{From: model.OnlinePartition, To: model.OnlinePartition}
+		h.addEvent(&model.ReplicaLeaderElection{}, reelected)
 	}
 	h.addEvent(&model.BrokerChange{}, &model.MovePartition{From: model.OnlinePartition, To: model.OfflinePartition})
 

@@ -23,7 +23,7 @@ func newForgetfulRecorder() *recorder {
 
 // replicaGoesOffline returns the record of a step that takes a replica on the given broker offline.
 func replicaGoesOffline(broker int32) Record {
-	return Record{Step: &model.MoveReplica{Replica: model.Replica{Broker: broker}, From: model.OnlineReplica, To: model.OfflineReplica}}
+	return replicaMove(model.Replica{Broker: broker}, model.OnlineReplica, model.OfflineReplica)
 }
 
 func TestEpisodesOutliveTheirRecords(t *testing.T) {
@@ -34,7 +34,7 @@ func TestEpisodesOutliveTheirRecords(t *testing.T) {
 
 	// The next event moves more replicas than the history keeps records. A note arrives after the first.
 	const replicas = 1000
-	h.add(Record{Step: &model.Begin{model.QueuedEvent{Event: &model.BrokerChange{}}}})
+	h.add(Record{Step: &model.Begin{Event: model.QueuedEvent{Event: &model.BrokerChange{}}}})
 	beginRecord := h.lastRecord()
 	h.add(replicaGoesOffline(3))
 	h.addNote("meanwhile")
@@ -57,7 +57,7 @@ func TestEpisodesOutliveTheirRecords(t *testing.T) {
 
 func TestSnapshotOfRunningEpisodeDoesNotChange(t *testing.T) {
 	h := newRecorder()
-	h.add(Record{Step: &model.Begin{model.QueuedEvent{Event: &model.BrokerChange{}}}})
+	h.add(Record{Step: &model.Begin{Event: model.QueuedEvent{Event: &model.BrokerChange{}}}})
 	h.add(replicaGoesOffline(3))
 	snapshot := h.Snapshot().Episodes
 
@@ -141,7 +141,8 @@ func TestStaleBrokerEpochMakesNoEpisode(t *testing.T) {
 	for _, tt := range tests {
 		h := newRecorder()
 
-		h.addEvent(&model.UpdateMetadataResponseReceived{Response: model.ControlResponse{Error: tt.code}}, &model.Log{Level: model.Warn})
+		response := &model.UpdateMetadataResponseReceived{Response: model.ControlResponse{Error: tt.code}}
+		h.addEvent(response, &model.Log{Level: model.Warn})
 
 		if got := h.Snapshot().Episodes.Len(); got != tt.wantEpisodes {
 			t.Errorf("response with %v: got %d episodes, want %d", tt.code, got, tt.wantEpisodes)
@@ -205,7 +206,7 @@ func TestNoteIsListedBeforePausedElection(t *testing.T) {
 	const noteAt, writeAt = 5, 9 // in milliseconds after the election's Begin step
 	h := New(0)
 
-	h.Append(Record{Step: &model.Begin{model.QueuedEvent{Event: &model.OperatorElection{}}}})
+	h.Append(Record{Step: &model.Begin{Event: model.QueuedEvent{Event: &model.OperatorElection{}}}})
 	h.Append(Record{Step: &model.Elect{}})
 	h.Append(Record{At: noteAt, Input: &model.Remarked{Text: "broker 3 started"}})
 	h.Append(Record{At: writeAt, Step: znodeWrite})

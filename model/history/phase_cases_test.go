@@ -56,7 +56,8 @@ func phaseCases() []phaseCase {
 		finishReorder   = writeWithIntent(topicPath, model.Intent{First: orders0, Was: reordered, Is: reordered})
 		bumpEpoch       = writeWithIntent(statePath, model.Intent{First: orders0, RaisesEpoch: true})
 		reassignOther   = writeWithIntent(topicPath, model.Intent{First: orders1, Was: original, Is: &reassigned})
-		bumpOtherEpoch  = writeWithIntent(znode.TopicPartitionStatePath(orders1), model.Intent{First: orders1, RaisesEpoch: true})
+		otherStatePath  = znode.TopicPartitionStatePath(orders1)
+		bumpOtherEpoch  = writeWithIntent(otherStatePath, model.Intent{First: orders1, RaisesEpoch: true})
 
 		// Elections and transitions.
 		electLeader      = &model.Elect{}

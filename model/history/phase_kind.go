@@ -42,7 +42,8 @@ func phaseKindOf(effect model.Step) phaseKind {
 func phaseKindOfWrite(write *model.Call) phaseKind {
 	op := &write.Ops[0]
 	kind := znode.ParsePath(op.Path).Kind
-	isPartitionZnode := kind == znode.TopicPartitionsKind || kind == znode.TopicPartitionKind || kind == znode.PartitionStateKind
+	isPartitionZnode := kind == znode.TopicPartitionsKind || kind == znode.TopicPartitionKind ||
+		kind == znode.PartitionStateKind
 
 	switch {
 	case TopicDeletedIn(write) != "":

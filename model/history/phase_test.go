@@ -25,7 +25,11 @@ func TestPhaseBoundaries(t *testing.T) {
 // An admin request runs outside the event queue. Its writes neither begin a phase nor end one.
 func TestAdminWritesDoNotAffectPhases(t *testing.T) {
 	const adminRequestID = 7
-	adminWrite := Record{EventSeq: 1, AdminRequestID: adminRequestID, Step: zooKeeperCall(model.OpSet, znode.TopicPath("orders"))}
+	adminWrite := Record{
+		EventSeq:       1,
+		AdminRequestID: adminRequestID,
+		Step:           zooKeeperCall(model.OpSet, znode.TopicPath("orders")),
+	}
 
 	for _, tt := range phaseCases() {
 		t.Run(tt.name, func(t *testing.T) {

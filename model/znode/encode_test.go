@@ -97,7 +97,8 @@ func TestEncodeTopicOrdersPartitionsLikeKafka(t *testing.T) {
 func topicOnBroker1(partitions int32) TopicAssignment {
 	var topic TopicAssignment
 	for n := range partitions {
-		topic.Partitions = append(topic.Partitions, PartitionAssignment{n, model.ReplicaAssignment{Replicas: []int32{1}}})
+		assignment := model.ReplicaAssignment{Replicas: []int32{1}}
+		topic.Partitions = append(topic.Partitions, PartitionAssignment{n, assignment})
 	}
 	return topic
 }

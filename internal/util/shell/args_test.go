@@ -19,7 +19,8 @@ func TestArgsKeepValuesApartFromQuoting(t *testing.T) {
 		t.Errorf("got the values %q, want %q", got, wantValues)
 	}
 
-	wantLine := "tool " + Quote("it's mine") + " --file " + Quote("plain") + " --set key=" + Quote("a b") + " server.log*"
+	wantLine := "tool " + Quote("it's mine") + " --file " + Quote("plain") +
+		" --set key=" + Quote("a b") + " server.log*"
 	if got := args.String(); got != wantLine {
 		t.Errorf("got the line %s, want %s", got, wantLine)
 	}
