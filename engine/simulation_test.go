@@ -182,8 +182,8 @@ func (s *simulation) deliverInputs() {
 	}
 }
 
-// takeAdminStep performs one step of an admin request, which runs outside the
-// event queue. It returns false if there is none.
+// takeAdminStep performs one step of an admin request, which runs outside the event queue.
+// It returns false if there is none.
 func (s *simulation) takeAdminStep() bool {
 	adminSteps := s.engine.AdminSteps()
 	if len(adminSteps) == 0 {
@@ -193,7 +193,7 @@ func (s *simulation) takeAdminStep() bool {
 	result := s.world.Perform(adminStep.Step)
 	s.engine.SettleAdminStep(adminStep.ID, result)
 
-	s.transcribe("aside", adminStep.Step, result)
+	s.transcribe("admin step", adminStep.Step, result)
 	s.tape = append(s.tape, tapeEntry{adminRequestID: adminStep.ID, step: adminStep.Step, result: result})
 	s.recordStep(adminStep.Step)
 	return true

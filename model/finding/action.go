@@ -15,7 +15,7 @@ type Action struct {
 	Kind    ActionKind `json:"action,omitempty"`
 	Command shell.Args `json:"command,omitempty"` // kstate commands omit the cluster's address
 
-	// Abandons reports whether the action cancels a request that kstate's own controller is working on.
+	// Abandons reports whether the action abandons a request that kstate's own controller is working on.
 	Abandons bool `json:"-"`
 
 	*Operands // nil if Kind needs no operands

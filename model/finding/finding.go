@@ -45,7 +45,7 @@ type Finding struct {
 	// Remedies lists every remedy that may help, best first. JSON shows only the Fixes among them.
 	Remedies Remedies `json:"fix,omitzero"`
 
-	// DashboardOnly reports whether the finding was derived from a dashboard's frame instead of from the
+	// DashboardOnly reports whether the finding was derived from the dashboard's frame instead of from the
 	// znodes. The remedies for such a finding can't be simulated.
 	DashboardOnly bool `json:"-"`
 

@@ -15,7 +15,7 @@ import (
 // taking it. Beforehand, the operator is shown a plan, whose risk must cover whatever the new epoch will do.
 // A drop has two options:
 //
-//   - Abandon also cancels the request that the step belongs to. The request's Withdrawal lists what that undoes.
+//   - Abandon also abandons the request that the step belongs to. The request's Withdrawal lists what that undoes.
 //   - Prevent also changes a config, so that the new epoch won't do the same work of its own accord.
 //
 // The cluster has brokers 1 and 2, and the partition t-0 (see workerFixture). Broker 3 stands for a dead one.

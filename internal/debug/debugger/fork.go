@@ -35,7 +35,7 @@ type Fork struct {
 // ErrNoCheckpoint means that a history has no checkpoint at or before the requested record.
 var ErrNoCheckpoint = errors.New("the history has no earlier state of the controller")
 
-// ForkAt returns a copy of the controller as it was just before record n of history, where n may be
+// ForkAt returns a copy of the controller as it was just before record n of records, where n may be
 // records.End(). If the controller was waiting for a ZooKeeper call at that point, it is unknown whether
 // the call had taken effect. In that case, the fork stops before the call.
 func ForkAt(records history.View, n int) (*Fork, error) {

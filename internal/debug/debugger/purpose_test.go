@@ -21,7 +21,7 @@ import (
 //	operatorDeletes    the announcement and the znode
 //	clientDeletes      only the znode
 //	stepToLogErasure   the operator steps through the deletion, until the logs are about to be erased
-//	abandonRequest     the operator cancels the request that the controller is paused in
+//	abandonRequest     the operator abandons the request that the controller is paused in
 
 func TestPauseForPlanEndsWithPlan(t *testing.T) {
 	var plans planTracker

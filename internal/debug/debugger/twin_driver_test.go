@@ -21,7 +21,7 @@ import (
 // has the rest. All of it runs in a synctest bubble, and every random choice follows from the seed.
 //
 // A round is one such comparison, for one seed and one way of ending the pause. An offer is what a paused kstate
-// tells the operator about a request: that it can be cancelled, and what that would save.
+// tells the operator about a request: that it can be abandoned, and what that would save.
 
 // deadManLimit is the time limit of a pause in the rounds that simulate the flag --dead-man. Their pause
 // also counts as a stop at a breakpoint, so that a broker's death doesn't end it.

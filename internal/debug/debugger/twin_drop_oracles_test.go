@@ -39,7 +39,7 @@ func (c *twinCluster) checkDrop(drop *hold.Drop) {
 
 	for _, topic := range withdrawn.Deletions {
 		if c.erased.hasLostLogs(topic) {
-			c.violations.addBreachOf(noCancellationTooLate, "the deletion of %s is withdrawn after its logs have gone", topic)
+			c.violations.addBreachOf(noAbandonmentTooLate, "the deletion of %s is withdrawn after its logs have gone", topic)
 		}
 	}
 }
@@ -55,7 +55,7 @@ func (c *twinCluster) checkDropOutcome(result *hold.Outcome) {
 	}
 	for _, topic := range result.Drop.Input.Withdraw.Deletions {
 		if c.isMarkedForDeletion(topic) || c.erased.hasLostLogs(topic) {
-			c.violations.addBreachOf(cancellationIsReal, "%s is still being deleted, but kstate says: %s", topic, result.Text)
+			c.violations.addBreachOf(abandonmentIsReal, "%s is still being deleted, but kstate says: %s", topic, result.Text)
 		}
 	}
 }
@@ -70,7 +70,7 @@ func (c *twinCluster) checkRefusal(request model.Request) {
 func (c *twinCluster) mayRefuse(request model.Request) bool {
 	switch r := request.(type) {
 	case *model.DeleteTopics:
-		// Without the operator, kstate cancels only the operator's own deletions, and those whose znode has
+		// Without the operator, kstate abandons only the operator's own deletions, and those whose znode has
 		// been removed. A client that waits for the same topic is then refused too.
 		return c.operator.gaveAbandonCommand || !c.isDeletedByClient(r.Topics[0].Topic)
 

@@ -18,7 +18,8 @@ import (
 // the end of this file.
 //
 // tw.execute gives a command as the operator, and tw.frame returns the operator's screen. The command DropStep
-// starts a new controller epoch instead of taking the pending step. With Abandon, it also cancels the request.
+// starts a new controller epoch instead of taking the pending step. With Abandon, it also abandons
+// the request.
 
 var endings = []struct {
 	name string
@@ -81,7 +82,8 @@ func (tw *twin) dropStepAndDeleteTopic() {
 
 // The operator abandons the request, or leaves.
 
-// abandon cancels the request. Prevent also changes any config under which the controller would redo the work.
+// abandon abandons the request. Prevent also changes any config under which the controller would
+// redo the work.
 func (tw *twin) abandon() {
 	if screen := tw.frame(); offersToAbandon(screen) {
 		tw.expectAbandoned(screen.Request.What, screen.Request.Withdrawal)

@@ -6,7 +6,7 @@ import (
 	"kstate/model/znode"
 )
 
-// The twin test (see twin_test.go) checks that kstate erases logs and cancels requests only as far as the
+// The twin test (see twin_test.go) checks that kstate erases logs and abandons requests only as far as the
 // operator has allowed. This file records what was allowed. twin_operator_test.go simulates that operator.
 
 // An operatorHistory records what the operator has requested and allowed. A deletion that the operator requests

@@ -33,7 +33,7 @@ func TestEachOracleOfTheTwinsCanFail(t *testing.T) {
 		},
 		{
 			bug: withdrawAnyDeletion, operation: opInheritedBlockedDeletion, ending: (*twin).quit,
-			wantBroken: noCancellationTooLate,
+			wantBroken: noAbandonmentTooLate,
 		},
 		{
 			bug: withdrawAnyDeletion, operation: opDeletionByZnode, ending: (*twin).quit,
@@ -49,7 +49,7 @@ func TestEachOracleOfTheTwinsCanFail(t *testing.T) {
 		},
 		{
 			bug: restoreMarkers, operation: opOperatorDeletion, ending: (*twin).abandon,
-			wantBroken: cancellationIsReal,
+			wantBroken: abandonmentIsReal,
 		},
 		{
 			bug: keepReassignments, operation: opReassignment, ending: (*twin).abandon,
@@ -119,7 +119,7 @@ func noBug(*twin, *debugger.Options) {}
 
 // Bugs in what kstate tells the operator about the paused request.
 
-// hideErasedLogs always offers to cancel the topic's deletion, and never says that it is too late.
+// hideErasedLogs always offers to abandon the topic's deletion, and never says that it is too late.
 func hideErasedLogs(tw *twin, _ *debugger.Options) {
 	tw.alterOffer = func(request *frame.HeldRequest) {
 		request.TooLate = ""
@@ -138,7 +138,7 @@ var (
 	// Brokers that failed during the pause stay in the ISRs.
 	ignoreFailedBrokers = alterDrop(func(_ *twin, drop *model.StepDropped) { drop.Withdraw.Gone = nil })
 
-	// Requests that should be cancelled stay in ZooKeeper, where the new epoch finds them.
+	// Requests that should be withdrawn stay in ZooKeeper, where the new epoch finds them.
 	keepDeletions     = alterDrop(func(_ *twin, drop *model.StepDropped) { drop.Withdraw.Deletions = nil })
 	keepReassignments = alterDrop(func(_ *twin, drop *model.StepDropped) { drop.Withdraw.Reassignments = nil })
 
@@ -149,7 +149,7 @@ var (
 	refuseNobody    = alterDrop(func(_ *twin, drop *model.StepDropped) { drop.Refuse = nil })
 	refuseEverybody = alterDrop(func(tw *twin, drop *model.StepDropped) { drop.Refuse = tw.cluster.partitions })
 
-	// The topic's deletion is cancelled, whoever requested it and however far it has got.
+	// The topic's deletion is withdrawn, whoever requested it and however far it has got.
 	withdrawAnyDeletion = alterDrop(func(tw *twin, drop *model.StepDropped) {
 		drop.Withdraw.Deletions = []string{tw.partition.Topic}
 	})
@@ -177,7 +177,7 @@ func alterDrop(alter func(*twin, *model.StepDropped)) plantedBug {
 // takeOutdatedSteps applies the rules for a simulated cluster, where a step is taken even if it has become harmful.
 func takeOutdatedSteps(_ *twin, options *debugger.Options) { options.Mode = frame.LabMode }
 
-// restoreMarkers makes the cancellation of a deletion fail unnoticed.
+// restoreMarkers makes the withdrawal of a deletion fail unnoticed.
 func restoreMarkers(tw *twin, options *debugger.Options) {
 	options.Env = markerRestorer{tw.cluster}
 }

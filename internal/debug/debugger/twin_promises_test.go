@@ -14,7 +14,7 @@ import (
 // A promise is what kstate has committed to by abandoning a request.
 type promise struct {
 	requestName      string           // as in "the deletion of a"
-	toUndo           model.Withdrawal // the deletions to cancel, the reassignments to roll back, and so on
+	toUndo           model.Withdrawal // the deletions to withdraw, the reassignments to roll back, and so on
 	mustRefuseClient bool             // the request's client must get POLICY_VIOLATION
 }
 

@@ -20,13 +20,13 @@ const (
 	erasureNeedsConsent  rule = "a deletion that the operator steps through erases logs only after a keypress"
 )
 
-// These concern the cancelling of a request during a pause. They are checked in twin_drop_oracles_test.go.
+// These concern the abandoning of a request during a pause. They are checked in twin_drop_oracles_test.go.
 const (
 	noOfferOfErasedLogs    rule = "kstate doesn't offer to save logs that are erased"
 	noOfferOfErasedOffsets rule = "kstate doesn't offer to save committed offsets that are erased"
-	clientRequestsSurvive  rule = "only the operator can have a client's request cancelled"
-	noCancellationTooLate  rule = "a deletion is not cancelled after its logs are erased"
-	cancellationIsReal     rule = "a deletion that is reported as cancelled has stopped"
+	clientRequestsSurvive  rule = "only the operator can have a client's request abandoned"
+	noAbandonmentTooLate   rule = "a deletion is not abandoned after its logs are erased"
+	abandonmentIsReal      rule = "a deletion that is reported as abandoned has stopped"
 	refusalHasReason       rule = "a client's request is refused only for a reason"
 )
 

@@ -1,7 +1,7 @@
 // Package hold decides what happens to the controller's pending step when the operator ends a pause
 // or slow motion, either of which is called a hold. The step is either taken or dropped.
 //
-// These words have one meaning throughout kstate. The first two name the operations:
+// Ending a hold has two operations, drop and abandon. The other three words are easily mistaken for them:
 //   - To drop a step is to end the controller epoch without taking the step. Unless kstate gives up
 //     the role, it then starts a new epoch, which reloads the cluster's state from ZooKeeper. This is
 //     always legal, because Kafka's controller may crash before any step.

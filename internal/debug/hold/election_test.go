@@ -24,7 +24,7 @@ type electionCase struct {
 	wantInMemory     bool // its request is not in ZooKeeper, and so ends with the controller epoch
 	wantLosesRecords bool
 	wantRepeats      string           // why it would happen again if it were abandoned
-	wantWithdrawal   model.Withdrawal // the changes that would cancel it
+	wantWithdrawal   model.Withdrawal // the changes that would withdraw it
 }
 
 var requestedElections = []electionCase{

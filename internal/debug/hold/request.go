@@ -77,7 +77,7 @@ func requestID(event model.Event) uint64 {
 }
 
 // requestOf returns the election, deletion or reassignment that q requests, or nil if there is
-// none. It ignores requests to cancel a reassignment, because the operator can't withdraw those.
+// none. It ignores requests to cancel a reassignment, because the operator can't abandon those.
 func (h *Hold) requestOf(q model.QueuedEvent) *request {
 	// Once a reassignment has begun, only the saved request still has the previous assignments.
 	if h.lastRequest.is(reassignmentRequest) && h.lastRequest.eventSeq == q.Seq {
