@@ -17,9 +17,7 @@ import (
 // Some endings would make that comparison unfair. They begin by calling one of the excuse methods, which are at
 // the end of this file.
 //
-// tw.execute gives a command as the operator, and tw.frame returns the operator's screen. The command DropStep
-// starts a new controller epoch instead of taking the pending step. With Abandon, it also abandons
-// the request.
+// tw.execute gives a command as the operator, and tw.frame returns the operator's screen.
 
 var endings = []struct {
 	name string
@@ -82,7 +80,7 @@ func (tw *twin) dropStepAndDeleteTopic() {
 
 // The operator abandons the request, or leaves.
 
-// abandon abandons the request. Prevent also changes any config under which the controller would
+// abandon sends a DropStep with Abandon set. Prevent also changes any config under which the controller would
 // redo the work.
 func (tw *twin) abandon() {
 	if screen := tw.frame(); offersToAbandon(screen) {
