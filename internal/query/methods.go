@@ -41,15 +41,15 @@ func RecordAt(h *history.View, n int) Record {
 
 // previousStack returns the call stack of the last step before record n on the same thread, or nil
 // if there is none. The event thread is one thread, and each admin request that runs outside the
-// event queue (an aside) is another.
+// event queue is another.
 func previousStack(h *history.View, n int) *model.CallStack {
-	aside := h.Record(n).AdminRequestID // the ID of the admin request, or 0 on the event thread
+	requestID := h.Record(n).AdminRequestID // 0 on the event thread
 	for i := n - 1; i >= h.First; i-- {
 		earlier := h.Record(i)
-		if asked, ok := earlier.Input.(*model.Asked); ok && aside != 0 && asked.ID == aside {
+		if asked, ok := earlier.Input.(*model.Asked); ok && requestID != 0 && asked.ID == requestID {
 			return nil // the request arrived here, so it has no earlier step
 		}
-		if earlier.CallStack != nil && earlier.AdminRequestID == aside {
+		if earlier.CallStack != nil && earlier.AdminRequestID == requestID {
 			return earlier.CallStack
 		}
 	}

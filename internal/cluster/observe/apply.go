@@ -18,12 +18,12 @@ import (
 //
 //   - During the initial read, it is stored without being reported (loadZnode).
 //   - While the znodes are up to date, it is stored, added to the history and reported (applyZnode).
-//   - After a zkwatch.Lost marker, it is set aside. Such an outage is also called a gap.
+//   - After the status zkwatch.Lost, it is set aside. Such an outage is also called a gap.
 //
-// A zkwatch.Synced marker means that all znodes have been read. It ends the initial read or the
+// The status zkwatch.Synced means that all znodes have been read. It ends the initial read or the
 // gap, and the changes that were set aside are then applied together (handleSynced).
 
-// apply processes a batch of znode changes and markers, oldest first.
+// apply processes a batch of znode changes and sync statuses, oldest first.
 func (o *Observer) apply(changes []zkwatch.Change) {
 	now := time.Now().UnixMilli()
 	o.out.markDirty()
@@ -53,7 +53,7 @@ func (o *Observer) apply(changes []zkwatch.Change) {
 }
 
 // handleChange processes one znode change and reports whether the shadow needs it. The shadow doesn't
-// need those from the initial read or a gap, because it gets the whole tree with the Synced marker.
+// need those from the initial read or a gap, because it gets the whole tree with the Synced update.
 func (o *Observer) handleChange(c *zkwatch.Change, now int64) (sendToShadow bool) {
 	o.out.sawZxid(max(c.Zxid, c.Stat.Mzxid))
 

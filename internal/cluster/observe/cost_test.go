@@ -18,7 +18,7 @@ import (
 const partitionsPerTopic = 100
 
 // initialChanges returns the changes that the initial read delivers for a cluster with the given
-// number of topics. The last change is the Synced mark.
+// number of topics. The last change has the status Synced.
 func initialChanges(topics int) []zkwatch.Change {
 	var changes []zkwatch.Change
 	for i := range topics {

@@ -30,7 +30,7 @@ func TestUncleanElectionIsReported(t *testing.T) {
 	}
 }
 
-func TestDroppedDeletionAndLostControllerAreReported(t *testing.T) {
+func TestVanishedDeletionRequestAndLostControllerAreReported(t *testing.T) {
 	live, events := startWithIdleController(t)
 
 	// A request that vanishes at once suggests that the controller has deletion disabled.

@@ -155,7 +155,7 @@ func (tr *tracker) matchPath(w *awaitedCall, path string) {
 // nil if there is no such record, or if the tracker isn't tracing, since the UI won't display it then.
 func (tr *tracker) recordOf(call *model.Call) *history.Record {
 	records := tr.run.event.records
-	if !tr.traceOrigins || len(records) == 0 {
+	if !tr.traceCallStacks || len(records) == 0 {
 		return nil
 	}
 	if latest := &records[len(records)-1]; latest.Step == call {

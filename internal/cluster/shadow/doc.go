@@ -37,6 +37,6 @@
 // the first change arrives (see Options.After).
 //
 // The caller must:
-//   - Pass every znode change to Feed in order, along with the Synced and Lost marks.
+//   - Pass every znode change to Feed in order, along with each change of SyncStatus.
 //   - Call Take whenever Options.Bell is called.
 package shadow

@@ -131,7 +131,7 @@ func (tr *tracker) finishCatchingUp() {
 	}
 
 	tr.run.catchingUp = false
-	if tr.traceOrigins {
+	if tr.traceCallStacks {
 		tr.run.engine.TraceCallStacks()
 	}
 }

@@ -107,7 +107,7 @@ func (s *Shadow) Take() (Output, Status) {
 // Run processes the changes passed to Feed until ctx is done.
 func (s *Shadow) Run(ctx context.Context) {
 	tr := newTracker()
-	tr.traceOrigins = true
+	tr.traceCallStacks = true
 	defer tr.stopEngine()
 
 	timer := time.NewTimer(idleSleep)

@@ -60,7 +60,7 @@ type trackerOptions struct {
 	// to its requests. See Adopt.
 	forSimulation bool
 
-	traceOrigins      bool // records name the line of the engine's code that made them
+	traceCallStacks   bool // records include the call stacks of their steps
 	maxListedReplicas int  // the constant of this name, except in tests
 }
 
@@ -122,7 +122,7 @@ func (tr *tracker) handleSynced(replacement *znodes.Tree) {
 	tr.deletions.resync(&tr.tree)
 }
 
-// handleLost stops following the controller until the next Synced mark.
+// handleLost stops following the controller until the next Synced update.
 func (tr *tracker) handleLost() {
 	tr.stopEngine()
 	tr.synced = false

@@ -10,11 +10,11 @@ import (
 type Trail struct{ tr *tracker }
 
 // NewTrail returns a Trail that starts from the znodes in t at the given time, in Unix
-// milliseconds. It takes ownership of t. If origins is true, records include their call stacks,
-// which doubles the work. The caller must close the Trail.
-func NewTrail(t znodes.Tree, at int64, origins bool) Trail {
+// milliseconds. It takes ownership of t. If withStacks is true, records include their call
+// stacks, which doubles the work. The caller must close the Trail.
+func NewTrail(t znodes.Tree, at int64, withStacks bool) Trail {
 	tr := newTracker()
-	tr.traceOrigins = origins
+	tr.traceCallStacks = withStacks
 	tr.feed([]Update{{SyncStatus: Synced, Tree: &t}}, at)
 	tr.advance(at)
 	return Trail{tr}

@@ -18,8 +18,8 @@ import (
 // Kafka: KafkaController.processBrokerChange.
 func (l *taskLister) addMissedReturns() {
 	// Before Kafka 2.2, even a working controller can overlook a quick restart, unless it is kstate
-	// itself (an outsider). Skip the check only if the release is known to be that old. The znodes of
-	// 2.2 and 2.3 look like older ones, and an overlooked broker serves nothing in either case.
+	// itself (a brokerless controller). Skip the check only if the release is known to be that old. The
+	// znodes of 2.2 and 2.3 look like older ones, and an overlooked broker serves nothing in either case.
 	overlooksBounces := l.Releases().Lacks(model.IBP_2_2_IV0) && l.brokerless() < 0
 	if overlooksBounces || l.Coverage().CheckFacts(States) != nil {
 		return

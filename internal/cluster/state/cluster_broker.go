@@ -81,9 +81,9 @@ func (s *Cluster) setUnparsable(id int32, unparsable bool) {
 // applyBrokerList applies a change to /brokers/ids or one of its ancestors. While one of these
 // znodes is unreadable, kstate can't tell which brokers are down.
 func (s *Cluster) applyBrokerList() {
-	unlisted := s.CheckZnode(znode.BrokerIDsPath) != nil
-	if unlisted != s.cluster.BrokersUnknown && !s.Pasted() {
-		s.cluster.BrokersUnknown = unlisted
+	unknown := s.CheckZnode(znode.BrokerIDsPath) != nil
+	if unknown != s.cluster.BrokersUnknown && !s.Pasted() {
+		s.cluster.BrokersUnknown = unknown
 		s.recomputeAll()
 	}
 }

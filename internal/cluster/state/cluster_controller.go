@@ -87,7 +87,7 @@ func (s *Cluster) applyController(z *model.Znode) {
 	s.storeController(z)
 	s.setKRaftOwned(s.Controller().Status == model.ControllerKRaft)
 
-	// An ID doesn't count as a live broker while kstate holds it as the controller (see outsider).
+	// An ID doesn't count as a live broker while kstate holds it as the controller (see brokerless).
 	for _, id := range []int32{previousBrokerless, s.brokerless()} {
 		if id < 0 {
 			continue

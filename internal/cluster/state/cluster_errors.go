@@ -20,8 +20,8 @@ type ZnodeError struct {
 	Problem    string // the same without the path; set if the content is at fault
 	Field      string // the field that has the problem, or empty if it is the whole content
 	ReadFailed bool   // reading the znode failed, for example with NoAuth
-	Failed     bool   // Refused, but not for lack of permission; only a tree file has such znodes
-	Version    int32  // the znode's data version, unless Refused
+	Failed     bool   // ReadFailed, but not for lack of permission; only a tree file has such znodes
+	Version    int32  // the znode's data version, unless ReadFailed
 	NotJSON    bool   // the content is not JSON, which Kafka often treats like an empty znode
 	Ignored    bool   // the znode is a config that Kafka treats as empty instead of failing
 }

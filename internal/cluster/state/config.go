@@ -29,7 +29,7 @@ type Config struct {
 }
 
 // Inferred holds estimates, most of which come from the znodes' formats. Known settings override
-// Protocol and Listener. Settings and the brokers' responses can also narrow down ReleaseRange.
+// Protocol and Listener. Settings and the brokers' responses can also narrow down Releases.
 type Inferred struct {
 	Releases model.ReleaseRange
 	Protocol string // a guess at the inter-broker protocol, good enough for a simulated controller
@@ -57,7 +57,7 @@ func (c Config) Equal(other Config) bool {
 	return sameSettings && c == other
 }
 
-// ReleaseRange returns the range of Kafka releases that the brokers may be running.
+// Releases returns the range of Kafka releases that the brokers may be running.
 func (c Config) Releases() model.ReleaseRange {
 	return c.Inferred.Releases.Since(c.Settings.Protocol())
 }
@@ -77,7 +77,7 @@ func (c Config) UncleanElection() bool {
 }
 
 // Protocol returns the inter-broker protocol for a simulated controller. It may be a guess, so use
-// Release to draw conclusions about the real cluster. It returns an error if a tree file names an
+// Releases to draw conclusions about the real cluster. It returns an error if a tree file names an
 // invalid protocol.
 func (c Config) Protocol() (model.InterBrokerProtocol, error) {
 	if v := c.Settings.Protocol(); v != model.NoIBP {

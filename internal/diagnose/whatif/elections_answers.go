@@ -39,7 +39,7 @@ func candidatesOf(verdict *model.Verdict) (candidates []Candidate) {
 	return candidates
 }
 
-// An ElectionWarnings describes the risks of electing a particular leader, based on the brokers' responses.
+// ElectionWarnings describes the risks of electing a particular leader, based on the brokers' responses.
 type ElectionWarnings struct {
 	NotAdvised string `json:"not_advised,omitempty"` // the reason not to elect this leader, if any
 
@@ -49,13 +49,13 @@ type ElectionWarnings struct {
 	lossText   string // the same in words
 }
 
-// Text returns p's warnings as clauses to append to a sentence about the election, or "" if there are none.
-func (p *ElectionWarnings) Text() (text string) {
-	if p.lossText != "" {
-		text += "; " + p.lossText
+// Text returns the warnings as clauses to append to a sentence about the election, or "" if there are none.
+func (w *ElectionWarnings) Text() (text string) {
+	if w.lossText != "" {
+		text += "; " + w.lossText
 	}
-	if p.NotAdvised != "" {
-		text += "; NOT ADVISED: " + p.NotAdvised
+	if w.NotAdvised != "" {
+		text += "; NOT ADVISED: " + w.NotAdvised
 	}
 	return text
 }

@@ -74,7 +74,7 @@ func adopt(snap *state.Snapshot, whole *state.Cluster, stepCounter *progress.Tas
 }
 
 // checkControllerIsUp returns an error if /controller names a broker that isn't registered. A KRaft
-// controller and an outsider, such as kstate itself, don't need a registration.
+// controller and a brokerless one, such as kstate itself, don't need a registration.
 func (c *Copy) checkControllerIsUp() error {
 	data, _, _ := c.store.Get(znode.ControllerPath)
 	if data == nil {

@@ -112,7 +112,7 @@ func (c *Checker) report(inv invariant, format string, args ...any) {
 }
 
 // CheckStep checks step s. It must be called after each step of an event, with the result that was
-// passed to Settle, but not for the steps of client requests (Engine.Asides).
+// passed to Settle, but not for the steps of admin requests (Engine.AdminSteps).
 func (c *Checker) CheckStep(s model.Step, r model.Result) {
 	switch s := s.(type) {
 	case *model.Begin:

@@ -54,9 +54,9 @@ type process struct {
 	channels      map[int32]*channel // by broker id
 	alarmVersions map[string]int     // how often each timer was set or cancelled
 
-	// ZooKeeper calls in progress. An aside is an admin request that runs outside the event queue.
+	// ZooKeeper calls in progress. An admin request runs outside the event queue.
 	awaitingCall bool                  // the event thread waits for a call
-	asideCalls   map[uint64]model.Step // the call for which each aside waits, by its id
+	adminCalls   map[uint64]model.Step // the call for which each admin request waits, by its ID
 
 	armedFaults []Fault // injected faults that wait for one of the next writes
 	pauseState
@@ -92,7 +92,7 @@ func (c *controller) idle() bool {
 	if !c.running() || c.paused || c.backlogUntil > c.s.now || !c.zk.connected() {
 		return false
 	}
-	return !c.awaitingCall && len(c.asideCalls) == 0 && c.eng.At() == nil
+	return !c.awaitingCall && len(c.adminCalls) == 0 && c.eng.At() == nil
 }
 
 // config returns the engine configuration that the plan calls for.
@@ -123,7 +123,7 @@ func (c *controller) start() {
 		eng:           engine.New(c.config()),
 		channels:      map[int32]*channel{},
 		alarmVersions: map[string]int{},
-		asideCalls:    map[uint64]model.Step{},
+		adminCalls:    map[uint64]model.Step{},
 	}
 	c.journal.Engine(c.s.unixMillis(), debugger.EncodeSettings(c.eng.Config()))
 	c.processChecks = newProcessChecks(c)

@@ -9,12 +9,12 @@ import (
 
 // This file takes the steps of a simulated controller's engine, and writes them to the journal.
 //
-// A step belongs either to the event that the engine is handling, or to an aside, which is an admin
-// request that runs outside the event queue. A ZooKeeper call takes virtual time, and only its own
-// event or aside waits for it. Any other step is complete at once.
+// A step belongs either to the event that the engine is handling, or to an admin request, which runs
+// outside the event queue. A ZooKeeper call takes virtual time, and only its own event or request
+// waits for it. Any other step is complete at once.
 
-// The journal has both an event's and an aside's id for each step. One of them is unused.
-const noEvent, noAside = 0, 0
+// The journal has both an event's and an admin request's ID for each step. One of them is unused.
+const noEvent, noAdminRequest = 0, 0
 
 // run takes steps until the engine has none left or has to wait for ZooKeeper.
 func (c *controller) run() {
@@ -22,7 +22,7 @@ func (c *controller) run() {
 		if c.s.tryHandOver(c) {
 			return
 		}
-		if c.takeAsideStep() {
+		if c.takeAdminStep() {
 			continue
 		}
 
@@ -35,7 +35,7 @@ func (c *controller) run() {
 			c.startCall(call)
 			return
 		}
-		result := c.performAndRecord(step, c.eng.EventSeq(), noAside)
+		result := c.performAndRecord(step, c.eng.EventSeq(), noAdminRequest)
 		c.eng.Settle(result)
 		c.checkStep(step, result)
 	}
@@ -50,7 +50,7 @@ func (c *controller) canStep() bool {
 // startCall starts a ZooKeeper call of the event thread, which waits for the result.
 func (c *controller) startCall(call *model.Call) {
 	c.awaitingCall = true
-	entry := c.journal.Step(c.s.unixMillis(), c.eng.EventSeq(), noAside, call)
+	entry := c.journal.Step(c.s.unixMillis(), c.eng.EventSeq(), noAdminRequest, call)
 
 	c.zk.submit(call, func(finished *zkCall, result model.Result) {
 		c.awaitingCall = false
@@ -64,11 +64,11 @@ func (c *controller) startCall(call *model.Call) {
 	})
 }
 
-// takeAsideStep takes a step of the first aside that isn't waiting for ZooKeeper. It reports whether
-// there was one.
-func (c *controller) takeAsideStep() bool {
+// takeAdminStep takes a step of the first admin request that isn't waiting for ZooKeeper. It reports
+// whether there was one.
+func (c *controller) takeAdminStep() bool {
 	for _, adminStep := range c.eng.AdminSteps() {
-		if waiting := c.asideCalls[adminStep.ID] == adminStep.Step; waiting {
+		if waiting := c.adminCalls[adminStep.ID] == adminStep.Step; waiting {
 			continue
 		}
 		c.s.tracef("%s #%d: %s", c, adminStep.ID, adminStep.Step)
@@ -80,10 +80,10 @@ func (c *controller) takeAsideStep() bool {
 			return true
 		}
 
-		c.asideCalls[adminStep.ID] = call
+		c.adminCalls[adminStep.ID] = call
 		entry := c.journal.Step(c.s.unixMillis(), noEvent, adminStep.ID, call)
 		c.zk.submit(call, func(_ *zkCall, result model.Result) {
-			delete(c.asideCalls, adminStep.ID)
+			delete(c.adminCalls, adminStep.ID)
 			c.journal.Settled(entry, call, result)
 			c.eng.SettleAdminStep(adminStep.ID, result)
 		})
@@ -93,13 +93,13 @@ func (c *controller) takeAsideStep() bool {
 }
 
 // performAndRecord is like perform, but also writes the step to the journal.
-func (c *controller) performAndRecord(step model.Step, eventSeq, asideID uint64) model.Result {
+func (c *controller) performAndRecord(step model.Step, eventSeq, adminRequestID uint64) model.Result {
 	if !debugger.HasExternalEffect(step) {
 		result := c.perform(step)
-		c.journal.Taken(result.At, eventSeq, asideID, step)
+		c.journal.Taken(result.At, eventSeq, adminRequestID, step)
 		return result
 	}
-	entry := c.journal.Step(c.s.unixMillis(), eventSeq, asideID, step)
+	entry := c.journal.Step(c.s.unixMillis(), eventSeq, adminRequestID, step)
 	result := c.perform(step)
 	c.journal.Settled(entry, step, result)
 	return result

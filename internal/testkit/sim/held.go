@@ -65,7 +65,7 @@ func (s *Sim) tryHandOver(c *controller) bool {
 	if h == nil || h.hasTakenOver() || c.id != h.controllerID || c.steps < h.afterSteps {
 		return false
 	}
-	callInFlight := c.awaitingCall || len(c.asideCalls) > 0 || len(c.zk.calls) > 0
+	callInFlight := c.awaitingCall || len(c.adminCalls) > 0 || len(c.zk.calls) > 0
 	if callInFlight || !c.zk.connected() {
 		return false
 	}

@@ -120,7 +120,7 @@ func newSparseRecorder() *sparseRecorder {
 
 // add appends a record that the controller is about to process.
 func (r *sparseRecorder) add(record history.Record, controller *engine.Engine) {
-	record.Digest = controller.Digest() // lets History.Moment verify what it rebuilds
+	record.Digest = controller.Digest() // lets history.View.Moment verify what it rebuilds
 	needsMoment := r.policy.needsMoment(record)
 	r.policy.append(record)
 

@@ -18,8 +18,8 @@ func (w *World) TakeStep(c Controller) (model.Step, model.Result) {
 		c.Accept(in)
 	}
 
-	// An aside is an admin request, such as CreateTopics, that runs outside the controller's event
-	// queue. Its steps go first.
+	// An admin request, such as CreateTopics, runs outside the controller's event queue. Its steps
+	// go first.
 	if adminSteps := c.AdminSteps(); len(adminSteps) > 0 {
 		adminStep := adminSteps[0]
 		result := w.Perform(adminStep.Step)
