@@ -14,57 +14,57 @@ import (
 // maxNamedLosses is the number of partitions that Remedy.Loses lists at most.
 const maxNamedLosses = 10
 
-// A price collects the side effects of a remedy for the operator, one clause for each. For example:
+// A sideEffectList collects the side effects of a remedy for the operator, one clause for each. For example:
 //
 //	the newest records in t-0 will be lost (stored on broker 2); acks=all writes to t-1 will then be rejected
-type price struct {
+type sideEffectList struct {
 	clauses finding.Clauses
 	worst   finding.Harm
 }
 
-func (p *price) add(level finding.Harm, clauses ...string) {
-	p.clauses = append(p.clauses, clauses...)
-	p.worst = max(p.worst, level)
+func (l *sideEffectList) add(level finding.Harm, clauses ...string) {
+	l.clauses = append(l.clauses, clauses...)
+	l.worst = max(l.worst, level)
 }
 
 // addAbout adds a clause that names the partitions between a prefix and a suffix. It does nothing
 // if there are no partitions.
-func (p *price) addAbout(level finding.Harm, prefix string, partitions []model.TopicPartition, suffix string) {
+func (l *sideEffectList) addAbout(level finding.Harm, prefix string, partitions []model.TopicPartition, suffix string) {
 	if len(partitions) > 0 {
-		p.add(level, prefix+rules.NamePartitions(partitions)+suffix)
+		l.add(level, prefix+rules.NamePartitions(partitions)+suffix)
 	}
 }
 
 // describeIn fills in r's SideEffects, Harm and loss fields with a description of h, worst harm first.
 // The plan behind r deliberately accepts data loss in the intended partitions. If the plan has
-// already stated a price in r, its clauses are kept.
+// already stated side effects in r, they are kept.
 func (h *harm) describeIn(r *finding.Remedy, intended []model.TopicPartition) {
-	p := &price{worst: r.Harm}
+	l := &sideEffectList{worst: r.Harm}
 	for _, topic := range h.erasedTopics {
-		p.add(finding.LosesOffsets, topic+" will be deleted: "+rules.IfDeleted(topic))
+		l.add(finding.LosesOffsets, topic+" will be deleted: "+rules.IfDeleted(topic))
 	}
 
 	// An intended loss needs a warning even if the simulation didn't show it, unless the plan's own
-	// price is already about lost data.
+	// side effects are already about lost data.
 	planStatesLoss := r.Harm >= finding.LosesRecords
 	var unconfirmed []model.TopicPartition
 	if planStatesLoss {
-		p.add(r.Harm, r.SideEffects...)
+		l.add(r.Harm, r.SideEffects...)
 	} else {
 		unconfirmed = distinctExcept(intended, partitionsOf(h.losses))
 	}
-	p.addLosses(h, intended, unconfirmed)
+	l.addLosses(h, intended, unconfirmed)
 
 	lost := distinct(slices.Concat(partitionsOf(h.losses), intended, partitionsOf(h.lossesUnlessAssumed)))
-	p.addDamagedInternalTopics(lost)
+	l.addDamagedInternalTopics(lost)
 
 	if !planStatesLoss {
-		p.add(r.Harm, r.SideEffects...)
+		l.add(r.Harm, r.SideEffects...)
 	}
-	p.addReplicationProblems(h)
+	l.addReplicationProblems(h)
 
-	r.SideEffects = p.clauses
-	r.Harm = p.worst
+	r.SideEffects = l.clauses
+	r.Harm = l.worst
 	r.AllLosses = whatif.Names(lost)
 	r.Loses = r.AllLosses[:min(len(lost), maxNamedLosses)]
 	r.More = len(lost) - len(r.Loses)
@@ -72,49 +72,49 @@ func (h *harm) describeIn(r *finding.Remedy, intended []model.TopicPartition) {
 
 // addLosses describes the records that will or may be lost. The unconfirmed partitions are intended
 // losses that the simulation didn't show.
-func (p *price) addLosses(h *harm, intended, unconfirmed []model.TopicPartition) {
+func (l *sideEffectList) addLosses(h *harm, intended, unconfirmed []model.TopicPartition) {
 	total := h.totalLosses()
-	p.addAbout(finding.LosesAll, "all records in ", partitionsOf(total), " will be lost"+whereLost(total))
+	l.addAbout(finding.LosesAll, "all records in ", partitionsOf(total), " will be lost"+whereLost(total))
 
 	newest := h.truncations()
-	p.addAbout(finding.LosesRecords, "the newest records in ", partitionsOf(newest), " will be lost"+whereLost(newest))
+	l.addAbout(finding.LosesRecords, "the newest records in ", partitionsOf(newest), " will be lost"+whereLost(newest))
 
 	conditional := lossesExcept(h.conditionalLosses(), intended)
 	condition := whatif.Condition(conditional)
-	p.addAbout(finding.LosesRecords, "records from ", partitionsOf(conditional), " will be lost"+condition)
+	l.addAbout(finding.LosesRecords, "records from ", partitionsOf(conditional), " will be lost"+condition)
 
-	p.addAbout(finding.LosesRecords, "records from ", unconfirmed, " may be lost")
+	l.addAbout(finding.LosesRecords, "records from ", unconfirmed, " may be lost")
 
 	if atRisk := distinctExcept(partitionsOf(h.lossesUnlessAssumed), intended); atRisk != nil {
-		p.addAbout(finding.LosesRecords, "records from ", atRisk, " will be lost unless "+h.assumption.String())
+		l.addAbout(finding.LosesRecords, "records from ", atRisk, " will be lost unless "+h.assumption.String())
 	}
 }
 
 // addDamagedInternalTopics describes what happens to consumer groups and transactions if their
 // topics are among the partitions that lose records.
-func (p *price) addDamagedInternalTopics(lost []model.TopicPartition) {
+func (l *sideEffectList) addDamagedInternalTopics(lost []model.TopicPartition) {
 	for _, topic := range []string{model.GroupMetadataTopic, model.TransactionStateTopic} {
 		if slices.ContainsFunc(lost, func(tp model.TopicPartition) bool { return tp.Topic == topic }) {
-			p.add(finding.LosesOffsets, rules.IfDamaged(topic))
+			l.add(finding.LosesOffsets, rules.IfDamaged(topic))
 		}
 	}
 }
 
 // addReplicationProblems describes the kinds of harm in h that lose no data.
-func (p *price) addReplicationProblems(h *harm) {
+func (l *sideEffectList) addReplicationProblems(h *harm) {
 	var rejected []model.TopicPartition
 	for _, replica := range h.rejecting {
 		rejected = append(rejected, replica.TopicPartition)
 	}
-	p.addAbout(finding.HarmsWrites, "brokers will reject the controller's requests for ", slices.Compact(rejected),
+	l.addAbout(finding.HarmsWrites, "brokers will reject the controller's requests for ", slices.Compact(rejected),
 		", and ZooKeeper will no longer show the problem")
 
-	p.addAbout(finding.HarmsWrites, "acks=all writes to ", h.refusing, " will then be rejected")
-	p.addAbout(finding.HarmsWrites, "", h.singleInSync,
+	l.addAbout(finding.HarmsWrites, "acks=all writes to ", h.refusing, " will then be rejected")
+	l.addAbout(finding.HarmsWrites, "", h.singleInSync,
 		" will then have only one in-sync replica, which is too few if min.insync.replicas is 2")
 
 	// These partitions had no leader before, so nothing gets worse.
-	p.addAbout(finding.Harmless, "the followers of ", h.stranded,
+	l.addAbout(finding.Harmless, "the followers of ", h.stranded,
 		" will stay out of sync until you raise the leader epoch")
 }
 

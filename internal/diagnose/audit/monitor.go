@@ -77,7 +77,7 @@ func (m *Monitor) Check(snap *state.Snapshot, f *frame.Frame) *finding.Attention
 	if m.migration != nil {
 		frameFindings = append(frameFindings, m.migration.Dangers...)
 	}
-	rules.MarkOfFrame(frameFindings)
+	rules.MarkDashboardOnly(frameFindings)
 
 	lastStillHolds := !changed && m.last != nil &&
 		m.migration == previousMigration &&

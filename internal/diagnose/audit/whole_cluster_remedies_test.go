@@ -12,7 +12,7 @@ import (
 )
 
 // This file collects all of kstate's advice for a cluster, for whole_cluster_test.go to apply to a
-// simulation. That takes the changes in Advice.Steps. They are already set in advice that kstate has
+// simulation. That takes the changes in Remedy.Steps. They are already set in remedies that kstate has
 // simulated itself (Remedy.Simulated). For the rest, changesFromSteps derives them from the printed text.
 
 // tinySimulation limits kstate's own simulations to one partition, so that they miss most of the cluster.
@@ -76,7 +76,7 @@ func adviceOfDashboard(snap *state.Snapshot) []finding.Remedy {
 	m.Check(snap, &frame.Frame{})
 	m.audit.maxPartitions = tinySimulation
 
-	// The result of Try lacks Advice.Steps, so the advice has to come from the monitor's own findings. Try
+	// The result of Try lacks Remedy.Steps, so the advice has to come from the monitor's own findings. Try
 	// fills those in but then clears the field, so they must be taken first.
 	findings := m.znodeFindings
 	m.Try()

@@ -62,16 +62,16 @@ const (
 	transactions                      // kafka-transactions.sh
 )
 
-// An invocation is a command line without the connection options, which come from a Target.
-type invocation struct {
+// A commandLine is a program and its arguments. It lacks the connection options, which come from a Target.
+type commandLine struct {
 	program program
 	args    []string
 }
 
 // kstate returns a command that runs kstate with the given arguments. The first parameter is split
 // at spaces. The elements of args are appended unchanged, so they may contain any text.
-func kstate(words string, args ...[]string) invocation {
-	return invocation{kstateProgram, append(strings.Fields(words), slices.Concat(args...)...)}
+func kstate(words string, args ...[]string) commandLine {
+	return commandLine{kstateProgram, append(strings.Fields(words), slices.Concat(args...)...)}
 }
 
 // option returns a flag and its value as command-line arguments, or nil if value is empty.
@@ -94,7 +94,7 @@ func partitionOptions(list ...model.TopicPartition) []string {
 
 // words returns the program name and arguments, including the connection options for Kafka's tools.
 // It omits kstate's own connection flags, which finding.Action.CommandLine adds.
-func (c invocation) words(to Target) []string {
+func (c commandLine) words(to Target) []string {
 	zookeeper := cmp.Or(to.ZooKeeper, placeholder)
 	commandConfig := option("--command-config", to.CommandConfig)
 
@@ -123,7 +123,7 @@ func (c invocation) words(to Target) []string {
 }
 
 // line returns the command's words, each with the quoting that it needs in a shell.
-func (c invocation) line(to Target) shell.Args {
+func (c commandLine) line(to Target) shell.Args {
 	// The arguments of kstate replay are glob patterns from readLogs, which the shell must expand.
 	hasPatterns := c.program == kstateProgram && c.args[0] == "replay"
 
@@ -153,7 +153,7 @@ func withBlanksInGaps(word string) shell.Arg {
 
 // argv returns the complete command as a program would run it, without a shell. It also reports
 // whether the command is ready to run, with no values left for the operator to fill in.
-func (c invocation) argv(to Target) (argv []string, complete bool) {
+func (c commandLine) argv(to Target) (argv []string, complete bool) {
 	flags := to.Flags
 	if flags == nil {
 		flags = shell.Literals("--zookeeper", placeholder)
@@ -166,6 +166,6 @@ func (c invocation) argv(to Target) (argv []string, complete bool) {
 
 // hasBlank reports whether the command's own arguments contain a placeholder for the operator to
 // fill in. It ignores the connection options, which come from a Target.
-func (c invocation) hasBlank() bool {
+func (c commandLine) hasBlank() bool {
 	return slices.ContainsFunc(c.args, func(arg string) bool { return isBlank(arg) || strings.Contains(arg, gap) })
 }

@@ -119,11 +119,11 @@ func (pl *planner) alterConfig(a action, path string, changeArgs ...string) Plan
 
 	a.verb = finding.ActionRun
 	if pl.configToolUsesZooKeeper(path) {
-		a.command = invocation{configsByZooKeeper, args}
+		a.command = commandLine{configsByZooKeeper, args}
 		return planOf(a)
 	}
 
-	a.command = invocation{configsByBroker, append(pl.bootstrapOption(), args...)}
+	a.command = commandLine{configsByBroker, append(pl.bootstrapOption(), args...)}
 	if pl.releases().Has(model.IBP_2_5_IV0) {
 		return planOf(a)
 	}

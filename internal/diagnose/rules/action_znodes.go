@@ -49,7 +49,7 @@ func (pl *planner) upsertChange(path string, data []byte) finding.Change {
 // with -v. If the release is unknown, the command uses the old syntax, which newer shells accept
 // without checking the version. The new syntax would be riskier, because an old shell rejects it
 // but still exits with status 0.
-func (pl *planner) versionedCommand(verb, path string, data ...string) invocation {
+func (pl *planner) versionedCommand(verb, path string, data ...string) commandLine {
 	args := append([]string{verb, path}, data...)
 	switch version := pl.lookup(path).Version; {
 	case version == nil:
@@ -59,7 +59,7 @@ func (pl *planner) versionedCommand(verb, path string, data ...string) invocatio
 	default:
 		args = slices.Insert(args, 1, "-v", fmt.Sprint(*version))
 	}
-	return invocation{zookeeperShell, args}
+	return commandLine{zookeeperShell, args}
 }
 
 // shellCaveat returns a warning that the shell may skip the version check in a command built by
@@ -76,7 +76,7 @@ func saveValue(path string) Plan {
 	return planOf(action{
 		verb:        finding.ActionLook,
 		words:       "save the old value",
-		command:     invocation{zookeeperShell, []string{"get", path}},
+		command:     commandLine{zookeeperShell, []string{"get", path}},
 		preparatory: true,
 	})
 }
@@ -133,7 +133,7 @@ func (pl *planner) writeWithGaps(words, path, shown string, standIn []byte) Plan
 // znode exists, the plan saves the old value first.
 func (pl *planner) editZnode(a action, value string) Plan {
 	if !pl.lookup(a.path).Exists {
-		a.command = invocation{zookeeperShell, []string{"create", a.path, value}}
+		a.command = commandLine{zookeeperShell, []string{"create", a.path, value}}
 		return planOf(a)
 	}
 	a.command = pl.versionedCommand("set", a.path, value)
@@ -195,17 +195,17 @@ func (pl *planner) remove(paths ...string) Plan {
 
 // deleteZnodeCommand returns the command that deletes the znode at path, together with any children.
 // It also returns a caveat if the right syntax depends on a Kafka release that isn't known.
-func (pl *planner) deleteZnodeCommand(path string, hasChildren bool) (cmd invocation, caveat string) {
+func (pl *planner) deleteZnodeCommand(path string, hasChildren bool) (cmd commandLine, caveat string) {
 	if !hasChildren {
 		return pl.versionedCommand("delete", path), pl.shellCaveat()
 	}
 	if pl.mayPredate24() {
-		return invocation{zookeeperShell, []string{"rmr", path}}, ""
+		return commandLine{zookeeperShell, []string{"rmr", path}}, ""
 	}
 	if !pl.releases().Has(model.IBP_2_4_IV0) {
 		caveat = "before Kafka 2.4, deleteall is called rmr"
 	}
-	return invocation{zookeeperShell, []string{"deleteall", path}}, caveat
+	return commandLine{zookeeperShell, []string{"deleteall", path}}, caveat
 }
 
 // subtree returns the paths of a znode and all its descendants, parents first. Without a snapshot,
@@ -262,7 +262,7 @@ func createParent(path string) Plan {
 		kind:        EditZnode,
 		verb:        finding.ActionRun,
 		words:       "create " + path,
-		command:     invocation{zookeeperShell, []string{"create", path, ""}},
+		command:     commandLine{zookeeperShell, []string{"create", path, ""}},
 		preparatory: true,
 	})
 }

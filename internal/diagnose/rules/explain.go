@@ -33,8 +33,7 @@ func (e *UnknownError) Error() string {
 // sentence and a provisional verdict. Then it adds causes from the findings and from the brokers'
 // responses. Finally, conclude combines all of these into the verdict and the answer's text.
 //
-// In each finding.Cause, Subject is the sentence to show and Remedies say what to do. Holds marks a
-// blocking cause, which by itself makes the explanation's subject unavailable or stuck.
+// A cause is blocking if by itself it makes the explanation's subject unavailable or stuck.
 type explainer struct {
 	*adviser
 	*finding.Explanation

@@ -37,20 +37,20 @@ func (all Blockers) Equal(other Blockers) bool {
 	})
 }
 
-// BlockersOf computes the deletion blockers for the frame f, whose znodes are in s. The caller
+// BlockersOf computes the deletion blockers for the frame shown, whose znodes are in s. The caller
 // passes in the previous frame's result, or nil if there is none.
-func BlockersOf(s *state.Cluster, f *frame.Frame, last Blockers) Blockers {
+func BlockersOf(s *state.Cluster, shown *frame.Frame, last Blockers) Blockers {
 	c := OfCluster(s)
-	memory := deletionMemoryOf(f)
+	memory := deletionMemoryOf(shown)
 
 	topics := memory.InferredDeletions.Slice()
-	if f.Controller.Self {
-		topics = slices.Concat(memory.TopicsToBeDeleted.Slice(), unreadRequests(s, f))
+	if shown.Controller.Self {
+		topics = slices.Concat(memory.TopicsToBeDeleted.Slice(), unreadRequests(s, shown))
 	}
 
 	byTopic := Blockers{}
 	for _, topic := range topics {
-		byTopic[topic] = c.blockersInFrame(f, &memory, topic, last[topic])
+		byTopic[topic] = c.blockersInFrame(shown, &memory, topic, last[topic])
 	}
 
 	// An observer may lose track of a deletion, but it still knows that the deletion has begun.
@@ -58,8 +58,8 @@ func BlockersOf(s *state.Cluster, f *frame.Frame, last Blockers) Blockers {
 		if _, isTracked := byTopic[topic]; isTracked {
 			continue
 		}
-		if previous.startedInEpoch == f.Controller.Epoch && memory.IsQueued(topic) && memory.KnowsTopic(topic) {
-			byTopic[topic] = topicBlockers{list: c.blockersOnceBegun(topic, f.Now), startedInEpoch: previous.startedInEpoch}
+		if previous.startedInEpoch == shown.Controller.Epoch && memory.IsQueued(topic) && memory.KnowsTopic(topic) {
+			byTopic[topic] = topicBlockers{list: c.blockersOnceBegun(topic, shown.Now), startedInEpoch: previous.startedInEpoch}
 		}
 	}
 	return byTopic
@@ -156,11 +156,11 @@ func markUncertain(list []blocker) []blocker {
 // unreadRequests returns the topics whose deletion has been requested but not yet queued by the
 // controller. It returns nil during a controller failover, when deletions are judged from the
 // znodes instead.
-func unreadRequests(s *state.Cluster, f *frame.Frame) []string {
-	if f.Event != nil && f.Event.Event.State() == model.StateControllerChange {
+func unreadRequests(s *state.Cluster, shown *frame.Frame) []string {
+	if shown.Event != nil && shown.Event.Event.State() == model.StateControllerChange {
 		return nil
 	}
 	return slices.DeleteFunc(s.View().TopicsToBeDeleted.Slice(), func(topic string) bool {
-		return f.View.IsQueued(topic) || !f.View.KnowsTopic(topic)
+		return shown.View.IsQueued(topic) || !shown.View.KnowsTopic(topic)
 	})
 }

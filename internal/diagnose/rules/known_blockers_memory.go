@@ -137,35 +137,35 @@ func (m *deletionMemory) channelTo(broker int32) model.Channel {
 // responseMillis is how long a response may take to get from a broker's channel to the event queue.
 const responseMillis = 1000
 
-// deletionMemoryOf returns the state of the controller in frame f, which is inferred unless that
+// deletionMemoryOf returns the state of the controller in frame shown, which is inferred unless that
 // controller is kstate's own.
-func deletionMemoryOf(f *frame.Frame) deletionMemory {
-	quietMillis := quietTime(f)
+func deletionMemoryOf(shown *frame.Frame) deletionMemory {
+	quietMillis := quietTime(shown)
 	m := deletionMemory{
-		View:     f.Cluster(),
-		channels: f.Channels,
-		now:      f.Now,
+		View:     shown.Cluster(),
+		channels: shown.Channels,
+		now:      shown.Now,
 		isQuiet:  quietMillis >= responseMillis,
 	}
 
-	if f.Controller.Self {
-		m.isIdle = !hasWork(f)
-		m.confirmed = confirmedInQueue(f)
+	if shown.Controller.Self {
+		m.isIdle = !hasWork(shown)
+		m.confirmed = confirmedInQueue(shown)
 	} else {
 		// The inferred steps lag behind the znodes, so it takes a long silence to show idleness.
-		m.isIdle = quietMillis >= model.SilentAfter && f.Past == nil
+		m.isIdle = quietMillis >= model.SilentAfter && shown.Past == nil
 	}
 	return m
 }
 
 // quietTime returns the number of milliseconds for which the controller had been inactive as of
-// frame f, measured from the previous history record. It returns 0 if f is a past frame in which a
+// frame shown, measured from the previous history record. It returns 0 if shown is a past frame in which a
 // broker's response is just arriving.
-func quietTime(f *frame.Frame) int64 {
-	history := f.History
-	position := f.NextRecord()
+func quietTime(shown *frame.Frame) int64 {
+	history := shown.History
+	position := shown.NextRecord()
 	if position <= history.First || position > history.End() {
-		return f.Now // there is no previous record
+		return shown.Now // there is no previous record
 	}
 
 	if position < history.End() {
@@ -173,5 +173,5 @@ func quietTime(f *frame.Frame) int64 {
 			return 0
 		}
 	}
-	return f.Now - history.Record(position-1).At
+	return shown.Now - history.Record(position-1).At
 }

@@ -13,10 +13,10 @@ import (
 
 // confirmedInQueue returns the set of replicas that brokers have confirmed deleting, in responses
 // that the controller hasn't processed yet.
-func confirmedInQueue(f *frame.Frame) map[model.Replica]bool {
-	events := f.Queue
-	if f.Event != nil {
-		events = append([]model.QueuedEvent{*f.Event}, events...)
+func confirmedInQueue(shown *frame.Frame) map[model.Replica]bool {
+	events := shown.Queue
+	if shown.Event != nil {
+		events = append([]model.QueuedEvent{*shown.Event}, events...)
 	}
 
 	confirmed := map[model.Replica]bool{}

@@ -181,12 +181,12 @@ func (c *knownCluster) topicChecks() (checks topicChecks) {
 }
 
 // runFrameRules runs each rule's Frame check, which detects problems that the znodes alone don't reveal.
-func (c *knownCluster) runFrameRules(f *frame.Frame) []finding.Finding {
+func (c *knownCluster) runFrameRules(shown *frame.Frame) []finding.Finding {
 	r := &finder{knownCluster: c}
 	for i := range all {
 		if rule := &all[i]; rule.Frame != nil {
 			r.ruleIndex = i
-			rule.Frame(r, f)
+			rule.Frame(r, shown)
 		}
 	}
 	return r.findings

@@ -9,7 +9,7 @@ import (
 
 // This file finds "last copies": replicas that may hold the only copy of records that their partition's
 // leader has lost. Much of the evidence comes from the brokers' responses to kstate's queries (c.answers).
-// c.znodes.Holds reports whether such an observation is still up to date.
+// c.znodes.IsCurrent reports whether such an observation is still up to date.
 
 // findLastCopies returns, for each partition, the replicas that may still hold records that the
 // leader has lost. Such a replica discards them as soon as it follows the leader.

@@ -33,7 +33,7 @@ type action struct {
 	// See Plan.withTextAppended.
 	addition string
 
-	command           invocation
+	command           commandLine
 	dashboardCommands []command.Command // nil if the dashboard can't do it
 	changes           []finding.Change  // the command's znode writes or requests; nil if it can't be simulated
 

@@ -24,14 +24,14 @@ type Hold struct {
 	Untried string
 }
 
-// HoldOf returns the Hold that describes the controller's pause in frame f.
-func HoldOf(f *frame.Frame) Hold {
-	if !isPausedWithWork(f) {
+// HoldOf returns the Hold that describes the controller's pause in frame shown.
+func HoldOf(shown *frame.Frame) Hold {
+	if !isPausedWithWork(shown) {
 		return Hold{}
 	}
 
 	hold := Hold{Paused: true}
-	if request := f.Request; canAbandonRequest(request) && (request.InMemory || request.LosesRecords) {
+	if request := shown.Request; canAbandonRequest(request) && (request.InMemory || request.LosesRecords) {
 		hold.Untried = request.What
 	}
 	return hold
@@ -44,13 +44,13 @@ func canAbandonRequest(request *frame.HeldRequest) bool {
 
 // hasWork reports whether kstate runs the controller, rather than only observing it, and the
 // controller has an event in progress or in its queue.
-func hasWork(f *frame.Frame) bool {
-	return !f.Mode.Observes() && (f.Event != nil || f.PendingStep != nil || f.QueueLen > 0)
+func hasWork(shown *frame.Frame) bool {
+	return !shown.Mode.Observes() && (shown.Event != nil || shown.PendingStep != nil || shown.QueueLen > 0)
 }
 
-// isPausedWithWork reports whether f shows the present, with kstate's controller paused although it has work.
-func isPausedWithWork(f *frame.Frame) bool {
-	return hasWork(f) && f.Past == nil && f.Run == frame.Paused
+// isPausedWithWork reports whether shown shows the present, with kstate's controller paused although it has work.
+func isPausedWithWork(shown *frame.Frame) bool {
+	return hasWork(shown) && shown.Past == nil && shown.Run == frame.Paused
 }
 
 // abandon returns a plan that cancels the request that the paused controller is working on.
@@ -81,33 +81,33 @@ func (adv *adviser) abandonFirst(p Plan) Plan {
 }
 
 // waysOutOfPause returns the plans that end a pause of kstate's own controller, least harmful first.
-func waysOutOfPause(_ *adviser, f *frame.Frame, _ *finding.Finding) []Plan {
-	if !isPausedWithWork(f) {
+func waysOutOfPause(_ *adviser, shown *frame.Frame, _ *finding.Finding) []Plan {
+	if !isPausedWithWork(shown) {
 		return nil
 	}
 
 	proceed := endPauseWith("let the controller continue", command.Continue{})
 	var abandonIfPossible []Plan
-	if canAbandonRequest(f.Request) {
-		abandonIfPossible = []Plan{abandon(f.Request.What)}
+	if canAbandonRequest(shown.Request) {
+		abandonIfPossible = []Plan{abandon(shown.Request.What)}
 	}
 
 	switch {
-	case f.Outdated != nil:
+	case shown.Outdated != nil:
 		// The cluster has changed during the pause, so the pending step has become harmful.
-		if f.Mode == frame.ControlMode {
+		if shown.Mode == frame.ControlMode {
 			return []Plan{endPauseWith("drop the outdated step", command.DropStep{})}
 		}
-		return append(abandonIfPossible, proceed.withSideEffect(finding.HarmsWrites, "the step would now "+f.Outdated.Cost))
+		return append(abandonIfPossible, proceed.withSideEffect(finding.HarmsWrites, "the step would now "+shown.Outdated.Cost))
 
-	case f.Stepped != nil:
+	case shown.Stepped != nil:
 		// The operator is stepping through a topic deletion, which dropping any step cancels.
 		return []Plan{
-			endPauseWith("abandon "+f.Stepped.What, command.DropStep{}),
-			proceed.withSideEffect(finding.LosesRecords, "this will complete "+f.Stepped.What),
+			endPauseWith("abandon "+shown.Stepped.What, command.DropStep{}),
+			proceed.withSideEffect(finding.LosesRecords, "this will complete "+shown.Stepped.What),
 		}
 
-	case f.Request != nil && f.Request.LosesRecords:
+	case shown.Request != nil && shown.Request.LosesRecords:
 		return append(abandonIfPossible, proceed.withSideEffect(finding.LosesRecords, "the election can lose records"))
 	}
 	return []Plan{proceed}

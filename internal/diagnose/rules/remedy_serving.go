@@ -36,7 +36,7 @@ func (adv *adviser) settleOverrun(f *finding.Finding) []Plan {
 	reset := planOf(action{
 		verb:    finding.ActionOther,
 		words:   fmt.Sprintf("stop group %s and reset its offset for %s", group, tp),
-		command: invocation{consumerGroups, args},
+		command: commandLine{consumerGroups, args},
 	})
 	reread := then(save, reset).
 		withCaveat("the group will then reread the whole partition unless you pass --to-datetime instead")
@@ -50,9 +50,9 @@ func (adv *adviser) abortTransaction(f *finding.Finding) Plan {
 	hanging := adv.answers().Symptoms.Hanging
 	txn := hanging[slices.IndexFunc(hanging, func(t state.Transaction) bool { return t.TopicPartition() == tp })]
 
-	transactionsTool := func(subcommand string, options ...string) invocation {
+	transactionsTool := func(subcommand string, options ...string) commandLine {
 		args := slices.Concat(adv.bootstrapOption(), []string{subcommand}, partitionOptions(tp), options)
-		return invocation{transactions, args}
+		return commandLine{transactions, args}
 	}
 
 	// The operator must confirm the finding first. If an ACL denies kstate access to individual

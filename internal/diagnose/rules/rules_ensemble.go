@@ -26,14 +26,14 @@ var ensembleRules = []Rule{
 		Cluster: func(r *finder) {
 			findZooKeeperServerOut(r, r.znodes.Ensemble())
 		},
-		Frame: func(r *finder, f *frame.Frame) {
-			findZooKeeperServerOut(r, f.Connection.Ensemble)
+		Frame: func(r *finder, shown *frame.Frame) {
+			findZooKeeperServerOut(r, shown.Connection.Ensemble)
 		},
 		Remedies: only(func(adv *adviser, _ *finding.Finding) Plan {
 			return restoreEnsemble(adv.znodes.Ensemble())
 		}),
-		FrameRemedies: func(_ *adviser, f *frame.Frame, _ *finding.Finding) []Plan {
-			return []Plan{restoreEnsemble(f.Connection.Ensemble)}
+		FrameRemedies: func(_ *adviser, shown *frame.Frame, _ *finding.Finding) []Plan {
+			return []Plan{restoreEnsemble(shown.Connection.Ensemble)}
 		},
 	},
 }

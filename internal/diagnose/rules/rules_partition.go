@@ -194,14 +194,14 @@ func findPartitionNotInitialized(r *finder, tp model.TopicPartition, p *model.Pa
 // findPartitionNotInitializedInMemory adds a finding for each partition that has a leader in
 // ZooKeeper even though kstate's own controller still considers it new. No broker has been notified
 // of these leaders.
-func findPartitionNotInitializedInMemory(r *finder, f *frame.Frame) {
+func findPartitionNotInitializedInMemory(r *finder, shown *frame.Frame) {
 	// A controller that is still busy may be about to catch up.
-	busy := f.PendingStep != nil || f.QueueLen > 0
-	if !f.Controller.Self || busy || f.View.PartitionCounts[model.NewPartition] == 0 {
+	busy := shown.PendingStep != nil || shown.QueueLen > 0
+	if !shown.Controller.Self || busy || shown.View.PartitionCounts[model.NewPartition] == 0 {
 		return
 	}
 
-	for tp, p := range partitionsNotBeingDeleted(f.View) {
+	for tp, p := range partitionsNotBeingDeleted(shown.View) {
 		if p.State == model.NewPartition && r.view.PartitionState(tp) == model.OnlinePartition {
 			r.add(ofPartition(tp),
 				"%s has a leader in ZooKeeper, but the controller missed this and has not notified any broker", tp)

@@ -177,17 +177,17 @@ func findLeaderStartedEmpty(r *finder) {
 	}
 }
 
-func findLogEndFell(r *finder, f *frame.Frame) {
+func findLogEndFell(r *finder, shown *frame.Frame) {
 	for _, loss := range r.facts.Losses {
 		if loss.From > loss.To {
 			details := fmt.Sprintf("its log end fell from offset %d to %d on broker %d",
 				loss.From, loss.To, loss.Leader)
-			r.addLoss(&loss, f.Now, "has lost acknowledged records", details)
+			r.addLoss(&loss, shown.Now, "has lost acknowledged records", details)
 		}
 	}
 }
 
-func findUncleanElection(r *finder, f *frame.Frame) {
+func findUncleanElection(r *finder, shown *frame.Frame) {
 	for _, loss := range r.facts.Losses {
 		onlyElectionSeen := loss.From == loss.To && loss.Deletion == state.NoDeletion
 		if !onlyElectionSeen {
@@ -197,7 +197,7 @@ func findUncleanElection(r *finder, f *frame.Frame) {
 		// While the partition has the recovery flag, LeaderRecovering reports the election.
 		if r.view.Leadership(loss.TopicPartition).Recovery != model.Recovering {
 			details := fmt.Sprintf("any records that broker %d was missing are lost", loss.Leader)
-			r.addLoss(&loss, f.Now, "has had an unclean election", details)
+			r.addLoss(&loss, shown.Now, "has had an unclean election", details)
 		}
 	}
 }
@@ -218,11 +218,11 @@ func findForgottenDeletion(r *finder) {
 	}
 }
 
-func findUnfinishedDeletion(r *finder, f *frame.Frame) {
+func findUnfinishedDeletion(r *finder, shown *frame.Frame) {
 	for _, loss := range r.facts.Losses {
 		if loss.Deletion == state.Forgotten && len(r.lastCopies()[loss.TopicPartition]) > 0 {
 			details := "the brokers that were up may have deleted their logs"
-			r.addLoss(&loss, f.Now, "may have been emptied by an unfinished deletion", details)
+			r.addLoss(&loss, shown.Now, "may have been emptied by an unfinished deletion", details)
 		}
 	}
 }
