@@ -13,7 +13,7 @@ import (
 	"kstate/model/znode"
 )
 
-// A ZnodeError describes a znode that can't be read or decoded.
+// A ZnodeError describes an unreadable znode: either its read failed, or it is unparsable.
 type ZnodeError struct {
 	Path       string
 	Err        string // what failed and why, including the path
@@ -47,7 +47,7 @@ func (e ZnodeError) HiddenByKafka() bool {
 // Short returns the error message for use where the path is already shown.
 func (e ZnodeError) Short() string { return text.Printable(cmp.Or(e.Problem, e.Err)) }
 
-// ZnodeErrors returns an error for each znode that can't be read or decoded, sorted by path.
+// ZnodeErrors returns an error for each unreadable znode, sorted by path.
 func (s *Cluster) ZnodeErrors() []ZnodeError {
 	byPath := func(a, b ZnodeError) int { return cmp.Compare(a.Path, b.Path) }
 	return slices.SortedFunc(maps.Values(s.znodeErrors), byPath)

@@ -80,7 +80,7 @@ func (c *knownCluster) znodesOf(kind znode.Kind) []*model.Znode {
 	return c.indexedZnodes().byKind[kind]
 }
 
-// unparsable returns the errors for znodes of the given kind that were read but couldn't be decoded.
+// unparsable returns the errors for znodes of the given kind that were read, but whose content is wrong.
 func (c *knownCluster) unparsable(kind znode.Kind) (errs []state.ZnodeError) {
 	for _, znodeErr := range c.indexedZnodes().errors {
 		if !znodeErr.ReadFailed && znode.ParsePath(znodeErr.Path).Kind == kind {

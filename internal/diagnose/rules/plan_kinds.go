@@ -68,7 +68,7 @@ var TestedKinds = []finding.RemedyKind{
 
 // IsTested reports whether remedies of the given kind have been verified on real brokers. It
 // accepts the kinds in TestedKinds, as well as variants that:
-//   - first discard a paused controller's pending request
+//   - first abandon a paused controller's pending request
 //   - first disable unclean election
 //   - elect the longest log for several partitions
 func IsTested(kind finding.RemedyKind) bool {

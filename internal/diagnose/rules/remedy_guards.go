@@ -167,7 +167,7 @@ func (adv *adviser) WithFirstAid(p Plan) Plan {
 	readLogs, rest := adv.withCostOfQueuedDeletions(p).splitAfterLogs()
 	return then(
 		readLogs,
-		adv.abandonFirst(p),   // discard a paused controller's pending request
+		adv.abandonFirst(p),   // abandon a paused controller's pending request
 		adv.saveLastCopies(p), // back up the logs that p may cause to be truncated
 		adv.stopZombies(p),    // stop the brokers that run without a registration
 		adv.reclaimForeignBrokers(p),

@@ -68,9 +68,9 @@ func endPauseWith(words string, cmd command.Command) Plan {
 	return planOf(action{kind: EndPause, verb: finding.ActionOther, words: words, dashboardCommands: []command.Command{cmd}})
 }
 
-// abandonFirst returns a step to run before p that discards the paused controller's pending
+// abandonFirst returns a step to run before p that abandons the paused controller's pending
 // request. The returned plan is empty if the step isn't needed. Simulations omit some pending
-// requests (see Hold.Untried), so the real controller must discard them too for p to have the
+// requests (see Hold.Untried), so the real controller must abandon them too for p to have the
 // predicted result.
 func (adv *adviser) abandonFirst(p Plan) Plan {
 	changesCluster := slices.ContainsFunc(p.actions, func(a action) bool { return !a.isReadOnly() })

@@ -21,7 +21,7 @@ func Successor(snap *state.Snapshot, whole *state.Cluster, steps []finding.Chang
 }
 
 // NewTerm returns a Copy of snap in which kstate's own controller has taken over again, as it does
-// after the operator discards a pending step. The controller first undoes the changes listed in w.
+// after the operator drops a pending step. The controller first undoes the changes listed in w.
 // The snapshot may hold just some of the cluster's topics.
 func NewTerm(snap *state.Snapshot, whole *state.Cluster, w model.Withdrawal) (*Copy, error) {
 	return startSuccessor(snap, brokersOf(snap, whole), nil, &model.StepDropped{Withdraw: w})

@@ -19,10 +19,10 @@ import (
 // because its unfinished work would block any other change. So the plan made here has no writes and
 // no Operation. It only shows the operator what will happen.
 //
-// To abandon a request is to withdraw it from ZooKeeper, so that the new term doesn't resume it.
+// Package hold defines the words drop, abandon and withdraw.
 
-// PlanDrop returns a plan for discarding the step at which the controller is paused (see
-// command.DropStep). Discarding a step starts a new controller epoch, so PlanDrop simulates the
+// PlanDrop returns a plan for dropping the step at which the controller is paused (see
+// command.DropStep). Dropping a step starts a new controller epoch, so PlanDrop simulates the
 // resulting failover. Frame f holds the pending step. The snap argument is the cluster's snapshot,
 // and whole is its decoded state.
 func PlanDrop(ctx context.Context, f *frame.Frame, c command.DropStep, snap *state.Snapshot, whole *state.Cluster) *command.Plan {

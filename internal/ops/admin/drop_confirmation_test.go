@@ -9,7 +9,7 @@ import (
 	"kstate/model/frame"
 )
 
-// When kstate is the controller and is paused, the operator may abandon (or "drop") the pending step. That
+// When kstate is the controller and is paused, the operator may drop the pending step. That
 // causes a failover, and the new controller deletes any topic that is marked for deletion: here, topic u
 // of testCluster (see cluster_test.go). If the paused controller would delete u anyway, "y" confirms the
 // plan. Otherwise the operator must type "abandon".

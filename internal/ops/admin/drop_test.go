@@ -12,8 +12,8 @@ import (
 )
 
 // When kstate is the controller and is paused, the operator may drop the pending step. That starts a
-// new controller epoch, so its plan simulates a failover. To abandon is to drop the step and also
-// withdraw the request that caused it. For testCluster and its topics t and u, see cluster_test.go.
+// new controller epoch, so its plan simulates a failover. For testCluster and its topics t and u,
+// see cluster_test.go.
 
 // planDropStep plans a drop while kstate is the controller and is paused at the given frame.
 func planDropStep(t *testing.T, snap *state.Snapshot, f frame.Frame, drop command.DropStep) *command.Plan {

@@ -25,7 +25,7 @@ const (
 	noFailover     failoverKind = iota // the plan has another purpose
 	brokerElection                     // /controller is deleted, and the brokers elect a controller
 	engineTakeover                     // kstate's own controller (the engine) replaces the current one
-	droppedStep                        // the engine discards its paused step and succeeds itself (see PlanDrop)
+	droppedStep                        // the engine drops its paused step and succeeds itself (see PlanDrop)
 )
 
 // failoverDetails describes the failover of a plan.
