@@ -32,11 +32,11 @@ type labController struct {
 
 // restart carries out a command that needs a new controller, and returns that controller.
 func (l *Lab) restart(ctx context.Context, cmd command.Command, cluster *lab.Lab) (*labController, error) {
-	switch command := cmd.(type) {
+	switch cmd := cmd.(type) {
 	case command.ResetLab:
-		return l.reset(ctx, command)
+		return l.reset(ctx, cmd)
 	case command.ChangeSetting:
-		if _, err := config.Change(&l.next.controller, command); err != nil {
+		if _, err := config.Change(&l.next.controller, cmd); err != nil {
 			return nil, err
 		}
 	}

@@ -163,7 +163,7 @@ func (p *scenarioPrinter) printSummary(failedChecks int, playErr error) {
 	p.print(scenarioEventJSON{Kind: "end", Text: text, Holds: &holds, Steps: p.steps}, text)
 }
 
-// print writes one line: the event with --json, and otherwise the text.
+// print writes one line: the event with --json, and otherwise the message.
 func (p *scenarioPrinter) print(event scenarioEventJSON, message string) {
 	if p.err != nil {
 		return

@@ -129,7 +129,11 @@ func alterTopic(inv *invocation) error {
 		return err
 	}
 
-	request := command.AddPartitions{Topic: inv.text("topic"), Total: inv.number("partitions", 0), Assignment: assignment}
+	request := command.AddPartitions{
+		Topic:      inv.text("topic"),
+		Total:      inv.number("partitions", 0),
+		Assignment: assignment,
+	}
 	return runZnodeChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.AddPartitions(request) })
 }
 

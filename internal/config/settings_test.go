@@ -61,7 +61,10 @@ func TestChange(t *testing.T) {
 
 		// Rejected changes must leave the config alone.
 		{change: command.ChangeSetting{Name: "num.partitions", Value: "3"}, wantErr: "is not a setting"},
-		{change: command.ChangeSetting{Name: "delete.topic.enable", Value: "perhaps"}, wantErr: "must be true or false"},
+		{
+			change:  command.ChangeSetting{Name: "delete.topic.enable", Value: "perhaps"},
+			wantErr: "must be true or false",
+		},
 	}
 
 	const controllerID = 1000

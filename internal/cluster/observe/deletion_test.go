@@ -241,7 +241,11 @@ func TestVanishedRequestIsWithdrawnIfDeletionIsEnabled(t *testing.T) {
 	}{
 		{name: "no evidence", want: DeletionRequestVanished},
 		{name: "older request is still there", otherRequestCtime: requestCtime - 10_000, want: DeletionWithdrawn},
-		{name: "another request came at the same time", otherRequestCtime: requestCtime - 1, want: DeletionRequestVanished},
+		{
+			name:              "another request came at the same time",
+			otherRequestCtime: requestCtime - 1,
+			want:              DeletionRequestVanished,
+		},
 		{name: "this controller has deleted a topic", deletionEnabledEpoch: 3, want: DeletionWithdrawn},
 		{name: "earlier controller has deleted a topic", deletionEnabledEpoch: 2, want: DeletionRequestVanished},
 	}

@@ -149,7 +149,12 @@ func TestPermissionErrorIsRecognizedByItsCode(t *testing.T) {
 }
 
 func TestTreeFileMaySpellPermissionErrorInAnyWay(t *testing.T) {
-	isDenial := map[string]bool{"NoAuth": true, "NOAUTH": true, "KeeperErrorCode = NoAuth": true, "ConnectionLoss": false}
+	isDenial := map[string]bool{
+		"NoAuth":                   true,
+		"NOAUTH":                   true,
+		"KeeperErrorCode = NoAuth": true,
+		"ConnectionLoss":           false,
+	}
 	for text, want := range isDenial {
 		file := &File{Znodes: []Znode{{Path: znode.ConfigUsersPath, Error: text}}}
 

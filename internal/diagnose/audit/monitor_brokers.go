@@ -129,7 +129,11 @@ func drainedBrokers(snap *state.Snapshot, v *model.View, order *command.SavedOrd
 		// The drains are listed newest first, and a broker's newest drain is the one to show.
 		for _, id := range drain.Brokers {
 			if _, seen := drained[id]; !seen {
-				drained[id] = finding.Drain{Since: time.UnixMilli(sinceMillis), Sole: soleInSync[id], Later: laterChange}
+				drained[id] = finding.Drain{
+					Since: time.UnixMilli(sinceMillis),
+					Sole:  soleInSync[id],
+					Later: laterChange,
+				}
 			}
 		}
 	}

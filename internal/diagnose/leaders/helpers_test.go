@@ -35,7 +35,8 @@ func newCluster(t *testing.T, partitions ...string) Cluster {
 // newClusterWithout is like newCluster, but the given brokers are down.
 func newClusterWithout(t *testing.T, down []int32, partitions ...string) Cluster {
 	t.Helper()
-	cluster := state.NewCluster(state.Config{Inferred: state.Inferred{Releases: model.ReleaseRange{}.Since(model.LatestIBP)}})
+	latest := model.ReleaseRange{}.Since(model.LatestIBP)
+	cluster := state.NewCluster(state.Config{Inferred: state.Inferred{Releases: latest}})
 	put := func(path string, data []byte) {
 		cluster.Apply(model.Znode{Path: path, Data: data, Stat: model.Stat{Czxid: 1, EphemeralOwner: 1}})
 	}

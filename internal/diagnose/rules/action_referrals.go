@@ -16,7 +16,8 @@ func seeWhy(s model.Subject) Plan {
 	if s.Name() == "" {
 		words = "look at the " + s.Kind.String()
 	}
-	return planOf(action{verb: finding.ActionLook, words: words, command: kstate("why", finding.WhyArguments(s).Values())})
+	why := kstate("why", finding.WhyArguments(s).Values())
+	return planOf(action{verb: finding.ActionLook, words: words, command: why})
 }
 
 // seeMigration returns a plan that tells the operator to check on the migration to KRaft.

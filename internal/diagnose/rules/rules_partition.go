@@ -88,8 +88,8 @@ var partitionLeaderRules = []Rule{
 		Many:      "partitions were changed in a later controller epoch, so the controller cannot change them",
 		Partition: findStateFromNewerEpoch,
 		MayBeTorn: tornWithItsPartition,
-		Explain: explainByPartition(func(e *explainer, _ model.TopicPartition, p *model.Partition, cause *finding.Cause) {
-			e.blameNewerEpoch(cause, p)
+		Explain: explainByPartition(func(e *explainer, _ model.TopicPartition, p *model.Partition, x *finding.Cause) {
+			e.blameNewerEpoch(x, p)
 		}),
 		Behind:   causeWithKeyword(state.NewerControllerEpoch),
 		Remedies: []Proposer{raiseToHighestEpoch},

@@ -24,7 +24,8 @@ func eachAnswer(check func(r *finder, id int32, response *state.BrokerAnswer)) f
 
 // ofListener returns a finding about the listener on which kstate queried broker id.
 func ofListener(id int32, response *state.BrokerAnswer) finding.Finding {
-	return finding.Finding{Broker: &id, Reported: &finding.Reported{Listener: response.Listener, Address: response.Address}}
+	reported := &finding.Reported{Listener: response.Listener, Address: response.Address}
+	return finding.Finding{Broker: &id, Reported: reported}
 }
 
 // brokerSays returns evidence attributed to a broker's response.

@@ -127,7 +127,9 @@ func (d dashboard) confirm(plan *command.Plan) string {
 func (d dashboard) waitForPausedStep() *frame.Frame {
 	d.t.Helper()
 	d.requestFrame()
-	return d.waitFor("a paused step", func(f *frame.Frame) bool { return f.Run == frame.Paused && f.PendingStep != nil })
+	return d.waitFor("a paused step", func(f *frame.Frame) bool {
+		return f.Run == frame.Paused && f.PendingStep != nil
+	})
 }
 
 // step advances the paused controller from the given frame, and waits until it has paused again.

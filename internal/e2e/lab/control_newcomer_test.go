@@ -59,7 +59,10 @@ func randomRestartCase(seed uint64) restartCase {
 func testRestartDuringDeletion(t *testing.T, tc restartCase) {
 	orders := command.CreateTopic{Topic: "orders", Partitions: 1, ReplicationFactor: 2}
 	unrelated := command.CreateTopic{Topic: "unrelated", Partitions: 1, ReplicationFactor: restartCaseBrokers}
-	cluster := startLabWith(t, lab.Options{Brokers: restartCaseBrokers, Topics: []command.CreateTopic{orders, unrelated}})
+	cluster := startLabWith(t, lab.Options{
+		Brokers: restartCaseBrokers,
+		Topics:  []command.CreateTopic{orders, unrelated},
+	})
 	const partitions, replicas = 2, 6 // of both topics together
 	cluster.AwaitOnline(partitions, replicas)
 

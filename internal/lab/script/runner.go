@@ -94,7 +94,7 @@ func (r *Runner) runStatement(ctx context.Context, statement Statement) (Outcome
 // act executes a command and returns a description of what it did. If the command ends with the
 // controller paused, act waits for that and returns no description.
 func (r *Runner) act(ctx context.Context, cmd command.Command) (string, error) {
-	switch command := cmd.(type) {
+	switch cmd := cmd.(type) {
 	case command.StepBy:
 		f, err := r.Stage.Frame(ctx)
 		if err != nil {
@@ -103,10 +103,10 @@ func (r *Runner) act(ctx context.Context, cmd command.Command) (string, error) {
 		if f.Run != frame.Paused {
 			return "", errors.New("the controller is not paused: write pause or until first")
 		}
-		command.Position = f.Position
-		return r.executeUntilPaused(ctx, command)
+		cmd.Position = f.Position
+		return r.executeUntilPaused(ctx, cmd)
 	case command.Pause, command.RunUntil:
-		return r.executeUntilPaused(ctx, command)
+		return r.executeUntilPaused(ctx, cmd)
 	}
 	return r.Stage.Execute(ctx, cmd)
 }

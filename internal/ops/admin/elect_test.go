@@ -64,7 +64,8 @@ func TestElectionWarnsIfLeadershipGetsLessBalanced(t *testing.T) {
 			plan := mustPlan(t, newPlanner(testCluster(topic)), tt.election)
 
 			warns := slices.ContainsFunc(plan.Warnings, func(w command.Warning) bool {
-				return w.Kind == command.LessEvenWarning && strings.HasPrefix(w.Text, "leadership will be less balanced")
+				return w.Kind == command.LessEvenWarning &&
+					strings.HasPrefix(w.Text, "leadership will be less balanced")
 			})
 			if warns != tt.wantWarning {
 				t.Errorf("warns of imbalance = %t, want %t: %q", warns, tt.wantWarning, plan.WarningTexts())

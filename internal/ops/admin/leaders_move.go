@@ -111,7 +111,9 @@ func (d *draft) describeLeaders(plan *command.LeaderPlan) {
 	}
 
 	changes := slices.Clone(plan.Changes)
-	slices.SortStableFunc(changes, func(a, b command.LeaderChange) int { return finding.InternalLast(a.Topic, b.Topic) })
+	slices.SortStableFunc(changes, func(a, b command.LeaderChange) int {
+		return finding.InternalLast(a.Topic, b.Topic)
+	})
 	omitted := 0
 	for i := range changes {
 		if i < changesShown || changes[i].Unclean {

@@ -141,7 +141,8 @@ func TestPreflightStopsAtFirstRefusal(t *testing.T) {
 func TestRefuseHarm(t *testing.T) {
 	t0Offline := whatif.Difference{Offline: []model.TopicPartition{model.TP("t", 0)}}
 	planThatCreates := func(path string) *Plan {
-		return &Plan{Plan: command.Plan{Writes: []command.PlannedWrite{{Op: model.Op{Kind: model.OpCreate, Path: path}}}}}
+		create := model.Op{Kind: model.OpCreate, Path: path}
+		return &Plan{Plan: command.Plan{Writes: []command.PlannedWrite{{Op: create}}}}
 	}
 	tests := []struct {
 		name        string

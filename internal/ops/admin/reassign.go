@@ -211,7 +211,8 @@ func (d *draft) planAsReorder(list []znode.PartitionReassignment, via string) (h
 	d.plan.Outcome = text.Plural(len(changes), "reordered partition") + ". No data will be copied."
 	d.plan.reassignment.partitions = partitions
 	d.planBatches(cluster, changes, via, func(later *draft) (*model.View, *command.LeaderPlan) {
-		return later.surveyPartitions(partitions).View, &command.LeaderPlan{} // a reorder has no goal beyond its changes
+		// A reorder has no goal beyond its changes.
+		return later.surveyPartitions(partitions).View, &command.LeaderPlan{}
 	})
 	return true
 }

@@ -93,7 +93,8 @@ func TestReassignmentPutsWorstWarningFirst(t *testing.T) {
 			plan := mustPrepare(t, tt.tree.Snapshot(), tt.change)
 
 			if len(plan.Warnings) == 0 || plan.WarningTexts()[0] != tt.want {
-				t.Errorf("got the warnings %q, want %q first; refusal: %q", plan.WarningTexts(), tt.want, plan.Refused())
+				t.Errorf("got the warnings %q, want %q first; refusal: %q",
+					plan.WarningTexts(), tt.want, plan.Refused())
 			}
 		})
 	}

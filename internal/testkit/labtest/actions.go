@@ -92,7 +92,9 @@ func (l *Lab) Step(grain model.Grain) frame.Frame {
 // AwaitPendingStep waits until the controller is paused before a step.
 func (l *Lab) AwaitPendingStep() frame.Frame {
 	l.T.Helper()
-	return l.Await("a step is pending", func(f *frame.Frame) bool { return f.Run == frame.Paused && f.PendingStep != nil })
+	return l.Await("a step is pending", func(f *frame.Frame) bool {
+		return f.Run == frame.Paused && f.PendingStep != nil
+	})
 }
 
 // Pause pauses the controller.

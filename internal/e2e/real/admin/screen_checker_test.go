@@ -153,8 +153,8 @@ func (c *screenChecker) compare(source string, got, want realtest.Summary, chang
 }
 
 func (c *screenChecker) summaryOfFrame() realtest.Summary {
-	frame := c.watcher.Frame()
-	return *realtest.SummaryOfFrame(&frame)
+	f := c.watcher.Frame()
+	return *realtest.SummaryOfFrame(&f)
 }
 
 func (c *screenChecker) summaryOfTerminal() realtest.Summary {
