@@ -241,8 +241,8 @@ func (c *changeReporter) reportElections(final *admin.Progress) {
 // printRestoreCommand prints the command that restores the replica order saved in file.
 func (c *changeReporter) printRestoreCommand(file string) {
 	connection := slices.Concat(liveClusterArguments(c.inv), brokerConnectionArguments(c.inv))
-	command := fmt.Sprintf("kstate elect restore %s %s", quoteArgument(file), connection)
-	c.printLine(term.Plain.Of("To restore the replica order: "), term.Command.Of(command))
+	restore := fmt.Sprintf("kstate elect restore %s %s", quoteArgument(file), connection)
+	c.printLine(term.Plain.Of("To restore the replica order: "), term.Command.Of(restore))
 }
 
 // textOutput returns the stream for human-readable text. With --json, that is standard error if

@@ -204,11 +204,11 @@ func readBundleEvents(t *testing.T, path string) []storedEvent {
 		t.Fatal(err)
 	}
 	defer bundle.Close()
-	history, err := fs.ReadFile(bundle, "past.jsonl")
+	past, err := fs.ReadFile(bundle, "past.jsonl")
 	if err != nil {
 		t.Fatal(err)
 	}
-	return clitest.JSONValues[storedEvent](t, string(history))
+	return clitest.JSONValues[storedEvent](t, string(past))
 }
 
 // checkReplayedInOrder checks that the stored events appear among the replayed ones, in the same order.

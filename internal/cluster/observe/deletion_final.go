@@ -30,7 +30,7 @@ func (d *Deletion) finalStatus(cluster *state.Cluster, now int64) DeletionStatus
 	case d.vanishedRequest(cluster, now).MayBeRefusal():
 		status.State = DeletionRequestVanished
 		status.Inferred = true
-		status.Why = WhyDropped
+		status.Why = WhyRequestVanished
 	default:
 		status.State = DeletionWithdrawn
 		status.Inferred = true

@@ -21,7 +21,7 @@ const (
 	DeletionDone            DeletionState = "done"      // the topic and the request are gone
 	DeletionRefused         DeletionState = "refused"   // the controller removed the request
 	DeletionWithdrawn       DeletionState = "withdrawn" // somebody else removed the request
-	DeletionRequestVanished DeletionState = "dropped"   // either refused or withdrawn; see WhyDropped
+	DeletionRequestVanished DeletionState = "dropped"   // either refused or withdrawn; see WhyRequestVanished
 )
 
 // Over reports whether the deletion has ended, successfully or not.
@@ -68,8 +68,8 @@ func (s DeletionStatus) equal(other DeletionStatus) bool {
 		slices.Equal(s.Reasons, other.Reasons)
 }
 
-// WhyDropped explains a request that disappeared early, with no sign of who removed it.
-const WhyDropped = "the request was removed and the topic is still there; " +
+// WhyRequestVanished explains a request that disappeared early, with no sign of who removed it.
+const WhyRequestVanished = "the request was removed and the topic is still there; " +
 	"either the controller's delete.topic.enable is false, or somebody removed the request: " +
 	"ZooKeeper does not show which"
 

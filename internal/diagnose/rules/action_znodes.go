@@ -179,8 +179,8 @@ func (pl *planner) remove(paths ...string) Plan {
 		a.command, caveat = pl.deleteZnodeCommand(path, hasChildren)
 
 		// The dashboard deletes one znode at a time, so children must go before their parents.
-		for _, znode := range slices.Backward(subtree) {
-			a.dashboardCommands = append(a.dashboardCommands, command.WriteZnode{Path: znode, Delete: true})
+		for _, descendant := range slices.Backward(subtree) {
+			a.dashboardCommands = append(a.dashboardCommands, command.WriteZnode{Path: descendant, Delete: true})
 		}
 
 		// A partition's znode is empty. The value worth saving is in its child, the state znode.

@@ -190,7 +190,7 @@ func (f *deletionFollower) progressWithoutRequest(s *state.Cluster, now time.Tim
 	case s.TopicCzxid(f.topic) != f.czxid:
 		return Progress{State: string(observe.DeletionDone), Result: Done, Text: observe.WhyDone(s, f.topic)}
 	case f.request.isOver(now):
-		return Progress{State: string(observe.DeletionRefused), Result: Refused, Text: observe.WhyDropped}
+		return Progress{State: string(observe.DeletionRefused), Result: Refused, Text: observe.WhyRequestVanished}
 	}
 	return Progress{State: "queued", Text: "written, but not visible yet"}
 }

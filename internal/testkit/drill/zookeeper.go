@@ -90,9 +90,9 @@ func (c zkClient) read() (zkState, error) {
 		state.topics = append(state.topics, topic)
 		for partition, replicas := range snapshot.Topics[topic].Partitions {
 			p := partitionState{replicas: replicas, leader: noBroker}
-			if znode, found := snapshot.Partitions[topic+"-"+partition]; found && znode.Error == "" {
-				p.leader = znode.Leader
-				p.isr = sorted(znode.ISR)
+			if stored, found := snapshot.Partitions[topic+"-"+partition]; found && stored.Error == "" {
+				p.leader = stored.Leader
+				p.isr = sorted(stored.ISR)
 			}
 			number, _ := znode.ParseID(partition)
 			state.partitions[model.TP(topic, number)] = p

@@ -106,10 +106,10 @@ func (p *Operator) awaitWhy(what, subject string, accept func(*whyReport) bool) 
 
 // ApplyRemedy waits until kstate why reports a finding and a remedy of the given kinds for subject. It
 // carries out the remedy, waits until the finding is gone, and returns the remedy.
-func (p *Operator) ApplyRemedy(kind finding.RemedyKind, finding rules.Kind, subject string) finding.Remedy {
+func (p *Operator) ApplyRemedy(kind finding.RemedyKind, problem rules.Kind, subject string) finding.Remedy {
 	p.T.Helper()
 	report := p.awaitWhy("the remedy "+string(kind)+" is offered", subject, func(r *whyReport) bool {
-		return r.findRemedy(kind) != nil && r.hasFinding(finding)
+		return r.findRemedy(kind) != nil && r.hasFinding(problem)
 	})
 	remedy := *report.findRemedy(kind)
 
@@ -126,8 +126,8 @@ func (p *Operator) ApplyRemedy(kind finding.RemedyKind, finding rules.Kind, subj
 		}
 	}
 
-	p.awaitWhy("the finding "+string(finding)+" is gone", subject, func(r *whyReport) bool {
-		return !r.hasFinding(finding)
+	p.awaitWhy("the finding "+string(problem)+" is gone", subject, func(r *whyReport) bool {
+		return !r.hasFinding(problem)
 	})
 	p.AppliedRemedies = append(p.AppliedRemedies, kind)
 	return remedy
