@@ -46,7 +46,7 @@ func TestAdminKeysRequestPlanThatEscWithdraws(t *testing.T) {
 			const planNumber = 5
 			s.setFrame(withPlan(s.frame, samplePlan(planNumber), nil))
 			s.pressKeys("esc")
-			checkSentExactly(t, s.commands, tt.want, command.Withdraw{Number: planNumber})
+			checkSentExactly(t, s.commands, tt.want, command.Decline{Number: planNumber})
 			checkDialogsOpen(t, s, 0)
 		})
 	}

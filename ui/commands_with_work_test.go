@@ -34,7 +34,7 @@ var commandsWithoutWork = strings.Fields(`
 	Inspect Explain AskBrokers PreviewElection PreviewLeaders PreviewStep PreviewDrop Travel LookAt Rehearse
 	Pause Continue KeepPaused StepBy RunUntil ChangePace SetPace SetBreakpoint
 	InjectFault ClearFault ResetLab DropStep StopBatches
-	Consent Withdraw TakeOver CancelDeletion`)
+	Consent Decline TakeOver CancelDeletion`)
 
 // A new type of command must join one of the two lists, or that test could miss it.
 func TestEveryCommandIsListedWithOrWithoutWork(t *testing.T) {

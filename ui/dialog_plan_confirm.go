@@ -147,7 +147,7 @@ func (c *planDialog) cancel() outcome {
 	case c.dropsStep():
 		return outcome{close: 1, command: command.PreviewDrop{}} // the zero value ends the preview
 	case c.awaitsConfirmation():
-		return outcome{close: 1, command: command.Withdraw{Number: c.plan.Number}}
+		return outcome{close: 1, command: command.Decline{Number: c.plan.Number}}
 	}
 	return outcome{close: 1}
 }

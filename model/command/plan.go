@@ -10,7 +10,7 @@ import (
 // controller request, the results of the precondition checks, and the risks. It is immutable.
 //
 // kstate shows a plan to the operator before it changes a real cluster. The operator then sends a
-// Consent command to execute the plan, or a Withdraw command to cancel it.
+// Consent command to execute the plan, or a Decline command to cancel it.
 type Plan struct {
 	Number uint64 // sequence number within this run of kstate; used by the Consent command
 	What   string // short description, e.g. "create topic orders"
@@ -255,13 +255,13 @@ type (
 		Typed  string
 	}
 
-	// Withdraw is the command that cancels the plan with the given Number. It has no effect once
+	// Decline is the command that turns down the plan with the given Number. It has no effect once
 	// the plan has been confirmed.
-	Withdraw struct{ Number uint64 }
+	Decline struct{ Number uint64 }
 )
 
-func (Consent) command()  {}
-func (Withdraw) command() {}
+func (Consent) command() {}
+func (Decline) command() {}
 
 // IsPlanned reports whether c changes the cluster and so requires a Plan in admin and control mode.
 func IsPlanned(c Command) bool {

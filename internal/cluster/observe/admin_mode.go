@@ -103,7 +103,7 @@ func (a *Administration) Command(c command.Command) bool {
 	switch c := c.(type) {
 	case command.Consent:
 		a.confirm(c)
-	case command.Withdraw:
+	case command.Decline:
 		a.withdraw(c.Number)
 	case command.StopBatches:
 		a.stopBatches()

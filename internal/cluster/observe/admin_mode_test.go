@@ -137,7 +137,7 @@ func TestObstaclesToChangeAreReported(t *testing.T) {
 
 	// Plan 2 is withdrawn.
 	rig.planDeletion()
-	rig.handleCommand(command.Withdraw{Number: 2})
+	rig.handleCommand(command.Decline{Number: 2})
 	rig.confirm(2)
 	rig.checkNoJob()
 	checkEqual(t, "writes of the withdrawn plan", rig.planner.latest.writes, 0)
@@ -166,7 +166,7 @@ func TestObserveModeRejectsAdminCommands(t *testing.T) {
 	o := New(Options{}) // no Administrator
 	o.conn.loaded = true
 
-	commands := []command.Command{command.DeleteTopic{Topic: "t"}, command.MoveController{}, command.Consent{}, command.Withdraw{}}
+	commands := []command.Command{command.DeleteTopic{Topic: "t"}, command.MoveController{}, command.Consent{}, command.Decline{}}
 	for _, cmd := range commands {
 		o.handleCommand(cmd)
 
