@@ -87,7 +87,7 @@ func stripEscapes(text string) string {
 
 		// A colour code ends with m, and any other sequence within its line.
 		stretch := text[start:]
-		if end := strings.IndexByte(stretch, '\n'); end >= 0 {
+		if end := strings.IndexAny(stretch, "\r\n"); end >= 0 {
 			stretch = stretch[:end]
 		}
 		if end := strings.IndexByte(stretch, 'm'); end >= 0 && strings.HasPrefix(stretch, "\x1b[") {

@@ -34,6 +34,7 @@ func TestReadNormalizesText(t *testing.T) {
 		"converted twice":     strings.ReplaceAll(want, "\n", "\r\r\n"),
 		"terminal escapes":    "\x1b]0;title\a\x1b[01;31m\x1b[Ka\x1b(B\x1b[m=päss\nb=2\x1b[0m\n",
 		"unended escape":      "a=päss\x1b]0;title\nb=2\n",
+		"unended escape, CR":  "a=päss\x1b]0;title\rb=2\r",
 		"Ctrl-Z":              want + "\x1a",
 	}
 	for name, saved := range tests {
