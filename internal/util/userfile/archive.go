@@ -41,7 +41,7 @@ func (w *walk) walkTar(at place, in *bufio.Reader) error {
 		atEndMarker := err == io.EOF
 		if atEndMarker {
 			// Reading past the padding also makes a decompressor verify its final checksum.
-			err = skipZeros(in)
+			err = skipPadding(in)
 			if err == io.EOF {
 				return nil
 			}
@@ -76,14 +76,15 @@ func (w *walk) walkTarMember(at place, header *tar.Header, content io.Reader) er
 	return w.walkContent(at, &unpackLimiter{in: content, format: tarFormat, walk: w}, nil)
 }
 
-// skipZeros skips padding. It returns io.EOF if nothing else follows.
-func skipZeros(in *bufio.Reader) error {
+// skipPadding skips zeros, and the line ending that a transfer may append.
+// It returns io.EOF if nothing else follows.
+func skipPadding(in *bufio.Reader) error {
 	for {
 		if _, err := in.Peek(1); err != nil {
 			return err
 		}
 		data, _ := in.Peek(in.Buffered())
-		rest := bytes.TrimLeft(data, "\x00")
+		rest := bytes.TrimLeft(data, "\x00\r\n")
 		in.Discard(len(data) - len(rest))
 		if len(rest) > 0 {
 			return nil

@@ -50,7 +50,7 @@ func (g *gzipReader) Read(p []byte) (int, error) {
 	if err != io.EOF {
 		return n, err
 	}
-	if err := skipZeros(g.in); err != nil {
+	if err := skipPadding(g.in); err != nil {
 		return n, err
 	}
 

@@ -202,6 +202,7 @@ func TestWalkSkipsNothingSilently(t *testing.T) {
 		// Compressed data.
 		{"two gzip members", gzipped("a") + gzipped("b"), "in=ab"},
 		{"gzip, text", gzipped("a") + "b", "in=a" + mixedError},
+		{"gzip, line ending", gzipped("a") + "\r\n", "in=a"},
 		{"padded gzip", gzipped("a") + "\x00\x00", "in=a"},
 		{"damaged second gzip member", gzipped("a") + "\x1e" + gzipped("b")[1:], "in=a<its gzip data is damaged>"},
 		{"zstd --long", zstdWithHugeWindow, "in=<it takes more than 128 MB of memory to decompress>"},
