@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"kstate/engine"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 
@@ -167,5 +167,5 @@ func (b *Broker) Resolved(name string) (string, error) {
 	if v.unresolved != nil {
 		return "", &SourceError{Source: v.Source, Err: fmt.Errorf("%s: %w", name, v.unresolved)}
 	}
-	return strings.TrimSpace(v.Text), nil
+	return userfile.TrimValue(v.Text), nil
 }

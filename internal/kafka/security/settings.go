@@ -1,13 +1,16 @@
 package security
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
+	"kstate/internal/util/userfile"
 	"kstate/model/znode"
 )
 
@@ -33,7 +36,7 @@ func (s Settings) GoString() string { return s.Origin }
 
 // get returns a setting's value without the surrounding spaces. Kafka removes them even from
 // passwords. Kafka: ConfigDef.parseType.
-func (s Settings) get(name string) string { return strings.TrimSpace(s.Values[name]) }
+func (s Settings) get(name string) string { return userfile.TrimValue(s.Values[name]) }
 
 // checkResolved returns an error if a setting whose name starts with prefix is unresolved.
 func (s Settings) checkResolved(prefix string) error {
@@ -61,7 +64,8 @@ func errorAt(where, format string, args ...any) error {
 
 // settingError is like errorAt, but names the setting's file, and adds a hint if the value is quoted.
 func (s Settings) settingError(name, format string, args ...any) error {
-	return fmt.Errorf("%w%s", errorAt(s.describeSetting(name), format, args...), QuotesHint(name, s.Values[name]))
+	hint := cmp.Or(QuotesHint(name, s.Values[name]), encodingHint(s.Values[name]))
+	return fmt.Errorf("%w%s", errorAt(s.describeSetting(name), format, args...), hint)
 }
 
 // listenerPrefix returns the prefix of the settings that apply to only one listener.
@@ -129,6 +133,16 @@ func QuotesHint(name, value string) string {
 		return ""
 	}
 	return ". Remove the quotes, which Kafka reads as part of the value"
+}
+
+// encodingHint returns advice for a value that was saved as UTF-8 and read as ISO 8859-1, or "" for
+// any other. It quotes no part of the value, which may be a password.
+func encodingHint(value string) string {
+	saved, isLatin1 := userfile.Latin1(value)
+	if !isLatin1 || string(saved) == value || !utf8.Valid(saved) {
+		return ""
+	}
+	return `. Kafka reads this file as ISO 8859-1, not UTF-8: write each accented letter as an escape, such as \u00e4`
 }
 
 // maxExcerpt is the largest number of a value's bytes that an error quotes.

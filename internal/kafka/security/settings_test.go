@@ -42,3 +42,15 @@ func TestQuotedValueGetsHintUnlessSecret(t *testing.T) {
 		t.Errorf("got hint %q for a quoted password, want none", hint)
 	}
 }
+
+func TestValueInUTF8GetsHintAboutEncoding(t *testing.T) {
+	settings := properties{"security.protocol": "SSL", "ssl.truststore.location": "zÃ¼rich/ca.pem"}
+	_, err := ClientChannel(newSettings(settings))
+	checkErrorContains(t, err, "as ISO 8859-1")
+
+	for _, value := range []string{"zurich", "zürich", "€"} {
+		if hint := encodingHint(value); hint != "" {
+			t.Errorf("got hint %q for %q, which was not misread", hint, value)
+		}
+	}
+}

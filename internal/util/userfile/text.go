@@ -51,6 +51,17 @@ func Latin1(text string) (data []byte, ok bool) {
 	return data, err == nil
 }
 
+// TrimValue removes the white space around a value in a properties file. Around ASCII text, that
+// includes pasted spaces such as U+00A0. Other text is trimmed only as Java would, because U+00A0 is
+// also how ISO 8859-1 reads the last byte of "à" in UTF-8.
+func TrimValue(value string) string {
+	trimmed := strings.TrimSpace(value)
+	if !strings.ContainsFunc(trimmed, func(r rune) bool { return r >= utf8.RuneSelf }) {
+		return trimmed
+	}
+	return strings.TrimFunc(value, func(r rune) bool { return r <= ' ' })
+}
+
 // Plain normalizes line endings and removes terminal escape sequences and NUL bytes, as is done for
 // log files. It is meant for embedded text, such as a log line in a JSON string.
 func Plain(text string) string {

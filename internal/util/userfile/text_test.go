@@ -137,3 +137,17 @@ func readLines(log string) (all []string, err error) {
 	})
 	return all, err
 }
+
+func TestTrimValueKeepsLastByteOfMisreadCharacter(t *testing.T) {
+	tests := map[string]string{
+		" SSL\t":       "SSL",
+		"SSL\u00a0":    "SSL",
+		"voilÃ\u00a0 ": "voilÃ\u00a0", // "voilà"
+		" Ã\u0085":     "Ã\u0085",     // "Å"
+	}
+	for value, want := range tests {
+		if got := TrimValue(value); got != want {
+			t.Errorf("TrimValue(%q) = %q, want %q", value, got, want)
+		}
+	}
+}
