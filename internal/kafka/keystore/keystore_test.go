@@ -109,6 +109,11 @@ func TestKeyStoreErrors(t *testing.T) {
 			wantErr: "no certificate belongs to the private key",
 		},
 		{
+			name:    "PEM that ends with a NUL",
+			data:    []byte(s.keyPEM + s.certPEM + "\x00"),
+			wantErr: "NUL bytes",
+		},
+		{
 			name:    "JCEKS",
 			data:    []byte("\xce\xce\xce\xcehush"),
 			wantErr: "JCEKS stores are not supported",

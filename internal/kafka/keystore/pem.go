@@ -1,6 +1,7 @@
 package keystore
 
 import (
+	"bytes"
 	"crypto"
 	"crypto/tls"
 	"crypto/x509"
@@ -27,6 +28,9 @@ type pemBlock struct {
 // findPEMBlocks returns the blocks in data whose kind ends with kindSuffix.
 func findPEMBlocks(data []byte, kindSuffix string) ([]pemBlock, error) {
 	text, err := userfile.DecodeLatin1(data) // the blocks are ASCII, and comments may be in any encoding
+	if err != nil && bytes.Contains(data, []byte("-----BEGIN")) {
+		return nil, err
+	}
 	if err != nil {
 		return nil, errors.New("it is not a store in JKS, PKCS12 or PEM")
 	}
