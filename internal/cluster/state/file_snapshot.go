@@ -50,18 +50,18 @@ func (b *treeBuilder) add(z *Znode) error {
 	}
 	if z.Error != "" {
 		n.Code = model.CodeNoAuth // marks the node as unreadable; readErrors has the actual error
-		b.readErrors[z.Path] = parseReadError(z.Error)
+		b.readErrors[z.Path] = readError{text: z.Error, code: CodeOfStoredError(z.Error)}
 	}
 	return nil
 }
 
-// parseReadError interprets the "error" of a znode in a tree file. It is free text, and other tools that
-// write such files spell a permission error in their own ways.
-func parseReadError(text string) readError {
+// CodeOfStoredError returns the model.Znode.Code for the "error" of a znode in a tree file or a bundle.
+// That is free text, and other tools that write tree files spell a permission error in their own ways.
+func CodeOfStoredError(text string) model.Code {
 	if strings.Contains(strings.ToUpper(text), model.CodeNoAuth.String()) {
-		return readError{text: text, code: model.CodeNoAuth}
+		return model.CodeNoAuth
 	}
-	return readError{text: text}
+	return model.CodeOK
 }
 
 // snapshot returns the finished snapshot, taking everything except the znodes from f.

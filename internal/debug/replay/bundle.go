@@ -91,6 +91,7 @@ type bundleZnode struct {
 
 func (z *bundleZnode) toModel() model.Znode {
 	znode := model.Znode{Path: z.Path, Stat: z.Stat, Missing: z.Missing, Err: z.Err}
+	znode.Code = state.CodeOfStoredError(z.Err)
 	if z.Data != "" {
 		znode.Data = []byte(z.Data)
 	}
