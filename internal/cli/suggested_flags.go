@@ -51,7 +51,7 @@ func sourceFileArguments(inv *invocation) shell.Args {
 // clusterArguments returns the flags for a live cluster and its brokers' settings. Unless from is
 // live, the address is left for the operator to fill in.
 func clusterArguments(inv *invocation, from source.Source) shell.Args {
-	connection := shell.Literals("--zookeeper", "...")
+	connection := finding.SomeCluster()
 	if _, live := from.(source.Live); live {
 		connection = slices.Concat(addressArguments(inv, from), loginArguments(inv))
 		if inv.onCommandLine("zookeeper-only") {

@@ -10,7 +10,7 @@ import (
 // controller request, the results of the precondition checks, and the risks. It is immutable.
 //
 // kstate shows a plan to the operator before it changes a real cluster. The operator then sends a
-// Consent command to execute the plan, or a Decline command to cancel it.
+// Consent command to execute the plan, or a Decline command to turn it down.
 type Plan struct {
 	Number uint64 // sequence number within this run of kstate; used by the Consent command
 	What   string // short description, e.g. "create topic orders"

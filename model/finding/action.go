@@ -106,8 +106,12 @@ func WhyArguments(s model.Subject) shell.Args {
 	return args
 }
 
+// SomeCluster returns the flags that stand for a cluster whose address is not to be printed.
+func SomeCluster() shell.Args { return shell.Literals("--zookeeper", "...") }
+
 // CommandLine returns the action's complete command. If it is a kstate command, CommandLine appends the
 // given flags, which identify the cluster. The exception is "kstate replay", which only reads files.
+// A command that was decoded from JSON is a single piece of text, and gets no flags either.
 func (a Action) CommandLine(flags shell.Args) shell.Args {
 	command := a.Command
 	needsCluster := command.StartsWith("kstate") && !command.StartsWith("kstate", "replay")

@@ -79,7 +79,7 @@ type LineParts struct {
 func (e *Explanation) Lines(limit int) []ExplanationLine {
 	flags := e.Flags
 	if flags == nil {
-		flags = shell.Literals("--zookeeper", "...")
+		flags = SomeCluster()
 	}
 
 	w := &explanationWriter{

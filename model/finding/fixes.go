@@ -45,8 +45,8 @@ func (list *Remedies) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-// Fixes returns the cause's remedies that worked in a simulation.
-func (c Cause) Fixes() (fixes []Remedy) {
+// SimulatedFixes returns the cause's remedies that worked in a simulation.
+func (c Cause) SimulatedFixes() (fixes []Remedy) {
 	for i := range c.Remedies {
 		if c.Remedies[i].Simulated {
 			fixes = append(fixes, c.Remedies[i])
@@ -74,7 +74,7 @@ func (c Cause) MarshalJSON() ([]byte, error) {
 		plainCause
 		Resumes json.RawMessage `json:"resumes"`
 		Fix     []Remedy        `json:"fix"`
-	}{plainCause(c), resumes, c.Fixes()})
+	}{plainCause(c), resumes, c.SimulatedFixes()})
 }
 
 // marshalUnescaped is like json.Marshal, but leaves it to the outer encoder whether to escape <, > and &.

@@ -205,7 +205,7 @@ func TestShorteningRetirementKeepsEveryFix(t *testing.T) {
 			explanation := mustExplain(t, result.Audit, "broker 9")
 			cause := &explanation.Causes[0]
 			hasRetirement := func() bool { return slices.ContainsFunc(cause.Remedies, isOfKind(rules.RetireBroker)) }
-			want := cause.Fixes()
+			want := cause.SimulatedFixes()
 			wantEqual(t, "has a fix", want != nil, true)
 			wantEqual(t, "has a retirement before", hasRetirement(), true)
 
@@ -213,7 +213,7 @@ func TestShorteningRetirementKeepsEveryFix(t *testing.T) {
 			result.checker.MentionRetirement(explanation)
 
 			wantEqual(t, "has a retirement afterwards", hasRetirement(), false)
-			if got := cause.Fixes(); !reflect.DeepEqual(got, want) {
+			if got := cause.SimulatedFixes(); !reflect.DeepEqual(got, want) {
 				t.Errorf("got the fixes %+v, want %+v", got, want)
 			}
 		})

@@ -63,14 +63,13 @@ func countOmittedMoments(records history.View) int {
 
 // recordSimulation plays a seed and returns the path of its first controller's journal.
 func recordSimulation(t *testing.T, seed uint64) string {
-	const FirstControllerID = 1000
 	path := filepath.Join(t.TempDir(), "journal")
 	writer, err := journal.Create(journal.Options{Path: path, Header: journal.Header{Mode: frame.LabMode}})
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	sim.Play(sim.Options{Seed: seed, Journal: writer, Of: FirstControllerID})
+	sim.Play(sim.Options{Seed: seed, Journal: writer, Of: sim.FirstControllerID})
 	if err := writer.Close(); err != nil {
 		t.Fatalf("seed %d: %v", seed, err)
 	}

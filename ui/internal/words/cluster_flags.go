@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"kstate/internal/util/shell"
+	"kstate/model/finding"
 	"kstate/model/frame"
 )
 
@@ -18,7 +19,7 @@ func (c ClusterFlags) Of(f *frame.Frame) shell.Args {
 	switch {
 	case f.Mode.Replays():
 		// A recording has no cluster to connect to, so leave the address for the operator to fill in.
-		return shell.Literals("--zookeeper", "...")
+		return finding.SomeCluster()
 	case f.Mode == frame.LabMode || c == nil:
 		return shell.Literals("--zookeeper", cmp.Or(f.Address, f.Source))
 	}
