@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"kstate/internal/util/shell"
-	"kstate/internal/util/text"
 	"kstate/model/command"
 )
 
@@ -174,16 +173,6 @@ func (r *Remedy) Actions() []Action {
 	return []Action{{Do: withoutCondition, Command: r.Command}}
 }
 
-// Text returns the remedy's steps and side effects on one line. It appends the given flags, which identify
-// the cluster, to any kstate commands. For a more readable multi-line layout, use RemedyWriter.
-func (r *Remedy) Text(flags shell.Args) string {
-	var b strings.Builder
-	for _, part := range r.Parts(flags) {
-		b.WriteString(part.Text)
-	}
-	return text.Printable(b.String())
-}
-
 // A RemedyPart is a segment of a remedy's text.
 type RemedyPart struct {
 	Kind RemedyPartKind
@@ -200,45 +189,9 @@ const (
 	RemedySideEffects                       // a description of side effects
 )
 
-// Parts is like Text, but returns the text in segments and doesn't escape unprintable characters.
-func (r *Remedy) Parts(flags shell.Args) []RemedyPart {
-	var parts []RemedyPart
-	add := func(kind RemedyPartKind, text string) { parts = append(parts, RemedyPart{kind, text}) }
-
-	if r.If != "" {
-		add(RemedyWords, r.If+", ")
-	}
-
-	// If there are commands, a semicolon shows more clearly than a comma where each one ends.
-	actions := r.Actions()
-	separator := ", then "
-	if slices.ContainsFunc(actions, func(a Action) bool { return a.Command != nil }) {
-		separator = "; then "
-	}
-	for i, action := range actions {
-		if i > 0 {
-			add(RemedyWords, separator)
-		}
-		add(RemedyWords, action.Do)
-		if action.Command != nil {
-			add(RemedyWords, ": ")
-			add(RemedyCommand, action.CommandLine(flags).String())
-		}
-	}
-
-	if sideEffects := r.statedSideEffects(); len(sideEffects) > 0 {
-		add(RemedyWords, "; ")
-		add(RemedySideEffects, sideEffects.String())
-	}
-	if len(r.Caveat) > 0 {
-		add(RemedyWords, "; "+r.Caveat.String())
-	}
-	return parts
-}
-
-// statedSideEffects returns r.SideEffects. If that is empty, it describes the losses in r.Loses
+// StatedSideEffects returns r.SideEffects. If that is empty, it describes the losses in r.Loses
 // instead, if any.
-func (r *Remedy) statedSideEffects() Clauses {
+func (r *Remedy) StatedSideEffects() Clauses {
 	if len(r.SideEffects) > 0 || len(r.Loses) == 0 {
 		return r.SideEffects
 	}

@@ -195,7 +195,7 @@ func remedyLine(prefix string, kind RemedyPartKind, content string) ExplanationL
 // labelledSideEffects returns a line of text for each of r's side effects. The first line gets the
 // label of the worst harm, so Remedy.SideEffects must list its worst side effect first.
 func (r *Remedy) labelledSideEffects() []string {
-	lines := slices.Clone(r.statedSideEffects())
+	lines := slices.Clone(r.StatedSideEffects())
 	for i, clause := range lines {
 		switch {
 		case i > 0:

@@ -7,25 +7,17 @@ import (
 	"kstate/internal/util/shell"
 )
 
-// Text appends the flags that identify the cluster to kstate's own commands, but not to other tools'.
-func TestRemedyTextAddsFlagsOnlyToKstateCommands(t *testing.T) {
-	remedy := Remedy{
-		If: "if so",
-		Order: []Action{
-			{Do: "a", Command: shell.Literals("kstate", "a", "--bootstrap-server", "b1:9092")},
-			{Do: "b"},
-			{Do: "c", Command: shell.Literals("c.sh", "--bootstrap-server", "b1:9092")},
-		},
-		SideEffects: Clauses{"it costs"},
-		Caveat:      Clauses{"it assumes"},
+func TestCommandLineAddsClusterFlagsOnlyToKstateCommands(t *testing.T) {
+	tests := []struct{ program, want string }{
+		{"kstate", "kstate --bootstrap-server b1:9092 --zookeeper z"},
+		{"c.sh", "c.sh --bootstrap-server b1:9092"},
 	}
+	for _, tt := range tests {
+		action := Action{Command: shell.Literals(tt.program, "--bootstrap-server", "b1:9092")}
 
-	got := remedy.Text(shell.Literals("--zookeeper", "z"))
-
-	const want = "if so, a: kstate a --bootstrap-server b1:9092 --zookeeper z; then b; " +
-		"then c: c.sh --bootstrap-server b1:9092; it costs; it assumes"
-	if got != want {
-		t.Errorf("got %q, want %q", got, want)
+		if got := action.CommandLine(shell.Literals("--zookeeper", "z")).String(); got != tt.want {
+			t.Errorf("got %q, want %q", got, tt.want)
+		}
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/remedytest"
 	"kstate/internal/testkit/texttest"
 	"kstate/model/finding"
 	"kstate/model/znode"
@@ -82,8 +83,8 @@ func TestDoubtfulOutageStartsNoBrokerThatMayEraseTheLastCopy(t *testing.T) {
 			offline := mustFind(t, runAudit(t, c.Snapshot).Findings, rules.OfflinePartition)
 
 			for _, first := range []*finding.Remedy{firstRemedy(t, c.Snapshot), &offline.Remedies[0]} {
-				texttest.CheckInOrder(t, first.Text(nil), tt.wantSteps...)
-				wantAbsent(t, first.Text(nil), tt.wantAbsent)
+				texttest.CheckInOrder(t, remedytest.Text(first), tt.wantSteps...)
+				wantAbsent(t, remedytest.Text(first), tt.wantAbsent)
 			}
 			wantEqual(t, "number of remedies for t-0", len(offline.Remedies), 1)
 		})
@@ -123,7 +124,8 @@ func TestDashboardDoubtsTheOutageAfterADeletionThatItHasSeen(t *testing.T) {
 	m.Try()
 
 	fix := concernOfKind(&m, rules.BrokerDown).Remedies[0]
-	texttest.CheckInOrder(t, fix.Text(nil), "--cancel --topic t", "start broker 3", "before you start broker 2")
+	texttest.CheckInOrder(t, remedytest.Text(&fix.Remedy),
+		"--cancel --topic t", "start broker 3", "before you start broker 2")
 }
 
 // The dashboard hasn't seen whether broker 2, the last in-sync replica, deleted its log before it went down.
@@ -140,5 +142,5 @@ func TestDashboardDoubtsTheOutageIfTheInSyncReplicaMayHaveItsLog(t *testing.T) {
 	m.Try()
 
 	fix := concernOfKind(&m, rules.BrokerDown).Remedies[0]
-	wantContains(t, fix.Text(nil), "before you start broker")
+	wantContains(t, remedytest.Text(&fix.Remedy), "before you start broker")
 }

@@ -6,6 +6,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
+	"kstate/internal/testkit/remedytest"
 	"kstate/model"
 	"kstate/model/znode"
 )
@@ -25,7 +26,7 @@ func evaluatePlan(a *Audit, plan rules.Plan) (string, error) {
 		return "", evaluated.err
 	}
 	advice := evaluated.remedy()
-	return advice.Label() + ": " + advice.Text(nil), nil
+	return advice.Label() + ": " + remedytest.Text(&advice), nil
 }
 
 // auditWithTinySimulations returns an Audit of a changed cluster in which broker 3 is down. The size limit

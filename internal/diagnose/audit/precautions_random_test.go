@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/remedytest"
 	"kstate/model"
 	"kstate/model/finding"
 )
@@ -33,7 +34,7 @@ func TestRestartWarningsAgreeWithIfDown(t *testing.T) {
 		hasWarning := warnings != ""
 		if want := needsWarning(result, outage, remedy); hasWarning != want {
 			t.Errorf("got a warning: %t, want %t\nremedy: %s\ncheck --if-down: %s",
-				hasWarning, want, remedy.Text(nil), outage.Reason)
+				hasWarning, want, remedytest.Text(&remedy), outage.Reason)
 		}
 	})
 }

@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/remedytest"
 	"kstate/internal/testkit/texttest"
 	"kstate/model"
 )
@@ -56,7 +57,7 @@ func runPrecautionTests(t *testing.T, tests []precautionTest) {
 
 func planText(plan rules.Plan) string {
 	remedy := plan.Remedy(rules.Target{})
-	return remedy.Text(nil)
+	return remedytest.Text(&remedy)
 }
 
 func TestPrecautionsHandlePendingDamageFirst(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/remedytest"
 	"kstate/internal/testkit/texttest"
 	"kstate/model"
 	"kstate/model/finding"
@@ -45,7 +46,7 @@ func TestControllerMovesOnlyAfterItsLogWasRead(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			remedies := remediesFor(t, clusterWith(change).Snapshot)
 
-			first := remedies[0].Text(nil)
+			first := remedytest.Text(&remedies[0])
 			wantContains(t, first, "controller.log")
 			wantAbsent(t, first, "controller move")
 

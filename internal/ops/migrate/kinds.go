@@ -15,8 +15,6 @@ const (
 	Note    Severity = "note"    // good to know
 )
 
-var severities = []Severity{Error, Warning, Note}
-
 // A subjectKind says what a kind of finding is about. The documentation shows its value.
 type subjectKind string
 

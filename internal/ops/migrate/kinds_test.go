@@ -7,6 +7,7 @@ import (
 )
 
 func TestFindingKindsAreComplete(t *testing.T) {
+	severities := []Severity{Error, Warning, Note}
 	listed := map[string]bool{}
 	for _, r := range kinds {
 		if listed[r.kind] {

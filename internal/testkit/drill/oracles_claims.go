@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/testkit/remedytest"
 	"kstate/model"
 	"kstate/model/finding"
 )
@@ -148,7 +149,7 @@ func (r *round) followFirstFix() {
 
 		claimsNoLoss := offered.Worst() < finding.LosesRecords
 		if claimsNoLoss && fix.changesSomething() && !slices.ContainsFunc(fix.Order, step.needsPerson) {
-			r.testClaim(fromDashboard, "the dashboard's first fix: "+offered.Text(nil), func() { r.follow(fix) })
+			r.testClaim(fromDashboard, "the dashboard's first fix: "+remedytest.Text(offered), func() { r.follow(fix) })
 		}
 		return
 	}

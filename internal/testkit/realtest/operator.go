@@ -16,6 +16,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/remedytest"
 	"kstate/internal/testkit/wait"
 	"kstate/model/finding"
 	"kstate/model/znode"
@@ -114,7 +115,7 @@ func (p *Operator) ApplyRemedy(kind finding.RemedyKind, problem rules.Kind, subj
 	remedy := *report.findRemedy(kind)
 
 	printed := p.Why(subject).Out
-	p.T.Log(remedy.Text(nil))
+	p.T.Log(remedytest.Text(&remedy))
 	for _, action := range remedy.Actions() {
 		p.carryOut(action, printed)
 	}

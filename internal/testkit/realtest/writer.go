@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/remedytest"
 	"kstate/internal/testkit/wait"
 	"kstate/model/finding"
 )
@@ -132,7 +133,7 @@ func (w *Writer) CheckLosses(remedy *finding.Remedy) {
 		atRisk := w.riskStart <= i && i < w.riskEnd
 		if !atRisk || !w.mayLoseRecords(remedy) {
 			w.t.Fatalf("%s: record %d of %d is lost (at risk: %d to %d), and the remedy was: %s",
-				w.Topic, i, len(w.acked), w.riskStart, w.riskEnd, remedy.Text(nil))
+				w.Topic, i, len(w.acked), w.riskStart, w.riskEnd, remedytest.Text(remedy))
 		}
 	}
 	w.t.Logf("%s: %d records acknowledged, %d lost", w.Topic, len(w.acked), lost)

@@ -10,6 +10,7 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
+	"kstate/internal/testkit/remedytest"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
 	"kstate/model/finding"
@@ -36,7 +37,7 @@ func TestRealFirstRemedyAfterUnpinnedUpgrade(t *testing.T) {
 	remedy := awaitFirstRemedy(op)
 	setting, isRestart := strings.CutPrefix(remedy.Do, "restart broker 3 with ")
 	if !isRestart {
-		t.Fatalf("the first remedy is: %s", remedy.Text(nil))
+		t.Fatalf("the first remedy is: %s", remedytest.Text(&remedy))
 	}
 	name, value, _ := strings.Cut(setting, "=")
 	restartBroker3(map[string]string{name: value})
