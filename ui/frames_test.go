@@ -8,12 +8,12 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/analysis"
+	"kstate/internal/testkit/sample"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 	"kstate/model/command"
 	"kstate/model/frame"
 	"kstate/model/history"
-	"kstate/ui/internal/sample"
 )
 
 // This file has hand-built frames for tests to draw. Each call returns a new frame, whose fields the

@@ -3,9 +3,9 @@ package compare
 import (
 	"testing"
 
+	"kstate/internal/testkit/sample"
 	"kstate/model"
 	"kstate/model/frame"
-	"kstate/ui/internal/sample"
 )
 
 // When kstate stands by for another controller, a simulated copy of the cluster has to run a

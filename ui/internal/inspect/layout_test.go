@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"kstate/internal/statetree"
+	"kstate/internal/testkit/sample"
 	"kstate/model"
 	"kstate/model/znode"
 	"kstate/ui/internal/canvas"
-	"kstate/ui/internal/sample"
 )
 
 // These tests check what the inspector shows of an outage, at various screen sizes. They use the

@@ -4,10 +4,10 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/testkit/sample"
 	"kstate/model"
 	"kstate/model/finding"
 	"kstate/model/frame"
-	"kstate/ui/internal/sample"
 )
 
 // Below a list of problems, AssumptionLines says what the diagnosis assumed or couldn't find out.

@@ -3,8 +3,8 @@ package panes
 import (
 	"testing"
 
+	"kstate/internal/testkit/sample"
 	"kstate/model"
-	"kstate/ui/internal/sample"
 )
 
 func TestBrokerBars(t *testing.T) {

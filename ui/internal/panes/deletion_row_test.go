@@ -3,10 +3,10 @@ package panes
 import (
 	"testing"
 
+	"kstate/internal/testkit/sample"
 	"kstate/model"
 	"kstate/model/finding"
 	"kstate/ui/internal/graph"
-	"kstate/ui/internal/sample"
 	"kstate/ui/internal/story"
 )
 

@@ -4,9 +4,9 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/testkit/sample"
 	"kstate/model"
 	"kstate/model/frame"
-	"kstate/ui/internal/sample"
 	"kstate/ui/internal/story"
 )
 

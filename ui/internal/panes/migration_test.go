@@ -3,8 +3,8 @@ package panes
 import (
 	"testing"
 
+	"kstate/internal/testkit/sample"
 	"kstate/model/finding"
-	"kstate/ui/internal/sample"
 )
 
 func TestMigrationPane(t *testing.T) {

@@ -3,9 +3,9 @@ package panes
 import (
 	"testing"
 
+	"kstate/internal/testkit/sample"
 	"kstate/model"
 	"kstate/model/frame"
-	"kstate/ui/internal/sample"
 	"kstate/ui/internal/story"
 )
 

@@ -4,11 +4,11 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/testkit/sample"
 	"kstate/model"
 	"kstate/model/finding"
 	"kstate/model/frame"
 	"kstate/model/history"
-	"kstate/ui/internal/sample"
 )
 
 // These tests check the grids that have a row for each partition and a column for each broker. In

@@ -3,11 +3,11 @@ package panes
 import (
 	"testing"
 
+	"kstate/internal/testkit/sample"
 	"kstate/model"
 	"kstate/model/frame"
 	"kstate/model/history"
 	"kstate/ui/internal/narration"
-	"kstate/ui/internal/sample"
 )
 
 // newStopReplicaStep returns a step that tells brokers 1 and 2 to delete their replicas of three partitions.

@@ -3,9 +3,9 @@ package panes
 import (
 	"testing"
 
+	"kstate/internal/testkit/sample"
 	"kstate/model/finding"
 	"kstate/model/frame"
-	"kstate/ui/internal/sample"
 )
 
 // When there are no findings, the message must distinguish a healthy cluster from one that hasn't
