@@ -84,7 +84,7 @@ func TestRulesIgnoreInputSource(t *testing.T) {
 //	byHand("fix the disk, then restart the broker")
 func TestBrokerStartsAreNotHiddenInFreeText(t *testing.T) {
 	const (
-		takesFreeText   = `(\bbyHand\(|\bwait\(|\badvise\(|Advice: +)\s*`  // byHand(
+		takesFreeText   = `(\bbyHand\(|\bwait\(|\badvise\(|ByHand: +)\s*`  // byHand(
 		optionalSprintf = `(fmt\.Sprintf\(\s*)?`                           // fmt.Sprintf(
 		mentionsStart   = `"[^"]*\b(re)?start (it|them|(\w+ )?brokers?)\b` // "fix the disk, then restart the broker
 	)
