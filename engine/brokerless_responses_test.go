@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/testkit/worldtest"
 	"kstate/model"
 )
 
@@ -29,7 +30,7 @@ func (c *slowCluster) respond(broker int32, request model.ControlRequest) (_ mod
 		c.unacknowledged = append(c.unacknowledged, world.Sent{Broker: broker, Request: request})
 		return model.ControlResponse{}, false
 	}
-	return world.Obey(broker, request)
+	return worldtest.Obey(broker, request)
 }
 
 // acknowledgeOldest makes a broker respond to the oldest held request, and runs the controller.

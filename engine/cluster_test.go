@@ -8,6 +8,7 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/testkit/worldtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/model/znode"
@@ -55,7 +56,7 @@ func newClusterWithoutController(t testing.TB, brokers ...int32) *cluster {
 	for _, path := range znode.PersistentPaths() {
 		c.putZnode(path, nil)
 	}
-	c.world = world.New(world.Options{Store: store, Respond: world.Obey})
+	c.world = world.New(world.Options{Store: store, Respond: worldtest.Obey})
 	for _, broker := range brokers {
 		c.startBroker(broker)
 	}

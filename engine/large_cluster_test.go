@@ -8,6 +8,7 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/testkit/worldtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/model/znode"
@@ -138,7 +139,7 @@ func newLargeCluster(t *testing.T, partitionsPerTopic int32) *largeCluster {
 	c := &largeCluster{
 		t:      t,
 		store:  store,
-		world:  world.New(world.Options{Store: store, Respond: world.Obey}),
+		world:  world.New(world.Options{Store: store, Respond: worldtest.Obey}),
 		engine: engine.New(cfg),
 	}
 

@@ -6,6 +6,7 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/testkit/worldtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/model/znode"
@@ -45,7 +46,7 @@ func TestEngineWaitsForItsEarlierSessionToEnd(t *testing.T) {
 	store.Apply(earlierSession, server.Create(znode.ControllerPath, engine.ControllerZnode(engineID), server.Ephemeral))
 	c.putZnode(znode.ControllerEpochPath, znode.EncodeControllerEpoch(7))
 
-	c.world = world.New(world.Options{Store: store, Respond: world.Obey})
+	c.world = world.New(world.Options{Store: store, Respond: worldtest.Obey})
 	c.engine = engine.New(engine.DefaultConfig(engineID))
 	t.Cleanup(c.engine.Close)
 	c.world.Push(&model.Started{Session: c.world.Session})

@@ -3,7 +3,7 @@ package ui
 import (
 	"fmt"
 
-	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/testkit/worldtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/model/znode"
@@ -155,7 +155,7 @@ func (c *deletionChecker) changeBroker(id int32) string {
 
 func (c *deletionChecker) respondToBacklog(broker int32, pending *backlog) {
 	for _, request := range pending.requests {
-		response, _ := world.Obey(broker, request)
+		response, _ := worldtest.Obey(broker, request)
 		c.cluster.Push(&model.Responded{Broker: broker, Request: request, Response: response})
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/timeline"
 	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/testkit/worldtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/model/command"
@@ -191,7 +192,7 @@ func (r *deletionRig) isMarkedForDeletion(topic string) bool {
 func (r *deletionRig) respond(broker int32, request model.ControlRequest) (model.ControlResponse, bool) {
 	pending := r.silent[broker]
 	if pending == nil {
-		return world.Obey(broker, request)
+		return worldtest.Obey(broker, request)
 	}
 	if pending.requests == nil {
 		pending.since = time.Now().UnixMilli()

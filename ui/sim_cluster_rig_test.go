@@ -11,6 +11,7 @@ import (
 	"kstate/internal/diagnose/audit"
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/lab/script"
+	"kstate/internal/testkit/worldtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/model/finding"
@@ -95,7 +96,7 @@ func newSimClusterWith(populate func(*simCluster)) *simCluster {
 	s.recorder = newRecordingEngine(s.engine)
 
 	store := server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(testNow) }})
-	s.World = world.New(world.Options{Store: store, Respond: world.Obey})
+	s.World = world.New(world.Options{Store: store, Respond: worldtest.Obey})
 	s.Now = testNow - 600_000 // the controller starts ten minutes before testNow
 	s.initZooKeeper()
 	populate(s)

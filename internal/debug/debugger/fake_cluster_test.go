@@ -9,6 +9,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/testkit/worldtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/model/command"
@@ -34,7 +35,7 @@ type fakeCluster struct {
 // newFakeCluster returns a cluster with the given number of topics, named t0, t1 and so on.
 func newFakeCluster(topics int) *fakeCluster {
 	c := &fakeCluster{store: server.NewStore(server.Options{FirstZxid: 1})}
-	c.world = world.New(world.Options{Store: c.store, Respond: world.Obey})
+	c.world = world.New(world.Options{Store: c.store, Respond: worldtest.Obey})
 	for _, path := range znode.PersistentPaths() {
 		c.createZnode(path, nil)
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/testkit/worldtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/model/znode"
@@ -205,7 +205,7 @@ func (c *twinCluster) handleControlRequest(id int32, request model.ControlReques
 		return model.ControlResponse{}, false
 	}
 
-	response, _ := world.Obey(id, request) // success for each partition
+	response, _ := worldtest.Obey(id, request) // success for each partition
 	if b.diskFailed {
 		for i := range response.Partitions {
 			response.Partitions[i].Error = model.ErrKafkaStorageError

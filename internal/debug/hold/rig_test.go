@@ -8,6 +8,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/debug/hold"
 	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/testkit/worldtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/model/command"
@@ -66,7 +67,7 @@ type rig struct {
 // newRig returns a rig whose controller has started and is idle.
 func newRig(t *testing.T, options ...func(*engine.Config, *hold.Options)) *rig {
 	r := &rig{t: t, store: server.NewStore(server.Options{FirstZxid: 1}), sessions: map[int32]int64{}}
-	r.world = world.New(world.Options{Store: r.store, Respond: world.Obey})
+	r.world = world.New(world.Options{Store: r.store, Respond: worldtest.Obey})
 
 	for _, path := range znode.PersistentPaths() {
 		r.putZnode(path, nil)

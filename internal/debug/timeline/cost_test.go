@@ -10,6 +10,7 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/testkit/cost"
+	"kstate/internal/testkit/worldtest"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/model/frame"
@@ -154,7 +155,7 @@ type clusterSize struct{ brokers, topics, partitionsPerTopic int }
 func newRecordedCluster(t testing.TB, size clusterSize, historyBytes int64) *recordedCluster {
 	store := server.NewStore(server.Options{FirstZxid: 1})
 	c := &recordedCluster{
-		World:   world.New(world.Options{Store: store, Respond: world.Obey}),
+		World:   world.New(world.Options{Store: store, Respond: worldtest.Obey}),
 		engine:  engine.New(engine.DefaultConfig(1)),
 		history: history.New(historyBytes),
 	}

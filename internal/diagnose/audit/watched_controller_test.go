@@ -6,6 +6,7 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/testkit/worldtest"
 	"kstate/model"
 	"kstate/model/znode"
 )
@@ -41,7 +42,7 @@ func (w *watchedCluster) electIdleController() {
 	w.logEvent("%d is elected", engineConfig.ID)
 
 	w.controller = engine.New(engineConfig)
-	w.world = world.New(world.Options{Store: w.zooKeeper, Respond: world.Obey, Fault: w.delayWrite, May: w.delayState})
+	w.world = world.New(world.Options{Store: w.zooKeeper, Respond: worldtest.Obey, Fault: w.delayWrite, May: w.delayState})
 	w.world.Push(&model.Started{Session: w.world.Session})
 
 	w.endDelays()
