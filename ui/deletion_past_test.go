@@ -8,6 +8,7 @@ import (
 
 	"kstate/internal/debug/replay"
 	"kstate/internal/debug/timeline"
+	"kstate/internal/util/userfile"
 	"kstate/model"
 	"kstate/model/frame"
 	"kstate/model/znode"
@@ -51,7 +52,7 @@ func TestPastAndJournalShowWhatObserverShowed(t *testing.T) {
 // replayWholeJournal returns the frame at the end of a journal.
 func replayWholeJournal(t *testing.T, path string) *frame.Frame {
 	t.Helper()
-	journal, err := replay.Journal(path)
+	journal, err := replay.Open(userfile.Path(path))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"kstate/internal/debug/replay"
+	"kstate/internal/util/userfile"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 	"kstate/model/frame"
@@ -32,7 +33,7 @@ func describeState(view *model.View) string {
 
 // loadJournal replays a journal and returns its final frame.
 func loadJournal(t *testing.T, path string) *frame.Frame {
-	source, err := replay.Journal(path)
+	source, err := replay.Open(userfile.Path(path))
 	must(t, err)
 
 	var wholeJournal replay.Span

@@ -31,7 +31,7 @@ func listReplay(inv *invocation, opt replay.PastOptions) error {
 }
 
 func selectAllLines(r *replay.Recording, print func(*replay.Line) error) ([]frame.SummaryEntry, error) {
-	return r.LinesAndSummary(r.Span, print)
+	return r.Lines(r.Span, print)
 }
 
 // A lineSelector calls print for each line that it selects from the recording r. It may also return

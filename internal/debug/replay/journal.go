@@ -11,17 +11,13 @@ import (
 	"kstate/model/frame"
 )
 
-// Journal opens the kstate journal at path. Playback shows every record in the journal and also
-// reruns the recording on this release's controller engine. While the engine's steps match the
-// recorded ones, playback can add details that weren't recorded. The controller can also be forked
-// at any of those steps.
-func Journal(path string) (*Source, error) {
-	return newJournalSource(path, func() (*journal.Reader, error) { return journal.Open(path, false) })
-}
-
 // A journalOpener returns a new reader, positioned at the start of the journal, each time it is called.
 type journalOpener func() (*journal.Reader, error)
 
+// newJournalSource returns the source for a kstate journal. Playback shows every record in the journal
+// and also reruns the recording on this release's controller engine. While the engine's steps match
+// the recorded ones, playback can add details that weren't recorded. The controller can also be forked
+// at any of those steps.
 func newJournalSource(name string, open journalOpener) (*Source, error) {
 	in, err := open()
 	if err != nil {

@@ -18,12 +18,9 @@ import (
 // ErrNotAlone reports that a journal or a bundle was given together with other files.
 var ErrNotAlone = errors.New("a journal or a bundle is replayed by itself: give no other file")
 
-// Open opens the bundle or journal at path.
-func Open(path string) (*Source, error) { return OpenSource(userfile.Path(path)) }
-
-// OpenSource is like Open, but takes a userfile.Source. The journal or bundle may have been put in
-// another archive, extracted, or supplied through a pipe.
-func OpenSource(from userfile.Source) (*Source, error) {
+// Open opens a journal or a bundle. It may have been put in another archive, extracted, or supplied
+// through a pipe.
+func Open(from userfile.Source) (*Source, error) {
 	if s, err := openPlainJournal(from); err == nil {
 		return s, nil
 	}

@@ -82,7 +82,7 @@ func openFiles(ctx context.Context, opt PastOptions) (*Source, error) {
 	case opt.Files != nil:
 		return openAny(ctx, opt.Files, kafkalog.Options{Zone: time.Local, About: topic}, opt.Say)
 	}
-	return OpenSource(opt.File)
+	return Open(opt.File)
 }
 
 // referenceTime returns the time against which the moments in opt are resolved. A time of day, such

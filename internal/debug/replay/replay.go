@@ -44,17 +44,13 @@ func (s *Source) Ends() (int64, error) {
 	return p.now, err
 }
 
-// Lines passes each record in the span to the callback. Warnings about damaged or missing data are
-// included even if they precede the span.
-func (s *Source) Lines(span Span, print func(*Line) error) error {
-	_, err := s.LinesAndSummary(span, print)
-	return err
-}
-
-// LinesAndSummary is like Lines but also returns a summary of the span. Only Kafka's logs provide a
-// summary. The callback runs on a separate goroutine, because printing the log of an outage takes
-// nearly as long as analyzing it.
-func (s *Source) LinesAndSummary(span Span, print func(*Line) error) ([]frame.SummaryEntry, error) {
+// Lines passes each record in the span to the callback, and returns a summary of the span. Only
+// Kafka's logs provide a summary. Warnings about damaged or missing data are included even if they
+// precede the span.
+//
+// The callback runs on a separate goroutine, because printing the log of an outage takes nearly as
+// long as analyzing it.
+func (s *Source) Lines(span Span, print func(*Line) error) ([]frame.SummaryEntry, error) {
 	p := &Player{from: span.From, to: span.To}
 
 	// A step is printed before its result is known, so a step that fails gets a second line.

@@ -145,7 +145,7 @@ func summaryOf(logs ...string) string { return summaryOfSpan(replay.Span{}, read
 
 // summaryOfSpan returns the printed summary of a part of the logs.
 func summaryOfSpan(span replay.Span, logs *replay.Source) string {
-	entries := must(logs.LinesAndSummary(span, func(*replay.Line) error { return nil }))
+	entries := must(logs.Lines(span, func(*replay.Line) error { return nil }))
 
 	var text strings.Builder
 	printer := term.NewPrinter(&text)

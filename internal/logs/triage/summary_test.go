@@ -172,7 +172,7 @@ func TestRepeatedLinesTakeNoMemory(t *testing.T) {
 	// Measure the heap near the start of the log, and at its last line.
 	var lines int
 	var earlyHeap, lateHeap int64
-	_, err := logs.LinesAndSummary(replay.Span{}, func(*replay.Line) error {
+	_, err := logs.Lines(replay.Span{}, func(*replay.Line) error {
 		lines++
 		switch lines {
 		case earlyLine:

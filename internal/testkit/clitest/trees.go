@@ -7,6 +7,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/replay"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/util/userfile"
 )
 
 // Directories of tree files, which are saved copies of a cluster's znodes.
@@ -33,7 +34,7 @@ func TreeFile(t *testing.T, name string) string {
 
 // LoadHistory loads the entire recorded history at path.
 func LoadHistory(t *testing.T, path string) *replay.Loaded {
-	source, err := replay.Open(path)
+	source, err := replay.Open(userfile.Path(path))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -109,7 +109,7 @@ func summarize(t testing.TB, files []userfile.Source) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	entries, err := source.LinesAndSummary(replay.Span{}, func(*replay.Line) error { return nil })
+	entries, err := source.Lines(replay.Span{}, func(*replay.Line) error { return nil })
 	if err != nil || len(entries) == 0 {
 		t.Fatalf("no summary: %v", err)
 	}

@@ -75,7 +75,7 @@ func dataDirectory(dir string) []userfile.Source { return []userfile.Source{user
 // listLines returns the lines that "kstate replay" prints for source.
 func listLines(t *testing.T, source *replay.Source) (lines []*replay.Line) {
 	t.Helper()
-	err := source.Lines(replay.Span{}, func(line *replay.Line) error {
+	_, err := source.Lines(replay.Span{}, func(line *replay.Line) error {
 		lines = append(lines, line)
 		return nil
 	})

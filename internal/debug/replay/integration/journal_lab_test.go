@@ -56,7 +56,7 @@ func maskedBundleOf(t *testing.T, path string, masked ...string) (bundle *replay
 
 func TestJournalOfHangingDeletion(t *testing.T) {
 	path := recordHangingDeletion(t)
-	source := must(replay.Open(path))
+	source := must(replay.Open(userfile.Path(path)))
 	transitions := sortedTransitions(t, source)
 
 	t.Run("ends with the deletion waiting", func(t *testing.T) {
@@ -123,7 +123,7 @@ func TestJournalOfAbandonedDeletion(t *testing.T) {
 			return f.Controller.Epoch == 2 && f.Run == frame.Paused
 		})
 	})
-	source := must(replay.Open(path))
+	source := must(replay.Open(userfile.Path(path)))
 
 	t.Run("replay drops the same step", func(t *testing.T) {
 		history := loadAll(source).Frame.History

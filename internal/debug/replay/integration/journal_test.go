@@ -16,6 +16,7 @@ import (
 	"kstate/internal/debug/replay"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/testkit/sim"
+	"kstate/internal/util/userfile"
 	"kstate/model/frame"
 )
 
@@ -43,7 +44,7 @@ func openEdited(t *testing.T, path, from, to string) *replay.Source {
 
 	editedPath := filepath.Join(t.TempDir(), "edited")
 	mustSucceed(os.WriteFile(editedPath, edited.Bytes(), 0o600))
-	return must(replay.Open(editedPath))
+	return must(replay.Open(userfile.Path(editedPath)))
 }
 
 // A journal labels each ZooKeeper call with a purpose, such as "update_state". If a purpose is renamed, the
@@ -75,7 +76,7 @@ func TestJournalShowsSameHistoryIfEngineDiverges(t *testing.T) {
 			t.Run(fmt.Sprintf("%s, seed %d", divergence.name, seed), func(t *testing.T) {
 				path := recordSimulation(t, seed)
 
-				original := must(replay.Open(path))
+				original := must(replay.Open(userfile.Path(path)))
 				diverging := divergence.open(t, path)
 
 				checkSameLines(t, "listing", linesAsJSON(t, diverging), linesAsJSON(t, original))
@@ -96,7 +97,7 @@ func linesAsJSON(t *testing.T, source *replay.Source) (lines []string) {
 // state at that record, which the records alone don't give.
 func TestForkFailsOnlyAfterEngineDiverges(t *testing.T) {
 	path := recordHangingDeletion(t)
-	original := loadAll(must(replay.Open(path)))
+	original := loadAll(must(replay.Open(userfile.Path(path))))
 	diverging := loadAll(openDivergingMidEvent(t, path))
 
 	t.Run("original journal", func(t *testing.T) {

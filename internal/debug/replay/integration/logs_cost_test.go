@@ -66,7 +66,7 @@ func BenchmarkReplayOfALog(b *testing.B) {
 	b.ReportAllocs()
 
 	for b.Loop() {
-		mustSucceed(readLogsAbout(allTopics, log).Lines(replay.Span{}, discard))
+		must(readLogsAbout(allTopics, log).Lines(replay.Span{}, discard))
 	}
 }
 

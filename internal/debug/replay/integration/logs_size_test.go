@@ -67,7 +67,7 @@ func cpuTimeToList(b *testing.B, megabytes int) time.Duration {
 	pipe := []userfile.Source{userfile.Stream("pipe", reader)}
 	source := must(replay.Logs(b.Context(), pipe, allTopics, time.UTC, ignoreNote))
 	listed := 0
-	mustSucceed(source.Lines(replay.Span{}, func(*replay.Line) error {
+	must(source.Lines(replay.Span{}, func(*replay.Line) error {
 		listed++
 		return nil
 	}))

@@ -33,7 +33,7 @@ func listTransactions(t testing.TB, dir string) (lines int) {
 // listWithTransitions is like listTransactions, but also infers the controller's state transitions.
 func listWithTransitions(t testing.TB, dir string) (lines int) {
 	recording := must(replay.OpenRecording(t.Context(), replay.PastOptions{Data: dataDirectory(dir), Derive: true}))
-	err := recording.Lines(recording.Span, func(*replay.Line) error {
+	_, err := recording.Lines(recording.Span, func(*replay.Line) error {
 		lines++
 		return nil
 	})
