@@ -24,7 +24,7 @@ func TestAllPanelsAgree(t *testing.T) {
 		t.Run(itoa(seed), func(t *testing.T) {
 			cluster := newBrokenCluster(rand.New(rand.NewPCG(uint64(seed), 0)))
 			defer cluster.engine.Close()
-			audited, err := audit.New(state.SnapshotOf(cluster.Store.Znodes(), cluster.settings))
+			audited, err := audit.Prepare(t.Context(), state.SnapshotOf(cluster.Store.Znodes(), cluster.settings))
 			if err != nil {
 				t.Fatal(err)
 			}

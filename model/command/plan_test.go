@@ -42,7 +42,7 @@ func TestPlanTextStartsWithOutcomeAndRisks(t *testing.T) {
 		Writes:   []PlannedWrite{{Op: model.Op{Kind: model.OpCreate, Path: "/a"}}},
 	}
 
-	lines := plan.Text(0)
+	lines := append(plan.Summary(), plan.Details(0)...)
 
 	var got []PlanTextKind
 	for _, line := range lines {

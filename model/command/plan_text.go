@@ -51,9 +51,6 @@ func (l *planLines) addList(heading string, kind PlanTextKind, items []string) {
 	}
 }
 
-// Text returns the plan's full text, which is its Summary followed by its Details.
-func (p *Plan) Text(limit int) []PlanText { return append(p.Summary(), p.Details(limit)...) }
-
 // Summary returns the lines that the operator needs to make a decision, including the outcome and the risks.
 func (p *Plan) Summary() []PlanText {
 	var out planLines

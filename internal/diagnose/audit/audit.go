@@ -28,11 +28,8 @@ type Audit struct {
 // maxSimulatedPartitions is the default for Audit.maxPartitions.
 const maxSimulatedPartitions = 2000
 
-// New returns an Audit of snap. It simulates a controller startup on the parts of the cluster that
+// Prepare returns an Audit of snap. It simulates a controller startup on the parts of the cluster that
 // look suspect, to find any znodes that would block one.
-func New(snap *state.Snapshot) (*Audit, error) { return Prepare(context.Background(), snap) }
-
-// Prepare is like New but takes a context, which is used to report progress.
 func Prepare(ctx context.Context, snap *state.Snapshot) (*Audit, error) {
 	return prepareDecoded(ctx, snap, state.Decode(ctx, snap))
 }

@@ -24,7 +24,7 @@ const noLimit = 0
 
 func mustAudit(t testing.TB, snap *state.Snapshot) *Audit {
 	t.Helper()
-	a, err := New(snap)
+	a, err := Prepare(t.Context(), snap)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -82,7 +82,7 @@ func TestCancellationIsRefusedWithoutSignOfDeletion(t *testing.T) {
 
 			checkContains(t, "refusal", plan.Refused(), "there is no request to delete t")
 			if setsISROfT1ToBroker3(plan) {
-				t.Errorf("the plan rewrites the ISR of t-1, want it left alone:\n%v", plan.Text(0))
+				t.Errorf("the plan rewrites the ISR of t-1, want it left alone:\n%v", fullText(plan))
 			}
 		})
 	}
@@ -96,7 +96,7 @@ func TestCancellationRepairsISRIfLogsAreGone(t *testing.T) {
 		t.Errorf("the plan is refused: %s", why)
 	}
 	if !setsISROfT1ToBroker3(plan) {
-		t.Errorf("the plan doesn't make broker 3 the ISR of t-1:\n%v", plan.Text(0))
+		t.Errorf("the plan doesn't make broker 3 the ISR of t-1:\n%v", fullText(plan))
 	}
 }
 
@@ -137,7 +137,7 @@ func TestCancellationEmptiesISRIfSeveralReplicasAreDown(t *testing.T) {
 	plan := mustPrepare(t, withUncleanElection(tree.Snapshot(), "false"), planCancelDeletion("t"))
 
 	if !emptiesISR(plan, stateOfT1) {
-		t.Errorf("the plan doesn't empty the ISR of t-1:\n%v", plan.Text(0))
+		t.Errorf("the plan doesn't empty the ISR of t-1:\n%v", fullText(plan))
 	}
 }
 
@@ -177,7 +177,7 @@ func TestCancellationOfDoubtfulOutageEmptiesISR(t *testing.T) {
 
 			checkRefused(t, plan.Refused(), false)
 			if !emptiesISR(plan, stateOfT1) || emptiesISR(plan, stateOfT0) != tt.wantT0Emptied {
-				t.Errorf("want an empty ISR for t-1, and for t-0 only if broker 1 may have records:\n%v", plan.Text(0))
+				t.Errorf("want an empty ISR for t-1, and for t-0 only if broker 1 may have records:\n%v", fullText(plan))
 			}
 		})
 	}

@@ -201,7 +201,7 @@ func TestSecretsAreMaskedInPlanAndAuditLog(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for _, line := range plan.Text(0) {
+	for _, line := range fullText(plan) {
 		checkOmits(t, "plan's text", line.Text, "hush")
 	}
 	recorded := zk.auditRecords()[0].Writes[0]

@@ -269,3 +269,8 @@ func isUnknownError(err error) bool {
 	_, ok := errors.AsType[*source.UnknownError](err)
 	return ok
 }
+
+// fullText returns a plan's summary, followed by all of its details.
+func fullText(plan *command.Plan) []command.PlanText {
+	return append(plan.Summary(), plan.Details(0)...)
+}

@@ -170,7 +170,7 @@ func TestReassignmentMustFitOnItsTargets(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			plan := mustPrepare(t, tt.snap, tt.change)
 
-			checkContains(t, "plan", fmt.Sprint(plan.Text(0)), tt.want)
+			checkContains(t, "plan", fmt.Sprint(fullText(plan)), tt.want)
 			checkRefused(t, plan.Refused(), tt.wantRefused)
 		})
 	}
@@ -194,7 +194,7 @@ func TestPlanSaysIfDiskSpaceWasNotChecked(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			plan := mustPrepare(t, tt.snap, tt.change)
 
-			checkMentions(t, "plan", fmt.Sprint(plan.Text(0)), note, tt.wantNote)
+			checkMentions(t, "plan", fmt.Sprint(fullText(plan)), note, tt.wantNote)
 		})
 	}
 }

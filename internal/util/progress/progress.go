@@ -15,17 +15,16 @@ import (
 type Unit string
 
 const (
-	Nothing      Unit = "" // for work that only waits
-	Bytes        Unit = "byte"
-	Znodes       Unit = "znode"
-	Partitions   Unit = "partition"
-	Topics       Unit = "topic"
-	Records      Unit = "record"
-	Brokers      Unit = "broker"
-	Transactions Unit = "transaction"
-	Lines        Unit = "line"
-	Steps        Unit = "step"
-	Stages       Unit = "stage" // for work whose parts have no common unit
+	Nothing    Unit = "" // for work that only waits
+	Bytes      Unit = "byte"
+	Znodes     Unit = "znode"
+	Partitions Unit = "partition"
+	Topics     Unit = "topic"
+	Records    Unit = "record"
+	Brokers    Unit = "broker"
+	Lines      Unit = "line"
+	Steps      Unit = "step"
+	Stages     Unit = "stage" // for work whose parts have no common unit
 )
 
 // A Status is a snapshot of a task's progress.

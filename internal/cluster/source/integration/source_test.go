@@ -100,7 +100,7 @@ func TestLiveSnapshotShowsThatControllerIsLockedOut(t *testing.T) {
 		}
 	}
 
-	audited, err := audit.New(mustSnapshot(t, serveLive(t, file), source.ControllerZnodes))
+	audited, err := audit.Prepare(t.Context(), mustSnapshot(t, serveLive(t, file), source.ControllerZnodes))
 	if err != nil {
 		t.Fatal(err)
 	}
