@@ -101,10 +101,16 @@ type Evidence struct {
 	// Background reports whether the fact is only context and doesn't indicate a problem. Text
 	// output omits such facts when a problem was found.
 	Background bool `json:"-"`
+
+	// znodeSays is the part of Says that is about the znode, if Says goes on to contradict it.
+	znodeSays string
 }
 
-// InMemoryClause separates what a znode says in Evidence.Says from what the controller remembers instead.
-const InMemoryClause = "; in memory "
+// Contrast sets the fact to what the znode says, followed by what the controller remembers instead.
+func (e *Evidence) Contrast(inZnode, inMemory string) {
+	e.Says = inZnode + "; in memory " + inMemory
+	e.znodeSays = inZnode
+}
 
 // String returns the source of the evidence, such as a znode path and version, followed by the fact itself.
 func (e *Evidence) String() string {

@@ -212,7 +212,11 @@ func distinctEvidence(causes []Cause, facts []Evidence) []string {
 	indexOf := map[string]int{}
 	for _, evidence := range all {
 		text := evidence.String()
-		aboutZnode, _, comparesMemory := strings.Cut(text, InMemoryClause)
+		comparesMemory := evidence.znodeSays != ""
+		if comparesMemory {
+			evidence.Says = evidence.znodeSays
+		}
+		aboutZnode := evidence.String()
 
 		i, seen := indexOf[aboutZnode]
 		if !seen {

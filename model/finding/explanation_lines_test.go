@@ -10,8 +10,8 @@ import (
 func TestEvidenceCitesZnodeOnceIfMemoryDiffers(t *testing.T) {
 	alone := Evidence{Path: znode.ControllerPath, Says: "broker 2 is the controller"}
 	compared := alone
-	compared.Says += InMemoryClause + "broker 1000 is the controller"
-	want := []string{compared.String()}
+	compared.Contrast(alone.Says, "broker 1000 is the controller")
+	want := []string{"/controller: broker 2 is the controller; in memory broker 1000 is the controller"}
 
 	for _, facts := range [][]Evidence{{alone, compared}, {compared, alone}} {
 		if got := distinctEvidence(nil, facts); !slices.Equal(got, want) {

@@ -68,9 +68,9 @@ func (c *knownCluster) epochEvidence() finding.Evidence {
 	storedEpoch, err := znode.DecodeControllerEpoch(z.Path, z.Data)
 	switch {
 	case err != nil:
-		evidence.Says = fmt.Sprintf("cannot be read; in memory controller epoch %d", c.view.Epoch)
+		evidence.Contrast("cannot be read", fmt.Sprintf("controller epoch %d", c.view.Epoch))
 	case storedEpoch != c.view.Epoch:
-		evidence.Says = fmt.Sprintf("controller epoch %d; in memory %d", storedEpoch, c.view.Epoch)
+		evidence.Contrast(fmt.Sprintf("controller epoch %d", storedEpoch), fmt.Sprint(c.view.Epoch))
 	}
 	return evidence
 }
@@ -94,10 +94,10 @@ func (c *knownCluster) controllerEvidence() finding.Evidence {
 	id, namesBroker, err := znode.DecodeController(z.Path, z.Data)
 	switch {
 	case err != nil || !namesBroker:
-		evidence.Says = "cannot be read" + finding.InMemoryClause + describeController(controller)
+		evidence.Contrast("cannot be read", describeController(controller))
 	case id != controller.ID:
 		inZnode := fmt.Sprintf("broker %d is the controller", id)
-		evidence.Says = inZnode + finding.InMemoryClause + describeController(controller)
+		evidence.Contrast(inZnode, describeController(controller))
 	}
 	return evidence
 }
