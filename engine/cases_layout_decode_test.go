@@ -10,7 +10,7 @@ import (
 	"kstate/model/znode"
 )
 
-// This file checks that package model decodes znodes exactly as Kafka does. cases_layout_test.go loads the cases.
+// This file checks that package znode decodes znodes exactly as Kafka does. cases_layout_test.go loads the cases.
 
 // A decodeCase names a type of znode, and gives the outcome of decoding some data:
 //

@@ -12,7 +12,7 @@ import (
 	"kstate/model/znode"
 )
 
-// This file checks that package model encodes znodes exactly as Kafka does. cases_layout_test.go loads the cases.
+// This file checks that package znode encodes znodes exactly as Kafka does. cases_layout_test.go loads the cases.
 
 // An encodeCase names a type of znode, and gives its data for a value (see cases_layout_values_test.go):
 //

@@ -11,7 +11,7 @@ import (
 	"kstate/model/znode"
 )
 
-// This file runs the cases of testdata/scenarios/zk_layout.json, which check that package model uses the same
+// This file runs the cases of testdata/scenarios/zk_layout.json, which check that package znode uses the same
 // znode paths and formats as Kafka. Each kind of case has a type, with a sample in its comment.
 
 func runLayoutCase(t *testing.T, text []byte) {
@@ -46,11 +46,11 @@ type pathCase struct {
 	Parts json.RawMessage `json:"value"` // of an old consumer's offset, whose path kstate only parses
 }
 
-// check checks that package model builds the path, recognizes it, and knows how it is created.
+// check checks that package znode builds the path, recognizes it, and knows how it is created.
 func (c *pathCase) check(t *testing.T) {
 	path := fillTemplate.Replace(c.Path)
 	if built, hasBuilder := pathsByTemplate[c.Path]; hasBuilder {
-		wantEqual(t, "path that package model builds", built, path)
+		wantEqual(t, "path that package znode builds", built, path)
 	}
 
 	switch kind := znode.ParsePath(path).Kind; kind {
@@ -72,7 +72,7 @@ var (
 	examplePartition = model.TP("<topic>", 7)
 )
 
-// pathsByTemplate has the path that package model builds for each template. Any other path is only parsed.
+// pathsByTemplate has the path that package znode builds for each template. Any other path is only parsed.
 var pathsByTemplate = map[string]string{
 	"/controller":               znode.ControllerPath,
 	"/controller_epoch":         znode.ControllerEpochPath,
@@ -123,7 +123,7 @@ func (c *pathListCase) check(t *testing.T) {
 		return
 	}
 
-	// A case with another ID doesn't say which list it means, so any of package model's lists will do.
+	// A case with another ID doesn't say which list it means, so any of package znode's lists will do.
 	lists := slices.Collect(maps.Values(listsByCaseID))
 	lists = append(lists, znode.PersistentPaths(), layoutACLPaths(znode.LiteralPattern, znode.ACLChangesPath))
 	if !slices.ContainsFunc(lists, func(list []string) bool { return slices.Equal(list, c.Paths) }) {
@@ -156,7 +156,7 @@ func (c *versionCase) check(t *testing.T) {
 		"broker":  ibp.BrokerZnodeVersion(),
 		"feature": ibp.FeatureZnodeVersion(),
 
-		// These versions don't depend on the protocol, so package model has no function that returns them.
+		// These versions don't depend on the protocol, so package znode has no function that returns them.
 		"controller": 2,
 		"topic":      3,
 		"state":      1,

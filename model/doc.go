@@ -1,8 +1,8 @@
 // Package model defines the nouns of Kafka's ZooKeeper-mode controller: a cluster's state, and the
 // inputs, events, steps and requests through which the controller changes it. A type belongs here if
-// the engine needs it. Like the packages below it, model holds only data and performs no I/O.
+// the engine needs it. Like its subpackages, model holds only data and performs no I/O.
 //
-// What kstate builds on these nouns is in the packages below this directory, lowest first:
+// What kstate builds on these nouns is in the subpackages, from the lowest layer to the highest:
 //
 //   - znode: Kafka's paths and formats in ZooKeeper
 //   - command: what the operator asks for, and the plans that they confirm

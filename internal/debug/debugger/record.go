@@ -41,13 +41,13 @@ func (l *latestRecords) addStep(r *history.Record) {
 
 // recordStep adds an event's step to the history, just before the step is performed.
 func (s *Session) recordStep(step model.Step) {
-	// A step that stepping would have passed over doesn't count as passed if a breakpoint stopped there.
-	passed := s.nextRecord.SteppedOver && !s.nextRecord.Stop
+	// A step that stepping would have skipped doesn't count as stepped over if a breakpoint stopped there.
+	steppedOver := s.nextRecord.SteppedOver && !s.nextRecord.Stop
 	r := s.record(history.Record{
 		At:          s.opt.Clock(),
 		Step:        step,
 		Stop:        s.nextRecord.Stop,
-		SteppedOver: passed,
+		SteppedOver: steppedOver,
 		CallStack:   s.opt.Engine.CallStack(0),
 	})
 	s.latest.addStep(&r)

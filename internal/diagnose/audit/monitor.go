@@ -128,7 +128,7 @@ func (m *Monitor) findInFrame(f *frame.Frame) []finding.Finding {
 		With(rules.Facts{Drained: m.drained, Blockers: m.deletionBlockers}).
 		WithLosses(m.losses).
 		GuardedBy(m.audit.checker, m.audit.Target)
-	return checker.OfFrame(f)
+	return checker.DashboardFindings(f)
 }
 
 // Jump notifies m that the next Check will be for an unrelated point in time. It discards the

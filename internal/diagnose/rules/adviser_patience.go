@@ -6,7 +6,7 @@ import (
 	"kstate/internal/cluster/state"
 )
 
-// This file holds back advice while the controller is at work, for example just after a failover.
+// This file holds back plans while the controller is at work, for example just after a failover.
 // Until it has elected leaders, the znodes look like those of a stuck controller or a half-deleted
 // topic, and acting on them could do harm. A state.Patience names the work in progress, and
 // state.Backlog decides how long it may take. Some kinds of work also "suspend judgement", which

@@ -41,7 +41,7 @@ func (adv *adviser) Proposals(findings []*finding.Finding) []Proposal {
 }
 
 // propose runs the Proposers of the findings' rule, unless a condition of the whole cluster or of
-// the controller calls for different advice.
+// the controller calls for different plans.
 func (adv *adviser) propose(findings []*finding.Finding) (proposals []Proposal) {
 	first := findings[0]
 	rule := Of(first)

@@ -6,8 +6,8 @@
 //
 // Checker.Findings runs the rules on the whole cluster. Checker.Explain diagnoses one subject, such
 // as a partition or a broker, and breaks its findings down into more specific causes. Each cause
-// carries its evidence, such as a znode's version and content or a broker's response, and advice on
-// how to fix it. Anything that the data doesn't show is reported as unknown rather than guessed.
+// carries its evidence, such as a znode's version and content or a broker's response, and its
+// remedies. Anything that the data doesn't show is reported as unknown rather than guessed.
 //
 // The package has no election logic of its own and calls engine.Preview to learn who would be elected.
 //

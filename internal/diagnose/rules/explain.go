@@ -54,10 +54,10 @@ func (c *Checker) Explain(s model.Subject) (*finding.Explanation, error) {
 
 // ExplainWith is like Explain but combines two Checkers. The subject's state comes from c. The
 // findings, broker responses and precautions come from the second Checker (witness), because c
-// can't supply them if it is checking a controller's in-memory state. The ofFrame argument holds
-// additional findings from OfFrame.
+// can't supply them if it is checking a controller's in-memory state. The dashboardOnly argument holds
+// additional findings from DashboardFindings.
 func (c *Checker) ExplainWith(
-	s model.Subject, witness *Checker, ofFrame []finding.Finding, to Target,
+	s model.Subject, witness *Checker, dashboardOnly []finding.Finding, to Target,
 ) (*finding.Explanation, error) {
 	if s.Kind == model.NoSubject {
 		return nil, errors.New("no subject to explain")
@@ -82,7 +82,7 @@ func (c *Checker) ExplainWith(
 		e.adviser = witness.adviser
 		e.Problems = witness.FindingsAbout(s)
 	}
-	e.Problems = Join(e.Problems, About(ofFrame, s))
+	e.Problems = Join(e.Problems, About(dashboardOnly, s))
 	sortBySeverity(e.Problems)
 
 	if opening == noSuchSubject {
@@ -106,7 +106,7 @@ func (c *Checker) ExplainWith(
 	return e.Explanation, nil
 }
 
-// addRemainingCauses adds the causes and advice that the subject's state alone didn't reveal.
+// addRemainingCauses adds the causes and remedies that the subject's state alone didn't reveal.
 func (e *explainer) addRemainingCauses() {
 	// The explanation of leadership has a table that already shows its findings.
 	if e.Subject.Kind != model.LeadershipSubject {

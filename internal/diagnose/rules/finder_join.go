@@ -6,7 +6,7 @@ import (
 	"kstate/model/finding"
 )
 
-// Join merges the findings from the znodes with those from Checker.OfFrame, which only the running
+// Join merges the findings from the znodes with those from Checker.DashboardFindings, which only the running
 // dashboard can see. It drops a finding if one in the other list duplicates or contradicts it. If
 // fromFrame is empty, Join returns fromZnodes unchanged.
 func Join(fromZnodes, fromFrame []finding.Finding) []finding.Finding {

@@ -29,11 +29,11 @@ func (c *knownCluster) hasLeftoverMigration() bool {
 	return SkipsCopy(&migration) && !mayBeKRaft
 }
 
-// A migrationStage classifies the contents of /migration into the cases that need different advice.
+// A migrationStage classifies the contents of /migration into the cases that need different plans.
 type migrationStage uint8
 
 const (
-	otherStage          migrationStage = iota // needs no special advice
+	otherStage          migrationStage = iota // needs no special plan
 	emptyMigrationZnode                       // the znode has no data, which prevents any migration
 	awaitingBrokers                           // the KRaft controllers are waiting for the brokers to register
 )

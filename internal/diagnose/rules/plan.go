@@ -11,7 +11,7 @@ import (
 	"kstate/model/finding"
 )
 
-// A Plan is advice for an operator. The function then joins short plans into a longer one, and
+// Plans are built from small parts. The function then joins short plans into a longer one, and
 // methods such as when, withCaveat and withSideEffect annotate it. For example,
 //
 //	then(stop(2), byHand("replace its disk"), start(2)).when("if the disk has failed")

@@ -9,7 +9,7 @@ import (
 )
 
 // Two plans or remedies are the same if their keys are equal. A key is based on commands and broker
-// IDs where possible, so that rewording a step doesn't change which advice is given. It has one line
+// IDs where possible, so that rewording a step doesn't change which remedy is shown. It has one line
 // for the condition and one for each action:
 //
 //	"if the disk has failed"

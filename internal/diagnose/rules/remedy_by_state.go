@@ -60,7 +60,7 @@ func (adv *adviser) restorePreferredLeader(p *model.Partition) []Plan {
 }
 
 // plansForMissingReplicas returns plans that bring back tp's missing replicas on the given brokers.
-// In addition to the plans from plansForMissingBrokers, it gives advice specific to the partition,
+// In addition to the plans from plansForMissingBrokers, it proposes plans specific to the partition,
 // such as waiting for live followers to catch up.
 func (adv *adviser) plansForMissingReplicas(tp model.TopicPartition, p *model.Partition, ids ...int32) []Plan {
 	down := adv.downOf(ids)

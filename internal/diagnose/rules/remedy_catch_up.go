@@ -8,7 +8,7 @@ import (
 )
 
 // This file has the remedies for an under-replicated partition whose followers are up but out of
-// sync. The first advice is to wait for them. A restart is only for a follower that stays behind for no
+// sync. The first plan is to wait for them. A restart is only for a follower that stays behind for no
 // known reason, which is called a laggard.
 
 // letCatchUp returns the plans for tp's live, out-of-sync replicas. It first proposes waiting for

@@ -14,7 +14,7 @@ import (
 // delayOf therefore classifies the delay, and adviseOnDelay replaces the remedies of the finding's rule.
 
 // A delayKind classifies stalled work that can't be blamed on the controller with certainty. Each
-// kind gets different advice. A marker is the znode that requests a topic's deletion.
+// kind gets different plans. A marker is the znode that requests a topic's deletion.
 type delayKind uint8
 
 const (

@@ -9,7 +9,7 @@ import (
 )
 
 // WithPrecautions adds precautions and warnings to a plan that hasn't been simulated. They cover
-// the harm that can be predicted from the cluster's state. All unsimulated advice goes through this
+// the harm that can be predicted from the cluster's state. Every unsimulated plan goes through this
 // method, whether it is based on znodes, pasted output or a controller's in-memory state.
 func (adv *adviser) WithPrecautions(p Plan) Plan {
 	if !p.StartsBrokers() && adv.stoppedBy(p) == nil && !adv.replacesController(p) {

@@ -11,7 +11,7 @@ import (
 )
 
 // Package audit tests each plan by simulating it on a copy of a few topics. This file rejects the plans
-// that could pass that test and still go wrong on the real cluster (Forbids). It also has the advice
+// that could pass that test and still go wrong on the real cluster (Forbids). It also has the plan
 // that replaces a branch of a plan that fails the test (Postponed).
 
 // HarmByNextController lists the kinds of findings that a controller failover makes worse.

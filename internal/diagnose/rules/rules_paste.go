@@ -18,7 +18,7 @@ const (
 
 // pasteRules check a cluster that is known only from a paste, such as the output of
 // kafka-topics --describe. The usual rules don't fit there. They treat a missing znode as a fact,
-// and their advice depends on the controller, about which a paste says nothing.
+// and their remedies depend on the controller, about which a paste says nothing.
 var pasteRules = []Rule{
 	{
 		Kind:     BrokerSuspect,

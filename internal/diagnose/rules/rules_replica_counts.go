@@ -37,7 +37,7 @@ func replicaCountsOf(t *model.Topic) replicaCounts {
 }
 
 // mostCommon returns the most common number of replicas, choosing the higher number in a tie.
-// Advice to drop a replica must use this rather than usualReplicas, which is only a lower bound.
+// A plan to drop a replica must use this rather than usualReplicas, which is only a lower bound.
 func (c replicaCounts) mostCommon() (usual int) {
 	for _, count := range sortedKeys(c) {
 		if len(c[count]) >= len(c[usual]) {

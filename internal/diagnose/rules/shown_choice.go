@@ -12,7 +12,7 @@ import (
 // paragraph shows a few remedies that together help the most findings (paragraph.choose). A remedy that
 // an earlier paragraph already shows is replaced by a reference to that paragraph (chooseAll).
 //
-// A remedy is Tried if it worked in a simulation. It is Tested if, in addition, remedies of its kind
+// A remedy is Simulated if it worked in a simulation. It is Tested if, in addition, remedies of its kind
 // have worked on real brokers.
 
 // A choice holds the remedies selected for one paragraph of an audit report.

@@ -11,7 +11,7 @@ import (
 // together help the most findings. It is a greedy set cover: take the most helpful remedy, set aside the
 // findings that it covers, and repeat.
 //
-// Two flags of a remedy matter here. Tried means that it worked in a simulation. Tested means that, in
+// Two flags of a remedy matter here. Simulated means that it worked in a simulation. Tested means that, in
 // addition, remedies of its kind have worked on real brokers.
 
 // maxFixes is the most remedies that fewestRemedies picks for one group of findings.

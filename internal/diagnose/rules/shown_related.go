@@ -10,10 +10,10 @@ import (
 
 // Related returns findings that help explain e but concern a different subject. For example, if e
 // explains a partition, the result may include a dead broker or a controller problem. If e explains
-// a broker, it may include a partition on which the broker is lagging. The ofFrame argument holds
-// additional findings from OfFrame.
-func (c *Checker) Related(e *finding.Explanation, ofFrame []finding.Finding) (related []finding.Finding) {
-	for _, f := range Join(c.clusterFindings(), ofFrame) {
+// a broker, it may include a partition on which the broker is lagging. The dashboardOnly argument holds
+// additional findings from DashboardFindings.
+func (c *Checker) Related(e *finding.Explanation, dashboardOnly []finding.Finding) (related []finding.Finding) {
+	for _, f := range Join(c.clusterFindings(), dashboardOnly) {
 		underlies := func(cause finding.Cause) bool {
 			if isBlockerOfCause(&f, &cause) {
 				return true

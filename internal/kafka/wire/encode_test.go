@@ -14,7 +14,7 @@ import (
 // These tests start from the sample requests in golden_test.go: leaderAndIsrRequest,
 // updateMetadataRequest and stopReplicaRequest, whose argument is the version.
 
-func TestEncodeRequestRejectsWhatVersionCannotExpress(t *testing.T) {
+func TestEncodeRejectsWhatVersionCannotExpress(t *testing.T) {
 	customListener := updateMetadataRequest(3)
 	customListener.Version = 2
 
@@ -56,7 +56,7 @@ func TestEncodeRequestRejectsWhatVersionCannotExpress(t *testing.T) {
 	}
 }
 
-func TestEncodeRequestSortsCopyOfEntries(t *testing.T) {
+func TestEncodeSortsCopyOfEntries(t *testing.T) {
 	request := stopReplicaRequest(2)
 	want, err := encodeAsOneBuffer(request, 1)
 	if err != nil {
@@ -137,7 +137,7 @@ func newLargeLeaderAndIsr(partitions int) *model.LeaderAndIsrRequest {
 	return request
 }
 
-func TestEncodeRequestAllocatesLinearly(t *testing.T) {
+func TestEncodeAllocatesLinearly(t *testing.T) {
 	measure := func(partitions int) (allocations, bytes int) {
 		request := newLargeLeaderAndIsr(partitions)
 		return cost.Allocations(func() {

@@ -53,7 +53,7 @@ type deletionLog struct {
 	finished        []finishedEntry // oldest first
 	lastQueuedTopic string
 	queuedCount     int      // number of deletions that have been queued so far
-	justAbandoned   []string // topics whose deletion was found to be cancelled in the current frame
+	justAbandoned   []string // topics whose deletion was found to be abandoned in the current frame
 
 	// The controller event that began most recently.
 	eventSeq         uint64
@@ -92,7 +92,7 @@ func (l *deletionLog) finishedBefore(n int) int {
 	return sort.Search(len(l.finished), func(i int) bool { return l.finished[i].record >= n })
 }
 
-// abandon forgets a deletion that has been cancelled.
+// abandon forgets a deletion that has been abandoned or cancelled.
 func (l *deletionLog) abandon(topic string) {
 	delete(l.byTopic, topic)
 	l.justAbandoned = append(l.justAbandoned, topic)
@@ -100,7 +100,7 @@ func (l *deletionLog) abandon(topic string) {
 
 // readRecord updates the log with r, which is record number n.
 func (l *deletionLog) readRecord(r *history.Record, n int) {
-	// Discarding the paused controller's next step also cancels the deletions that it withdraws.
+	// Dropping the paused controller's next step also abandons the deletions that it withdraws.
 	if dropped, ok := r.Input.(*model.StepDropped); ok {
 		for _, topic := range dropped.Withdraw.Deletions {
 			l.abandon(topic)
@@ -144,7 +144,7 @@ func (l *deletionLog) readMark(mark *model.Mark, r *history.Record, n int) {
 	leavesQueue := mark.Set == model.ToBeDeleted && !mark.On
 
 	// A failover queues the unfinished deletions again. At any other time, entering the queue starts
-	// a new deletion, because the one that seems to be under way may have been cancelled.
+	// a new deletion, because the one that seems to be under way may have been abandoned.
 	m := l.underWay(mark.Topic)
 	if m == nil || (entersQueue && !l.eventIsFailover) {
 		m = l.startDeletion(mark.Topic, r, n)

@@ -5,7 +5,7 @@ import (
 	"kstate/model/frame"
 )
 
-// MustDrop reports whether the paused controller's next step must be discarded because it is
+// MustDrop reports whether the paused controller's next step must be dropped because it is
 // outdated, meaning that the cluster has changed and the step would now do harm. This applies only
 // when kstate controls a real cluster. A simulated cluster executes outdated steps, as Kafka would.
 func MustDrop(f *frame.Frame) bool { return f.Outdated != nil && f.Mode == frame.ControlMode }
@@ -20,7 +20,7 @@ func LetsRun(c command.Command) bool {
 }
 
 // EndsPause reports whether the slice holds exactly one command, and that command either executes
-// or discards the pending step.
+// or drops the pending step.
 func EndsPause(commands []command.Command) bool {
 	if len(commands) != 1 {
 		return false
