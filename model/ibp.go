@@ -260,12 +260,12 @@ func (v InterBrokerProtocol) MarshalText() ([]byte, error) {
 
 // UnmarshalText implements encoding.TextUnmarshaler. It decodes empty text as NoIBP and anything
 // else with ParseInterBrokerProtocol.
-func (v *InterBrokerProtocol) UnmarshalText(text []byte) error {
-	if len(text) == 0 {
+func (v *InterBrokerProtocol) UnmarshalText(encoded []byte) error {
+	if len(encoded) == 0 {
 		*v = NoIBP
 		return nil
 	}
-	parsed, err := ParseInterBrokerProtocol(string(text))
+	parsed, err := ParseInterBrokerProtocol(string(encoded))
 	*v = parsed
 	return err
 }

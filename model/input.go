@@ -189,14 +189,14 @@ type (
 )
 
 func (s *ZnodeSeen) String() string {
-	text := fmt.Sprintf("znode %s v%d", s.Path, s.Version)
+	description := fmt.Sprintf("znode %s v%d", s.Path, s.Version)
 	if s.Gone {
-		text = "znode deleted: " + s.Path
+		description = "znode deleted: " + s.Path
 	}
 	if s.Missed {
-		text += " (while the connection was lost)"
+		description += " (while the connection was lost)"
 	}
-	return text
+	return description
 }
 
 func (s *Remarked) String() string { return s.Text }

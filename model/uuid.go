@@ -86,8 +86,8 @@ func decodeUuidText(dst []byte, s string) (int, error) {
 func (u Uuid) MarshalText() ([]byte, error) { return []byte(u.String()), nil }
 
 // UnmarshalText implements encoding.TextUnmarshaler. It accepts the same forms as ParseUuid.
-func (u *Uuid) UnmarshalText(text []byte) error {
-	parsed, err := ParseUuid(string(text))
+func (u *Uuid) UnmarshalText(encoded []byte) error {
+	parsed, err := ParseUuid(string(encoded))
 	*u = parsed
 	return err
 }

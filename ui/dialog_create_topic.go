@@ -77,8 +77,8 @@ func buildCreateTopic(d *dashboard, values []string) (command.Command, error) {
 	}
 
 	// An explicit assignment overrides the partition count and the replication factor.
-	if text := values[topicAssignmentField]; text != "" {
-		c.Assignment, err = parseReplicaLists(text)
+	if typed := values[topicAssignmentField]; typed != "" {
+		c.Assignment, err = parseReplicaLists(typed)
 		if err != nil {
 			return nil, err
 		}
@@ -122,9 +122,9 @@ func checkNewTopicName(d *dashboard, name string) error {
 }
 
 // parseReplicaLists parses the replicas of each partition, such as "1,2;2,3" for two partitions.
-func parseReplicaLists(text string) ([][]int32, error) {
+func parseReplicaLists(typed string) ([][]int32, error) {
 	var lists [][]int32
-	for part := range strings.SplitSeq(text, ";") {
+	for part := range strings.SplitSeq(typed, ";") {
 		ids, err := parseBrokerIDs(part)
 		if err != nil {
 			return nil, err
@@ -139,14 +139,14 @@ func parseReplicaLists(text string) ([][]int32, error) {
 }
 
 // parseTopicConfigs parses topic configs, such as "cleanup.policy=compact,delete,retention.ms=1000".
-func parseTopicConfigs(text string) (map[string]string, error) {
-	if text == "" {
+func parseTopicConfigs(typed string) (map[string]string, error) {
+	if typed == "" {
 		return nil, nil
 	}
 
 	configs := map[string]string{}
 	previousName := ""
-	for part := range strings.SplitSeq(text, ",") {
+	for part := range strings.SplitSeq(typed, ",") {
 		// A part without a name continues the previous value, which is a list.
 		if previousName != "" && !strings.Contains(part, "=") {
 			configs[previousName] += "," + strings.TrimSpace(part)

@@ -36,9 +36,9 @@ func (e *leaderElectionDialog) draw(a area, d *dashboard) {
 	case e.forecast != nil:
 		e.drawPanes(body.Below(e.drawSummary(body, d)), d)
 	case e.requests.pending != nil:
-		text := body.Indented()
-		d.drawWaiting(text, computingPreviewText, e.requests.pending.lastNoticeSeq)
-		text.Put(0, 1, e.message.Style, e.message.Text)
+		indented := body.Indented()
+		d.drawWaiting(indented, computingPreviewText, e.requests.pending.lastNoticeSeq)
+		indented.Put(0, 1, e.message.Style, e.message.Text)
 	default:
 		// A preview has become possible while another dialog is on top, so none has been requested yet.
 	}
@@ -53,15 +53,15 @@ func (e *leaderElectionDialog) drawSummary(body area, d *dashboard) (height int)
 		e.guard.markDrawn()
 	}
 
-	text := body.Indented()
+	indented := body.Indented()
 	risk, warnings := e.riskAndWarnings(d)
-	summary := e.summaryLines(d, risk, len(warnings) > 0, text.W)
-	warningLines, hidden := e.fitWarnings(warnings, text, len(summary))
+	summary := e.summaryLines(d, risk, len(warnings) > 0, indented.W)
+	warningLines, hidden := e.fitWarnings(warnings, indented, len(summary))
 	e.hiddenWarnings = hidden
 	summary = append(summary, warningLines...)
-	text.PutLines(summary)
+	indented.PutLines(summary)
 
-	if text.H > 2*reasonsRows {
+	if indented.H > 2*reasonsRows {
 		return len(summary) + 1 // there is room for a blank row
 	}
 	return len(summary)

@@ -74,8 +74,9 @@ func leaderPlanOutcome(changes []command.LeaderChange, tally model.ElectionTally
 
 	outcome := line{{strong, tally.String() + " "}}
 	if reordered > 0 {
-		text := "Replicas will be reordered for " + text.Plural(reordered, "partition") + "; no data will be copied. "
-		outcome = append(outcome, span{plain, text})
+		sentence := "Replicas will be reordered for " + text.Plural(reordered, "partition") +
+			"; no data will be copied. "
+		outcome = append(outcome, span{plain, sentence})
 	}
 	return outcome
 }
@@ -166,15 +167,15 @@ func leaderChangeRow(change *command.LeaderChange) forecastRow {
 
 // reorderText returns a text such as "replicas 1,2 → 2,1".
 func reorderText(change *command.LeaderChange) string {
-	text := "replicas " + model.JoinIDs(change.From)
+	description := "replicas " + model.JoinIDs(change.From)
 	if change.Reorders() {
-		text += " → " + model.JoinIDs(change.To)
+		description += " → " + model.JoinIDs(change.To)
 	}
-	return text
+	return description
 }
 
 func explainLeaderChange(change *command.LeaderChange) (lines []line) {
-	explain := func(st style, text string) { lines = append(lines, line{{st, text}}) }
+	explain := func(st style, sentence string) { lines = append(lines, line{{st, sentence}}) }
 
 	if change.Reorders() {
 		explain(plain, words.Sentence(reorderText(change)))

@@ -50,8 +50,8 @@ func (fc *forecast) checkNewLeader(f *frame.Frame, tp model.TopicPartition, brok
 
 // assessRisk sets fc.risk and fc.harmful, once the groups and objections are complete.
 func (fc *forecast) assessRisk(f *frame.Frame) {
-	addHarm := func(text string) {
-		fc.risk = append(fc.risk, span{bad, text + " "})
+	addHarm := func(harm string) {
+		fc.risk = append(fc.risk, span{bad, harm + " "})
 		fc.harmful = true
 	}
 

@@ -149,8 +149,8 @@ func explainStopResult(f *frame.Frame, r *model.PreviewResult) []line {
 
 	switch {
 	case r.Harm == model.StopRejectsWrites:
-		text := "With ISR " + model.JoinIDs(verdict.New.ISR) + ", it would " + stopHarmPhrases[r.Harm] + "."
-		lines = append(lines, line{{bad, text}})
+		sentence := "With ISR " + model.JoinIDs(verdict.New.ISR) + ", it would " + stopHarmPhrases[r.Harm] + "."
+		lines = append(lines, line{{bad, sentence}})
 	case r.Harm == model.StopLosesRecords:
 		lines = append(lines, line{{bad, "The new leader may be missing records."}})
 	case verdict.Why != "":

@@ -38,8 +38,8 @@ func forecastOfElection(f *frame.Frame, p *model.ElectionPreview) *forecast {
 
 	reelected := p.Tally[model.ElectsAgain]
 	if reelected > 0 {
-		text := "The leader epoch will be bumped for " + itoa(reelected) + " of them. "
-		fc.outcome = append(fc.outcome, span{plain, text})
+		sentence := "The leader epoch will be bumped for " + itoa(reelected) + " of them. "
+		fc.outcome = append(fc.outcome, span{plain, sentence})
 	}
 	if p.Uneven {
 		fc.warn(command.LessEvenWarning, "Leadership will be less balanced. To even it out, choose balance instead")
@@ -83,16 +83,16 @@ func (fc *forecast) addPreviewGroup(p *model.ElectionPreview, source model.Previ
 // warnOfOfflinePartitions warns of the partitions in p's scope that the election leaves offline.
 func (fc *forecast) warnOfOfflinePartitions(v *model.View, p *model.ElectionPreview) {
 	offline := findUnelectable(v, p.Scope.Subject)
-	if text := offline.noReplicaWarning(v); text != "" {
-		fc.warn(command.OtherWarning, text)
+	if warning := offline.noReplicaWarning(v); warning != "" {
+		fc.warn(command.OtherWarning, warning)
 	}
 
 	isUnclean := p.Strategy == model.OfflineUncleanStrategy || p.Tally[model.ChangesUncleanly] > 0
-	text := offline.uncleanWarning()
-	if text == "" || isUnclean {
+	warning := offline.uncleanWarning()
+	if warning == "" || isUnclean {
 		return
 	}
-	fc.warn(command.OtherWarning, text)
+	fc.warn(command.OtherWarning, warning)
 
 	// The dialog opens on the offline strategy in this case, so name the way out that loses nothing there.
 	if p.Strategy == model.OfflineStrategy {

@@ -40,8 +40,8 @@ func (p *palette) applyQuery() {
 }
 
 // rankPaletteItems returns the items that match a text, best first.
-func rankPaletteItems(items []menuItem, text string) []menuItem {
-	text = strings.ToLower(text)
+func rankPaletteItems(items []menuItem, typed string) []menuItem {
+	typed = strings.ToLower(typed)
 
 	var exact, byPrefix, bySubstring, byWords []menuItem
 	var rest []menuItem
@@ -49,13 +49,13 @@ func rankPaletteItems(items []menuItem, text string) []menuItem {
 	for _, item := range items {
 		name := strings.ToLower(canvas.Clean(item.text))
 		switch {
-		case name == text || name == "topic "+text:
+		case name == typed || name == "topic "+typed:
 			exact = append(exact, item)
-		case strings.HasPrefix(name, text):
+		case strings.HasPrefix(name, typed):
 			byPrefix = append(byPrefix, item)
-		case strings.Contains(name, text):
+		case strings.Contains(name, typed):
 			bySubstring = append(bySubstring, item)
-		case containsAllWords(name+" "+item.note, text):
+		case containsAllWords(name+" "+item.note, typed):
 			byWords = append(byWords, item)
 		default:
 			rest = append(rest, item)
@@ -65,7 +65,7 @@ func rankPaletteItems(items []menuItem, text string) []menuItem {
 
 	// Last come the names that have the text's letters in the right order, but scattered.
 	matches := slices.Concat(exact, byPrefix, bySubstring, byWords)
-	for _, match := range fuzzy.Find(text, restNames) {
+	for _, match := range fuzzy.Find(typed, restNames) {
 		matches = append(matches, rest[match.Index])
 	}
 	return matches
@@ -74,14 +74,14 @@ func rankPaletteItems(items []menuItem, text string) []menuItem {
 // candidateTopics returns up to maxPaletteTopics topics that can match a lower-case text, and how many more there are.
 // Topics that contain the text in one piece come first. This quick pass is needed because ranking 100,000 topics would
 // take too long for a keypress.
-func (p *palette) candidateTopics(text string) (names []string, omitted int) {
+func (p *palette) candidateTopics(typed string) (names []string, omitted int) {
 	var scattered []string
 	for t := range (facts.TopicSource{View: p.cluster}).All {
 		name := strings.ToLower(t.Name)
-		if !containsSubsequence(name, text) {
+		if !containsSubsequence(name, typed) {
 			continue
 		}
-		if strings.Contains(name, text) {
+		if strings.Contains(name, typed) {
 			names = append(names, t.Name)
 		} else {
 			scattered = append(scattered, t.Name)

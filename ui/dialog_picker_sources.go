@@ -17,11 +17,11 @@ import (
 
 // This file has the sources of the suggestions that a picker lists below a form field: topics, partitions and brokers.
 
-// containsAllWords reports whether text contains each of the typed words, ignoring case.
-func containsAllWords(text, typed string) bool {
-	text = strings.ToLower(text)
+// containsAllWords reports whether label contains each of the typed words, ignoring case.
+func containsAllWords(label, typed string) bool {
+	label = strings.ToLower(label)
 	for word := range strings.FieldsSeq(strings.ToLower(typed)) {
-		if !strings.Contains(text, word) {
+		if !strings.Contains(label, word) {
 			return false
 		}
 	}

@@ -107,11 +107,11 @@ func (c *planDialog) paste(text string) {
 // one, or else the plan's subject.
 func (c *planDialog) nameToType() string {
 	var scope model.Scope
-	switch command := c.command.(type) {
+	switch confirmed := c.command.(type) {
 	case command.RunElection:
-		scope = command.Scope
+		scope = confirmed.Scope
 	case command.MoveLeaders:
-		scope = command.Scope
+		scope = confirmed.Scope
 	}
 
 	if scope.Subject.Kind == model.PartitionSubject {

@@ -82,18 +82,18 @@ type searchable interface {
 
 func (l *filteredList[K, R]) filter() (string, error) { return l.filterText, l.filterErr }
 
-func (l *filteredList[K, R]) setFilter(text string) {
+func (l *filteredList[K, R]) setFilter(typed string) {
 	// When the filter is cleared, the row that it found stays selected. A ranked list would otherwise put the cursor
 	// back on its worst row.
-	isCleared := l.filterText != "" && text == ""
+	isCleared := l.filterText != "" && typed == ""
 	if isCleared && l.kind.isRanked() {
 		l.pin()
 	}
 
-	l.filterText = text
-	_, l.filterErr = l.kind.fields.Compile(text)
+	l.filterText = typed
+	_, l.filterErr = l.kind.fields.Compile(typed)
 	if l.filterErr == nil {
-		l.query = text
+		l.query = typed
 	}
 }
 
@@ -150,26 +150,26 @@ func (l *filteredList[K, R]) current(f *frame.Frame) (row R, ok bool) {
 // info returns the text for the list's title, such as "3 of 20 topics, filter orders". total is the number of rows
 // before filtering.
 func (l *filteredList[K, R]) info(total int) string {
-	text := text.Plural(total, l.kind.noun)
+	summary := text.Plural(total, l.kind.noun)
 
 	// The length of the result isn't the number of matches if it includes headings.
 	isFiltered := l.scope != nil || l.query != ""
 	if isFiltered && l.lastSearch != nil && l.kind.isHeading == nil {
-		text = itoa(len(l.lastSearch.rows)) + " of " + text
+		summary = itoa(len(l.lastSearch.rows)) + " of " + summary
 	}
 	if l.scope != nil {
-		text += ": " + l.scope.name
+		summary += ": " + l.scope.name
 	}
 	if l.query != "" {
-		text += ", filter " + l.query
+		summary += ", filter " + l.query
 	}
 
 	if l.awaitsResult() {
-		text += " (searching)"
+		summary += " (searching)"
 	} else if l.lastSearch != nil && l.lastSearch.unknownCount > 0 {
-		text += ", unknown for " + itoa(l.lastSearch.unknownCount)
+		summary += ", unknown for " + itoa(l.lastSearch.unknownCount)
 	}
-	return text
+	return summary
 }
 
 // drawEmpty explains why the list shows no rows, and does nothing if it shows some. noRowsText is the explanation to

@@ -69,17 +69,17 @@ func quitConsequence(f *frame.Frame) string {
 
 // droppedWorkText says what quitting gives up: the stepped deletions, if any, and the held step.
 func droppedWorkText(f *frame.Frame) string {
-	text := "The pending step will be discarded, with nothing written or sent."
+	dropped := "The pending step will be discarded, with nothing written or sent."
 	if f.Gone != nil {
-		text += " kstate will take " + words.BrokersText(f.Gone) + " out of the ISRs, as after any failure."
+		dropped += " kstate will take " + words.BrokersText(f.Gone) + " out of the ISRs, as after any failure."
 	}
 
 	deletion := f.Stepped
 	if deletion == nil {
-		return text
+		return dropped
 	}
 	abandoned := "First it will abandon " + deletion.What + ". " + deletion.Returns + " " + deletion.Lost
-	return strings.TrimSpace(abandoned) + " " + text
+	return strings.TrimSpace(abandoned) + " " + dropped
 }
 
 // requestFateText says whether a request, which may be nil, outlives kstate's controller.

@@ -106,14 +106,14 @@ func activeFaultsText(f *frame.Frame) string {
 		}
 	}
 
-	text := ""
+	reminder := ""
 	if active > 0 {
-		text = fmt.Sprintf(" faults: %d ", active)
+		reminder = fmt.Sprintf(" faults: %d ", active)
 	}
 	if len(f.Held) > 0 {
-		text += fmt.Sprintf(" held responses: %d ", len(f.Held))
+		reminder += fmt.Sprintf(" held responses: %d ", len(f.Held))
 	}
-	return text
+	return reminder
 }
 
 // isMovingLeaders reports whether a change of leaders is under way.

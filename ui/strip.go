@@ -49,17 +49,17 @@ func (d *dashboard) drawHealthCounts(a area, x int) int {
 	counts := d.healthCounts()
 	labels := d.fitHealthLabels(counts, a.W-x)
 	for i, c := range counts {
-		text := itoa(c.number) + " " + labels[i]
-		overflows := i > 0 && x+canvas.Width(text) > a.W
+		caption := itoa(c.number) + " " + labels[i]
+		overflows := i > 0 && x+canvas.Width(caption) > a.W
 		if overflows {
-			text = canvas.Ellipsis
+			caption = canvas.Ellipsis
 		}
 		st := c.style
 		if c.number == 0 || isMidEvent {
 			st = faint
 		}
 
-		end := a.Put(x, 0, st, text)
+		end := a.Put(x, 0, st, caption)
 		onClick(a.Sub(x, 0, end-x, 1), c.open)
 		if overflows {
 			return a.W

@@ -52,14 +52,14 @@ func deletedCountText(layout *deletionLayout) string {
 		}
 	}
 
-	text := itoa(deleted) + " deleted"
+	count := itoa(deleted) + " deleted"
 	if left > 0 {
-		return itoa(left) + " left, " + text
+		return itoa(left) + " left, " + count
 	}
 	if shown := len(layout.deletions) + len(layout.deleted); shown < deleted && !layout.narrow {
-		return text + ", " + itoa(shown) + " shown"
+		return count + ", " + itoa(shown) + " shown"
 	}
-	return text
+	return count
 }
 
 // commonBlockerText says what all queued topics wait for, as in "all wait for broker 5". It returns "" if they

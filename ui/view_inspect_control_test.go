@@ -58,10 +58,10 @@ func checkInspectRefusesStep(t *testing.T, f *frame.Frame) {
 
 		// Neither does a command from the palette.
 		for _, step := range namedSteps {
-			command := "next " + stepSizeName(step.grain)
-			s := newScreen(f, 80, 24).pressKeys("6").runCommand(command)
+			paletteEntry := "next " + stepSizeName(step.grain)
+			s := newScreen(f, 80, 24).pressKeys("6").runCommand(paletteEntry)
 			if s.hasLetControllerRun() {
-				t.Errorf("%s: got commands %#v, want no step", command, s.commands)
+				t.Errorf("%s: got commands %#v, want no step", paletteEntry, s.commands)
 			}
 		}
 

@@ -52,8 +52,8 @@ func TestSmallTopicIsListedOnlyIfPartitionNamesAreUnusual(t *testing.T) {
 		for readerName, readTopics := range guessingReaders {
 			t.Run(tt.name+"/"+readerName, func(t *testing.T) {
 				srv := newTestServer(t)
-				for _, znode := range tt.znodes {
-					srv.seed(partitionsOfTopicA + "/" + znode)
+				for _, path := range tt.znodes {
+					srv.seed(partitionsOfTopicA + "/" + path)
 				}
 
 				got := readTopics(t, srv.connect(Options{}))

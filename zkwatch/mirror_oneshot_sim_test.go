@@ -84,12 +84,12 @@ func (s *oneShotSimulation) hasTraffic() bool {
 
 // changeRandomZnode prefers to delete two times in three.
 func (s *oneShotSimulation) changeRandomZnode(rng *rand.Rand, paths []string) {
-	znode := paths[rng.IntN(len(paths))]
+	chosen := paths[rng.IntN(len(paths))]
 	preference := preferDelete
 	if rng.IntN(3) == 0 {
 		preference = preferSet
 	}
-	s.change(znode, preference)
+	s.change(chosen, preference)
 }
 
 // A changePreference says what to do with a znode that exists.
@@ -102,41 +102,41 @@ const (
 
 // change creates the znode if it is missing, and otherwise sets or deletes it. It does nothing if
 // ZooKeeper would reject the change.
-func (s *oneShotSimulation) change(znode string, preference changePreference) {
-	parent := path.Dir(znode)
-	stat, exists := s.znodes[znode]
+func (s *oneShotSimulation) change(name string, preference changePreference) {
+	parent := path.Dir(name)
+	stat, exists := s.znodes[name]
 	_, parentExists := s.znodes[parent]
-	holdsData, _ := expectedContent(znode)
+	holdsData, _ := expectedContent(name)
 
 	switch {
 	case !exists && parentExists:
-		s.fireWatch(znode, model.NodeCreated)
+		s.fireWatch(name, model.NodeCreated)
 		s.fireWatch(parent, model.NodeChildrenChanged)
-		s.znodes[znode] = model.Stat{Czxid: int64(s.seq), Mzxid: int64(s.seq)}
+		s.znodes[name] = model.Stat{Czxid: int64(s.seq), Mzxid: int64(s.seq)}
 	case exists && preference == preferSet && holdsData:
-		s.fireWatch(znode, model.NodeDataChanged)
-		s.znodes[znode] = model.Stat{Czxid: stat.Czxid, Mzxid: int64(s.seq)}
-	case exists && len(s.children(znode)) == 0:
-		delete(s.znodes, znode)
-		s.fireWatch(znode, model.NodeDeleted)
+		s.fireWatch(name, model.NodeDataChanged)
+		s.znodes[name] = model.Stat{Czxid: stat.Czxid, Mzxid: int64(s.seq)}
+	case exists && len(s.children(name)) == 0:
+		delete(s.znodes, name)
+		s.fireWatch(name, model.NodeDeleted)
 		s.fireWatch(parent, model.NodeChildrenChanged)
 	}
 }
 
 // fireWatch sends an event if a watch is set for it.
-func (s *oneShotSimulation) fireWatch(znode string, kind model.WatchKind) {
+func (s *oneShotSimulation) fireWatch(name string, kind model.WatchKind) {
 	s.seq++
-	wasWatched := s.watches.fire(watchEvent{path: znode, kind: kind})
+	wasWatched := s.watches.fire(watchEvent{path: name, kind: kind})
 	if wasWatched {
-		s.events = append(s.events, mirrorMessage{path: znode, watchKind: kind, seq: s.seq})
+		s.events = append(s.events, mirrorMessage{path: name, watchKind: kind, seq: s.seq})
 	}
 }
 
 func (s *oneShotSimulation) children(parent string) []string {
 	var names []string
-	for _, znode := range slices.Sorted(maps.Keys(s.znodes)) {
-		if path.Dir(znode) == parent {
-			names = append(names, path.Base(znode))
+	for _, child := range slices.Sorted(maps.Keys(s.znodes)) {
+		if path.Dir(child) == parent {
+			names = append(names, path.Base(child))
 		}
 	}
 	return names

@@ -60,8 +60,8 @@ func startOneShotScenario(scenario oneShotScenario) *oneShotSimulation {
 	root := scenario.paths[0]
 	sim := newOneShotSimulation(root)
 	sim.parentsHaveData = scenario.parentsHaveData
-	for _, znode := range scenario.existing {
-		sim.change(znode, preferSet) // creates the znode, or sets it if it exists
+	for _, path := range scenario.existing {
+		sim.change(path, preferSet) // creates the znode, or sets it if it exists
 	}
 
 	const notListed = 0 // no response has listed the root
@@ -76,19 +76,19 @@ func (s *oneShotSimulation) checkMirror(t *testing.T, seed uint64, paths []strin
 		reported[change.Path] = change.Stat
 	}
 
-	for _, znode := range paths {
-		want, exists := s.znodes[znode]
-		if got := reported[znode]; got != want {
-			t.Fatalf("seed %d: %s: got %+v, want %+v; watches %v", seed, znode, got, want, s.watches)
+	for _, path := range paths {
+		want, exists := s.znodes[path]
+		if got := reported[path]; got != want {
+			t.Fatalf("seed %d: %s: got %+v, want %+v; watches %v", seed, path, got, want, s.watches)
 		}
 		if !exists {
 			continue
 		}
-		if !s.watches.child[znode] {
-			t.Fatalf("seed %d: got watches %v, want a child watch on %s", seed, s.watches, znode)
+		if !s.watches.child[path] {
+			t.Fatalf("seed %d: got watches %v, want a child watch on %s", seed, s.watches, path)
 		}
-		if kafkaKeepsDataIn(znode) && !s.watches.data[znode] {
-			t.Fatalf("seed %d: got watches %v, want a data watch on %s", seed, s.watches, znode)
+		if kafkaKeepsDataIn(path) && !s.watches.data[path] {
+			t.Fatalf("seed %d: got watches %v, want a data watch on %s", seed, s.watches, path)
 		}
 	}
 }

@@ -64,10 +64,10 @@ func (c *Control) performClaim(claim *model.Call) model.Result {
 		return c.conns.Perform(claim)
 	}
 
-	text := text.Printable(fmt.Sprintf("kstate stays out of the election, and sends no claim to ZooKeeper: %v", err))
-	c.Session().Remark(text)
+	message := text.Printable(fmt.Sprintf("kstate stays out of the election, and sends no claim to ZooKeeper: %v", err))
+	c.Session().Remark(message)
 	if !errors.Is(err, errNotAsked) {
-		c.Session().Notify(model.Warn, text)
+		c.Session().Notify(model.Warn, message)
 	}
 	return lostElection(claim)
 }

@@ -85,8 +85,8 @@ func writeShortPlan(w io.Writer, plan *command.Plan, limit int) error {
 
 	printPlanLines(p, screen.head...)
 	printPlanLines(p, screen.warnings...)
-	if text := screen.overflowText(len(warnings)); text != "" {
-		p.Verdict(term.Warn, term.Warn.Of(text))
+	if overflow := screen.overflowText(len(warnings)); overflow != "" {
+		p.Verdict(term.Warn, term.Warn.Of(overflow))
 	}
 	return p.Flush()
 }
@@ -166,8 +166,8 @@ func failedChecks(plan *command.Plan) []command.PlanCheck {
 
 func indentedFacts(texts []string) []command.PlanText {
 	lines := make([]command.PlanText, len(texts))
-	for i, text := range texts {
-		lines[i] = command.PlanText{Kind: command.PlanFact, Text: "  " + text}
+	for i, fact := range texts {
+		lines[i] = command.PlanText{Kind: command.PlanFact, Text: "  " + fact}
 	}
 	return lines
 }

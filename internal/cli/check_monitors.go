@@ -96,12 +96,12 @@ func (c *checkResult) nagiosState() nagiosState {
 }
 
 // writeNagios prints the status line, followed by the partition counts as performance data.
-func (c *checkResult) writeNagios(out io.Writer, text string) error {
+func (c *checkResult) writeNagios(out io.Writer, summary string) error {
 	if c.Assumed != "" && c.nagiosState() == nagiosWarning {
-		text += "; it is critical unless " + c.Assumed
+		summary += "; it is critical unless " + c.Assumed
 	}
 
-	line := c.nagiosState().line(text) + " |"
+	line := c.nagiosState().line(summary) + " |"
 	for _, count := range c.partitionCounts() {
 		value := "U" // Nagios's notation for an undetermined value
 		if c.isReliable(count) {

@@ -58,28 +58,28 @@ func (c *checkResult) headline() string {
 		return fmt.Sprintf("do not stop %s: %s", state.NameBrokers(outage.Brokers), outage.Reason)
 	}
 
-	text := c.Verdict
+	answer := c.Verdict
 	if c.Healthy && !c.BrokersAsked {
-		text += " according to ZooKeeper"
+		answer += " according to ZooKeeper"
 	}
 	if c.Healthy && c.Assumed != "" {
-		text += ", assuming " + c.Assumed
+		answer += ", assuming " + c.Assumed
 	}
-	return text
+	return answer
 }
 
 // caveats returns clauses that say what a check that has passed did not examine.
 func (c *checkResult) caveats() string {
-	var text string
+	var notes string
 	if !c.BrokersAsked {
 		if c.IfDown != nil { // querying would help even during a migration; see confirmStopInDualWrite
-			text = "; " + state.NotAsked
+			notes = "; " + state.NotAsked
 		} else {
-			text = "; " + state.WhyNotAsked(c.audited.Cluster.View())
+			notes = "; " + state.WhyNotAsked(c.audited.Cluster.View())
 		}
 	}
 	if len(c.NotKnown) > 0 {
-		text += "; unknown: " + strings.Join(c.NotKnown, "; ")
+		notes += "; unknown: " + strings.Join(c.NotKnown, "; ")
 	}
-	return text
+	return notes
 }

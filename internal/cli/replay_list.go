@@ -73,11 +73,11 @@ func printRecording(inv *invocation, opt replay.PastOptions, selectLines lineSel
 // A messageQueue holds messages for standard error until it is safe to print them.
 type messageQueue []string
 
-func (q *messageQueue) add(text string) { *q = append(*q, text) }
+func (q *messageQueue) add(message string) { *q = append(*q, message) }
 
 func (q *messageQueue) flush(inv *invocation) {
-	for _, text := range *q {
-		inv.notify(text)
+	for _, message := range *q {
+		inv.notify(message)
 	}
 	*q = nil
 }

@@ -125,42 +125,42 @@ func (p *scenarioPrinter) Begin(line script.Line) {
 	case *script.Say:
 		p.print(scenarioEventJSON{Kind: "say", Line: line.Number, Text: action.Text}, "# "+action.Text)
 	default:
-		text := action.String()
-		p.print(scenarioEventJSON{Kind: "do", Line: line.Number, Text: text}, "> "+text)
+		description := action.String()
+		p.print(scenarioEventJSON{Kind: "do", Line: line.Number, Text: description}, "> "+description)
 	}
 }
 
 // End prints the result of an expectation, or the error for any other line that failed.
 func (p *scenarioPrinter) End(outcome script.Outcome) {
 	number := outcome.Line.Number
-	text := outcome.Line.Do.String()
+	description := outcome.Line.Do.String()
 
 	if _, isExpectation := outcome.Line.Do.(*script.Expect); !isExpectation {
 		if outcome.Failed {
-			event := scenarioEventJSON{Kind: "error", Line: number, Text: text, Found: outcome.Text}
-			p.print(event, fmt.Sprintf("FAIL line %d: %s: %s", number, text, outcome.Text))
+			event := scenarioEventJSON{Kind: "error", Line: number, Text: description, Found: outcome.Text}
+			p.print(event, fmt.Sprintf("FAIL line %d: %s: %s", number, description, outcome.Text))
 		}
 		return
 	}
 
 	holds := !outcome.Failed
-	event := scenarioEventJSON{Kind: "expect", Line: number, Text: text, Holds: &holds, Found: outcome.Text}
+	event := scenarioEventJSON{Kind: "expect", Line: number, Text: description, Holds: &holds, Found: outcome.Text}
 	if holds {
 		p.passedChecks++
-		p.print(event, "ok   "+text)
+		p.print(event, "ok   "+description)
 	} else {
-		p.print(event, fmt.Sprintf("FAIL line %d: %s: found: %s", number, text, outcome.Text))
+		p.print(event, fmt.Sprintf("FAIL line %d: %s: found: %s", number, description, outcome.Text))
 	}
 }
 
 // printSummary prints the last line. playErr is the error that ended the scenario early, if any.
 func (p *scenarioPrinter) printSummary(failedChecks int, playErr error) {
-	text := fmt.Sprintf("checks: %d passed, %d failed; steps: %d", p.passedChecks, failedChecks, p.steps)
+	summary := fmt.Sprintf("checks: %d passed, %d failed; steps: %d", p.passedChecks, failedChecks, p.steps)
 	if playErr != nil {
-		text += "; not played to its end"
+		summary += "; not played to its end"
 	}
 	holds := failedChecks == 0 && playErr == nil
-	p.print(scenarioEventJSON{Kind: "end", Text: text, Holds: &holds, Steps: p.steps}, text)
+	p.print(scenarioEventJSON{Kind: "end", Text: summary, Holds: &holds, Steps: p.steps}, summary)
 }
 
 // print writes one line: the event with --json, and otherwise the message.

@@ -67,20 +67,20 @@ func topicMatcher(inv *invocation) (func(topic string) bool, error) {
 	}
 
 	// As in kafka-topics, a comma separates alternatives.
-	text := inv.text("topic")
-	pattern, err := compileTopicPattern(strings.ReplaceAll(text, ",", "|"))
-	if err != nil && lookaround.MatchString(text) {
-		return nil, inv.usageErrorf(msgNoLookaround, text)
+	expression := inv.text("topic")
+	pattern, err := compileTopicPattern(strings.ReplaceAll(expression, ",", "|"))
+	if err != nil && lookaround.MatchString(expression) {
+		return nil, inv.usageErrorf(msgNoLookaround, expression)
 	}
 	if err != nil {
-		return nil, inv.usageErrorf("--topic %s: %v; for example, 'orders.*'", text, err)
+		return nil, inv.usageErrorf("--topic %s: %v; for example, 'orders.*'", expression, err)
 	}
 	return func(topic string) bool { return slices.Contains(names, topic) || pattern.MatchString(topic) }, nil
 }
 
 // compileTopicPattern compiles a regular expression so that it must match a topic's whole name.
-func compileTopicPattern(text string) (*regexp.Regexp, error) {
-	return regexp.Compile("^(?:" + strings.TrimSpace(text) + ")$")
+func compileTopicPattern(expression string) (*regexp.Regexp, error) {
+	return regexp.Compile("^(?:" + strings.TrimSpace(expression) + ")$")
 }
 
 // warnUnmatchedTopics prints a warning for each expression in --topic that matches no topic.
@@ -109,11 +109,11 @@ func warnUnmatchedTopics(inv *invocation, loaded *loadedCluster) {
 		if expression == "" || err != nil || slices.ContainsFunc(topics, pattern.MatchString) {
 			continue
 		}
-		text := "no topic matches --topic " + expression
+		warning := "no topic matches --topic " + expression
 		if similar := spell.Near(expression, topics); len(similar) > 0 {
-			text += "; did you mean " + strings.Join(similar, ", ") + "?"
+			warning += "; did you mean " + strings.Join(similar, ", ") + "?"
 		}
-		inv.notify(text)
+		inv.notify(warning)
 	}
 }
 

@@ -16,13 +16,13 @@ const startTimeout = 30 * time.Second
 
 // Operate executes an operator command, such as killing a broker, and returns a description of what it did.
 func (l *Lab) Operate(ctx context.Context, c command.Command) (string, error) {
-	text, err := l.operate(ctx, c)
+	result, err := l.operate(ctx, c)
 
 	// If the host is down, err may wrongly claim that something doesn't exist.
 	if err != nil && l.isHosted() {
 		err = cmp.Or(l.opt.Host.Unreachable(), err)
 	}
-	return text, err
+	return result, err
 }
 
 func (l *Lab) operate(ctx context.Context, c command.Command) (string, error) {

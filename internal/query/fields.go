@@ -61,7 +61,7 @@ func (fs Fields[R]) Names() []string {
 
 // Key returns the field's sort key for r, which is either a number or a string. It must not be
 // called on a Flag or Texts field.
-func (f *Field[R]) Key(r R) (number int, text string) {
+func (f *Field[R]) Key(r R) (number int, word string) {
 	switch {
 	case f.Number != nil:
 		return f.Number(r), ""

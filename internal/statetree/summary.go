@@ -30,8 +30,8 @@ type Phrase struct {
 }
 
 // onePhrase returns a summary that consists of a single phrase without a label.
-func onePhrase(severity Severity, text string) []Phrase {
-	return []Phrase{{Text: text, Severity: severity}}
+func onePhrase(severity Severity, words string) []Phrase {
+	return []Phrase{{Text: words, Severity: severity}}
 }
 
 // Summary returns phrases that describe a row's value, or its change if the last step modified it.

@@ -117,19 +117,19 @@ func (c *LeaderChange) String() string { return c.TopicPartition.String() + ": "
 
 // Result describes the change without naming its partition.
 func (c *LeaderChange) Result() string {
-	text := "leader " + model.LeaderName(c.OldLeader)
+	description := "leader " + model.LeaderName(c.OldLeader)
 	if c.Moves() {
-		text += " -> " + model.LeaderName(c.Leader)
+		description += " -> " + model.LeaderName(c.Leader)
 	} else {
-		text += " stays"
+		description += " stays"
 	}
 	if c.Reorders() {
-		text += fmt.Sprintf(", replicas %s -> %s", model.JoinIDs(c.From), model.JoinIDs(c.To))
+		description += fmt.Sprintf(", replicas %s -> %s", model.JoinIDs(c.From), model.JoinIDs(c.To))
 	}
 	if c.Unclean {
-		text += ", UNCLEAN: " + cmp.Or(c.Loss, "any records it is missing will be lost")
+		description += ", UNCLEAN: " + cmp.Or(c.Loss, "any records it is missing will be lost")
 	}
-	return text
+	return description
 }
 
 // BrokerLeaders holds the number of partitions that a broker leads before and after a change.
@@ -216,9 +216,9 @@ func (p *LeaderPlan) Result(end *BatchProgress) string {
 		return end.What + ": " + end.Result
 	}
 
-	text := cmp.Or(p.Done, end.What) + ": " + text.Plural(end.Moved, "leader") + " moved"
+	description := cmp.Or(p.Done, end.What) + ": " + text.Plural(end.Moved, "leader") + " moved"
 	if end.Level >= model.Warn {
-		text += "; " + end.Result
+		description += "; " + end.Result
 	}
-	return text
+	return description
 }

@@ -191,20 +191,20 @@ func payloadText(path string, data []byte, limit int) string {
 	if masked == nil {
 		return "null"
 	}
-	text := *masked
-	if text == "" {
+	payload := *masked
+	if payload == "" {
 		return "empty"
 	}
-	if limit <= 0 || len(text) <= limit {
-		return text
+	if limit <= 0 || len(payload) <= limit {
+		return payload
 	}
 
 	// Don't cut in the middle of a character.
 	end := limit
-	for !utf8.RuneStart(text[end]) {
+	for !utf8.RuneStart(payload[end]) {
 		end--
 	}
-	return fmt.Sprintf("%s … and %d more bytes", text[:end], len(text)-end)
+	return fmt.Sprintf("%s … and %d more bytes", payload[:end], len(payload)-end)
 }
 
 // MaskedPayload returns the result of MaskedData as a string for display. Data that isn't valid
@@ -213,11 +213,11 @@ func MaskedPayload(path string, data []byte) *string {
 	if data == nil {
 		return nil
 	}
-	text := string(MaskedData(path, data))
-	if !utf8.ValidString(text) {
-		text = fmt.Sprintf("%x", data)
+	payload := string(MaskedData(path, data))
+	if !utf8.ValidString(payload) {
+		payload = fmt.Sprintf("%x", data)
 	}
-	return &text
+	return &payload
 }
 
 // MaskedData returns a znode's data with any secrets hidden. It replaces the value of each

@@ -26,15 +26,15 @@ type alarm struct {
 
 // update shows the given message as an error if the message is new or due to be repeated. An empty
 // message clears the alarm.
-func (a *alarm) update(out *reporter, text string) {
-	if text == "" {
+func (a *alarm) update(out *reporter, message string) {
+	if message == "" {
 		*a = alarm{}
 		return
 	}
 
-	if text != a.text || time.Since(a.shownAt) > alarmPeriod {
-		*a = alarm{text: text, shownAt: time.Now()}
-		out.notify(model.Error, text)
+	if message != a.text || time.Since(a.shownAt) > alarmPeriod {
+		*a = alarm{text: message, shownAt: time.Now()}
+		out.notify(model.Error, message)
 	}
 }
 

@@ -48,12 +48,12 @@ func TestFramesShowClusterAndItsChanges(t *testing.T) {
 	live.waitForFrame("t is queued for deletion", func(f *frame.Frame) bool { return f.View.IsQueued("t") })
 
 	// The history names both changed znodes.
-	var history string
+	var logged string
 	for i := range live.frame.History.N {
-		history += live.frame.History.At(i).Input.String() + "\n"
+		logged += live.frame.History.At(i).Input.String() + "\n"
 	}
-	checkContains(t, "history", history, broker2Path)
-	checkContains(t, "history", history, deleteRequestPath)
+	checkContains(t, "history", logged, broker2Path)
+	checkContains(t, "history", logged, deleteRequestPath)
 }
 
 func TestIdleClusterIsNotPolled(t *testing.T) {

@@ -46,9 +46,9 @@ func (o *Observer) reportInitialZnodeErrors(now int64) {
 	if len(problems) == 0 {
 		return
 	}
-	text := text.Printable(problems[0].Err)
+	message := text.Printable(problems[0].Err)
 	if len(problems) > 1 {
-		text = fmt.Sprintf("%d znodes cannot be read; the log lists them, starting with %s", len(problems), text)
+		message = fmt.Sprintf("%d znodes cannot be read; the log lists them, starting with %s", len(problems), message)
 	}
-	o.out.notify(model.Warn, text)
+	o.out.notify(model.Warn, message)
 }

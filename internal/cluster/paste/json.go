@@ -42,8 +42,8 @@ func (p *parser) readJSON(in io.Reader) error {
 	return nil
 }
 
-func looksLikeToolOutput(text string) bool {
-	return strings.Contains(strings.ToLower(text), "leader") || otherLine(text) != nil
+func looksLikeToolOutput(content string) bool {
+	return strings.Contains(strings.ToLower(content), "leader") || otherLine(content) != nil
 }
 
 // putJSON adds the topics and brokers of m to c.

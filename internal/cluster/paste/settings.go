@@ -27,10 +27,10 @@ var knownSettings = sync.OnceValue(engine.TopicSettingNames)
 
 // parseSettings parses a config list such as "a=1,b=2,3". Values may contain commas, which Kafka
 // doesn't escape. It also returns the name of the last config in the list.
-func parseSettings(text string) (settings map[string]string, lastName string) {
+func parseSettings(list string) (settings map[string]string, lastName string) {
 	// Split at every comma. A piece that doesn't begin with "name=" continues the previous value.
 	pieces := map[string][]string{}
-	for piece := range strings.SplitSeq(text, ",") {
+	for piece := range strings.SplitSeq(list, ",") {
 		if trimmed := strings.TrimSpace(piece); settingStart.MatchString(trimmed) {
 			name, value, _ := strings.Cut(trimmed, "=")
 			pieces[name] = []string{value}
@@ -61,18 +61,18 @@ func isValidSetting(name, value string) bool {
 	return !known || engine.CheckTopicConfig(name, value) == nil
 }
 
-// continuesSettings reports whether text ends in a config list that wraps onto the next line. It
+// continuesSettings reports whether entry ends in a config list that wraps onto the next line. It
 // returns false if joining the lines would make a valid value invalid.
-func continuesSettings(text, next string) bool {
+func continuesSettings(entry, next string) bool {
 	fragment, ok := leadingSettingsFragment(next)
 	if !ok {
 		return false
 	}
-	if strings.HasSuffix(text, ",") {
+	if strings.HasSuffix(entry, ",") {
 		return true
 	}
 
-	name, value := lastSetting(text)
+	name, value := lastSetting(entry)
 	restOfValue, _, _ := strings.Cut(fragment, ",")
 	return !isValidSetting(name, value) || isValidSetting(name, value+restOfValue)
 }
@@ -95,9 +95,9 @@ func leadingSettingsFragment(line string) (fragment string, ok bool) {
 
 // lastSetting returns the config at the end of an entry's text. It examines only the tail of the
 // text, so that a long list costs no more than a short one.
-func lastSetting(text string) (name, value string) {
+func lastSetting(entry string) (name, value string) {
 	const tailBytes = 200
-	tail := text[max(0, len(text)-tailBytes):]
+	tail := entry[max(0, len(entry)-tailBytes):]
 	if _, list, found := strings.Cut(tail, "Configs:"); found {
 		tail = list
 	}

@@ -155,12 +155,12 @@ func TestTreeFileMaySpellPermissionErrorInAnyWay(t *testing.T) {
 		"KeeperErrorCode = NoAuth": true,
 		"ConnectionLoss":           false,
 	}
-	for text, want := range isDenial {
-		file := &File{Znodes: []Znode{{Path: znode.ConfigUsersPath, Error: text}}}
+	for spelling, want := range isDenial {
+		file := &File{Znodes: []Znode{{Path: znode.ConfigUsersPath, Error: spelling}}}
 
 		got, _ := ClusterOf(file.Snapshot()).ZnodeError(znode.ConfigUsersPath)
 
-		checkEqual(t, text+" is harmless", got.HiddenByKafka(), want)
+		checkEqual(t, spelling+" is harmless", got.HiddenByKafka(), want)
 	}
 }
 

@@ -89,12 +89,12 @@ func (s *Session) enforcePauseLimit() time.Duration {
 	}
 
 	// The time is up. Breakpoints and slow motion end too, or they would delay the controller again at once.
-	text := s.describeTimeout(hasReadingTime)
+	message := s.describeTimeout(hasReadingTime)
 	hadBreakpoints := s.opt.Breakpoints.disarm()
 	if hadBreakpoints || s.inSlowMotion() {
-		text += "; breakpoints and slow motion are off"
+		message += "; breakpoints and slow motion are off"
 	}
-	s.notify(model.Warn, text)
+	s.notify(model.Warn, message)
 	s.autoResume(causeTimeLimit)
 	return 0
 }

@@ -23,11 +23,11 @@ type recordedConfig struct {
 // EncodeSettings encodes cfg as JSON for a journal, with secrets masked.
 func EncodeSettings(cfg engine.Config) []byte {
 	cfg.BrokerConfig = journal.MaskSettings(cfg.BrokerConfig)
-	text, err := json.Marshal(cfg)
+	encoded, err := json.Marshal(cfg)
 	if err != nil { // a Config always has a JSON form
 		return []byte("null")
 	}
-	return text
+	return encoded
 }
 
 // engineFromSettings returns a new engine configured with the settings recorded in a journal.

@@ -16,25 +16,25 @@ import (
 // short of its goal.
 func (s *Session) endAfterLastBatch(move *leaderMove) {
 	level := model.Info
-	text := move.rollout.Text()
+	result := move.rollout.Text()
 	hasMisses := len(move.rollout.Misses()) > 0
 	if hasMisses {
 		level = model.Warn
 	}
 	if shortfall := leaders.Shortfall(move.plan); shortfall != "" {
 		level = model.Warn
-		text += "; " + shortfall
+		result += "; " + shortfall
 	}
 	if gained := describeGainedLeaders(move.plan, s.opt.Engine.View()); gained != "" && level == model.Info {
 		level = model.Warn
-		text += "; " + gained
+		result += "; " + gained
 	}
 
 	reachedGoal := !hasMisses && move.plan.Unmet() == nil
 	if reachedGoal && leaders.Saves(move.plan.Command) {
 		s.leaderMoves.interrupted = false
 	}
-	s.endLeaderMove(level, text)
+	s.endLeaderMove(level, result)
 }
 
 // describeGainedLeaders returns a message if a drained broker leads more partitions than planned, which

@@ -24,15 +24,15 @@ func (s *Session) checkChannels() (channels []model.Channel, alert string) {
 		isSilent[c.Broker] = true
 
 		// Head is the oldest request that the broker hasn't responded to.
-		text := fmt.Sprintf("broker %d has not responded for %d s: %s", c.Broker, silentMillis/1000, c.Head)
+		message := fmt.Sprintf("broker %d has not responded for %d s: %s", c.Broker, silentMillis/1000, c.Head)
 		if alert == "" {
-			alert = text
+			alert = message
 		}
 		if !s.reported.wasSilent(c.Broker) {
-			s.notify(model.Warn, text+describeSilence(c))
+			s.notify(model.Warn, message+describeSilence(c))
 
 			// Add a note to the history too. Otherwise a replay would end before the silence shows.
-			s.Remark(text)
+			s.Remark(message)
 		}
 	}
 

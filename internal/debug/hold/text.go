@@ -29,9 +29,9 @@ func listTopics(topics []string) string { return text.FirstOf(topics, maxTopicsL
 // convention for notices.
 func sentences(texts ...string) string {
 	var kept []string
-	for _, text := range texts {
-		if text != "" {
-			kept = append(kept, strings.TrimSuffix(text, "."))
+	for _, part := range texts {
+		if part != "" {
+			kept = append(kept, strings.TrimSuffix(part, "."))
 		}
 	}
 	return strings.Join(kept, ". ")

@@ -190,6 +190,6 @@ func (l *bundleLine) entry() Entry {
 
 // parseEventLine parses the event from the text of a "begin" or "end" line.
 func parseEventLine(line string) model.QueuedEvent {
-	_, text, _ := strings.Cut(line, " ")
-	return model.QueuedEvent{Event: journal.ParseEvent(text)}
+	_, message, _ := strings.Cut(line, " ")
+	return model.QueuedEvent{Event: journal.ParseEvent(message)}
 }

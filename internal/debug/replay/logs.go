@@ -47,9 +47,9 @@ func readLogs(ctx context.Context, files []userfile.Source, opt kafkalog.Options
 	}
 
 	// The filter sees each line before playback, so it is also the place to find the confirming brokers.
-	opt.Matters = func(level model.Level, text string) bool {
-		noteConfirming(logs.confirming, text)
-		return mayBeRelevant(level, text)
+	opt.Matters = func(level model.Level, message string) bool {
+		noteConfirming(logs.confirming, message)
+		return mayBeRelevant(level, message)
 	}
 
 	var err error
@@ -59,12 +59,12 @@ func readLogs(ctx context.Context, files []userfile.Source, opt kafkalog.Options
 
 // mayBeRelevant reports whether a log line may matter to playback. It returns false only for lines
 // that logCluster.read would ignore.
-func mayBeRelevant(level model.Level, text string) bool {
-	unbracketed := strings.TrimPrefix(text, "[")
+func mayBeRelevant(level model.Level, message string) bool {
+	unbracketed := strings.TrimPrefix(message, "[")
 	return strings.HasPrefix(unbracketed, "Controller ") ||
 		strings.HasPrefix(unbracketed, "Partition ") ||
-		triage.Matters(level, text) ||
-		lineRules.Mention(text)
+		triage.Matters(level, message) ||
+		lineRules.Mention(message)
 }
 
 // source passes the notes from reading the logs to say, and returns a Source that plays the logs.

@@ -34,8 +34,8 @@ func (d *describer) summarize(step *datadir.Step) string {
 	// be cut off behind the other znodes of its session.
 	var generic []string
 	for _, c := range d.changes(step) {
-		if text := c.inKafkaTerms(); text != "" {
-			clauses = append(clauses, text)
+		if summary := c.inKafkaTerms(); summary != "" {
+			clauses = append(clauses, summary)
 		} else {
 			generic = append(generic, c.inZooKeeperTerms())
 		}

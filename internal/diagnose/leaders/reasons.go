@@ -22,11 +22,11 @@ func Shortfall(p *command.LeaderPlan) string {
 	}
 
 	unmet := slices.DeleteFunc(slices.Clone(p.Skips), func(s command.LeaderSkip) bool { return !s.Unmet })
-	text := describeGroups(unmet, (*command.LeaderSkip).String)
+	description := describeGroups(unmet, (*command.LeaderSkip).String)
 	if p.Command.Goal == command.RestoreLeaders {
-		text += ". Run it again later"
+		description += ". Run it again later"
 	}
-	return text
+	return description
 }
 
 // missesText describes the given misses, grouped by reason. The format string receives two

@@ -47,14 +47,14 @@ func (r *Rollout) Text() string {
 		verb = "reordered"
 	}
 
-	text := fmt.Sprintf("%d of %s %s", r.done, text.Plural(r.total, "partition"), verb)
+	progress := fmt.Sprintf("%d of %s %s", r.done, text.Plural(r.total, "partition"), verb)
 	if len(r.missed) > 0 {
-		text += "; " + missesText("not %s: %s", r.missed)
+		progress += "; " + missesText("not %s: %s", r.missed)
 	}
 	if len(r.leftOver) > 0 {
-		text += "; the cluster has changed in the meantime, so run it again for " + missesText("%s (%s)", r.leftOver)
+		progress += "; the cluster has changed in the meantime, so run it again for " + missesText("%s (%s)", r.leftOver)
 	}
-	return text
+	return progress
 }
 
 // Interrupted returns the summary to show when the operator interrupts the rollout.

@@ -92,9 +92,9 @@ func (e *explainer) registeredSince(id int32) string {
 		return ""
 	}
 
-	text := " since " + time.UnixMilli(createdMillis).Format(time.DateTime)
+	since := " since " + time.UnixMilli(createdMillis).Format(time.DateTime)
 	if age, known := e.znodes.Age(createdMillis); known && age < time.Hour {
-		text += fmt.Sprintf(" (%v ago)", age.Round(time.Second))
+		since += fmt.Sprintf(" (%v ago)", age.Round(time.Second))
 	}
-	return text
+	return since
 }

@@ -73,8 +73,8 @@ func withStagesJoined(r finding.Remedy) *finding.Remedy {
 		for _, stage := range stages {
 			groups = append(groups, nameBrokers(stage.Brokers))
 		}
-		text := "start " + strings.Join(groups, ", then ") + ", waiting for each group to come up"
-		joined = append(joined, finding.Action{Do: text})
+		instruction := "start " + strings.Join(groups, ", then ") + ", waiting for each group to come up"
+		joined = append(joined, finding.Action{Do: instruction})
 	}
 	r.Order = slices.Concat(r.Order[:first], joined, r.Order[last:])
 	return &r

@@ -20,27 +20,27 @@ const (
 // of findings, such as "broker 2 is down; 5 partitions are offline". The list must be sorted by
 // severity. Summary ignores findings below minSeverity, except those about dead brokers. The second
 // result is the number of findings left out for lack of space.
-func Summary(list []finding.Finding, minSeverity finding.Severity) (text string, omitted int) {
+func Summary(list []finding.Finding, minSeverity finding.Severity) (summary string, omitted int) {
 	deadBrokers, groups := groupForSummary(list, minSeverity)
 	if len(deadBrokers) > 0 {
-		text = state.NameFirstBrokers(deadBrokers, brokersInSummary) + " " + isOrAre(len(deadBrokers)) + " down"
+		summary = state.NameFirstBrokers(deadBrokers, brokersInSummary) + " " + isOrAre(len(deadBrokers)) + " down"
 	}
 
 	for i, group := range groups {
 		switch {
-		case text == "" && len(group.findings) == 1:
+		case summary == "" && len(group.findings) == 1:
 			// No dead broker explains this finding, so keep its details.
-			text = group.findings[0].Text
-		case text == "":
-			text = group.headline()
-		case i == 0, omitted == 0 && len(text)+len(group.headline()) <= summaryLength:
-			text += "; " + group.headline()
+			summary = group.findings[0].Text
+		case summary == "":
+			summary = group.headline()
+		case i == 0, omitted == 0 && len(summary)+len(group.headline()) <= summaryLength:
+			summary += "; " + group.headline()
 		default:
 			// Once one group doesn't fit, all later ones are omitted too.
 			omitted += len(group.findings)
 		}
 	}
-	return text, omitted
+	return summary, omitted
 }
 
 // groupForSummary returns the sorted IDs of the dead brokers. It groups the other findings that are

@@ -114,24 +114,24 @@ func Size(s *state.Cluster) string {
 	case down > 0:
 		brokerCount = fmt.Sprintf("%d of %s", up, brokerCount)
 	}
-	text := brokerCount + ", " + text.Plural(view.TopicCount, "topic") + ", " + text.Plural(partitions, "partition")
+	size := brokerCount + ", " + text.Plural(view.TopicCount, "topic") + ", " + text.Plural(partitions, "partition")
 
 	// Say so if the counts may cover only part of the cluster.
 	if s.Pasted() {
-		text = "In the paste: " + text
+		size = "In the paste: " + size
 	} else if s.CheckFacts(state.Assignments) != nil {
-		text = "In the readable znodes: " + text
+		size = "In the readable znodes: " + size
 	}
 
 	// If several brokers are down, each one's paragraph shows only its share of the damage. Add the totals.
 	if down > 1 {
 		health := s.Health()
 		if health.Offline > 0 {
-			text += fmt.Sprintf(", %d of them offline", health.Offline)
+			size += fmt.Sprintf(", %d of them offline", health.Offline)
 		}
 		if health.UnderMinISR > 1 {
-			text += fmt.Sprintf("; %d are rejecting acks=all writes", health.UnderMinISR)
+			size += fmt.Sprintf("; %d are rejecting acks=all writes", health.UnderMinISR)
 		}
 	}
-	return text
+	return size
 }

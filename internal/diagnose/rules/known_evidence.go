@@ -21,27 +21,27 @@ func (c *knownCluster) stateEvidence(tp model.TopicPartition) finding.Evidence {
 	path := znode.TopicPartitionStatePath(tp)
 	p := c.view.Partition(tp)
 	if p == nil || p.Leadership == nil {
-		text := "the partition's state"
+		fact := "the partition's state"
 		if p != nil && p.Unreadable != "" {
-			text = c.describeUnreadable(path, p.Unreadable)
+			fact = c.describeUnreadable(path, p.Unreadable)
 		}
-		return c.citeZnode(path, text, "the partition never had a leader, or its state was deleted")
+		return c.citeZnode(path, fact, "the partition never had a leader, or its state was deleted")
 	}
 
 	l := p.Leadership
 	if c.pasted() {
 		return pasteEvidence("%s has leader %s, ISR %s", tp, model.LeaderName(l.Leader), model.IDsOrNone(l.ISR))
 	}
-	text := fmt.Sprintf("leader %d, leader epoch %d, ISR %s, controller epoch %d",
+	fact := fmt.Sprintf("leader %d, leader epoch %d, ISR %s, controller epoch %d",
 		l.Leader, l.LeaderEpoch, model.IDsOrNone(l.ISR), l.ControllerEpoch)
 	if l.Recovery == model.Recovering {
-		text += ", recovering from an unclean election"
+		fact += ", recovering from an unclean election"
 	}
 
 	// The partition epoch is the version of the state znode that the controller last saw.
-	evidence := c.citeZnode(path, text, "in memory "+text)
+	evidence := c.citeZnode(path, fact, "in memory "+fact)
 	if evidence.Version != nil && *evidence.Version != l.PartitionEpoch {
-		evidence.Says = fmt.Sprintf("changed since the controller read version %d: %s", l.PartitionEpoch, text)
+		evidence.Says = fmt.Sprintf("changed since the controller read version %d: %s", l.PartitionEpoch, fact)
 	}
 	return evidence
 }
@@ -49,11 +49,11 @@ func (c *knownCluster) stateEvidence(tp model.TopicPartition) finding.Evidence {
 // assignmentEvidence returns evidence of p's replicas, including any reassignment.
 func (c *knownCluster) assignmentEvidence(tp model.TopicPartition, p *model.Partition) finding.Evidence {
 	a := p.Assignment
-	text := fmt.Sprintf("partition %d has replicas %s", tp.Partition, model.IDsOrNone(a.Replicas))
+	fact := fmt.Sprintf("partition %d has replicas %s", tp.Partition, model.IDsOrNone(a.Replicas))
 	if a.IsBeingReassigned() {
-		text += fmt.Sprintf(", adding %s, removing %s", model.IDsOrNone(a.Adding), model.IDsOrNone(a.Removing))
+		fact += fmt.Sprintf(", adding %s, removing %s", model.IDsOrNone(a.Adding), model.IDsOrNone(a.Removing))
 	}
-	return c.citeTopic(tp.Topic, text, "there is no such topic, but the controller remembers it")
+	return c.citeTopic(tp.Topic, fact, "there is no such topic, but the controller remembers it")
 }
 
 // epochEvidence returns evidence of the controller epoch in /controller_epoch. It also mentions the

@@ -22,14 +22,14 @@ func (c *knownCluster) hasTopicID(topic string) bool { return c.view.Topic(topic
 // oldLogCause returns a cause that suggests why broker id isn't serving tp even though it is an
 // assigned replica and has a log.
 func (c *knownCluster) oldLogCause(id int32, tp model.TopicPartition, log state.Log) finding.Cause {
-	text := "its log may belong to an earlier topic with this name"
+	description := "its log may belong to an earlier topic with this name"
 	if c.hasTopicID(tp.Topic) {
-		text = "its log belongs to an earlier topic with this name, or the topic id in ZooKeeper has changed"
+		description = "its log belongs to an earlier topic with this name, or the topic id in ZooKeeper has changed"
 	}
 
 	return finding.Cause{
 		Kind:     string(StrayReplica),
-		Text:     text + ", or the controller has not told the broker about this replica",
+		Text:     description + ", or the controller has not told the broker about this replica",
 		Evidence: []finding.Evidence{brokerSays(id, "it is not serving its log: %s", c.describeLog(id, log))},
 	}
 }

@@ -175,14 +175,14 @@ func (c *knownCluster) doubtfulWriters(tp model.TopicPartition) []string {
 // controller's state. It assumes that the controller will elect a leader as soon as an in-sync
 // replica is up.
 func (c *knownCluster) leaderlessCause(tp model.TopicPartition, p *model.Partition) finding.Cause {
-	text := "it has no leader"
+	description := "it has no leader"
 	if p.Leadership != nil && len(p.Leadership.ISR) > 0 {
-		text = "it has no leader, and only " + nameBrokers(p.Leadership.ISR) + " could lead it without losing records"
+		description += ", and only " + nameBrokers(p.Leadership.ISR) + " could lead it without losing records"
 	}
 
 	return finding.Cause{
 		Kind:     state.LeaderNone,
-		Text:     text,
+		Text:     description,
 		Blocking: true,
 		Evidence: []finding.Evidence{c.stateEvidence(tp)},
 	}

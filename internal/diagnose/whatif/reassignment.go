@@ -41,16 +41,16 @@ func PreviewReassignment(snap *state.Snapshot, move command.Reassign) (Reassignm
 	after := c.engine.View()
 	result.Verdict.Leader = after.Partition(tp).Leader()
 
-	var text string
+	var description string
 	switch result.Error {
 	case model.ErrNone:
-		text = DescribeLeaders(before.View(), after, []model.TopicPartition{tp})
+		description = DescribeLeaders(before.View(), after, []model.TopicPartition{tp})
 	case model.ErrInvalidReplicaAssignment:
-		text = "The controller will reject this request: brokers receiving a replica must be up."
+		description = "The controller will reject this request: brokers receiving a replica must be up."
 	default:
-		text = "The controller will reject this request with " + result.Error.String() + "."
+		description = "The controller will reject this request with " + result.Error.String() + "."
 	}
-	return ReassignmentPreview{Text: text, Result: result}, nil
+	return ReassignmentPreview{Text: description, Result: result}, nil
 }
 
 // requestReassignment asks the copy's controller for a reassignment, and returns its error code.

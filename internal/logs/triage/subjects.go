@@ -62,16 +62,16 @@ func (kind *problemKind) subjectsIn(logged string) subjects {
 }
 
 // peerIn returns the ID of the broker at the other end of the connection in text, or unknown.
-func peerIn(text string) int32 {
+func peerIn(logged string) int32 {
 	// In "ReplicaFetcherThread-0-2", 0 is the fetcher's number and 2 is the leader.
-	if _, rest, ok := strings.Cut(text, "ReplicaFetcherThread-"); ok {
+	if _, rest, ok := strings.Cut(logged, "ReplicaFetcherThread-"); ok {
 		if _, leader, ok := strings.Cut(rest, "-"); ok {
 			return logtext.Number(logtext.Leading(leader, logtext.Digits))
 		}
 	}
 
 	for _, marker := range [...]string{", leaderId=", "targetBrokerId=", " (id: ", " to node ", " from broker ", " to broker "} {
-		_, rest, _ := strings.Cut(text, marker)
+		_, rest, _ := strings.Cut(logged, marker)
 		if id := logtext.Leading(rest, logtext.Digits); id != "" {
 			return logtext.Number(id)
 		}
@@ -82,9 +82,9 @@ func peerIn(text string) int32 {
 // partitionIn returns the partition that text is about. Host and thread names can look like
 // partitions too, so the name must follow one of several markers, which are tried in order. Some
 // markers omit their first letter, to match it in either case.
-func partitionIn(text string) (model.TopicPartition, bool) {
+func partitionIn(logged string) (model.TopicPartition, bool) {
 	for _, marker := range [...]string{"artition ", "artition=", " for ", "runcating ", "truncate ", " of "} {
-		if name := partitionAfter(marker, text); name != "" {
+		if name := partitionAfter(marker, logged); name != "" {
 			return logtext.Partition(name), true
 		}
 	}
@@ -92,17 +92,17 @@ func partitionIn(text string) (model.TopicPartition, bool) {
 }
 
 // partitionAfter returns the first partition name in text that directly follows marker, or "".
-func partitionAfter(marker, text string) string {
+func partitionAfter(marker, logged string) string {
 	for {
-		_, rest, found := strings.Cut(text, marker)
+		_, rest, found := strings.Cut(logged, marker)
 		if !found {
 			return ""
 		}
-		text = withoutTopicID(rest)
+		logged = withoutTopicID(rest)
 
 		// Reject the start of a longer name, such as "kafka-0.example.com", but allow a full stop.
-		name := logtext.LeadingPartition(text)
-		restOfWord := logtext.Leading(text[len(name):], logtext.TopicCharacters)
+		name := logtext.LeadingPartition(logged)
+		restOfWord := logtext.Leading(logged[len(name):], logtext.TopicCharacters)
 		if name != "" && strings.Trim(restOfWord, ".") == "" {
 			return name
 		}
@@ -112,22 +112,22 @@ func partitionAfter(marker, text string) string {
 // withoutTopicID skips the topic ID that may precede a partition since Kafka 3.1, as in
 // "Qm3VndtnwkB4hv6eoZqG-1:orders-7".
 // Kafka: TopicIdPartition.toString.
-func withoutTopicID(text string) string {
+func withoutTopicID(name string) string {
 	const idLength = 22
-	if len(logtext.Leading(text, logtext.TopicCharacters)) != idLength {
-		return text
+	if len(logtext.Leading(name, logtext.TopicCharacters)) != idLength {
+		return name
 	}
-	rest, hasColon := strings.CutPrefix(text[idLength:], ":")
+	rest, hasColon := strings.CutPrefix(name[idLength:], ":")
 	if hasColon && logtext.LeadingPartition(rest) != "" {
 		return rest
 	}
-	return text
+	return name
 }
 
-// dirIn returns the log directory that text names, or "".
-func dirIn(text string) string {
+// dirIn returns the log directory that a logged message names, or "".
+func dirIn(logged string) string {
 	for _, marker := range [...]string{" dir ", " directory ", " dirs in ", " dir="} {
-		_, rest, _ := strings.Cut(text, marker)
+		_, rest, _ := strings.Cut(logged, marker)
 		path, _, _ := strings.Cut(rest, " ")
 		isAbsolute := strings.HasPrefix(path, "/") || strings.Contains(path, `:\`)
 		if isAbsolute {
@@ -138,17 +138,17 @@ func dirIn(text string) string {
 }
 
 // fill replaces the placeholders in one of a problemKind's texts.
-func (s *subjects) fill(text string) string {
+func (s *subjects) fill(template string) string {
 	var b strings.Builder
 	for {
-		before, rest, found := strings.Cut(text, "{")
+		before, rest, found := strings.Cut(template, "{")
 		b.WriteString(before)
 		if !found {
 			return b.String()
 		}
 		placeholder, after, _ := strings.Cut(rest, "}")
 		b.WriteString(s.expand(placeholder))
-		text = after
+		template = after
 	}
 }
 

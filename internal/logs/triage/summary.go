@@ -159,8 +159,8 @@ func (s *summary) earlierSection() []frame.SummaryEntry {
 		entries = append(entries, p.entry(s.Extent))
 	}
 	if s.unexplainedEarlier.lines() > 0 {
-		text := "not explained: " + s.unexplainedEarlier.text(s.Extent)
-		entries = append(entries, frame.SummaryEntry{Severity: finding.SeverityInfo, Text: text})
+		line := "not explained: " + s.unexplainedEarlier.text(s.Extent)
+		entries = append(entries, frame.SummaryEntry{Severity: finding.SeverityInfo, Text: line})
 	}
 	if slices.ContainsFunc(problems, func(p *problem) bool { return p.kind.course == persistent }) {
 		entries = append(entries, frame.SummaryEntry{Text: hintForEarlier})
@@ -183,12 +183,12 @@ func (u *unexplained) text(e Extent) string {
 // footnotes counts the harmless warnings, and says what these logs can't show.
 func (s *summary) footnotes() (entries []frame.SummaryEntry) {
 	if s.harmlessLines > 0 {
-		text := fmt.Sprintf(harmlessFormat, text.Plural(s.harmlessLines, "line"))
-		entries = append(entries, frame.SummaryEntry{Text: text})
+		note := fmt.Sprintf(harmlessFormat, text.Plural(s.harmlessLines, "line"))
+		entries = append(entries, frame.SummaryEntry{Text: note})
 	}
 	if s.OmittedRotations != nil {
-		text := fmt.Sprintf(notReadFormat, text.FirstOf(s.OmittedRotations, namesShown, ", "))
-		entries = append(entries, frame.SummaryEntry{Text: text})
+		note := fmt.Sprintf(notReadFormat, text.FirstOf(s.OmittedRotations, namesShown, ", "))
+		entries = append(entries, frame.SummaryEntry{Text: note})
 	}
 
 	var missing []string

@@ -91,10 +91,11 @@ func (a *analysis) lostWithoutLog() (states []brokerState) {
 			continue
 		}
 
-		text := fmt.Sprintf("the controller lost broker %d at %s, without a controlled shutdown, and has not seen it come back",
+		line := fmt.Sprintf(
+			"the controller lost broker %d at %s, without a controlled shutdown, and has not seen it come back",
 			id, a.clock(m.lostAt))
 		states = append(states, brokerState{
-			SummaryEntry: frame.SummaryEntry{Severity: finding.SeverityWarning, Text: text},
+			SummaryEntry: frame.SummaryEntry{Severity: finding.SeverityWarning, Text: line},
 			lost:         true,
 			mayHaveDied:  true,
 		})
@@ -225,11 +226,12 @@ func brokerStateEntries(states []brokerState) (entries []frame.SummaryEntry) {
 		const listed = maxBrokerEntries - 1
 		omitted := len(entries) - listed
 		worstOmitted := entries[listed].Severity
-		text := fmt.Sprintf("%d more brokers are running, or have shut down cleanly, when their logs end", omitted)
+		line := fmt.Sprintf("%d more brokers are running, or have shut down cleanly, when their logs end", omitted)
 		if worstOmitted != finding.SeverityInfo {
-			text = fmt.Sprintf("%d more brokers are not listed, and some of them are not running; pass fewer logs", omitted)
+			line = fmt.Sprintf(
+				"%d more brokers are not listed, and some of them are not running; pass fewer logs", omitted)
 		}
-		entries = append(entries[:listed], frame.SummaryEntry{Severity: worstOmitted, Text: text})
+		entries = append(entries[:listed], frame.SummaryEntry{Severity: worstOmitted, Text: line})
 	}
 
 	// A killed broker logs no shutdown. Mention that once, at the first entry to which it applies.

@@ -225,13 +225,13 @@ func (p *problem) detailLines() []string {
 	return appendDetail(lines, "Next", "kstate audit shows whether it is over. If not, "+next)
 }
 
-// appendDetail appends a labelled line unless text is empty. It adds no full stop, which users would
+// appendDetail appends a labelled line unless detail is empty. It adds no full stop, which users would
 // copy along with a command.
-func appendDetail(lines []string, label, text string) []string {
-	if text == "" {
+func appendDetail(lines []string, label, detail string) []string {
+	if detail == "" {
 		return lines
 	}
-	return append(lines, label+": "+text)
+	return append(lines, label+": "+detail)
 }
 
 // titlesOf returns one title for each kind of problem in tallies, in order of first appearance.

@@ -29,8 +29,8 @@ func (s *summary) verdict() frame.SummaryEntry {
 	}
 
 	from := time.UnixMilli(s.From).Format(time.DateTime)
-	text := fmt.Sprintf("Summary of %s to %s: %s.", from, s.Clock(s.To), strings.Join(clauses, "; "))
-	return frame.SummaryEntry{Text: text}
+	sentence := fmt.Sprintf("Summary of %s to %s: %s.", from, s.Clock(s.To), strings.Join(clauses, "; "))
+	return frame.SummaryEntry{Text: sentence}
 }
 
 // mainConcern describes the most serious conclusion, or returns "" if there is no cause for concern.

@@ -173,16 +173,16 @@ func (a *Audit) Intent(p *command.Plan, session int64) error {
 }
 
 // Outcome records whether p was written successfully.
-func (a *Audit) Outcome(p *command.Plan, session int64, text string) error {
+func (a *Audit) Outcome(p *command.Plan, session int64, message string) error {
 	r := a.record(p, "outcome", session)
-	r.Outcome = text
+	r.Outcome = message
 	return a.write(r)
 }
 
 // End records the final result of the change that p made.
-func (a *Audit) End(p *command.Plan, session int64, text string) error {
+func (a *Audit) End(p *command.Plan, session int64, message string) error {
 	r := a.record(p, "end", session)
-	r.Outcome = text
+	r.Outcome = message
 	return a.write(r)
 }
 

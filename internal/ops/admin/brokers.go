@@ -229,10 +229,10 @@ func (d *draft) warnOfBetterLogs(changes []command.LeaderChange) {
 	}
 
 	first := affected[0]
-	text := fmt.Sprintf(warnBetterReplica,
+	warning := fmt.Sprintf(warnBetterReplica,
 		text.FirstOf(affected, maxListed, ", "), first, firstLogs, firstLogs.Best(),
 		finding.QuoteTopic(first.Topic), first.Partition)
-	d.plan.warnOfKind(lossOfRecords, command.BetterReplicaWarning, text)
+	d.plan.warnOfKind(lossOfRecords, command.BetterReplicaWarning, warning)
 }
 
 // warnOfOldLogs warns of brokers that still have logs of an earlier topic with a new topic's name.

@@ -251,8 +251,8 @@ func (f *cancelDeletionFollower) Poll(s *state.Cluster, now time.Time) Progress 
 	if len(deleted) == 0 {
 		return failover
 	}
-	text := failover.Text + ", but the old controller has finished the deletion of " + strings.Join(deleted, ", ")
-	return Progress{State: "partly", Result: Partly, Text: text}
+	status := failover.Text + ", but the old controller has finished the deletion of " + strings.Join(deleted, ", ")
+	return Progress{State: "partly", Result: Partly, Text: status}
 }
 
 // The longer messages about cancelling a deletion.

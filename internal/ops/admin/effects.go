@@ -47,20 +47,20 @@ func (e effect) String() string {
 		return "no change"
 	}
 
-	text := "replicas " + model.IDsOrNone(e.from)
+	description := "replicas " + model.IDsOrNone(e.from)
 	if !slices.Equal(e.from, e.to) {
-		text += " -> " + model.IDsOrNone(e.to)
+		description += " -> " + model.IDsOrNone(e.to)
 	}
 	if e.leader != nil {
-		text += " with leader " + model.LeaderName(*e.leader)
+		description += " with leader " + model.LeaderName(*e.leader)
 	}
 	if e.losesRecords {
-		text += ", losing records"
+		description += ", losing records"
 	}
 	if e.rejectsWrites {
-		text += ", rejecting acks=all"
+		description += ", rejecting acks=all"
 	}
-	return text
+	return description
 }
 
 func newEffects() effects {

@@ -140,11 +140,11 @@ func (f *newPartitionsFollower) Poll(s *state.Cluster, now time.Time) Progress {
 	}
 
 	total := int(f.to - f.from)
-	text := fmt.Sprintf("%d of %s with a leader", withLeader, text.Plural(total, "partition"))
+	status := fmt.Sprintf("%d of %s with a leader", withLeader, text.Plural(total, "partition"))
 	if withLeader == total {
-		return Progress{State: "done", Result: Done, Text: text}
+		return Progress{State: "done", Result: Done, Text: status}
 	}
-	return Progress{State: "running", Text: text + "; the first without one is " + firstWithout}
+	return Progress{State: "running", Text: status + "; the first without one is " + firstWithout}
 }
 
 // A deletionFollower follows a topic deletion. It delegates to an observe.Deletion once the request

@@ -123,8 +123,8 @@ func (d *draft) describeLeaders(plan *command.LeaderPlan) {
 		}
 	}
 	if omitted > 0 {
-		text := "and " + text.Plural(omitted, "more partition")
-		d.plan.addExpectation(command.Expectation{Kind: command.OmittedExpectation, Text: text})
+		rest := "and " + text.Plural(omitted, "more partition")
+		d.plan.addExpectation(command.Expectation{Kind: command.OmittedExpectation, Text: rest})
 	}
 }
 

@@ -81,8 +81,8 @@ func (d *draft) planCleanup(m Migration, znodes migrationZnodes) {
 		return
 	}
 
-	for _, text := range m.Warnings {
-		d.warnOf(lossOfRecords, "%s", text)
+	for _, warning := range m.Warnings {
+		d.warnOf(lossOfRecords, "%s", warning)
 	}
 	d.plan.Outcome = deletesMigrationOnly
 	d.delete(znodes.migration)
@@ -116,8 +116,8 @@ func (d *draft) planRollback(m Migration, znodes migrationZnodes, opt RollbackOp
 		return
 	}
 
-	for _, text := range m.Warnings {
-		d.warnOf(lossOfRecords, "%s", text)
+	for _, warning := range m.Warnings {
+		d.warnOf(lossOfRecords, "%s", warning)
 	}
 	d.warnOf(lossOfRecords, warnKRaftChangesLost)
 
@@ -248,8 +248,8 @@ func (f *rollbackFollower) Poll(s *state.Cluster, _ time.Time) Progress {
 	total := s.View().PartitionCount()
 	online := s.View().PartitionCounts[model.OnlinePartition]
 	if online < total {
-		text := fmt.Sprintf("%s; %d of %s have a live leader", who, online, text.Plural(total, "partition"))
-		return Progress{State: "running", Blocked: true, Text: text}
+		status := fmt.Sprintf("%s; %d of %s have a live leader", who, online, text.Plural(total, "partition"))
+		return Progress{State: "running", Blocked: true, Text: status}
 	}
 	return Progress{State: "done", Result: Done, Text: who + "; every partition has a leader"}
 }

@@ -180,12 +180,12 @@ func describeLogDeletion(s *state.Cluster, topic string) string {
 		return fmt.Sprintf("the logs for %s will be deleted as soon as the controller reaches %s",
 			topic, state.NameBrokers(later))
 	}
-	text := fmt.Sprintf("the logs for %s will be deleted immediately on %s", topic, state.NameBrokers(now))
+	description := fmt.Sprintf("the logs for %s will be deleted immediately on %s", topic, state.NameBrokers(now))
 	switch {
 	case len(later) == 1:
-		text += fmt.Sprintf(", and on broker %d when it is back", later[0])
+		description += fmt.Sprintf(", and on broker %d when it is back", later[0])
 	case len(later) > 1:
-		text += fmt.Sprintf(", and on %s when they are back", state.NameBrokers(later))
+		description += fmt.Sprintf(", and on %s when they are back", state.NameBrokers(later))
 	}
-	return text
+	return description
 }

@@ -33,8 +33,8 @@ func describeTrial(p *Plan, diff *whatif.Difference, before, after decodedSnapsh
 	}
 
 	if len(diff.Online) > 0 {
-		text := "these partitions get a leader: " + text.FirstOf(diff.Online, namesShown, ", ")
-		p.Expect = append(p.Expect, command.Expectation{Kind: command.OnlineExpectation, Text: text})
+		description := "these partitions get a leader: " + text.FirstOf(diff.Online, namesShown, ", ")
+		p.Expect = append(p.Expect, command.Expectation{Kind: command.OnlineExpectation, Text: description})
 		if !before.snap.Brokers.Informative() {
 			p.Notes = append(p.Notes, "a partition will stay offline if its log directory has failed (pass --ask-brokers)")
 		}
@@ -113,8 +113,8 @@ func warnOfNewFindings(p *Plan, diff *whatif.Difference, before, after decodedSn
 
 	oldFindings := slices.DeleteFunc(rules.OfCluster(before.cluster).Findings(), isIrrelevant)
 	newFindings := slices.DeleteFunc(rules.OfCluster(after.cluster).Findings(), isIrrelevant)
-	for _, text := range rules.DescribeNewFindings(oldFindings, newFindings, namesShown) {
-		p.warnOf(lossOfService, "afterwards, %s", text)
+	for _, warning := range rules.DescribeNewFindings(oldFindings, newFindings, namesShown) {
+		p.warnOf(lossOfService, "afterwards, %s", warning)
 	}
 }
 

@@ -44,17 +44,17 @@ func (d *draft) expectMove(tp model.TopicPartition, current model.ReplicaAssignm
 
 // describeReplicaChange returns a suffix such as ", adding 3, removing 1".
 func describeReplicaChange(from, to []int32) string {
-	text := ""
+	description := ""
 	if added := model.Without(to, from); len(added) > 0 {
-		text += ", adding " + model.JoinIDs(added)
+		description += ", adding " + model.JoinIDs(added)
 	}
 	if removed := model.Without(from, to); len(removed) > 0 {
-		text += ", removing " + model.JoinIDs(removed)
+		description += ", removing " + model.JoinIDs(removed)
 	}
-	if text == "" && !slices.Equal(from, to) {
-		text = ", reorder only"
+	if description == "" && !slices.Equal(from, to) {
+		description = ", reorder only"
 	}
-	return text
+	return description
 }
 
 // promotesFirstReplica reports whether a reassignment makes the first replica of target the new

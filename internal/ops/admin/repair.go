@@ -60,8 +60,8 @@ func (p *Planner) Repair(goal placement.Goal, via string) (*Plan, error) {
 		return nil, err
 	}
 	v := repair.Cluster.View()
-	if text := describeUnknownBrokers(v, goal.Replace); text != "" {
-		plan.warn("%s", text)
+	if problem := describeUnknownBrokers(v, goal.Replace); problem != "" {
+		plan.warn("%s", problem)
 	}
 	plan.warnOfRefilling(v, goal)
 	return plan, nil

@@ -161,8 +161,8 @@ func listenerPrefix(listener string) string {
 
 // id returns p's node.id or broker.id, or unknownID if it has neither.
 func (p *Process) id() int32 {
-	text := cmp.Or(p.Settings["node.id"], p.Settings["broker.id"])
-	if id, ok := znode.ParseID(strings.TrimSpace(text)); ok {
+	value := cmp.Or(p.Settings["node.id"], p.Settings["broker.id"])
+	if id, ok := znode.ParseID(strings.TrimSpace(value)); ok {
 		return id
 	}
 	return unknownID
@@ -171,8 +171,8 @@ func (p *Process) id() int32 {
 // voters returns the sorted IDs in controller.quorum.voters.
 func (p *Process) voters() (ids []int32) {
 	for _, voter := range splitList(p.Settings[votersSetting]) {
-		text, _, _ := strings.Cut(voter, "@")
-		if id, ok := znode.ParseID(text); ok {
+		idText, _, _ := strings.Cut(voter, "@")
+		if id, ok := znode.ParseID(idText); ok {
 			ids = append(ids, id)
 		}
 	}

@@ -159,8 +159,8 @@ func blockOf(group []Finding, maxNames int) *rules.Block {
 	}
 
 	b := &rules.Block{Severity: finding.Severity(first.Severity)}
-	for _, text := range texts {
-		b.Lines = append(b.Lines, rules.BlockLine{Severity: b.Severity, Text: term.Strong.Each(text)})
+	for _, paragraph := range texts {
+		b.Lines = append(b.Lines, rules.BlockLine{Severity: b.Severity, Text: term.Strong.Each(paragraph)})
 	}
 
 	b.Notes = []rules.BlockNote{{Text: term.Plain.Each(first.Effect)}}

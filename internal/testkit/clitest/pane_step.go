@@ -34,9 +34,9 @@ var AnnouncedSend = regexp.MustCompile(`│ (LeaderAndIsr|UpdateMetadata|StopRep
 func (p *Pane) StepAsAnnounced(next string, readZnode func(path string) string) (screen string) {
 	p.T.Helper()
 	isAnnounced := ContainsAll("Next ═  "+next, "PAUSED", "─ Writes")
-	p.Await(Timeout, next, func(text string) bool {
-		screen = text
-		return isAnnounced(text) && !strings.Contains(text, "still calculating")
+	p.Await(Timeout, next, func(shown string) bool {
+		screen = shown
+		return isAnnounced(shown) && !strings.Contains(shown, "still calculating")
 	})
 	wantZnodes := p.predictZnodes(screen, readZnode)
 
@@ -46,8 +46,8 @@ func (p *Pane) StepAsAnnounced(next string, readZnode func(path string) string) 
 		p.StepDeliberately()
 	}
 	oldStep := nextStepLine.FindString(screen)
-	p.Await(Timeout, "the next stop", func(text string) bool {
-		return !strings.Contains(text, "WAITING") && !strings.Contains(text, oldStep)
+	p.Await(Timeout, "the next stop", func(shown string) bool {
+		return !strings.Contains(shown, "WAITING") && !strings.Contains(shown, oldStep)
 	})
 
 	for path, want := range wantZnodes {
@@ -125,7 +125,7 @@ var withoutForecast = regexp.MustCompile(`still calculating|requests unknown|; (
 
 // AwaitsForecast reports whether the screen still lacks the forecast of what follows the next step. Such
 // a screen will change without a key being pressed.
-func AwaitsForecast(text string) bool { return withoutForecast.MatchString(text) }
+func AwaitsForecast(screen string) bool { return withoutForecast.MatchString(screen) }
 
 // ConfirmPlan confirms a plan with the same key that opened it, and waits for the wanted texts. It
 // pauses first, so that the dashboard doesn't take the key for one that is being held down.

@@ -17,4 +17,3 @@ func Obey(_ int32, r model.ControlRequest) (out model.ControlResponse, ok bool) 
 	}
 	return out, true
 }
-

@@ -64,24 +64,24 @@ func (p *Printer) symbol(s symbol) string {
 // hangingIndent is the extra indent of a wrapped line's continuation lines, in columns.
 const hangingIndent = 2
 
-// Line prints text on one line, or an empty line if there is no text. If the line wraps, its
+// Line prints spans on one line, or an empty line if there are none. If the line wraps, its
 // continuation lines are indented slightly more than the first.
-func (p *Printer) Line(text ...Span) {
+func (p *Printer) Line(spans ...Span) {
 	indent := 0
-	if len(text) > 0 {
-		indent = leadingSpaces(text[0].Text)
+	if len(spans) > 0 {
+		indent = leadingSpaces(spans[0].Text)
 	}
-	p.wrap(nil, escaped(text), indent+hangingIndent)
+	p.wrap(nil, escaped(spans), indent+hangingIndent)
 }
 
-// Item prints label followed by text. If the text wraps, its continuation lines are indented past the label.
-func (p *Printer) Item(label Span, text ...Span) {
+// Item prints label followed by spans. If they wrap, their continuation lines are indented past the label.
+func (p *Printer) Item(label Span, spans ...Span) {
 	escapedLabel := escaped([]Span{label})
-	p.wrap(escapedLabel, escaped(text), widthOf(escapedLabel))
+	p.wrap(escapedLabel, escaped(spans), widthOf(escapedLabel))
 }
 
 // Verdict prints a command's conclusion, prefixed on a terminal with the symbol for style s.
-func (p *Printer) Verdict(s Style, text ...Span) { p.Item(p.Sign(s), text...) }
+func (p *Printer) Verdict(s Style, spans ...Span) { p.Item(p.Sign(s), spans...) }
 
 // Section starts a new section by printing an empty line and a heading.
 func (p *Printer) Section(format string, args ...any) {
@@ -114,12 +114,12 @@ func (p *Printer) Fields(fields ...Span) {
 	p.out.WriteByte('\n')
 }
 
-// Prompt prints text without a newline, leaving the cursor in place for the user's reply.
-func (p *Printer) Prompt(text ...Span) { p.write(escaped(text)...) }
+// Prompt prints spans without a newline, leaving the cursor in place for the user's reply.
+func (p *Printer) Prompt(spans ...Span) { p.write(escaped(spans)...) }
 
 // write prints each span in its style. The text must already be escaped.
-func (p *Printer) write(text ...Span) {
-	for _, s := range text {
+func (p *Printer) write(spans ...Span) {
+	for _, s := range spans {
 		if start := p.escapes[s.Style]; start != "" && strings.TrimSpace(s.Text) != "" {
 			p.out.WriteString(start + s.Text + ansi.ResetStyle)
 		} else {
@@ -137,9 +137,9 @@ func escaped(spans []Span) []Span {
 	return out
 }
 
-// widthOf returns the number of columns that text takes on a terminal.
-func widthOf(text []Span) (n int) {
-	for _, s := range text {
+// widthOf returns the number of columns that spans take on a terminal.
+func widthOf(spans []Span) (n int) {
+	for _, s := range spans {
 		n += ansi.StringWidth(s.Text)
 	}
 	return n

@@ -90,7 +90,7 @@ func Frames(original, copied *frame.Frame) *Differences {
 // side. Each caveat starts with the given name.
 func (d *Differences) loadSide(s side, name string) {
 	f := d.frames[s]
-	addCaveat := func(text string) { d.Caveats = append(d.Caveats, name+text+".") }
+	addCaveat := func(caveat string) { d.Caveats = append(d.Caveats, name+caveat+".") }
 
 	switch attention := f.Attention; {
 	case attention != nil && attention.Unknown != "":

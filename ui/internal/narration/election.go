@@ -78,33 +78,33 @@ func electionSentence(e *story.Election, tense Tense) string {
 		return unwrittenElectionSentence(e)
 	}
 
-	text := tense.Choose("Elected ", "Elect ") + newLeadersText(e, written)
+	sentence := tense.Choose("Elected ", "Elect ") + newLeadersText(e, written)
 
 	// 80 columns are too few for both the strategy and a clause about failures.
 	withoutCandidate := e.Tally[model.CannotChange]
 	namesStrategy := withoutCandidate == 0 && unwritten == 0
 	if namesStrategy {
-		text += StrategySuffix(e)
+		sentence += StrategySuffix(e)
 	}
 	if e.Retry {
-		text += " on retry"
+		sentence += " on retry"
 	}
 
 	// If all leaders are unclean, the strategy's name says so, unless it was left out.
 	unclean := e.Tally[model.ChangesUncleanly]
 	if unclean > 0 && unclean < elected {
-		text += ", " + itoa(unclean) + " uncleanly"
+		sentence += ", " + itoa(unclean) + " uncleanly"
 	} else if unclean > 0 && !namesStrategy {
-		text += " uncleanly"
+		sentence += " uncleanly"
 	}
 
 	if withoutCandidate > 0 {
-		text += "; no eligible leader for " + itoa(withoutCandidate) + " more"
+		sentence += "; no eligible leader for " + itoa(withoutCandidate) + " more"
 	}
 	if unwritten > 0 {
-		text += "; " + itoa(unwritten) + " not written: " + e.FirstFailure().String()
+		sentence += "; " + itoa(unwritten) + " not written: " + e.FirstFailure().String()
 	}
-	return text
+	return sentence
 }
 
 // newLeadersText describes count leaders that e has elected, as in "broker 1 for orders-0".

@@ -37,14 +37,14 @@ type outcomes struct {
 }
 
 // add appends a phrase that describes effect, unless the effect's count is zero.
-func (o *outcomes) add(effect history.Effect, textStyle style, text string) {
+func (o *outcomes) add(effect history.Effect, textStyle style, message string) {
 	if effect.Count <= 0 {
 		return
 	}
 
 	// If the episode's cause is inferred, its title has the mark for that, and the phrases don't repeat it.
 	needsMark := effect.Inferred && !o.episode.Assumed
-	o.phrases = append(o.phrases, span{textStyle, words.MarkInferred(text, needsMark)})
+	o.phrases = append(o.phrases, span{textStyle, words.MarkInferred(message, needsMark)})
 }
 
 // sumEffects adds up the matching effects of e. Each history.Effect counts a group of similar steps, and keeps the

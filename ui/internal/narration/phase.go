@@ -169,12 +169,12 @@ func membersText(p *story.Phase) string {
 
 // styledPhaseSentence returns the sentence for p in a style that shows whether the phase fails or does harm.
 func styledPhaseSentence(p *story.Phase, tense Tense) span {
-	text := phaseSentence(p, tense)
+	sentence := phaseSentence(p, tense)
 	electionWriteFailed := tense == PastTense && p.Election != nil && p.Election.Unwritten > 0
 	if electionWriteFailed {
-		return span{bad, text}
+		return span{bad, sentence}
 	}
-	return span{PhaseStyle(p), text}
+	return span{PhaseStyle(p), sentence}
 }
 
 // phaseSentence says what p does, without a full stop.
@@ -189,15 +189,15 @@ func phaseSentence(p *story.Phase, tense Tense) string {
 	}
 
 	// No template begins with MEMBERS, so this doesn't capitalize the name of a topic.
-	text := words.Capitalized(fillTemplate(templateFor(p)[tense], p))
+	sentence := words.Capitalized(fillTemplate(templateFor(p)[tense], p))
 
 	if p.FirstMember.Refused && p.FirstMember.Reason != "" {
-		text += ": " + shortFailureReason(p.FirstMember)
+		sentence += ": " + shortFailureReason(p.FirstMember)
 	}
 	if p.Others > 0 && p.HasTransitions() {
-		text += ", and " + itoa(p.Others) + " in other topics"
+		sentence += ", and " + itoa(p.Others) + " in other topics"
 	}
-	return words.MarkInferred(text, p.Inferred)
+	return words.MarkInferred(sentence, p.Inferred)
 }
 
 // beginsElection reports whether p is an election from its start, rather than the rest of one that has begun.

@@ -47,14 +47,14 @@ func failedWriteSentence(call *model.Call, p *story.Phase) string {
 		return "Finished taking over as the controller"
 	}
 
-	text := "Tried to " + LowerFirst(writeSentence(call, Imperative)) + ": " + p.Failure.String()
+	sentence := "Tried to " + LowerFirst(writeSentence(call, Imperative)) + ": " + p.Failure.String()
 
 	// If only some of the partitions had a version conflict, say how many.
 	conflicts := len(p.Conflicts)
 	if p.Failure == model.CodeBadVersion && conflicts > 0 && conflicts < len(call.Ops) {
-		text += " for " + itoa(conflicts)
+		sentence += " for " + itoa(conflicts)
 	}
-	return text
+	return sentence
 }
 
 // foundNoElectionRequest reports whether p tried to delete /admin/preferred_replica_election, but the znode didn't
@@ -122,11 +122,11 @@ func assignmentSentence(intent *model.Intent, tense Tense) string {
 
 	switch {
 	case len(added) > 0:
-		text := tense.Choose("Added ", "Add ") + words.BrokersText(added) + " to " + partition
+		sentence := tense.Choose("Added ", "Add ") + words.BrokersText(added) + " to " + partition
 		if len(after.Removing) > 0 {
-			text += " to replace " + words.BrokersText(after.Removing)
+			sentence += " to replace " + words.BrokersText(after.Removing)
 		}
-		return text
+		return sentence
 	case len(removed) > 0:
 		return tense.Choose("Removed ", "Remove ") + words.BrokersText(removed) + " from " + partition +
 			", leaving replicas " + target
@@ -155,17 +155,17 @@ func isrWriteSentence(intent *model.Intent, partitionCount int, tense Tense) str
 		isrs = text.Plural(change.Count, "ISR")
 	}
 
-	var text string
+	var sentence string
 	if change.Left {
-		text = tense.Choose("Shrank ", "Shrink ") + isrs + ": broker " + itoa(change.Broker) + " has fallen behind"
+		sentence = tense.Choose("Shrank ", "Shrink ") + isrs + ": broker " + itoa(change.Broker) + " has fallen behind"
 	} else {
-		text = tense.Choose("Expanded ", "Expand ") + isrs + ": broker " + itoa(change.Broker) + " has caught up"
+		sentence = tense.Choose("Expanded ", "Expand ") + isrs + ": broker " + itoa(change.Broker) + " has caught up"
 	}
 
 	if len(intent.ISRs) > 1 {
-		text += "; " + isrChangesText(intent.ISRs[1:])
+		sentence += "; " + isrChangesText(intent.ISRs[1:])
 	}
-	return text
+	return sentence
 }
 
 // requestsSentence describes the broker requests of phase p by what the first of them says.

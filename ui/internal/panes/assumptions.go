@@ -35,16 +35,16 @@ func AssumptionLines(f *frame.Frame, w int) []line {
 		assumed, _, _ = strings.Cut(assumed, " (")
 	}
 
-	text := missingDataText(f)
+	notice := missingDataText(f)
 	if assumed != "" {
-		text = strings.TrimSuffix("assuming "+assumed+"; "+text, "; ")
+		notice = strings.TrimSuffix("assuming "+assumed+"; "+notice, "; ")
 	}
-	if text == "" {
+	if notice == "" {
 		return nil
 	}
 
 	// The note gets at most two rows. The second one is truncated when it is drawn.
-	lines := noticeLines(warn, words.Capitalized(text), w)
+	lines := noticeLines(warn, words.Capitalized(notice), w)
 	if len(lines) > 2 {
 		return []line{lines[0], slices.Concat(lines[1:]...)}
 	}
@@ -100,18 +100,18 @@ func showsEmptyZooKeeper(attention *finding.Attention) bool {
 	return !cluster.KRaft && cluster.TopicCount == 0 && len(cluster.Brokers()) == 0
 }
 
-// noticeLines wraps text to w columns, with a margin on the left of each row.
-func noticeLines(st style, text string, w int) []line {
-	return canvas.WrapText(st, " "+text, w, canvas.Margin)
+// noticeLines wraps a notice to w columns, with a margin on the left of each row.
+func noticeLines(st style, notice string, w int) []line {
+	return canvas.WrapText(st, " "+notice, w, canvas.Margin)
 }
 
 // WithAskKey adapts a command-line message for the dashboard. Where the message advises passing
 // --ask-brokers, WithAskKey substitutes the given key instruction, such as "press a". Shell
 // commands within the message keep the flag.
-func WithAskKey(f *frame.Frame, text, instruction string) string {
+func WithAskKey(f *frame.Frame, message, instruction string) string {
 	const flag = "--ask-brokers"
-	if !canStartPolling(f) || !strings.Contains(text, flag) {
-		return text
+	if !canStartPolling(f) || !strings.Contains(message, flag) {
+		return message
 	}
 
 	capitalized := words.Capitalized(instruction)
@@ -120,7 +120,7 @@ func WithAskKey(f *frame.Frame, text, instruction string) string {
 		"pass "+flag+")", instruction+" to query the brokers)",
 		"Pass "+flag+", --properties or", capitalized+", or pass --properties or",
 		"Pass "+flag+" or", capitalized+", or pass",
-	).Replace(text)
+	).Replace(message)
 }
 
 // AskKeyFromDialog is the instruction to pass to WithAskKey for text in a dialog, where the key doesn't work.

@@ -58,7 +58,7 @@ func DeletionSetsLine(d *story.Deletion) line {
 
 // WithIneligibleCount appends the number of topics that are ineligible for deletion to the deletion
 // queue's title text. If no topics are ineligible, it returns the text unchanged.
-func WithIneligibleCount(text string, f *frame.Frame, deletions []story.Deletion) string {
+func WithIneligibleCount(title string, f *frame.Frame, deletions []story.Deletion) string {
 	ineligible := 0
 	for i := range deletions {
 		if slices.Contains(deletions[i].Sets, model.IneligibleForDeletion) {
@@ -66,7 +66,7 @@ func WithIneligibleCount(text string, f *frame.Frame, deletions []story.Deletion
 		}
 	}
 	if ineligible == 0 {
-		return text
+		return title
 	}
 
 	howMany := "all"
@@ -76,7 +76,7 @@ func WithIneligibleCount(text string, f *frame.Frame, deletions []story.Deletion
 		howMany = "both"
 	}
 	inferred := f.Mode.Observes() // kstate can't see the sets of a controller that it only observes
-	return text + ", " + words.MarkInferred(howMany+" in topicsIneligibleForDeletion", inferred)
+	return title + ", " + words.MarkInferred(howMany+" in topicsIneligibleForDeletion", inferred)
 }
 
 // DeletionSetsTitle returns the title text for a deletion queue whose only entry is d. The text names each
@@ -87,9 +87,9 @@ func DeletionSetsTitle(fallback string, d *story.Deletion, w int) string {
 	prefix := "in "
 	for first := range d.Sets {
 		names := text.FirstOf(d.Sets[first:], len(d.Sets), ", ")
-		text := words.MarkInferred(prefix+names, d.Inferred)
-		if canvas.Width(text) <= w {
-			return text
+		title := words.MarkInferred(prefix+names, d.Inferred)
+		if canvas.Width(title) <= w {
+			return title
 		}
 		prefix = canvas.Ellipsis + ", "
 	}

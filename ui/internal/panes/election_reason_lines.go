@@ -70,8 +70,8 @@ func reasonLines(reasons []replicaReason, h int, inferred bool) []line {
 			name.Style = strong
 		}
 		alreadyMarked := strings.HasPrefix(reason.full.Text, "~") // by inferReasons
-		text := words.MarkInferred(reason.full.Text, inferred && !alreadyMarked)
-		lines = append(lines, line{marker, name, {reason.full.Style, text}})
+		sentence := words.MarkInferred(reason.full.Text, inferred && !alreadyMarked)
+		lines = append(lines, line{marker, name, {reason.full.Style, sentence}})
 	}
 
 	if omitted > 0 {

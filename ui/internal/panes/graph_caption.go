@@ -54,10 +54,10 @@ func (s *Scene) putTopic(row *area, before, after string) {
 	}
 }
 
-// putNote writes text, if there is any, at the start of a row, and removes the cells that it takes.
-func putNote(row *area, st style, text string) {
-	if text != "" {
-		row.TakeLeft(row.Put(0, 0, st, text) + len(" "))
+// putNote writes a note, if there is any, at the start of a row, and removes the cells that it takes.
+func putNote(row *area, st style, note string) {
+	if note != "" {
+		row.TakeLeft(row.Put(0, 0, st, note) + len(" "))
 	}
 }
 
@@ -90,8 +90,8 @@ func (s *Scene) failuresWithoutEdge(pic *graph.Picture, machine model.Machine, w
 	}
 
 	for _, texts := range [][]string{withBothStates, withTarget} {
-		if text := strings.Join(texts, "  "); canvas.Width(text) <= w {
-			return text
+		if joined := strings.Join(texts, "  "); canvas.Width(joined) <= w {
+			return joined
 		}
 	}
 	return failureLabel(total) + " in " + text.Plural(len(withTarget), "transition")

@@ -69,12 +69,12 @@ func sendsHeading(sends *story.Sends, tense narration.Tense) line {
 	return line{name, {plain, RecipientsSuffix(sends.Brokers)}}
 }
 
-// NoteLines wraps a faint note to w columns. It returns nil if text is empty.
-func NoteLines(text string, w int) []line {
-	if text == "" {
+// NoteLines wraps a faint note to w columns. It returns nil if the note is empty.
+func NoteLines(note string, w int) []line {
+	if note == "" {
 		return nil
 	}
-	return noticeLines(faint, text, w)
+	return noticeLines(faint, note, w)
 }
 
 // requestContents lists the distinct entries of the requests in at most h rows. If they don't all

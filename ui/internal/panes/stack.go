@@ -60,11 +60,11 @@ const StackTitle = "Call stack"
 // important calls are omitted.
 func DrawStack(a area, step *narration.ShownStep) {
 	if step.CallStack == nil {
-		text := "no step to show"
+		placeholder := "no step to show"
 		if step.Total > 0 {
-			text = "unknown for this step"
+			placeholder = "unknown for this step"
 		}
-		a.Title(StackTitle, false, "").Put(canvas.Margin, 0, faint, text)
+		a.Title(StackTitle, false, "").Put(canvas.Margin, 0, faint, placeholder)
 		return
 	}
 

@@ -25,7 +25,7 @@ const noSign = "  "
 const dataLossLabel = "DATA LOSS"
 
 // splitRemedyLine returns the label and the text of one of a remedy's lines.
-func splitRemedyLine(l finding.ExplanationLine) (label, text string) {
+func splitRemedyLine(l finding.ExplanationLine) (label, content string) {
 	return l.Text[signWidth:l.Indent], l.Text[l.Indent:]
 }
 
@@ -50,7 +50,7 @@ func (p *whyPage) addRemedy(lines whyLines) {
 // addRemedyInFull adds all of a remedy's lines, with the given sign in the margin of the first.
 func (p *whyPage) addRemedyInFull(sign string, lines whyLines) {
 	for _, l := range lines {
-		label, text := splitRemedyLine(l)
+		label, content := splitRemedyLine(l)
 		prefix := line{{keyName, sign}, {strong, label}}
 		sign = noSign
 
@@ -62,13 +62,13 @@ func (p *whyPage) addRemedyInFull(sign string, lines whyLines) {
 			p.rows = append(p.rows, canvas.Indented(prefix.Text(), rows)...)
 
 		case finding.RemedySideEffects:
-			p.addWrapped(append(prefix, span{bad, text}), l.Indent)
+			p.addWrapped(append(prefix, span{bad, content}), l.Indent)
 
 		default:
 			// A remedy that only refers to another one has no separate line for its side effects, and states
 			// them at the end of this line instead.
-			action, _, _ := strings.Cut(text, dataLossLabel)
-			sideEffects := text[len(action):]
+			action, _, _ := strings.Cut(content, dataLossLabel)
+			sideEffects := content[len(action):]
 			p.addWrapped(append(prefix, span{remedyStyle(l.Parts.Case), action}, span{bad, sideEffects}), l.Indent)
 		}
 	}
@@ -122,8 +122,8 @@ func sideEffectsText(lines whyLines) string {
 	joined := ""
 	for _, l := range lines {
 		if l.Parts.Remedy[0].Kind == finding.RemedySideEffects {
-			_, text := splitRemedyLine(l)
-			joined += text + " "
+			_, content := splitRemedyLine(l)
+			joined += content + " "
 		}
 	}
 	return joined
@@ -141,14 +141,14 @@ func summarizeSteps(steps []finding.Action, w int) string {
 			changes = append(changes, step.Do)
 		}
 	}
-	text := strings.Join(changes, ", then ")
-	if canvas.Width(text) <= w {
-		return text
+	summary := strings.Join(changes, ", then ")
+	if canvas.Width(summary) <= w {
+		return summary
 	}
 
-	text = canvas.CutRight(text, w-canvas.Width(canvas.Ellipsis))
-	lastSpace := strings.LastIndex(text, " ")
-	return text[:lastSpace+1] + canvas.Ellipsis
+	summary = canvas.CutRight(summary, w-canvas.Width(canvas.Ellipsis))
+	lastSpace := strings.LastIndex(summary, " ")
+	return summary[:lastSpace+1] + canvas.Ellipsis
 }
 
 // wrapCommand breaks a command into rows of w columns, with backslashes as in a shell. It never

@@ -48,8 +48,8 @@ func ExpectedByTopic(p *command.Plan) []command.Expectation {
 	})
 	for i, topic := range topics {
 		if i == maxPlanTopics {
-			text := "and " + text.Plural(len(topics)-i, "more topic")
-			return append(lines, command.Expectation{Kind: command.OmittedExpectation, Text: text})
+			rest := "and " + text.Plural(len(topics)-i, "more topic")
+			return append(lines, command.Expectation{Kind: command.OmittedExpectation, Text: rest})
 		}
 
 		line := topic + ": " + text.Plural(newLeaders[topic], "new leader")

@@ -110,12 +110,12 @@ func Bar(cell string, n, maxN, w int) string {
 	return strings.Repeat(cell, max(0, length))
 }
 
-// MarkInferred returns the text, prefixed with "~ " if it describes something that kstate has only inferred.
-func MarkInferred(text string, inferred bool) string {
+// MarkInferred returns value, prefixed with "~ " if it describes something that kstate has only inferred.
+func MarkInferred(value string, inferred bool) string {
 	if inferred {
-		return "~ " + text
+		return "~ " + value
 	}
-	return text
+	return value
 }
 
 // BrokersText formats broker IDs as "broker 1" or "brokers 1, 2 and 3". For more than six brokers,
@@ -186,19 +186,19 @@ func BlockersText(b *finding.Blockers) string {
 		return ""
 	}
 
-	var text string
+	var description string
 	switch {
 	case b.Brokers == nil:
-		text = b.Other
+		description = b.Other
 	case b.Other == "":
-		text = BrokersText(b.Brokers)
+		description = BrokersText(b.Brokers)
 	default:
-		text = BrokersText(b.Brokers) + " and " + b.Other
+		description = BrokersText(b.Brokers) + " and " + b.Other
 	}
 	if b.Doubted {
-		text += " (probably)"
+		description += " (probably)"
 	}
-	return text
+	return description
 }
 
 func itoa[N int | int32 | int64 | uint64](n N) string { return strconv.FormatInt(int64(n), 10) }
