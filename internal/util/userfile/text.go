@@ -84,9 +84,11 @@ func Plain(text string) string {
 	return strings.ReplaceAll(text, "\n"+byteOrderMark, "\n")
 }
 
-// stripEscapes removes terminal escape sequences. It gives ansi.Strip only short stretches of text,
-// because that is slow, and would let a sequence without an end swallow the following lines.
+// stripEscapes removes terminal escape sequences. Unlike ansi.Strip, it copies the text between them
+// in one go, and doesn't let a sequence without an end swallow the text that follows.
 func stripEscapes(text string) string {
+	const introducerBytes = len("\x1b]")
+
 	var plain strings.Builder
 	plain.Grow(len(text))
 	for {
@@ -96,18 +98,13 @@ func stripEscapes(text string) string {
 			return plain.String()
 		}
 
-		// A colour code ends with m, and any other sequence within its line.
-		stretch := text[start:]
-		if end := strings.IndexAny(stretch, "\r\n"); end >= 0 {
-			stretch = stretch[:end]
-		}
-		if end := strings.IndexByte(stretch, 'm'); end >= 0 && strings.HasPrefix(stretch, "\x1b[") {
-			stretch = stretch[:end+1]
+		sequence, _, length, state := ansi.DecodeSequence(text[start:], ansi.NormalState, nil)
+		if state == ansi.StringState || strings.ContainsAny(sequence, "\r\n") {
+			length = introducerBytes
 		}
 
 		plain.WriteString(text[:start])
-		plain.WriteString(ansi.Strip(stretch))
-		text = text[start+len(stretch):]
+		text = text[start+length:]
 	}
 }
 

@@ -33,8 +33,9 @@ func TestReadNormalizesText(t *testing.T) {
 		"UTF-16, big-endian":  encodeUTF16(binary.BigEndian, "\ufeff"+want),
 		"converted twice":     strings.ReplaceAll(want, "\n", "\r\r\n"),
 		"terminal escapes":    "\x1b]0;title\a\x1b[01;31m\x1b[Ka\x1b(B\x1b[m=päss\nb=2\x1b[0m\n",
-		"unended escape":      "a=päss\x1b]0;title\nb=2\n",
-		"unended escape, CR":  "a=päss\x1b]0;title\rb=2\r",
+		"unended escape":      "a=päss\n\x1b]b=2\n",
+		"unended escape, CR":  "a=\x1b_päss\rb=2\x1b[0m\r",
+		"escape before LF":    "a=päss\x1b\nb=2\x1b[\n",
 		"Ctrl-Z":              want + "\x1a",
 	}
 	for name, saved := range tests {
