@@ -41,7 +41,13 @@ func DecodeLatin1(data []byte) (string, error) {
 }
 
 func decode(data []byte, unmarked transform.Transformer) (string, error) {
-	text, err := io.ReadAll(newTextReader(bytes.NewReader(data), unmarked, refuseFlaws))
+	// ISO 8859-1 would change the signature of compressed data.
+	if packedStart(data) < len(data) && bytes.IndexByte(data, 0) >= 0 {
+		return "", errMixed
+	}
+
+	in := bufio.NewReader(bytes.NewReader(data))
+	text, err := io.ReadAll(newTextReader(in, unmarked, refuseFlaws))
 	return string(text), err
 }
 
@@ -118,23 +124,27 @@ const (
 
 // A textReader decodes a file to UTF-8, and cleans it up with Plain, a few lines at a time.
 type textReader struct {
-	pieces *bufio.Scanner // see splitPieces
-	policy flawPolicy
-	unread []byte // the rest of the current piece, cleaned up
-	err    error  // returned once unread is empty
+	pieces  *bufio.Scanner // see splitPieces
+	policy  flawPolicy
+	isUTF16 bool
+	unread  []byte // the rest of the current piece, cleaned up
+	err     error  // returned once unread is empty
 
 	linesBefore  int   // the number of lines before the next piece
 	withinLine   bool  // the next piece continues a line
-	endsBadly    bool  // the text so far ends with an undecodable character
+	endsBadly    bool  // the last line so far has no line ending, and isn't UTF-16 like the file's start
 	droppedBytes int64 // the size of the latest run of pieces of which nothing was left
 }
 
 // newTextReader returns a reader for the text of in. A byte order mark selects UTF-8 or UTF-16. Any
 // other file goes through unmarked, which is transform.Nop for UTF-8.
-func newTextReader(in io.Reader, unmarked transform.Transformer, policy flawPolicy) io.Reader {
+func newTextReader(in *bufio.Reader, unmarked transform.Transformer, policy flawPolicy) io.Reader {
+	mark, _ := in.Peek(2) // the next read returns any error again
+	isUTF16 := string(mark) == "\xff\xfe" || string(mark) == "\xfe\xff"
+
 	pieces := bufio.NewScanner(transform.NewReader(in, unicode.BOMOverride(unmarked)))
 	pieces.Split(splitPieces)
-	return &textReader{pieces: pieces, policy: policy}
+	return &textReader{pieces: pieces, policy: policy, isUTF16: isUTF16}
 }
 
 func (r *textReader) Read(p []byte) (int, error) {
@@ -191,7 +201,12 @@ func (r *textReader) cleanUp(piece []byte) error {
 		r.unread = bytes.TrimPrefix(r.unread, []byte(byteOrderMark))
 	}
 	r.withinLine = !bytes.HasSuffix(piece, []byte("\n"))
-	r.endsBadly = bytes.HasSuffix(piece, []byte(replacement))
+
+	if r.isUTF16 {
+		lineStart := bytes.LastIndexByte(piece, '\n') + 1
+		continuesBadLine := lineStart == 0 && r.endsBadly
+		r.endsBadly = continuesBadLine || seemsMisread(piece[lineStart:])
+	}
 
 	// A run of zeros is a line too, although no caller gets to see it.
 	r.droppedBytes += int64(len(piece))
@@ -199,6 +214,13 @@ func (r *textReader) cleanUp(piece []byte) error {
 		r.droppedBytes = 0
 	}
 	return limit.Line.Check(r.droppedBytes)
+}
+
+// seemsMisread reports whether the end of a file was decoded as UTF-16 although it is something else.
+// Appended UTF-8 or compressed data turns into one long line of mostly Chinese characters, which
+// take three bytes each.
+func seemsMisread(lastLine []byte) bool {
+	return bytes.HasSuffix(lastLine, []byte(replacement)) || len(lastLine) > 2*utf8.RuneCount(lastLine)
 }
 
 // checkEncoding returns an error if piece has a NUL byte or invalid UTF-8.

@@ -68,6 +68,37 @@ func TestReadRejectsBadDataWithoutQuotingIt(t *testing.T) {
 	}
 }
 
+// A line that one tool appends to another tool's UTF-16 must not vanish.
+func TestLinesEndAtOtherDataAfterUTF16(t *testing.T) {
+	start := encodeUTF16(binary.LittleEndian, "\ufeffa=1\r\n")
+	for _, appended := range []string{"b=2\n", "b=22\n", strings.Repeat("b=2\n", 5000), gzipped("b=2\n")} {
+		got, err := readLines(start + appended)
+
+		if err != errCutOff || !slices.Equal(got, []string{"a=1"}) {
+			t.Errorf("with %.20q appended: got %q, %v; want the first line and errCutOff", appended, got, err)
+		}
+	}
+}
+
+func TestReadAcceptsAnyLastCharacter(t *testing.T) {
+	tests := map[string]string{
+		"a=\ufffd": "a=\ufffd",
+		"密码":       "密码",
+		encodeUTF16(binary.BigEndian, "\ufeffa=€"): "a=€",
+	}
+	for saved, want := range tests {
+		if got, err := Read(streamOf(saved), limit.SmallFile); err != nil || got != want {
+			t.Errorf("Read(%q) = %q, %v; want %q", saved, got, err, want)
+		}
+	}
+}
+
+func TestDecodeLatin1NamesAppendedCompressedData(t *testing.T) {
+	if _, err := DecodeLatin1([]byte("a=1\n" + gzipped("b=2\n"))); err != errMixed {
+		t.Errorf("got error %v, want errMixed", err)
+	}
+}
+
 func TestDecodeLatin1ObeysByteOrderMark(t *testing.T) {
 	const want = "a=päss\n"
 	for _, saved := range []string{"a=p\xe4ss\r\n", "\ufeff" + want, encodeUTF16(binary.BigEndian, "\ufeff"+want)} {
