@@ -76,15 +76,17 @@ func (w *walk) walkTarMember(at place, header *tar.Header, content io.Reader) er
 	return w.walkContent(at, &unpackLimiter{in: content, format: tarFormat, walk: w}, nil)
 }
 
-// skipPadding skips zeros, and the line ending that a transfer may append.
-// It returns io.EOF if nothing else follows.
+// padding may follow an archive: zeros, and the line ending that a transfer may append.
+const padding = "\x00\r\n"
+
+// skipPadding returns io.EOF if nothing but padding follows.
 func skipPadding(in *bufio.Reader) error {
 	for {
 		if _, err := in.Peek(1); err != nil {
 			return err
 		}
 		data, _ := in.Peek(in.Buffered())
-		rest := bytes.TrimLeft(data, "\x00\r\n")
+		rest := bytes.TrimLeft(data, padding)
 		in.Discard(len(data) - len(rest))
 		if len(rest) > 0 {
 			return nil
@@ -128,8 +130,8 @@ func (w *walk) walkZip(at place, in io.Reader, seekable *io.SectionReader) error
 	if err != nil {
 		return w.reportError(at, damaged(zipFormat, io.ErrUnexpectedEOF))
 	}
-	if areJoinedZips(seekable, archive.Comment) {
-		return w.reportError(at, errJoinedZips)
+	if err := checkZipIsAlone(seekable, archive.Comment); err != nil {
+		return w.reportError(at, err)
 	}
 
 	for _, f := range archive.File {
@@ -143,28 +145,42 @@ func (w *walk) walkZip(at place, in io.Reader, seekable *io.SectionReader) error
 	return nil
 }
 
-// areJoinedZips reports whether other data, presumably another zip archive, precedes the last archive
-// in data. An archive ends with its directory, an end record and a comment. The end record gives the
+// checkZipIsAlone returns an error if data holds more than the archive that package zip has found in it.
+//
+// An archive ends with its directory, an end record and a comment. The end record gives the
 // directory's offset within its own archive, so preceding data puts the record later than expected.
-func areJoinedZips(data *io.SectionReader, comment string) bool {
+func checkZipIsAlone(data *io.SectionReader, comment string) error {
 	const (
+		searchedBytes    = 65 << 10 // as far from the end as package zip looks for the end record
 		endRecordSize    = 22
 		dirSizeField     = 12 // an offset in the end record
 		dirOffsetField   = 16 // an offset in the end record
 		zip64RecordsSize = 76 // these records may lie between the directory and the end record
 	)
-	var record [endRecordSize]byte
-	recordOffset := data.Size() - int64(endRecordSize+len(comment))
-	if _, err := data.ReadAt(record[:], recordOffset); err != nil || !bytes.HasPrefix(record[:], []byte(zipEndMagic)) {
-		return false
+	tail, err := io.ReadAll(io.NewSectionReader(data, max(0, data.Size()-searchedBytes), searchedBytes))
+	if err != nil {
+		return err
+	}
+
+	record := tail[max(0, bytes.LastIndex(tail, []byte(zipEndMagic))):]
+	archiveEnd := endRecordSize + len(comment)
+	if len(record) < archiveEnd {
+		return nil // the signature is part of the comment
+	}
+	if len(bytes.Trim(record[archiveEnd:], padding)) > 0 {
+		return errMixed
 	}
 
 	dirSize := binary.LittleEndian.Uint32(record[dirSizeField:])
 	dirOffset := binary.LittleEndian.Uint32(record[dirOffsetField:])
 	if dirOffset == math.MaxUint32 { // the real offset is in the Zip64 records
-		return false
+		return nil
 	}
-	return recordOffset > int64(dirOffset)+int64(dirSize)+zip64RecordsSize
+	recordOffset := data.Size() - int64(len(record))
+	if recordOffset > int64(dirOffset)+int64(dirSize)+zip64RecordsSize {
+		return errJoinedZips
+	}
+	return nil
 }
 
 // walkZipMember walks one member of a zip archive. The member need not be a regular file, because

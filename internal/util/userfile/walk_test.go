@@ -217,6 +217,8 @@ func TestWalkSkipsNothingSilently(t *testing.T) {
 		// Zip archives.
 		{"link in a zip", zippedWithMode("x", "a", fs.ModeSymlink), linkError},
 		{"zip made from a pipe", zippedWithMode("x", "a", fs.ModeNamedPipe), "in/x=a"},
+		{"zip, text", zipped("x", "a") + "b", "in=" + mixedError},
+		{"zip, line ending", zipped("x", "a") + "\r\n", "in/x=a"},
 		{"two zips", zipped("x", "a") + zipped("y", "b"), "in=<it is several zip files that were concatenated>"},
 	}
 	for _, tt := range tests {
