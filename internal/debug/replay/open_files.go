@@ -56,7 +56,7 @@ func (r *recordingFiles) add(f *userfile.File) error {
 	case f.Err != nil:
 		r.readErr = cmp.Or(r.readErr, fmt.Errorf("%s: %w", f.Name, f.Err))
 	case f.Begins(journal.HeaderPrefix):
-		kept.Source, kept.damage = f.Copy()
+		kept.Source, kept.damage = f.AsUTF8().Copy()
 		r.journals[f.Name] = kept
 	case isBundleFileName(name):
 		kept.Source, kept.damage = f.Keep()

@@ -2,7 +2,11 @@ package userfile
 
 import (
 	"bufio"
+	"bytes"
 	"fmt"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // A File is a file found by [Walk]. Reading it returns the unpacked contents, which are available
@@ -20,13 +24,23 @@ type File struct {
 
 func (f *File) Read(p []byte) (int, error) { return f.in.Read(p) }
 
-// Begins reports whether the unread part of the file starts with text.
+// Begins reports whether the unread part of the file starts with text, in any encoding that a byte
+// order mark can select.
 func (f *File) Begins(text string) bool {
 	if f.Err != nil {
 		return false
 	}
-	head, _ := f.in.Peek(len(text)) // the next read returns any error again
-	return string(head) == text
+	head, _, _ := transform.Bytes(unicode.BOMOverride(transform.Nop), peekHead(f.in))
+	return bytes.HasPrefix(head, []byte(text))
+}
+
+// AsUTF8 returns f without its byte order mark, converted to UTF-8 if the mark asks for that.
+// Reading the result consumes f.
+func (f *File) AsUTF8() *File {
+	decoded := *f
+	decoded.in = bufio.NewReader(transform.NewReader(f.in, unicode.BOMOverride(transform.Nop)))
+	decoded.origin = nil
+	return &decoded
 }
 
 // Unreadable returns an error explaining why the file's contents can't be read, or nil if they can.

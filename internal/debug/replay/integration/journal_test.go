@@ -11,6 +11,9 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/unicode"
+
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/journal"
 	"kstate/internal/debug/replay"
@@ -45,6 +48,20 @@ func openEdited(t *testing.T, path, from, to string) *replay.Source {
 	editedPath := filepath.Join(t.TempDir(), "edited")
 	mustSucceed(os.WriteFile(editedPath, edited.Bytes(), 0o600))
 	return must(replay.Open(userfile.Path(editedPath)))
+}
+
+// PowerShell and Notepad add a byte order mark when they save a decompressed journal.
+func TestJournalWithByteOrderMarkShowsSameLines(t *testing.T) {
+	path := recordSimulation(t, 1)
+	want := linesAsJSON(t, must(replay.Open(userfile.Path(path))))
+
+	for _, marked := range []encoding.Encoding{unicode.UTF8BOM, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)} {
+		saved := must(marked.NewEncoder().String(readGzip(path)))
+		savedPath := filepath.Join(t.TempDir(), "saved")
+		mustSucceed(os.WriteFile(savedPath, []byte(saved), 0o600))
+
+		checkSameLines(t, "listing", linesAsJSON(t, must(replay.Open(userfile.Path(savedPath)))), want)
+	}
 }
 
 // A journal labels each ZooKeeper call with a purpose, such as "update_state". If a purpose is renamed, the
