@@ -114,6 +114,11 @@ func TestKeyStoreErrors(t *testing.T) {
 			wantErr: "NUL bytes",
 		},
 		{
+			name:    "PEM in UTF-16 without a byte order mark",
+			data:    []byte(strings.Join(strings.Split(s.keyPEM+s.certPEM, ""), "\x00")),
+			wantErr: "save it as UTF-8",
+		},
+		{
 			name:    "JCEKS",
 			data:    []byte("\xce\xce\xce\xcehush"),
 			wantErr: "JCEKS stores are not supported",

@@ -1,7 +1,6 @@
 package keystore
 
 import (
-	"bytes"
 	"crypto"
 	"crypto/tls"
 	"crypto/x509"
@@ -28,10 +27,11 @@ type pemBlock struct {
 // findPEMBlocks returns the blocks in data whose kind ends with kindSuffix.
 func findPEMBlocks(data []byte, kindSuffix string) ([]pemBlock, error) {
 	text, err := userfile.DecodeLatin1(data) // the blocks are ASCII, and comments may be in any encoding
-	if err != nil && bytes.Contains(data, []byte("-----BEGIN")) {
-		return nil, err
-	}
 	if err != nil {
+		// Without its zeros, text in UTF-16 or UTF-32 is ASCII too.
+		if strings.Contains(userfile.Plain(string(data)), "-----BEGIN") {
+			return nil, err
+		}
 		return nil, errors.New("it is not a store in JKS, PKCS12 or PEM")
 	}
 
