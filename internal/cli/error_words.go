@@ -56,6 +56,9 @@ func rewordStdlibError(err error) (text string, ok bool) {
 		}
 		return fmt.Sprintf("not a regular expression (%s)", e.Code), true
 	case *json.SyntaxError:
+		if limit.Exceeded(e) {
+			return (&limit.Error{Limit: limit.JSONDepth}).Error(), true
+		}
 		return rewordJSONSyntaxError(e.Error()), true
 	case *json.UnmarshalTypeError:
 		if e.Field == "" {
@@ -83,8 +86,6 @@ var (
 func rewordJSONSyntaxError(message string) string {
 	char := quotedChar.FindString(message)
 	switch {
-	case strings.Contains(message, "exceeded max depth"):
-		return (&limit.Error{Limit: limit.JSONDepth}).Error()
 	case trailingCommaError.MatchString(message):
 		return "JSON cannot have " + char + " there (look for a trailing comma before it)"
 	case quotedNonASCII.MatchString(char):

@@ -1,9 +1,11 @@
 package limit
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strconv"
+	"strings"
 )
 
 // A Limit is an upper bound on one kind of input.
@@ -105,9 +107,12 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("too large: kstate's limit for %s is %s", e.Limit.Of, e.Limit)
 }
 
-// Exceeded reports whether err is or wraps an *Error, meaning that a limit was exceeded. Readers may
-// skip corrupt data but should stop at this error.
+// Exceeded reports whether err is or wraps an *Error, or encoding/json's error for JSONDepth. Readers
+// may skip corrupt data but should stop at such an error.
 func Exceeded(err error) bool {
-	_, ok := errors.AsType[*Error](err)
-	return ok
+	if _, ok := errors.AsType[*Error](err); ok {
+		return true
+	}
+	syntax, ok := errors.AsType[*json.SyntaxError](err)
+	return ok && strings.HasSuffix(syntax.Error(), "exceeded max depth")
 }

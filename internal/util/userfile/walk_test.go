@@ -173,8 +173,8 @@ func TestJSONDecoderRejectsDeepNesting(t *testing.T) {
 	if err := decodeNested(deepest); err != nil {
 		t.Errorf("at the limit: got error %v, want none", err)
 	}
-	if err := decodeNested(deepest + 1); err == nil || !strings.Contains(err.Error(), "max depth") {
-		t.Errorf("past the limit: got error %v, want one about the depth", err)
+	if err := decodeNested(deepest + 1); !limit.Exceeded(err) {
+		t.Errorf("past the limit: got error %v, want an exceeded limit", err)
 	}
 }
 
