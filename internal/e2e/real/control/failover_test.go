@@ -87,7 +87,8 @@ func testLogsErasedByKstate(op *operator) {
 
 	// Quitting doesn't offer to abandon it either.
 	op.press(keyQuit).waitFor("y quit")
-	checkLacks(op.t, "the prompt to quit", op.screen(), "abandon")
+	checkContains(op.t, "the prompt to quit", op.screen(), "too late to abandon")
+	checkLacks(op.t, "the prompt to quit", op.screen(), "To abandon it")
 }
 
 // tryToAbandon presses the key that abandons a request, and waits for its refusal in the list of
