@@ -1,4 +1,3 @@
-// Package remedytest helps tests to check and report remedies.
 package remedytest
 
 import (

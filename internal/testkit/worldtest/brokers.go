@@ -1,4 +1,3 @@
-// Package worldtest has brokers for tests that run a controller in a world.World.
 package worldtest
 
 import "kstate/model"

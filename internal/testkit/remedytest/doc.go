@@ -1,0 +1,2 @@
+// Package remedytest helps tests to check and report remedies.
+package remedytest

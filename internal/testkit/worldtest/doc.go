@@ -1,0 +1,2 @@
+// Package worldtest has brokers for tests that run a controller in a world.World.
+package worldtest
