@@ -140,7 +140,8 @@ func ParseInterBrokerProtocol(s string) (InterBrokerProtocol, error) {
 	v, ok := ibpByName[name]
 	if !ok {
 		known := strings.Join(ibpNames[1:], ", ")
-		return NoIBP, fmt.Errorf("inter-broker protocol version %q is unknown; use one of %s", text.ShortenForError(s), known)
+		return NoIBP, fmt.Errorf("inter-broker protocol version %q is unknown; use one of %s",
+			text.ShortenForError(s), known)
 	}
 	return v, nil
 }

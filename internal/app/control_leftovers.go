@@ -66,8 +66,9 @@ func (c *Control) findLeftovers() (report []string) {
 				c.id, c.opt.ClusterFlags))
 	}
 	if stillListed {
-		report = append(report, fmt.Sprintf("some brokers still list id %d and may place new replicas on it. Check later:\n  kstate audit %s",
-			c.id, c.opt.ClusterFlags))
+		report = append(report,
+			fmt.Sprintf("some brokers still list id %d and may place new replicas on it. Check later:\n  kstate audit %s",
+				c.id, c.opt.ClusterFlags))
 	}
 	return report
 }

@@ -158,7 +158,8 @@ func (o *forkPoint) greeting() greeting {
 	// Missing configs deserve a warning, because they decide whether records are lost.
 	if topics := o.topicsWithoutConfigs(); topics != nil {
 		names := text.FirstOf(topics, maxNamedTopics, ", ")
-		return greeting{model.Warn, fmt.Sprintf("the journal has no settings for %s, so defaults are used; %s", names, notice)}
+		warning := fmt.Sprintf("the journal has no settings for %s, so defaults are used; %s", names, notice)
+		return greeting{model.Warn, warning}
 	}
 	return greeting{model.Info, notice}
 }

@@ -148,7 +148,8 @@ func checkCopyUsable(w io.Writer, snap *state.Snapshot) error {
 	for _, path := range unreadable {
 		kind := znode.ParsePath(path).Kind
 		if path == "/" || path == znode.BrokersPath || kind == znode.BrokerIDsKind || kind == znode.TopicsKind {
-			err := fmt.Errorf("cannot copy the cluster without %s, which cannot be read", znode.JoinChroot(snap.Chroot, path))
+			err := fmt.Errorf("cannot copy the cluster without %s, which cannot be read",
+				znode.JoinChroot(snap.Chroot, path))
 			return &source.UnknownError{Err: err}
 		}
 	}

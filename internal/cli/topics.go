@@ -136,7 +136,8 @@ func warnMinISRLimits(inv *invocation, cluster *state.Cluster, filter report.Top
 		inv.notify(fmt.Sprintf("for %s, kstate assumes that %s", text.Plural(unknownMinISR, "partition"), assumption))
 	}
 	if offline > 0 && filter.UnderMinISR && !filter.Unavailable {
-		inv.notify(fmt.Sprintf("not listed: %s without a leader (add --unavailable-partitions)", text.Plural(offline, "partition")))
+		inv.notify(fmt.Sprintf("not listed: %s without a leader (add --unavailable-partitions)",
+			text.Plural(offline, "partition")))
 	}
 }
 

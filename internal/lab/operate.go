@@ -113,5 +113,6 @@ func (l *Lab) produce(c command.Produce) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return fmt.Sprintf("%s written to %s; the log of broker %d ends at %d", text.Plural(c.Records, "record"), c.TopicPartition, leader, end), nil
+	return fmt.Sprintf("%s written to %s; the log of broker %d ends at %d",
+		text.Plural(c.Records, "record"), c.TopicPartition, leader, end), nil
 }

@@ -45,7 +45,8 @@ func (l *Lab) rivalTakesOver() (string, error) {
 func (l *Lab) claimController(session int64, id int32) (newEpoch int32, err error) {
 	data, epochStat, code := l.zk.Get(znode.ControllerEpochPath)
 	if code != server.OK {
-		return 0, fmt.Errorf("get %s: %s: no controller was there yet to take over from", znode.ControllerEpochPath, code)
+		return 0, fmt.Errorf("get %s: %s: no controller was there yet to take over from",
+			znode.ControllerEpochPath, code)
 	}
 	epoch, err := znode.DecodeControllerEpoch(znode.ControllerEpochPath, data)
 	if err != nil {

@@ -91,7 +91,8 @@ func assignRoundRobin(brokers []int32, first, partitions, factor int) ([][]int32
 	case factor < 1:
 		return nil, errors.New("at least one replica is needed")
 	case factor > len(brokers):
-		return nil, fmt.Errorf("%s need as many brokers, but only %d are up", text.Plural(factor, "replica"), len(brokers))
+		return nil, fmt.Errorf("%s need as many brokers, but only %d are up",
+			text.Plural(factor, "replica"), len(brokers))
 	}
 
 	var out [][]int32
@@ -130,7 +131,8 @@ func (l *Lab) addPartitions(c command.AddPartitions) (string, error) {
 	}
 	have := len(a.Partitions)
 	if c.Total <= have {
-		return "", fmt.Errorf("topic %s already has %s: choose a larger number", c.Topic, text.Plural(have, "partition"))
+		return "", fmt.Errorf("topic %s already has %s: choose a larger number",
+			c.Topic, text.Plural(have, "partition"))
 	}
 
 	// The new partitions get the replication factor of the first existing one.

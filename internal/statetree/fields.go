@@ -101,11 +101,13 @@ var fields = []*field{{
 	about:      "Brokers that have requested a controlled shutdown.",
 	set:        func(v *model.View) Children { return brokerKeys(v.ShuttingDown()) },
 }, {
-	id:          Controller + "/replicasOnOfflineDirs",
-	memberKind:  model.BrokerSubject,
-	about:       "Brokers that have reported replicas in a failed log directory.",
-	set:         brokersWithOfflineDirs,
-	memberValue: func(v *model.View, s model.Subject) string { return text.Plural(v.OnOfflineDirs(s.Broker), "replica") },
+	id:         Controller + "/replicasOnOfflineDirs",
+	memberKind: model.BrokerSubject,
+	about:      "Brokers that have reported replicas in a failed log directory.",
+	set:        brokersWithOfflineDirs,
+	memberValue: func(v *model.View, s model.Subject) string {
+		return text.Plural(v.OnOfflineDirs(s.Broker), "replica")
+	},
 }, {
 	id:          allTopics,
 	memberKind:  model.TopicSubject,

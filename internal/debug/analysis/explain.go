@@ -125,7 +125,8 @@ func (a *Auditor) explain(f *frame.Frame, s *Snapshot, subject model.Subject, tr
 	var err error
 	switch {
 	case errors.Is(s.Err, ErrNoZnodes):
-		return finding.NoExplanation(subject, "Unknown: "+s.Err.Error()+". The log (v) shows what the controller wrote about it.")
+		return finding.NoExplanation(subject,
+			"Unknown: "+s.Err.Error()+". The log (v) shows what the controller wrote about it.")
 	case isOwnController && s.Err != nil:
 		e, err = rules.OfMemory(controllerMemory(f, s)).Explain(subject)
 	case isOwnController && memoryIsCurrent:

@@ -84,7 +84,8 @@ func whyNoLines(logs *parsedLogs) error {
 	case logs.Unread() != "":
 		return errors.New(logs.Unread())
 	case explanation != "":
-		return errors.New(text.Printable(logs.name + " has no line with a time, so it can't be replayed. " + explanation))
+		message := logs.name + " has no line with a time, so it can't be replayed. " + explanation
+		return errors.New(text.Printable(message))
 	case logs.UntimedWarning:
 		return fmt.Errorf("%s has no line with a time: give the log itself", logs.name)
 	}

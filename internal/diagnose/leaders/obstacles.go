@@ -57,7 +57,8 @@ func (c Cluster) Unorderable(tp model.TopicPartition) string {
 		return "a reorder could drop the observers"
 	case !c.Releases.Has(model.IBP_2_4_IV0) && c.hasUnhealthyReplica(part):
 		// Kafka 2.3: KafkaController.onPartitionReassignment.
-		return fmt.Sprintf("a replica is out of sync, and a reorder would wait for it before Kafka 2.4; yours is %s", c.Releases)
+		return fmt.Sprintf("a replica is out of sync, and a reorder would wait for it before Kafka 2.4; yours is %s",
+			c.Releases)
 	}
 	return ""
 }

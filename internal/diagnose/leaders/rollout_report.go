@@ -52,7 +52,8 @@ func (r *Rollout) Text() string {
 		progress += "; " + missesText("not %s: %s", r.missed)
 	}
 	if len(r.leftOver) > 0 {
-		progress += "; the cluster has changed in the meantime, so run it again for " + missesText("%s (%s)", r.leftOver)
+		progress += "; the cluster has changed in the meantime, so run it again for " +
+			missesText("%s (%s)", r.leftOver)
 	}
 	return progress
 }

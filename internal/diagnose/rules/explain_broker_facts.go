@@ -57,7 +57,8 @@ func (e *explainer) addRemainingLogFacts(id int32, topic string) {
 	}
 	for _, dir := range sortedKeys(partitionsByDir) {
 		partitions := text.FirstOf(partitionsByDir[dir], maxItemsShown, ", ")
-		e.Facts = append(e.Facts, brokerSays(id, "%s still has %s (%s)", dir, partitions, text.ByteSize(bytesByDir[dir])))
+		e.Facts = append(e.Facts,
+			brokerSays(id, "%s still has %s (%s)", dir, partitions, text.ByteSize(bytesByDir[dir])))
 	}
 }
 

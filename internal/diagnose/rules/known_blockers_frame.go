@@ -59,7 +59,9 @@ func BlockersOf(s *state.Cluster, shown *frame.Frame, last Blockers) Blockers {
 			continue
 		}
 		if previous.startedInEpoch == shown.Controller.Epoch && memory.IsQueued(topic) && memory.KnowsTopic(topic) {
-			byTopic[topic] = topicBlockers{list: c.blockersOnceBegun(topic, shown.Now), startedInEpoch: previous.startedInEpoch}
+			byTopic[topic] = topicBlockers{
+				list: c.blockersOnceBegun(topic, shown.Now), startedInEpoch: previous.startedInEpoch,
+			}
 		}
 	}
 	return byTopic

@@ -81,7 +81,8 @@ func (adv *adviser) giveUpLogDir(id int32, atRisk []model.TopicPartition) Plan {
 	elect.loses = atRisk
 
 	return then(elect, dropDir(id), adv.restart(id)).
-		withSideEffect(finding.LosesRecords, fmt.Sprintf("records from %s that only broker %d had will be lost", names, id)).
+		withSideEffect(finding.LosesRecords,
+			fmt.Sprintf("records from %s that only broker %d had will be lost", names, id)).
 		withCaveat(fmt.Sprintf("follow this order: if broker %d is restarted first, "+
 			"it will lead with an empty log and ALL records will be lost", id))
 }

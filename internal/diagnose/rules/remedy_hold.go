@@ -65,7 +65,9 @@ func abandon(request string) Plan {
 
 // endPauseWith returns a plan that ends the pause with the given dashboard command.
 func endPauseWith(words string, cmd command.Command) Plan {
-	return planOf(action{kind: EndPause, verb: finding.ActionOther, words: words, dashboardCommands: []command.Command{cmd}})
+	return planOf(action{
+		kind: EndPause, verb: finding.ActionOther, words: words, dashboardCommands: []command.Command{cmd},
+	})
 }
 
 // abandonFirst returns a step to run before p that abandons the paused controller's pending
@@ -98,7 +100,8 @@ func waysOutOfPause(_ *adviser, shown *frame.Frame, _ *finding.Finding) []Plan {
 		if shown.Mode == frame.ControlMode {
 			return []Plan{endPauseWith("drop the outdated step", command.DropStep{})}
 		}
-		return append(abandonIfPossible, proceed.withSideEffect(finding.HarmsWrites, "the step would now "+shown.Outdated.Cost))
+		return append(abandonIfPossible,
+			proceed.withSideEffect(finding.HarmsWrites, "the step would now "+shown.Outdated.Cost))
 
 	case shown.Stepped != nil:
 		// The operator is stepping through a topic deletion, which dropping any step cancels.

@@ -55,7 +55,8 @@ func (adv *adviser) makeControllerHeard() []Plan {
 	// Raising the epoch comes first only if there is evidence that it is the cause.
 	if adv.epochWasReset() {
 		raise := adv.raiseEpoch().
-			withCaveat(znode.ControllerEpochPath + " was deleted and recreated, so the brokers may remember a higher epoch")
+			withCaveat(znode.ControllerEpochPath +
+				" was deleted and recreated, so the brokers may remember a higher epoch")
 		return []Plan{raise, repair, move}
 	}
 

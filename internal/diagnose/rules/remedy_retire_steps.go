@@ -29,7 +29,8 @@ func (r *retirement) dataLossWarning() Plan {
 	if r.emptied == nil {
 		return Plan{}
 	}
-	plan := Plan{loses: r.emptied}.withSideEffect(finding.LosesAll, "all records in "+NamePartitions(r.emptied)+" will be lost")
+	plan := Plan{loses: r.emptied}.withSideEffect(finding.LosesAll,
+		"all records in "+NamePartitions(r.emptied)+" will be lost")
 
 	isEmptied := func(tp model.TopicPartition) bool {
 		_, found := slices.BinarySearchFunc(r.emptied, tp, model.TopicPartition.Compare)

@@ -159,7 +159,8 @@ func (adv *adviser) finishRollForward() Plan {
 
 	if hasMissingTopics {
 		plan = then(adv.fenceController(), adv.createMissingTopics(), plan).
-			withSideEffect(finding.HarmsWrites, "the restored topics will be unavailable until their brokers have restarted")
+			withSideEffect(finding.HarmsWrites,
+				"the restored topics will be unavailable until their brokers have restarted")
 	}
 	return plan
 }

@@ -310,7 +310,9 @@ func explainDeleteMarkerNotRemovable(e *explainer, f *finding.Finding, cause *fi
 	cause.Text = "the controller cannot remove its deletion request because that znode has children"
 	cause.Blocking = true
 
-	cause.Evidence = []finding.Evidence{e.citeZnode(f.Path, text.Plural(e.countChildren(f.Path), "znode")+" below it", "")}
+	cause.Evidence = []finding.Evidence{
+		e.citeZnode(f.Path, text.Plural(e.countChildren(f.Path), "znode")+" below it", ""),
+	}
 	for _, child := range e.indexedZnodes().byParent[f.Path] {
 		cause.Evidence = append(cause.Evidence, e.citeZnode(child.Path, "it must be deleted first", ""))
 	}

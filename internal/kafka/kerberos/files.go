@@ -98,7 +98,8 @@ func (l Login) readKeytab() (*keytab.Keytab, error) {
 	}
 	if len(own.Entries) == 0 {
 		const maxListed = 3
-		return nil, fmt.Errorf("the keytab only has keys for %s: name one of them as the principal", text.FirstOf(others, maxListed, ", "))
+		return nil, fmt.Errorf("the keytab only has keys for %s: name one of them as the principal",
+			text.FirstOf(others, maxListed, ", "))
 	}
 	return own, nil
 }

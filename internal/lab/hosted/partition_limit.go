@@ -46,7 +46,8 @@ func topicWritesIn(call *model.Call) []topicWrite {
 	for i, op := range call.Ops {
 		if op.Kind.Writes() && znode.ParentPath(op.Path) == znode.TopicsPath {
 			a, _, _ := znode.DecodeTopic(op.Path, op.Data)
-			writes = append(writes, topicWrite{opIndex: i, topic: znode.ChildName(op.Path), partitions: len(a.Partitions)})
+			writes = append(writes,
+				topicWrite{opIndex: i, topic: znode.ChildName(op.Path), partitions: len(a.Partitions)})
 		}
 	}
 	return writes

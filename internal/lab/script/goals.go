@@ -94,7 +94,8 @@ func describeGoal(e *Expect) string {
 	case epochIs:
 		return fmt.Sprintf("the controller epoch %s %d", is, c.epoch)
 	case recordsAre:
-		return fmt.Sprintf("replica %s %s %s", c.replica, wording("has", "does not have"), text.Plural(c.count, "record"))
+		return fmt.Sprintf("replica %s %s %s",
+			c.replica, wording("has", "does not have"), text.Plural(c.count, "record"))
 	}
 	return wording("", "not ") + e.Condition.String()
 }

@@ -164,7 +164,8 @@ func inSyncSince(a *analysis, t *tally) (bool, string) {
 
 	const notBack = "the log does not show it back in sync"
 	if t.maxLag > 0 {
-		return false, "it was up to " + text.Plural(int(t.maxLag), "offset") + " behind when it dropped out, and " + notBack
+		return false, "it was up to " + text.Plural(int(t.maxLag), "offset") +
+			" behind when it dropped out, and " + notBack
 	}
 	return false, notBack
 }

@@ -33,8 +33,10 @@ func (a *analysis) brokerStates(writers []*broker) []brokerState {
 	}
 	if len(brokers) == 0 {
 		return []brokerState{{
-			SummaryEntry: frame.SummaryEntry{Severity: finding.SeverityInfo, Text: "the log ends at " + a.clock(a.extent.To)},
-			mayHaveDied:  !slices.ContainsFunc(writers, a.continuesPastExtent),
+			SummaryEntry: frame.SummaryEntry{
+				Severity: finding.SeverityInfo, Text: "the log ends at " + a.clock(a.extent.To),
+			},
+			mayHaveDied: !slices.ContainsFunc(writers, a.continuesPastExtent),
 		}}
 	}
 

@@ -31,7 +31,9 @@ type batches struct {
 type remainingFunc func(*draft) (*model.View, *command.LeaderPlan)
 
 // planBatches plans changes of leaders and replica orders. The cluster must be the draft's last survey.
-func (d *draft) planBatches(cluster leaders.Cluster, changes []command.LeaderChange, via string, remaining remainingFunc) {
+func (d *draft) planBatches(
+	cluster leaders.Cluster, changes []command.LeaderChange, via string, remaining remainingFunc,
+) {
 	pace := d.planner.Pace
 	b := &batches{
 		list:          leaders.Batches(changes, pace.BatchSize),
@@ -169,7 +171,8 @@ func (d *draft) requestReorder(v *model.View, reorders []znode.PartitionReassign
 // a preferred election.
 func (d *draft) requestElection(strategy model.Strategy, partitions []model.TopicPartition, via string) {
 	if via != viaZooKeeper {
-		title := fmt.Sprintf("ElectLeaders %s of %s", strings.ToUpper(strategy.String()), text.Plural(len(partitions), "partition"))
+		title := fmt.Sprintf("ElectLeaders %s of %s",
+			strings.ToUpper(strategy.String()), text.Plural(len(partitions), "partition"))
 		d.addRequest(title, via, whatif.Names(partitions), electionRequest(strategy, partitions))
 		return
 	}

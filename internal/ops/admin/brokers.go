@@ -104,7 +104,9 @@ func (d *draft) checkPreferred(tp model.TopicPartition, replicas []int32, advice
 
 // withoutUnfitLeaders removes the elections whose winner must not lead, and returns them as skips,
 // grouped by reason. If that leaves no election, it refuses the plan.
-func (d *draft) withoutUnfitLeaders(elections []model.PreviewResult) (kept []model.PreviewResult, skips []command.LeaderSkip) {
+func (d *draft) withoutUnfitLeaders(
+	elections []model.PreviewResult,
+) (kept []model.PreviewResult, skips []command.LeaderSkip) {
 	unfitByReason := map[string][]model.TopicPartition{}
 	for _, e := range elections {
 		why := d.leaderObjection(e.TopicPartition, e.Verdict.Leader)

@@ -199,7 +199,8 @@ func (d *draft) describeKept(topic string, kept keptPartitions) {
 	}
 
 	if kept.untouched > 0 {
-		d.expect("%s: %s unchanged, because the deletion had not reached them", topic, text.Plural(kept.untouched, "partition"))
+		d.expect("%s: %s unchanged, because the deletion had not reached them",
+			topic, text.Plural(kept.untouched, "partition"))
 	}
 	if len(kept.doubtful) > 0 {
 		d.warnOf(lossOfRecords, warnDoubtfulLogs, state.NameBrokers(kept.doubtful), topic)

@@ -92,7 +92,8 @@ func (d *draft) brokers() []model.Broker {
 	}
 
 	controllerZnode := d.get(znode.ControllerPath)
-	controller, _ := znode.DecodeControllerRegistration(controllerZnode.Path, controllerZnode.Data) // checkController reports an error
+	// checkController reports an error.
+	controller, _ := znode.DecodeControllerRegistration(controllerZnode.Path, controllerZnode.Data)
 
 	var paths []string
 	var brokers []model.Broker

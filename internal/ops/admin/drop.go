@@ -25,7 +25,9 @@ import (
 // command.DropStep). Dropping a step starts a new controller epoch, so PlanDrop simulates the
 // resulting failover. Frame f holds the pending step. The snap argument is the cluster's snapshot,
 // and whole is its decoded state.
-func PlanDrop(ctx context.Context, f *frame.Frame, c command.DropStep, snap *state.Snapshot, whole *state.Cluster) *command.Plan {
+func PlanDrop(
+	ctx context.Context, f *frame.Frame, c command.DropStep, snap *state.Snapshot, whole *state.Cluster,
+) *command.Plan {
 	withdrawal := frame.WithStepped(f.Request.Withdrawn(c), f.Stepped)
 	withdrawal.Gone = f.Gone
 	p := &Plan{
@@ -34,7 +36,8 @@ func PlanDrop(ctx context.Context, f *frame.Frame, c command.DropStep, snap *sta
 	}
 	p.Source = f.Source
 	p.Context = f.Context
-	p.ClusterID, _ = znode.DecodeClusterID(znode.ClusterIDPath, snap.Znodes.Znode(znode.ClusterIDPath).Data) // it is only shown
+	// The ID is only shown, so an error does not matter.
+	p.ClusterID, _ = znode.DecodeClusterID(znode.ClusterIDPath, snap.Znodes.Znode(znode.ClusterIDPath).Data)
 
 	abandoned := abandonedRequests(f, c)
 	p.What, p.Confirm = dropTitle(abandoned)

@@ -150,7 +150,8 @@ func changedPartitions(confirmed, fresh *effects) string {
 
 	slices.SortFunc(changed, model.TopicPartition.Compare)
 	first := changed[0]
-	difference := fmt.Sprintf("for %s you confirmed %s, but now it would be %s", first, confirmed.partitions[first], fresh.partitions[first])
+	difference := fmt.Sprintf("for %s you confirmed %s, but now it would be %s",
+		first, confirmed.partitions[first], fresh.partitions[first])
 	if len(changed) > 1 {
 		difference += "; the plan also differs for " + text.FirstOf(changed[1:], maxListed, ", ")
 	}

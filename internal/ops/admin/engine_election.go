@@ -77,7 +77,8 @@ func (f *engineElectionFollower) Poll(s *state.Cluster, now time.Time) Progress 
 		}
 	}
 
-	summary := fmt.Sprintf("%d of %s with the planned leader", len(f.changes)-len(missed), text.Plural(len(f.changes), "partition"))
+	summary := fmt.Sprintf("%d of %s with the planned leader",
+		len(f.changes)-len(missed), text.Plural(len(f.changes), "partition"))
 	if len(missed) == 0 {
 		return Progress{State: "done", Result: Done, Text: summary}
 	}

@@ -164,5 +164,6 @@ func countImbalanced(c *state.Cluster) (count int) {
 }
 
 func balancerWarning(leaders int) string {
-	return "5 seconds later, the balancer will move up to " + text.Plural(leaders, "leader") + " to the preferred replicas"
+	return "5 seconds later, the balancer will move up to " +
+		text.Plural(leaders, "leader") + " to the preferred replicas"
 }

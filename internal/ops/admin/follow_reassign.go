@@ -57,7 +57,8 @@ func (f *reassignmentFollower) Poll(s *state.Cluster, now time.Time) Progress {
 	case !f.request.isOver(now):
 		return Progress{State: "queued", Text: summary}
 	case status.onTarget == 0:
-		summary = "the controller dropped the request and moved nothing: " + status.offTarget + "; see its log for the reason"
+		summary = "the controller dropped the request and moved nothing: " +
+			status.offTarget + "; see its log for the reason"
 		return Progress{State: "refused", Result: Refused, Text: summary}
 	}
 	return Progress{State: "partly", Result: Partly, Text: summary + "; " + status.offTarget}
@@ -130,7 +131,9 @@ func (f *reassignmentFollower) isListedIn(request model.Znode) bool {
 		return true
 	}
 	listed := setOf(partitionsOfMoves(entries))
-	return slices.ContainsFunc(f.list, func(move znode.PartitionReassignment) bool { return listed[move.TopicPartition] })
+	return slices.ContainsFunc(f.list, func(move znode.PartitionReassignment) bool {
+		return listed[move.TopicPartition]
+	})
 }
 
 func isrText(v *model.View, tp model.TopicPartition) string {

@@ -50,5 +50,6 @@ func (d *draft) kafkaElectionCommand(strategy model.Strategy, scope electionScop
 	case len(scope.partitions) == 1:
 		return fmt.Sprintf("%s --topic %s --partition %s", tool, finding.QuoteTopic(scope.topic), partitions)
 	}
-	return fmt.Sprintf("for p in %s; do %s --topic %s --partition $p; done", partitions, tool, finding.QuoteTopic(scope.topic))
+	return fmt.Sprintf("for p in %s; do %s --topic %s --partition $p; done",
+		partitions, tool, finding.QuoteTopic(scope.topic))
 }

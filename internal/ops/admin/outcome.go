@@ -88,5 +88,6 @@ func (t *moveTally) add(current model.ReplicaAssignment, target []int32) {
 func (t *moveTally) String() string {
 	copied := t.copied.text("to") + t.copied.largestShare()
 	removed := t.removed.text("from")
-	return fmt.Sprintf("Reassigning %s will copy %s and remove %s.", text.Plural(t.partitions, "partition"), copied, removed)
+	return fmt.Sprintf("Reassigning %s will copy %s and remove %s.",
+		text.Plural(t.partitions, "partition"), copied, removed)
 }

@@ -108,7 +108,9 @@ func (p *Plan) addExpectation(e command.Expectation) {
 
 // hasOp reports whether the plan's transaction has an operation of the given kind on path.
 func hasOp(p *Plan, kind model.OpKind, path string) bool {
-	return slices.ContainsFunc(p.Writes, func(w command.PlannedWrite) bool { return w.Op.Kind == kind && w.Op.Path == path })
+	return slices.ContainsFunc(p.Writes, func(w command.PlannedWrite) bool {
+		return w.Op.Kind == kind && w.Op.Path == path
+	})
 }
 
 // opsOf returns the operations of the plan's transaction, including its version checks.

@@ -41,7 +41,8 @@ func (p *Plan) simulationSteps() []simulationStep {
 	for _, strategy := range leaders.Elections {
 		if partitions := partitionsToElect(b.simulated, strategy); len(partitions) > 0 {
 			data := znode.EncodePreferredReplicaElection(partitions)
-			steps = append(steps, b.stepFor(electionRequest(strategy, partitions), znode.PreferredReplicaElectionPath, data))
+			steps = append(steps,
+				b.stepFor(electionRequest(strategy, partitions), znode.PreferredReplicaElectionPath, data))
 		}
 	}
 	return steps

@@ -112,7 +112,8 @@ func (d *draft) planTargetsByTopic(
 				continue
 			}
 			if replicas, ok := d.planTarget(target, &assignment); ok {
-				moves = append(moves, znode.PartitionReassignment{TopicPartition: target.TopicPartition, Replicas: replicas})
+				moves = append(moves,
+					znode.PartitionReassignment{TopicPartition: target.TopicPartition, Replicas: replicas})
 			}
 		}
 	}
@@ -124,7 +125,9 @@ func (d *draft) planTargetsByTopic(
 
 // planTarget checks and plans one entry, and returns the replicas that its partition will have. If
 // the entry is invalid, it refuses the plan and reports false.
-func (d *draft) planTarget(target *model.ReassignmentTarget, assignment *znode.TopicAssignment) (replicas []int32, ok bool) {
+func (d *draft) planTarget(
+	target *model.ReassignmentTarget, assignment *znode.TopicAssignment,
+) (replicas []int32, ok bool) {
 	tp := target.TopicPartition
 	current, exists := assignment.Assignment(tp.Partition)
 	if !exists {

@@ -107,7 +107,8 @@ func (d *draft) planRepair(repair *Repair, skipped []string, via string) (*Plan,
 	plan.reassignment.repair = repair
 	plan.Expect = slices.Insert(plan.Expect, 0, command.Expectation{Text: copySummary(plan.reassignment.copies)})
 	if len(repair.Running) > 0 && plan.newFollower != nil {
-		plan.Outcome += fmt.Sprintf(" It will also wait for %s.", text.Plural(len(repair.Running), "running reassignment"))
+		plan.Outcome += fmt.Sprintf(" It will also wait for %s.",
+			text.Plural(len(repair.Running), "running reassignment"))
 		plan.Notes = append(plan.Notes, stillMoving(repair.Running))
 		plan.followMoves(plan.Follow, allMoves)
 	}

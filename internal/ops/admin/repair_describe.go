@@ -41,7 +41,8 @@ func copySummary(copies []znode.PartitionReassignment) string {
 	for _, id := range slices.Sorted(maps.Keys(added.byBroker)) {
 		shares = append(shares, fmt.Sprintf("%s to broker %d", text.Plural(added.byBroker[id], "replica"), id))
 	}
-	return fmt.Sprintf("this will copy data for %s (%s)", text.Plural(len(copies), "partition"), strings.Join(shares, ", "))
+	return fmt.Sprintf("this will copy data for %s (%s)",
+		text.Plural(len(copies), "partition"), strings.Join(shares, ", "))
 }
 
 // reasonsLeftOut explains why partitions can't be reassigned, with one message for each group of

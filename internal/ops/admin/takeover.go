@@ -45,7 +45,8 @@ func (d *draft) planTakeover(e Engine) {
 	p.failover.oldController = engine.NoController
 	firstWrite := "create " + znode.ControllerPath
 	if z := d.get(znode.ControllerPath); !z.Missing {
-		p.failover.oldController, _, _ = znode.DecodeController(z.Path, z.Data) // checkController has refused an invalid one
+		// checkController has refused an invalid one.
+		p.failover.oldController, _, _ = znode.DecodeController(z.Path, z.Data)
 		p.What = fmt.Sprintf("take over from broker %d as the controller", p.failover.oldController)
 		firstWrite = fmt.Sprintf("replace %s, which is %s", z.Path, z.Data)
 	}

@@ -115,7 +115,9 @@ func (d *draft) checkCanGrow(c command.AddPartitions, assignment *znode.TopicAss
 }
 
 // replicasOfAddedPartitions is like replicasOfNewTopic, but for a topic that has passed checkCanGrow.
-func (d *draft) replicasOfAddedPartitions(c command.AddPartitions, old *znode.TopicAssignment, brokers []model.Broker) [][]int32 {
+func (d *draft) replicasOfAddedPartitions(
+	c command.AddPartitions, old *znode.TopicAssignment, brokers []model.Broker,
+) [][]int32 {
 	oldCount := len(old.Partitions)
 	addedCount := c.Total - oldCount
 	partition0, _ := old.Assignment(0)

@@ -52,7 +52,8 @@ func stillMoving(running []znode.PartitionReassignment) string {
 // alreadyRunning returns the moves in list that are running, provided that all the others are
 // complete. Otherwise it returns nil. A move also counts as running if its target is in requested.
 func alreadyRunning(
-	list []znode.PartitionReassignment, assignments map[string]znode.TopicAssignment, requested map[model.TopicPartition][]int32,
+	list []znode.PartitionReassignment, assignments map[string]znode.TopicAssignment,
+	requested map[model.TopicPartition][]int32,
 ) (running []znode.PartitionReassignment) {
 	for _, move := range list {
 		assignment := assignments[move.Topic]

@@ -17,7 +17,9 @@ type Watcher struct {
 
 // alwaysWatched lists the znodes that are watched for any plan, because a state.Cluster treats a
 // znode that it has never received as missing.
-var alwaysWatched = []string{znode.ControllerPath, znode.ControllerEpochPath, znode.BrokerIDsPath, znode.DeleteTopicsPath}
+var alwaysWatched = []string{
+	znode.ControllerPath, znode.ControllerEpochPath, znode.BrokerIDsPath, znode.DeleteTopicsPath,
+}
 
 // Watch starts watching the znodes that p affects. No other mirror may be open on conn.
 func Watch(conn *zkwatch.Conn, p *Plan) (*Watcher, error) {

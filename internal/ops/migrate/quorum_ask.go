@@ -27,7 +27,10 @@ var electionTime = 3 * time.Second
 // AskQuorum queries the KRaft controllers. It finds their addresses in the settings of the brokers
 // in nodes. If those name no controllers, it uses fileSettings instead. The migration argument
 // is the content of the /migration znode, or nil.
-func AskQuorum(ctx context.Context, c *client.Client, nodes map[int32]*Node, fileSettings map[string]string, migration *znode.MigrationState) Quorum {
+func AskQuorum(
+	ctx context.Context, c *client.Client, nodes map[int32]*Node, fileSettings map[string]string,
+	migration *znode.MigrationState,
+) Quorum {
 	known := controllersOf(nodes)
 	if len(known) == 0 {
 		known = controllersOf(map[int32]*Node{unknownID: {Settings: fileSettings}})
@@ -87,7 +90,9 @@ func controllersInSetting(nodes map[int32]*Node, setting string) Controllers {
 }
 
 // queryControllers queries the known controllers concurrently.
-func queryControllers(ctx context.Context, c *client.Client, known Controllers, migration *znode.MigrationState) Quorum {
+func queryControllers(
+	ctx context.Context, c *client.Client, known Controllers, migration *znode.MigrationState,
+) Quorum {
 	q := Quorum{Controllers: slices.Clone(known)}
 	leaders := make([]*Leader, len(known))
 	var all sync.WaitGroup

@@ -213,7 +213,8 @@ func savedPartitions(entries []partitionJSON) (list []command.SavedPartition, er
 		}
 
 		seen[tp] = true
-		list = append(list, command.SavedPartition{TopicPartition: tp, TopicID: e.TopicID, Replicas: e.Replicas, Reordered: e.Reordered})
+		list = append(list,
+			command.SavedPartition{TopicPartition: tp, TopicID: e.TopicID, Replicas: e.Replicas, Reordered: e.Reordered})
 	}
 
 	slices.SortFunc(list, func(a, b command.SavedPartition) int { return a.Compare(b.TopicPartition) })
