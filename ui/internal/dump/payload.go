@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/alecthomas/chroma/v2"
+	"github.com/alecthomas/chroma/v3"
 
 	"kstate/model/command"
 	"kstate/model/znode"
@@ -186,14 +186,14 @@ func Highlight(lexer chroma.Lexer, text string) []line {
 	if len(text) > HighlightLimit {
 		return plainLines(text)
 	}
-	nextToken, err := lexer.Tokenise(nil, text)
+	tokens, err := lexer.Tokenise(text)
 	if err != nil {
 		return plainLines(text)
 	}
 
 	var lines []line
 	var current line
-	for token := nextToken(); token != chroma.EOF; token = nextToken() {
+	for token := range tokens {
 		// A token can span several lines.
 		for i, part := range strings.Split(token.Value, "\n") {
 			if i > 0 {

@@ -1,6 +1,6 @@
 package dump
 
-import "github.com/alecthomas/chroma/v2"
+import "github.com/alecthomas/chroma/v3"
 
 // These lexers highlight JSON and hex dumps. chroma has its own for both, but importing its lexers
 // package would load the headers of about 300 lexers at the start of every command. The rules below
