@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"kstate/internal/util/limit"
+	"kstate/internal/util/userfile"
 )
 
 // errorText returns an error's message for the operator. The standard library's errors mention Go's
@@ -56,10 +57,7 @@ func rewordStdlibError(err error) (text string, ok bool) {
 		}
 		return fmt.Sprintf("not a regular expression (%s)", e.Code), true
 	case *json.SyntaxError:
-		if limit.Exceeded(e) {
-			return (&limit.Error{Limit: limit.JSONDepth}).Error(), true
-		}
-		return rewordJSONSyntaxError(e.Error()), true
+		return rewordJSONSyntaxError(e), true
 	case *json.UnmarshalTypeError:
 		if e.Field == "" {
 			return fmt.Sprintf("it cannot be a JSON %.40s", e.Value), true
@@ -75,23 +73,31 @@ var (
 	// quotedChar matches the offending character with its quotes, such as '}', '\n' or '\x00'.
 	quotedChar = regexp.MustCompile(`'(\\.[0-9a-f]*|.)'`)
 
-	// quotedNonASCII matches the first byte of a multi-byte character, which encoding/json quotes as
-	// if it were a letter of its own, such as 'â'.
+	// quotedNonASCII matches a character such as '“'.
 	quotedNonASCII = regexp.MustCompile(`^'[^[:ascii:]]'$`)
 
 	// trailingCommaError matches the errors for [1,] and {"a":1,}.
 	trailingCommaError = regexp.MustCompile(`']' looking for beginning of value|'}' looking for beginning of object key`)
 )
 
-func rewordJSONSyntaxError(message string) string {
+func rewordJSONSyntaxError(err *json.SyntaxError) string {
+	message := err.Error()
 	char := quotedChar.FindString(message)
 	switch {
+	case limit.Exceeded(err):
+		return (&limit.Error{Limit: limit.JSONDepth}).Error()
+	case userfile.IsJSONCutOff(err):
+		return "the JSON is cut off"
+	case strings.HasPrefix(message, "invalid escape sequence"):
+		return `JSON cannot have that after a backslash (write a backslash itself as \\)`
 	case trailingCommaError.MatchString(message):
 		return "JSON cannot have " + char + " there (look for a trailing comma before it)"
+	case char == "','":
+		return "JSON cannot have ',' there (look for a trailing comma, or a missing value)"
 	case quotedNonASCII.MatchString(char):
 		return `JSON cannot have a non-ASCII character there (look for a typographic quotation mark, and write " instead)`
 	case char != "":
 		return "JSON cannot have " + char + " there"
 	}
-	return "the JSON is cut off"
+	return message
 }

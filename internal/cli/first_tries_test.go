@@ -112,6 +112,19 @@ func TestTypographicQuotesInJSONAreNamed(t *testing.T) {
 	runOnTreeText(t, `{“format”:1}`, "state").wantExit(exitError).wantInStderr("typographic quotation mark")
 }
 
+func TestMistakesWithinJSONValuesAreNamed(t *testing.T) {
+	const reassign = "reassign --execute --dry-run --reassignment-json-file - --tree"
+	tree := writeThreeTopicTree(t)
+
+	tests := map[string]string{
+		`{"partitions":[{"topic":"t","partition":0,"log_dirs":["C:\kafka"]}]}`: `write a backslash itself as \\`,
+		`{"partitions":[{"topic":"t","partition":0,"replicas":[1,"two"]}]}`:    "replicas cannot be a JSON string",
+	}
+	for plan, want := range tests {
+		runWithStdin(t, plan, reassign, tree).wantInStderr(want)
+	}
+}
+
 // encoding/json reports its limit on nesting as a syntax error.
 func TestDeeplyNestedJSONNamesTheLimit(t *testing.T) {
 	deep := `{"x":` + strings.Repeat("[", 20_000)

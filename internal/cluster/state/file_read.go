@@ -181,7 +181,7 @@ func (l *loader) readZnodes() error {
 func (l *loader) decodeZnode() (Znode, error) {
 	var j znodeJSON
 	err := l.dec.Decode(&j)
-	if isTruncated(err) || limit.Exceeded(err) {
+	if userfile.IsJSONCutOff(err) || limit.Exceeded(err) {
 		// The file is too short or too large, which is not the fault of this znode.
 		return Znode{}, l.decodeError("", err)
 	}

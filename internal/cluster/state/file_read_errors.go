@@ -4,8 +4,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"reflect"
+
+	"kstate/internal/util/userfile"
 )
 
 // This file rewords the errors of encoding/json, so that they say where in a tree file the problem
@@ -18,7 +19,7 @@ func (l *loader) decodeError(prefix string, err error) error {
 		return nil
 	}
 
-	if isTruncated(err) {
+	if userfile.IsJSONCutOff(err) {
 		if l.znodeCount == 0 {
 			return fmt.Errorf("%sthe file is incomplete: it ends before its first znode", prefix)
 		}
@@ -37,11 +38,6 @@ func (l *loader) describeZnode(path string) string {
 		return fmt.Sprintf("znode %q (entry %d)", path, l.znodeCount+1)
 	}
 	return fmt.Sprintf("znode entry %d", l.znodeCount+1)
-}
-
-// isTruncated reports whether err means that the file ended too early.
-func isTruncated(err error) bool {
-	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)
 }
 
 // typeError rewrites a JSON type error so that it doesn't mention Go types. Other errors are

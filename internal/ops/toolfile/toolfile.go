@@ -184,7 +184,9 @@ func explainDecodeError(text []byte, err error) error {
 		if typeErr.Field == "" {
 			return errors.New("it contains a JSON " + typeErr.Value + ", not an object")
 		}
-		field := typeErr.Field[strings.LastIndexByte(typeErr.Field, '.')+1:] // the end of a path such as Partitions.Replicas
+		// Field is a path such as partitions.0.replicas.2, of which the last name is enough.
+		path := strings.TrimRight(typeErr.Field, ".0123456789")
+		field := path[strings.LastIndexByte(path, '.')+1:]
 		return fmt.Errorf("%s cannot be a JSON %.40s", strings.ToLower(field), typeErr.Value)
 	}
 	if errors.Is(err, io.EOF) {

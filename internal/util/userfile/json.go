@@ -28,17 +28,24 @@ func LocateJSONError(text []byte, err error) error {
 		return err
 	}
 
-	// Offset counts the offending byte too.
+	// Offset counts the offending character too.
 	end := min(int(syntax.Offset), len(text))
-	before := text[:max(0, end-1)]
-	line, column := locate(before)
+	char, size := utf8.DecodeLastRune(text[:end])
+	line, column := locate(text[:end-size])
 
-	// The decoder reports only the first byte of a character, which reads as an unrelated letter.
-	if char, size := utf8.DecodeRune(text[len(before):]); size > 1 {
+	if size > 1 && !IsJSONCutOff(err) {
 		err = misplacedCharacter(char)
 	}
 
 	return fmt.Errorf("line %d is not valid JSON at column %d: %w", line, column, err)
+}
+
+// IsJSONCutOff reports whether err means that JSON ended too early. Package json says so in three ways.
+func IsJSONCutOff(err error) bool {
+	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+		return syntax.Error() == "unexpected end of JSON input"
+	}
+	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)
 }
 
 // locate returns the line and column, counted from 1, of the character that follows the text before.
