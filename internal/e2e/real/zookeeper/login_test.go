@@ -96,7 +96,6 @@ func checkControl(c *securedCluster) {
 	t := c.t
 	journal := filepath.Join(c.setup.Dir, "control.journal")
 	args := []string{
-		"--take-over",
 		"--id", "1000",
 		"--properties", c.Properties,
 		"--listener", c.setup.Protocol + "://localhost:0",
