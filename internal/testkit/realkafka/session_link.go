@@ -2,6 +2,7 @@ package realkafka
 
 import (
 	"encoding/binary"
+	"fmt"
 	"io"
 	"net"
 	"slices"
@@ -29,6 +30,9 @@ const (
 	sessionTimeoutSize  = 4
 	zxidSize            = 8
 )
+
+// maxPacketSize is ZooKeeper's default limit. Read as a size, a four-letter command such as "srvr" is 2 GB.
+const maxPacketSize = 1 << 20
 
 // closeSessionRequest has xid 1 and opcode -11.
 var closeSessionRequest = []byte{0, 0, 0, 1, 0xff, 0xff, 0xff, 0xf5}
@@ -153,6 +157,10 @@ func readPacket(from io.Reader) ([]byte, error) {
 	if err := binary.Read(from, binary.BigEndian, &size); err != nil {
 		return nil, err
 	}
+	if size > maxPacketSize {
+		return nil, fmt.Errorf("a packet cannot have %d bytes", size)
+	}
+
 	packet := make([]byte, size)
 	_, err := io.ReadFull(from, packet)
 	return packet, err
