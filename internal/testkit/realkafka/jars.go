@@ -12,7 +12,7 @@ import (
 )
 
 // Versions are the Kafka releases for which there is a recording of the tour, newest
-// first. All run in ZooKeeper mode on Java 17.
+// first. All run in ZooKeeper mode; see findJava for their Java.
 var Versions = []string{"3.9.2", "3.4.1", "2.8.2", "2.4.1"}
 
 // OldestVersion is the oldest release that the README lists as supported.
@@ -71,9 +71,9 @@ func loadJars(version string) (*Jars, error) {
 	if !hasProcessGroups {
 		return nil, errors.New("this operating system has no Unix process groups")
 	}
-	java, err := exec.LookPath("java")
+	java, err := findJava(version)
 	if err != nil {
-		return nil, fmt.Errorf("no java command (Debian: openjdk-17-jdk-headless): %w", err)
+		return nil, fmt.Errorf("no java command (Debian: default-jdk-headless): %w", err)
 	}
 
 	cache, err := os.UserCacheDir()
@@ -85,6 +85,19 @@ func loadJars(version string) (*Jars, error) {
 		return nil, err
 	}
 	return &Jars{Version: version, Dir: dir, java: java}, nil
+}
+
+// java17Pattern matches Java 17 where Linux distributions install it.
+const java17Pattern = "/usr/lib/jvm/*-17-*/bin/java"
+
+// findJava returns the java command for a Kafka release. Releases before 3.9 get Java 17 if it is
+// installed, because their SASL needs Subject.getSubject, which Java 23 has disabled.
+func findJava(version string) (string, error) {
+	java17, _ := filepath.Glob(java17Pattern)
+	if version < "3.9" && len(java17) > 0 {
+		return java17[0], nil
+	}
+	return exec.LookPath("java")
 }
 
 // With returns a copy of j whose JVMs also get the given options, as if by KAFKA_OPTS.
