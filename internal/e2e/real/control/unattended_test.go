@@ -61,7 +61,13 @@ func readHelpUntilTimeout(op *operator) {
 	op.Await(untilPauseTimesOut, "the end of the countdown", func(screen string) bool {
 		return !strings.Contains(screen, "abandoning your")
 	})
-	op.press("Escape").waitFor("is abandoned", "RUNNING")
+
+	// A key that follows Escape too soon would arrive as that key with Alt.
+	op.press(clitest.EscapeKey)
+	op.Await(clitest.Timeout, "the end of the help", func(screen string) bool {
+		return !strings.Contains(screen, "─ Help ─")
+	})
+	op.waitFor("is abandoned", "RUNNING")
 	op.quit()
 }
 
