@@ -137,8 +137,9 @@ func (h *randomHistory) readBrokerLogs() map[int32]string {
 	return logs
 }
 
+// auditPasses asks only ZooKeeper, because the brokers need a login.
 func (h *randomHistory) auditPasses() bool {
-	return clitest.Kstate(h.t, "audit", "--zookeeper", h.Connect()).Code == clitest.ExitOK
+	return clitest.Kstate(h.t, "audit", "--zookeeper-only", "--zookeeper", h.Connect()).Code == clitest.ExitOK
 }
 
 // zooKeeperState holds the decoded znodes of a cluster: its brokers, topics, partitions and requests.
