@@ -43,7 +43,7 @@ func TestReducedCopyPredictsSameReassignments(t *testing.T) {
 			after := before.Fork()
 			defer after.Close()
 			after.Ask(request)
-			return toJSON(Compare(before, after)) + describePartitions(WithChanges(snap, before, after))
+			return toJSON(Compare(before, after)) + describePartitions(WithChanges(snap, before, after), cluster)
 		}
 
 		if got, want := resultWith(Among(moved)), resultWith(Everything); got != want {
@@ -56,10 +56,17 @@ func TestReducedCopyPredictsSameReassignments(t *testing.T) {
 	}
 }
 
-func describePartitions(snap *state.Snapshot) (text string) {
+// describePartitions omits the IDs that the controller has drawn for topics of original that had none.
+// They depend on how many other topics needed one.
+func describePartitions(snap *state.Snapshot, original *state.Cluster) (text string) {
 	for t := range state.ClusterOf(snap).View().Topics() {
+		id := t.ID.String()
+		if old := original.View().Topic(t.Name); old != nil && old.ID.IsZero() && !t.ID.IsZero() {
+			id = "drawn"
+		}
+
 		for n, p := range t.Partitions() {
-			text += fmt.Sprintf("\n%s-%d %s %s %s", t.Name, n, t.ID, toJSON(p.Assignment), toJSON(p.Leadership))
+			text += fmt.Sprintf("\n%s-%d %s %s %s", t.Name, n, id, toJSON(p.Assignment), toJSON(p.Leadership))
 		}
 	}
 	return text
