@@ -151,10 +151,14 @@ func (tw *twin) abandonWhileSessionExpires() {
 func (tw *twin) excuseUncleanElections() { tw.ranPastCrashPoint = true }
 
 // excuseLossOfRole leaves out of the comparison the partitions of a broker that has lost records. kstate can
-// remove such a broker from their ISRs only while it is the controller.
+// remove such a broker from their ISRs only while it is the controller. Nor can it then refuse a client's
+// unclean election, which the successor may find a newly started broker for.
 func (tw *twin) excuseLossOfRole() {
 	c := tw.cluster
-	c.withLock(func() { tw.unprotectedPartitions = c.partitionsOnBrokersThatLostRecords() })
+	c.withLock(func() {
+		tw.unprotectedPartitions = c.partitionsOnBrokersThatLostRecords()
+		tw.uncleanRequestOutlivesRole = c.unclean.requestedByClient
+	})
 }
 
 func (c *twinCluster) partitionsOnBrokersThatLostRecords() (partitions []model.TopicPartition) {

@@ -73,5 +73,6 @@ func (tw *twin) canExplainUncleanElection(baseline outcome) bool {
 	return baseline.hadUncleanElection || // the crashed twin had one too
 		!baseline.exists || // the crashed twin may have had no occasion for one
 		tw.ranPastCrashPoint || // the operator took steps that the crashed controller never did
+		tw.uncleanRequestOutlivesRole || // a client has asked the successor for it
 		tw.cluster.unclean.enabledByConfig // a config change invited it
 }

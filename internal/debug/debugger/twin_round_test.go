@@ -18,6 +18,8 @@ type roundResult struct {
 	ranPastCrashPoint     bool                   // the operator took steps that the crashed controller didn't
 	promise               *promise               // nil unless an abandoned request is to be checked
 	unprotectedPartitions []model.TopicPartition // kstate lost its role before it could make these safe
+
+	uncleanRequestOutlivesRole bool // a client repeats its request for an unclean election to the successor
 }
 
 // runPause makes a few random changes during the pause, ends it, and brings the cluster back.
