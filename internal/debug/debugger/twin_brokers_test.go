@@ -56,6 +56,7 @@ func (c *twinCluster) start(id int32) {
 		b.diskFailed = false
 	}
 	c.register(id)
+	c.unclean.brokerStarted = true
 }
 
 func (c *twinCluster) register(id int32) {

@@ -152,12 +152,12 @@ func (tw *twin) excuseUncleanElections() { tw.ranPastCrashPoint = true }
 
 // excuseLossOfRole leaves out of the comparison the partitions of a broker that has lost records. kstate can
 // remove such a broker from their ISRs only while it is the controller. Nor can it then refuse a client's
-// unclean election, which the successor may find a newly started broker for.
+// unclean election, in which the successor may elect a broker that started during the pause.
 func (tw *twin) excuseLossOfRole() {
 	c := tw.cluster
 	c.withLock(func() {
 		tw.unprotectedPartitions = c.partitionsOnBrokersThatLostRecords()
-		tw.uncleanRequestOutlivesRole = c.unclean.requestedByClient
+		tw.uncleanRequestOutlivesRole = c.unclean.requestedByClient && c.unclean.brokerStarted
 	})
 }
 

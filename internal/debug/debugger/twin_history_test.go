@@ -9,6 +9,7 @@ import "kstate/model"
 // An uncleanHistory records unclean elections, and what could justify them.
 type uncleanHistory struct {
 	requestedByClient bool // a client has requested one
+	brokerStarted     bool // a broker has started since the pause began, so an election may find a new candidate
 	enabledByConfig   bool // a config change has enabled them since the pause began
 
 	// The elections since the pause began. One takes effect only if its result reaches ZooKeeper.
@@ -32,9 +33,10 @@ func (h *uncleanHistory) recordElection(election *model.Elect) {
 // recordWrite records that the result of tp's unclean election is being written to ZooKeeper.
 func (h *uncleanHistory) recordWrite(tp model.TopicPartition) { h.written[tp] = true }
 
-// startPause forgets the elections and config changes so far.
+// startPause forgets the elections, config changes and broker starts so far.
 func (h *uncleanHistory) startPause() {
 	h.enabledByConfig = false
+	h.brokerStarted = false
 	clear(h.decided)
 	clear(h.written)
 }
