@@ -8,32 +8,35 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "rewrite the tables in docs/migration-*.md")
+var update = flag.Bool("update", false, "rewrite the tables in docs/migration-reference.md")
 
 func TestGeneratedDocTablesAreUpToDate(t *testing.T) {
-	checkDocTable(t, "migration-reference.md", settingsTable())
-	checkDocTable(t, "migration-findings.md", findingsTable())
+	checkDocTable(t, "Settings", settingsTable())
+	checkDocTable(t, "Findings", findingsTable())
 }
 
-// checkDocTable checks that a page in docs has table between its markers. With -update, it writes
-// the table there instead.
-func checkDocTable(t *testing.T, page, table string) {
+// checkDocTable checks that the reference has table between the first markers after a section's heading.
+// With -update, it writes the table there instead.
+func checkDocTable(t *testing.T, section, table string) {
 	t.Helper()
 	const (
+		path        = "../../../docs/migration-reference.md"
 		startMarker = "<!-- Made by go test ./internal/ops/migrate -update -->\n"
 		endMarker   = "<!-- End -->\n"
 	)
-	path := "../../../docs/" + page
 	data, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	before, rest, found := strings.Cut(string(data), startMarker)
+
+	heading := "\n## " + section + "\n"
+	before, rest, _ := strings.Cut(string(data), heading)
+	intro, rest, _ := strings.Cut(rest, startMarker)
+	_, after, found := strings.Cut(rest, endMarker)
 	if !found {
-		t.Fatalf("%s lacks the marker %q", path, startMarker)
+		t.Fatalf("%s lacks the heading %q, followed by %q and %q", path, heading, startMarker, endMarker)
 	}
-	_, after, _ := strings.Cut(rest, endMarker)
-	want := before + startMarker + table + endMarker + after
+	want := before + heading + intro + startMarker + table + endMarker + after
 
 	if *update {
 		if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
@@ -42,7 +45,7 @@ func checkDocTable(t *testing.T, page, table string) {
 		return
 	}
 	if string(data) != want {
-		t.Errorf("the table in %s is not up to date: go test ./internal/ops/migrate -update", path)
+		t.Errorf("the %s table in %s is not up to date: go test ./internal/ops/migrate -update", section, path)
 	}
 }
 

@@ -5,7 +5,7 @@ import (
 )
 
 // A Finding is a problem or notable fact that affects a migration. The kinds are listed in
-// docs/migration-findings.md.
+// docs/migration-reference.md.
 type Finding struct {
 	Kind     string   `json:"kind"`
 	Subject  string   `json:"subject"` // a topic, partition (orders-0), broker ID or path below the chroot

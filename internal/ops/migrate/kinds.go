@@ -46,7 +46,7 @@ type rule struct {
 }
 
 // kinds lists all kinds of findings, in the order in which they are reported. The table in
-// docs/migration-findings.md is generated from it.
+// docs/migration-reference.md is generated from it.
 var kinds = slices.Concat(errorKinds, warningKinds, noteKinds)
 
 // kindsEndangeredByElection lists the findings about topics that the next ZooKeeper-mode controller
