@@ -83,6 +83,10 @@ var pathRewrites = []struct {
 	{regexp.MustCompile(`^.*?\.(fix|advice)\[\]\.`), "Remedy: ."},
 	{regexp.MustCompile(`^.*?\.problems\[\]\.`), "Finding: ."},
 
+	// So do partitions.
+	{regexp.MustCompile(`^audit: \.partitions\.NAME\.`), "Partition: ."},
+	{regexp.MustCompile(`^(state: |topics describe: \.topics\[\])\.partitions\[\]\.`), "Partition: ."},
+
 	// A remedy's "else" is another remedy, so its fields aren't listed again.
 	{regexp.MustCompile(`^Remedy: \.else\..*`), "Remedy: .else object"},
 
