@@ -26,8 +26,10 @@ const (
 		"in which broker 3 is down and is blocking a topic's deletion.\n"
 
 	errorCodesIntro = "\n## Error codes\n\n" +
-		"With `--json`, a failed command prints the fields `error` (the message) and `code` along with any partial result. " +
-		"`watch`, `replay`, `history` and `run` print JSON lines, and report a failure in a final line whose `type` is `error`. " +
+		"With `--json`, a failed command prints the fields `error` (the message) and `code` " +
+		"along with any partial result. " +
+		"`watch`, `replay`, `history` and `run` print JSON lines, " +
+		"and report a failure in a final line whose `type` is `error`. " +
 		"Finding a problem does not count as a failure. " +
 		"Neither does a failed expectation in `run` or a line with a `doubt` field.\n"
 
