@@ -161,18 +161,29 @@ func TestReadOnlySessionIsLastResort(t *testing.T) {
 }
 
 func TestDialExplainsServerThatHangsUp(t *testing.T) {
-	ctx, cancel := context.WithTimeout(t.Context(), waitLimit)
-	defer cancel()
-	dial := func(context.Context, string, string) (net.Conn, error) { return newRejectingConn(), nil }
-	stopAtFirstError := func(state State) {
-		if state.Err != nil {
-			cancel()
-		}
+	firstGuessByServer := map[string]string{
+		"a":      "). It may have no quorum",
+		"a:9091": "). It may have no quorum",
+		"a:9092": "). This is probably a Kafka broker",
+		"a:9096": "). This is probably a Kafka broker",
+		"a:9097": "). It may have no quorum",
 	}
+	for server, firstGuess := range firstGuessByServer {
+		t.Run(server, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(t.Context(), waitLimit)
+			defer cancel()
+			dial := func(context.Context, string, string) (net.Conn, error) { return newRejectingConn(), nil }
+			stopAtFirstError := func(state State) {
+				if state.Err != nil {
+					cancel()
+				}
+			}
 
-	_, err := Dial(ctx, Options{Servers: "a", Dialer: dial, OnState: stopAtFirstError})
+			_, err := Dial(ctx, Options{Servers: server, Dialer: dial, OnState: stopAtFirstError})
 
-	wantError(t, "Dial", err, "no quorum", "maxClientCnxns", "Kafka broker", "--zookeeper-data")
+			wantError(t, "Dial", err, firstGuess, "no quorum", "maxClientCnxns", "Kafka broker", "--zookeeper-data")
+		})
+	}
 }
 
 func TestDialExplainsReadOnlyModeWithoutLocalSessions(t *testing.T) {
