@@ -41,6 +41,11 @@ var scenarioSolutions = map[string]func(*operator){
 	"deletion-silent-broker":       func(o *operator) { acceptFix(o, "f get broker 2 responding") },
 	"deletion-during-reassignment": func(o *operator) { acceptFix(o, "f get broker 4 replicating") },
 	"deletion-partitions-added":    func(o *operator) { acceptFix(o, "f start broker 3") },
+	"tour": func(o *operator) {
+		o.deleteTopicInLab("clicks")
+		o.waitForText("clicks was deleted")
+		o.deleteTopicInLab("orders")
+	},
 	"deletion-failover": func(o *operator) {
 		o.runCommand("restart controller").pressKeys("y")
 		o.waitForText("was restarted")

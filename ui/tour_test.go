@@ -26,7 +26,7 @@ var (
 
 func TestTourWorksAsDocumented(t *testing.T) {
 	t.Parallel()
-	o, _ := startScenario(t, "tour", mustReadTourFile(t, "../docs/tour.kstate"))
+	o, _ := startShippedScenario(t, "tour")
 	tables := tourTablePattern.FindAllStringSubmatch(mustReadTourFile(t, "../docs/tour.md"), -1)
 	if len(tables) != 4 {
 		t.Fatalf("got %d tables of keys, want 4", len(tables))

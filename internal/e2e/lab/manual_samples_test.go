@@ -20,7 +20,7 @@ import (
 //	(its output)
 //	```
 //
-// The comment names the scenario that sets up the cluster: a built-in one, a file, or "none". Output
+// The comment names the scenario that sets up the cluster: a built-in one, or "none". Output
 // that ends with a "..." line is an excerpt. With -update, the test rewrites outdated samples.
 
 var (
@@ -112,11 +112,11 @@ func runSample(t *testing.T, scenario, documented string) string {
 	return session.String()
 }
 
-// startSampleLab sets up a built-in scenario, or one in a file, and returns its ZooKeeper address.
+// startSampleLab sets up a built-in scenario and returns its ZooKeeper address.
 func startSampleLab(t *testing.T, scenario string) string {
 	text := builtInScenario(scenario)
 	if text == "" {
-		text = string(clitest.MustReadFile(t, clitest.ProjectRoot+scenario))
+		t.Fatalf("there is no scenario %s", scenario)
 	}
 	return startScenarioLab(t, lab.Options{Seed: 1}, scenario, text).addr()
 }
