@@ -22,7 +22,7 @@ With --headless, there is no way to confirm, so nothing is written. Cancelling a
 
 func runAdmin(inv *invocation) error {
 	if !inv.has("zookeeper") {
-		return inv.usageErrorf(whichLiveCluster)
+		return inv.usageErrorf("%s", inv.whichCluster())
 	}
 	settings, err := adminSettings(inv)
 	if err != nil {

@@ -115,7 +115,7 @@ func flagsToSave(inv *invocation) (flagLayer, error) {
 		return nil, err
 	}
 	if !inv.has("zookeeper") {
-		return nil, inv.usageErrorf(whichLiveCluster)
+		return nil, inv.usageErrorf("%s", inv.whichCluster())
 	}
 
 	given := flagLayer{}

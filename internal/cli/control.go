@@ -168,7 +168,7 @@ const msgACLNeedsCredentials = "zookeeper.set.acl is true, but there are no cred
 // precedence over the broker settings.
 func controlledZooKeeper(inv *invocation, settings *config.Controller) (zkwatch.Options, error) {
 	if !inv.has("zookeeper") {
-		return zkwatch.Options{}, inv.usageErrorf(whichLiveCluster)
+		return zkwatch.Options{}, inv.usageErrorf("%s", inv.whichCluster())
 	}
 	opt, err := zookeeperOptions(inv)
 	if err != nil {

@@ -84,7 +84,7 @@ func runObserver(inv *invocation, opt app.ObserveOptions) error {
 // openObserved opens a read-only connection to the cluster in --zookeeper.
 func openObserved(inv *invocation) (*zkwatch.Conn, error) {
 	if !inv.has("zookeeper") {
-		return nil, inv.usageErrorf(whichLiveCluster)
+		return nil, inv.usageErrorf("%s", inv.whichCluster())
 	}
 	opt, err := zookeeperOptions(inv)
 	if err != nil {

@@ -29,7 +29,7 @@ func znodeFlags() flags {
 // zookeeperFlags returns the flags that say how to reach a live cluster.
 func zookeeperFlags() flags {
 	return slices.Concat(
-		serversFlag("zookeeper", "HOST:PORT[,...]/CHROOT", "ZooKeeper connection string; the port defaults to 2181, and the chroot goes at the very end (default: zookeeper.connect in --properties)"),
+		serversFlag("zookeeper", "HOST:PORT[,...]/CHROOT", "ZooKeeper connection string (short: -z); the port defaults to 2181, and the chroot goes at the very end (default: zookeeper.connect in --properties)"),
 		contextFlag("saved context to connect with, or none to disable (default: $KSTATE_CONTEXT); see kstate context"),
 		zookeeperOnlyFlag(),
 		durationFlag("zookeeper-timeout", inMilliseconds, 100*time.Millisecond, time.Hour, "session and connection timeout (default 18s)"),
@@ -62,11 +62,21 @@ func momentFlag(name, usage string) flags {
 	return newFlag(name, usage, flagValue{placeholder: "TIME", check: source.CheckMoment, complete: cobra.NoFileCompletions})
 }
 
-// The errors for a command line that names no cluster.
-const (
-	whichCluster     = "which cluster? Pass --zookeeper, --tree or --zookeeper-data, or a broker's server.properties with --properties"
-	whichLiveCluster = "which cluster? Pass --zookeeper, or a broker's server.properties with --properties"
-)
+// whichCluster returns the message for a command line that names no cluster.
+func (inv *invocation) whichCluster() string {
+	sources := "--zookeeper"
+	if inv.accepts("tree") {
+		sources = "--zookeeper, --tree or --zookeeper-data"
+	}
+	message := "which cluster? Pass " + sources + ", or a broker's server.properties with --properties"
+
+	// A fault in the contexts file is reported by the commands that use it.
+	_, saved, _ := readContexts()
+	if names := saved.Names(); len(names) > 0 && inv.accepts("context") {
+		message += ", or --context with a saved name (" + strings.Join(names, ", ") + ")"
+	}
+	return message
+}
 
 const msgBootstrapNotEnough = "--bootstrap-server is not enough, because kstate reads the cluster from ZooKeeper; pass --zookeeper too, or a broker's server.properties with --properties"
 
@@ -79,7 +89,7 @@ func checkOneSource(inv *invocation) error {
 	case count == 0 && inv.has("bootstrap-server"):
 		return inv.usageErrorf(msgBootstrapNotEnough)
 	case count == 0:
-		return inv.usageErrorf(whichCluster)
+		return inv.usageErrorf("%s", inv.whichCluster())
 	case !inv.has("zookeeper-data") && inv.hasAny("at", "chroot"):
 		return inv.usageErrorf("--at and --chroot need --zookeeper-data")
 	}
