@@ -23,7 +23,7 @@ func handler(run commandFunc) cobraFunc {
 	return func(c *cobra.Command, args []string) error {
 		inv := newInvocation(c, args)
 		if err := inv.validateCommandLine(); err != nil {
-			return inv.withSourceHint(err)
+			return inv.withHint(err)
 		}
 		inv.resolveFormat()
 
@@ -67,7 +67,7 @@ func (inv *invocation) execute(run commandFunc) error {
 	}
 
 	err := run(inv)
-	err = inv.withSourceHint(err)
+	err = inv.withHint(err)
 	err = inv.withOrigins(err)
 	if err == nil && len(inv.doubts) > 0 {
 		return &exitCodeError{code: exitUnknown}
@@ -123,4 +123,5 @@ func commandName(c *cobra.Command) string {
 }
 
 // takesArguments reports whether a command's Use line names arguments, as in "describe [TOPIC...]".
-func takesArguments(c *cobra.Command) bool { return strings.Contains(c.Use, " ") }
+// A group checks its arguments itself.
+func takesArguments(c *cobra.Command) bool { return strings.Contains(c.Use, " ") || c.HasSubCommands() }

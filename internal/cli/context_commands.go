@@ -34,18 +34,16 @@ func contextCommand() *cobra.Command {
 
 func contextListCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
-		Use:        "list",
-		SuggestFor: []string{"get", "ls"},
-		Short:      "List the saved contexts",
-		Long:       "The context selected by KSTATE_CONTEXT is marked with *. Running kstate context without a subcommand prints the same list.",
-		RunE:       handler(listContexts),
+		Use:   "list",
+		Short: "List the saved contexts",
+		Long:  "The context selected by KSTATE_CONTEXT is marked with *. Running kstate context without a subcommand prints the same list.",
+		RunE:  handler(listContexts),
 	}, jsonFlags())
 }
 
 func contextShowCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:               "show [NAME]",
-		SuggestFor:        []string{"describe"},
 		ValidArgsFunction: completeContexts,
 		Short:             "Show a context's settings",
 		Long:              "NAME defaults to the value of KSTATE_CONTEXT.",

@@ -40,31 +40,6 @@ func TestFlagsMayPrecedeCommand(t *testing.T) {
 	}
 }
 
-func TestKubectlSyntaxGetsSuggestion(t *testing.T) {
-	wantByTyped := map[string]string{
-		"get topics":                     "kstate topics list",
-		"list topics --zookeeper h:1":    "kstate topics list",
-		"describe topic orders":          "kstate topics describe orders",
-		"delete topic orders":            "kstate topics delete orders",
-		"get contexts":                   "kstate context list",
-		"get brokers":                    "kstate state",
-		"migrat check":                   "migrate",
-		"topics get":                     "list",
-		"audit -o json":                  "--json",
-		"audit -o=json":                  "--json",
-		"audit --output=json":            "--json",
-		"topics describe orders -o json": "--json",
-		"why topic orders -ojson":        "--json",
-		"export --output tree.json":      "--out",
-		"topics delete orders -y":        "--yes",
-	}
-	for typed, want := range wantByTyped {
-		t.Run(typed, func(t *testing.T) {
-			runKstate(t, typed).wantExit(exitUsage).wantInStderr("did you mean " + want + "?")
-		})
-	}
-}
-
 func TestTrailingCommasInJSONAreNamed(t *testing.T) {
 	tree := writeThreeTopicTree(t)
 	tests := []struct{ line, stdin, want string }{

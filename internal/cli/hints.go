@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -19,14 +20,14 @@ import (
 // This file works out what a misplaced word on the command line was meant to be. The results only
 // appear in error messages: kstate doesn't act on a guess.
 
-// withSourceHint adds the corrected command line to err if an argument looks like a cluster's
-// address or file, and no flag names a cluster. Otherwise it returns err unchanged.
-func (inv *invocation) withSourceHint(err error) error {
+// withHint adds a hint to err if an argument looks like something other than what it was taken for.
+// Otherwise it returns err unchanged.
+func (inv *invocation) withHint(err error) error {
 	if err == nil || isBareExitCode(err) {
 		return err
 	}
 
-	hint := inv.sourceHint()
+	hint := cmp.Or(inv.sourceHint(), inv.topicHint(), inv.strayArgumentHint())
 	if hint == "" {
 		return err
 	}
@@ -39,7 +40,8 @@ func (inv *invocation) withSourceHint(err error) error {
 	return fmt.Errorf("%w%s", err, hint)
 }
 
-// sourceHint returns the lines that withSourceHint adds, or "".
+// sourceHint returns the corrected command line if an argument looks like a cluster's address or
+// file, and no flag names a cluster. Otherwise it returns "".
 func (inv *invocation) sourceHint() string {
 	readsCluster := inv.accepts("zookeeper")
 	namesCluster := slices.ContainsFunc([]string{"zookeeper", "tree", "zookeeper-data", "fork", "context"}, inv.onCommandLine)

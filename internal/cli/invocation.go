@@ -85,9 +85,6 @@ func (inv *invocation) validateCommandLine() error {
 		if inv.has("override") {
 			return inv.usageErrorf("%s takes no arguments. Write --override KEY=VALUE, in quotes if it has spaces", commandName(c))
 		}
-		if suggestion := suggestForStrategy(c, inv.args[0]); suggestion != "" {
-			return inv.usageErrorf("%s takes no arguments; did you mean %s?", commandName(c), suggestion)
-		}
 		return inv.usageErrorf("%s takes no arguments, but got %q", commandName(c), inv.args[0])
 	}
 

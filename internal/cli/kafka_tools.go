@@ -95,3 +95,51 @@ var flagAlternatives = map[string]map[string]string{
 		"--bootstrap-controller":               "that is for KRaft, which kstate does not manage: use kafka-reassign-partitions",
 	},
 }
+
+// kafkaTools maps the names of Kafka's scripts, without "kafka-" and ".sh", to the command that replaces
+// each. The command is "" if kstate doesn't do that job.
+var kafkaTools = map[string]string{
+	"topics":                     "kstate topics",
+	"leader-election":            "kstate elect run",
+	"preferred-replica-election": "kstate elect run",
+	"reassign-partitions":        "kstate reassign",
+
+	"acls":             "",
+	"configs":          "",
+	"console-consumer": "",
+	"console-producer": "",
+	"consumer-groups":  "",
+	"delete-records":   "",
+	"get-offsets":      "",
+	"log-dirs":         "",
+	"metadata-quorum":  "",
+	"transactions":     "",
+}
+
+// kafkaToolNicknames has what other clients call the jobs of those scripts.
+var kafkaToolNicknames = map[string]string{
+	"acl":            "acls",
+	"config":         "configs",
+	"consume":        "console-consumer",
+	"produce":        "console-producer",
+	"consumer-group": "consumer-groups",
+	"group":          "consumer-groups",
+	"groups":         "consumer-groups",
+	"lag":            "consumer-groups",
+	"offsets":        "get-offsets",
+}
+
+// adviseForKafkaTool returns what to use in place of a command that names one of Kafka's scripts, or "".
+func adviseForKafkaTool(word string) string {
+	tool := strings.TrimSuffix(strings.TrimPrefix(word, "kafka-"), ".sh")
+	tool = cmp.Or(kafkaToolNicknames[tool], tool)
+
+	replacement, isTool := kafkaTools[tool]
+	switch {
+	case !isTool:
+		return ""
+	case replacement == "":
+		return "kstate doesn't do that job. Use Kafka's kafka-" + tool + ".sh"
+	}
+	return replacement + " does that job, with most of the same flags"
+}

@@ -12,9 +12,8 @@ const defaultListLimit = 40
 
 func stateCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
-		Use:        "state",
-		SuggestFor: []string{"brokers", "cluster", "partitions"},
-		Short:      "Show brokers, partitions, replicas and deletion queues",
+		Use:   "state",
+		Short: "Show brokers, partitions, replicas and deletion queues",
 		Long: `The states are derived from the znodes:
 - OnlinePartition: the state znode names a leader, and that broker is registered.
 - OfflinePartition: the state znode names no leader, or the leader is not registered.

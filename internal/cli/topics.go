@@ -17,11 +17,10 @@ import (
 
 func topicsListCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
-		Use:        "list",
-		SuggestFor: []string{"get", "ls"},
-		Short:      "List topics, marking any that are being deleted or cannot be read",
-		Example:    `  kstate topics list --zookeeper zk1:2181/kafka --topic 'orders.*'`,
-		RunE:       queryHandler(listTopics),
+		Use:     "list",
+		Short:   "List topics, marking any that are being deleted or cannot be read",
+		Example: `  kstate topics list --zookeeper zk1:2181/kafka --topic 'orders.*'`,
+		RunE:    queryHandler(listTopics),
 	}, znodeFlags(), settingsFlags(), topicFilterFlags(), jsonFlags())
 }
 
@@ -48,7 +47,6 @@ func listTopics(inv *invocation) error {
 func topicsDescribeCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:               "describe [TOPIC...]",
-		SuggestFor:        []string{"show"},
 		ValidArgsFunction: completeTopics,
 		Short:             "Show each partition's leader, replicas, in-sync replicas and state",
 		Long:              `The output matches kafka-topics --describe, but also includes each partition's state. If a partition is not online, the output explains why. If you don't name a topic, all topics are described.`,

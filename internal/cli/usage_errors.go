@@ -9,11 +9,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"kstate/internal/util/shell"
 	"kstate/internal/util/spell"
 )
 
-// This file builds the errors for an unknown command or a bad flag, with a suggestion if there is one.
+// This file builds the errors for a bad flag, with a suggestion if there is one.
 
 // commandUsageErrorf returns a usage error that ends with c's synopsis and a pointer to its help. Errors
 // among the arguments are formatted with errorText.
@@ -29,89 +28,13 @@ func commandUsageErrorf(c *cobra.Command, format string, args ...any) error {
 	}
 }
 
-// unknownCommandError returns the error for a group whose subcommand is missing or unknown.
-func unknownCommandError(group *cobra.Command, args []string) error {
-	const help = "Run kstate help to list all commands.\n"
-
-	if len(args) == 0 {
-		var names []string
-		for _, c := range group.Commands() {
-			names = append(names, commandName(c))
-		}
-		text := fmt.Sprintf("%s needs a subcommand. Choose one of %s", commandName(group), strings.Join(names, ", "))
-		return &usageError{text: text, help: help}
-	}
-
-	text := fmt.Sprintf("%q is not a command", strings.TrimSpace(commandName(group)+" "+args[0]))
-	if suggestion := suggestCommand(group, args); suggestion != "" {
-		text += "; did you mean " + suggestion + "?"
-	}
-	return &usageError{text: text, help: help}
-}
-
-// suggestCommand returns what the user probably meant by the unknown subcommand args[0], or "".
-func suggestCommand(group *cobra.Command, args []string) string {
-	word := args[0]
-	if similar := group.SuggestionsFor(word); len(similar) > 0 {
-		return strings.Join(similar, " or ")
-	}
-	if suggestion := suggestForVerbFirst(group, args); suggestion != "" {
-		return suggestion
-	}
-	if suggestion := suggestForStrategy(group, word); suggestion != "" {
-		return suggestion
-	}
-
-	// The word may be an argument whose command was left out.
-	if flag := sourceFlagFor(word); flag != "" && !group.HasParent() {
-		return auditWith(flag, word)
-	}
-	if group.Name() == "why" {
-		return "kstate why " + subjectKindOf(word).String() + " " + word
-	}
-	if subcommands := group.Commands(); len(subcommands) == 1 {
-		return subcommands[0].CommandPath() + " " + word
-	}
-	return ""
-}
-
-// suggestForVerbFirst returns kstate's command line for words in kubectl's order, such as
-// "describe topic orders", or "".
-func suggestForVerbFirst(root *cobra.Command, args []string) string {
-	if root.HasParent() || len(args) < 2 {
-		return ""
-	}
-
-	verb, noun := args[0], args[1]
-	c := subcommandFor(root, noun)
-	if c != nil && c.HasSubCommands() {
-		c = subcommandFor(c, verb)
-	}
-	if c == nil {
-		return ""
-	}
-
-	if takesArguments(c) && len(args) > 2 {
-		return c.CommandPath() + " " + shell.Word(args[2])
-	}
-	return c.CommandPath()
-}
-
-// subcommandFor returns the subcommand that a word stands for, in the singular or the plural, or nil.
-func subcommandFor(group *cobra.Command, word string) *cobra.Command {
-	isWord := func(name string) bool { return strings.TrimSuffix(name, "s") == strings.TrimSuffix(word, "s") }
-	for _, c := range group.Commands() {
-		if isWord(c.Name()) || slices.ContainsFunc(c.SuggestFor, isWord) {
-			return c
-		}
-	}
-	return nil
-}
-
 // explainFlagError turns an error of the flag parser into a usage error. For an unknown flag, it
 // doesn't repeat what follows a "=", because that may be a password.
 func explainFlagError(c *cobra.Command, err error) error {
 	if e, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
+		if e.GetFlag().Name == "format" && c.Flags().Lookup("out") != nil { // the user may have typed -o FILE
+			return commandUsageErrorf(c, "--format %v. To write a file, pass --out", e.Unwrap())
+		}
 		return commandUsageErrorf(c, "--%s %v", e.GetFlag().Name, e.Unwrap())
 	}
 	if e, ok := errors.AsType[*pflag.ValueRequiredError](err); ok {
@@ -123,8 +46,8 @@ func explainFlagError(c *cobra.Command, err error) error {
 	if alternative, ok := flagAlternatives[group][flag]; ok {
 		return commandUsageErrorf(c, "%s has no flag %s: %s", commandName(c), flag, alternative)
 	}
-	if suggestions := suggestFlags(c, flag); len(suggestions) > 0 {
-		return commandUsageErrorf(c, "%s has no flag %s; did you mean --%s?", commandName(c), flag, strings.Join(suggestions, " or --"))
+	if suggestion := suggestForFlag(c, flag); suggestion != "" {
+		return commandUsageErrorf(c, "%s has no flag %s; did you mean %s?", commandName(c), flag, suggestion)
 	}
 	return commandUsageErrorf(c, "%s has no flag %s", commandName(c), flag)
 }
@@ -143,29 +66,87 @@ func unknownFlagIn(err error) string {
 	return ""
 }
 
-// foreignFlags maps the flags of tools such as kubectl to the flags that may do their job here.
+// foreignFlags maps the flags of other tools to the flags that may do their job here.
 var foreignFlags = map[string][]string{
-	"-o":       {"json", "out"},
-	"--output": {"json", "out"},
-	"-ojson":   {"json"},
-	"-y":       {"yes"},
+	"-o":        {"out"},
+	"--output":  {"out"},
+	"-f":        {"yes"},
+	"--force":   {"yes"},
+	"--zk":      {"zookeeper"},
+	"--server":  {"zookeeper"},
+	"--cluster": {"context"},
+	"--config":  {"properties", "command-config"},
+	"--file":    {"tree"},
 }
 
-// suggestFlags returns the names of c's flags that the user may have meant by an unknown flag.
-func suggestFlags(c *cobra.Command, unknown string) []string {
+// maxSuggestions is the most flags or commands that a hint names. A longer list would not help.
+const maxSuggestions = 4
+
+// suggestForFlag returns what the user may have meant by an unknown flag, or "".
+func suggestForFlag(c *cobra.Command, unknown string) string {
+	name := strings.TrimLeft(unknown, "-")
+	if strategy := suggestForStrategy(c, name); strategy != "" {
+		return strategy
+	}
+	if similar := similarFlags(c, unknown); len(similar) > 0 {
+		return "--" + strings.Join(similar, " or --")
+	}
+
+	// The flag may belong to a sibling, or be the name of a command.
+	var elsewhere []string
+	if group := c.Parent(); group != nil && group.HasParent() {
+		for _, sibling := range group.Commands() {
+			if sibling.Flags().Lookup(name) != nil {
+				elsewhere = append(elsewhere, sibling.CommandPath()+" --"+name)
+			}
+		}
+	}
+	if len(elsewhere) == 0 {
+		for _, named := range commandsCalled(c.Root(), name) {
+			if named != c {
+				elsewhere = append(elsewhere, named.CommandPath())
+			}
+		}
+	}
+	return joinSuggestions(elsewhere)
+}
+
+// joinSuggestions returns "a or b", or "" if there are too many to help.
+func joinSuggestions(suggestions []string) string {
+	if len(suggestions) > maxSuggestions {
+		return ""
+	}
+	return strings.Join(suggestions, " or ")
+}
+
+// similarFlags returns the names of c's flags that resemble an unknown flag. A prefix only ever gets
+// a hint: accepting it would let a new flag change what a script does.
+func similarFlags(c *cobra.Command, unknown string) []string {
+	name := strings.TrimLeft(unknown, "-")
 	var known []string
 	for _, f := range flagsOf(c) {
 		known = append(known, f.Name)
 	}
-	if corrected := spell.Meant(strings.TrimLeft(unknown, "-"), known); corrected != "" {
-		return []string{corrected}
+	those := func(matches func(flag string) bool) []string {
+		return slices.DeleteFunc(slices.Clone(known), func(flag string) bool { return !matches(flag) })
 	}
 
-	var equivalents []string
-	for _, name := range foreignFlags[unknown] {
-		if slices.Contains(known, name) {
-			equivalents = append(equivalents, name)
-		}
+	if corrected := spell.Meant(name, known); corrected != "" {
+		return []string{corrected}
 	}
-	return equivalents
+	if equivalents := those(func(flag string) bool { return slices.Contains(foreignFlags[unknown], flag) }); len(equivalents) > 0 {
+		return equivalents
+	}
+
+	// --zoo is --zookeeper, and not each of the flags that begin with that.
+	completions := those(func(flag string) bool { return strings.HasPrefix(flag, name) })
+	shortest := slices.DeleteFunc(slices.Clone(completions), func(flag string) bool {
+		return slices.ContainsFunc(completions, func(other string) bool { return strings.HasPrefix(flag, other+"-") })
+	})
+	if len(shortest) > 0 && len(shortest) <= maxSuggestions {
+		return shortest
+	}
+
+	// The name may have a word too many, as in --broker-id.
+	return those(func(flag string) bool { return strings.HasPrefix(name, flag+"-") })
 }

@@ -11,9 +11,9 @@ func TestInvalidCommandLineIsUsageError(t *testing.T) {
 	tests := []struct{ line, wantStderr string }{
 		// Unknown or incomplete commands.
 		{"nonsense", `"nonsense" is not a command`},
-		{"stat --tree a", `"stat" is not a command; did you mean state?`},
-		{"topics lst", `"topics lst" is not a command; did you mean list?`},
-		{"history orders-0", "did you mean kstate history partition orders-0?"},
+		{"stat --tree a", `"stat" is not a command; did you mean kstate state?`},
+		{"topics lst", `"topics lst" is not a command; did you mean kstate topics list?`},
+		{"topics nonsense", "Choose one of topics list, topics describe, topics create"},
 		{"--zookeeper h:1", "needs a command, such as audit"},
 		{"topics", "one of topics list, topics describe, topics create, topics alter, topics delete"},
 		{"help nonsense", `"nonsense" is not a command`},
@@ -97,6 +97,9 @@ func TestUsageErrorsShowNoPassword(t *testing.T) {
 		"control --listener h:1 --override zookeeper.connect=user:hush@h",
 		"state --zookeeper h:1/a//b --zookeeper-digest user:hush",
 		"observe --zookeeper-digest=user:hush extra",
+		"-z user:hush@h:1",
+		"elect drain --override ssl.key.password=open hush",
+		"why --override ssl.key.password=open hush*",
 	}
 	for _, line := range lines {
 		runKstate(t, line).wantExit(exitUsage).wantNotInOutput("hush")

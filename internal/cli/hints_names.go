@@ -1,0 +1,122 @@
+package cli
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"kstate/internal/util/shell"
+	"kstate/model"
+)
+
+// This file has the hints for a name that a command has taken too literally, or has no place for.
+
+// patternCharacters occur in regular expressions, globs and lists, but never in a valid topic name.
+const patternCharacters = `*?+|,^$\()[]{}`
+
+const msgNoPatterns = "\nThis command supports no patterns or lists, so %[1]s is one topic's name. To see what it matches:" +
+	"\n  kstate topics list --topic %[1]s"
+
+// topicHint returns a hint if what was taken for a topic's name looks like a pattern, a flag or a
+// subcommand. Otherwise it returns "".
+func (inv *invocation) topicHint() string {
+	c := inv.command
+	for _, name := range inv.literalTopics() {
+		switch {
+		case strings.ContainsAny(name, patternCharacters):
+			return fmt.Sprintf(msgNoPatterns, shell.Word(name))
+		case strings.HasPrefix(name, "-") && suggestForFlag(c, name) != "":
+			return fmt.Sprintf("\n%s was taken as a topic's name. Did you mean %s?", name, suggestForFlag(c, name))
+		case c.HasSubCommands():
+			meant := slices.Concat(commandsCalled(c, name), commandsSpelledLike(c, name))
+			if len(meant) > 0 {
+				return "\nDid you mean " + meant[0].CommandPath() + "?"
+			}
+		}
+	}
+	return ""
+}
+
+// literalTopics returns the words on the command line that the command takes as names of topics.
+func (inv *invocation) literalTopics() (names []string) {
+	c := inv.command
+	if f := c.Flags().Lookup("topic"); f != nil && f.Value.Type() == "TOPIC" {
+		names = inv.flagValues["topic"]
+	}
+
+	// An argument after --override may be a part of a password, which must not be printed.
+	takesTopics := strings.Contains(c.Use, "TOPIC") || c.Name() == "why"
+	if takesTopics && inv.accepts("topic") && !inv.has("override") {
+		names = slices.Concat(names, inv.args)
+	}
+	return names
+}
+
+// strayArgumentHint returns the flags that would take the argument of a command without arguments,
+// or "".
+func (inv *invocation) strayArgumentHint() string {
+	if takesArguments(inv.command) || len(inv.args) == 0 || inv.has("override") {
+		return ""
+	}
+
+	if suggestion := inv.suggestForStray(inv.args[0]); suggestion != "" {
+		return "\nDid you mean " + suggestion + "?"
+	}
+	return ""
+}
+
+func (inv *invocation) suggestForStray(word string) string {
+	if suggestion := suggestForStrategy(inv.command, word); suggestion != "" {
+		return suggestion
+	}
+	if named := commandsCalled(inv.command.Root(), word); len(named) > 0 {
+		return commandLines(named, inv.args[1:])
+	}
+	if slices.Contains([]string{".json", ".zip", ".gz"}, filepath.Ext(word)) {
+		return inv.flagsThat(func(v *flagValue) bool { return v.isPath }, word)
+	}
+
+	return inv.flagsForSubject(word)
+}
+
+// flagsForSubject returns the flags that select the topic, partition or broker with that name. If the
+// command lacks them, it returns the command that explains such a thing, or "".
+func (inv *invocation) flagsForSubject(name string) string {
+	subject, err := model.ParseSubject(subjectKindOf(name), name)
+	isAddressOrPath := strings.ContainsAny(name, `:/\`)
+	if err != nil || isAddressOrPath {
+		return ""
+	}
+
+	topic := "--topic " + shell.Word(subject.Topic)
+	takesBrokers := func(v *flagValue) bool { return strings.HasPrefix(v.placeholder, "BROKER") }
+
+	switch {
+	case subject.Kind == model.TopicSubject && inv.accepts("topic"):
+		return topic
+	case subject.Kind == model.PartitionSubject && inv.accepts("partition"):
+		return fmt.Sprintf("%s --partition %d", topic, subject.Partition)
+	case subject.Kind == model.BrokerSubject && inv.flagsThat(takesBrokers, name) != "":
+		return inv.flagsThat(takesBrokers, name)
+	case inv.accepts("tree"):
+		return "kstate why " + shell.Word(name)
+	}
+	return ""
+}
+
+// flagsThat returns those of the command's own flags that are of the wanted kind, each followed by value.
+func (inv *invocation) flagsThat(wanted func(*flagValue) bool, value string) string {
+	own := flagsOf(inv.command)
+	for _, topic := range helpTopics() {
+		own, _ = splitShared(own, topic.flags)
+	}
+
+	var suggestions []string
+	for _, f := range own {
+		if v, ok := f.Value.(*flagValue); ok && wanted(v) {
+			suggestions = append(suggestions, "--"+f.Name+" "+shell.Word(value))
+		}
+	}
+	return joinSuggestions(suggestions)
+}
