@@ -127,10 +127,8 @@ func parseJSON(line string) (found []fields, isJSON bool) {
 		prefix = ""
 	}
 
-	d := json.NewDecoder(strings.NewReader(line[len(prefix):]))
-	d.UseNumber()
-	var value any
-	if d.Decode(&value) != nil {
+	value, err := decodeJSON(line[len(prefix):])
+	if err != nil {
 		return nil, true
 	}
 
