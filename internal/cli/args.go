@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"kstate/model"
 )
 
 // This file works on the raw arguments, before or without cobra's parser. It rewrites the forms
@@ -17,7 +19,8 @@ import (
 //   - --help and --version take precedence over everything else.
 //   - Without a command, a leading --context means "observe". Any other leading flag, or an empty
 //     command line, means "lab".
-//   - The actions of kafka-topics become subcommands, and topic names may begin with a dash.
+//   - The actions of kafka-topics become subcommands, and so does a kind of subject that is implied.
+//   - Short flags are spelled out, and topic names may begin with a dash.
 func normalizeArgs(root *cobra.Command, args []string) []string {
 	if isCompletionRequest(args) {
 		return args
@@ -35,14 +38,18 @@ func normalizeArgs(root *cobra.Command, args []string) []string {
 		return []string{"version"}
 	case len(args) > 0 && (args[0] == "--context" || strings.HasPrefix(args[0], "--context=")):
 		if named, _, _ := root.Find(args); named == root {
-			return append([]string{"observe"}, args...)
+			args = append([]string{"observe"}, args...)
 		}
 	case len(args) == 0, strings.HasPrefix(args[0], "-"):
-		return append([]string{"lab"}, args...)
+		args = append([]string{"lab"}, args...)
 	}
 
 	args = topicActionToCommand(args)
-	return moveDashedTopicsLast(root, args)
+	args = spellOutSubcommand(root, args)
+
+	c, _, _ := root.Find(args)
+	args = expandShortFlags(c, args)
+	return moveDashedTopicsLast(c, args)
 }
 
 // isCompletionRequest reports whether a shell is asking for completions.
@@ -53,33 +60,61 @@ func isCompletionRequest(args []string) bool {
 // moveCommandFirst moves a command in front of the flags that precede it. For example,
 // "--json topics list" becomes "topics list --json".
 func moveCommandFirst(root *cobra.Command, args []string) []string {
-	for i, arg := range beforeDoubleDash(args) {
-		isFlagValue := i > 0 && takesValue(root, args[i-1])
-		if strings.HasPrefix(arg, "-") || isFlagValue {
-			continue
-		}
+	i := firstWord(root, args)
+	if i <= 0 {
+		return args
+	}
+	c, rest, _ := root.Find(args[i:])
+	if c == root {
+		return args
+	}
 
-		// Only the first word that isn't part of a flag can be the command.
-		c, rest, _ := root.Find(args[i:])
-		if i == 0 || c == root {
-			return args
-		}
+	// A file with the name of a command may be a scenario for the lab.
+	if file, err := os.Stat(args[i]); err == nil && !file.IsDir() {
+		return args
+	}
+	return slices.Concat(strings.Fields(commandName(c)), args[:i], rest)
+}
 
-		// A file with the name of a command may be a scenario for the lab.
-		if file, err := os.Stat(arg); err == nil && !file.IsDir() {
-			return args
-		}
-		return slices.Concat(strings.Fields(commandName(c)), args[:i], rest)
+// spellOutSubcommand adds a subcommand that the group's first argument implies. For example,
+// "why topic/orders" becomes "why topic orders", and "history orders-0" becomes
+// "history partition orders-0".
+func spellOutSubcommand(root *cobra.Command, args []string) []string {
+	group, rest, _ := root.Find(args)
+	i := firstWord(group, rest)
+
+	// The subcommands of the other groups are verbs, which must not be guessed.
+	hasNouns := group.Name() == "why" || group.Name() == "history"
+	if !hasNouns || i < 0 {
+		return args
+	}
+
+	kind, name, hasKind := strings.Cut(rest[i], "/")
+	if c := subcommandFor(group, kind); hasKind && c != nil {
+		return slices.Concat([]string{group.Name(), c.Name()}, rest[:i], []string{name}, rest[i+1:])
+	}
+	if group.Name() == "history" && subjectKindOf(rest[i]) == model.PartitionSubject {
+		return slices.Concat([]string{"history", "partition"}, rest)
 	}
 	return args
 }
 
+// firstWord returns the index of the first argument that is neither a flag of c nor a flag's value,
+// or -1.
+func firstWord(c *cobra.Command, args []string) int {
+	for i, arg := range beforeDoubleDash(args) {
+		if !strings.HasPrefix(arg, "-") && !isFlagValue(c, args, i) {
+			return i
+		}
+	}
+	return -1
+}
+
 // moveDashedTopicsLast moves topic names that begin with a dash behind "--", so that they aren't
-// parsed as flags. This is safe because kstate has no flags with a single dash.
-func moveDashedTopicsLast(root *cobra.Command, args []string) []string {
-	c, _, _ := root.Find(args)
+// parsed as flags. c's short flags must have been expanded.
+func moveDashedTopicsLast(c *cobra.Command, args []string) []string {
 	takesTopics := strings.Contains(c.Use, "TOPIC")
-	changesCluster := c.Flags().Lookup("yes") != nil // such a command must not mistake -y for a topic
+	changesCluster := c.Flags().Lookup("yes") != nil // such a command must not mistake -f for a topic
 	if !takesTopics || changesCluster || slices.Contains(args, "--") {
 		return args
 	}
@@ -99,7 +134,7 @@ func moveDashedTopicsLast(root *cobra.Command, args []string) []string {
 }
 
 // isDashedTopic reports whether args[i] looks like a topic name that begins with a dash. A likely
-// mistake in a flag, such as -json or kubectl's -o json, is left for explainFlagError.
+// mistake in a flag, such as -json, is left for explainFlagError.
 func isDashedTopic(c *cobra.Command, args []string, i int) bool {
 	name, hasDash := strings.CutPrefix(args[i], "-")
 	if !hasDash || name == "" {
@@ -107,10 +142,12 @@ func isDashedTopic(c *cobra.Command, args []string, i int) bool {
 	}
 
 	looksLikeFlag := name[0] == '-' || strings.Contains(name, "=") || c.Flags().Lookup(name) != nil
-	isFlagValue := i > 0 && takesValue(c, args[i-1])
-	precedesWord := i+1 < len(args) && !strings.HasPrefix(args[i+1], "-")
-	isKubectlOutput := name == "ojson" || (name == "o" && precedesWord)
-	return !looksLikeFlag && !isFlagValue && !isKubectlOutput
+	return !looksLikeFlag && !isFlagValue(c, args, i)
+}
+
+// isFlagValue reports whether args[i] is the value of the flag before it.
+func isFlagValue(c *cobra.Command, args []string, i int) bool {
+	return i > 0 && takesValue(c, longForm(args[i-1]))
 }
 
 // takesValue reports whether arg is a flag whose value is the next argument, in c or in any of its

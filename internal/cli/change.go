@@ -34,7 +34,7 @@ func changeFlags() flags {
 	return slices.Concat(
 		znodeFlags(),
 		boolFlag("dry-run", "print the full plan and its exact writes without changing anything; required with --tree and --zookeeper-data"),
-		boolFlag("yes", "skip the confirmation prompt; this accepts only a data loss that the command names"),
+		boolFlag("yes", "skip the confirmation prompt (short: -y); this accepts only a data loss that the command names"),
 		acceptDataLossFlag("go ahead even if the plan can lose data that the command doesn't name; without --yes, kstate still asks"),
 		durationFlag("timeout", inMilliseconds, 0, maxTimeout, "how long to wait for the outcome (default 1m; 0: do not wait)"),
 		intFlag("limit", "N", 0, unbounded, "limit the expected outcome and the list of new leaders to N lines each (default: up to 40 on a terminal, otherwise all; 0: all)"),

@@ -41,25 +41,39 @@ func runElectBalance(inv *invocation) error {
 
 func electDrainCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
-		Use:   "drain",
-		Short: "Move leadership off the specified brokers",
+		Use:               "drain [BROKER...]",
+		ValidArgsFunction: completeBrokers,
+		Short:             "Move leadership off the specified brokers",
 		Long: `Each partition led by these brokers gets a new leader from its other in-sync replicas. kstate spreads the new leaders as evenly as possible. The drained brokers move to the end of each affected replica list so that the automatic balancer does not elect them again. No data is copied. If any partitions can't get a new leader, kstate lists them and exits with 2, even with --dry-run.` +
 			savedOrderHelp + batchingHelp + planAndConfirmHelp,
 		Annotations: changeExits.annotations(),
-		Example: `  kstate elect drain --broker 3 --save order.json --zookeeper zk1:2181/kafka
+		Example: `  kstate elect drain 3 --save order.json --zookeeper zk1:2181/kafka
   kstate elect drain --rack eu-1a --zookeeper zk1:2181/kafka`,
 		RunE: handler(runElectDrain),
 	},
-		brokerListFlag("broker", "the brokers to drain"),
+		brokerListFlag("broker", "the brokers to drain (alternative to the arguments)"),
 		stringFlag("rack", "RACK", "drain all brokers with this broker.rack"),
 		topicFlag("only this topic's partitions"),
 		saveFlag(), paceFlags(), controllerRequestFlags(), changeFlags())
 }
 
 func runElectDrain(inv *invocation) error {
-	if !inv.hasAny("broker", "rack") {
-		return inv.usageErrorf("which brokers? Pass --broker or --rack")
+	if len(inv.args) > 0 {
+		if inv.hasAny("broker", "rack") { // a stray number must not become a broker to drain
+			return inv.usageErrorf("name brokers either as arguments or with --broker or --rack, not both")
+		}
+
+		// The error doesn't repeat the argument, which may be part of a password in --override.
+		ids, err := parseFlagValues(inv.command.Flags().Lookup("broker"), inv.args)
+		if err != nil {
+			return inv.usageErrorf("elect drain takes broker ids, such as 3 or 2,3")
+		}
+		inv.flagValues["broker"] = ids
 	}
+	if !inv.hasAny("broker", "rack") {
+		return inv.usageErrorf("which brokers? Pass their ids, or --broker or --rack")
+	}
+
 	return moveLeaders(inv, command.MoveLeaders{
 		Goal:    command.DrainLeaders,
 		Brokers: inv.brokers("broker"),

@@ -74,7 +74,7 @@ You can also set the flags for a live cluster through environment variables (suc
 
 const changesHelp = `Every change begins with a plan that shows the expected outcome and the risks. On a terminal, the risks appear at the end, starting with the most serious. --dry-run also prints the exact writes with each znode's version and content, then exits.
 
-Enter y to confirm. If data could be lost, you must type the displayed name instead. kstate then recomputes the plan from current data and writes nothing if the outcome or the risk has changed. It records the change in the audit log, waits for the result (up to --timeout), and verifies it. If you repeat a command while its change is still running, the command exits with 0 only after the change is complete. Pass --timeout 0 to skip the wait.
+Enter y to confirm. If data could be lost, you must type the displayed name instead. kstate then recomputes the plan from current data and writes nothing if the outcome or the risk has changed. It records the change in the audit log, waits for the result (up to --timeout), and verifies it. Pass --timeout 0 to skip the wait. If you repeat a command while its change is still running, reassign waits for it again, and the other commands exit with 1.
 
 With --json, "plan.verdict" is no-data-loss, depends-on-assumption, may-lose-data, not-tested, nothing-to-do, in-progress or refused.
 

@@ -33,7 +33,7 @@ func jsonFlags() flags {
 
 // jsonOnlyFlag returns --json alone, for a command that defines its own --format.
 func jsonOnlyFlag() flags {
-	return boolFlag("json", "print results and errors as JSON (same as --format json)")
+	return boolFlag("json", "print results and errors as JSON (same as --format json or -o json)")
 }
 
 // resolveFormat turns --format json into --json, so that commands need to check only the latter.

@@ -42,7 +42,7 @@ func checkZooKeeperHasCommand(args []string) error {
 // findZooKeeperFlag returns the value of the first --zookeeper in unparsed arguments.
 func findZooKeeperFlag(args []string) (value string, found bool) {
 	for i, arg := range args {
-		flag, value, hasValue := strings.Cut(arg, "=")
+		flag, value, hasValue := strings.Cut(longForm(arg), "=")
 		name, isFlag := strings.CutPrefix(flag, "--")
 		if !isFlag || ownFlagName(nil, name) != "zookeeper" {
 			continue

@@ -99,7 +99,7 @@ func run(ctx context.Context, args []string, streams console) int {
 	root.SetArgs(normalized)
 	executed, err := root.ExecuteContextC(ctx)
 	if err != nil {
-		return reportCommandFailure(executed, args, streams, err)
+		return reportCommandFailure(executed, normalized, streams, err)
 	}
 	return exitOK
 }

@@ -46,7 +46,7 @@ type whySpec struct {
 
 func whyCommand() *cobra.Command {
 	completePartitions := completeChildren(znode.TopicsPath, "-")
-	return newGroup("why", "Explain what is wrong and how to fix it",
+	group := newGroup("why", "Explain what is wrong and how to fix it",
 		whySubcommand(whySpec{
 			kind:        model.TopicSubject,
 			summary:     "Explain why a topic's deletion is stuck or what is wrong with its partitions",
@@ -85,6 +85,18 @@ func whyCommand() *cobra.Command {
 			summary:  "Show the current controller and its pending work",
 			complete: cobra.NoFileCompletions,
 		}))
+
+	// A name needs no subcommand, because its form tells its kind.
+	group.Long = "You can leave out the subcommand if only one thing has the name, as in kstate why orders-0."
+	group.FParseErrWhitelist.UnknownFlags = false
+	group.RunE = func(c *cobra.Command, args []string) error {
+		kind := impliedSubjectKind(c, args)
+		if kind == model.NoSubject {
+			return unknownCommandError(c, args)
+		}
+		return queryHandler(func(inv *invocation) error { return runWhy(inv, kind) })(c, args)
+	}
+	return withFlags(group, whyFlags(model.ReplicaSubject))
 }
 
 func whySubcommand(spec whySpec) *cobra.Command {
@@ -103,9 +115,13 @@ func whySubcommand(spec whySpec) *cobra.Command {
 		Annotations:       whyExits.annotations(),
 		Example:           example + " --zookeeper zk1:2181/kafka",
 		RunE:              queryHandler(func(inv *invocation) error { return runWhy(inv, spec.kind) }),
-	},
+	}, whyFlags(spec.kind))
+}
+
+func whyFlags(kind model.SubjectKind) flags {
+	return slices.Concat(
 		sourceFlags(),
-		subjectFlags(spec.kind),
+		subjectFlags(kind),
 		jsonFlags(),
 		intFlag("limit", "N", 0, unbounded, "show at most N causes and N rows per table (default 40); 0 shows them all, along with every remedy command"))
 }
@@ -119,7 +135,16 @@ func runWhy(inv *invocation, kind model.SubjectKind) error {
 	if err != nil {
 		return err
 	}
-	snap, err := snapshotAbout(inv.ctx, from, subject)
+
+	// A name such as logs-2024 looks like a partition's, but may be a topic's.
+	mayBeTopic := inv.command.HasSubCommands() && len(inv.args) > 0 && kind != model.TopicSubject
+
+	var snap *state.Snapshot
+	if mayBeTopic {
+		snap, err = from.Snapshot(inv.ctx, source.ControllerZnodes)
+	} else {
+		snap, err = snapshotAbout(inv.ctx, from, subject)
+	}
 	if err != nil {
 		return err
 	}
@@ -136,6 +161,12 @@ func runWhy(inv *invocation, kind model.SubjectKind) error {
 	if err != nil {
 		return err
 	}
+	if mayBeTopic {
+		if subject, err = preferExistingTopic(inv, audited.Cluster.View(), subject); err != nil {
+			return err
+		}
+	}
+
 	audited.Target = commandTarget(inv, from, snap.Brokers)
 	return printExplanation(inv, audited, subject, from.String())
 }

@@ -1,8 +1,13 @@
 package cli
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 
+	"github.com/spf13/cobra"
+
+	"kstate/internal/util/shell"
 	"kstate/model"
 )
 
@@ -55,6 +60,7 @@ func subjectOf(inv *invocation, kind model.SubjectKind) (model.Subject, error) {
 	byFlags := len(inv.args) == 0 && partsGiven == len(parts)
 	if !byArgument && !byFlags {
 		_, placeholder, _ := strings.Cut(inv.command.Use, " ")
+		placeholder = cmp.Or(placeholder, "name")
 		return model.Subject{}, inv.usageErrorf("which %s? Pass one %s, or %s", kind, placeholder, strings.Join(flagNames, " and "))
 	}
 	if byArgument {
@@ -66,4 +72,44 @@ func subjectOf(inv *invocation, kind model.SubjectKind) (model.Subject, error) {
 		return subject, inv.usageErrorf("%v", err)
 	}
 	return subject, nil
+}
+
+// impliedSubjectKind returns the kind of subject that kstate why has been given without a subcommand,
+// by its name or by flags. It returns NoSubject if there is none, or if the subcommand is misspelled.
+func impliedSubjectKind(why *cobra.Command, args []string) model.SubjectKind {
+	if len(args) > 1 {
+		return model.NoSubject
+	}
+	if len(args) == 1 {
+		return subjectKindOf(args[0])
+	}
+
+	// The kinds with more parts come first, because they also have the flags of the others.
+	isMissing := func(part subjectPart) bool { return !why.Flags().Changed(part.flag) }
+	kinds := []model.SubjectKind{model.ReplicaSubject, model.PartitionSubject, model.TopicSubject, model.BrokerSubject}
+	for _, kind := range kinds {
+		if !slices.ContainsFunc(subjectParts[kind], isMissing) {
+			return kind
+		}
+	}
+	return model.NoSubject
+}
+
+// preferExistingTopic returns the topic that the argument names if there is one, and otherwise guess.
+// If both exist, the user has to choose.
+func preferExistingTopic(inv *invocation, view *model.View, guess model.Subject) (model.Subject, error) {
+	name := inv.args[0]
+	if !view.KnowsTopic(name) && !view.IsQueued(name) {
+		return guess, nil
+	}
+
+	guessExists := view.Partition(model.TP(guess.Topic, guess.Partition)) != nil
+	if guess.Kind == model.BrokerSubject {
+		guessExists = slices.Contains(view.KnownBrokers(), guess.Broker)
+	}
+	if guessExists {
+		const ambiguous = "%[1]s is both a topic and a %[2]s; run kstate why topic %[1]s or kstate why %[2]s %[1]s"
+		return guess, inv.usageErrorf(ambiguous, shell.Word(name), guess.Kind)
+	}
+	return model.Subject{Kind: model.TopicSubject, Topic: name}, nil
 }

@@ -1,0 +1,186 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+)
+
+// A slip is a command line that somebody types from the habits of Kafka's tools or kubectl. kstate
+// runs it if it can mean only one thing, and otherwise names what was probably meant.
+
+func TestObviousSlipRunsLikeItsFullForm(t *testing.T) {
+	tree := writeThreeTopicTree(t)
+	fullByTyped := map[string]string{
+		"why jobs":                        "why topic jobs",
+		"why jobs-1":                      "why partition jobs-1",
+		"why jobs-0@2":                    "why replica jobs-0@2",
+		"why 2":                           "why broker 2",
+		"why topic/jobs":                  "why topic jobs",
+		"why --json partitions/jobs-1":    "why partition jobs-1 --json",
+		"why --broker 2":                  "why broker 2",
+		"why --topic jobs --partition 1":  "why partition jobs-1",
+		"elect drain 1 --dry-run":         "elect drain --broker 1 --dry-run",
+		"elect drain 1 2 --dry-run":       "elect drain --broker 1,2 --dry-run",
+		"topics list -o json":             "topics list --json",
+		"-o json topics list":             "topics list --json",
+		"topics list --output=json":       "topics list --json",
+		"topics describe jobs -ojson":     "topics describe jobs --json",
+		"topics describe nothing -o json": "topics describe nothing --json",
+	}
+	for typed, full := range fullByTyped {
+		t.Run(typed, func(t *testing.T) {
+			want := runKstate(t, full+" --tree", tree)
+			if want.stdout == "" {
+				want.errorf("got no output")
+			}
+
+			got := runKstate(t, typed+" --tree", tree)
+
+			if got.stdout != want.stdout || got.code != want.code {
+				got.errorf("want exit code %d and the output of %s:\n%s", want.code, full, want.stdout)
+			}
+		})
+	}
+}
+
+func TestShortFormsAreSpelledOut(t *testing.T) {
+	wantByTyped := map[string]string{
+		"-z h:1 topics delete a -y":         "topics delete --zookeeper h:1 a --yes",
+		"audit -z=h:1":                      "audit --zookeeper=h:1",
+		"history orders-0 a.log":            "history partition orders-0 a.log",
+		"history --json partition/orders-0": "history partition --json orders-0",
+
+		// These are not short flags, or the command lacks them.
+		"topics delete --topic -y": "topics delete --topic -y",
+		"topics delete -- -y":      "topics delete -- -y",
+		"audit -zookeeper h:1":     "audit -zookeeper h:1",
+		"audit -y":                 "audit -y",
+
+		// A change is never guessed.
+		"topics delete/orders": "topics delete/orders",
+	}
+	for typed, want := range wantByTyped {
+		if got := strings.Join(normalizeArgs(commands(), strings.Fields(typed)), " "); got != want {
+			t.Errorf("%s: got %q, want %q", typed, got, want)
+		}
+	}
+}
+
+// The default command is the lab, which would write to that server.
+func TestShortZooKeeperFlagNeedsCommand(t *testing.T) {
+	for _, line := range []string{"-z 127.0.0.1:1 -y", "-y -z=127.0.0.1:1"} {
+		runKstate(t, line).wantExit(exitUsage).wantInStderr("needs a command")
+	}
+}
+
+func TestWhyTellsTopicsFromPartitionsAndBrokers(t *testing.T) {
+	const tree = "Topic: logs\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\n" +
+		"Topic: logs-0\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\n" +
+		"Topic: logs-2024\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\n" +
+		"Topic: 1\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\n" +
+		"Topic: 7\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\n"
+
+	runWithStdin(t, tree, "why logs-2024 --json --tree -").wantInStdout(`"kind": "topic"`)
+	runWithStdin(t, tree, "why 7 --json --tree -").wantInStdout(`"kind": "topic"`)
+	runWithStdin(t, tree, "why logs-2024-0 --json --tree -").wantInStdout(`"kind": "partition"`)
+
+	runWithStdin(t, tree, "why logs-0 --tree -").wantExit(exitUsage).
+		wantInStderr("run kstate why topic logs-0 or kstate why partition logs-0")
+	runWithStdin(t, tree, "why 1 --tree -").wantExit(exitUsage).wantInStderr("both a topic and a broker")
+}
+
+func TestSlipGetsItsHint(t *testing.T) {
+	wantByTyped := map[string]string{
+		// kubectl's order of words.
+		"get topics":                  "mean kstate topics list?",
+		"list topics --zookeeper h:1": "mean kstate topics list?",
+		"describe topic orders":       "mean kstate topics describe orders?",
+		"delete topic orders":         "mean kstate topics delete orders?",
+		"get contexts":                "mean kstate context list?",
+		"get brokers":                 "mean kstate state or",
+		"drain broker 3":              "mean kstate elect drain 3?",
+
+		// A subcommand without its group, a synonym or a typo.
+		"drain 3":           "mean kstate elect drain 3?",
+		"drian 3":           "mean kstate elect drain 3?",
+		"migrat check":      "mean kstate migrate check?",
+		"topic list":        "mean kstate topics list?",
+		"topics get":        "mean kstate topics list?",
+		"topics orders":     "mean kstate topics describe orders?",
+		"controller status": "mean kstate why controller?",
+		"why topc orders":   "mean kstate why topic orders?",
+
+		// A strategy needs --strategy.
+		"elect preferred":       "mean kstate elect run --strategy preferred, or kstate elect preview --strategy preferred?",
+		"elect UNCLEAN --all":   "mean kstate elect run --strategy unclean, or kstate elect preview --strategy unclean?",
+		"elect offline":         "mean kstate elect preview --strategy offline?",
+		"elect run preferred":   "mean kstate elect run --strategy preferred?",
+		"elect preview unclean": "mean kstate elect preview --strategy unclean?",
+		"elect run --unclean":   "mean kstate elect run --strategy unclean?",
+
+		// Flags.
+		"topics describe --under-replicated":        "mean --under-replicated-partitions?",
+		"audit --zoo h:1":                           "mean --zookeeper?",
+		"audit --zookeeper-connect h:1":             "mean --zookeeper?",
+		"topics list --under-replicated-partitions": "mean kstate topics describe --under-replicated-partitions?",
+		"state --watch":                             "mean kstate watch?",
+		"export --output tree.json":                 "mean --out?",
+		"reassign -o plan.json":                     "To write a file, pass --out",
+
+		// An argument that needs a flag.
+		"elect run orders-0":        "mean --topic orders --partition 0?",
+		"check 3":                   "mean --if-down 3?",
+		"audit orders":              "mean kstate why orders?",
+		"export new.json":           "mean --out new.json?",
+		"elect drain three":         "takes broker ids",
+		"elect drain --broker 3 0":  "not both",
+		"elect drain --rack east 0": "not both",
+
+		// Jobs for another tool.
+		"ls /brokers/ids":        "press 6 (Inspect). kstate export",
+		"context use prod":       "KSTATE_CONTEXT=prod",
+		"consumer-groups --list": "kafka-consumer-groups.sh",
+		"kafka-topics.sh --list": "kstate topics does that job",
+	}
+	for typed, want := range wantByTyped {
+		t.Run(typed, func(t *testing.T) {
+			runKstate(t, typed).wantExit(exitUsage).wantInStderr(want)
+		})
+	}
+}
+
+func TestNameThatIsNoTopicGetsItsHint(t *testing.T) {
+	tree := writeThreeTopicTree(t)
+	wantByTyped := map[string]string{
+		"topics --delete --topic job.* --dry-run": "supports no patterns",
+		"topics delete jobs,rest --dry-run":       "supports no patterns or lists",
+		"topics describe job*":                    "kstate topics list --topic",
+		"elect preview --topic job.*":             "supports no patterns",
+		"topics describe -w":                      "Did you mean --where?",
+		"why controler":                           "Did you mean kstate why controller?",
+	}
+	for typed, want := range wantByTyped {
+		t.Run(typed, func(t *testing.T) {
+			runKstate(t, typed+" --tree", tree).wantExit(exitError).wantInStderr(want)
+		})
+	}
+}
+
+func TestEverySynonymHasItsCommand(t *testing.T) {
+	for name := range synonyms {
+		if c, _, _ := commands().Find(strings.Fields(name)); commandName(c) != name {
+			t.Errorf("synonyms has %q, which is not a command", name)
+		}
+	}
+}
+
+func TestMissingClusterNamesSavedContexts(t *testing.T) {
+	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	runKstate(t, "audit").wantExit(exitUsage).wantNotInOutput("--context")
+
+	runKstate(t, "context save prod --offline --zookeeper 127.0.0.1:1").wantExit(exitOK)
+
+	for _, line := range []string{"audit", "observe --headless", "elect preview"} {
+		runKstate(t, line).wantExit(exitUsage).wantInStderr("--context with a saved name (prod)")
+	}
+}
