@@ -271,7 +271,7 @@ func lookKeys(d *dashboard) []binding {
 		},
 		{
 			Binding:        bind("why", "w"),
-			description:    "explain what is wrong with the selected row (default: the controller), with evidence and fixes",
+			description:    "explain the step on the screen, and what is wrong with the selected row (default: the controller)",
 			footer:         footerViewing,
 			hideFromFooter: (*dashboard).showsWelcomeMenu,
 			run:            (*dashboard).explain,

@@ -43,7 +43,7 @@ var scenarioSolutions = map[string]func(*operator){
 	"deletion-partitions-added":    func(o *operator) { acceptFix(o, "f start broker 3") },
 	"tour": func(o *operator) {
 		o.deleteTopicInLab("clicks")
-		o.waitForText("clicks was deleted")
+		o.waitForText("2 topics")
 		o.deleteTopicInLab("orders")
 	},
 	"deletion-failover": func(o *operator) {

@@ -75,7 +75,7 @@ func (v *inspectView) keys() []binding {
 		},
 		{
 			Binding:     bind("why", "w"),
-			description: "explain the selected topic, partition, replica or broker (default: the topic being deleted, or the controller)",
+			description: "explain the step, and the selected topic, partition, replica or broker (default: the topic being deleted, or the controller)",
 			footer:      footerChanging,
 			run:         (*dashboard).explain,
 		},
