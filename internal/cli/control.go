@@ -42,14 +42,14 @@ func controlCommand() *cobra.Command {
 		Long: `A Kafka controller runs inside the kstate process. Brokers and clients see kstate as a broker with no replicas. kstate waits on standby until you ask it to take over. M asks for one term. With --take-over, kstate takes over at once and also runs in every later election.
 
 To step through a topic deletion:
-  1. Press M to preview the takeover, y to confirm, and esc to close the dialog.
+  1. Press M to preview the takeover, and y to confirm.
   2. Press D, choose a topic, and press enter. Type its name and press enter.
   3. Press s to pause before anything changes. Q abandons the deletion.
   4. Press the right arrow to step. A step that erases data asks for ctrl+y.
   5. Press space, then ctrl+y, to finish. (For elections, press V.)
   6. Press q, then y, to quit. A broker will take over.
 
-A paused controller does not react when a broker fails, so pauses have a time limit. If you are stepping through your own request, the controller resumes after 2 minutes without a keypress. Otherwise, it resumes once work has been waiting for 20 seconds. If urgent work is waiting, you must keep stepping to stay paused. A pause ends immediately if a broker hosting replicas dies, unless you are at a breakpoint. If you quit or a pause ends automatically, kstate abandons any deletion you were stepping through.
+A paused controller does not react when a broker fails, so pauses have a time limit (see --dead-man). If you quit or a pause ends automatically, kstate abandons a deletion whose NO WAY BACK step you have not confirmed.
 
 kstate takes the controller's configuration from the brokers; --properties and --override take precedence. The brokers' authorizer settings are not copied, so supply them with --properties. kstate refuses to take over if it would protect the cluster less than the brokers do. Every change is planned, confirmed and recorded in the audit log, and the journal records every step. See docs/control.md for details.`,
 		Example: `  kstate control --zookeeper zk1:2181/kafka --listener kstate-host:9092

@@ -24,8 +24,9 @@ func electPreviewCommand() *cobra.Command {
 
 For an offline partition, the preview shows the outcome of the controller's next election and whether records will be lost. If the brokers can be queried, the preview includes log end offsets, the minimum data loss from an unclean election, and warnings about unsuitable leaders.`,
 		Annotations: exitCodeHelp{
-			exitOK:      "every partition would get a new leader",
-			exitFound:   "some partitions would not get a usable leader or do not need an election (for example, the cluster is already balanced)",
+			exitOK: "every partition would get a new leader",
+			exitFound: "some partitions would not get a usable leader or do not need an election (for example, the cluster is already balanced), " +
+				"or a pending election is not advised",
 			exitUnknown: "kstate could not connect or was denied access to a znode that the controller needs",
 		}.annotations(),
 		Example: `  kstate elect preview --zookeeper zk1:2181/kafka

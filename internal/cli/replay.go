@@ -54,7 +54,7 @@ func replayInputFlags() flags {
 		zookeeperDataFlag("read the history from ZooKeeper's transaction logs"),
 		stringFlag("chroot", "/PATH", "with --zookeeper-data, the cluster's chroot"),
 		repeated(fileFlag("from-state-change-log", "FILE...", "read Kafka's logs from files, directories or archives in any layout or order, "+
-			"as with the FILE argument (-: standard input). Times without a zone are treated as local, so set TZ to the brokers' zone")),
+			"as with the FILE argument (-: standard input). Times without a zone take it from a broker's start in the logs, or else from TZ")),
 		momentFlag("from", "start time: "+source.MomentHelp+" (default: the beginning of the data)"),
 		momentFlag("to", "end time (default: the end of the data)"))
 }

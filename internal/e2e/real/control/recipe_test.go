@@ -47,7 +47,6 @@ func TestRealControlRecipeFromHelp(t *testing.T) {
 	adoptedSettings := fmt.Sprintf("settings from broker %d: auto.leader.rebalance.enable=false", oldController)
 	op.press(keyTakeOver).waitFor("won't change any leaders", adoptedSettings, "y apply")
 	op.press(keyYes).waitFor("done: kstate is the controller")
-	op.press("Escape").waitFor(fmt.Sprintf("kstate took over from broker %d", oldController))
 	wait.For(t, "a topic with the brokers' default replication factor", func() bool {
 		const useDefault = -1
 		created, _ := kadm.NewClient(cluster.Client()).ValidateCreateTopics(clitest.TimeoutContext(t), useDefault, useDefault, nil, "plain")
