@@ -41,7 +41,7 @@ import (
 //
 // Third, once the flags are filled in, checkProperties compares the address with zookeeper.connect.
 //
-// docs/dev/security.md describes these rules for operators.
+// docs/contexts.md describes these rules for operators.
 
 // connectionFlags returns the flags that have an environment variable and can be saved in a context.
 func connectionFlags() flags {
