@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// docs/tour.md leads the reader through a lab with tables like this one:
+// Several pages of the manual lead the reader through a lab with tables like this one:
 //
 //	| keys | what you see |
 //	|---|---|
@@ -24,20 +24,37 @@ var (
 	tourArrowNames = strings.NewReplacer("→", "right", "←", "left", "↓", "down")
 )
 
-func TestTourWorksAsDocumented(t *testing.T) {
+func TestToursWorkAsDocumented(t *testing.T) {
 	t.Parallel()
-	o, _ := startShippedScenario(t, "tour")
-	tables := tourTablePattern.FindAllStringSubmatch(mustReadTourFile(t, "../docs/tour.md"), -1)
-	if len(tables) != 4 {
-		t.Fatalf("got %d tables of keys, want 4", len(tables))
+	tests := []struct {
+		page, scenario string
+		wantTables     int
+	}{
+		{page: "tour.md", scenario: "tour", wantTables: 4},
+		{page: "deletion.md", scenario: "delete-topic", wantTables: 1},
+		{page: "leaders.md", scenario: "preferred-election", wantTables: 1},
 	}
+	for _, tt := range tests {
+		t.Run(tt.page, func(t *testing.T) {
+			t.Parallel()
+			page := mustReadTourFile(t, "../docs/"+tt.page)
+			if command := "kstate lab " + tt.scenario + "\n"; !strings.Contains(page, command) {
+				t.Fatalf("the page lacks the command %q", command)
+			}
+			tables := tourTablePattern.FindAllStringSubmatch(page, -1)
+			if len(tables) != tt.wantTables {
+				t.Fatalf("got %d tables of keys, want %d", len(tables), tt.wantTables)
+			}
 
-	for _, table := range tables {
-		for row := range strings.Lines(table[1]) {
-			cells := strings.Split(row, "|")
-			pressTourKeys(o, cells[1])
-			waitForTourQuotes(o, cells[2])
-		}
+			o, _ := startShippedScenario(t, tt.scenario)
+			for _, table := range tables {
+				for row := range strings.Lines(table[1]) {
+					cells := strings.Split(row, "|")
+					pressTourKeys(o, cells[1])
+					waitForTourQuotes(o, cells[2])
+				}
+			}
+		})
 	}
 }
 
