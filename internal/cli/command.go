@@ -93,8 +93,8 @@ func newGroup(name, short string, subcommands ...*cobra.Command) *cobra.Command 
 		Args:                       cobra.ArbitraryArgs,
 		RunE:                       unknownCommandError,
 		SuggestionsMinimumDistance: 2,
+		DisableFlagParsing:         true, // the flags help to tell which subcommand was meant
 	}
-	c.FParseErrWhitelist.UnknownFlags = true // report an unknown subcommand rather than its flags
 	c.AddCommand(subcommands...)
 	return c
 }

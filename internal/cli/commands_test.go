@@ -8,17 +8,6 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// leafCommands returns the commands under c that can be run. It leaves out groups such as "topics".
-func leafCommands(c *cobra.Command) (list []*cobra.Command) {
-	if !c.HasSubCommands() {
-		return []*cobra.Command{c}
-	}
-	for _, sub := range c.Commands() {
-		list = append(list, leafCommands(sub)...)
-	}
-	return list
-}
-
 func hasFlag(c *cobra.Command, name string) bool { return c.Flags().Lookup(name) != nil }
 
 func TestCommandTableFollowsConventions(t *testing.T) {

@@ -23,6 +23,8 @@ func contextCommand() *cobra.Command {
 		list, contextShowCommand(), contextSaveCommand(), contextTestCommand(), contextDeleteCommand())
 
 	// Unlike other groups, this one has a default subcommand.
+	group.DisableFlagParsing = false
+	group.FParseErrWhitelist.UnknownFlags = true // report an unknown subcommand rather than its flags
 	group.RunE = func(c *cobra.Command, args []string) error {
 		if len(args) > 0 {
 			return unknownCommandError(c, args)

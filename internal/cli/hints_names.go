@@ -70,6 +70,17 @@ func (inv *invocation) suggestForStray(word string) string {
 	if suggestion := suggestForStrategy(inv.command, word); suggestion != "" {
 		return suggestion
 	}
+
+	// In "check broker 2" the first word only says what the second is.
+	isKind := slices.Contains([]string{"topic", "partition", "replica", "broker"}, strings.TrimSuffix(word, "s"))
+	if isKind && len(inv.args) > 1 {
+		return inv.flagsForSubject(inv.args[1])
+	}
+
+	// The word may be a flag without its dashes, or another command.
+	if names := flagsCalled(inv.command, word); len(names) > 0 {
+		return "--" + strings.Join(names, " or --")
+	}
 	if named := commandsCalled(inv.command.Root(), word); len(named) > 0 {
 		return commandLines(named, inv.args[1:])
 	}

@@ -47,12 +47,28 @@ const (
 	planningAdvice     = "kstate plans only repairs (--replace-broker, --replication-factor), and does not balance data. kafka-reassign-partitions --generate does, and --reassignment-json-file reads what that prints"
 	topicConfigAdvice  = "kafka-configs --alter changes the configuration of a topic"
 	useZooKeeperAdvice = "topics are read from ZooKeeper; pass --zookeeper, or save the output of kafka-topics --describe and pass it to --tree"
+	configAdvice       = "kafka-configs shows and changes configurations"
+	onePartitionAdvice = "Kafka can delete only a whole topic. kafka-delete-records empties a partition"
 	oneActionAdvice    = "pass one of list, describe, create, alter and delete"
 )
 
+// anyCommand is the key of the flagAlternatives that apply everywhere.
+const anyCommand = "*"
+
 // flagAlternatives has advice for flags that users may expect but kstate lacks. It is keyed by the
-// first word of the command, and then by the flag.
+// command or its group, and then by the flag.
 var flagAlternatives = map[string]map[string]string{
+	anyCommand: {
+		"--add-config":     configAdvice,
+		"--entity-type":    configAdvice,
+		"--entity-name":    configAdvice,
+		"--group":          "kafka-consumer-groups shows consumer groups",
+		"--from-beginning": "kstate reads no records; kafka-console-consumer does",
+	},
+	"topics delete": {
+		"--partition":  onePartitionAdvice,
+		"--partitions": onePartitionAdvice,
+	},
 	"lab": { // also applies to a command line without a command
 		"--json": "name a command that has it, as in kstate audit --json",
 	},

@@ -110,6 +110,20 @@ func TestSlipGetsItsHint(t *testing.T) {
 		"controller status": "mean kstate why controller?",
 		"why topc orders":   "mean kstate why topic orders?",
 
+		// Words that are joined, or flags that tell the subcommand.
+		"config get-contexts":             "mean kstate context list?",
+		"delete-topic orders":             "mean kstate topics delete orders?",
+		"get topic orders":                "mean kstate topics describe orders?",
+		"elect --election-type preferred": "mean kstate elect preview or kstate elect run?",
+		"migrate --status":                "mean kstate migrate status?",
+
+		// A hint must not turn a slip into another change.
+		"topics undelete orders":             "mean kstate topics delete --cancel?",
+		"delete broker 3":                    "mean kstate state or kstate why broker 3?",
+		"uncordon 3":                         "mean kstate elect restore FILE?",
+		"reassign stop":                      "mean --cancel?",
+		"topics delete orders --partition 2": "only a whole topic",
+
 		// A strategy needs --strategy.
 		"elect preferred":       "mean kstate elect run --strategy preferred, or kstate elect preview --strategy preferred?",
 		"elect UNCLEAN --all":   "mean kstate elect run --strategy unclean, or kstate elect preview --strategy unclean?",
@@ -123,12 +137,15 @@ func TestSlipGetsItsHint(t *testing.T) {
 		"audit --zoo h:1":                           "mean --zookeeper?",
 		"audit --zookeeper-connect h:1":             "mean --zookeeper?",
 		"topics list --under-replicated-partitions": "mean kstate topics describe --under-replicated-partitions?",
+		"state -server h:1":                         "mean --zookeeper?",
+		"topics alter a --add-config b=c":           "kafka-configs",
 		"state --watch":                             "mean kstate watch?",
 		"export --output tree.json":                 "mean --out?",
 		"reassign -o plan.json":                     "To write a file, pass --out",
 
 		// An argument that needs a flag.
 		"elect run orders-0":        "mean --topic orders --partition 0?",
+		"check broker 3":            "mean --if-down 3?",
 		"check 3":                   "mean --if-down 3?",
 		"audit orders":              "mean kstate why orders?",
 		"export new.json":           "mean --out new.json?",

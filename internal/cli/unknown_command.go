@@ -15,88 +15,94 @@ import (
 // This file builds the error for an unknown command. It names the command or the other tool that does
 // what the user probably wants.
 
-// synonyms has the words that other tools use for a command's job, keyed by the command's name.
-var synonyms = map[string][]string{
-	"lab":      {"demo", "simulate"},
-	"observe":  {"dashboard", "ui", "tui", "top"},
-	"state":    {"status", "info", "cluster", "broker", "node", "partition"},
-	"audit":    {"diagnose", "doctor"},
-	"check":    {"health", "status"},
-	"why":      {"explain"},
-	"watch":    {"event", "follow", "tail"},
-	"export":   {"dump", "backup", "snapshot"},
-	"replay":   {"log"},
-	"elect":    {"election", "leader"},
-	"reassign": {"reassignment", "move"},
-	"migrate":  {"migration", "kraft"},
+// A slip is the part of a command line that follows a group, and names none of its subcommands.
+type slip struct {
+	group *cobra.Command
+	words []string // the arguments that are neither flags nor their values
+	flags []string // the names of the flags, without dashes
+}
 
-	"topics list":     {"get", "ls"},
-	"topics describe": {"show"},
-	"topics create":   {"add"},
-	"topics delete":   {"rm", "remove"},
-	"context list":    {"get", "ls"},
-	"context show":    {"describe", "current"},
-	"context save":    {"add", "create", "set"},
-	"context delete":  {"rm", "remove"},
-	"elect preview":   {"plan"},
-	"elect balance":   {"rebalance"},
-	"elect drain":     {"cordon", "demote"},
-	"elect restore":   {"uncordon", "undrain", "undo"},
-	"controller move": {"resign", "restart"},
-	"migrate back":    {"rollback"},
-	"why leadership":  {"leader"},
+func newSlip(group *cobra.Command, args []string) slip {
+	s := slip{group: group}
+	mayBeValue := false
+	for _, arg := range args {
+		name, _, hasValue := strings.Cut(longForm(arg), "=")
+		isFlag := strings.HasPrefix(arg, "-")
+		switch {
+		case isFlag:
+			s.flags = append(s.flags, strings.TrimLeft(name, "-"))
+		case !mayBeValue: // a value may be a password, which must not be printed
+			s.words = append(s.words, arg)
+		}
+		mayBeValue = isFlag && !hasValue && !isSwitch(group.Root(), name)
+	}
+	return s
+}
+
+// isSwitch reports whether arg is a flag without a value, in c or in any of its subcommands.
+func isSwitch(c *cobra.Command, arg string) bool {
+	if f := c.Flags().Lookup(strings.TrimPrefix(arg, "--")); f != nil {
+		return f.NoOptDefVal != ""
+	}
+	return slices.ContainsFunc(c.Commands(), func(sub *cobra.Command) bool { return isSwitch(sub, arg) })
 }
 
 // unknownCommandError returns the error for a group whose subcommand is missing or unknown.
 func unknownCommandError(group *cobra.Command, args []string) error {
-	help := "Run kstate help to list all commands.\n"
-
-	var subcommands []string
-	for _, c := range group.Commands() {
-		subcommands = append(subcommands, commandName(c))
-	}
-	choices := "Choose one of " + strings.Join(subcommands, ", ")
-	if len(args) == 0 {
-		return &usageError{text: fmt.Sprintf("%s needs a subcommand. %s", commandName(group), choices), help: help}
-	}
-	if group.HasParent() {
-		help = choices + ".\n" + help
+	s := newSlip(group, args)
+	text := commandName(group) + " needs a subcommand"
+	if len(s.words) > 0 {
+		text = fmt.Sprintf("%q is not a command", strings.TrimSpace(commandName(group)+" "+s.words[0]))
 	}
 
-	text := fmt.Sprintf("%q is not a command", strings.TrimSpace(commandName(group)+" "+args[0]))
-	if advice := adviseOtherWay(group, args); advice != "" {
+	if advice := s.adviseOtherWay(); advice != "" {
 		text += ": " + advice
-	} else if suggestion := suggestCommand(group, args); suggestion != "" {
+	} else if suggestion := s.suggestCommand(); suggestion != "" {
 		text += "; did you mean " + suggestion + "?"
+	}
+
+	help := "Run kstate help to list all commands.\n"
+	if group.HasParent() {
+		var subcommands []string
+		for _, c := range group.Commands() {
+			subcommands = append(subcommands, commandName(c))
+		}
+		help = "Choose one of " + strings.Join(subcommands, ", ") + ".\n" + help
 	}
 	return &usageError{text: text, help: help}
 }
 
 const (
-	znodeAdvice   = "to browse the znodes, run kstate observe and press 6 (Inspect). kstate export saves them to a file"
+	znodeAdvice = "to browse the znodes, run kstate observe and press 6 (Inspect). kstate export saves them to a file. " +
+		"If one needs an edit, kstate audit prints the commands"
 	contextAdvice = "kstate remembers no current context. Set KSTATE_CONTEXT=%[1]s, or pass --context %[1]s"
 )
 
 // adviseOtherWay returns advice for a job that no command of that kind does, or "".
-func adviseOtherWay(group *cobra.Command, args []string) string {
+func (s slip) adviseOtherWay() string {
+	mentionsContext := func(word string) bool { return strings.Contains(word, "context") }
 	isSelection := func(word string) bool {
 		return slices.Contains([]string{"use", "use-context", "switch", "select"}, word)
 	}
-	if i := slices.IndexFunc(args, isSelection); i >= 0 && (!group.HasParent() || group.Name() == "context") {
+
+	atTop := !s.group.HasParent()
+	if i := slices.IndexFunc(s.words, isSelection); i >= 0 && (atTop || s.group.Name() == "context") {
 		name := "NAME"
-		if i+1 < len(args) {
-			name = shell.Word(args[i+1])
+		if last := s.words[len(s.words)-1]; !isSelection(last) && !mentionsContext(last) {
+			name = shell.Word(last)
 		}
 		return fmt.Sprintf(contextAdvice, name)
 	}
 
-	if group.HasParent() {
+	switch {
+	case len(s.words) == 0 || slices.ContainsFunc(s.words, mentionsContext):
 		return ""
-	}
-	if slices.ContainsFunc(args[1:], looksLikeZnode) {
+	case atTop && slices.ContainsFunc(s.words[1:], looksLikeZnode):
 		return znodeAdvice
+	case atTop || len(commandsCalled(s.group, s.words[0])) == 0:
+		return adviseForKafkaTool(s.words[0])
 	}
-	return adviseForKafkaTool(args[0])
+	return ""
 }
 
 // looksLikeZnode reports whether arg is ZooKeeper's root, or a path at which there is no file.
@@ -105,147 +111,120 @@ func looksLikeZnode(arg string) bool {
 	return arg == "/" || (strings.HasPrefix(arg, "/") && err != nil)
 }
 
-// suggestCommand returns what the user probably meant by the unknown subcommand args[0], or "".
-func suggestCommand(group *cobra.Command, args []string) string {
-	word := args[0]
-	if flag := sourceFlagFor(word); flag != "" && !group.HasParent() {
+// suggestCommand returns what the user probably meant, or "".
+func (s slip) suggestCommand() string {
+	if len(s.words) == 0 {
+		return s.suggestByFlags()
+	}
+
+	word := s.words[0]
+	if flag := sourceFlagFor(word); flag != "" && !s.group.HasParent() {
 		return auditWith(flag, word)
 	}
-
 	return cmp.Or(
-		suggestForVerbFirst(group, args),
-		suggestForStrategy(group, word),
-		commandLines(commandsMeantBy(group, word), args[1:]),
-		suggestForName(group, args))
+		s.suggestCancel(),
+		s.suggestForVerbFirst(),
+		suggestForStrategy(s.group, word),
+		commandLines(s.preferByFlags(commandsMeantBy(s.group, word)), s.words[1:]),
+		s.suggestForCompound(),
+		s.suggestForName())
 }
 
-// suggestForName returns the command line that would show the thing named args[0], or "" if the group
-// has no such subcommand.
-func suggestForName(group *cobra.Command, args []string) string {
-	c := subcommandFor(group, "describe")
-	if subcommands := group.Commands(); len(subcommands) == 1 {
-		c = subcommands[0]
+// suggestByFlags returns the subcommands that a flag is named after, or else those that have all the flags.
+func (s slip) suggestByFlags() string {
+	for _, flag := range s.flags {
+		if c := subcommandFor(s.group, flag); c != nil {
+			return commandLine(c, nil)
+		}
+		if suggestion := suggestForStrategy(s.group, flag); suggestion != "" {
+			return suggestion
+		}
 	}
-	if c == nil || !takesArguments(c) {
+
+	fitting := s.preferByFlags(s.group.Commands())
+	if len(fitting) == len(s.group.Commands()) {
 		return ""
 	}
-	return commandLine(c, args)
+	return commandLines(fitting, nil)
 }
 
-// commandsMeantBy returns the commands that an unknown subcommand may stand for. A match within the
-// group beats one elsewhere, and a name or synonym beats a typo.
-func commandsMeantBy(group *cobra.Command, word string) []*cobra.Command {
-	if c := subcommandFor(group, word); c != nil && c.HasSubCommands() {
-		return []*cobra.Command{c}
+// preferByFlags returns the candidates that have all of the slip's flags, or all candidates if none has.
+func (s slip) preferByFlags(candidates []*cobra.Command) []*cobra.Command {
+	lacksFlag := func(c *cobra.Command) bool {
+		isUnknown := func(flag string) bool { return c.Flags().Lookup(flag) == nil }
+		return !c.HasSubCommands() && slices.ContainsFunc(s.flags, isUnknown)
 	}
-	if called := commandsCalled(group, word); len(called) > 0 {
-		return called
+	if fitting := slices.DeleteFunc(slices.Clone(candidates), lacksFlag); len(fitting) > 0 {
+		return fitting
 	}
-	if misspelled := commandsSpelledLike(group, word); len(misspelled) > 0 {
-		return misspelled
-	}
-
-	// "controller status" is about the controller, whatever else has a status.
-	namesakes := slices.DeleteFunc(commandsCalled(group.Root(), group.Name()), func(c *cobra.Command) bool {
-		return c == group || c.Name() != group.Name()
-	})
-	if len(namesakes) > 0 {
-		return namesakes
-	}
-	return commandsCalled(group.Root(), word)
+	return candidates
 }
 
-// commandsCalled returns the commands below a group, at any depth, that a word stands for.
-func commandsCalled(group *cobra.Command, word string) (found []*cobra.Command) {
-	for _, c := range group.Commands() {
-		if standsFor(word, c) {
-			found = append(found, c)
-		} else {
-			found = append(found, commandsCalled(c, word)...)
-		}
+// suggestCancel returns the commands with --cancel if the first word asks to take something back, or "".
+func (s slip) suggestCancel() string {
+	if !slices.Contains(flagSynonyms["cancel"], s.words[0]) || slices.Contains(s.words, "broker") {
+		return ""
 	}
-	return found
-}
 
-// commandsSpelledLike returns the subcommands whose names are similar to word. Without one, it looks
-// a level deeper.
-func commandsSpelledLike(group *cobra.Command, word string) (found []*cobra.Command) {
-	similar := group.SuggestionsFor(word)
-	for _, c := range group.Commands() {
-		if slices.Contains(similar, c.Name()) {
-			found = append(found, c)
-		} else if len(similar) == 0 {
-			found = append(found, commandsSpelledLike(c, word)...)
-		}
-	}
-	return found
-}
-
-// standsFor reports whether a word is a command's name or one of its synonyms, in the singular or the
-// plural.
-func standsFor(word string, c *cobra.Command) bool {
-	singular := func(s string) string { return strings.TrimSuffix(strings.ToLower(s), "s") }
-	isWord := func(name string) bool { return singular(name) == singular(word) }
-	return isWord(c.Name()) || slices.ContainsFunc(synonyms[commandName(c)], isWord)
-}
-
-// subcommandFor returns the first subcommand that a word stands for, or nil.
-func subcommandFor(group *cobra.Command, word string) *cobra.Command {
-	for _, c := range group.Commands() {
-		if standsFor(word, c) {
-			return c
-		}
-	}
-	return nil
-}
-
-// commandLines returns a command line for each candidate, as in "kstate a or kstate b".
-func commandLines(candidates []*cobra.Command, rest []string) string {
 	var lines []string
-	for _, c := range candidates {
-		lines = append(lines, commandLine(c, rest))
+	for _, c := range leafCommands(s.group) {
+		if c.Flags().Lookup("cancel") != nil {
+			lines = append(lines, c.CommandPath()+" --cancel")
+		}
 	}
 	return joinSuggestions(lines)
 }
 
-// commandLine returns c's path, followed by the words in rest that are its subcommand and its first
-// argument.
-func commandLine(c *cobra.Command, rest []string) string {
-	if len(rest) == 0 {
-		return c.CommandPath()
-	}
-	if sub := subcommandFor(c, rest[0]); sub != nil {
-		return commandLine(sub, rest[1:])
-	}
-	if takesArguments(c) && (!c.HasSubCommands() || c.Name() == "why") {
-		return c.CommandPath() + " " + shell.Word(rest[0])
-	}
-	return c.CommandPath()
-}
-
 // suggestForVerbFirst returns kstate's command line for words in kubectl's order, such as
 // "describe topic orders", or "".
-func suggestForVerbFirst(root *cobra.Command, args []string) string {
-	if root.HasParent() || len(args) < 2 {
+func (s slip) suggestForVerbFirst() string {
+	if s.group.HasParent() || len(s.words) < 2 {
 		return ""
 	}
 
-	verb, noun := args[0], args[1]
-	for _, c := range commandsCalled(root, noun) {
-		if sub := subcommandFor(c, verb); sub != nil {
-			return commandLine(sub, args[2:])
+	verb, noun, rest := s.words[0], s.words[1], s.words[2:]
+	nouns := commandsCalled(s.group, noun)
+	for _, c := range nouns {
+		if subcommandFor(c, verb) != nil {
+			return commandLine(c, slices.Concat([]string{verb}, rest))
 		}
 	}
 
 	// In "drain broker 3" the verb is the command, and the noun only says what its argument is.
-	if meant := commandsCalled(root, verb); len(meant) == 1 && len(args) > 2 && !meant[0].HasSubCommands() {
-		return commandLine(meant[0], args[2:])
+	verbs := commandsCalled(s.group, verb)
+	if len(verbs) == 1 && len(nouns) > 0 && len(rest) > 0 && fitsArgument(verbs[0], rest[0]) {
+		return commandLine(verbs[0], rest)
 	}
 
-	// In "get brokers" the noun is the command.
-	if slices.Contains([]string{"get", "list", "ls", "show", "describe"}, verb) {
-		leaves := slices.DeleteFunc(commandsCalled(root, noun), (*cobra.Command).HasSubCommands)
-		return commandLines(leaves, args[2:])
+	// Otherwise the noun tells what to look at. "delete broker 3" must not suggest deleting a topic.
+	if subcommandFor(s.group, verb) == nil {
+		return commandLines(slices.DeleteFunc(nouns, (*cobra.Command).HasSubCommands), rest)
 	}
 	return ""
+}
+
+// suggestForCompound returns the suggestion for a word such as delete-topic or get-contexts, taken as
+// two words, or "".
+func (s slip) suggestForCompound() string {
+	for i, word := range s.words {
+		first, second, isCompound := strings.Cut(word, "-")
+		if isCompound && len(commandsCalled(s.group.Root(), second))+len(commandsCalled(s.group.Root(), first)) > 0 {
+			s.words = slices.Concat([]string{first, second}, s.words[i+1:])
+			return s.suggestCommand()
+		}
+	}
+	return ""
+}
+
+// suggestForName returns the command line that would show the thing that the first word names, or "" if
+// the group has no such subcommand.
+func (s slip) suggestForName() string {
+	c := subcommandFor(s.group, "describe")
+	if subcommands := s.group.Commands(); len(subcommands) == 1 {
+		c = subcommands[0]
+	}
+	if c == nil || !takesArguments(c) || len(s.words) > 1 {
+		return ""
+	}
+	return commandLine(c, s.words)
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -43,7 +44,8 @@ func explainFlagError(c *cobra.Command, err error) error {
 
 	flag, _, _ := strings.Cut(unknownFlagIn(err), "=")
 	group, _, _ := strings.Cut(commandName(c), " ")
-	if alternative, ok := flagAlternatives[group][flag]; ok {
+	alternative := cmp.Or(flagAlternatives[commandName(c)][flag], flagAlternatives[group][flag], flagAlternatives[anyCommand][flag])
+	if alternative != "" {
 		return commandUsageErrorf(c, "%s has no flag %s: %s", commandName(c), flag, alternative)
 	}
 	if suggestion := suggestForFlag(c, flag); suggestion != "" {
@@ -66,17 +68,22 @@ func unknownFlagIn(err error) string {
 	return ""
 }
 
-// foreignFlags maps the flags of other tools to the flags that may do their job here.
-var foreignFlags = map[string][]string{
-	"-o":        {"out"},
-	"--output":  {"out"},
-	"-f":        {"yes"},
-	"--force":   {"yes"},
-	"--zk":      {"zookeeper"},
-	"--server":  {"zookeeper"},
-	"--cluster": {"context"},
-	"--config":  {"properties", "command-config"},
-	"--file":    {"tree"},
+// flagSynonyms has the names that other tools use for a flag's job, keyed by the flag's name.
+var flagSynonyms = map[string][]string{
+	"zookeeper":          {"zk", "server", "host", "address", "connect", "url"},
+	"bootstrap-server":   {"broker-list"},
+	"context":            {"cluster", "n", "namespace"},
+	"properties":         {"config"},
+	"command-config":     {"config"},
+	"tree":               {"file"},
+	"out":                {"o", "output", "file"},
+	"yes":                {"f", "force", "execute"},
+	"dry-run":            {"preview", "plan"},
+	"topic":              {"name"},
+	"where":              {"filter", "selector"},
+	"replication-factor": {"rf", "replicas"},
+	"list":               {"status", "progress", "get", "ls", "show"},
+	"cancel":             {"cancel", "stop", "abort", "undelete"},
 }
 
 // maxSuggestions is the most flags or commands that a hint names. A longer list would not help.
@@ -84,31 +91,33 @@ const maxSuggestions = 4
 
 // suggestForFlag returns what the user may have meant by an unknown flag, or "".
 func suggestForFlag(c *cobra.Command, unknown string) string {
-	name := strings.TrimLeft(unknown, "-")
+	name := strings.ToLower(strings.TrimLeft(unknown, "-"))
+	if name == "" {
+		return ""
+	}
 	if strategy := suggestForStrategy(c, name); strategy != "" {
 		return strategy
 	}
-	if similar := similarFlags(c, unknown); len(similar) > 0 {
+	if similar := similarFlags(c, name); len(similar) > 0 {
 		return "--" + strings.Join(similar, " or --")
 	}
 
-	// The flag may belong to a sibling, or be the name of a command.
-	var elsewhere []string
+	var siblings []string
 	if group := c.Parent(); group != nil && group.HasParent() {
 		for _, sibling := range group.Commands() {
 			if sibling.Flags().Lookup(name) != nil {
-				elsewhere = append(elsewhere, sibling.CommandPath()+" --"+name)
+				siblings = append(siblings, sibling.CommandPath()+" --"+name)
 			}
 		}
 	}
-	if len(elsewhere) == 0 {
-		for _, named := range commandsCalled(c.Root(), name) {
-			if named != c {
-				elsewhere = append(elsewhere, named.CommandPath())
-			}
-		}
+	if len(siblings) > 0 {
+		return joinSuggestions(siblings)
 	}
-	return joinSuggestions(elsewhere)
+
+	// The flag may be the name of a command, as --watch is.
+	letters := map[string]string{"w": "watch", "v": "version"}
+	named := commandsCalled(c.Root(), cmp.Or(letters[name], name))
+	return commandLines(slices.DeleteFunc(named, func(other *cobra.Command) bool { return other == c }), nil)
 }
 
 // joinSuggestions returns "a or b", or "" if there are too many to help.
@@ -121,8 +130,7 @@ func joinSuggestions(suggestions []string) string {
 
 // similarFlags returns the names of c's flags that resemble an unknown flag. A prefix only ever gets
 // a hint: accepting it would let a new flag change what a script does.
-func similarFlags(c *cobra.Command, unknown string) []string {
-	name := strings.TrimLeft(unknown, "-")
+func similarFlags(c *cobra.Command, name string) []string {
 	var known []string
 	for _, f := range flagsOf(c) {
 		known = append(known, f.Name)
@@ -134,7 +142,7 @@ func similarFlags(c *cobra.Command, unknown string) []string {
 	if corrected := spell.Meant(name, known); corrected != "" {
 		return []string{corrected}
 	}
-	if equivalents := those(func(flag string) bool { return slices.Contains(foreignFlags[unknown], flag) }); len(equivalents) > 0 {
+	if equivalents := flagsCalled(c, name); len(equivalents) > 0 {
 		return equivalents
 	}
 
@@ -147,6 +155,19 @@ func similarFlags(c *cobra.Command, unknown string) []string {
 		return shortest
 	}
 
-	// The name may have a word too many, as in --broker-id.
-	return those(func(flag string) bool { return strings.HasPrefix(name, flag+"-") })
+	// The name may have a word too many or too few, as in --broker-id or --min-isr.
+	overlapping := those(func(flag string) bool {
+		return strings.Contains("-"+name+"-", "-"+flag+"-") || strings.Contains("-"+flag+"-", "-"+name+"-")
+	})
+	return overlapping[:min(len(overlapping), maxSuggestions)]
+}
+
+// flagsCalled returns the names of c's flags that a word is the name or a synonym of.
+func flagsCalled(c *cobra.Command, word string) (names []string) {
+	for _, f := range flagsOf(c) {
+		if f.Name == word || slices.Contains(flagSynonyms[f.Name], word) {
+			names = append(names, f.Name)
+		}
+	}
+	return names
 }

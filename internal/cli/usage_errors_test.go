@@ -98,6 +98,8 @@ func TestUsageErrorsShowNoPassword(t *testing.T) {
 		"state --zookeeper h:1/a//b --zookeeper-digest user:hush",
 		"observe --zookeeper-digest=user:hush extra",
 		"-z user:hush@h:1",
+		"topics --password hush",
+		"lst --password hush",
 		"elect drain --override ssl.key.password=open hush",
 		"why --override ssl.key.password=open hush*",
 	}

@@ -88,7 +88,7 @@ func whyCommand() *cobra.Command {
 
 	// A name needs no subcommand, because its form tells its kind.
 	group.Long = "You can leave out the subcommand if only one thing has the name, as in kstate why orders-0."
-	group.FParseErrWhitelist.UnknownFlags = false
+	group.DisableFlagParsing = false
 	group.RunE = func(c *cobra.Command, args []string) error {
 		kind := impliedSubjectKind(c, args)
 		if kind == model.NoSubject {
