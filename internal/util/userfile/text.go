@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -217,10 +218,22 @@ func (r *textReader) cleanUp(piece []byte) error {
 }
 
 // seemsMisread reports whether the end of a file was decoded as UTF-16 although it is something else.
-// Appended UTF-8 or compressed data turns into one long line of mostly Chinese characters, which
-// take three bytes each.
+// Appended data turns into one long line of mostly Chinese characters. Unlike real Chinese, each of
+// them is two ASCII bytes if the data is text, and some are unprintable if it is compressed.
 func seemsMisread(lastLine []byte) bool {
-	return bytes.HasSuffix(lastLine, []byte(replacement)) || len(lastLine) > 2*utf8.RuneCount(lastLine)
+	var total, asciiPairs int
+	hasUnprintable := false
+	for _, r := range string(lastLine) {
+		total++
+		if high, low := r>>8, r&0xff; high >= '\n' && high <= '~' && low >= '\n' && low <= '~' {
+			asciiPairs++
+		}
+		hasUnprintable = hasUnprintable || r == utf8.RuneError || (r != '\t' && r != '\r' && !strconv.IsGraphic(r))
+	}
+
+	isMostlyWide := len(lastLine) > 2*total
+	isMostlyPairs := 4*asciiPairs > 3*total
+	return bytes.HasSuffix(lastLine, []byte(replacement)) || (isMostlyWide && (isMostlyPairs || hasUnprintable))
 }
 
 // checkEncoding returns an error if piece has a NUL byte or invalid UTF-8.

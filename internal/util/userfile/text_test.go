@@ -71,7 +71,7 @@ func TestReadRejectsBadDataWithoutQuotingIt(t *testing.T) {
 // A line that one tool appends to another tool's UTF-16 must not vanish.
 func TestLinesEndAtOtherDataAfterUTF16(t *testing.T) {
 	start := encodeUTF16(binary.LittleEndian, "\ufeffa=1\r\n")
-	for _, appended := range []string{"b=2\n", "b=22\n", strings.Repeat("b=2\n", 5000), gzipped("b=2\n")} {
+	for _, appended := range []string{"b=2\n", "b=22\n", "b=22", "name=Jürgen Müller\n\n", strings.Repeat("b=2\n", 5000), gzipped("b=2\n")} {
 		got, err := readLines(start + appended)
 
 		if err != errCutOff || !slices.Equal(got, []string{"a=1"}) {
@@ -85,6 +85,9 @@ func TestReadAcceptsAnyLastCharacter(t *testing.T) {
 		"a=\ufffd": "a=\ufffd",
 		"密码":       "密码",
 		encodeUTF16(binary.BigEndian, "\ufeffa=€"): "a=€",
+
+		encodeUTF16(binary.LittleEndian, "\ufeff# 生产环境配置文件"): "# 生产环境配置文件",
+		encodeUTF16(binary.LittleEndian, "\ufeff本番環境の設定"):    "本番環境の設定",
 	}
 	for saved, want := range tests {
 		if got, err := Read(streamOf(saved), limit.SmallFile); err != nil || got != want {
