@@ -130,9 +130,6 @@ func (w *walk) walkZip(at place, in io.Reader, seekable *io.SectionReader) error
 	if err != nil {
 		return w.reportError(at, damaged(zipFormat, io.ErrUnexpectedEOF))
 	}
-	if err := checkZipIsAlone(seekable, archive.Comment); err != nil {
-		return w.reportError(at, err)
-	}
 
 	for _, f := range archive.File {
 		if err := w.countFile(); err != nil {
@@ -141,6 +138,11 @@ func (w *walk) walkZip(at place, in io.Reader, seekable *io.SectionReader) error
 		if err := w.walkZipMember(at.member(f.Name), f); err != nil {
 			return err
 		}
+	}
+
+	// As with a tar archive, other data is reported after the members, so that those can still be used.
+	if err := checkZipIsAlone(seekable, archive.Comment); err != nil {
+		return w.reportError(at, err)
 	}
 	return nil
 }

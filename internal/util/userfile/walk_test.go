@@ -217,9 +217,9 @@ func TestWalkSkipsNothingSilently(t *testing.T) {
 		// Zip archives.
 		{"link in a zip", zippedWithMode("x", "a", fs.ModeSymlink), linkError},
 		{"zip made from a pipe", zippedWithMode("x", "a", fs.ModeNamedPipe), "in/x=a"},
-		{"zip, text", zipped("x", "a") + "b", "in=" + mixedError},
+		{"zip, text", zipped("x", "a") + "b", "in/x=a; in=" + mixedError},
 		{"zip, line ending", zipped("x", "a") + "\r\n", "in/x=a"},
-		{"two zips", zipped("x", "a") + zipped("y", "b"), "in=<it is several zip files that were concatenated>"},
+		{"two zips", zipped("x", "a") + zipped("y", "b"), "in/x=a; in=<it is several zip files that were concatenated>"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
