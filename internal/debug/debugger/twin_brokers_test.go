@@ -56,7 +56,7 @@ func (c *twinCluster) start(id int32) {
 		b.diskFailed = false
 	}
 	c.register(id)
-	c.unclean.brokerStarted = true
+	c.unclean.startedBrokers = append(c.unclean.startedBrokers, id)
 }
 
 func (c *twinCluster) register(id int32) {

@@ -157,7 +157,9 @@ func (tw *twin) excuseLossOfRole() {
 	c := tw.cluster
 	c.withLock(func() {
 		tw.unprotectedPartitions = c.partitionsOnBrokersThatLostRecords()
-		tw.uncleanRequestOutlivesRole = c.unclean.requestedByClient && c.unclean.brokerStarted
+		if c.unclean.requestedByClient {
+			tw.successorsCandidates = slices.Clone(c.unclean.startedBrokers)
+		}
 	})
 }
 

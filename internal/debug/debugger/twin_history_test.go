@@ -9,17 +9,20 @@ import "kstate/model"
 // An uncleanHistory records unclean elections, and what could justify them.
 type uncleanHistory struct {
 	requestedByClient bool // a client has requested one
-	brokerStarted     bool // a broker has started since the pause began, so an election may find a new candidate
 	enabledByConfig   bool // a config change has enabled them since the pause began
+
+	startedBrokers []int32 // the new candidates since the pause began
 
 	// The elections since the pause began. One takes effect only if its result reaches ZooKeeper.
 	decided map[model.TopicPartition]model.Strategy // for judging the write that follows
-	written map[model.TopicPartition]bool           // for explaining lost records at the end
+	winners map[model.TopicPartition][]int32
+	written map[model.TopicPartition]bool // for explaining lost records at the end
 }
 
 func newUncleanHistory() uncleanHistory {
 	return uncleanHistory{
 		decided: map[model.TopicPartition]model.Strategy{},
+		winners: map[model.TopicPartition][]int32{},
 		written: map[model.TopicPartition]bool{},
 	}
 }
@@ -27,6 +30,7 @@ func newUncleanHistory() uncleanHistory {
 func (h *uncleanHistory) recordElection(election *model.Elect) {
 	if election.Verdict.Unclean {
 		h.decided[election.TopicPartition] = election.Verdict.Strategy
+		h.winners[election.TopicPartition] = append(h.winners[election.TopicPartition], election.Verdict.Leader)
 	}
 }
 
@@ -36,7 +40,8 @@ func (h *uncleanHistory) recordWrite(tp model.TopicPartition) { h.written[tp] = 
 // startPause forgets the elections, config changes and broker starts so far.
 func (h *uncleanHistory) startPause() {
 	h.enabledByConfig = false
-	h.brokerStarted = false
+	h.startedBrokers = nil
+	clear(h.winners)
 	clear(h.decided)
 	clear(h.written)
 }

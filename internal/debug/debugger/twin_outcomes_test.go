@@ -45,7 +45,7 @@ func worseOutcomes(paused, crashed *twin) (violations violationList) {
 			continue // its records were erased on request
 		case slices.Contains(paused.unprotectedPartitions, tp):
 			continue // kstate was no longer the controller, so it could not prevent a loss
-		case got.hadUncleanElection && paused.canExplainUncleanElection(baseline):
+		case got.hadUncleanElection && paused.canExplainUncleanElection(tp, baseline):
 			continue // the loss depends on timing, and checkUncleanElection has approved the election
 		}
 		if !baseline.exists {
@@ -69,10 +69,13 @@ func (c *twinCluster) wasCancelledTooLate(topic string) bool {
 
 // canExplainUncleanElection reports whether something other than the pause accounts for an unclean election
 // in the paused twin. baseline is the partition's outcome in the crashed twin.
-func (tw *twin) canExplainUncleanElection(baseline outcome) bool {
+func (tw *twin) canExplainUncleanElection(tp model.TopicPartition, baseline outcome) bool {
+	isNewCandidate := func(id int32) bool { return slices.Contains(tw.successorsCandidates, id) }
+	successorElectedNewCandidate := slices.ContainsFunc(tw.cluster.unclean.winners[tp], isNewCandidate)
+
 	return baseline.hadUncleanElection || // the crashed twin had one too
 		!baseline.exists || // the crashed twin may have had no occasion for one
 		tw.ranPastCrashPoint || // the operator took steps that the crashed controller never did
-		tw.uncleanRequestOutlivesRole || // a client has asked the successor for it
+		successorElectedNewCandidate || // a client has asked the successor for it
 		tw.cluster.unclean.enabledByConfig // a config change invited it
 }

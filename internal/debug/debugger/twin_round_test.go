@@ -19,7 +19,9 @@ type roundResult struct {
 	promise               *promise               // nil unless an abandoned request is to be checked
 	unprotectedPartitions []model.TopicPartition // kstate lost its role before it could make these safe
 
-	uncleanRequestOutlivesRole bool // a client repeats its request for an unclean election to the successor
+	// The brokers that started during the pause, if a client repeats its request for an unclean election to
+	// kstate's successor.
+	successorsCandidates []int32
 }
 
 // runPause makes a few random changes during the pause, ends it, and brings the cluster back.
