@@ -150,7 +150,7 @@ func commandLine(c *cobra.Command, rest []string) string {
 		return sub.CommandPath()
 	}
 
-	if fitsArgument(c, rest[0]) {
+	if len(rest) == 1 && fitsArgument(c, rest[0]) {
 		return c.CommandPath() + " " + shell.Word(rest[0])
 	}
 	return strings.TrimSuffix(c.UseLine(), " [flags]")
@@ -162,7 +162,7 @@ func fitsArgument(c *cobra.Command, word string) bool {
 	first, _, _ := strings.Cut(strings.TrimLeft(placeholders, "["), " ")
 	kind := subjectKindOf(word)
 
-	switch strings.TrimRight(first, ".]") {
+	switch strings.TrimRight(first, "[,.]") {
 	case "":
 		return c.Name() == "why"
 	case "BROKER":
@@ -176,5 +176,5 @@ func fitsArgument(c *cobra.Command, word string) bool {
 	}
 
 	// These words are unlikely to be names.
-	return kind != model.BrokerSubject && !slices.Contains([]string{"list", "all"}, word)
+	return kind != model.BrokerSubject && !slices.Contains([]string{"", "list", "all"}, word)
 }

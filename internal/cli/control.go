@@ -51,7 +51,7 @@ To step through a topic deletion:
 
 A paused controller does not react when a broker fails, so pauses have a time limit (see --dead-man). If you quit or a pause ends automatically, kstate abandons a deletion whose NO WAY BACK step you have not confirmed.
 
-kstate takes the controller's configuration from the brokers; --properties and --override take precedence. The brokers' authorizer settings are not copied, so supply them with --properties. kstate refuses to take over if it would protect the cluster less than the brokers do. Every change is planned, confirmed and recorded in the audit log, and the journal records every step. See docs/control.md for details.`,
+kstate takes the controller's configuration from the brokers; --properties and --override take precedence. The brokers' authorizer settings are not copied, so supply them with --properties. kstate refuses to take over if it would protect the cluster less than the brokers do. Every change is planned, confirmed and recorded in the audit log, and the journal records every step. See docs/deletion.md and docs/control.md for details.`,
 		Example: `  kstate control --zookeeper zk1:2181/kafka --listener kstate-host:9092
   kstate control --take-over --paused --zookeeper zk1:2181/kafka --listener kstate-host:9092`,
 		RunE: handler(runControl),

@@ -41,7 +41,7 @@ func runElectBalance(inv *invocation) error {
 
 func electDrainCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
-		Use:               "drain [BROKER...]",
+		Use:               "drain [BROKER[,...]]",
 		ValidArgsFunction: completeBrokers,
 		Short:             "Move leadership off the specified brokers",
 		Long: `Each partition led by these brokers gets a new leader from its other in-sync replicas. kstate spreads the new leaders as evenly as possible. The drained brokers move to the end of each affected replica list so that the automatic balancer does not elect them again. No data is copied. If any partitions can't get a new leader, kstate lists them and exits with 2, even with --dry-run.` +
@@ -51,24 +51,15 @@ func electDrainCommand() *cobra.Command {
   kstate elect drain --rack eu-1a --zookeeper zk1:2181/kafka`,
 		RunE: handler(runElectDrain),
 	},
-		brokerListFlag("broker", "the brokers to drain (alternative to the arguments)"),
+		brokerListFlag("broker", "the brokers to drain (alternative to the argument)"),
 		stringFlag("rack", "RACK", "drain all brokers with this broker.rack"),
 		topicFlag("only this topic's partitions"),
 		saveFlag(), paceFlags(), controllerRequestFlags(), changeFlags())
 }
 
 func runElectDrain(inv *invocation) error {
-	if len(inv.args) > 0 {
-		if inv.hasAny("broker", "rack") { // a stray number must not become a broker to drain
-			return inv.usageErrorf("name brokers either as arguments or with --broker or --rack, not both")
-		}
-
-		// The error doesn't repeat the argument, which may be part of a password in --override.
-		ids, err := parseFlagValues(inv.command.Flags().Lookup("broker"), inv.args)
-		if err != nil {
-			return inv.usageErrorf("elect drain takes broker ids, such as 3 or 2,3")
-		}
-		inv.flagValues["broker"] = ids
+	if err := takeBrokersFromArgument(inv); err != nil {
+		return err
 	}
 	if !inv.hasAny("broker", "rack") {
 		return inv.usageErrorf("which brokers? Pass their ids, or --broker or --rack")
@@ -79,6 +70,25 @@ func runElectDrain(inv *invocation) error {
 		Brokers: inv.brokers("broker"),
 		Rack:    inv.text("rack"),
 	})
+}
+
+// takeBrokersFromArgument sets --broker to the command's argument, if it has one.
+func takeBrokersFromArgument(inv *invocation) error {
+	if len(inv.args) == 0 {
+		return nil
+	}
+
+	// A stray number, such as a partition's or the rest of a value, must not become a broker to drain.
+	if inv.hasAny("broker", "rack", "topic", "override") {
+		return inv.usageErrorf("with --broker, --rack, --topic or --override, elect drain takes no argument. Pass --broker")
+	}
+	ids, err := parseFlagValues(inv.command.Flags().Lookup("broker"), inv.args)
+	if err != nil || len(inv.args) > 1 {
+		return inv.usageErrorf("elect drain takes one list of broker ids, such as 3 or 2,3")
+	}
+
+	inv.flagValues["broker"] = ids
+	return nil
 }
 
 // moveLeaders carries out the request, limited to the topic in --topic if there is one.

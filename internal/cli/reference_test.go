@@ -82,7 +82,8 @@ func writeCommandHelp(page *strings.Builder, c *cobra.Command) {
 	}
 	if c.Long != "" {
 		// Leave out the closing text that many commands share.
-		fmt.Fprintf(page, "\n%s\n", strings.TrimSuffix(c.Long, planAndConfirmHelp))
+		own := strings.TrimSuffix(strings.TrimSuffix(c.Long, planAndConfirmHelp), batchingHelp)
+		fmt.Fprintf(page, "\n%s\n", own)
 	}
 }
 

@@ -59,7 +59,7 @@ func topicsDeleteCommand() *cobra.Command {
 
 A client that still uses a deleted topic will recreate it if auto.create.topics.enable is on. If the brokers can be queried, the plan shows that setting and which consumer groups read the topic.
 
-Use --cancel to stop a stuck deletion and keep the topic. kstate first shows what is left of the topic. The topic's committed consumer offsets are usually gone, and transactions that ended during the deletion may be wrongly committed or aborted. For that reason, --yes also needs --accept-data-loss here. Cancelling also forces a controller election because the current controller still has the deletion queued. If the deletion request was removed from ZooKeeper by hand, add --ask-brokers.` + planAndConfirmHelp,
+Use --cancel to stop a stuck deletion and keep the topic. kstate first shows what is left of the topic. The topic's committed consumer offsets are usually gone, and transactions that ended during the deletion may be wrongly committed or aborted. For that reason, --yes also needs --accept-data-loss here. Cancelling also forces a controller election because the current controller still has the deletion queued. This also works if the request was removed from ZooKeeper by hand, provided that the brokers can be queried.` + planAndConfirmHelp,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate topics delete orders --zookeeper zk1:2181/kafka`,
 		RunE:        handler(withTopic(deleteTopics)),

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kstate/internal/util/shell"
+	"kstate/internal/util/spell"
 )
 
 // This file builds the error for an unknown command. It names the command or the other tool that does
@@ -99,10 +100,15 @@ func (s slip) adviseOtherWay() string {
 		return ""
 	case atTop && slices.ContainsFunc(s.words[1:], looksLikeZnode):
 		return znodeAdvice
-	case atTop || len(commandsCalled(s.group, s.words[0])) == 0:
+	case !atTop && len(commandsCalled(s.group, s.words[0])) > 0:
+		return ""
+	case len(s.words) == 1 || len(commandsCalled(s.group, s.words[1])) > 0:
 		return adviseForKafkaTool(s.words[0])
 	}
-	return ""
+
+	// The tool may be named by both words, as in "delete records", or by the noun, as in "list groups".
+	first, second := s.words[0], s.words[1]
+	return cmp.Or(adviseForKafkaTool(first), adviseForKafkaTool(first+"-"+second), adviseForKafkaTool(second))
 }
 
 // looksLikeZnode reports whether arg is ZooKeeper's root, or a path at which there is no file.
@@ -197,7 +203,8 @@ func (s slip) suggestForVerbFirst() string {
 	}
 
 	// Otherwise the noun tells what to look at. "delete broker 3" must not suggest deleting a topic.
-	if subcommandFor(s.group, verb) == nil {
+	isCommand := func(c *cobra.Command) bool { return standsFor(verb, c) || spell.Meant(verb, []string{c.Name()}) != "" }
+	if !slices.ContainsFunc(s.group.Commands(), isCommand) {
 		return commandLines(slices.DeleteFunc(nouns, (*cobra.Command).HasSubCommands), rest)
 	}
 	return ""

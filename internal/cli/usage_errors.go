@@ -117,7 +117,11 @@ func suggestForFlag(c *cobra.Command, unknown string) string {
 	// The flag may be the name of a command, as --watch is.
 	letters := map[string]string{"w": "watch", "v": "version"}
 	named := commandsCalled(c.Root(), cmp.Or(letters[name], name))
-	return commandLines(slices.DeleteFunc(named, func(other *cobra.Command) bool { return other == c }), nil)
+	isUnrelated := func(other *cobra.Command) bool {
+		isVerbOfOtherGroup := other.Parent().HasParent() && other.Parent() != c.Parent() && other.Parent().Name() != "why"
+		return other == c || (isVerbOfOtherGroup && c.Name() != "lab") // the lab stands for "no command"
+	}
+	return commandLines(slices.DeleteFunc(named, isUnrelated), nil)
 }
 
 // joinSuggestions returns "a or b", or "" if there are too many to help.

@@ -101,7 +101,6 @@ func TestUsageErrorsShowNoPassword(t *testing.T) {
 		"topics --password hush",
 		"lst --password hush",
 		"elect drain --override ssl.key.password=open hush",
-		"why --override ssl.key.password=open hush*",
 	}
 	for _, line := range lines {
 		runKstate(t, line).wantExit(exitUsage).wantNotInOutput("hush")

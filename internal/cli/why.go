@@ -138,13 +138,12 @@ func runWhy(inv *invocation, kind model.SubjectKind) error {
 
 	// A name such as logs-2024 looks like a partition's, but may be a topic's.
 	mayBeTopic := inv.command.HasSubCommands() && len(inv.args) > 0 && kind != model.TopicSubject
-
-	var snap *state.Snapshot
+	var namesakes []string
 	if mayBeTopic {
-		snap, err = from.Snapshot(inv.ctx, source.ControllerZnodes)
-	} else {
-		snap, err = snapshotAbout(inv.ctx, from, subject)
+		namesakes = inv.args
 	}
+
+	snap, err := snapshotAbout(inv.ctx, from, subject, namesakes...)
 	if err != nil {
 		return err
 	}
@@ -207,9 +206,9 @@ func printExplanation(inv *invocation, audited *audit.Audit, subject model.Subje
 }
 
 // snapshotAbout reads as much of the cluster as is needed to explain a subject. For a healthy
-// subject, its own topic is enough. Otherwise it reads all topics, because the cause may lie in
+// subject, its own topic and alsoRead are enough. Otherwise it reads all topics, because the cause may lie in
 // another one and because remedies are tried on a copy of the whole cluster.
-func snapshotAbout(ctx context.Context, from source.Source, subject model.Subject) (*state.Snapshot, error) {
+func snapshotAbout(ctx context.Context, from source.Source, subject model.Subject, alsoRead ...string) (*state.Snapshot, error) {
 	from, endSession, err := source.InOneSession(ctx, from)
 	if err != nil {
 		return nil, err
@@ -217,7 +216,7 @@ func snapshotAbout(ctx context.Context, from source.Source, subject model.Subjec
 	defer endSession()
 
 	if subject.Topic != "" {
-		isSubjectTopic := func(topic string) bool { return topic == subject.Topic }
+		isSubjectTopic := func(topic string) bool { return topic == subject.Topic || slices.Contains(alsoRead, topic) }
 		snap, err := from.Snapshot(ctx, source.Extent{Topics: isSubjectTopic, Outlines: true})
 		if err != nil {
 			return nil, err

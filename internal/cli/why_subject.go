@@ -56,6 +56,14 @@ func subjectOf(inv *invocation, kind model.SubjectKind) (model.Subject, error) {
 		}
 	}
 
+	// Without a subcommand, kstate why has the flags of every kind, and must not ignore one.
+	for _, part := range subjectParts[model.ReplicaSubject] {
+		if inv.has(part.flag) && !slices.Contains(flagNames, "--"+part.flag) {
+			const conflict = "--%s is no part of a %s's name. Pass one name, such as orders, orders-0 or orders-0@3"
+			return model.Subject{}, inv.usageErrorf(conflict, part.flag, kind)
+		}
+	}
+
 	byArgument := len(inv.args) == 1 && partsGiven == 0
 	byFlags := len(inv.args) == 0 && partsGiven == len(parts)
 	if !byArgument && !byFlags {
