@@ -27,7 +27,7 @@ func (v *inspectView) keys() []binding {
 	return []binding{
 		{
 			Binding:     bind("step", "s"),
-			description: "take the next step; in control mode, irreversible steps must be taken in the Step view",
+			description: "take the next step; in control mode, an unclean election needs the Step view",
 			isStepKey:   true,
 			group:       runGroup,
 			footer:      footerStepping,

@@ -135,7 +135,7 @@ func EventTitle(e *history.Episode) string {
 	case *model.NewTerm:
 		if event.Abandons != "" {
 			// A separate note in the log reports the outcome.
-			return "dropped the pending step to abandon " + event.Abandons
+			return "dropped the pending step, abandoning " + event.Abandons
 		}
 		return "dropped the pending step and reloaded the cluster state"
 	case *model.ProtocolSettled:
