@@ -114,8 +114,9 @@ func firstWord(c *cobra.Command, args []string) int {
 // parsed as flags. c's short flags must have been expanded.
 func moveDashedTopicsLast(c *cobra.Command, args []string) []string {
 	takesTopics := strings.Contains(c.Use, "TOPIC")
-	changesCluster := c.Flags().Lookup("yes") != nil // such a command must not mistake -f for a topic
-	if !takesTopics || changesCluster || slices.Contains(args, "--") {
+
+	// A change must not mistake -f for a topic.
+	if !takesTopics || changesCluster(c) || slices.Contains(args, "--") {
 		return args
 	}
 

@@ -122,6 +122,9 @@ func commandName(c *cobra.Command) string {
 	return strings.TrimPrefix(strings.TrimPrefix(c.CommandPath(), "kstate"), " ")
 }
 
+// changesCluster reports whether a command makes a change, which it then asks the user to confirm.
+func changesCluster(c *cobra.Command) bool { return c.Flags().Lookup("yes") != nil }
+
 // takesArguments reports whether a command's Use line names arguments, as in "describe [TOPIC...]".
 // A group checks its arguments itself.
 func takesArguments(c *cobra.Command) bool { return strings.Contains(c.Use, " ") || c.HasSubCommands() }

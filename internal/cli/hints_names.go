@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -18,16 +19,26 @@ const patternCharacters = `*?+|,^$\()[]{}`
 const msgNoPatterns = "\nThis command supports no patterns or lists, so %[1]s is one topic's name. To see what it matches:" +
 	"\n  kstate topics list --topic %[1]s"
 
+// nameWithKind matches a name such as topic/orders or broker:3, and captures both parts.
+var nameWithKind = regexp.MustCompile(`^(topic|partition|replica|broker)s?[-/:=](.+)$`)
+
 // topicHint returns a hint if what was taken for a topic's name looks like a pattern, a flag or a
 // subcommand. Otherwise it returns "".
 func (inv *invocation) topicHint() string {
 	c := inv.command
 	for _, name := range inv.literalTopics() {
 		switch {
+		case strings.ContainsAny(name, patternCharacters) && c.Name() == "describe":
+			return "\nAn argument is one topic's name. For a pattern, pass --topic " + shell.Word(name)
 		case strings.ContainsAny(name, patternCharacters):
 			return fmt.Sprintf(msgNoPatterns, shell.Word(name))
 		case strings.HasPrefix(name, "-") && suggestForFlag(c, name) != "":
 			return fmt.Sprintf("\n%s was taken as a topic's name. Did you mean %s?", name, suggestForFlag(c, name))
+		case nameWithKind.MatchString(name) && !changesCluster(c):
+			parts := nameWithKind.FindStringSubmatch(name)
+			return fmt.Sprintf("\nDid you mean kstate why %s %s?", parts[1], shell.Word(parts[2]))
+		case c.Name() == "describe" && subjectKindOf(name) == model.PartitionSubject:
+			return "\nFor one partition, run kstate why " + shell.Word(name)
 		case c.HasSubCommands():
 			meant := slices.Concat(commandsCalled(c, name), commandsSpelledLike(c, name))
 			if len(meant) > 0 {

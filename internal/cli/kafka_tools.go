@@ -49,6 +49,7 @@ const (
 	useZooKeeperAdvice = "topics are read from ZooKeeper; pass --zookeeper, or save the output of kafka-topics --describe and pass it to --tree"
 	configAdvice       = "kafka-configs shows and changes configurations"
 	onePartitionAdvice = "Kafka can delete only a whole topic. kafka-delete-records empties a partition"
+	replicasAdvice     = "kstate reassign --topic NAME changes the replicas. --replication-factor N adds some, and --partition N --replicas IDS sets them"
 	oneActionAdvice    = "pass one of list, describe, create, alter and delete"
 )
 
@@ -64,6 +65,17 @@ var flagAlternatives = map[string]map[string]string{
 		"--entity-name":    configAdvice,
 		"--group":          "kafka-consumer-groups shows consumer groups",
 		"--from-beginning": "kstate reads no records; kafka-console-consumer does",
+	},
+	"elect run": {
+		"--broker": "--leader elects a broker, and kstate elect drain moves leadership off one",
+	},
+	"topics describe": {
+		"--partition": "pass --where partition=N, or run kstate why TOPIC-N",
+	},
+	"topics alter": {
+		"--replication-factor": replicasAdvice,
+		"--replicas":           replicasAdvice,
+		"--rf":                 replicasAdvice,
 	},
 	"topics delete": {
 		"--partition":  onePartitionAdvice,
@@ -141,6 +153,8 @@ var kafkaToolNicknames = map[string]string{
 	"consumer-group": "consumer-groups",
 	"group":          "consumer-groups",
 	"groups":         "consumer-groups",
+	"purge":          "delete-records",
+	"truncate":       "delete-records",
 	"lag":            "consumer-groups",
 	"offsets":        "get-offsets",
 }

@@ -21,6 +21,7 @@ func TestObviousSlipRunsLikeItsFullForm(t *testing.T) {
 		"why --topic jobs --partition 1":  "why partition jobs-1",
 		"elect drain 1 --dry-run":         "elect drain --broker 1 --dry-run",
 		"elect drain 1,2 --dry-run":       "elect drain --broker 1,2 --dry-run",
+		"topics describe jobs,rest":       "topics describe jobs rest",
 		"topics list -o json":             "topics list --json",
 		"-o json topics list":             "topics list --json",
 		"topics list --output=json":       "topics list --json",
@@ -118,11 +119,16 @@ func TestSlipGetsItsHint(t *testing.T) {
 		"migrate --status":                "mean kstate migrate status?",
 
 		// A hint must not turn a slip into another change.
-		"topics undelete orders":             "mean kstate topics delete --cancel?",
-		"delete broker 3":                    "mean kstate state or kstate why broker 3?",
-		"uncordon 3":                         "mean kstate elect restore FILE?",
-		"reassign stop":                      "mean --cancel?",
-		"topics delete orders --partition 2": "only a whole topic",
+		"topics undelete orders":                "mean kstate topics delete --cancel?",
+		"delete broker 3":                       "mean kstate state or kstate why broker 3?",
+		"uncordon 3":                            "mean kstate elect restore FILE?",
+		"rollout undo reassign":                 "mean kstate reassign --cancel?",
+		"undo drain":                            "mean kstate elect restore?",
+		"topics alter a --replication-factor 2": "kstate reassign --topic",
+		"topics delete a --validate-only":       "mean --dry-run?",
+		"reassign --file plan.json":             "--reassignment-json-file",
+		"reassign stop":                         "mean --cancel?",
+		"topics delete orders --partition 2":    "only a whole topic",
 
 		// A strategy needs --strategy.
 		"elect preferred":       "mean kstate elect run --strategy preferred, or kstate elect preview --strategy preferred?",
@@ -159,12 +165,16 @@ func TestSlipGetsItsHint(t *testing.T) {
 		"why --topic jobs --broker 9":  "--broker is no part of a topic's name",
 
 		// Jobs for another tool.
-		"ls /brokers/ids":        "press 6 (Inspect). kstate export",
-		"context use prod":       "KSTATE_CONTEXT=prod",
-		"consumer-groups --list": "kafka-consumer-groups.sh",
-		"delete records orders":  "kafka-delete-records.sh",
-		"list groups":            "kafka-consumer-groups.sh",
-		"kafka-topics.sh --list": "kstate topics does that job",
+		"ls /brokers/ids":                      "press 6 (Inspect). kstate export",
+		"context use prod":                     "KSTATE_CONTEXT=prod",
+		"consumer-groups --list":               "kafka-consumer-groups.sh",
+		"delete records orders":                "kafka-delete-records.sh",
+		"topics purge orders":                  "kafka-delete-records.sh",
+		"rmr /kafka/admin/reassign_partitions": "--cancel cancels them",
+		"restart broker 2":                     "doesn't start or stop brokers",
+		"state -A":                             "leave it out",
+		"list groups":                          "kafka-consumer-groups.sh",
+		"kafka-topics.sh --list":               "kstate topics does that job",
 	}
 	for typed, want := range wantByTyped {
 		t.Run(typed, func(t *testing.T) {
@@ -178,7 +188,9 @@ func TestNameThatIsNoTopicGetsItsHint(t *testing.T) {
 	wantByTyped := map[string]string{
 		"topics --delete --topic job.* --dry-run": "supports no patterns",
 		"topics delete jobs,rest --dry-run":       "supports no patterns or lists",
-		"topics describe job*":                    "kstate topics list --topic",
+		"topics describe job*":                    "For a pattern, pass --topic",
+		"topics describe jobs-0":                  "run kstate why jobs-0",
+		"why broker:2":                            "Did you mean kstate why broker 2?",
 		"elect preview --topic job.*":             "supports no patterns",
 		"topics describe -w":                      "Did you mean --where?",
 		"why controler":                           "Did you mean kstate why controller?",

@@ -29,7 +29,8 @@ func znodeFlags() flags {
 // zookeeperFlags returns the flags that say how to reach a live cluster.
 func zookeeperFlags() flags {
 	return slices.Concat(
-		serversFlag("zookeeper", "HOST:PORT[,...]/CHROOT", "ZooKeeper connection string (short: -z); the port defaults to 2181, and the chroot goes at the very end (default: zookeeper.connect in --properties)"),
+		serversFlag("zookeeper", "HOST:PORT[,...]/CHROOT",
+			"ZooKeeper connection string (short: -z); the port defaults to 2181, and the chroot goes at the very end (default: zookeeper.connect in --properties)"),
 		contextFlag("saved context to connect with, or none to disable (default: $KSTATE_CONTEXT); see kstate context"),
 		zookeeperOnlyFlag(),
 		durationFlag("zookeeper-timeout", inMilliseconds, 100*time.Millisecond, time.Hour, "session and connection timeout (default 18s)"),

@@ -64,6 +64,10 @@ func topicsDescribeCommand() *cobra.Command {
 }
 
 func describeTopics(inv *invocation) error {
+	if len(inv.args) > 0 { // no valid topic name has a comma
+		inv.args = strings.Split(trimComma(strings.Join(inv.args, ",")), ",")
+	}
+
 	filter, err := topicFilter(inv)
 	if err != nil {
 		return err

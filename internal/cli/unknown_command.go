@@ -11,6 +11,7 @@ import (
 
 	"kstate/internal/util/shell"
 	"kstate/internal/util/spell"
+	"kstate/model/znode"
 )
 
 // This file builds the error for an unknown command. It names the command or the other tool that does
@@ -74,10 +75,29 @@ func unknownCommandError(group *cobra.Command, args []string) error {
 }
 
 const (
-	znodeAdvice = "to browse the znodes, run kstate observe and press 6 (Inspect). kstate export saves them to a file. " +
-		"If one needs an edit, kstate audit prints the commands"
+	znodeAdvice   = "to browse the znodes, run kstate observe and press 6 (Inspect). kstate export saves them to a file"
+	brokerAdvice  = "kstate doesn't start or stop brokers. Before you stop one, run kstate elect drain ID and kstate check --if-down ID"
 	contextAdvice = "kstate remembers no current context. Set KSTATE_CONTEXT=%[1]s, or pass --context %[1]s"
 )
+
+// znodeCommands names the commands that do the job of reading or editing a znode or its children.
+var znodeCommands = []struct{ path, commands string }{
+	{znode.BrokerIDsPath, "kstate state lists the brokers"},
+	{znode.TopicsPath, "kstate topics describes, creates and deletes topics"},
+	{znode.ControllerPath, "kstate why controller shows the controller, and kstate controller move replaces it"},
+	{znode.DeleteTopicsPath, "kstate why TOPIC explains a deletion, and kstate topics delete --cancel cancels it"},
+	{znode.ReassignPartitionsPath, "kstate reassign --list shows the reassignments, and --cancel cancels them"},
+}
+
+// adviseForZnode returns what to use in place of a command of zkCli for that path.
+func adviseForZnode(path string) string {
+	for _, known := range znodeCommands {
+		if strings.Contains(path+"/", known.path+"/") { // a chroot may precede it
+			return znodeAdvice + ". " + known.commands
+		}
+	}
+	return znodeAdvice
+}
 
 // adviseOtherWay returns advice for a job that no command of that kind does, or "".
 func (s slip) adviseOtherWay() string {
@@ -87,7 +107,7 @@ func (s slip) adviseOtherWay() string {
 	}
 
 	atTop := !s.group.HasParent()
-	if i := slices.IndexFunc(s.words, isSelection); i >= 0 && (atTop || s.group.Name() == "context") {
+	if slices.ContainsFunc(s.words, isSelection) && (atTop || s.group.Name() == "context") {
 		name := "NAME"
 		if last := s.words[len(s.words)-1]; !isSelection(last) && !mentionsContext(last) {
 			name = shell.Word(last)
@@ -95,11 +115,19 @@ func (s slip) adviseOtherWay() string {
 		return fmt.Sprintf(contextAdvice, name)
 	}
 
-	switch {
-	case len(s.words) == 0 || slices.ContainsFunc(s.words, mentionsContext):
+	if len(s.words) == 0 || slices.ContainsFunc(s.words, mentionsContext) {
 		return ""
-	case atTop && slices.ContainsFunc(s.words[1:], looksLikeZnode):
-		return znodeAdvice
+	}
+
+	startsOrStops := func(word string) bool {
+		return slices.Contains([]string{"start", "stop", "restart", "kill", "shutdown", "bounce"}, word)
+	}
+	znodeIndex := slices.IndexFunc(s.words, looksLikeZnode)
+	switch {
+	case atTop && znodeIndex > 0:
+		return adviseForZnode(s.words[znodeIndex])
+	case slices.ContainsFunc(s.words, startsOrStops) && slices.Contains(s.words, "broker"):
+		return brokerAdvice
 	case !atTop && len(commandsCalled(s.group, s.words[0])) > 0:
 		return ""
 	case len(s.words) == 1 || len(commandsCalled(s.group, s.words[1])) > 0:
@@ -107,7 +135,8 @@ func (s slip) adviseOtherWay() string {
 	}
 
 	// The tool may be named by both words, as in "delete records", or by the noun, as in "list groups".
-	first, second := s.words[0], s.words[1]
+	first := s.words[0]
+	second := s.words[1]
 	return cmp.Or(adviseForKafkaTool(first), adviseForKafkaTool(first+"-"+second), adviseForKafkaTool(second))
 }
 
@@ -127,6 +156,11 @@ func (s slip) suggestCommand() string {
 	if flag := sourceFlagFor(word); flag != "" && !s.group.HasParent() {
 		return auditWith(flag, word)
 	}
+	if word == "rollout" && len(s.words) > 1 { // in kubectl, the verb follows
+		s.words = s.words[1:]
+		return s.suggestCommand()
+	}
+
 	return cmp.Or(
 		s.suggestCancel(),
 		s.suggestForVerbFirst(),
@@ -168,12 +202,20 @@ func (s slip) preferByFlags(candidates []*cobra.Command) []*cobra.Command {
 
 // suggestCancel returns the commands with --cancel if the first word asks to take something back, or "".
 func (s slip) suggestCancel() string {
-	if !slices.Contains(flagSynonyms["cancel"], s.words[0]) || slices.Contains(s.words, "broker") {
+	if !slices.Contains(flagSynonyms["cancel"], s.words[0]) {
 		return ""
 	}
 
+	// A noun that follows says what to cancel.
+	candidates := leafCommands(s.group)
+	if len(s.words) > 1 {
+		if named := commandsCalled(s.group, s.words[1]); len(named) > 0 {
+			candidates = leafCommands(named[0])
+		}
+	}
+
 	var lines []string
-	for _, c := range leafCommands(s.group) {
+	for _, c := range candidates {
 		if c.Flags().Lookup("cancel") != nil {
 			lines = append(lines, c.CommandPath()+" --cancel")
 		}
@@ -188,7 +230,9 @@ func (s slip) suggestForVerbFirst() string {
 		return ""
 	}
 
-	verb, noun, rest := s.words[0], s.words[1], s.words[2:]
+	verb := s.words[0]
+	noun := s.words[1]
+	rest := s.words[2:]
 	nouns := commandsCalled(s.group, noun)
 	for _, c := range nouns {
 		if subcommandFor(c, verb) != nil {
@@ -202,8 +246,17 @@ func (s slip) suggestForVerbFirst() string {
 		return commandLine(verbs[0], rest)
 	}
 
+	// In "undo drain" both words are verbs of one group.
+	if len(nouns) == 1 && nouns[0].Parent().HasParent() {
+		if c := subcommandFor(nouns[0].Parent(), verb); c != nil {
+			return commandLine(c, rest)
+		}
+	}
+
 	// Otherwise the noun tells what to look at. "delete broker 3" must not suggest deleting a topic.
-	isCommand := func(c *cobra.Command) bool { return standsFor(verb, c) || spell.Meant(verb, []string{c.Name()}) != "" }
+	isCommand := func(c *cobra.Command) bool {
+		return standsFor(verb, c) || spell.Meant(verb, []string{c.Name()}) != ""
+	}
 	if !slices.ContainsFunc(s.group.Commands(), isCommand) {
 		return commandLines(slices.DeleteFunc(nouns, (*cobra.Command).HasSubCommands), rest)
 	}

@@ -43,9 +43,7 @@ func explainFlagError(c *cobra.Command, err error) error {
 	}
 
 	flag, _, _ := strings.Cut(unknownFlagIn(err), "=")
-	group, _, _ := strings.Cut(commandName(c), " ")
-	alternative := cmp.Or(flagAlternatives[commandName(c)][flag], flagAlternatives[group][flag], flagAlternatives[anyCommand][flag])
-	if alternative != "" {
+	if alternative := alternativeToFlag(c, flag); alternative != "" {
 		return commandUsageErrorf(c, "%s has no flag %s: %s", commandName(c), flag, alternative)
 	}
 	if suggestion := suggestForFlag(c, flag); suggestion != "" {
@@ -70,20 +68,22 @@ func unknownFlagIn(err error) string {
 
 // flagSynonyms has the names that other tools use for a flag's job, keyed by the flag's name.
 var flagSynonyms = map[string][]string{
-	"zookeeper":          {"zk", "server", "host", "address", "connect", "url"},
-	"bootstrap-server":   {"broker-list"},
-	"context":            {"cluster", "n", "namespace"},
-	"properties":         {"config"},
-	"command-config":     {"config"},
-	"tree":               {"file"},
-	"out":                {"o", "output", "file"},
-	"yes":                {"f", "force", "execute"},
-	"dry-run":            {"preview", "plan"},
-	"topic":              {"name"},
-	"where":              {"filter", "selector"},
-	"replication-factor": {"rf", "replicas"},
-	"list":               {"status", "progress", "get", "ls", "show"},
-	"cancel":             {"cancel", "stop", "abort", "undelete"},
+	"zookeeper":              {"zk", "server", "host", "address", "connect", "url"},
+	"bootstrap-server":       {"broker-list"},
+	"context":                {"cluster", "n", "namespace"},
+	"properties":             {"config"},
+	"command-config":         {"config"},
+	"tree":                   {"file"},
+	"out":                    {"o", "output"},
+	"reassignment-json-file": {"f", "file", "filename", "plan"},
+	"path-to-json-file":      {"f", "file", "filename"},
+	"yes":                    {"f", "force", "execute"},
+	"dry-run":                {"preview", "plan", "validate-only", "check", "noop"},
+	"topic":                  {"name"},
+	"where":                  {"filter", "selector"},
+	"replication-factor":     {"rf", "replicas"},
+	"list":                   {"status", "progress", "get", "ls", "show"},
+	"cancel":                 {"cancel", "stop", "abort", "undelete", "undo", "revert"},
 }
 
 // maxSuggestions is the most flags or commands that a hint names. A longer list would not help.
@@ -101,27 +101,50 @@ func suggestForFlag(c *cobra.Command, unknown string) string {
 	if similar := similarFlags(c, name); len(similar) > 0 {
 		return "--" + strings.Join(similar, " or --")
 	}
+	return joinSuggestions(commandsForFlag(c, name))
+}
 
-	var siblings []string
+// commandsForFlag returns the command lines that may do the job of a flag that c lacks. None of them
+// changes the cluster: that a command has a flag of this name is too little reason to run it.
+func commandsForFlag(c *cobra.Command, name string) (lines []string) {
 	if group := c.Parent(); group != nil && group.HasParent() {
 		for _, sibling := range group.Commands() {
-			if sibling.Flags().Lookup(name) != nil {
-				siblings = append(siblings, sibling.CommandPath()+" --"+name)
+			if sibling.Flags().Lookup(name) != nil && !changesCluster(sibling) {
+				lines = append(lines, sibling.CommandPath()+" --"+name)
 			}
 		}
 	}
-	if len(siblings) > 0 {
-		return joinSuggestions(siblings)
+
+	// The lab is the default command, so its flags may have been meant for any other.
+	isDefault := c.Name() == "lab"
+	if len(lines) > 0 || (changesCluster(c) && !isDefault) {
+		return lines
 	}
 
 	// The flag may be the name of a command, as --watch is.
 	letters := map[string]string{"w": "watch", "v": "version"}
-	named := commandsCalled(c.Root(), cmp.Or(letters[name], name))
-	isUnrelated := func(other *cobra.Command) bool {
-		isVerbOfOtherGroup := other.Parent().HasParent() && other.Parent() != c.Parent() && other.Parent().Name() != "why"
-		return other == c || (isVerbOfOtherGroup && c.Name() != "lab") // the lab stands for "no command"
+	for _, named := range commandsCalled(c.Root(), cmp.Or(letters[name], name)) {
+		group := named.Parent()
+		isRelated := !group.HasParent() || group == c.Parent() || group.Name() == "why"
+		if named != c && (isDefault || (isRelated && !changesCluster(named))) {
+			lines = append(lines, named.CommandPath())
+		}
 	}
-	return commandLines(slices.DeleteFunc(named, isUnrelated), nil)
+	return lines
+}
+
+// alternativeToFlag returns advice for a flag that users may expect but c lacks, or "".
+func alternativeToFlag(c *cobra.Command, flag string) string {
+	meansAll := slices.Contains([]string{"-A", "--all", "--all-namespaces", "--all-topics"}, flag)
+	if meansAll && !changesCluster(c) && c.Flags().Lookup("all") == nil {
+		return "leave it out, because the whole cluster is the default"
+	}
+
+	group, _, _ := strings.Cut(commandName(c), " ")
+	return cmp.Or(
+		flagAlternatives[commandName(c)][flag],
+		flagAlternatives[group][flag],
+		flagAlternatives[anyCommand][flag])
 }
 
 // joinSuggestions returns "a or b", or "" if there are too many to help.

@@ -208,7 +208,9 @@ func printExplanation(inv *invocation, audited *audit.Audit, subject model.Subje
 // snapshotAbout reads as much of the cluster as is needed to explain a subject. For a healthy
 // subject, its own topic and alsoRead are enough. Otherwise it reads all topics, because the cause may lie in
 // another one and because remedies are tried on a copy of the whole cluster.
-func snapshotAbout(ctx context.Context, from source.Source, subject model.Subject, alsoRead ...string) (*state.Snapshot, error) {
+func snapshotAbout(
+	ctx context.Context, from source.Source, subject model.Subject, alsoRead ...string,
+) (*state.Snapshot, error) {
 	from, endSession, err := source.InOneSession(ctx, from)
 	if err != nil {
 		return nil, err
