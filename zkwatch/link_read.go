@@ -145,7 +145,8 @@ func (l *link) closeAfterReadError(err error) error {
 			"This may be a Kafka broker, a tunnel that has stalled, or a ZooKeeper port that does not use %s",
 			l.server, err, l.s.c.opt.transportName())
 	default:
-		err = fmt.Errorf("ZooKeeper %s closed the connection without an answer (%w). %s", l.server, err, closedCauses(l.server))
+		err = fmt.Errorf("ZooKeeper %s closed the connection without an answer (%w). %s",
+			l.server, err, closedCauses(l.server))
 		return l.closeRejected(err)
 	}
 	l.close(err)

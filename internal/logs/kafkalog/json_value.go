@@ -13,7 +13,8 @@ import (
 // takes to read a log of JSON lines.
 func decodeJSON(text string) (any, error) {
 	// Log collectors repeat names, and cut characters in half.
-	d := jsontext.NewDecoder(strings.NewReader(text), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	d := jsontext.NewDecoder(strings.NewReader(text),
+		jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
 	return readJSONValue(d)
 }
 

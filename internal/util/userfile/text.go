@@ -221,11 +221,13 @@ func (r *textReader) cleanUp(piece []byte) error {
 // Appended data turns into one long line of mostly Chinese characters. Unlike real Chinese, each of
 // them is two ASCII bytes if the data is text, and some are unprintable if it is compressed.
 func seemsMisread(lastLine []byte) bool {
+	isASCIIText := func(b rune) bool { return b >= '\t' && b <= '~' }
+
 	var total, asciiPairs int
 	hasUnprintable := false
 	for _, r := range string(lastLine) {
 		total++
-		if high, low := r>>8, r&0xff; high >= '\n' && high <= '~' && low >= '\n' && low <= '~' {
+		if isASCIIText(r>>8) && isASCIIText(r&0xff) {
 			asciiPairs++
 		}
 		hasUnprintable = hasUnprintable || r == utf8.RuneError || (r != '\t' && r != '\r' && !strconv.IsGraphic(r))
