@@ -143,7 +143,8 @@ func isDashedTopic(c *cobra.Command, args []string, i int) bool {
 	}
 
 	looksLikeFlag := name[0] == '-' || strings.Contains(name, "=") || c.Flags().Lookup(name) != nil
-	return !looksLikeFlag && !isFlagValue(c, args, i)
+	isShortFlag := longForm(args[i]) != args[i]
+	return !looksLikeFlag && !isShortFlag && !isFlagValue(c, args, i)
 }
 
 // isFlagValue reports whether args[i] is the value of the flag before it.

@@ -18,7 +18,7 @@ var synonyms = map[string][]string{
 	"observe":  {"dashboard", "ui", "tui", "top", "shell", "connect"},
 	"state":    {"status", "info", "cluster", "broker", "node", "partition", "metadata"},
 	"audit":    {"diagnose", "doctor"},
-	"check":    {"health", "healthcheck", "status", "ping", "ruok", "metric"},
+	"check":    {"health", "healthcheck", "status", "ping", "ruok", "metric", "wait"},
 	"why":      {"explain", "debug"},
 	"watch":    {"event", "follow", "tail", "log"},
 	"export":   {"dump", "backup", "snapshot"},
@@ -60,13 +60,25 @@ func commandsMeantBy(group *cobra.Command, word string) []*cobra.Command {
 	}
 
 	// "controller status" is about the controller, whatever else has a status.
-	namesakes := slices.DeleteFunc(leafCommands(group.Root()), func(c *cobra.Command) bool {
-		return c.Name() != group.Name()
-	})
-	if len(namesakes) > 0 {
+	if namesakes := namesakesOf(group); len(namesakes) > 0 {
 		return namesakes
 	}
 	return commandsCalled(group.Root(), word)
+}
+
+// namesakesOf returns the commands that share a group's name, such as "why controller".
+func namesakesOf(group *cobra.Command) []*cobra.Command {
+	return slices.DeleteFunc(leafCommands(group.Root()), func(c *cobra.Command) bool { return c.Name() != group.Name() })
+}
+
+// commandsAbout returns the commands below a group that change nothing, and have the word in their summary.
+func commandsAbout(group *cobra.Command, word string) []*cobra.Command {
+	const shortestWord = 4 // anything shorter is more likely "the" or "and"
+
+	return slices.DeleteFunc(leafCommands(group), func(c *cobra.Command) bool {
+		isMentioned := strings.Contains(strings.ToLower(" "+c.Short), " "+strings.ToLower(word))
+		return len(word) < shortestWord || !isMentioned || changesCluster(c)
+	})
 }
 
 // commandsCalled returns the commands below a group, at any depth, that a word stands for.

@@ -75,6 +75,9 @@ func contextArgumentOrCurrent(inv *invocation) (string, error) {
 	if current := os.Getenv(envVarName("context")); current != "" && len(inv.args) == 0 {
 		return current, nil
 	}
+	if len(inv.args) == 0 {
+		return "", inv.usageErrorf("KSTATE_CONTEXT is not set, so specify one context. kstate context list shows them")
+	}
 	return contextArgument(inv)
 }
 

@@ -60,5 +60,5 @@ func TestEquivalentSpellingsGiveSameOutput(t *testing.T) {
 
 	// These spellings are not accepted.
 	runKstate(t, "topics delete --topic a b").wantExit(exitUsage).wantInStderr("not both")
-	runKstate(t, "topics delete a -y").wantExit(exitUsage).wantInStderr("no flag -y")
+	runKstate(t, "topics delete a -f").wantExit(exitUsage).wantInStderr("no flag -f")
 }

@@ -43,14 +43,17 @@ func topicActionToCommand(args []string) []string {
 
 // The advice that several entries of flagAlternatives share.
 const (
-	throttleAdvice     = "kstate sets no throttle. Start the reassignment with kafka-reassign-partitions --execute --throttle, or set the rates with kafka-configs"
-	planningAdvice     = "kstate plans only repairs (--replace-broker, --replication-factor), and does not balance data. kafka-reassign-partitions --generate does, and --reassignment-json-file reads what that prints"
-	topicConfigAdvice  = "kafka-configs --alter changes the configuration of a topic"
-	useZooKeeperAdvice = "topics are read from ZooKeeper; pass --zookeeper, or save the output of kafka-topics --describe and pass it to --tree"
-	configAdvice       = "kafka-configs shows and changes configurations"
-	onePartitionAdvice = "Kafka can delete only a whole topic. kafka-delete-records empties a partition"
-	replicasAdvice     = "kstate reassign --topic NAME changes the replicas. --replication-factor N adds some, and --partition N --replicas IDS sets them"
-	oneActionAdvice    = "pass one of list, describe, create, alter and delete"
+	throttleAdvice      = "kstate sets no throttle. Start the reassignment with kafka-reassign-partitions --execute --throttle, or set the rates with kafka-configs"
+	planningAdvice      = "kstate plans only repairs (--replace-broker, --replication-factor), and does not balance data. kafka-reassign-partitions --generate does, and --reassignment-json-file reads what that prints"
+	topicConfigAdvice   = "kafka-configs --alter changes the configuration of a topic"
+	useZooKeeperAdvice  = "topics are read from ZooKeeper; pass --zookeeper, or save the output of kafka-topics --describe and pass it to --tree"
+	configAdvice        = "kafka-configs shows and changes configurations"
+	onePartitionAdvice  = "Kafka can delete only a whole topic. kafka-delete-records empties a partition"
+	replicasAdvice      = "kstate reassign --topic NAME changes the replicas. --replication-factor N adds some, and --partition N --replicas IDS sets them"
+	scriptingAdvice     = "for a script, pass --json and use jq"
+	partitionNameAdvice = "name the partition as an argument, as in kstate history partition orders-0 server.log"
+	recordingAdvice     = "a live cluster keeps no history. Pass Kafka's logs, a journal or --zookeeper-data, or follow the cluster with kstate watch"
+	oneActionAdvice     = "pass one of list, describe, create, alter and delete"
 )
 
 // anyCommand is the key of the flagAlternatives that apply everywhere.
@@ -63,8 +66,20 @@ var flagAlternatives = map[string]map[string]string{
 		"--add-config":     configAdvice,
 		"--entity-type":    configAdvice,
 		"--entity-name":    configAdvice,
+		"--no-headers":     scriptingAdvice,
+		"--sort-by":        scriptingAdvice,
 		"--group":          "kafka-consumer-groups shows consumer groups",
 		"--from-beginning": "kstate reads no records; kafka-console-consumer does",
+	},
+	"history": {
+		"--topic":     partitionNameAdvice,
+		"--partition": partitionNameAdvice,
+		"--zookeeper": recordingAdvice,
+		"-z":          recordingAdvice,
+	},
+	"replay": {
+		"--zookeeper": recordingAdvice,
+		"-z":          recordingAdvice,
 	},
 	"elect run": {
 		"--broker": "--leader elects a broker, and kstate elect drain moves leadership off one",

@@ -102,14 +102,18 @@ func TestSlipGetsItsHint(t *testing.T) {
 		"drain broker 3":              "mean kstate elect drain 3?",
 
 		// A subcommand without its group, a synonym or a typo.
-		"drain 3":           "mean kstate elect drain 3?",
-		"drian 3":           "mean kstate elect drain 3?",
-		"migrat check":      "mean kstate migrate check?",
-		"topic list":        "mean kstate topics list?",
-		"topics get":        "mean kstate topics list or kstate topics describe?",
-		"topics orders":     "mean kstate topics describe orders?",
-		"controller status": "mean kstate why controller?",
-		"why topc orders":   "mean kstate why topic orders?",
+		"drain 3":                 "mean kstate elect drain 3?",
+		"drian 3":                 "mean kstate elect drain 3?",
+		"migrat check":            "mean kstate migrate check?",
+		"topic list":              "mean kstate topics list?",
+		"topics get":              "mean kstate topics list or kstate topics describe?",
+		"topics orders":           "mean kstate topics describe orders?",
+		"controller status":       "mean kstate why controller?",
+		"controller --show":       "mean kstate why controller?",
+		"healthy":                 "mean kstate check?",
+		"state --topic orders":    "or kstate topics describe?",
+		"history orders-0 -z h:1": "a live cluster keeps no history",
+		"why topc orders":         "mean kstate why topic orders?",
 
 		// Words that are joined, or flags that tell the subcommand.
 		"config get-contexts":             "mean kstate context list?",

@@ -69,7 +69,11 @@ func unknownCommandError(group *cobra.Command, args []string) error {
 		for _, c := range group.Commands() {
 			subcommands = append(subcommands, commandName(c))
 		}
-		help = "Choose one of " + strings.Join(subcommands, ", ") + ".\n" + help
+		choices := "Choose one of " + strings.Join(subcommands, ", ")
+		if len(subcommands) == 1 {
+			choices = "The only subcommand is " + subcommands[0]
+		}
+		help = choices + ".\n" + help
 	}
 	return &usageError{text: text, help: help}
 }
@@ -149,7 +153,7 @@ func looksLikeZnode(arg string) bool {
 // suggestCommand returns what the user probably meant, or "".
 func (s slip) suggestCommand() string {
 	if len(s.words) == 0 {
-		return s.suggestByFlags()
+		return cmp.Or(s.suggestByFlags(), commandLines(namesakesOf(s.group), nil))
 	}
 
 	word := s.words[0]
@@ -167,7 +171,8 @@ func (s slip) suggestCommand() string {
 		suggestForStrategy(s.group, word),
 		commandLines(s.preferByFlags(commandsMeantBy(s.group, word)), s.words[1:]),
 		s.suggestForCompound(),
-		s.suggestForName())
+		s.suggestForName(),
+		commandLines(commandsAbout(s.group, word), nil))
 }
 
 // suggestByFlags returns the subcommands that a flag is named after, or else those that have all the flags.

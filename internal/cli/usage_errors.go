@@ -124,8 +124,12 @@ func commandsForFlag(c *cobra.Command, name string) (lines []string) {
 	// The flag may be the name of a command, as --watch is.
 	letters := map[string]string{"w": "watch", "v": "version"}
 	for _, named := range commandsCalled(c.Root(), cmp.Or(letters[name], name)) {
+		if describe := subcommandFor(named, "describe"); describe != nil {
+			named = describe
+		}
+
 		group := named.Parent()
-		isRelated := !group.HasParent() || group == c.Parent() || group.Name() == "why"
+		isRelated := !group.HasParent() || group == c.Parent() || group.Name() == "why" || standsFor(name, group)
 		if named != c && (isDefault || (isRelated && !changesCluster(named))) {
 			lines = append(lines, named.CommandPath())
 		}
