@@ -41,7 +41,7 @@ var synonyms = map[string][]string{
 	"elect balance":   {"rebalance"},
 	"elect drain":     {"cordon", "demote"},
 	"elect restore":   {"uncordon", "undrain", "undo"},
-	"controller move": {"resign", "restart", "elect", "failover", "step-down"},
+	"controller move": {"resign", "restart", "elect", "failover", "step-down", "set", "change", "switch"},
 	"migrate back":    {"rollback", "undo"},
 	"why leadership":  {"leader"},
 }

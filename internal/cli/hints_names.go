@@ -121,7 +121,9 @@ func (inv *invocation) flagsForSubject(name string) string {
 		return fmt.Sprintf("%s --partition %d", topic, subject.Partition)
 	case subject.Kind == model.BrokerSubject && inv.flagsThat(takesBrokers, name) != "":
 		return inv.flagsThat(takesBrokers, name)
-	case inv.accepts("tree"):
+	case commandName(inv.command) == "controller move":
+		return "kstate controller move, without a broker (Kafka lets the brokers race for the role)"
+	case inv.accepts("zookeeper") && !changesCluster(inv.command):
 		return "kstate why " + shell.Word(name)
 	}
 	return ""

@@ -105,6 +105,15 @@ func adviseForZnode(path string) string {
 
 // adviseOtherWay returns advice for a job that no command of that kind does, or "".
 func (s slip) adviseOtherWay() string {
+	// If no subcommand can take one of the flags, that is the first obstacle.
+	for _, flag := range s.flags {
+		isKnown := func(c *cobra.Command) bool { return c.Flags().Lookup(flag) != nil }
+		advice := flagAlternatives[s.group.Name()]["--"+flag]
+		if advice != "" && !slices.ContainsFunc(s.group.Commands(), isKnown) {
+			return advice
+		}
+	}
+
 	mentionsContext := func(word string) bool { return strings.Contains(word, "context") }
 	isSelection := func(word string) bool {
 		return slices.Contains([]string{"use", "use-context", "switch", "select"}, word)

@@ -79,6 +79,8 @@ var flagSynonyms = map[string][]string{
 	"path-to-json-file":      {"f", "file", "filename"},
 	"yes":                    {"f", "force", "execute"},
 	"dry-run":                {"preview", "plan", "validate-only", "check", "noop"},
+	"from":                   {"since", "start", "after"},
+	"to":                     {"until", "end", "before"},
 	"topic":                  {"name"},
 	"where":                  {"filter", "selector"},
 	"replication-factor":     {"rf", "replicas"},
