@@ -16,7 +16,7 @@ import (
 var synonyms = map[string][]string{
 	"lab":      {"demo", "simulate"},
 	"observe":  {"dashboard", "ui", "tui", "top", "shell", "connect"},
-	"state":    {"status", "info", "cluster", "broker", "node", "partition", "metadata"},
+	"state":    {"status", "info", "cluster", "broker", "node", "pod", "partition", "metadata"},
 	"audit":    {"diagnose", "doctor"},
 	"check":    {"health", "healthcheck", "status", "ping", "ruok", "metric", "wait"},
 	"why":      {"explain", "debug"},

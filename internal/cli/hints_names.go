@@ -2,10 +2,13 @@ package cli
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/spf13/pflag"
 
 	"kstate/internal/util/shell"
 	"kstate/model"
@@ -96,7 +99,12 @@ func (inv *invocation) suggestForStray(word string) string {
 		return commandLines(named, inv.args[1:])
 	}
 	if slices.Contains([]string{".json", ".zip", ".gz"}, filepath.Ext(word)) {
-		return inv.flagsThat(func(v *flagValue) bool { return v.isPath }, word)
+		_, err := os.Stat(word)
+		exists := err == nil
+
+		// A file that exists is the input, and must not be offered for overwriting.
+		takesFile := func(f *pflag.Flag) bool { return valueOf(f).isPath && !(exists && f.Name == "out") }
+		return inv.flagsThat(takesFile, word)
 	}
 
 	return inv.flagsForSubject(word)
@@ -112,7 +120,7 @@ func (inv *invocation) flagsForSubject(name string) string {
 	}
 
 	topic := "--topic " + shell.Word(subject.Topic)
-	takesBrokers := func(v *flagValue) bool { return strings.HasPrefix(v.placeholder, "BROKER") }
+	takesBrokers := func(f *pflag.Flag) bool { return strings.HasPrefix(f.Value.Type(), "BROKER") }
 
 	switch {
 	case subject.Kind == model.TopicSubject && inv.accepts("topic"):
@@ -130,7 +138,7 @@ func (inv *invocation) flagsForSubject(name string) string {
 }
 
 // flagsThat returns those of the command's own flags that are of the wanted kind, each followed by value.
-func (inv *invocation) flagsThat(wanted func(*flagValue) bool, value string) string {
+func (inv *invocation) flagsThat(wanted func(*pflag.Flag) bool, value string) string {
 	own := flagsOf(inv.command)
 	for _, topic := range helpTopics() {
 		own, _ = splitShared(own, topic.flags)
@@ -138,7 +146,7 @@ func (inv *invocation) flagsThat(wanted func(*flagValue) bool, value string) str
 
 	var suggestions []string
 	for _, f := range own {
-		if v, ok := f.Value.(*flagValue); ok && wanted(v) {
+		if f.Name != "help" && wanted(f) { // cobra's own flag has no flagValue
 			suggestions = append(suggestions, "--"+f.Name+" "+shell.Word(value))
 		}
 	}

@@ -119,6 +119,7 @@ func TestSlipGetsItsHint(t *testing.T) {
 		"replay --since 1h":              "mean --from?",
 		"topics create a 3 2":            "such as --partitions",
 		"watch orders":                   "mean kstate why orders?",
+		"get pods":                       "mean kstate state?",
 		"why topc orders":                "mean kstate why topic orders?",
 
 		// Words that are joined, or flags that tell the subcommand.
@@ -209,6 +210,26 @@ func TestNameThatIsNoTopicGetsItsHint(t *testing.T) {
 		t.Run(typed, func(t *testing.T) {
 			runKstate(t, typed+" --tree", tree).wantExit(exitError).wantInStderr(want)
 		})
+	}
+}
+
+func TestExistingFileIsNotOfferedAsOutput(t *testing.T) {
+	chdirToSampleFiles(t)
+	runKstate(t, "reassign plan.json").wantInStderr("Did you mean --reassignment-json-file plan.json?")
+}
+
+// No two words may make the search for a hint panic or loop, nor make kstate connect or write.
+func TestAnyUnknownCommandIsUsageError(t *testing.T) {
+	words := []string{"", "-", "--", "-x", "-o", "a-b", "-a-", "topics-list", "rollout", "undo", "use", "/", "3", "a-0", "broker"}
+	for _, prefix := range []string{"nonsense", "topics", "elect", "controller", "migrate", "rollout", "get", "audit"} {
+		for _, first := range words {
+			for _, second := range words {
+				got := runKstate(t, prefix, first, second)
+				if got.code != exitUsage {
+					got.errorf("got exit code %d, want a usage error", got.code)
+				}
+			}
+		}
 	}
 }
 

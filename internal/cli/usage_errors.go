@@ -77,7 +77,7 @@ var flagSynonyms = map[string][]string{
 	"out":                    {"o", "output"},
 	"reassignment-json-file": {"f", "file", "filename", "plan"},
 	"path-to-json-file":      {"f", "file", "filename"},
-	"yes":                    {"f", "force", "execute"},
+	"yes":                    {"force", "execute"},
 	"dry-run":                {"preview", "plan", "validate-only", "check", "noop"},
 	"from":                   {"since", "start", "after"},
 	"to":                     {"until", "end", "before"},
