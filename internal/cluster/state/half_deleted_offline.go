@@ -85,16 +85,9 @@ func (r *removedRequest) startMayErase(tp model.TopicPartition) bool {
 		return hasBegunDeletion(s.View().Topic(tp.Topic)) && !brokersKnowIt
 	}
 
-	others := model.Without(p.Assignment.Replicas, p.ISR())
-	return slices.ContainsFunc(others, func(id int32) bool { return r.mayHaveBeenSpared(id, tp) })
-}
-
-// mayHaveBeenSpared reports whether broker id may still have tp's records after the deletion.
-func (r *removedRequest) mayHaveBeenSpared(id int32, tp model.TopicPartition) bool {
-	if r.cluster.answers.Informative() {
-		return !r.cluster.showsNoRecords(id, tp)
-	}
-	return !r.hasOutlasted(id)
+	// Only a broker's own response shows that it has deleted its log. One that stayed registered may have hung.
+	mayHaveRecords := func(id int32) bool { return !s.showsNoRecords(id, tp) }
+	return slices.ContainsFunc(model.Without(p.Assignment.Replicas, p.ISR()), mayHaveRecords)
 }
 
 // hasOutlasted reports whether broker id has been registered since before the removal.

@@ -89,6 +89,9 @@ func TestDoubtfulOutages(t *testing.T) {
 			withMoreOfflineTopics(maxTopicsOnOneSign, inOrder(forgotten, outage, hasRecords)), "[]",
 		},
 
+		{"a registered broker may have hung", inOrder(topicIsCreated, broker2DiesLastInSync, forgotten), "[t]"},
+		{"none has, as their logs show", inOrder(topicIsCreated, broker2DiesLastInSync, forgotten, isEmpty), "[]"},
+
 		{"broker 3 is back", inOrder(topicIsCreated, outage, forgotten, brokerStarts(3)), "[t]"},
 		{
 			"broker 3 is back with records",
