@@ -145,7 +145,7 @@ func TestAdminDashboardDrainsAndRestoresBroker(t *testing.T) {
 	observer := clitest.OpenPane(t, 100, 30, "observe", "--zookeeper", addr)
 	waitForText(observer, "none since kstate started")
 	pane := clitest.OpenPane(t, 80, 24, "admin", "--zookeeper", addr, "--audit-log", auditLog, "--journal", journal)
-	waitForText(pane, "ZooKeeper shows no problems")
+	waitForText(pane, "No problems found")
 
 	drainBroker1(pane)
 

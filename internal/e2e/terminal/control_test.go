@@ -24,7 +24,7 @@ func TestPausedControllerResumesByItselfAndResignsOnHangup(t *testing.T) {
 	cluster.startBrokers(1, 2, 3)
 	cluster.createTopic("orders", 3, []int32{1, 2, 3})
 	cluster.waitUntilOnline(3, 9) // partitions, replicas
-	waitForText(pane, "0 offline", "ZooKeeper shows no problems")
+	waitForText(pane, "0 offline", "No problems found")
 	pane.AwaitIdle("RUNNING") // otherwise it might pause at a late response
 
 	// Pause, request a deletion, and take its first step.
