@@ -50,6 +50,7 @@ var scenarioDiagnoses = map[string]diagnosis{
 	"balancer":           {},
 	"reassignment":       {},
 	"rolling-restart":    {},
+	"tour":               {},
 
 	// A broker is down.
 	"deletion-dead-broker":      causedByDeadBroker(rules.DeletionBlocked),
