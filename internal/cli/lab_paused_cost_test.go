@@ -5,7 +5,7 @@ package cli
 import (
 	"context"
 	"encoding/json"
-	"errors"
+	"fmt"
 	"io"
 	"os"
 	"sync/atomic"
@@ -59,7 +59,8 @@ func pausedLabChild(job childJob) error {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), labStartTimeout)
 	defer cancel()
-	running, err := app.StartLab(ctx, app.LabOptions{Cluster: lab.Options{TickTime: 2 * time.Second, Znodes: znodes}})
+	cluster := lab.Options{Brokers: scaleBrokers, TickTime: 2 * time.Second, Znodes: znodes}
+	running, err := app.StartLab(ctx, app.LabOptions{Cluster: cluster})
 	if err != nil {
 		return err
 	}
@@ -90,7 +91,8 @@ func pausedLabChild(job childJob) error {
 	load.Paused = settledLoad()
 
 	if f := latest.Load(); f.Run != frame.Paused || f.PendingStep == nil || f.View.TopicsToBeDeleted.Len() == 0 {
-		return errors.New("the lab is not paused in a deletion")
+		return fmt.Errorf("the lab is not paused in a deletion: it is %v before %v, with notices %v",
+			f.Run, f.PendingStep, f.Notices)
 	}
 	return json.NewEncoder(os.Stdout).Encode(load)
 }

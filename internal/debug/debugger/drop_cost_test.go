@@ -76,6 +76,7 @@ func pauseAtOutdatedElection(b *testing.B, partitions int) *testSession {
 	session.Do(command.StepBy{Grain: model.PhaseGrain, Position: shown.Position})
 	session.waitForPauseAfter(shown.Position)
 
+	session.TreatPauseAsBreakpoint() // otherwise the broker's death would end the pause
 	cluster.killBroker(preferredBroker)
 	session.waitFor("an outdated step", func(f *frame.Frame) bool { return f.Outdated != nil })
 	return session
