@@ -40,7 +40,7 @@ func createTopicWithUnpreferredLeader(op *operator, topic string) *producer {
 	controller := op.cluster.ControllerID()
 	writes := op.createTopicWithProducer(topic, replicasLedBy[controller])
 	observer := openDashboard(op.t, 200, 50, "observe", "--zookeeper", op.cluster.Connect())
-	observer.waitFor("No problems found")
+	observer.waitFor("ZooKeeper shows no problems")
 
 	op.cluster.KillBroker(controller)
 	observer.waitUpTo(2*time.Minute, fmt.Sprintf("broker %d went down; ", controller), "controller elected")
