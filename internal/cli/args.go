@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"kstate/model"
 )
@@ -149,17 +150,26 @@ func isDashedTopic(c *cobra.Command, args []string, i int) bool {
 
 // isFlagValue reports whether args[i] is the value of the flag before it.
 func isFlagValue(c *cobra.Command, args []string, i int) bool {
-	return i > 0 && takesValue(c, longForm(args[i-1]))
+	if i == 0 {
+		return false
+	}
+	f := findFlag(c, longForm(args[i-1]))
+	return f != nil && f.NoOptDefVal == ""
 }
 
-// takesValue reports whether arg is a flag whose value is the next argument, in c or in any of its
-// subcommands.
-func takesValue(c *cobra.Command, arg string) bool {
+// findFlag returns the flag that arg names in c or in any of its subcommands, or nil.
+func findFlag(c *cobra.Command, arg string) *pflag.Flag {
 	name, isFlag := strings.CutPrefix(arg, "--")
-	if f := c.Flags().Lookup(name); isFlag && f != nil {
-		return f.NoOptDefVal == ""
+	if !isFlag {
+		return nil
 	}
-	return slices.ContainsFunc(c.Commands(), func(sub *cobra.Command) bool { return takesValue(sub, arg) })
+
+	for _, command := range append([]*cobra.Command{c}, leafCommands(c)...) {
+		if f := command.Flags().Lookup(name); f != nil {
+			return f
+		}
+	}
+	return nil
 }
 
 // rawFlag returns a flag's values, joined with commas. Unlike the parser, which stops at the first

@@ -68,7 +68,8 @@ func commandsMeantBy(group *cobra.Command, word string) []*cobra.Command {
 
 // namesakesOf returns the commands that share a group's name, such as "why controller".
 func namesakesOf(group *cobra.Command) []*cobra.Command {
-	return slices.DeleteFunc(leafCommands(group.Root()), func(c *cobra.Command) bool { return c.Name() != group.Name() })
+	hasOtherName := func(c *cobra.Command) bool { return c.Name() != group.Name() }
+	return slices.DeleteFunc(leafCommands(group.Root()), hasOtherName)
 }
 
 // commandsAbout returns the commands below a group that change nothing, and have the word in their summary.

@@ -27,7 +27,7 @@ func (inv *invocation) withHint(err error) error {
 		return err
 	}
 
-	hint := cmp.Or(inv.sourceHint(), inv.topicHint(), inv.strayArgumentHint())
+	hint := cmp.Or(inv.sourceHint(), inv.topicHint(err), inv.strayArgumentHint())
 	if hint == "" {
 		return err
 	}

@@ -26,8 +26,8 @@ const msgNoPatterns = "\nThis command supports no patterns or lists, so %[1]s is
 var nameWithKind = regexp.MustCompile(`^(topic|partition|replica|broker)s?[-/:=](.+)$`)
 
 // topicHint returns a hint if what was taken for a topic's name looks like a pattern, a flag or a
-// subcommand. Otherwise it returns "".
-func (inv *invocation) topicHint() string {
+// subcommand. Otherwise it returns "". err is the command's error.
+func (inv *invocation) topicHint(err error) string {
 	c := inv.command
 	for _, name := range inv.literalTopics() {
 		switch {
@@ -35,6 +35,8 @@ func (inv *invocation) topicHint() string {
 			return "\nAn argument is one topic's name. For a pattern, pass --topic " + shell.Word(name)
 		case strings.ContainsAny(name, patternCharacters):
 			return fmt.Sprintf(msgNoPatterns, shell.Word(name))
+		case !isNotFound(err):
+			continue // the name is valid, and such a topic may well exist
 		case strings.HasPrefix(name, "-") && suggestForFlag(c, name) != "":
 			return fmt.Sprintf("\n%s was taken as a topic's name. Did you mean %s?", name, suggestForFlag(c, name))
 		case nameWithKind.MatchString(name) && !changesCluster(c):

@@ -84,7 +84,7 @@ func TestStrayWordIsNotMistakenForCluster(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			runKstate(t, tt.line).wantExit(exitUsage).wantNotInOutput("Did you mean this?")
+			runKstate(t, tt.line).wantExit(exitUsage).wantNotInOutput("Did you mean this?", "sesame")
 		})
 	}
 }

@@ -213,6 +213,15 @@ func TestNameThatIsNoTopicGetsItsHint(t *testing.T) {
 	}
 }
 
+func TestHintIsLeftOutWhereItWouldMislead(t *testing.T) {
+	runKstate(t, "topics delete orders --execute").wantExit(exitUsage).wantNotInOutput("--yes")
+	runKstate(t, "why broker --all").wantExit(exitUsage).wantNotInOutput("leave it out")
+
+	// Without a cluster, nothing says that these topics don't exist.
+	runKstate(t, "topics describe logs-2024").wantExit(exitUsage).wantNotInOutput("kstate why")
+	runKstate(t, "why broker-logs").wantExit(exitUsage).wantNotInOutput("Did you mean")
+}
+
 func TestExistingFileIsNotOfferedAsOutput(t *testing.T) {
 	chdirToSampleFiles(t)
 	runKstate(t, "reassign plan.json").wantInStderr("Did you mean --reassignment-json-file plan.json?")

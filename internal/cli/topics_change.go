@@ -85,7 +85,8 @@ func withTopic(run commandFunc) commandFunc {
 		}
 		takesSeveral := valueOf(inv.command.Flags().Lookup("topic")).repeatable
 		if len(inv.args) > 1 && !takesSeveral {
-			return inv.usageErrorf("%s takes one topic. Numbers need their flags, such as --partitions", commandName(inv.command))
+			const tooMany = "%s takes one topic. Pass numbers with flags, such as --partitions"
+			return inv.usageErrorf(tooMany, commandName(inv.command))
 		}
 		inv.flagValues["topic"] = inv.args
 		return run(inv)

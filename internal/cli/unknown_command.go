@@ -36,17 +36,12 @@ func newSlip(group *cobra.Command, args []string) slip {
 		case !mayBeValue: // a value may be a password, which must not be printed
 			s.words = append(s.words, arg)
 		}
-		mayBeValue = isFlag && !hasValue && !isSwitch(group.Root(), name)
+
+		known := findFlag(group.Root(), name)
+		isSwitch := known != nil && known.NoOptDefVal != ""
+		mayBeValue = isFlag && !hasValue && !isSwitch
 	}
 	return s
-}
-
-// isSwitch reports whether arg is a flag without a value, in c or in any of its subcommands.
-func isSwitch(c *cobra.Command, arg string) bool {
-	if f := c.Flags().Lookup(strings.TrimPrefix(arg, "--")); f != nil {
-		return f.NoOptDefVal != ""
-	}
-	return slices.ContainsFunc(c.Commands(), func(sub *cobra.Command) bool { return isSwitch(sub, arg) })
 }
 
 // unknownCommandError returns the error for a group whose subcommand is missing or unknown.

@@ -77,7 +77,7 @@ var flagSynonyms = map[string][]string{
 	"out":                    {"o", "output"},
 	"reassignment-json-file": {"f", "file", "filename", "plan"},
 	"path-to-json-file":      {"f", "file", "filename"},
-	"yes":                    {"force", "execute"},
+	"yes":                    {"force"},
 	"dry-run":                {"preview", "plan", "validate-only", "check", "noop"},
 	"from":                   {"since", "start", "after"},
 	"to":                     {"until", "end", "before"},
@@ -142,7 +142,9 @@ func commandsForFlag(c *cobra.Command, name string) (lines []string) {
 // alternativeToFlag returns advice for a flag that users may expect but c lacks, or "".
 func alternativeToFlag(c *cobra.Command, flag string) string {
 	meansAll := slices.Contains([]string{"-A", "--all", "--all-namespaces", "--all-topics"}, flag)
-	if meansAll && !changesCluster(c) && c.Flags().Lookup("all") == nil {
+	needsName := takesArguments(c) && c.Name() != "describe"
+	readsWholeCluster := c.Flags().Lookup("zookeeper") != nil && !changesCluster(c) && !needsName
+	if meansAll && readsWholeCluster && c.Flags().Lookup("all") == nil {
 		return "leave it out, because the whole cluster is the default"
 	}
 
