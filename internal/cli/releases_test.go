@@ -30,12 +30,12 @@ import (
 const releasesDir = "testdata/releases/"
 
 const (
-	storedReleases = 14
+	storedReleases = 15
 	storedTopics   = 3
 
 	// One release has neither a bundle nor breakpoints.
-	storedBundles         = 13
-	storedBreakpointFiles = 13
+	storedBundles         = 14
+	storedBreakpointFiles = 14
 )
 
 // forEachStoredFile runs a subtest for each release's files that match pattern. There must be
