@@ -38,6 +38,7 @@ type read struct {
 // A readResult is the result of a single read.
 type readResult struct {
 	lost       bool // there is no usable response, so the read must be repeated
+	rejected   bool // the server rejected the whole multiRead with code, so the read must go into a smaller request
 	code       model.Code
 	data       []byte
 	stat       model.Stat

@@ -13,8 +13,9 @@ import (
 // each entry succeeds or fails by itself.
 
 // fetchByMultiRead sends a batch of reads, split into as many requests as it takes to keep each
-// response small. It calls done with the results when the last request has completed.
-func (b *bulkReader) fetchByMultiRead(l *link, reads []read, done func([]readResult)) {
+// response small, and each request within maxReads. It calls done with the results when the last
+// request has completed.
+func (b *bulkReader) fetchByMultiRead(l *link, reads []read, maxReads int, done func([]readResult)) {
 	sentAt := time.Now()
 	results := newResults(len(reads))
 
@@ -23,7 +24,7 @@ func (b *bulkReader) fetchByMultiRead(l *link, reads []read, done func([]readRes
 	var anyFailed atomic.Bool
 
 	for start := 0; start < len(reads); {
-		n := b.nextRequestSize(reads[start:])
+		n := min(b.nextRequestSize(reads[start:]), maxReads)
 		end := start + n
 		b.sendMultiRead(l, reads[start:end], results[start:end], func(responseBytes int, ok bool) {
 			totalBytes.Add(int64(responseBytes))
@@ -74,6 +75,9 @@ func (b *bulkReader) handleMultiReadResponse(l *link, resp response, reads []rea
 	case resp.code == model.CodeUnimplemented:
 		b.c.support.learn(l.server, resp)
 		failure.lost = true // so that the reads are repeated, one request for each
+	case !resp.lost && resp.code != model.CodeThrottledOp:
+		l.multiReadLimit.lowerBelow(len(reads))
+		failure.rejected = true
 	}
 	for i := range results {
 		results[i] = failure

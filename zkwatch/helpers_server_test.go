@@ -31,14 +31,17 @@ type testServer struct {
 	txns     []server.Txn
 }
 
-func newTestServer(t testing.TB) *testServer {
+func newTestServer(t testing.TB) *testServer { return newTestServerWith(t, server.ServerOptions{}) }
+
+func newTestServerWith(t testing.TB, opt server.ServerOptions) *testServer {
+	opt.TickTime = 100 * time.Millisecond
 	s := &testServer{t: t}
 	s.store = server.NewStore(server.Options{
 		FirstZxid: 1, // the default comes from the date, which is too early on a simulated clock
 		Intercept: s.intercept,
 		OnTxn:     s.recordTxn,
 	})
-	s.Server = server.NewServer(s.store, server.ServerOptions{TickTime: 100 * time.Millisecond})
+	s.Server = server.NewServer(s.store, opt)
 	t.Cleanup(func() { s.Close() })
 	return s
 }

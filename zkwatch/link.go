@@ -27,6 +27,8 @@ type link struct {
 	ioTimeout time.Duration // limits each read and write, and the wait for each response
 	multiRead bool          // the server supports multiRead and addWatch
 
+	multiReadLimit multiReadLimit
+
 	writeMu       sync.Mutex // guards writes to the socket and the fields in this group
 	handshakeSent bool
 	nextXid       int32  // for the link's next request of its own

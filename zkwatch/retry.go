@@ -53,8 +53,9 @@ func (r read) failure(res *readResult) error {
 // It calls done once, with the last result of each read. try is the number of this attempt, from 1.
 func (b *bulkReader) fetch(l *link, reads []read, try int, done func([]readResult)) {
 	onResults := func(results []readResult) { b.retryFailed(l, reads, results, try, done) }
-	if l.multiRead && !b.noMultiRead {
-		b.fetchByMultiRead(l, reads, onResults)
+	maxReads := l.multiReadLimit.get()
+	if l.multiRead && !b.noMultiRead && maxReads > 0 {
+		b.fetchByMultiRead(l, reads, maxReads, onResults)
 	} else {
 		go b.fetchSingly(reads, onResults)
 	}
@@ -62,24 +63,37 @@ func (b *bulkReader) fetch(l *link, reads []read, try int, done func([]readResul
 
 // retryFailed completes an attempt of fetch. If some reads have failed and tries remain, it fetches
 // those reads again and merges their new results into results before it calls done.
+//
+// An attempt in which a multiRead was rejected costs neither a try nor a pause. It has lowered the
+// link's limit, which can happen only a few times.
 func (b *bulkReader) retryFailed(l *link, reads []read, results []readResult, try int, done func([]readResult)) {
 	var failed []read
 	var failedIndexes []int
+	anyRejected := false
 	for i, r := range reads {
-		if r.failure(&results[i]) != nil {
+		res := &results[i]
+		anyRejected = anyRejected || res.rejected
+		if res.rejected || r.failure(res) != nil {
 			failed = append(failed, r)
 			failedIndexes = append(failedIndexes, i)
 		}
 	}
-	if len(failed) == 0 || try == maxReadTries {
+
+	nextTry := try + 1
+	pause := b.c.retryPause(try)
+	if anyRejected {
+		nextTry = try
+		pause = 0
+	}
+	if len(failed) == 0 || nextTry > maxReadTries {
 		done(results)
 		return
 	}
 
 	// The caller may be the goroutine that reads the socket, which must neither sleep nor send.
 	go func() {
-		sleep(b.s.ctx, b.c.retryPause(try))
-		b.fetch(l, failed, try+1, func(retried []readResult) {
+		sleep(b.s.ctx, pause)
+		b.fetch(l, failed, nextTry, func(retried []readResult) {
 			for k, i := range failedIndexes {
 				results[i] = retried[k]
 			}

@@ -92,21 +92,36 @@ func (c *conn) getACL(r *request) {
 }
 
 // multiRead returns the reply body for several reads from the same version of the tree. Each read
-// can fail on its own. A reply larger than MaxBacklog is rejected, because a small request could
-// ask for one large znode thousands of times.
+// can fail on its own, but the whole request is rejected if it exceeds one of the server's limits.
+// ZooKeeper 3.8.8: FinalRequestProcessor.processRequest.
 func (c *conn) multiRead(reads []readOp) ([]byte, Code) {
+	if len(reads) > c.server.opt.MaxMultiReadOps {
+		return nil, BadArguments
+	}
+
 	const typicalEntryBytes = 200 // a partition's state with its Stat
-	b := make([]byte, 0, min(typicalEntryBytes*len(reads), c.server.opt.MaxBacklog))
+	b := make([]byte, 0, typicalEntryBytes*len(reads))
+	resultBytes := 0
 	for _, read := range reads {
 		n, code := c.store.read(c.caller, read.path)
 		if code != OK {
 			b = putMultiError(b, code)
 			continue
 		}
+
 		b = putMultiSuccess(b, read.op)
+		start := len(b)
 		b = putNode(b, read.op, n)
-		if len(b) > c.server.opt.MaxBacklog {
-			return nil, QuotaExceeded
+
+		// The limit counts the data, or else each name with its length.
+		if read.op == OpGetData {
+			resultBytes += len(n.Data)
+		} else {
+			const countBytes = 4
+			resultBytes += len(b) - start - countBytes
+		}
+		if resultBytes > c.server.opt.MaxMultiReadBytes {
+			return nil, BadArguments
 		}
 	}
 	return putMultiEnd(b), OK

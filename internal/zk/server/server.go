@@ -27,6 +27,12 @@ type ServerOptions struct {
 	// MaxBacklog is how many bytes may wait for one client before the server closes its
 	// connection; default 64 MiB.
 	MaxBacklog int
+	// MaxMultiReadOps is zookeeper.multiRead.maxOps, the number of reads that one multiRead may
+	// have; default 1,000.
+	MaxMultiReadOps int
+	// MaxMultiReadBytes is zookeeper.multiRead.maxResponseBytes, the size of the data and child
+	// names that one multiRead may return; default 64 MiB.
+	MaxMultiReadBytes int
 	// Log gets a line whenever a connection closes, with the reason. Many goroutines call
 	// it, some of them while they hold the store's lock, so it must not call the store.
 	Log func(line string)
@@ -65,6 +71,12 @@ func NewServer(store *Store, o ServerOptions) *Server {
 	}
 	if o.MaxBacklog <= 0 {
 		o.MaxBacklog = 64 << 20
+	}
+	if o.MaxMultiReadOps <= 0 {
+		o.MaxMultiReadOps = 1000
+	}
+	if o.MaxMultiReadBytes <= 0 {
+		o.MaxMultiReadBytes = 64 << 20
 	}
 	if o.Clock == nil {
 		o.Clock = clock.New()

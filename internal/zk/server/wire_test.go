@@ -101,20 +101,29 @@ func TestReplyMayExceedRequestSizeLimit(t *testing.T) {
 	}
 }
 
-// A small multiRead can ask for a huge reply. The server rejects it if the reply would exceed
-// ServerOptions.MaxBacklog, which is 64 MiB by default.
-func TestMultiReadReplySizeIsLimited(t *testing.T) {
-	const znodeBytes = 1_000_000
-	const tooManyReads, fewReads = 40_000, 3
-	server, addr := startServer(t)
-	mustApply(t, server.Store(), Create("/big", make([]byte, znodeBytes), Persistent))
-	client := newClient(t, addr)
-	readBig := []rawRequest{{OpGetData, readBody("/big", noWatch)}}
+func TestMultiReadIsLimited(t *testing.T) {
+	const maxBytes = 7000
+	store := NewStore(Options{})
+	addr := mustListen(t, newTestServer(t, store, func(o *ServerOptions) { o.MaxMultiReadBytes = maxBytes }))
+	mustApply(t, store, Create("/a", make([]byte, 10), Persistent))
+	mustApply(t, store, Create("/a/eleven-long", nil, Persistent))
 
-	client.wantError(QuotaExceeded, OpMultiRead, multiBody(slices.Repeat(readBig, tooManyReads)...))
+	tests := []struct {
+		name     string
+		read     rawRequest
+		maxReads int
+	}{
+		{"the number of reads", rawRequest{OpGetData, readBody("/missing", noWatch)}, 1000},
+		{"the data", rawRequest{OpGetData, readBody("/a", noWatch)}, maxBytes / 10},
+		{"the names and their lengths", rawRequest{OpGetChildren, readBody("/a", noWatch)}, maxBytes / (4 + 11)},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			client := newClient(t, addr)
+			reads := slices.Repeat([]rawRequest{tt.read}, tt.maxReads+1)
 
-	reply := client.mustCall(OpMultiRead, multiBody(slices.Repeat(readBig, fewReads)...))
-	if want := fewReads * znodeBytes; len(reply.body) < want {
-		t.Errorf("%d reads: got %d bytes, want at least %d", fewReads, len(reply.body), want)
+			client.wantError(BadArguments, OpMultiRead, multiBody(reads...))
+			client.mustCall(OpMultiRead, multiBody(reads[1:]...))
+		})
 	}
 }
