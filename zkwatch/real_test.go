@@ -27,18 +27,12 @@ type realServer struct {
 }
 
 func forEachRealServer(t *testing.T, test func(t *testing.T, srv realServer)) {
-	versions := []struct {
-		name         string
-		kafkaRelease string // a release that comes with this ZooKeeper
-		multiRead    bool
-	}{
-		{name: "ZooKeeper 3.8.4", kafkaRelease: "3.9.2", multiRead: true},
-		{name: "ZooKeeper 3.5", kafkaRelease: "2.4.1", multiRead: false},
-	}
-	for _, version := range versions {
-		t.Run(version.name, func(t *testing.T) {
-			address := realkafka.StartZooKeeper(t, realkafka.Require(t, version.kafkaRelease)).Addr
-			test(t, realServer{address: address, client: realkafka.Dial(t, address), multiRead: version.multiRead})
+	const lastWithoutMultiRead = "3.5.10"
+	for _, release := range []string{realkafka.DefaultZooKeeper, lastWithoutMultiRead} {
+		t.Run("ZooKeeper "+release, func(t *testing.T) {
+			address := realkafka.StartZooKeeper(t, realkafka.Require(t, "3.9.2").WithZooKeeper(release)).Addr
+			client := realkafka.Dial(t, address)
+			test(t, realServer{address: address, client: client, multiRead: realkafka.HasMultiRead(release)})
 		})
 	}
 }

@@ -91,7 +91,8 @@ func (x *digestExchange) Next(challenge []byte) (response []byte, done bool, err
 // Refused returns the likely reason why the server has rejected the last message.
 func (x *digestExchange) Refused() string {
 	if x.step == digestOpeningStep {
-		return "it does not use DIGEST-MD5, so it probably wants Kerberos: give a JAAS file with a Krb5LoginModule"
+		return "it does not use DIGEST-MD5. If it wants Kerberos, give a JAAS file with a Krb5LoginModule. " +
+			"From ZooKeeper 3.9.6 on, a server also needs -Dzookeeper.fips-mode=false for DIGEST-MD5"
 	}
 	return fmt.Sprintf("the password is wrong, or the server's JAAS file has no user_%s", x.login.user)
 }

@@ -6,7 +6,7 @@
 // Nothing is simulated. The processes run the released jars, which Maven downloads into the user's
 // cache directory.
 //
-// The package is used only by tests. It imports go-zookeeper/zk and franz-go, but nothing from this module.
+// The package is used only by tests. It imports libraries, but nothing from this module.
 //
 // Callers must follow these rules:
 //   - Call Require first, and only from a file with the build tag "real", so that a plain `go test

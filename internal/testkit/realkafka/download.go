@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"golang.org/x/mod/semver"
 )
 
 const (
@@ -85,15 +87,29 @@ func brokerArtifact(version string) string {
 	return "kafka_2.13"
 }
 
-// pom returns a Maven project with the jars that a broker, Kafka's command-line tools and
-// ZooKeeper need. The jars log through slf4j. reload4j adds log4j 1, for which
-// log4j.properties is written.
-func pom(version string) string {
-	type artifact struct{ group, id, version string }
-	artifacts := []artifact{
-		{"org.apache.kafka", brokerArtifact(version), version},
-		{"org.slf4j", "slf4j-reload4j", "1.7.36"},
-	}
+// An artifact is a jar in a Maven repository.
+type artifact struct{ group, id, version string }
+
+// log4jBinding adds log4j 1, for which log4j.properties is written. The jars log through slf4j.
+var log4jBinding = artifact{"org.slf4j", "slf4j-reload4j", "1.7.36"}
+
+// A release is a version of Kafka or ZooKeeper, with the artifacts that it takes to run it.
+type release struct {
+	product   string
+	version   string
+	artifacts []artifact
+}
+
+// String returns the name of the release's directory in the cache, such as kafka-3.9.2.
+func (r release) String() string { return r.product + "-" + r.version }
+
+// isBefore reports whether a version is older than another. Unlike a comparison of strings, it
+// knows that 3.10 follows 3.9.
+func isBefore(version, other string) bool { return semver.Compare("v"+version, "v"+other) < 0 }
+
+// kafkaRelease returns what a broker and Kafka's command-line tools need.
+func kafkaRelease(version string) release {
+	artifacts := []artifact{{"org.apache.kafka", brokerArtifact(version), version}, log4jBinding}
 	if strings.HasPrefix(version, "3.9.") { // since 3.9, the tools are in a jar of their own
 		artifacts = append(artifacts, artifact{"org.apache.kafka", "kafka-tools", version})
 	}
@@ -103,7 +119,11 @@ func pom(version string) string {
 	if version == OldestVersion { // it uses JAXB, which Java 11 removed
 		artifacts = append(artifacts, artifact{"javax.xml.bind", "jaxb-api", "2.3.1"})
 	}
+	return release{product: "kafka", version: version, artifacts: artifacts}
+}
 
+// pom returns a Maven project that depends on the artifacts.
+func pom(artifacts []artifact) string {
 	var b strings.Builder
 	b.WriteString(`<project xmlns="http://maven.apache.org/POM/4.0.0"><modelVersion>4.0.0</modelVersion>` + "\n" +
 		"<groupId>kstate</groupId><artifactId>jars</artifactId><version>1</version><dependencies>\n")
@@ -116,13 +136,13 @@ func pom(version string) string {
 }
 
 // fetchJars downloads a release's jars with Maven.
-func fetchJars(version, into string) error {
+func fetchJars(r release, into string) error {
 	mvn, err := exec.LookPath("mvn")
 	if err != nil {
-		return fmt.Errorf("no mvn command to fetch Kafka %s with (Debian: maven): %w", version, err)
+		return fmt.Errorf("no mvn command to fetch %s with (Debian: maven): %w", r, err)
 	}
 	pomFile := filepath.Join(into, "pom.xml")
-	if err := os.WriteFile(pomFile, []byte(pom(version)), 0o644); err != nil {
+	if err := os.WriteFile(pomFile, []byte(pom(r.artifacts)), 0o644); err != nil {
 		return fmt.Errorf("write the Maven project: %w", err)
 	}
 
@@ -135,13 +155,13 @@ func fetchJars(version, into string) error {
 	cmd.Stderr = &out
 	if err := runInGroup(cmd); err != nil {
 		commandLine := strings.Join(cmd.Args, " ")
-		return fmt.Errorf("fetch Kafka %s: %s: %w\n%s", version, commandLine, err, lastLines(out.Bytes(), 20))
+		return fmt.Errorf("fetch %s: %s: %w\n%s", r, commandLine, err, lastLines(out.Bytes(), 20))
 	}
 
-	brokerJar := brokerArtifact(version) + "-" + version + ".jar"
-	for _, want := range []string{brokerJar, "zookeeper-*.jar", "slf4j-reload4j-*.jar"} {
-		if found, _ := filepath.Glob(filepath.Join(into, want)); len(found) == 0 {
-			return fmt.Errorf("fetch Kafka %s: Maven succeeded but left no %s in %s", version, want, into)
+	for _, a := range r.artifacts {
+		jar := a.id + "-" + a.version + ".jar"
+		if _, err := os.Stat(filepath.Join(into, jar)); err != nil {
+			return fmt.Errorf("fetch %s: Maven succeeded but left no %s: %w", r, jar, err)
 		}
 	}
 	return nil

@@ -52,7 +52,7 @@ func newZooKeeper(t testing.TB, jars *Jars, overrides ...map[string]string) *Zoo
 		Addr:      loopback(port),
 		DataDir:   filepath.Join(workDir, "data"),
 		t:         t,
-		jars:      jars,
+		jars:      jars.zooKeeperJars(t),
 		workDir:   workDir,
 		port:      port,
 		overrides: map[string]string{},

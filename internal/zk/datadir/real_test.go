@@ -19,39 +19,37 @@ import (
 // A real ZooKeeper goes through a random history, which includes snapshots taken during writes,
 // several logs and a crash. Each tree that a client saw must be reconstructed from the files.
 func TestRealHistories(t *testing.T) {
-	for _, kafka := range []string{"3.9.2", "2.4.1"} { // ZooKeeper 3.8.4 and 3.5.7
-		t.Run("ZooKeeper of Kafka "+kafka, func(t *testing.T) {
-			frequentSnapshots := map[string]string{"snapCount": "60"}
-			server := realkafka.StartZooKeeper(t, realkafka.Require(t, kafka), frequentSnapshots)
-			seed := rand.Uint64()
-			t.Logf("seed %d", seed)
-			random := rand.New(rand.NewPCG(seed, 1))
+	realkafka.ForEachZooKeeper(t, func(t *testing.T, _ string, jars *realkafka.Jars) {
+		frequentSnapshots := map[string]string{"snapCount": "60"}
+		server := realkafka.StartZooKeeper(t, jars, frequentSnapshots)
+		seed := rand.Uint64()
+		t.Logf("seed %d", seed)
+		random := rand.New(rand.NewPCG(seed, 1))
 
-			treesByZxid := map[int64]treeListing{}
-			for round := range 12 {
-				if round == 6 {
-					server.Stop()
-					server.Start()
-				}
-				conn := runWriters(t, server.Addr, random)
-				zxid, tree := readTree(t, conn)
-				treesByZxid[zxid] = tree
+		treesByZxid := map[int64]treeListing{}
+		for round := range 12 {
+			if round == 6 {
+				server.Stop()
+				server.Start()
+			}
+			conn := runWriters(t, server.Addr, random)
+			zxid, tree := readTree(t, conn)
+			treesByZxid[zxid] = tree
 
-				if last := mustOpen(t, server.DataDir).Last; last.Zxid < zxid {
-					t.Errorf("the running server's data ends at %s, want at least %#x", last, zxid)
-				}
+			if last := mustOpen(t, server.DataDir).Last; last.Zxid < zxid {
+				t.Errorf("the running server's data ends at %s, want at least %#x", last, zxid)
 			}
-			server.Stop()
+		}
+		server.Stop()
 
-			d := mustOpen(t, server.DataDir)
-			if len(d.logs) < 5 || len(d.snapshots) < 5 {
-				t.Errorf("got %d logs and %d snapshots, want at least 5 of each", len(d.logs), len(d.snapshots))
-			}
-			for zxid, want := range treesByZxid {
-				compareTrees(t, d, zxid, want)
-			}
-		})
-	}
+		d := mustOpen(t, server.DataDir)
+		if len(d.logs) < 5 || len(d.snapshots) < 5 {
+			t.Errorf("got %d logs and %d snapshots, want at least 5 of each", len(d.logs), len(d.snapshots))
+		}
+		for zxid, want := range treesByZxid {
+			compareTrees(t, d, zxid, want)
+		}
+	})
 }
 
 // runWriters lets two new clients write concurrently, and returns the first. Half of the time, the

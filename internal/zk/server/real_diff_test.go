@@ -81,7 +81,8 @@ const superCredential = "super:secret"
 // startBoth starts our server and a real ZooKeeper with the same settings and the same first zxid.
 func startBoth(t *testing.T, jars *realkafka.Jars) (ourAddr, realAddr string) {
 	t.Helper()
-	zookeeper := realkafka.StartZooKeeper(t, jars, map[string]string{
+	const imitatedRelease = "3.8.4"
+	zookeeper := realkafka.StartZooKeeper(t, jars.WithZooKeeper(imitatedRelease), map[string]string{
 		"minSessionTimeout":    "2000",
 		"maxSessionTimeout":    "20000",
 		"extendedTypesEnabled": "true",
@@ -106,8 +107,7 @@ type serverPair struct {
 
 func newServerPair(t *testing.T) *serverPair {
 	t.Helper()
-	const kafkaRelease = "3.9.2" // comes with ZooKeeper 3.8.4
-	ourAddr, realAddr := startBoth(t, realkafka.Require(t, kafkaRelease))
+	ourAddr, realAddr := startBoth(t, realkafka.Require(t, "3.9.2"))
 	pair := &serverPair{
 		t:               t,
 		ours:            &diffPeer{name: "ours", addr: ourAddr},

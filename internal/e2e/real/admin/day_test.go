@@ -21,11 +21,9 @@ import (
 // On new and old releases, an operator does a day's routine work with kstate while a producer
 // writes to the topic "orders". ZooKeeper must show each change, and no record may be lost.
 func TestRealOperatorsDayOnReleases(t *testing.T) {
-	newest := realkafka.Require(t, realkafka.Versions[0])
-	for _, version := range append([]string{newest.Version}, realkafka.UnrecordedVersions...) {
+	for _, version := range append([]string{realkafka.Versions[0]}, realkafka.UnrecordedVersions...) {
 		t.Run(version, func(t *testing.T) {
 			cluster := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{
-				ZooKeeper: realkafka.StartZooKeeper(t, newest).Addr,
 				BrokerConf: map[string]string{
 					"delete.topic.enable":          "true",
 					"zookeeper.session.timeout.ms": "12000",

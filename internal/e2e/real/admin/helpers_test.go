@@ -14,13 +14,13 @@ import (
 	"kstate/internal/testkit/realtest"
 )
 
-// startProductionCluster starts three ZooKeeper servers of the newest release, and three brokers of
-// the given release that require a SASL login.
+// startProductionCluster starts three ZooKeeper servers, and three brokers of the given release
+// that require a SASL login.
 func startProductionCluster(t *testing.T, version string) *realkafka.Cluster {
-	newest := realkafka.Require(t, realkafka.Versions[0])
-	ensemble := realkafka.StartSecured(t, newest, realkafka.Security{Servers: 3})
+	jars := realkafka.Require(t, version)
+	ensemble := realkafka.StartSecured(t, jars, realkafka.Security{Servers: 3})
 	servers := strings.TrimSuffix(ensemble.Connect, "/kafka")
-	return realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{Login: true, ZooKeeper: servers})
+	return realkafka.StartCluster(t, jars, realkafka.Options{Login: true, ZooKeeper: servers})
 }
 
 // brokerAddress returns the host:port of a broker. Brokers are numbered from 1.

@@ -24,8 +24,7 @@ func TestRealObserveThroughFailovers(t *testing.T) {
 }
 
 func testObserveThroughFailovers(t *testing.T, version string) {
-	zooKeeper := realkafka.StartZooKeeper(t, realkafka.Require(t, realkafka.Versions[0]))
-	cluster := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{ZooKeeper: zooKeeper.Addr})
+	cluster := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{})
 	observer := clitest.StartRedirected(t, "observe", "--headless", "--zookeeper", cluster.Connect(), "--state-change-log", "-")
 	observer.AwaitStderr(clitest.Timeout, "kstate is following the controller")
 	kafkaLog := realkafka.FollowLogs(cluster.LogPath(1), cluster.LogPath(2), cluster.LogPath(3))

@@ -18,10 +18,8 @@ import (
 // that the README names.
 func TestRealOldestSupportedRelease(t *testing.T) {
 	const sessionTimeout = 30 * time.Second
-	zooKeeper := realkafka.StartZooKeeper(t, realkafka.Require(t, realkafka.Versions[0]))
 	cluster := realkafka.StartCluster(t, realkafka.Require(t, realkafka.OldestVersion), realkafka.Options{
 		Brokers:    2,
-		ZooKeeper:  zooKeeper.Addr,
 		BrokerConf: map[string]string{"delete.topic.enable": "true"},
 	})
 	watcher := realtest.Watch(t, cluster.Connect(), sessionTimeout)

@@ -60,10 +60,6 @@ func startIncidentCluster(t *testing.T, version string, extraConf map[string]str
 		BrokerConf:    brokerConf,
 		PerBrokerConf: map[int32]map[string]string{2: {"log.dirs": strings.Join(logDirs, ",")}},
 	}
-	if version < "2.4" {
-		newest := realkafka.Require(t, realkafka.Versions[0])
-		options.ZooKeeper = realkafka.StartZooKeeper(t, newest).Addr
-	}
 	cluster := realkafka.StartCluster(t, realkafka.Require(t, version), options)
 
 	c := &incidentCluster{

@@ -18,10 +18,8 @@ import (
 // takes other steps there. Following them must keep every acknowledged record. The repairer is
 // explained in repairer_test.go.
 func TestRealLostDiskRemedyBeforeKafka24(t *testing.T) {
-	zooKeeper := realkafka.StartZooKeeper(t, realkafka.Require(t, realkafka.Versions[0]))
 	jars := realkafka.Require(t, "2.2.2")
 	c := realkafka.StartCluster(t, jars, realkafka.Options{
-		ZooKeeper:  zooKeeper.Addr,
 		BrokerConf: map[string]string{"controlled.shutdown.retry.backoff.ms": "500"},
 	})
 	r := &repairer{Operator: newOperator(t, c, jars), topic: "orders"}

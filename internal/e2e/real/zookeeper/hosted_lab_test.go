@@ -16,17 +16,17 @@ import (
 
 func TestRealHostedLabPlaysDemosAndScenarios(t *testing.T) {
 	tests := []struct {
-		name         string
-		kafkaVersion string // the release whose ZooKeeper runs
-		ensemble     bool
+		name     string
+		release  string
+		ensemble bool
 	}{
-		{name: "ZooKeeper 3.4", kafkaVersion: "2.2.2"},
-		{name: "ZooKeeper 3.8", kafkaVersion: "3.9.2"},
-		{name: "an ensemble", kafkaVersion: "3.9.2", ensemble: true},
+		{name: "ZooKeeper 3.4", release: "3.4.14"},
+		{name: "ZooKeeper 3.10", release: "3.10.0"},
+		{name: "an ensemble", release: realkafka.DefaultZooKeeper, ensemble: true},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			jars := realkafka.Require(t, tt.kafkaVersion)
+			jars := realkafka.Require(t, "3.9.2").WithZooKeeper(tt.release)
 			var servers string
 			if tt.ensemble {
 				ensemble := realkafka.StartSecured(t, jars, realkafka.Security{Servers: 3})

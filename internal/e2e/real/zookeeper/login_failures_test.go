@@ -19,31 +19,40 @@ import (
 // These tests check that kstate explains why a real ZooKeeper rejects a login. A login is the body of
 // the Client section of a JAAS file. A KDC is a Kerberos server that the test runs.
 
-// ZooKeeper 3.5 rejects a login by closing the connection, and 3.8 with an error code.
+// Up to 3.5, ZooKeeper rejects a login by closing the connection, and later with an error code.
 func TestRealDigestLoginFailuresAreExplained(t *testing.T) {
-	newest := realkafka.Versions[0]
-	oldest := realkafka.Versions[len(realkafka.Versions)-1]
-	for _, version := range []string{newest, oldest} {
-		t.Run(version, func(t *testing.T) {
-			setup := realtest.NewSecuredSetup(t, version)
-			setup.Digest()
-			setup.ZooKeeperOptions = append(setup.ZooKeeperOptions, "-Dfile.encoding=UTF-8")
-			c := loginChecker{SecuredSetup: setup, zooKeeper: startZooKeeperWithTopic(t, setup).Connect}
+	realkafka.ForEachZooKeeper(t, func(t *testing.T, _ string, jars *realkafka.Jars) {
+		c := startWithDigestLogins(t, jars, "-Dfile.encoding=UTF-8", "-Dzookeeper.fips-mode=false")
 
-			nonASCII := clitest.PasswordLogin(clitest.DigestModule, "ann", "päss")
-			c.checkWorks("non-ASCII password", nonASCII)
+		nonASCII := clitest.PasswordLogin(clitest.DigestModule, "ann", "päss")
+		c.checkWorks("non-ASCII password", nonASCII)
 
-			wrongPassword := clitest.PasswordLogin(clitest.DigestModule, "kafka", realtest.LoginSecret+"x")
-			c.checkFails(wrongPassword, "as kafka with DIGEST-MD5", "the password is wrong")
+		wrongPassword := clitest.PasswordLogin(clitest.DigestModule, "kafka", realtest.LoginSecret+"x")
+		c.checkFails(wrongPassword, "as kafka with DIGEST-MD5", "the password is wrong")
 
-			// A valid Kerberos login is the wrong mechanism for this server.
-			kdc := realkafka.StartKDC(t)
-			kdc.AddPrincipal("zookeeper/localhost")
-			t.Setenv("KRB5_CONFIG", kdc.Config)
-			kerberos := realtest.KeytabLogin("ann", kdc.AddPrincipal("ann"))
-			c.checkFails(kerberos, "the server wants DIGEST-MD5")
-		})
-	}
+		// A valid Kerberos login is the wrong mechanism for this server.
+		kdc := realkafka.StartKDC(t)
+		kdc.AddPrincipal("zookeeper/localhost")
+		t.Setenv("KRB5_CONFIG", kdc.Config)
+		kerberos := realtest.KeytabLogin("ann", kdc.AddPrincipal("ann"))
+		c.checkFails(kerberos, "the server wants DIGEST-MD5")
+	})
+}
+
+// ZooKeeper 3.10 is in FIPS mode by default, in which it refuses DIGEST-MD5 even with the right password.
+func TestRealDigestLoginInFIPSModeIsExplained(t *testing.T) {
+	c := startWithDigestLogins(t, realkafka.Require(t, realkafka.Versions[0]).WithZooKeeper("3.10.0"))
+
+	login := clitest.PasswordLogin(clitest.DigestModule, "kafka", realtest.LoginSecret)
+	c.checkFails(login, "zookeeper.fips-mode=false")
+}
+
+func startWithDigestLogins(t *testing.T, jars *realkafka.Jars, javaOptions ...string) loginChecker {
+	setup := realtest.NewSecuredSetup(t, jars.Version)
+	setup.Jars = jars
+	setup.Digest()
+	setup.ZooKeeperOptions = append(setup.ZooKeeperOptions, javaOptions...)
+	return loginChecker{SecuredSetup: setup, zooKeeper: startZooKeeperWithTopic(t, setup).Connect}
 }
 
 func TestRealKerberosLoginFailuresAreExplained(t *testing.T) {
@@ -60,7 +69,7 @@ func TestRealKerberosLoginFailuresAreExplained(t *testing.T) {
 
 	// A password is the wrong mechanism for this server.
 	digestLogin := clitest.PasswordLogin(clitest.DigestModule, "kafka", realtest.LoginSecret)
-	c.checkFails(digestLogin, "probably wants Kerberos")
+	c.checkFails(digestLogin, "If it wants Kerberos")
 
 	annsKeytab := setup.KDC.AddPrincipal("ann")
 	testOutdatedKeytab(c, annsKeytab)

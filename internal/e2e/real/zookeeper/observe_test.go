@@ -22,34 +22,25 @@ import (
 
 const sessionTimeout = 4 * time.Second
 
-// ZooKeeper 3.8 has recursive watches and multiRead. With 3.5, one-shot watches and single reads must
-// give the same result.
+// From 3.6 on, ZooKeeper has recursive watches and multiRead. Before that, one-shot watches and single
+// reads must give the same result.
 func TestRealObserveAcrossZooKeeperReleases(t *testing.T) {
-	tests := []struct {
-		kafkaVersion  string
-		wantMultiRead bool
-	}{
-		{kafkaVersion: "3.9.2", wantMultiRead: true},  // ZooKeeper 3.8.4
-		{kafkaVersion: "2.4.1", wantMultiRead: false}, // ZooKeeper 3.5.7
-	}
-	for _, tt := range tests {
-		t.Run("ZooKeeper of Kafka "+tt.kafkaVersion, func(t *testing.T) {
-			c := startRecordedCluster(t, tt.kafkaVersion, stepHealthy)
-			observer := realtest.Watch(t, c.connect, sessionTimeout)
-			observer.Await(clitest.Timeout, "the whole tree was read", realtest.Synced)
-			if got := observer.Conn.State().MultiRead; got != tt.wantMultiRead {
-				t.Errorf("MultiRead = %v, want %v", got, tt.wantMultiRead)
-			}
-			waitUntilUpToDate(c, observer)
+	realkafka.ForEachZooKeeper(t, func(t *testing.T, release string, jars *realkafka.Jars) {
+		c := startRecordedCluster(t, jars, stepHealthy)
+		observer := realtest.Watch(t, c.connect, sessionTimeout)
+		observer.Await(clitest.Timeout, "the whole tree was read", realtest.Synced)
+		if got, want := observer.Conn.State().MultiRead, realkafka.HasMultiRead(release); got != want {
+			t.Errorf("MultiRead = %v, want %v", got, want)
+		}
+		waitUntilUpToDate(c, observer)
 
-			// Each step builds on the znodes that the previous one left.
-			checkFollowsChanges(c, observer)
-			checkStateCommandAgrees(c, observer)
-			checkReportsMalformedZnodes(c, observer)
-			checkReportsDeniedZnodes(c)
-			checkSurvivesOutages(c)
-		})
-	}
+		// Each step builds on the znodes that the previous one left.
+		checkFollowsChanges(c, observer)
+		checkStateCommandAgrees(c, observer)
+		checkReportsMalformedZnodes(c, observer)
+		checkReportsDeniedZnodes(c)
+		checkSurvivesOutages(c)
+	})
 }
 
 // waitUntilUpToDate waits until the observer's brokers, deletions, and counts of partitions and replicas

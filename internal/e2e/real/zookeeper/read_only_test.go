@@ -11,12 +11,13 @@ import (
 	"time"
 
 	"kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/realkafka"
 )
 
 // Neither the read-only commands nor any key in kstate observe may write to ZooKeeper. The server's own
 // transaction log must show only that kstate's sessions were opened and closed.
 func TestRealReadOnlyCommandsWriteNothing(t *testing.T) {
-	c := startRecordedCluster(t, "3.9.2", stepDeletionBlocked)
+	c := startRecordedCluster(t, realkafka.Require(t, "3.9.2"), stepDeletionBlocked)
 	startZxid := c.set("/controller_epoch", "1") // any write tells the current zxid
 
 	dashboard := clitest.OpenPane(t, 160, 50, "observe", "--zookeeper", c.connect)

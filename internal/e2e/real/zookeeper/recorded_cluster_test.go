@@ -31,10 +31,10 @@ type recordedCluster struct {
 	connect string   // the server's address with kafkaChroot
 }
 
-// startRecordedCluster starts the ZooKeeper that ships with a Kafka release, and loads a recorded step.
-func startRecordedCluster(t *testing.T, kafkaVersion string, step int) *recordedCluster {
+// startRecordedCluster starts a ZooKeeper, and loads a recorded step.
+func startRecordedCluster(t *testing.T, jars *realkafka.Jars, step int) *recordedCluster {
 	t.Helper()
-	server := realkafka.StartZooKeeper(t, realkafka.Require(t, kafkaVersion))
+	server := realkafka.StartZooKeeper(t, jars)
 	conn := realkafka.Dial(t, server.Addr)
 	if err := conn.AddAuth("digest", []byte("kafka:secret")); err != nil {
 		t.Fatal(err)

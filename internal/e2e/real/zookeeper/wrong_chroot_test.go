@@ -10,12 +10,13 @@ import (
 
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/realkafka"
 )
 
 // If --zookeeper has the wrong chroot, the commands that read the cluster must fail and suggest the
 // right one, rather than show an empty cluster. In this test's ZooKeeper, the cluster is under /kafka.
 func TestRealWrongChrootIsReported(t *testing.T) {
-	c := startRecordedCluster(t, "3.9.2", stepHealthy)
+	c := startRecordedCluster(t, realkafka.Require(t, "3.9.2"), stepHealthy)
 	address := c.server.Addr
 
 	// /empty has no children. /fresh has Kafka's top-level znodes, but nothing in them.
