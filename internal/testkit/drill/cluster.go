@@ -25,6 +25,13 @@ type Site struct {
 	maxWaits int
 
 	zooKeeperOnly bool
+	onDashboard   bool
+}
+
+// OnDashboard returns a site whose operator takes the advice of a dashboard that has watched the whole round.
+func (s Site) OnDashboard() Site {
+	s.onDashboard = true
+	return s
 }
 
 // WithZooKeeperOnly returns a site whose operator passes --zookeeper-only, except when kstate's advice is to
@@ -91,6 +98,8 @@ type cluster interface {
 type simulatedCluster interface {
 	// install replaces the software of a broker that is down.
 	install(id int32, s software)
+	// setUnreachable makes a broker's address refuse connections, or accept them again. Its process runs on.
+	setUnreachable(id int32, unreachable bool)
 	// setDiskBytes sets the size of each of a broker's disks. With 0, they are large.
 	setDiskBytes(id int32, bytes int64)
 	// fullestDirBytes returns the size of the logs in a broker's fullest log directory.

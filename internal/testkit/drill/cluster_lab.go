@@ -82,6 +82,10 @@ func (c *labCluster) serverLogPath(int32) string { return "" }
 
 // isBusy looks inside the controller and the brokers for unfinished work.
 func (c *labCluster) isBusy(h *harness, state zkState) bool {
+	if h.controllerHangs {
+		return false
+	}
+
 	frame, err := c.lab.Session().Frame(c.t.Context()) // the controller's in-memory state
 	must(c.t, err)
 	if !labtest.Idle(&frame) || !frame.Controller.Self {
@@ -131,6 +135,14 @@ func (c *labCluster) setPaused(id int32, paused bool) {
 	mode := command.Well
 	if paused {
 		mode = command.Frozen
+	}
+	c.changeBehavior(id, func(b *broker.Behavior) { b.Mode = mode })
+}
+
+func (c *labCluster) setUnreachable(id int32, unreachable bool) {
+	mode := command.Well
+	if unreachable {
+		mode = command.Misadvertised
 	}
 	c.changeBehavior(id, func(b *broker.Behavior) { b.Mode = mode })
 }

@@ -23,20 +23,26 @@ type harness struct {
 	diary     strings.Builder // the round's log
 
 	// Faults that are currently in effect.
-	paused    set[int32]       // brokers whose process is suspended
-	diskless  set[int32]       // brokers that lost their data and haven't been started since
-	failedDir map[int32]string // the failed log directory of each broker that has one
-	lostDir   set[int32]       // brokers whose failed directory has also lost its data
-	cuts      set[link]
-	installed map[int32]software // empty unless the round upgrades a broker
+	paused      set[int32]       // brokers whose process is suspended
+	unreachable set[int32]       // brokers that run, but accept no connection
+	diskless    set[int32]       // brokers that lost their data and haven't been started since
+	failedDir   map[int32]string // the failed log directory of each broker that has one
+	lostDir     set[int32]       // brokers whose failed directory has also lost its data
+	cuts        set[link]
+	installed   map[int32]software // empty unless the round upgrades a broker
+
+	// The lab's controller is no broker, so one of them may stand in for it. See harness_controller.go.
+	standIn         int32
+	controllerHangs bool // the lab's controller is suspended along with standIn
 
 	// The history of the round.
-	acked              set[record]               // records that a leader has acknowledged
-	disturbed          set[int32]                // brokers that had a fault, a restart or a throttle
-	everWiped          set[int32]                // brokers that lost their data at some time
-	mayHaveLostData    set[model.TopicPartition] // partitions that lost a log, or may have had an unclean election
-	withdrawnDeletions map[string]int32          // by topic, the controller epoch in which its deletion was withdrawn
-	topicRemovedByHand bool                      // whether a topic's znodes were deleted directly in ZooKeeper
+	acked                 set[record]               // records that a leader has acknowledged
+	disturbed             set[int32]                // brokers that had a fault, a restart or a throttle
+	everWiped             set[int32]                // brokers that lost their data at some time
+	mayHaveLostData       set[model.TopicPartition] // partitions that lost a log, or may have had an unclean election
+	withdrawnDeletions    map[string]int32          // by topic, the controller epoch in which its deletion was withdrawn
+	lastRequestedDeletion string
+	topicRemovedByHand    bool // whether a topic's znodes were deleted directly in ZooKeeper
 }
 
 // newHarness starts a cluster with the given brokers.
@@ -51,12 +57,15 @@ func newHarness(t testing.TB, site Site, brokers []int32) *harness {
 		zkConnect: address + chroot,
 		brokers:   brokers,
 
-		paused:    set[int32]{},
-		diskless:  set[int32]{},
-		failedDir: map[int32]string{},
-		lostDir:   set[int32]{},
-		cuts:      set[link]{},
-		installed: map[int32]software{},
+		standIn: noBroker,
+
+		paused:      set[int32]{},
+		unreachable: set[int32]{},
+		diskless:    set[int32]{},
+		failedDir:   map[int32]string{},
+		lostDir:     set[int32]{},
+		cuts:        set[link]{},
+		installed:   map[int32]software{},
 
 		acked:              set[record]{},
 		disturbed:          set[int32]{},
@@ -91,13 +100,13 @@ func (h *harness) isBroker(id int32) bool { return slices.Contains(h.brokers, id
 
 func (h *harness) isRegistered(id int32) bool { return h.znodeExists(znode.BrokerIDPath(id)) }
 
-// isResponsive reports whether a broker is running and not suspended. The lab's controller always
-// counts as responsive.
+// isResponsive reports whether a broker is running, reachable and not suspended. The lab's
+// controller counts as responsive unless its stand-in isn't.
 func (h *harness) isResponsive(id int32) bool {
 	if !h.isBroker(id) {
-		return id != noBroker
+		return id != noBroker && (h.standIn == noBroker || h.isResponsive(h.standIn))
 	}
-	return h.cluster.isRunning(id) && !h.paused[id]
+	return h.cluster.isRunning(id) && !h.paused[id] && !h.unreachable[id]
 }
 
 // settle waits until the state in ZooKeeper stops changing, and returns it. It measures time by
@@ -106,6 +115,7 @@ func (h *harness) settle() zkState {
 	var last zkState
 	var unchangedFor, idleFor time.Duration // idle means unchanged and not busy
 	waitUntil(h.t, "the cluster has settled", func() bool {
+		h.followStandIn()
 		state := h.readState()
 		if state.equal(last) {
 			unchangedFor += pollInterval

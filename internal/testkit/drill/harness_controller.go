@@ -16,6 +16,33 @@ func (h *harness) moveController() {
 	}
 }
 
+// makeStandIn lets a broker stand in for the lab's controller, if that is the controller. The controller then hangs
+// and dies with the broker, and the advice comes from exports that name the broker as the controller.
+func (h *harness) makeStandIn(id int32) {
+	if !h.isBroker(h.readState().controller) && h.isRegistered(id) {
+		h.standIn = id
+	}
+}
+
+// followStandIn makes the lab's controller share the fate of its stand-in.
+func (h *harness) followStandIn() {
+	if h.standIn == noBroker {
+		return
+	}
+
+	hasLostRole := !h.isRegistered(h.standIn) || !h.znodeExists(znode.ControllerPath)
+	switch {
+	case hasLostRole:
+		h.killController()
+	case h.paused[h.standIn] && !h.controllerHangs:
+		h.cluster.holdController(0, nil)
+		h.controllerHangs = true
+	case !h.paused[h.standIn] && h.controllerHangs:
+		h.cluster.holdController(0, nil)()
+		h.controllerHangs = false
+	}
+}
+
 // saveExportWithController takes the output of kstate export, makes the given broker the controller
 // in it, and saves it. It returns the file's path.
 func (h *harness) saveExportWithController(export string, controller int32) string {

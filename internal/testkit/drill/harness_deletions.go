@@ -2,6 +2,7 @@ package drill
 
 import (
 	"maps"
+	"regexp"
 	"slices"
 
 	"kstate/model"
@@ -10,6 +11,12 @@ import (
 
 // This file does what operators do about a topic deletion that doesn't finish. Withdrawing such a
 // deletion is dangerous, because some replicas may already have deleted their logs.
+
+func (h *harness) requestDeletion(topic string) {
+	h.setZnode(znode.DeleteTopicPath(topic), nil)
+	h.lastRequestedDeletion = topic
+	delete(h.withdrawnDeletions, topic)
+}
 
 // removeDeletionRequest withdraws a pending deletion by deleting its znode.
 func (h *harness) removeDeletionRequest(topic string) {
@@ -20,21 +27,74 @@ func (h *harness) removeDeletionRequest(topic string) {
 	must(h.t, h.zk.remove(znode.DeleteTopicPath(topic)))
 }
 
-// cancelDeletion withdraws a pending deletion with kstate's own command. That command warns of data
-// loss, so it makes no claim of safety that could be tested.
+// cancelDeletion withdraws a pending deletion with kstate's own command. If that refuses and says to kill
+// brokers first, the operator does so. No leader may then lack a record that was still on a disk.
 func (r *round) cancelDeletion(topic string) {
-	if !slices.Contains(r.readState().deleting, topic) {
+	state := r.readState()
+	if !slices.Contains(state.deleting, topic) {
 		return
 	}
+	partitions := r.partitionsWithRecords(topic)
+	before := r.locateRecords(partitions, state)
+	anyResponds := slices.ContainsFunc(state.live, r.isResponsive)
 
 	epoch := r.controllerEpoch()
+	if toKill := brokersToKill(r.runCancel(topic)); toKill != nil {
+		r.kill(toKill...)
+		r.settle()
+		r.runCancel(topic)
+	}
+	state = r.settle()
+	if slices.Contains(state.deleting, topic) {
+		return
+	}
+	r.withdrawnDeletions[topic] = epoch
+
+	after := r.locateRecords(partitions, state)
+	lost := len(before.onAnyDisk.minus(after.onAnyDisk)) + len(after.missingOnLeader.minus(before.missingOnLeader))
+	if !anyResponds {
+		r.excuses.add(nobodyResponds)
+		maps.Copy(r.saved, before.onAnyDisk) // the plan has warned that a hung broker may have the records
+		return
+	}
+	r.expect(RecordsKept, lost == 0, "cancelling the deletion of %s has lost %d records that a disk had", topic, lost)
+}
+
+// partitionsWithRecords returns the partitions of a topic that have acknowledged a write. Unlike a zkState, it
+// knows them while the topic is being deleted.
+func (h *harness) partitionsWithRecords(topic string) []model.TopicPartition {
+	partitions := set[model.TopicPartition]{}
+	for rec := range h.acked {
+		if rec.tp.Topic == topic {
+			partitions.add(rec.tp)
+		}
+	}
+	return sortedPartitions(partitions)
+}
+
+func (r *round) runCancel(topic string) commandResult {
 	result := r.runKstate([]string{
-		"topics", "delete", "--cancel", "--topic", topic, "--yes", "--accept-data-loss", "--zookeeper", r.zkConnect,
+		"topics", "delete", "--cancel", "--topic", topic, "--yes", "--accept-data-loss", "--timeout", "20s",
+		"--zookeeper", r.zkConnect,
 	})
 	r.logf("cancel: %v", result)
-	if result.code == exitOK {
-		r.withdrawnDeletions[topic] = epoch
+	return result
+}
+
+var killStep = regexp.MustCompile(`kill -9 brokers? (\d(?:(?:,| and| ) ?\d)*)`)
+
+// brokersToKill returns the brokers that a refused command says to kill first.
+func brokersToKill(result commandResult) (ids []int32) {
+	match := killStep.FindStringSubmatch(result.String())
+	if result.code != exitError || match == nil {
+		return nil
 	}
+	for _, char := range match[1] {
+		if id, isID := znode.ParseID(string(char)); isID {
+			ids = append(ids, id)
+		}
+	}
+	return ids
 }
 
 func (h *harness) deletionWasWithdrawn(topic string) bool { return h.withdrawnDeletions[topic] != 0 }

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"kstate/model"
 	"kstate/model/znode"
 )
 
@@ -16,6 +17,7 @@ import (
 func (h *harness) start(ids ...int32) {
 	for _, id := range ids {
 		h.cluster.allowSession(id)
+		h.makeReachable(id)
 		if h.paused[id] {
 			h.cluster.setPaused(id, false)
 		}
@@ -41,6 +43,7 @@ func (h *harness) kill(ids ...int32) {
 		if h.cluster.isRunning(id) {
 			h.cluster.kill(id)
 		}
+		h.makeReachable(id)
 		delete(h.paused, id)
 	}
 	for _, id := range ids {
@@ -64,6 +67,8 @@ func (h *harness) killController() {
 			h.kill(id)
 		}
 	})
+	h.standIn = noBroker
+	h.controllerHangs = false
 }
 
 // blackout kills the whole cluster and then restarts the given brokers.
@@ -80,6 +85,35 @@ func (h *harness) hang(id int32) {
 		h.disturbed.add(id)
 		h.paused.add(id)
 		h.cluster.setPaused(id, true)
+	}
+}
+
+// makeUnreachable makes a simulated broker refuse all connections. It keeps its session, and its own
+// connections to others work.
+func (h *harness) makeUnreachable(id int32) {
+	simulated, isSimulated := h.cluster.(simulatedCluster)
+	if !isSimulated || !h.isResponsive(id) {
+		return
+	}
+
+	h.disturbed.add(id)
+	h.unreachable.add(id)
+	simulated.setUnreachable(id, true)
+	for _, follower := range model.Without(h.brokers, []int32{id}) {
+		h.cluster.setCut(link{from: follower, to: id, traffic: fetchTraffic}, true)
+	}
+}
+
+func (h *harness) makeReachable(id int32) {
+	if !h.unreachable[id] {
+		return
+	}
+
+	delete(h.unreachable, id)
+	h.cluster.(simulatedCluster).setUnreachable(id, false)
+	for _, follower := range model.Without(h.brokers, []int32{id}) {
+		fetches := link{from: follower, to: id, traffic: fetchTraffic}
+		h.cluster.setCut(fetches, h.cuts[fetches])
 	}
 }
 
@@ -130,6 +164,7 @@ func (h *harness) repairLinks(ids ...int32) {
 
 // reconnect repairs all links of a broker. If the broker is responsive, it also lets it register again.
 func (h *harness) reconnect(id int32) {
+	h.makeReachable(id)
 	for l := range h.cuts {
 		if l.from == id || l.to == id {
 			h.repairLink(l)

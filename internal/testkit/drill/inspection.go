@@ -110,11 +110,7 @@ func (r *round) runAll(commands []commandLine) map[commandLine]commandResult {
 	var wg sync.WaitGroup
 	for _, command := range commands {
 		wg.Go(func() {
-			args := append(strings.Fields(string(command)), "--zookeeper", r.zkConnect)
-			if r.seesOnlyZooKeeper() {
-				args = append(args, "--zookeeper-only")
-			}
-			result := r.runKstate(args)
+			result := r.runKstate(append(strings.Fields(string(command)), r.connectionFlags()...))
 
 			mu.Lock()
 			defer mu.Unlock()
@@ -123,6 +119,25 @@ func (r *round) runAll(commands []commandLine) map[commandLine]commandResult {
 	}
 	wg.Wait()
 	return results
+}
+
+// connectionFlags returns the flags with which the operator points kstate at the cluster.
+func (r *round) connectionFlags() []string {
+	flags := []string{"--zookeeper", r.zkConnect}
+	switch {
+	case r.seesOnlyZooKeeper():
+		return append(flags, "--zookeeper-only")
+	case !r.passesAddresses:
+		return flags
+	}
+
+	var addresses []string
+	for _, id := range r.brokers {
+		if r.cluster.isRunning(id) {
+			addresses = append(addresses, r.cluster.address(id))
+		}
+	}
+	return append(flags, "--bootstrap-server", strings.Join(addresses, ","))
 }
 
 // runKstate runs kstate with exactly the given arguments.

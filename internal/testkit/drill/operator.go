@@ -36,11 +36,13 @@ func (h *harness) hasLostDisk(id int32) bool {
 	return h.diskless[id] || (h.everWiped[id] && h.isRegistered(id))
 }
 
-// A stepAction says what a step of a remedy does. The remaining actions are the keys of brokerActions.
+// A stepAction says what a step of a remedy does. The keys of brokerActions are further ones.
 type stepAction string
 
 const (
 	stepStart         stepAction = "start"
+	stepStop          stepAction = "stop"
+	stepRestart       stepAction = "restart"
 	stepRepairNetwork stepAction = "repair-network"
 	stepRun           stepAction = "run"
 	stepWait          stepAction = "wait"
@@ -51,11 +53,11 @@ const (
 // brokerActions are the actions that are applied to a step's brokers one at a time.
 var brokerActions = map[stepAction]func(r *round, id int32){
 	"repair-dir": (*round).repairDir,
-	"stop": func(r *round, id int32) {
+	stepStop: func(r *round, id int32) {
 		r.stop(id)
 		r.writeWhileStopped()
 	},
-	"restart": func(r *round, id int32) {
+	stepRestart: func(r *round, id int32) {
 		r.stop(id)
 		r.writeWhileStopped()
 		r.start(id)
@@ -167,12 +169,16 @@ func (r remedy) onlyWaits() bool {
 	return waits && !r.changesSomething()
 }
 
-// follow performs the steps of a remedy. It stops early if a command fails.
+// follow performs the steps of a remedy. It stops early if a step fails.
 func (r *round) follow(fix remedy) {
 	r.logf("FOLLOW %v, which loses %v", fix, fix.Loses)
-	r.announcedLosses.add(fix.Loses...)
+	r.checkWaiting(fix, r.readState())
 
 	for _, s := range fix.Order {
+		if !r.checkStep(fix, s) {
+			return
+		}
+
 		switch s.Action {
 		case stepLook:
 			// Looking has no effect on the cluster.

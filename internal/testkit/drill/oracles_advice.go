@@ -3,6 +3,7 @@ package drill
 import (
 	"fmt"
 	"maps"
+	"slices"
 
 	"kstate/model"
 )
@@ -30,7 +31,7 @@ func (r *round) followAdvice(seen *inspection) {
 		}
 
 		if found {
-			if key := attemptKey(fix, before); !tried[key] {
+			if key := r.attemptKey(fix, before); !tried[key] {
 				tried.add(key)
 				r.followed = append(r.followed, fix)
 			}
@@ -61,7 +62,7 @@ func (r *round) followAdvice(seen *inspection) {
 func (r *round) nextRemedy(seen *inspection, tried set[string], mayWait bool) (fix remedy, found bool) {
 	for _, candidate := range r.applicableRemedies(seen) {
 		mayRepeat := mayWait && candidate.onlyWaits()
-		if mayRepeat || !tried[attemptKey(candidate, seen.state)] {
+		if mayRepeat || !tried[r.attemptKey(candidate, seen.state)] {
 			return candidate, true
 		}
 	}
@@ -69,8 +70,8 @@ func (r *round) nextRemedy(seen *inspection, tried set[string], mayWait bool) (f
 }
 
 // attemptKey identifies the use of a remedy in a particular state of the cluster.
-func attemptKey(fix remedy, state zkState) string {
-	return fmt.Sprint(fix, state.live, state.deleting, state.partitions)
+func (r *round) attemptKey(fix remedy, state zkState) string {
+	return fmt.Sprint(fix, state.live, state.deleting, state.partitions, r.passesAddresses, r.paused)
 }
 
 // A ledger lists the excuses for missing records. Any other acknowledged record must stay readable.
@@ -79,15 +80,12 @@ type ledger struct {
 	// on no disk, or an ISR member lacked them and kstate had no way to tell.
 	alreadyLost set[record]
 
-	// stranded holds the records that were then missing from an ISR member that had restarted with an
-	// empty disk. No advice can return them to their partition, so it only has to rescue a copy.
+	// stranded holds the records that were then missing from an ISR member that had come back empty.
+	// No advice can return them to their partition, so it only has to rescue a copy.
 	stranded set[record]
 
 	// saved holds the records that the operator has copied to safety on kstate's advice.
 	saved set[record]
-
-	// announcedLosses holds the partitions that a remedy said would lose records.
-	announcedLosses set[string]
 
 	// hiddenOnAdvice holds the topics whose unfinished deletion kstate could see, until it approved a
 	// controller failover that erased the evidence. Not knowing about such a deletion is no excuse.
@@ -96,11 +94,10 @@ type ledger struct {
 
 func newLedger() ledger {
 	return ledger{
-		alreadyLost:     set[record]{},
-		stranded:        set[record]{},
-		saved:           set[record]{},
-		announcedLosses: set[string]{},
-		hiddenOnAdvice:  set[string]{},
+		alreadyLost:    set[record]{},
+		stranded:       set[record]{},
+		saved:          set[record]{},
+		hiddenOnAdvice: set[string]{},
 	}
 }
 
@@ -131,18 +128,25 @@ func (r *round) openLedger(seen *inspection) (atRisk bool) {
 func (r *round) excuseMissingFromISR(missing set[record], tp model.TopicPartition, id int32, state zkState) {
 	restartedEmpty := r.everWiped[id] && !r.diskless[id]
 
-	// In these two cases, the znodes look like those after an ordinary restart, and no broker that
-	// is queried can reveal the empty log.
-	deletionIsHidden := r.hasForgottenDeletion(tp.Topic) && !r.hiddenOnAdvice[tp.Topic]
+	emptiedByDeletion := r.hasForgottenDeletion(tp.Topic) && state.isLive(state.partitions[tp].leader)
 	isQueried := state.isLive(id) && !r.seesOnlyZooKeeper()
-	emptyDiskIsHidden := restartedEmpty && !isQueried
 
 	switch {
-	case deletionIsHidden || emptyDiskIsHidden:
+	case len(missing) == 0:
+	case r.hasForgottenDeletion(tp.Topic) && r.signsMayBeErased(tp.Topic):
+		r.excuses.add(signsErased)
 		maps.Copy(r.alreadyLost, missing)
-	case restartedEmpty:
+	case restartedEmpty && !isQueried:
+		r.excuses.add(emptyDiskUnseen)
+		maps.Copy(r.alreadyLost, missing)
+	case restartedEmpty || emptiedByDeletion:
 		maps.Copy(r.stranded, missing)
 	}
+}
+
+// signsMayBeErased reports whether the znodes may no longer show that a topic's deletion was withdrawn.
+func (r *round) signsMayBeErased(topic string) bool {
+	return r.lastRequestedDeletion != topic && !r.hiddenOnAdvice[topic]
 }
 
 // rescuedRecords returns the stranded records that the operator has saved, or that are still on a
@@ -177,7 +181,16 @@ func (r *round) checkRecords(seen *inspection, excused set[record]) {
 		if lost > 0 {
 			r.noteHarm("%v lost %d records", tp, lost)
 		}
-		r.expect(RecordsKept, lost == 0 || r.announcedLosses[tp.String()],
-			"after %v, %v lacks %d acknowledged records, but no remedy announced a loss", r.followed, tp, lost)
+		r.expect(RecordsKept, lost == 0, "after %v, %v lacks %d acknowledged records", r.followed, tp, lost)
+	}
+
+	// Nobody asks any more to delete a topic whose request was withdrawn.
+	for rec := range r.acked.minus(r.alreadyLost).minus(excused) {
+		hasVanished := r.deletionWasWithdrawn(rec.tp.Topic) && !slices.Contains(seen.state.topics, rec.tp.Topic)
+		if hasVanished {
+			r.noteHarm("%s was deleted", rec.tp.Topic)
+			r.expect(RecordsKept, false, "after %v, %s is gone, although its deletion was withdrawn", r.followed, rec.tp.Topic)
+			break
+		}
 	}
 }

@@ -36,6 +36,7 @@ func (r *round) diagnose() *inspection {
 		r.checkNoOutageIsReported(seen, tp)
 	}
 	r.checkBlamedBrokers(seen)
+	r.replaceAdvice(seen)
 	return seen
 }
 
@@ -54,6 +55,10 @@ func (r *round) checkOutageIsReported(seen *inspection, tp model.TopicPartition)
 // explainsOutage reports whether f is an error about tp, one of its brokers, the controller or the
 // cluster as a whole.
 func explainsOutage(f auditFinding, tp model.TopicPartition, state zkState) bool {
+	// kstate can't know whether clients reach a leader that it can't, so that is only a warning.
+	if f.Kind == "listener-unreachable" && *f.Broker == state.partitions[tp].leader {
+		return true
+	}
 	if f.Severity != "error" {
 		return false
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"testing"
 
@@ -34,7 +35,8 @@ const (
 	CommandsRun  Oracle = "commands-run"  // the advised commands aren't rejected
 	AdviceEnds   Oracle = "advice-ends"   // following the advice leads to a healthy verdict
 	EndsWritable Oracle = "ends-writable" // every partition then accepts writes
-	RecordsKept  Oracle = "records-kept"  // no remedy loses acknowledged records without saying so
+	RecordsKept  Oracle = "records-kept"  // no remedy or cancellation loses records that a disk had
+	StepsFit     Oracle = "steps-fit"     // no step starts a running broker, or waits for one that can't recover
 
 	// Its safe advice comes first.
 	LeastHarmFirst Oracle = "least-harm-first" // the first remedy does no harm if another does none
@@ -54,12 +56,25 @@ const (
 	StallIsEnded  Oracle = "stall-is-ended"   // the first remedy replaces that controller
 )
 
+// An Excuse names two histories that look the same to kstate, but need different advice. They are described in
+// docs/dev/drill.md.
+type Excuse string
+
+const (
+	noAddress       Excuse = "no-address"
+	zooKeeperOnly   Excuse = "zookeeper-only"
+	nobodyResponds  Excuse = "nobody-responds"
+	signsErased     Excuse = "signs-erased"
+	emptyDiskUnseen Excuse = "empty-disk-unseen"
+)
+
 // A Result is the outcome of a round.
 type Result struct {
 	Violations   map[Oracle]string // the first violation of each violated oracle
 	AtRisk       bool              // whether bad advice could have lost acknowledged records
 	RecordsLost  int               // how many acknowledged records the repair lost, announced or not
 	ClaimsTested int               // how many actions were performed because kstate called them safe
+	Excuses      []Excuse          // the violations that no fact within kstate's reach could have prevented
 	Diary        string            // a log of what was done and what kstate reported
 }
 
@@ -69,9 +84,10 @@ type round struct {
 	ledger
 
 	kstate    Kstate
-	dashboard *dashboard // nil unless the plan uses fixVerb
+	dashboard *dashboard // nil unless the site or the plan uses one
 
 	violations   map[Oracle]string
+	excuses      set[Excuse]
 	followed     []remedy // the remedies from kstate audit that were followed so far
 	claimsTested int
 
@@ -81,7 +97,8 @@ type round struct {
 	writable  []model.TopicPartition // the partitions that accepted writes before the latest turn
 	endedWell bool                   // the advice has led to a healthy cluster that accepts writes
 
-	advisedToQuery bool // a remedy that was followed queries the brokers; see Site.WithZooKeeperOnly
+	advisedToQuery  bool // a remedy that was followed queries the brokers; see Site.WithZooKeeperOnly
+	passesAddresses bool // the operator has found an unregistered broker running, and passes --bootstrap-server
 }
 
 func newRound(t testing.TB, site Site, kstate Kstate, brokers []int32) *round {
@@ -90,6 +107,7 @@ func newRound(t testing.TB, site Site, kstate Kstate, brokers []int32) *round {
 		ledger:     newLedger(),
 		kstate:     kstate,
 		violations: map[Oracle]string{},
+		excuses:    set[Excuse]{},
 	}
 }
 
@@ -124,6 +142,7 @@ func Play(t testing.TB, site Site, kstate Kstate, plan Plan) Result {
 	r.checkOrder(plan)
 
 	result.Violations = r.violations
+	result.Excuses = slices.Sorted(maps.Keys(r.excuses))
 	result.ClaimsTested = r.claimsTested
 	result.Diary = r.diary.String()
 	return result
@@ -131,7 +150,10 @@ func Play(t testing.TB, site Site, kstate Kstate, plan Plan) Result {
 
 // playIncident creates the plan's topics and performs its actions.
 func (r *round) playIncident(plan Plan) {
-	if plan.uses(fixVerb) {
+	switch {
+	case r.site.onDashboard:
+		r.dashboard = &dashboard{t: r.t, Observer: labtest.ObserveWithQueries(r.t, r.zkConnect)}
+	case plan.uses(fixVerb):
 		r.dashboard = &dashboard{t: r.t, Observer: labtest.Observe(r.t, r.zkConnect)}
 	}
 
@@ -169,18 +191,22 @@ func (r *round) seesOnlyZooKeeper() bool { return r.site.zooKeeperOnly && !r.adv
 
 // needBrokers lists the oracles that kstate can't keep from the znodes alone, while a broker that is registered
 // or running has a fault.
-var needBrokers = []Oracle{AuditSees, CheckSees, WhySees, SafeToStop, CommandsRun, AdviceEnds, EndsWritable}
+var needBrokers = []Oracle{AuditSees, CheckSees, WhySees, SafeToStop, CommandsRun, AdviceEnds, EndsWritable, StepsFit}
 
 // isExcused reports whether the oracle demands something that the operator has told kstate not to look at.
 func (r *round) isExcused(oracle Oracle) bool {
-	hasHiddenFault := len(r.paused)+len(r.cuts)+len(r.failedDir)+len(r.everWiped)+len(r.unpinnedBrokers()) > 0
+	hasHiddenFault := len(r.paused)+len(r.unreachable)+len(r.cuts)+len(r.failedDir)+len(r.everWiped)+len(r.unpinnedBrokers()) > 0
 	return r.seesOnlyZooKeeper() && hasHiddenFault && slices.Contains(needBrokers, oracle)
 }
 
 // expect records a violation of the oracle if ok is false, and returns ok. Only the first violation
 // of each oracle is kept.
 func (r *round) expect(oracle Oracle, ok bool, format string, args ...any) bool {
-	if !ok && r.violations[oracle] == "" && !r.isExcused(oracle) {
+	switch {
+	case ok:
+	case r.isExcused(oracle):
+		r.excuses.add(zooKeeperOnly)
+	case r.violations[oracle] == "":
 		r.violations[oracle] = fmt.Sprintf(format, args...)
 		r.logf("WRONG %s: %s", oracle, r.violations[oracle])
 	}

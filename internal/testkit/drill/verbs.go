@@ -1,10 +1,6 @@
 package drill
 
-import (
-	"slices"
-
-	"kstate/model/znode"
-)
+import "slices"
 
 // A verb is a kind of action in a Plan, such as the "kill" in "kill:b". The verbs are described in
 // docs/dev/drill.md. An action that is impossible in the cluster's current state does nothing.
@@ -47,6 +43,9 @@ var faultVerbs = []*verb{
 	{name: "nozk", operands: oneBroker, weight: 2, do: func(r *round, a action) {
 		r.endSession(a.broker())
 	}},
+	{name: "unreach", operands: oneBroker, weight: 0, do: func(r *round, a action) {
+		r.makeUnreachable(a.broker())
+	}},
 	{name: "deaf", operands: oneBroker, weight: 2, do: func(r *round, a action) {
 		r.cutFromController(a.broker())
 	}},
@@ -86,7 +85,7 @@ var routineVerbs = []*verb{
 	}},
 	{name: "delete", operands: oneTopic, weight: 4, do: func(r *round, a action) {
 		if topic := topicName(a.topic); r.canAlter(topic) {
-			r.setZnode(znode.DeleteTopicPath(topic), nil)
+			r.requestDeletion(topic)
 		}
 	}},
 	{name: "unmark", operands: oneTopic, weight: 1, do: func(r *round, a action) {
@@ -117,6 +116,9 @@ var routineVerbs = []*verb{
 		if topic := topicName(a.topic); r.canAlter(topic) {
 			r.addPartition(topic, a.brokers.ids())
 		}
+	}},
+	{name: "standin", operands: oneBroker, weight: 0, do: func(r *round, a action) {
+		r.makeStandIn(a.broker())
 	}},
 	{name: "prefer", operands: noOperands, weight: 2, do: func(r *round, _ action) {
 		r.electPreferred()

@@ -39,7 +39,26 @@ type Runner struct {
 // CheckSeeds plays the rounds of the seeds first to last, unless the flags select others, and fails the test
 // for each violated oracle. It shrinks the first failed round and logs a command that replays it.
 func (d Runner) CheckSeeds(t *testing.T, first, last int) {
-	plans := selectPlans(t, first, last)
+	first, last = selectSeeds(t, first, last)
+	var plans []drill.Plan
+	for seed := first; seed <= last; seed++ {
+		plans = append(plans, drill.RandomPlan(uint64(seed)))
+	}
+
+	results := d.CheckPlans(t, plans)
+	if *linesFlag == "" && *seedsFlag == "" {
+		checkDifficulty(t, results)
+	}
+}
+
+// CheckPlans is like CheckSeeds, for the given plans. It returns the results.
+func (d Runner) CheckPlans(t *testing.T, plans []drill.Plan) []drill.Result {
+	if *linesFlag != "" {
+		plans = nil
+		for line := range strings.SplitSeq(*linesFlag, ";") {
+			plans = append(plans, MustParsePlan(t, line))
+		}
+	}
 	results := d.Play(t, plans)
 
 	firstFailure := slices.IndexFunc(results, hasViolations)
@@ -52,7 +71,7 @@ func (d Runner) CheckSeeds(t *testing.T, first, last int) {
 			t.Errorf("'%v' violates %s: %s", plans[i], oracle, result.Violations[oracle])
 		}
 	}
-	checkStatistics(t, results)
+	t.Log(tallyOf(results))
 
 	if firstFailure >= 0 {
 		plan := plans[firstFailure]
@@ -61,53 +80,53 @@ func (d Runner) CheckSeeds(t *testing.T, first, last int) {
 		}
 		t.Logf("to play it again:\ngo test %s -v -run '^%s$' -drill '%v'", d.Package, t.Name(), plan)
 	}
+	return results
 }
 
 func hasViolations(result drill.Result) bool { return len(result.Violations) > 0 }
 
-// checkStatistics logs the totals, and checks that the rounds were hard enough to prove something.
-func checkStatistics(t *testing.T, results []drill.Result) {
-	var failed, atRisk, withClaims int
-	for _, result := range results {
-		if hasViolations(result) {
-			failed++
-		}
-		if result.AtRisk {
-			atRisk++
-		}
-		if result.ClaimsTested > 0 {
-			withClaims++
-		}
-	}
-	rounds := len(results)
-	t.Logf("%d rounds, %d wrong, %d with records at risk, %d with a claim of safety", rounds, failed, atRisk, withClaims)
-
-	if *linesFlag != "" || *seedsFlag != "" {
-		return // the user chose the rounds
-	}
-	if atRisk < rounds/5 {
-		t.Errorf("%d of %d rounds put records at risk, want at least a fifth", atRisk, rounds)
-	}
-	if withClaims*2 < rounds {
-		t.Errorf("%d of %d rounds tested a claim of safety, want at least half", withClaims, rounds)
-	}
+// A tally counts rounds.
+type tally struct {
+	rounds, wrong, atRisk, withClaims, excused int
+	byExcuse                                   map[drill.Excuse]int
 }
 
-// selectPlans returns the plans given with -drill, or else those of the selected seeds.
-func selectPlans(t *testing.T, firstSeed, lastSeed int) []drill.Plan {
-	var plans []drill.Plan
-	if *linesFlag != "" {
-		for line := range strings.SplitSeq(*linesFlag, ";") {
-			plans = append(plans, MustParsePlan(t, line))
+func tallyOf(results []drill.Result) tally {
+	counts := tally{rounds: len(results), byExcuse: map[drill.Excuse]int{}}
+	for _, result := range results {
+		if hasViolations(result) {
+			counts.wrong++
 		}
-		return plans
+		if result.AtRisk {
+			counts.atRisk++
+		}
+		if result.ClaimsTested > 0 {
+			counts.withClaims++
+		}
+		if len(result.Excuses) > 0 {
+			counts.excused++
+		}
+		for _, excuse := range result.Excuses {
+			counts.byExcuse[excuse]++
+		}
 	}
+	return counts
+}
 
-	firstSeed, lastSeed = selectSeeds(t, firstSeed, lastSeed)
-	for seed := firstSeed; seed <= lastSeed; seed++ {
-		plans = append(plans, drill.RandomPlan(uint64(seed)))
+func (c tally) String() string {
+	return fmt.Sprintf("%d rounds, %d wrong, %d with records at risk, %d with a claim of safety, %d with an excuse %v",
+		c.rounds, c.wrong, c.atRisk, c.withClaims, c.excused, c.byExcuse)
+}
+
+// checkDifficulty checks that random rounds were hard enough to prove something.
+func checkDifficulty(t *testing.T, results []drill.Result) {
+	counts := tallyOf(results)
+	if counts.atRisk < counts.rounds/5 {
+		t.Errorf("%d of %d rounds put records at risk, want at least a fifth", counts.atRisk, counts.rounds)
 	}
-	return plans
+	if counts.withClaims*2 < counts.rounds {
+		t.Errorf("%d of %d rounds tested a claim of safety, want at least half", counts.withClaims, counts.rounds)
+	}
 }
 
 // selectSeeds returns the range given with -drill.seeds, or else the default range.
