@@ -31,14 +31,21 @@ func (p *Prober) Ask(
 	r := &round{Prober: p, snap: snap, cluster: cluster, view: cluster.View(), byID: map[int32]*broker{}}
 
 	// The brokers' addresses come from their registrations in ZooKeeper.
-	if r.view.KRaft || len(r.view.Brokers()) == 0 {
+	if r.view.KRaft {
 		return state.BrokerAnswers{}, nil
+	}
+	if len(r.view.Brokers()) == 0 {
+		return r.askUnregistered(ctx, read, answers)
 	}
 
 	r.task = progress.Begin(ctx, "asking the brokers", progress.Brokers)
 	defer r.task.End()
 
 	listener, bootstrapped, err := r.chooseListener(ctx)
+	if r.mayHaveHungBroker() {
+		// The bootstrap server may be that broker, which is no reason to leave out the others.
+		listener, err = r.listenerOfProtocol(noListener)
+	}
 	if err != nil && p.Optional {
 		for _, registered := range r.view.Brokers() {
 			answers.Brokers[registered.ID] = &state.BrokerAnswer{

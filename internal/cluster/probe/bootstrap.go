@@ -47,46 +47,54 @@ func (r *round) listenerOfBootstrap(ctx context.Context) (string, error) {
 
 // askAnyBootstrap requests metadata from all bootstrap servers concurrently. It returns the first
 // response, or the last error if none responds.
-func (p *Prober) askAnyBootstrap(ctx context.Context) (*kmsg.MetadataResponse, error) {
-	p.Channel.FetchTickets(ctx, p.Bootstrap...)
+func (r *round) askAnyBootstrap(ctx context.Context) (*kmsg.MetadataResponse, error) {
+	r.Channel.FetchTickets(ctx, r.Bootstrap...)
 
 	// The channel is buffered so that the slower goroutines can finish after this function returns.
-	type result struct {
-		metadata *kmsg.MetadataResponse
-		err      error
-	}
-	results := make(chan result, len(p.Bootstrap))
-	for _, address := range p.Bootstrap {
-		go func() {
-			metadata, err := p.askBootstrap(ctx, address)
-			results <- result{metadata, err}
-		}()
+	results := make(chan bootstrapResult, len(r.Bootstrap))
+	for _, address := range r.Bootstrap {
+		go func() { results <- r.askBootstrap(ctx, address) }()
 	}
 
-	var last result
-	for range p.Bootstrap {
+	var last bootstrapResult
+	var silent []string
+	for range r.Bootstrap {
 		last = <-results
 		if last.err == nil {
-			break
+			return last.metadata, nil
+		}
+		if last.isSilent {
+			silent = append(silent, last.address)
 		}
 	}
-	return last.metadata, last.err
+
+	r.silentServers = silent
+	return nil, last.err
+}
+
+// A bootstrapResult is the outcome of a request for metadata to one bootstrap server.
+type bootstrapResult struct {
+	address  string
+	metadata *kmsg.MetadataResponse
+	err      error
+	isSilent bool // it accepted the connection, but didn't respond
 }
 
 // askBootstrap requests metadata from one bootstrap server. It waits for the response even if
 // another server was faster, because a broker logs a warning if a client disconnects before the
 // response is sent. Kafka: Processor.sendResponse.
-func (p *Prober) askBootstrap(ctx context.Context, address string) (*kmsg.MetadataResponse, error) {
+func (p *Prober) askBootstrap(ctx context.Context, address string) bootstrapResult {
 	ctx, cancel := p.Clock.WithTimeout(ctx, p.contactTimeout())
 	defer cancel()
 
 	node, err := client.NewNodeOn(p.Clock, address, p.Channel, p.contactTimeout())
 	if err != nil {
-		return nil, err
+		return bootstrapResult{address: address, err: err}
 	}
 	defer node.Close()
 
-	return metadataRequest(nil).RequestWith(ctx, node)
+	metadata, err := metadataRequest(nil).RequestWith(ctx, node)
+	return bootstrapResult{address: address, metadata: metadata, err: err, isSilent: isTimeout(err) && node.HasConnected()}
 }
 
 // clusterMismatch returns an error message if the cluster ID in metadata differs from the one in

@@ -48,11 +48,7 @@ func (r *round) confirm(ctx context.Context, s *suspects, read Read, answers *st
 	}
 
 	symptoms := &answers.Symptoms
-	for _, z := range s.zombies {
-		if !fresh.IsRegistered(z.Broker) {
-			symptoms.Zombies = append(symptoms.Zombies, z)
-		}
-	}
+	confirmUnregistered(s, fresh, symptoms)
 	symptoms.MissingTopics = r.findMissingTopics(ctx, fresh)
 	symptoms.StalledFollowers = r.findStalledFollowers(ctx, unchanged)
 	symptoms.Overruns = r.findOverruns(unchanged)
@@ -105,6 +101,9 @@ func (r *round) pathsToReread(s *suspects) []string {
 	}
 	for _, z := range s.zombies {
 		paths[znode.BrokerIDPath(z.Broker)] = true
+	}
+	for _, h := range s.hung {
+		paths[znode.BrokerIDPath(h.Broker)] = true
 	}
 	for tp := range s.partitions {
 		addPartition(tp)

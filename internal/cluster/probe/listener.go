@@ -50,9 +50,14 @@ func (r *round) suggestListeners() {
 }
 
 // listeners returns one endpoint for each listener name, in the order in which the broker
-// registrations list them.
+// registrations list them. If no broker is registered, it uses the last registrations that kstate saw.
 func (r *round) listeners() (all []model.Endpoint) {
-	for _, b := range r.view.Brokers() {
+	registrations := r.view.Brokers()
+	if len(registrations) == 0 && r.snap != nil {
+		registrations = r.snap.LastSeen
+	}
+
+	for _, b := range registrations {
 		for _, e := range b.Endpoints {
 			seen := slices.ContainsFunc(all, func(other model.Endpoint) bool { return other.Listener == e.Listener })
 			if !seen {

@@ -19,6 +19,7 @@ type suspects struct {
 	zombies    []state.Zombie                // brokers that respond although they aren't registered
 
 	// These need no recheck.
+	hung            []state.HungBroker
 	foreignBrokers  []state.ForeignBroker // missing brokers that have joined another cluster
 	offline         []model.TopicPartition
 	underReplicated []model.TopicPartition
@@ -44,10 +45,10 @@ func (r *round) observe(ctx context.Context, topicsByBroker map[int32][]string) 
 		r.recordPositions(b, plan[b.id].highWatermarks)
 		r.askProducers(ctx, b)
 	})
-	s.zombies, s.foreignBrokers = r.findZombies(ctx)
+	r.findUnregistered(ctx, s)
 
 	r.collectSuspects(s)
-	s.needRecheck = r.needsPause(s) || r.anyBrokerHas(state.Silent) || r.anyBrokerHas(state.Unreachable)
+	s.needRecheck = r.needsPause(s) || s.hung != nil || r.anyBrokerHas(state.Silent) || r.anyBrokerHas(state.Unreachable)
 	return s
 }
 

@@ -76,6 +76,9 @@ type round struct {
 	*Prober
 	task *progress.Task
 
+	// silentServers are the bootstrap servers that accept connections but don't respond.
+	silentServers []string
+
 	// The cluster according to ZooKeeper, as it was read before the round. These are nil in a round
 	// from followUpRound.
 	snap    *state.Snapshot

@@ -34,7 +34,7 @@ func (r *round) recheck(ctx context.Context, s *suspects) {
 	r.askOffsets(ctx, plan)
 	r.measureFollowers(ctx, s)
 
-	s.zombies = r.askZombies(ctx, s.zombies)
+	s.zombies, _ = r.askZombies(ctx, s.zombies)
 }
 
 // pauseFor returns how long to wait before rechecking the brokers. The wait is shorter if a broker
@@ -44,7 +44,7 @@ func (r *round) pauseFor(s *suspects) time.Duration {
 	switch {
 	case !r.needsPause(s):
 		return 0
-	case r.anyBrokerHas(state.Silent):
+	case r.anyBrokerHas(state.Silent) || s.hung != nil:
 		return r.shortPause()
 	}
 	return r.fullPause()

@@ -17,21 +17,55 @@ import (
 // unregisteredEpoch stands for the epoch of a broker that has no registration.
 const unregisteredEpoch = -1
 
-// findZombies returns the brokers that aren't registered in ZooKeeper but are still running and
-// have assigned replicas. Brokers that have joined another cluster are returned separately.
-func (r *round) findZombies(ctx context.Context) ([]state.Zombie, []state.ForeignBroker) {
-	if !slices.ContainsFunc(r.view.Assigned(), r.isMissingBroker) {
-		return nil, nil
+// askUnregistered is Ask for a cluster without a registered broker. It returns no answers unless a last or given
+// address accepts a connection.
+func (r *round) askUnregistered(ctx context.Context, read Read, answers state.BrokerAnswers) (state.BrokerAnswers, error) {
+	// The last registrations show a listener. Without one, only the bootstrap servers supply addresses.
+	r.listener = r.Listener
+	if r.listener == "" {
+		r.listener, _ = r.listenerOfProtocol(noListener)
+	}
+
+	s := &suspects{}
+	r.findUnregistered(ctx, s)
+	if s.zombies == nil && s.hung == nil {
+		return state.BrokerAnswers{}, ctx.Err()
+	}
+
+	// A broker may be starting or stopping.
+	r.Clock.Sleep(ctx, r.pauseFor(s))
+	s.zombies, _ = r.askZombies(ctx, s.zombies)
+	fresh, err := r.rereadZnodes(s, read)
+	if err != nil {
+		return state.BrokerAnswers{}, err
+	}
+
+	confirmUnregistered(s, fresh, &answers.Symptoms)
+	if !answers.Symptoms.AnyRunsUnregistered() || ctx.Err() != nil {
+		return state.BrokerAnswers{}, ctx.Err()
+	}
+	return answers, nil
+}
+
+// findUnregistered adds to s the brokers that have assigned replicas and no registration, but are running. They may
+// respond, hang, or have joined another cluster.
+func (r *round) findUnregistered(ctx context.Context, s *suspects) {
+	missing := slices.DeleteFunc(slices.Clone(r.view.Assigned()), func(id int32) bool { return !r.isMissingBroker(id) })
+	if len(missing) == 0 {
+		return
 	}
 
 	// Collect the brokers that are advertised to clients. A missing one may still be among them.
 	var advertised []kmsg.MetadataResponseBroker
-	var foreignBrokers []state.ForeignBroker
-	for _, resp := range r.askOtherBootstrapServers(ctx) {
-		if r.clusterMismatch(resp) == "" {
-			advertised = append(advertised, resp.Brokers...)
-		} else {
-			foreignBrokers = append(foreignBrokers, r.foreignBrokersIn(resp)...)
+	for _, result := range r.askOtherBootstrapServers(ctx) {
+		switch {
+		case result.isSilent:
+			r.silentServers = append(r.silentServers, result.address)
+		case result.err != nil:
+		case r.clusterMismatch(result.metadata) == "":
+			advertised = append(advertised, result.metadata.Brokers...)
+		default:
+			s.foreignBrokers = append(s.foreignBrokers, r.foreignBrokersIn(result.metadata)...)
 		}
 	}
 	for _, b := range r.brokers {
@@ -41,13 +75,40 @@ func (r *round) findZombies(ctx context.Context) ([]state.Zombie, []state.Foreig
 	// Try each missing broker at its last known address, unless a registered broker has taken that over.
 	addresses := r.lastKnownAddresses(advertised)
 	var candidates []state.Zombie
-	for _, id := range slices.Sorted(maps.Keys(addresses)) {
-		address := addresses[id]
-		if r.isMissingBroker(id) && address != "" && !r.isRegisteredAddress(address) {
+	for _, id := range missing {
+		if address := addresses[id]; address != "" && !r.isRegisteredAddress(address) {
 			candidates = append(candidates, state.Zombie{Broker: id, Address: address})
 		}
 	}
-	return r.askZombies(ctx, candidates), foreignBrokers
+	s.zombies, s.hung = r.askZombies(ctx, candidates)
+
+	// A silent server doesn't say which broker it is, so it may be any whose address is unknown.
+	isKnown := func(address string) bool { return slices.Contains(slices.Collect(maps.Values(addresses)), address) }
+	unexplained := slices.DeleteFunc(slices.Sorted(slices.Values(r.silentServers)), isKnown)
+	for _, id := range missing {
+		if addresses[id] == "" && len(unexplained) > 0 {
+			s.hung = append(s.hung, state.HungBroker{Broker: id, Address: unexplained[0]})
+		}
+	}
+}
+
+// mayHaveHungBroker reports whether a bootstrap server is silent while a broker lacks its registration.
+func (r *round) mayHaveHungBroker() bool {
+	return r.silentServers != nil && slices.ContainsFunc(r.view.Assigned(), r.isMissingBroker)
+}
+
+// confirmUnregistered reports the brokers in s that are still unregistered in fresh.
+func confirmUnregistered(s *suspects, fresh *state.Cluster, symptoms *state.Symptoms) {
+	for _, z := range s.zombies {
+		if !fresh.IsRegistered(z.Broker) {
+			symptoms.Zombies = append(symptoms.Zombies, z)
+		}
+	}
+	for _, h := range s.hung {
+		if !fresh.IsRegistered(h.Broker) {
+			symptoms.Hung = append(symptoms.Hung, h)
+		}
+	}
 }
 
 // lastKnownAddresses returns the brokers' addresses without relying on their registrations. It uses
@@ -103,29 +164,33 @@ func (r *round) isRegisteredAddress(address string) bool {
 }
 
 // askOtherBootstrapServers requests metadata from the bootstrap servers whose addresses don't
-// belong to any registered broker.
-func (r *round) askOtherBootstrapServers(ctx context.Context) []*kmsg.MetadataResponse {
-	return inParallel(r.Bootstrap, func(address string) []*kmsg.MetadataResponse {
-		if r.isRegisteredAddress(address) {
+// belong to any registered broker. It doesn't wait again for those that were silent.
+func (r *round) askOtherBootstrapServers(ctx context.Context) []bootstrapResult {
+	return inParallel(r.Bootstrap, func(address string) []bootstrapResult {
+		if r.isRegisteredAddress(address) || slices.Contains(r.silentServers, address) {
 			return nil
 		}
-		resp, err := r.askBootstrap(ctx, address)
-		if err != nil {
-			return nil
-		}
-		return []*kmsg.MetadataResponse{resp}
+		return []bootstrapResult{r.askBootstrap(ctx, address)}
 	})
 }
 
-// askZombies queries the candidates and returns those that respond, along with the partitions that
-// they claim to lead.
-func (r *round) askZombies(ctx context.Context, candidates []state.Zombie) []state.Zombie {
-	return inParallel(candidates, func(z state.Zombie) []state.Zombie {
+// askZombies queries the candidates. It returns those that respond, along with the partitions that
+// they claim to lead, and those that hang.
+func (r *round) askZombies(ctx context.Context, candidates []state.Zombie) (zombies []state.Zombie, hung []state.HungBroker) {
+	type outcome struct {
+		state.Zombie
+		isHung bool
+	}
+	outcomes := inParallel(candidates, func(z state.Zombie) []outcome {
 		b := r.newBrokerAt(z.Broker, unregisteredEpoch, z.Address)
 		defer b.close()
 
-		// The request for the config reveals whether a different broker now has the address.
 		r.greet(ctx, b)
+		if b.Contact == state.Silent || (b.ConnectTimedOut() && r.wasHung(z.Broker)) {
+			return []outcome{{Zombie: z, isHung: true}}
+		}
+
+		// The request for the config reveals whether a different broker now has the address.
 		b.askSettings(ctx)
 
 		req := metadataRequest(nil)
@@ -136,8 +201,23 @@ func (r *round) askZombies(ctx context.Context, candidates []state.Zombie) []sta
 		}
 
 		z.Leads = partitionsLedBy(z.Broker, resp)
-		return []state.Zombie{z}
+		return []outcome{{Zombie: z}}
 	})
+
+	for _, o := range outcomes {
+		if o.isHung {
+			hung = append(hung, state.HungBroker{Broker: o.Broker, Address: o.Address})
+		} else {
+			zombies = append(zombies, o.Zombie)
+		}
+	}
+	return zombies, hung
+}
+
+// wasHung reports whether the previous round found broker id hung. Connections to such a broker time out
+// once its listen backlog is full.
+func (r *round) wasHung(id int32) bool {
+	return slices.ContainsFunc(r.snap.Brokers.Symptoms.Hung, func(h state.HungBroker) bool { return h.Broker == id })
 }
 
 // partitionsLedBy returns the sorted partitions that broker id leads according to metadata, by topic.

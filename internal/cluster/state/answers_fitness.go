@@ -25,13 +25,11 @@ const (
 	NoDefect Defect = iota
 
 	// Defects of a whole broker.
-	NotAnswering  // it doesn't respond to the requests that clients need
-	NotConnecting // its address, TLS or authentication fails, although those of other brokers work
-	StaleMetadata // it isn't receiving the controller's updates
-	TimingOut     // connecting times out, or some requests do, as with a hanging disk
-	Stopping      // it is shutting down, or may be
-	Leaving       // it stopped, or began to stop, while it was being queried
-	Behind        // it lacks a recent change, and is either busy with that or cut off from the controller
+	OutOfContact // it is silent or cut off from the controller; see Condition
+	TimingOut    // connecting times out, or some requests do, as with a hanging disk
+	Stopping     // it is shutting down, or may be
+	Leaving      // it stopped, or began to stop, while it was being queried
+	Behind       // it lacks a recent change, and is either busy with that or cut off from the controller
 
 	// Defects of one replica.
 	NotFetching // it is in the ISR but lacks records
@@ -61,6 +59,7 @@ func undecidedFitness(d Defect, format string, args ...any) Fitness {
 // MayLead assesses whether the live broker id is healthy enough to lead partitions.
 func (s *Cluster) MayLead(id int32) Fitness {
 	b := s.Answer(id)
+	condition := s.Condition(id)
 	switch {
 	// There is no usable response.
 	case !s.answers.Asked():
@@ -77,18 +76,14 @@ func (s *Cluster) MayLead(id int32) Fitness {
 		return unfit(Stopping, "broker %d may be shutting down", id)
 
 	// The attempt to reach the broker failed.
-	case b.Contact == Silent:
-		return unfit(NotAnswering, "broker %d is not responding", id)
 	case b.ConnectTimedOut():
 		return undecidedFitness(TimingOut, "kstate cannot connect to broker %d at %s", id, b.Address)
-	case b.Contact == Unreachable:
-		return unfit(NotConnecting, "broker %d can't be reached at %s", id, b.Address)
-	case b.Contact == Rejected:
-		return unfit(NotConnecting, "connections to broker %d fail at %s", id, b.Address)
+	case condition == BrokerSilent:
+		return unfit(OutOfContact, "%s", describeSilence(id, b))
 
 	// The broker responded, but with stale or incomplete data.
-	case s.IsStale(id):
-		return unfit(StaleMetadata, "broker %d is not hearing from the controller", id)
+	case condition == BrokerCutOffFromController:
+		return unfit(OutOfContact, "broker %d is not hearing from the controller", id)
 	case b.hasGapBecause(TimedOut):
 		return undecidedFitness(TimingOut, "a request to broker %d timed out", id)
 	case b.hasGapBecause(ChangeInProgress):
@@ -97,6 +92,17 @@ func (s *Cluster) MayLead(id int32) Fitness {
 		return undecidedFitness(NoDefect, "broker %d did not respond for all topics", id)
 	}
 	return Fitness{Verdict: Yes}
+}
+
+// describeSilence says how the attempt to reach a silent broker has failed.
+func describeSilence(id int32, b *BrokerAnswer) string {
+	switch b.Contact {
+	case Unreachable:
+		return fmt.Sprintf("broker %d can't be reached at %s", id, b.Address)
+	case Rejected:
+		return fmt.Sprintf("connections to broker %d fail at %s", id, b.Address)
+	}
+	return fmt.Sprintf("broker %d is not responding", id)
 }
 
 // ReplicaMayLead is like MayLead but also checks for defects in the broker's replica of tp.

@@ -36,9 +36,9 @@ func TestMayLeadDependsOnContact(t *testing.T) {
 		{"responds", []int32{2}, Answered, Fitness{Verdict: Yes}},
 		{"left during the query", []int32{2}, Left, Fitness{Verdict: Undecided, Defect: Leaving}},
 		{"lacks kstate's listener", []int32{2}, NoListener, Fitness{Verdict: Undecided}},
-		{"silent", []int32{2}, Silent, Fitness{Verdict: No, Defect: NotAnswering}},
-		{"unreachable", []int32{2}, Unreachable, Fitness{Verdict: No, Defect: NotConnecting}},
-		{"rejects kstate", []int32{2}, Rejected, Fitness{Verdict: No, Defect: NotConnecting}},
+		{"silent", []int32{2}, Silent, Fitness{Verdict: No, Defect: OutOfContact}},
+		{"unreachable", []int32{2}, Unreachable, Fitness{Verdict: No, Defect: OutOfContact}},
+		{"rejects kstate", []int32{2}, Rejected, Fitness{Verdict: No, Defect: OutOfContact}},
 		{"all are silent", []int32{1, 2, 3}, Silent, Fitness{Verdict: Undecided}},
 		{"all are unreachable", []int32{1, 2, 3}, Unreachable, Fitness{Verdict: Undecided}},
 		{"all reject kstate", []int32{1, 2, 3}, Rejected, Fitness{Verdict: Undecided}},
@@ -122,7 +122,7 @@ func TestMayLead(t *testing.T) {
 		{
 			name:  "stale metadata",
 			setup: func(tree *testTree) { tree.answer(2).Stale = []ReportedPartition{{Observed: tree.observeT0()}} },
-			want:  Fitness{Verdict: No, Defect: StaleMetadata},
+			want:  Fitness{Verdict: No, Defect: OutOfContact},
 		},
 	}
 	for _, tt := range tests {
@@ -175,7 +175,7 @@ func TestReplicaMayLead(t *testing.T) {
 			name:    "broker's defect takes precedence",
 			symptom: stopFetching,
 			then:    func(tree *testTree) { tree.answer(2).Contact = Silent },
-			want:    Fitness{Verdict: No, Defect: NotAnswering},
+			want:    Fitness{Verdict: No, Defect: OutOfContact},
 		},
 		{
 			name:    "brokers contradict ZooKeeper",

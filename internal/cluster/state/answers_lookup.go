@@ -38,7 +38,9 @@ func (a BrokerAnswers) Informative() bool {
 }
 
 // Fruitless reports whether the queries have shown nothing at all, not even that some broker is at fault.
-func (a BrokerAnswers) Fruitless() bool { return a.Asked() && len(a.unaskedIDs()) == len(a.Brokers) }
+func (a BrokerAnswers) Fruitless() bool {
+	return a.Asked() && len(a.unaskedIDs()) == len(a.Brokers) && !a.Symptoms.AnyRunsUnregistered()
+}
 
 // unaskedIDs returns the brokers that kstate failed to query, possibly through no fault of theirs.
 func (a BrokerAnswers) unaskedIDs() []int32 {

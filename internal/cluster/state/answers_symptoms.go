@@ -9,6 +9,7 @@ import (
 // other or with znode timestamps.
 type Symptoms struct {
 	Zombies          []Zombie          `json:"zombies,omitempty"`
+	Hung             []HungBroker      `json:"hung,omitempty"`
 	ForeignBrokers   []ForeignBroker   `json:"foreigners,omitempty"`
 	MissingTopics    []string          `json:"missing_topics,omitempty"` // served by brokers, but not in ZooKeeper
 	StalledFollowers []StalledFollower `json:"standstills,omitempty"`
@@ -27,6 +28,13 @@ type Zombie struct {
 	Broker  int32              `json:"broker"`
 	Address string             `json:"address"`
 	Leads   map[string][]int32 `json:"leads,omitempty"` // the partitions that it claims to lead, by topic
+}
+
+// A HungBroker is not registered in ZooKeeper, and has an address that accepts connections but doesn't respond.
+// If the operator gave that address, it may also belong to another of the unregistered brokers.
+type HungBroker struct {
+	Broker  int32  `json:"broker"`
+	Address string `json:"address"`
 }
 
 // A ForeignBroker is a broker from another cluster, according to the cluster ID that it reports. It
@@ -95,6 +103,19 @@ func (s *Cluster) Zombie(id int32) *Zombie {
 	}
 	return &zombies[i]
 }
+
+// Hung is like Zombie, for a broker that accepted a connection but didn't respond.
+func (s *Cluster) Hung(id int32) *HungBroker {
+	hung := s.answers.Symptoms.Hung
+	i := slices.IndexFunc(hung, func(h HungBroker) bool { return h.Broker == id })
+	if i < 0 || s.IsRegistered(id) {
+		return nil
+	}
+	return &hung[i]
+}
+
+// AnyRunsUnregistered reports whether a broker without a registration has accepted a connection.
+func (s Symptoms) AnyRunsUnregistered() bool { return s.Zombies != nil || s.Hung != nil }
 
 // AheadOfZnodes returns the partitions whose leader epoch is higher on the brokers than in
 // ZooKeeper. Their znodes must have been rolled back, because a controller writes each epoch to

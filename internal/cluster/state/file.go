@@ -17,7 +17,8 @@ const (
 	symptomsFormat        = 5 // adds broker_answers.symptoms
 	changingFormat        = 6 // adds changing, foreign brokers, and the offline replicas of a broker in shutdown
 	otherControllerFormat = 7 // adds brokers that disagree with ZooKeeper about the controller
-	newestFormat          = otherControllerFormat
+	hungFormat            = 8 // adds hung brokers without a registration, and the znodes' mzxid and pzxid
+	newestFormat          = hungFormat
 )
 
 // A File is the content of a tree file, the JSON form of a Snapshot. It is only a storage format,

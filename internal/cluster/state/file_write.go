@@ -56,6 +56,8 @@ func Write(w io.Writer, f *File) error {
 // can read the file if possible. hasSettings says whether the file has the field broker_settings.
 func (f *File) lowestFormat(hasSettings bool) int {
 	switch {
+	case f.Brokers.Symptoms.Hung != nil:
+		return hungFormat
 	case f.Brokers.anyNamesOtherController():
 		return otherControllerFormat
 	case f.UnstablePaths != nil, f.Brokers.Symptoms.ForeignBrokers != nil, f.Brokers.anyShuttingDown():

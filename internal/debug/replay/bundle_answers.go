@@ -80,6 +80,7 @@ func (m *mask) symptoms(s state.Symptoms) state.Symptoms {
 		z.Address = m.brokerAddress(z.Address)
 		z.Leads = byMaskedTopic(m, z.Leads)
 	})
+	masked.Hung = editedCopy(s.Hung, func(h *state.HungBroker) { h.Address = m.brokerAddress(h.Address) })
 	masked.ForeignBrokers = editedCopy(s.ForeignBrokers, func(b *state.ForeignBroker) {
 		b.Address = m.brokerAddress(b.Address)
 		b.ClusterID = clusters.aliasFor("cluster", b.ClusterID)

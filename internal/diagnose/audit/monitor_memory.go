@@ -115,6 +115,6 @@ func (m *brokerMemory) hasStopped(id int32, c *state.Cluster, f *frame.Frame) bo
 
 	// A real broker has stopped if the same process used to respond and is now unreachable.
 	answer := c.Answer(id)
-	isUnreachable := c.MayLead(id).Defect == state.NotConnecting && answer.Contact == state.Unreachable
+	isUnreachable := c.Condition(id) == state.BrokerSilent && answer.Contact == state.Unreachable && !answer.ConnectTimedOut()
 	return isUnreachable && m.lastResponder[id] == processOf(answer)
 }

@@ -108,6 +108,11 @@ func stop(id int32) Plan {
 	return planOf(action{verb: finding.ActionStop, words: fmt.Sprintf("stop broker %d", id), brokers: []int32{id}})
 }
 
+// kill returns a plan that ends the brokers' processes without letting them run on.
+func kill(ids ...int32) Plan {
+	return planOf(action{verb: finding.ActionStop, words: "kill -9 " + nameBrokers(ids), brokers: ids})
+}
+
 // moveController returns a plan that forces a controller election by deleting /controller.
 func moveController() Plan {
 	return planOf(action{

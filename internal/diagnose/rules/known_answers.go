@@ -33,7 +33,17 @@ func (c *knownCluster) firstResponder() int32 {
 }
 
 // isZombie reports whether a broker responded although it isn't registered.
-func (c *knownCluster) isZombie(id int32) bool { return c.znodes.Zombie(id) != nil }
+func (c *knownCluster) isZombie(id int32) bool {
+	return c.anyRunsUnregistered() && c.condition(id) == state.BrokerCutOffFromZooKeeper
+}
+
+// isHung reports whether a broker that isn't registered accepts connections, but doesn't respond.
+func (c *knownCluster) isHung(id int32) bool {
+	return c.anyRunsUnregistered() && c.condition(id) == state.BrokerHung
+}
+
+// anyRunsUnregistered is nearly always false, and cheap enough to ask for each replica in a large outage.
+func (c *knownCluster) anyRunsUnregistered() bool { return c.answers().Symptoms.AnyRunsUnregistered() }
 
 // runsElsewhere returns a message if an unregistered broker responded as a member of another
 // cluster, and "" otherwise.
@@ -48,9 +58,18 @@ func (c *knownCluster) runsElsewhere(id int32) string {
 	return ""
 }
 
+// describeHung returns a message if an unregistered broker seems to hang, and "" otherwise.
+func (c *knownCluster) describeHung(id int32) string {
+	if !c.isHung(id) {
+		return ""
+	}
+	return fmt.Sprintf("broker %d is not registered and may be hung: %s accepts connections but is not responding",
+		id, c.znodes.Hung(id).Address)
+}
+
 // runsUnregistered reports whether a broker is running although it isn't registered in this cluster.
 func (c *knownCluster) runsUnregistered(id int32) bool {
-	return c.isZombie(id) || c.runsElsewhere(id) != ""
+	return c.isZombie(id) || c.isHung(id) || c.runsElsewhere(id) != ""
 }
 
 // describeAbsence returns a phrase for the state of brokers that have no usable registration, such as

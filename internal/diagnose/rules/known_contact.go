@@ -16,37 +16,40 @@ import (
 // wasSeenToStop reports whether a broker was seen to stop but is still registered.
 func (c *knownCluster) wasSeenToStop(id int32) bool { return slices.Contains(c.facts.Stopped, id) }
 
-// brokerFault returns the kind of finding that explains why a registered broker isn't working, or
+// condition returns the broker's condition. See state.Cluster.Condition.
+func (c *knownCluster) condition(id int32) state.Condition { return c.znodes.Condition(id) }
+
+// brokerFault returns the kind of finding that reports why a registered broker isn't working, or
 // "" if there is none.
 func (c *knownCluster) brokerFault(id int32) Kind {
-	switch c.mayLead(id).Defect {
-	case state.NotAnswering:
-		return BrokerSilent
-	case state.NotConnecting:
-		return ListenerUnreachable
-	case state.TimingOut:
-		if c.hungOrFirewalled(id) {
-			return ListenerUnreachable
-		}
-	case state.Stopping:
+	if c.answer(id) == nil {
+		return ""
+	}
+
+	switch condition := c.condition(id); {
+	case condition == state.BrokerUnknown:
+		return ""
+	case c.znodes.ShuttingDown(id) != state.No:
 		return BrokerStopping
-	case state.StaleMetadata:
-		if c.isStale(id) {
-			return BrokerMetadataStale
-		}
+	case condition == state.BrokerSilent && c.answer(id).Contact == state.Silent:
+		return BrokerSilent
+	case condition == state.BrokerSilent:
+		return ListenerUnreachable
+	case condition == state.BrokerCutOffFromController && c.isStale(id):
+		return BrokerMetadataStale
 	}
 	return ""
 }
 
-// hungOrFirewalled reports whether connections to a broker time out while another broker responds.
-// The two causes are indistinguishable, because a hung process looks like a firewall once its
-// listen backlog is full.
+// hungOrFirewalled reports whether connections to a silent broker time out. The two causes are
+// indistinguishable, because a hung process looks like a firewall once its listen backlog is full.
 func (c *knownCluster) hungOrFirewalled(id int32) bool {
-	answer := c.answer(id)
-	if answer == nil || !answer.ConnectTimedOut() {
-		return false
-	}
-	return slices.ContainsFunc(c.answers().IDs(), c.answers().HasAnswered)
+	return c.condition(id) == state.BrokerSilent && c.answer(id).ConnectTimedOut()
+}
+
+// hearsController reports whether the broker's responses show that the controller's requests reach it.
+func (c *knownCluster) hearsController(id int32) bool {
+	return c.condition(id) == state.BrokerUp && c.answers().Knows(id, state.AboutLeaders)
 }
 
 // mayLead returns an assessment of whether the broker is fit to lead partitions. See

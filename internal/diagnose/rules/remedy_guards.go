@@ -159,18 +159,19 @@ func (adv *adviser) PrerequisiteTopics() (topics []string) {
 	return topics
 }
 
-// WithFirstAid prepends preparatory steps to p, such as backing up logs or stopping a broker that
-// is running but unregistered. A simulation wouldn't show the need for them, because they depend on
+// WithFirstAid prepends preparatory steps to p, such as backing up logs or ending a hung broker's
+// process. A simulation wouldn't show the need for them, because they depend on
 // broker responses or a paused controller's pending step. If p begins by reading log files, it
 // still does that first, since reading changes nothing and identifies the cause.
 func (adv *adviser) WithFirstAid(p Plan) Plan {
 	readLogs, rest := adv.withCostOfQueuedDeletions(p).splitAfterLogs()
 	return then(
 		readLogs,
+		adv.checkNoneIsRunning(p),
 		adv.abandonFirst(p),   // abandon a paused controller's pending request
 		adv.saveLastCopies(p), // back up the logs that p may cause to be truncated
-		adv.stopZombies(p),    // stop the brokers that run without a registration
+		adv.endProcesses(p),
 		adv.reclaimForeignBrokers(p),
-		rest,
+		adv.reconnectingZombies(rest),
 	)
 }

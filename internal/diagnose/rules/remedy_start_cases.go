@@ -67,6 +67,9 @@ func (adv *adviser) bringBack(group []int32) Plan {
 // that it could become the leader with whatever is on its disk. If the disk is empty, the other
 // replicas would truncate all their records.
 func (adv *adviser) holdsLastCopy(id int32) bool {
+	if adv.isZombie(id) {
+		return false // it is running on the same disk as before
+	}
 	return slices.ContainsFunc(adv.leaderlessPartitions(), func(p leaderless) bool {
 		return len(p.replicas) > 1 && slices.Contains(p.deadInSync, id) && !adv.willLoseISR(p.TopicPartition)
 	})

@@ -57,7 +57,7 @@ var probeRules = []Rule{
 		Cluster:      findZombieBroker,
 		Root:         brokerAsRoot,
 		Explain:      explainZombieBroker,
-		Remedies:     []Proposer{startReportedBrokers}, // stopZombies adds the step that stops the broker first
+		Remedies:     []Proposer{startReportedBrokers, each((*adviser).stopUnreconnected)}, // see reconnectingZombies
 		Goal:         func(after *knownCluster, f *finding.Finding) bool { return after.view.IsLive(*f.Broker) },
 		BeyondCopies: true,
 	},
@@ -125,9 +125,15 @@ func findZombieBroker(r *finder) {
 		led := listPartitions(zombie.Leads)
 		f := r.add(ofBroker(zombie.Broker), "broker %d is running but not registered in ZooKeeper", zombie.Broker)
 		f.Reported = &finding.Reported{Address: zombie.Address, Partitions: partitionNames(led)}
-		if led != nil {
-			appendDetails(f, ": it is still acting as the leader for %s, and any acks=1 writes it accepts may be lost",
-				NamePartitions(led))
+		if led == nil {
+			continue
+		}
+
+		appendDetails(f, ": it is still acting as the leader for %s", NamePartitions(led))
+		if len(r.view.Live()) == 0 {
+			f.Text += ", so clients may be unaffected"
+		} else {
+			f.Text += ", and any acks=1 writes it accepts may be lost"
 		}
 	}
 }

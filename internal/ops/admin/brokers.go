@@ -141,7 +141,7 @@ func (d *draft) warnOfBrokers() {
 	for _, id := range d.planner.brokerResponses().IDs() {
 		fitness := d.planner.queried.MayLead(id)
 		switch {
-		case fitness.Defect == state.NotAnswering && id == d.planner.queried.Controller().ID:
+		case d.planner.queried.Condition(id) == state.BrokerSilent && id == d.planner.queried.Controller().ID:
 			d.warn("%s, and it is the controller. See: kstate why controller", fitness.Why)
 		case fitness.Objection() != "":
 			d.warn("%s. See: kstate why broker %d", fitness.Why, id)

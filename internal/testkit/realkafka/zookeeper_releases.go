@@ -43,6 +43,7 @@ func zooKeeperRelease(version string) release {
 		{"org.apache.zookeeper", "zookeeper", version},
 		// ZooKeeper's distribution has these, but its Maven project leaves them to the user.
 		{"io.dropwizard.metrics", "metrics-core", "4.1.12.1"},
+		{"commons-cli", "commons-cli", "1.9.0"},
 		{"org.xerial.snappy", "snappy-java", "1.1.10.5"},
 		// Its own, newer slf4j wouldn't find the binding for log4j 1.
 		{"org.slf4j", "slf4j-api", log4jBinding.version},
