@@ -3,6 +3,7 @@ package rules
 import (
 	"fmt"
 	"net"
+	"slices"
 	"strconv"
 
 	"kstate/internal/cluster/state"
@@ -49,18 +50,18 @@ func (c *knownCluster) localInterBrokerAddress(id int32) (localAddress, bool) {
 	return address, address.interBroker
 }
 
-// unreachableHosts returns the local-only addresses advertised by brokers that host the topic. The
-// controller can't reach these brokers to delete their replicas. The result excludes the
-// controller's own broker, which is always reachable.
-func (c *knownCluster) unreachableHosts(topic string) (addresses []localAddress) {
+// isBeyondController reports whether the controller seems unable to connect to the broker's local-only address.
+// The controller always reaches its own broker, and a broker's response outranks a guess from its address.
+func (c *knownCluster) isBeyondController(id int32) bool {
+	_, isLocal := c.localInterBrokerAddress(id)
+	return isLocal && id != c.controllerStatus().ID && !c.hearsController(id)
+}
+
+// unreachableHosts returns the brokers that host the topic, and that the controller can't reach at their
+// addresses to delete their replicas.
+func (c *knownCluster) unreachableHosts(topic string) []int32 {
 	if len(c.localAddresses()) == 0 {
 		return nil
 	}
-
-	for _, id := range c.topicHosts(topic) {
-		if address, isLocal := c.localInterBrokerAddress(id); isLocal && id != c.controllerStatus().ID {
-			addresses = append(addresses, address)
-		}
-	}
-	return addresses
+	return slices.DeleteFunc(c.topicHosts(topic), func(id int32) bool { return !c.isBeyondController(id) })
 }

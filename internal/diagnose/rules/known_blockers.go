@@ -99,8 +99,8 @@ func (c *knownCluster) deletionBlockers(topic string) (list []blocker) {
 		list = c.blockersInZnodes(topic)
 	}
 
-	for _, address := range c.unreachableHosts(topic) {
-		list = append(list, blocker{kind: unreachableHost, broker: address.broker})
+	for _, id := range c.unreachableHosts(topic) {
+		list = append(list, blocker{kind: unreachableHost, broker: id})
 	}
 
 	// If nothing else explains a blocked deletion, blame the brokers that still have its logs.

@@ -28,7 +28,7 @@ type move struct {
 	lagging   []int32 // target replicas that are out of sync but online
 	addedDown []int32 // new replicas whose brokers are not live
 
-	// blocked lists the lagging replicas that time alone won't bring in sync; see evidentLagCause.
+	// blocked lists the lagging replicas that time alone won't bring in sync; see obstacleOf.
 	blocked []int32
 }
 
@@ -53,7 +53,7 @@ func (c *knownCluster) moveOf(tp model.TopicPartition, p *model.Partition) (m mo
 	case len(m.lagging) > 0:
 		m.stage = targetsLagging
 		m.blocked = slices.DeleteFunc(slices.Clone(m.lagging), func(id int32) bool {
-			cause := c.evidentLagCause(tp, p, id)
+			cause := c.obstacleOf(tp, p, id).kind
 			return cause == "" || cause == ReplicationThrottled
 		})
 	default:
@@ -64,7 +64,7 @@ func (c *knownCluster) moveOf(tp model.TopicPartition, p *model.Partition) (m mo
 
 // describeBlock returns a clause that says why a replica in move.blocked isn't catching up.
 func (c *knownCluster) describeBlock(tp model.TopicPartition, p *model.Partition, id int32) string {
-	return c.describeLagCause(c.evidentLagCause(tp, p, id), tp, p, id)
+	return c.describeObstacle(c.obstacleOf(tp, p, id), tp, p)
 }
 
 // throttleEvidence returns evidence that replication to a partition's new replicas is throttled, or nil if it isn't.

@@ -158,7 +158,7 @@ func (c *knownCluster) classifyStall(stalled state.StalledFollower) *replication
 // kstate lacks the information to rule out.
 func (c *knownCluster) mayLagForOtherReason(tp model.TopicPartition, p *model.Partition, follower int32) bool {
 	leader := p.Leader()
-	return c.evidentLagCause(tp, p, follower) != "" ||
+	return c.obstacleOf(tp, p, follower).kind != "" ||
 		c.answer(follower) == nil ||
 		c.answer(leader) == nil ||
 		c.brokerFault(leader) != "" ||

@@ -55,11 +55,11 @@ func explainAddressNotRoutable(e *explainer, f *finding.Finding, cause *finding.
 func IsLocalHost(host string) bool { return state.IsLocalHost(host) }
 
 // seemsReachable reports whether a broker seems reachable despite advertising a local-only address,
-// as happens when all brokers share a machine. Its replicas must be in sync, and it must not host a
-// topic that is being deleted.
+// as happens when all brokers share a machine. Its replicas must be in sync, and no deletion may be
+// waiting for the controller to reach it.
 func (r *finder) seemsReachable(id int32) bool {
 	for topic := range r.view.TopicsToBeDeleted.All() {
-		if slices.Contains(r.topicHosts(topic), id) {
+		if !r.hearsController(id) && slices.Contains(r.topicHosts(topic), id) {
 			return false
 		}
 	}

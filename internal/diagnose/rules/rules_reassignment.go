@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"cmp"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -145,7 +144,7 @@ func findReassignmentInProgress(r *finder, tp model.TopicPartition, p *model.Par
 func (r *finder) addBlockedReassignment(tp model.TopicPartition, p *model.Partition, m move) {
 	f := r.add(ofPartition(tp), "the reassignment of %s to %s is blocked", tp, nameBrokers(p.Assignment.Target()))
 	f.Severity = finding.SeverityWarning
-	f.Because = cmp.Or(r.firstOfflineRoot(tp, m.blocked), r.unreachableLeaderRoot(p, m.blocked[0]))
+	f.Because = r.lagRoot(tp, p, m.blocked)
 	appendDetails(f, ": %s", r.describeBlock(tp, p, m.blocked[0]))
 }
 

@@ -2,7 +2,6 @@ package rules
 
 import (
 	"kstate/internal/cluster/state"
-	"kstate/model"
 	"kstate/model/finding"
 )
 
@@ -70,33 +69,6 @@ func explainStalledFollower(e *explainer, f *finding.Finding, cause *finding.Cau
 func fixStalledFollower(adv *adviser, f *finding.Finding) []Plan {
 	stall := adv.stalls().byRoot[rootName(f)]
 	return adv.stallRemedies(stall)
-}
-
-// lagCauseRoot returns the Finding.Because value for a finding about tp's out-of-sync followers, or
-// "" if the cause of their lag is unknown. An unroutable address, an outdated release or a throttle
-// takes precedence over a stall.
-func (r *finder) lagCauseRoot(tp model.TopicPartition, p *model.Partition, followers []int32) string {
-	for _, id := range followers {
-		if root := r.unreachableLeaderRoot(p, id); root != "" {
-			return root
-		}
-		if len(r.rateLimits(tp, p.Leader(), id)) > 0 {
-			return throttleRoot(tp.Topic)
-		}
-	}
-	return r.stallOf(tp, followers...).root()
-}
-
-// unreachableLeaderRoot returns the Finding.Because value for a follower that can't fetch because of an
-// unroutable address or an outdated release. Otherwise it returns "".
-func (r *finder) unreachableLeaderRoot(p *model.Partition, follower int32) string {
-	if address, unroutable := r.blockingAddress(p, follower); unroutable {
-		return rootOf(AddressNotRoutable, address.broker)
-	}
-	if oldBroker, found := r.tooOldToReplicate(p, follower); found {
-		return rootOf(ProtocolUnsupported, oldBroker)
-	}
-	return ""
 }
 
 // throttleRoot returns the Finding.Because value for findings caused by a topic's replication throttle.
