@@ -34,13 +34,14 @@ type File struct {
 
 // A Znode is a znode as stored in a tree file.
 type Znode struct {
-	Path      string // includes the chroot
-	Data      []byte // nil for null data
-	Ephemeral bool   // belongs to a live session
-	Version   int32  // data version
-	Czxid     int64  // the zxid that created it; for a broker's registration, this is the broker epoch
-	ACL       []ACL
-	Error     string // the error when reading this znode, such as NoAuth
+	Path         string // includes the chroot
+	Data         []byte // nil for null data
+	Ephemeral    bool   // belongs to a live session
+	Version      int32  // data version
+	Czxid        int64  // the zxid that created it; for a broker's registration, this is the broker epoch
+	Mzxid, Pzxid int64  // the zxids of the last changes to its data and its children; see Snapshot.File
+	ACL          []ACL
+	Error        string // the error when reading this znode, such as NoAuth
 }
 
 // znodeJSON is the JSON form of an element of a tree file's znodes array.
@@ -51,6 +52,8 @@ type znodeJSON struct {
 	Ephemeral bool    `json:"ephemeral,omitempty"`
 	Version   int32   `json:"version,omitempty"`
 	Czxid     int64   `json:"czxid,omitempty"`
+	Mzxid     int64   `json:"mzxid,omitempty"`
+	Pzxid     int64   `json:"pzxid,omitempty"`
 	ACL       []ACL   `json:"acl,omitempty"`
 	Error     string  `json:"error,omitempty"`
 }
@@ -58,6 +61,8 @@ type znodeJSON struct {
 // znode validates j and converts it to a Znode.
 func (j *znodeJSON) znode() (Znode, error) {
 	z := Znode{Path: j.Path, Ephemeral: j.Ephemeral, Version: j.Version, Czxid: j.Czxid, ACL: j.ACL, Error: j.Error}
+	z.Mzxid = j.Mzxid
+	z.Pzxid = j.Pzxid
 	if j.Path == "" {
 		return z, errors.New(`field path is missing or empty`)
 	}

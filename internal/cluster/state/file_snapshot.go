@@ -41,6 +41,8 @@ func (b *treeBuilder) add(z *Znode) error {
 	n.Data = z.Data
 	n.Version = z.Version
 	n.Czxid = z.Czxid
+	n.Mzxid = z.Mzxid
+	n.Pzxid = z.Pzxid
 	n.ACL = b.defaultACL
 	if z.ACL != nil {
 		n.ACL = &znodes.ACL{Entries: toZnodePermissions(z.ACL)}
@@ -110,6 +112,7 @@ func (f *File) Snapshot() *Snapshot {
 }
 
 // File converts s to a File. Timestamps and session IDs are lost, because tree files don't store them.
+// So are the zxids of later changes, unless a warning about an unfinished deletion rests on them.
 func (s *Snapshot) File() *File {
 	f := &File{
 		Chroot:        s.Chroot,
@@ -121,11 +124,24 @@ func (s *Snapshot) File() *File {
 	}
 
 	f.Znodes = s.appendFileZnodes(f.Znodes, s.Chroot, &s.Znodes)
+	if s.suggestsUnfinishedDeletion() {
+		s.addLaterZxids(f.Znodes)
+	}
 	if s.Outside != nil {
 		f.Znodes = s.appendFileZnodes(f.Znodes, "", s.Outside)
 	}
 	slices.SortFunc(f.Znodes, func(a, b Znode) int { return strings.Compare(a.Path, b.Path) })
 	return f
+}
+
+// addLaterZxids sets Mzxid and Pzxid in a list of the znodes below s's chroot.
+func (s *Snapshot) addLaterZxids(list []Znode) {
+	for i := range list {
+		path, _ := znode.StripChroot(s.Chroot, list[i].Path)
+		node := s.Znodes.Find(path)
+		list[i].Mzxid = node.Mzxid
+		list[i].Pzxid = node.Pzxid
+	}
 }
 
 // appendFileZnodes appends the znodes of t, whose paths are relative to chroot, to list.

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"unicode/utf8"
 
 	"kstate/internal/util/jsonout"
@@ -56,7 +57,7 @@ func Write(w io.Writer, f *File) error {
 // can read the file if possible. hasSettings says whether the file has the field broker_settings.
 func (f *File) lowestFormat(hasSettings bool) int {
 	switch {
-	case f.Brokers.Symptoms.Hung != nil:
+	case f.Brokers.Symptoms.Hung != nil, slices.ContainsFunc(f.Znodes, hasLaterZxids):
 		return hungFormat
 	case f.Brokers.anyNamesOtherController():
 		return otherControllerFormat
@@ -73,6 +74,8 @@ func (f *File) lowestFormat(hasSettings bool) int {
 	}
 	return firstFormat
 }
+
+func hasLaterZxids(z Znode) bool { return z.Mzxid != 0 || z.Pzxid != 0 }
 
 // A fileWriter writes the parts of a tree file. It remembers its first error, and does nothing from
 // then on, so that Write doesn't need to check after every line.
@@ -127,6 +130,8 @@ func (fw *fileWriter) flush() error {
 // json converts z to its JSON form. Data that isn't valid UTF-8 is encoded in base64.
 func (z *Znode) json() znodeJSON {
 	j := znodeJSON{Path: z.Path, Ephemeral: z.Ephemeral, Version: z.Version, Czxid: z.Czxid, ACL: z.ACL, Error: z.Error}
+	j.Mzxid = z.Mzxid
+	j.Pzxid = z.Pzxid
 	switch {
 	case z.Data == nil:
 		// Null data is represented by omitting both fields.

@@ -41,6 +41,17 @@ func ForgottenDeletions(snap *Snapshot, s *Cluster) (losses []Loss) {
 	return losses
 }
 
+// suggestsUnfinishedDeletion reports whether the order of s's changes leads to a warning about a last copy.
+func (s *Snapshot) suggestsUnfinishedDeletion() bool {
+	requests := s.Znodes.Find(znode.DeleteTopicsPath)
+	if requests == nil || requests.Pzxid <= requests.Czxid {
+		return false // spare the decoding
+	}
+
+	cluster := ClusterOf(s)
+	return len(ForgottenDeletions(s, cluster)) > 0 || len(DoubtfulOutages(s, cluster)) > 0
+}
+
 // A removedRequest is the most recent removal of a znode from /admin/delete_topics. Its topic is unknown.
 type removedRequest struct {
 	snap    *Snapshot
