@@ -64,7 +64,7 @@ func (m *Monitor) Check(snap *state.Snapshot, f *frame.Frame) *finding.Attention
 		*m = Monitor{Migration: m.Migration, Decode: m.Decode, Timeouts: m.Timeouts, resets: f.Resets}
 	}
 
-	changed := m.updateInputs(snap, f) || m.staleBrokersChanged(f.Now)
+	changed := m.updateInputs(snap, f) || m.staleBrokersChanged(f.Now) || m.stoppedBrokersChanged(f)
 	auditIsOutdated := changed || m.audit == nil
 	if auditIsOutdated {
 		m.rebuildAudit(f)

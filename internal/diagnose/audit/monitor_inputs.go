@@ -81,3 +81,8 @@ func ownControllerState(f *frame.Frame) *model.View {
 	}
 	return f.View
 }
+
+// stoppedBrokersChanged reports whether a broker that seemed dead has outlasted its session timeout.
+func (m *Monitor) stoppedBrokersChanged(f *frame.Frame) bool {
+	return m.stopped != nil && !slices.Equal(m.stopped, m.brokers.stopped(m.cluster, f))
+}

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strconv"
 	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
 	"kstate/model/finding"
@@ -19,7 +21,7 @@ import (
 // the dashboard's frames share them.
 type brokerMemory struct {
 	registered    []model.Broker              // the brokers at the last update
-	lastResponder map[int32]brokerProcess     // the process that last responded under each broker ID
+	lastResponder map[int32]responder         // the process that last responded under each broker ID
 	staleSince    map[int32]int64             // since when a broker's metadata is stale, in Unix milliseconds
 	departed      map[int32]finding.Departure // the brokers that were seen to go down and are still down
 }
@@ -28,6 +30,21 @@ type brokerMemory struct {
 type brokerProcess struct {
 	epoch   int64
 	address string
+}
+
+// A responder is a broker's process that has responded.
+type responder struct {
+	brokerProcess
+	sessionMillis int64 // its zookeeper.session.timeout.ms
+	silentSince   int64 // when it was first found not to respond, in Unix milliseconds; 0 if it still does
+}
+
+// defaultSessionMillis is Kafka's default since 2.5. It was shorter before.
+const defaultSessionMillis = 18_000
+
+func responderOf(answer *state.BrokerAnswer) responder {
+	millis, _ := strconv.ParseInt(answer.Settings[config.SessionTimeout], 10, 64)
+	return responder{brokerProcess: processOf(answer), sessionMillis: cmp.Or(millis, defaultSessionMillis)}
 }
 
 // processOf returns the process that kstate queried for the given answer.
@@ -40,7 +57,7 @@ func (m *brokerMemory) update(c *state.Cluster, now int64) {
 	v := c.View()
 	next := brokerMemory{
 		registered:    slices.Clone(v.Brokers()),
-		lastResponder: map[int32]brokerProcess{},
+		lastResponder: map[int32]responder{},
 		staleSince:    map[int32]int64{},
 		departed:      m.departures(v, now),
 	}
@@ -52,7 +69,11 @@ func (m *brokerMemory) update(c *state.Cluster, now int64) {
 			continue
 		}
 		if answer.Contact == state.Answered {
-			next.lastResponder[b.ID] = processOf(answer)
+			next.lastResponder[b.ID] = responderOf(answer)
+		} else {
+			last := m.lastResponder[b.ID]
+			last.silentSince = cmp.Or(last.silentSince, now)
+			next.lastResponder[b.ID] = last
 		}
 
 		// Stale metadata counts even if the znodes have changed since the response. Otherwise a busy
@@ -113,8 +134,10 @@ func (m *brokerMemory) hasStopped(id int32, c *state.Cluster, f *frame.Frame) bo
 		})
 	}
 
-	// A real broker has stopped if the same process used to respond and is now unreachable.
+	// A real broker has stopped if the same process used to respond and is now unreachable. But if its
+	// registration outlasts its session timeout, it is running.
 	answer := c.Answer(id)
 	isUnreachable := c.Condition(id) == state.BrokerSilent && answer.Contact == state.Unreachable && !answer.ConnectTimedOut()
-	return isUnreachable && m.lastResponder[id] == processOf(answer)
+	last := m.lastResponder[id]
+	return isUnreachable && last.brokerProcess == processOf(answer) && f.Now-last.silentSince < last.sessionMillis
 }
