@@ -116,12 +116,16 @@ type Harm uint8
 
 // The levels of Harm, from least to most severe.
 const (
-	Harmless     Harm = iota
-	HarmsWrites       // writes will or may be rejected
-	LosesRecords      // a partition loses its newest records
-	LosesAll          // a partition loses all its records
-	LosesOffsets      // one of Kafka's internal topics loses records
+	Harmless      Harm = iota
+	MayHarmWrites      // writes may be rejected, depending on something that isn't known
+	HarmsWrites        // writes will be rejected
+	LosesRecords       // a partition loses its newest records
+	LosesAll           // a partition loses all its records
+	LosesOffsets       // one of Kafka's internal topics loses records
 )
+
+// ConcernsOnlyWrites reports whether h is a harm to writes, whether certain or possible.
+func (h Harm) ConcernsOnlyWrites() bool { return h == MayHarmWrites || h == HarmsWrites }
 
 // Worst returns the most severe harm that the remedy causes. If r.Loses lists any partitions, the
 // result is at least LosesRecords.

@@ -46,6 +46,15 @@ func (s *Cluster) Condition(id int32) Condition {
 	return BrokerUp
 }
 
+// isOutOfContact reports whether a registered broker may not have carried out the controller's requests.
+func (s *Cluster) isOutOfContact(id int32) bool {
+	if s.Answer(id) == nil {
+		return false
+	}
+	condition := s.Condition(id)
+	return condition == BrokerSilent || condition == BrokerCutOffFromController
+}
+
 func (s *Cluster) conditionOfUnregistered(id int32) Condition {
 	switch {
 	case s.Zombie(id) != nil:

@@ -55,8 +55,13 @@ func (s *Cluster) IsEmptied(tp model.TopicPartition) Verdict {
 	}
 
 	replicas := p.Assignment.Replicas
+
+	// A broker that is out of contact can't have obeyed, so only the others count as witnesses.
+	witnesses := slices.DeleteFunc(slices.Clone(replicas), func(id int32) bool {
+		return s.isOutOfContact(id) && s.mayKeepLog(id, tp)
+	})
 	mayHaveLog := func(id int32) bool { return s.mayKeepLog(id, tp) }
-	logsAreGone := slices.ContainsFunc(replicas, v.IsLive) && !slices.ContainsFunc(replicas, mayHaveLog)
+	logsAreGone := slices.ContainsFunc(witnesses, v.IsLive) && !slices.ContainsFunc(witnesses, mayHaveLog)
 
 	lastInSync := p.ISR()[0]
 	lastInSyncIsUp := v.IsReplicaOnline(lastInSync, tp, false)

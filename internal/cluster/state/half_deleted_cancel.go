@@ -27,20 +27,60 @@ func CancellationOf(l *model.LeaderAndIsr, replicas, emptied []int32) Cancellati
 	return c
 }
 
-// LiveHolders returns the live replicas of tp that may have its records even if its deletion has begun. Once the
-// request is gone, a broker can return and keep its log. The result is nil unless the brokers were queried.
+// LiveHolders returns the live replicas of tp that may have its records even if its deletion has begun. The result
+// is nil unless the brokers were queried.
 func (s *Cluster) LiveHolders(tp model.TopicPartition) (ids []int32) {
 	v := s.View()
-	if v.IsQueued(tp.Topic) || !s.answers.Asked() {
+	if !s.answers.Asked() {
 		return nil
 	}
 
 	for _, id := range v.Assignment(tp).Replicas {
-		if v.IsLive(id) && !s.showsNoRecords(id, tp) {
+		if !v.IsLive(id) || s.showsNoRecords(id, tp) {
+			continue
+		}
+
+		// While the request stands, a working broker deletes its log at any moment. Once it is gone, a broker can
+		// return and keep its log.
+		hasFailedDir := s.Answer(id) != nil && s.Answer(id).HasFailedDir()
+		if !v.IsQueued(tp.Topic) || hasFailedDir || s.hasMissedDeletion(id, tp) {
 			ids = append(ids, id)
 		}
 	}
 	return ids
+}
+
+// AwaitedHolders returns the live replicas that tp's deletion is waiting for, because they are hung or cut off from
+// the controller. They may have the last copy, and delete it as soon as they recover. Only ending their processes
+// prevents that, since the request may already be on its way.
+func (s *Cluster) AwaitedHolders(tp model.TopicPartition) (ids []int32) {
+	isBeingDeleted := s.View().IsQueued(tp.Topic) && s.looksDeleted(tp)
+	if !isBeingDeleted && s.IsEmptied(tp) != Yes {
+		return nil
+	}
+
+	for _, id := range s.View().Assignment(tp).Replicas {
+		if s.hasMissedDeletion(id, tp) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// hasMissedDeletion reports whether a registered broker may have tp's records although it was told to delete them.
+func (s *Cluster) hasMissedDeletion(id int32, tp model.TopicPartition) bool {
+	if s.Answer(id) == nil || s.showsNoRecords(id, tp) {
+		return false
+	}
+	if s.isOutOfContact(id) {
+		return true
+	}
+
+	// The metadata of a topic that is marked for deletion isn't compared, so a broker that is cut off may look well.
+	log, hasLog := s.answers.Log(id, tp)
+	hasObeyed := func(other int32) bool { return s.showsNoRecords(other, tp) }
+	return s.View().IsQueued(tp.Topic) && hasLog && log.Bytes != 0 &&
+		slices.ContainsFunc(s.View().Assignment(tp).Replicas, hasObeyed)
 }
 
 // NeedsElection reports whether the partition stays offline until the operator elects the longest log.

@@ -149,7 +149,11 @@ func (d *begunDeletion) update(s *Cluster) (atRisk bool) {
 	// Before an election, the records are safe if the replica that would be elected still has them.
 	if current.Leader == model.NoLeader {
 		onlyHolderMayLead := len(d.Holders) == 1 && slices.Equal(current.ISR, d.Holders)
-		return !onlyHolderMayLead && !s.anyShowsKeptLog(d.TopicPartition, current.ISR)
+
+		// A response from before the deletion shows a log that may be gone by now.
+		answersAreNewer := !d.wasMarked || (!s.cluster.IsQueued(d.Topic) && s.answers.At > d.At)
+		leaderHasLog := answersAreNewer && s.anyShowsKeptLog(d.TopicPartition, current.ISR)
+		return !onlyHolderMayLead && !leaderHasLog
 	}
 
 	d.Holders = model.Without(d.Holders, current.ISR)

@@ -102,7 +102,7 @@ func connectionRemains(endpoints, stopped []int32) bool {
 
 // objectionToStop returns the function for rules.Facts.ObjectionToStop, which lets the rules ask
 // whether the cluster would fail over from a single broker.
-func (a *Audit) objectionToStop(facts rules.Facts) func(id int32) string {
+func (a *Audit) objectionToStop(facts rules.Facts) func(id int32, cured ...int32) string {
 	// The audit's own checker may call the function while it is running its rules. So the findings
 	// that the answer depends on come from a separate checker with the same facts.
 	separateResult := sync.OnceValue(func() *Result {
@@ -111,10 +111,17 @@ func (a *Audit) objectionToStop(facts rules.Facts) func(id int32) string {
 		return &Result{Audit: &separate, Findings: separate.checker.ClusterFindings()}
 	})
 
-	return func(id int32) string {
+	return func(id int32, cured ...int32) string {
 		if a.Cluster.Pasted() || a.Cluster.CheckFacts(state.ZooKeeperMode) != nil {
 			return ""
 		}
-		return cmp.Or(separateResult().failoverObstacle([]int32{id}), a.doubtAboutController()).summary
+
+		result := *separateResult()
+		if cured != nil {
+			result.Findings = slices.DeleteFunc(slices.Clone(result.Findings), func(f finding.Finding) bool {
+				return f.Broker != nil && slices.Contains(cured, *f.Broker)
+			})
+		}
+		return cmp.Or(result.failoverObstacle([]int32{id}), a.doubtAboutController()).summary
 	}
 }

@@ -43,7 +43,7 @@ func (adv *adviser) guarded(p Plan) finding.Remedy {
 		return remedy
 	}
 
-	p = guard.WithFirstAid(guard.WithPrecautions(p))
+	p = guard.WithFirstAid(guard.WithPrecautions(guard.orRescue(p)))
 
 	// No simulation will report the plan's data loss, so state it ahead of the other side effects.
 	if p.loses != nil && p.harm < finding.LosesRecords {

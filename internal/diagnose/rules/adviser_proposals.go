@@ -37,7 +37,7 @@ var usualRemedies = []Proposer{startBrokers, anotherController}
 // Proposals returns the candidate remedies for a group of findings, which must be one of the groups
 // returned by GroupForRemedies.
 func (adv *adviser) Proposals(findings []*finding.Finding) []Proposal {
-	return adv.withholdPremature(adv.propose(findings))
+	return adv.withholdPremature(adv.withRescue(adv.propose(findings)))
 }
 
 // propose runs the Proposers of the findings' rule, unless a condition of the whole cluster or of

@@ -73,6 +73,7 @@ type knownCluster struct {
 	// Lost state and lost records.
 	rolledBack         func() []state.ReportedPartition
 	forgottenDeletions func() []state.Loss
+	logsToRescue       func() awaitedLogs
 	lastCopies         func() map[model.TopicPartition][]int32
 
 	// Caches that are filled one entry at a time.
@@ -95,8 +96,9 @@ type Facts struct {
 	Created func(path string) int64
 
 	// ObjectionToStop says in one clause why kstate check --if-down rejects stopping a broker
-	// regardless of its partitions. It returns "" if there is no such reason.
-	ObjectionToStop func(id int32) string
+	// regardless of its partitions, and of the findings about the cured brokers. It returns "" if there
+	// is no such reason.
+	ObjectionToStop func(id int32, cured ...int32) string
 
 	// Only the dashboard knows these.
 	Stopped   []int32 // brokers that were seen to stop but are still registered
@@ -139,6 +141,7 @@ func (c *knownCluster) prepare() {
 
 	c.rolledBack = sync.OnceValue(c.findRolledBack)
 	c.forgottenDeletions = sync.OnceValue(c.findForgottenDeletions)
+	c.logsToRescue = sync.OnceValue(c.findLogsToRescue)
 	c.lastCopies = sync.OnceValue(c.findLastCopies)
 
 	c.findingKeys = map[Kind]map[string]bool{}

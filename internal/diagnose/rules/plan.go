@@ -61,6 +61,8 @@ type Plan struct {
 
 	postponed []int32 // the dead brokers whose start it prepares, but leaves to the next audit
 
+	cures []int32 // the brokers whose faults it repairs, which therefore aren't reasons against its stops
+
 	// When the plan applies.
 	condition         string              // a clause that begins with "if"
 	trailingCondition string              // a shorter clause that goes last instead; see endsInCondition
@@ -75,6 +77,7 @@ type Plan struct {
 
 	retreat    bool // it undoes the operator's work or reduces durability
 	implied    bool // it is an alternative that the preceding plan already covers
+	isRescue   bool // see adviser.rescue
 	skipsTrial bool // a simulation could carry it out, but would prove nothing
 }
 
@@ -101,6 +104,7 @@ func then(parts ...Plan) Plan {
 		p := &parts[i]
 		whole.actions = append(whole.actions, p.actions...)
 		whole.postponed = append(whole.postponed, p.postponed...)
+		whole.cures = append(whole.cures, p.cures...)
 
 		whole.condition = joinDistinct(whole.condition, ", and ", p.condition)
 		whole.trailingCondition = cmp.Or(whole.trailingCondition, p.trailingCondition)
@@ -113,6 +117,7 @@ func then(parts ...Plan) Plan {
 		whole.caveats = whole.caveats.With(p.caveats...)
 
 		whole.retreat = whole.retreat || p.retreat
+		whole.isRescue = whole.isRescue || p.isRescue
 		whole.implied = whole.implied || p.implied
 		whole.skipsTrial = whole.skipsTrial || p.skipsTrial
 	}

@@ -29,5 +29,6 @@ func (adv *adviser) matchProtocols(old int32) []Plan {
 	downgrade := startByHand(newer, "restart %s with %s", brokersInTurn(newer), setting).
 		asRetreat().
 		withCaveat("Kafka doesn't support this once the newer protocol has changed stored data, such as topic ids")
+	downgrade.cures = allOld
 	return []Plan{upgrade, downgrade}
 }

@@ -131,7 +131,7 @@ func (adv *adviser) WithCostOfStops(p Plan) Plan {
 	if objection == "" || p.harm != finding.Harmless {
 		return p
 	}
-	return p.withSideEffect(finding.HarmsWrites, fmt.Sprintf(
+	return p.withSideEffect(finding.MayHarmWrites, fmt.Sprintf(
 		"writes may fail until broker %d is back (kstate check --if-down %[1]d warns that %s)", id, objection))
 }
 
@@ -145,7 +145,7 @@ func (adv *adviser) objectionToStop(p Plan) (id int32, objection string) {
 	}
 
 	for _, id := range adv.stoppedBy(planOf(p.actions[firstChange])) {
-		if objection := adv.facts.ObjectionToStop(id); objection != "" {
+		if objection := adv.facts.ObjectionToStop(id, p.cures...); objection != "" {
 			return id, objection
 		}
 	}

@@ -100,7 +100,7 @@ func fixBrokerSilent(adv *adviser, f *finding.Finding) []Plan {
 	id := *f.Broker
 	diagnose := findCause(id, "a long GC pause, a stalled disk, or running out of heap or file descriptors", serverLog)
 	restart := adv.restart(id).withTextAppended(" if it stays unresponsive, forcibly if necessary")
-	return []Plan{then(diagnose, restart).withoutTrial()}
+	return adv.drainingFirst(id, then(diagnose, restart).withoutTrial())
 }
 
 func fixBrokerSilentInFrame(adv *adviser, _ *frame.Frame, f *finding.Finding) []Plan {

@@ -1,7 +1,6 @@
 package rules
 
 import (
-
 	"kstate/internal/cluster/state"
 	"kstate/model"
 	"kstate/model/finding"

@@ -27,8 +27,8 @@ type partitionFacts struct {
 	partition *model.Partition
 	leftover  state.Leftover
 
-	isr           []int32 // the replicas that are taken to be in sync
-	deletionBegun bool    // a topic deletion has told the live brokers to delete their logs
+	isr     []int32 // the replicas that are taken to be in sync
+	emptied []int32 // the live brokers that a topic deletion has made delete their logs
 }
 
 // initialReplicas infers the initial state of tp's replicas from the znodes and the brokers' responses.
@@ -48,7 +48,11 @@ func initialReplicas(cluster *state.Cluster, tp model.TopicPartition) replicaSet
 	// A topic deletion shrinks the ISR, which then no longer shows who has the records.
 	facts := partitionFacts{cluster: cluster, tp: tp, partition: p, leftover: leftover, isr: p.ISR()}
 	if p.Leadership != nil && (v.IsQueued(tp.Topic) || cluster.IsEmptied(tp) == state.Yes) {
-		facts.isr, facts.deletionBegun = state.KeptISR(&p.Leadership.LeaderAndIsr, assigned, v.Live())
+		obeying := model.Without(v.Live(), cluster.LiveHolders(tp))
+		if isr, begun := state.KeptISR(&p.Leadership.LeaderAndIsr, assigned, obeying); begun {
+			facts.isr = isr
+			facts.emptied = obeying
+		}
 	}
 
 	set := replicaSet{
@@ -86,7 +90,7 @@ func (f *partitionFacts) replicaOn(broker int32) replica {
 	case !reportedLog && answers.Knows(broker, state.AboutLogs):
 		// The broker listed its logs, and this one was not among them.
 		return emptyReplica(broker)
-	case f.deletionBegun && v.IsLive(broker):
+	case slices.Contains(f.emptied, broker):
 		return emptyReplica(broker)
 	case f.leftover == state.EarlierTopic:
 		r.topicID = earlierTopicID

@@ -25,6 +25,7 @@ import (
 func (a *Administrator) queryBrokers() error {
 	p := a.Planner
 	p.queried = nil
+	p.queriedSnapshot = nil
 	p.doubtfulOutages = nil
 	p.queryFailure = probe.Failure{}
 	p.findReaders = nil
@@ -63,6 +64,7 @@ func (a *Administrator) queryBrokers() error {
 	}
 
 	p.queried = queried
+	p.queriedSnapshot = snap
 	p.Settings.Broker = snap.Config.Settings
 	if a.Saved == nil && !p.queryFailure.Total {
 		p.findReaders = func(topic string) probe.Readers { return a.Probe.Readers(a.Ctx, p.queried, topic) }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/audit"
 	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/command"
@@ -51,6 +52,10 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 		}
 	}
 
+	if !d.checkNoHolderIsAwaited(topics) {
+		return d.finish()
+	}
+
 	// Kafka: TransactionMarkerChannelManager.addTxnMarkersToBrokerQueue skips a partition that the broker has forgotten.
 	d.warnOf(lossOfService, warnTransactionsBroken)
 	d.plan.Outcome = total.String()
@@ -88,6 +93,32 @@ func (d *draft) checkDeleting(topic string, marker model.Znode) bool {
 		return false
 	}
 	d.refuse(what, refuseNoSignOfDeletion, topic, marker.Path)
+	return false
+}
+
+// checkNoHolderIsAwaited checks that no broker that may have the last copy would delete it on recovering, and
+// reports whether that holds. See state.Cluster.AwaitedHolders.
+func (d *draft) checkNoHolderIsAwaited(topics []string) bool {
+	if d.planner.queriedSnapshot == nil {
+		return true
+	}
+
+	known := slices.DeleteFunc(slices.Clone(topics), func(topic string) bool {
+		return !d.planner.queried.View().KnowsTopic(topic)
+	})
+	rescue, needed := audit.Rescue(d.planner.queriedSnapshot, d.planner.queried, known)
+	if !needed {
+		return true
+	}
+
+	var steps []string
+	for i, step := range rescue.Order {
+		steps = append(steps, fmt.Sprintf("%d. %s", i+1, step.Do))
+	}
+	for _, effect := range rescue.SideEffects {
+		steps = append(steps, "Side effect: "+effect)
+	}
+	d.refuse("every live broker has deleted its logs, or can keep them", refuseAwaitedHolder, strings.Join(steps, "\n  "))
 	return false
 }
 
@@ -198,6 +229,9 @@ func (d *draft) describeKept(topic string, kept keptPartitions) {
 		d.plan.effects.partitions[tp] = effect{deleted: true}
 	}
 
+	if d.planner.queried == nil && len(kept.empty)+kept.offline > 0 {
+		d.warnOf(lossOfRecords, warnHolderMayHang, topic)
+	}
 	if kept.untouched > 0 {
 		d.expect("%s: %s unchanged, because the deletion had not reached them",
 			topic, text.Plural(kept.untouched, "partition"))
@@ -268,6 +302,10 @@ const (
 		"Once they are all up, run kstate audit to elect the replica with the most records"
 	warnComesBackEmpty = "these partitions will come back empty, " +
 		"because every broker that had their records may have been told to delete them: %s"
+	warnHolderMayHang = "a registered broker that is hung may still have the records of %s, and this plan would lose them. " +
+		"Query the brokers first (--ask-brokers)"
+	refuseAwaitedHolder = "a broker that is hung or cut off from the controller may have the last copy, " +
+		"which cancelling now would lose. To keep it:\n  %s"
 	refuseNoMarker = "there is no request to delete %s: %s does not exist. If it was removed by hand, " +
 		"add --ask-brokers"
 	refuseAlreadyCancelled = "the request is gone and the ISRs need no repair, so the next controller will keep the topic. " +

@@ -36,6 +36,7 @@ type Planner struct {
 
 	// Administrator.queryBrokers sets these before each plan.
 	queried         *state.Cluster                   // the cluster with the brokers' responses; nil if there are none
+	queriedSnapshot *state.Snapshot                  // what queried was decoded from
 	doubtfulOutages []string                         // see state.DoubtfulOutages; set even if no broker responds
 	queryFailure    probe.Failure                    // why some responses are missing
 	findReaders     func(topic string) probe.Readers // asks the brokers who reads a topic; nil if it can't

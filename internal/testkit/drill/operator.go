@@ -2,6 +2,7 @@ package drill
 
 import (
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -145,8 +146,11 @@ func (s step) needsPerson() bool {
 		return program != "kstate" && toolCommands[program] == nil
 	}
 	_, installs := s.installs()
-	return s.Action == stepOther && !installs
+	return s.Action == stepOther && !installs && !s.restoresOrder()
 }
+
+// restoresOrder reports whether the step is kstate elect restore, whose file an earlier step has printed.
+func (s step) restoresOrder() bool { return strings.HasPrefix(s.Command, "kstate elect restore ...") }
 
 // installs returns the software with which a step restarts its brokers, if it does. Only its words tell.
 func (s step) installs() (software, bool) {
@@ -196,6 +200,9 @@ func (r *round) follow(fix remedy) {
 				return
 			}
 		case stepOther:
+			if s.restoresOrder() {
+				r.runCommand(step{Action: stepRun, Argv: []string{"kstate", "elect", "restore", r.savedOrder, "--zookeeper", r.zkConnect}})
+			}
 			installed, _ := s.installs()
 			for _, id := range s.Brokers {
 				r.install(id, installed)
@@ -222,6 +229,8 @@ func (r *round) runCommand(s step) bool {
 	return r.runCommandNow(s)
 }
 
+var restoreCommand = regexp.MustCompile(`kstate elect restore (\S+)`)
+
 // runCommandNow runs a step's command without waiting for the cluster, and reports whether it ran.
 func (r *round) runCommandNow(s step) bool {
 	if s.Argv[0] != "kstate" {
@@ -232,6 +241,9 @@ func (r *round) runCommandNow(s step) bool {
 	// This operator confirms whatever the plan says. The oracles judge what is lost.
 	result := r.runKstate(slices.Concat(s.Argv[1:], []string{"--yes", "--accept-data-loss", "--timeout", "20000"}))
 	r.logf("%v: %v", s, result)
+	if match := restoreCommand.FindStringSubmatch(result.String()); match != nil {
+		r.savedOrder = match[1]
+	}
 	ran := result.code != exitError && result.code != exitUsage
 	return r.expect(CommandsRun, ran, "%v: %v", s, result)
 }

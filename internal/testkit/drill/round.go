@@ -97,8 +97,9 @@ type round struct {
 	writable  []model.TopicPartition // the partitions that accepted writes before the latest turn
 	endedWell bool                   // the advice has led to a healthy cluster that accepts writes
 
-	advisedToQuery  bool // a remedy that was followed queries the brokers; see Site.WithZooKeeperOnly
-	passesAddresses bool // the operator has found an unregistered broker running, and passes --bootstrap-server
+	advisedToQuery  bool   // a remedy that was followed queries the brokers; see Site.WithZooKeeperOnly
+	savedOrder      string // the file that the latest drain has saved
+	passesAddresses bool   // the operator has found an unregistered broker running, and passes --bootstrap-server
 }
 
 func newRound(t testing.TB, site Site, kstate Kstate, brokers []int32) *round {
