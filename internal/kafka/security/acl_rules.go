@@ -1,6 +1,8 @@
 package security
 
 import (
+	"net/netip"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -99,8 +101,35 @@ func (acls *Rules) Allows(q Request) bool {
 
 // appliesTo reports whether the rule applies to a principal that connects from host.
 func (r *Rule) appliesTo(principal, host string) bool {
-	return (r.Principal == principal || r.Principal == anyPrincipal) && (r.Host == host || r.Host == wildcard)
+	if r.Principal != principal && r.Principal != anyPrincipal {
+		return false
+	}
+	return r.Host == wildcard || isSameHost(r.Host, host)
 }
+
+// isSameHost reports whether two texts name the same host. An address has many spellings: Java writes
+// 0:0:0:0:0:0:0:1 where Go writes ::1. Host names are never resolved. Kafka: HostPatterns.canonicalize.
+func isSameHost(a, b string) bool {
+	if a == b {
+		return true
+	}
+	address := parseHost(a)
+	return address.IsValid() && address == parseHost(b)
+}
+
+// parseHost returns host's address without a zone, and as IPv4 if it is IPv4-mapped. It returns the
+// zero Addr if host is not an address.
+func parseHost(host string) netip.Addr {
+	address, err := netip.ParseAddr(host)
+	if err != nil {
+		// Java reads 010.0.0.1 as 10.0.0.1, whereas Go rejects it.
+		address, _ = netip.ParseAddr(leadingZeros.ReplaceAllString(host, "$1"))
+	}
+	return address.WithZone("").Unmap()
+}
+
+// leadingZeros matches the zeros at the start of a number, and captures the digit after them.
+var leadingZeros = regexp.MustCompile(`\b0+(\d)`)
 
 // implies reports whether permission for one operation includes another.
 // Kafka: AclAuthorizer.matchingAclExists.

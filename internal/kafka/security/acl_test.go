@@ -160,3 +160,46 @@ func TestAllowsSome(t *testing.T) {
 		})
 	}
 }
+
+func TestRuleMatchesEverySpellingOfItsHost(t *testing.T) {
+	tests := []struct {
+		ruleHost, clientHost string
+		wantMatch            bool
+	}{
+		{"0:0:0:0:0:0:0:1", "::1", true},
+		{"2001:DB8:0:0:0:0:0:A", "2001:db8::a", true},
+		{"fe80:0:0:0:0:0:0:1%2", "fe80::1%eth0", true},
+		{"fe80::1", "fe80::1%eth0", true},
+		{"::ffff:10.0.0.1", "10.0.0.1", true},
+		{"10.0.0.1", "::ffff:10.0.0.1", true},
+		{"010.000.0.100", "10.0.0.100", true},
+
+		{"0:0:0:0:0:0:0:2", "::1", false},
+		{"127.0.0.1", "::1", false},
+		{"010.0.0.1", "8.0.0.1", false},
+		{"10.0.0.0/8", "10.0.0.1", false},
+		{"localhost", "127.0.0.1", false},
+		{"localhost", "pipe", false},
+	}
+	for _, tt := range tests {
+		const principal = "User:ann"
+		allow := Rule{Principal: principal, Host: tt.ruleHost, Operation: All, Resource: Topic, Name: wildcard}
+		deny := allow
+		deny.Deny = true
+		allowAllHosts := allow
+		allowAllHosts.Host = wildcard
+
+		check := func(kind string, wantAllowed bool, rules ...Rule) {
+			acls := NewRules(rules, nil, denyIfNoACL)
+			request := Request{Principal: principal, Host: tt.clientHost, Operation: Write, Resource: Topic, Name: "t"}
+			if got := acls.Allows(request); got != wantAllowed {
+				t.Errorf("%s %s: Allows from %s = %t, want %t", kind, tt.ruleHost, tt.clientHost, got, wantAllowed)
+			}
+			if got := acls.AllowsSome(principal, tt.clientHost, Write, Topic); got != wantAllowed {
+				t.Errorf("%s %s: AllowsSome from %s = %t, want %t", kind, tt.ruleHost, tt.clientHost, got, wantAllowed)
+			}
+		}
+		check("allow", tt.wantMatch, allow)
+		check("deny", !tt.wantMatch, allowAllHosts, deny)
+	}
+}
