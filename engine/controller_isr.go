@@ -104,6 +104,8 @@ type isrProposal struct {
 	// result. Otherwise, validation does.
 	needsWrite bool
 	result     model.AlterPartitionResult
+
+	rejectedAsNonLeader bool // see Fixes.NonLeaderISR
 }
 
 // processAlterPartition handles an AlterPartition request. After responding, it completes the
@@ -150,10 +152,11 @@ func (kc *controller) checkAlterPartitionRequest(request *model.AlterPartition) 
 // returns the proposals with their results. If it returns an error, it has not responded.
 // Kafka: KafkaController.tryProcessAlterPartition.
 func (kc *controller) tryProcessAlterPartition(ev *model.AlterPartitionReceived) ([]*isrProposal, error) {
-	proposals, err := kc.ctx.validateIsrProposals(ev.Request)
+	proposals, err := kc.ctx.validateIsrProposals(ev.Request, kc.cfg.Fix)
 	if err != nil {
 		return nil, err
 	}
+	kc.reportNonLeaderProposals(proposals)
 
 	writes, intent := kc.ctx.isrWrites(proposals)
 	finished, _, err := kc.zk.updateLeaderAndIsr(writes, intent)
@@ -230,7 +233,7 @@ func recordIsrWriteResults(proposals []*isrProposal, finished outcomes, controll
 
 // validateIsrProposals returns a validated proposal for each distinct partition in a request. An
 // invalid leader recovery state is an error that fails the whole request.
-func (cc *controllerContext) validateIsrProposals(request *model.AlterPartition) ([]*isrProposal, error) {
+func (cc *controllerContext) validateIsrProposals(request *model.AlterPartition, fixes Fixes) ([]*isrProposal, error) {
 	type partitionKey struct {
 		tp      model.TopicPartition
 		topicID model.Uuid
@@ -264,7 +267,7 @@ func (cc *controllerContext) validateIsrProposals(request *model.AlterPartition)
 		case entry.Recovery != model.Recovered && entry.Recovery != model.Recovering:
 			return nil, &illegalArgument{fmt.Sprintf("value %d is not a valid leader recovery state", entry.Recovery)}
 		default:
-			cc.validateIsrProposal(p, request.Version)
+			cc.validateIsrProposal(p, request.Version, fixes)
 		}
 		proposals = append(proposals, p)
 	}
@@ -273,7 +276,7 @@ func (cc *controllerContext) validateIsrProposals(request *model.AlterPartition)
 
 // validateIsrProposal compares a proposal with the partition's state in memory. It either fills in
 // p.result or sets p.needsWrite.
-func (cc *controllerContext) validateIsrProposal(p *isrProposal, requestVersion int16) {
+func (cc *controllerContext) validateIsrProposal(p *isrProposal, requestVersion int16, fixes Fixes) {
 	current := cc.Leadership(p.tp)
 	if current == nil {
 		p.result.Error = model.ErrUnknownTopicOrPartition
@@ -292,6 +295,10 @@ func (cc *controllerContext) validateIsrProposal(p *isrProposal, requestVersion 
 		p.result.Error = model.ErrNotController
 	case proposed.LeaderEpoch < current.LeaderEpoch:
 		p.result.Error = model.ErrFencedLeaderEpoch
+	case fixes.NonLeaderISR && proposed.Leader != current.Leader:
+		// A follower knows the current epochs too, so they don't prove that the sender is the leader.
+		p.result.Error = model.ErrInvalidRequest
+		p.rejectedAsNonLeader = true
 	case changesNothing:
 		// This succeeds even with an old partition epoch, so that a leader can retry its request.
 		p.result.Leadership = current

@@ -21,6 +21,7 @@ func TestParseFixes(t *testing.T) {
 		{"", engine.Fixes{}},
 		{"clear-batches,none", engine.Fixes{}},
 		{"clear-batches,none,ghost-states", engine.Fixes{GhostStates: true}},
+		{"non-leader-isr", engine.Fixes{NonLeaderISR: true}},
 		{"clear-batches", engine.Fixes{ClearBatches: true}},
 		{"ghost-states, half-deleted-topics", engine.Fixes{GhostStates: true, HalfDeletedTopics: true}},
 		{"clear-batches,ghost-states,", engine.Fixes{ClearBatches: true, GhostStates: true}},
@@ -224,4 +225,57 @@ func TestEmptyTopicZnodeStopsFailover(t *testing.T) {
 
 		s.wantPartitionState(partition0("damaged"), model.OnlinePartition)
 	})
+}
+
+// In Kafka 3.9.2, a follower that asks to change the ISR becomes the leader.
+func TestAlterPartitionFromFollower(t *testing.T) {
+	const leader, follower = 1, 2
+	tests := []struct {
+		name        string
+		fixed       bool
+		sender      int32
+		epochOffset int32 // added to the current leader epoch
+
+		wantError  model.KafkaError
+		wantLeader int32
+	}{
+		{name: "as in Kafka 3.9.2", sender: follower, wantError: model.ErrNone, wantLeader: follower},
+		{name: "fixed", fixed: true, sender: follower, wantError: model.ErrInvalidRequest, wantLeader: leader},
+		{name: "from the leader", fixed: true, sender: leader, wantError: model.ErrNone, wantLeader: leader},
+
+		// The leader epoch is checked first, so that a former leader learns why it was rejected.
+		{
+			name: "old epoch", fixed: true, sender: follower, epochOffset: -1,
+			wantError: model.ErrFencedLeaderEpoch, wantLeader: leader,
+		},
+		{
+			name: "future epoch", fixed: true, sender: follower, epochOffset: 1,
+			wantError: model.ErrNotController, wantLeader: leader,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			c := newClusterWithoutController(t, 1, 2, 3)
+			c.startController(withFix(engine.Fixes{NonLeaderISR: tt.fixed}))
+			c.putTopic("orders", []int32{leader, follower, 3})
+			c.run()
+			current := c.engine.View().Leadership(orders0)
+
+			response := c.call(&model.AlterPartition{
+				BrokerID:    tt.sender,
+				BrokerEpoch: c.engine.View().Broker(tt.sender).Epoch,
+				Partitions: []model.AlterPartitionEntry{{
+					TopicPartition: orders0,
+					ISR:            []int32{leader, follower},
+					LeaderEpoch:    current.LeaderEpoch + tt.epochOffset,
+					PartitionEpoch: current.PartitionEpoch,
+				}},
+			})
+
+			wantEqual(t, "error", response.(*model.AlterPartitionResponse).Partitions[0].Error, tt.wantError)
+			wantEqual(t, "leader in ZooKeeper", c.storedState(orders0).Leader, tt.wantLeader)
+			isReported := c.findStep("broker 2, which does not lead orders-0") >= 0
+			wantEqual(t, "the fix is reported", isReported, tt.wantError == model.ErrInvalidRequest)
+		})
+	}
 }

@@ -30,7 +30,7 @@ const (
 )
 
 // controlFixes are the fixes that are on by default, because a real cluster must not suffer these bugs.
-var controlFixes = engine.Fixes{ClearBatches: true, GhostStates: true}
+var controlFixes = engine.Fixes{ClearBatches: true, GhostStates: true, NonLeaderISR: true}
 
 // firstFreeID is the app.ControlOptions.ID that lets the controller choose its own broker id.
 const firstFreeID = -1

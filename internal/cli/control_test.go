@@ -31,8 +31,8 @@ func TestOverrideBeatsPropertiesFile(t *testing.T) {
 
 func TestControlFixesKafkasBugsUnlessToldNotTo(t *testing.T) {
 	tests := map[string]engine.Fixes{
-		"":                    {ClearBatches: true, GhostStates: true},
-		"half-deleted-topics": {ClearBatches: true, GhostStates: true, HalfDeletedTopics: true},
+		"":                    {ClearBatches: true, GhostStates: true, NonLeaderISR: true},
+		"half-deleted-topics": {ClearBatches: true, GhostStates: true, HalfDeletedTopics: true, NonLeaderISR: true},
 		"none":                {},
 		"none,ghost-states":   {GhostStates: true},
 	}

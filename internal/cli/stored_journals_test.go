@@ -97,6 +97,11 @@ func TestJournalFormat5Replays(t *testing.T) {
 	checkReplaysWhole(t, "testdata/format5/abandoned.journal", "call delete /admin/delete_topics/orders")
 }
 
+// In this recording, a follower asks to change an ISR.
+func TestJournalFormat6Replays(t *testing.T) {
+	checkReplaysWhole(t, "testdata/format6/follower.journal", "--fix non-leader-isr")
+}
+
 // checkReplaysWhole checks that the engine repeats every step of a journal, and that the listing has text.
 func checkReplaysWhole(t *testing.T, path, text string) {
 	runKstate(t, "replay", path).wantExit(exitOK).wantInStdout(text)

@@ -15,7 +15,8 @@ import (
 //   - Version 4 adds StepDropped's fields for brokers that have gone and clients that are refused.
 //   - Version 5 adds StepDropped.Spare. Also, a resignation that follows a StepDropped removes the
 //     markers of abandoned deletions.
-const FormatVersion = 5
+//   - Version 6 adds the fix NonLeaderISR.
+const FormatVersion = 6
 
 // maxOpsPerLine is the largest number of ZooKeeper operations, or of their results, on one line.
 // The rest of a longer list goes on continuation lines.
