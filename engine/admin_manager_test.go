@@ -147,6 +147,24 @@ func TestDeleteTopicsRespondsOnceMetadataIsGone(t *testing.T) {
 	c.wantZnode(znode.DeleteTopicPath("a"))
 }
 
+func TestCreateTopicAcceptsDecompressionLimitOnceBrokersReportIt(t *testing.T) {
+	c := newBrokerlessCluster(t, 1)
+	topic := smallTopic("orders")
+	topic.Config = map[string]string{model.DecompressionLimitSetting: "1000"}
+
+	// Journals have this text.
+	refusal := c.call(createRequest(topic)).(*model.CreateTopicsResponse).Topics[0]
+	wantEqual(t, "error", refusal.Error, model.ErrInvalidConfig)
+	wantEqual(t, "message", refusal.Message, "unknown topic config name: max.decompressed.message.bytes")
+
+	settings := c.engine.Config().Settings()
+	settings.TopicDefaults = map[string]string{model.DecompressionLimitSetting: "2147483639"}
+	c.world.Push(&model.SettingsLearned{Broker: 1, Settings: settings})
+	c.run()
+
+	wantTopicErrors(t, c.call(createRequest(topic)), model.ErrNone)
+}
+
 func TestFailoverForgetsTopicsThatAnotherControllerDeleted(t *testing.T) {
 	c := newCluster(t, 1)
 	c.call(createRequest(smallTopic("gone"), newTopic("smaller", 2, 1)))

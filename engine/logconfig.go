@@ -54,10 +54,10 @@ func oneOf(kind settingKind, choices ...string) logSetting {
 	return logSetting{kind: kind, choices: choices}
 }
 
-// TopicSettingNames returns the names of all known topic configs in sorted order.
+// TopicSettingNames returns the names of the topic configs of Kafka 3.9.2 in sorted order.
 func TopicSettingNames() []string { return slices.Sorted(maps.Keys(logSettings)) }
 
-// logSettings holds all the topic configs of Kafka 3.9, by name.
+// logSettings holds all the topic configs of Kafka 3.9.2, by name.
 // Kafka: LogConfig (ConfigDef).
 var logSettings = map[string]logSetting{
 	// Segments and flushing.
@@ -108,6 +108,10 @@ var logSettings = map[string]logSetting{
 	"local.retention.ms":           atLeast(longSetting, -2),
 	"local.retention.bytes":        atLeast(longSetting, -2),
 }
+
+// decompressionLimitSetting describes model.DecompressionLimitSetting. It is not in logSettings, because
+// the controller of Kafka 3.9.2 ignores its value. Kafka: Records.SOFT_MAX_ARRAY_LENGTH.
+var decompressionLimitSetting = between(intSetting, 1, math.MaxInt32-8)
 
 // The topic configs that need an extra check.
 var (
@@ -238,7 +242,7 @@ func effectiveSetting(key string, broker, overrides map[string]string) (string, 
 	return broker[key], nil
 }
 
-// CheckTopicConfig validates a single topic config. It returns an error if Kafka 3.9 does not
+// CheckTopicConfig validates a single topic config. It returns an error if Kafka 3.9.2 does not
 // recognize key or if value is invalid. Use [TopicConfigProblems] to check a topic's whole config
 // against a particular cluster.
 // Kafka: LogConfig.validateNames, ConfigDef.parse.
@@ -256,7 +260,12 @@ func validateSetting(key, value string) error {
 	if !known {
 		return nil
 	}
-	if why := setting.whyInvalid(javaTrim(value)); why != "" {
+	return setting.validate(key, value)
+}
+
+// validate returns an error if value is invalid for s, which describes the topic config key.
+func (s *logSetting) validate(key, value string) error {
+	if why := s.whyInvalid(javaTrim(value)); why != "" {
 		return fmt.Errorf("topic config %s has the value %q: %s", key, value, why)
 	}
 	return nil
@@ -316,7 +325,7 @@ func (s *logSetting) whyOutOfRange(n float64) string {
 	case n < s.min:
 		return fmt.Sprintf("it is less than %v", s.min)
 	case n > s.max:
-		return fmt.Sprintf("it is more than %v", s.max)
+		return fmt.Sprintf("it is more than %.0f", s.max)
 	}
 	return ""
 }

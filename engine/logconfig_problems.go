@@ -19,6 +19,10 @@ type BrokerTraits struct {
 	Releases model.ReleaseRange
 	Protocol model.InterBrokerProtocol // inter-broker protocol version, or NoIBP if unknown
 	Settings map[string]string         // values from server.properties; a missing key means unknown
+
+	// KnowDecompressionLimit says whether the brokers know model.DecompressionLimitSetting. Releases can't
+	// tell, because Kafka 3.9.2 and 3.9.3 speak the same protocol.
+	KnowDecompressionLimit Certainty
 }
 
 // A Certainty expresses how sure a conclusion is, given that information about the brokers may be incomplete.
@@ -132,6 +136,9 @@ func (c *configCheck) setting(key, value string) {
 	err := CheckTopicConfig(key, value)
 
 	switch {
+	case key == model.DecompressionLimitSetting && c.brokersKnowDecompressionLimit() != CertainlyNot:
+		c.decompressionLimit(value)
+
 	case !isKnown:
 		c.report(TopicConfigProblem{Setting: key, Text: err.Error(), Invalid: Certainly, StopsBrokers: CertainlyNot})
 
@@ -153,6 +160,31 @@ func (c *configCheck) setting(key, value string) {
 			text := fmt.Sprintf("brokers older than Kafka %s do not know %s, and ignore it", since.Release(), key)
 			c.report(TopicConfigProblem{Setting: key, Text: text, Invalid: tooOld, StopsBrokers: CertainlyNot})
 		}
+	}
+}
+
+// brokersKnowDecompressionLimit returns how certain it is that the brokers run Kafka 3.9.3 or newer.
+func (c *configCheck) brokersKnowDecompressionLimit() Certainty {
+	if c.brokersAtLeast(model.IBP_3_9_IV0) == CertainlyNot {
+		return CertainlyNot
+	}
+	return c.brokers.KnowDecompressionLimit
+}
+
+// decompressionLimit checks model.DecompressionLimitSetting for brokers that may know it. One that doesn't
+// would reject every later change of the topic's configs. Kafka: LogConfig.validateNames.
+func (c *configCheck) decompressionLimit(value string) {
+	const key = model.DecompressionLimitSetting
+	knowKey := c.brokersKnowDecompressionLimit()
+
+	if err := decompressionLimitSetting.validate(key, value); err != nil {
+		c.report(TopicConfigProblem{Setting: key, Text: err.Error(), Invalid: Certainly, StopsBrokers: knowKey})
+		return
+	}
+	if knowKey == Perhaps {
+		text := fmt.Sprintf("brokers older than Kafka 3.9.3 do not know %s, "+
+			"and would reject later changes of the topic's configs", key)
+		c.report(TopicConfigProblem{Setting: key, Text: text, Invalid: Perhaps, StopsBrokers: CertainlyNot})
 	}
 }
 

@@ -83,6 +83,24 @@ func TestTopicConfigProblemsDependOnBrokerVersion(t *testing.T) {
 	wantSeverity(t, invalidAndFatal, oldBrokers, "message.format.version=3.0")
 }
 
+// Only the brokers' own reports tell Kafka 3.9.3, which added this key, from 3.9.2.
+func TestTopicConfigProblemsInDecompressionLimit(t *testing.T) {
+	const key = model.DecompressionLimitSetting
+	knowing := BrokerTraits{Protocol: model.LatestIBP, KnowDecompressionLimit: Certainly}
+	unqueried := BrokerTraits{Protocol: model.LatestIBP, KnowDecompressionLimit: Perhaps}
+	oldAndUnqueried := BrokerTraits{Releases: oldBrokers.Releases, KnowDecompressionLimit: Perhaps}
+
+	wantSeverity(t, validConfig, knowing, key+"=2147483639")
+	wantSeverity(t, maybeInvalid, unqueried, key+"=1")
+	wantSeverity(t, invalidButHarmless, latestBrokers, key+"=1")
+	wantSeverity(t, invalidButHarmless, oldAndUnqueried, key+"=1")
+
+	// Only a broker that knows the key fails on its value.
+	wantSeverity(t, invalidAndFatal, knowing, key+"=2147483640")
+	wantSeverity(t, invalidAndMaybeFatal, unqueried, key+"=0")
+	wantSeverity(t, invalidButHarmless, latestBrokers, key+"=0")
+}
+
 // A throttled replica is written as partition:broker.
 func TestTopicConfigProblemsInThrottledReplicas(t *testing.T) {
 	// A trailing comma does no harm, and * means all replicas.

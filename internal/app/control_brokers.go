@@ -138,9 +138,14 @@ func (s *brokerSurvey) reportedSettings() (config.Reported, error) {
 	if len(s.contacts) == 0 {
 		return config.Reported{}, errNoBroker
 	}
+
+	var all []map[string]string
+	for _, c := range s.contacts {
+		all = append(all, c.settings)
+	}
 	for _, c := range s.contacts {
 		if c.settingsErr == nil {
-			return config.Reported{Broker: c.ID, Values: maps.Clone(c.settings)}, nil
+			return config.Reported{Broker: c.ID, Values: maps.Clone(c.settings), All: all}, nil
 		}
 	}
 	first := s.contacts[0]

@@ -186,10 +186,8 @@ func (c *Control) adoptSettings(latest *knownSettings) {
 	s := &c.settings
 	old := s.current.Load()
 	if old.err == nil {
-		// As in Kafka, a controller that has its settings keeps them during its term. But Kafka's would
-		// have been restarted along with the brokers that now forbid deletions.
-		forbidsDeletion := old.Engine.DeleteTopicEnable && !latest.Engine.DeleteTopicEnable
-		keepsForTerm := c.term.Load() != nil && !forbidsDeletion
+		// As in Kafka, a controller that has its settings keeps them during its term.
+		keepsForTerm := c.term.Load() != nil && !latest.Outdates(old.Adopted)
 		if knowsLess := latest.err != nil; knowsLess || keepsForTerm {
 			return
 		}

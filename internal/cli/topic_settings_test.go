@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -152,6 +153,31 @@ func TestTopicsCreateValidatesConfigs(t *testing.T) {
 			got.wantExit(tt.wantExit).wantInOutput(tt.wantOutput)
 		})
 	}
+}
+
+// Brokers report max.decompressed.message.bytes only since Kafka 3.9.3.
+func TestTopicsCreateAsksBrokersAboutDecompressionLimit(t *testing.T) {
+	const (
+		create = "topics create --topic x --replica-assignment 1 --dry-run " +
+			"--config max.decompressed.message.bytes=1000 --tree"
+		reported = `"min.insync.replicas":"1"`
+		newer    = `"max.decompressed.message.bytes":"2147483639","min.insync.replicas":"1"`
+	)
+	saved, err := os.ReadFile("testdata/format3/tree.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	treeWithUpgraded := func(brokers int) string {
+		start := strings.Index(string(saved), `"broker_answers"`)
+		answers := strings.Replace(string(saved[start:]), reported, newer, brokers)
+		return writeTempFile(t, "tree.json", string(saved[:start])+answers)
+	}
+	unqueried := configScenario{configTopic: "orders"}.writeTree(t)
+
+	runKstate(t, create, treeWithUpgraded(0)).wantExit(exitError).wantInOutput("needs Kafka 3.9.3 on every broker")
+	runKstate(t, create, treeWithUpgraded(2)).wantExit(exitError).wantInOutput("needs Kafka 3.9.3 on every broker")
+	runKstate(t, create, treeWithUpgraded(3)).wantExit(exitOK).wantNotInStdout("3.9.3")
+	runKstate(t, create, unqueried).wantExit(exitOK).wantInOutput("WARNING: brokers older than Kafka 3.9.3")
 }
 
 func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {

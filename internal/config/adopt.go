@@ -37,6 +37,9 @@ var tuningSettings = []string{
 type Reported struct {
 	Broker int32
 	Values map[string]string
+
+	// All holds the settings of every registered broker, as for AllKnow.
+	All []map[string]string
 }
 
 // Adopted holds the settings that kstate's controller uses when it replaces a cluster's own controller.
@@ -68,7 +71,26 @@ func (c *Controller) Adopt(r Reported) Adopted {
 		}
 		a.setIfMissing(s.name, s.assumed, assumedSource)
 	}
+
+	// This value tells the engine that topics may have the config. So it never comes from the operator's
+	// file, where a broker that doesn't know it would ignore it.
+	const limit = model.DecompressionLimitSetting
+	if text, reported := r.Values[limit]; reported && AllKnow(limit, r.All) != engine.CertainlyNot {
+		withLimit := Controller{Engine: a.Engine}
+		withLimit.setBrokerConfig(limit, text)
+		a.Engine = withLimit.Engine
+	}
 	return a
+}
+
+// Outdates reports whether a differs from old in a way that a running controller must follow, although it
+// keeps its settings during its term. Kafka's would have been restarted along with the brokers, which now
+// forbid deletions, or run a release with other topic configs.
+func (a Adopted) Outdates(old Adopted) bool {
+	_, knewLimit := old.Engine.BrokerConfig[model.DecompressionLimitSetting]
+	_, knowsLimit := a.Engine.BrokerConfig[model.DecompressionLimitSetting]
+	forbidsDeletion := old.Engine.DeleteTopicEnable && !a.Engine.DeleteTopicEnable
+	return forbidsDeletion || knowsLimit != knewLimit
 }
 
 // setIfMissing applies a setting unless it already has a value. A value that kstate can't parse is

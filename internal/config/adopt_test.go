@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/engine"
 	"kstate/model"
 )
 
@@ -69,6 +70,42 @@ func TestAdoptPrefersOverridesToReportedValues(t *testing.T) {
 	enabled, known := adopted.InForce().WithReported(reported).Switch(AutoRebalance)
 	checkEqual(t, "AutoRebalance in force is known", known, true)
 	checkEqual(t, "AutoRebalance in force", enabled, false)
+}
+
+func TestAdoptTakesDecompressionLimitOnlyFromBrokers(t *testing.T) {
+	const limit = model.DecompressionLimitSetting
+	type report = map[string]string
+	knowing := report{MinISR: "1", limit: "1000"}
+	unknowing := report{MinISR: "1"}
+
+	tests := []struct {
+		name          string
+		reports       []report
+		wantCertainty engine.Certainty
+		wantAdopted   bool
+	}{
+		{"all know it", []report{knowing, knowing}, engine.Certainly, true},
+		{"one is silent", []report{knowing, nil}, engine.Perhaps, true},
+		{"all are silent", []report{nil}, engine.Perhaps, false},
+		{"rolling upgrade", []report{knowing, nil, unknowing}, engine.CertainlyNot, false},
+		{"none knows it", []report{unknowing}, engine.CertainlyNot, false},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			controller := mustController(t, limit+"=5")
+			before := controller.Adopt(Reported{})
+
+			adopted := controller.Adopt(Reported{Broker: 1, Values: tt.reports[0], All: tt.reports})
+
+			_, isAdopted := adopted.Engine.BrokerConfig[limit]
+			checkEqual(t, "AllKnow", AllKnow(limit, tt.reports), tt.wantCertainty)
+			checkEqual(t, "the engine has the limit", isAdopted, tt.wantAdopted)
+			checkEqual(t, "an upgrade outdates the settings", adopted.Outdates(before), tt.wantAdopted)
+			checkEqual(t, "a downgrade outdates the settings", before.Outdates(adopted), tt.wantAdopted)
+		})
+	}
+
+	checkEqual(t, "WorthKeeping", WorthKeeping(knowing), knowing)
 }
 
 func TestAuthorizerWithoutSuperUsersGetsWarning(t *testing.T) {

@@ -53,8 +53,14 @@ func (b *Broker) Listener() string {
 }
 
 // Traits returns the broker properties needed to validate a topic config on the given Kafka release.
-func (b *Broker) Traits(releases model.ReleaseRange) engine.BrokerTraits {
-	t := engine.BrokerTraits{Releases: releases, Protocol: b.Protocol(), Settings: map[string]string{}}
+// reports holds the settings that each broker has reported, as for AllKnow.
+func (b *Broker) Traits(releases model.ReleaseRange, reports []map[string]string) engine.BrokerTraits {
+	t := engine.BrokerTraits{
+		Releases:               releases,
+		Protocol:               b.Protocol(),
+		Settings:               map[string]string{},
+		KnowDecompressionLimit: AllKnow(model.DecompressionLimitSetting, reports),
+	}
 	for name, text := range b.Texts() {
 		if engine.IsTopicDefault(name) {
 			t.Settings[name] = text

@@ -1,6 +1,11 @@
 package config
 
-import "maps"
+import (
+	"maps"
+
+	"kstate/engine"
+	"kstate/model"
+)
 
 // These sources of settings take precedence over all others. They are listed from highest to lowest.
 const (
@@ -45,9 +50,31 @@ func isWorthKeeping(name, text string) bool {
 	case SessionTimeout:
 		// It doesn't affect the analysis, but previews quote it.
 		return true
+	case model.DecompressionLimitSetting:
+		// Its presence shows that topics may have this config; see AllKnow.
+		return true
 	case SetACL:
 		// It controls how kstate itself writes, which is decided before the brokers are queried.
 		return false
 	}
 	return affectsAnalysis(name) && new(Broker).With(BrokersSource, name, text).Check() == nil
+}
+
+// AllKnow returns how certain it is that every broker knows the named config, given the settings that each
+// has reported. A report is empty if the broker made none. A broker reports a value for each config that it
+// knows, but hides that of any other, even if its server.properties has one. Kafka: KafkaConfig.maybeSensitive.
+func AllKnow(name string, reports []map[string]string) engine.Certainty {
+	if len(reports) == 0 {
+		return engine.Perhaps
+	}
+
+	certainty := engine.Certainly
+	for _, report := range reports {
+		if len(report) == 0 {
+			certainty = engine.Perhaps
+		} else if _, knows := report[name]; !knows {
+			return engine.CertainlyNot
+		}
+	}
+	return certainty
 }

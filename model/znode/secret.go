@@ -24,7 +24,7 @@ func IsSecret(name string) bool {
 }
 
 // plainBrokerSettings holds the sorted names of the broker configs that are safe to show in plain
-// text: those in Kafka 3.9.2's KafkaConfig.configDef whose type is not PASSWORD, the throttles in
+// text: those in Kafka 3.9.3's KafkaConfig.configDef whose type is not PASSWORD, the throttles in
 // DynamicConfig.Broker, and AclAuthorizer's configs.
 var plainBrokerSettings = strings.Fields(plainBrokerSettingsFile)
 

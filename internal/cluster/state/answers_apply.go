@@ -44,6 +44,15 @@ func (a BrokerAnswers) settings(controller int32) map[string]string {
 	return merged
 }
 
+// SettingsOfEach returns the settings that each queried broker has reported, in no particular order. They
+// are empty for a broker that reported none.
+func (a BrokerAnswers) SettingsOfEach() (reports []map[string]string) {
+	for _, b := range a.Brokers {
+		reports = append(reports, b.Settings)
+	}
+	return reports
+}
+
 // releases returns the range of Kafka releases that covers every broker that responded.
 func (a BrokerAnswers) releases() (releases model.ReleaseRange, known bool) {
 	for _, b := range a.Brokers {

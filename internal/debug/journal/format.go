@@ -15,7 +15,8 @@ import (
 //   - Version 4 adds StepDropped's fields for brokers that have gone and clients that are refused.
 //   - Version 5 adds StepDropped.Spare. Also, a resignation that follows a StepDropped removes the
 //     markers of abandoned deletions.
-//   - Version 6 adds the fix NonLeaderISR.
+//   - Version 6 adds the fix NonLeaderISR. Also, the controller accepts the topic config
+//     max.decompressed.message.bytes if its settings have a default for it.
 const FormatVersion = 6
 
 // maxOpsPerLine is the largest number of ZooKeeper operations, or of their results, on one line.

@@ -53,7 +53,9 @@ func (in *input) brokerConfigs() *config.Broker { return in.znodes.Config().Sett
 // releases returns the range of Kafka releases that the brokers may be running.
 func (in *input) releases() model.ReleaseRange { return in.znodes.Releases() }
 
-func (in *input) brokerTraits() engine.BrokerTraits { return in.brokerConfigs().Traits(in.releases()) }
+func (in *input) brokerTraits() engine.BrokerTraits {
+	return in.brokerConfigs().Traits(in.releases(), in.znodes.BrokerAnswers().SettingsOfEach())
+}
 
 // predates24 reports whether the controller is known to be older than Kafka 2.4.
 func (in *input) predates24() bool { return in.znodes.Predates24() }

@@ -8,6 +8,7 @@ import (
 	"kstate/engine"
 	"kstate/internal/kafka/security"
 	"kstate/internal/util/spell"
+	"kstate/model"
 )
 
 // checkConfig checks the config of a new topic. No broker validates it before it is stored, and some
@@ -21,11 +22,13 @@ func (d *draft) checkConfig(config map[string]string) {
 	const what = "the settings are valid"
 	brokerSettings := d.planner.Settings.Broker
 	releases := d.releases()
-	problems := engine.TopicConfigProblems(config, brokerSettings.Traits(releases))
+	traits := brokerSettings.Traits(releases, d.planner.brokerResponses().SettingsOfEach())
+	problems := engine.TopicConfigProblems(config, traits)
 	for _, problem := range problems {
 		if problem.Invalid == engine.Certainly {
 			quotesHint := security.QuotesHint(problem.Setting, config[problem.Setting])
-			d.refuse(what, "%s%s%s%s", problem.Text, describeRestartRisk(problem), suggestSetting(problem.Setting), quotesHint)
+			nameHint := hintForName(problem.Setting, traits)
+			d.refuse(what, "%s%s%s%s", problem.Text, describeRestartRisk(problem), nameHint, quotesHint)
 			return
 		}
 		if problem.StopsBrokers == engine.Perhaps {
@@ -42,11 +45,11 @@ func (d *draft) checkConfig(config map[string]string) {
 	}
 	d.pass(what, "%s", checked)
 
-	advice := "check them, or pass --properties"
-	if brokerSettings.Complete() {
-		advice = "check which release it is"
-	}
 	for _, problem := range problems {
+		advice := "check them, or pass --properties"
+		if brokerSettings.Complete() || problem.Setting == model.DecompressionLimitSetting {
+			advice = "check which release it is" // no file would tell more
+		}
 		d.warn("%s. Yours run Kafka %s: %s", problem.Text, releases, advice)
 	}
 }
@@ -63,10 +66,14 @@ func describeRestartRisk(problem engine.TopicConfigProblem) string {
 	return ""
 }
 
-// suggestSetting returns a clause such as "; did you mean retention.ms?" for a misspelled name. It
-// returns "" if the name is valid or resembles no setting.
-func suggestSetting(name string) string {
-	validNames := engine.TopicSettingNames()
+// hintForName returns a clause such as "; did you mean retention.ms?" for a name that the brokers don't
+// know. It returns "" if the name is valid or resembles no setting.
+func hintForName(name string, brokers engine.BrokerTraits) string {
+	if name == model.DecompressionLimitSetting && brokers.KnowDecompressionLimit != engine.Certainly {
+		return "; it needs Kafka 3.9.3 on every broker"
+	}
+
+	validNames := append(engine.TopicSettingNames(), model.DecompressionLimitSetting)
 	similar := spell.Near(name, validNames)
 	if len(similar) == 0 || slices.Contains(validNames, name) {
 		return ""
