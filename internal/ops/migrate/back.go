@@ -46,6 +46,8 @@ func (b *statusBuilder) whyNotRollBackNow() string {
 	switch {
 	case b.is(Finalized):
 		return "the migration is finalized: there is no way back"
+	case b.status.nodes.finalization != noFinalizationSeen: // stopping the controllers would lose changes
+		return b.baseRollbackVerdict().Reason
 	case b.status.stall == stallForeignCluster:
 		return b.status.Controllers.mismatch(b.status.znodes.clusterID) + ". kstate migrate status says what to check"
 	case controllerRuns && len(inKRaftMode) > 0:

@@ -43,7 +43,7 @@ func (k *Controller) ask(ctx context.Context, c *client.Client, migration *znode
 	leader, err := describeQuorumAt(ctx, c, k.Address)
 	if leader != nil {
 		k.ID = leader.ID
-		leader.readLog(ctx, c, k.Address, migration)
+		leader.readLog(ctx, c, k, migration)
 		return leader
 	}
 	if err == nil {

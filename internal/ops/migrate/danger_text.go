@@ -15,6 +15,9 @@ func (st *Status) dangerText(d Danger) string {
 		return "The migration cannot begin without an active KRaft controller. The old controller is still in charge"
 	case d == Stalled:
 		return st.stallText()
+	case d == CutOff && !st.Is(Finalized):
+		return "The active controller has no migration flag, but some brokers still run in ZooKeeper mode. " +
+			cutOffEffect
 	case d == MetadataUndelivered:
 		return fmt.Sprintf(metadataUndeliveredText, nameBrokers(st.UnsyncedBrokers))
 	case d == FlagMissing:
@@ -37,12 +40,13 @@ var fixedDangerTexts = map[Danger]string{
 		"kstate migrate back prevents that",
 	QuorumLost: "No leader can be elected for any partition, and no ISR can change: " +
 		"if a broker stops now, its partitions refuse producers",
-	CutOff: "The migration is finalized, but some brokers still run in ZooKeeper mode. " +
-		"They will get leaderships that they never hear of, and those partitions can't be written. " +
-		"Restart these brokers in KRaft mode now",
+	CutOff: "The migration is finalized, but some brokers still run in ZooKeeper mode. " + cutOffEffect,
 }
 
 const (
+	cutOffEffect = "They will get leaderships that they never hear of, and those partitions can't be written. " +
+		"Restart these brokers in KRaft mode now"
+
 	epochAboveAfterRollbackText = "The controller can't change some partitions now: " +
 		"they refuse producers with acks=all after the next failure (KAFKA-20488). Run kstate migrate back"
 

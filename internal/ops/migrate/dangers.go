@@ -59,13 +59,14 @@ func (b *statusBuilder) findDangers() {
 	}
 
 	hasZooKeeperBrokers := len(b.status.zooKeeperBrokers()) > 0
-	if b.kraftOwnsController() && !b.mayBe(Finalized) && b.status.Controllers.has(Controller.lacksFlag) && hasZooKeeperBrokers {
+	isMigrating := b.kraftOwnsController() && !b.mayBe(Finalized) && b.status.nodes.finalization == noFinalizationSeen
+	if isMigrating && b.status.Controllers.has(Controller.lacksFlag) && hasZooKeeperBrokers {
 		b.addDanger(FlagMissing)
 	}
-	if !b.is(Finalized) && rules.EpochAboveController(b.Cluster) {
+	if !b.status.seemsFinalized() && rules.EpochAboveController(b.Cluster) {
 		b.addDanger(EpochAbove)
 	}
-	if b.is(Finalized) && hasZooKeeperBrokers {
+	if b.status.seemsFinalized() && hasZooKeeperBrokers {
 		b.addDanger(CutOff)
 	}
 }
@@ -83,7 +84,7 @@ func (b *statusBuilder) checkSkippedCopy() {
 	leader := b.Quorum.Leader
 	logLacksCopy := leader != nil && isFalse(leader.Copied)
 	wasSkipped := logLacksCopy || b.LostTopics > 0
-	if !wasSkipped || b.is(Finalized) {
+	if !wasSkipped || b.status.seemsFinalized() {
 		return
 	}
 	b.addDanger(CopySkipped)

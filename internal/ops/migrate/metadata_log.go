@@ -3,6 +3,7 @@ package migrate
 import (
 	"context"
 	"encoding/binary"
+	"maps"
 	"slices"
 	"time"
 
@@ -20,11 +21,14 @@ var metadataTopicID = [16]byte{15: 1}
 
 const metadataTopicName = "__cluster_metadata"
 
-// migrationRecord is the type of the records that hold the migration's state.
-// Kafka: ZkMigrationStateRecord.
-const migrationRecord = 21
+// The types of the records that matter here.
+const (
+	registerBrokerRecord   = 0  // Kafka: RegisterBrokerRecord
+	unregisterBrokerRecord = 1  // Kafka: UnregisterBrokerRecord
+	migrationRecord        = 21 // holds the migration's state. Kafka: ZkMigrationStateRecord
+)
 
-// The states in those records that matter here. Kafka: ZkMigrationState.
+// The states of a migration that matter here. Kafka: ZkMigrationState.
 const (
 	noState        = -1 // there is no such record
 	stateCopied    = 1  // MIGRATION
@@ -44,8 +48,41 @@ type logPosition struct {
 // on. It returns nil if that is unknown, because the client may not read the log, that part has been
 // replaced by a snapshot, or it is too long.
 func (l *Leader) logHas(ctx context.Context, node *client.Node, at logPosition, states ...int) *bool {
+	found := false
+	isKnown := l.scanLog(ctx, node, at, func(r metadataRecord) bool {
+		found = slices.Contains(states, r.migrationState())
+		return !found
+	})
+	if !isKnown {
+		return nil
+	}
+	return &found
+}
+
+// zooKeeperBrokersInLog returns the sorted IDs of the brokers whose current registration is in ZooKeeper
+// mode, or nil if the whole log can't be read. Kafka: BrokerRegistration.isMigratingZkBroker.
+func (l *Leader) zooKeeperBrokersInLog(ctx context.Context, node *client.Node) *[]int32 {
+	brokers := map[int32]struct{}{}
+	isKnown := l.scanLog(ctx, node, logPosition{}, func(r metadataRecord) bool {
+		id, inZooKeeperMode, ok := r.registration()
+		if ok && inZooKeeperMode {
+			brokers[id] = struct{}{}
+		} else if ok {
+			delete(brokers, id)
+		}
+		return true
+	})
+	if !isKnown {
+		return nil
+	}
+	return new(slices.Sorted(maps.Keys(brokers)))
+}
+
+// scanLog calls visit for each record from a position on, until visit returns false or the log ends. It
+// reports whether it could read that far.
+func (l *Leader) scanLog(ctx context.Context, node *client.Node, at logPosition, visit func(metadataRecord) bool) bool {
 	if at.offset >= l.Offset {
-		return nil // nothing is committed yet, or the position is in another quorum's log
+		return false // nothing is committed yet, or the position is in another quorum's log
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, logTimeout)
@@ -53,23 +90,25 @@ func (l *Leader) logHas(ctx context.Context, node *client.Node, at logPosition, 
 	for at.offset < l.Offset {
 		response, err := newFetchRequest(l.Epoch, at).RequestWith(ctx, node)
 		if err != nil {
-			return nil
+			return false
 		}
 		batches, ok := batchesOf(response)
 		if !ok || len(batches) == 0 || batches[0].FirstOffset > at.offset {
-			return nil
+			return false
 		}
 
 		for i := range batches {
 			b := &batches[i]
-			if slices.Contains(states, migrationState(b)) {
-				return new(true)
+			for _, record := range recordsOf(b) {
+				if !visit(record) {
+					return true
+				}
 			}
 			lastOffset := b.FirstOffset + int64(b.LastOffsetDelta)
 			at = logPosition{offset: lastOffset + 1, epoch: b.PartitionLeaderEpoch}
 		}
 	}
-	return new(false)
+	return true
 }
 
 // newFetchRequest returns a request for the metadata log from a position on.
@@ -127,21 +166,53 @@ func batchesOf(response *kmsg.FetchResponse) (batches []kmsg.RecordBatch, ok boo
 	return batches, response.ErrorCode == 0
 }
 
-// A metadata record's value starts with a byte each for the version of its frame, the record's type
-// and the record's version. In a migrationRecord, the state follows.
+// A metadataRecord is the value of a record in the metadata log. It starts with a byte each for the version
+// of its frame, the record's type and the record's version. The record's fields follow.
+type metadataRecord []byte
+
 const (
-	recordTypeAt = 1
-	stateAt      = 3
+	recordTypeAt    = 1
+	recordVersionAt = 2
+	firstFieldAt    = 3
 )
 
-// migrationState returns the last state of the migration that a batch records, or noState.
-func migrationState(b *kmsg.RecordBatch) int {
-	const controlBatch = 0x20 // the attribute of batches that hold no metadata records
-	if b.Attributes&controlBatch != 0 {
+// migrationState returns the state of the migration that r records, or noState.
+func (r metadataRecord) migrationState() int {
+	if len(r) <= firstFieldAt || r[recordTypeAt] != migrationRecord {
 		return noState
 	}
+	return int(r[firstFieldAt])
+}
 
-	state := noState
+// registration returns the broker that r registers or unregisters, and whether it is now registered in
+// ZooKeeper mode. ok is false for any other record.
+func (r metadataRecord) registration() (broker int32, inZooKeeperMode, ok bool) {
+	// Both records start with the broker's 4-byte ID. From version 2 on, a registration's mode follows.
+	const (
+		modeAt               = firstFieldAt + 4
+		firstVersionWithMode = 2
+	)
+	if len(r) <= modeAt {
+		return 0, false, false
+	}
+
+	broker = int32(binary.BigEndian.Uint32(r[firstFieldAt:]))
+	switch r[recordTypeAt] {
+	case registerBrokerRecord:
+		return broker, r[recordVersionAt] >= firstVersionWithMode && r[modeAt] != 0, true
+	case unregisterBrokerRecord:
+		return broker, false, true
+	}
+	return 0, false, false
+}
+
+// recordsOf returns the metadata records in a batch.
+func recordsOf(b *kmsg.RecordBatch) (records []metadataRecord) {
+	const controlBatch = 0x20 // the attribute of batches that hold no metadata records
+	if b.Attributes&controlBatch != 0 {
+		return nil
+	}
+
 	for data := b.Records; len(data) > 0; {
 		// Each record is preceded by its length, as a varint.
 		length, prefixSize := binary.Varint(data)
@@ -151,19 +222,18 @@ func migrationState(b *kmsg.RecordBatch) int {
 		size := prefixSize + int(length)
 
 		var r kmsg.Record
-		err := r.ReadFrom(data[:size])
-		if err == nil && len(r.Value) > stateAt && r.Value[recordTypeAt] == migrationRecord {
-			state = int(r.Value[stateAt])
+		if err := r.ReadFrom(data[:size]); err == nil {
+			records = append(records, r.Value)
 		}
 		data = data[size:]
 	}
-	return state
+	return records
 }
 
-// readLog sets l.Copied and l.Finalized from the metadata log. The migration argument is the content
-// of /migration, or nil.
-func (l *Leader) readLog(ctx context.Context, c *client.Client, address string, migration *znode.MigrationState) {
-	node, err := c.At(address)
+// readLog sets the fields of l that come from the metadata log of k, which is the leader. The migration
+// argument is the content of /migration, or nil.
+func (l *Leader) readLog(ctx context.Context, c *client.Client, k *Controller, migration *znode.MigrationState) {
+	node, err := c.At(k.Address)
 	if err != nil {
 		return
 	}
@@ -171,9 +241,18 @@ func (l *Leader) readLog(ctx context.Context, c *client.Client, address string, 
 
 	l.Copied = l.logHas(ctx, node, logPosition{}, stateCopied, stateFinalized)
 
-	// If only an earlier leader has written to ZooKeeper, the migration may have been finalized since.
-	if migration != nil && migration.KRaftMetadataOffset > 0 && l.Epoch > migration.KRaftControllerEpoch {
-		lastWritten := logPosition{offset: migration.KRaftMetadataOffset, epoch: migration.KRaftMetadataEpoch}
+	// The migration can only have been finalized after the last write to ZooKeeper.
+	var lastWritten logPosition
+	isWrittenByEarlierLeader := false
+	if migration != nil && migration.KRaftMetadataOffset > 0 {
+		lastWritten = logPosition{offset: migration.KRaftMetadataOffset, epoch: migration.KRaftMetadataEpoch}
+		isWrittenByEarlierLeader = l.Epoch > migration.KRaftControllerEpoch
+	}
+	if isWrittenByEarlierLeader || k.lacksFlag() {
 		l.Finalized = l.logHas(ctx, node, lastWritten, stateFinalized)
+	}
+
+	if k.lacksFlag() && isFalse(l.Finalized) {
+		l.ZooKeeperBrokers = l.zooKeeperBrokersInLog(ctx, node)
 	}
 }

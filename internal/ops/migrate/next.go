@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"fmt"
 	"slices"
 )
 
@@ -23,7 +24,7 @@ func (st *Status) Next() string {
 		return st.restoreQuorumStep()
 	case has(FlagMissing):
 		return st.restoreFlagsStep()
-	case has(Stalled):
+	case has(Stalled), st.stall == stallInFinalizing:
 		return st.stallStep()
 	case has(MetadataUndelivered):
 		return repairDeliveryStep
@@ -41,6 +42,8 @@ func (st *Status) Next() string {
 		return repairLoginsStep(st.Controllers.misconfigured(), st.controllersDown())
 	case !st.Known() && st.mayLackQuorum():
 		return verifyQuorumStep(st.Controllers.where(Controller.silent))
+	case st.nodes.finalization == finalizationUnverified:
+		return fmt.Sprintf(verifyFinalizedStep, st.nextAfterFinalizing())
 	case !st.Known():
 		return noStep
 	}

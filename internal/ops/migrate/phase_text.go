@@ -25,6 +25,10 @@ func (st *Status) PhaseText() string {
 
 	texts := st.describePossiblePhases()
 	switch {
+	case st.nodes.finalization == finalizationUnverified:
+		return unverifiedPhaseText
+	case st.nodes.finalization == finalizationBlocked:
+		return "the migration is not finalized, although the active controller has no migration flag"
 	case slices.Contains(st.Dangers, Stalled):
 		return "the migration does not advance"
 	case st.nodes.noKRaftNodeResponds:

@@ -37,6 +37,15 @@ const (
 
 // possiblePhases returns the phases that fit the znodes and the nodes' responses.
 func (b *statusBuilder) possiblePhases() []Phase {
+	switch b.status.nodes.finalization {
+	case finalizationRecorded:
+		return []Phase{Finalized}
+	case finalizationUnverified:
+		return []Phase{DualWrite, Finalized}
+	case finalizationBlocked:
+		return []Phase{DualWrite} // but stalled
+	}
+
 	switch {
 	case b.znodesUnclear:
 		return b.phasesWithUnclearZnodes()
@@ -70,8 +79,6 @@ func (b *statusBuilder) phasesWithoutTakeover() []Phase {
 func (b *statusBuilder) phasesAfterTakeover() []Phase {
 	hasOffset := b.migration.KRaftMetadataOffset >= 0
 	switch {
-	case hasOffset && b.Quorum.isFinalized():
-		return []Phase{Finalized}
 	case b.migration.KRaftControllerEpoch < b.kraftOwner.KRaftEpoch:
 		return []Phase{Claimed}
 	case !hasOffset:
@@ -89,31 +96,31 @@ func (b *statusBuilder) phasesAfterTakeover() []Phase {
 // phasesWithUnclearZnodes returns the phases that fit what little is known if one of the znodes is
 // unreadable, or if they contradict each other.
 func (b *statusBuilder) phasesWithUnclearZnodes() []Phase {
-	_, hasMigrationZnode := b.Cluster.Znode(znode.MigrationPath)
-	var phases []Phase
-	switch {
-	case !hasMigrationZnode && !b.kraftOwnsController():
-		phases = []Phase{NotBegun, RolledBack}
-	case !hasMigrationZnode:
-		phases = []Phase{RolledBack, DualWrite, Finalized}
-	case b.owner == ownedByKRaft:
-		phases = []Phase{Copying, WritingBack, DualWrite, Finalized}
-	case b.owner == ownedByBrokerOrNobody:
-		phases = []Phase{RolledBack, Waiting}
-	default:
-		phases = []Phase{RolledBack, Waiting, Copying, WritingBack, DualWrite, Finalized}
-	}
+	phases := b.phasesByUnclearZnodes()
 
 	// The controllers' responses may rule some of these out.
-	if b.Quorum.isFinalized() && slices.Contains(phases, Finalized) {
-		return []Phase{Finalized}
-	}
 	if b.Quorum.runs() {
 		return slices.DeleteFunc(phases, func(p Phase) bool {
 			return p == RolledBack || (p == Finalized && b.leaderIsMigrating())
 		})
 	}
 	return phases
+}
+
+// phasesByUnclearZnodes is phasesWithUnclearZnodes without the controllers' responses.
+func (b *statusBuilder) phasesByUnclearZnodes() []Phase {
+	_, hasMigrationZnode := b.Cluster.Znode(znode.MigrationPath)
+	switch {
+	case !hasMigrationZnode && !b.kraftOwnsController():
+		return []Phase{NotBegun, RolledBack}
+	case !hasMigrationZnode:
+		return []Phase{RolledBack, DualWrite, Finalized}
+	case b.owner == ownedByKRaft:
+		return []Phase{Copying, WritingBack, DualWrite, Finalized}
+	case b.owner == ownedByBrokerOrNobody:
+		return []Phase{RolledBack, Waiting}
+	}
+	return []Phase{RolledBack, Waiting, Copying, WritingBack, DualWrite, Finalized}
 }
 
 // leaderIsMigrating reports whether the active controller proves that the migration isn't finalized.

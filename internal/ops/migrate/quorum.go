@@ -120,6 +120,10 @@ type Leader struct {
 	// These fields come from the metadata log and are nil if it couldn't be read.
 	Copied    *bool // the metadata was copied from ZooKeeper
 	Finalized *bool
+
+	// ZooKeeperBrokers are registered with the quorum in ZooKeeper mode, whether they run or not. They
+	// are read only if the leader lacks the migration flag but has not finalized.
+	ZooKeeperBrokers *[]int32
 }
 
 // isTrue and isFalse report whether a fact that may be unknown (nil) is known to have that value.
@@ -163,13 +167,11 @@ func (q *Quorum) markActive(id int32) {
 	}
 }
 
-// isFinalized reports whether the controllers prove that the migration is finalized. The first
-// controller that becomes active without the migration flag finalizes it, even if the others have
-// the flag. Kafka: ActivationRecordsGenerator.recordsForNonEmptyLog.
-func (q *Quorum) isFinalized() bool {
-	if q.Leader != nil && isTrue(q.Leader.Finalized) {
-		return true
-	}
+// isFinalized reports whether the metadata log records that the migration is finalized.
+func (q *Quorum) isFinalized() bool { return q.Leader != nil && isTrue(q.Leader.Finalized) }
+
+// leaderLacksFlag reports whether the active controller is known to lack the migration flag.
+func (q *Quorum) leaderLacksFlag() bool {
 	if active, known := q.active(); known {
 		return active.lacksFlag()
 	}

@@ -63,13 +63,11 @@ func (c *quorumCheck) checkPhase() {
 	if c.scenario.isFinalized() {
 		c.require(slices.Contains(c.status.Phases, Finalized), "Finalized among the possible phases")
 	}
-	if c.scenario.hasLeader() && !c.scenario.isFinalized() {
-		c.require(!c.status.Is(Finalized), "a phase other than Finalized")
-	}
 
-	// When the active controller tells kstate that it lacks the flag, there is no doubt.
+	// Only the metadata log proves that the migration is finalized, and it is unknown here.
+	c.require(!c.status.Is(Finalized), "a doubt whether the migration is finalized")
 	if _, leader := c.scenario.leader(); leader.role == active && leader.flag == withoutFlag {
-		c.require(c.status.Is(Finalized), "the phase Finalized")
+		c.require(c.prints("may be finalized"), "a warning that the migration may be finalized")
 	}
 }
 

@@ -118,6 +118,8 @@ type loneController struct {
 	Epoch  int32
 	Offset int64
 	Copied *bool // the log records a completed copy from ZooKeeper; nil if unknown
+
+	Finalized *bool // nil if unknown
 }
 
 // quorum returns what kstate concludes about the quorum from these responses.
@@ -127,7 +129,7 @@ func (c loneController) quorum() Quorum {
 	}
 	return Quorum{
 		Controllers: Controllers{{ID: 3000, Contact: Answered, Flag: &c.HasFlag, Active: true}},
-		Leader:      &Leader{ID: 3000, Epoch: c.Epoch, Offset: c.Offset, Copied: c.Copied},
+		Leader:      &Leader{ID: 3000, Epoch: c.Epoch, Offset: c.Offset, Copied: c.Copied, Finalized: c.Finalized},
 	}
 }
 

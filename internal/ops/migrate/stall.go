@@ -22,6 +22,7 @@ const (
 	stallNoTakeover             // all brokers are ready, but no controller takes over
 	stallNoDualWrite            // no controller keeps ZooKeeper up to date
 	stallInCopy                 // the copy doesn't advance
+	stallInFinalizing           // a leader without the migration flag has declined to finalize
 )
 
 // These limits say how long the controllers may work without writing to ZooKeeper.
@@ -42,6 +43,9 @@ const (
 func (b *statusBuilder) findStall() stall {
 	if !b.kraftOwnsController() && b.Quorum.Controllers.has(Controller.isForeign) {
 		return stallForeignCluster
+	}
+	if b.status.nodes.finalization == finalizationBlocked {
+		return stallInFinalizing
 	}
 
 	st := b.status
@@ -81,7 +85,7 @@ func (b *statusBuilder) findStallWhileWaiting() stall {
 
 // findStallAfterTakeover looks for a stall of controllers that have taken over /controller.
 func (b *statusBuilder) findStallAfterTakeover() stall {
-	if b.dualWriting || b.is(Finalized) || !b.Quorum.runs() {
+	if b.dualWriting || b.status.seemsFinalized() || !b.Quorum.runs() {
 		return noStall
 	}
 	if b.mayBe(Finalized) && len(b.status.zooKeeperBrokers()) == 0 {

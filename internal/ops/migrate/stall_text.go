@@ -27,6 +27,8 @@ func (st *Status) stallText() string {
 		return noDualWriteCauses
 	case stallInCopy:
 		return stuckCopyCauses
+	case stallInFinalizing:
+		return st.blockedFinalizationText()
 	}
 	return ""
 }
@@ -67,6 +69,8 @@ func (st *Status) stallStep() string {
 		return noDualWriteStep
 	case stallInCopy:
 		return stuckCopyStep
+	case stallInFinalizing:
+		return st.blockedFinalizationStep()
 	}
 	return ""
 }

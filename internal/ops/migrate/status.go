@@ -65,6 +65,9 @@ type nodeFacts struct {
 	brokersQueried      bool
 	leaderless          bool // the KRaft quorum has no leader
 	noKRaftNodeResponds bool // a KRaft controller has taken over, but no node in KRaft mode responds
+
+	finalization           finalization
+	zooKeeperRegistrations *[]int32 // see Leader.ZooKeeperBrokers
 }
 
 // Is reports whether the migration is known to be in phase p. It returns false if more than one

@@ -73,6 +73,10 @@ func (b *statusBuilder) establishFacts() {
 	b.findDeniedTopicZnode()
 	b.inferActiveController()
 	b.status.znodes.kraftOwnsController = b.kraftOwnsController()
+	b.status.nodes.finalization = b.findFinalization()
+	if leader := b.Quorum.Leader; leader != nil {
+		b.status.nodes.zooKeeperRegistrations = leader.ZooKeeperBrokers
+	}
 	b.status.Phases = b.possiblePhases()
 	b.setModes()
 }
@@ -227,8 +231,8 @@ func (b *statusBuilder) setModes() {
 // phaseStart returns the value for Status.Since.
 func (b *statusBuilder) phaseStart() int64 {
 	switch {
-	case b.status.nodes.leaderless, b.is(Finalized):
-		return 0 // nothing shows when the quorum was lost, or when the migration was finalized
+	case b.status.nodes.leaderless, b.status.nodes.finalization != noFinalizationSeen:
+		return 0 // nothing shows when the quorum was lost, or when a controller tried to finalize
 	case b.kraftOwnsController():
 		return b.modifiedAt(znode.ControllerPath)
 	case b.is(Waiting):

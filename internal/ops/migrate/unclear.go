@@ -28,6 +28,11 @@ const fixLoginAdvice = "Pass --command-config a login that the controllers' list
 // explainUnknownPhase says why the controllers haven't shown whether the migration is in dual-write
 // mode or in a phase that looks the same in ZooKeeper.
 func (b *statusBuilder) explainUnknownPhase() {
+	if b.status.nodes.finalization == finalizationUnverified {
+		b.addUnknown(unverifiedUnknown)
+		return
+	}
+
 	isAmbiguous := b.mayBe(DualWrite) && !b.is(DualWrite)
 	if !isAmbiguous || !b.status.nodes.brokersQueried || b.status.nodes.leaderless {
 		return

@@ -30,6 +30,10 @@ func (b *statusBuilder) finalizeVerdict() Verdict {
 	switch {
 	case b.is(Finalized):
 		return unsafeVerdict("it is finalized already")
+	case b.status.nodes.finalization == finalizationUnverified:
+		return unsafeVerdict("it may be finalized already")
+	case b.status.nodes.finalization == finalizationBlocked:
+		return unsafeVerdict("the active controller has declined to finalize it")
 	case b.copySkipped():
 		return unsafeVerdict("nothing was copied from ZooKeeper: KRaft knows no topics")
 	case b.status.nodes.leaderless:

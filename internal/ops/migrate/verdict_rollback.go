@@ -16,7 +16,7 @@ func (b *statusBuilder) rollbackVerdict() Verdict {
 	znodes := b.status.znodes
 	epochSuffices := znodes.highestStateEpoch-1 <= znodes.controllerEpoch // the next controller adds 1
 	nothingToRollBack := v.Safe == nil
-	if nothingToRollBack || b.is(Finalized) || epochSuffices {
+	if nothingToRollBack || b.status.seemsFinalized() || epochSuffices {
 		return v
 	}
 
@@ -30,8 +30,13 @@ func (b *statusBuilder) rollbackVerdict() Verdict {
 
 // baseRollbackVerdict is rollbackVerdict without the warning about the epoch.
 func (b *statusBuilder) baseRollbackVerdict() Verdict {
-	if b.is(Finalized) {
+	switch b.status.nodes.finalization {
+	case finalizationRecorded:
 		return unsafeVerdict("it is finalized: there is no way back")
+	case finalizationUnverified:
+		return b.unknownRollbackVerdict()
+	case finalizationBlocked:
+		return unsafeVerdict(blockedRollbackReason, b.status.restoreFlagsStep())
 	}
 	if !b.kraftOwnsController() && !b.mayBe(Waiting) {
 		return Verdict{Reason: b.whyNothingToRollBack()}
@@ -135,6 +140,8 @@ func (b *statusBuilder) restartInZooKeeperMode(brokers []string) string {
 func (b *statusBuilder) unknownRollbackVerdict() Verdict {
 	var advice string
 	switch {
+	case b.status.nodes.finalization == finalizationUnverified:
+		advice = unverifiedRollbackAdvice
 	case !b.status.nodes.brokersQueried:
 		advice = "Pass --bootstrap-server to find out"
 	case b.status.nodes.leaderless:

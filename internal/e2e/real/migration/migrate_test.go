@@ -64,10 +64,14 @@ func finalizeByFailover(m *migration) {
 		fmt.Sprintf("Go back: .*but first restart controller %d with the migration flag", unflagged))
 
 	failOverUntilFinalized(m)
-	for _, user := range []realkafka.User{asOperator, asBroker} {
-		m.waitForKstate(user, "migrate status", clitest.ExitOK, `(?s)^The migration is finalized.*Go back:  no`)
-		m.checkRefused(user, "migrate back --yes", "there is no way back")
-	}
+	m.waitForKstate(asBroker, "migrate status", clitest.ExitOK, `(?s)^The migration is finalized.*Go back:  no,`)
+	m.checkRefused(asBroker, "migrate back --yes", "there is no way back")
+
+	// The proof is in the metadata log, which the operator can't read.
+	m.waitForKstate(asOperator, "migrate status", clitest.ExitUnknown,
+		`(?s)^The migration may be finalized.*Go back:  not known`)
+	m.checkRefused(asOperator, "migrate back --yes", "may be finalized already")
+
 	m.waitForDashboard(migrate.Finalized, migrate.KRaftMode)
 	m.checkKstate(asBroker, "migrate check", clitest.ExitOK, "is finalized, so there is nothing to check")
 
