@@ -16,13 +16,19 @@ import (
 // what the controller decided.
 
 // findDisputes records the partitions on which every queried broker disagrees with ZooKeeper. For
-// each, it prefers the metadata from the controller's own broker.
+// each, it prefers the metadata from the controller's own broker. But if some brokers have forgotten
+// a partition that has no leader, they have seen its deletion begin, and the others are behind.
 func (r *round) findDisputes() {
 	r.disputes = map[model.TopicPartition]state.ReportedPartition{}
 	controller := r.cluster.Controller().ID
 	for _, b := range r.brokers {
 		for tp, reported := range b.current.mismatches {
-			if _, found := r.disputes[tp]; !found || b.id == controller {
+			chosen, found := r.disputes[tp]
+			isPreferred := b.id == controller
+			if chosen.Missing != reported.Missing && r.view.Partition(tp).Leader() == model.NoLeader {
+				isPreferred = reported.Missing
+			}
+			if !found || isPreferred {
 				r.disputes[tp] = reported
 			}
 		}
