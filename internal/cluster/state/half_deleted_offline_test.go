@@ -118,7 +118,9 @@ func TestDoubtfulOutages(t *testing.T) {
 
 func TestLiveHoldersAreTheReplicasThatHaveNotShownAnEmptyLog(t *testing.T) {
 	only3HasRecords := brokersReportSizes(map[int32]int64{1: 0, 3: 10})
+	bothHaveRecords := brokersReportSizes(map[int32]int64{1: 10, 3: 10})
 	broker1IsSilent := func(tree *testTree) { tree.answer(1).Contact = Silent }
+	broker1HasFailedDir := func(tree *testTree) { tree.answer(1).Dirs[0].Failed = true }
 
 	tests := []struct {
 		name    string
@@ -127,7 +129,10 @@ func TestLiveHoldersAreTheReplicasThatHaveNotShownAnEmptyLog(t *testing.T) {
 	}{
 		{"broker 3 has records", only3HasRecords, "[3]"},
 		{"broker 1 is silent too", inOrder(only3HasRecords, broker1IsSilent), "[1 3]"},
-		{"broker 3 may yet delete them", inOrder(requestIsMadeFor("t"), only3HasRecords), "[]"},
+		{"both may yet delete them", inOrder(requestIsMadeFor("t"), bothHaveRecords), "[]"},
+		{"only broker 1 has obeyed", inOrder(requestIsMadeFor("t"), only3HasRecords), "[3]"},
+		{"broker 1 can't obey", inOrder(requestIsMadeFor("t"), bothHaveRecords, broker1IsSilent), "[1]"},
+		{"broker 1 has a failed directory", inOrder(requestIsMadeFor("t"), bothHaveRecords, broker1HasFailedDir), "[1]"},
 		{"brokers were not queried", nil, "[]"},
 	}
 	for _, tt := range tests {

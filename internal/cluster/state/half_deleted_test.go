@@ -45,9 +45,17 @@ func TestHalfDeleted(t *testing.T) {
 			want:   Undecided,
 		},
 		{
-			name:   "broker is silent",
+			name:   "one broker is silent, and the other has no logs",
 			change: func(snap *Snapshot) { snap.Brokers.Brokers[1].Contact = Silent },
-			want:   Undecided,
+			want:   Yes,
+		},
+		{
+			name: "both brokers are silent",
+			change: func(snap *Snapshot) {
+				snap.Brokers.Brokers[1].Contact = Silent
+				snap.Brokers.Brokers[2].Contact = Silent
+			},
+			want: Undecided,
 		},
 		{
 			name:   "log directory has failed",

@@ -150,10 +150,14 @@ func (d *begunDeletion) update(s *Cluster) (atRisk bool) {
 	if current.Leader == model.NoLeader {
 		onlyHolderMayLead := len(d.Holders) == 1 && slices.Equal(current.ISR, d.Holders)
 
+		// Without a leader, only a cancellation writes the ISR. It has chosen among the holders.
+		wasCancelled := leaderWriteCount(current) > d.leaderWrites &&
+			len(current.ISR) == 1 && slices.Contains(d.Holders, current.ISR[0])
+
 		// A response from before the deletion shows a log that may be gone by now.
 		answersAreNewer := !d.wasMarked || (!s.cluster.IsQueued(d.Topic) && s.answers.At > d.At)
 		leaderHasLog := answersAreNewer && s.anyShowsKeptLog(d.TopicPartition, current.ISR)
-		return !onlyHolderMayLead && !leaderHasLog
+		return !onlyHolderMayLead && !wasCancelled && !leaderHasLog
 	}
 
 	d.Holders = model.Without(d.Holders, current.ISR)

@@ -175,6 +175,7 @@ func TestLossTrackerForgetsDeletionThatPutsNothingAtRisk(t *testing.T) {
 				tree.registerBroker(3)
 				tree.queryBrokers()
 				tree.reportLog("t", inSyncBroker)
+				tree.Brokers.At++
 			},
 		},
 		{
@@ -226,4 +227,19 @@ func TestLossTrackerTrustsOwnControllerThatDeletedLogs(t *testing.T) {
 	tree.unmarkForDeletion("t")
 
 	checkEqual(t, "number of losses", len(tracker.Losses(tree.cluster(), testNow)), 1)
+}
+
+// A round of queries waits for a hung broker, so the responses can be seconds older than the deletion.
+func TestLossTrackerIgnoresLogsReportedBeforeTheDeletion(t *testing.T) {
+	tree := newTestTree()
+	tree.queryBrokers()
+	tree.reportLog("t", 1, 2, 3)
+	tree.beginDeletion("t")
+	var tracker LossTracker
+	showToTracker(&tracker, tree.cluster())
+
+	tree.unmarkForDeletion("t")
+	showToTracker(&tracker, tree.cluster())
+
+	checkEqual(t, "losses", len(tracker.Losses(tree.cluster(), testNow)), 1)
 }

@@ -222,3 +222,20 @@ func TestForgottenDeletionNeedsAnElectionAfterTheRemoval(t *testing.T) {
 		})
 	}
 }
+
+func TestTreeFileKeepsTheSignsOnlyIfTheyLeadToAWarning(t *testing.T) {
+	save := func(history treeChange) (*Snapshot, int) {
+		tree := newTestTree()
+		history(tree)
+		file := tree.File()
+		return file.Snapshot(), file.lowestFormat(false)
+	}
+	forgotten := inOrder(broker3Dies, requestIsRemoved, controllerChanges, tGetsLeader, leaderOfTReportsEnd(0))
+
+	saved, format := save(forgotten)
+	checkEqual(t, "suspected losses", len(ForgottenDeletions(saved, ClusterOf(saved))), 1)
+	checkEqual(t, "format with a warning", format, hungFormat)
+
+	_, format = save(inOrder(topicIsDeleted, requestIsRemoved))
+	checkEqual(t, "format after an ordinary deletion", format, firstFormat)
+}
