@@ -111,14 +111,16 @@ func (d *draft) checkNoHolderIsAwaited(topics []string) bool {
 		return true
 	}
 
-	var steps []string
+	// The steps replace the description of a cancellation that won't happen.
+	d.plan.Warnings = nil
+	d.plan.Expect = nil
 	for i, step := range rescue.Order {
-		steps = append(steps, fmt.Sprintf("%d. %s", i+1, step.Do))
+		d.addNote("%d. %s", i+1, step.Do)
 	}
 	for _, effect := range rescue.SideEffects {
-		steps = append(steps, "Side effect: "+effect)
+		d.addNote("side effect: %s", effect)
 	}
-	d.refuse("every live broker has deleted its logs, or can keep them", refuseAwaitedHolder, strings.Join(steps, "\n  "))
+	d.refuse("every live broker has deleted its logs, or can keep them", refuseAwaitedHolder)
 	return false
 }
 
@@ -305,7 +307,7 @@ const (
 	warnHolderMayHang = "a registered broker that is hung may still have the records of %s, and this plan would lose them. " +
 		"Query the brokers first (--ask-brokers)"
 	refuseAwaitedHolder = "a broker that is hung or cut off from the controller may have the last copy, " +
-		"which cancelling now would lose. To keep it:\n  %s"
+		"which cancelling now would lose. To keep it, follow the steps in the plan's notes"
 	refuseNoMarker = "there is no request to delete %s: %s does not exist. If it was removed by hand, " +
 		"add --ask-brokers"
 	refuseAlreadyCancelled = "the request is gone and the ISRs need no repair, so the next controller will keep the topic. " +

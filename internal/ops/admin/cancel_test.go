@@ -188,3 +188,37 @@ func emptiesISR(plan *command.Plan, statePath string) bool {
 		return w.Op.Path == statePath && strings.Contains(string(w.Op.Data), `"isr":[]`)
 	})
 }
+
+// Broker 3 is registered, but has not deleted its log of t-1, and would as soon as it recovers.
+func TestCancellationIsRefusedWhileAHungBrokerHasTheLastCopy(t *testing.T) {
+	offline := znodes{stateOfT0: partitionState(model.NoLeader, "2"), stateOfT1: partitionState(model.NoLeader, "2")}
+	withoutLogs := func(answers *state.BrokerAnswers) {
+		for _, broker := range answers.Brokers {
+			broker.Logs = nil
+		}
+	}
+	trees := map[string]*state.File{
+		"the request stands":      testCluster(offline, markedForDeletion("t")),
+		"the request was removed": testCluster(offline),
+	}
+
+	for name, tree := range trees {
+		t.Run(name, func(t *testing.T) {
+			snap := withUncleanElection(withBrokerAnswers(tree, withoutLogs, silentBrokers(3)), "false")
+
+			plan := mustPrepare(t, snap, planCancelDeletion("t"))
+
+			checkContains(t, "refusal", plan.Refused(), "may have the last copy")
+			checkContains(t, "notes", strings.Join(plan.Notes, "\n"), "1. check that the logs for t-1 are on broker 3",
+				"2. kill -9 broker 3", "4. cancel the deletion of t", "5. start broker 3")
+		})
+	}
+
+	t.Run("the brokers were not queried", func(t *testing.T) {
+		snap := withUncleanElection(trees["the request stands"].Snapshot(), "false")
+
+		plan := mustPrepare(t, snap, planCancelDeletion("t"))
+
+		checkContains(t, "first warning", plan.WarningTexts()[0], "hung", "--ask-brokers")
+	})
+}
