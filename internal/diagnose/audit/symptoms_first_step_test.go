@@ -71,9 +71,9 @@ func TestFirstStepForSymptomNamesLikelyCausesAndLogFile(t *testing.T) {
 
 		// A broker's process and disks
 		{
-			name:   "broker is unresponsive",
-			change: damage[rules.BrokerSilent],
-			want: "find the cause in broker 2's server.log " +
+			name:   "follower is unresponsive",
+			change: withSilentBroker(3),
+			want: "find the cause in broker 3's server.log " +
 				"(a long GC pause, a stalled disk, or running out of heap or file descriptors)",
 		},
 		{
