@@ -39,7 +39,7 @@ func halfDeletedHistories() (lines []string) {
 	return lines
 }
 
-// The drill itself excuses a loss that a remedy has announced, and one that a failover has hidden. This test doesn't.
+// In these rounds, not even a saved copy is enough: every record must stay on a broker's disk.
 func TestFirstRemedyKeepsTheLastCopyOfAHalfDeletedTopic(t *testing.T) {
 	parallelUnlessHeavy(t)
 	sites := map[string]drill.Site{"by default": drill.OnLab(), "ZooKeeper only": drill.OnLab().WithZooKeeperOnly()}

@@ -171,6 +171,12 @@ func TestEachOracleOfTheDrillCanFail(t *testing.T) {
 			wantViolated: drill.RecordsKept,
 		},
 		{
+			bug:          "the advice is to restart a broker that only lacks ZooKeeper",
+			buggyKstate:  replaceInAudit(`"start"`, `"restart"`),
+			round:        "m1=bc | nozk:b",
+			wantViolated: drill.StepsFit,
+		},
+		{
 			bug:          "the remedy that stops writes comes first",
 			buggyKstate:  reverseAdvice,
 			round:        upgradeRound,

@@ -229,7 +229,7 @@ func (r *round) runCommand(s step) bool {
 	return r.runCommandNow(s)
 }
 
-var restoreCommand = regexp.MustCompile(`kstate elect restore (\S+)`)
+var restoreCommand = regexp.MustCompile(`kstate elect restore '?([^\s']+)`)
 
 // runCommandNow runs a step's command without waiting for the cluster, and reports whether it ran.
 func (r *round) runCommandNow(s step) bool {

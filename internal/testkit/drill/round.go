@@ -194,22 +194,38 @@ func (r *round) seesOnlyZooKeeper() bool { return r.site.zooKeeperOnly && !r.adv
 // or running has a fault.
 var needBrokers = []Oracle{AuditSees, CheckSees, WhySees, SafeToStop, CommandsRun, AdviceEnds, EndsWritable, StepsFit}
 
-// isExcused reports whether the oracle demands something that the operator has told kstate not to look at.
-func (r *round) isExcused(oracle Oracle) bool {
+// excuseFor returns the reason why kstate has no responses from the brokers that the oracle needs, or "".
+func (r *round) excuseFor(oracle Oracle) Excuse {
 	hasHiddenFault := len(r.paused)+len(r.unreachable)+len(r.cuts)+len(r.failedDir)+len(r.everWiped)+len(r.unpinnedBrokers()) > 0
-	return r.seesOnlyZooKeeper() && hasHiddenFault && slices.Contains(needBrokers, oracle)
+	switch {
+	case !hasHiddenFault || !slices.Contains(needBrokers, oracle):
+		return ""
+	case r.seesOnlyZooKeeper():
+		return zooKeeperOnly
+	case r.isNobodyResponding():
+		return nobodyResponds
+	}
+	return ""
+}
+
+// isNobodyResponding reports whether several brokers are registered, and all of them hang or are unreachable.
+func (h *harness) isNobodyResponding() bool {
+	live := h.readState().live
+	return len(live) > 1 && !slices.ContainsFunc(live, h.isResponsive)
 }
 
 // expect records a violation of the oracle if ok is false, and returns ok. Only the first violation
 // of each oracle is kept.
 func (r *round) expect(oracle Oracle, ok bool, format string, args ...any) bool {
-	switch {
-	case ok:
-	case r.isExcused(oracle):
-		r.excuses.add(zooKeeperOnly)
-	case r.violations[oracle] == "":
+	if ok {
+		return true
+	}
+
+	if excuse := r.excuseFor(oracle); excuse != "" {
+		r.excuses.add(excuse)
+	} else if r.violations[oracle] == "" {
 		r.violations[oracle] = fmt.Sprintf(format, args...)
 		r.logf("WRONG %s: %s", oracle, r.violations[oracle])
 	}
-	return ok
+	return false
 }
