@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"os"
 	"slices"
 	"strings"
 
@@ -67,11 +66,6 @@ func moveCommandFirst(root *cobra.Command, args []string) []string {
 	}
 	c, rest, _ := root.Find(args[i:])
 	if c == root {
-		return args
-	}
-
-	// A file with the name of a command may be a scenario for the lab.
-	if file, err := os.Stat(args[i]); err == nil && !file.IsDir() {
 		return args
 	}
 	return slices.Concat(strings.Fields(commandName(c)), args[:i], rest)

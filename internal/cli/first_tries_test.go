@@ -18,19 +18,20 @@ func TestKRaftPropertiesAreRecognized(t *testing.T) {
 
 func TestFlagsMayPrecedeCommand(t *testing.T) {
 	t.Chdir(t.TempDir())
-	mustWriteFile(t, "failover", "")
+	mustWriteFile(t, "topics", "") // as the shell does for "> topics"
 
 	wantByTyped := map[string]string{
 		"--zookeeper h:1 audit":                  "audit --zookeeper h:1",
 		"--zookeeper=h:1 --json audit --limit 3": "audit --zookeeper=h:1 --json --limit 3",
 		"--tree state topics describe -- -x":     "topics describe --tree state -- -x",
+		"--zookeeper h:1 topics list":            "topics list --zookeeper h:1",
 		"--zookeeper h:1 topics --list":          "topics list --zookeeper h:1",
 
 		// These have no command, so they get a default one.
 		"--context audit":                         "observe --context audit",
 		"--tree audit":                            "lab --tree audit",
 		"--headless balancer":                     "lab --headless balancer",
-		"--headless failover":                     "lab --headless failover", // a file of that name exists
+		"--headless ./topics":                     "lab --headless ./topics",
 		"--zookeeper h:1 --yes delete topics old": "lab --zookeeper h:1 --yes delete topics old",
 	}
 	for typed, want := range wantByTyped {
