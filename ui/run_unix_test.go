@@ -6,11 +6,18 @@ import (
 	"context"
 	"errors"
 	"os"
+	"os/signal"
 	"syscall"
 	"testing"
 )
 
+// hangupIgnored is true if the tests run under nohup.
+var hangupIgnored = signal.Ignored(syscall.SIGHUP)
+
 func TestRunReturnsWhenTerminalHangsUp(t *testing.T) {
+	if hangupIgnored {
+		t.Skip("under nohup, the dashboard ignores SIGHUP")
+	}
 	program := startProgram(t, context.Background())
 	program.sendFrame(labFrame())
 

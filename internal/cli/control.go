@@ -108,13 +108,10 @@ func runControl(inv *invocation) error {
 	setGCPercent(controlGCPercent)
 
 	if inv.has("headless") {
-		ctx, stop := signal.NotifyContext(inv.ctx, syscall.SIGTERM, syscall.SIGHUP)
-		defer stop()
-		return control.Run(ctx, nil)
+		return control.Run(inv.ctx, nil)
 	}
 
-	// On the dashboard, Ctrl-C is an ordinary key. SIGHUP means that the terminal is gone.
-	ctx, stop := signal.NotifyContext(context.WithoutCancel(inv.ctx), syscall.SIGTERM, syscall.SIGHUP)
+	ctx, stop := dashboardContext(inv)
 	defer stop()
 	return control.Run(ctx, func(ctx context.Context, s app.Screen) error { return showDashboardUntil(ctx, inv, s) })
 }

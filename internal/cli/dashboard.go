@@ -8,7 +8,6 @@ import (
 	"io"
 	"os/signal"
 	"slices"
-	"syscall"
 
 	"kstate/internal/app"
 	"kstate/internal/debug/debugger"
@@ -99,10 +98,15 @@ func requireTerminal(inv *invocation) error {
 	return inv.usageErrorf("standard output is not a terminal; pass --headless to run without one%s", hint)
 }
 
-// showDashboard runs the dashboard until the operator quits or SIGTERM arrives. It ignores the end
-// of inv.ctx, because the dashboard treats Ctrl-C as an ordinary key.
+// dashboardContext returns a context that ends with SIGTERM or SIGHUP. It ignores the end of inv.ctx,
+// because the dashboard treats Ctrl-C as an ordinary key.
+func dashboardContext(inv *invocation) (context.Context, context.CancelFunc) {
+	return signal.NotifyContext(context.WithoutCancel(inv.ctx), term.StopSignals()...)
+}
+
+// showDashboard runs the dashboard until the operator quits or a signal stops it.
 func showDashboard(inv *invocation, screen app.Screen) error {
-	ctx, stop := signal.NotifyContext(context.WithoutCancel(inv.ctx), syscall.SIGTERM)
+	ctx, stop := dashboardContext(inv)
 	defer stop()
 	return showDashboardUntil(ctx, inv, screen)
 }
@@ -123,7 +127,7 @@ func showDashboardUntil(ctx context.Context, inv *invocation, screen app.Screen)
 		NoMotion:     inv.has("no-motion"),
 		ClusterFlags: dashboardArguments(inv),
 	})
-	if errors.Is(err, context.Canceled) {
+	if errors.Is(err, context.Canceled) || errors.Is(err, ui.ErrHangup) {
 		return nil
 	}
 	return err

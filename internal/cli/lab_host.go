@@ -46,14 +46,8 @@ func runOnHost(inv *invocation, opt app.LabOptions) error {
 		return err
 	}
 
-	// The chroot must be removed even if the terminal or the output's reader goes away. SIGHUP
-	// stays ignored if it already is, as under nohup.
+	// The chroot must be removed even if the output's reader goes away.
 	signal.Ignore(syscall.SIGPIPE)
-	if !signal.Ignored(syscall.SIGHUP) {
-		var stop context.CancelFunc
-		inv.ctx, stop = signal.NotifyContext(inv.ctx, syscall.SIGHUP)
-		defer stop()
-	}
 	return runInChroot(inv, opt, chroot)
 }
 

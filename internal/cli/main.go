@@ -65,11 +65,18 @@ func runProcess() int {
 		return run(context.Background(), args, streams)
 	}
 
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	context.AfterFunc(ctx, func() {
+	signalled, stop := signal.NotifyContext(context.Background(), append(term.StopSignals(), os.Interrupt)...)
+	defer stop()
+
+	ctx, cancel := context.WithCancelCause(context.Background())
+	context.AfterFunc(signalled, func() {
+		// The signal may also have ended a reader of the output, such as tee. Writing to it must not
+		// kill the command while it cleans up.
+		signal.Ignore(syscall.SIGPIPE)
+		cancel(context.Cause(signalled))
 		time.AfterFunc(signalGracePeriod, func() { os.Exit(exitError) })
 	})
-	defer stop()
+
 	defer userfile.RemoveTempFiles()
 	return run(ctx, args, streams)
 }

@@ -60,8 +60,7 @@ func TestLabExitsOnSignal(t *testing.T) {
 
 			err := process.Stop(sig)
 
-			// kstate doesn't handle SIGHUP, so that exit isn't a clean one.
-			if err != nil && sig != syscall.SIGHUP {
+			if err != nil {
 				t.Errorf("got %v, want a clean exit; output:\n%s", err, process.CombinedOutput())
 			}
 			if conn, err := net.DialTimeout("tcp", process.Addr, time.Second); err == nil {

@@ -77,6 +77,7 @@ func TestTerminalIsRestoredHoweverKstateEnds(t *testing.T) {
 		{name: "q", key: "q", want: []string{exited0}},
 		{name: "ctrl-c", key: "C-c", want: []string{exited0}},
 		{name: "SIGTERM", signal: syscall.SIGTERM, want: []string{exited0}},
+		{name: "SIGHUP", signal: syscall.SIGHUP, want: []string{exited0}},
 		{name: "SIGINT", signal: syscall.SIGINT, want: []string{exited0}},
 		{name: "SIGQUIT", signal: syscall.SIGQUIT, want: []string{"crashed: SIGQUIT", "report is in", exited1}},
 		{name: "SIGKILL to the parent", signal: syscall.SIGKILL, want: []string{"the parent process was killed"}},

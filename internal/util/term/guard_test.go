@@ -40,6 +40,8 @@ func TestMain(m *testing.M) {
 		writeWhileGuarded()
 	case scenario == "crash":
 		crashWhileGuarded()
+	case scenario == "signals":
+		fmt.Print(StopSignals())
 	}
 }
 
@@ -130,5 +132,21 @@ func TestCrashIsStillReported(t *testing.T) {
 	}
 	if got := strings.Count(string(report), "\ngoroutine "); got < crashGoroutines {
 		t.Errorf("the report has %d goroutines, want at least %d", got, crashGoroutines)
+	}
+}
+
+// If the parent listened for SIGHUP, its child would no longer inherit it as ignored.
+func TestIgnoredHangupStaysIgnoredInChild(t *testing.T) {
+	testBinary, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.Command("/bin/sh", "-c", `trap "" HUP; exec "$0"`, testBinary)
+	cmd.Env = append(os.Environ(), guardedEnv+"=signals")
+
+	got, err := cmd.Output()
+
+	if want := "[terminated]"; err != nil || string(got) != want {
+		t.Errorf("got the stop signals %s (error %v), want %s", got, err, want)
 	}
 }

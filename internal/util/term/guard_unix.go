@@ -11,8 +11,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// NotifyHangup relays SIGHUP, which is sent when the terminal closes, to c.
-func NotifyHangup(c chan<- os.Signal) { signal.Notify(c, syscall.SIGHUP) }
+// NotifyHangup relays SIGHUP, which is sent when the terminal closes, to c, unless the process was
+// started with it ignored.
+func NotifyHangup(c chan<- os.Signal) {
+	if !hangupIgnored {
+		signal.Notify(c, syscall.SIGHUP)
+	}
+}
 
 // IgnoreBackground ignores SIGTTOU so that the process can restore the terminal even after the
 // shell has taken it back.

@@ -37,7 +37,7 @@ func RunInChild() (code int, ended bool, err error) {
 	}
 
 	signals := make(chan os.Signal, 1)
-	signal.Notify(signals, syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT, syscall.SIGABRT)
+	signal.Notify(signals, append(StopSignals(), syscall.SIGINT, syscall.SIGQUIT, syscall.SIGABRT)...)
 	defer signal.Stop(signals)
 
 	terminal := os.Stdout
