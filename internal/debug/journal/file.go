@@ -3,6 +3,7 @@ package journal
 import (
 	"errors"
 	"os"
+	"sync/atomic"
 
 	"kstate/internal/util/filelock"
 	"kstate/internal/util/userfile"
@@ -17,20 +18,22 @@ type fileSink struct {
 	size            int64    // length of the complete blocks in current
 	hasPartialBlock bool     // a failed write has left extra bytes, which must be removed first
 
-	// firstRecords has the number of the first record in each file that this recording has started,
-	// oldest first. That includes files that have been deleted since.
-	firstRecords []uint64
+	parts        int      // how many files this recording has started
+	firstRecords []uint64 // the number of the first record in each of those that remain, oldest first
+
+	wasController  *atomic.Bool // see Writer
+	deletedSurplus bool
 }
 
 // openFile creates a new recording at path, renaming any existing recording out of the way.
-func openFile(path string, maxTotalBytes int64, h Header) (*fileSink, error) {
+func openFile(path string, maxTotalBytes int64, h Header, wasController *atomic.Bool) (*fileSink, error) {
 	// Resolve a symbolic link, or else rotation would rename the link instead of the file.
 	target, err := userfile.Target(path)
 	if err != nil {
 		return nil, unwritableError(path, err)
 	}
 
-	s := &fileSink{path: target, maxTotalBytes: maxTotalBytes}
+	s := &fileSink{path: target, maxTotalBytes: maxTotalBytes, wasController: wasController}
 	if err := s.Rotate(h); err != nil {
 		return nil, unwritableError(path, err)
 	}
@@ -45,6 +48,11 @@ func (s *fileSink) Append(block []byte) error {
 	}
 	if err := s.removePartialBlock(); err != nil {
 		return err
+	}
+
+	if !s.deletedSurplus && s.wasController.Load() {
+		s.deleteSurplus()
+		s.deletedSurplus = true
 	}
 
 	written, err := s.current.WriteAt(block, s.size)

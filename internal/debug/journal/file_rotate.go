@@ -13,7 +13,7 @@ import (
 
 // keptFiles is how many files a recording can have: the current FILE, and the older ones from
 // FILE.1 to FILE.3. When FILE reaches a quarter of the total limit, each file is renamed to the next
-// number, and the oldest is deleted.
+// number, and the oldest is deleted. file_keep.go has the exception.
 const keptFiles = 4
 
 // Rotate starts a new file if the current one has reached its size limit or if no file is open.
@@ -40,7 +40,7 @@ func (s *fileSink) Rotate(h Header) error {
 
 // moveAside renames the locked file f to FILE.1. It closes f even on error.
 func (s *fileSink) moveAside(f *os.File) error {
-	if err := s.vacate(1); err != nil {
+	if err := s.vacateFirst(); err != nil {
 		filelock.Close(f)
 		return err
 	}
@@ -54,22 +54,25 @@ func (s *fileSink) moveAside(f *os.File) error {
 
 func (s *fileSink) olderPath(number int) string { return fmt.Sprintf("%s.%d", s.path, number) }
 
-// vacate makes the name FILE.number available. It renames older files to make room and deletes the
-// oldest if necessary. It touches only files that are in the way, so retrying a failed rotation
-// deletes nothing more. On Windows, it fails as long as any program has one of those files open.
-func (s *fileSink) vacate(number int) error {
-	path := s.olderPath(number)
-	if _, err := os.Lstat(path); errors.Is(err, os.ErrNotExist) {
-		return nil
-	}
-	if number == keptFiles-1 {
-		return os.Remove(path)
-	}
-
-	if err := s.vacate(number + 1); err != nil {
+// vacateFirst makes the name FILE.1 available. It renames older files to make room and deletes one if
+// necessary. It touches only files that are in the way, so retrying a failed rotation deletes nothing
+// more. On Windows, it fails as long as any program has one of those files open.
+func (s *fileSink) vacateFirst() error {
+	free := s.numberToFree()
+	switch err := os.Remove(s.olderPath(free)); {
+	case err == nil:
+		// Of this recording, only the files that are newer than the deleted one remain.
+		s.firstRecords = s.firstRecords[max(0, len(s.firstRecords)-free):]
+	case !errors.Is(err, os.ErrNotExist):
 		return err
 	}
-	return os.Rename(path, s.olderPath(number+1))
+
+	for number := free - 1; number >= 1; number-- {
+		if err := os.Rename(s.olderPath(number), s.olderPath(number+1)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // startFile creates the current file and writes its header. If that fails, it removes the file so
@@ -84,7 +87,7 @@ func (s *fileSink) startFile(h Header) error {
 	s.hasPartialBlock = false
 
 	firstRecords := append(s.firstRecords, h.From)
-	h.Part = len(firstRecords)
+	h.Part = s.parts + 1
 	h.Oldest = firstRecords[max(0, len(firstRecords)-keptFiles)]
 
 	if err := s.lockAndWriteHeader(h); err != nil {
@@ -94,6 +97,7 @@ func (s *fileSink) startFile(h Header) error {
 		s.size = 0
 		return err
 	}
+	s.parts = h.Part
 	s.firstRecords = firstRecords
 	return nil
 }

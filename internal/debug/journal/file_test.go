@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 	"testing"
 )
 
@@ -16,7 +17,7 @@ import (
 func fullRecording(t *testing.T) *fileSink {
 	t.Helper()
 	const maxBytes = 1
-	sink, err := openFile(filepath.Join(t.TempDir(), "journal"), maxBytes, Header{Format: FormatVersion})
+	sink, err := openFile(filepath.Join(t.TempDir(), "journal"), maxBytes, Header{Format: FormatVersion}, &atomic.Bool{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +60,7 @@ func checkParts(t *testing.T, sink *fileSink, want ...int) {
 func TestRotationResumesWithoutDeletingMore(t *testing.T) {
 	// Leave the files as they are after a rotation whose last rename has failed.
 	sink := fullRecording(t)
-	if err := sink.vacate(1); err != nil {
+	if err := sink.vacateFirst(); err != nil {
 		t.Fatal(err)
 	}
 

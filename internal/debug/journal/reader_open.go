@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -60,6 +61,8 @@ func (r *Reader) prependOlderFiles(path string, files Files) {
 	}
 }
 
+var errNotJournal = errors.New("not a kstate journal, or its beginning is lost")
+
 // openWithHeader opens one file of a recording and returns it along with its validated header.
 func openWithHeader(path string, files Files) (*userfile.Content, Header, error) {
 	source, ok := files(path)
@@ -75,7 +78,7 @@ func openWithHeader(path string, files Files) (*userfile.Content, Header, error)
 	header, err := readHeader(io.NewSectionReader(f, 0, f.Size()))
 	if err != nil {
 		f.Close()
-		return nil, header, fmt.Errorf("%s is not a kstate journal, or its beginning is lost", path)
+		return nil, header, fmt.Errorf("%s is %w", path, errNotJournal)
 	}
 	if err := header.check(path); err != nil {
 		f.Close()

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -28,6 +29,9 @@ type Sink interface {
 type Writer struct {
 	opt  Options
 	sink Sink
+
+	// wasController is set once control mode has recorded one of the controllerSteps.
+	wasController *atomic.Bool
 
 	mu      sync.Mutex // guards the fields in this group
 	room    sync.Cond  // wakes a caller that is waiting for room in entries
@@ -60,17 +64,19 @@ func Create(opt Options) (*Writer, error) {
 	opt.setDefaults()
 	opt.Header.startRecording(opt.Clock())
 
-	sink, err := openSink(&opt)
+	wasController := &atomic.Bool{}
+	sink, err := openSink(&opt, wasController)
 	if err != nil {
 		return nil, err
 	}
 
 	w := &Writer{
-		opt:         opt,
-		sink:        sink,
-		wakeEncoder: make(chan struct{}, 1),
-		wakeStore:   make(chan struct{}, 1),
-		done:        make(chan struct{}),
+		opt:           opt,
+		sink:          sink,
+		wasController: wasController,
+		wakeEncoder:   make(chan struct{}, 1),
+		wakeStore:     make(chan struct{}, 1),
+		done:          make(chan struct{}),
 	}
 	w.room.L = &w.mu
 	w.encoding = encodeState{
@@ -94,11 +100,11 @@ func (h *Header) startRecording(now time.Time) {
 	h.Began = now.UnixMilli()
 }
 
-func openSink(opt *Options) (Sink, error) {
+func openSink(opt *Options, wasController *atomic.Bool) (Sink, error) {
 	if opt.Open != nil {
 		return opt.Open(opt.Header)
 	}
-	return openFile(opt.Path, opt.MaxBytes, opt.Header)
+	return openFile(opt.Path, opt.MaxBytes, opt.Header, wasController)
 }
 
 // Close writes the remaining records and closes the file. If any records were lost, the returned

@@ -24,6 +24,7 @@ func (w *Writer) Step(at int64, event, adminRequestID uint64, s model.Step) uint
 	if w == nil {
 		return 0
 	}
+	w.detectTakeover(s)
 	return w.enqueue(entry{kind: Taken, at: at, event: event, adminRequestID: adminRequestID, step: s})
 }
 
@@ -47,6 +48,7 @@ func (w *Writer) Taken(at int64, event, adminRequestID uint64, s model.Step) {
 	if w == nil {
 		return
 	}
+	w.detectTakeover(s)
 	w.enqueue(entry{kind: Taken, settled: true, at: at, event: event, adminRequestID: adminRequestID, step: s})
 }
 
