@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"kstate/internal/config/contexts"
+	"kstate/internal/util/userfile"
 )
 
 // A context is a set of connection flags that is saved under a name, as in kubectl. It can also
@@ -117,6 +118,10 @@ func storableFlags(given flagLayer, resolve func(path string) string) (flagLayer
 func storableValue(f *pflag.Flag, text string, resolve func(string) string) (string, error) {
 	v := valueOf(f)
 	isAddress := slices.Contains(clusterNamingFlags, f.Name) && !v.isPath
+
+	if err := userfile.CheckValue(text); err != nil {
+		return "", err
+	}
 
 	switch {
 	case f.Name == "zookeeper-digest":

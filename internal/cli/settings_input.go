@@ -45,9 +45,11 @@ func (inv *invocation) readPropertiesFile(flag, name string) ([]config.Process, 
 	}
 
 	file, err := config.ParseProperties(inv.inputFile(name))
-	processes := []config.Process{{Values: file.Values}}
+	var processes []config.Process
 	if err == nil && flag == "properties" {
 		processes, err = file.Processes()
+	} else if err == nil {
+		processes, err = file.AsOneProcess()
 	}
 	if err != nil {
 		return nil, source.Tag(errBadFile, fmt.Errorf("--%s %s: %w", flag, name, err))

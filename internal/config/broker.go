@@ -49,7 +49,7 @@ type Broker struct {
 type Value struct {
 	Text, Source string
 	recorded     bool  // the operator didn't supply it; see WithRecorded
-	unresolved   error // why Text still has a ${provider:...} in it
+	unresolved   error // why Text can't be used, such as a ${provider:...} that is still in it
 }
 
 // brokerOnlySettings identify a broker's properties file. Every such file has at least one of them,
@@ -64,6 +64,7 @@ func OfFile(source string, values map[string]string) *Broker {
 	for name, text := range values {
 		v := Value{Source: source}
 		v.Text, v.unresolved = resolve(text, values)
+		v.unresolved = cmp.Or(v.unresolved, userfile.CheckValue(v.Text))
 		b.values[name] = v
 		if slices.Contains(brokerOnlySettings, name) {
 			b.wholeFileSource = source
@@ -160,8 +161,8 @@ func (b *Broker) Texts() map[string]string {
 }
 
 // Resolved returns the named setting's value with surrounding spaces trimmed, or "" if it is
-// unknown. It returns an error if the value contains a config provider reference that couldn't be
-// resolved.
+// unknown. It returns an error if the value couldn't be decoded, or contains a config provider
+// reference that couldn't be resolved.
 func (b *Broker) Resolved(name string) (string, error) {
 	v, _ := b.Lookup(name)
 	if v.unresolved != nil {

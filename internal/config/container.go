@@ -95,12 +95,15 @@ func (p Properties) Processes() ([]Process, error) {
 
 	// Variables count only in a file that has no settings of its own.
 	if hasSettings || !strings.Contains(p.text, variablePrefix) {
-		return []Process{p.asProcess()}, nil
+		return p.AsOneProcess()
 	}
 
 	// Unlike a properties file, a manifest or the output of env is in UTF-8.
 	text, err := userfile.Decode(p.saved)
 	if err != nil {
+		return nil, err
+	}
+	if err := checkVariablesAreDecoded(text); err != nil {
 		return nil, err
 	}
 
@@ -112,7 +115,7 @@ func (p Properties) Processes() ([]Process, error) {
 		return nil, fmt.Errorf("%w. %s", err, GiveSettings)
 	}
 	if containers == nil {
-		return []Process{p.asProcess()}, nil
+		return p.AsOneProcess()
 	}
 
 	if slices.ContainsFunc(containers, Process.IsKafka) {
@@ -122,15 +125,44 @@ func (p Properties) Processes() ([]Process, error) {
 	return containers, nil
 }
 
-// asProcess returns the properties themselves as the settings of a single process.
-func (p Properties) asProcess() Process {
+// AsOneProcess returns the properties themselves as the settings of a single process.
+func (p Properties) AsOneProcess() ([]Process, error) {
+	if p.keyErr != nil {
+		return nil, p.keyErr
+	}
+
+	process := Process{Values: p.Values}
 	switch {
 	case strings.Contains(p.text, "KafkaConfig values:"):
-		return Process{Values: p.Values, Form: BrokersLog}
+		process.Form = BrokersLog
 	case p.Values["apiVersion"] != "":
-		return Process{Values: p.Values, Form: ConfigMap, Lines: p.Lines}
+		process.Form = ConfigMap
+		process.Lines = p.Lines
+	default:
+		process.Form = PropertiesFile
+		process.Lines = p.Lines
+		process.EncodingProblems = p.EncodingProblems
 	}
-	return Process{Values: p.Values, Form: PropertiesFile, Lines: p.Lines, EncodingProblems: p.EncodingProblems}
+	return []Process{process}, nil
+}
+
+// damagedName matches a line up to a Kafka variable, if bytes that couldn't be decoded are in its name
+// or just before it. It doesn't match a comment.
+var damagedName = regexp.MustCompile(`^[^#]*?(?:\x{fffd}[\s#"'-]*KAFKA_|KAFKA_\w*\x{fffd})`)
+
+// checkVariablesAreDecoded returns an error if the encoding of text may hide a variable.
+func checkVariablesAreDecoded(text string) error {
+	lines := strings.Split(text, "\n")
+	for i, line := range lines {
+		if err := userfile.CheckValue(damagedName.FindString(line)); err != nil {
+			return fmt.Errorf("line %d: %w", i+1, err)
+		}
+	}
+
+	if err := userfile.CheckLastLine(text); err != nil {
+		return fmt.Errorf("line %d: %w", len(lines), err)
+	}
+	return nil
 }
 
 // OneBroker picks the process whose settings will represent the cluster. It returns the first one

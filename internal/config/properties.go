@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -27,7 +28,7 @@ func ReadProperties(r io.Reader) (map[string]string, error) {
 	}
 
 	p, err := parsePropertiesText(text)
-	return p.Values, err
+	return p.Values, cmp.Or(err, p.keyErr)
 }
 
 // Properties holds the parsed contents of a properties file.
@@ -36,6 +37,10 @@ type Properties struct {
 	Lines            map[string]int // the line on which each setting begins, counted from 1
 	ContinuedLines   []ContinuedLine
 	EncodingProblems []EncodingProblem
+
+	// keyErr names the first line whose key isn't ASCII. It counts only if the file turns out to be a
+	// properties file, because other formats may have prompts.
+	keyErr error
 
 	// Processes examines the whole file, in case it has another format.
 	text  string
@@ -103,8 +108,22 @@ func parsePropertiesText(text string) (Properties, error) {
 		}
 		p.Values[key] = value
 		p.Lines[key] = firstLine
+
+		if p.keyErr == nil && !hasASCIIKey(joined.String()) {
+			p.keyErr = fmt.Errorf("line %d: %w", firstLine, errForeignKey)
+		}
 	}
 	return p, nil
+}
+
+// errForeignKey doesn't quote the key, because the line may be part of a password.
+var errForeignKey = errors.New("the name of the setting is not ASCII. Remove the line, or save the whole file in one encoding")
+
+// hasASCIIKey reports whether a line's key is written in ASCII, as all of Kafka's are. Any other key
+// may be a setting that is damaged, or several that were appended in another encoding.
+func hasASCIIKey(line string) bool {
+	key, _ := splitProperty(line)
+	return !strings.ContainsFunc(strings.TrimSpace(key), func(r rune) bool { return r > unicode.MaxASCII })
 }
 
 // isBlankOrComment reports whether a line without leading white space holds no setting.

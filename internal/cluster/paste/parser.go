@@ -54,6 +54,9 @@ func (p *parser) read(in *bufio.Reader) error {
 			return fmt.Errorf("line %d: %w", p.lineNumber, err)
 		}
 		p.addLine(line)
+		if err == io.EOF {
+			p.checkLastLine(line)
+		}
 		p.lineNumber += softBreaks
 
 		// There is no point in reading past the limit, because cluster.result rejects the paste.
@@ -74,6 +77,9 @@ func (p *parser) readTreeFile(in *bufio.Reader) (err error) {
 // addLine parses one line. Lines that it doesn't recognize, such as shell prompts, are ignored.
 func (p *parser) addLine(line string) {
 	recognized := p.addDeletionMarks(line) || p.addDescription(line) || p.addKcat(line)
+	if err := checkDecoded(line, recognized); err != nil {
+		p.skip("part of line %d: %v", p.lineNumber, err)
+	}
 	if recognized {
 		return
 	}

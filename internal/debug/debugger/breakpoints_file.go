@@ -21,7 +21,10 @@ func (t *Breakpoints) PersistTo(file string) error {
 	// Set as many breakpoints as possible, and report the first error.
 	saved, err := readBreakpoints(file)
 	for _, b := range saved {
-		setErr := t.Set(command.SetBreakpoint{Breakpoint: b})
+		setErr := userfile.CheckValue(b.When)
+		if setErr == nil {
+			setErr = t.Set(command.SetBreakpoint{Breakpoint: b})
+		}
 		err = cmp.Or(err, setErr)
 	}
 	if err != nil {

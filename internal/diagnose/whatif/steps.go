@@ -50,6 +50,16 @@ func ReadSteps(r io.Reader) ([]finding.Change, error) {
 	case err != nil:
 		return nil, fmt.Errorf("steps: %w", userfile.LocateJSONError(text.Bytes(), err))
 	}
+
+	for i, step := range file.Steps {
+		used := step.Path + step.Partition + string(step.Partitions)
+		if step.Data != nil {
+			used += *step.Data
+		}
+		if err := userfile.CheckValue(used); err != nil {
+			return nil, fmt.Errorf("step %d: %w", i+1, err)
+		}
+	}
 	return file.Steps, nil
 }
 

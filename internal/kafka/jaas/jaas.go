@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"kstate/internal/util/userfile"
 )
 
 // An Entry is a JAAS login module and its options.
@@ -25,6 +27,17 @@ func (e Entry) Is(class string) bool { return strings.HasSuffix("."+e.Module, ".
 
 // On reports whether option is set to "true", ignoring case.
 func (e Entry) On(option string) bool { return strings.EqualFold(e.Options[option], "true") }
+
+// Check returns an error if the value of any of the options was not read as it was meant. Call it for
+// the options that are used.
+func (e Entry) Check(options ...string) error {
+	for _, option := range options {
+		if err := userfile.CheckValue(option + e.Options[option]); err != nil {
+			return fmt.Errorf("option %s: %w", option, err)
+		}
+	}
+	return nil
+}
 
 // ParseEntry parses the value of sasl.jaas.config, which consists of a class name, a control flag,
 // key="value" options and a final semicolon. Kafka: JaasConfig.

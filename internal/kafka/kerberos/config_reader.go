@@ -1,6 +1,7 @@
 package kerberos
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -41,13 +42,13 @@ func (r configReader) readFile(name string) error {
 	r.seenFiles[name] = true
 
 	text, err := userfile.ReadFile(name)
-	if err != nil {
+	if err = cmp.Or(err, userfile.CheckLastLine(text)); err != nil {
 		return fmt.Errorf("cannot read the Kerberos configuration %s: %w", name, err)
 	}
 
 	// path holds the section and the key of each open brace, such as ["realms", "EXAMPLE.COM"].
 	var path []string
-	for line := range strings.Lines(text) {
+	for i, line := range strings.Split(text, "\n") {
 		line = strings.TrimSpace(line)
 		if line == "" || line[0] == '#' || line[0] == ';' {
 			continue
@@ -56,6 +57,10 @@ func (r configReader) readFile(name string) error {
 		key, value, isAssignment := strings.Cut(line, "=")
 		key = strings.TrimSpace(key)
 		value = strings.TrimSpace(value)
+		if err := userfile.CheckValue(usedPart(key, value)); err != nil {
+			return fmt.Errorf("line %d of the Kerberos configuration %s: %w", i+1, name, err)
+		}
+
 		switch {
 		case line[0] == '[':
 			section, _, _ := strings.Cut(line[1:], "]")
@@ -75,6 +80,21 @@ func (r configReader) readFile(name string) error {
 		}
 	}
 	return nil
+}
+
+// namingKeys are the settings whose values kstate uses as the name of a realm, a host or a file.
+var namingKeys = []string{"default_realm", "kdc", "default_ccache_name", "default_keytab_name"}
+
+// usedPart returns the part of a line that must be readable. That excludes remarks after a value or a
+// section's name, and the values of the many settings that kstate ignores.
+func usedPart(key, value string) string {
+	if words := strings.Fields(value); len(words) > 0 && slices.Contains(namingKeys, key) {
+		return words[0]
+	}
+	if remark := strings.IndexAny(key, "#;"); remark >= 0 {
+		return key[:remark]
+	}
+	return key
 }
 
 // includedName matches the files that includedir reads, such as "site" and "site.conf". It excludes

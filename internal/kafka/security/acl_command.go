@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"kstate/internal/util/userfile"
 )
 
 // This file reads ACLs that are written as the flags of kafka-acls.sh, one call on each line:
@@ -25,6 +27,9 @@ func readLine(line string) ([]Rule, error) {
 	}
 
 	for _, word := range words {
+		if err := userfile.CheckValue(word); err != nil {
+			return nil, err
+		}
 		if quoted := strings.Trim(word, `"'`) != word; quoted {
 			return nil, fmt.Errorf("%s: leave out the quotes; for names with blanks, use JSON", word)
 		}

@@ -2,6 +2,7 @@ package security
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -58,7 +59,7 @@ func readJSON(text []byte) ([]Rule, error) {
 	var rules []Rule
 	for i, entry := range entries {
 		r, err := ruleText(entry).parse()
-		if err != nil {
+		if err = cmp.Or(userfile.CheckValue(entry.Principal+entry.Host+entry.Name), err); err != nil {
 			return nil, fmt.Errorf("rule %d: %w", i+1, err)
 		}
 		rules = append(rules, r)

@@ -162,6 +162,8 @@ func userAndPassword(entry jaas.Entry) (user, password string, err error) {
 		err = errors.New("it has no username")
 	case password == "":
 		err = errors.New("it has no password")
+	default:
+		err = entry.Check("username", "password")
 	}
 	return user, password, err
 }

@@ -77,6 +77,9 @@ func (j Java) kerberosLogin(e jaas.Entry) (kerberos.Login, error) {
 	if !login.UseKeytab && !login.UseCache {
 		return login, errors.New("kstate does not ask for a Kerberos password: set useKeyTab=true with keyTab and principal, or run kinit and set useTicketCache=true")
 	}
+	if err := e.Check("principal", "keyTab", "ticketCache", "serviceName"); err != nil {
+		return login, err
+	}
 
 	configFiles := cmp.Or(j.properties["java.security.krb5.conf"], os.Getenv("KRB5_CONFIG"))
 	var err error

@@ -4,10 +4,13 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"kstate/internal/kafka/jaas"
 )
 
 // A ScramLookup returns a user's SCRAM credential for mechanism m and reports whether one exists.
@@ -116,8 +119,17 @@ func (l *Listener) enable(s Settings, listener, mechanism string) error {
 	default:
 		// A PlainLoginModule lists its users as options of the form user_NAME="PASSWORD".
 		l.plainPasswords = withPrefixRemoved(e.Options, "user_")
+		err = checkPlainUsers(e)
 	}
 	return err
+}
+
+// checkPlainUsers returns an error if a name or a password in a PlainLoginModule could not be decoded.
+func checkPlainUsers(e jaas.Entry) error {
+	if err := e.Check(slices.Sorted(maps.Keys(e.Options))...); err != nil {
+		return errorAt(e.Origin, "%v", err)
+	}
+	return nil
 }
 
 // intSetting returns the value of an integer setting, or defaultValue if it is not set.

@@ -18,8 +18,8 @@ import (
 type Settings struct {
 	Values map[string]string
 
-	// Unresolved holds, by setting name, the reason why a value still contains a ${provider:...}
-	// reference. That is an error only if the value is needed.
+	// Unresolved holds, by setting name, the reason why a value can't be used, such as a
+	// ${provider:...} reference that it still contains. That is an error only if the value is needed.
 	Unresolved map[string]error
 
 	Origin string // the name of the file; may be empty

@@ -83,7 +83,7 @@ func (p *parser) parseLine(number int, line string) *ParseError {
 	if !isProse { // a comment is never shown, so it may be in any encoding
 		line = strings.TrimSuffix(line, t.comment)
 	}
-	if err := checkPrintable(number, line); err != nil {
+	if err := checkPrintable(number, line, isProse); err != nil {
 		return err
 	}
 	if len(t.words) == 0 {
@@ -118,12 +118,14 @@ func (p *parser) parseLine(number int, line string) *ParseError {
 	return t.err
 }
 
-// checkPrintable returns an error if the line contains a control character or invalid UTF-8.
-func checkPrintable(number int, line string) *ParseError {
+// checkPrintable returns an error if the line contains a control character or invalid UTF-8. Only
+// prose may have U+FFFD, because it is merely shown.
+func checkPrintable(number int, line string, isProse bool) *ParseError {
 	column := 1
 	for rest := line; rest != ""; column++ {
 		r, size := utf8.DecodeRuneInString(rest)
-		invalid := r == utf8.RuneError && size == 1 // a correctly encoded U+FFFD is longer
+		isTolerated := isProse && size > 1 // a correctly encoded U+FFFD is longer than a bad byte
+		invalid := r == utf8.RuneError && !isTolerated
 		printable := unicode.IsPrint(r) || unicode.IsSpace(r)
 		if invalid || !printable {
 			return &ParseError{Line: number, Column: column, Word: rest[:size], Want: "printable UTF-8 text"}

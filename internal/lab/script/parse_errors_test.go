@@ -109,6 +109,7 @@ func TestParseErrors(t *testing.T) {
 
 		// The text as a whole.
 		{"control character", "title a\x1b[2J", `expected printable UTF-8 text`},
+		{"replaced byte in a statement", "topic a\ufffd", `expected printable UTF-8 text`},
 		{"invalid UTF-8", "title a\xff", `expected printable UTF-8 text`},
 		{"empty text", "", `x:1:1: the line ends here: expected a scenario, but the text is empty`},
 		{"only a BOM and a comment", "\ufeff# only this\n", `the text is empty`},

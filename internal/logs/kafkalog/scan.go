@@ -68,6 +68,11 @@ func (r *fileReader) parseLines(ctx context.Context, lines *userfile.Lines, put 
 		case err != nil:
 			return err, nil // the file is damaged from here on
 		}
+		if lines.Unended {
+			if damage := userfile.CheckLastLine(string(raw)); damage != nil {
+				return damage, nil
+			}
+		}
 		if skimming && !lines.Unended && r.trySkim(raw) {
 			continue
 		}

@@ -200,6 +200,9 @@ func savedPartitions(entries []partitionJSON) (list []command.SavedPartition, er
 		if e.Topic == "" || e.Partition == nil {
 			return nil, fmt.Errorf("entry %d has no topic or no partition", i+1)
 		}
+		if err := userfile.CheckValue(e.Topic); err != nil {
+			return nil, fmt.Errorf("the topic of entry %d: %w", i+1, err)
+		}
 
 		tp := model.TP(e.Topic, *e.Partition)
 		hasOtherBrokers := func(order []int32) bool { return !leaders.SameReplicas(order, e.Replicas) }

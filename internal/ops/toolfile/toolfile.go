@@ -38,6 +38,10 @@ func ReadReassignments(r io.Reader) (out Reassignments, err error) {
 		return out, err
 	}
 
+	if err := userfile.CheckLastLine(string(text)); err != nil {
+		return out, fmt.Errorf("its last line: %w", err)
+	}
+
 	proposals := bytes.Count(text, []byte(proposedTitle))
 	switch {
 	case proposals > 1:
@@ -154,6 +158,9 @@ type listedPartition struct {
 func (e listedPartition) topicPartition(index int) (model.TopicPartition, error) {
 	if e.Topic == "" || e.Partition == nil || *e.Partition < 0 {
 		return model.TopicPartition{}, fmt.Errorf("entry %d has no topic or no partition", index+1)
+	}
+	if err := userfile.CheckValue(e.Topic); err != nil {
+		return model.TopicPartition{}, fmt.Errorf("the topic of entry %d: %w", index+1, err)
 	}
 	return model.TP(e.Topic, *e.Partition), nil
 }

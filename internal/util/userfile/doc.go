@@ -12,6 +12,9 @@
 //	any number of files (logs)              Walk and File.Lines
 //	random or repeated access               File.Keep and Source.Unpack
 //
+// Bytes that can't be decoded become U+FFFD. A parser must not use or skip such text in silence: see
+// [CheckValue] and [CheckLastLine].
+//
 // Decode JSON with [NewJSONDecoder], which bounds the memory used by a single value. All limits are
 // defined in package limit, and exceeding one returns a *limit.Error. Use [Source.Counted] to
 // report progress while reading large files.

@@ -22,7 +22,7 @@ type Lines struct {
 
 // Lines returns a line reader for the log file f. Lines longer than keep bytes are truncated.
 func (f *File) Lines(keep int) *Lines {
-	return &Lines{in: bufio.NewReader(newTextReader(f.in, transform.Nop, repairFlaws)), keep: keep}
+	return &Lines{in: bufio.NewReader(newTextReader(f.in, transform.Nop, dropZeros)), keep: keep}
 }
 
 // Next returns the next line without its line ending, or io.EOF after the last line. The slice is

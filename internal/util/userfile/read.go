@@ -24,7 +24,7 @@ func Parse[T any](s Source, maxSize limit.Limit, parse func(io.Reader) (T, error
 			return result, err
 		}
 
-		in := &boundedReader{in: newTextReader(f.in, transform.Nop, refuseFlaws), maxBytes: maxSize}
+		in := &boundedReader{in: newTextReader(f.in, transform.Nop, refuseZeros), maxBytes: maxSize}
 		result, err = parse(in)
 		if in.err != nil {
 			return result, in.err

@@ -5,10 +5,8 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
-	"fmt"
 	"io"
 	"slices"
-	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -29,8 +27,7 @@ const (
 
 var (
 	errNotText = errors.New("it is not a text file, or it has an unusual encoding: save it as UTF-8")
-	errZeros   = errors.New("it has NUL bytes, as text in UTF-16 or UTF-32 does: save it as UTF-8")
-	errCutOff  = errors.New("it is cut off within a character, or mixes encodings: save it as UTF-8")
+	errZeros   = errors.New("it has NUL bytes, as damaged text or text in UTF-16 or UTF-32 does: repair it, or save it as UTF-8")
 )
 
 // Decode converts data, such as the result of [ReadBytes], to text in the same way as [ReadFile].
@@ -48,7 +45,7 @@ func decode(data []byte, unmarked transform.Transformer) (string, error) {
 	}
 
 	in := bufio.NewReader(bytes.NewReader(data))
-	text, err := io.ReadAll(newTextReader(in, unmarked, refuseFlaws))
+	text, err := io.ReadAll(newTextReader(in, unmarked, refuseZeros))
 	return string(text), err
 }
 
@@ -115,37 +112,32 @@ func stripEscapes(text string) string {
 	}
 }
 
-// A flawPolicy says what a textReader does about NUL bytes and invalid UTF-8.
-type flawPolicy uint8
+// A zeroPolicy says what a textReader does about NUL bytes.
+type zeroPolicy uint8
 
 const (
-	refuseFlaws flawPolicy = iota
-	repairFlaws            // for logs, in which a crash or a rotation can leave zeros
+	refuseZeros zeroPolicy = iota // because they may have replaced a line
+	dropZeros                     // for logs, in which a crash or a rotation can leave zeros
 )
 
 // A textReader decodes a file to UTF-8, and cleans it up with Plain, a few lines at a time.
+// Bytes that can't be decoded become U+FFFD, and are the parser's concern (see CheckValue).
 type textReader struct {
-	pieces  *bufio.Scanner // see splitPieces
-	policy  flawPolicy
-	isUTF16 bool
-	unread  []byte // the rest of the current piece, cleaned up
-	err     error  // returned once unread is empty
+	pieces *bufio.Scanner // see splitPieces
+	policy zeroPolicy
+	unread []byte // the rest of the current piece, cleaned up
+	err    error  // returned once unread is empty
 
-	linesBefore  int   // the number of lines before the next piece
 	withinLine   bool  // the next piece continues a line
-	endsBadly    bool  // the last line so far has no line ending, and isn't UTF-16 like the file's start
 	droppedBytes int64 // the size of the latest run of pieces of which nothing was left
 }
 
 // newTextReader returns a reader for the text of in. A byte order mark selects UTF-8 or UTF-16. Any
 // other file goes through unmarked, which is transform.Nop for UTF-8.
-func newTextReader(in *bufio.Reader, unmarked transform.Transformer, policy flawPolicy) io.Reader {
-	mark, _ := in.Peek(2) // the next read returns any error again
-	isUTF16 := string(mark) == "\xff\xfe" || string(mark) == "\xfe\xff"
-
+func newTextReader(in *bufio.Reader, unmarked transform.Transformer, policy zeroPolicy) io.Reader {
 	pieces := bufio.NewScanner(transform.NewReader(in, unicode.BOMOverride(unmarked)))
 	pieces.Split(splitPieces)
-	return &textReader{pieces: pieces, policy: policy, isUTF16: isUTF16}
+	return &textReader{pieces: pieces, policy: policy}
 }
 
 func (r *textReader) Read(p []byte) (int, error) {
@@ -163,9 +155,6 @@ func (r *textReader) Read(p []byte) (int, error) {
 
 func (r *textReader) nextPiece() error {
 	if !r.pieces.Scan() {
-		if r.endsBadly {
-			return cmp.Or(r.pieces.Err(), errCutOff)
-		}
 		return cmp.Or(r.pieces.Err(), io.EOF)
 	}
 
@@ -177,10 +166,8 @@ func (r *textReader) nextPiece() error {
 		isMixed = textEnd < len(piece)
 		piece = piece[:textEnd]
 	}
-	if r.policy == refuseFlaws {
-		if err := r.checkEncoding(piece); err != nil {
-			return err
-		}
+	if r.policy == refuseZeros && bytes.IndexByte(piece, 0) >= 0 {
+		return errZeros
 	}
 
 	if err := r.cleanUp(piece); err != nil {
@@ -203,56 +190,12 @@ func (r *textReader) cleanUp(piece []byte) error {
 	}
 	r.withinLine = !bytes.HasSuffix(piece, []byte("\n"))
 
-	if r.isUTF16 {
-		lineStart := bytes.LastIndexByte(piece, '\n') + 1
-		continuesBadLine := lineStart == 0 && r.endsBadly
-		r.endsBadly = continuesBadLine || seemsMisread(piece[lineStart:])
-	}
-
 	// A run of zeros is a line too, although no caller gets to see it.
 	r.droppedBytes += int64(len(piece))
 	if len(r.unread) > 0 {
 		r.droppedBytes = 0
 	}
 	return limit.Line.Check(r.droppedBytes)
-}
-
-// seemsMisread reports whether the end of a file was decoded as UTF-16 although it is something else.
-// Appended data turns into one long line of mostly Chinese characters. Unlike real Chinese, each of
-// them is two ASCII bytes if the data is text, and some are unprintable if it is compressed.
-func seemsMisread(lastLine []byte) bool {
-	isASCIIText := func(b rune) bool { return b >= '\t' && b <= '~' }
-
-	var total, asciiPairs int
-	hasUnprintable := false
-	for _, r := range string(lastLine) {
-		total++
-		if isASCIIText(r>>8) && isASCIIText(r&0xff) {
-			asciiPairs++
-		}
-		hasUnprintable = hasUnprintable || r == utf8.RuneError || (r != '\t' && r != '\r' && !strconv.IsGraphic(r))
-	}
-
-	isMostlyWide := len(lastLine) > 2*total
-	isMostlyPairs := 4*asciiPairs > 3*total
-	return bytes.HasSuffix(lastLine, []byte(replacement)) || (isMostlyWide && (isMostlyPairs || hasUnprintable))
-}
-
-// checkEncoding returns an error if piece has a NUL byte or invalid UTF-8.
-func (r *textReader) checkEncoding(piece []byte) error {
-	if bytes.IndexByte(piece, 0) >= 0 {
-		return errZeros
-	}
-
-	for line := range bytes.Lines(piece) {
-		if !utf8.Valid(line) {
-			return fmt.Errorf("it has another encoding than UTF-8 in line %d: save it as UTF-8", r.linesBefore+1)
-		}
-		if bytes.HasSuffix(line, []byte("\n")) {
-			r.linesBefore++
-		}
-	}
-	return nil
 }
 
 // isPlain reports whether Plain would surely leave text as it is. That saves copying most of a log.

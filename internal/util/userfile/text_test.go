@@ -53,9 +53,6 @@ func TestReadRejectsBadDataWithoutQuotingIt(t *testing.T) {
 		{"a\x00\x00" + secret, "NUL bytes"},
 		{encodeUTF16(binary.LittleEndian, secret), "save it as UTF-8"},
 		{"\xff\xfe\x00\x00a\x00\x00\x00", "save it as UTF-8"}, // UTF-32
-		{"a=1\nb=\xe4" + secret, "in line 2: save it as UTF-8"},
-		{"\ufeff" + strings.Repeat("a=1\n", 5000) + "b=\xe4" + secret, "in line 5001: save it as UTF-8"},
-		{encodeUTF16(binary.LittleEndian, "\ufeff"+secret) + "x", "cut off"},
 		{strings.Repeat(secret, int(limit.SmallFile.Max)/len(secret)+1), "too large"},
 	}
 	for _, tt := range tests {
@@ -69,14 +66,34 @@ func TestReadRejectsBadDataWithoutQuotingIt(t *testing.T) {
 }
 
 // A line that one tool appends to another tool's UTF-16 must not vanish.
-func TestLinesEndAtOtherDataAfterUTF16(t *testing.T) {
+func TestCheckLastLineRejectsOtherDataAfterUTF16(t *testing.T) {
+	const setting = "KAFKA_BROKER_ID=1"
 	start := encodeUTF16(binary.LittleEndian, "\ufeffa=1\r\n")
-	for _, appended := range []string{"b=2\n", "b=22\n", "b=22", "name=Jürgen Müller\n\n", strings.Repeat("b=2\n", 5000), gzipped("b=2\n")} {
-		got, err := readLines(start + appended)
+	for _, appended := range []string{setting, setting + "\n", "name=Jürgen Müller\n\n", strings.Repeat("b=2\n", 5000)} {
+		text, err := Read(streamOf(start+appended), limit.SmallFile)
 
-		if err != errCutOff || !slices.Equal(got, []string{"a=1"}) {
-			t.Errorf("with %.20q appended: got %q, %v; want the first line and errCutOff", appended, got, err)
+		if err != nil || CheckLastLine(text) != errForeignLine {
+			t.Errorf("with %.20q appended: got %.20q, %v; want a last line that is rejected", appended, text, err)
 		}
+	}
+}
+
+func TestCheckLastLineAcceptsOrdinaryEndings(t *testing.T) {
+	for _, text := range []string{"", "a=1", "❯", "谢谢", "────────────", "# 生产环境配置文件", "生产环境配置文件如下\n"} {
+		if err := CheckLastLine(text); err != nil {
+			t.Errorf("CheckLastLine(%q) = %v, want nil", text, err)
+		}
+	}
+}
+
+func TestReadReplacesBytesThatAreNotUTF8(t *testing.T) {
+	got, err := Read(streamOf("# J\xfcrgen\na=ä\n"), limit.SmallFile)
+
+	if want := "# J\ufffdrgen\na=ä\n"; err != nil || got != want {
+		t.Errorf("got %q, %v; want %q", got, err, want)
+	}
+	if CheckValue(got) == nil || CheckValue("a=ä") != nil {
+		t.Error("want CheckValue to reject only the text with the replaced byte")
 	}
 }
 

@@ -1,0 +1,36 @@
+package paste
+
+import (
+	"strings"
+	"testing"
+)
+
+// Package userfile has replaced each byte that it couldn't decode with U+FFFD.
+
+func TestUndecodedBytesAroundOutputAreHarmless(t *testing.T) {
+	remarked := strings.Replace(describeOutput, "\tElr: N/A\tLastKnownElr: N/A", " <-- f\ufffdllt aus", 1)
+
+	result := mustRead(t, "C:\\J\ufffdrgen> kafka-topics --describe\n"+remarked+"Gr\ufffd\ufffde")
+
+	checkEqual(t, "summary", summarize(result.Snapshot), summaryWithoutBrokers)
+	checkEqual(t, "doubts", len(result.Doubts), 0)
+}
+
+func TestUndecodedOutputIsReported(t *testing.T) {
+	const appendedToUTF16 = "潔楰㩣愠倠牡楴楴湯›‰敌摡牥"
+	pastes := map[string]string{
+		"spaces":                  describeOutput + "Topic:\ufffda\ufffdPartition:\ufffd0\n",
+		"name of a config":        strings.Replace(describeOutput, "min.insync", "m\ufffdn.insync", 1),
+		"name of a deleted topic": describeOutput + "ord\ufffdrs - marked for deletion\n",
+		"dash":                    describeOutput + "orders \ufffd marked for deletion\n",
+		"appended":                describeOutput + appendedToUTF16,
+		"appended to kcat's JSON": kcatJSONOutput + "\n" + appendedToUTF16,
+	}
+	for name, text := range pastes {
+		doubts := strings.Join(mustRead(t, text).Doubts, "; ")
+
+		if !strings.Contains(doubts, "as UTF-8") {
+			t.Errorf("%s: got the doubts %q, want one about the encoding", name, doubts)
+		}
+	}
+}
