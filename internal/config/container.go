@@ -122,6 +122,11 @@ func (p Properties) Processes() ([]Process, error) {
 		isClient := func(c Process) bool { return !c.IsKafka() }
 		containers = slices.DeleteFunc(containers, isClient)
 	}
+	for i := range containers {
+		if err := containers[i].decodeVariables(); err != nil {
+			return nil, err
+		}
+	}
 	return containers, nil
 }
 

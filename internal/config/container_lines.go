@@ -84,7 +84,9 @@ func assignmentsIn(line string) []assignment {
 
 	var assignments []assignment
 	for _, match := range matches {
-		assignments = append(assignments, assignment{name: match[1], value: unquote(match[2])})
+		name, written := match[1], match[2]
+		before, _, _ := strings.Cut(line, name)
+		assignments = append(assignments, assignment{name: name, value: variableValue(before, written)})
 	}
 	return assignments
 }
@@ -99,17 +101,32 @@ func settingVariableIn(line string) (name string, found bool) {
 	return name, settingsFromVariables(map[string]string{name: ""}) != nil
 }
 
-// unquote removes the single or double quotes around a value, if it has any.
-func unquote(value string) string {
-	last := len(value) - 1
-	if len(value) < 2 || value[0] != value[last] {
-		return value
+var (
+	// shellPrefix matches the text before a variable's name if a shell or a Dockerfile sets it.
+	shellPrefix = regexp.MustCompile(`^(?:export|declare|ENV)\s|(?:^|\s)(?:-e\s*|--env[\s=]+)$`)
+
+	// These match a backslash that a shell removes, and capture the character that it protects.
+	escapeInQuotes   = regexp.MustCompile("\\\\([\"\\\\$`])")
+	escapeInBareWord = regexp.MustCompile(`\\(.)`)
+)
+
+// variableValue returns what a variable holds if it is written after the given text. It removes the
+// quotes and backslashes that a shell would. The output of env has no such escapes.
+func variableValue(before, written string) string {
+	last := len(written) - 1
+	isEnclosed := last > 0 && written[0] == written[last]
+
+	switch {
+	case isEnclosed && written[0] == '\'':
+		return written[1:last]
+	case isEnclosed && written[0] == '"':
+		return escapeInQuotes.ReplaceAllString(written[1:last], "$1")
+	case strings.HasSuffix(before, "'"): // as in -e 'NAME=VALUE'
+		return written
+	case strings.HasSuffix(before, `"`):
+		return escapeInQuotes.ReplaceAllString(written, "$1")
+	case shellPrefix.MatchString(before):
+		return escapeInBareWord.ReplaceAllString(written, "$1")
 	}
-	switch value[0] {
-	case '\'':
-		return value[1:last]
-	case '"':
-		return strings.ReplaceAll(value[1:last], `\"`, `"`)
-	}
-	return value
+	return written
 }

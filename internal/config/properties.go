@@ -64,6 +64,10 @@ func ParseProperties(file userfile.Source) (Properties, error) {
 	if err != nil {
 		return Properties{}, err
 	}
+	return parseSavedProperties(saved)
+}
+
+func parseSavedProperties(saved []byte) (Properties, error) {
 	text, err := userfile.DecodeLatin1(saved)
 	if err != nil {
 		return Properties{}, err

@@ -144,7 +144,8 @@ func TestParsePropertiesDecodesAsKafkaDoes(t *testing.T) {
 }
 
 // As ISO 8859-1, the dash would include a control character, which YAML forbids.
-func TestProcessesReadsManifestAsUTF8(t *testing.T) {
+// The image writes the value in UTF-8, and the broker reads it as ISO 8859-1.
+func TestProcessesReadsManifestAsBrokerDoes(t *testing.T) {
 	const compose = "services:\n  kafka: # the broker — only one\n    environment:\n      KAFKA_BROKER_RACK: zürich\n"
 
 	processes, err := mustParseProperties(t, compose).Processes()
@@ -152,7 +153,7 @@ func TestProcessesReadsManifestAsUTF8(t *testing.T) {
 	if err != nil || len(processes) != 1 {
 		t.Fatalf("got %v, %v; want one process", processes, err)
 	}
-	checkEqual(t, "rack", processes[0].Values["broker.rack"], "zürich")
+	checkEqual(t, "rack", processes[0].Values["broker.rack"], "zÃ¼rich")
 }
 
 // These texts parse as properties, but give wrong values. The error must name the tool that printed them.
