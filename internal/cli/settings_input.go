@@ -33,7 +33,7 @@ func settingsInFile(inv *invocation, flag, name string) (*config.Broker, error) 
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", origin, err)
 	}
-	return config.OfFile(origin, broker.Values), nil
+	return broker.Broker(origin), nil
 }
 
 // readPropertiesFile reads and caches a properties file that flag names. It returns the settings of at

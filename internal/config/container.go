@@ -33,6 +33,8 @@ type Process struct {
 	// EncodingProblems only for a PropertiesFile.
 	Lines            map[string]int
 	EncodingProblems []EncodingProblem
+
+	brokenPaths map[string]bool // see Properties
 }
 
 // A Form identifies the kind of input that settings were read from, such as a properties file or a
@@ -136,7 +138,7 @@ func (p Properties) AsOneProcess() ([]Process, error) {
 		return nil, p.keyErr
 	}
 
-	process := Process{Values: p.Values}
+	process := Process{Values: p.Values, brokenPaths: p.brokenPaths}
 	switch {
 	case strings.Contains(p.text, "KafkaConfig values:"):
 		process.Form = BrokersLog

@@ -19,6 +19,7 @@ import (
 // Kafka: KafkaDockerWrapper.prepareServerConfigs.
 func (p *Process) decodeVariables() error {
 	variables := maps.Clone(p.Values)
+	p.brokenPaths = map[string]bool{}
 	for _, name := range slices.Sorted(maps.Keys(variables)) {
 		// Variables such as KAFKA_OPTS are for the JVM. An undecoded value must stay recognizable.
 		isForJVM := name == "opts" || strings.HasSuffix(name, ".opts")
@@ -35,6 +36,7 @@ func (p *Process) decodeVariables() error {
 		for key, value := range written.Values {
 			if key == name || Knows(key) {
 				p.Values[key] = value
+				p.brokenPaths[key] = written.brokenPaths[key]
 			}
 		}
 	}

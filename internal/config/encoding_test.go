@@ -20,7 +20,7 @@ func brokerInFile(saved string) (*Broker, error) {
 		return nil, err
 	}
 
-	broker := OfFile("the file", processes[0].Values)
+	broker := processes[0].Broker("the file")
 	return broker, broker.Check()
 }
 

@@ -42,6 +42,8 @@ type Properties struct {
 	// properties file, because other formats may have prompts.
 	keyErr error
 
+	brokenPaths map[string]bool // by setting; see hasBrokenPath
+
 	// Processes examines the whole file, in case it has another format.
 	text  string
 	saved []byte // before decoding
@@ -80,7 +82,7 @@ func parseSavedProperties(saved []byte) (Properties, error) {
 }
 
 func parsePropertiesText(text string) (Properties, error) {
-	p := Properties{Values: map[string]string{}, Lines: map[string]int{}, text: text}
+	p := Properties{Values: map[string]string{}, Lines: map[string]int{}, brokenPaths: map[string]bool{}, text: text}
 	lines := strings.Split(text, "\n")
 	for i := 0; i < len(lines); i++ {
 		line := strings.TrimLeftFunc(lines[i], unicode.IsSpace)
@@ -112,6 +114,7 @@ func parsePropertiesText(text string) (Properties, error) {
 		}
 		p.Values[key] = value
 		p.Lines[key] = firstLine
+		p.brokenPaths[key] = hasBrokenPath(joined.String())
 
 		if p.keyErr == nil && !hasASCIIKey(joined.String()) {
 			p.keyErr = fmt.Errorf("line %d: %w", firstLine, errForeignKey)
@@ -178,7 +181,7 @@ func splitProperty(line string) (key, value string) {
 }
 
 // errUnicode doesn't quote the text, because it may be part of a password.
-var errUnicode = errors.New(`four hexadecimal digits must follow \u`)
+var errUnicode = errors.New(`four hexadecimal digits must follow \u, because a backslash begins an escape. In a path, write / instead`)
 
 // controlEscapes maps the letter after a backslash to the character that it stands for.
 var controlEscapes = map[string]string{"t": "\t", "n": "\n", "r": "\r", "f": "\f"}

@@ -14,7 +14,12 @@ type Entry struct {
 	Module  string // the class, such as org.apache.kafka.common.security.plain.PlainLoginModule
 	Options map[string]string
 	Origin  string // where it is written, for messages
+
+	brokenPaths []string // the pathOptions whose backslashes were read as escapes
 }
+
+// pathOptions are the options of a login module that name a file.
+var pathOptions = []string{"keyTab", "ticketCache"}
 
 // String returns only the module's class name, because the options may contain passwords.
 func (e Entry) String() string { return e.Module }
@@ -32,6 +37,9 @@ func (e Entry) On(option string) bool { return strings.EqualFold(e.Options[optio
 // the options that are used.
 func (e Entry) Check(options ...string) error {
 	for _, option := range options {
+		if slices.Contains(e.brokenPaths, option) {
+			return fmt.Errorf("option %s: %w", option, userfile.ErrBackslashInPath)
+		}
 		if err := userfile.CheckValue(option + e.Options[option]); err != nil {
 			return fmt.Errorf("option %s: %w", option, err)
 		}
@@ -94,6 +102,7 @@ func ParseFile(text, name string, properties Properties) (File, error) {
 //	};
 type parser struct {
 	rest []token // the tokens that have not been consumed
+	last token   // the token that was consumed last
 	line int     // the line to report in an error, usually that of the last consumed token
 }
 
@@ -149,6 +158,10 @@ func (p *parser) parseEntry(origin string) (Entry, error) {
 			return Entry{}, fmt.Errorf(`option %d is not KEY="VALUE"`, len(e.Options)+1)
 		}
 		e.Options[key] = value
+
+		if slices.Contains(pathOptions, key) && userfile.LosesBackslash(p.last.written) {
+			e.brokenPaths = append(e.brokenPaths, key)
+		}
 	}
 	return e, nil
 }
@@ -174,6 +187,7 @@ func (p *parser) accept(symbol string) bool {
 func (p *parser) take() string {
 	t := p.rest[0]
 	p.rest = p.rest[1:]
+	p.last = t
 	p.line = t.line
 	return t.text
 }

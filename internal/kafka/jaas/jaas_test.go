@@ -131,3 +131,22 @@ func TestFileNameFromKafkaOpts(t *testing.T) {
 		})
 	}
 }
+
+func TestCheckNamesBackslashesInPaths(t *testing.T) {
+	wantErrByOption := map[string]bool{
+		`keyTab="C:\bob\a.keytab"`:   true,
+		`ticketCache="C:\bob\cache"`: true,
+		`keyTab="C:\\bob\\a.keytab"`: false,
+		`password="a\b"`:             false,
+	}
+	for option, wantErr := range wantErrByOption {
+		entry, err := ParseEntry("Module required "+option+";", "")
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		if err := entry.Check("keyTab", "ticketCache", "password"); (err != nil) != wantErr {
+			t.Errorf("%s: got the error %v, want one: %t", option, err, wantErr)
+		}
+	}
+}

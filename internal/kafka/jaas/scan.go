@@ -9,9 +9,10 @@ import (
 
 // A token is a word, a quoted string or a punctuation character in JAAS syntax.
 type token struct {
-	text   string
-	quoted bool
-	line   int
+	text    string
+	written string // for a quoted string, the text with its quotes and escapes
+	quoted  bool
+	line    int
 }
 
 const (
@@ -59,7 +60,7 @@ func scan(text string) (tokens []token, line int, err error) {
 				return nil, line, errors.New("a quotation mark is not closed")
 			}
 			length = quotedLength
-			tokens = append(tokens, token{text: value, quoted: true, line: line})
+			tokens = append(tokens, token{text: value, written: text[:length], quoted: true, line: line})
 		default:
 			length = wordLength(text)
 			tokens = append(tokens, token{text: text[:length], line: line})

@@ -77,7 +77,15 @@ func (j Java) kerberosLogin(e jaas.Entry) (kerberos.Login, error) {
 	if !login.UseKeytab && !login.UseCache {
 		return login, errors.New("kstate does not ask for a Kerberos password: set useKeyTab=true with keyTab and principal, or run kinit and set useTicketCache=true")
 	}
-	if err := e.Check("principal", "keyTab", "ticketCache", "serviceName"); err != nil {
+
+	used := []string{"principal", "serviceName"}
+	if login.UseKeytab {
+		used = append(used, "keyTab")
+	}
+	if login.UseCache {
+		used = append(used, "ticketCache")
+	}
+	if err := e.Check(used...); err != nil {
 		return login, err
 	}
 
