@@ -102,7 +102,7 @@ func (p *parser) flush() {
 func (p *parser) finish() (*Result, error) {
 	switch {
 	case p.tree != nil:
-		return &Result{Snapshot: p.tree}, nil
+		return treeResult(p.tree), nil
 	case len(p.topics) > 0 || p.brokers.isComplete():
 		// Warn about output that was ignored, unless it is a plan, which says nothing about health.
 		if p.other != nil && p.other != planOutput {

@@ -45,7 +45,10 @@ func Read(r io.Reader) (*Result, error) {
 
 	if isBlank || mayBeTreeFile(head) {
 		snap, err := state.ReadSnapshot(in)
-		return &Result{Snapshot: snap}, err
+		if err != nil {
+			return nil, err
+		}
+		return treeResult(snap), nil
 	}
 
 	p := parser{cluster: newCluster()}

@@ -1,8 +1,11 @@
 package paste
 
 import (
+	"fmt"
 	"regexp"
 
+	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/internal/util/userfile"
 )
 
@@ -32,8 +35,21 @@ func checkDecoded(line string, recognized bool) error {
 }
 
 // checkLastLine reports the end of the paste as skipped if it may be output in another encoding.
-func (p *parser) checkLastLine(text string) {
-	if err := userfile.CheckLastLine(text); err != nil {
+func (p *parser) checkLastLine(end string) {
+	if err := userfile.CheckLastLine(end); err != nil {
 		p.skip("the last line: %v", err)
 	}
+}
+
+const undecodedTreeFormat = "the data of %s in the tree file has a character that could not be decoded. " +
+	"If you have edited the file, save it as UTF-8"
+
+// treeResult returns the result for a tree file. Undecoded data only gets a note, because a file that
+// kstate has written must always open.
+func treeResult(snap *state.Snapshot) *Result {
+	result := &Result{Snapshot: snap}
+	if snap.Undecoded != "" {
+		result.Notes = []string{fmt.Sprintf(undecodedTreeFormat, text.Printable(snap.Undecoded))}
+	}
+	return result
 }

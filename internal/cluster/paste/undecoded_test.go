@@ -34,3 +34,11 @@ func TestUndecodedOutputIsReported(t *testing.T) {
 		}
 	}
 }
+
+func TestTreeFileWithUndecodedDataOpensWithNote(t *testing.T) {
+	result := mustRead(t, `{"format":1,"znodes":[{"path":"/config/topics/a","data":"m`+"\ufffd"+`n"}]}`)
+
+	if notes := strings.Join(result.Notes, "; "); !strings.Contains(notes, "/config/topics/a") {
+		t.Errorf("got the notes %q, want one that names the znode", notes)
+	}
+}

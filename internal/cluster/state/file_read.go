@@ -1,6 +1,7 @@
 package state
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -55,6 +56,8 @@ type loader struct {
 	settings *config.Saved // the field broker_settings
 	paste    Paste         // the field paste
 	tree     *treeBuilder  // the znodes
+
+	undecoded string // see Snapshot.Undecoded
 
 	// The position in the array of znodes, for error messages.
 	znodeCount int
@@ -169,6 +172,9 @@ func (l *loader) readZnodes() error {
 		if err := l.tree.add(&z); err != nil {
 			return err
 		}
+		if l.undecoded == "" && bytes.Contains(z.Data, []byte("\ufffd")) {
+			l.undecoded = z.Path
+		}
 		l.znodeCount++
 		l.lastPath = z.Path
 	}
@@ -222,7 +228,10 @@ func (l *loader) finish() (*Snapshot, error) {
 	l.file.Chroot = chroot
 	l.file.Config = l.file.Config.With(settings)
 	l.file.Config.Paste = l.paste
-	return l.tree.snapshot(l.file), nil
+
+	snap := l.tree.snapshot(l.file)
+	snap.Undecoded = l.undecoded
+	return snap, nil
 }
 
 // cleanChroot removes a trailing slash from chroot and checks that the result is a valid path or empty.

@@ -28,6 +28,10 @@ type Snapshot struct {
 	// didn't need them.
 	Unread []string
 
+	// Undecoded is the first znode of a tree file whose data has U+FFFD, or "". An editor may have saved
+	// the file in another encoding, but the cluster may also have had that character.
+	Undecoded string
+
 	UnstablePaths UnstablePaths
 	Timing        Timing
 	// Pruned is the set of topics below which a znode was deleted at some time. It is nil if the
