@@ -84,9 +84,9 @@ func assignmentsIn(line string) []assignment {
 
 	var assignments []assignment
 	for _, match := range matches {
-		name, written := match[1], match[2]
+		name := match[1]
 		before, _, _ := strings.Cut(line, name)
-		assignments = append(assignments, assignment{name: name, value: variableValue(before, written)})
+		assignments = append(assignments, assignment{name: name, value: variableValue(before, match[2])})
 	}
 	return assignments
 }

@@ -55,7 +55,7 @@ func TestOtherEncodingNeverHidesSetting(t *testing.T) {
 		{"zeroed line", "broker.id=1\n" + strings.Repeat("\x00", 22), "NUL bytes"},
 		{"appended property", inUTF16("broker.id=1\r\n") + "min.insync.replicas=2\n", "line 2: the name"},
 		{"damaged key", "broker.id=1\nmin.insync.r\xe9plicas=2\n", "line 2: the name"},
-		{"appended variable", inUTF16("KAFKA_BROKER_ID=1\r\n") + "KAFKA_MIN_INSYNC_REPLICAS=2\n", "line 2: it cannot"},
+		{"appended variable", inUTF16("KAFKA_BROKER_ID=1\r\n") + "KAFKA_MIN_INSYNC_REPLICAS=2\n", "line 2: it seems"},
 		{"damaged variable name", "KAFKA_BROKER_ID=1\nKAFKA_MIN_INSYNC_R\xc9PLICAS=2\n", "line 2: it has a character"},
 		{"damaged indentation", "KAFKA_BROKER_ID: 1\n\xa0KAFKA_MIN_INSYNC_REPLICAS: 2\n", "line 2: it has a character"},
 		{"damaged value", "KAFKA_BROKER_ID=1\nKAFKA_MIN_INSYNC_REPLICAS=2\xa0\n", "replicas: it has a character"},

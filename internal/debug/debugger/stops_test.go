@@ -247,3 +247,18 @@ func TestBreakpointsFileMayNotRepeatKey(t *testing.T) {
 		t.Errorf("got %v, want an error about the repeated key", err)
 	}
 }
+
+// Such a breakpoint would never be hit.
+func TestBreakpointInOtherEncodingIsRejected(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "breakpoints.json")
+	if err := os.WriteFile(file, []byte("[{\"when\":\"topic=ord\xe4rs\"}]"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	var breakpoints debugger.Breakpoints
+	err := breakpoints.PersistTo(file)
+
+	if err == nil || !strings.Contains(err.Error(), "another encoding") {
+		t.Errorf("got %v, want an error about the encoding", err)
+	}
+}

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"kstate/internal/util/userfile"
 )
 
 // A token is a word, a quoted string or a punctuation character in JAAS syntax.
@@ -52,6 +54,8 @@ func scan(text string) (tokens []token, line int, err error) {
 			return nil, line, errors.New("a comment begins with //, not with #")
 		case strings.ContainsRune(typographicQuotes, r):
 			return nil, line, errors.New(`there is a typographic quotation mark: write " instead`)
+		case r == utf8.RuneError: // such as a space or a quotation mark in another encoding
+			return nil, line, userfile.CheckValue(string(r))
 		case strings.ContainsRune(punctuation, r):
 			tokens = append(tokens, token{text: string(r), line: line})
 		case strings.ContainsRune(quotes, r):

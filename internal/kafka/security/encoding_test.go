@@ -41,10 +41,11 @@ func TestUndecodedValuesAreRefused(t *testing.T) {
 	}
 
 	errs := map[string]error{
-		"password":  zooKeeperError("DigestLoginModule required username=ann password=\"p\xe4ss\";"),
-		"principal": zooKeeperError("Krb5LoginModule required useKeyTab=true principal=\"j\xfcrgen\";"),
-		"user":      checkPlainUsers(jaas.Entry{Options: map[string]string{"user_j\ufffdrgen": "x"}}),
-		"ACL":       rulesError("--deny-principal User:j\ufffdrgen --operation All --topic t"),
+		"password":    zooKeeperError("DigestLoginModule required username=ann password=\"p\xe4ss\";"),
+		"principal":   zooKeeperError("Krb5LoginModule required useKeyTab=true principal=\"j\xfcrgen\";"),
+		"indentation": zooKeeperError("DigestLoginModule required \xa0username=ann password=x;"),
+		"user":        checkPlainUsers(jaas.Entry{Options: map[string]string{"user_j\ufffdrgen": "x"}}),
+		"ACL":         rulesError("--deny-principal User:j\ufffdrgen --operation All --topic t"),
 		"ACL in JSON": rulesError(
 			"[{\"principal\":\"User:j\ufffdrgen\"," +
 				`"operation":"All","permission":"DENY","resourceType":"Topic","name":"t"}]`),

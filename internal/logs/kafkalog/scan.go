@@ -70,6 +70,7 @@ func (r *fileReader) parseLines(ctx context.Context, lines *userfile.Lines, put 
 		}
 		if lines.Unended {
 			if damage := userfile.CheckLastLine(string(raw)); damage != nil {
+				lines.Number-- // the line counts as unread
 				return damage, nil
 			}
 		}

@@ -80,6 +80,7 @@ func TestReadExplainsInvalidFile(t *testing.T) {
 		{"newer format", edited(`"format":1`, `"format":2`), "a newer kstate"},
 		{"no partition list", edited(`"partitions"`, `"p"`), `"partitions" is missing`},
 		{"wrong type", edited(`"partition":4`, `"partition":"4"`), "line 3: partitions.1.partition"},
+		{"undecoded topic", edited(`"views"`, `"vi\ufffdws"`), "another encoding"},
 		{"no partition number", edited(`"partition":0,`, ""), "entry 1 has no topic or no part"},
 		{"duplicate partition", edited(`"views","partition":4`, `"clicks","partition":0`), "clicks-0 is in it twice"},
 		{"repeated key", edited(`"partition":4`, `"partition":3,"partition":4`), `line 3: "partition" appears twice`},

@@ -12,7 +12,7 @@ import (
 
 var (
 	errUndecoded   = errors.New("it has a character in another encoding: save the file as UTF-8")
-	errForeignLine = errors.New("it cannot be read, as if the file mixed encodings: save all of it as UTF-8")
+	errForeignLine = errors.New("it seems to be in another encoding than the rest: save the whole file as UTF-8")
 )
 
 // CheckValue returns an error if a value has bytes that could not be decoded. Call it for the values
