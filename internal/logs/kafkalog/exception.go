@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"strings"
 
+	"kstate/internal/logs/logtext"
+
 	"kstate/model"
 )
 
@@ -49,26 +51,33 @@ type exceptionLine struct {
 	text    string // the unqualified class name and the message
 }
 
-const maxExceptionBytes = 1000
+// An exception's name is looked for in the head of a line. The tail has the reason, after paths of any length.
+const (
+	exceptionHeadBytes = 1000
+	exceptionTailBytes = 300
+)
 
 // matchException parses a line that names an exception. It returns nil for any other line, such as a
 // stack frame. A regular expression would take a quarter of the time needed to read an outage's log.
 func matchException(line string) *exceptionLine {
-	line = strings.TrimSpace(truncate(line, maxExceptionBytes))
+	line = strings.TrimSpace(line)
 	if isFrame(line) {
 		return nil
 	}
-	if !strings.Contains(line, "Exception") && !strings.Contains(line, "Error") {
+
+	head := truncate(line, exceptionHeadBytes)
+	if !strings.Contains(head, "Exception") && !strings.Contains(head, "Error") {
 		return nil
 	}
 
-	for i := range len(line) {
+	for i := range len(head) {
 		startsWord := i == 0 || strings.ContainsRune(" \t:|]-", rune(line[i-1]))
 		if !startsWord {
 			continue
 		}
 		rest, isCause := strings.CutPrefix(line[i:], "Caused by: ")
 		if text := shortException(rest); text != "" {
+			text = logtext.Shorten(text, exceptionHeadBytes, exceptionTailBytes)
 			return &exceptionLine{prefix: line[:i], isCause: isCause, text: text}
 		}
 	}

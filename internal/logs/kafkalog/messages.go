@@ -4,6 +4,7 @@ import (
 	"math"
 	"strings"
 
+	"kstate/internal/logs/logtext"
 	"kstate/model"
 )
 
@@ -93,7 +94,12 @@ func (r *fileReader) addMessage(e *entry) error {
 // storeIfRelevant makes a record of m if it is complete and Options.Matters selects it. If a stack
 // trace may follow, the record waits for the origin's next message.
 func (r *fileReader) storeIfRelevant(m *message) error {
-	if len(m.text) > maxTextBytes {
+	switch {
+	case len(m.text) <= maxTextBytes:
+		// The message is kept whole.
+	case m.level >= model.Warn:
+		m.text = logtext.Shorten(m.text, maxTextBytes-exceptionTailBytes, exceptionTailBytes) // the reason comes last
+	default:
 		m.text = wholeWords(m.text[:maxTextBytes])
 	}
 

@@ -1,8 +1,6 @@
 package logtext
 
 import (
-	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -69,28 +67,4 @@ func Partition(name string) model.TopicPartition {
 	separator := max(strings.LastIndexByte(name, ','), strings.LastIndexByte(name, '-'))
 	topic := strings.Clone(name[:separator]) // a substring would keep the whole line in memory
 	return model.TP(topic, Number(name[separator+1:]))
-}
-
-// maxShownBytes is the length at which Shown truncates a message.
-const maxShownBytes = 400
-
-var secretWords = []string{"password", "secret", "jaas", "token", "credential"}
-
-// secretValue matches a secret setting that an exception may quote, from the secret word to the end
-// of the line. An example is "jaas.config = ..." in "sasl.jaas.config = ...".
-var secretValue = regexp.MustCompile(`(?i)(` + strings.Join(secretWords, "|") + `)[\w.]*["']? ?[=:].*`)
-
-// Shown prepares a log message for display by truncating it and masking any secrets.
-func Shown(text string) string {
-	if len(text) > maxShownBytes {
-		text = text[:maxShownBytes] + " ..."
-	}
-
-	// Skip the regular expression where it can't match. Otherwise it would take most of the time
-	// spent on a log that is full of warnings.
-	lower := strings.ToLower(text)
-	if !slices.ContainsFunc(secretWords, func(word string) bool { return strings.Contains(lower, word) }) {
-		return text
-	}
-	return secretValue.ReplaceAllString(text, "$1 ... (masked)")
 }

@@ -18,7 +18,7 @@ type message struct{ text, exception string }
 // can be cached.
 type parsedMessage struct {
 	failure   Failure // with Level and Meaning unset
-	condensed string  // the text shortened by elideMiddle, plus the exception
+	condensed string  // the text, without its middle if it is long, plus the exception
 	exit      exitMode
 	kind      *problemKind // nil if the message isn't recognized
 
@@ -36,6 +36,12 @@ const (
 	noExit        exitMode = iota
 	orderlyExit            // the broker shuts down first
 	immediateExit          // the process halts
+)
+
+// Only this much of a message's start and end is searched for known phrases and names.
+const (
+	condensedHeadBytes = 700
+	condensedTailBytes = 400
 )
 
 // An outage repeats a few messages many thousands of times, so Reader.parse caches its results.
@@ -65,7 +71,7 @@ func (r *Reader) parse(text string) *parsedMessage {
 func parseMessage(line message, unprefixed string) *parsedMessage {
 	m := &parsedMessage{
 		failure:   Failure{Logged: unprefixed, What: logtext.Shown(unprefixed)},
-		condensed: elideMiddle(line.text),
+		condensed: logtext.ElideMiddle(line.text, condensedHeadBytes, condensedTailBytes),
 	}
 	hasException := line.exception != ""
 	if hasException {
@@ -94,15 +100,6 @@ func parseMessage(line message, unprefixed string) *parsedMessage {
 		m.connection = connectionCluesIn(m.condensed)
 	}
 	return m
-}
-
-// elideMiddle removes the middle of a long message, which is a request or a list of partitions.
-func elideMiddle(text string) string {
-	const headBytes, tailBytes = 700, 400
-	if len(text) <= headBytes+tailBytes {
-		return text
-	}
-	return text[:headBytes] + " ... " + text[len(text)-tailBytes:]
 }
 
 func exitModeOf(logged string) exitMode {
