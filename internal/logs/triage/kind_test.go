@@ -3,6 +3,7 @@ package triage
 import (
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -55,6 +56,9 @@ func TestEachKindSaysWhatToDo(t *testing.T) {
 		// A problem that is over as soon as it is logged needs no action.
 		if kind.next == "" && !endsAtOnce(kind) {
 			t.Errorf("%q has no next step", kind.title)
+		}
+		if strings.Contains(kind.next, "kstate replay") {
+			t.Errorf("%q advises kstate replay, whose output the user is reading", kind.title)
 		}
 		checkPlaceholders(t, kind)
 	}

@@ -9,9 +9,14 @@ import (
 // This file is the part of the problem table that covers log directories. See problemKind for the
 // fields and placeholders. The first matching entry wins, so specific entries come before general ones.
 
-// findDiskError is the advice for a message that reports a failed log directory but not its cause.
-const findDiskError = "read the first exception before this in server.log or its rolled files (kstate replay server.log*). It shows " +
-	"whether the disk is broken or full, or the process hit a limit. The directory stays offline until the broker is restarted"
+// findDiskError is the advice for a message that reports a failed log directory but not its cause. A
+// summary shows it only if it has recognized no cause.
+const findDiskError = "kstate recognized no I/O error just before this, so search the broker's rolled logs too " +
+	"(grep -A1 LogDirFailureChannel server.log*). The first exception shows whether the disk is broken or full, " +
+	"or the process hit a limit. The directory stays offline until the broker is restarted"
+
+// checkNamedFile is the advice for an I/O error that the summary quotes, but can't explain further.
+const checkNamedFile = "check the file that it names, the volume (df, dmesg) and its mount"
 
 // beforeAnEmptyStart is a warning to append to any advice that could lead to starting a broker
 // without its logs.
@@ -23,7 +28,7 @@ const beforeAnEmptyStart = "Before starting it without its logs, run kstate audi
 var diskProblems = []*problemKind{
 	{
 		phrases: []string{"Failed to clean up log*NoSuchFileException", "in dir *NoSuchFileException", "in dir *No such file or directory",
-			"writing to checkpoint file*No such file or directory"},
+			"in log dir *NoSuchFileException", "writing to checkpoint file*No such file or directory"},
 		title:    "{broker} missed a file in {dir}",
 		cause:    "something else has deleted it, such as a /tmp cleaner or a script, or the volume was unmounted; Kafka then fails the whole directory",
 		next:     "mount the volume again, or move the logs out of /tmp and away from such jobs; then start the broker. " + beforeAnEmptyStart,
@@ -44,10 +49,20 @@ var diskProblems = []*problemKind{
 		links:    causalLinks{leadsTo: failedStorage | failedProcess},
 	},
 	{
+		// Before 1.0, the message that halts the broker has the exception.
 		phrases: []string{
-			"Shutdown broker because", "Halting broker because dir", "Halting due to unrecoverable I/O error", "Disk error while replicating data",
+			"Halting due to unrecoverable I/O error", "Disk error while replicating data",
 			"Error writing to highwatermark file", "Error deleting the log for partition",
 		},
+		title:    "{broker} shut down because of a fatal storage failure",
+		cause:    "the exception that Kafka logged",
+		next:     checkNamedFile + "; then start the broker",
+		quoted:   true,
+		severity: finding.SeverityError,
+		links:    causalLinks{followsFrom: failedStorage | failedDirectory},
+	},
+	{
+		phrases:  []string{"Shutdown broker because", "Halting broker because dir"},
 		title:    "{broker} shut down because of a fatal storage failure",
 		cause:    "Kafka exits when all its log directories have failed (or just one, before 1.0 and during a migration)",
 		next:     findDiskError,
@@ -68,7 +83,12 @@ var diskProblems = []*problemKind{
 	},
 	{
 		phrases: []string{
-			"KafkaStorageException", "Error while *in dir *IOException", "Error while *in dir *FileSystemException", "Error while loading log dir",
+			// Kafka logs these for any subclass of IOException. Kafka: LocalLog.maybeHandleIOException.
+			"Error while *in dir *Exception", "Error while *in log dir *Exception", "Failed to clean up log*due to IOException",
+			"Exception while reading from *in dir *Exception", "Exception while increasing log start offset*Exception",
+			"Error while *partition metadata file", "Error while writing meta.properties",
+
+			"KafkaStorageException", "Error while loading log dir",
 			"Disk error while", "Error while writing to checkpoint file", "Error while reading checkpoint file", "Error while writing to highwatermark file",
 			"Failed to create or validate data directory", "error in one of the threads during logs loading", "Fail to read *under log directory",
 			"Failed to truncate ", "Error while processing data for partition", "Error flushing topic", "Error while deleting the clean shutdown file",
@@ -76,7 +96,7 @@ var diskProblems = []*problemKind{
 		},
 		title:    "{broker} could not read or write in {dir}",
 		cause:    "the exception that Kafka logged",
-		next:     "check the file that it names, the volume (df, dmesg) and its mount; the directory stays offline until the broker is restarted",
+		next:     checkNamedFile + "; the directory stays offline until the broker is restarted",
 		quoted:   true,
 		severity: finding.SeverityError,
 		links:    causalLinks{leadsTo: failedStorage | failedProcess, followsFrom: failedStorage},

@@ -24,7 +24,7 @@ var (
 	droppedFollower = &problemKind{
 		title:        "{peer} dropped out of the ISR of {partitions}",
 		cause:        "the follower did not catch up within replica.lag.time.max.ms: it was down, slow or refused, or the leader itself stalled",
-		next:         "read the follower's server.log* with kstate replay; also check its network, disk and load, because a slow or cut link may leave no error",
+		next:         "look for errors in the follower's server.log; also check its network, disk and load, because a slow or cut link may leave no error",
 		severity:     finding.SeverityWarning,
 		tailorAdvice: blameLeader,
 		course:       transient,
@@ -167,7 +167,7 @@ var replicaProblems = []*problemKind{
 		phrases:  []string{"ReplicaFetcher*KafkaStorageException: Disk error when trying to access", "ReplicaFetcher*KAFKA_STORAGE_ERROR"},
 		title:    "{broker} could not fetch {partitions}: a log directory of {peer} has failed",
 		cause:    "the leader cannot read its log; the controller elects another one if a replica is in sync",
-		next:     "read the leader's server.log* with kstate replay",
+		next:     "look for the cause in the leader's server.log",
 		severity: finding.SeverityWarning,
 		course:   transient,
 		timing:   timing{repeatsWithin: retryInterval, gracePeriod: 30 * time.Second},
@@ -208,7 +208,7 @@ var replicaProblems = []*problemKind{
 		details:  regexp.MustCompile(`(?:unexpected|request:) (?P<error>[A-Z_]{4,})`),
 		title:    "the controller did not accept a change of the ISR of {partitions}, so the ISR stays as it was",
 		cause:    "the controller was changing or could not write the state znode; the leader will retry",
-		next:     "read the controller's controller.log* with kstate replay, and run kstate why controller",
+		next:     "look for the cause in the controller's controller.log, and run kstate why controller",
 		quoted:   true,
 		severity: finding.SeverityWarning,
 		course:   transient,
@@ -267,7 +267,7 @@ var replicaProblems = []*problemKind{
 		phrases:  []string{"Error for partition", "Error getting offset for partition"},
 		title:    "{peer} answered the fetches of {broker} for {partitions} with an error",
 		cause:    "the error that Kafka logged; the follower tries again",
-		next:     "read the leader's server.log* with kstate replay",
+		next:     "look for the cause in the leader's server.log",
 		quoted:   true,
 		severity: finding.SeverityWarning,
 		course:   transient,
@@ -295,7 +295,7 @@ func blameLeader(p *problem) (cause, next string) {
 		return "", ""
 	}
 	return "they dropped out together, so their leader, {broker}, probably stalled or was cut off",
-		"look at {broker} first: its GC log, its disk and its network. Then read the followers' server.log* with kstate replay"
+		"look at {broker} first: its GC log, its disk and its network. Then look for errors in the followers' server.log"
 }
 
 var (

@@ -126,7 +126,8 @@ func withoutTopicID(name string) string {
 
 // dirIn returns the log directory that a logged message names, or "".
 func dirIn(logged string) string {
-	for _, marker := range [...]string{" dir ", " directory ", " dirs in ", " dir="} {
+	// The longer markers come first, because of "renaming dir for a-1 in log dir /data".
+	for _, marker := range [...]string{" in dir ", " log dir ", " dir ", " directory ", " dirs in ", " dir="} {
 		_, rest, _ := strings.Cut(logged, marker)
 		path, _, _ := strings.Cut(rest, " ")
 		isAbsolute := strings.HasPrefix(path, "/") || strings.Contains(path, `:\`)

@@ -80,6 +80,101 @@ func TestExceptionExplainsFailedLogDirectory(t *testing.T) {
 	}
 }
 
+// The messages are those that Kafka 1.1 to 3.9 pass to LogDirFailureChannel.
+func TestAnyIOExceptionExplainsFailedLogDirectory(t *testing.T) {
+	messages := []string{
+		"Error while appending records to a-1 in dir /d",
+		"Error while creating log for a-1 in dir /d",
+		"Error while deleting dir for a-1 in dir /d",
+		"Error while deleting segments for a-1 in dir /d",
+		"Error while fetching offset by timestamp for a-1 in dir /d",
+		"Error while flushing log for a-1 in dir /d with offset 7",
+		"Error while renaming dir for a-1 in log dir /d",
+		"Error while truncating log to offset 7 for a-1 in dir /d",
+		"Exception while reading from a-1 in dir /d",
+		"Exception while increasing log start offset for a-1 to 7 in dir /d",
+		"Failed to clean up log for a-1 in dir /d due to IOException",
+		"Error while reading partition metadata file /d/a-1/partition.metadata",
+		"Error while writing partition metadata file /d/a-1/partition.metadata",
+		"Error while writing to partition metadata file /d/a-1/partition.metadata",
+		"Error while writing to checkpoint file /d/a-1/leader-epoch-checkpoint",
+		"Error while writing meta.properties to /d",
+		"Error while loading log dir /d",
+		"Disk error while locking directory /d",
+		"Failed to create or validate data directory /d",
+	}
+	exceptions := []string{
+		"java.io.EOFException: Failed to read `record batch` from file channel",
+		"java.io.FileNotFoundException: /d/a-1/0.index (Is a directory)",
+		"java.io.IOException: Connection timed out",
+		"java.io.SyncFailedException: sync failed",
+		"java.nio.channels.ClosedByInterruptException",
+		"java.nio.channels.ClosedChannelException",
+		"java.nio.file.DirectoryNotEmptyException: /d/a-1",
+		"java.nio.file.FileAlreadyExistsException: /d/a-1",
+		"java.nio.file.FileSystemException: /d/a-1: Device or resource busy",
+		"java.nio.file.NoSuchFileException: /d/a-1",
+	}
+	for _, message := range messages {
+		for _, exception := range exceptions {
+			summary := summaryOf(logOf(
+				brokerStarted,
+				"ERROR "+message+"\n"+exception,
+				"WARN [ReplicaManager broker=3] Stopping serving replicas in dir /d",
+			))
+
+			class, _, _ := strings.Cut(exception, ":")
+			unqualified := exception[strings.LastIndex(class, ".")+1:]
+			texttest.CheckInOrder(t, summary, "1 problem to act on", unqualified, "Effects: broker 3 took /d offline")
+			checkAbsent(t, summary, "Not explained")
+		}
+	}
+}
+
+func TestFailedLogDirectoryAdvice(t *testing.T) {
+	runSummaryCases(t, []summaryCase{
+		{
+			name:       "the exception is in another file",
+			log:        logOf(brokerStarted, "WARN [ReplicaManager broker=3] Stopping serving replicas in dir /d"),
+			want:       []string{"recognized no I/O error", "server.log*"},
+			wantAbsent: []string{"kstate replay"},
+		},
+		{
+			name: "Kafka 0.11 logs the exception as it halts",
+			log: logOf(brokerStarted, "FATAL [Replica Manager on Broker 3]: Error writing to highwatermark file: \n"+
+				"java.io.SyncFailedException: sync failed"),
+			want:       []string{"1 problem to act on", "Kafka logged: SyncFailedException: sync failed"},
+			wantAbsent: []string{"recognized no I/O error"},
+		},
+	})
+}
+
+func TestReasonAfterLongNamesIsQuoted(t *testing.T) {
+	const reason = ": File name too long"
+	for _, length := range []int{249, 2000, 100_000} {
+		name := strings.Repeat("a", length)
+		exception := "\njava.nio.file.FileSystemException: /d/" + name + "-1 -> /d/" + name + "-1.x-delete" + reason
+
+		runSummaryCases(t, []summaryCase{
+			{
+				name: fmt.Sprint("known message, ", length),
+				log:  logOf(brokerStarted, "ERROR Error while renaming dir for a-1 in log dir /d"+exception),
+				want: []string{"could not read or write in /d", "Kafka logged: FileSystemException", reason},
+			},
+			{
+				name: fmt.Sprint("unknown message, ", length),
+				log:  logOf(brokerStarted, "ERROR Something new"+exception),
+				want: []string{"Not explained", reason},
+			},
+			{
+				name: fmt.Sprint("no exception, ", length),
+				log:  logOf(brokerStarted, "ERROR Cannot move "+name+" to "+name+reason),
+				want: []string{"Not explained", reason},
+			},
+		})
+	}
+}
+
 func TestRootCauseIsFoundInEachLogFormat(t *testing.T) {
 	const (
 		message      = "WARN " + fetcherPrefix + "Error in response for fetch request (kafka.server.ReplicaFetcherThread)"
