@@ -11,6 +11,7 @@ import (
 
 	"kstate/internal/zk/server"
 	"kstate/model"
+	"kstate/model/command"
 	"kstate/model/znode"
 )
 
@@ -145,5 +146,44 @@ func TestAbandonedDeletionWithoutMarkerIsNotWithdrawn(t *testing.T) {
 
 	if got, want := deletion.withdrawalProgress().summary(), "abandoned: the request was never written"; got != want {
 		t.Errorf("after Settle: got %q, want %q", got, want)
+	}
+}
+
+// A stepped deletion ends without a withdrawal if kstate loses its connection or the controller role.
+func TestVanishedStandInIsNotBlamedOnController(t *testing.T) {
+	standIn := znode.UnwrittenMarker("t", firstPoll.UnixMilli())
+	written := model.Znode{Path: markerOfT}
+	removed := model.Znode{Path: markerOfT, Missing: true}
+
+	tests := []struct {
+		name             string
+		polledMarkers    []model.Znode
+		wantNeverWritten bool
+	}{
+		{"gone before the first poll", []model.Znode{removed, removed}, true},
+		{"gone after a poll", []model.Znode{standIn, removed}, true},
+		{"written, and then removed", []model.Znode{standIn, written, removed}, false},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			cluster := clusterOf(testCluster())
+			deletion := &Operation{
+				admin:       new(Administrator),
+				plan:        &Plan{Plan: command.Plan{Erases: true}, Topics: []string{"t"}},
+				follower:    &deletionFollower{topic: "t", czxid: testCzxid},
+				isUnwritten: true,
+			}
+
+			var end Progress
+			for i, marker := range tt.polledMarkers {
+				cluster.Apply(marker)
+				end = deletion.pollForDashboard(cluster, firstPoll.Add(time.Duration(i)*unseenRequestTimeout))
+			}
+
+			isNeverWritten := end.summary() == "abandoned: the request was never written"
+			if end.Result != Refused || isNeverWritten != tt.wantNeverWritten {
+				t.Errorf("got %+v, want a refusal with never written = %t", end, tt.wantNeverWritten)
+			}
+		})
 	}
 }

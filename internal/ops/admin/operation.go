@@ -42,7 +42,7 @@ type Operation struct {
 	background  *backgroundRun              // the batch run started by Write, if any
 	abandonment atomic.Pointer[Abandonment] // set by Administrator.Abandon
 
-	// isUnwritten is set for a stepped deletion whose marker was only a stand-in when Poll last saw it.
+	// isUnwritten is set for a stepped deletion until Poll has seen a real marker in place of the stand-in.
 	isUnwritten bool
 }
 

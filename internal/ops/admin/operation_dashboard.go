@@ -59,6 +59,9 @@ func (c *Operation) Poll(s *state.Cluster, now time.Time) (state string, line co
 	return current.State, line, true
 }
 
+// neverWritten is the end of a stepped deletion whose marker did not reach ZooKeeper.
+var neverWritten = Progress{State: "abandoned", Result: Refused, Text: "the request was never written"}
+
 // pollForDashboard polls the follower, and corrects its result where the dashboard knows more than
 // the znodes show.
 func (c *Operation) pollForDashboard(s *state.Cluster, now time.Time) Progress {
@@ -70,6 +73,11 @@ func (c *Operation) pollForDashboard(s *state.Cluster, now time.Time) Progress {
 	current := c.follower.Poll(s, now)
 	if isDeletion := c.plan.Erases; !isDeletion {
 		return current
+	}
+
+	// The follower takes a stand-in that has vanished for a request that the controller or a client has removed.
+	if current.Result == Refused && c.isUnwritten {
+		return neverWritten
 	}
 
 	// A deletion's follower would blame the brokers for the time that passes during a pause.
@@ -106,8 +114,7 @@ func (c *Operation) withdrawalProgress() *Progress {
 	if withdrawal.Result == Open {
 		return new(c.heldProgress())
 	}
-	withdrawal.Text = "the request was never written"
-	return withdrawal
+	return new(neverWritten)
 }
 
 // heldProgress describes a deletion that is waiting for kstate's own controller to continue.

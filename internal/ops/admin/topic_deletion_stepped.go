@@ -31,6 +31,8 @@ func (c *Operation) requestStepped(ctx context.Context) error {
 		err = a.Engine.RequestStepped(ctx, topic)
 	}
 
+	c.isUnwritten = true // the stand-in may be gone before the first Poll
+
 	outcome := steppedText
 	if err != nil {
 		outcome = err.Error()
