@@ -42,6 +42,8 @@ type simCluster struct {
 	settings      *config.Broker // the broker config that the findings assume; nil if unknown
 	monitor       audit.Monitor
 	findings      *finding.Attention // the monitor's latest result
+
+	silentBrokers map[int32]bool // these don't respond to the controller
 }
 
 // newSimCluster returns an idle cluster with brokers 1 to 3 and the topics audit, clicks and orders.
@@ -96,7 +98,7 @@ func newSimClusterWith(populate func(*simCluster)) *simCluster {
 	s.recorder = newRecordingEngine(s.engine)
 
 	store := server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(testNow) }})
-	s.World = world.New(world.Options{Store: store, Respond: worldtest.Obey})
+	s.World = world.New(world.Options{Store: store, Respond: s.respond})
 	s.Now = testNow - 600_000 // the controller starts ten minutes before testNow
 	s.initZooKeeper()
 	populate(s)
@@ -108,6 +110,14 @@ func newSimClusterWith(populate func(*simCluster)) *simCluster {
 	s.frameWhenIdle()         // the monitor's first check
 	s.Now = testNow - 130_000 // the test begins about two minutes before testNow
 	return s
+}
+
+// respond answers the controller's request to a broker. It returns false if that broker is silent.
+func (s *simCluster) respond(broker int32, request model.ControlRequest) (model.ControlResponse, bool) {
+	if s.silentBrokers[broker] {
+		return model.ControlResponse{}, false
+	}
+	return worldtest.Obey(broker, request)
 }
 
 // initZooKeeper creates the parents of the znodes that tests write, and chooses the brokers' session.

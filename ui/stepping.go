@@ -3,6 +3,7 @@ package ui
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -173,7 +174,7 @@ func (d *dashboard) advanceController(f *frame.Frame, size model.Grain) {
 // runQueuedStep is called for each new frame. It takes the next queued step if the controller is ready for it.
 func (d *dashboard) runQueuedStep() {
 	d.steps.confirmBackSteps(d.frame)
-	if d.frame.PendingStep != nil && d.notices.current().text == idleNotice {
+	if d.frame.PendingStep != nil && strings.HasPrefix(d.notices.current().text, nothingToStep) {
 		d.notices.dismiss()
 	}
 
@@ -193,11 +194,12 @@ func (d *dashboard) runQueuedStep() {
 	}
 }
 
-const idleNotice = "nothing to step: the controller is idle"
+// nothingToStep begins the notice that notifyIdle shows. The next step makes that notice outdated.
+const nothingToStep = "nothing to step: "
 
 // notifyIdle tells the operator that there is no step to take, unless the screen says so already.
 func (d *dashboard) notifyIdle() {
-	text := cmp.Or(d.deletionOutcome().Text(), idleNotice)
+	text := cmp.Or(d.deletionOutcome().Text(), nothingToStep+whyNoStep(d.narrator()))
 	if text != d.notices.current().text {
 		d.notify(model.Info, text)
 	}

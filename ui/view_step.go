@@ -88,7 +88,7 @@ func cannotOpenStep(d *dashboard) string {
 	if hasStep || d.graphs.hasSelection() || d.offersNextDemo() || d.listsElection() {
 		return ""
 	}
-	return "there is no next step: the controller is idle"
+	return "there is no next step: " + whyNoStep(d.narrator())
 }
 
 func (g *graphsView) move(_ *frame.Frame, m canvas.Movement) { g.selected = g.selected.Moved(m) }

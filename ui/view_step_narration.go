@@ -188,10 +188,18 @@ func (d *dashboard) noNextStepText(narrator *narration.Narrator) string {
 	if d.frame.OnStandby() {
 		return standbyText(d.frame) + "."
 	}
-	if awaited := narrator.AwaitedText(); awaited != "" {
-		return "Nothing yet: the controller is waiting " + awaited + "."
+	if narrator.AwaitedText() != "" {
+		return "Nothing yet: " + whyNoStep(narrator) + "."
 	}
-	return "Nothing: the controller is idle."
+	return "Nothing: " + whyNoStep(narrator) + "."
+}
+
+// whyNoStep says why kstate's own controller has no step to take.
+func whyNoStep(narrator *narration.Narrator) string {
+	if awaited := narrator.AwaitedText(); awaited != "" {
+		return "the controller is waiting " + awaited
+	}
+	return "the controller is idle"
 }
 
 // narratedLossWarning returns the warning for a step that loses data. If the description of the loss doesn't fit in

@@ -77,6 +77,10 @@ type Deletion struct {
 	Since int64     // time of the request in Unix milliseconds; 0 if unknown
 	Waits *Blockers // nil if nothing is known to be blocking the deletion
 
+	// Awaited names the brokers whose responses kstate's own controller is waiting for, or is nil.
+	// Unlike Waits, it is no sign of a problem.
+	Awaited *Blockers
+
 	// LeftBehind reports whether the topic has been deleted but still has an entry in
 	// /admin/delete_topics that the controller won't remove.
 	LeftBehind bool

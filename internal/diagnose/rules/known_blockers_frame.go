@@ -24,6 +24,10 @@ type topicBlockers struct {
 	list     []blocker
 	isQueued bool // the controller has queued the deletion, whether or not ZooKeeper still has the request
 
+	// unanswered lists the brokers that have yet to respond to StopReplica. It needs no timeout, unlike a
+	// silentHost, because it blames nobody.
+	unanswered []int32
+
 	// These carry information over to the next frame.
 	topic          *model.Topic // the immutable version of the topic that list was computed from
 	startedInEpoch int32        // the epoch of the controller that was seen to begin the deletion, or 0
@@ -33,7 +37,7 @@ type topicBlockers struct {
 // Equal reports whether the two sets of blockers would produce the same findings.
 func (all Blockers) Equal(other Blockers) bool {
 	return maps.EqualFunc(all, other, func(a, b topicBlockers) bool {
-		return a.isQueued == b.isQueued && slices.Equal(a.list, b.list)
+		return a.isQueued == b.isQueued && slices.Equal(a.list, b.list) && slices.Equal(a.unanswered, b.unanswered)
 	})
 }
 
@@ -87,6 +91,12 @@ func (c *knownCluster) blockersInFrame(
 	if isObserver {
 		c.keepAwaitedBrokers(&current, previous)
 	}
+
+	// A wait begins once the controller has nothing else to do, but later events don't end it.
+	if !isObserver && (m.isIdle || len(previous.unanswered) > 0) {
+		current.unanswered = m.unansweredHosts(topic)
+	}
+
 	if len(current.list) > 0 {
 		return current
 	}

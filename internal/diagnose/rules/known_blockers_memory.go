@@ -124,6 +124,30 @@ func (c *knownCluster) blockersOfReplica(m *deletionMemory, tp model.TopicPartit
 	return list
 }
 
+// unansweredHosts returns the sorted IDs of the brokers that have been asked to delete replicas of topic,
+// and have not responded yet.
+func (m *deletionMemory) unansweredHosts(topic string) []int32 {
+	t := m.Topic(topic)
+	if t == nil || t.ReplicaCounts[model.ReplicaDeletionStarted] == 0 {
+		return nil
+	}
+
+	unconfirmed := map[int32]bool{}
+	for n, p := range t.Partitions() {
+		for _, id := range p.Assignment.Replicas {
+			status, _ := p.Replica(id)
+			replica := model.Replica{TopicPartition: model.TP(topic, n), Broker: id}
+			if status.State == model.ReplicaDeletionStarted && !m.confirmed[replica] {
+				unconfirmed[id] = true
+			}
+		}
+	}
+
+	// A broker with an empty channel has responded, even if it has confirmed nothing.
+	hasResponded := func(id int32) bool { return m.channelTo(id).Depth == 0 }
+	return slices.DeleteFunc(sortedKeys(unconfirmed), hasResponded)
+}
+
 // channelTo returns the controller's channel to a broker, or the zero Channel if there is none.
 func (m *deletionMemory) channelTo(broker int32) model.Channel {
 	for _, channel := range m.channels {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/testkit/texttest"
 	"kstate/model"
 	"kstate/model/finding"
 	"kstate/model/frame"
@@ -127,6 +128,30 @@ func TestDeletionPastDeadBrokerStillWaitsForFailedLogDir(t *testing.T) {
 	checker := rig.checker().WithBlockers(blockers)
 	explanation := mustExplain(t, checker, model.TopicSubject, "t")
 	checkList(t, "BlockedBy", explanation.BlockedBy, logDirRoot(2))
+}
+
+// Broker 2 is named long before model.SilentAfter, but doesn't count as a blocker until then.
+func TestDeletionNamesAwaitedBrokerAtOnce(t *testing.T) {
+	rig := newControllerRig(t, 1, 2)
+	rig.createTopic("t", 1, 2)
+	rig.holdsResponse[2] = true
+	rig.deleteTopic("t")
+
+	const sentAt = 1000
+	shown := rig.currentFrame()
+	shown.Now = sentAt
+	shown.Channels = []model.Channel{
+		{Broker: 1, Connected: true, Depth: 1, HeadSince: sentAt}, // a request about something else
+		{Broker: 2, Connected: true, Depth: 1, HeadSince: sentAt},
+	}
+
+	blockers := BlockersOf(rig.deletionZnodes(), shown, noEarlierBlockers)
+
+	checkList(t, "awaited brokers", blockers["t"].unanswered, 2)
+	checkEqual(t, "blockers", len(blockers["t"].list), 0)
+	explanation := mustExplain(t, rig.checker().WithBlockers(blockers), model.TopicSubject, "t")
+	checkFound(t, explanation, false)
+	texttest.CheckInOrder(t, explanation.Answer, "waiting for broker 2 to respond")
 }
 
 // The controller keeps a deletion queued after its request is removed, and finishes it when the dead

@@ -222,13 +222,21 @@ func findDeletionNotBlocked(r *finder, topic string, blockers []blocker) {
 func (r *finder) addRunningDeletion(topic string) *finding.Finding {
 	subject := finding.Finding{Topic: topic}
 
-	if awaited := r.znodes.DeletionWaitsFor(topic); len(awaited) > 0 {
-		id := awaited[0]
+	suspects := r.znodes.DeletionWaitsFor(topic)
+	if len(suspects) > 0 {
+		id := suspects[0]
 		subject.Because = r.firstFaultRoot(id)
 		if r.answer(id).HasFailedDir() {
 			subject.Because = logDirRoot(id)
 		}
-		return r.add(subject, "%s is being deleted and may be waiting for broker %d", topic, id)
+	}
+
+	if unanswered := r.facts.Blockers[topic].unanswered; len(unanswered) > 0 {
+		brokers := state.NameFirstBrokers(unanswered, maxItemsShown)
+		return r.add(subject, "the deletion of %s is waiting for %s to respond", topic, brokers)
+	}
+	if len(suspects) > 0 {
+		return r.add(subject, "%s is being deleted and may be waiting for broker %d", topic, suspects[0])
 	}
 
 	switch r.deletionTask(topic).Status {
@@ -329,8 +337,8 @@ func awaitsDeletion(_ *knownCluster, f *finding.Finding) (state.TaskID, string) 
 }
 
 // Deletions returns the status of each topic that is marked for deletion, as described by the given
-// findings. The map is keyed by topic name.
-func Deletions(lists ...[]finding.Finding) map[string]finding.Deletion {
+// findings and by inFrame, which may be nil. The map is keyed by topic name.
+func Deletions(inFrame Blockers, lists ...[]finding.Finding) map[string]finding.Deletion {
 	byTopic := map[string]finding.Deletion{}
 	for _, list := range lists {
 		for i := range list {
@@ -346,6 +354,14 @@ func Deletions(lists ...[]finding.Finding) map[string]finding.Deletion {
 			case f.Is(StaleDeleteMarker) && !f.InProgress:
 				byTopic[znode.ChildName(f.Path)] = finding.Deletion{Since: f.Since, LeftBehind: true}
 			}
+		}
+	}
+
+	for topic, blockers := range inFrame {
+		if len(blockers.unanswered) > 0 {
+			deletion := byTopic[topic]
+			deletion.Awaited = &finding.Blockers{Brokers: blockers.unanswered}
+			byTopic[topic] = deletion
 		}
 	}
 	return byTopic

@@ -41,9 +41,13 @@ func (n *Narrator) Retries(topic string) story.Moves {
 	return n.Index.Cluster.Retries(n.Frame, topic)
 }
 
-// AwaitedText describes what the displayed job is waiting for, such as "for the broker to
-// stop". It returns "" if the job isn't waiting.
+// AwaitedText describes what the followed topic's deletion or the displayed job is waiting for, such as
+// "for the broker to stop". It returns "" if neither is waiting.
 func (n *Narrator) AwaitedText() string {
+	if brokers := story.DeletionFindings(n.Frame.Attention, n.Index.Topic()).Awaited; brokers != nil {
+		return "for " + words.BlockersText(brokers) + " to respond"
+	}
+
 	if n.Job == nil {
 		return ""
 	}

@@ -104,7 +104,8 @@ func (d dashboard) waitForStopAfter(previous, goal string) string {
 			return false
 		}
 		stop = stopRows.FindString(screen)
-		hasWork := stop != "" && !strings.Contains(stop, "the controller is idle")
+		awaitsBrokers := strings.Contains(stop, "the controller is waiting for broker")
+		hasWork := stop != "" && !awaitsBrokers && !strings.Contains(stop, "the controller is idle")
 		return hasWork && stop != previous && strings.Contains(screen, "PAUSED")
 	})
 	return stop
