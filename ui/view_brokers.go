@@ -62,7 +62,7 @@ var brokerQueryFields = query.Fields[*facts.BrokerRow]{
 	},
 	{
 		Name:  "state",
-		About: "up, drained, shutting down, down or (in the lab) killed",
+		About: "up, drained, partly drained, shutting down, down or (in the lab) killed",
 		Text:  (*facts.BrokerRow).StateText,
 	},
 	{

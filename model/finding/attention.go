@@ -67,6 +67,10 @@ type Drain struct {
 	Since time.Time
 	Sole  int // number of partitions whose only in-sync replica is on this broker
 
+	// Unelected counts the partitions that the broker still leads, although a preferred election would move
+	// them. There are some if the drain has reordered the replicas, but has not elected the new leaders.
+	Unelected int
+
 	// Later describes a more recent change to the replica order, if there is one. That change must
 	// be undone before this drain can be undone.
 	Later string

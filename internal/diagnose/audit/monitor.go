@@ -42,9 +42,7 @@ type Monitor struct {
 	auditErr    error   // why the search for znodes that block controller startup failed
 	busyBrokers []int32 // the audit's rules.Checker.BusyBrokers when it was built
 
-	// The brokers that kstate has drained, and the saved replica order that shows them.
-	drained    map[int32]finding.Drain
-	savedOrder *command.SavedOrder
+	savedOrder *command.SavedOrder // the replica order from which dashboardFacts.drained was computed
 
 	// The results.
 	znodeFindings []finding.Finding // dropped once their remedies have been tried

@@ -111,6 +111,7 @@ func drainedBrokers(snap *state.Snapshot, v *model.View, order *command.SavedOrd
 		return nil
 	}
 	soleInSync := countSoleInSync(v)
+	unelected := leaders.AwaitingElection(v)
 	restoreFirst := leaders.ToRestore(v, order)
 
 	drained := map[int32]finding.Drain{}
@@ -130,9 +131,10 @@ func drainedBrokers(snap *state.Snapshot, v *model.View, order *command.SavedOrd
 		for _, id := range drain.Brokers {
 			if _, seen := drained[id]; !seen {
 				drained[id] = finding.Drain{
-					Since: time.UnixMilli(sinceMillis),
-					Sole:  soleInSync[id],
-					Later: laterChange,
+					Since:     time.UnixMilli(sinceMillis),
+					Sole:      soleInSync[id],
+					Unelected: unelected[id],
+					Later:     laterChange,
 				}
 			}
 		}

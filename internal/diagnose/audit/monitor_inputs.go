@@ -7,6 +7,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
+	"kstate/model/finding"
 	"kstate/model/frame"
 )
 
@@ -20,12 +21,15 @@ type dashboardFacts struct {
 	losses           []state.Loss   // data loss that the monitor has seen happen
 	hold             rules.Hold     // whether kstate's own controller is paused
 	deletionBlockers rules.Blockers // what delays topic deletions, according to the frame
+
+	drained map[int32]finding.Drain // the brokers that kstate has drained
 }
 
 // auditWith returns an Audit of the given cluster that also knows these facts.
 func (d *dashboardFacts) auditWith(snap *state.Snapshot, c *state.Cluster, startupBlockers []state.ZnodeError) *Audit {
 	a := newAudit(snap, c, startupBlockers, d.stopped...)
 	a.checker.WithLongStale(d.longStale).WithLosses(d.losses).WithHold(d.hold).WithBlockers(d.deletionBlockers)
+	a.checker.WithDrained(d.drained)
 	return a
 }
 

@@ -1,7 +1,9 @@
 package leaders
 
 import (
+	"maps"
 	"math"
+	"slices"
 
 	"kstate/model"
 )
@@ -47,6 +49,54 @@ func LookDrained(v *model.View) (ids []int32) {
 		return nil
 	}
 	return ids
+}
+
+// LookPartlyDrained returns those of the LookDrained brokers that are still AwaitingElection. It returns nil
+// unless they come last in those partitions' replica lists, where a drain would have put them.
+func LookPartlyDrained(v *model.View) []int32 {
+	drained := LookDrained(v)
+	if drained == nil {
+		return nil
+	}
+
+	stillLeading := map[int32]bool{}
+	comeLast := true
+	eachWithLivePreferred(v, func(part *model.Partition) {
+		if !awaitsElection(part) || !slices.Contains(drained, part.Leader()) {
+			return
+		}
+		stillLeading[part.Leader()] = true
+
+		replicas := part.Assignment.Replicas
+		afterLeader := replicas[slices.Index(replicas, part.Leader())+1:]
+		if len(model.Without(afterLeader, drained)) > 0 {
+			comeLast = false
+		}
+	})
+
+	if !comeLast {
+		return nil
+	}
+	return slices.Sorted(maps.Keys(stillLeading))
+}
+
+// AwaitingElection counts, for each broker, the partitions that it leads in place of a preferred replica
+// that is live and in sync. For a drained broker, they are what is left of the drain.
+func AwaitingElection(v *model.View) map[int32]int {
+	counts := map[int32]int{}
+	eachWithLivePreferred(v, func(part *model.Partition) {
+		if awaitsElection(part) {
+			counts[part.Leader()]++
+		}
+	})
+	return counts
+}
+
+// awaitsElection reports whether a preferred election would replace part's leader. Its preferred replica must be live.
+func awaitsElection(part *model.Partition) bool {
+	preferred := part.Assignment.Replicas[0]
+	canBeElected := slices.Contains(part.ISR(), preferred) && !IsMoving(part)
+	return canBeElected && part.Leader() >= 0 && part.Leader() != preferred
 }
 
 // FirstInEveryList returns the broker that is the preferred replica for every partition of topic.

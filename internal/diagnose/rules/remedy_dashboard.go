@@ -56,9 +56,17 @@ var labRepairFormats = map[command.Behavior]string{
 	command.Denying:       "restore client ACLs on broker %d",
 }
 
-// restoreDrained returns the remedy that moves leadership back to a broker that kstate has drained.
-func restoreDrained(adv *adviser, _ *frame.Frame, f *finding.Finding) []Plan {
+// finishOrRestoreDrain returns the election that an interrupted drain has left out. For a finished drain,
+// it returns the remedy that moves leadership back.
+func finishOrRestoreDrain(adv *adviser, shown *frame.Frame, f *finding.Finding) []Plan {
 	id := *f.Broker
+	if adv.facts.Drained[id].Unelected > 0 {
+		if isRunning := shown.Batches != nil && !shown.Batches.Over; isRunning {
+			return nil
+		}
+		return []Plan{adv.finishDrain()}
+	}
+
 	words := fmt.Sprintf("restore broker %d's leaders when you are done", id)
 	if laterChange := adv.facts.Drained[id].Later; laterChange != "" {
 		words = fmt.Sprintf("undo the later change first (%s); then you can restore broker %d", laterChange, id)

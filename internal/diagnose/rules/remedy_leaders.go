@@ -44,6 +44,10 @@ func (adv *adviser) evenOutLeaders(*finding.Finding) []Plan {
 	if adv.anyFlapping() {
 		return nil
 	}
+	if draining := leaders.LookPartlyDrained(adv.view); draining != nil {
+		// A trial would discard the election, because a drain leaves the leadership uneven.
+		return []Plan{adv.finishIfDraining(draining).withoutTrial(), adv.balanceUnlessDrained()}
+	}
 	if drained := leaders.LookDrained(adv.view); drained != nil {
 		return []Plan{restoreOrder(drained), adv.balanceUnlessDrained()}
 	}

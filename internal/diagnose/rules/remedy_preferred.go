@@ -30,8 +30,19 @@ func electAllPreferred(adv *adviser, findings []*finding.Finding) []Proposal {
 	if adv.anyFlapping() {
 		return nil
 	}
+
+	// A drain makes the leadership uneven on purpose, and a balance would undo it.
+	if adv.hasUnfinishedDrain() {
+		return []Proposal{{Plan: adv.finishDrain()}}
+	}
 	if adv.electionWorsensSkew() {
-		return []Proposal{{Plan: adv.balanceUnlessDrained()}}
+		balance := Proposal{Plan: adv.balanceUnlessDrained()}
+		if draining := leaders.LookPartlyDrained(adv.view); draining != nil {
+			// Only one of the proposals is shown, so this one must mention the other.
+			finish := adv.finishIfDraining(draining).withCaveat("if not, run kstate elect balance instead")
+			return []Proposal{{Plan: finish}, balance}
+		}
+		return []Proposal{balance}
 	}
 
 	toReorder := map[string]bool{}
@@ -58,6 +69,26 @@ func electAllPreferred(adv *adviser, findings []*finding.Finding) []Proposal {
 	plan := then(steps...).
 		withCaveat("an election alone would give one broker every partition of " + text.FirstOf(topics, FewLines, ", "))
 	return []Proposal{{Plan: plan.withoutTrial()}}
+}
+
+// finishDrain returns the election for a drain that has only reordered the replicas.
+func (adv *adviser) finishDrain() Plan {
+	return adv.electAllPreferred().withTextAppended(" to finish the drain")
+}
+
+// finishIfDraining is finishDrain for a drain of which kstate has no record.
+func (adv *adviser) finishIfDraining(brokers []int32) Plan {
+	return adv.finishDrain().when("if you are draining " + nameBrokers(brokers))
+}
+
+// hasUnfinishedDrain reports whether kstate has a record of a drain whose new leaders have not all been elected.
+func (c *knownCluster) hasUnfinishedDrain() bool {
+	for _, drain := range c.facts.Drained {
+		if drain.Unelected > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // findConcentratedTopics reports which topics are currently led by several brokers but would be led

@@ -33,7 +33,9 @@ func findPreferredReplicasUneven(r *finder) {
 
 	// The imbalance may be deliberate, if an operator has moved the leaders off some brokers.
 	hint := "only reordering will help (kstate elect balance)"
-	if drained := leaders.LookDrained(r.view); drained != nil {
+	if draining := leaders.LookPartlyDrained(r.view); draining != nil {
+		hint = "this looks like an unfinished drain of " + nameBrokers(draining)
+	} else if drained := leaders.LookDrained(r.view); drained != nil {
 		hint = "this looks like a drain of " + nameBrokers(drained)
 	}
 

@@ -115,6 +115,8 @@ func (b *BrokerRow) StateText() string {
 		// The broker is still registered but no longer accepts connections, and no simulated
 		// fault explains that.
 		return "probably dead"
+	case isLive && b.drain.Unelected > 0:
+		return text + ", partly drained"
 	case isLive && b.Drained():
 		return text + ", drained"
 	default:

@@ -39,7 +39,7 @@ func TestPartitionRows(t *testing.T) {
 }
 
 func TestBrokerRows(t *testing.T) {
-	// Broker 0 is a healthy controller. Each of the other four has a different problem.
+	// Broker 0 is a healthy controller. Each of the other five has a different problem.
 	since := time.Date(2024, 5, 1, 6, 37, 22, 0, time.UTC)
 	frame := newFrame(nil)
 	frame.Controller = model.ControllerStatus{Status: model.ControllerActive, ID: 0}
@@ -47,11 +47,12 @@ func TestBrokerRows(t *testing.T) {
 		frame.Brokers = append(frame.Brokers, history.BrokerStatus{ID: id, State: history.BrokerLive})
 	}
 	frame.Brokers = append(frame.Brokers, history.BrokerStatus{ID: 4, State: history.BrokerDead})
+	frame.Brokers = append(frame.Brokers, history.BrokerStatus{ID: 5, State: history.BrokerLive})
 	frame.Attention.Brokers = map[int32]finding.BrokerReport{
 		1: {Disks: []finding.Disk{{Total: 200, Usable: 50}, {Failed: true}, {}}},
 		2: {Stopped: true, Unfit: "it takes no connections"},
 	}
-	frame.Attention.Drained = map[int32]finding.Drain{3: {Since: since}}
+	frame.Attention.Drained = map[int32]finding.Drain{3: {Since: since}, 5: {Since: since, Unelected: 2}}
 	frame.Attention.Departed = map[int32]finding.Departure{4: {At: since}}
 
 	type cells struct {
@@ -64,6 +65,7 @@ func TestBrokerRows(t *testing.T) {
 		2: {state: "probably dead", disks: "-", isBad: true},
 		3: {state: "up, drained", disks: "-", isBad: true},
 		4: {state: "down since 06:37:22", disks: "-", isBad: true},
+		5: {state: "up, partly drained", disks: "-", isBad: true},
 	}
 	for id, want := range wantByBroker {
 		row := BrokerRowOf(frame, id)
