@@ -33,6 +33,7 @@ func answersWithSecretNames() state.BrokerAnswers {
 		Disputes: []state.ReportedPartition{{Observed: observed}},
 		Symptoms: state.Symptoms{
 			Zombies:          []state.Zombie{{Address: "secret-host:9092", Leads: partitions}},
+			Hung:             []state.HungBroker{{Address: "secret-host:9093"}},
 			MissingTopics:    []string{"secret-new"},
 			StalledFollowers: []state.StalledFollower{{Observed: observed}},
 			Divergences:      []state.Divergence{{Observed: observed}},
