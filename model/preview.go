@@ -36,6 +36,9 @@ type ElectionPreview struct {
 	// Logs holds the log end offsets of each partition that would have an unclean election. It is
 	// set only if the brokers were queried.
 	Logs map[TopicPartition]LogEnds
+	// PassesOver reports whether an unclean election would pass over a replica that would lose less. It
+	// covers the whole scope, not only Results.
+	PassesOver bool
 	// PossibleLosses explains, by partition, why an election that looks clean may still lose records.
 	PossibleLosses map[TopicPartition]string
 
@@ -263,5 +266,4 @@ type LogEnds struct {
 	ByBroker map[int32]int64 // log end offset by broker ID
 
 	Loss string // describes what an unclean election would lose; empty if unknown
-	Best int32  // the replica to elect for the smallest data loss; valid only if the Loss field is set
 }

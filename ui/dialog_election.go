@@ -20,9 +20,10 @@ import (
 // leaderElectionDialog is the dialog that previews a leadership change and runs it when the operator presses y.
 type leaderElectionDialog struct {
 	// What to preview.
-	method int  // an index into electionMethods, or undecidedMethod
-	whatIf bool // the tab previews a broker's failure or shutdown, instead of an election to run
-	scopes electionScopes
+	method  int           // an index into electionMethods, or undecidedMethod
+	whatIf  bool          // the tab previews a broker's failure or shutdown, instead of an election to run
+	unclean uncleanChoice // applies to the unclean tab
+	scopes  electionScopes
 	electionBrokers
 	reassign reassignChoice
 
@@ -79,6 +80,9 @@ func previewDialogFor(d *dashboard, c command.Command) dialog {
 		if c.Partitions != nil || c.Order != nil {
 			return nil // the dialog can't express a list of partitions or a given order
 		}
+		if c.Goal == command.LongestLogs {
+			return newElectionWith(d, uncleanMethod, c.Scope)
+		}
 		e := newElectionWith(d, methodForGoal(c.Goal), c.Scope)
 		if c.Goal == command.NamedLeader {
 			e.brokers.choose(c.Leader)
@@ -95,13 +99,20 @@ func (e *leaderElectionDialog) chosenMethod() electionMethod {
 	if e.method == undecidedMethod {
 		return electionMethod{}
 	}
-	return electionMethods[e.method]
+
+	method := electionMethods[e.method]
+	if e.method == uncleanMethod && e.unclean == longestLogs {
+		method.strategy = 0
+		method.goal = command.LongestLogs
+	}
+	return method
 }
 
 // selectMethod switches to the tab of another method.
 func (e *leaderElectionDialog) selectMethod(method int) {
 	e.method = method
 	e.whatIf = false
+	e.unclean = noBetterLogKnown
 	e.focusOn(0)
 	e.discardPreview()
 }

@@ -32,9 +32,8 @@ type forecast struct {
 	harmful bool            // the command would lose records or elect a leader that is not advised
 
 	// What speaks against it.
-	objections    leaderObjections
-	atRisk        []model.TopicPartition // a few of the partitions that an unclean election would make lose records
-	betterReplica *model.PreviewResult   // the first result for which another replica would lose less, or nil
+	objections leaderObjections
+	atRisk     []model.TopicPartition // a few of the partitions that an unclean election would make lose records
 }
 
 func (fc *forecast) warn(kind command.WarningKind, text string) {

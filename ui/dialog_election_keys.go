@@ -90,13 +90,13 @@ func (e *leaderElectionDialog) findForm() dialog {
 	return nil
 }
 
-// chooseOtherBrokers asks for the brokers to drain, or switches to the replica that would lose the fewest records.
+// chooseOtherBrokers asks for the brokers to drain, or switches between the longest logs and Kafka's choice.
 func (e *leaderElectionDialog) chooseOtherBrokers() outcome {
 	if e.method == drainMethod {
 		return outcome{open: e.drainForm()}
 	}
-	if e.forecast != nil && e.forecast.betterReplica != nil {
-		e.switchToBetterReplica()
+	if e.unclean != noBetterLogKnown {
+		e.switchUncleanChoice()
 	}
 	return outcome{}
 }

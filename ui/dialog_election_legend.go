@@ -74,7 +74,10 @@ func (e *leaderElectionDialog) appendForecastKeys(keys []key.Help, d *dashboard)
 	if fc.losslessFixes(d.frame) != nil {
 		keys = append(keys, key.Help{Key: "f", Desc: "fix without data loss"})
 	}
-	if fc.betterReplica != nil {
+	switch e.unclean {
+	case longestLogs:
+		keys = append(keys, key.Help{Key: "b", Desc: "Kafka's choice"})
+	case kafkasChoice:
 		keys = append(keys, key.Help{Key: "b", Desc: "best replica"})
 	}
 

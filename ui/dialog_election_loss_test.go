@@ -22,16 +22,15 @@ func TestUncleanTabLeadsToReplicaThatLosesLeast(t *testing.T) {
 	o.pressKeys(keyElect)
 	o.waitForInOrder("[2 offline]", "To avoid data loss, start broker 3", "Only an unclean", "(press 3)")
 
-	const bestReplicaKey = "b"
 	o.pressKeys(uncleanTab)
-	o.waitForInOrder("Another replica would lose less", "goes to broker 1", bestReplicaKey+" best replica")
-	o.pressKeys(bestReplicaKey)
-	o.waitForInOrder(
-		"Make broker 2 the leader",
-		"To avoid data loss, start broker 3",
-		"will change",
-		"(press 3) would pick broker 1",
-		"goes to broker 2")
+	o.waitForInOrder("Elect the longest live logs", "To avoid data loss, start broker 3", "goes to broker 2",
+		"b Kafka's choice")
+
+	o.pressKeys("b")
+	o.waitForInOrder("Another replica would lose less", "goes to broker 1", "b best replica")
+
+	o.pressKeys("b")
+	o.waitForInOrder("goes to broker 2", "b Kafka's choice")
 }
 
 // A partition is offline, and its last in-sync replica is on broker 1. The scenario's goal is to restart that.

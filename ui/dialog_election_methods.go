@@ -116,5 +116,5 @@ func (m electionMethod) reordersReplicas() bool { return m.goal != 0 }
 // isClusterWide reports whether the method is about whole brokers, so that it starts with all
 // partitions as its scope instead of the selected row.
 func (m electionMethod) isClusterWide() bool {
-	return m.reordersReplicas() && m.goal != command.NamedLeader
+	return m.reordersReplicas() && m.goal != command.NamedLeader && m.goal != command.LongestLogs
 }

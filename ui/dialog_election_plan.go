@@ -77,9 +77,15 @@ func (e *leaderElectionDialog) followPlan(f *frame.Frame) {
 		return
 	}
 
+	// The plan has queried the brokers again, so it may have found a better log than the preview did.
+	foundBetterLog := e.method == uncleanMethod && slices.ContainsFunc(planned.Changes, reordersReplicas)
+	if foundBetterLog {
+		e.unclean = longestLogs
+	}
+
 	// Keep the forecast of an election if each broker gains and loses as many leaders in the plan.
 	counts := plannedLeaderCounts(f, planned)
-	if !e.forecast.isReordering() && slices.Equal(counts, e.forecast.leaders) {
+	if !e.forecast.isReordering() && !foundBetterLog && slices.Equal(counts, e.forecast.leaders) {
 		return
 	}
 	e.forecast = forecastOfLeaderPlan(f, planned)
@@ -87,6 +93,8 @@ func (e *leaderElectionDialog) followPlan(f *frame.Frame) {
 		e.forecast.leaders = counts
 	}
 }
+
+func reordersReplicas(c command.LeaderChange) bool { return c.Reorders() }
 
 // plannedLeaderCounts counts each broker's leaders in the whole cluster, before and after a plan.
 func plannedLeaderCounts(f *frame.Frame, plan *command.LeaderPlan) []model.LeaderCount {
@@ -145,7 +153,7 @@ func (e *leaderElectionDialog) riskAndWarnings(d *dashboard) (risk line, warning
 func (fc *forecast) mergeWarnings(f *frame.Frame, plan *command.Plan) []command.Warning {
 	// Where both warn of the same thing, keep the forecast's text, which says how to act in the dialog.
 	planWarnings := slices.DeleteFunc(slices.Clone(plan.Warnings), func(w command.Warning) bool {
-		repeatsBetterReplica := fc.betterReplica != nil && w.Kind == command.BetterReplicaWarning
+		repeatsBetterReplica := !fc.isReordering() && fc.preview.PassesOver && w.Kind == command.BetterReplicaWarning
 		repeatsUneven := !fc.isReordering() && fc.preview.Uneven && w.Kind == command.LessEvenWarning
 		return repeatsBetterReplica || repeatsUneven
 	})

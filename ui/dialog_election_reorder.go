@@ -39,6 +39,8 @@ func (e *leaderElectionDialog) reorderCommand() command.MoveLeaders {
 	case e.method == namedLeaderMethod:
 		cmd.Leader = e.broker
 		cmd.Unclean = true // the preview shows any loss before it is confirmed
+	case e.method == uncleanMethod:
+		cmd.Unclean = true
 	case e.method == drainMethod && e.drainTarget.isSet():
 		cmd.Brokers = e.drainTarget.brokers
 		cmd.Rack = e.drainTarget.rack

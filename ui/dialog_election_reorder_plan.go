@@ -42,6 +42,11 @@ func forecastOfLeaderPlan(f *frame.Frame, plan *command.LeaderPlan) *forecast {
 	// The command is planned again when it runs. It may lose records only if the operator has seen a loss.
 	cmd := plan.Command
 	cmd.Unclean = tally[model.ChangesUncleanly] > 0
+
+	// As for Kafka's unclean election, no other partition may join a single one later.
+	if cmd.Goal == command.LongestLogs && len(plan.Changes) == 1 {
+		cmd.Scope = model.Scope{Subject: model.PartitionAsSubject(plan.Changes[0].TopicPartition)}
+	}
 	fc.command = cmd
 	fc.verb = "reorder"
 	if moved := tally.Changes(); moved > 0 {

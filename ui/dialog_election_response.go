@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/command"
 	"kstate/model/frame"
 	"kstate/ui/internal/words"
 )
@@ -25,7 +26,7 @@ func (e *leaderElectionDialog) receivePreview(f *frame.Frame) {
 		e.receiveElection(f)
 	case p != nil && p != e.forecast.preview && e.matchesChoices(p):
 		// A preview is updated without a request once the brokers have responded to a query.
-		e.showForecast(forecastOfElection(f, p))
+		e.showElection(f, p)
 	}
 }
 
@@ -51,7 +52,21 @@ func (e *leaderElectionDialog) receiveElection(f *frame.Frame) {
 		e.scopes.regular = allPartitionsScope
 	}
 	e.method = methodForStrategy(p.Strategy)
-	e.showForecast(forecastOfElection(f, p))
+	e.showElection(f, p)
+}
+
+// showElection puts p on the screen, unless the dialog has to preview the longest logs instead.
+func (e *leaderElectionDialog) showElection(f *frame.Frame, p *model.ElectionPreview) {
+	if e.preferLongestLogs(p) {
+		return
+	}
+
+	fc := forecastOfElection(f, p)
+	if election, ok := fc.command.(command.RunElection); ok {
+		election.KafkasChoice = e.unclean == kafkasChoice
+		fc.command = election
+	}
+	e.showForecast(fc)
 }
 
 // matchesChoices reports whether p previews the election that the dialog is set to.

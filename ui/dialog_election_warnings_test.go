@@ -40,11 +40,13 @@ func TestMergeWarningsRecognizesBetterReplica(t *testing.T) {
 	// Preview Kafka's unclean election, which picks broker 1 although broker 2 has more records.
 	o, lab := startShippedScenario(t, "unclean-choice")
 	o.pressKeys(keyElect, uncleanTab)
+	o.waitForText("b Kafka's choice")
+	o.pressKeys("b")
 	o.waitForText("Another replica would lose less")
 	uncleanForecast := electionDialogOf(o.screen).forecast
 
 	// A lab makes no plans, so plan the same election as an administrator of its cluster.
-	plan := planUncleanElectionAsAdmin(t, lab.Cluster().Addr(), uncleanForecast.betterReplica.Topic)
+	plan := planUncleanElectionAsAdmin(t, lab.Cluster().Addr(), uncleanForecast.command)
 
 	// Only the plan's version of the warning names the command that elects the better replica.
 	namesCommand := func(w command.Warning) bool {
@@ -61,8 +63,8 @@ func TestMergeWarningsRecognizesBetterReplica(t *testing.T) {
 	}
 }
 
-// planUncleanElectionAsAdmin plans an unclean election for a topic, as kstate would on a real cluster.
-func planUncleanElectionAsAdmin(t *testing.T, zooKeeperAddr, topic string) *command.Plan {
+// planUncleanElectionAsAdmin plans an unclean election, as kstate would on a real cluster.
+func planUncleanElectionAsAdmin(t *testing.T, zooKeeperAddr string, election command.Command) *command.Plan {
 	t.Helper()
 	administrator := &admin.Administrator{
 		Ctx:   t.Context(),
@@ -74,11 +76,7 @@ func planUncleanElectionAsAdmin(t *testing.T, zooKeeperAddr, topic string) *comm
 	}
 	t.Cleanup(func() { administrator.Close() })
 
-	var wholeTopic []int32
-	const noBootstrapBrokers = ""
-	operation, err := administrator.Prepare(func(p *admin.Planner) (*admin.Plan, error) {
-		return p.Elect(model.OfflineUncleanStrategy, topic, wholeTopic, noBootstrapBrokers)
-	})
+	operation, err := administrator.Plan(election)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -27,6 +27,8 @@ func pauseBeforeUncleanElection(t *testing.T) *operator {
 	o.waitForText("broker 3 is down")
 
 	o.pressKeys(keyElect, uncleanTab)
+	o.waitForText("b Kafka's choice")
+	o.pressKeys("b")
 	o.waitForInOrder("at least 300 offsets lost", "s step")
 	o.pressKeys("s", "s") // step through the election, and confirm its loss
 	o.waitForInOrder(nextStepLabel+"Elect broker 1", "NO WAY BACK  At least 300 offsets lost", "Q abandon")

@@ -84,9 +84,7 @@ var scenarioSolutions = map[string]func(*operator){
 	},
 	"unclean-choice": func(o *operator) {
 		o.pressKeys(keyElect, uncleanTab)
-		o.waitForText("b best replica")
-		o.pressKeys("b")
-		o.waitForInOrder("Make broker 2 the leader", "will change")
+		o.waitForInOrder("goes to broker 2", "b Kafka's choice")
 		o.pressKeys("y", "y") // the second confirms the loss
 	},
 	"balancer": func(o *operator) { o.runCommand("auto").pressKeys("y") }, // finds auto.leader.rebalance.enable

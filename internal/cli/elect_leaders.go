@@ -119,7 +119,7 @@ func electRestoreCommand() *cobra.Command {
 
 func runElectRestore(inv *invocation) error {
 	if len(inv.args) != 1 {
-		return inv.usageErrorf("which order? Pass one file saved by elect balance or elect drain")
+		return inv.usageErrorf("which order? Pass one file saved by elect balance, drain or run")
 	}
 	savedOrder, err := order.Read(inv.inputFile(inv.args[0]))
 	if err != nil {

@@ -18,9 +18,11 @@ func electRunCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "run",
 		Short: "Elect leaders",
-		Long: `A preferred election covers only partitions that are not led by their preferred replica. An unclean election covers only partitions without a live leader and requires --bootstrap-server. The other strategies cannot be triggered externally, so kstate tells you what to do instead.
+		Long: `A preferred election covers only partitions that are not led by their preferred replica. An unclean election covers only partitions without a live leader and requires --bootstrap-server. It elects the live replica with the most records, if the brokers can be queried. The other strategies cannot be triggered externally, so kstate tells you what to do instead.
 
---leader moves the given broker to the front of the replica list and then elects it. A broker that is not in sync also needs --strategy unclean, because electing it can lose records. Kafka allows that only for a partition without a leader.` + batchingHelp + planAndConfirmHelp,
+--leader moves the given broker to the front of the replica list and then elects it. A broker that is not in sync also needs --strategy unclean, because electing it can lose records. Kafka allows that only for a partition without a leader.
+
+If an election reorders replicas, kstate first saves their order to a file for kstate elect restore.` + batchingHelp + planAndConfirmHelp,
 		Annotations: changeExits.annotations(),
 		Example: `  kstate elect run --strategy preferred --all --zookeeper zk1:2181/kafka
   kstate elect run --leader 2 --topic orders --partition 0 --zookeeper zk1:2181/kafka`,

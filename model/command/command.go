@@ -153,6 +153,10 @@ type (
 	RunElection struct {
 		Strategy model.Strategy
 		Scope    model.Scope
+
+		// KafkasChoice keeps the plan of an unclean election from preferring a replica with more records.
+		// The lab makes no such plan, so there it is always Kafka's choice (see LongestLogs).
+		KafkasChoice bool `json:",omitempty"`
 	}
 )
 

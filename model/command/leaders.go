@@ -18,6 +18,7 @@ const (
 	DrainLeaders                         // move leaders off the given brokers
 	RestoreLeaders                       // restore the replica order in a SavedOrder
 	NamedLeader                          // move leaders to the broker that the operator names
+	LongestLogs                          // run unclean elections that keep the most records
 )
 
 type (
@@ -46,6 +47,9 @@ type (
 		Unfit map[int32]string `json:",omitempty"`
 		// UnfitReplicas is like Unfit, but for individual replicas on other brokers.
 		UnfitReplicas map[model.Replica]string `json:"-"`
+		// BetterLeaders has the replicas that LongestLogs elects instead of Kafka's choice. It is filled
+		// in like Unfit.
+		BetterLeaders map[model.TopicPartition]int32 `json:"-"`
 	}
 
 	// PreviewLeaders is the command that computes what MoveLeaders would do. The result appears in

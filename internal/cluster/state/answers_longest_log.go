@@ -2,6 +2,7 @@ package state
 
 import (
 	"fmt"
+	"slices"
 
 	"kstate/internal/util/text"
 	"kstate/model"
@@ -35,13 +36,30 @@ func (f LongestLog) Best() int32 {
 // LongestLog compares the proposed leader's log for tp with the logs of the other live replicas. It
 // returns false if the proposed leader's log end offset is unknown.
 func (s *Cluster) LongestLog(tp model.TopicPartition, leader int32) (longest LongestLog, known bool) {
+	return s.longestLogAmong(s.cluster.Assignment(tp).Replicas, tp, leader)
+}
+
+// BetterLeader reports whether an unclean election of tp would lose less with another replica than the proposed
+// leader. If so, logs.Best() is that replica. It considers only the replicas that may lead.
+func (s *Cluster) BetterLeader(tp model.TopicPartition, leader int32) (logs LongestLog, found bool) {
+	candidates := slices.DeleteFunc(slices.Clone(s.cluster.Assignment(tp).Replicas), func(id int32) bool {
+		return id != leader && s.ReplicaMayLead(tp, id).Objection() != ""
+	})
+
+	logs, known := s.longestLogAmong(candidates, tp, leader)
+	return logs, known && logs.Best() != leader
+}
+
+func (s *Cluster) longestLogAmong(
+	replicas []int32, tp model.TopicPartition, leader int32,
+) (longest LongestLog, known bool) {
 	leaderEnd, known := s.LogEnd(leader, tp)
 	if !known {
 		return LongestLog{}, false
 	}
 
 	longest = LongestLog{Broker: leader, End: leaderEnd}
-	for _, id := range s.cluster.Assignment(tp).Replicas {
+	for _, id := range replicas {
 		end, known := s.LogEnd(id, tp)
 		if !known {
 			continue
@@ -59,7 +77,7 @@ func (s *Cluster) LongestLog(tp model.TopicPartition, leader int32) (longest Lon
 		}
 	}
 
-	longest.Diverged = s.findNewerLog(tp, longest.Broker)
+	longest.Diverged = s.findNewerLog(replicas, tp, longest.Broker)
 	return longest, true
 }
 
@@ -86,14 +104,14 @@ func (list Divergences) Between(a, b int32) (offset int64, diverged bool) {
 	return 0, false
 }
 
-// findNewerLog compares the given broker's log for tp with the other replicas' logs. If one of
+// findNewerLog compares the given broker's log for tp with the logs of replicas. If one of
 // them has diverged and has newer records, it returns that divergence. Otherwise it returns nil.
 // Among several candidates, it prefers the newest log and then the longest.
-func (s *Cluster) findNewerLog(tp model.TopicPartition, older int32) (best *Divergence) {
+func (s *Cluster) findNewerLog(replicas []int32, tp model.TopicPartition, older int32) (best *Divergence) {
 	// A log isn't the newest if a broker that is still up has a newer one.
 	superseded := map[int32]bool{}
 	for _, d := range s.Divergences(tp) {
-		if s.Answer(d.Newer) != nil {
+		if s.Answer(d.Newer) != nil && slices.Contains(replicas, d.Newer) {
 			superseded[d.Older] = true
 		}
 	}
@@ -101,7 +119,7 @@ func (s *Cluster) findNewerLog(tp model.TopicPartition, older int32) (best *Dive
 	var bestEnd int64
 	for _, d := range s.Divergences(tp) {
 		end, known := s.LogEnd(d.Newer, tp)
-		isCandidate := known && d.Older == older && !superseded[d.Newer]
+		isCandidate := known && d.Older == older && !superseded[d.Newer] && slices.Contains(replicas, d.Newer)
 		if isCandidate && end > bestEnd {
 			best = &d
 			bestEnd = end

@@ -207,3 +207,19 @@ func TestDivergencesBetweenMatchesPairInEitherOrder(t *testing.T) {
 		}
 	}
 }
+
+// Broker 3 has the longest log, but must not lead. Broker 2 still loses less than broker 1.
+func TestBetterLeaderIsAbleToLead(t *testing.T) {
+	tree := newTestTree()
+	tree.setLeaderAndISR("t", model.NoLeader, "4")
+	tree.queryBrokers()
+	for id, end := range map[int32]int64{1: 100, 2: 200, 3: 300} {
+		tree.answer(id).Logs = map[string][]Log{"t": {{End: end}}}
+	}
+	tree.answer(3).Contact = Silent
+
+	logs, found := tree.cluster().BetterLeader(t0, 1)
+
+	checkEqual(t, "found", found, true)
+	checkEqual(t, "Best", logs.Best(), 2)
+}

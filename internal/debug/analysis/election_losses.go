@@ -3,6 +3,7 @@ package analysis
 import (
 	"slices"
 
+	"kstate/engine"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
@@ -59,6 +60,18 @@ func logEnds(s *Snapshot, results []model.PreviewResult) map[model.TopicPartitio
 	return byPartition
 }
 
+// passesOver returns the value of p.PassesOver.
+func passesOver(f *frame.Frame, s *Snapshot, p *model.ElectionPreview) bool {
+	isUnclean := p.Strategy == model.OfflineUncleanStrategy && p.Tally[model.ChangesUncleanly] > 0
+	if !isUnclean || !s.Brokers.Asked() || s.Err != nil {
+		return false
+	}
+
+	cluster := planningCluster(f, s)
+	elections, _ := state.ToElect(cluster.View, p.Strategy, engine.PartitionsIn(cluster.View, p.Scope))
+	return len(cluster.BetterLeaders(elections)) > 0
+}
+
 // candidateLogEnds returns the known log end offsets for one election, and what it would lose.
 func candidateLogEnds(cluster *state.Cluster, r *model.PreviewResult) model.LogEnds {
 	ends := model.LogEnds{ByBroker: map[int32]int64{}}
@@ -70,7 +83,6 @@ func candidateLogEnds(cluster *state.Cluster, r *model.PreviewResult) model.LogE
 
 	if longest, known := cluster.LongestLog(r.TopicPartition, r.Verdict.Leader); known {
 		ends.Loss = longest.String()
-		ends.Best = longest.Best()
 	}
 	return ends
 }

@@ -25,6 +25,7 @@ func (w *Worker) updateElectionPreview(j *job, s *Snapshot) {
 		addBalanceAdvice(&preview, j.frame.View, request)
 	}
 	preview.Logs = logEnds(s, preview.Results)
+	preview.PassesOver = passesOver(j.frame, s, &preview)
 	preview.PossibleLosses = possibleLosses(j.frame, s, preview.Results)
 
 	w.publish(j, func(newest *job) {

@@ -31,7 +31,7 @@ func (s *Session) endAfterLastBatch(move *leaderMove) {
 	}
 
 	reachedGoal := !hasMisses && move.plan.Unmet() == nil
-	if reachedGoal && leaders.Saves(move.plan.Command) {
+	if reachedGoal && leaders.Saves(move.plan) {
 		s.leaderMoves.interrupted = false
 	}
 	s.endLeaderMove(level, result)

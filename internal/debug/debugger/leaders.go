@@ -102,7 +102,7 @@ func (s *Session) startLeaderMove(plan *command.LeaderPlan, scripted bool) {
 		before:   view,
 		scripted: scripted,
 	}
-	if leaders.Saves(plan.Command) {
+	if leaders.Saves(plan) {
 		s.leaderMoves.saveOrder(plan, view)
 	}
 	s.leaderMoves.current = move

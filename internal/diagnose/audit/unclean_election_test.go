@@ -221,3 +221,20 @@ func TestFollowerLogsAreSavedBeforeUncleanLeaderReturns(t *testing.T) {
 		"If broker 3 has lost its disk", saveLogs, "run an unclean election for t-0",
 		"see the remedy above") // a later finding refers to these steps instead of repeating them
 }
+
+// A reassignment fixes the order of the replicas. Cancelling it deletes the logs of those that it is adding.
+func TestReassignmentIsCancelledToElectLongestLog(t *testing.T) {
+	advice := func(reassignment string) string {
+		c := clusterWithT0Offline()
+		withZnode("/brokers/topics/t", `{"version":2,"partitions":{"0":[1,2,3]},`+reassignment+`}`)(c)
+		c.Brokers = responsesWithLogs(map[int32]logsByTopic{1: {"t": {{End: 100}}}, 2: {"t": {{End: 400}}}})
+		return whyText(t, c.Snapshot, "partition t-0")
+	}
+
+	texttest.CheckInOrder(t, advice(`"removing_replicas":{"0":[3]}`),
+		"kstate reassign --cancel --topic t --partition 0", "kstate elect run --strategy unclean --leader 2")
+
+	whileAdding := advice(`"adding_replicas":{"0":[2]}`)
+	wantContains(t, whileAdding, "--strategy unclean --leader 1")
+	wantAbsent(t, whileAdding, "--leader 2")
+}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 	"kstate/model/command"
 )
@@ -54,6 +55,9 @@ func (p *planner) makeLeaderOf(tp model.TopicPartition, part *model.Partition, i
 	}
 
 	order := withFirst(part.Assignment.Replicas, id)
+	if p.winsInFixedOrder(tp, id) {
+		order = part.Assignment.Replicas
+	}
 	if slices.Contains(part.ISR(), id) {
 		p.addChange(tp, part, order, id)
 		return
@@ -75,7 +79,7 @@ func (p *planner) whyCannotLead(tp model.TopicPartition, part *model.Partition, 
 
 	// A partition that is being reassigned is left alone, unless an election by itself would bring it
 	// back online.
-	needsReorder := part.Assignment.Replicas[0] != id
+	needsReorder := part.Assignment.Replicas[0] != id && !p.winsInFixedOrder(tp, id)
 	if needsReorder || (IsMoving(part) && part.IsOnline()) {
 		if why := p.Unorderable(tp); why != "" {
 			return why
@@ -86,6 +90,15 @@ func (p *planner) whyCannotLead(tp model.TopicPartition, part *model.Partition, 
 	candidate := p.candidate(tp, part, id)
 	candidate.InISR = true
 	return cmp.Or(candidate.Obstacle(), p.whyUnfit(tp, id))
+}
+
+// winsInFixedOrder reports whether tp's replicas can't be reordered, but an unclean election picks broker id anyway.
+func (p *planner) winsInFixedOrder(tp model.TopicPartition, id int32) bool {
+	if p.Unorderable(tp) == "" {
+		return false
+	}
+	elections, _ := state.ToElect(p.View, model.OfflineUncleanStrategy, []model.TopicPartition{tp})
+	return len(elections) == 1 && elections[0].Verdict.Unclean && elections[0].Verdict.Leader == id
 }
 
 // whyNoUncleanElection returns the reason that broker id, which is out of sync, can't be elected,
@@ -115,11 +128,7 @@ func (p *planner) addUncleanChange(tp model.TopicPartition, part *model.Partitio
 		Leader:         leader,
 		Election:       model.OfflineUncleanStrategy,
 		Unclean:        true,
-	}
-	if p.Asked != nil {
-		if longest, known := p.Asked.LongestLog(tp, leader); known {
-			change.Loss = longest.String()
-		}
+		Loss:           p.lossOf(tp, leader),
 	}
 	p.plan.Changes = append(p.plan.Changes, change)
 }

@@ -50,6 +50,8 @@ func Plan(c Cluster, cmd command.MoveLeaders) *command.LeaderPlan {
 		p.restore()
 	case command.NamedLeader:
 		p.makeLeader()
+	case command.LongestLogs:
+		p.longestLogs()
 	default:
 		p.refuse("it does not say where the leaders should go")
 	}

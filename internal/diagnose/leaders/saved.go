@@ -8,13 +8,20 @@ import (
 	"kstate/model/command"
 )
 
-// A balance or a drain overwrites the replica order, and ZooKeeper keeps no trace of the old one.
+// Choosing leaders overwrites the replica order, and ZooKeeper keeps no trace of the old one.
 // So kstate first saves it in a command.SavedOrder. Saved orders form a list from the newest to the
 // oldest, linked by their Earlier field.
 
-// Saves reports whether the replica order is saved before c is executed.
-func Saves(c command.MoveLeaders) bool {
-	return c.Goal == command.BalanceLeaders || c.Goal == command.DrainLeaders
+// Saves reports whether the replica order is saved before plan is executed. A balance or a drain saves it even if
+// nothing is reordered, so that a script can always go on to restore it.
+func Saves(plan *command.LeaderPlan) bool {
+	switch plan.Command.Goal {
+	case command.BalanceLeaders, command.DrainLeaders:
+		return true
+	case command.RestoreLeaders:
+		return false
+	}
+	return Reorders(plan.Changes)
 }
 
 // Remember returns the current replica order of each partition that the plan will reorder, so that

@@ -3,6 +3,7 @@ package rules
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"kstate/internal/util/text"
 	"kstate/model"
@@ -32,11 +33,11 @@ func (pl *planner) bestOrder(tp model.TopicPartition) (order []int32, advantage 
 		return nil, ""
 	}
 
-	longest, known := pl.znodes.LongestLog(tp, election.Leader)
-	best := longest.Best()
-	if !known || best == election.Leader || pl.objection(tp, best) != "" {
+	longest, found := pl.znodes.BetterLeader(tp, election.Leader)
+	if !found {
 		return nil, ""
 	}
+	best := longest.Best()
 
 	advantage = "the most records"
 	if longest.Diverged != nil {
@@ -73,36 +74,47 @@ func (pl *planner) electBest(list []model.TopicPartition, noOthersOffline bool) 
 }
 
 // electLongestLog returns a plan that reorders tp's replicas according to bestOrder and then
-// requests an unclean election. It also returns the new order, which is nil if reordering is
-// unnecessary or impossible.
+// requests an unclean election. It first cancels a running reassignment, which fixes the order. It also
+// returns the new order, which is nil if reordering is unnecessary or impossible.
 func (pl *planner) electLongestLog(tp model.TopicPartition) (plan Plan, order []int32) {
 	order, advantage := pl.bestOrder(tp)
-	if order == nil || pl.view.Assignment(tp).IsBeingReassigned() || pl.mayPredate24() {
+	if order == nil || pl.mayPredate24() {
 		return Plan{}, nil
 	}
 
+	// Cancelling deletes the logs of the replicas that the reassignment is adding.
 	best := order[0]
-	words := fmt.Sprintf("make broker %d the leader of %s with an unclean election, because it has %s",
+	assignment := pl.view.Assignment(tp)
+	if slices.Contains(assignment.Adding, best) {
+		return Plan{}, nil
+	}
+	order = model.Without(order, assignment.Adding)
+
+	plan = pl.markRecordsAtRisk([]model.TopicPartition{tp})
+	if assignment.IsBeingReassigned() {
+		plan.actions = pl.cancelReassignment(tp).actions
+	}
+
+	elect := pl.electUncleanByName(tp, best)
+	elect.kind = InOrder(ReorderReplicas, ElectUnclean)
+	elect.words = fmt.Sprintf("make broker %d the leader of %s with an unclean election, because it has %s",
 		best, tp, advantage)
+	elect.changes = []finding.Change{reassignRequest(tp, order), uncleanRequest(tp)}
+	plan.actions = append(plan.actions, elect)
+	return plan, order
+}
+
+// electUncleanByName returns the commands that elect the given replica of tp, although it is out of sync.
+func (pl *planner) electUncleanByName(tp model.TopicPartition, leader int32) action {
 	moveLeader := command.MoveLeaders{
 		Goal:    command.NamedLeader,
 		Scope:   model.Scope{Subject: model.PartitionAsSubject(tp)},
-		Leader:  best,
+		Leader:  leader,
 		Unclean: true,
 	}
-	electCommand := kstate("elect run", option("--strategy", "unclean"), option("--leader", fmt.Sprint(best)),
+	electCommand := kstate("elect run", option("--strategy", "unclean"), option("--leader", fmt.Sprint(leader)),
 		partitionOptions(tp), pl.bootstrapOption())
-
-	plan = pl.markRecordsAtRisk([]model.TopicPartition{tp})
-	plan.actions = []action{{
-		kind:              InOrder(ReorderReplicas, ElectUnclean),
-		verb:              finding.ActionRun,
-		words:             words,
-		command:           electCommand,
-		dashboardCommands: []command.Command{moveLeader},
-		changes:           []finding.Change{reassignRequest(tp, order), uncleanRequest(tp)},
-	}}
-	return plan, order
+	return action{verb: finding.ActionRun, command: electCommand, dashboardCommands: []command.Command{moveLeader}}
 }
 
 // putBestFirst returns a plan that moves each offline partition's best replica to the front of its

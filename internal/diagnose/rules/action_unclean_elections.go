@@ -66,6 +66,13 @@ func (pl *planner) requestUnclean(list []model.TopicPartition, scope []string) P
 		tp := list[0]
 		a.dashboardCommands = dashboardElection(model.OfflineUncleanStrategy, model.PartitionAsSubject(tp))
 
+		// The plain command would elect the better replica, but this plan is about Kafka's choice.
+		if order, _ := pl.bestOrder(tp); order != nil {
+			byName := pl.electUncleanByName(tp, pl.elected(tp, model.OfflineUncleanStrategy).Leader)
+			a.command = byName.command
+			a.dashboardCommands = byName.dashboardCommands
+		}
+
 		// Kafka picks an in-sync replica if there is one, so the election is then unclean in name only.
 		if pl.inSyncIsUp(tp) {
 			a.words = fmt.Sprintf("elect a leader for %s only", tp)

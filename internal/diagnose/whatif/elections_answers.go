@@ -78,6 +78,7 @@ func AddBrokerDetails(elections []Election, cluster *state.Cluster, strategy mod
 		annotateCandidates(e.Candidates, cluster, tp)
 		if e.Leader != nil {
 			e.ElectionWarnings = warningsOf(cluster, tp, *e.Leader, e.Unclean)
+			e.mentionBetterLeader(cluster, strategy)
 		}
 
 		if pending := e.Pending; pending != nil {
@@ -88,6 +89,16 @@ func AddBrokerDetails(elections []Election, cluster *state.Cluster, strategy mod
 			pending.ElectionWarnings = warningsOf(cluster, tp, pending.Leader, pending.Unclean)
 			pending.NotAdvised = cmp.Or(pending.NotAdvised, earlierWarning)
 		}
+	}
+}
+
+// mentionBetterLeader says where kstate's own unclean election would differ from Kafka's, which e previews.
+func (e *Election) mentionBetterLeader(cluster *state.Cluster, strategy model.Strategy) {
+	if !e.Unclean || strategy != model.OfflineUncleanStrategy {
+		return
+	}
+	if logs, found := cluster.BetterLeader(e.Partition, *e.Leader); found {
+		e.lossText += fmt.Sprintf("; that is Kafka's choice, but kstate elect run prefers broker %d", logs.Best())
 	}
 }
 

@@ -151,13 +151,17 @@ func TestIncidentUncleanElectionPicksShorterLog(t *testing.T) {
 		t.Errorf("got the log end offsets %v, want %v", logEnds, want)
 	}
 
-	// The plan warns of it, and suggests the broker with the longer log.
+	// kstate's plan elects the longer log instead. If broker 1 is named, it warns of the loss.
 	var dryRun clitest.ChangeOutput
-	incident.runJSON("elect run --strategy unclean --topic orders --dry-run --bootstrap-server "+labtest.ClosedAddress(t), &dryRun)
+	elect := "elect run --strategy unclean --topic orders --dry-run --bootstrap-server " + labtest.ClosedAddress(t)
+	incident.runJSON(elect, &dryRun)
+	checkOmits(t, "the warnings", strings.Join(dryRun.Plan.Warnings, "\n"), "offsets lost")
+
+	incident.runJSON(elect+" --leader 1", &dryRun)
 	warnings := strings.Join(dryRun.Plan.Warnings, "\n")
 	checkContains(t, "the warnings", warnings, "at least 300 offsets lost", "--leader 2")
 
-	// The election does lose those records.
+	// Kafka's election does lose those records.
 	incident.Do(command.RunElection{Strategy: model.OfflineUncleanStrategy})
 	incident.Await("broker 2 has truncated its log", func(*frame.Frame) bool {
 		logEnd, _ := incident.broker(2).LogEnd(orders0)

@@ -3,8 +3,6 @@ package admin
 import (
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/source"
@@ -104,33 +102,6 @@ func (d *draft) checkPreferred(tp model.TopicPartition, replicas []int32, advice
 	}
 }
 
-// withoutUnfitLeaders removes the elections whose winner must not lead, and returns them as skips,
-// grouped by reason. If that leaves no election, it refuses the plan.
-func (d *draft) withoutUnfitLeaders(
-	elections []model.PreviewResult,
-) (kept []model.PreviewResult, skips []command.LeaderSkip) {
-	unfitByReason := map[string][]model.TopicPartition{}
-	for _, e := range elections {
-		why := d.leaderObjection(e.TopicPartition, e.Verdict.Leader)
-		if e.Error == model.ErrNone && why != "" {
-			unfitByReason[why] = append(unfitByReason[why], e.TopicPartition)
-		} else {
-			kept = append(kept, e)
-		}
-	}
-
-	for _, why := range slices.Sorted(maps.Keys(unfitByReason)) {
-		skip := command.LeaderSkip{Why: why, Partitions: unfitByReason[why], Unmet: true}
-		skips = append(skips, skip)
-		if len(kept) == 0 {
-			d.refuse(fitLeadersCheck, "%s", &skip)
-		} else {
-			d.warn("%s", &skip)
-		}
-	}
-	return kept, skips
-}
-
 // warnOfBrokers warns of the brokers that couldn't be queried, and of those that would fail to do
 // their part in any change.
 func (d *draft) warnOfBrokers() {
@@ -218,9 +189,8 @@ func (d *draft) warnOfBetterLogs(changes []command.LeaderChange) {
 		if !change.Unclean {
 			continue
 		}
-		logs, known := queried.LongestLog(change.TopicPartition, change.Leader)
-		hasBetter := known && logs.Best() != change.Leader
-		if !hasBetter || queried.MayLead(logs.Best()).Objection() != "" {
+		logs, hasBetter := queried.BetterLeader(change.TopicPartition, change.Leader)
+		if !hasBetter {
 			continue
 		}
 		if len(affected) == 0 {

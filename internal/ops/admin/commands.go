@@ -128,15 +128,16 @@ func (a *Administrator) prepareElectionCommand(c command.RunElection) (*Operatio
 	}
 	if a.lacksRoute() {
 		return a.prepareViaFallback(func(p *Planner, via string) (*Plan, error) {
-			return p.Elect(c.Strategy, scope.topic, scope.partitions, via)
+			return p.electIn(c.Strategy, scope, via)
 		})
 	}
-	return a.Elect(c.Strategy, scope.topic, scope.partitions)
+	a.awaitLastBatch()
+	return a.prepareRequest(func(p *Planner) (*Plan, error) { return p.electIn(c.Strategy, scope, a.via()) })
 }
 
 // electionScopeOf returns the partitions that an election command selects.
 func electionScopeOf(c command.RunElection) electionScope {
-	scope := electionScope{broker: model.NoBroker, onlyOffline: c.Scope.OnlyOffline}
+	scope := electionScope{broker: model.NoBroker, onlyOffline: c.Scope.OnlyOffline, kafkasChoice: c.KafkasChoice}
 	switch subject := c.Scope.Subject; subject.Kind {
 	case model.TopicSubject:
 		scope.topic = subject.Topic

@@ -31,12 +31,14 @@ func (a *Administrator) electInEngine(strategy model.Strategy, scope electionSco
 // electInEngine plans such an election as a single request, without batches.
 func (p *Planner) electInEngine(strategy model.Strategy, scope electionScope) (*Plan, error) {
 	d := p.newDraft(fmt.Sprintf("elect leaders using the %s strategy", strategy), scope.topic)
-	v := d.surveyElection(scope).View
+	cluster := d.surveyElection(scope)
+	v := cluster.View
 	if d.refused() {
 		return d.finish()
 	}
 
-	elections, _ := d.planElections(v, strategy, scope)
+	scope.kafkasChoice = true // a single request can't reorder replicas
+	elections, _ := d.planElections(cluster, strategy, scope)
 	changes := elections.Changes
 	if scope.onlyOffline {
 		changes = slices.DeleteFunc(changes, func(c command.LeaderChange) bool {

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -18,8 +19,16 @@ import (
 // The via argument names the brokers that will receive the request. If it is empty, the plan writes
 // a znode instead, which works only for preferred elections.
 //
+// An unclean election takes the live replica that would lose least, as far as the brokers show that.
+//
 // Kafka: PreferredReplicaLeaderElectionCommand, LeaderElectionCommand.
 func (p *Planner) Elect(s model.Strategy, topic string, partitions []int32, via string) (*Plan, error) {
+	return p.electIn(s, electionScope{topic: topic, partitions: partitions, broker: model.NoBroker}, via)
+}
+
+// electIn is like Elect. The scope must not have a broker or a list.
+func (p *Planner) electIn(s model.Strategy, scope electionScope, via string) (*Plan, error) {
+	topic, partitions := scope.topic, scope.partitions
 	title := "elect preferred leaders for all partitions"
 	switch {
 	case s == model.OfflineUncleanStrategy && topic == "":
@@ -33,7 +42,7 @@ func (p *Planner) Elect(s model.Strategy, topic string, partitions []int32, via 
 	}
 
 	d := p.newDraft(title, topic)
-	d.elect(s, electionScope{topic: topic, partitions: partitions, broker: model.NoBroker}, via)
+	d.elect(s, scope, via)
 	return d.finish()
 }
 
@@ -64,6 +73,8 @@ type electionScope struct {
 
 	listed      []model.TopicPartition // a sorted list to use instead of topic and partitions
 	onlyOffline bool                   // see model.Scope.OnlyOffline
+
+	kafkasChoice bool // see command.RunElection
 }
 
 // namesPartitions reports whether the operator has named each partition.
@@ -90,7 +101,7 @@ func (d *draft) elect(strategy model.Strategy, scope electionScope, via string) 
 		return
 	}
 
-	elections, counts := d.planElections(cluster.View, strategy, scope)
+	elections, counts := d.planElections(cluster, strategy, scope)
 	d.plan.Leaders = elections
 	d.plan.Instead = describeLosslessAlternative(cluster.View, elections)
 	if d.refused() {
@@ -101,10 +112,16 @@ func (d *draft) elect(strategy model.Strategy, scope electionScope, via string) 
 		return
 	}
 
+	if leaders.Saves(elections) {
+		d.addNote("kstate will put the replica that loses least first, where Kafka would elect another")
+		const defaultOrderFile = ""
+		d.planOrderFile(cluster.View, elections, defaultOrderFile)
+	}
+
 	d.planBatches(cluster, elections.Changes, via, func(later *draft) (*model.View, *command.LeaderPlan) {
-		v := later.surveyElection(scope).View
-		remaining, _ := later.planElections(v, strategy, scope)
-		return v, remaining
+		after := later.surveyElection(scope)
+		remaining, _ := later.planElections(after, strategy, scope)
+		return after.View, remaining
 	})
 }
 
@@ -156,8 +173,9 @@ type partitionCounts struct {
 
 // planElections returns the elections that the partitions in scope need, and describes them in the draft.
 func (d *draft) planElections(
-	v *model.View, strategy model.Strategy, scope electionScope,
+	cluster leaders.Cluster, strategy model.Strategy, scope electionScope,
 ) (plan *command.LeaderPlan, counts partitionCounts) {
+	v := cluster.View
 	plan = &command.LeaderPlan{What: d.plan.What}
 	isPreferred := strategy == model.PreferredStrategy
 
@@ -171,13 +189,12 @@ func (d *draft) planElections(
 	if len(elections) > 0 {
 		d.addNoteOnNewLeaders()
 	}
-	elections, plan.Skips = d.withoutUnfitLeaders(elections)
 
-	for i := range elections {
-		change := leaders.OfElection(v, strategy, &elections[i])
-		change.Loss = d.knownLoss(&elections[i])
-		plan.Changes = append(plan.Changes, change)
+	var better map[model.TopicPartition]int32
+	if !scope.kafkasChoice {
+		better = cluster.BetterLeaders(elections)
 	}
+	elections = d.chooseLeaders(plan, cluster, strategy, elections, better)
 	leaderCounts := d.expectElections(v, elections)
 
 	// The effect on the balance is known only if v has the leaders of all the partitions of its topics.
@@ -202,6 +219,40 @@ func (d *draft) planElections(
 	}
 	counts.eligible = len(inScope) - counts.skipped
 	return plan, counts
+}
+
+// chooseLeaders adds each election to plan, as a change or as a skip. It skips those whose winner must not lead, or
+// would discard a better log. If that leaves none, it refuses the plan. It returns the others, with their new leaders.
+func (d *draft) chooseLeaders(
+	plan *command.LeaderPlan, cluster leaders.Cluster, strategy model.Strategy,
+	elections []model.PreviewResult, better map[model.TopicPartition]int32,
+) (kept []model.PreviewResult) {
+	skippedByReason := map[string][]model.TopicPartition{}
+	for _, e := range elections {
+		change, why := cluster.ChangeFor(strategy, &e, better)
+		if e.Error == model.ErrNone {
+			e.Verdict.Leader = change.Leader
+			why = cmp.Or(why, d.leaderObjection(e.TopicPartition, change.Leader))
+		}
+		if why != "" {
+			skippedByReason[why] = append(skippedByReason[why], e.TopicPartition)
+			continue
+		}
+
+		kept = append(kept, e)
+		plan.Changes = append(plan.Changes, change)
+	}
+
+	for _, why := range slices.Sorted(maps.Keys(skippedByReason)) {
+		skip := command.LeaderSkip{Why: why, Partitions: skippedByReason[why], Unmet: true}
+		plan.Skips = append(plan.Skips, skip)
+		if len(kept) == 0 {
+			d.refuse(fitLeadersCheck, "%s", &skip)
+		} else {
+			d.warn("%s", &skip)
+		}
+	}
+	return kept
 }
 
 // partitionsInScope returns the partitions of v that scope selects. It skips the topics that are

@@ -15,7 +15,7 @@ import (
 
 // MoveLeaders plans a change of partition leaders. Depending on command, it balances leaders,
 // drains them from brokers, restores them or sets them explicitly. The plan sends requests to the
-// brokers named by via, or writes znodes if via is empty. When balancing or draining, it saves the
+// brokers named by via, or writes znodes if via is empty. Unless it restores, it saves the
 // previous replica order to the file saveTo (see order.For).
 func (p *Planner) MoveLeaders(cmd command.MoveLeaders, via, saveTo string) (*Plan, error) {
 	topic := cmd.Scope.Subject.Topic
@@ -40,7 +40,7 @@ func (p *Planner) MoveLeaders(cmd command.MoveLeaders, via, saveTo string) (*Pla
 	if cmd.Goal == command.RestoreLeaders && cmd.Order.File != "" {
 		d.addNote("the previous order comes from %s", cmd.Order.File)
 	}
-	if leaders.Saves(cmd) {
+	if leaders.Saves(leaderPlan) {
 		d.planOrderFile(cluster.View, leaderPlan, saveTo)
 	}
 
@@ -58,7 +58,7 @@ func (p *Planner) MoveLeaders(cmd command.MoveLeaders, via, saveTo string) (*Pla
 		d.plan.Risk = command.MayLoseData
 		d.plan.Instead = describeLosslessAlternative(cluster.View, leaderPlan)
 		if why := WhyElectionUnavailable(model.OfflineUncleanStrategy, via != viaZooKeeper); why != "" {
-			d.refuse("the election can be requested", "broker %d is not in sync, and %s", cmd.Leader, why)
+			d.refuse("the election can be requested", "%s is not in sync, and %s", nameNewLeader(cmd), why)
 		}
 	}
 	d.addNoteOnNewLeaders()
@@ -67,6 +67,13 @@ func (p *Planner) MoveLeaders(cmd command.MoveLeaders, via, saveTo string) (*Pla
 		return after.View, leaders.Plan(after, cmd)
 	})
 	return d.finish()
+}
+
+func nameNewLeader(cmd command.MoveLeaders) string {
+	if cmd.Goal == command.NamedLeader {
+		return fmt.Sprintf("broker %d", cmd.Leader)
+	}
+	return "the new leader"
 }
 
 // Restore plans to restore the replica order saved in f.

@@ -123,7 +123,7 @@ func listSavedPaths(clusterID, prefix string) (paths []string) {
 func timeSuffix(name string) string { return name[max(0, len(name)-len(suffixLayout)):] }
 
 // saveElsewhereHint is added to errors about config.StateDir.
-const saveElsewhereHint = config.StateDirHint + ", or pass --save FILE"
+const saveElsewhereHint = config.StateDirHint + ", or pass --save FILE if the command has that flag"
 
 // newDefaultFile returns a File with a new path in config.StateDir.
 func newDefaultFile(clusterID, what string) (*File, error) {

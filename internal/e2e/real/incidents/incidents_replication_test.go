@@ -173,7 +173,7 @@ func offlinePartitionWithLaggingReplicas(c *incidentCluster) {
 	c.waitForAudit("offline-partition partition=far-0")
 	c.checkKstate("elect preview --strategy unclean --topic far", clitest.ExitOK,
 		"unclean: any records it is missing will be lost; "+wantLoss)
-	c.checkKstate("elect run --strategy unclean --topic far --dry-run", clitest.ExitOK, wantLoss)
+	c.checkKstate("elect run --strategy unclean --topic far --dry-run", clitest.ExitOK, "leader none -> 2")
 	c.checkKstate("why partition far-0", clitest.ExitFound, "ending at offset 400")
 
 	c.startAndWait(3)
