@@ -85,9 +85,15 @@ func (r *removedRequest) startMayErase(tp model.TopicPartition) bool {
 		return hasBegunDeletion(s.View().Topic(tp.Topic)) && !brokersKnowIt
 	}
 
-	// Only a broker's own response shows that it has deleted its log. One that stayed registered may have hung.
-	mayHaveRecords := func(id int32) bool { return !s.showsNoRecords(id, tp) }
-	return slices.ContainsFunc(model.Without(p.Assignment.Replicas, p.ISR()), mayHaveRecords)
+	return len(s.MayHaveKeptRecords(tp)) > 0
+}
+
+// MayHaveKeptRecords returns the replicas outside tp's ISR that a deletion may have left with records. Only a broker's
+// own response shows that it has deleted its log. One that stayed registered may have hung.
+func (s *Cluster) MayHaveKeptRecords(tp model.TopicPartition) []int32 {
+	p := s.View().Partition(tp)
+	outOfSync := model.Without(p.Assignment.Replicas, p.ISR())
+	return slices.DeleteFunc(outOfSync, func(id int32) bool { return s.showsNoRecords(id, tp) })
 }
 
 // hasOutlasted reports whether broker id has been registered since before the removal.

@@ -68,7 +68,10 @@ func (c *Operation) makePlan() (*Plan, error) {
 		err = a.checkEngine(plan)
 	}
 	if err == nil && plan.Refused() == "" && plan.Nothing == "" {
-		err = a.preflight(plan)
+		err = a.checkLastCopies(plan)
+		if err == nil {
+			err = a.preflight(plan)
+		}
 	}
 	if err == nil {
 		plan.rankWarnings()
