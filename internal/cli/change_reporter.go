@@ -11,6 +11,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/ops/admin"
 	"kstate/internal/util/progress"
+	"kstate/internal/util/shell"
 	"kstate/internal/util/term"
 	"kstate/model/command"
 )
@@ -81,10 +82,25 @@ func (c *changeReporter) finish(op *admin.Operation, final *admin.Progress, err 
 	}
 
 	c.reportOutcome(final)
+	if err != nil && final.GiveBack != nil {
+		err = fmt.Errorf("%w\nTo give the leadership back:%s", err, c.commandLines(final.GiveBack))
+	}
 	if err != nil && (final.Result == admin.Partly || final.Blocked) {
 		return &exitCodeError{code: exitFound, err: err}
 	}
 	return err
+}
+
+// commandLines returns each command on a new line, with the flags that connect it to this cluster.
+func (c *changeReporter) commandLines(commands []string) (lines string) {
+	for _, cmd := range commands {
+		lines += fmt.Sprintf("\n  %s %s", cmd, c.connectionArguments())
+	}
+	return lines
+}
+
+func (c *changeReporter) connectionArguments() shell.Args {
+	return slices.Concat(liveClusterArguments(c.inv), brokerConnectionArguments(c.inv))
 }
 
 // explainUnknownOutcome extends the error of a change whose outcome is unknown. It marks a change
@@ -240,8 +256,7 @@ func (c *changeReporter) reportElections(final *admin.Progress) {
 
 // printRestoreCommand prints the command that restores the replica order saved in file.
 func (c *changeReporter) printRestoreCommand(file string) {
-	connection := slices.Concat(liveClusterArguments(c.inv), brokerConnectionArguments(c.inv))
-	restore := fmt.Sprintf("kstate elect restore %s %s", quoteArgument(file), connection)
+	restore := fmt.Sprintf("kstate elect restore %s %s", quoteArgument(file), c.connectionArguments())
 	c.printLine(term.Plain.Of("To restore the replica order: "), term.Command.Of(restore))
 }
 

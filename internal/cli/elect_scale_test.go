@@ -21,7 +21,7 @@ import (
 type electionSize struct {
 	topics, partitionsPerTopic int
 	batchSize                  int // in partitions
-	killAtProgress             int // the N in kstate's "N of 10 batches"
+	killAtProgress             int // the N in kstate's "N of 11 batches"
 }
 
 var (
@@ -45,7 +45,7 @@ func TestLargeElectionResumesAfterKill(t *testing.T) {
 
 	// The pause after each batch leaves time for the kill.
 	args := append(strings.Fields(line), "--pause", "1s", "--yes", "--zookeeper", changer.Addr, "--audit-log", changer.Log)
-	batches := total / size.batchSize
+	batches := 1 + total/size.batchSize // the first proves that broker 1 takes over
 	runAndKillAt(t, fmt.Sprintf(" %d of %d batches", size.killAtProgress, batches), args)
 
 	start := time.Now()

@@ -25,7 +25,7 @@ func (pl *planner) electPreferred(tp model.TopicPartition) Plan {
 		command:           kstate("elect run --strategy preferred", partitionOptions(tp)),
 		dashboardCommands: dashboardElection(model.PreferredStrategy, model.PartitionAsSubject(tp)),
 		changes:           []finding.Change{writeChange(znodeCreated, znode.PreferredReplicaElectionPath, request)},
-	}).withCaveat(pl.reachabilityCaveat())
+	})
 }
 
 func (pl *planner) electAllPreferred() Plan {
@@ -36,7 +36,7 @@ func (pl *planner) electAllPreferred() Plan {
 		command:           kstate("elect run --strategy preferred --all"),
 		dashboardCommands: dashboardElection(model.PreferredStrategy, model.Subject{}),
 		changes:           []finding.Change{{Do: "elect_all_preferred"}},
-	}).withCaveat(pl.reachabilityCaveat())
+	})
 }
 
 func balanceTopic(topic string) Plan {
@@ -56,15 +56,5 @@ func (pl *planner) balanceLeaders() Plan {
 		command:           kstate("elect balance"),
 		dashboardCommands: []command.Command{command.MoveLeaders{Goal: command.BalanceLeaders}},
 		changes:           []finding.Change{{Do: "balance"}},
-	}).withCaveat(pl.reachabilityCaveat())
-}
-
-// reachabilityCaveat returns a caveat for an election that replaces working leaders. The caveat warns
-// that the new leaders are only assumed to be reachable. If the brokers have been queried,
-// reachabilityCaveat returns "".
-func (pl *planner) reachabilityCaveat() string {
-	if pl.answers().Informative() {
-		return ""
-	}
-	return "this assumes the controller can reach the new leaders"
+	})
 }

@@ -62,7 +62,7 @@ func reassignBetweenBatches(t *testing.T, cluster labCluster, op operator) {
 		})
 	}
 
-	out := op.runWithHook(t.Context(), line, "1 of 2 batches", reassignT3)
+	out := op.runWithHook(t.Context(), line, "1 of 3 batches", reassignT3)
 
 	checkStdout(t, out, clitest.ExitFound, "not t-3: its replicas have changed since the plan")
 	if replicas := cluster.Frame().View.Assignment(t3).Replicas; len(replicas) != 2 {

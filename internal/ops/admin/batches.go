@@ -2,6 +2,7 @@ package admin
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -19,6 +20,7 @@ import (
 // from the cluster's current state, so the plan's Writes and Request show only the start of the change.
 type batches struct {
 	list          [][]command.LeaderChange
+	proofs        int           // how many batches at the start of list prove the new leaders; usually 0 or 1
 	via           string        // the route to the controller, or viaZooKeeper
 	pause         time.Duration // between two batches
 	releases      model.ReleaseRange
@@ -36,13 +38,13 @@ func (d *draft) planBatches(
 ) {
 	pace := d.planner.Pace
 	b := &batches{
-		list:          leaders.Batches(changes, pace.BatchSize),
 		via:           via,
 		pause:         pace.Pause,
 		releases:      cluster.Releases,
 		simulated:     d.changesToSimulate(changes),
 		findRemaining: remaining,
 	}
+	d.splitIntoBatches(b, cluster, changes)
 	if len(b.simulated) < len(changes) {
 		d.addNote("the test on a copy covered %d of the partitions, including all the unusual ones", len(b.simulated))
 	}
@@ -78,9 +80,41 @@ func (d *draft) planBatches(
 	if reorders && elects {
 		d.addNote("the elections will run once the controller has changed the order")
 	}
-	if len(b.list) > 1 {
-		d.addNote(noteFirstBatch, len(b.list), text.Plural(len(b.list[0]), "partition"), pace.Pause)
+	d.describeProofs(b)
+	if b.isLarge() {
+		d.addNote(noteFirstBatch, len(b.list), text.Plural(len(b.list[b.proofs]), "partition"), pace.Pause)
 		d.warnOfUncheckableLeaders(cluster.View, changes)
+	}
+}
+
+// splitIntoBatches sets b.list and b.proofs.
+func (d *draft) splitIntoBatches(b *batches, cluster leaders.Cluster, changes []command.LeaderChange) {
+	// kstate's own controller shows which brokers it reaches, so they have nothing to prove.
+	var proofs []command.LeaderChange
+	if isController := d.planner.canAbandon; !isController {
+		proofs, changes = cluster.SplitOffProofs(changes)
+	}
+
+	size := d.planner.Pace.BatchSize
+	b.list = leaders.Batches(proofs, size)
+	b.proofs = len(b.list)
+	b.list = append(b.list, leaders.Batches(changes, size)...)
+}
+
+// isLarge reports whether the changes would need several batches even without the proofs.
+func (b *batches) isLarge() bool { return len(b.list)-b.proofs > 1 }
+
+// describeProofs says why the first batch is so small, if it proves new leaders.
+func (d *draft) describeProofs(b *batches) {
+	if b.proofs == 0 {
+		return
+	}
+
+	partitions := text.FirstOf(partitionsOfChanges(slices.Concat(b.list[:b.proofs]...)), maxListed, ", ")
+	if d.planner.queried == nil {
+		d.addNote("kstate will start with %s, and go on without knowing whether the new leaders take over", partitions)
+	} else {
+		d.addNote("kstate will start with %s, and go on once the new leaders have taken over", partitions)
 	}
 }
 

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"strings"
 	"sync"
 	"time"
 
@@ -94,6 +95,9 @@ func (b *backgroundRun) poll(now time.Time) (state string, line command.PlanLine
 	if done && b.err != nil {
 		line.Level = model.Warn
 		line.Text = b.err.Error()
+		if last.GiveBack != nil {
+			line.Text += ". To give the leadership back: " + strings.Join(last.GiveBack, "; ")
+		}
 	}
 	return last.State, line, done
 }

@@ -4,11 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 	"kstate/model/command"
+	"kstate/model/finding"
 )
 
 // This file builds the final report of a batchRun, which is its field final. Each batch adds the
@@ -24,6 +28,11 @@ func (r *batchRun) conclude(runErr error) error {
 	end.Pending = r.rollout.Pending()
 	end.Batches = r.rollout.Progress()
 	end.Batches.Over = true
+	end.GiveBack = r.giveBackCommands()
+
+	// The proofs have run out of order.
+	slices.SortFunc(end.Pending, model.TopicPartition.Compare)
+	slices.SortFunc(end.Leads, func(a, b ElectionOutcome) int { return a.Compare(b.TopicPartition) })
 
 	if abandonment, ok := errors.AsType[*Abandonment](context.Cause(r.stopCtx)); ok {
 		return r.concludeAbandoned(abandonment)
@@ -54,6 +63,9 @@ func (r *batchRun) concludeWritten(followed bool) error {
 	badLeaders := badLeadersText(end.Leads)
 	if badLeaders != "" {
 		end.Text = badLeaders + "; " + end.Text
+	} else if len(r.unproven) > 0 {
+		end.Text += "; kstate went on although it could not confirm that " +
+			state.NameBrokers(r.unproven) + " took over"
 	}
 
 	if len(end.Missed) > 0 || shortfall != "" {
@@ -140,6 +152,52 @@ func (r *batchRun) recordOutcomes(v *model.View) {
 		}
 	}
 	r.final.Leads = append(r.final.Leads, outcomes...)
+	r.recordUnproven(outcomes)
+}
+
+// recordUnproven keeps r.unproven up to date with the current batch's outcomes. If the brokers weren't queried, the
+// plan has already said that nothing is confirmed.
+func (r *batchRun) recordUnproven(outcomes []ElectionOutcome) {
+	verified := map[model.TopicPartition]bool{}
+	for _, o := range outcomes {
+		verified[o.TopicPartition] = o.Verified
+	}
+
+	isProof := r.rollout.Progress().Batch < r.batches.proofs
+	for _, change := range r.rollout.Batch() {
+		switch {
+		case verified[change.TopicPartition]:
+			r.unproven = model.Without(r.unproven, []int32{change.Leader})
+		case isProof && r.planner.queried != nil:
+			r.unproven = append(r.unproven, change.Leader)
+		}
+	}
+}
+
+// giveBackCommands returns the value of Progress.GiveBack. It leaves out the partitions that had no leader before.
+func (r *batchRun) giveBackCommands() (commands []string) {
+	isUnserved := map[model.TopicPartition]bool{}
+	for _, o := range r.final.Leads {
+		isUnserved[o.TopicPartition] = o.Error == notServing || o.Error == notAnswering
+	}
+
+	byLeader := map[int32][]command.LeaderChange{}
+	for _, change := range slices.Concat(r.batches.list...) {
+		if isUnserved[change.TopicPartition] && change.OldLeader != model.NoLeader && !change.Unclean {
+			byLeader[change.Leader] = append(byLeader[change.Leader], change)
+		}
+	}
+
+	for _, id := range slices.Sorted(maps.Keys(byLeader)) {
+		if len(byLeader[id]) > 1 {
+			commands = append(commands, fmt.Sprintf("kstate elect drain --broker %d", id))
+			continue
+		}
+		change := byLeader[id][0]
+		commands = append(commands, fmt.Sprintf("kstate elect run --leader %d --topic %s --partition %d",
+			change.OldLeader, finding.QuoteTopic(change.Topic), change.Partition))
+	}
+	return commands
 }
 
 // changedSincePlan is the ElectionOutcome.Error of a partition that was left out of its batch.

@@ -45,6 +45,7 @@ type batchRun struct {
 	rollout         *leaders.Rollout                              // tracks the current batch and each partition's result
 	wrote           bool                                          // at least one step has been written or sent
 	electionResults map[model.TopicPartition]model.ElectionResult // the controller's responses for the current batch, if any
+	unproven        []int32                                       // the new leaders whose proof was inconclusive
 	final           Progress                                      // the report at the end of the run
 
 	health healthCheck
@@ -52,7 +53,7 @@ type batchRun struct {
 
 // healthCheck holds the state of the check that runs between two batches.
 type healthCheck struct {
-	baseline     *model.View // the whole cluster before the first batch
+	baseline     *model.View // the result of readWatched before the first batch
 	nextFullRead time.Time   // when to read the whole cluster again
 }
 
@@ -116,7 +117,7 @@ func (r *batchRun) run() (*Progress, error) {
 // runBatches runs the batches in order. The error says why it stopped early.
 func (r *batchRun) runBatches() (err error) {
 	if len(r.batches.list) > 1 {
-		if r.health.baseline, err = r.readAll(); err != nil {
+		if r.health.baseline, err = r.readWatched(); err != nil {
 			return err
 		}
 	}
@@ -174,7 +175,7 @@ func (r *batchRun) checkNotWorse(lastBatch []command.LeaderChange) (err error) {
 		current = d.surveyPartitions(partitionsOfChanges(lastBatch)).View
 		err = d.failure()
 	} else {
-		current, err = r.readAll()
+		current, err = r.readWatched()
 	}
 	if err != nil {
 		return err
@@ -187,10 +188,16 @@ func (r *batchRun) checkNotWorse(lastBatch []command.LeaderChange) (err error) {
 	return nil
 }
 
-// readAll reads the whole cluster, and schedules the next full read if the cluster is large.
-func (r *batchRun) readAll() (*model.View, error) {
+// readWatched reads the partitions whose health the run watches. A large change watches the whole cluster, and
+// schedules the next full read if that is large too. Any other watches only its own partitions.
+func (r *batchRun) readWatched() (*model.View, error) {
 	began := time.Now()
 	d := r.newStep()
+	if !r.batches.isLarge() {
+		own := partitionsOfChanges(r.plan.Leaders.Changes)
+		return d.surveyPartitions(own).View, d.failure()
+	}
+
 	v := d.surveyAll().View
 	if v.PartitionCount() > smallCluster {
 		readTime := time.Since(began)

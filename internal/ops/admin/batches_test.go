@@ -49,15 +49,35 @@ func TestLargeElectionIsSplitIntoBatches(t *testing.T) {
 
 	plan := mustPlanAccepted(t, newPlanner(tree), planElection("big"))
 
-	if got := len(plan.batches.list); got != 3 {
-		t.Errorf("got %d batches, want 3", got)
+	// The first batch proves that broker 1 takes over.
+	if got, want := batchSizes(plan), []int{1, 1000, 1000, 499}; !slices.Equal(got, want) {
+		t.Errorf("got batches of %v, want %v", got, want)
 	}
-	if got := strings.Count(joinLines(writesOf(plan)), `"big"`); got != 1000 {
-		t.Errorf("the first write names %d partitions, want 1000", got)
+	if got := strings.Count(joinLines(writesOf(plan)), `"big"`); got != 1 {
+		t.Errorf("the first write names %d partitions, want 1", got)
 	}
 	if got := len(plan.Expect); got > maxExpectLines+1 {
 		t.Errorf("got %d lines of expected results, want at most %d", got, maxExpectLines+1)
 	}
+}
+
+func TestOwnControllerNeedsNoProof(t *testing.T) {
+	const partitions, formatVersion = 5, 1
+	planner := newPlanner(testCluster(largeTopic("big", partitions, formatVersion)))
+	planner.canAbandon = true
+
+	plan := mustPlanAccepted(t, planner, planElection("big"))
+
+	if got, want := batchSizes(plan), []int{partitions}; !slices.Equal(got, want) {
+		t.Errorf("got batches of %v, want %v", got, want)
+	}
+}
+
+func batchSizes(plan *Plan) (sizes []int) {
+	for _, batch := range plan.batches.list {
+		sizes = append(sizes, len(batch))
+	}
+	return sizes
 }
 
 // The preflight simulates only the first batch of reorders, but must not skip a change that loses data.

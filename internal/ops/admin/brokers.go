@@ -136,13 +136,9 @@ func (c *Operation) checkBrokersWereQueried() error {
 	return nil
 }
 
-// addNoteOnNewLeaders says how much kstate knows about whether the new leaders can lead.
+// addNoteOnNewLeaders says so if kstate was told not to check the new leaders. warnOfBrokers covers a failure to.
 func (d *draft) addNoteOnNewLeaders() {
-	switch {
-	case d.planner.queryFailure.Total: // warnOfBrokers says so
-	case d.planner.queried != nil:
-		d.addNote(noteLeadersCheckedLater)
-	default:
+	if d.planner.queried == nil && !d.planner.queryFailure.Total {
 		d.addNote("ZooKeeper does not show whether the new leaders can lead; %s", state.NotAsked)
 	}
 }
@@ -237,8 +233,6 @@ func (d *draft) describeErasedData(topic string, czxid int64) {
 
 // The longer messages that are based on the brokers' responses.
 const (
-	noteLeadersCheckedLater = "a broker that is cut off from the controller can only be detected after a change, " +
-		"so kstate will check the new leaders afterwards"
 	warnUncheckableLeaders = "kstate can't query %s between batches (--ask-brokers). " +
 		"A broker that dies or hangs in the meantime can still be elected until ZooKeeper shows it as down or " +
 		"out of sync"

@@ -56,6 +56,9 @@ type Progress struct {
 	Pending []model.TopicPartition  // batched partitions that were unfinished when the run ended
 	Batches *command.BatchProgress  // nil unless the change runs in batches
 
+	// GiveBack has the commands, without connection flags, that take partitions from new leaders that don't serve them.
+	GiveBack []string
+
 	Moved, Moves int // finished and total partitions of a running reassignment
 }
 

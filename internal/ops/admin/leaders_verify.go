@@ -15,7 +15,7 @@ import (
 
 // An election can succeed in ZooKeeper while the new leader never takes over, for example because
 // it is cut off from the controller. So if kstate may query the brokers, it asks the new leaders
-// themselves after each batch.
+// themselves after each batch. The first batch risks only one partition for each (see leaders.SplitOffProofs).
 
 const (
 	// leadTimeout is how long a new leader may take to learn of its election.

@@ -10,6 +10,7 @@ import (
 
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/leaders"
 	"kstate/internal/kafka/client"
 	"kstate/internal/lab"
 	"kstate/internal/ops/admin"
@@ -223,6 +224,53 @@ func TestDrainFailsIfNewLeaderDoesNotFetchOrLead(t *testing.T) {
 				t.Errorf("got the leaders %v, want %v", got, tt.wantLeaders)
 			}
 		})
+	}
+}
+
+// Both partitions would fit in one batch, but broker 2 gets the second only if it serves the first.
+func TestNewLeaderProvesItselfFirst(t *testing.T) {
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	cluster, administrator := startCluster(t)
+	administrator.Planner.Pace = leaders.Pace{}
+	administrator.Probe = newProber()
+	administrator.CheckLeadersWith(faultyLeader{Prober: administrator.Probe, refused: t0})
+
+	end, err := mustPlan(t, administrator, drainBroker1).Run(newRunOptions(t))
+
+	checkError(t, err, "clients can't write to t-0")
+	if got, want := fmt.Sprint(end.GiveBack), "[kstate elect run --leader 1 --topic t --partition 0]"; got != want {
+		t.Errorf("got the commands %s, want %s", got, want)
+	}
+	if leader := cluster.State(t1).Leader; leader != 1 {
+		t.Errorf("broker %d leads t-1, want broker 1", leader)
+	}
+}
+
+// A vagueLeader can't tell whether any new leader has taken over.
+type vagueLeader struct{ *probe.Prober }
+
+func (vagueLeader) NotLeading(
+	context.Context, state.BrokerAnswers, map[model.TopicPartition]int32, time.Duration,
+) map[model.TopicPartition]probe.Doubt {
+	return map[model.TopicPartition]probe.Doubt{t0: {Why: "denied"}, t1: {Why: "denied"}}
+}
+
+func TestInconclusiveProofIsReportedAndTheRestFollows(t *testing.T) {
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	cluster, administrator := startCluster(t)
+	administrator.Probe = newProber()
+	administrator.CheckLeadersWith(vagueLeader{administrator.Probe})
+
+	end, err := mustPlan(t, administrator, drainBroker1).Run(newRunOptions(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if want := "could not confirm that broker 2 took over"; !strings.Contains(end.Text, want) {
+		t.Errorf("got the result %q, want it to contain %q", end.Text, want)
+	}
+	if leader := cluster.State(t1).Leader; leader != 2 {
+		t.Errorf("broker %d leads t-1, want broker 2", leader)
 	}
 }
 
