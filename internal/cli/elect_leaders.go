@@ -44,7 +44,7 @@ func electDrainCommand() *cobra.Command {
 		Use:               "drain [BROKER[,...]]",
 		ValidArgsFunction: completeBrokers,
 		Short:             "Move leadership off the specified brokers",
-		Long: `Each partition led by these brokers gets a new leader from its other in-sync replicas. kstate spreads the new leaders as evenly as possible. The drained brokers move to the end of each affected replica list so that the automatic balancer does not elect them again. No data is copied. If any partitions can't get a new leader, kstate lists them and exits with 2, even with --dry-run.` +
+		Long: `Each partition led by these brokers gets a new leader from its other in-sync replicas. kstate spreads the new leaders as evenly as possible, preferring brokers that are first in some replica list, and so have not been drained. The drained brokers move to the end of each affected replica list so that the automatic balancer does not elect them again. No data is copied. If any partitions can't get a new leader, kstate lists them and exits with 2, even with --dry-run.` +
 			savedOrderHelp + batchingHelp + planAndConfirmHelp,
 		Annotations: changeExits.annotations(),
 		Example: `  kstate elect drain 3 --save order.json --zookeeper zk1:2181/kafka

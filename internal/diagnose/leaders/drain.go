@@ -19,11 +19,12 @@ func (p *planner) drain() {
 	p.describeDrain(drained)
 
 	pool := newLeaderPool()
+	inService := p.brokersInService()
 	for tp, part := range p.partitions() {
 		replicas := part.Assignment.Replicas
 		switch {
 		case slices.Contains(drained, part.Leader()):
-			p.replaceDrainedLeader(pool, tp, part, drained)
+			p.replaceDrainedLeader(pool, tp, part, drained, inService)
 		case len(replicas) > 0 && slices.Contains(drained, replicas[0]):
 			p.demoteDrainedReplica(tp, part, drained)
 			pool.keep(part)
@@ -100,13 +101,13 @@ func (p *planner) describeDrain(drained []int32) {
 // replaceDrainedLeader handles a partition that a drained broker leads. It adds the partition to
 // the pool with its possible new leaders, or skips it if there are none.
 func (p *planner) replaceDrainedLeader(
-	pool *leaderPool, tp model.TopicPartition, part *model.Partition, drained []int32,
+	pool *leaderPool, tp model.TopicPartition, part *model.Partition, drained []int32, inService map[int32]bool,
 ) {
 	why := p.whyUnmovable(tp, part)
 	if why == "" {
 		candidates := model.Without(p.electable(tp, part), drained)
 		if len(candidates) > 0 {
-			pool.add(tp, part, p.preferConfirmed(tp, candidates))
+			pool.add(tp, part, preferInService(p.preferConfirmed(tp, candidates), inService))
 			return
 		}
 		why = p.whyNoOtherLeader(tp, part, drained)
@@ -155,6 +156,37 @@ func (p *planner) preferConfirmed(tp model.TopicPartition, candidates []int32) [
 		return []int32{changes[i].Leader}
 	}
 	return candidates
+}
+
+// brokersInService returns the brokers that show no sign of an earlier drain, because they are first in some replica
+// list. A drained broker leads least, so an even spread would otherwise give it the most.
+func (p *planner) brokersInService() map[int32]bool {
+	// The view may have only the topic in scope.
+	v := p.View
+	if p.Asked != nil {
+		v = p.Asked.View()
+	}
+
+	// A drain can't reorder a single replica, and may have had to skip a few other partitions.
+	inService := map[int32]bool{}
+	eachWithLivePreferred(v, func(part *model.Partition) {
+		if replicas := part.Assignment.Replicas; len(replicas) > 1 {
+			inService[replicas[0]] = true
+		}
+	})
+	for _, id := range LookDrained(v) {
+		delete(inService, id)
+	}
+	return inService
+}
+
+// preferInService returns the candidates that are in service, or all of them if none is.
+func preferInService(candidates []int32, inService map[int32]bool) []int32 {
+	preferred := slices.DeleteFunc(slices.Clone(candidates), func(id int32) bool { return !inService[id] })
+	if len(preferred) == 0 {
+		return candidates
+	}
+	return preferred
 }
 
 // whyNoOtherLeader explains why no broker other than the drained ones can lead the partition.

@@ -123,7 +123,7 @@ func TestPlanDrain(t *testing.T) {
 				"replicas=2,1 leader=1 isr=1,2",
 			},
 			want: []string{
-				"t-0: leader 1 -> 3, replicas 1,2,3 -> 3,2,1",
+				"t-0: leader 1 -> 2, replicas 1,2,3 -> 2,3,1",
 				"t-2: leader 2 stays, replicas 1,2 -> 2,1",
 				"t-3: leader 1 -> 2",
 			},

@@ -138,14 +138,15 @@ func TestRestoreRefusesOrderOfAnotherCluster(t *testing.T) {
 	checkContains(t, "the error", result.Error, "was saved on cluster "+clusterIDInFile)
 }
 
-func TestDrainWarnsIfItWouldUndoAnotherDrain(t *testing.T) {
+func TestDrainDoesNotUndoAnotherDrain(t *testing.T) {
 	t.Parallel()
 	_, op := startSkewedLab(t, 12)
 	op.apply(clitest.ExitOK, "elect drain --broker 1 --save "+tempPath(t, "order.json"))
 
 	out := op.run("elect drain --broker 2 --dry-run")
 
-	checkStdout(t, out, clitest.ExitOK, "drain them together: --broker 1,2")
+	checkStdout(t, out, clitest.ExitOK, "-> 3")
+	checkOmits(t, "the plan", out.Out, "2 -> 1")
 }
 
 func TestElectingOutOfSyncLeaderNeedsUncleanElection(t *testing.T) {
