@@ -15,6 +15,13 @@ type LogDir struct {
 	Usable int64 `json:"usable_bytes"`
 }
 
+// NearlyFullPercent is the share of free space below which a disk is nearly full.
+const NearlyFullPercent = 5
+
+// Spare returns how many bytes the directory's disk can take before it is nearly full. It is negative if the disk is
+// nearly full already. Total must be known.
+func (d LogDir) Spare() int64 { return d.Usable - d.Total/100*NearlyFullPercent }
+
 // A Log describes a partition's log on a broker's disk.
 type Log struct {
 	Partition int32 `json:"partition"`

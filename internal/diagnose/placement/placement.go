@@ -1,8 +1,10 @@
 package placement
 
 import (
+	"math/bits"
 	"slices"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 	"kstate/model/znode"
@@ -50,6 +52,12 @@ const vacant int32 = -1
 // skipping any that the callback reports as unfit. It first spreads each partition's replicas
 // across racks, and then prefers the brokers with the fewest replicas overall.
 func Plan(v *model.View, goal Goal, unfit func(id int32) bool) Result {
+	return PlanWithSpace(nil, v, goal, unfit)
+}
+
+// PlanWithSpace is like Plan, but before all else avoids the brokers whose disks are nearly full or too small. It
+// takes the sizes from the brokers' responses in queried, which may be nil.
+func PlanWithSpace(queried *state.Cluster, v *model.View, goal Goal, unfit func(id int32) bool) Result {
 	usable := usableBrokers(v, goal.Replace, unfit)
 	result := Result{LeftOut: map[Obstacle][]model.TopicPartition{}}
 
@@ -78,7 +86,7 @@ func Plan(v *model.View, goal Goal, unfit func(id int32) bool) Result {
 		}
 	}
 
-	fillSlots(v, result.Moves, usable)
+	fillSlots(v, newSpace(queried), result.Moves, usable)
 	return result
 }
 
@@ -92,7 +100,7 @@ func PlaceFromScratch(
 		moves[i].Replicas = vacantSlots(len(v.Assignment(tp).Target()))
 	}
 
-	fillSlots(v, moves, usableBrokers(v, nil, unfit))
+	fillSlots(v, newSpace(nil), moves, usableBrokers(v, nil, unfit))
 
 	placed := map[model.TopicPartition][]int32{}
 	for i, tp := range partitions {
@@ -158,32 +166,19 @@ func (g Goal) obstacle(v *model.View, tp model.TopicPartition, slots, usable []i
 // fillSlots assigns usable brokers to the vacant slots in the given reassignments and drops any
 // slots that it can't fill. It fills one slot per partition in each round, because each choice
 // limits the options for that partition's next slot.
-func fillSlots(v *model.View, moves []znode.PartitionReassignment, usable []int32) {
-	replicaCounts := map[int32]int{}
-	racks := map[int32]string{}
+func fillSlots(v *model.View, disks *space, moves []znode.PartitionReassignment, usable []int32) {
+	f := filler{usable: usable, disks: disks, replicaCounts: map[int32]int{}, racks: map[int32]string{}}
 	for _, b := range v.Brokers() {
-		replicaCounts[b.ID] = v.Hosts(b.ID)
-		racks[b.ID] = b.Rack
+		f.replicaCounts[b.ID] = v.Hosts(b.ID)
+		f.racks[b.ID] = b.Rack
 	}
 
 	for {
-		// These lists share their arrays with moves, so filling a slot updates the reassignment.
-		unfilled := fillable(moves, usable)
-		if len(unfilled) == 0 {
+		vacancies := f.fillable(moves)
+		if len(vacancies) == 0 {
 			break
 		}
-
-		candidates := make([][]int32, len(unfilled))
-		for i, slots := range unfilled {
-			unused := model.Without(usable, slots)
-			candidates[i] = inEmptiestRacks(unused, occupied(slots), racks)
-		}
-
-		for i, chosen := range leaders.Spread(candidates, replicaCounts) {
-			slots := unfilled[i]
-			slots[firstVacant(slots)] = chosen
-			replicaCounts[chosen]++
-		}
+		f.fillRound(vacancies)
 	}
 
 	for i := range moves {
@@ -191,19 +186,77 @@ func fillSlots(v *model.View, moves []znode.PartitionReassignment, usable []int3
 	}
 }
 
+// A filler holds what decides which broker gets a vacant slot.
+type filler struct {
+	usable        []int32
+	disks         *space
+	replicaCounts map[int32]int
+	racks         map[int32]string
+}
+
+// A vacancy is the first vacant slot of a reassignment.
+type vacancy struct {
+	slots  []int32 // shares its array with the reassignment, so filling a slot updates that
+	bytes  int64   // the size of the new replica
+	broker int32   // set by fillRound
+}
+
+// fillRound spreads the vacancies evenly over their candidates. Together they may be too much for a broker that has
+// room for each, so it then hands out the space, and moves those that no longer fit.
+func (f *filler) fillRound(vacancies []vacancy) {
+	candidates := make([][]int32, len(vacancies))
+	for i := range vacancies {
+		candidates[i] = f.candidatesFor(&vacancies[i])
+	}
+	for i, chosen := range leaders.Spread(candidates, f.replicaCounts) {
+		vacancies[i].broker = chosen
+		f.replicaCounts[chosen]++
+	}
+
+	// Large replicas have the fewest options, so they go first. Only the magnitude counts, so that growing logs
+	// rarely change the plan before it is confirmed.
+	magnitude := func(v vacancy) int { return bits.Len64(uint64(v.bytes)) }
+	slices.SortStableFunc(vacancies, func(a, b vacancy) int { return magnitude(b) - magnitude(a) })
+
+	for i := range vacancies {
+		v := &vacancies[i]
+		if f.disks.fit(v.broker, v.bytes) != roomy {
+			f.reconsider(v)
+		}
+		v.slots[firstVacant(v.slots)] = v.broker
+		f.disks.take(v.broker, v.bytes)
+	}
+}
+
+// reconsider gives v to the candidate with the fewest replicas, unless its broker is still a candidate.
+func (f *filler) reconsider(v *vacancy) {
+	candidates := f.candidatesFor(v)
+	if slices.Contains(candidates, v.broker) {
+		return
+	}
+
+	f.replicaCounts[v.broker]--
+	v.broker = slices.MinFunc(candidates, func(a, b int32) int { return f.replicaCounts[a] - f.replicaCounts[b] })
+	f.replicaCounts[v.broker]++
+}
+
+func (f *filler) candidatesFor(v *vacancy) []int32 {
+	unused := model.Without(f.usable, v.slots)
+	return inEmptiestRacks(f.disks.bestFitting(unused, v.bytes), occupied(v.slots), f.racks)
+}
+
 func firstVacant(slots []int32) int { return slices.Index(slots, vacant) }
 
-// fillable returns the reassignments' replica lists that have a vacant slot and a usable broker to
-// fill it. The lists are sorted by the position of that slot. Because adjacent lists get different
-// brokers, this order spreads out the new preferred leaders.
-func fillable(moves []znode.PartitionReassignment, usable []int32) (lists [][]int32) {
+// fillable returns the vacancies that a usable broker can fill, sorted by their position in the replica
+// list. Because adjacent vacancies get different brokers, this order spreads out the new preferred leaders.
+func (f *filler) fillable(moves []znode.PartitionReassignment) (vacancies []vacancy) {
 	for _, move := range moves {
-		if slices.Contains(move.Replicas, vacant) && len(model.Without(usable, move.Replicas)) > 0 {
-			lists = append(lists, move.Replicas)
+		if slices.Contains(move.Replicas, vacant) && len(model.Without(f.usable, move.Replicas)) > 0 {
+			vacancies = append(vacancies, vacancy{slots: move.Replicas, bytes: f.disks.sizeOf(move.TopicPartition)})
 		}
 	}
-	slices.SortStableFunc(lists, func(a, b []int32) int { return firstVacant(a) - firstVacant(b) })
-	return lists
+	slices.SortStableFunc(vacancies, func(a, b vacancy) int { return firstVacant(a.slots) - firstVacant(b.slots) })
+	return vacancies
 }
 
 // inEmptiestRacks returns the candidates in the racks that hold the fewest of the given replicas.
