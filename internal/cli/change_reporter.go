@@ -59,6 +59,7 @@ func (c *changeReporter) run(op *admin.Operation) error {
 	nothingToDo := plan.Nothing != ""
 	inEffect := written != state.No || (nothingToDo && !opt.DryRun)
 	if plan.OrderFile != "" && inEffect {
+		c.report.OrderFile = plan.OrderFile         // saving may have changed it
 		defer c.printRestoreCommand(plan.OrderFile) // it follows the outcome, even if printing that panics
 	}
 

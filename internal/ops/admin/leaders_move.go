@@ -178,5 +178,6 @@ func (p *Plan) saveOrder() error {
 	if err := p.election.orderFile.Save(*p.election.previousOrder); err != nil {
 		return fmt.Errorf("nothing was written because the previous order could not be saved: %w", err)
 	}
+	p.OrderFile = p.election.orderFile.Path // another run may have taken the planned one
 	return nil
 }

@@ -269,8 +269,9 @@ func TestDrainWritesNothingIfOrderCannotBeSaved(t *testing.T) {
 	rig := prepareOperation(t, testCluster(), planDrain(2, byZnode))
 	rig.options.Timeout = time.Millisecond
 
-	// A directory in the file's place makes saving fail.
-	if err := os.MkdirAll(rig.operation.Plan().OrderFile, 0o700); err != nil {
+	// A file in the directory's place makes saving fail.
+	dir := filepath.Dir(rig.operation.Plan().OrderFile)
+	if err := errors.Join(os.MkdirAll(filepath.Dir(dir), 0o700), os.WriteFile(dir, nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}
 

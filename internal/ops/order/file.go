@@ -28,7 +28,8 @@ type File struct {
 	Finished  bool                // the change has reached its goal
 	Order     *command.SavedOrder // nil until Save is called or the file is read
 
-	exists bool // the file is on disk, and kstate may overwrite it
+	exists         bool // the file is on disk, and kstate may overwrite it
+	hasDefaultPath bool // kstate chose Path, not the operator
 }
 
 // headJSON holds the fields of a file that come before the list of partitions.

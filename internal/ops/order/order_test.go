@@ -216,3 +216,28 @@ func TestNewestReturnsClustersOrdersNewestFirst(t *testing.T) {
 		t.Error("got no order before that of balance, want one")
 	}
 }
+
+func TestRunsPlannedAtOnceGetDifferentFiles(t *testing.T) {
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+
+	first, err := newDefaultFile("cluster", "drain broker 1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	second, err := newDefaultFile("cluster", "drain broker 1")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	second.Path = first.Path // in case the clock has just ticked
+
+	for _, f := range []*File{first, second} {
+		if err := f.Save(command.SavedOrder{What: "drain broker 1"}); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	if first.Path == second.Path {
+		t.Errorf("got %s twice, want two paths", first.Path)
+	}
+}

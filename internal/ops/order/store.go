@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -142,7 +143,7 @@ func newDefaultFile(clusterID, what string) (*File, error) {
 	}
 
 	name := safeName(what) + "-" + at.Format(suffixLayout)
-	return &File{Path: filepath.Join(dir, name), ClusterID: clusterID}, nil
+	return &File{Path: filepath.Join(dir, name), ClusterID: clusterID, hasDefaultPath: true}, nil
 }
 
 var unsafeInNames = regexp.MustCompile(`[^A-Za-z0-9_]+`)
@@ -154,7 +155,8 @@ func safeName(text string) string {
 	return name[:min(len(name), longest)]
 }
 
-// Save writes order to the file. It fails if something else has created the file since the call to For.
+// Save writes order to the file. If something else has created the file since the call to For, Save fails,
+// unless For chose the path. It then changes f.Path to a new one.
 func (f *File) Save(order command.SavedOrder) error {
 	if f.Order == nil {
 		f.SavedAt = time.Now().UTC().Format(time.RFC3339)
@@ -166,11 +168,29 @@ func (f *File) Save(order command.SavedOrder) error {
 	}
 
 	err := f.create()
+	for tries := 1; f.hasDefaultPath && errors.Is(err, fs.ErrExist) && tries < maxPathTries; tries++ {
+		err = f.createElsewhere()
+	}
+
 	stateDir, _ := clusterDir(f.ClusterID)
 	if err != nil && filepath.Dir(f.Path) == stateDir {
 		return fmt.Errorf("%w; %s", err, saveElsewhereHint)
 	}
 	return err
+}
+
+// maxPathTries is how many default paths Save tries. Runs that are planned in the same second pick the same one.
+const maxPathTries = 10
+
+// createElsewhere is like create, but first picks a new default path.
+func (f *File) createElsewhere() error {
+	other, err := newDefaultFile(f.ClusterID, f.Order.What)
+	if err != nil {
+		return err
+	}
+	f.Path = other.Path
+	f.Order.File = other.Path
+	return f.create()
 }
 
 // create writes the file for the first time. It fails if the file exists.
