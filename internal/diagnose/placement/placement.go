@@ -51,13 +51,10 @@ const vacant int32 = -1
 // Plan returns the reassignments that achieve the goal. It places new replicas on live brokers,
 // skipping any that the callback reports as unfit. It first spreads each partition's replicas
 // across racks, and then prefers the brokers with the fewest replicas overall.
-func Plan(v *model.View, goal Goal, unfit func(id int32) bool) Result {
-	return PlanWithSpace(nil, v, goal, unfit)
-}
-
-// PlanWithSpace is like Plan, but before all else avoids the brokers whose disks are nearly full or too small. It
-// takes the sizes from the brokers' responses in queried, which may be nil.
-func PlanWithSpace(queried *state.Cluster, v *model.View, goal Goal, unfit func(id int32) bool) Result {
+//
+// Before all else, it avoids the brokers whose disks are nearly full or too small. It takes the
+// sizes from the brokers' responses in queried, which may be nil.
+func Plan(queried *state.Cluster, v *model.View, goal Goal, unfit func(id int32) bool) Result {
 	usable := usableBrokers(v, goal.Replace, unfit)
 	result := Result{LeftOut: map[Obstacle][]model.TopicPartition{}}
 

@@ -89,7 +89,7 @@ func TestPlanForOnePartition(t *testing.T) {
 			}
 			isUnfit := func(id int32) bool { return id == 3 }
 
-			result := Plan(cluster.View(), tt.goal, isUnfit)
+			result := Plan(nil, cluster.View(), tt.goal, isUnfit)
 
 			var gotReplicas []int32
 			if len(result.Moves) > 0 {
@@ -117,7 +117,7 @@ func TestReplacementsAreSpreadAcrossRacksAndBrokers(t *testing.T) {
 	for seed := range uint64(200) {
 		cluster := newRandomCluster(seed)
 
-		moves := Plan(cluster.view, Goal{Replace: []int32{cluster.dead}}, noneUnfit).Moves
+		moves := Plan(nil, cluster.view, Goal{Replace: []int32{cluster.dead}}, noneUnfit).Moves
 
 		if got, want := len(moves), cluster.view.Hosts(cluster.dead); got != want {
 			t.Fatalf("seed %d: got %d reassignments, want %d, one for each dead replica", seed, got, want)

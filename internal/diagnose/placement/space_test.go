@@ -11,7 +11,7 @@ import (
 )
 
 // Broker 1 leads each partition of t, and broker 2 is to be replaced by broker 3 or 4. Every disk has 1,000 bytes.
-func TestPlanWithSpace(t *testing.T) {
+func TestPlanAvoidsFullDisks(t *testing.T) {
 	tests := []struct {
 		name             string
 		sizes            []int64 // of the partitions
@@ -31,7 +31,7 @@ func TestPlanWithSpace(t *testing.T) {
 			cluster := clusterWithDisks(tt.sizes, map[int32][]int64{1: {500}, 3: tt.freeOn3, 4: tt.freeOn4})
 			noneUnfit := func(int32) bool { return false }
 
-			result := PlanWithSpace(cluster, cluster.View(), Goal{Replace: []int32{2}}, noneUnfit)
+			result := Plan(cluster, cluster.View(), Goal{Replace: []int32{2}}, noneUnfit)
 
 			got := map[int32]int{}
 			for _, move := range result.Moves {

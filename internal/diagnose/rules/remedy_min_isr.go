@@ -45,7 +45,7 @@ func (adv *adviser) addReplicas(topic string, factor int) Plan {
 		words:   fmt.Sprintf("raise the replication factor of %s to at least %d", topic, factor),
 		command: kstate("reassign", option("--topic", topic), option("--replication-factor", fmt.Sprint(factor))),
 	}
-	placed := placement.Plan(adv.view, placement.Goal{Topic: topic, Factor: factor}, adv.unfitToLead)
+	placed := placement.Plan(adv.znodes, adv.view, placement.Goal{Topic: topic, Factor: factor}, adv.unfitToLead)
 	if len(placed.LeftOut) > 0 {
 		return planOf(a)
 	}

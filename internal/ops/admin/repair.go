@@ -75,7 +75,7 @@ func (d *draft) chooseMoves(goal placement.Goal) *Repair {
 
 	queried := d.planner.queried
 	isUnfit := func(id int32) bool { return queried != nil && queried.MayLead(id).Objection() != "" }
-	repair := &Repair{Result: placement.PlanWithSpace(queried, v, goal, isUnfit), Cluster: d.lastSurvey.cluster}
+	repair := &Repair{Result: placement.Plan(queried, v, goal, isUnfit), Cluster: d.lastSurvey.cluster}
 
 	// Before Kafka 2.4, a topic's znode has the target of a running reassignment in another order.
 	requested := d.requestedMoves()
