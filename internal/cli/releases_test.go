@@ -282,11 +282,27 @@ func TestStoredOtherController(t *testing.T) {
 		}
 	})
 
-	t.Run("every field is loaded", func(t *testing.T) {
-		want := decodeJSON[map[string]any](t, mustReadFile(t, path))
-		got := decodeJSON[map[string]any](t, reencodeTree(t, path))
-		if !hasAllFields(got, want) {
-			t.Errorf("got %v\nwant %v", got, want)
-		}
+	t.Run("every field is loaded", func(t *testing.T) { checkLoadsEveryField(t, path) })
+}
+
+// Format 8 of tree files added hung brokers that aren't registered, and the zxids that suggest an unfinished
+// deletion. In this file, such a broker has the last copy of orders.
+func TestStoredLastCopy(t *testing.T) {
+	const path = "testdata/format8/tree.json"
+
+	t.Run("audit says to save it", func(t *testing.T) {
+		runKstate(t, "audit --tree", path).wantExit(exitFound).
+			wantInStdout("broker 1 is not registered and may be hung", "1. save a copy of the logs for orders-0 on broker 1")
 	})
+
+	t.Run("every field is loaded", func(t *testing.T) { checkLoadsEveryField(t, path) })
+}
+
+func checkLoadsEveryField(t *testing.T, path string) {
+	t.Helper()
+	want := decodeJSON[map[string]any](t, mustReadFile(t, path))
+	got := decodeJSON[map[string]any](t, reencodeTree(t, path))
+	if !hasAllFields(got, want) {
+		t.Errorf("got %v\nwant %v", got, want)
+	}
 }
