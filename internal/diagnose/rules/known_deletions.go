@@ -69,7 +69,7 @@ func (c *knownCluster) findDoubtfulOutages() map[string]bool {
 
 	doubtful := state.DoubtfulOutages(c.facts.Snapshot, c.znodes)
 	for _, loss := range c.facts.Losses {
-		if loss.Deletion == state.Forgotten && c.startMayEraseOneOf(loss.Holders, loss.TopicPartition) {
+		if loss.Deletion != state.NoDeletion && c.startMayEraseOneOf(loss.Holders, loss.TopicPartition) {
 			doubtful = append(doubtful, loss.Topic)
 		}
 	}

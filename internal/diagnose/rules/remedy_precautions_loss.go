@@ -16,11 +16,11 @@ import (
 // A topic is "half-deleted" if its deletion request was removed by hand after the brokers had been told
 // to delete its logs.
 
-// withCostOfQueuedDeletions adds a data loss warning to p if it starts brokers that a topic
+// withCostOfQueuedDeletions makes p cancel a topic's deletion before it starts brokers that the
 // deletion is waiting for. It considers only deletions whose request znode was removed. The current
 // controller still has these queued in memory and would finish them. A simulation can't show this,
-// because it lacks that in-memory state. If several of a topic's brokers are down, or its outage is
-// doubtful, the deletion is cancelled first instead.
+// because it lacks that in-memory state. If there are too few signs to allow a cancellation, p gets
+// a data loss warning instead.
 func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 	queued := adv.queuedWithoutRequest()
 	topics := slices.Concat(adv.suspectedTopics(), queued)
@@ -30,9 +30,6 @@ func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 	slices.Sort(topics)
 	topics = slices.Compact(topics)
 
-	// Find the deletions that are waiting for a broker that p starts. A half-deleted topic's own
-	// finding has a step to cancel the deletion. But with a second broker down, that broker is
-	// reported as the cause, so its plan needs the step too.
 	started := p.Brokers(finding.ActionStart, finding.ActionStartEmpty)
 	var toCancel, toWarnAbout []string
 	for _, topic := range topics {
@@ -40,8 +37,7 @@ func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 		if !overlap(started, down) {
 			continue
 		}
-		isCertain := adv.halfDeleted()[topic] == state.Yes
-		if adv.doubtfulOutages()[topic] || (isCertain && len(down) > 1) {
+		if adv.needsCancelling(topic) {
 			toCancel = append(toCancel, topic)
 		} else if !adv.replacesController(p) {
 			toWarnAbout = append(toWarnAbout, topic)
@@ -61,10 +57,7 @@ func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 
 	warning := fmt.Sprintf("the controller will still delete %s unless you cancel the deletion first",
 		text.FirstOf(toWarnAbout, FewLines, ", "))
-	isCertain := func(topic string) bool {
-		return adv.halfDeleted()[topic] == state.Yes || slices.Contains(queued, topic)
-	}
-	if !slices.ContainsFunc(toWarnAbout, isCertain) {
+	if !slices.ContainsFunc(toWarnAbout, func(topic string) bool { return slices.Contains(queued, topic) }) {
 		warning = "if a deletion request was removed by hand, " + warning
 	}
 	return p.withSideEffect(finding.LosesRecords, warning)
