@@ -66,8 +66,11 @@ func (s *Cluster) IsEmptied(tp model.TopicPartition) Verdict {
 	lastInSync := p.ISR()[0]
 	lastInSyncIsUp := v.IsReplicaOnline(lastInSync, tp, false)
 
+	// If the brokers that hear from the controller have forgotten tp, one that doesn't keeps its log only for now.
+	awaitsLastInSync := s.isOutOfContact(lastInSync) && logsAreGone && s.IsDisputed(tp)
+
 	switch {
-	case s.showsKeptLog(lastInSync, tp):
+	case s.showsKeptLog(lastInSync, tp) && !awaitsLastInSync:
 		return No
 	case !lastInSyncIsUp && !(logsAreGone && s.IsDisputed(tp)):
 		// This is an ordinary outage. To conclude otherwise, the live brokers would have to both

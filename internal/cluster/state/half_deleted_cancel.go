@@ -50,21 +50,32 @@ func (s *Cluster) LiveHolders(tp model.TopicPartition) (ids []int32) {
 	return ids
 }
 
-// AwaitedHolders returns the live replicas that tp's deletion is waiting for, because they are hung or cut off from
-// the controller. They may have the last copy, and delete it as soon as they recover. Only ending their processes
-// prevents that, since the request may already be on its way.
-func (s *Cluster) AwaitedHolders(tp model.TopicPartition) (ids []int32) {
-	isBeingDeleted := s.View().IsQueued(tp.Topic) && s.looksDeleted(tp)
-	if !isBeingDeleted && s.IsEmptied(tp) != Yes {
+// AwaitedHolders returns, by partition, the live replicas that t's deletion is waiting for, because they are hung or
+// cut off from the controller. They may have the last copy, and delete it as soon as they recover. Only ending their
+// processes prevents that, since the request may already be on its way.
+func (s *Cluster) AwaitedHolders(t *model.Topic) map[int32][]int32 {
+	// One emptied partition proves the deletion for all of them.
+	isBeingDeleted := s.View().IsQueued(t.Name)
+	for n := range t.Partitions() {
+		isBeingDeleted = isBeingDeleted || s.IsEmptied(model.TP(t.Name, n)) == Yes
+	}
+	if !isBeingDeleted {
 		return nil
 	}
 
-	for _, id := range s.View().Assignment(tp).Replicas {
-		if s.hasMissedDeletion(id, tp) {
-			ids = append(ids, id)
+	holders := map[int32][]int32{}
+	for n, p := range t.Partitions() {
+		tp := model.TP(t.Name, n)
+		if !s.looksDeleted(tp) {
+			continue
+		}
+		for _, id := range p.Assignment.Replicas {
+			if s.hasMissedDeletion(id, tp) {
+				holders[n] = append(holders[n], id)
+			}
 		}
 	}
-	return ids
+	return holders
 }
 
 // hasMissedDeletion reports whether a registered broker may have tp's records although it was told to delete them.

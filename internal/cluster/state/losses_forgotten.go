@@ -14,7 +14,7 @@ import (
 // topic is a candidate if the controller has changed since then, and each of its partitions may have had an election.
 // That is true of most topics in most clusters, so kstate also requires two of these three signs:
 //
-//   - The replica was already out of sync when the request was removed.
+//   - The replica was already out of sync when the request was removed, or is hung or cut off from the controller.
 //   - No topic was deleted along with the request.
 //   - The topic is empty on all its leaders. Together with the second sign, one empty partition will do, because
 //     producers may have filled the others again.
@@ -39,6 +39,13 @@ func ForgottenDeletions(snap *Snapshot, s *Cluster) (losses []Loss) {
 		}
 	}
 	return losses
+}
+
+// MayHangSinceFailover reports whether broker id has been registered since before the present controller took over,
+// and has not been queried. Nothing then shows that it has heard from that controller.
+func (s *Cluster) MayHangSinceFailover(id int32) bool {
+	b := s.View().Broker(id)
+	return b != nil && s.Answer(id) == nil && b.Epoch < s.controllerCzxid()
 }
 
 // suggestsUnfinishedDeletion reports whether the order of s's changes leads to a warning about a last copy.
@@ -180,10 +187,12 @@ func (r *removedRequest) hasTwoSigns(id int32, looksEmptied bool) bool {
 	leftInBetween := wasOutOfSync && 0 < r.topicListZxid && r.topicListZxid < since
 	deletedNoTopic := r.followsCreation() || leftInBetween
 
+	// A broker that is cut off from the controller stays in the other ISRs, so they don't show since when.
+	wasAway := wasOutOfSync || r.cluster.isOutOfContact(id)
 	if looksEmptied {
-		return wasOutOfSync || deletedNoTopic
+		return wasAway || deletedNoTopic
 	}
-	return wasOutOfSync && deletedNoTopic
+	return wasAway && deletedNoTopic
 }
 
 // followsCreation reports whether the last change to the list of topics was a creation, and came before the removal.

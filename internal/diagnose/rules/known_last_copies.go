@@ -38,7 +38,13 @@ func (c *knownCluster) findLastCopies() map[model.TopicPartition][]int32 {
 
 	// The znodes suggest that a deletion has emptied the leader.
 	for _, loss := range c.forgottenDeletions() {
-		addHolders(loss.TopicPartition, loss.Holders)
+		tp := loss.TopicPartition
+		addHolders(tp, loss.Holders)
+		for _, id := range model.Without(loss.Holders, holders[tp]) {
+			if c.znodes.MayHangSinceFailover(id) {
+				holders[tp] = append(holders[tp], id)
+			}
+		}
 	}
 
 	// The leader is recovering from an unclean election.

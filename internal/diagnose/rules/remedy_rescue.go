@@ -17,18 +17,18 @@ import (
 type awaitedLogs struct {
 	partitions []model.TopicPartition
 	holders    []int32 // sorted
-	hosts      []int32 // the holders, and the partitions' replicas that are down
+	hosts      []int32 // the holders, and the topics' brokers that are down
 }
 
 func (c *knownCluster) awaitedLogsOf(topics []string) (logs awaitedLogs) {
 	for _, topic := range topics {
-		for n := range c.view.Topic(topic).Partitions() {
-			tp := model.TP(topic, n)
-			if holders := c.znodes.AwaitedHolders(tp); holders != nil {
-				logs.partitions = append(logs.partitions, tp)
-				logs.holders = model.SortedUnion(logs.holders, holders)
-				logs.hosts = model.SortedUnion(logs.hosts, model.SortedUnion(holders, c.downOf(c.view.Assignment(tp).Replicas)))
-			}
+		holders := c.znodes.AwaitedHolders(c.view.Topic(topic))
+		for _, n := range sortedKeys(holders) {
+			logs.partitions = append(logs.partitions, model.TP(topic, n))
+			logs.holders = model.SortedUnion(logs.holders, holders[n])
+		}
+		if len(holders) > 0 {
+			logs.hosts = model.SortedUnion(logs.hosts, model.SortedUnion(logs.holders, c.downOf(c.topicHosts(topic))))
 		}
 	}
 	return logs
@@ -73,7 +73,13 @@ func (adv *adviser) rescue(logs awaitedLogs) Plan {
 		starts = start(logs.hosts...)
 	}
 
-	plan := then(save, end, await, adv.cancelToKeepLogs(topics, starts)).withoutTrial()
+	// Without a request, only the controller remembers the deletion. If it ends too, nothing is left to cancel.
+	resume := adv.cancelToKeepLogs(topics, starts)
+	if slices.Contains(logs.holders, adv.controllerStatus().ID) && !slices.ContainsFunc(topics, adv.view.IsQueued) {
+		resume = auditBeforeStarting(logs.hosts)
+	}
+
+	plan := then(save, end, await, resume).withoutTrial()
 	plan.isRescue = true
 	return plan
 }
