@@ -40,6 +40,14 @@ func withDeletionAwaiting3(c *cluster) {
 	withLogsOfTDeleted(c)
 }
 
+// withBroker3DeafAndInSync leaves broker 3 with its log of t-0, and as the only member of the ISR.
+func withBroker3DeafAndInSync(c *cluster) {
+	c.setState("t-0", noLeader, isr(3))
+	withWrongControllerOn(3)(c)
+	withT0DroppedFromMetadata(c)
+	c.response(3).Logs["t"] = []state.Log{{Bytes: 100, End: 1}}
+}
+
 func TestFirstRemedyFitsTheBrokersCondition(t *testing.T) {
 	const rescue = "save-logs [3]; stop [3]; kstate topics delete --cancel --topic t --ask-brokers; start [3]"
 	tests := []struct {
@@ -59,6 +67,7 @@ func TestFirstRemedyFitsTheBrokersCondition(t *testing.T) {
 
 		{"hung with the last copy", allOf(withDeletionAwaiting3, withSilentBroker(3)), rescue},
 		{"deaf with the last copy", allOf(withDeletionAwaiting3, withWrongControllerOn(3)), rescue},
+		{"deaf with the last copy, and last in the ISR", allOf(withDeletionAwaiting3, withBroker3DeafAndInSync), rescue},
 		{
 			"unreachable with the last copy",
 			allOf(withDeletionAwaiting3, withUnreachableBroker(3)),
@@ -131,6 +140,25 @@ func TestUnreachableBrokerIsNoLongerCalledDeadOnceItsSessionWouldHaveExpired(t *
 	wantContains(t, dashboardText(&m, unreachable, time.Second), dead)
 	wantContains(t, dashboardText(&m, unreachable, 8*time.Second), dead)
 	wantAbsent(t, dashboardText(&m, unreachable, 10*time.Second), dead)
+}
+
+// The controller has taken t-0's leader away or shrunk its ISR, but reaches no broker.
+func TestPartitionThatIsServedAsBeforeIsNoOutage(t *testing.T) {
+	states := map[string][]stateField{
+		"no leader": {noLeader, isr(3), leaderEpoch(3)},
+		"small ISR": {leader(3), isr(3), leaderEpoch(3)},
+	}
+	for name, fields := range states {
+		t.Run(name, func(t *testing.T) {
+			c := clusterWith(withMinISR("t", "2"), withLeaderOfT0Disputed)
+			c.setState("t-0", fields...)
+
+			report := auditText(t, c.Snapshot)
+
+			wantContains(t, report, "the brokers disagree with the znodes for t-0")
+			wantAbsent(t, report, "t-0 is offline", "t-0 is rejecting", "t-0 has only")
+		})
+	}
 }
 
 func TestPossibleHarmRanksBeforeCertainHarm(t *testing.T) {

@@ -15,6 +15,10 @@ import (
 // partition whose znode is out of date. If there is a contradiction, it corrects e.Availability and
 // returns a new opening statement for the explanation. Otherwise it returns the zero value.
 func (e *explainer) reconcileAvailability(tp model.TopicPartition) opening {
+	if e.servedAsBefore(tp) {
+		e.Availability = available
+		return unwell("The brokers are serving %s, but have not heard of its latest state", tp)
+	}
 	if e.servedAnyway(tp) {
 		e.Availability = available
 		return unwell("The brokers are serving %s, but its state in ZooKeeper is out of date", tp)

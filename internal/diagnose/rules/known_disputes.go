@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // This file examines partitions and topics on which the brokers disagree with ZooKeeper. A partition is
@@ -57,10 +58,43 @@ func (c *knownCluster) hasDeletedReplica(reported *state.ReportedPartition, ids 
 	return false
 }
 
-// servedAnyway reports whether the brokers still appear to be serving tp even though its state
-// znode has been rolled back. They must report a leader from a later epoch, and the report must
-// pass isCredible.
+// areBehind reports whether the brokers' metadata is older than the partition's state znode. Either somebody has
+// raised the leader epoch by hand, or the controller reaches none of them.
+func (c *knownCluster) areBehind(reported *state.ReportedPartition) bool {
+	stored := c.view.Leadership(reported.TopicPartition())
+	return !reported.Missing && reported.Epoch != state.Unknown && reported.Epoch < stored.LeaderEpoch
+}
+
+// predatesController reports whether tp's state is known to have been written before the controller took over.
+func (c *knownCluster) predatesController(tp model.TopicPartition) bool {
+	if c.facts.Written == nil {
+		return false
+	}
+	writtenAt := c.facts.Written(znode.TopicPartitionStatePath(tp))
+	return 0 < writtenAt && writtenAt < c.facts.Written(znode.ControllerPath)
+}
+
+// servedAsBefore reports whether no broker has heard of tp's latest state, and the replicas that were in sync before
+// all respond. Clients are then unaffected by that state.
+func (c *knownCluster) servedAsBefore(tp model.TopicPartition) bool {
+	if !c.znodes.IsDisputed(tp) {
+		return false
+	}
+
+	reported := c.disputeOf(tp)
+	isAbsent := func(id int32) bool { return c.condition(id) != state.BrokerUp }
+	hasEnoughInSync := len(reported.ISR) >= int(c.minISR.Effective(tp.Topic, c.view.Partition(tp)))
+	return c.areBehind(reported) && reported.Leader != model.NoLeader && hasEnoughInSync &&
+		!slices.ContainsFunc(reported.ISR, isAbsent)
+}
+
+// servedAnyway reports whether the brokers still appear to be serving tp, whatever its state znode says. If that
+// has been rolled back, they must report a leader from a later epoch, and the report must pass isCredible.
 func (c *knownCluster) servedAnyway(tp model.TopicPartition) bool {
+	if c.servedAsBefore(tp) {
+		return true
+	}
+
 	rolledBack := c.rolledBack()
 	i, found := slices.BinarySearchFunc(rolledBack, tp, func(p state.ReportedPartition, tp model.TopicPartition) int {
 		return p.TopicPartition().Compare(tp)

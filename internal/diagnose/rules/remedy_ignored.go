@@ -43,11 +43,7 @@ func (adv *adviser) makeControllerHeard() []Plan {
 		return []Plan{adv.raiseEpoch()}
 	}
 
-	const causes = "unsent requests, brokers that remember a higher controller epoch, or else " + connectionFaults
-	find := adv.findCauseAtController(adv.firstResponder(), causes)
-	words := fmt.Sprintf("if its requests fail, fix the cause so that the controller (broker %d) can reach the brokers",
-		adv.controllerStatus().ID)
-	repair := then(find, repairNetwork(words, adv.view.Live()...))
+	repair := adv.reachAllBrokers()
 
 	const unsent = "if the controller's log shows no attempt to send its requests"
 	move := moveController().when(unsent).withCaveat(newConnectionsCaveat).withoutTrial()
@@ -62,6 +58,16 @@ func (adv *adviser) makeControllerHeard() []Plan {
 
 	const ignored = "if the brokers return STALE_CONTROLLER_EPOCH, or the controller connects to them and a move didn't help"
 	return []Plan{repair, move, adv.raiseEpoch().when(ignored)}
+}
+
+// reachAllBrokers returns a plan that finds out why the controller's requests fail, and repairs that.
+func (adv *adviser) reachAllBrokers() Plan {
+	const causes = "unsent requests, brokers that remember a higher controller epoch, or else " + connectionFaults
+	find := adv.findCauseAtController(adv.firstResponder(), causes)
+	words := fmt.Sprintf("if its requests fail, fix the cause so that the controller (broker %d) can reach the brokers",
+		adv.controllerStatus().ID)
+	ends := model.SortedUnion(adv.view.Live(), []int32{adv.controllerStatus().ID})
+	return then(find, repairNetwork(words, ends...))
 }
 
 // forgetEarlierDeletion proposes moving the controller when no broker knows about a topic. Before

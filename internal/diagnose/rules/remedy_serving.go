@@ -185,6 +185,11 @@ func (adv *adviser) settleDispute(tp model.TopicPartition, p *model.Partition) [
 		return append(adv.forgetEarlierDeletion(tp.Topic), adv.makeControllerHeard()...)
 	}
 
+	// A controller sends every state when it takes over, so another one would fare no better.
+	if adv.areBehind(reported) && adv.predatesController(tp) {
+		return adv.makeControllerHeard()
+	}
+
 	resend := moveController()
 	if adv.epochIsTooLow() {
 		resend = adv.raiseEpoch()
@@ -200,10 +205,13 @@ func (adv *adviser) settleDispute(tp model.TopicPartition, p *model.Partition) [
 	higherEpoch := reported.Epoch != state.Unknown && stored.LeaderEpoch > reported.Epoch
 	hasAllRecords := len(model.Without(stored.ISR, reported.ISR)) == 0 && slices.Contains(reported.ISR, stored.Leader)
 	safeToResend := hasAllRecords && (sameLeader || higherEpoch)
-	if !adv.isCredible(reported) || safeToResend {
-		return []Plan{resend}
+	if adv.isCredible(reported) && !safeToResend {
+		resend = then(adv.writeReported(reported), resend)
 	}
-	return []Plan{then(adv.writeReported(reported), resend)}
+	if adv.areBehind(reported) {
+		return []Plan{resend, adv.reachAllBrokers()}
+	}
+	return []Plan{resend}
 }
 
 // writeReported returns a plan that writes the leader and ISR reported by the brokers to the state znode. It
