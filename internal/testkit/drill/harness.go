@@ -23,13 +23,14 @@ type harness struct {
 	diary     strings.Builder // the round's log
 
 	// Faults that are currently in effect.
-	paused      set[int32]       // brokers whose process is suspended
-	unreachable set[int32]       // brokers that run, but accept no connection
-	diskless    set[int32]       // brokers that lost their data and haven't been started since
-	failedDir   map[int32]string // the failed log directory of each broker that has one
-	lostDir     set[int32]       // brokers whose failed directory has also lost its data
-	cuts        set[link]
-	installed   map[int32]software // empty unless the round upgrades a broker
+	paused         set[int32]       // brokers whose process is suspended
+	unreachable    set[int32]       // brokers that run, but accept no connection
+	reachedInEpoch int32            // the controller epoch in which they became unreachable
+	diskless       set[int32]       // brokers that lost their data and haven't been started since
+	failedDir      map[int32]string // the failed log directory of each broker that has one
+	lostDir        set[int32]       // brokers whose failed directory has also lost its data
+	cuts           set[link]
+	installed      map[int32]software // empty unless the round upgrades a broker
 
 	// The lab's controller is no broker, so one of them may stand in for it. See harness_controller.go.
 	standIn         int32

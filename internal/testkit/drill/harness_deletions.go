@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/go-zookeeper/zk"
+
 	"kstate/model"
 	"kstate/model/znode"
 )
@@ -103,6 +105,24 @@ func (h *harness) deletionWasWithdrawn(topic string) bool { return h.withdrawnDe
 // since. The new controller knows nothing about the deletion.
 func (h *harness) hasForgottenDeletion(topic string) bool {
 	return h.deletionWasWithdrawn(topic) && h.controllerEpoch() > h.withdrawnDeletions[topic]
+}
+
+// isAllRewritten reports whether the list of brokers and every partition's state have changed since a deletion request
+// was last removed, and all registered brokers work. Nothing then shows that a broker was away at the time.
+func (h *harness) isAllRewritten(state zkState) bool {
+	statOf := func(path string) *zk.Stat {
+		_, stat, err := h.zk.conn.Exists(h.zk.chroot + path)
+		must(h.t, err)
+		return stat
+	}
+
+	removedAt := statOf(znode.DeleteTopicsPath).Pzxid
+	for tp := range state.partitions {
+		if statOf(znode.TopicPartitionStatePath(tp)).Mzxid < removedAt {
+			return false
+		}
+	}
+	return statOf(znode.BrokerIDsPath).Pzxid > removedAt && h.brokersAgree(state)
 }
 
 func (h *harness) controllerEpoch() int32 {

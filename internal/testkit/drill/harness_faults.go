@@ -98,6 +98,7 @@ func (h *harness) makeUnreachable(id int32) {
 
 	h.disturbed.add(id)
 	h.unreachable.add(id)
+	h.reachedInEpoch = h.controllerEpoch()
 	simulated.setUnreachable(id, true)
 	for _, follower := range model.Without(h.brokers, []int32{id}) {
 		h.cluster.setCut(link{from: follower, to: id, traffic: fetchTraffic}, true)
@@ -114,6 +115,12 @@ func (h *harness) makeReachable(id int32) {
 	for _, follower := range model.Without(h.brokers, []int32{id}) {
 		fetches := link{from: follower, to: id, traffic: fetchTraffic}
 		h.cluster.setCut(fetches, h.cuts[fetches])
+	}
+
+	// The lab advertises a wrong address, and a controller keeps the one that it first saw until the broker restarts.
+	if h.controllerEpoch() != h.reachedInEpoch && h.isRegistered(id) {
+		h.stop(id)
+		h.start(id)
 	}
 }
 
@@ -154,6 +161,10 @@ func (h *harness) repairLinks(ids ...int32) {
 	if len(ids) == 1 {
 		h.reconnect(ids[0])
 		return
+	}
+
+	for _, id := range ids {
+		h.makeReachable(id)
 	}
 	for l := range h.cuts {
 		if slices.Contains(ids, l.from) && slices.Contains(ids, l.to) {

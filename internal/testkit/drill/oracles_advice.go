@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
+	"time"
 
 	"kstate/model"
 )
@@ -19,12 +21,17 @@ const maxRemedies = 15
 func (r *round) followAdvice(seen *inspection) {
 	tried := set[string]{} // see attemptKey
 	waits := 0             // since the cluster last changed
+	hasOutwaited := false  // likewise
 	for !seen.isHealthy() && len(r.followed) < maxRemedies {
 		before := seen.state
 		mayWait := waits < r.site.maxWaits
 		fix, found := r.nextRemedy(seen, tried, mayWait)
 		if !found && !mayWait {
-			break
+			if hasOutwaited || !r.saysToCheckAgain(seen) {
+				break
+			}
+			time.Sleep(longestPatience)
+			hasOutwaited = true
 		}
 		if !found || fix.onlyWaits() {
 			waits++
@@ -42,6 +49,7 @@ func (r *round) followAdvice(seen *inspection) {
 
 		if !seen.state.equal(before) {
 			waits = 0
+			hasOutwaited = false
 		}
 		// A later remedy may still deal with the stranded records, so excuse them all for now.
 		r.checkRecords(seen, r.stranded)
@@ -55,6 +63,16 @@ func (r *round) followAdvice(seen *inspection) {
 	}
 	r.checkRecords(seen, r.rescuedRecords(seen))
 	r.endedWell = seen.isHealthy() && seen.writes.allAccepted()
+}
+
+// longestPatience is how long kstate assumes that a new controller or a busy broker is still at work.
+const longestPatience = 30 * time.Second
+
+// saysToCheckAgain reports whether kstate suspends its judgement for a limited time.
+func (r *round) saysToCheckAgain(seen *inspection) bool {
+	return slices.ContainsFunc(r.applicableRemedies(seen), func(fix remedy) bool {
+		return fix.onlyWaits() && strings.Contains(fix.Order[0].Do, "check again")
+	})
 }
 
 // nextRemedy returns the first applicable remedy that hasn't been tried in the current state. If
@@ -133,7 +151,7 @@ func (r *round) excuseMissingFromISR(missing set[record], tp model.TopicPartitio
 
 	switch {
 	case len(missing) == 0:
-	case r.hasForgottenDeletion(tp.Topic) && r.signsMayBeErased(tp.Topic):
+	case r.hasForgottenDeletion(tp.Topic) && r.signsMayBeErased(tp.Topic, state):
 		r.excuses.add(signsErased)
 		maps.Copy(r.alreadyLost, missing)
 	case restartedEmpty && !isQueried:
@@ -145,8 +163,8 @@ func (r *round) excuseMissingFromISR(missing set[record], tp model.TopicPartitio
 }
 
 // signsMayBeErased reports whether the znodes may no longer show that a topic's deletion was withdrawn.
-func (r *round) signsMayBeErased(topic string) bool {
-	return r.lastRequestedDeletion != topic && !r.hiddenOnAdvice[topic]
+func (r *round) signsMayBeErased(topic string, state zkState) bool {
+	return !r.hiddenOnAdvice[topic] && (r.lastRequestedDeletion != topic || r.isAllRewritten(state))
 }
 
 // rescuedRecords returns the stranded records that the operator has saved, or that are still on a

@@ -192,7 +192,9 @@ func (r *round) seesOnlyZooKeeper() bool { return r.site.zooKeeperOnly && !r.adv
 
 // needBrokers lists the oracles that kstate can't keep from the znodes alone, while a broker that is registered
 // or running has a fault.
-var needBrokers = []Oracle{AuditSees, CheckSees, WhySees, SafeToStop, CommandsRun, AdviceEnds, EndsWritable, StepsFit}
+var needBrokers = []Oracle{
+	AuditSees, CheckSees, WhySees, NoFalseOutage, RightCause, SafeToStop, CommandsRun, AdviceEnds, EndsWritable, StepsFit,
+}
 
 // excuseFor returns the reason why kstate has no responses from the brokers that the oracle needs, or "".
 func (r *round) excuseFor(oracle Oracle) Excuse {
