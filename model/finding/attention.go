@@ -58,8 +58,9 @@ type Attention struct {
 
 // A Departure records a stopped broker's last registration and the time when kstate saw it disappear.
 type Departure struct {
-	Broker model.Broker
-	At     time.Time
+	Broker  model.Broker
+	At      time.Time
+	Running bool // its address still accepts connections
 }
 
 // A Drain describes a drained broker, one that kstate has moved leadership away from.

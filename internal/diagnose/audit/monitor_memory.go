@@ -59,7 +59,7 @@ func (m *brokerMemory) update(c *state.Cluster, now int64) {
 		registered:    slices.Clone(v.Brokers()),
 		lastResponder: map[int32]responder{},
 		staleSince:    map[int32]int64{},
-		departed:      m.departures(v, now),
+		departed:      m.departures(c, now),
 	}
 
 	for _, b := range v.Brokers() {
@@ -85,9 +85,11 @@ func (m *brokerMemory) update(c *state.Cluster, now int64) {
 	*m = next
 }
 
-// departures returns the brokers that were seen to go down, either now or earlier, and that v shows
+// departures returns the brokers that were seen to go down, either now or earlier, and that c shows
 // as down with replicas still assigned to them.
-func (m *brokerMemory) departures(v *model.View, now int64) map[int32]finding.Departure {
+func (m *brokerMemory) departures(c *state.Cluster, now int64) map[int32]finding.Departure {
+	v := c.View()
+
 	// Treat every broker from the last update as departed, then drop those that aren't down.
 	departed := map[int32]finding.Departure{}
 	maps.Copy(departed, m.departed)
@@ -98,6 +100,11 @@ func (m *brokerMemory) departures(v *model.View, now int64) map[int32]finding.De
 	maps.DeleteFunc(departed, func(id int32, _ finding.Departure) bool {
 		return v.Broker(id) != nil || v.Hosts(id) == 0 || !v.ShowsWhoIsDown()
 	})
+
+	for id, departure := range departed {
+		departure.Running = c.Condition(id) == state.BrokerCutOffFromZooKeeper || c.Condition(id) == state.BrokerHung
+		departed[id] = departure
+	}
 	return departed
 }
 

@@ -109,6 +109,8 @@ func (b *BrokerRow) StateText() string {
 	isLive := b.State == history.BrokerLive
 
 	switch {
+	case b.departure.Running:
+		return "unregistered"
 	case b.seenGoingDown():
 		return text + " since " + b.departure.At.Format(time.TimeOnly)
 	case isLive && b.Report.Stopped && b.Behavior == "":

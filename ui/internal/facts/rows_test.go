@@ -48,12 +48,13 @@ func TestBrokerRows(t *testing.T) {
 	}
 	frame.Brokers = append(frame.Brokers, history.BrokerStatus{ID: 4, State: history.BrokerDead})
 	frame.Brokers = append(frame.Brokers, history.BrokerStatus{ID: 5, State: history.BrokerLive})
+	frame.Brokers = append(frame.Brokers, history.BrokerStatus{ID: 6, State: history.BrokerDead})
 	frame.Attention.Brokers = map[int32]finding.BrokerReport{
 		1: {Disks: []finding.Disk{{Total: 200, Usable: 50}, {Failed: true}, {}}},
 		2: {Stopped: true, Unfit: "it takes no connections"},
 	}
 	frame.Attention.Drained = map[int32]finding.Drain{3: {Since: since}, 5: {Since: since, Unelected: 2}}
-	frame.Attention.Departed = map[int32]finding.Departure{4: {At: since}}
+	frame.Attention.Departed = map[int32]finding.Departure{4: {At: since}, 6: {At: since, Running: true}}
 
 	type cells struct {
 		state, disks string
@@ -66,6 +67,7 @@ func TestBrokerRows(t *testing.T) {
 		3: {state: "up, drained", disks: "-", isBad: true},
 		4: {state: "down since 06:37:22", disks: "-", isBad: true},
 		5: {state: "up, partly drained", disks: "-", isBad: true},
+		6: {state: "unregistered", disks: "-", isBad: true},
 	}
 	for id, want := range wantByBroker {
 		row := BrokerRowOf(frame, id)
