@@ -61,10 +61,16 @@ func (s *Cluster) conditionOfUnregistered(id int32) Condition {
 		return BrokerCutOffFromZooKeeper
 	case s.Hung(id) != nil:
 		return BrokerHung
-	case !s.answers.Asked() && s.haveAllBrokersLeft():
+	case s.haveAllBrokersLeft() && (!s.answers.Asked() || s.respondedWhileRegistered(id)):
 		return BrokerUnknown
 	}
 	return BrokerDown
+}
+
+// respondedWhileRegistered reports whether a broker has not been queried since it left, and responded until then.
+func (s *Cluster) respondedWhileRegistered(id int32) bool {
+	answer := s.answers.Brokers[id]
+	return answer != nil && answer.Contact == Answered
 }
 
 // haveAllBrokersLeft reports whether a cluster of several brokers has no registered one. They may have died

@@ -37,6 +37,8 @@ func TestConditionCombinesRegistrationResponseAndMetadata(t *testing.T) {
 		{"unregistered and hangs", inOrder(unregistered, queried, hangs), BrokerHung},
 		{"has registered since it hung", inOrder(queried, hangs), BrokerUp},
 		{"all are unregistered", inOrder(unregistered, othersUnregistered), BrokerUnknown},
+		{"all have left since they responded", inOrder(queried, unregistered, othersUnregistered), BrokerUnknown},
+		{"all have left since they refused", inOrder(queried, contacts(Unreachable, 3), unregistered, othersUnregistered), BrokerDown},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -188,11 +188,11 @@ func (r *removedRequest) hasTwoSigns(id int32, looksEmptied bool) bool {
 	deletedNoTopic := r.followsCreation() || leftInBetween
 
 	// A broker that is cut off from the controller stays in the other ISRs, so they don't show since when.
-	wasAway := wasOutOfSync || r.cluster.isOutOfContact(id)
+	// Its response shows whether it has records. Without one, every unused topic would be suspected.
 	if looksEmptied {
-		return wasAway || deletedNoTopic
+		return wasOutOfSync || deletedNoTopic || r.cluster.Condition(id) == BrokerCutOffFromController
 	}
-	return wasAway && deletedNoTopic
+	return (wasOutOfSync || r.cluster.isOutOfContact(id)) && deletedNoTopic
 }
 
 // followsCreation reports whether the last change to the list of topics was a creation, and came before the removal.
