@@ -47,7 +47,12 @@ func (adv *adviser) startWithLostDisks(group, lost []int32) Plan {
 
 	noOthersOffline := !impact.othersStayOffline
 	uncleanElections := adv.electBest(impact.needUnclean, noOthersOffline)
-	return then(plan, uncleanElections, startEmpty(lost...))
+	// If an election fails, the empty broker is still the last in-sync replica, and erases the others' records.
+	replace := startEmpty(lost...)
+	if uncleanElections.actions != nil {
+		replace = replace.withTextAppended(" once the election has succeeded")
+	}
+	return then(plan, uncleanElections, replace)
 }
 
 // cleanElectionMayFail reports whether a live in-sync replica has to be elected before one of the lost
