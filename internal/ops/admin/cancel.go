@@ -115,7 +115,11 @@ func (d *draft) checkNoHolderIsAwaited(topics []string) bool {
 	d.plan.Warnings = nil
 	d.plan.Expect = nil
 	for i, step := range rescue.Order {
-		d.addNote("%d. %s", i+1, step.Do)
+		how := ""
+		if strings.Contains(step.Command.String(), "--cancel") {
+			how = ": repeat this cancellation (--yes needs --accept-data-loss), and go on only if it succeeds"
+		}
+		d.addNote("%d. %s%s", i+1, step.Do, how)
 	}
 	for _, effect := range rescue.SideEffects {
 		d.addNote("side effect: %s", effect)

@@ -210,7 +210,7 @@ func TestCancellationIsRefusedWhileAHungBrokerHasTheLastCopy(t *testing.T) {
 
 			checkContains(t, "refusal", plan.Refused(), "may have the last copy")
 			checkContains(t, "notes", strings.Join(plan.Notes, "\n"), "1. check that the logs for t-1 are on broker 3",
-				"2. kill -9 broker 3", "4. cancel the deletion of t", "5. start broker 3")
+				"2. kill -9 broker 3", "4. cancel the deletion of t", "go on only if it succeeds", "5. start broker 3")
 		})
 	}
 
