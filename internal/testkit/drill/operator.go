@@ -217,7 +217,7 @@ func (r *round) follow(fix remedy) {
 	}
 }
 
-// runCommand waits for the cluster to settle, runs a step's command, and reports whether it ran.
+// runCommand waits for the cluster to settle, runs a step's command, and reports whether it succeeded.
 func (r *round) runCommand(s step) bool {
 	// The command may hold an unclean election for any partition that has no live leader.
 	state := r.settle()
@@ -231,7 +231,7 @@ func (r *round) runCommand(s step) bool {
 
 var restoreCommand = regexp.MustCompile(`kstate elect restore '?([^\s']+)`)
 
-// runCommandNow runs a step's command without waiting for the cluster, and reports whether it ran.
+// runCommandNow runs a step's command without waiting for the cluster, and reports whether it succeeded.
 func (r *round) runCommandNow(s step) bool {
 	if s.Argv[0] != "kstate" {
 		err := r.cluster.runTool(s.Argv)
@@ -245,5 +245,6 @@ func (r *round) runCommandNow(s step) bool {
 		r.savedOrder = match[1]
 	}
 	ran := result.code != exitError && result.code != exitUsage
-	return r.expect(CommandsRun, ran, "%v: %v", s, result)
+	r.expect(CommandsRun, ran, "%v: %v", s, result)
+	return result.code == exitOK
 }

@@ -21,7 +21,7 @@ const maxRemedies = 15
 func (r *round) followAdvice(seen *inspection) {
 	tried := set[string]{} // see attemptKey
 	waits := 0             // since the cluster last changed
-	hasOutwaited := false  // likewise
+	hasOutwaited := false  // since then, or since the operator last acted
 	for !seen.isHealthy() && len(r.followed) < maxRemedies {
 		before := seen.state
 		mayWait := waits < r.site.maxWaits
@@ -43,6 +43,7 @@ func (r *round) followAdvice(seen *inspection) {
 				r.followed = append(r.followed, fix)
 			}
 			seen = r.takeTurn(fix, seen)
+			hasOutwaited = hasOutwaited && fix.onlyWaits()
 		} else {
 			seen = r.diagnose()
 		}

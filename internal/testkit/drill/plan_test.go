@@ -30,10 +30,16 @@ func TestPlanSurvivesFormattingAndParsing(t *testing.T) {
 	}
 }
 
-func TestRandomPlansUseEveryVerb(t *testing.T) {
+func TestPlansUseEveryVerb(t *testing.T) {
 	used := set[*verb]{}
 	for seed := range uint64(200) {
 		for _, a := range RandomPlan(seed).actions {
+			used.add(a.verb)
+		}
+	}
+
+	for _, plan := range OnLab().ConditionPlans() {
+		for _, a := range plan.actions {
 			used.add(a.verb)
 		}
 	}
