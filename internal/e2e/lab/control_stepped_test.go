@@ -118,7 +118,9 @@ func TestSteppedDeletionReportsFailureToAbandon(t *testing.T) {
 		dash.waitFor("the outcome", func(f *frame.Frame) bool { return f.Dropped != nil })
 	})
 
-	checkOmits(t, "the audit log", auditLog, "is abandoned", `"abandoned`)
+	// kstate may have reconnected before it exits, and seen that there is no marker.
+	beforeReconnecting := strings.ReplaceAll(auditLog, "abandoned: the request was never written", "")
+	checkOmits(t, "the audit log", beforeReconnecting, "is abandoned", `"abandoned`, "delete.topic.enable")
 	checkContains(t, "the audit log", auditLog, "so orders may be deleted")
 }
 
