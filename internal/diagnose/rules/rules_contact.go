@@ -99,7 +99,8 @@ func explainBrokerSilent(_ *explainer, id int32, response *state.BrokerAnswer, c
 func fixBrokerSilent(adv *adviser, f *finding.Finding) []Plan {
 	id := *f.Broker
 	diagnose := findCause(id, "a long GC pause, a stalled disk, or running out of heap or file descriptors", serverLog)
-	restart := adv.restart(id).withTextAppended(" if it stays unresponsive, forcibly if necessary")
+	restart := adv.restart(id).withTextAppended(" if it stays unresponsive, forcibly if necessary").
+		withCaveat("after kill -9, it can only start once its old registration has expired")
 	return adv.drainingFirst(id, then(diagnose, restart).withoutTrial())
 }
 
