@@ -155,8 +155,8 @@ func TestDeletionNamesAwaitedBrokerAtOnce(t *testing.T) {
 }
 
 // The controller keeps a deletion queued after its request is removed, and finishes it when the dead
-// broker returns. The znodes look like any other outage, whose remedy is to start that broker. So the
-// plan to start it must warn that records will be lost.
+// broker returns. The znodes look like any other outage, whose remedy is to start that broker. So that
+// remedy must query the brokers first, and any other plan to start it must warn that records will be lost.
 func TestStartingBrokerOfWithdrawnDeletionLosesRecords(t *testing.T) {
 	rig := newControllerRig(t, 1, 2, 3)
 	rig.createTopic("t", 1, 2, 3)
@@ -172,10 +172,10 @@ func TestStartingBrokerOfWithdrawnDeletionLosesRecords(t *testing.T) {
 		Data: znode.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: offline}),
 	})
 	checker := OfCluster(cluster).WithBlockers(BlockersOf(cluster, rig.currentFrame(), noEarlierBlockers))
-	planToStartBroker3 := checker.bringBack([]int32{3})
+	checkList(t, "brokers whose start awaits a query", checker.bringBack([]int32{3}).postponed, 3)
 
 	// This adds the harm of any deletion that the plan would let the controller finish.
-	plan := checker.withCostOfQueuedDeletions(planToStartBroker3)
+	plan := checker.withCostOfQueuedDeletions(start(3))
 
 	if plan.harm < finding.LosesRecords {
 		t.Errorf("%s: got harm %d, want at least LosesRecords (%d)", plan.Words(), plan.harm, finding.LosesRecords)

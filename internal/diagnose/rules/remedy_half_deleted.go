@@ -65,14 +65,17 @@ func (adv *adviser) cancelToKeepLogs(topics []string, starts Plan) Plan {
 	return then(disableUnclean, cancel, starts.without(disableUnclean))
 }
 
-// mustQueryBeforeStarting reports whether a group of dead brokers hosts a topic whose outage is doubtful, and the live
+// mustQueryBeforeStarting reports whether a group of dead brokers hosts a topic that may be half deleted, and the live
 // brokers have yet to be asked about it. Starting any of the group may lose records, or erase a sign.
 func (adv *adviser) mustQueryBeforeStarting(group []int32) bool {
 	if adv.answers().Asked() || len(adv.view.Live()) == 0 {
 		return false
 	}
-	isHosted := func(topic string) bool { return overlap(adv.downHosts(topic), group) }
-	return slices.ContainsFunc(sortedKeys(adv.doubtfulOutages()), isHosted)
+	isAtRisk := func(topic string) bool {
+		_, isSuspected := adv.suspectsDeletion(topic)
+		return (isSuspected || adv.doubtfulOutages()[topic]) && overlap(adv.downHosts(topic), group)
+	}
+	return slices.ContainsFunc(adv.suspectedTopics(), isAtRisk)
 }
 
 // queryBeforeStarting returns a step that leaves the start of the given brokers to an audit that queries the others.
