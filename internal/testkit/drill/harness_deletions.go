@@ -108,7 +108,7 @@ func (h *harness) hasForgottenDeletion(topic string) bool {
 }
 
 // isAllRewritten reports whether the list of brokers and every partition's state have changed since a deletion request
-// was last removed, and all registered brokers work. Nothing then shows that a broker was away at the time.
+// was last removed. No znode then shows that a broker was away at the time.
 func (h *harness) isAllRewritten(state zkState) bool {
 	statOf := func(path string) *zk.Stat {
 		_, stat, err := h.zk.conn.Exists(h.zk.chroot + path)
@@ -122,7 +122,7 @@ func (h *harness) isAllRewritten(state zkState) bool {
 			return false
 		}
 	}
-	return statOf(znode.BrokerIDsPath).Pzxid > removedAt && h.brokersAgree(state)
+	return statOf(znode.BrokerIDsPath).Pzxid > removedAt
 }
 
 func (h *harness) controllerEpoch() int32 {

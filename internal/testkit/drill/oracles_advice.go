@@ -165,7 +165,8 @@ func (r *round) excuseMissingFromISR(missing set[record], tp model.TopicPartitio
 
 // signsMayBeErased reports whether the znodes may no longer show that a topic's deletion was withdrawn.
 func (r *round) signsMayBeErased(topic string, state zkState) bool {
-	return !r.hiddenOnAdvice[topic] && (r.lastRequestedDeletion != topic || r.isAllRewritten(state))
+	brokersShowNothing := r.seesOnlyZooKeeper() || r.brokersAgree(state)
+	return !r.hiddenOnAdvice[topic] && (r.lastRequestedDeletion != topic || (brokersShowNothing && r.isAllRewritten(state)))
 }
 
 // rescuedRecords returns the stranded records that the operator has saved, or that are still on a
