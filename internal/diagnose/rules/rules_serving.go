@@ -37,7 +37,7 @@ var servingRules = []Rule{
 		Severity: finding.SeverityWarning,
 		Needs:    state.Znodes | state.LiveBrokers | state.States,
 		Means: "from the brokers: a partition's znodes disagree with every broker, including the controller. " +
-			"This usually means that someone edited them. " +
+			"Either someone edited them, or the controller reaches no broker. " +
 			"For 30 seconds after the controller's write, the brokers may only be busy",
 		Many:     "partitions differ between ZooKeeper and the brokers",
 		Cluster:  findStateDiffers,
