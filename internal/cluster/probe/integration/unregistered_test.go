@@ -1,6 +1,7 @@
 package integration_test
 
 import (
+	"fmt"
 	"testing"
 
 	"kstate/internal/cluster/state"
@@ -18,7 +19,7 @@ func (l *probedLab) expire(id int32, mode command.Behavior) (address string) {
 	store := l.Cluster().Store()
 	registration, _ := store.Exists(znode.BrokerIDPath(id))
 	store.Expire(registration.EphemeralOwner)
-	return loopback(endpoint.Port)
+	return fmt.Sprint("127.0.0.1:", endpoint.Port)
 }
 
 func checkConditions(t *testing.T, cluster *state.Cluster, want ...state.Condition) {
