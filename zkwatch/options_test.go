@@ -3,10 +3,11 @@ package zkwatch
 import (
 	"context"
 	"fmt"
-	"net"
 	"strings"
 	"testing"
 	"time"
+
+	"kstate/internal/testkit/system"
 )
 
 func TestParseServers(t *testing.T) {
@@ -124,15 +125,11 @@ func TestDialRejectsInvalidOptions(t *testing.T) {
 }
 
 func TestDialErrorNamesAddressAndCause(t *testing.T) {
-	// Find a port on which nothing listens.
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
-	address := listener.Addr().String()
-	listener.Close()
+	address := system.ClosedAddress(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
 	defer cancel()
 
-	_, err = Dial(ctx, Options{Servers: address})
+	_, err := Dial(ctx, Options{Servers: address})
 
 	wantError(t, "Dial", err, address, "refused")
 }

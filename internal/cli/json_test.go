@@ -12,6 +12,7 @@ import (
 
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/system"
 )
 
 // With --json, a command that fails must print one object with a message and a stable error code.
@@ -70,7 +71,7 @@ func TestEveryCommandReportsFailureAsJSON(t *testing.T) {
 	t.Parallel()
 	openAddr := clitest.Serve(t, labtest.LoadTree(t, offlinePartitionsTree))
 	deniedAddr := serveWithoutPermissions(t, offlinePartitionsTree)
-	closedAddr := labtest.ClosedAddress(t)
+	closedAddr := system.ClosedAddress(t)
 	missingFile := filepath.Join(t.TempDir(), "missing")
 	truncatedFile := writeTempFile(t, "tree.json", `{"format": 1, "znodes": [`)
 
@@ -139,7 +140,7 @@ func TestFailuresOfSingleCommandsAreReportedAsJSON(t *testing.T) {
 	runKstate(t, "run --json", missingFile).wantJSONFailure(exitError, "file-not-found")
 	runKstate(t, "context show missing --json").wantJSONFailure(exitError, "failed")
 	runKstate(t, "check --if-down 2 --json --tree", testTree("kraft")).wantJSONFailure(exitUnknown, "undetermined")
-	runKstate(t, "check --timeout 200ms --json --zookeeper", labtest.ClosedAddress(t)).wantJSONFailure(exitUnknown, "timeout")
+	runKstate(t, "check --timeout 200ms --json --zookeeper", system.ClosedAddress(t)).wantJSONFailure(exitUnknown, "timeout")
 	runKstate(t, "check --format nagios --json --tree", missingFile).wantJSONFailure(int(nagiosUnknown), "file-not-found")
 }
 

@@ -17,6 +17,7 @@ import (
 	"kstate/internal/lab"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/system"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/model/command"
@@ -242,7 +243,7 @@ func TestForkRejectsInvalidFlags(t *testing.T) {
 		runKstate(t, "lab --headless "+tt.flags).wantExit(exitUsage).wantInStderr(tt.wantStderr)
 	}
 
-	closedAddr := labtest.ClosedAddress(t)
+	closedAddr := system.ClosedAddress(t)
 	runKstate(t, "lab --headless --zookeeper-timeout 200ms --fork", closedAddr).
 		wantExit(exitUnknown).wantInStderr(closedAddr)
 }

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/system"
 )
 
@@ -104,7 +103,7 @@ func TestExportIsReadBack(t *testing.T) {
 
 func TestUnreachableZooKeeperMakesResultUnknown(t *testing.T) {
 	t.Parallel()
-	closedAddr := labtest.ClosedAddress(t)
+	closedAddr := system.ClosedAddress(t)
 	unreachable := " --zookeeper " + closedAddr + " --zookeeper-timeout 300ms"
 
 	runKstate(t, "state"+unreachable).wantExit(exitUnknown).wantInStderr(closedAddr).wantEmptyStdout()

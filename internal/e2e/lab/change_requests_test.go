@@ -6,7 +6,7 @@ import (
 
 	"kstate/internal/lab/broker"
 	"kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/system"
 	"kstate/internal/testkit/wait"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -140,7 +140,7 @@ func TestUnreachableBootstrapServerIsNamed(t *testing.T) {
 	t.Parallel()
 	cluster := startRequestCluster(t)
 	cluster.killPreferredLeaderOfT1(t) // gives the election something to request
-	unreachable := labtest.ClosedAddress(t)
+	unreachable := system.ClosedAddress(t)
 
 	out := cluster.op.run("elect run --strategy preferred --topic t --yes --timeout 1000 --bootstrap-server " + unreachable)
 

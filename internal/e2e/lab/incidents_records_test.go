@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/system"
 	"kstate/model"
 	"kstate/model/command"
 	"kstate/model/frame"
@@ -153,7 +153,7 @@ func TestIncidentUncleanElectionPicksShorterLog(t *testing.T) {
 
 	// kstate's plan elects the longer log instead. If broker 1 is named, it warns of the loss.
 	var dryRun clitest.ChangeOutput
-	elect := "elect run --strategy unclean --topic orders --dry-run --bootstrap-server " + labtest.ClosedAddress(t)
+	elect := "elect run --strategy unclean --topic orders --dry-run --bootstrap-server " + system.ClosedAddress(t)
 	incident.runJSON(elect, &dryRun)
 	checkOmits(t, "the warnings", strings.Join(dryRun.Plan.Warnings, "\n"), "offsets lost")
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/system"
 	"kstate/internal/testkit/testcert"
 )
 
@@ -23,7 +23,7 @@ func TestZooKeeperAddressFromBrokerProperties(t *testing.T) {
 	t.Parallel()
 	addr := serveTree(t, healthyTree)
 	properties := byteOrderMark + "zookeeper.connect = " + addr + " \r\n"
-	deadAddrFile := writeTempFile(t, "server.properties", "zookeeper.connect="+labtest.ClosedAddress(t)+"\n")
+	deadAddrFile := writeTempFile(t, "server.properties", "zookeeper.connect="+system.ClosedAddress(t)+"\n")
 
 	t.Run("reading command", func(t *testing.T) {
 		out := runKstateWithInput(t, properties, "state --json --properties -")
@@ -160,7 +160,7 @@ func TestUnusableJAASFile(t *testing.T) {
 }
 
 func TestCommandConfigWithoutProtocolGetsWarning(t *testing.T) {
-	bootstrap := labtest.ClosedAddress(t)
+	bootstrap := system.ClosedAddress(t)
 	line := "elect run --strategy unclean --topic payments --dry-run --bootstrap-server " + bootstrap +
 		" --command-config - --tree"
 	treeFile := clitest.TreeFile(t, offlinePartitionTree)

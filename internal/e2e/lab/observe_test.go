@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/system"
 	"kstate/internal/util/term"
 	"kstate/internal/zk/server"
 )
@@ -52,7 +52,7 @@ func TestObserveRequiresKafkaCluster(t *testing.T) {
 		checkStderr(t, out, clitest.ExitError, "there are Kafka trees under /")
 	})
 	t.Run("unreachable server", func(t *testing.T) {
-		unreachable := labtest.ClosedAddress(t)
+		unreachable := system.ClosedAddress(t)
 		out := observeFor(clitest.Timeout, "--zookeeper", unreachable, "--zookeeper-timeout", "300ms")
 		checkStderr(t, out, clitest.ExitUnknown, unreachable)
 	})

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/system"
 )
 
 // These tests cover what the dashboard shows in a terminal while it can't reach ZooKeeper.
@@ -28,12 +29,7 @@ func TestDashboardSaysThatItIsConnecting(t *testing.T) {
 func TestQEndsTheWaitForZooKeeper(t *testing.T) {
 	t.Parallel()
 	clitest.NeedTmux(t)
-	closed, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	closed.Close()
-	pane := clitest.OpenPane(t, 160, 24, "observe", "--zookeeper", closed.Addr().String())
+	pane := clitest.OpenPane(t, 160, 24, "observe", "--zookeeper", system.ClosedAddress(t))
 	waitForText(pane, "q cancels", "connection refused; trying again")
 
 	pane.Keys("q")

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"regexp"
 	"slices"
 	"testing"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kstate/internal/testkit/system"
 	"kstate/internal/util/oserr"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -258,12 +258,8 @@ func TestAddRejectsInvalidBrokers(t *testing.T) {
 }
 
 func TestStartGivesUpWhenContextEnds(t *testing.T) {
-	// Point the cluster at a port on which nothing listens any more.
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
-	listener.Close()
-	cluster := New(Config{ZooKeeper: []string{listener.Addr().String()}})
-	_, err = cluster.Add(1, Settings{})
+	cluster := New(Config{ZooKeeper: []string{system.ClosedAddress(t)}})
+	_, err := cluster.Add(1, Settings{})
 	must(t, err)
 	goroutinesBefore := countGoroutines()
 

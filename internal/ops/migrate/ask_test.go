@@ -11,6 +11,7 @@ import (
 
 	"kstate/internal/kafka/client"
 	"kstate/internal/kafka/security"
+	"kstate/internal/testkit/system"
 )
 
 // Broker 1 has the migration flag, broker 2 runs in KRaft mode and broker 3 is down. Given only broker
@@ -18,7 +19,7 @@ import (
 func TestAskBrokersAndQuorum(t *testing.T) {
 	var copied atomic.Bool
 	controller := startLoneController(t, &copied)
-	broker1 := startHybridBroker(t, controller, startKRaftBroker(t), unusedAddress(t))
+	broker1 := startHybridBroker(t, controller, startKRaftBroker(t), system.ClosedAddress(t))
 	c, err := client.New([]string{broker1}, security.Channel{Protocol: security.Plaintext})
 	if err != nil {
 		t.Fatal(err)
@@ -134,11 +135,4 @@ func startKRaftBroker(t *testing.T) (address string) {
 			resp.FinalizedFeaturesEpoch = kraftBrokerOffset
 		}
 	})
-}
-
-// unusedAddress returns a loopback address on which nothing listens.
-func unusedAddress(t *testing.T) string {
-	listener := mustListen(t)
-	defer listener.Close()
-	return listener.Addr().String()
 }

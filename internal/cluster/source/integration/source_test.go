@@ -13,6 +13,7 @@ import (
 	"kstate/internal/diagnose/audit"
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/system"
 	"kstate/model"
 	"kstate/model/frame"
 	"kstate/model/znode"
@@ -142,7 +143,7 @@ func TestControllerThatKeepsResigningIsUnstable(t *testing.T) {
 // Scripts must be able to tell a wrong chroot from a cluster whose state is unknown, so only the
 // latter is an UnknownError.
 func TestLiveSnapshotExplainsFailure(t *testing.T) {
-	closedAddr := labtest.ClosedAddress(t)
+	closedAddr := system.ClosedAddress(t)
 	noServer := source.Live{ZooKeeper: zkwatch.Options{Servers: closedAddr, SessionTimeout: 300 * time.Millisecond}}
 
 	unreadable := loadReportTree(t, "04-delete-decommissioned-broker.json")

@@ -9,8 +9,8 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/realkafka"
+	"kstate/internal/testkit/system"
 )
 
 // If --zookeeper has the wrong chroot, the commands that read the cluster must fail and suggest the
@@ -45,7 +45,7 @@ func TestRealWrongChrootIsReported(t *testing.T) {
 			}
 
 			// An address without a server has a different exit code.
-			noServer := labtest.ClosedAddress(t)
+			noServer := system.ClosedAddress(t)
 			result := kstateAt(t, noServer, command+" --zookeeper-timeout 300ms")
 			result.Check(t, clitest.ExitUnknown, "", noServer)
 		})
