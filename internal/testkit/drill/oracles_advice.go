@@ -27,7 +27,9 @@ func (r *round) followAdvice(seen *inspection) {
 		mayWait := waits < r.site.maxWaits
 		fix, found := r.nextRemedy(seen, tried, mayWait)
 		if !found && !mayWait {
-			if hasOutwaited || !r.saysToCheckAgain(seen) {
+			// Beside a fault that kstate can't see, the same advice would only begin again.
+			mayEnd := r.excuseFor(AdviceEnds) == ""
+			if hasOutwaited || !mayEnd || !r.saysToCheckAgain(seen) {
 				break
 			}
 			time.Sleep(longestPatience)
