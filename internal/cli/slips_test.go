@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -37,12 +38,17 @@ func TestObviousSlipRunsLikeItsFullForm(t *testing.T) {
 
 			got := runKstate(t, typed+" --tree", tree)
 
-			if got.stdout != want.stdout || got.code != want.code {
+			if withoutOrderTime(got.stdout) != withoutOrderTime(want.stdout) || got.code != want.code {
 				got.errorf("want exit code %d and the output of %s:\n%s", want.code, full, want.stdout)
 			}
 		})
 	}
 }
+
+var orderTime = regexp.MustCompile(`-\d{8}-\d{6}\.json`)
+
+// withoutOrderTime removes the time from the name of a saved order, because the clock may tick between two runs.
+func withoutOrderTime(output string) string { return orderTime.ReplaceAllString(output, ".json") }
 
 func TestShortFormsAreSpelledOut(t *testing.T) {
 	wantByTyped := map[string]string{
