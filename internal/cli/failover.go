@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"io"
@@ -14,7 +13,6 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/diagnose/whatif"
 	"kstate/internal/util/term"
-	"kstate/internal/util/userfile"
 	"kstate/model"
 	"kstate/model/finding"
 )
@@ -44,7 +42,7 @@ func runFailover(inv *invocation) error {
 	var steps []finding.Change
 	if inv.has("steps") {
 		var err error
-		if steps, err = parseFileInFlag(inv, "steps", readSteps); err != nil {
+		if steps, err = parseFileInFlag(inv, "steps", whatif.ReadSteps); err != nil {
 			return err
 		}
 	}
@@ -210,14 +208,4 @@ func formatCounts(counts map[string]int) string {
 		parts = append(parts, fmt.Sprintf("%d %s", counts[name], name))
 	}
 	return strings.Join(parts, ", ")
-}
-
-// readSteps parses the file in --steps, in which partition names may be keys.
-func readSteps(r io.Reader) ([]finding.Change, error) {
-	var text bytes.Buffer
-	steps, err := whatif.ReadSteps(io.TeeReader(r, &text))
-	if err != nil {
-		return nil, err
-	}
-	return steps, userfile.CheckUniqueExactKeys(text.Bytes())
 }

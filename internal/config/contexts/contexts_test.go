@@ -107,6 +107,7 @@ func TestUpdateRejectsInvalidFileAndLeavesItAlone(t *testing.T) {
 		{"binary", "ab\x00c", "NUL bytes"},
 		{"unknown field", withContexts(`{"a": {"readonly": true}}`), `unknown field "readonly"`},
 		{"wrong type", withContexts(`{"a": {"read_only": "hush"}}`), "read_only must be true or false"},
+		{"null", withContexts(`{"a": {"flags": null, "read_only": null}}`), `"contexts.a.read_only" cannot be null`},
 		{"repeated field", withContexts(`{"a": {"read_only": true, "READ_ONLY": false}}`), `"READ_ONLY" appears twice`},
 		{"repeated context", withContexts("{\"a\": {},\n\"a\": {}}"), `line 2: "a" appears twice`},
 		{"invalid name", withContexts(`{"a b": {}}`), "is not a name"},

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"regexp"
 	"strings"
 
 	"kstate/internal/util/userfile"
@@ -25,7 +26,10 @@ func encode(s Set) ([]byte, error) {
 	return append(data, '\n'), err
 }
 
-// decode parses a contexts file. It is strict, because a field that is misspelt or given twice could
+// isCollection matches the paths at which null stands for an empty object.
+var isCollection = regexp.MustCompile(`^contexts(\..+\.flags)?$`)
+
+// decode parses a contexts file. It is strict, because a field that is misspelt, null or given twice could
 // make a read-only context writable. Its errors quote no values, which might be passwords.
 func decode(data []byte) (Set, error) {
 	if len(bytes.TrimSpace(data)) == 0 {
@@ -49,6 +53,10 @@ func decode(data []byte) (Set, error) {
 	in.DisallowUnknownFields()
 	if err := in.Decode(&doc); err != nil {
 		return nil, explain(data, err)
+	}
+
+	if err := userfile.CheckNulls(data, isCollection.MatchString); err != nil {
+		return nil, err
 	}
 
 	for _, name := range doc.Contexts.Names() {

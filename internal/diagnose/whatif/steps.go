@@ -1,12 +1,9 @@
 package whatif
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
-	"io"
 
-	"kstate/internal/util/userfile"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/model/finding"
@@ -34,33 +31,6 @@ type After struct {
 	Error               string            `json:"error,omitempty"`             // of a shutdown or reassignment
 
 	Requests []Request `json:"requests,omitempty"` // sent to the brokers, in order
-}
-
-// ReadSteps decodes the "steps" field of the JSON document in r and ignores all other fields.
-func ReadSteps(r io.Reader) ([]finding.Change, error) {
-	var file struct {
-		Steps []finding.Change `json:"steps"`
-	}
-	var text bytes.Buffer // what was read so far, to locate an error in
-
-	err := userfile.NewJSONDecoder(io.TeeReader(r, &text)).Decode(&file)
-	switch {
-	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-		return nil, errors.New("steps: the file is empty or cut off")
-	case err != nil:
-		return nil, fmt.Errorf("steps: %w", userfile.LocateJSONError(text.Bytes(), err))
-	}
-
-	for i, step := range file.Steps {
-		used := step.Path + step.Partition + string(step.Partitions)
-		if step.Data != nil {
-			used += *step.Data
-		}
-		if err := userfile.CheckValue(used); err != nil {
-			return nil, fmt.Errorf("step %d: %w", i+1, err)
-		}
-	}
-	return file.Steps, nil
 }
 
 // Do applies one step, runs the controller until it is idle and returns the resulting state. Call

@@ -52,7 +52,7 @@ func readJSON(text []byte) ([]Rule, error) {
 	if d.More() {
 		return nil, errors.New("there is something after the array")
 	}
-	if err := userfile.CheckUniqueKeys(text); err != nil {
+	if err := cmp.Or(userfile.CheckUniqueKeys(text), userfile.CheckNulls(text, nil)); err != nil {
 		return nil, err
 	}
 

@@ -175,3 +175,14 @@ func TestReadRulesRejectsRepeatedKey(t *testing.T) {
 		t.Errorf("got %v, want an error about the repeated key", err)
 	}
 }
+
+// A rule without a host applies to all hosts.
+func TestReadRulesRejectsNullHost(t *testing.T) {
+	const rule = `"principal":"User:a","permission":"Allow","operation":"All","resourceType":"Topic","name":"t"`
+
+	_, err := ReadRules([]byte(`[{"host":null,` + rule + `}]`))
+
+	if err == nil || !strings.Contains(err.Error(), `"0.host" cannot be null`) {
+		t.Errorf("got %v, want an error about the host", err)
+	}
+}

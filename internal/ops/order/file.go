@@ -2,6 +2,7 @@ package order
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -132,7 +133,7 @@ func decode(data []byte) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := userfile.CheckUniqueKeys(data); err != nil {
+	if err := cmp.Or(userfile.CheckUniqueKeys(data), userfile.CheckNulls(data, nil)); err != nil {
 		return nil, err
 	}
 	if whole.Partitions == nil {

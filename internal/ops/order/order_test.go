@@ -84,6 +84,7 @@ func TestReadExplainsInvalidFile(t *testing.T) {
 		{"no partition number", edited(`"partition":0,`, ""), "entry 1 has no topic or no part"},
 		{"duplicate partition", edited(`"views","partition":4`, `"clicks","partition":0`), "clicks-0 is in it twice"},
 		{"repeated key", edited(`"partition":4`, `"partition":3,"partition":4`), `line 3: "partition" appears twice`},
+		{"null replica", edited("[1,2,3]", "[1,null,3]"), `line 2: "partitions.0.replicas.1" cannot be null`},
 		{"duplicate replica", edited("[1,2,3]", "[1,1,3]"), "the same broker twice"},
 		{"orders of different replicas", edited("[1,2,3]", "[1,2]"), "must list other orders"},
 	}
