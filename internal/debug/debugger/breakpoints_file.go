@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"kstate/internal/util/userfile"
 	"kstate/model/command"
@@ -20,12 +21,10 @@ import (
 func (t *Breakpoints) PersistTo(file string) error {
 	// Set as many breakpoints as possible, and report the first error.
 	saved, err := readBreakpoints(file)
-	for _, b := range saved {
-		setErr := userfile.CheckValue(b.When)
-		if setErr == nil {
-			setErr = t.Set(command.SetBreakpoint{Breakpoint: b})
+	for i, b := range saved {
+		if setErr := t.setSaved(b); setErr != nil {
+			err = cmp.Or(err, fmt.Errorf("breakpoint %d: %w", i+1, setErr))
 		}
-		err = cmp.Or(err, setErr)
 	}
 	if err != nil {
 		return fmt.Errorf("read the breakpoints in %s: %w", file, err)
@@ -35,21 +34,37 @@ func (t *Breakpoints) PersistTo(file string) error {
 	return nil
 }
 
+func (t *Breakpoints) setSaved(b command.Breakpoint) error {
+	if err := userfile.CheckValue(b.When); err != nil {
+		return err
+	}
+	return t.Set(command.SetBreakpoint{Breakpoint: b})
+}
+
 // readBreakpoints returns the breakpoints saved in file. A missing or empty file has none.
 func readBreakpoints(file string) ([]command.Breakpoint, error) {
-	data, err := userfile.ReadFile(file)
+	text, err := userfile.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
-	if err != nil || data == "" {
+	if err != nil || text == "" {
 		return nil, err
 	}
 
+	// A field that is misspelt or null would make a breakpoint pause the controller where it shouldn't.
 	var saved []command.Breakpoint
-	if err := json.Unmarshal([]byte(data), &saved); err != nil {
-		return saved, err
+	data := []byte(text)
+	if err := json.Unmarshal(data, &saved); err != nil {
+		return saved, userfile.LocateJSONError(data, err)
 	}
-	return saved, userfile.CheckUniqueKeys([]byte(data))
+	return saved, cmp.Or(userfile.CheckUniqueKeys(data), userfile.CheckNulls(data, nil), checkFieldNames(text))
+}
+
+// checkFieldNames returns an error if a breakpoint in text has a field that kstate doesn't know.
+func checkFieldNames(text string) error {
+	in := json.NewDecoder(strings.NewReader(text))
+	in.DisallowUnknownFields()
+	return in.Decode(new([]command.Breakpoint))
 }
 
 // save writes the list to t.file, if there is one. It doesn't hold t.mu while writing, because the

@@ -234,31 +234,26 @@ func TestQuotedTextIsNotMethodBreakpoint(t *testing.T) {
 	}
 }
 
-func TestBreakpointsFileMayNotRepeatKey(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "breakpoints.json")
-	if err := os.WriteFile(file, []byte(`[{"id":1,"id":2}]`), 0o600); err != nil {
-		t.Fatal(err)
+func TestBreakpointsFileIsNotMisread(t *testing.T) {
+	wantErrByText := map[string]string{
+		`[{"id":1,"id":2}]`:                  `"id" appears twice`,
+		`[{"when":"write","count":null}]`:    `"0.count" cannot be null`,
+		`[{"when":"write","log-only":true}]`: `unknown field "log-only"`,
+		"[{\"when\":\"write\"},\n]":          "line 2 is not valid JSON",
+		`[{"when":"write"},{"when":""}]`:     "breakpoint 2: a breakpoint needs a condition",
+		"[{\"when\":\"topic=ord\xe4rs\"}]":   "another encoding",
 	}
+	for text, wantErr := range wantErrByText {
+		file := filepath.Join(t.TempDir(), "breakpoints.json")
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
 
-	var breakpoints debugger.Breakpoints
-	err := breakpoints.PersistTo(file)
+		var breakpoints debugger.Breakpoints
+		err := breakpoints.PersistTo(file)
 
-	if err == nil || !strings.Contains(err.Error(), `"id" appears twice`) {
-		t.Errorf("got %v, want an error about the repeated key", err)
-	}
-}
-
-// Such a breakpoint would never be hit.
-func TestBreakpointInOtherEncodingIsRejected(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "breakpoints.json")
-	if err := os.WriteFile(file, []byte("[{\"when\":\"topic=ord\xe4rs\"}]"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-
-	var breakpoints debugger.Breakpoints
-	err := breakpoints.PersistTo(file)
-
-	if err == nil || !strings.Contains(err.Error(), "another encoding") {
-		t.Errorf("got %v, want an error about the encoding", err)
+		if err == nil || !strings.Contains(err.Error(), wantErr) {
+			t.Errorf("%q: got the error %v, want one with %s", text, err, wantErr)
+		}
 	}
 }
