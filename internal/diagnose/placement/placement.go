@@ -88,16 +88,17 @@ func Plan(queried *state.Cluster, v *model.View, goal Goal, unfit func(id int32)
 }
 
 // PlaceFromScratch chooses all-new replicas for the given partitions. The result is meant to be written
-// directly to the topics' znodes, because a partition without a leader can't be reassigned.
+// directly to the topics' znodes, because a partition without a leader can't be reassigned. Like Plan, it
+// avoids the disks that queried shows to be nearly full.
 func PlaceFromScratch(
-	v *model.View, partitions []model.TopicPartition, unfit func(id int32) bool,
+	queried *state.Cluster, v *model.View, partitions []model.TopicPartition, unfit func(id int32) bool,
 ) map[model.TopicPartition][]int32 {
 	moves := make([]znode.PartitionReassignment, len(partitions))
 	for i, tp := range partitions {
 		moves[i].Replicas = vacantSlots(len(v.Assignment(tp).Target()))
 	}
 
-	fillSlots(v, newSpace(nil), moves, usableBrokers(v, nil, unfit))
+	fillSlots(v, newSpace(queried), moves, usableBrokers(v, nil, unfit))
 
 	placed := map[model.TopicPartition][]int32{}
 	for i, tp := range partitions {

@@ -3,6 +3,7 @@ package placement
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"testing"
 
 	"kstate/internal/cluster/state"
@@ -41,6 +42,18 @@ func TestPlanAvoidsFullDisks(t *testing.T) {
 				t.Errorf("got the new replicas %v by broker, want %v", got, tt.want)
 			}
 		})
+	}
+}
+
+func TestPlaceFromScratchAvoidsFullDisks(t *testing.T) {
+	cluster := clusterWithDisks([]int64{1}, map[int32][]int64{1: {500}, 3: {10}, 4: {900}})
+	tp := model.TP("t", 0)
+	noneUnfit := func(int32) bool { return false }
+
+	got := PlaceFromScratch(cluster, cluster.View(), []model.TopicPartition{tp}, noneUnfit)[tp]
+
+	if len(got) != 2 || slices.Contains(got, 3) {
+		t.Errorf("got the replicas %v, want brokers 1 and 4", got)
 	}
 }
 

@@ -60,7 +60,7 @@ func (adv *adviser) removeFromAssignments(gone []int32, topics ...string) Plan {
 			}
 		}
 	}
-	newReplicas := placement.PlaceFromScratch(adv.view, stranded, adv.unfitToLead)
+	newReplicas := placement.PlaceFromScratch(adv.znodes, adv.view, stranded, adv.unfitToLead)
 
 	var edits []Plan
 	for _, topic := range topics {
