@@ -117,7 +117,7 @@ func readDigest(inv *invocation) (string, error) {
 	}
 
 	text, err := userfile.ReadFile(value)
-	if err = cmp.Or(err, userfile.CheckValue(text), userfile.CheckLastLine(text)); err != nil {
+	if err = cmp.Or(err, userfile.CheckValue(text)); err != nil {
 		return "", fmt.Errorf("--zookeeper-digest: cannot read %s: %w", value, err)
 	}
 	return strings.TrimSpace(text), nil

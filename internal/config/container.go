@@ -159,15 +159,10 @@ var damagedName = regexp.MustCompile(`^[^#]*?(?:\x{fffd}[\s#"'-]*KAFKA_|KAFKA_\w
 
 // checkVariablesAreDecoded returns an error if the encoding of text may hide a variable.
 func checkVariablesAreDecoded(text string) error {
-	lines := strings.Split(text, "\n")
-	for i, line := range lines {
+	for i, line := range strings.Split(text, "\n") {
 		if err := userfile.CheckValue(damagedName.FindString(line)); err != nil {
 			return fmt.Errorf("line %d: %w", i+1, err)
 		}
-	}
-
-	if err := userfile.CheckLastLine(text); err != nil {
-		return fmt.Errorf("line %d: %w", len(lines), err)
 	}
 	return nil
 }

@@ -53,9 +53,10 @@ func TestOtherEncodingIsHarmlessInUnusedText(t *testing.T) {
 func TestOtherEncodingNeverHidesSetting(t *testing.T) {
 	tests := []struct{ name, saved, wantErr string }{
 		{"zeroed line", "broker.id=1\n" + strings.Repeat("\x00", 22), "NUL bytes"},
-		{"appended property", inUTF16("broker.id=1\r\n") + "min.insync.replicas=2\n", "line 2: the name"},
+		{"appended property", inUTF16("broker.id=1\r\n") + "min.insync.replicas=2\n", "in UTF-16"},
+		{"appended to a comment", inUTF16("broker.id=1\r\n# end") + "\nmin.insync.replicas=2\n", "in UTF-16"},
 		{"damaged key", "broker.id=1\nmin.insync.r\xe9plicas=2\n", "line 2: the name"},
-		{"appended variable", inUTF16("KAFKA_BROKER_ID=1\r\n") + "KAFKA_MIN_INSYNC_REPLICAS=2\n", "line 2: it seems"},
+		{"appended variable", inUTF16("KAFKA_BROKER_ID=1\r\n") + "KAFKA_MIN_INSYNC_REPLICAS=2\n", "in UTF-16"},
 		{"damaged variable name", "KAFKA_BROKER_ID=1\nKAFKA_MIN_INSYNC_R\xc9PLICAS=2\n", "line 2: it has a character"},
 		{"damaged indentation", "KAFKA_BROKER_ID: 1\n\xa0KAFKA_MIN_INSYNC_REPLICAS: 2\n", "line 2: it has a character"},
 		{"damaged value", "KAFKA_BROKER_ID=1\nKAFKA_MIN_INSYNC_REPLICAS=2\xa0\n", "replicas: it has a character"},

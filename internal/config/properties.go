@@ -127,7 +127,7 @@ func parsePropertiesText(text string) (Properties, error) {
 var errForeignKey = errors.New("the name of the setting is not ASCII. Remove the line, or save the whole file in one encoding")
 
 // hasASCIIKey reports whether a line's key is written in ASCII, as all of Kafka's are. Any other key
-// may be a setting that is damaged, or several that were appended in another encoding.
+// may be a setting that is damaged, or a short one that was appended in another encoding.
 func hasASCIIKey(line string) bool {
 	key, _ := splitProperty(line)
 	return !strings.ContainsFunc(strings.TrimSpace(key), func(r rune) bool { return r > unicode.MaxASCII })

@@ -37,7 +37,6 @@ func (p *parser) readJSON(in io.Reader) error {
 	if looksLikeToolOutput(string(trailing)) {
 		p.skip("what follows the first JSON document")
 	}
-	p.checkLastLine(string(trailing))
 
 	p.putJSON(&m)
 	return nil

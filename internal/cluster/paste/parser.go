@@ -54,9 +54,6 @@ func (p *parser) read(in *bufio.Reader) error {
 			return fmt.Errorf("line %d: %w", p.lineNumber, err)
 		}
 		p.addLine(line)
-		if err == io.EOF {
-			p.checkLastLine(line)
-		}
 		p.lineNumber += softBreaks
 
 		// There is no point in reading past the limit, because cluster.result rejects the paste.

@@ -34,13 +34,6 @@ func checkDecoded(line string, recognized bool) error {
 	return userfile.CheckValue(output)
 }
 
-// checkLastLine reports the end of the paste as skipped if it may be output in another encoding.
-func (p *parser) checkLastLine(end string) {
-	if err := userfile.CheckLastLine(end); err != nil {
-		p.skip("the last line: %v", err)
-	}
-}
-
 const undecodedTreeFormat = "the data of %s in the tree file has a character that could not be decoded. " +
 	"If you have edited the file, save it as UTF-8"
 

@@ -1,7 +1,6 @@
 package kerberos
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -42,7 +41,7 @@ func (r configReader) readFile(name string) error {
 	r.seenFiles[name] = true
 
 	text, err := userfile.ReadFile(name)
-	if err = cmp.Or(err, userfile.CheckLastLine(text)); err != nil {
+	if err != nil {
 		return fmt.Errorf("cannot read the Kerberos configuration %s: %w", name, err)
 	}
 

@@ -15,7 +15,6 @@ func TestConfigRefusesOtherEncodingOnlyInUsedText(t *testing.T) {
 		"banner = Gr\xfc\xdfe":           false,
 		"default_realm = \xc4.COM":       true,
 		"\xa0default_realm = A.COM":      true,
-		"敤慦汵彴敲污敤慦":                       true, // appended to UTF-16
 	}
 	for line, wantErr := range wantErrByLine {
 		path := filepath.Join(t.TempDir(), "krb5.conf")

@@ -34,9 +34,6 @@ func findPEMBlocks(data []byte, kindSuffix string) ([]pemBlock, error) {
 		}
 		return nil, errors.New("it is not a store in JKS, PKCS12 or PEM")
 	}
-	if err := userfile.CheckLastLine(text); err != nil && strings.Contains(text, "-----BEGIN") {
-		return nil, fmt.Errorf("its last line: %w", err)
-	}
 
 	var blocks []pemBlock
 	for _, match := range pemBlockPattern.FindAllStringSubmatch(text, -1) {

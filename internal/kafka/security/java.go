@@ -26,7 +26,7 @@ type Java struct {
 func NewJava(properties jaas.Properties, file string) Java {
 	read := func() (f jaas.File, err error) {
 		text, err := userfile.ReadFile(file)
-		if err = cmp.Or(err, userfile.CheckLastLine(text)); err == nil {
+		if err == nil {
 			f, err = jaas.ParseFile(text, file, properties)
 		}
 		if err != nil {

@@ -68,12 +68,6 @@ func (r *fileReader) parseLines(ctx context.Context, lines *userfile.Lines, put 
 		case err != nil:
 			return err, nil // the file is damaged from here on
 		}
-		if lines.Unended {
-			if damage := userfile.CheckLastLine(string(raw)); damage != nil {
-				lines.Number-- // the line counts as unread
-				return damage, nil
-			}
-		}
 		if skimming && !lines.Unended && r.trySkim(raw) {
 			continue
 		}

@@ -38,10 +38,6 @@ func ReadReassignments(r io.Reader) (out Reassignments, err error) {
 		return out, err
 	}
 
-	if err := userfile.CheckLastLine(string(text)); err != nil {
-		return out, fmt.Errorf("its last line: %w", err)
-	}
-
 	proposals := bytes.Count(text, []byte(proposedTitle))
 	switch {
 	case proposals > 1:

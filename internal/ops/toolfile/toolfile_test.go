@@ -43,7 +43,6 @@ func TestReadReassignmentsExplainsInvalidFile(t *testing.T) {
 		{"two proposed plans", proposedTitle + validPlan + proposedTitle + validPlan, "it has 2 proposed plans"},
 		{"two objects", validPlan + validPlan, "there is more text after the JSON object, which ends at byte"},
 		{"undecoded topic", `{"partitions":[{"topic":"t\ufffd","partition":0}]}`, "another encoding"},
-		{"appended to UTF-16", proposedTitle + validPlan + "\n牐灯獯摥瀠牡楴楴湯", "another encoding"},
 		{"no topic", `{"version":1,"partitions":[{"partition":0}]}`, "entry 1 has no topic"},
 		{
 			name:    "two entries run together",

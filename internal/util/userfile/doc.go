@@ -13,7 +13,7 @@
 //	random or repeated access               File.Keep and Source.Unpack
 //
 // Bytes that can't be decoded become U+FFFD. A parser must not use or skip such text in silence: see
-// [CheckValue] and [CheckLastLine].
+// [CheckValue].
 //
 // Decode JSON with [NewJSONDecoder], which bounds the memory used by a single value. All limits are
 // defined in package limit, and exceeding one returns a *limit.Error. Use [Source.Counted] to

@@ -123,10 +123,11 @@ const (
 // A textReader decodes a file to UTF-8, and cleans it up with Plain, a few lines at a time.
 // Bytes that can't be decoded become U+FFFD, and are the parser's concern (see CheckValue).
 type textReader struct {
-	pieces *bufio.Scanner // see splitPieces
-	policy zeroPolicy
-	unread []byte // the rest of the current piece, cleaned up
-	err    error  // returned once unread is empty
+	pieces  *bufio.Scanner // see splitPieces
+	policy  zeroPolicy
+	isUTF16 bool
+	unread  []byte // the rest of the current piece, cleaned up
+	err     error  // returned once unread is empty
 
 	withinLine   bool  // the next piece continues a line
 	droppedBytes int64 // the size of the latest run of pieces of which nothing was left
@@ -135,9 +136,12 @@ type textReader struct {
 // newTextReader returns a reader for the text of in. A byte order mark selects UTF-8 or UTF-16. Any
 // other file goes through unmarked, which is transform.Nop for UTF-8.
 func newTextReader(in *bufio.Reader, unmarked transform.Transformer, policy zeroPolicy) io.Reader {
+	mark, _ := in.Peek(2)
+	isUTF16 := string(mark) == "\xff\xfe" || string(mark) == "\xfe\xff"
+
 	pieces := bufio.NewScanner(transform.NewReader(in, unicode.BOMOverride(unmarked)))
 	pieces.Split(splitPieces)
-	return &textReader{pieces: pieces, policy: policy}
+	return &textReader{pieces: pieces, policy: policy, isUTF16: isUTF16}
 }
 
 func (r *textReader) Read(p []byte) (int, error) {
@@ -175,6 +179,9 @@ func (r *textReader) nextPiece() error {
 	}
 	if isMixed {
 		return errMixed
+	}
+	if r.isUTF16 && endsInAppendedASCII(r.unread) {
+		return errAppended
 	}
 	return nil
 }

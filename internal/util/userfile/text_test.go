@@ -66,22 +66,36 @@ func TestReadRejectsBadDataWithoutQuotingIt(t *testing.T) {
 }
 
 // A line that one tool appends to another tool's UTF-16 must not vanish.
-func TestCheckLastLineRejectsOtherDataAfterUTF16(t *testing.T) {
+func TestReadRejectsASCIIAfterUTF16(t *testing.T) {
 	const setting = "KAFKA_BROKER_ID=1"
-	start := encodeUTF16(binary.LittleEndian, "\ufeffa=1\r\n")
-	for _, appended := range []string{setting, setting + "\n", "name=Jürgen Müller\n\n", strings.Repeat("b=2\n", 5000)} {
-		text, err := Read(streamOf(start+appended), limit.SmallFile)
+	appendedTexts := []string{setting, "\nmin.insync.replicas=2\n", setting + " # Jürgen\n", strings.Repeat("b=2\n", 5000)}
 
-		if err != nil || CheckLastLine(text) != errForeignLine {
-			t.Errorf("with %.20q appended: got %.20q, %v; want a last line that is rejected", appended, text, err)
+	for _, order := range []binary.AppendByteOrder{binary.LittleEndian, binary.BigEndian} {
+		for _, start := range []string{"a=1\r\n", "a=1", "# 生产环境"} {
+			for _, appended := range appendedTexts {
+				_, err := Read(streamOf(encodeUTF16(order, "\ufeff"+start)+appended), limit.SmallFile)
+
+				if err != errAppended {
+					t.Errorf("%v, %q and then %.20q: got the error %v, want %v", order, start, appended, err, errAppended)
+				}
+			}
 		}
 	}
 }
 
-func TestCheckLastLineAcceptsOrdinaryEndings(t *testing.T) {
-	for _, text := range []string{"", "a=1", "❯", "谢谢", "────────────", "# 生产环境配置文件", "生产环境配置文件如下\n"} {
-		if err := CheckLastLine(text); err != nil {
-			t.Errorf("CheckLastLine(%q) = %v, want nil", text, err)
+func TestReadAcceptsUTF16ThatEndsInOtherScripts(t *testing.T) {
+	endings := []string{
+		"❯",
+		"# ════════════",
+		"生产环境配置文件如下",
+		"a=1 # 这个主题的最小同步副本数不能小于二，否则在代理宕机时会丢失数据",
+		"# 本番ではこのせっていをかえないでください",
+	}
+	for _, want := range endings {
+		got, err := Read(streamOf(encodeUTF16(binary.LittleEndian, "\ufeff"+want)), limit.SmallFile)
+
+		if err != nil || got != want {
+			t.Errorf("got %q, %v; want %q", got, err, want)
 		}
 	}
 }

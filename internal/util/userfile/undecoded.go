@@ -1,18 +1,19 @@
 package userfile
 
 import (
+	"bytes"
 	"errors"
 	"strings"
 	"unicode"
-	"unicode/utf8"
 )
 
-// Decoding never fails because of a file's encoding, since the bad bytes may be in a comment or a
-// prompt. Only a parser knows which text matters, so it makes the checks in this file.
+// Bytes that can't be decoded are no error by themselves, since they may be in a comment or a prompt.
+// Only a parser knows which text matters.
 
 var (
-	errUndecoded   = errors.New("it has a character in another encoding: save the file as UTF-8")
-	errForeignLine = errors.New("it seems to be in another encoding than the rest: save the whole file as UTF-8")
+	errUndecoded = errors.New("it has a character in another encoding: save the file as UTF-8")
+	errAppended  = errors.New("it is in UTF-16, but ends with text in another encoding: " +
+		"type that text again, and save the whole file as UTF-8")
 )
 
 // CheckValue returns an error if a value has bytes that could not be decoded. Call it for the values
@@ -24,18 +25,27 @@ func CheckValue(value string) error {
 	return nil
 }
 
-// minForeignRunes is the length from which CheckLastLine rejects a line. A shorter one, such as a
-// greeting, has no room for a setting.
-const minForeignRunes = 8
+// minAppendedRunes is the length from which endsInAppendedASCII takes a run for ASCII. In real Chinese, about
+// one character in three is two bytes of ASCII, so shorter runs occur by chance.
+const minAppendedRunes = 8
 
-// CheckLastLine returns an error if the text after the last line ending is a long word without any
-// ASCII. That is how everything reads that was appended to a file in UTF-16 in another encoding. Call
-// it in a parser that skips the lines that it doesn't know.
-func CheckLastLine(text string) error {
-	line := text[strings.LastIndexByte(text, '\n')+1:]
-	hasASCII := strings.ContainsFunc(line, func(r rune) bool { return r < utf8.RuneSelf })
-	if hasASCII || utf8.RuneCountInString(line) < minForeignRunes || !strings.ContainsFunc(line, unicode.IsLetter) {
-		return nil
+// endsInAppendedASCII reports whether ASCII was appended to a text that has been decoded from UTF-16. Each two
+// bytes of it, line endings included, then read as one character of the last line, and most of these are Chinese.
+func endsInAppendedASCII(text []byte) bool {
+	isASCIIText := func(b rune) bool { return b <= unicode.MaxASCII && (unicode.IsPrint(b) || unicode.IsSpace(b)) }
+
+	run := 0
+	lastLine := text[bytes.LastIndexByte(text, '\n')+1:]
+	for _, r := range string(lastLine) {
+		switch {
+		case !isASCIIText(r>>8) || !isASCIIText(r&0xff):
+			run = 0
+		case unicode.Is(unicode.Han, r): // most kana are such pairs too, so they show nothing
+			run++
+		}
+		if run == minAppendedRunes {
+			return true
+		}
 	}
-	return errForeignLine
+	return false
 }
