@@ -143,8 +143,12 @@ func (m *brokerMemory) hasStopped(id int32, c *state.Cluster, f *frame.Frame) bo
 
 	// A real broker has stopped if the same process used to respond and is now unreachable. But if its
 	// registration outlasts its session timeout, it is running.
+	if c.Condition(id) != state.BrokerSilent {
+		return false
+	}
+
 	answer := c.Answer(id)
-	isUnreachable := c.Condition(id) == state.BrokerSilent && answer.Contact == state.Unreachable && !answer.ConnectTimedOut()
+	isUnreachable := answer.Contact == state.Unreachable && !answer.ConnectTimedOut()
 	last := m.lastResponder[id]
 	return isUnreachable && last.brokerProcess == processOf(answer) && f.Now-last.silentSince < last.sessionMillis
 }

@@ -10,8 +10,8 @@ import (
 )
 
 // A deletion can wait for a broker that is hung or cut off from the controller, and that has the last copy. If nobody
-// wants the deletion any more, every usual remedy destroys that copy: the broker obeys as soon as it recovers, and a new
-// controller elects an emptied replica. One plan, the rescue, replaces them all.
+// wants the deletion any more, every usual remedy destroys that copy: the broker obeys as soon as it recovers, and
+// a new controller elects an emptied replica. One plan, the rescue, replaces them all.
 
 // awaitedLogs are the logs that such brokers may still have. See state.Cluster.AwaitedHolders.
 type awaitedLogs struct {
@@ -54,15 +54,17 @@ func (adv *adviser) rescue(logs awaitedLogs) Plan {
 	holders := nameBrokers(logs.holders)
 	topics := topicsOf(logs.partitions)
 
+	partitions := NamePartitions(logs.partitions)
 	save := planOf(action{
 		verb:    finding.ActionSaveLogs,
 		brokers: logs.holders,
-		words:   fmt.Sprintf("check that the logs for %s are on %s, and save a copy", NamePartitions(logs.partitions), holders),
+		words:   fmt.Sprintf("check that the logs for %s are on %s, and save a copy", partitions, holders),
 	})
 	end := kill(logs.holders...).withTextAppended(", because a broker that recovers deletes them")
 	if !slices.ContainsFunc(logs.holders, adv.acceptsConnections) {
 		save = Plan{}
-		end = kill(logs.holders...).withTextAppended(" if %s still running", singularOrPlural(logs.holders, "it is", "they are"))
+		itIs := singularOrPlural(logs.holders, "it is", "they are")
+		end = kill(logs.holders...).withTextAppended(" if %s still running", itIs)
 	}
 	await := wait(fmt.Sprintf("keep %s from being restarted, and wait until %s gone from ZooKeeper",
 		holders, singularOrPlural(logs.holders, "its registration is", "their registrations are")))

@@ -72,7 +72,9 @@ func (adv *adviser) checkNoneIsRunning(p Plan) Plan {
 	isUnknown := func(id int32) bool {
 		return !adv.view.IsLiveOrShuttingDown(id) && adv.condition(id) == state.BrokerUnknown
 	}
-	assumesLostDisk := slices.ContainsFunc(p.facts, func(c finding.Condition) bool { return c.Fact == finding.FactDiskLost })
+	isLostDisk := func(c finding.Condition) bool { return c.Fact == finding.FactDiskLost }
+
+	assumesLostDisk := slices.ContainsFunc(p.facts, isLostDisk)
 	if assumesLostDisk || !slices.ContainsFunc(p.Brokers(finding.ActionStart), isUnknown) {
 		return Plan{}
 	}

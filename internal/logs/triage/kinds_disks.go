@@ -84,7 +84,8 @@ var diskProblems = []*problemKind{
 	{
 		phrases: []string{
 			// Kafka logs these for any subclass of IOException. Kafka: LocalLog.maybeHandleIOException.
-			"Error while *in dir *Exception", "Error while *in log dir *Exception", "Failed to clean up log*due to IOException",
+			"Error while *in dir *Exception", "Error while *in log dir *Exception",
+			"Failed to clean up log*due to IOException",
 			"Exception while reading from *in dir *Exception", "Exception while increasing log start offset*Exception",
 			"Error while *partition metadata file", "Error while writing meta.properties",
 

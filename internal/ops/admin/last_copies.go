@@ -71,8 +71,8 @@ func (a *Administrator) checkLastCopies(p *Plan) error {
 func (c lastCopies) without(spared func(model.TopicPartition) []int32) lastCopies {
 	rest := lastCopies{}
 	for tp, holders := range c {
-		if holders = model.Without(holders, spared(tp)); len(holders) > 0 {
-			rest[tp] = holders
+		if others := model.Without(holders, spared(tp)); len(others) > 0 {
+			rest[tp] = others
 		}
 	}
 	return rest
@@ -87,7 +87,8 @@ func (p *Plan) warnOfLastCopies(format string, endangered lastCopies) {
 	partitions := slices.SortedFunc(maps.Keys(endangered), model.TopicPartition.Compare)
 	holders := slices.Concat(slices.Collect(maps.Values(endangered))...)
 	slices.Sort(holders)
-	warning := fmt.Sprintf(format, state.NameBrokers(slices.Compact(holders)), text.FirstOf(partitions, maxListed, ", "))
+	holders = slices.Compact(holders)
+	warning := fmt.Sprintf(format, state.NameBrokers(holders), text.FirstOf(partitions, maxListed, ", "))
 
 	// The operator expects a deletion's own warning, so this one comes before it.
 	p.Warnings = slices.Insert(p.Warnings, 0, command.Warning{Text: warning, Rank: int(lossOfRecords)})

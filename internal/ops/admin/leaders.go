@@ -28,15 +28,15 @@ func (p *Planner) Elect(s model.Strategy, topic string, partitions []int32, via 
 
 // electIn is like Elect. The scope must not have a broker or a list.
 func (p *Planner) electIn(s model.Strategy, scope electionScope, via string) (*Plan, error) {
-	topic, partitions := scope.topic, scope.partitions
+	topic := scope.topic
 	title := "elect preferred leaders for all partitions"
 	switch {
 	case s == model.OfflineUncleanStrategy && topic == "":
 		title = "elect unclean leaders for all partitions without a leader"
 	case s == model.OfflineUncleanStrategy:
 		title = "elect unclean leaders for topic " + topic
-	case len(partitions) == 1:
-		title = "elect the preferred leader for " + model.TP(topic, partitions[0]).String()
+	case len(scope.partitions) == 1:
+		title = "elect the preferred leader for " + model.TP(topic, scope.partitions[0]).String()
 	case topic != "":
 		title = "elect preferred leaders for topic " + topic
 	}

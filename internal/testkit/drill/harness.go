@@ -40,8 +40,8 @@ type harness struct {
 	acked                 set[record]               // records that a leader has acknowledged
 	disturbed             set[int32]                // brokers that had a fault, a restart or a throttle
 	everWiped             set[int32]                // brokers that lost their data at some time
-	mayHaveLostData       set[model.TopicPartition] // partitions that lost a log, or may have had an unclean election
-	withdrawnDeletions    map[string]int32          // by topic, the controller epoch in which its deletion was withdrawn
+	mayHaveLostData       set[model.TopicPartition] // those that lost a log, or may have had an unclean election
+	withdrawnDeletions    map[string]int32          // by topic, the controller epoch of the withdrawal
 	lastRequestedDeletion string
 	topicRemovedByHand    bool // whether a topic's znodes were deleted directly in ZooKeeper
 }

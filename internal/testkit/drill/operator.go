@@ -201,7 +201,8 @@ func (r *round) follow(fix remedy) {
 			}
 		case stepOther:
 			if s.restoresOrder() {
-				r.runCommand(step{Action: stepRun, Argv: []string{"kstate", "elect", "restore", r.savedOrder, "--zookeeper", r.zkConnect}})
+				restore := []string{"kstate", "elect", "restore", r.savedOrder, "--zookeeper", r.zkConnect}
+				r.runCommand(step{Action: stepRun, Argv: restore})
 			}
 			installed, _ := s.installs()
 			for _, id := range s.Brokers {

@@ -167,8 +167,15 @@ func (r *round) excuseMissingFromISR(missing set[record], tp model.TopicPartitio
 
 // signsMayBeErased reports whether the znodes may no longer show that a topic's deletion was withdrawn.
 func (r *round) signsMayBeErased(topic string, state zkState) bool {
+	switch {
+	case r.hiddenOnAdvice[topic]:
+		return false
+	case r.lastRequestedDeletion != topic:
+		return true
+	}
+
 	brokersShowNothing := r.seesOnlyZooKeeper() || r.brokersAgree(state)
-	return !r.hiddenOnAdvice[topic] && (r.lastRequestedDeletion != topic || (brokersShowNothing && r.isAllRewritten(state)))
+	return brokersShowNothing && r.isAllRewritten(state)
 }
 
 // rescuedRecords returns the stranded records that the operator has saved, or that are still on a
@@ -211,7 +218,8 @@ func (r *round) checkRecords(seen *inspection, excused set[record]) {
 		hasVanished := r.deletionWasWithdrawn(rec.tp.Topic) && !slices.Contains(seen.state.topics, rec.tp.Topic)
 		if hasVanished {
 			r.noteHarm("%s was deleted", rec.tp.Topic)
-			r.expect(RecordsKept, false, "after %v, %s is gone, although its deletion was withdrawn", r.followed, rec.tp.Topic)
+			r.expect(RecordsKept, false, "after %v, %s is gone, although its deletion was withdrawn",
+				r.followed, rec.tp.Topic)
 			break
 		}
 	}

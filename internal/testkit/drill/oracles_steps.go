@@ -31,7 +31,8 @@ func (r *round) failToStart(fix remedy, id int32) {
 	r.expect(StepsFit, !hasAddress, "%v starts broker %d, which is running", fix, id)
 
 	// Brokers seldom die all at once, so the advice must cover their being alive.
-	asksIfRunning := slices.ContainsFunc(fix.Order, func(s step) bool { return strings.Contains(s.Do, "still running") })
+	mentionsRunning := func(s step) bool { return strings.Contains(s.Do, "still running") }
+	asksIfRunning := slices.ContainsFunc(fix.Order, mentionsRunning)
 	switch {
 	case hasAddress:
 		r.start(id) // so that the round can go on

@@ -193,12 +193,16 @@ func (r *round) seesOnlyZooKeeper() bool { return r.site.zooKeeperOnly && !r.adv
 // needBrokers lists the oracles that kstate can't keep from the znodes alone, while a broker that is registered
 // or running has a fault.
 var needBrokers = []Oracle{
-	AuditSees, CheckSees, WhySees, NoFalseOutage, RightCause, SafeToStop, CommandsRun, AdviceEnds, EndsWritable, StepsFit,
+	AuditSees, CheckSees, WhySees, NoFalseOutage, RightCause, SafeToStop,
+	CommandsRun, AdviceEnds, EndsWritable, StepsFit,
 }
 
 // excuseFor returns the reason why kstate has no responses from the brokers that the oracle needs, or "".
 func (r *round) excuseFor(oracle Oracle) Excuse {
-	hasHiddenFault := len(r.paused)+len(r.unreachable)+len(r.cuts)+len(r.failedDir)+len(r.everWiped)+len(r.unpinnedBrokers()) > 0
+	hasContactFault := len(r.paused)+len(r.unreachable)+len(r.cuts) > 0
+	hasDiskFault := len(r.failedDir)+len(r.everWiped) > 0
+	hasHiddenFault := hasContactFault || hasDiskFault || len(r.unpinnedBrokers()) > 0
+
 	switch {
 	case !hasHiddenFault || !slices.Contains(needBrokers, oracle):
 		return ""

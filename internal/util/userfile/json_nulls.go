@@ -11,7 +11,9 @@ import (
 // json would silently read it as broker 0, as false or as "". mayBeNull gets the null's path, such as
 // "partitions.0.replicas.1", in lower case. If it is nil, no null is allowed.
 func CheckNulls(text []byte, mayBeNull func(path string) bool) error {
-	in := jsontext.NewDecoder(bytes.NewReader(text), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	asPackageJSON := []jsontext.Options{jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true)}
+	in := jsontext.NewDecoder(bytes.NewReader(text), asPackageJSON...)
+
 	for {
 		token, err := in.ReadToken()
 		if err != nil || in.StackDepth() == 0 {
