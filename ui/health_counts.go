@@ -55,8 +55,14 @@ func (d *dashboard) healthCounts() []healthCount {
 		return func(p query.Partition) bool { return slices.Contains(wanted, p.Found.Service(p.Name)) }
 	}
 
+	// Brokers that have all lost ZooKeeper may go on serving the partitions that the znodes show as offline.
+	mayBeServed := 0
+	if health.View != nil && len(health.View.Brokers()) == 0 {
+		mayBeServed = services[finding.ServiceUnknown]
+	}
+
 	// A healthy cluster shows "0 offline" and "0 under-replicated", to reassure the operator.
-	problems := health.Offline + services.Refusing() + health.UnderReplicated +
+	problems := health.Offline + mayBeServed + services.Refusing() + health.UnderReplicated +
 		health.BrokersDown + health.DeletionsWaiting
 	isHealthy := problems == 0
 
@@ -68,6 +74,13 @@ func (d *dashboard) healthCounts() []healthCount {
 			shortText: offlineCountText,
 			showsZero: isHealthy,
 			filter:    hasService(finding.ServiceOffline),
+		},
+		{
+			number:    mayBeServed,
+			style:     bad,
+			text:      "unknown (no broker is registered)",
+			shortText: "unknown",
+			filter:    hasService(finding.ServiceUnknown),
 		},
 		{
 			number:    services.Refusing(),

@@ -3,6 +3,8 @@ package state
 import (
 	"reflect"
 	"slices"
+
+	"kstate/model"
 )
 
 // Symptoms holds the problems that are found only by comparing several brokers' responses with each
@@ -27,7 +29,7 @@ func (s Symptoms) IsZero() bool { return reflect.ValueOf(s).IsZero() }
 type Zombie struct {
 	Broker  int32              `json:"broker"`
 	Address string             `json:"address"`
-	Leads   map[string][]int32 `json:"leads,omitempty"` // the partitions that it claims to lead, by topic
+	Leads   map[string][]int32 `json:"leads,omitempty"` // the partitions that it claims to lead, by topic; sorted
 }
 
 // A HungBroker is not registered in ZooKeeper, and has an address that accepts connections but doesn't respond.
@@ -102,6 +104,21 @@ func (s *Cluster) Zombie(id int32) *Zombie {
 		return nil
 	}
 	return &zombies[i]
+}
+
+// AllRunWithoutZooKeeper reports whether brokers respond although none is registered. No controller can then tell
+// them that they have lost their partitions, so their clients may be unaffected by what the znodes show.
+func (s *Cluster) AllRunWithoutZooKeeper() bool {
+	return s.answers.Symptoms.Zombies != nil && len(s.View().Brokers()) == 0
+}
+
+// MayBeServedWithoutZooKeeper reports whether one of those brokers acts as tp's leader. That doesn't show that tp
+// accepts writes, because the leader may be waiting for a follower that it can't remove from the ISR.
+func (s *Cluster) MayBeServedWithoutZooKeeper(tp model.TopicPartition) bool {
+	return s.AllRunWithoutZooKeeper() && slices.ContainsFunc(s.answers.Symptoms.Zombies, func(z Zombie) bool {
+		_, leads := slices.BinarySearch(z.Leads[tp.Topic], tp.Partition)
+		return leads
+	})
 }
 
 // Hung is like Zombie, for a broker that accepted a connection but didn't respond.

@@ -37,6 +37,11 @@ func (m *MinISR) TakesWrites(v *model.View, tp model.TopicPartition, p *model.Pa
 	if p.IsUnknown() || p.ReadFailed() {
 		return Writable{Verdict: Undecided}
 	}
+
+	// The brokers' reports no longer hold in a simulation in which one of them has registered.
+	if m.settings.cluster.MayBeServedWithoutZooKeeper(tp) && len(v.Brokers()) == 0 {
+		return Writable{Verdict: Undecided}
+	}
 	if obstacle := m.obstacle(v, tp, p); obstacle != NoObstacle {
 		return Writable{Verdict: No, Obstacle: obstacle}
 	}

@@ -10,6 +10,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
 	"kstate/model/finding"
+	"kstate/model/frame"
 )
 
 // These tests cover brokers that are neither up nor down. In healthyCluster (cluster_test.go), broker 1 is the
@@ -191,4 +192,49 @@ func TestPinOfTheProtocolIsNotChargedWithTheFaultThatItCures(t *testing.T) {
 
 	wantContains(t, first.Do, "restart broker 1 with "+config.Protocol)
 	wantEqual(t, "harm", first.Harm, finding.Harmless)
+}
+
+// withLeadersServingWithoutZooKeeper adds to withAllBrokersAsZombies that broker 1 still leads t-0. Nobody leads u-0.
+func withLeadersServingWithoutZooKeeper(c *cluster) {
+	withAllBrokersAsZombies(c)
+	c.Brokers.Symptoms.Zombies[0].Leads = map[string][]int32{"t": {0}}
+}
+
+func TestPartitionThatIsLedWithoutZooKeeperIsNotCalledOffline(t *testing.T) {
+	snap := clusterWith(withLeadersServingWithoutZooKeeper).Snapshot
+
+	wantContains(t, auditText(t, snap), "1 of them offline")
+	wantContains(t, auditText(t, snap), "u-0 is offline")
+	for _, text := range []string{whyText(t, snap, "topic t"), whyText(t, snap, "partition t-0")} {
+		wantContains(t, text, "may still be serving t")
+		wantContains(t, text, "restore the connection")
+		wantAbsent(t, text, "is offline")
+	}
+
+	attention := monitorOnce(snap, &frame.Frame{Mode: frame.AdminMode})
+	wantEqual(t, "offline partitions", attention.Offline, 1)
+	wantEqual(t, "service of t-0", attention.Service(model.TP("t", 0)), finding.ServiceUnknown)
+}
+
+func TestGroupsThatAreServedWithoutZooKeeperAreNotCalledStalled(t *testing.T) {
+	c := healthyCluster()
+	c.setReplicas(model.GroupMetadataTopic, replicas(1, 2, 3))
+	c.setState(model.GroupMetadataTopic+"-0", leader(1), isr(1, 2, 3))
+	withAllBrokersAsZombies(c)
+	wantContains(t, auditText(t, c.Snapshot), "without a working coordinator")
+
+	c.Brokers.Symptoms.Zombies[0].Leads = map[string][]int32{model.GroupMetadataTopic: {0}}
+
+	wantAbsent(t, auditText(t, c.Snapshot), "without a working coordinator")
+}
+
+func TestBrokerThatServesWithoutZooKeeperIsNotSafeToStop(t *testing.T) {
+	all := runAudit(t, clusterWith(withLeadersServingWithoutZooKeeper).Snapshot)
+	outage, err := all.IfDown(t.Context(), 1)
+	if err != nil || outage.Safe {
+		t.Errorf("with no broker registered: got %+v, %v; want a stop that is not safe", outage, err)
+	}
+
+	one := runAudit(t, clusterWith(withZombieBroker3).Snapshot)
+	wantContains(t, stopVerdict(t, one, 3), "the controller already treats broker 3 as down")
 }

@@ -85,7 +85,7 @@ func (a *Result) assessOutage(ctx context.Context, brokers []int32, simulate sto
 		return nil, err
 	}
 	if len(live) == 0 {
-		o.setAlreadyDown()
+		a.judgeUnregistered(o)
 		return o, nil
 	}
 	if obstacle := a.failoverObstacle(live).text; obstacle != "" {

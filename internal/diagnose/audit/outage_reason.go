@@ -21,12 +21,22 @@ const maxNamedInReason = 12
 // shortList joins the first few partitions with commas, for use in a reason.
 func shortList(partitions []string) string { return text.FirstOf(partitions, maxNamedInReason, ", ") }
 
-// setAlreadyDown marks o as safe because none of its brokers is running.
-func (o *Outage) setAlreadyDown() {
+// judgeUnregistered completes o for brokers of which none is registered.
+func (a *Result) judgeUnregistered(o *Outage) {
+	responding := filter(o.Brokers, func(id int32) bool { return a.Cluster.Zombie(id) != nil })
+	if len(responding) > 0 && a.Cluster.AllRunWithoutZooKeeper() {
+		o.Reason = state.NameBrokers(responding) + " may be serving clients without ZooKeeper, " +
+			"and no registered broker can take over. Restore the connection to ZooKeeper first"
+		return
+	}
+
 	o.Safe = true
-	if len(o.Brokers) == 1 {
+	switch {
+	case len(responding) > 0:
+		o.Reason = "the controller already treats " + state.NameBrokers(o.Brokers) + " as down"
+	case len(o.Brokers) == 1:
 		o.Reason = fmt.Sprintf("broker %d is already down", o.Brokers[0])
-	} else {
+	default:
 		o.Reason = "they are already down"
 	}
 }

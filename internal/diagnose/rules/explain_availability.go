@@ -23,6 +23,10 @@ func (e *explainer) reconcileAvailability(tp model.TopicPartition) opening {
 		e.Availability = available
 		return unwell("The brokers are serving %s, but its state in ZooKeeper is out of date", tp)
 	}
+	if e.znodes.MayBeServedWithoutZooKeeper(tp) {
+		e.Availability = notKnown
+		return servedWithoutZooKeeper(tp.String())
+	}
 	if e.Availability != available {
 		return opening{}
 	}
@@ -54,4 +58,18 @@ func (e *explainer) reconcileAvailability(tp model.TopicPartition) opening {
 		e.Availability = notKnown
 	}
 	return unwell("%s has a leader in ZooKeeper, but %s", tp, cause.Text)
+}
+
+// servedWithoutZooKeeper is the opening statement about a partition or a topic that only the znodes show to be offline.
+func servedWithoutZooKeeper(name string) opening {
+	return unwell("No broker is registered in ZooKeeper, but the brokers may still be serving %s", name)
+}
+
+// addUnregisteredLeaderCause adds the cause for a broker that acts as tp's leader although it isn't registered.
+func (e *explainer) addUnregisteredLeaderCause(tp model.TopicPartition) {
+	zombies := e.FindingsOf(ZombieBroker)
+	leadsIt := func(f finding.Finding) bool { return slices.Contains(f.Partitions, tp.String()) }
+	if i := slices.IndexFunc(zombies, leadsIt); i >= 0 {
+		e.Causes = append(e.Causes, e.causeOf(&zombies[i]))
+	}
 }

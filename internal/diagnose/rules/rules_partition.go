@@ -114,6 +114,9 @@ func findOfflinePartition(r *finder, tp model.TopicPartition, p *model.Partition
 	if !r.isCheckedInState(tp, p, model.OfflinePartition) || r.servedAnyway(tp) {
 		return
 	}
+	if r.znodes.MayBeServedWithoutZooKeeper(tp) {
+		return // ZombieBroker names the partition
+	}
 	f := r.add(ofPartition(tp), "%s is offline", tp)
 
 	// Under KRaft, or in pasted kafka-topics output, there is only the partition's state to go by.

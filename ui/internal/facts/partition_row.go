@@ -31,7 +31,8 @@ func ServiceText(p query.Partition) string {
 
 	// There is no assessment for a partition that is being deleted, or that is known only from the
 	// controller's log. Its state can still show that it is offline.
-	if service == finding.ServiceUnknown && p.IsOffline() {
+	isAssessed := p.Found != nil && p.Found.Services.Topic(p.Name.Topic).Counts[finding.ServiceUnknown] > 0
+	if service == finding.ServiceUnknown && !isAssessed && p.IsOffline() {
 		service = finding.ServiceOffline
 	}
 	return serviceLabels[service]
