@@ -88,14 +88,20 @@ func (b bundle) text(maxNames int) string {
 }
 
 // spans returns the bundle's line as styled spans, using the given style for the headline. If it is
-// known when the problem began, the line ends with that time.
-func (b bundle) spans(headlineStyle term.Style, maxNames int) []term.Span {
+// known when the problem began, the line ends with that time, unless it is causeSince, the time of the
+// root cause above it.
+func (b bundle) spans(headlineStyle term.Style, maxNames int, causeSince int64) []term.Span {
 	headline := b.headline()
 	if b.rule == workInProgress {
 		headline = b.rule.Label
 	}
 	details := strings.TrimPrefix(b.text(maxNames), headline)
-	return []term.Span{headlineStyle.Of(headline), term.Plain.Of(details), term.Faint.Of(sinceText(b.since()))}
+
+	since := sinceText(b.since())
+	if since == sinceText(causeSince) {
+		since = ""
+	}
+	return []term.Span{headlineStyle.Of(headline), term.Plain.Of(details), term.Faint.Of(since)}
 }
 
 // severity returns the highest severity among the bundle's findings.

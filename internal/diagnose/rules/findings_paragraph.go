@@ -129,13 +129,16 @@ func (p *paragraph) block(bundles []bundle, maxNames int) *Block {
 
 	// Only top-level lines are emphasized.
 	lineStyle := term.Strong
+	var causeSince int64
 	if p.cause != nil {
-		block.Cause = singleBundle(p.cause).spans(term.Strong, maxNames)
+		block.Cause = singleBundle(p.cause).spans(term.Strong, maxNames, causeSince)
+		causeSince = p.cause.Since
 		lineStyle = term.Plain
 	}
 
 	for _, b := range bundles {
-		block.Lines = append(block.Lines, BlockLine{Severity: b.severity(), Text: b.spans(lineStyle, maxNames)})
+		line := BlockLine{Severity: b.severity(), Text: b.spans(lineStyle, maxNames, causeSince)}
+		block.Lines = append(block.Lines, line)
 	}
 	slices.SortStableFunc(block.Lines, func(a, b BlockLine) int { return mostSevereFirst(a.Severity, b.Severity) })
 	return block

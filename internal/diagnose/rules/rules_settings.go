@@ -77,7 +77,7 @@ var settingRules = []Rule{
 	},
 	{
 		Kind:     OrphanTopicConfig,
-		Severity: finding.SeverityWarning,
+		Severity: finding.SeverityInfo,
 		Needs:    state.Znodes | state.ZooKeeperMode,
 		Means: "there is a configuration for a topic that does not exist; " +
 			"the next topic with that name will inherit it",
