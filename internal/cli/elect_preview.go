@@ -24,9 +24,8 @@ func electPreviewCommand() *cobra.Command {
 
 For an offline partition, the preview shows the outcome of the controller's next election and whether records will be lost. If the brokers can be queried, the preview includes log end offsets, the minimum data loss from an unclean election, and warnings about unsuitable leaders.`,
 		Annotations: exitCodeHelp{
-			exitOK: "every partition would get a new leader",
-			exitFound: "some partitions would not get a usable leader or do not need an election (for example, the cluster is already balanced), " +
-				"or a pending election is not advised",
+			exitOK:      "every partition would get a new leader or needs no election",
+			exitFound:   "an election is blocked or not advised, or a pending one would lose records",
 			exitUnknown: "kstate could not connect or was denied access to a znode that the controller needs",
 		}.annotations(),
 		Example: `  kstate elect preview --zookeeper zk1:2181/kafka
@@ -101,11 +100,18 @@ func runElectPreview(inv *invocation) error {
 		return err
 	}
 
-	getsNoUsableLeader := func(e whatif.Election) bool { return e.Error != nil || e.IsNotAdvised() }
-	if slices.ContainsFunc(elections, getsNoUsableLeader) {
+	if slices.ContainsFunc(elections, isBlockedOrNotAdvised) {
 		return &exitCodeError{code: exitFound}
 	}
 	return nil
+}
+
+// isBlockedOrNotAdvised reports whether an election needs the operator's attention. One that isn't needed
+// doesn't, unless that is because the controller's own pending election will lose records.
+func isBlockedOrNotAdvised(e whatif.Election) bool {
+	isBlocked := e.Error != nil && *e.Error != model.ErrElectionNotNeeded.String()
+	pendingLosesRecords := e.Pending != nil && e.Pending.Unclean
+	return isBlocked || pendingLosesRecords || e.IsNotAdvised()
 }
 
 // previewOnCopy starts a controller on an in-memory copy of the cluster and lets it hold the

@@ -50,6 +50,11 @@ func TestElectPreviewDefaultsToPreferredElectionOfAllPartitions(t *testing.T) {
 	}
 }
 
+func TestElectPreviewPassesIfNoElectionIsNeeded(t *testing.T) {
+	runKstate(t, "elect preview --topic orders --partition 1 --tree", preferredElectionTree).
+		wantExit(exitOK).wantInStdout("no election needed")
+}
+
 func TestElectPreviewRejectsImpossibleRequests(t *testing.T) {
 	runKstate(t, "elect preview --strategy offline --topic nowhere --tree", preferredElectionTree).
 		wantExit(exitError).wantInStderr("topic nowhere does not exist, or has no partitions")

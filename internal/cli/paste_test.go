@@ -43,7 +43,7 @@ func TestPasteClaimsOnlyWhatItShows(t *testing.T) {
 		{"check --if-down 2", exitFound, "do not stop broker 2: 1 partition would reject acks=all writes"},
 		{"check --if-down 3", exitUnknown, "cannot tell whether it is safe to stop broker 3"},
 		{"elect preview", exitFound, "1 -> 2"},
-		{"elect preview --strategy unclean", exitFound, "Assuming broker 3 cannot lead"},
+		{"elect preview --strategy unclean", exitOK, "Assuming broker 3 cannot lead"},
 		{"failover", exitUnknown, "failover needs the cluster's znodes"},
 		{"bundle --out -", exitUnknown, "bundle needs the cluster's znodes"},
 		{"topics delete --topic jobs --dry-run", exitUnknown, "topics delete needs the cluster's znodes"},
