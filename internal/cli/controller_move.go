@@ -11,8 +11,8 @@ func controllerMoveCommand() *cobra.Command {
 		Use:   "move",
 		Short: "Force a new controller election by deleting /controller",
 		Long: "You cannot choose the broker; whichever wins the ZooKeeper election takes over. The new controller reads the whole " +
-			"tree and then updates all brokers. kstate first simulates the failover on a copy and refuses to continue if no other broker could " +
-			"become the controller." + planAndConfirmHelp,
+			"tree and then updates all brokers. kstate first simulates the failover on a copy, and refuses to continue if " +
+			"a new controller could not start. It warns if fewer than two brokers are up." + planAndConfirmHelp,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate controller move --zookeeper zk1:2181/kafka`,
 		RunE:        handler(runControllerMove),

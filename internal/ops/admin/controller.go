@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/util/text"
+	"kstate/model"
 	"kstate/model/znode"
 )
 
@@ -24,8 +24,19 @@ func (p *Planner) MoveController() (*Plan, error) {
 
 	d.planControllerElection()
 	d.plan.failover.kind = brokerElection
-	d.plan.Outcome = fmt.Sprintf("One of %s will take over.", text.Plural(len(d.brokers()), "broker"))
+	d.plan.Outcome = describeSuccessor(d.brokers())
 	return d.finish()
+}
+
+// describeSuccessor says who will be the next controller, given the brokers that are up.
+func describeSuccessor(brokers []model.Broker) string {
+	switch len(brokers) {
+	case 0:
+		return "No broker is up to take over."
+	case 1:
+		return fmt.Sprintf("Broker %d, the only one that is up, will take over.", brokers[0].ID)
+	}
+	return fmt.Sprintf("One of %d brokers will take over.", len(brokers))
 }
 
 // planControllerElection adds the deletion of /controller to the plan, with a follower that waits for the
