@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 )
 
 // This file connects kstate's commands to cobra. A command's constructor declares its help and
@@ -82,7 +83,36 @@ func withFlags(c *cobra.Command, groups ...flags) *cobra.Command {
 	for _, f := range slices.Concat(groups...) {
 		c.Flags().AddFlag(f)
 	}
+	addUnusedFlags(c)
 	return c
+}
+
+// addUnusedFlags lets a command that reads a cluster take the flags for the brokers, even if it has no use
+// for them. One shell alias then works with every command.
+func addUnusedFlags(c *cobra.Command) {
+	readsCluster := usesFlag(c, "zookeeper-only")
+	if !readsCluster || usesFlag(c, "ask-brokers") {
+		return
+	}
+
+	for _, f := range brokerQueryFlags() {
+		if !usesFlag(c, f.Name) {
+			f.Hidden = true
+			valueOf(f).isUnused = true
+			c.Flags().AddFlag(f)
+		}
+	}
+}
+
+// usesFlag reports whether a command has the named flag, and acts on it.
+func usesFlag(c *cobra.Command, name string) bool {
+	f := c.Flags().Lookup(name)
+	return f != nil && !isUnusedFlag(f)
+}
+
+func isUnusedFlag(f *pflag.Flag) bool {
+	v, ok := f.Value.(*flagValue) // cobra's own --help has another type
+	return ok && v.isUnused
 }
 
 // newGroup returns a command such as "topics", which needs a subcommand.

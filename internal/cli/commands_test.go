@@ -77,3 +77,27 @@ func TestCommandsThatReadClusterAcceptBrokerSettings(t *testing.T) {
 		}
 	}
 }
+
+// One shell alias with the connection flags has to work for every command.
+func TestCommandThatReadsClusterAcceptsEveryConnectionFlag(t *testing.T) {
+	for _, c := range leafCommands(commands()) {
+		if !usesFlag(c, "zookeeper") || c.Name() == "lab" { // the lab's --zookeeper is where it writes
+			continue
+		}
+		for _, f := range connectionFlags() {
+			if c.Flags().Lookup(f.Name) == nil {
+				t.Errorf("%s rejects --%s", commandName(c), f.Name)
+			}
+		}
+	}
+}
+
+func TestUnusedConnectionFlagHasNoEffect(t *testing.T) {
+	tree := writeThreeTopicTree(t)
+	want := runKstate(t, "topics list --tree", tree).wantExit(exitOK)
+
+	got := runKstate(t, "topics list --command-config missing.properties --listener-name X --tree", tree)
+
+	got.wantExit(exitOK).wantInStdout(want.stdout)
+	runKstate(t, "help topics list").wantNotInOutput("--command-config")
+}

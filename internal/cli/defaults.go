@@ -236,15 +236,14 @@ func (inv *invocation) fillFlags(addressFlag string, layer flagLayer, origin fun
 		}
 
 		// A boolean flag that an earlier source has turned off has an origin, but no value.
-		flag := inv.command.Flags().Lookup(name)
-		if flag == nil || inv.has(name) || inv.flagOrigins[name] != "" {
+		if !inv.accepts(name) || inv.has(name) || inv.flagOrigins[name] != "" {
 			continue
 		}
 		if onlyZooKeeper && slices.Contains(queryFlagNames, name) {
 			continue
 		}
 
-		values, err := parseFlagValues(flag, layer[layerName])
+		values, err := parseFlagValues(inv.command.Flags().Lookup(name), layer[layerName])
 		if err != nil {
 			return inv.usageErrorf("%s: --%s %v", origin(layerName), layerName, err)
 		}

@@ -44,6 +44,9 @@ type flagValue struct {
 	isPath       bool
 	nonPathWords []string // the exceptions, such as "none"
 
+	// isUnused marks a flag that the command takes only because other commands need it; see addUnusedFlags.
+	isUnused bool
+
 	values []string
 }
 

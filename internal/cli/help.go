@@ -234,10 +234,10 @@ func splitShared(all, topicFlags flags) (own flags, sharedNames []string) {
 	return own, sharedNames
 }
 
-// flagsOf returns all flags that a command defines.
+// flagsOf returns the flags that a command acts on.
 func flagsOf(c *cobra.Command) (list flags) {
 	c.Flags().VisitAll(func(f *pflag.Flag) { list = append(list, f) })
-	return list
+	return slices.DeleteFunc(list, isUnusedFlag)
 }
 
 func synopsis(c *cobra.Command) string {

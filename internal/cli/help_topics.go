@@ -66,7 +66,7 @@ func helpTopics() []helpTopic {
 	}
 }
 
-const connectionHelp = `To connect to a live cluster, pass --zookeeper or --context, or point --properties at a broker's server.properties. To read a file instead, pass --tree or --zookeeper-data. Each command's help lists the flags that it accepts.
+const connectionHelp = `To connect to a live cluster, pass --zookeeper or --context, or point --properties at a broker's server.properties. To read a file instead, pass --tree or --zookeeper-data. Each command's help lists the flags that it uses. A command that reads a cluster ignores those of the flags for the brokers that it has no use for, so one shell alias works with all of them.
 
 On a live cluster, kstate also queries the brokers, over read-only connections. If they need a login, pass --command-config, or a broker's own --properties. If you can reach only ZooKeeper, pass --zookeeper-only.
 
@@ -78,7 +78,7 @@ Enter y to confirm. If data could be lost, you must type the displayed name inst
 
 With --json, "plan.verdict" is no-data-loss, depends-on-assumption, may-lose-data, not-tested, nothing-to-do, in-progress or refused.
 
-Scripts pass --yes, which skips the prompt but accepts only a loss that the command names: topics delete, --strategy unclean or migrate back. Any other plan whose verdict is may-lose-data or depends-on-assumption, including topics delete --cancel, also needs --accept-data-loss. Without it, kstate writes nothing and exits with 1.
+Scripts pass --yes, which skips the prompt but accepts only a loss that the command names: topics delete, --strategy unclean or migrate back. Any other plan whose verdict is may-lose-data or depends-on-assumption, including topics delete --cancel, also needs --accept-data-loss. Without it, kstate writes nothing and exits with 1. A change that goes ahead with --yes prints only its summary, warnings and result. For the rest, use --dry-run, --json or the audit log.
 
 When many partitions are involved, kstate elects leaders and reorders replicas in batches rather than in one transaction. Before each batch, kstate skips partitions that have changed and stops if the cluster's health has degraded. Ctrl-C stops after the current batch; run the same command again to continue.`
 

@@ -107,8 +107,8 @@ func duplicateFlag(c *cobra.Command) string {
 	return name
 }
 
-// accepts reports whether the command defines a flag, whether or not the flag is set.
-func (inv *invocation) accepts(name string) bool { return inv.command.Flags().Lookup(name) != nil }
+// accepts reports whether the command acts on a flag, whether or not the flag is set.
+func (inv *invocation) accepts(name string) bool { return usesFlag(inv.command, name) }
 
 // has reports whether a flag is set, by the command line or by another source.
 func (inv *invocation) has(name string) bool { return len(inv.flagValues[name]) > 0 }

@@ -46,7 +46,6 @@ const (
 	throttleAdvice      = "kstate sets no throttle. Start the reassignment with kafka-reassign-partitions --execute --throttle, or set the rates with kafka-configs"
 	planningAdvice      = "kstate plans only repairs (--replace-broker, --replication-factor), and does not balance data. kafka-reassign-partitions --generate does, and --reassignment-json-file reads what that prints"
 	topicConfigAdvice   = "kafka-configs --alter changes the configuration of a topic"
-	useZooKeeperAdvice  = "topics are read from ZooKeeper; pass --zookeeper, or save the output of kafka-topics --describe and pass it to --tree"
 	configAdvice        = "kafka-configs shows and changes configurations"
 	onePartitionAdvice  = "Kafka can delete only a whole topic. kafka-delete-records empties a partition"
 	replicasAdvice      = "kstate reassign --topic NAME changes the replicas. --replication-factor N adds some, and --partition N --replicas IDS sets them"
@@ -104,10 +103,8 @@ var flagAlternatives = map[string]map[string]string{
 		"--timeout": "pass --zookeeper-timeout, or use kstate check --timeout",
 	},
 	"topics": {
-		"--bootstrap-server": useZooKeeperAdvice,
-		"--command-config":   useZooKeeperAdvice,
-		"--config":           topicConfigAdvice,
-		"--delete-config":    topicConfigAdvice,
+		"--config":        topicConfigAdvice,
+		"--delete-config": topicConfigAdvice,
 
 		"--list":     oneActionAdvice,
 		"--describe": oneActionAdvice,

@@ -5,8 +5,6 @@ import (
 	"runtime/debug"
 	"strings"
 	"testing"
-
-	"github.com/spf13/pflag"
 )
 
 func TestManPagesListEveryCommandAndFlag(t *testing.T) {
@@ -16,13 +14,13 @@ func TestManPagesListEveryCommandAndFlag(t *testing.T) {
 	for _, command := range leafCommands(commands()) {
 		name := manName(command) + ".1"
 		page := mustReadFile(t, filepath.Join(dir, name))
-		command.Flags().VisitAll(func(flag *pflag.Flag) {
+		for _, flag := range flagsOf(command) {
 			// In roff, \fB and \fR enclose bold text, and \- is a dash.
 			want := `\fB\-\-` + strings.ReplaceAll(flag.Name, "-", `\-`) + `\fR`
 			if !strings.Contains(page, want) {
 				t.Errorf("%s lacks --%s", name, flag.Name)
 			}
-		})
+		}
 	}
 }
 
