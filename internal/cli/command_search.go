@@ -138,13 +138,12 @@ func leafCommands(c *cobra.Command) (list []*cobra.Command) {
 	return list
 }
 
-// commandLines returns a command line for each candidate, as in "kstate a or kstate b".
-func commandLines(candidates []*cobra.Command, rest []string) string {
-	var lines []string
+// commandLines returns a command line for each candidate.
+func commandLines(candidates []*cobra.Command, rest []string) (lines []string) {
 	for _, c := range candidates {
 		lines = append(lines, commandLine(c, rest))
 	}
-	return joinSuggestions(lines)
+	return lines
 }
 
 // commandLine returns c's path, followed by the words in rest that are its subcommand and its argument.

@@ -74,7 +74,7 @@ func (inv *invocation) commandWithFlag(i int, flag string) string {
 		}
 	}
 	if !canRead {
-		return auditWith(flag, value)
+		return inv.offer(auditWith(flag, value))
 	}
 
 	words := []string{inv.command.CommandPath()}
@@ -84,12 +84,12 @@ func (inv *invocation) commandWithFlag(i int, flag string) string {
 		}
 	}
 	words = append(words, "--"+flag, shell.Word(value))
+	return inv.offer(strings.Join(words, " "))
+}
 
-	// The other flags are not repeated, because their values may be secret.
-	if inv.command.Flags().NFlag() > 0 {
-		words = append(words, "...")
-	}
-	return strings.Join(words, " ")
+// offer returns the command lines as alternatives, with the flags that were typed.
+func (inv *invocation) offer(lines ...string) string {
+	return withTypedFlags(inv.command.Root(), lines, inv.typedFlags())
 }
 
 func auditWith(flag, value string) string {
@@ -144,24 +144,27 @@ func subjectKindOf(name string) model.SubjectKind {
 	return model.TopicSubject
 }
 
-// suggestForStrategy returns the command lines for a strategy that was typed as a subcommand of elect
-// or as its argument, or "".
-func suggestForStrategy(c *cobra.Command, word string) string {
-	group, _, _ := strings.Cut(commandName(c), " ")
+// strategyFlagFor returns the flag for a strategy that was typed without it, or "" if c has no such flag.
+func strategyFlagFor(c *cobra.Command, word string) string {
 	strategy, err := model.ParseStrategy(strings.ToLower(word))
-	if group != "elect" || err != nil {
+	if err != nil || !usesFlag(c, "strategy") {
 		return ""
 	}
+	return "--strategy " + strategy.String()
+}
 
-	flag := " --strategy " + strategy.String()
-	if c.Flags().Lookup("strategy") != nil {
-		return c.CommandPath() + flag
+// commandsForStrategy returns the command lines for a strategy that was typed as a subcommand of elect.
+func commandsForStrategy(group *cobra.Command, word string) []string {
+	strategy, err := model.ParseStrategy(strings.ToLower(word))
+	if group.Name() != "elect" || err != nil {
+		return nil
 	}
 
 	// Only the controller itself can start the other kinds of election.
+	flag := " --strategy " + strategy.String()
 	preview := "kstate elect preview" + flag
 	if strategy != model.PreferredStrategy && strategy != model.OfflineUncleanStrategy {
-		return preview
+		return []string{preview}
 	}
-	return "kstate elect run" + flag + ", or " + preview
+	return []string{"kstate elect run" + flag, preview}
 }

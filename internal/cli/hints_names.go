@@ -83,7 +83,7 @@ func (inv *invocation) strayArgumentHint() string {
 }
 
 func (inv *invocation) suggestForStray(word string) string {
-	if suggestion := suggestForStrategy(inv.command, word); suggestion != "" {
+	if suggestion := strategyFlagFor(inv.command, word); suggestion != "" {
 		return suggestion
 	}
 
@@ -98,7 +98,7 @@ func (inv *invocation) suggestForStray(word string) string {
 		return "--" + strings.Join(names, " or --")
 	}
 	if named := commandsCalled(inv.command.Root(), word); len(named) > 0 {
-		return commandLines(named, inv.args[1:])
+		return inv.offer(commandLines(named, inv.args[1:])...)
 	}
 	if slices.Contains([]string{".json", ".zip", ".gz"}, filepath.Ext(word)) {
 		_, err := os.Stat(word)
@@ -134,7 +134,7 @@ func (inv *invocation) flagsForSubject(name string) string {
 	case commandName(inv.command) == "controller move":
 		return "kstate controller move, without a broker (Kafka lets the brokers race for the role)"
 	case inv.accepts("zookeeper") && !changesCluster(inv.command):
-		return "kstate why " + shell.Word(name)
+		return inv.offer("kstate why " + shell.Word(name))
 	}
 	return ""
 }

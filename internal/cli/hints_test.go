@@ -42,7 +42,7 @@ func TestStraySourceGetsItsFlag(t *testing.T) {
 		{"audit describe.txt", exitUsage, "audit --tree describe.txt"},
 		{"audit data", exitUsage, "audit --zookeeper-data data"},
 		{"audit server.properties", exitUsage, "audit --properties server.properties"},
-		{"state tree.json --limit 3", exitUsage, "state --tree tree.json ..."},
+		{"state tree.json --limit 3", exitUsage, "state --tree tree.json --limit 3"},
 		{"why topic jobs 127.0.0.1:1", exitUsage, "why topic jobs --zookeeper 127.0.0.1:1"},
 		{"topics describe tree.json jobs", exitUsage, "topics describe jobs --tree tree.json"},
 		{"watch tree.json", exitUsage, "audit --tree tree.json"},

@@ -100,7 +100,8 @@ func TestSlipGetsItsHint(t *testing.T) {
 	wantByTyped := map[string]string{
 		// kubectl's order of words.
 		"get topics":                  "mean kstate topics list?",
-		"list topics --zookeeper h:1": "mean kstate topics list?",
+		"list topics --zookeeper h:1": "mean kstate topics list --zookeeper h:1?",
+		"describe topic/orders":       "mean kstate topics describe orders?",
 		"describe topic orders":       "mean kstate topics describe orders?",
 		"delete topic orders":         "mean kstate topics delete orders?",
 		"get contexts":                "mean kstate context list?",
@@ -132,7 +133,7 @@ func TestSlipGetsItsHint(t *testing.T) {
 		"config get-contexts":             "mean kstate context list?",
 		"delete-topic orders":             "mean kstate topics delete orders?",
 		"get topic orders":                "mean kstate topics describe orders?",
-		"elect --election-type preferred": "mean kstate elect preview or kstate elect run?",
+		"elect --election-type preferred": "preview --election-type preferred or kstate elect run --election-type",
 		"migrate --status":                "mean kstate migrate status?",
 
 		// A hint must not turn a slip into another change.
@@ -148,12 +149,12 @@ func TestSlipGetsItsHint(t *testing.T) {
 		"topics delete orders --partition 2":    "only a whole topic",
 
 		// A strategy needs --strategy.
-		"elect preferred":       "mean kstate elect run --strategy preferred, or kstate elect preview --strategy preferred?",
-		"elect UNCLEAN --all":   "mean kstate elect run --strategy unclean, or kstate elect preview --strategy unclean?",
+		"elect preferred":       "mean kstate elect run --strategy preferred or kstate elect preview --strategy preferred?",
+		"elect UNCLEAN --all":   "mean kstate elect run --strategy unclean --all or kstate elect preview --strategy unclean --all?",
 		"elect offline":         "mean kstate elect preview --strategy offline?",
-		"elect run preferred":   "mean kstate elect run --strategy preferred?",
-		"elect preview unclean": "mean kstate elect preview --strategy unclean?",
-		"elect run --unclean":   "mean kstate elect run --strategy unclean?",
+		"elect run preferred":   "mean --strategy preferred?",
+		"elect preview unclean": "mean --strategy unclean?",
+		"elect run --unclean":   "mean --strategy unclean?",
 
 		// Flags.
 		"topics describe --under-replicated":        "mean --under-replicated-partitions?",

@@ -185,17 +185,26 @@ func repeatFlag(f *pflag.Flag) (arguments shell.Args) {
 	}
 
 	for _, text := range value.values {
-		key, _, _ := strings.Cut(text, "=")
-		word := shell.Literal(text)
-		switch {
-		case f.Name == "zookeeper-digest" && !strings.HasPrefix(text, "@"):
-			word = shell.Unquoted(rules.BlankLogin)
-		case f.Name == "override" && mayBeSecretSetting(key):
-			word = shell.Concat(quoteArgument(key), shell.Unquoted("=..."))
-		}
-		arguments = append(arguments, shell.Option("--"+f.Name, word)...)
+		arguments = append(arguments, shell.Option("--"+f.Name, withoutSecret(f.Name, text))...)
 	}
 	return arguments
+}
+
+// withoutSecret returns a value of the named flag, with a placeholder for whatever may be secret.
+func withoutSecret(flag, value string) shell.Arg {
+	key, _, _ := strings.Cut(value, "=")
+	isAddress := flag == "zookeeper" || flag == "bootstrap-server" || flag == "fork"
+	isSetting := flag == "override" || flag == "config"
+
+	switch {
+	case flag == "zookeeper-digest" && !strings.HasPrefix(value, "@"):
+		return shell.Unquoted(rules.BlankLogin)
+	case isSetting && mayBeSecretSetting(key):
+		return shell.Concat(quoteArgument(key), shell.Unquoted("=..."))
+	case isAddress && strings.Contains(value, "@"): // USER:PASSWORD@HOST
+		return shell.Unquoted("...")
+	}
+	return shell.Literal(value)
 }
 
 func mayBeSecretSetting(key string) bool {

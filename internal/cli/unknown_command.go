@@ -21,28 +21,16 @@ import (
 type slip struct {
 	group *cobra.Command
 	words []string // the arguments that are neither flags nor their values
-	flags []string // the names of the flags, without dashes
+	flags []typedFlag
 }
 
 func newSlip(group *cobra.Command, args []string) slip {
-	s := slip{group: group}
-	mayBeValue := false
-	for _, arg := range args {
-		name, _, hasValue := strings.Cut(longForm(arg), "=")
-		isFlag := strings.HasPrefix(arg, "-")
-		switch {
-		case isFlag:
-			s.flags = append(s.flags, strings.TrimLeft(name, "-"))
-		case !mayBeValue: // a value may be a password, which must not be printed
-			s.words = append(s.words, arg)
-		}
-
-		known := findFlag(group.Root(), name)
-		isSwitch := known != nil && known.NoOptDefVal != ""
-		mayBeValue = isFlag && !hasValue && !isSwitch
-	}
-	return s
+	words, typed := splitArguments(group.Root(), args)
+	return slip{group: group, words: words, flags: typed}
 }
+
+// offer returns the command lines as alternatives, with the slip's flags.
+func (s slip) offer(lines ...string) string { return withTypedFlags(s.group.Root(), lines, s.flags) }
 
 // unknownCommandError returns the error for a group whose subcommand is missing or unknown.
 func unknownCommandError(group *cobra.Command, args []string) error {
@@ -102,8 +90,8 @@ func adviseForZnode(path string) string {
 func (s slip) adviseOtherWay() string {
 	// If no subcommand can take one of the flags, that is the first obstacle.
 	for _, flag := range s.flags {
-		isKnown := func(c *cobra.Command) bool { return c.Flags().Lookup(flag) != nil }
-		advice := flagAlternatives[s.group.Name()]["--"+flag]
+		isKnown := func(c *cobra.Command) bool { return c.Flags().Lookup(flag.name) != nil }
+		advice := flagAlternatives[s.group.Name()]["--"+flag.name]
 		if advice != "" && !slices.ContainsFunc(s.group.Commands(), isKnown) {
 			return advice
 		}
@@ -157,36 +145,53 @@ func looksLikeZnode(arg string) bool {
 // suggestCommand returns what the user probably meant, or "".
 func (s slip) suggestCommand() string {
 	if len(s.words) == 0 {
-		return cmp.Or(s.suggestByFlags(), commandLines(namesakesOf(s.group), nil))
+		return cmp.Or(s.suggestByFlags(), s.offer(commandLines(namesakesOf(s.group), nil)...))
 	}
 
 	word := s.words[0]
 	if flag := sourceFlagFor(word); flag != "" && !s.group.HasParent() {
-		return auditWith(flag, word)
+		return s.offer(auditWith(flag, word))
 	}
 	if word == "rollout" && len(s.words) > 1 { // in kubectl, the verb follows
 		s.words = s.words[1:]
 		return s.suggestCommand()
 	}
+	s.words = s.withKindsSplitOff()
 
 	return cmp.Or(
 		s.suggestCancel(),
 		s.suggestForVerbFirst(),
-		suggestForStrategy(s.group, word),
-		commandLines(s.preferByFlags(commandsMeantBy(s.group, word)), s.words[1:]),
+		s.offer(commandsForStrategy(s.group, word)...),
+		s.offer(commandLines(s.preferByFlags(commandsMeantBy(s.group, word)), s.words[1:])...),
 		s.suggestForCompound(),
 		s.suggestForName(),
-		commandLines(commandsAbout(s.group, word), nil))
+		s.offer(commandLines(commandsAbout(s.group, word), nil)...))
+}
+
+// withKindsSplitOff returns the slip's words, with two words for an argument such as kubectl's topic/orders.
+func (s slip) withKindsSplitOff() []string {
+	words := []string{s.words[0]}
+	for _, word := range s.words[1:] {
+		kind, name, hasKind := strings.Cut(word, "/")
+		if hasKind && name != "" && len(commandsCalled(s.group.Root(), kind)) > 0 {
+			words = append(words, kind, name)
+		} else {
+			words = append(words, word)
+		}
+	}
+	return words
 }
 
 // suggestByFlags returns the subcommands that a flag is named after, or else those that have all the flags.
 func (s slip) suggestByFlags() string {
-	for _, flag := range s.flags {
-		if c := subcommandFor(s.group, flag); c != nil {
-			return commandLine(c, nil)
+	for i, flag := range s.flags {
+		lines := commandsForStrategy(s.group, flag.name)
+		if c := subcommandFor(s.group, flag.name); c != nil {
+			lines = []string{commandLine(c, nil)}
 		}
-		if suggestion := suggestForStrategy(s.group, flag); suggestion != "" {
-			return suggestion
+		if lines != nil {
+			s.flags = slices.Concat(s.flags[:i], s.flags[i+1:])
+			return s.offer(lines...)
 		}
 	}
 
@@ -194,13 +199,13 @@ func (s slip) suggestByFlags() string {
 	if len(fitting) == len(s.group.Commands()) {
 		return ""
 	}
-	return commandLines(fitting, nil)
+	return s.offer(commandLines(fitting, nil)...)
 }
 
 // preferByFlags returns the candidates that have all of the slip's flags, or all candidates if none has.
 func (s slip) preferByFlags(candidates []*cobra.Command) []*cobra.Command {
 	lacksFlag := func(c *cobra.Command) bool {
-		isUnknown := func(flag string) bool { return c.Flags().Lookup(flag) == nil }
+		isUnknown := func(flag typedFlag) bool { return c.Flags().Lookup(flag.name) == nil }
 		return !c.HasSubCommands() && slices.ContainsFunc(s.flags, isUnknown)
 	}
 	if fitting := slices.DeleteFunc(slices.Clone(candidates), lacksFlag); len(fitting) > 0 {
@@ -229,7 +234,7 @@ func (s slip) suggestCancel() string {
 			lines = append(lines, c.CommandPath()+" --cancel")
 		}
 	}
-	return joinSuggestions(lines)
+	return s.offer(lines...)
 }
 
 // suggestForVerbFirst returns kstate's command line for words in kubectl's order, such as
@@ -245,20 +250,20 @@ func (s slip) suggestForVerbFirst() string {
 	nouns := commandsCalled(s.group, noun)
 	for _, c := range nouns {
 		if subcommandFor(c, verb) != nil {
-			return commandLine(c, slices.Concat([]string{verb}, rest))
+			return s.offer(commandLine(c, slices.Concat([]string{verb}, rest)))
 		}
 	}
 
 	// In "drain broker 3" the verb is the command, and the noun only says what its argument is.
 	verbs := commandsCalled(s.group, verb)
 	if len(verbs) == 1 && len(nouns) > 0 && len(rest) > 0 && fitsArgument(verbs[0], rest[0]) {
-		return commandLine(verbs[0], rest)
+		return s.offer(commandLine(verbs[0], rest))
 	}
 
 	// In "undo drain" both words are verbs of one group.
 	if len(nouns) == 1 && nouns[0].Parent().HasParent() {
 		if c := subcommandFor(nouns[0].Parent(), verb); c != nil {
-			return commandLine(c, rest)
+			return s.offer(commandLine(c, rest))
 		}
 	}
 
@@ -267,7 +272,7 @@ func (s slip) suggestForVerbFirst() string {
 		return standsFor(verb, c) || spell.Meant(verb, []string{c.Name()}) != ""
 	}
 	if !slices.ContainsFunc(s.group.Commands(), isCommand) {
-		return commandLines(slices.DeleteFunc(nouns, (*cobra.Command).HasSubCommands), rest)
+		return s.offer(commandLines(slices.DeleteFunc(nouns, (*cobra.Command).HasSubCommands), rest)...)
 	}
 	return ""
 }
@@ -295,5 +300,5 @@ func (s slip) suggestForName() string {
 	if c == nil || !takesArguments(c) || len(s.words) > 1 {
 		return ""
 	}
-	return commandLine(c, s.words)
+	return s.offer(commandLine(c, s.words))
 }

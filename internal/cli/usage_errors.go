@@ -97,7 +97,7 @@ func suggestForFlag(c *cobra.Command, unknown string) string {
 	if name == "" {
 		return ""
 	}
-	if strategy := suggestForStrategy(c, name); strategy != "" {
+	if strategy := strategyFlagFor(c, name); strategy != "" {
 		return strategy
 	}
 	if similar := similarFlags(c, name); len(similar) > 0 {

@@ -11,7 +11,7 @@ func TestInvalidCommandLineIsUsageError(t *testing.T) {
 	tests := []struct{ line, wantStderr string }{
 		// Unknown or incomplete commands.
 		{"nonsense", `"nonsense" is not a command`},
-		{"stat --tree a", `"stat" is not a command; did you mean kstate state?`},
+		{"stat --tree a", `"stat" is not a command; did you mean kstate state --tree a?`},
 		{"topics lst", `"topics lst" is not a command; did you mean kstate topics list?`},
 		{"topics nonsense", "Choose one of topics list, topics describe, topics create"},
 		{"--zookeeper h:1", "needs a command, such as audit"},
