@@ -125,11 +125,12 @@ func TestCommandsIfNoBrokerCanBeQueried(t *testing.T) {
 
 	// An unattended election is refused, and the printed command carries it out.
 	refusal := runKstate(t, "elect run --all --yes --ask-brokers --zookeeper", addr).wantExit(exitUnknown)
+	refusal.wantInStdout("t-0", "checked:") // the whole plan
 	if leader := cluster.State(model.TP("t", 0)).Leader; leader != 1 {
 		t.Errorf("broker %d leads after the refusal, want still broker 1", leader)
 	}
 	_, printed, _ := strings.Cut(refusal.stderr, "\n  kstate ")
-	runKstate(t, printed).wantExit(exitOK).wantInStdout("t-0")
+	runKstate(t, printed).wantExit(exitOK).wantInStdout("1 of 1 partition elected")
 }
 
 func TestRepeatedCommandHasNoSecret(t *testing.T) {

@@ -54,7 +54,7 @@ func writeShortPlan(w io.Writer, plan *command.Plan, limit int) error {
 	checks := command.PlanText{Kind: command.PlanHolds, Text: checksText(plan)}
 
 	warnings := screen.overflow
-	notes := indentedFacts(plan.Notes)
+	notes := indentedFacts(plan.AllNotes())
 	expected := indentedFacts(plan.ExpectedLines())
 	if limit == fitToScreen {
 		const (
@@ -77,7 +77,7 @@ func writeShortPlan(w io.Writer, plan *command.Plan, limit int) error {
 
 	p := term.NewPrinter(w)
 	printList(p, "expected:", expected, len(plan.Expect))
-	printList(p, "notes:", notes, len(plan.Notes))
+	printList(p, "notes:", notes, len(plan.AllNotes()))
 	printList(p, "more warnings:", warnings, len(screen.overflow))
 	p.Line()
 	printPlanLines(p, checks)
@@ -104,6 +104,7 @@ func layOutConfirmScreen(plan *command.Plan) *confirmScreen {
 	essentials := *plan
 	essentials.Expect = nil
 	essentials.Notes = nil
+	essentials.Routine = nil
 	essentials.Checks = term.First(failedChecks(plan), maxFailedChecksShown)
 
 	// The summary ends with one line for each warning.

@@ -58,7 +58,7 @@ func planAsJSON(plan *command.Plan) *planJSON {
 		Checks:    []checkJSON{},
 		Nothing:   plan.Nothing,
 		Expect:    plan.ExpectedLines(),
-		Notes:     append([]string{}, plan.Notes...),
+		Notes:     append([]string{}, plan.AllNotes()...),
 		Warnings:  plan.WarningTexts(),
 	}
 	for i := range plan.Writes {

@@ -23,6 +23,10 @@ type changeReporter struct {
 	report changeReport
 	wrote  bool // the cluster has confirmed a write or a request
 
+	// unattended is set if --yes lets the change go ahead. Nobody has to decide anything then, so the text
+	// leaves out whatever goes as planned.
+	unattended bool
+
 	// progressTask counts the finished partitions of a large reassignment or of a change in
 	// batches. It is nil until the first such update, and stays nil without a status line.
 	progressTask *progress.Task
@@ -43,6 +47,8 @@ func (c *changeReporter) run(op *admin.Operation) error {
 	if !c.inv.has("yes") {
 		opt.Ask = func(string) (string, error) { return c.confirm(op.Plan()) }
 	}
+	c.unattended = goesAheadUnattended(op, &opt)
+
 	final, err := op.Run(opt)
 	c.progressTask.End()
 
@@ -64,6 +70,15 @@ func (c *changeReporter) run(op *admin.Operation) error {
 	}
 
 	return c.finish(op, final, err)
+}
+
+// goesAheadUnattended reports whether a run will neither prompt, nor be refused, nor only show its plan.
+func goesAheadUnattended(op *admin.Operation, opt *admin.RunOptions) bool {
+	plan := op.Plan()
+	if opt.Ask != nil || opt.DryRun || plan.Refused() != "" {
+		return false
+	}
+	return plan.Nothing != "" || op.CheckUnattended(opt.AcceptDataLoss) == nil
 }
 
 // finish reports how a change has ended, and marks its error with the reason and the exit code.
@@ -131,13 +146,18 @@ func (c *changeReporter) showPlan(plan *command.Plan) error {
 		return nil
 	}
 
+	limit := c.inv.listLimit(defaultListLimit, noLimit)
+	if c.unattended {
+		return writeUnattendedPlan(out, plan, limit)
+	}
+
 	// A terminal gets the whole plan only if the operator has asked for a dry run.
 	wantsWholePlan := dryRun && !c.inv.briefPlan
 	if !wantsWholePlan && term.NewPrinter(out).OnTerminal() {
 		return writeShortPlan(out, plan, c.inv.number("limit", fitToScreen))
 	}
 
-	if err := writeFullPlan(out, plan, c.inv.listLimit(defaultListLimit, noLimit)); err != nil {
+	if err := writeFullPlan(out, plan, limit); err != nil {
 		return err
 	}
 	wouldWrite := plan.Refused() == "" && plan.Nothing == ""
@@ -173,9 +193,13 @@ const maxMovesListed = 10
 // printProgress shows one update on a running change.
 func (c *changeReporter) printProgress(update admin.Progress) {
 	out := c.textOutput()
-	if out == nil {
+	if out == nil || update.IsFailure() { // the command's error reports a failure
 		return
 	}
+	if c.unattended && update.IsRoutine() {
+		return
+	}
+
 	p := term.NewPrinter(out)
 	defer p.Flush()
 	now := time.Now().Format("15:04:05")
@@ -249,7 +273,8 @@ func (c *changeReporter) reportElections(final *admin.Progress) {
 
 	// After several batches, a list of all successes would scroll the result off the screen.
 	p := term.NewPrinter(c.inv.console.out)
-	if p.OnTerminal() && final.Batches.Of > 1 {
+	wouldScroll := p.OnTerminal() && final.Batches.Of > 1
+	if c.unattended || wouldScroll {
 		elections = slices.DeleteFunc(slices.Clone(elections), electedWithoutIssue)
 	}
 	printElected(p, elections, c.inv.listLimit(defaultListLimit, noLimit))

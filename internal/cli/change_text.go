@@ -26,23 +26,41 @@ var planStyles = map[command.PlanTextKind]term.Style{
 	command.PlanNew:     term.Good,
 }
 
-// writeFullPlan prints a plan with its checks and exact writes. It shortens the expected outcome to
-// limit lines, unless limit is noLimit or the change may lose data.
-func writeFullPlan(w io.Writer, whole *command.Plan, limit int) error {
+// writeFullPlan prints a plan with its checks and exact writes.
+func writeFullPlan(w io.Writer, plan *command.Plan, limit int) error {
+	p := term.NewPrinter(w)
+	printPlanLines(p, summaryOf(withExpectationsCut(plan, limit))...)
+	printPlanLines(p, plan.Details(payloadLimit(plan))...)
+	if p.OnTerminal() {
+		p.Line()
+	}
+	return p.Flush()
+}
+
+// writeUnattendedPlan prints what the log of a script needs: the summary, the warnings and the notes that
+// aren't routine. The expected outcome is part of it only if it may say which data is at risk.
+func writeUnattendedPlan(w io.Writer, whole *command.Plan, limit int) error {
+	plan := withExpectationsCut(whole, limit)
+	plan.Routine = nil
+	if plan.Risk == command.NoDataLoss || plan.Nothing != "" {
+		plan.Expect = nil
+	}
+
+	p := term.NewPrinter(w)
+	printPlanLines(p, summaryOf(plan)...)
+	return p.Flush()
+}
+
+// withExpectationsCut returns a copy of a plan whose expected outcome has at most limit lines, unless limit
+// is noLimit or the change may lose data.
+func withExpectationsCut(whole *command.Plan, limit int) *command.Plan {
 	plan := *whole
 	shown := term.First(plan.Expect, limit)
 	if omitted := len(plan.Expect) - len(shown); omitted > 0 && plan.Risk != command.MayLoseData {
 		more := command.Expectation{Kind: command.OmittedExpectation, Text: term.MoreText(omitted)}
 		plan.Expect = append(slices.Clone(shown), more)
 	}
-
-	p := term.NewPrinter(w)
-	printPlanLines(p, summaryOf(&plan)...)
-	printPlanLines(p, plan.Details(payloadLimit(whole))...)
-	if p.OnTerminal() {
-		p.Line()
-	}
-	return p.Flush()
+	return &plan
 }
 
 // payloadLimit returns how many bytes of each write's data to print. Only the data of a large

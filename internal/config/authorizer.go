@@ -1,7 +1,28 @@
 package config
 
+import (
+	"slices"
+	"strings"
+)
+
 // Authorizer is the name of the setting that turns on a broker's ACLs.
 const Authorizer = "authorizer.class.name"
+
+// guardSettings name the classes with which a broker can reject a change.
+var guardSettings = []string{Authorizer, CreateTopicPolicy, "alter.config.policy.class.name"}
+
+// HasGuards reports whether a broker's settings turn on an authorizer or a policy.
+func HasGuards(settings map[string]string) bool {
+	return slices.ContainsFunc(guardSettings, func(name string) bool { return strings.TrimSpace(settings[name]) != "" })
+}
+
+// RulesOutGuards reports whether the settings that a running broker has reported show that it has neither an
+// authorizer nor a policy. A broker reports an empty name if it has no authorizer, and no value for a policy
+// that it lacks.
+func RulesOutGuards(reported map[string]string) bool {
+	_, reportsAuthorizer := reported[Authorizer]
+	return reportsAuthorizer && !HasGuards(reported)
+}
 
 const superUsers = "super.users"
 

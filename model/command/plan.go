@@ -34,7 +34,8 @@ type Plan struct {
 
 	// Explanations for the operator.
 	Expect   []Expectation // the expected results, by partition
-	Notes    []string      // explanations of the choices that kstate made
+	Notes    []string      // what the plan leaves out, could not check or leaves to the operator
+	Routine  []string      // notes on how kstate will proceed, which need nobody's attention
 	Warnings []Warning     // consequences and unknowns to consider
 	Follow   string        // what kstate will monitor afterwards; empty if nothing
 

@@ -3,6 +3,7 @@ package command
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"unicode/utf8"
 
 	"kstate/internal/util/text"
@@ -87,9 +88,12 @@ func (p *Plan) Summary() []PlanText {
 		out.add(PlanWarning, "WARNING: %s", warning)
 	}
 	out.addList("expected:", PlanFact, p.ExpectedLines())
-	out.addList("notes:", PlanFact, p.Notes)
+	out.addList("notes:", PlanFact, p.AllNotes())
 	return out
 }
+
+// AllNotes returns the plan's notes, followed by the routine ones.
+func (p *Plan) AllNotes() []string { return slices.Concat(p.Notes, p.Routine) }
 
 // riskKind returns the kind of the line that states the plan's risk. That line is coloured as safe
 // only if no warning follows it.

@@ -263,6 +263,7 @@ func (b *broker) askSettings(ctx context.Context) {
 
 		// This also runs after an error, so that the defaults apply.
 		b.Settings = config.WorthKeeping(settings)
+		b.Unguarded = config.RulesOutGuards(settings)
 		b.controlPlaneListener = settings["control.plane.listener.name"]
 		b.maxLagTime = millisOr(settings["replica.lag.time.max.ms"], defaultLagTime)
 		b.transactionTimeout = millisOr(settings["transaction.max.timeout.ms"], defaultTransactionTimeout)

@@ -52,6 +52,8 @@ type BrokerAnswer struct {
 	Newest model.InterBrokerProtocol `json:"newest_release,omitempty"`
 	// Settings holds only the broker configs that kstate's checks depend on.
 	Settings map[string]string `json:"settings,omitempty"`
+	// Unguarded is set if the broker's config shows that it has neither an authorizer nor a policy.
+	Unguarded bool `json:"-"`
 
 	Dirs []LogDir         `json:"dirs,omitempty"`
 	Logs map[string][]Log `json:"logs,omitempty"` // by topic, sorted by partition

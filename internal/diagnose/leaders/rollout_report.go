@@ -37,8 +37,9 @@ func (r *Rollout) Pending() (list []model.TopicPartition) {
 	return list
 }
 
-// Text returns a summary of how many partitions were changed and why the others weren't.
-func (r *Rollout) Text() string {
+// Text returns a summary of how many partitions were changed and why the others weren't. It gives no
+// reason for the partitions in explained.
+func (r *Rollout) Text(explained ...model.TopicPartition) string {
 	verb := "changed as planned"
 	switch {
 	case !slices.ContainsFunc(r.batches, Reorders):
@@ -48,8 +49,9 @@ func (r *Rollout) Text() string {
 	}
 
 	progress := fmt.Sprintf("%d of %s %s", r.done, text.Plural(r.total, "partition"), verb)
-	if len(r.missed) > 0 {
-		progress += "; " + missesText("not %s: %s", r.missed)
+	isExplained := func(m Miss) bool { return slices.Contains(explained, m.TopicPartition) }
+	if missed := slices.DeleteFunc(slices.Clone(r.missed), isExplained); len(missed) > 0 {
+		progress += "; " + missesText("not %s: %s", missed)
 	}
 	if len(r.leftOver) > 0 {
 		progress += "; the cluster has changed in the meantime, so run it again for " +

@@ -35,8 +35,12 @@ func TestNewZnodesInheritParentACL(t *testing.T) {
 	checkContains(t, "stderr", out.Err, "as digest:eve. That identity lacks the permission")
 
 	// The user ops creates the topic without a warning.
-	out = op.run(createTopicX + " --zookeeper-digest ops:other --override zookeeper.set.acl=true")
+	createAsOps := createTopicX + " --zookeeper-digest ops:other --override zookeeper.set.acl=true"
+	out = op.run(createAsOps + " --dry-run")
 	checkStdout(t, out, clitest.ExitOK, "acl digest:kafka:cdrwa, digest:ops:cdrwa, world:anyone:r")
+
+	out = op.run(createAsOps)
+	checkExit(t, out, clitest.ExitOK)
 	checkOmits(t, "stdout", out.Out, "may create")
 	checkZnodeExists(t, store, znode.TopicPath("x"))
 	checkZnodeExists(t, store, znode.TopicConfigPath("x"))

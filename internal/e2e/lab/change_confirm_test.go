@@ -48,8 +48,8 @@ func TestDeletionNeedsConfirmationAndAuditLog(t *testing.T) {
 
 	// A change that doesn't finish in time is still reported as written.
 	out = op.run("controller move --yes --accept-data-loss --timeout 300ms")
-	checkStdout(t, out, clitest.ExitUnknown, "no broker has taken over yet")
-	checkContains(t, "stderr", out.Err, "written, but not finished within 300ms")
+	checkStdout(t, out, clitest.ExitUnknown, "written\n")
+	checkContains(t, "stderr", out.Err, "written, but not finished within 300ms", "no broker has taken over yet")
 }
 
 func TestYesDoesNotAcceptUnnamedLoss(t *testing.T) {
@@ -119,9 +119,7 @@ func TestInterruptAtPromptWritesNothing(t *testing.T) {
 func TestInterruptAfterWriteReportsUnfinishedChange(t *testing.T) {
 	_, op := servePlainCluster(t)
 	command := clitest.StartCommand(t, op.args("controller move --yes")...)
-	wait.For(t, "the progress report", func() bool {
-		return strings.Contains(command.Out.String(), "no broker has taken over yet")
-	})
+	wait.For(t, "the write", func() bool { return strings.Contains(command.Out.String(), "written\n") })
 
 	command.Cancel()
 

@@ -105,7 +105,13 @@ func TestBatchesStopIfNewLeaderStopsResponding(t *testing.T) {
 
 		out := electBroker2AndCrashIt(t, cluster, op, "0 of 3 batches")
 
-		checkStdout(t, out, clitest.ExitFound, "t-0 may be unavailable because the new leader is not responding")
+		checkStdout(t, out, clitest.ExitFound,
+			"kstate: t-0 may be unavailable because broker 2 did not respond after the election. "+
+				"The run stopped after 1 of 3 batches, with 0 of 3 partitions elected. "+
+				"For the cause, see: kstate why partition t-0\nTo give the leadership back:")
+		if n := strings.Count(out.Out, "may be unavailable"); n != 1 {
+			t.Errorf("the message was printed %d times, want once:\n%s", n, out.Out)
+		}
 		checkStoppedBeforeSecondBatch(t, cluster, out)
 	})
 }

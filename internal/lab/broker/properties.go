@@ -22,6 +22,7 @@ var kafkaDefaults = map[string]string{
 	"leader.imbalance.check.interval.seconds": "300",
 	"leader.imbalance.per.broker.percentage":  "10",
 	"default.replication.factor":              "1",
+	"authorizer.class.name":                   "",
 	"num.partitions":                          "1",
 }
 

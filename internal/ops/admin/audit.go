@@ -124,6 +124,7 @@ type auditRecord struct {
 	Session   string        `json:"session,omitempty"` // the ZooKeeper session ID
 	Writes    []WriteRecord `json:"writes,omitempty"`
 	Request   []string      `json:"request,omitempty"`
+	Expect    []string      `json:"expect,omitempty"` // has the old leaders and replicas, for undoing the change
 	Outcome   string        `json:"outcome,omitempty"`
 }
 
@@ -162,6 +163,7 @@ func (a *Audit) Intent(p *command.Plan, session int64) error {
 		r.Writes = append(r.Writes, w)
 	}
 	r.Request = p.Request
+	r.Expect = p.ExpectedLines()
 
 	err := a.write(r)
 	if errors.Is(err, spool.ErrTimeout) {

@@ -46,7 +46,8 @@ func (d *draft) planBatches(
 	}
 	d.splitIntoBatches(b, cluster, changes)
 	if len(b.simulated) < len(changes) {
-		d.addNote("the test on a copy covered %d of the partitions, including all the unusual ones", len(b.simulated))
+		d.addRoutineNote("the test on a copy covered %d of the partitions, including all the unusual ones",
+			len(b.simulated))
 	}
 
 	reorders := leaders.Reorders(changes)
@@ -78,11 +79,11 @@ func (d *draft) planBatches(
 	d.plan.Follow = "replica order and leaders until the controller has finished"
 
 	if reorders && elects {
-		d.addNote("the elections will run once the controller has changed the order")
+		d.addRoutineNote("the elections will run once the controller has changed the order")
 	}
 	d.describeProofs(b)
 	if b.isLarge() {
-		d.addNote(noteFirstBatch, len(b.list), text.Plural(len(b.list[b.proofs]), "partition"), pace.Pause)
+		d.addRoutineNote(noteFirstBatch, len(b.list), text.Plural(len(b.list[b.proofs]), "partition"), pace.Pause)
 		d.warnOfUncheckableLeaders(cluster.View, changes)
 	}
 }
@@ -114,7 +115,7 @@ func (d *draft) describeProofs(b *batches) {
 	if d.planner.queried == nil {
 		d.addNote("kstate will start with %s, and go on without knowing whether the new leaders take over", partitions)
 	} else {
-		d.addNote("kstate will start with %s, and go on once the new leaders have taken over", partitions)
+		d.addRoutineNote("kstate will start with %s, and go on once the new leaders have taken over", partitions)
 	}
 }
 

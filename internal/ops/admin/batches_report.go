@@ -49,6 +49,10 @@ func (r *batchRun) conclude(runErr error) error {
 // has achieved the goal. If followed is false, kstate hasn't waited for the last step.
 func (r *batchRun) concludeWritten(followed bool) error {
 	end := &r.final
+	unserved := unservedIn(end.Leads)
+	if unserved != nil {
+		end.Text = r.rollout.Text(unserved.partitions...)
+	}
 	if !followed {
 		if end.Batches.Batch == 0 { // no batch has finished
 			end.Text = notFollowedText
@@ -60,16 +64,15 @@ func (r *batchRun) concludeWritten(followed bool) error {
 	if shortfall != "" {
 		end.Text += "; " + shortfall
 	}
-	badLeaders := badLeadersText(end.Leads)
-	if badLeaders != "" {
-		end.Text = badLeaders + "; " + end.Text
+	if unserved != nil {
+		end.Text = unserved.explain("The run ended with " + end.Text)
 	} else if len(r.unproven) > 0 {
 		end.Text += "; kstate went on although it could not confirm that " +
 			state.NameBrokers(r.unproven) + " took over"
 	}
 
 	if len(end.Missed) > 0 || shortfall != "" {
-		achievedNothing := followed && r.rollout.Done() == 0 && badLeaders == ""
+		achievedNothing := followed && r.rollout.Done() == 0 && unserved == nil
 		if achievedNothing {
 			end.State = "refused"
 		}
@@ -119,6 +122,12 @@ func (r *batchRun) concludeStopped(runErr error) error {
 	end.State = "stopped"
 	if errors.Is(runErr, errInterrupted) {
 		end.Text = r.rollout.Interrupted()
+		return errors.New(end.Text)
+	}
+
+	if unserved, ok := errors.AsType[*unservedError](runErr); ok {
+		end.Text = unserved.explain(fmt.Sprintf("The run stopped after %d of %d batches, with %s",
+			end.Batches.Batch, end.Batches.Of, r.rollout.Text(unserved.partitions...)))
 		return errors.New(end.Text)
 	}
 

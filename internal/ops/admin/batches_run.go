@@ -132,8 +132,8 @@ func (r *batchRun) runBatches() (err error) {
 		}
 
 		r.report("running", r.rollout.Text())
-		if badLeaders := badLeadersText(r.final.Leads); badLeaders != "" {
-			return errors.New(badLeaders)
+		if unserved := unservedIn(r.final.Leads); unserved != nil {
+			return unserved
 		}
 
 		select {
@@ -217,6 +217,9 @@ func (r *batchRun) newStep() *draft {
 		Context:   r.plan.Context,
 		ClusterID: r.plan.ClusterID,
 	}
+	if !r.wrote {
+		step.Expect = r.plan.Expect // the audit log gets it once, for all the steps
+	}
 	if len(r.batches.list) > 1 {
 		step.What += fmt.Sprintf(" (batch %d of %d)", r.rollout.Progress().Batch+1, len(r.batches.list))
 	}
@@ -239,7 +242,7 @@ func (d *draft) failure() error {
 }
 
 func (r *batchRun) report(state, text string) {
-	r.opt.Report(Progress{State: state, Text: text, Batches: r.rollout.Progress()})
+	r.opt.Report(Progress{State: state, Text: text, Batches: r.rollout.Progress(), isLarge: r.batches.isLarge()})
 }
 
 // stepTimeout returns how long to wait for one step.

@@ -104,7 +104,7 @@ func TestOnlyAcceptedDrainAnnouncesElections(t *testing.T) {
 	t.Run("accepted", func(t *testing.T) {
 		plan := mustPlanAccepted(t, newPlanner(testCluster()), planDrain(2, byZnode))
 
-		checkContains(t, "notes", joinLines(plan.Notes), announcement)
+		checkContains(t, "notes", joinLines(plan.AllNotes()), announcement)
 	})
 
 	t.Run("refused because another election is pending", func(t *testing.T) {
@@ -115,7 +115,7 @@ func TestOnlyAcceptedDrainAnnouncesElections(t *testing.T) {
 		if plan.Refused() == "" {
 			t.Error("the plan is accepted, want it refused")
 		}
-		checkOmits(t, "notes", joinLines(plan.Notes), announcement)
+		checkOmits(t, "notes", joinLines(plan.AllNotes()), announcement)
 	})
 }
 

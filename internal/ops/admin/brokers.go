@@ -3,10 +3,12 @@ package admin
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/util/text"
 	"kstate/model"
@@ -134,6 +136,27 @@ func (c *Operation) checkBrokersWereQueried() error {
 		return source.Unknown(fmt.Errorf("nothing was written: %w", ErrBrokersUnchecked))
 	}
 	return nil
+}
+
+// addNoteOnBypassedGuards says what a write to ZooKeeper bypasses, unless the brokers are known to have
+// neither an authorizer nor a policy.
+func (d *draft) addNoteOnBypassedGuards() {
+	if d.brokersMayHaveGuards() {
+		d.addNote("kstate writes directly to ZooKeeper, which bypasses the brokers' policies and Kafka's ACLs")
+	}
+}
+
+func (d *draft) brokersMayHaveGuards() bool {
+	settings := d.planner.Settings.Broker
+	if config.HasGuards(settings.Texts()) {
+		return true
+	}
+
+	responses := d.planner.brokerResponses()
+	if len(responses.Brokers) == 0 {
+		return !settings.Complete()
+	}
+	return slices.ContainsFunc(responses.IDs(), func(id int32) bool { return !responses.Brokers[id].Unguarded })
 }
 
 // addNoteOnNewLeaders says so if kstate was told not to check the new leaders. warnOfBrokers covers a failure to.

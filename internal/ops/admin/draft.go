@@ -47,7 +47,7 @@ func (d *draft) finish() (*Plan, error) {
 	}
 	if len(p.Writes) > 0 {
 		d.requireSameEpoch()
-		d.addNote("kstate writes directly to ZooKeeper, which bypasses the brokers' policies and Kafka's ACLs")
+		d.addNoteOnBypassedGuards()
 	}
 	return p, nil
 }
@@ -73,6 +73,11 @@ func (d *draft) refuse(what, reason string, args ...any) { d.check(what, false, 
 
 func (d *draft) addNote(format string, args ...any) {
 	d.plan.Notes = append(d.plan.Notes, fmt.Sprintf(format, args...))
+}
+
+// addRoutineNote adds a note that a script's output can do without.
+func (d *draft) addRoutineNote(format string, args ...any) {
+	d.plan.Routine = append(d.plan.Routine, fmt.Sprintf(format, args...))
 }
 
 func (d *draft) expect(format string, args ...any) { d.plan.expect(format, args...) }

@@ -60,6 +60,23 @@ type Progress struct {
 	GiveBack []string
 
 	Moved, Moves int // finished and total partitions of a running reassignment
+
+	isLarge bool // the change has several batches, not counting those that prove new leaders
+}
+
+// IsRoutine reports whether the update only says that a change which normally takes moments is on its way.
+func (p *Progress) IsRoutine() bool {
+	isOnItsWay := p.State == "queued" || p.State == "running"
+	takesLong := p.Moves > 0 || p.isLarge
+	return isOnItsWay && !p.Blocked && !takesLong
+}
+
+// IsFailure reports whether the update ends a run that fails. The error of Operation.Run has its text too.
+func (p *Progress) IsFailure() bool {
+	if p.Result != Open {
+		return p.Result != Done
+	}
+	return p.Batches != nil && p.Batches.Over && p.State != "requested"
 }
 
 // summary returns the state and the text as one line.

@@ -38,7 +38,7 @@ func (p *Planner) MoveLeaders(cmd command.MoveLeaders, via, saveTo string) (*Pla
 
 	d.describeLeaders(leaderPlan)
 	if cmd.Goal == command.RestoreLeaders && cmd.Order.File != "" {
-		d.addNote("the previous order comes from %s", cmd.Order.File)
+		d.addRoutineNote("the previous order comes from %s", cmd.Order.File)
 	}
 	if leaders.Saves(leaderPlan) {
 		d.planOrderFile(cluster.View, leaderPlan, saveTo)
@@ -144,7 +144,7 @@ func (d *draft) planOrderFile(v *model.View, plan *command.LeaderPlan, path stri
 		earlier := order.Last(path, d.plan.ClusterID, plan.What)
 		if earlier != nil && (isNamed || leaders.InEffect(v, earlier.Order)) {
 			d.plan.OrderFile = earlier.Path
-			d.addNote("an earlier run saved the order in %s", earlier.Path)
+			d.addRoutineNote("an earlier run saved the order in %s", earlier.Path)
 			return
 		}
 		if !isNamed {
@@ -161,9 +161,9 @@ func (d *draft) planOrderFile(v *model.View, plan *command.LeaderPlan, path stri
 	case f.Order != nil:
 		d.addNote("this resumes the run from %s and keeps the original order in %s", f.SavedAt, f.Path)
 	case len(plan.Changes) == 0:
-		d.addNote("%s will say that there is nothing to restore", f.Path)
+		d.addRoutineNote("%s will say that there is nothing to restore", f.Path)
 	default:
-		d.addNote("kstate will first save the current replica order to %s", f.Path)
+		d.addRoutineNote("kstate will first save the current replica order to %s", f.Path)
 	}
 	d.plan.OrderFile = f.Path
 	d.plan.election.orderFile = f

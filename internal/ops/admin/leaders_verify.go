@@ -3,6 +3,7 @@ package admin
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"kstate/internal/cluster/probe"
@@ -87,26 +88,45 @@ func (a *Administrator) verifyLeaders(
 	}
 }
 
-// badLeadersText names the partitions whose new leader refuses to lead or, if there are none, those
-// whose new leader doesn't respond. It returns "" if there are neither.
-func badLeadersText(outcomes []ElectionOutcome) string {
-	var refusing, silent []model.TopicPartition
-	for _, o := range outcomes {
-		switch o.Error {
-		case notServing:
-			refusing = append(refusing, o.TopicPartition)
-		case notAnswering:
-			silent = append(silent, o.TopicPartition)
+// An unservedError says that new leaders have failed to take over their partitions.
+type unservedError struct {
+	partitions []model.TopicPartition
+	leaders    []int32
+	refused    bool // the leaders have said so, as opposed to not responding
+}
+
+// unservedIn returns the error for the new leaders that refuse to lead or, if there are none, for those
+// that don't respond. It returns nil if there are neither.
+func unservedIn(outcomes []ElectionOutcome) *unservedError {
+	for _, code := range []string{notServing, notAnswering} {
+		unserved := &unservedError{refused: code == notServing}
+		for _, o := range outcomes {
+			if o.Error == code {
+				unserved.partitions = append(unserved.partitions, o.TopicPartition)
+				unserved.leaders = append(unserved.leaders, o.Leader)
+			}
+		}
+
+		if len(unserved.partitions) > 0 {
+			slices.Sort(unserved.leaders)
+			unserved.leaders = slices.Compact(unserved.leaders)
+			return unserved
 		}
 	}
+	return nil
+}
 
-	switch {
-	case len(refusing) > 0:
-		return fmt.Sprintf("clients can't write to %s because the new leader has not taken over (see kstate why %s)",
-			text.FirstOf(refusing, maxListed, ", "), finding.WhyArguments(model.PartitionAsSubject(refusing[0])))
-	case len(silent) > 0:
-		return fmt.Sprintf("%s may be unavailable because the new leader is not responding (see kstate why %s)",
-			text.FirstOf(silent, maxListed, ", "), finding.WhyArguments(model.PartitionAsSubject(silent[0])))
+func (e *unservedError) Error() string {
+	partitions := text.FirstOf(e.partitions, maxListed, ", ")
+	leaders := state.NameBrokers(e.leaders)
+	if e.refused {
+		return fmt.Sprintf("clients can't write to %s because %s did not take over as leader", partitions, leaders)
 	}
-	return ""
+	return fmt.Sprintf("%s may be unavailable because %s did not respond after the election", partitions, leaders)
+}
+
+// explain returns the error's text, followed by a sentence on how far the run got, and where to look.
+func (e *unservedError) explain(howFar string) string {
+	subject := finding.WhyArguments(model.PartitionAsSubject(e.partitions[0]))
+	return fmt.Sprintf("%v. %s. For the cause, see: kstate why %s", e, howFar, subject)
 }

@@ -101,15 +101,7 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 	}
 
 	if !needsConfirmation {
-		if err := c.checkBrokersWereQueried(); err != nil {
-			return nil, err
-		}
-	}
-
-	// This also covers what is planned later. The recheck stops at a change of the risk, and a batch
-	// skips an unclean election that is not in this plan.
-	if !needsConfirmation && !opt.AcceptDataLoss {
-		if err := c.plan.checkLossIsNamed(); err != nil {
+		if err := c.CheckUnattended(opt.AcceptDataLoss); err != nil {
 			return nil, err
 		}
 	}
@@ -144,6 +136,20 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 		return partlyDone(shortfall)
 	}
 	return end, err
+}
+
+// CheckUnattended returns the reason why Run would not carry out the plan without a confirmation, or nil.
+func (c *Operation) CheckUnattended(acceptDataLoss bool) error {
+	if err := c.checkBrokersWereQueried(); err != nil {
+		return err
+	}
+	if acceptDataLoss {
+		return nil
+	}
+
+	// This also covers what is planned later. The recheck stops at a change of the risk, and a batch
+	// skips an unclean election that is not in this plan.
+	return c.plan.checkLossIsNamed()
 }
 
 // confirm prompts the operator, and returns an error unless the plan's confirmation word is typed.

@@ -268,7 +268,7 @@ func TestPlanExplainsChange(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			plan := mustPlanAccepted(t, newPlanner(tt.tree), tt.change)
 
-			lines := slices.Concat(plan.ExpectedLines(), plan.Notes, plan.WarningTexts())
+			lines := slices.Concat(plan.ExpectedLines(), plan.AllNotes(), plan.WarningTexts())
 			checkContains(t, "plan's text", joinLines(lines), tt.want...)
 		})
 	}

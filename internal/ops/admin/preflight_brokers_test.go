@@ -2,9 +2,11 @@ package admin
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/model"
 	"kstate/model/command"
 )
@@ -201,4 +203,38 @@ func TestPreflightReportsReplicationThrottle(t *testing.T) {
 			unwanted: "full speed",
 		},
 	})
+}
+
+func TestPlanMentionsBypassedACLsUnlessBrokersHaveNone(t *testing.T) {
+	const note = "bypasses the brokers' policies and Kafka's ACLs"
+	unguarded := func(ids ...int32) *state.Snapshot {
+		return withBrokerAnswers(testCluster(), func(answers *state.BrokerAnswers) {
+			for id, answer := range answers.Brokers {
+				answer.Unguarded = ids == nil || slices.Contains(ids, id)
+			}
+		})
+	}
+
+	tests := map[string]struct {
+		snap *state.Snapshot
+		want bool
+	}{
+		"nothing is known":                 {testCluster().Snapshot(), true},
+		"one broker may have some":         {unguarded(1, 2), true},
+		"the operator names an authorizer": {withOverride(unguarded(), config.Authorizer, "com.example.Rules"), true},
+		"no broker has any":                {unguarded(), false},
+	}
+	for name, tt := range tests {
+		plan := mustPrepare(t, tt.snap, planSmallTopic("x"))
+
+		checkMentions(t, name, joinLines(plan.Notes), note, tt.want)
+	}
+
+	wholeFile := Settings{Broker: config.OfFile("server.properties", map[string]string{"broker.id": "1"})}
+	plan := mustPlan(t, newPlannerWith(testCluster(), wholeFile), planSmallTopic("x"))
+	checkOmits(t, "with a server.properties that has none", joinLines(plan.Notes), note)
+}
+
+func TestControllerMoveNamesTheOnlyBroker(t *testing.T) {
+	checkContains(t, "outcome", describeSuccessor([]model.Broker{{ID: 2}}), "Broker 2, the only one that is up")
 }

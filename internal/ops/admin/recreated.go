@@ -34,7 +34,8 @@ func (d *draft) warnOfRecreatedTopic(topic string) {
 	case len(enabledOn) > 0 && !settings.Overrides(setting):
 		d.warn("%s is true on some brokers (%s): %s. Stop them first", setting, model.JoinIDs(enabledOn), danger)
 	case known:
-		d.addNote("%s is false (from %s), so producers and consumers won't recreate the topic", setting, given.Source)
+		d.addRoutineNote("%s is false (from %s), so producers and consumers won't recreate the topic",
+			setting, given.Source)
 	case responses.Asked() || d.planner.queryFailure.Total:
 		d.warnOfUnknown(sideEffect, setting, warnAutoCreateUnreported, setting, danger)
 	default:
@@ -75,7 +76,8 @@ func (d *draft) warnOfReaders(topic string) {
 	case isIncomplete:
 		d.warn(unknown+"%s", strings.Join(readers.Gaps, "; "))
 	case !foundGroups:
-		d.addNote("no consumer group is reading the topic; brokers don't report producers or consumers outside a group")
+		d.addRoutineNote("no consumer group is reading the topic; " +
+			"brokers don't report producers or consumers outside a group")
 	}
 }
 

@@ -18,7 +18,7 @@ import (
 func deletionAdvice(t *testing.T, planner *Planner) string {
 	t.Helper()
 	plan := mustPlan(t, planner, planDeletion("t"))
-	return joinLines(slices.Concat(plan.WarningTexts(), plan.Notes))
+	return joinLines(slices.Concat(plan.WarningTexts(), plan.AllNotes()))
 }
 
 // With auto.create.topics.enable, any client that still uses the topic creates it again.

@@ -43,12 +43,13 @@ func (d *draft) clusterTopicFormat() topicFormat {
 	if protocol := settings.Protocol(); protocol != model.NoIBP {
 		given, _ := settings.Lookup(config.Protocol)
 		format := topicFormat{version: topicVersion(model.ReleaseRange{}.Since(protocol)), hasID: protocol.TopicIDs()}
-		d.addNote("topic id: %s, based on inter-broker protocol %s from %s", model.YesNo(format.hasID), protocol, given.Source)
+		d.addRoutineNote("topic id: %s, based on inter-broker protocol %s from %s",
+			model.YesNo(format.hasID), protocol, given.Source)
 		return format
 	}
 
 	if hasSample {
-		d.addNote("topic id: %s, like the other topics; their newest znode format is version %d",
+		d.addRoutineNote("topic id: %s, like the other topics; their newest znode format is version %d",
 			model.YesNo(sampled.hasID), sampled.version)
 		return sampled
 	}
@@ -57,7 +58,7 @@ func (d *draft) clusterTopicFormat() topicFormat {
 	features, err := znode.DecodeFeatures(z.Path, z.Data)
 	format := topicFormat{version: topicVersion(d.releases()), hasID: !z.Missing && err == nil && features.Version >= 2}
 	if format.hasID {
-		d.addNote(noteIDByFeature, znode.FeaturePath)
+		d.addRoutineNote(noteIDByFeature, znode.FeaturePath)
 	} else {
 		d.addNote(noteNoEvidenceForID, znode.FeaturePath)
 	}

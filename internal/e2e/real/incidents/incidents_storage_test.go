@@ -84,7 +84,7 @@ func lostLogDir(c *incidentCluster) {
 		c.t.Fatal("the advice has no election before the removal of the failed directory")
 	}
 	election := append(strings.Fields(match[1]), "--yes", "--audit-log", c.changer.Log)
-	clitest.Kstate(c.t, election...).Check(c.t, clitest.ExitOK, "leader 3", "")
+	clitest.Kstate(c.t, election...).Check(c.t, clitest.ExitOK, "done: 1 of 1 partition", "")
 
 	c.TermBroker(2)
 	c.must(os.Remove(dir)) // the broker recreates it, empty
