@@ -7,7 +7,7 @@
 # Name the controller last. kstate and jq must be on the PATH. Optional variables:
 #
 #     WAIT_SECONDS   how long to wait for each condition (default 1800)
-#     IGNORE         problems to accept, as for kstate check --ignore
+#     IGNORE         problems to accept, as for kstate check --ignore, except under-replicated
 set -euo pipefail
 
 wait_seconds=${WAIT_SECONDS:-1800}
@@ -15,9 +15,14 @@ if (($# < 2)) || [[ ! $wait_seconds =~ ^(0|[1-9][0-9]*)$ ]]; then
 	echo "usage: [WAIT_SECONDS=N] [IGNORE=KIND[:TOPIC],...] $0 RESTART_PROGRAM BROKER_ID..." >&2
 	exit 64
 fi
+if [[ ${IGNORE-} =~ (^|,)[[:space:]]*under-replicated ]]; then
+	echo "IGNORE must not have under-replicated: it is what shows that a broker has yet to catch up" >&2
+	exit 64
+fi
 restart_program=$1
 shift
 order_file='' # has the original replica order while a broker is drained
+answer=''     # what the last kstate command for a condition has printed
 
 stop() {
 	echo "STOPPED: $1" >&2
@@ -31,41 +36,79 @@ stop() {
 # An interrupted drain exits with 2. Without this trap, the script would go on after Ctrl-C.
 trap 'stop interrupted' INT TERM
 
-# wait_until CONDITION COMMAND... repeats the command until it exits with 0.
+# ask runs kstate, and leaves its output in $answer.
+ask() {
+	answer=$(kstate "$@" 2>&1)
+}
+
+show_answer() {
+	[[ -z $answer ]] || printf '%s\n' "$answer"
+}
+
+# wait_until CONDITION COMMAND... repeats the command until it exits with 0. Meanwhile, it
+# prints an answer only if more than its numbers have changed.
 wait_until() {
-	local condition=$1 deadline=$((SECONDS + wait_seconds)) code
+	local condition=$1 deadline=$((SECONDS + wait_seconds)) code announced=false shown=''
 	shift
-	echo "== waiting until $condition"
 	while true; do
 		code=0
+		answer=''
 		"$@" || code=$?
 		case $code in
-		0) return 0 ;;
+		0) show_answer; return 0 ;;
 		2) ;; # no, or not yet
 		3) ;; # kstate cannot tell, which never counts as a yes
-		*) stop "exit code $code while waiting until $condition" ;;
+		*) show_answer; stop "exit code $code while waiting until $condition" ;;
 		esac
-		((SECONDS < deadline)) || stop "gave up waiting until $condition"
+
+		if ((SECONDS >= deadline)); then
+			show_answer
+			stop "gave up waiting until $condition"
+		fi
+		$announced || echo "== waiting until $condition"
+		announced=true
+		[[ ${answer//[0-9]/} == "$shown" ]] || show_answer
+		shown=${answer//[0-9]/}
 		sleep 5
 	done
 }
 
 # --ask-brokers overrides a KSTATE_ZOOKEEPER_ONLY or a context that would hide a hung broker.
-check() {
-	kstate check --ask-brokers ${IGNORE:+--ignore "$IGNORE"} "$@"
+check=(check --ask-brokers ${IGNORE:+--ignore "$IGNORE"})
+
+# lasting FIELD ARGUMENT... repeats a failed check, and prints what its JSON lists in FIELD.
+lasting() {
+	local field=$1 json
+	shift
+	json=$(kstate "${check[@]}" "$@" --json 2>/dev/null) || true
+	jq -rs ".[0]$field // [] | join(\",\")" <<<"$json"
+}
+
+# is_healthy ends the script if the cluster has a problem that no amount of waiting will end.
+is_healthy() {
+	local code=0 kinds
+	ask "${check[@]}" || code=$?
+	((code == 2)) || return "$code"
+
+	kinds=$(lasting .waiting_does_not_help)
+	if [[ -n $kinds ]]; then
+		kstate audit --ask-brokers --severity warning || true # prints the remedies
+		stop "waiting will not end $kinds. Fix that as shown above, or add it to IGNORE"
+	fi
+	return 2
 }
 
 # can_do_without ends the script if no amount of waiting will make the broker safe to stop.
 can_do_without() {
-	local code=0 answer
-	check --if-down "$broker" || code=$?
-	if ((code == 2)); then
-		answer=$(check --if-down "$broker" --json) || true
-		if jq -es '.[0].if_down.waiting_does_not_help' <<<"$answer" >/dev/null; then
-			stop "the cluster cannot do without broker $broker"
-		fi
+	local code=0
+	ask "${check[@]}" --if-down "$broker" || code=$?
+	((code == 2)) || return "$code"
+
+	if [[ -n $(lasting .if_down.waiting_does_not_help --if-down "$broker") ]]; then
+		show_answer
+		stop "the cluster cannot do without broker $broker"
 	fi
-	return "$code"
+	return 2
 }
 
 # broker_epoch prints a number that changes whenever the broker registers in ZooKeeper.
@@ -78,7 +121,7 @@ broker_epoch() {
 
 # may_stop also notes the broker's epoch, for has_restarted.
 may_stop() {
-	check && old_epoch=$(broker_epoch) && can_do_without
+	is_healthy && old_epoch=$(broker_epoch) && can_do_without
 }
 
 # The restart program may return before the broker has stopped, while the cluster still
@@ -91,7 +134,6 @@ has_restarted() {
 
 drain() {
 	local code=0
-	echo "== draining broker $broker"
 	kstate elect drain --broker "$broker" --save "$order_file" --ask-brokers --yes || code=$?
 	case $code in
 	0) ;;
@@ -104,7 +146,7 @@ drain() {
 for program in kstate jq "$restart_program"; do
 	command -v "$program" >/dev/null || stop "cannot run $program"
 done
-wait_until "the cluster is healthy" check
+wait_until "the cluster is healthy" is_healthy
 for broker; do
 	[[ $broker =~ ^[0-9]+$ ]] || stop "$broker is not a broker id"
 	wait_until "the cluster can do without broker $broker" can_do_without
@@ -119,9 +161,9 @@ for broker; do
 	echo "== restarting broker $broker"
 	"$restart_program" "$broker" || stop "$restart_program $broker exited with $?"
 	wait_until "broker $broker has restarted" has_restarted
-	wait_until "the cluster is healthy again" check
+	wait_until "the cluster is healthy again" is_healthy
 
-	wait_until "broker $broker has its leaders back" kstate elect restore "$order_file" --ask-brokers --yes
+	wait_until "broker $broker has its leaders back" ask elect restore "$order_file" --ask-brokers --yes
 	rm "$order_file"
 	echo "== broker $broker is done"
 done

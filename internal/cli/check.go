@@ -59,6 +59,9 @@ type checkResult struct {
 	Healthy bool   `json:"healthy"`
 	Verdict string `json:"verdict"`
 
+	// Lasting lists the kinds of the problems that stay until somebody acts.
+	Lasting []rules.Kind `json:"waiting_does_not_help,omitempty"`
+
 	// The limits of the result.
 	Assumed      string   `json:"assumed,omitempty"` // an assumption on which Healthy and the counts depend
 	Complete     bool     `json:"complete"`          // if false, the counts are lower bounds
@@ -188,6 +191,7 @@ func newCheckResult(audited *audit.Result, verdict *audit.Verdict) *checkResult 
 	result := &checkResult{
 		Healthy:      verdict.Healthy == state.Yes,
 		Verdict:      verdict.Summary,
+		Lasting:      verdict.Lasting,
 		Assumed:      verdict.Assumed,
 		Complete:     verdict.Doubt == "" && !slices.ContainsFunc(answers.IDs(), hidesLeaders),
 		BrokersAsked: answers.Asked() && !answers.Fruitless(),

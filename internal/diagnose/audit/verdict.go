@@ -16,6 +16,9 @@ type Verdict struct {
 	Summary string // the problems that count, or the reason why the verdict is undecided
 	Assumed string // an assumption without which more partitions would reject writes
 
+	// Lasting lists the kinds of those problems that waiting can't end.
+	Lasting []rules.Kind
+
 	// Doubt says why there may be more problems than were found. It is empty if all rules could run.
 	Doubt string
 	// NotKnown lists what was not examined, whether or not that leaves a doubt.
@@ -52,6 +55,7 @@ func (a *Result) Verdict(least finding.Severity, doubts []string) Verdict {
 		}
 		v.Healthy = state.No
 		v.Summary = summary
+		v.Lasting = a.lastingKinds(findings, least)
 	case v.Doubt != "":
 		v.Healthy = state.Undecided
 		v.Summary = "the readable znodes show no problems, but the check is incomplete: " + v.Doubt
@@ -62,11 +66,24 @@ func (a *Result) Verdict(least finding.Severity, doubts []string) Verdict {
 	return v
 }
 
-// hasProblem reports whether any finding is an error or has the given severity. It ignores findings
-// about unreadable znodes, since a failed read doesn't imply a problem with the cluster.
+// lastingKinds returns the value of Verdict.Lasting.
+func (a *Result) lastingKinds(findings []finding.Finding, least finding.Severity) (kinds []rules.Kind) {
+	for i := range findings {
+		f := &findings[i]
+		if isProblem(f, least) && !slices.Contains(kinds, f.Kind) && rules.IsLasting(a.Cluster.View(), f) {
+			kinds = append(kinds, f.Kind)
+		}
+	}
+	return kinds
+}
+
 func hasProblem(findings []finding.Finding, least finding.Severity) bool {
-	return slices.ContainsFunc(findings, func(f finding.Finding) bool {
-		severeEnough := f.Severity == finding.SeverityError || f.Severity == least
-		return severeEnough && !f.Is(rules.NoPermission, rules.ReadFailed)
-	})
+	return slices.ContainsFunc(findings, func(f finding.Finding) bool { return isProblem(&f, least) })
+}
+
+// isProblem reports whether a finding is an error or has the given severity. It ignores findings
+// about unreadable znodes, since a failed read doesn't imply a problem with the cluster.
+func isProblem(f *finding.Finding, least finding.Severity) bool {
+	severeEnough := f.Severity == finding.SeverityError || f.Severity == least
+	return severeEnough && !f.Is(rules.NoPermission, rules.ReadFailed)
 }

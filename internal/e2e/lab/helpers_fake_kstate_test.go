@@ -1,6 +1,6 @@
 package lab_test
 
-// fakeKstate is shell code that stands in for kstate in a restartScript (helpers_restart_script_test.go).
+// fakeKstate is shell code that stands in for kstate in a clitest.RestartScript.
 // It responds as on a healthy cluster, unless its environment describes a kstateFault.
 const fakeKstate = `
 	arguments=$*

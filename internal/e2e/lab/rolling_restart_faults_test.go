@@ -71,7 +71,7 @@ func TestRollingRestartStopsHalfway(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			script := newFaultyScript(kstateFault{after: drainBegun, command: tt.command, action: tt.action})
 
-			out, restarted := script.run(t, "1", "2")
+			out, restarted := script.Run(t, "1", "2")
 
 			checkStoppedWithUndoAdvice(t, out, tt.wantStderr)
 			checkRestarted(t, restarted, []int32{})
@@ -111,7 +111,7 @@ func TestRollingRestartStopsIfBrokerDoesNotRecover(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			script := newFaultyScript(kstateFault{after: broker1Restarted, command: tt.command, action: tt.action})
 
-			out, restarted := script.run(t, "1", "2")
+			out, restarted := script.Run(t, "1", "2")
 
 			checkStoppedWithUndoAdvice(t, out, tt.wantStderr)
 			checkRestarted(t, restarted, []int32{1})
@@ -122,9 +122,9 @@ func TestRollingRestartStopsIfBrokerDoesNotRecover(t *testing.T) {
 func TestRollingRestartStopsIfRestartProgramFails(t *testing.T) {
 	t.Parallel()
 	script := newFaultyScript(kstateFault{}) // kstate works
-	script.restart = exitWith(7)
+	script.Restart = exitWith(7)
 
-	out, restarted := script.run(t, "1", "2")
+	out, restarted := script.Run(t, "1", "2")
 
 	checkStoppedWithUndoAdvice(t, out, "exited with 7")
 	checkRestarted(t, restarted, []int32{1})
@@ -136,19 +136,42 @@ func TestRollingRestartRetriesFailedCheck(t *testing.T) {
 		t.Run(string(firstAnswer), func(t *testing.T) {
 			failOnce := onceWithMessage("not yet", firstAnswer)
 			script := newFaultyScript(kstateFault{after: drainBegun, command: safeToStopCheck, action: failOnce})
-			script.waitSeconds = 60
+			script.WaitSeconds = 60
 
-			out, _ := script.run(t, "1")
+			out, _ := script.Run(t, "1")
 
-			checkStdout(t, out, clitest.ExitOK, "broker 1 is done")
-			checkContains(t, "stderr", out.Err, "not yet")
+			checkStdout(t, out, clitest.ExitOK, "until broker 1 may be stopped\nnot yet\n", "broker 1 is done")
 		})
 	}
 }
 
+func TestRollingRestartSaysOnceWhatItWaitsFor(t *testing.T) {
+	t.Parallel()
+	const catchUpSlowly = `echo >>tries; n=$(grep -c "" tries); ((n > 4)) || { echo "$((9 - n)) lag"; exit 2; }`
+	script := newFaultyScript(kstateFault{after: broker1Restarted, command: healthCheck, action: catchUpSlowly})
+	script.WaitSeconds = 600
+
+	out, _ := script.Run(t, "1")
+
+	checkStdout(t, out, clitest.ExitOK, "1\n== waiting until the cluster is healthy again\n8 lag\n== broker 1 is done")
+}
+
+func TestRollingRestartNeverIgnoresUnderReplication(t *testing.T) {
+	t.Parallel()
+	for _, ignore := range []string{"under-replicated", "leftover-throttle,under-replicated:orders"} {
+		script := newFaultyScript(kstateFault{})
+		script.Ignore = ignore
+
+		out, restarted := script.Run(t, "1")
+
+		checkStderr(t, out, clitest.ExitUsage, "IGNORE must not have under-replicated")
+		checkRestarted(t, restarted, nil)
+	}
+}
+
 // newFaultyScript returns a script whose restarts succeed, and which gives up on a condition after one try.
-func newFaultyScript(fault kstateFault) restartScript {
-	return restartScript{kstate: fakeKstate, env: fault.env(), restart: exitWith(0), waitSeconds: 0}
+func newFaultyScript(fault kstateFault) clitest.RestartScript {
+	return clitest.RestartScript{Kstate: fakeKstate, Env: fault.env(), Restart: exitWith(0), WaitSeconds: 0}
 }
 
 // exitWith returns a restart program that does nothing but exit with the given code.
@@ -158,7 +181,7 @@ func exitWith(code int) func(brokerID int32) int {
 
 func checkStoppedWithUndoAdvice(t *testing.T, out clitest.Output, wantReason string) {
 	t.Helper()
-	checkStderr(t, out, scriptStopped, wantReason, "kstate elect restore ")
+	checkStderr(t, out, clitest.ScriptStopped, wantReason, "kstate elect restore ")
 }
 
 func checkRestarted(t *testing.T, got, want []int32) {

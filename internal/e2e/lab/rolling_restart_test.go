@@ -19,27 +19,43 @@ import (
 func TestRollingRestartRestartsEachBrokerAndRestoresItsLeaders(t *testing.T) {
 	t.Parallel()
 	cluster, script := newRestartScriptOnLab(t)
-	script.ignore = "offline-partition:scratch"
+	script.Ignore = "offline-partition:scratch"
 
-	out, restarted := script.run(t, "3", "1")
+	out, restarted := script.Run(t, "3", "2", "1")
 
 	checkStdout(t, out, 0, "broker 1 is done")
-	if want := []int32{3, 1}; !slices.Equal(restarted, want) {
+	if want := []int32{3, 2, 1}; !slices.Equal(restarted, want) {
 		t.Fatalf("restarted the brokers %v, want %v", restarted, want)
 	}
 	cluster.waitForLeaders(perBroker{broker1: 1, broker2: 1, broker3: 0}) // as before
+	clitest.CheckRestartIsBrief(t, out)
+}
+
+func TestRollingRestartStopsAtOnceForLeftoverThrottle(t *testing.T) {
+	t.Parallel()
+	cluster, script := newRestartScriptOnLab(t)
+	throttle := map[string]string{"follower.replication.throttled.replicas": "0:2"}
+	cluster.Do(command.CreateTopic{Topic: "slow", Assignment: [][]int32{{1, 2}}, Config: throttle})
+	cluster.AwaitOnline(4, 9)
+	script.TimeOutOn = "the cluster is healthy"
+
+	out, restarted := script.Run(t, "1")
+
+	checkStderr(t, out, clitest.ScriptStopped, "STOPPED: waiting will not end leftover-throttle")
+	checkContains(t, "stdout", out.Out, "Fix: ")
+	checkRestarted(t, restarted, nil)
 }
 
 func TestRollingRestartRefusesToTakePartitionOffline(t *testing.T) {
 	t.Parallel()
 	_, script := newRestartScriptOnLab(t)
-	script.timeOutOn = "the cluster can do without broker 3"
+	script.TimeOutOn = "the cluster can do without broker 3"
 
-	out, restarted := script.run(t, "1", "3")
+	out, restarted := script.Run(t, "1", "3")
 
-	checkStdout(t, out, scriptStopped, "no other broker has a replica of scratch-0")
+	checkStdout(t, out, clitest.ScriptStopped, "no other broker has a replica of scratch-0")
 	checkContains(t, "stderr", out.Err, "STOPPED: the cluster cannot do without broker 3")
-	checkOmits(t, "stdout", out.Out, "draining")
+	checkOmits(t, "stdout", out.Out, "drain broker")
 	if len(restarted) > 0 {
 		t.Errorf("restarted the brokers %v, want none", restarted)
 	}
@@ -47,7 +63,7 @@ func TestRollingRestartRefusesToTakePartitionOffline(t *testing.T) {
 
 // newRestartScriptOnLab starts three brokers, and returns a script that restarts them with the real
 // kstate. Brokers 1 and 2 each lead a partition of the topic t. Broker 3 has the only replica of scratch.
-func newRestartScriptOnLab(t *testing.T) (labCluster, restartScript) {
+func newRestartScriptOnLab(t *testing.T) (labCluster, clitest.RestartScript) {
 	cluster := startLabWith(t, lab.Options{Brokers: 3, Topics: []command.CreateTopic{
 		{Topic: "t", Assignment: [][]int32{{1, 2, 3}, {2, 3, 1}}},
 		{Topic: "scratch", Assignment: [][]int32{{3}}},
@@ -71,12 +87,5 @@ func newRestartScriptOnLab(t *testing.T) (labCluster, restartScript) {
 		cluster.AwaitSettled()
 		return 0
 	}
-	return cluster, restartScript{
-		kstate:      `exec "$TEST_BINARY" "$@"`,
-		restart:     restart,
-		waitSeconds: 60,
-		env: []string{
-			"TEST_BINARY=" + testBinary(t), clitest.RunAsKstateEnv + "=1", "KSTATE_ZOOKEEPER=" + cluster.addr(),
-		},
-	}
+	return cluster, clitest.NewRestartScript(t, cluster.addr(), restart)
 }

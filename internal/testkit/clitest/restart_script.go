@@ -1,4 +1,4 @@
-package lab_test
+package clitest
 
 import (
 	"bufio"
@@ -12,26 +12,52 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/system"
 )
 
-// These helpers run docs/rolling-restart.sh, the script that operators copy. For each broker, it runs
+// This file runs docs/rolling-restart.sh, the script that operators copy. For each broker, it runs
 // kstate commands and the operator's restart program, and polls until conditions such as "the cluster is
 // healthy" hold.
 
-// scriptStopped is the script's exit code when it gives up.
-const scriptStopped = 1
+// ScriptStopped is the script's exit code when it gives up.
+const ScriptStopped = 1
 
-// A restartScript runs the script with substitutes for the programs that it calls.
-type restartScript struct {
-	kstate  string                        // shell code that runs in place of kstate
-	restart func(id int32) (exitCode int) // runs in place of the operator's restart program
-	env     []string                      // additional environment variables
+// A RestartScript runs the script with substitutes for the programs that it calls.
+type RestartScript struct {
+	Kstate  string                        // shell code that runs in place of kstate
+	Restart func(id int32) (exitCode int) // runs in place of the operator's restart program
+	Env     []string                      // additional environment variables
 
-	waitSeconds int    // how long the script waits for a condition
-	ignore      string // the findings that its checks ignore
-	timeOutOn   string // a condition, in the script's words, for which the wait expires at once
+	WaitSeconds int    // how long the script waits for a condition
+	Ignore      string // the findings that its checks ignore
+	TimeOutOn   string // a condition, in the script's words, for which the wait expires at once
+}
+
+// NewRestartScript returns a script that runs the real kstate on the cluster at a ZooKeeper address.
+func NewRestartScript(t *testing.T, zooKeeper string, restart func(id int32) (exitCode int)) RestartScript {
+	testBinary, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	return RestartScript{
+		Kstate:      `exec "$TEST_BINARY" "$@"`,
+		Restart:     restart,
+		Env:         []string{"TEST_BINARY=" + testBinary, RunAsKstateEnv + "=1", "KSTATE_ZOOKEEPER=" + zooKeeper},
+		WaitSeconds: int(2 * Timeout.Seconds()),
+	}
+}
+
+// CheckRestartIsBrief checks that the script has printed few enough lines for three brokers.
+func CheckRestartIsBrief(t *testing.T, out Output) {
+	t.Helper()
+	const maxLines = 80
+
+	lines := strings.Count(out.Out+out.Err, "\n")
+	t.Logf("the script printed %d lines:\n%s%s", lines, out.Out, out.Err)
+	if lines > maxLines {
+		t.Errorf("got %d lines, want at most %d", lines, maxLines)
+	}
 }
 
 // restartScriptWrapper is a bash program that defines the substitutes as exported functions, and then
@@ -64,11 +90,11 @@ const restartScriptWrapper = `
 	export -f kstate restart_broker sleep
 	exec bash "$SCRIPT" restart_broker $BROKERS`
 
-// run runs the script for the given brokers. It returns the result, and the brokers that were restarted.
-func (s restartScript) run(t *testing.T, brokers ...string) (out clitest.Output, restarted []int32) {
+// Run runs the script for the given brokers. It returns the result, and the brokers that were restarted.
+func (s RestartScript) Run(t *testing.T, brokers ...string) (out Output, restarted []int32) {
 	t.Helper()
 	needBashAndJq(t)
-	ctx, cancel := context.WithTimeout(t.Context(), 5*clitest.Timeout)
+	ctx, cancel := context.WithTimeout(t.Context(), 10*Timeout)
 	defer cancel()
 
 	cmd := s.command(ctx, t, brokers)
@@ -88,7 +114,7 @@ func (s restartScript) run(t *testing.T, brokers ...string) (out clitest.Output,
 
 	restarted = s.serveRestarts(io.TeeReader(fromScript, &stdout), toScript)
 	_ = cmd.Wait() // the caller checks the exit code
-	return clitest.Output{Code: cmd.ProcessState.ExitCode(), Out: stdout.String(), Err: stderr.String()}, restarted
+	return Output{Code: cmd.ProcessState.ExitCode(), Out: stdout.String(), Err: stderr.String()}, restarted
 }
 
 // needBashAndJq skips the test if a program that the script needs is missing. In CI, jq must be there.
@@ -101,17 +127,17 @@ func needBashAndJq(t *testing.T) {
 }
 
 // command returns the command that runs the script, in a temporary directory.
-func (s restartScript) command(ctx context.Context, t *testing.T, brokers []string) *exec.Cmd {
-	cmd := exec.CommandContext(ctx, "bash", "-c", fmt.Sprintf(restartScriptWrapper, s.kstate))
+func (s RestartScript) command(ctx context.Context, t *testing.T, brokers []string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, "bash", "-c", fmt.Sprintf(restartScriptWrapper, s.Kstate))
 	cmd.Dir = t.TempDir()
-	cmd.Env = slices.Concat(os.Environ(), s.env, []string{
+	cmd.Env = slices.Concat(os.Environ(), s.Env, []string{
 		// For the wrapper.
-		"SCRIPT=" + clitest.AbsolutePath(t, clitest.ProjectRoot+"docs/rolling-restart.sh"),
+		"SCRIPT=" + AbsolutePath(t, ProjectRoot+"docs/rolling-restart.sh"),
 		"BROKERS=" + strings.Join(brokers, " "),
-		"TIME_OUT_ON=" + s.timeOutOn,
+		"TIME_OUT_ON=" + s.TimeOutOn,
 		// For the script.
-		fmt.Sprint("WAIT_SECONDS=", s.waitSeconds),
-		"IGNORE=" + s.ignore,
+		fmt.Sprint("WAIT_SECONDS=", s.WaitSeconds),
+		"IGNORE=" + s.Ignore,
 		// For kstate.
 		"XDG_STATE_HOME=" + filepath.Join(cmd.Dir, "state"),
 	})
@@ -119,8 +145,8 @@ func (s restartScript) command(ctx context.Context, t *testing.T, brokers []stri
 }
 
 // serveRestarts reads the script's output to its end. It answers each "please restart ID" with the exit
-// code of s.restart, and returns the IDs.
-func (s restartScript) serveRestarts(fromScript io.Reader, toScript io.Writer) (restarted []int32) {
+// code of s.Restart, and returns the IDs.
+func (s RestartScript) serveRestarts(fromScript io.Reader, toScript io.Writer) (restarted []int32) {
 	lines := bufio.NewScanner(fromScript)
 	for lines.Scan() {
 		var id int32
@@ -129,7 +155,7 @@ func (s restartScript) serveRestarts(fromScript io.Reader, toScript io.Writer) (
 			continue // ordinary output
 		}
 		restarted = append(restarted, id)
-		exitCode := s.restart(id)
+		exitCode := s.Restart(id)
 		fmt.Fprintln(toScript, exitCode)
 	}
 	return restarted
