@@ -21,23 +21,41 @@ import (
 const queriedBrokers = 30 // with IDs from 1
 
 // BenchmarkAskingALargeCluster measures what it costs to query 30 simulated brokers with 100,000
-// partitions, in an audit and on the dashboard. The brokers and ZooKeeper share the machine with kstate.
-// The audit's figures are only logged, beside their targets. The dashboard's part, which enforces a limit
+// partitions, in commands and on the dashboard. The brokers and ZooKeeper share the machine with kstate.
+// The commands' figures are only logged, beside their targets. The dashboard's part, which enforces a limit
 // on traffic, is in ask_polling_cost_test.go. They share a benchmark because the cluster is slow to start.
 func BenchmarkAskingALargeCluster(b *testing.B) {
 	simulated := startLargeLab(b).Cluster()
-	for b.Loop() {
-		measureAudits(b, simulated)
-		measureDashboardPolling(b, simulated.Addr())
-	}
+	b.Run("commands", func(b *testing.B) {
+		for b.Loop() {
+			measureCommands(b, simulated)
+		}
+	})
+	b.Run("dashboard", func(b *testing.B) {
+		for b.Loop() {
+			measureDashboardPolling(b, simulated.Addr())
+		}
+	})
 }
 
-// measureAudits compares audits without queries, with queries, and with a broker that doesn't respond.
-func measureAudits(b *testing.B, simulated *lab.Lab) {
+// measureCommands compares an audit with commands about a few topics, and with an audit that meets a silent broker.
+func measureCommands(b *testing.B, simulated *lab.Lab) {
 	addr := simulated.Addr()
 	querying := compareWithZooKeeperOnly(b, addr, "audit") // the target is twice the CPU and memory
-	compareWithZooKeeperOnly(b, addr, "why topic orders-of-the-day-0001")
-	compareWithZooKeeperOnly(b, addr, "topics delete orders-of-the-day-0001 --dry-run")
+
+	var fiveTopics []string
+	for i := range int32(5) {
+		fiveTopics = append(fiveTopics, largeLabTopic(i))
+	}
+	for _, line := range []string{
+		"why topic " + largeLabTopic(0), // the target is a quarter of an audit
+		"topics create new --partitions 3 --replication-factor 3 --dry-run",
+		"topics delete --dry-run " + strings.Join(fiveTopics, " "), // the target is to read 1.5 times as much
+	} {
+		used := compareWithZooKeeperOnly(b, addr, line)
+		b.Logf("  that is %.2f audits in CPU, and %.2f in bytes read",
+			float64(used.CPUMillis)/float64(querying.CPUMillis), float64(used.BytesRead)/float64(querying.BytesRead))
+	}
 
 	const lastBrokerID = queriedBrokers
 	frozen, healthy := broker.Behavior{Mode: command.Frozen}, broker.Behavior{}
@@ -56,7 +74,8 @@ func compareWithZooKeeperOnly(b *testing.B, addr, line string) commandCost {
 	plain := fastestOfThree(b, exitOK, append(args, "--zookeeper-only")...)
 
 	b.Logf("%s --zookeeper-only: %v", line, plain)
-	b.Logf("%s: %v; %.2f times the CPU, %.2f times the memory", line, querying,
+	b.Logf("%s: %v, %.1f MB read; %.2f times the CPU, %.2f times the memory",
+		line, querying, float64(querying.BytesRead)/1e6,
 		float64(querying.CPUMillis)/float64(plain.CPUMillis), float64(querying.PeakMB)/float64(plain.PeakMB))
 	return querying
 }
@@ -71,12 +90,14 @@ func patientLabOptions(brokers int) lab.Options {
 	}
 }
 
+func largeLabTopic(i int32) string { return fmt.Sprintf("orders-of-the-day-%04d", i) }
+
 // startLargeLab starts a simulated cluster, and waits until its controller has nothing left to send.
 func startLargeLab(b *testing.B) *app.Lab {
 	const startTimeout = 10 * time.Minute
 	options := patientLabOptions(queriedBrokers)
 	for i := range int32(scaleTopics) {
-		topic := command.CreateTopic{Topic: fmt.Sprintf("orders-of-the-day-%04d", i)}
+		topic := command.CreateTopic{Topic: largeLabTopic(i)}
 		for n := range int32(scalePartitions) {
 			topic.Assignment = append(topic.Assignment, threeConsecutiveBrokers(n+i, queriedBrokers))
 		}

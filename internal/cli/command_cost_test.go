@@ -69,6 +69,7 @@ type commandCost struct {
 	Millis, CPUMillis int64
 	PeakMB            int
 	Objects, Bytes    int // allocated
+	BytesRead         int // from connections and files; 0 if the system doesn't say
 	ExitCode          int
 }
 
@@ -116,9 +117,18 @@ func commandChild(args []string) (err error) {
 
 	used.Millis = time.Since(start).Milliseconds()
 	used.CPUMillis = cpuTime().Milliseconds()
+	used.BytesRead = bytesRead()
 	used.PeakMB, err = cost.Peak(os.Getpid())
 	if err != nil {
 		return err
 	}
 	return json.NewEncoder(os.Stdout).Encode(used)
+}
+
+// bytesRead returns how much this process has read from connections and files. Only Linux reports that.
+func bytesRead() (count int) {
+	if counters, err := os.ReadFile("/proc/self/io"); err == nil {
+		_, _ = fmt.Sscanf(string(counters), "rchar: %d", &count)
+	}
+	return count
 }
