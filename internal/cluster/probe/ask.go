@@ -98,7 +98,7 @@ func (p *Prober) Ask(
 
 // findProblems queries the brokers and records the results in answers. Foreign brokers, empty starts
 // and divergences are reported from the first pass of queries. The other symptoms must be confirmed
-// by a second pass and a fresh read of ZooKeeper.
+// by a fresh read of ZooKeeper and, except for unserved stray logs, by a second pass.
 func (r *round) findProblems(ctx context.Context, read Read, answers *state.BrokerAnswers) error {
 	topicsByBroker, sampled := r.sampleTopics(r.snap)
 	answers.Sampled = sampled
@@ -108,7 +108,7 @@ func (r *round) findProblems(ctx context.Context, read Read, answers *state.Brok
 	answers.Symptoms.EmptyStarts = r.findEmptyStarts(ctx, s, read)
 	answers.Symptoms.Divergences = r.findDivergences(ctx, s)
 	if !s.needRecheck {
-		return nil
+		return r.confirmUnservedStrays(s, read)
 	}
 
 	r.recheck(ctx, s)

@@ -39,13 +39,7 @@ func (r *round) confirm(ctx context.Context, s *suspects, read Read, answers *st
 		}
 	}
 
-	for _, b := range r.brokers {
-		for _, tp := range b.current.strays {
-			if fresh.IsStray(b.id, tp) {
-				b.Strays = appendByTopic(b.Strays, tp)
-			}
-		}
-	}
+	r.confirmStrays(fresh)
 
 	symptoms := &answers.Symptoms
 	confirmUnregistered(s, fresh, symptoms)

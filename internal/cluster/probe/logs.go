@@ -191,16 +191,3 @@ func (b *broker) logEntry(tp model.TopicPartition) *state.Log {
 	b.Logs[tp.Topic] = logs
 	return &logs[i]
 }
-
-// strayLogs returns the sorted partitions for which b has a log but no replica assignment in ZooKeeper.
-func (b *broker) strayLogs(cluster *state.Cluster) (strays []model.TopicPartition) {
-	for topic, logs := range b.Logs {
-		for _, log := range logs {
-			if tp := model.TP(topic, log.Partition); cluster.IsStray(b.id, tp) {
-				strays = append(strays, tp)
-			}
-		}
-	}
-	slices.SortFunc(strays, model.TopicPartition.Compare)
-	return strays
-}

@@ -120,5 +120,5 @@ func (r *round) needsPause(s *suspects) bool {
 
 // hasTransientProblem reports whether b has a broker-level problem that may clear up after a pause.
 func (b *broker) hasTransientProblem() bool {
-	return b.wasRefused || len(b.current.strays) > 0 || b.current.otherController != nil
+	return b.wasRefused || b.servesStray() || b.current.otherController != nil
 }
