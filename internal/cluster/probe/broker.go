@@ -66,6 +66,7 @@ type broker struct {
 	// Responses that are needed only during the round.
 	versions          []kmsg.ApiVersionsResponseApiKey
 	advertisedBrokers []kmsg.MetadataResponseBroker // the brokers in its metadata
+	omittedTopics     []string                      // those that it left out of its metadata for all topics
 	newestRecords     foundOffsets                  // in its logs of offline partitions
 
 	current *observation // the responses of the running pass of queries

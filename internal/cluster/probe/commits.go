@@ -49,6 +49,12 @@ func (r *round) askCommits(ctx context.Context, b *broker) {
 		return
 	}
 
+	// For each group, the broker would log the topics that it leaves out. Kafka: KafkaApis.fetchAllOffsetsForGroup.
+	if len(b.refused.topics) > 0 {
+		b.addGap(state.AboutCommits, describeCode(kmsg.OffsetFetch, model.ErrTopicAuthorizationFailed))
+		return
+	}
+
 	b.ask(ctx, state.AboutCommits, func(ctx context.Context) error {
 		groups, err := listConsumerGroups(ctx, b.node)
 		if err != nil {

@@ -42,23 +42,25 @@ func (b *broker) skipsTopic(about state.Question, topic string) bool {
 	return denied
 }
 
-// noteSilentDenials notes the questions that b denies in part without saying so. Its authorizer logs
-// the groups and topics that it leaves out. Kafka: KafkaApis.handleListGroupsRequest, handleOffsetFetchRequest.
+// withoutDeniedTopics returns the topics whose metadata b hasn't denied before.
+func (b *broker) withoutDeniedTopics(topics []string) []string {
+	isDenied := func(topic string) bool { return b.skipsTopic(state.AboutLeaders, topic) }
+	return slices.DeleteFunc(slices.Clone(topics), isDenied)
+}
+
+// noteSilentDenials notes if b leaves out groups without saying so, because its authorizer may log them.
+// Kafka: KafkaApis.handleListGroupsRequest.
 func (b *broker) noteSilentDenials() {
-	switch {
-	case b.refused.questions[state.AboutLogs] != "":
+	if b.refused.questions[state.AboutLogs] != "" {
 		b.refused.addQuestion(state.AboutCommits, groupsMayBeHidden)
-	case len(b.refused.topics) > 0:
-		b.refused.addQuestion(state.AboutCommits, describeCode(kmsg.OffsetFetch, model.ErrTopicAuthorizationFailed))
 	}
 }
 
 // markIfAllIsDenied records if b has told kstate nothing but that it is there. It must be called after
-// b's first Metadata request.
-func (b *broker) markIfAllIsDenied(topics []string) {
-	isAllowed := func(topic string) bool { return !b.refused.topics[topic] }
+// the Metadata requests of the first pass.
+func (b *broker) markIfAllIsDenied() {
 	deniesSettings := b.refused.questions[state.AboutSettings] != ""
-	if b.Contact != state.Answered || !deniesSettings || b.Dirs != nil || slices.ContainsFunc(topics, isAllowed) {
+	if b.Contact != state.Answered || !deniesSettings || b.Dirs != nil || len(b.current.describedTopics) > 0 {
 		return
 	}
 

@@ -12,7 +12,7 @@
 // The requests cause no warnings or errors in a broker's log as long as the broker responds in
 // time. The one exception is DescribeLogDirs on a broker with a failed log directory. Before adding
 // a request, read its handler in both the oldest and the newest Kafka release. A failed login or a
-// denied request is logged, so a Memory keeps it from being repeated.
+// denied request is logged, so a Memory keeps it from being repeated (see also hidden_topics.go).
 //
 // Prober.Readers is a separate query that finds the consumer groups of a topic that is about to be deleted.
 //

@@ -19,8 +19,6 @@ const firstReliableEpochVersion = 9
 type partitionMetadata = kmsg.MetadataResponseTopicPartition
 
 // metadataRequest returns a Metadata request for exactly the given topics, even if there are none.
-// It avoids requesting all topics, because the broker would then silently omit those that kstate
-// isn't authorized to see.
 func metadataRequest(topics []string) *kmsg.MetadataRequest {
 	req := kmsg.NewPtrMetadataRequest()
 	req.AllowAutoTopicCreation = false
@@ -28,6 +26,14 @@ func metadataRequest(topics []string) *kmsg.MetadataRequest {
 	for i := range topics {
 		req.Topics[i].Topic = &topics[i]
 	}
+	return req
+}
+
+// allTopicsRequest returns a Metadata request for all topics. The broker silently omits those that
+// kstate may not describe.
+func allTopicsRequest() *kmsg.MetadataRequest {
+	req := metadataRequest(nil)
+	req.Topics = nil // an empty list would request none
 	return req
 }
 
@@ -71,13 +77,13 @@ func (b *broker) sendMetadata(ctx context.Context, req *kmsg.MetadataRequest) *k
 
 // askMetadata requests b's metadata for topics and records where it differs from ZooKeeper.
 func (r *round) askMetadata(ctx context.Context, b *broker, topics []string) {
-	isDenied := func(topic string) bool { return b.skipsTopic(state.AboutLeaders, topic) }
-	topics = slices.DeleteFunc(slices.Clone(topics), isDenied)
-
-	resp := b.metadata(ctx, metadataRequest(topics))
-	if resp == nil {
-		return
+	if resp := b.metadata(ctx, metadataRequest(b.withoutDeniedTopics(topics))); resp != nil {
+		r.recordMetadata(b, resp)
 	}
+}
+
+// recordMetadata records where b's response differs from ZooKeeper, and which topics it denies.
+func (r *round) recordMetadata(b *broker, resp *kmsg.MetadataResponse) {
 	if why := r.clusterMismatch(resp); why != "" {
 		b.dropAnswers(why)
 		return
@@ -94,7 +100,7 @@ func (r *round) askMetadata(ctx context.Context, b *broker, topics []string) {
 			b.addDeniedTopic(state.AboutLeaders, *t.Topic)
 		case code != model.ErrNone && code != model.ErrUnknownTopicOrPartition:
 			b.addGap(state.AboutLeaders, describeCode(kmsg.Metadata, code))
-		case t.Topic != nil && r.view.KnowsTopic(*t.Topic):
+		case t.Topic != nil && r.view.KnowsTopic(*t.Topic) && r.isComparable(r.view.Topic(*t.Topic)):
 			r.compareTopic(b, r.view.Topic(*t.Topic), t.Partitions, resp.Version)
 		}
 	}

@@ -30,10 +30,13 @@ type suspects struct {
 func (r *round) observe(ctx context.Context, topicsByBroker map[int32][]string) *suspects {
 	r.eachBroker(func(b *broker) {
 		r.contact(ctx, b)
-		r.askMetadata(ctx, b, topicsByBroker[b.id])
-		b.markIfAllIsDenied(topicsByBroker[b.id])
+		r.askFirstMetadata(ctx, b, topicsByBroker[b.id])
 		r.askCommits(ctx, b)
 	})
+	r.askAboutOmittedTopics(ctx)
+	for _, b := range r.brokers {
+		b.markIfAllIsDenied()
+	}
 
 	// The metadata must be compared first, because it can change who is expected to lead.
 	r.findDisputes()

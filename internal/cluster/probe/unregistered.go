@@ -193,9 +193,7 @@ func (r *round) askZombies(ctx context.Context, candidates []state.Zombie) (zomb
 		// The request for the config reveals whether a different broker now has the address.
 		b.askSettings(ctx)
 
-		req := metadataRequest(nil)
-		req.Topics = nil // nil requests all topics, whereas an empty list requests none
-		resp := b.metadata(ctx, req)
+		resp := b.metadata(ctx, allTopicsRequest())
 		if resp == nil || r.clusterMismatch(resp) != "" {
 			return nil
 		}

@@ -39,11 +39,17 @@ type probedLab struct {
 
 // startProbedLab marks t as parallel, and starts brokers 1 and 2 with one partition, t-0. Broker 1
 // is its leader, and broker 2 its follower.
-func startProbedLab(t *testing.T) *probedLab {
+func startProbedLab(t *testing.T) *probedLab { return startProbedLabWith(t, "t") }
+
+// startProbedLabWith is like startProbedLab, with one such partition for each of the given topics.
+func startProbedLabWith(t *testing.T, topics ...string) *probedLab {
 	t.Parallel()
-	topic := command.CreateTopic{Topic: "t", Assignment: [][]int32{{1, 2}}}
-	running := labtest.Start(t, lab.Options{Brokers: 2, Topics: []command.CreateTopic{topic}})
-	running.AwaitOnline(1, 2)
+	options := lab.Options{Brokers: 2}
+	for _, name := range topics {
+		options.Topics = append(options.Topics, command.CreateTopic{Topic: name, Assignment: [][]int32{{1, 2}}})
+	}
+	running := labtest.Start(t, options)
+	running.AwaitOnline(len(topics), 2*len(topics))
 	running.AwaitSettled()
 
 	return &probedLab{Lab: running, prober: probe.Prober{
@@ -107,6 +113,13 @@ func routeThroughProxy(t *testing.T, b *model.Broker, rule proxyRule) {
 }
 
 func startProxy(t *testing.T, target model.Endpoint, rule proxyRule) (port int32) {
+	return listen(t, func(client net.Conn) {
+		serveProxy(client, net.JoinHostPort(target.Host, fmt.Sprint(target.Port)), rule)
+	})
+}
+
+// listen calls serve for each connection to a new loopback port, until the test ends.
+func listen(t *testing.T, serve func(client net.Conn)) (port int32) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -119,7 +132,7 @@ func startProxy(t *testing.T, target model.Endpoint, rule proxyRule) (port int32
 			if err != nil {
 				return
 			}
-			go serveProxy(client, net.JoinHostPort(target.Host, fmt.Sprint(target.Port)), rule)
+			go serve(client)
 		}
 	}()
 	return int32(listener.Addr().(*net.TCPAddr).Port)

@@ -37,7 +37,7 @@ func askAndCount(t *testing.T, probed *probedLab, matches func(kmsg.Key) bool) (
 }
 
 // A round costs a healthy broker one DescribeConfigs, one DescribeLogDirs, one Metadata request and
-// two ListOffsets.
+// two ListOffsets. With more than five topics, it takes a second Metadata request.
 func TestHealthyBrokerGetsFiveRequests(t *testing.T) {
 	_, got := askAndCount(t, startProbedLab(t), func(key kmsg.Key) bool { return key != kmsg.ApiVersions })
 
