@@ -20,7 +20,18 @@ type Read func(*model.Call) model.Result
 // An unresponsive broker is not an error. Ask fails if ZooKeeper can't be reread or ctx is cancelled.
 // Unless p is Optional, it also fails if there is no usable listener, or if it needs the bootstrap
 // servers and they don't respond or belong to another cluster.
+//
+// If snap leaves out topics, Ask either confirms that all is well, or returns ErrNeedsAllTopics.
 func (p *Prober) Ask(
+	ctx context.Context, snap *state.Snapshot, cluster *state.Cluster, read Read,
+) (state.BrokerAnswers, error) {
+	if len(snap.Unread) > 0 {
+		return p.runNarrowRound(ctx, snap, cluster, read)
+	}
+	return p.runRound(ctx, snap, cluster, read)
+}
+
+func (p *Prober) runRound(
 	ctx context.Context, snap *state.Snapshot, cluster *state.Cluster, read Read,
 ) (state.BrokerAnswers, error) {
 	answers := state.BrokerAnswers{
@@ -104,6 +115,10 @@ func (r *round) findProblems(ctx context.Context, read Read, answers *state.Brok
 	answers.Sampled = sampled
 
 	s := r.observe(ctx, topicsByBroker)
+	if r.isNarrow() && !r.looksWell(s) {
+		return ErrNeedsAllTopics
+	}
+
 	answers.Symptoms.ForeignBrokers = s.foreignBrokers
 	answers.Symptoms.EmptyStarts = r.findEmptyStarts(ctx, s, read)
 	answers.Symptoms.Divergences = r.findDivergences(ctx, s)

@@ -169,7 +169,8 @@ func (r *round) contact(ctx context.Context, b *broker) {
 
 	registeredAt := time.UnixMilli(r.lastWritten(znode.BrokerIDPath(b.id)))
 	b.startedRecently = wasDown || time.Since(registeredAt) < startupGrace
-	b.askLogs(ctx)
+	b.askLogs(ctx, r.logsToList())
+	maps.DeleteFunc(b.Logs, func(topic string, _ []state.Log) bool { return r.isUnread(topic) })
 }
 
 // switchListener resets b and reconnects to it on another listener with the same protocol, if there is one.

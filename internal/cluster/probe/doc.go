@@ -20,6 +20,6 @@
 // (see sample.go). Queries about groups, producers and log records are capped, and anything skipped
 // is reported as a state.Gap.
 //
-// Callers must pass the whole cluster, because logs of omitted topics would look like strays. They
-// must not modify the cluster while Ask is running.
+// Callers must list the topics that they leave out in Snapshot.Unread (see narrow.go), because their logs
+// would otherwise look like strays. They must not modify the cluster while Ask is running.
 package probe

@@ -88,9 +88,9 @@ func logsOf(resp *kmsg.DescribeLogDirsResponse) iter.Seq2[string, state.Log] {
 	}
 }
 
-// askLogs queries b for its log directories and all the logs in them.
-func (b *broker) askLogs(ctx context.Context) {
-	resp := b.describeLogDirs(ctx, nil)
+// askLogs queries b for its log directories and the given logs in them, or all logs if the list is nil.
+func (b *broker) askLogs(ctx context.Context, partitions []model.TopicPartition) {
+	resp := b.describeLogDirs(ctx, partitions)
 	if resp == nil {
 		return
 	}

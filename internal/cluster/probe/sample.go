@@ -64,9 +64,10 @@ func (r *round) topicsToCover(topics []string, partitions int) int {
 }
 
 // isComparable reports whether the brokers' metadata for t is expected to match ZooKeeper. It is
-// false for topics that are unreadable, queued for deletion or invalidly named.
+// false for topics that are unread, unreadable, queued for deletion or invalidly named.
 func (r *round) isComparable(t *model.Topic) bool {
-	return t.Unreadable == "" && !r.view.IsQueued(t.Name) && model.ValidateTopicName(t.Name) == nil
+	isKnown := t.Unreadable == "" && !r.isUnread(t.Name)
+	return isKnown && !r.view.IsQueued(t.Name) && model.ValidateTopicName(t.Name) == nil
 }
 
 // sortByLastChange sorts topics by the latest write to their znodes, newest first.

@@ -14,8 +14,7 @@ import (
 )
 
 // askBrokers queries the brokers, if l.Brokers is set, and returns snap with their responses added.
-// snap must cover the whole cluster. If brokers don't respond, it calls l.OnUnasked and goes on, because
-// the ZooKeeper data is still useful.
+// If brokers don't respond, it calls l.OnUnasked and goes on, because the ZooKeeper data is still useful.
 func (l Live) askBrokers(ctx context.Context, conn *zkwatch.Conn, snap *state.Snapshot) (*state.Snapshot, error) {
 	if l.Brokers == nil {
 		return snap, nil
@@ -24,6 +23,8 @@ func (l Live) askBrokers(ctx context.Context, conn *zkwatch.Conn, snap *state.Sn
 	cluster := state.Decode(ctx, snap)
 	answers, err := l.Brokers.Ask(ctx, snap, cluster, conn.Do)
 	switch {
+	case errors.Is(err, probe.ErrNeedsAllTopics):
+		return nil, err
 	case errors.Is(err, probe.ErrNoSecondRead):
 		return nil, Unknown(err)
 	case ctx.Err() != nil:

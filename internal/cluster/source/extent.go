@@ -2,6 +2,7 @@ package source
 
 import (
 	"kstate/internal/cluster/state"
+	"kstate/model"
 	"kstate/model/znode"
 	"kstate/zkwatch"
 )
@@ -32,6 +33,16 @@ var (
 	ControllerZnodes = Extent{Scope: ScopeController}
 	KafkaZnodes      = Extent{Scope: ScopeKafka}
 )
+
+// ForQueries widens e by what the brokers' responses are compared with. That is the partitions' states, and
+// the offsets topic, whose leaders coordinate the consumer groups.
+func (e Extent) ForQueries() Extent {
+	e.NoStates = false
+	if isNeeded := e.Topics; isNeeded != nil {
+		e.Topics = func(topic string) bool { return isNeeded(topic) || topic == model.GroupMetadataTopic }
+	}
+	return e
+}
 
 // sampledTopics is how many unneeded topics are read anyway, to see which format the cluster writes.
 const sampledTopics = 20

@@ -2,6 +2,7 @@ package source
 
 import (
 	"context"
+	"errors"
 
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/state"
@@ -67,13 +68,20 @@ func (l Live) String() string {
 	return address.String()
 }
 
-// Snapshot implements Source.
+// Snapshot implements Source. If the brokers' responses about some topics raise a suspicion, it returns all topics.
 func (l Live) Snapshot(ctx context.Context, extent Extent) (*state.Snapshot, error) {
-	// The brokers' responses are compared with all topics, so none may be left out.
 	if l.Brokers != nil {
-		extent = Extent{Scope: extent.Scope}
+		extent = extent.ForQueries()
 	}
 
+	snap, err := l.read(ctx, extent)
+	if errors.Is(err, probe.ErrNeedsAllTopics) {
+		return l.read(ctx, Extent{Scope: extent.Scope})
+	}
+	return snap, err
+}
+
+func (l Live) read(ctx context.Context, extent Extent) (*state.Snapshot, error) {
 	// This task is shown between the steps that report their own progress.
 	task := progress.Begin(ctx, "reading the cluster", progress.Nothing)
 	defer task.End()
