@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
@@ -17,64 +16,8 @@ import (
 )
 
 // ZooKeeper doesn't show everything, for example that a broker hangs or has lost a log directory. Unless
-// the operator forbids it, kstate therefore queries the brokers before each plan. This file holds the
-// checks and warnings that use their responses. Without responses, a check passes.
-
-// queryBrokers gives the Planner the brokers' current responses, or those in the saved snapshot. A
-// failure to query them is not an error, because the plan warns of it.
-func (a *Administrator) queryBrokers() error {
-	p := a.Planner
-	p.queried = nil
-	p.queriedSnapshot = nil
-	p.doubtfulOutages = nil
-	p.queryFailure = probe.Failure{}
-	p.findReaders = nil
-
-	snap := a.Saved
-	if snap == nil && a.canQueryBrokers() {
-		if err := catchUp(a.Ctx, a.Conn); err != nil {
-			return err
-		}
-		znodes, err := source.ReadSnapshot(a.Ctx, a.Conn, source.ControllerZnodes)
-		if err != nil {
-			return err
-		}
-		znodes = znodes.With(p.Settings.Broker)
-
-		cluster := state.Decode(a.Ctx, znodes)
-		responses, err := a.Probe.Ask(a.Ctx, znodes, cluster, a.Conn.Do)
-		if err != nil || !responses.Asked() {
-			p.doubtfulOutages = state.DoubtfulOutages(znodes, cluster)
-		}
-		if err != nil {
-			p.queryFailure = probe.FailureOf(responses, err)
-			return a.Ctx.Err()
-		}
-		snap = znodes.WithAnswersFor(cluster, responses)
-	}
-	if snap == nil || !snap.Brokers.Asked() {
-		return nil
-	}
-
-	p.queryFailure = probe.FailureOf(snap.Brokers, nil)
-	queried := state.Decode(a.Ctx, snap)
-	p.doubtfulOutages = state.DoubtfulOutages(snap, queried)
-	if snap.Brokers.Fruitless() {
-		return nil
-	}
-
-	p.queried = queried
-	p.queriedSnapshot = snap
-	p.Settings.Broker = snap.Config.Settings
-	if a.Saved == nil && !p.queryFailure.Total {
-		p.findReaders = func(topic string) probe.Readers { return a.Probe.Readers(a.Ctx, p.queried, topic) }
-	}
-	return nil
-}
-
-func (a *Administrator) canQueryBrokers() bool {
-	return a.Probe != nil && (a.ProbeOff == nil || !a.ProbeOff())
-}
+// the operator forbids it, kstate therefore queries the brokers before each plan (see queries.go). This file
+// holds the checks and warnings that use their responses. Without responses, a check passes.
 
 // brokerResponses returns the brokers' responses for the current plan, which may be empty.
 func (p *Planner) brokerResponses() state.BrokerAnswers {

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
@@ -122,9 +123,9 @@ func (e effect) removed() []int32 {
 }
 
 // readForLastCopies returns the whole cluster, with the brokers' responses if there are any. It spares the read and
-// returns nil if no deletion was ever requested.
+// returns nil if no deletion was ever requested. If the responses are too narrow, it returns probe.ErrNeedsAllTopics.
 func (a *Administrator) readForLastCopies() (*decodedSnapshot, error) {
-	if p := a.Planner; p.queried != nil {
+	if p := a.Planner; p.queried != nil && !p.isNarrow() {
 		return &decodedSnapshot{snap: p.queriedSnapshot, cluster: p.queried}, nil
 	}
 	if a.Saved != nil {
@@ -140,7 +141,24 @@ func (a *Administrator) readForLastCopies() (*decodedSnapshot, error) {
 	if err != nil {
 		return nil, err
 	}
-	return new(decodeSnapshot(a.Ctx, snap.With(a.Planner.Settings.Broker))), nil
+	whole := decodeSnapshot(a.Ctx, snap.With(a.Planner.Settings.Broker))
+
+	// A last copy is always out of sync or offline, and may show only in the brokers' responses about its topic.
+	if a.Planner.isNarrow() && hasUnhealthyPartition(whole.cluster.View()) {
+		return nil, probe.ErrNeedsAllTopics
+	}
+	return &whole, nil
+}
+
+func hasUnhealthyPartition(v *model.View) bool {
+	for t := range v.Topics() {
+		for _, p := range t.Partitions() {
+			if !p.IsOnline() || p.IsUnderReplicated() {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // lastCopiesIn returns the last copies that an audit warns of after an unfinished deletion.

@@ -3,6 +3,7 @@ package admin
 import (
 	"errors"
 	"testing"
+	"time"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -30,6 +31,24 @@ func afterRemovedRequest(t0State string) *state.Snapshot {
 		}
 	}
 	return withUncleanElection(tree.Snapshot(), "false")
+}
+
+// Once t is deleted, its last copy must not stop the deletion of the next topic.
+func TestRoundThatShowsALastCopyIsNotShared(t *testing.T) {
+	resultOf := func(snap *state.Snapshot) queryResult {
+		return queryResult{queried: state.ClusterOf(snap), queriedSnapshot: snap}
+	}
+	round := &SharedRound{MaxAge: time.Hour}
+
+	round.offer(resultOf(testCluster().Snapshot()))
+	if !round.isUsable() {
+		t.Error("the round of a healthy cluster is not shared")
+	}
+
+	round.offer(resultOf(afterRemovedRequest(partitionState(2, "2"))))
+	if round.isUsable() {
+		t.Error("a round that shows a last copy is shared")
+	}
 }
 
 func TestRiskToLastCopyIsAnUnnamedLoss(t *testing.T) {

@@ -33,6 +33,10 @@ type Operation struct {
 	planFunc  PlanFunc
 	seed      [32]byte // seeds the plan's random choices, so that the recheck repeats them
 
+	// How the plans get the brokers' responses. See queries.go.
+	queryExtent source.Extent // the topics to query them about; all, by default
+	sharedRound *SharedRound  // may be nil
+
 	// For a change that is sent to the controller.
 	callController func(context.Context) (string, error) // sends it, and summarizes the response
 	rejection      func() *Progress                      // if set, describes what the controller rejected, or returns nil

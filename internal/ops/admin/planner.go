@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 
 	"kstate/internal/cluster/probe"
-	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
@@ -35,11 +34,8 @@ type Planner struct {
 	confirmed *command.LeaderPlan // the confirmed plan during a recheck (see leaders.Cluster)
 
 	// Administrator.queryBrokers sets these before each plan.
-	queried         *state.Cluster                   // the cluster with the brokers' responses; nil if there are none
-	queriedSnapshot *state.Snapshot                  // what queried was decoded from
-	doubtfulOutages []string                         // see state.DoubtfulOutages; set even if no broker responds
-	queryFailure    probe.Failure                    // why some responses are missing
-	findReaders     func(topic string) probe.Readers // asks the brokers who reads a topic; nil if it can't
+	queryResult
+	findReaders func(topic string) probe.Readers // asks the brokers who reads a topic; nil if it can't
 }
 
 // A Source serves ZooKeeper reads (get, exists and children) and looks up znode ACLs. *zkwatch.Conn

@@ -9,6 +9,7 @@ import (
 	mathrand "math/rand/v2"
 	"time"
 
+	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/source"
 	"kstate/internal/diagnose/whatif"
 	"kstate/internal/util/progress"
@@ -22,7 +23,25 @@ type PlanFunc func(*Planner) (*Plan, error)
 // Prepare plans a change from current data and tests it on a simulated copy of the cluster. It must
 // not be called while another plan is being built or written.
 func (a *Administrator) Prepare(planFunc PlanFunc) (*Operation, error) {
-	op := &Operation{admin: a, planFunc: planFunc}
+	return withFirstPlan(&Operation{admin: a, planFunc: planFunc})
+}
+
+// PrepareForTopic is like Prepare, but queries the brokers only about one topic, as long as all looks well.
+// That misses a broker which only another topic shows to be cut off from the controller, so it must not be
+// used for a change that deletes logs or moves leaders.
+func (a *Administrator) PrepareForTopic(topic string, planFunc PlanFunc) (*Operation, error) {
+	extent := source.Extent{Topics: func(name string) bool { return name == topic }}
+	return withFirstPlan(&Operation{admin: a, planFunc: planFunc, queryExtent: extent})
+}
+
+// PrepareSharing is like Prepare, but uses the responses in round if they are recent, and otherwise renews them.
+// A recheck always queries the brokers again.
+func (a *Administrator) PrepareSharing(round *SharedRound, planFunc PlanFunc) (*Operation, error) {
+	return withFirstPlan(&Operation{admin: a, planFunc: planFunc, sharedRound: round})
+}
+
+// withFirstPlan plans op and returns it.
+func withFirstPlan(op *Operation) (*Operation, error) {
 	_, _ = rand.Read(op.seed[:]) // never fails
 
 	plan, err := op.makePlan()
@@ -58,6 +77,16 @@ func (c *Operation) recheck() error {
 
 // makePlan builds and tests a plan from current data. It doesn't change c.plan.
 func (c *Operation) makePlan() (*Plan, error) {
+	plan, err := c.tryPlan()
+	if errors.Is(err, probe.ErrNeedsAllTopics) {
+		c.queryExtent = source.ControllerZnodes
+		return c.tryPlan()
+	}
+	return plan, err
+}
+
+// tryPlan is one attempt of makePlan.
+func (c *Operation) tryPlan() (*Plan, error) {
 	if err := c.resetPlanner(); err != nil {
 		return nil, err
 	}
@@ -102,7 +131,7 @@ func (c *Operation) resetPlanner() error {
 		a.Planner.Settings.Broker = a.Engine.Settings()
 	}
 
-	if err := a.queryBrokers(); err != nil {
+	if err := c.queryBrokers(); err != nil {
 		return err
 	}
 	return catchUp(a.Ctx, a.Conn)
