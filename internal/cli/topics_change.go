@@ -1,13 +1,16 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
+	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/source"
 	"kstate/internal/ops/admin"
 	"kstate/internal/util/limit"
@@ -118,7 +121,7 @@ func createTopic(inv *invocation) error {
 		Assignment:        assignment,
 		Config:            configs,
 	}
-	return runZnodeChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.CreateTopic(request) })
+	return runTopicChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.CreateTopic(request) })
 }
 
 func alterTopic(inv *invocation) error {
@@ -135,7 +138,34 @@ func alterTopic(inv *invocation) error {
 		Total:      inv.number("partitions", 0),
 		Assignment: assignment,
 	}
-	return runZnodeChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.AddPartitions(request) })
+	return runTopicChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.AddPartitions(request) })
+}
+
+// runTopicChange is runZnodeChange for a change that only adds partitions to the topic in --topic.
+func runTopicChange(inv *invocation, plan admin.PlanFunc) error {
+	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
+		return a.PrepareForTopic(inv.text("topic"), plan)
+	})
+}
+
+// maxSharedRoundAge is how long one round of queries serves the deletions of a command.
+const maxSharedRoundAge = 10 * time.Second
+
+// newDeleter returns a function that deletes one topic. Its calls share their queries of the brokers.
+func newDeleter(inv *invocation) func(topic string) error {
+	round := &admin.SharedRound{MaxAge: maxSharedRoundAge}
+	if inv.has("dry-run") { // nothing is written, so there is no reason to look again
+		round.MaxAge = math.MaxInt64
+	}
+
+	var prober *probe.Prober // remembers what the brokers have denied
+	return func(topic string) error {
+		return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
+			prober = cmp.Or(prober, a.Probe)
+			a.Probe = prober
+			return a.PrepareSharing(round, func(p *admin.Planner) (*admin.Plan, error) { return p.DeleteTopic(topic) })
+		})
+	}
 }
 
 // deleteTopics deletes the topics one after the other, or cancels their deletions.
@@ -156,8 +186,9 @@ func deleteTopics(inv *invocation) error {
 
 	// A blocked deletion doesn't hold up the others, but any other error does.
 	var blocked error
+	deleteTopic := newDeleter(inv)
 	for _, topic := range topics {
-		err := runZnodeChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.DeleteTopic(topic) })
+		err := deleteTopic(topic)
 		if exit, ok := errors.AsType[*exitCodeError](err); ok && exit.code == exitFound {
 			blocked = errors.Join(blocked, err)
 		} else if err != nil {
