@@ -127,7 +127,10 @@ func (r *Readers) ask(ctx context.Context, node kmsg.Requestor, topic string, pa
 	}
 
 	for _, group := range notSubscribed {
-		if err := r.askOffsets(ctx, node, group, topic, partitions); err != nil {
+		code, err := r.askOffsets(ctx, node, group, topic, partitions)
+
+		// The broker would log the topic's denial again for each group.
+		if err != nil || code == model.ErrTopicAuthorizationFailed {
 			return err
 		}
 	}
@@ -151,14 +154,17 @@ func findSubscription(g *kmsg.DescribeGroupsResponseGroup, topic string) (subscr
 }
 
 // askOffsets adds group to r.Committed if it has committed an offset for any of topic's partitions.
-func (r *Readers) askOffsets(ctx context.Context, node kmsg.Requestor, group, topic string, partitions []int32) error {
+// It returns the first error code in the response.
+func (r *Readers) askOffsets(
+	ctx context.Context, node kmsg.Requestor, group, topic string, partitions []int32,
+) (model.KafkaError, error) {
 	hasCommitted := false
 	topics := []kmsg.OffsetFetchRequestTopic{{Topic: topic, Partitions: partitions}}
 	code, err := fetchOffsets(ctx, node, []string{group}, topics, func(model.TopicPartition, commit) {
 		hasCommitted = true
 	})
 	if err != nil {
-		return err
+		return code, err
 	}
 
 	if code != model.ErrNone {
@@ -167,5 +173,5 @@ func (r *Readers) askOffsets(ctx context.Context, node kmsg.Requestor, group, to
 	if hasCommitted {
 		r.Committed = append(r.Committed, group)
 	}
-	return nil
+	return code, nil
 }

@@ -87,6 +87,33 @@ func TestReadersAreFoundBySubscriptionOrCommit(t *testing.T) {
 	}
 }
 
+// A hidingCoordinator denies the topic in each OffsetFetch request, and counts those requests.
+type hidingCoordinator struct {
+	fakeGroupCoordinator
+	denials int
+}
+
+func (c *hidingCoordinator) Request(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
+	response, err := c.fakeGroupCoordinator.Request(ctx, req)
+	if resp, ok := response.(*kmsg.OffsetFetchResponse); ok {
+		resp.Topics[0].Partitions[0].ErrorCode = int16(model.ErrTopicAuthorizationFailed)
+		c.denials++
+	}
+	return response, err
+}
+
+func TestReadersOfAHiddenTopicCauseOneDenial(t *testing.T) {
+	coordinator := &hidingCoordinator{fakeGroupCoordinator: fakeGroupCoordinator{"a": {}, "b": {}, "c": {}}}
+
+	var got Readers
+	if err := got.ask(t.Context(), coordinator, "t", []int32{0}); err != nil {
+		t.Fatal(err)
+	}
+
+	checkEqual(t, "denials", coordinator.denials, 1)
+	checkEqual(t, "gaps", len(got.Gaps), 1)
+}
+
 func TestReadersReportSilentBrokerAsGap(t *testing.T) {
 	snap := state.NewSnapshot("")
 	snap.Apply(model.Znode{Path: znode.BrokerIDPath(1), Data: znode.EncodeBroker(&model.Broker{}, 5, -1, 0)})
