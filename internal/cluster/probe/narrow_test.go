@@ -5,6 +5,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 func TestAnySuspicionEndsANarrowRound(t *testing.T) {
@@ -42,11 +43,14 @@ func TestLogsThatARoundLists(t *testing.T) {
 		want   int // 0 for all logs
 	}{
 		{name: "full round"},
-		{name: "one topic", unread: []string{"t0"}, want: 100 + spareLogs},
+		{name: "one topic", unread: []string{"t0"}, want: 100 + 50 + 2*spareLogs},
 		{name: "a topic that doesn't exist", unread: []string{"t0", "t1"}},
 	}
 	for _, tt := range tests {
 		r := newTestRound(&Prober{}, clusterSize{brokers: 1, topics: 2})
+		offsetsTopic := znode.TopicPath(model.GroupMetadataTopic)
+		r.cluster.Apply(model.Znode{Path: offsetsTopic, Data: encodeAssignment(50, []int32{0})})
+		r.view = r.cluster.View()
 		r.snap.Unread = tt.unread
 
 		checkEqual(t, tt.name, len(r.logsToList()), tt.want)
