@@ -4,7 +4,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"kstate/internal/app"
-	"kstate/internal/kafka/security"
 	"kstate/internal/ops/admin"
 )
 
@@ -14,7 +13,7 @@ func adminCommand() *cobra.Command {
 		Short: "Watch a live cluster and make changes, with confirmation",
 		Long: `Opens the same dashboard as kstate observe, but also lets you create or delete topics, add or reassign partitions, elect leaders and move the controller. Before each change, kstate shows a plan and asks for confirmation. Only confirmed changes are written.
 
-With --headless, there is no way to confirm, so nothing is written. Cancelling a reassignment requires --bootstrap-server. An unclean election needs a connection to the brokers.`,
+With --headless, there is no way to confirm, so nothing is written. An unclean election, and cancelling or replacing a reassignment, need a connection to the brokers.`,
 		Example: `  kstate admin --zookeeper zk1:2181/kafka`,
 		RunE:    handler(runAdmin),
 	}, zookeeperFlags(), auditAndSettingsFlags(), recordingFlags(), controllerRequestFlags(), dashboardFlags())
@@ -47,10 +46,7 @@ func runAdmin(inv *invocation) error {
 	}
 	a.Probe = prober
 	a.ProbeOff = func() bool { return !poller.Status().On }
-	a.ProbeOnlyReads = func() bool {
-		hasBrokersLogin := prober.Optional && prober.Channel.Protocol != security.Plaintext
-		return hasBrokersLogin && !poller.WasSwitchedOn()
-	}
+	a.ProbeOnlyReads = func() bool { return borrowsBrokerLogin(prober) && !poller.WasSwitchedOn() }
 
 	if a.Audit, err = admin.OpenAudit(inv.text("audit-log")); err != nil {
 		return err

@@ -110,6 +110,11 @@ func useBrokerLogin(inv *invocation, p *probe.Prober) error {
 	return nil
 }
 
+// borrowsBrokerLogin reports whether p logs in as a broker although no flag has asked for that.
+func borrowsBrokerLogin(p *probe.Prober) bool {
+	return p.Optional && p.Channel.Protocol != security.Plaintext
+}
+
 // rejectBrokerQueries returns an error if the flags say to query the brokers. Call it for a cluster
 // that is read from files, whose brokers' addresses may belong to another cluster by now.
 func rejectBrokerQueries(inv *invocation) error {

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -100,7 +101,15 @@ func withPlanner(inv *invocation, a *admin.Administrator, plan func() error) err
 
 	task := a.CountStages()
 	defer task.End()
-	return doUntilInterrupted(inv, plan)
+
+	err := doUntilInterrupted(inv, plan)
+	switch {
+	case errors.Is(err, admin.ErrBrokersNotQueried):
+		return fmt.Errorf("%w. Pass --ask-brokers instead of --zookeeper-only", err)
+	case errors.Is(err, admin.ErrLoginOnlyReads):
+		return fmt.Errorf("%w. Allow more with --ask-brokers, or pass another login with --command-config", err)
+	}
+	return err
 }
 
 // openPlanner prepares the administrator to plan changes, for a live cluster or a saved one.
@@ -136,6 +145,7 @@ func openPlanner(inv *invocation, a *admin.Administrator) error {
 		return err
 	}
 	a.Probe, err = optionalProber(inv)
+	a.ProbeOnlyReads = func() bool { return borrowsBrokerLogin(a.Probe) }
 	return err
 }
 

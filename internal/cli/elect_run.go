@@ -18,7 +18,7 @@ func electRunCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "run",
 		Short: "Elect leaders",
-		Long: `A preferred election covers only partitions that are not led by their preferred replica. An unclean election covers only partitions without a live leader and requires --bootstrap-server. It elects the live replica with the most records, if the brokers can be queried. The other strategies cannot be triggered externally, so kstate tells you what to do instead.
+		Long: `A preferred election covers only partitions that are not led by their preferred replica. An unclean election covers only partitions without a live leader. It elects the live replica with the most records, if the brokers can be queried. The other strategies cannot be triggered externally, so kstate tells you what to do instead.
 
 --leader moves the given broker to the front of the replica list and then elects it. A broker that is not in sync also needs --strategy unclean, because electing it can lose records. Kafka allows that only for a partition without a leader.
 
@@ -45,8 +45,7 @@ func runElection(inv *invocation) error {
 		return electNamedLeader(inv, strategy)
 	}
 
-	// Some elections need a request to the controller, and others only the controller can start.
-	if why := admin.WhyElectionUnavailable(strategy, inv.has("bootstrap-server")); why != "" {
+	if why := admin.WhyElectionUnavailable(strategy); why != "" {
 		return errors.New(why)
 	}
 	if inv.has(electionFileFlagName) {

@@ -1,8 +1,6 @@
 package cli
 
 import (
-	"errors"
-
 	"github.com/spf13/cobra"
 
 	"kstate/internal/ops/admin"
@@ -20,7 +18,7 @@ func reassignCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "reassign",
 		Short: "Start, list, verify or cancel partition reassignments",
-		Long: `kstate writes the reassignment to ZooKeeper. With --bootstrap-server, kstate sends the request to the controller instead, so you can also replace or cancel a running reassignment. Changes that only reorder replicas run in batches.
+		Long: `kstate writes the reassignment to ZooKeeper. To replace or cancel a running reassignment, or with --bootstrap-server, it sends a request to the controller instead. Changes that only reorder replicas run in batches.
 
 With --replace-broker or --replication-factor, kstate chooses the new brokers. It spreads the replicas across racks first, then prefers the brokers with the fewest replicas. No other replicas are moved. If some partitions cannot be reassigned now, kstate lists them as skipped and exits with 2. If you repeat the command while the reassignments are running, kstate waits for them to finish.
 
@@ -29,7 +27,7 @@ With --replace-broker or --replication-factor, kstate chooses the new brokers. I
 		Example: `  kstate reassign --topic orders --partition 0 --replicas 4,5 --zookeeper zk1:2181/kafka
   kstate reassign --replace-broker 3 --zookeeper zk1:2181/kafka
   kstate reassign --topic orders --replication-factor 3 --out plan.json --zookeeper zk1:2181/kafka
-  kstate reassign --cancel --all --bootstrap-server broker1:9092 --zookeeper zk1:2181/kafka
+  kstate reassign --cancel --all --zookeeper zk1:2181/kafka
   kstate reassign --list --zookeeper zk1:2181/kafka`,
 		RunE: handler(runReassign),
 	},
@@ -39,7 +37,7 @@ With --replace-broker or --replication-factor, kstate chooses the new brokers. I
 		fileFlag("reassignment-json-file", "FILE", "reassign the partitions in this file, which can be a kafka-reassign-partitions plan or "+
 			"that tool's --generate output (-: standard input)"),
 		boolFlag("execute", "start the reassignment (the default)"),
-		boolFlag("cancel", "cancel the running reassignments of these partitions, or of the whole --topic; needs --bootstrap-server"),
+		boolFlag("cancel", "cancel the running reassignments of these partitions, or of the whole --topic"),
 		boolFlag("all", "with --cancel, cancel every running reassignment"),
 		boolFlag("list", "list the running reassignments"),
 		boolFlag("verify", "show reassignment progress for these partitions"),
@@ -86,17 +84,12 @@ func runReassign(inv *invocation) error {
 		return doUntilInterrupted(inv, func() error { return showMoves(inv, list) })
 	}
 
-	// A request to the controller can start or cancel a reassignment. A znode can only start one.
-	if inv.has("bootstrap-server") {
-		targets := admin.Targets(list, inv.has("cancel"))
-		return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
-			return a.AskReassignment(targets)
-		})
-	}
-	if inv.has("cancel") {
-		return errors.New(admin.NoCancelFromOutside)
-	}
-	return runZnodeChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.Reassign(list) })
+	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
+		if inv.has("cancel") {
+			return a.Cancel(list)
+		}
+		return a.Reassign(list)
+	})
 }
 
 // cancelRunningReassignments cancels the reassignments of the topic in --topic, or all of them.
@@ -104,9 +97,6 @@ func cancelRunningReassignments(inv *invocation) error {
 	topic := inv.text("topic")
 	if topic == "" && !inv.has("all") {
 		return inv.usageErrorf("cancel which reassignments? Pass --all, --topic or --reassignment-json-file")
-	}
-	if !inv.has("bootstrap-server") {
-		return errors.New(admin.NoCancelFromOutside)
 	}
 	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
 		return a.CancelReassignments(topic)

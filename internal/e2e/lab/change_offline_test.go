@@ -96,14 +96,12 @@ func TestChangeCommandsRejectBadUsage(t *testing.T) {
 	}
 }
 
-// These changes can't be requested at all, or not through ZooKeeper alone.
+// These changes can't be requested at all.
 func TestChangeCommandsRejectUnsupportedRequests(t *testing.T) {
 	tests := []struct{ line, wantStderr string }{
-		{"reassign --topic t --partition 0 --cancel", "pass --bootstrap-server"},
 		{"elect run --all --strategy offline", "an offline election can't be requested"},
 		{"elect run --all --strategy reassign", "kstate reassign"},
 		{"elect run --all --strategy controlled-shutdown", "Stop the broker"},
-		{"elect run --all --strategy unclean", "--bootstrap-server"},
 		{"elect run --all --strategy offline --bootstrap-server h:1", "an offline election can't be requested"},
 	}
 	for _, tt := range tests {

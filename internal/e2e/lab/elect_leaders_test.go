@@ -172,12 +172,12 @@ func TestElectingOutOfSyncLeaderNeedsUncleanElection(t *testing.T) {
 	}
 
 	// An unclean election can't be requested through ZooKeeper.
-	result := op.apply(clitest.ExitError, electBroker3+uncleanly)
+	result := op.apply(clitest.ExitError, electBroker3+uncleanly+" --zookeeper-only")
 	checkNotWritten(t, result)
-	checkContains(t, "the error", result.Error, "pass --bootstrap-server")
+	checkContains(t, "the error", result.Error, "takes a request to the controller", "--ask-brokers")
 
 	// It loses records, so the operator must confirm it by typing the topic's name, t, and not just "y".
-	line := electBroker3 + uncleanly + viaBroker
+	line := electBroker3 + uncleanly
 	out := op.runAndType(line, "y\n")
 	checkStdout(t, out, clitest.ExitError, "then ElectLeaders UNCLEAN of 1 partition", "records will be LOST: t-0")
 	checkContains(t, "stderr", out.Err, "you did not type t")

@@ -26,7 +26,7 @@ type Administrator struct {
 	Audit   *Audit // opened by Operation.Run if nil
 
 	// The routes for requests to the controller. Without either, changes are written to ZooKeeper,
-	// except for the dashboard's unclean elections (see fallback_client.go).
+	// except for those that no znode can request (see fallback_client.go).
 	Brokers *client.Client // sends requests to the controller; may be nil
 	Engine  Engine         // replaces Brokers in control mode; otherwise nil
 
@@ -43,6 +43,7 @@ type Administrator struct {
 	checkerOverride leaderChecker  // replaces Probe during a change; nil except in tests
 
 	dashboard dashboardState
+	fallback  atomic.Pointer[client.Client] // created on demand by connectFallback
 
 	// reconnectTimeout is how long a write whose response was lost waits for a reconnection. The
 	// dashboard leaves it at 0, meaning no limit, so that an outcome doesn't stay unknown once it
@@ -56,7 +57,6 @@ type dashboardState struct {
 	unfinished sync.Map                           // set of the *Operation values that are written but unfinished
 	lastRun    atomic.Pointer[backgroundRun]      // the most recent batch run
 	savedOrder atomic.Pointer[command.SavedOrder] // the latest saved replica order, from a batch run or FollowOrders
-	fallback   atomic.Pointer[client.Client]      // created on demand by connectFallback
 }
 
 // Connect connects to the cluster's ZooKeeper and sets a.Conn and a.Planner. If dryRun is set, the

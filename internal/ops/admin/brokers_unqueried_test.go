@@ -58,7 +58,7 @@ func TestUnattendedChangeNeedsTheBrokers(t *testing.T) {
 func TestBorrowedLoginWritesNothing(t *testing.T) {
 	a := &Administrator{Probe: unusableProber, ProbeOnlyReads: func() bool { return true }}
 
-	if _, err := a.connectFallback(); !errors.Is(err, errLoginOnlyReads) {
-		t.Errorf("got the error %v, want %v", err, errLoginOnlyReads)
+	if _, err := a.connectFallback(); !errors.Is(err, ErrLoginOnlyReads) {
+		t.Errorf("got the error %v, want %v", err, ErrLoginOnlyReads)
 	}
 }

@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -20,7 +19,12 @@ import (
 // Plan prepares an operation for a dashboard command. It doesn't change the cluster.
 func (a *Administrator) Plan(c command.Command) (observe.Operation, error) {
 	op, err := a.prepareCommand(c)
-	if err != nil {
+	switch {
+	case errors.Is(err, ErrBrokersNotQueried):
+		return nil, fmt.Errorf("%w. To query them, close this and press a", err)
+	case errors.Is(err, ErrLoginOnlyReads):
+		return nil, fmt.Errorf("%w. To allow it, close this and press a twice", err)
+	case err != nil:
 		return nil, err
 	}
 
@@ -62,46 +66,35 @@ func (a *Administrator) prepareCommand(c command.Command) (*Operation, error) {
 		if c.Order == nil {
 			c.Order = a.SavedOrder()
 		}
-		return a.prepareLeadersCommand(c)
+		const defaultOrderFile = ""
+		return a.MoveLeaders(c, defaultOrderFile)
 	}
 	return nil, fmt.Errorf("only the controller itself can do that (%T)", c)
 }
 
 // prepareReassignCommand prepares the dashboard's reassignment of one partition, or its cancellation. It
-// writes a znode unless the command is a cancellation or kstate is the controller.
+// writes a znode if that can do the job, unless kstate is the controller.
 func (a *Administrator) prepareReassignCommand(c command.Reassign) (*Operation, error) {
-	if !c.Cancel && a.Engine == nil {
-		return a.Prepare(func(p *Planner) (*Plan, error) {
-			return p.Reassign([]znode.PartitionReassignment{{TopicPartition: c.TopicPartition, Replicas: c.Target}})
-		})
-	}
-	if a.via() == viaZooKeeper {
-		return nil, errors.New(NoCancelFromOutside)
+	list := []znode.PartitionReassignment{{TopicPartition: c.TopicPartition, Replicas: c.Target}}
+	if c.Cancel {
+		return a.Cancel(list)
 	}
 
-	targets := []model.ReassignmentTarget{{TopicPartition: c.TopicPartition, Target: c.Target, Cancel: c.Cancel}}
-	op, err := a.AskReassignment(targets)
-	if err != nil {
-		return nil, err
-	}
-
-	// Operation.Write doesn't look for rejected partitions, so the request itself must fail on one.
-	op.callController = func(ctx context.Context) (string, error) {
-		results, err := a.alterReassignments(ctx, targets)
-		for _, r := range results {
-			if r.Error != model.ErrNone {
-				return "", fmt.Errorf("%s: %s %s", r.TopicPartition, r.Error, r.Message)
-			}
+	return a.prepareReassignment(func(p *Planner, via string) (*Plan, error) {
+		if a.Engine != nil {
+			return p.reassignVia(list, via)
 		}
-		return "accepted", err
-	}
-	return op, nil
+		plan, err := p.Reassign(list)
+		if err != nil || plan.needsRequest == "" {
+			return plan, err
+		}
+		return p.reassignVia(list, via)
+	})
 }
 
 // prepareElectionCommand prepares the dashboard's election, choosing the route by its strategy.
 func (a *Administrator) prepareElectionCommand(c command.RunElection) (*Operation, error) {
-	const canSendRequests = true // through the fallback client, if need be
-	if why := WhyElectionUnavailable(c.Strategy, canSendRequests); why != "" && a.Engine == nil {
+	if why := WhyElectionUnavailable(c.Strategy); why != "" && a.Engine == nil {
 		return nil, errors.New(why)
 	}
 
@@ -126,13 +119,8 @@ func (a *Administrator) prepareElectionCommand(c command.RunElection) (*Operatio
 	if scope.broker != model.NoBroker {
 		return nil, errors.New("an unclean election applies to a partition, a topic or all partitions, not to a broker")
 	}
-	if a.lacksRoute() {
-		return a.prepareViaFallback(func(p *Planner, via string) (*Plan, error) {
-			return p.electIn(c.Strategy, scope, via)
-		})
-	}
 	a.awaitLastBatch()
-	return a.prepareRequest(func(p *Planner) (*Plan, error) { return p.electIn(c.Strategy, scope, a.via()) })
+	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) { return p.electIn(c.Strategy, scope, via) })
 }
 
 // electionScopeOf returns the partitions that an election command selects.

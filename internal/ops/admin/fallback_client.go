@@ -10,71 +10,78 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/kafka/client"
-	"kstate/model/command"
 )
 
-// An unclean election can't be requested through a znode, and nobody should have to restart kstate
-// with --bootstrap-server during an outage. Without that flag, the dashboard sends the request with
-// a fallback client, which connects to the brokers that kstate is querying anyway. All other changes
-// still go through ZooKeeper.
+// No znode can request an unclean election, or cancel or replace a running reassignment, and nobody should have
+// to look up a broker's address during an outage. Without --bootstrap-server, kstate sends these requests with a
+// fallback client, which connects to the brokers that it is querying anyway. All other changes still go through
+// ZooKeeper.
 
 // fallbackTimeout is how long the controller may take to respond to the fallback client.
 const fallbackTimeout = time.Minute
 
-var errBrokersNotQueried = errors.New("an unclean election needs a connection to the brokers; close this and press a to query them")
+// viaAnyBroker is the route of a request in the plan for a saved cluster, which is never sent.
+const viaAnyBroker = "the brokers"
 
-var errLoginOnlyReads = errors.New("an unclean election is a write, and kstate uses the broker's own login only to read. " +
-	"To allow it, close this and press a twice")
+// The reasons why kstate can't send a request without being told to. The caller says how to allow it.
+var (
+	ErrBrokersNotQueried = errors.New("kstate is not querying the brokers")
+	ErrLoginOnlyReads    = errors.New("kstate uses the broker's own login only to read")
+)
 
-// prepareLeadersCommand prepares the dashboard's change of leaders. If the new leader is out of sync, the
-// change needs an unclean election, and so it may need the fallback client.
-func (a *Administrator) prepareLeadersCommand(c command.MoveLeaders) (*Operation, error) {
-	const defaultOrderFile = ""
-	op, err := a.MoveLeaders(c, defaultOrderFile)
-	if err != nil {
-		return nil, err
-	}
+// A routedPlanFunc is a PlanFunc for a change that can take several routes.
+type routedPlanFunc func(p *Planner, via string) (*Plan, error)
 
-	isUnclean := op.plan.Leaders != nil && op.plan.Leaders.LosesRecords()
-	if !isUnclean || !a.lacksRoute() {
-		return op, nil
-	}
-	return a.prepareViaFallback(func(p *Planner, via string) (*Plan, error) { return p.MoveLeaders(c, via, defaultOrderFile) })
-}
-
-// prepareViaFallback is like prepareRequest, but for a request that the fallback client will send.
-func (a *Administrator) prepareViaFallback(makePlan func(p *Planner, via string) (*Plan, error)) (*Operation, error) {
-	c, err := a.connectFallback()
-	if err != nil {
-		return nil, err
-	}
-
-	a.awaitLastBatch()
-	return a.prepareRequestVia(c, func(p *Planner) (*Plan, error) {
-		plan, err := makePlan(p, c.Via)
-		if err == nil {
-			plan.Notes = append(plan.Notes, "the request will go through the brokers that kstate is querying: "+c.Via)
+// routed returns a PlanFunc that takes the route which kstate was given. If that is ZooKeeper, and the plan turns
+// out to need a request, it plans again for the fallback client.
+func (a *Administrator) routed(makePlan routedPlanFunc) PlanFunc {
+	return func(p *Planner) (*Plan, error) {
+		plan, err := makePlan(p, a.via())
+		if err != nil || plan.needsRequest == "" {
+			return plan, err
 		}
-		return plan, err
-	})
+		if a.Conn == nil {
+			return makePlan(p, viaAnyBroker)
+		}
+
+		c, err := a.connectFallback()
+		if err != nil {
+			return nil, fmt.Errorf("%s takes a request to the controller, but %w", plan.needsRequest, err)
+		}
+		plan, err = makePlan(p, c.Via)
+		if err != nil {
+			return nil, err
+		}
+		plan.usesFallback = true
+		return plan, nil
+	}
 }
 
-// connectFallback returns the fallback client. The first successful call creates it for the brokers
-// that respond at that time.
+// requireRequest reports whether the route can carry the request that a change takes, such as "an unclean
+// election". If it can't, the plan is refused, and Administrator.routed looks for another route.
+func (d *draft) requireRequest(via, change string) bool {
+	if via != viaZooKeeper {
+		return true
+	}
+
+	d.plan.needsRequest = change
+	d.refuse("the change can be requested", "%s can't be requested through ZooKeeper", change)
+	return false
+}
+
+// connectFallback returns the fallback client. The first successful call creates it for the brokers that have
+// responded to the current plan's queries.
 func (a *Administrator) connectFallback() (*client.Client, error) {
 	if !a.canQueryBrokers() {
-		return nil, errBrokersNotQueried
+		return nil, ErrBrokersNotQueried
 	}
 	if a.ProbeOnlyReads != nil && a.ProbeOnlyReads() {
-		return nil, errLoginOnlyReads
+		return nil, ErrLoginOnlyReads
 	}
-	if c := a.dashboard.fallback.Load(); c != nil {
+	if c := a.fallback.Load(); c != nil {
 		return c, nil
 	}
 
-	if err := a.queryBrokers(); err != nil {
-		return nil, err
-	}
 	responses := a.Planner.brokerResponses().Brokers
 	var addresses []string
 	for _, id := range slices.Sorted(maps.Keys(responses)) {
@@ -83,8 +90,7 @@ func (a *Administrator) connectFallback() (*client.Client, error) {
 		}
 	}
 	if len(addresses) == 0 {
-		why := cmp.Or(a.Planner.queryFailure.Why, "none has responded")
-		return nil, fmt.Errorf("an unclean election needs a connection to the brokers, but %s", why)
+		return nil, errors.New(cmp.Or(a.Planner.queryFailure.Why, "no broker has responded"))
 	}
 
 	c, err := client.New(addresses, a.Probe.Channel)
@@ -92,17 +98,14 @@ func (a *Administrator) connectFallback() (*client.Client, error) {
 		return nil, err
 	}
 	c.Timeout = fallbackTimeout
-	a.dashboard.fallback.Store(c)
+	a.fallback.Store(c)
 	return c, nil
 }
-
-// lacksRoute reports whether kstate was given no way to send requests to the controller.
-func (a *Administrator) lacksRoute() bool { return a.Brokers == nil && a.Engine == nil }
 
 // requestClient returns the client that sends requests to the controller, or nil if there is none.
 func (a *Administrator) requestClient() *client.Client {
 	if a.Brokers != nil {
 		return a.Brokers
 	}
-	return a.dashboard.fallback.Load()
+	return a.fallback.Load()
 }

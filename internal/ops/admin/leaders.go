@@ -100,6 +100,9 @@ func (d *draft) elect(strategy model.Strategy, scope electionScope, via string) 
 	if d.refused() {
 		return
 	}
+	if strategy == model.OfflineUncleanStrategy && !d.requireRequest(via, "an unclean election") {
+		return
+	}
 
 	elections, counts := d.planElections(cluster, strategy, scope)
 	d.plan.Leaders = elections

@@ -57,9 +57,7 @@ func (p *Planner) MoveLeaders(cmd command.MoveLeaders, via, saveTo string) (*Pla
 	if leaderPlan.LosesRecords() {
 		d.plan.Risk = command.MayLoseData
 		d.plan.Instead = describeLosslessAlternative(cluster.View, leaderPlan)
-		if why := WhyElectionUnavailable(model.OfflineUncleanStrategy, via != viaZooKeeper); why != "" {
-			d.refuse("the election can be requested", "%s is not in sync, and %s", nameNewLeader(cmd), why)
-		}
+		d.requireRequest(via, "an unclean election of "+nameNewLeader(cmd)+", which is not in sync,")
 	}
 	d.addNoteOnNewLeaders()
 	d.planBatches(cluster, leaderPlan.Changes, via, func(later *draft) (*model.View, *command.LeaderPlan) {

@@ -199,10 +199,8 @@ func (c *Operation) sendAndFollow(opt *RunOptions) (*Progress, error) {
 		return nil, err
 	}
 	opt.Wrote()
-	if c.rejection != nil {
-		if end := c.rejection(); end != nil {
-			return end, errors.New(end.Text)
-		}
+	if end := c.rejected(); end != nil {
+		return end, errors.New(end.Text)
 	}
 
 	if !opt.waitsForOutcome() {
@@ -219,6 +217,14 @@ func (c *Operation) sendAndFollow(opt *RunOptions) (*Progress, error) {
 		}
 	}
 	return end, err
+}
+
+// rejected returns the final progress of a request of which the controller has rejected a part, or else nil.
+func (c *Operation) rejected() *Progress {
+	if c.rejection == nil {
+		return nil
+	}
+	return c.rejection()
 }
 
 // follow reports progress until the change ends or the timeout expires. Its errors begin with

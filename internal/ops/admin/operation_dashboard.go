@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"errors"
 	"time"
 
 	"kstate/internal/cluster/state"
@@ -26,10 +27,17 @@ func (c *Operation) Write() (string, error) {
 	}
 
 	text, err := c.send(c.admin.Ctx)
-	if err == nil && c.follower != nil {
+	if err != nil {
+		return text, err
+	}
+	if end := c.rejected(); end != nil {
+		return "", errors.New(end.Text)
+	}
+
+	if c.follower != nil {
 		c.admin.dashboard.unfinished.Store(c, nil)
 	}
-	return text, err
+	return text, nil
 }
 
 // Poll reports the change's progress according to the znodes in s. Once the change has ended, it

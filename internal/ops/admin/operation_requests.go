@@ -14,36 +14,43 @@ import (
 )
 
 // These methods prepare the operations that may send a request to the controller instead of writing
-// znodes. Which of the two they do depends on Administrator.via.
+// znodes. Which of the two they do depends on Administrator.routed.
 
-// Elect prepares a preferred or unclean election (see Planner.Elect). If a.Brokers or a.Engine is
-// set, the operation sends a request to the controller instead of writing a znode.
+// Elect prepares a preferred or unclean election (see Planner.Elect).
 func (a *Administrator) Elect(s model.Strategy, topic string, partitions []int32) (*Operation, error) {
 	a.awaitLastBatch()
-	return a.prepareRequest(func(p *Planner) (*Plan, error) { return p.Elect(s, topic, partitions, a.via()) })
+	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) { return p.Elect(s, topic, partitions, via) })
 }
 
 // ElectListed prepares an election for the listed partitions (see Planner.ElectListed).
 func (a *Administrator) ElectListed(s model.Strategy, list []model.TopicPartition) (*Operation, error) {
 	a.awaitLastBatch()
-	return a.prepareRequest(func(p *Planner) (*Plan, error) { return p.ElectListed(s, list, a.via()) })
+	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) { return p.ElectListed(s, list, via) })
 }
 
 // MoveLeaders prepares an operation that changes partition leaders (see Planner.MoveLeaders).
 func (a *Administrator) MoveLeaders(c command.MoveLeaders, saveTo string) (*Operation, error) {
 	a.awaitLastBatch()
-	return a.prepareRequest(func(p *Planner) (*Plan, error) { return p.MoveLeaders(c, a.via(), saveTo) })
+	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) { return p.MoveLeaders(c, via, saveTo) })
 }
 
 // Restore prepares an operation that restores the replica order saved in f (see Planner.Restore).
 func (a *Administrator) Restore(f *order.File) (*Operation, error) {
 	a.awaitLastBatch()
-	return a.prepareRequest(func(p *Planner) (*Plan, error) { return p.Restore(f, a.via()) })
+	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) { return p.Restore(f, via) })
 }
 
-// AskReassignment prepares an operation that sends an AlterPartitionReassignments request.
-func (a *Administrator) AskReassignment(targets []model.ReassignmentTarget) (*Operation, error) {
-	return a.prepareReassignment(func(p *Planner) (*Plan, error) { return p.AskReassignment(targets, a.via()) })
+// Reassign prepares the reassignment of partitions to the replicas in list.
+func (a *Administrator) Reassign(list []znode.PartitionReassignment) (*Operation, error) {
+	return a.prepareReassignment(func(p *Planner, via string) (*Plan, error) { return p.reassignVia(list, via) })
+}
+
+// Cancel prepares the cancellation of the reassignments of the partitions in list.
+func (a *Administrator) Cancel(list []znode.PartitionReassignment) (*Operation, error) {
+	const cancel = true
+	return a.prepareReassignment(func(p *Planner, via string) (*Plan, error) {
+		return p.AskReassignment(Targets(list, cancel), via)
+	})
 }
 
 // via returns the route for an election or a reassignment: viaEngine, the brokers' addresses, or
@@ -58,19 +65,19 @@ func (a *Administrator) via() string {
 	return viaZooKeeper
 }
 
-// prepareRequest is like Prepare. For a live cluster, it also checks that a.Brokers belong to the
-// same cluster as the znodes, and adds the result to the plan.
-func (a *Administrator) prepareRequest(plan PlanFunc) (*Operation, error) {
-	return a.prepareRequestVia(a.Brokers, plan)
-}
-
-// prepareRequestVia is like prepareRequest, but uses the given client, which may be nil.
-func (a *Administrator) prepareRequestVia(brokers *client.Client, plan PlanFunc) (*Operation, error) {
-	op, err := a.Prepare(plan)
-	if err != nil || a.Conn == nil || brokers == nil {
-		return op, err
+// prepareRequest is like Prepare, and chooses the route. For a live cluster, it also checks that the brokers
+// which get a request belong to the same cluster as the znodes, and adds the result to the plan.
+func (a *Administrator) prepareRequest(plan routedPlanFunc) (*Operation, error) {
+	op, err := a.Prepare(a.routed(plan))
+	if err != nil {
+		return nil, err
+	}
+	usesBrokers := a.Brokers != nil || op.plan.usesFallback
+	if a.Conn == nil || !usesBrokers {
+		return op, nil
 	}
 
+	brokers := a.requestClient()
 	ctx, cancel := context.WithTimeout(a.Ctx, brokers.Timeout)
 	defer cancel()
 	id, err := brokers.ClusterID(ctx)
@@ -83,7 +90,7 @@ func (a *Administrator) prepareRequestVia(brokers *client.Client, plan PlanFunc)
 
 // prepareReassignment is like prepareRequest. If the plan has an AlterPartitionReassignments
 // request, it sets up the operation to send it. A batch run sends its own requests instead.
-func (a *Administrator) prepareReassignment(plan PlanFunc) (*Operation, error) {
+func (a *Administrator) prepareReassignment(plan routedPlanFunc) (*Operation, error) {
 	op, err := a.prepareRequest(plan)
 	if err != nil || op.plan.batches != nil {
 		return op, err

@@ -27,6 +27,9 @@ type Plan struct {
 	effects      effects         // the predicted consequences, which must still hold right before the write
 	namesLoss    bool            // the request itself asks for a loss; see checkLossIsNamed
 
+	needsRequest string // names a change that was refused only because no znode can request it
+	usesFallback bool   // the fallback client will send the request
+
 	// Details that only some kinds of change need.
 	failover     failoverDetails
 	reassignment reassignmentDetails

@@ -266,7 +266,7 @@ func TestReassignmentRefusals(t *testing.T) {
 			name:    "partition is being reassigned",
 			cluster: t0AddingBroker3,
 			change:  planReassignment(moveTo("t-0", 2, 3)),
-			want:    "already being reassigned",
+			want:    "replacing the running reassignment",
 		},
 		{
 			name:   "no such partition",

@@ -16,6 +16,15 @@ import (
 // changes their order, so it copies no data. A list of nothing but reorders normally runs in batches,
 // like elections (see planAsReorder).
 
+// reassignVia plans moves as a znode or as a request, whichever the route needs.
+func (p *Planner) reassignVia(list []znode.PartitionReassignment, via string) (*Plan, error) {
+	if via == viaZooKeeper {
+		return p.Reassign(list)
+	}
+	const cancel = false
+	return p.AskReassignment(Targets(list, cancel), via)
+}
+
 // Reassign plans the reassignment of partitions to the replicas given in list. It writes the request
 // to ZooKeeper, whereas AskReassignment sends it to the controller.
 // Kafka: ReassignPartitionsCommand.executeAssignment.
@@ -158,8 +167,7 @@ func (d *draft) checkCanMove(move znode.PartitionReassignment, assignment *znode
 	case model.Repeats(move.Replicas):
 		d.refuse("the new replicas are valid", refuseRepeatedBroker, tp, model.JoinIDs(move.Replicas))
 	case current.IsBeingReassigned():
-		d.refuse("the partitions are not being reassigned", refuseAlreadyMoving,
-			tp, model.JoinIDs(current.Replicas), model.IDsOrNone(current.Adding), model.IDsOrNone(current.Removing))
+		d.requireRequest(viaZooKeeper, "replacing the running reassignment of "+tp.String())
 	default:
 		return true
 	}
@@ -231,9 +239,4 @@ func (p *Plan) followMoves(description string, moves []znode.PartitionReassignme
 	}
 }
 
-// The longer reasons for refusing a move.
-const (
-	refuseRepeatedBroker = "the new replicas for %s contain the same broker twice: %s"
-	refuseAlreadyMoving  = "%s is already being reassigned (replicas %s, adding %s, removing %s). " +
-		"Wait until that is done, or pass --bootstrap-server to replace it"
-)
+const refuseRepeatedBroker = "the new replicas for %s contain the same broker twice: %s"

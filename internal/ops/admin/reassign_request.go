@@ -38,6 +38,9 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 	if d.refused() {
 		return d.finish()
 	}
+	if cancellations > 0 && !d.requireRequest(via, "cancelling a reassignment") {
+		return d.finish()
+	}
 
 	if cancellations == 0 {
 		// A request that is only in ZooKeeper doesn't count as running, because this one may be

@@ -21,10 +21,9 @@ type Repair struct {
 	Cluster *state.Cluster // the cluster state that the plan was based on
 }
 
-// Repair prepares a reassignment that replaces brokers or adds replicas. If a.Brokers or a.Engine
-// is set, the operation sends a request to the controller instead of writing a znode.
+// Repair prepares a reassignment that replaces brokers or adds replicas.
 func (a *Administrator) Repair(goal placement.Goal) (*Operation, error) {
-	return a.prepareReassignment(func(p *Planner) (*Plan, error) { return p.Repair(goal, a.via()) })
+	return a.prepareReassignment(func(p *Planner, via string) (*Plan, error) { return p.Repair(goal, via) })
 }
 
 // Repair returns the reassignment that kstate chose, or nil if the operation isn't a repair or has
@@ -90,7 +89,10 @@ func (d *draft) chooseMoves(goal placement.Goal) *Repair {
 // planRepair plans a repair's moves like any other reassignment. The result is a new plan with the
 // draft's title. The skipped argument explains the partitions that the repair leaves out.
 func (d *draft) planRepair(repair *Repair, skipped []string, via string) (*Plan, error) {
-	plan, err := d.planner.reassignVia(repair, via)
+	if via == viaTool && !repair.ToolAsksBrokers() {
+		via = viaZooKeeper
+	}
+	plan, err := d.planner.reassignVia(repair.Moves, via)
 	if err != nil {
 		return nil, err
 	}
@@ -115,16 +117,6 @@ func (d *draft) planRepair(repair *Repair, skipped []string, via string) (*Plan,
 
 	plan.checkMovesStillApply(repair)
 	return plan, nil
-}
-
-// reassignVia plans a repair's moves as a znode or as a request, whichever the route needs.
-func (p *Planner) reassignVia(repair *Repair, via string) (*Plan, error) {
-	toolWritesZnode := via == viaTool && !repair.ToolAsksBrokers()
-	if via == viaZooKeeper || toolWritesZnode {
-		return p.Reassign(repair.Moves)
-	}
-	const cancel = false
-	return p.AskReassignment(Targets(repair.Moves, cancel), via)
 }
 
 // checkMovesStillApply refuses the plan unless the partitions still have the replicas that the moves

@@ -17,7 +17,7 @@ const viaTool = "kafka-reassign-partitions.sh"
 
 // RepairByTool is like Repair, but the plan is meant to be executed by kafka-reassign-partitions.
 func (a *Administrator) RepairByTool(goal placement.Goal) (*Operation, error) {
-	return a.prepareRequest(func(p *Planner) (*Plan, error) { return p.repairByTool(goal, a.via()) })
+	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) { return p.repairByTool(goal, via) })
 }
 
 // repairByTool normally returns the same plan as a dry run, because scripts read its writes or its

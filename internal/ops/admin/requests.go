@@ -117,15 +117,11 @@ func topicsOf(partitions []model.TopicPartition) []string {
 	return slices.Compact(topics)
 }
 
-// NoCancelFromOutside is why a reassignment can't be cancelled by writing znodes.
-const NoCancelFromOutside = "only the controller can cancel a running reassignment; pass --bootstrap-server"
-
 // These explain why the other elections can't be requested, and what to do instead.
 const (
-	noUncleanByZnode  = "an unclean election can't be requested through ZooKeeper; pass --bootstrap-server"
 	noOfflineElection = "an offline election can't be requested. The controller runs one automatically when a leader " +
 		"fails or a broker in the ISR starts. For advice, run kstate why partition. If you accept data loss, " +
-		"pass --strategy unclean and --bootstrap-server"
+		"pass --strategy unclean"
 	noReassignElection = "this election runs as part of a reassignment, so use kstate reassign. " +
 		"When the old leader is removed, the first new replica becomes the leader"
 	noShutdownElection = "this election runs as part of a controlled shutdown. " +
@@ -134,15 +130,10 @@ const (
 
 // WhyElectionUnavailable explains why an election with strategy s can't be requested on a live cluster
 // and what to do instead. It returns "" if the election can be requested.
-func WhyElectionUnavailable(s model.Strategy, canSendRequests bool) string {
+func WhyElectionUnavailable(s model.Strategy) string {
 	switch s {
-	case model.PreferredStrategy:
+	case model.PreferredStrategy, model.OfflineUncleanStrategy:
 		return ""
-	case model.OfflineUncleanStrategy:
-		if canSendRequests {
-			return ""
-		}
-		return noUncleanByZnode
 	case model.OfflineStrategy:
 		return noOfflineElection
 	case model.ReassignStrategy:
