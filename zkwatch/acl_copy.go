@@ -9,10 +9,14 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"kstate/model"
+	"kstate/model/znode"
 )
 
 // DoCopyingACLs is like [Conn.Do] but gives each new znode the ACL of an existing one. The map's
 // keys are the paths of the new znodes, and its values are the paths to copy the ACLs from.
+//
+// A znode that may hold passwords gets none of the permissions that the world has there.
+// Kafka: ZkData.defaultAcls.
 //
 // If DoCopyingACLs returns an error, none of the call's operations were sent. If an ACL is missing
 // or can't be read in full, the error is a *PathError with code NOAUTH.
@@ -26,6 +30,9 @@ func (c *Conn) DoCopyingACLs(ctx context.Context, call *model.Call, like map[str
 		}
 		if len(acl) == 0 || slices.ContainsFunc(acl, isMasked) {
 			return model.Result{}, &PathError{Op: "getACL", Path: source, Code: model.CodeNoAuth}
+		}
+		if znode.IsSensitivePath(path) {
+			acl = slices.DeleteFunc(acl, func(entry zk.ACL) bool { return entry.Scheme == "world" })
 		}
 		acls[path] = acl
 	}
