@@ -145,6 +145,15 @@ type (
 		Cancel bool
 	}
 
+	// CancelReassignments cancels the running reassignments of a topic, or of all topics if Topic is empty.
+	CancelReassignments struct{ Topic string }
+
+	// SetThrottle sets the rate of all running reassignments.
+	SetThrottle struct{ BytesPerSecond int64 }
+
+	// RemoveThrottle removes a topic's throttle, except from the partitions that are being reassigned.
+	RemoveThrottle struct{ Topic string }
+
 	// ForceMove makes the lab's controller attempt an illegal transition so that the operator can
 	// watch it being rejected. Legal transitions can't be forced.
 	ForceMove struct{ model.Transition }
@@ -344,13 +353,16 @@ func (StartBroker) command()    {}
 func (ShutDownBroker) command() {}
 func (RestartBroker) command()  {}
 
-func (CreateTopic) command()    {}
-func (AddPartitions) command()  {}
-func (DeleteTopic) command()    {}
-func (CancelDeletion) command() {}
-func (Reassign) command()       {}
-func (ForceMove) command()      {}
-func (RunElection) command()    {}
+func (CreateTopic) command()         {}
+func (AddPartitions) command()       {}
+func (DeleteTopic) command()         {}
+func (CancelDeletion) command()      {}
+func (Reassign) command()            {}
+func (CancelReassignments) command() {}
+func (SetThrottle) command()         {}
+func (RemoveThrottle) command()      {}
+func (ForceMove) command()           {}
+func (RunElection) command()         {}
 
 func (PreviewElection) command() {}
 func (Inspect) command()         {}

@@ -32,6 +32,10 @@ type Plan struct {
 	Checks  []PlanCheck    // preconditions, in the order in which they were checked
 	Nothing string         // why there is nothing to do; if set, Writes and Request are empty
 
+	// ThrottleWrites are the changes to a replication throttle, with secrets masked. They precede Writes and
+	// Request, in transactions of their own.
+	ThrottleWrites []PlannedWrite `json:"-"`
+
 	// Explanations for the operator.
 	Expect   []Expectation // the expected results, by partition
 	Notes    []string      // what the plan leaves out, could not check or leaves to the operator
@@ -267,7 +271,8 @@ func (Decline) command() {}
 // IsPlanned reports whether c changes the cluster and so requires a Plan in admin and control mode.
 func IsPlanned(c Command) bool {
 	switch c.(type) {
-	case CreateTopic, AddPartitions, DeleteTopic, CancelDeletion, Reassign,
+	case CreateTopic, AddPartitions, DeleteTopic, CancelDeletion,
+		Reassign, CancelReassignments, SetThrottle, RemoveThrottle,
 		RunElection, MoveLeaders, MoveController, TakeOver:
 		return true
 	}

@@ -123,6 +123,11 @@ func (p *Plan) Details(limit int) []PlanText {
 		}
 	}
 
+	if len(p.ThrottleWrites) > 0 {
+		out.add(PlanHeading, "writes for the throttle:")
+		out.addWrites(p.ThrottleWrites, limit)
+	}
+
 	switch {
 	case p.Nothing != "":
 		// The plan has neither a request nor writes.
@@ -181,6 +186,9 @@ func (l *planLines) addWrite(w *PlannedWrite, limit int) {
 func (w *PlannedWrite) opText() string {
 	switch w.Op.Kind {
 	case model.OpCreate:
+		if w.Op.Sequential {
+			return "create " + w.Op.Path + "N, with the next number"
+		}
 		return "create " + w.Op.Path + ", which must not exist"
 	case model.OpCheck:
 		return fmt.Sprintf("only if %s has version %d", w.Op.Path, w.Op.Version)
