@@ -106,8 +106,8 @@ func TestKafkaToolSyntaxAndTyposAreUnderstood(t *testing.T) {
 			wantExit: exitOK, wantStdout: `"replicas":[1]`, wantStderr: "using its proposed plan",
 		},
 		{
-			name: "throttle needs Kafka's tool", line: "reassign --execute --throttle 5",
-			wantExit: exitUsage, wantStderr: "kafka-reassign-partitions --execute --throttle",
+			name: "log directories need Kafka's tool", line: "reassign --execute --replica-alter-log-dirs-throttle 5",
+			wantExit: exitUsage, wantStderr: "kafka-reassign-partitions does",
 		},
 		{
 			name: "replicas in brackets", line: "reassign --topic jobs --partition 0 --replicas [1,2] --dry-run",

@@ -13,6 +13,7 @@ type changeReport struct {
 	Written   *bool                    `json:"written"` // nil if unknown
 	Outcome   *outcomeJSON             `json:"outcome"`
 	Elections map[string]*electionJSON `json:"elections,omitempty"`
+	Throttle  *throttleJSON            `json:"throttle,omitempty"`
 	leadersReport
 	failureJSON
 }
@@ -31,6 +32,8 @@ type planJSON struct {
 	Expect    []string            `json:"expect"`
 	Notes     []string            `json:"notes"`
 	Warnings  []string            `json:"warnings"`
+
+	ThrottleWrites []admin.WriteRecord `json:"throttle_writes,omitempty"`
 }
 
 type checkJSON struct {
@@ -63,6 +66,9 @@ func planAsJSON(plan *command.Plan) *planJSON {
 	}
 	for i := range plan.Writes {
 		j.Writes = append(j.Writes, admin.RecordOf(&plan.Writes[i]))
+	}
+	for i := range plan.ThrottleWrites {
+		j.ThrottleWrites = append(j.ThrottleWrites, admin.RecordOf(&plan.ThrottleWrites[i]))
 	}
 	for _, check := range plan.Checks {
 		j.Checks = append(j.Checks, checkJSON(check))

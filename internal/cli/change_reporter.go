@@ -51,6 +51,8 @@ func (c *changeReporter) run(op *admin.Operation) error {
 
 	final, err := op.Run(opt)
 	c.progressTask.End()
+	c.reportCleanUp(op.CleanUp())
+	err = explainDeniedThrottle(c.inv, op, err)
 
 	written := state.Yes
 	if !c.wrote {

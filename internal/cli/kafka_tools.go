@@ -43,7 +43,6 @@ func topicActionToCommand(args []string) []string {
 
 // The advice that several entries of flagAlternatives share.
 const (
-	throttleAdvice      = "kstate sets no throttle. Start the reassignment with kafka-reassign-partitions --execute --throttle, or set the rates with kafka-configs"
 	planningAdvice      = "kstate plans only repairs (--replace-broker, --replication-factor), and does not balance data. kafka-reassign-partitions --generate does, and --reassignment-json-file reads what that prints"
 	topicConfigAdvice   = "kafka-configs --alter changes the configuration of a topic"
 	configAdvice        = "kafka-configs shows and changes configurations"
@@ -121,15 +120,14 @@ var flagAlternatives = map[string]map[string]string{
 		"--partition-size-limit-per-response": "ZooKeeper needs no such limit; --read-rate slows the reading down",
 	},
 	"reassign": {
-		"--throttle":                        throttleAdvice,
-		"--replica-alter-log-dirs-throttle": throttleAdvice,
+		"--replica-alter-log-dirs-throttle": "kstate moves no replicas between log directories; kafka-reassign-partitions does",
 
 		"--generate":                 planningAdvice,
 		"--topics-to-move-json-file": planningAdvice,
 		"--broker-list":              planningAdvice,
 		"--disable-rack-aware":       planningAdvice,
 
-		"--preserve-throttles":                 "leave it out: kstate removes no throttle, as kafka-reassign-partitions --verify does",
+		"--preserve-throttles":                 "leave it out: --verify removes no throttle, and --cancel only that of its own partitions",
 		"--additional":                         "leave it out: with --bootstrap-server, kstate adds to the running reassignments",
 		"--disallow-replication-factor-change": "--dry-run shows the replicas before and after",
 		"--bootstrap-controller":               "that is for KRaft, which kstate does not manage: use kafka-reassign-partitions",

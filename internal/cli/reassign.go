@@ -11,21 +11,24 @@ import (
 )
 
 // kstate reassign has several modes. This file starts and cancels reassignments that the operator
-// specifies. reassign_repair.go has those for which kstate chooses the brokers, and
-// reassign_status.go has --list and --verify.
+// specifies. reassign_repair.go has those for which kstate chooses the brokers, reassign_throttle.go has
+// --throttle, and reassign_status.go has --list and --verify.
 
 func reassignCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "reassign",
-		Short: "Start, list, verify or cancel partition reassignments",
-		Long: `kstate writes the reassignment to ZooKeeper. To replace or cancel a running reassignment, or with --bootstrap-server, it sends a request to the controller instead. Changes that only reorder replicas run in batches.
+		Short: "Start, throttle, list, verify or cancel partition reassignments",
+		Long: `kstate writes the reassignment to ZooKeeper. To replace, cancel or add to a running reassignment, or with --bootstrap-server, it sends a request to the controller instead. Changes that only reorder replicas run in batches.
 
 With --replace-broker or --replication-factor, kstate chooses the new brokers. It spreads the replicas across racks first, then prefers the brokers with the fewest replicas. No other replicas are moved. If some partitions cannot be reassigned now, kstate lists them as skipped and exits with 2. If you repeat the command while the reassignments are running, kstate waits for them to finish.
+
+--throttle is set before any data is copied. If kstate sees the reassignment end, or cancels it, it removes the throttle of its partitions. If it stops waiting first, it prints the command that does.
 
 --list and --verify are read-only. If you also query the brokers, the output shows how much data has been copied and the estimated time remaining. --verify exits with 2 if some partitions do not match the target assignment.` + planAndConfirmHelp,
 		Annotations: changeExits.annotations(),
 		Example: `  kstate reassign --topic orders --partition 0 --replicas 4,5 --zookeeper zk1:2181/kafka
-  kstate reassign --replace-broker 3 --zookeeper zk1:2181/kafka
+  kstate reassign --replace-broker 3 --throttle 50MB --timeout 2h --zookeeper zk1:2181/kafka
+  kstate reassign --throttle 100MB --zookeeper zk1:2181/kafka
   kstate reassign --topic orders --replication-factor 3 --out plan.json --zookeeper zk1:2181/kafka
   kstate reassign --cancel --all --zookeeper zk1:2181/kafka
   kstate reassign --list --zookeeper zk1:2181/kafka`,
@@ -38,10 +41,10 @@ With --replace-broker or --replication-factor, kstate chooses the new brokers. I
 			"that tool's --generate output (-: standard input)"),
 		boolFlag("execute", "start the reassignment (the default)"),
 		boolFlag("cancel", "cancel the running reassignments of these partitions, or of the whole --topic"),
-		boolFlag("all", "with --cancel, cancel every running reassignment"),
+		boolFlag("all", "with --cancel or --throttle none, cover every topic"),
 		boolFlag("list", "list the running reassignments"),
 		boolFlag("verify", "show reassignment progress for these partitions"),
-		repairFlags(), paceFlags(), controllerRequestFlags(), changeFlags())
+		throttleFlag(), repairFlags(), paceFlags(), controllerRequestFlags(), changeFlags())
 }
 
 func runReassign(inv *invocation) error {
@@ -57,19 +60,24 @@ func runReassign(inv *invocation) error {
 	if err := checkRepairFlags(inv); err != nil {
 		return err
 	}
-
-	namesPartitions := inv.hasAny("partition", "replicas", "reassignment-json-file")
-	if inv.has("all") && !inv.has("cancel") {
-		return inv.usageErrorf("--all needs --cancel")
+	if err := checkThrottleFlags(inv); err != nil {
+		return err
 	}
-	if inv.has("all") && (namesPartitions || inv.has("topic")) {
+	if inv.has("throttle") && !startsMoves(inv) {
+		return changeThrottle(inv)
+	}
+
+	if inv.has("all") && !inv.has("cancel") {
+		return inv.usageErrorf("--all needs --cancel or --throttle none")
+	}
+	if inv.has("all") && (namesPartitions(inv) || inv.has("topic")) {
 		return inv.usageErrorf("--all cancels every reassignment, so omit the topic and the partitions")
 	}
 
 	if isRepair(inv) {
 		return repairReplicas(inv)
 	}
-	if inv.has("cancel") && !namesPartitions {
+	if inv.has("cancel") && !namesPartitions(inv) {
 		return cancelRunningReassignments(inv)
 	}
 	if inv.has("list") {
@@ -84,13 +92,20 @@ func runReassign(inv *invocation) error {
 		return doUntilInterrupted(inv, func() error { return showMoves(inv, list) })
 	}
 
-	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
+	return runReassignment(inv, func(a *admin.Administrator) (*admin.Operation, error) {
 		if inv.has("cancel") {
 			return a.Cancel(list)
 		}
 		return a.Reassign(list)
 	})
 }
+
+func namesPartitions(inv *invocation) bool {
+	return inv.hasAny("partition", "replicas", "reassignment-json-file")
+}
+
+// startsMoves reports whether the flags describe a reassignment, as opposed to only a throttle.
+func startsMoves(inv *invocation) bool { return namesPartitions(inv) || isRepair(inv) }
 
 // cancelRunningReassignments cancels the reassignments of the topic in --topic, or all of them.
 func cancelRunningReassignments(inv *invocation) error {

@@ -1,9 +1,12 @@
 package cli
 
 import (
+	"cmp"
+	"fmt"
 	"io"
 	"slices"
 
+	"kstate/internal/config/throttle"
 	"kstate/internal/diagnose/placement"
 	"kstate/internal/ops/admin"
 	"kstate/internal/util/limit"
@@ -12,16 +15,15 @@ import (
 )
 
 // A repair is a reassignment for which kstate chooses the brokers: --replace-broker or
-// --replication-factor. kstate can't throttle the replication that a repair causes. With --out, it
-// therefore saves the plan for Kafka's own tools and prints the commands that run it with a throttle.
+// --replication-factor. With --out, kstate only saves the plan, and says how to run it.
 
 func repairFlags() flags {
 	return slices.Concat(
 		brokerListFlag("replace-broker", "move replicas off these brokers (use --topic to select one topic); this copies data"),
 		boolFlag("allow-fewer-replicas", "with --replace-broker, drop a replica if no broker is left to take it"),
 		intFlag("replication-factor", "N", 1, unbounded, "increase the topic's replication factor to N; this copies data"),
-		fileFlag("out", "FILE", "save the plan for kafka-reassign-partitions and print the commands to run it with a "+
-			"throttle, without changing the cluster"))
+		fileFlag("out", "FILE", "save the plan in the format of kafka-reassign-partitions and print how to run it, "+
+			"without changing the cluster"))
 }
 
 func isRepair(inv *invocation) bool { return inv.hasAny("replace-broker", "replication-factor") }
@@ -75,14 +77,7 @@ func repairReplicas(inv *invocation) error {
 		return exportRepair(inv, goal)
 	}
 
-	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
-		op, err := a.Repair(goal)
-		if err == nil && hasRepair(op) {
-			plan := op.Plan()
-			plan.Notes = append(plan.Notes, "pass --out FILE to save this plan instead and print the commands to run it with a throttle")
-		}
-		return op, err
-	})
+	return runReassignment(inv, func(a *admin.Administrator) (*admin.Operation, error) { return a.Repair(goal) })
 }
 
 // hasRepair reports whether an operation has found a repair that may be carried out.
@@ -95,14 +90,15 @@ func exportRepair(inv *invocation, goal placement.Goal) error {
 
 	// In JSON, the instructions are notes of the plan. In text, they follow the plan, which may be long.
 	var instructionsToPrint []string
-	err := runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
-		op, err := a.RepairByTool(goal)
+	err := runReassignment(inv, func(a *admin.Administrator) (*admin.Operation, error) {
+		a.Planner.Throttle = cmp.Or(a.Planner.Throttle, throttle.Suggested)
+		op, err := a.RepairForLater(goal)
 		if err != nil || !hasRepair(op) {
 			return op, err
 		}
 
 		plan := op.Plan()
-		instructions, err := saveRepair(inv, op.Repair(), a.Planner.Name)
+		instructions, err := saveRepair(inv, op, a.Planner)
 		if err != nil {
 			return op, err
 		}
@@ -110,7 +106,7 @@ func exportRepair(inv *invocation, goal placement.Goal) error {
 			plan.Notes = append(plan.Notes, instructions...)
 		} else {
 			instructionsToPrint = instructions
-			plan.Follow = "" // Kafka's tool will follow the progress instead
+			plan.Follow = "" // the printed command will follow the progress instead
 		}
 		return op, nil
 	})
@@ -125,9 +121,9 @@ func exportRepair(inv *invocation, goal placement.Goal) error {
 	return err
 }
 
-// saveRepair writes the file for kafka-reassign-partitions, and returns the lines that say how to
-// run it. zookeeper is the cluster's address.
-func saveRepair(inv *invocation, repair *admin.Repair, zookeeper string) ([]string, error) {
+// saveRepair writes the file in --out, and returns the lines that say how to run it.
+func saveRepair(inv *invocation, op *admin.Operation, planner *admin.Planner) ([]string, error) {
+	repair := op.Repair()
 	name := inv.text("out")
 	err := writeFile(name, func(w io.Writer) error {
 		_, err := w.Write(append(znode.EncodeReassignPartitions(repair.Moves), '\n'))
@@ -136,5 +132,17 @@ func saveRepair(inv *invocation, repair *admin.Repair, zookeeper string) ([]stri
 	if err != nil {
 		return nil, err
 	}
-	return repairInstructions(repair, name, toolConnection(inv, repair, zookeeper)), nil
+
+	if repair.NeedsTool || inv.readOnly() {
+		connection := toolConnection(inv, repair, planner.Name)
+		return toolInstructions(op, name, connection, planner.Throttle), nil
+	}
+
+	start := "kstate reassign --reassignment-json-file " + quoteArgument(name).String()
+	if len(op.ThrottleEdits()) > 0 {
+		start += " --throttle " + planner.Throttle.Argument()
+	}
+	connection := slices.Concat(liveClusterArguments(inv), brokerConnectionArguments(inv))
+	start += " " + connection.String()
+	return []string{fmt.Sprintf("the plan is saved in %s. To start it:", name), start}, nil
 }

@@ -20,6 +20,14 @@ func TestRepairRejectsInvalidFlags(t *testing.T) {
 		{"saving without a repair", "--list --out plan.json"},
 		{"saving to stdout", "--replace-broker 3 --out -"},
 		{"saving and executing", "--replace-broker 3 --out plan.json --execute"},
+		{"rate of zero", "--replace-broker 3 --throttle 0"},
+		{"negative rate", "--replace-broker 3 --throttle -5"},
+		{"unreadable rate", "--replace-broker 3 --throttle fast"},
+		{"empty rate", "--replace-broker 3 --throttle="},
+		{"no throttle for a repair", "--replace-broker 3 --throttle none"},
+		{"no throttle for nothing", "--throttle none"},
+		{"rate for one topic", "--throttle 5MB --topic t"},
+		{"rate for a cancellation", "--throttle 5MB --cancel --all"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -28,7 +36,7 @@ func TestRepairRejectsInvalidFlags(t *testing.T) {
 	}
 }
 
-// With --out, kstate saves the plan and prints the commands that run it with Kafka's own tools. Those
+// If it may not write, kstate prints the commands that run a saved plan with Kafka's own tools. Those
 // need --command-config if the brokers' listeners are secured.
 func TestSuggestedKafkaCommandsIncludeSecurityFlags(t *testing.T) {
 	const (
@@ -44,7 +52,13 @@ func TestSuggestedKafkaCommandsIncludeSecurityFlags(t *testing.T) {
 	// Broker 3 is down, and broker 4 is there to replace it.
 	healthy := mustReadFile(t, "testdata/promised/healthy.json")
 	plaintext := strings.Replace(healthy, "/brokers/ids/3", "/brokers/ids/4", 1)
+	savePlan(plaintext).wantInStdout("kstate reassign", "--throttle 50MB").wantNotInStdout("kafka-")
+
+	const protectedConfig = `{"path": "/config/brokers"}, {"path": "/config/brokers/1", "error": "NoAuth"}, `
+	plaintext = strings.Replace(plaintext, `{"path": "/cluster/id"`, protectedConfig+`{"path": "/cluster/id"`, 1)
 	savePlan(plaintext).wantInStdout(passwordHint).wantNotInStdout(securityFlag)
+	runKstate(t, "reassign --replace-broker 3 --throttle 1MB --dry-run --tree", writeTempFile(t, "tree.json", plaintext)).
+		wantExit(exitError).wantInStderr("--entity-name 4 --add-config", "throttled.rate=1000000")
 
 	secured := strings.ReplaceAll(plaintext, `: \"PLAINTEXT\"`, `: \"SASL_SSL\"`)
 	savePlan(secured).wantInStdout(passwordHint, securityFlag)

@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"strings"
+
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/ops/admin"
@@ -49,8 +51,6 @@ func showMoves(inv *invocation, toVerify []znode.PartitionReassignment) error {
 	return nil
 }
 
-const msgStillThrottled = "WARNING: the throttle on %s is still set. kstate does not remove it; kafka-reassign-partitions --verify does"
-
 func writeMoves(inv *invocation, result movesReport, cluster *state.Cluster) error {
 	p := term.NewPrinter(inv.console.out)
 	for i := range result.Moves {
@@ -64,8 +64,11 @@ func writeMoves(inv *invocation, result movesReport, cluster *state.Cluster) err
 			p.Line(term.Warn.Of("these brokers are older than Kafka 2.4 and cannot cancel a reassignment"))
 		}
 	}
-	for _, topic := range result.StillThrottled {
-		p.Line(term.Warn.Sprintf(msgStillThrottled, topic))
+	if topics := result.StillThrottled; len(topics) > 0 {
+		p.Line(term.Warn.Sprintf("WARNING: the throttle on %s is still set. To remove it:", strings.Join(topics, ", ")))
+		for _, command := range throttleRemovalCommands(topics) {
+			p.Item(term.Plain.Of("  "), term.Command.Sprintf("%s %s", command, liveClusterArguments(inv)))
+		}
 	}
 	return p.Flush()
 }

@@ -4,10 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"slices"
 	"strings"
 
+	"kstate/internal/cluster/state"
+	"kstate/internal/config/throttle"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/ops/admin"
 	"kstate/internal/util/shell"
@@ -16,13 +19,12 @@ import (
 	"kstate/model/finding"
 )
 
-// With --out, kstate reassign saves a repair plan instead of running it. This file writes the
-// instructions for running that plan with Kafka's own tools, which can throttle the replication.
+// Where kstate may not write a throttle to ZooKeeper, Kafka's own tools can set it through the brokers. This file
+// writes their commands.
 
 const (
-	reassignTool   = "kafka-reassign-partitions.sh"
-	configsTool    = "kafka-configs.sh"
-	sampleThrottle = "50000000" // bytes per second
+	reassignTool = "kafka-reassign-partitions.sh"
+	configsTool  = "kafka-configs.sh"
 )
 
 // The sentences that introduce the commands.
@@ -40,9 +42,10 @@ const oldToolsNote = "before Kafka 2.6, pass these tools --zookeeper instead of 
 // Kafka: ConfigCommand.alterConfig.
 const passwordNote = "if the tool asks for \"sensitive broker config entries\", repeat that broker's dynamic passwords in its --add-config"
 
-// repairInstructions returns the sentences and commands that say how to run the plan in a file with
+// toolInstructions returns the sentences and commands that say how to run the plan in a file with
 // Kafka's tools. connection is the result of toolConnection.
-func repairInstructions(repair *admin.Repair, file, connection string) []string {
+func toolInstructions(op *admin.Operation, file, connection string, rate throttle.Rate) []string {
+	repair := op.Repair()
 	tool := reassignTool + connection + " --reassignment-json-file " + quoteArgument(file).String()
 	execute := tool + " --execute"
 	if repair.ToolAsksBrokers() && repair.Cluster.View().ReassigningCount() > 0 {
@@ -51,11 +54,11 @@ func repairInstructions(repair *admin.Repair, file, connection string) []string 
 
 	var lines []string
 	if repair.ToolCanThrottle() {
-		lines = []string{fmt.Sprintf(stepStartThrottled, file), execute + " --throttle " + sampleThrottle}
-	} else if throttle := throttleCommands(repair.Throttle(), connection); len(throttle) > 0 {
+		lines = []string{fmt.Sprintf(stepStartThrottled, file), execute + " --throttle " + rate.Value()}
+	} else if commands := throttleCommands(op.ThrottleEdits(), connection); len(commands) > 0 {
 		lines = []string{fmt.Sprintf(stepSetThrottle, file)}
-		lines = append(lines, throttle...)
-		lines = append(lines, passwordNote, fmt.Sprintf(stepStartAfterThrottle, len(throttle)), execute)
+		lines = append(lines, commands...)
+		lines = append(lines, passwordNote, fmt.Sprintf(stepStartAfterThrottle, len(commands)), execute)
 	} else {
 		lines = []string{fmt.Sprintf(stepStartUnthrottled, file), execute}
 	}
@@ -67,22 +70,28 @@ func repairInstructions(repair *admin.Repair, file, connection string) []string 
 	return lines
 }
 
-// throttleCommands returns the kafka-configs commands that set a throttle. The tool changes one
-// broker or topic at a time.
-func throttleCommands(throttle admin.Throttle, connection string) []string {
-	alter := configsTool + connection + " --alter --entity-type "
+// throttleCommands returns the kafka-configs commands that make the edits. The tool changes one broker or topic
+// at a time.
+func throttleCommands(edits []throttle.Edit, connection string) (commands []string) {
+	for _, edit := range edits {
+		var settings []string
+		for _, key := range slices.Sorted(maps.Keys(edit.Set)) {
+			if value := edit.Set[key]; !edit.IsForTopic() {
+				settings = append(settings, key+"="+value)
+			} else if value != "" {
+				settings = append(settings, key+"=["+value+"]")
+			}
+		}
 
-	var commands []string
-	for _, id := range throttle.Brokers {
-		commands = append(commands, fmt.Sprintf(
-			"%sbrokers --entity-name %d --add-config leader.replication.throttled.rate=%s,follower.replication.throttled.rate=%[3]s",
-			alter, id, sampleThrottle))
-	}
-	for _, t := range throttle.Topics {
-		replicas := fmt.Sprintf("leader.replication.throttled.replicas=[%s],follower.replication.throttled.replicas=[%s]",
-			strings.Join(t.Leaders, ","), strings.Join(t.Followers, ","))
-		commands = append(commands, fmt.Sprintf(
-			"%stopics --entity-name %s --add-config %s", alter, finding.QuoteTopic(t.Topic), shell.Quote(replicas)))
+		command := fmt.Sprintf("%s%s --alter --entity-type %s --entity-name %s",
+			configsTool, connection, edit.EntityType, finding.QuoteTopic(edit.Name))
+		if len(settings) > 0 {
+			command += " --add-config " + shell.Quote(strings.Join(settings, ","))
+		}
+		if len(edit.Unset) > 0 {
+			command += " --delete-config " + strings.Join(edit.Unset, ",")
+		}
+		commands = append(commands, command)
 	}
 	return commands
 }
@@ -96,13 +105,17 @@ func toolConnection(inv *invocation, repair *admin.Repair, zookeeper string) str
 		}
 		return " --zookeeper " + quoteArgument(zookeeper).String()
 	}
+	return brokerToolConnection(inv, repair.Cluster)
+}
 
-	servers := cmp.Or(inv.text("bootstrap-server"), rules.OfCluster(repair.Cluster).Bootstrap())
+// brokerToolConnection is toolConnection for a tool that connects to the brokers.
+func brokerToolConnection(inv *invocation, cluster *state.Cluster) string {
+	servers := cmp.Or(inv.text("bootstrap-server"), rules.OfCluster(cluster).Bootstrap())
 	arguments := " --bootstrap-server " + quoteArgument(servers).String()
 	switch {
 	case inv.has("command-config"):
 		arguments += " --command-config " + quoteArgument(inv.text("command-config")).String()
-	case isSecured(repair.Cluster.View(), strings.Split(servers, ",")):
+	case isSecured(cluster.View(), strings.Split(servers, ",")):
 		// kstate may have logged in with the settings in --properties, but the tools can't.
 		arguments += " --command-config ..."
 	}
@@ -126,7 +139,8 @@ func printInstructions(w io.Writer, lines []string) error {
 	p := term.NewPrinter(w)
 	p.Line(term.Strong.Of("--out: the cluster was not changed"))
 	for _, line := range lines {
-		if isCommand := strings.HasPrefix(line, reassignTool) || strings.HasPrefix(line, configsTool); isCommand {
+		program, _, _ := strings.Cut(line, " ")
+		if slices.Contains([]string{"kstate", reassignTool, configsTool}, program) {
 			p.Item(term.Plain.Of("  "), term.Command.Of(line))
 		} else {
 			p.Line(term.Plain.Of(line))

@@ -25,7 +25,7 @@ func TestReassignReplacesDeadBroker(t *testing.T) {
 	op.apply(clitest.ExitOK, "topics create --topic lone --replica-assignment 3")
 	cluster.killBroker(3)
 
-	// With --out, kstate only saves the moves, and prints the commands that would execute them.
+	// With --out, kstate only saves the moves, and prints the command that would execute them.
 	movesFile := tempPath(t, "plan.json")
 	saveMoves := "reassign --replace-broker 3 --topic new --out " + movesFile
 	result := op.apply(clitest.ExitOK, saveMoves)
@@ -35,15 +35,15 @@ func TestReassignReplacesDeadBroker(t *testing.T) {
 	}
 	checkContains(t, "the plan", result.Plan.Expect[0], "will copy")
 	notes := strings.Join(result.Plan.Notes, "\n")
-	checkContains(t, "the notes", notes, shell.Quote(movesFile)+" --execute\n", "throttled.replicas=[0:2,1:1]")
+	checkContains(t, "the notes", notes, shell.Quote(movesFile)+" --throttle 50MB")
 	if files, _ := os.ReadDir(filepath.Dir(movesFile)); len(files) != 1 {
 		t.Errorf("got the files %v, want only the one in --out", files)
 	}
 
-	// As text, those commands come last, and kstate doesn't claim that it will follow the moves.
+	// As text, that command comes last, and kstate doesn't claim that it will follow the moves.
 	out := op.run(saveMoves)
-	if !strings.HasSuffix(out.Out, " --verify\n") {
-		t.Errorf("stdout does not end with the --verify command:\n%s", out.Out)
+	if !strings.HasSuffix(out.Out, " --throttle 50MB --zookeeper "+cluster.addr()+"\n") {
+		t.Errorf("stdout does not end with the command:\n%s", out.Out)
 	}
 	checkOmits(t, "stdout", out.Out, "kstate will then monitor")
 

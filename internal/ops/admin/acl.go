@@ -29,10 +29,12 @@ func (d *draft) aclFor(path string) string {
 	d.warnOfRights(grants)
 
 	// With zookeeper.set.acl, the brokers protect the znodes that they create. An open ancestor is
-	// older than that setting, so /controller is a better template.
+	// older than that setting, so /controller is a better template. A znode that may get passwords
+	// takes no chances, and follows /controller even if that setting is unknown.
 	settings := &d.planner.Settings
 	setACL, _ := settings.Broker.Switch(config.SetACL)
-	if !protects(grants) && setACL {
+	isSensitive := znode.IsSensitivePath(path)
+	if !protects(grants) && (setACL || isSensitive) && !d.get(znode.ControllerPath).Missing {
 		template = znode.ControllerPath
 		grants = d.grants(template)
 	}
@@ -43,12 +45,18 @@ func (d *draft) aclFor(path string) string {
 			d.plan.ACLs = map[string]string{}
 		}
 		d.plan.ACLs[path] = template
+		if isSensitive { // see zkwatch.Conn.DoCopyingACLs
+			grants = slices.DeleteFunc(slices.Clone(grants), func(g zkwatch.Grant) bool { return g.Scheme == "world" })
+		}
 		return aclText(grants)
 	case setACL:
 		if settings.Identity {
 			d.warnOnce(warnOnlyKstateMayChange)
 		} else {
 			d.warnOnce("ZooKeeper will reject this: %s", setACLWithoutLogin)
+		}
+		if isSensitive {
+			return "auth::cdrwa"
 		}
 		return "auth::cdrwa, world:anyone:r" // see zkwatch.Options.SetACL
 	case settings.Identity && !settings.Broker.Complete():
@@ -165,10 +173,18 @@ func (d *draft) grants(path string) []zkwatch.Grant {
 	if d.err != nil {
 		return nil
 	}
+	if grants, isCached := d.cachedGrants[path]; isCached {
+		return grants
+	}
+
 	grants, err := d.planner.Source.Grants(context.Background(), path)
 	if err != nil {
 		d.err = &ReadError{Path: path, Code: model.CodeConnectionLoss}
 	}
+	if d.cachedGrants == nil {
+		d.cachedGrants = map[string][]zkwatch.Grant{}
+	}
+	d.cachedGrants[path] = grants
 	return grants
 }
 

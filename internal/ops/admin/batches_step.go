@@ -190,7 +190,7 @@ func (r *batchRun) sendStep(d *draft, sendRequest func() (string, error)) error 
 		return err
 	}
 
-	d.plan.election.isLaterStep = r.wrote
+	d.plan.isLaterStep = r.wrote
 	step := &Operation{admin: r.admin, plan: d.plan}
 	if r.batches.via == viaZooKeeper {
 		d.requireSameEpoch()

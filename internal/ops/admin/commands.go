@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/observe"
+	"kstate/internal/config/throttle"
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 	"kstate/model/command"
@@ -60,6 +61,12 @@ func (a *Administrator) prepareCommand(c command.Command) (*Operation, error) {
 		}
 	case command.Reassign:
 		return a.prepareReassignCommand(c)
+	case command.CancelReassignments:
+		return a.CancelReassignments(c.Topic)
+	case command.SetThrottle:
+		return a.SetThrottle(throttle.Rate(c.BytesPerSecond))
+	case command.RemoveThrottle:
+		return a.RemoveThrottle(c.Topic)
 	case command.RunElection:
 		return a.prepareElectionCommand(c)
 	case command.MoveLeaders:

@@ -1,5 +1,5 @@
 // Package admin changes a live cluster by writing znodes, as Kafka's own tools do. It creates, expands and
-// deletes topics, elects preferred leaders, reassigns partitions and moves the controller.
+// deletes topics, elects preferred leaders, reassigns and throttles partitions, and moves the controller.
 //
 // Each change starts as a [Plan], which describes the exact writes, the expected znode versions,
 // the checks that were made and the predicted outcome. [Execute] writes the plan in one

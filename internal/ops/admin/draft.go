@@ -7,6 +7,7 @@ import (
 	"kstate/model"
 	"kstate/model/command"
 	"kstate/model/znode"
+	"kstate/zkwatch"
 )
 
 // A draft is a plan under construction. Its methods read znodes, record checks and add writes to
@@ -23,6 +24,7 @@ type draft struct {
 	cachedBrokers  []model.Broker      // see brokers
 	cachedReleases *model.ReleaseRange // the Kafka release, for survey
 	epochZnode     *model.Znode        // /controller_epoch, as read by checkController
+	cachedGrants   map[string][]zkwatch.Grant
 	lastSurvey     surveyResult
 
 	reading *progress.Task // shows the progress of a survey's reads; may be nil
@@ -126,7 +128,7 @@ func (d *draft) create(path string, data []byte) {
 // brokers create them when they start.
 func (d *draft) createParents(path string) {
 	parent := znode.ParentPath(path)
-	if parent == "/" || parent == "" {
+	if parent == "/" || parent == "" || hasOp(d.plan, model.OpCreate, parent) {
 		return
 	}
 	if exists := !d.get(parent).Missing; exists || d.err != nil {
@@ -176,14 +178,17 @@ const splitTheChange = "split the change"
 
 // checkSize refuses a transaction that is too large. The advice says how to make it smaller.
 func (d *draft) checkSize(advice string) {
-	size := 0
-	for i := range d.plan.Writes {
-		op := &d.plan.Writes[i].Op
-		size += len(op.Data) + len(op.Path) + opOverheadBytes
-	}
-	if size > maxTransactionBytes {
+	if size := transactionBytes(d.plan); size > maxTransactionBytes {
 		d.refuse("the change fits in one ZooKeeper transaction", refuseTooLarge, size, advice)
 	}
+}
+
+func transactionBytes(p *Plan) (size int) {
+	for i := range p.Writes {
+		op := &p.Writes[i].Op
+		size += len(op.Data) + len(op.Path) + opOverheadBytes
+	}
+	return size
 }
 
 // The longer messages of a draft's own checks.

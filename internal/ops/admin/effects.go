@@ -122,6 +122,7 @@ func whatChanged(confirmed, fresh *Plan) string {
 		changedPartitions(&confirmed.effects, &fresh.effects),
 		changedDeletion(&confirmed.effects, &fresh.effects),
 		changedWrite(confirmed, fresh),
+		changedThrottle(confirmed, fresh),
 		changedRisk(confirmed, fresh),
 	)
 }
@@ -167,7 +168,8 @@ func changedDeletion(confirmed, fresh *effects) string {
 	return ""
 }
 
-// changedWrite compares the requests and the writes. It ignores znode versions and version checks.
+// changedWrite compares the requests and the writes. It ignores znode versions, version checks, and
+// notifications, which all have one path.
 func changedWrite(confirmed, fresh *Plan) string {
 	if !slices.Equal(confirmed.auditRequest, fresh.auditRequest) {
 		return "the request to the controller would be different"
@@ -176,12 +178,12 @@ func changedWrite(confirmed, fresh *Plan) string {
 	// Match each fresh write with the confirmed write to the same path.
 	unmatched := map[string]command.PlannedWrite{}
 	for _, w := range confirmed.Writes {
-		if w.Op.Kind.Writes() {
+		if w.Op.Kind.Writes() && !w.Op.Sequential {
 			unmatched[w.Op.Path] = w
 		}
 	}
 	for _, w := range fresh.Writes {
-		if !w.Op.Kind.Writes() {
+		if !w.Op.Kind.Writes() || w.Op.Sequential {
 			continue
 		}
 

@@ -123,7 +123,7 @@ func indexOfFailure(results []model.OpResult) int {
 
 // notWritten tells the operator what is in the cluster after the plan has certainly failed.
 func (p *Plan) notWritten() string {
-	if p.election.isLaterStep {
+	if p.isLaterStep {
 		return "this step was not written, but the earlier ones were"
 	}
 	return "nothing was written"

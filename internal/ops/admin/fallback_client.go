@@ -12,7 +12,7 @@ import (
 	"kstate/internal/kafka/client"
 )
 
-// No znode can request an unclean election, or cancel or replace a running reassignment, and nobody should have
+// No znode can request an unclean election, or cancel, replace or add to a running reassignment, and nobody should have
 // to look up a broker's address during an outage. Without --bootstrap-server, kstate sends these requests with a
 // fallback client, which connects to the brokers that it is querying anyway. All other changes still go through
 // ZooKeeper.

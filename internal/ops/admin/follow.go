@@ -79,6 +79,9 @@ func (p *Progress) IsFailure() bool {
 	return p.Batches != nil && p.Batches.Over && p.State != "requested"
 }
 
+// hasEnded reports whether the change is known to be over. The receiver may be nil.
+func (p *Progress) hasEnded() bool { return p != nil && p.Result != Open }
+
 // summary returns the state and the text as one line.
 func (p *Progress) summary() string { return p.State + ": " + p.Text }
 

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/util/progress"
 	"kstate/model/command"
@@ -45,6 +46,9 @@ type Operation struct {
 	follower    Follower
 	background  *backgroundRun              // the batch run started by Write, if any
 	abandonment atomic.Pointer[Abandonment] // set by Administrator.Abandon
+
+	wroteThrottle bool // some of the plan's throttle may have been written
+	cleanUp       CleanUp
 
 	// isUnwritten is set for a stepped deletion until Poll has seen a real marker in place of the stand-in.
 	isUnwritten bool
@@ -178,6 +182,9 @@ func (c *Operation) runWithoutWriting(opt *RunOptions) (end *Progress, err error
 	if UnderWay(c.Plan()) {
 		end, err = c.awaitEarlier(opt)
 	}
+	if !opt.DryRun {
+		c.settleThrottle(end.hasEnded())
+	}
 
 	// A shortfall is the part of the goal that the plan leaves out. In a dry run, err only says that
 	// earlier work wasn't awaited, so the shortfall matters more.
@@ -196,13 +203,30 @@ func partlyDone(shortfall string) (*Progress, error) {
 // sendAndFollow is the rest of Run for a plan without batches.
 func (c *Operation) sendAndFollow(opt *RunOptions) (*Progress, error) {
 	if _, err := c.send(c.admin.Ctx); err != nil {
+		if c.wroteThrottle {
+			hasNotStarted := WrittenDespite(err) == state.No
+			c.settleThrottle(hasNotStarted)
+		}
 		return nil, err
 	}
-	opt.Wrote()
+	if c.plan.hasMainAction() || c.wroteThrottle {
+		opt.Wrote()
+	}
+
+	end, err := c.awaitOutcome(opt)
+	c.settleThrottle(end.hasEnded() || c.plan.reassignment.onlyCancels)
+	return end, err
+}
+
+// awaitOutcome follows a change that has been written or sent, and records its end.
+func (c *Operation) awaitOutcome(opt *RunOptions) (*Progress, error) {
 	if end := c.rejected(); end != nil {
 		return end, errors.New(end.Text)
 	}
 
+	if c.follower == nil && c.wroteThrottle {
+		return nil, nil
+	}
 	if !opt.waitsForOutcome() {
 		opt.Report(Progress{State: "requested", Text: notFollowedText})
 		return nil, nil

@@ -34,6 +34,11 @@ func (c *Operation) Write() (string, error) {
 		return "", errors.New(end.Text)
 	}
 
+	if c.plan.throttle.cleansUp && c.plan.reassignment.onlyCancels {
+		if cleanUp := c.removeThrottle(); cleanUp.Err != nil {
+			text += ", but the throttle could not be removed: " + cleanUp.Err.Error()
+		}
+	}
 	if c.follower != nil {
 		c.admin.dashboard.unfinished.Store(c, nil)
 	}
@@ -45,6 +50,9 @@ func (c *Operation) Write() (string, error) {
 func (c *Operation) Poll(s *state.Cluster, now time.Time) (state string, line command.PlanLine, done bool) {
 	if c.background != nil {
 		return c.background.poll(now)
+	}
+	if c.follower == nil && c.wroteThrottle {
+		return "done", command.PlanLine{At: now.UnixMilli(), Text: "the brokers have been notified"}, true
 	}
 	if c.follower == nil {
 		return "done", command.PlanLine{At: now.UnixMilli(), Text: "the controller has responded"}, true

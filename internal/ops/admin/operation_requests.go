@@ -42,15 +42,17 @@ func (a *Administrator) Restore(f *order.File) (*Operation, error) {
 
 // Reassign prepares the reassignment of partitions to the replicas in list.
 func (a *Administrator) Reassign(list []znode.PartitionReassignment) (*Operation, error) {
-	return a.prepareReassignment(func(p *Planner, via string) (*Plan, error) { return p.reassignVia(list, via) })
+	return a.prepareReassignment(withThrottle(func(p *Planner, via string) (*Plan, error) {
+		return p.reassignVia(list, via)
+	}))
 }
 
 // Cancel prepares the cancellation of the reassignments of the partitions in list.
 func (a *Administrator) Cancel(list []znode.PartitionReassignment) (*Operation, error) {
 	const cancel = true
-	return a.prepareReassignment(func(p *Planner, via string) (*Plan, error) {
+	return a.prepareReassignment(withThrottle(func(p *Planner, via string) (*Plan, error) {
 		return p.AskReassignment(Targets(list, cancel), via)
-	})
+	}))
 }
 
 // via returns the route for an election or a reassignment: viaEngine, the brokers' addresses, or

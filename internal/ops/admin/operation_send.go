@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/kafka/client"
@@ -20,17 +21,52 @@ import (
 // a message for the operator. Cancelling ctx ends the wait for ZooKeeper after a lost response.
 func (c *Operation) send(ctx context.Context) (string, error) {
 	c.follower = c.plan.Follower()
+	if err := c.sendThrottle(ctx); err != nil {
+		return "", err
+	}
 	if c.callController != nil {
 		return c.sendToController()
+	}
+	if !c.plan.hasMainAction() {
+		return "written", nil
 	}
 
 	c.admin.writing.RLock()
 	defer c.admin.writing.RUnlock()
 	text, err := c.writeZnodes(ctx)
+	return text, unknownIfUndecided(err)
+}
+
+// unknownIfUndecided marks the error of a write that may have happened, or that lacks a permission.
+func unknownIfUndecided(err error) error {
 	if e, ok := errors.AsType[*WriteError](err); ok && (e.Unknown || e.Code == model.CodeNoAuth) {
-		err = source.Unknown(err)
+		return source.Unknown(err)
 	}
-	return text, err
+	return err
+}
+
+// The time that the brokers get to read a throttle before the copy starts. Each reads the changed configs one by
+// one, and none confirms that it has.
+const (
+	throttleDelay        = 200 * time.Millisecond
+	throttleDelayPerEdit = 5 * time.Millisecond
+)
+
+// sendThrottle writes the plan's throttle, if it has one.
+func (c *Operation) sendThrottle(ctx context.Context) (err error) {
+	p := c.plan
+	c.wroteThrottle, err = c.admin.writeThrottle(ctx, p)
+	if err != nil || !c.wroteThrottle || !p.hasMainAction() {
+		return err
+	}
+
+	p.isLaterStep = true
+	select {
+	case <-time.After(throttleDelay + time.Duration(len(p.throttle.edits))*throttleDelayPerEdit):
+		return nil
+	case <-ctx.Done():
+		return errors.New("kstate was stopped after it had set the throttle, so no reassignment was started")
+	}
 }
 
 // sendToController sends the request to the controller, between its two records in the audit log.

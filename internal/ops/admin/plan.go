@@ -27,6 +27,7 @@ type Plan struct {
 	effects      effects         // the predicted consequences, which must still hold right before the write
 	namesLoss    bool            // the request itself asks for a loss; see checkLossIsNamed
 
+	isLaterStep  bool   // earlier steps of the same change have been written, such as a batch or a throttle
 	needsRequest string // names a change that was refused only because no znode can request it
 	usesFallback bool   // the fallback client will send the request
 
@@ -34,6 +35,7 @@ type Plan struct {
 	failover     failoverDetails
 	reassignment reassignmentDetails
 	election     electionDetails
+	throttle     throttleDetails
 }
 
 // reassignmentDetails describes the reassignments of a plan.
@@ -43,14 +45,12 @@ type reassignmentDetails struct {
 	repair            *Repair                       // nil unless kstate chose the new replicas
 	onlyCancels       bool                          // the plan cancels reassignments, and starts none
 	cancelsAllRunning bool                          // the operator has named no partitions; see CancelReassignments
-	byTool            bool                          // kafka-reassign-partitions carries out the repair
 	shortfall         string                        // describes the part of the repair that the plan leaves out
 }
 
 // electionDetails describes the elections and replica reorders of a plan.
 type electionDetails struct {
-	allFail     bool // every election is expected to fail
-	isLaterStep bool // the plan is one step of a batch run that has written earlier steps
+	allFail bool // every election is expected to fail
 
 	// The replica order before the change is saved, so that the operator can restore it.
 	orderFile     *order.File // nil if it isn't saved
@@ -80,12 +80,18 @@ func (p *Plan) refuseAndClear(what, reason string) {
 // clearActions leaves the plan with nothing to write, send or follow.
 func (p *Plan) clearActions() {
 	p.Writes = nil
+	p.ThrottleWrites = nil
+	p.throttle.steps = nil
+	p.throttle.cleansUp = false
 	p.Ask = nil
 	p.batches = nil
 	p.Follow = ""
 	p.Watch = nil
 	p.newFollower = nil
 }
+
+// hasMainAction reports whether a plan without batches writes or sends anything besides a throttle.
+func (p *Plan) hasMainAction() bool { return len(p.Writes) > 0 || p.Ask != nil }
 
 // maxExpectLines limits the length of Plan.Expect.
 const maxExpectLines = 1000

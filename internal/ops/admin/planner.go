@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/cluster/probe"
 	"kstate/internal/config"
+	"kstate/internal/config/throttle"
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 	"kstate/model/command"
@@ -24,6 +25,7 @@ type Planner struct {
 	Settings Settings          // inputs that ZooKeeper doesn't store
 	Draw     func() model.Uuid // generates topic IDs and picks a placement's first broker; nil means random
 	Pace     leaders.Pace      // pacing for elections and reorders
+	Throttle throttle.Rate     // for the reassignments that it plans; 0 for none
 
 	canAbandon  bool            // kstate is the controller, so the operator can stop a change partway
 	progressCtx context.Context // carries the progress display for long reads; may be nil

@@ -17,20 +17,43 @@ import (
 
 // warnOfCopying says whether a throttle will limit how fast the plan's new replicas get their data.
 func warnOfCopying(p *Plan, s *state.Cluster) {
+	if p.throttle.rate != 0 {
+		return // the plan describes its own throttle
+	}
 	found := findThrottles(p.reassignment.copies, s)
 
 	rest := "the data"
 	if len(found.throttled) > 0 {
 		rest = "the other data"
-		p.warn("an existing throttle will limit replication for %s: %s. Use kafka-configs to change it",
+		p.warn("an existing throttle will limit replication for %s: %s. To change the rate, pass --throttle",
 			text.FirstOf(found.throttled, maxListed, ", "), found.firstLimit)
+	}
+	if !mayCopyMuch(p, s) {
+		return
 	}
 	if found.missing != nil {
 		p.warnOf(sideEffect, "kstate can't tell whether a throttle will limit how fast %s is copied: %s",
 			rest, found.missing.Why())
 	} else if len(found.throttled) < len(p.reassignment.copies) {
-		p.warnOf(sideEffect, "%s will be copied at full speed%s", rest, howToThrottle(p))
+		p.warnOf(sideEffect, "%s will be copied at full speed, which can slow clients down; --throttle limits it", rest)
 	}
+}
+
+// mayCopyMuch reports whether the plan copies enough to load the brokers for long, or an unknown amount.
+func mayCopyMuch(p *Plan, s *state.Cluster) bool {
+	const largeCopyBytes = 1_000_000_000
+
+	var total int64
+	for _, move := range p.reassignment.copies {
+		for _, id := range move.Replicas {
+			bytes := s.BytesToCopy(move.TopicPartition, id)
+			if bytes == state.Unknown {
+				return true
+			}
+			total += bytes
+		}
+	}
+	return total >= largeCopyBytes
 }
 
 // throttleFindings says which replication throttles apply to a plan's new replicas.
@@ -62,16 +85,6 @@ func findThrottles(copies []znode.PartitionReassignment, s *state.Cluster) (foun
 		}
 	}
 	return found
-}
-
-func howToThrottle(p *Plan) string {
-	switch {
-	case p.reassignment.byTool:
-		return " unless you throttle it"
-	case p.reassignment.repair != nil:
-		return "; pass --out FILE to save the plan and print throttled commands instead"
-	}
-	return "; kafka-reassign-partitions --throttle can limit it"
 }
 
 // warnOfLaggingReplicas warns of the plan's reassignments that didn't finish on the copy, because a

@@ -22,6 +22,9 @@ type simulationStep struct {
 // all the simulated changes form a single batch.
 func (p *Plan) simulationSteps() []simulationStep {
 	b := p.batches
+	if b == nil && !p.hasMainAction() {
+		return []simulationStep{{writes: p.throttleOps()}}
+	}
 	if b == nil {
 		return []simulationStep{{writes: opsOf(p), request: p.Ask}}
 	}

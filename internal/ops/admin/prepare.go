@@ -69,6 +69,7 @@ func (c *Operation) recheck() error {
 	// Keep the number and the file that the operator has seen. A default file name contains the
 	// time, so the new plan may have chosen another.
 	fresh.Number = c.plan.Number
+	fresh.throttle.cleansUp = fresh.throttle.cleansUp && c.plan.throttle.cleansUp // only if it was confirmed
 	fresh.OrderFile = c.plan.OrderFile
 	fresh.election.orderFile = c.plan.election.orderFile
 	c.plan = fresh

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"kstate/internal/diagnose/leaders"
@@ -44,6 +45,10 @@ func (p *Planner) Reassign(list []znode.PartitionReassignment) (*Plan, error) {
 	if handled := d.planAsReorder(list, viaZooKeeper); handled {
 		return d.finish()
 	}
+	if d.isRequestZnodeInUse() {
+		d.requireRequest(viaZooKeeper, "adding to the running reassignments")
+		return d.finish()
+	}
 	if !d.checkNoPendingRequest(znode.ReassignPartitionsPath, "reassignment") {
 		return d.finish()
 	}
@@ -70,6 +75,19 @@ func (p *Planner) Reassign(list []znode.PartitionReassignment) (*Plan, error) {
 	}
 	d.plan.followMoves("the request and each partition until the controller has removed the old replicas", list)
 	return d.finish()
+}
+
+// isRequestZnodeInUse reports whether the request znode only waits for reassignments that are running, under a
+// controller that accepts more of them as a request. If it hasn't started them, a request would not help either.
+func (d *draft) isRequestZnodeInUse() bool {
+	requested := slices.Collect(maps.Keys(d.requestedMoves()))
+	if len(requested) == 0 || !d.controllerReleases().Has(model.IBP_2_4_IV0) {
+		return false
+	}
+
+	running, _ := d.runningMoves()
+	isRunning := setOf(running)
+	return slices.ContainsFunc(requested, func(tp model.TopicPartition) bool { return isRunning[tp] })
 }
 
 func reassignmentTitle(list []znode.PartitionReassignment, topics []string) string {

@@ -13,9 +13,9 @@ import (
 // CancelReassignments prepares an operation that cancels the running reassignments of a topic, or of
 // all topics if it is empty.
 func (a *Administrator) CancelReassignments(topic string) (*Operation, error) {
-	return a.prepareReassignment(func(p *Planner, via string) (*Plan, error) {
+	return a.prepareReassignment(withThrottle(func(p *Planner, via string) (*Plan, error) {
 		return p.CancelReassignments(topic, via)
-	})
+	}))
 }
 
 // CancelReassignments plans a request that cancels the running reassignments of a topic, or of all

@@ -19,11 +19,15 @@ import (
 type Repair struct {
 	placement.Result
 	Cluster *state.Cluster // the cluster state that the plan was based on
+
+	NeedsTool bool // only Kafka's tools can run it with a throttle; set by RepairForLater
 }
 
 // Repair prepares a reassignment that replaces brokers or adds replicas.
 func (a *Administrator) Repair(goal placement.Goal) (*Operation, error) {
-	return a.prepareReassignment(func(p *Planner, via string) (*Plan, error) { return p.Repair(goal, via) })
+	return a.prepareReassignment(withThrottle(func(p *Planner, via string) (*Plan, error) {
+		return p.Repair(goal, via)
+	}))
 }
 
 // Repair returns the reassignment that kstate chose, or nil if the operation isn't a repair or has

@@ -1,38 +1,52 @@
 package admin
 
 import (
-	"fmt"
-	"maps"
-	"slices"
+	"errors"
+	"strings"
 
+	"kstate/internal/cluster/state"
+	"kstate/internal/config/throttle"
 	"kstate/internal/diagnose/placement"
 	"kstate/model"
+	"kstate/model/znode"
 )
 
-// The operator may prefer to carry out a repair with Kafka's own tool, which can throttle it. This
-// file plans such a repair, and works out how the tool has to be run.
+// The operator may save a repair and start it later. Where kstate may not write a throttle, or the repair is too
+// large for a znode, Kafka's own tool has to do that. This file plans such a repair, and works out how the tool has
+// to be run.
 
 // viaTool is the route of a change that Kafka's tool carries out, as plans show it.
 const viaTool = "kafka-reassign-partitions.sh"
 
-// RepairByTool is like Repair, but the plan is meant to be executed by kafka-reassign-partitions.
-func (a *Administrator) RepairByTool(goal placement.Goal) (*Operation, error) {
-	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) { return p.repairByTool(goal, via) })
+// RepairForLater is like Repair, but the plan is only saved. It sets no throttle, but works out the edits for
+// Planner.Throttle (see Operation.ThrottleEdits).
+func (a *Administrator) RepairForLater(goal placement.Goal) (*Operation, error) {
+	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) { return p.repairForLater(goal, via) })
 }
 
-// repairByTool normally returns the same plan as a dry run, because scripts read its writes or its
+// repairForLater normally returns the same plan as a dry run, because scripts read its writes or its
 // request. That plan may be refused for a reason that doesn't apply to the tool, such as the size of
 // its znode. In that case, the moves are checked as the tool would send or write them.
-func (p *Planner) repairByTool(goal placement.Goal, via string) (*Plan, error) {
+func (p *Planner) repairForLater(goal placement.Goal, via string) (*Plan, error) {
 	plan, err := p.Repair(goal, via)
-	if err == nil && plan.Refused() != "" {
+	needsTool := err == nil && plan.Refused() != ""
+	if needsTool {
 		plan, err = p.Repair(goal, viaTool)
 	}
-	if err != nil {
-		return nil, err
+	if err != nil || plan.Refused() != "" || plan.reassignment.repair == nil {
+		return plan, err
 	}
-	plan.reassignment.byTool = true
-	return plan, nil
+
+	d := &draft{planner: p, plan: plan}
+	if moves := d.movesWithPlan(); len(plan.reassignment.copies) > 0 {
+		configs, edits := d.rateEdits(moves, p.Throttle)
+		plan.throttle.rate = p.Throttle
+		plan.throttle.edits = edits
+		needsTool = needsTool || d.whyDenied(configs, edits) != ""
+		plan.Outcome += " " + d.describeCopying(moves, p.Throttle)
+	}
+	plan.reassignment.repair.NeedsTool = needsTool
+	return plan, d.err
 }
 
 // ToolAsksBrokers reports whether kafka-reassign-partitions should be run with --bootstrap-server.
@@ -64,67 +78,15 @@ func (r *Repair) ToolCanThrottle() bool {
 	return true
 }
 
-// A Throttle holds the replication throttle settings that kafka-reassign-partitions --throttle
-// would apply to a repair's topics. The Brokers field omits brokers that are down, but the replica
-// lists in Topics still include them.
-type Throttle struct {
-	Brokers []int32 // the brokers on which to set the throttle rates
-	Topics  []TopicThrottle
+// ThrottleEdits returns the plan's changes to the throttle, for an operator who makes them with Kafka's tools.
+func (c *Operation) ThrottleEdits() []throttle.Edit { return c.plan.throttle.edits }
+
+// IsThrottleDenied reports whether the operation has failed with err because kstate may not write its throttle.
+func (c *Operation) IsThrottleDenied(err error) bool {
+	failure, ok := errors.AsType[*WriteError](err)
+	wasRejected := ok && failure.Code == model.CodeNoAuth && strings.HasPrefix(failure.Op.Path, znode.ConfigPath+"/")
+	return c.plan.throttle.isDenied || (wasRejected && len(c.plan.throttle.edits) > 0)
 }
 
-// A TopicThrottle lists a topic's throttled replicas, each in the form PARTITION:BROKER.
-type TopicThrottle struct {
-	Topic              string
-	Leaders, Followers []string
-}
-
-// Throttle returns the throttle settings for the topics in the repair. The settings also cover
-// reassignments already running in those topics, because setting a throttled replica list
-// overwrites the old one. Other topics are left out because kafka-reassign-partitions --verify
-// wouldn't clear their throttles.
-//
-// Kafka: ReassignPartitionsCommand.calculateLeaderThrottles, calculateFollowerThrottles.
-func (r *Repair) Throttle() (throttle Throttle) {
-	v := r.Cluster.View()
-	targets := map[model.TopicPartition][]int32{}
-	for _, move := range r.Moves {
-		targets[move.TopicPartition] = move.Replicas
-	}
-
-	brokers := map[int32]bool{}
-	for _, topic := range topicsOf(partitionsOfMoves(r.Moves)) {
-		t := TopicThrottle{Topic: topic}
-		for n, p := range v.Topic(topic).Partitions() {
-			target, planned := targets[model.TP(topic, n)]
-			if !planned {
-				target = p.Assignment.Target()
-			}
-			sources := p.Assignment.Origin()
-			added := model.Without(target, sources)
-			if len(added) == 0 {
-				continue
-			}
-
-			// Any of the old replicas may be the leader that sends the data.
-			t.Leaders = append(t.Leaders, throttledReplicas(n, sources)...)
-			t.Followers = append(t.Followers, throttledReplicas(n, added)...)
-			for _, id := range slices.Concat(sources, added) {
-				brokers[id] = true
-			}
-		}
-		if len(t.Followers) > 0 {
-			throttle.Topics = append(throttle.Topics, t)
-		}
-	}
-
-	involved := slices.Sorted(maps.Keys(brokers))
-	throttle.Brokers = slices.DeleteFunc(involved, func(id int32) bool { return !v.IsLive(id) })
-	return throttle
-}
-
-func throttledReplicas(partition int32, brokers []int32) (entries []string) {
-	for _, id := range brokers {
-		entries = append(entries, fmt.Sprintf("%d:%d", partition, id))
-	}
-	return entries
-}
+// Cluster returns the cluster as the throttle's plan saw it.
+func (c *Operation) Cluster() *state.Cluster { return c.plan.throttle.cluster }

@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"reflect"
 	"strings"
 	"testing"
 
@@ -9,39 +8,31 @@ import (
 )
 
 // kstate can plan a repair and leave it to kafka-reassign-partitions to carry out. In testCluster (see
-// cluster_test.go), t-0 is on brokers 1,2 and t-1 is on 2,3. A throttled replica is "partition:broker".
+// cluster_test.go), t-0 is on brokers 1,2 and t-1 is on 2,3.
 
 // planRepairByTool plans a repair for kafka-reassign-partitions to carry out.
 func planRepairByTool(goal placement.Goal) PlanFunc {
 	return func(p *Planner) (*Plan, error) { return p.Repair(goal, viaTool) }
 }
 
-// Throttle returns the replication throttle that kstate suggests for a repair. It names only live brokers,
-// and also covers the running reassignments of the same topic.
-//
 // ToolCanThrottle reports whether the tool's own --throttle would work. That option sets a rate on every
 // broker of every reassignment, in any topic, so it fails if one of those brokers is down.
-func TestRepairThrottle(t *testing.T) {
-	// Replacing broker 1 copies t-0 to broker 3.
-	copyT0 := []TopicThrottle{{Topic: "t", Leaders: []string{"0:1", "0:2"}, Followers: []string{"0:3"}}}
+func TestToolCannotThrottleBesideDeadBroker(t *testing.T) {
 	tests := []struct {
 		name                string
 		cluster             znodes
 		replace             int32 // the broker that gives up its replicas of t
-		want                Throttle
 		wantToolCanThrottle bool
 	}{
 		{
 			name:                "all brokers are up",
 			replace:             1,
-			want:                Throttle{Brokers: []int32{1, 2, 3}, Topics: copyT0},
 			wantToolCanThrottle: true,
 		},
 		{
 			name:                "replaced broker is down",
 			cluster:             brokerDown(1),
 			replace:             1,
-			want:                Throttle{Brokers: []int32{2, 3}, Topics: copyT0},
 			wantToolCanThrottle: false,
 		},
 		{
@@ -52,7 +43,6 @@ func TestRepairThrottle(t *testing.T) {
 				"/admin/reassign_partitions": `{"version":1,"partitions":[]}`, // requests nothing more
 			},
 			replace:             1,
-			want:                Throttle{Brokers: []int32{1, 2, 3}, Topics: copyT0},
 			wantToolCanThrottle: false,
 		},
 		{
@@ -61,15 +51,7 @@ func TestRepairThrottle(t *testing.T) {
 				"/brokers/topics/t": `{"partitions":{"0":[1,2],"1":[3,1,2]},` +
 					`"adding_replicas":{"1":[1]},"removing_replicas":{"1":[2]},"version":3}`,
 			},
-			replace: 2,
-			want: Throttle{
-				Brokers: []int32{1, 2, 3},
-				Topics: []TopicThrottle{{
-					Topic:     "t",
-					Leaders:   []string{"0:1", "0:2", "1:3", "1:2"},
-					Followers: []string{"0:3", "1:1"},
-				}},
-			},
+			replace:             2,
 			wantToolCanThrottle: true,
 		},
 	}
@@ -80,9 +62,6 @@ func TestRepairThrottle(t *testing.T) {
 			plan := mustPlanAccepted(t, newPlanner(testCluster(tt.cluster)), planRepairByTool(goal))
 
 			repair := plan.reassignment.repair
-			if got := repair.Throttle(); !reflect.DeepEqual(got, tt.want) {
-				t.Errorf("Throttle() = %+v, want %+v", got, tt.want)
-			}
 			if got := repair.ToolCanThrottle(); got != tt.wantToolCanThrottle {
 				t.Errorf("ToolCanThrottle() = %t, want %t", got, tt.wantToolCanThrottle)
 			}
@@ -101,7 +80,7 @@ func TestRepairTooLargeForZnodeIsAllowedByTool(t *testing.T) {
 	plan := mustPlan(t, planner, planRepair(goal))
 	checkContains(t, "refusal", plan.Refused(), "--bootstrap-server", "--topic")
 
-	// repairByTool tries that same plan first. It must then fall back to one for the tool, which has no such limit.
-	planWithFallback := func(p *Planner) (*Plan, error) { return p.repairByTool(goal, byZnode) }
+	// repairForLater tries that same plan first. It must then fall back to one for the tool, which has no such limit.
+	planWithFallback := func(p *Planner) (*Plan, error) { return p.repairForLater(goal, byZnode) }
 	mustPlanAccepted(t, planner, planWithFallback)
 }

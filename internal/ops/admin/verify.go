@@ -129,7 +129,7 @@ func (s *sentWrite) readVerdict(d *draft) verdict {
 	v := applied
 	for i := range s.plan.Writes {
 		w := &s.plan.Writes[i]
-		if !w.Op.Kind.Writes() {
+		if !w.Op.Kind.Writes() || w.Op.Sequential { // ZooKeeper chooses the name of a sequential znode
 			continue
 		}
 
