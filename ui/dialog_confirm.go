@@ -160,6 +160,12 @@ func describeChange(c command.Command) []string {
 		return []string{"drop the outdated step"}
 	case command.MoveLeaders:
 		return []string{"reorder replicas and move leaders"}
+	case command.CancelReassignments:
+		return []string{"cancel the reassignments of " + cmp.Or(c.Topic, "all topics")}
+	case command.SetThrottle:
+		return []string{"throttle the reassignments to " + text.ByteSize(c.BytesPerSecond) + "/s"}
+	case command.RemoveThrottle:
+		return []string{"remove the throttle of " + c.Topic}
 	case command.ClearFault:
 		return []string{"clear the selected faults"}
 	}

@@ -66,7 +66,7 @@ func (c *planDialog) otherPageLabel() string {
 		return "outcome"
 	case !c.writable():
 		return "checks"
-	case len(c.plan.Writes) == 0:
+	case len(c.plan.Writes) == 0 && len(c.plan.ThrottleWrites) == 0:
 		return "show request"
 	}
 	return "show znodes"

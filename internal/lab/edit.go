@@ -59,16 +59,25 @@ func (l *Lab) changeSetting(c command.ChangeSetting) (string, error) {
 	} else {
 		settings[c.Name] = c.Value
 	}
-	if _, err := l.writeZnode(command.WriteZnode{Path: path, Data: znode.EncodeConfig(settings)}); err != nil {
+	if err := l.writeConfig(entityType, entityName, settings); err != nil {
 		return "", err
+	}
+	return command.Text(c) + ": written to " + path + " and announced", nil
+}
+
+// writeConfig writes the config of a topic or broker, and then its notification.
+func (l *Lab) writeConfig(entityType, entityName string, settings map[string]string) error {
+	path := znode.ConfigEntityPath(entityType, entityName)
+	if _, err := l.writeZnode(command.WriteZnode{Path: path, Data: znode.EncodeConfig(settings)}); err != nil {
+		return err
 	}
 
 	notification := znode.EncodeConfigChange(entityType + "/" + entityName)
 	code := l.write(server.Create(znode.ConfigChangePath(""), notification, server.Sequential))
 	if code != server.OK {
-		return "", fmt.Errorf("announce the change of %s: %s", path, code)
+		return fmt.Errorf("announce the change of %s: %s", path, code)
 	}
-	return command.Text(c) + ": written to " + path + " and announced", nil
+	return nil
 }
 
 // readConfig returns the settings in a config znode, in a map that the caller may change. The map is

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"kstate/internal/config/throttle"
 	"kstate/internal/util/text"
 	"kstate/model/command"
 )
@@ -46,6 +47,10 @@ func (l *Lab) operate(ctx context.Context, c command.Command) (string, error) {
 		return l.addPartitions(c)
 	case command.DeleteTopic:
 		return l.deleteTopic(c.Topic)
+	case command.SetThrottle:
+		return l.setThrottle(throttle.Rate(c.BytesPerSecond))
+	case command.RemoveThrottle:
+		return l.removeThrottle(c.Topic)
 	case command.Produce:
 		return l.produce(c)
 	}

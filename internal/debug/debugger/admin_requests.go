@@ -112,6 +112,29 @@ func (s *Session) reassign(c command.Reassign) {
 	}
 }
 
+// cancelReassignments sends a request that cancels the running reassignments of a topic, or of all topics if it
+// is empty.
+func (s *Session) cancelReassignments(topic string) {
+	if !s.hasEngine() {
+		s.notify(model.Warn, "nothing was done: the controller is restarting")
+		return
+	}
+
+	var targets []model.ReassignmentTarget
+	for t := range s.opt.Engine.View().Topics() {
+		for n, p := range t.Partitions() {
+			if p.Reassigning && (topic == "" || t.Name == topic) {
+				targets = append(targets, model.ReassignmentTarget{TopicPartition: model.TP(t.Name, n), Cancel: true})
+			}
+		}
+	}
+	if targets == nil {
+		s.notify(model.Warn, "nothing was done: no partition is being reassigned")
+		return
+	}
+	s.requests.lastCancelID = s.sendRequest(&model.AlterPartitionReassignments{Partitions: targets})
+}
+
 // handleReply delivers a reply to the Ask call that is waiting for it. If there is none and the reply
 // is to a reassignment, the result is shown to the operator instead.
 func (s *Session) handleReply(reply *model.Reply) {

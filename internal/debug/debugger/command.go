@@ -121,6 +121,8 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 		s.stopBatches()
 	case command.Reassign:
 		s.reassign(c)
+	case command.CancelReassignments:
+		s.cancelReassignments(c.Topic)
 
 	// Commands that finish in the background.
 	case command.Sequence:
