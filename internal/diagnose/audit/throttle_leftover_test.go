@@ -88,20 +88,18 @@ func TestLeftoverThrottlesHaveDistinctConcernKeys(t *testing.T) {
 	}
 }
 
-func TestBrokerRatesGoWithTheLastLeftoverThrottle(t *testing.T) {
-	const removesRate = "--entity-type brokers --entity-name 3 --delete-config follower.replication.throttled.rate"
+func TestRemedyForLeftoverThrottleNamesItsTopic(t *testing.T) {
+	const removesU = "kstate reassign --throttle none --topic u"
 	withOnlyUThrottled := func(c *cluster) { c.throttleBroker3(1000, "u") }
 
 	runOutputTests(t, []outputTest{
-		{name: "one topic", change: withOnlyUThrottled, command: "audit", want: []string{"Fix:", removesRate}},
-		{name: "the last of two topics", change: withTAndUThrottled, command: "why topic u", want: []string{removesRate}},
-		{name: "the first of two topics", change: withTAndUThrottled, command: "why topic t", dontWant: []string{removesRate}},
+		{name: "one topic", change: withOnlyUThrottled, command: "audit", want: []string{"Fix:", removesU}},
+		{name: "two topics", change: withTAndUThrottled, command: "audit", want: []string{removesU}, dontWant: []string{"--all"}},
 		{
-			name:     "a reassignment is running",
-			change:   allOf(withOnlyUThrottled, withBroker3CopyingT),
-			command:  "audit",
-			want:     []string{"--entity-name u"},
-			dontWant: []string{removesRate},
+			name:    "a reassignment is running",
+			change:  allOf(withOnlyUThrottled, withBroker3CopyingT),
+			command: "audit",
+			want:    []string{removesU},
 		},
 	})
 }

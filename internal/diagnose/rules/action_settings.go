@@ -74,8 +74,8 @@ func (pl *planner) lowerMinISR(topic string, n int) Plan {
 		asRetreat()
 }
 
-// removeRateLimits returns a plan that removes the given throttles so that the followers can catch
-// up. A follower will never catch up while producers write faster than its throttle allows.
+// removeRateLimits returns a plan that removes the given throttles with Kafka's tool, so that the followers can
+// catch up.
 func (pl *planner) removeRateLimits(limits []rateLimit, followers ...int32) Plan {
 	var steps []Plan
 	for i, limit := range limits {

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/config/throttle"
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 	"kstate/model/finding"
@@ -69,6 +70,8 @@ type knownCluster struct {
 	movesRequested   func() map[model.TopicPartition]bool
 	runningThrottles func() []int64
 	throttleBacklogs func() map[throttleID][]int64
+	growthOfMoves    func() throttle.Rate
+	strandedMoves    func() strandedMoves
 
 	// Lost state and lost records.
 	rolledBack         func() []state.ReportedPartition
@@ -138,6 +141,8 @@ func (c *knownCluster) prepare() {
 	c.movesRequested = sync.OnceValue(c.findMovesRequested)
 	c.runningThrottles = sync.OnceValue(c.findRunningThrottles)
 	c.throttleBacklogs = sync.OnceValue(c.measureThrottleBacklogs)
+	c.growthOfMoves = sync.OnceValue(c.measureGrowthOfMoves)
+	c.strandedMoves = sync.OnceValue(c.findStrandedMoves)
 
 	c.rolledBack = sync.OnceValue(c.findRolledBack)
 	c.forgottenDeletions = sync.OnceValue(c.findForgottenDeletions)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/config/throttle"
 	"kstate/model"
 	"kstate/model/finding"
 )
@@ -125,7 +126,7 @@ func (c *knownCluster) secondsToCatchUp(r model.Replica, leader, follower state.
 
 // A throttleID identifies a broker's leader or follower throttle.
 type throttleID struct {
-	side   throttleSide
+	side   throttle.Side
 	broker int32
 }
 
@@ -152,8 +153,8 @@ func (c *knownCluster) measureThrottleBacklogs() map[throttleID][]int64 {
 			missingBytes := leaderLog.Bytes - copiedBytes(leaderLog, followerLog)
 
 			for _, limit := range c.rateLimits(tp, p.Leader(), id) {
-				throttle := throttleID{limit.side, limit.broker}
-				backlogs[throttle] = append(backlogs[throttle], missingBytes)
+				quota := throttleID{limit.side, limit.broker}
+				backlogs[quota] = append(backlogs[quota], missingBytes)
 			}
 		}
 	}

@@ -9,35 +9,17 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/config/throttle"
 	"kstate/model"
 	"kstate/model/finding"
 	"kstate/model/znode"
 )
 
-// A replication throttle takes two configs: the topic's config lists the throttled replicas, and a
-// broker's config sets the rate. Both exist once for leaders and once for followers. For example:
-//
-//	topic orders: follower.replication.throttled.replicas=0:3
-//	broker 3:     follower.replication.throttled.rate=1000000
-
-// A throttleSide says whether a throttle applies to the leader or the follower. Its value is the
-// prefix of the throttle's config names.
-type throttleSide string
-
-const (
-	leaderSide   throttleSide = "leader"
-	followerSide throttleSide = "follower"
-)
-
-// listKey returns the name of the topic config that lists the throttled replicas.
-func (s throttleSide) listKey() string { return string(s) + ".replication.throttled.replicas" }
-
-// rateKey returns the name of the broker config that sets the rate.
-func (s throttleSide) rateKey() string { return string(s) + ".replication.throttled.rate" }
+// This file finds the throttles that apply to a replica. Package throttle describes their configs.
 
 // A rateLimit is a replication throttle on one broker. Kafka: ReplicationQuotaManager.
 type rateLimit struct {
-	side   throttleSide
+	side   throttle.Side
 	broker int32
 	rate   int64  // in bytes per second
 	path   string // of the config znode that sets the rate
@@ -48,11 +30,11 @@ type rateLimit struct {
 }
 
 // key returns the name of the broker config that sets the rate.
-func (l rateLimit) key() string { return l.side.rateKey() }
+func (l rateLimit) key() string { return l.side.RateKey() }
 
 func (l rateLimit) String() string {
 	verb := "copies"
-	if l.side == leaderSide {
+	if l.side == throttle.Leader {
 		verb = "sends"
 	}
 
@@ -72,23 +54,25 @@ func (c *knownCluster) rateLimits(tp model.TopicPartition, leader int32, followe
 	}
 
 	var limits []rateLimit
-	if limit, ok := c.rateLimitOn(tp, leaderSide, leader); ok {
+	if limit, ok := c.rateLimitOn(tp, throttle.Leader, leader); ok {
 		limits = append(limits, limit)
 	}
 	for _, id := range followers {
-		if limit, ok := c.rateLimitOn(tp, followerSide, id); ok {
+		if limit, ok := c.rateLimitOn(tp, throttle.Follower, id); ok {
 			limits = append(limits, limit)
 		}
 	}
 
-	slices.SortStableFunc(limits, func(a, b rateLimit) int { return cmp.Compare(a.rate, b.rate) })
+	slices.SortStableFunc(limits, compareRates)
 	return limits
 }
 
+func compareRates(a, b rateLimit) int { return cmp.Compare(a.rate, b.rate) }
+
 // rateLimitOn returns the throttle that applies to a broker's replica of tp on the given side, and
 // reports whether there is one.
-func (c *knownCluster) rateLimitOn(tp model.TopicPartition, side throttleSide, broker int32) (rateLimit, bool) {
-	throttledReplicas := c.topicSettings(tp.Topic)[side.listKey()]
+func (c *knownCluster) rateLimitOn(tp model.TopicPartition, side throttle.Side, broker int32) (rateLimit, bool) {
+	throttledReplicas := c.topicSettings(tp.Topic)[side.ListKey()]
 	if !listsReplica(throttledReplicas, tp.Partition, broker) {
 		return rateLimit{}, false
 	}
@@ -131,7 +115,7 @@ func (c *knownCluster) rateLimitEvidence(tp model.TopicPartition, limits []rateL
 	var listKeys []string
 	for _, limit := range limits {
 		evidence = append(evidence, c.citeZnode(limit.path, limit.String(), ""))
-		listKeys = append(listKeys, limit.side.listKey())
+		listKeys = append(listKeys, limit.side.ListKey())
 	}
 
 	slices.Sort(listKeys)
@@ -155,11 +139,7 @@ func (c *knownCluster) Throttle(tp model.TopicPartition, followers []int32) stri
 // HasThrottle reports whether a topic's config lists throttled replicas. It doesn't check the
 // rates, which are broker configs.
 func (c *knownCluster) HasThrottle(topic string) bool {
-	settings := c.topicSettings(topic)
-	if len(settings) == 0 {
-		return false
-	}
-	return settings[leaderSide.listKey()] != "" || settings[followerSide.listKey()] != ""
+	return throttle.Config(c.topicSettings(topic)).ListsReplicas()
 }
 
 // mayHaveUnseenThrottle reports whether the topic may be throttled by a config that kstate couldn't read.
@@ -174,7 +154,7 @@ func (c *knownCluster) mayHaveUnseenThrottle(topic string) bool {
 // Kafka: ReplicaFetcherThread.shouldFollowerThrottle.
 func (c *knownCluster) rateLimitsInSync(tp model.TopicPartition, follower int32) (limits []rateLimit) {
 	for _, limit := range c.rateLimits(tp, c.view.Partition(tp).Leader(), follower) {
-		if limit.side == followerSide {
+		if limit.side == throttle.Follower {
 			limits = append(limits, limit)
 		}
 	}

@@ -32,7 +32,7 @@ func (adv *adviser) finishMove(tp model.TopicPartition, p *model.Partition) (pla
 	case adv.predates24():
 		return append(plans, adv.abandonMoves())
 	}
-	return append(plans, adv.cancelReassignment(tp))
+	return append(plans, adv.cancelWithOthers(tp))
 }
 
 // letMoveReplicate returns the plans for a reassignment that is still replicating to the given brokers. It
@@ -46,11 +46,10 @@ func (adv *adviser) letMoveReplicate(tp model.TopicPartition, p *model.Partition
 
 	// With a throttle, the better option depends on whether the reassignment will finish in good time.
 	if limits := adv.rateLimits(tp, p.Leader(), lagging...); len(limits) > 0 {
-		unthrottle := adv.removeRateLimits(limits, lagging...)
+		unthrottle := adv.relieveThrottle(tp, limits, lagging...)
 		switch {
 		case adv.throttledTooHard(tp, p, lagging...):
-			const caveat = "on a busy cluster, raise the limit instead, because copying at full speed slows clients down"
-			return []Plan{unthrottle.withCaveat(caveat), await}
+			return []Plan{unthrottle, await}
 		case adv.mayEndThrottled(tp, lagging):
 			return []Plan{await, unthrottle}
 		}

@@ -91,7 +91,7 @@ func (adv *adviser) endStall(f *finding.Finding) []Plan {
 	if throttles := adv.rateLimitsInSync(tp, follower); throttles != nil {
 		return []Plan{
 			wait(fmt.Sprintf("wait until the throttle lets broker %d fetch again", follower)),
-			adv.removeRateLimits(throttles, follower).withoutTrial(),
+			adv.relieveThrottle(tp, throttles, follower).withoutTrial(),
 			repair.when("if that does not help"),
 		}
 	}

@@ -2,67 +2,100 @@ package rules
 
 import (
 	"fmt"
-	"strings"
+	"slices"
 
-	"kstate/internal/cluster/state"
+	"kstate/internal/config/throttle"
+	"kstate/model"
+	"kstate/model/command"
 	"kstate/model/finding"
 	"kstate/model/znode"
 )
 
-// removeLeftoverThrottle returns the plan for a topic that is throttled without being reassigned. The brokers' rates
-// go with the last such topic, or they would slow the next reassignment that lists any replicas.
-// Kafka: ReassignPartitionsCommand.clearAllThrottles.
+// This file has the remedies for a throttle that is left over, or that starves a replica.
+
+// removeLeftoverThrottle returns the plan for a topic that is throttled without being reassigned.
 func (adv *adviser) removeLeftoverThrottle(f *finding.Finding) Plan {
 	if f.InProgress {
-		return wait("when all partitions have moved, remove the throttle with kafka-reassign-partitions --verify")
+		return wait("wait until the other topics have moved; their throttle is usually removed together")
 	}
-
-	plan := adv.unconfigure(RemoveThrottle, f.Topic, adv.throttledReplicaKeysOf(f.Topic)...)
-	if adv.mayNeedRates() || adv.lastThrottledTopic() != f.Topic {
-		return plan
+	if adv.view.KRaft {
+		return adv.unconfigure(RemoveThrottle, f.Topic, adv.throttledReplicaKeysOf(f.Topic)...)
 	}
-	return then(plan, adv.removeBrokerRates())
+	return adv.removeThrottle(f.Topic)
 }
 
-// mayNeedRates reports whether a reassignment is or may be relying on the brokers' throttle rates.
-func (c *knownCluster) mayNeedRates() bool {
-	isUnknown := c.znodes.CheckFacts(state.Assignments|state.TopicSettings|state.Requests) != nil
-	return isUnknown || c.view.ReassigningCount() > 0 || c.lookup(znode.ReassignPartitionsPath).Exists
+// relieveThrottle returns a plan that lets the followers of tp catch up in spite of the given limits. A follower
+// never does while producers write faster than its throttle allows.
+func (pl *planner) relieveThrottle(tp model.TopicPartition, limits []rateLimit, followers ...int32) Plan {
+	isMoving := pl.view.Partition(tp).Reassigning
+	starIsInUse := throttle.Config(pl.topicSettings(tp.Topic)).ListsAll() && pl.view.Topic(tp.Topic).Reassigning > 0
+
+	var plan Plan
+	switch {
+	case pl.view.KRaft || (!isMoving && starIsInUse): // kstate reassign would not change these limits
+		return pl.removeRateLimits(limits, followers...)
+	case isMoving:
+		plan = pl.raiseThrottle(limits)
+	default:
+		plan = pl.removeThrottle(tp.Topic)
+	}
+
+	a := &plan.actions[0]
+	a.changes = append(a.changes, changesOnBrokers(followers, replicasCatchUp)...)
+	return plan
 }
 
-// lastThrottledTopic returns the last topic, by name, that lists throttled replicas.
-func (c *knownCluster) lastThrottledTopic() (name string) {
-	for t := range c.view.Topics() {
-		if t.Name > name && c.HasThrottle(t.Name) {
-			name = t.Name
+// removeThrottle returns a plan that removes a topic's throttle, except from partitions that are being reassigned.
+// The command also removes the brokers' rates if no other topic needs them, but simulated brokers have none.
+func (pl *planner) removeThrottle(topic string) Plan {
+	a := action{
+		kind:              RemoveThrottle,
+		verb:              finding.ActionRun,
+		words:             "remove the throttle from " + topic,
+		command:           kstate("reassign --throttle none", option("--topic", topic)),
+		dashboardCommands: []command.Command{command.RemoveThrottle{Topic: topic}},
+		changes:           []finding.Change{},
+	}
+
+	running := throttle.Moves{}
+	for n, p := range pl.view.Topic(topic).Partitions() {
+		if p.Reassigning {
+			running.Add(model.TP(topic, n), *p.Assignment, p.Assignment.Target())
 		}
 	}
-	return name
+	configs := throttle.Configs{Topics: map[string]throttle.Config{topic: pl.topicSettings(topic)}}
+	for _, edit := range configs.RemoveTopics([]string{topic}, running) {
+		data := znode.EncodeConfig(edit.Apply(configs.Topics[topic]))
+		a.changes = append(a.changes, writeChange(znodeSet, edit.Path(), data))
+	}
+	return planOf(a)
 }
 
-// removeBrokerRates returns a plan that removes the throttle rates from each live broker's own config. A default for
-// all brokers stays, because no reassignment tool sets one. kafka-configs.sh can't change a broker that is down.
-func (pl *planner) removeBrokerRates() Plan {
-	var steps []Plan
-	for _, id := range pl.view.Live() {
-		path := znode.BrokerConfigPath(id)
-
-		var keys []string
-		for _, side := range []throttleSide{leaderSide, followerSide} {
-			if key := side.rateKey(); pl.settings.Find(key, "", id).Path == path {
-				keys = append(keys, key)
-			}
-		}
-		if keys == nil {
-			continue
-		}
-
-		a := action{
-			kind:    RemoveThrottle,
-			words:   fmt.Sprintf("remove the throttle rates from broker %d", id),
-			changes: []finding.Change{}, // simulated brokers have no rates
-		}
-		steps = append(steps, pl.alterConfig(a, path, "--delete-config", strings.Join(keys, ",")))
+// raiseThrottle returns a plan that gives the running reassignments a rate well above the given limits.
+func (pl *planner) raiseThrottle(limits []rateLimit) Plan {
+	rate := throttle.Suggested
+	highestLimit := throttle.Rate(slices.MaxFunc(limits, compareRates).rate)
+	const ceiling = 1 << 40 // beyond any network, and far from an overflow
+	for rate < min(2*max(highestLimit, pl.growthOfMoves()), ceiling) {
+		rate *= 2
 	}
-	return series(steps, "remove the throttle rates from %d brokers", len(steps))
+
+	return planOf(action{
+		kind:              RemoveThrottle,
+		verb:              finding.ActionRun,
+		words:             fmt.Sprintf("raise the throttle to %s, or as far as the network allows", rate),
+		command:           kstate("reassign", option("--throttle", rate.Argument())),
+		dashboardCommands: []command.Command{command.SetThrottle{BytesPerSecond: int64(rate)}},
+	})
+}
+
+// measureGrowthOfMoves returns how fast the partitions that are being reassigned are known to grow, all together.
+func (c *knownCluster) measureGrowthOfMoves() (rate throttle.Rate) {
+	for tp, p := range partitionsNotBeingDeleted(c.view) {
+		if p.Reassigning && p.IsOnline() {
+			log, _ := c.sizedLog(p.Leader(), tp)
+			rate += throttle.Rate(max(log.Growth, 0))
+		}
+	}
+	return rate
 }

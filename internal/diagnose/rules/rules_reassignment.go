@@ -58,8 +58,10 @@ var runningReassignmentRules = []Rule{
 		Many:      "partitions cannot be reassigned to a broker that is down",
 		Partition: eachMove(findReassignmentTargetMissing),
 		Explain:   explainByPartition((*explainer).explainMove),
-		Remedies:  []Proposer{startBrokers, anotherController, eachPartition((*adviser).finishMove)},
-		Goal:      moveEnded,
+		Remedies: []Proposer{
+			startBrokers, anotherController, eachPartition((*adviser).finishMove), cancelStrandedMoves,
+		},
+		Goal: moveEnded,
 	},
 	{
 		Kind:           ReassignmentCompleteInISR,

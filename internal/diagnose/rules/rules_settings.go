@@ -6,6 +6,7 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/cluster/state"
+	"kstate/internal/config/throttle"
 	"kstate/model"
 	"kstate/model/finding"
 	"kstate/model/znode"
@@ -285,7 +286,7 @@ func leftoverThrottleRoot(f *finding.Finding) string {
 // throttledReplicaKeysOf returns the config keys for throttled leader and follower replicas that
 // are set on the topic.
 func (c *knownCluster) throttledReplicaKeysOf(topic string) []string {
-	keys := []string{leaderSide.listKey(), followerSide.listKey()}
+	keys := []string{throttle.Leader.ListKey(), throttle.Follower.ListKey()}
 	return slices.DeleteFunc(keys, func(key string) bool { return c.topicSettings(topic)[key] == "" })
 }
 

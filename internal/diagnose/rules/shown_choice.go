@@ -86,11 +86,24 @@ func (p *paragraph) choose() (c choice) {
 	chosen := &c.needed[0]
 	isQuickFix := chosen.Tested && chosen.Kind != AddReplicas
 	if isQuickFix || chosen.Else != nil {
+		c.alternatives = cancellationsBesides(chosen, findings)
 		return c
 	}
 
 	c.alternatives = alternativesTo(chosen, findings)
 	return c
+}
+
+// cancellationsBesides returns a few remedies that cancel the reassignments to a dead broker. That takes seconds,
+// whereas the broker may not be back for a long time.
+func cancellationsBesides(chosen *finding.Remedy, findings []*finding.Finding) []finding.Remedy {
+	stranded := slices.DeleteFunc(slices.Clone(findings), func(f *finding.Finding) bool {
+		return !f.Is(ReassignmentTargetMissing)
+	})
+	cancellations := slices.DeleteFunc(distinctRemedies(stranded), func(r finding.Remedy) bool {
+		return r.Kind != CancelMove || makesRedundant(chosen, &r)
+	})
+	return cancellations[:min(len(cancellations), maxFixes-1)]
 }
 
 // alternativesTo returns a few of the findings' remedies that may be used instead of chosen.
