@@ -44,15 +44,15 @@ func (h *harness) move(topic string, target []int32) {
 	}
 }
 
-// moveSlowly is like move, but first fills the partition and throttles replication, so that the
-// reassignment would take about five minutes.
-func (h *harness) moveSlowly(topic string, target []int32) {
+// moveSlowly fills a topic's first partition, and has kstate move it with a throttle, so that the reassignment
+// would take about five minutes. kstate may refuse that.
+func (r *round) moveSlowly(topic string, target []int32) {
 	const (
 		records        = 40
 		recordBytes    = 8000
 		bytesPerSecond = "1024"
 	)
-	state := h.readState()
+	state := r.readState()
 	if !every(target, state.isLive) {
 		return
 	}
@@ -60,39 +60,21 @@ func (h *harness) moveSlowly(topic string, target []int32) {
 	tp := model.TP(topic, 0)
 	current := state.partitions[tp]
 	for range records {
-		written, acked := h.write(current.leader, tp, recordBytes)
+		written, acked := r.write(current.leader, tp, recordBytes)
 		if !acked {
 			break
 		}
-		h.acked.add(written)
+		r.acked.add(written)
 	}
 
-	// Set the same throttles as kafka-reassign-partitions.sh.
-	h.throttleReplicas(topic, "leader.replication.throttled.replicas", current.replicas)
-	h.throttleReplicas(topic, "follower.replication.throttled.replicas", model.Without(target, current.replicas))
 	for _, id := range slices.Concat(current.replicas, target) {
-		h.disturbed.add(id)
-		h.setConfig(znode.ConfigTypeBrokers, fmt.Sprint(id), "leader.replication.throttled.rate", bytesPerSecond)
-		h.setConfig(znode.ConfigTypeBrokers, fmt.Sprint(id), "follower.replication.throttled.rate", bytesPerSecond)
+		r.disturbed.add(id)
 	}
-	h.settle()
-
-	h.move(topic, target)
-}
-
-// throttleReplicas sets a topic config to the given replicas of partition 0, such as "0:1,0:2".
-func (h *harness) throttleReplicas(topic, key string, brokers []int32) {
-	var replicas []string
-	for _, id := range brokers {
-		replicas = append(replicas, fmt.Sprint("0:", id))
-	}
-	h.setConfig(znode.ConfigTypeTopics, topic, key, strings.Join(replicas, ","))
-}
-
-// setConfig sets one dynamic config of a topic or broker.
-func (h *harness) setConfig(entityType, name, key, value string) {
-	err := h.zk.changeConfig(entityType, name, func(config map[string]string) { config[key] = value })
-	must(h.t, err)
+	result := r.runKstate([]string{
+		"reassign", "--topic", topic, "--partition", "0", "--replicas", model.JoinIDs(target),
+		"--throttle", bytesPerSecond, "--timeout", "0", "--yes", "--zookeeper", r.zkConnect,
+	})
+	r.logf("the throttled reassignment: %v", result)
 }
 
 // removeThrottles removes all throttle configs from a topic or broker.
