@@ -24,7 +24,7 @@ import (
 var editingActions = []string{
 	"write", "writeWithGaps", "rewrite", "remove", "removeItsZnode",
 	"alterConfig", "configure", "configureAll", "unconfigure",
-	"setACL",
+	"setACL", "raiseThrottle", "removeThrottle",
 }
 
 // unstagedRepairs gives the reason for each remedy that has no case in repairs.
@@ -32,6 +32,7 @@ var unstagedRepairs = map[string]string{
 	"abandonMoves":               "only for Kafka before 2.4, and the cases run on later releases",
 	"allowUncleanOnce":           "only for Kafka before 2.4; see TestRealLostDiskRemedyBeforeKafka24",
 	"putBestFirst":               "only for Kafka before 2.4; see TestRealLostDiskRemedyBeforeKafka24",
+	"removeRateLimits":           "only during a migration, or for a \"*\" that another partition's reassignment uses",
 	"raiseFlag":                  "only LinkedIn's Kafka reads that znode",
 	"disableUncleanWhereEnabled": "it only asks to check the brokers, and makes the same edit as disableUncleanOnAll",
 }

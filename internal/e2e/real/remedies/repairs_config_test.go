@@ -73,7 +73,7 @@ var configRepairs = []repairCase{
 	{
 		// A throttle on broker 3 stalls a reassignment.
 		name:       "throttle",
-		proposedBy: []string{"removeRateLimits", "removeLeftoverThrottle", "removeBrokerRates"},
+		proposedBy: []string{"relieveThrottle", "removeLeftoverThrottle"},
 		assignment: [][]int32{{1, 2}},
 		config:     map[string]string{"retention.ms": "-1", "follower.replication.throttled.replicas": "*"},
 		run: func(r *repairer) {
@@ -87,8 +87,8 @@ var configRepairs = []repairCase{
 			r.writeRecords()
 			r.Reassign(r.topic, 3, 1)
 
-			r.applyRemedy("remove the follower throttle from")
-			r.applyRemedy("replicas from throttle, then remove the throttle rates from broker 3")
+			r.applyRemedy("raise the throttle")
+			r.applyRemedy("remove the throttle from throttle")
 		},
 	},
 	{

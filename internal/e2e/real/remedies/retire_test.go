@@ -47,7 +47,7 @@ func TestRealBrokersAreRetired(t *testing.T) {
 	checkNoRecordsLost(producers)
 }
 
-// retireBroker4 kills broker 4. It moves the topic "throttled" off it with Kafka's tool, and the other
+// retireBroker4 kills broker 4. It moves the topic "throttled" off it with a saved plan, and the other
 // topics with kstate.
 func retireBroker4(op *realtest.Operator) {
 	op.Cluster.KillBroker(4)

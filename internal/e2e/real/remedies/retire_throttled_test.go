@@ -15,8 +15,8 @@ import (
 	"kstate/model"
 )
 
-// "kstate reassign --replace-broker --out FILE" saves a plan, and prints the commands that carry it out
-// with Kafka's own tools and a throttle. The test in this file runs those commands on a real cluster.
+// "kstate reassign --replace-broker --out FILE" saves a plan, and prints the command that carries it out with a
+// throttle. The test in this file runs that command on a real cluster, and lets Kafka's tool remove the throttle.
 
 // Replacing a broker with a throttled reassignment must keep the replication factor, even while a
 // lagging follower holds things up. Afterwards no throttle may remain.
@@ -104,43 +104,31 @@ func throttledZnodes(op *realtest.Operator) (paths []string) {
 	return paths
 }
 
-// toolClasses has the main class of each Kafka script that a saved plan uses.
-var toolClasses = map[string]string{
-	"kafka-reassign-partitions.sh": "org.apache.kafka.tools.reassign.ReassignPartitionsCommand",
-	"kafka-configs.sh":             "kafka.admin.ConfigCommand",
-}
-
-// startReplacingBroker4 has kstate save a reassignment plan for Kafka's own tools. It runs the printed
-// commands up to the one with --verify, which it returns.
+// startReplacingBroker4 has kstate save a reassignment plan, and runs the printed command without waiting for its
+// end. It returns the command with which Kafka's tool verifies the plan.
 func startReplacingBroker4(op *realtest.Operator, topic string) (verifyCommand []string) {
 	planFile := filepath.Join(op.T.TempDir(), "plan.json")
-	result := clitest.Kstate(op.T, "reassign", "--replace-broker", "4", "--topic", topic,
+	saved := clitest.Kstate(op.T, "reassign", "--replace-broker", "4", "--topic", topic,
 		"--out", planFile, "--zookeeper", op.Cluster.Connect())
-	op.T.Log(result.Out, result.Err)
+	op.T.Log(saved.Out, saved.Err)
 
-	for line := range strings.Lines(result.Out) {
-		argv := strings.Fields(strings.ReplaceAll(line, "'", ""))
-		if len(argv) == 0 || toolClasses[argv[0]] == "" {
-			continue // not a command
-		}
-		if slices.Contains(argv, "--verify") {
-			return argv
-		}
-		runKafkaTool(op, argv)
+	_, printed, _ := strings.Cut(strings.ReplaceAll(saved.Out, "'", ""), "To start it:\n  kstate ")
+	started := clitest.Kstate(op.T, strings.Fields(printed+" --yes --timeout 0 --bootstrap-server "+op.Cluster.Bootstrap())...)
+	if started.Code != clitest.ExitOK {
+		op.T.Fatalf("%s: exit code %d, want 0\n%s%s", printed, started.Code, started.Out, started.Err)
 	}
-	op.T.Fatal("kstate printed no command with --verify")
-	return nil
+	return strings.Fields("--verify --bootstrap-server " + op.Cluster.Bootstrap() + " --reassignment-json-file " + planFile)
 }
 
 // waitUntilVerified repeats the --verify command until it removes the throttles.
 func waitUntilVerified(op *realtest.Operator, verifyCommand []string) {
 	wait.For(op.T, "--verify to clear the throttles", func() bool {
-		return strings.Contains(runKafkaTool(op, verifyCommand), "Clearing")
+		return strings.Contains(runReassignTool(op, verifyCommand), "Clearing")
 	})
 }
 
-func runKafkaTool(op *realtest.Operator, argv []string) (output string) {
-	code, output := op.Tools.Run(toolClasses[argv[0]], argv[1:]...)
+func runReassignTool(op *realtest.Operator, argv []string) (output string) {
+	code, output := op.Tools.Run("org.apache.kafka.tools.reassign.ReassignPartitionsCommand", argv...)
 	if code != 0 {
 		op.T.Fatalf("%s: exit code %d, want 0\n%s", argv, code, output)
 	}
