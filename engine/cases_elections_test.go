@@ -132,3 +132,4 @@ func (l listedBrokers) IsLiveOrShuttingDown(id int32) bool          { return sli
 func (l listedBrokers) ShuttingDown() []int32                       { return l.shuttingDown }
 func (listedBrokers) OnOfflineDir(int32, model.TopicPartition) bool { return false }
 func (listedBrokers) ShowsWhoIsDown() bool                          { return true }
+func (listedBrokers) RunsUnregistered(int32) bool                   { return false }

@@ -37,6 +37,7 @@ type candidacy struct {
 type brokerLiveness interface {
 	IsReplicaOnline(broker int32, tp model.TopicPartition, includeShuttingDown bool) bool
 	IsLiveOrShuttingDown(broker int32) bool
+	RunsUnregistered(broker int32) bool
 	OnOfflineDir(broker int32, tp model.TopicPartition) bool
 	ShuttingDown() []int32
 
@@ -208,6 +209,8 @@ func newVerdict(
 			OfflineDir:   brokers.OnOfflineDir(broker, c.tp),
 			Online:       brokers.IsReplicaOnline(broker, c.tp, shuttingDownIsOnline),
 			InISR:        c.leaderAndIsr != nil && slices.Contains(c.leaderAndIsr.ISR, broker),
+
+			RunsUnregistered: brokers.RunsUnregistered(broker),
 		}
 	}
 	return model.Verdict{Strategy: strategy, Leader: model.NoLeader, Candidates: candidates}

@@ -191,6 +191,7 @@ func (b *brokerStatus) IsLiveOrShuttingDown(id int32) bool {
 func (b *brokerStatus) ShuttingDown() []int32                       { return b.shuttingDown }
 func (*brokerStatus) OnOfflineDir(int32, model.TopicPartition) bool { return false }
 func (*brokerStatus) ShowsWhoIsDown() bool                          { return true }
+func (*brokerStatus) RunsUnregistered(int32) bool                   { return false }
 
 // allBrokerStatuses returns every way in which each of the brokers 1 to n can be down, online or shutting down.
 func allBrokerStatuses(n int32) []*brokerStatus {

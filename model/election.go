@@ -66,6 +66,8 @@ type Candidate struct {
 	Unknown      bool `json:"unknown,omitempty"` // the data source doesn't show whether the broker is up
 	ShuttingDown bool `json:"shutting_down"`
 
+	RunsUnregistered bool `json:"-"` // see View.RunsUnregistered
+
 	OfflineDir bool `json:"offline_dir"` // the replica is on a failed log directory
 	Online     bool `json:"online"`      // the replica counts as online under the election's strategy
 	InISR      bool `json:"in_isr"`
@@ -91,7 +93,7 @@ func (c *Candidate) Obstacle() string {
 	case c.Unknown:
 		return fmt.Sprintf("broker %d is not in sync, and not known to be up", c.Broker)
 	case !c.Registered:
-		return fmt.Sprintf("broker %d is down", c.Broker)
+		return fmt.Sprintf("broker %d is %s", c.Broker, Absence(c.RunsUnregistered))
 	case c.OfflineDir:
 		return fmt.Sprintf("broker %d has its replica on a failed log directory", c.Broker)
 	case c.ShuttingDown:

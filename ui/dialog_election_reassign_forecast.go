@@ -111,7 +111,7 @@ func replicaRole(v *model.View, p *model.Partition, broker int32) span {
 	case !slices.Contains(p.Assignment.Replicas, broker):
 		return span{plain, "is new"}
 	case !v.IsLiveOrShuttingDown(broker):
-		return span{bad, "is down"}
+		return span{bad, "is " + v.Absence(broker)}
 	case broker == p.Leader():
 		return span{plain, "leads"}
 	case slices.Contains(p.ISR(), broker):

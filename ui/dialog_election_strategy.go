@@ -114,7 +114,7 @@ func whyLeaderStays(r *model.PreviewResult, count int) (reason string, blockedBy
 	var obstacle string
 	switch {
 	case !preferred.Registered:
-		obstacle = "which is down"
+		obstacle = "which is " + model.Absence(preferred.RunsUnregistered)
 	case preferred.OfflineDir:
 		obstacle = "whose log directory has failed"
 	case preferred.ShuttingDown:

@@ -37,9 +37,13 @@ func (d *dashboard) healthCounts() []healthCount {
 		return nil
 	}
 
-	brokersText := "brokers down"
+	absence := "down"
+	if health.View != nil {
+		absence = health.View.AbsenceOfAll()
+	}
+	brokersText := "brokers " + absence
 	if health.BrokersDown == 1 {
-		brokersText = "broker down"
+		brokersText = "broker " + absence
 	}
 	deletionsText := "deletions blocked"
 	if health.DeletionsWaiting == 1 {
@@ -97,7 +101,7 @@ func (d *dashboard) healthCounts() []healthCount {
 			showsZero: isHealthy,
 			filter:    query.Partitions.Find("under-replicated").Flag,
 		},
-		{number: health.BrokersDown, style: warn, text: brokersText, shortText: "down", view: &d.brokers},
+		{number: health.BrokersDown, style: warn, text: brokersText, shortText: absence, view: &d.brokers},
 		{number: health.DeletionsWaiting, style: warn, text: deletionsText, shortText: "to delete", view: &d.deletion},
 		{
 			number:    health.NotPreferred,

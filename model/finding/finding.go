@@ -56,6 +56,9 @@ type Finding struct {
 	// Text output combines all such findings into one note.
 	InProgress bool `json:"in_progress,omitempty"`
 
+	// RunsUnregistered reports whether Broker is running, in a finding about its missing registration.
+	RunsUnregistered bool `json:"-"`
+
 	// Since is the time by which the problem had started, in Unix milliseconds, or 0 if unknown.
 	// The problem may have started earlier.
 	Since int64 `json:"since,omitempty"`

@@ -52,7 +52,7 @@ func (d *Deletion) markBlocked(cluster *state.Cluster, reasons []model.Ineligibl
 		State:     DeletionWaiting,
 		Reasons:   reasons,
 		BlockedBy: cluster.BlockedBy(topic),
-		Why:       describeBlockers(blockers),
+		Why:       describeBlockers(cluster.View(), blockers),
 	}
 
 	// During a reassignment, the controller itself may take dead brokers out of the replica lists.

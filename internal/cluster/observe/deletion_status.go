@@ -86,13 +86,13 @@ func WhyDone(cluster *state.Cluster, topic string) string {
 }
 
 // describeBlockers describes blockers for the operator, as in "broker 2 is down".
-func describeBlockers(blockers []state.Blocker) string {
+func describeBlockers(v *model.View, blockers []state.Blocker) string {
 	var clauses []string
 	switch down := downBrokersOf(blockers); {
 	case len(down) == 1:
-		clauses = append(clauses, state.NameBrokers(down)+" is down")
+		clauses = append(clauses, state.NameBrokers(down)+" is "+v.Absence(down...))
 	case len(down) > 1:
-		clauses = append(clauses, state.NameBrokers(down)+" are down")
+		clauses = append(clauses, state.NameBrokers(down)+" are "+v.Absence(down...))
 	}
 
 	for _, b := range blockers {

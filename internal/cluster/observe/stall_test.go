@@ -58,7 +58,7 @@ func TestPendingWorkRaisesAlertUntilItIsDone(t *testing.T) {
 			name:       "dead broker",
 			addWork:    func(live *liveObserver) { live.delete(broker2Path) },
 			doWork:     func(live *liveObserver) { live.set(state1Path, ledByBroker1Alone) },
-			wantReason: "has not moved leadership off dead broker 2",
+			wantReason: "has not moved leadership off unregistered broker 2",
 		},
 	}
 	for _, tt := range tests {

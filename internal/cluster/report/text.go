@@ -109,7 +109,7 @@ func (st *State) printBrokers(p *term.Printer, limit int) {
 	for _, b := range shown {
 		table.Row(
 			term.Plain.Sprintf("%d", b.ID),
-			brokerStateCell(b.State),
+			st.brokerStateCell(b),
 			term.Plain.Sprintf("%d", b.Replicas),
 			term.Plain.Sprintf("%d", b.Leads),
 			term.Plain.Of(strings.Join(b.Endpoints, ",")),
@@ -119,14 +119,14 @@ func (st *State) printBrokers(p *term.Printer, limit int) {
 	p.More(len(st.Brokers) - len(shown))
 }
 
-func brokerStateCell(s history.BrokerState) term.Span {
-	switch s {
+func (st *State) brokerStateCell(b Broker) term.Span {
+	switch b.State {
 	case history.BrokerLive:
 		return term.Good.Of("up")
 	case history.BrokerDead:
-		return term.Bad.Of("down")
+		return term.Bad.Of(st.cluster.View().Absence(b.ID))
 	default:
-		return term.Warn.Of(string(s))
+		return term.Warn.Of(string(b.State))
 	}
 }
 

@@ -92,7 +92,7 @@ func (l *partitionLists) rowsWithinLimit(topics []*model.Topic, matches func(*mo
 			hasRoom := l.limit == 0 || l.shown+len(rows) < l.limit
 			if hasRoom && matches(p) {
 				tp := model.TP(topic.Name, n)
-				rows = append(rows, partitionRow{name: tp, Partition: p, why: whyText(l.cluster.Why(tp))})
+				rows = append(rows, partitionRow{name: tp, Partition: p, why: whyText(l.cluster, tp)})
 			}
 		}
 	}
@@ -178,11 +178,25 @@ var whyTexts = map[string]string{
 	state.TopicDeleting:           "the topic is being deleted",
 }
 
-// whyText converts the reasons returned by state.Cluster.Why to human-readable text.
-func whyText(why []string) string {
+// whyTextsIfRunning replaces entries of whyTexts for a partition with a replica whose broker runs without being
+// registered.
+var whyTextsIfRunning = map[string]string{
+	state.NoLiveReplica:   "all replicas are offline",
+	state.LeaderNotLive:   "its leader is offline",
+	state.NoLiveIsrMember: "all in-sync replicas are offline",
+}
+
+// whyText says why tp isn't online. It returns "" if it is.
+func whyText(s *state.Cluster, tp model.TopicPartition) string {
+	why := s.Why(tp)
+	anyRuns := slices.ContainsFunc(s.View().Assignment(tp).Replicas, s.View().RunsUnregistered)
+
 	texts := make([]string, len(why))
 	for i, code := range why {
 		texts[i] = whyTexts[code]
+		if anyRuns {
+			texts[i] = cmp.Or(whyTextsIfRunning[code], texts[i])
+		}
 	}
 	return strings.Join(texts, "; ")
 }

@@ -56,6 +56,7 @@ func (st *State) problems() []term.Span {
 	h := st.Health
 	failedDirs := countIf(st.Brokers, Broker.hasFailedDir)
 	down := countIf(st.Brokers, Broker.isDown)
+	absence := st.cluster.View().AbsenceOfAll()
 	unresponsive := countIf(st.Brokers, Broker.didNotRespond)
 	blocked := countIf(st.Deletion.Topics, func(d TopicDeletion) bool { return d.State == DeletionWaiting })
 	unknown := st.Counts.Partitions.Unknown
@@ -70,7 +71,7 @@ func (st *State) problems() []term.Span {
 	addIfAny(h.UnderMinISR, term.Bad, text.Plural(h.UnderMinISR, "partition")+" under min ISR")
 	addIfAny(failedDirs, term.Bad, text.Plural(failedDirs, "broker")+" with a failed log directory")
 	addIfAny(h.UnderReplicated, term.Warn, text.Plural(h.UnderReplicated, "partition")+" under-replicated")
-	addIfAny(down, term.Warn, fmt.Sprintf("%d of %s down", down, text.Plural(len(st.Brokers), "broker")))
+	addIfAny(down, term.Warn, fmt.Sprintf("%d of %s %s", down, text.Plural(len(st.Brokers), "broker"), absence))
 	addIfAny(unresponsive, term.Warn, "no response from "+text.Plural(unresponsive, "broker"))
 	addIfAny(blocked, term.Warn, text.Plural(blocked, "deletion")+" blocked")
 	addIfAny(unknown, term.Warn, text.Plural(unknown, "partition")+" in an unknown state")

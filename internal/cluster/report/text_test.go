@@ -131,3 +131,21 @@ func TestSummaryLineIncludesBrokerResponses(t *testing.T) {
 	const want = "2 partitions offline, 1 broker with a failed log directory, 1 of 3 brokers down, no response from 1 broker"
 	checkEqual(t, "first line", got, want)
 }
+
+func TestRunningBrokerIsNotCalledDown(t *testing.T) {
+	s := mustLoadCluster(t, "20-isr-only-member-dead.json")
+	var hung []state.HungBroker
+	for _, b := range BuildState(s, "tree", "20.json").Brokers {
+		if b.isDown() {
+			hung = append(hung, state.HungBroker{Broker: b.ID, Address: "a:1"})
+		}
+	}
+	s.SetBrokerAnswers(state.BrokerAnswers{Symptoms: state.Symptoms{Hung: hung}})
+
+	text := mustWriteText(t, BuildState(s, "tree", "20.json"), noLimit) + mustDescribeTopics(t, s)
+
+	checkContains(t, text, "brokers not registered", "all in-sync replicas are offline")
+	if strings.Contains(text, "down") {
+		t.Errorf("a running broker is called down:\n%s", text)
+	}
+}

@@ -171,8 +171,8 @@ func partitionFields(s *state.Cluster, tp model.TopicPartition, p *model.Partiti
 	leader := term.Plain.Of("Leader: " + model.LeaderName(p.Leader()))
 	isr := term.Plain.Of("Isr: " + model.JoinIDs(p.ISR()))
 	status := term.Good.Of("State: " + state.PartitionStateName(p))
-	if why := s.Why(tp); len(why) > 0 {
-		status.Text += " (" + whyText(why) + ")"
+	if why := whyText(s, tp); why != "" {
+		status.Text += " (" + why + ")"
 	}
 
 	// Highlight the fields that show what is wrong.

@@ -76,6 +76,7 @@ func (a BrokerAnswers) releases() (releases model.ReleaseRange, known bool) {
 func (s *Cluster) SetBrokerAnswers(a BrokerAnswers) {
 	previous := s.answers
 	s.answers = a
+	s.cluster.SeenRunning = a.Symptoms.runningBrokers()
 	s.replicaProblems = indexReplicaProblems(a)
 	s.shutdownVerdicts = map[int32]Verdict{}
 	s.sinceTick.changed = true

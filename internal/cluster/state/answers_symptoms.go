@@ -144,3 +144,17 @@ func (s *Cluster) AheadOfZnodes() []ReportedPartition {
 	slices.SortFunc(ahead, func(a, b ReportedPartition) int { return a.TopicPartition().Compare(b.TopicPartition()) })
 	return ahead
 }
+
+// runningBrokers returns the brokers that accepted a connection although they weren't registered in this cluster.
+func (s Symptoms) runningBrokers() (ids []int32) {
+	for _, zombie := range s.Zombies {
+		ids = append(ids, zombie.Broker)
+	}
+	for _, hung := range s.Hung {
+		ids = append(ids, hung.Broker)
+	}
+	for _, foreign := range s.ForeignBrokers {
+		ids = append(ids, foreign.Broker)
+	}
+	return ids
+}

@@ -51,9 +51,9 @@ func (id TaskID) String() string {
 	case ElectLeader:
 		return "elected leaders for " + topic
 	case ReplaceBroker:
-		return fmt.Sprintf("moved leadership off dead broker %d", id.Broker)
+		return fmt.Sprintf("moved leadership off unregistered broker %d", id.Broker)
 	case ShrinkISRs:
-		return "removed a dead broker from the ISRs"
+		return "removed an unregistered broker from the ISRs"
 	case HandleReturn:
 		return fmt.Sprintf("handled the return of broker %d", id.Broker)
 	case HandleMoves:

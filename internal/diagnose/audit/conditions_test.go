@@ -238,3 +238,44 @@ func TestBrokerThatServesWithoutZooKeeperIsNotSafeToStop(t *testing.T) {
 	one := runAudit(t, clusterWith(withZombieBroker3).Snapshot)
 	wantContains(t, stopVerdict(t, one, 3), "the controller already treats broker 3 as down")
 }
+
+func TestRunningBrokerIsNotCalledDown(t *testing.T) {
+	conditions := map[string]func(*cluster){
+		"cut off from ZooKeeper": func(c *cluster) {
+			c.symptoms().Zombies = []state.Zombie{{Broker: 3, Address: "a:3"}}
+			withBroker3Down(c)
+		},
+		"hung": withBroker3HungAndExpired,
+	}
+	roles := map[string]func(*cluster){
+		"preferred replica":    func(c *cluster) { c.setReplicas("t", replicas(3, 1, 2)) },
+		"leader":               withState("t-0", leader(3), isr(3, 1, 2)),
+		"only in-sync replica": withState("t-0", noLeader, isr(3)),
+		"awaited by deletion":  withDeletionOf("t"),
+	}
+	subjects := []string{"topic t", "partition t-0", "replica t-0@3", "broker 3", "leadership", "controller"}
+
+	for conditionName, condition := range conditions {
+		for roleName, role := range roles {
+			t.Run(conditionName+", "+roleName, func(t *testing.T) {
+				snap := clusterWith(condition, role).Snapshot
+
+				summary, _ := rules.Summary(runAudit(t, snap).Findings, finding.SeverityWarning)
+				texts := []string{summary, auditText(t, snap)}
+				for _, subject := range subjects {
+					texts = append(texts, whyText(t, snap, subject))
+				}
+
+				for _, text := range texts {
+					wantAbsent(t, text, "is down", "are down", "dead broker")
+				}
+			})
+		}
+	}
+}
+
+func TestHungBrokerIsNotCalledAlreadyDown(t *testing.T) {
+	result := runAudit(t, clusterWith(withBroker3HungAndExpired).Snapshot)
+
+	wantContains(t, stopVerdict(t, result, 3), "the controller already treats broker 3 as down")
+}

@@ -102,7 +102,7 @@ func (m *brokerMemory) departures(c *state.Cluster, now int64) map[int32]finding
 	})
 
 	for id, departure := range departed {
-		departure.Running = c.Condition(id) == state.BrokerCutOffFromZooKeeper || c.Condition(id) == state.BrokerHung
+		departure.Running = v.RunsUnregistered(id)
 		departed[id] = departure
 	}
 	return departed

@@ -32,7 +32,7 @@ func (a *Result) judgeUnregistered(o *Outage) {
 
 	o.Safe = true
 	switch {
-	case len(responding) > 0:
+	case slices.ContainsFunc(o.Brokers, a.Cluster.View().RunsUnregistered):
 		o.Reason = "the controller already treats " + state.NameBrokers(o.Brokers) + " as down"
 	case len(o.Brokers) == 1:
 		o.Reason = fmt.Sprintf("broker %d is already down", o.Brokers[0])

@@ -79,7 +79,7 @@ func (p *planner) whyNotBalanced(tp model.TopicPartition, part *model.Partition)
 
 	// Keep the order, so that the broker gets its leaders back when it returns.
 	if first := part.Assignment.Replicas[0]; !p.View.IsLive(first) {
-		return fmt.Sprintf("the first replica is on broker %d, which is down", first)
+		return fmt.Sprintf("the first replica is on broker %d, which is %s", first, p.View.Absence(first))
 	}
 	return p.whyNotElectable(tp, part, part.Leader())
 }
@@ -91,7 +91,7 @@ func (p *planner) warnAboutOutOfSync(replicasByBroker map[int32]int) {
 			p.warn("broker %d is not in sync for %s, so it may get too few leaders; wait until it has caught up",
 				id, text.Plural(replicasByBroker[id], "partition"))
 		} else {
-			p.warn("broker %d is down, so it will get no leaders; wait until it is back", id)
+			p.warn("broker %d is %s, so it will get no leaders; wait until it is back", id, p.View.Absence(id))
 		}
 	}
 }

@@ -117,6 +117,8 @@ func (c Cluster) candidate(tp model.TopicPartition, part *model.Partition, id in
 		ShuttingDown: registered && !c.View.IsLive(id),
 		OfflineDir:   c.View.OnOfflineDir(id, tp),
 		InISR:        slices.Contains(part.ISR(), id),
+
+		RunsUnregistered: c.View.RunsUnregistered(id),
 	}
 }
 

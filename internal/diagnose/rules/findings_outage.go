@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kstate/internal/util/text"
+	"kstate/model"
 	"kstate/model/finding"
 )
 
@@ -18,10 +19,12 @@ import (
 func asOneOutage(report []*paragraph) []*paragraph {
 	var deadBrokers []int32
 	var effects [][]*finding.Finding
+	anyRuns := false
 	for _, p := range report {
 		if p.isAboutDeadBroker() {
 			deadBrokers = append(deadBrokers, *p.cause.Broker)
 			effects = append(effects, p.effects)
+			anyRuns = anyRuns || p.cause.RunsUnregistered
 		}
 	}
 	if len(deadBrokers) <= FewLines {
@@ -32,7 +35,7 @@ func asOneOutage(report []*paragraph) []*paragraph {
 	// The merged paragraph takes the place of the first one, which is the most severe.
 	first := slices.IndexFunc(report, (*paragraph).isAboutDeadBroker)
 	cause := *report[first].cause
-	cause.Text = fmt.Sprintf("%d brokers are down", len(deadBrokers))
+	cause.Text = fmt.Sprintf("%d brokers are %s", len(deadBrokers), model.Absence(anyRuns))
 	appendDetails(&cause, ": %s", text.FirstOf(deadBrokers, len(deadBrokers), ", "))
 	merged := &paragraph{
 		severity:    report[first].severity,

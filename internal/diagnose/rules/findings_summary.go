@@ -7,6 +7,7 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/util/text"
+	"kstate/model"
 	"kstate/model/finding"
 )
 
@@ -23,7 +24,9 @@ const (
 func Summary(list []finding.Finding, minSeverity finding.Severity) (summary string, omitted int) {
 	deadBrokers, groups := groupForSummary(list, minSeverity)
 	if len(deadBrokers) > 0 {
-		summary = state.NameFirstBrokers(deadBrokers, brokersInSummary) + " " + isOrAre(len(deadBrokers)) + " down"
+		anyRuns := slices.ContainsFunc(list, func(f finding.Finding) bool { return f.RunsUnregistered })
+		names := state.NameFirstBrokers(deadBrokers, brokersInSummary)
+		summary = names + " " + isOrAre(len(deadBrokers)) + " " + model.Absence(anyRuns)
 	}
 
 	for i, group := range groups {

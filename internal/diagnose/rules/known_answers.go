@@ -68,18 +68,13 @@ func (c *knownCluster) describeHung(id int32) string {
 }
 
 // runsUnregistered reports whether a broker is running although it isn't registered in this cluster.
-func (c *knownCluster) runsUnregistered(id int32) bool {
-	return c.isZombie(id) || c.isHung(id) || c.runsElsewhere(id) != ""
-}
+func (c *knownCluster) runsUnregistered(id int32) bool { return c.znodes.View().RunsUnregistered(id) }
 
 // describeAbsence returns a phrase for the state of brokers that have no usable registration, such as
 // "down" or "not registered".
 func (c *knownCluster) describeAbsence(ids ...int32) string {
-	if slices.ContainsFunc(ids, c.runsUnregistered) {
-		return "not registered"
-	}
 	if slices.ContainsFunc(ids, c.hasUnparsableRegistration) {
 		return "registered in a form that cannot be read"
 	}
-	return "down"
+	return c.znodes.View().Absence(ids...)
 }

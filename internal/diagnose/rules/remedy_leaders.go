@@ -35,6 +35,9 @@ func (adv *adviser) electionObstacle(tp model.TopicPartition) string {
 	if adv.view.KRaft && !adv.view.IsLive(preferred) {
 		return fmt.Sprintf("broker %d is not in sync", preferred)
 	}
+	if !adv.view.IsLiveOrShuttingDown(preferred) && adv.runsUnregistered(preferred) {
+		return adv.describeDown(preferred) // a view of the controller's memory doesn't show that it runs
+	}
 	return adv.preview(tp, model.PreferredStrategy).Why
 }
 

@@ -55,7 +55,7 @@ var runningReassignmentRules = []Rule{
 		Severity:  finding.SeverityError,
 		Needs:     state.Znodes | state.LiveBrokers | state.States,
 		Means:     "a partition is being reassigned to a broker that is down",
-		Many:      "partitions cannot be reassigned to a broker that is down",
+		Many:      "partitions cannot be reassigned to an unregistered broker",
 		Partition: eachMove(findReassignmentTargetMissing),
 		Explain:   explainByPartition((*explainer).explainMove),
 		Remedies: []Proposer{

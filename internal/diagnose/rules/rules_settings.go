@@ -101,7 +101,7 @@ var settingRules = []Rule{
 		Severity: finding.SeverityInfo,
 		Needs:    state.Znodes | state.LiveBrokers,
 		Means:    "there is a configuration for a broker that is down",
-		Many:     "configurations belong to brokers that are down",
+		Many:     "configurations belong to unregistered brokers",
 		Cluster:  findOrphanBrokerConfig,
 	},
 	{

@@ -3,6 +3,7 @@ package whatif
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -74,6 +75,7 @@ func AddBrokerDetails(elections []Election, cluster *state.Cluster, strategy mod
 		if hasReplicaInFailedDir(v, tp, v.Assignment(tp).Replicas) {
 			e.recompute(cluster, strategy)
 		}
+		e.rewordRunningCandidates(v)
 
 		annotateCandidates(e.Candidates, cluster, tp)
 		if e.Leader != nil {
@@ -114,10 +116,25 @@ func (e *Election) recompute(cluster *state.Cluster, strategy model.Strategy) {
 	e.Pending = pending
 }
 
+// rewordRunningCandidates corrects the simulated controller, to which every unregistered broker is down.
+func (e *Election) rewordRunningCandidates(v *model.View) {
+	for _, simulated := range e.Candidates {
+		if !v.RunsUnregistered(simulated.Broker) {
+			continue
+		}
+
+		actual := simulated
+		actual.RunsUnregistered = true
+		e.Why = strings.Replace(e.Why, simulated.Obstacle(), actual.Obstacle(), 1)
+		e.Reason = strings.Replace(e.Reason, simulated.Obstacle(), actual.Obstacle(), 1)
+	}
+}
+
 // annotateCandidates fills in what each candidate's broker has reported.
 func annotateCandidates(candidates []Candidate, cluster *state.Cluster, tp model.TopicPartition) {
 	for i := range candidates {
 		c := &candidates[i]
+		c.RunsUnregistered = cluster.View().RunsUnregistered(c.Broker)
 		if end, known := cluster.LogEnd(c.Broker, tp); known {
 			c.LogEnd = &end
 		}
