@@ -172,7 +172,15 @@ type SavedOrder struct {
 	What       string           // describes the change, e.g. "drain broker 1"
 	File       string           // the file it is saved in; empty if kept only in memory, as in the lab
 	Partitions []SavedPartition // sorted by partition
+	Finished   bool             `json:"-"` // the change has reached its goal
 	Earlier    *SavedOrder      `json:"-"` // the order saved by the previous change; nil if unknown
+}
+
+// AsFinished returns a copy of o that is Finished. Frames may share o itself, so it must not change.
+func (o *SavedOrder) AsFinished() *SavedOrder {
+	finished := *o
+	finished.Finished = true
+	return &finished
 }
 
 // A SavedPartition holds one partition's original replica order in a SavedOrder.

@@ -72,10 +72,16 @@ type Drain struct {
 	// them. There are some if the drain has reordered the replicas, but has not elected the new leaders.
 	Unelected int
 
+	// Unreordered counts the partitions that the drain has not reached. An election can't move those.
+	Unreordered int
+
 	// Later describes a more recent change to the replica order, if there is one. That change must
 	// be undone before this drain can be undone.
 	Later string
 }
+
+// IsUnfinished reports whether the drain has yet to reorder some replicas or elect some leaders.
+func (d Drain) IsUnfinished() bool { return d.Unreordered > 0 || d.Unelected > 0 }
 
 // A Deletion summarizes the findings about a topic's pending deletion.
 type Deletion struct {

@@ -32,7 +32,7 @@ func (s *Session) endAfterLastBatch(move *leaderMove) {
 
 	reachedGoal := !hasMisses && move.plan.Unmet() == nil
 	if reachedGoal && leaders.Saves(move.plan) {
-		s.leaderMoves.interrupted = false
+		s.leaderMoves.savedOrder = s.leaderMoves.savedOrder.AsFinished()
 	}
 	s.endLeaderMove(level, result)
 }

@@ -24,8 +24,7 @@ type leaderMoves struct {
 	progress         *command.BatchProgress // of the current or last move, for the screen
 	reorderRequestID uint64                 // the ID of the last request to reorder replicas
 
-	savedOrder  *command.SavedOrder // the order of the replicas before a move, so that it can be restored
-	interrupted bool                // the move that set savedOrder has not reached its goal
+	savedOrder *command.SavedOrder // the order of the replicas before a move, so that it can be restored
 }
 
 func (m *leaderMoves) isRunning() bool { return m.current != nil }
@@ -117,7 +116,8 @@ func (s *Session) startLeaderMove(plan *command.LeaderPlan, scripted bool) {
 func (m *leaderMoves) saveOrder(plan *command.LeaderPlan, view *model.View) {
 	// When an interrupted move is retried, build on the order saved by the first attempt.
 	var firstAttempt *command.SavedOrder
-	if m.interrupted && m.savedOrder.What == plan.What && leaders.InEffect(view, m.savedOrder) {
+	wasInterrupted := m.savedOrder != nil && !m.savedOrder.Finished
+	if wasInterrupted && m.savedOrder.What == plan.What && leaders.InEffect(view, m.savedOrder) {
 		firstAttempt = m.savedOrder
 	}
 	order := leaders.Remember(view, plan, firstAttempt)
@@ -128,7 +128,6 @@ func (m *leaderMoves) saveOrder(plan *command.LeaderPlan, view *model.View) {
 	}
 
 	m.savedOrder = order
-	m.interrupted = true // until the move reaches its goal
 }
 
 // stopBatches stops the running leader move once its current batch has finished.

@@ -131,10 +131,11 @@ func drainedBrokers(snap *state.Snapshot, v *model.View, order *command.SavedOrd
 		for _, id := range drain.Brokers {
 			if _, seen := drained[id]; !seen {
 				drained[id] = finding.Drain{
-					Since:     time.UnixMilli(sinceMillis),
-					Sole:      soleInSync[id],
-					Unelected: unelected[id],
-					Later:     laterChange,
+					Since:       time.UnixMilli(sinceMillis),
+					Sole:        soleInSync[id],
+					Unelected:   unelected[id],
+					Unreordered: drain.Unreordered[id],
+					Later:       laterChange,
 				}
 			}
 		}

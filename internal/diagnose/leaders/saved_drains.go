@@ -33,6 +33,10 @@ type Drain struct {
 	Order   *command.SavedOrder
 	Brokers []int32  // the brokers that are still drained
 	Topics  []string // the topics in which it replaced a first replica
+
+	// Unreordered counts, for each broker, the partitions that the drain has not reached, because it stopped
+	// between batches or is still running.
+	Unreordered map[int32]int
 }
 
 // Drains returns the drains that are still in effect, newest first. It searches the given
@@ -40,18 +44,19 @@ type Drain struct {
 func Drains(v *model.View, order *command.SavedOrder) (drains []Drain) {
 	r := rewinder{view: v, replicas: map[model.TopicPartition][]int32{}, isFirstNow: map[int32]bool{}}
 	for ; order != nil; order = order.Earlier {
-		demoted, topics := r.undo(order)
+		demoted, unreordered, topics := r.undo(order)
 
 		// A demoted broker is no longer drained if a later change has made it a first replica again.
 		var stillDrained []int32
 		for _, id := range v.Live() {
-			if demoted[id] && !r.isFirstNow[id] {
+			if (demoted[id] || unreordered[id] > 0) && !r.isFirstNow[id] {
 				stillDrained = append(stillDrained, id)
 			}
 		}
 
-		if stillDrained != nil && drainTarget(order.What) != "" {
-			drains = append(drains, Drain{Order: order, Brokers: stillDrained, Topics: topics})
+		// A drain that has changed nothing, or has been undone, is not in effect even if it never finished.
+		if stillDrained != nil && len(demoted) > 0 && drainTarget(order.What) != "" {
+			drains = append(drains, Drain{Order: order, Brokers: stillDrained, Topics: topics, Unreordered: unreordered})
 		}
 	}
 	return drains
@@ -66,13 +71,24 @@ type rewinder struct {
 }
 
 // undo reverts the balance or drain that saved the given order. It returns the brokers that this
-// change removed from first place, and the topics in which it did so.
-func (r *rewinder) undo(order *command.SavedOrder) (demoted map[int32]bool, topics []string) {
+// change removed from first place, Drain.Unreordered, and the topics in which it replaced a first replica.
+func (r *rewinder) undo(
+	order *command.SavedOrder,
+) (demoted map[int32]bool, unreordered map[int32]int, topics []string) {
 	demoted = map[int32]bool{}
+	unreordered = map[int32]int{}
+	draining := unfinishedTargets(order)
+
 	for i := range order.Partitions {
 		saved := &order.Partitions[i]
 		current := r.view.Assignment(saved.TopicPartition).Replicas
 		if len(current) == 0 {
+			continue
+		}
+
+		// If the drain had finished, the original order would instead mean that the partition was restored.
+		if draining[current[0]] && slices.Equal(current, saved.Replicas) && changedSince(r.view, saved) == "" {
+			unreordered[current[0]]++
 			continue
 		}
 		r.isFirstNow[current[0]] = true
@@ -95,5 +111,21 @@ func (r *rewinder) undo(order *command.SavedOrder) (demoted map[int32]bool, topi
 			topics = append(topics, saved.Topic)
 		}
 	}
-	return demoted, slices.Compact(topics)
+	return demoted, unreordered, slices.Compact(topics)
+}
+
+// unfinishedTargets returns the brokers that an unfinished drain was to move to the end of the replica lists.
+// It returns nil for any other change.
+func unfinishedTargets(order *command.SavedOrder) map[int32]bool {
+	if order.Finished || drainTarget(order.What) == "" {
+		return nil
+	}
+
+	targets := map[int32]bool{}
+	for i := range order.Partitions {
+		for _, planned := range order.Partitions[i].Reordered {
+			targets[planned[len(planned)-1]] = true
+		}
+	}
+	return targets
 }

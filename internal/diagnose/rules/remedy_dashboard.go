@@ -56,11 +56,11 @@ var labRepairFormats = map[command.Behavior]string{
 	command.Denying:       "restore client ACLs on broker %d",
 }
 
-// finishOrRestoreDrain returns the election that an interrupted drain has left out. For a finished drain,
+// finishOrRestoreDrain returns the remedy that completes an interrupted drain. For a finished drain,
 // it returns the remedy that moves leadership back.
 func finishOrRestoreDrain(adv *adviser, shown *frame.Frame, f *finding.Finding) []Plan {
 	id := *f.Broker
-	if adv.facts.Drained[id].Unelected > 0 {
+	if adv.facts.Drained[id].IsUnfinished() {
 		if isRunning := shown.Batches != nil && !shown.Batches.Over; isRunning {
 			return nil
 		}

@@ -1,9 +1,12 @@
 package rules
 
 import (
+	"slices"
+
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/util/text"
 	"kstate/model"
+	"kstate/model/command"
 	"kstate/model/finding"
 )
 
@@ -71,9 +74,19 @@ func electAllPreferred(adv *adviser, findings []*finding.Finding) []Proposal {
 	return []Proposal{{Plan: plan.withoutTrial()}}
 }
 
-// finishDrain returns the election for a drain that has only reordered the replicas.
+// finishDrain returns the plan that completes a drain. An election is enough if it has reordered all replicas.
 func (adv *adviser) finishDrain() Plan {
-	return adv.electAllPreferred().withTextAppended(" to finish the drain")
+	isReordered := func(id int32) bool { return adv.facts.Drained[id].Unreordered == 0 }
+	brokers := slices.DeleteFunc(sortedKeys(adv.facts.Drained), isReordered)
+	if len(brokers) == 0 {
+		return adv.electAllPreferred().withTextAppended(" to finish the drain")
+	}
+
+	return planOf(action{
+		verb:              finding.ActionOther,
+		words:             "drain " + nameBrokers(brokers) + " again to finish the drain",
+		dashboardCommands: []command.Command{command.MoveLeaders{Goal: command.DrainLeaders, Brokers: brokers}},
+	}).withoutTrial()
 }
 
 // finishIfDraining is finishDrain for a drain of which kstate has no record.
@@ -81,10 +94,10 @@ func (adv *adviser) finishIfDraining(brokers []int32) Plan {
 	return adv.finishDrain().when("if you are draining " + nameBrokers(brokers))
 }
 
-// hasUnfinishedDrain reports whether kstate has a record of a drain whose new leaders have not all been elected.
+// hasUnfinishedDrain reports whether kstate has a record of a drain that has not reached its goal.
 func (c *knownCluster) hasUnfinishedDrain() bool {
 	for _, drain := range c.facts.Drained {
-		if drain.Unelected > 0 {
+		if drain.IsUnfinished() {
 			return true
 		}
 	}

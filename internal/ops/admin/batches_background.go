@@ -139,13 +139,14 @@ const orderPeriod = 3 * time.Second
 // replica order. It polls in the background for files saved by any kstate process until a.Ctx is done.
 func (a *Administrator) FollowOrders() {
 	clusterID := a.Planner.newDraftAllowingKRaft("", "").plan.ClusterID // the draft serves only to read the ID
-	newestPath := order.NewestPath(clusterID)
+	newest := order.NewestVersion(clusterID)
 	a.dashboard.savedOrder.Store(order.Newest(clusterID))
-	go a.pollOrders(clusterID, newestPath)
+	go a.pollOrders(clusterID, newest)
 }
 
 // pollOrders updates SavedOrder whenever the cluster's newest order file is no longer the loaded one.
-func (a *Administrator) pollOrders(clusterID, loadedPath string) {
+// That is also how the dashboard learns that a run has finished, whichever process started it.
+func (a *Administrator) pollOrders(clusterID string, loaded order.Version) {
 	tick := time.Tick(orderPeriod)
 	for {
 		select {
@@ -154,8 +155,8 @@ func (a *Administrator) pollOrders(clusterID, loadedPath string) {
 		case <-tick:
 		}
 
-		if path := order.NewestPath(clusterID); path != loadedPath {
-			loadedPath = path
+		if newest := order.NewestVersion(clusterID); newest != loaded {
+			loaded = newest
 			a.dashboard.savedOrder.Store(order.Newest(clusterID))
 		}
 	}

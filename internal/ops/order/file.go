@@ -26,7 +26,6 @@ type File struct {
 	Path      string
 	ClusterID string
 	SavedAt   string              // informational only
-	Finished  bool                // the change has reached its goal
 	Order     *command.SavedOrder // nil until Save is called or the file is read
 
 	exists         bool // the file is on disk, and kstate may overwrite it
@@ -65,7 +64,7 @@ func (f *File) encode() ([]byte, error) {
 		ClusterID: f.ClusterID,
 		What:      f.Order.What,
 		SavedAt:   f.SavedAt,
-		Finished:  f.Finished,
+		Finished:  f.Order.Finished,
 	})
 	if err != nil {
 		return nil, err
@@ -147,8 +146,7 @@ func decode(data []byte) (*File, error) {
 	return &File{
 		ClusterID: whole.ClusterID,
 		SavedAt:   whole.SavedAt,
-		Finished:  whole.Finished,
-		Order:     &command.SavedOrder{What: whole.What, Partitions: partitions},
+		Order:     &command.SavedOrder{What: whole.What, Partitions: partitions, Finished: whole.Finished},
 	}, nil
 }
 

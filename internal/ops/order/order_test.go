@@ -242,3 +242,27 @@ func TestRunsPlannedAtOnceGetDifferentFiles(t *testing.T) {
 		t.Errorf("got %s twice, want two paths", first.Path)
 	}
 }
+
+func TestNewestShowsThatTheChangeHasFinished(t *testing.T) {
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	const clusterID, drain = "a", "drain broker 1"
+	file := mustFor(t, "", clusterID, drain, viewWithReplicas("1"))
+	if err := file.Save(command.SavedOrder{What: drain}); err != nil {
+		t.Fatal(err)
+	}
+	running := NewestVersion(clusterID)
+	if Newest(clusterID).Finished {
+		t.Error("the order is finished before its change")
+	}
+
+	if err := file.Finish(); err != nil {
+		t.Fatal(err)
+	}
+
+	if NewestVersion(clusterID) == running {
+		t.Error("the version is unchanged, so a dashboard would not reload the order")
+	}
+	if !Newest(clusterID).Finished {
+		t.Error("the order is not finished")
+	}
+}

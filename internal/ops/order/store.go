@@ -26,7 +26,7 @@ import (
 // reuses that run's file.
 func For(path, clusterID, what string, v *model.View) (*File, error) {
 	last := Last(path, clusterID, what)
-	unfinished := last != nil && !last.Finished
+	unfinished := last != nil && !last.Order.Finished
 	switch {
 	case unfinished && leaders.InEffect(v, last.Order):
 		return last, nil
@@ -85,12 +85,24 @@ func Newest(clusterID string) *command.SavedOrder {
 	return newest
 }
 
-// NewestPath returns the path of the file that Newest reads first, or "" if there is none.
-func NewestPath(clusterID string) string {
-	if paths := listSavedPaths(clusterID, ""); len(paths) > 0 {
-		return paths[0]
+// A Version identifies the content of a file without reading it.
+type Version struct {
+	path  string
+	bytes int64 // changes when the run finishes, which a coarse modification time may not show
+}
+
+// NewestVersion returns the Version of the file that Newest reads first. It is zero if there is none.
+func NewestVersion(clusterID string) Version {
+	paths := listSavedPaths(clusterID, "")
+	if len(paths) == 0 {
+		return Version{}
 	}
-	return ""
+
+	info, err := os.Stat(paths[0])
+	if err != nil {
+		return Version{}
+	}
+	return Version{path: paths[0], bytes: info.Size()}
 }
 
 // suffixLayout is the time layout for the end of a file's name in config.StateDir. The whole path
@@ -216,7 +228,7 @@ func (f *File) create() error {
 
 // Finish records in the file that the change has completed.
 func (f *File) Finish() error {
-	f.Finished = true
+	f.Order = f.Order.AsFinished()
 	if err := f.replace(); err != nil {
 		return fmt.Errorf("the change has finished, but that could not be recorded in %w", err)
 	}

@@ -117,7 +117,7 @@ func (b *BrokerRow) StateText() string {
 		// The broker is still registered but no longer accepts connections, and no simulated
 		// fault explains that.
 		return "probably dead"
-	case isLive && b.drain.Unelected > 0:
+	case isLive && b.drain.IsUnfinished():
 		return text + ", partly drained"
 	case isLive && b.Drained():
 		return text + ", drained"
