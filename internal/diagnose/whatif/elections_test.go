@@ -194,3 +194,17 @@ func TestRiskyAssumptionsSkipPartitionsThatNoSettingEndangers(t *testing.T) {
 		})
 	}
 }
+
+func TestPreviewDoesNotCallRunningCandidateDown(t *testing.T) {
+	e := Election{
+		Why:        "broker 3 is down",
+		Reason:     "broker 3 is down",
+		Candidates: []Candidate{{Candidate: model.Candidate{Broker: 3}}},
+	}
+
+	e.rewordRunningCandidates(&model.View{SeenRunning: []int32{3}})
+
+	if want := "broker 3 is not registered"; e.Why != want || e.Reason != want {
+		t.Errorf("got %q and %q, want %q for both", e.Why, e.Reason, want)
+	}
+}
