@@ -1,6 +1,7 @@
 package lab_test
 
 import (
+	"os"
 	"strings"
 	"testing"
 
@@ -11,17 +12,39 @@ import (
 	"kstate/model/znode"
 )
 
+// brokerPassword is in broker 1's dynamic config, beside the throttle's rates.
+const brokerPassword = "encryptedPassword:c2VjcmV0"
+
 // startThrottledMove starts a lab in which t-0 is being copied from broker 2 to broker 3, so slowly that it won't
 // finish. It returns the output of the command that has stopped waiting for it.
 func startThrottledMove(t *testing.T) (labCluster, operator, clitest.Output) {
 	t.Helper()
 	cluster, op := startLabWithTopicT(t)
 	cluster.Do(command.Produce{TopicPartition: model.TP("t", 0), Records: 1000, Size: 10_000})
+	secretConfig := znode.EncodeConfig(map[string]string{"listener.name.ssl.ssl.key.password": brokerPassword})
+	cluster.Do(command.WriteZnode{Path: znode.BrokerConfigPath(1), Data: secretConfig})
+	t.Cleanup(func() { checkPasswordIsKeptAndHidden(cluster, op) })
 
-	out := op.run("reassign --topic t --partition 0 --replicas 1,3 --throttle 1kB --timeout 0 --yes")
+	const start = "reassign --topic t --partition 0 --replicas 1,3 --throttle 1kB --timeout 0"
+	for _, flags := range []string{" --dry-run", " --dry-run --json"} {
+		plan := op.run(start + flags)
+		checkStdout(t, plan, clitest.ExitOK, "ssl.key.password")
+		checkOmits(t, "the plan", plan.Out, brokerPassword)
+	}
+
+	out := op.run(start + " --yes")
 	checkExit(t, out, clitest.ExitOK)
 	cluster.Await("t-0 is moving", func(f *frame.Frame) bool { return f.View.IsBeingReassigned(model.TP("t", 0)) })
 	return cluster, op, out
+}
+
+func checkPasswordIsKeptAndHidden(cluster labCluster, op operator) {
+	data, _, _ := cluster.store().Get(znode.BrokerConfigPath(1))
+	checkContains(op.T, "broker 1's config", string(data), brokerPassword)
+
+	auditLog, _ := os.ReadFile(op.Log)
+	checkContains(op.T, "the audit log", string(auditLog), "ssl.key.password")
+	checkOmits(op.T, "the audit log", string(auditLog), brokerPassword)
 }
 
 func checkThrottled(cluster labCluster, want bool) {

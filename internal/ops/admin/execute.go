@@ -32,7 +32,7 @@ func Execute(ctx context.Context, conn *zkwatch.Conn, p *Plan, log *Audit, timeo
 		return err
 	}
 	if err := log.Outcome(&p.Plan, session, "written"); err != nil {
-		return unrecordedError{fmt.Errorf("it was written, but its outcome could not be recorded: %w", err)}
+		return afterWriteError{fmt.Errorf("it was written, but its outcome could not be recorded: %w", err)}
 	}
 	return nil
 }

@@ -203,9 +203,14 @@ func partlyDone(shortfall string) (*Progress, error) {
 // sendAndFollow is the rest of Run for a plan without batches.
 func (c *Operation) sendAndFollow(opt *RunOptions) (*Progress, error) {
 	if _, err := c.send(c.admin.Ctx); err != nil {
-		if c.wroteThrottle {
-			hasNotStarted := WrittenDespite(err) == state.No
-			c.settleThrottle(hasNotStarted)
+		if !c.wroteThrottle {
+			return nil, err
+		}
+
+		hasNotStarted := WrittenDespite(err) == state.No
+		c.settleThrottle(hasNotStarted)
+		if hasNotStarted {
+			err = afterWriteError{err}
 		}
 		return nil, err
 	}

@@ -89,7 +89,7 @@ func (c *Operation) sendToController() (string, error) {
 		return text, nil
 	case err == nil:
 		err = fmt.Errorf("the request was sent, but its outcome could not be recorded: %w", auditErr)
-		return text, unrecordedError{err}
+		return text, afterWriteError{err}
 	case auditErr != nil:
 		err = errors.Join(err, fmt.Errorf("that could not be recorded: %w", auditErr))
 	}

@@ -170,8 +170,12 @@ func TestThrottleGoesIfItsReassignmentIsNotWritten(t *testing.T) {
 		return server.Verdict{}
 	})
 
-	checkError(t, rig.run(), "the earlier ones were")
+	err := rig.run()
 
+	checkError(t, err, "the earlier ones were")
+	if got := WrittenDespite(err); got != state.Yes {
+		t.Errorf("WrittenDespite() = %v, want yes, because the throttle was", got)
+	}
 	rig.checkConfig(configOfU, configZnode())
 	rig.checkConfig(configOfBroker1, configZnode())
 }

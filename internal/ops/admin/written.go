@@ -7,15 +7,16 @@ import (
 	"kstate/internal/kafka/client"
 )
 
-// An unrecordedError reports a change that was made, but whose outcome is missing from the audit log.
-type unrecordedError struct{ error }
+// An afterWriteError reports a failure that has followed a write, such as that of the audit log, or of a
+// reassignment whose throttle was set.
+type afterWriteError struct{ error }
 
-func (e unrecordedError) Unwrap() error { return e.error }
+func (e afterWriteError) Unwrap() error { return e.error }
 
 // WrittenDespite reports whether the write or request that has failed with err has reached the
 // cluster all the same. That is undecided if its response was lost.
 func WrittenDespite(err error) state.Verdict {
-	if _, ok := errors.AsType[unrecordedError](err); ok {
+	if _, ok := errors.AsType[afterWriteError](err); ok {
 		return state.Yes
 	}
 	if failure, ok := errors.AsType[*WriteError](err); ok && failure.Unknown {
