@@ -29,8 +29,9 @@ func (a *Administrator) RepairForLater(goal placement.Goal) (*Operation, error) 
 // its znode. In that case, the moves are checked as the tool would send or write them.
 func (p *Planner) repairForLater(goal placement.Goal, via string) (*Plan, error) {
 	plan, err := p.Repair(goal, via)
-	needsTool := err == nil && plan.Refused() != ""
-	if needsTool {
+	isRefused := err == nil && plan.Refused() != ""
+	needsTool := isRefused && plan.needsRequest == "" // kstate can send a request when the time comes
+	if isRefused {
 		plan, err = p.Repair(goal, viaTool)
 	}
 	if err != nil || plan.Refused() != "" || plan.reassignment.repair == nil {
