@@ -8,8 +8,8 @@ import (
 	"kstate/model/finding"
 )
 
-// One dead broker usually blocks many reassignments. Their remedy cancels them with one command, for a topic or for
-// the whole cluster, as long as that touches no reassignment that could still finish.
+// One dead broker usually blocks many reassignments. Besides the cancellation of each, they get one for a topic or
+// for the whole cluster, as long as that touches no reassignment that could still finish.
 
 // strandedMoves holds the reassignments that wait for a new replica whose broker is down.
 type strandedMoves struct {
@@ -42,14 +42,6 @@ func (c *knownCluster) cancelScope(topic string) (scope string, isShared bool) {
 	return topic, count > 1 && count == c.view.Topic(topic).Reassigning
 }
 
-// cancelWithOthers returns a plan that cancels tp's reassignment, and the others that are stranded with it.
-func (pl *planner) cancelWithOthers(tp model.TopicPartition) Plan {
-	if scope, isShared := pl.cancelScope(tp.Topic); isShared {
-		return pl.cancelReassignments(scope)
-	}
-	return pl.cancelReassignment(tp)
-}
-
 // cancelStrandedMoves is a Proposer that offers the shared cancellations to all findings, however many there are.
 func cancelStrandedMoves(adv *adviser, findings []*finding.Finding) (proposals []Proposal) {
 	if adv.predates24() {
@@ -58,7 +50,8 @@ func cancelStrandedMoves(adv *adviser, findings []*finding.Finding) (proposals [
 
 	proposed := map[string]bool{}
 	for _, f := range findings {
-		if scope, isShared := adv.cancelScope(f.Topic); isShared && !proposed[scope] && len(proposed) < maxOneByOne {
+		scope, isShared := adv.cancelScope(partitionOf(f).Topic)
+		if isShared && !proposed[scope] && len(proposed) < maxOneByOne {
 			proposed[scope] = true
 			proposals = append(proposals, Proposal{Plan: adv.cancelReassignments(scope)})
 		}

@@ -32,7 +32,7 @@ func (adv *adviser) finishMove(tp model.TopicPartition, p *model.Partition) (pla
 	case adv.predates24():
 		return append(plans, adv.abandonMoves())
 	}
-	return append(plans, adv.cancelWithOthers(tp))
+	return append(plans, adv.cancelReassignment(tp))
 }
 
 // letMoveReplicate returns the plans for a reassignment that is still replicating to the given brokers. It

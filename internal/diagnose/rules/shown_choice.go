@@ -97,18 +97,32 @@ func (p *paragraph) choose() (c choice) {
 // cancellationsBesides returns a few remedies that cancel the reassignments to a dead broker. That takes seconds,
 // whereas the broker may not be back for a long time.
 func cancellationsBesides(chosen *finding.Remedy, findings []*finding.Finding) []finding.Remedy {
-	stranded := slices.DeleteFunc(slices.Clone(findings), func(f *finding.Finding) bool {
-		return !f.Is(ReassignmentTargetMissing)
-	})
-	cancellations := slices.DeleteFunc(distinctRemedies(stranded), func(r finding.Remedy) bool {
-		return r.Kind != CancelMove || makesRedundant(chosen, &r)
-	})
-	return cancellations[:min(len(cancellations), maxFixes-1)]
+	var stranded []*finding.Finding // with nothing but their cancellations
+	for _, f := range findings {
+		isOther := func(r finding.Remedy) bool { return r.Kind != CancelMove || makesRedundant(chosen, &r) }
+		if f.Is(ReassignmentTargetMissing) {
+			cancellable := *f
+			cancellable.Remedies = slices.DeleteFunc(slices.Clone(f.Remedies), isOther)
+			if len(cancellable.Remedies) > 0 {
+				stranded = append(stranded, &cancellable)
+			}
+		}
+	}
+
+	cancellations, _ := fewestRemedies(stranded)
+	return cancellations
 }
 
 // alternativesTo returns a few of the findings' remedies that may be used instead of chosen.
 func alternativesTo(chosen *finding.Remedy, findings []*finding.Finding) (alternatives []finding.Remedy) {
+	cancellations := cancellationsBesides(chosen, findings)
 	for _, r := range distinctRemedies(findings) {
+		// A cancellation for one partition gives way to one for several.
+		isSame := func(other finding.Remedy) bool { return other.ID() == r.ID() }
+		if r.Kind == CancelMove && len(cancellations) > 0 && !slices.ContainsFunc(cancellations, isSame) {
+			continue
+		}
+
 		// Lowering min.insync.replicas gets an extra place. It sorts after the full remedies, but
 		// it is the only one that helps at once.
 		limit := maxFixes - 1

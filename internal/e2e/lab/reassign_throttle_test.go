@@ -63,6 +63,8 @@ func TestThrottledMoveIsSpedUpAndCleanedUp(t *testing.T) {
 	const removal = "reassign --throttle none --topic t"
 	checkContains(t, "stdout", started.Out, "copying 10.0 MB will take about 3 hours", "kstate "+removal)
 	checkThrottled(cluster, true)
+	saved := op.run("reassign --topic t --replication-factor 3 --out " + tempPath(t, "plan.json"))
+	checkContains(t, "the instructions beside a running move", saved.Out, "kstate reassign --reassignment-json-file")
 	checkStderr(t, op.run(removal+" --yes"), clitest.ExitError, "belongs to running reassignments")
 
 	checkWritten(t, op.apply(clitest.ExitOK, "reassign --throttle 1GB"))
@@ -111,6 +113,10 @@ func TestMovesToADeadBrokerAreCancelledWithOneCommand(t *testing.T) {
 	audit := runKstate(t, "audit --zookeeper "+op.Addr)
 
 	checkStdout(t, audit, clitest.ExitFound, "kstate reassign --cancel --topic t --bootstrap-server")
+	checkOmits(t, "the audit", audit.Out, "--partition")
+	why := runKstate(t, "why partition t-1 --zookeeper "+op.Addr)
+	checkContains(t, "the explanation", why.Out, "kstate reassign --cancel --topic t --partition 1")
+
 	cluster.Do(command.CancelReassignments{Topic: "t"})
 	cluster.Await("neither is moving", func(f *frame.Frame) bool { return f.View.ReassigningCount() == 0 })
 }
