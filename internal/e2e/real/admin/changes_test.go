@@ -192,13 +192,13 @@ func (s *adminSession) checkUncleanElection() {
 	s.waitForLeaderAndISR(partition, model.NoLeader, []int32{1})
 
 	// No znode can request an unclean election.
-	viaZnodes := s.kstate.RunWithInput("", "elect run --strategy unclean --topic torn --yes")
+	viaZnodes := s.kstate.RunWithInput("", "elect run --strategy unclean --topic torn --yes --zookeeper-only")
 	if viaZnodes.Code == clitest.ExitOK {
 		s.t.Errorf("unclean election via znodes: got %+v, want a failure", viaZnodes)
 	}
-	checkContains(s.t, "unclean election via znodes", viaZnodes.Err, "--bootstrap-server")
+	checkContains(s.t, "unclean election via znodes", viaZnodes.Err, "--ask-brokers")
 
-	election := s.checkDone("elect run --strategy unclean --topic torn" + s.viaBroker)
+	election := s.checkDone("elect run --strategy unclean --topic torn")
 	s.checkElectedLeader(election, "torn-0", 2)
 	s.waitForLeaderAndISR(partition, 2, []int32{2})
 }

@@ -123,12 +123,12 @@ func (c *toolComparison) createTopicWithUnpreferredLeader(topic string) {
 }
 
 func (c *toolComparison) checkUncleanElections() {
-	// No znode can request an unclean election, so kstate needs a broker's address ($BOOTSTRAP).
+	// No znode can request an unclean election, so kstate needs a connection to the brokers.
 	c.checkRejected(invalidChange{
 		topic:   "kstate-torn",
-		kstate:  "elect run --strategy unclean --topic $TOPIC",
+		kstate:  "elect run --strategy unclean --topic $TOPIC --zookeeper-only",
 		kafka:   notRun,
-		wantErr: "--bootstrap-server",
+		wantErr: "--ask-brokers",
 	})
 
 	// Elect the leader of one topic, and then those of all remaining ones.

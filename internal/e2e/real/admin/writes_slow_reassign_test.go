@@ -69,15 +69,15 @@ func (c *toolComparison) checkChangesDuringReassignment() {
 	})
 
 	// Kafka's tool rejects any further move without --additional. kstate rejects a new target for the
-	// moving partition if it would write znodes, and otherwise only warns.
+	// moving partition if it can only write znodes, and otherwise only warns.
 	kafkaMove := c.onlyOn("3.9.2", "reassign --execute $MOVES")
 	furtherMove := []move{{partition: 0, to: "3,1"}}
 	c.checkRejected(invalidChange{
 		topic:   "kstate-slow",
-		kstate:  "reassign $MOVES",
+		kstate:  "reassign $MOVES --zookeeper-only",
 		kafka:   kafkaMove,
 		moves:   furtherMove,
-		wantErr: "being reassigned",
+		wantErr: "replacing the running reassignment",
 	})
 	c.checkWarned(riskyChange{
 		topic:       "kstate-slow",
@@ -101,14 +101,14 @@ func (c *toolComparison) checkReassignmentCancellation() {
 	// No znode can cancel a reassignment.
 	c.checkRejected(invalidChange{
 		topic:   "kstate-slow",
-		kstate:  "reassign --cancel --topic $TOPIC --partition 0",
+		kstate:  "reassign --cancel --topic $TOPIC --partition 0 --zookeeper-only",
 		kafka:   notRun,
-		wantErr: "--bootstrap-server",
+		wantErr: "--ask-brokers",
 	})
 
 	cancel := validChange{
 		topicSuffix:     "slow",
-		kstate:          "reassign --cancel $MOVES $BOOTSTRAP",
+		kstate:          "reassign --cancel $MOVES",
 		kafka:           "reassign --cancel --preserve-throttles $MOVES",
 		moves:           []move{{partition: 0, to: "2"}},
 		allowedWarnings: []string{"is throttled"},
