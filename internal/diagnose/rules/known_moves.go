@@ -105,13 +105,22 @@ func (c *knownCluster) throttledTooHard(tp model.TopicPartition, p *model.Partit
 	)
 
 	progress := c.Progress(tp, followers)
-	if progress == nil || progress.SecondsLeft == nil || *progress.SecondsLeft <= secondsPerHour {
+	if progress == nil {
 		return false
 	}
 
-	takesOverADay := *progress.SecondsLeft > secondsPerDay
 	for _, limit := range c.rateLimits(tp, p.Leader(), followers...) {
-		if takesOverADay || limit.rate < lowBytesPerSecond {
+		// A copy that doesn't gain on the producers has no estimate, but needs at least the time for what is missing.
+		var seconds int64
+		if progress.SecondsLeft != nil {
+			seconds = *progress.SecondsLeft
+		} else if !limit.mayBeIgnored {
+			bytesPerFollower := (progress.BytesTotal - progress.BytesCopied) / int64(len(followers))
+			seconds = bytesPerFollower / max(limit.rate, 1)
+		}
+
+		isLow := limit.rate < lowBytesPerSecond
+		if seconds > secondsPerDay || (isLow && seconds > secondsPerHour) {
 			return true
 		}
 	}
