@@ -97,7 +97,9 @@ func TestMoveIsReplacedAndCancelledThroughTheQueriedBrokers(t *testing.T) {
 	checkContains(t, "the warnings", strings.Join(replaced.Plan.Warnings, "\n"), "replace the running reassignment")
 	checkThrottled(cluster, true)
 
-	checkWritten(t, op.apply(clitest.ExitOK, "reassign --cancel --all --timeout 0"))
+	cancelled := op.apply(clitest.ExitOK, "reassign --cancel --all --timeout 0")
+	checkWritten(t, cancelled)
+	checkOmits(t, "the warnings", strings.Join(cancelled.Plan.Warnings, "\n"), "throttled")
 	checkThrottled(cluster, false)
 	cluster.Await("t-0 stays", func(f *frame.Frame) bool { return !f.View.IsBeingReassigned(model.TP("t", 0)) })
 }

@@ -108,6 +108,9 @@ func warnOfNewFindings(p *Plan, diff *whatif.Difference, before, after decodedSn
 		if kind == rules.ControllerNotRegistered {
 			return true // the simulated controller is not a broker
 		}
+		if kind == rules.LeftoverThrottle && p.throttle.cleansUp {
+			return true // the copy doesn't include the clean-up
+		}
 		return described[f.Partition] || (delayed[f.Partition] && kind == rules.ReassignmentInProgress)
 	}
 
