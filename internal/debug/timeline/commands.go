@@ -87,7 +87,7 @@ func (t *timeline) switchBrokerQueries(on bool) {
 	}
 
 	if on {
-		t.notify(model.Info, "now querying brokers (read-only)")
+		t.notify(model.Info, "now querying brokers")
 	} else {
 		t.notify(model.Info, "stopped querying brokers")
 	}
