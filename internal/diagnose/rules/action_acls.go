@@ -14,7 +14,7 @@ func showACL(words, path string) Plan {
 	return planOf(action{
 		verb:        finding.ActionLook,
 		words:       words,
-		command:     commandLine{zookeeperShell, []string{"getAcl", path}},
+		command:     commandLine{program: zookeeperShell, args: []string{"getAcl", path}},
 		preparatory: true,
 	})
 }
@@ -31,7 +31,7 @@ func (pl *planner) setACL(words, path, locked string, options ...string) Plan {
 
 	save := showACL("save the current ACL", locked)
 	args := slices.Concat([]string{"setAcl"}, options, []string{path, blankACL})
-	set := planOf(action{verb: finding.ActionOther, words: words, command: commandLine{zookeeperShell, args}})
+	set := planOf(action{verb: finding.ActionOther, words: words, command: commandLine{program: zookeeperShell, args: args}})
 	verify := showACL("check the new ACL, because a rejected setAcl may still exit with 0", locked)
 
 	return then(save, set, verify).

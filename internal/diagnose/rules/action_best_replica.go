@@ -112,8 +112,8 @@ func (pl *planner) electUncleanByName(tp model.TopicPartition, leader int32) act
 		Leader:  leader,
 		Unclean: true,
 	}
-	electCommand := kstate("elect run", option("--strategy", "unclean"), option("--leader", fmt.Sprint(leader)),
-		partitionOptions(tp), pl.bootstrapOption())
+	electCommand := pl.viaBrokers(
+		kstate("elect run --strategy unclean", option("--leader", fmt.Sprint(leader)), partitionOptions(tp)))
 	return action{verb: finding.ActionRun, command: electCommand, dashboardCommands: []command.Command{moveLeader}}
 }
 

@@ -1,14 +1,41 @@
 package rules
 
-import "kstate/internal/cluster/state"
+import (
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
 
 // This file chooses the broker that suggested commands connect to.
 
-func (pl *planner) bootstrapOption() []string { return option("--bootstrap-server", pl.bootstrap()) }
+func (pl *planner) bootstrapOption() []string { return option("--bootstrap-server", pl.Bootstrap()) }
 
-// findBootstrap returns the broker address to use in suggested commands, or a placeholder if none is
+// A bootstrapServer is the broker that a suggested command connects to first.
+type bootstrapServer struct {
+	address   string // or a placeholder
+	isSecured bool   // its listener has TLS or SASL
+}
+
+// viaBrokers returns a kstate command that sends its change to the controller instead of writing a znode.
+func (pl *planner) viaBrokers(c commandLine) commandLine {
+	c.broker = pl.bootstrap()
+	return c
+}
+
+// flags returns the flags with which kstate sends a request through s, or none for the zero value. With
+// --bootstrap-server, kstate logs in only as --command-config says. Without that file, the login that works is
+// the broker's own, and --ask-brokers allows it for a change.
+func (s bootstrapServer) flags(to Target) []string {
+	if s.isSecured && to.CommandConfig == "" {
+		return []string{"--ask-brokers"}
+	}
+	return option("--bootstrap-server", s.address)
+}
+
+// findBootstrap returns the broker to use in suggested commands, or a placeholder if none is
 // suitable. It prefers a broker that has responded, and then a PLAINTEXT listener, which needs no login.
-func (pl *planner) findBootstrap() string {
+func (pl *planner) findBootstrap() bootstrapServer {
 	// The kinds of addresses, from worst to best.
 	const (
 		noAddress = iota
@@ -16,10 +43,11 @@ func (pl *planner) findBootstrap() string {
 		plaintextListener
 		respondingAddress
 	)
-	best, bestRank := placeholder, noAddress
-	consider := func(address string, rank int) {
+	best := bootstrapServer{address: placeholder}
+	bestRank := noAddress
+	consider := func(server bootstrapServer, rank int) {
 		if rank > bestRank {
-			best = address
+			best = server
 			bestRank = rank
 		}
 	}
@@ -31,7 +59,10 @@ func (pl *planner) findBootstrap() string {
 
 		response := pl.answer(b.ID)
 		if response != nil && response.Contact == state.Answered && response.Address != "" {
-			consider(response.Address, respondingAddress)
+			isSecured := slices.ContainsFunc(b.Endpoints, func(e model.Endpoint) bool {
+				return e.Listener == response.Listener && e.Protocol != "PLAINTEXT"
+			})
+			consider(bootstrapServer{response.Address, isSecured}, respondingAddress)
 		}
 		for _, endpoint := range b.Endpoints {
 			if endpoint.Host == "" {
@@ -41,7 +72,7 @@ func (pl *planner) findBootstrap() string {
 			if endpoint.Protocol == "PLAINTEXT" {
 				rank = plaintextListener
 			}
-			consider(addressOf(endpoint), rank)
+			consider(bootstrapServer{addressOf(endpoint), rank == securedListener}, rank)
 		}
 	}
 	return best

@@ -66,12 +66,15 @@ const (
 type commandLine struct {
 	program program
 	args    []string
+
+	// broker is set for a kstate command that sends its change to the controller.
+	broker bootstrapServer
 }
 
 // kstate returns a command that runs kstate with the given arguments. The first parameter is split
 // at spaces. The elements of args are appended unchanged, so they may contain any text.
 func kstate(words string, args ...[]string) commandLine {
-	return commandLine{kstateProgram, append(strings.Fields(words), slices.Concat(args...)...)}
+	return commandLine{program: kstateProgram, args: append(strings.Fields(words), slices.Concat(args...)...)}
 }
 
 // option returns a flag and its value as command-line arguments, or nil if value is empty.
@@ -100,7 +103,7 @@ func (c commandLine) words(to Target) []string {
 
 	switch c.program {
 	case kstateProgram:
-		return slices.Concat([]string{"kstate"}, c.args)
+		return slices.Concat([]string{"kstate"}, c.args, c.broker.flags(to))
 	case configsByBroker:
 		return slices.Concat([]string{"kafka-configs.sh"}, c.args, commandConfig)
 	case consumerGroups:

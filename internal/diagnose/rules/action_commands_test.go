@@ -31,3 +31,25 @@ func FuzzAnArgumentStaysOneArgument(f *testing.F) {
 		checkList(t, "printed arguments", shelltest.Split(printed), want...)
 	})
 }
+
+func TestRequestUsesALoginThatCanWork(t *testing.T) {
+	const address = "broker1:9092"
+	tests := []struct {
+		name          string
+		isSecured     bool
+		commandConfig string
+		want          []string
+	}{
+		{name: "plaintext", want: []string{"--bootstrap-server", address}},
+		{name: "a client's login", isSecured: true, commandConfig: "c", want: []string{"--bootstrap-server", address}},
+		{name: "the broker's own login", isSecured: true, want: []string{"--ask-brokers"}},
+	}
+	for _, tt := range tests {
+		cancel := kstate("reassign --cancel --all")
+		cancel.broker = bootstrapServer{address, tt.isSecured}
+
+		got := cancel.words(Target{CommandConfig: tt.commandConfig})
+
+		checkList(t, tt.name, got[len(cancel.args)+1:], tt.want...)
+	}
+}

@@ -119,11 +119,11 @@ func (pl *planner) alterConfig(a action, path string, changeArgs ...string) Plan
 
 	a.verb = finding.ActionRun
 	if pl.configToolUsesZooKeeper(path) {
-		a.command = commandLine{configsByZooKeeper, args}
+		a.command = commandLine{program: configsByZooKeeper, args: args}
 		return planOf(a)
 	}
 
-	a.command = commandLine{configsByBroker, append(pl.bootstrapOption(), args...)}
+	a.command = commandLine{program: configsByBroker, args: append(pl.bootstrapOption(), args...)}
 	if pl.releases().Has(model.IBP_2_5_IV0) {
 		return planOf(a)
 	}

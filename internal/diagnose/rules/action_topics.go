@@ -33,7 +33,7 @@ func (pl *planner) reassign(kind finding.RemedyKind, words string, tp model.Topi
 		return planOf(a)
 	}
 
-	a.command.args = append(a.command.args, pl.bootstrapOption()...)
+	a.command = pl.viaBrokers(a.command)
 	a.changes = []finding.Change{reassignRequest(tp, target)}
 	return planOf(a)
 }
@@ -67,7 +67,7 @@ func (pl *planner) cancelReassignment(tp model.TopicPartition) Plan {
 		kind:              CancelMove,
 		verb:              finding.ActionRun,
 		words:             fmt.Sprintf("cancel the reassignment, leaving %s on %s", tp, nameBrokers(original)),
-		command:           kstate("reassign --cancel", partitionOptions(tp), pl.bootstrapOption()),
+		command:           pl.viaBrokers(kstate("reassign --cancel", partitionOptions(tp))),
 		dashboardCommands: []command.Command{command.Reassign{TopicPartition: tp, Cancel: true}},
 		changes:           []finding.Change{reassignRequest(tp, nil)},
 	}).asRetreat()

@@ -55,7 +55,7 @@ func (pl *planner) requestUnclean(list []model.TopicPartition, scope []string) P
 		kind:    ElectUnclean,
 		verb:    finding.ActionRun,
 		words:   "run an unclean election for " + NamePartitions(list),
-		command: kstate("elect run --strategy unclean", scope, pl.bootstrapOption()),
+		command: pl.viaBrokers(kstate("elect run --strategy unclean", scope)),
 		changes: []finding.Change{uncleanRequest(list...)},
 
 		// With a scope such as --all, the command alone doesn't show which partitions may lose records.

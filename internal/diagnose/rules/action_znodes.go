@@ -59,7 +59,7 @@ func (pl *planner) versionedCommand(verb, path string, data ...string) commandLi
 	default:
 		args = slices.Insert(args, 1, "-v", fmt.Sprint(*version))
 	}
-	return commandLine{zookeeperShell, args}
+	return commandLine{program: zookeeperShell, args: args}
 }
 
 // shellCaveat returns a warning that the shell may skip the version check in a command built by
@@ -76,7 +76,7 @@ func saveValue(path string) Plan {
 	return planOf(action{
 		verb:        finding.ActionLook,
 		words:       "save the old value",
-		command:     commandLine{zookeeperShell, []string{"get", path}},
+		command:     commandLine{program: zookeeperShell, args: []string{"get", path}},
 		preparatory: true,
 	})
 }
@@ -133,7 +133,7 @@ func (pl *planner) writeWithGaps(words, path, shown string, standIn []byte) Plan
 // znode exists, the plan saves the old value first.
 func (pl *planner) editZnode(a action, value string) Plan {
 	if !pl.lookup(a.path).Exists {
-		a.command = commandLine{zookeeperShell, []string{"create", a.path, value}}
+		a.command = commandLine{program: zookeeperShell, args: []string{"create", a.path, value}}
 		return planOf(a)
 	}
 	a.command = pl.versionedCommand("set", a.path, value)
@@ -200,12 +200,12 @@ func (pl *planner) deleteZnodeCommand(path string, hasChildren bool) (cmd comman
 		return pl.versionedCommand("delete", path), pl.shellCaveat()
 	}
 	if pl.mayPredate24() {
-		return commandLine{zookeeperShell, []string{"rmr", path}}, ""
+		return commandLine{program: zookeeperShell, args: []string{"rmr", path}}, ""
 	}
 	if !pl.releases().Has(model.IBP_2_4_IV0) {
 		caveat = "before Kafka 2.4, deleteall is called rmr"
 	}
-	return commandLine{zookeeperShell, []string{"deleteall", path}}, caveat
+	return commandLine{program: zookeeperShell, args: []string{"deleteall", path}}, caveat
 }
 
 // subtree returns the paths of a znode and all its descendants, parents first. Without a snapshot,
@@ -262,7 +262,7 @@ func createParent(path string) Plan {
 		kind:        EditZnode,
 		verb:        finding.ActionRun,
 		words:       "create " + path,
-		command:     commandLine{zookeeperShell, []string{"create", path, ""}},
+		command:     commandLine{program: zookeeperShell, args: []string{"create", path, ""}},
 		preparatory: true,
 	})
 }

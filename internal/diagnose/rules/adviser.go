@@ -11,11 +11,11 @@ import (
 // cluster. Its methods are in action_*.go.
 type planner struct {
 	*knownCluster
-	bootstrap func() string // the cached result of findBootstrap
+	bootstrap func() bootstrapServer // the cached result of findBootstrap
 }
 
 // Bootstrap returns a broker address to use in a suggested command, or a placeholder if none is suitable.
-func (pl *planner) Bootstrap() string { return pl.bootstrap() }
+func (pl *planner) Bootstrap() string { return pl.bootstrap().address }
 
 // An adviser proposes remedies for findings and adds the precautions they need. Its methods are in
 // remedy_*.go and adviser_*.go.

@@ -78,8 +78,8 @@ func (pl *planner) cancelReassignments(topic string) Plan {
 	return planOf(action{
 		kind:              CancelMove,
 		verb:              finding.ActionRun,
-		words:             words + ", leaving the partitions where they were",
-		command:           kstate("reassign --cancel", scope, pl.bootstrapOption()),
+		words:             words + ", leaving the partitions on their old brokers",
+		command:           pl.viaBrokers(kstate("reassign --cancel", scope)),
 		dashboardCommands: []command.Command{command.CancelReassignments{Topic: topic}},
 		changes:           []finding.Change{reassignRequests(cancellations)},
 	}).asRetreat()

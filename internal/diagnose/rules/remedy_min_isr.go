@@ -70,7 +70,7 @@ func (adv *adviser) addReplicas(topic string, factor int) Plan {
 	for _, move := range placed.Moves {
 		targets[move.TopicPartition.String()] = move.Replicas
 	}
-	a.command.args = append(a.command.args, adv.bootstrapOption()...)
+	a.command = adv.viaBrokers(a.command)
 	a.changes = []finding.Change{reassignRequests(targets)}
 	return planOf(a)
 }

@@ -94,6 +94,7 @@ func (adv *adviser) reassignRetiredReplicas(r *retirement) Plan {
 	if r.fewerReplicas != nil {
 		args = append(args, "--allow-fewer-replicas")
 	}
+	replace := kstate("reassign", args)
 
 	// Only a request to a broker can replace a running reassignment or add to one. Kafka has no such
 	// request before 2.4, so a reassignment that is in the way must be abandoned.
@@ -101,7 +102,7 @@ func (adv *adviser) reassignRetiredReplicas(r *retirement) Plan {
 	if r.alreadyReassigning && adv.predates24() {
 		plan = adv.abandonMoves()
 	} else if adv.view.ReassigningCount() > 0 && !adv.predates24() {
-		args = append(args, adv.bootstrapOption()...)
+		replace = adv.viaBrokers(replace)
 	}
 
 	// An abandoned reassignment leaves surplus replicas behind, which need no replacement.
@@ -119,7 +120,7 @@ func (adv *adviser) reassignRetiredReplicas(r *retirement) Plan {
 	if len(r.fewerReplicas) < len(r.toReassign) {
 		words += ", which copies data"
 	}
-	reassign := action{kind: RetireBroker, verb: finding.ActionRun, words: words, command: kstate("reassign", args)}
+	reassign := action{kind: RetireBroker, verb: finding.ActionRun, words: words, command: replace}
 	return then(plan, planOf(reassign))
 }
 

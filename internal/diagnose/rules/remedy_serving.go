@@ -36,7 +36,7 @@ func (adv *adviser) settleOverrun(f *finding.Finding) []Plan {
 	reset := planOf(action{
 		verb:    finding.ActionOther,
 		words:   fmt.Sprintf("stop group %s and reset its offset for %s", group, tp),
-		command: commandLine{consumerGroups, args},
+		command: commandLine{program: consumerGroups, args: args},
 	})
 	reread := then(save, reset).
 		withCaveat("the group will then reread the whole partition unless you pass --to-datetime instead")
@@ -52,7 +52,7 @@ func (adv *adviser) abortTransaction(f *finding.Finding) Plan {
 
 	transactionsTool := func(subcommand string, options ...string) commandLine {
 		args := slices.Concat(adv.bootstrapOption(), []string{subcommand}, partitionOptions(tp), options)
-		return commandLine{transactions, args}
+		return commandLine{program: transactions, args: args}
 	}
 
 	// The operator must confirm the finding first. If an ACL denies kstate access to individual
