@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kstate/engine"
+	"kstate/internal/cluster/state"
 	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/znode"
@@ -113,7 +114,14 @@ func (d *draft) checkPartitionLimit(partitions int) {
 // preferred replica can lead.
 func (d *draft) expectNewPartition(topic string, p *znode.PartitionAssignment) {
 	tp := model.TP(topic, p.Partition)
-	d.checkPreferred(tp, p.Replicas, "Choose the brokers with --replica-assignment")
+
+	// A broker that is still applying an earlier change only delays a partition that nobody uses yet.
+	queried := d.planner.queried
+	isOnlyBusy := queried != nil && queried.MayLead(p.Replicas[0]).Defect == state.Behind
+	if !isOnlyBusy {
+		d.checkPreferred(tp, p.Replicas, "Choose the brokers with --replica-assignment")
+	}
+
 	d.plan.effects.partitions[tp] = effect{from: p.Replicas, to: p.Replicas}
 	d.plan.expectFor(tp, "replicas %s", model.JoinIDs(p.Replicas))
 }

@@ -3,6 +3,7 @@ package admin
 import (
 	"testing"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/model"
 	"kstate/model/command"
@@ -89,4 +90,19 @@ func TestAddPartitionsIsRefusedWhileReassignmentIsRequested(t *testing.T) {
 	plan := mustPlan(t, newPlanner(tree), planAddPartitions("u", 2))
 
 	checkContains(t, "refusal", plan.Refused(), "being reassigned")
+}
+
+// A script that creates several topics finds the brokers still busy with the one before.
+func TestBusyBrokerMayLeadANewPartitionButASilentOneMayNot(t *testing.T) {
+	creation := planCreation(command.CreateTopic{Topic: "x", Assignment: [][]int32{{2, 3}}})
+	busy := func(answers *state.BrokerAnswers) {
+		answers.Brokers[2].Gaps = []state.Gap{{About: state.AboutLeaders, Why: state.ChangeInProgress}}
+	}
+
+	plan := mustPrepare(t, withBrokerAnswers(testCluster(), busy), creation)
+	checkRefused(t, plan.Refused(), false)
+	checkContains(t, "warnings", joinLines(plan.WarningTexts()), "broker 2 has not applied a recent change yet")
+
+	plan = mustPrepare(t, withBrokerAnswers(testCluster(), silentBrokers(2)), creation)
+	checkContains(t, "refusal", plan.Refused(), "broker 2 must not become the leader")
 }
