@@ -42,6 +42,7 @@ func TestRealBrokersAreRetiredWithAThrottle(t *testing.T) {
 	// The topic itself has a lagging replica.
 	stallBroker3(op)
 	replaceBroker4DuringStall(op, "lagging", factorOfLagging)
+	checkNoThrottles(op)
 
 	// The topic is fine, but another topic's reassignment is waiting for broker 3.
 	stallBroker3(op)
@@ -49,6 +50,10 @@ func TestRealBrokersAreRetiredWithAThrottle(t *testing.T) {
 	changer.RunJSON(clitest.ExitOK, "reassign --topic moving --partition 0 --replicas 2,3 --timeout 0")
 	op.AwaitReplicas("moving", 2, 3, 4)
 	replaceBroker4DuringStall(op, "plain", factorOfPlain)
+
+	// The throttle has also covered the other reassignment, whose topic Kafka's tool doesn't clear.
+	changer.RunJSON(clitest.ExitOK, "reassign --throttle none --topic moving")
+	checkNoThrottles(op)
 
 	waitUntilCheckPasses(op)
 	checkNoRecordsLost(producers)
@@ -80,8 +85,12 @@ func replaceBroker4DuringStall(op *realtest.Operator, topic string, wantFactor i
 	if _, isr, replicas := op.Partition0(topic); len(replicas) != wantFactor || len(isr) != wantFactor {
 		t.Fatalf("after replacing in %s: got replicas %v and ISR %v, want %d in each", topic, replicas, isr, wantFactor)
 	}
+}
+
+func checkNoThrottles(op *realtest.Operator) {
+	op.T.Helper()
 	if got := throttledZnodes(op); len(got) > 0 {
-		t.Fatalf("after replacing in %s: got throttles in %v, want none", topic, got)
+		op.T.Fatalf("got throttles in %v, want none", got)
 	}
 }
 
