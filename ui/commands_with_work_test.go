@@ -17,6 +17,7 @@ import (
 // commandsWithWork has one command of each type that gives the lab's controller work.
 var commandsWithWork = []command.Command{
 	command.CreateTopic{}, command.AddPartitions{}, command.DeleteTopic{}, command.Reassign{},
+	command.CancelReassignments{}, command.SetThrottle{}, command.RemoveThrottle{},
 	command.RunElection{}, command.MoveLeaders{},
 
 	command.StartBroker{}, command.KillBroker{}, command.ShutDownBroker{}, command.RestartBroker{},

@@ -23,7 +23,8 @@ func startsWork(c command.Command) bool {
 	case command.Sequence:
 		return slices.ContainsFunc(c.Commands, startsWork)
 	case command.CreateTopic, command.AddPartitions, command.DeleteTopic,
-		command.Reassign, command.CancelReassignments, command.RunElection, command.MoveLeaders,
+		command.Reassign, command.CancelReassignments, command.SetThrottle, command.RemoveThrottle,
+		command.RunElection, command.MoveLeaders,
 		command.StartBroker, command.KillBroker, command.ShutDownBroker, command.RestartBroker, command.ExpireSession,
 		command.CutBroker, command.HealBroker, command.SetBehavior,
 		command.FailLogDir, command.RepairLogDirs, command.FillDisk,
