@@ -174,7 +174,7 @@ func TestElectingOutOfSyncLeaderNeedsUncleanElection(t *testing.T) {
 	// An unclean election can't be requested through ZooKeeper.
 	result := op.apply(clitest.ExitError, electBroker3+uncleanly+" --zookeeper-only")
 	checkNotWritten(t, result)
-	checkContains(t, "the error", result.Error, "takes a request to the controller", "--ask-brokers")
+	checkContains(t, "the error", result.Error, "needs a connection to the brokers", "--ask-brokers")
 
 	// It loses records, so the operator must confirm it by typing the topic's name, t, and not just "y".
 	line := electBroker3 + uncleanly

@@ -22,7 +22,7 @@ func (a *Administrator) Plan(c command.Command) (observe.Operation, error) {
 	op, err := a.prepareCommand(c)
 	switch {
 	case errors.Is(err, ErrBrokersNotQueried):
-		return nil, fmt.Errorf("%w. To query them, close this and press a", err)
+		return nil, fmt.Errorf("%w; close this and press a to query them", err)
 	case errors.Is(err, ErrLoginOnlyReads):
 		return nil, fmt.Errorf("%w. To allow it, close this and press a twice", err)
 	case err != nil:

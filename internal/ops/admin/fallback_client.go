@@ -23,10 +23,11 @@ const fallbackTimeout = time.Minute
 // viaAnyBroker is the route of a request in the plan for a saved cluster, which is never sent.
 const viaAnyBroker = "the brokers"
 
-// The reasons why kstate can't send a request without being told to. The caller says how to allow it.
+// The reasons why kstate can't send a request without being told to. Each follows the name of the change, and
+// the caller adds how to allow it.
 var (
-	ErrBrokersNotQueried = errors.New("kstate is not querying the brokers")
-	ErrLoginOnlyReads    = errors.New("kstate uses the broker's own login only to read")
+	ErrBrokersNotQueried = errors.New("needs a connection to the brokers")
+	ErrLoginOnlyReads    = errors.New("is a write, and kstate uses the broker's own login only to read")
 )
 
 // A routedPlanFunc is a PlanFunc for a change that can take several routes.
@@ -46,13 +47,14 @@ func (a *Administrator) routed(makePlan routedPlanFunc) PlanFunc {
 
 		c, err := a.connectFallback()
 		if err != nil {
-			return nil, fmt.Errorf("%s takes a request to the controller, but %w", plan.needsRequest, err)
+			return nil, fmt.Errorf("%s %w", plan.needsRequest, err)
 		}
 		plan, err = makePlan(p, c.Via)
 		if err != nil {
 			return nil, err
 		}
 		plan.usesFallback = true
+		plan.Routine = append(plan.Routine, "the request will go through the brokers that kstate is querying: "+c.Via)
 		return plan, nil
 	}
 }
@@ -90,7 +92,8 @@ func (a *Administrator) connectFallback() (*client.Client, error) {
 		}
 	}
 	if len(addresses) == 0 {
-		return nil, errors.New(cmp.Or(a.Planner.queryFailure.Why, "no broker has responded"))
+		why := cmp.Or(a.Planner.queryFailure.Why, "none has responded")
+		return nil, fmt.Errorf("needs a connection to the brokers, but %s", why)
 	}
 
 	c, err := client.New(addresses, a.Probe.Channel)
