@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"kstate/model"
 	"kstate/model/command"
@@ -24,9 +23,9 @@ type Broker struct {
 	port       int32 // of Settings.Listener
 	clientPort int32 // of Settings.ClientListener
 
-	behavior       Behavior
-	cutFrom        map[int32]bool // the leaders that the broker can't fetch from
-	throttledUntil time.Time      // the broker has used up its replication quota until this time
+	behavior      Behavior
+	cutFrom       map[int32]bool // the leaders that the broker can't fetch from
+	lastThrottled throttledFetch // uses up the replication quota that its partitions share
 }
 
 // isUp reports whether the broker has finished starting and its request handlers haven't stopped.

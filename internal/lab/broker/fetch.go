@@ -104,12 +104,11 @@ func (c *Cluster) fetchOnce(leader *Broker, p *partition, f *follower) {
 
 	followerBroker := c.brokers[f.id]
 	rate, throttled := c.throttleRate(leader.id, f.id, p.tp)
-	quotaExhausted := now.Before(followerBroker.throttledUntil) // a broker's partitions share its quota
 	if !throttled {
 		followerLog.copyFraction(p.log, fraction)
-	} else if !quotaExhausted {
-		quotaUsed := followerLog.copyThrottled(p.log, fraction, rate, interval)
-		followerBroker.throttledUntil = now.Add(quotaUsed)
+	} else if !followerBroker.lastThrottled.exceeds(rate, now) {
+		copiedBytes := followerLog.copyThrottled(p.log, fraction, rate, interval)
+		followerBroker.lastThrottled = throttledFetch{at: now, bytes: copiedBytes}
 	}
 
 	// When its time is over, the follower has caught up unless a throttle still holds it back.

@@ -164,6 +164,20 @@ func TestThrottleSlowsNewFollower(t *testing.T) {
 	lab.mustHaveLogEnds(1000, 1000, 200) // 10 seconds at 20 records each
 	checkEqual(t, "proposed ISR while broker 3 lags", lab.replica(1, tp0).Pending, nil)
 
+	// At one byte per second, a single record uses up the quota for long. A higher rate still applies at once.
+	setRate := func(rate string) {
+		brokerConfig["follower.replication.throttled.rate"] = rate
+		lab.cluster.update(func() { znodes[znode.BrokerConfigPath(3)] = znode.EncodeConfig(brokerConfig) })
+	}
+	setRate("1")
+	clock.advance(150 * time.Second)
+	starved, _ := lab.broker(3).LogEnd(tp0)
+	setRate("2000")
+	clock.advance(2 * time.Second)
+	if got, _ := lab.broker(3).LogEnd(tp0); got < starved+20 {
+		t.Errorf("2 s after raising the rate, the log has grown from %d to %d, want by at least 20", starved, got)
+	}
+
 	// Remove the throttle.
 	lab.cluster.update(func() { clear(znodes) })
 	clock.advance(time.Second)

@@ -75,17 +75,27 @@ func (b *Broker) throttle(role throttleRole, tp model.TopicPartition) (bytesPerS
 }
 
 // copyThrottled is like copyFraction, but reduces the fraction to what the rate allows in one
-// interval. It returns how long the copied bytes take at that rate.
+// interval. It returns the bytes copied.
 func (l *partitionLog) copyThrottled(
 	leaderLog *partitionLog, fraction, bytesPerSecond float64, interval time.Duration,
-) (quotaUsed time.Duration) {
+) (copiedBytes int64) {
 	missingBytes := leaderLog.records.end().bytes - l.records.end().bytes
 	if missingBytes > 0 {
 		allowedBytes := bytesPerSecond * interval.Seconds()
 		fraction = min(fraction, allowedBytes/float64(missingBytes))
 	}
 
-	copiedBytes := l.copyFraction(leaderLog, fraction)
-	seconds := float64(copiedBytes) / bytesPerSecond
-	return time.Duration(seconds * float64(time.Second))
+	return l.copyFraction(leaderLog, fraction)
+}
+
+// A throttledFetch records how much a broker has copied under a throttle at one time.
+type throttledFetch struct {
+	at    time.Time
+	bytes int64
+}
+
+// exceeds reports whether the rate does not cover the fetch yet. A new rate therefore applies at once.
+func (f throttledFetch) exceeds(bytesPerSecond float64, now time.Time) bool {
+	seconds := float64(f.bytes) / bytesPerSecond
+	return now.Before(f.at.Add(time.Duration(seconds * float64(time.Second))))
 }
