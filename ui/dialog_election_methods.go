@@ -118,3 +118,31 @@ func (m electionMethod) reordersReplicas() bool { return m.goal != 0 }
 func (m electionMethod) isClusterWide() bool {
 	return m.reordersReplicas() && m.goal != command.NamedLeader && m.goal != command.LongestLogs
 }
+
+// An electionShortcut opens the dialog on the tab of one method.
+type electionShortcut struct {
+	name, description string
+	open              opener
+}
+
+// electionShortcuts returns a shortcut for each method, in the order of the tabs.
+func electionShortcuts() []electionShortcut {
+	var shortcuts []electionShortcut
+	for i, method := range electionMethods {
+		description := method.explanation
+		if !method.reordersReplicas() { // it is one of Kafka's own election strategies
+			description = "strategy " + tabKeyOf(i) + ". " + description
+		}
+
+		open := func(env dialogEnv) dialog {
+			// Only naming a leader starts with the selected row. The other methods start with all partitions.
+			scope := allPartitionsScope
+			if method.goal == command.NamedLeader {
+				scope = scopesOf(env.target)[0]
+			}
+			return newElectionWith(env, i, scope)
+		}
+		shortcuts = append(shortcuts, electionShortcut{name: method.paletteName, description: description, open: open})
+	}
+	return shortcuts
+}
