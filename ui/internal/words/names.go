@@ -81,7 +81,7 @@ func ShortName(v *model.View, name string, w int) string {
 
 // ShortPartition is like ShortName, but appends the partition number, which counts toward the width w.
 func ShortPartition(v *model.View, tp model.TopicPartition, w int) string {
-	suffix := "-" + itoa(tp.Partition)
+	suffix := "-" + Itoa(tp.Partition)
 	return ShortName(v, tp.Topic, max(1, w-len(suffix))) + suffix
 }
 
@@ -243,7 +243,7 @@ func WithoutTopic(l canvas.Line, topic string, w int) canvas.Line {
 			return "the topic"
 		}
 		if tp, err := model.ParseTopicPartition(name); err == nil && tp.Topic == topic {
-			return strings.TrimSuffix(mention, name) + "partition " + itoa(tp.Partition)
+			return strings.TrimSuffix(mention, name) + "partition " + Itoa(tp.Partition)
 		}
 		return mention
 	})

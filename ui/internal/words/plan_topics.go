@@ -54,7 +54,7 @@ func ExpectedByTopic(p *command.Plan) []command.Expectation {
 
 		line := topic + ": " + text.Plural(newLeaders[topic], "new leader")
 		if unchanged := partitions[topic] - newLeaders[topic]; unchanged > 0 {
-			line += ", " + itoa(unchanged) + " unchanged"
+			line += ", " + Itoa(unchanged) + " unchanged"
 		}
 		lines = append(lines, command.Expectation{Text: line})
 	}
