@@ -201,4 +201,5 @@ func BlockersText(b *finding.Blockers) string {
 	return description
 }
 
+// Itoa formats an integer in decimal.
 func Itoa[N int | int32 | int64 | uint64](n N) string { return strconv.FormatInt(int64(n), 10) }
