@@ -3,6 +3,7 @@ package ui
 import (
 	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/widget"
 )
 
 // This file has the focus of the election dialog. The tab key takes it through these places, which
@@ -13,8 +14,8 @@ import (
 
 // electionFocus is the part of the election dialog that the operator is looking at.
 type electionFocus struct {
-	place int       // see focusedPlace
-	rows  list[int] // the cursor in the current group of partitions
+	place int              // see focusedPlace
+	rows  widget.List[int] // the cursor in the current group of partitions
 }
 
 // An electionPart is a kind of place that can have the focus.
@@ -94,7 +95,7 @@ func (e *leaderElectionDialog) focusOn(place int) {
 	previousGroup := e.currentGroup()
 	e.place = place
 	if e.currentGroup() != previousGroup {
-		e.rows = list[int]{}
+		e.rows = widget.List[int]{}
 	}
 }
 
@@ -109,7 +110,7 @@ func (e *leaderElectionDialog) moveFocus(direction int) {
 // hasSelectedRow reports whether the tab lists partitions, one of which has the cursor.
 func (e *leaderElectionDialog) hasSelectedRow() bool {
 	if e.method == reassignMethod {
-		return e.reassign.partitions.hasCursor
+		return e.reassign.partitions.HasCursor
 	}
 	return e.forecast != nil && len(e.forecast.groups) > 0
 }
@@ -118,11 +119,11 @@ func (e *leaderElectionDialog) hasSelectedRow() bool {
 func (e *leaderElectionDialog) moveInFocusedList(f *frame.Frame, m canvas.Movement) {
 	switch {
 	case e.method == reassignMethod:
-		e.reassign.partitions.move(partitionsToReassign(f), m)
+		e.reassign.partitions.Move(partitionsToReassign(f), m)
 	case e.focusedPart() == brokersPart:
-		e.brokers.move(e.listedBrokers(f), m)
+		e.brokers.Move(e.listedBrokers(f), m)
 		e.useBrokerCursor()
 	case e.hasSelectedRow():
-		e.rows.move(e.forecast.groups[e.currentGroup()].rows(), m)
+		e.rows.Move(e.forecast.groups[e.currentGroup()].rows(), m)
 	}
 }

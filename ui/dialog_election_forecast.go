@@ -8,6 +8,7 @@ import (
 	"kstate/model/command"
 	"kstate/model/finding"
 	"kstate/model/frame"
+	"kstate/ui/internal/widget"
 	"kstate/ui/internal/words"
 )
 
@@ -60,10 +61,10 @@ type forecastGroup struct {
 
 	// If the partitions belong to several topics, Kafka's internal ones are listed last, and a long group
 	// may get a row for each topic instead. Otherwise order and topics are nil.
-	order    []int            // the partitions' indexes, as they are listed
-	topics   []intRangeSource // the indexes of each topic's partitions
-	inTopics int              // the number of partitions that topics covers
-	byTopic  bool             // see foldLongGroups
+	order    []int                   // the partitions' indexes, as they are listed
+	topics   []widget.IntRangeSource // the indexes of each topic's partitions
+	inTopics int                     // the number of partitions that topics covers
+	byTopic  bool                    // see foldLongGroups
 }
 
 var electionEffectTitles = [...]string{
@@ -77,7 +78,7 @@ var electionEffectTitles = [...]string{
 func (g *forecastGroup) heading() string { return cmp.Or(g.title, electionEffectTitles[g.effect]) }
 
 // rows returns the indexes of the group's rows.
-func (g *forecastGroup) rows() intRangeSource { return intRangeSource{to: g.rowCount()} }
+func (g *forecastGroup) rows() widget.IntRangeSource { return widget.IntRangeSource{To: g.rowCount()} }
 
 func (g *forecastGroup) rowCount() int {
 	if g.byTopic {
@@ -87,7 +88,7 @@ func (g *forecastGroup) rowCount() int {
 }
 
 // partitionsIn returns the indexes of the partitions that a row stands for.
-func (g *forecastGroup) partitionsIn(row int) intRangeSource {
+func (g *forecastGroup) partitionsIn(row int) widget.IntRangeSource {
 	if g.byTopic {
 		return g.topics[row]
 	}
@@ -96,14 +97,14 @@ func (g *forecastGroup) partitionsIn(row int) intRangeSource {
 	if g.order != nil {
 		index = g.order[row]
 	}
-	return intRangeSource{from: index, to: index + 1}
+	return widget.IntRangeSource{From: index, To: index + 1}
 }
 
 func (g *forecastGroup) row(f *frame.Frame, index int) forecastRow {
 	partitions := g.partitionsIn(index)
-	row := g.partition(f, partitions.from)
+	row := g.partition(f, partitions.From)
 	if g.byTopic {
-		row.partitions = partitions.to - partitions.from
+		row.partitions = partitions.To - partitions.From
 		row.detail = ""
 	}
 	return row
@@ -143,17 +144,17 @@ func (r *forecastRow) name(v *model.View, width int) string {
 
 // addGroup adds a group whose partitions are sorted. topicOf returns the topic of a partition.
 func (fc *forecast) addGroup(group forecastGroup, topicOf func(index int) string) {
-	var topics []intRangeSource
+	var topics []widget.IntRangeSource
 	for i := range group.listed {
 		if i == 0 || topicOf(i) != topicOf(i-1) {
-			topics = append(topics, intRangeSource{from: i})
+			topics = append(topics, widget.IntRangeSource{From: i})
 		}
-		topics[len(topics)-1].to = i + 1
+		topics[len(topics)-1].To = i + 1
 	}
 
 	if len(topics) > 1 {
-		slices.SortStableFunc(topics, func(a, b intRangeSource) int {
-			return finding.InternalLast(topicOf(a.from), topicOf(b.from))
+		slices.SortStableFunc(topics, func(a, b widget.IntRangeSource) int {
+			return finding.InternalLast(topicOf(a.From), topicOf(b.From))
 		})
 		group.listInOrderOf(topics)
 	}
@@ -161,18 +162,18 @@ func (fc *forecast) addGroup(group forecastGroup, topicOf func(index int) string
 }
 
 // listInOrderOf sets the order of the group's rows. Each element of topics has the partitions of one topic.
-func (g *forecastGroup) listInOrderOf(topics []intRangeSource) {
+func (g *forecastGroup) listInOrderOf(topics []widget.IntRangeSource) {
 	g.order = make([]int, 0, g.listed)
 	for _, topic := range topics {
-		for i := topic.from; i < topic.to; i++ {
+		for i := topic.From; i < topic.To; i++ {
 			g.order = append(g.order, i)
 		}
 
 		// If the list was cut short, its last topic may be incomplete, so that one can't be counted.
-		mayBeIncomplete := topic.to == g.listed && g.listed < g.count
+		mayBeIncomplete := topic.To == g.listed && g.listed < g.count
 		if !mayBeIncomplete {
 			g.topics = append(g.topics, topic)
-			g.inTopics += topic.to - topic.from
+			g.inTopics += topic.To - topic.From
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"kstate/model"
 	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/widget"
 	"kstate/ui/internal/words"
 )
 
@@ -43,12 +44,12 @@ func (e *leaderElectionDialog) selectedReasons(f *frame.Frame) iter.Seq[partitio
 
 		// A new forecast may have fewer rows than the previous one.
 		group := &e.forecast.groups[e.currentGroup()]
-		if !group.rows().Has(e.rows.cursor) {
-			e.rows = list[int]{}
+		if !group.rows().Has(e.rows.Cursor) {
+			e.rows = widget.List[int]{}
 		}
 
-		partitions := group.partitionsIn(e.rows.cursor)
-		for i := partitions.from; i < partitions.to; i++ {
+		partitions := group.partitionsIn(e.rows.Cursor)
+		for i := partitions.From; i < partitions.To; i++ {
 			row := group.partition(f, i)
 			if !yield(row.reasons()) {
 				return

@@ -24,7 +24,7 @@ func (e *leaderElectionDialog) forecastWithoutMove(f *frame.Frame, err error) *f
 	if e.focusedPart() != targetPart {
 		advice = "Press tab and type the new replicas."
 	}
-	if leader := f.Cluster().Partition(e.reassign.partitions.cursor).Leader(); leader != model.NoLeader {
+	if leader := f.Cluster().Partition(e.reassign.partitions.Cursor).Leader(); leader != model.NoLeader {
 		advice += " For an election, leave out broker " + itoa(leader) + ", which leads."
 	}
 	return &forecast{outcome: line{{strong, "Nothing would change. "}, {plain, advice}}}
@@ -72,7 +72,7 @@ func (e *leaderElectionDialog) reassignedLeader() (leader int32, ok bool) {
 
 // reassignReasons describes each present and new replica of the selected partition.
 func (e *leaderElectionDialog) reassignReasons(f *frame.Frame) partitionReasons {
-	tp := e.reassign.partitions.cursor
+	tp := e.reassign.partitions.Cursor
 	p := f.Cluster().Partition(tp)
 	replicas := f.Cluster().Assignment(tp).Replicas
 	newLeader, isSimulated := e.reassignedLeader()

@@ -7,6 +7,7 @@ import (
 	"kstate/model"
 	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/widget"
 )
 
 // This file draws the rows of a group in the election dialog's pane of partitions:
@@ -53,11 +54,11 @@ func (e *leaderElectionDialog) scrollGroup(f *frame.Frame, groupIndex, height in
 		rowsHeight = height // the rows fit exactly, so nothing needs to be counted
 	}
 
-	position := &list[int]{}
+	position := &widget.List[int]{}
 	if groupIndex == e.currentGroup() {
 		position = &e.rows
 	}
-	w.indexes = position.rows(group.rows(), rowsHeight)
+	w.indexes = position.Rows(group.rows(), rowsHeight)
 	w.rows = make([]forecastRow, 0, len(w.indexes))
 	for _, index := range w.indexes {
 		w.rows = append(w.rows, group.row(f, index))
@@ -74,16 +75,16 @@ func (e *leaderElectionDialog) drawGroupRows(a area, f *frame.Frame, w *groupWin
 	for y, index := range w.indexes {
 		w.rows[y].draw(a.Sub(0, y, a.W, 1), f.Cluster(), columns)
 
-		hasCursor := isCurrent && index == e.rows.cursor
+		hasCursor := isCurrent && index == e.rows.Cursor
 		if hasCursor {
 			a.Put(1, y, plain, "►")
 		}
 		if hasCursor && isFocused {
 			a.Select(y)
 		}
-		onRow(a.Sub(0, y, a.W, 1), hasCursor && isFocused, func() {
+		widget.OnRow(a.Sub(0, y, a.W, 1), hasCursor && isFocused, func() {
 			e.focusOnGroup(w.group)
-			e.rows.choose(index)
+			e.rows.Choose(index)
 		})
 	}
 

@@ -10,6 +10,7 @@ import (
 	"kstate/model/frame"
 	"kstate/model/znode"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/widget"
 	"kstate/ui/internal/words"
 )
 
@@ -61,12 +62,12 @@ func (p *picker) hasSelection() bool { return p.cursor >= 0 }
 
 // splitInput divides a field's text into the part that stays and the part that a choice replaces. For example, it
 // divides "1,2,3" into "1,2," and "3". Both are empty while the field still has the value that the form proposed.
-func (p *picker) splitInput(in *input) (prefix, query string) {
-	if in.proposed {
+func (p *picker) splitInput(in *widget.Input) (prefix, query string) {
+	if in.Proposed {
 		return "", ""
 	}
 
-	text := in.value()
+	text := in.Value()
 	start := 0
 	if p.separator != "" {
 		start = strings.LastIndex(text, p.separator) + 1
@@ -77,7 +78,7 @@ func (p *picker) splitInput(in *input) (prefix, query string) {
 // refresh recomputes the choices if the field's text has changed. A new frame alone doesn't affect them, because the
 // list must not change under the operator's keys. An empty list is the exception, because a new controller may not
 // have read the topics yet.
-func (p *picker) refresh(f *frame.Frame, in *input) {
+func (p *picker) refresh(f *frame.Frame, in *widget.Input) {
 	_, query := p.splitInput(in)
 	if p.choices != nil && query == p.query {
 		return
@@ -107,12 +108,12 @@ func (p *picker) refresh(f *frame.Frame, in *input) {
 func (p *picker) move(rows int) { p.cursor = min(max(p.cursor+rows, 0), len(p.choices)-1) }
 
 // accept puts the selected choice, if there is one, into the field.
-func (p *picker) accept(in *input) {
+func (p *picker) accept(in *widget.Input) {
 	if !p.hasSelection() || p.choices[p.cursor].value == p.query {
 		return
 	}
 	prefix, _ := p.splitInput(in)
-	*in = newInput(prefix + canvas.Clean(p.choices[p.cursor].value))
+	*in = widget.NewInput(prefix + canvas.Clean(p.choices[p.cursor].value))
 }
 
 func (p *picker) draw(a area, v *model.View) {
@@ -142,7 +143,7 @@ func (p *picker) draw(a area, v *model.View) {
 		a.PutLine(y, line{{plain, " " + canvas.Pad(name, nameWidth+keyGap)}, c.note})
 
 		index := first + y
-		onRow(a.Sub(0, y, a.W, 1), index == p.cursor, func() { p.cursor = index })
+		widget.OnRow(a.Sub(0, y, a.W, 1), index == p.cursor, func() { p.cursor = index })
 		if index == p.cursor {
 			a.Select(y)
 		}
