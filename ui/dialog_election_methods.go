@@ -5,6 +5,7 @@ import (
 
 	"kstate/model"
 	"kstate/model/command"
+	"kstate/ui/internal/dialog"
 )
 
 // An electionMethod is one of the election dialog's options for changing partition leaders. It either runs
@@ -122,7 +123,7 @@ func (m electionMethod) isClusterWide() bool {
 // An electionShortcut opens the dialog on the tab of one method.
 type electionShortcut struct {
 	name, description string
-	open              opener
+	open              dialog.Opener
 }
 
 // electionShortcuts returns a shortcut for each method, in the order of the tabs.
@@ -134,11 +135,11 @@ func electionShortcuts() []electionShortcut {
 			description = "strategy " + tabKeyOf(i) + ". " + description
 		}
 
-		open := func(env dialogEnv) dialog {
+		open := func(env dialog.Env) dialog.Dialog {
 			// Only naming a leader starts with the selected row. The other methods start with all partitions.
 			scope := allPartitionsScope
 			if method.goal == command.NamedLeader {
-				scope = scopesOf(env.target)[0]
+				scope = scopesOf(env.Target)[0]
 			}
 			return newElectionWith(env, i, scope)
 		}

@@ -6,6 +6,7 @@ import (
 	"kstate/model"
 	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/dialog"
 	"kstate/ui/internal/widget"
 	"kstate/ui/internal/words"
 )
@@ -80,18 +81,18 @@ func (e *leaderElectionDialog) drawReasons(a area, f *frame.Frame) (height int) 
 }
 
 // reasonsDialog returns a dialog with all of the selectedReasons, or nil if no row is selected.
-func (e *leaderElectionDialog) reasonsDialog(f *frame.Frame) dialog {
+func (e *leaderElectionDialog) reasonsDialog(f *frame.Frame) dialog.Dialog {
 	if !e.hasSelectedRow() || e.whyNoPreview(f) != "" {
 		return nil
 	}
 
-	p := &pages{name: "Why", indent: canvas.OwnIndent, width: detailWidth}
+	p := &dialog.Pages{Name: "Why", Indent: canvas.OwnIndent, Width: dialog.DetailWidth}
 	for reasons := range e.selectedReasons(f) {
-		if p.lines != nil {
-			p.addLine()
+		if p.Lines != nil {
+			p.AddLine()
 		}
-		p.addLine(span{strong, reasons.title})
-		p.lines = append(p.lines, reasons.lines...)
+		p.AddLine(span{strong, reasons.title})
+		p.Lines = append(p.Lines, reasons.lines...)
 	}
 	return p
 }

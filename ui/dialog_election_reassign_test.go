@@ -77,7 +77,7 @@ func TestReassignTabChoosesPartition(t *testing.T) {
 func TestReassignTabTakesPastedTarget(t *testing.T) {
 	s := openElectionTab(frame.LabMode, reassignTab).pressKeys("tab")
 
-	s.paste("3, 1")
+	s.Paste("3, 1")
 
 	if got := model.JoinIDs(mustHaveSent[command.PreviewElection](t, s).Move.Target); got != "3,1" {
 		t.Errorf("got a preview for the target %s, want 3,1", got)

@@ -7,6 +7,7 @@ import (
 	"kstate/model/command"
 	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/dialog"
 	"kstate/ui/internal/panes"
 	"kstate/ui/internal/words"
 )
@@ -80,10 +81,10 @@ func shortenDeletionSummary(summary []command.PlanText, topic string) (short []c
 }
 
 // planPages returns the lines of a plan as styled, scrollable text.
-func planPages(lines []command.PlanText) pages {
-	p := pages{indent: canvas.OwnIndent}
+func planPages(lines []command.PlanText) dialog.Pages {
+	p := dialog.Pages{Indent: canvas.OwnIndent}
 	for _, l := range lines {
-		p.addLine(span{planStyle(l.Kind), l.Text})
+		p.AddLine(span{planStyle(l.Kind), l.Text})
 	}
 	return p
 }

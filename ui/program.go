@@ -168,7 +168,7 @@ func (p *program) handle(m tea.Msg) tea.Cmd {
 	case tea.KeyPressMsg:
 		p.handleKeyMsg(m)
 	case tea.PasteMsg:
-		p.paste(m.Content)
+		p.Paste(m.Content)
 	case tea.MouseClickMsg:
 		if m.Button == tea.MouseLeft {
 			p.click(m.X, m.Y)
