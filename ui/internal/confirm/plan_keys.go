@@ -1,4 +1,4 @@
-package ui
+package confirm
 
 import (
 	"cmp"
@@ -15,24 +15,24 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// This file handles the keys of the planDialog, which asks the operator to confirm a change to a real cluster.
+// This file handles the keys of the Plan, which asks the operator to confirm a change to a real cluster.
 //
 // The operator confirms by pressing y or, if data may be lost, by typing a name. If the change supports stepping, the
 // operator can press s instead of y to step through it. When a name is required, the choice between y and s comes
 // afterwards, because the name may contain those letters.
 
-func (c *planDialog) Press(env dialog.Env, k tea.KeyPressMsg) dialog.Outcome {
+func (c *Plan) Press(env dialog.Env, k tea.KeyPressMsg) dialog.Outcome {
 	c.err = ""
 	pressed := k.String()
 	if pressed == "esc" {
-		return c.cancel()
+		return c.Cancel()
 	}
 
-	switch c.stage {
+	switch c.Stage {
 	case planAwaited:
 		// The guard rejects an answer, because no plan has been drawn, and then ignores its repeats. Other keys do
 		// nothing: even q may be the start of a name.
-		if how := c.answerOf(env, pressed); how != notAnswered {
+		if how := c.answerOf(env, pressed); how != NotAnswered {
 			return c.pressAnswer(env, pressed, how)
 		}
 		return dialog.Outcome{}
@@ -43,19 +43,19 @@ func (c *planDialog) Press(env dialog.Env, k tea.KeyPressMsg) dialog.Outcome {
 		}
 
 	case planAsksAnswer:
-		if how := c.answerOf(env, pressed); how != notAnswered {
+		if how := c.answerOf(env, pressed); how != NotAnswered {
 			return c.pressAnswer(env, pressed, how)
 		}
 		if pressed == "q" {
-			return c.cancel()
+			return c.Cancel()
 		}
 
-	case planNotWritable, planConfirmed:
+	case planNotWritable, PlanConfirmed:
 		if pressed == "enter" {
 			return dialog.Outcome{Close: 1}
 		}
 		if pressed == "q" {
-			return c.cancel()
+			return c.Cancel()
 		}
 	}
 
@@ -66,40 +66,40 @@ func (c *planDialog) Press(env dialog.Env, k tea.KeyPressMsg) dialog.Outcome {
 	case "up", "down", "pgup", "pgdown":
 		c.currentPage().Scroll.Move(widget.MovementOf(k))
 	default:
-		if c.needsName() {
+		if c.NeedsName() {
 			c.nameInput.Press(k)
 		}
 	}
 	return dialog.Outcome{}
 }
 
-// answerOf returns the answer that a key gives, or notAnswered. A y keeps the choice of an earlier dialog.
-func (c *planDialog) answerOf(env dialog.Env, pressed string) answer {
+// answerOf returns the answer that a key gives, or NotAnswered. A y keeps the choice of an earlier dialog.
+func (c *Plan) answerOf(env dialog.Env, pressed string) Answer {
 	switch {
 	case pressed == "y":
-		return cmp.Or(c.answer, atOnce)
+		return cmp.Or(c.answer, AtOnce)
 	case pressed == dialog.StepThroughKey.Key && c.offersStep(env):
-		return stepByStep
+		return StepByStep
 	}
-	return notAnswered
+	return NotAnswered
 }
 
 // offersStep reports whether s is a valid answer. It isn't offered again if the operator has already chosen y.
-func (c *planDialog) offersStep(env dialog.Env) bool {
-	return c.answer != atOnce && env.OffersStep(c.command)
+func (c *Plan) offersStep(env dialog.Env) bool {
+	return c.answer != AtOnce && env.OffersStep(c.Command)
 }
 
 // pressAnswer handles y or s. It confirms the plan, unless the key was typed ahead or is being held down.
-func (c *planDialog) pressAnswer(env dialog.Env, pressed string, how answer) dialog.Outcome {
+func (c *Plan) pressAnswer(env dialog.Env, pressed string, how Answer) dialog.Outcome {
 	if !c.guard.Accepts() {
 		c.err = "Nothing was written: " + pressed + " was pressed before the plan was ready."
 		return dialog.Outcome{}
 	}
-	return c.confirm(env, how)
+	return c.Confirm(env, how)
 }
 
-func (c *planDialog) Paste(text string) {
-	if c.needsName() {
+func (c *Plan) Paste(text string) {
+	if c.NeedsName() {
 		c.err = ""
 		c.nameInput.Insert(text)
 	}
@@ -107,9 +107,9 @@ func (c *planDialog) Paste(text string) {
 
 // nameToType returns the name that the operator is asked to type. That is the partition if the change affects only
 // one, or else the plan's subject.
-func (c *planDialog) nameToType() string {
+func (c *Plan) nameToType() string {
 	var scope model.Scope
-	switch confirmed := c.command.(type) {
+	switch confirmed := c.Command.(type) {
 	case command.RunElection:
 		scope = confirmed.Scope
 	case command.MoveLeaders:
@@ -123,53 +123,53 @@ func (c *planDialog) nameToType() string {
 }
 
 // submitName checks the typed name. If it is right, the dialog goes on to ask for y or s, or confirms the plan.
-func (c *planDialog) submitName(env dialog.Env) dialog.Outcome {
+func (c *Plan) submitName(env dialog.Env) dialog.Outcome {
 	name := c.nameToType()
 	if typed := c.nameInput.Value(); typed != name && typed != c.plan.Confirm {
 		c.err = words.WithoutTopic(line{{plain, "Type " + name + " to confirm."}}, name, 0).Text()
 		return dialog.Outcome{}
 	}
 
-	c.stage = planAsksAnswer
+	c.Stage = planAsksAnswer
 	if c.asksAnswerAfterName(env) {
 		return dialog.Outcome{}
 	}
-	return c.confirm(env, c.answer)
+	return c.Confirm(env, c.answer)
 }
 
 // asksAnswerAfterName reports whether s or y must follow the name. That is so even if the controller is already paused.
 // Otherwise an s that is pressed from habit would take the pending step, which may belong to another request.
-func (c *planDialog) asksAnswerAfterName(env dialog.Env) bool {
-	return c.answer == notAnswered && c.offersStep(env)
+func (c *Plan) asksAnswerAfterName(env dialog.Env) bool {
+	return c.answer == NotAnswered && c.offersStep(env)
 }
 
-// cancel returns the outcome that closes the dialog and discards an unconfirmed plan.
-func (c *planDialog) cancel() dialog.Outcome {
+// Cancel returns the outcome that closes the dialog and discards an unconfirmed plan.
+func (c *Plan) Cancel() dialog.Outcome {
 	switch {
 	case c.dropsStep():
 		return dialog.Outcome{Close: 1, Command: command.PreviewDrop{}} // the zero value ends the preview
-	case c.awaitsConfirmation():
+	case c.AwaitsConfirmation():
 		return dialog.Outcome{Close: 1, Command: command.Decline{Number: c.plan.Number}}
 	}
 	return dialog.Outcome{Close: 1}
 }
 
-// confirm confirms the plan. If the operator chose to step, the controller is paused only now, because until now the
+// Confirm confirms the plan. If the operator chose to step, the controller is paused only now, because until now the
 // operator could have cancelled.
-func (c *planDialog) confirm(env dialog.Env, how answer) dialog.Outcome {
+func (c *Plan) Confirm(env dialog.Env, how Answer) dialog.Outcome {
 	if c.dropsStep() {
-		return dialog.Outcome{Close: 1, Command: c.command, Confirmed: true}
+		return dialog.Outcome{Close: 1, Command: c.Command, Confirmed: true}
 	}
 	if facts.IsStale(env.Frame) { // the connection is down, and the dialog already says so
 		return dialog.Outcome{}
 	}
 
-	c.stage = planConfirmed
+	c.Stage = PlanConfirmed
 	consent := command.Consent{Number: c.plan.Number, Typed: "y"}
 	if planRequiresName(c.plan) {
 		consent.Typed = c.plan.Confirm
 	}
-	o := dialog.Outcome{Command: consent, Steps: how == stepByStep, Then: dialog.FollowChange{c.command}}
+	o := dialog.Outcome{Command: consent, Steps: how == StepByStep, Then: dialog.FollowChange{c.Command}}
 
 	// If kstate's controller is already paused, the change won't proceed until the operator steps.
 	isPaused := env.Frame.Mode == frame.ControlMode && env.Frame.Run == frame.Paused
