@@ -33,7 +33,7 @@ import (
 // controller does. Tests change the cluster, let time pass, and compare the two:
 //
 //	r := newDeletionRig(t)
-//	r.withLock(func() { r.cluster.killBroker(3).deleteTopic("orders") })
+//	r.withLock(func() { r.cluster.killBroker(3).changes.DeleteTopic("orders") })
 //	r.advance(observerSettleTime)
 //	checkContains(t, "the observer", r.observer.text(), "broker 3")
 //
