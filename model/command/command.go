@@ -6,8 +6,8 @@ import (
 	"kstate/model"
 )
 
-// A Command is an instruction from the operator to kstate. Its result appears in a subsequent
-// frame, and a rejected command produces a frame.Notice.
+// A Command is an instruction from the operator to kstate. It travels in a Submission, whose
+// reply says whether it was accepted. Its effects appear in subsequent frames.
 //
 // Some commands work only in the lab, which is kstate's simulated cluster.
 type Command interface{ command() }
