@@ -44,7 +44,7 @@ func TestAdminKeysRequestPlanThatEscWithdraws(t *testing.T) {
 			checkDialogsOpen(t, s, 1)
 
 			const planNumber = 5
-			s.setFrame(withPlan(s.frame, samplePlan(planNumber), nil))
+			s.answerPlanRequest(samplePlan(planNumber))
 			s.pressKeys("esc")
 			checkSentExactly(t, s.commands, tt.want, command.Decline{Number: planNumber})
 			checkDialogsOpen(t, s, 0)

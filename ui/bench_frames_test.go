@@ -22,7 +22,7 @@ func (s *screen) drawFrame(f *frame.Frame) {
 // newAsyncScreen returns a 160x50 screen that filters and sorts long lists in the background, like the
 // real program. It discards commands.
 func newAsyncScreen(f *frame.Frame) *screen {
-	s := &screen{dashboard: newDashboard(func(command.Command) {}, time.UTC, func() {})}
+	s := &screen{dashboard: newDashboard(func(command.Submission) {}, time.UTC, func() {})}
 	s.resize(160, 50)
 	s.setFrame(f)
 	return s

@@ -44,7 +44,7 @@ func (o *operator) switchToNewCopy() {
 func (o *operator) openComparison() { o.pressKeys(keyCompareCopy) }
 
 // These three act on the cluster on the screen, so they must follow switchToNewCopy. Space toggles the pause.
-func (o *operator) sendToCopy(c command.Command) { o.backend.Do(c) }
+func (o *operator) sendToCopy(c command.Command) { o.backend.Submit(command.WithoutReply(c)) }
 func (o *operator) pauseRunningCopy()            { o.pressSpace() }
 func (o *operator) resumePausedCopy()            { o.pressSpace() }
 
@@ -52,12 +52,12 @@ func (o *operator) resumePausedCopy()            { o.pressSpace() }
 // broker 1. It pauses before the given step, and switches to a copy.
 func copyDuringUncleanElection(t *testing.T, step command.Pattern) (o *operator, sendToOriginal func(command.Command)) {
 	o, lab := startScenario(t, "unclean", twoOfflineScenario)
-	o.backend.Do(command.RunUntil{Step: step})
-	o.backend.Do(command.RunElection{Strategy: model.OfflineUncleanStrategy})
+	o.backend.Submit(command.WithoutReply(command.RunUntil{Step: step}))
+	o.backend.Submit(command.WithoutReply(command.RunElection{Strategy: model.OfflineUncleanStrategy}))
 	o.waitForText("PAUSED")
 	o.switchToNewCopy()
 	o.waitForMatch("COPY.*paused before the same step")
-	return o, lab.Session().Do
+	return o, func(c command.Command) { lab.Session().Submit(command.WithoutReply(c)) }
 }
 
 // faultInWriteOfU1 returns a command that gives the next write of u-1's state the given effect.
@@ -139,7 +139,7 @@ func TestComparisonIgnoresLossFromBeforeCopy(t *testing.T) {
 	const defaultTime = ""
 	o := startReplay(t, defaultTime)
 	o.waitForText("REPLAY")
-	o.backend.Do(command.LookAt{Record: lastUncleanElection(t, o.frame.History)})
+	o.backend.Submit(command.WithoutReply(command.LookAt{Record: lastUncleanElection(t, o.frame.History)}))
 	o.waitForNextRecord("PAST", "elect unclean-0")
 
 	o.switchToNewCopy()

@@ -71,12 +71,12 @@ func newControlRig(t *testing.T, w, h int) *controlRig {
 		Znodes:       func() history.Znodes { return new(r.znodes()) },
 	})
 
-	commands := make(chan command.Command, 1024)
-	r.onCommand = func(c command.Command) { commands <- c }
+	commands := make(chan command.Submission, 1024)
+	r.onSubmit = func(s command.Submission) { commands <- s }
 	go r.session.Run(t.Context())
 	go timeline.Run(t.Context(), timeline.Options{
 		Frames:      r.session.Frames(),
-		Do:          r.session.Do,
+		Submit:      r.session.Submit,
 		Commands:    commands,
 		Breakpoints: breakpoints,
 		Show:        r.receive,
@@ -119,6 +119,7 @@ func (r *controlRig) showNewestFrame() {
 	var f frame.Frame
 	r.withLock(func() { f = r.newest })
 	r.setFrame(&f)
+	r.receiveReplies()
 	synctest.Wait()
 }
 

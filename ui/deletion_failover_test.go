@@ -28,7 +28,7 @@ func (c *deletionChecker) failOver(ops ...server.Op) {
 // stepThroughFailover checks the deletion queue at each step of a failover.
 func (c *deletionChecker) stepThroughFailover(ops []server.Op) {
 	oldEpoch := c.lab.frame.Controller.Epoch
-	c.session.Do(command.Pause{})
+	c.session.Submit(command.WithoutReply(command.Pause{}))
 	c.advance(time.Second)
 	c.deleteControllerZnode(ops)
 
@@ -36,10 +36,10 @@ func (c *deletionChecker) stepThroughFailover(ops []server.Op) {
 		for topic := range rigTopics {
 			c.checkQueueDuringFailover(topic, oldEpoch)
 		}
-		c.session.Do(command.StepBy{Grain: phaseStepSize, Position: c.lab.frame.Position})
+		c.session.Submit(command.WithoutReply(command.StepBy{Grain: phaseStepSize, Position: c.lab.frame.Position}))
 		c.advance(failoverStepInterval)
 	}
-	c.session.Do(command.Continue{})
+	c.session.Submit(command.WithoutReply(command.Continue{}))
 }
 
 // deleteControllerZnode starts a failover, by deleting /controller in one transaction with ops.

@@ -45,8 +45,8 @@ func (c *deletionChecker) checkAllViews() {
 
 // askWhy makes the Why view of both dashboards explain subject.
 func (c *deletionChecker) askWhy(subject model.Subject) {
-	c.lab.onCommand(command.Explain{Subject: subject})
-	c.observer.onCommand(command.Explain{Subject: subject})
+	c.lab.submitCommand(command.Explain{Subject: subject})
+	c.observer.submitCommand(command.Explain{Subject: subject})
 	c.advance(100 * time.Millisecond)
 }
 

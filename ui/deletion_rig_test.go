@@ -108,12 +108,12 @@ func (r *deletionRig) startLab() {
 		Znodes:       func() history.Znodes { return new(r.cluster.Store.Znodes()) },
 	})
 
-	commands := make(chan command.Command, 1024)
-	r.lab.onCommand = func(c command.Command) { commands <- c }
+	commands := make(chan command.Submission, 1024)
+	r.lab.onSubmit = func(s command.Submission) { commands <- s }
 	go r.session.Run(r.t.Context())
 	go timeline.Run(r.t.Context(), timeline.Options{
 		Frames:      r.session.Frames(),
-		Do:          r.session.Do,
+		Submit:      r.session.Submit,
 		Commands:    commands,
 		Breakpoints: breakpoints,
 		Show:        r.lab.receive,
@@ -155,7 +155,7 @@ func (r *deletionRig) startObserver(store *server.Store) {
 		return nil
 	})
 	backend := <-started
-	r.observer.onCommand = backend.Do
+	r.observer.onSubmit = backend.Submit
 }
 
 // advance moves the clock, and then updates both dashboards.

@@ -20,7 +20,7 @@ func TestBreakpointStopsInElectionMethod(t *testing.T) {
 	o.waitForText(oneBreakpointBadge)
 
 	// A broker failure leads to an election, which hits the breakpoint.
-	o.onCommand(killBrokerAndExpireSession(3))
+	o.submitCommand(killBrokerAndExpireSession(3))
 	o.waitForInOrder("► leaderForOffline", "PAUSED")
 
 	// One step later, the stack is back in the caller, and says where it has been.
@@ -67,7 +67,7 @@ func pauseInElectLeaderForPartitions(t *testing.T) *operator {
 	o.openPage("Step").pressKeys(keyBreakpoints).typeText("electLeaderForPartitions").pressKeys("enter")
 	o.waitForText(oneBreakpointBadge)
 
-	o.onCommand(killBrokerAndExpireSession(3))
+	o.submitCommand(killBrokerAndExpireSession(3))
 	o.waitForText("PAUSED")
 	return o
 }

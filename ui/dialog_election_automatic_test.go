@@ -81,7 +81,7 @@ func TestStrategyTabLeadsToItsElection(t *testing.T) {
 
 func TestStrategyTabClosesOnlyWhenCauseIsConfirmed(t *testing.T) {
 	s := openElectionDialog(frameWithCluster(sampleCluster())).pressKeys(shutdownTab)
-	answerWhatIf(s, s.lastCommand(), model.StopVerdict{Safe: "all is well"})
+	answerWhatIf(s, s.lastSent, model.StopVerdict{Safe: "all is well"})
 
 	s.pressKeys("y", "esc")
 	checkContains(t, "after declining", s.text(), "[5 controlled shutdown]")

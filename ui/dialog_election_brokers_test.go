@@ -54,7 +54,7 @@ func TestBrokerListActsOnlyOnDrawnPreview(t *testing.T) {
 func selectBroker2WithStalePreview(tab string) *screen {
 	s := openElectionTab(frame.LabMode, tab).answerLeaderPreview()
 	stale := *s.frame
-	stale.LeaderPreview = new(*s.frame.LeaderPreview) // the dialog recognizes a new answer by its pointer
+	stale.LeaderPreview = new(*s.frame.LeaderPreview)
 
 	s.selectBrokerInElection(2)
 	s.setFrame(&stale)

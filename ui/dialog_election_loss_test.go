@@ -68,7 +68,7 @@ func TestLossOfOnePartitionIsConfirmedByItsName(t *testing.T) {
 	f := needsUncleanElectionFrame()
 	f.Mode = frame.AdminMode
 	s := previewElectionTab(f, uncleanTab)
-	s.setFrame(withPlan(s.frame, &command.Plan{Number: 1, Confirm: "orders", Risk: command.MayLoseData}, nil))
+	s.answerPlanRequest(&command.Plan{Number: 1, Confirm: "orders", Risk: command.MayLoseData})
 
 	s.pressKeys("y")
 	checkContains(t, "after y", s.text(), "To confirm, type orders-0", "enter elect")

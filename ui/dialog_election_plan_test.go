@@ -57,7 +57,7 @@ func TestYConfirmsOnlySafePlanShownInFull(t *testing.T) {
 	failedCheck := command.PlanCheck{OK: false, Saw: "no"}
 	changes := map[string]func(*frame.Frame){
 		"no plan yet":             func(f *frame.Frame) { f.Plan = nil },
-		"plan of another command": func(f *frame.Frame) { f.Planned = command.MoveController{} },
+		"plan of another request": func(f *frame.Frame) { f.PlanRequest-- },
 		"failed check":            func(f *frame.Frame) { f.Plan.Checks = []command.PlanCheck{failedCheck} },
 		"safety is only assumed":  func(f *frame.Frame) { f.Plan.Risk = command.NoDataLossAssumed },
 		"warning that does not fit": func(f *frame.Frame) {
@@ -148,13 +148,20 @@ func TestYSaysWhyThereIsNoElectionPlan(t *testing.T) {
 	})
 
 	t.Run("planning failed", func(t *testing.T) {
-		s := plannedElectionScreen(func(f *frame.Frame) {
-			f.Plan = nil
-			f.Notices.Add(testNow, model.Error, "the brokers do not answer")
-		})
+		s := plannedElectionScreen(func(f *frame.Frame) { f.Plan = nil }).refuseLastCommand("the brokers do not answer")
 		s.pressKeys("y")
 		checkContains(t, "after y", s.text(), "Nothing was done: the brokers do not answer.")
 	})
+}
+
+func TestElectionKeepsPlanningDespiteUnrelatedWarning(t *testing.T) {
+	s := plannedElectionScreen(func(f *frame.Frame) {
+		f.Plan = nil
+		f.Notices.Add(testNow, model.Warn, "broker 7 is down")
+	})
+
+	checkContains(t, "the dialog", s.text(), "Testing it on a copy …")
+	checkOmits(t, "the dialog", s.text(), "No plan")
 }
 
 // The key s steps through the election. It needs the same confirmation as y, and pauses the controller
@@ -203,6 +210,7 @@ func TestElectionWarnsOnceOfLessEvenLeaders(t *testing.T) {
 	previewed := *f
 	previewed.Preview = engine.PreviewScope(f.View, model.NoIBP, 0, model.Scope{}, nil, nil)
 	previewed.Preview.Uneven = true
+	previewed.PreviewRequest = s.lastSent.Request
 	s.setFrame(&previewed)
 	warning := "leadership will be less balanced: 0 to 12 leaders per broker"
 	warnings := []command.Warning{{Kind: command.LessEvenWarning, Text: warning}}

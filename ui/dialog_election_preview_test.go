@@ -6,7 +6,6 @@ import (
 
 	"kstate/model"
 	"kstate/model/command"
-	"kstate/model/frame"
 )
 
 // The election dialog requests a preview whenever its tab or the cluster changes, and the answer arrives in
@@ -71,19 +70,12 @@ func TestElectionKeepsPreviewWhenCurrentTabIsChosen(t *testing.T) {
 }
 
 func TestElectionShowsWhyPreviewWasRefused(t *testing.T) {
-	older := frame.Notice{Seq: 3, At: testNow, Level: model.Warn, Text: "an older notice"}
-	refusal := frame.Notice{Seq: 4, At: testNow, Level: model.Warn, Text: "refused: there is no controller to ask"}
+	s := newScreen(offlineFrame(), 80, 24).pressKeys(keyElect)
 
-	before := offlineFrame()
-	before.Notices = []frame.Notice{older}
-	s := newScreen(before, 80, 24).pressKeys(keyElect)
-	checkOmits(t, "before the refusal", s.text(), older.Text)
-
-	after := offlineFrame()
-	after.Notices = []frame.Notice{older, refusal}
-	s.setFrame(after)
+	s.refuseLastCommand("there is no controller to ask")
 	s.pressKeys("down") // a key clears the dialog's messages, but must leave the refusal
-	checkContains(t, "after the refusal", s.text(), refusal.Text)
+
+	checkContains(t, "after the refusal", s.text(), "There is no controller to ask.")
 }
 
 func TestElectionClearsOldMessageForNewPreview(t *testing.T) {

@@ -53,11 +53,12 @@ start:
 // The answer for "2" may arrive after the operator has typed "2,3". Neither target may then run.
 func TestReassignTabIgnoresPreviewOfEarlierTarget(t *testing.T) {
 	s := openElectionTab(frame.LabMode, reassignTab).pressKeys("tab").typeText("2")
-	earlier := s.lastCommand()
+	answerAnyPreview(s)
+	withEarlierPreview := *s.frame
+	withEarlierPreview.Preview = new(*s.frame.Preview)
 	s.typeText(",3")
 
-	s.commands = append(s.commands, earlier) // answerAnyPreview answers the last command
-	answerAnyPreview(s)
+	s.setFrame(&withEarlierPreview)
 	s.pressKeys("y")
 
 	checkContains(t, "the tab", s.text(), "computing", "the preview wasn't ready")

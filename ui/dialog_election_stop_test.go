@@ -13,10 +13,11 @@ import (
 // In the lab, y then asks whether to stop the broker. On a real cluster, nothing may happen.
 
 // answerWhatIf answers a PreviewElection request with the given verdict, and with no change of leaders.
-func answerWhatIf(s *screen, request command.Command, verdict model.StopVerdict) {
-	requested := request.(command.PreviewElection)
+func answerWhatIf(s *screen, request command.Submission, verdict model.StopVerdict) {
+	requested := request.Command.(command.PreviewElection)
 	f := *s.frame
 	f.Preview = &model.ElectionPreview{Strategy: requested.Strategy, Scope: requested.Scope, Stop: &verdict}
+	f.PreviewRequest = request.Request
 	f.Preview.Summarize(f.View, nil)
 	s.setFrame(&f)
 }
@@ -24,13 +25,13 @@ func answerWhatIf(s *screen, request command.Command, verdict model.StopVerdict)
 func TestWhatIfShowsCurrentVerdictOfSelectedBroker(t *testing.T) {
 	safe := model.StopVerdict{Safe: "all is well"}
 	s := newScreen(frameWithCluster(sampleCluster()), 80, 24).pressKeys(keyElect, shutdownTab)
-	requestForBroker1 := s.lastCommand()
+	requestForBroker1 := s.lastSent
 	answerWhatIf(s, requestForBroker1, safe)
 	checkContains(t, "broker 1", s.text(), "what if broker 1 shuts down", "All is well")
 
 	// Broker 2 doesn't inherit broker 1's verdict, even if that arrives again.
 	s.selectBrokerInElection(2)
-	requestForBroker2 := s.lastCommand()
+	requestForBroker2 := s.lastSent
 	checkContains(t, "broker 2", s.text(), "what if broker 2", "computing")
 	checkOmits(t, "broker 2", s.text(), "All is well")
 	answerWhatIf(s, requestForBroker1, safe)
@@ -53,13 +54,13 @@ func TestWhatIfShowsCurrentVerdictOfSelectedBroker(t *testing.T) {
 // The what-if moves on to another broker if its own stops. The open question must not stop either of them.
 func TestWhatIfQuestionExpiresWithItsPreview(t *testing.T) {
 	s := newScreen(frameWithCluster(sampleCluster()), 80, 24).pressKeys(keyElect, shutdownTab)
-	answerWhatIf(s, s.lastCommand(), model.StopVerdict{Safe: "all is well"})
+	answerWhatIf(s, s.lastSent, model.StopVerdict{Safe: "all is well"})
 	s.pressKeys("y")
 
 	withoutBroker1 := *s.frame
 	withoutBroker1.Brokers = s.frame.Brokers[1:]
 	s.setFrame(&withoutBroker1)
-	answerWhatIf(s, s.lastCommand(), model.StopVerdict{Safe: "all is well"})
+	answerWhatIf(s, s.lastSent, model.StopVerdict{Safe: "all is well"})
 	checkContains(t, "the question", s.text(), "The cluster has changed")
 
 	s.pressKeys("y")
@@ -79,7 +80,7 @@ func TestWhatIfKeysDoNotChangeRealCluster(t *testing.T) {
 				f := frameWithCluster(sampleCluster())
 				f.Mode = mode
 				s := newScreen(f, 80, 24).pressKeys(keyElect, tab)
-				answerWhatIf(s, s.lastCommand(), model.StopVerdict{Safe: "all is well"})
+				answerWhatIf(s, s.lastSent, model.StopVerdict{Safe: "all is well"})
 
 				// A partition goes offline, which must not turn the open what-if into a real election.
 				outage := *s.frame

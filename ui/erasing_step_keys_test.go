@@ -56,7 +56,7 @@ func TestViewStaysAtErasingStep(t *testing.T) {
 		r.pressSlowly(toPage("Home"), "right", "right") // the next step erases the offsets
 
 		var noCommand command.Command // the choice of view doesn't depend on it, and the controller gets no more work
-		r.stepThrough(noCommand)
+		r.stepThrough(noCommand, nil)
 		r.showNewestFrame()
 
 		checkContains(t, "after another request", r.text(), "[1 Home]")

@@ -29,7 +29,7 @@ func TestResetRestoresCopyWithItsProblem(t *testing.T) {
 	o.waitForInOrder("COPY", offeredFix)
 	o.pressKeys(keyFix, keyYes)
 	o.waitForText("0 topics")
-	o.onCommand(command.SetBreakpoint{Breakpoint: command.Breakpoint{When: "event=Reelect"}})
+	o.submitCommand(command.SetBreakpoint{Breakpoint: command.Breakpoint{When: "event=Reelect"}})
 	o.waitForText(oneBreakpointBadge)
 
 	// After a reset, the controller epoch is 1 as in the original, the breakpoint is still set, and the same

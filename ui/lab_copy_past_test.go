@@ -18,13 +18,13 @@ func TestPastAndItsCopyKeepTheirOwnSettings(t *testing.T) {
 	o, _ := startScenario(t, "settings", twoOfflineScenario) // only an unclean election could help these two
 	beforeChanges := o.frame.History.End() - 1
 
-	o.onCommand(command.ChangeSetting{Name: model.UncleanSetting, Value: "true"})
+	o.submitCommand(command.ChangeSetting{Name: model.UncleanSetting, Value: "true"})
 	o.waitForText("have lost records")
-	o.onCommand(command.ChangeSetting{Name: "delete.topic.enable", Value: "false"})
+	o.submitCommand(command.ChangeSetting{Name: "delete.topic.enable", Value: "false"})
 	o.waitForText("delete off") // the header's note on that setting
 
 	// Go back, and ask why a partition is offline.
-	o.onCommand(command.LookAt{Record: beforeChanges})
+	o.submitCommand(command.LookAt{Record: beforeChanges})
 	o.waitForText(" PAST ")
 	o.waitForText("2 offline")
 	o.openPage("Partitions").pressKeys(keyWhy)
@@ -34,8 +34,8 @@ func TestPastAndItsCopyKeepTheirOwnSettings(t *testing.T) {
 	// In a copy of that moment, a new controller makes no unclean election.
 	o.pressKeys(keyLabCopy)
 	o.waitForText("COPY")
-	o.onCommand(command.Continue{})
-	o.onCommand(command.RestartController{})
+	o.submitCommand(command.Continue{})
+	o.submitCommand(command.RestartController{})
 	o.waitFor("the new controller to be idle", func() bool {
 		return o.frame.View.Epoch == 2 && o.frame.PendingStep == nil
 	})
@@ -58,7 +58,7 @@ start:
 `)
 
 	// Copy the moment before the last write, which added broker 2 to the ISR.
-	o.onCommand(command.LookAt{Record: indexOfLastZooKeeperWrite(o.frame)})
+	o.submitCommand(command.LookAt{Record: indexOfLastZooKeeperWrite(o.frame)})
 	o.waitForText(" PAST ")
 	o.pressKeys(keyLabCopy)
 	o.waitForInOrder("COPY", "paused before the same step")

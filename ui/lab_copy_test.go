@@ -78,8 +78,8 @@ start:
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			o, _ := startScenario(t, "copy", tt.scenario)
-			o.onCommand(command.RunUntil{Step: tt.pauseBefore})
-			o.onCommand(tt.command)
+			o.submitCommand(command.RunUntil{Step: tt.pauseBefore})
+			o.submitCommand(tt.command)
 			o.waitForText("PAUSED")
 
 			o.pressKeys(keyLabCopy)
@@ -200,7 +200,7 @@ func TestCopyKeepsBrokerFailures(t *testing.T) {
 			}
 
 			// The failure blocks the deletion of orders.
-			o.onCommand(tt.failure)
+			o.submitCommand(tt.failure)
 			o.waitForText(tt.wantFinding)
 			o.deleteTopicInLab("orders")
 			o.openPage("Home")
@@ -211,7 +211,7 @@ func TestCopyKeepsBrokerFailures(t *testing.T) {
 			o.waitFor("the deletion to be blocked in the copy", waitsOnlyForBroker3)
 
 			// Repairing the broker finishes the deletion, but only in the copy.
-			o.onCommand(command.Sequence{Commands: tt.repair})
+			o.submitCommand(command.Sequence{Commands: tt.repair})
 			o.waitForText("0 topics")
 			o.pressKeys(keyCompareCopy)
 			o.waitForMatch("is being deleted +does not exist") // orders in the original, and next to it in the copy
@@ -249,7 +249,7 @@ func TestCopyKeepsInjectedFaults(t *testing.T) {
 	}
 
 	// Without it, the deletion runs into the second fault.
-	o.onCommand(command.ClearFault{ID: 1})
+	o.submitCommand(command.ClearFault{ID: 1})
 	o.waitFor("the second fault", func() bool { return isDeposedByLastFault(o.frame) })
 }
 

@@ -26,7 +26,7 @@ func TestAnimationTimerRunsOnlyWhileMarkersMove(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			p := newProgram(t.Context(), Options{NoMotion: tt.noMotion, Do: func(command.Command) {}}, nil)
+			p := newProgram(t.Context(), Options{NoMotion: tt.noMotion, Submit: func(command.Submission) {}}, nil)
 			p.resize(80, 24)
 			p.Update(frameMsg(*before))
 			p.press(keyPress(tt.tab))

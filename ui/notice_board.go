@@ -103,7 +103,3 @@ func (b *noticeBoard) current() notice { return b.shown }
 
 // recent returns the latest notices, oldest first. The caller must not modify them.
 func (b *noticeBoard) recent() []notice { return b.history }
-
-// lastSeq returns the sequence number of the newest notice received. A dialog saves it when it sends a command:
-// only a notice with a higher number can be the reply.
-func (b *noticeBoard) lastSeq() uint64 { return b.receivedSeq }

@@ -39,7 +39,7 @@ type operator struct {
 // newOperator returns an operator with an 80x24 screen, on which notices never expire.
 func newOperator(t *testing.T, backend app.Screen) *operator {
 	o := &operator{screen: newScreen(nil, 80, 24), t: t, backend: backend}
-	o.onCommand = backend.Do
+	o.onSubmit = backend.Submit
 	o.notices.neverExpire = true
 	return o
 }
@@ -97,10 +97,12 @@ func startDefaultLab(t *testing.T) *operator {
 	return o
 }
 
-// startReplay opens the recorded ZooKeeper data of a real Kafka cluster at the given time.
+// recordedZooKeeper is the ZooKeeper data of a real Kafka cluster.
+var recordedZooKeeper = userfile.Path("../internal/debug/replay/testdata/kafka-3.9.2/zookeeper")
+
+// startReplay opens recordedZooKeeper at the given time.
 func startReplay(t *testing.T, at string) *operator {
-	data := userfile.Path("../internal/debug/replay/testdata/kafka-3.9.2/zookeeper")
-	options := replay.PastOptions{Data: []userfile.Source{data}, At: at}
+	options := replay.PastOptions{Data: []userfile.Source{recordedZooKeeper}, At: at}
 	backend, err := app.ReplayScreen(t.Context(), options, labTimeOptions)
 	if err != nil {
 		t.Fatal(err)
@@ -205,6 +207,8 @@ func (o *operator) waitFor(what string, done func() bool) {
 		select {
 		case f := <-o.backend.Frames:
 			o.setFrame(&f)
+		case <-o.replies.ready:
+			o.receiveReplies()
 		case <-timeout:
 			o.t.Fatalf("timed out waiting for %s; the screen shows:\n%s\nnotices: %v", what, o.text(), o.notices.recent())
 		}

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"kstate/model"
-	"kstate/model/command"
 	"kstate/model/frame"
 	"kstate/model/history"
 	"kstate/ui/internal/facts"
@@ -41,9 +40,6 @@ func (o *operator) resumeController() {
 	o.pressSpace()
 	o.waitForText("RUNNING")
 }
-
-// submitCommand sends a command to the cluster without going through a dialog. It doesn't wait for the result.
-func (o *operator) submitCommand(cmd command.Command) { o.onCommand(cmd) }
 
 // hasPendingStep reports whether the frame shows a step that the controller is about to take.
 func (o *operator) hasPendingStep() bool { return o.frame.PendingStep != nil }

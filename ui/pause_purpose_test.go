@@ -20,7 +20,7 @@ func TestSteppingThroughPlanPausesOnlyForThatPlan(t *testing.T) {
 
 	// Ask to delete orders, confirm the plan by typing the name again, and press s to step through it.
 	s := newScreen(running, 80, 24).pressKeys("D").typeText("orders").pressKeys("enter")
-	s.setFrame(withPlan(running, samplePlan(1), nil))
+	s.answerPlanRequest(samplePlan(1))
 	s.commands = nil
 	s.typeText("orders").pressKeys("enter", "s")
 

@@ -46,7 +46,7 @@ func newProgram(ctx context.Context, o Options, captured <-chan string) *program
 		captured:   captured,
 		searchDone: make(chan struct{}, 1),
 	}
-	p.dashboard = newDashboard(o.Do, o.Zone, p.signalSearchDone)
+	p.dashboard = newDashboard(o.Submit, o.Zone, p.signalSearchDone)
 
 	p.terminal = terminalControl{mouseCaptured: !o.NoMouse}
 	p.canvas.ASCII = o.ASCII
@@ -70,6 +70,7 @@ type (
 	frameMsg        frame.Frame
 	framesEndMsg    struct{} // Options.Frames was closed
 	capturedLineMsg string
+	repliesMsg      struct{} // replies to commands are waiting
 	searchDoneMsg   struct{}
 	redrawMsg       struct{} // a redraw that was put off is due
 	motionMsg       struct{} // an animation is due for its next picture
@@ -91,7 +92,7 @@ func (p *program) Init() tea.Cmd {
 	return tea.Batch(p.nextFrame, p.nextCapturedLine, tea.RequestBackgroundColor)
 }
 
-// nextFrame is a tea.Cmd that waits for the next frame, or for a background search to end.
+// nextFrame is a tea.Cmd that waits for the next frame or reply, or for a background search to end.
 func (p *program) nextFrame() tea.Msg {
 	select {
 	case f, ok := <-p.frames:
@@ -99,6 +100,8 @@ func (p *program) nextFrame() tea.Msg {
 			return framesEndMsg{}
 		}
 		return frameMsg(f)
+	case <-p.replies.ready:
+		return repliesMsg{}
 	case <-p.searchDone:
 		return searchDoneMsg{}
 	case <-p.done:
@@ -136,6 +139,9 @@ func (p *program) handle(m tea.Msg) tea.Cmd {
 	case frameMsg:
 		f := frame.Frame(m)
 		p.setFrame(&f)
+		return p.nextFrame
+	case repliesMsg:
+		p.receiveReplies()
 		return p.nextFrame
 	case searchDoneMsg:
 		// A list picks up its search result only when the frame pointer changes, so set a copy.

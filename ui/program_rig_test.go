@@ -58,7 +58,7 @@ func startProgramWith(t *testing.T, run func(Options) error) *runningProgram {
 	}
 	options := Options{
 		Frames:  p.frames,
-		Do:      func(c command.Command) { p.commands <- c },
+		Submit:  func(s command.Submission) { p.commands <- s.Command },
 		Zone:    time.UTC,
 		In:      in,
 		Out:     p.out,

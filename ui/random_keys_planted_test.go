@@ -32,7 +32,7 @@ func TestEachOracleOfRandomKeysCanFail(t *testing.T) {
 		},
 		{
 			name: "space continues without asking",
-			bug:  onKey("space", func(o *randomTypist) { o.onCommand(command.Continue{}) }),
+			bug:  onKey("space", func(o *randomTypist) { o.submitCommand(command.Continue{}) }),
 			want: skipsQuestion,
 		},
 		{

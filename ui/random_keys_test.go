@@ -98,7 +98,7 @@ func pressRandomKeys(t *testing.T, seed int, bug plantedBug) map[keyViolation]st
 		o.requestDeletion()
 		for range random.IntN(stopsBeforeLogsAreDeleted) {
 			f := o.controllerFrame()
-			o.session.Do(command.StepBy{Grain: model.PhaseGrain, Position: f.Position, Confirms: !f.ErasesLogs})
+			o.session.Submit(command.WithoutReply(command.StepBy{Grain: model.PhaseGrain, Position: f.Position, Confirms: !f.ErasesLogs}))
 			o.advance(time.Second)
 		}
 		o.resetConsent()

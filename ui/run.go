@@ -25,14 +25,14 @@ var ErrHangup = errors.New("the terminal hung up")
 // designed for red-green and blue-yellow colour blindness.
 var Palettes = []string{"normal", "red-green", "blue-yellow"}
 
-// Options configures Run. Frames and Do are required, and the package documentation gives the rules
+// Options configures Run. Frames and Submit are required, and the package documentation gives the rules
 // for using them.
 type Options struct {
 	// Frames delivers immutable snapshots of the cluster. The dashboard shows the most recent one,
 	// and Run returns when the channel is closed.
 	Frames <-chan frame.Frame
-	// Do is called with each command from the dashboard. It must not block.
-	Do func(command.Command)
+	// Submit is called with each command from the dashboard. It must not block.
+	Submit func(command.Submission)
 
 	NoColor    bool           // disable colour, as the NO_COLOR environment variable also does
 	Palette    string         // one of Palettes; empty means the default

@@ -87,7 +87,7 @@ func TestRunReturnsCauseOfCancellation(t *testing.T) {
 }
 
 func TestBurstOfKeysIsDrawnOnce(t *testing.T) {
-	p := newProgram(t.Context(), Options{Do: func(command.Command) {}}, nil)
+	p := newProgram(t.Context(), Options{Submit: func(command.Submission) {}}, nil)
 	p.resize(80, 24)
 	p.setFrame(labFrame())
 	before := p.View().Content

@@ -101,7 +101,7 @@ func stepsAtPace(t *testing.T, scenario string, cmd command.Command, endText str
 	o, _ := startScenario(t, "pace", scenario)
 	o.waitUntilIdle()
 	o.openPage("Step")
-	o.stepThrough(cmd) // pauses the controller, and sends the command
+	o.stepThrough(cmd, nil) // pauses the controller, and sends the command
 	o.waitForStop()
 
 	var steps []string

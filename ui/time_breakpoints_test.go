@@ -60,7 +60,7 @@ func TestObserverScreenStopsAtBreakpoint(t *testing.T) {
 		o.openPage("Brokers").pressKeys(keyBreakpoints)
 		acceptSuggestedBreakpoint(o)
 
-		l.Session().Do(command.StartBroker{Broker: 3})
+		l.Session().Submit(command.WithoutReply(command.StartBroker{Broker: 3}))
 
 		// The screen stops just before the broker registers.
 		o.waitForNextRecord("PAST", "/brokers/ids/3")

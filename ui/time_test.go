@@ -210,7 +210,7 @@ func TestSelectingLogEntryMovesAllViewsToPast(t *testing.T) {
 	o.waitForText("nothing was done because you are viewing the history")
 
 	// The controller goes on meanwhile. The lab's own session takes commands whatever the screen shows.
-	l.Session().Do(command.StartBroker{Broker: 3})
+	l.Session().Submit(command.WithoutReply(command.StartBroker{Broker: 3}))
 	o.waitFor("broker 3 to be live in the present", func() bool { return o.frame.Past.Present.View.IsLive(3) })
 
 	o.pressKeys(keyPresent)

@@ -19,8 +19,8 @@ func runTranscript(t *testing.T, f *frame.Frame) ([]command.Command, error) {
 	close(frames)
 
 	var commands []command.Command
-	record := func(c command.Command) { commands = append(commands, c) }
-	err := Run(t.Context(), Options{Frames: frames, Do: record, Transcript: io.Discard})
+	record := func(s command.Submission) { commands = append(commands, s.Command) }
+	err := Run(t.Context(), Options{Frames: frames, Submit: record, Transcript: io.Discard})
 	return commands, err
 }
 

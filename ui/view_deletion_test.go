@@ -81,7 +81,7 @@ func TestObserverInfersKafkaSetsOfBlockedDeletion(t *testing.T) {
 	_, l := startScenario(t, "live", deadBrokerScenario)
 
 	observeLab(t, l, func(o *operator) {
-		l.Session().Do(command.DeleteTopic{Topic: "orders"})
+		l.Session().Submit(command.WithoutReply(command.DeleteTopic{Topic: "orders"}))
 
 		// "~" is the screen's mark for "inferred".
 		o.pressKeys("4")

@@ -27,7 +27,7 @@ const (
 func pauseBeforeStoppingReplicas(t *testing.T) *operator {
 	t.Helper()
 	o, _ := startScenario(t, "engine", threeByThreeScenario)
-	o.stepThrough(command.DeleteTopic{Topic: "orders"})
+	o.stepThrough(command.DeleteTopic{Topic: "orders"}, nil)
 
 	o.pressKeys("right") // take the partitions offline
 	o.pressKeys("right") // remove them

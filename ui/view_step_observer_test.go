@@ -43,7 +43,7 @@ func TestObserverStepsBackToElection(t *testing.T) {
 	observeLab(t, l, func(o *operator) {
 		openStepViewWhenLoaded(o, "1 topic")
 
-		l.Session().Do(command.KillBroker{Broker: 3})
+		l.Session().Submit(command.WithoutReply(command.KillBroker{Broker: 3}))
 		o.waitForInOrder("Election for orders-0 ─ OfflinePartition", "► broker 1  first live")
 
 		o.pressKeys(keyStepBack)
@@ -66,7 +66,7 @@ func TestObserverShowsStateCountsOfEachPastStep(t *testing.T) {
 		openStepViewWhenLoaded(o, "1 topic")
 		o.waitForText("Not known yet. Press 5 for past events")
 
-		l.Session().Do(command.KillBroker{Broker: 3})
+		l.Session().Submit(command.WithoutReply(command.KillBroker{Broker: 3}))
 		o.waitForInOrder("Broker 3 went down", "✓ replicas offline", "← to step back")
 		waitForGraphCounts(o, graphCounts{onlinePartitions: 1, onlineReplicas: 2, edgeToOffline: edgeJustTaken})
 
@@ -93,11 +93,11 @@ func TestObserverStepsBackThroughDeletion(t *testing.T) {
 	observeLab(t, l, func(o *operator) {
 		openStepViewWhenLoaded(o, "2 topics")
 
-		l.Session().Do(command.DeleteTopic{Topic: "orders"})
+		l.Session().Submit(command.WithoutReply(command.DeleteTopic{Topic: "orders"}))
 		o.waitForInOrder(rowWithCells("9 of 9", "deleted"), "orders was deleted")
 
 		// Going back skips the later work for another topic.
-		l.Session().Do(command.CreateTopic{Topic: "later", Partitions: 1, ReplicationFactor: 1})
+		l.Session().Submit(command.WithoutReply(command.CreateTopic{Topic: "later", Partitions: 1, ReplicationFactor: 1}))
 		o.waitFor("the new topic", func() bool { return o.frame.View.KnowsTopic("later") })
 		o.pressKeys(keyStepBack)
 		o.waitForInOrder("Next ═  ", "Remove znodes for orders")
@@ -190,10 +190,10 @@ func TestObserverLogCountsISRChanges(t *testing.T) {
 		o.waitForText("1 topic")
 		o.openPage("Events")
 
-		l.Session().Do(command.KillBroker{Broker: 2})
+		l.Session().Submit(command.WithoutReply(command.KillBroker{Broker: 2}))
 		o.waitForInOrder("broker 2 went down", "2 leaders moved")
 
-		l.Session().Do(command.StartBroker{Broker: 2})
+		l.Session().Submit(command.WithoutReply(command.StartBroker{Broker: 2}))
 		o.waitFor("broker 2 to rejoin six ISRs", func() bool { return countRejoinedISRs(o.text()) == 6 })
 	})
 }

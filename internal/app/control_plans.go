@@ -22,7 +22,7 @@ const followPeriod = 250 * time.Millisecond
 // withPlans returns a Screen that shows the controller's session together with the operator's plans.
 func (c *Control) withPlans(ctx context.Context, m *mirror) Screen {
 	session := c.Session()
-	commands, do := newCommandQueue(ctx)
+	commands := newCommandQueue(ctx)
 	plans := observe.NewAdministration(c.admin, observe.AdminHost{
 		CurrentCluster: m.currentCluster,
 		Notice:         session.Notify,
@@ -32,7 +32,7 @@ func (c *Control) withPlans(ctx context.Context, m *mirror) Screen {
 
 	loop := &planLoop{control: c, session: session, mirror: m, plans: plans, out: make(chan frame.Frame, 1)}
 	go loop.run(ctx, commands)
-	return Screen{Frames: loop.out, Do: do}
+	return Screen{Frames: loop.out, Submit: commands.submit}
 }
 
 // A planLoop sits between the dashboard and the session. It adds the plans to each frame, and
@@ -45,7 +45,7 @@ type planLoop struct {
 	out     chan frame.Frame
 }
 
-func (l *planLoop) run(ctx context.Context, commands <-chan command.Command) {
+func (l *planLoop) run(ctx context.Context, commands *commandQueue) {
 	tick := time.NewTicker(followPeriod)
 	defer tick.Stop()
 
@@ -55,8 +55,8 @@ func (l *planLoop) run(ctx context.Context, commands <-chan command.Command) {
 			return
 		case f := <-l.session.Frames():
 			l.forwardFrame(f)
-		case cmd := <-commands:
-			l.handleCommand(cmd)
+		case s := <-commands.pending:
+			l.handleCommand(s)
 		case result := <-l.plans.Results():
 			l.plans.HandleResult(result)
 			l.control.setPlansUnderWay(l.plans.UnderWay())
@@ -82,19 +82,22 @@ func (l *planLoop) forwardFrame(f frame.Frame) {
 	sendLatest(l.out, f)
 }
 
-func (l *planLoop) handleCommand(cmd command.Command) {
+func (l *planLoop) handleCommand(s command.Submission) {
 	l.mirror.mu.Lock()
-	handled := l.plans.Command(cmd)
+	handled := l.plans.Command(s)
 	l.mirror.mu.Unlock()
 	l.control.setPlansUnderWay(l.plans.UnderWay())
 
-	// A Consent confirms a plan. The session needs it too, because it ends a pause once the plans that
-	// were confirmed during that pause have finished.
-	_, isConsent := cmd.(command.Consent)
-	if handled && !isConsent {
-		l.session.RecordCommand(cmd)
-	} else {
-		l.session.Do(cmd)
+	_, isConsent := s.Command.(command.Consent)
+	switch {
+	case !handled:
+		l.session.Submit(s)
+	case isConsent:
+		// The session needs it too, because it ends a pause once the plans that were confirmed during
+		// that pause have finished.
+		l.session.Submit(command.WithoutReply(s.Command))
+	default:
+		l.session.RecordCommand(s.Command)
 	}
 }
 

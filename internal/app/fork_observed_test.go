@@ -43,10 +43,10 @@ func TestCopyShowsProgressAndCanBeCancelled(t *testing.T) {
 	}
 	dashboard := startObservingScreen(t, observedFrame, hangOnce)
 
-	dashboard.Do(startCopying)
+	dashboard.Submit(command.WithoutReply(startCopying))
 	waitForCopyProgress(t, dashboard, "listing: 1 of 2 znodes")
 
-	dashboard.Do(cancelCopying)
+	dashboard.Submit(command.WithoutReply(cancelCopying))
 	f := waitForCopyResult(t, dashboard, "the copy was cancelled")
 	if f.Mode != frame.ObserveMode {
 		t.Errorf("mode after cancelling: got %v, want %v", f.Mode, frame.ObserveMode)
@@ -54,7 +54,7 @@ func TestCopyShowsProgressAndCanBeCancelled(t *testing.T) {
 	<-cancelled
 
 	// The second attempt succeeds.
-	dashboard.Do(startCopying)
+	dashboard.Submit(command.WithoutReply(startCopying))
 	f = waitForCopyResult(t, dashboard, "this is a copy with")
 	if !showsCopy(f) {
 		t.Error("got a frame of the observed cluster, want one of the copy")
@@ -66,14 +66,14 @@ func TestCopyShowsProgressAndCanBeCancelled(t *testing.T) {
 func startObservingScreen(t *testing.T, observedFrame *frame.Frame, takeSnapshot snapshotFunc) Screen {
 	observerFrames := make(chan frame.Frame, 1)
 	observerFrames <- *observedFrame
-	observer := Screen{Frames: observerFrames, Do: func(command.Command) {}}
+	observer := Screen{Frames: observerFrames, Submit: func(command.Submission) {}}
 
 	shown := make(chan frame.Frame, 1)
-	commands, do := newCommandQueue(t.Context())
+	commands := newCommandQueue(t.Context())
 	switcher := &forkSwitch{live: observer, snapshot: takeSnapshot, out: shown} // shows the observer or its copy
 	go switcher.run(t.Context(), commands)
 
-	screen := Screen{Frames: shown, Do: do}
+	screen := Screen{Frames: shown, Submit: commands.submit}
 	waitForFrame(t, screen, "the observed cluster", func(f frame.Frame) bool { return !isCopying(f) })
 	return screen
 }

@@ -2,6 +2,7 @@ package app
 
 import (
 	"context"
+	"errors"
 	"runtime/debug"
 	"time"
 
@@ -68,13 +69,15 @@ func withForks(ctx context.Context, s Screen, snapshot snapshotFunc, opt TimeOpt
 		opt:      opt,
 		out:      make(chan frame.Frame, 1),
 	}
-	commands, do := newCommandQueue(ctx)
+	commands := newCommandQueue(ctx)
 	go r.run(ctx, commands)
-	return Screen{Frames: r.out, Do: do}
+	return Screen{Frames: r.out, Submit: commands.submit}
 }
 
-func (r *forkSwitch) run(ctx context.Context, commands <-chan command.Command) {
+func (r *forkSwitch) run(ctx context.Context, commands *commandQueue) {
 	defer close(r.out)
+	defer commands.close()
+
 	for {
 		// The channels of r.copy and r.pending are nil, and so never ready, in the other states.
 		select {
@@ -95,8 +98,8 @@ func (r *forkSwitch) run(ctx context.Context, commands <-chan command.Command) {
 			r.showOriginal()
 		case result := <-r.pending.done:
 			r.finishCopying(result)
-		case c := <-commands:
-			r.handleCommand(ctx, c)
+		case s := <-commands.pending:
+			r.handleCommand(ctx, s)
 		}
 	}
 }
@@ -132,46 +135,51 @@ func (r *forkSwitch) handleCopyFrame(f frame.Frame) {
 	r.show(f, &r.copy.noticeSeq)
 }
 
-func (r *forkSwitch) handleCommand(ctx context.Context, c command.Command) {
+// handleCommand passes a command to the cluster that it is meant for, unless it is about the copy itself.
+func (r *forkSwitch) handleCommand(ctx context.Context, s command.Submission) {
+	rehearse, isRehearse := s.Command.(command.Rehearse)
+	_, isReset := s.Command.(command.ResetLab)
+	leavesCopy := isRehearse && !rehearse.On
+
 	// KeepPaused says that the operator is still there, which matters only to the original's controller.
-	if _, ok := c.(command.KeepPaused); ok {
-		r.live.Do(c)
-		return
+	_, keepsPaused := s.Command.(command.KeepPaused)
+
+	switch {
+	case keepsPaused, r.state == showingOriginal && !isRehearse:
+		r.live.Submit(s)
+	case r.state == makingCopy && !leavesCopy:
+		// The operator may think that this is the copy already, so the original must not get the command.
+		r.addNotice(model.Warn, errStillCopying.Error())
+		r.showOriginal()
+		s.Reply(errStillCopying)
+	case isRehearse:
+		r.switchCopy(ctx, rehearse.On)
+		s.Reply(nil)
+	case isReset:
+		r.resetCopy(ctx)
+		s.Reply(nil)
+	default:
+		r.copy.Submit(s)
 	}
+}
 
-	rehearse, isRehearse := c.(command.Rehearse)
-	switch r.state {
-	case showingOriginal:
-		if !isRehearse {
-			r.live.Do(c)
-		} else if rehearse.On {
-			shown := r.liveFrame
-			r.beginCopying(ctx, func(ctx context.Context) (labCopy, error) {
-				return startCopyAt(ctx, r.snapshot, &shown, r.opt)
-			})
-		}
+var errStillCopying = errors.New("nothing was done: the cluster is still being copied")
 
-	case makingCopy:
-		if isRehearse && !rehearse.On {
-			r.pending.cancel()
-			r.returnToOriginal(model.Info, "the copy was cancelled")
-		} else {
-			// The operator may think that this is the copy already, so the original must not get c.
-			r.addNotice(model.Warn, "nothing was done: the cluster is still being copied")
-			r.showOriginal()
-		}
-
-	case showingCopy:
-		_, isReset := c.(command.ResetLab)
-		switch {
-		case isReset:
-			r.resetCopy(ctx)
-		case !isRehearse:
-			r.copy.Do(c)
-		case !rehearse.On:
-			r.copy.stop()
-			r.returnToOriginal(model.Info, "the copy was discarded")
-		}
+// switchCopy begins a copy of the moment on the screen, or returns to the original. It does nothing if
+// the dashboard is already there.
+func (r *forkSwitch) switchCopy(ctx context.Context, on bool) {
+	switch {
+	case on && r.state == showingOriginal:
+		shown := r.liveFrame
+		r.beginCopying(ctx, func(ctx context.Context) (labCopy, error) {
+			return startCopyAt(ctx, r.snapshot, &shown, r.opt)
+		})
+	case !on && r.state == makingCopy:
+		r.pending.cancel()
+		r.returnToOriginal(model.Info, "the copy was cancelled")
+	case !on && r.state == showingCopy:
+		r.copy.stop()
+		r.returnToOriginal(model.Info, "the copy was discarded")
 	}
 }
 

@@ -78,7 +78,7 @@ func testCopyOfPastFrame(t *testing.T, past *frame.Frame, opt TimeOptions, wantF
 	copied, err := prepared.start(t.Context(), opt)
 	must(t, err)
 	t.Cleanup(func() { copied.Close() })
-	copied.Session().Do(command.Continue{})
+	copied.Session().Submit(command.WithoutReply(command.Continue{}))
 
 	waitForState(t, copied, wantFinal)
 }

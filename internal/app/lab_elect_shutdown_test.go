@@ -56,7 +56,7 @@ func TestControlledShutdownElection(t *testing.T) {
 func (l electionLab) queueElectionBehindShutdown() {
 	l.T.Helper()
 	l.Pause()
-	l.Session().Do(command.ShutDownBroker{Broker: 1})
+	l.Session().Submit(command.WithoutReply(command.ShutDownBroker{Broker: 1}))
 	l.Await("the shutdown request has arrived", func(f *frame.Frame) bool { return isPausedAt(f, "ControlledShutdown") })
 	l.Do(command.RunElection{Strategy: model.ControlledShutdownStrategy, Scope: partitionScope(orders0)})
 	l.Await("the election is queued", func(f *frame.Frame) bool { return f.QueueLen >= 2 })

@@ -101,7 +101,7 @@ func TestControllerThatLosesElectionDoesNotReportWinning(t *testing.T) {
 		},
 		Effect: command.FaultEffect{Kind: command.AnswerCode, Code: model.CodeNodeExists},
 	}})
-	l.Session().Do(command.ExpireSession{Broker: -1}) // -1 is the controller
+	l.Session().Submit(command.WithoutReply(command.ExpireSession{Broker: -1})) // -1 is the controller
 
 	reportsLoss := func(notice frame.Notice) bool {
 		return notice.Level == model.Warn && strings.Contains(notice.Text, "another broker became the controller first")

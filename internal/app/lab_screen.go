@@ -26,7 +26,7 @@ func (l *Lab) Screen(ctx context.Context) Screen {
 
 // sessionScreen returns a Screen that shows only the present.
 func (l *Lab) sessionScreen() Screen {
-	return Screen{Frames: l.Session().Frames(), Do: l.Session().Do}
+	return Screen{Frames: l.Session().Frames(), Submit: l.Session().Submit}
 }
 
 // timeOptions returns the lab's TimeOptions, with a new poller for its brokers.

@@ -47,7 +47,7 @@ func TestFlushWaitsForEarlierChanges(t *testing.T) {
 		}
 	}
 
-	l.Session().Do(command.Pause{})
+	l.Session().Submit(command.WithoutReply(command.Pause{}))
 	f, err := l.Flush(t.Context())
 	must(t, err)
 	checkEqual(t, "run state after Pause", f.Run, frame.Paused)
@@ -116,8 +116,8 @@ func TestResetRestoresInitialClusterAtSameAddress(t *testing.T) {
 	l.AwaitOnline(defaultPartitions+4, defaultReplicas+8)
 
 	// The second reset arrives while the first is still running.
-	l.Session().Do(command.ResetLab{})
-	l.Session().Do(command.ResetLab{})
+	l.Session().Submit(command.WithoutReply(command.ResetLab{}))
+	l.Session().Submit(command.WithoutReply(command.ResetLab{}))
 	shown := l.Await("the lab is reset", func(f *frame.Frame) bool {
 		active := f.Controller.Self && labtest.Idle(f)
 		return active && reportsReset(f) && !f.View.KnowsTopic("extra")
@@ -145,7 +145,7 @@ func TestClosedLabLeavesNoGoroutines(t *testing.T) {
 		l.Do(command.DeleteTopic{Topic: "orders"})
 		l.AwaitPendingStep()
 		l.Step(model.TransitionGrain)
-		l.Session().Do(command.ResetLab{})
+		l.Session().Submit(command.WithoutReply(command.ResetLab{}))
 		l.Await("the lab is reset", reportsReset)
 	})
 

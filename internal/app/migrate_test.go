@@ -58,7 +58,7 @@ func TestWatchReportsMigrationProgress(t *testing.T) {
 		if current == len(steps) {
 			return context.Canceled // stop watching
 		}
-		l.Session().Do(steps[current].command)
+		l.Session().Submit(command.WithoutReply(steps[current].command))
 		return nil
 	})
 

@@ -142,7 +142,7 @@ func (o *observation) display(ctx context.Context) error {
 	timeOpt.poller = o.opt.Poller
 	timeOpt.decode = o.observer.Decode
 	timeOpt.onDiagnosed = o.onDiagnosed
-	present := Screen{Frames: o.observer.Frames(), Do: o.observer.Do}
+	present := Screen{Frames: o.observer.Frames(), Submit: o.observer.Submit}
 	return o.show(withForks(ctx, present, o.snapshot, timeOpt))
 }
 

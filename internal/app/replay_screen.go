@@ -2,6 +2,7 @@ package app
 
 import (
 	"context"
+	"errors"
 
 	"kstate/internal/debug/replay"
 	"kstate/internal/debug/timeline"
@@ -67,7 +68,8 @@ func ReplayScreen(ctx context.Context, opt replay.PastOptions, t TimeOptions) (S
 
 	frames := make(chan frame.Frame, 1)
 	frames <- *end
-	present := Screen{Frames: frames, Do: func(command.Command) {}}
+	refuse := func(s command.Submission) { s.Reply(errors.New("a recording can't be changed")) }
+	present := Screen{Frames: frames, Submit: refuse}
 	return withForks(ctx, present, fixedSnapshot(snap), t), nil
 }
 

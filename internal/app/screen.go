@@ -19,8 +19,8 @@ import (
 // one shows a mode's present state. withHistory adds browsing the past and the findings, and
 // withForks adds switching to a simulated copy.
 type Screen struct {
-	Frames <-chan frame.Frame    // holds only the newest frame
-	Do     func(command.Command) // returns at once
+	Frames <-chan frame.Frame       // holds only the newest frame
+	Submit func(command.Submission) // returns at once; the reply comes later
 }
 
 // TimeOptions configures history browsing and breakpoints. With the zero value, no history is kept.
@@ -47,7 +47,7 @@ type TimeOptions struct {
 // responses to its frames.
 func withHistory(ctx context.Context, s Screen, snapshot snapshotFunc, opt TimeOptions) Screen {
 	out := make(chan frame.Frame, 1)
-	commands, do := newCommandQueue(ctx)
+	commands := newCommandQueue(ctx)
 	if opt.poller != nil {
 		opt.poller.Decode = opt.decode
 		go pollBrokers(ctx, snapshot, opt)
@@ -63,8 +63,8 @@ func withHistory(ctx context.Context, s Screen, snapshot snapshotFunc, opt TimeO
 	}
 	options := timeline.Options{
 		Frames:      s.Frames,
-		Do:          s.Do,
-		Commands:    commands,
+		Submit:      s.Submit,
+		Commands:    commands.pending,
 		Show:        show,
 		Breakpoints: opt.Breakpoints,
 		Start:       opt.start,
@@ -77,9 +77,10 @@ func withHistory(ctx context.Context, s Screen, snapshot snapshotFunc, opt TimeO
 
 	go func() {
 		defer close(out)
+		defer commands.close()
 		timeline.Run(ctx, options)
 	}()
-	return Screen{Frames: out, Do: do}
+	return Screen{Frames: out, Submit: commands.submit}
 }
 
 func pollBrokers(ctx context.Context, snapshot snapshotFunc, opt TimeOptions) {
@@ -104,20 +105,6 @@ func analysisSnapshot(ctx context.Context, snapshot snapshotFunc, opt TimeOption
 		s.Controller = opt.controllerConfig()
 	}
 	return s
-}
-
-const commandQueueSize = 1024
-
-// newCommandQueue returns a queue for a goroutine that handles commands until ctx ends, and the
-// function that adds a command to it.
-func newCommandQueue(ctx context.Context) (<-chan command.Command, func(command.Command)) {
-	commands := make(chan command.Command, commandQueueSize)
-	return commands, func(c command.Command) {
-		select {
-		case commands <- c:
-		case <-ctx.Done():
-		}
-	}
 }
 
 // sendLatest sends v on c, in place of any value that hasn't been received yet. The channel must have

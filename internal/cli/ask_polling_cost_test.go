@@ -73,7 +73,7 @@ func measureDashboardPolling(b *testing.B, addr string) {
 func timeInspection(screen app.Screen, brokerID int32) time.Duration {
 	start := time.Now()
 	subject := model.Subject{Kind: model.BrokerSubject, Broker: brokerID}
-	screen.Do(command.Inspect{Subject: subject})
+	screen.Submit(command.WithoutReply(command.Inspect{Subject: subject}))
 	for frame := range screen.Frames {
 		if frame.Inspection != nil && frame.Inspection.Subject == subject {
 			break

@@ -143,7 +143,7 @@ func cpuTime() time.Duration {
 func drawDashboard(ctx context.Context, screen app.Screen, out io.Writer, size screenSize) {
 	keyboard, _ := io.Pipe()
 	ui.Run(ctx, ui.Options{
-		Frames: screen.Frames, Do: screen.Do,
+		Frames: screen.Frames, Submit: screen.Submit,
 		In: keyboard, Out: out, Width: size.Width, Height: size.Height, Zone: time.UTC,
 	})
 }

@@ -97,7 +97,7 @@ func screenChild(kind jobKind, size screenSize) error {
 		go discardFrames(startBusyController(ctx, &steps).Frames())
 	case dashboardJob:
 		session := startBusyController(ctx, &steps)
-		go drawDashboard(ctx, app.Screen{Frames: session.Frames(), Do: session.Do}, terminal, size)
+		go drawDashboard(ctx, app.Screen{Frames: session.Frames(), Submit: session.Submit}, terminal, size)
 	}
 	time.Sleep(costWarmUp)
 

@@ -118,7 +118,7 @@ func showDashboardUntil(ctx context.Context, inv *invocation, screen app.Screen)
 
 	err := ui.Run(ctx, ui.Options{
 		Frames:       screen.Frames,
-		Do:           screen.Do,
+		Submit:       screen.Submit,
 		NoColor:      inv.has("no-color"),
 		Palette:      inv.text("colors"),
 		Background:   inv.text("background"),

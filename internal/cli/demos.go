@@ -35,7 +35,7 @@ func printDemos(ctx context.Context, out io.Writer) error {
 	}
 
 	screen := demoLab.Screen(ctx)
-	err = ui.Run(ctx, ui.Options{Frames: screen.Frames, Do: screen.Do, Transcript: out})
+	err = ui.Run(ctx, ui.Options{Frames: screen.Frames, Submit: screen.Submit, Transcript: out})
 	switch {
 	case oserr.IsBrokenPipe(err):
 		err = nil

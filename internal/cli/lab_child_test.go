@@ -107,7 +107,7 @@ func waitForFirstFrame(ctx context.Context, running *app.Lab, start time.Time, s
 	drawn := make(chan time.Duration, 1)
 	terminal := &labTerminal{onLabDrawn: sync.OnceFunc(func() { drawn <- time.Since(start) })}
 	session := running.Session()
-	go drawDashboard(ctx, app.Screen{Frames: session.Frames(), Do: session.Do}, terminal, size)
+	go drawDashboard(ctx, app.Screen{Frames: session.Frames(), Submit: session.Submit}, terminal, size)
 
 	select {
 	case elapsed := <-drawn:

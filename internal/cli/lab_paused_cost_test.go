@@ -74,19 +74,19 @@ func pausedLabChild(job childJob) error {
 			frames <- shown
 		}
 	}()
-	go drawDashboard(ctx, app.Screen{Frames: frames, Do: screen.Do}, io.Discard, job.Screen)
+	go drawDashboard(ctx, app.Screen{Frames: frames, Submit: screen.Submit}, io.Discard, job.Screen)
 
 	var load labLoad
 	load.Idle = settledLoad()
 
-	screen.Do(command.Pause{})
+	screen.Submit(command.WithoutReply(command.Pause{}))
 	for topic := range latest.Load().View.Topics() {
-		screen.Do(command.DeleteTopic{Topic: topic.Name})
+		screen.Submit(command.WithoutReply(command.DeleteTopic{Topic: topic.Name}))
 		break
 	}
 	for range pausedLabKeypresses {
 		time.Sleep(time.Second)
-		screen.Do(command.StepBy{Grain: model.PhaseGrain, Position: latest.Load().Position})
+		screen.Submit(command.WithoutReply(command.StepBy{Grain: model.PhaseGrain, Position: latest.Load().Position}))
 	}
 	load.Paused = settledLoad()
 

@@ -150,7 +150,7 @@ func (m *observerMeter) observeWithDashboard(ctx context.Context, conn *zkwatch.
 		}()
 
 		terminal := &progressTerminal{onProgress: m.progress.reach}
-		go drawDashboard(ctx, app.Screen{Frames: toDraw, Do: screen.Do}, terminal, m.job.Screen)
+		go drawDashboard(ctx, app.Screen{Frames: toDraw, Submit: screen.Submit}, terminal, m.job.Screen)
 		return m.measureAndPrint()
 	})
 }

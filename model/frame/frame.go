@@ -197,6 +197,10 @@ type Frame struct {
 	Batches       *command.BatchProgress // progress of the most recent leadership change, or nil
 	SavedOrder    *command.SavedOrder    // replica order saved by the last balance or drain in this dashboard, or nil
 
+	// The submissions that Plan, Preview and LeaderPreview answer. A frame holds only the latest of each,
+	// so whoever waits for one must check that it is theirs.
+	PlanRequest, PreviewRequest, LeaderPreviewRequest command.RequestID
+
 	// The means of experimenting: settings, injected faults, lab scenarios and copies of a cluster.
 
 	Settings  []model.SettingValue // controller configs that the operator can change

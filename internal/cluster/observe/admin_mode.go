@@ -1,15 +1,7 @@
 package observe
 
-// This file takes a change to a live cluster from the operator's command to the write:
-//
-//  1. A command, such as command.DeleteTopic, is planned in the background.
-//  2. The dashboard shows the plan, and the operator confirms or withdraws it.
-//  3. A confirmed plan is written in the background (see admin_write.go).
-//  4. The written change is followed until it has taken effect (see admin_progress.go).
-//
-// Only one plan or write runs at a time. Its result returns to the event loop through Results.
-
 import (
+	"errors"
 	"time"
 
 	"kstate/internal/util/text"
@@ -26,13 +18,13 @@ type Administration struct {
 	administrator Administrator // nil in observe mode
 
 	// The background work.
-	job           adminJob
-	results       chan AdminResult
-	queuedCommand command.Command // waits for the job to end or the cluster to load; may be nil
+	job     adminJob
+	results chan AdminResult
+	queued  *command.Submission // a request for a plan that waits for the job to end or the cluster to load
 
 	// The latest plan, which the dashboard shows.
 	plan        *command.Plan
-	planCommand command.Command       // the command that was planned
+	planned     command.Submission    // the request that the plan answers
 	unconfirmed Operation             // the plan's change; nil once confirmed, withdrawn or superseded
 	outcome     *command.PlanProgress // nil until the plan is confirmed
 
@@ -56,8 +48,8 @@ const (
 type AdminResult struct {
 	job     adminJob
 	change  Operation
-	command command.Command // for planningJob, the command that was planned
-	message string          // for writingJob, the message for the operator
+	request command.Submission // for planningJob, the request for the plan
+	message string             // for writingJob, the message for the operator
 	err     error
 }
 
@@ -85,7 +77,8 @@ func (a *Administration) clusterIsCurrent() bool { return a.host.CurrentCluster(
 // Attach adds the current plan and its progress to f.
 func (a *Administration) Attach(f *frame.Frame) {
 	f.Plan = a.plan
-	f.Planned = a.planCommand
+	f.Planned = a.planned.Command
+	f.PlanRequest = a.planned.Request
 	f.Outcome = a.outcome
 	if !a.isReadOnly() {
 		f.Batches = a.administrator.Batches()
@@ -93,53 +86,70 @@ func (a *Administration) Attach(f *frame.Frame) {
 	}
 }
 
-// Command handles a command that plans, confirms, cancels or stops a change. It returns false for
-// any other command or if there is no Administrator.
-func (a *Administration) Command(c command.Command) bool {
+// Command handles a command that plans, confirms, cancels or stops a change. It replies at once, except
+// that a request for a plan gets its reply when the planning has ended. Command returns false and
+// doesn't reply for any other command, or if there is no Administrator.
+func (a *Administration) Command(s command.Submission) bool {
 	if a.isReadOnly() {
 		return false
 	}
 
-	switch c := c.(type) {
+	switch c := s.Command.(type) {
 	case command.Consent:
-		a.confirm(c)
+		s.Reply(a.confirm(c))
 	case command.Decline:
 		a.withdraw(c.Number)
+		s.Reply(nil)
 	case command.StopBatches:
-		a.stopBatches()
+		s.Reply(a.stopBatches())
 	default:
 		if !command.IsPlanned(c) {
 			return false
 		}
-		a.requestPlan(c)
+		a.requestPlan(s)
 	}
 	return true
 }
 
-// requestPlan starts planning c, or queues it in place of any earlier command if it has to wait.
-func (a *Administration) requestPlan(c command.Command) {
+// refuse shows the operator why a command is rejected, and returns that reason as an error.
+func (a *Administration) refuse(level model.Level, why string) error {
+	why = text.Printable(why)
+	a.host.Notice(level, why)
+	return errors.New(why)
+}
+
+// errSuperseded needs no notice, because a preview asks for one plan after another.
+var errSuperseded = errors.New("a newer request for a plan has replaced this one")
+
+// requestPlan starts planning a change, or queues the request if it has to wait. It replaces any
+// request that is already waiting.
+func (a *Administration) requestPlan(request command.Submission) {
+	if a.queued != nil {
+		a.queued.Reply(errSuperseded)
+	}
+	a.queued = &request
+
 	switch {
 	case a.job != noJob:
-		// This needs no warning, because a preview asks for one plan after another.
-		a.queuedCommand = c
+		// HandleResult will start it.
 	case !a.clusterIsCurrent():
-		a.queuedCommand = c
 		a.host.Notice(model.Warn, "wait: kstate has lost the connection, or is still reading the cluster")
 	default:
-		a.startPlan(c)
+		a.startQueuedPlan()
 	}
 }
 
-func (a *Administration) startPlan(c command.Command) {
+func (a *Administration) startQueuedPlan() {
+	request := *a.queued
+	a.queued = nil
 	a.job = planningJob
 	a.unconfirmed = nil
-	a.queuedCommand = nil
 
 	administrator := a.administrator
 	results := a.results
 	go func() {
-		change, err := administrator.Plan(c)
-		results <- AdminResult{job: planningJob, change: change, command: c, err: err}
+		change, err := administrator.Plan(request.Command)
+		results <- AdminResult{job: planningJob, change: change, request: request, err: err}
 	}()
 }
 
@@ -155,13 +165,12 @@ func (a *Administration) withdraw(number uint64) {
 	}
 }
 
-func (a *Administration) stopBatches() {
-	stopping := a.administrator.StopBatches()
-	if stopping {
-		a.host.Notice(model.Info, "stopping after the current batch")
-	} else {
-		a.host.Notice(model.Warn, "no leaders are being moved")
+func (a *Administration) stopBatches() error {
+	if stopping := a.administrator.StopBatches(); !stopping {
+		return a.refuse(model.Warn, "no leaders are being moved")
 	}
+	a.host.Notice(model.Info, "stopping after the current batch")
+	return nil
 }
 
 // HandleResult processes a result received from Results.
@@ -174,23 +183,24 @@ func (a *Administration) HandleResult(result AdminResult) {
 		a.reportFailedWrite(result.err)
 	case result.job == writingJob:
 		a.startFollowing(result.change, result.message)
-	case a.queuedCommand != nil:
-		// A newer command has superseded this plan.
+	case a.queued != nil:
+		result.request.Reply(errSuperseded)
 	case result.err != nil:
-		a.host.Notice(model.Error, text.Printable(result.err.Error()))
+		result.request.Reply(a.refuse(model.Error, result.err.Error()))
 	default:
-		a.offerPlan(result.command, result.change)
+		a.offerPlan(result.request, result.change)
+		result.request.Reply(nil)
 	}
 
-	if a.queuedCommand != nil {
-		a.startPlan(a.queuedCommand)
+	if a.queued != nil {
+		a.startQueuedPlan()
 	}
 }
 
 // offerPlan makes the plan of change the one that the dashboard shows for confirmation.
-func (a *Administration) offerPlan(cmd command.Command, change Operation) {
+func (a *Administration) offerPlan(request command.Submission, change Operation) {
 	a.plan = change.Plan()
-	a.planCommand = cmd
+	a.planned = request
 	a.unconfirmed = change
 	a.outcome = nil
 

@@ -1,35 +1,58 @@
 package observe
 
-// These tests check that a change is written only if its plan is current and the operator has
-// confirmed it. They use adminRig (admin_rig_test.go), whose plans are numbered from 1 and are all
-// called "a change".
-
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"testing"
 
 	"kstate/model/command"
+	"kstate/model/frame"
 )
 
 func TestOnlyNewestCommandGetsPlan(t *testing.T) {
 	rig := newAdminRig(t)
-	rig.handleCommand(command.DeleteTopic{Topic: "t"})
-	rig.handleCommand(command.MoveController{}) // while the deletion is being planned
+	rig.handleCommand(command.WithoutReply(command.DeleteTopic{Topic: "t"}))
+	rig.handleCommand(command.WithoutReply(command.MoveController{})) // while the deletion is being planned
 
 	rig.finishJob()
 	checkEqual(t, "plan offered for the superseded command", rig.admin.plan, nil)
 
 	rig.finishJob()
 	checkEqual(t, "plan number", rig.admin.plan.Number, 2)
-	checkEqual[command.Command](t, "planned command", rig.admin.planCommand, command.MoveController{})
+	checkEqual[command.Command](t, "planned command", rig.admin.planned.Command, command.MoveController{})
+}
+
+func TestEachRequestForPlanGetsOneReply(t *testing.T) {
+	rig := newAdminRig(t)
+	replies := map[command.RequestID][]error{}
+	request := func(id command.RequestID) {
+		onReply := func(refusal error) { replies[id] = append(replies[id], refusal) }
+		rig.handleCommand(command.Submission{Command: command.MoveController{}, Request: id, OnReply: onReply})
+	}
+
+	// The first is being planned, the second waits for it, and the third replaces both.
+	request(1)
+	request(2)
+	request(3)
+	rig.finishJob()
+	rig.finishJob()
+
+	want := map[command.RequestID][]error{1: {errSuperseded}, 2: {errSuperseded}, 3: {nil}}
+	if !maps.EqualFunc(replies, want, slices.Equal) {
+		t.Errorf("got the replies %v, want %v", replies, want)
+	}
+	var f frame.Frame
+	rig.admin.Attach(&f)
+	checkEqual(t, "the request that the plan names", f.PlanRequest, 3)
 }
 
 func TestPlanningWaitsUntilClusterIsRead(t *testing.T) {
 	rig := newAdminRig(t)
 	rig.conn.loaded = false
 
-	rig.handleCommand(command.MoveController{})
+	rig.handleCommand(command.WithoutReply(command.MoveController{}))
 	rig.admin.Follow()
 	if rig.admin.job != noJob {
 		t.Fatalf("got background job %q before the cluster was read, want none", rig.admin.job)
@@ -38,7 +61,7 @@ func TestPlanningWaitsUntilClusterIsRead(t *testing.T) {
 	rig.conn.loaded = true
 	rig.admin.Follow()
 	rig.finishJob()
-	checkEqual[command.Command](t, "planned command", rig.admin.planCommand, command.MoveController{})
+	checkEqual[command.Command](t, "planned command", rig.admin.planned.Command, command.MoveController{})
 }
 
 func TestChangeIsWrittenOnceAfterValidConsent(t *testing.T) {
@@ -54,7 +77,7 @@ func TestChangeIsWrittenOnceAfterValidConsent(t *testing.T) {
 		{Number: 2, Typed: "t"}, // wrong plan
 	}
 	for _, consent := range invalid {
-		rig.handleCommand(consent)
+		rig.handleCommand(command.WithoutReply(consent))
 		rig.checkLastNoticePrefix("nothing was written: ")
 		rig.checkNoJob()
 	}
@@ -108,7 +131,7 @@ func TestNewCommandVoidsEarlierPlan(t *testing.T) {
 	rig := newAdminRig(t)
 	rig.planDeletion()
 	rig.planner.err = errors.New("read /x: NOAUTH")
-	rig.handleCommand(command.MoveController{})
+	rig.handleCommand(command.WithoutReply(command.MoveController{}))
 	rig.finishJob()
 
 	rig.confirm(1)
@@ -137,7 +160,7 @@ func TestObstaclesToChangeAreReported(t *testing.T) {
 
 	// Plan 2 is withdrawn.
 	rig.planDeletion()
-	rig.handleCommand(command.Decline{Number: 2})
+	rig.handleCommand(command.WithoutReply(command.Decline{Number: 2}))
 	rig.confirm(2)
 	rig.checkNoJob()
 	checkEqual(t, "writes of the withdrawn plan", rig.planner.latest.writes, 0)
@@ -153,12 +176,12 @@ func TestObstaclesToChangeAreReported(t *testing.T) {
 
 	// The connection is lost.
 	rig.conn.outage = &outage{}
-	rig.handleCommand(command.DeleteTopic{Topic: "t"})
+	rig.handleCommand(command.WithoutReply(command.DeleteTopic{Topic: "t"}))
 	rig.checkNoJob()
 	checkContains(t, "last notice", rig.lastNotice(), "kstate has lost the connection")
 
 	// The command is only for simulated clusters.
-	rig.handleCommand(command.KillBroker{Broker: 1})
+	rig.handleCommand(command.WithoutReply(command.KillBroker{Broker: 1}))
 	checkContains(t, "last notice", rig.lastNotice(), "not possible on a live cluster")
 }
 
@@ -168,7 +191,7 @@ func TestObserveModeRejectsAdminCommands(t *testing.T) {
 
 	commands := []command.Command{command.DeleteTopic{Topic: "t"}, command.MoveController{}, command.Consent{}, command.Decline{}}
 	for _, cmd := range commands {
-		o.handleCommand(cmd)
+		o.handleCommand(command.WithoutReply(cmd))
 
 		last := o.out.notices[len(o.out.notices)-1]
 		checkContains(t, fmt.Sprintf("notice for %T", cmd), last.Text, "observe mode is read-only")

@@ -57,8 +57,8 @@ func (a *Administration) startFollowing(operation Operation, message string) {
 // Follow polls the progress of the changes that have been written. It also starts planning any
 // command that had to wait for the cluster to be read.
 func (a *Administration) Follow() {
-	if a.queuedCommand != nil && a.job == noJob && a.clusterIsCurrent() {
-		a.startPlan(a.queuedCommand)
+	if a.queued != nil && a.job == noJob && a.clusterIsCurrent() {
+		a.startQueuedPlan()
 	}
 	a.reportInterruptedWrite()
 	a.pollChangesIfDue()

@@ -50,7 +50,7 @@ func TestWrittenChangeIsFollowedUntilDone(t *testing.T) {
 	checkEqual(t, "Done", waiting.Done, false)
 
 	// The change is still followed after the dashboard has moved on to another plan.
-	rig.handleCommand(command.DeleteTopic{Topic: "v"})
+	rig.handleCommand(command.WithoutReply(command.DeleteTopic{Topic: "v"}))
 	rig.finishJob()
 	rig.reportProgress(written, "done")
 	rig.checkLastNotice("a change: now done")

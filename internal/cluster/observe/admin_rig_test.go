@@ -50,13 +50,13 @@ func (r *adminRig) finishJob() {
 // planDeletion asks to delete topic t, and waits for the plan.
 func (r *adminRig) planDeletion() {
 	r.t.Helper()
-	r.handleCommand(command.DeleteTopic{Topic: "t"})
+	r.handleCommand(command.WithoutReply(command.DeleteTopic{Topic: "t"}))
 	r.finishJob()
 }
 
 // confirm consents to the plan with the given number, typing the right confirmation.
 func (r *adminRig) confirm(number uint64) {
-	r.handleCommand(command.Consent{Number: number, Typed: "t"})
+	r.handleCommand(command.WithoutReply(command.Consent{Number: number, Typed: "t"}))
 }
 
 // reportProgress makes a written operation report the given state, and has it polled at once.

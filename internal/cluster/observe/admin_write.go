@@ -12,23 +12,24 @@ import (
 // This file checks the operator's confirmation of a plan and starts writing the planned change to the
 // cluster. admin_mode.go describes the whole path from a command to its write.
 
-// confirm starts writing the current plan if c is a valid confirmation of it. Otherwise it tells the
-// operator why nothing is written.
-func (a *Administration) confirm(c command.Consent) {
+// confirm starts writing the current plan if c is a valid confirmation of it. Otherwise it returns
+// why nothing is written.
+func (a *Administration) confirm(c command.Consent) error {
 	switch {
 	case a.job != noJob:
-		a.host.Notice(model.Warn, "wait: "+string(a.job))
+		return a.refuse(model.Warn, "wait: "+string(a.job))
 	case !a.isUnconfirmed(c.Number):
-		a.host.Notice(model.Warn, "nothing was written: there is a newer plan")
+		return a.refuse(model.Warn, "nothing was written: there is a newer plan")
 	case a.plan.Refused() != "":
-		a.host.Notice(model.Warn, text.Printable("cannot "+a.plan.What+": "+a.plan.Refused()))
+		return a.refuse(model.Warn, "cannot "+a.plan.What+": "+a.plan.Refused())
 	case a.plan.Nothing != "":
-		a.host.Notice(model.Warn, text.Printable("there is nothing to do: "+a.plan.Nothing))
+		return a.refuse(model.Warn, "there is nothing to do: "+a.plan.Nothing)
 	case !a.plan.Accepts(c.Typed):
-		a.host.Notice(model.Warn, "nothing was written: type "+text.Printable(a.plan.Asks())+" to confirm")
-	default:
-		a.startWrite()
+		return a.refuse(model.Warn, "nothing was written: type "+a.plan.Asks()+" to confirm")
 	}
+
+	a.startWrite()
+	return nil
 }
 
 func (a *Administration) startWrite() {

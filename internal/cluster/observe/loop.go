@@ -3,6 +3,7 @@ package observe
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -21,7 +22,7 @@ const changesPerFrame = 4096
 // Run watches the cluster until ctx is done or the connection is closed. It returns nil if ctx is done.
 func (o *Observer) Run(ctx context.Context) error {
 	defer close(o.frames)
-	defer close(o.done)
+	defer o.end()
 
 	o.checks.timeouts = cmp.Or(o.checks.timeouts, state.TimeoutsFrom(ctx))
 	o.sendFrame()
@@ -60,8 +61,8 @@ func (o *Observer) loop(ctx context.Context, mirror *zkwatch.Mirror) error {
 			}
 		case <-o.shadowLink.updatesReady:
 			o.takeShadowUpdates()
-		case c := <-o.commands:
-			o.handleCommand(c)
+		case s := <-o.commands:
+			o.handleCommand(s)
 		case answer := <-o.copyRequests:
 			answer <- clusterCopy{cluster: o.cluster.Fork(), tree: o.tree.Fork()}
 		case result := <-o.admin.Results():
@@ -85,10 +86,12 @@ func (o *Observer) handleTick() {
 	o.sendFrameIfDue()
 }
 
-func (o *Observer) handleCommand(c command.Command) {
-	handled := o.admin.Command(c)
+func (o *Observer) handleCommand(s command.Submission) {
+	handled := o.admin.Command(s)
 	if !handled {
-		o.out.notify(model.Warn, o.refusal(c))
+		why := o.refusal(s.Command)
+		o.out.notify(model.Warn, why)
+		s.Reply(errors.New(why))
 	}
 }
 

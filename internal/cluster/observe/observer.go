@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"context"
 	"sync/atomic"
 
 	"kstate/internal/cluster/shadow"
@@ -52,9 +53,10 @@ type Observer struct {
 
 	// These channels connect Run with other goroutines.
 	frames       chan frame.Frame
-	commands     chan command.Command
+	commands     chan command.Submission
 	copyRequests chan chan clusterCopy // from Decode
-	done         chan struct{}         // closed when Run has ended
+	running      context.Context       // done when Run has ended
+	end          context.CancelFunc    // ends running
 
 	// These values are shared with other goroutines.
 	loadProgress    atomic.Pointer[frame.Progress]        // nil when all znodes have been read
@@ -88,12 +90,14 @@ type Observer struct {
 
 // New returns a new Observer. Call Run to start it.
 func New(opt Options) *Observer {
+	running, end := context.WithCancel(context.Background())
 	o := &Observer{
+		running:      running,
+		end:          end,
 		opt:          opt,
 		frames:       make(chan frame.Frame, 1),
-		commands:     make(chan command.Command, 64),
+		commands:     make(chan command.Submission, 64),
 		copyRequests: make(chan chan clusterCopy),
-		done:         make(chan struct{}),
 		tree:         znodes.New(),
 		cluster:      state.NewCluster(opt.Config),
 		shadowLink:   newShadowLink(&opt),
@@ -117,11 +121,11 @@ func New(opt Options) *Observer {
 // newer one is ready. The channel is closed when Run returns.
 func (o *Observer) Frames() <-chan frame.Frame { return o.frames }
 
-// Do queues a dashboard command for Run to handle. It may be called from any goroutine.
-func (o *Observer) Do(c command.Command) {
+// Submit queues a dashboard command for Run to handle. It may be called from any goroutine.
+func (o *Observer) Submit(s command.Submission) {
 	select {
-	case o.commands <- c:
-	case <-o.done:
+	case o.commands <- s.Within(o.running):
+	case <-o.running.Done():
 	}
 }
 
@@ -156,7 +160,7 @@ func (o *Observer) Decode(snap *state.Snapshot) *state.Cluster {
 	answer := make(chan clusterCopy, 1)
 	select {
 	case o.copyRequests <- answer:
-	case <-o.done:
+	case <-o.running.Done():
 		return state.ClusterOf(snap)
 	}
 

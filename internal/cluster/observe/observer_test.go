@@ -131,7 +131,7 @@ func TestRunEndsWhenConnectionIsClosed(t *testing.T) {
 	for range live.observer.Frames() {
 	}
 	for range 100 {
-		live.observer.Do(command.Pause{})
+		live.observer.Submit(command.WithoutReply(command.Pause{}))
 	}
 }
 

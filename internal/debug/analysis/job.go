@@ -32,6 +32,9 @@ type Answers struct {
 	Leaders  *command.LeaderPlan    // of moving leaders; see Worker.PreviewLeaders
 	Drop     *frame.DropPlan        // of dropping a paused controller's next step; see Worker.PreviewDrop
 	Forecast *frame.Forecast        // of taking that step
+
+	// The requests that Preview and Leaders answer, or will answer.
+	PreviewRequest, LeadersRequest command.RequestID
 }
 
 // Attach copies the results into f. The drop plan and the forecast are valid for only one step of the
@@ -41,7 +44,9 @@ func (a Answers) Attach(f *frame.Frame) {
 	f.Explanation = a.Explanation
 	f.Inspection = a.Inspection
 	f.Preview = a.Preview
+	f.PreviewRequest = a.PreviewRequest
 	f.LeaderPreview = a.Leaders
+	f.LeaderPreviewRequest = a.LeadersRequest
 
 	f.Drop = nil
 	if a.Drop != nil && a.Drop.Command.Position == f.Position {

@@ -59,7 +59,7 @@ func (w *Worker) Submit(f *frame.Frame, s Subjects) {
 	case hasReconnected(j.frame, f):
 		// The requests still stand, but the answers describe the cluster before the outage.
 		j.generation++
-		j.answers = Answers{}
+		j.answers = Answers{PreviewRequest: j.answers.PreviewRequest, LeadersRequest: j.answers.LeadersRequest}
 		urgent = true
 	}
 
@@ -111,21 +111,23 @@ func (w *Worker) invalidateForecast(f *frame.Frame) {
 }
 
 // Preview requests a one-time preview of an election, based on the most recently submitted frame.
-func (w *Worker) Preview(c command.PreviewElection) {
+func (w *Worker) Preview(c command.PreviewElection, request command.RequestID) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.job.election = &c
 	w.job.answers.Preview = nil
+	w.job.answers.PreviewRequest = request
 	w.wakeNow()
 }
 
 // PreviewLeaders requests a one-time preview of a leadership change, based on the most recently
 // submitted frame.
-func (w *Worker) PreviewLeaders(c command.PreviewLeaders) {
+func (w *Worker) PreviewLeaders(c command.PreviewLeaders, request command.RequestID) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.job.leaders = &c
 	w.job.answers.Leaders = nil
+	w.job.answers.LeadersRequest = request
 	w.wakeNow()
 }
 

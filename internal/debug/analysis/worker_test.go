@@ -130,7 +130,7 @@ func TestPreviewIsDiscardedWhenMomentChanges(t *testing.T) {
 		w := newWorkerFixture(t, frame.ObserveMode)
 		w.Submit(w.pastFrame(1), analysis.Subjects{})
 
-		w.Preview(command.PreviewElection{Strategy: model.PreferredStrategy})
+		w.Preview(command.PreviewElection{Strategy: model.PreferredStrategy}, 1)
 		preview := w.waitForAnswers().Preview
 		if preview == nil || len(preview.Results) != 1 {
 			t.Fatalf("got preview %+v, want one result", preview)

@@ -1,6 +1,7 @@
 package debugger
 
 import (
+	"cmp"
 	"context"
 
 	"kstate/internal/debug/hold"
@@ -19,6 +20,7 @@ type operatorRequests struct {
 
 	replyWaiters   map[uint64]chan<- askResult // by request ID
 	electionWaiter chan<- askResult            // waits for an OperatorElects to finish; may be nil
+	reassignments  map[uint64]pendingCommand   // the commands whose reply is the controller's response, by request ID
 }
 
 // An askResult holds the return values of Session.Ask.
@@ -84,6 +86,7 @@ func (s *Session) failWaiters(err error) {
 		waiter <- askResult{err: err}
 	}
 	clear(s.requests.replyWaiters)
+	s.failReassignments(err)
 
 	if s.requests.electionWaiter != nil {
 		s.requests.electionWaiter <- askResult{err: err}
@@ -102,22 +105,37 @@ func (s *Session) sendRequest(request model.Request) (id uint64) {
 // isOperatorRequest reports whether the request with the given ID came from the operator.
 func isOperatorRequest(id uint64) bool { return id&hold.OperatorRequestBit != 0 }
 
-// reassign sends the controller an AlterPartitionReassignments request that starts or cancels the
-// reassignment in c.
-func (s *Session) reassign(c command.Reassign) {
-	target := model.ReassignmentTarget(c)
-	id := s.sendRequest(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{target}})
-	if c.Cancel {
+// reassign sends the controller a request that starts or cancels the reassignment in c.
+func (s *Session) reassign(cmd pendingCommand, c command.Reassign) (async bool) {
+	return s.alterReassignments(cmd, []model.ReassignmentTarget{model.ReassignmentTarget(c)})
+}
+
+// alterReassignments sends an AlterPartitionReassignments request for cmd. Either all targets are
+// cancellations, or none is. It reports whether handleReply will complete cmd.
+func (s *Session) alterReassignments(cmd pendingCommand, targets []model.ReassignmentTarget) (async bool) {
+	id := s.sendRequest(&model.AlterPartitionReassignments{Partitions: targets})
+	if targets[0].Cancel {
 		s.requests.lastCancelID = id
 	}
+	if cmd.awaitsController {
+		s.requests.reassignments[id] = cmd
+	}
+	return cmd.awaitsController
+}
+
+// failReassignments completes the commands that await the controller's response with err.
+func (s *Session) failReassignments(err error) {
+	for _, cmd := range s.requests.reassignments {
+		cmd.complete("", err)
+	}
+	clear(s.requests.reassignments)
 }
 
 // cancelReassignments sends a request that cancels the running reassignments of a topic, or of all topics if it
 // is empty.
-func (s *Session) cancelReassignments(topic string) {
+func (s *Session) cancelReassignments(cmd pendingCommand, topic string) (async bool, refusal error) {
 	if !s.hasEngine() {
-		s.notify(model.Warn, "nothing was done: the controller is restarting")
-		return
+		return false, s.refuse(model.Warn, "nothing was done: the controller is restarting")
 	}
 
 	var targets []model.ReassignmentTarget
@@ -129,10 +147,9 @@ func (s *Session) cancelReassignments(topic string) {
 		}
 	}
 	if targets == nil {
-		s.notify(model.Warn, "nothing was done: no partition is being reassigned")
-		return
+		return false, s.refuse(model.Warn, "nothing was done: no partition is being reassigned")
 	}
-	s.requests.lastCancelID = s.sendRequest(&model.AlterPartitionReassignments{Partitions: targets})
+	return s.alterReassignments(cmd, targets), nil
 }
 
 // handleReply delivers a reply to the Ask call that is waiting for it. If there is none and the reply
@@ -150,16 +167,27 @@ func (s *Session) handleReply(reply *model.Reply) {
 	}
 
 	// Batched leader moves and dropped steps report their own results.
-	if reply.RequestID == s.leaderMoves.reorderRequestID || s.hold.IsDropping() {
+	isReported := reply.RequestID == s.leaderMoves.reorderRequestID || s.hold.IsDropping()
+	cmd, isAwaited := s.requests.reassignments[reply.RequestID]
+	if isReported && !isAwaited {
 		return
 	}
-	s.reportReassignment(reply.RequestID, response)
+
+	refusal := s.reportReassignment(reply.RequestID, response)
+	if isAwaited {
+		delete(s.requests.reassignments, reply.RequestID)
+		cmd.complete("", refusal)
+	}
 }
 
 // reportReassignment tells the operator whether the controller accepted each partition's reassignment.
-func (s *Session) reportReassignment(requestID uint64, response *model.AlterPartitionReassignmentsResponse) {
+// It returns the first rejection, or nil.
+func (s *Session) reportReassignment(requestID uint64, response *model.AlterPartitionReassignmentsResponse) error {
+	var rejections []error
+	reject := func(why string) { rejections = append(rejections, s.refuse(model.Error, why)) }
+
 	if response.Error != model.ErrNone {
-		s.notify(model.Error, "the reassignment was rejected: "+response.Error.String())
+		reject("the reassignment was rejected: " + response.Error.String())
 	}
 
 	for _, p := range response.Partitions {
@@ -172,9 +200,10 @@ func (s *Session) reportReassignment(requestID uint64, response *model.AlterPart
 		case model.ErrNone:
 			s.notify(model.Info, what+" was accepted")
 		case model.ErrInvalidReplicaAssignment: // Kafka's response gives no reason
-			s.notify(model.Error, what+" was rejected: "+p.Error.String()+": brokers receiving a replica must be up")
+			reject(what + " was rejected: " + p.Error.String() + ": brokers receiving a replica must be up")
 		default:
-			s.notify(model.Error, what+" was rejected: "+p.Error.String())
+			reject(what + " was rejected: " + p.Error.String())
 		}
 	}
+	return cmp.Or(rejections...)
 }

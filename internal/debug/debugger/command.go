@@ -10,8 +10,8 @@ import (
 )
 
 // This file carries out the operator's commands, in the session's loop. A handler rejects a command by
-// calling notify with the level Warn or above. The operator sees that notice on the screen, and a caller
-// of Execute gets its text as an error.
+// returning the result of s.refuse. The operator sees the reason as a notice, and the command's sender
+// gets it as the reply.
 //
 // The engine is the controller's state machine, which advances in steps. A lab is a simulated cluster
 // that kstate owns.
@@ -31,11 +31,20 @@ func (s *Session) handleCommand(ctx context.Context, cmd pendingCommand) {
 		return
 	}
 
-	lastNotice := s.notices.Seq()
-	async := s.applyCommand(ctx, cmd)
-	if !async {
-		cmd.complete("", s.rejectionSince(lastNotice))
+	refusal := s.admitCommand(cmd.command)
+	async := false
+	if refusal == nil {
+		async, refusal = s.applyCommand(ctx, cmd)
 	}
+	if !async {
+		cmd.complete("", refusal)
+	}
+}
+
+// refuse shows the operator why a command is rejected, and returns that reason as an error.
+func (s *Session) refuse(level model.Level, why string) error {
+	s.notify(level, why)
+	return errors.New(why)
 }
 
 // isJournaled reports whether c is written to the journal. KeepPaused is left out because it only
@@ -48,41 +57,34 @@ func isJournaled(c command.Command) bool {
 	return true
 }
 
-// admitCommand reports whether c may be executed. If not, it tells the operator why.
-func (s *Session) admitCommand(c command.Command) bool {
+// admitCommand returns the reason why c may not be executed, or nil.
+func (s *Session) admitCommand(c command.Command) error {
 	if _, isReset := c.(command.ResetLab); s.engineState == engineStopped && !isReset {
-		s.notify(model.Error, "the lab could not be restarted: reset it")
-		return false
+		return s.refuse(model.Error, "the lab could not be restarted: reset it")
 	}
 
 	// Changes to a real cluster must go through a plan that the operator reviews first.
 	if s.opt.Mode.NeedsConfirmation() && command.IsPlanned(c) {
-		s.notify(model.Warn, "nothing was done: changing a real cluster requires a plan")
-		return false
+		return s.refuse(model.Warn, "nothing was done: changing a real cluster requires a plan")
 	}
 
 	if s.opt.Refuses != nil {
 		if err := s.opt.Refuses(c); err != nil {
-			s.notify(model.Warn, "nothing was done: "+err.Error())
-			return false
+			return s.refuse(model.Warn, "nothing was done: "+err.Error())
 		}
 	}
-	return true
+	return nil
 }
 
-// applyCommand executes or rejects cmd. It returns true if the work continues in the background and
+// applyCommand executes or rejects cmd. If async is true, the work continues in the background and
 // will send the command's result itself. Otherwise the caller must call cmd.complete.
-func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async bool) {
-	if !s.admitCommand(cmd.command) {
-		return false
-	}
-
+func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async bool, refusal error) {
 	switch c := cmd.command.(type) {
 	// Pausing, stepping and slow motion.
 	case command.Pause:
 		s.pauseOnRequest(c)
 	case command.Continue:
-		s.continueFrom(ctx, c.Seen)
+		refusal = s.continueFrom(ctx, c.Seen)
 	case command.KeepPaused:
 		// handleCommand has already extended the pause, if that is allowed.
 	case command.Consent:
@@ -96,38 +98,38 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 		s.releaseHold(hold.ByKeypress)
 		s.pace = c.Pace
 	case command.StepBy:
-		s.stepBy(ctx, c)
+		refusal = s.stepBy(ctx, c)
 	case command.DropStep:
-		s.dropStep(c)
+		refusal = s.dropStep(c)
 	case command.RunUntil:
-		s.runUntil(c)
+		refusal = s.runUntil(c)
 
 	// Injected faults.
 	case command.InjectFault:
-		s.armFault(c)
+		refusal = s.armFault(c)
 	case command.ClearFault:
-		s.clearFault(c)
+		refusal = s.clearFault(c)
 	case command.ReleaseAnswers:
-		s.releaseResponses(c)
+		refusal = s.releaseResponses(c)
 
 	// Work for the controller.
 	case command.ForceMove:
-		s.forceMove(c)
+		refusal = s.forceMove(c)
 	case command.RunElection:
-		s.runElection(c, cmd.scripted)
+		refusal = s.runElection(c, cmd.scripted)
 	case command.MoveLeaders:
-		s.moveLeaders(c)
+		refusal = s.moveLeaders(c)
 	case command.StopBatches:
-		s.stopBatches()
+		refusal = s.stopBatches()
 	case command.Reassign:
-		s.reassign(c)
+		return s.reassign(cmd, c), nil
 	case command.CancelReassignments:
-		s.cancelReassignments(c.Topic)
+		return s.cancelReassignments(cmd, c.Topic)
 
 	// Commands that finish in the background.
 	case command.Sequence:
 		go s.executeSequence(ctx, cmd, c.Commands)
-		return true
+		return true, nil
 	case command.ResetLab:
 		return s.resetLab(ctx, cmd)
 	case command.RestartController:
@@ -137,16 +139,5 @@ func (s *Session) applyCommand(ctx context.Context, cmd pendingCommand) (async b
 	default:
 		return s.forwardToLab(ctx, cmd)
 	}
-	return false
-}
-
-// rejectionSince returns, as an error, the first warning or error notice with a sequence number above
-// seq. It returns nil if there is none.
-func (s *Session) rejectionSince(seq uint64) error {
-	for _, notice := range s.notices {
-		if notice.Seq > seq && notice.Level >= model.Warn {
-			return errors.New(notice.Text)
-		}
-	}
-	return nil
+	return false, refusal
 }

@@ -62,7 +62,7 @@ func TestPauseTimesOutWithoutKeypress(t *testing.T) {
 	// A keypress restarts it.
 	clock.advance(19 * time.Second)
 	session.waitFor("one second left", pausedWithTimeLeft(time.Second))
-	session.Do(command.KeepPaused{})
+	session.Submit(command.WithoutReply(command.KeepPaused{}))
 	session.waitFor("the timer to restart", pausedWithTimeLeft(20*time.Second))
 
 	// When it runs out, the controller resumes.
@@ -107,7 +107,7 @@ func TestOnlyStepExtendsUrgentPause(t *testing.T) {
 			shown = session.waitFor("the timer to ignore the keypress", urgentWithTimeLeft(5*time.Second))
 
 			clock.advance(time.Millisecond)
-			session.Do(command.StepBy{Grain: model.IOGrain, Position: shown.Position})
+			session.Submit(command.WithoutReply(command.StepBy{Grain: model.IOGrain, Position: shown.Position}))
 			session.waitFor("the step to restart the timer", urgentWithTimeLeft(20*time.Second))
 
 			clock.advance(20 * time.Second)
@@ -130,7 +130,7 @@ func TestStepEndsWhenQueueIsEmpty(t *testing.T) {
 	session.Input(childrenChanged(znode.TopicsPath))
 	start := session.waitFor("a pause before an event without transitions", isPausedAtStep)
 
-	session.Do(command.StepBy{Grain: model.TransitionRunGrain, Position: start.Position})
+	session.Submit(command.WithoutReply(command.StepBy{Grain: model.TransitionRunGrain, Position: start.Position}))
 	session.waitFor("an empty queue", func(f *frame.Frame) bool {
 		return f.Position > start.Position && f.PendingStep == nil
 	})

@@ -51,7 +51,7 @@ func TestBrokerDeathEndsPause(t *testing.T) {
 		{
 			name: "leader dies during slow motion",
 			pause: func(_ *fakeCluster, session *testSession) {
-				session.Do(command.ChangePace{Slower: true})
+				session.Submit(command.WithoutReply(command.ChangePace{Slower: true}))
 				session.waitFor("slow motion", func(f *frame.Frame) bool { return f.Pace > 0 })
 			},
 			kill:       0,
@@ -201,6 +201,6 @@ func stopBeforeTopicChange(cluster *fakeCluster, session *testSession) {
 func stepIntoTopicChange(cluster *fakeCluster, session *testSession) {
 	stopBeforeTopicChange(cluster, session)
 	position := session.lastPublished().Position
-	session.Do(command.StepBy{Grain: model.IOGrain, Position: position})
+	session.Submit(command.WithoutReply(command.StepBy{Grain: model.IOGrain, Position: position}))
 	session.waitForPauseAfter(position)
 }

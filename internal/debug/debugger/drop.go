@@ -22,16 +22,16 @@ var ErrDropped = errors.New("the request was dropped")
 
 // dropStep handles the operator's command to drop the pending step. If c.Abandon is set, the request
 // that the controller is working on is also abandoned.
-func (s *Session) dropStep(c command.DropStep) {
+func (s *Session) dropStep(c command.DropStep) error {
 	if err := s.scheduleDrop(c); err != nil {
-		s.notify(model.Warn, "nothing was dropped: "+err.Error())
-		return
+		return s.refuse(model.Warn, "nothing was dropped: "+err.Error())
 	}
 	s.dropIfDue()
 
 	// The controller must run to start its new epoch. It is paused again afterwards.
 	s.role.postponePause(afterDrop)
 	s.resume()
+	return nil
 }
 
 // scheduleDrop asks s.hold to schedule the drop that c requests, or returns the reason why it can't.

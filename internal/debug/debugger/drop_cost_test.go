@@ -48,7 +48,7 @@ func BenchmarkDrop(b *testing.B) {
 		session := pauseAtOutdatedElection(b, partitions)
 		b.StartTimer()
 
-		session.Do(command.DropStep{})
+		session.Submit(command.WithoutReply(command.DropStep{}))
 		session.waitFor("epoch 2", func(f *frame.Frame) bool { return f.Controller.Epoch == 2 && isActiveAndIdle(f) })
 		session.stop()
 	}
@@ -73,7 +73,7 @@ func pauseAtOutdatedElection(b *testing.B, partitions int) *testSession {
 	// A step by PhaseGrain stops before the first change: the new leaders are chosen, but not yet written.
 	session.Input(&model.Asked{ID: 1, Request: &model.ElectLeaders{Type: model.PreferredElection}})
 	shown := session.waitFor("a pause before the request", isPausedAtStep)
-	session.Do(command.StepBy{Grain: model.PhaseGrain, Position: shown.Position})
+	session.Submit(command.WithoutReply(command.StepBy{Grain: model.PhaseGrain, Position: shown.Position}))
 	session.waitForPauseAfter(shown.Position)
 
 	session.TreatPauseAsBreakpoint() // otherwise the broker's death would end the pause

@@ -135,18 +135,17 @@ func changedLeaders(partitions []model.TopicPartition, before, after *model.View
 
 // runElection queues a partition leader election, splitting a large one into batches. scripted is
 // true if the command comes from a scenario.
-func (s *Session) runElection(c command.RunElection, scripted bool) {
+func (s *Session) runElection(c command.RunElection, scripted bool) error {
 	partitions := engine.PartitionsIn(s.opt.Engine.View(), c.Scope)
 	if len(partitions) == 0 {
-		s.notify(model.Warn, "there are no such partitions")
-		return
+		return s.refuse(model.Warn, "there are no such partitions")
 	}
 	if plan := planLargeElection(s.opt.Engine.View(), c.Strategy, partitions); plan != nil {
-		s.startLeaderMove(plan, scripted)
-		return
+		return s.startLeaderMove(plan, scripted)
 	}
 
 	s.queueElection(c.Strategy, partitions, scripted)
 	count := text.Plural(len(partitions), "partition")
 	s.notify(model.Info, fmt.Sprintf("%s election queued for %s", c.Strategy, count))
+	return nil
 }

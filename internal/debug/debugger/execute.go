@@ -14,22 +14,29 @@ import (
 
 // A pendingCommand is an operator command that has not completed yet.
 type pendingCommand struct {
-	command  command.Command
-	done     chan<- commandResult // nil if nobody waits
-	scripted bool                 // the command comes from a scenario, a scripted exercise
+	command command.Command
+
+	// complete must be called once, with the values that Session.Execute returns. If there is both a text
+	// and an error, the command was carried out, but not as intended.
+	complete func(text string, err error)
+
+	scripted bool // the command comes from a scenario, a scripted exercise
+
+	// awaitsController is set if a reassignment is complete only once the controller has responded to it,
+	// which a paused controller doesn't do. Only the controller can tell whether a reassignment is valid.
+	awaitsController bool
 }
 
-// A commandResult holds the return values of Session.Execute.
-type commandResult struct {
-	text string
-	err  error
-}
-
-// complete sends the command's result to the waiting Execute call, if any. It must be called only once.
-func (cmd pendingCommand) complete(text string, err error) {
-	if cmd.done != nil {
-		cmd.done <- commandResult{text: text, err: err}
+// Submit queues a command from the dashboard. It may be called from any goroutine and never blocks.
+func (s *Session) Submit(submission command.Submission) {
+	submission = submission.Within(s.running)
+	reply := func(text string, err error) {
+		if wasCarriedOut := text != ""; wasCarriedOut {
+			err = nil
+		}
+		submission.Reply(err)
 	}
+	s.inbox.addCommand(pendingCommand{command: submission.Command, complete: reply, awaitsController: true})
 }
 
 // Execute queues c and waits until it has been executed or rejected, but not for the controller to
@@ -50,8 +57,12 @@ func (s ScenarioStage) Execute(ctx context.Context, c command.Command) (string, 
 
 // execute queues cmd and waits for its result.
 func (s *Session) execute(ctx context.Context, cmd pendingCommand) (string, error) {
-	done := make(chan commandResult, 1)
-	cmd.done = done
+	type result struct {
+		text string
+		err  error
+	}
+	done := make(chan result, 1)
+	cmd.complete = func(text string, err error) { done <- result{text, err} }
 	s.inbox.addCommand(cmd)
 
 	select {
@@ -66,8 +77,8 @@ func (s *Session) execute(ctx context.Context, cmd pendingCommand) (string, erro
 // It waits for the loop, so it must run on another goroutine.
 func (s *Session) executeSequence(ctx context.Context, sequence pendingCommand, commands []command.Command) {
 	for _, c := range commands {
-		if _, err := s.Execute(ctx, c); err != nil {
-			sequence.complete("", err)
+		if text, err := s.Execute(ctx, c); err != nil {
+			sequence.complete(text, err)
 			return
 		}
 	}

@@ -74,11 +74,11 @@ func withError(
 }
 
 // releaseResponses handles the operator's command to deliver the responses that faults are holding back.
-func (s *Session) releaseResponses(c command.ReleaseAnswers) {
+func (s *Session) releaseResponses(c command.ReleaseAnswers) error {
 	released := s.faults.release(c.Broker)
 	if released == 0 {
-		s.notify(model.Warn, "no responses are held back")
-		return
+		return s.refuse(model.Warn, "no responses are held back")
 	}
 	s.notify(model.Info, "released "+text.Plural(released, "answer"))
+	return nil
 }

@@ -16,13 +16,13 @@ import (
 // cluster that kstate owns.
 
 // armFault adds the fault in c to the fault table, or tells the operator why it can't be injected.
-func (s *Session) armFault(c command.InjectFault) {
+func (s *Session) armFault(c command.InjectFault) error {
 	if err := s.checkFault(c); err != nil {
-		s.notify(model.Warn, "no fault injected: "+err.Error())
-		return
+		return s.refuse(model.Warn, "no fault injected: "+err.Error())
 	}
 	id := s.faults.arm(c.Fault)
 	s.notify(model.Info, fmt.Sprintf("fault %d is armed: %s", id, &c.Fault))
+	return nil
 }
 
 // checkFault returns the reason why the fault in c can't be injected, or nil.
@@ -43,15 +43,15 @@ func (s *Session) checkFault(c command.InjectFault) error {
 }
 
 // clearFault handles the operator's command to remove one fault or all of them.
-func (s *Session) clearFault(c command.ClearFault) {
+func (s *Session) clearFault(c command.ClearFault) error {
 	found := s.faults.clear(c.ID)
 	if !found {
-		s.notify(model.Warn, fmt.Sprintf("there is no fault %d", c.ID))
-		return
+		return s.refuse(model.Warn, fmt.Sprintf("there is no fault %d", c.ID))
 	}
 	if c.ID != allFaults {
 		s.notify(model.Info, fmt.Sprintf("fault %d cleared", c.ID))
 	}
+	return nil
 }
 
 // runFaultCommand executes a fault's command in lab and adds the result to the history. It runs

@@ -160,7 +160,7 @@ func (s *testSession) waitForNoticeAfter(previous frame.Notice) frame.Notice {
 // pause pauses the controller, and returns the frame that shows the pause.
 func (s *testSession) pause() frame.Frame {
 	s.t.Helper()
-	s.Do(command.Pause{})
+	s.Submit(command.WithoutReply(command.Pause{}))
 	return s.waitFor("a pause", isPaused)
 }
 

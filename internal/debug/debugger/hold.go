@@ -31,22 +31,23 @@ func (s *Session) releaseHold(by hold.Exit) {
 }
 
 // approveStep decides whether the next step may be taken now. If changes in the cluster have made the
-// step outdated, approveStep either pauses the controller or drops the step (see hold.Hold.Judge).
-func (s *Session) approveStep() (approved bool) {
+// step outdated, approveStep either pauses the controller or drops the step (see hold.Hold.Judge). If it
+// pauses the controller, it also returns the reason.
+func (s *Session) approveStep() (approved bool, refusal error) {
 	if s.onStandby() || s.resigning {
-		return !s.hold.IsDropDue()
+		return !s.hold.IsDropDue(), nil
 	}
 
 	switch s.hold.Judge() {
 	case hold.Proceed:
-		return true
+		return true, nil
 	case hold.Stop:
 		s.pause("the step is outdated")
-		s.notify(model.Warn, "the step was not taken: "+hold.Explain(s.hold.Outdated()))
+		refusal = s.refuse(model.Warn, "the step was not taken: "+hold.Explain(s.hold.Outdated()))
 	case hold.Wait:
 		s.dropIfDue()
 	}
-	return false
+	return false, refusal
 }
 
 // startPoll starts a background ZooKeeper poll if one is due. s.hold uses these polls to learn how the

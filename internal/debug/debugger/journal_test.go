@@ -103,7 +103,7 @@ func exerciseController(t *testing.T, session *testSession) {
 
 	// Try to create a topic with a secret config, both as a command and as a request.
 	secret := map[string]string{"sasl.jaas.config": password}
-	session.Do(command.CreateTopic{Topic: "refused", Partitions: 1, ReplicationFactor: 1, Config: secret})
+	session.Submit(command.WithoutReply(command.CreateTopic{Topic: "refused", Partitions: 1, ReplicationFactor: 1, Config: secret}))
 	mustAsk(&model.CreateTopics{Mutation: mutation, Topics: []model.NewTopic{
 		{Topic: "refused", Partitions: 1, ReplicationFactor: 1, Config: secret},
 	}})
@@ -115,13 +115,13 @@ func exerciseController(t *testing.T, session *testSession) {
 	session.waitFor("4 more partitions", func(f *frame.Frame) bool { return isIdle(f) && onlinePartitions(f) == 10 })
 
 	// Delete a topic while one of its brokers is down, and then bring the broker back.
-	session.Do(command.KillBroker{Broker: 2})
+	session.Submit(command.WithoutReply(command.KillBroker{Broker: 2}))
 	session.waitFor("broker 2 to be down", func(f *frame.Frame) bool { return isIdle(f) && !f.View.IsLive(2) })
 	mustAsk(&model.DeleteTopics{Mutation: mutation, Version: 5, Topics: []model.TopicOrID{{Topic: "orders"}}})
 	session.waitFor("a blocked deletion", func(f *frame.Frame) bool {
 		return isIdle(f) && f.View.TopicsIneligibleForDeletion.Has("orders")
 	})
-	session.Do(command.StartBroker{Broker: 2})
+	session.Submit(command.WithoutReply(command.StartBroker{Broker: 2}))
 	session.waitFor("the deletion to finish", func(f *frame.Frame) bool {
 		return isIdle(f) && !f.View.TopicsToBeDeleted.Has("orders") && f.View.IsLive(2)
 	})
@@ -130,7 +130,7 @@ func exerciseController(t *testing.T, session *testSession) {
 	partitions := []model.TopicPartition{model.TP("made", 0), model.TP("made", 1)}
 	mustAsk(&model.OperatorElects{Strategy: model.PreferredStrategy, Partitions: partitions})
 	session.pause()
-	session.Do(command.Continue{})
+	session.Submit(command.WithoutReply(command.Continue{}))
 	session.waitFor("a running, idle controller", func(f *frame.Frame) bool { return isIdle(f) && f.Run == frame.Running })
 }
 

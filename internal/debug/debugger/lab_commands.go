@@ -13,29 +13,29 @@ import (
 // A method that returns async == true continues in the background and completes the command itself.
 
 // forceMove queues an illegal state transition so that the operator can watch the controller reject it.
-func (s *Session) forceMove(c command.ForceMove) {
+func (s *Session) forceMove(c command.ForceMove) error {
 	view := s.opt.Engine.View()
 	switch {
 	case s.opt.Mode != frame.LabMode:
-		s.notify(model.Warn, "this works only in the lab")
+		return s.refuse(model.Warn, "this works only in the lab")
 	case !c.Illegal(view):
-		s.notify(model.Warn, c.Transition.String()+
+		return s.refuse(model.Warn, c.Transition.String()+
 			" is legal, or its partition or replica does not exist; you can try only illegal transitions")
 	default:
 		s.acceptNow(&model.OperatorMoves{Transition: c.Transition})
 		s.notify(model.Info, c.Transition.String()+" is queued; the controller will reject it as illegal")
 	}
+	return nil
 }
 
 // changeSetting changes a config in the lab. If Kafka reads the config only at startup, it also
 // restarts the controller.
-func (s *Session) changeSetting(ctx context.Context, cmd pendingCommand, c command.ChangeSetting) (async bool) {
+func (s *Session) changeSetting(ctx context.Context, cmd pendingCommand, c command.ChangeSetting) (async bool, refusal error) {
 	// Try the change on a copy. The lab makes the real change.
 	cfg := s.opt.Engine.Config()
 	needsRestart, err := config.Change(&cfg, c)
 	if err != nil {
-		s.notify(model.Error, err.Error())
-		return false
+		return false, s.refuse(model.Error, err.Error())
 	}
 
 	if needsRestart {
@@ -45,12 +45,11 @@ func (s *Session) changeSetting(ctx context.Context, cmd pendingCommand, c comma
 }
 
 // forwardToLab runs a lab command, such as killing a broker, in the background. If the cluster is
-// not a lab, it rejects the command and returns false.
-func (s *Session) forwardToLab(ctx context.Context, cmd pendingCommand) (async bool) {
+// not a lab, it rejects the command.
+func (s *Session) forwardToLab(ctx context.Context, cmd pendingCommand) (async bool, refusal error) {
 	lab := labOf(s.opt.Env)
 	if lab == nil {
-		s.notify(model.Warn, "this works only in the lab")
-		return false
+		return false, s.refuse(model.Warn, "this works only in the lab")
 	}
 
 	generation := s.generation
@@ -64,7 +63,7 @@ func (s *Session) forwardToLab(ctx context.Context, cmd pendingCommand) (async b
 			cmd.complete(text, err)
 		})
 	}()
-	return true
+	return true, nil
 }
 
 // reportLabResult tells the operator what Lab.Operate returned for c, and notes in the history what

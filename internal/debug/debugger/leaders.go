@@ -45,12 +45,12 @@ type leaderMove struct {
 }
 
 // moveLeaders plans a leader move and starts it.
-func (s *Session) moveLeaders(c command.MoveLeaders) {
+func (s *Session) moveLeaders(c command.MoveLeaders) error {
 	c.Order = cmp.Or(c.Order, s.leaderMoves.savedOrder)
 	plan := leaders.Plan(leaders.OfEngine(s.opt.Engine.View()), c)
 
 	const scripted = false // scenarios have no keyword for this command
-	s.startLeaderMove(plan, scripted)
+	return s.startLeaderMove(plan, scripted)
 }
 
 // planLargeElection returns a batched plan for a preferred or unclean election that is too large for
@@ -77,21 +77,18 @@ func planLargeElection(
 }
 
 // startLeaderMove starts executing a leader plan, or tells the operator why it can't.
-func (s *Session) startLeaderMove(plan *command.LeaderPlan, scripted bool) {
+func (s *Session) startLeaderMove(plan *command.LeaderPlan, scripted bool) error {
 	view := s.opt.Engine.View()
 	switch {
 	case s.leaderMoves.isRunning():
-		s.notify(model.Warn, "leaders are already being moved; wait for that to finish or stop it")
-		return
+		return s.refuse(model.Warn, "leaders are already being moved; wait for that to finish or stop it")
 	case !s.opt.Engine.IsActive():
-		s.notify(model.Warn, "kstate is not the controller at the moment")
-		return
+		return s.refuse(model.Warn, "kstate is not the controller at the moment")
 	case plan.Refused != "":
-		s.notify(model.Warn, text.Printable("cannot "+plan.What+": "+plan.Refused))
-		return
+		return s.refuse(model.Warn, text.Printable("cannot "+plan.What+": "+plan.Refused))
 	case len(plan.Changes) == 0:
 		s.notify(model.Info, text.Printable("nothing to do: "+plan.Outcome))
-		return
+		return nil
 	}
 
 	const defaultBatchSize = 0
@@ -109,6 +106,7 @@ func (s *Session) startLeaderMove(plan *command.LeaderPlan, scripted bool) {
 
 	s.markLeaderMove(model.Begins, plan.What)
 	s.notify(model.Info, text.Printable(plan.What+": "+plan.Outcome))
+	return nil
 }
 
 // saveOrder saves the partitions' replica order before a leader move so that the operator can
@@ -131,11 +129,11 @@ func (m *leaderMoves) saveOrder(plan *command.LeaderPlan, view *model.View) {
 }
 
 // stopBatches stops the running leader move once its current batch has finished.
-func (s *Session) stopBatches() {
+func (s *Session) stopBatches() error {
 	if !s.leaderMoves.isRunning() {
-		s.notify(model.Warn, "no leaders are being moved")
-		return
+		return s.refuse(model.Warn, "no leaders are being moved")
 	}
 	s.leaderMoves.current.stopRequested = true
 	s.notify(model.Info, "stopping after the current batch")
+	return nil
 }

@@ -123,7 +123,7 @@ func (s *Session) reportUnfinishedDrop() {
 
 	select {
 	case <-reported:
-	case <-s.ended:
+	case <-s.running.Done():
 	}
 }
 

@@ -17,7 +17,7 @@ const maxStepsPerTurn = 256
 
 // Run runs the session's loop until ctx is done, and then closes the engine.
 func (s *Session) Run(ctx context.Context) {
-	defer close(s.ended)
+	defer s.end()
 	defer func() { s.opt.Engine.Close() }() // the engine may have been replaced by then
 	defer s.endWork()
 

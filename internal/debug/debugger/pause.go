@@ -55,15 +55,13 @@ func (s *Session) pauseOnRequest(c command.Pause) {
 // continueFrom resumes a paused controller. seen is what was on the operator's screen, or
 // nil. If that has outdated information about topic deletions requested during the pause,
 // continueFrom warns the operator instead of resuming.
-func (s *Session) continueFrom(ctx context.Context, seen *command.Screen) {
+func (s *Session) continueFrom(ctx context.Context, seen *command.Screen) error {
 	fromScreen := seen != nil
 	if fromScreen && !s.showsSteppedDeletions(seen) {
-		s.notify(model.Warn, "can't continue: the screen was out of date")
-		return
+		return s.refuse(model.Warn, "can't continue: the screen was out of date")
 	}
 	if s.hold.HasStepped() && s.inFlight.hasEventStep() {
-		s.notify(model.Warn, "can't continue: the last step is still waiting for ZooKeeper")
-		return
+		return s.refuse(model.Warn, "can't continue: the last step is still waiting for ZooKeeper")
 	}
 
 	// A deletion that the operator chose to step through may not have been announced yet.
@@ -79,6 +77,7 @@ func (s *Session) continueFrom(ctx context.Context, seen *command.Screen) {
 	s.resume()
 	s.role.cancelPause()
 	s.autoResumed = resumption{}
+	return nil
 }
 
 // confirmByResuming records what the operator allows by resuming the controller, and returns the stepped
@@ -97,31 +96,36 @@ func (s *Session) confirmByResuming(promisedToStop bool) (final []string) {
 
 // stepBy performs the pending step and then advances the controller by the step size in c.Grain, such
 // as one event. It rejects the command if the pending step is no longer the one that the operator saw.
-func (s *Session) stepBy(ctx context.Context, c command.StepBy) {
+func (s *Session) stepBy(ctx context.Context, c command.StepBy) error {
 	step := s.opt.Engine.At()
 	switch {
 	case s.isLateStep():
-		s.notify(model.Warn, "can't step: "+command.RequestEnded+", and the controller is running")
+		return s.refuse(model.Warn, "can't step: "+command.RequestEnded+", and the controller is running")
 	case s.inFlight.hasEventStep():
-		s.notify(model.Warn, "can't step: the last step is still waiting for ZooKeeper")
+		return s.refuse(model.Warn, "can't step: the last step is still waiting for ZooKeeper")
 	case step == nil:
 		s.stepper.stepBy(c.Grain, nil, noPosition)
 		s.notify(model.Info, "nothing to step: the controller is idle")
 	case c.Position != s.position():
-		s.notify(model.Warn, "can't step: "+s.describeMovedOn(c.Position))
+		return s.refuse(model.Warn, "can't step: "+s.describeMovedOn(c.Position))
 	case s.hold.Unconfirmed() != nil && !c.Confirms:
 		s.pause(erasureReason)
-		s.notify(model.Warn, "can't step: this step erases data, so it needs your confirmation")
+		return s.refuse(model.Warn, "can't step: this step erases data, so it needs your confirmation")
 	default:
 		s.releaseHold(hold.ByKeypress)
 		s.stepper.stepBy(c.Grain, step, s.position())
 		if c.Confirms {
 			s.writeMarkers(ctx, s.hold.PermitErasure())
 		}
-		if !s.inFlight.hasEventStep() && s.approveStep() {
-			s.startStep(ctx, step)
+		if s.inFlight.hasEventStep() {
+			return nil // the markers are being written
 		}
+		if approved, refusal := s.approveStep(); !approved {
+			return refusal
+		}
+		s.startStep(ctx, step)
 	}
+	return nil
 }
 
 // describeMovedOn explains that a command refers to a step that is no longer the pending one.
@@ -131,13 +135,13 @@ func (s *Session) describeMovedOn(seenPosition uint64) string {
 
 // runUntil runs the controller until it reaches a step whose text contains the pattern c.Step. The
 // step at which it is currently paused is not considered a match.
-func (s *Session) runUntil(c command.RunUntil) {
+func (s *Session) runUntil(c command.RunUntil) error {
 	if c.Step == "" {
-		s.notify(model.Warn, "enter the step text to stop at")
-		return
+		return s.refuse(model.Warn, "enter the step text to stop at")
 	}
 
 	s.releaseHold(hold.ByKeypress)
 	s.stepper.seek(c.Step)
 	s.notify(model.Info, "running until a step contains: "+string(c.Step))
+	return nil
 }

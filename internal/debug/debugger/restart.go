@@ -2,6 +2,7 @@ package debugger
 
 import (
 	"context"
+	"errors"
 
 	"kstate/engine"
 	"kstate/model"
@@ -13,11 +14,10 @@ import (
 
 // resetLab replaces the lab's controller and cluster with new ones. It reports whether the reset
 // has started, in which case cmd will be completed asynchronously.
-func (s *Session) resetLab(ctx context.Context, cmd pendingCommand) (async bool) {
+func (s *Session) resetLab(ctx context.Context, cmd pendingCommand) (async bool, refusal error) {
 	lab := labOf(s.opt.Env)
 	if lab == nil {
-		s.notify(model.Warn, "only the lab can be reset")
-		return false
+		return false, s.refuse(model.Warn, "only the lab can be reset")
 	}
 
 	s.replaceEngine(ctx, lab, cmd, func(err error) {
@@ -29,17 +29,16 @@ func (s *Session) resetLab(ctx context.Context, cmd pendingCommand) (async bool)
 		s.resetState()
 		s.notify(model.Info, "the lab was reset")
 	})
-	return true
+	return true, nil
 }
 
 // restartController replaces the lab's controller but keeps the cluster and the history. A paused
 // controller stays paused. It reports whether the restart has started, in which case cmd will be
 // completed asynchronously.
-func (s *Session) restartController(ctx context.Context, cmd pendingCommand) (async bool) {
+func (s *Session) restartController(ctx context.Context, cmd pendingCommand) (async bool, refusal error) {
 	lab := labOf(s.opt.Env)
 	if lab == nil {
-		s.notify(model.Warn, "only the lab's controller can be restarted")
-		return false
+		return false, s.refuse(model.Warn, "only the lab's controller can be restarted")
 	}
 
 	s.stepper.controllerRestarted()
@@ -53,7 +52,7 @@ func (s *Session) restartController(ctx context.Context, cmd pendingCommand) (as
 		s.acceptNow(&model.Remarked{Text: text})
 		s.notify(model.Info, text)
 	})
-	return true
+	return true, nil
 }
 
 // describeRestart returns the message for a controller restart that was caused by c.
@@ -71,6 +70,7 @@ func (s *Session) replaceEngine(ctx context.Context, lab Lab, cmd pendingCommand
 	s.engineState = engineReplacing
 	s.inFlight = inFlightSteps{}
 	s.opt.Engine.Close()
+	s.failReassignments(errors.New("the controller was replaced before it responded"))
 
 	var (
 		newEngine *engine.Engine

@@ -136,7 +136,7 @@ func (b *commandBatcher) queueTogether(commands ...command.Command) action {
 func (b *commandBatcher) onRecord(record history.Record) {
 	if remark, ok := record.Input.(*model.Remarked); ok && remark.Text == batcherRemark {
 		for _, c := range b.commands {
-			b.session.Do(c)
+			b.session.Submit(command.WithoutReply(c))
 		}
 	}
 }

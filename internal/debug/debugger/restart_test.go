@@ -79,7 +79,7 @@ func TestResetDiscardsLateResultOfOldEngine(t *testing.T) {
 
 	// Reset the lab while the old engine's first ZooKeeper call is in flight, then let the call return.
 	<-oldCluster.callStarted
-	session.Do(command.ResetLab{})
+	session.Submit(command.WithoutReply(command.ResetLab{}))
 	session.waitFor("the reset", func(f *frame.Frame) bool {
 		return len(f.Notices) > 0 && strings.Contains(f.Notices[0].Text, "the lab was reset")
 	})
@@ -109,7 +109,7 @@ func TestFailedResetCanBeRetried(t *testing.T) {
 	session := startLabSession(t, &fakeLab{Environment: oldCluster, restart: failOnce}, oldCluster, newCluster)
 	session.waitUntilActive()
 
-	session.Do(command.ResetLab{})
+	session.Submit(command.WithoutReply(command.ResetLab{}))
 	notice := session.waitForFirstNotice()
 	if want := "the port is taken"; notice.Level != model.Error || !strings.Contains(notice.Text, want) {
 		t.Fatalf("got %s notice %q, want an error that contains %q", notice.Level, notice.Text, want)
@@ -123,7 +123,7 @@ func TestFailedResetCanBeRetried(t *testing.T) {
 		command.DeleteTopic{Topic: "t0"},
 	}
 	for _, c := range commands {
-		session.Do(c)
+		session.Submit(command.WithoutReply(c))
 		notice = session.waitForNoticeAfter(notice)
 		if notice.Level != model.Error || !strings.Contains(notice.Text, "reset it") {
 			t.Errorf("%T: got %s notice %q, want an error that advises a reset", c, notice.Level, notice.Text)
@@ -132,7 +132,7 @@ func TestFailedResetCanBeRetried(t *testing.T) {
 
 	// An input from the old cluster must not affect the second attempt.
 	oldCluster.createTopics("extra")
-	session.Do(command.ResetLab{})
+	session.Submit(command.WithoutReply(command.ResetLab{}))
 	session.waitFor("a controller of the new cluster", controlsNewCluster)
 }
 

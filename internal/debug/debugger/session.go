@@ -2,6 +2,7 @@ package debugger
 
 import (
 	"cmp"
+	"context"
 	"sync"
 	"time"
 
@@ -25,16 +26,17 @@ import (
 // exported methods are safe for concurrent use.
 type Session struct {
 	// These fields are shared between goroutines.
-	clock    func() int64     // the same as opt.Clock
-	inbox    inbox            // work for the loop
-	wake     chan struct{}    // tells the loop that the inbox has work
-	calls    chan callJob     // ZooKeeper calls, from the loop to callWorker
-	frames   chan frame.Frame // holds the newest frame
-	resigned chan struct{}    // closed when the controller has shut down after Resign
-	ended    chan struct{}    // closed when Run returns
-	faults   faultTable       // the failures that the operator has injected
-	configMu sync.Mutex       // guards config
-	config   engine.Config    // the engine's settings as of the newest frame
+	clock    func() int64       // the same as opt.Clock
+	inbox    inbox              // work for the loop
+	wake     chan struct{}      // tells the loop that the inbox has work
+	calls    chan callJob       // ZooKeeper calls, from the loop to callWorker
+	frames   chan frame.Frame   // holds the newest frame
+	resigned chan struct{}      // closed when the controller has shut down after Resign
+	running  context.Context    // done when Run returns
+	end      context.CancelFunc // ends running
+	faults   faultTable         // the failures that the operator has injected
+	configMu sync.Mutex         // guards config
+	config   engine.Config      // the engine's settings as of the newest frame
 
 	// All remaining fields belong to the loop.
 
@@ -110,10 +112,13 @@ func NewSession(opt Options) *Session {
 		calls:    make(chan callJob, 1),
 		frames:   make(chan frame.Frame, 1),
 		resigned: make(chan struct{}),
-		ended:    make(chan struct{}),
 		opt:      opt,
-		requests: operatorRequests{replyWaiters: map[uint64]chan<- askResult{}},
+		requests: operatorRequests{
+			replyWaiters:  map[uint64]chan<- askResult{},
+			reassignments: map[uint64]pendingCommand{},
+		},
 	}
+	s.running, s.end = context.WithCancel(context.Background())
 	if opt.StateChangeLog != nil {
 		s.logSpool = newLogSpool(opt.StateChangeLog)
 		s.log = &StateChangeLog{W: s.logSpool}
@@ -129,10 +134,6 @@ func NewSession(opt Options) *Session {
 // Frames returns the channel on which frames are published. A frame that has not been received yet
 // is replaced by the next one.
 func (s *Session) Frames() <-chan frame.Frame { return s.frames }
-
-// Do queues an operator command without waiting for its result. It may be called from any goroutine
-// and never blocks.
-func (s *Session) Do(c command.Command) { s.inbox.addCommand(pendingCommand{command: c}) }
 
 // Input queues an input for the engine. An input queued before a ZooKeeper call returns reaches the
 // engine before that call's result. Input may be called from any goroutine and never blocks.

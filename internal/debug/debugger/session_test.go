@@ -45,7 +45,7 @@ func TestConcurrentCommandsAreAllExecuted(t *testing.T) {
 	for sender := range senders {
 		sending.Go(func() {
 			for i := range perSender {
-				session.Do(command.DeleteTopic{Topic: fmt.Sprint(sender, "-", i)})
+				session.Submit(command.WithoutReply(command.DeleteTopic{Topic: fmt.Sprint(sender, "-", i)}))
 			}
 		})
 	}
@@ -136,7 +136,7 @@ func TestSessionLeaksNoGoroutines(t *testing.T) {
 		session.pause()
 		cluster.createTopics("extra")
 		f := session.waitFor("a pause before the event", isPausedAtStep)
-		session.Do(command.StepBy{Grain: model.TransitionGrain, Position: f.Position})
+		session.Submit(command.WithoutReply(command.StepBy{Grain: model.TransitionGrain, Position: f.Position}))
 		session.waitForPauseAfter(f.Position)
 	})
 

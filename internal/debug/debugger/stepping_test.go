@@ -32,7 +32,7 @@ func TestPauseHoldsEventUntilContinue(t *testing.T) {
 		t.Error("the paused controller already knows the new topic")
 	}
 
-	session.Do(command.Continue{})
+	session.Submit(command.WithoutReply(command.Continue{}))
 	shown = session.waitFor("the new partition to be online", func(f *frame.Frame) bool {
 		return isIdle(f) && onlinePartitions(f) == existingTopics+1
 	})
@@ -93,7 +93,7 @@ func stepThroughStartup(t *testing.T, grain model.Grain) []frame.Frame {
 	pauses := []frame.Frame{shown}
 	for i := 0; i < maxSteps && shown.PendingStep != nil; i++ {
 		from := shown.Position
-		session.Do(command.StepBy{Grain: grain, Position: from})
+		session.Submit(command.WithoutReply(command.StepBy{Grain: grain, Position: from}))
 		shown = session.waitFor("the next pause", func(f *frame.Frame) bool { return isPaused(f) && f.Position > from })
 		pauses = append(pauses, shown)
 	}
@@ -161,15 +161,15 @@ func TestStepFromWrongPositionIsRejected(t *testing.T) {
 	session, first := startPausedAtFirstStep(t)
 
 	// Pressing the key twice on the same screen takes only one step.
-	session.Do(command.StepBy{Grain: model.IOGrain, Position: first.Position})
-	session.Do(command.StepBy{Grain: model.IOGrain, Position: first.Position})
+	session.Submit(command.WithoutReply(command.StepBy{Grain: model.IOGrain, Position: first.Position}))
+	session.Submit(command.WithoutReply(command.StepBy{Grain: model.IOGrain, Position: first.Position}))
 	notice := session.waitForFirstNotice()
 	checkNotice(t, notice, model.Warn, "can't step")
 	second := session.waitForPauseAfter(first.Position)
 	checkEqual(t, "position after two keypresses", second.Position, first.Position+1)
 
 	// A position that is ahead of the controller is rejected too.
-	session.Do(command.StepBy{Grain: model.IOGrain, Position: second.Position + 5})
+	session.Submit(command.WithoutReply(command.StepBy{Grain: model.IOGrain, Position: second.Position + 5}))
 	checkContains(t, "notice", session.waitForNoticeAfter(notice).Text, "moved on")
 	checkEqual(t, "position after the rejected step", session.lastPublished().Position, second.Position)
 }

@@ -40,7 +40,10 @@ func (s *Session) checkNextStep() model.Step {
 		s.nextRecord.Stop = true // the history marks where the controller has paused
 		return nil
 	}
-	if s.paceWait() > 0 || !s.approveStep() {
+	if s.paceWait() > 0 {
+		return nil
+	}
+	if approved, _ := s.approveStep(); !approved {
 		return nil
 	}
 	return step

@@ -119,7 +119,7 @@ const transitionsPerSecond = 20
 
 // slowDown goes one notch below full speed, and lets enough time pass that the next transition is due at once.
 func (fx *breakpointFixture) slowDown() {
-	fx.session.Do(command.ChangePace{Slower: true})
+	fx.session.Submit(command.WithoutReply(command.ChangePace{Slower: true}))
 	fx.session.waitFor("slow motion", func(f *frame.Frame) bool { return f.Pace == transitionsPerSecond })
 	fx.clock.advance(time.Second)
 }

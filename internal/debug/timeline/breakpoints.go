@@ -19,14 +19,14 @@ import (
 func (t *timeline) hasBreakpoints() bool { return t.Breakpoints.List() != nil }
 
 // setBreakpoint adds, replaces or removes a breakpoint.
-func (t *timeline) setBreakpoint(c command.SetBreakpoint) {
+func (t *timeline) setBreakpoint(c command.SetBreakpoint) error {
 	if err := t.Breakpoints.Set(c); err != nil {
-		t.notify(model.Error, err.Error())
-		return
+		return t.refuse(model.Error, err.Error())
 	}
 	if hint := query.StopNote(c.When); hint != "" && !c.Remove {
 		t.notify(model.Info, hint)
 	}
+	return nil
 }
 
 // explainInitialBreakpoints shows hints about the breakpoints that were loaded from flags and
@@ -80,7 +80,7 @@ func (t *timeline) checkLiveRecord(r query.Record) {
 
 	canPause := !t.present.Mode.Observes()
 	if canPause {
-		t.Do(command.Pause{Why: breakpoint, AtBreakpoint: true})
+		t.Submit(command.WithoutReply(command.Pause{Why: breakpoint, AtBreakpoint: true}))
 		t.notify(model.Info, "stopped at "+breakpoint)
 	} else if t.showsPresent() {
 		t.goTo(r.Number, breakpoint)

@@ -2,6 +2,7 @@ package timeline
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"kstate/internal/debug/analysis"
@@ -15,12 +16,12 @@ import (
 // Options configures Run. All fields except Start and Brokers are required.
 type Options struct {
 	// The live session: a controller, an observer or a replay.
-	Frames <-chan frame.Frame    // its frames, which show the present
-	Do     func(command.Command) // sends it a command
+	Frames <-chan frame.Frame       // its frames, which show the present
+	Submit func(command.Submission) // sends it a command
 
 	// The dashboard.
-	Commands <-chan command.Command // the operator's commands
-	Show     func(frame.Frame)      // draws a frame
+	Commands <-chan command.Submission // the operator's commands
+	Show     func(frame.Frame)         // draws a frame
 
 	Breakpoints *debugger.Breakpoints
 	Snapshot    func() analysis.Snapshot // returns the present cluster; any goroutine may call it
@@ -87,7 +88,7 @@ func Run(ctx context.Context, opt Options) {
 
 	// Commands and broker responses need a frame to apply to. Their channels stay nil, and are
 	// therefore not read, until the first frame has arrived.
-	var commands <-chan command.Command
+	var commands <-chan command.Submission
 	var brokersChanged <-chan struct{}
 
 	for {
@@ -105,12 +106,13 @@ func Run(ctx context.Context, opt Options) {
 				brokersChanged = opt.Brokers.Changed()
 			}
 
-		case c := <-commands:
-			forSession := t.handleCommand(c)
+		case s := <-commands:
+			forSession, refusal := t.handleCommand(s.Command, s.Request)
 			if forSession {
-				t.Do(c)
+				t.Submit(s)
 				continue // The timeline hasn't changed, so there is nothing to redraw.
 			}
+			s.Reply(refusal)
 
 		case <-brokersChanged:
 			t.handleBrokerResponses()
@@ -145,6 +147,12 @@ func (t *timeline) showsPast() bool    { return t.past != nil }
 // notify shows the operator a notice.
 func (t *timeline) notify(level model.Level, text string) {
 	t.notices.Add(time.Now().UnixMilli(), level, text)
+}
+
+// refuse shows the operator why a command is rejected, and returns that reason as an error.
+func (t *timeline) refuse(level model.Level, why string) error {
+	t.notify(level, why)
+	return errors.New(why)
 }
 
 // delayRedraw gives the workers time to analyse a frame before it is shown. It doesn't extend a

@@ -21,7 +21,7 @@ func TestContinueFromPastFrameIsNotForwarded(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			got := new(timeline).handleCommand(command.Continue{Seen: tt.seen})
+			got, _ := new(timeline).handleCommand(command.Continue{Seen: tt.seen}, 0)
 			if got != tt.wantForwarded {
 				t.Errorf("forwarded to the session: got %t, want %t", got, tt.wantForwarded)
 			}

@@ -75,7 +75,7 @@ func runControl(ctx context.Context, t *testing.T, options app.ControlOptions, o
 	})
 }
 
-// A dashboard sends commands with Do, and receives frames: snapshots of the controller's state.
+// A dashboard sends commands with Submit, and receives frames: snapshots of the controller's state.
 type dashboard struct {
 	app.Screen
 	t *testing.T
@@ -99,19 +99,19 @@ func (d dashboard) waitFor(goal string, condition func(*frame.Frame) bool) *fram
 }
 
 // requestFrame sends a harmless command, so that a new frame arrives even if the controller is idle.
-func (d dashboard) requestFrame() { d.Do(command.KeepPaused{}) }
+func (d dashboard) requestFrame() { d.Submit(command.WithoutReply(command.KeepPaused{})) }
 
 // plan sends a command that changes the cluster, and returns the plan that awaits confirmation.
 func (d dashboard) plan(cmd command.Command) *command.Plan {
 	d.t.Helper()
 	d.requestFrame()
 	previous := d.waitFor("the znodes", func(f *frame.Frame) bool { return f.Znodes != nil }).Plan
-	d.Do(cmd)
+	d.Submit(command.WithoutReply(cmd))
 	return d.waitFor("a plan", func(f *frame.Frame) bool { return f.Plan != previous }).Plan
 }
 
 func (d dashboard) confirmWithoutWaiting(plan *command.Plan) {
-	d.Do(command.Consent{Number: plan.Number, Typed: plan.Confirm})
+	d.Submit(command.WithoutReply(command.Consent{Number: plan.Number, Typed: plan.Confirm}))
 }
 
 // confirm confirms a plan, waits until the change has ended, and returns the last line of its outcome.
@@ -135,7 +135,7 @@ func (d dashboard) waitForPausedStep() *frame.Frame {
 // step advances the paused controller from the given frame, and waits until it has paused again.
 func (d dashboard) step(from *frame.Frame, size model.Grain) *frame.Frame {
 	d.t.Helper()
-	d.Do(command.StepBy{Grain: size, Position: from.Position, Confirms: from.Unconfirmed != nil})
+	d.Submit(command.WithoutReply(command.StepBy{Grain: size, Position: from.Position, Confirms: from.Unconfirmed != nil}))
 	return d.waitFor("the next pause", func(f *frame.Frame) bool {
 		return f.Run == frame.Paused && f.Position > from.Position
 	})

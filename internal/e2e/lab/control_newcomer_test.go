@@ -122,9 +122,9 @@ func endPausedDeletion(dash dashboard, ending deletionEnding) {
 	}
 
 	if ending == completeDeletion && stepIsValid {
-		dash.Do(command.Continue{})
+		dash.Submit(command.WithoutReply(command.Continue{}))
 	} else {
-		dash.Do(command.DropStep{})
+		dash.Submit(command.WithoutReply(command.DropStep{}))
 	}
 	dash.waitFor("the end of the deletion", func(f *frame.Frame) bool { return f.Outcome.Done })
 }

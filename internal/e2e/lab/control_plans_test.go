@@ -50,7 +50,7 @@ func TestControlPlansAndAuditsEveryChange(t *testing.T) {
 		}
 
 		// A change that is still unfinished when kstate quits must be recorded too.
-		dash.Do(command.Pause{AtBreakpoint: true}) // so that it outlasts the broker's death below
+		dash.Submit(command.WithoutReply(command.Pause{AtBreakpoint: true})) // so that it outlasts the broker's death below
 		plan = dash.plan(command.DeleteTopic{Topic: "orders"})
 		dash.confirmWithoutWaiting(plan)
 		dash.waitFor("the write", func(f *frame.Frame) bool { return f.Outcome != nil && f.Outcome.State != "writing" })

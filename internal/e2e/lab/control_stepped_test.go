@@ -45,7 +45,7 @@ func TestUnconfirmedDeletionIsOnlyInKstate(t *testing.T) {
 		dash.stepToNoWayBack()
 		checkNoZnode(t, cluster.store(), marker)
 
-		dash.Do(command.Explain{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}})
+		dash.Submit(command.WithoutReply(command.Explain{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}}))
 		dash.waitFor("an explanation that calls the marker unwritten", func(f *frame.Frame) bool {
 			text, _ := json.Marshal(f.Explanation)
 			return strings.Contains(string(text), "not written yet")
@@ -62,7 +62,7 @@ func TestUnconfirmedDeletionIsOnlyInKstate(t *testing.T) {
 		checkContains(t, "audit", audit.Out, hint, "Q there abandons it")
 		checkContains(t, "why", runKstate(t, "why topic orders --zookeeper", cluster.addr()).Out, "Q there abandons it")
 
-		dash.Do(command.Rehearse{On: true})
+		dash.Submit(command.WithoutReply(command.Rehearse{On: true}))
 		copied := dash.waitFor("the copy", func(f *frame.Frame) bool { return f.Original != nil && f.Znodes != nil })
 		if !copied.Znodes.Znode(marker).Missing {
 			t.Errorf("the copy has %s, want it left out", marker)
@@ -113,8 +113,8 @@ func TestSteppedDeletionReportsFailureToAbandon(t *testing.T) {
 	}
 
 	auditLog, _, _ := runPausedDeletion(t, cluster, func(dash dashboard) {
-		dash.Do(command.InjectFault{Fault: expireOnMarker})
-		dash.Do(command.Continue{})
+		dash.Submit(command.WithoutReply(command.InjectFault{Fault: expireOnMarker}))
+		dash.Submit(command.WithoutReply(command.Continue{}))
 		dash.waitFor("the outcome", func(f *frame.Frame) bool { return f.Dropped != nil })
 	})
 

@@ -166,7 +166,7 @@ func listenerAddress(t *testing.T, output string) string {
 // pauseDuringTopicCreation leaves the controller paused at a random step of creating one topic, with
 // another topic waiting.
 func pauseDuringTopicCreation(dash dashboard, topics *autoTopics, random *rand.Rand) {
-	dash.Do(command.Pause{})
+	dash.Submit(command.WithoutReply(command.Pause{}))
 	dash.waitFor("the pause", func(f *frame.Frame) bool { return f.Run == frame.Paused })
 	topics.createNext()
 	shown := dash.waitFor("the notice about the new topic", func(f *frame.Frame) bool {

@@ -85,7 +85,7 @@ func (l *Lab) RestartBroker(id int32) frame.Frame {
 func (l *Lab) Step(grain model.Grain) frame.Frame {
 	l.T.Helper()
 	from := l.Frame().Position
-	l.Session().Do(command.StepBy{Grain: grain, Position: from})
+	l.Session().Submit(command.WithoutReply(command.StepBy{Grain: grain, Position: from}))
 	return l.Await("the step is taken", func(f *frame.Frame) bool { return f.Run == frame.Paused && f.Position > from })
 }
 
@@ -100,13 +100,13 @@ func (l *Lab) AwaitPendingStep() frame.Frame {
 // Pause pauses the controller.
 func (l *Lab) Pause() {
 	l.T.Helper()
-	l.Session().Do(command.Pause{})
+	l.Session().Submit(command.WithoutReply(command.Pause{}))
 	l.Await("it is paused", func(f *frame.Frame) bool { return f.Run == frame.Paused })
 }
 
 // Continue lets the controller run again.
 func (l *Lab) Continue() {
 	l.T.Helper()
-	l.Session().Do(command.Continue{})
+	l.Session().Submit(command.WithoutReply(command.Continue{}))
 	l.Await("it runs", func(f *frame.Frame) bool { return f.Run != frame.Paused })
 }

@@ -53,7 +53,7 @@ func StartWithScreen(t testing.TB, cluster lab.Options, adjust ...func(*app.LabO
 	t.Helper()
 	l := startLab(t, cluster, adjust)
 	screen := l.Screen(t.Context())
-	l.Press = screen.Do
+	l.Press = func(c command.Command) { screen.Submit(command.WithoutReply(c)) }
 	l.collect(screen.Frames)
 	return l
 }
@@ -175,7 +175,7 @@ func (l *Lab) Try(cmd command.Command) frame.Notice {
 	shown := l.Frame()
 	previousSeq := lastNoticeSeq(&shown)
 
-	l.Session().Do(cmd)
+	l.Session().Submit(command.WithoutReply(cmd))
 	shown = l.Await(fmt.Sprintf("%T is answered", cmd), func(f *frame.Frame) bool {
 		return lastNoticeSeq(f) > previousSeq
 	})

@@ -169,7 +169,12 @@ func (c *Plan) Confirm(env dialog.Env, how Answer) dialog.Outcome {
 	if planRequiresName(c.plan) {
 		consent.Typed = c.plan.Confirm
 	}
-	o := dialog.Outcome{Command: consent, Steps: how == StepByStep, Then: dialog.FollowChange{c.Command}}
+	o := dialog.Outcome{
+		Command: consent,
+		Receipt: &c.consent,
+		Steps:   how == StepByStep,
+		Then:    dialog.FollowChange{Change: c.Command},
+	}
 
 	// If kstate's controller is already paused, the change won't proceed until the operator steps.
 	isPaused := env.Frame.Mode == frame.ControlMode && env.Frame.Run == frame.Paused

@@ -39,7 +39,7 @@ func startStepping(cluster *labtest.Lab, cmd command.Command) *phaseStepper {
 	s.show(cluster.AwaitSettled())
 
 	cluster.Pause()
-	cluster.Session().Do(cmd)
+	cluster.Session().Submit(command.WithoutReply(cmd))
 	s.show(cluster.AwaitPendingStep())
 	return s
 }
@@ -220,7 +220,7 @@ func TestBlockedDeletionStaysFollowedWhileBrokerReturns(t *testing.T) {
 
 	// Start the broker, and take the smallest steps until the deletion resumes.
 	cluster.Pause()
-	cluster.Session().Do(command.StartBroker{Broker: 3})
+	cluster.Session().Submit(command.WithoutReply(command.StartBroker{Broker: 3}))
 	for {
 		shown = withoutBrokerList(cluster.AwaitPendingStep())
 		index.Update(&shown)

@@ -118,7 +118,7 @@ func TestJournalOfAbandonedDeletion(t *testing.T) {
 		for shown.View.ReplicaCounts[model.OfflineReplica] == 0 {
 			shown = cluster.Step(model.PhaseGrain)
 		}
-		cluster.Session().Do(command.DropStep{Abandon: true})
+		cluster.Session().Submit(command.WithoutReply(command.DropStep{Abandon: true}))
 		cluster.Await("the pause in the new epoch", func(f *frame.Frame) bool {
 			return f.Controller.Epoch == 2 && f.Run == frame.Paused
 		})

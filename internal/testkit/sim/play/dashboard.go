@@ -48,7 +48,7 @@ func (p *player) showSeed(ctx context.Context) error {
 	goroutines.Go(func() { session.Run(ctx) })
 	goroutines.Go(func() { forwardFrames(ctx, session, held, frames) })
 
-	err = ui.Run(ctx, ui.Options{Frames: frames, Do: session.Do, ASCII: term.OnlyASCII()})
+	err = ui.Run(ctx, ui.Options{Frames: frames, Submit: session.Submit, ASCII: term.OnlyASCII()})
 	cancel()
 	goroutines.Wait()
 	return err
