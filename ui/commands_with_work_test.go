@@ -5,14 +5,14 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 
 	"kstate/model/command"
 )
 
 // This file sorts the commands into those that give the controller work, and those that don't.
-// TestYResumesOnlyIdleLabAfterStepping tries each of the former.
+// TestYResumesOnlyIdleLabAfterStepping tries each of the former, and
+// TestEveryCommandGetsOneReply all of them.
 
 // commandsWithWork has one command of each type that gives the lab's controller work.
 var commandsWithWork = []command.Command{
@@ -29,18 +29,24 @@ var commandsWithWork = []command.Command{
 	command.Sequence{Commands: []command.Command{command.ClearFault{}, command.MoveLeaders{}}},
 }
 
-// commandsWithoutWork names the other types. By line, they inspect the cluster, control stepping, prepare
+// commandsWithoutWork has the other types. By paragraph, they inspect the cluster, control stepping, prepare
 // or end work, and exist only on real clusters.
-var commandsWithoutWork = strings.Fields(`
-	Inspect Explain AskBrokers PreviewElection PreviewLeaders PreviewStep PreviewDrop Travel LookAt Rehearse
-	Pause Continue KeepPaused StepBy RunUntil ChangePace SetPace SetBreakpoint
-	InjectFault ClearFault ResetLab DropStep StopBatches
-	Consent Decline TakeOver CancelDeletion`)
+var commandsWithoutWork = []command.Command{
+	command.Inspect{}, command.Explain{}, command.AskBrokers{}, command.PreviewElection{}, command.PreviewLeaders{},
+	command.PreviewStep{}, command.PreviewDrop{}, command.Travel{}, command.LookAt{}, command.Rehearse{},
 
-// A new type of command must join one of the two lists, or that test could miss it.
+	command.Pause{}, command.Continue{}, command.KeepPaused{}, command.StepBy{}, command.RunUntil{},
+	command.ChangePace{}, command.SetPace{}, command.SetBreakpoint{},
+
+	command.InjectFault{}, command.ClearFault{}, command.ResetLab{}, command.DropStep{}, command.StopBatches{},
+
+	command.Consent{}, command.Decline{}, command.TakeOver{}, command.CancelDeletion{},
+}
+
+// A new type of command must join one of the two lists, or those tests could miss it.
 func TestEveryCommandIsListedWithOrWithoutWork(t *testing.T) {
-	listed := slices.Clone(commandsWithoutWork)
-	for _, cmd := range commandsWithWork {
+	var listed []string
+	for _, cmd := range slices.Concat(commandsWithWork, commandsWithoutWork) {
 		listed = append(listed, commandTypeName(cmd))
 	}
 	slices.Sort(listed)
