@@ -30,7 +30,7 @@ func TestRestartDiscardsLastInputOfOldEnvironment(t *testing.T) {
 	s := newIdleSession(t)
 
 	// The restart runs in the background, and then queues a job that installs the new engine.
-	s.replaceEngine(t.Context(), restartOnlyLab{}, pendingCommand{}, func(error) {})
+	s.replaceEngine(t.Context(), restartOnlyLab{}, pendingCommand{complete: func(string, error) {}}, func(error) {})
 	<-s.wake
 	_, jobs, _ := s.inbox.take(false)
 	installNewEngine := jobs[0]
