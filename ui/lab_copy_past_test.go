@@ -63,17 +63,15 @@ start:
 	o.pressKeys(keyLabCopy)
 	o.waitForInOrder("COPY", "paused before the same step")
 
-	// Inject a fault that fails the write, and resume.
+	// Inject a fault that fails the write, and finish its event. The controller must not run on, because
+	// the copy's leader soon asks for the same change again.
 	injectBadVersion(o)
-	o.pressSpace()
-	o.waitForText("RUNNING")
+	o.submitCommand(command.StepBy{Grain: model.EventGrain, Position: o.frame.Position})
+	o.waitFor("the write to fail", func() bool { return len(o.frame.Faults) == 1 && o.frame.Faults[0].Hit == 1 })
 
 	// The comparison with the original now lists the partition.
 	o.pressKeys(keyCompareCopy)
-	o.waitForText("orders-0")
-	o.waitFor("the write to fail", func() bool {
-		return o.frame.PendingStep == nil && len(o.frame.Faults) == 1 && o.frame.Faults[0].Hit == 1
-	})
+	o.waitForMatch("Original and copy.*orders-0")
 
 	if isr := o.frame.View.Leadership(model.TP("orders", 0)).ISR; len(isr) != 1 {
 		t.Errorf("got ISR %v, want only the leader", isr)
