@@ -9,6 +9,7 @@ import (
 	"kstate/model/command"
 	"kstate/model/frame"
 	"kstate/model/history"
+	"kstate/ui/internal/widget"
 )
 
 // This file has the screens and the hand-built frames that several benchmarks share.
@@ -26,6 +27,12 @@ func newAsyncScreen(f *frame.Frame) *screen {
 	s.resize(160, 50)
 	s.setFrame(f)
 	return s
+}
+
+// endSearches leaves a list without a background search, which would slow down the next measurement.
+func endSearches[K comparable, R any](list *widget.FilteredList[K, R], f *frame.Frame) {
+	list.SetFilter("no such name")
+	list.Await(f)
 }
 
 // newScreenWithoutFrame returns a 160x50 screen that shows a view, and has yet to get its first frame.

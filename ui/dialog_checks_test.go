@@ -2,7 +2,6 @@ package ui
 
 import (
 	"reflect"
-	"slices"
 	"strings"
 	"testing"
 
@@ -16,23 +15,6 @@ func checkLastSent(t *testing.T, s *screen, want command.Command) {
 	t.Helper()
 	if got := s.lastCommand(); !reflect.DeepEqual(got, want) {
 		t.Errorf("got the last command %#v, want %#v; the screen shows:\n%s", got, want, s.text())
-	}
-}
-
-// checkSentExactly checks that got consists of the wanted commands, in order.
-func checkSentExactly(t *testing.T, got []command.Command, want ...command.Command) {
-	t.Helper()
-	isEqual := func(a, b command.Command) bool { return reflect.DeepEqual(a, b) }
-	if !slices.EqualFunc(got, want, isEqual) {
-		t.Errorf("got the commands %#v, want %#v", got, want)
-	}
-}
-
-// checkNothingSent checks that got has no commands.
-func checkNothingSent(t *testing.T, got []command.Command) {
-	t.Helper()
-	if len(got) > 0 {
-		t.Errorf("got the commands %#v, want none", got)
 	}
 }
 
@@ -59,14 +41,6 @@ func checkDialogsOpen(t *testing.T, s *screen, want int) {
 	t.Helper()
 	if got := s.dialogs.len(); got != want {
 		t.Errorf("got %d open dialogs, want %d; the screen shows:\n%s", got, want, s.text())
-	}
-}
-
-// checkPhraseCount checks how often text contains phrase.
-func checkPhraseCount(t *testing.T, text, phrase string, want int) {
-	t.Helper()
-	if got := strings.Count(text, phrase); got != want {
-		t.Errorf("got %q %d times, want %d in:\n%s", phrase, got, want, text)
 	}
 }
 

@@ -81,7 +81,7 @@ func TestStrategyTabLeadsToItsElection(t *testing.T) {
 
 func TestStrategyTabClosesOnlyWhenCauseIsConfirmed(t *testing.T) {
 	s := openElectionDialog(frameWithCluster(sampleCluster())).pressKeys(shutdownTab)
-	answerWhatIf(s, s.lastSent, model.StopVerdict{Safe: "all is well"})
+	s.answerPreview()
 
 	s.pressKeys("y", "esc")
 	checkContains(t, "after declining", s.text(), "[5 controlled shutdown]")
@@ -100,7 +100,7 @@ func TestOfflineStrategyLeavesOnlinePartitionsAlone(t *testing.T) {
 	cluster.expandISRs().runUntilIdle()
 	f := cluster.killBroker(3).frameWhenIdle() // it has the only replica of audit-0
 
-	s := openElectionDialog(f).pressKeys(offlineTab).answerElectionPreview()
+	s := openElectionDialog(f).pressKeys(offlineTab).answerPreview()
 
 	checkContains(t, "the tab", s.text(), "for 1 offline partition", "No leaders would change.", "audit-0")
 }

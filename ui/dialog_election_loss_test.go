@@ -4,9 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/model"
-	"kstate/model/command"
-	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 )
 
@@ -46,64 +43,6 @@ func TestElectionOffersLosslessFixFirst(t *testing.T) {
 
 	o.pressKeys(keyFix, "y")
 	o.waitForText("Goal reached")
-}
-
-func TestElectionSaysWhenLogLengthsAreUnknown(t *testing.T) {
-	s := previewElectionTab(twoUncleanCandidatesFrame(), uncleanTab)
-
-	checkContains(t, "the dialog", s.text(), "kstate can't tell which replica has the most records for orders-0")
-}
-
-func TestElectionAnnouncesLossOnce(t *testing.T) {
-	text := previewElectionTab(needsUncleanElectionFrame(), uncleanTab).text()
-
-	if got := strings.Count(text, "lose records") + strings.Count(text, "loses records"); got != 1 {
-		t.Errorf("got %d warnings of lost records, want 1 in:\n%s", got, text)
-	}
-}
-
-// The operator types the name of the partition that loses records. The Consent still carries the name
-// that the plan asks for.
-func TestLossOfOnePartitionIsConfirmedByItsName(t *testing.T) {
-	f := needsUncleanElectionFrame()
-	f.Mode = frame.AdminMode
-	s := previewElectionTab(f, uncleanTab)
-	s.answerPlanRequest(&command.Plan{Number: 1, Confirm: "orders", Risk: command.MayLoseData})
-
-	s.pressKeys("y")
-	checkContains(t, "after y", s.text(), "To confirm, type orders-0", "enter elect")
-
-	s.typeText("all").pressKeys("enter")
-	checkLastSentIsNot[command.Consent](t, s)
-
-	s.retypeField("orders-0").pressKeys("enter")
-	checkLastSent(t, s, command.Consent{Number: 1, Typed: "orders"})
-}
-
-// The confirmation names every partition that loses records, but says only once what happens to them.
-func TestUncleanPlanStatesEachResultOnce(t *testing.T) {
-	const loss = "any records it is missing will be lost"
-	plan := &command.Plan{Number: 1, Confirm: "orders", Risk: command.MayLoseData, Leaders: &command.LeaderPlan{}}
-	for n, leader := range []int32{2, 3, 2, 2} {
-		tp := model.TP("orders", int32(n))
-		change := command.LeaderChange{TopicPartition: tp, OldLeader: model.NoLeader, Leader: leader, Unclean: true}
-		plan.Leaders.Changes = append(plan.Leaders.Changes, change)
-		plan.Expect = append(plan.Expect, command.ExpectationFor(change.TopicPartition, change.Result()))
-	}
-	f := needsUncleanElectionFrame()
-	f.Mode = frame.ControlMode
-	s := previewElectionTab(f, uncleanTab).answerPlanRequest(plan)
-	s.resize(120, 36)
-
-	s.pressKeys("y")
-	checkContains(t, "the confirmation", s.text(),
-		"3 partitions: leader none → 2, UNCLEAN: "+loss,
-		"orders-0, orders-2, orders-3",
-		"orders-1: leader none → 3, UNCLEAN: "+loss)
-	checkOmits(t, "the confirmation", s.text(), "orders-2: leader")
-
-	s.pressKeys("tab")
-	checkContains(t, "the details", s.text(), "orders-2: leader none -> 2")
 }
 
 func TestElectionVerdictIsGreenOnlyWithoutWarning(t *testing.T) {

@@ -3,7 +3,7 @@ package ui
 import (
 	"testing"
 
-	"kstate/model/frame"
+	"kstate/internal/testkit/sample"
 )
 
 func TestElectionDialogSaysWhyWinnerWon(t *testing.T) {
@@ -17,23 +17,9 @@ func TestElectionDialogSaysWhyWinnerWon(t *testing.T) {
 	o.pressKeys(shutdownTab)
 	o.waitForText("► broker 2 is the first in-sync replica that stays up")
 
-	preferred := previewElectionTab(electionFrame(), preferredTab).pressKeys("enter")
+	preferred := previewElectionTab(sample.ElectionFrame(), preferredTab).pressKeys("enter")
 	checkContains(t, "a preferred election", preferred.text(), "► broker 11 is the preferred replica and in sync")
 
 	unclean := previewElectionTab(needsUncleanElectionFrame(), uncleanTab)
 	checkContains(t, "an unclean election", unclean.text(), "► broker 1 is not in sync, but is the first live replica")
-}
-
-func TestElectionDialogWrapsLongReason(t *testing.T) {
-	s := previewElectionTab(needsUncleanElectionFrame(), offlineTab)
-
-	checkContains(t, "the tab", s.text(), "unclean election is not\n   allowed\n ► orders-0")
-}
-
-// Broker 3 was first in the saved order, but nothing says that it led then.
-func TestElectionDialogSaysThatRestoreElectsPreferredLeaders(t *testing.T) {
-	c := grammarCase{mode: frame.LabMode}
-	s := newScreen(c.frame(), 80, 24).pressKeys(keyElect, restoreTab).answerLeaderPreview()
-
-	checkContains(t, "the tab", s.text(), "and elects the preferred leaders.", "1 → 3", "replicas 2,1,3 → 3,2,1")
 }

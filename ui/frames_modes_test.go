@@ -43,29 +43,6 @@ func asCopy(f *frame.Frame) {
 // adminFrame shows the sample cluster in admin mode, where a change needs a confirmed plan.
 func adminFrame() *frame.Frame { return frameInMode(frame.AdminMode) }
 
-// samplePlan returns a plan to delete the topic orders, which is confirmed by typing "orders".
-func samplePlan(number uint64) *command.Plan {
-	return &command.Plan{
-		Number:    number,
-		What:      "delete topic orders",
-		Source:    "zk:2181/kafka",
-		ClusterID: "abcdefghijklmnopqrstuv",
-		Confirm:   "orders",
-		Risk:      command.MayLoseData,
-		Writes: []command.PlannedWrite{
-			{Op: model.Op{Kind: model.OpCheck, Path: "/brokers/topics/orders", Version: 7}},
-			{
-				Op:     model.Op{Kind: model.OpCreate, Path: "/admin/delete_topics/orders"},
-				Before: model.Znode{Missing: true},
-				ACL:    "world:anyone:cdrwa",
-			},
-		},
-		Checks:   []command.PlanCheck{{What: "topic orders exists", OK: true, Saw: "3 partitions"}},
-		Warnings: command.OtherWarnings("the topic's records are lost, on all brokers"),
-		Follow:   "the marker",
-	}
-}
-
 // withPlan returns a copy of f that has a plan and its outcome. The outcome is nil until the plan runs.
 func withPlan(f *frame.Frame, plan *command.Plan, outcome *command.PlanProgress) *frame.Frame {
 	planned := *f

@@ -28,6 +28,10 @@ var (
 	deletionFrame = sample.DeletionFrame // paused partway through the deletion of orders
 	offlineFrame  = sample.OfflineFrame  // broker 2 is down, and two partitions have no leader
 
+	frameWithCluster          = sample.FrameOf
+	needsUncleanElectionFrame = sample.NeedsUncleanElectionFrame
+	samplePlan                = sample.DeletionPlan // takes the plan's number
+
 	sampleCluster = sample.Cluster // brokers 1 to 3, and the topics orders, clicks and unclean
 	sampleBrokers = sample.Brokers
 	sampleHistory = sample.History
@@ -59,26 +63,6 @@ func emptyFrame() *frame.Frame {
 	f.Channels = nil
 	f.Position = 0
 	return f
-}
-
-// frameWithCluster returns a lab frame that shows c. It sets c's controller epoch to 1.
-func frameWithCluster(c *model.Cluster) *frame.Frame {
-	c.Epoch = 1
-	f := labFrame()
-	f.View = c.Freeze()
-	f.Brokers = history.BrokerStatuses(f.View)
-	return f
-}
-
-// needsUncleanElectionFrame shows orders-0 offline. Its replica on broker 1 is up, but not in the ISR.
-func needsUncleanElectionFrame() *frame.Frame {
-	const deadBroker = 9
-	tp := model.TP("orders", 0)
-	c := sampleCluster()
-	c.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: []int32{deadBroker, 1}})
-	c.PutLeadership(tp, leadership(model.NoLeader, 1, deadBroker))
-	c.PutPartitionState(tp, model.OfflinePartition)
-	return frameWithCluster(c)
 }
 
 // pausedFrame shows a lab that is paused before step 4711, during a deletion.

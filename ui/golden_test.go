@@ -22,7 +22,7 @@ var update = flag.Bool("update", false, "rewrite the golden files and docs/keys.
 var goldenTests = []string{
 	"TestLargeElectionIsCountedByOutcome",
 	"TestReplayShowsWhenPartitionLostItsLeader",
-	"TestRiskyPlanIsConfirmedByTypedName",
+	"TestPlanDialogPictures",
 	"TestDialogs",
 	"TestStepViewExplainsEachKindOfElection",
 	"TestFiltersDocument",

@@ -3,8 +3,12 @@ package ui
 import (
 	"fmt"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"kstate/model/command"
+	"kstate/model/frame"
+	"kstate/ui/internal/dialog"
 	"kstate/ui/internal/story"
 )
 
@@ -14,6 +18,17 @@ import (
 // In outdatedFrame, the controller was about to replace broker 3 with broker 1 as the leader of orders-0, and
 // then broker 1 went down too. Its argument is the risk of dropping that step.
 
+// readWarningAndPress shows f in the Step view for long enough to read its warning, and then enters a key.
+func readWarningAndPress(t *testing.T, f *frame.Frame, key any) (s *screen) {
+	synctest.Test(t, func(*testing.T) {
+		s = newScreen(f, 80, 24).openPage("Step")
+		s.draw()
+		time.Sleep(dialog.MinReadingTime)
+		s.perform(key)
+	})
+	return s
+}
+
 // Each key that would take the step, or continue, drops it instead.
 func TestStepKeysDropOutdatedStepOnRealCluster(t *testing.T) {
 	const stepKey = "s"
@@ -21,24 +36,21 @@ func TestStepKeysDropOutdatedStepOnRealCluster(t *testing.T) {
 	for _, key := range stepOrContinue {
 		t.Run(fmt.Sprint(key)+"/no data loss", func(t *testing.T) {
 			f := outdatedFrame(command.NoDataLoss)
-			s := newScreen(f, 80, 24).openPage("Step")
-			checkContains(t, "the Step view", s.text(),
+			s := readWarningAndPress(t, f, key)
+
+			checkSentExactly(t, commandsEndingPause(s), command.DropStep{Position: f.Position})
+			checkContains(t, "the Step view", newScreen(f, 80, 24).openPage("Step").text(),
 				"OUTDATED  broker 1 is down",
 				"Then orders-0: leader 3 → 2",
 				"broker 1  went down after the leader",
 				"Next ═  Drop the outdated step",
 				"dropping the step in 20 s")
-
-			s.skipReadingTime().perform(key)
-
-			checkSentExactly(t, commandsEndingPause(s), command.DropStep{Position: f.Position})
 		})
 
 		t.Run(fmt.Sprint(key)+"/data loss needs a typed word", func(t *testing.T) {
 			f := outdatedFrame(command.MayLoseData)
-			s := newScreen(f, 80, 24).openPage("Step").skipReadingTime()
+			s := readWarningAndPress(t, f, key)
 
-			s.perform(key)
 			s.pressKeys("y")
 			checkNothingSent(t, commandsEndingPause(s))
 

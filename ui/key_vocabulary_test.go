@@ -3,6 +3,7 @@ package ui
 import (
 	"kstate/model"
 	"kstate/model/frame"
+	"kstate/ui/internal/keytest"
 )
 
 // This file names the dashboard's keys (see docs/keys.md), and the key sequences that many tests need.
@@ -100,7 +101,7 @@ func (s *screen) pressRepeatedly(key string, times int) {
 // pressWithoutDrawing presses a key before the screen has been redrawn. It reports whether the dashboard has
 // asked Bubble Tea for anything, which the tests take to mean that kstate quits.
 func (s *screen) pressWithoutDrawing(key string) (quits bool) {
-	return s.press(keyPress(key)) != nil
+	return s.press(keytest.Press(key)) != nil
 }
 
 // switchStepSizeTo presses keyNextStepSize until steps have the given size.

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model/command"
+	"kstate/ui/internal/keytest"
 )
 
 // In the real program, a timer drives the animations. This test plays the part of Bubble Tea: it passes a frameMsg
@@ -29,7 +30,7 @@ func TestAnimationTimerRunsOnlyWhileMarkersMove(t *testing.T) {
 			p := newProgram(t.Context(), Options{NoMotion: tt.noMotion, Submit: func(command.Submission) {}}, nil)
 			p.resize(80, 24)
 			p.Update(frameMsg(*before))
-			p.press(keyPress(tt.tab))
+			p.press(keytest.Press(tt.tab))
 
 			p.Update(frameMsg(*before))
 			if p.motionScheduled {

@@ -53,7 +53,7 @@ func productionElectionDialogScreen(t *testing.T) *screen {
 	cluster.startBroker(5).runUntilIdle()
 
 	s := newScreen(cluster.expandISRs().frameWhenIdle(), 120, 24)
-	return s.pressKeys(keyElect).answerElectionPreview()
+	return s.pressKeys(keyElect).answerPreview()
 }
 
 // smallOutageScreen shows Home on a small terminal, after a small cluster has lost broker 3.

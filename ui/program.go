@@ -174,7 +174,7 @@ func (p *program) handle(m tea.Msg) tea.Cmd {
 	case tea.KeyPressMsg:
 		p.handleKeyMsg(m)
 	case tea.PasteMsg:
-		p.Paste(m.Content)
+		p.paste(m.Content)
 	case tea.MouseClickMsg:
 		if m.Button == tea.MouseLeft {
 			p.click(m.X, m.Y)

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kstate/model/command"
+	"kstate/ui/internal/keytest"
 )
 
 // Each case plants a bug in the dashboard. The oracles in random_keys_test.go must find it with some seed.
@@ -17,12 +18,12 @@ func TestEachOracleOfRandomKeysCanFail(t *testing.T) {
 	}{
 		{
 			name: "y confirms like ctrl+y",
-			bug:  onKey("y", func(o *randomTypist) { o.press(keyPress("ctrl+y")) }),
+			bug:  onKey("y", func(o *randomTypist) { o.press(keytest.Press("ctrl+y")) }),
 			want: deletesLogs,
 		},
 		{
 			name: "a second right arrow confirms",
-			bug:  onKey("right", func(o *randomTypist) { o.press(keyPress("ctrl+y")) }),
+			bug:  onKey("right", func(o *randomTypist) { o.press(keytest.Press("ctrl+y")) }),
 			want: erasesOffsets,
 		},
 		{

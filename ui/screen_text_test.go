@@ -8,35 +8,25 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/dialogtest"
 )
 
 // This file has helpers for reading and checking what a screen has drawn.
+
+// Short names for the checks in package dialogtest that need no screen.
+var (
+	checkContains    = dialogtest.CheckContains
+	checkOmits       = dialogtest.CheckOmits
+	checkPhraseCount = dialogtest.CheckPhraseCount
+	checkSentExactly = dialogtest.CheckSentExactly
+	checkNothingSent = dialogtest.CheckNothingSent
+)
 
 // A terminalSize is a number of columns and rows.
 type terminalSize struct{ w, h int }
 
 // terminalSizes has a small, a medium and a large terminal.
 var terminalSizes = []terminalSize{{80, 24}, {120, 36}, {160, 50}}
-
-// checkContains reports each of wants that text lacks. The label names the text in the failure message.
-func checkContains(t *testing.T, label, text string, wants ...string) {
-	t.Helper()
-	for _, want := range wants {
-		if !strings.Contains(text, want) {
-			t.Errorf("%s: want %q in:\n%s", label, want, text)
-		}
-	}
-}
-
-// checkOmits reports each of unwanted that text contains.
-func checkOmits(t *testing.T, label, text string, unwanted ...string) {
-	t.Helper()
-	for _, phrase := range unwanted {
-		if strings.Contains(text, phrase) {
-			t.Errorf("%s: want no %q in:\n%s", label, phrase, text)
-		}
-	}
-}
 
 // checkFitsTerminal checks that content, which may have escape sequences, fits in w columns and h rows
 // and has no control characters.

@@ -120,7 +120,7 @@ func TestViews(t *testing.T) {
 	// A few whole screens show how the parts fit together.
 	outage := viewScene{"production down", 80, 24}
 	deleteForm := frames.open("Home", outage).pressKeys("D").typeText("west cart")
-	electionDialog := frames.open("Home", outage).pressKeys("V").answerElectionPreview()
+	electionDialog := frames.open("Home", outage).pressKeys("V").answerPreview()
 
 	var screens album
 	screens.add("the least size", frames.open("Home", viewScene{"trouble", 60, 16}).text())

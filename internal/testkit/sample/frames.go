@@ -266,3 +266,12 @@ func OfflineFrame() *frame.Frame {
 	f.PendingStep = &model.Call{Ops: []model.Op{read}}
 	return f
 }
+
+// FrameOf returns a lab frame that shows c. It sets c's controller epoch to 1.
+func FrameOf(c *model.Cluster) *frame.Frame {
+	c.Epoch = 1
+	f := LabFrame()
+	f.View = c.Freeze()
+	f.Brokers = history.BrokerStatuses(f.View)
+	return f
+}

@@ -28,7 +28,7 @@ func (c *Plan) Press(env dialog.Env, k tea.KeyPressMsg) dialog.Outcome {
 		return c.Cancel()
 	}
 
-	switch c.Stage {
+	switch c.stage {
 	case planAwaited:
 		// The guard rejects an answer, because no plan has been drawn, and then ignores its repeats. Other keys do
 		// nothing: even q may be the start of a name.
@@ -50,7 +50,7 @@ func (c *Plan) Press(env dialog.Env, k tea.KeyPressMsg) dialog.Outcome {
 			return c.Cancel()
 		}
 
-	case planNotWritable, PlanConfirmed:
+	case planNotWritable, planConfirmed:
 		if pressed == "enter" {
 			return dialog.Outcome{Close: 1}
 		}
@@ -66,7 +66,7 @@ func (c *Plan) Press(env dialog.Env, k tea.KeyPressMsg) dialog.Outcome {
 	case "up", "down", "pgup", "pgdown":
 		c.currentPage().Scroll.Move(widget.MovementOf(k))
 	default:
-		if c.NeedsName() {
+		if c.needsName() {
 			c.nameInput.Press(k)
 		}
 	}
@@ -86,7 +86,7 @@ func (c *Plan) answerOf(env dialog.Env, pressed string) Answer {
 
 // offersStep reports whether s is a valid answer. It isn't offered again if the operator has already chosen y.
 func (c *Plan) offersStep(env dialog.Env) bool {
-	return c.answer != AtOnce && env.OffersStep(c.Command)
+	return c.answer != AtOnce && env.OffersStep(c.command)
 }
 
 // pressAnswer handles y or s. It confirms the plan, unless the key was typed ahead or is being held down.
@@ -99,7 +99,7 @@ func (c *Plan) pressAnswer(env dialog.Env, pressed string, how Answer) dialog.Ou
 }
 
 func (c *Plan) Paste(text string) {
-	if c.NeedsName() {
+	if c.needsName() {
 		c.err = ""
 		c.nameInput.Insert(text)
 	}
@@ -109,7 +109,7 @@ func (c *Plan) Paste(text string) {
 // one, or else the plan's subject.
 func (c *Plan) nameToType() string {
 	var scope model.Scope
-	switch confirmed := c.Command.(type) {
+	switch confirmed := c.command.(type) {
 	case command.RunElection:
 		scope = confirmed.Scope
 	case command.MoveLeaders:
@@ -130,7 +130,7 @@ func (c *Plan) submitName(env dialog.Env) dialog.Outcome {
 		return dialog.Outcome{}
 	}
 
-	c.Stage = planAsksAnswer
+	c.stage = planAsksAnswer
 	if c.asksAnswerAfterName(env) {
 		return dialog.Outcome{}
 	}
@@ -158,13 +158,13 @@ func (c *Plan) Cancel() dialog.Outcome {
 // operator could have cancelled.
 func (c *Plan) Confirm(env dialog.Env, how Answer) dialog.Outcome {
 	if c.dropsStep() {
-		return dialog.Outcome{Close: 1, Command: c.Command, Confirmed: true}
+		return dialog.Outcome{Close: 1, Command: c.command, Confirmed: true}
 	}
 	if facts.IsStale(env.Frame) { // the connection is down, and the dialog already says so
 		return dialog.Outcome{}
 	}
 
-	c.Stage = PlanConfirmed
+	c.stage = planConfirmed
 	consent := command.Consent{Number: c.plan.Number, Typed: "y"}
 	if planRequiresName(c.plan) {
 		consent.Typed = c.plan.Confirm
@@ -173,7 +173,7 @@ func (c *Plan) Confirm(env dialog.Env, how Answer) dialog.Outcome {
 		Command: consent,
 		Receipt: &c.consent,
 		Steps:   how == StepByStep,
-		Then:    dialog.FollowChange{Change: c.Command},
+		Then:    dialog.FollowChange{Change: c.command},
 	}
 
 	// If kstate's controller is already paused, the change won't proceed until the operator steps.

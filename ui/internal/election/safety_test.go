@@ -1,10 +1,12 @@
-package ui
+package election
 
 import (
 	"testing"
 
+	"kstate/internal/testkit/sample"
 	"kstate/model/frame"
 	"kstate/model/history"
+	"kstate/ui/internal/dialogtest"
 )
 
 // Previews are computed in the background, so the one that arrives may answer an earlier request. If the
@@ -25,17 +27,17 @@ func TestElectionShowsOnlyPreviewOfItsLatestRequest(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s := newScreen(needsUncleanElectionFrame(), 80, 24).pressKeys(keyElect, tt.tab)
-			answerAnyPreview(s)
-			checkOmits(t, "the first preview", s.text(), "computing")
-			earlier := *s.frame
+			s := open(sample.NeedsUncleanElectionFrame()).Press(tt.tab)
+			s.AnswerPreview()
+			dialogtest.CheckOmits(t, "the first preview", s.Text(), "computing")
+			earlier := *s.Env.Frame
 
-			s.pressKeys(tt.changes...)
-			s.setFrame(&earlier)
-			checkContains(t, "with the earlier preview", s.text(), "computing")
+			s.Press(tt.changes...)
+			s.SetFrame(&earlier)
+			dialogtest.CheckContains(t, "with the earlier preview", s.Text(), "computing")
 
-			answerAnyPreview(s)
-			checkOmits(t, "with the requested preview", s.text(), "computing")
+			s.AnswerPreview()
+			dialogtest.CheckOmits(t, "with the requested preview", s.Text(), "computing")
 		})
 	}
 }
@@ -43,16 +45,16 @@ func TestElectionShowsOnlyPreviewOfItsLatestRequest(t *testing.T) {
 func TestReadOnlyElectionSendsOnlyPreviews(t *testing.T) {
 	for _, mode := range []frame.Mode{frame.ObserveMode, frame.AdminMode} {
 		t.Run(string(mode), func(t *testing.T) {
-			f := needsUncleanElectionFrame()
+			f := sample.NeedsUncleanElectionFrame()
 			f.Mode = mode
 			f.ReadOnly = true
-			f.Brokers = append(sampleBrokers(), history.BrokerStatus{ID: 9, State: history.BrokerDown})
+			f.Brokers = append(sample.Brokers(), history.BrokerStatus{ID: 9, State: history.BrokerDown})
 
 			// In the lab, y would run the unclean election, and f would offer to start broker 9.
-			s := previewElectionTab(f, uncleanTab).pressKeys("y", "y")
-			s.pressKeys(preferredTab).answerElectionPreview().pressKeys("f")
+			s := previewTab(f, uncleanTab).Press("y", "y")
+			s.Press(preferredTab).AnswerPreview().Press("f")
 
-			checkNothingSent(t, s.commandsWithoutPreviews())
+			dialogtest.CheckNothingSent(t, changesSent(s))
 		})
 	}
 }

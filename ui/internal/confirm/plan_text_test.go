@@ -1,82 +1,85 @@
-package ui
+package confirm
 
 import (
 	"strings"
 	"testing"
 
+	"kstate/internal/testkit/sample"
 	"kstate/model"
 	"kstate/model/command"
-	"kstate/ui/internal/dialog"
+	"kstate/ui/internal/dialogtest"
 )
 
 // On a real cluster, a command such as DeleteTopic only requests a plan, which arrives in a later frame. These
 // tests cover what the plan dialog shows, before and after the operator confirms the plan.
 //
-// samplePlan(n) is plan number n. It deletes orders, and is confirmed by typing that name.
+// sample.DeletionPlan(n) is plan number n. It deletes orders, and is confirmed by typing that name.
 
 func TestPlanDialogShowsProgress(t *testing.T) {
-	f := adminFrame()
-	s := newScreen(f, 160, 50).openPage("Topics").pressKeys("down") // select orders
-	s.pressKeys(keyAddPartitions, "enter")
+	s := requestPlan(command.AddPartitions{Topic: "orders", Total: 4}).Resize(160, 50)
 	plan := &command.Plan{Number: 2, What: "add partitions to orders", Confirm: "orders", Risk: command.MayLoseData}
-	s.answerPlanRequest(plan)
+	s.AnswerPlan(plan)
 	showProgress := func(progress command.PlanProgress, lines ...string) {
 		for _, text := range lines {
-			progress.Lines = append(progress.Lines, command.PlanLine{At: testNow, Text: text})
+			progress.Lines = append(progress.Lines, command.PlanLine{At: sample.Now, Text: text})
 		}
-		s.setFrame(withPlan(s.frame, plan, &progress))
+		f := *s.Env.Frame
+		f.Outcome = &progress
+		s.SetFrame(&f)
 	}
 
-	s.typeText("orders").pressKeys("enter")
-	checkContains(t, "after the consent", s.text(), "writing …")
+	s.Type("orders").Press("enter")
+	dialogtest.CheckContains(t, "after the consent", s.Text(), "writing …")
 
 	showProgress(command.PlanProgress{Number: 1}, "a line of plan 1")
-	checkOmits(t, "the progress of another plan", s.text(), "a line of plan 1")
+	dialogtest.CheckOmits(t, "the progress of another plan", s.Text(), "a line of plan 1")
 
 	showProgress(command.PlanProgress{Number: 2, State: "waiting"}, "written", "waiting: broker 2 is down")
-	checkContains(t, "while waiting", s.text(), "waiting: broker 2 is down", "keeps watching")
+	dialogtest.CheckContains(t, "while waiting", s.Text(), "waiting: broker 2 is down", "keeps watching")
 
 	showProgress(command.PlanProgress{Number: 2, State: "done", Done: true}, "done: gone")
-	checkContains(t, "when done", s.text(), "done: gone")
-	checkOmits(t, "when done", s.text(), "keeps watching")
+	dialogtest.CheckContains(t, "when done", s.Text(), "done: gone")
+	dialogtest.CheckOmits(t, "when done", s.Text(), "keeps watching")
 
-	sentBefore := len(s.commands)
-	s.pressKeys("esc")
-	checkDialogsOpen(t, s, 0)
-	checkNothingSent(t, s.commands[sentBefore:])
+	sentBefore := len(s.Commands)
+	s.Press("esc")
+	dialogtest.CheckDialogsOpen(t, s, 0)
+	dialogtest.CheckNothingSent(t, s.Commands[sentBefore:])
 }
 
 func TestPlanDialogSaysWhyPlanningFailed(t *testing.T) {
 	s := requestControllerMovePlan()
 
-	s.refuseLastCommand("the connection is lost")
-	checkContains(t, "the dialog", s.text(), "No plan", "The connection is lost.")
-	checkOmits(t, "the dialog", s.text(), "planning …")
+	s.Refuse("the connection is lost")
+	dialogtest.CheckContains(t, "the dialog", s.Text(), "No plan", "The connection is lost.")
+	dialogtest.CheckOmits(t, "the dialog", s.Text(), "planning …")
 
 	// There is no plan to withdraw.
-	s.pressKeys("esc")
-	checkDialogsOpen(t, s, 0)
-	checkSentExactly(t, s.commands, command.MoveController{})
+	s.Press("esc")
+	dialogtest.CheckDialogsOpen(t, s, 0)
+	dialogtest.CheckSentExactly(t, s.Commands, command.MoveController{})
 }
 
 func TestPlanDialogSaysWhyConsentWasRefused(t *testing.T) {
-	s := requestControllerMovePlan().answerPlanRequest(controllerMovePlan(command.NoDataLoss)).pressKeys("y")
+	s := requestControllerMovePlan().AnswerPlan(controllerMovePlan(command.NoDataLoss)).Press("y")
 
-	s.refuseLastCommand("nothing was written: there is a newer plan")
+	s.Refuse("nothing was written: there is a newer plan")
 
-	checkContains(t, "the dialog", s.text(), "Refused", "there is a newer plan")
-	checkOmits(t, "the dialog", s.text(), "writing …", "keeps watching")
+	dialogtest.CheckContains(t, "the dialog", s.Text(), "Refused", "there is a newer plan")
+	dialogtest.CheckOmits(t, "the dialog", s.Text(), "writing …", "keeps watching")
 }
 
 func TestPlanDialogKeepsShowingConfirmedPlan(t *testing.T) {
-	s := requestDeletionPlan(adminFrame()).answerPlanRequest(samplePlan(2))
-	s.typeText("orders").pressKeys("enter")
+	s := requestDeletionPlan().AnswerPlan(sample.DeletionPlan(2))
+	s.Type("orders").Press("enter")
 
-	later := samplePlan(3)
+	later := sample.DeletionPlan(3)
 	later.What = "delete topic clicks"
-	s.setFrame(withPlan(s.frame, later, nil))
+	f := *s.Env.Frame
+	f.Plan = later
+	s.SetFrame(&f)
 
-	checkContains(t, "the dialog", s.text(), "Confirmed", "delete topic orders")
+	dialogtest.CheckContains(t, "the dialog", s.Text(), "Confirmed", "delete topic orders")
 }
 
 // The question has the topic's whole name. The title, "delete topic NAME", repeats it only if that fits into
@@ -96,13 +99,12 @@ func TestPlanDialogShowsLongNameWhole(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			name := strings.Repeat("Q", tt.length) // no other text on the screen has a Q
-			plan := samplePlan(2)
+			plan := sample.DeletionPlan(2)
 			plan.What = "delete topic " + name
 			plan.Confirm = name
 
-			s := newScreen(adminFrame(), 80, 24)
-			s.applyOutcome(dialog.Outcome{Command: command.DeleteTopic{Topic: name}}) // as the form does
-			s.answerPlanRequest(plan)
+			s := requestPlan(command.DeleteTopic{Topic: name})
+			s.AnswerPlan(plan)
 
 			wantTitle := "delete the topic"
 			wantLetters := tt.length
@@ -110,8 +112,8 @@ func TestPlanDialogShowsLongNameWhole(t *testing.T) {
 				wantTitle = plan.What
 				wantLetters = 2 * tt.length
 			}
-			checkContains(t, "the plan", s.text(), wantTitle, "enter delete")
-			checkPhraseCount(t, s.text(), "Q", wantLetters)
+			dialogtest.CheckContains(t, "the plan", s.Text(), wantTitle, "enter delete")
+			dialogtest.CheckPhraseCount(t, s.Text(), "Q", wantLetters)
 		})
 	}
 }
@@ -130,14 +132,13 @@ func TestPlanDialogGroupsManyLeaderChangesByTopic(t *testing.T) {
 			plan.Expect = append(plan.Expect, command.ExpectationFor(change.TopicPartition, change.Result()))
 		}
 	}
-	s := newScreen(adminFrame(), 120, 40)
-	s.applyOutcome(dialog.Outcome{Command: command.MoveLeaders{Goal: command.DrainLeaders, Brokers: []int32{1}}})
-	s.answerPlanRequest(plan)
+	s := requestPlan(command.MoveLeaders{Goal: command.DrainLeaders, Brokers: []int32{1}}).Resize(120, 40)
+	s.AnswerPlan(plan)
 
-	above, below, _ := strings.Cut(s.text(), "__consumer_offsets")
-	checkContains(t, "above the internal topic", above, "broker 1: 20 → 0", "orders: 10 new leaders")
-	checkOmits(t, "below the internal topic", below, "orders-0")
+	above, below, _ := strings.Cut(s.Text(), "__consumer_offsets")
+	dialogtest.CheckContains(t, "above the internal topic", above, "broker 1: 20 → 0", "orders: 10 new leaders")
+	dialogtest.CheckOmits(t, "below the internal topic", below, "orders-0")
 
-	s.pressKeys("tab")
-	checkContains(t, "the details", s.text(), "orders-9: leader 1 -> 2")
+	s.Press("tab")
+	dialogtest.CheckContains(t, "the details", s.Text(), "orders-9: leader 1 -> 2")
 }
