@@ -91,7 +91,7 @@ type stepLayout struct {
 
 // checkPanePositions checks that the panes are where they were at earlier steps with the same layout.
 func (s *randomStepper) checkPanePositions() {
-	if s.frame.Outdated != nil {
+	if s.frame.Pause.Outdated != nil {
 		return // the warning about an outdated step covers the lowest rows
 	}
 	if s.panePositions == nil {

@@ -108,7 +108,7 @@ func TestRunUntilSetsLastingBreakpoint(t *testing.T) {
 	o.deleteTopicInLab("orders")
 	o.waitForInOrder("PAUSED", "ReplicaDeletionStarted")
 
-	if got, want := o.frame.StopReason, "breakpoint 1: ReplicaDeletionStarted"; got != want {
+	if got, want := o.frame.Pause.Reason, "breakpoint 1: ReplicaDeletionStarted"; got != want {
 		t.Errorf("got the stop reason %q, want %q", got, want)
 	}
 	checkContains(t, "the next step", o.frame.PendingStep.String(), "-> ReplicaDeletionStarted")

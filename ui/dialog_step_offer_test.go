@@ -60,7 +60,7 @@ func TestEveryQuestionOffersToStep(t *testing.T) {
 		t.Run(string(tt.mode), func(t *testing.T) {
 			f := *outage
 			f.Mode = tt.mode
-			f.PauseLimit = 20_000 // in milliseconds
+			f.Pause.Limit = 20_000 // in milliseconds
 
 			steppable := map[string]bool{} // the types of command whose question leads to stepping
 			for _, risk := range tt.planRisks {

@@ -6,12 +6,12 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// When the paused controller's next step is dropped, Frame.Dropped says how that went. The screen
+// When the paused controller's next step is dropped, Pause.Dropped says how that went. The screen
 // shows this outcome until the operator has had a chance to read it, and then presses a key.
 
 // hasUnreadDrop reports whether a step has been dropped, and no key has dismissed the outcome yet.
 func (d *dashboard) hasUnreadDrop() bool {
-	return d.frame.Dropped != nil && d.frame.Dropped != d.seenDrop
+	return d.frame.Pause.Dropped != nil && d.frame.Pause.Dropped != d.seenDrop
 }
 
 // dropReadingMillis is how long keys can't dismiss the outcome of a drop that the operator didn't ask
@@ -23,16 +23,16 @@ const dropReadingMillis = 5000
 func (d *dashboard) markDropSeen() {
 	f := d.frame.Present()
 	mayBeCovered := d.dialogs.len() > 0
-	resumedByItself := f.ContinuedAt > 0
-	isTooSoon := f.Dropped != nil && resumedByItself && f.Now-f.Dropped.At < dropReadingMillis
+	resumedByItself := f.Pause.ContinuedAt > 0
+	isTooSoon := f.Pause.Dropped != nil && resumedByItself && f.Now-f.Pause.Dropped.At < dropReadingMillis
 	if !mayBeCovered && !isTooSoon {
-		d.seenDrop = f.Dropped
+		d.seenDrop = f.Pause.Dropped
 	}
 }
 
 // dropOutcomeLines returns the outcome of the last drop, wrapped to width columns.
 func (d *dashboard) dropOutcomeLines(width int) []line {
-	drop := d.frame.Dropped
+	drop := d.frame.Pause.Dropped
 	levelStyles := map[model.Level]style{model.Info: good, model.Warn: warn, model.Error: bad}
 	message := line{{faint, " " + d.formatTime(drop.At) + " "}, {levelStyles[drop.Level], words.Sentence(drop.Text)}}
 	return canvas.Wrap(message, width, keyGap)
@@ -42,11 +42,11 @@ func (d *dashboard) dropOutcomeLines(width int) []line {
 // already shows all of it in its heldStepLines.
 func (d *dashboard) stepViewShowsNotice() bool {
 	f := d.frame
-	if !d.hasUnreadDrop() || f.Dropped.Text != d.notices.current().text {
+	if !d.hasUnreadDrop() || f.Pause.Dropped.Text != d.notices.current().text {
 		return false
 	}
 
 	showsHeldStepLines := d.showsSteps() && !d.zoomed && f.Progress == nil
-	warningComesFirst := f.Outdated != nil || !f.Connection.Connected
+	warningComesFirst := f.Pause.Outdated != nil || !f.Connection.Connected
 	return showsHeldStepLines && !warningComesFirst && len(d.dropOutcomeLines(d.w)) <= maxHeldStepLines
 }

@@ -86,16 +86,16 @@ func noWayBackFrame() *frame.Frame {
 
 	f := cluster.frame()
 	f.Mode = frame.ControlMode
-	f.ContinuesAt = f.Now + 120_000
-	f.Erases = true
-	f.ErasesLogs = true
-	f.Unconfirmed = []string{"orders"}
-	f.Stepped = &frame.HeldRequest{
+	f.Pause.ContinuesAt = f.Now + 120_000
+	f.Pause.Erases = true
+	f.Pause.ErasesLogs = true
+	f.Pause.Unconfirmed = []string{"orders"}
+	f.Pause.Stepped = &frame.HeldRequest{
 		What:       "the deletion of orders",
 		Own:        true,
 		Withdrawal: model.Withdrawal{Deletions: []string{"orders"}},
 	}
-	f.Request = f.Stepped
+	f.Pause.Request = f.Pause.Stepped
 	return f
 }
 
@@ -107,10 +107,10 @@ func outdatedFrame(risk command.Risk) *frame.Frame {
 
 	f := cluster.killBroker(3).runUntilLeaderChosen().frame()
 	f.Mode = frame.ControlMode
-	f.ContinuesAt = f.Now + 20_000
-	f.DropsStep = true
-	f.Outdated = &frame.Outdated{Change: "broker 1 is down", Cost: "leave orders-0 without a working leader"}
-	f.Registered = map[int32]int64{2: 1, 4: 1}
+	f.Pause.ContinuesAt = f.Now + 20_000
+	f.Pause.DropsStep = true
+	f.Pause.Outdated = &frame.Outdated{Change: "broker 1 is down", Cost: "leave orders-0 without a working leader"}
+	f.Pause.Registered = map[int32]int64{2: 1, 4: 1}
 	f.Drop = &frame.DropPlan{
 		Command: command.DropStep{Position: f.Position},
 		Plan: &command.Plan{

@@ -148,7 +148,7 @@ func hostileNamesFrame() *frame.Frame {
 	f.History = h.Snapshot()
 	f.Source = "host\x1b[2Jname:2181/" + nameWithWideRunes
 	f.Run = frame.Paused
-	f.StopReason = "break\x1b[7mpoint"
+	f.Pause.Reason = "break\x1b[7mpoint"
 	f.PendingStep = &model.MovePartition{
 		TopicPartition: model.TP(nameWithEscapes, 0),
 		From:           model.OnlinePartition,

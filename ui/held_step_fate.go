@@ -11,8 +11,8 @@ import (
 
 // This file says what will become of the paused controller's work if the pause times out, or if kstate quits.
 //
-// That work is the held step (Frame.PendingStep) and the request that it belongs to (Frame.Request), such as an
-// election. There may also be a stepped deletion (Frame.Stepped): a topic deletion that the operator has
+// That work is the held step (Frame.PendingStep) and the request that it belongs to (Pause.Request), such as an
+// election. There may also be a stepped deletion (Pause.Stepped): a topic deletion that the operator has
 // requested during the pause. kstate abandons that instead of letting it finish unattended.
 
 // countdownTopicWidth limits a topic's name in the countdown, which must fit beside a dialog's title.
@@ -20,21 +20,21 @@ const countdownTopicWidth = 26
 
 // countdownText says when a pause will time out, and what will happen then.
 func countdownText(f *frame.Frame) string {
-	millisLeft := max(0, f.ContinuesAt-f.Now)
+	millisLeft := max(0, f.Pause.ContinuesAt-f.Now)
 	timeLeft := itoa((millisLeft+millisPerSecond-1)/millisPerSecond) + " s" // rounded up
 
-	request := f.Request
-	stepsDeletion := f.Stepped != nil
-	showsOtherRequest := stepsDeletion && request != nil && request != f.Stepped
+	request := f.Pause.Request
+	stepsDeletion := f.Pause.Stepped != nil
+	showsOtherRequest := stepsDeletion && request != nil && request != f.Pause.Stepped
 	switch {
 	case showsOtherRequest && len(request.Withdrawal.Deletions) > 0:
-		return "in " + timeLeft + ", deleting " + nameFirstTopic(request) + " and abandoning " + nameFirstTopic(f.Stepped)
+		return "in " + timeLeft + ", deleting " + nameFirstTopic(request) + " and abandoning " + nameFirstTopic(f.Pause.Stepped)
 	case showsOtherRequest:
 		// The screen shows another request, which may be a deletion too, so say which one is meant.
-		return "in " + timeLeft + ", abandoning only " + f.Stepped.What
+		return "in " + timeLeft + ", abandoning only " + f.Pause.Stepped.What
 	case stepsDeletion:
 		return "abandoning your deletion in " + timeLeft
-	case f.DropsStep:
+	case f.Pause.DropsStep:
 		return "dropping the step in " + timeLeft
 	case request != nil && request.LosesRecords:
 		return "resuming in " + timeLeft + "; records can be lost"
@@ -53,28 +53,28 @@ func nameFirstTopic(deletion *frame.HeldRequest) string {
 // quitConsequence says what will become of the controller's work if kstate quits. It returns "" if
 // the controller has no work.
 func quitConsequence(f *frame.Frame) string {
-	stepsDeletion := f.Stepped != nil
+	stepsDeletion := f.Pause.Stepped != nil
 	runsAtFullSpeed := f.Run != frame.Paused && f.Pace == 0
 
 	switch {
-	case stepsDeletion && (f.Request == nil || f.Request == f.Stepped):
+	case stepsDeletion && (f.Pause.Request == nil || f.Pause.Request == f.Pause.Stepped):
 		return droppedWorkText(f)
 	case !stepsDeletion && f.PendingStep == nil:
 		return ""
 	case runsAtFullSpeed:
 		return "Quitting cancels nothing. " + leftoverRequestsText
 	}
-	return droppedWorkText(f) + " " + requestFateText(f.Request)
+	return droppedWorkText(f) + " " + requestFateText(f.Pause.Request)
 }
 
 // droppedWorkText says what quitting gives up: the stepped deletions, if any, and the held step.
 func droppedWorkText(f *frame.Frame) string {
 	dropped := "The pending step will be discarded, with nothing written or sent."
-	if f.Gone != nil {
-		dropped += " kstate will take " + words.BrokersText(f.Gone) + " out of the ISRs, as after any failure."
+	if f.Pause.Gone != nil {
+		dropped += " kstate will take " + words.BrokersText(f.Pause.Gone) + " out of the ISRs, as after any failure."
 	}
 
-	deletion := f.Stepped
+	deletion := f.Pause.Stepped
 	if deletion == nil {
 		return dropped
 	}

@@ -12,7 +12,7 @@ import (
 
 // This file has the messages about the held step, which is the next action of kstate's paused controller.
 // The step is outdated if the cluster has changed and it would now do harm. Space then drops it.
-// Frame.Stepped is a topic deletion that the operator is stepping through, and that a drop would abandon.
+// Pause.Stepped is a topic deletion that the operator is stepping through, and that a drop would abandon.
 
 const maxHeldStepLines = 5
 
@@ -31,13 +31,13 @@ func (d *dashboard) heldStepLines(width int) []line {
 func (d *dashboard) heldStepMessage(width int) []line {
 	f := d.frame
 	switch {
-	case f.Outdated != nil:
+	case f.Pause.Outdated != nil:
 		return outdatedStepLines(f, width)
 
 	case d.hasUnreadDrop():
 		return d.dropOutcomeLines(width)
 
-	case f.ContinuedBecause == command.RequestEnded && f.Present().Now-f.ContinuedAt < noticeMillis:
+	case f.Pause.ContinuedBecause == command.RequestEnded && f.Present().Now-f.Pause.ContinuedAt < noticeMillis:
 		message := line{
 			{strong, " The controller is running again,"},
 			{plain, " because " + command.RequestEnded + "."},
@@ -57,7 +57,7 @@ func (d *dashboard) heldStepMessage(width int) []line {
 
 // outdatedStepLines says what harm the outdated step would do and, if it must be dropped, what follows from that.
 func outdatedStepLines(f *frame.Frame, width int) []line {
-	harm := " " + f.Outdated.Change + ": the step would now " + f.Outdated.Cost + "."
+	harm := " " + f.Pause.Outdated.Change + ": the step would now " + f.Pause.Outdated.Cost + "."
 	lines := canvas.Wrap(line{{alarm, " OUTDATED "}, {bad, harm}}, width, keyGap)
 	if story.MustDrop(f) {
 		lines = append(lines, canvas.Wrap(dropEffectsLine(f), width, keyGap)...)
@@ -69,7 +69,7 @@ func outdatedStepLines(f *frame.Frame, width int) []line {
 func (d *dashboard) isPausedAfterRequest() bool {
 	f := d.frame
 	isPaused := d.pausedForStep && f.Mode == frame.ControlMode && f.Run == frame.Paused && f.Past == nil
-	hasWork := f.PendingStep != nil || f.Stepped != nil
+	hasWork := f.PendingStep != nil || f.Pause.Stepped != nil
 	return isPaused && !hasWork && f.Outcome != nil && f.Outcome.Done
 }
 
@@ -81,8 +81,8 @@ func dropEffectsLine(f *frame.Frame) line {
 	message := line{{keyName, " space"}, {plain, " drops it and starts a new controller epoch. "}}
 	plan := planOfDrop(f, command.DropStep{Position: f.Position})
 	switch {
-	case f.Stepped != nil:
-		return append(message, span{plain, "This will abandon " + f.Stepped.What + ". kstate will ask first."})
+	case f.Pause.Stepped != nil:
+		return append(message, span{plain, "This will abandon " + f.Pause.Stepped.What + ". kstate will ask first."})
 	case plan == nil:
 		return append(message, span{faint, "Testing that on a copy …"})
 	case plan.Risk != command.NoDataLoss:

@@ -108,7 +108,7 @@ func (d *dashboard) drawStepReason(a area) {
 
 	// An outdated step will be dropped, so the reasons for it no longer hold.
 	var paragraphs []narration.Paragraph
-	if d.frame.Outdated == nil {
+	if d.frame.Pause.Outdated == nil {
 		paragraphs = narrator.Why()
 	}
 

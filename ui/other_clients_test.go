@@ -17,8 +17,8 @@ import (
 // Another client is waiting to delete clicks.
 func waitingClientFrame() *frame.Frame {
 	f := noWayBackFrame()
-	f.ClientWaits = true
-	f.ClientRequest = "to delete clicks"
+	f.Pause.ClientWaits = true
+	f.Pause.ClientRequest = "to delete clicks"
 	return f
 }
 
@@ -31,7 +31,7 @@ func TestPauseNamesWaitingRequest(t *testing.T) {
 // When a pause times out, a deletion that the operator is stepping through is abandoned. Any other goes ahead.
 func TestPauseWarnsThatTimeoutFinishesUnsteppedDeletion(t *testing.T) {
 	f := waitingClientFrame()
-	f.Stepped = nil // the operator is not stepping through the deletion of orders
+	f.Pause.Stepped = nil // the operator is not stepping through the deletion of orders
 
 	s := newStepViewScreen(f, 80, 24)
 

@@ -72,8 +72,8 @@ func screenAfterPauseEndedWithRequest() *screen {
 	resumed := *paused
 	resumed.Run = frame.Running
 	resumed.PendingStep = nil
-	resumed.ContinuedAt = resumed.Now
-	resumed.ContinuedBecause = command.RequestEnded
+	resumed.Pause.ContinuedAt = resumed.Now
+	resumed.Pause.ContinuedBecause = command.RequestEnded
 	s.setFrame(&resumed)
 
 	s.commands = nil
@@ -84,7 +84,7 @@ func screenAfterPauseEndedWithRequest() *screen {
 func TestPauseTimeoutNoticeStaysUntilOperatorReturns(t *testing.T) {
 	const message = "the pause timed out"
 	f := labFrame()
-	f.ContinuedAt = f.Now - 10*errorNoticeMillis
+	f.Pause.ContinuedAt = f.Now - 10*errorNoticeMillis
 
 	s := newScreen(f, 120, 24).pressKeys("2")
 	checkContains(t, "at the first key", s.text(), message)

@@ -23,10 +23,12 @@ func (r *pauseReminder) keyPressed(live *frame.Frame) {
 
 // isDue reports whether the reminder should be on the screen.
 func (r *pauseReminder) isDue(live *frame.Frame) bool {
-	timedOut := live.ContinuedAt > 0
+	timedOut := live.Pause.ContinuedAt > 0
 	wasRead := r.hasReturned(live) && live.Now-r.returnedAt >= errorNoticeMillis
 	return timedOut && !wasRead
 }
 
 // hasReturned reports whether the operator has pressed a key since the pause timed out.
-func (r *pauseReminder) hasReturned(live *frame.Frame) bool { return r.returnedAt >= live.ContinuedAt }
+func (r *pauseReminder) hasReturned(live *frame.Frame) bool {
+	return r.returnedAt >= live.Pause.ContinuedAt
+}

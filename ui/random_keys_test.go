@@ -98,7 +98,7 @@ func pressRandomKeys(t *testing.T, seed int, bug plantedBug) map[keyViolation]st
 		o.requestDeletion()
 		for range random.IntN(stopsBeforeLogsAreDeleted) {
 			f := o.controllerFrame()
-			o.session.Submit(command.WithoutReply(command.StepBy{Grain: model.PhaseGrain, Position: f.Position, Confirms: !f.ErasesLogs}))
+			o.session.Submit(command.WithoutReply(command.StepBy{Grain: model.PhaseGrain, Position: f.Position, Confirms: !f.Pause.ErasesLogs}))
 			o.advance(time.Second)
 		}
 		o.resetConsent()
@@ -114,7 +114,7 @@ func (o *randomTypist) resetConsent() { o.consent = lossConsent{alreadyErased: o
 // pressAndCheck presses a key, unless the operator shies away from it, and runs the oracles.
 func (o *randomTypist) pressAndCheck(key string) {
 	before := o.stateBeforeKey()
-	isInConfirmedPhase := before.controller.Erases && before.controller.Unconfirmed == nil
+	isInConfirmedPhase := before.controller.Pause.Erases && before.controller.Pause.Unconfirmed == nil
 	if before.controller.Run == frame.Paused && !isInConfirmedPhase {
 		o.resetConsent() // an agreement holds only for one phase of the deletion
 	}
@@ -168,7 +168,7 @@ func (o *randomTypist) stateBeforeKey() typistState {
 
 // holdsSteppedDeletion reports whether the deletion that the operator steps through is still under way: it has
 // neither finished nor been abandoned.
-func holdsSteppedDeletion(controller frame.Frame) bool { return controller.Stepped != nil }
+func holdsSteppedDeletion(controller frame.Frame) bool { return controller.Pause.Stepped != nil }
 
 // checkErasedData checks that nothing has been erased without the operator's consent.
 func (o *randomTypist) checkErasedData() {

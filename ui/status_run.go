@@ -77,10 +77,10 @@ func (d *dashboard) drawControllerState(a area, x int, notice string) {
 	}
 	x = d.drawActivity(a, x)
 
-	reasonX := a.W - canvas.Width(f.StopReason)
+	reasonX := a.W - canvas.Width(f.Pause.Reason)
 	reasonFits := x+runStatusGap <= reasonX
-	if f.Run == frame.Paused && reasonFits && !strings.Contains(notice, f.StopReason) {
-		a.Put(reasonX, 0, warn, f.StopReason)
+	if f.Run == frame.Paused && reasonFits && !strings.Contains(notice, f.Pause.Reason) {
+		a.Put(reasonX, 0, warn, f.Pause.Reason)
 	}
 }
 
@@ -96,7 +96,7 @@ func putRunStatusItems(a area, x int, items ...span) int {
 // There is no hint if the row needs the room to warn that the next step can lose records.
 func (d *dashboard) callStackHint() line {
 	f := d.frame
-	stoppedHere := func(b command.Breakpoint) bool { return b.String() == f.StopReason }
+	stoppedHere := func(b command.Breakpoint) bool { return b.String() == f.Pause.Reason }
 	isAtBreakpoint := slices.ContainsFunc(f.Breakpoints, stoppedHere)
 	hasCallStacks := f.Methods != nil
 	if !isAtBreakpoint || !hasCallStacks {

@@ -94,7 +94,7 @@ func (q *stepQueue) next(f *frame.Frame) (decision stepDecision, size model.Grai
 	q.inFlightPosition = 0
 
 	// Only the operator may take a step that has an effect, erases data or has become outdated.
-	if narration.NextRecord(f).IsEffect() || f.Erases || story.MustDrop(f) {
+	if narration.NextRecord(f).IsEffect() || f.Pause.Erases || story.MustDrop(f) {
 		q.fastForwarding = false
 	}
 	hasNextStep := f.PendingStep != nil

@@ -22,8 +22,8 @@ func TestQuitWarnsThatItAbandonsSteppedDeletion(t *testing.T) {
 // is abandoned too only if the operator presses tab.
 func TestAbandonIncludesClientRequestOnlyAfterTab(t *testing.T) {
 	f := noWayBackFrame()
-	f.ContinuesAt = 0 // the pause has no timeout
-	f.Request = &frame.HeldRequest{What: "the reassignment of clicks-0"}
+	f.Pause.ContinuesAt = 0 // the pause has no timeout
+	f.Pause.Request = &frame.HeldRequest{What: "the reassignment of clicks-0"}
 
 	s := newScreen(f, 80, 24).pressKeys(keyAbandon, "tab")
 
@@ -39,8 +39,8 @@ func TestNoticeOfAbandonedDeletionStaysUntilSeen(t *testing.T) {
 
 	// The pause has just timed out, which has abandoned the deletion.
 	f := labFrame()
-	f.ContinuedAt = f.Now
-	f.Dropped = &frame.Notice{At: f.Now, Level: model.Warn, Text: message}
+	f.Pause.ContinuedAt = f.Now
+	f.Pause.Dropped = &frame.Notice{At: f.Now, Level: model.Warn, Text: message}
 
 	// After dropReadingMillis, any key dismisses the notice. But all that time, the help has covered it.
 	s := newStepViewScreen(f, 80, 24).pressKeys(keyHelp)
@@ -59,10 +59,10 @@ func TestNoticeOfAbandonedDeletionStaysUntilSeen(t *testing.T) {
 // that is kept.
 func TestConfirmedDeletionIsNamedBesideSteppedOne(t *testing.T) {
 	f := noWayBackFrame()
-	f.Request = &frame.HeldRequest{What: "the deletion of clicks", Withdrawal: model.Withdrawal{Deletions: []string{"clicks"}}}
+	f.Pause.Request = &frame.HeldRequest{What: "the deletion of clicks", Withdrawal: model.Withdrawal{Deletions: []string{"clicks"}}}
 	checkContains(t, "the countdown", newStepViewScreen(f, 80, 24).text(), "deleting clicks and abandoning orders")
 
-	f.Request = &frame.HeldRequest{What: "the deletion of clicks", TooLate: "the brokers have been told to delete the logs"}
+	f.Pause.Request = &frame.HeldRequest{What: "the deletion of clicks", TooLate: "the brokers have been told to delete the logs"}
 	question := unwrapDialogText(dialogText(newScreen(f, 80, 24).pressKeys(keyQuit)))
 	checkContains(t, "after q", question, "abandon the deletion of orders", "too late to abandon the deletion of clicks")
 }

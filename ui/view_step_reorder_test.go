@@ -111,7 +111,7 @@ func lastStepIsStyledAsFailure(o *operator) bool {
 
 // hasQueuedBrokerChange reports whether an event is waiting, and the paused controller has yet to handle a broker's
 // start or stop. A frame lists the registered brokers only in that case.
-func hasQueuedBrokerChange(f *frame.Frame) bool { return f.Registered != nil && f.QueueLen > 0 }
+func hasQueuedBrokerChange(f *frame.Frame) bool { return f.Pause.Registered != nil && f.QueueLen > 0 }
 
 func TestDrainResumesAfterBrokerFailure(t *testing.T) {
 	t.Parallel()

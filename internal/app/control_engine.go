@@ -59,7 +59,7 @@ func (e ownEngine) dynamicUnclean() (value, path string) {
 
 func (e ownEngine) Urgent(ctx context.Context) (string, error) {
 	f, err := e.Session().Frame(ctx)
-	return f.Urgent, err
+	return f.Pause.Urgent, err
 }
 
 // TakeOver makes kstate the controller for one term, in place of the broker with the given ID, which

@@ -38,7 +38,7 @@ type (
 		Grain    model.Grain
 		Position uint64
 
-		// Confirms is set if the operator has agreed to the erasure in frame.Frame.Unconfirmed. Without it,
+		// Confirms is set if the operator has agreed to the erasure in frame.Pause.Unconfirmed. Without it,
 		// such a step is rejected.
 		Confirms bool `json:"-"`
 	}
@@ -90,7 +90,7 @@ type Screen struct {
 	StopsToErase  bool     // it promised a pause before each destructive phase of those deletions
 }
 
-// RequestEnded is the value of frame.Frame.ContinuedBecause when a pause has ended because its plan was
+// RequestEnded is the value of frame.Pause.ContinuedBecause when a pause has ended because its plan was
 // carried out (see Pause.ForPlan).
 const RequestEnded = "your request has ended"
 

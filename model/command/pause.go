@@ -12,10 +12,10 @@ import (
 type (
 	// DropStep is a command that drops the pending step instead of executing it. The controller
 	// ends its current epoch, starts a new one and pauses again. The command also abandons any topic
-	// deletions that the operator is stepping through (see frame.Frame.Stepped).
+	// deletions that the operator is stepping through (see frame.Pause.Stepped).
 	DropStep struct {
 		Position uint64 // position of the step that the operator saw; 0 for whichever step is pending
-		Abandon  bool   // also abandon frame.Frame.Request
+		Abandon  bool   // also abandon frame.Pause.Request
 		Prevent  bool   // with Abandon, also apply the request's Prevention
 	}
 
@@ -33,7 +33,7 @@ type (
 
 	// KeepPaused is the command that says that the operator is still present. A paused controller
 	// resumes by itself after a timeout, and this command postpones that. It doesn't postpone the
-	// timeout while frame.Frame.Urgent or frame.Frame.ClientWaits is set.
+	// timeout while frame.Pause.Urgent or frame.Pause.ClientWaits is set.
 	KeepPaused struct{}
 )
 

@@ -61,7 +61,7 @@ func (r *HeldRequest) Withdrawn(drop command.DropStep) model.Withdrawal {
 }
 
 // WithStepped returns a copy of w that also withdraws the topic deletions that the operator is
-// stepping through (see Frame.Stepped). If the argument is nil, it returns w unchanged.
+// stepping through (see Pause.Stepped). If the argument is nil, it returns w unchanged.
 func WithStepped(w model.Withdrawal, stepped *HeldRequest) model.Withdrawal {
 	if stepped == nil {
 		return w
@@ -87,12 +87,12 @@ type Outdated struct {
 }
 
 // SteppedTopics returns the sorted names of the topics whose deletion the operator is stepping
-// through (see Frame.Stepped), or nil if there are none.
+// through (see Pause.Stepped), or nil if there are none.
 func (f *Frame) SteppedTopics() []string {
-	if f.Stepped == nil {
+	if f.Pause.Stepped == nil {
 		return nil
 	}
-	return f.Stepped.Withdrawal.Deletions
+	return f.Pause.Stepped.Withdrawal.Deletions
 }
 
 // StopsToErase reports whether the controller, once resumed, will pause before each destructive
@@ -107,7 +107,7 @@ func (f *Frame) Screen() *command.Screen {
 	return &command.Screen{
 		Past:          f.Past != nil,
 		Position:      f.Position,
-		HasStepped:    f.Stepped != nil,
+		HasStepped:    f.Pause.Stepped != nil,
 		SteppedTopics: f.SteppedTopics(),
 		StopsToErase:  f.StopsToErase(),
 	}

@@ -22,10 +22,10 @@ func (f *Frame) Cluster() *model.View {
 // includes any changes that a paused controller has yet to notice.
 func (f *Frame) IsRegistered(broker int32) bool {
 	// f.Registered is set only if ZooKeeper's list of brokers is newer than the controller's.
-	if f.Registered == nil {
+	if f.Pause.Registered == nil {
 		return f.Cluster().IsLiveOrShuttingDown(broker)
 	}
-	_, registered := f.Registered[broker]
+	_, registered := f.Pause.Registered[broker]
 	return registered
 }
 

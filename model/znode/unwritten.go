@@ -2,7 +2,7 @@ package znode
 
 import "kstate/model"
 
-// The marker of a stepped deletion (see frame.Frame.Stepped) is not written to ZooKeeper until the
+// The marker of a stepped deletion (see frame.Pause.Stepped) is not written to ZooKeeper until the
 // operator has confirmed the loss of the records. Until then, the controller and the dashboard get
 // a stand-in for it.
 

@@ -32,15 +32,15 @@ func (j *job) wantedDrop() (c command.DropStep, ok bool) {
 
 	// A plain drop can be previewed while the operator steps through a topic deletion. One that also
 	// abandons the current request needs a request that can still be abandoned.
-	isPossible := f.Stepped != nil
+	isPossible := f.Pause.Stepped != nil
 	if asked.Abandon {
-		isPossible = f.Request != nil && f.Request.TooLate == ""
+		isPossible = f.Pause.Request != nil && f.Pause.Request.TooLate == ""
 	}
 	if isPossible && asked.Position == f.Position {
 		return asked, true
 	}
 
-	isOutdated := f.Outdated != nil && f.Mode == frame.ControlMode
+	isOutdated := f.Pause.Outdated != nil && f.Mode == frame.ControlMode
 	return command.DropStep{Position: f.Position}, isOutdated
 }
 
@@ -48,7 +48,7 @@ func (j *job) wantedDrop() (c command.DropStep, ok bool) {
 // resulting plan. If the plan hasn't changed, it keeps the previous one, because the operator may
 // be about to confirm it.
 func (w *Worker) updateDrop(j *job, s *Snapshot, c command.DropStep) {
-	basis := dropBasis{command: c, request: j.frame.Request, znodeRoot: s.Znodes.Find("/")}
+	basis := dropBasis{command: c, request: j.frame.Pause.Request, znodeRoot: s.Znodes.Find("/")}
 	if j.answers.Drop != nil && basis.equal(j.dropBasis) {
 		return
 	}
@@ -68,8 +68,8 @@ func (w *Worker) updateDrop(j *job, s *Snapshot, c command.DropStep) {
 func planDrop(f *frame.Frame, s *Snapshot, c command.DropStep) *command.Plan {
 	if s.Err != nil {
 		what := "drop the step"
-		if f.Stepped != nil {
-			what += " and abandon " + f.Stepped.What
+		if f.Pause.Stepped != nil {
+			what += " and abandon " + f.Pause.Stepped.What
 		}
 		return &command.Plan{
 			What:    what,

@@ -35,7 +35,7 @@ var (
 func (w *workerFixture) planForOutdatedStep(t *testing.T) *command.Plan {
 	t.Helper()
 	f := w.pausedFrame()
-	f.Outdated = &frame.Outdated{Change: "broker 3 is down"}
+	f.Pause.Outdated = &frame.Outdated{Change: "broker 3 is down"}
 	w.Submit(f, analysis.Subjects{})
 	return w.waitForPlan(t, f)
 }
@@ -46,7 +46,7 @@ func (w *workerFixture) planForRequest(
 ) *command.Plan {
 	t.Helper()
 	f := w.pausedFrame()
-	f.Request = request
+	f.Pause.Request = request
 	w.Submit(f, analysis.Subjects{})
 	w.PreviewDrop(drop)
 	return w.waitForPlan(t, f)
@@ -113,7 +113,7 @@ func TestDropPreviewAppliesToLaterFrameOfSameStep(t *testing.T) {
 		w.PreviewDrop(abandon)
 
 		later := w.pausedFrame()
-		later.Request = &frame.HeldRequest{Withdrawal: model.Withdrawal{Deletions: []string{"t"}}}
+		later.Pause.Request = &frame.HeldRequest{Withdrawal: model.Withdrawal{Deletions: []string{"t"}}}
 		w.Submit(later, analysis.Subjects{})
 
 		checkEqual(t, "risk if the deletion is abandoned", w.waitForPlan(t, later).Risk, command.NoDataLoss)

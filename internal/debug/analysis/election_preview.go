@@ -46,7 +46,7 @@ func previewElection(f *frame.Frame, s *Snapshot, c command.PreviewElection) *mo
 	// that before it handled a new request, so use the znodes instead. The exception is a controlled
 	// shutdown, because only the controller knows which brokers are shutting down.
 	view := f.View
-	hasUnhandledBrokerChange := f.Registered != nil
+	hasUnhandledBrokerChange := f.Pause.Registered != nil
 	if hasUnhandledBrokerChange && s.Err == nil && c.Strategy != model.ControlledShutdownStrategy {
 		view = s.Decode.clusterOf(&s.Snapshot).View()
 	}

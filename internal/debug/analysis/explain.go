@@ -119,7 +119,7 @@ func (a *Auditor) explain(f *frame.Frame, s *Snapshot, subject model.Subject, tr
 
 	// A controller that isn't the active one has no memory of the cluster. f.Registered is set if it has yet to
 	// learn that a broker has started or stopped.
-	memoryIsCurrent := f.Controller.Self && f.Registered == nil
+	memoryIsCurrent := f.Controller.Self && f.Pause.Registered == nil
 
 	var e *finding.Explanation
 	var err error

@@ -27,10 +27,10 @@ func TestAbandonRequest(t *testing.T) {
 	})
 	// Request.Lost tells the operator what abandoning can no longer save.
 	wantNothingLost := wantFrame("a request that has lost nothing", func(f *frame.Frame) bool {
-		return f.Request != nil && f.Request.Lost == ""
+		return f.Pause.Request != nil && f.Pause.Request.Lost == ""
 	})
 	wantOffsetsLost := wantFrame("a request that has lost the offsets", func(f *frame.Frame) bool {
-		return f.Request != nil && strings.Contains(f.Request.Lost, "committed offsets")
+		return f.Pause.Request != nil && strings.Contains(f.Pause.Request.Lost, "committed offsets")
 	})
 
 	runScripts(t, controlMode(), scripts{
@@ -78,10 +78,10 @@ func TestAbandonRequest(t *testing.T) {
 // Automatic leader rebalancing would repeat an abandoned preferred election, so kstate offers to stop it.
 func TestAbandoningPreferredElectionCanStopBalancer(t *testing.T) {
 	wantOffer := wantFrame("an offer to stop the balancer", func(f *frame.Frame) bool {
-		return f.Request != nil && f.Request.Withdrawal.StopBalancer
+		return f.Pause.Request != nil && f.Pause.Request.Withdrawal.StopBalancer
 	})
 	wantNoOffer := wantFrame("no offer to stop the balancer", func(f *frame.Frame) bool {
-		return f.Request != nil && !f.Request.Withdrawal.StopBalancer
+		return f.Pause.Request != nil && !f.Pause.Request.Withdrawal.StopBalancer
 	})
 	withBalancer := func(options *debugger.Options) {
 		const controllerID = 1000

@@ -67,9 +67,9 @@ func listAndWantReassignment(r *rig) {
 	}
 	checkEqual(r.t, "listed partition", response.Partitions[0].TopicPartition, extraPartition)
 	after := r.frame()
-	checkEqual(r.t, "end of the pause", after.ContinuesAt, before.ContinuesAt)
+	checkEqual(r.t, "end of the pause", after.Pause.ContinuesAt, before.Pause.ContinuesAt)
 	checkEqual(r.t, "end of the history", after.History.End(), before.History.End())
-	checkEqual(r.t, "a client is shown as waiting", after.ClientWaits, false)
+	checkEqual(r.t, "a client is shown as waiting", after.Pause.ClientWaits, false)
 }
 
 func listAndWantNoResponse(r *rig) {

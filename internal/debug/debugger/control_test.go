@@ -55,7 +55,7 @@ func TestPauseTimesOutWithoutKeypress(t *testing.T) {
 	clock.advance(time.Minute)
 	cluster.createTopics("extra")
 	shown := session.waitFor("the timer to start", func(f *frame.Frame) bool {
-		return isPausedAtStep(f) && f.ContinuesAt > 0
+		return isPausedAtStep(f) && f.Pause.ContinuesAt > 0
 	})
 	checkEqual(t, "time left when the event arrives", timeLeft(&shown), 20*time.Second)
 
@@ -71,7 +71,7 @@ func TestPauseTimesOutWithoutKeypress(t *testing.T) {
 		return f.Run == frame.Running && isIdle(f) && f.View.KnowsTopic("extra")
 	})
 	checkContains(t, "last notice", lastNotice(&shown).Text, "paused for 20s without a command")
-	checkEqual(t, "ContinuesAt after resuming", shown.ContinuesAt, 0)
+	checkEqual(t, "ContinuesAt after resuming", shown.Pause.ContinuesAt, 0)
 }
 
 // A pause is urgent if the cluster needs the controller now. Only a step then restarts its timer.
@@ -89,7 +89,7 @@ func TestOnlyStepExtendsUrgentPause(t *testing.T) {
 		t.Run(tt.wantUrgent, func(t *testing.T) {
 			urgentWithTimeLeft := func(want time.Duration) func(*frame.Frame) bool {
 				return func(f *frame.Frame) bool {
-					return isPausedAtStep(f) && f.Urgent == tt.wantUrgent && timeLeft(f) == want
+					return isPausedAtStep(f) && f.Pause.Urgent == tt.wantUrgent && timeLeft(f) == want
 				}
 			}
 			_, session, clock := startControlSession(t, 20*time.Second)
@@ -97,7 +97,7 @@ func TestOnlyStepExtendsUrgentPause(t *testing.T) {
 
 			session.Input(childrenChanged(znode.TopicsPath))
 			shown := session.waitFor("a pause before the event", isPausedAtStep)
-			checkEqual(t, "urgency of a TopicChange without a new topic", shown.Urgent, "")
+			checkEqual(t, "urgency of a TopicChange without a new topic", shown.Pause.Urgent, "")
 
 			session.Input(tt.input)
 			session.waitFor("an urgent pause", urgentWithTimeLeft(20*time.Second))
@@ -112,7 +112,7 @@ func TestOnlyStepExtendsUrgentPause(t *testing.T) {
 
 			clock.advance(20 * time.Second)
 			session.waitFor("the controller to resume", func(f *frame.Frame) bool {
-				return f.Run == frame.Running && f.ContinuedAt == f.Now && f.Urgent == ""
+				return f.Run == frame.Running && f.Pause.ContinuedAt == f.Now && f.Pause.Urgent == ""
 			})
 		})
 	}

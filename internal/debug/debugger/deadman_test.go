@@ -90,8 +90,8 @@ func TestBrokerDeathEndsPause(t *testing.T) {
 			})
 			checkEqual(t, "Run", shown.Run, frame.Running)
 			checkEqual(t, "Pace", shown.Pace, 0)
-			checkEqual(t, "ContinuedAt", shown.ContinuedAt, stoppedTime)
-			checkEqual(t, "ContinuedBecause", shown.ContinuedBecause, tt.wantCause)
+			checkEqual(t, "ContinuedAt", shown.Pause.ContinuedAt, stoppedTime)
+			checkEqual(t, "ContinuedBecause", shown.Pause.ContinuedBecause, tt.wantCause)
 			if !hasNotice(&shown, tt.wantNotice) {
 				t.Errorf("got notices %v, want %q", shown.Notices, tt.wantNotice)
 			}
@@ -146,10 +146,10 @@ func TestFailoverWaitsIfOperatorOptedOut(t *testing.T) {
 			cluster.killBroker(0)
 
 			shown := session.waitFor("an urgent pause", func(f *frame.Frame) bool {
-				return isPausedAtStep(f) && f.StopReason == tt.wantStopReason && f.Urgent == tt.wantUrgent
+				return isPausedAtStep(f) && f.Pause.Reason == tt.wantStopReason && f.Pause.Urgent == tt.wantUrgent
 			})
 			checkEqual(t, "time left", timeLeft(&shown), 20*time.Second)
-			checkEqual(t, "ContinuedBecause", shown.ContinuedBecause, "")
+			checkEqual(t, "ContinuedBecause", shown.Pause.ContinuedBecause, "")
 		})
 	}
 }

@@ -30,8 +30,8 @@ func BenchmarkFrameOfAnOutdatedStep(b *testing.B) {
 				if err != nil {
 					b.Fatal(err)
 				}
-				if f.Outdated == nil || f.Request == nil {
-					b.Fatalf("got Outdated %v and Request %v, want both set", f.Outdated, f.Request)
+				if f.Pause.Outdated == nil || f.Pause.Request == nil {
+					b.Fatalf("got Outdated %v and Request %v, want both set", f.Pause.Outdated, f.Pause.Request)
 				}
 			}
 		})
@@ -78,7 +78,7 @@ func pauseAtOutdatedElection(b *testing.B, partitions int) *testSession {
 
 	session.TreatPauseAsBreakpoint() // otherwise the broker's death would end the pause
 	cluster.killBroker(preferredBroker)
-	session.waitFor("an outdated step", func(f *frame.Frame) bool { return f.Outdated != nil })
+	session.waitFor("an outdated step", func(f *frame.Frame) bool { return f.Pause.Outdated != nil })
 	return session
 }
 

@@ -51,13 +51,13 @@ var (
 	wantCleanElectionInstead = wantLeader(0)
 
 	wantNotOutdated = wantFrame("a pause at a step that isn't outdated", func(f *frame.Frame) bool {
-		return isPausedAtStep(f) && f.Outdated == nil
+		return isPausedAtStep(f) && f.Pause.Outdated == nil
 	})
 )
 
 func wantOutdated(want frame.Outdated) action {
 	return func(r *rig) {
-		if got := r.frame().Outdated; got == nil || *got != want {
+		if got := r.frame().Pause.Outdated; got == nil || *got != want {
 			r.t.Fatalf("got Outdated %+v, want %+v", got, want)
 		}
 	}

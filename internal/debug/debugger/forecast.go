@@ -158,12 +158,12 @@ func rejectAsExpired(call *model.Call) *model.Result {
 func beginsErasure(f *frame.Frame, e *engine.Engine, r *history.Record) bool {
 	if topic := hold.ErasedTopic(r.Step); topic != "" {
 		_, deletesLog := r.Step.(*model.MoveReplica)
-		isConfirmedWithFirstStep := deletesLog && f.ErasesLogs
+		isConfirmedWithFirstStep := deletesLog && f.Pause.ErasesLogs
 		return r.BeginsPhase && e.View().IsQueued(topic) && !isConfirmedWithFirstStep
 	}
 
 	needsMarker := func(topic string) bool {
 		return slices.Contains(f.SteppedTopics(), topic) && e.View().IsQueued(topic)
 	}
-	return f.Stepped != nil && !f.ErasesLogs && slices.ContainsFunc(hold.RewrittenTopics(r.Step), needsMarker)
+	return f.Pause.Stepped != nil && !f.Pause.ErasesLogs && slices.ContainsFunc(hold.RewrittenTopics(r.Step), needsMarker)
 }

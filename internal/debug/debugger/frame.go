@@ -98,7 +98,7 @@ func (s *Session) frame() frame.Frame {
 		ControllerDetails: e.ControllerDetails(),
 		Notices:           s.notices,
 	}
-	f.Run, f.StopReason = s.runState()
+	f.Run, f.Pause.Reason = s.runState()
 	s.addPauseLimit(&f)
 	s.addHeldWork(&f)
 
@@ -151,35 +151,35 @@ func (s *Session) runState() (state frame.RunState, stopReason string) {
 
 // addPauseLimit fills in when and why a pause will end, or has ended, without the operator.
 func (s *Session) addPauseLimit(f *frame.Frame) {
-	f.ContinuesAt = s.pauseDeadline()
-	f.PauseLimit = s.longestPause().Milliseconds()
-	f.ContinuedAt = s.autoResumed.at
-	f.ContinuedBecause = s.autoResumed.cause
+	f.Pause.ContinuesAt = s.pauseDeadline()
+	f.Pause.Limit = s.longestPause().Milliseconds()
+	f.Pause.ContinuedAt = s.autoResumed.at
+	f.Pause.ContinuedBecause = s.autoResumed.cause
 
-	f.Urgent = s.urgentReason()
-	f.ClientWaits = f.ContinuesAt > 0 && s.delaysClient()
-	if f.ClientWaits {
-		f.ClientRequest = s.hold.DelayedRequest()
+	f.Pause.Urgent = s.urgentReason()
+	f.Pause.ClientWaits = f.Pause.ContinuesAt > 0 && s.delaysClient()
+	if f.Pause.ClientWaits {
+		f.Pause.ClientRequest = s.hold.DelayedRequest()
 	}
 }
 
 // addHeldWork fills in the work that a pause is holding back, and how the cluster has changed meanwhile.
 // f.Run and f.ContinuesAt must already be set.
 func (s *Session) addHeldWork(f *frame.Frame) {
-	f.Stepped = s.hold.Stepped()
-	f.Erases = s.hold.Erases()
-	f.ErasesLogs = s.hold.ErasesLogs()
-	f.Unconfirmed = s.hold.Unconfirmed()
+	f.Pause.Stepped = s.hold.Stepped()
+	f.Pause.Erases = s.hold.Erases()
+	f.Pause.ErasesLogs = s.hold.ErasesLogs()
+	f.Pause.Unconfirmed = s.hold.Unconfirmed()
 
 	if f.Run == frame.Paused && s.isPausedOrSlowed() {
-		f.Outdated = s.hold.Outdated()
-		f.Request, f.Stepped = s.hold.Requests()
-		f.Gone = s.hold.DepartedBrokers()
-		f.DropsStep = f.ContinuesAt > 0 && s.hold.DropsUnattended()
+		f.Pause.Outdated = s.hold.Outdated()
+		f.Pause.Request, f.Pause.Stepped = s.hold.Requests()
+		f.Pause.Gone = s.hold.DepartedBrokers()
+		f.Pause.DropsStep = f.Pause.ContinuesAt > 0 && s.hold.DropsUnattended()
 	}
 
-	f.Registered = s.hold.RegisteredEpochs()
-	f.Dropped = s.dropNoticeToShow()
+	f.Pause.Registered = s.hold.RegisteredEpochs()
+	f.Pause.Dropped = s.dropNoticeToShow()
 }
 
 // MomentOf returns a snapshot of e for the history. It fills in only the fields that the engine

@@ -177,7 +177,7 @@ func onlinePartitions(f *frame.Frame) int { return f.View.PartitionCounts[model.
 
 // timeLeft returns how long it is until the controller resumes by itself.
 func timeLeft(f *frame.Frame) time.Duration {
-	return time.Duration(f.ContinuesAt-f.Now) * time.Millisecond
+	return time.Duration(f.Pause.ContinuesAt-f.Now) * time.Millisecond
 }
 
 // lastNotice returns the newest notice in f, or the zero Notice.

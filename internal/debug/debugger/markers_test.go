@@ -23,7 +23,7 @@ func wantMarker(topic string) action {
 	}
 }
 
-var wantStillStepped = wantFrame("a stepped deletion", func(f *frame.Frame) bool { return f.Stepped != nil })
+var wantStillStepped = wantFrame("a stepped deletion", func(f *frame.Frame) bool { return f.Pause.Stepped != nil })
 
 func TestErasingStepNeedsConfirmation(t *testing.T) {
 	stepWithoutConfirming := func(r *rig) {

@@ -102,7 +102,7 @@ func effectsBetween(before, after *frame.Frame) (effects []model.Step) {
 	return effects
 }
 
-var wantNoTimeLimit = wantFrame("no time limit", func(f *frame.Frame) bool { return f.ContinuesAt == 0 })
+var wantNoTimeLimit = wantFrame("no time limit", func(f *frame.Frame) bool { return f.Pause.ContinuesAt == 0 })
 
 func TestPauseTimeLimit(t *testing.T) {
 	almostReachLimit := sleep(pauseLimit - time.Second)
@@ -153,15 +153,15 @@ func TestResumeOnLeaderDeath(t *testing.T) {
 		},
 		"death without a pause is not reported as resuming": {
 			killLeader,
-			wantFrame("no time of resuming", func(f *frame.Frame) bool { return f.ContinuedAt == 0 }),
+			wantFrame("no time of resuming", func(f *frame.Frame) bool { return f.Pause.ContinuedAt == 0 }),
 		},
 	})
 }
 
-// Frame.Urgent tells the operator why the cluster needs its controller now.
+// Pause.Urgent tells the operator why the cluster needs its controller now.
 func TestUrgentReason(t *testing.T) {
 	wantUrgent := func(reason string) action {
-		return wantFrame(fmt.Sprintf("urgent %q", reason), func(f *frame.Frame) bool { return f.Urgent == reason })
+		return wantFrame(fmt.Sprintf("urgent %q", reason), func(f *frame.Frame) bool { return f.Pause.Urgent == reason })
 	}
 	wantNothingUrgent := wantUrgent("")
 

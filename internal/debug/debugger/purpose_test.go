@@ -28,7 +28,7 @@ func TestPauseForPlanEndsWithPlan(t *testing.T) {
 	pauseForPlan := execute(command.Pause{ForPlan: true})
 	pauseAndConfirm := func(plan uint64) action { return inOrder(pauseForPlan, plans.confirm(plan)) }
 	wantAutoResumed := wantFrame("an idle controller that has resumed by itself", func(f *frame.Frame) bool {
-		return f.Run == frame.Running && isIdle(f) && f.ContinuedBecause == command.RequestEnded
+		return f.Run == frame.Running && isIdle(f) && f.Pause.ContinuedBecause == command.RequestEnded
 	})
 
 	runScripts(t, controlMode(plans.attach), scripts{

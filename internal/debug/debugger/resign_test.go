@@ -107,5 +107,5 @@ func wantPendingStepWithoutTimeLimit(r *rig) {
 	if f.PendingStep == nil {
 		r.t.Fatal("got no pending step, want the queued event")
 	}
-	checkEqual(r.t, "time at which the controller resumes", f.ContinuesAt, never)
+	checkEqual(r.t, "time at which the controller resumes", f.Pause.ContinuesAt, never)
 }

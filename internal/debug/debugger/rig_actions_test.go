@@ -65,7 +65,7 @@ func stepBy(grain model.Grain) action {
 }
 
 func confirmedStep(grain model.Grain, screen *frame.Frame) command.StepBy {
-	return command.StepBy{Grain: grain, Position: screen.Position, Confirms: screen.Unconfirmed != nil}
+	return command.StepBy{Grain: grain, Position: screen.Position, Confirms: screen.Pause.Unconfirmed != nil}
 }
 
 // stepTo takes single steps until the pending step matches a pattern.

@@ -19,7 +19,7 @@ func wantFrame(what string, condition func(*frame.Frame) bool) action {
 	return func(r *rig) {
 		if f := r.frame(); !condition(f) {
 			r.t.Fatalf("got %s (%q) at step %v, urgent %q, notices %v; want %s",
-				f.Run, f.StopReason, f.PendingStep, f.Urgent, f.Notices, what)
+				f.Run, f.Pause.Reason, f.PendingStep, f.Pause.Urgent, f.Notices, what)
 		}
 	}
 }
@@ -35,14 +35,14 @@ var (
 	// Brokers erase a topic's committed offsets, and then its logs,.
 	wantPausedBeforeOffsetErasure = inOrder(wantPausedWithPendingStep, wantNextStep("OfflinePartition -> NonExistentPartition"))
 	wantPausedBeforeLogErasure    = inOrder(wantPausedWithPendingStep, wantFrame("an unconfirmed erasure of logs", func(f *frame.Frame) bool {
-		return f.ErasesLogs && f.Unconfirmed != nil
+		return f.Pause.ErasesLogs && f.Pause.Unconfirmed != nil
 	}))
 )
 
 // wantPauseReason checks that the controller is paused for the given reason.
 func wantPauseReason(reason string) action {
 	return wantFrame(fmt.Sprintf("a pause with reason %q", reason), func(f *frame.Frame) bool {
-		return isPaused(f) && f.StopReason == reason
+		return isPaused(f) && f.Pause.Reason == reason
 	})
 }
 

@@ -34,7 +34,7 @@ func TestRunUntil(t *testing.T) {
 	}
 	checkEqual(t, "topic of the transition", move.Topic, "b")
 	checkEqual(t, "target state", move.To, model.OnlinePartition)
-	checkContains(t, "stop reason", f.StopReason, "until")
+	checkContains(t, "stop reason", f.Pause.Reason, "until")
 }
 
 func TestRunUntilSkipsPendingStep(t *testing.T) {
@@ -83,7 +83,7 @@ func TestRunUntilFindsStepThatArrivedDuringPause(t *testing.T) {
 	for _, step := range []command.Pattern{"begin TopicChange", "open batch"} {
 		session.mustExecute(command.RunUntil{Step: step})
 		session.waitFor("a pause at "+string(step), func(f *frame.Frame) bool {
-			return isPaused(f) && isAtStep(f, step) && strings.HasPrefix(f.StopReason, "ran until")
+			return isPaused(f) && isAtStep(f, step) && strings.HasPrefix(f.Pause.Reason, "ran until")
 		})
 	}
 

@@ -225,7 +225,7 @@ func TestUnconfirmedAbandonmentWarnsOperator(t *testing.T) {
 		r.lastErr = r.session.Resign(ctx)
 	}
 	wantWarningInFrame := wantFrame("a warning in the report on the dropped step", func(f *frame.Frame) bool {
-		return f.Dropped != nil && warning.In(f.Dropped.Text)
+		return f.Pause.Dropped != nil && warning.In(f.Pause.Dropped.Text)
 	})
 
 	runScripts(t, controlMode(), scripts{

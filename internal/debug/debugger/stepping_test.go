@@ -18,7 +18,7 @@ func TestPauseHoldsEventUntilContinue(t *testing.T) {
 	cluster, session := startActiveController(t, existingTopics)
 
 	shown := session.pause()
-	if shown.StopReason == "" {
+	if shown.Pause.Reason == "" {
 		t.Error("got no stop reason for the pause, want one")
 	}
 	checkEqual(t, "pending step of an idle controller", shown.PendingStep, nil)
@@ -37,7 +37,7 @@ func TestPauseHoldsEventUntilContinue(t *testing.T) {
 		return isIdle(f) && onlinePartitions(f) == existingTopics+1
 	})
 	checkEqual(t, "run state after Continue", shown.Run, frame.Running)
-	checkEqual(t, "stop reason after Continue", shown.StopReason, "")
+	checkEqual(t, "stop reason after Continue", shown.Pause.Reason, "")
 }
 
 // Each step has a grain, and so does a StepBy command. From coarse to fine, they are:

@@ -84,7 +84,7 @@ func TestBreakpointStopsBeforeMatchingStep(t *testing.T) {
 			if !isAtStep(&f, tt.wantStep) {
 				t.Errorf("stopped at %q, want %q", f.PendingStep, tt.wantStep)
 			}
-			checkEqual(t, "stop reason", f.StopReason, "breakpoint 3: "+tt.when)
+			checkEqual(t, "stop reason", f.Pause.Reason, "breakpoint 3: "+tt.when)
 			if want := "breakpoint 2, hit 1: begin TopicChange"; !historyHasRemark(&f, want) {
 				t.Errorf("the history lacks the remark %q", want)
 			}
@@ -127,7 +127,7 @@ func (fx *breakpointFixture) slowDown() {
 // waitOutDelayBefore waits until slow motion delays a transition, and then advances the clock until it is due.
 func (fx *breakpointFixture) waitOutDelayBefore(transition command.Pattern) {
 	fx.session.waitFor("a delay before "+string(transition), func(f *frame.Frame) bool {
-		hasTimeLimit := f.ContinuesAt > 0
+		hasTimeLimit := f.Pause.ContinuesAt > 0
 		return isAtStep(f, transition) && f.Run == frame.Running && hasTimeLimit
 	})
 	fx.clock.advance(time.Second / transitionsPerSecond)

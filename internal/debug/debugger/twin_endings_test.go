@@ -61,7 +61,7 @@ func (tw *twin) resumeInSlowMotion() {
 // executeOrDrop executes c, unless screen warns that a change in the cluster has made the pending step
 // harmful. The dashboard then drops that step instead.
 func (tw *twin) executeOrDrop(screen *frame.Frame, c command.Command) {
-	if screen.Outdated != nil {
+	if screen.Pause.Outdated != nil {
 		c = command.DropStep{Position: screen.Position}
 	}
 	tw.execute(c)
@@ -84,16 +84,16 @@ func (tw *twin) dropStepAndDeleteTopic() {
 // redo the work.
 func (tw *twin) abandon() {
 	if screen := tw.frame(); offersToAbandon(screen) {
-		tw.expectAbandoned(screen.Request.What, screen.Request.Withdrawal)
+		tw.expectAbandoned(screen.Pause.Request.What, screen.Pause.Request.Withdrawal)
 	}
 	tw.execute(command.DropStep{Abandon: true, Prevent: true})
 }
 
 func offersToAbandon(screen *frame.Frame) bool {
-	if !isPaused(screen) || screen.Request == nil {
+	if !isPaused(screen) || screen.Pause.Request == nil {
 		return false
 	}
-	isTooLate := screen.Request.TooLate != "" // the field holds the reason
+	isTooLate := screen.Pause.Request.TooLate != "" // the field holds the reason
 	return !isTooLate
 }
 
@@ -102,7 +102,7 @@ func offersToAbandon(screen *frame.Frame) bool {
 func (tw *twin) walkAway() {
 	if screen := tw.frame(); timeoutDropsLossyElection(screen) {
 		nothingToUndo := model.Withdrawal{}
-		tw.expectAbandoned(screen.Request.What, nothingToUndo)
+		tw.expectAbandoned(screen.Pause.Request.What, nothingToUndo)
 	}
 }
 
@@ -110,8 +110,8 @@ func (tw *twin) walkAway() {
 // election that could lose records. The request must be only in memory, since a new epoch would find one that
 // is stored in ZooKeeper.
 func timeoutDropsLossyElection(screen *frame.Frame) bool {
-	request := screen.Request
-	return screen.DropsStep && request != nil && request.LosesRecords && request.InMemory
+	request := screen.Pause.Request
+	return screen.Pause.DropsStep && request != nil && request.LosesRecords && request.InMemory
 }
 
 func (tw *twin) quit() {

@@ -37,12 +37,12 @@ func (h *operatorHistory) beginCommand(c command.Command, screen *frame.Frame) {
 		switch {
 		case isPaused(screen) && !screen.StopsToErase():
 			h.grantConsent(screen.SteppedTopics())
-		case isPaused(screen) && screen.ErasesLogs:
-			h.grantConsent(screen.Unconfirmed)
+		case isPaused(screen) && screen.Pause.ErasesLogs:
+			h.grantConsent(screen.Pause.Unconfirmed)
 		}
 	case command.StepBy:
-		if screen.ErasesLogs {
-			h.grantConsent(screen.Unconfirmed)
+		if screen.Pause.ErasesLogs {
+			h.grantConsent(screen.Pause.Unconfirmed)
 		}
 	case command.DropStep:
 		if c.Abandon {
@@ -55,7 +55,7 @@ func (h *operatorHistory) beginCommand(c command.Command, screen *frame.Frame) {
 // paused at a step, nor if a change in the cluster has made that step harmful.
 func (tw *twin) tryStep(grain model.Grain) bool {
 	screen := tw.frame()
-	if !isPausedAtStep(screen) || screen.Outdated != nil {
+	if !isPausedAtStep(screen) || screen.Pause.Outdated != nil {
 		return false
 	}
 	tw.execute(confirmedStep(grain, screen))

@@ -66,7 +66,7 @@ func (t *timeline) goTo(n int, reason string) {
 		t.notify(model.Warn, "history is disabled; enable it with --history-size")
 		return
 	}
-	frame.StopReason = reason
+	frame.Pause.Reason = reason
 	t.past = frame
 	t.reanalyse()
 }

@@ -24,7 +24,7 @@ func TestEndingPauseHasHarmOfHeldRequest(t *testing.T) {
 				Mode:     frame.LabMode,
 				Run:      frame.Paused,
 				QueueLen: 1,
-				Request:  &frame.HeldRequest{What: "the election", LosesRecords: tt.losesRecords},
+				Pause:    frame.Pause{Request: &frame.HeldRequest{What: "the election", LosesRecords: tt.losesRecords}},
 			}
 
 			plans := waysOutOfPause(nil, f, nil)

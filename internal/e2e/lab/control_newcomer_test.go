@@ -116,7 +116,7 @@ func checkMetadataButNoReplicas(t *testing.T, restarted, neighbor *broker.Broker
 // endPausedDeletion completes or abandons the deletion, or leaves it paused for kstate to quit.
 func endPausedDeletion(dash dashboard, ending deletionEnding) {
 	// If the restart has invalidated the paused step, the deletion is abandoned instead of completed.
-	stepIsValid := dash.waitForPausedStep().Outdated == nil
+	stepIsValid := dash.waitForPausedStep().Pause.Outdated == nil
 	if ending == quitWhilePaused {
 		return
 	}

@@ -115,7 +115,7 @@ func TestSteppedDeletionReportsFailureToAbandon(t *testing.T) {
 	auditLog, _, _ := runPausedDeletion(t, cluster, func(dash dashboard) {
 		dash.Submit(command.WithoutReply(command.InjectFault{Fault: expireOnMarker}))
 		dash.Submit(command.WithoutReply(command.Continue{}))
-		dash.waitFor("the outcome", func(f *frame.Frame) bool { return f.Dropped != nil })
+		dash.waitFor("the outcome", func(f *frame.Frame) bool { return f.Pause.Dropped != nil })
 	})
 
 	// kstate may have reconnected before it exits, and seen that there is no marker.
@@ -127,7 +127,7 @@ func TestSteppedDeletionReportsFailureToAbandon(t *testing.T) {
 // stepToNoWayBack steps a deletion until its logs are at stake, and confirms the loss of the offsets on the way.
 func (dash dashboard) stepToNoWayBack() *frame.Frame {
 	f := dash.waitForPausedStep()
-	for !f.ErasesLogs {
+	for !f.Pause.ErasesLogs {
 		f = dash.step(f, model.EventGrain)
 	}
 	return f
@@ -163,7 +163,7 @@ func runPausedDeletion(t *testing.T, cluster labCluster, operate func(dashboard)
 	err := runControl(t.Context(), t, options, func(dash dashboard) {
 		dash.waitFor("the paused takeover", func(f *frame.Frame) bool { return f.Run == frame.Paused && f.Controller.Self })
 		dash.confirmWithoutWaiting(dash.plan(command.DeleteTopic{Topic: "orders"}))
-		dash.waitFor("the paused deletion", func(f *frame.Frame) bool { return f.Stepped != nil && f.Outcome.State == "held" })
+		dash.waitFor("the paused deletion", func(f *frame.Frame) bool { return f.Pause.Stepped != nil && f.Outcome.State == "held" })
 		operate(dash)
 	})
 	if err != nil {

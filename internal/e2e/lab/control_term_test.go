@@ -170,7 +170,7 @@ func pauseDuringTopicCreation(dash dashboard, topics *autoTopics, random *rand.R
 	dash.waitFor("the pause", func(f *frame.Frame) bool { return f.Run == frame.Paused })
 	topics.createNext()
 	shown := dash.waitFor("the notice about the new topic", func(f *frame.Frame) bool {
-		return f.Urgent == "a new topic is waiting for its first leader"
+		return f.Pause.Urgent == "a new topic is waiting for its first leader"
 	})
 
 	for range random.IntN(10) {

@@ -28,8 +28,8 @@ import (
 func PlanDrop(
 	ctx context.Context, f *frame.Frame, c command.DropStep, snap *state.Snapshot, whole *state.Cluster,
 ) *command.Plan {
-	withdrawal := frame.WithStepped(f.Request.Withdrawn(c), f.Stepped)
-	withdrawal.Gone = f.Gone
+	withdrawal := frame.WithStepped(f.Pause.Request.Withdrawn(c), f.Pause.Stepped)
+	withdrawal.Gone = f.Pause.Gone
 	p := &Plan{
 		effects:  newEffects(),
 		failover: failoverDetails{kind: droppedStep, engineID: f.Controller.ID, pausedFrame: f, withdrawal: withdrawal},
@@ -45,7 +45,7 @@ func PlanDrop(
 
 	// If the abandoned request can stop the balancer, describeAbandonment mentions the balancer instead.
 	balancerIsOn, _ := snap.Config.Settings.Switch(config.AutoRebalance)
-	requestCoversBalancer := c.Abandon && f.Request.Withdrawal.StopBalancer
+	requestCoversBalancer := c.Abandon && f.Pause.Request.Withdrawal.StopBalancer
 	if count := countImbalanced(whole); balancerIsOn && count > 0 && !requestCoversBalancer {
 		p.warnOf(sideEffect, "%s", balancerWarning(count))
 	}
@@ -58,11 +58,11 @@ func PlanDrop(
 // abandonedRequests returns the requests that a drop withdraws: f.Request if the operator has asked
 // for that, and f.Stepped in any case.
 func abandonedRequests(f *frame.Frame, c command.DropStep) (requests []*frame.HeldRequest) {
-	if c.Abandon && f.Request != f.Stepped {
-		requests = append(requests, f.Request)
+	if c.Abandon && f.Pause.Request != f.Pause.Stepped {
+		requests = append(requests, f.Pause.Request)
 	}
-	if f.Stepped != nil {
-		requests = append(requests, f.Stepped)
+	if f.Pause.Stepped != nil {
+		requests = append(requests, f.Pause.Stepped)
 	}
 	return requests
 }
@@ -134,11 +134,11 @@ const whatRemainsOfBatches = "Completed batches and any new replica order will r
 // describeDrop adds the consequences of a drop that come before the new controller term.
 func describeDrop(p *Plan, c command.DropStep, abandoned []*frame.HeldRequest) {
 	f := p.failover.pausedFrame
-	if failedBrokers := f.Gone; failedBrokers != nil {
+	if failedBrokers := f.Pause.Gone; failedBrokers != nil {
 		p.Outcome = fmt.Sprintf("First kstate will take %s out of the ISRs, as after any failure. %s",
 			state.NameBrokers(failedBrokers), p.Outcome)
 	}
-	stopsBatches := c.Abandon && f.Request.Withdrawal.Deletions == nil
+	stopsBatches := c.Abandon && f.Pause.Request.Withdrawal.Deletions == nil
 	if stopsBatches && isMoreThanOneElection(f.Batches) {
 		p.Notes = append(p.Notes, "this will also stop: "+f.Batches.What+". "+whatRemainsOfBatches)
 	}
@@ -150,8 +150,8 @@ func describeDrop(p *Plan, c command.DropStep, abandoned []*frame.HeldRequest) {
 			p.Outcome = "For " + request.What + ": " + p.Outcome
 		}
 	}
-	if len(abandoned) > 0 && f.Request != nil && !slices.Contains(abandoned, f.Request) {
-		p.Notes = append(p.Notes, "this will not withdraw "+f.Request.What)
+	if len(abandoned) > 0 && f.Pause.Request != nil && !slices.Contains(abandoned, f.Pause.Request) {
+		p.Notes = append(p.Notes, "this will not withdraw "+f.Pause.Request.What)
 	}
 }
 

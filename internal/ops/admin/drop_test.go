@@ -34,8 +34,8 @@ func TestAbandoningDeletionInTimeLosesNoData(t *testing.T) {
 		},
 	}
 	f := frame.Frame{
-		View:    &model.View{},
-		Request: &frame.HeldRequest{What: "the deletion of t", Withdrawal: withdrawal},
+		View:  &model.View{},
+		Pause: frame.Pause{Request: &frame.HeldRequest{What: "the deletion of t", Withdrawal: withdrawal}},
 	}
 
 	abandoned := planDropStep(t, snap, f, command.DropStep{Abandon: true})
@@ -68,8 +68,8 @@ func TestDropWarnsOfBalancerUnlessItIsStopped(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			withdrawal := model.Withdrawal{StopBalancer: tt.stopBalancer}
 			f := frame.Frame{
-				View:    &model.View{},
-				Request: &frame.HeldRequest{What: "the election", Withdrawal: withdrawal},
+				View:  &model.View{},
+				Pause: frame.Pause{Request: &frame.HeldRequest{What: "the election", Withdrawal: withdrawal}},
 			}
 
 			plan := planDropStep(t, snap, f, command.DropStep{Abandon: true})

@@ -24,7 +24,7 @@ type Engine interface {
 	// differs from the cluster's own controller. A non-nil refusal means that the engine can't act
 	// as the controller.
 	Terms() (notes, warnings []string, refusal error)
-	// Urgent describes any urgent work that a pause is holding up (see frame.Frame.Urgent).
+	// Urgent describes any urgent work that a pause is holding up (see frame.Pause.Urgent).
 	Urgent(context.Context) (string, error)
 	// TakeOver starts taking over from the controller with the given broker ID.
 	TakeOver(from int32)

@@ -28,7 +28,7 @@ const TransactionRisk = "Transactions may wrongly commit or abort even if you ab
 // TransactionRisk.
 func (n *Narrator) RisksTransactions() bool {
 	f := n.Frame
-	return f.Erases && !f.ErasesLogs && !story.MustDrop(f)
+	return f.Pause.Erases && !f.Pause.ErasesLogs && !story.MustDrop(f)
 }
 
 // LossWarning returns a warning if Kafka records could be lost by taking one more step of the current
@@ -81,12 +81,12 @@ func (n *Narrator) pendingStepDeletesLogs() bool {
 	// At the smallest step size, the key executes the pending step and nothing else. But its confirmation
 	// covers the whole phase.
 	if n.StepSize == model.IOGrain {
-		return sendsLogDeletion(f) || (f.ErasesLogs && f.Unconfirmed != nil)
+		return sendsLogDeletion(f) || (f.Pause.ErasesLogs && f.Pause.Unconfirmed != nil)
 	}
 
 	// A larger step can also reach the request from an earlier point in the same phase or event.
 	switch {
-	case f.ErasesLogs:
+	case f.Pause.ErasesLogs:
 		return true
 	case f.PendingStep == nil || EndsEvent(f.PendingStep):
 		return false
@@ -174,8 +174,8 @@ func eventDeletesTopic(f *frame.Frame) bool {
 // Kafka: KafkaApis.handleUpdateMetadataRequest, GroupCoordinator.onPartitionsDeleted.
 func erasesOffsets(f *frame.Frame) bool {
 	// On real brokers, the frame itself says what the phase erases.
-	if f.Erases {
-		return !f.ErasesLogs
+	if f.Pause.Erases {
+		return !f.Pause.ErasesLogs
 	}
 
 	// The phase begins by removing the topic's partitions.
@@ -185,7 +185,7 @@ func erasesOffsets(f *frame.Frame) bool {
 	}
 
 	// It lasts until the brokers have been told, at which point the deletion request reports the loss.
-	request := f.Request
+	request := f.Pause.Request
 	if request == nil || len(request.Withdrawal.Deletions) == 0 || request.Lost != "" {
 		return false
 	}

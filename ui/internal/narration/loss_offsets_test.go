@@ -9,7 +9,7 @@ import (
 
 // A topic's deletion erases data in two phases. First the brokers drop the topic from their
 // metadata, which erases its committed offsets and endangers transactions. Later they delete its
-// logs. On real brokers, Frame.Erases is set in both phases, and Frame.ErasesLogs in the second.
+// logs. On real brokers, Pause.Erases is set in both phases, and Pause.ErasesLogs in the second.
 // These tests check that the warnings distinguish the two. The steps are defined in steps_test.go.
 
 func TestLossOnRealBrokers(t *testing.T) {
@@ -36,9 +36,9 @@ func TestLossOnRealBrokers(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			narrator := newPausedNarrator(tt.stepSize, nil, steps{logLine})
 			narrator.Frame.Mode = frame.ControlMode
-			narrator.Frame.Erases = tt.erases
-			narrator.Frame.ErasesLogs = tt.erasesLogs
-			narrator.Frame.Outdated = tt.outdated
+			narrator.Frame.Pause.Erases = tt.erases
+			narrator.Frame.Pause.ErasesLogs = tt.erasesLogs
+			narrator.Frame.Pause.Outdated = tt.outdated
 
 			if got := narrator.LossWarning(); got != tt.wantWarning {
 				t.Errorf("LossWarning() = %q, want %q", got, tt.wantWarning)
@@ -71,19 +71,19 @@ func TestErasesOffsets(t *testing.T) {
 		frame frame.Frame
 		want  bool
 	}{
-		{"real brokers erase offsets", frame.Frame{Erases: true}, true},
-		{"real brokers erase logs", frame.Frame{Erases: true, ErasesLogs: true}, false},
+		{"real brokers erase offsets", frame.Frame{Pause: frame.Pause{Erases: true}}, true},
+		{"real brokers erase logs", frame.Frame{Pause: frame.Pause{Erases: true, ErasesLogs: true}}, false},
 		{"partition is removed", frame.Frame{PendingStep: removePartition}, true},
 		{"partition goes offline", frame.Frame{PendingStep: partitionOffline}, false},
-		{"brokers have yet to be notified", frame.Frame{PendingStep: sendMetadata, Request: deleting("orders", "")}, true},
+		{"brokers have yet to be notified", frame.Frame{PendingStep: sendMetadata, Pause: frame.Pause{Request: deleting("orders", "")}}, true},
 		{
 			"brokers have been notified",
-			frame.Frame{PendingStep: sendMetadata, Request: deleting("orders", "the offsets")},
+			frame.Frame{PendingStep: sendMetadata, Pause: frame.Pause{Request: deleting("orders", "the offsets")}},
 			false,
 		},
-		{"no partition is removed yet", frame.Frame{PendingStep: sendMetadata, Request: deleting("clicks", "")}, false},
-		{"topic is gone", frame.Frame{PendingStep: sendMetadata, Request: deleting("gone", "")}, false},
-		{"request is not a deletion", frame.Frame{PendingStep: sendMetadata, Request: &frame.HeldRequest{}}, false},
+		{"no partition is removed yet", frame.Frame{PendingStep: sendMetadata, Pause: frame.Pause{Request: deleting("clicks", "")}}, false},
+		{"topic is gone", frame.Frame{PendingStep: sendMetadata, Pause: frame.Pause{Request: deleting("gone", "")}}, false},
+		{"request is not a deletion", frame.Frame{PendingStep: sendMetadata, Pause: frame.Pause{Request: &frame.HeldRequest{}}}, false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

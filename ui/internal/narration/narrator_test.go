@@ -91,7 +91,7 @@ func TestNextSentenceFitsWheneverItsShortestFormDoes(t *testing.T) {
 func TestOutdatedStepIsAnnouncedAsDropped(t *testing.T) {
 	narrator := newPausedNarrator(model.PhaseGrain, nil, steps{writeState, sendMetadata})
 	narrator.Frame.Mode = frame.ControlMode
-	narrator.Frame.Outdated = &frame.Outdated{}
+	narrator.Frame.Pause.Outdated = &frame.Outdated{}
 
 	checkText(t, narrator.NextSentence(Imperative, 100).Text, "Drop the outdated step and start a new controller epoch")
 

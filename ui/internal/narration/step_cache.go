@@ -29,7 +29,7 @@ func (n *Narrator) DisplayedStep() *ShownStep {
 	}
 
 	next := n.NextStep()
-	next.StopReason = f.StopReason
+	next.StopReason = f.Pause.Reason
 	next.Strategy = strategyOf(n.NextPhase().Election)
 	return next
 }

@@ -33,7 +33,7 @@ func outcomeCounts(f *frame.Frame, e *story.Election, tally model.ElectionTally)
 
 		// No outcome is good if the cluster has changed so that the pending step would do harm.
 		st := outcomeStyles[effect]
-		if f.Outdated != nil {
+		if f.Pause.Outdated != nil {
 			st = bad
 		}
 		row = append(row, span{st, OutcomeText(e, effect, n)}, span{plain, "   "})

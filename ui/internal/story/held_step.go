@@ -8,7 +8,7 @@ import (
 // MustDrop reports whether the paused controller's next step must be dropped because it is
 // outdated, meaning that the cluster has changed and the step would now do harm. This applies only
 // when kstate controls a real cluster. A simulated cluster executes outdated steps, as Kafka would.
-func MustDrop(f *frame.Frame) bool { return f.Outdated != nil && f.Mode == frame.ControlMode }
+func MustDrop(f *frame.Frame) bool { return f.Pause.Outdated != nil && f.Mode == frame.ControlMode }
 
 // LetsRun reports whether c resumes or steps a paused controller.
 func LetsRun(c command.Command) bool {

@@ -71,7 +71,7 @@ func (job *Job) classifyByStep(step model.Step) {
 // read the registrations in ZooKeeper. As in Kafka, brokers that have started come first.
 func (job *Job) classifyByRegistrations(f *frame.Frame) {
 	var started []int32
-	for id, epoch := range f.Registered {
+	for id, epoch := range f.Pause.Registered {
 		if b := f.Cluster().Broker(id); b == nil || b.Epoch != epoch {
 			started = withBroker(started, id)
 		}

@@ -90,7 +90,7 @@ func isLikelyToWork(f *frame.Frame, event model.Event) bool {
 	switch event.(type) {
 	case *model.ZkPartitionReassignment, *model.ReplicaLeaderElection, *model.TopicDeletion:
 		// These watches also fire when the controller itself removes a request from ZooKeeper.
-		return f.Request != nil
+		return f.Pause.Request != nil
 	case *model.BrokerChange, *model.ControlledShutdownEvent, *model.OperatorElection,
 		*model.ApiPartitionReassignment, *model.AlterPartitionReceived, *model.TopicChange,
 		*model.LogDirEventNotification:

@@ -237,7 +237,7 @@ func TestBlockedDeletionStaysFollowedWhileBrokerReturns(t *testing.T) {
 // withoutBrokerList removes from a frame which brokers are registered, so that it doesn't reveal the start
 // of a broker before the controller has read that. The frames of a running controller can lag in this way.
 func withoutBrokerList(f frame.Frame) frame.Frame {
-	f.Registered = nil
+	f.Pause.Registered = nil
 	f.Brokers = nil
 	return f
 }
