@@ -81,8 +81,11 @@ func checkProblemCounts(t *rapid.T, v *View) {
 			unreadableTopics++
 		}
 
-		topicReassigning := 0
+		topicReassigning, notPreferred := 0, 0
 		for _, p := range topic.Entries() {
+			if isImbalanced(p) {
+				notPreferred++
+			}
 			if isImbalanced(p) && !v.IsQueued(topic.Name) {
 				imbalanced++
 			}
@@ -94,6 +97,7 @@ func checkProblemCounts(t *rapid.T, v *View) {
 			}
 		}
 		checkCount(t, topic.Name+" reassigning", topic.Reassigning, topicReassigning)
+		checkCount(t, topic.Name+" not preferred", topic.NotPreferred, notPreferred)
 		reassigning += topicReassigning
 	}
 

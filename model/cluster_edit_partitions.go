@@ -110,7 +110,7 @@ func (c *Cluster) UpdateAssignment(tp TopicPartition, a ReplicaAssignment) {
 	c.countAssignment(p.Assignment, +1)
 
 	p.observers = 0 // its bits stood for positions in the old replica list
-	c.updateImbalanceCount(tp.Topic, wasImbalanced, isImbalanced(p))
+	c.updateImbalanceCount(t, wasImbalanced, isImbalanced(p))
 }
 
 // Unassign removes r from its partition's replica assignment.
@@ -122,14 +122,14 @@ func (c *Cluster) Unassign(r Replica) {
 // PutLeadership sets the leader and ISR of tp. It retains l without copying it.
 // Kafka: ControllerContext.putPartitionLeadershipInfo.
 func (c *Cluster) PutLeadership(tp TopicPartition, l *LeaderIsrAndControllerEpoch) {
-	_, p := c.editPartition(tp)
+	t, p := c.editPartition(tp)
 	wasImbalanced := isImbalanced(p)
 
 	c.countLeader(p.Leadership, -1)
 	p.Leadership = l
 	c.countLeader(p.Leadership, +1)
 
-	c.updateImbalanceCount(tp.Topic, wasImbalanced, isImbalanced(p))
+	c.updateImbalanceCount(t, wasImbalanced, isImbalanced(p))
 }
 
 // ClearLeadership clears the leader and ISR of every partition.
@@ -231,15 +231,19 @@ func isImbalanced(p *Partition) bool {
 	return !HasPreferredLeader(p.Assignment, p.Leadership)
 }
 
-// updateImbalanceCount updates PreferredReplicaImbalanceCount after one of topic's partitions has
-// changed. The count excludes topics that are queued for deletion.
-func (c *Cluster) updateImbalanceCount(topic string, wasImbalanced, nowImbalanced bool) {
-	if wasImbalanced == nowImbalanced || c.IsQueued(topic) {
+// updateImbalanceCount updates the counts of imbalanced partitions after one of t's has changed.
+// PreferredReplicaImbalanceCount excludes topics that are queued for deletion.
+func (c *Cluster) updateImbalanceCount(t *Topic, wasImbalanced, nowImbalanced bool) {
+	if wasImbalanced == nowImbalanced {
 		return
 	}
+
+	change := -1
 	if nowImbalanced {
-		c.PreferredReplicaImbalanceCount++
-	} else {
-		c.PreferredReplicaImbalanceCount--
+		change = +1
+	}
+	t.NotPreferred += change
+	if !c.IsQueued(t.Name) {
+		c.PreferredReplicaImbalanceCount += change
 	}
 }
