@@ -12,6 +12,7 @@ import (
 // These sentences appear in the descriptions of several kinds of request.
 const (
 	nothingDone     = "Nothing has been written or sent yet."
+	nothingElected  = "This election has written and sent nothing yet." // the replicas may have been reordered for it
 	alreadyAccepted = "A client has already been told that its request succeeded."
 )
 

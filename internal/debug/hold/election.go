@@ -82,7 +82,7 @@ func (h *Hold) describeChoices(eventRequest *request) *description {
 func (h *Hold) describeElection(election *request, unclean []model.TopicPartition) *description {
 	d := newDescription(election)
 	d.partitions = election.partitions
-	d.Done = nothingDone
+	d.Done = nothingElected
 	d.Returns = "This election won't change any leaders."
 	d.InMemory = !election.byZnode
 	d.Withdrawal.PreferredElection = election.byZnode

@@ -80,8 +80,10 @@ func (r *rig) wantUnwrittenRequest(what string) {
 	r.t.Helper()
 	held := r.heldRequest()
 	wantEqual(r.t, "What", held.What, what)
-	if want := "Nothing has been written"; !strings.HasPrefix(held.Done, want) {
-		r.t.Errorf("Done: got %q, want it to start with %q", held.Done, want)
+	isUnwritten := strings.HasPrefix(held.Done, "Nothing has been written") ||
+		strings.HasPrefix(held.Done, "This election has written and sent nothing")
+	if !isUnwritten {
+		r.t.Errorf("Done: got %q, want it to say that nothing has been written", held.Done)
 	}
 }
 

@@ -146,6 +146,9 @@ func describeDrop(p *Plan, c command.DropStep, abandoned []*frame.HeldRequest) {
 	// Each description goes in front of the Outcome, so add the last one first.
 	for _, request := range slices.Backward(abandoned) {
 		describeAbandonment(p, request, c.Prevent)
+		if stopsBatches && reordersReplicas(f.Batches) {
+			p.Outcome = "Replicas that were already reordered stay so. " + p.Outcome
+		}
 		if len(abandoned) > 1 {
 			p.Outcome = "For " + request.What + ": " + p.Outcome
 		}
@@ -169,6 +172,9 @@ func describeAbandonment(p *Plan, r *frame.HeldRequest, preventRepeat bool) {
 	outcome := r.Done + " " + r.Returns + " " + repeats + " " + p.Outcome
 	p.Outcome = strings.Join(strings.Fields(outcome), " ") // an empty sentence leaves an extra space
 }
+
+// reordersReplicas reports whether a batch run, which may be nil, is in progress and changes the order of replicas.
+func reordersReplicas(b *command.BatchProgress) bool { return b != nil && !b.Over && !b.OnlyElects }
 
 // isMoreThanOneElection reports whether a batch run, which may be nil, is in progress and has several requests.
 func isMoreThanOneElection(b *command.BatchProgress) bool {
