@@ -1,7 +1,9 @@
 package app
 
 import (
+	"errors"
 	"fmt"
+	"net"
 	"regexp"
 
 	"kstate/engine"
@@ -92,7 +94,9 @@ func (c *Control) reportFailure(err error) {
 		return
 	}
 
-	c.input(&model.Remarked{Text: text})
+	// A broker that can't be dialled has usually just died, which an event of its own reports.
+	failure, isNetwork := errors.AsType[*net.OpError](err)
+	c.input(&model.Remarked{Text: text, Background: isNetwork && failure.Op == "dial"})
 	if c.headless {
 		// The caller may be a channel to a broker, which a stopped terminal must not block.
 		go c.opt.Say(text)

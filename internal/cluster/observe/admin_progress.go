@@ -7,6 +7,7 @@ package observe
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"kstate/internal/util/text"
@@ -99,7 +100,7 @@ func (a *Administration) pollChange(change *writtenChange, now time.Time) {
 		return
 	}
 	if stateChanged {
-		a.host.Notice(line.Level, text.Printable(plan.What+": "+line.Text))
+		a.host.Notice(line.Level, text.Printable(progressNotice(plan, state, line)))
 	}
 	if done && a.leaderMove != nil && a.leaderMove.Number == previous.Number {
 		a.endLeaderMove(a.leaderMove.Leaders.Result(a.administrator.Batches()))
@@ -108,6 +109,14 @@ func (a *Administration) pollChange(change *writtenChange, now time.Time) {
 	change.progress = nextProgress(previous, state, line)
 	change.progress.Done = done
 	a.showProgress(change)
+}
+
+// progressNotice announces a change's new state in one sentence, as in "delete topic orders: done; the topic is gone".
+func progressNotice(plan *command.Plan, state string, line command.PlanLine) string {
+	if details, namesState := strings.CutPrefix(line.Text, state+": "); namesState {
+		return plan.What + ": " + state + "; " + details
+	}
+	return plan.What + ": " + line.Text
 }
 
 // showProgress requests a new frame. If change belongs to the current plan, the frame will include

@@ -53,12 +53,13 @@ func (s *Session) forwardToLab(ctx context.Context, cmd pendingCommand) (async b
 	}
 
 	generation := s.generation
+	stepsBefore := s.stepsTaken
 	go func() {
 		text, err := lab.Operate(ctx, cmd.command)
 		s.runInLoop(func() {
 			// If the controller has been replaced meanwhile, only the command's caller gets the result.
 			if s.generation == generation {
-				s.reportLabResult(cmd.command, text, err)
+				s.reportLabResult(cmd.command, stepsBefore, text, err)
 			}
 			cmd.complete(text, err)
 		})
@@ -67,8 +68,8 @@ func (s *Session) forwardToLab(ctx context.Context, cmd pendingCommand) (async b
 }
 
 // reportLabResult tells the operator what Lab.Operate returned for c, and notes in the history what
-// was done.
-func (s *Session) reportLabResult(c command.Command, text string, err error) {
+// was done. stepsBefore is the number of steps that the controller had taken before c.
+func (s *Session) reportLabResult(c command.Command, stepsBefore uint64, text string, err error) {
 	switch {
 	case err != nil && text != "": // the command was carried out, but not as intended
 		s.notify(model.Warn, err.Error())
@@ -79,7 +80,10 @@ func (s *Session) reportLabResult(c command.Command, text string, err error) {
 		s.notify(model.Info, text)
 		if s.opt.NotesAllCommands || !s.eventWillReport(c) {
 			_, isProduce := c.(command.Produce)
-			s.acceptNow(&model.Remarked{Text: text, Routine: isProduce})
+
+			// If the controller was quicker, the list of events would have the cause after its effect.
+			isLate := causesEventAtOnce(c) && s.stepsTaken != stepsBefore
+			s.acceptNow(&model.Remarked{Text: text, Routine: isProduce, Background: isLate && !s.opt.NotesAllCommands})
 		}
 	}
 }
@@ -100,6 +104,16 @@ func (s *Session) eventWillReport(c command.Command) bool {
 	case command.ExpireSession:
 		isController := c.Broker < 0
 		return isController
+	}
+	return false
+}
+
+// causesEventAtOnce reports whether the controller may notice a lab command before it has returned, and
+// then report the same thing.
+func causesEventAtOnce(c command.Command) bool {
+	switch c.(type) {
+	case command.StartBroker, command.ExpireSession, command.FailLogDir, command.MoveController:
+		return true
 	}
 	return false
 }

@@ -100,7 +100,7 @@ func createNewTopic(pane *clitest.Pane, cluster *labtest.Lab) {
 	press(pane, "C").waitFor("Create a topic")
 	pane.Keys(name, "Tab", partitions, "Tab", replicationFactor, "Enter")
 	waitForText(pane, "Confirm", "Tested on a copy: no data loss.", "y create", "To step through it")
-	press(pane, "y").waitFor("done: 2 of 2 partitions with a leader")
+	press(pane, "y").waitFor("done; 2 of 2 partitions with a leader")
 
 	const wantPartitions, wantReplicas = 6, 17 // without clicks, the cluster had 4 and 11
 	cluster.AwaitOnline(wantPartitions, wantReplicas)

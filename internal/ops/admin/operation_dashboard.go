@@ -135,9 +135,9 @@ func (c *Operation) withdrawalProgress() *Progress {
 
 // heldProgress describes a deletion that is waiting for kstate's own controller to continue.
 func (c *Operation) heldProgress() Progress {
-	text := "the controller is paused or in slow motion"
+	text := "step or resume to go on"
 	if c.isUnwritten {
-		text += ", and the request is not written yet"
+		text = "the request is not written yet"
 	}
 	return Progress{State: "held", Text: text}
 }
