@@ -1,9 +1,6 @@
 package ui
 
-import (
-	"kstate/internal/util/text"
-	"kstate/model/frame"
-)
+import "kstate/model/frame"
 
 // A listenerWait notices that brokers may be unable to reach kstate while it is their controller. They
 // connect to its listener only when they need the controller, for example to change an ISR. Silence is
@@ -32,13 +29,10 @@ func (w *listenerWait) update(live *frame.Frame) {
 	}
 }
 
-// idleText returns the status of an idle controller, which says whether brokers have reached it.
+// idleText returns the status of an idle controller, which warns if brokers should have reached it by now.
 func (w *listenerWait) idleText(f *frame.Frame) span {
-	switch {
-	case len(f.ReachedBy) > 0:
-		return span{faint, "idle; kstate's listener was reached by " + text.Plural(len(f.ReachedBy), "broker")}
-	case w.isWaiting() && f.Now-w.since >= listenerPatienceMillis:
+	if len(f.ReachedBy) == 0 && w.isWaiting() && f.Now-w.since >= listenerPatienceMillis {
 		return span{warn, "no broker has reached kstate's listener; quit if ISRs don't expand"}
 	}
-	return span{faint, "idle; no broker has reached kstate's listener yet"}
+	return span{faint, "idle"}
 }

@@ -181,9 +181,18 @@ func (c *Plan) Confirm(env dialog.Env, how Answer) dialog.Outcome {
 
 	// In these cases the status row reports the progress, so the dialog can close.
 	movesLeaders := c.plan.Leaders != nil
-	if o.Steps || isPaused || movesLeaders {
+	if o.Steps || isPaused || movesLeaders || addsPartitions(c.command) {
 		o.Close = 1
 		o.Notice = "rechecking the plan"
 	}
 	return o
+}
+
+// addsPartitions reports whether c creates a topic or partitions. That takes a moment, and one line reports it.
+func addsPartitions(c command.Command) bool {
+	switch c.(type) {
+	case command.CreateTopic, command.AddPartitions:
+		return true
+	}
+	return false
 }

@@ -179,3 +179,15 @@ func TestQClosesPlanDialogOnlyAfterConsent(t *testing.T) {
 	s.Press("q")
 	dialogtest.CheckDialogsOpen(t, s, 0)
 }
+
+// An open dialog would swallow the operator's next keys.
+func TestDialogClosesOnceCreationIsConfirmed(t *testing.T) {
+	for _, c := range []command.Command{command.CreateTopic{Topic: "new"}, command.AddPartitions{Topic: "orders"}} {
+		s := requestPlan(c).AnswerPlan(&command.Plan{Number: 1, Risk: command.NoDataLoss})
+
+		s.Press("y")
+
+		dialogtest.CheckLastSent(t, s, command.Consent{Number: 1, Typed: "y"})
+		dialogtest.CheckDialogsOpen(t, s, 0)
+	}
+}

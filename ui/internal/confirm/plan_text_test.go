@@ -16,8 +16,8 @@ import (
 // sample.DeletionPlan(n) is plan number n. It deletes orders, and is confirmed by typing that name.
 
 func TestPlanDialogShowsProgress(t *testing.T) {
-	s := requestPlan(command.AddPartitions{Topic: "orders", Total: 4}).Resize(160, 50)
-	plan := &command.Plan{Number: 2, What: "add partitions to orders", Confirm: "orders", Risk: command.MayLoseData}
+	s := requestPlan(command.Reassign{TopicPartition: model.TP("orders", 0)}).Resize(160, 50)
+	plan := &command.Plan{Number: 2, What: "reassign orders-0", Confirm: "orders", Risk: command.MayLoseData}
 	s.AnswerPlan(plan)
 	showProgress := func(progress command.PlanProgress, lines ...string) {
 		for _, text := range lines {
