@@ -23,7 +23,7 @@ func (o *operator) recentEventsText() string {
 	var lines []string
 	history := &o.frame.History
 	for i := range history.Episodes.Len() { // an episode is a group of controller events that shares a line
-		row := episodeRow{history.Episodes.At(i), history}
+		row := episodeRow{Episode: history.Episodes.At(i), history: history}
 		lines = append(lines, row.summary().Text())
 	}
 	return strings.Join(lines, "\n")
@@ -84,4 +84,19 @@ func TestElectionDemoGivesItsInstructionOnce(t *testing.T) {
 	o.waitForText("Press s to step through the election")
 
 	checkMentionedOnce(t, o.text(), instructionLabel)
+}
+
+func TestRawLogLinesAppearOnlyInTheLog(t *testing.T) {
+	takeover := model.QueuedEvent{Seq: 1, Event: &model.OperatorTakeover{From: 2}}
+	deletion := model.QueuedEvent{Seq: 2, Event: &model.TopicDeletion{}}
+	f := frameAfterSteps(
+		&model.Begin{Event: takeover}, &model.Log{Level: model.Warn, Text: "taking over"}, &model.End{Event: takeover},
+		&model.Begin{Event: deletion}, &model.Log{Level: model.Warn, Text: "ignoring it"}, &model.End{Event: deletion},
+	)
+	s := newScreen(f, 200, 50)
+
+	checkOmits(t, "Home", s.text(), "WARN", "taking over")
+	checkPhraseCount(t, s.text(), "1 warning in the Log", 1)
+
+	checkContains(t, "the Log", s.openPage("Events").text(), "WARN taking over", "WARN ignoring it")
 }

@@ -23,7 +23,7 @@ func TestStrategyTabLeadsToItsElection(t *testing.T) {
 			strategy: "OfflinePartition",
 			tab:      offlineTab,
 			cause: func(o *operator) {
-				o.waitForInOrder("what if broker 1 fails", "s step")
+				o.waitForInOrder("What if broker 1 fails", "s step")
 				o.pressKeys("s")
 				o.waitForText("kill broker 1")
 				o.pressKeys("s")

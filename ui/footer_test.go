@@ -184,6 +184,6 @@ func TestStatusShortensOnlyTopicOfNextStep(t *testing.T) {
 	s := newScreen(f, 80, 24)
 
 	// The middle of the name is cut out.
-	const wantStart, wantEnd = "next: Record that broker 2 deleted replica an.ext", "xx-0\n"
+	const wantStart, wantEnd = "next: Record that broker 2 deleted replica an…", "xx-0\n"
 	checkContains(t, "the status row", s.text(), wantStart, wantEnd)
 }

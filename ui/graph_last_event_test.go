@@ -171,7 +171,7 @@ func checkAgainstRecentEvents(f *frame.Frame, start int, byEdge map[graph.Edge]e
 	rows := ""
 	episodes := f.History.Episodes
 	for i := episodes.Search(start); i < episodes.Len(); i++ {
-		rows += episodeRow{episodes.At(i), &f.History}.summary().Text() + "\n"
+		rows += episodeRow{Episode: episodes.At(i), history: &f.History}.summary().Text() + "\n"
 	}
 
 	online, offline := graph.OfPartitions(model.OnlinePartition), graph.OfPartitions(model.OfflinePartition)

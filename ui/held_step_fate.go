@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"slices"
 	"strings"
 
 	"kstate/internal/util/text"
@@ -26,9 +27,17 @@ func countdownText(f *frame.Frame) string {
 	request := f.Pause.Request
 	stepsDeletion := f.Pause.Stepped != nil
 	showsOtherRequest := stepsDeletion && request != nil && request != f.Pause.Stepped
+	names := words.Among(f.Cluster(), func() (topics []string) {
+		if showsOtherRequest {
+			topics = slices.Concat(request.Withdrawal.Deletions, f.Pause.Stepped.Withdrawal.Deletions)
+		}
+		return topics
+	})
+
 	switch {
 	case showsOtherRequest && len(request.Withdrawal.Deletions) > 0:
-		return "in " + timeLeft + ", deleting " + nameFirstTopic(request) + " and abandoning " + nameFirstTopic(f.Pause.Stepped)
+		return "in " + timeLeft + ", deleting " + nameFirstTopic(names, request) +
+			" and abandoning " + nameFirstTopic(names, f.Pause.Stepped)
 	case showsOtherRequest:
 		// The screen shows another request, which may be a deletion too, so say which one is meant.
 		return "in " + timeLeft + ", abandoning only " + f.Pause.Stepped.What
@@ -39,15 +48,16 @@ func countdownText(f *frame.Frame) string {
 	case request != nil && request.LosesRecords:
 		return "resuming in " + timeLeft + "; records can be lost"
 	case request != nil && len(request.Withdrawal.Deletions) > 0:
-		return "resuming in " + timeLeft + "; will delete " + nameFirstTopic(request)
+		return "resuming in " + timeLeft + "; will delete " + nameFirstTopic(names, request)
 	}
 	return "resuming in " + timeLeft
 }
 
 // nameFirstTopic names the first topic of a deletion and counts the others, briefly enough for the countdown.
-func nameFirstTopic(deletion *frame.HeldRequest) string {
-	topics := canvas.Clean(text.FirstOf(deletion.Withdrawal.Deletions, 1, ", "))
-	return canvas.ShortMiddle(topics, countdownTopicWidth)
+func nameFirstTopic(names words.Names, deletion *frame.HeldRequest) string {
+	topics := deletion.Withdrawal.Deletions
+	others := strings.TrimPrefix(text.FirstOf(topics, 1, ", "), topics[0])
+	return names.Topic(canvas.Clean(topics[0]), countdownTopicWidth-len(others)) + others
 }
 
 // quitConsequence says what will become of the controller's work if kstate quits. It returns "" if

@@ -38,7 +38,7 @@ func TestHomeListsAsManyDeletionsAsFit(t *testing.T) {
 	f := cluster.deleteTopic("audit").deleteTopic("clicks").deleteTopic("orders").frameWhenIdle()
 
 	checkContains(t, "a small screen", newScreen(f, 80, 24).text(), "Deletion queue ─ 1 of 3 topics")
-	checkPhraseCount(t, newScreen(f, 120, 44).text(), "▱ waiting for broker 3", 3)
+	checkContains(t, "a larger screen", newScreen(f, 120, 44).text(), "awaits broker 3", "▱ 0/1", "▱ 2/4", "▱ 6/9")
 }
 
 func TestLargeHomeListsManyProblemTopics(t *testing.T) {

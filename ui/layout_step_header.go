@@ -72,10 +72,10 @@ func (d *dashboard) smallStepHeaderHeight(columnHeight int) int {
 }
 
 // focusedQueueHeight returns the height of the deletion queue while it has the keyboard. Its topics may
-// then fill a third of the column.
+// then fill half of the column.
 func (d *dashboard) focusedQueueHeight(columnHeight int) int {
 	const minTopicRows = 3
-	topicRows := max(minTopicRows, columnHeight/3)
+	topicRows := max(minTopicRows, columnHeight/2)
 	height := d.deletion.height(d.frame, topicRows, maxDeletionDetails)
 	return min(height, maxQueueHeight(columnHeight))
 }

@@ -98,7 +98,7 @@ func (d *dashboard) drawEngineColumn(a area, sizes engineColumnSizes) {
 		d.drawStepReason(a.Take(sizes.reason))
 	}
 	panes.DrawStack(a.Take(sizes.callStack), step)
-	panes.DrawWrites(a.Take(sizes.writes), step)
+	panes.DrawWrites(a.Take(sizes.writes), d.frame, step)
 	panes.DrawSends(a, d.frame, step)
 }
 

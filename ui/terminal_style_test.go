@@ -40,7 +40,7 @@ func TestASCIISpellsOutArrowKeys(t *testing.T) {
 	s.canvas.ASCII = true
 
 	stepView := ansi.Strip(s.pressKeys("4").draw())
-	checkContains(t, "Step", stepView, "<- -> step", "up/down states")
+	checkContains(t, "Step", stepView, "<- -> step", "up/down topics")
 
 	help := ansi.Strip(s.pressKeys("?").draw())
 	checkContains(t, "the help", help, "-> l   step forward", "<- -> page", "up/down scroll")

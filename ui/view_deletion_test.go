@@ -107,7 +107,7 @@ func TestHomeListsEveryDeletionUntilMinuteAfterItsEnd(t *testing.T) {
 	s := newScreen(cluster.killBroker(2).frameWhenIdle(), 120, 36)
 	checkRows := func(when, status string, want int) {
 		t.Helper()
-		row := regexp.MustCompile(`topic\d +\d of 2 +` + status)
+		row := regexp.MustCompile(`topic\d[ ▰▱]+\d/2 +` + status)
 		if got := len(row.FindAllString(s.text(), -1)); got != want {
 			t.Errorf("%s: got %d rows with %q, want %d:\n%s", when, got, status, want, s.text())
 		}
@@ -116,7 +116,8 @@ func TestHomeListsEveryDeletionUntilMinuteAfterItsEnd(t *testing.T) {
 	for _, topic := range topics {
 		s.setFrame(cluster.deleteTopic(topic).frameWhenIdle())
 	}
-	checkRows("while broker 2 is down", "(awaits|waiting for) broker 2", len(topics))
+	checkRows("while broker 2 is down", "", len(topics))
+	checkContains(t, "while broker 2 is down", s.text(), "awaits broker 2")
 
 	s.setFrame(cluster.startBroker(2).frameWhenIdle())
 	cluster.Now += 55_000
@@ -126,7 +127,7 @@ func TestHomeListsEveryDeletionUntilMinuteAfterItsEnd(t *testing.T) {
 	cluster.Now += 10_000
 	s.setFrame(cluster.frame())
 	checkRows("after the minute", "deleted", 0)
-	checkContains(t, "the followed topic, which stays until the controller turns to other work", s.text(), "► topic5")
+	checkContains(t, "the followed topic, which stays until the controller turns to other work", s.text(), "│ topic5")
 }
 
 func TestQueueCountsDeletedTopicsThatDoNotFit(t *testing.T) {

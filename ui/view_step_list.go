@@ -2,6 +2,7 @@ package ui
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"sort"
 
@@ -41,6 +42,7 @@ func (d *dashboard) drawSteps(a area) {
 		return
 	}
 
+	phases.names = words.Among(d.frame.Cluster(), func() []string { return phases.topicsNearNext(a.H) })
 	for _, entry := range d.fittingStepEntries(&phases, a.W, a.H) {
 		rows := a.Take(len(entry.lines))
 		rows.PutLines(entry.lines)
@@ -53,6 +55,7 @@ func (d *dashboard) drawSteps(a area) {
 // A phaseRange holds the phases that the pane can list, which have the indexes first to end-1.
 type phaseRange struct {
 	recorded []story.Phase
+	names    words.Names
 	upcoming story.Phase // a prediction, which may follow the recorded phases
 
 	first, end int
@@ -66,6 +69,14 @@ func (r *phaseRange) at(index int) *story.Phase {
 		return &r.recorded[index]
 	}
 	return &r.upcoming
+}
+
+// topicsNearNext returns the topics that are named by the phases within a distance of the next one.
+func (r *phaseRange) topicsNearNext(distance int) (topics []string) {
+	for i := max(r.first, r.next-distance); i < min(r.end, r.next+distance); i++ {
+		topics = append(topics, words.TopicsIn(narration.PhaseBrief(r.at(i), narration.PastTense, "", math.MaxInt))...)
+	}
+	return topics
 }
 
 // listedPhases returns the phases of s to list. They end with the upcoming one if the controller is paused or in
@@ -104,7 +115,7 @@ func (d *dashboard) fittingStepEntries(phases *phaseRange, width, height int) []
 	var entries []stepListEntry
 	freeRows := height
 	for index := last; index >= phases.first; index-- {
-		lines := d.stepEntry(phases.at(index), index-phases.next, width)
+		lines := d.stepEntry(phases.at(index), phases.names, index-phases.next, width)
 		if len(lines) > freeRows {
 			break
 		}
@@ -141,7 +152,7 @@ func (d *dashboard) drawEmptyStepList(a area) {
 
 // stepEntry describes a phase in at most maxStepEntryRows rows of the given width. The offset is the phase's distance
 // from the next one: 0 for the next phase itself, and -1 for the last one that has happened.
-func (d *dashboard) stepEntry(p *story.Phase, offset, width int) []line {
+func (d *dashboard) stepEntry(p *story.Phase, names words.Names, offset, width int) []line {
 	st := narration.PhaseStyle(p)
 	mark := " "
 	switch {
@@ -168,7 +179,7 @@ func (d *dashboard) stepEntry(p *story.Phase, offset, width int) []line {
 		tense = narration.Imperative
 	}
 	text := line{{st, narration.PhaseBrief(p, tense, d.index.Topic(), textWidth)}}
-	text = words.FitNames(d.frame.Cluster(), text, maxStepEntryRows*textWidth)
+	text = names.Fit(text, maxStepEntryRows*textWidth)
 
 	rows := canvas.Wrap(append(prefix, text...), width, prefixWidth+1)
 	if len(rows) > maxStepEntryRows {

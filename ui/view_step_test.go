@@ -46,7 +46,7 @@ var topicChoiceCases = []struct {
 		name: "select another row of the queue",
 		keys: keystrokes{toPage("Queue"), "up"},
 		want: []string{
-			"► clicks  2 of 4  waiting for broker 3",
+			"► clicks  ▰▰▰▰▰▱▱▱▱▱ 2 of 4",
 			"in topicsToBeDeleted, topicsWithDeletionStarted, topicsIneligibleForDeletion",
 			"fix: start broker 3",
 		},

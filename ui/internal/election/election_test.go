@@ -41,7 +41,7 @@ func TestElectionOpensOnStrategyThatHelps(t *testing.T) {
 		dialogtest.CheckContains(t, "after y", s.Text(), "No leaders would change. 6 unchanged.", "There is nothing to do.")
 
 		s.Press(offlineTab)
-		dialogtest.CheckContains(t, "the offline tab", s.Text(), "what if broker 1 fails?")
+		dialogtest.CheckContains(t, "the offline tab", s.Text(), "What if broker 1 fails?")
 	})
 }
 
@@ -66,6 +66,19 @@ func TestElectionScope(t *testing.T) {
 
 		orders := model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}}
 		dialogtest.CheckLastSent(t, s, command.RunElection{Strategy: model.PreferredStrategy, Scope: orders})
+	})
+
+	t.Run("other topics need one too", func(t *testing.T) {
+		c := f.View.Thaw()
+		c.PutLeadership(model.TP("clicks", 0), sample.Leadership(2, leaderEpoch, 1, 2))
+		c.PutLeadership(model.TP("unclean", 0), sample.Leadership(2, leaderEpoch, 1, 2))
+
+		s := openOn(sample.FrameOf(c), words.TopicSubject("orders")).AnswerPreview()
+		dialogtest.CheckContains(t, "one topic", s.Text(), "1 leader will change", "Outside this scope: 2 partitions", "Press /")
+
+		s.Press("/").Retype("").Press("enter").AnswerPreview()
+		dialogtest.CheckContains(t, "all topics", s.Text(), "3 leaders will change")
+		dialogtest.CheckOmits(t, "all topics", s.Text(), "Outside this scope")
 	})
 
 	t.Run("typed scope", func(t *testing.T) {

@@ -29,15 +29,15 @@ func TestWhatIfShowsCurrentVerdictOfSelectedBroker(t *testing.T) {
 	s := open(sample.FrameOf(sample.Cluster())).Press(shutdownTab)
 	requestForBroker1 := s.LastRequest()
 	answerWhatIf(s, requestForBroker1, safe)
-	dialogtest.CheckContains(t, "broker 1", s.Text(), "what if broker 1 shuts down", "All is well")
+	dialogtest.CheckContains(t, "broker 1", s.Text(), "What if broker 1 shuts down", "All is well")
 
 	// Broker 2 doesn't inherit broker 1's verdict, even if that arrives again.
 	selectBroker(s, 2)
 	requestForBroker2 := s.LastRequest()
-	dialogtest.CheckContains(t, "broker 2", s.Text(), "what if broker 2", "computing")
+	dialogtest.CheckContains(t, "broker 2", s.Text(), "What if broker 2", "computing")
 	dialogtest.CheckOmits(t, "broker 2", s.Text(), "All is well")
 	answerWhatIf(s, requestForBroker1, safe)
-	dialogtest.CheckContains(t, "after a late answer", s.Text(), "what if broker 2", "computing")
+	dialogtest.CheckContains(t, "after a late answer", s.Text(), "What if broker 2", "computing")
 	dialogtest.CheckOmits(t, "after a late answer", s.Text(), "All is well")
 
 	// Each new verdict for broker 2 is shown.
@@ -58,6 +58,8 @@ func TestWhatIfQuestionExpiresWithItsPreview(t *testing.T) {
 	s := open(sample.FrameOf(sample.Cluster())).Press(shutdownTab)
 	answerWhatIf(s, s.LastRequest(), model.StopVerdict{Safe: "all is well"})
 	s.Press("y")
+	dialogtest.CheckContains(t, "the question", s.Text(), "shut down broker 1")
+	dialogtest.CheckOmits(t, "the question, which the dialog's own sentence is behind,", s.Text(), "All is well")
 
 	withoutBroker1 := *s.Env.Frame
 	withoutBroker1.Brokers = s.Env.Frame.Brokers[1:]
@@ -94,7 +96,7 @@ func TestWhatIfKeysDoNotChangeRealCluster(t *testing.T) {
 				s.Press(tab) // choose the current tab again
 				s.Press(otherTabsKeys...).Press(dashboardKeys...).Press(confirmingKeys...)
 
-				dialogtest.CheckContains(t, "the dialog", s.Text(), "Simulation: what if broker 1", "Nothing was done")
+				dialogtest.CheckContains(t, "the dialog", s.Text(), "What if broker 1", "Nothing was done")
 				dialogtest.CheckNothingSent(t, s.Commands[sentBefore:])
 			})
 		}

@@ -203,6 +203,11 @@ func (t TopicRow) notes() []string {
 	if t.Reassigning > 0 {
 		notes = append(notes, "reassigning "+strconv.Itoa(t.Reassigning))
 	}
+
+	// Beside anything else, this is only a consequence, and no election would help yet.
+	if notes == nil && t.NotPreferred > 0 {
+		notes = append(notes, strconv.Itoa(t.NotPreferred)+" not preferred")
+	}
 	return notes
 }
 

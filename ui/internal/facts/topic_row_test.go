@@ -16,7 +16,7 @@ func TestTopicNotesAreWorstFirst(t *testing.T) {
 		"orders": "1 offline, 1 under-replicated",
 		"ledger": "1 rejects acks=all, 2 under-replicated",
 		"old":    "being deleted",
-		"clicks": "",
+		"clicks": "1 not preferred",
 	}
 	for topic, want := range wantByTopic {
 		if got := TopicRowOf(f, topic).Notes(); got != want {

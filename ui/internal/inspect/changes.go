@@ -5,7 +5,9 @@ import (
 
 	"kstate/internal/statetree"
 	"kstate/model/frame"
+	"kstate/model/znode"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // changePeriod names the period that the reported changes cover, as a phrase to follow "changed".
@@ -69,8 +71,10 @@ func (in *Inspector) changeLines(w, h int) (lines []line, omitted int) {
 		textColumn = max(textColumn, canvas.Width(tally.Rows())+canvas.Gap)
 	}
 
+	topicOf := func(tally statetree.Tally) string { return znode.ParsePath(tally.Phrase.Text).Topic }
+	names := words.AmongRows(in.frame.Cluster(), tallies[:maxVisible], topicOf)
 	for i, tally := range tallies {
-		wrapped := canvas.Wrap(in.tallyLine(tally, textColumn, w), w, canvas.Gap)
+		wrapped := canvas.Wrap(in.tallyLine(tally, names, textColumn, w), w, canvas.Gap)
 		if i > 0 && len(lines)+len(wrapped) > h {
 			return lines, len(tallies) - i
 		}
@@ -81,7 +85,7 @@ func (in *Inspector) changeLines(w, h int) (lines []line, omitted int) {
 
 // tallyLine formats a tally, with the description of the change starting at textColumn. It
 // abbreviates the description if the line would otherwise be too long for w columns.
-func (in *Inspector) tallyLine(tally statetree.Tally, textColumn, w int) line {
+func (in *Inspector) tallyLine(tally statetree.Tally, names words.Names, textColumn, w int) line {
 	l := line{{strong, canvas.Pad(tally.Rows(), textColumn)}}
 	if isInferred(in.frame, tally.First) {
 		l = append(l, span{faint, "~"})
@@ -91,7 +95,7 @@ func (in *Inspector) tallyLine(tally statetree.Tally, textColumn, w int) line {
 	if tally.First.IsZnode() {
 		// The text is a path, which is shortened like a name rather than wrapped.
 		room := w - textColumn - len(phrase.Label) - 1
-		phrase.Text = canvas.ShortMiddle(phrase.Text, max(w/2, room))
+		phrase.Text = names.Path(phrase.Text, max(w/2, room))
 	}
 	if tally.OfState && textColumn+canvas.Width(phraseLine(phrase, plain).Text()) >= w {
 		phrase.Former = statetree.ShortState(phrase.Former)

@@ -11,6 +11,7 @@ import (
 	"kstate/model"
 	"kstate/model/znode"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // unlimitedWidth is the width for lines that must not be wrapped or cut, such as those for the clipboard.
@@ -85,7 +86,7 @@ func (in *Inspector) cachedLines(id statetree.ID, w int) []line {
 func sectionHeading(name string, w int) line {
 	const maxRuleWidth = 200
 
-	name = canvas.ShortMiddle(name, w)
+	name = words.Alone(nil).Path(name, w)
 	heading := line{{strong, name}}
 	if ruleWidth := w - canvas.Width(name) - 1; ruleWidth > 0 && ruleWidth < maxRuleWidth {
 		heading = append(heading, span{canvas.Border, " " + strings.Repeat("─", ruleWidth)})

@@ -35,13 +35,13 @@ func detailsTitle(f *frame.Frame, tree *statetree.Tree, id statetree.ID, paneWid
 	w := paneWidth - canvas.FrameWidth
 	subject := id.Subject()
 	if subject.Kind == model.NoSubject {
-		return canvas.ShortMiddle(tree.FullName(id), w)
+		return words.Alone(f.Cluster()).Path(tree.FullName(id), w)
 	}
 
 	// Prefer "Partition orders-0". If that is too wide, drop the kind and shorten the name.
 	title := words.Capitalized(words.SubjectName(subject))
 	if canvas.Width(title) > w {
-		title = shortenRowName(f.Cluster(), id, subject.Name(), w)
+		title = shortenRowName(f.Cluster(), words.Alone(f.Cluster()), id, subject.Name(), w)
 	}
 	return canvas.ShortMiddle(title, w)
 }

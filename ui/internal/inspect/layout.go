@@ -6,6 +6,7 @@ import (
 	"kstate/internal/statetree"
 	"kstate/internal/util/text"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // Draw draws three panes: the tree, the summary of changes and the selected row's details. Their
@@ -62,8 +63,9 @@ func (in *Inspector) drawTree(a area) {
 		return
 	}
 
+	names := words.AmongRows(in.frame.Cluster(), rows, in.topicOfRow)
 	for y, id := range rows {
-		in.drawRow(a.Sub(0, y, a.W, 1), id, y)
+		in.drawRow(a.Sub(0, y, a.W, 1), id, y, names)
 		if id == in.cursor {
 			a.Select(y)
 		}

@@ -10,6 +10,7 @@ import (
 	"kstate/model"
 	"kstate/model/znode"
 	"kstate/ui/internal/canvas"
+	"kstate/ui/internal/words"
 )
 
 // These tests check what the inspector shows of an outage, at various screen sizes. They use the
@@ -87,11 +88,11 @@ func TestDeletionQueueListsPendingReplicas(t *testing.T) {
 func TestNamesAreCutBeforeValues(t *testing.T) {
 	// Each pattern is followed by a text that it matches.
 	const (
-		topicRow     = `▾ prod\S+v1 +1 partition offline` // ▾ prod.…ce-span.v1  1 partition offline
-		partitionRow = ` 4 +Online → Offline`             // ▸ 4  Online → Offline
-		groupMember  = `prod\S+v1-4 +no leader`           // prod.…ce-span.v1-4  no leader
-		replicaRow   = `broker 1 +Started → Ineligible`   // broker 1  Started → Ineligible
-		summaryRow   = `1 partition +Online\w* → Offline` // 1 partition  OnlinePartition → OfflinePartition
+		topicRow     = `▾ \S+trace-span\.v1 +1 partition offline` // ▾ prod…trace-span.v1  1 partition offline
+		partitionRow = ` 4 +Online → Offline`                     // ▸ 4  Online → Offline
+		groupMember  = `prod\S+v1-4 +no leader`                   // prod…trace-span.v1-4  no leader
+		replicaRow   = `broker 1 +Started → Ineligible`           // broker 1  Started → Ineligible
+		summaryRow   = `1 partition +Online\w* → Offline`         // 1 partition  OnlinePartition → OfflinePartition
 	)
 	tests := []struct {
 		row  statetree.ID
@@ -174,7 +175,7 @@ func TestPathsOfSimilarTopicsStayDistinct(t *testing.T) {
 	for _, pathOf := range []func(string) string{znode.TopicPath, znode.TopicConfigPath} {
 		topicOf := map[string]string{}
 		for _, topic := range topics {
-			short := shortenRowName(view, statetree.Controller, pathOf(topic), width)
+			short := shortenRowName(view, words.Alone(view), statetree.Controller, pathOf(topic), width)
 			if other, isTaken := topicOf[short]; isTaken || canvas.Width(short) > width {
 				t.Errorf("%s became %q, which is too wide or also stands for %q", pathOf(topic), short, other)
 			}

@@ -54,7 +54,7 @@ func (in *Inspector) columnsOf(id statetree.ID, w int) rowColumns {
 }
 
 // drawRow draws a row in the one-line area a, which is line y of the tree pane.
-func (in *Inspector) drawRow(a area, id statetree.ID, y int) {
+func (in *Inspector) drawRow(a area, id statetree.ID, y int, names words.Names) {
 	r := in.row(id)
 	columns := in.columnsOf(id, a.W)
 	a.AddTarget(Target{row: id, y: y})
@@ -75,8 +75,9 @@ func (in *Inspector) drawRow(a area, id statetree.ID, y int) {
 		a.Sub(columns.arrowX, 0, arrowWidth, 1).AddTarget(Target{row: id, y: y, isArrow: true})
 	}
 
-	if r.layoutWidth != columns.textWidth {
-		r.layout = in.layOutRow(id, columns)
+	// How a name is shortened depends on the other rows on the screen, so such a layout can't be kept.
+	if r.layoutWidth != columns.textWidth || strings.Contains(r.layout[0].Text, canvas.Ellipsis) {
+		r.layout = in.layOutRow(id, columns, names)
 		r.layoutWidth = columns.textWidth
 	}
 	a.Sub(columns.nameX, 0, columns.textWidth, 1).PutLine(0, r.layout)
@@ -98,7 +99,7 @@ func (in *Inspector) styledName(id statetree.ID) span {
 
 // layOutRow joins a row's name and value. The value starts at columns.valueX if there is room, and
 // is otherwise right-aligned. If both don't fit, the name is shortened before the value is cut.
-func (in *Inspector) layOutRow(id statetree.ID, columns rowColumns) line {
+func (in *Inspector) layOutRow(id statetree.ID, columns rowColumns, names words.Names) line {
 	const (
 		readableNameWidth = len("partitionStates") // only the value's first phrase may leave a name less room
 		minNameWidth      = 8
@@ -112,7 +113,7 @@ func (in *Inspector) layOutRow(id statetree.ID, columns rowColumns) line {
 	freeWidth := columns.textWidth - canvas.Width(value.Text())
 	maxNameWidth := max(minNameWidth, freeWidth-minGap)
 	if canvas.Width(name.Text) > maxNameWidth {
-		name.Text = shortenRowName(in.frame.Cluster(), id, name.Text, maxNameWidth)
+		name.Text = shortenRowName(in.frame.Cluster(), names, id, name.Text, maxNameWidth)
 	}
 
 	// Right-align the value, unless a smaller gap lines it up with the other rows' values.
@@ -125,19 +126,21 @@ func (in *Inspector) layOutRow(id statetree.ID, columns rowColumns) line {
 }
 
 // shortenRowName shortens a row's name to w columns. If the name contains a topic, as in "orders-0 on broker 3" or
-// "/config/topics/orders", it shortens only the topic, provided that enough of it would remain. That keeps the
-// rows of similar topics apart.
-func shortenRowName(v *model.View, id statetree.ID, name string, w int) string {
+// "/config/topics/orders", it shortens only the topic. That keeps the rows of
+// similar topics apart.
+func shortenRowName(v *model.View, names words.Names, id statetree.ID, name string, w int) string {
 	const minTopicWidth = 5
 
+	if strings.HasPrefix(name, "/") {
+		return names.Path(name, w)
+	}
 	prefix, topic := topicInRowName(v, id, name)
-	topicWidth := w - (len(name) - len(topic))
-	if topic == "" || topicWidth < minTopicWidth {
+	if topic == "" {
 		return canvas.ShortMiddle(name, w)
 	}
 
 	suffix := name[len(prefix)+len(topic):]
-	return prefix + words.ShortName(v, topic, topicWidth) + suffix
+	return prefix + names.Topic(topic, max(minTopicWidth, w-len(prefix+suffix))) + suffix
 }
 
 // topicInRowName returns the topic in a row's name, or "" if there is none, and the text before it.
@@ -153,4 +156,10 @@ func topicInRowName(v *model.View, id statetree.ID, name string) (prefix, topic 
 		prefix += part + "/"
 	}
 	return "", ""
+}
+
+// topicOfRow returns the topic in the name of a row, or "" if there is none.
+func (in *Inspector) topicOfRow(id statetree.ID) string {
+	_, topic := topicInRowName(in.frame.Cluster(), id, in.styledName(id).Text)
+	return topic
 }

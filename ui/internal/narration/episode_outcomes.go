@@ -10,18 +10,26 @@ import (
 	"kstate/ui/internal/words"
 )
 
+// LogLines says how an episode's summary reports the lines that the controller has logged.
+type LogLines uint8
+
+const (
+	QuoteLogLines LogLines = iota
+	CountLogLines
+)
+
 // OutcomesOf summarizes what an episode changed, in phrases such as "2 leaders moved" and "1 partition offline". An
 // episode is one entry in the dashboard's log, typically a controller event with its effects.
 //
 // The phrases cover partitions first, then topics, then replicas. They omit the intermediate steps, which are in the
 // episode's records.
-func OutcomesOf(e *history.Episode) []span {
+func OutcomesOf(e *history.Episode, logLines LogLines) []span {
 	// The title of a change of leaders already sums it up.
 	if isLeaderChange(e) {
 		return nil
 	}
 
-	o := &outcomes{episode: e}
+	o := &outcomes{episode: e, logLines: logLines}
 	o.addLeaders()
 	o.addTopicDeletions()
 	o.addFailures()
@@ -32,8 +40,9 @@ func OutcomesOf(e *history.Episode) []span {
 
 // outcomes accumulates the phrases that OutcomesOf returns for one episode.
 type outcomes struct {
-	episode *history.Episode
-	phrases []span
+	episode  *history.Episode
+	logLines LogLines
+	phrases  []span
 }
 
 // add appends a phrase that describes effect, unless the effect's count is zero.
@@ -212,8 +221,14 @@ func (o *outcomes) addFailures() {
 			o.add(effect, warn, failedTransitionsText(transition, effect.Count))
 		}
 
-		if log, ok := effect.Step.(*model.Log); ok {
+		log, isLog := effect.Step.(*model.Log)
+		switch {
+		case isLog && o.logLines == QuoteLogLines:
 			o.add(effect, warn, logLinesText(log, effect.Count))
+		case isLog && log.Level >= model.Error:
+			o.add(effect, warn, text.Plural(effect.Count, "error")+" in the Log")
+		case isLog && !isControllerChange(o.episode.Event): // a takeover always warns of itself
+			o.add(effect, warn, text.Plural(effect.Count, "warning")+" in the Log")
 		}
 	}
 }

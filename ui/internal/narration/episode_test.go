@@ -31,7 +31,7 @@ func appendEpisode(h *history.History, event model.Event, taken steps) *history.
 
 func outcomesText(episode *history.Episode) string {
 	var texts []string
-	for _, outcome := range OutcomesOf(episode) {
+	for _, outcome := range OutcomesOf(episode, QuoteLogLines) {
 		texts = append(texts, outcome.Text)
 	}
 	return strings.Join(texts, "; ")

@@ -1,8 +1,6 @@
 package panes
 
 import (
-	"fmt"
-
 	"kstate/model/finding"
 	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
@@ -28,11 +26,11 @@ var deletionStageLabels = [...]stageLabel{
 
 // Draw draws deletion d in the area's first row. It marks the row if the dashboard follows d's topic.
 func (c DeletionColumns) Draw(a area, f *frame.Frame, d *story.Deletion, followed bool) {
-	if followed {
+	if followed && c.HasCursor {
 		a.Put(canvas.Margin, 0, heading, "►")
 	}
 
-	x := markerWidth
+	x := c.indent()
 	putColumn := func(width int, st style, text string) {
 		if width > 0 {
 			a.PutIn(x, 0, width, st, text)
@@ -40,12 +38,14 @@ func (c DeletionColumns) Draw(a area, f *frame.Frame, d *story.Deletion, followe
 		}
 	}
 
-	putColumn(c.topic, strong, words.ShortName(f.Cluster(), d.Topic, c.topic))
+	if c.topic > 0 {
+		putColumn(c.topic, strong, c.names.Topic(d.Topic, c.topic))
+	}
 	if c.bar > 0 {
 		drawProgressBar(a, x, c.bar, d)
 		x += c.bar + progressBarGap
 	}
-	putColumn(c.count, plain, deletedCountText(d))
+	putColumn(c.count, plain, c.countText(d))
 
 	stage := span{plain, deletionStageLabels[d.Stage].active}
 	if d.Stage == story.Deleted {
@@ -92,16 +92,21 @@ func drawDeletionFix(a area, f *frame.Frame, topic string) {
 	a.PutLine(0, fix)
 }
 
-// DrawNarrowDeletion draws a topic deletion on two rows, for use when the pane is too narrow to fit it on a
+// DrawOnTwoRows draws a topic deletion on two rows, for use when the pane is too narrow to fit it on a
 // single row. The first row has the topic name and replica count, and the second has the progress.
-func DrawNarrowDeletion(first, second area, f *frame.Frame, d *story.Deletion, followed bool) {
-	upper, lower := fitNarrowDeletion(d, first.W)
+func (c DeletionColumns) DrawOnTwoRows(first, second area, f *frame.Frame, d *story.Deletion, followed bool) {
+	upper, lower := c.forTwoRows(d)
 	upper.Draw(first, f, d, followed)
 	lower.Draw(second, f, d, false)
 }
 
-// deletedCountText says how many of the topic's replicas are deleted, as in "6 of 9".
-func deletedCountText(d *story.Deletion) string {
+// countText says how many of the topic's replicas are deleted, as in "6 of 9", or briefly "6/9".
+func (c DeletionColumns) countText(d *story.Deletion) string {
+	of := " of "
+	if c.isBrief {
+		of = "/"
+	}
+
 	deleted, total := d.Progress()
 	switch {
 	case d.Stage == story.LeftBehind:
@@ -110,9 +115,9 @@ func deletedCountText(d *story.Deletion) string {
 		// After a failover, the new controller has yet to give the replicas their states.
 		return "?"
 	case d.Uncounted || !d.Census.Known:
-		return fmt.Sprintf("? of %d", total)
+		return "?" + of + itoa(total)
 	}
-	return words.MarkInferred(fmt.Sprintf("%d of %d", deleted, total), d.Inferred)
+	return words.MarkInferred(itoa(deleted)+of+itoa(total), d.Inferred)
 }
 
 func (c DeletionColumns) blockersText(d *story.Deletion) string {

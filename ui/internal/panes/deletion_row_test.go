@@ -80,7 +80,7 @@ func TestDeletionRow(t *testing.T) {
 				tt.change(deletion)
 			}
 
-			columns := FitDeletions(frame, []story.Deletion{*deletion}, tt.width)
+			columns := FitDeletions(frame, []story.Deletion{*deletion}, DeletionPane{Width: tt.width, HasCursor: true})
 			got := render(tt.width, 1, func(a area) { columns.Draw(a, frame, deletion, followed) })
 
 			checkScreen(t, got, tt.want)
@@ -90,7 +90,11 @@ func TestDeletionRow(t *testing.T) {
 
 func TestNarrowDeletionHasBarIfItFits(t *testing.T) {
 	const followed = true
-	draw := func(a area) { DrawNarrowDeletion(a, a.Below(1), sample.LabFrame(), newBlockedDeletion(), followed) }
+	draw := func(a area) {
+		f, deletion := sample.LabFrame(), newBlockedDeletion()
+		columns := FitBriefDeletions(f, []story.Deletion{*deletion}, DeletionPane{Width: a.W, HasCursor: true})
+		columns.DrawOnTwoRows(a, a.Below(1), f, deletion, followed)
+	}
 
 	checkScreen(t, render(34, 2, draw), `
  ► orders                   6 of 9

@@ -56,5 +56,5 @@ func itoa[N int | int32 | int64 | uint64](n N) string { return strconv.FormatInt
 // fitNames shortens the lists of names in text, and then its long topic and partition names, as far
 // as is needed to fit w columns. The result may still be wider than w.
 func fitNames(f *frame.Frame, text string, w int) string {
-	return words.FitNames(f.Cluster(), line{{plain, text}}, w).Text()
+	return words.Alone(f.Cluster()).Fit(line{{plain, text}}, w).Text()
 }

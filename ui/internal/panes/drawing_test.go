@@ -9,7 +9,7 @@ import (
 
 // Most tests of this package draw one pane on a small canvas, and compare the text with a picture:
 //
-//	got := render(24, 2, func(a area) { DrawWrites(a, step) })
+//	got := render(24, 2, func(a area) { DrawWrites(a, sample.LabFrame(), step) })
 //	checkScreen(t, got, `
 //	─ Writes ───────────────
 //	 only for 1 ISR report`)

@@ -145,5 +145,17 @@ func choiceLine(f *frame.Frame, e *story.Election, c story.Choice, w int) line {
 	}
 
 	row := line{sign, {strong, c.TopicPartition.String()}, {plain, ": "}, change}
-	return words.FitNames(f.Cluster(), row, w)
+	return ElectionNames(f, e).Fit(row, w)
+}
+
+// ElectionNames returns the Names for a pane that lists an election's partitions.
+func ElectionNames(f *frame.Frame, e *story.Election) words.Names {
+	return words.Among(f.Cluster(), func() (topics []string) {
+		for _, choices := range e.Choices {
+			for i := range choices {
+				topics = append(topics, choices[i].Topic)
+			}
+		}
+		return slices.Compact(topics)
+	})
 }

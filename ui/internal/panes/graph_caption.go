@@ -50,7 +50,11 @@ func (s *Scene) drawCaption(a area, pic *graph.Picture, machine model.Machine) {
 // putTopic names the scene's topic, if it has one, between the given texts.
 func (s *Scene) putTopic(row *area, before, after string) {
 	if s.Topic != "" {
-		putNote(row, plain, before+s.topicName(row.W-len(before+after))+after)
+		name := s.topicName(row.W - len(before+after))
+		if name == thisTopic {
+			before = strings.TrimSuffix(before, "topic ")
+		}
+		putNote(row, plain, before+name+after)
 	}
 }
 
@@ -67,13 +71,15 @@ func titleCorner(a area, pic *graph.Picture) area {
 	return a.Sub(0, 0, firstGlyph-1, 1)
 }
 
+const thisTopic = "this topic"
+
 // topicName returns the name of the scene's topic, shortened to w columns.
 func (s *Scene) topicName(w int) string {
 	// During a deletion, the deletion queue above the diagrams already shows the name.
 	if canvas.Width(s.Topic) > w && s.Deleting {
-		return "this topic"
+		return thisTopic
 	}
-	return words.ShortName(s.View, s.Topic, w)
+	return words.Alone(s.View).Topic(s.Topic, w)
 }
 
 // failuresWithoutEdge describes the failed transitions for which the picture has no edge, such as

@@ -66,8 +66,9 @@ func (p *gridPane) draw(a area, f *frame.Frame) {
 		title.Title(itoa(shown)+" of "+words.RoundedCount(p.total), false, "")
 	}
 
+	names := words.AmongRows(f.Cluster(), p.rows[:shown], func(row GridRow) string { return row.Name.Topic })
 	for y, row := range p.rows[:shown] {
-		grid.DrawRow(body, y, f, row)
+		grid.DrawRow(body, y, f, row, names)
 		body.Sub(0, y, body.W, 1).AddTarget(model.PartitionAsSubject(row.Name))
 	}
 	body.PutLine(shown, p.footer(&grid, shown, body.W))

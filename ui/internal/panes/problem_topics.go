@@ -41,7 +41,9 @@ func drawProblemTopics(a area, f *frame.Frame) {
 	}
 	list := a.Title("Problem topics", false, info)
 
-	for _, name := range names[:max(0, shown)] {
+	names = names[:max(0, shown)]
+	short := words.Among(f.View, func() []string { return names })
+	for _, name := range names {
 		if !f.View.KnowsTopic(name) {
 			continue
 		}
@@ -49,7 +51,7 @@ func drawProblemTopics(a area, f *frame.Frame) {
 		topic := facts.TopicRowOf(f, name)
 		entry := list.Take(layout.rows)
 		entry.Put(layout.noteX, layout.noteY, TopicStyle(topic), topic.WorstNote())
-		entry.Put(canvas.Margin, 0, plain, words.ShortName(f.View, name, layout.nameWidth))
+		entry.Put(canvas.Margin, 0, plain, short.Topic(name, layout.nameWidth))
 		entry.AddTarget(words.TopicSubject(name))
 	}
 }

@@ -96,10 +96,10 @@ func (g *ReplicaGrid) DrawHeader(a area) {
 }
 
 // DrawRow draws one partition in row y, and remembers the signs that it used.
-func (g *ReplicaGrid) DrawRow(a area, y int, f *frame.Frame, row GridRow) {
+func (g *ReplicaGrid) DrawRow(a area, y int, f *frame.Frame, row GridRow, names words.Names) {
 	name := "partition " + itoa(row.Name.Partition)
 	if g.rowLabels == labelByName {
-		name = words.ShortPartition(f.Cluster(), row.Name, g.NameWidth-canvas.Margin)
+		name = names.Partition(row.Name, g.NameWidth-canvas.Margin)
 	}
 	a.Put(canvas.Margin, y, PartitionStyle(row.Partition), name)
 

@@ -2,6 +2,7 @@ package panes
 
 import (
 	"slices"
+	"strings"
 
 	"kstate/internal/util/text"
 	"kstate/model"
@@ -55,8 +56,9 @@ func DrawSends(a area, f *frame.Frame, step *narration.ShownStep) {
 
 		block := body.Take(1 + len(contents))
 		block.PutLine(0, sendsHeading(sends, tense))
+		names := words.Among(f.Cluster(), func() []string { return words.TopicsIn(textOf(contents)) })
 		for j, row := range contents {
-			block.PutLine(1+j, words.FitNames(f.Cluster(), row, block.W))
+			block.PutLine(1+j, names.Fit(row, block.W))
 		}
 	}
 	body.PutLines(notes)
@@ -146,4 +148,13 @@ func EntryText(request model.ControlRequest, i int) string {
 		return request.Entries[i].TopicPartition.String()
 	}
 	return ""
+}
+
+// textOf returns the text of lines.
+func textOf(lines []line) string {
+	var text strings.Builder
+	for _, l := range lines {
+		text.WriteString(l.Text() + "\n")
+	}
+	return text.String()
 }

@@ -2,11 +2,11 @@ package panes
 
 import (
 	"slices"
-	"strings"
 
 	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/command"
+	"kstate/model/frame"
 	"kstate/model/znode"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/dump"
@@ -20,7 +20,7 @@ import (
 //
 //	set /brokers/topics/orders/partitions/0/state
 //	  isr [1,2] → [2]  leader 1 → 2
-func DrawWrites(a area, step *narration.ShownStep) {
+func DrawWrites(a area, f *frame.Frame, step *narration.ShownStep) {
 	// tense.Choose picks the first wording for a step that was taken, and the second for the next step.
 	tense := step.Source.Tense
 	title := tense.Choose("Wrote", "Writes")
@@ -42,7 +42,7 @@ func DrawWrites(a area, step *narration.ShownStep) {
 	size := [2]int{a.W, a.H}
 	if step.WriteRows == nil || step.WritePaneSize != size {
 		step.WritePaneSize = size
-		step.WriteRows = fitWrites(&step.StepIO, a.W, a.H)
+		step.WriteRows = fitWrites(f.Cluster(), &step.StepIO, a.W, a.H)
 	}
 	a.PutLines(step.WriteRows)
 }
@@ -72,28 +72,31 @@ func onlyDeletesMissingZnodes(writes []story.Write) bool {
 }
 
 // fitWrites formats the writes in the most detailed form that fits in h rows.
-func fitWrites(stepIO *story.StepIO, w, h int) []line {
+func fitWrites(v *model.View, stepIO *story.StepIO, w, h int) []line {
 	for _, foldTopics := range []bool{false, true} {
-		if rows, complete := WriteLines(stepIO, foldTopics, w, h); complete {
+		if rows, complete := WriteLines(v, stepIO, foldTopics, w, h); complete {
 			return rows
 		}
 	}
 
 	// Even the folded list is too long. Use the last row to say where the rest is.
-	rows, _ := WriteLines(stepIO, true, w, h-1)
+	rows, _ := WriteLines(v, stepIO, true, w, h-1)
 	return append(rows, line{{faint, " " + canvas.Ellipsis + " enter shows more"}})
 }
 
 // WriteLines formats as many of a step's writes as fit in h rows and reports whether the list is
 // complete. If foldTopics is true, it omits the znodes under a deleted topic.
-func WriteLines(stepIO *story.StepIO, foldTopics bool, w, h int) (rows []line, complete bool) {
+func WriteLines(v *model.View, stepIO *story.StepIO, foldTopics bool, w, h int) (rows []line, complete bool) {
 	folds := foldTopics && slices.ContainsFunc(stepIO.Writes, deletesTopicZnode)
+	topicOf := func(write story.Write) string { return znode.ParsePath(write.Op.Path).Topic }
+	names := words.AmongRows(v, stepIO.Writes, topicOf)
+
 	for _, write := range stepIO.Writes {
 		if folds && write.Op.Kind == model.OpDelete && story.IsBelowTopic(write.Op.Path) {
 			continue
 		}
 
-		block := describeWrite(&write, w)
+		block := describeWrite(&write, names, w)
 		if folds && deletesTopicZnode(write) {
 			block = append(block, line{{faint, "   with its partitions and states"}})
 		}
@@ -125,10 +128,10 @@ var opStyles = map[model.OpKind]style{
 
 // describeWrite returns a row with the operation and its path, followed by rows with the error or
 // the changed fields.
-func describeWrite(write *story.Write, w int) []line {
+func describeWrite(write *story.Write, names words.Names, w int) []line {
 	op := &write.Op
 	verb := " " + op.Kind.String() + " "
-	rows := []line{{{opStyles[op.Kind], verb}, {plain, shortZnodePath(op.Path, w-len(verb))}}}
+	rows := []line{{{opStyles[op.Kind], verb}, {plain, names.Path(op.Path, w-len(verb))}}}
 
 	switch {
 	case write.IsRejected():
@@ -150,16 +153,4 @@ func describeWrite(write *story.Write, w int) []line {
 	before := command.MaskedData(path, write.Before.Data)
 	after := command.MaskedData(path, op.Data)
 	return append(rows, packIntoRows(fieldChanges(before, after), w)...)
-}
-
-// shortZnodePath shortens a path to w columns. It first drops the parts that all partition znodes
-// share, because the topic's name says more.
-func shortZnodePath(path string, w int) string {
-	if len(path) > w && story.IsBelowTopic(path) {
-		path = canvas.Ellipsis + strings.TrimPrefix(path, znode.TopicsPath)
-	}
-	if canvas.Width(path) > w {
-		path = strings.Replace(path, "/partitions/", "/"+canvas.Ellipsis+"/", 1)
-	}
-	return canvas.ShortMiddle(path, w)
 }

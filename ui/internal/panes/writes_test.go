@@ -1,8 +1,12 @@
 package panes
 
 import (
+	"math/rand/v2"
+	"slices"
+	"strings"
 	"testing"
 
+	"kstate/internal/testkit/sample"
 	"kstate/model"
 	"kstate/model/history"
 	"kstate/model/znode"
@@ -30,7 +34,7 @@ func TestWritesShowMostDetailThatFits(t *testing.T) {
 		path := znode.TopicPartitionStatePath(model.TP("orders", n))
 		step.Writes = append(step.Writes, newSetWrite(path, before, after))
 	}
-	draw := func(a area) { DrawWrites(a, step) }
+	draw := func(a area) { DrawWrites(a, sample.LabFrame(), step) }
 
 	checkScreen(t, render(50, 9, draw), `
 ─ Writes ─ 2 znodes ──────────────────────────────
@@ -80,7 +84,7 @@ func TestWriteLines(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			const foldTopics, width, height = false, 60, 10
-			lines, _ := WriteLines(&story.StepIO{Writes: []story.Write{tt.write}}, foldTopics, width, height)
+			lines, _ := WriteLines(nil, &story.StepIO{Writes: []story.Write{tt.write}}, foldTopics, width, height)
 			checkScreen(t, renderLines(lines), tt.want)
 		})
 	}
@@ -91,7 +95,7 @@ func TestRefusedWriteIsNotCountedAsWritten(t *testing.T) {
 	step.Writes = []story.Write{newSetWrite("/feature", `{"x":1}`, `{"x":2}`)}
 	step.Writes[0].Failure = model.CodeBadVersion
 
-	checkScreen(t, render(36, 3, func(a area) { DrawWrites(a, step) }), `
+	checkScreen(t, render(36, 3, func(a area) { DrawWrites(a, sample.LabFrame(), step) }), `
 ─ Wrote ─ 0 of 1 znode ─────────────
  set /feature
    refused: BADVERSION`)
@@ -104,7 +108,30 @@ func TestWritesMentionSteppedOverISRUpdates(t *testing.T) {
 	step.Add(&history.Record{Step: &model.Log{}})
 	step.Add(&history.Record{Step: &model.Call{Ops: []model.Op{{Kind: model.OpSet}}}, SteppedOver: true, EventSeq: 2})
 
-	checkScreen(t, render(24, 2, func(a area) { DrawWrites(a, step) }), `
+	checkScreen(t, render(24, 2, func(a area) { DrawWrites(a, sample.LabFrame(), step) }), `
 ─ Writes ───────────────
  only for 1 ISR report`)
+}
+
+func TestWritesToSimilarTopicsNeverLookTheSame(t *testing.T) {
+	const topicCount, minPaneWidth = 8, 30
+	for seed := range 100 {
+		random := rand.New(rand.NewPCG(uint64(seed), 162))
+		var stepIO story.StepIO
+		for _, topic := range sample.SimilarTopicNames(random, topicCount) {
+			for _, path := range []string{znode.TopicPartitionStatePath(model.TP(topic, 0)), znode.DeleteTopicPath(topic)} {
+				stepIO.Writes = append(stepIO.Writes, story.Write{Op: model.Op{Kind: model.OpDelete, Path: path}})
+			}
+		}
+		width := minPaneWidth + random.IntN(50)
+
+		const foldTopics = false
+		lines, _ := WriteLines(nil, &stepIO, foldTopics, width, 2*topicCount)
+
+		picture := render(width, len(lines), func(a area) { a.PutLines(lines) })
+		rows := slices.Sorted(strings.Lines(picture))
+		if len(slices.Compact(rows)) != 2*topicCount {
+			t.Fatalf("seed %d: got equal rows in:\n%s", seed, picture)
+		}
+	}
 }

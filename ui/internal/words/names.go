@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"kstate/model"
 	"kstate/model/znode"
@@ -21,8 +22,8 @@ var (
 	// partition or replica, that can be a znode path, an event or a config.
 	longName = regexp.MustCompile(fmt.Sprintf(`[\w.@/-]{%d,}\w`, MaxShortNameWidth))
 
-	// longMention matches a long name together with the word "topic", if that precedes it as in SubjectName.
-	longMention = regexp.MustCompile("(" + model.TopicSubject.String() + " )?" + longName.String())
+	// longMention matches a long name together with the word "topic" or "replica", if that precedes it.
+	longMention = regexp.MustCompile("(topic |replica )?" + longName.String())
 
 	// nameList matches a list of topics or partitions as text.FirstOf writes it, such as
 	// "a-0, a-1 and 3 more". Its groups are the names and the number of omitted names.
@@ -32,121 +33,99 @@ var (
 	PartitionSuffix = regexp.MustCompile(`-\d+(@\d+)?$`)
 )
 
-// wordSeparators are the characters that separate the words of a topic name.
-const wordSeparators = ".-_"
-
-// ShortName shortens a topic name to w columns by replacing part of it with an ellipsis. It tries
-// to keep the name distinct from similar topics in v. Where possible, the ellipsis goes a third of
-// the way in, because the end of a name is usually the most informative part.
-func ShortName(v *model.View, name string, w int) string {
-	const minTailLen = len(".v1")
-	keptLen := w - 1 // the ellipsis takes one column
-
-	// The search below counts in bytes, so it only works if each byte is one column.
-	width := canvas.Width(name)
-	if width <= w || width != len(name) || keptLen <= minTailLen {
-		return canvas.ShortMiddle(name, w)
-	}
-
-	// split returns the parts of the name to keep before and after the ellipsis.
-	split := func(headLen int) (head, tail string) {
-		tailLen := keptLen - headLen
-		return name[:headLen], name[len(name)-tailLen:]
-	}
-
-	// The cost of a position is its distance from the preferred one, plus a penalty for each topic
-	// that would be shortened to the same text. The penalty outweighs any distance.
-	preferredHeadLen := keptLen / 3
-	similar := similarNames(v, name)
-	cost := func(headLen int) int {
-		total := max(headLen-preferredHeadLen, preferredHeadLen-headLen)
-		head, tail := split(headLen)
-		for _, other := range similar {
-			if strings.HasPrefix(other, head) && strings.HasSuffix(other, tail) {
-				total += keptLen
-			}
-		}
-		return total
-	}
-
-	best := 1
-	for headLen := 2; headLen <= keptLen-minTailLen; headLen++ {
-		if cost(headLen) < cost(best) {
-			best = headLen
-		}
-	}
-	head, tail := split(best)
-	return head + canvas.Ellipsis + tail
+// Names shortens the topic names of one pane. Names that differ never look the same there.
+type Names struct {
+	cluster *model.View // may be nil
+	shown   func() []string
 }
 
-// ShortPartition is like ShortName, but appends the partition number, which counts toward the width w.
-func ShortPartition(v *model.View, tp model.TopicPartition, w int) string {
-	suffix := "-" + Itoa(tp.Partition)
-	return ShortName(v, tp.Topic, max(1, w-len(suffix))) + suffix
+// Among returns the Names of a pane that shows the given topics. The function is called at most once, and
+// only if a name must be shortened.
+func Among(cluster *model.View, shown func() []string) Names {
+	return Names{cluster: cluster, shown: sync.OnceValue(shown)}
 }
 
-// similarNames returns a few topics that a shortened name could be mistaken for.
-//
-// It avoids scanning all topics by relying on their sort order. Starting with the whole name as the
-// prefix, it takes one neighbour on each side of the topics that have that prefix. It then cuts the
-// prefix back to the longest part that it shares with either neighbour, and repeats.
-func similarNames(v *model.View, name string) []string {
+// AmongRows is like Among, for a pane with one topic in each row.
+func AmongRows[R any](cluster *model.View, rows []R, topicOf func(R) string) Names {
+	return Among(cluster, func() []string {
+		topics := make([]string, len(rows))
+		for i := range rows {
+			topics[i] = topicOf(rows[i])
+		}
+		return slices.Compact(topics)
+	})
+}
+
+// AmongPartitions is like Among, for a pane that lists partitions.
+func AmongPartitions(cluster *model.View, partitions []model.TopicPartition) Names {
+	return AmongRows(cluster, partitions, func(tp model.TopicPartition) string { return tp.Topic })
+}
+
+// Alone returns the Names for a title or a sentence that stands by itself.
+func Alone(cluster *model.View) Names {
+	return Names{cluster: cluster, shown: func() []string { return nil }}
+}
+
+// TopicsIn returns the topics of the long names in a text.
+func TopicsIn(text string) []string {
+	var topics []string
+	for _, name := range longName.FindAllString(text, -1) {
+		topics = append(topics, PartitionSuffix.ReplaceAllString(name, ""))
+	}
+	return slices.Compact(topics)
+}
+
+// Topic shortens a topic's name to w columns. Where there is room, the result also differs from the
+// similar topics in the cluster that the pane doesn't show.
+func (n Names) Topic(name string, w int) string {
+	if canvas.Width(name) <= w {
+		return name
+	}
+
 	var similar []string
-	prefix := name
-	for prefix != "" {
-		nextPrefixLen := 0
-		for _, neighbour := range []*model.Topic{v.TopicBefore(prefix), v.TopicAfter(prefix + "\xff")} {
-			if neighbour == nil {
-				continue
-			}
-
-			// Leaving out the last byte guarantees that the prefix shrinks.
-			shared := commonPrefixLen(neighbour.Name, prefix[:len(prefix)-1])
-			nextPrefixLen = max(nextPrefixLen, shared)
-			similar = append(similar, neighbour.Name)
-			similar = appendVariants(similar, v, name, neighbour.Name, shared)
-		}
-		prefix = prefix[:nextPrefixLen]
+	if n.cluster != nil {
+		similar = similarNames(n.cluster, name)
 	}
-
-	slices.Sort(similar)
-	return slices.Compact(similar)
+	return abbreviate(name, w, n.shown(), similar)
 }
 
-func commonPrefixLen(a, b string) int {
-	n := 0
-	for n < min(len(a), len(b)) && a[n] == b[n] {
-		n++
-	}
-	return n
+// Partition is like Topic, but appends the partition number, which counts toward the width w.
+func (n Names) Partition(tp model.TopicPartition, w int) string {
+	suffix := "-" + Itoa(tp.Partition)
+	return n.Topic(tp.Topic, w-len(suffix)) + suffix
 }
 
-// appendVariants appends the existing topics that begin like neighbour but end like name. The two
-// names diverge at index shared, and only the next few words may be swapped. For example, the name
-// "prod.eu.orders" and the neighbour "prod.us.audit" lead to "prod.us.orders".
-func appendVariants(similar []string, v *model.View, name, neighbour string, shared int) []string {
-	for _, headEnd := range wordEnds(neighbour, shared) {
-		for _, tailStart := range wordEnds(name, shared) {
-			variant := neighbour[:headEnd] + name[tailStart:]
-			if variant != name && v.KnowsTopic(variant) {
-				similar = append(similar, variant)
-			}
-		}
+// Path shortens a znode's path to w columns. If the path has a topic's name, it first drops the parts that
+// all such paths share, and then shortens only that name.
+func (n Names) Path(path string, w int) string {
+	topic := znode.ParsePath(path).Topic
+	if canvas.Width(path) <= w || topic == "" {
+		return canvas.ShortMiddle(path, w)
 	}
-	return similar
-}
 
-// wordEnds returns the indexes of the first few separators in name at or after index from.
-func wordEnds(name string, from int) []int {
-	const maxWords = 3 // enough for a region such as eu-west-1
+	// Every topic's name is the third part of its paths, as in /config/topics/orders.
+	parts := strings.SplitN(path, "/", 4)
+	root := "/" + parts[1] + "/"
+	before := root + parts[2] + "/"
+	after := strings.TrimPrefix(parts[3], topic)
 
-	var ends []int
-	for i := from; i < len(name) && len(ends) < maxWords; i++ {
-		if strings.IndexByte(wordSeparators, name[i]) >= 0 {
-			ends = append(ends, i)
-		}
+	if isBelowTopic := after != ""; isBelowTopic {
+		before = canvas.Ellipsis + "/"
 	}
-	return ends
+	if canvas.Width(before+topic+after) > w {
+		after = strings.Replace(after, "/partitions/", "/"+canvas.Ellipsis+"/", 1)
+	}
+	if canvas.Width(before+topic+after) > w && after == "" {
+		before = root + canvas.Ellipsis + "/"
+	}
+
+	// A name that begins with an ellipsis needs none before it.
+	short := n.Topic(topic, w-canvas.Width(before+after))
+	if strings.HasPrefix(short, canvas.Ellipsis) {
+		before = strings.TrimSuffix(before, canvas.Ellipsis+"/")
+		short = n.Topic(topic, w-canvas.Width(before+after))
+	}
+	return before + short + after
 }
 
 // shortenList replaces the last names of a list with "and N more" until it has saved excess columns
@@ -187,17 +166,34 @@ func FitLists(v *model.View, l canvas.Line, w int) canvas.Line {
 	})
 }
 
-// FitNames abbreviates long topic and partition names in l, but only as much as is needed to fit w
-// columns. It applies FitLists first, because one full name and a count are more informative than
-// several truncated names.
-func FitNames(v *model.View, l canvas.Line, w int) canvas.Line {
+// Fit abbreviates long topic and partition names in l, but only as much as is needed to fit w columns.
+// It applies FitLists first, because one full name and a count are more informative than several
+// truncated names.
+func (n Names) Fit(l canvas.Line, w int) canvas.Line {
 	const minNameWidth = MaxShortNameWidth * 2 / 3
 
-	l = FitLists(v, l, w)
+	l = FitLists(n.cluster, l, w)
 	excess := canvas.Width(l.Text()) - w
 	if excess <= 0 {
 		return l
 	}
+
+	return n.shortenIn(l, func(name string, shorten func(w int) string) string {
+		short := shorten(max(minNameWidth, len(name)-excess))
+		excess -= len(name) - canvas.Width(short)
+		return short
+	})
+}
+
+// FitEach abbreviates each name in l to w columns. It is for a text that will be wrapped to that width.
+func (n Names) FitEach(l canvas.Line, w int) canvas.Line {
+	return n.shortenIn(l, func(_ string, shorten func(w int) string) string { return shorten(w) })
+}
+
+// shortenIn replaces each long topic, partition or replica name in l by the result of choose, which gets the
+// name and the function that shortens it.
+func (n Names) shortenIn(l canvas.Line, choose func(name string, shorten func(w int) string) string) canvas.Line {
+	inLine := Among(n.cluster, func() []string { return slices.Concat(n.shown(), TopicsIn(l.Text())) })
 
 	return replaceMatches(l, longName, func(name string) string {
 		if !looksLikeTopic(name) {
@@ -207,11 +203,7 @@ func FitNames(v *model.View, l canvas.Line, w int) canvas.Line {
 		// Shorten only the topic, so that a partition's number stays intact.
 		suffix := PartitionSuffix.FindString(name)
 		topic := strings.TrimSuffix(name, suffix)
-		width := max(minNameWidth, len(name)-excess)
-		short := ShortName(v, topic, max(1, width-len(suffix))) + suffix
-
-		excess -= len(name) - canvas.Width(short)
-		return short
+		return choose(name, func(w int) string { return inLine.Topic(topic, w-len(suffix)) + suffix })
 	})
 }
 
@@ -243,7 +235,8 @@ func WithoutTopic(l canvas.Line, topic string, w int) canvas.Line {
 			return "the topic"
 		}
 		if tp, err := model.ParseTopicPartition(name); err == nil && tp.Topic == topic {
-			return strings.TrimSuffix(mention, name) + "partition " + Itoa(tp.Partition)
+			kind := strings.Replace(strings.TrimSuffix(mention, name), "replica ", "a replica of ", 1)
+			return kind + "partition " + Itoa(tp.Partition)
 		}
 		return mention
 	})

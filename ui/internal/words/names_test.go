@@ -17,31 +17,6 @@ func newViewWithTopics(topics ...string) *model.View {
 	return cluster.Freeze()
 }
 
-func TestShortNameKeepsSimilarTopicsDistinct(t *testing.T) {
-	names := []string{
-		longTopic,
-		"prod.eu-west-2.checkout.cart-abandoned.v1",
-		"prod.us-east-1.checkout.cart-abandoned.v1",
-		"prod.eu-west-1.checkout.cart-abandoned.v2",
-	}
-	view := newViewWithTopics(names...)
-
-	for width := 20; width < 45; width++ {
-		seen := map[string]bool{}
-		for _, name := range names {
-			short := ShortName(view, name, width)
-			if seen[short] {
-				t.Errorf("ShortName(%q, %d) = %q, the same as for another topic", name, width, short)
-			}
-			seen[short] = true
-
-			if got, want := canvas.Width(short), min(width, len(name)); got != want {
-				t.Errorf("ShortName(%q, %d) = %q with %d columns, want %d", name, width, short, got, want)
-			}
-		}
-	}
-}
-
 func TestFitNamesCutsOnlyTopics(t *testing.T) {
 	view := newViewWithTopics(longTopic)
 	tests := []struct {
@@ -51,15 +26,15 @@ func TestFitNamesCutsOnlyTopics(t *testing.T) {
 		want  string
 	}{
 		{"topic that fits", "Take " + longTopic, 80, "Take " + longTopic},
-		{"long partition name", "Take " + longTopic + "-12", 27, "Take prod.e" + canvas.Ellipsis + "abandoned.v1-12"},
+		{"long partition name", "Take " + longTopic + "-12", 27, "Take …cart-abandoned.v1-12"},
 		{"znode path", "/brokers/topics/" + longTopic, 20, "/brokers/topics/" + longTopic},
 		{"config name", "unclean.leader.election.enable", 20, "unclean.leader.election.enable"},
 		{"event name", "AutoPreferredReplicaLeaderElection", 20, "AutoPreferredReplicaLeaderElection"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			if got := FitNames(view, canvas.Line{{Text: tt.text}}, tt.width).Text(); got != tt.want {
-				t.Errorf("FitNames(%q, %d) = %q, want %q", tt.text, tt.width, got, tt.want)
+			if got := Alone(view).Fit(canvas.Line{{Text: tt.text}}, tt.width).Text(); got != tt.want {
+				t.Errorf("Fit(%q, %d) = %q, want %q", tt.text, tt.width, got, tt.want)
 			}
 		})
 	}
@@ -86,8 +61,8 @@ func TestFitNamesShortensListsByWholeNames(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			if got := FitNames(view, canvas.Line{{Text: tt.text}}, tt.width).Text(); got != tt.want {
-				t.Errorf("FitNames(%q, %d) = %q, want %q", tt.text, tt.width, got, tt.want)
+			if got := Alone(view).Fit(canvas.Line{{Text: tt.text}}, tt.width).Text(); got != tt.want {
+				t.Errorf("Fit(%q, %d) = %q, want %q", tt.text, tt.width, got, tt.want)
 			}
 		})
 	}
@@ -103,6 +78,7 @@ func TestWithoutTopic(t *testing.T) {
 		{"topic name", "Queue " + longTopic + ".", longTopic, 20, "Queue the topic."},
 		{"after the word topic", "delete topic " + longTopic, longTopic, 20, "delete the topic"},
 		{"partition name", "Take " + longTopic + "-3 offline", longTopic, 20, "Take partition 3 offline"},
+		{"replica", "Take replica " + longTopic + "-3 offline", longTopic, 20, "Take a replica of partition 3 offline"},
 		{"another topic", "delete topic " + longTopic + ".dlq", longTopic, 20, "delete topic " + longTopic + ".dlq"},
 		{"line that fits", "Queue " + longTopic, longTopic, 80, "Queue " + longTopic},
 		{"short topic name", "Queue orders", "orders", 5, "Queue orders"},
