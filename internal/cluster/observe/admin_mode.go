@@ -1,5 +1,14 @@
 package observe
 
+// This file takes a change to a live cluster from the operator's command to the write:
+//
+//  1. A command, such as command.DeleteTopic, is planned in the background.
+//  2. The dashboard shows the plan, and the operator confirms or withdraws it.
+//  3. A confirmed plan is written in the background (see admin_write.go).
+//  4. The written change is followed until it has taken effect (see admin_progress.go).
+//
+// Only one plan or write runs at a time. Its result returns to the event loop through Results.
+
 import (
 	"errors"
 	"time"

@@ -1,5 +1,9 @@
 package observe
 
+// These tests check that a change is written only if its plan is current and the operator has
+// confirmed it. They use adminRig (admin_rig_test.go), whose plans are numbered from 1 and are all
+// called "a change".
+
 import (
 	"errors"
 	"fmt"
