@@ -98,7 +98,8 @@ func pressRandomKeys(t *testing.T, seed int, bug plantedBug) map[keyViolation]st
 		o.requestDeletion()
 		for range random.IntN(stopsBeforeLogsAreDeleted) {
 			f := o.controllerFrame()
-			o.session.Submit(command.WithoutReply(command.StepBy{Grain: model.PhaseGrain, Position: f.Position, Confirms: !f.Pause.ErasesLogs}))
+			step := command.StepBy{Grain: model.PhaseGrain, Position: f.Position, Confirms: !f.Pause.ErasesLogs}
+			o.session.Submit(command.WithoutReply(step))
 			o.advance(time.Second)
 		}
 		o.resetConsent()

@@ -1,6 +1,8 @@
 package inspect
 
 import (
+	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -181,5 +183,37 @@ func TestPathsOfSimilarTopicsStayDistinct(t *testing.T) {
 			}
 			topicOf[short] = topic
 		}
+	}
+}
+
+func TestSimilarTopicsNeverLookTheSameInTree(t *testing.T) {
+	const seeds, topics = 10, 6
+	topicRow := regexp.MustCompile(`[▸▾] (\S*…\S*)`)
+
+	shortened := 0
+	for seed := range uint64(seeds) {
+		f := newFixture()
+		names := sample.SimilarTopicNames(rand.New(rand.NewPCG(seed, 0)), topics)
+		for _, name := range names {
+			f.addTopic(name)
+		}
+		f.load()
+		f.inspector.Reveal(statetree.ID("Controller/allTopics/" + slices.Max(names)))
+
+		for f.width = 80; f.width <= 200; f.width += 7 {
+			screen := f.draw()
+			var shown []string
+			for _, match := range topicRow.FindAllStringSubmatch(screen, -1) {
+				if slices.Contains(shown, match[1]) {
+					t.Fatalf("seed %d, width %d: two topics are shown as %s:\n%s", seed, f.width, match[1], screen)
+				}
+				shown = append(shown, match[1])
+			}
+			shortened += len(shown)
+		}
+	}
+
+	if shortened == 0 {
+		t.Error("no name was shortened")
 	}
 }

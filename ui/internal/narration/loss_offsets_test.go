@@ -75,7 +75,11 @@ func TestErasesOffsets(t *testing.T) {
 		{"real brokers erase logs", frame.Frame{Pause: frame.Pause{Erases: true, ErasesLogs: true}}, false},
 		{"partition is removed", frame.Frame{PendingStep: removePartition}, true},
 		{"partition goes offline", frame.Frame{PendingStep: partitionOffline}, false},
-		{"brokers have yet to be notified", frame.Frame{PendingStep: sendMetadata, Pause: frame.Pause{Request: deleting("orders", "")}}, true},
+		{
+			"brokers have yet to be notified",
+			frame.Frame{PendingStep: sendMetadata, Pause: frame.Pause{Request: deleting("orders", "")}},
+			true,
+		},
 		{
 			"brokers have been notified",
 			frame.Frame{PendingStep: sendMetadata, Pause: frame.Pause{Request: deleting("orders", "the offsets")}},
