@@ -54,7 +54,7 @@ func TestQueueNamesSharedBlockerOnce(t *testing.T) {
 
 	s.pressKeys("4")
 	checkContains(t, "the whole queue", s.text(), "6 topics, all waiting for broker 5")
-	rowWithAge := regexp.MustCompile(`prod\S+ +\d+ of \d+ +\d+s`)
+	rowWithAge := regexp.MustCompile(`prod\S+ +\d+ of \d+ deleted +\d+s`)
 	if got := len(rowWithAge.FindAllString(s.text(), -1)); got != 6 {
 		t.Errorf("got %d whole names with progress and age, want 6:\n%s", got, s.text())
 	}
@@ -89,4 +89,16 @@ func TestSmallHomeSaysWhatAllHiddenDeletionsWaitFor(t *testing.T) {
 
 	f = cluster.deleteTopic("c").frameWhenIdle()
 	checkOmits(t, "with two blockers", newScreen(f, 80, 24).text(), "all waiting for")
+}
+
+func TestFindingOfSeveralBlockedDeletionsOpensWholeQueue(t *testing.T) {
+	s := newScreen(blockedProductionFrame(t), 120, 36)
+	s.pressKeys("/", "d", "e", "l", "e", "t", "i", "o", "n", "s", "enter", "end")
+	checkContains(t, "the footer", s.text(), "enter open the queue")
+
+	s.pressKeys("enter")
+	checkContains(t, "the queue", s.text(), "6 topics, all waiting for broker 5", "replicas waiting", "f fix")
+
+	s.pressKeys("D")
+	checkContains(t, "the question", s.text(), "This topic is already queued for deletion.")
 }

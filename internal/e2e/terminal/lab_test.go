@@ -234,7 +234,7 @@ func TestLabShowsWritesOfAnotherClient(t *testing.T) {
 
 	// Request a deletion.
 	labtest.CreateMarker(t, client, "orders")
-	waitForCounts(pane, withoutOrders, "9 of 9  deleted")
+	waitForCounts(pane, withoutOrders, "9/9  deleted")
 
 	// Force a failover.
 	if err := client.Delete(znode.ControllerPath, model.AnyVersion); err != nil {

@@ -19,7 +19,7 @@ const deletionDetailIndent = "   "
 
 // DeletionLines returns the detail lines for a deletion, most useful first.
 func DeletionLines(f *frame.Frame, d *story.Deletion) []line {
-	lines := []line{deletionStagesLine(d.Stage)}
+	lines := []line{deletionStagesLine(f, d)}
 	if fix := deletionFixLine(f, d.Topic); fix != nil && d.BlockedBy != nil {
 		lines = append(lines, append(line{{plain, deletionDetailIndent}}, fix...))
 	}
@@ -28,7 +28,8 @@ func DeletionLines(f *frame.Frame, d *story.Deletion) []line {
 
 // deletionStagesLine returns the row of a deletion's stages, or a sentence if the deletion is
 // outside their usual sequence.
-func deletionStagesLine(stage story.DeletionStage) line {
+func deletionStagesLine(f *frame.Frame, d *story.Deletion) line {
+	stage := d.Stage
 	indent := span{plain, deletionDetailIndent}
 	switch stage {
 	case story.StageUnknown:
@@ -46,6 +47,13 @@ func deletionStagesLine(stage story.DeletionStage) line {
 	var stages []line
 	for i, label := range deletionStageLabels[:story.Deleted] {
 		stages = append(stages, stageLine(label, i, current))
+	}
+
+	// A controller that has a step to take may still be deleting the replicas on other brokers.
+	isStalled := stage == story.DeletesReplicas && d.BlockedBy != nil && f.PendingStep == nil
+	if deleted, total := d.Progress(); isStalled && d.Census.Known && !d.Uncounted {
+		left := words.MarkInferred(text.Plural(total-deleted, "replica"), d.Inferred)
+		stages[current] = activeStage(left + " waiting")
 	}
 	return joinStages(stages...)
 }

@@ -117,7 +117,12 @@ func (c DeletionColumns) countText(d *story.Deletion) string {
 	case d.Uncounted || !d.Census.Known:
 		return "?" + of + itoa(total)
 	}
-	return words.MarkInferred(itoa(deleted)+of+itoa(total), d.Inferred)
+
+	count := words.MarkInferred(itoa(deleted)+of+itoa(total), d.Inferred)
+	if c.NamesBlocker && !c.isBrief { // no stage follows that would say what is counted
+		count += " deleted"
+	}
+	return count
 }
 
 func (c DeletionColumns) blockersText(d *story.Deletion) string {
@@ -158,7 +163,7 @@ func deletionFixLine(f *frame.Frame, topic string) line {
 	// topics, so it would mislead here.
 	cost := FixCostLabel(fix, &finding.Concern{})
 	if cost.Style == good {
-		cost = span{faint, "the topic will be deleted"}
+		cost = span{faint, "this finishes the deletion"}
 	}
 	return line{{faint, "fix: "}, {strong, words.FixTitle(&fix.Remedy) + "  "}, cost}
 }
