@@ -36,7 +36,8 @@ func TestOneKeyFromHomeOpensWholeQueue(t *testing.T) {
 func blockedProductionFrame(t *testing.T) *frame.Frame {
 	cluster := newProductionCluster(t).killBroker(5)
 	for _, topic := range []string{
-		"eu-central-1.billing.invoice-issued.v1", "us-east-1.billing.invoice-issued.v1", "us-east-1.billing.invoice-paid.v1",
+		"eu-central-1.billing.invoice-issued.v1", "us-east-1.billing.invoice-issued.v1",
+		"us-east-1.billing.invoice-paid.v1",
 		"eu-west-1.checkout.cart-abandoned.v1", "eu-central-1.checkout.order-cancelled.v1",
 		"eu-central-1.inventory.reservation-expired.v1",
 	} {
@@ -48,7 +49,8 @@ func blockedProductionFrame(t *testing.T) *frame.Frame {
 
 func TestQueueNamesSharedBlockerOnce(t *testing.T) {
 	s := newScreen(blockedProductionFrame(t), 120, 36)
-	checkContains(t, "Home", s.text(), "Deletion queue ─ awaits broker 5", "invoice-paid.v1", "cart-abandoned.v1", "15/18")
+	checkContains(t, "Home", s.text(),
+		"Deletion queue ─ awaits broker 5", "invoice-paid.v1", "cart-abandoned.v1", "15/18")
 	checkPhraseCount(t, s.text(), "awaits broker 5", 1)
 	checkOmits(t, "Home, whose arrows move among the findings,", s.text(), "► …")
 

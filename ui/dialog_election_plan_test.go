@@ -33,7 +33,8 @@ func TestSConfirmsElectionAndPauses(t *testing.T) {
 	t.Run("no data loss", func(t *testing.T) {
 		s := plannedElectionScreen(frame.ControlMode, command.NoDataLoss).pressKeys("s")
 
-		checkSentExactly(t, s.commands, command.PreviewElection{}, electPreferred, pause, command.Consent{Number: 1, Typed: "y"})
+		checkSentExactly(t, s.commands, command.PreviewElection{}, electPreferred,
+			pause, command.Consent{Number: 1, Typed: "y"})
 		checkStepViewIsOpen(t, s)
 		checkDialogsOpen(t, s, 0)
 	})
@@ -44,7 +45,8 @@ func TestSConfirmsElectionAndPauses(t *testing.T) {
 		checkNoneSent[command.Consent](t, s)
 
 		s.typeText("all").pressKeys("enter")
-		checkSentExactly(t, s.commands, command.PreviewElection{}, electPreferred, pause, command.Consent{Number: 1, Typed: "all"})
+		checkSentExactly(t, s.commands, command.PreviewElection{}, electPreferred,
+			pause, command.Consent{Number: 1, Typed: "all"})
 		checkStepViewIsOpen(t, s)
 	})
 

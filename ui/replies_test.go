@@ -240,7 +240,8 @@ func runReplayMode(t *testing.T, use func(app.Screen)) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 
-	backend, err := app.ReplayScreen(ctx, replay.PastOptions{Data: []userfile.Source{recordedZooKeeper}}, labTimeOptions)
+	backend, err := app.ReplayScreen(ctx,
+		replay.PastOptions{Data: []userfile.Source{recordedZooKeeper}}, labTimeOptions)
 	if err != nil {
 		t.Fatal(err)
 	}

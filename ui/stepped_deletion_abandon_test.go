@@ -59,10 +59,12 @@ func TestNoticeOfAbandonedDeletionStaysUntilSeen(t *testing.T) {
 // that is kept.
 func TestConfirmedDeletionIsNamedBesideSteppedOne(t *testing.T) {
 	f := noWayBackFrame()
-	f.Pause.Request = &frame.HeldRequest{What: "the deletion of clicks", Withdrawal: model.Withdrawal{Deletions: []string{"clicks"}}}
+	f.Pause.Request = &frame.HeldRequest{What: "the deletion of clicks",
+		Withdrawal: model.Withdrawal{Deletions: []string{"clicks"}}}
 	checkContains(t, "the countdown", newStepViewScreen(f, 80, 24).text(), "deleting clicks and abandoning orders")
 
-	f.Pause.Request = &frame.HeldRequest{What: "the deletion of clicks", TooLate: "the brokers have been told to delete the logs"}
+	f.Pause.Request = &frame.HeldRequest{What: "the deletion of clicks",
+		TooLate: "the brokers have been told to delete the logs"}
 	question := unwrapDialogText(dialogText(newScreen(f, 80, 24).pressKeys(keyQuit)))
 	checkContains(t, "after q", question, "abandon the deletion of orders", "too late to abandon the deletion of clicks")
 }

@@ -97,7 +97,9 @@ func TestObserverStepsBackThroughDeletion(t *testing.T) {
 		o.waitForInOrder(rowWithCells("9 of 9", "deleted"), "orders was deleted")
 
 		// Going back skips the later work for another topic.
-		l.Session().Submit(command.WithoutReply(command.CreateTopic{Topic: "later", Partitions: 1, ReplicationFactor: 1}))
+		l.Session().Submit(command.WithoutReply(
+			command.CreateTopic{Topic: "later", Partitions: 1, ReplicationFactor: 1},
+		))
 		o.waitFor("the new topic", func() bool { return o.frame.View.KnowsTopic("later") })
 		o.pressKeys(keyStepBack)
 		o.waitForInOrder("Next ═  ", "Remove znodes for orders")

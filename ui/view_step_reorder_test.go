@@ -61,7 +61,9 @@ func TestStepFinishesReordersWithoutTakingLaterWork(t *testing.T) {
 	o.waitForText("Next ═  Finish reordering replicas for 10 partitions")
 
 	// Another client's reorder gets a step of its own.
-	l.Session().Submit(command.WithoutReply(command.Reassign{TopicPartition: model.TP("clicks", 0), Target: []int32{3, 2}}))
+	l.Session().Submit(command.WithoutReply(
+		command.Reassign{TopicPartition: model.TP("clicks", 0), Target: []int32{3, 2}},
+	))
 	o.pressKeys(keyStep)
 	o.waitForInOrder("Last ━  Reordered replicas for 10 partitions", "Next ═  Put broker 3 first for clicks-0")
 }

@@ -165,5 +165,6 @@ func beginsErasure(f *frame.Frame, e *engine.Engine, r *history.Record) bool {
 	needsMarker := func(topic string) bool {
 		return slices.Contains(f.SteppedTopics(), topic) && e.View().IsQueued(topic)
 	}
-	return f.Pause.Stepped != nil && !f.Pause.ErasesLogs && slices.ContainsFunc(hold.RewrittenTopics(r.Step), needsMarker)
+	return f.Pause.Stepped != nil && !f.Pause.ErasesLogs &&
+		slices.ContainsFunc(hold.RewrittenTopics(r.Step), needsMarker)
 }

@@ -103,7 +103,9 @@ func exerciseController(t *testing.T, session *testSession) {
 
 	// Try to create a topic with a secret config, both as a command and as a request.
 	secret := map[string]string{"sasl.jaas.config": password}
-	session.Submit(command.WithoutReply(command.CreateTopic{Topic: "refused", Partitions: 1, ReplicationFactor: 1, Config: secret}))
+	session.Submit(command.WithoutReply(
+		command.CreateTopic{Topic: "refused", Partitions: 1, ReplicationFactor: 1, Config: secret},
+	))
 	mustAsk(&model.CreateTopics{Mutation: mutation, Topics: []model.NewTopic{
 		{Topic: "refused", Partitions: 1, ReplicationFactor: 1, Config: secret},
 	}})

@@ -30,7 +30,9 @@ func (s *Session) forceMove(c command.ForceMove) error {
 
 // changeSetting changes a config in the lab. If Kafka reads the config only at startup, it also
 // restarts the controller.
-func (s *Session) changeSetting(ctx context.Context, cmd pendingCommand, c command.ChangeSetting) (async bool, refusal error) {
+func (s *Session) changeSetting(
+	ctx context.Context, cmd pendingCommand, c command.ChangeSetting,
+) (async bool, refusal error) {
 	// Try the change on a copy. The lab makes the real change.
 	cfg := s.opt.Engine.Config()
 	needsRestart, err := config.Change(&cfg, c)

@@ -161,7 +161,8 @@ func TestResumeOnLeaderDeath(t *testing.T) {
 // Pause.Urgent tells the operator why the cluster needs its controller now.
 func TestUrgentReason(t *testing.T) {
 	wantUrgent := func(reason string) action {
-		return wantFrame(fmt.Sprintf("urgent %q", reason), func(f *frame.Frame) bool { return f.Pause.Urgent == reason })
+		return wantFrame(fmt.Sprintf("urgent %q", reason),
+			func(f *frame.Frame) bool { return f.Pause.Urgent == reason })
 	}
 	wantNothingUrgent := wantUrgent("")
 

@@ -74,7 +74,8 @@ func TestWaitingClientShortensReadingTime(t *testing.T) {
 		"operator is told what the client is waiting for": {
 			createExtraTopic, operatorStepsIntoDeletion,
 			clientDeletes("extra"),
-			wantFrame("the client's request", func(f *frame.Frame) bool { return f.Pause.ClientRequest == "to delete extra" }),
+			wantFrame("the client's request",
+				func(f *frame.Frame) bool { return f.Pause.ClientRequest == "to delete extra" }),
 		},
 		"stepping restarts the normal limit": {
 			createExtraTopic, pause, operatorDeletes("t0"),

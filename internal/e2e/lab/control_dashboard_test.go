@@ -135,7 +135,9 @@ func (d dashboard) waitForPausedStep() *frame.Frame {
 // step advances the paused controller from the given frame, and waits until it has paused again.
 func (d dashboard) step(from *frame.Frame, size model.Grain) *frame.Frame {
 	d.t.Helper()
-	d.Submit(command.WithoutReply(command.StepBy{Grain: size, Position: from.Position, Confirms: from.Pause.Unconfirmed != nil}))
+	d.Submit(command.WithoutReply(
+		command.StepBy{Grain: size, Position: from.Position, Confirms: from.Pause.Unconfirmed != nil},
+	))
 	return d.waitFor("the next pause", func(f *frame.Frame) bool {
 		return f.Run == frame.Paused && f.Position > from.Position
 	})

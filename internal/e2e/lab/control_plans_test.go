@@ -59,7 +59,8 @@ func TestControlPlansAndAuditsEveryChange(t *testing.T) {
 		// A broker's death invalidates a plan, even though the paused controller hasn't handled it yet.
 		plan = dash.plan(command.DeleteTopic{Topic: "clicks"})
 		cluster.Do(command.KillBroker{Broker: 2})
-		dash.waitFor("the notice about broker 2", func(f *frame.Frame) bool { return f.Pause.Urgent == "broker 2 is down" })
+		dash.waitFor("the notice about broker 2",
+			func(f *frame.Frame) bool { return f.Pause.Urgent == "broker 2 is down" })
 		outcome := dash.confirm(plan)
 		checkContains(t, "the outcome of "+plan.What, outcome, "nothing was written", "broker 2 is down")
 	})

@@ -45,7 +45,9 @@ func TestUnconfirmedDeletionIsOnlyInKstate(t *testing.T) {
 		dash.stepToNoWayBack()
 		checkNoZnode(t, cluster.store(), marker)
 
-		dash.Submit(command.WithoutReply(command.Explain{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}}))
+		dash.Submit(command.WithoutReply(
+			command.Explain{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}},
+		))
 		dash.waitFor("an explanation that calls the marker unwritten", func(f *frame.Frame) bool {
 			text, _ := json.Marshal(f.Explanation)
 			return strings.Contains(string(text), "not written yet")
@@ -163,7 +165,8 @@ func runPausedDeletion(t *testing.T, cluster labCluster, operate func(dashboard)
 	err := runControl(t.Context(), t, options, func(dash dashboard) {
 		dash.waitFor("the paused takeover", func(f *frame.Frame) bool { return f.Run == frame.Paused && f.Controller.Self })
 		dash.confirmWithoutWaiting(dash.plan(command.DeleteTopic{Topic: "orders"}))
-		dash.waitFor("the paused deletion", func(f *frame.Frame) bool { return f.Pause.Stepped != nil && f.Outcome.State == "held" })
+		dash.waitFor("the paused deletion",
+			func(f *frame.Frame) bool { return f.Pause.Stepped != nil && f.Outcome.State == "held" })
 		operate(dash)
 	})
 	if err != nil {

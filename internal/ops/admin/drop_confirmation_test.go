@@ -109,7 +109,8 @@ func TestDropAsksForYOnlyIfDeletionHappensAnyway(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			snap := snapshotWithKnownConfig(markedForDeletion("u"), tt.alsoMarked)
 			toAbandon := &frame.HeldRequest{What: "the election"} // any request will do
-			paused := frame.Frame{View: tt.memory, Event: tt.current, Queue: tt.queue, Pause: frame.Pause{Request: toAbandon}}
+			paused := frame.Frame{View: tt.memory, Event: tt.current,
+				Queue: tt.queue, Pause: frame.Pause{Request: toAbandon}}
 
 			plan := planDropStep(t, snap, paused, command.DropStep{Abandon: true})
 

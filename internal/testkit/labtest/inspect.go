@@ -71,7 +71,8 @@ func Tail(f *frame.Frame, n int) string {
 	for _, notice := range f.Notices {
 		fmt.Fprintf(&b, "notice %d: %s\n", notice.Seq, notice.Text)
 	}
-	fmt.Fprintf(&b, "%s %s, position %d, at %v, %d queued", f.Run, f.Pause.Reason, f.Position, f.PendingStep, f.QueueLen)
+	fmt.Fprintf(&b, "%s %s, position %d, at %v, %d queued",
+		f.Run, f.Pause.Reason, f.Position, f.PendingStep, f.QueueLen)
 	return b.String()
 }
 

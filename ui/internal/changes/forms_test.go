@@ -212,7 +212,8 @@ func TestEnterInEmptyFormKeepsListOfChoices(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			s := open(tt.form, sample.LabFrame(), nothing).Press(strings.Fields(tt.keys)...)
 
-			dialogtest.CheckContains(t, "the form", s.Text(), "type one, or choose below", "Type to filter", tt.wantFirstChoice)
+			dialogtest.CheckContains(t, "the form", s.Text(),
+				"type one, or choose below", "Type to filter", tt.wantFirstChoice)
 			dialogtest.CheckNothingSent(t, s.Commands)
 
 			// The first choice is now selected, and tab takes it.

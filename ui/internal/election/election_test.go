@@ -38,7 +38,8 @@ func TestElectionOpensOnStrategyThatHelps(t *testing.T) {
 
 	t.Run("healthy cluster", func(t *testing.T) {
 		s := openWithPreview(sample.FrameOf(sample.Cluster())).Press("y")
-		dialogtest.CheckContains(t, "after y", s.Text(), "No leaders would change. 6 unchanged.", "There is nothing to do.")
+		dialogtest.CheckContains(t, "after y", s.Text(),
+			"No leaders would change. 6 unchanged.", "There is nothing to do.")
 
 		s.Press(offlineTab)
 		dialogtest.CheckContains(t, "the offline tab", s.Text(), "What if broker 1 fails?")
@@ -56,7 +57,8 @@ func TestElectionScope(t *testing.T) {
 
 	t.Run("selected topic needs no election", func(t *testing.T) {
 		s := openOn(f, words.TopicSubject("clicks")).AnswerPreview()
-		dialogtest.CheckContains(t, "the dialog", s.Text(), "for all 6 partitions", "No election is needed for topic clicks")
+		dialogtest.CheckContains(t, "the dialog", s.Text(),
+			"for all 6 partitions", "No election is needed for topic clicks")
 	})
 
 	t.Run("selected topic needs an election", func(t *testing.T) {
@@ -74,7 +76,8 @@ func TestElectionScope(t *testing.T) {
 		c.PutLeadership(model.TP("unclean", 0), sample.Leadership(2, leaderEpoch, 1, 2))
 
 		s := openOn(sample.FrameOf(c), words.TopicSubject("orders")).AnswerPreview()
-		dialogtest.CheckContains(t, "one topic", s.Text(), "1 leader will change", "Outside this scope: 2 partitions", "Press /")
+		dialogtest.CheckContains(t, "one topic", s.Text(),
+			"1 leader will change", "Outside this scope: 2 partitions", "Press /")
 
 		s.Press("/").Retype("").Press("enter").AnswerPreview()
 		dialogtest.CheckContains(t, "all topics", s.Text(), "3 leaders will change")
@@ -87,7 +90,8 @@ func TestElectionScope(t *testing.T) {
 		dialogtest.CheckContains(t, "an unknown name", s.Text(), "there is no topic, partition or broker nope")
 
 		s.Retype("broker 3").Press("enter").AnswerPreview()
-		dialogtest.CheckContains(t, "a broker", s.Text(), "for the partitions on broker 3", "1 leader will change. 3 unchanged.")
+		dialogtest.CheckContains(t, "a broker", s.Text(),
+			"for the partitions on broker 3", "1 leader will change. 3 unchanged.")
 
 		s.Press(typeScopeKey, "enter").AnswerPreview()
 		dialogtest.CheckContains(t, "an empty name", s.Text(), "for all 6 partitions")

@@ -77,7 +77,8 @@ func (c grammarCase) frame() *frame.Frame {
 	for n := range int32(6) {
 		tp := model.TP("taken", n)
 		cluster.PutLeadership(tp, sample.Leadership(1, leaderEpoch, 1, 2, 3))
-		original := command.SavedPartition{TopicPartition: tp, Replicas: []int32{3, 2, 1}, Reordered: [][]int32{{2, 1, 3}}}
+		original := command.SavedPartition{TopicPartition: tp,
+			Replicas: []int32{3, 2, 1}, Reordered: [][]int32{{2, 1, 3}}}
 		saved.Partitions = append(saved.Partitions, original)
 	}
 

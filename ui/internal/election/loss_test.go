@@ -14,7 +14,8 @@ import (
 func TestElectionSaysWhenLogLengthsAreUnknown(t *testing.T) {
 	s := previewTab(twoUncleanCandidatesFrame(), uncleanTab)
 
-	dialogtest.CheckContains(t, "the dialog", s.Text(), "kstate can't tell which replica has the most records for orders-0")
+	dialogtest.CheckContains(t, "the dialog", s.Text(),
+		"kstate can't tell which replica has the most records for orders-0")
 }
 
 func TestElectionAnnouncesLossOnce(t *testing.T) {

@@ -19,5 +19,6 @@ func TestElectionDialogSaysThatRestoreElectsPreferredLeaders(t *testing.T) {
 	c := grammarCase{mode: frame.LabMode}
 	s := open(c.frame()).Press(restoreTab).AnswerPreview()
 
-	dialogtest.CheckContains(t, "the tab", s.Text(), "and elects the preferred leaders.", "1 → 3", "replicas 2,1,3 → 3,2,1")
+	dialogtest.CheckContains(t, "the tab", s.Text(),
+		"and elects the preferred leaders.", "1 → 3", "replicas 2,1,3 → 3,2,1")
 }

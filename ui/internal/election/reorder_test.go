@@ -52,7 +52,8 @@ func TestRestoreIsNotProposedForUnrelatedSavedOrder(t *testing.T) {
 	s.SetFrame(&f)
 	s.AnswerPreview() // the dialog has settled on a tab, and asked for its preview
 
-	dialogtest.CheckContains(t, "the dialog", s.Text(), "[1 preferred]", "If you drained broker 2, run kstate elect restore.")
+	dialogtest.CheckContains(t, "the dialog", s.Text(),
+		"[1 preferred]", "If you drained broker 2, run kstate elect restore.")
 }
 
 func TestLeaderPlanIsRefreshedWhenBrokersRespondAgain(t *testing.T) {

@@ -85,9 +85,12 @@ func TestErasesOffsets(t *testing.T) {
 			frame.Frame{PendingStep: sendMetadata, Pause: frame.Pause{Request: deleting("orders", "the offsets")}},
 			false,
 		},
-		{"no partition is removed yet", frame.Frame{PendingStep: sendMetadata, Pause: frame.Pause{Request: deleting("clicks", "")}}, false},
-		{"topic is gone", frame.Frame{PendingStep: sendMetadata, Pause: frame.Pause{Request: deleting("gone", "")}}, false},
-		{"request is not a deletion", frame.Frame{PendingStep: sendMetadata, Pause: frame.Pause{Request: &frame.HeldRequest{}}}, false},
+		{"no partition is removed yet",
+			frame.Frame{PendingStep: sendMetadata, Pause: frame.Pause{Request: deleting("clicks", "")}}, false},
+		{"topic is gone", frame.Frame{PendingStep: sendMetadata, Pause: frame.Pause{Request: deleting("gone", "")}},
+			false},
+		{"request is not a deletion",
+			frame.Frame{PendingStep: sendMetadata, Pause: frame.Pause{Request: &frame.HeldRequest{}}}, false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

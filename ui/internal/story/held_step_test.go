@@ -13,9 +13,11 @@ func TestMustDropOnlyOutdatedStepOnRealCluster(t *testing.T) {
 		frame *frame.Frame
 		want  bool
 	}{
-		{"outdated, in control mode", &frame.Frame{Mode: frame.ControlMode, Pause: frame.Pause{Outdated: &frame.Outdated{}}}, true},
+		{"outdated, in control mode",
+			&frame.Frame{Mode: frame.ControlMode, Pause: frame.Pause{Outdated: &frame.Outdated{}}}, true},
 		{"current, in control mode", &frame.Frame{Mode: frame.ControlMode}, false},
-		{"outdated, in the lab", &frame.Frame{Mode: frame.LabMode, Pause: frame.Pause{Outdated: &frame.Outdated{}}}, false},
+		{"outdated, in the lab",
+			&frame.Frame{Mode: frame.LabMode, Pause: frame.Pause{Outdated: &frame.Outdated{}}}, false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -43,7 +43,8 @@ func TestInputEditing(t *testing.T) {
 		{"type a space", "a", []string{"ctrl+x", "space", "ctrl+f"}, "a ", 2},
 		{"delete the next word", "one two", []string{"home", "alt+f", "alt+d"}, "one", 3},
 		{"delete a last word of one character", "ab c", []string{"left", "alt+d"}, "ab ", 3},
-		{"suggestion and clipboard keys do nothing", "a", []string{"up", "down", "tab", "ctrl+n", "ctrl+p", "ctrl+v"}, "a", 1},
+		{"suggestion and clipboard keys do nothing", "a",
+			[]string{"up", "down", "tab", "ctrl+n", "ctrl+p", "ctrl+v"}, "a", 1},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

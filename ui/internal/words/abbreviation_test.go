@@ -24,11 +24,16 @@ func TestNamesKeepTheWordsThatIdentifyThem(t *testing.T) {
 	}{
 		{name: "it fits", topic: paid, shown: []string{issued}, width: 38, want: paid},
 		{name: "shared start", topic: paid, shown: []string{issued}, width: 26, want: "…billing.invoice-paid.v1"},
-		{name: "another region is shown", topic: paid, shown: []string{inEU}, width: 26, want: "…us-east-1…invoice-paid.v1"},
-		{name: "another region exists", topic: paid, cluster: []string{inEU}, width: 26, want: "…us-east-1…invoice-paid.v1"},
-		{name: "little room for the region", topic: paid, shown: []string{inEU}, width: 20, want: "…us…invoice-paid.v1"},
-		{name: "the subject beats a hidden twin", topic: paid, cluster: []string{inEU}, width: 16, want: "…invoice-paid.v1"},
-		{name: "a start of its own", topic: "payments-for-the-whole-of-production-v2", width: 24, want: "payments…production-v2"},
+		{name: "another region is shown", topic: paid, shown: []string{inEU},
+			width: 26, want: "…us-east-1…invoice-paid.v1"},
+		{name: "another region exists", topic: paid, cluster: []string{inEU},
+			width: 26, want: "…us-east-1…invoice-paid.v1"},
+		{name: "little room for the region", topic: paid, shown: []string{inEU},
+			width: 20, want: "…us…invoice-paid.v1"},
+		{name: "the subject beats a hidden twin", topic: paid,
+			cluster: []string{inEU}, width: 16, want: "…invoice-paid.v1"},
+		{name: "a start of its own", topic: "payments-for-the-whole-of-production-v2",
+			width: 24, want: "payments…production-v2"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
