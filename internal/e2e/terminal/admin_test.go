@@ -111,7 +111,7 @@ func tryNeedlessElection(pane *clitest.Pane) {
 	// The dialog's tab for offline partitions only shows what would happen.
 	const offlineTab = "2"
 	press(pane, "V").waitFor("Elect leaders")
-	press(pane, offlineTab).waitFor("what if broker 1 fails?", "now → after", "L try on a copy")
+	press(pane, offlineTab).waitFor("What if broker 1 fails?", "now → after", "L try on a copy")
 	pane.LeaveDialogs()
 
 	// The dialog opens with a preferred election, which has nothing to do.

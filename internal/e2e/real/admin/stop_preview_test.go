@@ -77,7 +77,7 @@ var previewRow = regexp.MustCompile(`(orders-\d) +\d → (\d|none)`)
 // that the broker leads. It returns the predicted leaders of all partitions of "orders".
 func readPreview(t *testing.T, dashboard *clitest.Pane, current *model.View, broker int32, event string) map[string]string {
 	t.Helper()
-	title := fmt.Sprint("what if broker ", broker, " ", event)
+	title := fmt.Sprint("What if broker ", broker, " ", event)
 	preview := waitForScreen(dashboard, "the preview", func(screen string) bool {
 		return strings.Contains(screen, title) && len(previewRow.FindAllString(screen, -1)) == current.Leads(broker)
 	})
