@@ -51,7 +51,7 @@ topic orders assignment 1,2
 start:
  wait idle
  kill broker 2
- expect eventually broker 2 down
+ expect eventually isr orders-0 1
  start broker 2
  expect eventually isr orders-0 1,2
  wait idle
