@@ -140,7 +140,7 @@ func (s *adminSession) checkChangesFromDashboard() {
 	pane.Keys("V")
 	waitFor("the plan", "1 leader will change.", "Tested on a copy: no data loss.", "y elect")
 	pane.Keys("y")
-	waitFor("the end of the election", "done: 1 of 1 partition elected")
+	waitFor("the end of the election", "done", "1 of 1 partition elected")
 	pane.LeaveDialogs()
 
 	// Delete it.

@@ -46,7 +46,7 @@ func TestRealControlRecipeFromHelp(t *testing.T) {
 	op.waitFor("STANDBY", fmt.Sprintf("Broker %d is the controller", oldController), "M take over")
 	adoptedSettings := fmt.Sprintf("settings from broker %d: auto.leader.rebalance.enable=false", oldController)
 	op.press(keyTakeOver).waitFor("won't change any leaders", adoptedSettings, "y apply")
-	op.press(keyYes).waitFor("done: kstate is the controller")
+	op.press(keyYes).waitFor("done; kstate is the controller")
 	wait.For(t, "a topic with the brokers' default replication factor", func() bool {
 		const useDefault = -1
 		created, _ := kadm.NewClient(cluster.Client()).ValidateCreateTopics(clitest.TimeoutContext(t), useDefault, useDefault, nil, "plain")
