@@ -185,8 +185,8 @@ func wantInTerminal(snapshot realkafka.Step) realtest.Summary {
 //
 //	► orders  ▰▰▱▱▱ 2 of 9  deleting replicas
 //
-// A narrow terminal has no progress bar.
-var queueRow = regexp.MustCompile(`[► ] (\S+)  [▰▱~ ]*[\d?]+(?: of |/)\d+(?: deleted)?  +(\w+)`)
+// Home has no cursor. A narrow pane writes 2/9, and may have no progress bar.
+var queueRow = regexp.MustCompile(`[►│ ] (\S+)  [▰▱~ ]*[\d?]+(?: of |/)\d+(?: deleted)?  +(\w+)`)
 
 // parseScreen reads the state graphs and the deletion queue from the dashboard.
 func parseScreen(screen string) realtest.Summary {
