@@ -63,7 +63,8 @@ func newAbbreviation(name string) *abbreviation {
 	)
 
 	a := &abbreviation{name: name}
-	offset, segment := 0, 0
+	offset := 0
+	segment := 0
 	for dotted := range strings.SplitSeq(name, ".") {
 		for text := range strings.SplitSeq(strings.ReplaceAll(dotted, "_", "-"), "-") {
 			parts := []string{text}
@@ -86,11 +87,13 @@ func newAbbreviation(name string) *abbreviation {
 
 // chunks divides s into parts of n characters.
 func chunks(s string, n int) (parts []string) {
-	start, count := 0, 0
+	start := 0
+	count := 0
 	for i := range s {
 		if count == n {
 			parts = append(parts, s[start:i])
-			start, count = i, 0
+			start = i
+			count = 0
 		}
 		count++
 	}
