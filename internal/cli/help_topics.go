@@ -129,7 +129,7 @@ func listFindings(p helpPrinter, _ *cobra.Command) {
 	var entries []helpEntry
 	for _, rule := range rules.All() {
 		// The description is written in Markdown, for the manual.
-		meaning := strings.ReplaceAll(rule.Means, "`", "")
+		meaning := strings.ReplaceAll(rule.Description, "`", "")
 		meaning = markdownLink.ReplaceAllString(meaning, "$1")
 		entries = append(entries, helpEntry{string(rule.Kind), fmt.Sprintf("(%s) %s", rule.Severity, meaning)})
 	}

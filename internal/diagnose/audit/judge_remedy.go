@@ -49,7 +49,7 @@ func (j *judge) unsimulatedRemedy(p rules.Plan) finding.Remedy {
 func (j *judge) describe(p rules.Plan, h *harm) finding.Remedy {
 	withFirstAid := j.checker.WithFirstAid(p)
 	remedy := withFirstAid.Remedy(j.Target)
-	if p.Triable() {
+	if p.CanSimulate() {
 		remedy.Steps = p.Changes()
 	}
 
@@ -68,7 +68,7 @@ func (j *judge) describe(p rules.Plan, h *harm) finding.Remedy {
 // condition doesn't hold. If p fails in simulation, it advises fixing the other findings first, so
 // that the operator still has guidance for that case.
 func (j *judge) fallbackRemedy(p rules.Plan) finding.Remedy {
-	if !p.Triable() {
+	if !p.CanSimulate() {
 		return j.unsimulatedRemedy(p)
 	}
 	if e := j.evaluate(p); e.err == nil {

@@ -22,18 +22,18 @@ import (
 // The second result describes the best replica's advantage, such as "the most records". The order
 // is nil if no improvement is known.
 // Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
-func (pl *planner) bestOrder(tp model.TopicPartition) (order []int32, advantage string) {
-	if !pl.answers().Asked() || pl.view.PartitionState(tp) != model.OfflinePartition {
+func (ab *actionBuilder) bestOrder(tp model.TopicPartition) (order []int32, advantage string) {
+	if !ab.answers().Asked() || ab.view.PartitionState(tp) != model.OfflinePartition {
 		return nil, ""
 	}
 
 	// Find the replica that Kafka would elect with the current order.
-	election := pl.elected(tp, model.OfflineUncleanStrategy)
+	election := ab.elected(tp, model.OfflineUncleanStrategy)
 	if election == nil || !election.Unclean {
 		return nil, ""
 	}
 
-	longest, found := pl.znodes.BetterLeader(tp, election.Leader)
+	longest, found := ab.znodes.BetterLeader(tp, election.Leader)
 	if !found {
 		return nil, ""
 	}
@@ -43,18 +43,18 @@ func (pl *planner) bestOrder(tp model.TopicPartition) (order []int32, advantage 
 	if longest.Diverged != nil {
 		advantage = fmt.Sprintf("the newest records (broker %d's log is longer but has diverged)", longest.Broker)
 	}
-	others := model.Without(pl.view.Assignment(tp).Replicas, []int32{best})
+	others := model.Without(ab.view.Assignment(tp).Replicas, []int32{best})
 	return append([]int32{best}, others...), advantage
 }
 
 // electBest is like electUnclean, but first uses electLongestLog for the partitions where Kafka
 // would otherwise elect a worse replica.
-func (pl *planner) electBest(list []model.TopicPartition, noOthersOffline bool) Plan {
+func (ab *actionBuilder) electBest(list []model.TopicPartition, noOthersOffline bool) Plan {
 	var steps []Plan
 	var reordered, rest []model.TopicPartition
 	orders := map[string][]int32{} // by partition name
 	for _, tp := range list {
-		step, order := pl.electLongestLog(tp)
+		step, order := ab.electLongestLog(tp)
 		if order == nil {
 			rest = append(rest, tp)
 			continue
@@ -70,32 +70,32 @@ func (pl *planner) electBest(list []model.TopicPartition, noOthersOffline bool) 
 	if rest == nil {
 		return plan
 	}
-	return then(plan, pl.electUnclean(rest, noOthersOffline))
+	return sequence(plan, ab.electUnclean(rest, noOthersOffline))
 }
 
 // electLongestLog returns a plan that reorders tp's replicas according to bestOrder and then
 // requests an unclean election. It first cancels a running reassignment, which fixes the order. It also
 // returns the new order, which is nil if reordering is unnecessary or impossible.
-func (pl *planner) electLongestLog(tp model.TopicPartition) (plan Plan, order []int32) {
-	order, advantage := pl.bestOrder(tp)
-	if order == nil || pl.mayPredate24() {
+func (ab *actionBuilder) electLongestLog(tp model.TopicPartition) (plan Plan, order []int32) {
+	order, advantage := ab.bestOrder(tp)
+	if order == nil || ab.mayPredate24() {
 		return Plan{}, nil
 	}
 
 	// Cancelling deletes the logs of the replicas that the reassignment is adding.
 	best := order[0]
-	assignment := pl.view.Assignment(tp)
+	assignment := ab.view.Assignment(tp)
 	if slices.Contains(assignment.Adding, best) {
 		return Plan{}, nil
 	}
 	order = model.Without(order, assignment.Adding)
 
-	plan = pl.markRecordsAtRisk([]model.TopicPartition{tp})
+	plan = ab.markRecordsAtRisk([]model.TopicPartition{tp})
 	if assignment.IsBeingReassigned() {
-		plan.actions = pl.cancelReassignment(tp).actions
+		plan.actions = ab.cancelReassignment(tp).actions
 	}
 
-	elect := pl.electUncleanByName(tp, best)
+	elect := ab.electUncleanByName(tp, best)
 	elect.kind = InOrder(ReorderReplicas, ElectUnclean)
 	elect.words = fmt.Sprintf("make broker %d the leader of %s with an unclean election, because it has %s",
 		best, tp, advantage)
@@ -105,14 +105,14 @@ func (pl *planner) electLongestLog(tp model.TopicPartition) (plan Plan, order []
 }
 
 // electUncleanByName returns the commands that elect the given replica of tp, although it is out of sync.
-func (pl *planner) electUncleanByName(tp model.TopicPartition, leader int32) action {
+func (ab *actionBuilder) electUncleanByName(tp model.TopicPartition, leader int32) action {
 	moveLeader := command.MoveLeaders{
 		Goal:    command.NamedLeader,
 		Scope:   model.Scope{Subject: model.PartitionAsSubject(tp)},
 		Leader:  leader,
 		Unclean: true,
 	}
-	electCommand := pl.viaBrokers(
+	electCommand := ab.viaBrokers(
 		kstate("elect run --strategy unclean", option("--leader", fmt.Sprint(leader)), partitionOptions(tp)))
 	return action{verb: finding.ActionRun, command: electCommand, dashboardCommands: []command.Command{moveLeader}}
 }
@@ -123,15 +123,15 @@ func (pl *planner) electUncleanByName(tp model.TopicPartition, leader int32) act
 //
 // The plan must run before the one from allowUncleanOnce. On Kafka 2.1 and later, enabling unclean
 // election immediately elects leaders for all of a topic's offline partitions.
-func (pl *planner) putBestFirst(topics []string) Plan {
+func (ab *actionBuilder) putBestFirst(topics []string) Plan {
 	var edits []Plan
 	for _, topic := range topics {
 		orders := map[int32][]int32{} // by partition
 		example := ""
-		for n := range pl.view.Topic(topic).Partitions() {
+		for n := range ab.view.Topic(topic).Partitions() {
 			tp := model.TP(topic, n)
-			order, advantage := pl.bestOrder(tp)
-			if order != nil && !pl.isMoving(tp) {
+			order, advantage := ab.bestOrder(tp)
+			if order != nil && !ab.isMoving(tp) {
 				orders[n] = order
 				example = cmp.Or(example, fmt.Sprintf("in partition %d, broker %d has %s", n, order[0], advantage))
 			}
@@ -147,13 +147,13 @@ func (pl *planner) putBestFirst(topics []string) Plan {
 				a.Replicas = orders[n]
 			}
 		}
-		edits = append(edits, pl.rewrite(words, topic, reorder))
+		edits = append(edits, ab.rewrite(words, topic, reorder))
 	}
 
 	if edits == nil {
 		return Plan{}
 	}
-	return then(
+	return sequence(
 		series(edits, "reorder the replicas for %d topics, or Kafka will elect shorter logs", len(edits)),
 		moveController().withTextAppended(" so that it reads the new order"))
 }
@@ -161,13 +161,13 @@ func (pl *planner) putBestFirst(topics []string) Plan {
 // shorterLogCaveat returns a caveat that an unclean election won't choose the best replica for some
 // of the given partitions. This happens when a partition is being reassigned, which prevents
 // reordering its replicas. The result is "" if no partition is affected.
-func (pl *planner) shorterLogCaveat(list []model.TopicPartition) string {
+func (ab *actionBuilder) shorterLogCaveat(list []model.TopicPartition) string {
 	var affected []model.TopicPartition
 	for _, tp := range list {
-		if !pl.isMoving(tp) {
+		if !ab.isMoving(tp) {
 			continue
 		}
-		if order, _ := pl.bestOrder(tp); order != nil {
+		if order, _ := ab.bestOrder(tp); order != nil {
 			affected = append(affected, tp)
 		}
 	}

@@ -9,7 +9,9 @@ import (
 
 // This file chooses the broker that suggested commands connect to.
 
-func (pl *planner) bootstrapOption() []string { return option("--bootstrap-server", pl.Bootstrap()) }
+func (ab *actionBuilder) bootstrapOption() []string {
+	return option("--bootstrap-server", ab.Bootstrap())
+}
 
 // A bootstrapServer is the broker that a suggested command connects to first.
 type bootstrapServer struct {
@@ -18,8 +20,8 @@ type bootstrapServer struct {
 }
 
 // viaBrokers returns a kstate command that sends its change to the controller instead of writing a znode.
-func (pl *planner) viaBrokers(c commandLine) commandLine {
-	c.broker = pl.bootstrap()
+func (ab *actionBuilder) viaBrokers(c commandLine) commandLine {
+	c.broker = ab.bootstrap()
 	return c
 }
 
@@ -35,7 +37,7 @@ func (s bootstrapServer) flags(to Target) []string {
 
 // findBootstrap returns the broker to use in suggested commands, or a placeholder if none is
 // suitable. It prefers a broker that has responded, and then a PLAINTEXT listener, which needs no login.
-func (pl *planner) findBootstrap() bootstrapServer {
+func (ab *actionBuilder) findBootstrap() bootstrapServer {
 	// The kinds of addresses, from worst to best.
 	const (
 		noAddress = iota
@@ -52,12 +54,12 @@ func (pl *planner) findBootstrap() bootstrapServer {
 		}
 	}
 
-	for _, b := range pl.view.Brokers() {
-		if pl.unfitToLead(b.ID) {
+	for _, b := range ab.view.Brokers() {
+		if ab.unfitToLead(b.ID) {
 			continue
 		}
 
-		response := pl.answer(b.ID)
+		response := ab.answer(b.ID)
 		if response != nil && response.Contact == state.Answered && response.Address != "" {
 			isSecured := slices.ContainsFunc(b.Endpoints, func(e model.Endpoint) bool {
 				return e.Listener == response.Listener && e.Protocol != "PLAINTEXT"
@@ -79,4 +81,4 @@ func (pl *planner) findBootstrap() bootstrapServer {
 }
 
 // unfitToLead reports whether there is a known reason not to make the broker a leader.
-func (pl *planner) unfitToLead(id int32) bool { return pl.mayLead(id).Objection() != "" }
+func (ab *actionBuilder) unfitToLead(id int32) bool { return ab.mayLead(id).Objection() != "" }

@@ -34,7 +34,7 @@ func changesOnBrokers(ids []int32, steps ...string) (list []finding.Change) {
 }
 
 // start returns a plan that starts the given brokers without any precautions. To start them safely,
-// use adviser.bringBack, which chooses the order and adds preconditions.
+// use remedyPlanner.bringBack, which chooses the order and adds preconditions.
 func start(ids ...int32) Plan {
 	a := action{
 		kind:    StartBroker,
@@ -73,7 +73,7 @@ func startEmpty(ids ...int32) Plan {
 }
 
 // restart returns a plan that restarts the given brokers one at a time.
-func (pl *planner) restart(ids ...int32) Plan {
+func (ab *actionBuilder) restart(ids ...int32) Plan {
 	a := action{
 		kind:    RestartBroker,
 		verb:    finding.ActionRestart,
@@ -86,16 +86,16 @@ func (pl *planner) restart(ids ...int32) Plan {
 	}
 
 	// Restarting the controller's broker also causes a controller failover.
-	controller := pl.controllerStatus().ID
+	controller := ab.controllerStatus().ID
 	if slices.Contains(ids, controller) {
 		a.changes = append(a.changes, moveController().Changes()...)
 	}
 	return planOf(a)
 }
 
-// startByHand returns a plan for a manual step that starts or restarts the given brokers. The
+// manualStartStep returns a plan for a manual step that starts or restarts the given brokers. The
 // format string and args describe the step. If ids is nil, the operator chooses the brokers.
-func startByHand(ids []int32, format string, args ...any) Plan {
+func manualStartStep(ids []int32, format string, args ...any) Plan {
 	return planOf(action{
 		verb:         finding.ActionOther,
 		words:        fmt.Sprintf(format, args...),
@@ -138,7 +138,7 @@ func awaitSync(kind finding.RemedyKind, ids ...int32) Plan {
 }
 
 // waitFor is like awaitSync, but its plan is not simulated.
-func waitFor(ids ...int32) Plan { return awaitSync(AwaitReplica, ids...).withoutTrial() }
+func waitFor(ids ...int32) Plan { return awaitSync(AwaitReplica, ids...).withoutSimulation() }
 
 // repairNetwork returns a plan to repair the connections between the given brokers, or all of a
 // broker's connections if only one is given.
@@ -181,9 +181,9 @@ func folderNames(list []model.TopicPartition) string {
 
 // removeLogs returns a plan that removes the logs of the given partitions, which must belong to one
 // topic, from each broker that hosts the topic.
-func (pl *planner) removeLogs(list []model.TopicPartition) Plan {
+func (ab *actionBuilder) removeLogs(list []model.TopicPartition) Plan {
 	topic := list[0].Topic
-	hosts := pl.topicHosts(topic)
+	hosts := ab.topicHosts(topic)
 	a := action{
 		kind: RemoveLogs,
 		verb: finding.ActionOther,
@@ -193,7 +193,7 @@ func (pl *planner) removeLogs(list []model.TopicPartition) Plan {
 	}
 
 	for _, id := range hosts {
-		if pl.view.IsLiveOrShuttingDown(id) {
+		if ab.view.IsLiveOrShuttingDown(id) {
 			a.changes = append(a.changes, finding.Change{Do: brokerDown, Broker: id})
 		}
 		a.changes = append(a.changes,

@@ -13,28 +13,28 @@ import (
 // setting from the brokers' server.properties, so kstate doesn't always know whether it is on.
 
 // disableUnclean returns a plan that disables unclean election for the given topics.
-func (pl *planner) disableUnclean(topics []string) Plan {
-	topics = slices.DeleteFunc(slices.Clone(topics), pl.configRepairDisablesUnclean)
+func (ab *actionBuilder) disableUnclean(topics []string) Plan {
+	topics = slices.DeleteFunc(slices.Clone(topics), ab.configRepairDisablesUnclean)
 
 	// A few kafka-configs.sh commands are cheap enough to run even where they may be unnecessary.
-	if len(topics) <= FewLines && len(pl.view.Live()) > 0 {
-		return pl.disableUncleanOnAll(topics)
+	if len(topics) <= FewLines && len(ab.view.Live()) > 0 {
+		return ab.disableUncleanOnAll(topics)
 	}
-	return pl.disableUncleanWhereEnabled(topics)
+	return ab.disableUncleanWhereEnabled(topics)
 }
 
 // configRepairDisablesUnclean reports whether the topic has both offline partitions and a config
 // that stops brokers. The plan from correctSettings disables unclean election as it repairs that config.
-func (pl *planner) configRepairDisablesUnclean(topic string) bool {
-	return pl.fatalSettings(topic).certainty == engine.Certainly &&
-		pl.view.Topic(topic).PartitionCounts[model.OfflinePartition] > 0
+func (ab *actionBuilder) configRepairDisablesUnclean(topic string) bool {
+	return ab.fatalSettings(topic).certainty == engine.Certainly &&
+		ab.view.Topic(topic).PartitionCounts[model.OfflinePartition] > 0
 }
 
 // disableUncleanOnAll returns a plan that disables unclean election for each of the topics,
 // whatever its current setting. Whether to re-enable it later is left to the operator.
-func (pl *planner) disableUncleanOnAll(topics []string) Plan {
-	plan := pl.configureAll(DisableUnclean, topics, model.UncleanSetting, "false")
-	if !slices.ContainsFunc(topics, pl.allowsUnclean) {
+func (ab *actionBuilder) disableUncleanOnAll(topics []string) Plan {
+	plan := ab.configureAll(DisableUnclean, topics, model.UncleanSetting, "false")
+	if !slices.ContainsFunc(topics, ab.allowsUnclean) {
 		return plan
 	}
 	return plan.withCaveat("unclean election will stay off. If you need it, re-enable it once all replicas are in sync")
@@ -42,20 +42,20 @@ func (pl *planner) disableUncleanOnAll(topics []string) Plan {
 
 // disableUncleanWhereEnabled returns a plan that disables unclean election on those topics where it is
 // known to be enabled. The plan asks the operator to check the remaining topics.
-func (pl *planner) disableUncleanWhereEnabled(topics []string) Plan {
+func (ab *actionBuilder) disableUncleanWhereEnabled(topics []string) Plan {
 	var enabled, unconfirmed []string
 	for _, topic := range topics {
-		if pl.allowsUnclean(topic) {
+		if ab.allowsUnclean(topic) {
 			enabled = append(enabled, topic)
 		} else {
 			unconfirmed = append(unconfirmed, topic)
 		}
 	}
-	plan := pl.disableUncleanOnAll(enabled)
+	plan := ab.disableUncleanOnAll(enabled)
 
 	// While all brokers are down, changing their default is easier than editing many topics.
-	hasOverride := func(topic string) bool { return pl.topicSettings(topic)[model.UncleanSetting] != "" }
-	allBrokersDown := len(pl.view.Live()) == 0
+	hasOverride := func(topic string) bool { return ab.topicSettings(topic)[model.UncleanSetting] != "" }
+	allBrokersDown := len(ab.view.Live()) == 0
 	if len(enabled) > FewLines && allBrokersDown && !slices.ContainsFunc(enabled, hasOverride) {
 		plan = plan.withCaveat(
 			"these topics inherit the unclean election setting, so you can disable it in every broker's configuration instead")
@@ -70,7 +70,7 @@ func (pl *planner) disableUncleanWhereEnabled(topics []string) Plan {
 		verb: finding.ActionLook,
 		words: "make sure that " + model.UncleanSetting + " is false on the brokers, " +
 			"or the next steps can lose records (pass --properties so kstate can check)",
-		changes: pl.configureAll(DisableUnclean, unconfirmed, model.UncleanSetting, "false").Changes(),
+		changes: ab.configureAll(DisableUnclean, unconfirmed, model.UncleanSetting, "false").Changes(),
 	}
-	return then(plan, planOf(check))
+	return sequence(plan, planOf(check))
 }

@@ -16,7 +16,7 @@ func dashboardElection(s model.Strategy, subject model.Subject) []command.Comman
 
 // electPreferred returns a plan that runs a preferred leader election for tp. Like the real command, the
 // simulated change creates the election znode, so it fails while an earlier request is pending.
-func (pl *planner) electPreferred(tp model.TopicPartition) Plan {
+func (ab *actionBuilder) electPreferred(tp model.TopicPartition) Plan {
 	request := znode.EncodePreferredReplicaElection([]model.TopicPartition{tp})
 	return planOf(action{
 		kind:              ElectPreferred,
@@ -28,7 +28,7 @@ func (pl *planner) electPreferred(tp model.TopicPartition) Plan {
 	})
 }
 
-func (pl *planner) electAllPreferred() Plan {
+func (ab *actionBuilder) electAllPreferred() Plan {
 	return planOf(action{
 		kind:              ElectPreferred,
 		verb:              finding.ActionRun,
@@ -48,7 +48,7 @@ func balanceTopic(topic string) Plan {
 	})
 }
 
-func (pl *planner) balanceLeaders() Plan {
+func (ab *actionBuilder) balanceLeaders() Plan {
 	return planOf(action{
 		kind:              BalanceLeaders,
 		verb:              finding.ActionRun,

@@ -61,9 +61,9 @@ func findCause(id int32, causes string, files ...logFile) Plan {
 // broker (receiver). The plan normally refers to the controller's log files. It refers to the
 // receiving broker's files instead if the controller isn't a live broker. The same applies if
 // kstate itself is the controller, since it writes no log files.
-func (pl *planner) findCauseAtController(receiver int32, causes string) Plan {
-	controller := pl.controllerStatus().ID
-	if !pl.view.IsLive(controller) || pl.isOwnController(controller) {
+func (ab *actionBuilder) findCauseAtController(receiver int32, causes string) Plan {
+	controller := ab.controllerStatus().ID
+	if !ab.view.IsLive(controller) || ab.isOwnController(controller) {
 		return findCause(receiver, causes, serverLog, stateChangeLog)
 	}
 	return findCause(controller, causes, controllerLog, stateChangeLog)

@@ -16,7 +16,7 @@ import (
 
 // reassign returns a plan that reassigns tp to the target replicas. It uses an admin request, or
 // the reassignment znode for a controller that may predate Kafka 2.4.
-func (pl *planner) reassign(kind finding.RemedyKind, words string, tp model.TopicPartition, target []int32) Plan {
+func (ab *actionBuilder) reassign(kind finding.RemedyKind, words string, tp model.TopicPartition, target []int32) Plan {
 	a := action{
 		kind:              kind,
 		verb:              finding.ActionRun,
@@ -26,25 +26,25 @@ func (pl *planner) reassign(kind finding.RemedyKind, words string, tp model.Topi
 	}
 
 	// If the release is uncertain, replacing a running reassignment still uses the admin request.
-	byZnode := pl.predates24() || (pl.mayPredate24() && !pl.view.Partition(tp).Reassigning)
+	byZnode := ab.predates24() || (ab.mayPredate24() && !ab.view.Partition(tp).Reassigning)
 	if byZnode {
 		request := znode.EncodeReassignPartitions([]znode.PartitionReassignment{{TopicPartition: tp, Replicas: target}})
 		a.changes = []finding.Change{writeChange(znodeCreated, znode.ReassignPartitionsPath, request)}
 		return planOf(a)
 	}
 
-	a.command = pl.viaBrokers(a.command)
+	a.command = ab.viaBrokers(a.command)
 	a.changes = []finding.Change{reassignRequest(tp, target)}
 	return planOf(a)
 }
 
 // mayPredate24 reports whether the brokers may lack the requests and tools added in Kafka 2.4. It
 // returns true only if they are known to be older than 3.0.
-func (pl *planner) mayPredate24() bool {
-	if pl.predates24() {
+func (ab *actionBuilder) mayPredate24() bool {
+	if ab.predates24() {
 		return true
 	}
-	releases := pl.releases()
+	releases := ab.releases()
 	return !releases.Has(model.IBP_2_4_IV0) && releases.Lacks(model.IBP_3_0_IV0)
 }
 
@@ -61,16 +61,16 @@ func reassignRequests(byPartition map[string][]int32) finding.Change {
 }
 
 // cancelReassignment returns a plan that cancels tp's running reassignment.
-func (pl *planner) cancelReassignment(tp model.TopicPartition) Plan {
-	original := pl.view.Assignment(tp).Origin()
+func (ab *actionBuilder) cancelReassignment(tp model.TopicPartition) Plan {
+	original := ab.view.Assignment(tp).Origin()
 	return planOf(action{
 		kind:              CancelMove,
 		verb:              finding.ActionRun,
 		words:             fmt.Sprintf("cancel the reassignment, leaving %s on %s", tp, nameBrokers(original)),
-		command:           pl.viaBrokers(kstate("reassign --cancel", partitionOptions(tp))),
+		command:           ab.viaBrokers(kstate("reassign --cancel", partitionOptions(tp))),
 		dashboardCommands: []command.Command{command.Reassign{TopicPartition: tp, Cancel: true}},
 		changes:           []finding.Change{reassignRequest(tp, nil)},
-	}).asRetreat()
+	}).withLowerRank()
 }
 
 // cancelDeletion returns a plan that cancels the deletion of the given topics. Its simulated
@@ -78,7 +78,7 @@ func (pl *planner) cancelReassignment(tp model.TopicPartition) Plan {
 //
 // Once a deletion has begun, the live brokers may have deleted their logs. The command therefore
 // rewrites each ISR to hold only brokers that are down, so that an empty replica can't become leader.
-func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
+func (ab *actionBuilder) cancelDeletion(topics ...string) (plan Plan) {
 	a := action{
 		kind:    CancelDeletion,
 		verb:    finding.ActionRun,
@@ -90,13 +90,13 @@ func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
 		a.command.args = append(a.command.args, "--topic", topic)
 		a.dashboardCommands = append(a.dashboardCommands, command.CancelDeletion{Topic: topic})
 
-		for n, p := range pl.view.Topic(topic).Partitions() {
+		for n, p := range ab.view.Topic(topic).Partitions() {
 			if p.Leadership == nil {
 				continue
 			}
 			tp := model.TP(topic, n)
 			leadership := *p.Leadership
-			cancellation := pl.cancellationOf(tp)
+			cancellation := ab.cancellationOf(tp)
 			if !cancellation.Begun {
 				continue
 			}
@@ -110,25 +110,25 @@ func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
 			data := znode.EncodePartitionState(leadership)
 			a.changes = append(a.changes, writeChange(znodeSet, znode.TopicPartitionStatePath(tp), data))
 			caveat := "the deletion has started, so only brokers that are down may still have the records"
-			if pl.doubtfulOutages()[topic] {
+			if ab.doubtfulOutages()[topic] {
 				caveat = "a deletion request was removed, perhaps after some of these replicas had deleted their logs"
 			}
 			plan.caveats = finding.Clauses{caveat}
 		}
 
 		// A topic that is half-deleted has already lost its deletion request.
-		if !pl.needsCancelling(topic) {
+		if !ab.needsCancelling(topic) {
 			a.changes = append(a.changes, finding.Change{Do: znodeDeleted, Path: znode.DeleteTopicPath(topic)})
 		}
 	}
 
 	// A running controller keeps the deletion in memory, so it has to be replaced.
-	if pl.controllerStatus().Status != model.ControllerAbsent {
+	if ab.controllerStatus().Status != model.ControllerAbsent {
 		a.changes = append(a.changes, moveController().Changes()...)
 	}
 
 	plan.actions = []action{a}
-	if slices.ContainsFunc(topics, pl.cancelNeedsElection) {
+	if slices.ContainsFunc(topics, ab.cancelNeedsElection) {
 		return plan.withCaveat("any of them may be empty, so none will lead until you elect the one with the most records")
 	}
 	return plan
@@ -136,11 +136,11 @@ func (pl *planner) cancelDeletion(topics ...string) (plan Plan) {
 
 // recreate returns a plan that deletes a topic through the normal deletion process and creates it
 // again with the same assignment and config.
-func (pl *planner) recreate(topic string) Plan {
+func (ab *actionBuilder) recreate(topic string) Plan {
 	// Copy the assignment both for the simulation and for the command, which takes it as "1:2,2:3".
 	assignment := znode.TopicAssignment{Version: 3}
 	var replicaLists []string
-	for n, p := range pl.view.Topic(topic).Partitions() {
+	for n, p := range ab.view.Topic(topic).Partitions() {
 		replicas := p.Assignment.Replicas
 		assignment.Partitions = append(assignment.Partitions, znode.PartitionAssignment{
 			Partition:         n,
@@ -150,7 +150,7 @@ func (pl *planner) recreate(topic string) Plan {
 	}
 	assignmentFlag := option("--replica-assignment", strings.Join(replicaLists, ","))
 
-	settings := pl.topicSettings(topic)
+	settings := ab.topicSettings(topic)
 	var configFlags []string
 	for _, key := range sortedKeys(settings) {
 		configFlags = append(configFlags, "--config", key+"="+settings[key])

@@ -36,8 +36,8 @@ func writeChange(step, path string, data []byte) finding.Change {
 }
 
 // upsertChange returns a simulated change that writes data to the znode at path, creating the znode if necessary.
-func (pl *planner) upsertChange(path string, data []byte) finding.Change {
-	if pl.lookup(path).Exists {
+func (ab *actionBuilder) upsertChange(path string, data []byte) finding.Change {
+	if ab.lookup(path).Exists {
 		return writeChange(znodeSet, path, data)
 	}
 	return writeChange(znodeCreated, path, data)
@@ -49,12 +49,12 @@ func (pl *planner) upsertChange(path string, data []byte) finding.Change {
 // with -v. If the release is unknown, the command uses the old syntax, which newer shells accept
 // without checking the version. The new syntax would be riskier, because an old shell rejects it
 // but still exits with status 0.
-func (pl *planner) versionedCommand(verb, path string, data ...string) commandLine {
+func (ab *actionBuilder) versionedCommand(verb, path string, data ...string) commandLine {
 	args := append([]string{verb, path}, data...)
-	switch version := pl.lookup(path).Version; {
+	switch version := ab.lookup(path).Version; {
 	case version == nil:
 		// The znode's version is unknown, so there is nothing to check.
-	case !pl.releases().Has(model.IBP_2_4_IV0):
+	case !ab.releases().Has(model.IBP_2_4_IV0):
 		args = append(args, fmt.Sprint(*version))
 	default:
 		args = slices.Insert(args, 1, "-v", fmt.Sprint(*version))
@@ -64,8 +64,8 @@ func (pl *planner) versionedCommand(verb, path string, data ...string) commandLi
 
 // shellCaveat returns a warning that the shell may skip the version check in a command built by
 // versionedCommand. It returns "" if the Kafka release is known well enough to choose the right syntax.
-func (pl *planner) shellCaveat() string {
-	if pl.releases().Has(model.IBP_2_4_IV0) || pl.predates24() {
+func (ab *actionBuilder) shellCaveat() string {
+	if ab.releases().Has(model.IBP_2_4_IV0) || ab.predates24() {
 		return ""
 	}
 	return "in Kafka 2.4 and later, zookeeper-shell.sh checks the trailing version only if you pass it with -v"
@@ -83,11 +83,11 @@ func saveValue(path string) Plan {
 
 // write returns a plan that writes data to the znode at path. If data is nil, the operator must
 // supply the value.
-func (pl *planner) write(words, path string, data []byte) Plan {
+func (ab *actionBuilder) write(words, path string, data []byte) Plan {
 	a := action{kind: EditZnode, verb: finding.ActionRun, words: words, path: path}
 	if data != nil {
 		a.dashboardCommands = []command.Command{command.WriteZnode{Path: path, Data: data}}
-		a.changes = []finding.Change{pl.upsertChange(path, data)}
+		a.changes = []finding.Change{ab.upsertChange(path, data)}
 	}
 
 	shown := blankValue
@@ -95,11 +95,11 @@ func (pl *planner) write(words, path string, data []byte) Plan {
 		shown = string(data)
 	}
 
-	plan := pl.editZnode(a, shown)
+	plan := ab.editZnode(a, shown)
 	if shown == blankValue {
 		return plan.
 			withCaveat("replace " + blankValue + " with the znode's full value, in single quotes").
-			withCaveat(pl.znodeFormatHint(path))
+			withCaveat(ab.znodeFormatHint(path))
 	}
 	if len(shown) > maxShownBytes {
 		return plan.asOneStep(words)
@@ -107,12 +107,12 @@ func (pl *planner) write(words, path string, data []byte) Plan {
 	return plan
 }
 
-// writeWithGaps is like planner.write, but the operator must fill in parts of the value. It takes
+// writeWithGaps is like actionBuilder.write, but the operator must fill in parts of the value. It takes
 // two forms of the value: one to display, with the missing parts marked (shown), and one to use in
 // simulations (standIn).
-func (pl *planner) writeWithGaps(words, path, shown string, standIn []byte) Plan {
+func (ab *actionBuilder) writeWithGaps(words, path, shown string, standIn []byte) Plan {
 	if len(shown) > maxArgumentBytes {
-		return pl.write(words, path, nil)
+		return ab.write(words, path, nil)
 	}
 
 	a := action{
@@ -120,9 +120,9 @@ func (pl *planner) writeWithGaps(words, path, shown string, standIn []byte) Plan
 		verb:    finding.ActionRun,
 		words:   words,
 		path:    path,
-		changes: []finding.Change{pl.upsertChange(path, standIn)},
+		changes: []finding.Change{ab.upsertChange(path, standIn)},
 	}
-	plan := pl.editZnode(a, shown)
+	plan := ab.editZnode(a, shown)
 	if len(shown) > maxShownBytes {
 		return plan.asOneStep(words)
 	}
@@ -131,23 +131,23 @@ func (pl *planner) writeWithGaps(words, path, shown string, standIn []byte) Plan
 
 // editZnode returns a plan for action a with a command that writes value to the znode at a.path. If the
 // znode exists, the plan saves the old value first.
-func (pl *planner) editZnode(a action, value string) Plan {
-	if !pl.lookup(a.path).Exists {
+func (ab *actionBuilder) editZnode(a action, value string) Plan {
+	if !ab.lookup(a.path).Exists {
 		a.command = commandLine{program: zookeeperShell, args: []string{"create", a.path, value}}
 		return planOf(a)
 	}
-	a.command = pl.versionedCommand("set", a.path, value)
-	return then(saveValue(a.path), planOf(a)).withCaveat(pl.shellCaveat())
+	a.command = ab.versionedCommand("set", a.path, value)
+	return sequence(saveValue(a.path), planOf(a)).withCaveat(ab.shellCaveat())
 }
 
 // znodeFormatHint describes the expected format of the znode at path. It returns "" unless the znode holds a
 // partition state, a topic or a config.
-func (pl *planner) znodeFormatHint(path string) string {
+func (ab *actionBuilder) znodeFormatHint(path string) string {
 	switch ref := znode.ParsePath(path); {
 	case ref.Kind == znode.PartitionStateKind:
-		return fmt.Sprintf(`a state has the form {"version":1,"controller_epoch":%d,"leader":L,"leader_epoch":E,"isr":[L,F]}`, pl.view.Epoch) +
+		return fmt.Sprintf(`a state has the form {"version":1,"controller_epoch":%d,"leader":L,"leader_epoch":E,"isr":[L,F]}`, ab.view.Epoch) +
 			", where E is higher than the brokers' leader epoch"
-	case ref.Kind == znode.TopicKind && pl.protocol().TopicIDs():
+	case ref.Kind == znode.TopicKind && ab.protocol().TopicIDs():
 		return `a topic has the form {"version":3,"topic_id":"ID","partitions":{"0":[L,F]}}`
 	case ref.Kind == znode.TopicKind:
 		return `a topic has the form {"version":1,"partitions":{"0":[L,F]}}`
@@ -162,10 +162,10 @@ func (pl *planner) znodeFormatHint(path string) string {
 
 // remove returns a plan that deletes the given znodes and all their descendants. It saves each
 // znode's old value first.
-func (pl *planner) remove(paths ...string) Plan {
+func (ab *actionBuilder) remove(paths ...string) Plan {
 	var steps []Plan
 	for _, path := range paths {
-		subtree := pl.subtree(path)
+		subtree := ab.subtree(path)
 		hasChildren := len(subtree) > 1
 
 		a := action{
@@ -176,7 +176,7 @@ func (pl *planner) remove(paths ...string) Plan {
 			changes: []finding.Change{{Do: znodeDeleted, Path: path}},
 		}
 		var caveat string
-		a.command, caveat = pl.deleteZnodeCommand(path, hasChildren)
+		a.command, caveat = ab.deleteZnodeCommand(path, hasChildren)
 
 		// The dashboard deletes one znode at a time, so children must go before their parents.
 		for _, descendant := range slices.Backward(subtree) {
@@ -190,19 +190,19 @@ func (pl *planner) remove(paths ...string) Plan {
 		}
 		steps = append(steps, saveValue(toSave), planOf(a).withCaveat(caveat))
 	}
-	return then(steps...)
+	return sequence(steps...)
 }
 
 // deleteZnodeCommand returns the command that deletes the znode at path, together with any children.
 // It also returns a caveat if the right syntax depends on a Kafka release that isn't known.
-func (pl *planner) deleteZnodeCommand(path string, hasChildren bool) (cmd commandLine, caveat string) {
+func (ab *actionBuilder) deleteZnodeCommand(path string, hasChildren bool) (cmd commandLine, caveat string) {
 	if !hasChildren {
-		return pl.versionedCommand("delete", path), pl.shellCaveat()
+		return ab.versionedCommand("delete", path), ab.shellCaveat()
 	}
-	if pl.mayPredate24() {
+	if ab.mayPredate24() {
 		return commandLine{program: zookeeperShell, args: []string{"rmr", path}}, ""
 	}
-	if !pl.releases().Has(model.IBP_2_4_IV0) {
+	if !ab.releases().Has(model.IBP_2_4_IV0) {
 		caveat = "before Kafka 2.4, deleteall is called rmr"
 	}
 	return commandLine{program: zookeeperShell, args: []string{"deleteall", path}}, caveat
@@ -210,11 +210,11 @@ func (pl *planner) deleteZnodeCommand(path string, hasChildren bool) (cmd comman
 
 // subtree returns the paths of a znode and all its descendants, parents first. Without a snapshot,
 // it returns only path.
-func (pl *planner) subtree(path string) (paths []string) {
-	if pl.facts.Snapshot == nil {
+func (ab *actionBuilder) subtree(path string) (paths []string) {
+	if ab.facts.Snapshot == nil {
 		return []string{path}
 	}
-	for z := range pl.facts.Snapshot.Below(path) {
+	for z := range ab.facts.Snapshot.Below(path) {
 		paths = append(paths, z.Path)
 	}
 	return paths
@@ -223,21 +223,21 @@ func (pl *planner) subtree(path string) (paths []string) {
 // rewrite returns a plan that edits a topic's znode. It calls change to modify each existing
 // partition's assignment, then appends the added partitions. It preserves the znode's format version
 // and any fields added by other Kafka distributions.
-func (pl *planner) rewrite(
+func (ab *actionBuilder) rewrite(
 	words, topic string, change func(n int32, a *model.ReplicaAssignment), added ...znode.PartitionAssignment,
 ) Plan {
 	// Without the znode's current JSON, the operator has to supply the whole value.
 	path := znode.TopicPath(topic)
-	if pl.facts.Snapshot == nil {
-		return pl.write(words, path, nil)
+	if ab.facts.Snapshot == nil {
+		return ab.write(words, path, nil)
 	}
 	var fields map[string]json.RawMessage
-	if err := json.Unmarshal(pl.facts.Snapshot.Znodes.Znode(path).Data, &fields); err != nil {
-		return pl.write(words, path, nil)
+	if err := json.Unmarshal(ab.facts.Snapshot.Znodes.Znode(path).Data, &fields); err != nil {
+		return ab.write(words, path, nil)
 	}
 
 	var assignment znode.TopicAssignment
-	for n, p := range pl.view.Topic(topic).Partitions() {
+	for n, p := range ab.view.Topic(topic).Partitions() {
 		edited := znode.PartitionAssignment{Partition: n, ReplicaAssignment: *p.Assignment}
 		change(n, &edited.ReplicaAssignment)
 		assignment.Partitions = append(assignment.Partitions, edited)
@@ -253,7 +253,7 @@ func (pl *planner) rewrite(
 		}
 	}
 	data, _ := json.Marshal(fields)
-	return pl.write(words, path, data)
+	return ab.write(words, path, data)
 }
 
 // createParent returns a preparatory step that creates an empty znode, to hold one that follows.

@@ -7,26 +7,26 @@ import (
 	"kstate/model/finding"
 )
 
-// A planner builds a Plan for a single operator action, choosing the command that suits the
+// An actionBuilder builds a Plan for a single operator action, choosing the command that suits the
 // cluster. Its methods are in action_*.go.
-type planner struct {
+type actionBuilder struct {
 	*knownCluster
 	bootstrap func() bootstrapServer // the cached result of findBootstrap
 }
 
 // Bootstrap returns a broker address to use in a suggested command, or a placeholder if none is suitable.
-func (pl *planner) Bootstrap() string { return pl.bootstrap().address }
+func (ab *actionBuilder) Bootstrap() string { return ab.bootstrap().address }
 
-// An adviser proposes remedies for findings and adds the precautions they need. Its methods are in
+// A remedyPlanner proposes remedies for findings and adds the precautions they need. Its methods are in
 // remedy_*.go and adviser_*.go.
-type adviser struct {
-	*planner
+type remedyPlanner struct {
+	*actionBuilder
 
 	// Package audit adds precautions to the plans that it simulates, but it never sees the plans for
 	// the causes in an explanation or for findings that only the dashboard has. Their precautions
-	// come from guard, which must have the znodes. By default, guard is this adviser. One that lacks
+	// come from guard, which must have the znodes. By default, guard is this remedyPlanner. One that lacks
 	// the znodes, such as that of a controller's in-memory state, gets another (see Checker.GuardedBy).
-	guard           *adviser
+	guard           *remedyPlanner
 	to              Target                              // how suggested commands connect to the cluster
 	guardedRemedies map[guardedRemedyKey]finding.Remedy // cached results of guarded
 
@@ -39,18 +39,18 @@ type adviser struct {
 	plansByStall         map[*replicationStall][]Plan  // the plans for each cause of follower lag
 }
 
-func newAdviser(c *knownCluster) *adviser {
-	adv := &adviser{
-		planner:      &planner{knownCluster: c},
-		plansByStall: map[*replicationStall][]Plan{},
+func newRemedyPlanner(c *knownCluster) *remedyPlanner {
+	rp := &remedyPlanner{
+		actionBuilder: &actionBuilder{knownCluster: c},
+		plansByStall:  map[*replicationStall][]Plan{},
 	}
-	adv.guard = adv
+	rp.guard = rp
 
-	adv.bootstrap = sync.OnceValue(adv.findBootstrap)
-	adv.harmByController = sync.OnceValue(func() *finding.Finding { return c.firstOf(HarmByNextController...) })
-	adv.fatalSettingFindings = sync.OnceValue(func() []finding.Finding { return c.FindingsOf(SettingStopsBrokers) })
-	adv.leaderlessPartitions = sync.OnceValue(adv.findLeaderless)
-	adv.statelessPartitions = sync.OnceValue(adv.findStateless)
-	adv.startProposals = sync.OnceValue(adv.proposeStarts)
-	return adv
+	rp.bootstrap = sync.OnceValue(rp.findBootstrap)
+	rp.harmByController = sync.OnceValue(func() *finding.Finding { return c.firstOf(HarmByNextController...) })
+	rp.fatalSettingFindings = sync.OnceValue(func() []finding.Finding { return c.FindingsOf(SettingStopsBrokers) })
+	rp.leaderlessPartitions = sync.OnceValue(rp.findLeaderless)
+	rp.statelessPartitions = sync.OnceValue(rp.findStateless)
+	rp.startProposals = sync.OnceValue(rp.proposeStarts)
+	return rp
 }

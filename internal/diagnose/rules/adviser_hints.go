@@ -13,21 +13,21 @@ import (
 // hints converts plans into hints, adding any necessary precautions. It omits plans that only move
 // the controller if that is paused, and so not stuck, or keeps changing anyway.
 // While the controller is at work, it replaces premature plans with the advice to wait.
-func (adv *adviser) hints(plans ...Plan) (list []finding.Remedy) {
-	isMoveUseless := adv.guard.facts.Hold.Paused || adv.guard.controllerTrouble() == ControllerNotAnswering
+func (rp *remedyPlanner) hints(plans ...Plan) (list []finding.Remedy) {
+	isMoveUseless := rp.guard.facts.Hold.Paused || rp.guard.controllerTrouble() == ControllerNotAnswering
 	for _, p := range plans {
 		if p.Kind() == MoveController && isMoveUseless {
 			continue
 		}
-		if adv.guard.isPremature(p) {
-			p = adv.guard.awaitWork()
+		if rp.guard.isPremature(p) {
+			p = rp.guard.awaitWork()
 		}
-		list = append(list, adv.guarded(p))
+		list = append(list, rp.guarded(p))
 	}
 	return list
 }
 
-// A guardedRemedyKey is the cache key for the results of adviser.guarded. They are cached because choosing
+// A guardedRemedyKey is the cache key for the results of remedyPlanner.guarded. They are cached because choosing
 // precautions involves scanning the whole cluster, which is too slow to repeat for every frame.
 type guardedRemedyKey struct {
 	plan finding.RemedyKey
@@ -35,10 +35,10 @@ type guardedRemedyKey struct {
 }
 
 // guarded adds the necessary precautions to p and returns it as a finding.Remedy. Results are cached.
-func (adv *adviser) guarded(p Plan) finding.Remedy {
+func (rp *remedyPlanner) guarded(p Plan) finding.Remedy {
 	// adv may know only the controller's memory, in which case adv.guard has the znodes.
-	guard := adv.guard
-	key := guardedRemedyKey{plan: p.Key(), to: fmt.Sprintf("%q", adv.to)}
+	guard := rp.guard
+	key := guardedRemedyKey{plan: p.Key(), to: fmt.Sprintf("%q", rp.to)}
 	if remedy, cached := guard.guardedRemedies[key]; cached {
 		return remedy
 	}
@@ -48,13 +48,13 @@ func (adv *adviser) guarded(p Plan) finding.Remedy {
 	// No simulation will report the plan's data loss, so state it ahead of the other side effects.
 	if p.loses != nil && p.harm < finding.LosesRecords {
 		warning := Plan{}.withSideEffect(finding.LosesRecords, "records from "+NamePartitions(p.loses)+" may be lost")
-		p = then(warning, p)
+		p = sequence(warning, p)
 	}
 
-	remedy := p.Remedy(adv.to)
+	remedy := p.Remedy(rp.to)
 	remedy.AllLosses = partitionNames(p.loses)
 	if p.Else != nil {
-		remedy.Else = new(adv.guarded(*p.Else))
+		remedy.Else = new(rp.guarded(*p.Else))
 	}
 
 	if guard.guardedRemedies == nil {
@@ -68,7 +68,7 @@ func (adv *adviser) guarded(p Plan) finding.Remedy {
 // only for manual steps that leave the brokers and the controller running.
 func advise(texts ...string) (list []finding.Remedy) {
 	for _, text := range texts {
-		list = append(list, byHand("%s", text).Remedy(Target{}))
+		list = append(list, manualStep("%s", text).Remedy(Target{}))
 	}
 	return list
 }

@@ -14,24 +14,24 @@ import (
 
 // withholdPremature replaces the premature proposals with the advice to wait. It returns the list
 // unchanged if none is premature.
-func (adv *adviser) withholdPremature(list []Proposal) []Proposal {
-	isPremature := func(p Proposal) bool { return adv.isPremature(p.Plan) }
+func (rp *remedyPlanner) withholdPremature(list []Proposal) []Proposal {
+	isPremature := func(p Proposal) bool { return rp.isPremature(p.Plan) }
 	if !slices.ContainsFunc(list, isPremature) {
 		return list
 	}
 
 	// While judgement is suspended, keep only repairs. Otherwise a last resort, such as lowering
 	// min.insync.replicas, could come first just because better remedies are held back.
-	onlyRepairs := adv.Patience().SuspendsJudgement()
+	onlyRepairs := rp.Patience().SuspendsJudgement()
 	list = slices.DeleteFunc(slices.Clone(list), func(p Proposal) bool {
 		return isPremature(p) || (onlyRepairs && !isRepair(p.Plan))
 	})
-	return append(list, Proposal{Plan: adv.awaitWork()})
+	return append(list, Proposal{Plan: rp.awaitWork()})
 }
 
 // isPremature reports whether p would interrupt the controller's present work, or depends on how that work ends.
-func (adv *adviser) isPremature(p Plan) bool {
-	patience := adv.Patience()
+func (rp *remedyPlanner) isPremature(p Plan) bool {
+	patience := rp.Patience()
 	if patience == state.NoPatience || isRepair(p) {
 		return false
 	}
@@ -53,7 +53,7 @@ func isRepair(p Plan) bool {
 }
 
 // awaitWork returns a plan that waits for the controller to finish its current work.
-func (adv *adviser) awaitWork() Plan {
-	return wait("wait a few seconds and check again, because " + adv.Patience().String()).
-		withCaveat(adv.IfControllerFails())
+func (rp *remedyPlanner) awaitWork() Plan {
+	return waitStep("wait a few seconds and check again, because " + rp.Patience().String()).
+		withCaveat(rp.IfControllerFails())
 }

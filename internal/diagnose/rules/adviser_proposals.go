@@ -8,7 +8,7 @@ import (
 // A Proposer returns possible plans for findings of one kind, best first. Package audit tests
 // the proposals on a simulated cluster. Each Rule lists its Proposers in Remedies, and most build
 // them from adapters such as the functions each and only.
-type Proposer func(adv *adviser, findings []*finding.Finding) []Proposal
+type Proposer func(rp *remedyPlanner, findings []*finding.Finding) []Proposal
 
 // A Proposal is a candidate plan for one or more findings.
 type Proposal struct {
@@ -26,61 +26,61 @@ type Proposal struct {
 	// it is still offered, as an untested remedy.
 	Proven bool
 
-	// Named overrides the kind of a plan that isn't simulated. Set it if the kinds of the plan's
+	// KindOverride overrides the kind of a plan that isn't simulated. Set it if the kinds of the plan's
 	// steps don't convey its purpose.
-	Named finding.RemedyKind
+	KindOverride finding.RemedyKind
 }
 
 // usualRemedies help with most problems of a partition or of a pending request.
-var usualRemedies = []Proposer{startBrokers, anotherController}
+var usualRemedies = []Proposer{startBrokers, moveControllerElsewhere}
 
 // Proposals returns the candidate remedies for a group of findings, which must be one of the groups
 // returned by GroupForRemedies.
-func (adv *adviser) Proposals(findings []*finding.Finding) []Proposal {
-	return adv.withholdPremature(adv.withRescue(adv.propose(findings)))
+func (rp *remedyPlanner) Proposals(findings []*finding.Finding) []Proposal {
+	return rp.withholdPremature(rp.withRescue(rp.propose(findings)))
 }
 
 // propose runs the Proposers of the findings' rule, unless a condition of the whole cluster or of
 // the controller calls for different plans.
-func (adv *adviser) propose(findings []*finding.Finding) (proposals []Proposal) {
+func (rp *remedyPlanner) propose(findings []*finding.Finding) (proposals []Proposal) {
 	first := findings[0]
 	rule := Of(first)
-	isRolledBack := len(adv.rolledBack()) > 0
+	isRolledBack := len(rp.rolledBack()) > 0
 
 	proposers := rule.Remedies
 	switch {
 	case isRolledBack && !first.Is(ZooKeeperRolledBack):
 		// The usual remedies would rely on znodes that are out of date.
 		seeController := seeWhy(model.Subject{Kind: model.ControllerSubject})
-		proposers = []Proposer{fixed(seeController.withTextAppended(" first, because ZooKeeper's data has been rolled back"))}
-	case !isRolledBack && len(adv.rolledForward()) > 0:
+		proposers = []Proposer{alwaysPropose(seeController.withTextAppended(" first, because ZooKeeper's data has been rolled back"))}
+	case !isRolledBack && len(rp.rolledForward()) > 0:
 		// The repair of a rollback is half done. A new controller alone would stop its partitions.
-		proposers = []Proposer{fixed(adv.finishRollForward())}
+		proposers = []Proposer{alwaysPropose(rp.finishRollForward())}
 	case awaitsController(first):
 		proposers = []Proposer{awaitController}
-	case adv.delayOf(first) != noDelay:
-		return adv.adviseOnDelay(findings)
-	case adv.pasted(), adv.view.KRaft && first.Partition != "":
+	case rp.delayOf(first) != noDelay:
+		return rp.adviseOnDelay(findings)
+	case rp.isPastedOutput(), rp.view.KRaft && first.Partition != "":
 		// Neither pasted tool output nor a KRaft cluster can be simulated.
-		proposers = []Proposer{each((*adviser).adviseByState)}
+		proposers = []Proposer{perFinding((*remedyPlanner).adviseByState)}
 	}
 
 	for _, proposer := range proposers {
-		for _, p := range proposer(adv, findings) {
+		for _, p := range proposer(rp, findings) {
 			// A simulation has no KRaft controller. Of the plans that would be simulated, keep only the
 			// znode edits, and offer them untested.
-			if adv.view.KRaft && p.Triable() {
+			if rp.view.KRaft && p.CanSimulate() {
 				if p.Kind() != EditZnode {
 					continue
 				}
-				p.Plan = p.withoutTrial()
+				p.Plan = p.withoutSimulation()
 			}
 			proposals = append(proposals, p)
 		}
 	}
 
-	if rule.ByHand != "" {
-		proposals = append(proposals, Proposal{Plan: byHand("%s", rule.ByHand)})
+	if rule.ManualRemedy != "" {
+		proposals = append(proposals, Proposal{Plan: manualStep("%s", rule.ManualRemedy)})
 	}
 	return proposals
 }

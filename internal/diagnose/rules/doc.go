@@ -17,10 +17,10 @@
 //
 // The code is organized by type and file name:
 //   - knownCluster (known_*.go) answers questions about the cluster.
-//   - finder (finder*.go, rules_*.go) runs the checks and collects findings.
-//   - planner (action_*.go) builds plans for individual operator actions.
-//   - adviser (remedy_*.go, adviser_*.go) proposes plans.
+//   - checkPass (checkPass*.go, rules_*.go) runs the checks and collects findings.
+//   - actionBuilder (action_*.go) builds plans for individual operator actions.
+//   - remedyPlanner (remedy_*.go, adviser_*.go) proposes plans.
 //   - The shown_*.go files select the remedies that a report or an explanation shows.
-//   - explainer (explain_*.go) builds explanations.
+//   - explanationBuilder (explain_*.go) builds explanations.
 //   - The findings_*.go files format findings for display.
 package rules

@@ -26,7 +26,7 @@ func (e *UnknownError) Error() string {
 	return message
 }
 
-// An explainer collects the causes and evidence for one subject, such as a partition or a broker.
+// An explanationBuilder collects the causes and evidence for one subject, such as a partition or a broker.
 // Its methods are in explain_*.go.
 //
 // It works in three stages. First it examines the subject's state, which yields an opening: a first
@@ -34,13 +34,13 @@ func (e *UnknownError) Error() string {
 // responses. Finally, conclude combines all of these into the verdict and the answer's text.
 //
 // A cause is blocking if by itself it makes the explanation's subject unavailable or stuck.
-type explainer struct {
-	*adviser
+type explanationBuilder struct {
+	*remedyPlanner
 	*finding.Explanation
 }
 
 // addBackground adds facts that describe the subject but aren't evidence of a problem.
-func (e *explainer) addBackground(facts ...finding.Evidence) {
+func (e *explanationBuilder) addBackground(facts ...finding.Evidence) {
 	for _, fact := range facts {
 		fact.Background = true
 		e.Facts = append(e.Facts, fact)
@@ -65,8 +65,8 @@ func (c *Checker) ExplainWith(
 	c.GuardedBy(witness, to)
 	witness.GuardedBy(witness, to)
 
-	e := &explainer{
-		adviser: c.adviser,
+	e := &explanationBuilder{
+		remedyPlanner: c.remedyPlanner,
 		Explanation: &finding.Explanation{
 			Subject:  s,
 			Kind:     s.Kind.String(),
@@ -77,9 +77,9 @@ func (c *Checker) ExplainWith(
 	}
 	opening := e.explainState()
 
-	// From here on, the explainer takes its information from the witness.
+	// From here on, the explanationBuilder takes its information from the witness.
 	if witness != c {
-		e.adviser = witness.adviser
+		e.remedyPlanner = witness.remedyPlanner
 		e.Problems = witness.FindingsAbout(s)
 	}
 	e.Problems = Join(e.Problems, About(dashboardOnly, s))
@@ -107,7 +107,7 @@ func (c *Checker) ExplainWith(
 }
 
 // addRemainingCauses adds the causes and remedies that the subject's state alone didn't reveal.
-func (e *explainer) addRemainingCauses() {
+func (e *explanationBuilder) addRemainingCauses() {
 	// The explanation of leadership has a table that already shows its findings.
 	if e.Subject.Kind != model.LeadershipSubject {
 		e.addCauses()
@@ -141,11 +141,11 @@ func factsNeededFor(kind model.SubjectKind) state.Facts {
 
 // explainState examines the subject's current state and adds the resulting facts and causes to the
 // explanation. It returns the explanation's opening statement, or noSuchSubject.
-func (e *explainer) explainState() opening {
+func (e *explanationBuilder) explainState() opening {
 	s := e.Subject
 	missing := e.known.Unread().CheckTopicFacts(s.Topic, state.LiveBrokers|state.Assignments)
 	switch {
-	case e.pasted():
+	case e.isPastedOutput():
 		// Pasted tool output shows so little that it has explanations of its own.
 		return e.ofPaste()
 	case s.Kind == model.ControllerSubject:
@@ -185,7 +185,7 @@ func (e *explainer) explainState() opening {
 // unreadOpening returns an opening statement that says the subject's state is unknown because required
 // data couldn't be read. Relying on the incomplete data would make brokers appear down or
 // partitions appear absent.
-func (e *explainer) unreadOpening(missing *state.MissingFacts) opening {
+func (e *explanationBuilder) unreadOpening(missing *state.MissingFacts) opening {
 	e.State = notKnown
 	if e.Subject.Kind == model.PartitionSubject {
 		e.Availability = notKnown

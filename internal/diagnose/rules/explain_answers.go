@@ -13,7 +13,7 @@ import (
 // registered but not working, for example because it is hung.
 
 // addUnknownUnlessAsked adds an item to the explanation's list of unknowns, unless the brokers have been queried.
-func (e *explainer) addUnknownUnlessAsked(what string) {
+func (e *explanationBuilder) addUnknownUnlessAsked(what string) {
 	switch {
 	case !e.answers().Asked():
 		e.NotKnown = append(e.NotKnown, what+": "+state.WhyNotAsked(e.view))
@@ -31,7 +31,7 @@ type answerEffects struct {
 
 // addBrokerAnswers adds the facts and causes from the brokers' answers to the explanation and returns
 // their effect on its conclusion.
-func (e *explainer) addBrokerAnswers() answerEffects {
+func (e *explanationBuilder) addBrokerAnswers() answerEffects {
 	if !e.answers().Asked() {
 		return answerEffects{}
 	}
@@ -62,7 +62,7 @@ func (e *explainer) addBrokerAnswers() answerEffects {
 }
 
 // addBrokerFault adds the broker's fault, if it has one, to the explanation's causes.
-func (e *explainer) addBrokerFault(id int32) answerEffects {
+func (e *explanationBuilder) addBrokerFault(id int32) answerEffects {
 	cause, faulty := e.brokerFaultCause(id)
 	if !faulty {
 		return answerEffects{}
@@ -73,7 +73,7 @@ func (e *explainer) addBrokerFault(id int32) answerEffects {
 
 // brokerFaultCause returns the cause that explains why a registered broker isn't working. It
 // returns false if the broker has no such problem.
-func (e *explainer) brokerFaultCause(id int32) (cause finding.Cause, faulty bool) {
+func (e *explanationBuilder) brokerFaultCause(id int32) (cause finding.Cause, faulty bool) {
 	kind := e.brokerFault(id)
 	if kind == "" {
 		return finding.Cause{}, false
@@ -86,7 +86,7 @@ func (e *explainer) brokerFaultCause(id int32) (cause finding.Cause, faulty bool
 
 // addReplicaAnswers adds the brokers' information about a replica: its log and the leader's, and
 // either its broker's fault or its progress in catching up.
-func (e *explainer) addReplicaAnswers(r model.Replica) answerEffects {
+func (e *explanationBuilder) addReplicaAnswers(r model.Replica) answerEffects {
 	tp := r.TopicPartition
 	p := e.view.Partition(tp)
 	if p == nil || p.Assignment == nil {
@@ -111,7 +111,7 @@ func (e *explainer) addReplicaAnswers(r model.Replica) answerEffects {
 }
 
 // addUndeletedLogs lists the logs that the brokers still have of a topic that is gone or being deleted.
-func (e *explainer) addUndeletedLogs(topic string) {
+func (e *explanationBuilder) addUndeletedLogs(topic string) {
 	// Answers from before the deletion may list logs that are gone by now.
 	if e.queriedBeforeDeletion(topic) {
 		return
@@ -125,7 +125,7 @@ func (e *explainer) addUndeletedLogs(topic string) {
 
 // addLeaderFaults adds a fault for each of the topic's leaders that is registered but not
 // working, for example because it doesn't respond. Stale metadata alone doesn't count.
-func (e *explainer) addLeaderFaults(topic string) answerEffects {
+func (e *explanationBuilder) addLeaderFaults(topic string) answerEffects {
 	var leaders []int32
 	for _, p := range e.view.Topic(topic).Partitions() {
 		if p.IsOnline() && !slices.Contains(leaders, p.Leader()) {

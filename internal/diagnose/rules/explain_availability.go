@@ -14,7 +14,7 @@ import (
 // example, the leader may be unresponsive or rejecting requests, or the brokers may be serving a
 // partition whose znode is out of date. If there is a contradiction, it corrects e.Availability and
 // returns a new opening statement for the explanation. Otherwise it returns the zero value.
-func (e *explainer) reconcileAvailability(tp model.TopicPartition) opening {
+func (e *explanationBuilder) reconcileAvailability(tp model.TopicPartition) opening {
 	if e.servedAsBefore(tp) {
 		e.Availability = available
 		return unwell("The brokers are serving %s, but have not heard of its latest state", tp)
@@ -66,7 +66,7 @@ func servedWithoutZooKeeper(name string) opening {
 }
 
 // addUnregisteredLeaderCause adds the cause for a broker that acts as tp's leader although it isn't registered.
-func (e *explainer) addUnregisteredLeaderCause(tp model.TopicPartition) {
+func (e *explanationBuilder) addUnregisteredLeaderCause(tp model.TopicPartition) {
 	zombies := e.FindingsOf(ZombieBroker)
 	leadsIt := func(f finding.Finding) bool { return slices.Contains(f.Partitions, tp.String()) }
 	if i := slices.IndexFunc(zombies, leadsIt); i >= 0 {

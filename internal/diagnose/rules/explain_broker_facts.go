@@ -16,7 +16,7 @@ import (
 // named add... append to the explanation's facts, and the others return a phrase.
 
 // addBrokerFacts adds a responding broker's address, release and free disk space.
-func (e *explainer) addBrokerFacts(id int32) {
+func (e *explanationBuilder) addBrokerFacts(id int32) {
 	response := e.answer(id)
 	if response == nil || response.Contact != state.Answered {
 		return
@@ -32,7 +32,7 @@ func (e *explainer) addBrokerFacts(id int32) {
 }
 
 // addLogFacts adds what each of the given brokers has reported about its log for tp.
-func (e *explainer) addLogFacts(tp model.TopicPartition, ids ...int32) {
+func (e *explanationBuilder) addLogFacts(tp model.TopicPartition, ids ...int32) {
 	for _, id := range model.Distinct(ids) {
 		if log, found := e.answers().Log(id, tp); found && e.answer(id) != nil {
 			e.Facts = append(e.Facts, brokerSays(id, "log for %s: %s", tp, e.describeLog(id, log)))
@@ -41,7 +41,7 @@ func (e *explainer) addLogFacts(tp model.TopicPartition, ids ...int32) {
 }
 
 // addRemainingLogFacts adds a fact for each log directory in which the broker still has logs of the topic.
-func (e *explainer) addRemainingLogFacts(id int32, topic string) {
+func (e *explanationBuilder) addRemainingLogFacts(id int32, topic string) {
 	partitionsByDir := map[string][]string{}
 	bytesByDir := map[string]int64{}
 	for _, log := range e.logsOnDisk(topic) {
@@ -63,7 +63,7 @@ func (e *explainer) addRemainingLogFacts(id int32, topic string) {
 }
 
 // largestTopics lists the topics that use the most space in a broker's log directory, with their sizes.
-func (e *explainer) largestTopics(id int32, dir string) string {
+func (e *explanationBuilder) largestTopics(id int32, dir string) string {
 	response := e.answer(id)
 	bytesByTopic := map[string]int64{}
 	for topic, logs := range response.Logs {
@@ -86,7 +86,7 @@ func (e *explainer) largestTopics(id int32, dir string) string {
 
 // registeredSince returns a phrase such as " since 2024-05-01 12:00:00" to follow the word
 // "registered". It returns "" if the broker's registration time is unknown.
-func (e *explainer) registeredSince(id int32) string {
+func (e *explanationBuilder) registeredSince(id int32) string {
 	registration, _ := e.readZnode(znode.BrokerIDPath(id))
 	createdMillis := registration.Stat.Ctime
 	if createdMillis <= 0 {

@@ -13,7 +13,7 @@ import (
 
 // addDeletionMemoryFacts adds facts about a topic's deletion from the controller's in-memory state,
 // namely the deletion sets that contain the topic and the states of its replicas.
-func (e *explainer) addDeletionMemoryFacts(topic string) {
+func (e *explanationBuilder) addDeletionMemoryFacts(topic string) {
 	addMembership := func(set model.DeletionSet, isMember bool) {
 		relation := "is not in"
 		if isMember {
@@ -45,7 +45,7 @@ func (e *explainer) addDeletionMemoryFacts(topic string) {
 // addEligibilityFacts adds facts about whether the controller can start deleting a topic. They show
 // which of the three preconditions are met and how many replica deletions will be retried.
 // Kafka: TopicDeletionManager.isTopicEligibleForDeletion, resumeDeletions.
-func (e *explainer) addEligibilityFacts(topic string) {
+func (e *explanationBuilder) addEligibilityFacts(topic string) {
 	if !e.view.TopicsToBeDeleted.Has(topic) {
 		return
 	}

@@ -10,7 +10,7 @@ import (
 // This file chooses the znodes that an explanation cites as evidence for a finding.
 
 // evidenceOf returns the znodes that serve as evidence for f. There is at least one.
-func (e *explainer) evidenceOf(f *finding.Finding) []finding.Evidence {
+func (e *explanationBuilder) evidenceOf(f *finding.Finding) []finding.Evidence {
 	s := f.About()
 	switch {
 	case znode.ParsePath(f.Path).Kind == znode.TopicPartitionKind:
@@ -39,7 +39,7 @@ func (e *explainer) evidenceOf(f *finding.Finding) []finding.Evidence {
 }
 
 // znodeEvidence returns evidence that briefly describes the znode at path, which may be of any kind.
-func (e *explainer) znodeEvidence(path string) finding.Evidence {
+func (e *explanationBuilder) znodeEvidence(path string) finding.Evidence {
 	description := "it exists"
 	switch ref := znode.ParsePath(path); ref.Kind {
 	case znode.TopicKind:
@@ -59,7 +59,7 @@ func (e *explainer) znodeEvidence(path string) finding.Evidence {
 }
 
 // stateEvidenceOfFirstFew returns the state znodes of the first few partitions in list as evidence.
-func (e *explainer) stateEvidenceOfFirstFew(list []model.TopicPartition) []finding.Evidence {
+func (e *explanationBuilder) stateEvidenceOfFirstFew(list []model.TopicPartition) []finding.Evidence {
 	var out []finding.Evidence
 	for _, tp := range list[:min(len(list), maxItemsShown)] {
 		out = append(out, e.stateEvidence(tp))

@@ -9,7 +9,7 @@ import (
 // explainInFlux explains a topic or partition that is still being created or that kept changing while
 // kstate read it. It returns noSuchSubject if neither applies. It also returns noSuchSubject if the
 // subject has an error-level finding.
-func (e *explainer) explainInFlux() opening {
+func (e *explanationBuilder) explainInFlux() opening {
 	s := e.Subject
 	hasError := len(e.Problems) > 0 && e.Problems[0].Severity == finding.SeverityError
 	if s.Topic == "" || hasError {

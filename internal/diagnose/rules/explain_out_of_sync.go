@@ -17,7 +17,7 @@ import (
 // from a finding; see Rule.Explain.
 
 // explainUnderMinISR fills in the cause for a partition whose ISR is smaller than min.insync.replicas.
-func (e *explainer) explainUnderMinISR(tp model.TopicPartition, p *model.Partition, cause *finding.Cause) {
+func (e *explanationBuilder) explainUnderMinISR(tp model.TopicPartition, p *model.Partition, cause *finding.Cause) {
 	cause.Text = "acks=all writes are being rejected: it " + e.tooFewInSync(tp, p)
 
 	blockedBy, evidence := e.outOfSyncEvidence(tp, p)
@@ -28,14 +28,14 @@ func (e *explainer) explainUnderMinISR(tp model.TopicPartition, p *model.Partiti
 
 // tooFewInSync returns a phrase such as "has 1 replica in sync but needs 2", followed by any
 // reasons, for a partition that is rejecting acks=all writes.
-func (e *explainer) tooFewInSync(tp model.TopicPartition, p *model.Partition) string {
+func (e *explanationBuilder) tooFewInSync(tp model.TopicPartition, p *model.Partition) string {
 	reasons, _ := e.outOfSyncReasons(tp, p)
 	inSync := text.Plural(len(p.ISR()), "replica")
 	return fmt.Sprintf("has %s in sync but needs %d", inSync, e.minISR.Effective(tp.Topic, p)) + becauseClause(reasons)
 }
 
 // explainUnderReplicated fills in the cause for a partition with replicas outside its ISR.
-func (e *explainer) explainUnderReplicated(tp model.TopicPartition, p *model.Partition, cause *finding.Cause) {
+func (e *explanationBuilder) explainUnderReplicated(tp model.TopicPartition, p *model.Partition, cause *finding.Cause) {
 	blockedBy, evidence := e.outOfSyncEvidence(tp, p)
 	cause.BlockedBy = blockedBy
 	cause.Evidence = append([]finding.Evidence{e.stateEvidence(tp)}, evidence...)
@@ -60,12 +60,12 @@ func inSyncCountPhrase(p *model.Partition) string {
 // outOfSyncReasons describes why a partition's replicas are out of sync. Replicas that lag for no
 // known reason are named together in the last entry. The boolean result reports whether at least
 // one specific reason was found.
-func (e *explainer) outOfSyncReasons(tp model.TopicPartition, p *model.Partition) (reasons []string, explained bool) {
+func (e *explanationBuilder) outOfSyncReasons(tp model.TopicPartition, p *model.Partition) (reasons []string, explained bool) {
 	reasons = e.outageReasons(tp, outOfSync(p))
 
 	var unexplained []int32
 	for _, id := range outOfSync(p) {
-		if e.outage(id, tp) != "" {
+		if e.offlineReason(id, tp) != "" {
 			continue // outageReasons has covered it
 		}
 		lag, _ := e.lagCause(tp, p, id)
@@ -87,17 +87,17 @@ func (e *explainer) outOfSyncReasons(tp model.TopicPartition, p *model.Partition
 
 // outageReasons describes why tp's replicas on the given brokers are offline. It skips replicas
 // that are online.
-func (e *explainer) outageReasons(tp model.TopicPartition, ids []int32) (reasons []string) {
+func (e *explanationBuilder) outageReasons(tp model.TopicPartition, ids []int32) (reasons []string) {
 	var unregistered []int32
 	for _, id := range slices.Sorted(slices.Values(model.Distinct(ids))) {
-		outage := e.outage(id, tp)
+		outage := e.offlineReason(id, tp)
 		if outage == "" || id < 0 {
 			continue
 		}
 		if outage == BrokerNotRegistered && !e.hasUnparsableRegistration(id) {
 			unregistered = append(unregistered, id)
 		} else {
-			reasons = append(reasons, e.outageCause(outage, id).Text)
+			reasons = append(reasons, e.offlineCause(outage, id).Text)
 		}
 	}
 	if unregistered == nil {
@@ -122,8 +122,8 @@ func becauseClause(reasons []string) string {
 }
 
 // outOfSyncEvidence returns the blockers and evidence that explain why a partition's replicas are out of sync.
-func (e *explainer) outOfSyncEvidence(tp model.TopicPartition, p *model.Partition) ([]string, []finding.Evidence) {
-	blockedBy, evidence := e.outages(tp, outOfSync(p))
+func (e *explanationBuilder) outOfSyncEvidence(tp model.TopicPartition, p *model.Partition) ([]string, []finding.Evidence) {
+	blockedBy, evidence := e.offlineEvidence(tp, outOfSync(p))
 	for _, id := range e.catchingUp(tp, p) {
 		if lag, _ := e.lagCause(tp, p, id); lag != nil {
 			blockedBy = append(blockedBy, lag.BlockedBy...)
@@ -135,7 +135,7 @@ func (e *explainer) outOfSyncEvidence(tp model.TopicPartition, p *model.Partitio
 
 // addLagEvidence adds evidence to the cause, showing why the broker is lagging. It examines only the
 // first few of the given partitions and uses the first reason it finds.
-func (e *explainer) addLagEvidence(cause *finding.Cause, id int32, lagging []model.TopicPartition) {
+func (e *explanationBuilder) addLagEvidence(cause *finding.Cause, id int32, lagging []model.TopicPartition) {
 	if lag, _, _ := e.firstLagCause(id, lagging); lag != nil {
 		cause.Evidence = append(cause.Evidence, lag.Evidence...)
 	}

@@ -15,9 +15,9 @@ import (
 // withBrokerResponse adapts a callback that needs a broker's response for use as a Rule.Explain. The
 // callback receives the response from the finding's broker and isn't called if there is none.
 func withBrokerResponse(
-	explain func(e *explainer, id int32, response *state.BrokerAnswer, cause *finding.Cause),
-) func(*explainer, *finding.Finding, *finding.Cause) {
-	return func(e *explainer, f *finding.Finding, cause *finding.Cause) {
+	explain func(e *explanationBuilder, id int32, response *state.BrokerAnswer, cause *finding.Cause),
+) func(*explanationBuilder, *finding.Finding, *finding.Cause) {
+	return func(e *explanationBuilder, f *finding.Finding, cause *finding.Cause) {
 		if response := e.answer(*f.Broker); response != nil {
 			explain(e, *f.Broker, response, cause)
 		}
@@ -25,13 +25,13 @@ func withBrokerResponse(
 }
 
 // explainByLogEnds makes the log end offsets of tp's replicas the evidence for a cause.
-func explainByLogEnds(e *explainer, tp model.TopicPartition, _ *model.Partition, cause *finding.Cause) {
+func explainByLogEnds(e *explanationBuilder, tp model.TopicPartition, _ *model.Partition, cause *finding.Cause) {
 	cause.Evidence = e.logEndEvidence(tp)
 }
 
 // explainDispute completes the cause for a partition on which the brokers disagree with ZooKeeper,
 // by adding the state that the brokers report.
-func (e *explainer) explainDispute(tp model.TopicPartition, _ *model.Partition, cause *finding.Cause) {
+func (e *explanationBuilder) explainDispute(tp model.TopicPartition, _ *model.Partition, cause *finding.Cause) {
 	reported := e.disputeOf(tp)
 	cause.Blocking = reported.Leader == model.NoLeader
 
@@ -45,7 +45,7 @@ func (e *explainer) explainDispute(tp model.TopicPartition, _ *model.Partition, 
 
 // explainStall completes the cause for a follower that holds back a partition's high watermark, by
 // adding the offsets that the leader and the follower report.
-func (e *explainer) explainStall(f *finding.Finding, cause *finding.Cause) {
+func (e *explanationBuilder) explainStall(f *finding.Finding, cause *finding.Cause) {
 	cause.Blocking = true
 
 	tp := partitionOf(f)
@@ -67,30 +67,32 @@ func (e *explainer) explainStall(f *finding.Finding, cause *finding.Cause) {
 
 // explainByPartition adapts a function that needs the finding's partition for use as a Rule.Explain.
 func explainByPartition(
-	explain func(*explainer, model.TopicPartition, *model.Partition, *finding.Cause),
-) func(*explainer, *finding.Finding, *finding.Cause) {
-	return func(e *explainer, f *finding.Finding, cause *finding.Cause) {
+	explain func(*explanationBuilder, model.TopicPartition, *model.Partition, *finding.Cause),
+) func(*explanationBuilder, *finding.Finding, *finding.Cause) {
+	return func(e *explanationBuilder, f *finding.Finding, cause *finding.Cause) {
 		tp := partitionOf(f)
 		explain(e, tp, e.view.Partition(tp), cause)
 	}
 }
 
 // showControllerZnode is a Rule.Explain that marks the cause as blocking and cites /controller.
-func showControllerZnode(e *explainer, _ *finding.Finding, cause *finding.Cause) {
+func showControllerZnode(e *explanationBuilder, _ *finding.Finding, cause *finding.Cause) {
 	cause.Blocking = true
 	cause.Evidence = []finding.Evidence{e.controllerEvidence()}
 }
 
 // markBlocking is a Rule.Explain for findings that are enough on their own to make the subject unavailable.
-func markBlocking(_ *explainer, _ *finding.Finding, cause *finding.Cause) { cause.Blocking = true }
+func markBlocking(_ *explanationBuilder, _ *finding.Finding, cause *finding.Cause) {
+	cause.Blocking = true
+}
 
 // citeReassignmentRequest is a Rule.Explain that cites the reassignment request as the only evidence.
-func citeReassignmentRequest(e *explainer, _ *finding.Finding, cause *finding.Cause) {
+func citeReassignmentRequest(e *explanationBuilder, _ *finding.Finding, cause *finding.Cause) {
 	cause.Evidence = []finding.Evidence{e.citeZnode(znode.ReassignPartitionsPath, "a reassignment request", "")}
 }
 
 // explainPendingElection is the Rule.Explain for a preferred election that hasn't been carried out.
-func (e *explainer) explainPendingElection(f *finding.Finding, cause *finding.Cause) {
+func (e *explanationBuilder) explainPendingElection(f *finding.Finding, cause *finding.Cause) {
 	cause.Evidence = []finding.Evidence{e.citeZnode(f.Path, "a preferred election request", "")}
 	if tp, found := e.neverLedInElection(); found {
 		cause.Text += fmt.Sprintf("; a new controller cannot start, because %s never had a leader", tp)

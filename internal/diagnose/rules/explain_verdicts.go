@@ -12,7 +12,7 @@ import (
 // adds what is known about each candidate's broker and log directory.
 
 // replicaVerdicts reports, for each of a partition's replicas, whether it could be elected leader now.
-func (e *explainer) replicaVerdicts(tp model.TopicPartition, p *model.Partition) []finding.ReplicaVerdict {
+func (e *explanationBuilder) replicaVerdicts(tp model.TopicPartition, p *model.Partition) []finding.ReplicaVerdict {
 	isOnline := func(id int32) bool { return e.view.IsReplicaOnline(id, tp, false) }
 	hasOnlineISR := p.Leadership != nil && slices.ContainsFunc(p.Leadership.ISR, isOnline)
 

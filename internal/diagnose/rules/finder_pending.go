@@ -23,20 +23,20 @@ func topicTask(kind state.TaskKind, f *finding.Finding) state.TaskID {
 // applyTaskStatus adjusts f according to the status of the controller task that would resolve it. If
 // the task is in progress, f becomes informational. If the task is overdue, f becomes at least a
 // warning. If it is stuck, the controller is recorded as f's cause.
-func (r *finder) applyTaskStatus(f *finding.Finding) {
-	id, progressText := r.taskOf(f)
+func (pass *checkPass) applyTaskStatus(f *finding.Finding) {
+	id, progressText := pass.taskOf(f)
 
 	// A finding has no progress text if it affects clients right now. Its severity doesn't depend on its age.
 	dependsOnAge := progressText != ""
 
-	switch r.statusOf(id) {
+	switch pass.statusOf(id) {
 	case state.Stuck, state.Neglected:
-		f.Because = cmp.Or(r.idleControllerRoot(), f.Because)
+		f.Because = cmp.Or(pass.idleControllerRoot(), f.Because)
 
 	case state.Overdue:
 		// An overdue preferred election has a warning of its own, so its partitions needn't repeat it.
 		if dependsOnAge && !f.Is(LeaderNotPreferred) {
-			r.markOverdue(f, r.znodes.Backlog().Task(id))
+			pass.markOverdue(f, pass.znodes.Backlog().Task(id))
 		}
 
 	case state.InProgress:
@@ -62,11 +62,11 @@ func markFindingInProgress(f *finding.Finding, progressText string) {
 // requestPaths returns the path of the request znode if f reports an election or deletion in
 // progress. It returns nil for other findings. The znode helps to date the finding, because the
 // work can't have begun before it was requested.
-func (r *finder) requestPaths(f *finding.Finding) []string {
+func (pass *checkPass) requestPaths(f *finding.Finding) []string {
 	if !f.InProgress {
 		return nil
 	}
-	id, progressText := r.taskOf(f)
+	id, progressText := pass.taskOf(f)
 	if progressText == "" {
 		return nil
 	}
@@ -81,25 +81,25 @@ func (r *finder) requestPaths(f *finding.Finding) []string {
 }
 
 // findControllerNotDraining adds a finding if the controller has stopped processing its work.
-func findControllerNotDraining(r *finder) {
-	if r.controllerTrouble() != ControllerNotDraining {
+func findControllerNotDraining(pass *checkPass) {
+	if pass.controllerTrouble() != ControllerNotDraining {
 		return
 	}
-	id := r.controllerStatus().ID
-	f := r.add(ofBroker(id), "the controller, broker %d, has stopped working", id)
-	r.addUnfinishedTasks(f, r.tasks(state.Stuck))
+	id := pass.controllerStatus().ID
+	f := pass.reportf(aboutBroker(id), "the controller, broker %d, has stopped working", id)
+	pass.addUnfinishedTasks(f, pass.tasks(state.Stuck))
 }
 
 // addUnfinishedTasks appends the controller's unfinished tasks to f's text and sets f.Since from the task
 // that has been idle longest.
-func (r *finder) addUnfinishedTasks(f *finding.Finding, tasks []state.Task) {
+func (pass *checkPass) addUnfinishedTasks(f *finding.Finding, tasks []state.Task) {
 	if len(tasks) == 0 {
 		return
 	}
 	appendDetails(f, ": it %s", state.Undone(tasks))
 
 	longest := slices.MaxFunc(tasks, func(a, b state.Task) int { return cmp.Compare(a.Idle, b.Idle) })
-	f.Since = r.znodes.Timing().Now - longest.Idle.Milliseconds()
+	f.Since = pass.znodes.Timing().Now - longest.Idle.Milliseconds()
 }
 
 // awaitsController reports whether f will be resolved by a step that the controller is about to take.
@@ -110,25 +110,25 @@ func awaitsController(f *finding.Finding) bool {
 
 // workInProgress is a pseudo-rule that isn't in the rule table. Findings that are in progress share
 // one line of output whatever their kinds, and this rule supplies that line's wording.
-var workInProgress = &Rule{Severity: finding.SeverityInfo, Many: "changes are in progress", Label: "in progress"}
+var workInProgress = &Rule{Severity: finding.SeverityInfo, Summary: "%d changes are in progress", Label: "in progress"}
 
 // markOverdue raises f to at least a warning and appends the possible causes of the delay to its text.
-func (r *finder) markOverdue(f *finding.Finding, task state.Task) {
+func (pass *checkPass) markOverdue(f *finding.Finding, task state.Task) {
 	if f.Severity == finding.SeverityInfo {
 		f.Severity = finding.SeverityWarning
 	}
 
 	hasDetails := f.Headline != ""
 	if hasDetails {
-		f.Text += "; " + r.whyOverdue(task)
+		f.Text += "; " + pass.whyOverdue(task)
 	} else {
-		appendDetails(f, ": %s", r.whyOverdue(task))
+		appendDetails(f, ": %s", pass.whyOverdue(task))
 	}
 }
 
 // addProgress adds the followers' replication progress on tp to f, if it is known.
-func (r *finder) addProgress(f *finding.Finding, tp model.TopicPartition, followers []int32) {
-	if progress := r.Progress(tp, followers); progress != nil {
+func (pass *checkPass) addProgress(f *finding.Finding, tp model.TopicPartition, followers []int32) {
+	if progress := pass.Progress(tp, followers); progress != nil {
 		f.Reported = &finding.Reported{CopyProgress: progress}
 		appendDetails(f, ": %s", progress)
 	}

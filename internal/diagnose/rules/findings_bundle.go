@@ -49,7 +49,7 @@ func (p *paragraph) bundles(maxLinesPerKind int) []bundle {
 	for i := range all {
 		rule := &all[i]
 		findings := effectsByKind[rule.Kind]
-		if len(findings) > maxLinesPerKind && rule.Many != "" {
+		if len(findings) > maxLinesPerKind && rule.Summary != "" {
 			bundles = append(bundles, bundle{findings: findings, rule: rule})
 			continue
 		}
@@ -72,7 +72,7 @@ func (b bundle) text(maxNames int) string {
 
 	// If there are too many partitions to name, count them by topic instead.
 	tooMany := maxNames > 0 && len(b.findings) > maxNames
-	if tooMany && b.findings[0].Partition != "" && !b.rule.ByPath {
+	if tooMany && b.findings[0].Partition != "" && !b.rule.SummaryListsPaths {
 		partitions := make([]model.TopicPartition, len(b.findings))
 		for i, f := range b.findings {
 			partitions[i] = partitionOf(f)
@@ -132,7 +132,7 @@ func sinceText(unixMillis int64) string {
 // subjectOf returns a short name for f's subject, such as a znode path, topic, partition or broker ID.
 func subjectOf(f *finding.Finding) string {
 	switch {
-	case Of(f).ByPath:
+	case Of(f).SummaryListsPaths:
 		return f.Path
 	case f.Partition != "" && f.Broker != nil:
 		return fmt.Sprintf("%s@%d", f.Partition, *f.Broker)

@@ -15,12 +15,12 @@ import (
 
 // addBlockedDeletion adds and returns a finding that describes what is blocking the topic's deletion.
 // The first blocker is treated as the root cause.
-func (r *finder) addBlockedDeletion(topic string, blockers []blocker) *finding.Finding {
+func (pass *checkPass) addBlockedDeletion(topic string, blockers []blocker) *finding.Finding {
 	first := blockers[0]
-	brokerIDs, others := r.splitBlockers(blockers)
+	brokerIDs, others := pass.splitBlockers(blockers)
 	f := finding.Finding{
 		Topic:   topic,
-		Because: first.root(),
+		Because: first.rootCauseID(),
 		Waits: &finding.Blockers{
 			Brokers: brokerIDs,
 			Other:   text.FirstOf(others, 1, ""),
@@ -30,20 +30,20 @@ func (r *finder) addBlockedDeletion(topic string, blockers []blocker) *finding.F
 
 	switch {
 	case first.kind == disabledDeletion:
-		_, setting := r.znodes.DeletionSwitch()
-		return r.add(f, "%s will not be deleted: %s is false", topic, setting)
+		_, setting := pass.znodes.DeletionSwitch()
+		return pass.reportf(f, "%s will not be deleted: %s is false", topic, setting)
 	case first.isStall():
-		added := r.add(f, "the deletion of %s is stuck", topic)
+		added := pass.reportf(f, "the deletion of %s is stuck", topic)
 		return appendDetails(added, ": %s", first.stallText())
 	case first.uncertain:
-		return r.add(f, "the deletion of %s is probably waiting for %s", topic, r.blockersText(blockers))
+		return pass.reportf(f, "the deletion of %s is probably waiting for %s", topic, pass.blockersText(blockers))
 	}
-	return r.add(f, "the deletion of %s is waiting for %s", topic, r.blockersText(blockers))
+	return pass.reportf(f, "the deletion of %s is waiting for %s", topic, pass.blockersText(blockers))
 }
 
-// root returns the Finding.Because value that identifies b's underlying problem, such as a dead
+// rootCauseID returns the Finding.Because value that identifies b's underlying problem, such as a dead
 // broker. It returns "" if there is none.
-func (b blocker) root() string {
+func (b blocker) rootCauseID() string {
 	switch b.kind {
 	case downHost:
 		return downBrokerRoot(b.broker)

@@ -50,7 +50,7 @@ func TestFindingsDocListsEveryKind(t *testing.T) {
 		if heading, ok := headingBefore[rule.Kind]; ok {
 			fmt.Fprintf(&doc, "\n## %s\n\n| kind | severity | when |\n|---|---|---|\n", heading)
 		}
-		fmt.Fprintf(&doc, "| `%s` | %s | %s |\n", rule.Kind, rule.Severity, rule.Means)
+		fmt.Fprintf(&doc, "| `%s` | %s | %s |\n", rule.Kind, rule.Severity, rule.Description)
 	}
 
 	checkGolden(t, "../../../docs/findings.md", doc.String())

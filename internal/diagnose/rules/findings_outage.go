@@ -95,7 +95,7 @@ func withoutLostDiskSteps(r *finding.Remedy) *finding.Remedy {
 		return r
 	}
 
-	seeFullAudit := look("don't start any brokers yet; run kstate audit --limit 0 for the steps to recover from lost disks")
+	seeFullAudit := inspectionStep("don't start any brokers yet; run kstate audit --limit 0 for the steps to recover from lost disks")
 	shortened := *r
 	shortened.Else = new(seeFullAudit.Remedy(Target{}))
 	return &shortened

@@ -17,7 +17,7 @@ func TestJoinedStartStagesKeepTheirOrder(t *testing.T) {
 			var plan Plan
 			var want []string
 			for id := stages; id > 0; id-- {
-				plan = then(plan, start(int32(id)))
+				plan = sequence(plan, start(int32(id)))
 				want = append(want, strconv.Itoa(id))
 			}
 

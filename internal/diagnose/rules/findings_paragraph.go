@@ -81,7 +81,7 @@ func paragraphs(list []finding.Finding) []*paragraph {
 // rootName returns the string that other findings store in Finding.Because to identify f as their
 // cause. It returns "" if f can't be a cause.
 func rootName(f *finding.Finding) string {
-	if root := Of(f).Root; root != nil {
+	if root := Of(f).RootCauseID; root != nil {
 		return root(f)
 	}
 	return ""

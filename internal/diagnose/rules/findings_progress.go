@@ -24,7 +24,7 @@ func progressNote(findings []*finding.Finding, format func(bundle) string) strin
 	return strings.Join(append(work, throttles...), "; ")
 }
 
-// groupByTypeOfWork groups findings whose rules have the same ManyInProgress wording, in order of
+// groupByTypeOfWork groups findings whose rules have the same SummaryInProgress wording, in order of
 // first appearance. A finding without such wording gets its own group. Findings that repeat or
 // follow from another one are dropped.
 func groupByTypeOfWork(findings []*finding.Finding) []bundle {
@@ -43,12 +43,12 @@ func groupByTypeOfWork(findings []*finding.Finding) []bundle {
 		}
 		seenTexts[f.Text] = true
 
-		wording := Of(f).ManyInProgress
-		i := slices.IndexFunc(groups, func(b bundle) bool { return wording != "" && b.rule.Many == wording })
+		wording := Of(f).SummaryInProgress
+		i := slices.IndexFunc(groups, func(b bundle) bool { return wording != "" && b.rule.Summary == wording })
 		if i < 0 {
 			// A group may mix kinds, so it gets a stand-in rule that has only the wording.
 			i = len(groups)
-			groups = append(groups, bundle{rule: &Rule{Many: wording}})
+			groups = append(groups, bundle{rule: &Rule{Summary: wording}})
 		}
 		groups[i].findings = append(groups[i].findings, f)
 	}

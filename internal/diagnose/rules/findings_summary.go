@@ -64,7 +64,7 @@ func groupForSummary(list []finding.Finding, minSeverity finding.Severity) (dead
 		}
 
 		// Findings can be counted together only if their rule has a plural wording.
-		if j, ok := indexOfKind[f.Kind]; ok && groups[j].rule.Many != "" {
+		if j, ok := indexOfKind[f.Kind]; ok && groups[j].rule.Summary != "" {
 			groups[j].findings = append(groups[j].findings, f)
 		} else {
 			indexOfKind[f.Kind] = len(groups)
@@ -82,7 +82,7 @@ func (b bundle) headline() string {
 		return b.rule.Label + ": " + progressNote(b.findings, bundle.headline)
 	}
 	if len(b.findings) > 1 {
-		return fmt.Sprintf("%d %s", len(b.findings), b.pluralPhrase())
+		return fmt.Sprintf(b.pluralPhrase(), len(b.findings))
 	}
 
 	f := b.findings[0]
@@ -92,14 +92,14 @@ func (b bundle) headline() string {
 // pluralPhrase returns the phrase that follows the count in the bundle's headline, such as "partitions
 // are offline". A rule may have a stronger phrase for when all the findings are more severe than usual.
 func (b bundle) pluralPhrase() string {
-	if b.rule.ManyIfWorse == "" {
-		return b.rule.Many
+	if b.rule.SummaryIfWorse == "" {
+		return b.rule.Summary
 	}
 	for _, f := range b.findings {
 		worseThanUsual := mostSevereFirst(f.Severity, b.rule.Severity) < 0
 		if !worseThanUsual {
-			return b.rule.Many
+			return b.rule.Summary
 		}
 	}
-	return b.rule.ManyIfWorse
+	return b.rule.SummaryIfWorse
 }

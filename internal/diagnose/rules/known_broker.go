@@ -24,9 +24,9 @@ func (c *knownCluster) isOwnController(id int32) bool {
 // field links a finding to its root cause, which is why its values are also called roots.
 func downBrokerRoot(broker int32) string { return "broker:" + strconv.Itoa(int(broker)) }
 
-// firstDownRoot returns the Finding.Because value for the first broker in ids that is down, or "" if
+// firstDownBrokerAsCause returns the Finding.Because value for the first broker in ids that is down, or "" if
 // none is known to be down.
-func (c *knownCluster) firstDownRoot(ids []int32) string {
+func (c *knownCluster) firstDownBrokerAsCause(ids []int32) string {
 	if c.view.KRaft {
 		return "" // brokers in KRaft mode don't register in ZooKeeper
 	}
@@ -39,10 +39,10 @@ func (c *knownCluster) firstDownRoot(ids []int32) string {
 	return ""
 }
 
-// firstOfflineRoot is like firstDownRoot for tp's replicas on the given brokers. It also considers failed
+// firstOfflineRoot is like firstDownBrokerAsCause for tp's replicas on the given brokers. It also considers failed
 // log directories and brokers that are registered but not working.
 func (c *knownCluster) firstOfflineRoot(tp model.TopicPartition, ids []int32) string {
-	if root := c.firstDownRoot(ids); root != "" {
+	if root := c.firstDownBrokerAsCause(ids); root != "" {
 		return root
 	}
 	for _, id := range ids {
@@ -97,7 +97,7 @@ func (c *knownCluster) hasUnparsableRegistration(id int32) bool {
 
 // correctRegistration returns the remedy for a broker with an unparsable registration.
 func correctRegistration(id int32) Plan {
-	return startByHand([]int32{id},
+	return manualStartStep([]int32{id},
 		"restart broker %d with a security protocol for every listener (listener.security.protocol.map); "+
 			"until then, no newer controller can start", id)
 }

@@ -14,7 +14,7 @@ import (
 // citeZnode returns evidence that cites the znode at path. The evidence shows ifExists or ifMissing, or
 // the error if the lookup fails. For pasted tool output, it cites the paste and shows ifExists.
 func (c *knownCluster) citeZnode(path, ifExists, ifMissing string) finding.Evidence {
-	if c.pasted() {
+	if c.isPastedOutput() {
 		return pasteEvidence("%s", ifExists)
 	}
 

@@ -39,7 +39,7 @@ func confirmedInQueue(shown *frame.Frame) map[model.Replica]bool {
 // This happens if somebody removes a deletion request after the controller has begun: the topic
 // still exists, but it has no leaders and some of its logs are gone.
 func (c *knownCluster) findHalfDeleted() map[string]state.Verdict {
-	if c.pasted() || c.view.OfflinePartitionCount == 0 {
+	if c.isPastedOutput() || c.view.OfflinePartitionCount == 0 {
 		return nil
 	}
 	verdicts := c.znodes.HalfDeleted()

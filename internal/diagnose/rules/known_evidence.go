@@ -29,7 +29,7 @@ func (c *knownCluster) stateEvidence(tp model.TopicPartition) finding.Evidence {
 	}
 
 	l := p.Leadership
-	if c.pasted() {
+	if c.isPastedOutput() {
 		return pasteEvidence("%s has leader %s, ISR %s", tp, model.LeaderName(l.Leader), model.IDsOrNone(l.ISR))
 	}
 	fact := fmt.Sprintf("leader %d, leader epoch %d, ISR %s, controller epoch %d",
@@ -77,7 +77,7 @@ func (c *knownCluster) epochEvidence() finding.Evidence {
 
 // offlineReplicaEvidence returns evidence of why tp's replicas on the given brokers are offline.
 func (c *knownCluster) offlineReplicaEvidence(tp model.TopicPartition, ids []int32) []finding.Evidence {
-	_, evidence := c.outages(tp, ids)
+	_, evidence := c.offlineEvidence(tp, ids)
 	return evidence
 }
 

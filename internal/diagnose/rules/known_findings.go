@@ -12,7 +12,7 @@ import (
 
 // This file runs the rules. The table named all holds one Rule for each kind of finding. A rule may
 // check the whole cluster, each topic, each partition, or a frame of the dashboard. Its checks add
-// their findings to a finder, which labels them with the rule that it is running.
+// their findings to a checkPass, which labels them with the rule that it is running.
 
 // Findings returns the cluster's problems and informational findings, most severe first.
 func (c *knownCluster) Findings() []finding.Finding { return c.FindingsExcept(nil, ByReplica, nil) }
@@ -22,31 +22,31 @@ func (c *knownCluster) Findings() []finding.Finding { return c.FindingsExcept(ni
 // reported to the task as a count of partitions. Both the map and the task may be nil.
 func (c *knownCluster) FindingsExcept(healthy map[string]bool, detail Detail, task *progress.Task) []finding.Finding {
 	task.Set(0, c.view.PartitionCount())
-	r := c.checkCluster()
+	pass := c.checkCluster()
 
 	// With ByBroker, a dead broker's finding stands for the findings of its replicas.
-	r.summarizedBrokers = map[int32]bool{}
+	pass.summarizedBrokers = map[int32]bool{}
 	if detail == ByBroker {
-		for i := range r.findings {
-			if f := &r.findings[i]; f.Is(BrokerDown) {
-				r.summarizedBrokers[*f.Broker] = true
+		for i := range pass.findings {
+			if f := &pass.findings[i]; f.Is(BrokerDown) {
+				pass.summarizedBrokers[*f.Broker] = true
 			}
 		}
 	}
 
-	r.findings = slices.Grow(r.findings, c.expectedFindings(detail))
+	pass.findings = slices.Grow(pass.findings, c.expectedFindings(detail))
 	checks := c.topicChecks()
 	for t := range c.view.Topics() {
 		if !healthy[t.Name] {
-			countBefore := len(r.findings)
-			r.checkTopic(t, checks)
+			countBefore := len(pass.findings)
+			pass.checkTopic(t, checks)
 			if healthy != nil {
-				healthy[t.Name] = len(r.findings) == countBefore
+				healthy[t.Name] = len(pass.findings) == countBefore
 			}
 		}
 		task.Add(t.PartitionCount())
 	}
-	return r.result()
+	return pass.result()
 }
 
 // expectedFindings estimates the number of findings so that a long list can be allocated up front.
@@ -77,46 +77,46 @@ func (c *knownCluster) FindingsAbout(s model.Subject) []finding.Finding {
 		return About(c.Findings(), s)
 	}
 
-	r := c.checkCluster()
+	pass := c.checkCluster()
 	if t := c.view.Topic(s.Topic); s.Topic != "" && t != nil && t.Known {
-		r.checkTopic(t, c.topicChecks())
+		pass.checkTopic(t, c.topicChecks())
 	}
-	return About(r.result(), s)
+	return About(pass.result(), s)
 }
 
 // FindingsOf runs only the rules of the given kinds, in order, and returns their findings. It
 // ignores Rule.Needs, so the caller must interpret the results with care if the cluster is only
 // partly readable or KRaft has taken it over.
 func (c *knownCluster) FindingsOf(kinds ...Kind) []finding.Finding {
-	r := &finder{knownCluster: c}
+	pass := &checkPass{knownCluster: c}
 	for _, kind := range kinds {
 		i := slices.IndexFunc(all, func(rule Rule) bool { return rule.Kind == kind })
 		rule := &all[i]
 
-		r.ruleIndex = i
-		if rule.Cluster != nil {
-			rule.Cluster(r)
+		pass.ruleIndex = i
+		if rule.CheckCluster != nil {
+			rule.CheckCluster(pass)
 		}
 
-		if rule.Topic != nil || rule.Partition != nil {
+		if rule.CheckTopic != nil || rule.CheckPartition != nil {
 			var checks topicChecks
 			checks.addRule(i)
 			for t := range c.view.Topics() {
-				r.checkTopic(t, checks)
+				pass.checkTopic(t, checks)
 			}
 		}
 	}
-	return r.findings
+	return pass.findings
 }
 
 // findingsIgnoringDeletion returns the findings that a partition would have if its topic weren't being deleted.
 func (c *knownCluster) findingsIgnoringDeletion(tp model.TopicPartition, p *model.Partition) []finding.Finding {
-	r := &finder{knownCluster: c, includeDeleting: true}
+	pass := &checkPass{knownCluster: c, includeDeleting: true}
 	for _, i := range c.topicChecks().ofPartition {
-		r.ruleIndex = i
-		all[i].Partition(r, tp, p)
+		pass.ruleIndex = i
+		all[i].CheckPartition(pass, tp, p)
 	}
-	return r.result()
+	return pass.result()
 }
 
 // applies reports whether all the cluster-wide facts required by the rule are known.
@@ -131,28 +131,28 @@ func checkFacts(known state.Coverage, s model.Subject, facts state.Facts) *state
 	return known.CheckTopicFacts(s.Topic, facts)
 }
 
-// checkCluster returns a new finder that already contains the cluster-wide findings.
-func (c *knownCluster) checkCluster() *finder {
-	return &finder{knownCluster: c, findings: slices.Clone(c.clusterFindings())}
+// checkCluster returns a new checkPass that already contains the cluster-wide findings.
+func (c *knownCluster) checkCluster() *checkPass {
+	return &checkPass{knownCluster: c, findings: slices.Clone(c.clusterFindings())}
 }
 
 // runClusterRules runs the Cluster check of each rule that applies.
 func (c *knownCluster) runClusterRules() []finding.Finding {
-	r := &finder{knownCluster: c}
+	pass := &checkPass{knownCluster: c}
 	for i := range all {
-		if rule := &all[i]; rule.Cluster != nil && c.applies(rule) {
-			r.ruleIndex = i
-			rule.Cluster(r)
+		if rule := &all[i]; rule.CheckCluster != nil && c.applies(rule) {
+			pass.ruleIndex = i
+			rule.CheckCluster(pass)
 		}
 	}
 
 	// If kstate is looking in the wrong place, the other findings mean nothing.
-	if f := First(r.findings, WrongChroot); f != nil {
+	if f := First(pass.findings, WrongChroot); f != nil {
 		return []finding.Finding{*f}
 	}
 
 	// A rule's facts may be known for the cluster but missing for the subject of one of its findings.
-	return slices.DeleteFunc(r.findings, func(f finding.Finding) bool {
+	return slices.DeleteFunc(pass.findings, func(f finding.Finding) bool {
 		return checkFacts(c.known, f.About(), Of(&f).needs()) != nil
 	})
 }
@@ -162,10 +162,10 @@ type topicChecks struct{ ofTopic, ofPartition []int }
 
 // addRule adds the topic and partition checks of the rule with index i, if it has any.
 func (t *topicChecks) addRule(i int) {
-	if all[i].Topic != nil {
+	if all[i].CheckTopic != nil {
 		t.ofTopic = append(t.ofTopic, i)
 	}
-	if all[i].Partition != nil {
+	if all[i].CheckPartition != nil {
 		t.ofPartition = append(t.ofPartition, i)
 	}
 }
@@ -182,14 +182,14 @@ func (c *knownCluster) topicChecks() (checks topicChecks) {
 
 // runFrameRules runs each rule's Frame check, which detects problems that the znodes alone don't reveal.
 func (c *knownCluster) runFrameRules(shown *frame.Frame) []finding.Finding {
-	r := &finder{knownCluster: c}
+	pass := &checkPass{knownCluster: c}
 	for i := range all {
-		if rule := &all[i]; rule.Frame != nil {
-			r.ruleIndex = i
-			rule.Frame(r, shown)
+		if rule := &all[i]; rule.CheckFrame != nil {
+			pass.ruleIndex = i
+			rule.CheckFrame(pass, shown)
 		}
 	}
-	return r.findings
+	return pass.findings
 }
 
 // partitionsNotBeingDeleted returns an iterator over the partitions of all topics that aren't being deleted.
@@ -212,8 +212,8 @@ func partitionsNotBeingDeleted(v *model.View) func(yield func(model.TopicPartiti
 // one, and otherwise checks that the finding no longer occurs.
 func (c *knownCluster) Reached(f *finding.Finding) bool {
 	rule := Of(f)
-	if rule.Goal != nil {
-		return rule.Goal(c, f)
+	if rule.IsFixed != nil {
+		return rule.IsFixed(c, f)
 	}
 
 	// Run the rule only once, however many of its findings the caller asks about.

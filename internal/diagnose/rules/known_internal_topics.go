@@ -13,50 +13,50 @@ import (
 // An internalTopic describes how clients depend on one of Kafka's internal topics. Each client's ID
 // hashes to a partition, whose leader is that client's coordinator.
 type internalTopic struct {
-	factor   string // the name of the broker config that sets the topic's replication factor
-	optional bool   // many clusters never need the topic
+	factorSetting string // the name of the broker config that sets the topic's replication factor
+	optional      bool   // many clusters never need the topic
 
 	// Phrases for findings.
-	client  string // the kind of client, in the singular
-	stalled string // what happens to clients that have no coordinator
-	deleted string // what happens if the topic is deleted
-	damaged string // what happens if the topic loses records
+	clientKind            string // the kind of client, in the singular
+	effectOfNoCoordinator string // what happens to clients that have no coordinator
+	effectOfDeletion      string // what happens if the topic is deleted
+	effectOfLostRecords   string // what happens if the topic loses records
 }
 
 var internalTopics = map[string]internalTopic{
 	model.GroupMetadataTopic: {
-		factor:  config.OffsetsFactor,
-		client:  "consumer group",
-		stalled: "cannot make progress on any topic",
-		deleted: "every consumer group will lose its committed offsets",
-		damaged: "consumer groups will lose committed offsets",
+		factorSetting:         config.OffsetsFactor,
+		clientKind:            "consumer group",
+		effectOfNoCoordinator: "cannot make progress on any topic",
+		effectOfDeletion:      "every consumer group will lose its committed offsets",
+		effectOfLostRecords:   "consumer groups will lose committed offsets",
 	},
 	model.TransactionStateTopic: {
-		factor:   config.TransactionsFactor,
-		optional: true,
-		client:   "transactional producer",
-		stalled:  "cannot begin or end transactions, which also blocks read_committed consumers",
-		deleted:  "open transactions will never end, blocking read_committed consumers",
-		damaged:  "transactions may hang",
+		factorSetting:         config.TransactionsFactor,
+		optional:              true,
+		clientKind:            "transactional producer",
+		effectOfNoCoordinator: "cannot begin or end transactions, which also blocks read_committed consumers",
+		effectOfDeletion:      "open transactions will never end, blocking read_committed consumers",
+		effectOfLostRecords:   "transactions may hang",
 	},
 }
 
 // defaultInternalFactor is Kafka's default replication factor for both internal topics.
 const defaultInternalFactor = 3
 
-// share describes the proportion of clients that a number of t's partitions serve, such as "about
+// shareOfClients describes the proportion of clients that a number of t's partitions serve, such as "about
 // 20% of the consumer groups".
-func (it internalTopic) share(partitions int, t *model.Topic) string {
+func (it internalTopic) shareOfClients(partitions int, t *model.Topic) string {
 	if partitions == t.PartitionCount() {
-		return "all " + it.client + "s"
+		return "all " + it.clientKind + "s"
 	}
 	percent := max(100*partitions/t.PartitionCount(), 1)
-	return fmt.Sprintf("about %d%% of the %ss", percent, it.client)
+	return fmt.Sprintf("about %d%% of the %ss", percent, it.clientKind)
 }
 
-// withoutCoordinator returns the partitions of an internal topic that can't accept writes because
+// unwritablePartitions returns the partitions of an internal topic that can't accept writes because
 // they have no leader or too few in-sync replicas. Other obstacles have findings of their own.
-func (c *knownCluster) withoutCoordinator(topic string) (partitions []int32) {
+func (c *knownCluster) unwritablePartitions(topic string) (partitions []int32) {
 	if !model.IsInternalTopic(topic) || c.view.IsQueued(topic) {
 		return nil
 	}
@@ -70,10 +70,10 @@ func (c *knownCluster) withoutCoordinator(topic string) (partitions []int32) {
 	return partitions
 }
 
-// internalFactor returns the replication factor that the brokers use to create an internal topic,
+// internalReplicationFactor returns the replication factor that the brokers use to create an internal topic,
 // and reports whether it is known.
-func (c *knownCluster) internalFactor(topic string) (factor int, known bool) {
-	setting, isSet := c.brokerConfigs().Lookup(internalTopics[topic].factor)
+func (c *knownCluster) internalReplicationFactor(topic string) (factor int, known bool) {
+	setting, isSet := c.brokerConfigs().Lookup(internalTopics[topic].factorSetting)
 	if !isSet {
 		// The default is certain only if kstate has seen the brokers' whole config.
 		return defaultInternalFactor, c.brokerConfigs().Complete()

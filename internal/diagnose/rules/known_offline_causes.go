@@ -39,7 +39,7 @@ func (c *knownCluster) notOnlineCause(tp model.TopicPartition, p *model.Partitio
 		cause.Text = "all its replicas are offline"
 		cause.Evidence = []finding.Evidence{c.assignmentEvidence(tp, p)}
 		cause.Evidence = append(cause.Evidence, c.offlineReplicaEvidence(tp, p.Assignment.Replicas)...)
-		cause.BlockedBy, _ = c.outages(tp, c.cleanCandidates(p))
+		cause.BlockedBy, _ = c.offlineEvidence(tp, c.cleanCandidates(p))
 
 	case state.LeaderNone:
 		cause.Text = "it has no leader"
@@ -55,12 +55,12 @@ func (c *knownCluster) notOnlineCause(tp model.TopicPartition, p *model.Partitio
 		cause.Text = c.describeLostISR(p.Leadership.ISR)
 		c.blameHalfDeletion(&cause, tp)
 		cause.Evidence = append(cause.Evidence, c.offlineReplicaEvidence(tp, p.Leadership.ISR)...)
-		cause.BlockedBy, _ = c.outages(tp, c.cleanCandidates(p))
+		cause.BlockedBy, _ = c.offlineEvidence(tp, c.cleanCandidates(p))
 
 	case state.LiveIsrNotAssigned:
 		cause.Text = "its ISR lists only brokers that are not in its assignment"
 		cause.Evidence = append(cause.Evidence, c.assignmentEvidence(tp, p))
-		cause.BlockedBy, _ = c.outages(tp, c.cleanCandidates(p))
+		cause.BlockedBy, _ = c.offlineEvidence(tp, c.cleanCandidates(p))
 
 	case state.NewerControllerEpoch:
 		c.blameNewerEpoch(&cause, p)

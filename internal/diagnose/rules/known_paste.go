@@ -9,15 +9,15 @@ import (
 // This file draws conclusions from a paste, which is tool output that the user gave kstate in place of
 // access to ZooKeeper.
 
-// pasted reports whether the cluster was reconstructed from the pasted output of a tool such as
+// isPastedOutput reports whether the cluster was reconstructed from the pasted output of a tool such as
 // kafka-topics.sh --describe or kcat -L, which shows less than the znodes do.
-func (c *knownCluster) pasted() bool { return c.znodes.Pasted() }
+func (c *knownCluster) isPastedOutput() bool { return c.znodes.Pasted() }
 
 // findTopicsWithoutISRs returns the topics for which pasted tool output shows no leader and an
 // empty ISR on every partition. It omits a topic if dead brokers could be the reason, because older
 // Kafka releases leave dead brokers out of the ISRs they report.
 func (c *knownCluster) findTopicsWithoutISRs() map[string]bool {
-	if !c.pasted() {
+	if !c.isPastedOutput() {
 		return nil
 	}
 
@@ -53,7 +53,7 @@ func hasAnyLeaderOrISR(t *model.Topic) bool {
 // tool versions show reassignments explicitly.
 func (c *knownCluster) mayBeMoving(tp model.TopicPartition, p *model.Partition) bool {
 	t := c.view.Topic(tp.Topic)
-	if !c.pasted() || !p.IsUnderReplicated() || p.Reassigning || !t.ID.IsZero() {
+	if !c.isPastedOutput() || !p.IsUnderReplicated() || p.Reassigning || !t.ID.IsZero() {
 		return false
 	}
 	return len(p.ISR()) >= c.usualReplicas()[t.Name]

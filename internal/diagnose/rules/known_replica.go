@@ -36,9 +36,9 @@ func (c *knownCluster) downOf(ids []int32) []int32 {
 	return down
 }
 
-// outage returns the Cause.Kind value that explains why the broker's replica of tp is offline, or
+// offlineReason returns the Cause.Kind value that explains why the broker's replica of tp is offline, or
 // "" if it is online.
-func (c *knownCluster) outage(id int32, tp model.TopicPartition) string {
+func (c *knownCluster) offlineReason(id int32, tp model.TopicPartition) string {
 	switch {
 	case !c.view.IsLiveOrShuttingDown(id):
 		return BrokerNotRegistered
@@ -50,9 +50,9 @@ func (c *knownCluster) outage(id int32, tp model.TopicPartition) string {
 	return ""
 }
 
-// outageCause returns the cause for a broker's offline replicas, given the kind of outage. The last
+// offlineCause returns the cause for a broker's offline replicas, given the kind of outage. The last
 // item in its evidence shows the outage itself.
-func (c *knownCluster) outageCause(outage string, id int32) finding.Cause {
+func (c *knownCluster) offlineCause(outage string, id int32) finding.Cause {
 	cause := finding.Cause{
 		Kind:      outage,
 		Text:      c.describeDown(id),
@@ -77,17 +77,17 @@ func (c *knownCluster) outageCause(outage string, id int32) finding.Cause {
 	return cause
 }
 
-// outages returns the blockers and evidence for tp's offline replicas on the given brokers. It
+// offlineEvidence returns the blockers and evidence for tp's offline replicas on the given brokers. It
 // skips replicas that are online.
-func (c *knownCluster) outages(tp model.TopicPartition, ids []int32) (blockedBy []string, evidence []finding.Evidence) {
+func (c *knownCluster) offlineEvidence(tp model.TopicPartition, ids []int32) (blockedBy []string, evidence []finding.Evidence) {
 	for i, id := range ids {
-		outage := c.outage(id, tp)
+		outage := c.offlineReason(id, tp)
 		isDuplicate := slices.Contains(ids[:i], id)
 		if outage == "" || isDuplicate {
 			continue
 		}
 
-		cause := c.outageCause(outage, id)
+		cause := c.offlineCause(outage, id)
 		blockedBy = append(blockedBy, cause.BlockedBy...)
 		evidence = append(evidence, cause.Evidence[len(cause.Evidence)-1])
 	}

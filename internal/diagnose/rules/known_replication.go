@@ -51,7 +51,7 @@ func (c *knownCluster) measureReplication() *replicationSummary {
 	}
 
 	someKeepUp := slices.ContainsFunc(live, func(id int32) bool { return summary.behind[id] == 0 })
-	canJudge := !c.view.KRaft && !c.pasted() && len(live) > 1
+	canJudge := !c.view.KRaft && !c.isPastedOutput() && len(live) > 1
 	summary.nobodyInSync = canJudge && len(summary.synced) == 0 && !someKeepUp
 	return summary
 }

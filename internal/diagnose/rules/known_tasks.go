@@ -11,10 +11,10 @@ import (
 // This file answers questions about tasks. A task is a piece of work that the znodes show to be pending for
 // the controller, such as a topic deletion.
 
-// taskOf returns the pending controller task that f is about, as given by Rule.Task. It returns zero
+// taskOf returns the pending controller task that f is about, as given by Rule.PendingTask. It returns zero
 // values if f's rule has no Task.
 func (c *knownCluster) taskOf(f *finding.Finding) (id state.TaskID, inProgress string) {
-	if task := Of(f).Task; task != nil {
+	if task := Of(f).PendingTask; task != nil {
 		return task(c, f)
 	}
 	return state.TaskID{}, ""

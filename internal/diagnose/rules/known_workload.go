@@ -17,7 +17,7 @@ type brokerWorkload struct {
 	aloneInISR int // it is the only member of the ISR
 	observes   int // it has an observer replica
 
-	uncounted uncounted // what these numbers miss because znodes can't be read
+	uncounted unreadableCounts // what these numbers miss because znodes can't be read
 
 	// The things that are waiting for the broker.
 	blockedDeletions []string               // topics that are being deleted

@@ -14,7 +14,7 @@ import (
 // Plans are built from small parts. The function then joins short plans into a longer one, and
 // methods such as when, withCaveat and withSideEffect annotate it. For example,
 //
-//	then(stop(2), byHand("replace its disk"), start(2)).when("if the disk has failed")
+//	sequence(stop(2), manualStep("replace its disk"), start(2)).when("if the disk has failed")
 //
 // has three actions and one condition. Package audit tests a plan by applying its Changes to a
 // simulated copy of the cluster, which is called a trial. Plan.Remedy converts it for display.
@@ -41,7 +41,7 @@ type action struct {
 	series []action
 
 	preparatory  bool // it only prepares for the next action, so Plan.Words omits it
-	startsByHand bool // it is a manual step that starts a broker; see startByHand
+	startsByHand bool // it is a manual step that starts a broker; see manualStartStep
 	readsLogs    bool // it reads a broker's log files; see readLogs
 }
 
@@ -75,30 +75,30 @@ type Plan struct {
 	sideEffects finding.Clauses        // their description
 	caveats     finding.Clauses        // limitations that a simulation can't check
 
-	retreat    bool // it undoes the operator's work or reduces durability
-	implied    bool // it is an alternative that the preceding plan already covers
-	isRescue   bool // see adviser.rescue
-	skipsTrial bool // a simulation could carry it out, but would prove nothing
+	retreat         bool // it undoes the operator's work or reduces durability
+	implied         bool // it is an alternative that the preceding plan already covers
+	isRescue        bool // see remedyPlanner.rescue
+	skipsSimulation bool // a simulation could carry it out, but would prove nothing
 }
 
 func planOf(a action) Plan { return Plan{actions: []action{a}} }
 
-// byHand returns a plan for a manual step that doesn't start any broker. Use startByHand for one that does.
-func byHand(format string, args ...any) Plan {
+// manualStep returns a plan for a manual step that doesn't start any broker. Use manualStartStep for one that does.
+func manualStep(format string, args ...any) Plan {
 	return planOf(action{verb: finding.ActionOther, words: fmt.Sprintf(format, args...)})
 }
 
-// look returns a plan for a step that only inspects the cluster.
-func look(format string, args ...any) Plan {
+// inspectionStep returns a plan for a step that only inspects the cluster.
+func inspectionStep(format string, args ...any) Plan {
 	return planOf(action{verb: finding.ActionLook, words: fmt.Sprintf(format, args...)})
 }
 
-// wait returns a plan for a step in which the operator only waits.
-func wait(words string) Plan { return planOf(action{verb: finding.ActionWait, words: words}) }
+// waitStep returns a plan for a step in which the operator only waits.
+func waitStep(words string) Plan { return planOf(action{verb: finding.ActionWait, words: words}) }
 
-// then returns a plan that carries out the given plans in order, combining their conditions, side
+// sequence returns a plan that carries out the given plans in order, combining their conditions, side
 // effects and caveats.
-func then(parts ...Plan) Plan {
+func sequence(parts ...Plan) Plan {
 	var whole Plan
 	for i := range parts {
 		p := &parts[i]
@@ -119,7 +119,7 @@ func then(parts ...Plan) Plan {
 		whole.retreat = whole.retreat || p.retreat
 		whole.isRescue = whole.isRescue || p.isRescue
 		whole.implied = whole.implied || p.implied
-		whole.skipsTrial = whole.skipsTrial || p.skipsTrial
+		whole.skipsSimulation = whole.skipsSimulation || p.skipsSimulation
 	}
 	return whole
 }
@@ -135,13 +135,13 @@ func joinDistinct(text, separator, more string) string {
 	return text + separator + more
 }
 
-// when returns a copy of p that applies only under the given condition. The facts express the condition in
+// withCondition returns a copy of p that applies only under the given condition. The facts express the condition in
 // machine-readable form. If there are none, only the operator can tell whether it holds.
-func (p Plan) when(condition string, facts ...finding.Condition) Plan {
+func (p Plan) withCondition(condition string, facts ...finding.Condition) Plan {
 	if facts == nil {
 		facts = []finding.Condition{{Fact: finding.FactOther}}
 	}
-	return then(Plan{condition: condition, facts: facts}, p)
+	return sequence(Plan{condition: condition, facts: facts}, p)
 }
 
 // factsAbout returns the conditions that fact holds for each of the given brokers.
@@ -152,12 +152,12 @@ func factsAbout(fact finding.ConditionFact, ids ...int32) (list []finding.Condit
 	return list
 }
 
-// firstCase chains the given plans through their Else fields, so that the first plan whose
+// firstThatApplies chains the given plans through their Else fields, so that the first plan whose
 // condition holds applies.
-func firstCase(cases ...Plan) Plan {
+func firstThatApplies(cases ...Plan) Plan {
 	first := cases[0]
 	if len(cases) > 1 {
-		first.Else = new(firstCase(cases[1:]...))
+		first.Else = new(firstThatApplies(cases[1:]...))
 	}
 	return first
 }
@@ -182,15 +182,15 @@ func (p Plan) without(other Plan) Plan {
 }
 
 // withCaveat returns a copy of p with more caveats, each of which gets a line of its own. It ignores empty ones.
-func (p Plan) withCaveat(caveats ...string) Plan { return then(p, Plan{caveats: caveats}) }
+func (p Plan) withCaveat(caveats ...string) Plan { return sequence(p, Plan{caveats: caveats}) }
 
 // withSideEffect returns a copy of p with another side effect.
 func (p Plan) withSideEffect(harm finding.Harm, description string) Plan {
-	return then(p, Plan{harm: harm, sideEffects: finding.Clauses{description}})
+	return sequence(p, Plan{harm: harm, sideEffects: finding.Clauses{description}})
 }
 
-// asRetreat returns a copy of p that is ranked after other plans that do the same harm.
-func (p Plan) asRetreat() Plan { return then(p, Plan{retreat: true}) }
+// withLowerRank returns a copy of p that is ranked after other plans that do the same harm.
+func (p Plan) withLowerRank() Plan { return sequence(p, Plan{retreat: true}) }
 
-// withoutTrial returns a copy of p that won't be simulated.
-func (p Plan) withoutTrial() Plan { return then(p, Plan{skipsTrial: true}) }
+// withoutSimulation returns a copy of p that won't be simulated.
+func (p Plan) withoutSimulation() Plan { return sequence(p, Plan{skipsSimulation: true}) }

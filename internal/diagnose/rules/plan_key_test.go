@@ -21,7 +21,7 @@ func reworded(p Plan) Plan {
 
 func TestRemediesAreComparedByTheirActions(t *testing.T) {
 	const condition = "if it has its data"
-	startAndMove := then(start(1), moveController())
+	startAndMove := sequence(start(1), moveController())
 
 	tests := []struct {
 		name          string
@@ -33,15 +33,15 @@ func TestRemediesAreComparedByTheirActions(t *testing.T) {
 		{name: "its first step", plan: startAndMove, other: reworded(start(1)), wantRedundant: true},
 		{name: "its second step", plan: startAndMove, other: moveController()},
 		{name: "another broker", plan: start(12), other: start(1)},
-		{name: "only one has a condition", plan: startAndMove.when(condition), other: start(1)},
+		{name: "only one has a condition", plan: startAndMove.withCondition(condition), other: start(1)},
 		{
 			name:          "its first step under the same condition",
-			plan:          startAndMove.when(condition),
-			other:         reworded(start(1)).when(condition),
+			plan:          startAndMove.withCondition(condition),
+			other:         reworded(start(1)).withCondition(condition),
 			wantRedundant: true,
 		},
 		{name: "additional instruction", plan: moveController().withTextAppended(" at night"), other: moveController()},
-		{name: "different manual work", plan: byHand("free disk space"), other: byHand("add a disk")},
+		{name: "different manual work", plan: manualStep("free disk space"), other: manualStep("add a disk")},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

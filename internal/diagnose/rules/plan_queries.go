@@ -9,8 +9,8 @@ import (
 
 // This file answers questions about what a Plan does.
 
-// Triable reports whether the entire plan can be tested on a simulated cluster.
-func (p Plan) Triable() bool {
+// CanSimulate reports whether the entire plan can be tested on a simulated cluster.
+func (p Plan) CanSimulate() bool {
 	hasChanges := false
 	for i := range p.actions {
 		a := &p.actions[i]
@@ -20,7 +20,7 @@ func (p Plan) Triable() bool {
 			return false
 		}
 	}
-	return hasChanges && !p.skipsTrial
+	return hasChanges && !p.skipsSimulation
 }
 
 // Changes returns the changes that the plan makes to a simulated cluster.

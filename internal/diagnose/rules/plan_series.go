@@ -15,9 +15,9 @@ const maxCommands = 8
 // maxCommands, it collapses them into a single step described by format and args.
 func series(parts []Plan, format string, args ...any) Plan {
 	if len(parts) <= maxCommands {
-		return then(parts...)
+		return sequence(parts...)
 	}
-	return then(parts...).asOneStep(fmt.Sprintf(format, args...))
+	return sequence(parts...).asOneStep(fmt.Sprintf(format, args...))
 }
 
 // asOneStep collapses the plan into a single step with the given description, to keep it readable.
@@ -30,7 +30,7 @@ func (p Plan) asOneStep(words string) Plan {
 		dashboardCommands: p.dashboardCommands(),
 		series:            p.actions,
 	}
-	if p.Triable() {
+	if p.CanSimulate() {
 		summary.changes = p.Changes()
 	}
 

@@ -43,17 +43,17 @@ func (c *knownCluster) cancelScope(topic string) (scope string, isShared bool) {
 }
 
 // cancelStrandedMoves is a Proposer that offers the shared cancellations to all findings, however many there are.
-func cancelStrandedMoves(adv *adviser, findings []*finding.Finding) (proposals []Proposal) {
-	if adv.predates24() {
+func cancelStrandedMoves(rp *remedyPlanner, findings []*finding.Finding) (proposals []Proposal) {
+	if rp.predates24() {
 		return nil
 	}
 
 	proposed := map[string]bool{}
 	for _, f := range findings {
-		scope, isShared := adv.cancelScope(partitionOf(f).Topic)
-		if isShared && !proposed[scope] && len(proposed) < maxOneByOne {
+		scope, isShared := rp.cancelScope(partitionOf(f).Topic)
+		if isShared && !proposed[scope] && len(proposed) < maxFindingsWithPlans {
 			proposed[scope] = true
-			proposals = append(proposals, Proposal{Plan: adv.cancelReassignments(scope)})
+			proposals = append(proposals, Proposal{Plan: rp.cancelReassignments(scope)})
 		}
 	}
 	return proposals
@@ -61,12 +61,12 @@ func cancelStrandedMoves(adv *adviser, findings []*finding.Finding) (proposals [
 
 // cancelReassignments returns a plan that cancels the stranded reassignments of a topic, or of all topics if it is
 // empty. They must be all of its reassignments.
-func (pl *planner) cancelReassignments(topic string) Plan {
-	partitions := pl.strandedMoves().all
+func (ab *actionBuilder) cancelReassignments(topic string) Plan {
+	partitions := ab.strandedMoves().all
 	scope := []string{"--all"}
 	words := fmt.Sprintf("cancel all %d reassignments", len(partitions))
 	if topic != "" {
-		partitions = pl.strandedMoves().byTopic[topic]
+		partitions = ab.strandedMoves().byTopic[topic]
 		scope = option("--topic", topic)
 		words = fmt.Sprintf("cancel the %d reassignments of %s", len(partitions), topic)
 	}
@@ -79,8 +79,8 @@ func (pl *planner) cancelReassignments(topic string) Plan {
 		kind:              CancelMove,
 		verb:              finding.ActionRun,
 		words:             words + ", leaving the partitions on their old brokers",
-		command:           pl.viaBrokers(kstate("reassign --cancel", scope)),
+		command:           ab.viaBrokers(kstate("reassign --cancel", scope)),
 		dashboardCommands: []command.Command{command.CancelReassignments{Topic: topic}},
 		changes:           []finding.Change{reassignRequests(cancellations)},
-	}).asRetreat()
+	}).withLowerRank()
 }

@@ -14,12 +14,12 @@ import (
 // letCatchUp returns the plans for tp's live, out-of-sync replicas. It first proposes waiting for
 // the replicas that are catching up or are lagging for an unknown reason. The remedies for any
 // known causes of lag follow.
-func (adv *adviser) letCatchUp(tp model.TopicPartition, p *model.Partition) []Plan {
+func (rp *remedyPlanner) letCatchUp(tp model.TopicPartition, p *model.Partition) []Plan {
 	var toAwait []int32
 	var remedies []Plan
-	for _, id := range adv.catchingUp(tp, p) {
-		cause, plans := adv.lagCause(tp, p, id)
-		worthWaiting := cause == nil || (adv.isCatchingUp(tp, id) && !adv.throttledTooHard(tp, p, id))
+	for _, id := range rp.catchingUp(tp, p) {
+		cause, plans := rp.lagCause(tp, p, id)
+		worthWaiting := cause == nil || (rp.isCatchingUp(tp, id) && !rp.throttledTooHard(tp, p, id))
 		if worthWaiting {
 			toAwait = append(toAwait, id)
 		}
@@ -30,25 +30,25 @@ func (adv *adviser) letCatchUp(tp model.TopicPartition, p *model.Partition) []Pl
 	}
 
 	slices.Sort(toAwait)
-	return slices.Concat(adv.suspectLeader(tp, p), []Plan{adv.awaitFollowers(tp, toAwait...)}, remedies)
+	return slices.Concat(rp.suspectLeader(tp, p), []Plan{rp.awaitFollowers(tp, toAwait...)}, remedies)
 }
 
 // awaitFollowers returns a plan that waits for the given followers to catch up. If they are lagging
 // and no restart, reassignment or throttle explains it, the plan first has the operator measure the
 // lag again. A single measurement can't show whether the lag is shrinking.
-func (adv *adviser) awaitFollowers(tp model.TopicPartition, ids ...int32) Plan {
-	_, isRecreated := adv.znodes.RecreatedTopic(tp.Topic)
-	if isRecreated && !adv.answers().Informative() {
+func (rp *remedyPlanner) awaitFollowers(tp model.TopicPartition, ids ...int32) Plan {
+	_, isRecreated := rp.znodes.RecreatedTopic(tp.Topic)
+	if isRecreated && !rp.answers().Informative() {
 		query := askBrokers(fmt.Sprintf("query the brokers to see whether they are serving %s, "+
 			"which was deleted and recreated", tp.Topic))
-		return then(query, waitFor(ids...).withTextAppended(" if they are")).withoutTrial()
+		return sequence(query, waitFor(ids...).withTextAppended(" if they are")).withoutSimulation()
 	}
 
 	var unexplained []int32
 	for _, id := range ids {
-		progress := adv.Progress(tp, []int32{id})
+		progress := rp.Progress(tp, []int32{id})
 		lagsWithoutEstimate := progress != nil && progress.Untimed && progress.RecordsBehind != nil
-		if lagsWithoutEstimate && !adv.justStarted(id, tp) {
+		if lagsWithoutEstimate && !rp.justStarted(id, tp) {
 			unexplained = append(unexplained, id)
 		}
 	}
@@ -56,22 +56,22 @@ func (adv *adviser) awaitFollowers(tp model.TopicPartition, ids ...int32) Plan {
 		return waitFor(ids...)
 	}
 
-	measureAgain := look("audit again in a minute. If the lag on %s has not shrunk, the likely cause is %s; "+
+	measureAgain := inspectionStep("audit again in a minute. If the lag on %s has not shrunk, the likely cause is %s; "+
 		"remove the bottleneck or reduce the write load", nameBrokers(unexplained), slowness)
-	return then(measureAgain, waitFor(ids...))
+	return sequence(measureAgain, waitFor(ids...))
 }
 
 // isCatchingUp reports whether broker responses show that the given followers are catching up on tp.
-func (adv *adviser) isCatchingUp(tp model.TopicPartition, followers ...int32) bool {
-	progress := adv.measureProgress(tp, followers)
+func (rp *remedyPlanner) isCatchingUp(tp model.TopicPartition, followers ...int32) bool {
+	progress := rp.measureProgress(tp, followers)
 	return progress != nil && progress.SecondsLeft != nil
 }
 
 // laggards returns the live followers of tp that are staying out of sync for no known reason.
-func (adv *adviser) laggards(tp model.TopicPartition, p *model.Partition) (ids []int32) {
-	for _, id := range model.Without(adv.catchingUp(tp, p), p.Assignment.Adding) {
-		cause, _ := adv.lagCause(tp, p, id)
-		if cause == nil && !adv.isCatchingUp(tp, id) && !adv.justStarted(id, tp) {
+func (rp *remedyPlanner) laggards(tp model.TopicPartition, p *model.Partition) (ids []int32) {
+	for _, id := range model.Without(rp.catchingUp(tp, p), p.Assignment.Adding) {
+		cause, _ := rp.lagCause(tp, p, id)
+		if cause == nil && !rp.isCatchingUp(tp, id) && !rp.justStarted(id, tp) {
 			ids = append(ids, id)
 		}
 	}
@@ -79,9 +79,9 @@ func (adv *adviser) laggards(tp model.TopicPartition, p *model.Partition) (ids [
 }
 
 // restartLaggards returns a restartStalled plan for each of tp's laggards.
-func (adv *adviser) restartLaggards(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
-	for _, id := range adv.laggards(tp, p) {
-		plans = append(plans, adv.restartStalled(id))
+func (rp *remedyPlanner) restartLaggards(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
+	for _, id := range rp.laggards(tp, p) {
+		plans = append(plans, rp.restartStalled(id))
 	}
 	return plans
 }
@@ -89,19 +89,19 @@ func (adv *adviser) restartLaggards(tp model.TopicPartition, p *model.Partition)
 // restartStalled returns a plan that restarts a stalled follower, or points to "kstate why
 // controller" if the controller wouldn't notice the restart. The plan isn't simulated, because a
 // restart always helps in a simulation.
-func (adv *adviser) restartStalled(id int32) Plan {
-	if !adv.noticesRestarts() {
+func (rp *remedyPlanner) restartStalled(id int32) Plan {
+	if !rp.noticesRestarts() {
 		return seeWhy(model.Subject{Kind: model.ControllerSubject})
 	}
-	return adv.restartAfterError(id)
+	return rp.restartAfterError(id)
 }
 
 // restartAfterError returns a plan that restarts a lagging follower only if its replication stopped
 // after an error. In any other case, a restart would needlessly drop it from more ISRs.
 // Kafka: AbstractFetcherThread.markPartitionFailed.
-func (adv *adviser) restartAfterError(id int32) Plan {
-	return adv.restart(id).
+func (rp *remedyPlanner) restartAfterError(id int32) Plan {
+	return rp.restart(id).
 		withTextAppended(" only if its server.log shows that replication stopped after an error " +
 			"(a restart puts a slow follower further behind)").
-		withoutTrial()
+		withoutSimulation()
 }

@@ -13,42 +13,42 @@ import (
 // bad znode can stop it. Such a znode is called a startup blocker.
 
 // unblock returns plans that repair or remove the znode at f.Path, which prevents a controller from starting.
-func (adv *adviser) unblock(f *finding.Finding) []Plan {
+func (rp *remedyPlanner) unblock(f *finding.Finding) []Plan {
 	ref := znode.ParsePath(f.Path)
 	switch ref.Kind {
 	case znode.PreferredReplicaElectionKind, znode.ReassignPartitionsKind:
-		return adv.withdrawRequest(f)
+		return rp.withdrawRequest(f)
 	case znode.BrokerKind:
 		return []Plan{correctRegistration(ref.Broker)}
 	case znode.TopicKind:
-		return adv.unblockTopic(ref.Topic)
+		return rp.unblockTopic(ref.Topic)
 	case znode.PartitionStateKind:
-		return append(adv.unblockTopic(ref.Topic), adv.unblockPartitionState(ref.TopicPartition())...)
+		return append(rp.unblockTopic(ref.Topic), rp.unblockPartitionState(ref.TopicPartition())...)
 	}
 	return nil
 }
 
 // unblockPartitionState returns plans that rewrite or remove tp's state znode, which is a startup blocker.
-func (adv *adviser) unblockPartitionState(tp model.TopicPartition) []Plan {
+func (rp *remedyPlanner) unblockPartitionState(tp model.TopicPartition) []Plan {
 	// The controller must not be moved until all the blockers are repaired.
-	if len(adv.facts.StartupBlockers) > 1 {
-		return []Plan{adv.removeState(tp)}
+	if len(rp.facts.StartupBlockers) > 1 {
+		return []Plan{rp.removeState(tp)}
 	}
-	return []Plan{adv.writeStateBack(tp), adv.thenMoveController(adv.removeState(tp))}
+	return []Plan{rp.writeStateBack(tp), rp.thenMoveController(rp.removeState(tp))}
 }
 
 // withdrawRequest returns a plan that deletes the election or reassignment request at f.Path. An
 // active controller must be moved afterwards, or it will miss all later requests. A controller
 // renews its watch on a deleted request znode only if it performed the deletion.
 // Kafka: PreferredReplicaElectionHandler, PartitionReassignmentHandler.
-func (adv *adviser) withdrawRequest(f *finding.Finding) []Plan {
-	remove := adv.remove(f.Path)
-	if adv.controllerStatus().Status != model.ControllerActive {
+func (rp *remedyPlanner) withdrawRequest(f *finding.Finding) []Plan {
+	remove := rp.remove(f.Path)
+	if rp.controllerStatus().Status != model.ControllerActive {
 		return []Plan{remove}
 	}
 
-	removeAndMove := then(remove, moveController().withTextAppended(", or it will miss the next request"))
-	needsOtherRepair := adv.repairBeforeFailover(removeAndMove).actions != nil
+	removeAndMove := sequence(remove, moveController().withTextAppended(", or it will miss the next request"))
+	needsOtherRepair := rp.repairBeforeFailover(removeAndMove).actions != nil
 	if needsOtherRepair {
 		return []Plan{remove.withCaveat("the controller will miss further requests there until you move it, " +
 			"but fix the other findings first")}
@@ -57,13 +57,13 @@ func (adv *adviser) withdrawRequest(f *finding.Finding) []Plan {
 }
 
 // correctBlockers is a Proposer for znodes that prevent a controller from starting. As a last
-// resort, it proposes correcting each znode by hand. It skips znodes for which adviser.unblock
+// resort, it proposes correcting each znode by hand. It skips znodes for which remedyPlanner.unblock
 // already returns a manual plan.
-func correctBlockers(adv *adviser, findings []*finding.Finding) (proposals []Proposal) {
+func correctBlockers(rp *remedyPlanner, findings []*finding.Finding) (proposals []Proposal) {
 	for _, f := range findings {
-		hasManualPlan := slices.ContainsFunc(adv.unblock(f), func(p Plan) bool { return !p.Triable() })
+		hasManualPlan := slices.ContainsFunc(rp.unblock(f), func(p Plan) bool { return !p.CanSimulate() })
 		if f.Path != "" && !hasManualPlan {
-			correct := adv.write("correct "+f.Path, f.Path, nil)
+			correct := rp.write("correct "+f.Path, f.Path, nil)
 			proposals = append(proposals, Proposal{Plan: correct, For: f, LastResort: true})
 		}
 	}
@@ -71,45 +71,45 @@ func correctBlockers(adv *adviser, findings []*finding.Finding) (proposals []Pro
 }
 
 // unblockTopic returns the plans for a topic whose znodes prevent a controller from starting.
-func (adv *adviser) unblockTopic(name string) (plans []Plan) {
-	if adv.unreadableTopic(name) != "" {
-		plans = append(plans, adv.repairTopic(name))
+func (rp *remedyPlanner) unblockTopic(name string) (plans []Plan) {
+	if rp.unreadableTopic(name) != "" {
+		plans = append(plans, rp.repairTopic(name))
 	}
-	if t := adv.view.Topic(name); t != nil && t.Reassigning > 0 {
-		plans = append(plans, adv.eraseAllMoves(name))
+	if t := rp.view.Topic(name); t != nil && t.Reassigning > 0 {
+		plans = append(plans, rp.eraseAllMoves(name))
 	}
 
 	// If the topic is being deleted anyway, remove what remains of it or let kstate take over.
-	if adv.view.IsQueued(name) && adv.deleteEnabled() {
+	if rp.view.IsQueued(name) && rp.deleteEnabled() {
 		paths := []string{znode.TopicPath(name), znode.TopicConfigPath(name), znode.DeleteTopicPath(name)}
-		remaining := slices.DeleteFunc(paths, func(path string) bool { return !adv.lookup(path).Exists })
+		remaining := slices.DeleteFunc(paths, func(path string) bool { return !rp.lookup(path).Exists })
 		takeControl := planOf(action{
 			verb:    finding.ActionOther,
 			words:   "make kstate the controller, since it can skip this topic",
 			command: kstate("control --take-over --fix half-deleted-topics"),
 		})
-		plans = append(plans, adv.remove(remaining...), takeControl)
+		plans = append(plans, rp.remove(remaining...), takeControl)
 	}
 	return plans
 }
 
 // MayMoveController reports whether the controller can be moved without any precautions, conditions
 // or harmful side effects.
-func (adv *adviser) MayMoveController() bool {
+func (rp *remedyPlanner) MayMoveController() bool {
 	plain := moveController()
-	guarded := adv.WithPrecautions(plain)
+	guarded := rp.WithPrecautions(plain)
 	return len(guarded.actions) == len(plain.actions) && guarded.harm == finding.Harmless && guarded.condition == ""
 }
 
 // startController is a Proposer for a cluster without a controller. It proposes starting or
 // restarting a broker, because every broker tries to become the controller at startup.
-func (adv *adviser) startController([]*finding.Finding) []Proposal {
-	proposals := slices.Clone(adv.startProposals())
-	for _, restart := range adv.restartAny("which will then become the controller") {
+func (rp *remedyPlanner) startController([]*finding.Finding) []Proposal {
+	proposals := slices.Clone(rp.startProposals())
+	for _, restart := range rp.restartAny("which will then become the controller") {
 		proposals = append(proposals, Proposal{Plan: restart, LastResort: true})
 	}
 	if proposals == nil {
-		return []Proposal{{Plan: adv.startFirstBroker()}}
+		return []Proposal{{Plan: rp.startFirstBroker()}}
 	}
 	return proposals
 }
@@ -118,18 +118,18 @@ func (adv *adviser) startController([]*finding.Finding) []Proposal {
 // its data or be the wrong ensemble, so the plan also covers those cases. A broker with existing
 // data would then exit with a cluster ID mismatch before it could become the controller.
 // Kafka: KafkaServer.startup.
-func (adv *adviser) startFirstBroker() Plan {
-	startAny := startByHand(nil, "start a broker")
-	if !adv.isEmpty() || adv.lookup(znode.ControllerEpochPath).Exists {
+func (rp *remedyPlanner) startFirstBroker() Plan {
+	startAny := manualStartStep(nil, "start a broker")
+	if !rp.isEmpty() || rp.lookup(znode.ControllerEpochPath).Exists {
 		return startAny
 	}
 
 	// The first broker that connects writes the cluster ID, so an ID shows that one has been here.
-	restore := byHand("correct zookeeper.connect or restore ZooKeeper's data")
-	node, _ := adv.znodes.Znode(znode.ClusterIDPath)
+	restore := manualStep("correct zookeeper.connect or restore ZooKeeper's data")
+	node, _ := rp.znodes.Znode(znode.ClusterIDPath)
 	if clusterID, err := znode.DecodeClusterID(node.Path, node.Data); err == nil {
-		compare := look("compare cluster.id in their meta.properties with %s; they will exit if it differs", clusterID)
-		restore = then(compare, restore).
+		compare := inspectionStep("compare cluster.id in their meta.properties with %s; they will exit if it differs", clusterID)
+		restore = sequence(compare, restore).
 			withCaveat("a broker has connected before, but none became the controller, " +
 				"so this ZooKeeper may have lost its data or be the wrong one")
 	} else {
@@ -138,19 +138,19 @@ func (adv *adviser) startFirstBroker() Plan {
 	}
 	restore = restore.withCaveat("do not delete meta.properties, or the brokers will start without their topics")
 
-	return firstCase(restore.when("if the brokers have data"), startAny.when("if the cluster is new"))
+	return firstThatApplies(restore.withCondition("if the brokers have data"), startAny.withCondition("if the cluster is new"))
 }
 
 // continueMigration returns the next step of a migration to KRaft.
-func continueMigration(adv *adviser, _ *finding.Finding) Plan {
-	stage, _ := adv.migrationState()
+func continueMigration(rp *remedyPlanner, _ *finding.Finding) Plan {
+	stage, _ := rp.migrationState()
 	switch stage {
 	case emptyMigrationZnode:
-		return adv.remove(znode.MigrationPath).
+		return rp.remove(znode.MigrationPath).
 			withTextAppended(" before you begin a migration to KRaft").
 			withCaveat("kstate migrate check lists any other blockers")
 	case awaitingBrokers:
-		return startByHand(adv.view.Live(),
+		return manualStartStep(rp.view.Live(),
 			"restart each broker with zookeeper.metadata.migration.enable=true and the address of the KRaft controllers")
 	}
 	return seeMigration()

@@ -15,10 +15,10 @@ import (
 // into a simulated broker of kstate's lab, or draining a broker of its leaders.
 
 // repairLab returns the remedy for a lab broker that was killed or has injected faults.
-func repairLab(adv *adviser, shown *frame.Frame, f *finding.Finding) []Plan {
+func repairLab(rp *remedyPlanner, shown *frame.Frame, f *finding.Finding) []Plan {
 	i := slices.IndexFunc(shown.Brokers, func(b history.BrokerStatus) bool { return b.ID == *f.Broker })
 	broker := &shown.Brokers[i]
-	if adv.wasKilled(broker) {
+	if rp.wasKilled(broker) {
 		return []Plan{start(broker.ID)}
 	}
 
@@ -58,17 +58,17 @@ var labRepairFormats = map[command.Behavior]string{
 
 // finishOrRestoreDrain returns the remedy that completes an interrupted drain. For a finished drain,
 // it returns the remedy that moves leadership back.
-func finishOrRestoreDrain(adv *adviser, shown *frame.Frame, f *finding.Finding) []Plan {
+func finishOrRestoreDrain(rp *remedyPlanner, shown *frame.Frame, f *finding.Finding) []Plan {
 	id := *f.Broker
-	if adv.facts.Drained[id].IsUnfinished() {
+	if rp.facts.Drained[id].IsUnfinished() {
 		if isRunning := shown.Batches != nil && !shown.Batches.Over; isRunning {
 			return nil
 		}
-		return []Plan{adv.finishDrain()}
+		return []Plan{rp.finishDrain()}
 	}
 
 	words := fmt.Sprintf("restore broker %d's leaders when you are done", id)
-	if laterChange := adv.facts.Drained[id].Later; laterChange != "" {
+	if laterChange := rp.facts.Drained[id].Later; laterChange != "" {
 		words = fmt.Sprintf("undo the later change first (%s); then you can restore broker %d", laterChange, id)
 	}
 	return dashboardOnlyPlan(words, command.MoveLeaders{Goal: command.RestoreLeaders})

@@ -24,26 +24,26 @@ const maxStateCreationDelay = 10 * time.Second
 // mayHaveLowEpoch reports whether tp's state znode appears to have been recreated with leader epoch
 // 0. The evidence is that the znode was created long after the topic's assignment was written. It
 // returns false if the snapshot has no znode timestamps.
-func (adv *adviser) mayHaveLowEpoch(tp model.TopicPartition) bool {
-	leadership := adv.view.Leadership(tp)
+func (rp *remedyPlanner) mayHaveLowEpoch(tp model.TopicPartition) bool {
+	leadership := rp.view.Leadership(tp)
 	if leadership == nil || leadership.LeaderEpoch >= safeLeaderEpoch {
 		return false
 	}
-	if adv.facts.Snapshot == nil || adv.znodes.IsDisputed(tp) {
+	if rp.facts.Snapshot == nil || rp.znodes.IsDisputed(tp) {
 		return false
 	}
 
-	assignedAt := adv.facts.Snapshot.Znodes.Znode(znode.TopicPath(tp.Topic)).Stat.Mtime
-	stateCreatedAt := adv.facts.Snapshot.Znodes.Znode(znode.TopicPartitionStatePath(tp)).Stat.Ctime
+	assignedAt := rp.facts.Snapshot.Znodes.Znode(znode.TopicPath(tp.Topic)).Stat.Mtime
+	stateCreatedAt := rp.facts.Snapshot.Znodes.Znode(znode.TopicPartitionStatePath(tp)).Stat.Ctime
 	return assignedAt > 0 && stateCreatedAt-assignedAt > maxStateCreationDelay.Milliseconds()
 }
 
 // raiseLeaderEpochs returns a plan that raises any leader epochs that may be too low among the
 // listed partitions. It returns nil if there are none. Leaders and ISRs don't change. The plan
 // isn't simulated, because simulated followers have no logs with a higher epoch.
-func (adv *adviser) raiseLeaderEpochs(list []model.TopicPartition) []Plan {
+func (rp *remedyPlanner) raiseLeaderEpochs(list []model.TopicPartition) []Plan {
 	suspects := slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool {
-		return !adv.mayHaveLowEpoch(tp)
+		return !rp.mayHaveLowEpoch(tp)
 	})
 	if len(suspects) == 0 {
 		return nil
@@ -52,34 +52,34 @@ func (adv *adviser) raiseLeaderEpochs(list []model.TopicPartition) []Plan {
 	const format = "raise the leader epoch for %s"
 	var writes []Plan
 	for _, tp := range suspects {
-		raised := *adv.view.Leadership(tp)
+		raised := *rp.view.Leadership(tp)
 		raised.LeaderEpoch = safeLeaderEpoch
 		path := znode.TopicPartitionStatePath(tp)
-		writes = append(writes, adv.write(fmt.Sprintf(format, tp), path, znode.EncodePartitionState(raised)))
+		writes = append(writes, rp.write(fmt.Sprintf(format, tp), path, znode.EncodePartitionState(raised)))
 	}
 
-	plan := adv.thenMoveController(series(writes, format, NamePartitions(suspects))).
+	plan := rp.thenMoveController(series(writes, format, NamePartitions(suspects))).
 		withCaveat("the state znode seems to have been recreated, " +
 			"and followers cannot fetch while their logs have a higher leader epoch")
-	return []Plan{plan.withoutTrial()}
+	return []Plan{plan.withoutSimulation()}
 }
 
 // raiseLowEpochs is a Proposer for partitions whose followers may be stuck because the leader epoch
 // is too low. It proposes a single plan for all of them.
-func raiseLowEpochs(adv *adviser, findings []*finding.Finding) (proposals []Proposal) {
+func raiseLowEpochs(rp *remedyPlanner, findings []*finding.Finding) (proposals []Proposal) {
 	var stuckFindings []*finding.Finding
 	var stuckPartitions []model.TopicPartition
 	for _, f := range findings {
 		tp := partitionOf(f)
-		hasUnexplainedLag := len(adv.laggards(tp, adv.view.Partition(tp))) > 0
-		if hasUnexplainedLag && adv.mayHaveLowEpoch(tp) {
+		hasUnexplainedLag := len(rp.laggards(tp, rp.view.Partition(tp))) > 0
+		if hasUnexplainedLag && rp.mayHaveLowEpoch(tp) {
 			stuckFindings = append(stuckFindings, f)
 			stuckPartitions = append(stuckPartitions, tp)
 		}
 	}
 
-	for _, plan := range adv.raiseLeaderEpochs(stuckPartitions) {
-		plan = then(Plan{condition: "if the followers are not catching up"}, plan)
+	for _, plan := range rp.raiseLeaderEpochs(stuckPartitions) {
+		plan = sequence(Plan{condition: "if the followers are not catching up"}, plan)
 		for _, f := range stuckFindings {
 			proposals = append(proposals, Proposal{Plan: plan, For: f})
 		}

@@ -17,65 +17,65 @@ import (
 // state.DoubtfulOutages, whose topics get the remedies of Yes because those lose nothing if the doubt is unfounded.
 
 // suspectedTopics returns the sorted topics that are or may be half deleted.
-func (adv *adviser) suspectedTopics() []string {
-	topics := slices.Concat(sortedKeys(adv.halfDeleted()), sortedKeys(adv.doubtfulOutages()))
+func (rp *remedyPlanner) suspectedTopics() []string {
+	topics := slices.Concat(sortedKeys(rp.halfDeleted()), sortedKeys(rp.doubtfulOutages()))
 	slices.Sort(topics)
 	return slices.Compact(topics)
 }
 
 // cancelHalfDeletions returns a plan that cancels the deletion of half-deleted topics, saving the logs that
 // remain on dead brokers. Cancelling moves the controller, so one plan covers all the topics.
-func (adv *adviser) cancelHalfDeletions() Plan {
+func (rp *remedyPlanner) cancelHalfDeletions() Plan {
 	var topics []string
 	var down []int32
-	for _, topic := range adv.suspectedTopics() {
-		if adv.needsCancelling(topic) {
+	for _, topic := range rp.suspectedTopics() {
+		if rp.needsCancelling(topic) {
 			topics = append(topics, topic)
-			down = append(down, adv.downHosts(topic)...)
+			down = append(down, rp.downHosts(topic)...)
 		}
 	}
 
 	// If some of the brokers have to wait, their own remedy applies. WithFirstAid adds the cancellation to it.
-	group := adv.startGroup(down)
-	if adv.mustQueryBeforeStarting(group) || adv.startLast(group) != nil {
-		return adv.bringBack(group)
+	group := rp.startGroup(down)
+	if rp.mustQueryBeforeStarting(group) || rp.startLast(group) != nil {
+		return rp.bringBack(group)
 	}
-	return adv.cancelToKeepLogs(topics, adv.startInOrder(group, adv.leaderlessPartitions()))
+	return rp.cancelToKeepLogs(topics, rp.startInOrder(group, rp.leaderlessPartitions()))
 }
 
 // cancelToKeepLogs returns a plan that cancels the deletion of half-deleted topics before it carries out starts, which
 // starts brokers that host them.
-func (adv *adviser) cancelToKeepLogs(topics []string, starts Plan) Plan {
-	cancel := adv.cancelDeletion(topics...).withTextAppended(" to keep what is left")
+func (rp *remedyPlanner) cancelToKeepLogs(topics []string, starts Plan) Plan {
+	cancel := rp.cancelDeletion(topics...).withTextAppended(" to keep what is left")
 
 	// kstate refuses to cancel such a deletion without querying the brokers.
 	cmd := &cancel.actions[0].command
 	cmd.args = append(cmd.args, "--ask-brokers")
 
-	if !slices.ContainsFunc(topics, adv.cancelNeedsElection) {
-		return then(cancel, starts)
+	if !slices.ContainsFunc(topics, rp.cancelNeedsElection) {
+		return sequence(cancel, starts)
 	}
 	if !starts.actions[len(starts.actions)-1].isReadOnly() {
-		starts = then(starts, adv.auditToCompareLogs())
+		starts = sequence(starts, rp.auditToCompareLogs())
 	}
 
 	// The controller that takes over must not elect an emptied replica by itself.
-	mayNotBeUnclean := func(topic string) bool { return !adv.mayBeUnclean(topic) }
-	disableUnclean := adv.disableUnclean(slices.DeleteFunc(slices.Clone(topics), mayNotBeUnclean))
-	return then(disableUnclean, cancel, starts.without(disableUnclean))
+	mayNotBeUnclean := func(topic string) bool { return !rp.mayBeUnclean(topic) }
+	disableUnclean := rp.disableUnclean(slices.DeleteFunc(slices.Clone(topics), mayNotBeUnclean))
+	return sequence(disableUnclean, cancel, starts.without(disableUnclean))
 }
 
 // mustQueryBeforeStarting reports whether a group of dead brokers hosts a topic that may be half deleted, and the live
 // brokers have yet to be asked about it. Starting any of the group may lose records, or erase a sign.
-func (adv *adviser) mustQueryBeforeStarting(group []int32) bool {
-	if adv.answers().Asked() || len(adv.view.Live()) == 0 {
+func (rp *remedyPlanner) mustQueryBeforeStarting(group []int32) bool {
+	if rp.answers().Asked() || len(rp.view.Live()) == 0 {
 		return false
 	}
 	isAtRisk := func(topic string) bool {
-		_, isSuspected := adv.suspectsDeletion(topic)
-		return (isSuspected || adv.doubtfulOutages()[topic]) && overlap(adv.downHosts(topic), group)
+		_, isSuspected := rp.suspectsDeletion(topic)
+		return (isSuspected || rp.doubtfulOutages()[topic]) && overlap(rp.downHosts(topic), group)
 	}
-	return slices.ContainsFunc(adv.suspectedTopics(), isAtRisk)
+	return slices.ContainsFunc(rp.suspectedTopics(), isAtRisk)
 }
 
 // queryBeforeStarting returns a step that leaves the start of the given brokers to an audit that queries the others.
@@ -87,17 +87,17 @@ func queryBeforeStarting(ids []int32) Plan {
 }
 
 // willLoseISR reports whether the cancellation that precedes any start of tp's brokers empties its ISR.
-func (adv *adviser) willLoseISR(tp model.TopicPartition) bool {
-	return adv.needsCancelling(tp.Topic) && adv.cancellationOf(tp).NeedsElection()
+func (rp *remedyPlanner) willLoseISR(tp model.TopicPartition) bool {
+	return rp.needsCancelling(tp.Topic) && rp.cancellationOf(tp).NeedsElection()
 }
 
 // startLast returns the brokers of a group that are in the ISR of a half-deleted partition with several possible
 // holders. Such a broker may have an intact disk and no records, because it was up when the deletion began. If that
 // holds for all of the group or for none, the result is nil.
-func (adv *adviser) startLast(group []int32) []int32 {
+func (rp *remedyPlanner) startLast(group []int32) []int32 {
 	isSuspect := map[int32]bool{}
-	for _, p := range adv.leaderlessPartitions() {
-		if adv.willLoseISR(p.TopicPartition) {
+	for _, p := range rp.leaderlessPartitions() {
+		if rp.willLoseISR(p.TopicPartition) {
 			for _, id := range p.deadInSync {
 				isSuspect[id] = true
 			}
@@ -119,20 +119,20 @@ func auditBeforeStarting(ids []int32) Plan {
 }
 
 // downHosts returns the dead brokers that have replicas of topic.
-func (adv *adviser) downHosts(topic string) []int32 {
+func (rp *remedyPlanner) downHosts(topic string) []int32 {
 	var hosts []int32
-	for _, p := range adv.view.Topic(topic).Partitions() {
+	for _, p := range rp.view.Topic(topic).Partitions() {
 		hosts = append(hosts, model.Without(p.Assignment.Replicas, hosts)...)
 	}
-	return adv.downOf(hosts)
+	return rp.downOf(hosts)
 }
 
 // lookForLogs proposes checking whether a possibly half-deleted topic still has its logs, and then
 // moving the controller. Moving the controller is the right fix only if the logs still exist.
-func (adv *adviser) lookForLogs(findings []*finding.Finding) []Proposal {
+func (rp *remedyPlanner) lookForLogs(findings []*finding.Finding) []Proposal {
 	check := askBrokers("query the brokers to see whether they still have the logs")
-	if adv.answers().Informative() {
-		check = look("check the brokers' disks to see whether the in-sync replicas still have their logs")
+	if rp.answers().Informative() {
+		check = inspectionStep("check the brokers' disks to see whether the in-sync replicas still have their logs")
 	}
-	return append([]Proposal{{Plan: check}}, anotherController(adv, findings)...)
+	return append([]Proposal{{Plan: check}}, moveControllerElsewhere(rp, findings)...)
 }

@@ -15,19 +15,19 @@ import (
 
 // salvageLostRecords returns the plan for a partition whose leader has lost records. It saves the logs of
 // replicas that may still have the records, or else advises resending them.
-func (adv *adviser) salvageLostRecords(f *finding.Finding) Plan {
-	if holders := adv.lastCopies()[partitionOf(f)]; holders != nil {
-		return adv.saveLogs(holders)
+func (rp *remedyPlanner) salvageLostRecords(f *finding.Finding) Plan {
+	if holders := rp.lastCopies()[partitionOf(f)]; holders != nil {
+		return rp.saveLogs(holders)
 	}
-	return look("find out which records the producers need to resend, because Kafka can't recover them")
+	return inspectionStep("find out which records the producers need to resend, because Kafka can't recover them")
 }
 
 // saveLogs returns a plan that backs up the logs on the given brokers that may hold the last copy
 // of lost records. The plan is empty if there are no such logs.
-func (adv *adviser) saveLogs(ids []int32) Plan {
+func (rp *remedyPlanner) saveLogs(ids []int32) Plan {
 	var partitions []model.TopicPartition
 	hasLastCopy := map[int32]bool{}
-	for tp, holders := range adv.lastCopies() {
+	for tp, holders := range rp.lastCopies() {
 		if overlap(holders, ids) {
 			partitions = append(partitions, tp)
 		}
@@ -52,13 +52,13 @@ func (adv *adviser) saveLogs(ids []int32) Plan {
 // saveLastCopies returns a step to run before p that backs up any logs that may hold the last copy
 // of lost records. It covers each replica that might resume fetching as a result of p, because the
 // replica would then truncate those records.
-func (adv *adviser) saveLastCopies(p Plan) Plan {
+func (rp *remedyPlanner) saveLastCopies(p Plan) Plan {
 	// A live follower may resume fetching after a fix on another broker or a change of leader.
 	mayResume := p.Brokers(finding.ActionStart, finding.ActionRestart, finding.ActionRepairNetwork, finding.ActionOther)
 	if mayResume != nil || p.Has(MoveController, ElectNamed, ElectUnclean, StartEmptyBroker) {
-		mayResume = append(mayResume, adv.view.Live()...)
+		mayResume = append(mayResume, rp.view.Live()...)
 	}
-	save := adv.saveLogs(mayResume)
+	save := rp.saveLogs(mayResume)
 
 	// The dashboard can start only simulated brokers, which have no files to save. An empty list of
 	// commands lets it skip this step, whereas nil would keep it from running the plan at all.

@@ -18,49 +18,49 @@ import (
 
 // startWithLostDisks returns a plan that starts a group of dead brokers. lost lists the brokers in
 // the group whose disks are empty.
-func (adv *adviser) startWithLostDisks(group, lost []int32) Plan {
-	if adv.cleanElectionMayFail(lost) {
+func (rp *remedyPlanner) startWithLostDisks(group, lost []int32) Plan {
+	if rp.cleanElectionMayFail(lost) {
 		return Postponed(startEmpty(lost...))
 	}
 	kept := model.Without(group, lost)
-	impact := adv.assessDiskLoss(kept, lost)
+	impact := rp.assessDiskLoss(kept, lost)
 
 	// Leave the unclean elections to the next audit if they can't be planned yet. While all brokers
 	// are down, there is no address to which to send the request.
-	allDown := len(adv.view.Live()) == 0
+	allDown := len(rp.view.Live()) == 0
 	if impact.needUnclean != nil && (allDown || impact.mustCompareLogs) {
-		startKept := adv.startInOrder(kept, adv.leaderlessPartitions())
-		return then(startKept, auditBeforeStarting(lost))
+		startKept := rp.startInOrder(kept, rp.leaderlessPartitions())
+		return sequence(startKept, auditBeforeStarting(lost))
 	}
 
-	plan := then(Plan{loses: impact.emptied}, adv.disableUnclean(topicsOf(impact.riskUnclean)))
+	plan := sequence(Plan{loses: impact.emptied}, rp.disableUnclean(topicsOf(impact.riskUnclean)))
 
 	if len(kept) > 0 {
 		// startInOrder starts the brokers in stages, and waits for every stage but the last.
 		stages, _ := startOrder(kept, impact.intact)
 		lastStage := stages[len(stages)-1]
-		plan = then(plan, adv.startInOrder(kept, impact.intact)).
+		plan = sequence(plan, rp.startInOrder(kept, impact.intact)).
 			withTextAppended(" and wait until %s up", singularOrPlural(lastStage, "it is", "they are"))
 	} else if impact.needsFailover {
-		plan = then(plan, moveController())
+		plan = sequence(plan, moveController())
 	}
 
 	noOthersOffline := !impact.othersStayOffline
-	uncleanElections := adv.electBest(impact.needUnclean, noOthersOffline)
+	uncleanElections := rp.electBest(impact.needUnclean, noOthersOffline)
 	// If an election fails, the empty broker is still the last in-sync replica, and erases the others' records.
 	replace := startEmpty(lost...)
 	if uncleanElections.actions != nil {
 		replace = replace.withTextAppended(" once the election has succeeded")
 	}
-	return then(plan, uncleanElections, replace)
+	return sequence(plan, uncleanElections, replace)
 }
 
 // cleanElectionMayFail reports whether a live in-sync replica has to be elected before one of the lost
 // brokers starts, and the controller may lack the permission to write that partition's state znode.
 // A simulation wouldn't reveal this, because its controller can write the znode.
-func (adv *adviser) cleanElectionMayFail(lost []int32) bool {
-	return slices.ContainsFunc(adv.leaderlessPartitions(), func(p leaderless) bool {
-		return p.awaitsElection && overlap(p.deadInSync, lost) && adv.doubtfulWriters(p.TopicPartition) != nil
+func (rp *remedyPlanner) cleanElectionMayFail(lost []int32) bool {
+	return slices.ContainsFunc(rp.leaderlessPartitions(), func(p leaderless) bool {
+		return p.awaitsElection && overlap(p.deadInSync, lost) && rp.doubtfulWriters(p.TopicPartition) != nil
 	})
 }
 
@@ -92,8 +92,8 @@ type diskLossImpact struct {
 
 // assessDiskLoss works out the impact of starting the brokers that have kept their data and those
 // that have lost it.
-func (adv *adviser) assessDiskLoss(kept, lost []int32) (impact diskLossImpact) {
-	for _, p := range adv.leaderlessPartitions() {
+func (rp *remedyPlanner) assessDiskLoss(kept, lost []int32) (impact diskLossImpact) {
+	for _, p := range rp.leaderlessPartitions() {
 		hasKeptInSync := overlap(p.deadInSync, kept)
 		hasLostInSync := overlap(p.deadInSync, lost)
 		hasKeptReplica := overlap(p.replicas, kept)
@@ -108,7 +108,7 @@ func (adv *adviser) assessDiskLoss(kept, lost []int32) (impact diskLossImpact) {
 			// A starting controller shrinks an ISR that is all down to one replica, which may be the
 			// lost one. So if no broker is up, an intact in-sync replica has to start first.
 			// Kafka: ReplicaStateMachine.startup.
-			if hasLostInSync && len(adv.view.Live()) == 0 {
+			if hasLostInSync && len(rp.view.Live()) == 0 {
 				p.riskyToStart = model.Without(kept, p.deadInSync)
 			}
 			impact.intact = append(impact.intact, p)

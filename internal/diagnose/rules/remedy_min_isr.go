@@ -16,36 +16,36 @@ import (
 
 // meetMinISR returns plans that satisfy min.insync.replicas for tp's topic, either by adding
 // replicas or by lowering the setting.
-func (adv *adviser) meetMinISR(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
-	minISR, _ := adv.minISR.Setting(tp.Topic, p.Leader())
+func (rp *remedyPlanner) meetMinISR(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
+	minISR, _ := rp.minISR.Setting(tp.Topic, p.Leader())
 	if len(p.Assignment.Replicas) < minISR {
-		liveBrokers := len(adv.view.Live())
+		liveBrokers := len(rp.view.Live())
 		switch {
 		case liveBrokers >= minISR:
-			plans = append(plans, adv.addReplicas(tp.Topic, minISR))
-		case liveBrokers+len(adv.downBrokers()) >= minISR:
-			plans = append(plans, adv.addReplicas(tp.Topic, minISR).withTextAppended(" as soon as %d brokers are up", minISR))
+			plans = append(plans, rp.addReplicas(tp.Topic, minISR))
+		case liveBrokers+len(rp.downBrokers()) >= minISR:
+			plans = append(plans, rp.addReplicas(tp.Topic, minISR).withTextAppended(" as soon as %d brokers are up", minISR))
 		}
 	}
 
 	achievable := len(p.Assignment.Replicas)
-	if adv.writeObstacle(tp, p) == state.TooFewInSync {
+	if rp.writeObstacle(tp, p) == state.TooFewInSync {
 		achievable = len(p.ISR())
 	}
-	return append(plans, adv.lowerMinISR(tp.Topic, max(achievable, 1)))
+	return append(plans, rp.lowerMinISR(tp.Topic, max(achievable, 1)))
 }
 
 // addReplicas returns a plan that raises topic's replication factor to at least the given number.
 // If some partitions can't be reassigned until something else is repaired, the plan is manual and
 // can't be simulated.
-func (adv *adviser) addReplicas(topic string, factor int) Plan {
+func (rp *remedyPlanner) addReplicas(topic string, factor int) Plan {
 	a := action{
 		kind:    AddReplicas,
 		verb:    finding.ActionOther,
 		words:   fmt.Sprintf("raise the replication factor of %s to at least %d", topic, factor),
 		command: kstate("reassign", option("--topic", topic), option("--replication-factor", fmt.Sprint(factor))),
 	}
-	placed := placement.Plan(adv.znodes, adv.view, placement.Goal{Topic: topic, Factor: factor}, adv.unfitToLead)
+	placed := placement.Plan(rp.znodes, rp.view, placement.Goal{Topic: topic, Factor: factor}, rp.unfitToLead)
 	if len(placed.LeftOut) > 0 {
 		return planOf(a)
 	}
@@ -60,7 +60,7 @@ func (adv *adviser) addReplicas(topic string, factor int) Plan {
 	}
 
 	// Before Kafka 2.4, a reassignment can be requested only through a znode.
-	if adv.mayPredate24() {
+	if rp.mayPredate24() {
 		request := znode.EncodeReassignPartitions(placed.Moves)
 		a.changes = []finding.Change{writeChange(znodeCreated, znode.ReassignPartitionsPath, request)}
 		return planOf(a)
@@ -70,18 +70,18 @@ func (adv *adviser) addReplicas(topic string, factor int) Plan {
 	for _, move := range placed.Moves {
 		targets[move.TopicPartition.String()] = move.Replicas
 	}
-	a.command = adv.viaBrokers(a.command)
+	a.command = rp.viaBrokers(a.command)
 	a.changes = []finding.Change{reassignRequests(targets)}
 	return planOf(a)
 }
 
 // withSpareBrokers returns replicas extended to length n with healthy live brokers, preferring those that
 // host the fewest replicas. The result is shorter if there aren't enough brokers.
-func (adv *adviser) withSpareBrokers(replicas []int32, n int) []int32 {
-	spare := slices.DeleteFunc(slices.Clone(adv.view.Live()), func(id int32) bool {
-		return slices.Contains(replicas, id) || adv.unfitToLead(id)
+func (rp *remedyPlanner) withSpareBrokers(replicas []int32, n int) []int32 {
+	spare := slices.DeleteFunc(slices.Clone(rp.view.Live()), func(id int32) bool {
+		return slices.Contains(replicas, id) || rp.unfitToLead(id)
 	})
-	slices.SortStableFunc(spare, func(a, b int32) int { return adv.view.Hosts(a) - adv.view.Hosts(b) })
+	slices.SortStableFunc(spare, func(a, b int32) int { return rp.view.Hosts(a) - rp.view.Hosts(b) })
 
 	all := slices.Concat(replicas, spare)
 	return all[:min(n, len(all))]

@@ -11,66 +11,66 @@ import (
 
 // finishMove returns plans that let tp's reassignment complete, usually followed by one that
 // cancels it. Plans that start brokers are proposed separately.
-func (adv *adviser) finishMove(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
-	m := adv.moveOf(tp, p)
+func (rp *remedyPlanner) finishMove(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
+	m := rp.moveOf(tp, p)
 	switch m.stage {
 	case emptyTarget:
-		return []Plan{adv.eraseMove(tp)}
+		return []Plan{rp.eraseMove(tp)}
 	case targetsOffline:
-		plans = adv.replaceMove(tp, p)
+		plans = rp.replaceMove(tp, p)
 	case targetsLagging:
 		if len(m.blocked) > 0 {
-			plans = adv.lagRemedies(tp, p, m.blocked)
+			plans = rp.lagRemedies(tp, p, m.blocked)
 		} else {
-			plans = adv.letMoveReplicate(tp, p, m.lagging)
+			plans = rp.letMoveReplicate(tp, p, m.lagging)
 		}
 	}
 
 	switch {
-	case adv.view.IsQueued(tp.Topic): // the topic is being deleted
+	case rp.view.IsQueued(tp.Topic): // the topic is being deleted
 		return plans
-	case adv.predates24():
-		return append(plans, adv.abandonMoves())
+	case rp.predates24():
+		return append(plans, rp.abandonMoves())
 	}
-	return append(plans, adv.cancelReassignment(tp))
+	return append(plans, rp.cancelReassignment(tp))
 }
 
 // letMoveReplicate returns the plans for a reassignment that is still replicating to the given brokers. It
 // proposes waiting, along with remedies for any throttle or other known cause of their lag.
-func (adv *adviser) letMoveReplicate(tp model.TopicPartition, p *model.Partition, lagging []int32) []Plan {
+func (rp *remedyPlanner) letMoveReplicate(tp model.TopicPartition, p *model.Partition, lagging []int32) []Plan {
 	// In a simulation, the replicas of a topic that is being deleted don't catch up.
 	await := awaitSync(AwaitMove, slices.Sorted(slices.Values(lagging))...)
-	if adv.view.IsQueued(tp.Topic) {
-		await = await.withoutTrial()
+	if rp.view.IsQueued(tp.Topic) {
+		await = await.withoutSimulation()
 	}
 
 	// With a throttle, the better option depends on whether the reassignment will finish in good time.
-	if limits := adv.rateLimits(tp, p.Leader(), lagging...); len(limits) > 0 {
-		unthrottle := adv.relieveThrottle(tp, limits, lagging...)
+	if limits := rp.rateLimits(tp, p.Leader(), lagging...); len(limits) > 0 {
+		unthrottle := rp.relieveThrottle(tp, limits, lagging...)
 		switch {
-		case adv.throttledTooHard(tp, p, lagging...):
+		case rp.throttledTooHard(tp, p, lagging...):
 			return []Plan{unthrottle, await}
-		case adv.mayEndThrottled(tp, lagging):
+		case rp.mayEndThrottled(tp, lagging):
 			return []Plan{await, unthrottle}
 		}
-		return []Plan{unthrottle, await.withoutTrial()}
+		return []Plan{unthrottle, await.withoutSimulation()}
 	}
 
-	if remedies := adv.lagRemedies(tp, p, lagging); remedies != nil {
+	if remedies := rp.lagRemedies(tp, p, lagging); remedies != nil {
 		return remedies
 	}
 
 	// Simulated followers catch up even if the brokers' responses don't show the real ones doing so.
-	if adv.Progress(tp, lagging) != nil && !adv.isCatchingUp(tp, lagging...) {
-		return []Plan{await.withoutTrial()}
+	if rp.Progress(tp, lagging) != nil && !rp.isCatchingUp(tp, lagging...) {
+		return []Plan{await.withoutSimulation()}
 	}
 	return []Plan{await}
 }
 
 // lagRemedies returns the plans for the known causes of the followers' lag.
-func (adv *adviser) lagRemedies(tp model.TopicPartition, p *model.Partition, followers []int32) (plans []Plan) {
+func (rp *remedyPlanner) lagRemedies(tp model.TopicPartition, p *model.Partition, followers []int32) (plans []Plan) {
 	for _, id := range followers {
-		_, remedies := adv.lagCause(tp, p, id)
+		_, remedies := rp.lagCause(tp, p, id)
 		plans = append(plans, remedies...)
 	}
 	return plans
@@ -83,16 +83,16 @@ const maxMoveTrials = 500
 
 // finishMoves is the Proposer for running reassignments. If there are too many to simulate, it
 // skips the simulation for reassignments that are making progress.
-func finishMoves(adv *adviser, findings []*finding.Finding) []Proposal {
-	proposals := eachPartition((*adviser).finishMove)(adv, findings)
+func finishMoves(rp *remedyPlanner, findings []*finding.Finding) []Proposal {
+	proposals := perPartition((*remedyPlanner).finishMove)(rp, findings)
 
 	partitionCount := 0
-	for t := range adv.view.Topics() {
+	for t := range rp.view.Topics() {
 		if t.Reassigning > 0 {
 			partitionCount += t.PartitionCount()
 		}
 	}
-	if adv.view.ReassigningCount()*partitionCount <= maxMoveTrials {
+	if rp.view.ReassigningCount()*partitionCount <= maxMoveTrials {
 		return proposals
 	}
 
@@ -100,16 +100,16 @@ func finishMoves(adv *adviser, findings []*finding.Finding) []Proposal {
 	for i := range proposals {
 		if p := &proposals[i]; p.For.InProgress {
 			hasProposal[p.For] = true
-			p.Plan = p.withoutTrial()
+			p.Plan = p.withoutSimulation()
 		}
 	}
 
-	// eachPartition covers only the first findings. For the rest that are making progress, advise waiting.
+	// perPartition covers only the first findings. For the rest that are making progress, advise waiting.
 	for _, f := range findings {
 		if f.InProgress && !hasProposal[f] {
 			tp := partitionOf(f)
-			lagging := slices.Sorted(slices.Values(adv.moveOf(tp, adv.view.Partition(tp)).lagging))
-			proposals = append(proposals, Proposal{For: f, Plan: awaitSync(AwaitMove, lagging...).withoutTrial()})
+			lagging := slices.Sorted(slices.Values(rp.moveOf(tp, rp.view.Partition(tp)).lagging))
+			proposals = append(proposals, Proposal{For: f, Plan: awaitSync(AwaitMove, lagging...).withoutSimulation()})
 		}
 	}
 	return proposals

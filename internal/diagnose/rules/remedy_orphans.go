@@ -16,31 +16,31 @@ import (
 
 // settleOrphan returns the plans for a partition znode that is missing from its topic's assignment.
 // The partition is added back if a broker has its log, and otherwise the znode is deleted.
-func (adv *adviser) settleOrphan(f *finding.Finding) []Plan {
+func (rp *remedyPlanner) settleOrphan(f *finding.Finding) []Plan {
 	tp := partitionOf(f)
-	if adv.brokersWithLogOf(tp) != nil {
-		return []Plan{adv.addOrphansBack(tp)}
+	if rp.brokersWithLogOf(tp) != nil {
+		return []Plan{rp.addOrphansBack(tp)}
 	}
 
 	// No broker has reported a log. That is proof only if all that could have one have listed their logs.
-	if adv.answers().Asked() {
-		candidates := slices.Concat(adv.view.Live(), adv.orphanReplicas(tp))
-		logsUnknown := func(id int32) bool { return !adv.answers().Knows(id, state.AboutLogs) }
+	if rp.answers().Asked() {
+		candidates := slices.Concat(rp.view.Live(), rp.orphanReplicas(tp))
+		logsUnknown := func(id int32) bool { return !rp.answers().Knows(id, state.AboutLogs) }
 		if !slices.ContainsFunc(candidates, logsUnknown) {
-			return []Plan{adv.remove(f.Path)}
+			return []Plan{rp.remove(f.Path)}
 		}
 	}
 
-	return []Plan{firstCase(
-		adv.remove(f.Path).when("if no broker has a log for "+f.Partition+" (--ask-brokers checks the live ones)"),
-		adv.addOrphansBack(tp).when("if a broker has a log for it"),
+	return []Plan{firstThatApplies(
+		rp.remove(f.Path).withCondition("if no broker has a log for "+f.Partition+" (--ask-brokers checks the live ones)"),
+		rp.addOrphansBack(tp).withCondition("if a broker has a log for it"),
 	)}
 }
 
 // brokersWithLogOf returns the brokers that reported having a log for tp.
-func (adv *adviser) brokersWithLogOf(tp model.TopicPartition) (ids []int32) {
-	for _, id := range adv.answers().IDs() {
-		if _, found := adv.answers().Log(id, tp); found {
+func (rp *remedyPlanner) brokersWithLogOf(tp model.TopicPartition) (ids []int32) {
+	for _, id := range rp.answers().IDs() {
+		if _, found := rp.answers().Log(id, tp); found {
 			ids = append(ids, id)
 		}
 	}
@@ -50,35 +50,35 @@ func (adv *adviser) brokersWithLogOf(tp model.TopicPartition) (ids []int32) {
 // orphanReplicas returns the likely replicas of a partition that is missing from its topic's
 // assignment: its ISR members and any brokers that have its log. It returns nil if the state znode
 // can't be read.
-func (adv *adviser) orphanReplicas(tp model.TopicPartition) []int32 {
-	if adv.facts.Snapshot == nil {
+func (rp *remedyPlanner) orphanReplicas(tp model.TopicPartition) []int32 {
+	if rp.facts.Snapshot == nil {
 		return nil
 	}
 
-	node := adv.facts.Snapshot.Znodes.Znode(znode.TopicPartitionStatePath(tp))
+	node := rp.facts.Snapshot.Znodes.Znode(znode.TopicPartitionStatePath(tp))
 	leadership, ok, err := znode.DecodePartitionState(node.Path, node.Data)
 	if !ok || err != nil {
 		return nil
 	}
-	return model.Distinct(slices.Concat(leadership.ISR, adv.brokersWithLogOf(tp)))
+	return model.Distinct(slices.Concat(leadership.ISR, rp.brokersWithLogOf(tp)))
 }
 
 // addOrphansBack returns a plan that adds an orphaned partition back to its topic's assignment. The
 // same write also restores the topic's other orphaned partitions. The plan isn't simulated, because
 // simulated brokers have no logs for these partitions.
-func (adv *adviser) addOrphansBack(orphan model.TopicPartition) Plan {
+func (rp *remedyPlanner) addOrphansBack(orphan model.TopicPartition) Plan {
 	path := znode.TopicPath(orphan.Topic)
 
 	// If the replicas are unknown, the operator has to supply the new assignment.
-	if len(adv.orphanReplicas(orphan)) == 0 {
-		return adv.thenMoveController(adv.write("add "+orphan.String()+" back to "+path, path, nil))
+	if len(rp.orphanReplicas(orphan)) == 0 {
+		return rp.thenMoveController(rp.write("add "+orphan.String()+" back to "+path, path, nil))
 	}
 
 	var restored []model.TopicPartition
 	var assignments []znode.PartitionAssignment
-	for _, n := range adv.znodes.Orphans(orphan.Topic) {
+	for _, n := range rp.znodes.Orphans(orphan.Topic) {
 		tp := model.TP(orphan.Topic, n)
-		if replicas := adv.orphanReplicas(tp); len(replicas) > 0 {
+		if replicas := rp.orphanReplicas(tp); len(replicas) > 0 {
 			restored = append(restored, tp)
 			assignments = append(assignments, znode.PartitionAssignment{
 				Partition:         n,
@@ -89,8 +89,8 @@ func (adv *adviser) addOrphansBack(orphan model.TopicPartition) Plan {
 
 	words := "add " + NamePartitions(restored) + " back to " + path
 	keepExisting := func(int32, *model.ReplicaAssignment) {}
-	return adv.thenMoveController(adv.rewrite(words, orphan.Topic, keepExisting, assignments...)).
-		withoutTrial().
+	return rp.thenMoveController(rp.rewrite(words, orphan.Topic, keepExisting, assignments...)).
+		withoutSimulation().
 		withCaveat("this lists the replicas in the ISR and those known to have a log. " +
 			"Add any others that kafka-topics.sh --describe shows")
 }

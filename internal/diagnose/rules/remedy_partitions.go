@@ -14,21 +14,21 @@ import (
 // an unclean election (electUncleanly), which may lose records.
 
 // forceElection returns last-resort plans for electing a leader of a partition whose znodes are intact.
-func (adv *adviser) forceElection(tp model.TopicPartition, p *model.Partition) []Plan {
+func (rp *remedyPlanner) forceElection(tp model.TopicPartition, p *model.Partition) []Plan {
 	// A partition without a state znode needs repairLeftover or createState instead.
-	if adv.leftover(tp) != state.NoLeftover || adv.znodes.IsAdded(tp) {
+	if rp.leftover(tp) != state.NoLeftover || rp.znodes.IsAdded(tp) {
 		return nil
 	}
-	if adv.inSyncIsUp(tp) {
-		return adv.letElect(tp)
+	if rp.inSyncIsUp(tp) {
+		return rp.letElect(tp)
 	}
 
 	// If starting a broker can't lead to a clean election either, the operator must choose the ISR.
-	noCleanCandidate := p.Leadership != nil && len(adv.cleanCandidates(p)) == 0
+	noCleanCandidate := p.Leadership != nil && len(rp.cleanCandidates(p)) == 0
 	if noCleanCandidate && len(p.Assignment.Replicas) > 1 {
 		path := znode.TopicPartitionStatePath(tp)
-		setISR := adv.write("make the replica with the most records the only ISR member in "+path, path, nil)
-		plan := then(setISR, moveController())
+		setISR := rp.write("make the replica with the most records the only ISR member in "+path, path, nil)
+		plan := sequence(setISR, moveController())
 		plan.loses = []model.TopicPartition{tp}
 		warning := fmt.Sprintf("any records in %s that the chosen replica is missing will be lost", tp)
 		return []Plan{plan.withSideEffect(finding.LosesRecords, warning)}
@@ -37,56 +37,56 @@ func (adv *adviser) forceElection(tp model.TopicPartition, p *model.Partition) [
 }
 
 // letElect returns plans that get the controller to elect a leader for tp, which has a live in-sync replica.
-func (adv *adviser) letElect(tp model.TopicPartition) []Plan {
+func (rp *remedyPlanner) letElect(tp model.TopicPartition) []Plan {
 	// An ACL may be keeping the controller from writing the state znode.
 	path := znode.TopicPartitionStatePath(tp)
-	if adv.znodes.Writers(path) != nil || adv.doubtfulWriters(tp) != nil {
-		return []Plan{then(adv.openToBrokers(path), moveController())}
+	if rp.znodes.Writers(path) != nil || rp.doubtfulWriters(tp) != nil {
+		return []Plan{sequence(rp.openToBrokers(path), moveController())}
 	}
 
 	// One topic's invalid config can make the controller's elections fail for other topics too.
-	culprit, configErr := adv.electionFailure()
+	culprit, configErr := rp.electionFailure()
 	if configErr == nil {
-		return adv.restartAny("so that the controller elects leaders")
+		return rp.restartAny("so that the controller elects leaders")
 	}
-	fixConfig := then(adv.correctInvalidSettings(culprit.Topic), moveController())
-	if adv.mayPredate24() {
+	fixConfig := sequence(rp.correctInvalidSettings(culprit.Topic), moveController())
+	if rp.mayPredate24() {
 		return []Plan{fixConfig}
 	}
-	return []Plan{adv.requestUnclean([]model.TopicPartition{tp}, partitionOptions(tp)), fixConfig}
+	return []Plan{rp.requestUnclean([]model.TopicPartition{tp}, partitionOptions(tp)), fixConfig}
 }
 
 // electUncleanly is a Proposer for offline partitions that need an unclean election. If there are
 // many, it proposes a single election for all of them.
-func electUncleanly(adv *adviser, findings []*finding.Finding) []Proposal {
+func electUncleanly(rp *remedyPlanner, findings []*finding.Finding) []Proposal {
 	var eligible []*finding.Finding
 	var partitions []model.TopicPartition
 	for _, f := range findings {
-		if tp := partitionOf(f); adv.needsUnclean(tp) {
+		if tp := partitionOf(f); rp.needsUnclean(tp) {
 			eligible = append(eligible, f)
 			partitions = append(partitions, tp)
 		}
 	}
 
-	if len(partitions) > maxOneByOne {
-		noOthersOffline := len(partitions) == adv.view.OfflinePartitionCount
-		return []Proposal{{Plan: adv.electBest(partitions, noOthersOffline), LastResort: true}}
+	if len(partitions) > maxFindingsWithPlans {
+		noOthersOffline := len(partitions) == rp.view.OfflinePartitionCount
+		return []Proposal{{Plan: rp.electBest(partitions, noOthersOffline), LastResort: true}}
 	}
-	return eachPartition((*adviser).uncleanElections)(adv, eligible)
+	return perPartition((*remedyPlanner).uncleanElections)(rp, eligible)
 }
 
 // needsUnclean reports whether tp is offline and has online replicas, none of which is in sync.
-func (adv *adviser) needsUnclean(tp model.TopicPartition) bool {
-	return adv.view.PartitionState(tp) == model.OfflinePartition &&
-		!adv.inSyncIsUp(tp) &&
-		len(adv.onlineReplicas(tp)) > 0
+func (rp *remedyPlanner) needsUnclean(tp model.TopicPartition) bool {
+	return rp.view.PartitionState(tp) == model.OfflinePartition &&
+		!rp.inSyncIsUp(tp) &&
+		len(rp.onlineReplicas(tp)) > 0
 }
 
 // uncleanElections returns the plans that make an out-of-sync replica the leader of tp, best first.
-func (adv *adviser) uncleanElections(tp model.TopicPartition, _ *model.Partition) []Plan {
+func (rp *remedyPlanner) uncleanElections(tp model.TopicPartition, _ *model.Partition) []Plan {
 	// Kafka's unclean election picks the first online replica, however short its log is.
-	leader := adv.onlineReplicas(tp)[0]
-	electFirst := adv.electUnclean([]model.TopicPartition{tp}, false)
+	leader := rp.onlineReplicas(tp)[0]
+	electFirst := rp.electUnclean([]model.TopicPartition{tp}, false)
 	if electFirst.Has(ElectUnclean) {
 		electFirst = electFirst.withTextAppended(" to make broker %d the leader", leader)
 	}
@@ -95,7 +95,7 @@ func (adv *adviser) uncleanElections(tp model.TopicPartition, _ *model.Partition
 		electFirst = electFirst.withCaveat(note)
 	}
 
-	if electLongest, newOrder := adv.electLongestLog(tp); newOrder != nil {
+	if electLongest, newOrder := rp.electLongestLog(tp); newOrder != nil {
 		return []Plan{electLongest, electFirst}
 	}
 	return []Plan{electFirst}
@@ -104,13 +104,13 @@ func (adv *adviser) uncleanElections(tp model.TopicPartition, _ *model.Partition
 // restartAny returns a plan that restarts the first live broker other than the controller. Use it
 // when restarting any broker will do. It returns nil if there is no such broker or the controller
 // wouldn't react to the restart.
-func (adv *adviser) restartAny(effect string) []Plan {
-	if !adv.noticesRestarts() || adv.facts.Hold.Paused {
+func (rp *remedyPlanner) restartAny(effect string) []Plan {
+	if !rp.noticesRestarts() || rp.facts.Hold.Paused {
 		return nil
 	}
-	for _, id := range adv.view.Live() {
-		if id != adv.controllerStatus().ID {
-			return []Plan{adv.restart(id).withTextAppended(", %s", effect)}
+	for _, id := range rp.view.Live() {
+		if id != rp.controllerStatus().ID {
+			return []Plan{rp.restart(id).withTextAppended(", %s", effect)}
 		}
 	}
 	return nil
@@ -119,4 +119,4 @@ func (adv *adviser) restartAny(effect string) []Plan {
 // noticesRestarts reports whether the controller can detect broker restarts. It reads all broker
 // registrations together, so a single unparsable one makes it miss every change.
 // Kafka: KafkaController.processBrokerChange.
-func (adv *adviser) noticesRestarts() bool { return len(adv.unparsable(znode.BrokerKind)) == 0 }
+func (rp *remedyPlanner) noticesRestarts() bool { return len(rp.unparsable(znode.BrokerKind)) == 0 }

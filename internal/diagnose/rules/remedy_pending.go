@@ -45,14 +45,14 @@ func delayOfTask(task state.Task) delayKind {
 // delayOf classifies the stalled work that underlies f. It returns noDelay if f should get its
 // rule's usual remedies. In general, only warnings are classified. The exception is a partition
 // that is offline because of a partial deletion or a failed log directory.
-func (adv *adviser) delayOf(f *finding.Finding) delayKind {
+func (rp *remedyPlanner) delayOf(f *finding.Finding) delayKind {
 	if f.Is(OfflinePartition) {
 		tp := partitionOf(f)
-		halfDeleted, suspected := adv.suspectsDeletion(tp.Topic)
+		halfDeleted, suspected := rp.suspectsDeletion(tp.Topic)
 		switch {
-		case halfDeleted == state.Yes || adv.doubtfulOutages()[tp.Topic]:
+		case halfDeleted == state.Yes || rp.doubtfulOutages()[tp.Topic]:
 			return delayMarkerRemoved
-		case adv.inSyncWithDirFailure(tp) != nil:
+		case rp.inSyncWithDirFailure(tp) != nil:
 			return delayOnFailedDir
 		case suspected:
 			return delayMarkerMayBeRemoved
@@ -62,23 +62,23 @@ func (adv *adviser) delayOf(f *finding.Finding) delayKind {
 	if f.Severity != finding.SeverityWarning {
 		return noDelay
 	}
-	taskID, _ := adv.taskOf(f)
-	return delayOfTask(adv.znodes.Backlog().Task(taskID))
+	taskID, _ := rp.taskOf(f)
+	return delayOfTask(rp.znodes.Backlog().Task(taskID))
 }
 
 // GroupForRemedies is like GroupByKind but puts findings about stalled work in separate groups,
 // because they get different remedies.
-func (adv *adviser) GroupForRemedies(list []*finding.Finding) (groups [][]*finding.Finding) {
+func (rp *remedyPlanner) GroupForRemedies(list []*finding.Finding) (groups [][]*finding.Finding) {
 	// Usually nothing is delayed, and the findings needn't be classified one by one.
-	anyDirFailed := slices.ContainsFunc(adv.view.Live(), adv.hasUnlocatedDirFailure)
-	suspectsAnyDeletion := len(adv.halfDeleted()) > 0 || len(adv.doubtfulOutages()) > 0
-	if adv.tasks(state.Blocked, state.Overdue) == nil && !suspectsAnyDeletion && !anyDirFailed {
+	anyDirFailed := slices.ContainsFunc(rp.view.Live(), rp.hasUnlocatedDirFailure)
+	suspectsAnyDeletion := len(rp.halfDeleted()) > 0 || len(rp.doubtfulOutages()) > 0
+	if rp.tasks(state.Blocked, state.Overdue) == nil && !suspectsAnyDeletion && !anyDirFailed {
 		return GroupByKind(list)
 	}
 
 	var byDelay [delayKindCount][]*finding.Finding
 	for _, f := range list {
-		kind := adv.delayOf(f)
+		kind := rp.delayOf(f)
 		byDelay[kind] = append(byDelay[kind], f)
 	}
 	for _, findings := range byDelay {
@@ -88,61 +88,61 @@ func (adv *adviser) GroupForRemedies(list []*finding.Finding) (groups [][]*findi
 }
 
 // adviseOnDelay returns the proposals for findings that all have the same delayKind.
-func (adv *adviser) adviseOnDelay(findings []*finding.Finding) (proposals []Proposal) {
-	switch adv.delayOf(findings[0]) {
+func (rp *remedyPlanner) adviseOnDelay(findings []*finding.Finding) (proposals []Proposal) {
+	switch rp.delayOf(findings[0]) {
 	case delayHeldByBroker:
-		propose := each(func(adv *adviser, f *finding.Finding) []Plan {
-			broker := adv.deletionTask(f.Topic).Undeleted[0]
-			return adv.reachDeletingBroker(broker)
+		propose := perFinding(func(rp *remedyPlanner, f *finding.Finding) []Plan {
+			broker := rp.deletionTask(f.Topic).Undeleted[0]
+			return rp.reachDeletingBroker(broker)
 		})
-		return propose(adv, findings)
+		return propose(rp, findings)
 
 	case delayOnFailedDir:
-		propose := each(func(adv *adviser, f *finding.Finding) []Plan {
-			broker := adv.inSyncWithDirFailure(partitionOf(f))[0]
-			return []Plan{adv.repairLogDir(broker)}
+		propose := perFinding(func(rp *remedyPlanner, f *finding.Finding) []Plan {
+			broker := rp.inSyncWithDirFailure(partitionOf(f))[0]
+			return []Plan{rp.repairLogDir(broker)}
 		})
-		return propose(adv, findings)
+		return propose(rp, findings)
 
 	case delayMarkerRemoved:
-		return []Proposal{{Plan: adv.cancelHalfDeletions(), Proven: true}}
+		return []Proposal{{Plan: rp.cancelHalfDeletions(), Proven: true}}
 
 	case delayMarkerMayBeRemoved:
-		return adv.lookForLogs(findings)
+		return rp.lookForLogs(findings)
 
 	case delayCauseUnclear:
-		for _, plan := range adv.diagnoseOverdueDeletion() {
+		for _, plan := range rp.diagnoseOverdueDeletion() {
 			proposals = append(proposals, Proposal{Plan: plan})
 		}
 		return proposals
 
 	default: // delaySkippedWork
-		return []Proposal{{Plan: adv.moveUnlessBehind(), Proven: true}}
+		return []Proposal{{Plan: rp.moveUnlessBehind(), Proven: true}}
 	}
 }
 
 // reachDeletingBroker returns the plans for a broker that responds to kstate but hasn't carried out the
 // controller's request to delete a log.
-func (adv *adviser) reachDeletingBroker(id int32) []Plan {
-	controller := adv.controllerStatus().ID
+func (rp *remedyPlanner) reachDeletingBroker(id int32) []Plan {
+	controller := rp.controllerStatus().ID
 	words := fmt.Sprintf("fix the cause so that the controller (broker %d) can reach broker %d", controller, id)
-	reconnect := then(adv.findCauseAtController(id, connectionFaults), repairNetwork(words, controller, id))
-	restart := adv.restart(id).
+	reconnect := sequence(rp.findCauseAtController(id, connectionFaults), repairNetwork(words, controller, id))
+	restart := rp.restart(id).
 		withTextAppended(" if it is hung or failed to delete the logs, so that the controller resends its request")
-	return []Plan{reconnect, restart.withoutTrial()}
+	return []Plan{reconnect, restart.withoutSimulation()}
 }
 
 // diagnoseOverdueDeletion returns the plans for an overdue deletion whose cause is unclear. The first plan
 // determines whether a broker or the controller is at fault.
-func (adv *adviser) diagnoseOverdueDeletion() []Plan {
+func (rp *remedyPlanner) diagnoseOverdueDeletion() []Plan {
 	diagnose := askBrokers("query the brokers to see which one still has logs to delete")
-	if adv.answers().Informative() {
+	if rp.answers().Informative() {
 		const causes = "requests to a broker are failing, or the controller has stopped"
-		diagnose = adv.findCauseAtController(adv.firstResponder(), causes)
+		diagnose = rp.findCauseAtController(rp.firstResponder(), causes)
 	}
 
-	move := then(Plan{condition: "if no broker is blocking the deletion"}, moveController()).withoutTrial()
-	if adv.isOwnController(adv.controllerStatus().ID) {
+	move := sequence(Plan{condition: "if no broker is blocking the deletion"}, moveController()).withoutSimulation()
+	if rp.isOwnController(rp.controllerStatus().ID) {
 		move = move.withCaveat(mayBePausedCaveats...)
 	}
 	return []Plan{diagnose, move}
@@ -151,24 +151,24 @@ func (adv *adviser) diagnoseOverdueDeletion() []Plan {
 // moveUnlessBehind returns a plan that moves the controller, provided that it isn't just working through a
 // long event queue. This condition appears only in the plan's text and has no finding.Condition. Ignoring it is
 // harmless, because a new controller would complete the queued work anyway.
-func (adv *adviser) moveUnlessBehind() Plan {
+func (rp *remedyPlanner) moveUnlessBehind() Plan {
 	const condition = "if the controller is not just behind (its EventQueueSize metric is near 0)"
-	return then(Plan{condition: condition}, moveController())
+	return sequence(Plan{condition: condition}, moveController())
 }
 
 // workStatus returns the status of the controller task that f is waiting for.
-func (adv *adviser) workStatus(f *finding.Finding) state.TaskStatus {
-	taskID, _ := adv.taskOf(f)
-	return adv.statusOf(taskID)
+func (rp *remedyPlanner) workStatus(f *finding.Finding) state.TaskStatus {
+	taskID, _ := rp.taskOf(f)
+	return rp.statusOf(taskID)
 }
 
 // StuckSample returns a topic that a simulation needs to reproduce a stuck controller, or nil if it
 // needs none.
-func (adv *adviser) StuckSample() []string {
-	for _, task := range adv.tasks(state.Stuck, state.Neglected) {
+func (rp *remedyPlanner) StuckSample() []string {
+	for _, task := range rp.tasks(state.Stuck, state.Neglected) {
 		// A missed broker restart has no topic of its own, but shows in any that the broker leads.
 		if task.Kind == state.HandleReturn {
-			if led := adv.znodes.LedBy(task.Broker); led != nil {
+			if led := rp.znodes.LedBy(task.Broker); led != nil {
 				return []string{led[0].Topic}
 			}
 		}
@@ -181,11 +181,11 @@ func (adv *adviser) StuckSample() []string {
 
 // awaitController is the Proposer for findings that the controller is about to resolve. It proposes
 // waiting. For a topic deletion in progress, it also proposes cancelling the deletion.
-func awaitController(adv *adviser, findings []*finding.Finding) []Proposal {
-	proposals := []Proposal{{Plan: wait("wait for the controller to finish").withCaveat(adv.IfControllerFails())}}
-	for _, f := range findings[:min(len(findings), maxOneByOne)] {
+func awaitController(rp *remedyPlanner, findings []*finding.Finding) []Proposal {
+	proposals := []Proposal{{Plan: waitStep("wait for the controller to finish").withCaveat(rp.IfControllerFails())}}
+	for _, f := range findings[:min(len(findings), maxFindingsWithPlans)] {
 		if f.Is(DeletionNotBlocked) {
-			cancel := adv.cancelDeletion(f.Topic).withTextAppended(" to keep what is left of it").asRetreat().withoutTrial()
+			cancel := rp.cancelDeletion(f.Topic).withTextAppended(" to keep what is left of it").withLowerRank().withoutSimulation()
 			proposals = append(proposals, Proposal{For: f, Plan: cancel})
 		}
 	}

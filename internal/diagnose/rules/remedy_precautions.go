@@ -11,27 +11,27 @@ import (
 // WithPrecautions adds precautions and warnings to a plan that hasn't been simulated. They cover
 // the harm that can be predicted from the cluster's state. Every unsimulated plan goes through this
 // method, whether it is based on znodes, pasted output or a controller's in-memory state.
-func (adv *adviser) WithPrecautions(p Plan) Plan {
-	if !p.StartsBrokers() && adv.stoppedBy(p) == nil && !adv.replacesController(p) {
+func (rp *remedyPlanner) WithPrecautions(p Plan) Plan {
+	if !p.StartsBrokers() && rp.stoppedBy(p) == nil && !rp.replacesController(p) {
 		return p
 	}
 
 	// The order matters. Each call sees the steps that the earlier ones have added, and any steps
 	// that it prepends will run before them.
-	p = adv.afterHarmlessStarts(p)
-	p = adv.WithCostOfStops(p)
-	p = adv.keepingInternalTopics(p)
-	p = adv.withoutUncleanElections(p)
-	p = adv.withCostOfFailover(p)
-	p = then(adv.repairBeforeFailover(p), p)
-	p = adv.requiringIntactDisks(p)
-	return adv.WithPrerequisites(p)
+	p = rp.afterHarmlessStarts(p)
+	p = rp.WithCostOfStops(p)
+	p = rp.keepingInternalTopics(p)
+	p = rp.withoutUncleanElections(p)
+	p = rp.withCostOfFailover(p)
+	p = sequence(rp.repairBeforeFailover(p), p)
+	p = rp.requiringIntactDisks(p)
+	return rp.WithPrerequisites(p)
 }
 
 // stoppedBy returns the running brokers that p stops or restarts.
-func (adv *adviser) stoppedBy(p Plan) (ids []int32) {
+func (rp *remedyPlanner) stoppedBy(p Plan) (ids []int32) {
 	for _, id := range p.Brokers(finding.ActionStop, finding.ActionRestart, finding.ActionOther) {
-		if adv.view.IsLiveOrShuttingDown(id) || adv.hasUnparsableRegistration(id) {
+		if rp.view.IsLiveOrShuttingDown(id) || rp.hasUnparsableRegistration(id) {
 			ids = append(ids, id)
 		}
 	}
@@ -40,69 +40,69 @@ func (adv *adviser) stoppedBy(p Plan) (ids []int32) {
 
 // replacesController reports whether p causes a controller failover. Unlike EndsController, it also
 // considers actions that can't be simulated.
-func (adv *adviser) replacesController(p Plan) bool {
-	if adv.view.KRaft {
+func (rp *remedyPlanner) replacesController(p Plan) bool {
+	if rp.view.KRaft {
 		return false
 	}
-	return adv.EndsController(p) || slices.Contains(adv.stoppedBy(p), adv.controllerStatus().ID)
+	return rp.EndsController(p) || slices.Contains(rp.stoppedBy(p), rp.controllerStatus().ID)
 }
 
 // keepingInternalTopics prepends steps to p that cancel any pending deletion of Kafka's internal
 // topics. Otherwise, starting a broker or moving the controller would resume the deletion.
-func (adv *adviser) keepingInternalTopics(p Plan) Plan {
+func (rp *remedyPlanner) keepingInternalTopics(p Plan) Plan {
 	beingDeleted := slices.DeleteFunc(sortedKeys(internalTopics), func(topic string) bool {
-		return !adv.view.IsQueued(topic) || !adv.view.KnowsTopic(topic)
+		return !rp.view.IsQueued(topic) || !rp.view.KnowsTopic(topic)
 	})
-	if len(beingDeleted) == 0 || !adv.deleteEnabled() || adv.view.KRaft {
+	if len(beingDeleted) == 0 || !rp.deleteEnabled() || rp.view.KRaft {
 		return p
 	}
 
 	// With only pasted kafka-topics.sh output to go by, kstate can't give the command.
-	cancel := adv.cancelDeletion(beingDeleted...)
-	if adv.pasted() {
-		cancel = byHand("%s (pass --zookeeper to see how)", cancel.Words())
+	cancel := rp.cancelDeletion(beingDeleted...)
+	if rp.isPastedOutput() {
+		cancel = manualStep("%s (pass --zookeeper to see how)", cancel.Words())
 	}
-	return then(cancel, p)
+	return sequence(cancel, p)
 }
 
 // repairBeforeFailover returns the repair that must be done before p can safely replace the
 // controller. The returned plan is empty if no repair is needed.
-func (adv *adviser) repairBeforeFailover(p Plan) Plan {
-	if !adv.replacesController(p) {
+func (rp *remedyPlanner) repairBeforeFailover(p Plan) Plan {
+	if !rp.replacesController(p) {
 		return Plan{}
 	}
 
 	// A znode that stops a new controller from starting must be repaired, unless p already does that.
 	// Restarting a broker replaces its registration.
-	for _, blocker := range adv.facts.StartupBlockers {
+	for _, blocker := range rp.facts.StartupBlockers {
 		ref := znode.ParsePath(blocker.Path)
-		registersAgain := ref.Kind == znode.BrokerKind && slices.Contains(adv.stoppedBy(p), ref.Broker)
+		registersAgain := ref.Kind == znode.BrokerKind && slices.Contains(rp.stoppedBy(p), ref.Broker)
 		if !p.edits(blocker.Path) && !registersAgain {
-			return byHand("no other broker can become the controller now, so fix that first (see kstate why controller)")
+			return manualStep("no other broker can become the controller now, so fix that first (see kstate why controller)")
 		}
 	}
 
 	// A new controller could start, but it may make another problem worse.
-	switch f := adv.harmByController(); {
+	switch f := rp.harmByController(); {
 	case f == nil:
 		return Plan{}
 	case f.Is(ZooKeeperRolledBack):
-		return byHand("bring ZooKeeper up to date first, or the next controller will stop writes (see kstate why controller)")
+		return manualStep("bring ZooKeeper up to date first, or the next controller will stop writes (see kstate why controller)")
 	default:
-		return byHand("repair the znode for %s first, or the next controller will damage that topic (see kstate why topic %[1]s)", f.Topic)
+		return manualStep("repair the znode for %s first, or the next controller will damage that topic (see kstate why topic %[1]s)", f.Topic)
 	}
 }
 
 // requiringIntactDisks keeps p from starting a partition's last in-sync replica with an empty disk. If p
 // starts such a replica's broker, it adds the condition that the broker still has its data. It skips
 // brokers that p's conditions already cover.
-func (adv *adviser) requiringIntactDisks(p Plan) Plan {
-	started := adv.downOf(p.Brokers(finding.ActionStart, finding.ActionOther))
+func (rp *remedyPlanner) requiringIntactDisks(p Plan) Plan {
+	started := rp.downOf(p.Brokers(finding.ActionStart, finding.ActionOther))
 	holders := slices.DeleteFunc(started, func(id int32) bool {
 		hasCondition := slices.ContainsFunc(p.facts, func(c finding.Condition) bool {
 			return c.Broker != nil && *c.Broker == id
 		})
-		return hasCondition || adv.hasUnparsableRegistration(id) || !adv.holdsLastCopy(id)
+		return hasCondition || rp.hasUnparsableRegistration(id) || !rp.holdsLastCopy(id)
 	})
 	if len(holders) == 0 {
 		return p
@@ -111,16 +111,16 @@ func (adv *adviser) requiringIntactDisks(p Plan) Plan {
 	// Add an alternative for the case that a disk is lost, unless p already has one.
 	nextStep := "run kstate audit to see what to do first"
 	switch {
-	case adv.pasted():
+	case rp.isPastedOutput():
 		nextStep = "pass --zookeeper to see what to do first"
-	case adv.view.KRaft:
+	case rp.view.KRaft:
 		nextStep = "elect other leaders first (kafka-leader-election.sh)"
 	}
-	postpone := look("do not start it yet, or the other replicas will delete their records: %s", nextStep)
+	postpone := inspectionStep("do not start it yet, or the other replicas will delete their records: %s", nextStep)
 	if len(holders) == 1 {
 		postpone = ifDisks(postpone, nil, holders)
 	} else {
-		postpone = postpone.when("if one of them has lost its disk")
+		postpone = postpone.withCondition("if one of them has lost its disk")
 	}
 	p.Else = cmp.Or(p.Else, &postpone)
 

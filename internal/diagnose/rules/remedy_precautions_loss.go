@@ -21,9 +21,9 @@ import (
 // controller still has these queued in memory and would finish them. A simulation can't show this,
 // because it lacks that in-memory state. If there are too few signs to allow a cancellation, p gets
 // a data loss warning instead.
-func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
-	queued := adv.queuedWithoutRequest()
-	topics := slices.Concat(adv.suspectedTopics(), queued)
+func (rp *remedyPlanner) withCostOfQueuedDeletions(p Plan) Plan {
+	queued := rp.queuedWithoutRequest()
+	topics := slices.Concat(rp.suspectedTopics(), queued)
 	if len(topics) == 0 || p.Has(CancelDeletion) {
 		return p
 	}
@@ -33,23 +33,23 @@ func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 	started := p.Brokers(finding.ActionStart, finding.ActionStartEmpty)
 	var toCancel, toWarnAbout []string
 	for _, topic := range topics {
-		down := adv.downHosts(topic)
+		down := rp.downHosts(topic)
 		if !overlap(started, down) {
 			continue
 		}
-		if adv.needsCancelling(topic) {
+		if rp.needsCancelling(topic) {
 			toCancel = append(toCancel, topic)
-		} else if !adv.replacesController(p) {
+		} else if !rp.replacesController(p) {
 			toWarnAbout = append(toWarnAbout, topic)
 		}
 	}
 
 	if len(toCancel) > 0 {
 		// Starting a broker can erase the signs for the other doubtful topics, so they can't wait.
-		toCancel = append(toCancel, sortedKeys(adv.doubtfulOutages())...)
+		toCancel = append(toCancel, sortedKeys(rp.doubtfulOutages())...)
 		slices.Sort(toCancel)
 		toCancel = slices.Compact(toCancel)
-		p = adv.withCostOfElections(adv.cancelToKeepLogs(toCancel, p), toCancel...)
+		p = rp.withCostOfElections(rp.cancelToKeepLogs(toCancel, p), toCancel...)
 	}
 	if len(toWarnAbout) == 0 {
 		return p
@@ -66,20 +66,20 @@ func (adv *adviser) withCostOfQueuedDeletions(p Plan) Plan {
 // withCostOfFailover adds a data loss warning to p if p replaces the controller. The warning names
 // the offline partitions that may lose records when the new controller elects leaders. Only
 // unsimulated plans need this, because a simulation would reveal the loss.
-func (adv *adviser) withCostOfFailover(p Plan) Plan {
-	if !adv.replacesController(p) || p.Has(CancelDeletion) || p.harm >= finding.LosesRecords {
+func (rp *remedyPlanner) withCostOfFailover(p Plan) Plan {
+	if !rp.replacesController(p) || p.Has(CancelDeletion) || p.harm >= finding.LosesRecords {
 		return p
 	}
-	return adv.withCostOfElections(p)
+	return rp.withCostOfElections(p)
 }
 
 // withCostOfElections adds a data loss warning to p if electing the last in-sync replicas of the offline partitions may
 // lose records. It skips the topics whose deletion p cancels, because that repairs their ISRs.
-func (adv *adviser) withCostOfElections(p Plan, cancelled ...string) Plan {
-	risks := adv.znodes.ElectionRisks()
+func (rp *remedyPlanner) withCostOfElections(p Plan, cancelled ...string) Plan {
+	risks := rp.znodes.ElectionRisks()
 	var conditions state.PossibleLosses
 	var atRisk []model.TopicPartition
-	for tp, partition := range partitionsNotBeingDeleted(adv.view) {
+	for tp, partition := range partitionsNotBeingDeleted(rp.view) {
 		if partition.IsOnline() || slices.Contains(cancelled, tp.Topic) {
 			continue
 		}
@@ -96,9 +96,9 @@ func (adv *adviser) withCostOfElections(p Plan, cancelled ...string) Plan {
 		return p
 	}
 
-	if !adv.answers().Informative() {
+	if !rp.answers().Informative() {
 		p = QueryFirst(p)
 	}
 	warning := "records from " + NamePartitions(atRisk) + " will be lost " + conditions.Text()
-	return then(p, Plan{loses: atRisk}).withSideEffect(finding.LosesRecords, warning)
+	return sequence(p, Plan{loses: atRisk}).withSideEffect(finding.LosesRecords, warning)
 }

@@ -38,7 +38,7 @@ func TestBrokerWithInvalidRegistrationCountsAsRunning(t *testing.T) {
 	cluster.Apply(model.Znode{Path: znode.BrokerIDPath(2), Missing: true})
 	cluster.Apply(ephemeralZnode(znode.BrokerIDPath(3), "{"))
 
-	got := OfCluster(cluster).stoppedBy(then(stop(2), stop(3)))
+	got := OfCluster(cluster).stoppedBy(sequence(stop(2), stop(3)))
 
 	checkList(t, "running brokers that the plan stops", got, 3)
 }

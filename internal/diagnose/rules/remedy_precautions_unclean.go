@@ -13,25 +13,25 @@ import (
 
 // withoutUncleanElections prepends steps to p that disable unclean election for topics in which p
 // could trigger one by accident.
-func (adv *adviser) withoutUncleanElections(p Plan) Plan {
-	endangered := adv.endangeredByStarts(p)
-	stopped := adv.stoppedBy(p)
-	if stopped != nil || adv.replacesController(p) {
-		endangered = append(endangered, adv.endangeredByStops(stopped)...)
+func (rp *remedyPlanner) withoutUncleanElections(p Plan) Plan {
+	endangered := rp.endangeredByStarts(p)
+	stopped := rp.stoppedBy(p)
+	if stopped != nil || rp.replacesController(p) {
+		endangered = append(endangered, rp.endangeredByStops(stopped)...)
 	}
 	slices.SortFunc(endangered, model.TopicPartition.Compare)
 
-	alreadyDisabled := uncleanDisabledBy(adv.WithPrerequisites(p))
-	topics := adv.topicsToProtect(p, endangered)
+	alreadyDisabled := uncleanDisabledBy(rp.WithPrerequisites(p))
+	topics := rp.topicsToProtect(p, endangered)
 	topics = slices.DeleteFunc(topics, func(topic string) bool { return alreadyDisabled[topic] })
-	return then(adv.disableUncleanWhereEnabled(topics), p)
+	return sequence(rp.disableUncleanWhereEnabled(topics), p)
 }
 
 // endangeredByStarts returns the offline partitions that risk an unclean election because p starts
 // another broker before any of their in-sync replicas.
-func (adv *adviser) endangeredByStarts(p Plan) (endangered []model.TopicPartition) {
+func (rp *remedyPlanner) endangeredByStarts(p Plan) (endangered []model.TopicPartition) {
 	starts := slices.DeleteFunc(slices.Clone(p.actions), func(a action) bool { return !a.startsBrokers() })
-	for _, partition := range adv.leaderlessPartitions() {
+	for _, partition := range rp.leaderlessPartitions() {
 		if startsRiskUncleanElection(starts, partition) {
 			endangered = append(endangered, partition.TopicPartition)
 		}
@@ -66,12 +66,12 @@ func startsRiskUncleanElection(starts []action, partition leaderless) bool {
 // endangeredByStops returns the partitions that risk an unclean election when the given brokers are
 // stopped one at a time. A partition is at risk if it would be left with a live out-of-sync replica
 // but no live in-sync one. This includes partitions that are already in that state.
-func (adv *adviser) endangeredByStops(stopped []int32) (endangered []model.TopicPartition) {
-	for tp, p := range partitionsNotBeingDeleted(adv.view) {
+func (rp *remedyPlanner) endangeredByStops(stopped []int32) (endangered []model.TopicPartition) {
+	for tp, p := range partitionsNotBeingDeleted(rp.view) {
 		if p.Leadership == nil {
 			continue
 		}
-		isOnline := func(id int32) bool { return adv.view.IsReplicaOnline(id, tp, false) }
+		isOnline := func(id int32) bool { return rp.view.IsReplicaOnline(id, tp, false) }
 
 		// The brokers stop one at a time, so either of two online in-sync replicas covers for the other.
 		isr := p.ISR()

@@ -14,35 +14,35 @@ import (
 
 // restorePreferred returns a plan that elects tp's preferred replica. It returns nil if that replica
 // can't or shouldn't lead, or if preferred elections would leave the leadership unbalanced.
-func (adv *adviser) restorePreferred(tp model.TopicPartition, _ *model.Partition) []Plan {
-	preferred := adv.view.Assignment(tp).Replicas[0]
-	if !adv.view.IsLive(preferred) || adv.whyNotElectable(tp) != "" {
+func (rp *remedyPlanner) restorePreferred(tp model.TopicPartition, _ *model.Partition) []Plan {
+	preferred := rp.view.Assignment(tp).Replicas[0]
+	if !rp.view.IsLive(preferred) || rp.whyNotElectable(tp) != "" {
 		return nil
 	}
-	if adv.electionWorsensSkew() || adv.concentratedTopics()[tp.Topic] {
+	if rp.electionWorsensSkew() || rp.concentratedTopics()[tp.Topic] {
 		return nil
 	}
-	return []Plan{adv.electPreferred(tp)}
+	return []Plan{rp.electPreferred(tp)}
 }
 
 // electAllPreferred is a Proposer that suggests a cluster-wide preferred leader election. If that
 // would leave leadership unbalanced, it suggests rebalancing instead, after which every leader is
 // also the preferred replica. If a single broker would end up leading all of a topic's partitions,
 // the plan reorders that topic's replicas first.
-func electAllPreferred(adv *adviser, findings []*finding.Finding) []Proposal {
-	if adv.anyFlapping() {
+func electAllPreferred(rp *remedyPlanner, findings []*finding.Finding) []Proposal {
+	if rp.anyFlapping() {
 		return nil
 	}
 
 	// A drain makes the leadership uneven on purpose, and a balance would undo it.
-	if adv.hasUnfinishedDrain() {
-		return []Proposal{{Plan: adv.finishDrain()}}
+	if rp.hasUnfinishedDrain() {
+		return []Proposal{{Plan: rp.finishDrain()}}
 	}
-	if adv.electionWorsensSkew() {
-		balance := Proposal{Plan: adv.balanceUnlessDrained()}
-		if draining := leaders.LookPartlyDrained(adv.view); draining != nil {
+	if rp.electionWorsensSkew() {
+		balance := Proposal{Plan: rp.balanceUnlessDrained()}
+		if draining := leaders.LookPartlyDrained(rp.view); draining != nil {
 			// Only one of the proposals is shown, so this one must mention the other.
-			finish := adv.finishIfDraining(draining).withCaveat("if not, run kstate elect balance instead")
+			finish := rp.finishIfDraining(draining).withCaveat("if not, run kstate elect balance instead")
 			return []Proposal{{Plan: finish}, balance}
 		}
 		return []Proposal{balance}
@@ -51,14 +51,14 @@ func electAllPreferred(adv *adviser, findings []*finding.Finding) []Proposal {
 	toReorder := map[string]bool{}
 	othersNeedElection := false
 	for _, f := range findings {
-		if topic := f.About().Topic; adv.concentratedTopics()[topic] {
+		if topic := f.About().Topic; rp.concentratedTopics()[topic] {
 			toReorder[topic] = true
 		} else {
 			othersNeedElection = true
 		}
 	}
 	if len(toReorder) == 0 {
-		return []Proposal{{Plan: adv.electAllPreferred()}}
+		return []Proposal{{Plan: rp.electAllPreferred()}}
 	}
 
 	topics := sortedKeys(toReorder)
@@ -67,31 +67,31 @@ func electAllPreferred(adv *adviser, findings []*finding.Finding) []Proposal {
 		steps = append(steps, balanceTopic(topic))
 	}
 	if othersNeedElection {
-		steps = append(steps, adv.electAllPreferred())
+		steps = append(steps, rp.electAllPreferred())
 	}
-	plan := then(steps...).
+	plan := sequence(steps...).
 		withCaveat("an election alone would give one broker every partition of " + text.FirstOf(topics, FewLines, ", "))
-	return []Proposal{{Plan: plan.withoutTrial()}}
+	return []Proposal{{Plan: plan.withoutSimulation()}}
 }
 
 // finishDrain returns the plan that completes a drain. An election is enough if it has reordered all replicas.
-func (adv *adviser) finishDrain() Plan {
-	isReordered := func(id int32) bool { return adv.facts.Drained[id].Unreordered == 0 }
-	brokers := slices.DeleteFunc(sortedKeys(adv.facts.Drained), isReordered)
+func (rp *remedyPlanner) finishDrain() Plan {
+	isReordered := func(id int32) bool { return rp.facts.Drained[id].Unreordered == 0 }
+	brokers := slices.DeleteFunc(sortedKeys(rp.facts.Drained), isReordered)
 	if len(brokers) == 0 {
-		return adv.electAllPreferred().withTextAppended(" to finish the drain")
+		return rp.electAllPreferred().withTextAppended(" to finish the drain")
 	}
 
 	return planOf(action{
 		verb:              finding.ActionOther,
 		words:             "drain " + nameBrokers(brokers) + " again to finish the drain",
 		dashboardCommands: []command.Command{command.MoveLeaders{Goal: command.DrainLeaders, Brokers: brokers}},
-	}).withoutTrial()
+	}).withoutSimulation()
 }
 
 // finishIfDraining is finishDrain for a drain of which kstate has no record.
-func (adv *adviser) finishIfDraining(brokers []int32) Plan {
-	return adv.finishDrain().when("if you are draining " + nameBrokers(brokers))
+func (rp *remedyPlanner) finishIfDraining(brokers []int32) Plan {
+	return rp.finishDrain().withCondition("if you are draining " + nameBrokers(brokers))
 }
 
 // hasUnfinishedDrain reports whether kstate has a record of a drain that has not reached its goal.

@@ -10,11 +10,11 @@ import (
 
 // matchProtocols returns the plans for a broker whose Kafka release is too old for the inter-broker
 // protocol of others: upgrade it, or lower their protocol.
-func (adv *adviser) matchProtocols(old int32) []Plan {
-	newer := adv.tooNewFor(old)
-	allOld := adv.tooOldFor(newer)
+func (rp *remedyPlanner) matchProtocols(old int32) []Plan {
+	newer := rp.tooNewFor(old)
+	allOld := rp.tooOldFor(newer)
 
-	upgrade := startByHand([]int32{old},
+	upgrade := manualStartStep([]int32{old},
 		"upgrade broker %d to the same release as %s and restart it", old, nameBrokers(newer))
 	if others := model.Without(allOld, []int32{old}); len(others) > 0 {
 		upgrade = upgrade.withSideEffect(finding.HarmsWrites, fmt.Sprintf(
@@ -23,11 +23,11 @@ func (adv *adviser) matchProtocols(old int32) []Plan {
 	}
 
 	setting := fmt.Sprintf("the same %s as %s", config.Protocol, nameBrokers(allOld))
-	if protocol, known := adv.lowestProtocol(allOld); known {
+	if protocol, known := rp.lowestProtocol(allOld); known {
 		setting = fmt.Sprintf("%s=%s", config.Protocol, protocol)
 	}
-	downgrade := startByHand(newer, "restart %s with %s", brokersInTurn(newer), setting).
-		asRetreat().
+	downgrade := manualStartStep(newer, "restart %s with %s", brokersInTurn(newer), setting).
+		withLowerRank().
 		withCaveat("Kafka doesn't support this once the newer protocol has changed stored data, such as topic ids")
 	downgrade.cures = allOld
 	return []Plan{upgrade, downgrade}

@@ -18,24 +18,24 @@ import (
 var HarmByNextController = []Kind{ZooKeeperRolledBack, TopicIDMissing, TopicZnodeWillBeOverwritten}
 
 // Forbids returns an error if p must not be recommended for this cluster.
-func (adv *adviser) Forbids(p Plan) error {
-	controller := adv.controllerStatus()
-	endsController := adv.EndsController(p)
+func (rp *remedyPlanner) Forbids(p Plan) error {
+	controller := rp.controllerStatus()
+	endsController := rp.EndsController(p)
 
 	// The simulated controller would carry out p, but a real one that hangs won't.
-	response := adv.answer(controller.ID)
+	response := rp.answer(controller.ID)
 	controllerIsSilent := response != nil && response.Contact == state.Silent
 	if controllerIsSilent && !endsController {
 		return errors.New("the controller does not answer, unlike its copy")
 	}
 
-	if endsController && adv.harmByController() != nil {
-		return fmt.Errorf("another controller would do harm: %s", adv.harmByController().Text)
+	if endsController && rp.harmByController() != nil {
+		return fmt.Errorf("another controller would do harm: %s", rp.harmByController().Text)
 	}
 
 	// Cancelling a deletion also moves the controller.
 	movesWithoutRepair := p.Has(MoveController, CancelDeletion) && !p.Has(EditZnode)
-	needsRepair := adv.EpochMissing() || controller.Status == model.ControllerPersistent
+	needsRepair := rp.EpochMissing() || controller.Status == model.ControllerPersistent
 	if movesWithoutRepair && needsRepair {
 		return errors.New("kstate refuses to move such a controller")
 	}
@@ -43,23 +43,23 @@ func (adv *adviser) Forbids(p Plan) error {
 }
 
 // EndsController reports whether p makes the current controller lose its role.
-func (adv *adviser) EndsController(p Plan) bool {
-	controller := adv.controllerStatus().ID
+func (rp *remedyPlanner) EndsController(p Plan) bool {
+	controller := rp.controllerStatus().ID
 	return slices.ContainsFunc(p.Changes(), func(c finding.Change) bool { return c.EndsController(controller) })
 }
 
 // hasSuccessor reports whether another controller could start, meaning that no znode blocks its startup.
-func (adv *adviser) hasSuccessor() bool { return len(adv.facts.StartupBlockers) == 0 }
+func (rp *remedyPlanner) hasSuccessor() bool { return len(rp.facts.StartupBlockers) == 0 }
 
 // Postponed returns a plan that tells the operator to fix the other findings first. Use it to
 // replace a branch of a conditional plan that has failed in simulation. The result keeps the
 // condition of that branch (p), so that every case is still covered.
 func Postponed(p Plan) Plan {
-	postponed := look("fix the other findings first, then run kstate audit again")
+	postponed := inspectionStep("fix the other findings first, then run kstate audit again")
 	if emptyBrokers := p.Brokers(finding.ActionStartEmpty); emptyBrokers != nil {
-		postponed = look("do not start %s yet, or other replicas may delete their records. "+
+		postponed = inspectionStep("do not start %s yet, or other replicas may delete their records. "+
 			"Fix the other findings, then run kstate audit again", nameBrokers(emptyBrokers))
 	}
 	postponed.Else = p.Else
-	return postponed.when(p.condition, p.facts...)
+	return postponed.withCondition(p.condition, p.facts...)
 }

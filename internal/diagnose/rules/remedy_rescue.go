@@ -50,7 +50,7 @@ func (c *Checker) Rescue(topics []string) (remedy finding.Remedy, needed bool) {
 }
 
 // rescue returns the plan that ends the holders' processes, cancels the deletion, and starts them again.
-func (adv *adviser) rescue(logs awaitedLogs) Plan {
+func (rp *remedyPlanner) rescue(logs awaitedLogs) Plan {
 	holders := nameBrokers(logs.holders)
 	topics := topicsOf(logs.partitions)
 
@@ -61,12 +61,12 @@ func (adv *adviser) rescue(logs awaitedLogs) Plan {
 		words:   fmt.Sprintf("check that the logs for %s are on %s, and save a copy", partitions, holders),
 	})
 	end := kill(logs.holders...).withTextAppended(", because a broker that recovers deletes them")
-	if !slices.ContainsFunc(logs.holders, adv.acceptsConnections) {
+	if !slices.ContainsFunc(logs.holders, rp.acceptsConnections) {
 		save = Plan{}
 		itIs := singularOrPlural(logs.holders, "it is", "they are")
 		end = kill(logs.holders...).withTextAppended(" if %s still running", itIs)
 	}
-	await := wait(fmt.Sprintf("keep %s from being restarted, and wait until %s gone from ZooKeeper",
+	await := waitStep(fmt.Sprintf("keep %s from being restarted, and wait until %s gone from ZooKeeper",
 		holders, singularOrPlural(logs.holders, "its registration is", "their registrations are")))
 
 	// With several brokers to start, the order matters. The next audit finds it.
@@ -76,12 +76,12 @@ func (adv *adviser) rescue(logs awaitedLogs) Plan {
 	}
 
 	// Without a request, only the controller remembers the deletion. If it ends too, nothing is left to cancel.
-	resume := adv.cancelToKeepLogs(topics, starts)
-	if slices.Contains(logs.holders, adv.controllerStatus().ID) && !slices.ContainsFunc(topics, adv.view.IsQueued) {
+	resume := rp.cancelToKeepLogs(topics, starts)
+	if slices.Contains(logs.holders, rp.controllerStatus().ID) && !slices.ContainsFunc(topics, rp.view.IsQueued) {
 		resume = auditBeforeStarting(logs.hosts)
 	}
 
-	plan := then(save, end, await, resume).withoutTrial()
+	plan := sequence(save, end, await, resume).withoutSimulation()
 	plan.isRescue = true
 	return plan
 }
@@ -92,24 +92,24 @@ func (c *knownCluster) acceptsConnections(id int32) bool {
 }
 
 // orRescue returns the rescue if p would destroy logs that it keeps, and p otherwise.
-func (adv *adviser) orRescue(p Plan) Plan {
-	logs := adv.logsToRescue()
+func (rp *remedyPlanner) orRescue(p Plan) Plan {
+	logs := rp.logsToRescue()
 	if logs.holders == nil || p.isRescue {
 		return p
 	}
 
 	affected := p.Brokers(finding.ActionStart, finding.ActionStop, finding.ActionRestart,
 		finding.ActionRepairNetwork, finding.ActionOther)
-	if overlap(affected, logs.hosts) || adv.replacesController(p) || p.Has(CancelDeletion) {
-		return adv.rescue(logs)
+	if overlap(affected, logs.hosts) || rp.replacesController(p) || p.Has(CancelDeletion) {
+		return rp.rescue(logs)
 	}
 	return p
 }
 
 // withRescue replaces the proposals that would destroy logs that the rescue keeps. Whatever is wrong with a holder,
 // the rescue is its only remedy.
-func (adv *adviser) withRescue(proposals []Proposal) []Proposal {
-	logs := adv.logsToRescue()
+func (rp *remedyPlanner) withRescue(proposals []Proposal) []Proposal {
+	logs := rp.logsToRescue()
 	if logs.holders == nil {
 		return proposals
 	}
@@ -117,9 +117,9 @@ func (adv *adviser) withRescue(proposals []Proposal) []Proposal {
 	proposals = slices.Clone(proposals) // they may be cached
 	for i := range proposals {
 		p := &proposals[i]
-		p.Plan = adv.orRescue(p.Plan)
+		p.Plan = rp.orRescue(p.Plan)
 		if p.For != nil && p.For.Broker != nil && slices.Contains(logs.holders, *p.For.Broker) {
-			p.Plan = adv.rescue(logs)
+			p.Plan = rp.rescue(logs)
 		}
 	}
 	return proposals

@@ -23,23 +23,23 @@ import (
 // retireBrokers is a Proposer that moves all replicas off dead brokers that won't come back. Its
 // plan isn't simulated, because a simulation covers only some topics. The "kstate reassign" command
 // runs its own test of the reassignments.
-func retireBrokers(adv *adviser, _ []*finding.Finding) []Proposal {
-	gone := adv.brokersToRetire()
+func retireBrokers(rp *remedyPlanner, _ []*finding.Finding) []Proposal {
+	gone := rp.brokersToRetire()
 	if gone == nil {
 		return nil
 	}
-	r := adv.retirementOf(gone)
+	r := rp.retirementOf(gone)
 	if r.toEdit == nil && r.toReassign == nil {
 		return nil
 	}
 
 	// The first part of the plan edits the assignments that can't be reassigned.
 	editedTopics := topicsOf(r.toEdit)
-	edits := then(checkNotStarting(gone), r.dataLossWarning(), adv.removeFromAssignments(gone, editedTopics...))
+	edits := sequence(checkNotStarting(gone), r.dataLossWarning(), rp.removeFromAssignments(gone, editedTopics...))
 
 	// The second part elects leaders and reassigns the other partitions.
-	noOthersOffline := len(r.unclean) == adv.view.OfflinePartitionCount
-	afterEdits := then(adv.electBest(r.unclean, noOthersOffline), adv.reassignRetiredReplicas(r))
+	noOthersOffline := len(r.unclean) == rp.view.OfflinePartitionCount
+	afterEdits := sequence(rp.electBest(r.unclean, noOthersOffline), rp.reassignRetiredReplicas(r))
 
 	// Both parts start from the znodes as they are now, so a second write to the same znode would undo
 	// the first. In that case, leave the second part to the next audit.
@@ -48,40 +48,40 @@ func retireBrokers(adv *adviser, _ []*finding.Finding) []Proposal {
 		afterEdits = auditAgain()
 	}
 
-	plan := then(edits, afterEdits, adv.warnOfFewerReplicas(r.fewerReplicas))
+	plan := sequence(edits, afterEdits, rp.warnOfFewerReplicas(r.fewerReplicas))
 	if len(gone) > 1 {
 		plan = plan.withCaveat("if any of them is coming back, start it first and check again")
 	}
 
-	// asRetreat ranks the plan after the other remedies, and withoutTrial skips its simulation.
-	plan = plan.when(ifGoneForGood(gone)).asRetreat().withoutTrial()
-	return []Proposal{{Plan: plan, Named: RetireBroker}}
+	// withLowerRank ranks the plan after the other remedies, and withoutSimulation skips its simulation.
+	plan = plan.withCondition(ifGoneForGood(gone)).withLowerRank().withoutSimulation()
+	return []Proposal{{Plan: plan, KindOverride: RetireBroker}}
 }
 
 // brokersToRetire returns the dead brokers, or nil if kstate can't plan their permanent removal. One
 // plan must remove them all, because a reassignment can't finish while any of its target replicas is down.
-func (adv *adviser) brokersToRetire() []int32 {
-	down := adv.downBrokers()
+func (rp *remedyPlanner) brokersToRetire() []int32 {
+	down := rp.downBrokers()
 
 	// The plan edits znodes. Pasted output doesn't show them, and a KRaft controller ignores them.
-	if adv.pasted() || adv.view.KRaft {
+	if rp.isPastedOutput() || rp.view.KRaft {
 		return nil
 	}
 
 	// The plan also needs facts that an unreadable znode may hide.
 	const neededFacts = state.LiveBrokers | state.States | state.Deletions
-	if missing := adv.known.Unread().CheckFacts(neededFacts); missing != nil {
+	if missing := rp.known.Unread().CheckFacts(neededFacts); missing != nil {
 		return nil
 	}
 
 	// The replicas need a broker to move to, and a broker that only looks dead must keep its own.
-	isRunning := func(id int32) bool { return adv.runsUnregistered(id) || id == adv.controllerStatus().ID }
-	if adv.countFitBrokers() == 0 || slices.ContainsFunc(down, isRunning) {
+	isRunning := func(id int32) bool { return rp.runsUnregistered(id) || id == rp.controllerStatus().ID }
+	if rp.countFitBrokers() == 0 || slices.ContainsFunc(down, isRunning) {
 		return nil
 	}
 
 	// Brokers that may never have run have their own remedy, ifBrokersDoNotExist.
-	hasEverRun := func(id int32) bool { return adv.onlyTargetOf(id) == nil }
+	hasEverRun := func(id int32) bool { return rp.onlyTargetOf(id) == nil }
 	if !slices.ContainsFunc(down, hasEverRun) {
 		return nil
 	}
@@ -89,8 +89,8 @@ func (adv *adviser) brokersToRetire() []int32 {
 }
 
 // countFitBrokers returns the number of live brokers that have no known reason not to lead.
-func (adv *adviser) countFitBrokers() int {
-	return len(slices.DeleteFunc(slices.Clone(adv.view.Live()), adv.unfitToLead))
+func (rp *remedyPlanner) countFitBrokers() int {
+	return len(slices.DeleteFunc(slices.Clone(rp.view.Live()), rp.unfitToLead))
 }
 
 // A retirement groups the partitions of permanently lost brokers by the repair they need.
@@ -109,13 +109,13 @@ type retirement struct {
 }
 
 // retirementOf groups the partitions that have a replica on any of the given brokers.
-func (adv *adviser) retirementOf(gone []int32) *retirement {
+func (rp *remedyPlanner) retirementOf(gone []int32) *retirement {
 	r := &retirement{gone: gone}
-	brokersLeft := adv.countFitBrokers()
+	brokersLeft := rp.countFitBrokers()
 
-	for t := range adv.view.Topics() {
+	for t := range rp.view.Topics() {
 		// An edit lets a queued deletion finish, which nobody wants for an internal topic.
-		isBeingDeleted := adv.view.IsQueued(t.Name)
+		isBeingDeleted := rp.view.IsQueued(t.Name)
 		if isBeingDeleted && model.IsInternalTopic(t.Name) {
 			continue
 		}
@@ -129,7 +129,7 @@ func (adv *adviser) retirementOf(gone []int32) *retirement {
 			if isBeingDeleted {
 				r.toEdit = append(r.toEdit, tp)
 			} else {
-				r.add(tp, p, adv.needsUnclean(tp), brokersLeft)
+				r.add(tp, p, rp.needsUnclean(tp), brokersLeft)
 			}
 		}
 	}
@@ -183,10 +183,10 @@ func ifGoneForGood(ids []int32) string {
 
 // awaitOwnController returns a plan to wait if f's dead broker is really kstate's own controller,
 // which takes a broker ID while it runs.
-func (adv *adviser) awaitOwnController(f *finding.Finding) []Plan {
-	if !adv.isOwnController(*f.Broker) {
+func (rp *remedyPlanner) awaitOwnController(f *finding.Finding) []Plan {
+	if !rp.isOwnController(*f.Broker) {
 		return nil
 	}
 	words := fmt.Sprintf("%d is kstate's own controller; let it continue and it will move these replicas", *f.Broker)
-	return []Plan{wait(words).withCaveat("if it has crashed, try again once a broker has become the controller")}
+	return []Plan{waitStep(words).withCaveat("if it has crashed, try again once a broker has become the controller")}
 }

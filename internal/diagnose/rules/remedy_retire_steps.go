@@ -46,7 +46,7 @@ func (r *retirement) dataLossWarning() Plan {
 // removeFromAssignments returns a plan that removes the given brokers from the topics' assignment znodes. In a
 // topic that is being deleted, it removes them from every partition. In other topics, it changes
 // only the partitions that have no other replica.
-func (adv *adviser) removeFromAssignments(gone []int32, topics ...string) Plan {
+func (rp *remedyPlanner) removeFromAssignments(gone []int32, topics ...string) Plan {
 	if len(topics) == 0 {
 		return Plan{}
 	}
@@ -54,24 +54,24 @@ func (adv *adviser) removeFromAssignments(gone []int32, topics ...string) Plan {
 	// Choose new brokers for the partitions that would be left without a replica.
 	var stranded []model.TopicPartition
 	for _, topic := range topics {
-		for n, p := range adv.view.Topic(topic).Partitions() {
+		for n, p := range rp.view.Topic(topic).Partitions() {
 			if isOnlyOn(p, gone) {
 				stranded = append(stranded, model.TP(topic, n))
 			}
 		}
 	}
-	newReplicas := placement.PlaceFromScratch(adv.znodes, adv.view, stranded, adv.unfitToLead)
+	newReplicas := placement.PlaceFromScratch(rp.znodes, rp.view, stranded, rp.unfitToLead)
 
 	var edits []Plan
 	for _, topic := range topics {
 		path := znode.TopicPath(topic)
-		beingDeleted := adv.view.IsQueued(topic)
+		beingDeleted := rp.view.IsQueued(topic)
 		words := fmt.Sprintf("edit %s to assign other brokers to the partitions with no replicas left", path)
 		if beingDeleted {
 			words = fmt.Sprintf("remove %s from %s", nameBrokers(gone), path)
 		}
 
-		edit := adv.rewrite(words, topic, func(n int32, a *model.ReplicaAssignment) {
+		edit := rp.rewrite(words, topic, func(n int32, a *model.ReplicaAssignment) {
 			if replicas, ok := newReplicas[model.TP(topic, n)]; ok {
 				*a = model.ReplicaAssignment{Replicas: replicas}
 			} else if beingDeleted {
@@ -82,11 +82,11 @@ func (adv *adviser) removeFromAssignments(gone []int32, topics ...string) Plan {
 	}
 
 	// It takes a new controller to load the edited assignments.
-	return then(series(edits, "remove %s from the znodes for %d topics", nameBrokers(gone), len(topics)), moveController())
+	return sequence(series(edits, "remove %s from the znodes for %d topics", nameBrokers(gone), len(topics)), moveController())
 }
 
 // reassignRetiredReplicas returns a plan that moves the partitions in r.toReassign off the lost brokers.
-func (adv *adviser) reassignRetiredReplicas(r *retirement) Plan {
+func (rp *remedyPlanner) reassignRetiredReplicas(r *retirement) Plan {
 	if r.toReassign == nil {
 		return Plan{}
 	}
@@ -99,18 +99,18 @@ func (adv *adviser) reassignRetiredReplicas(r *retirement) Plan {
 	// Only a request to a broker can replace a running reassignment or add to one. Kafka has no such
 	// request before 2.4, so a reassignment that is in the way must be abandoned.
 	var plan Plan
-	if r.alreadyReassigning && adv.predates24() {
-		plan = adv.abandonMoves()
-	} else if adv.view.ReassigningCount() > 0 && !adv.predates24() {
-		replace = adv.viaBrokers(replace)
+	if r.alreadyReassigning && rp.predates24() {
+		plan = rp.abandonMoves()
+	} else if rp.view.ReassigningCount() > 0 && !rp.predates24() {
+		replace = rp.viaBrokers(replace)
 	}
 
 	// An abandoned reassignment leaves surplus replicas behind, which need no replacement.
-	if surplus := adv.withSurplusOn(r.gone, r.toReassign); surplus != nil {
-		if !r.alreadyReassigning && slices.ContainsFunc(surplus, adv.mayRememberMove) {
+	if surplus := rp.withSurplusOn(r.gone, r.toReassign); surplus != nil {
+		if !r.alreadyReassigning && slices.ContainsFunc(surplus, rp.mayRememberMove) {
 			plan = moveController().withTextAppended(", because this one may still hold an abandoned reassignment")
 		}
-		plan = then(plan, adv.dropSurplus(r.gone, surplus))
+		plan = sequence(plan, rp.dropSurplus(r.gone, surplus))
 		if len(surplus) == len(r.toReassign) {
 			return plan
 		}
@@ -121,16 +121,16 @@ func (adv *adviser) reassignRetiredReplicas(r *retirement) Plan {
 		words += ", which copies data"
 	}
 	reassign := action{kind: RetireBroker, verb: finding.ActionRun, words: words, command: replace}
-	return then(plan, planOf(reassign))
+	return sequence(plan, planOf(reassign))
 }
 
 // warnOfFewerReplicas returns a plan with no actions, only a warning that the replication factor of
 // the given partitions will drop. The plan is empty if there are no partitions.
-func (adv *adviser) warnOfFewerReplicas(partitions []model.TopicPartition) Plan {
+func (rp *remedyPlanner) warnOfFewerReplicas(partitions []model.TopicPartition) Plan {
 	if partitions == nil {
 		return Plan{}
 	}
-	brokersLeft := adv.countFitBrokers()
+	brokersLeft := rp.countFitBrokers()
 	warning := fmt.Sprintf(
 		"too few brokers remain, so the replication factor of %s will drop to %d unless you add a broker first",
 		NamePartitions(partitions), brokersLeft)
@@ -138,7 +138,7 @@ func (adv *adviser) warnOfFewerReplicas(partitions []model.TopicPartition) Plan 
 
 	// Name the first topic that would fall below its min.insync.replicas.
 	for _, tp := range partitions {
-		minISR, _ := adv.minISR.Setting(tp.Topic, adv.view.Partition(tp).Leader())
+		minISR, _ := rp.minISR.Setting(tp.Topic, rp.view.Partition(tp).Leader())
 		if minISR > brokersLeft {
 			return plan.withSideEffect(finding.HarmsWrites, "that is below min.insync.replicas for "+tp.Topic)
 		}

@@ -22,23 +22,23 @@ import (
 // fenceController returns a plan that raises the controller epoch so that the current controller
 // can't write to ZooKeeper. This keeps it from acting on a partial repair before it is moved.
 // Kafka: KafkaZkClient.wrapRequestWithControllerEpochCheck.
-func (adv *adviser) fenceController() Plan {
-	epoch := znode.EncodeControllerEpoch(adv.view.Epoch + electionsSinceBackup)
-	return adv.write("raise the controller epoch, which blocks all leader elections until another controller takes over",
+func (rp *remedyPlanner) fenceController() Plan {
+	epoch := znode.EncodeControllerEpoch(rp.view.Epoch + electionsSinceBackup)
+	return rp.write("raise the controller epoch, which blocks all leader elections until another controller takes over",
 		znode.ControllerEpochPath, epoch)
 }
 
 // createMissingTopics returns a plan that recreates the znodes of topics that exist only on the
 // brokers. The controller must be fenced first, or it will initialize the partitions as new.
-func (adv *adviser) createMissingTopics() Plan {
-	topics := adv.missingTopics()
+func (rp *remedyPlanner) createMissingTopics() Plan {
+	topics := rp.missingTopics()
 	if len(topics) == 0 {
 		return Plan{}
 	}
 
 	var steps []Plan
 	for _, topic := range topics {
-		steps = append(steps, adv.createZnodesOf(topic)...)
+		steps = append(steps, rp.createZnodesOf(topic)...)
 	}
 	return series(steps, "recreate the znodes for %s", text.FirstOf(topics, FewLines, ", ")).
 		withCaveat("get the configuration, topic id, replicas, leaders and ISRs from kafka-topics.sh --describe or the brokers' logs").
@@ -47,17 +47,17 @@ func (adv *adviser) createMissingTopics() Plan {
 
 // createZnodesOf returns the steps that recreate a topic's znodes, covering partition 0 and every
 // partition for which a broker reported a log.
-func (adv *adviser) createZnodesOf(topic string) (steps []Plan) {
+func (rp *remedyPlanner) createZnodesOf(topic string) (steps []Plan) {
 	// The data is nil because the operator has to supply it.
-	create := func(path string) Plan { return adv.write("create "+path, path, nil) }
+	create := func(path string) Plan { return rp.write("create "+path, path, nil) }
 
-	if !adv.lookup(znode.TopicConfigPath(topic)).Exists {
+	if !rp.lookup(znode.TopicConfigPath(topic)).Exists {
 		steps = append(steps, create(znode.TopicConfigPath(topic)))
 	}
 	steps = append(steps, create(znode.TopicPath(topic)), createParent(znode.TopicPartitionsPath(topic)))
 
 	partitions := map[int32]bool{0: true}
-	for _, response := range adv.answers().Brokers {
+	for _, response := range rp.answers().Brokers {
 		for _, log := range response.Logs[topic] {
 			partitions[log.Partition] = true
 		}
@@ -72,22 +72,22 @@ func (adv *adviser) createZnodesOf(topic string) (steps []Plan) {
 // rollForward returns a plan that updates znodes restored from a backup to match the brokers'
 // state. Restarting all brokers wouldn't be enough, because the restored ISRs may include replicas
 // that are missing records.
-func (adv *adviser) rollForward(*finding.Finding) Plan {
+func (rp *remedyPlanner) rollForward(*finding.Finding) Plan {
 	var writes []Plan
-	for _, reported := range adv.toRollForward() {
-		if adv.isCredible(&reported) {
-			writes = append(writes, adv.writeReported(&reported))
+	for _, reported := range rp.toRollForward() {
+		if rp.isCredible(&reported) {
+			writes = append(writes, rp.writeReported(&reported))
 		} else {
-			writes = append(writes, adv.writeLargestLog(&reported))
+			writes = append(writes, rp.writeLargestLog(&reported))
 		}
 	}
 
-	plan := then(
-		look("leave all brokers and the controller running, because the current state exists only in their memory"),
+	plan := sequence(
+		inspectionStep("leave all brokers and the controller running, because the current state exists only in their memory"),
 		series(writes, "write the brokers' view of the leader and ISR to the state znodes for %d partitions", len(writes)),
-		adv.writeMovedReplicas(),
-		adv.fenceController(),
-		adv.createMissingTopics(),
+		rp.writeMovedReplicas(),
+		rp.fenceController(),
+		rp.createMissingTopics(),
 		auditAgain().withTextAppended(", and follow its advice immediately"),
 	)
 	return plan.withCaveat("any state the controller has changed since the restore has the backup's ISR, " +
@@ -98,16 +98,16 @@ func (adv *adviser) rollForward(*finding.Finding) Plan {
 // from a backup, as the brokers reported them. It includes the partitions that findRolledBack
 // detects. It also includes those in which only the ISR has changed since the backup, since an ISR
 // change doesn't raise the leader epoch.
-func (adv *adviser) toRollForward() []state.ReportedPartition {
-	partitions := slices.Clone(adv.rolledBack())
+func (rp *remedyPlanner) toRollForward() []state.ReportedPartition {
+	partitions := slices.Clone(rp.rolledBack())
 
 	// Disputes lists the partitions on which all brokers disagree with ZooKeeper.
-	for _, reported := range adv.znodes.Disputes() {
+	for _, reported := range rp.znodes.Disputes() {
 		if reported.Missing {
 			continue
 		}
-		sameEpoch := reported.Epoch == adv.view.Leadership(reported.TopicPartition()).LeaderEpoch
-		if sameEpoch && adv.isCredible(&reported) {
+		sameEpoch := reported.Epoch == rp.view.Leadership(reported.TopicPartition()).LeaderEpoch
+		if sameEpoch && rp.isCredible(&reported) {
 			partitions = append(partitions, reported)
 		}
 	}
@@ -121,16 +121,16 @@ func (adv *adviser) toRollForward() []state.ReportedPartition {
 // It also recognizes a repair by the raised controller epoch (see fenceController), whatever the
 // znode version. In that case, the current epoch must exceed the one in the state znode by at least
 // electionsSinceBackup.
-func (adv *adviser) rolledForward() (partitions []model.TopicPartition) {
-	for _, reported := range adv.znodes.Disputes() {
+func (rp *remedyPlanner) rolledForward() (partitions []model.TopicPartition) {
+	for _, reported := range rp.znodes.Disputes() {
 		tp := reported.TopicPartition()
-		stored := adv.view.Leadership(tp)
+		stored := rp.view.Leadership(tp)
 		leaderEpochRaised := reported.Epoch != state.Unknown && stored.LeaderEpoch > reported.Epoch
 
 		// PartitionEpoch is the znode's version. Some remedies add safeLeaderEpoch to an epoch, so
 		// the remainder is the part that Kafka counted itself.
 		versionTooLow := stored.PartitionEpoch < reported.Epoch%safeLeaderEpoch
-		controllerFenced := adv.view.Epoch-stored.ControllerEpoch >= electionsSinceBackup
+		controllerFenced := rp.view.Epoch-stored.ControllerEpoch >= electionsSinceBackup
 
 		if leaderEpochRaised && (versionTooLow || controllerFenced) {
 			partitions = append(partitions, tp)
@@ -143,22 +143,22 @@ func (adv *adviser) rolledForward() (partitions []model.TopicPartition) {
 // state whose znode version is lower than their own, and no command can set the version, so the
 // plan restarts them. Brokers before version 2.4 compare only the leader epoch and usually need no
 // restart. Kafka: Partition.makeLeader.
-func (adv *adviser) finishRollForward() Plan {
-	hasMissingTopics := len(adv.missingTopics()) > 0
-	if adv.predates24() && !hasMissingTopics {
-		return then(moveController(), auditAgain()).withoutTrial()
+func (rp *remedyPlanner) finishRollForward() Plan {
+	hasMissingTopics := len(rp.missingTopics()) > 0
+	if rp.predates24() && !hasMissingTopics {
+		return sequence(moveController(), auditAgain()).withoutSimulation()
 	}
 
-	restart := adv.restart(adv.view.Live()...).
+	restart := rp.restart(rp.view.Live()...).
 		withTextAppended(" without waiting for them to be in sync, so that they accept the restored znodes")
-	plan := then(moveController(), restart).withoutTrial()
-	if repaired := adv.rolledForward(); repaired != nil {
+	plan := sequence(moveController(), restart).withoutSimulation()
+	if repaired := rp.rolledForward(); repaired != nil {
 		warning := "unavailable until their brokers have restarted: " + NamePartitions(repaired)
 		plan = plan.withSideEffect(finding.HarmsWrites, warning)
 	}
 
 	if hasMissingTopics {
-		plan = then(adv.fenceController(), adv.createMissingTopics(), plan).
+		plan = sequence(rp.fenceController(), rp.createMissingTopics(), plan).
 			withSideEffect(finding.HarmsWrites,
 				"the restored topics will be unavailable until their brokers have restarted")
 	}
@@ -171,14 +171,14 @@ const electionsSinceBackup = 100_000
 
 // writeLargestLog returns a plan for a partition whose real ISR is no longer known. The plan makes
 // the replica with the largest log the leader and the only ISR member.
-func (adv *adviser) writeLargestLog(reported *state.ReportedPartition) Plan {
+func (rp *remedyPlanner) writeLargestLog(reported *state.ReportedPartition) Plan {
 	tp := reported.TopicPartition()
 	path := znode.TopicPartitionStatePath(tp)
 
 	leader := model.NoLeader
 	largestBytes := int64(state.Unknown)
 	for _, id := range reported.Replicas {
-		if log, found := adv.answers().Log(id, tp); found && log.Bytes > largestBytes {
+		if log, found := rp.answers().Log(id, tp); found && log.Bytes > largestBytes {
 			leader = id
 			largestBytes = log.Bytes
 		}
@@ -188,15 +188,15 @@ func (adv *adviser) writeLargestLog(reported *state.ReportedPartition) Plan {
 	if leader == model.NoLeader {
 		// No broker reported a size, so the operator has to choose the leader and supply the data.
 		words := "make the replica with the most records the leader and only ISR member, with a higher leader epoch, in "
-		plan = adv.write(words+path, path, nil)
+		plan = rp.write(words+path, path, nil)
 	} else {
-		repaired := *adv.view.Leadership(tp)
+		repaired := *rp.view.Leadership(tp)
 		repaired.Leader = leader
 		repaired.ISR = []int32{leader}
 		repaired.LeaderEpoch += safeLeaderEpoch
 		words := fmt.Sprintf("set broker %d, which has the largest log kstate can see, as the leader in %s",
 			leader, path)
-		plan = adv.write(words, path, znode.EncodePartitionState(repaired))
+		plan = rp.write(words, path, znode.EncodePartitionState(repaired))
 	}
 
 	// Another replica may have records that the new leader lacks.
@@ -208,10 +208,10 @@ func (adv *adviser) writeLargestLog(reported *state.ReportedPartition) Plan {
 
 // writeMovedReplicas returns a plan that writes the brokers' replica lists to ZooKeeper for the
 // partitions that were reassigned after the backup.
-func (adv *adviser) writeMovedReplicas() Plan {
+func (rp *remedyPlanner) writeMovedReplicas() Plan {
 	moved := map[string]map[int32][]int32{} // replica lists, by topic and partition
-	for _, reported := range adv.toRollForward() {
-		if slices.Equal(reported.Replicas, adv.view.Assignment(reported.TopicPartition()).Replicas) {
+	for _, reported := range rp.toRollForward() {
+		if slices.Equal(reported.Replicas, rp.view.Assignment(reported.TopicPartition()).Replicas) {
 			continue
 		}
 		if moved[reported.Topic] == nil {
@@ -223,7 +223,7 @@ func (adv *adviser) writeMovedReplicas() Plan {
 	var steps []Plan
 	for _, topic := range sortedKeys(moved) {
 		words := "write the brokers' replica lists to " + znode.TopicPath(topic)
-		step := adv.rewrite(words, topic, func(n int32, a *model.ReplicaAssignment) {
+		step := rp.rewrite(words, topic, func(n int32, a *model.ReplicaAssignment) {
 			if replicas := moved[topic][n]; replicas != nil {
 				*a = model.ReplicaAssignment{Replicas: replicas}
 			}

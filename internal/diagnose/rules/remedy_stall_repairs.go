@@ -19,18 +19,18 @@ func repairFetching(follower int32, leaders ...int32) Plan {
 	words := fmt.Sprintf("fix the cause so that broker %d can fetch from the %s, %s",
 		follower, singularOrPlural(leaders, "leader", "leaders"), nameBrokers(leaders))
 	repair := repairNetwork(words, append([]int32{follower}, leaders...)...)
-	return then(findCause(follower, slowness+", or else "+connectionFaults, serverLog), repair)
+	return sequence(findCause(follower, slowness+", or else "+connectionFaults, serverLog), repair)
 }
 
 // repairISRWrites returns a plan for a leader whose ISR updates aren't reaching the controller or ZooKeeper.
-func (adv *adviser) repairISRWrites(stall *replicationStall) Plan {
+func (rp *remedyPlanner) repairISRWrites(stall *replicationStall) Plan {
 	causes := connectionFaults
-	if !adv.protocol().AlterPartition() { // the leader writes the ISR to ZooKeeper itself
+	if !rp.protocol().AlterPartition() { // the leader writes the ISR to ZooKeeper itself
 		causes = "the network, its ZooKeeper session, or the state znode's version or ACL"
 	}
 
-	words := fmt.Sprintf("fix the cause so that broker %d can reach %s", stall.leader, adv.isrWriter())
-	return then(findCause(stall.leader, causes, serverLog), repairNetwork(words, stall.connectionEnds...))
+	words := fmt.Sprintf("fix the cause so that broker %d can reach %s", stall.leader, rp.isrWriter())
+	return sequence(findCause(stall.leader, causes, serverLog), repairNetwork(words, stall.connectionEnds...))
 }
 
 // moveIfISRChangesFail returns a plan that moves the controller, so that a leader is sent its
@@ -39,7 +39,7 @@ func (adv *adviser) repairISRWrites(stall *replicationStall) Plan {
 func moveIfISRChangesFail(leader int32) Plan {
 	condition := fmt.Sprintf("if broker %d's server.log shows no connection errors, "+
 		"but its ISR changes are rejected or get no response", leader)
-	return moveController().when(condition).withoutTrial()
+	return moveController().withCondition(condition).withoutSimulation()
 }
 
 // replaceLogs returns a plan that sets a follower's damaged logs aside, so that it replicates them afresh.
@@ -50,18 +50,18 @@ func replaceLogs(stall *replicationStall) Plan {
 		logs = stall.partitions[0].String()
 	}
 
-	plan := startByHand([]int32{follower},
+	plan := manualStartStep([]int32{follower},
 		"stop broker %d, move %s out of its log directories, and start it again", follower, logs)
-	return plan.when("if its server.log shows that the follower's own log is damaged")
+	return plan.withCondition("if its server.log shows that the follower's own log is damaged")
 }
 
 // electOtherLeaders returns a plan that elects new leaders for the first few partitions in the stall.
 // It returns nil if none of them has a suitable replica.
-func (adv *adviser) electOtherLeaders(stall *replicationStall) []Plan {
+func (rp *remedyPlanner) electOtherLeaders(stall *replicationStall) []Plan {
 	var steps []Plan
 	for _, tp := range term.First(stall.partitions, maxCommands) {
-		p := adv.view.Partition(tp)
-		i := slices.IndexFunc(p.ISR(), func(id int32) bool { return adv.canReplaceStalledLeader(tp, id) })
+		p := rp.view.Partition(tp)
+		i := slices.IndexFunc(p.ISR(), func(id int32) bool { return rp.canReplaceStalledLeader(tp, id) })
 		if i >= 0 && !p.Reassigning {
 			steps = append(steps, electInSync(tp, p.ISR()[i]))
 		}
@@ -73,18 +73,18 @@ func (adv *adviser) electOtherLeaders(stall *replicationStall) []Plan {
 	if len(stall.partitions) > maxCommands {
 		steps = append(steps, auditAgain().withTextAppended(" for the other partitions"))
 	}
-	return []Plan{then(steps...)}
+	return []Plan{sequence(steps...)}
 }
 
 // canReplaceStalledLeader reports whether an in-sync replica of tp is healthy and has no stalled
 // followers of its own.
-func (adv *adviser) canReplaceStalledLeader(tp model.TopicPartition, id int32) bool {
-	hasStalledFollowers := slices.ContainsFunc(adv.stalls().list, func(stall *replicationStall) bool {
+func (rp *remedyPlanner) canReplaceStalledLeader(tp model.TopicPartition, id int32) bool {
+	hasStalledFollowers := slices.ContainsFunc(rp.stalls().list, func(stall *replicationStall) bool {
 		return slices.Contains(stall.leaders(), id)
 	})
 	return !hasStalledFollowers &&
-		adv.flapRoot(tp, id) == "" &&
-		adv.znodes.ReplicaMayLead(tp, id).Verdict == state.Yes
+		rp.flapRoot(tp, id) == "" &&
+		rp.znodes.ReplicaMayLead(tp, id).Verdict == state.Yes
 }
 
 // electInSync returns a plan that makes the given in-sync replica the leader of tp.

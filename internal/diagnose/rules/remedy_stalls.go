@@ -13,79 +13,79 @@ import (
 
 // stallRemedies returns planStallRemedies(stall). The result is cached because every partition in the
 // stall needs it.
-func (adv *adviser) stallRemedies(stall *replicationStall) []Plan {
-	if _, cached := adv.plansByStall[stall]; !cached {
-		adv.plansByStall[stall] = slices.Clip(adv.planStallRemedies(stall))
+func (rp *remedyPlanner) stallRemedies(stall *replicationStall) []Plan {
+	if _, cached := rp.plansByStall[stall]; !cached {
+		rp.plansByStall[stall] = slices.Clip(rp.planStallRemedies(stall))
 	}
-	return adv.plansByStall[stall]
+	return rp.plansByStall[stall]
 }
 
 // planStallRemedies returns the remedies for a replication stall, the most likely to help first.
 // None of them is simulated, because simulated followers always catch up.
-func (adv *adviser) planStallRemedies(stall *replicationStall) (plans []Plan) {
+func (rp *remedyPlanner) planStallRemedies(stall *replicationStall) (plans []Plan) {
 	if stall.merelySlow {
-		return adv.slowFollowerRemedies(stall)
+		return rp.slowFollowerRemedies(stall)
 	}
 
 	// A leader epoch that is too low can explain any other stall.
-	for _, raise := range adv.raiseLeaderEpochs(stall.partitions) {
+	for _, raise := range rp.raiseLeaderEpochs(stall.partitions) {
 		causes := "a leader epoch lower than the one in its log, or else " + connectionFaults
-		plans = append(plans, then(findCause(stall.followers[0], causes, serverLog), raise))
+		plans = append(plans, sequence(findCause(stall.followers[0], causes, serverLog), raise))
 	}
 
 	if stall.kind == LogNotReplicating {
-		return append(plans, adv.stalledLogRemedies(stall)...)
+		return append(plans, rp.stalledLogRemedies(stall)...)
 	}
-	return append(plans, adv.stalledConnectionRemedies(stall)...)
+	return append(plans, rp.stalledConnectionRemedies(stall)...)
 }
 
 // slowFollowerRemedies returns the remedies for a follower that is fetching too slowly. It doesn't
 // propose a restart, which would make the follower lag on all its partitions.
-func (adv *adviser) slowFollowerRemedies(stall *replicationStall) []Plan {
+func (rp *remedyPlanner) slowFollowerRemedies(stall *replicationStall) []Plan {
 	follower := stall.followers[0]
-	find := look("find out what is slowing broker %d down (%s, possibly on the leader's side). "+
+	find := inspectionStep("find out what is slowing broker %d down (%s, possibly on the leader's side). "+
 		"If nothing is saturated, raise num.replica.fetchers", follower, slowness)
 	relieve := repairNetwork("remove the bottleneck or reduce the write load", stall.connectionEnds...)
-	return append([]Plan{then(find, relieve)}, adv.electOtherLeaders(stall)...)
+	return append([]Plan{sequence(find, relieve)}, rp.electOtherLeaders(stall)...)
 }
 
 // stalledLogRemedies returns the remedies for a follower that is stalled on some partitions but
 // still fetches others from the same leader, which rules out a connection problem.
-func (adv *adviser) stalledLogRemedies(stall *replicationStall) (plans []Plan) {
+func (rp *remedyPlanner) stalledLogRemedies(stall *replicationStall) (plans []Plan) {
 	follower := stall.followers[0]
-	if examine := adv.suspectLeadersLog(stall); examine != nil {
-		return append(examine, adv.restartAfterError(follower))
+	if examine := rp.suspectLeadersLog(stall); examine != nil {
+		return append(examine, rp.restartAfterError(follower))
 	}
 
 	causes := fmt.Sprintf("a damaged log for %s, either there or on broker %d", stall.partitions[0], stall.leader)
-	if adv.hasTopicID(stall.partitions[0].Topic) {
+	if rp.hasTopicID(stall.partitions[0].Topic) {
 		causes += ", or a changed topic id"
 	}
 	find := findCause(follower, slowness+", or else "+causes, serverLog)
 
-	for _, elect := range adv.electOtherLeaders(stall) {
-		plans = append(plans, then(find, elect))
+	for _, elect := range rp.electOtherLeaders(stall) {
+		plans = append(plans, sequence(find, elect))
 	}
-	return append(plans, then(find, adv.restartAfterError(follower)), replaceLogs(stall))
+	return append(plans, sequence(find, rp.restartAfterError(follower)), replaceLogs(stall))
 }
 
 // stalledConnectionRemedies returns the remedies for a stall that a broken connection may explain.
 // Either the followers can't fetch from the leader, or the leader can't add them to the ISR.
-func (adv *adviser) stalledConnectionRemedies(stall *replicationStall) (plans []Plan) {
-	controller := adv.controllerStatus().ID
+func (rp *remedyPlanner) stalledConnectionRemedies(stall *replicationStall) (plans []Plan) {
+	controller := rp.controllerStatus().ID
 	if stall.kind == ISRNotExpanding && stall.leader != controller {
-		plans = append(plans, adv.repairISRWrites(stall))
+		plans = append(plans, rp.repairISRWrites(stall))
 	}
 
 	// Check the fetching even if the followers seem to have caught up. While nothing is being
 	// written, a follower that is cut off looks the same.
 	leaderIsSuspect := stall.kind == FollowerNotFetching &&
-		adv.isolatedLeaders()[stall.leader] &&
-		adv.firstStall(stall.leader) == nil
+		rp.isolatedLeaders()[stall.leader] &&
+		rp.firstStall(stall.leader) == nil
 	for _, id := range stall.followers {
 		repair := repairFetching(id, stall.leaders()...)
 		if leaderIsSuspect {
-			repair = then(examineLeader(stall.leader), repair)
+			repair = sequence(examineLeader(stall.leader), repair)
 		}
 		plans = append(plans, repair)
 	}
@@ -94,17 +94,17 @@ func (adv *adviser) stalledConnectionRemedies(stall *replicationStall) (plans []
 	// instead. Such a stall has at least two leaders, so one of them isn't the controller.
 	if stall.caughtUp {
 		leader := model.Without(stall.leaders(), []int32{controller})[0]
-		repair := adv.repairISRWrites(&replicationStall{leader: leader, connectionEnds: []int32{leader, controller}})
+		repair := rp.repairISRWrites(&replicationStall{leader: leader, connectionEnds: []int32{leader, controller}})
 		return append(plans, repair, moveIfISRChangesFail(leader))
 	}
 
 	// The remaining remedies are more disruptive.
-	plans = append(plans, adv.electOtherLeaders(stall)...)
+	plans = append(plans, rp.electOtherLeaders(stall)...)
 	if stall.kind == ISRNotExpanding {
-		restart := adv.restart(stall.leader).withTextAppended(" if its server.log shows no attempt to expand the ISR")
-		return append(plans, moveIfISRChangesFail(stall.leader), restart.withoutTrial())
+		restart := rp.restart(stall.leader).withTextAppended(" if its server.log shows no attempt to expand the ISR")
+		return append(plans, moveIfISRChangesFail(stall.leader), restart.withoutSimulation())
 	}
-	plans = append(plans, adv.restartAfterError(stall.followers[0]))
+	plans = append(plans, rp.restartAfterError(stall.followers[0]))
 
 	// If the leader is at fault, the followers may have the only intact logs.
 	if leaderIsSuspect {

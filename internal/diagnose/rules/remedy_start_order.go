@@ -33,14 +33,14 @@ func (p leaderless) needsUncleanElection() bool {
 
 // findLeaderless returns the offline partitions that have a state znode and aren't being deleted.
 // Use adv.leaderlessPartitions, which caches the result.
-func (adv *adviser) findLeaderless() []leaderless {
-	list := make([]leaderless, 0, adv.view.OfflinePartitionCount)
-	down := adv.downBrokers()
-	for t := range adv.view.Topics() {
-		if t.PartitionCounts[model.OfflinePartition] == 0 || adv.view.IsQueued(t.Name) {
+func (rp *remedyPlanner) findLeaderless() []leaderless {
+	list := make([]leaderless, 0, rp.view.OfflinePartitionCount)
+	down := rp.downBrokers()
+	for t := range rp.view.Topics() {
+		if t.PartitionCounts[model.OfflinePartition] == 0 || rp.view.IsQueued(t.Name) {
 			continue
 		}
-		mayBeUnclean := adv.mayBeUnclean(t.Name)
+		mayBeUnclean := rp.mayBeUnclean(t.Name)
 
 		for n, p := range t.Partitions() {
 			if p.Leadership == nil || p.State != model.OfflinePartition {
@@ -50,12 +50,12 @@ func (adv *adviser) findLeaderless() []leaderless {
 			offline := leaderless{
 				TopicPartition: tp,
 				replicas:       p.Assignment.Replicas,
-				deadInSync:     adv.downOf(adv.cleanCandidates(p)),
-				awaitsElection: adv.inSyncIsUp(tp),
-				anyReplicaUp:   len(adv.onlineReplicas(tp)) > 0,
+				deadInSync:     rp.downOf(rp.cleanCandidates(p)),
+				awaitsElection: rp.inSyncIsUp(tp),
+				anyReplicaUp:   len(rp.onlineReplicas(tp)) > 0,
 			}
 			if mayBeUnclean && !offline.awaitsElection && len(offline.replicas) > 1 {
-				offline.riskyToStart = adv.findRiskyToStart(&offline, down)
+				offline.riskyToStart = rp.findRiskyToStart(&offline, down)
 			}
 			list = append(list, offline)
 		}
@@ -65,40 +65,40 @@ func (adv *adviser) findLeaderless() []leaderless {
 
 // findRiskyToStart returns the dead brokers whose start may cause an unclean election for a partition
 // that allows one. The argument down lists all dead brokers.
-func (adv *adviser) findRiskyToStart(p *leaderless, down []int32) []int32 {
+func (rp *remedyPlanner) findRiskyToStart(p *leaderless, down []int32) []int32 {
 	// The controller looks for leaders whenever any broker starts. So if an out-of-sync replica is up,
 	// or may be, even a broker that doesn't host the partition can set off its election.
-	outOfSyncMayBeUp := !adv.view.ShowsWhoIsDown() && len(p.deadInSync) < len(p.replicas)
+	outOfSyncMayBeUp := !rp.view.ShowsWhoIsDown() && len(p.deadInSync) < len(p.replicas)
 	if p.anyReplicaUp || outOfSyncMayBeUp {
 		return model.Without(down, p.deadInSync)
 	}
-	return adv.downOf(model.Without(p.replicas, p.deadInSync))
+	return rp.downOf(model.Without(p.replicas, p.deadInSync))
 }
 
 // startGroup returns the dead brokers in ids, plus any other dead brokers that must be started in
 // the same plan for it to be safe. Two brokers belong together if they share an offline partition
 // or if one must start before the other.
-func (adv *adviser) startGroup(ids []int32) []int32 {
-	group := adv.downOf(ids)
-	isLeftOut := func(id int32) bool { return !slices.Contains(group, id) && !adv.view.IsLiveOrShuttingDown(id) }
+func (rp *remedyPlanner) startGroup(ids []int32) []int32 {
+	group := rp.downOf(ids)
+	isLeftOut := func(id int32) bool { return !slices.Contains(group, id) && !rp.view.IsLiveOrShuttingDown(id) }
 
 	// A new member may link the group to further partitions, so repeat until it stops growing.
 	previousSize := 0
 	for len(group) > previousSize {
 		previousSize = len(group)
-		for _, p := range adv.leaderlessPartitions() {
+		for _, p := range rp.leaderlessPartitions() {
 			linked := overlap(p.replicas, group) || overlap(p.riskyToStart, group)
 			if !linked || len(p.deadInSync) == 0 {
 				continue
 			}
 			if slices.ContainsFunc(p.replicas, isLeftOut) || slices.ContainsFunc(p.riskyToStart, isLeftOut) {
-				group = adv.downOf(slices.Concat(group, p.replicas, p.riskyToStart))
+				group = rp.downOf(slices.Concat(group, p.replicas, p.riskyToStart))
 			}
 		}
 	}
 
 	// A broker with an unparsable registration looks dead, but may be running.
-	return slices.DeleteFunc(group, adv.hasUnparsableRegistration)
+	return slices.DeleteFunc(group, rp.hasUnparsableRegistration)
 }
 
 // startOrder divides the given brokers into stages that can be started without causing an unclean
@@ -148,16 +148,16 @@ func startOrder(ids []int32, offline []leaderless) (stages [][]int32, unprotecte
 
 // startInOrder returns a plan that starts the given brokers in an order that avoids unclean
 // elections in the given offline partitions. It assumes that the brokers still have their data.
-func (adv *adviser) startInOrder(ids []int32, offline []leaderless) Plan {
+func (rp *remedyPlanner) startInOrder(ids []int32, offline []leaderless) Plan {
 	stages, unprotected := startOrder(ids, offline)
-	plan := adv.disableUnclean(topicsOf(unprotected))
+	plan := rp.disableUnclean(topicsOf(unprotected))
 
 	// A stage reads, at its longest, "start broker 2 if it is down, and wait until it is up".
 	for i, stage := range stages {
-		plan = then(plan, start(stage...))
+		plan = sequence(plan, start(stage...))
 		theyAre := singularOrPlural(stage, "it is", "they are")
 		conjunction := " and"
-		if !adv.view.ShowsWhoIsDown() {
+		if !rp.view.ShowsWhoIsDown() {
 			plan = plan.withTextAppended(" if %s down", theyAre)
 			conjunction = ", and"
 		}

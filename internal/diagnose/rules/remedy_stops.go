@@ -63,17 +63,17 @@ func (d *downtime) warnings() []string { return append(d.costs(), d.caveats()...
 
 // downtimeOf returns how clients would be affected when p stops brokers. If p waits for a broker to
 // catch up, that broker counts as in sync.
-func (adv *adviser) downtimeOf(p Plan) downtime {
-	d := downtime{stopped: adv.stoppedBy(p)}
+func (rp *remedyPlanner) downtimeOf(p Plan) downtime {
+	d := downtime{stopped: rp.stoppedBy(p)}
 	awaited := p.Brokers(finding.ActionWait)
 
-	for tp, partition := range partitionsNotBeingDeleted(adv.view) {
+	for tp, partition := range partitionsNotBeingDeleted(rp.view) {
 		if !partition.IsOnline() || !overlap(partition.ISR(), d.stopped) {
 			continue
 		}
 
 		// The brokers stop one at a time, so the ISR loses only one member.
-		isr := adv.isrAfterCatchUp(tp, partition, awaited)
+		isr := rp.isrAfterCatchUp(tp, partition, awaited)
 		i := slices.IndexFunc(isr, func(id int32) bool { return slices.Contains(d.stopped, id) })
 		if i < 0 {
 			continue
@@ -83,10 +83,10 @@ func (adv *adviser) downtimeOf(p Plan) downtime {
 		switch {
 		case len(remaining) == 0:
 			d.offline = append(d.offline, tp)
-		case adv.writeObstacle(tp, partition) != state.NoObstacle:
+		case rp.writeObstacle(tp, partition) != state.NoObstacle:
 			// The partition can't accept acks=all writes anyway, so the stop makes nothing worse.
 		default:
-			writable := adv.minISR.TakesWritesWith(adv.view, tp, remaining)
+			writable := rp.minISR.TakesWritesWith(rp.view, tp, remaining)
 			minISRUnknown := writable.Missing != nil
 			if writable.Obstacle == state.TooFewInSync {
 				d.rejecting = append(d.rejecting, tp)
@@ -100,8 +100,8 @@ func (adv *adviser) downtimeOf(p Plan) downtime {
 
 // isrAfterCatchUp returns the online members of p's ISR, plus its out-of-sync replicas on the awaited
 // brokers. The caller may modify the result.
-func (adv *adviser) isrAfterCatchUp(tp model.TopicPartition, p *model.Partition, awaited []int32) []int32 {
-	isOffline := func(id int32) bool { return !adv.view.IsReplicaOnline(id, tp, false) }
+func (rp *remedyPlanner) isrAfterCatchUp(tp model.TopicPartition, p *model.Partition, awaited []int32) []int32 {
+	isOffline := func(id int32) bool { return !rp.view.IsReplicaOnline(id, tp, false) }
 	isr := slices.DeleteFunc(slices.Clone(p.ISR()), isOffline)
 	for _, id := range outOfSync(p) {
 		if slices.Contains(awaited, id) {
@@ -113,12 +113,12 @@ func (adv *adviser) isrAfterCatchUp(tp model.TopicPartition, p *model.Partition,
 
 // WithCostOfStops adds warnings to p about how clients will be affected while the brokers it stops
 // are down. A simulation doesn't reveal this, because it shows only the final state.
-func (adv *adviser) WithCostOfStops(p Plan) Plan {
-	if adv.stoppedBy(p) == nil {
+func (rp *remedyPlanner) WithCostOfStops(p Plan) Plan {
+	if rp.stoppedBy(p) == nil {
 		return p
 	}
 
-	d := adv.downtimeOf(p)
+	d := rp.downtimeOf(p)
 	for _, cost := range d.costs() {
 		p = p.withSideEffect(finding.HarmsWrites, cost)
 	}
@@ -127,7 +127,7 @@ func (adv *adviser) WithCostOfStops(p Plan) Plan {
 	}
 
 	// A plan that still looks harmless must not contradict "kstate check --if-down".
-	id, objection := adv.objectionToStop(p)
+	id, objection := rp.objectionToStop(p)
 	if objection == "" || p.harm != finding.Harmless {
 		return p
 	}
@@ -138,14 +138,14 @@ func (adv *adviser) WithCostOfStops(p Plan) Plan {
 // objectionToStop checks whether p's first change stops a broker that isn't safe to stop. If so, it
 // returns the broker and the reason given by Facts.ObjectionToStop. Otherwise the reason is "". It
 // doesn't check later steps, because an earlier change may have made them safe.
-func (adv *adviser) objectionToStop(p Plan) (id int32, objection string) {
+func (rp *remedyPlanner) objectionToStop(p Plan) (id int32, objection string) {
 	firstChange := slices.IndexFunc(p.actions, func(a action) bool { return !a.isReadOnly() })
-	if firstChange < 0 || adv.facts.ObjectionToStop == nil {
+	if firstChange < 0 || rp.facts.ObjectionToStop == nil {
 		return 0, ""
 	}
 
-	for _, id := range adv.stoppedBy(planOf(p.actions[firstChange])) {
-		if objection := adv.facts.ObjectionToStop(id, p.cures...); objection != "" {
+	for _, id := range rp.stoppedBy(planOf(p.actions[firstChange])) {
+		if objection := rp.facts.ObjectionToStop(id, p.cures...); objection != "" {
 			return id, objection
 		}
 	}
@@ -154,32 +154,32 @@ func (adv *adviser) objectionToStop(p Plan) (id int32, objection string) {
 
 // afterHarmlessStarts prepends steps to p that start dead brokers and wait for them to catch up. It
 // does so only if clients would then be less affected when p stops other brokers.
-func (adv *adviser) afterHarmlessStarts(p Plan) Plan {
-	if !adv.canWaitForStarts(p) {
+func (rp *remedyPlanner) afterHarmlessStarts(p Plan) Plan {
+	if !rp.canWaitForStarts(p) {
 		return p
 	}
 
 	// Find the dead brokers that host the affected partitions.
-	withoutStarts := adv.downtimeOf(p)
+	withoutStarts := rp.downtimeOf(p)
 	var dead []int32
 	for _, tp := range withoutStarts.affected() {
-		deadReplicas := adv.downOf(adv.view.Assignment(tp).Origin())
+		deadReplicas := rp.downOf(rp.view.Assignment(tp).Origin())
 		dead = append(dead, model.Without(deadReplicas, dead)...)
 	}
-	group := adv.startGroup(slices.DeleteFunc(dead, adv.isOwnController))
+	group := rp.startGroup(slices.DeleteFunc(dead, rp.isOwnController))
 	if len(group) == 0 {
 		return p
 	}
 
 	// Starting a partition's last in-sync replica isn't harmless, because its disk may be empty. Refer
 	// to the broker's own remedy, which has a case for each lost disk.
-	if slices.ContainsFunc(group, adv.holdsLastCopy) {
+	if slices.ContainsFunc(group, rp.holdsLastCopy) {
 		return p.withCaveat(fmt.Sprintf("if you can, bring back %s first (see kstate why broker %d)",
 			nameBrokers(group), group[0]))
 	}
 
-	extended := then(adv.startInOrder(group, adv.leaderlessPartitions()), awaitSync(AwaitReplica, group...), p)
-	withStarts := adv.downtimeOf(extended)
+	extended := sequence(rp.startInOrder(group, rp.leaderlessPartitions()), awaitSync(AwaitReplica, group...), p)
+	withStarts := rp.downtimeOf(extended)
 	if slices.Equal(withStarts.warnings(), withoutStarts.warnings()) {
 		return p
 	}
@@ -195,9 +195,9 @@ func (adv *adviser) afterHarmlessStarts(p Plan) Plan {
 
 // canWaitForStarts reports whether p can delay stopping brokers until the dead brokers have started and
 // caught up. It returns false if a stop is urgent or if the dead brokers couldn't catch up beforehand.
-func (adv *adviser) canWaitForStarts(p Plan) bool {
-	stopped := adv.stoppedBy(p)
-	if stopped == nil || !adv.view.ShowsWhoIsDown() {
+func (rp *remedyPlanner) canWaitForStarts(p Plan) bool {
+	stopped := rp.stoppedBy(p)
+	if stopped == nil || !rp.view.ShowsWhoIsDown() {
 		return false
 	}
 
@@ -207,7 +207,7 @@ func (adv *adviser) canWaitForStarts(p Plan) bool {
 	}
 
 	hasProblem := func(id int32) bool {
-		return adv.unfitToLead(id) || (adv.facts.ObjectionToStop != nil && adv.facts.ObjectionToStop(id) != "")
+		return rp.unfitToLead(id) || (rp.facts.ObjectionToStop != nil && rp.facts.ObjectionToStop(id) != "")
 	}
 	return !slices.ContainsFunc(stopped, hasProblem)
 }

@@ -17,28 +17,28 @@ const leaderFaults = "a damaged log, slow disks, long GC pauses, or a listener t
 // A leader is suspected only if it is alone in the ISR and one of the following is true:
 //   - findIsolatedLeaders reports it.
 //   - tp has several lagging followers, each of which is in sync for some other partition.
-func (adv *adviser) suspectLeader(tp model.TopicPartition, p *model.Partition) []Plan {
+func (rp *remedyPlanner) suspectLeader(tp model.TopicPartition, p *model.Partition) []Plan {
 	if len(p.ISR()) > 1 {
 		return nil
 	}
-	lagging := adv.laggards(tp, p)
+	lagging := rp.laggards(tp, p)
 	if len(lagging) == 0 {
 		return nil
 	}
 
-	inSyncNowhere := func(id int32) bool { return !adv.replication().synced[id] }
+	inSyncNowhere := func(id int32) bool { return !rp.replication().synced[id] }
 	followersWorkElsewhere := len(lagging) > 1 && !slices.ContainsFunc(lagging, inSyncNowhere)
-	suspected := followersWorkElsewhere || adv.isolatedLeaders()[p.Leader()]
+	suspected := followersWorkElsewhere || rp.isolatedLeaders()[p.Leader()]
 	if !suspected {
 		return nil
 	}
-	return []Plan{then(examineLeader(p.Leader()), wait("fix what you find and let its followers catch up"))}
+	return []Plan{sequence(examineLeader(p.Leader()), waitStep("fix what you find and let its followers catch up"))}
 }
 
 // suspectLeaderOf calls suspectLeader for the first partition on which the given follower is lagging.
-func (adv *adviser) suspectLeaderOf(follower int32) []Plan {
-	if lagging := adv.workloadOf(follower).lagging; len(lagging) > 0 {
-		return adv.suspectLeader(lagging[0], adv.view.Partition(lagging[0]))
+func (rp *remedyPlanner) suspectLeaderOf(follower int32) []Plan {
+	if lagging := rp.workloadOf(follower).lagging; len(lagging) > 0 {
+		return rp.suspectLeader(lagging[0], rp.view.Partition(lagging[0]))
 	}
 	return nil
 }
@@ -46,10 +46,10 @@ func (adv *adviser) suspectLeaderOf(follower int32) []Plan {
 // suspectLeadersLog returns a plan that examines the leader's log if a partition has several
 // followers and all of them are stalled. A leader sends records without validating them, so only
 // the followers log errors about corruption.
-func (adv *adviser) suspectLeadersLog(stall *replicationStall) []Plan {
+func (rp *remedyPlanner) suspectLeadersLog(stall *replicationStall) []Plan {
 	for _, tp := range stall.partitions {
-		followers := model.Without(adv.view.Assignment(tp).Replicas, []int32{stall.leader})
-		notStalled := func(id int32) bool { return adv.stallOf(tp, id) == nil }
+		followers := model.Without(rp.view.Assignment(tp).Replicas, []int32{stall.leader})
+		notStalled := func(id int32) bool { return rp.stallOf(tp, id) == nil }
 		if len(followers) < 2 || slices.ContainsFunc(followers, notStalled) {
 			continue
 		}
@@ -58,8 +58,8 @@ func (adv *adviser) suspectLeadersLog(stall *replicationStall) []Plan {
 			"No follower can replicate its log for %s, which may be damaged or have a different topic id. "+
 			"The error is in broker %d's server.log",
 			stall.leader, tp, followers[0])
-		fix := byHand("fix the cause, and keep the followers' logs until then")
-		return []Plan{then(readLogs(words, serverLog), fix)}
+		fix := manualStep("fix the cause, and keep the followers' logs until then")
+		return []Plan{sequence(readLogs(words, serverLog), fix)}
 	}
 	return nil
 }

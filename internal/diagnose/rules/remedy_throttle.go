@@ -14,30 +14,30 @@ import (
 // This file has the remedies for a throttle that is left over, or that starves a replica.
 
 // removeLeftoverThrottle returns the plan for a topic that is throttled without being reassigned.
-func (adv *adviser) removeLeftoverThrottle(f *finding.Finding) Plan {
+func (rp *remedyPlanner) removeLeftoverThrottle(f *finding.Finding) Plan {
 	if f.InProgress {
-		return wait("wait until the other topics have moved; their throttle is usually removed together")
+		return waitStep("wait until the other topics have moved; their throttle is usually removed together")
 	}
-	if adv.view.KRaft {
-		return adv.unconfigure(RemoveThrottle, f.Topic, adv.throttledReplicaKeysOf(f.Topic)...)
+	if rp.view.KRaft {
+		return rp.unconfigure(RemoveThrottle, f.Topic, rp.throttledReplicaKeysOf(f.Topic)...)
 	}
-	return adv.removeThrottle(f.Topic)
+	return rp.removeThrottle(f.Topic)
 }
 
 // relieveThrottle returns a plan that lets the followers of tp catch up in spite of the given limits. A follower
 // never does while producers write faster than its throttle allows.
-func (pl *planner) relieveThrottle(tp model.TopicPartition, limits []rateLimit, followers ...int32) Plan {
-	isMoving := pl.view.Partition(tp).Reassigning
-	starIsInUse := throttle.Config(pl.topicSettings(tp.Topic)).ListsAll() && pl.view.Topic(tp.Topic).Reassigning > 0
+func (ab *actionBuilder) relieveThrottle(tp model.TopicPartition, limits []rateLimit, followers ...int32) Plan {
+	isMoving := ab.view.Partition(tp).Reassigning
+	starIsInUse := throttle.Config(ab.topicSettings(tp.Topic)).ListsAll() && ab.view.Topic(tp.Topic).Reassigning > 0
 
 	var plan Plan
 	switch {
-	case pl.view.KRaft || (!isMoving && starIsInUse): // kstate reassign would not change these limits
-		return pl.removeRateLimits(limits, followers...)
+	case ab.view.KRaft || (!isMoving && starIsInUse): // kstate reassign would not change these limits
+		return ab.removeRateLimits(limits, followers...)
 	case isMoving:
-		plan = pl.raiseThrottle(limits)
+		plan = ab.raiseThrottle(limits)
 	default:
-		plan = pl.removeThrottle(tp.Topic)
+		plan = ab.removeThrottle(tp.Topic)
 	}
 
 	a := &plan.actions[0]
@@ -47,7 +47,7 @@ func (pl *planner) relieveThrottle(tp model.TopicPartition, limits []rateLimit, 
 
 // removeThrottle returns a plan that removes a topic's throttle, except from partitions that are being reassigned.
 // The command also removes the brokers' rates if no other topic needs them, but simulated brokers have none.
-func (pl *planner) removeThrottle(topic string) Plan {
+func (ab *actionBuilder) removeThrottle(topic string) Plan {
 	a := action{
 		kind:              RemoveThrottle,
 		verb:              finding.ActionRun,
@@ -58,12 +58,12 @@ func (pl *planner) removeThrottle(topic string) Plan {
 	}
 
 	running := throttle.Moves{}
-	for n, p := range pl.view.Topic(topic).Partitions() {
+	for n, p := range ab.view.Topic(topic).Partitions() {
 		if p.Reassigning {
 			running.Add(model.TP(topic, n), *p.Assignment, p.Assignment.Target())
 		}
 	}
-	configs := throttle.Configs{Topics: map[string]throttle.Config{topic: pl.topicSettings(topic)}}
+	configs := throttle.Configs{Topics: map[string]throttle.Config{topic: ab.topicSettings(topic)}}
 	for _, edit := range configs.RemoveTopics([]string{topic}, running) {
 		data := znode.EncodeConfig(edit.Apply(configs.Topics[topic]))
 		a.changes = append(a.changes, writeChange(znodeSet, edit.Path(), data))
@@ -72,11 +72,11 @@ func (pl *planner) removeThrottle(topic string) Plan {
 }
 
 // raiseThrottle returns a plan that gives the running reassignments a rate well above the given limits.
-func (pl *planner) raiseThrottle(limits []rateLimit) Plan {
+func (ab *actionBuilder) raiseThrottle(limits []rateLimit) Plan {
 	rate := throttle.Suggested
 	highestLimit := throttle.Rate(slices.MaxFunc(limits, compareRates).rate)
 	const ceiling = 1 << 40 // beyond any network, and far from an overflow
-	for rate < min(2*max(highestLimit, pl.growthOfMoves()), ceiling) {
+	for rate < min(2*max(highestLimit, ab.growthOfMoves()), ceiling) {
 		rate *= 2
 	}
 

@@ -14,14 +14,14 @@ import (
 
 // reconnectingZombies returns a copy of p that restores the ZooKeeper connection of the brokers that run without
 // one, instead of starting them. A restart would fail the writes that they still serve.
-func (adv *adviser) reconnectingZombies(p Plan) Plan {
-	if !slices.ContainsFunc(p.Brokers(finding.ActionStart), adv.isZombie) {
+func (rp *remedyPlanner) reconnectingZombies(p Plan) Plan {
+	if !slices.ContainsFunc(p.Brokers(finding.ActionStart), rp.isZombie) {
 		return p
 	}
 
 	var steps []action
 	for _, a := range p.actions {
-		dead := slices.DeleteFunc(slices.Clone(a.brokers), adv.isZombie)
+		dead := slices.DeleteFunc(slices.Clone(a.brokers), rp.isZombie)
 		zombies := model.Without(a.brokers, dead)
 		if a.verb != finding.ActionStart || len(zombies) == 0 {
 			steps = append(steps, a)
@@ -44,33 +44,33 @@ func reconnect(ids []int32) Plan {
 
 // stopUnreconnected returns the plan for a zombie whose connection can't be restored soon. Its clients then
 // find the leaders that have replaced it.
-func (adv *adviser) stopUnreconnected(f *finding.Finding) []Plan {
-	if len(adv.view.Live()) == 0 || len(f.Partitions) == 0 {
+func (rp *remedyPlanner) stopUnreconnected(f *finding.Finding) []Plan {
+	if len(rp.view.Live()) == 0 || len(f.Partitions) == 0 {
 		return nil
 	}
-	return []Plan{stop(*f.Broker).when("if that will take a while").asRetreat().
+	return []Plan{stop(*f.Broker).withCondition("if that will take a while").withLowerRank().
 		withCaveat("for partitions that now have another leader, it will discard the acks=1 writes it has accepted since then")}
 }
 
 // endProcesses returns steps that end the processes that p can't start beside: those of hung brokers, and
 // of zombies that it replaces with empty ones. The steps must run before p.
-func (adv *adviser) endProcesses(p Plan) (steps Plan) {
+func (rp *remedyPlanner) endProcesses(p Plan) (steps Plan) {
 	replaced := p.Brokers(finding.ActionStartEmpty)
 	for _, id := range p.Brokers(finding.ActionStart, finding.ActionStartEmpty) {
 		switch {
-		case adv.isHung(id):
-			steps = then(steps, kill(id).withTextAppended(" if its process is still running"))
-		case adv.isZombie(id) && slices.Contains(replaced, id):
-			steps = then(steps, stop(id))
+		case rp.isHung(id):
+			steps = sequence(steps, kill(id).withTextAppended(" if its process is still running"))
+		case rp.isZombie(id) && slices.Contains(replaced, id):
+			steps = sequence(steps, stop(id))
 		}
 	}
 	return steps
 }
 
 // checkNoneIsRunning returns a step to run before p if p starts brokers that may only have lost ZooKeeper.
-func (adv *adviser) checkNoneIsRunning(p Plan) Plan {
+func (rp *remedyPlanner) checkNoneIsRunning(p Plan) Plan {
 	isUnknown := func(id int32) bool {
-		return !adv.view.IsLiveOrShuttingDown(id) && adv.condition(id) == state.BrokerUnknown
+		return !rp.view.IsLiveOrShuttingDown(id) && rp.condition(id) == state.BrokerUnknown
 	}
 	isLostDisk := func(c finding.Condition) bool { return c.Fact == finding.FactDiskLost }
 
@@ -79,17 +79,17 @@ func (adv *adviser) checkNoneIsRunning(p Plan) Plan {
 		return Plan{}
 	}
 
-	return look("check that the brokers are not still running without ZooKeeper").
+	return inspectionStep("check that the brokers are not still running without ZooKeeper").
 		withCaveat("running brokers may be serving clients, so restore their connection to ZooKeeper and don't restart them")
 }
 
 // reclaimForeignBrokers returns steps that stop brokers that have joined another cluster and correct their
 // zookeeper.connect. The steps cover only the brokers that p starts, and must run before p.
-func (adv *adviser) reclaimForeignBrokers(p Plan) Plan {
+func (rp *remedyPlanner) reclaimForeignBrokers(p Plan) Plan {
 	var steps Plan
 	for _, id := range p.Brokers(finding.ActionStart, finding.ActionStartEmpty) {
-		if adv.runsElsewhere(id) != "" {
-			steps = then(steps, stop(id), byHand("point broker %d's zookeeper.connect at this cluster", id)).
+		if rp.runsElsewhere(id) != "" {
+			steps = sequence(steps, stop(id), manualStep("point broker %d's zookeeper.connect at this cluster", id)).
 				withCaveat("it will keep exiting while any meta.properties in its log.dirs has the other cluster's id")
 		}
 	}

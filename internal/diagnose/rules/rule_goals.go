@@ -5,9 +5,9 @@ import (
 	"kstate/model/finding"
 )
 
-// A Rule.Goal tells whether a simulated remedy has resolved a finding. These goals serve several rules.
+// A Rule.IsFixed tells whether a simulated remedy has resolved a finding. These goals serve several rules.
 
-// whenOnline returns a Rule.Goal that requires the finding's partition to be online after a
+// whenOnline returns a Rule.IsFixed that requires the finding's partition to be online after a
 // simulated remedy. If also is non-nil, it must return true as well.
 func whenOnline(
 	also func(after *knownCluster, tp model.TopicPartition, p *model.Partition) bool,
@@ -22,5 +22,5 @@ func whenOnline(
 	}
 }
 
-// znodeGone is a Rule.Goal that requires the finding's znode to have been deleted.
+// znodeGone is a Rule.IsFixed that requires the finding's znode to have been deleted.
 func znodeGone(after *knownCluster, f *finding.Finding) bool { return !after.lookup(f.Path).Exists }

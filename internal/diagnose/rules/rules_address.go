@@ -15,35 +15,35 @@ var addressRules = []Rule{
 	{
 		Kind:     AddressNotRoutable,
 		Severity: finding.SeverityError,
-		Means: "a broker advertises a loopback, wildcard or link-local address while other brokers do not " +
+		Description: "a broker advertises a loopback, wildcard or link-local address while other brokers do not " +
 			"(a warning if only clients use that listener; info while it is in sync and no deletion is waiting for it)",
-		Many:     "brokers advertise an address that no other machine can reach",
-		Needs:    state.LiveBrokers | state.Registrations,
-		Cluster:  findAddressNotRoutable,
-		Root:     kindAndBrokerAsRoot,
-		Since:    func(_ *knownCluster, f *finding.Finding) []string { return []string{znode.BrokerIDPath(*f.Broker)} },
-		Explain:  explainAddressNotRoutable,
-		Remedies: only(func(_ *adviser, f *finding.Finding) Plan { return correctAddress(*f.Broker) }),
+		Summary:      "%d brokers advertise an address that no other machine can reach",
+		Needs:        state.LiveBrokers | state.Registrations,
+		CheckCluster: findAddressNotRoutable,
+		RootCauseID:  kindAndBrokerAsRoot,
+		DatedBy:      func(_ *knownCluster, f *finding.Finding) []string { return []string{znode.BrokerIDPath(*f.Broker)} },
+		Explain:      explainAddressNotRoutable,
+		Remedies:     []Proposer{onePlanPerFinding(func(_ *remedyPlanner, f *finding.Finding) Plan { return correctAddress(*f.Broker) })},
 	},
 }
 
-func findAddressNotRoutable(r *finder) {
-	addresses := r.localAddresses()
+func findAddressNotRoutable(pass *checkPass) {
+	addresses := pass.localAddresses()
 	for _, id := range sortedKeys(addresses) {
 		address := addresses[id]
-		f := r.add(finding.Finding{Broker: &id, Endpoint: addressOf(address.Endpoint)}, "%s", address)
+		f := pass.reportf(finding.Finding{Broker: &id, Endpoint: addressOf(address.Endpoint)}, "%s", address)
 
 		switch {
 		case !address.interBroker:
 			// The controller and the followers use another listener, so only clients are affected.
 			f.Severity = finding.SeverityWarning
-		case r.seemsReachable(id):
+		case pass.seemsReachable(id):
 			f.Severity = finding.SeverityInfo
 		}
 	}
 }
 
-func explainAddressNotRoutable(e *explainer, f *finding.Finding, cause *finding.Cause) {
+func explainAddressNotRoutable(e *explanationBuilder, f *finding.Finding, cause *finding.Cause) {
 	*cause = e.addressCause(e.localAddresses()[*f.Broker])
 
 	// Only at this severity does the address cut the broker off from the rest of the cluster.
@@ -57,18 +57,18 @@ func IsLocalHost(host string) bool { return state.IsLocalHost(host) }
 // seemsReachable reports whether a broker seems reachable despite advertising a local-only address,
 // as happens when all brokers share a machine. Its replicas must be in sync, and no deletion may be
 // waiting for the controller to reach it.
-func (r *finder) seemsReachable(id int32) bool {
-	for topic := range r.view.TopicsToBeDeleted.All() {
-		if !r.hearsController(id) && slices.Contains(r.topicHosts(topic), id) {
+func (pass *checkPass) seemsReachable(id int32) bool {
+	for topic := range pass.view.TopicsToBeDeleted.All() {
+		if !pass.hearsController(id) && slices.Contains(pass.topicHosts(topic), id) {
 			return false
 		}
 	}
 
-	replication := r.replication()
+	replication := pass.replication()
 	return replication.synced[id] && replication.behind[id] == 0
 }
 
 func correctAddress(id int32) Plan {
-	return startByHand([]int32{id},
+	return manualStartStep([]int32{id},
 		"set broker %d's advertised.listeners to an address that other machines can reach, then restart it", id)
 }

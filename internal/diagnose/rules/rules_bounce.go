@@ -19,47 +19,47 @@ var bounceRules = []Rule{
 	{
 		Kind:     LeaderWithoutLog,
 		Severity: finding.SeverityError,
-		Means: "from the brokers: a broker has come back without its data, and no controller has noticed. " +
+		Description: "from the brokers: a broker has come back without its data, and no controller has noticed. " +
 			"Once it is a leader again, its followers will delete their records",
-		Needs:        state.Znodes | state.LiveBrokers | state.States,
-		Cluster:      eachAnswer(findLeaderWithoutLog),
-		Root:         kindAndBrokerAsRoot,
-		Explain:      markBlocking,
-		Remedies:     only(fixLeaderWithoutLog),
-		BeyondCopies: true,
+		Needs:          state.Znodes | state.LiveBrokers | state.States,
+		CheckCluster:   perAnswer(findLeaderWithoutLog),
+		RootCauseID:    kindAndBrokerAsRoot,
+		Explain:        markBlocking,
+		Remedies:       []Proposer{onePlanPerFinding(fixLeaderWithoutLog)},
+		CannotSimulate: true,
 	},
 }
 
-func findLeaderWithoutLog(r *finder, id int32, response *state.BrokerAnswer) {
-	partitions := r.ledWithoutLog(id, response)
+func findLeaderWithoutLog(pass *checkPass, id int32, response *state.BrokerAnswer) {
+	partitions := pass.ledWithoutLog(id, response)
 	if partitions == nil {
 		return
 	}
 
-	f := r.add(finding.Finding{Broker: &id, Reported: reportedPartitions(partitions)},
+	f := pass.reportf(finding.Finding{Broker: &id, Reported: reportedPartitions(partitions)},
 		"broker %d has lost its data but is still listed as a leader", id)
 	appendDetails(f, ": once a controller tells it to lead %s, the other replicas will delete their records",
 		NamePartitions(partitions))
 }
 
 // fixLeaderWithoutLog returns a plan that keeps the empty broker down until it has left the ISRs.
-func fixLeaderWithoutLog(adv *adviser, f *finding.Finding) Plan {
+func fixLeaderWithoutLog(rp *remedyPlanner, f *finding.Finding) Plan {
 	id := *f.Broker
 	plan := stop(id).withTextAppended(" before anything else")
 
 	// Move the controller instead of restarting its broker. A restart could leave the empty broker as
 	// the last member of an ISR.
-	if controller := adv.controllerStatus().ID; controller >= 0 && controller != id {
-		plan = then(plan, moveController())
+	if controller := rp.controllerStatus().ID; controller >= 0 && controller != id {
+		plan = sequence(plan, moveController())
 	}
 	return plan.withCaveat(fmt.Sprintf("keep broker %d down until a controller has taken it out of the ISRs", id))
 }
 
 // ledWithoutLog returns the partitions that the broker should be leading but has no log for. It
 // includes a partition only if an in-sync follower has records for it.
-func (r *finder) ledWithoutLog(id int32, response *state.BrokerAnswer) (partitions []model.TopicPartition) {
+func (pass *checkPass) ledWithoutLog(id int32, response *state.BrokerAnswer) (partitions []model.TopicPartition) {
 	// A log that wasn't reported may still exist if a directory has failed or the logs weren't listed.
-	if response.HasFailedDir() || !r.answers().Knows(id, state.AboutLogs) {
+	if response.HasFailedDir() || !pass.answers().Knows(id, state.AboutLogs) {
 		return nil
 	}
 
@@ -67,16 +67,16 @@ func (r *finder) ledWithoutLog(id int32, response *state.BrokerAnswer) (partitio
 	for _, refusal := range response.Refusals {
 		tp := refusal.TopicPartition()
 		_, hasLog := response.FindLog(tp)
-		upToDate := r.znodes.IsCurrent(refusal.Observed)
+		upToDate := pass.znodes.IsCurrent(refusal.Observed)
 		if hasLog || !upToDate {
 			continue
 		}
 
 		hasRecords := func(follower int32) bool {
-			log, _ := r.answers().Log(follower, tp)
+			log, _ := pass.answers().Log(follower, tp)
 			return log.Bytes > 0 && !log.Unserved
 		}
-		if slices.ContainsFunc(r.view.Partition(tp).ISR(), hasRecords) {
+		if slices.ContainsFunc(pass.view.Partition(tp).ISR(), hasRecords) {
 			partitions = append(partitions, tp)
 		}
 	}

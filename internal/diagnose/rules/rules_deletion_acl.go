@@ -16,25 +16,25 @@ var deletionACLRules = []Rule{
 		Kind:     DeleteTopicsNotWritable,
 		Severity: finding.SeverityError,
 		Needs:    state.Znodes | state.ZooKeeperMode,
-		Means: "the brokers have no permission to create or remove requests below `/admin/delete_topics` " +
+		Description: "the brokers have no permission to create or remove requests below `/admin/delete_topics` " +
 			"(a warning if ZooKeeper does not show their identity)",
-		Cluster: findDeleteTopicsNotWritable,
-		Explain: func(e *explainer, _ *finding.Finding, cause *finding.Cause) {
+		CheckCluster: findDeleteTopicsNotWritable,
+		Explain: func(e *explanationBuilder, _ *finding.Finding, cause *finding.Cause) {
 			*cause = e.markerAccessCauses()[0]
 		},
-		Remedies: only(func(adv *adviser, _ *finding.Finding) Plan {
-			return adv.openMarkers()
-		}),
+		Remedies: []Proposer{onePlanPerFinding(func(rp *remedyPlanner, _ *finding.Finding) Plan {
+			return rp.openMarkers()
+		})},
 	},
 }
 
-func findDeleteTopicsNotWritable(r *finder) {
-	denial, certain := r.markerAccess()
+func findDeleteTopicsNotWritable(pass *checkPass) {
+	denial, certain := pass.markerAccess()
 	if denial == "" {
 		return
 	}
 
-	f := r.add(ofZnode(znode.DeleteTopicsPath), "%s", denial)
+	f := pass.reportf(aboutZnode(znode.DeleteTopicsPath), "%s", denial)
 	if !certain {
 		f.Severity = finding.SeverityWarning
 	}

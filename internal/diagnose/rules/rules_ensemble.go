@@ -19,26 +19,26 @@ var ensembleRules = []Rule{
 		Kind:     ZooKeeperServerOut,
 		Severity: finding.SeverityWarning,
 		Needs:    state.Znodes,
-		Means: "a ZooKeeper server in the connection string refuses connections " +
+		Description: "a ZooKeeper server in the connection string refuses connections " +
 			"or reports that it is not part of a quorum. " +
 			"If none of them is serving, this is one error. " +
 			"If all of them refuse, kstate just reports that it can't connect",
-		Cluster: func(r *finder) {
-			findZooKeeperServerOut(r, r.znodes.Ensemble())
+		CheckCluster: func(pass *checkPass) {
+			findZooKeeperServerOut(pass, pass.znodes.Ensemble())
 		},
-		Frame: func(r *finder, shown *frame.Frame) {
-			findZooKeeperServerOut(r, shown.Connection.Ensemble)
+		CheckFrame: func(pass *checkPass, shown *frame.Frame) {
+			findZooKeeperServerOut(pass, shown.Connection.Ensemble)
 		},
-		Remedies: only(func(adv *adviser, _ *finding.Finding) Plan {
-			return restoreEnsemble(adv.znodes.Ensemble())
-		}),
-		FrameRemedies: func(_ *adviser, shown *frame.Frame, _ *finding.Finding) []Plan {
+		Remedies: []Proposer{onePlanPerFinding(func(rp *remedyPlanner, _ *finding.Finding) Plan {
+			return restoreEnsemble(rp.znodes.Ensemble())
+		})},
+		FrameRemedies: func(_ *remedyPlanner, shown *frame.Frame, _ *finding.Finding) []Plan {
 			return []Plan{restoreEnsemble(shown.Connection.Ensemble)}
 		},
 	},
 }
 
-func findZooKeeperServerOut(r *finder, ensemble *model.Ensemble) {
+func findZooKeeperServerOut(pass *checkPass, ensemble *model.Ensemble) {
 	// If every server refuses connections, the cause may just be a closed tunnel.
 	if ensemble == nil || ensemble.Count(model.ServerRefusing) == len(ensemble.Servers) {
 		return
@@ -50,7 +50,7 @@ func findZooKeeperServerOut(r *finder, ensemble *model.Ensemble) {
 		for _, s := range ensemble.Servers {
 			states = append(states, s.Address+" "+s.State.String())
 		}
-		f := r.add(finding.Finding{}, "ZooKeeper has no quorum")
+		f := pass.reportf(finding.Finding{}, "ZooKeeper has no quorum")
 		f.Severity = finding.SeverityError
 		appendDetails(f, ", as far as these servers show: %s", strings.Join(states, "; "))
 		return
@@ -58,7 +58,7 @@ func findZooKeeperServerOut(r *finder, ensemble *model.Ensemble) {
 
 	for _, s := range ensemble.Servers {
 		if s.State.Out() {
-			f := r.add(finding.Finding{Endpoint: s.Address}, "ZooKeeper server %s %s", s.Address, s.State)
+			f := pass.reportf(finding.Finding{Endpoint: s.Address}, "ZooKeeper server %s %s", s.Address, s.State)
 			appendDetails(f, "; known to be serving: %d of %d", ensemble.Count(model.ServerServing), len(ensemble.Servers))
 		}
 	}
@@ -67,7 +67,7 @@ func findZooKeeperServerOut(r *finder, ensemble *model.Ensemble) {
 // restoreEnsemble returns the plan for an ensemble in which some servers are not serving.
 func restoreEnsemble(ensemble *model.Ensemble) Plan {
 	if !ensemble.LacksQuorum() {
-		return byHand("start that ZooKeeper server; " +
+		return manualStep("start that ZooKeeper server; " +
 			"if it is already running, check its log and its connections to the other servers. " +
 			"Don't stop any other ZooKeeper server until it is back")
 	}
@@ -79,7 +79,7 @@ func restoreEnsemble(ensemble *model.Ensemble) Plan {
 		}
 	}
 	if refusing == nil {
-		return byHand("start a majority of the ensemble, and check that its servers reach each other")
+		return manualStep("start a majority of the ensemble, and check that its servers reach each other")
 	}
-	return byHand("start ZooKeeper at %s, and check that the servers reach each other", strings.Join(refusing, " and "))
+	return manualStep("start ZooKeeper at %s, and check that the servers reach each other", strings.Join(refusing, " and "))
 }

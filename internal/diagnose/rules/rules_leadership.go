@@ -14,11 +14,11 @@ var leadershipRules = []Rule{
 		Kind:     PreferredReplicasUneven,
 		Severity: finding.SeverityInfo,
 		Needs:    state.LiveBrokers | state.TopicNames | state.States | state.Deletions,
-		Means: "some brokers are the preferred replica for far more partitions than others, " +
+		Description: "some brokers are the preferred replica for far more partitions than others, " +
 			"so elections can't balance the leaders; reordering the replicas can",
-		Cluster:  findPreferredReplicasUneven,
-		Remedies: []Proposer{each((*adviser).evenOutLeaders)},
-		Goal: func(after *knownCluster, _ *finding.Finding) bool {
+		CheckCluster: findPreferredReplicasUneven,
+		Remedies:     []Proposer{perFinding((*remedyPlanner).evenOutLeaders)},
+		IsFixed: func(after *knownCluster, _ *finding.Finding) bool {
 			return !after.skew().Reordering
 		},
 	},
@@ -26,19 +26,19 @@ var leadershipRules = []Rule{
 
 // findPreferredReplicasUneven reports an uneven spread of preferred replicas, but only if another
 // order of the same replicas would improve it.
-func findPreferredReplicasUneven(r *finder) {
-	if !r.skew().Reordering {
+func findPreferredReplicasUneven(pass *checkPass) {
+	if !pass.skew().Reordering {
 		return
 	}
 
 	// The imbalance may be deliberate, if an operator has moved the leaders off some brokers.
 	hint := "only reordering will help (kstate elect balance)"
-	if draining := leaders.LookPartlyDrained(r.view); draining != nil {
+	if draining := leaders.LookPartlyDrained(pass.view); draining != nil {
 		hint = "this looks like an unfinished drain of " + nameBrokers(draining)
-	} else if drained := leaders.LookDrained(r.view); drained != nil {
+	} else if drained := leaders.LookDrained(pass.view); drained != nil {
 		hint = "this looks like a drain of " + nameBrokers(drained)
 	}
 
-	f := r.add(finding.Finding{}, "the preferred replicas are unevenly spread")
-	appendDetails(f, ": %s; %s", r.skewText(), hint)
+	f := pass.reportf(finding.Finding{}, "the preferred replicas are unevenly spread")
+	appendDetails(f, ": %s; %s", pass.skewText(), hint)
 }

@@ -13,21 +13,21 @@ var protocolRules = []Rule{
 		Kind:     ProtocolUnsupported,
 		Severity: finding.SeverityWarning,
 		Needs:    state.Znodes | state.LiveBrokers,
-		Means: "from the brokers: a broker's release is older than the `inter.broker.protocol.version` " +
+		Description: "from the brokers: a broker's release is older than the `inter.broker.protocol.version` " +
 			"on other brokers, so it may not understand their requests",
-		Cluster:  eachAnswer(findProtocolUnsupported),
-		Root:     kindAndBrokerAsRoot,
-		Remedies: []Proposer{each(fixProtocolUnsupported)},
+		CheckCluster: perAnswer(findProtocolUnsupported),
+		RootCauseID:  kindAndBrokerAsRoot,
+		Remedies:     []Proposer{perFinding(fixProtocolUnsupported)},
 	},
 }
 
 // findProtocolUnsupported reports broker id if other brokers use a protocol version that is too new for it.
-func findProtocolUnsupported(r *finder, id int32, _ *state.BrokerAnswer) {
-	if newerBrokers := r.tooNewFor(id); newerBrokers != nil {
-		r.add(ofBroker(id), "%s", r.protocolText(id))
+func findProtocolUnsupported(pass *checkPass, id int32, _ *state.BrokerAnswer) {
+	if newerBrokers := pass.tooNewFor(id); newerBrokers != nil {
+		pass.reportf(aboutBroker(id), "%s", pass.protocolText(id))
 	}
 }
 
-func fixProtocolUnsupported(adv *adviser, f *finding.Finding) []Plan {
-	return adv.matchProtocols(*f.Broker)
+func fixProtocolUnsupported(rp *remedyPlanner, f *finding.Finding) []Plan {
+	return rp.matchProtocols(*f.Broker)
 }

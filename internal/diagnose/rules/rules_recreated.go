@@ -18,27 +18,27 @@ var recreatedTopicRules = []Rule{
 		Kind:     TopicRecreated,
 		Severity: finding.SeverityInfo,
 		Needs:    state.Znodes | state.States,
-		Means: "a topic was deleted and recreated. " +
+		Description: "a topic was deleted and recreated. " +
 			"The dashboard detects this for the last 1000 deletions it has seen; " +
 			"`why topic` also checks ZooKeeper's data",
-		Many:  "topics were deleted and recreated",
-		Topic: findTopicRecreated,
-		Since: func(_ *knownCluster, f *finding.Finding) []string {
+		Summary:    "%d topics were deleted and recreated",
+		CheckTopic: findTopicRecreated,
+		DatedBy: func(_ *knownCluster, f *finding.Finding) []string {
 			return []string{znode.TopicPath(f.Topic)}
 		},
 		Explain:  explainTopicRecreated,
-		Remedies: only(fixTopicRecreated),
+		Remedies: []Proposer{onePlanPerFinding(fixTopicRecreated)},
 	},
 }
 
-func findTopicRecreated(r *finder, t *model.Topic) {
-	if recreation, found := r.znodes.RecreatedTopic(t.Name); found {
-		r.add(finding.Finding{Topic: t.Name}, "%s", recreation)
+func findTopicRecreated(pass *checkPass, t *model.Topic) {
+	if recreation, found := pass.znodes.RecreatedTopic(t.Name); found {
+		pass.reportf(finding.Finding{Topic: t.Name}, "%s", recreation)
 	}
 }
 
 // explainTopicRecreated cites the ZooKeeper transactions that created the new and the old topic.
-func explainTopicRecreated(e *explainer, f *finding.Finding, cause *finding.Cause) {
+func explainTopicRecreated(e *explanationBuilder, f *finding.Finding, cause *finding.Cause) {
 	recreation, _ := e.znodes.RecreatedTopic(f.Topic)
 	text := fmt.Sprintf("created by transaction 0x%x; the earlier topic by 0x%x",
 		recreation.New.Czxid, recreation.Old.Czxid)
@@ -47,14 +47,14 @@ func explainTopicRecreated(e *explainer, f *finding.Finding, cause *finding.Caus
 
 // fixTopicRecreated advises stopping whatever recreates the topic. It assumes that this is a client
 // triggering automatic topic creation, unless that is known to be disabled.
-func fixTopicRecreated(adv *adviser, f *finding.Finding) Plan {
+func fixTopicRecreated(rp *remedyPlanner, f *finding.Finding) Plan {
 	var plan Plan
-	if autoCreate, known := adv.brokerConfigs().Switch(config.AutoCreateTopics); known && !autoCreate {
-		plan = byHand("find and stop the program that creates it (%s is false), then delete %s again",
+	if autoCreate, known := rp.brokerConfigs().Switch(config.AutoCreateTopics); known && !autoCreate {
+		plan = manualStep("find and stop the program that creates it (%s is false), then delete %s again",
 			config.AutoCreateTopics, f.Topic)
 	} else {
-		plan = byHand("stop its producers and consumers, then delete %s again; "+
+		plan = manualStep("stop its producers and consumers, then delete %s again; "+
 			"with %s, any client that requests a topic creates it", f.Topic, config.AutoCreateTopics)
 	}
-	return plan.when("if it wasn't recreated on purpose")
+	return plan.withCondition("if it wasn't recreated on purpose")
 }

@@ -49,9 +49,9 @@ func (c replicaCounts) mostCommon() (usual int) {
 
 // findReplicaCountsDiffer reports a topic whose partitions have different numbers of replicas. The
 // intended number is unknown, so the finding lists the partitions that differ from the most common one.
-func findReplicaCountsDiffer(r *finder, t *model.Topic) {
+func findReplicaCountsDiffer(pass *checkPass, t *model.Topic) {
 	counts := replicaCountsOf(t)
-	if counts == nil || r.view.IsQueued(t.Name) {
+	if counts == nil || pass.view.IsQueued(t.Name) {
 		return
 	}
 
@@ -75,11 +75,11 @@ func findReplicaCountsDiffer(r *finder, t *model.Topic) {
 	// Pasted kafka-topics output without topic IDs may come from a release before Kafka 2.4, which
 	// doesn't show that a reassignment is running.
 	reassignment := "an abandoned reassignment"
-	if r.pasted() && t.ID.IsZero() {
+	if pass.isPastedOutput() && t.ID.IsZero() {
 		reassignment = "a running or abandoned reassignment"
 	}
 
 	subject := finding.Finding{Topic: t.Name, Reported: reportedPartitions(unusual)}
-	f := r.add(subject, "%s while the other partitions in %s have %d", strings.Join(clauses, ", "), t.Name, usual)
+	f := pass.reportf(subject, "%s while the other partitions in %s have %d", strings.Join(clauses, ", "), t.Name, usual)
 	appendDetails(f, ": the cause may be %s or an unfinished replication factor change", reassignment)
 }

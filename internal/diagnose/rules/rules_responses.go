@@ -10,13 +10,13 @@ import (
 
 // These helpers serve the rules that work from the brokers' responses to kstate's queries.
 
-// eachAnswer returns a Rule.Cluster function that calls check for each broker that was queried and
+// perAnswer returns a Rule.CheckCluster function that calls check for each broker that was queried and
 // hasn't restarted since.
-func eachAnswer(check func(r *finder, id int32, response *state.BrokerAnswer)) func(*finder) {
-	return func(r *finder) {
-		for _, id := range r.answers().IDs() {
-			if response := r.answer(id); response != nil {
-				check(r, id, response)
+func perAnswer(check func(pass *checkPass, id int32, response *state.BrokerAnswer)) func(*checkPass) {
+	return func(pass *checkPass) {
+		for _, id := range pass.answers().IDs() {
+			if response := pass.answer(id); response != nil {
+				check(pass, id, response)
 			}
 		}
 	}
@@ -54,8 +54,8 @@ func stoppedText(id int32) string {
 }
 
 // ifController returns text if broker id is the controller, and "" otherwise.
-func (r *finder) ifController(id int32, text string) string {
-	if r.controllerStatus().ID != id {
+func (pass *checkPass) ifController(id int32, text string) string {
+	if pass.controllerStatus().ID != id {
 		return ""
 	}
 	return text

@@ -30,20 +30,20 @@ var stalledFollowerRules = []Rule{
 
 func stalledFollowerRule(kind Kind, means string) Rule {
 	return Rule{
-		Kind:         kind,
-		Severity:     finding.SeverityWarning,
-		Needs:        state.Znodes | state.LiveBrokers | state.States,
-		Means:        means,
-		Cluster:      func(r *finder) { findStalledFollowers(r, kind) },
-		Root:         func(f *finding.Finding) string { return stallRoot(kind, f.Brokers) },
-		Explain:      explainStalledFollower,
-		Remedies:     []Proposer{each(fixStalledFollower)},
-		BeyondCopies: true,
+		Kind:           kind,
+		Severity:       finding.SeverityWarning,
+		Needs:          state.Znodes | state.LiveBrokers | state.States,
+		Description:    means,
+		CheckCluster:   func(pass *checkPass) { findStalledFollowers(pass, kind) },
+		RootCauseID:    func(f *finding.Finding) string { return stallRoot(kind, f.Brokers) },
+		Explain:        explainStalledFollower,
+		Remedies:       []Proposer{perFinding(fixStalledFollower)},
+		CannotSimulate: true,
 	}
 }
 
-func findStalledFollowers(r *finder, kind Kind) {
-	for _, stall := range r.stalls().list {
+func findStalledFollowers(pass *checkPass, kind Kind) {
+	for _, stall := range pass.stalls().list {
 		if stall.kind != kind {
 			continue
 		}
@@ -54,21 +54,21 @@ func findStalledFollowers(r *finder, kind Kind) {
 			Brokers:  stall.connectionEnds,
 			Reported: &finding.Reported{Partitions: partitionNames(stall.partitions)},
 		}
-		headline, details := r.describeStall(stall)
-		f := r.add(subject, "%s", headline)
+		headline, details := pass.describeStall(stall)
+		f := pass.reportf(subject, "%s", headline)
 		appendDetails(f, ": %s", details)
 	}
 }
 
 // explainStalledFollower shows the log ends of the stall's first partition, as an example.
-func explainStalledFollower(e *explainer, f *finding.Finding, cause *finding.Cause) {
+func explainStalledFollower(e *explanationBuilder, f *finding.Finding, cause *finding.Cause) {
 	stall := e.stalls().byRoot[rootName(f)]
 	cause.Evidence = e.logEndEvidence(stall.partitions[0])
 }
 
-func fixStalledFollower(adv *adviser, f *finding.Finding) []Plan {
-	stall := adv.stalls().byRoot[rootName(f)]
-	return adv.stallRemedies(stall)
+func fixStalledFollower(rp *remedyPlanner, f *finding.Finding) []Plan {
+	stall := rp.stalls().byRoot[rootName(f)]
+	return rp.stallRemedies(stall)
 }
 
 // throttleRoot returns the Finding.Because value for findings caused by a topic's replication throttle.

@@ -14,34 +14,34 @@ const StillChanging Kind = "still-changing"
 
 var unstableRules = []Rule{
 	{
-		Kind:     StillChanging,
-		Severity: finding.SeverityInfo,
-		Needs:    state.Znodes,
-		Means:    "some topics or partitions changed every time kstate read them, so only outages are reported for them",
-		Cluster:  findStillChanging,
+		Kind:         StillChanging,
+		Severity:     finding.SeverityInfo,
+		Needs:        state.Znodes,
+		Description:  "some topics or partitions changed every time kstate read them, so only outages are reported for them",
+		CheckCluster: findStillChanging,
 	},
 }
 
-func findStillChanging(r *finder) {
-	if unstable := r.znodes.UnstablePaths(); unstable != nil {
-		r.add(finding.Finding{Count: len(unstable), InProgress: true}, "%s", unstable)
+func findStillChanging(pass *checkPass) {
+	if unstable := pass.znodes.UnstablePaths(); unstable != nil {
+		pass.reportf(finding.Finding{Count: len(unstable), InProgress: true}, "%s", unstable)
 	}
 }
 
 // mayBeTorn reports whether f may be an artifact of reading znodes while they were changing,
-// according to its rule's MayBeTorn function.
-func (r *finder) mayBeTorn(f *finding.Finding) bool {
-	check := Of(f).MayBeTorn
-	return check != nil && check(r.knownCluster, f)
+// according to its rule's MayBeTornRead function.
+func (pass *checkPass) mayBeTorn(f *finding.Finding) bool {
+	check := Of(f).MayBeTornRead
+	return check != nil && check(pass.knownCluster, f)
 }
 
-// tornWithItsTopic is a Rule.MayBeTorn function. It reports whether f has no known cause and is
+// tornWithItsTopic is a Rule.MayBeTornRead function. It reports whether f has no known cause and is
 // about a topic whose znodes kept changing while they were read.
 func tornWithItsTopic(c *knownCluster, f *finding.Finding) bool {
 	return f.Because == "" && c.znodes.UnstablePaths().Topic(f.About().Topic)
 }
 
-// tornWithItsPartition is a Rule.MayBeTorn function. It reports whether f is about a partition
+// tornWithItsPartition is a Rule.MayBeTornRead function. It reports whether f is about a partition
 // whose znodes kept changing while they were read.
 func tornWithItsPartition(c *knownCluster, f *finding.Finding) bool {
 	return c.znodes.UnstablePaths().Partition(partitionOf(f))

@@ -14,7 +14,7 @@ import (
 // MentionRetirement shortens e's remedies that permanently remove dead brokers. It leaves at most
 // a one-line summary, placed after the others. If e is about a broker, the full remedy is kept.
 // The causes keep all their Fixes, because a retirement is never simulated.
-func (adv *adviser) MentionRetirement(e *finding.Explanation) {
+func (rp *remedyPlanner) MentionRetirement(e *finding.Explanation) {
 	if e.Subject.Kind == model.BrokerSubject {
 		return
 	}
@@ -31,11 +31,11 @@ func (adv *adviser) MentionRetirement(e *finding.Explanation) {
 		cause.Remedies = slices.DeleteFunc(cause.Remedies, isRetirement)
 
 		// The summary goes to the first of these causes that is waiting for a dead broker.
-		down := adv.downBrokers()
+		down := rp.downBrokers()
 		blocksCause := func(id int32) bool { return slices.Contains(cause.BlockedBy, downBrokerRoot(id)) }
 		awaited := slices.IndexFunc(down, blocksCause)
 		if needsSummary && awaited >= 0 {
-			summary := byHand("%s", briefRetirement(&full, down[awaited])).asRetreat()
+			summary := manualStep("%s", briefRetirement(&full, down[awaited])).withLowerRank()
 			cause.Remedies = append(cause.Remedies, summary.Remedy(Target{}))
 			needsSummary = false
 		}

@@ -79,14 +79,14 @@ func TestRulesIgnoreInputSource(t *testing.T) {
 }
 
 // WithPrecautions adds safety steps to the plans that start a broker. It can't see a start that is only
-// mentioned in free text, so such a step must be built with start, restart or startByHand. This is forbidden:
+// mentioned in free text, so such a step must be built with start, restart or manualStartStep. This is forbidden:
 //
-//	byHand("fix the disk, then restart the broker")
+//	manualStep("fix the disk, then restart the broker")
 func TestBrokerStartsAreNotHiddenInFreeText(t *testing.T) {
 	const (
-		takesFreeText   = `(\bbyHand\(|\bwait\(|\badvise\(|ByHand: +)\s*`  // byHand(
-		optionalSprintf = `(fmt\.Sprintf\(\s*)?`                           // fmt.Sprintf(
-		mentionsStart   = `"[^"]*\b(re)?start (it|them|(\w+ )?brokers?)\b` // "fix the disk, then restart the broker
+		takesFreeText   = `(\bmanualStep\(|\bwaitStep\(|\badvise\(|ManualRemedy: +)\s*` // manualStep(
+		optionalSprintf = `(fmt\.Sprintf\(\s*)?`                                        // fmt.Sprintf(
+		mentionsStart   = `"[^"]*\b(re)?start (it|them|(\w+ )?brokers?)\b`              // "fix the disk, then restart the broker
 	)
 	hiddenStart := regexp.MustCompile(takesFreeText + optionalSprintf + mentionsStart)
 	concatenation := regexp.MustCompile(`"\s*\+\s*"`) // the " + " between two parts of a long string
@@ -103,7 +103,7 @@ func TestBrokerStartsAreNotHiddenInFreeText(t *testing.T) {
 
 		unwrapped := concatenation.ReplaceAll(source, nil)
 		for _, match := range hiddenStart.FindAll(unwrapped, -1) {
-			t.Errorf("%s starts a broker in free text; use start, restart or startByHand: %s", fileName, match)
+			t.Errorf("%s starts a broker in free text; use start, restart or manualStartStep: %s", fileName, match)
 		}
 	}
 }
