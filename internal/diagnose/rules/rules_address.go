@@ -11,20 +11,20 @@ import (
 // AddressNotRoutable is the kind of finding about the address that a broker advertises.
 const AddressNotRoutable Kind = "address-not-routable"
 
-var addressRules = []Rule{
-	{
-		Kind:     AddressNotRoutable,
-		Severity: finding.SeverityError,
-		Description: "a broker advertises a loopback, wildcard or link-local address while other brokers do not " +
-			"(a warning if only clients use that listener; info while it is in sync and no deletion is waiting for it)",
-		Summary:      "%d brokers advertise an address that no other machine can reach",
-		Needs:        state.LiveBrokers | state.Registrations,
-		CheckCluster: findAddressNotRoutable,
-		RootCauseID:  kindAndBrokerAsRoot,
-		DatedBy:      func(_ *knownCluster, f *finding.Finding) []string { return []string{znode.BrokerIDPath(*f.Broker)} },
-		Explain:      explainAddressNotRoutable,
-		Remedies:     []Proposer{onePlanPerFinding(func(_ *remedyPlanner, f *finding.Finding) Plan { return correctAddress(*f.Broker) })},
-	},
+var addressRules = []Rule{addressNotRoutableRule}
+
+var addressNotRoutableRule = Rule{
+	Kind:     AddressNotRoutable,
+	Severity: finding.SeverityError,
+	Description: "a broker advertises a loopback, wildcard or link-local address while other brokers do not " +
+		"(a warning if only clients use that listener; info while it is in sync and no deletion is waiting for it)",
+	Summary:      "%d brokers advertise an address that no other machine can reach",
+	Needs:        state.LiveBrokers | state.Registrations,
+	CheckCluster: findAddressNotRoutable,
+	RootCauseID:  kindAndBrokerAsRoot,
+	DatedBy:      func(_ *knownCluster, f *finding.Finding) []string { return []string{znode.BrokerIDPath(*f.Broker)} },
+	Explain:      explainAddressNotRoutable,
+	Remedies:     []Proposer{onePlanPerFinding(func(_ *remedyPlanner, f *finding.Finding) Plan { return correctAddress(*f.Broker) })},
 }
 
 func findAddressNotRoutable(pass *checkPass) {

@@ -15,19 +15,19 @@ const LeaderWithoutLog Kind = "leader-without-log"
 
 // bounceRules are listed before controllerRules, because the operator must see their findings before
 // repairing the controller. The next working controller would make the data loss permanent.
-var bounceRules = []Rule{
-	{
-		Kind:     LeaderWithoutLog,
-		Severity: finding.SeverityError,
-		Description: "from the brokers: a broker has come back without its data, and no controller has noticed. " +
-			"Once it is a leader again, its followers will delete their records",
-		Needs:          state.Znodes | state.LiveBrokers | state.States,
-		CheckCluster:   perAnswer(findLeaderWithoutLog),
-		RootCauseID:    kindAndBrokerAsRoot,
-		Explain:        markBlocking,
-		Remedies:       []Proposer{onePlanPerFinding(fixLeaderWithoutLog)},
-		CannotSimulate: true,
-	},
+var bounceRules = []Rule{leaderWithoutLogRule}
+
+var leaderWithoutLogRule = Rule{
+	Kind:     LeaderWithoutLog,
+	Severity: finding.SeverityError,
+	Description: "from the brokers: a broker has come back without its data, and no controller has noticed. " +
+		"Once it is a leader again, its followers will delete their records",
+	Needs:          state.Znodes | state.LiveBrokers | state.States,
+	CheckCluster:   perAnswer(findLeaderWithoutLog),
+	RootCauseID:    kindAndBrokerAsRoot,
+	Explain:        markBlocking,
+	Remedies:       []Proposer{onePlanPerFinding(fixLeaderWithoutLog)},
+	CannotSimulate: true,
 }
 
 func findLeaderWithoutLog(pass *checkPass, id int32, response *state.BrokerAnswer) {

@@ -11,21 +11,21 @@ const DeleteTopicsNotWritable Kind = "delete-topics-not-writable"
 
 // deletionACLRules check that the brokers may create and remove deletion markers, the znodes below
 // /admin/delete_topics that request a topic's deletion.
-var deletionACLRules = []Rule{
-	{
-		Kind:     DeleteTopicsNotWritable,
-		Severity: finding.SeverityError,
-		Needs:    state.Znodes | state.ZooKeeperMode,
-		Description: "the brokers have no permission to create or remove requests below `/admin/delete_topics` " +
-			"(a warning if ZooKeeper does not show their identity)",
-		CheckCluster: findDeleteTopicsNotWritable,
-		Explain: func(e *explanationBuilder, _ *finding.Finding, cause *finding.Cause) {
-			*cause = e.markerAccessCauses()[0]
-		},
-		Remedies: []Proposer{onePlanPerFinding(func(rp *remedyPlanner, _ *finding.Finding) Plan {
-			return rp.openMarkers()
-		})},
+var deletionACLRules = []Rule{deleteTopicsNotWritableRule}
+
+var deleteTopicsNotWritableRule = Rule{
+	Kind:     DeleteTopicsNotWritable,
+	Severity: finding.SeverityError,
+	Needs:    state.Znodes | state.ZooKeeperMode,
+	Description: "the brokers have no permission to create or remove requests below `/admin/delete_topics` " +
+		"(a warning if ZooKeeper does not show their identity)",
+	CheckCluster: findDeleteTopicsNotWritable,
+	Explain: func(e *explanationBuilder, _ *finding.Finding, cause *finding.Cause) {
+		*cause = e.markerAccessCauses()[0]
 	},
+	Remedies: []Proposer{onePlanPerFinding(func(rp *remedyPlanner, _ *finding.Finding) Plan {
+		return rp.openMarkers()
+	})},
 }
 
 func findDeleteTopicsNotWritable(pass *checkPass) {

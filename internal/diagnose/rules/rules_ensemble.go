@@ -14,27 +14,27 @@ const ZooKeeperServerOut Kind = "zookeeper-server-out"
 
 // ensembleRules check the servers of the ZooKeeper ensemble. Their status comes either with the
 // znodes (the Cluster check) or from the dashboard's connection (the Frame check).
-var ensembleRules = []Rule{
-	{
-		Kind:     ZooKeeperServerOut,
-		Severity: finding.SeverityWarning,
-		Needs:    state.Znodes,
-		Description: "a ZooKeeper server in the connection string refuses connections " +
-			"or reports that it is not part of a quorum. " +
-			"If none of them is serving, this is one error. " +
-			"If all of them refuse, kstate just reports that it can't connect",
-		CheckCluster: func(pass *checkPass) {
-			findZooKeeperServerOut(pass, pass.znodes.Ensemble())
-		},
-		CheckFrame: func(pass *checkPass, shown *frame.Frame) {
-			findZooKeeperServerOut(pass, shown.Connection.Ensemble)
-		},
-		Remedies: []Proposer{onePlanPerFinding(func(rp *remedyPlanner, _ *finding.Finding) Plan {
-			return restoreEnsemble(rp.znodes.Ensemble())
-		})},
-		FrameRemedies: func(_ *remedyPlanner, shown *frame.Frame, _ *finding.Finding) []Plan {
-			return []Plan{restoreEnsemble(shown.Connection.Ensemble)}
-		},
+var ensembleRules = []Rule{zooKeeperServerOutRule}
+
+var zooKeeperServerOutRule = Rule{
+	Kind:     ZooKeeperServerOut,
+	Severity: finding.SeverityWarning,
+	Needs:    state.Znodes,
+	Description: "a ZooKeeper server in the connection string refuses connections " +
+		"or reports that it is not part of a quorum. " +
+		"If none of them is serving, this is one error. " +
+		"If all of them refuse, kstate just reports that it can't connect",
+	CheckCluster: func(pass *checkPass) {
+		findZooKeeperServerOut(pass, pass.znodes.Ensemble())
+	},
+	CheckFrame: func(pass *checkPass, shown *frame.Frame) {
+		findZooKeeperServerOut(pass, shown.Connection.Ensemble)
+	},
+	Remedies: []Proposer{onePlanPerFinding(func(rp *remedyPlanner, _ *finding.Finding) Plan {
+		return restoreEnsemble(rp.znodes.Ensemble())
+	})},
+	FrameRemedies: func(_ *remedyPlanner, shown *frame.Frame, _ *finding.Finding) []Plan {
+		return []Plan{restoreEnsemble(shown.Connection.Ensemble)}
 	},
 }
 

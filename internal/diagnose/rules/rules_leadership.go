@@ -9,18 +9,18 @@ import (
 // PreferredReplicasUneven is the kind of finding about which brokers are first in the lists of replicas.
 const PreferredReplicasUneven Kind = finding.PreferredReplicasUneven
 
-var leadershipRules = []Rule{
-	{
-		Kind:     PreferredReplicasUneven,
-		Severity: finding.SeverityInfo,
-		Needs:    state.LiveBrokers | state.TopicNames | state.States | state.Deletions,
-		Description: "some brokers are the preferred replica for far more partitions than others, " +
-			"so elections can't balance the leaders; reordering the replicas can",
-		CheckCluster: findPreferredReplicasUneven,
-		Remedies:     []Proposer{perFinding((*remedyPlanner).evenOutLeaders)},
-		IsFixed: func(after *knownCluster, _ *finding.Finding) bool {
-			return !after.skew().Reordering
-		},
+var leadershipRules = []Rule{preferredReplicasUnevenRule}
+
+var preferredReplicasUnevenRule = Rule{
+	Kind:     PreferredReplicasUneven,
+	Severity: finding.SeverityInfo,
+	Needs:    state.LiveBrokers | state.TopicNames | state.States | state.Deletions,
+	Description: "some brokers are the preferred replica for far more partitions than others, " +
+		"so elections can't balance the leaders; reordering the replicas can",
+	CheckCluster: findPreferredReplicasUneven,
+	Remedies:     []Proposer{perFinding((*remedyPlanner).evenOutLeaders)},
+	IsFixed: func(after *knownCluster, _ *finding.Finding) bool {
+		return !after.skew().Reordering
 	},
 }
 

@@ -8,17 +8,17 @@ import (
 // ProtocolUnsupported is the kind of finding about a broker that was left behind in an upgrade.
 const ProtocolUnsupported Kind = "protocol-unsupported"
 
-var protocolRules = []Rule{
-	{
-		Kind:     ProtocolUnsupported,
-		Severity: finding.SeverityWarning,
-		Needs:    state.Znodes | state.LiveBrokers,
-		Description: "from the brokers: a broker's release is older than the `inter.broker.protocol.version` " +
-			"on other brokers, so it may not understand their requests",
-		CheckCluster: perAnswer(findProtocolUnsupported),
-		RootCauseID:  kindAndBrokerAsRoot,
-		Remedies:     []Proposer{perFinding(fixProtocolUnsupported)},
-	},
+var protocolRules = []Rule{protocolUnsupportedRule}
+
+var protocolUnsupportedRule = Rule{
+	Kind:     ProtocolUnsupported,
+	Severity: finding.SeverityWarning,
+	Needs:    state.Znodes | state.LiveBrokers,
+	Description: "from the brokers: a broker's release is older than the `inter.broker.protocol.version` " +
+		"on other brokers, so it may not understand their requests",
+	CheckCluster: perAnswer(findProtocolUnsupported),
+	RootCauseID:  kindAndBrokerAsRoot,
+	Remedies:     []Proposer{perFinding(fixProtocolUnsupported)},
 }
 
 // findProtocolUnsupported reports broker id if other brokers use a protocol version that is too new for it.

@@ -11,19 +11,19 @@ import (
 // RackNotRedundant is the kind of finding about how replicas are spread over racks.
 const RackNotRedundant Kind = "rack-not-redundant"
 
-var rackRules = []Rule{
-	{
-		Kind:     RackNotRedundant,
-		Severity: finding.SeverityWarning,
-		Needs:    state.Registrations | state.States | state.TopicSettings | state.Deletions,
-		Description: "so many of a partition's replicas share a rack " +
-			"that losing the rack would take it offline or block acks=all writes; " +
-			"a better spread would prevent this",
-		Summary:        "%d partitions have too many replicas in one rack",
-		CheckPartition: findRackNotRedundant,
-		Explain:        explainByPartition(explainRackNotRedundant),
-		Remedies:       []Proposer{onePlanPerFinding(fixRackNotRedundant)},
-	},
+var rackRules = []Rule{rackNotRedundantRule}
+
+var rackNotRedundantRule = Rule{
+	Kind:     RackNotRedundant,
+	Severity: finding.SeverityWarning,
+	Needs:    state.Registrations | state.States | state.TopicSettings | state.Deletions,
+	Description: "so many of a partition's replicas share a rack " +
+		"that losing the rack would take it offline or block acks=all writes; " +
+		"a better spread would prevent this",
+	Summary:        "%d partitions have too many replicas in one rack",
+	CheckPartition: findRackNotRedundant,
+	Explain:        explainByPartition(explainRackNotRedundant),
+	Remedies:       []Proposer{onePlanPerFinding(fixRackNotRedundant)},
 }
 
 // findRackNotRedundant considers the loss of the rack that holds most of p's replicas. It reports p

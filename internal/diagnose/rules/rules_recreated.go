@@ -13,22 +13,22 @@ import (
 // TopicRecreated is the kind of finding about a topic that came back after its deletion.
 const TopicRecreated Kind = "topic-recreated"
 
-var recreatedTopicRules = []Rule{
-	{
-		Kind:     TopicRecreated,
-		Severity: finding.SeverityInfo,
-		Needs:    state.Znodes | state.States,
-		Description: "a topic was deleted and recreated. " +
-			"The dashboard detects this for the last 1000 deletions it has seen; " +
-			"`why topic` also checks ZooKeeper's data",
-		Summary:    "%d topics were deleted and recreated",
-		CheckTopic: findTopicRecreated,
-		DatedBy: func(_ *knownCluster, f *finding.Finding) []string {
-			return []string{znode.TopicPath(f.Topic)}
-		},
-		Explain:  explainTopicRecreated,
-		Remedies: []Proposer{onePlanPerFinding(fixTopicRecreated)},
+var recreatedTopicRules = []Rule{topicRecreatedRule}
+
+var topicRecreatedRule = Rule{
+	Kind:     TopicRecreated,
+	Severity: finding.SeverityInfo,
+	Needs:    state.Znodes | state.States,
+	Description: "a topic was deleted and recreated. " +
+		"The dashboard detects this for the last 1000 deletions it has seen; " +
+		"`why topic` also checks ZooKeeper's data",
+	Summary:    "%d topics were deleted and recreated",
+	CheckTopic: findTopicRecreated,
+	DatedBy: func(_ *knownCluster, f *finding.Finding) []string {
+		return []string{znode.TopicPath(f.Topic)}
 	},
+	Explain:  explainTopicRecreated,
+	Remedies: []Proposer{onePlanPerFinding(fixTopicRecreated)},
 }
 
 func findTopicRecreated(pass *checkPass, t *model.Topic) {

@@ -12,14 +12,14 @@ import (
 // StillChanging is the kind of finding about znodes that changed too often to be read consistently.
 const StillChanging Kind = "still-changing"
 
-var unstableRules = []Rule{
-	{
-		Kind:         StillChanging,
-		Severity:     finding.SeverityInfo,
-		Needs:        state.Znodes,
-		Description:  "some topics or partitions changed every time kstate read them, so only outages are reported for them",
-		CheckCluster: findStillChanging,
-	},
+var unstableRules = []Rule{stillChangingRule}
+
+var stillChangingRule = Rule{
+	Kind:         StillChanging,
+	Severity:     finding.SeverityInfo,
+	Needs:        state.Znodes,
+	Description:  "some topics or partitions changed every time kstate read them, so only outages are reported for them",
+	CheckCluster: findStillChanging,
 }
 
 func findStillChanging(pass *checkPass) {
