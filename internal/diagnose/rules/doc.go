@@ -17,9 +17,9 @@
 //
 // The code is organized by type and file name:
 //   - knownCluster (known_*.go) answers questions about the cluster.
-//   - checkPass (checkPass*.go, rules_*.go) runs the checks and collects findings.
+//   - checkPass (check_*.go, rules_*.go) runs the checks and collects findings.
 //   - actionBuilder (action_*.go) builds plans for individual operator actions.
-//   - remedyPlanner (remedy_*.go, adviser_*.go) proposes plans.
+//   - remedyPlanner (remedy_*.go, planner*.go) proposes plans.
 //   - The shown_*.go files select the remedies that a report or an explanation shows.
 //   - explanationBuilder (explain_*.go) builds explanations.
 //   - The findings_*.go files format findings for display.

@@ -18,7 +18,7 @@ type actionBuilder struct {
 func (ab *actionBuilder) Bootstrap() string { return ab.bootstrap().address }
 
 // A remedyPlanner proposes remedies for findings and adds the precautions they need. Its methods are in
-// remedy_*.go and adviser_*.go.
+// remedy_*.go and planner_*.go.
 type remedyPlanner struct {
 	*actionBuilder
 
