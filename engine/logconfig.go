@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"kstate/internal/util/java"
 	"kstate/model"
 	"kstate/model/znode"
 )
@@ -265,7 +266,7 @@ func validateSetting(key, value string) error {
 
 // validate returns an error if value is invalid for s, which describes the topic config key.
 func (s *logSetting) validate(key, value string) error {
-	if why := s.whyInvalid(javaTrim(value)); why != "" {
+	if why := s.whyInvalid(java.Trim(value)); why != "" {
 		return fmt.Errorf("topic config %s has the value %q: %s", key, value, why)
 	}
 	return nil
@@ -305,8 +306,8 @@ func (s *logSetting) whyInvalidForKind(value string) string {
 		return s.whyOutOfRange(float64(n))
 
 	case doubleSetting:
-		n, err := parseJavaDouble(value)
-		if err != nil {
+		n, ok := java.ParseDouble(value)
+		if !ok {
 			return "it must be a number, such as 0.5"
 		}
 		return s.whyOutOfRange(n)
@@ -344,7 +345,7 @@ func (s *logSetting) whyNotAmongChoices(values ...string) string {
 
 // splitList splits a comma-separated config value as Kafka does. A blank value is an empty list.
 func splitList(value string) []string {
-	value = javaTrim(value)
+	value = java.Trim(value)
 	if value == "" {
 		return nil
 	}
@@ -354,27 +355,4 @@ func splitList(value string) []string {
 		elements[i] = strings.Trim(elements[i], " \t\n\v\f\r")
 	}
 	return elements
-}
-
-// javaTrim trims value like Java's String.trim. strings.TrimSpace would also remove no-break
-// spaces, which come with values that are copied from a web page and make brokers fail.
-func javaTrim(value string) string {
-	return strings.TrimFunc(value, func(r rune) bool { return r <= ' ' })
-}
-
-// parseJavaDouble parses a number like Java's Double.parseDouble. For example, it accepts "0.5d"
-// and "NaN", but not "nan" or "0_1".
-func parseJavaDouble(value string) (float64, error) {
-	hasTypeSuffix := value != "" && strings.ContainsAny(value[len(value)-1:], "dDfF")
-	if hasTypeSuffix {
-		value = value[:len(value)-1]
-	}
-	n, err := strconv.ParseFloat(value, 64)
-
-	// Reject the spellings that only Go accepts.
-	isMisspelledNaN := math.IsNaN(n) && value != "NaN"
-	if isMisspelledNaN || strings.Contains(value, "_") {
-		return 0, strconv.ErrSyntax
-	}
-	return n, err
 }

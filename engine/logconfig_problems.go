@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"kstate/internal/util/java"
 	"kstate/model"
 )
 
@@ -144,7 +145,7 @@ func (c *configCheck) setting(key, value string) {
 
 	case err != nil:
 		// A well-formed integer is out of range, which older releases may not check.
-		if _, parseErr := strconv.ParseInt(javaTrim(value), 10, 64); parseErr == nil {
+		if _, parseErr := strconv.ParseInt(java.Trim(value), 10, 64); parseErr == nil {
 			since = max(since, minimumSince[key])
 		}
 		c.report(TopicConfigProblem{
@@ -155,7 +156,7 @@ func (c *configCheck) setting(key, value string) {
 		})
 
 	default:
-		c.valid[key] = javaTrim(value)
+		c.valid[key] = java.Trim(value)
 		if tooOld := c.brokersOlderThan(since); tooOld != CertainlyNot {
 			text := fmt.Sprintf("brokers older than Kafka %s do not know %s, and ignore it", since.Release(), key)
 			c.report(TopicConfigProblem{Setting: key, Text: text, Invalid: tooOld, StopsBrokers: CertainlyNot})
@@ -419,7 +420,7 @@ func (c *configCheck) effectiveValue(key string) (value string, isKnown bool) {
 	defaults := topicDefaults[key]
 	for _, config := range defaults.brokerConfigs {
 		if value, ok := c.brokers.Settings[config.name]; ok {
-			return config.toTopicUnit(javaTrim(value)), true
+			return config.toTopicUnit(java.Trim(value)), true
 		}
 	}
 	return defaults.builtIn, false

@@ -5,6 +5,7 @@ import (
 	"math"
 	"strconv"
 
+	"kstate/internal/util/java"
 	"kstate/model"
 )
 
@@ -183,7 +184,7 @@ func (b jacksonBinder) bindInt32(field string, n *jsonNode) int32 {
 		return 0
 
 	case jsonString:
-		text := javaTrim(n.text)
+		text := java.Trim(n.text)
 		if text == "" || text == "null" {
 			return 0
 		}

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"kstate/internal/util/java"
 	"kstate/model"
 )
 
@@ -197,7 +198,7 @@ func (r *fieldReader) endpoints(protocols map[string]string) []model.Endpoint {
 	}
 
 	// Kafka joins the entries and splits them again, so one entry may hold several endpoints.
-	joined := javaTrim(strings.Join(r.asStrings("endpoints", array), ","))
+	joined := java.Trim(strings.Join(r.asStrings("endpoints", array), ","))
 
 	var endpoints []model.Endpoint
 	for text := range strings.SplitSeq(joined, ",") {

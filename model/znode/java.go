@@ -11,11 +11,6 @@ import (
 
 // This file mimics Java's handling of text, so that kstate accepts the same znodes as Kafka.
 
-// javaTrim removes leading and trailing spaces and control characters, like Java's String.trim.
-func javaTrim(s string) string {
-	return strings.TrimFunc(s, func(r rune) bool { return r <= ' ' })
-}
-
 // parseJavaInt parses an integer like Java's Integer.parseInt if bits is 32, or like Long.parseLong
 // if it is 64. Java accepts an optional sign followed by digits of any script. The problem result
 // is empty on success, and otherwise OutOfRange or NotANumber.

@@ -3,11 +3,11 @@ package migrate
 import (
 	"maps"
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"kstate/internal/util/java"
 	"kstate/model/znode"
 )
 
@@ -130,7 +130,7 @@ func (c *checker) checkQuotas(ref znode.Ref, path string, data []byte, readable 
 
 // quotaFault returns the kind of finding for a faulty quota, or "" if the quota is valid.
 func quotaFault(typ quotaType, value string) string {
-	n, ok := parseJavaDouble(value)
+	n, ok := java.ParseDouble(value)
 	switch {
 	case !ok:
 		return "quota-not-a-number"
@@ -159,28 +159,6 @@ func canWriteBack(n float64, typ quotaType) bool {
 	whole := math.Trunc(n + epsilon)
 	clamped := max(-limit, min(limit, whole))
 	return math.Abs(clamped-n) <= epsilon
-}
-
-const (
-	javaDecimal = `([0-9]+\.?[0-9]*|\.[0-9]+)([eE][+-]?[0-9]+)?`                     // 12, 1.5 or .5e-3
-	javaHex     = `0[xX]([0-9a-fA-F]+\.?[0-9a-fA-F]*|\.[0-9a-fA-F]+)[pP][+-]?[0-9]+` // 0x1.8p3
-)
-
-// javaNumber matches a number as Java writes it, with an optional type suffix as in 1.5f.
-var javaNumber = regexp.MustCompile(`^[+-]?(NaN|Infinity|(` + javaDecimal + `|` + javaHex + `)[fFdD]?)$`)
-
-// parseJavaDouble parses a number as Java's Double.parseDouble does. It allows surrounding spaces
-// and a type suffix, and returns infinity for a number that is too large.
-func parseJavaDouble(s string) (float64, bool) {
-	s = strings.TrimFunc(s, func(r rune) bool { return r <= ' ' })
-	if !javaNumber.MatchString(s) {
-		return 0, false
-	}
-
-	// A hexadecimal number ends in a decimal exponent, so a final f or d is always the suffix.
-	s = strings.TrimRight(s, "fFdD")
-	n, _ := strconv.ParseFloat(s, 64) // out of range, n is infinite
-	return n, true
 }
 
 // hasInvalidEscape reports whether name has a % that isn't followed by two hexadecimal digits.

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
+	"kstate/internal/util/java"
 	"kstate/internal/util/limit"
 )
 
@@ -63,7 +64,7 @@ func TrimValue(value string) string {
 	if !strings.ContainsFunc(trimmed, func(r rune) bool { return r >= utf8.RuneSelf }) {
 		return trimmed
 	}
-	return strings.TrimFunc(value, func(r rune) bool { return r <= ' ' })
+	return java.Trim(value)
 }
 
 // Plain normalizes line endings and removes terminal escape sequences and NUL bytes, as is done for
