@@ -63,18 +63,12 @@ func (c Cause) MarshalJSON() ([]byte, error) {
 		texts = append(texts, c.Remedies[i].Do)
 	}
 
-	// This field always has <, > and & escaped, unlike the others.
-	resumes, err := json.Marshal(texts)
-	if err != nil {
-		return nil, err
-	}
-
 	type plainCause Cause // lacks this method
 	return marshalUnescaped(struct {
 		plainCause
-		Resumes json.RawMessage `json:"resumes"`
-		Fix     []Remedy        `json:"fix"`
-	}{plainCause(c), resumes, c.SimulatedFixes()})
+		Resumes []string `json:"resumes"`
+		Fix     []Remedy `json:"fix"`
+	}{plainCause(c), texts, c.SimulatedFixes()})
 }
 
 // marshalUnescaped is like json.Marshal, but leaves it to the outer encoder whether to escape <, > and &.
