@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 	"strconv"
+
+	"kstate/internal/util/text"
 )
 
 // EncodeClusterID returns the data for /cluster/id.
@@ -208,9 +210,9 @@ func (r *fieldReader) featureLevel(version int32) int16 {
 
 	switch {
 	case minLevel < 1:
-		r.fail("min_version_level", itoa(minLevel), InvalidValue, "levels begin at 1")
+		r.fail("min_version_level", text.Itoa(minLevel), InvalidValue, "levels begin at 1")
 	case maxLevel < minLevel:
-		r.fail("max_version_level", itoa(maxLevel), InvalidValue, "it is below "+itoa(minLevel))
+		r.fail("max_version_level", text.Itoa(maxLevel), InvalidValue, "it is below "+text.Itoa(minLevel))
 	}
 	return int16(maxLevel)
 }

@@ -2,9 +2,9 @@ package znode
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -140,7 +140,7 @@ func IsSensitivePath(path string) bool {
 }
 
 // BrokerIDPath returns the path of a broker's registration znode.
-func BrokerIDPath(broker int32) string { return BrokerIDsPath + "/" + itoa(broker) }
+func BrokerIDPath(broker int32) string { return BrokerIDsPath + "/" + text.Itoa(broker) }
 
 // TopicPath returns the path of the znode that holds a topic's replica assignment.
 func TopicPath(topic string) string { return TopicsPath + "/" + topic }
@@ -150,12 +150,12 @@ func TopicPartitionsPath(topic string) string { return TopicsPath + "/" + topic 
 
 // TopicPartitionPath returns the path of a partition's znode, which is the parent of its state znode.
 func TopicPartitionPath(tp model.TopicPartition) string {
-	return TopicsPath + "/" + tp.Topic + "/partitions/" + itoa(tp.Partition)
+	return TopicsPath + "/" + tp.Topic + "/partitions/" + text.Itoa(tp.Partition)
 }
 
 // TopicPartitionStatePath returns the path of the znode that holds a partition's leader and ISR.
 func TopicPartitionStatePath(tp model.TopicPartition) string {
-	return TopicsPath + "/" + tp.Topic + "/partitions/" + itoa(tp.Partition) + "/state"
+	return TopicsPath + "/" + tp.Topic + "/partitions/" + text.Itoa(tp.Partition) + "/state"
 }
 
 // DeleteTopicPath returns the path of the marker znode that requests a topic's deletion.
@@ -172,7 +172,7 @@ func ConfigEntityPath(entityType, name string) string {
 func TopicConfigPath(topic string) string { return ConfigTopicsPath + "/" + topic }
 
 // BrokerConfigPath returns the path of the znode that holds a broker's dynamic config.
-func BrokerConfigPath(broker int32) string { return ConfigBrokersPath + "/" + itoa(broker) }
+func BrokerConfigPath(broker int32) string { return ConfigBrokersPath + "/" + text.Itoa(broker) }
 
 // BrokerDefaultConfigPath returns the path of the znode that holds the default dynamic config for
 // all brokers.
@@ -195,8 +195,6 @@ func LogDirEventPath(sequence string) string {
 func ConfigChangePath(sequence string) string {
 	return ConfigChangesPath + "/" + configChangePrefix + sequence
 }
-
-func itoa(n int32) string { return strconv.FormatInt(int64(n), 10) }
 
 // PathsOf returns the paths of the znodes that describe the subject.
 func PathsOf(s model.Subject) []string {

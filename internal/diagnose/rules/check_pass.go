@@ -45,15 +45,20 @@ const (
 	ByBroker
 )
 
-// reportf records a copy of f as a finding of the current rule, with the formatted message as its text.
-// The returned pointer is valid only until the next call.
-func (pass *checkPass) reportf(f finding.Finding, format string, args ...any) *finding.Finding {
+// report records f as a finding of the current rule. It sets f's kind, and its severity unless f has one.
+func (pass *checkPass) report(f finding.Finding) {
 	rule := &all[pass.ruleIndex]
 	f.Kind = rule.Kind
-	f.Severity = rule.Severity
-	f.Text = fmt.Sprintf(format, args...)
-
+	f.Severity = cmp.Or(f.Severity, rule.Severity)
 	pass.findings = append(pass.findings, f)
+}
+
+// reportf is like report, but formats f's text and always uses the rule's severity. The returned pointer
+// is valid only until the next finding is reported.
+func (pass *checkPass) reportf(f finding.Finding, format string, args ...any) *finding.Finding {
+	f.Severity = ""
+	f.Text = fmt.Sprintf(format, args...)
+	pass.report(f)
 	return &pass.findings[len(pass.findings)-1]
 }
 

@@ -47,6 +47,22 @@ func Plural(n int, noun string) string {
 	return fmt.Sprintf("%d %ss", n, noun)
 }
 
+// Pluralf formats args with the singular format if n is 1, and with the plural format otherwise. It
+// keeps both forms of a sentence whole, so that a search for the output finds it:
+//
+//	Pluralf(len(ids), "%s is down", "%s are down", names)
+//
+// A form that skips an argument selects the others by index, as in "%[2]s".
+func Pluralf(n int, singular, plural string, args ...any) string {
+	if n == 1 {
+		return fmt.Sprintf(singular, args...)
+	}
+	return fmt.Sprintf(plural, args...)
+}
+
+// Itoa is like strconv.Itoa, but also takes the integer types of IDs, epochs and offsets.
+func Itoa[N int | int32 | int64 | uint64](n N) string { return strconv.FormatInt(int64(n), 10) }
+
 // FirstOf joins the first n elements of list with separator and appends a count of any others, as
 // in "a, b and 3 more".
 func FirstOf[T any](list []T, n int, separator string) string {
