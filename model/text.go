@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"kstate/internal/util/text"
 )
 
 // This file formats names, numbers and lists for the operator, and parses the ones that the
@@ -17,6 +19,25 @@ func JoinIDs(ids []int32) string {
 		words[i] = strconv.Itoa(int(id))
 	}
 	return strings.Join(words, ",")
+}
+
+// NameBrokers formats broker IDs for use in a sentence, as in "broker 4" or "brokers 4, 5 and 11".
+// An ID may also be the name of a registration's znode.
+func NameBrokers[ID int32 | string](ids []ID) string { return NameFirstBrokers(ids, len(ids)) }
+
+// NameFirstBrokers is like NameBrokers but lists at most n IDs, followed by a count of the rest.
+func NameFirstBrokers[ID int32 | string](ids []ID, n int) string {
+	switch {
+	case len(ids) == 0:
+		return "no broker"
+	case len(ids) == 1:
+		return fmt.Sprintf("broker %v", ids[0])
+	case len(ids) > n:
+		return "brokers " + text.FirstOf(ids, n, ", ")
+	}
+
+	last := len(ids) - 1
+	return fmt.Sprintf("brokers %s and %v", text.FirstOf(ids[:last], last, ", "), ids[last])
 }
 
 // IDsOrNone is like JoinIDs, but returns "none" if ids is empty.

@@ -5,7 +5,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/debug/hold"
 	"kstate/internal/ops/admin"
 	"kstate/model"
@@ -96,7 +95,7 @@ func withdrawalLines(w model.Withdrawal) []string {
 		lines = append(lines, fmt.Sprintf("%s: restore leader %s, ISR %s", l.TopicPartition, model.LeaderName(l.Leader), model.JoinIDs(l.ISR)))
 	}
 	if w.Gone != nil {
-		lines = append(lines, "take "+state.NameBrokers(w.Gone)+" out of the ISRs, and raise those partitions' leader epochs")
+		lines = append(lines, "take "+model.NameBrokers(w.Gone)+" out of the ISRs, and raise those partitions' leader epochs")
 	}
 	for _, r := range w.Reassignments {
 		lines = append(lines, fmt.Sprintf("%s: restore replicas %s", r.TopicPartition, model.JoinIDs(r.Target)))

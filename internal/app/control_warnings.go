@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/kafka/security"
 	"kstate/internal/kafka/wire"
@@ -52,7 +51,7 @@ func (s *brokerSurvey) describeFailures() string {
 	for _, reason := range reasons {
 		brokers := brokersByReason[reason]
 		slices.Sort(brokers)
-		clauses = append(clauses, state.NameBrokers(brokers)+": "+reason)
+		clauses = append(clauses, model.NameBrokers(brokers)+": "+reason)
 	}
 	return strings.Join(clauses, "; ")
 }

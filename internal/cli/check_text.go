@@ -7,6 +7,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/util/term"
 	"kstate/internal/util/text"
+	"kstate/model"
 )
 
 // This file prints the result of kstate check. As text, the result is one line: a headline such as
@@ -53,9 +54,9 @@ func (c *checkResult) resultLine(inv *invocation) string {
 func (c *checkResult) headline() string {
 	if outage := c.IfDown; outage != nil {
 		if outage.Safe {
-			return fmt.Sprintf("safe to stop %s: %s", state.NameBrokers(outage.Brokers), outage.Reason)
+			return fmt.Sprintf("safe to stop %s: %s", model.NameBrokers(outage.Brokers), outage.Reason)
 		}
-		return fmt.Sprintf("do not stop %s: %s", state.NameBrokers(outage.Brokers), outage.Reason)
+		return fmt.Sprintf("do not stop %s: %s", model.NameBrokers(outage.Brokers), outage.Reason)
 	}
 
 	answer := c.Verdict

@@ -247,7 +247,7 @@ func (p *previewPrinter) printCaveats() {
 		p.Line()
 		notSeenLive := model.Without(view.Assigned(), view.Live())
 		if view.BrokersUnknown && len(notSeenLive) > 0 {
-			p.Line(term.Faint.Of("Assuming " + state.NameBrokers(notSeenLive) + " cannot lead."))
+			p.Line(term.Faint.Of("Assuming " + model.NameBrokers(notSeenLive) + " cannot lead."))
 		}
 	case p.summary.Tally.Changes() > 0 && !p.cluster.BrokerAnswers().Asked():
 		p.Line()

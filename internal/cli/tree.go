@@ -14,6 +14,7 @@ import (
 	"kstate/internal/debug/replay"
 	"kstate/internal/util/limit"
 	"kstate/internal/util/userfile"
+	"kstate/model"
 )
 
 // --tree accepts a tree file from kstate export, a bundle, or a "paste". A paste is the output of a
@@ -69,7 +70,7 @@ func completePaste(inv *invocation, snap *state.Snapshot) *state.Snapshot {
 	completed, stoppedBrokers := paste.Staged(snap)
 	text := "the lab makes up what the paste does not show, such as the controller and the epochs"
 	if len(stoppedBrokers) > 0 {
-		text += ". It leaves stopped what is not known to be up: " + state.NameBrokers(stoppedBrokers)
+		text += ". It leaves stopped what is not known to be up: " + model.NameBrokers(stoppedBrokers)
 	}
 	inv.notify(text)
 	return completed

@@ -28,7 +28,7 @@ func (d *Deletion) updatePendingStatus(cluster *state.Cluster, now int64) {
 		// Somebody has taken the dead brokers out of the replica lists. The controller doesn't watch
 		// those lists, so it is still waiting.
 		d.status.Inferred = true
-		d.status.Why = "the replica lists no longer have " + state.NameBrokers(d.awaitedBrokers) +
+		d.status.Why = "the replica lists no longer have " + model.NameBrokers(d.awaitedBrokers) +
 			", but only a new controller will read that edit"
 
 	default:

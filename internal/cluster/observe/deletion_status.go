@@ -90,9 +90,9 @@ func describeBlockers(v *model.View, blockers []state.Blocker) string {
 	var clauses []string
 	switch down := downBrokersOf(blockers); {
 	case len(down) == 1:
-		clauses = append(clauses, state.NameBrokers(down)+" is "+v.Absence(down...))
+		clauses = append(clauses, model.NameBrokers(down)+" is "+v.Absence(down...))
 	case len(down) > 1:
-		clauses = append(clauses, state.NameBrokers(down)+" are "+v.Absence(down...))
+		clauses = append(clauses, model.NameBrokers(down)+" are "+v.Absence(down...))
 	}
 
 	for _, b := range blockers {

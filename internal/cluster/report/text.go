@@ -227,7 +227,7 @@ func (td *TopicDeletion) waitingFor() string {
 	}
 
 	if downBrokers != nil {
-		obstacles = slices.Insert(obstacles, 0, state.NameBrokers(downBrokers))
+		obstacles = slices.Insert(obstacles, 0, model.NameBrokers(downBrokers))
 	}
 	return "for " + strings.Join(obstacles, ", ")
 }

@@ -91,7 +91,7 @@ func (a BrokerAnswers) NotKnown() (lines []string) {
 // brokerList names the given brokers in a message, shortening a long list.
 func brokerList(ids []int32) string {
 	const maxShown = 12
-	return NameFirstBrokers(ids, maxShown)
+	return model.NameFirstBrokers(ids, maxShown)
 }
 
 // ReleaseText returns the range of Kafka releases that the broker may be running, or "" if it did

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"kstate/engine"
-	"kstate/internal/cluster/state"
 	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/finding"
@@ -195,5 +194,5 @@ func (h *Hold) describeUnprotected() string {
 	slices.SortStableFunc(atRisk, func(a, b model.TopicPartition) int { return finding.InternalLast(a.Topic, b.Topic) })
 	return fmt.Sprintf("The next controller can't detect a restart of %s, which went down in the meantime. "+
 		"If that truncated a log, records can be lost in %s. To check, run kstate replay on the followers' server.log*",
-		state.NameBrokers(gone), text.FirstOf(atRisk, maxPartitionsListed, ", "))
+		model.NameBrokers(gone), text.FirstOf(atRisk, maxPartitionsListed, ", "))
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -143,5 +142,5 @@ func describeISRRemoval(gone []int32) string {
 	if gone == nil {
 		return ""
 	}
-	return "Meanwhile, " + state.NameBrokers(gone) + " went down and left every ISR that had another member"
+	return "Meanwhile, " + model.NameBrokers(gone) + " went down and left every ISR that had another member"
 }

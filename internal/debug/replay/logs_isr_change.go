@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/logs/kafkalog"
 	"kstate/internal/logs/logtext"
 	"kstate/model"
@@ -51,7 +50,7 @@ func (c *isrChange) adoptAnnouncement(proposal *isrChange) {
 // describeRequest describes a proposal in words.
 func (c *isrChange) describeRequest() string {
 	if dropped := model.Without(c.from, c.to); len(dropped) > 0 {
-		return fmt.Sprintf("leader %d asked to drop %s from the ISR", c.leader, state.NameBrokers(dropped))
+		return fmt.Sprintf("leader %d asked to drop %s from the ISR", c.leader, model.NameBrokers(dropped))
 	}
 	return fmt.Sprintf("leader %d asked for the ISR %s", c.leader, model.JoinIDs(c.to))
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
@@ -132,7 +131,7 @@ func whereLost(losses []whatif.Loss) string {
 	}
 
 	slices.Sort(brokers)
-	where := "stored on " + state.NameBrokers(slices.Compact(brokers))
+	where := "stored on " + model.NameBrokers(slices.Compact(brokers))
 	if minOffsets > 0 {
 		return fmt.Sprintf(" (at least %d offsets, %s)", minOffsets, where)
 	}

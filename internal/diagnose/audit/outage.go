@@ -8,6 +8,7 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
+	"kstate/model"
 	"kstate/model/znode"
 )
 
@@ -101,7 +102,7 @@ func (a *Result) assessOutage(ctx context.Context, brokers []int32, simulate sto
 		if otherwise := a.checker.IfControllerFails(); otherwise != "" {
 			nextStep += " (" + otherwise + ")"
 		}
-		return nil, source.Unknown(fmt.Errorf(undecided, state.NameBrokers(brokers), patience, nextStep))
+		return nil, source.Unknown(fmt.Errorf(undecided, model.NameBrokers(brokers), patience, nextStep))
 	}
 
 	effects, err := simulate(live)
@@ -163,7 +164,7 @@ func (a *Result) ifDownInPaste(o *Outage) (*Outage, error) {
 	if o.Safe {
 		const undecided = "cannot tell whether it is safe to stop %s: " +
 			"the paste shows no obstacle, but it omits the controller and any other topics. Pass --zookeeper"
-		return nil, source.Unknown(fmt.Errorf(undecided, state.NameBrokers(o.Brokers)))
+		return nil, source.Unknown(fmt.Errorf(undecided, model.NameBrokers(o.Brokers)))
 	}
 
 	if a.Cluster.CheckFacts(state.Assignments) == nil {

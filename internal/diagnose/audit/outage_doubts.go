@@ -43,7 +43,7 @@ func dropUnstable(effects *whatif.Difference, unstable state.UnstablePaths) {
 
 // unstableError returns the error for a verdict that depends on unstable znodes.
 func unstableError(brokers []int32, unstable state.UnstablePaths) error {
-	return fmt.Errorf("cannot tell whether it is safe to stop %s: %s; try again", state.NameBrokers(brokers), unstable)
+	return fmt.Errorf("cannot tell whether it is safe to stop %s: %s; try again", model.NameBrokers(brokers), unstable)
 }
 
 // checkTakeover returns an error if kstate can't confirm that the remaining brokers would take over
@@ -63,7 +63,7 @@ func (a *Result) checkTakeover(brokers []int32) error {
 	}
 
 	if err := a.checkControllerWorks(brokers); err != nil {
-		return fmt.Errorf("cannot tell whether it is safe to stop %s: %w", state.NameBrokers(brokers), err)
+		return fmt.Errorf("cannot tell whether it is safe to stop %s: %w", model.NameBrokers(brokers), err)
 	}
 	return a.checkFactsWereRead(brokers, state.AllFacts)
 }
@@ -117,12 +117,12 @@ func (a *Result) checkFactsWereRead(brokers []int32, required state.Facts) error
 		trustGivenValue := minISRGiven && missing.Path == znode.ConfigBrokersPath
 		if !trustGivenValue {
 			return fmt.Errorf("cannot tell whether it is safe to stop %s, because %s is unknown: %w",
-				state.NameBrokers(brokers), config.MinISR, missing)
+				model.NameBrokers(brokers), config.MinISR, missing)
 		}
 	}
 
 	if missing := a.Cluster.CheckFacts(required); missing != nil {
-		return fmt.Errorf("cannot tell whether it is safe to stop %s: %w", state.NameBrokers(brokers), missing)
+		return fmt.Errorf("cannot tell whether it is safe to stop %s: %w", model.NameBrokers(brokers), missing)
 	}
 	return nil
 }
@@ -144,7 +144,7 @@ func (a *Result) checkUnknownSettings(o *Outage, predict func(state.Alternative)
 		}
 		if len(effects.Lost) > 0 {
 			return fmt.Errorf("cannot tell whether it is safe to stop %s: %s would lose records unless %s",
-				state.NameBrokers(o.Brokers), text.FirstOf(effects.Lost, maxNamedInReason, ", "), variant.Assumption)
+				model.NameBrokers(o.Brokers), text.FirstOf(effects.Lost, maxNamedInReason, ", "), variant.Assumption)
 		}
 	}
 	return nil

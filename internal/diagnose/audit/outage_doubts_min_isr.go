@@ -36,7 +36,7 @@ func (a *Result) checkUnknownMinISR(brokers []int32, shrunk []whatif.Shrunk) err
 	}
 	return fmt.Errorf(
 		"cannot tell whether it is safe to stop %s: %s would be left with %s in sync (%s), and %s",
-		state.NameBrokers(brokers), text.Plural(len(named), "partition"), remaining,
+		model.NameBrokers(brokers), text.Plural(len(named), "partition"), remaining,
 		text.FirstOf(named, maxNamedInReason, ", "), a.explainUnknownMinISR(smallest.Missing))
 }
 

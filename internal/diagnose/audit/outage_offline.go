@@ -3,7 +3,6 @@ package audit
 import (
 	"slices"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
@@ -29,7 +28,7 @@ func (a *Result) markUnsafeIfNeededForRecovery(o *Outage) {
 
 	if len(o.Offline) > 0 {
 		o.Safe = false
-		o.Reason = state.NameBrokers(o.Brokers) +
+		o.Reason = model.NameBrokers(o.Brokers) +
 			" may be needed to bring these offline partitions back: " + shortList(o.Offline)
 	}
 }

@@ -28,7 +28,7 @@ func stopOnCopy(
 
 	after := before.Fork()
 	defer after.Close()
-	task := after.CountSteps(ctx, "stopping "+state.NameBrokers(brokers)+" on a copy")
+	task := after.CountSteps(ctx, "stopping "+model.NameBrokers(brokers)+" on a copy")
 	defer task.End()
 
 	if err := after.Change(stopChanges(whole, brokers)...); err != nil {

@@ -93,7 +93,7 @@ func (a *Result) previewOnCopy(
 	ctx context.Context, preview *model.ElectionPreview, brokers []int32,
 ) (*whatif.Difference, error) {
 	if live, err := a.liveAmong(brokers); len(live) == 0 {
-		return nil, cmp.Or(err, errors.New(state.NameBrokers(brokers)+" is not registered"))
+		return nil, cmp.Or(err, errors.New(model.NameBrokers(brokers)+" is not registered"))
 	}
 
 	before, err := copyForStop(ctx, a.Snapshot, a.Cluster, brokers)

@@ -25,7 +25,7 @@ func shortList(partitions []string) string { return text.FirstOf(partitions, max
 func (a *Result) judgeUnregistered(o *Outage) {
 	responding := filter(o.Brokers, func(id int32) bool { return a.Cluster.Zombie(id) != nil })
 	if len(responding) > 0 && a.Cluster.AllRunWithoutZooKeeper() {
-		o.Reason = state.NameBrokers(responding) + " may be serving clients without ZooKeeper, " +
+		o.Reason = model.NameBrokers(responding) + " may be serving clients without ZooKeeper, " +
 			"and no registered broker can take over. Restore the connection to ZooKeeper first"
 		return
 	}
@@ -33,7 +33,7 @@ func (a *Result) judgeUnregistered(o *Outage) {
 	o.Safe = true
 	switch {
 	case slices.ContainsFunc(o.Brokers, a.Cluster.View().RunsUnregistered):
-		o.Reason = "the controller already treats " + state.NameBrokers(o.Brokers) + " as down"
+		o.Reason = "the controller already treats " + model.NameBrokers(o.Brokers) + " as down"
 	case len(o.Brokers) == 1:
 		o.Reason = fmt.Sprintf("broker %d is already down", o.Brokers[0])
 	default:

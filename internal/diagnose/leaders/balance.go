@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/util/text"
 	"kstate/model"
 )
@@ -66,7 +65,7 @@ func (p *planner) balance() {
 
 	if drained := p.drainedTargets(); len(drained) > 0 {
 		p.warn("if you drained %s, this will undo the drain; to go back to the previous "+
-			"order instead, run kstate elect restore", state.NameBrokers(drained))
+			"order instead, run kstate elect restore", model.NameBrokers(drained))
 	}
 	p.warnAboutOutOfSync(outOfSync)
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/internal/cluster/state"
 	"kstate/model"
 	"kstate/model/command"
 )
@@ -41,7 +40,7 @@ func (p *planner) drain() {
 
 	if earlier := p.drainedTargets(); len(earlier) > 0 {
 		p.warn("if you drained %s, this will undo that drain. To avoid this, drain them together: --broker %s",
-			state.NameBrokers(earlier), model.JoinIDs(slices.Concat(earlier, drained)))
+			model.NameBrokers(earlier), model.JoinIDs(slices.Concat(earlier, drained)))
 	}
 	p.plan.Outcome = p.whyNothingToDrain(drained)
 }
@@ -85,7 +84,7 @@ func (p *planner) checkDrainedBrokers(drained []int32) {
 // describeDrain sets the plan's descriptions, such as "drain broker 1" and "broker 1 drained".
 func (p *planner) describeDrain(drained []int32) {
 	cmd := &p.plan.Command
-	target := state.NameBrokers(drained)
+	target := model.NameBrokers(drained)
 	if len(cmd.Brokers) == 0 && cmd.Rack != "" {
 		target = "rack " + cmd.Rack
 	}
@@ -208,7 +207,7 @@ func (p *planner) whyNoOtherLeader(tp model.TopicPartition, part *model.Partitio
 
 // whyNothingToDrain returns the outcome to show if the plan has no changes.
 func (p *planner) whyNothingToDrain(drained []int32) string {
-	brokers := state.NameBrokers(drained)
+	brokers := model.NameBrokers(drained)
 	leadsAny := slices.ContainsFunc(drained, func(id int32) bool { return p.View.Leads(id) > 0 })
 	switch {
 	case len(p.plan.Skips) == 0:

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -40,5 +39,5 @@ func RackUnknown(v *model.View, named []int32) string {
 	if len(down) == 0 {
 		return ""
 	}
-	return "ZooKeeper does not show the rack of a broker that is down, so this skips " + state.NameBrokers(down)
+	return "ZooKeeper does not show the rack of a broker that is down, so this skips " + model.NameBrokers(down)
 }

@@ -39,7 +39,7 @@ func start(ids ...int32) Plan {
 	a := action{
 		kind:    StartBroker,
 		verb:    finding.ActionStart,
-		words:   "start " + nameBrokers(ids),
+		words:   "start " + model.NameBrokers(ids),
 		brokers: ids,
 		changes: changesOnBrokers(ids, brokerUp),
 	}
@@ -55,7 +55,7 @@ func start(ids ...int32) Plan {
 func startEmpty(ids ...int32) Plan {
 	words := singularOrPlural(ids,
 		fmt.Sprintf("start an empty broker with id %d", ids[0]),
-		"start "+nameBrokers(ids)+" with empty disks")
+		"start "+model.NameBrokers(ids)+" with empty disks")
 	plan := planOf(action{
 		kind:    StartEmptyBroker,
 		verb:    finding.ActionStartEmpty,
@@ -110,7 +110,7 @@ func stop(id int32) Plan {
 
 // kill returns a plan that ends the brokers' processes without letting them run on.
 func kill(ids ...int32) Plan {
-	return planOf(action{verb: finding.ActionStop, words: "kill -9 " + nameBrokers(ids), brokers: ids})
+	return planOf(action{verb: finding.ActionStop, words: "kill -9 " + model.NameBrokers(ids), brokers: ids})
 }
 
 // moveController returns a plan that forces a controller election by deleting /controller.
@@ -131,7 +131,7 @@ func awaitSync(kind finding.RemedyKind, ids ...int32) Plan {
 	return planOf(action{
 		kind:    kind,
 		verb:    finding.ActionWait,
-		words:   "wait for " + nameBrokers(ids) + " to catch up",
+		words:   "wait for " + model.NameBrokers(ids) + " to catch up",
 		brokers: ids,
 		changes: changesOnBrokers(ids, replicasCatchUp),
 	})
@@ -205,7 +205,7 @@ func (ab *actionBuilder) removeLogs(list []model.TopicPartition) Plan {
 
 // brokersInTurn names the brokers, followed by "one at a time" if there are several.
 func brokersInTurn(ids []int32) string {
-	return nameBrokers(ids) + singularOrPlural(ids, "", " one at a time")
+	return model.NameBrokers(ids) + singularOrPlural(ids, "", " one at a time")
 }
 
 // singularOrPlural chooses the singular or the plural wording according to the length of list.

@@ -66,7 +66,7 @@ func (ab *actionBuilder) cancelReassignment(tp model.TopicPartition) Plan {
 	return planOf(action{
 		kind:              CancelMove,
 		verb:              finding.ActionRun,
-		words:             fmt.Sprintf("cancel the reassignment, leaving %s on %s", tp, nameBrokers(original)),
+		words:             fmt.Sprintf("cancel the reassignment, leaving %s on %s", tp, model.NameBrokers(original)),
 		command:           ab.viaBrokers(kstate("reassign --cancel", partitionOptions(tp))),
 		dashboardCommands: []command.Command{command.Reassign{TopicPartition: tp, Cancel: true}},
 		changes:           []finding.Change{reassignRequest(tp, nil)},

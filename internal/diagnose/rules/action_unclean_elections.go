@@ -156,5 +156,5 @@ func (ab *actionBuilder) unknownLogsCaveat(tp model.TopicPartition) string {
 	if len(live) < 2 || !slices.ContainsFunc(live, unknown) {
 		return ""
 	}
-	return "kstate can't tell which of " + nameBrokers(live) + " has the most records"
+	return "kstate can't tell which of " + model.NameBrokers(live) + " has the most records"
 }

@@ -80,7 +80,7 @@ func (e *explanationBuilder) outOfSyncReasons(tp model.TopicPartition, p *model.
 	if unexplained != nil {
 		slices.Sort(unexplained)
 		verb := singularOrPlural(unexplained, "has", "have")
-		reasons = append(reasons, fmt.Sprintf("%s %s not caught up", nameBrokers(unexplained), verb))
+		reasons = append(reasons, fmt.Sprintf("%s %s not caught up", model.NameBrokers(unexplained), verb))
 	}
 	return reasons, explained
 }
@@ -109,7 +109,7 @@ func (e *explanationBuilder) outageReasons(tp model.TopicPartition, ids []int32)
 	if !e.view.ShowsWhoIsDown() {
 		condition = "out of sync and may be down"
 	}
-	shared := fmt.Sprintf("%s %s %s", nameBrokers(unregistered), isOrAre(len(unregistered)), condition)
+	shared := fmt.Sprintf("%s %s %s", model.NameBrokers(unregistered), isOrAre(len(unregistered)), condition)
 	return slices.Insert(reasons, 0, shared)
 }
 

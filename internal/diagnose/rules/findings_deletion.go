@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/finding"
@@ -76,7 +75,7 @@ func (b blocker) stallText() string {
 func (c *knownCluster) blockersText(blockers []blocker) string {
 	brokerIDs, phrases := c.splitBlockers(blockers)
 	if brokerIDs != nil {
-		phrases = slices.Insert(phrases, 0, state.NameFirstBrokers(brokerIDs, maxItemsShown))
+		phrases = slices.Insert(phrases, 0, model.NameFirstBrokers(brokerIDs, maxItemsShown))
 	}
 	return text.FirstOf(phrases, maxItemsShown, ", ")
 }

@@ -74,7 +74,7 @@ func withStagesJoined(r finding.Remedy) *finding.Remedy {
 	for stages := range slices.Chunk(joinable, stagesPerLine) {
 		var groups []string
 		for _, stage := range stages {
-			groups = append(groups, nameBrokers(stage.Brokers))
+			groups = append(groups, model.NameBrokers(stage.Brokers))
 		}
 		instruction := "start " + strings.Join(groups, ", then ") + ", waiting for each group to come up"
 		joined = append(joined, finding.Action{Do: instruction})

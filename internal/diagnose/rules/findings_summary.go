@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/finding"
@@ -25,7 +24,7 @@ func Summary(list []finding.Finding, minSeverity finding.Severity) (summary stri
 	deadBrokers, groups := groupForSummary(list, minSeverity)
 	if len(deadBrokers) > 0 {
 		anyRuns := slices.ContainsFunc(list, func(f finding.Finding) bool { return f.RunsUnregistered })
-		names := state.NameFirstBrokers(deadBrokers, brokersInSummary)
+		names := model.NameFirstBrokers(deadBrokers, brokersInSummary)
 		summary = names + " " + isOrAre(len(deadBrokers)) + " " + model.Absence(anyRuns)
 	}
 

@@ -168,8 +168,5 @@ func isOrAre(n int) string {
 // case-sensitive name.
 func capitalizeFirst(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
 
-// nameBrokers returns a phrase that names the given brokers, such as "broker 2".
-func nameBrokers(ids []int32) string { return state.NameBrokers(ids) }
-
 // maxItemsShown is the most items that a message lists before it abbreviates the rest.
 const maxItemsShown = 12

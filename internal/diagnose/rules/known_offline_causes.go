@@ -88,13 +88,13 @@ func (c *knownCluster) describeLostISR(isr []int32) string {
 	case onlyOffline && len(isr) == 1:
 		return fmt.Sprintf("its only in-sync replica, on broker %d, is offline", isr[0])
 	case onlyOffline:
-		return fmt.Sprintf("its in-sync replicas, on %s, are all offline", nameBrokers(isr))
+		return fmt.Sprintf("its in-sync replicas, on %s, are all offline", model.NameBrokers(isr))
 	case slices.ContainsFunc(isr, c.hasUnparsableRegistration):
-		return fmt.Sprintf("its in-sync replicas are on %s, and their registrations cannot be read", nameBrokers(isr))
+		return fmt.Sprintf("its in-sync replicas are on %s, and their registrations cannot be read", model.NameBrokers(isr))
 	case len(isr) == 1:
 		return fmt.Sprintf("its only in-sync replica is on broker %d, which is %s", isr[0], c.describeAbsence(isr[0]))
 	}
-	return fmt.Sprintf("its in-sync replicas are on %s, which are all %s", nameBrokers(isr), c.describeAbsence(isr...))
+	return fmt.Sprintf("its in-sync replicas are on %s, which are all %s", model.NameBrokers(isr), c.describeAbsence(isr...))
 }
 
 // isrIsOnlyOffline reports whether at least one broker in isr is registered and none has an unparsable
@@ -177,7 +177,7 @@ func (c *knownCluster) doubtfulWriters(tp model.TopicPartition) []string {
 func (c *knownCluster) leaderlessCause(tp model.TopicPartition, p *model.Partition) finding.Cause {
 	description := "it has no leader"
 	if p.Leadership != nil && len(p.Leadership.ISR) > 0 {
-		description += ", and only " + nameBrokers(p.Leadership.ISR) + " could lead it without losing records"
+		description += ", and only " + model.NameBrokers(p.Leadership.ISR) + " could lead it without losing records"
 	}
 
 	return finding.Cause{

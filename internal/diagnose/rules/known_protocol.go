@@ -81,5 +81,5 @@ func (c *knownCluster) protocolText(oldBroker int32) string {
 	newer := c.tooNewFor(oldBroker)
 	protocol := c.answer(newer[0]).Settings[config.Protocol]
 	return fmt.Sprintf("broker %d's release (%s) is too old for %s=%s on %s",
-		oldBroker, releases, config.Protocol, protocol, nameBrokers(newer))
+		oldBroker, releases, config.Protocol, protocol, model.NameBrokers(newer))
 }

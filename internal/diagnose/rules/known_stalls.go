@@ -199,8 +199,8 @@ func (c *knownCluster) firstStall(follower int32) *replicationStall {
 
 // describeStall returns the two parts of the text of a stall's finding.
 func (c *knownCluster) describeStall(stall *replicationStall) (headline, details string) {
-	followers := nameBrokers(stall.followers)
-	leaders := nameBrokers(stall.leaders())
+	followers := model.NameBrokers(stall.followers)
+	leaders := model.NameBrokers(stall.leaders())
 	partitions := NamePartitions(stall.partitions)
 
 	switch {

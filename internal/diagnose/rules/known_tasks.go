@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
+	"kstate/model"
 	"kstate/model/finding"
 )
 
@@ -44,7 +45,7 @@ func (c *knownCluster) whyOverdue(task state.Task) string {
 	})
 	remark := ""
 	if len(suspects) > 0 {
-		remark = fmt.Sprintf(" (%s %s not in sync with any other broker)", nameBrokers(suspects), isOrAre(len(suspects)))
+		remark = fmt.Sprintf(" (%s %s not in sync with any other broker)", model.NameBrokers(suspects), isOrAre(len(suspects)))
 	}
 	return "it has started and is waiting either for a broker to delete its replicas" + remark +
 		" or for the controller"

@@ -57,7 +57,7 @@ func (rp *remedyPlanner) awaitFollowers(tp model.TopicPartition, ids ...int32) P
 	}
 
 	measureAgain := inspectionStep("audit again in a minute. If the lag on %s has not shrunk, the likely cause is %s; "+
-		"remove the bottleneck or reduce the write load", nameBrokers(unexplained), slowness)
+		"remove the bottleneck or reduce the write load", model.NameBrokers(unexplained), slowness)
 	return sequence(measureAgain, waitFor(ids...))
 }
 

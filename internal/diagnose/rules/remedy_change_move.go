@@ -28,7 +28,7 @@ func (rp *remedyPlanner) replaceMove(tp model.TopicPartition, p *model.Partition
 		target = rp.withSpareBrokers(target, needed)
 	}
 
-	words := fmt.Sprintf("change the reassignment of %s to target %s", tp, nameBrokers(target))
+	words := fmt.Sprintf("change the reassignment of %s to target %s", tp, model.NameBrokers(target))
 	return []Plan{rp.retarget(words, tp, target)}
 }
 
@@ -95,7 +95,7 @@ func (rp *remedyPlanner) ifBrokersDoNotExist(ids []int32) *Plan {
 		}
 	}
 
-	condition := "if " + nameBrokers(mayNotExist) + singularOrPlural(mayNotExist, " does not exist", " do not exist")
+	condition := "if " + model.NameBrokers(mayNotExist) + singularOrPlural(mayNotExist, " does not exist", " do not exist")
 	return new(plan.withCondition(condition))
 }
 

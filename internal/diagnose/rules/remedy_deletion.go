@@ -33,7 +33,7 @@ func (rp *remedyPlanner) unblockDeletion(f *finding.Finding) (plans []Plan) {
 		if !slices.ContainsFunc(rp.startGroup(down), rp.holdsLastCopy) {
 			plans = append(plans, ifDisks(rp.startWithLostDisks(down, down), nil, down))
 		}
-		goneForGood := fmt.Sprintf("if %s %s gone for good", nameBrokers(down), isOrAre(len(down)))
+		goneForGood := fmt.Sprintf("if %s %s gone for good", model.NameBrokers(down), isOrAre(len(down)))
 		plans = append(plans, rp.removeFromAssignments(down, name).withCondition(goneForGood))
 	}
 

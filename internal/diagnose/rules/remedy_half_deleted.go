@@ -80,7 +80,7 @@ func (rp *remedyPlanner) mustQueryBeforeStarting(group []int32) bool {
 
 // queryBeforeStarting returns a step that leaves the start of the given brokers to an audit that queries the others.
 func queryBeforeStarting(ids []int32) Plan {
-	task := "query the brokers before you start " + nameBrokers(ids) + ", and follow the advice that you get then"
+	task := "query the brokers before you start " + model.NameBrokers(ids) + ", and follow the advice that you get then"
 	plan := askBrokers(task)
 	plan.postponed = ids
 	return plan
@@ -113,7 +113,7 @@ func (rp *remedyPlanner) startLast(group []int32) []int32 {
 
 // auditBeforeStarting returns a step that leaves the start of the given brokers to the next audit.
 func auditBeforeStarting(ids []int32) Plan {
-	plan := auditAgain().withTextAppended(" before you start %s", nameBrokers(ids))
+	plan := auditAgain().withTextAppended(" before you start %s", model.NameBrokers(ids))
 	plan.postponed = ids
 	return plan
 }

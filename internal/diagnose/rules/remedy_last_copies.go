@@ -41,7 +41,7 @@ func (rp *remedyPlanner) saveLogs(ids []int32) Plan {
 	slices.SortFunc(partitions, model.TopicPartition.Compare)
 	sources := slices.DeleteFunc(sortedKeys(hasLastCopy), func(id int32) bool { return !slices.Contains(ids, id) })
 
-	words := fmt.Sprintf("save a copy of the logs for %s on %s", NamePartitions(partitions), nameBrokers(sources))
+	words := fmt.Sprintf("save a copy of the logs for %s on %s", NamePartitions(partitions), model.NameBrokers(sources))
 	if len(partitions) > FewLines+1 { // NamePartitions has shortened the list
 		words += " (kstate audit --limit 0 lists them all)"
 	}

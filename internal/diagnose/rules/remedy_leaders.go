@@ -61,7 +61,7 @@ func (rp *remedyPlanner) evenOutLeaders(*finding.Finding) []Plan {
 // drained of their leaders on purpose, the plan applies only if they weren't.
 func (rp *remedyPlanner) balanceUnlessDrained() Plan {
 	if drained := leaders.LookDrained(rp.view); drained != nil {
-		return rp.balanceLeaders().withCondition("if you have not drained " + nameBrokers(drained))
+		return rp.balanceLeaders().withCondition("if you have not drained " + model.NameBrokers(drained))
 	}
 	return rp.balanceLeaders()
 }
@@ -70,7 +70,7 @@ func (rp *remedyPlanner) balanceUnlessDrained() Plan {
 // drained. It can't be simulated, because the order is stored only in the operator's file.
 func restoreOrder(drained []int32) Plan {
 	return manualStep("restore the saved order when you are done (kstate elect restore FILE)").
-		withCondition("if you have drained " + nameBrokers(drained))
+		withCondition("if you have drained " + model.NameBrokers(drained))
 }
 
 // SkewSample returns a few topics to include in a simulation so that it reproduces the uneven

@@ -181,7 +181,7 @@ func (rp *remedyPlanner) ifOtherTopicID(p Plan, list []model.TopicPartition) Pla
 
 // topicIDFile tells the operator where the brokers store the topic ID of tp's logs.
 func (rp *remedyPlanner) topicIDFile(tp model.TopicPartition) string {
-	return fmt.Sprintf("%s/partition.metadata on %s", tp, nameBrokers(rp.liveReplicas(tp)))
+	return fmt.Sprintf("%s/partition.metadata on %s", tp, model.NameBrokers(rp.liveReplicas(tp)))
 }
 
 // writeStateBack returns a plan that rewrites the state znodes of the listed partitions, which must belong to

@@ -84,14 +84,14 @@ func (rp *remedyPlanner) finishDrain() Plan {
 
 	return planOf(action{
 		verb:              finding.ActionOther,
-		words:             "drain " + nameBrokers(brokers) + " again to finish the drain",
+		words:             "drain " + model.NameBrokers(brokers) + " again to finish the drain",
 		dashboardCommands: []command.Command{command.MoveLeaders{Goal: command.DrainLeaders, Brokers: brokers}},
 	}).withoutSimulation()
 }
 
 // finishIfDraining is finishDrain for a drain of which kstate has no record.
 func (rp *remedyPlanner) finishIfDraining(brokers []int32) Plan {
-	return rp.finishDrain().withCondition("if you are draining " + nameBrokers(brokers))
+	return rp.finishDrain().withCondition("if you are draining " + model.NameBrokers(brokers))
 }
 
 // hasUnfinishedDrain reports whether kstate has a record of a drain that has not reached its goal.

@@ -15,14 +15,14 @@ func (rp *remedyPlanner) matchProtocols(old int32) []Plan {
 	allOld := rp.tooOldFor(newer)
 
 	upgrade := manualStartStep([]int32{old},
-		"upgrade broker %d to the same release as %s and restart it", old, nameBrokers(newer))
+		"upgrade broker %d to the same release as %s and restart it", old, model.NameBrokers(newer))
 	if others := model.Without(allOld, []int32{old}); len(others) > 0 {
 		upgrade = upgrade.withSideEffect(finding.HarmsWrites, fmt.Sprintf(
 			"on the new protocol, broker %d can't fetch from %s, so writes may fail until every broker is upgraded",
-			old, nameBrokers(others)))
+			old, model.NameBrokers(others)))
 	}
 
-	setting := fmt.Sprintf("the same %s as %s", config.Protocol, nameBrokers(allOld))
+	setting := fmt.Sprintf("the same %s as %s", config.Protocol, model.NameBrokers(allOld))
 	if protocol, known := rp.lowestProtocol(allOld); known {
 		setting = fmt.Sprintf("%s=%s", config.Protocol, protocol)
 	}

@@ -58,7 +58,7 @@ func Postponed(p Plan) Plan {
 	postponed := inspectionStep("fix the other findings first, then run kstate audit again")
 	if emptyBrokers := p.Brokers(finding.ActionStartEmpty); emptyBrokers != nil {
 		postponed = inspectionStep("do not start %s yet, or other replicas may delete their records. "+
-			"Fix the other findings, then run kstate audit again", nameBrokers(emptyBrokers))
+			"Fix the other findings, then run kstate audit again", model.NameBrokers(emptyBrokers))
 	}
 	postponed.Else = p.Else
 	return postponed.withCondition(p.condition, p.facts...)

@@ -51,7 +51,7 @@ func (c *Checker) Rescue(topics []string) (remedy finding.Remedy, needed bool) {
 
 // rescue returns the plan that ends the holders' processes, cancels the deletion, and starts them again.
 func (rp *remedyPlanner) rescue(logs awaitedLogs) Plan {
-	holders := nameBrokers(logs.holders)
+	holders := model.NameBrokers(logs.holders)
 	topics := topicsOf(logs.partitions)
 
 	partitions := NamePartitions(logs.partitions)

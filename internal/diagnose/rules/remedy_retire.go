@@ -174,7 +174,7 @@ const lastStaticID = 1000
 
 // ifGoneForGood returns the condition under which the given brokers should be retired.
 func ifGoneForGood(ids []int32) string {
-	condition := fmt.Sprintf("if %s %s gone for good", nameBrokers(ids), isOrAre(len(ids)))
+	condition := fmt.Sprintf("if %s %s gone for good", model.NameBrokers(ids), isOrAre(len(ids)))
 	if slices.Equal(ids, []int32{lastStaticID}) {
 		condition += ", or was kstate's own controller"
 	}

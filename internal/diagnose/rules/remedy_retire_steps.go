@@ -17,7 +17,7 @@ import (
 // retirement, because a broker that is recovering its logs after a crash looks the same as a dead one.
 func checkNotStarting(gone []int32) Plan {
 	words := fmt.Sprintf("make sure that %s %s not starting up (a broker registers only after recovering its logs)",
-		nameBrokers(gone), isOrAre(len(gone)))
+		model.NameBrokers(gone), isOrAre(len(gone)))
 	return planOf(action{verb: finding.ActionLook, words: words, preparatory: true})
 }
 
@@ -68,7 +68,7 @@ func (rp *remedyPlanner) removeFromAssignments(gone []int32, topics ...string) P
 		beingDeleted := rp.view.IsQueued(topic)
 		words := fmt.Sprintf("edit %s to assign other brokers to the partitions with no replicas left", path)
 		if beingDeleted {
-			words = fmt.Sprintf("remove %s from %s", nameBrokers(gone), path)
+			words = fmt.Sprintf("remove %s from %s", model.NameBrokers(gone), path)
 		}
 
 		edit := rp.rewrite(words, topic, func(n int32, a *model.ReplicaAssignment) {
@@ -82,7 +82,7 @@ func (rp *remedyPlanner) removeFromAssignments(gone []int32, topics ...string) P
 	}
 
 	// It takes a new controller to load the edited assignments.
-	return sequence(series(edits, "remove %s from the znodes for %d topics", nameBrokers(gone), len(topics)), moveController())
+	return sequence(series(edits, "remove %s from the znodes for %d topics", model.NameBrokers(gone), len(topics)), moveController())
 }
 
 // reassignRetiredReplicas returns a plan that moves the partitions in r.toReassign off the lost brokers.

@@ -17,7 +17,7 @@ import (
 // repairFetching returns a plan to diagnose and fix a follower that can't fetch from the given leaders.
 func repairFetching(follower int32, leaders ...int32) Plan {
 	words := fmt.Sprintf("fix the cause so that broker %d can fetch from the %s, %s",
-		follower, singularOrPlural(leaders, "leader", "leaders"), nameBrokers(leaders))
+		follower, singularOrPlural(leaders, "leader", "leaders"), model.NameBrokers(leaders))
 	repair := repairNetwork(words, append([]int32{follower}, leaders...)...)
 	return sequence(findCause(follower, slowness+", or else "+connectionFaults, serverLog), repair)
 }

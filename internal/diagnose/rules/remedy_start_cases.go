@@ -87,10 +87,10 @@ func (rp *remedyPlanner) canStayDown(id int32) bool {
 func ifDisks(p Plan, kept, lost []int32) Plan {
 	var words []string
 	if len(lost) > 0 {
-		words = append(words, nameBrokers(lost)+singularOrPlural(lost, " has lost its disk", " have lost their disks"))
+		words = append(words, model.NameBrokers(lost)+singularOrPlural(lost, " has lost its disk", " have lost their disks"))
 	}
 	if len(kept) > 0 {
-		words = append(words, nameBrokers(kept)+singularOrPlural(kept, " still has its data", " still have their data"))
+		words = append(words, model.NameBrokers(kept)+singularOrPlural(kept, " still has its data", " still have their data"))
 	}
 
 	facts := append(factsAbout(finding.FactDiskLost, lost...), factsAbout(finding.FactDiskKept, kept...)...)

@@ -31,7 +31,7 @@ func (d *downtime) affected() []model.TopicPartition {
 // broker is stopped, the phrase names it to avoid confusion with any dead broker that the plan starts.
 func (d *downtime) period() string {
 	if len(d.stopped) == 1 {
-		return "while " + nameBrokers(d.stopped) + " is stopped"
+		return "while " + model.NameBrokers(d.stopped) + " is stopped"
 	}
 	return "while a broker is stopped"
 }
@@ -175,7 +175,7 @@ func (rp *remedyPlanner) afterHarmlessStarts(p Plan) Plan {
 	// to the broker's own remedy, which has a case for each lost disk.
 	if slices.ContainsFunc(group, rp.holdsLastCopy) {
 		return p.withCaveat(fmt.Sprintf("if you can, bring back %s first (see kstate why broker %d)",
-			nameBrokers(group), group[0]))
+			model.NameBrokers(group), group[0]))
 	}
 
 	extended := sequence(rp.startInOrder(group, rp.leaderlessPartitions()), awaitSync(AwaitReplica, group...), p)
@@ -187,7 +187,7 @@ func (rp *remedyPlanner) afterHarmlessStarts(p Plan) Plan {
 	// Tell the operator what the starts prevent.
 	for _, warning := range withoutStarts.warnings() {
 		if !slices.Contains(withStarts.warnings(), warning) {
-			extended = extended.withCaveat(fmt.Sprintf("without %s, %s", nameBrokers(group), warning))
+			extended = extended.withCaveat(fmt.Sprintf("without %s, %s", model.NameBrokers(group), warning))
 		}
 	}
 	return extended

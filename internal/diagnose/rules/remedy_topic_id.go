@@ -20,7 +20,7 @@ import (
 func (rp *remedyPlanner) compareTopicIDs(tp model.TopicPartition) Plan {
 	replicas := slices.Sorted(slices.Values(rp.view.Assignment(tp).Replicas))
 	return inspectionStep("compare the topic id in ZooKeeper, %s, with %s/partition.metadata on %s",
-		rp.view.Topic(tp.Topic).ID, tp, nameBrokers(replicas))
+		rp.view.Topic(tp.Topic).ID, tp, model.NameBrokers(replicas))
 }
 
 // orRestoreTopicID adds an alternative to p that restores the topic ID in ZooKeeper, in case

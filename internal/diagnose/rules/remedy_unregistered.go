@@ -39,7 +39,7 @@ func (rp *remedyPlanner) reconnectingZombies(p Plan) Plan {
 }
 
 func reconnect(ids []int32) Plan {
-	return repairNetwork("restore the connection from "+nameBrokers(ids)+" to ZooKeeper", ids...)
+	return repairNetwork("restore the connection from "+model.NameBrokers(ids)+" to ZooKeeper", ids...)
 }
 
 // stopUnreconnected returns the plan for a zombie whose connection can't be restored soon. Its clients then

@@ -3,6 +3,7 @@ package rules
 import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
+	"kstate/model"
 	"kstate/model/finding"
 )
 
@@ -34,9 +35,9 @@ func findPreferredReplicasUneven(pass *checkPass) {
 	// The imbalance may be deliberate, if an operator has moved the leaders off some brokers.
 	hint := "only reordering will help (kstate elect balance)"
 	if draining := leaders.LookPartlyDrained(pass.view); draining != nil {
-		hint = "this looks like an unfinished drain of " + nameBrokers(draining)
+		hint = "this looks like an unfinished drain of " + model.NameBrokers(draining)
 	} else if drained := leaders.LookDrained(pass.view); drained != nil {
-		hint = "this looks like a drain of " + nameBrokers(drained)
+		hint = "this looks like a drain of " + model.NameBrokers(drained)
 	}
 
 	f := pass.reportf(finding.Finding{}, "the preferred replicas are unevenly spread")

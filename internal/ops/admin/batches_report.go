@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/source"
-	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 	"kstate/model/command"
@@ -68,7 +67,7 @@ func (r *batchRun) concludeWritten(followed bool) error {
 		end.Text = unserved.explain("The run ended with " + end.Text)
 	} else if len(r.unproven) > 0 {
 		end.Text += "; kstate went on although it could not confirm that " +
-			state.NameBrokers(r.unproven) + " took over"
+			model.NameBrokers(r.unproven) + " took over"
 	}
 
 	if len(end.Missed) > 0 || shortfall != "" {

@@ -122,7 +122,7 @@ func (d *draft) warnOfUncheckableLeaders(v *model.View, changes []command.Leader
 		}
 	}
 	if len(unchecked) > 0 {
-		d.warn(warnUncheckableLeaders, state.NameBrokers(unchecked))
+		d.warn(warnUncheckableLeaders, model.NameBrokers(unchecked))
 	}
 }
 

@@ -217,7 +217,7 @@ func (d *draft) expectOffline(tp model.TopicPartition, c state.Cancellation, liv
 	switch {
 	case c.NeedsElection() && len(down) > 0:
 		d.plan.expectFor(tp, "offline until you start %s and elect the replica with the most records",
-			state.NameBrokers(down))
+			model.NameBrokers(down))
 	case c.NeedsElection():
 		d.plan.expectFor(tp, "offline until you elect the replica with the most records")
 	case len(down) > 0:
@@ -243,7 +243,7 @@ func (d *draft) describeKept(topic string, kept keptPartitions) {
 			topic, text.Plural(kept.untouched, "partition"))
 	}
 	if len(kept.doubtful) > 0 {
-		d.warnOf(lossOfRecords, warnDoubtfulLogs, state.NameBrokers(kept.doubtful), topic)
+		d.warnOf(lossOfRecords, warnDoubtfulLogs, model.NameBrokers(kept.doubtful), topic)
 	}
 	if kept.offline > 0 {
 		d.warnOf(lossOfRecords, "records that were written to %s after the surviving broker went down may be gone", topic)

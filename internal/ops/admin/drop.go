@@ -136,7 +136,7 @@ func describeDrop(p *Plan, c command.DropStep, abandoned []*frame.HeldRequest) {
 	f := p.failover.pausedFrame
 	if failedBrokers := f.Pause.Gone; failedBrokers != nil {
 		p.Outcome = fmt.Sprintf("First kstate will take %s out of the ISRs, as after any failure. %s",
-			state.NameBrokers(failedBrokers), p.Outcome)
+			model.NameBrokers(failedBrokers), p.Outcome)
 	}
 	stopsBatches := c.Abandon && f.Pause.Request.Withdrawal.Deletions == nil
 	if stopsBatches && isMoreThanOneElection(f.Batches) {

@@ -89,7 +89,7 @@ func (p *Plan) warnOfLastCopies(format string, endangered lastCopies) {
 	holders := slices.Concat(slices.Collect(maps.Values(endangered))...)
 	slices.Sort(holders)
 	holders = slices.Compact(holders)
-	warning := fmt.Sprintf(format, state.NameBrokers(holders), text.FirstOf(partitions, maxListed, ", "))
+	warning := fmt.Sprintf(format, model.NameBrokers(holders), text.FirstOf(partitions, maxListed, ", "))
 
 	// The operator expects a deletion's own warning, so this one comes before it.
 	p.Warnings = slices.Insert(p.Warnings, 0, command.Warning{Text: warning, Rank: int(lossOfRecords)})

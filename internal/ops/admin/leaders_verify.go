@@ -118,7 +118,7 @@ func unservedIn(outcomes []ElectionOutcome) *unservedError {
 
 func (e *unservedError) Error() string {
 	partitions := text.FirstOf(e.partitions, maxListed, ", ")
-	leaders := state.NameBrokers(e.leaders)
+	leaders := model.NameBrokers(e.leaders)
 	if e.refused {
 		return fmt.Sprintf("clients can't write to %s because %s did not take over as leader", partitions, leaders)
 	}

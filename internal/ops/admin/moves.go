@@ -56,7 +56,7 @@ func deadTargets(v *model.View, a model.ReplicaAssignment) []int32 {
 }
 
 func describeDeadTargets(ids []int32) string {
-	return "it can't finish until you start " + state.NameBrokers(ids)
+	return "it can't finish until you start " + model.NameBrokers(ids)
 }
 
 // AddProgress fills in the replication progress of each move's new replicas, if the brokers have reported it.

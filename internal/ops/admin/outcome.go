@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/znode"
@@ -37,7 +36,7 @@ func (t *replicaTally) text(preposition string) string {
 	if t.total == 0 {
 		return "no replicas"
 	}
-	brokers := state.NameFirstBrokers(slices.Sorted(maps.Keys(t.byBroker)), brokersNamed)
+	brokers := model.NameFirstBrokers(slices.Sorted(maps.Keys(t.byBroker)), brokersNamed)
 	return fmt.Sprintf("%s %s %s", text.Plural(t.total, "replica"), preposition, brokers)
 }
 

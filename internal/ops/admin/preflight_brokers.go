@@ -111,7 +111,7 @@ func warnOfLaggingReplicas(p *Plan, after *model.View) (delayed map[string]bool)
 	if len(partitions) > 0 {
 		slices.Sort(brokers)
 		p.warn("the reassignment of %s will wait for the out-of-sync replicas on %s",
-			text.FirstOf(partitions, maxListed, ", "), state.NameBrokers(slices.Compact(brokers)))
+			text.FirstOf(partitions, maxListed, ", "), model.NameBrokers(slices.Compact(brokers)))
 	}
 	return delayed
 }
@@ -191,14 +191,14 @@ func describeLogDeletion(s *state.Cluster, topic string) string {
 
 	if len(now) == 0 {
 		return fmt.Sprintf("the logs for %s will be deleted as soon as the controller reaches %s",
-			topic, state.NameBrokers(later))
+			topic, model.NameBrokers(later))
 	}
-	description := fmt.Sprintf("the logs for %s will be deleted immediately on %s", topic, state.NameBrokers(now))
+	description := fmt.Sprintf("the logs for %s will be deleted immediately on %s", topic, model.NameBrokers(now))
 	switch {
 	case len(later) == 1:
 		description += fmt.Sprintf(", and on broker %d when it is back", later[0])
 	case len(later) > 1:
-		description += fmt.Sprintf(", and on %s when they are back", state.NameBrokers(later))
+		description += fmt.Sprintf(", and on %s when they are back", model.NameBrokers(later))
 	}
 	return description
 }

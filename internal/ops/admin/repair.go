@@ -154,9 +154,9 @@ func (d *draft) planRepairWithoutMoves(repair *Repair, goal placement.Goal, skip
 	case unknownBrokers != "":
 		d.plan.Nothing = unknownBrokers
 	case goal.Topic != "":
-		d.plan.Nothing = "topic " + goal.Topic + " has no replicas left to move off " + state.NameBrokers(goal.Replace)
+		d.plan.Nothing = "topic " + goal.Topic + " has no replicas left to move off " + model.NameBrokers(goal.Replace)
 	default:
-		d.plan.Nothing = "there are no replicas left to move off " + state.NameBrokers(goal.Replace)
+		d.plan.Nothing = "there are no replicas left to move off " + model.NameBrokers(goal.Replace)
 	}
 }
 

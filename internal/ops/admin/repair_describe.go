@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/placement"
 	"kstate/internal/util/text"
 	"kstate/model"
@@ -22,9 +21,9 @@ func repairTitle(goal placement.Goal) string {
 	case goal.Replace == nil:
 		return fmt.Sprintf("raise the replication factor of %s to %d", goal.Topic, goal.Factor)
 	case goal.Topic != "":
-		return fmt.Sprintf("replace %s in topic %s", state.NameBrokers(goal.Replace), goal.Topic)
+		return fmt.Sprintf("replace %s in topic %s", model.NameBrokers(goal.Replace), goal.Topic)
 	}
-	return "replace " + state.NameBrokers(goal.Replace)
+	return "replace " + model.NameBrokers(goal.Replace)
 }
 
 // copySummary says how many new replicas each broker gets.
@@ -114,7 +113,7 @@ func describeUnknownBrokers(v *model.View, ids []int32) string {
 	if len(unknown) == 0 {
 		return ""
 	}
-	return fmt.Sprintf(unknownBrokersText, state.NameBrokers(unknown), model.IDsOrNone(v.Live()))
+	return fmt.Sprintf(unknownBrokersText, model.NameBrokers(unknown), model.IDsOrNone(v.Live()))
 }
 
 // warnOfRefilling warns if a repair copies replicas to a broker that the running reassignments are
@@ -145,7 +144,7 @@ func (p *Plan) warnOfRefilling(v *model.View, goal placement.Goal) {
 	if goal.Replace != nil {
 		advice = ". To avoid that, pass --replace-broker " + model.JoinIDs(slices.Concat(goal.Replace, refilled))
 	}
-	p.warn(warnRefilling, state.NameBrokers(refilled), advice)
+	p.warn(warnRefilling, model.NameBrokers(refilled), advice)
 }
 
 // The longer messages about a repair.

@@ -121,7 +121,7 @@ func (d *draft) warnOfReplaced(configs *configZnodes, moves throttle.Moves, rate
 		}
 	}
 	for _, old := range slices.Sorted(maps.Keys(brokersByRate)) {
-		d.warnOf(sideEffect, "this will overwrite the rate of %s on %s", old, state.NameBrokers(brokersByRate[old]))
+		d.warnOf(sideEffect, "this will overwrite the rate of %s on %s", old, model.NameBrokers(brokersByRate[old]))
 	}
 
 	var dropped []model.TopicPartition
@@ -170,7 +170,7 @@ func describeRemoved(edits []throttle.Edit) string {
 		parts = append(parts, "the throttle of "+text.FirstOf(topics, maxListed, ", "))
 	}
 	if len(brokers) > 0 {
-		parts = append(parts, "the rates of "+state.NameFirstBrokers(brokers, brokersNamed))
+		parts = append(parts, "the rates of "+model.NameFirstBrokers(brokers, brokersNamed))
 	}
 	return strings.Join(parts, ", and ")
 }
