@@ -45,9 +45,6 @@ func decode(data []byte) (Set, error) {
 		return nil, fmt.Errorf(`its "version" is %d, but this kstate reads version %d`, head.Version, formatVersion)
 	}
 
-	if err := userfile.CheckUniqueKeys(data); err != nil {
-		return nil, err
-	}
 	doc := document{Contexts: Set{}}
 	in := json.NewDecoder(bytes.NewReader(data))
 	in.DisallowUnknownFields()
@@ -55,19 +52,38 @@ func decode(data []byte) (Set, error) {
 		return nil, explain(data, err)
 	}
 
+	if err := userfile.CheckUniqueKeys[document](data); err != nil {
+		return nil, err
+	}
 	if err := userfile.CheckNulls(data, isCollection.MatchString); err != nil {
 		return nil, err
 	}
 
-	for _, name := range doc.Contexts.Names() {
-		if err := CheckName(name); err != nil {
-			return nil, err
-		}
+	if err := checkNames(doc.Contexts.Names()); err != nil {
+		return nil, err
 	}
 	if doc.Contexts == nil { // the file has "contexts": null
 		return Set{}, nil
 	}
 	return doc.Contexts, nil
+}
+
+// checkNames rejects an invalid name, and two that differ only in case: a slip of the shift key would
+// then select another cluster.
+func checkNames(names []string) error {
+	byLowerCase := map[string]string{}
+	for _, name := range names {
+		if err := CheckName(name); err != nil {
+			return err
+		}
+
+		lower := strings.ToLower(name)
+		if other, taken := byLowerCase[lower]; taken {
+			return fmt.Errorf("the names %q and %q differ only in case", other, name)
+		}
+		byLowerCase[lower] = name
+	}
+	return nil
 }
 
 // explain rewrites an error of encoding/json for the operator, without the names of Go types.

@@ -57,7 +57,11 @@ func readBreakpoints(file string) ([]command.Breakpoint, error) {
 	if err := json.Unmarshal(data, &saved); err != nil {
 		return saved, userfile.LocateJSONError(data, err)
 	}
-	return saved, cmp.Or(userfile.CheckUniqueKeys(data), userfile.CheckNulls(data, nil), checkFieldNames(text))
+	return saved, cmp.Or(
+		userfile.CheckUniqueKeys[[]command.Breakpoint](data),
+		userfile.CheckNulls(data, nil),
+		checkFieldNames(text),
+	)
 }
 
 // checkFieldNames returns an error if a breakpoint in text has a field that kstate doesn't know.

@@ -14,9 +14,7 @@ import (
 
 // ReadSteps decodes the "steps" field of the JSON document in r and ignores all other fields.
 func ReadSteps(r io.Reader) ([]finding.Change, error) {
-	var file struct {
-		Steps []listedStep `json:"steps"`
-	}
+	var file stepsFile
 	if err := decodeStepsFile(r, &file); err != nil {
 		return nil, err
 	}
@@ -36,7 +34,7 @@ func ReadSteps(r io.Reader) ([]finding.Change, error) {
 // Elsewhere it means that there is no data, or cancels a reassignment.
 var neverNull = regexp.MustCompile(`^steps\.\d+\.(partitions|(isr|partitions(\..+)?)\.\d+)$`)
 
-func decodeStepsFile(r io.Reader, file any) error {
+func decodeStepsFile(r io.Reader, file *stepsFile) error {
 	var text bytes.Buffer // what was read so far, to locate an error in
 	in := userfile.NewJSONDecoder(io.TeeReader(r, &text))
 
@@ -51,11 +49,14 @@ func decodeStepsFile(r io.Reader, file any) error {
 		return errors.New("steps: there is more text after the JSON object")
 	}
 
-	// The names of partitions may be keys.
-	if err := userfile.CheckUniqueExactKeys(text.Bytes()); err != nil {
+	if err := userfile.CheckUniqueKeys[stepsFile](text.Bytes()); err != nil {
 		return err
 	}
 	return userfile.CheckNulls(text.Bytes(), func(path string) bool { return !neverNull.MatchString(path) })
+}
+
+type stepsFile struct {
+	Steps []listedStep `json:"steps"`
 }
 
 // A listedStep is an entry of a file of steps.

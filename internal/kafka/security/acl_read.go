@@ -42,8 +42,9 @@ func ReadRules(data []byte) ([]Rule, error) {
 }
 
 func readJSON(text []byte) ([]Rule, error) {
-	// The element type has no name, because encoding/json would put the name in its errors.
-	var entries []struct{ Principal, Host, Operation, Permission, ResourceType, PatternType, Name string }
+	// This is an alias, because encoding/json would put the name of a type in its errors.
+	type entry = struct{ Principal, Host, Operation, Permission, ResourceType, PatternType, Name string }
+	var entries []entry
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&entries); err != nil {
@@ -52,7 +53,7 @@ func readJSON(text []byte) ([]Rule, error) {
 	if d.More() {
 		return nil, errors.New("there is something after the array")
 	}
-	if err := cmp.Or(userfile.CheckUniqueKeys(text), userfile.CheckNulls(text, nil)); err != nil {
+	if err := cmp.Or(userfile.CheckUniqueKeys[[]entry](text), userfile.CheckNulls(text, nil)); err != nil {
 		return nil, err
 	}
 

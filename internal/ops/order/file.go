@@ -121,10 +121,11 @@ func decode(data []byte) (*File, error) {
 		return nil, err
 	}
 
-	var whole struct {
+	type fileJSON struct {
 		headJSON
 		Partitions []partitionJSON `json:"partitions"`
 	}
+	var whole fileJSON
 	err := json.Unmarshal(data, &whole)
 	if typeErr, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		return nil, fmt.Errorf("line %d: %s cannot be a JSON %s", lineAt(data, typeErr.Offset), typeErr.Field, typeErr.Value)
@@ -132,7 +133,7 @@ func decode(data []byte) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(userfile.CheckUniqueKeys(data), userfile.CheckNulls(data, nil)); err != nil {
+	if err := cmp.Or(userfile.CheckUniqueKeys[fileJSON](data), userfile.CheckNulls(data, nil)); err != nil {
 		return nil, err
 	}
 	if whole.Partitions == nil {

@@ -162,7 +162,7 @@ func (e listedPartition) topicPartition(index int) (model.TopicPartition, error)
 }
 
 // decodeToolFile decodes text, which must hold exactly one JSON object, into file.
-func decodeToolFile(text []byte, file any) error {
+func decodeToolFile[T any](text []byte, file *T) error {
 	d := userfile.NewJSONDecoder(bytes.NewReader(text))
 	if err := d.Decode(file); err != nil {
 		return explainDecodeError(text, err)
@@ -172,7 +172,7 @@ func decodeToolFile(text []byte, file any) error {
 	if _, err := d.Token(); err != io.EOF {
 		return fmt.Errorf("there is more text after the JSON object, which ends at byte %d", end)
 	}
-	return userfile.CheckUniqueKeys(text)
+	return userfile.CheckUniqueKeys[T](text)
 }
 
 // explainDecodeError rewords a JSON decoder's error for the user, without the names of Go types.

@@ -3,6 +3,8 @@ package userfile
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"io"
@@ -38,6 +40,24 @@ func LocateJSONError(text []byte, err error) error {
 	}
 
 	return fmt.Errorf("line %d is not valid JSON at column %d: %w", line, column, err)
+}
+
+// CheckUniqueKeys returns an error if an object in text repeats a key. Call it once text has been
+// decoded into a T. Two spellings of one of T's fields, such as "topic" and "Topic", count as a repeat.
+//
+// Package json silently uses the last value of such a key. That happens when "},{" is lost between two
+// entries of a list, and the first entry then disappears. So check every JSON file that users write.
+func CheckUniqueKeys[T any](text []byte) error {
+	err := jsonv2.Unmarshal(text, new(T), json.DefaultOptionsV1(),
+		jsontext.AllowDuplicateNames(false), json.ReportErrorsWithLegacySemantics(false))
+
+	repeat, ok := errors.AsType[*jsontext.SyntacticError](err)
+	if !ok || repeat.Err != jsontext.ErrDuplicateName {
+		return err
+	}
+	line, column := locate(text[:repeat.ByteOffset])
+	return fmt.Errorf("line %d: %.60q appears twice in one object, the second time at column %d",
+		line, repeat.JSONPointer.LastToken(), column)
 }
 
 // IsJSONCutOff reports whether err means that JSON ended too early. Package json says so in three ways.
