@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 	"kstate/model/znode"
@@ -106,10 +107,10 @@ func (s *randomStepper) checkElectionDetails(step takenStep) {
 	var got []announcedElection
 	for _, change := range step.stateChanges() {
 		got = append(got, announcedElection{
-			leader:    itoa(change.after.Leader),
+			leader:    text.Itoa(change.after.Leader),
 			partition: change.partition.String(),
-			oldEpoch:  itoa(change.before.LeaderEpoch),
-			newEpoch:  itoa(change.after.LeaderEpoch),
+			oldEpoch:  text.Itoa(change.before.LeaderEpoch),
+			newEpoch:  text.Itoa(change.after.LeaderEpoch),
 			isr:       model.JoinIDs(change.after.ISR),
 		})
 	}

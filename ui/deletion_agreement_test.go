@@ -10,6 +10,7 @@ import (
 
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -22,7 +23,7 @@ func TestAllViewsAgreeOnDeletion(t *testing.T) {
 	// This call returns once all of its parallel subtests have ended.
 	t.Run("seeds", func(t *testing.T) {
 		for seed := range rounds.Tiered(20, 30, 200) {
-			t.Run(itoa(seed), func(t *testing.T) {
+			t.Run(text.Itoa(seed), func(t *testing.T) {
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) { checkRandomDeletions(t, seed, &score) })
 			})

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"kstate/internal/testkit/worldtest"
+	"kstate/internal/util/text"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/model/znode"
@@ -138,18 +139,18 @@ func (c *deletionChecker) changeBroker(id int32) string {
 	case isDown:
 		delete(c.silent, id)
 		c.cluster.startBroker(id)
-		return "start " + itoa(id)
+		return "start " + text.Itoa(id)
 	case !onceIn(c.random, 4): // three times in four
 		delete(c.silent, id)
 		c.cluster.killBroker(id)
-		return "kill " + itoa(id)
+		return "kill " + text.Itoa(id)
 	case isSilent:
 		delete(c.silent, id)
 		c.respondToBacklog(id, pending)
-		return "wake " + itoa(id)
+		return "wake " + text.Itoa(id)
 	default:
 		c.silent[id] = &backlog{}
-		return "silence " + itoa(id)
+		return "silence " + text.Itoa(id)
 	}
 }
 

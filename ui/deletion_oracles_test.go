@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kstate/internal/statetree"
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/command"
 	"kstate/model/finding"
@@ -184,7 +185,7 @@ func nonZeroCountTexts(counts countsInState) []string {
 	var texts []string
 	for _, n := range []int{counts.partitions, counts.replicas} {
 		if n > 0 {
-			texts = append(texts, itoa(n))
+			texts = append(texts, text.Itoa(n))
 		}
 	}
 	return texts

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/command"
 	"kstate/model/frame"
@@ -19,7 +20,7 @@ const (
 	demoCount
 )
 
-func (x demo) title() string { return "Demo " + itoa(int(x)+1) + " of 3: " }
+func (x demo) title() string { return "Demo " + text.Itoa(int(x)+1) + " of 3: " }
 
 // resetCommand returns the command that gives a demo its new lab.
 func (x demo) resetCommand() command.Command {

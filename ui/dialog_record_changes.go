@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/history"
 	"kstate/ui/internal/dump"
@@ -43,7 +44,7 @@ func describeZnodeBefore(change *history.ZnodeChange) string {
 	case before.Missing:
 		return "did not exist"
 	default:
-		return "was version " + itoa(before.Stat.Version)
+		return "was version " + text.Itoa(before.Stat.Version)
 	}
 }
 

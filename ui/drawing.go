@@ -1,8 +1,6 @@
 package ui
 
 import (
-	"strconv"
-
 	"kstate/ui/internal/canvas"
 )
 
@@ -58,6 +56,3 @@ const (
 	frameWidth = canvas.FrameWidth // columns that a dialog's border and margins take up
 	listChrome = canvas.ListChrome // rows that a list's title and header take up
 )
-
-// itoa formats an integer in decimal.
-func itoa[N int | int32 | int64 | uint64](n N) string { return strconv.FormatInt(int64(n), 10) }

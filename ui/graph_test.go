@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/frame"
 	"kstate/ui/internal/graph"
@@ -168,7 +169,7 @@ func checkCountInStateBox(t *testing.T, g runeGrid, state string, want int) {
 	row := strings.TrimSpace(string(g[box.bottom-1][box.left+1 : box.right]))
 	count, symbols, _ := strings.Cut(row, " ")
 
-	if cmp.Or(count, "0") != itoa(want) {
+	if cmp.Or(count, "0") != text.Itoa(want) {
 		t.Errorf("%s shows %q, want the count %d", state, row, want)
 	}
 	const dotsThatAlwaysFit = 9

@@ -22,7 +22,7 @@ const countdownTopicWidth = 26
 // countdownText says when a pause will time out, and what will happen then.
 func countdownText(f *frame.Frame) string {
 	millisLeft := max(0, f.Pause.ContinuesAt-f.Now)
-	timeLeft := itoa((millisLeft+millisPerSecond-1)/millisPerSecond) + " s" // rounded up
+	timeLeft := text.Itoa((millisLeft+millisPerSecond-1)/millisPerSecond) + " s" // rounded up
 
 	request := f.Pause.Request
 	stepsDeletion := f.Pause.Stepped != nil

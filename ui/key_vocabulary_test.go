@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/frame"
 	"kstate/ui/internal/keytest"
@@ -122,5 +123,5 @@ func (s *screen) applyFilter(text string) *screen {
 
 // killBrokerInDialog asks to kill a broker of a lab, and confirms. The dialog must not suggest a broker.
 func (s *screen) killBrokerInDialog(id int32) {
-	s.pressKeys(keyKillBroker).typeText(itoa(id)).pressKeys(keyYes)
+	s.pressKeys(keyKillBroker).typeText(text.Itoa(id)).pressKeys(keyYes)
 }

@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/frame"
 )
@@ -58,7 +59,7 @@ func (c *homeIncident) randomTopic() homeIncidentTopic {
 
 	c.topicCount++
 	prefix := strings.Repeat("a.long.name.", c.random.IntN(6))
-	return homeIncidentTopic{name: prefix + "topic" + itoa(c.topicCount), assignment: assignment}
+	return homeIncidentTopic{name: prefix + "topic" + text.Itoa(c.topicCount), assignment: assignment}
 }
 
 // makeRandomChange changes the cluster, and runs the controller until it is idle. It returns a few

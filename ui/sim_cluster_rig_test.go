@@ -12,6 +12,7 @@ import (
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/lab/script"
 	"kstate/internal/testkit/worldtest"
+	"kstate/internal/util/text"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/model/finding"
@@ -131,7 +132,7 @@ func (s *simCluster) initZooKeeper() {
 // configWithMinISR returns a broker config with min.insync.replicas=n and unclean elections off.
 func configWithMinISR(n int) *config.Broker {
 	return config.OfSettingValues([]model.SettingValue{
-		{Name: config.MinISR, Value: itoa(n)},
+		{Name: config.MinISR, Value: text.Itoa(n)},
 		{Name: model.UncleanSetting, Value: "false"},
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
@@ -130,7 +131,7 @@ func (d *dashboard) connectionText(wording connectionWording) (string, style) {
 	isMeasured := f.Connection.Heard != 0
 	silentMillis := f.Now - f.Connection.Heard
 	if isMeasured && silentMillis >= normalSilenceMillis {
-		return "connected, " + itoa(silentMillis/millisPerSecond) + wording.secondsOld, good
+		return "connected, " + text.Itoa(silentMillis/millisPerSecond) + wording.secondsOld, good
 	}
 	return "connected", good
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model/command"
 	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
@@ -143,7 +144,7 @@ func (d *dashboard) runState() span {
 // pacedBadge returns a badge with the label and, in slow motion, the pace, as in " RUNNING 5/s ".
 func pacedBadge(f *frame.Frame, st style, label string) span {
 	if f.Pace > 0 {
-		label += " " + itoa(int(f.Pace)) + "/s"
+		label += " " + text.Itoa(int(f.Pace)) + "/s"
 	}
 	return span{st, " " + label + " "}
 }

@@ -49,7 +49,7 @@ func (d *dashboard) drawHealthCounts(a area, x int) int {
 	counts := d.healthCounts()
 	labels := d.fitHealthLabels(counts, a.W-x)
 	for i, c := range counts {
-		caption := itoa(c.number) + " " + labels[i]
+		caption := text.Itoa(c.number) + " " + labels[i]
 		overflows := i > 0 && x+canvas.Width(caption) > a.W
 		if overflows {
 			caption = canvas.Ellipsis
@@ -85,14 +85,14 @@ func (d *dashboard) fitHealthLabels(counts []healthCount, width int) []string {
 	if len(counts) > 0 && counts[0].text == offlineCountText {
 		if deleting := d.offlineBeingDeleted(); deleting > 0 {
 			counts = slices.Clone(counts) // the caller's texts also serve as the titles of lists
-			counts[0].text += " + " + itoa(deleting) + " being deleted"
-			counts[0].shortText += " + " + itoa(deleting) + " deleting"
+			counts[0].text += " + " + text.Itoa(deleting) + " being deleted"
+			counts[0].shortText += " + " + text.Itoa(deleting) + " deleting"
 		}
 	}
 
 	needed := (len(counts) - 1) * keyGap
 	for _, c := range counts {
-		needed += len(itoa(c.number)) + len(" ") + len(c.text)
+		needed += len(text.Itoa(c.number)) + len(" ") + len(c.text)
 	}
 
 	labels := make([]string, len(counts))

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"kstate/internal/util/text"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/model/command"
@@ -94,7 +95,7 @@ func newClusterWithTopicsToDelete(n int) (cluster *simCluster, topics []string) 
 	cluster = newSimClusterWith(func(s *simCluster) {
 		s.startBrokers(2)
 		for i := range n {
-			topics = append(topics, "topic"+itoa(i))
+			topics = append(topics, "topic"+text.Itoa(i))
 			s.createTopic(topics[i], []int32{1, 2})
 		}
 	})

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kstate/internal/statetree"
+	"kstate/internal/util/text"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 	"kstate/model/history"
@@ -62,15 +63,15 @@ func (s inspectSnapshot) putName(path string) { s.rows[controllerRow(path)] = ""
 func (s inspectSnapshot) putBrokers(view *model.View) {
 	s.putf("liveBrokers", "brokers %v", view.LiveOrShuttingDown())
 	for _, id := range view.LiveOrShuttingDown() {
-		s.putName("liveBrokers/" + itoa(id))
+		s.putName("liveBrokers/" + text.Itoa(id))
 	}
 	for _, broker := range view.Brokers() {
-		s.putf("liveBrokers/"+itoa(broker.ID), "registration %v", broker)
+		s.putf("liveBrokers/"+text.Itoa(broker.ID), "registration %v", broker)
 	}
 
 	s.putf("shuttingDownBrokerIds", "brokers %v", view.ShuttingDown())
 	for _, id := range view.ShuttingDown() {
-		s.putName("shuttingDownBrokerIds/" + itoa(id))
+		s.putName("shuttingDownBrokerIds/" + text.Itoa(id))
 	}
 }
 
@@ -100,7 +101,7 @@ func (s inspectSnapshot) putReassignments(view *model.View) {
 	for topic := range view.Entries() {
 		for n, partition := range topic.Entries() {
 			if partition.Reassigning {
-				s.putName("partitionsBeingReassigned/" + topic.Name + "-" + itoa(n))
+				s.putName("partitionsBeingReassigned/" + topic.Name + "-" + text.Itoa(n))
 			}
 		}
 	}
@@ -126,7 +127,7 @@ func (s inspectSnapshot) putPartition(tp model.TopicPartition, p *model.Partitio
 	if p.Leadership != nil {
 		leaderAndISR = words.LeaderAndISRText(p.Leadership)
 	}
-	path := "allTopics/" + tp.Topic + "/" + itoa(tp.Partition)
+	path := "allTopics/" + tp.Topic + "/" + text.Itoa(tp.Partition)
 	name := tp.String()
 
 	s.putf(path, "state %v, reassigning %t, replicas %v, adding %v, removing %v, %s",
@@ -135,8 +136,8 @@ func (s inspectSnapshot) putPartition(tp model.TopicPartition, p *model.Partitio
 	s.addToGroup("partitionLeadershipInfo", model.LeaderName(p.Leader()), name, leaderAndISR)
 
 	for _, replica := range p.Replicas {
-		s.putf(path+"/"+itoa(replica.Broker), "replica %+v", replica)
-		s.addToGroup("replicaStates", words.OrNone(replica.State.String()), name+"@"+itoa(replica.Broker), "")
+		s.putf(path+"/"+text.Itoa(replica.Broker), "replica %+v", replica)
+		s.addToGroup("replicaStates", words.OrNone(replica.State.String()), name+"@"+text.Itoa(replica.Broker), "")
 	}
 }
 

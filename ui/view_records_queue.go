@@ -3,6 +3,7 @@ package ui
 import (
 	"fmt"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
@@ -38,7 +39,7 @@ func drawLogQueue(a area, f *frame.Frame) area {
 	}
 	queueRow := a.Take(1)
 	x = queueRow.Put(0, 0, faint, "queue   ")
-	x = queueRow.Put(x, 0, lengthStyle, itoa(f.QueueLen))
+	x = queueRow.Put(x, 0, lengthStyle, text.Itoa(f.QueueLen))
 
 	if f.Past != nil {
 		// In the past, the queue is kept to one row, so that the records don't jump as the cursor moves through time.
@@ -51,7 +52,7 @@ func drawLogQueue(a area, f *frame.Frame) area {
 			drawLogQueueEvent(a.Take(1), logQueueIndent, plain, &f.Queue[i], f.Now)
 		}
 		if more := f.QueueLen - shown; more > 0 {
-			a.Take(1).Put(logQueueIndent, 0, faint, "and "+itoa(more)+" more")
+			a.Take(1).Put(logQueueIndent, 0, faint, "and "+text.Itoa(more)+" more")
 		}
 	}
 

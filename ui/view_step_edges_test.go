@@ -6,6 +6,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/history"
 	"kstate/ui/internal/graph"
@@ -116,7 +117,7 @@ func TestNextEdgeHasSameCountAsNextSentence(t *testing.T) {
 			}
 			compared++
 			countInSentence := s.narrator().NextPhase().Count
-			if got, want := match[1], itoa(countInSentence); got != want {
+			if got, want := match[1], text.Itoa(countInSentence); got != want {
 				t.Fatalf("got %s on the edge, want %s:\n%s", got, want, s.text())
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -64,7 +65,7 @@ var NoChildren Children = keyList{}
 func brokerKeys(ids []int32) Children {
 	c := keyList{parent: liveBrokers}
 	for _, id := range ids {
-		c.keys = append(c.keys, itoa(id))
+		c.keys = append(c.keys, text.Itoa(id))
 	}
 	return c
 }
@@ -148,7 +149,7 @@ func (c partitions) Next(key string, d Direction) string {
 		from = parseNumber(key)
 	}
 	if n, p := nextPartition(c.topic, from, d); p != nil {
-		return itoa(n)
+		return text.Itoa(n)
 	}
 	return noKey
 }
@@ -183,7 +184,7 @@ func (c replicas) Has(key string) bool {
 func (c replicas) Next(key string, d Direction) string {
 	for r := range inDirection(c.partition.Replicas, d) {
 		if key == noKey || d.isForward(cmp.Compare(r.Broker, parseNumber(key))) {
-			return itoa(r.Broker)
+			return text.Itoa(r.Broker)
 		}
 	}
 	return noKey

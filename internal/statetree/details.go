@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/znode"
 )
@@ -121,9 +122,9 @@ func (m *moment) detailValues(s model.Subject) values {
 		v = append(v, m.topicCounts(m.view.Topic(s.Topic))...)
 	case model.PartitionSubject:
 		for _, r := range m.partition(s).Replicas {
-			v.addQualified(attrReplicaOn, itoa(r.Broker), m.state(s.Topic, r.State.String()))
+			v.addQualified(attrReplicaOn, text.Itoa(r.Broker), m.state(s.Topic, r.State.String()))
 			if r.OfflineDir {
-				v = append(v, Named("  log directory on "+itoa(r.Broker), "failed"))
+				v = append(v, Named("  log directory on "+text.Itoa(r.Broker), "failed"))
 			}
 		}
 	default: // a replica
@@ -140,11 +141,11 @@ func (m *moment) detailValues(s model.Subject) values {
 func (m *moment) controllerCounts() (v values) {
 	v.addIf(!m.controllerInactive, attrPartitions, numberOf(m.view.PartitionCount()))
 	if !m.controllerInactive && !m.isInferred() {
-		v = append(v, Named("offlinePartitionCount", itoa(m.view.OfflinePartitionCount)))
-		v = append(v, Named("preferredReplicaImbalanceCount", itoa(m.view.PreferredReplicaImbalanceCount)))
+		v = append(v, Named("offlinePartitionCount", text.Itoa(m.view.OfflinePartitionCount)))
+		v = append(v, Named("preferredReplicaImbalanceCount", text.Itoa(m.view.PreferredReplicaImbalanceCount)))
 	}
 	if m.details != nil {
-		v = append(v, Named("unclean elections", itoa(m.details.UncleanElections)))
+		v = append(v, Named("unclean elections", text.Itoa(m.details.UncleanElections)))
 	}
 	return v
 }

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -43,11 +44,11 @@ func IDOf(s model.Subject) ID {
 	case model.TopicSubject:
 		return topic
 	case model.PartitionSubject:
-		return topic.child(itoa(s.Partition))
+		return topic.child(text.Itoa(s.Partition))
 	case model.ReplicaSubject:
-		return topic.child(itoa(s.Partition)).child(itoa(s.Broker))
+		return topic.child(text.Itoa(s.Partition)).child(text.Itoa(s.Broker))
 	case model.BrokerSubject:
-		return liveBrokers.child(itoa(s.Broker))
+		return liveBrokers.child(text.Itoa(s.Broker))
 	}
 	return Controller
 }
@@ -233,8 +234,6 @@ func compareSubjects(a, b model.Subject) int {
 		cmp.Compare(a.Broker, b.Broker),
 	)
 }
-
-func itoa[N int | int32 | int64](n N) string { return strconv.FormatInt(int64(n), 10) }
 
 // parseNumber, parsePartition and parseSubject parse keys that this package has made, so they ignore
 // errors. An empty key yields the zero value.

@@ -1,6 +1,9 @@
 package statetree
 
-import "kstate/model"
+import (
+	"kstate/internal/util/text"
+	"kstate/model"
+)
 
 // This file derives a row's display names from its ID alone.
 
@@ -12,7 +15,7 @@ func (id ID) Name() string {
 	case id == ZooKeeper:
 		return "ZooKeeper"
 	case id.kind() == entryRow:
-		return "entry " + itoa(parseNumber(id.key())+1)
+		return "entry " + text.Itoa(parseNumber(id.key())+1)
 	case id.Parent() == leadershipInfo:
 		return leaderName(id.key())
 	case s.Kind == model.BrokerSubject:
@@ -26,7 +29,7 @@ func (id ID) Name() string {
 	case id.inGroupedField():
 		return id.FullName()
 	case id.kind() == aliasRow:
-		return itoa(s.Partition) + " on broker " + itoa(s.Broker)
+		return text.Itoa(s.Partition) + " on broker " + text.Itoa(s.Broker)
 	}
 	return "broker " + id.key()
 }
@@ -50,7 +53,7 @@ func (id ID) FullName() string {
 	case s.Kind == model.PartitionSubject:
 		return s.Name()
 	case s.Kind == model.ReplicaSubject:
-		return model.TP(s.Topic, s.Partition).String() + " on broker " + itoa(s.Broker)
+		return model.TP(s.Topic, s.Partition).String() + " on broker " + text.Itoa(s.Broker)
 	}
 	return id.Name()
 }

@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/frame"
 )
@@ -117,7 +118,7 @@ func (x *indexer) visitPartition(id ID) {
 			continue
 		}
 		replica := model.Subject{Kind: model.ReplicaSubject, Topic: s.Topic, Partition: s.Partition, Broker: broker}
-		x.visitSubject(id.child(itoa(broker)), replica, existence{before: existed, now: exists})
+		x.visitSubject(id.child(text.Itoa(broker)), replica, existence{before: existed, now: exists})
 	}
 }
 

@@ -43,7 +43,7 @@ func (l listing) Next(key string, d Direction) string {
 	if next < 0 || next > last {
 		return noKey
 	}
-	return itoa(next)
+	return text.Itoa(next)
 }
 
 // entry returns the texts of an entryRow, which must exist.
@@ -79,7 +79,7 @@ func listBatch(m *moment) listing {
 func batchEntry(e model.BatchEntry) listEntry {
 	name := e.Kind.String()
 	if e.Kind != model.UpdateMetadataKind { // all brokers receive the same UpdateMetadata
-		name += " to " + itoa(e.Broker)
+		name += " to " + text.Itoa(e.Broker)
 	}
 	return listEntry{name: name, value: e.Text}
 }
@@ -98,11 +98,11 @@ func listChannels(m *moment) listing {
 }
 
 func channelEntry(c model.Channel) listEntry {
-	value := itoa(c.Depth)
+	value := text.Itoa(c.Depth)
 	if c.Depth != 0 {
 		value += ", first " + c.Head
 	}
-	return listEntry{name: "to broker " + itoa(c.Broker), value: value}
+	return listEntry{name: "to broker " + text.Itoa(c.Broker), value: value}
 }
 
 func listSettings(m *moment) listing {
@@ -138,7 +138,7 @@ func watchEntry(g model.WatchGroup) listEntry {
 		name = "children of " + name
 	}
 	if g.Count > 1 {
-		name += " x " + itoa(g.Count)
+		name += " x " + text.Itoa(g.Count)
 	}
 	return listEntry{name: name, value: g.Events}
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/znode"
 )
@@ -227,7 +228,7 @@ func diffAssignments(name string, stored znode.TopicAssignment, view *model.View
 		}
 		diff.count++
 		if diff.count <= maxListedAssignments {
-			partition := itoa(p.Partition)
+			partition := text.Itoa(p.Partition)
 			diff.inMemory.addQualified(attrAssignmentOf, partition, textOf(assignmentText(inMemory)))
 			diff.stored.addQualified(attrAssignmentOf, partition, textOf(assignmentText(p.ReplicaAssignment)))
 		}

@@ -28,7 +28,7 @@ func (m *moment) currentSummary(id ID) []Phrase {
 	s := id.Subject()
 	switch s.Kind {
 	case model.BrokerSubject:
-		return onePhrase(Normal, "leads "+itoa(m.view.Leads(s.Broker))+" of "+itoa(m.view.Hosts(s.Broker)))
+		return onePhrase(Normal, "leads "+text.Itoa(m.view.Leads(s.Broker))+" of "+text.Itoa(m.view.Hosts(s.Broker)))
 	case model.TopicSubject:
 		return m.topicSummary(m.topic(s.Topic))
 	case model.PartitionSubject:
@@ -94,7 +94,7 @@ func (m *moment) stateCountsSummary(f *field) []Phrase {
 // countPhrase returns the size of f's group with the given key, followed by name.
 func (m *moment) countPhrase(f *field, key, name string) Phrase {
 	size := m.groups(f)[key].count
-	return Phrase{Text: itoa(size) + " " + name, Severity: groupSeverity(f.id.child(key))}
+	return Phrase{Text: text.Itoa(size) + " " + name, Severity: groupSeverity(f.id.child(key))}
 }
 
 // memberSummary describes a member of a set, such as a topic under topicsToBeDeleted. It returns

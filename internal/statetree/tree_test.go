@@ -22,6 +22,7 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -86,7 +87,7 @@ func wantAliases(f *fixture) []ID {
 
 			for _, replica := range p.Replicas {
 				replicaGroup := replicaStates.child(replica.State.String())
-				want[replicaGroup.child(name+"@"+itoa(replica.Broker))] = true
+				want[replicaGroup.child(name+"@"+text.Itoa(replica.Broker))] = true
 			}
 		}
 	}

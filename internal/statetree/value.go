@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -152,7 +153,7 @@ func textOf(s string) Datum {
 	return Datum{valuePresent, s}
 }
 
-func numberOf[N int | int32 | int64](n N) Datum { return textOf(itoa(n)) }
+func numberOf[N int | int32 | int64](n N) Datum { return textOf(text.Itoa(n)) }
 func yesOrNo(b bool) Datum                      { return textOf(model.YesNo(b)) }
 func idsOf(brokers []int32) Datum               { return textOf(model.JoinIDs(brokers)) }
 

@@ -98,6 +98,6 @@ func (m *moment) znodeSummary(id ID) string {
 	case z.Stat.NumChildren == 1:
 		return "1 child"
 	default:
-		return itoa(z.Stat.NumChildren) + " children"
+		return text.Itoa(z.Stat.NumChildren) + " children"
 	}
 }

@@ -3,9 +3,9 @@ package dialog
 import (
 	"cmp"
 
+	"kstate/internal/util/text"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/widget"
-	"kstate/ui/internal/words"
 )
 
 // This file draws a menu. Items vary in height, because a note may wrap and details may follow:
@@ -170,10 +170,10 @@ func (m *Menu) countFitting(first, width, height, noteX int) int {
 // scrollHint returns a text that says how many choices are below and above the window.
 func (m *Menu) scrollHint() (hint string) {
 	if below := countMenuChoices(m.Items[m.FirstVisible+m.visibleCount:]); below > 0 {
-		hint += "↓ " + words.Itoa(below) + " more  "
+		hint += "↓ " + text.Itoa(below) + " more  "
 	}
 	if above := countMenuChoices(m.Items[:m.FirstVisible]); above > 0 {
-		hint += "↑ " + words.Itoa(above) + " more  "
+		hint += "↑ " + text.Itoa(above) + " more  "
 	}
 	return hint
 }

@@ -1,8 +1,6 @@
 package dump
 
 import (
-	"strconv"
-
 	"kstate/ui/internal/canvas"
 )
 
@@ -29,5 +27,3 @@ const (
 	added      = canvas.Added
 	removed    = canvas.Removed
 )
-
-func itoa[N int | int32 | int64 | uint64](n N) string { return strconv.FormatInt(int64(n), 10) }

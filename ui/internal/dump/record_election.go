@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/ui/internal/words"
 )
@@ -45,7 +46,7 @@ func electionOutcome(verdict *model.Verdict) span {
 		return span{bad, "no leader: " + words.OrNone(verdict.Why)}
 	}
 
-	elected := "broker " + itoa(verdict.Leader) + " is elected"
+	elected := "broker " + text.Itoa(verdict.Leader) + " is elected"
 	if verdict.Unclean {
 		return span{bad, elected + ", UNCLEAN: records may be lost"}
 	}

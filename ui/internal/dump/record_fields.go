@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/words"
@@ -44,14 +45,14 @@ func appendFields(lines []line, v reflect.Value, indent string) []line {
 		}
 
 		label := fieldLabel(field.Name)
-		text, isSimple := simpleText(value)
+		shown, isSimple := simpleText(value)
 		switch {
 		case isSimple:
-			lines = append(lines, line{{plain, indent}, {faint, canvas.Pad(label, LabelWidth)}, {plain, text}})
+			lines = append(lines, line{{plain, indent}, {faint, canvas.Pad(label, LabelWidth)}, {plain, shown}})
 		case field.Anonymous:
 			lines = appendFields(lines, value, indent)
 		case value.Kind() == reflect.Slice:
-			lines = append(lines, line{{plain, indent}, {faint, label + " (" + itoa(value.Len()) + ")"}})
+			lines = append(lines, line{{plain, indent}, {faint, label + " (" + text.Itoa(value.Len()) + ")"}})
 			lines = appendEntries(lines, value, indent+"  ")
 		default:
 			lines = append(lines, line{{plain, indent}, {faint, label}})
@@ -143,11 +144,11 @@ func listText(list reflect.Value) string {
 
 // simpleText formats a value that can be shown in a few words. It returns false for any other
 // value, which the caller must break down into fields or entries.
-func simpleText(v reflect.Value) (text string, isSimple bool) {
+func simpleText(v reflect.Value) (shown string, isSimple bool) {
 	switch value := v.Interface().(type) {
 	case model.TopicPartition:
 		if value.Topic == "" { // the topic is identified by its ID instead
-			return "partition " + itoa(value.Partition), true
+			return "partition " + text.Itoa(value.Partition), true
 		}
 		return value.String(), true
 	case model.Replica:

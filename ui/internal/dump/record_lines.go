@@ -67,10 +67,10 @@ func batchLines(batch *model.OpenBatch) []line {
 			names = append(names, graph.MemberName(member))
 		}
 		if omitted := group.Total - len(names); omitted > 0 {
-			names = append(names, "and "+itoa(omitted)+" more")
+			names = append(names, "and "+text.Itoa(omitted)+" more")
 		}
 		lines = append(lines,
-			line{{strong, group.Name + " (" + itoa(group.Total) + ")"}},
+			line{{strong, group.Name + " (" + text.Itoa(group.Total) + ")"}},
 			line{{plain, "  "}, {plain, words.OrNone(strings.Join(names, ", "))}},
 		)
 	}
@@ -96,7 +96,7 @@ func WithCallStack(lines []line, callStack *model.CallStack) []line {
 // eventLines formats a controller event's sequence number, cause and fields.
 func eventLines(queued *model.QueuedEvent) []line {
 	lines := []line{
-		{{faint, canvas.Pad("event", LabelWidth)}, {plain, "#" + itoa(queued.Seq)}},
+		{{faint, canvas.Pad("event", LabelWidth)}, {plain, "#" + text.Itoa(queued.Seq)}},
 		{{faint, canvas.Pad("caused by", LabelWidth)}, {plain, words.OrNone(queued.Cause)}},
 	}
 	return append(lines, FieldLines(queued.Event)...)
@@ -134,7 +134,7 @@ func CallLines(call *model.Call, result *model.Result, payloads *Payloads) []lin
 
 		op := &call.Ops[i]
 		lines = append(lines, line{
-			{faint, itoa(i+1) + " "},
+			{faint, text.Itoa(i+1) + " "},
 			{strong, op.Kind.String() + " " + op.Path},
 			{faint, opQualifier(op)},
 		})

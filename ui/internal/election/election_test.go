@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/sample"
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/command"
 	"kstate/model/frame"
@@ -169,7 +170,7 @@ func TestElectionListsPartitionsOfManySmallTopics(t *testing.T) {
 	c := sample.Cluster()
 	sample.AddTopic(c, model.GroupMetadataTopic, []int32{1, 2})
 	for i := range 20 {
-		sample.AddTopic(c, "small"+words.Itoa(i), []int32{1, 2})
+		sample.AddTopic(c, "small"+text.Itoa(i), []int32{1, 2})
 	}
 	s := open(sample.FrameOf(c)).Press(drainTab).AnswerPreview()
 	dialogtest.CheckContains(t, "the first rows", s.Text(), "► clicks-0", "1 → 2")

@@ -1,8 +1,6 @@
 package narration
 
 import (
-	"strconv"
-
 	"kstate/ui/internal/canvas"
 )
 
@@ -20,6 +18,3 @@ const (
 	warn   = canvas.Warn
 	bad    = canvas.Bad
 )
-
-// itoa is like strconv.Itoa, but also accepts the integer types of Kafka's IDs and epochs.
-func itoa[N int | int32 | int64 | uint64](n N) string { return strconv.FormatInt(int64(n), 10) }

@@ -93,16 +93,16 @@ func electionSentence(e *story.Election, tense Tense) string {
 	// If all leaders are unclean, the strategy's name says so, unless it was left out.
 	unclean := e.Tally[model.ChangesUncleanly]
 	if unclean > 0 && unclean < elected {
-		sentence += ", " + itoa(unclean) + " uncleanly"
+		sentence += ", " + text.Itoa(unclean) + " uncleanly"
 	} else if unclean > 0 && !namesStrategy {
 		sentence += " uncleanly"
 	}
 
 	if withoutCandidate > 0 {
-		sentence += "; no eligible leader for " + itoa(withoutCandidate) + " more"
+		sentence += "; no eligible leader for " + text.Itoa(withoutCandidate) + " more"
 	}
 	if unwritten > 0 {
-		sentence += "; " + itoa(unwritten) + " not written: " + e.FirstFailure().String()
+		sentence += "; " + text.Itoa(unwritten) + " not written: " + e.FirstFailure().String()
 	}
 	return sentence
 }
@@ -111,7 +111,7 @@ func electionSentence(e *story.Election, tense Tense) string {
 func newLeadersText(e *story.Election, count int) string {
 	switch {
 	case e.Count() == 1 && !e.Partial:
-		return "broker " + itoa(e.Selected.Verdict.Leader) + " for " + PartitionsText(e, 1)
+		return "broker " + text.Itoa(e.Selected.Verdict.Leader) + " for " + PartitionsText(e, 1)
 	case count == 1:
 		return "a leader for 1 partition"
 	}
@@ -244,9 +244,9 @@ func LeaderChangeText(choice story.Choice) string {
 	case choice.Verdict.New == nil:
 		return ""
 	case choice.Was == nil:
-		return "leader " + itoa(choice.Verdict.Leader)
+		return "leader " + text.Itoa(choice.Verdict.Leader)
 	}
-	return "leader " + beforeAndAfter(model.LeaderName(choice.Was.Leader), itoa(choice.Verdict.Leader))
+	return "leader " + beforeAndAfter(model.LeaderName(choice.Was.Leader), text.Itoa(choice.Verdict.Leader))
 }
 
 // beforeAndAfter joins two values with an arrow, or returns just one if they are equal.

@@ -2,6 +2,7 @@ package narration
 
 import (
 	"cmp"
+	"fmt"
 	"net"
 	"slices"
 	"strings"
@@ -71,7 +72,7 @@ func groupsZnodeChanges(e *history.Episode) bool { return e.Seen > 1 && !isLeade
 func inputTitle(e *history.Episode) string {
 	// Routine notes report a producer's records, and consecutive ones are merged into one episode.
 	if note, ok := e.Input.(*model.Remarked); ok && note.Routine && e.Folded > 0 {
-		return "a producer sent records " + itoa(e.Folded+1) + " times"
+		return "a producer sent records " + text.Itoa(e.Folded+1) + " times"
 	}
 
 	title := e.Input.String()
@@ -129,7 +130,7 @@ func EventTitle(e *history.Episode) string {
 		return controllerChangeTitle(e)
 	case *model.OperatorTakeover:
 		if event.From >= 0 && wasElected(e) && !e.Resigned {
-			return "kstate took over from broker " + itoa(event.From)
+			return "kstate took over from broker " + text.Itoa(event.From)
 		}
 		return controllerChangeTitle(e)
 	case *model.NewTerm:
@@ -141,7 +142,7 @@ func EventTitle(e *history.Episode) string {
 	case *model.ProtocolSettled:
 		return "kstate is connecting to the brokers using protocol " + event.IBP.String()
 	case *model.SettingsChange:
-		return "kstate is using the configuration from broker " + itoa(event.Broker)
+		return "kstate is using the configuration from broker " + text.Itoa(event.Broker)
 	case *model.Expire:
 		return "the controller's session expired"
 	case *model.ShutdownEventThread:
@@ -151,15 +152,15 @@ func EventTitle(e *history.Episode) string {
 	case *model.BrokerChange:
 		return brokerChangeTitle(e)
 	case *model.BrokerModifications:
-		return "registration for broker " + itoa(event.Broker) + " changed"
+		return "registration for broker " + text.Itoa(event.Broker) + " changed"
 	case *model.ControlledShutdownEvent:
-		return "broker " + itoa(event.Request.BrokerID) + " asked to shut down"
+		return "broker " + text.Itoa(event.Request.BrokerID) + " asked to shut down"
 	case *model.LogDirEventNotification:
 		return "a broker reported a failed log directory"
 	case *model.UpdateMetadataResponseReceived:
-		return "broker " + itoa(event.Broker) + " responded to UpdateMetadata"
+		return "broker " + text.Itoa(event.Broker) + " responded to UpdateMetadata"
 	case *model.LeaderAndIsrResponseReceived:
-		return "broker " + itoa(event.Broker) + " responded to LeaderAndIsr"
+		return "broker " + text.Itoa(event.Broker) + " responded to LeaderAndIsr"
 
 	// Topics.
 	case *model.TopicChange:
@@ -177,7 +178,7 @@ func EventTitle(e *history.Episode) string {
 			return isrChangeTitle(e)
 		}
 		request := event.Request
-		return "broker " + itoa(request.BrokerID) + " asked to change " + text.Plural(len(request.Partitions), "ISR")
+		return fmt.Sprintf("broker %d asked to change %s", request.BrokerID, text.Plural(len(request.Partitions), "ISR"))
 	case *model.PartitionReassignmentIsrChange:
 		return "the ISR of " + event.TopicPartition.String() + " changed during its reassignment"
 	case *model.OperatorElection:
@@ -239,8 +240,8 @@ func brokerChangeTitle(e *history.Episode) string {
 
 	for _, broker := range e.Relocated {
 		endpoint := broker.Endpoints[0]
-		address := net.JoinHostPort(endpoint.Host, itoa(endpoint.Port))
-		title += "; broker " + itoa(broker.ID) + " has a new address, " + text.Printable(address)
+		address := net.JoinHostPort(endpoint.Host, text.Itoa(endpoint.Port))
+		title += "; broker " + text.Itoa(broker.ID) + " has a new address, " + text.Printable(address)
 	}
 	return title
 }
@@ -286,7 +287,7 @@ func deletionResponseTitle(response *model.TopicDeletionStopReplicaResponseRecei
 	}
 
 	if failed > 0 {
-		return "broker " + itoa(response.Broker) + " failed to delete " + text.Plural(failed, "replica")
+		return "broker " + text.Itoa(response.Broker) + " failed to delete " + text.Plural(failed, "replica")
 	}
-	return "broker " + itoa(response.Broker) + " deleted " + text.Plural(len(response.Partitions), "replica")
+	return "broker " + text.Itoa(response.Broker) + " deleted " + text.Plural(len(response.Partitions), "replica")
 }

@@ -73,7 +73,7 @@ func isrChangesText(changes []model.ISRChange) string {
 		} else if change.Adding {
 			verb = " joined "
 		}
-		clauses = append(clauses, "broker "+itoa(change.Broker)+verb+text.Plural(change.Count, "ISR"))
+		clauses = append(clauses, "broker "+text.Itoa(change.Broker)+verb+text.Plural(change.Count, "ISR"))
 	}
 	return text.FirstOf(clauses, maxListed, ", ")
 }

@@ -139,7 +139,7 @@ func (o *outcomes) addElectedLeaders() {
 
 	elected, first := sumEffects(e, func(s *model.Elect) bool { return s.Verdict.Leader != model.NoLeader })
 	if elected.Count == 1 && newLeaders == 1 {
-		o.add(elected, plain, "broker "+itoa(first.Verdict.Leader)+" now leads "+first.TopicPartition.String())
+		o.add(elected, plain, "broker "+text.Itoa(first.Verdict.Leader)+" now leads "+first.TopicPartition.String())
 		return
 	}
 
@@ -294,7 +294,7 @@ func (o *outcomes) addReplicaDeletions(started history.Effect) {
 	case deleted.Count >= started.Count:
 		o.add(deleted, plain, text.Plural(deleted.Count, "replica")+" deleted")
 	default:
-		o.add(deleted, plain, itoa(deleted.Count)+" of "+text.Plural(started.Count, "replica")+" deleted")
+		o.add(deleted, plain, text.Itoa(deleted.Count)+" of "+text.Plural(started.Count, "replica")+" deleted")
 	}
 }
 

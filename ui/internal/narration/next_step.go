@@ -197,7 +197,7 @@ func alreadyWrittenDetail(phase *story.Phase) ending {
 	// Replicas go offline one broker at a time, so writes for the other brokers may still be to come.
 	takesReplicasOffline := phase.FirstMember.To.Replica == model.OfflineReplica
 	if takesReplicasOffline && phase.Writes && len(phase.Brokers) != 1 {
-		broker := itoa(phase.FirstMember.Subject.Broker)
+		broker := text.Itoa(phase.FirstMember.Subject.Broker)
 		return ending{
 			long:  " (already written to ZooKeeper for broker " + broker + ")",
 			short: " (already written for broker " + broker + ")",
@@ -224,5 +224,5 @@ func partitionStateDetail(step model.Step) string {
 	}
 	return ": leader " + model.LeaderName(state.Leader) +
 		", ISR " + model.IDsOrNone(state.ISR) +
-		", leader epoch " + itoa(state.LeaderEpoch)
+		", leader epoch " + text.Itoa(state.LeaderEpoch)
 }

@@ -195,7 +195,7 @@ func phaseSentence(p *story.Phase, tense Tense) string {
 		sentence += ": " + shortFailureReason(p.FirstMember)
 	}
 	if p.Others > 0 && p.HasTransitions() {
-		sentence += ", and " + itoa(p.Others) + " in other topics"
+		sentence += ", and " + text.Itoa(p.Others) + " in other topics"
 	}
 	return words.MarkInferred(sentence, p.Inferred)
 }

@@ -1,6 +1,7 @@
 package narration
 
 import (
+	"fmt"
 	"slices"
 
 	"kstate/internal/util/text"
@@ -52,7 +53,7 @@ func failedWriteSentence(call *model.Call, p *story.Phase) string {
 	// If only some of the partitions had a version conflict, say how many.
 	conflicts := len(p.Conflicts)
 	if p.Failure == model.CodeBadVersion && conflicts > 0 && conflicts < len(call.Ops) {
-		sentence += " for " + itoa(conflicts)
+		sentence += " for " + text.Itoa(conflicts)
 	}
 	return sentence
 }
@@ -133,7 +134,7 @@ func assignmentSentence(intent *model.Intent, tense Tense) string {
 	case len(after.Removing) > 0:
 		return tense.Choose("Marked ", "Mark ") + words.BrokersText(after.Removing) + " for removal from " + partition
 	case !slices.Equal(before.Replicas, after.Replicas):
-		return "Put broker " + itoa(after.Replicas[0]) + " first for " + partition +
+		return "Put broker " + text.Itoa(after.Replicas[0]) + " first for " + partition +
 			": replicas " + model.JoinIDs(before.Replicas) + " → " + target
 	}
 	return tense.Choose("Recorded", "Record") + " replicas " + target + " for " + partition + " as final"
@@ -150,16 +151,16 @@ func isrWriteSentence(intent *model.Intent, partitionCount int, tense Tense) str
 	case 1:
 		isrs = "the ISR of " + intent.First.String()
 	case change.Count:
-		isrs = "the ISRs of " + intent.First.String() + " and " + itoa(partitionCount-1) + " more"
+		isrs = "the ISRs of " + intent.First.String() + " and " + text.Itoa(partitionCount-1) + " more"
 	default:
 		isrs = text.Plural(change.Count, "ISR")
 	}
 
 	var sentence string
 	if change.Left {
-		sentence = tense.Choose("Shrank ", "Shrink ") + isrs + ": broker " + itoa(change.Broker) + " has fallen behind"
+		sentence = tense.Choose("Shrank ", "Shrink ") + fmt.Sprintf("%s: broker %d has fallen behind", isrs, change.Broker)
 	} else {
-		sentence = tense.Choose("Expanded ", "Expand ") + isrs + ": broker " + itoa(change.Broker) + " has caught up"
+		sentence = tense.Choose("Expanded ", "Expand ") + fmt.Sprintf("%s: broker %d has caught up", isrs, change.Broker)
 	}
 
 	if len(intent.ISRs) > 1 {
@@ -171,7 +172,7 @@ func isrWriteSentence(intent *model.Intent, partitionCount int, tense Tense) str
 // requestsSentence describes the broker requests of phase p by what the first of them says.
 func requestsSentence(first *model.Send, p *story.Phase, tense Tense) string {
 	// p.Requests counts the requests of each kind. The largest count is taken as the number of recipients.
-	recipients := "broker " + itoa(first.Broker)
+	recipients := "broker " + text.Itoa(first.Broker)
 	if count := slices.Max(p.Requests[:]); count > 1 {
 		recipients = text.Plural(count, "broker")
 	}
@@ -210,7 +211,7 @@ func metadataSentence(opening string, request *model.UpdateMetadataRequest, foll
 
 	// As in isrWriteSentence, naming a partition tells consecutive reports apart.
 	if followsISRReport {
-		return opening + " about the ISRs of " + first.TopicPartition.String() + " and " + itoa(count-1) + " more"
+		return opening + " about the ISRs of " + first.TopicPartition.String() + " and " + text.Itoa(count-1) + " more"
 	}
 	return opening + " about leaders and replicas for " + text.Plural(count, "partition")
 }

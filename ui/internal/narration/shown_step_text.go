@@ -45,7 +45,7 @@ func (s *ShownStep) WriteCountText() string {
 	}
 
 	if rejected > 0 {
-		return itoa(total-rejected) + " of " + text.Plural(total, noun)
+		return text.Itoa(total-rejected) + " of " + text.Plural(total, noun)
 	}
 	return text.Plural(total, noun)
 }

@@ -24,7 +24,7 @@ func stepSentence(step model.Step, tense Tense) string {
 	case *model.CloseBatch:
 		return tense.Choose("Finished", "Finish") + " collecting requests for the brokers"
 	case *model.Send:
-		return tense.Choose("Sent ", "Send ") + step.Request.Kind().String() + " to broker " + itoa(step.Broker)
+		return tense.Choose("Sent ", "Send ") + step.Request.Kind().String() + " to broker " + text.Itoa(step.Broker)
 
 	case *model.Call:
 		return callSentence(step, tense)
@@ -41,7 +41,7 @@ func stepSentence(step model.Step, tense Tense) string {
 		if step.Verdict.Leader == model.NoLeader {
 			return tense.Choose("Found", "Find") + " no leader for " + partition + ": " + step.Verdict.Why
 		}
-		return tense.Choose("Chose", "Choose") + " broker " + itoa(step.Verdict.Leader) + " to lead " + partition
+		return tense.Choose("Chose", "Choose") + " broker " + text.Itoa(step.Verdict.Leader) + " to lead " + partition
 
 	case *model.Mark:
 		if step.On {

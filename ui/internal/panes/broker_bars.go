@@ -1,6 +1,7 @@
 package panes
 
 import (
+	"kstate/internal/util/text"
 	"kstate/model/frame"
 	"kstate/model/history"
 	"kstate/ui/internal/canvas"
@@ -25,7 +26,7 @@ func DrawBrokerBars(a area, f *frame.Frame) {
 
 	info := ""
 	if shown < len(f.Brokers) {
-		info = itoa(shown) + " of " + itoa(len(f.Brokers))
+		info = text.Itoa(shown) + " of " + text.Itoa(len(f.Brokers))
 	}
 	chart := a.Title(LeadersTitle, false, info)
 	if shown == 0 {
@@ -57,19 +58,19 @@ func newLeaderScale() leaderScale { return leaderScale{maxLeads: 1} }
 
 // include grows the scale to cover a broker that leads the given number of partitions.
 func (s *leaderScale) include(broker int32, leads int) {
-	s.idWidth = max(s.idWidth, len(itoa(broker)))
+	s.idWidth = max(s.idWidth, len(text.Itoa(broker)))
 	s.maxLeads = max(s.maxLeads, leads)
 }
 
 // countWidth returns the number of digits in the highest count.
-func (s *leaderScale) countWidth() int { return len(itoa(s.maxLeads)) }
+func (s *leaderScale) countWidth() int { return len(text.Itoa(s.maxLeads)) }
 
 // drawBrokerBar draws a broker's name, followed by its count and bar, or else by what is wrong with it.
 func drawBrokerBar(row area, broker *facts.BrokerRow, scale leaderScale) {
 	const maxCellsPerPartition = 8 // keeps the bars short in a small cluster
 
 	st := BrokerStyle(broker)
-	nameEnd := row.Put(canvas.Margin, 0, st, "broker "+canvas.Pad(itoa(broker.ID), scale.idWidth+1))
+	nameEnd := row.Put(canvas.Margin, 0, st, "broker "+canvas.Pad(text.Itoa(broker.ID), scale.idWidth+1))
 	hasSimulatedFault := broker.Behavior != ""
 	if st != plain || hasSimulatedFault {
 		row.Put(nameEnd, 0, st, brokerTroubleText(broker))
@@ -80,25 +81,25 @@ func drawBrokerBar(row area, broker *facts.BrokerRow, scale leaderScale) {
 	barStart := countEnd + 1
 	barWidth := min(row.W-barStart-canvas.Margin, maxCellsPerPartition*scale.maxLeads)
 
-	row.PutRight(countEnd, 0, st, itoa(broker.Leads))
+	row.PutRight(countEnd, 0, st, text.Itoa(broker.Leads))
 	row.Put(barStart, 0, good, words.Bar("▇", broker.Leads, scale.maxLeads, barWidth))
 }
 
 // brokerTroubleText returns the text that replaces an unhealthy broker's bar, such as "down, leads 2".
 func brokerTroubleText(b *facts.BrokerRow) string {
-	text := b.StateText()
+	trouble := b.StateText()
 
 	// A broker that looks live may have shown a problem when it was queried.
-	if text == history.BrokerLive.Text() {
+	if trouble == history.BrokerLive.Text() {
 		if b.Report.Unfit != "" {
-			text = b.Report.Answers
+			trouble = b.Report.Answers
 		} else if b.ReportsTrouble() {
-			text = "disk failed"
+			trouble = "disk failed"
 		}
 	}
 
 	if b.Leads > 0 {
-		text += ", leads " + itoa(b.Leads)
+		trouble += ", leads " + text.Itoa(b.Leads)
 	}
-	return text
+	return trouble
 }

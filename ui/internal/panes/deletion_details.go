@@ -79,7 +79,7 @@ func WithIneligibleCount(title string, f *frame.Frame, deletions []story.Deletio
 
 	howMany := "all"
 	if ineligible < len(deletions) {
-		howMany = itoa(ineligible)
+		howMany = text.Itoa(ineligible)
 	} else if ineligible == 2 {
 		howMany = "both"
 	}

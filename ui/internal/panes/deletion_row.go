@@ -1,6 +1,7 @@
 package panes
 
 import (
+	"kstate/internal/util/text"
 	"kstate/model/finding"
 	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
@@ -115,10 +116,10 @@ func (c DeletionColumns) countText(d *story.Deletion) string {
 		// After a failover, the new controller has yet to give the replicas their states.
 		return "?"
 	case d.Uncounted || !d.Census.Known:
-		return "?" + of + itoa(total)
+		return "?" + of + text.Itoa(total)
 	}
 
-	count := words.MarkInferred(itoa(deleted)+of+itoa(total), d.Inferred)
+	count := words.MarkInferred(text.Itoa(deleted)+of+text.Itoa(total), d.Inferred)
 	if c.NamesBlocker && !c.isBrief { // no stage follows that would say what is counted
 		count += " deleted"
 	}
@@ -142,7 +143,7 @@ func retriesText(d *story.Deletion) string {
 	case 1:
 		return "1 retry"
 	}
-	return itoa(d.Retries) + " retries"
+	return text.Itoa(d.Retries) + " retries"
 }
 
 func deletionAgeText(f *frame.Frame, d *story.Deletion) string {

@@ -1,8 +1,6 @@
 package panes
 
 import (
-	"strconv"
-
 	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/words"
@@ -49,9 +47,6 @@ const (
 	titleRows          = 1                 // of a pane's title bar
 	titleAndHeaderRows = canvas.ListChrome // of a table's title bar and column headers
 )
-
-// itoa formats an integer in decimal.
-func itoa[N int | int32 | int64 | uint64](n N) string { return strconv.FormatInt(int64(n), 10) }
 
 // fitNames shortens the lists of names in text, and then its long topic and partition names, as far
 // as is needed to fit w columns. The result may still be wider than w.

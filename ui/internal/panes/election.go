@@ -3,6 +3,7 @@ package panes
 import (
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
@@ -74,7 +75,7 @@ func electionLines(f *frame.Frame, e *story.Election, w, h int) []line {
 
 	// If this row doesn't fit, the counts are still in the title and in the dashboard's "Next" row.
 	if omitted.count > 0 && len(lines) < h {
-		row := line{{faint, "   and " + itoa(omitted.count) + " more: "}}
+		row := line{{faint, "   and " + text.Itoa(omitted.count) + " more: "}}
 		lines = append(lines, append(row, outcomeCounts(f, e, omitted.tally)...))
 	}
 	return lines

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
@@ -45,17 +46,17 @@ func leadersRow(counts []model.LeaderCount, omitted int) line {
 
 	row := line{{heading, "Leaders"}}
 	for _, c := range slices.SortedFunc(slices.Values(counts), byBroker) {
-		row = append(row, span{plain, gap + "broker " + itoa(c.Broker) + ": " + itoa(c.Before)})
+		row = append(row, span{plain, gap + "broker " + text.Itoa(c.Broker) + ": " + text.Itoa(c.Before)})
 		switch gain := leaderGain(c); {
 		case gain > 0:
-			row = append(row, span{good, " → " + itoa(c.After())})
+			row = append(row, span{good, " → " + text.Itoa(c.After())})
 		case gain < 0:
-			row = append(row, span{warn, " → " + itoa(c.After())})
+			row = append(row, span{warn, " → " + text.Itoa(c.After())})
 		}
 	}
 
 	if omitted > 0 {
-		row = append(row, span{faint, gap + "and " + itoa(omitted) + " more"})
+		row = append(row, span{faint, gap + "and " + text.Itoa(omitted) + " more"})
 	}
 	return row
 }

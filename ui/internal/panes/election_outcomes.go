@@ -1,6 +1,7 @@
 package panes
 
 import (
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/frame"
 	"kstate/ui/internal/story"
@@ -48,7 +49,7 @@ func OutcomeText(e *story.Election, effect model.ElectionEffect, n int) string {
 		if n == 1 {
 			return "1 " + singular
 		}
-		return itoa(n) + " " + plural
+		return text.Itoa(n) + " " + plural
 	}
 
 	switch {

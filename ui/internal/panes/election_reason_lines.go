@@ -25,7 +25,7 @@ func briefReasonLines(reasons []replicaReason, w int, inferred bool) []line {
 	row := line{indent}
 	for i, reason := range reasons {
 		marker := span{plain, "  "}
-		name := span{plain, "broker " + itoa(reason.broker) + "  "}
+		name := span{plain, "broker " + text.Itoa(reason.broker) + "  "}
 		if reason.wins {
 			marker = span{heading, "► "}
 			name.Style = strong
@@ -58,13 +58,13 @@ func reasonLines(reasons []replicaReason, h int, inferred bool) []line {
 
 	idWidth := 0
 	for _, reason := range reasons {
-		idWidth = max(idWidth, len(itoa(reason.broker)))
+		idWidth = max(idWidth, len(text.Itoa(reason.broker)))
 	}
 
 	var lines []line
 	for _, reason := range reasons {
 		marker := span{plain, reasonIndent}
-		name := span{plain, "broker " + canvas.Pad(itoa(reason.broker), idWidth+columnGap)}
+		name := span{plain, "broker " + canvas.Pad(text.Itoa(reason.broker), idWidth+columnGap)}
 		if reason.wins {
 			marker = span{heading, "   ► "}
 			name.Style = strong

@@ -1,6 +1,7 @@
 package panes
 
 import (
+	"kstate/internal/util/text"
 	"kstate/model/frame"
 	"kstate/ui/internal/story"
 	"kstate/ui/internal/words"
@@ -35,7 +36,7 @@ func electionStages(f *frame.Frame, e *story.Election, writeLabel string) line {
 		written = line{{bad, "✗ not written"}}
 	} else if e.Unwritten > 0 {
 		succeeded := e.Elected() - e.Unwritten
-		written = line{{warn, "● " + itoa(succeeded) + " of " + itoa(e.Elected()) + " " + writeLabel}}
+		written = line{{warn, "● " + text.Itoa(succeeded) + " of " + text.Itoa(e.Elected()) + " " + writeLabel}}
 	}
 	if stage != story.BrokersNotified {
 		return joinStages(chosen, written, pendingStage(notifyLabel))

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
@@ -17,7 +18,7 @@ func DrawEventQueue(a area, f *frame.Frame) {
 		a.Title(title, false, "").Put(canvas.Margin, 0, faint, "only the controller can see it")
 		return
 	}
-	a = a.Title(title, false, itoa(f.QueueLen)+" waiting")
+	a = a.Title(title, false, text.Itoa(f.QueueLen)+" waiting")
 
 	const indent = "   "
 	width := a.W - len(indent)
@@ -38,7 +39,7 @@ func DrawEventQueue(a area, f *frame.Frame) {
 		unlisted -= len(run)
 	}
 	if unlisted > 0 {
-		a.Put(0, 0, faint, indent+"and "+itoa(unlisted)+" more")
+		a.Put(0, 0, faint, indent+"and "+text.Itoa(unlisted)+" more")
 	}
 }
 
@@ -63,7 +64,7 @@ func runsOf(queue []model.QueuedEvent) []eventRun {
 // text describes the run in w columns. A single event keeps its arguments if they fit.
 func (r eventRun) text(w int) string {
 	if len(r) > 1 {
-		count := " x" + itoa(len(r))
+		count := " x" + text.Itoa(len(r))
 		return canvas.CutRight(eventName(r[0]), w-len(count)) + count
 	}
 

@@ -37,7 +37,7 @@ func (s *Scene) drawCaption(a area, pic *graph.Picture, machine model.Machine) {
 	// Count the members of the states that the picture leaves out.
 	for _, state := range graph.States(machine) {
 		if n, _ := s.Count(state); n > 0 && pic.Node(state) == nil {
-			putNote(&notes, appearanceOf(&s.Census, state).style, "+"+itoa(n)+" "+state.Short())
+			putNote(&notes, appearanceOf(&s.Census, state).style, "+"+text.Itoa(n)+" "+state.Short())
 		}
 	}
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
@@ -138,7 +139,7 @@ func countText(n int) string {
 	if n > maxExact {
 		return words.RoundedCount(n)
 	}
-	return itoa(n)
+	return text.Itoa(n)
 }
 
 func failureLabel(n int) string { return "✗" + words.RoundedCount(n) }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/story"
@@ -151,11 +152,11 @@ func TestLabelsOfAllEdgesFitAtOnce(t *testing.T) {
 			addTraffic(scene, edge, 98700+i, 40+i)
 		}
 
-		text := lightDiagram(picture, machine, scene).String()
+		drawn := lightDiagram(picture, machine, scene).String()
 
 		for i, edge := range edges {
-			if !strings.Contains(text, itoa(98700+i)) || !strings.Contains(text, "✗"+itoa(40+i)) {
-				t.Errorf("the label of %v is damaged:\n%s", edge, text)
+			if !strings.Contains(drawn, text.Itoa(98700+i)) || !strings.Contains(drawn, "✗"+text.Itoa(40+i)) {
+				t.Errorf("the label of %v is damaged:\n%s", edge, drawn)
 			}
 		}
 	})

@@ -3,6 +3,7 @@ package panes
 import (
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/story"
@@ -62,9 +63,9 @@ func membersLabel(census *story.Census, state graph.State, w, widest int) span {
 	}
 
 	appearance := appearanceOf(census, state)
-	count := itoa(n)
+	count := text.Itoa(n)
 	room := w - len(count+" ")
-	allDotsFit := total <= MaxDots && len(itoa(total)+" ")+total <= widest
+	allDotsFit := total <= MaxDots && len(text.Itoa(total)+" ")+total <= widest
 	switch {
 	case len(count) > w:
 		return span{appearance.style, words.RoundedCount(n)}

@@ -3,6 +3,7 @@ package panes
 import (
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/graph"
@@ -45,10 +46,10 @@ type Traffic struct {
 // state, such as "2 unreadable". It returns "" if there are none.
 func PartitionRemark(v *model.View) string {
 	if _, n := v.UnreadableCounts(); n > 0 {
-		return itoa(n) + " unreadable"
+		return text.Itoa(n) + " unreadable"
 	}
 	if n := v.PartitionCounts[model.NoPartitionState]; v.KRaft && n > 0 {
-		return itoa(n) + " unknown"
+		return text.Itoa(n) + " unknown"
 	}
 	return ""
 }
@@ -144,7 +145,7 @@ func (s *Scene) drawCounts(a area, machine model.Machine, onItem func(GraphItem,
 			continue
 		}
 
-		count := itoa(n)
+		count := text.Itoa(n)
 		if !s.Knows(state) {
 			count = "?"
 		}

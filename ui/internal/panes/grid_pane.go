@@ -63,7 +63,7 @@ func (p *gridPane) draw(a area, f *frame.Frame) {
 	grid.DrawHeader(header)
 	if note == noteInTitle {
 		title := header.Sub(0, 0, gridTitleWidth, 1)
-		title.Title(itoa(shown)+" of "+words.RoundedCount(p.total), false, "")
+		title.Title(text.Itoa(shown)+" of "+words.RoundedCount(p.total), false, "")
 	}
 
 	names := words.AmongRows(f.Cluster(), p.rows[:shown], func(row GridRow) string { return row.Name.Topic })
@@ -89,7 +89,7 @@ func (p *gridPane) fitGrid(f *frame.Frame, w int) ReplicaGrid {
 // preferredNameWidth returns the width that the grid's first column needs for its title and row labels.
 func (p *gridPane) preferredNameWidth() int {
 	if p.labels == labelByNumber {
-		return len("partition " + itoa(p.total))
+		return len("partition " + text.Itoa(p.total))
 	}
 
 	width := gridTitleWidth - canvas.Margin
@@ -139,10 +139,10 @@ func omissionsLine(shownPartitions, partitions, shownBrokers, brokers int) line 
 
 	var row line
 	if shownPartitions < partitions {
-		row = append(row, span{faint, " and " + itoa(partitions-shownPartitions) + " more "})
+		row = append(row, span{faint, " and " + text.Itoa(partitions-shownPartitions) + " more "})
 	}
 	if shownBrokers < brokers {
-		row = append(row, span{faint, " " + itoa(shownBrokers) + " of " + itoa(brokers) + " brokers "})
+		row = append(row, span{faint, " " + text.Itoa(shownBrokers) + " of " + text.Itoa(brokers) + " brokers "})
 	}
 	return row
 }

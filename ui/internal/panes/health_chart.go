@@ -1,6 +1,7 @@
 package panes
 
 import (
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
@@ -127,7 +128,7 @@ func (c *HealthChart) Draw(a area, f *frame.Frame) {
 
 	columns := min(a.W-2*canvas.Margin, ChartIntervals)
 	minutes := (columns + intervalsPerMinute/2) / intervalsPerMinute // rounded
-	a = a.Title("Health", false, "partitions, last "+itoa(minutes)+" min")
+	a = a.Title("Health", false, "partitions, last "+text.Itoa(minutes)+" min")
 	a = a.Sub(canvas.Margin, 0, columns, a.H)
 
 	intervals := c.lastIntervals(max(0, columns), f.Now)
@@ -135,7 +136,7 @@ func (c *HealthChart) Draw(a area, f *frame.Frame) {
 	for i, series := range chartSeries {
 		label := span{plain, "? " + series.name}
 		if known {
-			label.Text = itoa(counts[i]) + " " + series.name
+			label.Text = text.Itoa(counts[i]) + " " + series.name
 		}
 		if counts[i] > 0 {
 			label.Style = series.style

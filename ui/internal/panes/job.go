@@ -1,6 +1,7 @@
 package panes
 
 import (
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/command"
 	"kstate/model/frame"
@@ -46,7 +47,7 @@ func DrawJob(a area, f *frame.Frame, index *story.Index, job *story.Job, clock f
 		info = clock(job.At)
 	}
 	if batches := batchProgress(f, job); batches != nil && !batches.Over && batches.Of > 1 {
-		info += ", batch " + itoa(batches.Batch+1) + " of " + itoa(batches.Of)
+		info += ", batch " + text.Itoa(batches.Batch+1) + " of " + text.Itoa(batches.Of)
 	}
 	title := words.Capitalized(jobTitle(f, job, election))
 	titleWidth := a.W - frameWidth - canvas.Width(info) - columnGap
@@ -98,9 +99,9 @@ func jobStages(f *frame.Frame, job *story.Job, current int, e *story.Election) l
 		case stage == story.Reorders:
 			reordered, total := job.Reordered(f)
 			if rejected := job.RejectedReorders(f); rejected > 0 {
-				label = line{{bad, "✗ " + itoa(rejected) + " not reordered"}}
+				label = line{{bad, "✗ " + text.Itoa(rejected) + " not reordered"}}
 			} else if i == current && total > 1 {
-				label = append(label, span{plain, ": " + itoa(reordered) + " of " + itoa(total)})
+				label = append(label, span{plain, ": " + text.Itoa(reordered) + " of " + text.Itoa(total)})
 			}
 		case stage == story.ElectsLeaders && i < current:
 			label = finishedElectionStage(f, job, e)
@@ -122,7 +123,7 @@ func finishedElectionStage(f *frame.Frame, job *story.Job, e *story.Election) li
 	if e != nil {
 		written := e.Elected() - e.Unwritten
 		if failed := e.Count() - written; failed > 0 {
-			return line{{bad, "✗ " + itoa(failed) + " not elected"}}
+			return line{{bad, "✗ " + text.Itoa(failed) + " not elected"}}
 		}
 	}
 	return doneStage(jobStageLabels[story.ElectsLeaders].done)

@@ -135,7 +135,7 @@ func omittedBrokersText(omitted []model.LeaderCount) string {
 // signedText formats n as "+2", "0" or "-2".
 func signedText(n int) string {
 	if n > 0 {
-		return "+" + itoa(n)
+		return "+" + text.Itoa(n)
 	}
-	return itoa(n)
+	return text.Itoa(n)
 }

@@ -3,6 +3,7 @@ package panes
 import (
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model/finding"
 	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
@@ -138,12 +139,12 @@ func drawModeBoxes(a area, migration *finding.Migration) {
 		case brokers == nil:
 			box.Put(0, 0, faint, "0")
 		default:
-			countEnd := box.Put(0, 0, strong, itoa(len(brokers)))
+			countEnd := box.Put(0, 0, strong, text.Itoa(len(brokers)))
 			box.Put(countEnd, 0, plain, "  "+words.BrokersText(brokers))
 		}
 	}
 
 	if down := migration.Brokers["down"]; down != nil {
-		a.Put(x+1, middleRow, bad, itoa(len(down))+" down")
+		a.Put(x+1, middleRow, bad, text.Itoa(len(down))+" down")
 	}
 }

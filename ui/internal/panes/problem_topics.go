@@ -1,6 +1,7 @@
 package panes
 
 import (
+	"kstate/internal/util/text"
 	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/facts"
@@ -35,9 +36,9 @@ func drawProblemTopics(a area, f *frame.Frame) {
 	names := facts.WorstFirst(f).Troubled()
 	shown := min(len(names), (a.H-titleRows)/layout.rows)
 
-	info := itoa(len(names))
+	info := text.Itoa(len(names))
 	if shown < len(names) {
-		info = itoa(shown) + " of " + info
+		info = text.Itoa(shown) + " of " + info
 	}
 	list := a.Title("Problem topics", false, info)
 

@@ -3,6 +3,7 @@ package panes
 import (
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model/frame"
 	"kstate/model/history"
 	"kstate/ui/internal/canvas"
@@ -65,7 +66,7 @@ func narrowCellWidth(brokers []history.BrokerStatus) int {
 
 	width := minWidth
 	for i := range brokers {
-		width = max(width, len(itoa(brokers[i].ID))+1)
+		width = max(width, len(text.Itoa(brokers[i].ID))+1)
 	}
 	return width
 }
@@ -86,18 +87,18 @@ func (g *ReplicaGrid) DrawHeader(a area) {
 		st := BrokerStateStyle(broker.State)
 		switch {
 		case !g.isWide:
-			a.PutRight(x+g.CellWidth, 0, st, itoa(broker.ID))
+			a.PutRight(x+g.CellWidth, 0, st, text.Itoa(broker.ID))
 		case st == bad:
-			a.Put(x-1, 0, st, " broker "+itoa(broker.ID)+" (down) ")
+			a.Put(x-1, 0, st, " broker "+text.Itoa(broker.ID)+" (down) ")
 		default:
-			a.Put(x-1, 0, st, " broker "+itoa(broker.ID)+" ")
+			a.Put(x-1, 0, st, " broker "+text.Itoa(broker.ID)+" ")
 		}
 	}
 }
 
 // DrawRow draws one partition in row y, and remembers the signs that it used.
 func (g *ReplicaGrid) DrawRow(a area, y int, f *frame.Frame, row GridRow, names words.Names) {
-	name := "partition " + itoa(row.Name.Partition)
+	name := "partition " + text.Itoa(row.Name.Partition)
 	if g.rowLabels == labelByName {
 		name = names.Partition(row.Name, g.NameWidth-canvas.Margin)
 	}

@@ -123,7 +123,7 @@ func requestSizesText(sends *story.Sends) string {
 	largest := text.Plural(sends.Most, "partition")
 	switch {
 	case sends.Fewest < sends.Most:
-		return itoa(sends.Fewest) + " to " + largest + " each"
+		return text.Itoa(sends.Fewest) + " to " + largest + " each"
 	case len(sends.Requests) > 1:
 		return largest + " each"
 	}
@@ -136,7 +136,7 @@ func EntryText(request model.ControlRequest, i int) string {
 	case *model.LeaderAndIsrRequest:
 		entry := &request.Entries[i]
 		return entry.TopicPartition.String() +
-			" leader=" + itoa(entry.Leadership.Leader) +
+			" leader=" + text.Itoa(entry.Leadership.Leader) +
 			" isr=" + model.JoinIDs(entry.Leadership.ISR)
 	case *model.UpdateMetadataRequest:
 		entry := &request.Entries[i]

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model/finding"
 	"kstate/model/frame"
 	"kstate/ui/internal/canvas"
@@ -149,19 +150,19 @@ var whyLineStyles = map[finding.LineKind]style{
 
 // addAnswer adds the explanation's conclusion. For a broker that kstate saw go down, it also says
 // when that broker was last seen.
-func (p *whyPage) addAnswer(text string) {
+func (p *whyPage) addAnswer(headline string) {
 	e := p.explanation
-	answer := span{strong, "  " + text}
+	answer := span{strong, "  " + headline}
 	if e.Found {
-		answer = span{bad, "✗ " + text}
+		answer = span{bad, "✗ " + headline}
 	} else if e.Undecided {
-		answer = span{warn, "? " + text}
+		answer = span{warn, "? " + headline}
 	}
 	p.addWrapped(line{answer}, signWidth)
 
 	lastSeen := words.LastSeen(facts.DepartureOf(p.frame, words.BrokerIn(e.Subject)))
 	if lastSeen != "" {
-		sentence := words.Sentence("broker " + itoa(e.Subject.Broker) + " was " + lastSeen)
+		sentence := words.Sentence("broker " + text.Itoa(e.Subject.Broker) + " was " + lastSeen)
 		p.addWrapped(line{{faint, "  " + sentence}}, signWidth)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/util/shell"
+	"kstate/internal/util/text"
 	"kstate/model/finding"
 	"kstate/ui/internal/canvas"
 )
@@ -21,7 +22,7 @@ import (
 func randomWords(r *rand.Rand, maxLetters int) []string {
 	var list []string
 	for i := range 1 + r.IntN(12) {
-		list = append(list, strings.Repeat("w", r.IntN(maxLetters))+itoa(i))
+		list = append(list, strings.Repeat("w", r.IntN(maxLetters))+text.Itoa(i))
 	}
 	return list
 }

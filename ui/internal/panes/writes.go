@@ -141,7 +141,7 @@ func describeWrite(write *story.Write, names words.Names, w int) []line {
 	case op.Kind == model.OpDelete || len(op.Data) == 0:
 		return rows
 	case len(op.Data)+len(write.Before.Data) > dump.HighlightLimit:
-		return append(rows, line{{faint, "   " + itoa(len(op.Data)) + " bytes"}})
+		return append(rows, line{{faint, "   " + text.Itoa(len(op.Data)) + " bytes"}})
 	}
 
 	if write.Before.Err != "" {

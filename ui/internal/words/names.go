@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/znode"
 	"kstate/ui/internal/canvas"
@@ -91,7 +92,7 @@ func (n Names) Topic(name string, w int) string {
 
 // Partition is like Topic, but appends the partition number, which counts toward the width w.
 func (n Names) Partition(tp model.TopicPartition, w int) string {
-	suffix := "-" + Itoa(tp.Partition)
+	suffix := "-" + text.Itoa(tp.Partition)
 	return n.Topic(tp.Topic, w-len(suffix)) + suffix
 }
 
@@ -236,7 +237,7 @@ func WithoutTopic(l canvas.Line, topic string, w int) canvas.Line {
 		}
 		if tp, err := model.ParseTopicPartition(name); err == nil && tp.Topic == topic {
 			kind := strings.Replace(strings.TrimSuffix(mention, name), "replica ", "a replica of ", 1)
-			return kind + "partition " + Itoa(tp.Partition)
+			return kind + "partition " + text.Itoa(tp.Partition)
 		}
 		return mention
 	})

@@ -54,7 +54,7 @@ func ExpectedByTopic(p *command.Plan) []command.Expectation {
 
 		line := topic + ": " + text.Plural(newLeaders[topic], "new leader")
 		if unchanged := partitions[topic] - newLeaders[topic]; unchanged > 0 {
-			line += ", " + Itoa(unchanged) + " unchanged"
+			line += ", " + text.Itoa(unchanged) + " unchanged"
 		}
 		lines = append(lines, command.Expectation{Text: line})
 	}

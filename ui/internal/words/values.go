@@ -2,7 +2,6 @@ package words
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -88,7 +87,7 @@ func NumberIf[N int32 | int64](known bool, n N) string {
 	if !known {
 		return "-"
 	}
-	return Itoa(n)
+	return text.Itoa(n)
 }
 
 // RoundedCount formats a count in at most four characters, rounding large values down to forms such as
@@ -96,11 +95,11 @@ func NumberIf[N int32 | int64](known bool, n N) string {
 func RoundedCount(n int) string {
 	switch {
 	case n < 10_000:
-		return Itoa(n)
+		return text.Itoa(n)
 	case n < 1_000_000:
-		return Itoa(n/1000) + "k"
+		return text.Itoa(n/1000) + "k"
 	}
-	return Itoa(n/1_000_000) + "M"
+	return text.Itoa(n/1_000_000) + "M"
 }
 
 // Bar returns a horizontal bar for the value n, made by repeating the given cell. A value of maxN
@@ -126,11 +125,11 @@ func BrokersText(ids []int32) string {
 		return text.Plural(len(ids), "broker")
 	}
 	if len(ids) == 1 {
-		return "broker " + Itoa(ids[0])
+		return "broker " + text.Itoa(ids[0])
 	}
 
 	last := len(ids) - 1
-	return "brokers " + text.FirstOf(ids[:last], maxListed, ", ") + " and " + Itoa(ids[last])
+	return "brokers " + text.FirstOf(ids[:last], maxListed, ", ") + " and " + text.Itoa(ids[last])
 }
 
 // AgeText formats an age in milliseconds as "12s", "2m", "5h03m" or "12d". It omits seconds after
@@ -139,13 +138,13 @@ func AgeText(ms int64) string {
 	ms = max(ms, 0)
 	switch {
 	case ms < minute:
-		return Itoa(ms/second) + "s"
+		return text.Itoa(ms/second) + "s"
 	case ms < hour:
-		return Itoa(ms/minute) + "m"
+		return text.Itoa(ms/minute) + "m"
 	case ms < 2*day:
 		return fmt.Sprintf("%dh%02dm", ms/hour, (ms%hour)/minute)
 	default:
-		return Itoa(ms/day) + "d"
+		return text.Itoa(ms/day) + "d"
 	}
 }
 
@@ -200,6 +199,3 @@ func BlockersText(b *finding.Blockers) string {
 	}
 	return description
 }
-
-// Itoa formats an integer in decimal.
-func Itoa[N int | int32 | int64 | uint64](n N) string { return strconv.FormatInt(int64(n), 10) }
