@@ -167,7 +167,7 @@ func TestTallies(t *testing.T) {
 				f.setLeaderAndISR(model.TP("orders", 1), 1, []int32{1})
 			},
 			want: []string{
-				"2 partitions: ISR: brokers 1,2 removed!",
+				"2 partitions: ISR: brokers 1 and 2 removed!",
 				"2 partitions: leader 1 or 2 → 1 or 2",
 				"2 znodes: set below /brokers/topics/orders/partitions",
 			},

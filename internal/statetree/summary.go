@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -176,18 +175,13 @@ func (d brokerDiff) isEmpty() bool { return len(d.removed) == 0 && len(d.added) 
 func (d brokerDiff) String() string {
 	var clauses []string
 	if len(d.removed) > 0 {
-		clauses = append(clauses, nameBrokers(d.removed)+" removed")
+		clauses = append(clauses, model.NameFirstBrokers(d.removed, maxBrokersNamed)+" removed")
 	}
 	if len(d.added) > 0 {
-		clauses = append(clauses, nameBrokers(d.added)+" added")
+		clauses = append(clauses, model.NameFirstBrokers(d.added, maxBrokersNamed)+" added")
 	}
 	return strings.Join(clauses, ", ")
 }
 
-func nameBrokers(ids []string) string {
-	const maxNamed = 4
-	if len(ids) == 1 {
-		return "broker " + ids[0]
-	}
-	return "brokers " + text.FirstOf(ids, maxNamed, ",")
-}
+// maxBrokersNamed keeps a change of a long replica list on one line.
+const maxBrokersNamed = 4

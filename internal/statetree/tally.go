@@ -88,7 +88,7 @@ func (c *counter) phrase() Phrase {
 		if c.field.id == allTopics && c.subject == model.ReplicaSubject {
 			p.Text = replicaStates.Name()
 		}
-	case c.key.isBrokerList() && hasSeveralTransitions: // "ISR: brokers 1,2 removed"
+	case c.key.isBrokerList() && hasSeveralTransitions: // "ISR: brokers 1 and 2 removed"
 		p.Label += ":"
 		p.Text = "changed"
 		if !c.brokers.isEmpty() {

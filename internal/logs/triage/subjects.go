@@ -202,15 +202,12 @@ func (s *subjects) expand(placeholder string) string {
 	return "(not logged)"
 }
 
-// brokersText returns a phrase such as "broker 1" or "brokers 1,2", or ifNone for an empty list.
+// brokersText returns a phrase such as "broker 1" or "brokers 1 and 2", or ifNone for an empty list.
 func brokersText(ids []int32, ifNone string) string {
-	switch len(ids) {
-	case 0:
+	if len(ids) == 0 {
 		return ifNone
-	case 1:
-		return "broker " + model.JoinIDs(ids)
 	}
-	return "brokers " + text.FirstOf(ids, brokerIDsShown, ",")
+	return model.NameFirstBrokers(ids, brokerIDsShown)
 }
 
 // add appends the names in other. It keeps the first details that it is given.

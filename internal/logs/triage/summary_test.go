@@ -63,7 +63,7 @@ func TestProblemFromBeforeSpanIsReportedWhileItLasts(t *testing.T) {
 
 	summary := summaryOfSpan(replay.Span{From: millisAt(60)}, readLogs(log))
 
-	texttest.CheckInOrder(t, summary, "To act on:", "a-1 went offline", "down: brokers 1,2,4")
+	texttest.CheckInOrder(t, summary, "To act on:", "a-1 went offline", "down: brokers 1, 2 and 4")
 	checkAbsent(t, summary, "could not fetch")
 }
 

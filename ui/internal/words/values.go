@@ -124,12 +124,7 @@ func BrokersText(ids []int32) string {
 	if len(ids) == 0 || len(ids) > maxListed {
 		return text.Plural(len(ids), "broker")
 	}
-	if len(ids) == 1 {
-		return "broker " + text.Itoa(ids[0])
-	}
-
-	last := len(ids) - 1
-	return "brokers " + text.FirstOf(ids[:last], maxListed, ", ") + " and " + text.Itoa(ids[last])
+	return model.NameBrokers(ids)
 }
 
 // AgeText formats an age in milliseconds as "12s", "2m", "5h03m" or "12d". It omits seconds after
