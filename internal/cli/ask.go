@@ -24,7 +24,7 @@ func brokerQueryFlags() flags {
 // brokerQueryFlagsWithUsage is like brokerQueryFlags, for a command in which --bootstrap-server has
 // a further purpose.
 func brokerQueryFlagsWithUsage(bootstrapUsage string) flags {
-	return slices.Concat(
+	return joinFlags(
 		boolFlag("ask-brokers", "query the brokers even where that is not the default, and fail if they can't be queried"),
 		stringFlag("listener-name", "NAME", "query the brokers on this listener (default: the first that matches security.protocol in --command-config)"),
 		boolFlag("ask-everything", "query every broker about every topic; on a large cluster, the default is to query recently changed topics and a sample of the rest"),
@@ -125,7 +125,7 @@ func rejectBrokerQueries(inv *invocation) error {
 	// A dry run may name --bootstrap-server, to show the request that it would send. So may the
 	// read-only modes of kstate reassign.
 	contactsBootstrap := inv.has("bootstrap-server") && !inv.hasAny("dry-run", "list", "verify")
-	if inv.hasAny(queryOnlyFlagNames...) || contactsBootstrap {
+	if slices.ContainsFunc(queryOnlyFlagNames, inv.has) || contactsBootstrap {
 		return inv.usageErrorf(msgQueriesNeedZooKeeper)
 	}
 	return nil

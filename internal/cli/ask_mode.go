@@ -28,7 +28,7 @@ var queryOnlyFlagNames = []string{"ask-brokers", "listener-name", "ask-everythin
 // queryFlagNames lists all flags that ask for the queries.
 var queryFlagNames = slices.Concat(queryOnlyFlagNames, []string{"bootstrap-server", "command-config"})
 
-func zookeeperOnlyFlag() flags {
+func zookeeperOnlyFlag() anyFlag {
 	return boolFlag("zookeeper-only", "don't query the brokers; a hung broker, a full disk or a stopped follower then goes unnoticed")
 }
 
@@ -39,7 +39,7 @@ func queryModeOf(inv *invocation) queryMode {
 	switch {
 	case !inv.accepts("ask-brokers"):
 		return noQueries
-	case inv.hasAny(queryFlagNames...):
+	case slices.ContainsFunc(queryFlagNames, inv.has):
 		return requestedQueries
 	case needsRequest || forbidsQueries(inv):
 		return noQueries
@@ -49,7 +49,7 @@ func queryModeOf(inv *invocation) queryMode {
 
 // forbidsQueries reports whether the operator has said not to query the brokers.
 func forbidsQueries(inv *invocation) bool {
-	isSetToFalse := inv.flagOrigins["ask-brokers"] != "" && !inv.hasAny(queryFlagNames...)
+	isSetToFalse := inv.flagOrigins["ask-brokers"] != "" && !slices.ContainsFunc(queryFlagNames, inv.has)
 	return inv.has("zookeeper-only") || isSetToFalse
 }
 

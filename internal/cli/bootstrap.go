@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -30,8 +29,8 @@ func bootstrapOnlyFlags() flags {
 
 // clientFlags returns the flags that say how to reach the brokers.
 func clientFlags(bootstrapUsage string) flags {
-	return slices.Concat(
-		withNormalizer(stringFlag("bootstrap-server", "HOST:PORT[,...]", bootstrapUsage), trimComma),
+	return joinFlags(
+		stringFlag("bootstrap-server", "HOST:PORT[,...]", bootstrapUsage).withNormalizer(trimComma),
 		fileFlag("command-config", "FILE", "client properties for connecting to the brokers, as used by Kafka's tools (security.protocol, sasl.*, ssl.*)"))
 }
 

@@ -3,7 +3,6 @@ package cli
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"kstate/internal/cluster/source"
@@ -19,20 +18,20 @@ const defaultOutcomeTimeout = time.Minute
 
 // auditAndSettingsFlags returns the flags of all commands that can write to a live cluster.
 func auditAndSettingsFlags() flags {
-	return slices.Concat(auditLogFlag(), settingsFlags())
+	return joinFlags(auditLogFlag(), settingsFlags())
 }
 
-func auditLogFlag() flags {
+func auditLogFlag() anyFlag {
 	return fileFlag("audit-log", "FILE", "append every change to this file as a JSON line (default: kstate/audit.log in $XDG_STATE_HOME or ~/.local/state); kstate won't make a change it cannot record")
 }
 
 // acceptDataLossFlag must not become one of the connectionFlags: a variable or a context would accept
 // losses in commands that nobody has thought about.
-func acceptDataLossFlag(usage string) flags { return boolFlag("accept-data-loss", usage) }
+func acceptDataLossFlag(usage string) anyFlag { return boolFlag("accept-data-loss", usage) }
 
 // changeFlags returns the flags of the commands that make one change.
 func changeFlags() flags {
-	return slices.Concat(
+	return joinFlags(
 		znodeFlags(),
 		boolFlag("dry-run", "print the full plan and its exact writes without changing anything; required with --tree and --zookeeper-data"),
 		boolFlag("yes", "skip the confirmation prompt (short: -y); this accepts only a data loss that the command names"),

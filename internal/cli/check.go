@@ -43,15 +43,9 @@ func checkCommand() *cobra.Command {
 		jsonOnlyFlag())
 }
 
-func ignoreFlag() flags {
-	return commaSeparated(newFlag("ignore", "ignore a kind of finding, for all topics or just one (see kstate help findings)", flagValue{
-		placeholder: "KIND[:TOPIC]",
-		complete:    cobra.FixedCompletions(rules.Kinds(), cobra.ShellCompDirectiveNoFileComp),
-		check: func(text string) error {
-			_, err := audit.ParseIgnore(text)
-			return err
-		},
-	}))
+func ignoreFlag() anyFlag {
+	return commaSeparated(newFlag("ignore", "KIND[:TOPIC]", "ignore a kind of finding, for all topics or just one (see kstate help findings)", audit.ParseIgnore).
+		withCompletion(cobra.FixedCompletions(rules.Kinds(), cobra.ShellCompDirectiveNoFileComp)))
 }
 
 // A checkResult is the result of kstate check, and its --json output.

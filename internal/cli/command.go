@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -78,9 +77,9 @@ func (inv *invocation) execute(run commandFunc) error {
 
 // withFlags adds flags to a command and returns it. The help lists the flags in the given order,
 // except for the shared ones, which helpTopics explains.
-func withFlags(c *cobra.Command, groups ...flags) *cobra.Command {
+func withFlags(c *cobra.Command, groups ...flagGroup) *cobra.Command {
 	c.Flags().SortFlags = false
-	for _, f := range slices.Concat(groups...) {
+	for _, f := range newPFlags(groups...) {
 		c.Flags().AddFlag(f)
 	}
 	addUnusedFlags(c)
@@ -95,7 +94,7 @@ func addUnusedFlags(c *cobra.Command) {
 		return
 	}
 
-	for _, f := range brokerQueryFlags() {
+	for _, f := range newPFlags(brokerQueryFlags()) {
 		if !usesFlag(c, f.Name) {
 			f.Hidden = true
 			valueOf(f).isUnused = true

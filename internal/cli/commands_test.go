@@ -84,7 +84,7 @@ func TestCommandThatReadsClusterAcceptsEveryConnectionFlag(t *testing.T) {
 		if !usesFlag(c, "zookeeper") || c.Name() == "lab" { // the lab's --zookeeper is where it writes
 			continue
 		}
-		for _, f := range connectionFlags() {
+		for _, f := range newPFlags(connectionFlags()) {
 			if c.Flags().Lookup(f.Name) == nil {
 				t.Errorf("%s rejects --%s", commandName(c), f.Name)
 			}

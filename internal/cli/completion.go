@@ -132,6 +132,6 @@ func completeScenarios(_ *cobra.Command, args []string, _ string) ([]string, cob
 }
 
 // topicFlag returns a --topic flag that names one topic and completes its name.
-func topicFlag(usage string) flags {
-	return withCompletion(stringFlag("topic", "TOPIC", usage), completeTopics)
+func topicFlag(usage string) *flagHandle[string] {
+	return stringFlag("topic", "TOPIC", usage).withCompletion(completeTopics)
 }

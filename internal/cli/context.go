@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"kstate/internal/config/contexts"
 	"kstate/internal/util/userfile"
@@ -19,8 +18,8 @@ import (
 // carry two guards: the cluster's id, which detects another cluster at the same address, and a
 // read-only mark. This file loads and validates contexts, and enforces the read-only mark.
 
-func contextFlag(usage string) flags {
-	return withCompletion(stringFlag("context", "NAME", usage), completeContexts)
+func contextFlag(usage string) anyFlag {
+	return stringFlag("context", "NAME", usage).withCompletion(completeContexts)
 }
 
 func completeContexts(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
@@ -90,12 +89,11 @@ func storableFlags(given flagLayer, resolve func(path string) string) (flagLayer
 	known := connectionFlags()
 	result := flagLayer{}
 	for _, name := range slices.Sorted(maps.Keys(given)) {
-		i := slices.IndexFunc(known, func(f *pflag.Flag) bool { return f.Name == name })
-		if i < 0 {
+		flag := known.find(name)
+		if flag == nil {
 			return nil, fmt.Errorf("%q is not a connection flag; kstate help context save lists them", name)
 		}
-		flag := known[i]
-		if _, err := parseFlagValues(flag, given[name]); err != nil {
+		if _, err := parseFlagValues(flag.spec(), given[name]); err != nil {
 			return nil, fmt.Errorf("--%s %w", name, err)
 		}
 
@@ -115,16 +113,16 @@ func storableFlags(given flagLayer, resolve func(path string) string) (flagLayer
 }
 
 // storableValue returns one value of a flag in the form that a context stores.
-func storableValue(f *pflag.Flag, text string, resolve func(string) string) (string, error) {
-	v := valueOf(f)
-	isAddress := slices.Contains(clusterNamingFlags, f.Name) && !v.isPath
+func storableValue(f anyFlag, text string, resolve func(string) string) (string, error) {
+	spec := f.spec()
+	isAddress := slices.Contains(clusterNamingFlags, f.Name()) && !spec.isPath
 
 	if err := userfile.CheckValue(text); err != nil {
 		return "", err
 	}
 
 	switch {
-	case f.Name == "zookeeper-digest":
+	case f.Name() == "zookeeper-digest":
 		path, inFile := strings.CutPrefix(text, "@")
 		if !inFile {
 			return "", errors.New("contexts don't store passwords. Put USER:PASSWORD in a file and pass @FILE")
@@ -132,9 +130,9 @@ func storableValue(f *pflag.Flag, text string, resolve func(string) string) (str
 		return "@" + resolve(path), nil
 	case isAddress && strings.ContainsAny(text, "@="):
 		return "", errors.New("contexts don't store passwords, and this is more than an address")
-	case v.isPath && text == "-":
+	case spec.isPath && text == "-":
 		return "", errors.New("a context needs a file, not standard input")
-	case v.isPath && !slices.Contains(v.nonPathWords, text):
+	case spec.isPath && !slices.Contains(spec.nonPathWords, text):
 		return resolve(text), nil
 	}
 	return text, nil

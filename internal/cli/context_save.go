@@ -120,8 +120,8 @@ func flagsToSave(inv *invocation) (flagLayer, error) {
 
 	given := flagLayer{}
 	for _, f := range connectionFlags() {
-		if inv.has(f.Name) {
-			given[f.Name] = inv.flagValues[f.Name]
+		if inv.has(f.Name()) {
+			given[f.Name()] = inv.flagValues[f.Name()]
 		}
 	}
 	stored, err := storableFlags(given, absolutePath)

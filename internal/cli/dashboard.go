@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"os/signal"
-	"slices"
 
 	"kstate/internal/app"
 	"kstate/internal/debug/debugger"
@@ -19,7 +18,7 @@ import (
 
 // dashboardFlags returns the flags of all commands with a dashboard.
 func dashboardFlags() flags {
-	return slices.Concat(
+	return joinFlags(
 		boolFlag("headless", "run without a terminal"),
 		repeated(stringFlag("break", "CONDITION", "set a breakpoint, such as state=OfflinePartition or method=onPartitionDeletion")),
 		fileFlag("breakpoints", "FILE", "load breakpoints from this file and save changes to it"),

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/spf13/pflag"
-
 	"kstate/internal/config/contexts"
 )
 
@@ -45,9 +43,9 @@ import (
 
 // connectionFlags returns the flags that have an environment variable and can be saved in a context.
 func connectionFlags() flags {
-	all := slices.Concat(zookeeperFlags(), brokerQueryFlags(), settingsFlags())
-	return slices.DeleteFunc(all, func(f *pflag.Flag) bool {
-		return f.Name == "context" || f.Name == "ask-everything" || f.Name == "override"
+	all := joinFlags(zookeeperFlags(), brokerQueryFlags(), settingsFlags())
+	return slices.DeleteFunc(all, func(f anyFlag) bool {
+		return f.Name() == "context" || f.Name() == "ask-everything" || f.Name() == "override"
 	})
 }
 
@@ -63,8 +61,8 @@ type flagLayer map[string]contexts.Values
 func (l flagLayer) text(flag string) string { return strings.Join(l[flag], ",") }
 
 // onCommandLine reports whether a flag was given on the command line rather than by another source.
-func (inv *invocation) onCommandLine(name string) bool {
-	return inv.has(name) && inv.flagOrigins[name] == ""
+func (inv *invocation) onCommandLine[F any](f F) bool {
+	return inv.has(f) && inv.flagOrigins[nameOf(f)] == ""
 }
 
 // hasContextFlag reports whether the command line itself chooses a context.
@@ -243,7 +241,7 @@ func (inv *invocation) fillFlags(addressFlag string, layer flagLayer, origin fun
 			continue
 		}
 
-		values, err := parseFlagValues(inv.command.Flags().Lookup(name), layer[layerName])
+		values, err := parseFlagValues(valueOf(inv.command.Flags().Lookup(name)).flagSpec, layer[layerName])
 		if err != nil {
 			return inv.usageErrorf("%s: --%s %v", origin(layerName), layerName, err)
 		}
@@ -252,7 +250,7 @@ func (inv *invocation) fillFlags(addressFlag string, layer flagLayer, origin fun
 	}
 
 	// Otherwise, those flags overrule it.
-	if inv.hasAny(queryFlagNames...) {
+	if slices.ContainsFunc(queryFlagNames, inv.has) {
 		delete(inv.flagValues, "zookeeper-only")
 	}
 	return nil

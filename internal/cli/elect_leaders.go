@@ -15,7 +15,7 @@ import (
 // savedOrderHelp is a sentence in the help of the commands that have saveFlag.
 const savedOrderHelp = ` kstate first saves the current replica order to a file so that kstate elect restore can undo the change.`
 
-func saveFlag() flags {
+func saveFlag() anyFlag {
 	return fileFlag("save", "FILE", "save the current replica order here (default: a new file in kstate/orders under $XDG_STATE_HOME or ~/.local/state); "+
 		"the file must not exist, unless it was left by an unfinished run of the same command")
 }
@@ -82,7 +82,7 @@ func takeBrokersFromArgument(inv *invocation) error {
 	if inv.hasAny("broker", "rack", "topic", "override") {
 		return inv.usageErrorf("with --broker, --rack, --topic or --override, elect drain takes no argument. Pass --broker")
 	}
-	ids, err := parseFlagValues(inv.command.Flags().Lookup("broker"), inv.args)
+	ids, err := parseFlagValues(valueOf(inv.command.Flags().Lookup("broker")).flagSpec, inv.args)
 	if err != nil || len(inv.args) > 1 {
 		return inv.usageErrorf("elect drain takes one list of broker ids, such as 3 or 2,3")
 	}

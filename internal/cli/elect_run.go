@@ -3,7 +3,6 @@ package cli
 import (
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -29,7 +28,7 @@ If an election reorders replicas, kstate first saves their order to a file for k
 		RunE: handler(runElection),
 	},
 		choiceFlag("strategy", "STRATEGY", strategyNames(), "preferred or unclean (default preferred)"),
-		withCompletion(intFlag("leader", "BROKER", 0, unbounded, "elect the replica on this broker"), completeBrokers),
+		intFlag("leader", "BROKER", 0, unbounded, "elect the replica on this broker").withCompletion(completeBrokers),
 		boolFlag("all", "all partitions"),
 		topicFlag("only this topic's partitions"),
 		partitionsFlag(),
@@ -96,7 +95,7 @@ func paceFlags() flags {
 	batchSizeUsage := fmt.Sprintf("partitions per batch (default %d, or %d when reordering replicas), reduced as needed to fit ZooKeeper's 1 MB limit",
 		leaders.ElectionBatch, leaders.ReorderBatch)
 	pauseUsage := fmt.Sprintf("pause between batches (default %s)", leaders.DefaultPause)
-	return slices.Concat(
+	return joinFlags(
 		intFlag("batch-size", "N", 1, unbounded, batchSizeUsage),
 		durationFlag("pause", inMilliseconds, 0, maxTimeout, pauseUsage))
 }

@@ -71,11 +71,11 @@ func namedPartitions(inv *invocation) ([]model.TopicPartition, error) {
 // electionFileFlagName is the same as in kafka-leader-election.
 const electionFileFlagName = "path-to-json-file"
 
-func electionFileFlag() flags {
+func electionFileFlag() anyFlag {
 	return fileFlag(electionFileFlagName, "FILE", "read the partitions from this file, in kafka-leader-election format (-: standard input)")
 }
 
-func partitionsFlag() flags {
+func partitionsFlag() anyFlag {
 	return commaSeparated(intFlag("partition", "N", 0, unbounded, "only these partitions of the topic"))
 }
 

@@ -22,15 +22,15 @@ func envVarName(flag string) string {
 func flagsFromEnv() flagLayer {
 	layer := flagLayer{}
 	for _, f := range connectionFlags() {
-		text := os.Getenv(envVarName(f.Name))
+		text := os.Getenv(envVarName(f.Name()))
 		if text == "" {
 			continue
 		}
 
-		if valueOf(f).repeatable {
-			layer[f.Name] = strings.Split(trimComma(text), ",")
+		if f.spec().repeatable {
+			layer[f.Name()] = strings.Split(trimComma(text), ",")
 		} else {
-			layer[f.Name] = []string{text}
+			layer[f.Name()] = []string{text}
 		}
 	}
 	return layer
@@ -57,7 +57,7 @@ func (inv *invocation) parseReadOnlyEnv() (bool, error) {
 func (inv *invocation) warnUnknownVariables() {
 	knownFlags := []string{"context", "read-only"}
 	for _, f := range connectionFlags() {
-		knownFlags = append(knownFlags, f.Name)
+		knownFlags = append(knownFlags, f.Name())
 	}
 
 	for _, entry := range slices.Sorted(slices.Values(os.Environ())) {

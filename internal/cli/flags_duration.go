@@ -5,8 +5,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/spf13/cobra"
 )
 
 // A timeUnit is the unit that a duration flag assumes for a bare number.
@@ -64,8 +62,8 @@ func askForUnit(number string, least, most time.Duration) error {
 	return fmt.Errorf("%s: needs a unit, as in %s", number, strings.Join(choices, " or "))
 }
 
-// durationFlag returns a flag for a duration from least to most. invocation.duration reads it.
-func durationFlag(name string, unit timeUnit, least, most time.Duration, usage string) flags {
+// durationFlag returns a flag for a duration from least to most.
+func durationFlag(name string, unit timeUnit, least, most time.Duration, usage string) *flagHandle[time.Duration] {
 	unitHint := unit.hint()
 	check := func(text string) error {
 		d, err := unit.parse(text)
@@ -82,12 +80,18 @@ func durationFlag(name string, unit timeUnit, least, most time.Duration, usage s
 		return nil
 	}
 
-	return newFlag(name, usage+"; "+unitHint, flagValue{
-		placeholder: "DURATION",
-		unit:        unit,
-		check:       check,
-		complete:    cobra.NoFileCompletions,
-	})
+	f := newFlag(name, "DURATION", usage, unit.parse).withCheck(check)
+	f.usageSuffix = "; " + unitHint
+	f.unit = unit
+	return f
+}
+
+// shortDuration formats a duration as a user would type it: 15m rather than 15m0s.
+func shortDuration(d time.Duration) string {
+	if minutes, isWhole := strings.CutSuffix(d.String(), "m0s"); isWhole {
+		return minutes + "m"
+	}
+	return d.String()
 }
 
 // duration returns the value of a durationFlag, or fallback if it isn't set.

@@ -17,61 +17,71 @@ import (
 // stands for the value in the help, like N or FILE.
 
 // boolFlag returns a flag without a value.
-func boolFlag(name, usage string) flags {
-	check := func(text string) error {
+func boolFlag(name, usage string) *flagHandle[bool] {
+	parse := func(text string) (bool, error) {
 		if text != "true" {
-			return errors.New("takes no value")
+			return false, errors.New("takes no value")
 		}
-		return nil
+		return true, nil
 	}
-	f := newFlag(name, usage, flagValue{placeholder: boolKind, check: check})
-	f[0].NoOptDefVal = "true"
-	return f
+	return newFlag(name, boolKind, usage, parse).withCompletion(nil)
 }
 
 // stringFlag returns a flag that accepts any value except an empty one.
-func stringFlag(name, placeholder, usage string) flags {
-	return newFlag(name, usage, flagValue{placeholder: placeholder, check: acceptAny, complete: cobra.NoFileCompletions})
+func stringFlag(name, placeholder, usage string) *flagHandle[string] {
+	return newFlag(name, placeholder, usage, parseText[string])
 }
 
+func parseText[T ~string](text string) (T, error) { return T(text), nil }
+
 // fileFlag returns a flag for the name of a file.
-func fileFlag(name, placeholder, usage string) flags {
-	return newFlag(name, usage, flagValue{placeholder: placeholder, check: acceptAny, isPath: true})
+func fileFlag(name, placeholder, usage string) *flagHandle[string] {
+	f := stringFlag(name, placeholder, usage).withCompletion(nil)
+	f.isPath = true
+	return f
+}
+
+// withNonPathWords names the values of a fileFlag that aren't files, such as "none".
+func (f flagHandle[T]) withNonPathWords(words ...string) *flagHandle[T] {
+	f.nonPathWords = words
+	return &f
 }
 
 // dirFlag returns a flag for the name of a directory.
-func dirFlag(name, placeholder, usage string) flags {
+func dirFlag(name, placeholder, usage string) *flagHandle[string] {
 	completeDirs := func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 		return nil, cobra.ShellCompDirectiveFilterDirs
 	}
-	return newFlag(name, usage, flagValue{placeholder: placeholder, check: acceptAny, complete: completeDirs})
+	return stringFlag(name, placeholder, usage).withCompletion(completeDirs)
 }
 
-func acceptAny(string) error { return nil }
-
 // choiceFlag returns a flag that accepts one of the choices, in any case. The usage should list them.
-func choiceFlag(name, placeholder string, choices []string, usage string) flags {
-	check := func(text string) error {
+func choiceFlag(name, placeholder string, choices []string, usage string) *flagHandle[string] {
+	return stringFlag(name, placeholder, usage).withChoices(choices...)
+}
+
+// oneOf returns a check that accepts only the choices.
+func oneOf(choices []string) func(string) error {
+	return func(text string) error {
 		if !slices.Contains(choices, text) {
 			return fmt.Errorf("%s: must be one of %s", text, strings.Join(choices, ", "))
 		}
 		return nil
 	}
-	return newFlag(name, usage, flagValue{
-		placeholder: placeholder,
-		normalize:   strings.ToLower,
-		check:       check,
-		complete:    cobra.FixedCompletions(choices, cobra.ShellCompDirectiveNoFileComp),
-	})
 }
 
 // unbounded is the maximum for numbers that have no other limit. Broker ids and partition numbers
 // must fit into 32 bits.
 const unbounded = math.MaxInt32
 
-// intFlag returns a flag for a whole number from least to most. invocation.number reads it.
-func intFlag(name, placeholder string, least, most int, usage string) flags {
-	check := func(text string) error {
+// intFlag returns a flag for a whole number from least to most.
+func intFlag(name, placeholder string, least, most int, usage string) *flagHandle[int] {
+	return newFlag(name, placeholder, usage, strconv.Atoi).withCheck(inRange(least, most))
+}
+
+// inRange returns a check that accepts the whole numbers from least to most.
+func inRange(least, most int) func(string) error {
+	return func(text string) error {
 		n, err := strconv.Atoi(text)
 		if err == nil && n >= least && n <= most {
 			return nil
@@ -84,7 +94,6 @@ func intFlag(name, placeholder string, least, most int, usage string) flags {
 		}
 		return fmt.Errorf("%s: must be a whole number from %d to %d", text, least, most)
 	}
-	return newFlag(name, usage, flagValue{placeholder: placeholder, check: check, complete: cobra.NoFileCompletions})
 }
 
 const (
@@ -92,16 +101,27 @@ const (
 	maxMegabytes = 1 << 20 // one terabyte
 )
 
-// megabytesFlag returns a flag for a size in megabytes. invocation.bytes reads it.
-func megabytesFlag(name, usage string) flags { return intFlag(name, "MB", 1, maxMegabytes, usage) }
+type megabytes int
+
+func (m megabytes) inBytes() int64 { return int64(m) * megabyte }
+
+// megabytesFlag returns a flag for a size in megabytes.
+func megabytesFlag(name, usage string) *flagHandle[megabytes] {
+	parse := func(text string) (megabytes, error) {
+		n, err := strconv.Atoi(text)
+		return megabytes(n), err
+	}
+	return newFlag(name, "MB", usage, parse).withCheck(inRange(1, maxMegabytes))
+}
 
 // sizeInBytes returns the value of a megabytesFlag, converted to bytes.
 func (inv *invocation) sizeInBytes(name string, fallbackMB int) int64 {
 	return int64(inv.number(name, fallbackMB)) * megabyte
 }
 
-// brokerListFlag returns a flag for comma-separated broker ids. invocation.brokers reads it.
-func brokerListFlag(name, usage string) flags {
+// brokerListFlag returns a flag for comma-separated broker ids. Its value has the ids of all its
+// occurrences, sorted and without duplicates.
+func brokerListFlag(name, usage string) *flagHandle[[]int32] {
 	check := func(text string) error {
 		ids, err := model.ParseIDs(text, ",")
 		if err != nil || len(ids) == 0 || slices.Min(ids) < 0 {
@@ -109,13 +129,25 @@ func brokerListFlag(name, usage string) flags {
 		}
 		return nil
 	}
-	return newFlag(name, usage, flagValue{
+	parse := func(values []string) (all []int32) {
+		for _, text := range values {
+			ids, _ := model.ParseIDs(text, ",") // it has been checked
+			all = append(all, ids...)
+		}
+		slices.Sort(all)
+		return slices.Compact(all)
+	}
+
+	spec := flagSpec{
+		name:        name,
+		usage:       usage,
 		placeholder: "BROKER[,...]",
 		repeatable:  true,
 		normalize:   trimComma,
 		check:       check,
 		complete:    completeBrokers,
-	})
+	}
+	return &flagHandle[[]int32]{flagSpec: spec, parse: parse}
 }
 
 // brokers returns the ids in a brokerListFlag, sorted and without duplicates.

@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"kstate/internal/config/contexts"
@@ -14,21 +13,10 @@ import (
 // This file connects flags to pflag, which parses the command line. Values are stored as validated
 // strings, so the environment and saved contexts can supply them in the same form.
 
-// A flagValue implements pflag.Value. It validates and collects the values passed for one flag.
+// A flagValue implements pflag.Value. It validates and collects the values passed for one flag of
+// one command.
 type flagValue struct {
-	placeholder string               // boolKind for a flag without a value
-	complete    cobra.CompletionFunc // nil to complete file names
-
-	// How a value is parsed.
-	normalize      func(string) string // may be nil
-	check          func(string) error
-	repeatable     bool
-	commaSeparated bool
-	unit           timeUnit // only for a duration
-
-	// A saved context needs to know which values are paths, to make them absolute.
-	isPath       bool
-	nonPathWords []string // the exceptions, such as "none"
+	*flagSpec
 
 	// isUnused marks a flag that the command takes only because other commands need it; see addUnusedFlags.
 	isUnused bool
@@ -71,10 +59,9 @@ func (v *flagValue) Set(text string) error {
 }
 
 // parseFlagValues validates values from a context or a variable, and returns them as the parser
-// would have stored them. A boolean flag that is false has no value. f itself is not changed.
-func parseFlagValues(f *pflag.Flag, values contexts.Values) ([]string, error) {
-	scratch := *valueOf(f)
-	scratch.values = nil
+// would have stored them. A boolean flag that is false has no value.
+func parseFlagValues(spec *flagSpec, values contexts.Values) ([]string, error) {
+	scratch := flagValue{flagSpec: spec}
 	if len(values) > 1 && !scratch.repeatable {
 		return nil, errors.New("takes only one value")
 	}
@@ -97,5 +84,18 @@ func parseFlagValues(f *pflag.Flag, values contexts.Values) ([]string, error) {
 	return scratch.values, nil
 }
 
-// valueOf returns the flagValue of a flag that newFlag has created.
+// newPFlags returns the flags in pflag's form. The results collect values, so commands can't share them.
+func newPFlags(groups ...flagGroup) (list []*pflag.Flag) {
+	for _, f := range joinFlags(groups...) {
+		spec := f.spec()
+		pf := &pflag.Flag{Name: spec.name, Usage: f.help(), Hidden: spec.isHidden, Value: &flagValue{flagSpec: spec}}
+		if spec.placeholder == boolKind {
+			pf.NoOptDefVal = "true"
+		}
+		list = append(list, pf)
+	}
+	return list
+}
+
+// valueOf returns the flagValue of a flag that newPFlags has created.
 func valueOf(f *pflag.Flag) *flagValue { return f.Value.(*flagValue) }

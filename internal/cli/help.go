@@ -184,7 +184,7 @@ func (p helpPrinter) printList(title string, entries []helpEntry) {
 // A helpEntry is one row of a two-column list in the help.
 type helpEntry struct{ label, text string }
 
-func flagEntries(list flags) []helpEntry {
+func flagEntries(list []*pflag.Flag) []helpEntry {
 	var entries []helpEntry
 	for _, f := range list {
 		if !f.Hidden {
@@ -222,7 +222,7 @@ func exitEntries(c *cobra.Command) []helpEntry {
 
 // splitShared separates the flags that a help topic explains from a command's own. A flag with the
 // same name but another description counts as the command's own.
-func splitShared(all, topicFlags flags) (own flags, sharedNames []string) {
+func splitShared(all, topicFlags []*pflag.Flag) (own []*pflag.Flag, sharedNames []string) {
 	for _, f := range all {
 		isSame := func(other *pflag.Flag) bool { return other.Name == f.Name && other.Usage == f.Usage }
 		if slices.ContainsFunc(topicFlags, isSame) {
@@ -235,7 +235,7 @@ func splitShared(all, topicFlags flags) (own flags, sharedNames []string) {
 }
 
 // flagsOf returns the flags that a command acts on.
-func flagsOf(c *cobra.Command) (list flags) {
+func flagsOf(c *cobra.Command) (list []*pflag.Flag) {
 	c.Flags().VisitAll(func(f *pflag.Flag) { list = append(list, f) })
 	return slices.DeleteFunc(list, isUnusedFlag)
 }

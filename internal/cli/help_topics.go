@@ -3,10 +3,10 @@ package cli
 import (
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/query"
@@ -19,7 +19,7 @@ type helpTopic struct {
 	text    string
 
 	// flags are explained on this page. A command's help only names them.
-	flags flags
+	flags []*pflag.Flag
 
 	// lists prints reference tables at the end of the page. It may be nil.
 	lists func(p helpPrinter, root *cobra.Command)
@@ -31,19 +31,19 @@ func helpTopics() []helpTopic {
 			name:    "connection",
 			summary: "Choosing a cluster: addresses, TLS, authentication and files",
 			text:    connectionHelp,
-			flags:   sourceFlags(),
+			flags:   newPFlags(sourceFlags()),
 		},
 		{
 			name:    "changes",
 			summary: "How changes are planned, confirmed and recorded",
 			text:    changesHelp,
-			flags:   auditLogFlag(),
+			flags:   newPFlags(auditLogFlag()),
 		},
 		{
 			name:    "dashboard",
 			summary: "Display, breakpoints and recording",
 			text:    dashboardHelp,
-			flags:   slices.Concat(dashboardFlags(), recordingFlags()),
+			flags:   newPFlags(dashboardFlags(), recordingFlags()),
 		},
 		{
 			name:    "filters",

@@ -107,17 +107,39 @@ func duplicateFlag(c *cobra.Command) string {
 	return name
 }
 
+// nameOf returns the name of a flag, given its handle or the name itself.
+func nameOf(f any) string {
+	if handle, ok := f.(anyFlag); ok {
+		return handle.Name()
+	}
+	return f.(string)
+}
+
 // accepts reports whether the command acts on a flag, whether or not the flag is set.
-func (inv *invocation) accepts(name string) bool { return usesFlag(inv.command, name) }
+func (inv *invocation) accepts[F any](f F) bool { return usesFlag(inv.command, nameOf(f)) }
 
 // has reports whether a flag is set, by the command line or by another source.
-func (inv *invocation) has(name string) bool { return len(inv.flagValues[name]) > 0 }
+func (inv *invocation) has[F any](f F) bool { return len(inv.flagValues[nameOf(f)]) > 0 }
 
 // hasAny reports whether at least one of the flags is set.
-func (inv *invocation) hasAny(names ...string) bool { return slices.ContainsFunc(names, inv.has) }
+func (inv *invocation) hasAny(list ...any) bool { return slices.ContainsFunc(list, inv.has) }
+
+// get returns a flag's value, or the default of f if the flag isn't set.
+func (inv *invocation) get[T any](f *flagHandle[T]) T {
+	switch {
+	case inv.has(f):
+		return f.parse(inv.rawValues(f))
+	case f.onTerminal != nil && term.NewPrinter(inv.console.out).OnTerminal():
+		return *f.onTerminal
+	}
+	return f.byDefault
+}
+
+// rawValues returns a flag's values as text, in the order given.
+func (inv *invocation) rawValues(f anyFlag) []string { return inv.flagValues[f.Name()] }
 
 // enable sets a boolean flag that other flags imply.
-func (inv *invocation) enable(name string) { inv.flagValues[name] = []string{"true"} }
+func (inv *invocation) enable(f any) { inv.flagValues[nameOf(f)] = []string{"true"} }
 
 // text returns the last value of a flag, or "" if it isn't set.
 func (inv *invocation) text(name string) string {

@@ -1,8 +1,6 @@
 package cli
 
 import (
-	"slices"
-
 	"kstate/internal/debug/journal"
 )
 
@@ -11,7 +9,7 @@ const defaultJournalMB = 1024
 
 // recordingFlags returns the flags that say where to record the controller's work.
 func recordingFlags() flags {
-	return slices.Concat(
+	return joinFlags(
 		fileFlag("journal", "FILE", "record all controller inputs and steps; an existing recording is renamed to FILE.1"),
 		megabytesFlag("journal-size", "limit the total size of the recording and the three previous ones (default 1024); the oldest is deleted first"),
 		fileFlag("state-change-log", "FILE", "append state changes in Kafka's state-change.log format (-: standard output, with --headless only)"))

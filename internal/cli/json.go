@@ -27,12 +27,11 @@ const (
 // jsonFlags returns --json and its hidden synonym, --format json.
 func jsonFlags() flags {
 	format := choiceFlag("format", "FORMAT", []string{formatText, formatJSON}, "text (the default) or json")
-	format[0].Hidden = true
-	return slices.Concat(jsonOnlyFlag(), format)
+	return joinFlags(jsonOnlyFlag(), format.hidden())
 }
 
 // jsonOnlyFlag returns --json alone, for a command that defines its own --format.
-func jsonOnlyFlag() flags {
+func jsonOnlyFlag() anyFlag {
 	return boolFlag("json", "print results and errors as JSON (same as --format json or -o json)")
 }
 

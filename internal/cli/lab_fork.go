@@ -26,16 +26,16 @@ const forkReadRate = 10000
 func forkFlags() flags {
 	var adapted flags
 	for _, f := range zookeeperFlags() {
-		switch f.Name {
+		switch f.Name() {
 		case "zookeeper":
 			continue // the address is in --fork, and the lab's own --zookeeper means something else
 		case "zookeeper-only":
 			continue // a fork never queries the real brokers
 		case "context":
-			adapted = append(adapted, contextFlag("start from a copy of this context's cluster, as with --fork")...)
+			adapted = append(adapted, contextFlag("start from a copy of this context's cluster, as with --fork"))
 		case "read-rate":
-			f.Usage = fmt.Sprintf("with --fork, read at most N znodes per second (default %d; 0: no limit)", forkReadRate)
-			adapted = append(adapted, f)
+			usage := fmt.Sprintf("with --fork, read at most N znodes per second (default %d; 0: no limit)", forkReadRate)
+			adapted = append(adapted, intFlag("read-rate", "N", 0, unbounded, usage))
 		default:
 			adapted = append(adapted, f)
 		}
@@ -63,8 +63,8 @@ func checkLabSourceFlags(inv *invocation) error {
 	}
 
 	for _, f := range forkFlags() {
-		if inv.has(f.Name) {
-			return inv.usageErrorf("--%s needs --fork", f.Name)
+		if inv.has(f.Name()) {
+			return inv.usageErrorf("--%s needs --fork", f.Name())
 		}
 	}
 	return nil

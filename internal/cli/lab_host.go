@@ -141,10 +141,10 @@ func checkHostedLabFlags(inv *invocation) error {
 	}
 
 	for _, f := range forkFlags() {
-		if !inv.has(f.Name) {
+		if !inv.has(f.Name()) {
 			continue
 		}
-		switch f.Name {
+		switch f.Name() {
 		case "zookeeper-timeout":
 			// It applies to the host too.
 		case "context":
@@ -154,7 +154,7 @@ func checkHostedLabFlags(inv *invocation) error {
 		case "read-rate":
 			return inv.usageErrorf("--read-rate needs --fork")
 		default:
-			return inv.usageErrorf(msgHostIsSecured, f.Name)
+			return inv.usageErrorf(msgHostIsSecured, f.Name())
 		}
 	}
 

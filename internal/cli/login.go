@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 	"sync"
 
@@ -25,12 +24,12 @@ const noJAAS = "none"
 // loginFlags returns the flags for credentials other than certificates.
 func loginFlags() flags {
 	jaasFlag := fileFlag("jaas", "FILE", "JAAS file; ZooKeeper logins (Kerberos or DIGEST-MD5) use its Client section, and "+
-		"broker logins use KafkaClient or KafkaServer (default: the file named in KAFKA_OPTS; pass none to disable)")
-	valueOf(jaasFlag[0]).nonPathWords = []string{noJAAS}
+		"broker logins use KafkaClient or KafkaServer (default: the file named in KAFKA_OPTS; pass none to disable)").
+		withNonPathWords(noJAAS)
 
 	digestFlag := stringFlag("zookeeper-digest", "USER:PASSWORD", "authenticate with the digest scheme (not SASL); use @FILE to read the value from a "+
 		"file, which is safer because other users can see command lines")
-	return slices.Concat(jaasFlag, digestFlag)
+	return joinFlags(jaasFlag, digestFlag)
 }
 
 // A connectionFileCache holds the connection settings that an invocation has read from files. Each

@@ -48,7 +48,7 @@ func migrateStatusCommand() *cobra.Command {
 		RunE: handler(runMigrateStatus),
 	},
 		znodeFlags(),
-		repeated(settingsFlags()), // repeated affects only the first of them, --properties
+		repeated(propertiesFlag()), overrideFlag(),
 		bootstrapOnlyFlags(),
 		choiceFlag("until", "STEP", []string{"dual-write", "kraft", "finalizable"}, "wait for a step: dual-write (the metadata is copied), kraft (all brokers run in KRaft mode) or finalizable"),
 		durationFlag("timeout", inMilliseconds, 0, maxTimeout, "how long to wait with --until (default 0: no limit)"),

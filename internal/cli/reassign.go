@@ -36,7 +36,7 @@ With --replace-broker or --replication-factor, kstate chooses the new brokers. I
 	},
 		topicFlag("topic name"),
 		intFlag("partition", "N", 0, unbounded, "partition number"),
-		withNormalizer(stringFlag("replicas", "1,2,3", "new replica list, with the preferred leader first"), trimComma),
+		stringFlag("replicas", "1,2,3", "new replica list, with the preferred leader first").withNormalizer(trimComma),
 		fileFlag("reassignment-json-file", "FILE", "reassign the partitions in this file, which can be a kafka-reassign-partitions plan or "+
 			"that tool's --generate output (-: standard input)"),
 		boolFlag("execute", "start the reassignment (the default)"),

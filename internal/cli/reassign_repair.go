@@ -18,7 +18,7 @@ import (
 // --replication-factor. With --out, kstate only saves the plan, and says how to run it.
 
 func repairFlags() flags {
-	return slices.Concat(
+	return joinFlags(
 		brokerListFlag("replace-broker", "move replicas off these brokers (use --topic to select one topic); this copies data"),
 		boolFlag("allow-fewer-replicas", "with --replace-broker, drop a replica if no broker is left to take it"),
 		intFlag("replication-factor", "N", 1, unbounded, "increase the topic's replication factor to N; this copies data"),

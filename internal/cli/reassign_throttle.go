@@ -17,7 +17,7 @@ import (
 // noThrottle is the value of --throttle that removes a throttle.
 const noThrottle = "none"
 
-func throttleFlag() flags {
+func throttleFlag() anyFlag {
 	return stringFlag("throttle", "RATE", "limit each broker's copying to this many bytes per second, such as 50MB. "+
 		"Alone, it changes the rate of the running reassignments; none, with --topic or --all, removes a leftover throttle")
 }

@@ -3,7 +3,6 @@ package cli
 import (
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 	"testing"
 
@@ -111,8 +110,8 @@ func sharedFlagGroups() (groups []helpTopic) {
 	for _, topic := range helpTopics() {
 		if topic.name == "changes" {
 			// The page lists the flags of changes here, except for those that another group has.
-			all := slices.Concat(changeFlags(), paceFlags(), controllerRequestFlags())
-			inOtherGroups := slices.Concat(sourceFlags(), jsonFlags())
+			all := newPFlags(changeFlags(), paceFlags(), controllerRequestFlags())
+			inOtherGroups := newPFlags(sourceFlags(), jsonFlags())
 			topic.flags, _ = splitShared(all, inOtherGroups)
 		}
 		if topic.flags != nil {
@@ -120,7 +119,7 @@ func sharedFlagGroups() (groups []helpTopic) {
 		}
 	}
 
-	output := helpTopic{name: "output", text: "See [JSON, metrics and exit codes](json.md).", flags: jsonFlags()}
+	output := helpTopic{name: "output", text: "See [JSON, metrics and exit codes](json.md).", flags: newPFlags(jsonFlags())}
 	return append(groups, output)
 }
 

@@ -50,7 +50,7 @@ When reading ZooKeeper's data, kstate lists transactions by default. Pass --tran
 // replayInputFlags returns the flags that select a recording and a time range. replayInputOptions
 // reads them.
 func replayInputFlags() flags {
-	return slices.Concat(
+	return joinFlags(
 		zookeeperDataFlag("read the history from ZooKeeper's transaction logs"),
 		stringFlag("chroot", "/PATH", "with --zookeeper-data, the cluster's chroot"),
 		repeated(fileFlag("from-state-change-log", "FILE...", "read Kafka's logs from files, directories or archives in any layout or order, "+

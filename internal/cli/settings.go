@@ -3,7 +3,6 @@ package cli
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"kstate/engine"
@@ -21,14 +20,18 @@ import (
 
 // settingsFlags returns --properties and --override. Every command that analyzes a cluster has them.
 func settingsFlags() flags {
-	return slices.Concat(
-		fileFlag("properties", "FILE", "a broker's server.properties, which supplies the ZooKeeper address, TLS settings and broker configs "+
-			"not stored in ZooKeeper, such as min.insync.replicas, unclean.leader.election.enable, delete.topic.enable and "+
-			"inter.broker.protocol.version"),
+	return joinFlags(
+		propertiesFlag(),
 		overrideFlag())
 }
 
-func overrideFlag() flags {
+func propertiesFlag() *flagHandle[string] {
+	return fileFlag("properties", "FILE", "a broker's server.properties, which supplies the ZooKeeper address, TLS settings and broker configs "+
+		"not stored in ZooKeeper, such as min.insync.replicas, unclean.leader.election.enable, delete.topic.enable and "+
+		"inter.broker.protocol.version")
+}
+
+func overrideFlag() anyFlag {
 	return repeated(stringFlag("override", "KEY=VALUE", "set a broker config, overriding --properties"))
 }
 
@@ -177,7 +180,7 @@ func mergedSettings(inv *invocation) (*config.Broker, error) {
 
 // fixFlag returns the flag that selects which known bugs of Kafka's controller to fix, besides the
 // command's defaults. readFixes reads it.
-func fixFlag(defaults engine.Fixes) flags {
+func fixFlag(defaults engine.Fixes) anyFlag {
 	usage := fmt.Sprintf("also fix these known bugs in Kafka's controller: %s; or %s, to behave as Kafka does (default: %s)",
 		strings.Join(engine.FixNames, ", "), engine.NoFixes, cmp.Or(defaults.String(), engine.NoFixes))
 	return stringFlag("fix", "NAME[,NAME]", usage)

@@ -1,11 +1,8 @@
 package cli
 
 import (
-	"slices"
 	"strings"
 	"time"
-
-	"github.com/spf13/cobra"
 
 	"kstate/internal/cluster/source"
 	"kstate/model"
@@ -16,11 +13,11 @@ import (
 
 // sourceFlags returns the flags that say which cluster to read, and that supply what its znodes
 // don't show.
-func sourceFlags() flags { return slices.Concat(znodeFlags(), brokerQueryFlags(), settingsFlags()) }
+func sourceFlags() flags { return joinFlags(znodeFlags(), brokerQueryFlags(), settingsFlags()) }
 
 // znodeFlags returns the flags that say where the znodes come from.
 func znodeFlags() flags {
-	return slices.Concat(
+	return joinFlags(
 		zookeeperFlags(),
 		fileFlag("tree", "FILE", "read a tree file written by kstate export, or the output of kafka-topics --describe or kcat -L (-: standard input)"),
 		dataDirFlags())
@@ -28,7 +25,7 @@ func znodeFlags() flags {
 
 // zookeeperFlags returns the flags that say how to reach a live cluster.
 func zookeeperFlags() flags {
-	return slices.Concat(
+	return joinFlags(
 		serversFlag("zookeeper", "HOST:PORT[,...]/CHROOT",
 			"ZooKeeper connection string (short: -z); the port defaults to 2181, and the chroot goes at the very end (default: zookeeper.connect in --properties)"),
 		contextFlag("saved context to connect with, or none to disable (default: $KSTATE_CONTEXT); see kstate context"),
@@ -40,27 +37,27 @@ func zookeeperFlags() flags {
 }
 
 // serversFlag returns a flag for the address of a ZooKeeper ensemble.
-func serversFlag(name, placeholder, usage string) flags {
-	return withNormalizer(stringFlag(name, placeholder, usage), trimServerComma)
+func serversFlag(name, placeholder, usage string) anyFlag {
+	return stringFlag(name, placeholder, usage).withNormalizer(trimServerComma)
 }
 
 // dataDirFlags returns the flags that select a cluster and a moment in ZooKeeper's data directory.
 func dataDirFlags() flags {
-	return slices.Concat(
+	return joinFlags(
 		zookeeperDataFlag("read ZooKeeper's snapshots and transaction logs, without a server"),
 		stringFlag("chroot", "/PATH", "with --zookeeper-data, the cluster's chroot (default: auto-detect if there is only one)"),
 		momentFlag("at", "with --zookeeper-data, show the cluster as of this time: "+source.MomentHelp+" (default: the end of the data)"))
 }
 
 // zookeeperDataFlag returns --zookeeper-data. purpose is the beginning of its description.
-func zookeeperDataFlag(purpose string) flags {
+func zookeeperDataFlag(purpose string) anyFlag {
 	return repeated(fileFlag("zookeeper-data", "DIR", purpose+"; pass the data directory, a parent directory or an archive (include both "+
 		"dataDir and dataLogDir if they differ)"))
 }
 
 // momentFlag returns a flag for a moment in a recording, in a format that source.MomentHelp lists.
-func momentFlag(name, usage string) flags {
-	return newFlag(name, usage, flagValue{placeholder: "TIME", check: source.CheckMoment, complete: cobra.NoFileCompletions})
+func momentFlag(name, usage string) anyFlag {
+	return stringFlag(name, "TIME", usage).withCheck(source.CheckMoment)
 }
 
 // whichCluster returns the message for a command line that names no cluster.

@@ -218,9 +218,9 @@ func checkDeletable(inv *invocation, topics []string) error {
 	})
 }
 
-func assignmentFlag() flags {
+func assignmentFlag() anyFlag {
 	const usage = "assign replicas manually, with colons between brokers and commas between partitions"
-	return withNormalizer(stringFlag("replica-assignment", "1:2,2:3", usage), trimComma)
+	return stringFlag("replica-assignment", "1:2,2:3", usage).withNormalizer(trimComma)
 }
 
 // readAssignment returns each partition's replicas from --replica-assignment, or nil without that

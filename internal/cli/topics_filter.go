@@ -19,8 +19,8 @@ import (
 
 // topicFilterFlags returns the flags that select topics.
 func topicFilterFlags() flags {
-	return slices.Concat(
-		withCompletion(stringFlag("topic", "REGEX", "only topics whose full name matches; separate multiple expressions with commas"), completeTopics),
+	return joinFlags(
+		stringFlag("topic", "REGEX", "only topics whose full name matches; separate multiple expressions with commas").withCompletion(completeTopics),
 		boolFlag("exclude-internal", "exclude Kafka's internal topics"))
 }
 

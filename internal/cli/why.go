@@ -119,7 +119,7 @@ func whySubcommand(spec whySpec) *cobra.Command {
 }
 
 func whyFlags(kind model.SubjectKind) flags {
-	return slices.Concat(
+	return joinFlags(
 		sourceFlags(),
 		subjectFlags(kind),
 		jsonFlags(),

@@ -34,9 +34,9 @@ func subjectFlags(kind model.SubjectKind) flags {
 	for _, part := range subjectParts[kind] {
 		usage := "the " + part.flag + " (alternative to the argument)"
 		if part.flag == "topic" {
-			list = append(list, topicFlag(usage)...)
+			list = append(list, topicFlag(usage))
 		} else {
-			list = append(list, intFlag(part.flag, "N", 0, unbounded, usage)...)
+			list = append(list, intFlag(part.flag, "N", 0, unbounded, usage))
 		}
 	}
 	return list

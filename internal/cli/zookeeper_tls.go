@@ -5,7 +5,6 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"slices"
 
 	"kstate/internal/kafka/keystore"
 	"kstate/internal/kafka/security"
@@ -19,7 +18,7 @@ import (
 
 // zookeeperTLSFlags returns the flags that say how to encrypt the connection to ZooKeeper.
 func zookeeperTLSFlags() flags {
-	return slices.Concat(
+	return joinFlags(
 		fileFlag("zk-tls-config-file", "FILE", "file with zookeeper.ssl.* settings, as used by Kafka's tools (default: the settings in --properties)"),
 		boolFlag("zookeeper-tls", "connect with TLS; implied by the --zookeeper-tls-* flags, which override the configuration files"),
 		fileFlag("zookeeper-tls-ca", "PEM", "trust the certificates in this file instead of the system's"),
