@@ -134,7 +134,7 @@ func rejectBrokerQueries(inv *invocation) error {
 // brokerQueryArguments returns the flags with which a suggested command queries the brokers as this
 // command did. It omits --bootstrap-server, which would change how some commands write.
 func brokerQueryArguments(inv *invocation, answers state.BrokerAnswers) shell.Args {
-	if !answers.Asked() || !inv.has("zookeeper") {
+	if !answers.Asked() || !inv.has(zookeeperFlag) {
 		return nil
 	}
 

@@ -28,9 +28,8 @@ var queryOnlyFlagNames = []string{"ask-brokers", "listener-name", "ask-everythin
 // queryFlagNames lists all flags that ask for the queries.
 var queryFlagNames = slices.Concat(queryOnlyFlagNames, []string{"bootstrap-server", "command-config"})
 
-func zookeeperOnlyFlag() anyFlag {
-	return boolFlag("zookeeper-only", "don't query the brokers; a hung broker, a full disk or a stopped follower then goes unnoticed")
-}
+var zookeeperOnlyFlag = boolFlag("zookeeper-only",
+	"don't query the brokers; a hung broker, a full disk or a stopped follower then goes unnoticed")
 
 func queryModeOf(inv *invocation) queryMode {
 	// A listing of znodes has no use for the responses, and a headless dashboard can't show them.
@@ -50,12 +49,12 @@ func queryModeOf(inv *invocation) queryMode {
 // forbidsQueries reports whether the operator has said not to query the brokers.
 func forbidsQueries(inv *invocation) bool {
 	isSetToFalse := inv.flagOrigins["ask-brokers"] != "" && !slices.ContainsFunc(queryFlagNames, inv.has)
-	return inv.has("zookeeper-only") || isSetToFalse
+	return inv.has(zookeeperOnlyFlag) || isSetToFalse
 }
 
 // checkQueryFlags returns a usage error if the command line both asks for the queries and forbids them.
 func (inv *invocation) checkQueryFlags() error {
-	if i := slices.IndexFunc(queryFlagNames, inv.has); i >= 0 && inv.has("zookeeper-only") {
+	if i := slices.IndexFunc(queryFlagNames, inv.has); i >= 0 && inv.has(zookeeperOnlyFlag) {
 		const conflict = "--%s queries the brokers, so it can't be used with --zookeeper-only. Pass only one"
 		return inv.usageErrorf(conflict, queryFlagNames[i])
 	}

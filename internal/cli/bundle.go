@@ -90,13 +90,13 @@ func runBundle(inv *invocation) error {
 // Without opt.Cluster, the history supplies the tree too.
 func addBundleSources(inv *invocation, opt *replay.BundleOptions) error {
 	var err error
-	treeFromJournal := inv.has("journal") && countSourceFlags(inv) == 0 && !inv.has("at")
+	treeFromJournal := inv.has("journal") && countSourceFlags(inv) == 0 && !inv.has(atFlag)
 	switch {
-	case inv.has("zookeeper-data") && !inv.has("journal"): // the data supplies both
+	case inv.has(zookeeperDataFlag) && !inv.has("journal"): // the data supplies both
 		err = cmp.Or(checkOneSource(inv), checkChroot(inv))
 		opt.Past = &replay.PastOptions{
-			Data:          inv.inputFiles(inv.flagValues["zookeeper-data"]),
-			ReplayOptions: source.ReplayOptions{Chroot: inv.text("chroot"), To: inv.text("at")},
+			Data:          inv.inputFiles(inv.get(zookeeperDataFlag)),
+			ReplayOptions: source.ReplayOptions{Chroot: inv.get(chrootFlag), To: inv.get(atFlag)},
 		}
 	case !treeFromJournal:
 		opt.Cluster, err = sourceOf(inv)

@@ -32,7 +32,7 @@ func acceptDataLossFlag(usage string) anyFlag { return boolFlag("accept-data-los
 // changeFlags returns the flags of the commands that make one change.
 func changeFlags() flags {
 	return joinFlags(
-		znodeFlags(),
+		znodeFlags,
 		boolFlag("dry-run", "print the full plan and its exact writes without changing anything; required with --tree and --zookeeper-data"),
 		boolFlag("yes", "skip the confirmation prompt (short: -y); this accepts only a data loss that the command names"),
 		acceptDataLossFlag("go ahead even if the plan can lose data that the command doesn't name; without --yes, kstate still asks"),
@@ -116,7 +116,7 @@ func openPlanner(inv *invocation, a *admin.Administrator) error {
 	if err := checkOneSource(inv); err != nil {
 		return err
 	}
-	live := inv.has("zookeeper")
+	live := inv.has(zookeeperFlag)
 	if !live && !inv.has("dry-run") {
 		return inv.usageErrorf("only a live cluster can be changed; pass --dry-run")
 	}
@@ -186,6 +186,6 @@ func adminSettings(inv *invocation) (admin.Settings, error) {
 	return admin.Settings{
 		Broker:   broker,
 		Context:  inv.savedContext.name,
-		Identity: inv.hasAny("zookeeper-digest", "zookeeper-tls-cert"),
+		Identity: inv.hasAny(zookeeperDigestFlag, tlsCertFlag),
 	}, err
 }

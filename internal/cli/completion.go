@@ -96,15 +96,15 @@ func childrenOf(inv *invocation, parent string) []string {
 	}
 
 	var from admin.Source
-	hasTreeFile := inv.has("tree") && inv.text("tree") != "-" // standard input is the shell's terminal
+	hasTreeFile := inv.has(treeFlag) && inv.get(treeFlag) != "-" // standard input is the shell's terminal
 	switch {
-	case hasTreeFile, inv.has("zookeeper-data"):
+	case hasTreeFile, inv.has(zookeeperDataFlag):
 		snap, err := snapshotOf(inv, source.ControllerZnodes)
 		if err != nil {
 			return nil
 		}
 		from = admin.OfSnapshot(snap)
-	case inv.has("zookeeper"):
+	case inv.has(zookeeperFlag):
 		opt, err := zookeeperOptions(inv)
 		if err != nil {
 			return nil

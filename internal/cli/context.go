@@ -18,9 +18,9 @@ import (
 // carry two guards: the cluster's id, which detects another cluster at the same address, and a
 // read-only mark. This file loads and validates contexts, and enforces the read-only mark.
 
-func contextFlag(usage string) anyFlag {
-	return stringFlag("context", "NAME", usage).withCompletion(completeContexts)
-}
+var contextFlag = stringFlag("context", "NAME",
+	"saved context to connect with, or none to disable (default: $KSTATE_CONTEXT); see kstate context").
+	withCompletion(completeContexts)
 
 func completeContexts(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 	_, all, _ := readContexts() // after an error, there are no names to offer

@@ -114,7 +114,7 @@ func flagsToSave(inv *invocation) (flagLayer, error) {
 	if err := inv.addAddressFromSettings(); err != nil {
 		return nil, err
 	}
-	if !inv.has("zookeeper") {
+	if !inv.has(zookeeperFlag) {
 		return nil, inv.usageErrorf("%s", inv.whichCluster())
 	}
 
@@ -168,7 +168,7 @@ func carryOverSafeguards(inv *invocation, name string, old, c contexts.Context) 
 // warnUnsavedEnvironment lists the connection settings that are only in this shell's environment.
 // They aren't saved, so the context may not work in another shell.
 func warnUnsavedEnvironment(inv *invocation) {
-	if file := systemProperties().FileName(); file != "" && !inv.has("jaas") {
+	if file := systemProperties().FileName(); file != "" && !inv.has(jaasFlag) {
 		jaas := shell.Option("--jaas", quoteArgument(file))
 		inv.notify("the JAAS file in KAFKA_OPTS is not saved. To save it, add --replace " + jaas.String())
 	}

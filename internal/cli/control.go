@@ -56,7 +56,7 @@ kstate takes the controller's configuration from the brokers; --properties and -
   kstate control --take-over --paused --zookeeper zk1:2181/kafka --listener kstate-host:9092`,
 		RunE: handler(runControl),
 	},
-		zookeeperFlags(),
+		zookeeperFlags,
 		repeated(stringFlag("listener", "NAME://HOST:PORT", "address where brokers and clients can reach kstate (NAME defaults to PLAINTEXT)")),
 		intFlag("id", "N", 0, unbounded, "kstate's broker id, which must not be in use (default: the first free id, starting at 1000)"),
 		boolFlag("take-over", "print the takeover plan, become the controller without asking, and run in every later election"),
@@ -164,7 +164,7 @@ const msgACLNeedsCredentials = "zookeeper.set.acl is true, but there are no cred
 // controlledZooKeeper returns the options for the controller's connection to ZooKeeper. Flags take
 // precedence over the broker settings.
 func controlledZooKeeper(inv *invocation, settings *config.Controller) (zkwatch.Options, error) {
-	if !inv.has("zookeeper") {
+	if !inv.has(zookeeperFlag) {
 		return zkwatch.Options{}, inv.usageErrorf("%s", inv.whichCluster())
 	}
 	opt, err := zookeeperOptions(inv)
@@ -172,7 +172,7 @@ func controlledZooKeeper(inv *invocation, settings *config.Controller) (zkwatch.
 		return opt, err
 	}
 
-	if settings.SessionTimeout > 0 && !inv.has("zookeeper-timeout") {
+	if settings.SessionTimeout > 0 && !inv.has(zookeeperTimeoutFlag) {
 		opt.SessionTimeout = settings.SessionTimeout
 	}
 	opt.Window = settings.Window

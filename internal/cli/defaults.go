@@ -43,7 +43,7 @@ import (
 
 // connectionFlags returns the flags that have an environment variable and can be saved in a context.
 func connectionFlags() flags {
-	all := joinFlags(zookeeperFlags(), brokerQueryFlags(), settingsFlags())
+	all := joinFlags(zookeeperFlags, brokerQueryFlags(), settingsFlags())
 	return slices.DeleteFunc(all, func(f anyFlag) bool {
 		return f.Name() == "context" || f.Name() == "ask-everything" || f.Name() == "override"
 	})
@@ -67,13 +67,13 @@ func (inv *invocation) onCommandLine[F any](f F) bool {
 
 // hasContextFlag reports whether the command line itself chooses a context.
 func (inv *invocation) hasContextFlag() bool {
-	return inv.has("context") && inv.text("context") != contexts.None
+	return inv.has(contextFlag) && inv.get(contextFlag) != contexts.None
 }
 
 // addDefaults fills in the connection flags that the command line leaves out.
 func (inv *invocation) addDefaults() error {
 	// A lab writes to its --zookeeper, so no variable or context may affect that connection.
-	if commandName(inv.command) == "lab" && inv.has("zookeeper") {
+	if commandName(inv.command) == "lab" && inv.has(zookeeperFlag) {
 		return nil
 	}
 
@@ -89,7 +89,7 @@ func (inv *invocation) addDefaults() error {
 // liveAddressFlag reports whether the command reads a live cluster, and which flag holds its
 // address: --fork for the lab, and --zookeeper for other commands.
 func (inv *invocation) liveAddressFlag() (name string, live bool) {
-	if !inv.accepts("context") {
+	if !inv.accepts(contextFlag) {
 		return "", false
 	}
 	if inv.accepts("fork") {
@@ -97,8 +97,8 @@ func (inv *invocation) liveAddressFlag() (name string, live bool) {
 	}
 
 	bundlesJournal := commandName(inv.command) == "bundle" && inv.has("journal")
-	treeFromJournal := bundlesJournal && !inv.has("zookeeper") && !inv.hasContextFlag()
-	readsFiles := inv.hasAny("tree", "zookeeper-data") || treeFromJournal
+	treeFromJournal := bundlesJournal && !inv.has(zookeeperFlag) && !inv.hasContextFlag()
+	readsFiles := inv.hasAny(treeFlag, zookeeperDataFlag) || treeFromJournal
 	return "zookeeper", !readsFiles
 }
 
@@ -156,11 +156,11 @@ const (
 // or "".
 func (inv *invocation) chooseContext(explicitAddress string, fromEnv flagLayer) (flagLayer, error) {
 	variable := envVarName("context")
-	name := cmp.Or(inv.text("context"), os.Getenv(variable))
+	name := cmp.Or(inv.get(contextFlag), os.Getenv(variable))
 	if name == "" || name == contexts.None {
 		return nil, nil
 	}
-	chosenByEnv := !inv.has("context")
+	chosenByEnv := !inv.has(contextFlag)
 
 	c, savedFlags, err := loadContext(name)
 	if err != nil && chosenByEnv {
@@ -225,7 +225,7 @@ func (inv *invocation) envForContext(fromEnv, fromContext flagLayer) flagLayer {
 // layer's "zookeeper" goes into addressFlag. origin names the source of a value, for messages.
 func (inv *invocation) fillFlags(addressFlag string, layer flagLayer, origin func(flag string) string) error {
 	// An earlier source's --zookeeper-only overrules the flags that would query the brokers.
-	onlyZooKeeper := inv.has("zookeeper-only")
+	onlyZooKeeper := inv.has(zookeeperOnlyFlag)
 
 	for _, layerName := range slices.Sorted(maps.Keys(layer)) {
 		name := layerName

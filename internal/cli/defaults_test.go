@@ -249,7 +249,7 @@ func TestDigestVariableIsDroppedWithPropertiesVariable(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if inv.has("zookeeper-digest") {
+	if inv.has(zookeeperDigestFlag) {
 		t.Error("the digest login is used without the properties")
 	}
 	checkContains(t, "the warnings", warnings.String(), "KSTATE_ZOOKEEPER_DIGEST are not used")

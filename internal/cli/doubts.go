@@ -37,7 +37,7 @@ const maxSilentAge = 10 * time.Second
 // noteAge says how old an answer about a live cluster is, if querying the brokers took long.
 func (inv *invocation) noteAge(answers state.BrokerAnswers, now time.Time) {
 	age := now.Sub(time.UnixMilli(answers.At))
-	if inv.has("zookeeper") && answers.Asked() && age > maxSilentAge {
+	if inv.has(zookeeperFlag) && answers.Asked() && age > maxSilentAge {
 		const note = "this is the cluster as it was %v ago, because querying the brokers took that long"
 		inv.notify(fmt.Sprintf(note, age.Round(time.Second)))
 	}

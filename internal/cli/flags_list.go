@@ -1,5 +1,10 @@
 package cli
 
+import (
+	"cmp"
+	"slices"
+)
+
 // flags is a list of flags, such as those that several commands share.
 type flags []anyFlag
 
@@ -24,4 +29,18 @@ func (l flags) find(name string) anyFlag {
 		}
 	}
 	return nil
+}
+
+// without returns a copy of the list that lacks the unwanted flags.
+func (l flags) without(unwanted ...anyFlag) flags {
+	isUnwanted := func(f anyFlag) bool { return flags(unwanted).find(f.Name()) != nil }
+	return slices.DeleteFunc(slices.Clone(l), isUnwanted)
+}
+
+// withVariants returns a copy of the list in which each variant takes the place of its flag.
+func (l flags) withVariants(variants ...anyFlag) (adapted flags) {
+	for _, f := range l {
+		adapted = append(adapted, cmp.Or(flags(variants).find(f.Name()), f))
+	}
+	return adapted
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kstate/internal/cluster/source"
 	"kstate/model"
 )
 
@@ -159,6 +160,16 @@ func (inv *invocation) brokers(name string) []int32 {
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
+}
+
+// serversFlag returns a flag for the address of a ZooKeeper ensemble.
+func serversFlag(name, placeholder, usage string) *flagHandle[string] {
+	return stringFlag(name, placeholder, usage).withNormalizer(trimServerComma)
+}
+
+// momentFlag returns a flag for a moment in a recording, in a format that source.MomentHelp lists.
+func momentFlag(name, usage string) *flagHandle[string] {
+	return stringFlag(name, "TIME", usage).withCheck(source.CheckMoment)
 }
 
 // trimComma removes the comma that a script's loop may leave at the end of a list. If nothing else

@@ -43,7 +43,7 @@ func (inv *invocation) withHint(err error) error {
 // sourceHint returns the corrected command line if an argument looks like a cluster's address or
 // file, and no flag names a cluster. Otherwise it returns "".
 func (inv *invocation) sourceHint() string {
-	readsCluster := inv.accepts("zookeeper")
+	readsCluster := inv.accepts(zookeeperFlag)
 	namesCluster := slices.ContainsFunc([]string{"zookeeper", "tree", "zookeeper-data", "fork", "context"}, inv.onCommandLine)
 
 	// An argument after --override may be a part of a password, which must not be printed.

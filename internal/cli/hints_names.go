@@ -133,7 +133,7 @@ func (inv *invocation) flagsForSubject(name string) string {
 		return inv.flagsThat(takesBrokers, name)
 	case commandName(inv.command) == "controller move":
 		return "kstate controller move, without a broker (Kafka lets the brokers race for the role)"
-	case inv.accepts("zookeeper") && !changesCluster(inv.command):
+	case inv.accepts(zookeeperFlag) && !changesCluster(inv.command):
 		return inv.offer("kstate why " + shell.Word(name))
 	}
 	return ""

@@ -43,6 +43,10 @@ const maxBrokers = 200
 // default name, "unclean", but on the screen a partition called unclean-0 would look like an alarm.
 const riskyTopic = "visits"
 
+// labDataFlag is a directory that the lab writes to, whereas other commands read --zookeeper-data.
+var labDataFlag = dirFlag(zookeeperDataFlag.Name(), "DIR",
+	"store the lab's own data and breakpoints in this directory, and resume from it on the next start")
+
 func labCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:               "lab [SCENARIO]",
@@ -61,14 +65,15 @@ SCENARIO is a file or one of the names shown by --list. The lab sets up the scen
 		boolFlag("list", "list the built-in scenarios"),
 		intFlag("seed", "N", 0, unbounded, "random seed for the cluster id, topic ids and replication speed (default 0: random)"),
 		boolFlag("paused", "pause before the controller's first step"),
-		fileFlag("tree", "FILE", "start from a tree file; simulated brokers replace the registered ones"),
+		treeFlag.withUsage("start from a tree file; simulated brokers replace the registered ones"),
 		serversFlag("fork", "HOST:PORT[,...]/CHROOT", "start from a copy of a live cluster without modifying it; simulated brokers replace the real ones"),
-		serversFlag("zookeeper", "HOST:PORT[,...]", "run on this ZooKeeper instead of the built-in one, in a new znode that is removed on exit"),
+		zookeeperFlag.withPlaceholder("HOST:PORT[,...]").
+			withUsage("run on this ZooKeeper instead of the built-in one, in a new znode that is removed on exit"),
 		boolFlag("yes", "with --zookeeper, create the lab's znode without asking"),
 		intFlag("zookeeper-port", "N", 0, maxPort, "port for the built-in ZooKeeper (default 0: any free port)"),
 		durationFlag("zookeeper-tick", inMilliseconds, minTick, maxTick, "tickTime for the built-in ZooKeeper (default 2s)"),
-		dirFlag("zookeeper-data", "DIR", "store the lab's own data and breakpoints in this directory, and resume from it on the next start"),
-		settingsFlags(), fixFlag(engine.Fixes{}), recordingFlags(), dashboardFlags(), forkFlags())
+		labDataFlag,
+		settingsFlags(), fixFlag(engine.Fixes{}), recordingFlags(), dashboardFlags(), forkFlags)
 }
 
 func runLab(inv *invocation) error {
@@ -89,7 +94,7 @@ func runLab(inv *invocation) error {
 
 	// A bad tree file is reported even without a terminal. A live cluster, however, is copied only
 	// once it is certain that the lab can be shown.
-	if inv.has("tree") {
+	if inv.has(treeFlag) {
 		if err := copyCluster(inv, &opt); err != nil {
 			return err
 		}
@@ -112,7 +117,7 @@ func runLab(inv *invocation) error {
 	switch {
 	case onlyZooKeeper:
 		return serveZooKeeper(inv, opt.Cluster)
-	case inv.has("zookeeper"):
+	case inv.has(zookeeperFlag):
 		return runOnHost(inv, opt)
 	default:
 		return serveLab(inv, opt)
@@ -175,7 +180,7 @@ func labClusterOptions(inv *invocation) lab.Options {
 		Brokers:  inv.number("brokers", defaultLabBrokers),
 		Seed:     uint64(inv.number("seed", 0)),
 		Port:     inv.number("zookeeper-port", 0),
-		DataDir:  inv.text("zookeeper-data"),
+		DataDir:  inv.get(labDataFlag),
 		TickTime: inv.duration("zookeeper-tick", defaultTick),
 	}
 

@@ -17,35 +17,19 @@ import (
 
 // This file starts a lab from a copy of another cluster: a live one (--fork) or a file (--tree).
 
-// forkReadRate is the default of --read-rate with --fork, in znodes per second. It limits the load
-// on the live cluster.
-const forkReadRate = 10000
+// forkReadRateFlag has a default that limits the load on the live cluster.
+var forkReadRateFlag = readRateFlag.withDefault(10000).
+	withUsage("with --fork, read at most N znodes per second (default {default}; 0: no limit)")
 
-// forkFlags returns the flags that say how to reach the cluster that --fork copies. They are
-// zookeeperFlags, adapted to the lab.
-func forkFlags() flags {
-	var adapted flags
-	for _, f := range zookeeperFlags() {
-		switch f.Name() {
-		case "zookeeper":
-			continue // the address is in --fork, and the lab's own --zookeeper means something else
-		case "zookeeper-only":
-			continue // a fork never queries the real brokers
-		case "context":
-			adapted = append(adapted, contextFlag("start from a copy of this context's cluster, as with --fork"))
-		case "read-rate":
-			usage := fmt.Sprintf("with --fork, read at most N znodes per second (default %d; 0: no limit)", forkReadRate)
-			adapted = append(adapted, intFlag("read-rate", "N", 0, unbounded, usage))
-		default:
-			adapted = append(adapted, f)
-		}
-	}
-	return adapted
-}
+// forkFlags say how to reach the cluster that --fork copies. The address is in --fork itself, because
+// the lab's own --zookeeper means something else. A fork never queries the real brokers.
+var forkFlags = zookeeperFlags.without(zookeeperFlag, zookeeperOnlyFlag).withVariants(
+	contextFlag.withUsage("start from a copy of this context's cluster, as with --fork"),
+	forkReadRateFlag)
 
 // checkLabSourceFlags rejects flags that conflict with --zookeeper or --fork, or that need one of them.
 func checkLabSourceFlags(inv *invocation) error {
-	if inv.has("zookeeper") {
+	if inv.has(zookeeperFlag) {
 		return checkHostedLabFlags(inv)
 	}
 	if inv.has("yes") {
@@ -53,7 +37,7 @@ func checkLabSourceFlags(inv *invocation) error {
 	}
 
 	if inv.has("fork") {
-		if inv.has("tree") {
+		if inv.has(treeFlag) {
 			return inv.usageErrorf("pass --fork or --tree, not both")
 		}
 		if inv.has("brokers") {
@@ -62,8 +46,8 @@ func checkLabSourceFlags(inv *invocation) error {
 		return nil
 	}
 
-	for _, f := range forkFlags() {
-		if inv.has(f.Name()) {
+	for _, f := range forkFlags {
+		if inv.has(f) {
 			return inv.usageErrorf("--%s needs --fork", f.Name())
 		}
 	}
@@ -110,7 +94,7 @@ func forkCluster(inv *invocation) ([]server.Znode, *frame.ForkOrigin, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	opt.ReadRate = inv.number("read-rate", forkReadRate)
+	opt.ReadRate = inv.get(forkReadRateFlag)
 
 	doneConnecting := showConnecting(inv, &opt)
 	conn, err := source.Connect(inv.ctx, opt)

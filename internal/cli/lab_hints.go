@@ -83,7 +83,7 @@ func labHint(err error) string {
 // suggestLab prints a hint if a live cluster has neither brokers nor topics. kstate control leaves
 // such an empty tree on a server that had no cluster.
 func suggestLab(inv *invocation, view *model.View) {
-	servers, _, _ := strings.Cut(inv.text("zookeeper"), "/")
+	servers, _, _ := strings.Cut(inv.get(zookeeperFlag), "/")
 	if servers == "" || inv.has("json") {
 		return
 	}

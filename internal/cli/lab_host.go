@@ -53,10 +53,10 @@ func runOnHost(inv *invocation, opt app.LabOptions) error {
 
 // connectToHost connects to the server in --zookeeper. The chroot that it returns doesn't exist yet.
 func connectToHost(inv *invocation) (*hosted.Chroot, error) {
-	address, _ := zkwatch.ParseServers(inv.text("zookeeper")) // checkHostedLabFlags has validated it
+	address, _ := zkwatch.ParseServers(inv.get(zookeeperFlag)) // checkHostedLabFlags has validated it
 	opt := zkwatch.Options{
 		Servers:        address.String(),
-		SessionTimeout: inv.duration("zookeeper-timeout", zkwatch.DefaultSessionTimeout),
+		SessionTimeout: inv.get(zookeeperTimeoutFlag),
 	}
 
 	doneConnecting := showConnecting(inv, &opt)
@@ -140,25 +140,25 @@ func checkHostedLabFlags(inv *invocation) error {
 		}
 	}
 
-	for _, f := range forkFlags() {
-		if !inv.has(f.Name()) {
+	for _, f := range forkFlags {
+		if !inv.has(f) {
 			continue
 		}
 		switch f.Name() {
-		case "zookeeper-timeout":
+		case zookeeperTimeoutFlag.Name():
 			// It applies to the host too.
-		case "context":
+		case contextFlag.Name():
 			if inv.hasContextFlag() { // --context none is allowed
 				return inv.usageErrorf(msgHostWithContext)
 			}
-		case "read-rate":
+		case readRateFlag.Name():
 			return inv.usageErrorf("--read-rate needs --fork")
 		default:
 			return inv.usageErrorf(msgHostIsSecured, f.Name())
 		}
 	}
 
-	address, err := zkwatch.ParseServers(inv.text("zookeeper"))
+	address, err := zkwatch.ParseServers(inv.get(zookeeperFlag))
 	if err != nil {
 		return inv.usageErrorf("--zookeeper: %v", err)
 	}
@@ -184,7 +184,7 @@ func checkHostWritable(inv *invocation) error {
 		return err
 	}
 
-	name := cmp.Or(inv.text("context"), os.Getenv(envVarName("context")))
+	name := cmp.Or(inv.get(contextFlag), os.Getenv(envVarName("context")))
 	if name != "" && name != contexts.None {
 		current, _, err := loadContext(name)
 		if err != nil {

@@ -21,16 +21,18 @@ import (
 // noJAAS is the value of --jaas that disables the file in KAFKA_OPTS.
 const noJAAS = "none"
 
-// loginFlags returns the flags for credentials other than certificates.
-func loginFlags() flags {
-	jaasFlag := fileFlag("jaas", "FILE", "JAAS file; ZooKeeper logins (Kerberos or DIGEST-MD5) use its Client section, and "+
-		"broker logins use KafkaClient or KafkaServer (default: the file named in KAFKA_OPTS; pass none to disable)").
+var (
+	jaasFlag = fileFlag("jaas", "FILE",
+		"JAAS file; ZooKeeper logins (Kerberos or DIGEST-MD5) use its Client section, and "+
+			"broker logins use KafkaClient or KafkaServer (default: the file named in KAFKA_OPTS; pass none to disable)").
 		withNonPathWords(noJAAS)
+	zookeeperDigestFlag = stringFlag("zookeeper-digest", "USER:PASSWORD",
+		"authenticate with the digest scheme (not SASL); use @FILE to read the value from a "+
+			"file, which is safer because other users can see command lines")
+)
 
-	digestFlag := stringFlag("zookeeper-digest", "USER:PASSWORD", "authenticate with the digest scheme (not SASL); use @FILE to read the value from a "+
-		"file, which is safer because other users can see command lines")
-	return joinFlags(jaasFlag, digestFlag)
-}
+// loginFlags are the flags for credentials other than certificates.
+var loginFlags = flags{jaasFlag, zookeeperDigestFlag}
 
 // A connectionFileCache holds the connection settings that an invocation has read from files. Each
 // file is read only once, because it may be a pipe.
@@ -48,7 +50,7 @@ func systemProperties() jaas.Properties { return jaas.ParseOptions(os.Getenv("KA
 func (inv *invocation) java() security.Java {
 	if inv.fileCache.java == nil {
 		properties := systemProperties()
-		jaasFile := cmp.Or(inv.text("jaas"), properties.FileName())
+		jaasFile := cmp.Or(inv.get(jaasFlag), properties.FileName())
 		if jaasFile == noJAAS {
 			jaasFile = ""
 		}
@@ -59,7 +61,7 @@ func (inv *invocation) java() security.Java {
 }
 
 // hasJAAS reports whether --jaas names a file.
-func (inv *invocation) hasJAAS() bool { return inv.has("jaas") && inv.text("jaas") != noJAAS }
+func (inv *invocation) hasJAAS() bool { return inv.has(jaasFlag) && inv.get(jaasFlag) != noJAAS }
 
 // addLogin adds the digest and SASL credentials to opt. Without --jaas, a failure of SASL is only a
 // warning, because most clusters let anybody read.
@@ -68,7 +70,7 @@ func addLogin(inv *invocation, opt *zkwatch.Options) (err error) {
 		return err
 	}
 
-	opt.SASLOptional = !inv.has("jaas")
+	opt.SASLOptional = !inv.has(jaasFlag)
 	if opt.SASLOptional && systemProperties().Off("zookeeper.sasl.client") {
 		return nil
 	}
@@ -92,7 +94,7 @@ func addLogin(inv *invocation, opt *zkwatch.Options) (err error) {
 	// A file without credentials for ZooKeeper is probably a mistake, unless the command may need
 	// it to log in to brokers.
 	if opt.SASL == nil && inv.hasJAAS() && !mayLogInToBrokers(inv) {
-		inv.notify(fmt.Sprintf("--jaas %s has no Client section, so it has no credentials for ZooKeeper", inv.text("jaas")))
+		inv.notify(fmt.Sprintf("--jaas %s has no Client section, so it has no credentials for ZooKeeper", inv.get(jaasFlag)))
 	}
 	return nil
 }
@@ -106,10 +108,10 @@ func mayLogInToBrokers(inv *invocation) bool {
 // readDigest returns USER:PASSWORD from --zookeeper-digest, or "" without that flag. The form @FILE
 // keeps the password off the command line.
 func readDigest(inv *invocation) (string, error) {
-	value, fromFile := strings.CutPrefix(inv.text("zookeeper-digest"), "@")
+	value, fromFile := strings.CutPrefix(inv.get(zookeeperDigestFlag), "@")
 	if !fromFile {
 		hasUser := strings.Index(value, ":") >= 1
-		if inv.has("zookeeper-digest") && !hasUser {
+		if inv.has(zookeeperDigestFlag) && !hasUser {
 			return "", inv.usageErrorf("--zookeeper-digest must be USER:PASSWORD or @FILE")
 		}
 		return value, nil

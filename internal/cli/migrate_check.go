@@ -27,7 +27,7 @@ kstate compares the configuration files for the KRaft controllers and brokers wi
   kstate migrate check --tree tree.json --json`,
 		RunE: queryHandler(runMigrateCheck),
 	},
-		znodeFlags(),
+		znodeFlags,
 		bootstrapOnlyFlags(),
 		repeated(fileFlag("properties", "FILE", "server.properties file to check, from a broker (in either mode) or a KRaft controller; the "+
 			"first file also supplies the ZooKeeper address and TLS settings")),

@@ -47,7 +47,7 @@ func migrateStatusCommand() *cobra.Command {
   kstate migrate status --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092 --until dual-write --timeout 10m`,
 		RunE: handler(runMigrateStatus),
 	},
-		znodeFlags(),
+		znodeFlags,
 		repeated(propertiesFlag()), overrideFlag(),
 		bootstrapOnlyFlags(),
 		choiceFlag("until", "STEP", []string{"dual-write", "kraft", "finalizable"}, "wait for a step: dual-write (the metadata is copied), kraft (all brokers run in KRaft mode) or finalizable"),

@@ -20,7 +20,7 @@ func observeCommand() *cobra.Command {
 A controller that has not reacted to a change for 90 seconds is reported as unresponsive. The dashboard shows the progress of any ongoing KRaft migration. Pass --bootstrap-server to see each broker's mode as well.`,
 		Example: `  kstate observe --zookeeper zk1:2181,zk2:2181/kafka`,
 		RunE:    handler(runObserve),
-	}, zookeeperFlags(), settingsFlags(), brokerQueryFlags(), recordingFlags(), dashboardFlags())
+	}, zookeeperFlags, settingsFlags(), brokerQueryFlags(), recordingFlags(), dashboardFlags())
 }
 
 func runObserve(inv *invocation) error {
@@ -56,7 +56,7 @@ func runObserve(inv *invocation) error {
 func runObserver(inv *invocation, opt app.ObserveOptions) error {
 	setGCPercent(observerGCPercent)
 
-	opt.Source = inv.text("zookeeper")
+	opt.Source = inv.get(zookeeperFlag)
 	opt.Context = inv.savedContext.name
 	opt.Journal = journalOptions(inv)
 	opt.Say = inv.notify
@@ -83,7 +83,7 @@ func runObserver(inv *invocation, opt app.ObserveOptions) error {
 
 // openObserved opens a read-only connection to the cluster in --zookeeper.
 func openObserved(inv *invocation) (*zkwatch.Conn, error) {
-	if !inv.has("zookeeper") {
+	if !inv.has(zookeeperFlag) {
 		return nil, inv.usageErrorf("%s", inv.whichCluster())
 	}
 	opt, err := zookeeperOptions(inv)

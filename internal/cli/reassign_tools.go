@@ -100,7 +100,7 @@ func throttleCommands(edits []throttle.Edit, connection string) (commands []stri
 // value that the operator has to fill in.
 func toolConnection(inv *invocation, repair *admin.Repair, zookeeper string) string {
 	if !repair.ToolAsksBrokers() {
-		if !inv.has("zookeeper") { // the cluster was read from a file
+		if !inv.has(zookeeperFlag) { // the cluster was read from a file
 			zookeeper = "..."
 		}
 		return " --zookeeper " + quoteArgument(zookeeper).String()

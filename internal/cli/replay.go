@@ -42,7 +42,7 @@ When reading ZooKeeper's data, kstate lists transactions by default. Pass --tran
 		RunE: handler(runReplay),
 	},
 		replayInputFlags(),
-		momentFlag("at", "open the dashboard at this moment (default: the end)"),
+		atFlag.withUsage("open the dashboard at this moment (default: the end)"),
 		boolFlag("transitions", "with --zookeeper-data, list the cluster's state changes and the inferred controller steps instead of transactions"),
 		settingsFlags(), jsonFlags(), dashboardFlags())
 }
@@ -51,8 +51,8 @@ When reading ZooKeeper's data, kstate lists transactions by default. Pass --tran
 // reads them.
 func replayInputFlags() flags {
 	return joinFlags(
-		zookeeperDataFlag("read the history from ZooKeeper's transaction logs"),
-		stringFlag("chroot", "/PATH", "with --zookeeper-data, the cluster's chroot"),
+		zookeeperDataFlag.withUsage("read the history from ZooKeeper's transaction logs"+zookeeperDataHelp),
+		chrootFlag.withUsage("with --zookeeper-data, the cluster's chroot"),
 		repeated(fileFlag("from-state-change-log", "FILE...", "read Kafka's logs from files, directories or archives in any layout or order, "+
 			"as with the FILE argument (-: standard input). Times without a zone take it from a broker's start in the logs, or else from TZ")),
 		momentFlag("from", "start time: "+source.MomentHelp+" (default: the beginning of the data)"),
@@ -62,15 +62,15 @@ func replayInputFlags() flags {
 // replayInputOptions returns the recording that the flags and the file arguments select.
 func replayInputOptions(inv *invocation, files []string) (replay.PastOptions, error) {
 	opt := replay.PastOptions{
-		Data:          inv.inputFiles(inv.flagValues["zookeeper-data"]),
-		At:            inv.text("at"),
+		Data:          inv.inputFiles(inv.get(zookeeperDataFlag)),
+		At:            inv.get(atFlag),
 		Derive:        inv.has("transitions"),
 		Say:           inv.notify,
-		ReplayOptions: source.ReplayOptions{Chroot: inv.text("chroot"), From: inv.text("from"), To: inv.text("to")},
+		ReplayOptions: source.ReplayOptions{Chroot: inv.get(chrootFlag), From: inv.text("from"), To: inv.text("to")},
 	}
 
 	logs := inv.flagValues["from-state-change-log"]
-	hasData := inv.has("zookeeper-data")
+	hasData := inv.has(zookeeperDataFlag)
 	hasFiles := len(logs) > 0 || len(files) > 0
 	if hasData == hasFiles { // both or neither
 		return opt, inv.usageErrorf("which recording? Pass one journal or bundle, or Kafka's logs, or --zookeeper-data")
@@ -78,7 +78,7 @@ func replayInputOptions(inv *invocation, files []string) (replay.PastOptions, er
 	if hasData {
 		return opt, checkChroot(inv)
 	}
-	if inv.has("chroot") {
+	if inv.has(chrootFlag) {
 		return opt, inv.usageErrorf("--chroot needs --zookeeper-data")
 	}
 
@@ -119,7 +119,7 @@ func runReplay(inv *invocation) error {
 		return inv.usageErrorf("breakpoints are for the dashboard")
 	case inv.hasAny("properties", "override"):
 		return inv.usageErrorf("--properties and --override are for the dashboard: they do not affect a list")
-	case inv.has("at"):
+	case inv.has(atFlag):
 		return inv.usageErrorf("--at is for the dashboard: for a list, pass --from and --to, or one of them")
 	}
 	return doUntilInterrupted(inv, func() error { return listReplay(inv, opt) })

@@ -135,7 +135,7 @@ func securitySettingsInFile(inv *invocation, flag string) (security.Settings, er
 
 // addAddressFromSettings sets --zookeeper to zookeeper.connect, unless it already has a value.
 func (inv *invocation) addAddressFromSettings() error {
-	if inv.has("zookeeper") {
+	if inv.has(zookeeperFlag) {
 		return nil
 	}
 	broker, _, err := connectionSettings(inv)

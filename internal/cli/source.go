@@ -34,14 +34,14 @@ func sourceOf(inv *invocation) (source.Source, error) {
 // sourceWithSettings returns the source that the flags name, with the given settings. It reads files at
 // once, but doesn't connect to a live cluster. Call checkOneSource first.
 func sourceWithSettings(inv *invocation, settings *config.Broker) (source.Source, error) {
-	if !inv.has("zookeeper") {
+	if !inv.has(zookeeperFlag) {
 		if err := rejectBrokerQueries(inv); err != nil {
 			return nil, err
 		}
 	}
 
 	switch {
-	case inv.has("tree"):
+	case inv.has(treeFlag):
 		snap, err := loadTree(inv)
 		if err != nil {
 			return nil, err
@@ -51,7 +51,7 @@ func sourceWithSettings(inv *invocation, settings *config.Broker) (source.Source
 		}
 		return source.File{Saved: snap.With(settings)}, nil
 
-	case inv.has("zookeeper-data"):
+	case inv.has(zookeeperDataFlag):
 		dir, err := openDataDir(inv)
 		if err != nil {
 			return nil, err
@@ -85,8 +85,8 @@ func zookeeperOptions(inv *invocation) (zkwatch.Options, error) {
 func zookeeperOptionsFrom(inv *invocation, addressFlag string) (zkwatch.Options, error) {
 	opt := zkwatch.Options{
 		Servers:        inv.text(addressFlag),
-		SessionTimeout: inv.duration("zookeeper-timeout", zkwatch.DefaultSessionTimeout),
-		ReadRate:       inv.number("read-rate", 0), // 0 means no limit
+		SessionTimeout: inv.get(zookeeperTimeoutFlag),
+		ReadRate:       inv.get(readRateFlag),
 		Gate:           zkwatch.ReadOnly(),
 		ReadOnly:       inv.readOnly(),
 		ClusterID:      inv.savedContext.clusterID,
@@ -115,7 +115,7 @@ func openDataDir(inv *invocation) (*source.DataDir, error) {
 		return nil, err
 	}
 	dir, err := untilInterrupted(inv, func() (*source.DataDir, error) {
-		return source.OpenDataDir(inv.inputFiles(inv.flagValues["zookeeper-data"]), inv.text("chroot"), inv.text("at"))
+		return source.OpenDataDir(inv.inputFiles(inv.get(zookeeperDataFlag)), inv.get(chrootFlag), inv.get(atFlag))
 	})
 	if err != nil {
 		return nil, inv.interruptedOr(fmt.Errorf("--zookeeper-data: %w", err))

@@ -27,7 +27,7 @@ func commandTarget(inv *invocation, from source.Source, answers state.BrokerAnsw
 	}
 	if _, live := from.(source.Live); live {
 		target.ZooKeeper = from.String()
-		target.ZooKeeperTLS = inv.text("zk-tls-config-file")
+		target.ZooKeeperTLS = inv.get(tlsConfigFileFlag)
 		target.CommandConfig = inv.text("command-config")
 	}
 	return target
@@ -54,7 +54,7 @@ func clusterArguments(inv *invocation, from source.Source) shell.Args {
 	connection := finding.SomeCluster()
 	if _, live := from.(source.Live); live {
 		connection = slices.Concat(addressArguments(inv, from), loginArguments(inv))
-		if inv.onCommandLine("zookeeper-only") {
+		if inv.onCommandLine(zookeeperOnlyFlag) {
 			connection = append(connection, shell.Literal("--zookeeper-only"))
 		}
 	}
@@ -64,8 +64,8 @@ func clusterArguments(inv *invocation, from source.Source) shell.Args {
 // liveClusterArguments is clusterArguments for the cluster in --zookeeper, if there is one.
 func liveClusterArguments(inv *invocation) shell.Args {
 	var from source.Source // nil leaves the address to be filled in
-	if inv.has("zookeeper") {
-		from = source.Live{ZooKeeper: zkwatch.Options{Servers: inv.text("zookeeper")}}
+	if inv.has(zookeeperFlag) {
+		from = source.Live{ZooKeeper: zkwatch.Options{Servers: inv.get(zookeeperFlag)}}
 	}
 	return clusterArguments(inv, from)
 }
@@ -97,10 +97,10 @@ func settingsArguments(inv *invocation) shell.Args {
 // then protect the suggested command too.
 func addressArguments(inv *invocation, from source.Source) shell.Args {
 	var arguments shell.Args
-	if name := cmp.Or(inv.savedContext.name, inv.text("context")); name != "" {
+	if name := cmp.Or(inv.savedContext.name, inv.get(contextFlag)); name != "" {
 		arguments = shell.Literals("--context", name)
 	}
-	if inv.savedContext.name == "" || inv.onCommandLine("zookeeper") {
+	if inv.savedContext.name == "" || inv.onCommandLine(zookeeperFlag) {
 		arguments = append(arguments, shell.Literals("--zookeeper", from.String())...)
 	}
 	return arguments
@@ -109,7 +109,7 @@ func addressArguments(inv *invocation, from source.Source) shell.Args {
 // loginArguments repeats the TLS and login flags for ZooKeeper, but never a password.
 func loginArguments(inv *invocation) shell.Args {
 	var arguments shell.Args
-	if inv.onCommandLine("zookeeper-tls") {
+	if inv.onCommandLine(tlsFlag) {
 		arguments = shell.Literals("--zookeeper-tls")
 	}
 

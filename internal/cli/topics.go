@@ -21,7 +21,7 @@ func topicsListCommand() *cobra.Command {
 		Short:   "List topics, marking any that are being deleted or cannot be read",
 		Example: `  kstate topics list --zookeeper zk1:2181/kafka --topic 'orders.*'`,
 		RunE:    queryHandler(listTopics),
-	}, znodeFlags(), settingsFlags(), topicFilterFlags(), jsonFlags())
+	}, znodeFlags, settingsFlags(), topicFilterFlags(), jsonFlags())
 }
 
 func listTopics(inv *invocation) error {
@@ -53,7 +53,7 @@ func topicsDescribeCommand() *cobra.Command {
 		Example: `  kstate topics describe orders --zookeeper zk1:2181/kafka
   kstate topics describe --unavailable-partitions --tree tree.json`,
 		RunE: queryHandler(describeTopics),
-	}, znodeFlags(), settingsFlags(), topicFilterFlags(),
+	}, znodeFlags, settingsFlags(), topicFilterFlags(),
 		boolFlag("unavailable-partitions", "only partitions that are not online"),
 		boolFlag("under-replicated-partitions", "only partitions with out-of-sync replicas"),
 		boolFlag("under-min-isr-partitions", "only online partitions with fewer in-sync replicas than min.insync.replicas"),

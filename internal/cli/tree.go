@@ -29,7 +29,7 @@ const msgPasteNotEnough = "%s needs the cluster's znodes, and %s has only what %
 
 // loadTree reads the file in --tree, and prints the parser's notes and doubts.
 func loadTree(inv *invocation) (*state.Snapshot, error) {
-	name := inv.text("tree")
+	name := inv.get(treeFlag)
 	parsed, err := untilInterrupted(inv, func() (*paste.Result, error) {
 		return userfile.Parse(replay.TreeOf(inv.inputFile(name)), limit.Tree, paste.Read)
 	})

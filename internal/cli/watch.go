@@ -34,7 +34,7 @@ The command runs until you press Ctrl-C or the program reading its output exits.
 		Example: `  kstate watch --zookeeper zk1:2181/kafka | jq 'select(.type == "deletion")'`,
 		RunE:    handler(runWatch),
 	},
-		zookeeperFlags(), settingsFlags(), bootstrapOnlyFlags(),
+		zookeeperFlags, settingsFlags(), bootstrapOnlyFlags(),
 		boolFlag("json", "print JSON (the default)"),
 		choiceFlag("format", "FORMAT", []string{formatJSON}, "output format; only json is supported"))
 }
@@ -65,5 +65,5 @@ func runWatch(inv *invocation) error {
 	setGCPercent(observerGCPercent)
 	encoder := jsonout.NewEncoder(inv.console.out, jsonout.Compact)
 	printEvent := func(e observe.Event) error { return encoder.Encode(e) }
-	return app.Watch(inv.ctx, conn, inv.text("zookeeper"), settings, brokers, printEvent)
+	return app.Watch(inv.ctx, conn, inv.get(zookeeperFlag), settings, brokers, printEvent)
 }

@@ -16,16 +16,21 @@ import (
 // --zookeeper-tls-* flag, or else from the zookeeper.ssl.* settings. Those are read from
 // --zk-tls-config-file or, without that flag, from --properties and --override.
 
-// zookeeperTLSFlags returns the flags that say how to encrypt the connection to ZooKeeper.
-func zookeeperTLSFlags() flags {
-	return joinFlags(
-		fileFlag("zk-tls-config-file", "FILE", "file with zookeeper.ssl.* settings, as used by Kafka's tools (default: the settings in --properties)"),
-		boolFlag("zookeeper-tls", "connect with TLS; implied by the --zookeeper-tls-* flags, which override the configuration files"),
-		fileFlag("zookeeper-tls-ca", "PEM", "trust the certificates in this file instead of the system's"),
-		fileFlag("zookeeper-tls-cert", "PEM", "client certificate"),
-		fileFlag("zookeeper-tls-key", "PEM", "private key for the client certificate"),
-		repeated(stringFlag("zookeeper-tls-server-name", "NAME", "verify server certificates against this name instead of the host name")))
-}
+var (
+	tlsConfigFileFlag = fileFlag("zk-tls-config-file", "FILE",
+		"file with zookeeper.ssl.* settings, as used by Kafka's tools (default: the settings in --properties)")
+	tlsFlag = boolFlag("zookeeper-tls",
+		"connect with TLS; implied by the --zookeeper-tls-* flags, which override the configuration files")
+	tlsCAFlag = fileFlag("zookeeper-tls-ca", "PEM",
+		"trust the certificates in this file instead of the system's")
+	tlsCertFlag       = fileFlag("zookeeper-tls-cert", "PEM", "client certificate")
+	tlsKeyFlag        = fileFlag("zookeeper-tls-key", "PEM", "private key for the client certificate")
+	tlsServerNameFlag = repeated(stringFlag("zookeeper-tls-server-name", "NAME",
+		"verify server certificates against this name instead of the host name"))
+)
+
+// zookeeperTLSFlags are the flags that say how to encrypt the connection to ZooKeeper.
+var zookeeperTLSFlags = flags{tlsConfigFileFlag, tlsFlag, tlsCAFlag, tlsCertFlag, tlsKeyFlag, tlsServerNameFlag}
 
 // The messages about incomplete or unsuitable TLS settings.
 const (
@@ -41,9 +46,9 @@ func addTLS(inv *invocation, opt *zkwatch.Options, servers zkwatch.Address) erro
 		return err
 	}
 
-	serverNames := inv.flagValues["zookeeper-tls-server-name"]
+	serverNames := inv.get(tlsServerNameFlag)
 	hasCertificates := fromFlags.RootCAs != nil || fromFlags.Certificates != nil
-	requestedByFlag := inv.has("zookeeper-tls") || hasCertificates || len(serverNames) > 0
+	requestedByFlag := inv.has(tlsFlag) || hasCertificates || len(serverNames) > 0
 	settings, enabled, err := tlsSettings(inv, requestedByFlag)
 	if err != nil || !enabled {
 		return err
@@ -55,7 +60,7 @@ func addTLS(inv *invocation, opt *zkwatch.Options, servers zkwatch.Address) erro
 	opt.TLSIdentity = cmp.Or(identity, opt.TLSIdentity)
 
 	// ZooKeeper often has a second port without TLS, which the broker's settings don't suit.
-	if !requestedByFlag && !inv.has("zk-tls-config-file") {
+	if !requestedByFlag && !inv.has(tlsConfigFileFlag) {
 		opt.NoTLSAdvice = adviseTurningTLSOff(inv, settings.Origin)
 	}
 
@@ -80,19 +85,19 @@ func adviseTurningTLSOff(inv *invocation, origin string) string {
 // certificatesInFlags reads the PEM files that the flags name into a partial TLS configuration.
 // identity describes the client certificate, if there is one.
 func certificatesInFlags(inv *invocation) (partial *tls.Config, identity string, err error) {
-	caFile := inv.text("zookeeper-tls-ca")
-	certFile := inv.text("zookeeper-tls-cert")
-	keyFile := inv.text("zookeeper-tls-key")
+	caFile := inv.get(tlsCAFlag)
+	certFile := inv.get(tlsCertFlag)
+	keyFile := inv.get(tlsKeyFlag)
 	if (certFile == "") != (keyFile == "") {
 		return nil, "", inv.usageErrorf("pass both --zookeeper-tls-cert and --zookeeper-tls-key, or neither")
 	}
 
 	// Several flags may name the same file. It is read only once, because it may be a pipe.
 	contents := map[string][]byte{}
-	for _, flag := range []string{"zookeeper-tls-ca", "zookeeper-tls-cert", "zookeeper-tls-key"} {
-		if name := inv.text(flag); name != "" && contents[name] == nil {
+	for _, flag := range []*flagHandle[string]{tlsCAFlag, tlsCertFlag, tlsKeyFlag} {
+		if name := inv.get(flag); name != "" && contents[name] == nil {
 			if contents[name], err = userfile.ReadBytes(name); err != nil {
-				return nil, "", fmt.Errorf("--%s: cannot read %s: %w", flag, name, err)
+				return nil, "", fmt.Errorf("--%s: cannot read %s: %w", flag.Name(), name, err)
 			}
 		}
 	}
@@ -126,7 +131,7 @@ func explainMissingPassword(err error) error {
 // tlsSettings returns the zookeeper.ssl.* settings, and whether TLS is enabled. requestedByFlag is
 // true if a flag asks for TLS, which enables it whatever the settings say.
 func tlsSettings(inv *invocation, requestedByFlag bool) (settings security.Settings, enabled bool, err error) {
-	if name := inv.text("zk-tls-config-file"); name != "" {
+	if name := inv.get(tlsConfigFileFlag); name != "" {
 		if settings, err = securitySettingsInFile(inv, "zk-tls-config-file"); err != nil {
 			return settings, false, err
 		}
