@@ -16,19 +16,18 @@ import (
 // This file decides how kstate queries the brokers for what ZooKeeper doesn't show, such as the state
 // of their logs. A probe.Prober sends the queries. ask_mode.go decides whether to.
 
-// brokerQueryFlags returns the flags that let a command query the brokers.
-func brokerQueryFlags() flags {
-	return brokerQueryFlagsWithUsage("query the brokers on the listener at these addresses")
-}
+var (
+	askBrokersFlag = boolFlag("ask-brokers",
+		"query the brokers even where that is not the default, and fail if they can't be queried")
+	listenerNameFlag = stringFlag("listener-name", "NAME",
+		"query the brokers on this listener (default: the first that matches security.protocol in --command-config)")
+	askEverythingFlag = boolFlag("ask-everything",
+		"query every broker about every topic; on a large cluster, the default is to query recently changed topics and a sample of the rest")
+)
 
-// brokerQueryFlagsWithUsage is like brokerQueryFlags, for a command in which --bootstrap-server has
-// a further purpose.
-func brokerQueryFlagsWithUsage(bootstrapUsage string) flags {
-	return joinFlags(
-		boolFlag("ask-brokers", "query the brokers even where that is not the default, and fail if they can't be queried"),
-		stringFlag("listener-name", "NAME", "query the brokers on this listener (default: the first that matches security.protocol in --command-config)"),
-		boolFlag("ask-everything", "query every broker about every topic; on a large cluster, the default is to query recently changed topics and a sample of the rest"),
-		clientFlags(bootstrapUsage))
+// brokerQueryFlags let a command query the brokers.
+var brokerQueryFlags = flags{
+	askBrokersFlag, listenerNameFlag, askEverythingFlag, bootstrapServerFlag, commandConfigFlag,
 }
 
 // The errors for broker queries that are not possible.
@@ -62,21 +61,21 @@ func newPoller(inv *invocation) (*analysis.Poller, *probe.Prober, error) {
 // newProber returns a prober for the brokers, whether or not the flags say to query them.
 func newProber(inv *invocation) (*probe.Prober, error) {
 	p := &probe.Prober{
-		Listener:   inv.text("listener-name"),
-		Everything: inv.has("ask-everything"),
+		Listener:   inv.get(listenerNameFlag),
+		Everything: inv.has(askEverythingFlag),
 		Optional:   queryModeOf(inv) != requestedQueries,
 		Memory:     &probe.Memory{},
 		Clock:      clock.New(), // a stall in kstate itself must not count against a broker
 	}
 
 	var err error
-	if inv.has("bootstrap-server") {
+	if inv.has(bootstrapServerFlag) {
 		if p.Bootstrap, err = bootstrapServers(inv); err != nil {
 			return nil, err
 		}
 	}
 	p.Channel, err = clientChannel(inv)
-	if err != nil || inv.hasAny("command-config", "bootstrap-server") {
+	if err != nil || inv.hasAny(commandConfigFlag, bootstrapServerFlag) {
 		return p, err
 	}
 
@@ -118,13 +117,13 @@ func borrowsBrokerLogin(p *probe.Prober) bool {
 // rejectBrokerQueries returns an error if the flags say to query the brokers. Call it for a cluster
 // that is read from files, whose brokers' addresses may belong to another cluster by now.
 func rejectBrokerQueries(inv *invocation) error {
-	if !inv.accepts("ask-brokers") {
+	if !inv.accepts(askBrokersFlag) {
 		return nil
 	}
 
 	// A dry run may name --bootstrap-server, to show the request that it would send. So may the
 	// read-only modes of kstate reassign.
-	contactsBootstrap := inv.has("bootstrap-server") && !inv.hasAny("dry-run", "list", "verify")
+	contactsBootstrap := inv.has(bootstrapServerFlag) && !inv.hasAny("dry-run", "list", "verify")
 	if slices.ContainsFunc(queryOnlyFlagNames, inv.has) || contactsBootstrap {
 		return inv.usageErrorf(msgQueriesNeedZooKeeper)
 	}
@@ -139,7 +138,7 @@ func brokerQueryArguments(inv *invocation, answers state.BrokerAnswers) shell.Ar
 	}
 
 	var arguments shell.Args
-	if ids := answers.IDs(); len(ids) > 0 && inv.hasAny("listener-name", "bootstrap-server") {
+	if ids := answers.IDs(); len(ids) > 0 && inv.hasAny(listenerNameFlag, bootstrapServerFlag) {
 		arguments = shell.Option("--listener-name", quoteArgument(answers.Brokers[ids[0]].Listener))
 	}
 	arguments = append(arguments, repeatedArguments(inv, "command-config")...)

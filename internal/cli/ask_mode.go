@@ -36,7 +36,7 @@ func queryModeOf(inv *invocation) queryMode {
 	needsRequest := commandName(inv.command) == "state" || inv.has("headless")
 
 	switch {
-	case !inv.accepts("ask-brokers"):
+	case !inv.accepts(askBrokersFlag):
 		return noQueries
 	case slices.ContainsFunc(queryFlagNames, inv.has):
 		return requestedQueries

@@ -15,23 +15,24 @@ import (
 // This file builds a Kafka client from --bootstrap-server and --command-config, which work as they
 // do in Kafka's own tools.
 
-// controllerRequestFlags returns brokerQueryFlags for a command that can also send its change to
+// The flags that say how to reach the brokers.
+var (
+	bootstrapServerFlag = stringFlag("bootstrap-server", "HOST:PORT[,...]",
+		"query the brokers on the listener at these addresses").
+		withNormalizer(trimComma)
+	commandConfigFlag = fileFlag("command-config", "FILE",
+		"client properties for connecting to the brokers, as used by Kafka's tools (security.protocol, sasl.*, ssl.*)")
+)
+
+// controllerRequestFlags are the brokerQueryFlags of a command that can also send its change to
 // the controller. Some changes can't be made by writing a znode.
-func controllerRequestFlags() flags {
-	return brokerQueryFlagsWithUsage("query the brokers on this listener, and send the change to the controller over the Kafka protocol instead of writing to ZooKeeper")
-}
+var controllerRequestFlags = brokerQueryFlags.withVariants(
+	bootstrapServerFlag.withUsage("query the brokers on this listener, and send the change to the controller over the Kafka protocol instead of writing to ZooKeeper"))
 
-// bootstrapOnlyFlags returns the flags for a command that queries the brokers only through
-// --bootstrap-server.
-func bootstrapOnlyFlags() flags {
-	return clientFlags("also query the brokers for information that is not in ZooKeeper")
-}
-
-// clientFlags returns the flags that say how to reach the brokers.
-func clientFlags(bootstrapUsage string) flags {
-	return joinFlags(
-		stringFlag("bootstrap-server", "HOST:PORT[,...]", bootstrapUsage).withNormalizer(trimComma),
-		fileFlag("command-config", "FILE", "client properties for connecting to the brokers, as used by Kafka's tools (security.protocol, sasl.*, ssl.*)"))
+// bootstrapOnlyFlags are for a command that queries the brokers only through --bootstrap-server.
+var bootstrapOnlyFlags = flags{
+	bootstrapServerFlag.withUsage("also query the brokers for information that is not in ZooKeeper"),
+	commandConfigFlag,
 }
 
 // listenerPrefix matches a listener's name before an address, such as "SSL://". As in Kafka's
@@ -48,7 +49,7 @@ const (
 
 // bootstrapServers returns the addresses in --bootstrap-server, each as HOST:PORT.
 func bootstrapServers(inv *invocation) ([]string, error) {
-	list := inv.text("bootstrap-server")
+	list := inv.get(bootstrapServerFlag)
 
 	// The text before an "@" may contain a password, so the error must not repeat it.
 	if at := strings.LastIndex(list, "@"); at >= 0 {
@@ -71,14 +72,14 @@ func bootstrapServers(inv *invocation) ([]string, error) {
 // clientChannel returns the TLS and SASL settings in --command-config. Without that flag, the
 // channel is plaintext.
 func clientChannel(inv *invocation) (security.Channel, error) {
-	if !inv.has("command-config") {
+	if !inv.has(commandConfigFlag) {
 		return security.Channel{Protocol: security.Plaintext}, nil
 	}
 	if inv.fileCache.client != nil {
 		return *inv.fileCache.client, nil
 	}
 
-	settings, err := securitySettingsInFile(inv, "command-config")
+	settings, err := securitySettingsInFile(inv, commandConfigFlag)
 	if err != nil {
 		return security.Channel{}, err
 	}
@@ -131,7 +132,7 @@ func splitPort(address string) (host string, port int, err error) {
 
 // optionalBrokerClient returns a client for --bootstrap-server, or nil without that flag.
 func optionalBrokerClient(inv *invocation) (*client.Client, error) {
-	if !inv.has("bootstrap-server") {
+	if !inv.has(bootstrapServerFlag) {
 		return nil, nil
 	}
 	return newBrokerClient(inv)

@@ -32,7 +32,7 @@ A bundle never contains secrets, users, tokens or ACLs. --mask hosts replaces th
   kstate bundle --zookeeper-data /var/lib/zookeeper --at 03:20 --mask hosts,topics --out incident.zip`,
 		RunE: handler(runBundle),
 	},
-		sourceFlags(),
+		sourceFlags,
 		fileFlag("journal", "FILE", "read the history from this recording; if no cluster is specified, also read the tree from it"),
 		durationFlag("minutes", inMinutes, time.Second, maxBundleSpan, "how much history to include, counting back from the last record (default 15m)"),
 		megabytesFlag("history-size", fmt.Sprintf("memory limit for the history (default %d)", bundleMB)),
@@ -116,7 +116,7 @@ func addBundleSources(inv *invocation, opt *replay.BundleOptions) error {
 
 	// If the journal has a tree, --properties only supplies settings. The live cluster that the
 	// file names is a fallback.
-	if inv.has("properties") {
+	if inv.has(propertiesFlag) {
 		opt.Otherwise = func() (source.Source, error) {
 			if err := inv.addDefaultsFor("zookeeper"); err != nil {
 				return nil, err

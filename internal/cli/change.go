@@ -18,7 +18,7 @@ const defaultOutcomeTimeout = time.Minute
 
 // auditAndSettingsFlags returns the flags of all commands that can write to a live cluster.
 func auditAndSettingsFlags() flags {
-	return joinFlags(auditLogFlag(), settingsFlags())
+	return joinFlags(auditLogFlag(), settingsFlags)
 }
 
 func auditLogFlag() anyFlag {
@@ -39,7 +39,7 @@ func changeFlags() flags {
 		durationFlag("timeout", inMilliseconds, 0, maxTimeout, "how long to wait for the outcome (default 1m; 0: do not wait)"),
 		intFlag("limit", "N", 0, unbounded, "limit the expected outcome and the list of new leaders to N lines each (default: up to 40 on a terminal, otherwise all; 0: all)"),
 		auditAndSettingsFlags(),
-		jsonFlags())
+		jsonFlags)
 }
 
 // planAndConfirmHelp is the last paragraph of these commands' help.
@@ -69,7 +69,7 @@ func runOperation(inv *invocation, plan func(*admin.Administrator) (*admin.Opera
 		op, err = plan(a)
 		return err
 	})
-	if err != nil && inv.has("json") {
+	if err != nil && inv.has(jsonFlag) {
 		// This can't be left to reportCommandFailure, because deleteTopics may join the error with one
 		// that has been reported already.
 		return writeJSONFailure(inv.console.out, inv.command, err)
@@ -80,7 +80,7 @@ func runOperation(inv *invocation, plan func(*admin.Administrator) (*admin.Opera
 
 	reporter := &changeReporter{inv: inv}
 	err = reporter.run(op)
-	if !inv.has("json") {
+	if !inv.has(jsonFlag) {
 		return err
 	}
 

@@ -139,7 +139,7 @@ func (c *changeReporter) showPlan(plan *command.Plan) error {
 	dryRun := c.inv.has("dry-run")
 	c.report.Plan = planAsJSON(plan)
 	c.report.DryRun = dryRun
-	if c.inv.has("json") {
+	if c.inv.has(jsonFlag) {
 		c.report.leadersReport = leadersAsJSON(plan)
 	}
 
@@ -257,7 +257,7 @@ func (c *changeReporter) reportOutcome(final *admin.Progress) {
 		name := miss.TopicPartition.String()
 		c.report.Missed[name] = miss.Why
 		listedAsElection := c.report.Elections[name] != nil
-		if !listedAsElection && !c.inv.has("json") {
+		if !listedAsElection && !c.inv.has(jsonFlag) {
 			c.printLine(term.Plain.Of(name+"  "), term.Bad.Of("not done: "+miss.Why))
 		}
 	}
@@ -269,7 +269,7 @@ func (c *changeReporter) reportElections(final *admin.Progress) {
 	for i := range elections {
 		c.report.Elections[elections[i].TopicPartition.String()] = electionAsJSON(&elections[i])
 	}
-	if c.inv.has("json") {
+	if c.inv.has(jsonFlag) {
 		return
 	}
 
@@ -292,7 +292,7 @@ func (c *changeReporter) printRestoreCommand(file string) {
 // the operator has to confirm the plan, and otherwise nil.
 func (c *changeReporter) textOutput() io.Writer {
 	switch {
-	case !c.inv.has("json"):
+	case !c.inv.has(jsonFlag):
 		return c.inv.console.out
 	case !c.inv.has("yes") && !c.inv.has("dry-run"):
 		return c.inv.console.err

@@ -32,15 +32,16 @@ func checkCommand() *cobra.Command {
   kstate check --context prod --format prometheus --timeout 30s`,
 		RunE: withDeadline(handler(runCheck)),
 	},
-		sourceFlags(),
+		sourceFlags,
 		brokerListFlag("if-down", "check whether these brokers are safe to stop together"),
 		stringFlag("if-down-rack", "RACK", "like --if-down, for all brokers with this broker.rack"),
 		ignoreFlag(),
 		severityFlag("minimum severity that fails the check: warning (the default) or error"),
 		durationFlag("timeout", inMilliseconds, 0, maxTimeout, "deadline for the whole command, such as 30s (default: none)"),
-		choiceFlag("format", "FORMAT", []string{formatText, formatJSON, formatNagios, formatPrometheus}, "text (the default), json, nagios or prometheus"),
+		formatFlag.withChoices(formatText, formatJSON, formatNagios, formatPrometheus).
+			withUsage("text (the default), json, nagios or prometheus"),
 		stringFlag("cluster-label", "NAME", "with --format prometheus, add the label cluster=NAME to every series"),
-		jsonOnlyFlag())
+		jsonFlag)
 }
 
 func ignoreFlag() anyFlag {
@@ -79,7 +80,7 @@ type checkResult struct {
 }
 
 func runCheck(inv *invocation) error {
-	if inv.has("cluster-label") && inv.text("format") != formatPrometheus {
+	if inv.has("cluster-label") && inv.get(formatFlag) != formatPrometheus {
 		return inv.usageErrorf("--cluster-label needs --format prometheus")
 	}
 	setGCPercent(queryGCPercent)
@@ -95,7 +96,7 @@ func runCheck(inv *invocation) error {
 	if result.undecided != nil {
 		return result.undecided
 	}
-	if inv.text("format") == formatNagios {
+	if inv.get(formatFlag) == formatNagios {
 		return result.nagiosState().exit()
 	}
 	if !result.passed() {
@@ -131,7 +132,7 @@ func evaluateCheck(inv *invocation) (*checkResult, error) {
 
 	// The gauges count what the znodes show, so they stay valid if only the brokers are out of reach.
 	lacksOnlyBrokers := slices.Equal(inv.doubts, []string{inv.queryFailure})
-	printsMetrics := inv.text("format") == formatPrometheus && !inv.has("json")
+	printsMetrics := inv.get(formatFlag) == formatPrometheus && !inv.has(jsonFlag)
 	if printsMetrics && lacksOnlyBrokers && err != nil && exitCodeOf(err) == exitUnknown {
 		return result, result.leaveUndecided(inv)
 	}

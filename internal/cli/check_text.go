@@ -18,11 +18,11 @@ func (c *checkResult) write(inv *invocation) error {
 	out := inv.console.out
 	line := c.resultLine(inv)
 	switch {
-	case inv.has("json"):
+	case inv.has(jsonFlag):
 		return writeJSON(out, c)
-	case inv.text("format") == formatNagios:
+	case inv.get(formatFlag) == formatNagios:
 		return c.writeNagios(out, line)
-	case inv.text("format") == formatPrometheus:
+	case inv.get(formatFlag) == formatPrometheus:
 		return c.writeMetrics(out, inv.text("cluster-label"))
 	}
 

@@ -37,7 +37,7 @@ func handler(run commandFunc) cobraFunc {
 		inv.warnUnknownOverrides()
 		inv.warnAboutZone()
 
-		if !inv.has("json") || printsJSONLines(c) {
+		if !inv.has(jsonFlag) || printsJSONLines(c) {
 			return inv.execute(run)
 		}
 
@@ -94,7 +94,7 @@ func addUnusedFlags(c *cobra.Command) {
 		return
 	}
 
-	for _, f := range newPFlags(brokerQueryFlags()) {
+	for _, f := range newPFlags(brokerQueryFlags) {
 		if !usesFlag(c, f.Name) {
 			f.Hidden = true
 			valueOf(f).isUnused = true

@@ -31,7 +31,7 @@ func contextCommand() *cobra.Command {
 		}
 		return list.RunE(c, nil)
 	}
-	return withFlags(group, jsonFlags())
+	return withFlags(group, jsonFlags)
 }
 
 func contextListCommand() *cobra.Command {
@@ -40,7 +40,7 @@ func contextListCommand() *cobra.Command {
 		Short: "List the saved contexts",
 		Long:  "The context selected by KSTATE_CONTEXT is marked with *. Running kstate context without a subcommand prints the same list.",
 		RunE:  handler(listContexts),
-	}, jsonFlags())
+	}, jsonFlags)
 }
 
 func contextShowCommand() *cobra.Command {
@@ -50,7 +50,7 @@ func contextShowCommand() *cobra.Command {
 		Short:             "Show a context's settings",
 		Long:              "NAME defaults to the value of KSTATE_CONTEXT.",
 		RunE:              handler(showContext),
-	}, jsonFlags())
+	}, jsonFlags)
 }
 
 func contextDeleteCommand() *cobra.Command {
@@ -141,7 +141,7 @@ func listContexts(inv *invocation) error {
 		list = append(list, c)
 	}
 
-	if inv.has("json") {
+	if inv.has(jsonFlag) {
 		err = writeJSON(inv.console.out, map[string][]contextJSON{"contexts": list})
 	} else {
 		err = writeContextTable(inv.console.out, list)
@@ -178,7 +178,7 @@ func showContext(inv *invocation) error {
 		return err
 	}
 
-	if inv.has("json") {
+	if inv.has(jsonFlag) {
 		c.Flags = map[string][]string{}
 		for flag, values := range savedFlags {
 			c.Flags[flag] = values

@@ -43,7 +43,7 @@ func testContext(inv *invocation) error {
 	}
 
 	// Connect exactly as a command that reads a cluster would, if it had only --context.
-	readCommand := withFlags(&cobra.Command{Use: inv.command.Use}, sourceFlags())
+	readCommand := withFlags(&cobra.Command{Use: inv.command.Use}, sourceFlags)
 	inv.command.Parent().AddCommand(readCommand) // so that errors name it correctly
 	reader := newInvocation(readCommand, nil)
 	reader.ctx = inv.ctx

@@ -62,8 +62,8 @@ kstate takes the controller's configuration from the brokers; --properties and -
 		boolFlag("take-over", "print the takeover plan, become the controller without asking, and run in every later election"),
 		acceptDataLossFlag("with --take-over, go ahead even if the takeover can lose data"),
 		stringFlag("inter-broker-protocol", "V", "inter.broker.protocol.version (default: the version the brokers use)"),
-		fileFlag("properties", "FILE", "a broker's server.properties, which supplies the ZooKeeper address and the TLS, listener security and controller settings"),
-		overrideFlag(),
+		propertiesFlag.withUsage("a broker's server.properties, which supplies the ZooKeeper address and the TLS, listener security and controller settings"),
+		overrideFlag,
 		auditLogFlag(),
 		fileFlag("authorization", "FILE", "authorization rules, written as kafka-acls options (default: the ACLs in ZooKeeper if authorizer.class.name is set; otherwise the brokers must have no authorizer)"),
 		boolFlag("paused", "pause as soon as kstate has taken over"),
@@ -71,7 +71,7 @@ kstate takes the controller's configuration from the brokers; --properties and -
 		durationFlag("dead-man", inSeconds, 0, unbounded*time.Second, "resume a paused controller after this long without a keypress "+
 			"(0: never). A broker's death still ends a pause, except at a breakpoint "+
 			"(default: 2m for your own request, otherwise 20s)"),
-		fixFlag(controlFixes), brokerQueryFlags(), recordingFlags(), dashboardFlags())
+		fixFlag(controlFixes), brokerQueryFlags, recordingFlags(), dashboardFlags())
 }
 
 func runControl(inv *invocation) error {

@@ -71,7 +71,7 @@ func historyOptions(inv *invocation, defaultMB int, defaultFile string) (app.Tim
 // runInChild runs a command that opens the dashboard in a child process, so that the terminal stays
 // usable if the child crashes or is killed. If ran is false, this process has to run the command.
 func runInChild(inv *invocation) (ran bool, err error) {
-	opensDashboard := inv.accepts("headless") && !inv.hasAny("headless", "json") && term.IsTerminal(inv.console.out)
+	opensDashboard := inv.accepts("headless") && !inv.hasAny("headless", jsonFlag) && term.IsTerminal(inv.console.out)
 	if !opensDashboard {
 		return false, nil
 	}

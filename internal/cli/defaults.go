@@ -43,7 +43,7 @@ import (
 
 // connectionFlags returns the flags that have an environment variable and can be saved in a context.
 func connectionFlags() flags {
-	all := joinFlags(zookeeperFlags, brokerQueryFlags(), settingsFlags())
+	all := joinFlags(zookeeperFlags, brokerQueryFlags, settingsFlags)
 	return slices.DeleteFunc(all, func(f anyFlag) bool {
 		return f.Name() == "context" || f.Name() == "ask-everything" || f.Name() == "override"
 	})
@@ -127,7 +127,7 @@ func (inv *invocation) addDefaultsFor(addressFlag string) error {
 	if err := inv.fillFlags(addressFlag, fromEnv, envVarName); err != nil {
 		return err
 	}
-	propertiesFromContext := !inv.has("properties")
+	propertiesFromContext := !inv.has(propertiesFlag)
 	contextOrigin := func(string) string { return "context " + inv.savedContext.name }
 	if err := inv.fillFlags(addressFlag, fromContext, contextOrigin); err != nil {
 		return err

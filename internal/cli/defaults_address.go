@@ -53,7 +53,7 @@ func (inv *invocation) checkProperties(addressFlag string, propertiesFromContext
 	switch {
 	case propertiesFromContext && setting.Source != config.OverrideSource:
 		// The context's own file has changed since the context was saved.
-		inv.notify(fmt.Sprintf(msgContextFileChanged, inv.savedContext.name, address, inv.text("properties"), connect))
+		inv.notify(fmt.Sprintf(msgContextFileChanged, inv.savedContext.name, address, inv.get(propertiesFlag), connect))
 	case sharesServer(connect, address):
 		// Addresses with a common server and the same chroot count as the same cluster.
 	case inv.onCommandLine(addressFlag):

@@ -52,7 +52,7 @@ func (inv *invocation) reportNoQuorum(server string) {
 // repeats the reason unless a person has just read it, because a program may see only this error.
 func (inv *invocation) uncertainResultError(why string) error {
 	alreadyPrinted := inv.doubtPrinted && slices.Contains(inv.doubts, why)
-	if alreadyPrinted && !inv.hasAny("json", "format") {
+	if alreadyPrinted && !inv.hasAny(jsonFlag, formatFlag) {
 		return source.Unknown(errors.New("no problems were found, but the result is uncertain for the reason above"))
 	}
 	return source.Unknown(errors.New("the readable znodes show no problems, but the check is incomplete: " + why))

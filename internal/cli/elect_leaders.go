@@ -32,7 +32,7 @@ func electBalanceCommand() *cobra.Command {
 	},
 		boolFlag("all", "all partitions (the default)"),
 		topicFlag("balance only this topic's leaders"),
-		saveFlag(), paceFlags(), controllerRequestFlags(), changeFlags())
+		saveFlag(), paceFlags(), controllerRequestFlags, changeFlags())
 }
 
 func runElectBalance(inv *invocation) error {
@@ -54,7 +54,7 @@ func electDrainCommand() *cobra.Command {
 		brokerListFlag("broker", "the brokers to drain (alternative to the argument)"),
 		stringFlag("rack", "RACK", "drain all brokers with this broker.rack"),
 		topicFlag("only this topic's partitions"),
-		saveFlag(), paceFlags(), controllerRequestFlags(), changeFlags())
+		saveFlag(), paceFlags(), controllerRequestFlags, changeFlags())
 }
 
 func runElectDrain(inv *invocation) error {
@@ -79,7 +79,7 @@ func takeBrokersFromArgument(inv *invocation) error {
 	}
 
 	// A stray number, such as a partition's or the rest of a value, must not become a broker to drain.
-	if inv.hasAny("broker", "rack", "topic", "override") {
+	if inv.hasAny("broker", "rack", "topic", overrideFlag) {
 		return inv.usageErrorf("with --broker, --rack, --topic or --override, elect drain takes no argument. Pass --broker")
 	}
 	ids, err := parseFlagValues(valueOf(inv.command.Flags().Lookup("broker")).flagSpec, inv.args)
@@ -114,7 +114,7 @@ func electRestoreCommand() *cobra.Command {
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate elect restore order.json --zookeeper zk1:2181/kafka`,
 		RunE:        handler(runElectRestore),
-	}, paceFlags(), controllerRequestFlags(), changeFlags())
+	}, paceFlags(), controllerRequestFlags, changeFlags())
 }
 
 func runElectRestore(inv *invocation) error {

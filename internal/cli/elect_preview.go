@@ -32,12 +32,12 @@ For an offline partition, the preview shows the outcome of the controller's next
   kstate elect preview --strategy unclean --topic orders --zookeeper zk1:2181/kafka`,
 		RunE: queryHandler(runElectPreview),
 	},
-		sourceFlags(),
+		sourceFlags,
 		choiceFlag("strategy", "STRATEGY", strategyNames(), "one of "+strings.Join(strategyNames(), ", ")+" (default preferred)"),
 		boolFlag("all", "all partitions (the default)"),
 		topicFlag("only this topic's partitions"),
 		partitionsFlag(),
-		electionFileFlag(), jsonFlags(),
+		electionFileFlag(), jsonFlags,
 		intFlag("limit", "N", 0, unbounded, "show at most N entries per list (default: 10 on a terminal, otherwise all; 0: all)"))
 }
 
@@ -82,7 +82,7 @@ func runElectPreview(inv *invocation) error {
 	whatif.AddBrokerDetails(elections, cluster, strategy)
 	risky := whatif.RiskyAssumptions(elections, snap, cluster)
 
-	if inv.has("json") {
+	if inv.has(jsonFlag) {
 		report := previewReport{
 			BrokersAsked: snap.Brokers.Asked(),
 			Elections:    whatif.ByName(elections),

@@ -32,7 +32,7 @@ If an election reorders replicas, kstate first saves their order to a file for k
 		boolFlag("all", "all partitions"),
 		topicFlag("only this topic's partitions"),
 		partitionsFlag(),
-		electionFileFlag(), paceFlags(), controllerRequestFlags(), changeFlags())
+		electionFileFlag(), paceFlags(), controllerRequestFlags, changeFlags())
 }
 
 func runElection(inv *invocation) error {

@@ -38,7 +38,7 @@ func checkElectionScope(inv *invocation) error {
 	}
 
 	// checkOneSource has a better message for a command line with only --bootstrap-server.
-	if inv.accepts(treeFlag) && countSourceFlags(inv) == 0 && !inv.has("bootstrap-server") {
+	if inv.accepts(treeFlag) && countSourceFlags(inv) == 0 && !inv.has(bootstrapServerFlag) {
 		missing = append(missing, inv.whichCluster())
 	}
 

@@ -26,7 +26,7 @@ If kstate is denied access to a znode, it records the znode as unreadable. When 
 		Example: `  kstate export --zookeeper zk1:2181/kafka --out tree.json`,
 		RunE:    handler(runExport),
 	},
-		sourceFlags(),
+		sourceFlags,
 		fileFlag("out", "FILE", "file to write (-: standard output); an existing file is replaced only once the export is complete"))
 }
 

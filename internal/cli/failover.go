@@ -32,9 +32,9 @@ A tree file can specify which broker takes over and what settings it uses. With 
 		Example: `  kstate failover --zookeeper zk1:2181/kafka`,
 		RunE:    queryHandler(runFailover),
 	},
-		znodeFlags, settingsFlags(),
+		znodeFlags, settingsFlags,
 		fileFlag("steps", "FILE", "after the takeover, run the steps in this JSON file"),
-		jsonFlags(),
+		jsonFlags,
 		intFlag("limit", "N", 0, unbounded, "show at most N items of each kind (default 40; 0: all)"))
 }
 
@@ -56,7 +56,7 @@ func runFailover(inv *invocation) error {
 		return err
 	}
 
-	if inv.has("json") {
+	if inv.has(jsonFlag) {
 		err = writeJSON(inv.console.out, takeover)
 	} else {
 		err = writeTakeover(inv.console.out, takeover, inv.number("limit", defaultListLimit))

@@ -62,6 +62,9 @@ type anyFlag interface {
 	help() string
 }
 
+// sameFlag reports whether a and b are variants of one flag.
+func sameFlag(a, b anyFlag) bool { return a.Name() == b.Name() }
+
 // newFlag returns a flag that accepts whatever parse accepts.
 func newFlag[T any](name, placeholder, usage string, parse func(string) (T, error)) *flagHandle[T] {
 	check := func(text string) error {

@@ -31,7 +31,7 @@ func helpTopics() []helpTopic {
 			name:    "connection",
 			summary: "Choosing a cluster: addresses, TLS, authentication and files",
 			text:    connectionHelp,
-			flags:   newPFlags(sourceFlags()),
+			flags:   newPFlags(sourceFlags),
 		},
 		{
 			name:    "changes",

@@ -47,7 +47,7 @@ func (inv *invocation) sourceHint() string {
 	namesCluster := slices.ContainsFunc([]string{"zookeeper", "tree", "zookeeper-data", "fork", "context"}, inv.onCommandLine)
 
 	// An argument after --override may be a part of a password, which must not be printed.
-	if !readsCluster || namesCluster || inv.has("override") {
+	if !readsCluster || namesCluster || inv.has(overrideFlag) {
 		return ""
 	}
 

@@ -63,7 +63,7 @@ func (inv *invocation) literalTopics() (names []string) {
 
 	// An argument after --override may be a part of a password, which must not be printed.
 	takesTopics := strings.Contains(c.Use, "TOPIC") || c.Name() == "why"
-	if takesTopics && inv.accepts("topic") && !inv.has("override") {
+	if takesTopics && inv.accepts("topic") && !inv.has(overrideFlag) {
 		names = slices.Concat(names, inv.args)
 	}
 	return names
@@ -72,7 +72,7 @@ func (inv *invocation) literalTopics() (names []string) {
 // strayArgumentHint returns the flags that would take the argument of a command without arguments,
 // or "".
 func (inv *invocation) strayArgumentHint() string {
-	if takesArguments(inv.command) || len(inv.args) == 0 || inv.has("override") {
+	if takesArguments(inv.command) || len(inv.args) == 0 || inv.has(overrideFlag) {
 		return ""
 	}
 

@@ -17,7 +17,7 @@ import (
 
 // An invocation holds the parsed command line and other state for one run of a command.
 //
-// Commands read their flags from it by name, as in inv.has("json") or inv.text("topic"). Besides
+// Commands read their flags from it by name, as in inv.has(jsonFlag) or inv.text("topic"). Besides
 // the command line, a connection flag can come from the environment or a saved context.
 type invocation struct {
 	ctx     context.Context
@@ -82,7 +82,7 @@ func (inv *invocation) validateCommandLine() error {
 
 	if !takesArguments(c) && len(inv.args) > 0 {
 		// The stray argument may be part of a password in --override, so it must not be printed.
-		if inv.has("override") {
+		if inv.has(overrideFlag) {
 			return inv.usageErrorf("%s takes no arguments. Write --override KEY=VALUE, in quotes if it has spaces", commandName(c))
 		}
 		return inv.usageErrorf("%s takes no arguments, but got %q", commandName(c), inv.args[0])

@@ -24,24 +24,21 @@ const (
 	formatJSON = "json"
 )
 
-// jsonFlags returns --json and its hidden synonym, --format json.
-func jsonFlags() flags {
-	format := choiceFlag("format", "FORMAT", []string{formatText, formatJSON}, "text (the default) or json")
-	return joinFlags(jsonOnlyFlag(), format.hidden())
-}
+var (
+	jsonFlag   = boolFlag("json", "print results and errors as JSON (same as --format json or -o json)")
+	formatFlag = choiceFlag("format", "FORMAT", []string{formatText, formatJSON}, "text (the default) or json")
+)
 
-// jsonOnlyFlag returns --json alone, for a command that defines its own --format.
-func jsonOnlyFlag() anyFlag {
-	return boolFlag("json", "print results and errors as JSON (same as --format json or -o json)")
-}
+// jsonFlags are --json and its hidden synonym, --format json.
+var jsonFlags = flags{jsonFlag, formatFlag.hidden()}
 
 // resolveFormat turns --format json into --json, so that commands need to check only the latter.
 func (inv *invocation) resolveFormat() {
-	format := inv.text("format")
+	format := inv.get(formatFlag)
 	switch {
 	case format == formatJSON:
-		inv.enable("json")
-	case format != "" && inv.has("json"):
+		inv.enable(jsonFlag)
+	case format != "" && inv.has(jsonFlag):
 		inv.notify("--json conflicts with --format " + format + ": printing JSON")
 	}
 }

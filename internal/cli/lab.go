@@ -73,7 +73,7 @@ SCENARIO is a file or one of the names shown by --list. The lab sets up the scen
 		intFlag("zookeeper-port", "N", 0, maxPort, "port for the built-in ZooKeeper (default 0: any free port)"),
 		durationFlag("zookeeper-tick", inMilliseconds, minTick, maxTick, "tickTime for the built-in ZooKeeper (default 2s)"),
 		labDataFlag,
-		settingsFlags(), fixFlag(engine.Fixes{}), recordingFlags(), dashboardFlags(), forkFlags)
+		settingsFlags, fixFlag(engine.Fixes{}), recordingFlags(), dashboardFlags(), forkFlags)
 }
 
 func runLab(inv *invocation) error {

@@ -84,7 +84,7 @@ func labHint(err error) string {
 // such an empty tree on a server that had no cluster.
 func suggestLab(inv *invocation, view *model.View) {
 	servers, _, _ := strings.Cut(inv.get(zookeeperFlag), "/")
-	if servers == "" || inv.has("json") {
+	if servers == "" || inv.has(jsonFlag) {
 		return
 	}
 

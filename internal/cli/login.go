@@ -26,6 +26,7 @@ var (
 		"JAAS file; ZooKeeper logins (Kerberos or DIGEST-MD5) use its Client section, and "+
 			"broker logins use KafkaClient or KafkaServer (default: the file named in KAFKA_OPTS; pass none to disable)").
 		withNonPathWords(noJAAS)
+
 	zookeeperDigestFlag = stringFlag("zookeeper-digest", "USER:PASSWORD",
 		"authenticate with the digest scheme (not SASL); use @FILE to read the value from a "+
 			"file, which is safer because other users can see command lines")
@@ -101,7 +102,7 @@ func addLogin(inv *invocation, opt *zkwatch.Options) (err error) {
 
 func mayLogInToBrokers(inv *invocation) bool {
 	mode := queryModeOf(inv)
-	queriesAsBroker := mode == defaultQueries && inv.has("properties")
+	queriesAsBroker := mode == defaultQueries && inv.has(propertiesFlag)
 	return queriesAsBroker || mode == requestedQueries || commandName(inv.command) == "control"
 }
 

@@ -20,7 +20,7 @@ In a single transaction, kstate deletes /controller and /migration and sets the 
 		RunE: handler(runMigrateBack),
 	},
 		boolFlag("clean", "only remove a /migration znode left behind by an earlier migration"),
-		bootstrapOnlyFlags(), changeFlags())
+		bootstrapOnlyFlags, changeFlags())
 }
 
 func runMigrateBack(inv *invocation) error {

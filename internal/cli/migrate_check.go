@@ -28,11 +28,11 @@ kstate compares the configuration files for the KRaft controllers and brokers wi
 		RunE: queryHandler(runMigrateCheck),
 	},
 		znodeFlags,
-		bootstrapOnlyFlags(),
-		repeated(fileFlag("properties", "FILE", "server.properties file to check, from a broker (in either mode) or a KRaft controller; the "+
-			"first file also supplies the ZooKeeper address and TLS settings")),
-		overrideFlag(),
-		jsonFlags(),
+		bootstrapOnlyFlags,
+		propertiesFilesFlag.withUsage("server.properties file to check, from a broker (in either mode) or a KRaft controller; the "+
+			"first file also supplies the ZooKeeper address and TLS settings"),
+		overrideFlag,
+		jsonFlags,
 		intFlag("limit", "N", 0, unbounded, "list at most N partitions, topics or brokers per line (default 12, or 5 on a terminal; 0: all)"))
 }
 
@@ -68,7 +68,7 @@ func runMigrateCheck(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	if inv.has("json") {
+	if inv.has(jsonFlag) {
 		err = result.WriteJSON(inv.console.out)
 	} else {
 		err = result.WriteText(inv.console.out, inv.listLimit(terminalNamesPerLine, defaultNamesPerLine))
@@ -90,8 +90,8 @@ func runMigrateCheck(inv *invocation) error {
 // readProcesses returns the brokers and KRaft controllers that the files in --properties configure.
 func readProcesses(inv *invocation) ([]migrate.Process, error) {
 	var all []migrate.Process
-	for _, name := range inv.flagValues["properties"] {
-		settings, err := inv.readPropertiesFile("properties", name)
+	for _, name := range inv.get(propertiesFilesFlag) {
+		settings, err := inv.readPropertiesFile(propertiesFlag, name)
 		if err != nil {
 			return nil, err
 		}

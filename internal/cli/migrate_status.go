@@ -48,11 +48,11 @@ func migrateStatusCommand() *cobra.Command {
 		RunE: handler(runMigrateStatus),
 	},
 		znodeFlags,
-		repeated(propertiesFlag()), overrideFlag(),
-		bootstrapOnlyFlags(),
+		propertiesFilesFlag, overrideFlag,
+		bootstrapOnlyFlags,
 		choiceFlag("until", "STEP", []string{"dual-write", "kraft", "finalizable"}, "wait for a step: dual-write (the metadata is copied), kraft (all brokers run in KRaft mode) or finalizable"),
 		durationFlag("timeout", inMilliseconds, 0, maxTimeout, "how long to wait with --until (default 0: no limit)"),
-		jsonFlags())
+		jsonFlags)
 }
 
 func runMigrateStatus(inv *invocation) error {
@@ -87,7 +87,7 @@ func runMigrateStatus(inv *invocation) error {
 
 	// A status is printed even if there is an error, such as a timeout.
 	var writeErr error
-	if inv.has("json") {
+	if inv.has(jsonFlag) {
 		writeErr = status.WriteJSON(inv.console.out)
 	} else {
 		writeErr = status.WriteText(inv.console.out, time.Now())

@@ -20,7 +20,7 @@ func observeCommand() *cobra.Command {
 A controller that has not reacted to a change for 90 seconds is reported as unresponsive. The dashboard shows the progress of any ongoing KRaft migration. Pass --bootstrap-server to see each broker's mode as well.`,
 		Example: `  kstate observe --zookeeper zk1:2181,zk2:2181/kafka`,
 		RunE:    handler(runObserve),
-	}, zookeeperFlags, settingsFlags(), brokerQueryFlags(), recordingFlags(), dashboardFlags())
+	}, zookeeperFlags, settingsFlags, brokerQueryFlags, recordingFlags(), dashboardFlags())
 }
 
 func runObserve(inv *invocation) error {

@@ -44,7 +44,7 @@ With --replace-broker or --replication-factor, kstate chooses the new brokers. I
 		boolFlag("all", "with --cancel or --throttle none, cover every topic"),
 		boolFlag("list", "list the running reassignments"),
 		boolFlag("verify", "show reassignment progress for these partitions"),
-		throttleFlag(), repairFlags(), paceFlags(), controllerRequestFlags(), changeFlags())
+		throttleFlag(), repairFlags(), paceFlags(), controllerRequestFlags, changeFlags())
 }
 
 func runReassign(inv *invocation) error {

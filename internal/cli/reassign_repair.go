@@ -102,7 +102,7 @@ func exportRepair(inv *invocation, goal placement.Goal) error {
 		if err != nil {
 			return op, err
 		}
-		if inv.has("json") {
+		if inv.has(jsonFlag) {
 			plan.Notes = append(plan.Notes, instructions...)
 		} else {
 			instructionsToPrint = instructions

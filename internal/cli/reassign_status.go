@@ -37,7 +37,7 @@ func showMoves(inv *invocation, toVerify []znode.PartitionReassignment) error {
 	admin.AddProgress(moves, cluster)
 	result := movesReport{Moves: moves, StillThrottled: admin.StillThrottled(moves, cluster)}
 
-	if inv.has("json") {
+	if inv.has(jsonFlag) {
 		err = writeJSON(inv.console.out, result)
 	} else {
 		err = writeMoves(inv, result, cluster)

@@ -110,11 +110,11 @@ func toolConnection(inv *invocation, repair *admin.Repair, zookeeper string) str
 
 // brokerToolConnection is toolConnection for a tool that connects to the brokers.
 func brokerToolConnection(inv *invocation, cluster *state.Cluster) string {
-	servers := cmp.Or(inv.text("bootstrap-server"), rules.OfCluster(cluster).Bootstrap())
+	servers := cmp.Or(inv.get(bootstrapServerFlag), rules.OfCluster(cluster).Bootstrap())
 	arguments := " --bootstrap-server " + quoteArgument(servers).String()
 	switch {
-	case inv.has("command-config"):
-		arguments += " --command-config " + quoteArgument(inv.text("command-config")).String()
+	case inv.has(commandConfigFlag):
+		arguments += " --command-config " + quoteArgument(inv.get(commandConfigFlag)).String()
 	case isSecured(cluster.View(), strings.Split(servers, ",")):
 		// kstate may have logged in with the settings in --properties, but the tools can't.
 		arguments += " --command-config ..."

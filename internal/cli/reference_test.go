@@ -110,8 +110,8 @@ func sharedFlagGroups() (groups []helpTopic) {
 	for _, topic := range helpTopics() {
 		if topic.name == "changes" {
 			// The page lists the flags of changes here, except for those that another group has.
-			all := newPFlags(changeFlags(), paceFlags(), controllerRequestFlags())
-			inOtherGroups := newPFlags(sourceFlags(), jsonFlags())
+			all := newPFlags(changeFlags(), paceFlags(), controllerRequestFlags)
+			inOtherGroups := newPFlags(sourceFlags, jsonFlags)
 			topic.flags, _ = splitShared(all, inOtherGroups)
 		}
 		if topic.flags != nil {
@@ -119,7 +119,11 @@ func sharedFlagGroups() (groups []helpTopic) {
 		}
 	}
 
-	output := helpTopic{name: "output", text: "See [JSON, metrics and exit codes](json.md).", flags: newPFlags(jsonFlags())}
+	output := helpTopic{
+		name:  "output",
+		text:  "See [JSON, metrics and exit codes](json.md).",
+		flags: newPFlags(jsonFlags),
+	}
 	return append(groups, output)
 }
 

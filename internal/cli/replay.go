@@ -44,7 +44,7 @@ When reading ZooKeeper's data, kstate lists transactions by default. Pass --tran
 		replayInputFlags(),
 		atFlag.withUsage("open the dashboard at this moment (default: the end)"),
 		boolFlag("transitions", "with --zookeeper-data, list the cluster's state changes and the inferred controller steps instead of transactions"),
-		settingsFlags(), jsonFlags(), dashboardFlags())
+		settingsFlags, jsonFlags, dashboardFlags())
 }
 
 // replayInputFlags returns the flags that select a recording and a time range. replayInputOptions
@@ -110,14 +110,14 @@ func runReplay(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	if !inv.hasAny("headless", "json") && term.IsTerminal(inv.console.out) {
+	if !inv.hasAny("headless", jsonFlag) && term.IsTerminal(inv.console.out) {
 		return showReplay(inv, opt)
 	}
 
 	switch {
 	case inv.hasAny("break", "breakpoints"):
 		return inv.usageErrorf("breakpoints are for the dashboard")
-	case inv.hasAny("properties", "override"):
+	case inv.hasAny(propertiesFlag, overrideFlag):
 		return inv.usageErrorf("--properties and --override are for the dashboard: they do not affect a list")
 	case inv.has(atFlag):
 		return inv.usageErrorf("--at is for the dashboard: for a list, pass --from and --to, or one of them")

@@ -127,7 +127,7 @@ type replayPrinter struct {
 func newReplayPrinter(inv *invocation) *replayPrinter {
 	jsonOut := bufio.NewWriter(inv.console.out)
 	return &replayPrinter{
-		asJSON:  inv.has("json"),
+		asJSON:  inv.has(jsonFlag),
 		text:    term.NewPrinter(inv.console.out),
 		encoder: jsonout.NewEncoder(jsonOut, jsonout.Compact),
 		jsonOut: jsonOut,

@@ -33,7 +33,7 @@ func runCommand() *cobra.Command {
 		RunE: handler(runScenario),
 	},
 		boolFlag("solution", "also run the solution and check that it reaches the goal"),
-		jsonFlags(),
+		jsonFlags,
 		boolFlag("quiet", "don't print the controller's steps"),
 		intFlag("seed", "N", 0, unbounded, "random seed for topic ids and replication speed (default 1; 0: random)"))
 }
@@ -48,7 +48,7 @@ func runScenario(inv *invocation) error {
 	}
 
 	out := bufio.NewWriter(inv.console.out)
-	p := &scenarioPrinter{out: out, json: inv.has("json"), quiet: inv.has("quiet")}
+	p := &scenarioPrinter{out: out, json: inv.has(jsonFlag), quiet: inv.has("quiet")}
 	opt := app.LabOptions{Scenario: scenario, Cluster: lab.Options{Seed: uint64(inv.number("seed", 1))}}
 	failedChecks, err := app.PlayScenario(inv.ctx, opt, inv.has("solution"), p)
 	p.printSummary(failedChecks, err)

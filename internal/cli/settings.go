@@ -18,22 +18,19 @@ import (
 //
 // A nil *config.Broker is valid, and stands for no settings.
 
-// settingsFlags returns --properties and --override. Every command that analyzes a cluster has them.
-func settingsFlags() flags {
-	return joinFlags(
-		propertiesFlag(),
-		overrideFlag())
-}
+var (
+	propertiesFlag = fileFlag("properties", "FILE",
+		"a broker's server.properties, which supplies the ZooKeeper address, TLS settings and broker configs "+
+			"not stored in ZooKeeper, such as min.insync.replicas, unclean.leader.election.enable, delete.topic.enable and "+
+			"inter.broker.protocol.version")
+	overrideFlag = repeated(stringFlag("override", "KEY=VALUE", "set a broker config, overriding --properties"))
 
-func propertiesFlag() *flagHandle[string] {
-	return fileFlag("properties", "FILE", "a broker's server.properties, which supplies the ZooKeeper address, TLS settings and broker configs "+
-		"not stored in ZooKeeper, such as min.insync.replicas, unclean.leader.election.enable, delete.topic.enable and "+
-		"inter.broker.protocol.version")
-}
+	// propertiesFilesFlag reads every file in --properties. Only some commands accept more than one.
+	propertiesFilesFlag = repeated(propertiesFlag)
+)
 
-func overrideFlag() anyFlag {
-	return repeated(stringFlag("override", "KEY=VALUE", "set a broker config, overriding --properties"))
-}
+// Every command that analyzes a cluster has the settingsFlags.
+var settingsFlags = flags{propertiesFlag, overrideFlag}
 
 // The messages for a file in --properties that lacks what kstate needs.
 const (
@@ -48,11 +45,11 @@ const (
 // if --properties has none of the settings that matter.
 func analysisSettings(inv *invocation) (*config.Broker, error) {
 	broker, err := mergedSettings(inv)
-	if err != nil || !inv.has("properties") {
+	if err != nil || !inv.has(propertiesFlag) {
 		return broker, err
 	}
 
-	name := inv.text("properties")
+	name := inv.get(propertiesFlag)
 	fileValues := inv.fileCache.properties[name][0].Values // mergedSettings has cached the file
 	warning := fmt.Sprintf(msgNoRelevantSettings, name)
 	if !config.HasSettings(fileValues) {
@@ -70,8 +67,8 @@ func analysisSettings(inv *invocation) (*config.Broker, error) {
 func connectionSettings(inv *invocation) (*config.Broker, security.Settings, error) {
 	var broker *config.Broker
 	var origins []string
-	for _, name := range inv.flagValues["properties"] {
-		inFile, err := settingsInFile(inv, "properties", name)
+	for _, name := range inv.get(propertiesFilesFlag) {
+		inFile, err := settingsInFile(inv, propertiesFlag, name)
 		if err != nil {
 			return nil, security.Settings{}, err
 		}
@@ -86,7 +83,7 @@ func connectionSettings(inv *invocation) (*config.Broker, security.Settings, err
 		}
 	}
 
-	if inv.has("override") {
+	if inv.has(overrideFlag) {
 		origins = append(origins, config.OverrideSource)
 	}
 	broker, err := addOverrides(inv, broker)
@@ -123,8 +120,8 @@ func controllerSettings(inv *invocation) (*config.Controller, error) {
 }
 
 // securitySettingsInFile returns the TLS and SASL settings in the file that a flag names.
-func securitySettingsInFile(inv *invocation, flag string) (security.Settings, error) {
-	name := inv.text(flag)
+func securitySettingsInFile(inv *invocation, flag *flagHandle[string]) (security.Settings, error) {
+	name := inv.get(flag)
 	inFile, err := settingsInFile(inv, flag, name)
 
 	settings := inFile.Security()
@@ -156,20 +153,20 @@ func (inv *invocation) addAddressFromSettings() error {
 	}
 
 	// There is no address. Without --properties, it is up to the command to ask for one.
-	if !inv.has("properties") {
+	if !inv.has(propertiesFlag) {
 		return nil
 	}
 	if broker.IsKRaft() {
-		return inv.usageErrorf(msgKRaftProperties, inv.text("properties"))
+		return inv.usageErrorf(msgKRaftProperties, inv.get(propertiesFlag))
 	}
-	return inv.usageErrorf(msgNoConnectSetting, inv.text("properties"))
+	return inv.usageErrorf(msgNoConnectSetting, inv.get(propertiesFlag))
 }
 
 // mergedSettings merges the files in --properties and then --override. Later values win.
 func mergedSettings(inv *invocation) (*config.Broker, error) {
 	var merged *config.Broker
-	for _, name := range inv.flagValues["properties"] {
-		inFile, err := settingsInFile(inv, "properties", name)
+	for _, name := range inv.get(propertiesFilesFlag) {
+		inFile, err := settingsInFile(inv, propertiesFlag, name)
 		if err != nil {
 			return nil, err
 		}

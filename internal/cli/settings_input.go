@@ -22,13 +22,13 @@ const (
 
 // settingsInFile returns the settings in the file that flag names, with their config providers resolved.
 // If the file describes several containers, config.OneBroker picks one, or fails if they disagree.
-func settingsInFile(inv *invocation, flag, name string) (*config.Broker, error) {
+func settingsInFile(inv *invocation, flag anyFlag, name string) (*config.Broker, error) {
 	processes, err := inv.readPropertiesFile(flag, name)
 	if err != nil {
 		return nil, err
 	}
 
-	origin := "--" + flag + " " + name
+	origin := "--" + flag.Name() + " " + name
 	broker, err := config.OneBroker(processes)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", origin, err)
@@ -39,20 +39,20 @@ func settingsInFile(inv *invocation, flag, name string) (*config.Broker, error) 
 // readPropertiesFile reads and caches a properties file that flag names. It returns the settings of at
 // least one process. There can be several only for --properties, whose file may instead list the
 // environment variables of containers.
-func (inv *invocation) readPropertiesFile(flag, name string) ([]config.Process, error) {
+func (inv *invocation) readPropertiesFile(flag anyFlag, name string) ([]config.Process, error) {
 	if processes, ok := inv.fileCache.properties[name]; ok {
 		return processes, nil
 	}
 
 	file, err := config.ParseProperties(inv.inputFile(name))
 	var processes []config.Process
-	if err == nil && flag == "properties" {
+	if err == nil && sameFlag(flag, propertiesFlag) {
 		processes, err = file.Processes()
 	} else if err == nil {
 		processes, err = file.AsOneProcess()
 	}
 	if err != nil {
-		return nil, source.Tag(errBadFile, fmt.Errorf("--%s %s: %w", flag, name, err))
+		return nil, source.Tag(errBadFile, fmt.Errorf("--%s %s: %w", flag.Name(), name, err))
 	}
 
 	if inv.fileCache.properties == nil {
@@ -61,7 +61,7 @@ func (inv *invocation) readPropertiesFile(flag, name string) ([]config.Process, 
 	inv.fileCache.properties[name] = processes
 
 	for _, setting := range file.ContinuedLines {
-		inv.notify(fmt.Sprintf(msgSettingJoined, flag, name, setting.Name, setting.Line))
+		inv.notify(fmt.Sprintf(msgSettingJoined, flag.Name(), name, setting.Name, setting.Line))
 	}
 	for _, process := range processes {
 		inv.warnMisspelledSettings(flag, name, process)
@@ -70,11 +70,11 @@ func (inv *invocation) readPropertiesFile(flag, name string) ([]config.Process, 
 }
 
 // warnMisspelledSettings warns about each key that resembles a setting that the process lacks.
-func (inv *invocation) warnMisspelledSettings(flag, name string, process config.Process) {
+func (inv *invocation) warnMisspelledSettings(flag anyFlag, name string, process config.Process) {
 	for _, key := range slices.Sorted(maps.Keys(process.Values)) {
 		corrected := config.SuggestName(key)
 		if _, alsoSet := process.Values[corrected]; corrected != "" && !alsoSet {
-			inv.notify(fmt.Sprintf(msgSettingMisspelled, flag, name, key, corrected))
+			inv.notify(fmt.Sprintf(msgSettingMisspelled, flag.Name(), name, key, corrected))
 		}
 	}
 }
@@ -102,7 +102,7 @@ func invalidSettingError(inv *invocation, err error) error {
 
 // addOverrides returns the broker's settings with --override applied.
 func addOverrides(inv *invocation, broker *config.Broker) (*config.Broker, error) {
-	for _, override := range inv.flagValues["override"] {
+	for _, override := range inv.get(overrideFlag) {
 		key, value, isPair := strings.Cut(override, "=")
 		key = strings.TrimSpace(key)
 		if !isPair || key == "" {
@@ -118,7 +118,7 @@ func addOverrides(inv *invocation, broker *config.Broker) (*config.Broker, error
 // warnUnknownOverrides warns about keys in --override that Kafka doesn't know. They aren't errors,
 // because they may belong to a plugin.
 func (inv *invocation) warnUnknownOverrides() {
-	for _, override := range inv.flagValues["override"] {
+	for _, override := range inv.get(overrideFlag) {
 		key, _, isPair := strings.Cut(override, "=")
 		key = strings.TrimSpace(key)
 		mayHoldPassword := strings.ContainsAny(key, ": ")

@@ -16,9 +16,11 @@ import (
 var (
 	zookeeperFlag = serversFlag("zookeeper", "HOST:PORT[,...]/CHROOT",
 		"ZooKeeper connection string (short: -z); the port defaults to 2181, and the chroot goes at the very end (default: zookeeper.connect in --properties)")
+
 	zookeeperTimeoutFlag = durationFlag("zookeeper-timeout", inMilliseconds, 100*time.Millisecond, time.Hour,
 		"session and connection timeout (default {default})").
 		withDefault(zkwatch.DefaultSessionTimeout)
+
 	readRateFlag = intFlag("read-rate", "N", 0, unbounded,
 		"read at most N znodes per second, on average (default 0: no limit)")
 )
@@ -39,14 +41,13 @@ var (
 const zookeeperDataHelp = "; pass the data directory, a parent directory or an archive " +
 	"(include both dataDir and dataLogDir if they differ)"
 
-// sourceFlags returns the flags that say which cluster to read, and that supply what its znodes
-// don't show.
-func sourceFlags() flags { return joinFlags(znodeFlags, brokerQueryFlags(), settingsFlags()) }
+// sourceFlags say which cluster to read, and supply what its znodes don't show.
+var sourceFlags = joinFlags(znodeFlags, brokerQueryFlags, settingsFlags)
 
-// znodeFlags are the flags that say where the znodes come from.
+// znodeFlags say where the znodes come from.
 var znodeFlags = joinFlags(zookeeperFlags, treeFlag, zookeeperDataFlag, chrootFlag, atFlag)
 
-// zookeeperFlags are the flags that say how to reach a live cluster.
+// zookeeperFlags say how to reach a live cluster.
 var zookeeperFlags = joinFlags(
 	zookeeperFlag, contextFlag, zookeeperOnlyFlag, zookeeperTimeoutFlag, loginFlags, zookeeperTLSFlags,
 	readRateFlag)
@@ -75,7 +76,7 @@ func checkOneSource(inv *invocation) error {
 	switch {
 	case count > 1:
 		return inv.usageErrorf("pass only one of --zookeeper, --tree and --zookeeper-data")
-	case count == 0 && inv.has("bootstrap-server"):
+	case count == 0 && inv.has(bootstrapServerFlag):
 		return inv.usageErrorf(msgBootstrapNotEnough)
 	case count == 0:
 		return inv.usageErrorf("%s", inv.whichCluster())

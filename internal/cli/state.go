@@ -32,8 +32,8 @@ Znodes that cannot be read are listed on standard error.`,
   kstate state --tree tree.json --json`,
 		RunE: queryHandler(runState),
 	},
-		sourceFlags(),
-		jsonFlags(),
+		sourceFlags,
+		jsonFlags,
 		intFlag("limit", "N", 0, unbounded, "maximum number of partitions and queued topics to list (default 40; 0: all); "+
 			"on a terminal, also limits the broker list"))
 }
@@ -45,7 +45,7 @@ func runState(inv *invocation) error {
 	}
 
 	result := report.BuildState(loaded.cluster, loaded.mode, loaded.name)
-	if inv.has("json") {
+	if inv.has(jsonFlag) {
 		err = result.WriteJSON(inv.console.out)
 	} else {
 		err = result.WriteText(inv.console.out, inv.number("limit", defaultListLimit))

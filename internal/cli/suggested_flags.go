@@ -28,7 +28,7 @@ func commandTarget(inv *invocation, from source.Source, answers state.BrokerAnsw
 	if _, live := from.(source.Live); live {
 		target.ZooKeeper = from.String()
 		target.ZooKeeperTLS = inv.get(tlsConfigFileFlag)
-		target.CommandConfig = inv.text("command-config")
+		target.CommandConfig = inv.get(commandConfigFlag)
 	}
 	return target
 }
@@ -79,10 +79,10 @@ func dashboardArguments(inv *invocation) shell.Args {
 // conclusion. It omits the overrides that may be secret.
 func settingsArguments(inv *invocation) shell.Args {
 	var arguments shell.Args
-	if inv.onCommandLine("properties") {
-		arguments = shell.Option("--properties", quoteArgument(inv.text("properties")))
+	if inv.onCommandLine(propertiesFlag) {
+		arguments = shell.Option("--properties", quoteArgument(inv.get(propertiesFlag)))
 	}
-	for _, override := range inv.flagValues["override"] {
+	for _, override := range inv.get(overrideFlag) {
 		key, value, _ := strings.Cut(override, "=")
 		key = strings.TrimSpace(key)
 		if !mayBeSecretSetting(key) {

@@ -35,7 +35,7 @@ func topicsCreateCommand() *cobra.Command {
 		intFlag("replication-factor", "N", 1, maxReplicationFactor, "number of replicas per partition"),
 		assignmentFlag(),
 		repeated(stringFlag("config", "KEY=VALUE", "set a topic config")),
-		brokerQueryFlags(), changeFlags())
+		brokerQueryFlags, changeFlags())
 }
 
 func topicsAlterCommand() *cobra.Command {
@@ -50,7 +50,7 @@ func topicsAlterCommand() *cobra.Command {
 	},
 		topicFlag("topic name (alternative to the argument)"),
 		intFlag("partitions", "N", 1, unbounded, "new total number of partitions"),
-		assignmentFlag(), brokerQueryFlags(), changeFlags())
+		assignmentFlag(), brokerQueryFlags, changeFlags())
 }
 
 func topicsDeleteCommand() *cobra.Command {
@@ -69,7 +69,7 @@ Use --cancel to stop a stuck deletion and keep the topic. kstate first shows wha
 	},
 		repeated(topicFlag("topic name (alternative to the argument)")),
 		boolFlag("cancel", "cancel the deletion and keep the topic"),
-		brokerQueryFlags(), changeFlags())
+		brokerQueryFlags, changeFlags())
 }
 
 // withTopic wraps a command that needs a topic, which may be given as an argument or with --topic.

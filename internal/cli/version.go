@@ -22,11 +22,11 @@ func versionCommand() *cobra.Command {
 		Short: "Print the version and commit",
 		Long:  "The commit is unknown if kstate was built outside a git clone or with -buildvcs=false.",
 		RunE:  handler(runVersion),
-	}, jsonFlags())
+	}, jsonFlags)
 }
 
 func runVersion(inv *invocation) error {
-	if inv.has("json") {
+	if inv.has(jsonFlag) {
 		return writeJSON(inv.console.out, currentBuild())
 	}
 	_, err := fmt.Fprintln(inv.console.out, "kstate", version())

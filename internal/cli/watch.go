@@ -34,9 +34,9 @@ The command runs until you press Ctrl-C or the program reading its output exits.
 		Example: `  kstate watch --zookeeper zk1:2181/kafka | jq 'select(.type == "deletion")'`,
 		RunE:    handler(runWatch),
 	},
-		zookeeperFlags, settingsFlags(), bootstrapOnlyFlags(),
-		boolFlag("json", "print JSON (the default)"),
-		choiceFlag("format", "FORMAT", []string{formatJSON}, "output format; only json is supported"))
+		zookeeperFlags, settingsFlags, bootstrapOnlyFlags,
+		jsonFlag.withUsage("print JSON (the default)"),
+		formatFlag.withChoices(formatJSON).withUsage("output format; only json is supported"))
 }
 
 func runWatch(inv *invocation) error {

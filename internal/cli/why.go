@@ -120,9 +120,9 @@ func whySubcommand(spec whySpec) *cobra.Command {
 
 func whyFlags(kind model.SubjectKind) flags {
 	return joinFlags(
-		sourceFlags(),
+		sourceFlags,
 		subjectFlags(kind),
-		jsonFlags(),
+		jsonFlags,
 		intFlag("limit", "N", 0, unbounded, "show at most N causes and N rows per table (default 40); 0 shows them all, along with every remedy command"))
 }
 
@@ -181,7 +181,7 @@ func printExplanation(inv *invocation, audited *audit.Audit, subject model.Subje
 	if explainErr == nil {
 		explanation.Flags = audited.Target.Flags
 		explanation.WhyFlags = audited.Target.WhyFlags
-		if inv.has("json") {
+		if inv.has(jsonFlag) {
 			writeErr = rules.WriteJSON(inv.console.out, explanation)
 		} else {
 			writeErr = rules.WriteText(inv.console.out, explanation, inv.number("limit", defaultCauses))

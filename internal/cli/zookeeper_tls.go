@@ -29,7 +29,7 @@ var (
 		"verify server certificates against this name instead of the host name"))
 )
 
-// zookeeperTLSFlags are the flags that say how to encrypt the connection to ZooKeeper.
+// zookeeperTLSFlags say how to encrypt the connection to ZooKeeper.
 var zookeeperTLSFlags = flags{tlsConfigFileFlag, tlsFlag, tlsCAFlag, tlsCertFlag, tlsKeyFlag, tlsServerNameFlag}
 
 // The messages about incomplete or unsuitable TLS settings.
@@ -76,7 +76,7 @@ func addTLS(inv *invocation, opt *zkwatch.Options, servers zkwatch.Address) erro
 // adviseTurningTLSOff says how to connect without the TLS that the broker's settings in origin turn on.
 func adviseTurningTLSOff(inv *invocation, origin string) string {
 	flag := "--override"
-	if !inv.accepts("override") { // a context can't store it
+	if !inv.accepts(overrideFlag) { // a context can't store it
 		flag = "--zk-tls-config-file with a file that has"
 	}
 	return fmt.Sprintf(msgTLSFromProperties, origin, flag, security.ZooKeeperTLSSwitch)
@@ -132,7 +132,7 @@ func explainMissingPassword(err error) error {
 // true if a flag asks for TLS, which enables it whatever the settings say.
 func tlsSettings(inv *invocation, requestedByFlag bool) (settings security.Settings, enabled bool, err error) {
 	if name := inv.get(tlsConfigFileFlag); name != "" {
-		if settings, err = securitySettingsInFile(inv, "zk-tls-config-file"); err != nil {
+		if settings, err = securitySettingsInFile(inv, tlsConfigFileFlag); err != nil {
 			return settings, false, err
 		}
 		enabledInFile, switchIsSet, err := settings.WantZooKeeperTLS()
