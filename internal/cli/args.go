@@ -168,12 +168,13 @@ func findFlag(c *cobra.Command, arg string) *pflag.Flag {
 
 // rawFlag returns a flag's values, joined with commas. Unlike the parser, which stops at the first
 // bad flag, it also works on an invalid command line.
-func rawFlag(args []string, name string) string {
+func rawFlag(args []string, f anyFlag) string {
+	spelling := "--" + f.Name()
 	var values []string
 	for i, arg := range beforeDoubleDash(args) {
-		if value, ok := strings.CutPrefix(arg, "--"+name+"="); ok {
+		if value, ok := strings.CutPrefix(arg, spelling+"="); ok {
 			values = append(values, trimComma(value))
-		} else if arg == "--"+name && i+1 < len(args) {
+		} else if arg == spelling && i+1 < len(args) {
 			values = append(values, trimComma(args[i+1]))
 		}
 	}
@@ -181,7 +182,7 @@ func rawFlag(args []string, name string) string {
 }
 
 // rawChoice is rawFlag for a flag whose values are keywords, which may be typed in any case.
-func rawChoice(args []string, name string) string { return strings.ToLower(rawFlag(args, name)) }
+func rawChoice(args []string, f anyFlag) string { return strings.ToLower(rawFlag(args, f)) }
 
 // beforeDoubleDash returns the arguments before "--", which are the only ones that can be flags.
 func beforeDoubleDash(args []string) []string {

@@ -17,6 +17,16 @@ import (
 // whether some brokers are safe to stop. This file computes the result, and check_outage.go
 // simulates the stop. check_text.go, check_monitors.go and check_metrics.go print the result.
 
+var (
+	ifDownFlag       = brokerListFlag("if-down", "check whether these brokers are safe to stop together")
+	ifDownRackFlag   = stringFlag("if-down-rack", "RACK", "like --if-down, for all brokers with this broker.rack")
+	clusterLabelFlag = stringFlag("cluster-label", "NAME",
+		"with --format prometheus, add the label cluster=NAME to every series")
+	ignoreFlag = commaSeparated(newFlag("ignore", "KIND[:TOPIC]",
+		"ignore a kind of finding, for all topics or just one (see kstate help findings)", audit.ParseIgnore).
+		withCompletion(cobra.FixedCompletions(rules.Kinds(), cobra.ShellCompDirectiveNoFileComp)))
+)
+
 func checkCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "check",
@@ -32,21 +42,12 @@ func checkCommand() *cobra.Command {
   kstate check --context prod --format prometheus --timeout 30s`,
 		RunE: withDeadline(handler(runCheck)),
 	},
-		sourceFlags,
-		brokerListFlag("if-down", "check whether these brokers are safe to stop together"),
-		stringFlag("if-down-rack", "RACK", "like --if-down, for all brokers with this broker.rack"),
-		ignoreFlag(),
-		severityFlag("minimum severity that fails the check: warning (the default) or error"),
-		durationFlag("timeout", inMilliseconds, 0, maxTimeout, "deadline for the whole command, such as 30s (default: none)"),
+		sourceFlags, ifDownFlag, ifDownRackFlag, ignoreFlag,
+		severityFlag.withUsage("minimum severity that fails the check: warning (the default) or error"),
+		timeoutFlag.withUsage("deadline for the whole command, such as 30s (default: none)"),
 		formatFlag.withChoices(formatText, formatJSON, formatNagios, formatPrometheus).
 			withUsage("text (the default), json, nagios or prometheus"),
-		stringFlag("cluster-label", "NAME", "with --format prometheus, add the label cluster=NAME to every series"),
-		jsonFlag)
-}
-
-func ignoreFlag() anyFlag {
-	return commaSeparated(newFlag("ignore", "KIND[:TOPIC]", "ignore a kind of finding, for all topics or just one (see kstate help findings)", audit.ParseIgnore).
-		withCompletion(cobra.FixedCompletions(rules.Kinds(), cobra.ShellCompDirectiveNoFileComp)))
+		clusterLabelFlag, jsonFlag)
 }
 
 // A checkResult is the result of kstate check, and its --json output.
@@ -80,7 +81,7 @@ type checkResult struct {
 }
 
 func runCheck(inv *invocation) error {
-	if inv.has("cluster-label") && inv.get(formatFlag) != formatPrometheus {
+	if inv.has(clusterLabelFlag) && inv.get(formatFlag) != formatPrometheus {
 		return inv.usageErrorf("--cluster-label needs --format prometheus")
 	}
 	setGCPercent(queryGCPercent)
@@ -113,15 +114,12 @@ func evaluateCheck(inv *invocation) (*checkResult, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, text := range inv.flagValues["ignore"] {
-		ignore, _ := audit.ParseIgnore(text) // the flag has already checked its value
-		audited.Ignore = append(audited.Ignore, ignore)
-	}
-	verdict := audited.Verdict(severityOf(inv), inv.doubts)
+	audited.Ignore = append(audited.Ignore, inv.get(ignoreFlag)...)
+	verdict := audited.Verdict(inv.get(severityFlag), inv.doubts)
 
 	// Incomplete data can prove that the cluster is unhealthy, but it can't answer anything else.
 	if err := source.CheckTrustworthy(from.String(), audited.Cluster); err != nil {
-		foundUnhealthy := !inv.hasAny("if-down", "if-down-rack") && verdict.Healthy == state.No
+		foundUnhealthy := !inv.hasAny(ifDownFlag, ifDownRackFlag) && verdict.Healthy == state.No
 		if !foundUnhealthy || !problemsAreConclusive(audited.Cluster) {
 			return nil, err
 		}

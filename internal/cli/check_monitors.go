@@ -27,7 +27,7 @@ func writeMonitorFailure(out io.Writer, args []string, err error) error {
 		return err
 	}
 
-	switch rawChoice(args, "format") {
+	switch rawChoice(args, formatFlag) {
 	case formatNagios:
 		fmt.Fprintln(out, nagiosUnknown.line(errorText(err)))
 		return nagiosUnknown.exit()
@@ -42,12 +42,12 @@ func writeMonitorFailure(out io.Writer, args []string, err error) error {
 // stop. That second sample is omitted if the brokers' IDs can't be taken from args, as with
 // --if-down-rack.
 func failureMetrics(args []string) *metrics {
-	m := &metrics{clusterLabel: rawFlag(args, "cluster-label")}
+	m := &metrics{clusterLabel: rawFlag(args, clusterLabelFlag)}
 	m.add(gaugeUp, 0)
 
-	ifDown := rawFlag(args, "if-down")
+	ifDown := rawFlag(args, ifDownFlag)
 	if ifDown == "" {
-		if rawFlag(args, "if-down-rack") == "" {
+		if rawFlag(args, ifDownRackFlag) == "" {
 			m.add(gaugeHealthy, 0)
 		}
 		return m

@@ -20,7 +20,7 @@ import (
 // simulateOutage returns the effect of stopping the brokers in --if-down and --if-down-rack, or
 // nil without these flags.
 func simulateOutage(inv *invocation, audited *audit.Result) (*audit.Outage, error) {
-	if inv.has("if-down-rack") {
+	if inv.has(ifDownRackFlag) {
 		if err := checkRacksKnown(audited.Cluster); err != nil {
 			return nil, err
 		}
@@ -36,7 +36,7 @@ func simulateOutage(inv *invocation, audited *audit.Result) (*audit.Outage, erro
 		return nil, err
 	}
 
-	if caveat := leaders.RackUnknown(view, stopping); caveat != "" && inv.has("if-down-rack") {
+	if caveat := leaders.RackUnknown(view, stopping); caveat != "" && inv.has(ifDownRackFlag) {
 		outage.Reason += ". " + caveat
 	}
 	return outage, nil
@@ -64,12 +64,12 @@ func checkRacksKnown(cluster *state.Cluster) error {
 
 // stoppingBrokers returns the brokers in --if-down and --if-down-rack, sorted and without duplicates.
 func stoppingBrokers(inv *invocation, view *model.View) ([]int32, error) {
-	ids := inv.brokers("if-down")
-	if !inv.has("if-down-rack") {
+	ids := inv.get(ifDownFlag)
+	if !inv.has(ifDownRackFlag) {
 		return ids, nil
 	}
 
-	inRack, err := leaders.InRack(view, inv.text("if-down-rack"))
+	inRack, err := leaders.InRack(view, inv.get(ifDownRackFlag))
 	if err != nil {
 		return nil, source.Tag(source.ErrNotFound, err)
 	}

@@ -23,7 +23,7 @@ func (c *checkResult) write(inv *invocation) error {
 	case inv.get(formatFlag) == formatNagios:
 		return c.writeNagios(out, line)
 	case inv.get(formatFlag) == formatPrometheus:
-		return c.writeMetrics(out, inv.text("cluster-label"))
+		return c.writeMetrics(out, inv.get(clusterLabelFlag))
 	}
 
 	style := resultStyles[c.nagiosState()]
@@ -37,7 +37,7 @@ var resultStyles = [...]term.Style{nagiosOK: term.Good, nagiosWarning: term.Warn
 // resultLine returns the result as one line of text, with its caveats.
 func (c *checkResult) resultLine(inv *invocation) string {
 	line := c.headline()
-	if inv.has("ignore") {
+	if inv.has(ignoreFlag) {
 		line += "; " + text.Plural(c.Ignored, "finding") + " ignored"
 	}
 	if c.passed() {

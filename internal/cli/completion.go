@@ -130,8 +130,3 @@ func completeScenarios(_ *cobra.Command, args []string, _ string) ([]string, cob
 	}
 	return script.Names(), cobra.ShellCompDirectiveDefault
 }
-
-// topicFlag returns a --topic flag that names one topic and completes its name.
-func topicFlag(usage string) *flagHandle[string] {
-	return stringFlag("topic", "TOPIC", usage).withCompletion(completeTopics)
-}

@@ -14,7 +14,7 @@ import (
 // withDeadline lets --timeout end a command, as Ctrl-C would.
 func withDeadline(run cobraFunc) cobraFunc {
 	return func(c *cobra.Command, args []string) error {
-		if timeout := newInvocation(c, args).duration("timeout", 0); timeout > 0 {
+		if timeout := newInvocation(c, args).get(timeoutFlag); timeout > 0 {
 			cause := fmt.Errorf("%w: no response within %s", errTimeout, timeout)
 			ctx, cancel := context.WithTimeoutCause(c.Context(), timeout, cause)
 			defer cancel()

@@ -31,7 +31,7 @@ func electBalanceCommand() *cobra.Command {
 		RunE:        handler(runElectBalance),
 	},
 		boolFlag("all", "all partitions (the default)"),
-		topicFlag("balance only this topic's leaders"),
+		topicFlag.withUsage("balance only this topic's leaders"),
 		saveFlag(), paceFlags(), controllerRequestFlags, changeFlags())
 }
 
@@ -53,7 +53,7 @@ func electDrainCommand() *cobra.Command {
 	},
 		brokerListFlag("broker", "the brokers to drain (alternative to the argument)"),
 		stringFlag("rack", "RACK", "drain all brokers with this broker.rack"),
-		topicFlag("only this topic's partitions"),
+		topicFlag.withUsage("only this topic's partitions"),
 		saveFlag(), paceFlags(), controllerRequestFlags, changeFlags())
 }
 

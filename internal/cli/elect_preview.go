@@ -35,9 +35,9 @@ For an offline partition, the preview shows the outcome of the controller's next
 		sourceFlags,
 		choiceFlag("strategy", "STRATEGY", strategyNames(), "one of "+strings.Join(strategyNames(), ", ")+" (default preferred)"),
 		boolFlag("all", "all partitions (the default)"),
-		topicFlag("only this topic's partitions"),
+		topicFlag.withUsage("only this topic's partitions"),
 		partitionsFlag(),
-		electionFileFlag(), jsonFlags,
+		electionFileFlag, jsonFlags,
 		intFlag("limit", "N", 0, unbounded, "show at most N entries per list (default: 10 on a terminal, otherwise all; 0: all)"))
 }
 
@@ -51,7 +51,7 @@ type previewReport struct {
 }
 
 func runElectPreview(inv *invocation) error {
-	if !inv.hasAny("topic", electionFileFlagName) {
+	if !inv.hasAny("topic", electionFileFlag) {
 		inv.enable("all")
 	}
 	strategy, err := electionStrategy(inv)

@@ -30,9 +30,9 @@ If an election reorders replicas, kstate first saves their order to a file for k
 		choiceFlag("strategy", "STRATEGY", strategyNames(), "preferred or unclean (default preferred)"),
 		intFlag("leader", "BROKER", 0, unbounded, "elect the replica on this broker").withCompletion(completeBrokers),
 		boolFlag("all", "all partitions"),
-		topicFlag("only this topic's partitions"),
+		topicFlag.withUsage("only this topic's partitions"),
 		partitionsFlag(),
-		electionFileFlag(), paceFlags(), controllerRequestFlags, changeFlags())
+		electionFileFlag, paceFlags(), controllerRequestFlags, changeFlags())
 }
 
 func runElection(inv *invocation) error {
@@ -47,7 +47,7 @@ func runElection(inv *invocation) error {
 	if why := admin.WhyElectionUnavailable(strategy); why != "" {
 		return errors.New(why)
 	}
-	if inv.has(electionFileFlagName) {
+	if inv.has(electionFileFlag) {
 		return electListed(inv, strategy)
 	}
 
@@ -72,10 +72,10 @@ func electNamedLeader(inv *invocation, strategy model.Strategy) error {
 
 // electListed holds elections for the partitions in a file for kafka-leader-election.
 func electListed(inv *invocation, strategy model.Strategy) error {
-	if inv.text(electionFileFlagName) == "-" && !inv.hasAny("yes", "dry-run") {
-		return inv.usageErrorf("--%s -: you cannot confirm while the file comes from standard input; pass --yes or --dry-run", electionFileFlagName)
+	if inv.get(electionFileFlag) == "-" && !inv.hasAny("yes", "dry-run") {
+		return inv.usageErrorf("--%s -: you cannot confirm while the file comes from standard input; pass --yes or --dry-run", electionFileFlag.Name())
 	}
-	partitions, err := parseFileInFlag(inv, electionFileFlagName, toolfile.ReadElection)
+	partitions, err := parseFileInFlag(inv, electionFileFlag, toolfile.ReadElection)
 	if err != nil {
 		return err
 	}

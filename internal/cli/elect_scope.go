@@ -33,7 +33,7 @@ func electionStrategy(inv *invocation) (model.Strategy, error) {
 // If both are missing, the error says so at once.
 func checkElectionScope(inv *invocation) error {
 	var missing []string
-	if !inv.hasAny("all", "topic", electionFileFlagName) {
+	if !inv.hasAny("all", "topic", electionFileFlag) {
 		missing = append(missing, "which partitions? Pass --all or --topic")
 	}
 
@@ -47,8 +47,8 @@ func checkElectionScope(inv *invocation) error {
 		return inv.usageErrorf("%s", strings.Join(missing, "; "))
 	case inv.has("all") && inv.has("topic"):
 		return inv.usageErrorf("which partitions? Pass only one of --all and --topic")
-	case inv.has(electionFileFlagName) && inv.hasAny("all", "topic", "leader"):
-		return inv.usageErrorf("--%s names the partitions; omit --all, --topic and --leader", electionFileFlagName)
+	case inv.has(electionFileFlag) && inv.hasAny("all", "topic", "leader"):
+		return inv.usageErrorf("--%s names the partitions; omit --all, --topic and --leader", electionFileFlag.Name())
 	case inv.has("partition") && !inv.has("topic"):
 		return inv.usageErrorf("--partition needs --topic")
 	}
@@ -58,8 +58,8 @@ func checkElectionScope(inv *invocation) error {
 // namedPartitions returns the partitions that the flags list individually. It returns nil if the
 // flags select a whole topic or the whole cluster.
 func namedPartitions(inv *invocation) ([]model.TopicPartition, error) {
-	if inv.has(electionFileFlagName) {
-		return parseFileInFlag(inv, electionFileFlagName, toolfile.ReadElection)
+	if inv.has(electionFileFlag) {
+		return parseFileInFlag(inv, electionFileFlag, toolfile.ReadElection)
 	}
 	var named []model.TopicPartition
 	for _, n := range partitionsOf(inv) {
@@ -68,12 +68,9 @@ func namedPartitions(inv *invocation) ([]model.TopicPartition, error) {
 	return named, nil
 }
 
-// electionFileFlagName is the same as in kafka-leader-election.
-const electionFileFlagName = "path-to-json-file"
-
-func electionFileFlag() anyFlag {
-	return fileFlag(electionFileFlagName, "FILE", "read the partitions from this file, in kafka-leader-election format (-: standard input)")
-}
+// electionFileFlag has the same name as in kafka-leader-election.
+var electionFileFlag = fileFlag("path-to-json-file", "FILE",
+	"read the partitions from this file, in kafka-leader-election format (-: standard input)")
 
 func partitionsFlag() anyFlag {
 	return commaSeparated(intFlag("partition", "N", 0, unbounded, "only these partitions of the topic"))

@@ -27,14 +27,14 @@ If kstate is denied access to a znode, it records the znode as unreadable. When 
 		RunE:    handler(runExport),
 	},
 		sourceFlags,
-		fileFlag("out", "FILE", "file to write (-: standard output); an existing file is replaced only once the export is complete"))
+		outFlag.withUsage("file to write (-: standard output); an existing file is replaced only once the export is complete"))
 }
 
 func runExport(inv *invocation) error {
-	if !inv.has("out") {
+	if !inv.has(outFlag) {
 		return inv.usageErrorf("which file? Pass --out FILE")
 	}
-	name := inv.text("out")
+	name := inv.get(outFlag)
 	if err := checkOut(name); err != nil {
 		return err
 	}

@@ -17,6 +17,13 @@ import (
 	"kstate/model/finding"
 )
 
+var (
+	stepsFlag = fileFlag("steps", "FILE", "after the takeover, run the steps in this JSON file")
+
+	failoverLimitFlag = limitFlag.withDefault(defaultListLimit).
+				withUsage("show at most N items of each kind (default {default}; 0: all)")
+)
+
 func failoverCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "failover",
@@ -31,18 +38,14 @@ A tree file can specify which broker takes over and what settings it uses. With 
 		}.annotations(),
 		Example: `  kstate failover --zookeeper zk1:2181/kafka`,
 		RunE:    queryHandler(runFailover),
-	},
-		znodeFlags, settingsFlags,
-		fileFlag("steps", "FILE", "after the takeover, run the steps in this JSON file"),
-		jsonFlags,
-		intFlag("limit", "N", 0, unbounded, "show at most N items of each kind (default 40; 0: all)"))
+	}, znodeFlags, settingsFlags, stepsFlag, jsonFlags, failoverLimitFlag)
 }
 
 func runFailover(inv *invocation) error {
 	var steps []finding.Change
-	if inv.has("steps") {
+	if inv.has(stepsFlag) {
 		var err error
-		if steps, err = parseFileInFlag(inv, "steps", whatif.ReadSteps); err != nil {
+		if steps, err = parseFileInFlag(inv, stepsFlag, whatif.ReadSteps); err != nil {
 			return err
 		}
 	}
@@ -59,7 +62,7 @@ func runFailover(inv *invocation) error {
 	if inv.has(jsonFlag) {
 		err = writeJSON(inv.console.out, takeover)
 	} else {
-		err = writeTakeover(inv.console.out, takeover, inv.number("limit", defaultListLimit))
+		err = writeTakeover(inv.console.out, takeover, inv.get(failoverLimitFlag))
 	}
 	if err == nil && (!takeover.Starts || takeover.NeverIdle) {
 		return &exitCodeError{code: exitFound}

@@ -33,10 +33,11 @@ func (inv *invocation) inputFiles(names []string) (files []userfile.Source) {
 }
 
 // parseFileInFlag parses the file that a flag names, such as a reassignment plan.
-func parseFileInFlag[T any](inv *invocation, flag string, parse func(io.Reader) (T, error)) (T, error) {
-	out, err := userfile.Parse(inv.inputFile(inv.text(flag)), limit.Plan, parse)
+func parseFileInFlag[T any](inv *invocation, f *flagHandle[string], parse func(io.Reader) (T, error)) (T, error) {
+	name := inv.get(f)
+	out, err := userfile.Parse(inv.inputFile(name), limit.Plan, parse)
 	if err != nil {
-		err = source.Tag(errBadFile, fmt.Errorf("--%s %s: %w", flag, inv.text(flag), err))
+		err = source.Tag(errBadFile, fmt.Errorf("--%s %s: %w", f.Name(), name, err))
 	}
 	return out, err
 }

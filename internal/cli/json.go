@@ -45,9 +45,9 @@ func (inv *invocation) resolveFormat() {
 
 // wantsJSON reports whether a command line, which may be invalid, asks for JSON.
 func wantsJSON(args []string) bool {
-	return slices.Contains(beforeDoubleDash(args), "--json") ||
-		rawChoice(args, "json") == "true" ||
-		rawChoice(args, "format") == formatJSON
+	return slices.Contains(beforeDoubleDash(args), "--"+jsonFlag.Name()) ||
+		rawChoice(args, jsonFlag) == "true" ||
+		rawChoice(args, formatFlag) == formatJSON
 }
 
 // printsJSONLines reports whether a command prints a sequence of JSON objects instead of one.

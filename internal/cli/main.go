@@ -124,7 +124,7 @@ func reportCommandFailure(c *cobra.Command, args []string, streams console, err 
 	code := reportError(err, streams.err)
 
 	// Nagios's exit codes apply even if --json has overridden the output format.
-	if isCheck && !isBareExitCode(err) && rawChoice(args, "format") == formatNagios {
+	if isCheck && !isBareExitCode(err) && rawChoice(args, formatFlag) == formatNagios {
 		return int(nagiosUnknown)
 	}
 	return code

@@ -27,13 +27,11 @@ kstate compares the configuration files for the KRaft controllers and brokers wi
   kstate migrate check --tree tree.json --json`,
 		RunE: queryHandler(runMigrateCheck),
 	},
-		znodeFlags,
-		bootstrapOnlyFlags,
+		znodeFlags, bootstrapOnlyFlags,
 		propertiesFilesFlag.withUsage("server.properties file to check, from a broker (in either mode) or a KRaft controller; the "+
 			"first file also supplies the ZooKeeper address and TLS settings"),
-		overrideFlag,
-		jsonFlags,
-		intFlag("limit", "N", 0, unbounded, "list at most N partitions, topics or brokers per line (default 12, or 5 on a terminal; 0: all)"))
+		overrideFlag, jsonFlags,
+		auditLimitFlag.withUsage("list at most N partitions, topics or brokers per line (default {default}, or {terminal default} on a terminal; 0: all)"))
 }
 
 func runMigrateCheck(inv *invocation) error {
@@ -71,7 +69,7 @@ func runMigrateCheck(inv *invocation) error {
 	if inv.has(jsonFlag) {
 		err = result.WriteJSON(inv.console.out)
 	} else {
-		err = result.WriteText(inv.console.out, inv.listLimit(terminalNamesPerLine, defaultNamesPerLine))
+		err = result.WriteText(inv.console.out, inv.get(auditLimitFlag))
 	}
 	if err != nil {
 		return err

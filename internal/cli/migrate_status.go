@@ -33,6 +33,9 @@ var milestones = map[string]func(*migrate.Status) bool{
 // migrationPollInterval is the pause between two readings of the status with --until.
 const migrationPollInterval = time.Second
 
+var untilFlag = choiceFlag("until", "STEP", []string{"dual-write", "kraft", "finalizable"},
+	"wait for a step: dual-write (the metadata is copied), kraft (all brokers run in KRaft mode) or finalizable")
+
 func migrateStatusCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "status",
@@ -47,11 +50,8 @@ func migrateStatusCommand() *cobra.Command {
   kstate migrate status --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092 --until dual-write --timeout 10m`,
 		RunE: handler(runMigrateStatus),
 	},
-		znodeFlags,
-		propertiesFilesFlag, overrideFlag,
-		bootstrapOnlyFlags,
-		choiceFlag("until", "STEP", []string{"dual-write", "kraft", "finalizable"}, "wait for a step: dual-write (the metadata is copied), kraft (all brokers run in KRaft mode) or finalizable"),
-		durationFlag("timeout", inMilliseconds, 0, maxTimeout, "how long to wait with --until (default 0: no limit)"),
+		znodeFlags, propertiesFilesFlag, overrideFlag, bootstrapOnlyFlags, untilFlag,
+		timeoutFlag.withUsage("how long to wait with --until (default 0: no limit)"),
 		jsonFlags)
 }
 
@@ -68,14 +68,14 @@ func runMigrateStatus(inv *invocation) error {
 		defer brokers.Close()
 	}
 
-	waits := inv.has("until")
+	waits := inv.has(untilFlag)
 	if _, live := from.(source.Live); waits && (!live || brokers == nil) {
 		return inv.usageErrorf("--until needs --zookeeper and --bootstrap-server")
 	}
 
 	var status *migrate.Status
 	if waits {
-		status, err = awaitStep(inv, inv.text("until"), from, brokers)
+		status, err = awaitStep(inv, inv.get(untilFlag), from, brokers)
 	} else {
 		status, err = untilInterrupted(inv, func() (*migrate.Status, error) {
 			return migrate.ReadStatus(inv.ctx, from, brokers)
@@ -123,7 +123,7 @@ func statusCode(status *migrate.Status, waited bool) int {
 // or Ctrl-C, it returns the last status that it read, if any, along with the error.
 func awaitStep(inv *invocation, step string, from source.Source, brokers *client.Client) (*migrate.Status, error) {
 	ctx := inv.ctx
-	if timeout := inv.duration("timeout", 0); timeout > 0 {
+	if timeout := inv.get(timeoutFlag); timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, timeout)
 		defer cancel()

@@ -14,6 +14,10 @@ import (
 // specifies. reassign_repair.go has those for which kstate chooses the brokers, reassign_throttle.go has
 // --throttle, and reassign_status.go has --list and --verify.
 
+var reassignmentFileFlag = fileFlag("reassignment-json-file", "FILE",
+	"reassign the partitions in this file, which can be a kafka-reassign-partitions plan or "+
+		"that tool's --generate output (-: standard input)")
+
 func reassignCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "reassign",
@@ -34,11 +38,10 @@ With --replace-broker or --replication-factor, kstate chooses the new brokers. I
   kstate reassign --list --zookeeper zk1:2181/kafka`,
 		RunE: handler(runReassign),
 	},
-		topicFlag("topic name"),
+		topicFlag.withUsage("topic name"),
 		intFlag("partition", "N", 0, unbounded, "partition number"),
 		stringFlag("replicas", "1,2,3", "new replica list, with the preferred leader first").withNormalizer(trimComma),
-		fileFlag("reassignment-json-file", "FILE", "reassign the partitions in this file, which can be a kafka-reassign-partitions plan or "+
-			"that tool's --generate output (-: standard input)"),
+		reassignmentFileFlag,
 		boolFlag("execute", "start the reassignment (the default)"),
 		boolFlag("cancel", "cancel the running reassignments of these partitions, or of the whole --topic"),
 		boolFlag("all", "with --cancel or --throttle none, cover every topic"),
@@ -101,7 +104,7 @@ func runReassign(inv *invocation) error {
 }
 
 func namesPartitions(inv *invocation) bool {
-	return inv.hasAny("partition", "replicas", "reassignment-json-file")
+	return inv.hasAny("partition", "replicas", reassignmentFileFlag)
 }
 
 // startsMoves reports whether the flags describe a reassignment, as opposed to only a throttle.
@@ -121,7 +124,7 @@ func cancelRunningReassignments(inv *invocation) error {
 // reassignmentList returns the partitions and their new replicas, from a file or from the flags.
 func reassignmentList(inv *invocation) ([]znode.PartitionReassignment, error) {
 	inFlags := inv.hasAny("topic", "partition", "replicas")
-	inFile := inv.has("reassignment-json-file")
+	inFile := inv.has(reassignmentFileFlag)
 	if inFlags == inFile { // both or neither
 		return nil, inv.usageErrorf("which partitions? Pass --topic, --partition and --replicas, or --reassignment-json-file")
 	}
@@ -134,11 +137,11 @@ func reassignmentList(inv *invocation) ([]znode.PartitionReassignment, error) {
 
 func reassignmentsInFile(inv *invocation) ([]znode.PartitionReassignment, error) {
 	needsConfirmation := !inv.hasAny("yes", "dry-run", "verify")
-	if inv.text("reassignment-json-file") == "-" && needsConfirmation {
+	if inv.get(reassignmentFileFlag) == "-" && needsConfirmation {
 		return nil, inv.usageErrorf("--reassignment-json-file -: you cannot confirm while the file comes from standard input; pass --yes or --dry-run")
 	}
 
-	plan, err := parseFileInFlag(inv, "reassignment-json-file", toolfile.ReadReassignments)
+	plan, err := parseFileInFlag(inv, reassignmentFileFlag, toolfile.ReadReassignments)
 	if err != nil {
 		return nil, err
 	}

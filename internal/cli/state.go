@@ -10,6 +10,10 @@ import (
 // defaultListLimit is the usual default of --limit: how many entries of a list the text output shows.
 const defaultListLimit = 40
 
+var stateLimitFlag = limitFlag.withDefault(defaultListLimit).
+	withUsage("maximum number of partitions and queued topics to list (default {default}; 0: all); " +
+		"on a terminal, also limits the broker list")
+
 func stateCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "state",
@@ -31,11 +35,7 @@ Znodes that cannot be read are listed on standard error.`,
 		Example: `  kstate state --zookeeper zk1:2181/kafka
   kstate state --tree tree.json --json`,
 		RunE: queryHandler(runState),
-	},
-		sourceFlags,
-		jsonFlags,
-		intFlag("limit", "N", 0, unbounded, "maximum number of partitions and queued topics to list (default 40; 0: all); "+
-			"on a terminal, also limits the broker list"))
+	}, sourceFlags, jsonFlags, stateLimitFlag)
 }
 
 func runState(inv *invocation) error {
@@ -48,7 +48,7 @@ func runState(inv *invocation) error {
 	if inv.has(jsonFlag) {
 		err = result.WriteJSON(inv.console.out)
 	} else {
-		err = result.WriteText(inv.console.out, inv.number("limit", defaultListLimit))
+		err = result.WriteText(inv.console.out, inv.get(stateLimitFlag))
 	}
 	return loaded.finish(err)
 }

@@ -21,7 +21,7 @@ func topicsListCommand() *cobra.Command {
 		Short:   "List topics, marking any that are being deleted or cannot be read",
 		Example: `  kstate topics list --zookeeper zk1:2181/kafka --topic 'orders.*'`,
 		RunE:    queryHandler(listTopics),
-	}, znodeFlags, settingsFlags, topicFilterFlags(), jsonFlags)
+	}, znodeFlags, settingsFlags, topicFilterFlags, jsonFlags)
 }
 
 func listTopics(inv *invocation) error {
@@ -53,14 +53,9 @@ func topicsDescribeCommand() *cobra.Command {
 		Example: `  kstate topics describe orders --zookeeper zk1:2181/kafka
   kstate topics describe --unavailable-partitions --tree tree.json`,
 		RunE: queryHandler(describeTopics),
-	}, znodeFlags, settingsFlags, topicFilterFlags(),
-		boolFlag("unavailable-partitions", "only partitions that are not online"),
-		boolFlag("under-replicated-partitions", "only partitions with out-of-sync replicas"),
-		boolFlag("under-min-isr-partitions", "only online partitions with fewer in-sync replicas than min.insync.replicas"),
-		boolFlag("at-min-isr-partitions", "only online partitions whose ISR size equals min.insync.replicas"),
-		boolFlag("topics-with-overrides", "only topics with config overrides, without their partitions"),
-		stringFlag("where", "FILTER", "only partitions that match a filter such as 'isr<3 broker:2'; see kstate help filters"),
-		jsonFlags)
+	},
+		znodeFlags, settingsFlags, topicFilterFlags, unavailableFlag, underReplicatedFlag, underMinISRFlag,
+		atMinISRFlag, withOverridesFlag, whereFlag, jsonFlags)
 }
 
 func describeTopics(inv *invocation) error {
@@ -94,7 +89,7 @@ func describeTopics(inv *invocation) error {
 	// Remember the partitions for which --where is undecided, to report them after the output.
 	var where whereFilter
 	if filter.Where != nil {
-		where = newWhereFilter(filter.Where, inv.text("where"))
+		where = newWhereFilter(filter.Where, inv.get(whereFlag))
 		filter.Where = where.matchAndRecord
 		filter.MinISR = cluster.MinISRs()
 	}

@@ -48,7 +48,7 @@ func topicsAlterCommand() *cobra.Command {
 		Example:           `  kstate topics alter orders --partitions 12 --zookeeper zk1:2181/kafka`,
 		RunE:              handler(withTopic(alterTopic)),
 	},
-		topicFlag("topic name (alternative to the argument)"),
+		topicFlag.withUsage("topic name (alternative to the argument)"),
 		intFlag("partitions", "N", 1, unbounded, "new total number of partitions"),
 		assignmentFlag(), brokerQueryFlags, changeFlags())
 }
@@ -67,7 +67,7 @@ Use --cancel to stop a stuck deletion and keep the topic. kstate first shows wha
 		Example:     `  kstate topics delete orders --zookeeper zk1:2181/kafka`,
 		RunE:        handler(withTopic(deleteTopics)),
 	},
-		repeated(topicFlag("topic name (alternative to the argument)")),
+		repeated(topicFlag.withUsage("topic name (alternative to the argument)")),
 		boolFlag("cancel", "cancel the deletion and keep the topic"),
 		brokerQueryFlags, changeFlags())
 }

@@ -17,32 +17,49 @@ import (
 // This file selects the topics and partitions that kstate topics list and kstate topics describe
 // show: by name, by the regular expressions in --topic, and by the filter expression in --where.
 
-// topicFilterFlags returns the flags that select topics.
-func topicFilterFlags() flags {
-	return joinFlags(
-		stringFlag("topic", "REGEX", "only topics whose full name matches; separate multiple expressions with commas").withCompletion(completeTopics),
-		boolFlag("exclude-internal", "exclude Kafka's internal topics"))
-}
+var (
+	topicPatternFlag = topicFlag.withPlaceholder("REGEX").
+				withUsage("only topics whose full name matches; separate multiple expressions with commas")
+
+	excludeInternalFlag = boolFlag("exclude-internal", "exclude Kafka's internal topics")
+)
+
+// topicFilterFlags select topics.
+var topicFilterFlags = flags{topicPatternFlag, excludeInternalFlag}
+
+// The further filters of kstate topics describe.
+var (
+	unavailableFlag     = boolFlag("unavailable-partitions", "only partitions that are not online")
+	underReplicatedFlag = boolFlag("under-replicated-partitions", "only partitions with out-of-sync replicas")
+	underMinISRFlag     = boolFlag("under-min-isr-partitions",
+		"only online partitions with fewer in-sync replicas than min.insync.replicas")
+	atMinISRFlag = boolFlag("at-min-isr-partitions",
+		"only online partitions whose ISR size equals min.insync.replicas")
+	withOverridesFlag = boolFlag("topics-with-overrides",
+		"only topics with config overrides, without their partitions")
+	whereFlag = stringFlag("where", "FILTER",
+		"only partitions that match a filter such as 'isr<3 broker:2'; see kstate help filters")
+)
 
 // topicFilter builds the filter for topics and partitions from the flags and the arguments.
 func topicFilter(inv *invocation) (report.TopicFilter, error) {
 	filter := report.TopicFilter{
-		ExcludeInternal: inv.has("exclude-internal"),
-		Unavailable:     inv.has("unavailable-partitions"),
-		UnderReplicated: inv.has("under-replicated-partitions"),
-		UnderMinISR:     inv.has("under-min-isr-partitions"),
-		AtMinISR:        inv.has("at-min-isr-partitions"),
-		WithOverrides:   inv.has("topics-with-overrides"),
+		ExcludeInternal: inv.has(excludeInternalFlag),
+		Unavailable:     inv.has(unavailableFlag),
+		UnderReplicated: inv.has(underReplicatedFlag),
+		UnderMinISR:     inv.has(underMinISRFlag),
+		AtMinISR:        inv.has(atMinISRFlag),
+		WithOverrides:   inv.has(withOverridesFlag),
 	}
 	selectsPartitions := filter.Unavailable || filter.UnderReplicated ||
-		filter.UnderMinISR || filter.AtMinISR || inv.has("where")
+		filter.UnderMinISR || filter.AtMinISR || inv.has(whereFlag)
 	if filter.WithOverrides && selectsPartitions {
 		return filter, inv.usageErrorf("--topics-with-overrides shows no partitions: leave out the flags that choose some")
 	}
 
 	var err error
-	if inv.has("where") {
-		if filter.Where, err = query.Partitions.Compile(inv.text("where")); err != nil {
+	if inv.has(whereFlag) {
+		if filter.Where, err = query.Partitions.Compile(inv.get(whereFlag)); err != nil {
 			return filter, inv.usageErrorf("--where: %v", err)
 		}
 	}
@@ -59,7 +76,7 @@ const msgNoLookaround = "--topic %s: unlike Java, kstate has no lookahead or loo
 // --topic. It returns nil, which stands for all topics, if there are neither.
 func topicMatcher(inv *invocation) (func(topic string) bool, error) {
 	names := inv.args
-	if !inv.has("topic") {
+	if !inv.has(topicPatternFlag) {
 		if len(names) == 0 {
 			return nil, nil
 		}
@@ -67,7 +84,7 @@ func topicMatcher(inv *invocation) (func(topic string) bool, error) {
 	}
 
 	// As in kafka-topics, a comma separates alternatives.
-	expression := inv.text("topic")
+	expression := inv.get(topicPatternFlag)
 	pattern, err := compileTopicPattern(strings.ReplaceAll(expression, ",", "|"))
 	if err != nil && lookaround.MatchString(expression) {
 		return nil, inv.usageErrorf(msgNoLookaround, expression)
@@ -86,7 +103,7 @@ func compileTopicPattern(expression string) (*regexp.Regexp, error) {
 // warnUnmatchedTopics prints a warning for each expression in --topic that matches no topic.
 func warnUnmatchedTopics(inv *invocation, loaded *loadedCluster) {
 	// If znodes are unreadable, a matching topic may be among them.
-	if !inv.has("topic") || source.Unreadable("", loaded.cluster) != nil {
+	if !inv.has(topicPatternFlag) || source.Unreadable("", loaded.cluster) != nil {
 		return
 	}
 
@@ -99,8 +116,8 @@ func warnUnmatchedTopics(inv *invocation, loaded *loadedCluster) {
 	}
 
 	// With brackets or an escape, a comma may be inside an expression, so check the whole value.
-	expressions := strings.Split(inv.text("topic"), ",")
-	if strings.ContainsAny(inv.text("topic"), `([{\`) {
+	expressions := strings.Split(inv.get(topicPatternFlag), ",")
+	if strings.ContainsAny(inv.get(topicPatternFlag), `([{\`) {
 		expressions = []string{strings.Join(expressions, "|")}
 	}
 

@@ -19,8 +19,8 @@ import (
 // kstate why explains the state of one subject, such as a topic or a broker. Each kind of subject
 // has a subcommand, and they all share runWhy.
 
-// defaultCauses is how many causes and table rows the text output shows.
-const defaultCauses = 40
+var whyLimitFlag = limitFlag.withDefault(40).
+	withUsage("show at most N causes and N rows per table (default {default}); 0 shows them all, along with every remedy command")
 
 const whyHelp = `Each cause is shown with its evidence (the znode's path, version and content) and a remedy. Related audit findings are included. The output also lists anything that cannot be determined from ZooKeeper.`
 
@@ -119,11 +119,7 @@ func whySubcommand(spec whySpec) *cobra.Command {
 }
 
 func whyFlags(kind model.SubjectKind) flags {
-	return joinFlags(
-		sourceFlags,
-		subjectFlags(kind),
-		jsonFlags,
-		intFlag("limit", "N", 0, unbounded, "show at most N causes and N rows per table (default 40); 0 shows them all, along with every remedy command"))
+	return joinFlags(sourceFlags, subjectFlags(kind), jsonFlags, whyLimitFlag)
 }
 
 func runWhy(inv *invocation, kind model.SubjectKind) error {
@@ -184,7 +180,7 @@ func printExplanation(inv *invocation, audited *audit.Audit, subject model.Subje
 		if inv.has(jsonFlag) {
 			writeErr = rules.WriteJSON(inv.console.out, explanation)
 		} else {
-			writeErr = rules.WriteText(inv.console.out, explanation, inv.number("limit", defaultCauses))
+			writeErr = rules.WriteText(inv.console.out, explanation, inv.get(whyLimitFlag))
 		}
 	}
 

@@ -16,28 +16,28 @@ import (
 
 // A subjectPart is a flag that gives one part of a subject's name.
 type subjectPart struct {
-	flag      string
+	flag      anyFlag
 	separator string // precedes the flag's value in the name
 }
+
+var (
+	subjectTopicFlag     = topicFlag.withUsage("the topic (alternative to the argument)")
+	subjectPartitionFlag = partitionFlag.withUsage("the partition (alternative to the argument)")
+	subjectBrokerFlag    = intFlag("broker", "N", 0, unbounded, "the broker (alternative to the argument)")
+)
 
 // subjectParts lists the flags that can replace the argument. For example, --topic orders
 // --partition 0 --broker 3 stands for orders-0@3.
 var subjectParts = map[model.SubjectKind][]subjectPart{
-	model.TopicSubject:     {{"topic", ""}},
-	model.PartitionSubject: {{"topic", ""}, {"partition", "-"}},
-	model.ReplicaSubject:   {{"topic", ""}, {"partition", "-"}, {"broker", "@"}},
-	model.BrokerSubject:    {{"broker", ""}},
+	model.TopicSubject:     {{subjectTopicFlag, ""}},
+	model.PartitionSubject: {{subjectTopicFlag, ""}, {subjectPartitionFlag, "-"}},
+	model.ReplicaSubject:   {{subjectTopicFlag, ""}, {subjectPartitionFlag, "-"}, {subjectBrokerFlag, "@"}},
+	model.BrokerSubject:    {{subjectBrokerFlag, ""}},
 }
 
-func subjectFlags(kind model.SubjectKind) flags {
-	var list flags
+func subjectFlags(kind model.SubjectKind) (list flags) {
 	for _, part := range subjectParts[kind] {
-		usage := "the " + part.flag + " (alternative to the argument)"
-		if part.flag == "topic" {
-			list = append(list, topicFlag(usage))
-		} else {
-			list = append(list, intFlag(part.flag, "N", 0, unbounded, usage))
-		}
+		list = append(list, part.flag)
 	}
 	return list
 }
@@ -49,18 +49,18 @@ func subjectOf(inv *invocation, kind model.SubjectKind) (model.Subject, error) {
 	var flagNames []string
 	partsGiven := 0
 	for _, part := range parts {
-		flagNames = append(flagNames, "--"+part.flag)
+		flagNames = append(flagNames, "--"+part.flag.Name())
 		if inv.has(part.flag) {
-			name += part.separator + inv.text(part.flag)
+			name += part.separator + inv.rawValues(part.flag)[0] // it can't be repeated
 			partsGiven++
 		}
 	}
 
 	// Without a subcommand, kstate why has the flags of every kind, and must not ignore one.
 	for _, part := range subjectParts[model.ReplicaSubject] {
-		if inv.has(part.flag) && !slices.Contains(flagNames, "--"+part.flag) {
+		if inv.has(part.flag) && !slices.Contains(flagNames, "--"+part.flag.Name()) {
 			const conflict = "--%s is no part of a %s's name. Pass one name, such as orders, orders-0 or orders-0@3"
-			return model.Subject{}, inv.usageErrorf(conflict, part.flag, kind)
+			return model.Subject{}, inv.usageErrorf(conflict, part.flag.Name(), kind)
 		}
 	}
 
@@ -93,7 +93,7 @@ func impliedSubjectKind(why *cobra.Command, args []string) model.SubjectKind {
 	}
 
 	// The kinds with more parts come first, because they also have the flags of the others.
-	isMissing := func(part subjectPart) bool { return !why.Flags().Changed(part.flag) }
+	isMissing := func(part subjectPart) bool { return !why.Flags().Changed(part.flag.Name()) }
 	kinds := []model.SubjectKind{model.ReplicaSubject, model.PartitionSubject, model.TopicSubject, model.BrokerSubject}
 	for _, kind := range kinds {
 		if !slices.ContainsFunc(subjectParts[kind], isMissing) {

@@ -1,0 +1,15 @@
+package cli
+
+// These flags have the same name and type in several commands, but not the same meaning. Each command
+// lists a variant with its own usage. A flag that belongs to one subject is declared in that subject's file.
+var (
+	// What to act on.
+	topicFlag     = stringFlag("topic", "TOPIC", "").withCompletion(completeTopics)
+	partitionFlag = intFlag("partition", "N", 0, unbounded, "")
+
+	// Output.
+	limitFlag = intFlag("limit", "N", 0, unbounded, "")
+	outFlag   = fileFlag("out", "FILE", "")
+
+	timeoutFlag = durationFlag("timeout", inMilliseconds, 0, maxTimeout, "")
+)
