@@ -16,7 +16,7 @@ func adminCommand() *cobra.Command {
 With --headless, there is no way to confirm, so nothing is written. An unclean election, and cancelling or replacing a reassignment, need a connection to the brokers.`,
 		Example: `  kstate admin --zookeeper zk1:2181/kafka`,
 		RunE:    handler(runAdmin),
-	}, zookeeperFlags, auditAndSettingsFlags(), recordingFlags(), controllerRequestFlags, dashboardFlags())
+	}, zookeeperFlags, auditAndSettingsFlags, recordingFlags(), controllerRequestFlags, dashboardFlags())
 }
 
 func runAdmin(inv *invocation) error {
@@ -48,7 +48,7 @@ func runAdmin(inv *invocation) error {
 	a.ProbeOff = func() bool { return !poller.Status().On }
 	a.ProbeOnlyReads = func() bool { return borrowsBrokerLogin(prober) && !poller.WasSwitchedOn() }
 
-	if a.Audit, err = admin.OpenAudit(inv.text("audit-log")); err != nil {
+	if a.Audit, err = admin.OpenAudit(inv.get(auditLogFlag)); err != nil {
 		return err
 	}
 	if err := requireTerminal(inv); err != nil {

@@ -20,6 +20,7 @@ var (
 	bootstrapServerFlag = stringFlag("bootstrap-server", "HOST:PORT[,...]",
 		"query the brokers on the listener at these addresses").
 		withNormalizer(trimComma)
+
 	commandConfigFlag = fileFlag("command-config", "FILE",
 		"client properties for connecting to the brokers, as used by Kafka's tools (security.protocol, sasl.*, ssl.*)")
 )
@@ -116,7 +117,7 @@ func newBrokerClient(inv *invocation) (*client.Client, error) {
 	}
 
 	// --timeout 0 means not to wait for a change's outcome, but the request itself still needs time.
-	c.Timeout = max(inv.duration("timeout", defaultOutcomeTimeout), time.Second)
+	c.Timeout = max(inv.get(outcomeTimeoutFlag), time.Second)
 	return c, nil
 }
 

@@ -43,7 +43,7 @@ A bundle never contains secrets, users, tokens or ACLs. --mask hosts replaces th
 func runBundle(inv *invocation) error {
 	setGCPercent(bundleGCPercent)
 	now := time.Now()
-	name := cmp.Or(inv.text("out"), now.Format("kstate-bundle-20060102-150405.zip"))
+	name := cmp.Or(inv.get(outFlag), now.Format("kstate-bundle-20060102-150405.zip"))
 	if err := checkBundleOut(inv, name); err != nil {
 		return err
 	}

@@ -13,34 +13,35 @@ import (
 // function that plans the change to runOperation. That opens the cluster, calls the function, and
 // lets a changeReporter show the plan, ask for confirmation and follow the outcome.
 
-// defaultOutcomeTimeout is the default of --timeout: how long kstate waits for the outcome of a change.
-const defaultOutcomeTimeout = time.Minute
+var (
+	dryRunFlag = boolFlag("dry-run",
+		"print the full plan and its exact writes without changing anything; required with --tree and --zookeeper-data")
+	yesFlag = boolFlag("yes",
+		"skip the confirmation prompt (short: -y); this accepts only a data loss that the command names")
+	auditLogFlag = fileFlag("audit-log", "FILE",
+		"append every change to this file as a JSON line (default: kstate/audit.log in $XDG_STATE_HOME or ~/.local/state); kstate won't make a change it cannot record")
 
-// auditAndSettingsFlags returns the flags of all commands that can write to a live cluster.
-func auditAndSettingsFlags() flags {
-	return joinFlags(auditLogFlag(), settingsFlags)
-}
+	// acceptDataLossFlag must not become one of the connectionFlags: a variable or a context would accept
+	// losses in commands that nobody has thought about.
+	acceptDataLossFlag = boolFlag("accept-data-loss",
+		"go ahead even if the plan can lose data that the command doesn't name; without --yes, kstate still asks")
 
-func auditLogFlag() anyFlag {
-	return fileFlag("audit-log", "FILE", "append every change to this file as a JSON line (default: kstate/audit.log in $XDG_STATE_HOME or ~/.local/state); kstate won't make a change it cannot record")
-}
+	outcomeTimeoutFlag = timeoutFlag.withDefault(time.Minute).
+				withUsage("how long to wait for the outcome (default {default}; 0: do not wait)")
+	planLimitFlag = limitFlag.withDefault(noLimit).withTerminalDefault(defaultListLimit).
+			withUsage("limit the expected outcome and the list of new leaders to N lines each (default: up to {terminal default} on a terminal, otherwise all; 0: all)")
 
-// acceptDataLossFlag must not become one of the connectionFlags: a variable or a context would accept
-// losses in commands that nobody has thought about.
-func acceptDataLossFlag(usage string) anyFlag { return boolFlag("accept-data-loss", usage) }
+	// shortPlanLimitFlag reads --limit for the short form of a plan, which a terminal gets.
+	shortPlanLimitFlag = limitFlag.withDefault(fitToScreen)
+)
 
-// changeFlags returns the flags of the commands that make one change.
-func changeFlags() flags {
-	return joinFlags(
-		znodeFlags,
-		boolFlag("dry-run", "print the full plan and its exact writes without changing anything; required with --tree and --zookeeper-data"),
-		boolFlag("yes", "skip the confirmation prompt (short: -y); this accepts only a data loss that the command names"),
-		acceptDataLossFlag("go ahead even if the plan can lose data that the command doesn't name; without --yes, kstate still asks"),
-		durationFlag("timeout", inMilliseconds, 0, maxTimeout, "how long to wait for the outcome (default 1m; 0: do not wait)"),
-		intFlag("limit", "N", 0, unbounded, "limit the expected outcome and the list of new leaders to N lines each (default: up to 40 on a terminal, otherwise all; 0: all)"),
-		auditAndSettingsFlags(),
-		jsonFlags)
-}
+// auditAndSettingsFlags are the flags of all commands that can write to a live cluster.
+var auditAndSettingsFlags = joinFlags(auditLogFlag, settingsFlags)
+
+// changeFlags are the flags of the commands that make one change.
+var changeFlags = joinFlags(
+	znodeFlags, dryRunFlag, yesFlag, acceptDataLossFlag, outcomeTimeoutFlag, planLimitFlag, auditAndSettingsFlags,
+	jsonFlags)
 
 // planAndConfirmHelp is the last paragraph of these commands' help.
 const planAndConfirmHelp = `
@@ -117,11 +118,11 @@ func openPlanner(inv *invocation, a *admin.Administrator) error {
 		return err
 	}
 	live := inv.has(zookeeperFlag)
-	if !live && !inv.has("dry-run") {
+	if !live && !inv.has(dryRunFlag) {
 		return inv.usageErrorf("only a live cluster can be changed; pass --dry-run")
 	}
-	if inv.has("audit-log") && !inv.has("dry-run") {
-		if err := admin.CheckAudit(inv.text("audit-log")); err != nil {
+	if inv.has(auditLogFlag) && !inv.has(dryRunFlag) {
+		if err := admin.CheckAudit(inv.get(auditLogFlag)); err != nil {
 			return err
 		}
 	}
@@ -151,7 +152,7 @@ func openPlanner(inv *invocation, a *admin.Administrator) error {
 // connectAdmin connects the administrator to the cluster in --zookeeper. If writes are forbidden,
 // it allows only a dry run.
 func connectAdmin(inv *invocation, a *admin.Administrator, settings admin.Settings) error {
-	if err := inv.checkWritable(); err != nil && !inv.has("dry-run") {
+	if err := inv.checkWritable(); err != nil && !inv.has(dryRunFlag) {
 		return source.Tag(errReadOnly, err)
 	}
 	opt, err := zookeeperOptions(inv)
@@ -162,7 +163,7 @@ func connectAdmin(inv *invocation, a *admin.Administrator, settings admin.Settin
 	doneConnecting := showConnecting(inv, &opt)
 	defer doneConnecting()
 	a.Ctx = inv.ctx // showConnecting may have replaced it
-	return inv.interruptedOr(a.Connect(opt, settings, inv.has("dry-run")))
+	return inv.interruptedOr(a.Connect(opt, settings, inv.has(dryRunFlag)))
 }
 
 // loadSavedCluster reads the cluster in --tree or --zookeeper-data, and sets a.Saved and a.Planner.

@@ -36,15 +36,15 @@ type changeReporter struct {
 func (c *changeReporter) run(op *admin.Operation) error {
 	opt := admin.RunOptions{
 		Show:     c.showPlan,
-		DryRun:   c.inv.has("dry-run"),
-		AuditLog: c.inv.text("audit-log"),
+		DryRun:   c.inv.has(dryRunFlag),
+		AuditLog: c.inv.get(auditLogFlag),
 		Wrote:    func() { c.recordWrite(op.Plan()) },
-		Timeout:  c.inv.duration("timeout", defaultOutcomeTimeout),
+		Timeout:  c.inv.get(outcomeTimeoutFlag),
 		Report:   c.printProgress,
 
-		AcceptDataLoss: c.inv.has("accept-data-loss"),
+		AcceptDataLoss: c.inv.has(acceptDataLossFlag),
 	}
-	if !c.inv.has("yes") {
+	if !c.inv.has(yesFlag) {
 		opt.Ask = func(string) (string, error) { return c.confirm(op.Plan()) }
 	}
 	c.unattended = goesAheadUnattended(op, &opt)
@@ -127,7 +127,7 @@ func (c *changeReporter) explainUnknownOutcome(op *admin.Operation, err error) e
 	if c.wrote || admin.UnderWay(op.Plan()) {
 		err = source.Tag(errUnfinished, err)
 	}
-	if c.inv.has("dry-run") || isPermissionDenied(err) {
+	if c.inv.has(dryRunFlag) || isPermissionDenied(err) {
 		return err
 	}
 	flags := liveClusterArguments(c.inv)
@@ -136,7 +136,7 @@ func (c *changeReporter) explainUnknownOutcome(op *admin.Operation, err error) e
 
 // showPlan prints the plan and adds it to the report.
 func (c *changeReporter) showPlan(plan *command.Plan) error {
-	dryRun := c.inv.has("dry-run")
+	dryRun := c.inv.has(dryRunFlag)
 	c.report.Plan = planAsJSON(plan)
 	c.report.DryRun = dryRun
 	if c.inv.has(jsonFlag) {
@@ -148,7 +148,7 @@ func (c *changeReporter) showPlan(plan *command.Plan) error {
 		return nil
 	}
 
-	limit := c.inv.listLimit(defaultListLimit, noLimit)
+	limit := c.inv.get(planLimitFlag)
 	if c.unattended {
 		return writeUnattendedPlan(out, plan, limit)
 	}
@@ -156,14 +156,14 @@ func (c *changeReporter) showPlan(plan *command.Plan) error {
 	// A terminal gets the whole plan only if the operator has asked for a dry run.
 	wantsWholePlan := dryRun && !c.inv.briefPlan
 	if !wantsWholePlan && term.NewPrinter(out).OnTerminal() {
-		return writeShortPlan(out, plan, c.inv.number("limit", fitToScreen))
+		return writeShortPlan(out, plan, c.inv.get(shortPlanLimitFlag))
 	}
 
 	if err := writeFullPlan(out, plan, limit); err != nil {
 		return err
 	}
 	wouldWrite := plan.Refused() == "" && plan.Nothing == ""
-	if dryRun && wouldWrite && !c.inv.has("out") {
+	if dryRun && wouldWrite && !c.inv.has(outFlag) {
 		c.printLine(term.Strong.Of("--dry-run: nothing was written"))
 	}
 	return nil
@@ -279,7 +279,7 @@ func (c *changeReporter) reportElections(final *admin.Progress) {
 	if c.unattended || wouldScroll {
 		elections = slices.DeleteFunc(slices.Clone(elections), electedWithoutIssue)
 	}
-	printElected(p, elections, c.inv.listLimit(defaultListLimit, noLimit))
+	printElected(p, elections, c.inv.get(planLimitFlag))
 }
 
 // printRestoreCommand prints the command that restores the replica order saved in file.
@@ -294,7 +294,7 @@ func (c *changeReporter) textOutput() io.Writer {
 	switch {
 	case !c.inv.has(jsonFlag):
 		return c.inv.console.out
-	case !c.inv.has("yes") && !c.inv.has("dry-run"):
+	case !c.inv.has(yesFlag) && !c.inv.has(dryRunFlag):
 		return c.inv.console.err
 	}
 	return nil

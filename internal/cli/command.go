@@ -103,6 +103,9 @@ func addUnusedFlags(c *cobra.Command) {
 	}
 }
 
+// lookupFlag returns the command's own variant of a flag, or nil.
+func lookupFlag(c *cobra.Command, f anyFlag) *pflag.Flag { return c.Flags().Lookup(f.Name()) }
+
 // usesFlag reports whether a command has the named flag, and acts on it.
 func usesFlag(c *cobra.Command, name string) bool {
 	f := c.Flags().Lookup(name)

@@ -175,7 +175,7 @@ func (inv *invocation) checkWritable() error {
 		// The context in KSTATE_CONTEXT is not in use, but may be the same cluster under another name.
 		return fmt.Errorf(msgUnusedContextReadOnly, envVarName("context"), inv.readOnlyContext, contexts.None)
 
-	case inv.accepts("dry-run"):
+	case inv.accepts(dryRunFlag):
 		return fmt.Errorf(msgReadOnlyTryDryRun, inv.readOnlyContext)
 
 	default:

@@ -60,11 +60,11 @@ kstate takes the controller's configuration from the brokers; --properties and -
 		repeated(stringFlag("listener", "NAME://HOST:PORT", "address where brokers and clients can reach kstate (NAME defaults to PLAINTEXT)")),
 		intFlag("id", "N", 0, unbounded, "kstate's broker id, which must not be in use (default: the first free id, starting at 1000)"),
 		boolFlag("take-over", "print the takeover plan, become the controller without asking, and run in every later election"),
-		acceptDataLossFlag("with --take-over, go ahead even if the takeover can lose data"),
+		acceptDataLossFlag.withUsage("with --take-over, go ahead even if the takeover can lose data"),
 		stringFlag("inter-broker-protocol", "V", "inter.broker.protocol.version (default: the version the brokers use)"),
 		propertiesFlag.withUsage("a broker's server.properties, which supplies the ZooKeeper address and the TLS, listener security and controller settings"),
 		overrideFlag,
-		auditLogFlag(),
+		auditLogFlag,
 		fileFlag("authorization", "FILE", "authorization rules, written as kafka-acls options (default: the ACLs in ZooKeeper if authorizer.class.name is set; otherwise the brokers must have no authorizer)"),
 		boolFlag("paused", "pause as soon as kstate has taken over"),
 		boolFlag("allow-faults", "enable fault injection (ZooKeeper errors, session expiry, and held, dropped or altered responses); never use this on a cluster that matters"),
@@ -132,10 +132,10 @@ func controlOptions(inv *invocation) (app.ControlOptions, error) {
 		AllowFaults: inv.has("allow-faults"),
 		DeadMan:     inv.duration("dead-man", defaultPauseLimit),
 		Journal:     journalOptions(inv),
-		AuditLog:    inv.text("audit-log"),
+		AuditLog:    inv.get(auditLogFlag),
 		Say:         inv.notify,
 
-		AcceptDataLoss: inv.has("accept-data-loss"),
+		AcceptDataLoss: inv.has(acceptDataLossFlag),
 	}
 	if !inv.has("dead-man") {
 		opt.ReadingTime = ownRequestPauseLimit

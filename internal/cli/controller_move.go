@@ -16,7 +16,7 @@ func controllerMoveCommand() *cobra.Command {
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate controller move --zookeeper zk1:2181/kafka`,
 		RunE:        handler(runControllerMove),
-	}, brokerQueryFlags, changeFlags())
+	}, brokerQueryFlags, changeFlags)
 }
 
 func runControllerMove(inv *invocation) error {

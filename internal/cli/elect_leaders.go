@@ -15,10 +15,9 @@ import (
 // savedOrderHelp is a sentence in the help of the commands that have saveFlag.
 const savedOrderHelp = ` kstate first saves the current replica order to a file so that kstate elect restore can undo the change.`
 
-func saveFlag() anyFlag {
-	return fileFlag("save", "FILE", "save the current replica order here (default: a new file in kstate/orders under $XDG_STATE_HOME or ~/.local/state); "+
+var saveFlag = fileFlag("save", "FILE",
+	"save the current replica order here (default: a new file in kstate/orders under $XDG_STATE_HOME or ~/.local/state); "+
 		"the file must not exist, unless it was left by an unfinished run of the same command")
-}
 
 func electBalanceCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
@@ -30,14 +29,19 @@ func electBalanceCommand() *cobra.Command {
 		Example:     `  kstate elect balance --zookeeper zk1:2181/kafka`,
 		RunE:        handler(runElectBalance),
 	},
-		boolFlag("all", "all partitions (the default)"),
+		allFlag.withUsage("all partitions (the default)"),
 		topicFlag.withUsage("balance only this topic's leaders"),
-		saveFlag(), paceFlags(), controllerRequestFlags, changeFlags())
+		saveFlag, paceFlags, controllerRequestFlags, changeFlags)
 }
 
 func runElectBalance(inv *invocation) error {
 	return moveLeaders(inv, command.MoveLeaders{Goal: command.BalanceLeaders})
 }
+
+var (
+	drainBrokersFlag = brokerListFlag("broker", "the brokers to drain (alternative to the argument)")
+	rackFlag         = stringFlag("rack", "RACK", "drain all brokers with this broker.rack")
+)
 
 func electDrainCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
@@ -51,24 +55,23 @@ func electDrainCommand() *cobra.Command {
   kstate elect drain --rack eu-1a --zookeeper zk1:2181/kafka`,
 		RunE: handler(runElectDrain),
 	},
-		brokerListFlag("broker", "the brokers to drain (alternative to the argument)"),
-		stringFlag("rack", "RACK", "drain all brokers with this broker.rack"),
+		drainBrokersFlag, rackFlag,
 		topicFlag.withUsage("only this topic's partitions"),
-		saveFlag(), paceFlags(), controllerRequestFlags, changeFlags())
+		saveFlag, paceFlags, controllerRequestFlags, changeFlags)
 }
 
 func runElectDrain(inv *invocation) error {
 	if err := takeBrokersFromArgument(inv); err != nil {
 		return err
 	}
-	if !inv.hasAny("broker", "rack") {
+	if !inv.hasAny(drainBrokersFlag, rackFlag) {
 		return inv.usageErrorf("which brokers? Pass their ids, or --broker or --rack")
 	}
 
 	return moveLeaders(inv, command.MoveLeaders{
 		Goal:    command.DrainLeaders,
-		Brokers: inv.brokers("broker"),
-		Rack:    inv.text("rack"),
+		Brokers: inv.get(drainBrokersFlag),
+		Rack:    inv.get(rackFlag),
 	})
 }
 
@@ -79,29 +82,29 @@ func takeBrokersFromArgument(inv *invocation) error {
 	}
 
 	// A stray number, such as a partition's or the rest of a value, must not become a broker to drain.
-	if inv.hasAny("broker", "rack", "topic", overrideFlag) {
+	if inv.hasAny(drainBrokersFlag, rackFlag, topicFlag, overrideFlag) {
 		return inv.usageErrorf("with --broker, --rack, --topic or --override, elect drain takes no argument. Pass --broker")
 	}
-	ids, err := parseFlagValues(valueOf(inv.command.Flags().Lookup("broker")).flagSpec, inv.args)
+	ids, err := parseFlagValues(drainBrokersFlag.spec(), inv.args)
 	if err != nil || len(inv.args) > 1 {
 		return inv.usageErrorf("elect drain takes one list of broker ids, such as 3 or 2,3")
 	}
 
-	inv.flagValues["broker"] = ids
+	inv.set(drainBrokersFlag, ids...)
 	return nil
 }
 
 // moveLeaders carries out the request, limited to the topic in --topic if there is one.
 func moveLeaders(inv *invocation, request command.MoveLeaders) error {
-	if inv.has("topic") {
-		if inv.has("all") {
+	if inv.has(topicFlag) {
+		if inv.has(allFlag) {
 			return inv.usageErrorf("which partitions? Pass only one of --all and --topic")
 		}
-		request.Scope.Subject = model.Subject{Kind: model.TopicSubject, Topic: inv.text("topic")}
+		request.Scope.Subject = model.Subject{Kind: model.TopicSubject, Topic: inv.get(topicFlag)}
 	}
 
 	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
-		return a.MoveLeaders(request, inv.text("save"))
+		return a.MoveLeaders(request, inv.get(saveFlag))
 	})
 }
 
@@ -114,7 +117,7 @@ func electRestoreCommand() *cobra.Command {
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate elect restore order.json --zookeeper zk1:2181/kafka`,
 		RunE:        handler(runElectRestore),
-	}, paceFlags(), controllerRequestFlags, changeFlags())
+	}, paceFlags, controllerRequestFlags, changeFlags)
 }
 
 func runElectRestore(inv *invocation) error {

@@ -16,6 +16,9 @@ import (
 	"kstate/model"
 )
 
+var previewLimitFlag = limitFlag.withDefault(noLimit).withTerminalDefault(10).
+	withUsage("show at most N entries per list (default: {terminal default} on a terminal, otherwise all; 0: all)")
+
 func electPreviewCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "preview",
@@ -33,12 +36,10 @@ For an offline partition, the preview shows the outcome of the controller's next
 		RunE: queryHandler(runElectPreview),
 	},
 		sourceFlags,
-		choiceFlag("strategy", "STRATEGY", strategyNames(), "one of "+strings.Join(strategyNames(), ", ")+" (default preferred)"),
-		boolFlag("all", "all partitions (the default)"),
+		strategyFlag.withUsage("one of "+strings.Join(strategyNames(), ", ")+" (default {default})"),
+		allFlag.withUsage("all partitions (the default)"),
 		topicFlag.withUsage("only this topic's partitions"),
-		partitionsFlag(),
-		electionFileFlag, jsonFlags,
-		intFlag("limit", "N", 0, unbounded, "show at most N entries per list (default: 10 on a terminal, otherwise all; 0: all)"))
+		partitionListFlag, electionFileFlag, jsonFlags, previewLimitFlag)
 }
 
 // previewReport is the --json output of kstate elect preview.
@@ -51,8 +52,8 @@ type previewReport struct {
 }
 
 func runElectPreview(inv *invocation) error {
-	if !inv.hasAny("topic", electionFileFlag) {
-		inv.enable("all")
+	if !inv.hasAny(topicFlag, electionFileFlag) {
+		inv.enable(allFlag)
 	}
 	strategy, err := electionStrategy(inv)
 	if err != nil {
@@ -120,7 +121,7 @@ func previewOnCopy(
 	inv *invocation, snap *state.Snapshot, cluster *state.Cluster, strategy model.Strategy, named []model.TopicPartition,
 ) ([]whatif.Election, error) {
 	// The copy needs only the topics in question.
-	topic := inv.text("topic")
+	topic := inv.get(topicFlag)
 	filter := whatif.Everything
 	if named != nil || topic != "" {
 		topics := map[string]bool{topic: true}
@@ -147,7 +148,7 @@ func previewOnCopy(
 	if partitions == nil {
 		partitions = clusterCopy.Partitions(topic)
 	}
-	if len(partitions) == 0 && inv.has("topic") {
+	if len(partitions) == 0 && inv.has(topicFlag) {
 		return nil, source.Tag(source.ErrNotFound, fmt.Errorf("topic %s does not exist, or has no partitions", topic))
 	}
 	return clusterCopy.Elect(inv.ctx, strategy, partitions)
@@ -158,7 +159,7 @@ func previewOnCopy(
 func previewInPaste(
 	inv *invocation, cluster *state.Cluster, strategy model.Strategy, named []model.TopicPartition,
 ) ([]whatif.Election, error) {
-	topic := inv.text("topic")
+	topic := inv.get(topicFlag)
 	partitions := named
 	if partitions == nil {
 		var scope model.Subject // the whole cluster
@@ -173,7 +174,7 @@ func previewInPaste(
 			return nil, source.Unknown(fmt.Errorf("the paste does not show partition %s", tp))
 		}
 	}
-	if len(partitions) == 0 && inv.has("topic") {
+	if len(partitions) == 0 && inv.has(topicFlag) {
 		return nil, source.Unknown(fmt.Errorf("the paste shows no partition of topic %s", topic))
 	}
 	return whatif.ElectInPaste(cluster, strategy, partitions), nil

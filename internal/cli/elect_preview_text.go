@@ -13,13 +13,8 @@ import (
 	"kstate/model/finding"
 )
 
-const (
-	// defaultPreviewRows is the default length of each list on a terminal. A pipe gets everything.
-	defaultPreviewRows = 10
-
-	// maxNamesInCaveat limits the partitions or znodes that one sentence names, whatever --limit says.
-	maxNamesInCaveat = 10
-)
+// maxNamesInCaveat limits the partitions or znodes that one sentence names, whatever --limit says.
+const maxNamesInCaveat = 10
 
 // A previewPrinter prints the results of kstate elect preview as text. The output begins with the
 // overall outcome. It then lists the leader counts by broker, the partitions that get a new leader,
@@ -38,7 +33,7 @@ func newPreviewPrinter(inv *invocation, elections []whatif.Election, cluster *st
 	return &previewPrinter{
 		Printer:  term.NewPrinter(inv.console.out),
 		cluster:  cluster,
-		limit:    inv.listLimit(defaultPreviewRows, noLimit),
+		limit:    inv.get(previewLimitFlag),
 		previews: previews,
 		summary:  summary,
 	}

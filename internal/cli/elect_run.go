@@ -13,6 +13,9 @@ import (
 	"kstate/model/command"
 )
 
+var leaderFlag = intFlag("leader", "BROKER", 0, unbounded, "elect the replica on this broker").
+	withCompletion(completeBrokers)
+
 func electRunCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "run",
@@ -27,12 +30,10 @@ If an election reorders replicas, kstate first saves their order to a file for k
   kstate elect run --leader 2 --topic orders --partition 0 --zookeeper zk1:2181/kafka`,
 		RunE: handler(runElection),
 	},
-		choiceFlag("strategy", "STRATEGY", strategyNames(), "preferred or unclean (default preferred)"),
-		intFlag("leader", "BROKER", 0, unbounded, "elect the replica on this broker").withCompletion(completeBrokers),
-		boolFlag("all", "all partitions"),
+		strategyFlag, leaderFlag,
+		allFlag.withUsage("all partitions"),
 		topicFlag.withUsage("only this topic's partitions"),
-		partitionsFlag(),
-		electionFileFlag, paceFlags(), controllerRequestFlags, changeFlags())
+		partitionListFlag, electionFileFlag, paceFlags, controllerRequestFlags, changeFlags)
 }
 
 func runElection(inv *invocation) error {
@@ -40,7 +41,7 @@ func runElection(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	if inv.has("leader") {
+	if inv.has(leaderFlag) {
 		return electNamedLeader(inv, strategy)
 	}
 
@@ -53,7 +54,7 @@ func runElection(inv *invocation) error {
 
 	partitions := partitionsOf(inv)
 	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
-		return a.Elect(strategy, inv.text("topic"), partitions)
+		return a.Elect(strategy, inv.get(topicFlag), partitions)
 	})
 }
 
@@ -65,14 +66,14 @@ func electNamedLeader(inv *invocation, strategy model.Strategy) error {
 	return moveLeaders(inv, command.MoveLeaders{
 		Goal:       command.NamedLeader,
 		Partitions: partitionsOf(inv),
-		Leader:     int32(inv.number("leader", 0)),
+		Leader:     int32(inv.get(leaderFlag)),
 		Unclean:    strategy == model.OfflineUncleanStrategy,
 	})
 }
 
 // electListed holds elections for the partitions in a file for kafka-leader-election.
 func electListed(inv *invocation, strategy model.Strategy) error {
-	if inv.get(electionFileFlag) == "-" && !inv.hasAny("yes", "dry-run") {
+	if inv.get(electionFileFlag) == "-" && !inv.hasAny(yesFlag, dryRunFlag) {
 		return inv.usageErrorf("--%s -: you cannot confirm while the file comes from standard input; pass --yes or --dry-run", electionFileFlag.Name())
 	}
 	partitions, err := parseFileInFlag(inv, electionFileFlag, toolfile.ReadElection)
@@ -90,19 +91,21 @@ const batchingHelp = `
 
 Large changes run in batches. If the command is interrupted, run it again to continue.`
 
-// paceFlags returns the flags that control the batches of those commands. paceOf reads them.
-func paceFlags() flags {
-	batchSizeUsage := fmt.Sprintf("partitions per batch (default %d, or %d when reordering replicas), reduced as needed to fit ZooKeeper's 1 MB limit",
-		leaders.ElectionBatch, leaders.ReorderBatch)
-	pauseUsage := fmt.Sprintf("pause between batches (default %s)", leaders.DefaultPause)
-	return joinFlags(
-		intFlag("batch-size", "N", 1, unbounded, batchSizeUsage),
-		durationFlag("pause", inMilliseconds, 0, maxTimeout, pauseUsage))
-}
+var (
+	batchSizeFlag = intFlag("batch-size", "N", 1, unbounded,
+		fmt.Sprintf("partitions per batch (default %d, or %d when reordering replicas), reduced as needed to fit ZooKeeper's 1 MB limit",
+			leaders.ElectionBatch, leaders.ReorderBatch))
+
+	pauseFlag = durationFlag("pause", inMilliseconds, 0, maxTimeout, "pause between batches (default {default})").
+			withDefault(leaders.DefaultPause)
+)
+
+// paceFlags control the batches of the commands that have batchingHelp.
+var paceFlags = flags{batchSizeFlag, pauseFlag}
 
 func paceOf(inv *invocation) leaders.Pace {
 	return leaders.Pace{
-		BatchSize: inv.number("batch-size", 0), // 0 selects the default for the kind of change
-		Pause:     inv.duration("pause", leaders.DefaultPause),
+		BatchSize: inv.get(batchSizeFlag), // 0 selects the default for the kind of change
+		Pause:     inv.get(pauseFlag),
 	}
 }

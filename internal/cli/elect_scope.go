@@ -2,7 +2,6 @@ package cli
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
 	"kstate/internal/ops/toolfile"
@@ -12,28 +11,32 @@ import (
 // kstate elect preview and kstate elect run select their strategy and their partitions with the same
 // flags. This file declares and reads those flags.
 
+var (
+	strategyFlag = newFlag("strategy", "STRATEGY", "preferred or unclean (default {default})", model.ParseStrategy).
+			withChoices(strategyNames()...).
+			withDefault(model.PreferredStrategy)
+
+	partitionListFlag = commaSeparated(partitionFlag.withUsage("only these partitions of the topic"))
+
+	// electionFileFlag has the same name as in kafka-leader-election.
+	electionFileFlag = fileFlag("path-to-json-file", "FILE",
+		"read the partitions from this file, in kafka-leader-election format (-: standard input)")
+)
+
 // electionStrategy returns the strategy for kstate elect preview or kstate elect run, once it has
 // checked the flags that select the partitions.
 func electionStrategy(inv *invocation) (model.Strategy, error) {
 	if err := checkElectionScope(inv); err != nil {
 		return 0, err
 	}
-
-	if !inv.has("strategy") {
-		return model.PreferredStrategy, nil
-	}
-	strategy, err := model.ParseStrategy(inv.text("strategy"))
-	if err != nil {
-		return 0, inv.usageErrorf("--strategy: %v", err)
-	}
-	return strategy, nil
+	return inv.get(strategyFlag), nil
 }
 
 // checkElectionScope checks that the flags name a cluster and select its partitions in one way.
 // If both are missing, the error says so at once.
 func checkElectionScope(inv *invocation) error {
 	var missing []string
-	if !inv.hasAny("all", "topic", electionFileFlag) {
+	if !inv.hasAny(allFlag, topicFlag, electionFileFlag) {
 		missing = append(missing, "which partitions? Pass --all or --topic")
 	}
 
@@ -45,11 +48,11 @@ func checkElectionScope(inv *invocation) error {
 	switch {
 	case len(missing) > 0:
 		return inv.usageErrorf("%s", strings.Join(missing, "; "))
-	case inv.has("all") && inv.has("topic"):
+	case inv.has(allFlag) && inv.has(topicFlag):
 		return inv.usageErrorf("which partitions? Pass only one of --all and --topic")
-	case inv.has(electionFileFlag) && inv.hasAny("all", "topic", "leader"):
+	case inv.has(electionFileFlag) && inv.hasAny(allFlag, topicFlag, leaderFlag):
 		return inv.usageErrorf("--%s names the partitions; omit --all, --topic and --leader", electionFileFlag.Name())
-	case inv.has("partition") && !inv.has("topic"):
+	case inv.has(partitionListFlag) && !inv.has(topicFlag):
 		return inv.usageErrorf("--partition needs --topic")
 	}
 	return nil
@@ -63,23 +66,14 @@ func namedPartitions(inv *invocation) ([]model.TopicPartition, error) {
 	}
 	var named []model.TopicPartition
 	for _, n := range partitionsOf(inv) {
-		named = append(named, model.TP(inv.text("topic"), n))
+		named = append(named, model.TP(inv.get(topicFlag), n))
 	}
 	return named, nil
 }
 
-// electionFileFlag has the same name as in kafka-leader-election.
-var electionFileFlag = fileFlag("path-to-json-file", "FILE",
-	"read the partitions from this file, in kafka-leader-election format (-: standard input)")
-
-func partitionsFlag() anyFlag {
-	return commaSeparated(intFlag("partition", "N", 0, unbounded, "only these partitions of the topic"))
-}
-
 // partitionsOf returns the numbers in --partition, sorted and without duplicates.
 func partitionsOf(inv *invocation) (partitions []int32) {
-	for _, text := range inv.flagValues["partition"] {
-		n, _ := strconv.Atoi(text) // the flag has already checked its value
+	for _, n := range inv.get(partitionListFlag) {
 		partitions = append(partitions, int32(n))
 	}
 	slices.Sort(partitions)

@@ -6,6 +6,12 @@ var (
 	// What to act on.
 	topicFlag     = stringFlag("topic", "TOPIC", "").withCompletion(completeTopics)
 	partitionFlag = intFlag("partition", "N", 0, unbounded, "")
+	allFlag       = boolFlag("all", "")
+
+	// What to do.
+	cancelFlag            = boolFlag("cancel", "")
+	listFlag              = boolFlag("list", "")
+	replicationFactorFlag = intFlag("replication-factor", "N", 1, unbounded, "")
 
 	// Output.
 	limitFlag = intFlag("limit", "N", 0, unbounded, "")

@@ -37,7 +37,7 @@ func helpTopics() []helpTopic {
 			name:    "changes",
 			summary: "How changes are planned, confirmed and recorded",
 			text:    changesHelp,
-			flags:   newPFlags(auditLogFlag()),
+			flags:   newPFlags(auditLogFlag),
 		},
 		{
 			name:    "dashboard",

@@ -57,13 +57,13 @@ func (inv *invocation) topicHint(err error) string {
 // literalTopics returns the words on the command line that the command takes as names of topics.
 func (inv *invocation) literalTopics() (names []string) {
 	c := inv.command
-	if f := c.Flags().Lookup("topic"); f != nil && f.Value.Type() == "TOPIC" {
-		names = inv.flagValues["topic"]
+	if f := lookupFlag(c, topicFlag); f != nil && f.Value.Type() == "TOPIC" {
+		names = inv.rawValues(topicFlag)
 	}
 
 	// An argument after --override may be a part of a password, which must not be printed.
 	takesTopics := strings.Contains(c.Use, "TOPIC") || c.Name() == "why"
-	if takesTopics && inv.accepts("topic") && !inv.has(overrideFlag) {
+	if takesTopics && inv.accepts(topicFlag) && !inv.has(overrideFlag) {
 		names = slices.Concat(names, inv.args)
 	}
 	return names
@@ -125,9 +125,9 @@ func (inv *invocation) flagsForSubject(name string) string {
 	takesBrokers := func(f *pflag.Flag) bool { return strings.HasPrefix(f.Value.Type(), "BROKER") }
 
 	switch {
-	case subject.Kind == model.TopicSubject && inv.accepts("topic"):
+	case subject.Kind == model.TopicSubject && inv.accepts(topicFlag):
 		return topic
-	case subject.Kind == model.PartitionSubject && inv.accepts("partition"):
+	case subject.Kind == model.PartitionSubject && inv.accepts(partitionFlag):
 		return fmt.Sprintf("%s --partition %d", topic, subject.Partition)
 	case subject.Kind == model.BrokerSubject && inv.flagsThat(takesBrokers, name) != "":
 		return inv.flagsThat(takesBrokers, name)

@@ -17,7 +17,7 @@ import (
 
 // An invocation holds the parsed command line and other state for one run of a command.
 //
-// Commands read their flags from it by name, as in inv.has(jsonFlag) or inv.text("topic"). Besides
+// Commands read their flags from it by name, as in inv.has(jsonFlag) or inv.get(topicFlag). Besides
 // the command line, a connection flag can come from the environment or a saved context.
 type invocation struct {
 	ctx     context.Context
@@ -137,6 +137,9 @@ func (inv *invocation) get[T any](f *flagHandle[T]) T {
 
 // rawValues returns a flag's values as text, in the order given.
 func (inv *invocation) rawValues(f anyFlag) []string { return inv.flagValues[f.Name()] }
+
+// set replaces a flag's values with ones that come from elsewhere, such as the arguments. They must be valid.
+func (inv *invocation) set(f anyFlag, values ...string) { inv.flagValues[f.Name()] = values }
 
 // enable sets a boolean flag that other flags imply.
 func (inv *invocation) enable(f any) { inv.flagValues[nameOf(f)] = []string{"true"} }

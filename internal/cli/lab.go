@@ -62,14 +62,14 @@ SCENARIO is a file or one of the names shown by --list. The lab sets up the scen
 		RunE: handler(runLab),
 	},
 		intFlag("brokers", "N", 0, maxBrokers, "number of brokers to start (default 3); 0 starts only ZooKeeper"),
-		boolFlag("list", "list the built-in scenarios"),
+		listFlag.withUsage("list the built-in scenarios"),
 		intFlag("seed", "N", 0, unbounded, "random seed for the cluster id, topic ids and replication speed (default 0: random)"),
 		boolFlag("paused", "pause before the controller's first step"),
 		treeFlag.withUsage("start from a tree file; simulated brokers replace the registered ones"),
 		serversFlag("fork", "HOST:PORT[,...]/CHROOT", "start from a copy of a live cluster without modifying it; simulated brokers replace the real ones"),
 		zookeeperFlag.withPlaceholder("HOST:PORT[,...]").
 			withUsage("run on this ZooKeeper instead of the built-in one, in a new znode that is removed on exit"),
-		boolFlag("yes", "with --zookeeper, create the lab's znode without asking"),
+		yesFlag.withUsage("with --zookeeper, create the lab's znode without asking"),
 		intFlag("zookeeper-port", "N", 0, maxPort, "port for the built-in ZooKeeper (default 0: any free port)"),
 		durationFlag("zookeeper-tick", inMilliseconds, minTick, maxTick, "tickTime for the built-in ZooKeeper (default 2s)"),
 		labDataFlag,
@@ -77,7 +77,7 @@ SCENARIO is a file or one of the names shown by --list. The lab sets up the scen
 }
 
 func runLab(inv *invocation) error {
-	if inv.has("list") {
+	if inv.has(listFlag) {
 		return listScenarios(inv)
 	}
 

@@ -32,7 +32,7 @@ func checkLabSourceFlags(inv *invocation) error {
 	if inv.has(zookeeperFlag) {
 		return checkHostedLabFlags(inv)
 	}
-	if inv.has("yes") {
+	if inv.has(yesFlag) {
 		return inv.usageErrorf("--yes needs --zookeeper")
 	}
 

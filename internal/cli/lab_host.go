@@ -112,7 +112,7 @@ func warnOfAbandonedLabs(inv *invocation, chroot *hosted.Chroot) {
 
 // confirmHost asks for permission to create the chroot, unless --yes is given.
 func confirmHost(inv *invocation, address zkwatch.Address) error {
-	if inv.has("yes") {
+	if inv.has(yesFlag) {
 		return nil
 	}
 

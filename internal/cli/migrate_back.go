@@ -7,6 +7,8 @@ import (
 	"kstate/internal/ops/migrate"
 )
 
+var cleanFlag = boolFlag("clean", "only remove a /migration znode left behind by an earlier migration")
+
 func migrateBackCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "back",
@@ -18,13 +20,11 @@ In a single transaction, kstate deletes /controller and /migration and sets the 
 		Example: `  kstate migrate back --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092
   kstate migrate back --clean --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092`,
 		RunE: handler(runMigrateBack),
-	},
-		boolFlag("clean", "only remove a /migration znode left behind by an earlier migration"),
-		bootstrapOnlyFlags, changeFlags())
+	}, cleanFlag, bootstrapOnlyFlags, changeFlags)
 }
 
 func runMigrateBack(inv *invocation) error {
-	opt := admin.RollbackOptions{Clean: inv.has("clean"), AcceptDataLoss: inv.has("accept-data-loss")}
+	opt := admin.RollbackOptions{Clean: inv.has(cleanFlag), AcceptDataLoss: inv.has(acceptDataLossFlag)}
 	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
 		return migrate.PlanBack(a, opt)
 	})

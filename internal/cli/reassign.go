@@ -14,9 +14,16 @@ import (
 // specifies. reassign_repair.go has those for which kstate chooses the brokers, reassign_throttle.go has
 // --throttle, and reassign_status.go has --list and --verify.
 
-var reassignmentFileFlag = fileFlag("reassignment-json-file", "FILE",
-	"reassign the partitions in this file, which can be a kafka-reassign-partitions plan or "+
-		"that tool's --generate output (-: standard input)")
+var (
+	replicasFlag = stringFlag("replicas", "1,2,3", "new replica list, with the preferred leader first").
+			withNormalizer(trimComma)
+
+	reassignmentFileFlag = fileFlag("reassignment-json-file", "FILE",
+		"reassign the partitions in this file, which can be a kafka-reassign-partitions plan or "+
+			"that tool's --generate output (-: standard input)")
+	executeFlag = boolFlag("execute", "start the reassignment (the default)")
+	verifyFlag  = boolFlag("verify", "show reassignment progress for these partitions")
+)
 
 func reassignCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
@@ -39,20 +46,17 @@ With --replace-broker or --replication-factor, kstate chooses the new brokers. I
 		RunE: handler(runReassign),
 	},
 		topicFlag.withUsage("topic name"),
-		intFlag("partition", "N", 0, unbounded, "partition number"),
-		stringFlag("replicas", "1,2,3", "new replica list, with the preferred leader first").withNormalizer(trimComma),
-		reassignmentFileFlag,
-		boolFlag("execute", "start the reassignment (the default)"),
-		boolFlag("cancel", "cancel the running reassignments of these partitions, or of the whole --topic"),
-		boolFlag("all", "with --cancel or --throttle none, cover every topic"),
-		boolFlag("list", "list the running reassignments"),
-		boolFlag("verify", "show reassignment progress for these partitions"),
-		throttleFlag(), repairFlags(), paceFlags(), controllerRequestFlags, changeFlags())
+		partitionFlag.withUsage("partition number"),
+		replicasFlag, reassignmentFileFlag, executeFlag,
+		cancelFlag.withUsage("cancel the running reassignments of these partitions, or of the whole --topic"),
+		allFlag.withUsage("with --cancel or --throttle none, cover every topic"),
+		listFlag.withUsage("list the running reassignments"),
+		verifyFlag, throttleFlag, repairFlags, paceFlags, controllerRequestFlags, changeFlags)
 }
 
 func runReassign(inv *invocation) error {
 	modes := 0
-	for _, mode := range []string{"execute", "cancel", "list", "verify"} {
+	for _, mode := range []anyFlag{executeFlag, cancelFlag, listFlag, verifyFlag} {
 		if inv.has(mode) {
 			modes++
 		}
@@ -66,24 +70,24 @@ func runReassign(inv *invocation) error {
 	if err := checkThrottleFlags(inv); err != nil {
 		return err
 	}
-	if inv.has("throttle") && !startsMoves(inv) {
+	if inv.has(throttleFlag) && !startsMoves(inv) {
 		return changeThrottle(inv)
 	}
 
-	if inv.has("all") && !inv.has("cancel") {
+	if inv.has(allFlag) && !inv.has(cancelFlag) {
 		return inv.usageErrorf("--all needs --cancel or --throttle none")
 	}
-	if inv.has("all") && (namesPartitions(inv) || inv.has("topic")) {
+	if inv.has(allFlag) && (namesPartitions(inv) || inv.has(topicFlag)) {
 		return inv.usageErrorf("--all cancels every reassignment, so omit the topic and the partitions")
 	}
 
 	if isRepair(inv) {
 		return repairReplicas(inv)
 	}
-	if inv.has("cancel") && !namesPartitions(inv) {
+	if inv.has(cancelFlag) && !namesPartitions(inv) {
 		return cancelRunningReassignments(inv)
 	}
-	if inv.has("list") {
+	if inv.has(listFlag) {
 		return doUntilInterrupted(inv, func() error { return showMoves(inv, nil) })
 	}
 
@@ -91,12 +95,12 @@ func runReassign(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	if inv.has("verify") {
+	if inv.has(verifyFlag) {
 		return doUntilInterrupted(inv, func() error { return showMoves(inv, list) })
 	}
 
 	return runReassignment(inv, func(a *admin.Administrator) (*admin.Operation, error) {
-		if inv.has("cancel") {
+		if inv.has(cancelFlag) {
 			return a.Cancel(list)
 		}
 		return a.Reassign(list)
@@ -104,7 +108,7 @@ func runReassign(inv *invocation) error {
 }
 
 func namesPartitions(inv *invocation) bool {
-	return inv.hasAny("partition", "replicas", reassignmentFileFlag)
+	return inv.hasAny(partitionFlag, replicasFlag, reassignmentFileFlag)
 }
 
 // startsMoves reports whether the flags describe a reassignment, as opposed to only a throttle.
@@ -112,8 +116,8 @@ func startsMoves(inv *invocation) bool { return namesPartitions(inv) || isRepair
 
 // cancelRunningReassignments cancels the reassignments of the topic in --topic, or all of them.
 func cancelRunningReassignments(inv *invocation) error {
-	topic := inv.text("topic")
-	if topic == "" && !inv.has("all") {
+	topic := inv.get(topicFlag)
+	if topic == "" && !inv.has(allFlag) {
 		return inv.usageErrorf("cancel which reassignments? Pass --all, --topic or --reassignment-json-file")
 	}
 	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
@@ -123,7 +127,7 @@ func cancelRunningReassignments(inv *invocation) error {
 
 // reassignmentList returns the partitions and their new replicas, from a file or from the flags.
 func reassignmentList(inv *invocation) ([]znode.PartitionReassignment, error) {
-	inFlags := inv.hasAny("topic", "partition", "replicas")
+	inFlags := inv.hasAny(topicFlag, partitionFlag, replicasFlag)
 	inFile := inv.has(reassignmentFileFlag)
 	if inFlags == inFile { // both or neither
 		return nil, inv.usageErrorf("which partitions? Pass --topic, --partition and --replicas, or --reassignment-json-file")
@@ -136,7 +140,7 @@ func reassignmentList(inv *invocation) ([]znode.PartitionReassignment, error) {
 }
 
 func reassignmentsInFile(inv *invocation) ([]znode.PartitionReassignment, error) {
-	needsConfirmation := !inv.hasAny("yes", "dry-run", "verify")
+	needsConfirmation := !inv.hasAny(yesFlag, dryRunFlag, verifyFlag)
 	if inv.get(reassignmentFileFlag) == "-" && needsConfirmation {
 		return nil, inv.usageErrorf("--reassignment-json-file -: you cannot confirm while the file comes from standard input; pass --yes or --dry-run")
 	}
@@ -153,20 +157,20 @@ func reassignmentsInFile(inv *invocation) ([]znode.PartitionReassignment, error)
 
 // reassignmentInFlags returns the one reassignment in --topic, --partition and --replicas.
 func reassignmentInFlags(inv *invocation) ([]znode.PartitionReassignment, error) {
-	if !inv.has("topic") || !inv.has("partition") {
+	if !inv.has(topicFlag) || !inv.has(partitionFlag) {
 		return nil, inv.usageErrorf("which partition? Pass --topic and --partition")
 	}
-	tp := model.TP(inv.text("topic"), int32(inv.number("partition", 0)))
-	if inv.has("cancel") {
+	tp := model.TP(inv.get(topicFlag), int32(inv.get(partitionFlag)))
+	if inv.has(cancelFlag) {
 		return []znode.PartitionReassignment{{TopicPartition: tp}}, nil
 	}
 
-	if !inv.has("replicas") {
+	if !inv.has(replicasFlag) {
 		return nil, inv.usageErrorf("to which brokers? Pass --replicas")
 	}
-	replicas, err := model.ParseIDs(inv.text("replicas"), ",")
+	replicas, err := model.ParseIDs(inv.get(replicasFlag), ",")
 	if err != nil {
-		return nil, inv.usageErrorf("--replicas %s: %v; for example, 1,2,3", inv.text("replicas"), err)
+		return nil, inv.usageErrorf("--replicas %s: %v; for example, 1,2,3", inv.get(replicasFlag), err)
 	}
 	if err := limit.Replicas.Check(int64(len(replicas))); err != nil {
 		return nil, inv.usageErrorf("--replicas: %v", err)

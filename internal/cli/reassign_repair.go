@@ -17,47 +17,52 @@ import (
 // A repair is a reassignment for which kstate chooses the brokers: --replace-broker or
 // --replication-factor. With --out, kstate only saves the plan, and says how to run it.
 
-func repairFlags() flags {
-	return joinFlags(
-		brokerListFlag("replace-broker", "move replicas off these brokers (use --topic to select one topic); this copies data"),
-		boolFlag("allow-fewer-replicas", "with --replace-broker, drop a replica if no broker is left to take it"),
-		intFlag("replication-factor", "N", 1, unbounded, "increase the topic's replication factor to N; this copies data"),
-		fileFlag("out", "FILE", "save the plan in the format of kafka-reassign-partitions and print how to run it, "+
-			"without changing the cluster"))
+var (
+	replaceBrokerFlag = brokerListFlag("replace-broker",
+		"move replicas off these brokers (use --topic to select one topic); this copies data")
+	allowFewerReplicasFlag = boolFlag("allow-fewer-replicas",
+		"with --replace-broker, drop a replica if no broker is left to take it")
+)
+
+var repairFlags = flags{
+	replaceBrokerFlag, allowFewerReplicasFlag,
+	replicationFactorFlag.withUsage("increase the topic's replication factor to N; this copies data"),
+	outFlag.withUsage("save the plan in the format of kafka-reassign-partitions and print how to run it, " +
+		"without changing the cluster"),
 }
 
-func isRepair(inv *invocation) bool { return inv.hasAny("replace-broker", "replication-factor") }
+func isRepair(inv *invocation) bool { return inv.hasAny(replaceBrokerFlag, replicationFactorFlag) }
 
 // checkRepairFlags rejects flags that conflict with a repair, or that need one.
 func checkRepairFlags(inv *invocation) error {
-	for _, name := range []string{"partition", "replicas", "reassignment-json-file", "cancel", "list", "verify"} {
-		if inv.has(name) && isRepair(inv) {
-			return inv.usageErrorf("--%s cannot be combined with --replace-broker or --replication-factor", name)
+	for _, f := range []anyFlag{partitionFlag, replicasFlag, reassignmentFileFlag, cancelFlag, listFlag, verifyFlag} {
+		if inv.has(f) && isRepair(inv) {
+			return inv.usageErrorf("--%s cannot be combined with --replace-broker or --replication-factor", f.Name())
 		}
 	}
-	if err := limit.Replicas.Check(int64(inv.number("replication-factor", 0))); err != nil {
+	if err := limit.Replicas.Check(int64(inv.get(replicationFactorFlag))); err != nil {
 		return inv.usageErrorf("--replication-factor: %v", err)
 	}
 
 	switch {
-	case inv.has("replace-broker") && inv.has("replication-factor"):
+	case inv.has(replaceBrokerFlag) && inv.has(replicationFactorFlag):
 		return inv.usageErrorf("pass only one of --replace-broker and --replication-factor")
-	case inv.has("replication-factor") && inv.text("topic") == "":
+	case inv.has(replicationFactorFlag) && inv.get(topicFlag) == "":
 		return inv.usageErrorf("the replication factor of which topic? Pass --topic")
-	case inv.has("allow-fewer-replicas") && !inv.has("replace-broker"):
+	case inv.has(allowFewerReplicasFlag) && !inv.has(replaceBrokerFlag):
 		return inv.usageErrorf("--allow-fewer-replicas needs --replace-broker")
-	case inv.has("out"):
+	case inv.has(outFlag):
 		return checkRepairOut(inv)
 	}
 	return nil
 }
 
 func checkRepairOut(inv *invocation) error {
-	name := inv.text("out")
+	name := inv.get(outFlag)
 	switch {
 	case !isRepair(inv):
 		return inv.usageErrorf("--out needs --replace-broker or --replication-factor")
-	case inv.has("execute"):
+	case inv.has(executeFlag):
 		return inv.usageErrorf("--out only saves the plan; omit --execute")
 	case name == "-" || userfile.IsSpecial(name):
 		return inv.usageErrorf("--out needs the name of a regular file")
@@ -68,12 +73,12 @@ func checkRepairOut(inv *invocation) error {
 // repairReplicas replaces brokers or adds replicas.
 func repairReplicas(inv *invocation) error {
 	goal := placement.Goal{
-		Topic:      inv.text("topic"),
-		Replace:    inv.brokers("replace-broker"),
-		Factor:     inv.number("replication-factor", 0),
-		AllowFewer: inv.has("allow-fewer-replicas"),
+		Topic:      inv.get(topicFlag),
+		Replace:    inv.get(replaceBrokerFlag),
+		Factor:     inv.get(replicationFactorFlag),
+		AllowFewer: inv.has(allowFewerReplicasFlag),
 	}
-	if inv.has("out") {
+	if inv.has(outFlag) {
 		return exportRepair(inv, goal)
 	}
 
@@ -85,8 +90,8 @@ func hasRepair(op *admin.Operation) bool { return op.Repair() != nil && op.Plan(
 
 // exportRepair shows a repair as a dry run, saves it in the file in --out, and says how to run it.
 func exportRepair(inv *invocation, goal placement.Goal) error {
-	inv.briefPlan = !inv.has("dry-run")
-	inv.enable("dry-run")
+	inv.briefPlan = !inv.has(dryRunFlag)
+	inv.enable(dryRunFlag)
 
 	// In JSON, the instructions are notes of the plan. In text, they follow the plan, which may be long.
 	var instructionsToPrint []string
@@ -124,7 +129,7 @@ func exportRepair(inv *invocation, goal placement.Goal) error {
 // saveRepair writes the file in --out, and returns the lines that say how to run it.
 func saveRepair(inv *invocation, op *admin.Operation, planner *admin.Planner) ([]string, error) {
 	repair := op.Repair()
-	name := inv.text("out")
+	name := inv.get(outFlag)
 	err := writeFile(name, func(w io.Writer) error {
 		_, err := w.Write(append(znode.EncodeReassignPartitions(repair.Moves), '\n'))
 		return err

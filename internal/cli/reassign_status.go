@@ -29,7 +29,7 @@ func showMoves(inv *invocation, toVerify []znode.PartitionReassignment) error {
 
 	var moves []admin.Move
 	unfinished := 0
-	if inv.has("verify") {
+	if inv.has(verifyFlag) {
 		moves, unfinished = admin.VerifyMoves(cluster.View(), toVerify)
 	} else {
 		moves = admin.Moves(cluster.View())
@@ -57,7 +57,7 @@ func writeMoves(inv *invocation, result movesReport, cluster *state.Cluster) err
 		p.Line(term.Plain.Of(result.Moves[i].String()))
 	}
 
-	if inv.has("list") {
+	if inv.has(listFlag) {
 		if len(result.Moves) == 0 {
 			p.Line(term.Plain.Of("no partitions are being reassigned"))
 		} else if cluster.Predates24() {

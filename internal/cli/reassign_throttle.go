@@ -17,30 +17,29 @@ import (
 // noThrottle is the value of --throttle that removes a throttle.
 const noThrottle = "none"
 
-func throttleFlag() anyFlag {
-	return stringFlag("throttle", "RATE", "limit each broker's copying to this many bytes per second, such as 50MB. "+
+var throttleFlag = stringFlag("throttle", "RATE",
+	"limit each broker's copying to this many bytes per second, such as 50MB. "+
 		"Alone, it changes the rate of the running reassignments; none, with --topic or --all, removes a leftover throttle")
-}
 
 func removesThrottle(inv *invocation) bool {
-	return strings.EqualFold(inv.text("throttle"), noThrottle)
+	return strings.EqualFold(inv.get(throttleFlag), noThrottle)
 }
 
 // throttleRate returns the rate in --throttle, or 0 if there is none.
 func throttleRate(inv *invocation) (throttle.Rate, error) {
-	if !inv.has("throttle") || removesThrottle(inv) {
+	if !inv.has(throttleFlag) || removesThrottle(inv) {
 		return 0, nil
 	}
-	rate, err := throttle.ParseRate(inv.text("throttle"))
+	rate, err := throttle.ParseRate(inv.get(throttleFlag))
 	if err != nil {
-		return 0, inv.usageErrorf("--throttle %s: %v", text.ShortenForError(inv.text("throttle")), err)
+		return 0, inv.usageErrorf("--throttle %s: %v", text.ShortenForError(inv.get(throttleFlag)), err)
 	}
 	return rate, nil
 }
 
 // checkThrottleFlags rejects flags that conflict with --throttle.
 func checkThrottleFlags(inv *invocation) error {
-	if !inv.has("throttle") {
+	if !inv.has(throttleFlag) {
 		return nil
 	}
 	if _, err := throttleRate(inv); err != nil {
@@ -48,15 +47,15 @@ func checkThrottleFlags(inv *invocation) error {
 	}
 
 	switch {
-	case inv.has("cancel"):
+	case inv.has(cancelFlag):
 		return inv.usageErrorf("--cancel removes the throttle by itself, so omit --throttle")
-	case inv.hasAny("list", "verify"):
+	case inv.hasAny(listFlag, verifyFlag):
 		return inv.usageErrorf("--list and --verify change nothing, so omit --throttle")
 	case removesThrottle(inv) && startsMoves(inv):
 		return inv.usageErrorf("to reassign at full speed, omit --throttle. To remove a throttle, pass only --topic or --all")
-	case removesThrottle(inv) && inv.has("all") == (inv.text("topic") != ""):
+	case removesThrottle(inv) && inv.has(allFlag) == (inv.get(topicFlag) != ""):
 		return inv.usageErrorf("remove which throttle? Pass either --topic or --all")
-	case !removesThrottle(inv) && !startsMoves(inv) && inv.has("topic"):
+	case !removesThrottle(inv) && !startsMoves(inv) && inv.has(topicFlag):
 		return inv.usageErrorf("a broker has one rate for all its reassignments, so omit --topic")
 	}
 	return nil
@@ -66,7 +65,7 @@ func checkThrottleFlags(inv *invocation) error {
 func changeThrottle(inv *invocation) error {
 	return runReassignment(inv, func(a *admin.Administrator) (*admin.Operation, error) {
 		if removesThrottle(inv) {
-			return a.RemoveThrottle(inv.text("topic"))
+			return a.RemoveThrottle(inv.get(topicFlag))
 		}
 		return a.SetThrottle(a.Planner.Throttle)
 	})

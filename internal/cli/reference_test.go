@@ -110,7 +110,7 @@ func sharedFlagGroups() (groups []helpTopic) {
 	for _, topic := range helpTopics() {
 		if topic.name == "changes" {
 			// The page lists the flags of changes here, except for those that another group has.
-			all := newPFlags(changeFlags(), paceFlags(), controllerRequestFlags)
+			all := newPFlags(changeFlags, paceFlags, controllerRequestFlags)
 			inOtherGroups := newPFlags(sourceFlags, jsonFlags)
 			topic.flags, _ = splitShared(all, inOtherGroups)
 		}

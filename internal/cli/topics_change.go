@@ -21,6 +21,15 @@ import (
 // maxReplicationFactor is the largest value that fits into Kafka's CreateTopics request.
 const maxReplicationFactor = math.MaxInt16
 
+var (
+	partitionsFlag = intFlag("partitions", "N", 1, unbounded, "number of partitions")
+	assignmentFlag = stringFlag("replica-assignment", "1:2,2:3",
+		"assign replicas manually, with colons between brokers and commas between partitions").
+		withNormalizer(trimComma)
+	configFlag         = repeated(stringFlag("config", "KEY=VALUE", "set a topic config"))
+	topicsToDeleteFlag = repeated(topicFlag.withUsage("topic name (alternative to the argument)"))
+)
+
 func topicsCreateCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:         "create TOPIC",
@@ -30,12 +39,10 @@ func topicsCreateCommand() *cobra.Command {
 		Example:     `  kstate topics create orders --partitions 6 --replication-factor 3 --zookeeper zk1:2181/kafka`,
 		RunE:        handler(withTopic(createTopic)),
 	},
-		stringFlag("topic", "TOPIC", "topic name (alternative to the argument)"),
-		intFlag("partitions", "N", 1, unbounded, "number of partitions"),
-		intFlag("replication-factor", "N", 1, maxReplicationFactor, "number of replicas per partition"),
-		assignmentFlag(),
-		repeated(stringFlag("config", "KEY=VALUE", "set a topic config")),
-		brokerQueryFlags, changeFlags())
+		topicFlag.withUsage("topic name (alternative to the argument)").withCompletion(cobra.NoFileCompletions),
+		partitionsFlag,
+		replicationFactorFlag.withUsage("number of replicas per partition").withCheck(inRange(1, maxReplicationFactor)),
+		assignmentFlag, configFlag, brokerQueryFlags, changeFlags)
 }
 
 func topicsAlterCommand() *cobra.Command {
@@ -49,8 +56,8 @@ func topicsAlterCommand() *cobra.Command {
 		RunE:              handler(withTopic(alterTopic)),
 	},
 		topicFlag.withUsage("topic name (alternative to the argument)"),
-		intFlag("partitions", "N", 1, unbounded, "new total number of partitions"),
-		assignmentFlag(), brokerQueryFlags, changeFlags())
+		partitionsFlag.withUsage("new total number of partitions"),
+		assignmentFlag, brokerQueryFlags, changeFlags)
 }
 
 func topicsDeleteCommand() *cobra.Command {
@@ -67,16 +74,16 @@ Use --cancel to stop a stuck deletion and keep the topic. kstate first shows wha
 		Example:     `  kstate topics delete orders --zookeeper zk1:2181/kafka`,
 		RunE:        handler(withTopic(deleteTopics)),
 	},
-		repeated(topicFlag.withUsage("topic name (alternative to the argument)")),
-		boolFlag("cancel", "cancel the deletion and keep the topic"),
-		brokerQueryFlags, changeFlags())
+		topicsToDeleteFlag,
+		cancelFlag.withUsage("cancel the deletion and keep the topic"),
+		brokerQueryFlags, changeFlags)
 }
 
 // withTopic wraps a command that needs a topic, which may be given as an argument or with --topic.
 // In both cases, run finds the topic in --topic.
 func withTopic(run commandFunc) commandFunc {
 	return func(inv *invocation) error {
-		if inv.has("topic") {
+		if inv.has(topicFlag) {
 			if len(inv.args) > 0 { // a stray word must not become a topic to delete
 				return inv.usageErrorf("name topics either as arguments or with --topic, not both")
 			}
@@ -86,22 +93,22 @@ func withTopic(run commandFunc) commandFunc {
 		if len(inv.args) == 0 || slices.Contains(inv.args, "") {
 			return inv.usageErrorf("which topic? Pass --topic, or the name as an argument")
 		}
-		takesSeveral := valueOf(inv.command.Flags().Lookup("topic")).repeatable
+		takesSeveral := valueOf(lookupFlag(inv.command, topicFlag)).repeatable
 		if len(inv.args) > 1 && !takesSeveral {
 			const tooMany = "%s takes one topic. Pass numbers with flags, such as --partitions"
 			return inv.usageErrorf(tooMany, commandName(inv.command))
 		}
-		inv.flagValues["topic"] = inv.args
+		inv.set(topicFlag, inv.args...)
 		return run(inv)
 	}
 }
 
 func createTopic(inv *invocation) error {
-	if inv.has("replica-assignment") {
-		if inv.hasAny("partitions", "replication-factor") {
+	if inv.has(assignmentFlag) {
+		if inv.hasAny(partitionsFlag, replicationFactorFlag) {
 			return inv.usageErrorf("--replica-assignment already gives the number of partitions and replicas; omit --partitions and --replication-factor")
 		}
-	} else if !inv.has("partitions") || !inv.has("replication-factor") {
+	} else if !inv.has(partitionsFlag) || !inv.has(replicationFactorFlag) {
 		return inv.usageErrorf("how many partitions and replicas? Pass --partitions and --replication-factor, or --replica-assignment")
 	}
 
@@ -115,9 +122,9 @@ func createTopic(inv *invocation) error {
 	}
 
 	request := command.CreateTopic{
-		Topic:             inv.text("topic"),
-		Partitions:        inv.number("partitions", 0),
-		ReplicationFactor: inv.number("replication-factor", 0),
+		Topic:             inv.get(topicFlag),
+		Partitions:        inv.get(partitionsFlag),
+		ReplicationFactor: inv.get(replicationFactorFlag),
 		Assignment:        assignment,
 		Config:            configs,
 	}
@@ -125,7 +132,7 @@ func createTopic(inv *invocation) error {
 }
 
 func alterTopic(inv *invocation) error {
-	if !inv.has("partitions") {
+	if !inv.has(partitionsFlag) {
 		return inv.usageErrorf("how many partitions? Pass --partitions")
 	}
 	assignment, err := readAssignment(inv)
@@ -134,8 +141,8 @@ func alterTopic(inv *invocation) error {
 	}
 
 	request := command.AddPartitions{
-		Topic:      inv.text("topic"),
-		Total:      inv.number("partitions", 0),
+		Topic:      inv.get(topicFlag),
+		Total:      inv.get(partitionsFlag),
 		Assignment: assignment,
 	}
 	return runTopicChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.AddPartitions(request) })
@@ -144,7 +151,7 @@ func alterTopic(inv *invocation) error {
 // runTopicChange is runZnodeChange for a change that only adds partitions to the topic in --topic.
 func runTopicChange(inv *invocation, plan admin.PlanFunc) error {
 	return runOperation(inv, func(a *admin.Administrator) (*admin.Operation, error) {
-		return a.PrepareForTopic(inv.text("topic"), plan)
+		return a.PrepareForTopic(inv.get(topicFlag), plan)
 	})
 }
 
@@ -154,7 +161,7 @@ const maxSharedRoundAge = 10 * time.Second
 // newDeleter returns a function that deletes one topic. Its calls share their queries of the brokers.
 func newDeleter(inv *invocation) func(topic string) error {
 	round := &admin.SharedRound{MaxAge: maxSharedRoundAge}
-	if inv.has("dry-run") { // nothing is written, so there is no reason to look again
+	if inv.has(dryRunFlag) { // nothing is written, so there is no reason to look again
 		round.MaxAge = math.MaxInt64
 	}
 
@@ -170,11 +177,11 @@ func newDeleter(inv *invocation) func(topic string) error {
 
 // deleteTopics deletes the topics one after the other, or cancels their deletions.
 func deleteTopics(inv *invocation) error {
-	topics := inv.flagValues["topic"]
+	topics := inv.get(topicsToDeleteFlag)
 
 	// Cancelling forces a new controller, which would resume any deletion that is still requested.
 	// So all of them are cancelled in one change.
-	if inv.has("cancel") {
+	if inv.has(cancelFlag) {
 		return runZnodeChange(inv, func(p *admin.Planner) (*admin.Plan, error) { return p.CancelDeletion(topics...) })
 	}
 
@@ -218,15 +225,10 @@ func checkDeletable(inv *invocation, topics []string) error {
 	})
 }
 
-func assignmentFlag() anyFlag {
-	const usage = "assign replicas manually, with colons between brokers and commas between partitions"
-	return stringFlag("replica-assignment", "1:2,2:3", usage).withNormalizer(trimComma)
-}
-
 // readAssignment returns each partition's replicas from --replica-assignment, or nil without that
 // flag. The format is that of Kafka's tools.
 func readAssignment(inv *invocation) ([][]int32, error) {
-	text := inv.text("replica-assignment")
+	text := inv.get(assignmentFlag)
 	if text == "" {
 		return nil, nil
 	}
@@ -245,12 +247,12 @@ func readAssignment(inv *invocation) ([][]int32, error) {
 
 // readTopicConfigs returns the configs in --config, or nil without that flag.
 func readTopicConfigs(inv *invocation) (map[string]string, error) {
-	if !inv.has("config") {
+	if !inv.has(configFlag) {
 		return nil, nil
 	}
 
 	configs := map[string]string{}
-	for _, pair := range inv.flagValues["config"] {
+	for _, pair := range inv.get(configFlag) {
 		key, value, err := model.ParseSetting(pair)
 		if err != nil {
 			return nil, inv.usageErrorf("--config %s: must be KEY=VALUE", pair)
