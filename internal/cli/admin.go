@@ -16,7 +16,7 @@ func adminCommand() *cobra.Command {
 With --headless, there is no way to confirm, so nothing is written. An unclean election, and cancelling or replacing a reassignment, need a connection to the brokers.`,
 		Example: `  kstate admin --zookeeper zk1:2181/kafka`,
 		RunE:    handler(runAdmin),
-	}, zookeeperFlags, auditAndSettingsFlags, recordingFlags(), controllerRequestFlags, dashboardFlags())
+	}, zookeeperFlags, auditAndSettingsFlags, recordingFlags, controllerRequestFlags, dashboardFlags)
 }
 
 func runAdmin(inv *invocation) error {

@@ -51,7 +51,7 @@ const brokerPollInterval = 5 * time.Second
 // newPoller returns the poller that queries the brokers for the dashboard, and its prober. The operator
 // can turn the poller on and off with a key.
 func newPoller(inv *invocation) (*analysis.Poller, *probe.Prober, error) {
-	if inv.has("headless") && slices.ContainsFunc(queryOnlyFlagNames, inv.onCommandLine) {
+	if inv.has(headlessFlag) && slices.ContainsFunc(queryOnlyFlagNames, inv.onCommandLine) {
 		return nil, nil, inv.usageErrorf(msgQueriesNeedDashboard)
 	}
 	prober, err := newProber(inv)

@@ -33,7 +33,7 @@ var zookeeperOnlyFlag = boolFlag("zookeeper-only",
 
 func queryModeOf(inv *invocation) queryMode {
 	// A listing of znodes has no use for the responses, and a headless dashboard can't show them.
-	needsRequest := commandName(inv.command) == "state" || inv.has("headless")
+	needsRequest := commandName(inv.command) == "state" || inv.has(headlessFlag)
 
 	switch {
 	case !inv.accepts(askBrokersFlag):

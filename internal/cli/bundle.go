@@ -2,7 +2,6 @@ package cli
 
 import (
 	"cmp"
-	"fmt"
 	"io"
 	"os"
 	"time"
@@ -14,11 +13,16 @@ import (
 	"kstate/internal/util/shell"
 )
 
-// The defaults and limits for the history in a bundle.
-const (
-	bundleMB          = 512
-	defaultBundleSpan = 15 * time.Minute
-	maxBundleSpan     = (1 << 20) * time.Minute // about two years
+// maxBundleSpan is the most history that a bundle may be asked for.
+const maxBundleSpan = (1 << 20) * time.Minute // about two years
+
+var (
+	minutesFlag = durationFlag("minutes", inMinutes, time.Second, maxBundleSpan,
+		"how much history to include, counting back from the last record (default {default})").
+		withDefault(15 * time.Minute)
+	bundleHistorySizeFlag = historySizeFlag.withDefault(512).
+				withUsage("memory limit for the history (default {default})")
+	maskFlag = commaSeparated(choiceFlag("mask", "NAMES", []string{"hosts", "topics"}, "anonymize host or topic names"))
 )
 
 func bundleCommand() *cobra.Command {
@@ -33,11 +37,9 @@ A bundle never contains secrets, users, tokens or ACLs. --mask hosts replaces th
 		RunE: handler(runBundle),
 	},
 		sourceFlags,
-		fileFlag("journal", "FILE", "read the history from this recording; if no cluster is specified, also read the tree from it"),
-		durationFlag("minutes", inMinutes, time.Second, maxBundleSpan, "how much history to include, counting back from the last record (default 15m)"),
-		megabytesFlag("history-size", fmt.Sprintf("memory limit for the history (default %d)", bundleMB)),
-		commaSeparated(choiceFlag("mask", "NAMES", []string{"hosts", "topics"}, "anonymize host or topic names")),
-		fileFlag("out", "FILE", "file to write (default kstate-bundle-TIME.zip)"))
+		journalFlag.withUsage("read the history from this recording; if no cluster is specified, also read the tree from it"),
+		minutesFlag, bundleHistorySizeFlag, maskFlag,
+		outFlag.withUsage("file to write (default kstate-bundle-TIME.zip)"))
 }
 
 func runBundle(inv *invocation) error {
@@ -49,12 +51,12 @@ func runBundle(inv *invocation) error {
 	}
 
 	opt := replay.BundleOptions{
-		Last:  inv.duration("minutes", defaultBundleSpan),
-		Bytes: inv.sizeInBytes("history-size", bundleMB),
+		Last:  inv.get(minutesFlag),
+		Bytes: inv.get(bundleHistorySizeFlag).inBytes(),
 		Versions: replay.Versions{
 			Kstate: version(),
 			Made:   now.UnixMilli(),
-			Masked: append([]string{}, inv.flagValues["mask"]...), // never nil, for the sake of JSON
+			Masked: append([]string{}, inv.get(maskFlag)...), // never nil, for the sake of JSON
 		},
 	}
 	if err := addBundleSources(inv, &opt); err != nil {
@@ -90,9 +92,9 @@ func runBundle(inv *invocation) error {
 // Without opt.Cluster, the history supplies the tree too.
 func addBundleSources(inv *invocation, opt *replay.BundleOptions) error {
 	var err error
-	treeFromJournal := inv.has("journal") && countSourceFlags(inv) == 0 && !inv.has(atFlag)
+	treeFromJournal := inv.has(journalFlag) && countSourceFlags(inv) == 0 && !inv.has(atFlag)
 	switch {
-	case inv.has(zookeeperDataFlag) && !inv.has("journal"): // the data supplies both
+	case inv.has(zookeeperDataFlag) && !inv.has(journalFlag): // the data supplies both
 		err = cmp.Or(checkOneSource(inv), checkChroot(inv))
 		opt.Past = &replay.PastOptions{
 			Data:          inv.inputFiles(inv.get(zookeeperDataFlag)),
@@ -105,8 +107,8 @@ func addBundleSources(inv *invocation, opt *replay.BundleOptions) error {
 		return err
 	}
 
-	if inv.has("journal") {
-		opt.Past = &replay.PastOptions{File: inv.inputFile(inv.text("journal"))}
+	if inv.has(journalFlag) {
+		opt.Past = &replay.PastOptions{File: inv.inputFile(inv.get(journalFlag))}
 	}
 	if opt.Cluster == nil {
 		if opt.Past.Given, err = analysisSettings(inv); err != nil {
@@ -130,9 +132,9 @@ func addBundleSources(inv *invocation, opt *replay.BundleOptions) error {
 // checkBundleOut is like checkOut, but also rejects a file that the command is going to read.
 func checkBundleOut(inv *invocation, name string) error {
 	out, _ := os.Stat(name) // nil if the file doesn't exist, which SameFile allows
-	for _, flag := range []string{"journal", "tree"} {
-		if in, err := os.Stat(inv.text(flag)); err == nil && os.SameFile(in, out) {
-			return inv.usageErrorf("--out %s would replace the file in --%s", name, flag)
+	for _, flag := range []*flagHandle[string]{journalFlag, treeFlag} {
+		if in, err := os.Stat(inv.get(flag)); err == nil && os.SameFile(in, out) {
+			return inv.usageErrorf("--out %s would replace the file in --%s", name, flag.Name())
 		}
 	}
 	return checkOut(name)

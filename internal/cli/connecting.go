@@ -21,7 +21,7 @@ const quitKeyDelay = 500 * time.Millisecond
 // ZooKeeper. It prints each server's first failure at once, and lets the q key cancel the command.
 // To do so, it replaces opt.OnState and inv.ctx. Call done when the attempt to connect is over.
 func showConnecting(inv *invocation, opt *zkwatch.Options) (done func()) {
-	hasDashboard := inv.accepts("headless")
+	hasDashboard := inv.accepts(headlessFlag)
 	if !hasDashboard || !term.IsTerminal(inv.console.err) {
 		return func() {}
 	}
@@ -30,7 +30,7 @@ func showConnecting(inv *invocation, opt *zkwatch.Options) (done func()) {
 
 	// A headless command must not read keys, because it may be running in the background.
 	cancelKey := "Ctrl-C"
-	if in, _ := inv.console.in.(*os.File); in != nil && term.IsTerminal(in) && !inv.has("headless") {
+	if in, _ := inv.console.in.(*os.File); in != nil && term.IsTerminal(in) && !inv.has(headlessFlag) {
 		cancelKey = "q"
 		m.keyboard = in
 	}

@@ -20,20 +20,37 @@ import (
 	"kstate/zkwatch"
 )
 
-// How long a paused controller waits for a keypress before it resumes, unless --dead-man is given.
-const (
-	defaultPauseLimit = 20 * time.Second
-
-	// ownRequestPauseLimit applies instead while only the operator's own request is waiting. Reading one
-	// step can take half a minute.
-	ownRequestPauseLimit = 2 * time.Minute
-)
+// ownRequestPauseLimit replaces the default of --dead-man while only the operator's own request is
+// waiting. Reading one step can take half a minute.
+const ownRequestPauseLimit = 2 * time.Minute
 
 // controlFixes are the fixes that are on by default, because a real cluster must not suffer these bugs.
 var controlFixes = engine.Fixes{ClearBatches: true, GhostStates: true, NonLeaderISR: true}
 
 // firstFreeID is the app.ControlOptions.ID that lets the controller choose its own broker id.
 const firstFreeID = -1
+
+var (
+	listenerFlag = repeated(stringFlag("listener", "NAME://HOST:PORT",
+		"address where brokers and clients can reach kstate (NAME defaults to PLAINTEXT)"))
+	idFlag = intFlag("id", "N", 0, unbounded,
+		"kstate's broker id, which must not be in use (default: the first free id, starting at 1000)").
+		withDefault(firstFreeID)
+	takeOverFlag = boolFlag("take-over",
+		"print the takeover plan, become the controller without asking, and run in every later election")
+	interBrokerProtocolFlag = stringFlag("inter-broker-protocol", "V",
+		"inter.broker.protocol.version (default: the version the brokers use)")
+	authorizationFlag = fileFlag("authorization", "FILE",
+		"authorization rules, written as kafka-acls options (default: the ACLs in ZooKeeper if authorizer.class.name is set; otherwise the brokers must have no authorizer)")
+	allowFaultsFlag = boolFlag("allow-faults",
+		"enable fault injection (ZooKeeper errors, session expiry, and held, dropped or altered responses); never use this on a cluster that matters")
+	deadManFlag = durationFlag("dead-man", inSeconds, 0, unbounded*time.Second,
+		"resume a paused controller after this long without a keypress "+
+			"(0: never). A broker's death still ends a pause, except at a breakpoint "+
+			"(default: "+shortDuration(ownRequestPauseLimit)+" for your own request, otherwise {default})").
+		withDefault(20 * time.Second)
+	controlFixFlag = fixFlag.withDefault(controlFixes.String())
+)
 
 func controlCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
@@ -56,22 +73,13 @@ kstate takes the controller's configuration from the brokers; --properties and -
   kstate control --take-over --paused --zookeeper zk1:2181/kafka --listener kstate-host:9092`,
 		RunE: handler(runControl),
 	},
-		zookeeperFlags,
-		repeated(stringFlag("listener", "NAME://HOST:PORT", "address where brokers and clients can reach kstate (NAME defaults to PLAINTEXT)")),
-		intFlag("id", "N", 0, unbounded, "kstate's broker id, which must not be in use (default: the first free id, starting at 1000)"),
-		boolFlag("take-over", "print the takeover plan, become the controller without asking, and run in every later election"),
+		zookeeperFlags, listenerFlag, idFlag, takeOverFlag,
 		acceptDataLossFlag.withUsage("with --take-over, go ahead even if the takeover can lose data"),
-		stringFlag("inter-broker-protocol", "V", "inter.broker.protocol.version (default: the version the brokers use)"),
+		interBrokerProtocolFlag,
 		propertiesFlag.withUsage("a broker's server.properties, which supplies the ZooKeeper address and the TLS, listener security and controller settings"),
-		overrideFlag,
-		auditLogFlag,
-		fileFlag("authorization", "FILE", "authorization rules, written as kafka-acls options (default: the ACLs in ZooKeeper if authorizer.class.name is set; otherwise the brokers must have no authorizer)"),
-		boolFlag("paused", "pause as soon as kstate has taken over"),
-		boolFlag("allow-faults", "enable fault injection (ZooKeeper errors, session expiry, and held, dropped or altered responses); never use this on a cluster that matters"),
-		durationFlag("dead-man", inSeconds, 0, unbounded*time.Second, "resume a paused controller after this long without a keypress "+
-			"(0: never). A broker's death still ends a pause, except at a breakpoint "+
-			"(default: 2m for your own request, otherwise 20s)"),
-		fixFlag(controlFixes), brokerQueryFlags, recordingFlags(), dashboardFlags())
+		overrideFlag, auditLogFlag, authorizationFlag,
+		pausedFlag.withUsage("pause as soon as kstate has taken over"),
+		allowFaultsFlag, deadManFlag, controlFixFlag, brokerQueryFlags, recordingFlags, dashboardFlags)
 }
 
 func runControl(inv *invocation) error {
@@ -107,7 +115,7 @@ func runControl(inv *invocation) error {
 	signal.Ignore(syscall.SIGPIPE)
 	setGCPercent(controlGCPercent)
 
-	if inv.has("headless") {
+	if inv.has(headlessFlag) {
 		return control.Run(inv.ctx, nil)
 	}
 
@@ -126,22 +134,22 @@ func controlOptions(inv *invocation) (app.ControlOptions, error) {
 	opt := app.ControlOptions{
 		Settings:    settings,
 		Context:     inv.savedContext.name,
-		ID:          int32(inv.number("id", firstFreeID)),
-		TakeOver:    inv.has("take-over"),
-		Paused:      inv.has("paused"),
-		AllowFaults: inv.has("allow-faults"),
-		DeadMan:     inv.duration("dead-man", defaultPauseLimit),
+		ID:          int32(inv.get(idFlag)),
+		TakeOver:    inv.has(takeOverFlag),
+		Paused:      inv.has(pausedFlag),
+		AllowFaults: inv.has(allowFaultsFlag),
+		DeadMan:     inv.get(deadManFlag),
 		Journal:     journalOptions(inv),
 		AuditLog:    inv.get(auditLogFlag),
 		Say:         inv.notify,
 
 		AcceptDataLoss: inv.has(acceptDataLossFlag),
 	}
-	if !inv.has("dead-man") {
+	if !inv.has(deadManFlag) {
 		opt.ReadingTime = ownRequestPauseLimit
 	}
 
-	if opt.Time, err = historyOptions(inv, liveHistoryMB, noBreakpointFile); err != nil {
+	if opt.Time, err = historyOptions(inv, historySizeFlag, noBreakpointFile); err != nil {
 		return opt, err
 	}
 	if opt.Poller, opt.Probe, err = newPoller(inv); err != nil {
@@ -192,7 +200,7 @@ func controlledZooKeeper(inv *invocation, settings *config.Controller) (zkwatch.
 // readAuthorizationRules reads the file in --authorization. Without that flag it returns nil, and
 // the authorizer in the broker settings applies.
 func readAuthorizationRules(inv *invocation, settings *config.Controller) (*security.Rules, error) {
-	name := inv.text("authorization")
+	name := inv.get(authorizationFlag)
 	if name == "" {
 		return nil, nil
 	}

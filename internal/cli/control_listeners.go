@@ -28,7 +28,7 @@ const (
 func parseListeners(inv *invocation, settings *config.Controller) ([]env.Listener, error) {
 	var listeners []env.Listener
 	var names, unmappedNames, problems []string
-	for _, text := range inv.flagValues["listener"] {
+	for _, text := range inv.get(listenerFlag) {
 		listener, err := parseListener(inv, text)
 		if err != nil {
 			return nil, err

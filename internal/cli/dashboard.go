@@ -16,20 +16,21 @@ import (
 	"kstate/ui"
 )
 
-// dashboardFlags returns the flags of all commands with a dashboard.
-func dashboardFlags() flags {
-	return joinFlags(
-		boolFlag("headless", "run without a terminal"),
-		repeated(stringFlag("break", "CONDITION", "set a breakpoint, such as state=OfflinePartition or method=onPartitionDeletion")),
-		fileFlag("breakpoints", "FILE", "load breakpoints from this file and save changes to it"),
-		megabytesFlag("history-size", fmt.Sprintf("memory limit for the history (default %d, or %d in a replay)", liveHistoryMB, replayHistoryMB)),
-		boolFlag("no-color", "disable colour (same as setting NO_COLOR)"),
-		choiceFlag("colors", "PALETTE", ui.Palettes, "colour palette: normal, red-green or blue-yellow (the last two are for colour blindness)"),
-		choiceFlag("background", "SHADE", []string{"dark", "light"}, "terminal background: dark or light (default: auto-detect)"),
-		boolFlag("ascii", "use only ASCII characters (the default if the terminal cannot draw the symbols)"),
-		boolFlag("no-mouse", "don't capture the mouse"),
-		boolFlag("no-motion", "disable animation in the state graphs"))
-}
+var (
+	headlessFlag = boolFlag("headless", "run without a terminal")
+	breakFlag    = repeated(stringFlag("break", "CONDITION",
+		"set a breakpoint, such as state=OfflinePartition or method=onPartitionDeletion"))
+	breakpointsFlag = fileFlag("breakpoints", "FILE", "load breakpoints from this file and save changes to it")
+	noColorFlag     = boolFlag("no-color", "disable colour (same as setting NO_COLOR)")
+	colorsFlag      = choiceFlag("colors", "PALETTE", ui.Palettes,
+		"colour palette: normal, red-green or blue-yellow (the last two are for colour blindness)")
+	backgroundFlag = choiceFlag("background", "SHADE", []string{"dark", "light"},
+		"terminal background: dark or light (default: auto-detect)")
+	asciiFlag = boolFlag("ascii",
+		"use only ASCII characters (the default if the terminal cannot draw the symbols)")
+	noMouseFlag  = boolFlag("no-mouse", "don't capture the mouse")
+	noMotionFlag = boolFlag("no-motion", "disable animation in the state graphs")
+)
 
 // The defaults of --history-size, for a live dashboard and for a replay.
 const (
@@ -37,29 +38,42 @@ const (
 	replayHistoryMB = 512
 )
 
+var (
+	historySizeFlag = megabytesFlag("history-size",
+		fmt.Sprintf("memory limit for the history (default %d, or %d in a replay)", liveHistoryMB, replayHistoryMB)).
+		withDefault(liveHistoryMB)
+	replayHistorySizeFlag = historySizeFlag.withDefault(replayHistoryMB)
+)
+
+// dashboardFlags are the flags of all commands with a dashboard.
+var dashboardFlags = flags{
+	headlessFlag, breakFlag, breakpointsFlag, historySizeFlag, noColorFlag, colorsFlag, backgroundFlag, asciiFlag,
+	noMouseFlag, noMotionFlag,
+}
+
 // noBreakpointFile tells historyOptions to save breakpoints only if --breakpoints names a file.
 const noBreakpointFile = ""
 
-// historyOptions reads the flags for the dashboard's history and breakpoints. defaultMB is the default
-// of --history-size, and defaultFile that of --breakpoints.
-func historyOptions(inv *invocation, defaultMB int, defaultFile string) (app.TimeOptions, error) {
-	if inv.has("headless") {
-		if inv.hasAny("break", "breakpoints") {
+// historyOptions reads the flags for the dashboard's history and breakpoints. sizeFlag is the command's
+// variant of --history-size, and defaultFile is the default of --breakpoints.
+func historyOptions(inv *invocation, sizeFlag *flagHandle[megabytes], defaultFile string) (app.TimeOptions, error) {
+	if inv.has(headlessFlag) {
+		if inv.hasAny(breakFlag, breakpointsFlag) {
 			return app.TimeOptions{}, inv.usageErrorf("breakpoints need the dashboard, because there is no other way to continue")
 		}
 		return app.TimeOptions{}, nil
 	}
 
 	opt := app.TimeOptions{
-		HistoryBytes: inv.sizeInBytes("history-size", defaultMB),
+		HistoryBytes: inv.get(sizeFlag).inBytes(),
 		Breakpoints:  &debugger.Breakpoints{},
 	}
-	if file := cmp.Or(inv.text("breakpoints"), defaultFile); file != "" {
+	if file := cmp.Or(inv.get(breakpointsFlag), defaultFile); file != "" {
 		if err := opt.Breakpoints.PersistTo(file); err != nil {
 			return opt, err
 		}
 	}
-	for _, condition := range inv.flagValues["break"] {
+	for _, condition := range inv.get(breakFlag) {
 		request := command.SetBreakpoint{Breakpoint: command.Breakpoint{When: condition}}
 		if err := opt.Breakpoints.Set(request); err != nil {
 			return opt, inv.usageErrorf("--break %s: %v", condition, err)
@@ -71,7 +85,8 @@ func historyOptions(inv *invocation, defaultMB int, defaultFile string) (app.Tim
 // runInChild runs a command that opens the dashboard in a child process, so that the terminal stays
 // usable if the child crashes or is killed. If ran is false, this process has to run the command.
 func runInChild(inv *invocation) (ran bool, err error) {
-	opensDashboard := inv.accepts("headless") && !inv.hasAny("headless", jsonFlag) && term.IsTerminal(inv.console.out)
+	opensDashboard := inv.accepts(headlessFlag) && !inv.hasAny(headlessFlag, jsonFlag) &&
+		term.IsTerminal(inv.console.out)
 	if !opensDashboard {
 		return false, nil
 	}
@@ -86,7 +101,7 @@ func runInChild(inv *invocation) (ran bool, err error) {
 // requireTerminal returns an error if nobody could see the dashboard. Call it before anything
 // starts, because a controller without a screen can't be stopped with a key.
 func requireTerminal(inv *invocation) error {
-	if inv.has("headless") || term.IsTerminal(inv.console.out) {
+	if inv.has(headlessFlag) || term.IsTerminal(inv.console.out) {
 		return nil
 	}
 
@@ -118,12 +133,12 @@ func showDashboardUntil(ctx context.Context, inv *invocation, screen app.Screen)
 	err := ui.Run(ctx, ui.Options{
 		Frames:       screen.Frames,
 		Submit:       screen.Submit,
-		NoColor:      inv.has("no-color"),
-		Palette:      inv.text("colors"),
-		Background:   inv.text("background"),
-		ASCII:        inv.has("ascii") || term.OnlyASCII(),
-		NoMouse:      inv.has("no-mouse"),
-		NoMotion:     inv.has("no-motion"),
+		NoColor:      inv.has(noColorFlag),
+		Palette:      inv.get(colorsFlag),
+		Background:   inv.get(backgroundFlag),
+		ASCII:        inv.has(asciiFlag) || term.OnlyASCII(),
+		NoMouse:      inv.has(noMouseFlag),
+		NoMotion:     inv.has(noMotionFlag),
 		ClusterFlags: dashboardArguments(inv),
 	})
 	if errors.Is(err, context.Canceled) || errors.Is(err, ui.ErrHangup) {
@@ -137,11 +152,11 @@ func showDashboardUntil(ctx context.Context, inv *invocation, screen app.Screen)
 func openStateChangeLog(inv *invocation) (log io.Writer, closeLog func() error, err error) {
 	nothingToClose := func() error { return nil }
 
-	path := inv.text("state-change-log")
+	path := inv.get(stateChangeLogFlag)
 	switch {
 	case path == "":
 		return nil, nothingToClose, nil
-	case path == "-" && !inv.has("headless"):
+	case path == "-" && !inv.has(headlessFlag):
 		return nil, nil, inv.usageErrorf("--state-change-log -: the dashboard already uses standard output; pass a file, or --headless")
 	case path == "-":
 		return inv.console.out, nothingToClose, nil

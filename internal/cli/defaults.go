@@ -92,11 +92,11 @@ func (inv *invocation) liveAddressFlag() (name string, live bool) {
 	if !inv.accepts(contextFlag) {
 		return "", false
 	}
-	if inv.accepts("fork") {
-		return "fork", inv.has("fork") || inv.hasContextFlag()
+	if inv.accepts(forkFlag) {
+		return "fork", inv.has(forkFlag) || inv.hasContextFlag()
 	}
 
-	bundlesJournal := commandName(inv.command) == "bundle" && inv.has("journal")
+	bundlesJournal := commandName(inv.command) == "bundle" && inv.has(journalFlag)
 	treeFromJournal := bundlesJournal && !inv.has(zookeeperFlag) && !inv.hasContextFlag()
 	readsFiles := inv.hasAny(treeFlag, zookeeperDataFlag) || treeFromJournal
 	return "zookeeper", !readsFiles

@@ -17,5 +17,8 @@ var (
 	limitFlag = intFlag("limit", "N", 0, unbounded, "")
 	outFlag   = fileFlag("out", "FILE", "")
 
+	// How to run.
+	pausedFlag  = boolFlag("paused", "")
+	seedFlag    = intFlag("seed", "N", 0, unbounded, "")
 	timeoutFlag = durationFlag("timeout", inMilliseconds, 0, maxTimeout, "")
 )

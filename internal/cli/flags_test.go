@@ -24,12 +24,14 @@ func TestDurationsTakeUnits(t *testing.T) {
 		"bundle --minutes 1h":          time.Hour,
 		"lab --zookeeper-tick 1s":      time.Second,
 	}
+	durationFlags := flags{timeoutFlag, pauseFlag, deadManFlag, zookeeperTimeoutFlag, minutesFlag, zookeeperTickFlag}
 	for line, want := range wantByLine {
 		c, args, _ := commands().Find(strings.Fields(line))
 		if err := c.ParseFlags(args); err != nil {
 			t.Fatalf("%s: %v", line, err)
 		}
-		if got := newInvocation(c, nil).duration(strings.TrimPrefix(args[0], "--"), 0); got != want {
+		f := durationFlags.find(strings.TrimPrefix(args[0], "--")).(*flagHandle[time.Duration])
+		if got := newInvocation(c, nil).get(f); got != want {
 			t.Errorf("%s: got %v, want %v", line, got, want)
 		}
 	}

@@ -43,7 +43,7 @@ func helpTopics() []helpTopic {
 			name:    "dashboard",
 			summary: "Display, breakpoints and recording",
 			text:    dashboardHelp,
-			flags:   newPFlags(dashboardFlags(), recordingFlags()),
+			flags:   newPFlags(dashboardFlags, recordingFlags),
 		},
 		{
 			name:    "filters",

@@ -33,7 +33,7 @@ With --json, each line is an object with the fields "at" (milliseconds since 197
 		Example: `  kstate history partition orders-3 --zookeeper-data /var/lib/zookeeper
   kstate history partition orders-3 broker-*/state-change.log*`,
 		RunE: queryHandler(runPartitionHistory),
-	}, replayInputFlags(), jsonFlags)
+	}, replayInputFlags, jsonFlags)
 }
 
 func runPartitionHistory(inv *invocation) error {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kstate/engine"
 	"kstate/internal/app"
 	"kstate/internal/lab"
 	"kstate/internal/util/shell"
@@ -20,10 +19,8 @@ import (
 // kstate's controller. It starts with sample topics, with a scenario (lab_scenario.go), or with a
 // copy of another cluster (lab_fork.go). It can also use an existing ZooKeeper server (lab_host.go).
 
-// The default and the limits of the built-in ZooKeeper's tickTime.
+// The limits of the built-in ZooKeeper's tickTime.
 const (
-	defaultTick = 2 * time.Second
-
 	// A session may expire after two ticks of silence. With shorter ticks, a busy machine could
 	// cause that.
 	minTick = 50 * time.Millisecond
@@ -43,9 +40,22 @@ const maxBrokers = 200
 // default name, "unclean", but on the screen a partition called unclean-0 would look like an alarm.
 const riskyTopic = "visits"
 
-// labDataFlag is a directory that the lab writes to, whereas other commands read --zookeeper-data.
-var labDataFlag = dirFlag(zookeeperDataFlag.Name(), "DIR",
-	"store the lab's own data and breakpoints in this directory, and resume from it on the next start")
+var (
+	brokersFlag = intFlag("brokers", "N", 0, maxBrokers,
+		"number of brokers to start (default {default}); 0 starts only ZooKeeper").
+		withDefault(defaultLabBrokers)
+	forkFlag = serversFlag("fork", "HOST:PORT[,...]/CHROOT",
+		"start from a copy of a live cluster without modifying it; simulated brokers replace the real ones")
+	zookeeperPortFlag = intFlag("zookeeper-port", "N", 0, maxPort,
+		"port for the built-in ZooKeeper (default 0: any free port)")
+	zookeeperTickFlag = durationFlag("zookeeper-tick", inMilliseconds, minTick, maxTick,
+		"tickTime for the built-in ZooKeeper (default {default})").
+		withDefault(2 * time.Second)
+
+	// labDataFlag is a directory that the lab writes to, whereas other commands read --zookeeper-data.
+	labDataFlag = dirFlag(zookeeperDataFlag.Name(), "DIR",
+		"store the lab's own data and breakpoints in this directory, and resume from it on the next start")
+)
 
 func labCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
@@ -61,19 +71,17 @@ SCENARIO is a file or one of the names shown by --list. The lab sets up the scen
   kstate lab --fork zk1:2181/kafka`,
 		RunE: handler(runLab),
 	},
-		intFlag("brokers", "N", 0, maxBrokers, "number of brokers to start (default 3); 0 starts only ZooKeeper"),
+		brokersFlag,
 		listFlag.withUsage("list the built-in scenarios"),
-		intFlag("seed", "N", 0, unbounded, "random seed for the cluster id, topic ids and replication speed (default 0: random)"),
-		boolFlag("paused", "pause before the controller's first step"),
+		seedFlag.withUsage("random seed for the cluster id, topic ids and replication speed (default 0: random)"),
+		pausedFlag.withUsage("pause before the controller's first step"),
 		treeFlag.withUsage("start from a tree file; simulated brokers replace the registered ones"),
-		serversFlag("fork", "HOST:PORT[,...]/CHROOT", "start from a copy of a live cluster without modifying it; simulated brokers replace the real ones"),
+		forkFlag,
 		zookeeperFlag.withPlaceholder("HOST:PORT[,...]").
 			withUsage("run on this ZooKeeper instead of the built-in one, in a new znode that is removed on exit"),
 		yesFlag.withUsage("with --zookeeper, create the lab's znode without asking"),
-		intFlag("zookeeper-port", "N", 0, maxPort, "port for the built-in ZooKeeper (default 0: any free port)"),
-		durationFlag("zookeeper-tick", inMilliseconds, minTick, maxTick, "tickTime for the built-in ZooKeeper (default 2s)"),
-		labDataFlag,
-		settingsFlags, fixFlag(engine.Fixes{}), recordingFlags(), dashboardFlags(), forkFlags)
+		zookeeperPortFlag, zookeeperTickFlag, labDataFlag, settingsFlags, fixFlag, recordingFlags, dashboardFlags,
+		forkFlags)
 }
 
 func runLab(inv *invocation) error {
@@ -105,7 +113,7 @@ func runLab(inv *invocation) error {
 			return err
 		}
 	}
-	if inv.has("fork") {
+	if inv.has(forkFlag) {
 		if err := copyCluster(inv, &opt); err != nil {
 			return err
 		}
@@ -126,8 +134,8 @@ func runLab(inv *invocation) error {
 
 // labOptions reads and validates the flags and the scenario. It doesn't copy a cluster yet.
 func labOptions(inv *invocation) (app.LabOptions, error) {
-	opt := app.LabOptions{Cluster: labClusterOptions(inv), Paused: inv.has("paused"), Journal: journalOptions(inv)}
-	if inv.has("journal") && opt.Cluster.Brokers == 0 {
+	opt := app.LabOptions{Cluster: labClusterOptions(inv), Paused: inv.has(pausedFlag), Journal: journalOptions(inv)}
+	if inv.has(journalFlag) && opt.Cluster.Brokers == 0 {
 		return opt, inv.usageErrorf("--journal: without brokers there is no controller to record")
 	}
 	if err := checkLabSourceFlags(inv); err != nil {
@@ -147,7 +155,7 @@ func labOptions(inv *invocation) (app.LabOptions, error) {
 	if opt.Scenario, err = scenarioOf(inv); err != nil {
 		return opt, err
 	}
-	if opt.Fix, err = readFixes(inv, engine.Fixes{}); err != nil {
+	if opt.Fix, err = readFixes(inv, fixFlag); err != nil {
 		return opt, err
 	}
 
@@ -155,7 +163,7 @@ func labOptions(inv *invocation) (app.LabOptions, error) {
 	if dir := opt.Cluster.DataDir; dir != "" {
 		breakpointFile = filepath.Join(dir, "breakpoints.json")
 	}
-	opt.Time, err = historyOptions(inv, liveHistoryMB, breakpointFile)
+	opt.Time, err = historyOptions(inv, historySizeFlag, breakpointFile)
 	return opt, err
 }
 
@@ -177,11 +185,11 @@ func checkLabDataDir(dir string) error {
 // labClusterOptions reads the flags for the lab's ZooKeeper and brokers.
 func labClusterOptions(inv *invocation) lab.Options {
 	cluster := lab.Options{
-		Brokers:  inv.number("brokers", defaultLabBrokers),
-		Seed:     uint64(inv.number("seed", 0)),
-		Port:     inv.number("zookeeper-port", 0),
+		Brokers:  inv.get(brokersFlag),
+		Seed:     uint64(inv.get(seedFlag)),
+		Port:     inv.get(zookeeperPortFlag),
 		DataDir:  inv.get(labDataFlag),
-		TickTime: inv.duration("zookeeper-tick", defaultTick),
+		TickTime: inv.get(zookeeperTickFlag),
 	}
 
 	// Without a seed, each lab gets its own id, so that a context or a saved order can tell labs apart.
@@ -192,10 +200,10 @@ func labClusterOptions(inv *invocation) lab.Options {
 	}
 
 	// Without a dashboard and its log, the cluster's messages go to standard error.
-	if inv.has("headless") || cluster.Brokers == 0 {
+	if inv.has(headlessFlag) || cluster.Brokers == 0 {
 		cluster.Log = inv.notify
 	}
-	if !inv.has("headless") {
+	if !inv.has(headlessFlag) {
 		cluster.RiskyTopic = riskyTopic
 		cluster.Records = app.SampleRecords
 	}
@@ -204,7 +212,7 @@ func labClusterOptions(inv *invocation) lab.Options {
 
 // offersDemos reports whether the first screen offers the demos, which need the fresh sample topics.
 func offersDemos(inv *invocation, opt app.LabOptions) bool {
-	return !inv.has("headless") && opt.Scenario == nil && opt.Cluster.Znodes == nil && opt.Cluster.DataDir == ""
+	return !inv.has(headlessFlag) && opt.Scenario == nil && opt.Cluster.Znodes == nil && opt.Cluster.DataDir == ""
 }
 
 // serveLab runs a lab until the operator or a signal ends it.
@@ -216,7 +224,7 @@ func serveLab(inv *invocation, opt app.LabOptions) error {
 	defer func() { warnIfError(inv, running.Close()) }()
 	fmt.Fprintf(inv.console.err, "kstate: the lab's ZooKeeper is at %s\n", running.Cluster().Addr())
 
-	if inv.has("headless") {
+	if inv.has(headlessFlag) {
 		if err := running.AwaitSetup(); err != nil {
 			return err
 		}

@@ -36,11 +36,11 @@ func checkLabSourceFlags(inv *invocation) error {
 		return inv.usageErrorf("--yes needs --zookeeper")
 	}
 
-	if inv.has("fork") {
+	if inv.has(forkFlag) {
 		if inv.has(treeFlag) {
 			return inv.usageErrorf("pass --fork or --tree, not both")
 		}
-		if inv.has("brokers") {
+		if inv.has(brokersFlag) {
 			return inv.usageErrorf("--brokers: with --fork, the lab has the brokers of the copied cluster")
 		}
 		return nil
@@ -70,7 +70,7 @@ func copyCluster(inv *invocation, opt *app.LabOptions) error {
 	// Once it has been read, the copy stays in memory for as long as the lab runs.
 	defer setGCPercent(labCopyGCPercent)
 
-	if inv.has("fork") {
+	if inv.has(forkFlag) {
 		var err error
 		opt.Cluster.Znodes, opt.ForkOf, err = forkCluster(inv)
 		return inv.interruptedOr(err)

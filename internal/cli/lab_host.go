@@ -134,9 +134,9 @@ func confirmHost(inv *invocation, address zkwatch.Address) error {
 // checkHostedLabFlags rejects the flags that can't be combined with --zookeeper. It also returns an
 // error if writes are forbidden.
 func checkHostedLabFlags(inv *invocation) error {
-	for _, name := range []string{"fork", "tree", "zookeeper-port", "zookeeper-tick", "zookeeper-data"} {
-		if inv.has(name) {
-			return inv.usageErrorf("pass --zookeeper or --%s, not both: --%[1]s needs the built-in ZooKeeper", name)
+	for _, f := range []anyFlag{forkFlag, treeFlag, zookeeperPortFlag, zookeeperTickFlag, labDataFlag} {
+		if inv.has(f) {
+			return inv.usageErrorf("pass --zookeeper or --%s, not both: --%[1]s needs the built-in ZooKeeper", f.Name())
 		}
 	}
 
@@ -166,7 +166,7 @@ func checkHostedLabFlags(inv *invocation) error {
 		return inv.usageErrorf(msgHostWithChroot, shell.Word(address.String()))
 	}
 
-	brokers := inv.number("brokers", defaultLabBrokers)
+	brokers := inv.get(brokersFlag)
 	if brokers == 0 {
 		return inv.usageErrorf("--brokers 0 runs only the built-in ZooKeeper, which --zookeeper replaces")
 	}

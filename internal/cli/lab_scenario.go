@@ -25,9 +25,9 @@ func scenarioOf(inv *invocation) (*script.Scenario, error) {
 	if len(inv.args) > 1 {
 		return nil, inv.usageErrorf("one scenario at a time: leave out %q", inv.args[1])
 	}
-	for _, flag := range []string{"brokers", "tree", "fork", "zookeeper-data"} {
-		if inv.has(flag) {
-			return nil, inv.usageErrorf("--%s: the scenario already describes its cluster", flag)
+	for _, f := range []anyFlag{brokersFlag, treeFlag, forkFlag, labDataFlag} {
+		if inv.has(f) {
+			return nil, inv.usageErrorf("--%s: the scenario already describes its cluster", f.Name())
 		}
 	}
 	return loadScenario(inv, inv.args[0])

@@ -20,7 +20,7 @@ func observeCommand() *cobra.Command {
 A controller that has not reacted to a change for 90 seconds is reported as unresponsive. The dashboard shows the progress of any ongoing KRaft migration. Pass --bootstrap-server to see each broker's mode as well.`,
 		Example: `  kstate observe --zookeeper zk1:2181,zk2:2181/kafka`,
 		RunE:    handler(runObserve),
-	}, zookeeperFlags, settingsFlags, brokerQueryFlags, recordingFlags(), dashboardFlags())
+	}, zookeeperFlags, settingsFlags, brokerQueryFlags, recordingFlags, dashboardFlags)
 }
 
 func runObserve(inv *invocation) error {
@@ -62,7 +62,7 @@ func runObserver(inv *invocation, opt app.ObserveOptions) error {
 	opt.Say = inv.notify
 
 	var err error
-	if opt.Time, err = historyOptions(inv, liveHistoryMB, noBreakpointFile); err != nil {
+	if opt.Time, err = historyOptions(inv, historySizeFlag, noBreakpointFile); err != nil {
 		return err
 	}
 	if opt.Brokers, err = optionalBrokerClient(inv); err != nil {
@@ -72,7 +72,7 @@ func runObserver(inv *invocation, opt app.ObserveOptions) error {
 		defer opt.Brokers.Close()
 	}
 
-	if inv.has("headless") {
+	if inv.has(headlessFlag) {
 		// A write to a closed pipe then returns an error, and the session can be closed properly.
 		signal.Ignore(syscall.SIGPIPE)
 		defer signal.Reset(syscall.SIGPIPE)

@@ -22,7 +22,7 @@ func (inv *invocation) showProgress() {
 		inv.ctx = progress.With(inv.ctx, &progress.Board{Show: inv.statusLine.Show})
 	}
 
-	runsUntilStopped := inv.has("headless") || commandName(inv.command) == "watch"
+	runsUntilStopped := inv.has(headlessFlag) || commandName(inv.command) == "watch"
 	if !runsUntilStopped {
 		inv.workingTask = progress.Begin(inv.ctx, "working", progress.Nothing)
 	}

@@ -19,6 +19,9 @@ import (
 // ZooKeeper's data. On a terminal it opens the dashboard, and otherwise it lists the records.
 // The lists are in replay_list.go. kstate history shares them, and the flags that select a recording.
 
+var transitionsFlag = boolFlag("transitions",
+	"with --zookeeper-data, list the cluster's state changes and the inferred controller steps instead of transactions")
+
 func replayCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "replay [FILE...]",
@@ -41,22 +44,24 @@ When reading ZooKeeper's data, kstate lists transactions by default. Pass --tran
   kstate replay --zookeeper-data /var/lib/zookeeper --json | jq 'select(.path == "/kafka/controller")'`,
 		RunE: handler(runReplay),
 	},
-		replayInputFlags(),
+		replayInputFlags,
 		atFlag.withUsage("open the dashboard at this moment (default: the end)"),
-		boolFlag("transitions", "with --zookeeper-data, list the cluster's state changes and the inferred controller steps instead of transactions"),
-		settingsFlags, jsonFlags, dashboardFlags())
+		transitionsFlag, settingsFlags, jsonFlags, dashboardFlags)
 }
 
-// replayInputFlags returns the flags that select a recording and a time range. replayInputOptions
-// reads them.
-func replayInputFlags() flags {
-	return joinFlags(
-		zookeeperDataFlag.withUsage("read the history from ZooKeeper's transaction logs"+zookeeperDataHelp),
-		chrootFlag.withUsage("with --zookeeper-data, the cluster's chroot"),
-		repeated(fileFlag("from-state-change-log", "FILE...", "read Kafka's logs from files, directories or archives in any layout or order, "+
-			"as with the FILE argument (-: standard input). Times without a zone take it from a broker's start in the logs, or else from TZ")),
-		momentFlag("from", "start time: "+source.MomentHelp+" (default: the beginning of the data)"),
-		momentFlag("to", "end time (default: the end of the data)"))
+var (
+	logFilesFlag = repeated(fileFlag("from-state-change-log", "FILE...",
+		"read Kafka's logs from files, directories or archives in any layout or order, "+
+			"as with the FILE argument (-: standard input). Times without a zone take it from a broker's start in the logs, or else from TZ"))
+	fromFlag = momentFlag("from", "start time: "+source.MomentHelp+" (default: the beginning of the data)")
+	toFlag   = momentFlag("to", "end time (default: the end of the data)")
+)
+
+// replayInputFlags select a recording and a time range. replayInputOptions reads them.
+var replayInputFlags = flags{
+	zookeeperDataFlag.withUsage("read the history from ZooKeeper's transaction logs" + zookeeperDataHelp),
+	chrootFlag.withUsage("with --zookeeper-data, the cluster's chroot"),
+	logFilesFlag, fromFlag, toFlag,
 }
 
 // replayInputOptions returns the recording that the flags and the file arguments select.
@@ -64,12 +69,12 @@ func replayInputOptions(inv *invocation, files []string) (replay.PastOptions, er
 	opt := replay.PastOptions{
 		Data:          inv.inputFiles(inv.get(zookeeperDataFlag)),
 		At:            inv.get(atFlag),
-		Derive:        inv.has("transitions"),
+		Derive:        inv.has(transitionsFlag),
 		Say:           inv.notify,
-		ReplayOptions: source.ReplayOptions{Chroot: inv.get(chrootFlag), From: inv.text("from"), To: inv.text("to")},
+		ReplayOptions: source.ReplayOptions{Chroot: inv.get(chrootFlag), From: inv.get(fromFlag), To: inv.get(toFlag)},
 	}
 
-	logs := inv.flagValues["from-state-change-log"]
+	logs := inv.get(logFilesFlag)
 	hasData := inv.has(zookeeperDataFlag)
 	hasFiles := len(logs) > 0 || len(files) > 0
 	if hasData == hasFiles { // both or neither
@@ -110,12 +115,12 @@ func runReplay(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	if !inv.hasAny("headless", jsonFlag) && term.IsTerminal(inv.console.out) {
+	if !inv.hasAny(headlessFlag, jsonFlag) && term.IsTerminal(inv.console.out) {
 		return showReplay(inv, opt)
 	}
 
 	switch {
-	case inv.hasAny("break", "breakpoints"):
+	case inv.hasAny(breakFlag, breakpointsFlag):
 		return inv.usageErrorf("breakpoints are for the dashboard")
 	case inv.hasAny(propertiesFlag, overrideFlag):
 		return inv.usageErrorf("--properties and --override are for the dashboard: they do not affect a list")
@@ -127,7 +132,7 @@ func runReplay(inv *invocation) error {
 
 // showReplay opens the recording in the dashboard.
 func showReplay(inv *invocation, opt replay.PastOptions) error {
-	timeOpt, err := historyOptions(inv, replayHistoryMB, noBreakpointFile)
+	timeOpt, err := historyOptions(inv, replayHistorySizeFlag, noBreakpointFile)
 	if err != nil {
 		return err
 	}

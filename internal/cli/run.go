@@ -17,6 +17,14 @@ import (
 	"kstate/model/history"
 )
 
+var (
+	solutionFlag = boolFlag("solution", "also run the solution and check that it reaches the goal")
+	quietFlag    = boolFlag("quiet", "don't print the controller's steps")
+
+	scenarioSeedFlag = seedFlag.withDefault(1).
+				withUsage("random seed for topic ids and replication speed (default {default}; 0: random)")
+)
+
 func runCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:               "run SCENARIO",
@@ -31,11 +39,7 @@ func runCommand() *cobra.Command {
 		Example: `  kstate run --solution deletion-dead-broker
   kstate run --quiet my-scenario.kstate`,
 		RunE: handler(runScenario),
-	},
-		boolFlag("solution", "also run the solution and check that it reaches the goal"),
-		jsonFlags,
-		boolFlag("quiet", "don't print the controller's steps"),
-		intFlag("seed", "N", 0, unbounded, "random seed for topic ids and replication speed (default 1; 0: random)"))
+	}, solutionFlag, jsonFlags, quietFlag, scenarioSeedFlag)
 }
 
 func runScenario(inv *invocation) error {
@@ -48,9 +52,9 @@ func runScenario(inv *invocation) error {
 	}
 
 	out := bufio.NewWriter(inv.console.out)
-	p := &scenarioPrinter{out: out, json: inv.has(jsonFlag), quiet: inv.has("quiet")}
-	opt := app.LabOptions{Scenario: scenario, Cluster: lab.Options{Seed: uint64(inv.number("seed", 1))}}
-	failedChecks, err := app.PlayScenario(inv.ctx, opt, inv.has("solution"), p)
+	p := &scenarioPrinter{out: out, json: inv.has(jsonFlag), quiet: inv.has(quietFlag)}
+	opt := app.LabOptions{Scenario: scenario, Cluster: lab.Options{Seed: uint64(inv.get(scenarioSeedFlag))}}
+	failedChecks, err := app.PlayScenario(inv.ctx, opt, inv.has(solutionFlag), p)
 	p.printSummary(failedChecks, err)
 	if flushErr := out.Flush(); err == nil {
 		err = flushErr
@@ -62,7 +66,7 @@ func runScenario(inv *invocation) error {
 		return &exitCodeError{code: exitError}
 	}
 
-	skippedSolution := len(scenario.Solution) > 0 && !inv.has("solution")
+	skippedSolution := len(scenario.Solution) > 0 && !inv.has(solutionFlag)
 	if skippedSolution && !p.json && !p.quiet {
 		inv.notify("that was only the scenario's setup; add --solution to run it to completion")
 	}

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 
@@ -108,10 +107,10 @@ func controllerSettings(inv *invocation) (*config.Controller, error) {
 	if _, settings.Security, err = connectionSettings(inv); err != nil {
 		return nil, err
 	}
-	if settings.Engine.Fix, err = readFixes(inv, controlFixes); err != nil {
+	if settings.Engine.Fix, err = readFixes(inv, controlFixFlag); err != nil {
 		return nil, err
 	}
-	if protocol := inv.text("inter-broker-protocol"); protocol != "" {
+	if protocol := inv.get(interBrokerProtocolFlag); protocol != "" {
 		if err := settings.Set("inter.broker.protocol.version", protocol); err != nil {
 			return nil, inv.usageErrorf("--inter-broker-protocol: %v", err)
 		}
@@ -175,18 +174,17 @@ func mergedSettings(inv *invocation) (*config.Broker, error) {
 	return addOverridesAndValidate(inv, merged)
 }
 
-// fixFlag returns the flag that selects which known bugs of Kafka's controller to fix, besides the
-// command's defaults. readFixes reads it.
-func fixFlag(defaults engine.Fixes) anyFlag {
-	usage := fmt.Sprintf("also fix these known bugs in Kafka's controller: %s; or %s, to behave as Kafka does (default: %s)",
-		strings.Join(engine.FixNames, ", "), engine.NoFixes, cmp.Or(defaults.String(), engine.NoFixes))
-	return stringFlag("fix", "NAME[,NAME]", usage)
-}
+// fixFlag selects which known bugs of Kafka's controller to fix. readFixes reads it.
+var fixFlag = stringFlag("fix", "NAME[,NAME]",
+	fmt.Sprintf("also fix these known bugs in Kafka's controller: %s; or %s, to behave as Kafka does (default: {default})",
+		strings.Join(engine.FixNames, ", "), engine.NoFixes)).
+	withDefault(engine.NoFixes)
 
-func readFixes(inv *invocation, defaults engine.Fixes) (engine.Fixes, error) {
-	fixes, err := engine.ParseFixes(defaults.String() + "," + inv.text("fix"))
+// readFixes returns the fixes in f, a variant of fixFlag. They add to its default instead of replacing it.
+func readFixes(inv *invocation, f *flagHandle[string]) (engine.Fixes, error) {
+	fixes, err := engine.ParseFixes(f.byDefault + "," + inv.get(f))
 	if err != nil {
-		return fixes, inv.usageErrorf("--fix %s: %v", inv.text("fix"), err)
+		return fixes, inv.usageErrorf("--fix %s: %v", inv.get(f), err)
 	}
 	return fixes, nil
 }

@@ -132,6 +132,6 @@ func (inv *invocation) readsLocalTimes() bool {
 	hasTimeFlag := slices.ContainsFunc(flagsOf(inv.command), func(f *pflag.Flag) bool {
 		return f.Changed && f.Value.Type() == "TIME"
 	})
-	mayHaveLogArguments := inv.accepts("from-state-change-log") && len(inv.args) > 0
-	return hasTimeFlag || mayHaveLogArguments || inv.has("from-state-change-log")
+	mayHaveLogArguments := inv.accepts(logFilesFlag) && len(inv.args) > 0
+	return hasTimeFlag || mayHaveLogArguments || inv.has(logFilesFlag)
 }
