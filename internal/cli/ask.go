@@ -51,7 +51,7 @@ const brokerPollInterval = 5 * time.Second
 // newPoller returns the poller that queries the brokers for the dashboard, and its prober. The operator
 // can turn the poller on and off with a key.
 func newPoller(inv *invocation) (*analysis.Poller, *probe.Prober, error) {
-	if inv.has(headlessFlag) && slices.ContainsFunc(queryOnlyFlagNames, inv.onCommandLine) {
+	if inv.has(headlessFlag) && slices.ContainsFunc(queryOnlyFlags, inv.onCommandLine) {
 		return nil, nil, inv.usageErrorf(msgQueriesNeedDashboard)
 	}
 	prober, err := newProber(inv)
@@ -124,7 +124,7 @@ func rejectBrokerQueries(inv *invocation) error {
 	// A dry run may name --bootstrap-server, to show the request that it would send. So may the
 	// read-only modes of kstate reassign.
 	contactsBootstrap := inv.has(bootstrapServerFlag) && !inv.hasAny(dryRunFlag, listFlag, verifyFlag)
-	if slices.ContainsFunc(queryOnlyFlagNames, inv.has) || contactsBootstrap {
+	if slices.ContainsFunc(queryOnlyFlags, inv.has) || contactsBootstrap {
 		return inv.usageErrorf(msgQueriesNeedZooKeeper)
 	}
 	return nil

@@ -22,11 +22,11 @@ const (
 	requestedQueries
 )
 
-// queryOnlyFlagNames lists the flags that have no purpose other than querying the brokers.
-var queryOnlyFlagNames = []string{"ask-brokers", "listener-name", "ask-everything"}
+// queryOnlyFlags lists the flags that have no purpose other than querying the brokers.
+var queryOnlyFlags = flags{askBrokersFlag, listenerNameFlag, askEverythingFlag}
 
-// queryFlagNames lists all flags that ask for the queries.
-var queryFlagNames = slices.Concat(queryOnlyFlagNames, []string{"bootstrap-server", "command-config"})
+// queryFlags lists all flags that ask for the queries.
+var queryFlags = joinFlags(queryOnlyFlags, bootstrapServerFlag, commandConfigFlag)
 
 var zookeeperOnlyFlag = boolFlag("zookeeper-only",
 	"don't query the brokers; a hung broker, a full disk or a stopped follower then goes unnoticed")
@@ -38,7 +38,7 @@ func queryModeOf(inv *invocation) queryMode {
 	switch {
 	case !inv.accepts(askBrokersFlag):
 		return noQueries
-	case slices.ContainsFunc(queryFlagNames, inv.has):
+	case slices.ContainsFunc(queryFlags, inv.has):
 		return requestedQueries
 	case needsRequest || forbidsQueries(inv):
 		return noQueries
@@ -48,15 +48,15 @@ func queryModeOf(inv *invocation) queryMode {
 
 // forbidsQueries reports whether the operator has said not to query the brokers.
 func forbidsQueries(inv *invocation) bool {
-	isSetToFalse := inv.flagOrigins["ask-brokers"] != "" && !slices.ContainsFunc(queryFlagNames, inv.has)
+	isSetToFalse := inv.origin(askBrokersFlag) != "" && !slices.ContainsFunc(queryFlags, inv.has)
 	return inv.has(zookeeperOnlyFlag) || isSetToFalse
 }
 
 // checkQueryFlags returns a usage error if the command line both asks for the queries and forbids them.
 func (inv *invocation) checkQueryFlags() error {
-	if i := slices.IndexFunc(queryFlagNames, inv.has); i >= 0 && inv.has(zookeeperOnlyFlag) {
+	if i := slices.IndexFunc(queryFlags, inv.has); i >= 0 && inv.has(zookeeperOnlyFlag) {
 		const conflict = "--%s queries the brokers, so it can't be used with --zookeeper-only. Pass only one"
-		return inv.usageErrorf(conflict, queryFlagNames[i])
+		return inv.usageErrorf(conflict, queryFlags[i].Name())
 	}
 	return nil
 }

@@ -20,8 +20,10 @@ var (
 	minutesFlag = durationFlag("minutes", inMinutes, time.Second, maxBundleSpan,
 		"how much history to include, counting back from the last record (default {default})").
 		withDefault(15 * time.Minute)
+
 	bundleHistorySizeFlag = historySizeFlag.withDefault(512).
 				withUsage("memory limit for the history (default {default})")
+
 	maskFlag = commaSeparated(choiceFlag("mask", "NAMES", []string{"hosts", "topics"}, "anonymize host or topic names"))
 )
 
@@ -120,7 +122,7 @@ func addBundleSources(inv *invocation, opt *replay.BundleOptions) error {
 	// file names is a fallback.
 	if inv.has(propertiesFlag) {
 		opt.Otherwise = func() (source.Source, error) {
-			if err := inv.addDefaultsFor("zookeeper"); err != nil {
+			if err := inv.addDefaultsFor(zookeeperFlag); err != nil {
 				return nil, err
 			}
 			return sourceOf(inv)

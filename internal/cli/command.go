@@ -89,13 +89,13 @@ func withFlags(c *cobra.Command, groups ...flagGroup) *cobra.Command {
 // addUnusedFlags lets a command that reads a cluster take the flags for the brokers, even if it has no use
 // for them. One shell alias then works with every command.
 func addUnusedFlags(c *cobra.Command) {
-	readsCluster := usesFlag(c, "zookeeper-only")
-	if !readsCluster || usesFlag(c, "ask-brokers") {
+	readsCluster := usesFlag(c, zookeeperOnlyFlag)
+	if !readsCluster || usesFlag(c, askBrokersFlag) {
 		return
 	}
 
 	for _, f := range newPFlags(brokerQueryFlags) {
-		if !usesFlag(c, f.Name) {
+		if !usesFlagNamed(c, f.Name) {
 			f.Hidden = true
 			valueOf(f).isUnused = true
 			c.Flags().AddFlag(f)
@@ -106,8 +106,11 @@ func addUnusedFlags(c *cobra.Command) {
 // lookupFlag returns the command's own variant of a flag, or nil.
 func lookupFlag(c *cobra.Command, f anyFlag) *pflag.Flag { return c.Flags().Lookup(f.Name()) }
 
-// usesFlag reports whether a command has the named flag, and acts on it.
-func usesFlag(c *cobra.Command, name string) bool {
+// usesFlag reports whether a command has a flag, and acts on it.
+func usesFlag(c *cobra.Command, f anyFlag) bool { return usesFlagNamed(c, f.Name()) }
+
+// usesFlagNamed is usesFlag for a name that is only known at run time.
+func usesFlagNamed(c *cobra.Command, name string) bool {
 	f := c.Flags().Lookup(name)
 	return f != nil && !isUnusedFlag(f)
 }

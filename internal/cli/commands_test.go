@@ -81,10 +81,10 @@ func TestCommandsThatReadClusterAcceptBrokerSettings(t *testing.T) {
 // One shell alias with the connection flags has to work for every command.
 func TestCommandThatReadsClusterAcceptsEveryConnectionFlag(t *testing.T) {
 	for _, c := range leafCommands(commands()) {
-		if !usesFlag(c, "zookeeper") || c.Name() == "lab" { // the lab's --zookeeper is where it writes
+		if !usesFlag(c, zookeeperFlag) || c.Name() == "lab" { // the lab's --zookeeper is where it writes
 			continue
 		}
-		for _, f := range newPFlags(connectionFlags()) {
+		for _, f := range newPFlags(connectionFlags) {
 			if c.Flags().Lookup(f.Name) == nil {
 				t.Errorf("%s rejects --%s", commandName(c), f.Name)
 			}

@@ -68,7 +68,7 @@ func loadContext(name string) (contextInUse, flagLayer, error) {
 // addTimeoutUnit gives a saved timeout the unit that the command line requires. Stored contexts may
 // have a small bare number, which means milliseconds.
 func addTimeoutUnit(saved flagLayer) {
-	timeouts := saved["zookeeper-timeout"]
+	timeouts := saved[zookeeperTimeoutFlag.Name()]
 	for i, text := range timeouts {
 		if inMilliseconds.isAmbiguous(text) {
 			timeouts[i] += inMilliseconds.suffix
@@ -86,10 +86,9 @@ func (inv *invocation) useContext(c contextInUse) {
 // storableFlags checks that a context may store the given flags: they must be connection flags,
 // include an address and contain no password. It returns them with each path passed through resolve.
 func storableFlags(given flagLayer, resolve func(path string) string) (flagLayer, error) {
-	known := connectionFlags()
 	result := flagLayer{}
 	for _, name := range slices.Sorted(maps.Keys(given)) {
-		flag := known.find(name)
+		flag := connectionFlags.find(name)
 		if flag == nil {
 			return nil, fmt.Errorf("%q is not a connection flag; kstate help context save lists them", name)
 		}
@@ -106,7 +105,7 @@ func storableFlags(given flagLayer, resolve func(path string) string) (flagLayer
 		}
 	}
 
-	if result["zookeeper"] == nil {
+	if !result.has(zookeeperFlag) {
 		return nil, errors.New("--zookeeper is missing")
 	}
 	return result, nil
@@ -115,14 +114,14 @@ func storableFlags(given flagLayer, resolve func(path string) string) (flagLayer
 // storableValue returns one value of a flag in the form that a context stores.
 func storableValue(f anyFlag, text string, resolve func(string) string) (string, error) {
 	spec := f.spec()
-	isAddress := slices.Contains(clusterNamingFlags, f.Name()) && !spec.isPath
+	isAddress := clusterNamingFlags.contains(f) && !spec.isPath
 
 	if err := userfile.CheckValue(text); err != nil {
 		return "", err
 	}
 
 	switch {
-	case f.Name() == "zookeeper-digest":
+	case sameFlag(f, zookeeperDigestFlag):
 		path, inFile := strings.CutPrefix(text, "@")
 		if !inFile {
 			return "", errors.New("contexts don't store passwords. Put USER:PASSWORD in a file and pass @FILE")
@@ -163,7 +162,7 @@ const (
 func (inv *invocation) checkWritable() error {
 	switch {
 	case inv.readOnlyByEnv:
-		return fmt.Errorf(msgReadOnlyByEnv, envVarName("read-only"), commandName(inv.command))
+		return fmt.Errorf(msgReadOnlyByEnv, envVarName(readOnlyFlag), commandName(inv.command))
 
 	case inv.readOnlyContext == "":
 		if inv.savedContext.name != "" && inv.savedContext.clusterID == "" {
@@ -173,7 +172,7 @@ func (inv *invocation) checkWritable() error {
 
 	case inv.savedContext.name == "":
 		// The context in KSTATE_CONTEXT is not in use, but may be the same cluster under another name.
-		return fmt.Errorf(msgUnusedContextReadOnly, envVarName("context"), inv.readOnlyContext, contexts.None)
+		return fmt.Errorf(msgUnusedContextReadOnly, envVarName(contextFlag), inv.readOnlyContext, contexts.None)
 
 	case inv.accepts(dryRunFlag):
 		return fmt.Errorf(msgReadOnlyTryDryRun, inv.readOnlyContext)

@@ -72,7 +72,7 @@ func contextArgument(inv *invocation) (string, error) {
 
 // contextArgumentOrCurrent is like contextArgument, but defaults to KSTATE_CONTEXT.
 func contextArgumentOrCurrent(inv *invocation) (string, error) {
-	if current := os.Getenv(envVarName("context")); current != "" && len(inv.args) == 0 {
+	if current := os.Getenv(envVarName(contextFlag)); current != "" && len(inv.args) == 0 {
 		return current, nil
 	}
 	if len(inv.args) == 0 {
@@ -98,8 +98,8 @@ func describeContext(name string) (contextJSON, flagLayer, error) {
 	c, savedFlags, err := loadContext(name)
 	description := contextJSON{
 		Name:      name,
-		Current:   name == os.Getenv(envVarName("context")),
-		ZooKeeper: savedFlags.text("zookeeper"),
+		Current:   name == os.Getenv(envVarName(contextFlag)),
+		ZooKeeper: savedFlags.text(zookeeperFlag),
 		ClusterID: c.clusterID,
 		ReadOnly:  c.readOnly,
 	}

@@ -2,8 +2,6 @@ package cli
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -18,6 +16,15 @@ import (
 // is given, it first tries the connection and records the cluster's id, by which later commands
 // detect another cluster at the same address.
 
+var (
+	readOnlyFlag  = boolFlag("read-only", "forbid all changes to this cluster")
+	readWriteFlag = boolFlag("read-write", "with --replace, make a read-only context writable")
+	replaceFlag   = boolFlag("replace",
+		"overwrite an existing context, including its flags and cluster id; a read-only context stays read-only")
+	offlineFlag = boolFlag("offline",
+		"save without connecting; run kstate context test later to record the cluster id")
+)
+
 func contextSaveCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:   "save NAME",
@@ -28,12 +35,7 @@ To use a context, pass --context NAME or set KSTATE_CONTEXT. See kstate help con
 		Example: `  kstate context save prod --read-only --properties /etc/kafka/server.properties
   kstate context save test --zookeeper zk1:2181/kafka --zookeeper-only`,
 		RunE: handler(saveContext),
-	},
-		connectionFlags(),
-		boolFlag("read-only", "forbid all changes to this cluster"),
-		boolFlag("read-write", "with --replace, make a read-only context writable"),
-		boolFlag("replace", "overwrite an existing context, including its flags and cluster id; a read-only context stays read-only"),
-		boolFlag("offline", "save without connecting; run kstate context test later to record the cluster id"))
+	}, connectionFlags, readOnlyFlag, readWriteFlag, replaceFlag, offlineFlag)
 }
 
 func saveContext(inv *invocation) error {
@@ -44,7 +46,7 @@ func saveContext(inv *invocation) error {
 	if err := contexts.CheckName(name); err != nil {
 		return inv.usageErrorf("%v", err)
 	}
-	if inv.has("read-only") && inv.has("read-write") {
+	if inv.has(readOnlyFlag) && inv.has(readWriteFlag) {
 		return inv.usageErrorf("pass --read-only or --read-write, not both")
 	}
 
@@ -79,7 +81,7 @@ func saveContext(inv *invocation) error {
 }
 
 func checkNameAvailable(inv *invocation, all contexts.Set, name string) error {
-	if _, taken := all[name]; taken && !inv.has("replace") {
+	if _, taken := all[name]; taken && !inv.has(replaceFlag) {
 		return fmt.Errorf("context %s already exists; add --replace to overwrite it", name)
 	}
 	return nil
@@ -99,8 +101,8 @@ func newContext(inv *invocation) (contexts.Context, error) {
 		return contexts.Context{}, err
 	}
 
-	c := contexts.Context{ReadOnly: inv.has("read-only"), Flags: savedFlags, Connect: connectToSave(inv)}
-	if inv.has("offline") {
+	c := contexts.Context{ReadOnly: inv.has(readOnlyFlag), Flags: savedFlags, Connect: connectToSave(inv)}
+	if inv.has(offlineFlag) {
 		return c, nil
 	}
 	if c.ClusterID, err = tryConnection(inv, from); err != nil {
@@ -119,9 +121,9 @@ func flagsToSave(inv *invocation) (flagLayer, error) {
 	}
 
 	given := flagLayer{}
-	for _, f := range connectionFlags() {
-		if inv.has(f.Name()) {
-			given[f.Name()] = inv.flagValues[f.Name()]
+	for _, f := range connectionFlags {
+		if inv.has(f) {
+			given[f.Name()] = inv.rawValues(f)
 		}
 	}
 	stored, err := storableFlags(given, absolutePath)
@@ -145,13 +147,13 @@ func connectToSave(inv *invocation) string {
 // carries over the read-only mark and the cluster id where they still apply, and warns if the id is
 // missing or different.
 func carryOverSafeguards(inv *invocation, name string, old, c contexts.Context) contexts.Context {
-	if old.ReadOnly && !c.ReadOnly && !inv.has("read-write") {
+	if old.ReadOnly && !c.ReadOnly && !inv.has(readWriteFlag) {
 		c.ReadOnly = true
 		inv.notify(fmt.Sprintf("context %s stays read-only. To allow changes, add --read-write", name))
 	}
 
-	oldAddress := flagLayer(old.Flags).text("zookeeper")
-	newAddress := flagLayer(c.Flags).text("zookeeper")
+	oldAddress := flagLayer(old.Flags).text(zookeeperFlag)
+	newAddress := flagLayer(c.Flags).text(zookeeperFlag)
 	if c.ClusterID == "" && sameAddress(oldAddress, newAddress) {
 		c.ClusterID = old.ClusterID
 	}
@@ -172,9 +174,9 @@ func warnUnsavedEnvironment(inv *invocation) {
 		jaas := shell.Option("--jaas", quoteArgument(file))
 		inv.notify("the JAAS file in KAFKA_OPTS is not saved. To save it, add --replace " + jaas.String())
 	}
-	for _, flag := range slices.Sorted(maps.Keys(flagsFromEnv())) {
-		if !inv.has(flag) {
-			inv.notify(fmt.Sprintf("%s is not saved. To save it, add --replace and pass --%s", envVarName(flag), flag))
+	for _, f := range flagsFromEnv().flags() {
+		if !inv.has(f) {
+			inv.notify(fmt.Sprintf("%s is not saved. To save it, add --replace and pass --%s", envVarName(f), f.Name()))
 		}
 	}
 }

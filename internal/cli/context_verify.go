@@ -48,7 +48,7 @@ func testContext(inv *invocation) error {
 	reader := newInvocation(readCommand, nil)
 	reader.ctx = inv.ctx
 	reader.console = inv.console
-	reader.flagValues["context"] = []string{name}
+	reader.set(contextFlag, name)
 	if err := reader.addDefaults(); err != nil {
 		return err
 	}

@@ -41,24 +41,33 @@ import (
 //
 // docs/contexts.md describes these rules for operators.
 
-// connectionFlags returns the flags that have an environment variable and can be saved in a context.
-func connectionFlags() flags {
-	all := joinFlags(zookeeperFlags, brokerQueryFlags, settingsFlags)
-	return slices.DeleteFunc(all, func(f anyFlag) bool {
-		return f.Name() == "context" || f.Name() == "ask-everything" || f.Name() == "override"
-	})
-}
+// connectionFlags have an environment variable and can be saved in a context.
+var connectionFlags = joinFlags(zookeeperFlags, brokerQueryFlags, settingsFlags).
+	without(contextFlag, askEverythingFlag, overrideFlag)
 
 // clusterNamingFlags lists the connection flags that identify a cluster. The others say how to
 // connect and log in.
-var clusterNamingFlags = []string{"zookeeper", "bootstrap-server", "properties"}
+var clusterNamingFlags = flags{zookeeperFlag, bootstrapServerFlag, propertiesFlag}
 
 // A flagLayer maps connection flag names to their values from one source, such as the environment or a
 // saved context.
 type flagLayer map[string]contexts.Values
 
+// flags returns the flags that the layer sets, sorted by name. The names must have been validated.
+func (l flagLayer) flags() (list flags) {
+	for _, name := range slices.Sorted(maps.Keys(l)) {
+		list = append(list, connectionFlags.find(name))
+	}
+	return list
+}
+
+func (l flagLayer) has(f anyFlag) bool { return l[f.Name()] != nil }
+
 // text returns a flag's values, joined with commas.
-func (l flagLayer) text(flag string) string { return strings.Join(l[flag], ",") }
+func (l flagLayer) text(f anyFlag) string { return strings.Join(l[f.Name()], ",") }
+
+// origin names the variable, context or file that has supplied a flag's value. It returns "" if none has.
+func (inv *invocation) origin(f anyFlag) string { return inv.flagOrigins[f.Name()] }
 
 // onCommandLine reports whether a flag was given on the command line rather than by another source.
 func (inv *invocation) onCommandLine[F any](f F) bool {
@@ -88,29 +97,29 @@ func (inv *invocation) addDefaults() error {
 
 // liveAddressFlag reports whether the command reads a live cluster, and which flag holds its
 // address: --fork for the lab, and --zookeeper for other commands.
-func (inv *invocation) liveAddressFlag() (name string, live bool) {
+func (inv *invocation) liveAddressFlag() (addressFlag *flagHandle[string], live bool) {
 	if !inv.accepts(contextFlag) {
-		return "", false
+		return nil, false
 	}
 	if inv.accepts(forkFlag) {
-		return "fork", inv.has(forkFlag) || inv.hasContextFlag()
+		return forkFlag, inv.has(forkFlag) || inv.hasContextFlag()
 	}
 
 	bundlesJournal := commandName(inv.command) == "bundle" && inv.has(journalFlag)
 	treeFromJournal := bundlesJournal && !inv.has(zookeeperFlag) && !inv.hasContextFlag()
 	readsFiles := inv.hasAny(treeFlag, zookeeperDataFlag) || treeFromJournal
-	return "zookeeper", !readsFiles
+	return zookeeperFlag, !readsFiles
 }
 
 // addDefaultsFor is addDefaults for a live cluster whose address belongs in the flag addressFlag.
-func (inv *invocation) addDefaultsFor(addressFlag string) error {
+func (inv *invocation) addDefaultsFor(addressFlag *flagHandle[string]) error {
 	inv.warnUnknownVariables()
 	var err error
 	if inv.readOnlyByEnv, err = inv.parseReadOnlyEnv(); err != nil {
 		return err
 	}
 
-	explicitAddress := inv.text(addressFlag)
+	explicitAddress := inv.get(addressFlag)
 	fromEnv := flagsFromEnv()
 	fromContext, err := inv.chooseContext(explicitAddress, fromEnv)
 	if err != nil {
@@ -128,7 +137,7 @@ func (inv *invocation) addDefaultsFor(addressFlag string) error {
 		return err
 	}
 	propertiesFromContext := !inv.has(propertiesFlag)
-	contextOrigin := func(string) string { return "context " + inv.savedContext.name }
+	contextOrigin := func(anyFlag) string { return "context " + inv.savedContext.name }
 	if err := inv.fillFlags(addressFlag, fromContext, contextOrigin); err != nil {
 		return err
 	}
@@ -136,7 +145,7 @@ func (inv *invocation) addDefaultsFor(addressFlag string) error {
 	if err := inv.checkProperties(addressFlag, propertiesFromContext); err != nil {
 		return err
 	}
-	if addressFlag != "zookeeper" {
+	if !sameFlag(addressFlag, zookeeperFlag) {
 		return nil
 	}
 	return inv.addAddressFromSettings()
@@ -155,7 +164,7 @@ const (
 // inv.savedContext and returns the context's flags. explicitAddress is the address on the command line,
 // or "".
 func (inv *invocation) chooseContext(explicitAddress string, fromEnv flagLayer) (flagLayer, error) {
-	variable := envVarName("context")
+	variable := envVarName(contextFlag)
 	name := cmp.Or(inv.get(contextFlag), os.Getenv(variable))
 	if name == "" || name == contexts.None {
 		return nil, nil
@@ -170,7 +179,7 @@ func (inv *invocation) chooseContext(explicitAddress string, fromEnv flagLayer) 
 		return nil, err
 	}
 
-	savedAddress := savedFlags.text("zookeeper")
+	savedAddress := savedFlags.text(zookeeperFlag)
 	atOtherAddress := explicitAddress != "" && !sameAddress(explicitAddress, savedAddress)
 	switch {
 	case atOtherAddress && chosenByEnv:
@@ -182,7 +191,7 @@ func (inv *invocation) chooseContext(explicitAddress string, fromEnv flagLayer) 
 	case atOtherAddress && c.clusterID == "":
 		return nil, inv.usageErrorf(msgContextNeedsID, name)
 	case explicitAddress == "" && chosenByEnv && fromEnv.hasOtherAddress(savedAddress):
-		return nil, inv.usageErrorf(msgVariablesConflict, variable, envVarName("zookeeper"))
+		return nil, inv.usageErrorf(msgVariablesConflict, variable, envVarName(zookeeperFlag))
 	}
 
 	inv.useContext(c)
@@ -192,14 +201,14 @@ func (inv *invocation) chooseContext(explicitAddress string, fromEnv flagLayer) 
 // dropClusterVariables removes the variables that name another cluster than the command line does.
 func (inv *invocation) dropClusterVariables(fromEnv flagLayer) {
 	// The properties may be what turns TLS on, and without TLS a digest password is sent in the clear.
-	if fromEnv["properties"] != nil && fromEnv["zookeeper-digest"] != nil {
+	if fromEnv.has(propertiesFlag) && fromEnv.has(zookeeperDigestFlag) {
 		inv.notify(fmt.Sprintf(msgDigestNotUsed,
-			envVarName("properties"), envVarName("zookeeper-digest"), envVarName("zookeeper")))
-		delete(fromEnv, "zookeeper-digest")
+			envVarName(propertiesFlag), envVarName(zookeeperDigestFlag), envVarName(zookeeperFlag)))
+		delete(fromEnv, zookeeperDigestFlag.Name())
 	}
 
 	for _, flag := range clusterNamingFlags {
-		delete(fromEnv, flag)
+		delete(fromEnv, flag.Name())
 	}
 }
 
@@ -207,12 +216,12 @@ func (inv *invocation) dropClusterVariables(fromEnv flagLayer) {
 // does. The environment's credentials are then meant for that other cluster too.
 func (inv *invocation) envForContext(fromEnv, fromContext flagLayer) flagLayer {
 	for _, flag := range clusterNamingFlags {
-		if fromEnv[flag] == nil {
+		if !fromEnv.has(flag) {
 			continue
 		}
 
 		envValue, contextValue := fromEnv.text(flag), fromContext.text(flag)
-		same := envValue == contextValue || (flag == "zookeeper" && sameAddress(envValue, contextValue))
+		same := envValue == contextValue || (sameFlag(flag, zookeeperFlag) && sameAddress(envValue, contextValue))
 		if !same {
 			inv.notify(fmt.Sprintf(msgVariablesNotUsed, envVarName(flag), inv.savedContext.name))
 			return nil
@@ -222,36 +231,36 @@ func (inv *invocation) envForContext(fromEnv, fromContext flagLayer) flagLayer {
 }
 
 // fillFlags copies a layer's values to the command's flags that no earlier source has set. The
-// layer's "zookeeper" goes into addressFlag. origin names the source of a value, for messages.
-func (inv *invocation) fillFlags(addressFlag string, layer flagLayer, origin func(flag string) string) error {
+// layer's --zookeeper goes into addressFlag. origin names the source of a value, for messages.
+func (inv *invocation) fillFlags(addressFlag *flagHandle[string], layer flagLayer, origin func(anyFlag) string) error {
 	// An earlier source's --zookeeper-only overrules the flags that would query the brokers.
 	onlyZooKeeper := inv.has(zookeeperOnlyFlag)
 
-	for _, layerName := range slices.Sorted(maps.Keys(layer)) {
-		name := layerName
-		if layerName == "zookeeper" {
-			name = addressFlag
+	for _, inLayer := range layer.flags() {
+		target := inLayer
+		if sameFlag(inLayer, zookeeperFlag) {
+			target = addressFlag
 		}
 
 		// A boolean flag that an earlier source has turned off has an origin, but no value.
-		if !inv.accepts(name) || inv.has(name) || inv.flagOrigins[name] != "" {
+		if !inv.accepts(target) || inv.has(target) || inv.origin(target) != "" {
 			continue
 		}
-		if onlyZooKeeper && slices.Contains(queryFlagNames, name) {
+		if onlyZooKeeper && queryFlags.contains(target) {
 			continue
 		}
 
-		values, err := parseFlagValues(valueOf(inv.command.Flags().Lookup(name)).flagSpec, layer[layerName])
+		values, err := parseFlagValues(valueOf(lookupFlag(inv.command, target)).flagSpec, layer[inLayer.Name()])
 		if err != nil {
-			return inv.usageErrorf("%s: --%s %v", origin(layerName), layerName, err)
+			return inv.usageErrorf("%s: --%s %v", origin(inLayer), inLayer.Name(), err)
 		}
-		inv.flagValues[name] = values
-		inv.flagOrigins[name] = origin(layerName)
+		inv.set(target, values...)
+		inv.flagOrigins[target.Name()] = origin(inLayer)
 	}
 
 	// Otherwise, those flags overrule it.
-	if slices.ContainsFunc(queryFlagNames, inv.has) {
-		delete(inv.flagValues, "zookeeper-only")
+	if slices.ContainsFunc(queryFlags, inv.has) {
+		delete(inv.flagValues, zookeeperOnlyFlag.Name())
 	}
 	return nil
 }

@@ -24,9 +24,9 @@ const (
 // One cluster can have several addresses. The operator confirms that by passing the address on the
 // command line, or by saving it in a context together with the file. propertiesFromContext is true
 // unless --properties came from the command line or the environment.
-func (inv *invocation) checkProperties(addressFlag string, propertiesFromContext bool) error {
+func (inv *invocation) checkProperties(addressFlag *flagHandle[string], propertiesFromContext bool) error {
 	// If neither the address nor the file is from a variable or a context, the operator chose both.
-	nothingImplicit := inv.onCommandLine(addressFlag) && inv.flagOrigins["properties"] == ""
+	nothingImplicit := inv.onCommandLine(addressFlag) && inv.origin(propertiesFlag) == ""
 	if !inv.has(addressFlag) || nothingImplicit {
 		return nil
 	}
@@ -43,7 +43,7 @@ func (inv *invocation) checkProperties(addressFlag string, propertiesFromContext
 		return nil
 	}
 
-	address := inv.text(addressFlag)
+	address := inv.get(addressFlag)
 	unchangedSinceSaved := sameAddress(connect, inv.savedContext.connect)
 	if sameAddress(connect, address) || unchangedSinceSaved {
 		return nil
@@ -58,18 +58,18 @@ func (inv *invocation) checkProperties(addressFlag string, propertiesFromContext
 		// Addresses with a common server and the same chroot count as the same cluster.
 	case inv.onCommandLine(addressFlag):
 		// The operator chose the address, but may have forgotten the file in a variable or context.
-		inv.notify(fmt.Sprintf(msgSettingsUsedElsewhere, inv.flagOrigins["properties"], address, connect))
+		inv.notify(fmt.Sprintf(msgSettingsUsedElsewhere, inv.origin(propertiesFlag), address, connect))
 	default:
 		// The address is from a variable or a context, so nothing says which cluster is meant.
 		return inv.usageErrorf(msgAddressesConflict,
-			setting.Source, inv.flagOrigins[addressFlag], connect, address, addressFlag)
+			setting.Source, inv.origin(addressFlag), connect, address, addressFlag.Name())
 	}
 	return nil
 }
 
 // hasOtherAddress reports whether the layer has a ZooKeeper address that differs from address.
 func (l flagLayer) hasOtherAddress(address string) bool {
-	return l["zookeeper"] != nil && !sameAddress(l.text("zookeeper"), address)
+	return l.has(zookeeperFlag) && !sameAddress(l.text(zookeeperFlag), address)
 }
 
 // sameAddress reports whether two ZooKeeper addresses have the same servers and the same chroot.

@@ -42,8 +42,9 @@ func (inv *invocation) describeOrigins() string {
 	flagsByOrigin := map[string][]string{}
 	for _, name := range slices.Sorted(maps.Keys(inv.flagOrigins)) {
 		// An address from --properties is no surprise, because that is what the flag is for.
-		fromProperties := name == "zookeeper" && inv.addressInSettings
-		if inv.has(name) && !fromProperties {
+		fromProperties := name == zookeeperFlag.Name() && inv.addressInSettings
+		hasValue := len(inv.flagValues[name]) > 0
+		if hasValue && !fromProperties {
 			origin := inv.flagOrigins[name]
 			flagsByOrigin[origin] = append(flagsByOrigin[origin], "--"+name)
 		}

@@ -31,10 +31,12 @@ func (l flags) find(name string) anyFlag {
 	return nil
 }
 
+// contains reports whether the list has f or a variant of it.
+func (l flags) contains(f anyFlag) bool { return l.find(f.Name()) != nil }
+
 // without returns a copy of the list that lacks the unwanted flags.
 func (l flags) without(unwanted ...anyFlag) flags {
-	isUnwanted := func(f anyFlag) bool { return flags(unwanted).find(f.Name()) != nil }
-	return slices.DeleteFunc(slices.Clone(l), isUnwanted)
+	return slices.DeleteFunc(slices.Clone(l), flags(unwanted).contains)
 }
 
 // withVariants returns a copy of the list in which each variant takes the place of its flag.

@@ -147,7 +147,7 @@ func subjectKindOf(name string) model.SubjectKind {
 // strategyFlagFor returns the flag for a strategy that was typed without it, or "" if c has no such flag.
 func strategyFlagFor(c *cobra.Command, word string) string {
 	strategy, err := model.ParseStrategy(strings.ToLower(word))
-	if err != nil || !usesFlag(c, "strategy") {
+	if err != nil || !usesFlag(c, strategyFlag) {
 		return ""
 	}
 	return "--strategy " + strategy.String()

@@ -116,7 +116,7 @@ func nameOf(f any) string {
 }
 
 // accepts reports whether the command acts on a flag, whether or not the flag is set.
-func (inv *invocation) accepts[F any](f F) bool { return usesFlag(inv.command, nameOf(f)) }
+func (inv *invocation) accepts[F any](f F) bool { return usesFlagNamed(inv.command, nameOf(f)) }
 
 // has reports whether a flag is set, by the command line or by another source.
 func (inv *invocation) has[F any](f F) bool { return len(inv.flagValues[nameOf(f)]) > 0 }

@@ -90,7 +90,7 @@ func copyCluster(inv *invocation, opt *app.LabOptions) error {
 // forkCluster copies Kafka's znodes from the live cluster in --fork, without secrets. It also returns
 // which cluster that was, and when. The connection is read-only, and is closed before the lab starts.
 func forkCluster(inv *invocation) ([]server.Znode, *frame.ForkOrigin, error) {
-	opt, err := zookeeperOptionsFrom(inv, "fork")
+	opt, err := zookeeperOptionsFrom(inv, forkFlag)
 	if err != nil {
 		return nil, nil, err
 	}

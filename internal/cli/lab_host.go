@@ -184,11 +184,11 @@ func checkHostWritable(inv *invocation) error {
 		return err
 	}
 
-	name := cmp.Or(inv.get(contextFlag), os.Getenv(envVarName("context")))
+	name := cmp.Or(inv.get(contextFlag), os.Getenv(envVarName(contextFlag)))
 	if name != "" && name != contexts.None {
 		current, _, err := loadContext(name)
 		if err != nil {
-			return fmt.Errorf("%s: %w", envVarName("context"), err)
+			return fmt.Errorf("%s: %w", envVarName(contextFlag), err)
 		}
 		if current.readOnly {
 			inv.readOnlyContext = name

@@ -93,8 +93,8 @@ func manPage(c *cobra.Command) string {
 		return b.String()
 	}
 	b.WriteString(".SH ENVIRONMENT\nThese variables provide defaults for the connection flags.\n")
-	for _, f := range joinFlags(contextFlag, connectionFlags()) {
-		fmt.Fprintf(&b, ".TP\n.B %s\n%s\n", envVarName(f.Name()), roff("--"+f.Name()))
+	for _, f := range joinFlags(contextFlag, connectionFlags) {
+		fmt.Fprintf(&b, ".TP\n.B %s\n%s\n", envVarName(f), roff("--"+f.Name()))
 	}
 	return b.String()
 }

@@ -145,8 +145,8 @@ func (inv *invocation) addAddressFromSettings() error {
 
 	if connect != "" {
 		setting, _ := broker.Lookup(config.ZooKeeperConnect)
-		inv.flagValues["zookeeper"] = []string{trimServerComma(connect)}
-		inv.flagOrigins["zookeeper"] = setting.Source
+		inv.set(zookeeperFlag, trimServerComma(connect))
+		inv.flagOrigins[zookeeperFlag.Name()] = setting.Source
 		inv.addressInSettings = true
 		return nil
 	}

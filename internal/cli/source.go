@@ -78,13 +78,13 @@ func sourceWithSettings(inv *invocation, settings *config.Broker) (source.Source
 
 // zookeeperOptions returns the options for a read-only connection to the address in --zookeeper.
 func zookeeperOptions(inv *invocation) (zkwatch.Options, error) {
-	return zookeeperOptionsFrom(inv, "zookeeper")
+	return zookeeperOptionsFrom(inv, zookeeperFlag)
 }
 
 // zookeeperOptionsFrom is like zookeeperOptions, but takes the address from the flag addressFlag.
-func zookeeperOptionsFrom(inv *invocation, addressFlag string) (zkwatch.Options, error) {
+func zookeeperOptionsFrom(inv *invocation, addressFlag *flagHandle[string]) (zkwatch.Options, error) {
 	opt := zkwatch.Options{
-		Servers:        inv.text(addressFlag),
+		Servers:        inv.get(addressFlag),
 		SessionTimeout: inv.get(zookeeperTimeoutFlag),
 		ReadRate:       inv.get(readRateFlag),
 		Gate:           zkwatch.ReadOnly(),
@@ -95,10 +95,10 @@ func zookeeperOptionsFrom(inv *invocation, addressFlag string) (zkwatch.Options,
 	servers, err := zkwatch.ParseServers(opt.Servers)
 	if err != nil && inv.addressInSettings {
 		hint := security.QuotesHint(config.ZooKeeperConnect, opt.Servers)
-		return opt, inv.usageErrorf("%s in %s: %v%s", config.ZooKeeperConnect, inv.flagOrigins[addressFlag], err, hint)
+		return opt, inv.usageErrorf("%s in %s: %v%s", config.ZooKeeperConnect, inv.origin(addressFlag), err, hint)
 	}
 	if err != nil {
-		return opt, inv.usageErrorf("--%s: %v", addressFlag, err)
+		return opt, inv.usageErrorf("--%s: %v", addressFlag.Name(), err)
 	}
 
 	if err := addTLS(inv, &opt, servers); err != nil {

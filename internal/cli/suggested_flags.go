@@ -154,7 +154,7 @@ func repeatedArguments(inv *invocation, names ...string) (arguments shell.Args) 
 // overrulesZooKeeperOnly reports whether the command line asks for queries that a variable or a context
 // forbids. A suggested command must then ask for them too.
 func overrulesZooKeeperOnly(inv *invocation) bool {
-	return inv.flagOrigins["zookeeper-only"] != "" && slices.ContainsFunc(queryFlagNames, inv.onCommandLine)
+	return inv.origin(zookeeperOnlyFlag) != "" && slices.ContainsFunc(queryFlags, inv.onCommandLine)
 }
 
 // commandWithoutQueries returns the current command line with --zookeeper-only in place of the flags that
@@ -162,7 +162,7 @@ func overrulesZooKeeperOnly(inv *invocation) bool {
 func commandWithoutQueries(inv *invocation) string {
 	var arguments shell.Args
 	inv.command.Flags().Visit(func(f *pflag.Flag) {
-		if !slices.Contains(queryFlagNames, f.Name) {
+		if queryFlags.find(f.Name) == nil {
 			arguments = append(arguments, repeatFlag(f)...)
 		}
 	})
