@@ -36,7 +36,7 @@ func normalizeArgs(root *cobra.Command, args []string) []string {
 		return []string{"version", "--json"}
 	case slices.Contains(flagArgs, "--version"):
 		return []string{"version"}
-	case len(args) > 0 && (args[0] == "--context" || strings.HasPrefix(args[0], "--context=")):
+	case len(args) > 0 && isSpellingOf(contextFlag, args[0]):
 		if named, _, _ := root.Find(args); named == root {
 			args = append([]string{"observe"}, args...)
 		}
@@ -50,6 +50,12 @@ func normalizeArgs(root *cobra.Command, args []string) []string {
 	c, _, _ := root.Find(args)
 	args = expandShortFlags(c, args)
 	return moveDashedTopicsLast(c, args)
+}
+
+// isSpellingOf reports whether arg is the flag f, with or without its value.
+func isSpellingOf(f anyFlag, arg string) bool {
+	spelling, _, _ := strings.Cut(arg, "=")
+	return spelling == "--"+f.Name()
 }
 
 // isCompletionRequest reports whether a shell is asking for completions.

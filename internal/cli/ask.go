@@ -141,7 +141,7 @@ func brokerQueryArguments(inv *invocation, answers state.BrokerAnswers) shell.Ar
 	if ids := answers.IDs(); len(ids) > 0 && inv.hasAny(listenerNameFlag, bootstrapServerFlag) {
 		arguments = shell.Option("--listener-name", quoteArgument(answers.Brokers[ids[0]].Listener))
 	}
-	arguments = append(arguments, repeatedArguments(inv, "command-config")...)
+	arguments = append(arguments, repeatedArguments(inv, commandConfigFlag)...)
 	if arguments == nil && overrulesZooKeeperOnly(inv) {
 		return shell.Literals("--ask-brokers")
 	}

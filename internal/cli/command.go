@@ -106,6 +106,9 @@ func addUnusedFlags(c *cobra.Command) {
 // lookupFlag returns the command's own variant of a flag, or nil.
 func lookupFlag(c *cobra.Command, f anyFlag) *pflag.Flag { return c.Flags().Lookup(f.Name()) }
 
+// takesFlag reports whether a command has a flag, even one that it ignores.
+func takesFlag(c *cobra.Command, f anyFlag) bool { return lookupFlag(c, f) != nil }
+
 // usesFlag reports whether a command has a flag, and acts on it.
 func usesFlag(c *cobra.Command, f anyFlag) bool { return usesFlagNamed(c, f.Name()) }
 
@@ -158,7 +161,7 @@ func commandName(c *cobra.Command) string {
 }
 
 // changesCluster reports whether a command makes a change, which it then asks the user to confirm.
-func changesCluster(c *cobra.Command) bool { return c.Flags().Lookup("yes") != nil }
+func changesCluster(c *cobra.Command) bool { return takesFlag(c, yesFlag) }
 
 // takesArguments reports whether a command's Use line names arguments, as in "describe [TOPIC...]".
 // A group checks its arguments itself.

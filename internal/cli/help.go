@@ -197,7 +197,7 @@ func flagEntries(list []*pflag.Flag) []helpEntry {
 
 // exitEntries lists the exit codes that a command can have. For the root, it lists all of them.
 func exitEntries(c *cobra.Command) []helpEntry {
-	connectsToCluster := c.Flags().Lookup("jaas") != nil
+	connectsToCluster := takesFlag(c, jaasFlag)
 
 	var entries []helpEntry
 	for _, general := range exitMeanings {

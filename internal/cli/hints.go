@@ -44,7 +44,8 @@ func (inv *invocation) withHint(err error) error {
 // file, and no flag names a cluster. Otherwise it returns "".
 func (inv *invocation) sourceHint() string {
 	readsCluster := inv.accepts(zookeeperFlag)
-	namesCluster := slices.ContainsFunc([]string{"zookeeper", "tree", "zookeeper-data", "fork", "context"}, inv.onCommandLine)
+	clusterFlags := flags{zookeeperFlag, treeFlag, zookeeperDataFlag, forkFlag, contextFlag}
+	namesCluster := slices.ContainsFunc(clusterFlags, inv.onCommandLine)
 
 	// An argument after --override may be a part of a password, which must not be printed.
 	if !readsCluster || namesCluster || inv.has(overrideFlag) {
@@ -53,7 +54,7 @@ func (inv *invocation) sourceHint() string {
 
 	for i, arg := range inv.args {
 		flag := sourceFlagFor(arg)
-		if flag != "" && !inv.onCommandLine(flag) {
+		if flag != nil && !inv.onCommandLine(flag) {
 			return "\nDid you mean this?\n  " + inv.commandWithFlag(i, flag)
 		}
 	}
@@ -62,15 +63,15 @@ func (inv *invocation) sourceHint() string {
 
 // commandWithFlag returns the command line in which argument i has become the value of a source
 // flag. If the command can't read a cluster with that flag, it returns a command line for audit.
-func (inv *invocation) commandWithFlag(i int, flag string) string {
+func (inv *invocation) commandWithFlag(i int, flag anyFlag) string {
 	value := inv.args[i]
 	canRead := inv.accepts(flag)
 
 	// The lab writes to its --zookeeper and --zookeeper-data, and reads a live cluster with --fork.
 	if commandName(inv.command) == "lab" {
-		canRead = flag == "zookeeper" || flag == "tree"
-		if flag == "zookeeper" {
-			flag = "fork"
+		canRead = sameFlag(flag, zookeeperFlag) || sameFlag(flag, treeFlag)
+		if sameFlag(flag, zookeeperFlag) {
+			flag = forkFlag
 		}
 	}
 	if !canRead {
@@ -83,7 +84,7 @@ func (inv *invocation) commandWithFlag(i int, flag string) string {
 			words = append(words, shell.Word(name))
 		}
 	}
-	words = append(words, "--"+flag, shell.Word(value))
+	words = append(words, "--"+flag.Name(), shell.Word(value))
 	return inv.offer(strings.Join(words, " "))
 }
 
@@ -92,29 +93,29 @@ func (inv *invocation) offer(lines ...string) string {
 	return withTypedFlags(inv.command.Root(), lines, inv.typedFlags())
 }
 
-func auditWith(flag, value string) string {
-	return "kstate audit --" + flag + " " + shell.Word(value)
+func auditWith(flag anyFlag, value string) string {
+	return "kstate audit --" + flag.Name() + " " + shell.Word(value)
 }
 
-// sourceFlagFor returns the name of the flag that would read a cluster from arg, or "". It checks a
-// file's contents, so that a reassignment plan is not mistaken for a tree file.
-func sourceFlagFor(arg string) string {
+// sourceFlagFor returns the flag that would read a cluster from arg, or nil. It checks a file's
+// contents, so that a reassignment plan is not mistaken for a tree file.
+func sourceFlagFor(arg string) anyFlag {
 	_, err := os.Stat(arg)
 	exists := err == nil
 
 	switch {
 	case !exists && looksLikeAddress(arg):
-		return "zookeeper"
+		return zookeeperFlag
 	case !exists:
-		return ""
+		return nil
 	case strings.HasSuffix(arg, ".properties"):
-		return "properties"
+		return propertiesFlag
 	case replay.HoldsTree(arg):
-		return "tree"
+		return treeFlag
 	case looksLikeDataDir(arg):
-		return "zookeeper-data"
+		return zookeeperDataFlag
 	}
-	return ""
+	return nil
 }
 
 // looksLikeAddress reports whether arg is a ZooKeeper address with a port. Without a port, almost

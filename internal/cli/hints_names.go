@@ -105,7 +105,7 @@ func (inv *invocation) suggestForStray(word string) string {
 		exists := err == nil
 
 		// A file that exists is the input, and must not be offered for overwriting.
-		takesFile := func(f *pflag.Flag) bool { return valueOf(f).isPath && !(exists && f.Name == "out") }
+		takesFile := func(f *pflag.Flag) bool { return valueOf(f).isPath && !(exists && f.Name == outFlag.Name()) }
 		return inv.flagsThat(takesFile, word)
 	}
 

@@ -13,9 +13,9 @@ import (
 
 // kafkaFlags maps the names that Kafka's tools use for flags to kstate's names.
 var kafkaFlags = map[string]string{
-	"election-type":        "strategy",
-	"all-topic-partitions": "all",
-	"admin.config":         "command-config",
+	"election-type":        strategyFlag.Name(),
+	"all-topic-partitions": allFlag.Name(),
+	"admin.config":         commandConfigFlag.Name(),
 }
 
 // ownFlagName translates Kafka's name for a flag into kstate's. Other names are returned unchanged.

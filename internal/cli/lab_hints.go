@@ -44,7 +44,7 @@ func findZooKeeperFlag(args []string) (value string, found bool) {
 	for i, arg := range args {
 		flag, value, hasValue := strings.Cut(longForm(arg), "=")
 		name, isFlag := strings.CutPrefix(flag, "--")
-		if !isFlag || ownFlagName(nil, name) != "zookeeper" {
+		if !isFlag || string(ownFlagName(nil, name)) != zookeeperFlag.Name() {
 			continue
 		}
 		if !hasValue && i+1 < len(args) {

@@ -37,12 +37,12 @@ func commandTarget(inv *invocation, from source.Source, answers state.BrokerAnsw
 // returns nil for a live cluster.
 func sourceFileArguments(inv *invocation) shell.Args {
 	var arguments shell.Args
-	for _, name := range []string{"tree", "zookeeper-data", "chroot", "at"} {
-		for _, value := range inv.flagValues[name] {
+	for _, f := range []anyFlag{treeFlag, zookeeperDataFlag, chrootFlag, atFlag} {
+		for _, value := range inv.rawValues(f) {
 			if value == "-" { // standard input can't be read again
 				value = "..."
 			}
-			arguments = append(arguments, shell.Option("--"+name, quoteArgument(value))...)
+			arguments = append(arguments, shell.Option("--"+f.Name(), quoteArgument(value))...)
 		}
 	}
 	return arguments
@@ -72,7 +72,7 @@ func liveClusterArguments(inv *invocation) shell.Args {
 
 // dashboardArguments returns the flags for the commands that the dashboard suggests.
 func dashboardArguments(inv *invocation) shell.Args {
-	return slices.Concat(liveClusterArguments(inv), repeatedArguments(inv, "listener-name", "command-config"))
+	return slices.Concat(liveClusterArguments(inv), repeatedArguments(inv, listenerNameFlag, commandConfigFlag))
 }
 
 // settingsArguments repeats the brokers' settings, without which a command could reach a different
@@ -113,20 +113,19 @@ func loginArguments(inv *invocation) shell.Args {
 		arguments = shell.Literals("--zookeeper-tls")
 	}
 
-	withValues := []string{
-		"jaas", "zk-tls-config-file", "zookeeper-tls-ca", "zookeeper-tls-cert", "zookeeper-tls-key",
-		"zookeeper-tls-server-name", "zookeeper-digest",
+	withValues := flags{
+		jaasFlag, tlsConfigFileFlag, tlsCAFlag, tlsCertFlag, tlsKeyFlag, tlsServerNameFlag, zookeeperDigestFlag,
 	}
-	for _, name := range withValues {
-		if !inv.onCommandLine(name) {
+	for _, f := range withValues {
+		if !inv.onCommandLine(f) {
 			continue
 		}
-		for _, value := range inv.flagValues[name] {
+		for _, value := range inv.rawValues(f) {
 			word := quoteArgument(value)
-			if name == "zookeeper-digest" && !strings.HasPrefix(value, "@") {
+			if sameFlag(f, zookeeperDigestFlag) && !strings.HasPrefix(value, "@") {
 				word = shell.Unquoted(rules.BlankLogin)
 			}
-			arguments = append(arguments, shell.Option("--"+name, word)...)
+			arguments = append(arguments, shell.Option("--"+f.Name(), word)...)
 		}
 	}
 	return arguments
@@ -134,18 +133,18 @@ func loginArguments(inv *invocation) shell.Args {
 
 // brokerConnectionArguments repeats the flags on the command line that say how to reach the brokers.
 func brokerConnectionArguments(inv *invocation) shell.Args {
-	arguments := repeatedArguments(inv, "bootstrap-server", "listener-name", "command-config")
+	arguments := repeatedArguments(inv, bootstrapServerFlag, listenerNameFlag, commandConfigFlag)
 	if arguments == nil && overrulesZooKeeperOnly(inv) {
 		return shell.Literals("--ask-brokers")
 	}
 	return arguments
 }
 
-// repeatedArguments repeats those of the named flags that are on the command line.
-func repeatedArguments(inv *invocation, names ...string) (arguments shell.Args) {
-	for _, name := range names {
-		if inv.onCommandLine(name) {
-			arguments = append(arguments, repeatFlag(inv.command.Flags().Lookup(name))...)
+// repeatedArguments repeats those of the flags that are on the command line.
+func repeatedArguments(inv *invocation, list ...anyFlag) (arguments shell.Args) {
+	for _, f := range list {
+		if inv.onCommandLine(f) {
+			arguments = append(arguments, repeatFlag(lookupFlag(inv.command, f))...)
 		}
 	}
 	return arguments
@@ -191,13 +190,13 @@ func repeatFlag(f *pflag.Flag) (arguments shell.Args) {
 }
 
 // withoutSecret returns a value of the named flag, with a placeholder for whatever may be secret.
-func withoutSecret(flag, value string) shell.Arg {
+func withoutSecret(name, value string) shell.Arg {
 	key, _, _ := strings.Cut(value, "=")
-	isAddress := flag == "zookeeper" || flag == "bootstrap-server" || flag == "fork"
-	isSetting := flag == "override" || flag == "config"
+	isAddress := name == zookeeperFlag.Name() || name == bootstrapServerFlag.Name() || name == forkFlag.Name()
+	isSetting := name == overrideFlag.Name() || name == configFlag.Name()
 
 	switch {
-	case flag == "zookeeper-digest" && !strings.HasPrefix(value, "@"):
+	case name == zookeeperDigestFlag.Name() && !strings.HasPrefix(value, "@"):
 		return shell.Unquoted(rules.BlankLogin)
 	case isSetting && mayBeSecretSetting(key):
 		return shell.Concat(quoteArgument(key), shell.Unquoted("=..."))

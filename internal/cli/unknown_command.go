@@ -149,7 +149,7 @@ func (s slip) suggestCommand() string {
 	}
 
 	word := s.words[0]
-	if flag := sourceFlagFor(word); flag != "" && !s.group.HasParent() {
+	if flag := sourceFlagFor(word); flag != nil && !s.group.HasParent() {
 		return s.offer(auditWith(flag, word))
 	}
 	if word == "rollout" && len(s.words) > 1 { // in kubectl, the verb follows
@@ -216,7 +216,7 @@ func (s slip) preferByFlags(candidates []*cobra.Command) []*cobra.Command {
 
 // suggestCancel returns the commands with --cancel if the first word asks to take something back, or "".
 func (s slip) suggestCancel() string {
-	if !slices.Contains(flagSynonyms["cancel"], s.words[0]) {
+	if !slices.Contains(flagSynonyms[cancelFlag.Name()], s.words[0]) {
 		return ""
 	}
 
@@ -230,7 +230,7 @@ func (s slip) suggestCancel() string {
 
 	var lines []string
 	for _, c := range candidates {
-		if c.Flags().Lookup("cancel") != nil {
+		if takesFlag(c, cancelFlag) {
 			lines = append(lines, c.CommandPath()+" --cancel")
 		}
 	}

@@ -33,7 +33,7 @@ func commandUsageErrorf(c *cobra.Command, format string, args ...any) error {
 // doesn't repeat what follows a "=", because that may be a password.
 func explainFlagError(c *cobra.Command, err error) error {
 	if e, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
-		if e.GetFlag().Name == "format" && c.Flags().Lookup("out") != nil { // the user may have typed -o FILE
+		if e.GetFlag().Name == formatFlag.Name() && takesFlag(c, outFlag) { // the user may have typed -o FILE
 			return commandUsageErrorf(c, "--format %v. To write a file, pass --out", e.Unwrap())
 		}
 		return commandUsageErrorf(c, "--%s %v", e.GetFlag().Name, e.Unwrap())
@@ -68,24 +68,24 @@ func unknownFlagIn(err error) string {
 
 // flagSynonyms has the names that other tools use for a flag's job, keyed by the flag's name.
 var flagSynonyms = map[string][]string{
-	"zookeeper":              {"zk", "server", "host", "address", "connect", "url"},
-	"bootstrap-server":       {"broker-list"},
-	"context":                {"cluster", "n", "namespace"},
-	"properties":             {"config"},
-	"command-config":         {"config"},
-	"tree":                   {"file"},
-	"out":                    {"o", "output"},
-	"reassignment-json-file": {"f", "file", "filename", "plan"},
-	"path-to-json-file":      {"f", "file", "filename"},
-	"yes":                    {"force"},
-	"dry-run":                {"preview", "plan", "validate-only", "check", "noop"},
-	"from":                   {"since", "start", "after"},
-	"to":                     {"until", "end", "before"},
-	"topic":                  {"name"},
-	"where":                  {"filter", "selector"},
-	"replication-factor":     {"rf", "replicas"},
-	"list":                   {"status", "progress", "get", "ls", "show"},
-	"cancel":                 {"cancel", "stop", "abort", "undelete", "undo", "revert"},
+	zookeeperFlag.Name():         {"zk", "server", "host", "address", "connect", "url"},
+	bootstrapServerFlag.Name():   {"broker-list"},
+	contextFlag.Name():           {"cluster", "n", "namespace"},
+	propertiesFlag.Name():        {"config"},
+	commandConfigFlag.Name():     {"config"},
+	treeFlag.Name():              {"file"},
+	outFlag.Name():               {"o", "output"},
+	reassignmentFileFlag.Name():  {"f", "file", "filename", "plan"},
+	electionFileFlag.Name():      {"f", "file", "filename"},
+	yesFlag.Name():               {"force"},
+	dryRunFlag.Name():            {"preview", "plan", "validate-only", "check", "noop"},
+	fromFlag.Name():              {"since", "start", "after"},
+	toFlag.Name():                {"until", "end", "before"},
+	topicFlag.Name():             {"name"},
+	whereFlag.Name():             {"filter", "selector"},
+	replicationFactorFlag.Name(): {"rf", "replicas"},
+	listFlag.Name():              {"status", "progress", "get", "ls", "show"},
+	cancelFlag.Name():            {"cancel", "stop", "abort", "undelete", "undo", "revert"},
 }
 
 // maxSuggestions is the most flags or commands that a hint names. A longer list would not help.
@@ -143,8 +143,8 @@ func commandsForFlag(c *cobra.Command, name string) (lines []string) {
 func alternativeToFlag(c *cobra.Command, flag string) string {
 	meansAll := slices.Contains([]string{"-A", "--all", "--all-namespaces", "--all-topics"}, flag)
 	needsName := takesArguments(c) && c.Name() != "describe"
-	readsWholeCluster := c.Flags().Lookup("zookeeper") != nil && !changesCluster(c) && !needsName
-	if meansAll && readsWholeCluster && c.Flags().Lookup("all") == nil {
+	readsWholeCluster := takesFlag(c, zookeeperFlag) && !changesCluster(c) && !needsName
+	if meansAll && readsWholeCluster && !takesFlag(c, allFlag) {
 		return "leave it out, because the whole cluster is the default"
 	}
 
