@@ -124,7 +124,7 @@ func rejectBrokerQueries(inv *invocation) error {
 	// A dry run may name --bootstrap-server, to show the request that it would send. So may the
 	// read-only modes of kstate reassign.
 	contactsBootstrap := inv.has(bootstrapServerFlag) && !inv.hasAny(dryRunFlag, listFlag, verifyFlag)
-	if slices.ContainsFunc(queryOnlyFlags, inv.has) || contactsBootstrap {
+	if inv.hasAny(queryOnlyFlags...) || contactsBootstrap {
 		return inv.usageErrorf(msgQueriesNeedZooKeeper)
 	}
 	return nil

@@ -38,7 +38,7 @@ func queryModeOf(inv *invocation) queryMode {
 	switch {
 	case !inv.accepts(askBrokersFlag):
 		return noQueries
-	case slices.ContainsFunc(queryFlags, inv.has):
+	case inv.hasAny(queryFlags...):
 		return requestedQueries
 	case needsRequest || forbidsQueries(inv):
 		return noQueries
@@ -48,7 +48,7 @@ func queryModeOf(inv *invocation) queryMode {
 
 // forbidsQueries reports whether the operator has said not to query the brokers.
 func forbidsQueries(inv *invocation) bool {
-	isSetToFalse := inv.origin(askBrokersFlag) != "" && !slices.ContainsFunc(queryFlags, inv.has)
+	isSetToFalse := inv.origin(askBrokersFlag) != "" && !inv.hasAny(queryFlags...)
 	return inv.has(zookeeperOnlyFlag) || isSetToFalse
 }
 

@@ -28,6 +28,7 @@ var (
 
 	outcomeTimeoutFlag = timeoutFlag.withDefault(time.Minute).
 				withUsage("how long to wait for the outcome (default {default}; 0: do not wait)")
+
 	planLimitFlag = limitFlag.withDefault(noLimit).withTerminalDefault(defaultListLimit).
 			withUsage("limit the expected outcome and the list of new leaders to N lines each (default: up to {terminal default} on a terminal, otherwise all; 0: all)")
 

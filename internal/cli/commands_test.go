@@ -43,6 +43,9 @@ func TestFlagsAreDescribedAndConsistent(t *testing.T) {
 			if f.Usage == "" || strings.HasSuffix(f.Usage, ".") {
 				t.Errorf("%s: got Usage %q, want a description without a final period", where, f.Usage)
 			}
+			if strings.Contains(f.Usage, "default}") {
+				t.Errorf("%s: got Usage %q, want its default filled in", where, f.Usage)
+			}
 			if f.Value.Type() == "" {
 				t.Errorf("%s has no placeholder for its value", where)
 			}

@@ -70,9 +70,7 @@ func (l flagLayer) text(f anyFlag) string { return strings.Join(l[f.Name()], ","
 func (inv *invocation) origin(f anyFlag) string { return inv.flagOrigins[f.Name()] }
 
 // onCommandLine reports whether a flag was given on the command line rather than by another source.
-func (inv *invocation) onCommandLine[F any](f F) bool {
-	return inv.has(f) && inv.flagOrigins[nameOf(f)] == ""
-}
+func (inv *invocation) onCommandLine(f anyFlag) bool { return inv.has(f) && inv.origin(f) == "" }
 
 // hasContextFlag reports whether the command line itself chooses a context.
 func (inv *invocation) hasContextFlag() bool {
@@ -259,7 +257,7 @@ func (inv *invocation) fillFlags(addressFlag *flagHandle[string], layer flagLaye
 	}
 
 	// Otherwise, those flags overrule it.
-	if slices.ContainsFunc(queryFlags, inv.has) {
+	if inv.hasAny(queryFlags...) {
 		delete(inv.flagValues, zookeeperOnlyFlag.Name())
 	}
 	return nil

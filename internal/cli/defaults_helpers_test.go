@@ -111,21 +111,23 @@ func mustParseArgs(t *testing.T, args string) *invocation {
 }
 
 func resolvedFlagsOf(t *testing.T, inv *invocation) resolvedFlags {
-	valueOf := func(flag string) string {
+	valueOf := func(flag anyFlag) string {
 		if !inv.has(flag) {
 			return ""
 		}
-		if inv.text(flag) == "" {
-			t.Errorf("--%s is set, but empty", flag)
+		values := inv.rawValues(flag)
+		last := values[len(values)-1]
+		if last == "" {
+			t.Errorf("--%s is set, but empty", flag.Name())
 		}
-		return inv.text(flag)
+		return last
 	}
 	return resolvedFlags{
-		zooKeeper:       valueOf("zookeeper"),
-		fork:            valueOf("fork"),
-		bootstrapServer: valueOf("bootstrap-server"),
-		readRate:        valueOf("read-rate"),
-		tls:             valueOf("zookeeper-tls"),
+		zooKeeper:       valueOf(zookeeperFlag),
+		fork:            valueOf(forkFlag),
+		bootstrapServer: valueOf(bootstrapServerFlag),
+		readRate:        valueOf(readRateFlag),
+		tls:             valueOf(tlsFlag),
 		context:         inv.savedContext.name,
 		clusterID:       inv.savedContext.clusterID,
 		readOnly:        inv.readOnly(),

@@ -47,7 +47,6 @@ type flagSpec struct {
 	check          func(string) error
 	repeatable     bool
 	commaSeparated bool
-	unit           timeUnit // only for a duration
 
 	// A saved context needs to know which values are paths, to make them absolute.
 	isPath       bool

@@ -22,3 +22,6 @@ var (
 	seedFlag    = intFlag("seed", "N", 0, unbounded, "")
 	timeoutFlag = durationFlag("timeout", inMilliseconds, 0, maxTimeout, "")
 )
+
+// noLimit is the value of --limit that shows everything.
+const noLimit = 0

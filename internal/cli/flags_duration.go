@@ -82,7 +82,6 @@ func durationFlag(name string, unit timeUnit, least, most time.Duration, usage s
 
 	f := newFlag(name, "DURATION", usage, unit.parse).withCheck(check)
 	f.usageSuffix = "; " + unitHint
-	f.unit = unit
 	return f
 }
 
@@ -92,15 +91,4 @@ func shortDuration(d time.Duration) string {
 		return minutes + "m"
 	}
 	return d.String()
-}
-
-// duration returns the value of a durationFlag, or fallback if it isn't set.
-func (inv *invocation) duration(name string, fallback time.Duration) time.Duration {
-	if !inv.has(name) {
-		return fallback
-	}
-
-	unit := valueOf(inv.command.Flags().Lookup(name)).unit
-	d, _ := unit.parse(inv.text(name)) // the flag has already checked its value
-	return d
 }

@@ -1,12 +1,16 @@
 package cli
 
 import (
+	"io"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
+	"kstate/internal/util/term"
 )
 
 // A number without a unit is in the flag's own default unit.
@@ -34,6 +38,51 @@ func TestDurationsTakeUnits(t *testing.T) {
 		if got := newInvocation(c, nil).get(f); got != want {
 			t.Errorf("%s: got %v, want %v", line, got, want)
 		}
+	}
+}
+
+func TestVariantsShareValuesButNotDefaults(t *testing.T) {
+	base := intFlag("rows", "N", 0, unbounded, "rows to show (default {default})").withDefault(40)
+	variant := base.withDefault(7)
+	c := withFlags(&cobra.Command{}, variant)
+
+	if got, want := lookupFlag(c, base).Usage, "rows to show (default 7)"; got != want {
+		t.Errorf("got the usage %q, want %q", got, want)
+	}
+	if inv := newInvocation(c, nil); inv.get(base) != 40 || inv.get(variant) != 7 {
+		t.Errorf("got the defaults %d and %d, want 40 and 7", inv.get(base), inv.get(variant))
+	}
+
+	if err := c.ParseFlags([]string{"--rows", "0"}); err != nil {
+		t.Fatal(err)
+	}
+	if inv := newInvocation(c, nil); inv.get(base) != 0 || inv.get(variant) != 0 {
+		t.Errorf("got %d and %d, want 0 from the command line", inv.get(base), inv.get(variant))
+	}
+
+	// A handle holds no values, so they can't leak into another command.
+	if other := withFlags(&cobra.Command{}, variant); len(valueOf(lookupFlag(other, variant)).values) > 0 {
+		t.Error("a second command has the value of the first")
+	}
+}
+
+func TestFlagThatCommandLacksHasItsDefault(t *testing.T) {
+	inv := newInvocation(versionCommand(), nil)
+
+	if got := inv.get(outcomeTimeoutFlag); got != time.Minute || inv.has(outcomeTimeoutFlag) {
+		t.Errorf("got %v, want the default of a minute, and the flag not to be set", got)
+	}
+}
+
+func TestTerminalHasItsOwnDefault(t *testing.T) {
+	onTerminal := &invocation{console: console{out: &term.Terminal{Writer: io.Discard}}}
+	inPipe := &invocation{console: console{out: io.Discard}}
+
+	if got := onTerminal.get(auditLimitFlag); got != 5 {
+		t.Errorf("on a terminal: got %d, want 5", got)
+	}
+	if got := inPipe.get(auditLimitFlag); got != 12 {
+		t.Errorf("in a pipe: got %d, want 12", got)
 	}
 }
 

@@ -115,11 +115,6 @@ func megabytesFlag(name, usage string) *flagHandle[megabytes] {
 	return newFlag(name, "MB", usage, parse).withCheck(inRange(1, maxMegabytes))
 }
 
-// sizeInBytes returns the value of a megabytesFlag, converted to bytes.
-func (inv *invocation) sizeInBytes(name string, fallbackMB int) int64 {
-	return int64(inv.number(name, fallbackMB)) * megabyte
-}
-
 // brokerListFlag returns a flag for comma-separated broker ids. Its value has the ids of all its
 // occurrences, sorted and without duplicates.
 func brokerListFlag(name, usage string) *flagHandle[[]int32] {
@@ -149,17 +144,6 @@ func brokerListFlag(name, usage string) *flagHandle[[]int32] {
 		complete:    completeBrokers,
 	}
 	return &flagHandle[[]int32]{flagSpec: spec, parse: parse}
-}
-
-// brokers returns the ids in a brokerListFlag, sorted and without duplicates.
-func (inv *invocation) brokers(name string) []int32 {
-	var all []int32
-	for _, text := range inv.flagValues[name] {
-		ids, _ := model.ParseIDs(text, ",") // the flag has already checked its value
-		all = append(all, ids...)
-	}
-	slices.Sort(all)
-	return slices.Compact(all)
 }
 
 // serversFlag returns a flag for the address of a ZooKeeper ensemble.

@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"slices"
-	"strconv"
 	"strings"
 	"sync/atomic"
 
@@ -17,8 +16,8 @@ import (
 
 // An invocation holds the parsed command line and other state for one run of a command.
 //
-// Commands read their flags from it by name, as in inv.has(jsonFlag) or inv.get(topicFlag). Besides
-// the command line, a connection flag can come from the environment or a saved context.
+// Commands read their flags from it by their handles, as in inv.has(jsonFlag) or inv.get(topicFlag).
+// Besides the command line, a connection flag can come from the environment or a saved context.
 type invocation struct {
 	ctx     context.Context
 	console console
@@ -107,22 +106,14 @@ func duplicateFlag(c *cobra.Command) string {
 	return name
 }
 
-// nameOf returns the name of a flag, given its handle or the name itself.
-func nameOf(f any) string {
-	if handle, ok := f.(anyFlag); ok {
-		return handle.Name()
-	}
-	return f.(string)
-}
-
 // accepts reports whether the command acts on a flag, whether or not the flag is set.
-func (inv *invocation) accepts[F any](f F) bool { return usesFlagNamed(inv.command, nameOf(f)) }
+func (inv *invocation) accepts(f anyFlag) bool { return usesFlag(inv.command, f) }
 
 // has reports whether a flag is set, by the command line or by another source.
-func (inv *invocation) has[F any](f F) bool { return len(inv.flagValues[nameOf(f)]) > 0 }
+func (inv *invocation) has(f anyFlag) bool { return len(inv.rawValues(f)) > 0 }
 
 // hasAny reports whether at least one of the flags is set.
-func (inv *invocation) hasAny(list ...any) bool { return slices.ContainsFunc(list, inv.has) }
+func (inv *invocation) hasAny(list ...anyFlag) bool { return slices.ContainsFunc(list, inv.has) }
 
 // get returns a flag's value, or the default of f if the flag isn't set.
 func (inv *invocation) get[T any](f *flagHandle[T]) T {
@@ -142,34 +133,7 @@ func (inv *invocation) rawValues(f anyFlag) []string { return inv.flagValues[f.N
 func (inv *invocation) set(f anyFlag, values ...string) { inv.flagValues[f.Name()] = values }
 
 // enable sets a boolean flag that other flags imply.
-func (inv *invocation) enable(f any) { inv.flagValues[nameOf(f)] = []string{"true"} }
-
-// text returns the last value of a flag, or "" if it isn't set.
-func (inv *invocation) text(name string) string {
-	if values := inv.flagValues[name]; len(values) > 0 {
-		return values[len(values)-1]
-	}
-	return ""
-}
-
-// number returns the value of an intFlag, or fallback if it isn't set.
-func (inv *invocation) number(name string, fallback int) int {
-	if n, err := strconv.Atoi(inv.text(name)); err == nil { // the flag has already checked its value
-		return n
-	}
-	return fallback
-}
-
-// noLimit is the value of --limit that shows everything.
-const noLimit = 0
-
-// listLimit returns the value of --limit, whose default depends on whether the output is a terminal.
-func (inv *invocation) listLimit(onTerminal, elsewhere int) int {
-	if term.NewPrinter(inv.console.out).OnTerminal() {
-		return inv.number("limit", onTerminal)
-	}
-	return inv.number("limit", elsewhere)
-}
+func (inv *invocation) enable(f *flagHandle[bool]) { inv.set(f, "true") }
 
 // usageErrorf returns a usage error for this command.
 func (inv *invocation) usageErrorf(format string, args ...any) error {

@@ -16,11 +16,9 @@ import (
 var (
 	zookeeperFlag = serversFlag("zookeeper", "HOST:PORT[,...]/CHROOT",
 		"ZooKeeper connection string (short: -z); the port defaults to 2181, and the chroot goes at the very end (default: zookeeper.connect in --properties)")
-
 	zookeeperTimeoutFlag = durationFlag("zookeeper-timeout", inMilliseconds, 100*time.Millisecond, time.Hour,
 		"session and connection timeout (default {default})").
 		withDefault(zkwatch.DefaultSessionTimeout)
-
 	readRateFlag = intFlag("read-rate", "N", 0, unbounded,
 		"read at most N znodes per second, on average (default 0: no limit)")
 )
