@@ -9,76 +9,81 @@ import (
 
 // This file chooses the broker that suggested commands connect to.
 
-func (ab *actionBuilder) bootstrapOption() []string {
-	return option("--bootstrap-server", ab.Bootstrap())
-}
-
 // A bootstrapServer is the broker that a suggested command connects to first.
 type bootstrapServer struct {
-	address   string // or a placeholder
+	address   string // host:port, or placeholder if no broker is suitable
 	isSecured bool   // its listener has TLS or SASL
 }
 
-// viaBrokers returns a kstate command that sends its change to the controller instead of writing a znode.
+// findBootstrap returns the best broker for suggested commands. It prefers an address that has responded to
+// kstate's queries, and then a PLAINTEXT listener, which needs no login. The field actionBuilder.bootstrap
+// caches the result.
+func (ab *actionBuilder) findBootstrap() bootstrapServer {
+	var responding, plaintext, secured []bootstrapServer
+	for _, broker := range ab.view.Brokers() {
+		// A broker that can't be trusted with a partition may not serve a request either.
+		if ab.unfitToLead(broker.ID) {
+			continue
+		}
+
+		if server, ok := ab.respondingServer(broker); ok {
+			responding = append(responding, server)
+		}
+		for _, endpoint := range broker.Endpoints {
+			if endpoint.Host == "" {
+				continue
+			}
+			if endpoint.Protocol == "PLAINTEXT" {
+				plaintext = append(plaintext, bootstrapServer{address: addressOf(endpoint)})
+			} else {
+				secured = append(secured, bootstrapServer{address: addressOf(endpoint), isSecured: true})
+			}
+		}
+	}
+
+	bestFirst := slices.Concat(responding, plaintext, secured)
+	if len(bestFirst) == 0 {
+		return bootstrapServer{address: placeholder}
+	}
+	return bestFirst[0]
+}
+
+// unfitToLead reports whether there is a known reason not to make the broker a leader, for example that it is
+// shutting down.
+func (ab *actionBuilder) unfitToLead(id int32) bool { return ab.mayLead(id).Objection() != "" }
+
+// respondingServer returns the address at which the broker responded to kstate's queries, if it did.
+func (ab *actionBuilder) respondingServer(broker model.Broker) (server bootstrapServer, ok bool) {
+	response := ab.answer(broker.ID)
+	if response == nil || response.Contact != state.Answered || response.Address == "" {
+		return bootstrapServer{}, false
+	}
+
+	isSecured := slices.ContainsFunc(broker.Endpoints, func(e model.Endpoint) bool {
+		return e.Listener == response.Listener && e.Protocol != "PLAINTEXT"
+	})
+	return bootstrapServer{address: response.Address, isSecured: isSecured}, true
+}
+
+// bootstrapOption returns --bootstrap-server and the address of the chosen broker.
+func (ab *actionBuilder) bootstrapOption() []string {
+	return option("--bootstrap-server", ab.bootstrap().address)
+}
+
+// viaBrokers returns a copy of the kstate command c that sends an admin request through the chosen broker,
+// instead of writing a znode.
 func (ab *actionBuilder) viaBrokers(c commandLine) commandLine {
 	c.broker = ab.bootstrap()
 	return c
 }
 
-// flags returns the flags with which kstate sends a request through s, or none for the zero value. With
-// --bootstrap-server, kstate logs in only as --command-config says. Without that file, the login that works is
-// the broker's own, and --ask-brokers allows it for a change.
-func (s bootstrapServer) flags(to Target) []string {
-	if s.isSecured && to.CommandConfig == "" {
+// flags returns the flags that make a kstate command send its request through s. It returns nil for the
+// zero bootstrapServer.
+func (s bootstrapServer) flags(target Target) []string {
+	// A secured listener needs credentials. With --bootstrap-server, kstate takes them only from
+	// --command-config. With --ask-brokers, it can use the broker's own.
+	if s.isSecured && target.CommandConfig == "" {
 		return []string{"--ask-brokers"}
 	}
 	return option("--bootstrap-server", s.address)
 }
-
-// findBootstrap returns the broker to use in suggested commands, or a placeholder if none is
-// suitable. It prefers a broker that has responded, and then a PLAINTEXT listener, which needs no login.
-func (ab *actionBuilder) findBootstrap() bootstrapServer {
-	// The kinds of addresses, from worst to best.
-	const (
-		noAddress = iota
-		securedListener
-		plaintextListener
-		respondingAddress
-	)
-	best := bootstrapServer{address: placeholder}
-	bestRank := noAddress
-	consider := func(server bootstrapServer, rank int) {
-		if rank > bestRank {
-			best = server
-			bestRank = rank
-		}
-	}
-
-	for _, b := range ab.view.Brokers() {
-		if ab.unfitToLead(b.ID) {
-			continue
-		}
-
-		response := ab.answer(b.ID)
-		if response != nil && response.Contact == state.Answered && response.Address != "" {
-			isSecured := slices.ContainsFunc(b.Endpoints, func(e model.Endpoint) bool {
-				return e.Listener == response.Listener && e.Protocol != "PLAINTEXT"
-			})
-			consider(bootstrapServer{response.Address, isSecured}, respondingAddress)
-		}
-		for _, endpoint := range b.Endpoints {
-			if endpoint.Host == "" {
-				continue
-			}
-			rank := securedListener
-			if endpoint.Protocol == "PLAINTEXT" {
-				rank = plaintextListener
-			}
-			consider(bootstrapServer{addressOf(endpoint), rank == securedListener}, rank)
-		}
-	}
-	return best
-}
-
-// unfitToLead reports whether there is a known reason not to make the broker a leader.
-func (ab *actionBuilder) unfitToLead(id int32) bool { return ab.mayLead(id).Objection() != "" }

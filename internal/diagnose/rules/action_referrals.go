@@ -10,14 +10,27 @@ import (
 
 // The plans in this file refer the operator to another of kstate's commands.
 
-// seeWhy returns a plan that tells the operator to run "kstate why" on the subject s.
-func seeWhy(s model.Subject) Plan {
-	words := strings.TrimSpace(fmt.Sprintf("look at %s %s", s.Kind, s.Name()))
-	if s.Name() == "" {
-		words = "look at the " + s.Kind.String()
+// seeWhy returns a plan that tells the operator to run "kstate why" on the subject. Its description is, for
+// example, "look at topic orders" or "look at the controller".
+func seeWhy(subject model.Subject) Plan {
+	description := fmt.Sprintf("look at the %s", subject.Kind)
+	if name := subject.Name(); name != "" {
+		description = strings.TrimSpace(fmt.Sprintf("look at %s %s", subject.Kind, name))
 	}
-	why := kstate("why", finding.WhyArguments(s).Values())
-	return planOf(action{verb: finding.ActionLook, words: words, command: why})
+	return planOf(action{
+		verb:    finding.ActionLook,
+		words:   description,
+		command: kstate("why", finding.WhyArguments(subject).Values()),
+	})
+}
+
+// askBrokers returns a plan that tells the operator to run an audit that also queries the brokers.
+func askBrokers(description string) Plan {
+	return planOf(action{
+		verb:    finding.ActionLook,
+		words:   description,
+		command: kstate("audit --ask-brokers"),
+	})
 }
 
 // seeMigration returns a plan that tells the operator to check on the migration to KRaft.
@@ -29,8 +42,12 @@ func seeMigration() Plan {
 	})
 }
 
-// migrateBack returns a plan that runs kstate migrate back. The step is marked as manual because
-// the operator has to know what the KRaft controllers are doing.
-func migrateBack(words string, flags ...string) Plan {
-	return planOf(action{verb: finding.ActionOther, words: words, command: kstate("migrate back", flags)})
+// migrateBack returns a plan that tells the operator to run "kstate migrate back" with the given flags.
+func migrateBack(description string, flags ...string) Plan {
+	return planOf(action{
+		// This is a manual task, not an ActionRun: the operator has to know what the KRaft controllers are doing.
+		verb:    finding.ActionOther,
+		words:   description,
+		command: kstate("migrate back", flags),
+	})
 }
