@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"slices"
 
 	"kstate/engine"
@@ -12,36 +13,41 @@ import (
 // doesn't elect an out-of-sync replica during a later step of a remedy. A topic can inherit this
 // setting from the brokers' server.properties, so kstate doesn't always know whether it is on.
 
+// fewConfigEdits is how many topic configs the operator can change with little effort.
+const fewConfigEdits = FewLines
+
 // disableUnclean returns a plan that disables unclean election for the given topics.
 func (ab *actionBuilder) disableUnclean(topics []string) Plan {
 	topics = slices.DeleteFunc(slices.Clone(topics), ab.configRepairDisablesUnclean)
 
-	// A few kafka-configs.sh commands are cheap enough to run even where they may be unnecessary.
-	if len(topics) <= FewLines && len(ab.view.Live()) > 0 {
+	// A few kafka-configs.sh commands are cheap enough to run even where they may be unnecessary. If no
+	// broker is up, each would be a znode edit instead.
+	anyBrokerUp := len(ab.view.Live()) > 0
+	if len(topics) <= fewConfigEdits && anyBrokerUp {
 		return ab.disableUncleanOnAll(topics)
 	}
 	return ab.disableUncleanWhereEnabled(topics)
 }
 
-// configRepairDisablesUnclean reports whether the topic has both offline partitions and a config
-// that stops brokers. The plan from correctSettings disables unclean election as it repairs that config.
+// configRepairDisablesUnclean reports whether another plan already disables unclean election for the topic.
+// correctSettings does so when it repairs a config that stops brokers, if the topic has offline partitions.
 func (ab *actionBuilder) configRepairDisablesUnclean(topic string) bool {
-	return ab.fatalSettings(topic).certainty == engine.Certainly &&
-		ab.view.Topic(topic).PartitionCounts[model.OfflinePartition] > 0
+	configStopsBrokers := ab.fatalSettings(topic).certainty == engine.Certainly
+	return configStopsBrokers && ab.view.Topic(topic).PartitionCounts[model.OfflinePartition] > 0
 }
 
 // disableUncleanOnAll returns a plan that disables unclean election for each of the topics,
 // whatever its current setting. Whether to re-enable it later is left to the operator.
 func (ab *actionBuilder) disableUncleanOnAll(topics []string) Plan {
 	plan := ab.configureAll(DisableUnclean, topics, model.UncleanSetting, "false")
-	if !slices.ContainsFunc(topics, ab.allowsUnclean) {
-		return plan
+	if slices.ContainsFunc(topics, ab.allowsUnclean) {
+		return plan.withCaveat("unclean election will stay off. If you need it, re-enable it once all replicas are in sync")
 	}
-	return plan.withCaveat("unclean election will stay off. If you need it, re-enable it once all replicas are in sync")
+	return plan
 }
 
 // disableUncleanWhereEnabled returns a plan that disables unclean election on those topics where it is
-// known to be enabled. The plan asks the operator to check the remaining topics.
+// known to be enabled. For any others, the plan asks the operator to check the brokers' default.
 func (ab *actionBuilder) disableUncleanWhereEnabled(topics []string) Plan {
 	var enabled, unconfirmed []string
 	for _, topic := range topics {
@@ -51,26 +57,31 @@ func (ab *actionBuilder) disableUncleanWhereEnabled(topics []string) Plan {
 			unconfirmed = append(unconfirmed, topic)
 		}
 	}
-	plan := ab.disableUncleanOnAll(enabled)
 
-	// While all brokers are down, changing their default is easier than editing many topics.
-	hasOverride := func(topic string) bool { return ab.topicSettings(topic)[model.UncleanSetting] != "" }
-	allBrokersDown := len(ab.view.Live()) == 0
-	if len(enabled) > FewLines && allBrokersDown && !slices.ContainsFunc(enabled, hasOverride) {
-		plan = plan.withCaveat(
-			"these topics inherit the unclean election setting, so you can disable it in every broker's configuration instead")
-	}
+	disable := ab.disableUncleanOnAll(enabled).withCaveat(ab.inheritedUncleanCaveat(enabled))
 	if len(unconfirmed) == 0 {
-		return plan
+		return disable
 	}
 
 	// The simulation assumes that the operator's check leaves unclean election off.
-	check := action{
+	assumedChanges := ab.configureAll(DisableUnclean, unconfirmed, model.UncleanSetting, "false").Changes()
+	check := planOf(action{
 		kind: DisableUnclean,
 		verb: finding.ActionLook,
-		words: "make sure that " + model.UncleanSetting + " is false on the brokers, " +
-			"or the next steps can lose records (pass --properties so kstate can check)",
-		changes: ab.configureAll(DisableUnclean, unconfirmed, model.UncleanSetting, "false").Changes(),
+		words: fmt.Sprintf("make sure that %s is false on the brokers, "+
+			"or the next steps can lose records (pass --properties so kstate can check)", model.UncleanSetting),
+		changes: assumedChanges,
+	})
+	return sequence(disable, check)
+}
+
+// inheritedUncleanCaveat returns a caveat that suggests changing the brokers' default, if that is easier than
+// editing each topic. Otherwise it returns "".
+func (ab *actionBuilder) inheritedUncleanCaveat(topics []string) string {
+	allBrokersDown := len(ab.view.Live()) == 0
+	hasOverride := func(topic string) bool { return ab.topicSettings(topic)[model.UncleanSetting] != "" }
+	if allBrokersDown && len(topics) > fewConfigEdits && !slices.ContainsFunc(topics, hasOverride) {
+		return "these topics inherit the unclean election setting, so you can disable it in every broker's configuration instead"
 	}
-	return sequence(plan, planOf(check))
+	return ""
 }

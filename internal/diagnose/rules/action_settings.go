@@ -18,46 +18,42 @@ import (
 // This file builds the plans that change dynamic configs, usually with kafka-configs.sh. Each plan
 // has the command for the operator, and the equivalent change for kstate to simulate.
 
-// configure returns a plan that sets one topic config. If no broker is up, the plan edits the
-// config znode directly where possible.
+// configure returns a plan that sets one topic config.
 func (ab *actionBuilder) configure(kind finding.RemedyKind, topic, key, value string) Plan {
+	description := fmt.Sprintf("set %s=%s for %s", key, value, topic)
 	path := znode.TopicConfigPath(topic)
-	data := ab.changedSettings(topic, nil, map[string]string{key: value})
-	words := fmt.Sprintf("set %s=%s for %s", key, value, topic)
+	overrides := map[string]string{key: value}
+	data := ab.changedSettings(topic, nil, overrides)
 
+	// While all brokers are down, edit the config znode directly if possible.
 	allBrokersDown := len(ab.view.Live()) == 0
-	if allBrokersDown && ab.lookup(path).Err == "" && !ab.isPastedOutput() && !ab.view.KRaft {
+	if allBrokersDown && ab.canEditConfigZnode(path) {
 		if _, unparsable := ab.znodes.ZnodeError(path); unparsable {
-			// Writing data would lose the topic's other settings, so the operator must supply the value.
-			data = nil
+			// Writing data would lose the topic's other settings. With nil, the operator supplies the value.
+			return ab.write(description, path, nil)
 		}
-		return ab.write(words, path, data)
+		return ab.write(description, path, data)
 	}
 
-	a := action{
+	return planOf(action{
 		kind:              kind,
-		words:             words,
+		verb:              finding.ActionRun,
+		words:             description,
+		command:           ab.alterConfig(path, "--add-config", key+"="+value),
 		dashboardCommands: []command.Command{command.WriteZnode{Path: path, Data: data}},
 		changes:           []finding.Change{ab.upsertChange(path, data)},
-	}
-	return ab.alterConfig(a, path, "--add-config", key+"="+value)
+	}).withCaveat(ab.configToolCaveat(path))
 }
 
-// unconfigure returns a plan that removes keys from a topic's config. Every key must be set on the
-// topic, or kafka-configs.sh will fail.
-func (ab *actionBuilder) unconfigure(kind finding.RemedyKind, topic string, keys ...string) Plan {
-	path := znode.TopicConfigPath(topic)
-	data := ab.changedSettings(topic, keys, nil)
-	a := action{
-		kind:              kind,
-		words:             fmt.Sprintf("remove %s from %s", strings.Join(keys, " and "), topic),
-		dashboardCommands: []command.Command{command.WriteZnode{Path: path, Data: data}},
-		changes:           []finding.Change{writeChange(znodeSet, path, data)},
-	}
-	return ab.alterConfig(a, path, "--delete-config", strings.Join(keys, ","))
+// canEditConfigZnode reports whether the cluster keeps its configs in ZooKeeper, and kstate knows what is at
+// path. It doesn't know that if its input is the pasted output of a tool such as kafka-topics.sh.
+func (ab *actionBuilder) canEditConfigZnode(path string) bool {
+	lookupSucceeded := ab.lookup(path).Err == ""
+	return lookupSucceeded && !ab.isPastedOutput() && !ab.view.KRaft
 }
 
-// configureAll is like configure but applies the same setting to several topics.
+// configureAll is like configure but applies the same setting to several topics. If there are many, the
+// plan shows them as one step.
 func (ab *actionBuilder) configureAll(kind finding.RemedyKind, topics []string, key, value string) Plan {
 	var steps []Plan
 	for _, topic := range topics {
@@ -66,68 +62,74 @@ func (ab *actionBuilder) configureAll(kind finding.RemedyKind, topics []string, 
 	return series(steps, "set %s=%s for %d topics: %s", key, value, len(topics), text.FirstOf(topics, FewLines, ", "))
 }
 
+// unconfigure returns a plan that removes keys from a topic's config. Every key must be set on the
+// topic, or kafka-configs.sh will fail.
+func (ab *actionBuilder) unconfigure(kind finding.RemedyKind, topic string, keys ...string) Plan {
+	path := znode.TopicConfigPath(topic)
+	data := ab.changedSettings(topic, keys, nil)
+	return planOf(action{
+		kind:              kind,
+		verb:              finding.ActionRun,
+		words:             fmt.Sprintf("remove %s from %s", strings.Join(keys, " and "), topic),
+		command:           ab.alterConfig(path, "--delete-config", strings.Join(keys, ",")),
+		dashboardCommands: []command.Command{command.WriteZnode{Path: path, Data: data}},
+		changes:           []finding.Change{writeChange(znodeSet, path, data)},
+	}).withCaveat(ab.configToolCaveat(path))
+}
+
 // lowerMinISR returns a plan that lowers the topic's min.insync.replicas to n so that it can accept
-// writes with its remaining in-sync replicas.
+// writes with its remaining in-sync replicas. That reduces durability, so other remedies are listed first.
 func (ab *actionBuilder) lowerMinISR(topic string, n int) Plan {
 	return ab.configure(LowerMinISR, topic, config.MinISR, strconv.Itoa(n)).
 		withSideEffect(finding.HarmsWrites, "new records will be protected by fewer copies").
 		withLowerRank()
 }
 
-// removeRateLimits returns a plan that removes the given throttles with Kafka's tool, so that the followers can
-// catch up.
-func (ab *actionBuilder) removeRateLimits(limits []rateLimit, followers ...int32) Plan {
+// removeRateLimits returns a plan that removes the given replication throttles, so that the followers can catch up.
+func (ab *actionBuilder) removeRateLimits(throttles []rateLimit, followers ...int32) Plan {
 	var steps []Plan
-	for i, limit := range limits {
+	for i, throttle := range throttles {
 		// Several brokers may inherit one throttle from the cluster-wide default. Remove it only once.
-		sameSetting := func(other rateLimit) bool { return other.path == limit.path && other.side == limit.side }
-		if slices.ContainsFunc(limits[:i], sameSetting) {
+		sameSetting := func(other rateLimit) bool { return other.path == throttle.path && other.side == throttle.side }
+		if slices.ContainsFunc(throttles[:i], sameSetting) {
 			continue
 		}
 
-		owner := fmt.Sprintf("broker %d", limit.broker)
-		if limit.path == znode.BrokerDefaultConfigPath() {
-			owner = "all brokers"
+		description := fmt.Sprintf("remove the %s throttle from broker %d", throttle.side, throttle.broker)
+		if throttle.path == znode.BrokerDefaultConfigPath() {
+			description = fmt.Sprintf("remove the %s throttle from all brokers", throttle.side)
 		}
-		a := action{
+		step := planOf(action{
 			kind:    RemoveThrottle,
-			words:   fmt.Sprintf("remove the %s throttle from %s", limit.side, owner),
+			verb:    finding.ActionRun,
+			words:   description,
+			command: ab.alterConfig(throttle.path, "--delete-config", throttle.key()),
 			changes: changesOnBrokers(followers, replicasCatchUp),
-		}
-		steps = append(steps, ab.alterConfig(a, limit.path, "--delete-config", limit.key()))
+		}).withCaveat(ab.configToolCaveat(throttle.path))
+		steps = append(steps, step)
 	}
 	return sequence(steps...)
 }
 
-// changedSettings returns the new contents of a topic's config znode after removing the given keys
-// and setting the given values.
-func (ab *actionBuilder) changedSettings(topic string, removed []string, set map[string]string) []byte {
+// changedSettings returns the new contents of a topic's config znode, without removedKeys and with overrides.
+func (ab *actionBuilder) changedSettings(topic string, removedKeys []string, overrides map[string]string) []byte {
 	settings := map[string]string{}
 	maps.Copy(settings, ab.topicSettings(topic))
-	for _, key := range removed {
+	for _, key := range removedKeys {
 		delete(settings, key)
 	}
-	maps.Copy(settings, set)
+	maps.Copy(settings, overrides)
 	return znode.EncodeConfig(settings)
 }
 
-// alterConfig returns a plan for action a, with the kafka-configs.sh command that carries it out.
-// The path is that of the config's znode, and changeArgs are arguments such as "--delete-config"
-// and a key.
-func (ab *actionBuilder) alterConfig(a action, path string, changeArgs ...string) Plan {
-	args := slices.Concat([]string{"--alter"}, configEntityArgs(path), changeArgs)
-
-	a.verb = finding.ActionRun
+// alterConfig returns the kafka-configs.sh command that changes the config stored in the znode at path. The
+// flag is --add-config or --delete-config. A plan with this command needs configToolCaveat.
+func (ab *actionBuilder) alterConfig(path, flag, value string) commandLine {
+	args := slices.Concat([]string{"--alter"}, configEntityArgs(path), []string{flag, value})
 	if ab.configToolUsesZooKeeper(path) {
-		a.command = commandLine{program: configsByZooKeeper, args: args}
-		return planOf(a)
+		return commandLine{program: configsByZooKeeper, args: args}
 	}
-
-	a.command = commandLine{program: configsByBroker, args: append(ab.bootstrapOption(), args...)}
-	if ab.releases().Has(model.IBP_2_5_IV0) {
-		return planOf(a)
-	}
-	return planOf(a).withCaveat("before Kafka 2.5, pass --zookeeper to kafka-configs.sh instead of --bootstrap-server")
+	return commandLine{program: configsByBroker, args: append(ab.bootstrapOption(), args...)}
 }
 
 // configEntityArgs returns the arguments of kafka-configs.sh that select the config stored at path:
@@ -142,17 +144,26 @@ func configEntityArgs(path string) []string {
 	return []string{"--entity-type", "brokers", "--entity-name", znode.ChildName(path)}
 }
 
+// configToolCaveat returns a caveat if the command from alterConfig uses --bootstrap-server, but the release may
+// be too old for that. Otherwise it returns "".
+func (ab *actionBuilder) configToolCaveat(path string) string {
+	if ab.configToolUsesZooKeeper(path) || ab.releases().Has(model.IBP_2_5_IV0) {
+		return ""
+	}
+	return "before Kafka 2.5, pass --zookeeper to kafka-configs.sh instead of --bootstrap-server"
+}
+
 // configToolUsesZooKeeper reports whether kafka-configs.sh should connect to ZooKeeper, rather than
 // to a broker, to change the config stored at path. The tool needs ZooKeeper before Kafka 2.5 and a
 // broker from 3.0 on. In the releases between, a topic's config can be changed either way.
 // Kafka: ConfigCommand.
 func (ab *actionBuilder) configToolUsesZooKeeper(path string) bool {
-	// Has and Lacks are both false if it is unknown whether the release has reached a version.
+	// kstate knows only a range of possible releases. Has and Lacks report what holds for the whole range.
 	releases := ab.releases()
-	switch {
-	case ab.predates24() || releases.Lacks(model.IBP_2_5_IV0):
+	if ab.predates24() || releases.Lacks(model.IBP_2_5_IV0) {
 		return true
-	case releases.Has(model.IBP_2_5_IV0):
+	}
+	if releases.Has(model.IBP_2_5_IV0) {
 		return false
 	}
 
