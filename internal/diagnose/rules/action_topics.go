@@ -1,8 +1,6 @@
 package rules
 
 import (
-	"encoding/json"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -12,166 +10,144 @@ import (
 	"kstate/model/znode"
 )
 
-// This file builds the plans that reassign partitions, cancel deletions and recreate topics.
+// This file builds the plans that cancel a topic's deletion or recreate a topic. Each has the commands for the
+// operator, and the equivalent znode changes for kstate to simulate.
 
-// reassign returns a plan that reassigns tp to the target replicas. It uses an admin request, or
-// the reassignment znode for a controller that may predate Kafka 2.4.
-func (ab *actionBuilder) reassign(kind finding.RemedyKind, words string, tp model.TopicPartition, target []int32) Plan {
-	a := action{
-		kind:              kind,
-		verb:              finding.ActionRun,
-		words:             words,
-		command:           kstate("reassign", partitionOptions(tp), option("--replicas", model.JoinIDs(target))),
-		dashboardCommands: []command.Command{command.Reassign{TopicPartition: tp, Target: target}},
-	}
-
-	// If the release is uncertain, replacing a running reassignment still uses the admin request.
-	byZnode := ab.predates24() || (ab.mayPredate24() && !ab.view.Partition(tp).Reassigning)
-	if byZnode {
-		request := znode.EncodeReassignPartitions([]znode.PartitionReassignment{{TopicPartition: tp, Replicas: target}})
-		a.changes = []finding.Change{writeChange(znodeCreated, znode.ReassignPartitionsPath, request)}
-		return planOf(a)
-	}
-
-	a.command = ab.viaBrokers(a.command)
-	a.changes = []finding.Change{reassignRequest(tp, target)}
-	return planOf(a)
-}
-
-// mayPredate24 reports whether the brokers may lack the requests and tools added in Kafka 2.4. It
-// returns true only if they are known to be older than 3.0.
-func (ab *actionBuilder) mayPredate24() bool {
-	if ab.predates24() {
-		return true
-	}
-	releases := ab.releases()
-	return !releases.Has(model.IBP_2_4_IV0) && releases.Lacks(model.IBP_3_0_IV0)
-}
-
-// reassignRequest returns a simulated request to reassign tp to target. A nil target cancels the
-// reassignment.
-func reassignRequest(tp model.TopicPartition, target []int32) finding.Change {
-	return reassignRequests(map[string][]int32{tp.String(): target})
-}
-
-// reassignRequests is like reassignRequest for several partitions, keyed by names such as "orders-0".
-func reassignRequests(byPartition map[string][]int32) finding.Change {
-	targets, _ := json.Marshal(byPartition)
-	return finding.Change{Do: "reassign", Partitions: targets}
-}
-
-// cancelReassignment returns a plan that cancels tp's running reassignment.
-func (ab *actionBuilder) cancelReassignment(tp model.TopicPartition) Plan {
-	original := ab.view.Assignment(tp).Origin()
-	return planOf(action{
-		kind:              CancelMove,
-		verb:              finding.ActionRun,
-		words:             fmt.Sprintf("cancel the reassignment, leaving %s on %s", tp, model.NameBrokers(original)),
-		command:           ab.viaBrokers(kstate("reassign --cancel", partitionOptions(tp))),
-		dashboardCommands: []command.Command{command.Reassign{TopicPartition: tp, Cancel: true}},
-		changes:           []finding.Change{reassignRequest(tp, nil)},
-	}).withLowerRank()
-}
-
-// cancelDeletion returns a plan that cancels the deletion of the given topics. Its simulated
-// changes mirror the writes that kstate topics delete --cancel makes.
-//
-// Once a deletion has begun, the live brokers may have deleted their logs. The command therefore
-// rewrites each ISR to hold only brokers that are down, so that an empty replica can't become leader.
-func (ab *actionBuilder) cancelDeletion(topics ...string) (plan Plan) {
-	a := action{
-		kind:    CancelDeletion,
-		verb:    finding.ActionRun,
-		words:   "cancel the deletion of " + strings.Join(topics, " and "),
-		command: kstate("topics delete --cancel"),
-	}
-
+// cancelDeletion returns a plan that cancels the deletion of the given topics. Its simulated changes mirror the
+// writes of "kstate topics delete --cancel".
+func (ab *actionBuilder) cancelDeletion(topics ...string) Plan {
+	var (
+		changes       []finding.Change
+		emptied       []model.TopicPartition
+		recordsCaveat string
+	)
 	for _, topic := range topics {
-		a.command.args = append(a.command.args, "--topic", topic)
-		a.dashboardCommands = append(a.dashboardCommands, command.CancelDeletion{Topic: topic})
-
-		for n, p := range ab.view.Topic(topic).Partitions() {
-			if p.Leadership == nil {
-				continue
-			}
-			tp := model.TP(topic, n)
-			leadership := *p.Leadership
-			cancellation := ab.cancellationOf(tp)
-			if !cancellation.Begun {
-				continue
-			}
-			if cancellation.ComesBackEmpty() {
-				// All replicas are on live brokers, so none is sure to have kept its log.
-				plan.loses = append(plan.loses, tp)
-				continue
-			}
-
-			leadership.ISR = cancellation.ISR
-			data := znode.EncodePartitionState(leadership)
-			a.changes = append(a.changes, writeChange(znodeSet, znode.TopicPartitionStatePath(tp), data))
-			caveat := "the deletion has started, so only brokers that are down may still have the records"
-			if ab.doubtfulOutages()[topic] {
-				caveat = "a deletion request was removed, perhaps after some of these replicas had deleted their logs"
-			}
-			plan.caveats = finding.Clauses{caveat}
+		isrWrites, emptiedInTopic := ab.restoreISRsAfterDeletion(topic)
+		changes = append(changes, isrWrites...)
+		emptied = append(emptied, emptiedInTopic...)
+		if len(isrWrites) > 0 {
+			recordsCaveat = ab.deletedLogsCaveat(topic) // the plan shows only the last one
 		}
 
-		// A topic that is half-deleted has already lost its deletion request.
-		if !ab.needsCancelling(topic) {
-			a.changes = append(a.changes, finding.Change{Do: znodeDeleted, Path: znode.DeleteTopicPath(topic)})
+		// A topic can be left half deleted after someone has removed its deletion request.
+		requestIsGone := ab.needsCancelling(topic)
+		if !requestIsGone {
+			changes = append(changes, finding.Change{Do: znodeDeleted, Path: znode.DeleteTopicPath(topic)})
 		}
 	}
 
 	// A running controller keeps the deletion in memory, so it has to be replaced.
 	if ab.controllerStatus().Status != model.ControllerAbsent {
-		a.changes = append(a.changes, moveController().Changes()...)
+		changes = append(changes, moveController().Changes()...)
 	}
 
-	plan.actions = []action{a}
+	plan := Plan{actions: []action{cancelDeletionAction(topics, changes)}, loses: emptied}.withCaveat(recordsCaveat)
 	if slices.ContainsFunc(topics, ab.cancelNeedsElection) {
+		// "Them" are the brokers or replicas that recordsCaveat mentions.
 		return plan.withCaveat("any of them may be empty, so none will lead until you elect the one with the most records")
 	}
 	return plan
 }
 
+// cancelDeletionAction returns the only action of cancelDeletion's plan, with the given simulated changes.
+func cancelDeletionAction(topics []string, changes []finding.Change) action {
+	var topicFlags []string
+	var dashboardCommands []command.Command
+	for _, topic := range topics {
+		topicFlags = append(topicFlags, "--topic", topic)
+		dashboardCommands = append(dashboardCommands, command.CancelDeletion{Topic: topic})
+	}
+	return action{
+		kind:              CancelDeletion,
+		verb:              finding.ActionRun,
+		words:             "cancel the deletion of " + strings.Join(topics, " and "),
+		command:           kstate("topics delete --cancel", topicFlags),
+		dashboardCommands: dashboardCommands,
+		changes:           changes,
+	}
+}
+
+// restoreISRsAfterDeletion returns the state znode writes for the partitions that the topic's deletion has reached.
+// The live brokers may have deleted their logs. So each new ISR holds only brokers that are down, and an empty
+// replica can't become the leader.
+//
+// A partition whose replicas are all on live brokers may have no records left. It is listed in emptied instead.
+func (ab *actionBuilder) restoreISRsAfterDeletion(
+	topic string,
+) (writes []finding.Change, emptied []model.TopicPartition) {
+	for n, partition := range ab.view.Topic(topic).Partitions() {
+		tp := model.TP(topic, n)
+		outcome := ab.cancellationOf(tp)
+		if partition.Leadership == nil || !outcome.Begun {
+			continue // the deletion hasn't touched this partition
+		}
+		if outcome.ComesBackEmpty() {
+			emptied = append(emptied, tp)
+			continue
+		}
+
+		leadership := *partition.Leadership
+		leadership.ISR = outcome.ISR
+		data := znode.EncodePartitionState(leadership)
+		writes = append(writes, writeChange(znodeSet, znode.TopicPartitionStatePath(tp), data))
+	}
+	return writes, emptied
+}
+
+// deletedLogsCaveat returns a caveat that some of the topic's replicas may have deleted their logs.
+func (ab *actionBuilder) deletedLogsCaveat(topic string) string {
+	deletionIsOnlySuspected := ab.doubtfulOutages()[topic]
+	if deletionIsOnlySuspected {
+		return "a deletion request was removed, perhaps after some of these replicas had deleted their logs"
+	}
+	return "the deletion has started, so only brokers that are down may still have the records"
+}
+
 // recreate returns a plan that deletes a topic through the normal deletion process and creates it
 // again with the same assignment and config.
 func (ab *actionBuilder) recreate(topic string) Plan {
-	// Copy the assignment both for the simulation and for the command, which takes it as "1:2,2:3".
-	assignment := znode.TopicAssignment{Version: 3}
-	var replicaLists []string
-	for n, p := range ab.view.Topic(topic).Partitions() {
-		replicas := p.Assignment.Replicas
+	assignment := znode.TopicAssignment{Version: 3} // the znode format since Kafka 2.8
+	for n, partition := range ab.view.Topic(topic).Partitions() {
 		assignment.Partitions = append(assignment.Partitions, znode.PartitionAssignment{
 			Partition:         n,
-			ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
+			ReplicaAssignment: model.ReplicaAssignment{Replicas: partition.Assignment.Replicas},
 		})
-		replicaLists = append(replicaLists, strings.ReplaceAll(model.JoinIDs(replicas), ",", ":"))
 	}
-	assignmentFlag := option("--replica-assignment", strings.Join(replicaLists, ","))
-
 	settings := ab.topicSettings(topic)
-	var configFlags []string
-	for _, key := range sortedKeys(settings) {
-		configFlags = append(configFlags, "--config", key+"="+settings[key])
-	}
 
-	deleteTopic := action{
+	deleteTopic := planOf(action{
 		kind:    RecreateTopic,
 		verb:    finding.ActionRun,
 		words:   "delete the topic " + topic,
 		command: kstate("topics delete", option("--topic", topic)),
 		changes: []finding.Change{{Do: znodeCreated, Path: znode.DeleteTopicPath(topic)}},
-	}
-	createTopic := action{
+	})
+	createTopic := planOf(action{
 		kind:    RecreateTopic,
 		verb:    finding.ActionRun,
 		words:   "recreate it",
-		command: kstate("topics create", option("--topic", topic), assignmentFlag, configFlags),
+		command: createTopicCommand(topic, assignment, settings),
 		changes: []finding.Change{
 			writeChange(znodeCreated, znode.TopicConfigPath(topic), znode.EncodeConfig(settings)),
 			writeChange(znodeCreated, znode.TopicPath(topic), znode.EncodeTopic(assignment)),
 		},
+	})
+	return sequence(deleteTopic, createTopic)
+}
+
+// createTopicCommand returns a command such as
+//
+//	kstate topics create --topic orders --replica-assignment 1:2,2:3 --config retention.ms=-1
+func createTopicCommand(topic string, assignment znode.TopicAssignment, settings map[string]string) commandLine {
+	var replicaLists []string
+	for _, partition := range assignment.Partitions {
+		replicaLists = append(replicaLists, strings.ReplaceAll(model.JoinIDs(partition.Replicas), ",", ":"))
 	}
-	return Plan{actions: []action{deleteTopic, createTopic}}
+	assignmentFlag := option("--replica-assignment", strings.Join(replicaLists, ","))
+
+	var configFlags []string
+	for _, key := range sortedKeys(settings) {
+		configFlags = append(configFlags, "--config", key+"="+settings[key])
+	}
+	return kstate("topics create", option("--topic", topic), assignmentFlag, configFlags)
 }
