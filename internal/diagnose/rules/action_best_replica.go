@@ -1,120 +1,118 @@
 package rules
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
 	"kstate/internal/util/text"
 	"kstate/model"
-	"kstate/model/command"
 	"kstate/model/finding"
 )
 
-// In an unclean election, Kafka elects the first live replica, whatever its log contains. So if the
-// brokers have reported their log ends, the plans in this file first move the best replica to the front
-// of the assignment. From Kafka 2.4 on, a reassignment does that (electLongestLog). Before that, it takes
-// a znode edit (putBestFirst).
+// In an unclean election, Kafka elects the first live replica, whatever its log contains. The best replica is
+// the one with the longest log, or with the newest records if the logs have diverged. If the brokers have
+// reported their log end offsets, the plans in this file move that replica to the front of the assignment before
+// the election. From Kafka 2.4 on, a reassignment does that (electLongestLog). Before that, it takes a znode
+// edit (putBestFirst).
 
-// bestOrder returns a replica order that makes an unclean election choose tp's best replica. The
-// best replica has the longest log, or the newest log if the replicas have diverged.
-//
-// The second result describes the best replica's advantage, such as "the most records". The order
-// is nil if no improvement is known.
-// Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
-func (ab *actionBuilder) bestOrder(tp model.TopicPartition) (order []int32, advantage string) {
-	if !ab.answers().Asked() || ab.view.PartitionState(tp) != model.OfflinePartition {
-		return nil, ""
-	}
-
-	// Find the replica that Kafka would elect with the current order.
-	election := ab.elected(tp, model.OfflineUncleanStrategy)
-	if election == nil || !election.Unclean {
-		return nil, ""
-	}
-
-	longest, found := ab.znodes.BetterLeader(tp, election.Leader)
-	if !found {
-		return nil, ""
-	}
-	best := longest.Best()
-
-	advantage = "the most records"
-	if longest.Diverged != nil {
-		advantage = fmt.Sprintf("the newest records (broker %d's log is longer but has diverged)", longest.Broker)
-	}
-	others := model.Without(ab.view.Assignment(tp).Replicas, []int32{best})
-	return append([]int32{best}, others...), advantage
+// A betterReplica is the best replica of an offline partition for which Kafka would elect another one.
+type betterReplica struct {
+	broker    int32
+	insteadOf int32   // the broker that Kafka would elect
+	newOrder  []int32 // the partition's replicas, with broker moved to the front
+	advantage string  // what the broker has, such as "the most records"
 }
 
-// electBest is like electUnclean, but first uses electLongestLog for the partitions where Kafka
-// would otherwise elect a worse replica.
-func (ab *actionBuilder) electBest(list []model.TopicPartition, noOthersOffline bool) Plan {
+// findBetterReplica returns tp's best replica if an unclean election is known to choose a worse one.
+// Kafka: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection.
+func (ab *actionBuilder) findBetterReplica(tp model.TopicPartition) (better betterReplica, found bool) {
+	brokersWereQueried := ab.answers().Asked()
+	if !brokersWereQueried || ab.view.PartitionState(tp) != model.OfflinePartition {
+		return betterReplica{}, false
+	}
+
+	// Find the replica that Kafka would elect with the current order, and compare its log with the others.
+	election := ab.elected(tp, model.OfflineUncleanStrategy)
+	if election == nil || !election.Unclean {
+		return betterReplica{}, false
+	}
+	logs, found := ab.znodes.BetterLeader(tp, election.Leader)
+	if !found {
+		return betterReplica{}, false
+	}
+
+	best := logs.Best() // logs.Broker, which has the longest log, unless that log has diverged
+	advantage := "the most records"
+	if logs.Diverged != nil {
+		advantage = fmt.Sprintf("the newest records (broker %d's log is longer but has diverged)", logs.Broker)
+	}
+	others := model.Without(ab.view.Assignment(tp).Replicas, []int32{best})
+	return betterReplica{
+		broker:    best,
+		insteadOf: election.Leader,
+		newOrder:  append([]int32{best}, others...),
+		advantage: advantage,
+	}, true
+}
+
+// electBest returns a plan that runs unclean elections for the given offline partitions. It first reorders the
+// replicas of those for which Kafka would not elect the best one. For noOthersOffline, see electUnclean.
+func (ab *actionBuilder) electBest(partitions []model.TopicPartition, noOthersOffline bool) Plan {
 	var steps []Plan
-	var reordered, rest []model.TopicPartition
-	orders := map[string][]int32{} // by partition name
-	for _, tp := range list {
-		step, order := ab.electLongestLog(tp)
-		if order == nil {
-			rest = append(rest, tp)
+	var reordered, unchanged []model.TopicPartition
+	newOrders := map[string][]int32{} // by partition name
+	for _, tp := range partitions {
+		step, newOrder := ab.electLongestLog(tp)
+		if newOrder == nil {
+			unchanged = append(unchanged, tp)
 			continue
 		}
 		steps = append(steps, step)
 		reordered = append(reordered, tp)
-		orders[tp.String()] = order
+		newOrders[tp.String()] = newOrder
 	}
 
-	plan := series(steps, "run an unclean election that picks the replica with the most records for %s",
-		NamePartitions(reordered))
-	plan = plan.withBatchedChanges(reassignRequests(orders), uncleanRequest(reordered...))
-	if rest == nil {
-		return plan
+	// Many steps are shown as one, and simulated as one batch.
+	elections := series(steps,
+		"run an unclean election that picks the replica with the most records for %s", NamePartitions(reordered)).
+		withBatchedChanges(reassignRequests(newOrders), uncleanRequest(reordered...))
+	if len(unchanged) == 0 {
+		return elections
 	}
-	return sequence(plan, ab.electUnclean(rest, noOthersOffline))
+	return sequence(elections, ab.electUnclean(unchanged, noOthersOffline))
 }
 
-// electLongestLog returns a plan that reorders tp's replicas according to bestOrder and then
-// requests an unclean election. It first cancels a running reassignment, which fixes the order. It also
-// returns the new order, which is nil if reordering is unnecessary or impossible.
-func (ab *actionBuilder) electLongestLog(tp model.TopicPartition) (plan Plan, order []int32) {
-	order, advantage := ab.bestOrder(tp)
-	if order == nil || ab.mayPredate24() {
+// electLongestLog returns a plan that moves tp's best replica to the front and then requests an unclean
+// election. It also returns the new replica order, which is nil if reordering is unnecessary or impossible.
+func (ab *actionBuilder) electLongestLog(tp model.TopicPartition) (plan Plan, newOrder []int32) {
+	better, found := ab.findBetterReplica(tp)
+	if !found || ab.mayPredate24() {
 		return Plan{}, nil
 	}
 
-	// Cancelling deletes the logs of the replicas that the reassignment is adding.
-	best := order[0]
+	// A running reassignment dictates the order, so it must be cancelled first. That deletes the replicas
+	// that it is adding, together with their logs.
 	assignment := ab.view.Assignment(tp)
-	if slices.Contains(assignment.Adding, best) {
+	if slices.Contains(assignment.Adding, better.broker) {
 		return Plan{}, nil
 	}
-	order = model.Without(order, assignment.Adding)
-
-	plan = ab.markRecordsAtRisk([]model.TopicPartition{tp})
+	var cancel Plan
 	if assignment.IsBeingReassigned() {
-		plan.actions = ab.cancelReassignment(tp).actions
+		// Take only the actions, because the whole plan would lower this remedy's rank.
+		cancel = Plan{actions: ab.cancelReassignment(tp).actions}
 	}
+	newOrder = model.Without(better.newOrder, assignment.Adding)
 
-	elect := ab.electUncleanByName(tp, best)
-	elect.kind = InOrder(ReorderReplicas, ElectUnclean)
-	elect.words = fmt.Sprintf("make broker %d the leader of %s with an unclean election, because it has %s",
-		best, tp, advantage)
-	elect.changes = []finding.Change{reassignRequest(tp, order), uncleanRequest(tp)}
-	plan.actions = append(plan.actions, elect)
-	return plan, order
-}
-
-// electUncleanByName returns the commands that elect the given replica of tp, although it is out of sync.
-func (ab *actionBuilder) electUncleanByName(tp model.TopicPartition, leader int32) action {
-	moveLeader := command.MoveLeaders{
-		Goal:    command.NamedLeader,
-		Scope:   model.Scope{Subject: model.PartitionAsSubject(tp)},
-		Leader:  leader,
-		Unclean: true,
-	}
-	electCommand := ab.viaBrokers(
-		kstate("elect run --strategy unclean", option("--leader", fmt.Sprint(leader)), partitionOptions(tp)))
-	return action{verb: finding.ActionRun, command: electCommand, dashboardCommands: []command.Command{moveLeader}}
+	elect := planOf(action{
+		kind: InOrder(ReorderReplicas, ElectUnclean),
+		verb: finding.ActionRun,
+		words: fmt.Sprintf("make broker %d the leader of %s with an unclean election, because it has %s",
+			better.broker, tp, better.advantage),
+		command:           ab.uncleanLeaderCommand(tp, better.broker),
+		dashboardCommands: dashboardUncleanLeader(tp, better.broker),
+		changes:           []finding.Change{reassignRequest(tp, newOrder), uncleanRequest(tp)},
+	})
+	return sequence(ab.markRecordsAtRisk([]model.TopicPartition{tp}), cancel, elect), newOrder
 }
 
 // putBestFirst returns a plan that moves each offline partition's best replica to the front of its
@@ -126,31 +124,25 @@ func (ab *actionBuilder) electUncleanByName(tp model.TopicPartition, leader int3
 func (ab *actionBuilder) putBestFirst(topics []string) Plan {
 	var edits []Plan
 	for _, topic := range topics {
-		orders := map[int32][]int32{} // by partition
-		example := ""
-		for n := range ab.view.Topic(topic).Partitions() {
-			tp := model.TP(topic, n)
-			order, advantage := ab.bestOrder(tp)
-			if order != nil && !ab.isMoving(tp) {
-				orders[n] = order
-				example = cmp.Or(example, fmt.Sprintf("in partition %d, broker %d has %s", n, order[0], advantage))
-			}
-		}
-		if len(orders) == 0 {
+		byPartition := ab.betterReplicasOf(topic)
+		if len(byPartition) == 0 {
 			continue
 		}
 
-		words := fmt.Sprintf("reorder the replicas for %s in %s, or Kafka will elect a shorter log (%s)",
-			text.Plural(len(orders), "partition"), topic, example)
-		reorder := func(n int32, a *model.ReplicaAssignment) {
-			if orders[n] != nil {
-				a.Replicas = orders[n]
+		first := sortedKeys(byPartition)[0]
+		example := byPartition[first]
+		description := fmt.Sprintf(
+			"reorder the replicas for %s in %s, or Kafka will elect a shorter log (in partition %d, broker %d has %s)",
+			text.Plural(len(byPartition), "partition"), topic, first, example.broker, example.advantage)
+		reorder := func(partition int32, assignment *model.ReplicaAssignment) {
+			if better, found := byPartition[partition]; found {
+				assignment.Replicas = better.newOrder
 			}
 		}
-		edits = append(edits, ab.rewrite(words, topic, reorder))
+		edits = append(edits, ab.rewrite(description, topic, reorder))
 	}
 
-	if edits == nil {
+	if len(edits) == 0 {
 		return Plan{}
 	}
 	return sequence(
@@ -158,16 +150,28 @@ func (ab *actionBuilder) putBestFirst(topics []string) Plan {
 		moveController().withTextAppended(" so that it reads the new order"))
 }
 
-// shorterLogCaveat returns a caveat that an unclean election won't choose the best replica for some
-// of the given partitions. This happens when a partition is being reassigned, which prevents
-// reordering its replicas. The result is "" if no partition is affected.
-func (ab *actionBuilder) shorterLogCaveat(list []model.TopicPartition) string {
+// betterReplicasOf returns the results of findBetterReplica for a topic, by partition number. It omits the
+// partitions that are being reassigned, because their replicas can't be reordered.
+func (ab *actionBuilder) betterReplicasOf(topic string) map[int32]betterReplica {
+	byPartition := map[int32]betterReplica{}
+	for partition := range ab.view.Topic(topic).Partitions() {
+		tp := model.TP(topic, partition)
+		if better, found := ab.findBetterReplica(tp); found && !ab.isMoving(tp) {
+			byPartition[partition] = better
+		}
+	}
+	return byPartition
+}
+
+// shorterLogCaveat returns a caveat that names the partitions whose best replica won't be elected, because
+// they are being reassigned and can't be reordered. It returns "" if there are none.
+func (ab *actionBuilder) shorterLogCaveat(partitions []model.TopicPartition) string {
 	var affected []model.TopicPartition
-	for _, tp := range list {
+	for _, tp := range partitions {
 		if !ab.isMoving(tp) {
 			continue
 		}
-		if order, _ := ab.bestOrder(tp); order != nil {
+		if _, found := ab.findBetterReplica(tp); found {
 			affected = append(affected, tp)
 		}
 	}
@@ -175,8 +179,7 @@ func (ab *actionBuilder) shorterLogCaveat(list []model.TopicPartition) string {
 	if len(affected) == 0 {
 		return ""
 	}
-	return "this will elect a shorter log for " + NamePartitions(affected) +
-		" because a reassignment controls the replica order. " +
-		"To keep more records, make sure the brokers with the shorter logs are down during the election " +
-		"(see kstate elect preview --strategy unclean --ask-brokers)"
+	return fmt.Sprintf("this will elect a shorter log for %s because a reassignment controls the replica order. "+
+		"To keep more records, make sure the brokers with the shorter logs are down during the election "+
+		"(see kstate elect preview --strategy unclean --ask-brokers)", NamePartitions(affected))
 }
