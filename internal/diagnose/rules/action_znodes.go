@@ -11,7 +11,10 @@ import (
 	"kstate/model/znode"
 )
 
-// This file builds the plans that edit znodes with zookeeper-shell.sh.
+// This file builds the plans that edit znodes. An action in such a plan describes its edit up to three times:
+//   - command is the zookeeper-shell.sh command line for the operator.
+//   - dashboardCommands make the same edit from kstate's dashboard.
+//   - changes make it in a simulated copy of the cluster, where the plan is tested.
 
 // Values of finding.Change.Do that act on a simulated znode.
 const (
@@ -30,114 +33,44 @@ const (
 	maxArgumentBytes = 130_000
 )
 
-// writeChange returns a simulated change that writes data to a znode. The step is znodeCreated or znodeSet.
-func writeChange(step, path string, data []byte) finding.Change {
-	return finding.Change{Do: step, Path: path, Data: new(string(data))}
-}
-
-// upsertChange returns a simulated change that writes data to the znode at path, creating the znode if necessary.
-func (ab *actionBuilder) upsertChange(path string, data []byte) finding.Change {
-	if ab.lookup(path).Exists {
-		return writeChange(znodeSet, path, data)
-	}
-	return writeChange(znodeCreated, path, data)
-}
-
-// versionedCommand returns a zookeeper-shell.sh command that fails if the znode has changed since kstate read it.
-//
-// Before Kafka 2.4, the shell takes the znode version as its last argument. Later releases take it
-// with -v. If the release is unknown, the command uses the old syntax, which newer shells accept
-// without checking the version. The new syntax would be riskier, because an old shell rejects it
-// but still exits with status 0.
-func (ab *actionBuilder) versionedCommand(verb, path string, data ...string) commandLine {
-	args := append([]string{verb, path}, data...)
-	switch version := ab.lookup(path).Version; {
-	case version == nil:
-		// The znode's version is unknown, so there is nothing to check.
-	case !ab.releases().Has(model.IBP_2_4_IV0):
-		args = append(args, fmt.Sprint(*version))
-	default:
-		args = slices.Insert(args, 1, "-v", fmt.Sprint(*version))
-	}
-	return commandLine{program: zookeeperShell, args: args}
-}
-
-// shellCaveat returns a warning that the shell may skip the version check in a command built by
-// versionedCommand. It returns "" if the Kafka release is known well enough to choose the right syntax.
-func (ab *actionBuilder) shellCaveat() string {
-	if ab.releases().Has(model.IBP_2_4_IV0) || ab.predates24() {
-		return ""
-	}
-	return "in Kafka 2.4 and later, zookeeper-shell.sh checks the trailing version only if you pass it with -v"
-}
-
-// saveValue returns a preparatory step that prints a znode, so that the operator can undo an edit.
-func saveValue(path string) Plan {
-	return planOf(action{
-		verb:        finding.ActionLook,
-		words:       "save the old value",
-		command:     commandLine{program: zookeeperShell, args: []string{"get", path}},
-		preparatory: true,
-	})
-}
-
 // write returns a plan that writes data to the znode at path. If data is nil, the operator must
 // supply the value.
-func (ab *actionBuilder) write(words, path string, data []byte) Plan {
-	a := action{kind: EditZnode, verb: finding.ActionRun, words: words, path: path}
-	if data != nil {
-		a.dashboardCommands = []command.Command{command.WriteZnode{Path: path, Data: data}}
-		a.changes = []finding.Change{ab.upsertChange(path, data)}
+func (ab *actionBuilder) write(description, path string, data []byte) Plan {
+	edit := znodeEditAction(description, path)
+	if data == nil {
+		return ab.writeBlankValue(edit)
 	}
 
-	shown := blankValue
-	if data != nil && len(data) <= maxArgumentBytes {
-		shown = string(data)
+	edit.dashboardCommands = []command.Command{command.WriteZnode{Path: path, Data: data}}
+	edit.changes = []finding.Change{ab.upsertChange(path, data)}
+	if len(data) > maxArgumentBytes {
+		return ab.writeBlankValue(edit)
 	}
-
-	plan := ab.editZnode(a, shown)
-	if shown == blankValue {
-		return plan.
-			withCaveat("replace " + blankValue + " with the znode's full value, in single quotes").
-			withCaveat(ab.znodeFormatHint(path))
-	}
-	if len(shown) > maxShownBytes {
-		return plan.asOneStep(words)
-	}
-	return plan
+	return ab.createOrSetZnode(edit, string(data))
 }
 
-// writeWithGaps is like actionBuilder.write, but the operator must fill in parts of the value. It takes
-// two forms of the value: one to display, with the missing parts marked (shown), and one to use in
-// simulations (standIn).
-func (ab *actionBuilder) writeWithGaps(words, path, shown string, standIn []byte) Plan {
-	if len(shown) > maxArgumentBytes {
-		return ab.write(words, path, nil)
+// writeWithGaps returns a plan that writes a value of which the operator must fill in parts. The
+// command shows template, which has placeholders for those parts. Simulations write simulatedData instead.
+func (ab *actionBuilder) writeWithGaps(description, path, template string, simulatedData []byte) Plan {
+	edit := znodeEditAction(description, path)
+	if len(template) > maxArgumentBytes {
+		return ab.writeBlankValue(edit)
 	}
 
-	a := action{
-		kind:    EditZnode,
-		verb:    finding.ActionRun,
-		words:   words,
-		path:    path,
-		changes: []finding.Change{ab.upsertChange(path, standIn)},
-	}
-	plan := ab.editZnode(a, shown)
-	if len(shown) > maxShownBytes {
-		return plan.asOneStep(words)
-	}
-	return plan
+	edit.changes = []finding.Change{ab.upsertChange(path, simulatedData)}
+	return ab.createOrSetZnode(edit, template)
 }
 
-// editZnode returns a plan for action a with a command that writes value to the znode at a.path. If the
-// znode exists, the plan saves the old value first.
-func (ab *actionBuilder) editZnode(a action, value string) Plan {
-	if !ab.lookup(a.path).Exists {
-		a.command = commandLine{program: zookeeperShell, args: []string{"create", a.path, value}}
-		return planOf(a)
-	}
-	a.command = ab.versionedCommand("set", a.path, value)
-	return sequence(saveValue(a.path), planOf(a)).withCaveat(ab.shellCaveat())
+// znodeEditAction returns an action that edits the znode at path. The caller must add the command.
+func znodeEditAction(description, path string) action {
+	return action{kind: EditZnode, verb: finding.ActionRun, words: description, path: path}
+}
+
+// writeBlankValue returns a plan for edit whose command has a placeholder instead of the znode's value.
+func (ab *actionBuilder) writeBlankValue(edit action) Plan {
+	return ab.createOrSetZnode(edit, blankValue).
+		withCaveat("replace " + blankValue + " with the znode's full value, in single quotes").
+		withCaveat(ab.znodeFormatHint(edit.path))
 }
 
 // znodeFormatHint describes the expected format of the znode at path. It returns "" unless the znode holds a
@@ -145,8 +78,8 @@ func (ab *actionBuilder) editZnode(a action, value string) Plan {
 func (ab *actionBuilder) znodeFormatHint(path string) string {
 	switch ref := znode.ParsePath(path); {
 	case ref.Kind == znode.PartitionStateKind:
-		return fmt.Sprintf(`a state has the form {"version":1,"controller_epoch":%d,"leader":L,"leader_epoch":E,"isr":[L,F]}`, ab.view.Epoch) +
-			", where E is higher than the brokers' leader epoch"
+		return fmt.Sprintf(`a state has the form {"version":1,"controller_epoch":%d,"leader":L,"leader_epoch":E,"isr":[L,F]}, `+
+			"where E is higher than the brokers' leader epoch", ab.view.Epoch)
 	case ref.Kind == znode.TopicKind && ab.protocol().TopicIDs():
 		return `a topic has the form {"version":3,"topic_id":"ID","partitions":{"0":[L,F]}}`
 	case ref.Kind == znode.TopicKind:
@@ -160,52 +93,107 @@ func (ab *actionBuilder) znodeFormatHint(path string) string {
 	return ""
 }
 
+// createOrSetZnode returns a plan for edit whose command writes value to the znode at edit.path. If the
+// znode exists, the plan saves the old value first.
+func (ab *actionBuilder) createOrSetZnode(edit action, value string) Plan {
+	var plan Plan
+	if ab.lookup(edit.path).Exists {
+		edit.command = ab.versionedCommand("set", edit.path, value)
+		plan = sequence(saveZnodeValue(edit.path), planOf(edit)).withCaveat(ab.versionCheckCaveat())
+	} else {
+		edit.command = commandLine{program: zookeeperShell, args: []string{"create", edit.path, value}}
+		plan = planOf(edit)
+	}
+
+	if len(value) > maxShownBytes {
+		return plan.asOneStep(edit.words)
+	}
+	return plan
+}
+
+// createParent returns a preparatory step that creates an empty znode, to hold one that follows.
+func createParent(path string) Plan {
+	return planOf(action{
+		kind:        EditZnode,
+		verb:        finding.ActionRun,
+		words:       "create " + path,
+		command:     commandLine{program: zookeeperShell, args: []string{"create", path, ""}},
+		preparatory: true,
+	})
+}
+
+// rewrite returns a plan that edits a topic's znode. It calls modify on each existing
+// partition's assignment, then appends the added partitions. It preserves the znode's format version
+// and any fields added by other Kafka distributions.
+func (ab *actionBuilder) rewrite(
+	description, topic string,
+	modify func(partition int32, a *model.ReplicaAssignment),
+	added ...znode.PartitionAssignment,
+) Plan {
+	path := znode.TopicPath(topic)
+	fields, ok := ab.znodeJSONFields(path)
+	if !ok {
+		return ab.write(description, path, nil) // the operator has to supply the whole value
+	}
+
+	var assignment znode.TopicAssignment
+	for n, p := range ab.view.Topic(topic).Partitions() {
+		edited := znode.PartitionAssignment{Partition: n, ReplicaAssignment: *p.Assignment}
+		modify(n, &edited.ReplicaAssignment)
+		assignment.Partitions = append(assignment.Partitions, edited)
+	}
+	assignment.Partitions = append(assignment.Partitions, added...)
+
+	// Replace only fields that the znode already has, so that it keeps its format.
+	var newFields map[string]json.RawMessage
+	_ = json.Unmarshal(znode.EncodeTopic(assignment), &newFields) // EncodeTopic returns valid JSON
+	for name, value := range newFields {
+		if fields[name] != nil && name != "version" {
+			fields[name] = value
+		}
+	}
+
+	data, _ := json.Marshal(fields) // every value came from valid JSON
+	return ab.write(description, path, data)
+}
+
+// znodeJSONFields returns the top-level fields of the JSON in the znode at path. It returns false if
+// there is no snapshot or the JSON can't be parsed.
+func (ab *actionBuilder) znodeJSONFields(path string) (fields map[string]json.RawMessage, ok bool) {
+	if ab.facts.Snapshot == nil {
+		return nil, false
+	}
+	err := json.Unmarshal(ab.facts.Snapshot.Znodes.Znode(path).Data, &fields)
+	return fields, err == nil
+}
+
 // remove returns a plan that deletes the given znodes and all their descendants. It saves each
-// znode's old value first.
+// given znode's old value first.
 func (ab *actionBuilder) remove(paths ...string) Plan {
-	var steps []Plan
+	var plans []Plan
 	for _, path := range paths {
 		subtree := ab.subtree(path)
 		hasChildren := len(subtree) > 1
 
-		a := action{
-			kind:    EditZnode,
-			verb:    finding.ActionRun,
-			words:   "delete " + path,
-			path:    path,
-			changes: []finding.Change{{Do: znodeDeleted, Path: path}},
+		// A partition's znode is empty. The value worth saving is in its child, the state znode.
+		pathToSave := path
+		if hasChildren && znode.ParsePath(path).Kind == znode.TopicPartitionKind {
+			pathToSave = subtree[1]
 		}
-		var caveat string
-		a.command, caveat = ab.deleteZnodeCommand(path, hasChildren)
+
+		cmd, caveat := ab.deleteZnodeCommand(path, hasChildren)
+		edit := znodeEditAction("delete "+path, path)
+		edit.command = cmd
+		edit.changes = []finding.Change{{Do: znodeDeleted, Path: path}}
 
 		// The dashboard deletes one znode at a time, so children must go before their parents.
 		for _, descendant := range slices.Backward(subtree) {
-			a.dashboardCommands = append(a.dashboardCommands, command.WriteZnode{Path: descendant, Delete: true})
+			edit.dashboardCommands = append(edit.dashboardCommands, command.WriteZnode{Path: descendant, Delete: true})
 		}
 
-		// A partition's znode is empty. The value worth saving is in its child, the state znode.
-		toSave := path
-		if znode.ParsePath(path).Kind == znode.TopicPartitionKind && hasChildren {
-			toSave = subtree[1]
-		}
-		steps = append(steps, saveValue(toSave), planOf(a).withCaveat(caveat))
+		plans = append(plans, saveZnodeValue(pathToSave), planOf(edit).withCaveat(caveat))
 	}
-	return sequence(steps...)
-}
-
-// deleteZnodeCommand returns the command that deletes the znode at path, together with any children.
-// It also returns a caveat if the right syntax depends on a Kafka release that isn't known.
-func (ab *actionBuilder) deleteZnodeCommand(path string, hasChildren bool) (cmd commandLine, caveat string) {
-	if !hasChildren {
-		return ab.versionedCommand("delete", path), ab.shellCaveat()
-	}
-	if ab.mayPredate24() {
-		return commandLine{program: zookeeperShell, args: []string{"rmr", path}}, ""
-	}
-	if !ab.releases().Has(model.IBP_2_4_IV0) {
-		caveat = "before Kafka 2.4, deleteall is called rmr"
-	}
-	return commandLine{program: zookeeperShell, args: []string{"deleteall", path}}, caveat
+	return sequence(plans...)
 }
 
 // subtree returns the paths of a znode and all its descendants, parents first. Without a snapshot,
@@ -220,49 +208,15 @@ func (ab *actionBuilder) subtree(path string) (paths []string) {
 	return paths
 }
 
-// rewrite returns a plan that edits a topic's znode. It calls change to modify each existing
-// partition's assignment, then appends the added partitions. It preserves the znode's format version
-// and any fields added by other Kafka distributions.
-func (ab *actionBuilder) rewrite(
-	words, topic string, change func(n int32, a *model.ReplicaAssignment), added ...znode.PartitionAssignment,
-) Plan {
-	// Without the znode's current JSON, the operator has to supply the whole value.
-	path := znode.TopicPath(topic)
-	if ab.facts.Snapshot == nil {
-		return ab.write(words, path, nil)
-	}
-	var fields map[string]json.RawMessage
-	if err := json.Unmarshal(ab.facts.Snapshot.Znodes.Znode(path).Data, &fields); err != nil {
-		return ab.write(words, path, nil)
-	}
-
-	var assignment znode.TopicAssignment
-	for n, p := range ab.view.Topic(topic).Partitions() {
-		edited := znode.PartitionAssignment{Partition: n, ReplicaAssignment: *p.Assignment}
-		change(n, &edited.ReplicaAssignment)
-		assignment.Partitions = append(assignment.Partitions, edited)
-	}
-	assignment.Partitions = append(assignment.Partitions, added...)
-
-	// Replace only fields that the znode already has, so that it keeps its format.
-	var newFields map[string]json.RawMessage
-	_ = json.Unmarshal(znode.EncodeTopic(assignment), &newFields) // EncodeTopic returns valid JSON
-	for name, value := range newFields {
-		if fields[name] != nil && name != "version" {
-			fields[name] = value
-		}
-	}
-	data, _ := json.Marshal(fields)
-	return ab.write(words, path, data)
+// writeChange returns a simulated change that writes data to a znode. The verb is znodeCreated or znodeSet.
+func writeChange(verb, path string, data []byte) finding.Change {
+	return finding.Change{Do: verb, Path: path, Data: new(string(data))}
 }
 
-// createParent returns a preparatory step that creates an empty znode, to hold one that follows.
-func createParent(path string) Plan {
-	return planOf(action{
-		kind:        EditZnode,
-		verb:        finding.ActionRun,
-		words:       "create " + path,
-		command:     commandLine{program: zookeeperShell, args: []string{"create", path, ""}},
-		preparatory: true,
-	})
+// upsertChange returns a simulated change that writes data to the znode at path, creating the znode if necessary.
+func (ab *actionBuilder) upsertChange(path string, data []byte) finding.Change {
+	if ab.lookup(path).Exists {
+		return writeChange(znodeSet, path, data)
+	}
+	return writeChange(znodeCreated, path, data)
 }
