@@ -3,27 +3,25 @@ package rules
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
 	"kstate/model/finding"
-	"kstate/model/frame"
 	"kstate/model/znode"
 )
 
 // A checkPass runs the checks defined in rules_*.go and collects their findings. Checks receive only a
 // checkPass, not a remedyPlanner, so they can't call the code that builds remedies.
 //
-// A check reports a problem by calling add with the problem's subject and a message:
+// A check reports a problem by calling reportf with the problem's subject and a message:
 //
-//	r.add(aboutBroker(id), "broker %d is down", id)
+//	pass.reportf(aboutBroker(id), "broker %d is down", id)
 //
 // The checkPass supplies the kind and severity from the rule that it is running.
 type checkPass struct {
 	*knownCluster
 
-	// ruleIndex is the current rule's index in the rule table. It isn't a pointer because it changes for
+	// ruleIndex is the current rule's index in all, the rule table. It isn't a pointer because it changes for
 	// each rule and partition, and writing a pointer is slow while the garbage collector runs.
 	ruleIndex int
 	findings  []finding.Finding // the findings so far
@@ -45,6 +43,44 @@ const (
 	ByBroker
 )
 
+// checkTopic runs the given checks on t and its partitions. It skips a rule wherever the rule needs
+// facts that couldn't be read.
+func (pass *checkPass) checkTopic(t *model.Topic, checks topicChecks) {
+	if t.Unreadable != "" {
+		return
+	}
+
+	// These are bit sets of facts. The caller chose the checks with those missing cluster-wide in mind.
+	missingClusterWide := pass.known.Missing("")
+	missingForTopic := pass.known.Missing(t.Name) &^ missingClusterWide
+
+	for _, i := range checks.ofTopic {
+		if rule := &all[i]; rule.needs()&missingForTopic == 0 {
+			pass.ruleIndex = i
+			rule.CheckTopic(pass, t)
+		}
+	}
+
+	for n, p := range t.Partitions() {
+		if p.Assignment == nil {
+			continue
+		}
+
+		// The topic lacks state.States if any of its state znodes couldn't be read, but a partition's
+		// checks need only its own.
+		missingForPartition := missingForTopic &^ state.States
+		if p.ReadFailed() {
+			missingForPartition |= state.States
+		}
+		for _, i := range checks.ofPartition {
+			if rule := &all[i]; rule.needs()&missingForPartition == 0 {
+				pass.ruleIndex = i
+				rule.CheckPartition(pass, model.TP(t.Name, n), p)
+			}
+		}
+	}
+}
+
 // report records f as a finding of the current rule. It sets f's kind, and its severity unless f has one.
 func (pass *checkPass) report(f finding.Finding) {
 	rule := &all[pass.ruleIndex]
@@ -53,8 +89,8 @@ func (pass *checkPass) report(f finding.Finding) {
 	pass.findings = append(pass.findings, f)
 }
 
-// reportf is like report, but formats f's text and always uses the rule's severity. The returned pointer
-// is valid only until the next finding is reported.
+// reportf is like report, but formats f's text and always uses the rule's severity. It returns the
+// recorded finding. The pointer is valid only until the next finding is reported.
 func (pass *checkPass) reportf(f finding.Finding, format string, args ...any) *finding.Finding {
 	f.Severity = ""
 	f.Text = fmt.Sprintf(format, args...)
@@ -71,8 +107,8 @@ func appendDetails(f *finding.Finding, format string, args ...any) *finding.Find
 	return f
 }
 
-// aboutPartition returns a finding that names only its subject, ready to be passed to checkPass.reportf. So do
-// aboutReplica and aboutBroker.
+// The about* functions return a finding that names only its subject, ready to be passed to checkPass.reportf.
+
 func aboutPartition(tp model.TopicPartition) finding.Finding {
 	return finding.Finding{Partition: tp.String()}
 }
@@ -93,131 +129,8 @@ func aboutZnode(path string) finding.Finding {
 	return finding.Finding{Path: path, Topic: ref.Topic}
 }
 
-// checkTopic runs the given checks on t and its partitions. It skips a rule wherever the rule needs
-// facts that couldn't be read.
-func (pass *checkPass) checkTopic(t *model.Topic, checks topicChecks) {
-	if t.Unreadable != "" {
-		return
-	}
-
-	// The caller allowed for facts that are missing cluster-wide when it chose the checks.
-	missingClusterWide := pass.known.Missing("")
-	missing := pass.known.Missing(t.Name) &^ missingClusterWide
-	for _, i := range checks.ofTopic {
-		if rule := &all[i]; rule.needs()&missing == 0 {
-			pass.ruleIndex = i
-			rule.CheckTopic(pass, t)
-		}
-	}
-
-	for n, p := range t.Partitions() {
-		if p.Assignment == nil {
-			continue
-		}
-
-		// A partition's checks need only its own state znode, not those of the whole topic.
-		missingForPartition := missing &^ state.States
-		if p.ReadFailed() {
-			missingForPartition |= state.States
-		}
-		for _, i := range checks.ofPartition {
-			if rule := &all[i]; rule.needs()&missingForPartition == 0 {
-				pass.ruleIndex = i
-				rule.CheckPartition(pass, model.TP(t.Name, n), p)
-			}
-		}
-	}
-}
-
-// severityRank gives each severity its position in sorted output. A lower number is more severe.
-var severityRank = map[finding.Severity]int{
-	finding.SeverityError:   0,
-	finding.SeverityWarning: 1,
-	finding.SeverityInfo:    2,
-}
-
-// mostSevereFirst compares two severities. The result is negative if a is more severe than b.
-func mostSevereFirst(a, b finding.Severity) int { return cmp.Compare(severityRank[a], severityRank[b]) }
-
-// result returns the collected findings, most severe first. It drops findings that may be false
-// because znodes changed while they were being read. If the controller has yet to resolve a
-// finding, result adjusts it according to whether that work is in progress, overdue or stuck. It
-// also records when each problem began, if known.
-func (pass *checkPass) result() []finding.Finding {
-	if pass.znodes.UnstablePaths() != nil {
-		pass.findings = slices.DeleteFunc(pass.findings, func(f finding.Finding) bool { return pass.mayBeTorn(&f) })
-	}
-
-	hasPendingWork := pass.znodes.Backlog().Tasks(state.InProgress, state.Neglected, state.Overdue, state.Stuck) != nil
-	for i := range pass.findings {
-		f := &pass.findings[i]
-		if hasPendingWork {
-			pass.applyTaskStatus(f)
-		}
-
-		// The problem has existed at least since the last write to any of the znodes that show it.
-		if pass.facts.Written != nil && Of(f).DatedBy != nil {
-			paths := Of(f).DatedBy(pass.knownCluster, f)
-			paths = append(paths, pass.requestPaths(f)...)
-			f.Since = pass.lastWritten(paths)
-		}
-	}
-
-	sortBySeverity(pass.findings)
-	return pass.findings
-}
-
-func sortBySeverity(list []finding.Finding) {
-	slices.SortStableFunc(list, func(a, b finding.Finding) int { return mostSevereFirst(a.Severity, b.Severity) })
-}
-
-// lastWritten returns the latest modification time of the given znodes, or 0 if any of the times is unknown.
-func (pass *checkPass) lastWritten(paths []string) (unixMillis int64) {
-	for _, path := range paths {
-		written := pass.facts.Written(path)
-		if written <= 0 {
-			return 0
-		}
-		unixMillis = max(unixMillis, written)
-	}
-	return unixMillis
-}
-
-// sinceItsZnode is a Rule.DatedBy for findings that depend only on the znode at f.Path.
-func sinceItsZnode(_ *knownCluster, f *finding.Finding) []string { return []string{f.Path} }
-
-// sinceItsState is a Rule.DatedBy for findings that depend only on a partition's state and assignment.
-func sinceItsState(_ *knownCluster, f *finding.Finding) []string {
-	tp := partitionOf(f)
-	return []string{znode.TopicPartitionStatePath(tp), znode.TopicPath(tp.Topic)}
-}
-
 // partitionOf returns the partition that f is about. The finding must have one.
 func partitionOf(f *finding.Finding) model.TopicPartition {
-	s := f.About()
-	return model.TP(s.Topic, s.Partition)
-}
-
-// OfTransitions returns the problems in a cluster whose state was reconstructed from Kafka's log
-// files. The logs mention only what changed, so the result may be incomplete.
-func OfTransitions(shown *frame.Frame) *finding.Attention {
-	pass := &checkPass{knownCluster: &knownCluster{input: input{view: shown.View}}}
-	for i := range all {
-		if rule := &all[i]; rule.CheckLogs != nil {
-			pass.ruleIndex = i
-			rule.CheckLogs(pass, shown)
-		}
-	}
-
-	attention := &finding.Attention{
-		Unknown:   "the logs cover only the partitions they mention",
-		Concerns:  Concerns(pass.findings),
-		Deletions: Deletions(nil, pass.findings),
-	}
-	// Each problem is known to exist at the frame's time, but may have begun earlier.
-	for concern := range attention.All {
-		concern.Since = shown.Now
-		concern.Earlier = true
-	}
-	return attention
+	subject := f.About()
+	return model.TP(subject.Topic, subject.Partition)
 }
