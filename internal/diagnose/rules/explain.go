@@ -19,19 +19,21 @@ type UnknownError struct {
 }
 
 func (e *UnknownError) Error() string {
-	message := fmt.Sprintf("there is no %s %s", e.Subject.Kind, text.Printable(e.Subject.Name()))
-	if len(e.Near) > 0 {
-		message += "; try " + text.Printable(strings.Join(e.Near, ", "))
+	name := text.Printable(e.Subject.Name())
+	if len(e.Near) == 0 {
+		return fmt.Sprintf("there is no %s %s", e.Subject.Kind, name)
 	}
-	return message
+	return fmt.Sprintf("there is no %s %s; try %s", e.Subject.Kind, name, text.Printable(strings.Join(e.Near, ", ")))
 }
 
 // An explanationBuilder collects the causes and evidence for one subject, such as a partition or a broker.
 // Its methods are in explain_*.go.
 //
-// It works in three stages. First it examines the subject's state, which yields an opening: a first
-// sentence and a provisional verdict. Then it adds causes from the findings and from the brokers'
-// responses. Finally, conclude combines all of these into the verdict and the answer's text.
+// It works in three stages:
+//  1. explainState examines the subject's state. The result is an opening: the answer's first sentence and
+//     a provisional verdict on the subject's health (well, unwell or undecided).
+//  2. The findings and the brokers' responses add more causes.
+//  3. conclude combines all of these into the final verdict and the answer's text.
 //
 // A cause is blocking if by itself it makes the explanation's subject unavailable or stuck.
 type explanationBuilder struct {
@@ -39,33 +41,60 @@ type explanationBuilder struct {
 	*finding.Explanation
 }
 
-// addBackground adds facts that describe the subject but aren't evidence of a problem.
-func (e *explanationBuilder) addBackground(facts ...finding.Evidence) {
-	for _, fact := range facts {
-		fact.Background = true
-		e.Facts = append(e.Facts, fact)
-	}
-}
-
 // Explain diagnoses the subject s. It returns an *UnknownError if the subject doesn't exist.
 func (c *Checker) Explain(s model.Subject) (*finding.Explanation, error) {
 	return c.ExplainWith(s, c, nil, Target{})
 }
 
-// ExplainWith is like Explain but combines two Checkers. The subject's state comes from c. The
-// findings, broker responses and precautions come from the second Checker (witness), because c
-// can't supply them if it is checking a controller's in-memory state. The dashboardOnly argument holds
-// additional findings from DashboardFindings.
+// ExplainWith is like Explain, but takes only the subject's state from c. The findings, broker responses
+// and precautions come from znodeChecker, because c can't supply them if it is checking a controller's
+// in-memory state. The two Checkers may be the same.
+//
+// dashboardOnly holds additional findings from DashboardFindings. Suggested commands are aimed at target.
 func (c *Checker) ExplainWith(
-	s model.Subject, witness *Checker, dashboardOnly []finding.Finding, to Target,
+	s model.Subject, znodeChecker *Checker, dashboardOnly []finding.Finding, target Target,
 ) (*finding.Explanation, error) {
 	if s.Kind == model.NoSubject {
 		return nil, errors.New("no subject to explain")
 	}
-	c.GuardedBy(witness, to)
-	witness.GuardedBy(witness, to)
+	c.GuardedBy(znodeChecker, target)
+	znodeChecker.GuardedBy(znodeChecker, target)
 
-	e := &explanationBuilder{
+	e := c.newExplanationBuilder(s)
+	intro := e.explainState()
+
+	// The remaining stages take their information from znodeChecker.
+	if znodeChecker != c {
+		e.remedyPlanner = znodeChecker.remedyPlanner
+		e.Problems = znodeChecker.FindingsAbout(s)
+	}
+	e.Problems = Join(e.Problems, About(dashboardOnly, s))
+	sortBySeverity(e.Problems)
+
+	if intro == noSuchSubject {
+		if len(e.Problems) == 0 {
+			return nil, &UnknownError{Subject: s, Near: c.similarNames(s)}
+		}
+		// The subject doesn't exist, but findings show that it has left traces or is referred to.
+		// The sentence will continue with "but" and the first cause.
+		e.State = notKnown
+		intro = unwell("There is no %s %s", s.Kind, text.Printable(s.Name())).linkedBy(but)
+	}
+
+	e.addRemainingCauses()
+	effects := e.addBrokerAnswers()
+	if e.waitsForStuckController() {
+		intro.healthy = state.No
+	}
+	e.warnOfLastController()
+
+	missing := checkFacts(e.known.Unread(), s, factsNeededFor(s.Kind))
+	e.conclude(intro, effects, missing)
+	return e.Explanation, nil
+}
+
+func (c *Checker) newExplanationBuilder(s model.Subject) *explanationBuilder {
+	return &explanationBuilder{
 		remedyPlanner: c.remedyPlanner,
 		Explanation: &finding.Explanation{
 			Subject:  s,
@@ -75,54 +104,99 @@ func (c *Checker) ExplainWith(
 			Problems: c.FindingsAbout(s),
 		},
 	}
-	opening := e.explainState()
+}
 
-	// From here on, the explanationBuilder takes its information from the witness.
-	if witness != c {
-		e.remedyPlanner = witness.remedyPlanner
-		e.Problems = witness.FindingsAbout(s)
+// explainState examines the subject's current state and adds the resulting facts and causes to the
+// explanation. It returns the explanation's opening, or noSuchSubject.
+func (e *explanationBuilder) explainState() opening {
+	s := e.Subject
+	if e.isPastedOutput() {
+		// The output of a tool such as kafka-topics.sh shows so little that it has explanations of its own.
+		return e.ofPaste()
 	}
-	e.Problems = Join(e.Problems, About(dashboardOnly, s))
-	sortBySeverity(e.Problems)
+	if s.Kind == model.ControllerSubject {
+		return e.controller()
+	}
+	if o, ok := e.explainUnusualState(); ok {
+		return o
+	}
 
-	if opening == noSuchSubject {
-		if len(e.Problems) == 0 {
-			return nil, &UnknownError{Subject: s, Near: c.similarNames(s)}
-		}
-		// The subject doesn't exist, but findings show that it has left traces or is referred to.
+	tp := model.TP(s.Topic, s.Partition)
+	switch s.Kind {
+	case model.TopicSubject:
+		return e.topic(s.Topic)
+	case model.PartitionSubject:
+		return e.partition(tp)
+	case model.ReplicaSubject:
+		return e.replica(model.Replica{TopicPartition: tp, Broker: s.Broker})
+	case model.BrokerSubject:
+		return e.explainBroker(s.Broker)
+	default:
+		return e.leadership()
+	}
+}
+
+// explainUnusualState handles the situations in which the usual explanation of the subject would
+// mislead. It returns false if there is no such situation.
+func (e *explanationBuilder) explainUnusualState() (opening, bool) {
+	missing := e.known.Unread().CheckTopicFacts(e.Subject.Topic, state.LiveBrokers|state.Assignments)
+	if missing != nil {
+		return e.unreadOpening(missing), true
+	}
+
+	// The in-memory state is that of kstate's own controller, but that controller is inactive.
+	if e.Memory && !e.controllerStatus().Self {
 		e.State = notKnown
-		opening = unwell("There is no %s %s", s.Kind, text.Printable(s.Name())).linkedBy(but)
+		e.Causes = e.inactiveControllerCauses()
+		return undecided("%s", capitalizeFirst(e.Causes[0].Text)), true
 	}
 
-	e.addRemainingCauses()
-	effects := e.addBrokerAnswers()
-	if e.waitsForStuckController() {
-		opening.healthy = state.No
+	// A KRaft controller has taken over. Here and below, noSuchSubject means that the case doesn't apply.
+	if o := e.underKRaft(); o != noSuchSubject {
+		e.Facts = append(e.Facts, e.controllerEvidence())
+		return o, true
 	}
-	e.warnOfLastController()
 
-	missing := checkFacts(e.known.Unread(), s, factsNeededFor(s.Kind))
-	e.conclude(opening, effects, missing)
-	return e.Explanation, nil
+	// The subject is still being created, or kept changing while kstate read it.
+	o := e.explainInFlux()
+	return o, o != noSuchSubject
+}
+
+// unreadOpening returns an opening statement that says the subject's state is unknown because required
+// data couldn't be read. Relying on the incomplete data would make brokers appear down or
+// partitions appear absent.
+func (e *explanationBuilder) unreadOpening(missing *state.MissingFacts) opening {
+	e.State = notKnown
+	if e.Subject.Kind == model.PartitionSubject {
+		e.Availability = notKnown
+		e.Leadership = notKnown
+	}
+
+	subject := strings.TrimSpace(e.Kind + " " + text.Printable(e.Name))
+	return undecided("The state of %s is unknown: %s", subject, missing.Why())
 }
 
 // addRemainingCauses adds the causes and remedies that the subject's state alone didn't reveal.
 func (e *explanationBuilder) addRemainingCauses() {
-	// The explanation of leadership has a table that already shows its findings.
+	// Turn the findings into causes, except for leadership, whose table already shows them.
 	if e.Subject.Kind != model.LeadershipSubject {
 		e.addCauses()
 	}
 
 	// Mention a topic's uneven leaders only if there is nothing more urgent to say.
-	onlyNotes := len(e.Problems) > 0 && e.Problems[0].Severity == finding.SeverityInfo
-	if e.Subject.Kind == model.TopicSubject && (len(e.Causes) == 0 || onlyNotes) {
+	// The first finding is the most severe.
+	onlyInformational := len(e.Problems) > 0 && e.Problems[0].Severity == finding.SeverityInfo
+	nothingUrgent := len(e.Causes) == 0 || onlyInformational
+	if e.Subject.Kind == model.TopicSubject && nothingUrgent {
 		if cause := e.topicSkewCause(e.Subject.Topic); cause != nil {
 			e.Causes = append(e.Causes, *cause)
 		}
 	}
 
+	// A broker that seems to be down may be slow to start, or may have restarted under a new ID.
 	e.addStartCheck()
 	e.addChangedIDCauses()
+
 	e.addStuckController()
 }
 
@@ -139,59 +213,10 @@ func factsNeededFor(kind model.SubjectKind) state.Facts {
 	return state.AllFacts &^ (state.OtherZnodes | state.TopicSettings)
 }
 
-// explainState examines the subject's current state and adds the resulting facts and causes to the
-// explanation. It returns the explanation's opening statement, or noSuchSubject.
-func (e *explanationBuilder) explainState() opening {
-	s := e.Subject
-	missing := e.known.Unread().CheckTopicFacts(s.Topic, state.LiveBrokers|state.Assignments)
-	switch {
-	case e.isPastedOutput():
-		// Pasted tool output shows so little that it has explanations of its own.
-		return e.ofPaste()
-	case s.Kind == model.ControllerSubject:
-		return e.controller()
-	case missing != nil:
-		return e.unreadOpening(missing)
-	case e.Memory && !e.controllerStatus().Self:
-		// The in-memory state is that of kstate's own controller, which is inactive.
-		e.State = notKnown
-		e.Causes = e.inactiveControllerCauses()
-		return undecided("%s", capitalizeFirst(e.Causes[0].Text))
+// addBackground adds facts that describe the subject but aren't evidence of a problem.
+func (e *explanationBuilder) addBackground(facts ...finding.Evidence) {
+	for _, fact := range facts {
+		fact.Background = true
+		e.Facts = append(e.Facts, fact)
 	}
-
-	// These two special cases return noSuchSubject if they don't apply.
-	if o := e.underKRaft(); o != noSuchSubject {
-		e.Facts = append(e.Facts, e.controllerEvidence())
-		return o
-	}
-	if o := e.explainInFlux(); o != noSuchSubject {
-		return o
-	}
-
-	tp := model.TP(s.Topic, s.Partition)
-	switch s.Kind {
-	case model.TopicSubject:
-		return e.topic(s.Topic)
-	case model.PartitionSubject:
-		return e.partition(tp)
-	case model.ReplicaSubject:
-		return e.replica(model.Replica{TopicPartition: tp, Broker: s.Broker})
-	case model.BrokerSubject:
-		return e.broker(s.Broker)
-	}
-	return e.leadership()
-}
-
-// unreadOpening returns an opening statement that says the subject's state is unknown because required
-// data couldn't be read. Relying on the incomplete data would make brokers appear down or
-// partitions appear absent.
-func (e *explanationBuilder) unreadOpening(missing *state.MissingFacts) opening {
-	e.State = notKnown
-	if e.Subject.Kind == model.PartitionSubject {
-		e.Availability = notKnown
-		e.Leadership = notKnown
-	}
-
-	subject := strings.TrimSpace(e.Kind + " " + text.Printable(e.Name))
-	return undecided("The state of %s is unknown: %s", subject, missing.Why())
 }

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -11,16 +12,6 @@ import (
 // This file adds the brokers' answers to an explanation. An answer is what a broker told kstate when it was
 // queried. Answers can reveal a fault that ZooKeeper doesn't show: a broker that is
 // registered but not working, for example because it is hung.
-
-// addUnknownUnlessAsked adds an item to the explanation's list of unknowns, unless the brokers have been queried.
-func (e *explanationBuilder) addUnknownUnlessAsked(what string) {
-	switch {
-	case !e.answers().Asked():
-		e.NotKnown = append(e.NotKnown, what+": "+state.WhyNotAsked(e.view))
-	case e.answers().Unasked() != "" && !e.answers().Informative():
-		e.NotKnown = append(e.NotKnown, what+": the brokers could not be queried")
-	}
-}
 
 // answerEffects records how the brokers' answers affect an explanation's conclusion.
 type answerEffects struct {
@@ -46,10 +37,11 @@ func (e *explanationBuilder) addBrokerAnswers() answerEffects {
 	case model.ReplicaSubject:
 		effects = e.addReplicaAnswers(model.Replica{TopicPartition: tp, Broker: s.Broker})
 	case model.TopicSubject:
-		if e.view.KnowsTopic(s.Topic) && !e.view.IsQueued(s.Topic) {
-			effects = e.addLeaderFaults(s.Topic)
-		} else {
+		goneOrBeingDeleted := !e.view.KnowsTopic(s.Topic) || e.view.IsQueued(s.Topic)
+		if goneOrBeingDeleted {
 			e.addUndeletedLogs(s.Topic)
+		} else {
+			effects = e.addLeaderFaults(s.Topic)
 		}
 	case model.BrokerSubject:
 		e.addBrokerFacts(s.Broker)
@@ -59,6 +51,73 @@ func (e *explanationBuilder) addBrokerAnswers() answerEffects {
 
 	e.NotKnown = append(e.NotKnown, e.answers().NotKnown()...)
 	return effects
+}
+
+// addReplicaAnswers adds the brokers' information about a replica: its log and the leader's, and
+// either its broker's fault or its progress in catching up.
+func (e *explanationBuilder) addReplicaAnswers(r model.Replica) answerEffects {
+	tp := r.TopicPartition
+	p := e.view.Partition(tp)
+	if p == nil || p.Assignment == nil {
+		return answerEffects{}
+	}
+	e.addLogFacts(tp, r.Broker, p.Leader())
+
+	isLagging := slices.Contains(e.catchingUp(tp, p), r.Broker)
+	if !isLagging {
+		return e.addBrokerFault(r.Broker)
+	}
+
+	// The replica's lag has been explained already. What remains is whether it will catch up, which
+	// it won't on a broker that is shutting down.
+	if cause, faulty := e.brokerFaultCause(r.Broker); faulty && Kind(cause.Kind) == BrokerStopping {
+		e.Causes = append(e.Causes, cause)
+		return answerEffects{}
+	}
+	if progress := e.Progress(tp, []int32{r.Broker}); progress != nil {
+		return answerEffects{remark: fmt.Sprintf(" (%s)", progress)}
+	}
+	return answerEffects{}
+}
+
+// addLeaderFaults adds a fault for each of the topic's leaders that is registered but not
+// working, for example because it doesn't respond. Stale metadata alone doesn't count.
+func (e *explanationBuilder) addLeaderFaults(topic string) answerEffects {
+	var leaders []int32
+	for _, p := range e.view.Topic(topic).Partitions() {
+		if p.IsOnline() && !slices.Contains(leaders, p.Leader()) {
+			leaders = append(leaders, p.Leader())
+		}
+	}
+
+	var faults []string
+	for _, id := range leaders {
+		cause, faulty := e.brokerFaultCause(id)
+		if faulty && e.brokerFault(id) != BrokerMetadataStale {
+			e.Causes = append(e.Causes, cause)
+			faults = append(faults, cause.Text)
+		}
+	}
+
+	// Put the faulty leaders ahead of any lagging followers, which are merely their effect.
+	if faults != nil {
+		sortBlockingFirst(e.Causes)
+	}
+	return answerEffects{faults: faults}
+}
+
+// addUndeletedLogs lists the logs that the brokers still have of a topic that is gone or being deleted.
+func (e *explanationBuilder) addUndeletedLogs(topic string) {
+	// Answers from before the deletion may list logs that are gone by now.
+	if e.queriedBeforeDeletion(topic) {
+		return
+	}
+	for _, id := range e.answers().IDs() {
+		isCurrent := e.answer(id) != nil // the broker hasn't stopped or restarted since it answered
+		if isCurrent && e.answers().Knows(id, state.AboutLogs) {
+			e.addRemainingLogFacts(id, topic)
+		}
+	}
 }
 
 // addBrokerFault adds the broker's fault, if it has one, to the explanation's causes.
@@ -79,71 +138,24 @@ func (e *explanationBuilder) brokerFaultCause(id int32) (cause finding.Cause, fa
 		return finding.Cause{}, false
 	}
 
+	// brokerFault names a kind only if the broker has such a finding, so the search succeeds.
 	findings := e.FindingsOf(kind)
 	i := slices.IndexFunc(findings, func(f finding.Finding) bool { return *f.Broker == id })
 	return e.causeOf(&findings[i]), true
 }
 
-// addReplicaAnswers adds the brokers' information about a replica: its log and the leader's, and
-// either its broker's fault or its progress in catching up.
-func (e *explanationBuilder) addReplicaAnswers(r model.Replica) answerEffects {
-	tp := r.TopicPartition
-	p := e.view.Partition(tp)
-	if p == nil || p.Assignment == nil {
-		return answerEffects{}
-	}
-	e.addLogFacts(tp, r.Broker, p.Leader())
-
-	if !slices.Contains(e.catchingUp(tp, p), r.Broker) {
-		return e.addBrokerFault(r.Broker)
-	}
-
-	// The replica's lag has been explained already. What remains is whether it will catch up, which
-	// it won't on a broker that is shutting down.
-	if cause, _ := e.brokerFaultCause(r.Broker); Kind(cause.Kind) == BrokerStopping {
-		e.Causes = append(e.Causes, cause)
-		return answerEffects{}
-	}
-	if progress := e.Progress(tp, []int32{r.Broker}); progress != nil {
-		return answerEffects{remark: " (" + progress.String() + ")"}
-	}
-	return answerEffects{}
-}
-
-// addUndeletedLogs lists the logs that the brokers still have of a topic that is gone or being deleted.
-func (e *explanationBuilder) addUndeletedLogs(topic string) {
-	// Answers from before the deletion may list logs that are gone by now.
-	if e.queriedBeforeDeletion(topic) {
+// addUnknownUnlessAsked records a question that only the brokers could answer as unknown, if they weren't
+// queried, or if queries failed and none yielded anything. The question is a clause such as "whether the
+// broker is responding".
+func (e *explanationBuilder) addUnknownUnlessAsked(question string) {
+	answers := e.answers()
+	if !answers.Asked() {
+		e.NotKnown = append(e.NotKnown, question+": "+state.WhyNotAsked(e.view))
 		return
 	}
-	for _, id := range e.answers().IDs() {
-		if e.answer(id) != nil && e.answers().Knows(id, state.AboutLogs) {
-			e.addRemainingLogFacts(id, topic)
-		}
-	}
-}
 
-// addLeaderFaults adds a fault for each of the topic's leaders that is registered but not
-// working, for example because it doesn't respond. Stale metadata alone doesn't count.
-func (e *explanationBuilder) addLeaderFaults(topic string) answerEffects {
-	var leaders []int32
-	for _, p := range e.view.Topic(topic).Partitions() {
-		if p.IsOnline() && !slices.Contains(leaders, p.Leader()) {
-			leaders = append(leaders, p.Leader())
-		}
+	someQueriesFailed := answers.Unasked() != ""
+	if someQueriesFailed && !answers.Informative() {
+		e.NotKnown = append(e.NotKnown, question+": the brokers could not be queried")
 	}
-
-	var faults []string
-	for _, id := range leaders {
-		if cause, faulty := e.brokerFaultCause(id); faulty && e.brokerFault(id) != BrokerMetadataStale {
-			e.Causes = append(e.Causes, cause)
-			faults = append(faults, cause.Text)
-		}
-	}
-
-	// Put the faulty leaders ahead of any lagging followers, which are merely their effect.
-	if faults != nil {
-		sortBlockingFirst(e.Causes)
-	}
-	return answerEffects{faults: faults}
 }
