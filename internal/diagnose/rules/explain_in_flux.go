@@ -2,43 +2,56 @@ package rules
 
 import (
 	"kstate/model"
-	"kstate/model/finding"
 	"kstate/model/znode"
 )
 
-// explainInFlux explains a topic or partition that is still being created or that kept changing while
-// kstate read it. It returns noSuchSubject if neither applies. It also returns noSuchSubject if the
-// subject has an error-level finding.
+// This file explains a topic or partition whose state is about to change, so that "kstate why" doesn't
+// report a passing state as a problem. Each function returns the opening sentence of the answer, or
+// noSuchSubject if its case doesn't apply.
+
+// explainInFlux explains a topic or partition that kept changing while kstate read it, or that is still
+// being created. Neither case applies if a finding about the subject is an error.
 func (e *explanationBuilder) explainInFlux() opening {
-	s := e.Subject
-	hasError := len(e.Problems) > 0 && e.Problems[0].Severity == finding.SeverityError
-	if s.Topic == "" || hasError {
+	if e.Subject.Topic == "" || e.worstFindingIsError() {
 		return noSuchSubject
 	}
 
-	unstable := e.znodes.UnstablePaths().Only(func(ref znode.Ref) bool {
-		if ref.Topic != s.Topic {
-			return false
-		}
-		return s.Kind == model.TopicSubject || ref.Kind == znode.TopicKind || ref.Partition == s.Partition
-	})
-	if unstable != nil && !unstable.Members() {
+	// A change among the brokers or of the controller isn't specific to the subject.
+	unstable := e.znodes.UnstablePaths().Only(e.isZnodeOfSubject)
+	membershipChanged := unstable.Members()
+	if unstable != nil && !membershipChanged {
+		// For example: "orders kept changing while the cluster was being read; try again".
 		e.State = notKnown
 		return undecided("%s; try again", unstable)
 	}
 
+	return e.explainBeingCreated()
+}
+
+// isZnodeOfSubject reports whether a topic's or partition's znode describes the subject.
+func (e *explanationBuilder) isZnodeOfSubject(ref znode.Ref) bool {
+	subject := e.Subject
+	if ref.Topic != subject.Topic {
+		return false
+	}
+	return subject.Kind == model.TopicSubject || ref.Kind == znode.TopicKind || ref.Partition == subject.Partition
+}
+
+// explainBeingCreated explains a subject with new partitions that the controller is about to initialize.
+// That is normal, so the subject counts as healthy, and the sentence needs no cause appended.
+func (e *explanationBuilder) explainBeingCreated() opening {
 	uninitialized := First(e.Problems, PartitionNotInitialized)
 	if uninitialized == nil || !uninitialized.InProgress {
 		return noSuchSubject
 	}
 
-	// These sentences say it all, so their empty link keeps the first cause from being appended.
-	if s.Kind == model.TopicSubject {
-		e.State = NotDeleting
-		return well("%s has new partitions that are about to get leaders", s.Topic).linkedBy("")
+	if e.Subject.Kind == model.TopicSubject {
+		e.State = NotDeleting // a topic's state is that of its deletion
+		return well("%s has new partitions that are about to get leaders", e.Subject.Topic).linkedBy(noLink)
 	}
+
 	e.State = model.NewPartition.String()
 	e.Availability = unavailable
 	e.Leadership = noLeader
-	return well("%s is new and about to get a leader", s.Name()).linkedBy("")
+	return well("%s is new and about to get a leader", e.Subject.Name()).linkedBy(noLink)
 }

@@ -10,8 +10,10 @@ import (
 // This file explains problems with Kafka's internal topics, whose leaders coordinate consumer groups and
 // transactions.
 
-// coordinatorCauses returns a cause naming the clients that have no coordinator while tp is offline.
-// It returns nil unless tp belongs to one of Kafka's internal topics.
+// coordinatorCauses returns a cause naming the clients that have no coordinator while tp is offline,
+// or nil if tp doesn't belong to an internal topic. For __consumer_offsets, it reads:
+//
+//	the consumer groups that map to this partition have no coordinator and cannot make progress on any topic
 func (e *explanationBuilder) coordinatorCauses(tp model.TopicPartition) []finding.Cause {
 	internal, ok := internalTopics[tp.Topic]
 	if !ok {
@@ -25,23 +27,25 @@ func (e *explanationBuilder) coordinatorCauses(tp model.TopicPartition) []findin
 	}}
 }
 
-// absentInternalTopic explains why one of Kafka's internal topics doesn't exist.
+// absentInternalTopic explains why one of Kafka's internal topics doesn't exist, and returns the opening
+// sentence of the answer. Kafka creates such a topic on first use, but not while there are fewer live
+// brokers than its replication factor.
 // Kafka: DefaultAutoTopicCreationManager.creatableTopic.
-func (e *explanationBuilder) absentInternalTopic(name string) opening {
-	e.State = NotDeleting
-	e.addTopicFact(name)
+func (e *explanationBuilder) absentInternalTopic(topic string) opening {
+	e.State = NotDeleting // a topic's state is that of its deletion
+	e.addTopicFact(topic)
 
-	internal := internalTopics[name]
-	text := fmt.Sprintf("There is no topic %s. Kafka creates it for the first %s", name, internal.clientKind)
+	internal := internalTopics[topic]
+	client := internal.clientKind     // such as "consumer group"
+	setting := internal.factorSetting // such as "offsets.topic.replication.factor"
 
-	// Kafka won't create the topic while there are fewer live brokers than its replication factor.
 	liveBrokers := len(e.view.Live())
-	factor, factorKnown := e.internalReplicationFactor(name)
+	factor, factorKnown := e.internalReplicationFactor(topic) // Kafka's default if it is unknown
 	if !factorKnown && liveBrokers < factor {
-		setting := internal.factorSetting
-		e.NotKnown = append(e.NotKnown, setting+": pass --properties or --override "+setting+"=N")
-		return undecided("%s, unless %s is greater than the number of live brokers (%d). "+
-			"With the default of %d, no %s can start", text, setting, liveBrokers, factor, internal.clientKind)
+		e.NotKnown = append(e.NotKnown, fmt.Sprintf("%s: pass --properties or --override %s=N", setting, setting))
+		return undecided("There is no topic %s. Kafka creates it for the first %s, "+
+			"unless %s is greater than the number of live brokers (%d). With the default of %d, no %s can start",
+			topic, client, setting, liveBrokers, factor, client)
 	}
-	return well("%s", text)
+	return well("There is no topic %s. Kafka creates it for the first %s", topic, client)
 }

@@ -1,0 +1,74 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model/finding"
+)
+
+// An opening is the statement with which an answer of "kstate why" begins, together with a provisional
+// verdict on the subject. The answer is the opening's words, its link and the text of the first cause:
+//
+//	words:        "Broker 2 hosts 9 replicas (3 as leader, 9 in sync)"
+//	link:         ". However, "
+//	first cause:  "it is shutting down"
+type opening struct {
+	healthy state.Verdict // whether the subject is healthy
+	words   string
+	link    link
+
+	// wordsIfFlawless, if set, replaces words when there are no causes or findings at all.
+	wordsIfFlawless string
+}
+
+// A link is the text that joins an opening to the first cause.
+type link string
+
+const (
+	noLink  link = "" // the first cause isn't appended, as when the opening already names it
+	but     link = ", but "
+	and     link = ", and "
+	however link = ". However, "
+	besides link = ". Also, "
+)
+
+// noSuchSubject is the zero opening. It means that the subject doesn't exist or, from a function
+// that explains a special case, that the case doesn't apply.
+var noSuchSubject opening
+
+// well returns the opening for a healthy subject. Any cause will follow it after "but".
+func well(format string, args ...any) opening {
+	return opening{healthy: state.Yes, words: fmt.Sprintf(format, args...), link: but}
+}
+
+// unwell returns the opening for a subject that has a problem.
+func unwell(format string, args ...any) opening {
+	return opening{healthy: state.No, words: fmt.Sprintf(format, args...)}
+}
+
+// undecided returns the opening for a subject whose health can't be determined.
+func undecided(format string, args ...any) opening {
+	return opening{healthy: state.Undecided, words: fmt.Sprintf(format, args...)}
+}
+
+// linkedBy returns a copy of o that is joined to the first cause by l.
+func (o opening) linkedBy(l link) opening {
+	o.link = l
+	return o
+}
+
+// openingFromCauses returns an opening that calls the subject healthy unless a blocking cause has been added.
+func (e *explanationBuilder) openingFromCauses(statement string) opening {
+	if e.hasBlockingCause() {
+		return opening{healthy: state.No, words: statement}
+	}
+	return opening{healthy: state.Yes, words: statement}
+}
+
+// hasBlockingCause reports whether any cause added so far is enough by itself to make the subject
+// unavailable or stuck.
+func (e *explanationBuilder) hasBlockingCause() bool {
+	return slices.ContainsFunc(e.Causes, func(c finding.Cause) bool { return c.Blocking })
+}
