@@ -9,14 +9,30 @@ import (
 	"kstate/model/znode"
 )
 
-// This file holds functions that rules use in their Explain field. When a finding becomes a cause in an
-// explanation, that function completes the cause, usually by adding evidence.
+// This file holds functions for the field Rule.Explain, and two adapters that make such functions.
+//
+// "kstate why" turns each finding into a cause, which starts out with the finding's text and with its znode
+// as evidence. The rule's Explain function then completes the cause. It may add or replace evidence, or
+// mark the cause as blocking: enough by itself to make the subject unavailable or stuck.
 
-// withBrokerResponse adapts a callback that needs a broker's response for use as a Rule.Explain. The
-// callback receives the response from the finding's broker and isn't called if there is none.
+// An explainFunc completes the cause that was made from f.
+type explainFunc = func(e *explanationBuilder, f *finding.Finding, cause *finding.Cause)
+
+// explainByPartition returns an explainFunc that calls explain with the finding's partition.
+func explainByPartition(
+	explain func(e *explanationBuilder, tp model.TopicPartition, p *model.Partition, cause *finding.Cause),
+) explainFunc {
+	return func(e *explanationBuilder, f *finding.Finding, cause *finding.Cause) {
+		tp := partitionOf(f)
+		explain(e, tp, e.view.Partition(tp), cause)
+	}
+}
+
+// withBrokerResponse returns an explainFunc that calls explain with the finding's broker and that broker's
+// response to kstate's query. If there is no response, the cause stays as it is.
 func withBrokerResponse(
 	explain func(e *explanationBuilder, id int32, response *state.BrokerAnswer, cause *finding.Cause),
-) func(*explanationBuilder, *finding.Finding, *finding.Cause) {
+) explainFunc {
 	return func(e *explanationBuilder, f *finding.Finding, cause *finding.Cause) {
 		if response := e.answer(*f.Broker); response != nil {
 			explain(e, *f.Broker, response, cause)
@@ -24,7 +40,23 @@ func withBrokerResponse(
 	}
 }
 
-// explainByLogEnds makes the log end offsets of tp's replicas the evidence for a cause.
+// markBlocking marks the cause as blocking, and changes nothing else.
+func markBlocking(_ *explanationBuilder, _ *finding.Finding, cause *finding.Cause) {
+	cause.Blocking = true
+}
+
+// showControllerZnode marks the cause as blocking, and cites /controller as the only evidence.
+func showControllerZnode(e *explanationBuilder, _ *finding.Finding, cause *finding.Cause) {
+	cause.Blocking = true
+	cause.Evidence = []finding.Evidence{e.controllerEvidence()}
+}
+
+// citeReassignmentRequest cites the reassignment request as the only evidence.
+func citeReassignmentRequest(e *explanationBuilder, _ *finding.Finding, cause *finding.Cause) {
+	cause.Evidence = []finding.Evidence{e.citeZnode(znode.ReassignPartitionsPath, "a reassignment request", "")}
+}
+
+// explainByLogEnds cites the log end offsets of tp's replicas as the only evidence.
 func explainByLogEnds(e *explanationBuilder, tp model.TopicPartition, _ *model.Partition, cause *finding.Cause) {
 	cause.Evidence = e.logEndEvidence(tp)
 }
@@ -36,64 +68,42 @@ func (e *explanationBuilder) explainDispute(tp model.TopicPartition, _ *model.Pa
 	cause.Blocking = reported.Leader == model.NoLeader
 
 	// Attribute the report to the controller's broker, unless that broker isn't working.
-	source := e.controllerStatus().ID
-	if e.brokerFault(source) != "" {
-		source = e.firstResponder()
+	reporter := e.controllerStatus().ID
+	if e.brokerFault(reporter) != "" {
+		reporter = e.firstResponder()
 	}
-	cause.Evidence = append(cause.Evidence, brokerSays(source, "%s", describeReported(reported)))
+	cause.Evidence = append(cause.Evidence, brokerSays(reporter, "%s", describeReported(reported)))
 }
 
 // explainStall completes the cause for a follower that holds back a partition's high watermark, by
 // adding the offsets that the leader and the follower report.
 func (e *explanationBuilder) explainStall(f *finding.Finding, cause *finding.Cause) {
+	tp := partitionOf(f)
+	follower := *f.Broker
 	cause.Blocking = true
 
-	tp := partitionOf(f)
-	for _, leader := range e.answers().IDs() {
-		for _, stall := range e.answers().Brokers[leader].Stalls {
+	// A broker's response lists the stuck high watermarks of the partitions that it leads.
+	responses := e.answers()
+	for _, id := range responses.IDs() {
+		for _, stall := range responses.Brokers[id].Stalls {
 			if stall.TopicPartition() == tp {
-				evidence := brokerSays(leader, "its log ends at offset %d, and the high watermark is stuck at %d",
+				evidence := brokerSays(id, "its log ends at offset %d, and the high watermark is stuck at %d",
 					stall.End, stall.HighWatermark)
 				cause.Evidence = append(cause.Evidence, evidence)
 			}
 		}
 	}
 
-	follower := *f.Broker
 	if end, known := e.znodes.LogEnd(follower, tp); known {
 		cause.Evidence = append(cause.Evidence, brokerSays(follower, "its log ends at offset %d", end))
 	}
 }
 
-// explainByPartition adapts a function that needs the finding's partition for use as a Rule.Explain.
-func explainByPartition(
-	explain func(*explanationBuilder, model.TopicPartition, *model.Partition, *finding.Cause),
-) func(*explanationBuilder, *finding.Finding, *finding.Cause) {
-	return func(e *explanationBuilder, f *finding.Finding, cause *finding.Cause) {
-		tp := partitionOf(f)
-		explain(e, tp, e.view.Partition(tp), cause)
-	}
-}
-
-// showControllerZnode is a Rule.Explain that marks the cause as blocking and cites /controller.
-func showControllerZnode(e *explanationBuilder, _ *finding.Finding, cause *finding.Cause) {
-	cause.Blocking = true
-	cause.Evidence = []finding.Evidence{e.controllerEvidence()}
-}
-
-// markBlocking is a Rule.Explain for findings that are enough on their own to make the subject unavailable.
-func markBlocking(_ *explanationBuilder, _ *finding.Finding, cause *finding.Cause) {
-	cause.Blocking = true
-}
-
-// citeReassignmentRequest is a Rule.Explain that cites the reassignment request as the only evidence.
-func citeReassignmentRequest(e *explanationBuilder, _ *finding.Finding, cause *finding.Cause) {
-	cause.Evidence = []finding.Evidence{e.citeZnode(znode.ReassignPartitionsPath, "a reassignment request", "")}
-}
-
-// explainPendingElection is the Rule.Explain for a preferred election that hasn't been carried out.
+// explainPendingElection completes the cause for a preferred election that hasn't been carried out.
 func (e *explanationBuilder) explainPendingElection(f *finding.Finding, cause *finding.Cause) {
 	cause.Evidence = []finding.Evidence{e.citeZnode(f.Path, "a preferred election request", "")}
+
+	// The election fails if it includes a partition that never had a leader, and so does a controller's startup.
 	if tp, found := e.neverLedInElection(); found {
 		cause.Text += fmt.Sprintf("; a new controller cannot start, because %s never had a leader", tp)
 		cause.Blocking = true
