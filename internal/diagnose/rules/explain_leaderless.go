@@ -1,0 +1,110 @@
+package rules
+
+import (
+	"slices"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+	"kstate/model/finding"
+)
+
+// This file writes the answer of "kstate why" for a partition that has no leader:
+//
+//	orders-0 is offline: its only in-sync replica is on broker 2, which is down
+//
+// Each reason for that has a keyword, such as state.NoLiveIsrMember, and several usually apply at once.
+// Each keyword becomes a cause. The most fundamental one comes first, and the answer quotes it.
+
+// explainLeaderlessPartition adds the causes for a partition without a leader, and returns the answer's
+// opening sentence. The partition has at least one keyword, unless its state is OnlinePartition.
+func (e *explanationBuilder) explainLeaderlessPartition(tp model.TopicPartition, p *model.Partition) opening {
+	e.Why = e.offlineKeywords(tp)
+	for _, keyword := range keywordsByPrecedence {
+		if slices.Contains(e.Why, keyword) {
+			cause := e.explainNotOnline(tp, p, keyword)
+			// Text output omits an implied cause, so the first one is never marked.
+			cause.Implied = len(e.Causes) > 0 && isImpliedKeyword(keyword, p, e.Why)
+			e.Causes = append(e.Causes, cause)
+		}
+	}
+
+	// The controller may consider the partition online although it has no leader and ISR at all.
+	if p.State == model.OnlinePartition {
+		e.Why = append(e.Why, state.NoStateZnode)
+		e.Causes = append(e.Causes, e.staleOnlineStateCause(tp))
+	}
+
+	// A warning that records are about to be lost comes right after the main cause.
+	if warning := First(e.Problems, UncleanElectionImminent); warning != nil {
+		e.Causes = slices.Insert(e.Causes, 1, e.causeOf(warning))
+	}
+	e.Causes = slices.Concat(e.Causes, e.coordinatorCauses(tp), e.controllerCauses())
+
+	mainCause := &e.Causes[0]
+	mainCause.Text = e.withOutages(mainCause.Kind, mainCause.Text, tp, p)
+	if p.State == model.NewPartition {
+		return unwell("%s has no leader: %s", tp, mainCause.Text)
+	}
+	return unwell("%s is offline: %s", tp, mainCause.Text)
+}
+
+// explainNotOnline returns the cause for one keyword. If that is the deletion of the partition's topic, the
+// cause refers the user to the explanation of the topic.
+func (e *explanationBuilder) explainNotOnline(
+	tp model.TopicPartition, p *model.Partition, keyword string,
+) finding.Cause {
+	cause := e.notOnlineCause(tp, p, keyword)
+	if keyword == state.TopicDeleting {
+		cause.Remedies = seeTopic(tp.Topic)
+	}
+	return cause
+}
+
+// isImpliedKeyword reports whether keyword follows from a more fundamental one among p's keywords.
+func isImpliedKeyword(keyword string, p *model.Partition, keywords []string) bool {
+	isrOffline := slices.Contains(keywords, state.NoLiveIsrMember)
+	switch keyword {
+	case state.LeaderNone:
+		return true
+	case state.LeaderNotLive:
+		return isrOffline && slices.Contains(p.ISR(), p.Leader())
+	case state.NoLiveReplica:
+		allInISR := len(model.Without(p.Assignment.Replicas, p.ISR())) == 0
+		return isrOffline && allInISR
+	}
+	return false
+}
+
+// staleOnlineStateCause returns the cause for a partition whose topic was deleted without the
+// controller's knowledge and then recreated. The controller still considers the partition online,
+// so it won't elect a leader.
+func (e *explanationBuilder) staleOnlineStateCause(tp model.TopicPartition) finding.Cause {
+	return finding.Cause{
+		Kind: state.NoStateZnode,
+		Text: "the controller still thinks it is online, because an earlier topic with this " +
+			"name was deleted without its knowledge; " + earlierTopicHarm,
+		Blocking: true,
+		Evidence: []finding.Evidence{
+			memoryEvidence("partition %s is %s, without a leader", tp, e.view.PartitionState(tp)),
+			e.stateEvidence(tp),
+		},
+	}
+}
+
+// withOutages completes the text of a keyword's cause if that says only that replicas are offline, and not
+// why. It gives the reasons for the replicas that could win a clean election:
+//
+//	all its replicas are offline, because brokers 1 and 2 are down
+func (e *explanationBuilder) withOutages(
+	keyword, causeText string, tp model.TopicPartition, p *model.Partition,
+) string {
+	// The text for NoLiveIsrMember has its own reason if the ISR's brokers are all unregistered, or if a
+	// registration is unparsable.
+	lacksReason := keyword == state.NoLiveReplica ||
+		keyword == state.LeaderNotLive ||
+		(keyword == state.NoLiveIsrMember && e.isrIsOnlyOffline(p.ISR()))
+	if !lacksReason {
+		return causeText
+	}
+	return causeText + becauseClause(e.whyReplicasOffline(tp, e.cleanCandidates(p)))
+}
