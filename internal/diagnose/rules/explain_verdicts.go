@@ -8,47 +8,75 @@ import (
 	"kstate/model/finding"
 )
 
-// This file works out which of a partition's replicas could be elected leader. It previews an election and
-// adds what is known about each candidate's broker and log directory.
+// This file builds the table of a partition's replicas in "kstate why", which shows the ones that could be
+// elected leader. It previews an election and adds what is known about each candidate's broker and log
+// directory, from the controller's in-memory state if kstate has it, or else from the brokers' responses.
 
 // replicaVerdicts reports, for each of a partition's replicas, whether it could be elected leader now.
 func (e *explanationBuilder) replicaVerdicts(tp model.TopicPartition, p *model.Partition) []finding.ReplicaVerdict {
-	isOnline := func(id int32) bool { return e.view.IsReplicaOnline(id, tp, false) }
-	hasOnlineISR := p.Leadership != nil && slices.ContainsFunc(p.Leadership.ISR, isOnline)
+	hasLeaderAndISR := p.Leadership != nil
+
+	// Kafka considers an unclean election only if no member of the ISR is online.
+	const includeShuttingDown = false
+	isOnline := func(id int32) bool { return e.view.IsReplicaOnline(id, tp, includeShuttingDown) }
+	hasOnlineISR := hasLeaderAndISR && slices.ContainsFunc(p.Leadership.ISR, isOnline)
+
+	// Preview the election that the controller would hold if the partition lost its leader.
+	election := e.preview(tp, model.OfflineStrategy)
 
 	verdicts := make([]finding.ReplicaVerdict, 0, len(p.Assignment.Replicas))
-	for _, candidate := range e.preview(tp, model.OfflineStrategy).Verdict.Candidates {
+	for _, candidate := range election.Verdict.Candidates {
 		id := candidate.Broker
 		replica, _ := p.Replica(id)
-		verdict := finding.ReplicaVerdict{
-			Broker:   id,
-			Live:     e.view.IsLive(id),
-			InISR:    candidate.InISR && p.Leadership != nil,
-			Clean:    candidate.Electable(),
-			Unclean:  candidate.Online && !hasOnlineISR,
+		verdicts = append(verdicts, finding.ReplicaVerdict{
+			Broker:       id,
+			Live:         e.view.IsLive(id),
+			ShuttingDown: e.shuttingDownIfKnown(candidate),
+			OfflineDir:   e.offlineDirIfKnown(candidate, tp),
+
+			InISR:   candidate.InISR && hasLeaderAndISR,
+			Clean:   candidate.Electable(),             // it could win a clean election
+			Unclean: candidate.Online && !hasOnlineISR, // it could win an unclean election
+
 			Leader:   p.Leader() == id,
 			Adding:   slices.Contains(p.Assignment.Adding, id),
 			Removing: slices.Contains(p.Assignment.Removing, id),
 			Observer: p.IsObserver(id),
 			State:    replica.State.String(),
-		}
-
-		// ShuttingDown and OfflineDir are nil if unknown. The znodes alone show neither.
-		switch {
-		case e.knows(state.ControllerMemory):
-			verdict.ShuttingDown = new(candidate.ShuttingDown)
-			verdict.OfflineDir = new(candidate.OfflineDir)
-		case !verdict.Live:
-			verdict.ShuttingDown = new(false) // the broker is already gone
-		case e.lacksLogBesideFailedDir(id, tp):
-			verdict.OfflineDir = new(true)
-		case candidate.OfflineDir || e.answers().Knows(id, state.AboutLeaders):
-			verdict.OfflineDir = new(candidate.OfflineDir)
-		}
-		if !candidate.Registered && !candidate.OfflineDir {
-			verdict.OfflineDir = nil // nobody can tell whether a dead broker's disks are healthy
-		}
-		verdicts = append(verdicts, verdict)
+		})
 	}
 	return verdicts
+}
+
+// shuttingDownIfKnown returns whether the candidate's broker is in controlled shutdown, or nil if that is
+// unknown. The znodes don't show it.
+func (e *explanationBuilder) shuttingDownIfKnown(candidate model.Candidate) *bool {
+	switch {
+	case e.knows(state.ControllerMemory):
+		return new(candidate.ShuttingDown)
+	case !e.view.IsLive(candidate.Broker):
+		return new(false) // the broker is already gone
+	}
+	return nil
+}
+
+// offlineDirIfKnown returns whether the candidate's replica of tp is in a failed log directory, or nil if
+// that is unknown. The znodes don't show it.
+func (e *explanationBuilder) offlineDirIfKnown(candidate model.Candidate, tp model.TopicPartition) *bool {
+	id := candidate.Broker
+	switch {
+	case !candidate.Registered && !candidate.OfflineDir:
+		return nil // nobody can tell whether a dead broker's disks are healthy
+	case e.knows(state.ControllerMemory):
+		return new(candidate.OfflineDir)
+	case !e.view.IsLive(id):
+		return nil
+	case candidate.OfflineDir:
+		return new(true)
+	case e.lacksLogBesideFailedDir(id, tp):
+		return new(true) // one of the broker's directories has failed, and the log is in none of the others
+	case e.answers().Knows(id, state.AboutLeaders):
+		return new(false) // the broker fully answered kstate's query, and no failure came to light
+	}
+	return nil
 }

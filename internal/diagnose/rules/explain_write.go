@@ -9,6 +9,18 @@ import (
 	"kstate/model/finding"
 )
 
+// This file prints an explanation, the output of "kstate why". Explanation.Lines supplies the wording and
+// the order of the lines. The code here only styles them, aligns tables and saves space on a terminal.
+
+// maxEvidenceLines is the number of lines to which a long list of evidence is cut on a terminal, so that
+// the answer above it doesn't scroll out of sight.
+const maxEvidenceLines = 8
+
+// WriteJSON writes e to w as a single JSON object.
+func WriteJSON(w io.Writer, e *finding.Explanation) error {
+	return jsonout.NewEncoder(w, jsonout.Indented).Encode(e)
+}
+
 // WriteText writes e to w as text. The limit argument caps the number of causes and the number of
 // rows in each table. A limit of 0 shows everything.
 func WriteText(w io.Writer, e *finding.Explanation, limit int) error {
@@ -17,33 +29,29 @@ func WriteText(w io.Writer, e *finding.Explanation, limit int) error {
 
 	lines := e.Lines(limit)
 	for len(lines) > 0 {
-		// A table's rows are printed together, so that their columns line up.
-		if rows := countLeadingLines(lines, isTableRow); rows > 0 {
-			printTable(p, lines[:rows])
-			lines = lines[rows:]
-			continue
-		}
+		tableRows := countLeadingLines(lines, isTableRow)
+		evidenceLines := countLeadingLines(lines[1:], isEvidenceLine)
 
-		line := &lines[0]
-		lines = lines[1:]
-		printLine(p, line, e)
+		// It isn't worth hiding a single line, because the note about it would take its place.
+		startsLongEvidence := lines[0].Kind == finding.HeadingLine && evidenceLines > maxEvidenceLines+1
 
-		// Cut a long list of evidence below a heading, unless that would hide only one line.
-		evidence := countLeadingLines(lines, isEvidenceLine)
-		if shortenEvidence && line.Kind == finding.HeadingLine && evidence > evidenceShown+1 {
-			for i := range evidenceShown {
+		switch {
+		case tableRows > 0:
+			printTable(p, lines[:tableRows])
+			lines = lines[tableRows:]
+		case startsLongEvidence && shortenEvidence:
+			for i := range 1 + maxEvidenceLines { // the heading and the first entries
 				printLine(p, &lines[i], e)
 			}
-			p.More(evidence - evidenceShown)
-			lines = lines[evidence:]
+			p.More(evidenceLines - maxEvidenceLines)
+			lines = lines[1+evidenceLines:]
+		default:
+			printLine(p, &lines[0], e)
+			lines = lines[1:]
 		}
 	}
 	return p.Flush()
 }
-
-// evidenceShown is the number of lines to which a long list of evidence is cut on a terminal, so that
-// the answer above it doesn't scroll out of sight.
-const evidenceShown = 8
 
 // countLeadingLines returns the number of consecutive lines at the start of lines that match.
 func countLeadingLines(lines []finding.ExplanationLine, matches func(*finding.ExplanationLine) bool) int {
@@ -75,9 +83,10 @@ func printTable(p *term.Printer, lines []finding.ExplanationLine) {
 	table := term.NewTable()
 	for i, line := range lines {
 		style := term.Plain
-		if i == 0 {
+		switch {
+		case i == 0: // the header
 			style = term.Faint
-		} else if line.Parts.Down {
+		case line.Parts.Down: // a dead broker
 			style = term.Removed
 		}
 
@@ -98,16 +107,15 @@ func printLine(p *term.Printer, line *finding.ExplanationLine, e *finding.Explan
 	case finding.AnswerLine:
 		style := answerStyle(e)
 		p.Verdict(style, style.Of(line.Text))
-	case finding.BlockingLine: // a blocking cause
+	case finding.BlockingLine: // a cause that makes the subject unavailable or stuck
 		printCause(p, line, term.Bad)
 	case finding.RemarkLine: // any other cause
 		printCause(p, line, term.Warn)
-	case finding.RemedyLine: // a remedy
-		label := line.Text[:line.Indent]
-		p.Item(labelStyle(line.Parts.Case).Of(label), remedySpans(line.Parts.Remedy)...)
+	case finding.RemedyLine:
+		printRemedyLine(p, line)
 	case finding.HeadingLine:
+		// This kind also covers the note that ends a truncated list. Only that note has Parts.
 		if line.Parts != nil {
-			// The line stands for the entries that were omitted from a list.
 			p.More(line.Parts.More)
 		} else {
 			p.Line(term.Heading.Of(line.Text))
@@ -117,39 +125,40 @@ func printLine(p *term.Printer, line *finding.ExplanationLine, e *finding.Explan
 	}
 }
 
-// printCause prints a line that describes a cause, prefixed with the given style's symbol. If the
-// line describes an effect, it is indented and has no symbol.
+// printCause prints a line that describes a cause, prefixed with the given style's symbol. An indented
+// line describes an effect of the cause above it, and gets no symbol.
 func printCause(p *term.Printer, line *finding.ExplanationLine, style term.Style) {
 	isEffect := strings.HasPrefix(line.Text, " ")
-	if isEffect {
-		p.Item(style.Of(line.Text[:line.Indent]), term.Plain.Of(line.Text[line.Indent:]))
-	} else {
+	if !isEffect {
 		p.Verdict(style, term.Strong.Of(line.Text))
+		return
 	}
+
+	prefix := line.Text[:line.Indent]
+	effect := line.Text[line.Indent:]
+	p.Item(style.Of(prefix), term.Plain.Of(effect))
 }
 
-// labelStyle returns the style for a remedy's label. The style is term.Good if r is nil or
-// satisfies isFullRemedy, and term.Warn otherwise.
-func labelStyle(r *finding.Remedy) term.Style {
-	if r != nil && !isFullRemedy(r) {
-		return term.Warn
+// printRemedyLine prints one line of a remedy. Its label, such as "Fix: ", is styled as a warning if the
+// remedy loses records, lowers durability or undoes the operator's work.
+func printRemedyLine(p *term.Printer, line *finding.ExplanationLine) {
+	style := term.Good
+	if remedy := line.Parts.Case; remedy != nil && !isFullRemedy(remedy) {
+		style = term.Warn
 	}
-	return term.Good
+
+	label := line.Text[:line.Indent]
+	p.Item(style.Of(label), remedySpans(line.Parts.Remedy)...)
 }
 
 // answerStyle returns the style for an explanation's answer. It returns term.Good only if the
 // subject is known to be healthy and there are no causes to show.
 func answerStyle(e *finding.Explanation) term.Style {
 	switch {
-	case e.Found:
+	case e.Found: // a problem was found
 		return term.Bad
 	case e.Undecided, len(e.Causes) > 0:
 		return term.Warn
 	}
 	return term.Good
-}
-
-// WriteJSON writes e to w as a single JSON object.
-func WriteJSON(w io.Writer, e *finding.Explanation) error {
-	return jsonout.NewEncoder(w, jsonout.Indented).Encode(e)
 }
