@@ -2,31 +2,19 @@ package rules
 
 import (
 	"cmp"
-	"slices"
+	"strings"
 
 	"kstate/internal/cluster/report"
 	"kstate/internal/util/term"
-	"kstate/internal/util/text"
 	"kstate/model/finding"
 )
 
-// FewLines is the largest number of findings of one kind that get a line each. If there are more,
-// they share one line.
-const FewLines = 3
-
-// NameSubjects returns a comma-separated list of subjects in natural sort order. It lists at most
-// maxNames of them, with 0 meaning no limit.
-func NameSubjects(subjects []string, maxNames int) string {
-	// Sort a copy, because the slice belongs to the caller.
-	if !slices.IsSortedFunc(subjects, term.NaturalOrder) {
-		subjects = slices.SortedFunc(slices.Values(subjects), term.NaturalOrder)
-	}
-
-	limit := cmp.Or(maxNames, len(subjects))
-	return text.Printable(text.FirstOf(subjects, limit, ", "))
-}
-
 // A Block is a group of related findings, formatted for kstate audit and kstate migrate check.
+// For example, when the output isn't a terminal:
+//
+//	warning  broker 3 is down; it hosts 1 replica               the Cause
+//	           the deletion of orders is waiting for broker 3   one of the Lines
+//	         Fix: start broker 3                                one of the Notes
 type Block struct {
 	Severity finding.Severity // the highest severity in the block
 	Cause    []term.Span      // the findings' common cause, printed above them; nil if there is none
@@ -46,15 +34,18 @@ type BlockNote struct {
 	Text  []term.Span
 }
 
+// severityColumnWidth is the width of the column that holds the name of a Block's severity.
+const severityColumnWidth = 9
+
 // Print prints the block to p. On a terminal, each finding starts with a symbol for its severity. In other
 // output, each top-level line starts with the name of the severity so that grep can find it.
 func (b *Block) Print(p *term.Printer) {
 	// Nested lines are indented by the width of the top-level label.
-	topLabel := term.Plain.Sprintf("%-9s", b.Severity)
-	indent := "         "
+	topLabel := term.Plain.Sprintf("%-*s", severityColumnWidth, b.Severity)
+	indent := strings.Repeat(" ", severityColumnWidth)
 	if p.OnTerminal() {
-		topLabel = p.Sign(report.StyleOf(b.Severity))
-		indent = "  "
+		topLabel = severitySymbol(p, b.Severity)
+		indent = symbolPadding
 	}
 
 	if b.Cause == nil {
@@ -64,9 +55,8 @@ func (b *Block) Print(p *term.Printer) {
 	} else {
 		p.Item(topLabel, b.Cause...)
 		for _, line := range b.Lines {
-			// Where the printer has no symbols, two spaces take the symbol's place.
-			label := p.Sign(report.StyleOf(line.Severity))
-			label.Text = indent + cmp.Or(label.Text, "  ")
+			label := severitySymbol(p, line.Severity)
+			label.Text = indent + cmp.Or(label.Text, symbolPadding)
 			p.Item(label, line.Text...)
 		}
 	}
@@ -76,7 +66,18 @@ func (b *Block) Print(p *term.Printer) {
 	}
 }
 
-// PrintNamesCut prints a footer noting that lists of subjects were truncated to maxNames names.
+// symbolPadding is as wide as a severitySymbol on a terminal.
+const symbolPadding = "  "
+
+// severitySymbol returns the symbol for a severity, followed by a space. It is empty unless p prints to a
+// terminal.
+func severitySymbol(p *term.Printer, severity finding.Severity) term.Span {
+	return p.Sign(report.StyleOf(severity))
+}
+
+// PrintNamesCut prints the footer of a report whose lists were truncated:
+//
+//	Lists are limited to 10 names (--limit 0 shows all).
 func PrintNamesCut(p *term.Printer, maxNames int) {
 	p.Line(term.Faint.Sprintf("Lists are limited to %d names (%s).", maxNames, term.ShowsAll))
 }

@@ -14,42 +14,53 @@ import (
 	"kstate/model/finding"
 )
 
-// This file turns a paragraph's findings into lines of text. See findings_text.go for an example. The
-// maxNames parameter limits the number of subjects listed on one line, with 0 meaning no limit.
+// This file turns findings into the lines of a report. A paragraph holds a root cause, if there is one,
+// and its effects. A bundle holds the effects that share one line:
+//
+//	broker 2 is down                               the paragraph's root cause
+//	  orders-0 is offline                          a bundle of one finding
+//	  12 partitions are under-replicated: ...      a bundle of 12 findings
+//
+// The maxNames parameter limits the number of subjects, such as partitions, that are listed on one line.
+// A value of 0 means no limit.
 
-// A bundle is a group of findings, normally of the same kind, that are shown on one line.
+// A bundle is a group of findings that are shown on one line. It is never empty.
+//
+// Its findings are of one kind, whose rule supplies the wording. The exception is work in progress, such
+// as reassignments: all of it shares one line, which has the pseudo-rule workInProgress.
 type bundle struct {
 	findings []*finding.Finding
-	rule     *Rule // supplies the wording; it is workInProgress for the line about ongoing work
+	rule     *Rule
 }
 
+// singleBundle returns a bundle that holds only f.
 func singleBundle(f *finding.Finding) bundle {
 	return bundle{findings: []*finding.Finding{f}, rule: Of(f)}
 }
 
-// bundles groups the paragraph's effects into output lines. Findings of one kind share a line if
-// their number exceeds maxLinesPerKind and their rule allows it. If the paragraph is about a
-// dead broker, the findings for its individual replicas are omitted, because the broker's finding
-// already counts them.
+// bundles groups the paragraph's effects into lines, in the order of the rule table. Findings of one kind
+// share a line if there are more than maxLinesPerKind of them and their rule has a wording for that.
 func (p *paragraph) bundles(maxLinesPerKind int) []bundle {
+	// In a paragraph with no root cause, either all the findings are in progress or none is.
 	if p.cause == nil && p.effects[0].InProgress {
 		return []bundle{{findings: p.effects, rule: workInProgress}}
 	}
 
 	effectsByKind := map[Kind][]*finding.Finding{}
 	for _, f := range p.effects {
+		// A dead broker's finding already counts its replicas, so they need no lines of their own.
 		countedByCause := p.cause != nil && f.Is(ReplicaOnMissingBroker)
 		if !countedByCause {
 			effectsByKind[f.Kind] = append(effectsByKind[f.Kind], f)
 		}
 	}
 
-	// The lines follow the order of the rule table.
 	var bundles []bundle
 	for i := range all {
 		rule := &all[i]
 		findings := effectsByKind[rule.Kind]
-		if len(findings) > maxLinesPerKind && rule.Summary != "" {
+		hasPluralWording := rule.Summary != ""
+		if len(findings) > maxLinesPerKind && hasPluralWording {
 			bundles = append(bundles, bundle{findings: findings, rule: rule})
 			continue
 		}
@@ -60,43 +71,56 @@ func (p *paragraph) bundles(maxLinesPerKind int) []bundle {
 	return bundles
 }
 
-// text returns the bundle's line of text.
+// text returns the bundle's line. For several findings, that is a headline followed by their subjects, as
+// in "2 partitions are offline: orders-0, orders-3".
 func (b bundle) text(maxNames int) string {
-	if b.rule == workInProgress {
-		format := func(group bundle) string { return group.text(maxNames) + totalCopiedSuffix(group.findings) }
-		return b.rule.Label + ": " + progressNote(b.findings, format)
-	}
-	if len(b.findings) == 1 {
+	switch {
+	case b.rule == workInProgress:
+		return b.workInProgressText(maxNames)
+	case len(b.findings) == 1:
 		return text.Printable(b.findings[0].Text)
 	}
+	return b.headline() + ": " + b.subjectList(maxNames)
+}
 
-	// If there are too many partitions to name, count them by topic instead.
+// workInProgressText returns the line "in progress: ...", which has a clause for each type of work. A
+// clause about several reassignments may end with their total, as in " (X of Y copied)".
+func (b bundle) workInProgressText(maxNames int) string {
+	clause := func(oneType bundle) string { return oneType.text(maxNames) + totalCopiedSuffix(oneType.findings) }
+	return workInProgress.Label + ": " + progressNote(b.findings, clause)
+}
+
+// subjectList lists the subjects of the bundle's findings. If there are too many partitions to name, it
+// counts them by topic instead.
+func (b bundle) subjectList(maxNames int) string {
 	tooMany := maxNames > 0 && len(b.findings) > maxNames
-	if tooMany && b.findings[0].Partition != "" && !b.rule.SummaryListsPaths {
+	listsPartitions := b.findings[0].Partition != "" && !b.rule.SummaryListsPaths
+	if tooMany && listsPartitions {
 		partitions := make([]model.TopicPartition, len(b.findings))
 		for i, f := range b.findings {
 			partitions[i] = partitionOf(f)
 		}
-		return b.headline() + ": " + text.Printable(countByTopic(partitions, min(maxNames, FewLines)))
+		return text.Printable(countByTopic(partitions, min(maxNames, FewLines)))
 	}
 
 	subjects := make([]string, len(b.findings))
 	for i, f := range b.findings {
 		subjects[i] = subjectOf(f)
 	}
-	return b.headline() + ": " + NameSubjects(subjects, maxNames)
+	return NameSubjects(subjects, maxNames)
 }
 
-// spans returns the bundle's line as styled spans, using the given style for the headline. If it is
-// known when the problem began, the line ends with that time, unless it is causeSince, the time of the
-// root cause above it.
+// spans returns the bundle's line as three styled spans: the headline, the details and the time when the
+// problem began. The time is left out if it is unknown or would repeat causeSince, the time of the root
+// cause above the line.
 func (b bundle) spans(headlineStyle term.Style, maxNames int, causeSince int64) []term.Span {
 	headline := b.headline()
 	if b.rule == workInProgress {
-		headline = b.rule.Label
+		headline = workInProgress.Label // only "in progress" is emphasized
 	}
 	details := strings.TrimPrefix(b.text(maxNames), headline)
 
+	// Compare the times as they are printed, to the second.
 	since := sinceText(b.since())
 	if since == sinceText(causeSince) {
 		since = ""
@@ -122,11 +146,12 @@ func (b bundle) since() (earliest int64) {
 	return earliest
 }
 
+// sinceText returns the suffix that dates a line, or "" if the time is unknown.
 func sinceText(unixMillis int64) string {
 	if unixMillis == 0 {
 		return ""
 	}
-	return " (since " + time.UnixMilli(unixMillis).Format(time.DateTime) + " or earlier)"
+	return fmt.Sprintf(" (since %s or earlier)", time.UnixMilli(unixMillis).Format(time.DateTime))
 }
 
 // subjectOf returns a short name for f's subject, such as a znode path, topic, partition or broker ID.
@@ -135,7 +160,7 @@ func subjectOf(f *finding.Finding) string {
 	case Of(f).SummaryListsPaths:
 		return f.Path
 	case f.Partition != "" && f.Broker != nil:
-		return fmt.Sprintf("%s@%d", f.Partition, *f.Broker)
+		return fmt.Sprintf("%s@%d", f.Partition, *f.Broker) // a replica
 	case f.Partition != "" || f.Topic != "":
 		return f.Partition + f.Topic // a finding normally has only one of the two
 	case f.Broker != nil:

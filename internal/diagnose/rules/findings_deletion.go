@@ -9,11 +9,15 @@ import (
 	"kstate/model/finding"
 )
 
-// This file words the finding about a blocked topic deletion. A blocker is one thing that the
-// deletion is waiting for, such as a dead broker or a reassignment; see known_blockers.go.
+// This file words the finding about a blocked topic deletion, such as:
+//
+//	the deletion of orders is waiting for broker 3, the reassignment of orders-0
+//
+// A blocker is one thing that the deletion is waiting for; see known_blockers.go. In the names of the
+// kinds of blockers, a host is a broker that has a replica of the topic.
 
-// addBlockedDeletion adds and returns a finding that describes what is blocking the topic's deletion.
-// The first blocker is treated as the root cause.
+// addBlockedDeletion reports and returns a finding that describes what is blocking the topic's deletion.
+// There must be at least one blocker. The first is treated as the root cause.
 func (pass *checkPass) addBlockedDeletion(topic string, blockers []blocker) *finding.Finding {
 	first := blockers[0]
 	brokerIDs, others := pass.splitBlockers(blockers)
@@ -22,26 +26,26 @@ func (pass *checkPass) addBlockedDeletion(topic string, blockers []blocker) *fin
 		Because: first.rootCauseID(),
 		Waits: &finding.Blockers{
 			Brokers: brokerIDs,
-			Other:   text.FirstOf(others, 1, ""),
+			Other:   text.FirstOf(others, 1, ""), // such as "the reassignment of orders-0 and 2 more"
 			Doubted: first.uncertain,
 		},
 	}
 
 	switch {
 	case first.kind == disabledDeletion:
-		_, setting := pass.znodes.DeletionSwitch()
-		return pass.reportf(f, "%s will not be deleted: %s is false", topic, setting)
-	case first.isStall():
-		added := pass.reportf(f, "the deletion of %s is stuck", topic)
-		return appendDetails(added, ": %s", first.stallText())
+		_, settingName := pass.znodes.DeletionSwitch()
+		return pass.reportf(f, "%s will not be deleted: %s is false", topic, settingName)
+	case first.isStall(): // the controller is idle, although the deletion is unfinished
+		f.Headline = fmt.Sprintf("the deletion of %s is stuck", topic)
+		return pass.reportf(f, "%s: %s", f.Headline, first.stallText())
 	case first.uncertain:
 		return pass.reportf(f, "the deletion of %s is probably waiting for %s", topic, pass.blockersText(blockers))
 	}
 	return pass.reportf(f, "the deletion of %s is waiting for %s", topic, pass.blockersText(blockers))
 }
 
-// rootCauseID returns the Finding.Because value that identifies b's underlying problem, such as a dead
-// broker. It returns "" if there is none.
+// rootCauseID returns the ID of the problem behind b, such as "broker:3" for a dead broker, or "" if there
+// is none. A finding with that ID in its Because field is listed under the finding about that problem.
 func (b blocker) rootCauseID() string {
 	switch b.kind {
 	case downHost:
@@ -64,11 +68,12 @@ func (b blocker) stallText() string {
 		replica := model.Replica{TopicPartition: b.partition, Broker: b.broker}
 		return fmt.Sprintf("broker %d responded but did not confirm that it deleted replica %s", b.broker, replica)
 	case missingState:
-		return "the controller needs the state znode for " + b.partition.String() + ", which is gone"
-	case leftoverMark:
+		return fmt.Sprintf("the controller needs the state znode for %s, which is gone", b.partition)
+	case leftoverMark: // the topic is still marked as ineligible for deletion
 		return "the cause is gone, but the controller is not retrying"
+	default: // failedEvent
+		return "the controller stopped after an error, such as a rejected write; see its log"
 	}
-	return "the controller stopped after an error, such as a rejected write; see its log"
 }
 
 // blockersText returns a list of the blockers, worded to follow "is waiting for".
@@ -80,28 +85,28 @@ func (c *knownCluster) blockersText(blockers []blocker) string {
 	return text.FirstOf(phrases, maxItemsShown, ", ")
 }
 
-// splitBlockers divides a deletion's blockers into two groups. It returns the IDs of the
-// unavailable or slow brokers, and descriptions of all other blockers.
+// splitBlockers divides a deletion's blockers into two groups. It returns the sorted IDs of the brokers
+// that are unavailable or slow, and a noun phrase for each of the other blockers.
 func (c *knownCluster) splitBlockers(blockers []blocker) (brokerIDs []int32, others []string) {
-	mentioned := map[int32]bool{}
+	namedBrokers := map[int32]bool{}
 	for _, b := range blockers {
 		switch b.kind {
 		case downHost, stoppingHost, unreachableHost, slowHost, silentHost:
 			brokerIDs = append(brokerIDs, b.broker)
-			mentioned[b.broker] = true
-		case disabledDeletion:
-			_, setting := c.znodes.DeletionSwitch()
-			others = append(others, setting+", which is false")
+			namedBrokers[b.broker] = true
 		case failedHostDir:
-			others = append(others, logDirPhrase(b.broker))
-			mentioned[b.broker] = true
-		case movingPartition:
-			others = append(others, "the reassignment of "+b.partition.String())
+			others = append(others, fmt.Sprintf("a log directory on broker %d", b.broker))
+			namedBrokers[b.broker] = true
 		case failedReplica, unconfirmedReplica:
 			// If the replica's broker has already been named, the replica adds nothing.
-			if !mentioned[b.broker] {
-				others = append(others, ineligibleReasonText[model.ReplicaDeletionFailed])
+			if !namedBrokers[b.broker] {
+				others = append(others, "a replica that could not be deleted")
 			}
+		case disabledDeletion:
+			_, settingName := c.znodes.DeletionSwitch() // normally delete.topic.enable
+			others = append(others, settingName+", which is false")
+		case movingPartition:
+			others = append(others, "the reassignment of "+b.partition.String())
 		case unseenResponse:
 			others = append(others, "a broker's response (probably)")
 		case missingState:
@@ -116,5 +121,3 @@ func (c *knownCluster) splitBlockers(blockers []blocker) (brokerIDs []int32, oth
 	slices.Sort(brokerIDs)
 	return slices.Compact(brokerIDs), slices.Compact(others)
 }
-
-func logDirPhrase(id int32) string { return fmt.Sprintf("a log directory on broker %d", id) }

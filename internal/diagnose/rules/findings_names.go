@@ -12,11 +12,33 @@ import (
 	"kstate/model/finding"
 )
 
-// NamePartitions describes the given partitions. A short list is spelled out, and a longer one is
-// summarized as counts per topic, largest first.
+// This file names partitions and other subjects in messages, and keeps long lists of them short.
+
+// FewLines is the most items that a short list spells out before it summarizes them. For example, up to
+// this many findings of one kind get a line each, and any more share one line.
+const FewLines = 3
+
+// NameSubjects returns a comma-separated list of subjects in natural sort order, such as "orders-2,
+// orders-10 and 4 more". It lists at most maxNames of them, with 0 meaning no limit.
+func NameSubjects(subjects []string, maxNames int) string {
+	// Sort a copy, because the slice belongs to the caller.
+	if !slices.IsSortedFunc(subjects, term.NaturalOrder) {
+		subjects = slices.SortedFunc(slices.Values(subjects), term.NaturalOrder)
+	}
+
+	limit := cmp.Or(maxNames, len(subjects))
+	return text.Printable(text.FirstOf(subjects, limit, ", "))
+}
+
+// NamePartitions returns a short noun phrase for the given partitions, in one of these forms:
+//
+//	orders-0, orders-1
+//	5 partitions in orders
+//	6 partitions (5 in orders, clicks-0)
 func NamePartitions(list []model.TopicPartition) string {
+	// One extra name takes no more space than a summary would.
 	if len(list) <= FewLines+1 {
-		return text.FirstOf(list, len(list), ", ")
+		return strings.Join(partitionNames(list), ", ")
 	}
 	if topics := topicsOf(list); len(topics) == 1 {
 		return fmt.Sprintf("%d partitions in %s", len(list), topics[0])
@@ -24,11 +46,20 @@ func NamePartitions(list []model.TopicPartition) string {
 	return fmt.Sprintf("%d partitions (%s)", len(list), countByTopic(list, FewLines))
 }
 
+// Examples lists partitions for a message that has already given their number. Unlike NamePartitions, it
+// names as many as maxItemsShown, and its summary of a longer list has no total: "20 in orders, clicks-0".
+func Examples(list []model.TopicPartition) string {
+	if len(list) <= maxItemsShown {
+		return strings.Join(partitionNames(list), ", ")
+	}
+	return countByTopic(list, FewLines)
+}
+
 // countByTopic summarizes list as partition counts per topic, naming at most maxTopics topics. For
 // example: "5 in orders, clicks-0, and 2 more in 2 other topics".
 func countByTopic(list []model.TopicPartition, maxTopics int) string {
 	counts := map[string]int{}
-	var firstOfTopic []model.TopicPartition
+	var firstOfTopic []model.TopicPartition // one for each topic; it is named if it is the topic's only one
 	for _, tp := range list {
 		if counts[tp.Topic] == 0 {
 			firstOfTopic = append(firstOfTopic, tp)
@@ -38,7 +69,7 @@ func countByTopic(list []model.TopicPartition, maxTopics int) string {
 
 	// Name the most affected topics first, and Kafka's internal topics last.
 	slices.SortStableFunc(firstOfTopic, func(a, b model.TopicPartition) int {
-		return cmp.Or(finding.InternalLast(a.Topic, b.Topic), counts[b.Topic]-counts[a.Topic])
+		return cmp.Or(finding.InternalLast(a.Topic, b.Topic), cmp.Compare(counts[b.Topic], counts[a.Topic]))
 	})
 
 	var phrases []string
@@ -83,6 +114,7 @@ func topicsOf(list []model.TopicPartition) []string {
 	return sortedKeys(topics)
 }
 
+// partitionNames returns the name of each partition, such as "orders-0".
 func partitionNames(list []model.TopicPartition) []string {
 	names := make([]string, len(list))
 	for i, tp := range list {
@@ -91,16 +123,8 @@ func partitionNames(list []model.TopicPartition) []string {
 	return names
 }
 
-// reportedPartitions returns the Finding.Reported value for a finding about the given partitions.
+// reportedPartitions returns a Finding.Reported value, the details that come from querying the brokers,
+// that lists the given partitions.
 func reportedPartitions(list []model.TopicPartition) *finding.Reported {
 	return &finding.Reported{Partitions: partitionNames(list)}
-}
-
-// Examples lists the given partitions by name, or summarizes them by topic if there are more than
-// maxItemsShown.
-func Examples(list []model.TopicPartition) string {
-	if len(list) <= maxItemsShown {
-		return text.FirstOf(list, maxItemsShown, ", ")
-	}
-	return countByTopic(list, FewLines)
 }
