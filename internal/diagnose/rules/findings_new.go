@@ -9,30 +9,35 @@ import (
 	"kstate/model/finding"
 )
 
-// A reportedSet is a set of previously reported findings, used to detect new ones. Findings are
-// matched by kind and subject, so a change in text or cause doesn't make a finding new.
-type reportedSet map[findingID]bool
+// This file compares two sets of findings to pick out the new ones. DescribeNewFindings does so to preview
+// what a change to the cluster would cause, and NewConcerns to trigger breakpoints on new problems.
 
+// A findingID identifies a finding by its kind and subject, so that a change in its text or cause doesn't
+// make it new.
 type findingID struct {
 	kind    Kind
-	subject string // see subjectOf
+	subject string // such as a partition's name; see subjectOf
 }
 
-// DescribeNewFindings compares two lists of findings and returns a few lines describing those that
-// appear only in the second. It covers errors, warnings and unfinished reassignments. Each line lists
-// at most maxNames subjects. The second list is taken to be a prediction of what a change would cause.
+func findingIDOf(f *finding.Finding) findingID { return findingID{kind: f.Kind, subject: subjectOf(f)} }
+
+// A reportedSet is a set of findings that have been reported before.
+type reportedSet map[findingID]bool
+
+// DescribeNewFindings returns a few lines that describe the findings that a change would cause, given the
+// findings before it and those predicted after it. It covers errors, warnings and unfinished
+// reassignments. Each line lists at most maxNames subjects.
 func DescribeNewFindings(before, after []finding.Finding, maxNames int) []string {
 	reported := make(reportedSet, len(before))
 	for i := range before {
-		f := &before[i]
-		reported[findingID{f.Kind, subjectOf(f)}] = true
+		reported[findingIDOf(&before[i])] = true
 	}
 
 	var added []finding.Finding
 	for i := range after {
 		f := &after[i]
 		worthMentioning := f.Severity != finding.SeverityInfo || f.Is(ReassignmentInProgress)
-		if !worthMentioning || reported[findingID{f.Kind, subjectOf(f)}] {
+		if !worthMentioning || reported[findingIDOf(f)] {
 			continue
 		}
 
@@ -42,6 +47,7 @@ func DescribeNewFindings(before, after []finding.Finding, maxNames int) []string
 		added = append(added, predicted)
 	}
 
+	// As in an audit, each root cause is followed by its effects.
 	var lines []string
 	for _, p := range paragraphs(added) {
 		if p.cause != nil {
@@ -52,8 +58,8 @@ func DescribeNewFindings(before, after []finding.Finding, maxNames int) []string
 	return lines
 }
 
-// NewConcerns compares two sets of dashboard entries and returns an iterator over the entries in
-// the second set that have new findings. Each entry lists only its new subjects.
+// NewConcerns compares two versions of the dashboard's "Needs attention" list, in which each line is a
+// concern. It yields a copy of each concern in after that has new findings, reduced to its new subjects.
 func NewConcerns(before, after *finding.Attention) iter.Seq[*finding.Concern] {
 	return func(yield func(*finding.Concern) bool) {
 		reported := reportedSet{}
@@ -73,16 +79,16 @@ func NewConcerns(before, after *finding.Attention) iter.Seq[*finding.Concern] {
 // add records a finding for each of c's subjects.
 func (s reportedSet) add(c *finding.Concern) {
 	for _, tp := range c.Partitions {
-		s[findingID{c.Kind, tp.String()}] = true
+		s[findingID{kind: c.Kind, subject: tp.String()}] = true
 	}
 	for _, name := range slices.Concat(c.Topics, c.Others) {
-		s[findingID{c.Kind, name}] = true
+		s[findingID{kind: c.Kind, subject: name}] = true
 	}
 }
 
 // unreportedPart returns a copy of c with the subjects in s removed, or nil if no subjects remain.
 func (s reportedSet) unreportedPart(c *finding.Concern) *finding.Concern {
-	isReported := func(subject string) bool { return s[findingID{c.Kind, subject}] }
+	isReported := func(subject string) bool { return s[findingID{kind: c.Kind, subject: subject}] }
 	isReportedPartition := func(tp model.TopicPartition) bool { return isReported(tp.String()) }
 
 	part := *c
@@ -93,7 +99,8 @@ func (s reportedSet) unreportedPart(c *finding.Concern) *finding.Concern {
 		return nil
 	}
 
-	// About refers to the first subject, so it no longer applies if that one was removed.
+	// In a concern about brokers or other such subjects, About refers to the first of them. It no longer
+	// applies if that one was removed.
 	if len(c.Others) > 0 && isReported(c.Others[0]) {
 		part.About = model.Subject{}
 	}

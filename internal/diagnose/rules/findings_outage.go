@@ -10,61 +10,84 @@ import (
 	"kstate/model/finding"
 )
 
-// This file keeps the report of a large outage short. Normally each dead broker gets a paragraph,
-// which lists its effects and remedies. With dozens of dead brokers, that would fill many pages.
+// This file keeps the report of a large outage short. Normally each dead broker gets a paragraph, which
+// lists its effects and remedies. With dozens of dead brokers, that would fill many pages. So their
+// paragraphs are merged, and the remedy that starts the brokers is abridged.
 
-// asOneOutage merges the paragraphs about dead brokers into a single paragraph if their number exceeds
-// FewLines. Merging is possible because startBrokers proposes the same remedy for every dead broker.
-// The report must be sorted by severity, and is modified in place.
+// asOneOutage merges the paragraphs about dead brokers into one if there are more than FewLines. That is
+// possible because every dead broker has the same remedy; see startBrokers. The report must be sorted by
+// severity, and is modified in place.
 func asOneOutage(report []*paragraph) []*paragraph {
-	var deadBrokers []int32
-	var effects [][]*finding.Finding
-	anyRuns := false
+	var outage []*paragraph
 	for _, p := range report {
 		if p.isAboutDeadBroker() {
-			deadBrokers = append(deadBrokers, *p.cause.Broker)
-			effects = append(effects, p.effects)
-			anyRuns = anyRuns || p.cause.RunsUnregistered
+			outage = append(outage, p)
 		}
 	}
-	if len(deadBrokers) <= FewLines {
+	if len(outage) <= FewLines {
 		return report
 	}
-	slices.Sort(deadBrokers)
 
 	// The merged paragraph takes the place of the first one, which is the most severe.
-	first := slices.IndexFunc(report, (*paragraph).isAboutDeadBroker)
-	cause := *report[first].cause
-	cause.Text = fmt.Sprintf("%d brokers are %s", len(deadBrokers), model.Absence(anyRuns))
-	appendDetails(&cause, ": %s", text.FirstOf(deadBrokers, len(deadBrokers), ", "))
-	merged := &paragraph{
-		severity:    report[first].severity,
-		cause:       &cause,
-		effects:     slices.Concat(effects...),
-		deadBrokers: deadBrokers,
-	}
-
+	position := slices.Index(report, outage[0])
 	report = slices.DeleteFunc(report, (*paragraph).isAboutDeadBroker)
-	return slices.Insert(report, first, merged)
+	return slices.Insert(report, position, mergedOutageParagraph(outage))
 }
 
-// maxStages limits the number of lines that list the order in which to start brokers. A stage is a
-// group of brokers that are started together.
+// mergedOutageParagraph combines paragraphs about one dead broker each, the most severe first. The result
+// has all their effects, under a cause such as "4 brokers are down: 1, 2, 5, 8".
+func mergedOutageParagraph(outage []*paragraph) *paragraph {
+	var brokers []int32
+	var effects [][]*finding.Finding
+	anyStillRunning := false
+	for _, p := range outage {
+		brokers = append(brokers, *p.cause.Broker)
+		effects = append(effects, p.effects)
+		if p.cause.RunsUnregistered {
+			anyStillRunning = true
+		}
+	}
+	slices.Sort(brokers)
+
+	cause := *outage[0].cause
+	if anyStillRunning {
+		// Calling a running broker down would invite the operator to start it.
+		cause.Headline = fmt.Sprintf("%d brokers are not registered", len(brokers))
+	} else {
+		cause.Headline = fmt.Sprintf("%d brokers are down", len(brokers))
+	}
+	cause.Text = cause.Headline + ": " + text.FirstOf(brokers, len(brokers), ", ")
+
+	return &paragraph{
+		severity:    outage[0].severity,
+		cause:       &cause,
+		effects:     slices.Concat(effects...),
+		deadBrokers: brokers,
+	}
+}
+
+// maxStages limits the number of lines that list the order in which to start brokers. A stage is a step
+// of a remedy that starts a group of brokers together.
 const maxStages = 30
 
 // withStagesJoined returns a copy of r that takes fewer lines to print. If r starts brokers in very
 // many stages, the copy lists several stages per line.
 func withStagesJoined(r finding.Remedy) *finding.Remedy {
+	steps := r.Order
+
 	// Find the first run of consecutive stages.
-	isStart := func(a finding.Action) bool { return a.Kind == finding.ActionStart }
-	first := max(slices.IndexFunc(r.Order, isStart), 0)
+	isStage := func(step finding.Action) bool { return step.Kind == finding.ActionStart }
+	first := slices.IndexFunc(steps, isStage)
+	if first < 0 {
+		return &r
+	}
 	last := first
-	for last+1 < len(r.Order) && isStart(r.Order[last+1]) {
+	for last+1 < len(steps) && isStage(steps[last+1]) {
 		last++
 	}
 
 	// The last stage keeps its own line, because it may wait for something other than its brokers.
-	joinable := r.Order[first:last]
+	joinable := steps[first:last]
 	if len(joinable) < maxStages {
 		return &r
 	}
@@ -72,31 +95,40 @@ func withStagesJoined(r finding.Remedy) *finding.Remedy {
 	var joined []finding.Action
 	stagesPerLine := len(joinable)/maxStages + 1
 	for stages := range slices.Chunk(joinable, stagesPerLine) {
-		var groups []string
-		for _, stage := range stages {
-			groups = append(groups, model.NameBrokers(stage.Brokers))
-		}
-		instruction := "start " + strings.Join(groups, ", then ") + ", waiting for each group to come up"
-		joined = append(joined, finding.Action{Do: instruction})
+		joined = append(joined, joinStartStages(stages))
 	}
-	r.Order = slices.Concat(r.Order[:first], joined, r.Order[last:])
+	r.Order = slices.Concat(steps[:first], joined, steps[last:])
 	return &r
+}
+
+// joinStartStages returns a single step that stands for the given stages:
+//
+//	start broker 4, then brokers 1 and 2, waiting for each group to come up
+func joinStartStages(stages []finding.Action) finding.Action {
+	groups := make([]string, len(stages))
+	for i, stage := range stages {
+		groups[i] = model.NameBrokers(stage.Brokers)
+	}
+	order := strings.Join(groups, ", then ")
+	return finding.Action{Do: fmt.Sprintf("start %s, waiting for each group to come up", order)}
 }
 
 // maxRemedyLines leaves room for the findings, so that the report of an outage fits on one page.
 const maxRemedyLines = 42
 
 // withoutLostDiskSteps shortens a remedy for starting dead brokers if it is longer than maxRemedyLines.
-// It removes the steps for recovering from lost disks, which are in r.Else, and substitutes a command
-// that prints them.
+// The remedy's alternative, r.Else, has the steps for recovering from lost disks. In the result, it only
+// names the command that prints those steps.
 func withoutLostDiskSteps(r *finding.Remedy) *finding.Remedy {
 	lines := new(finding.RemedyWriter).Lines(r.Label(), r)
 	if r.Else == nil || len(lines) <= maxRemedyLines {
 		return r
 	}
 
-	seeFullAudit := inspectionStep("don't start any brokers yet; run kstate audit --limit 0 for the steps to recover from lost disks")
+	const advice = "don't start any brokers yet; run kstate audit --limit 0 for the steps to recover from lost disks"
+	seeFullAudit := inspectionStep(advice).Remedy(Target{}) // plain text needs no cluster address
+
 	shortened := *r
-	shortened.Else = new(seeFullAudit.Remedy(Target{}))
+	shortened.Else = &seeFullAudit
 	return &shortened
 }
