@@ -9,31 +9,33 @@ import (
 	"kstate/model/finding"
 )
 
-// progressNote returns a one-line summary of findings about work in progress. It groups them by
-// type of work and formats each group with the given function.
-func progressNote(findings []*finding.Finding, format func(bundle) string) string {
+// This file writes the line of a report that sums up the work in progress. The line has one clause for
+// each type of work, and the findings behind one clause are called a bundle:
+//
+//	3 topics are being deleted; 2 reassignments are throttled
+
+// progressNote returns the line for the given findings, using formatClause to write each clause.
+func progressNote(findings []*finding.Finding, formatClause func(bundle) string) string {
 	// Throttles come last, after the work that they slow down.
 	var work, throttles []string
-	for _, group := range groupByTypeOfWork(findings) {
+	for _, group := range groupByTypeOfWork(withoutRedundantWork(findings)) {
 		if group.findings[0].Is(ReassignmentThrottled, LeftoverThrottle) {
-			throttles = append(throttles, format(group))
+			throttles = append(throttles, formatClause(group))
 		} else {
-			work = append(work, format(group))
+			work = append(work, formatClause(group))
 		}
 	}
 	return strings.Join(append(work, throttles...), "; ")
 }
 
-// groupByTypeOfWork groups findings whose rules have the same SummaryInProgress wording, in order of
-// first appearance. A finding without such wording gets its own group. Findings that repeat or
-// follow from another one are dropped.
-func groupByTypeOfWork(findings []*finding.Finding) []bundle {
+// withoutRedundantWork returns the findings, except those that repeat or follow from another one.
+func withoutRedundantWork(findings []*finding.Finding) []*finding.Finding {
 	reassigning := slices.ContainsFunc(findings, func(f *finding.Finding) bool {
 		return f.Is(ReassignmentInProgress, ReassignmentCompleteInISR)
 	})
 	electing := slices.ContainsFunc(findings, func(f *finding.Finding) bool { return f.Is(ElectionPending) })
 
-	var groups []bundle
+	var kept []*finding.Finding
 	seenTexts := map[string]bool{}
 	for _, f := range findings {
 		partOfReassignment := reassigning && f.Is(ReassignmentZnodePresent, ReassignmentEntryStale)
@@ -42,21 +44,32 @@ func groupByTypeOfWork(findings []*finding.Finding) []bundle {
 			continue
 		}
 		seenTexts[f.Text] = true
+		kept = append(kept, f)
+	}
+	return kept
+}
 
+// groupByTypeOfWork groups findings whose rules have the same SummaryInProgress wording, in order of
+// first appearance. A finding without such wording gets its own group.
+func groupByTypeOfWork(findings []*finding.Finding) []bundle {
+	var groups []bundle
+	for _, f := range findings {
 		wording := Of(f).SummaryInProgress
-		i := slices.IndexFunc(groups, func(b bundle) bool { return wording != "" && b.rule.Summary == wording })
-		if i < 0 {
-			// A group may mix kinds, so it gets a stand-in rule that has only the wording.
-			i = len(groups)
-			groups = append(groups, bundle{rule: &Rule{Summary: wording}})
+		i := slices.IndexFunc(groups, func(b bundle) bool { return b.rule.Summary == wording })
+		if i >= 0 && wording != "" {
+			groups[i].findings = append(groups[i].findings, f)
+			continue
 		}
-		groups[i].findings = append(groups[i].findings, f)
+
+		// A bundle takes its wording from a rule. This one may mix the findings of several rules, so it
+		// gets a placeholder.
+		groups = append(groups, bundle{rule: &Rule{Summary: wording}, findings: []*finding.Finding{f}})
 	}
 	return groups
 }
 
-// totalCopiedSuffix returns the findings' combined replication progress as a suffix of the form " (X
-// of Y copied)". It returns "" if there is only one finding or the progress of any is unknown.
+// totalCopiedSuffix returns the findings' combined replication progress as a suffix of the form
+// " (X of Y copied)". It returns "" if there is only one finding or the progress of any is unknown.
 func totalCopiedSuffix(findings []*finding.Finding) string {
 	if len(findings) == 1 {
 		return ""
@@ -64,11 +77,11 @@ func totalCopiedSuffix(findings []*finding.Finding) string {
 
 	var copiedBytes, totalBytes int64
 	for _, f := range findings {
-		if f.Reported == nil || f.CopyProgress == nil {
+		if f.Reported == nil || f.Reported.CopyProgress == nil {
 			return ""
 		}
-		copiedBytes += f.BytesCopied
-		totalBytes += f.BytesTotal
+		copiedBytes += f.CopyProgress.BytesCopied
+		totalBytes += f.CopyProgress.BytesTotal
 	}
 	return fmt.Sprintf(" (%s of %s copied)", text.ByteSize(copiedBytes), text.ByteSize(totalBytes))
 }

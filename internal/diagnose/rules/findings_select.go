@@ -24,38 +24,54 @@ func About(list []finding.Finding, s model.Subject) []finding.Finding {
 
 // isAbout reports whether f concerns the subject s.
 func isAbout(f *finding.Finding, s model.Subject) bool {
-	about := f.About()
-	sameBroker := f.Broker != nil && *f.Broker == s.Broker
-
 	switch s.Kind {
 	case model.TopicSubject:
-		return about.Topic == s.Topic || slices.Contains(f.Topics, s.Topic)
-
+		return f.About().Topic == s.Topic || slices.Contains(f.Topics, s.Topic)
 	case model.PartitionSubject:
-		if about == s {
-			return true
-		}
-		// A finding about a broker concerns the partitions that it lists only if they fail to replicate.
-		concernsListed := f.Broker == nil || f.Is(FollowerNotFetching, LogNotReplicating, ISRNotExpanding)
-		return concernsListed && f.Reported != nil && slices.Contains(f.Partitions, s.Name())
-
+		return findingConcernsPartition(f, s)
 	case model.ReplicaSubject:
-		samePartition := about.Topic == s.Topic && about.Partition == s.Partition
-		return about.Kind == model.PartitionSubject && samePartition && sameBroker
-
+		return findingConcernsReplica(f, s)
 	case model.BrokerSubject:
-		if f.Broker == nil {
-			return slices.Contains(f.Brokers, s.Broker)
-		}
-		return sameBroker && f.Partition == ""
-
+		return findingConcernsBroker(f, s.Broker)
 	case model.LeadershipSubject:
 		return f.Is(LeaderNotPreferred, PreferredReplicasUneven)
+	default: // model.ControllerSubject
+		return findingConcernsController(f)
+	}
+}
+
+func findingConcernsPartition(f *finding.Finding, partition model.Subject) bool {
+	if f.About() == partition {
+		return true
 	}
 
-	// The subject is the controller.
-	aboutBrokerGroup := f.Broker == nil && len(f.Brokers) > 0
-	return about.Kind == model.ControllerSubject || aboutBrokerGroup || f.Is(ControllerCannotStart, VendorRegistration)
+	// A finding about a broker may list partitions, but it concerns them only if they fail to replicate.
+	if f.Broker != nil && !f.Is(FollowerNotFetching, LogNotReplicating, ISRNotExpanding) {
+		return false
+	}
+	return f.Reported != nil && slices.Contains(f.Reported.Partitions, partition.Name())
+}
+
+func findingConcernsReplica(f *finding.Finding, replica model.Subject) bool {
+	subject := f.About()
+	samePartition := subject.Topic == replica.Topic && subject.Partition == replica.Partition
+	sameBroker := f.Broker != nil && *f.Broker == replica.Broker
+	return subject.Kind == model.PartitionSubject && samePartition && sameBroker
+}
+
+func findingConcernsBroker(f *finding.Finding, id int32) bool {
+	if f.Broker == nil {
+		return slices.Contains(f.Brokers, id)
+	}
+	isAboutOneReplica := f.Partition != ""
+	return *f.Broker == id && !isAboutOneReplica
+}
+
+func findingConcernsController(f *finding.Finding) bool {
+	isAboutBrokerGroup := f.Broker == nil && len(f.Brokers) > 0
+	return f.About().Kind == model.ControllerSubject ||
+		isAboutBrokerGroup ||
+		f.Is(ControllerCannotStart, VendorRegistration)
 }
 
 // GroupByKind groups findings by kind, in order of first appearance. Findings that the controller
@@ -68,7 +84,7 @@ func GroupByKind(list []*finding.Finding) (groups [][]*finding.Finding) {
 
 	indexOf := map[groupKey]int{}
 	for _, f := range list {
-		key := groupKey{f.Kind, awaitsController(f)}
+		key := groupKey{kind: f.Kind, awaitsController: awaitsController(f)}
 		i, ok := indexOf[key]
 		if !ok {
 			i = len(groups)

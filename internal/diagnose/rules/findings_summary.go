@@ -10,10 +10,12 @@ import (
 	"kstate/model/finding"
 )
 
-// A summary must fit into the status line of a monitoring system.
+// This file sums up an audit in one line, which must fit into the status line of a monitoring system. The
+// line has a clause for the dead brokers, and one for each bundle, which is a group of similar findings.
+
 const (
-	summaryLength    = 200 // in bytes; the most severe kind of finding is included even if it doesn't fit
-	brokersInSummary = 8   // the number of dead brokers that are named
+	maxSummaryBytes     = 200 // the most severe kind of finding is included even if it doesn't fit
+	maxBrokersInSummary = 8   // the number of dead brokers that are named
 )
 
 // Summary returns a one-line summary that names the dead brokers and counts the most severe kinds
@@ -23,26 +25,24 @@ const (
 func Summary(list []finding.Finding, minSeverity finding.Severity) (summary string, omitted int) {
 	deadBrokers, groups := groupForSummary(list, minSeverity)
 	if len(deadBrokers) > 0 {
-		anyRuns := slices.ContainsFunc(list, func(f finding.Finding) bool { return f.RunsUnregistered })
-		names := model.NameFirstBrokers(deadBrokers, brokersInSummary)
-		summary = names + " " + isOrAre(len(deadBrokers)) + " " + model.Absence(anyRuns)
+		summary = summarizeDeadBrokers(deadBrokers, list)
 	}
 
 	for i, group := range groups {
-		switch {
-		case summary == "" && len(group.findings) == 1:
-			// No dead broker explains this finding, so keep its details.
-			summary = group.findings[0].Text
-		case summary == "":
-			summary = group.headline()
-		case i == 0, omitted == 0 && len(summary)+len(group.headline()) <= summaryLength:
-			summary += "; " + group.headline()
-		default:
-			// Once one group doesn't fit, all later ones are omitted too.
-			omitted += len(group.findings)
+		if summary == "" {
+			summary = group.openingClause()
+			continue
 		}
+
+		clause := group.headline()
+		isMostSevere := i == 0
+		fits := len(summary)+len(clause) <= maxSummaryBytes
+		if !fits && !isMostSevere {
+			return summary, countBundledFindings(groups[i:])
+		}
+		summary += "; " + clause
 	}
-	return summary, omitted
+	return summary, 0
 }
 
 // groupForSummary returns the sorted IDs of the dead brokers. It groups the other findings that are
@@ -57,12 +57,13 @@ func groupForSummary(list []finding.Finding, minSeverity finding.Severity) (dead
 		}
 
 		tooMinor := mostSevereFirst(minSeverity, f.Severity) < 0
-		impliedByBroker := f.Is(ReplicaOnMissingBroker) && f.Because != ""
-		if tooMinor || impliedByBroker {
+		hasRootCause := f.Because != ""
+		impliedByDeadBroker := f.Is(ReplicaOnMissingBroker) && hasRootCause
+		if tooMinor || impliedByDeadBroker {
 			continue
 		}
 
-		// Findings can be counted together only if their rule has a plural wording.
+		// Findings can be counted together only if their rule has a plural wording, which is its Summary.
 		if j, ok := indexOfKind[f.Kind]; ok && groups[j].rule.Summary != "" {
 			groups[j].findings = append(groups[j].findings, f)
 		} else {
@@ -73,6 +74,32 @@ func groupForSummary(list []finding.Finding, minSeverity finding.Severity) (dead
 
 	slices.Sort(deadBrokers)
 	return deadBrokers, groups
+}
+
+// summarizeDeadBrokers returns a clause such as "broker 2 is down". It doesn't call the brokers down if
+// a finding in list shows that one of them is still running.
+func summarizeDeadBrokers(ids []int32, list []finding.Finding) string {
+	names := model.NameFirstBrokers(ids, maxBrokersInSummary)
+	if slices.ContainsFunc(list, func(f finding.Finding) bool { return f.RunsUnregistered }) {
+		return text.Pluralf(len(ids), "%s is not registered", "%s are not registered", names)
+	}
+	return text.Pluralf(len(ids), "%s is down", "%s are down", names)
+}
+
+func countBundledFindings(bundles []bundle) (n int) {
+	for _, b := range bundles {
+		n += len(b.findings)
+	}
+	return n
+}
+
+// openingClause returns the bundle's text for the start of a summary. No dead broker explains the
+// problem there, so a single finding keeps its details.
+func (b bundle) openingClause() string {
+	if len(b.findings) == 1 {
+		return b.findings[0].Text
+	}
+	return b.headline()
 }
 
 // headline returns the bundle's text without details, such as "5 partitions are offline".
@@ -88,8 +115,8 @@ func (b bundle) headline() string {
 	return text.Printable(cmp.Or(f.Headline, f.Text))
 }
 
-// pluralPhrase returns the phrase that follows the count in the bundle's headline, such as "partitions
-// are offline". A rule may have a stronger phrase for when all the findings are more severe than usual.
+// pluralPhrase returns the format of the headline for several findings, such as "%d partitions are
+// offline". A rule may have a stronger wording for when all the findings are more severe than usual.
 func (b bundle) pluralPhrase() string {
 	if b.rule.SummaryIfWorse == "" {
 		return b.rule.Summary
