@@ -17,8 +17,7 @@ import (
 //     inferred from changes to the znodes. Some blockers are then uncertain.
 //   - Otherwise blockersInZnodes takes the few blockers that ZooKeeper shows from state.Cluster.Blockers.
 //
-// The dashboard calls BlockersOf for each frame.Frame (the state that it draws), and passes the
-// result to the rules in Facts.Blockers. The rules call deletionBlockers.
+// The rules call deletionBlockers, which picks the best of these sources.
 
 type blockerKind uint8
 
@@ -54,7 +53,8 @@ type blocker struct {
 	uncertain    bool // it may no longer apply, for example if the broker responded before it died
 }
 
-// isStall reports whether b is a kind of blocker that can be detected only while the controller is idle.
+// isStall reports whether b means that the controller has stopped working on the deletion and won't resume
+// by itself. A stall looks like work in progress, so it can be detected only while the controller is idle.
 func (b blocker) isStall() bool {
 	switch b.kind {
 	case unconfirmedReplica, missingState, leftoverMark, failedEvent:
@@ -81,30 +81,21 @@ func (b blocker) compare(other blocker) int {
 	)
 }
 
-// deletionBlockers returns the blockers that keep the current controller from deleting a topic. It
-// uses the controller's in-memory state if available, then the state inferred by observing the
-// controller, and finally the znodes. For the blockers that a new controller would face, see
-// state.Cluster.Blockers.
-func (c *knownCluster) deletionBlockers(topic string) (list []blocker) {
+// deletionBlockers returns the sorted blockers that keep the current controller from deleting a topic.
+// For the blockers that a new controller would face, see state.Cluster.Blockers.
+func (c *knownCluster) deletionBlockers(topic string) []blocker {
 	if !c.deleteEnabled() {
 		return []blocker{{kind: disabledDeletion}}
 	}
 
-	if fromFrame, ok := c.facts.Blockers[topic]; ok {
-		list = slices.Clone(fromFrame.list)
-	} else if c.knows(state.ControllerMemory) {
-		memory := deletionMemory{View: c.view, channels: c.channels, now: c.now, isIdle: c.queued == 0, isQuiet: true}
-		list = c.blockersInMemory(&memory, topic)
-	} else {
-		list = c.blockersInZnodes(topic)
-	}
-
+	list := c.blockersFromBestSource(topic)
 	for _, id := range c.unreachableHosts(topic) {
 		list = append(list, blocker{kind: unreachableHost, broker: id})
 	}
 
 	// If nothing else explains a blocked deletion, blame the brokers that still have its logs.
-	if task := c.deletionTask(topic); len(list) == 0 && task.Status == state.Blocked {
+	task := c.deletionTask(topic)
+	if len(list) == 0 && task.Status == state.Blocked {
 		for _, id := range task.Undeleted {
 			list = append(list, blocker{kind: slowHost, broker: id})
 		}
@@ -112,6 +103,27 @@ func (c *knownCluster) deletionBlockers(topic string) (list []blocker) {
 
 	slices.SortFunc(list, blocker.compare)
 	return list
+}
+
+// blockersFromBestSource returns the blockers that the controller's real or inferred state shows, or else
+// those that the znodes show. The caller may modify the result.
+func (c *knownCluster) blockersFromBestSource(topic string) []blocker {
+	// The dashboard follows each deletion over time with BlockersOf, and passes the result in the facts.
+	if tracked, ok := c.facts.Blockers[topic]; ok {
+		return slices.Clone(tracked.list)
+	}
+	if !c.knows(state.ControllerMemory) {
+		return c.blockersInZnodes(topic)
+	}
+
+	memory := deletionMemory{
+		View:     c.view,
+		channels: c.channels,
+		now:      c.now,
+		isIdle:   c.queued == 0, // the event queue is empty
+		isQuiet:  true,          // there is no history here that could show recent activity
+	}
+	return c.blockersInMemory(&memory, topic)
 }
 
 // blockersInZnodes returns the reassignments, failed log directories and dead brokers that block a
@@ -124,6 +136,7 @@ func (c *knownCluster) blockersInZnodes(topic string) (list []blocker) {
 		case b.Kind == state.MovingPartition:
 			list = append(list, blocker{kind: movingPartition, partition: b.Partition})
 		case c.view.IsLive(b.Broker):
+			// The replica is offline although its broker is up.
 			list = append(list, blocker{kind: failedHostDir, broker: b.Broker})
 		default:
 			list = append(list, blocker{kind: downHost, broker: b.Broker})

@@ -10,13 +10,14 @@ import (
 	"kstate/model/znode"
 )
 
-// This file tracks what blocks each topic deletion from one frame.Frame (the state that the dashboard
-// draws) to the next. The controller is either kstate's own or a broker. In the second case kstate is an
-// observer, which infers the controller's state from changes to the znodes. A single frame can hide a
-// blocker, so each result builds on the previous one.
+// This file tracks what blocks each topic deletion from one frame to the next. A frame is the state that the
+// dashboard draws at one moment. A single frame can hide a blocker, so each result builds on the previous one.
+//
+// There are two cases. If kstate is the controller, a frame has the real in-memory state. If a broker is the
+// controller, kstate is an observer, and a frame has the state that it has inferred from changes to the znodes.
 
-// Blockers maps each topic name to the obstacles that are delaying the topic's deletion. It includes a topic
-// only if a frame.Frame provides information about the deletion that isn't in the znodes.
+// Blockers maps each topic name to what the topic's deletion is waiting for. It includes a topic only if
+// a frame has information about the deletion that isn't in the znodes.
 type Blockers map[string]topicBlockers
 
 // topicBlockers holds what one frame shows about the deletion of one topic.
@@ -24,12 +25,12 @@ type topicBlockers struct {
 	list     []blocker
 	isQueued bool // the controller has queued the deletion, whether or not ZooKeeper still has the request
 
-	// unanswered lists the brokers that have yet to respond to StopReplica. It needs no timeout, unlike a
-	// silentHost, because it blames nobody.
+	// unanswered lists the brokers that have yet to respond to StopReplica, however briefly they have been
+	// waited for. That is no fault yet. Only after a timeout does such a broker become a blocker (silentHost).
 	unanswered []int32
 
 	// These carry information over to the next frame.
-	topic          *model.Topic // the immutable version of the topic that list was computed from
+	topic          *model.Topic // the topic that list was computed from; a change makes a new pointer
 	startedInEpoch int32        // the epoch of the controller that was seen to begin the deletion, or 0
 	awaitedBrokers []int32      // the dead brokers for which that controller was seen to wait
 }
@@ -43,117 +44,170 @@ func (all Blockers) Equal(other Blockers) bool {
 
 // BlockersOf computes the deletion blockers for the frame shown, whose znodes are in s. The caller
 // passes in the previous frame's result, or nil if there is none.
-func BlockersOf(s *state.Cluster, shown *frame.Frame, last Blockers) Blockers {
+func BlockersOf(s *state.Cluster, shown *frame.Frame, previous Blockers) Blockers {
 	c := OfCluster(s)
-	memory := deletionMemoryOf(shown)
+	m := deletionMemoryOf(shown)
 
-	topics := memory.InferredDeletions.Slice()
+	current := Blockers{}
 	if shown.Controller.Self {
-		topics = slices.Concat(memory.TopicsToBeDeleted.Slice(), unreadRequests(s, shown))
-	}
-
-	byTopic := Blockers{}
-	for _, topic := range topics {
-		byTopic[topic] = c.blockersInFrame(shown, &memory, topic, last[topic])
+		for _, topic := range slices.Concat(m.TopicsToBeDeleted.Slice(), unqueuedDeletionRequests(s, shown)) {
+			current[topic] = c.trackOwnDeletion(shown, &m, topic, previous[topic])
+		}
+	} else {
+		for _, topic := range m.InferredDeletions.Slice() {
+			current[topic] = c.trackObservedDeletion(shown, &m, topic, previous[topic])
+		}
 	}
 
 	// An observer may lose track of a deletion, but it still knows that the deletion has begun.
-	for topic, previous := range last {
-		if _, isTracked := byTopic[topic]; isTracked {
+	for topic, earlier := range previous {
+		if _, isTracked := current[topic]; isTracked {
 			continue
 		}
-		if previous.startedInEpoch == shown.Controller.Epoch && memory.IsQueued(topic) && memory.KnowsTopic(topic) {
-			byTopic[topic] = topicBlockers{
-				list: c.blockersOnceBegun(topic, shown.Now), startedInEpoch: previous.startedInEpoch,
+		sameController := earlier.startedInEpoch == shown.Controller.Epoch
+		if sameController && m.IsQueued(topic) && m.KnowsTopic(topic) {
+			current[topic] = topicBlockers{
+				list:           c.blockersOnceBegun(topic, shown.Now),
+				startedInEpoch: earlier.startedInEpoch,
 			}
 		}
-	}
-	return byTopic
-}
-
-// blockersInFrame returns one topic's entry in the result of BlockersOf, given its previous entry.
-func (c *knownCluster) blockersInFrame(
-	f *frame.Frame, m *deletionMemory, topic string, previous topicBlockers,
-) topicBlockers {
-	isObserver := !f.Controller.Self
-
-	current := topicBlockers{
-		list:     c.blockersInMemory(m, topic),
-		isQueued: m.IsQueued(topic),
-		topic:    m.Topic(topic),
-	}
-	if m.DoubtedDeletions.Has(topic) {
-		current.list = markUncertain(current.list)
-	}
-	if m.TopicsWithDeletionStarted.Has(topic) {
-		current.startedInEpoch = f.Controller.Epoch
-	}
-	if isObserver {
-		c.keepAwaitedBrokers(&current, previous)
-	}
-
-	// A wait begins once the controller has nothing else to do, but later events don't end it.
-	if !isObserver && (m.isIdle || len(previous.unanswered) > 0) {
-		current.unanswered = m.unansweredHosts(topic)
-	}
-
-	if len(current.list) > 0 {
-		return current
-	}
-
-	// No blocker is visible in this frame, but that doesn't prove that there is none.
-	stalledAndUnchanged := previous.topic == current.topic && slices.ContainsFunc(previous.list, blocker.isStall)
-	canDetectStalls := m.isIdle && m.isQuiet
-	switch {
-	case stalledAndUnchanged && !canDetectStalls:
-		// The controller's other work hides a stall but doesn't end it.
-		current.list = slices.DeleteFunc(slices.Clone(previous.list), func(b blocker) bool { return !b.isStall() })
-	case isObserver:
-		// An observer only assumes that a dead broker had responded, so check the znodes as well.
-		current.list = c.blockersOnceBegun(topic, f.Now)
 	}
 	return current
 }
 
-// keepAwaitedBrokers records in current the dead brokers for which an observed controller is
-// waiting. An observer follows the replica lists in ZooKeeper, but that controller doesn't watch
-// them. If somebody takes the brokers out of the lists, the deletion therefore stays blocked. Kafka
-// retries only after a broker's return, a reassignment or a failover.
-func (c *knownCluster) keepAwaitedBrokers(current *topicBlockers, previous topicBlockers) {
-	if current.startedInEpoch == 0 || current.topic == nil || current.topic.Reassigning > 0 {
-		return
+// unqueuedDeletionRequests returns the topics whose deletion has been requested but not yet queued by the
+// controller. It returns nil during a controller failover, when deletions are judged from the
+// znodes instead.
+func unqueuedDeletionRequests(s *state.Cluster, shown *frame.Frame) []string {
+	inFailover := shown.Event != nil && shown.Event.Event.State() == model.StateControllerChange
+	if inFailover {
+		return nil
+	}
+	return slices.DeleteFunc(s.View().TopicsToBeDeleted.Slice(), func(topic string) bool {
+		return shown.View.IsQueued(topic) || !shown.View.KnowsTopic(topic)
+	})
+}
+
+// trackOwnDeletion returns a topic's entry in Blockers if kstate is the controller.
+func (c *knownCluster) trackOwnDeletion(
+	shown *frame.Frame, m *deletionMemory, topic string, previous topicBlockers,
+) topicBlockers {
+	current := c.visibleBlockers(shown, m, topic)
+	if len(current.list) == 0 {
+		current.list = m.hiddenStalls(topic, previous)
 	}
 
-	if previous.startedInEpoch == current.startedInEpoch {
-		current.awaitedBrokers = c.downOf(previous.awaitedBrokers)
+	// Start to list the pending responses once the controller has nothing else to do. From then on, keep
+	// listing them even while it handles other events.
+	wasWaiting := len(previous.unanswered) > 0
+	if m.isIdle || wasWaiting {
+		current.unanswered = m.unansweredHosts(topic)
 	}
-	for _, b := range current.list {
-		if b.kind == downHost && !b.uncertain && !slices.Contains(current.awaitedBrokers, b.broker) {
-			current.awaitedBrokers = append(current.awaitedBrokers, b.broker)
-		}
-	}
+	return current
+}
 
-	hasOtherCause := slices.ContainsFunc(current.list, func(b blocker) bool { return b.kind != failedEvent })
-	if len(current.awaitedBrokers) > 0 && !hasOtherCause {
+// trackObservedDeletion returns a topic's entry in Blockers if a broker is the controller.
+func (c *knownCluster) trackObservedDeletion(
+	shown *frame.Frame, m *deletionMemory, topic string, previous topicBlockers,
+) topicBlockers {
+	current := c.visibleBlockers(shown, m, topic)
+	current.awaitedBrokers = c.awaitedDeadBrokers(current, previous)
+
+	// If somebody takes a dead broker out of the replica lists in ZooKeeper, the observer sees its blocker
+	// disappear. But the controller doesn't watch those lists, so the topic stays ineligible for deletion.
+	// Kafka retries only after a broker's return, a reassignment or a failover.
+	hasSpecificCause := slices.ContainsFunc(current.list, func(b blocker) bool { return b.kind != failedEvent })
+	if len(current.awaitedBrokers) > 0 && !hasSpecificCause {
 		current.list = []blocker{{kind: leftoverMark, reason: model.OfflineReplicas, onlyInMemory: true}}
 	}
+
+	if len(current.list) == 0 {
+		current.list = m.hiddenStalls(topic, previous)
+	}
+	if len(current.list) == 0 {
+		// An observer only assumes that a dead broker had responded, so check the znodes as well.
+		current.list = c.blockersOnceBegun(topic, shown.Now)
+	}
+	return current
+}
+
+// visibleBlockers returns what the frame shows about a topic's deletion, without regard to earlier frames.
+func (c *knownCluster) visibleBlockers(shown *frame.Frame, m *deletionMemory, topic string) topicBlockers {
+	visible := topicBlockers{
+		list:     c.blockersInMemory(m, topic),
+		isQueued: m.IsQueued(topic),
+		topic:    m.Topic(topic),
+	}
+	if m.DoubtedDeletions.Has(topic) { // the observer can't tell which brokers have responded
+		visible.list = markUncertain(visible.list)
+	}
+	if m.TopicsWithDeletionStarted.Has(topic) {
+		visible.startedInEpoch = shown.Controller.Epoch
+	}
+	return visible
+}
+
+// hiddenStalls returns the previous frame's stalls that presumably still hold. A stall is a blocker that
+// shows only while the controller does nothing. Other work hides it, but doesn't end it.
+func (m *deletionMemory) hiddenStalls(topic string, previous topicBlockers) []blocker {
+	stallsWouldShow := m.isIdle && m.isQuiet
+	topicChanged := m.Topic(topic) != previous.topic
+	if stallsWouldShow || topicChanged {
+		return nil
+	}
+
+	var stalls []blocker
+	for _, b := range previous.list {
+		if b.isStall() {
+			stalls = append(stalls, b)
+		}
+	}
+	return stalls
+}
+
+// awaitedDeadBrokers returns the brokers that have blocked the deletion under the current controller, in
+// this frame or an earlier one, and that are still down.
+func (c *knownCluster) awaitedDeadBrokers(current, previous topicBlockers) []int32 {
+	hasBegun := current.startedInEpoch != 0
+	if !hasBegun || current.topic == nil {
+		return nil
+	}
+	if current.topic.Reassigning > 0 {
+		return nil // Kafka retries the deletion after the reassignment
+	}
+
+	var awaited []int32
+	if previous.startedInEpoch == current.startedInEpoch {
+		awaited = c.downOf(previous.awaitedBrokers)
+	}
+	for _, b := range current.list {
+		if b.kind == downHost && !b.uncertain && !slices.Contains(awaited, b.broker) {
+			awaited = append(awaited, b.broker)
+		}
+	}
+	return awaited
 }
 
 // blockersOnceBegun returns the blockers of a deletion that has already begun, based on the znodes.
 // It omits reassignments, because the controller began the deletion without waiting for them.
 func (c *knownCluster) blockersOnceBegun(topic string, now int64) []blocker {
-	inZnodes := c.blockersInZnodes(topic)
-	list := slices.DeleteFunc(inZnodes, func(b blocker) bool { return b.kind == movingPartition })
-	onlyReassignments := len(inZnodes) > 0 && len(list) == 0
+	list := c.blockersInZnodes(topic)
+	blockedInZnodes := len(list) > 0
+	list = slices.DeleteFunc(list, func(b blocker) bool { return b.kind == movingPartition })
 
-	// state.Backlog considers such a deletion blocked and so never reports it as overdue. Report it here.
-	request, _ := c.readZnode(znode.DeleteTopicPath(topic))
-	requestedAt := request.Stat.Ctime
-	isOld := requestedAt > 0 && now-requestedAt > state.DefaultTimeouts.StuckAfter.Milliseconds()
-	if onlyReassignments && isOld {
+	// If the znodes show only reassignments, state.Backlog considers the deletion blocked and so never
+	// reports it as overdue. Report it here.
+	onlyReassignments := blockedInZnodes && len(list) == 0
+	if onlyReassignments && c.hasOverdueDeletionRequest(topic, now) {
 		return []blocker{{kind: unseenResponse, onlyInMemory: true}}
 	}
 	return markUncertain(list)
+}
+
+func (c *knownCluster) hasOverdueDeletionRequest(topic string, now int64) bool {
+	request, _ := c.readZnode(znode.DeleteTopicPath(topic))
+	requestedAt := request.Stat.Ctime // 0 if unknown
+	return requestedAt > 0 && now-requestedAt > state.DefaultTimeouts.StuckAfter.Milliseconds()
 }
 
 // markUncertain marks every blocker in list as uncertain and returns list. It is used when kstate is only
@@ -163,16 +217,4 @@ func markUncertain(list []blocker) []blocker {
 		list[i].uncertain = true
 	}
 	return list
-}
-
-// unreadRequests returns the topics whose deletion has been requested but not yet queued by the
-// controller. It returns nil during a controller failover, when deletions are judged from the
-// znodes instead.
-func unreadRequests(s *state.Cluster, shown *frame.Frame) []string {
-	if shown.Event != nil && shown.Event.Event.State() == model.StateControllerChange {
-		return nil
-	}
-	return slices.DeleteFunc(s.View().TopicsToBeDeleted.Slice(), func(topic string) bool {
-		return shown.View.IsQueued(topic) || !shown.View.KnowsTopic(topic)
-	})
 }
