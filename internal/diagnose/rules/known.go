@@ -1,10 +1,6 @@
 package rules
 
 import (
-	"cmp"
-	"maps"
-	"slices"
-	"strings"
 	"sync"
 
 	"kstate/internal/cluster/state"
@@ -14,27 +10,12 @@ import (
 	"kstate/model/finding"
 )
 
-// Values of Cause.Kind, in addition to the finding kinds and the keywords of package state.
-const (
-	ReplicaDeletionUnanswered = "replica-deletion-unanswered" // the broker never confirmed the deletion
-	DeletionInterrupted       = "deletion-interrupted"        // an error ended the event that was deleting the topic
-	TopicMarkedIneligible     = "leftover-ineligible-mark"    // the topic is still marked, although the reason is gone
-	BrokerNotRegistered       = "broker-not-registered"
-	BrokerShuttingDown        = "broker-shutting-down"
-	OfflineLogDir             = "offline-log-dir"
-	NotInISR                  = "not-in-isr"
-	NotAssigned               = "not-assigned"
-	LeaderImbalance           = "leader-imbalance" // over the threshold for automatic leader balancing
-	WaitsForBroker            = "waits-for-broker"
-	BrokerNotAnswering        = "broker-not-answering" // no response for model.SilentAfter or longer
-)
-
-// A knownCluster answers questions about a cluster, using either its znodes and broker responses or
-// a controller's in-memory state. It has no access to the code that builds remedies and
-// explanations. Its methods are in known_*.go.
+// A knownCluster is what the rules know about a cluster. It answers their questions from either the
+// znodes and the brokers' responses, or a controller's in-memory state. It has no access to the code that
+// builds remedies and explanations. Its methods are in known_*.go.
 //
-// The func fields hold results that several rules need. Each is computed once, on its first call,
-// by the function that prepare assigns to it.
+// The func fields hold results that several rules need. Each is computed on its first call, by the
+// function that prepare assigns to it, whose comment has the details.
 type knownCluster struct {
 	input
 	facts  Facts
@@ -43,72 +24,46 @@ type knownCluster struct {
 	// The cluster as a whole.
 	indexedZnodes     func() *znodeIndex
 	clusterFindings   func() []finding.Finding
-	controllerTrouble func() Kind
+	controllerTrouble func() Kind // why there is no working controller, or ""
 	protocol          func() model.InterBrokerProtocol
-	localAddresses    func() map[int32]localAddress
+	localAddresses    func() map[int32]localAddress // advertised addresses such as localhost, by broker
 	rackCount         func() int
 
-	// Topics.
+	// Topics. The maps are keyed by topic name.
 	topics            func() []state.TopicStatus
-	orphanedSettings  func() []string
-	topicsWithoutISRs func() map[string]bool
-	usualReplicas     func() map[string]int
-	halfDeleted       func() map[string]state.Verdict
-	doubtfulOutages   func() map[string]bool
+	orphanedSettings  func() []string                 // topics that have a config znode but don't exist
+	topicsWithoutISRs func() map[string]bool          // pasted tool output shows no leaders or ISRs for these
+	usualReplicas     func() map[string]int           // estimated replication factor before any reassignment
+	halfDeleted       func() map[string]state.Verdict // the deletion began, but its request was removed
+	doubtfulOutages   func() map[string]bool          // topics with offline partitions that may be half deleted
 
 	// Leaders and elections.
-	electionFailure     func() (model.TopicPartition, error)
-	electionsRequested  func() map[model.TopicPartition]bool
-	skew                func() leaders.Skew
-	electionWorsensSkew func() bool // a preferred election would make leadership clearly less even
-	concentratedTopics  func() map[string]bool
+	electionFailure     func() (model.TopicPartition, error) // a partition whose config makes elections fail
+	electionsRequested  func() map[model.TopicPartition]bool // a preferred election is pending for these
+	skew                func() leaders.Skew                  // how unevenly leadership is spread
+	electionWorsensSkew func() bool                          // a preferred election would make it clearly less even
+	concentratedTopics  func() map[string]bool               // a preferred election would leave these with one leader
 
-	// Replication and reassignments.
+	// Replication and reassignments, which are also called moves.
 	replication      func() *replicationSummary
-	isolatedLeaders  func() map[int32]bool
-	stalls           func() replicationStalls
-	movesRequested   func() map[model.TopicPartition]bool
-	runningThrottles func() []int64
-	throttleBacklogs func() map[throttleID][]int64
-	growthOfMoves    func() throttle.Rate
-	strandedMoves    func() strandedMoves
+	isolatedLeaders  func() map[int32]bool                // leaders that probably cause their followers' lag
+	stalls           func() replicationStalls             // stalled replicas, grouped by likely cause
+	movesRequested   func() map[model.TopicPartition]bool // listed in /admin/reassign_partitions
+	runningThrottles func() []int64                       // when each throttled, moving topic's config was last written
+	throttleBacklogs func() map[throttleID][]int64        // the bytes that each throttled replica has yet to fetch
+	growthOfMoves    func() throttle.Rate                 // how fast the moving partitions grow in total
+	strandedMoves    func() strandedMoves                 // moves that wait for a new replica whose broker is down
 
 	// Lost state and lost records.
-	rolledBack         func() []state.ReportedPartition
-	forgottenDeletions func() []state.Loss
-	logsToRescue       func() awaitedLogs
-	lastCopies         func() map[model.TopicPartition][]int32
+	rolledBack         func() []state.ReportedPartition        // their state znodes seem to come from a backup
+	forgottenDeletions func() []state.Loss                     // losses caused by unfinished deletions
+	logsToRescue       func() awaitedLogs                      // logs of half-deleted topics that may still exist
+	lastCopies         func() map[model.TopicPartition][]int32 // replicas that may have what the leader has lost
 
 	// Caches that are filled one entry at a time.
 	findingKeys       map[Kind]map[string]bool // see Reached
 	assignmentDiffers map[string]bool          // by topic; see citeTopic
 	lastSettings      decodedTopicSettings     // see topicSettings
-}
-
-// Facts holds the information that the rules need in addition to the znodes' contents. Every field
-// is optional.
-type Facts struct {
-	Snapshot        *state.Snapshot    // for zxids, and for remedies that edit znodes
-	StartupBlockers []state.ZnodeError // the znodes that would keep every controller from starting
-	Losses          []state.Loss       // the losses that kstate saw happen while it was running
-	Chroots         []string           // the other chroots under which the source has a cluster
-
-	// Written and Created return the time at which a znode was last written or was created, in Unix
-	// milliseconds. They return 0 if the time is unknown.
-	Written func(path string) int64
-	Created func(path string) int64
-
-	// ObjectionToStop says in one clause why kstate check --if-down rejects stopping a broker
-	// regardless of its partitions, and of the findings about the cured brokers. It returns "" if there
-	// is no such reason.
-	ObjectionToStop func(id int32, cured ...int32) string
-
-	// Only the dashboard knows these.
-	Stopped   []int32 // brokers that were seen to stop but are still registered
-	LongStale []int32 // brokers whose metadata has been stale for BusyFor without interruption
-	Drained   map[int32]finding.Drain
-	Hold      Hold
-	Blockers  Blockers
 }
 
 // prepare sets up the lazily computed results and the caches. c.input must be set.
@@ -152,21 +107,3 @@ func (c *knownCluster) prepare() {
 	c.findingKeys = map[Kind]map[string]bool{}
 	c.assignmentDiffers = map[string]bool{}
 }
-
-// sortedKeys returns the keys of m in ascending order.
-func sortedKeys[K cmp.Ordered, V any](m map[K]V) []K { return slices.Sorted(maps.Keys(m)) }
-
-// isOrAre returns the form of "to be" that agrees with a subject of n items.
-func isOrAre(n int) string {
-	if n == 1 {
-		return "is"
-	}
-	return "are"
-}
-
-// capitalizeFirst capitalizes the first letter of the given text. The text must not begin with a
-// case-sensitive name.
-func capitalizeFirst(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
-
-// maxItemsShown is the most items that a message lists before it abbreviates the rest.
-const maxItemsShown = 12

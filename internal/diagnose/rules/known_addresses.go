@@ -20,9 +20,6 @@ type localAddress struct {
 	interBroker bool // the controller and the followers connect to this endpoint
 }
 
-// addressOf formats an endpoint as host:port.
-func addressOf(e model.Endpoint) string { return net.JoinHostPort(e.Host, strconv.Itoa(int(e.Port))) }
-
 func (a localAddress) String() string {
 	if a.interBroker {
 		return fmt.Sprintf("broker %d advertises %s, which no other machine can reach", a.broker, addressOf(a.Endpoint))
@@ -30,6 +27,9 @@ func (a localAddress) String() string {
 	return fmt.Sprintf("broker %d advertises %s for listener %s, which clients on other machines cannot reach",
 		a.broker, addressOf(a.Endpoint), text.Printable(a.Listener))
 }
+
+// addressOf formats an endpoint as host:port.
+func addressOf(e model.Endpoint) string { return net.JoinHostPort(e.Host, strconv.Itoa(int(e.Port))) }
 
 // findLocalAddresses returns the local-only address of each broker that advertises one.
 func (c *knownCluster) findLocalAddresses() map[int32]localAddress {
@@ -50,15 +50,22 @@ func (c *knownCluster) localInterBrokerAddress(id int32) (localAddress, bool) {
 	return address, address.interBroker
 }
 
-// isBeyondController reports whether the controller seems unable to connect to the broker's local-only address.
-// The controller always reaches its own broker, and a broker's response outranks a guess from its address.
+// isBeyondController reports whether the controller seems unable to connect to the broker, because the
+// broker advertises a local-only address.
 func (c *knownCluster) isBeyondController(id int32) bool {
-	_, isLocal := c.localInterBrokerAddress(id)
-	return isLocal && id != c.controllerStatus().ID && !c.hearsController(id)
+	if _, isLocal := c.localInterBrokerAddress(id); !isLocal {
+		return false
+	}
+	if id == c.controllerStatus().ID {
+		return false // the controller always reaches its own broker
+	}
+
+	// The address is only a hint. The broker's responses may show that the controller's requests arrive.
+	return !c.hearsController(id)
 }
 
-// unreachableHosts returns the brokers that host the topic, and that the controller can't reach at their
-// addresses to delete their replicas.
+// unreachableHosts returns the brokers that have replicas of the topic, and that the controller seems unable
+// to connect to. It can't delete their replicas.
 func (c *knownCluster) unreachableHosts(topic string) []int32 {
 	if len(c.localAddresses()) == 0 {
 		return nil

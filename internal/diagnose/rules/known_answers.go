@@ -7,8 +7,14 @@ import (
 	"kstate/internal/cluster/state"
 )
 
-// This file gives access to the brokers' answers, which are their responses to kstate's own queries. Among
-// other things, they show whether a broker that isn't registered is really down.
+// This file gives access to the brokers' answers, which are their responses to kstate's own queries. They
+// are stored with the znodes, in c.znodes.
+//
+// The answers show whether a broker that isn't registered is really down. It may instead be running as:
+//
+//   - a zombie, which responds but is cut off from ZooKeeper;
+//   - a hung process, which accepts connections but doesn't respond;
+//   - a member of another cluster.
 
 // answers returns the brokers' responses. They are empty when checking a controller's in-memory state.
 func (c *knownCluster) answers() state.BrokerAnswers {
@@ -21,16 +27,21 @@ func (c *knownCluster) answer(id int32) *state.BrokerAnswer {
 	return c.znodes.Answer(id)
 }
 
-// firstResponder returns the first broker that responded or, if none did, the first one queried.
+// firstResponder returns the first broker that responded or, if none did, the first one queried. At least
+// one broker must have been queried.
 func (c *knownCluster) firstResponder() int32 {
-	ids := c.answers().IDs()
+	answers := c.answers()
+	ids := answers.IDs()
 	for _, id := range ids {
-		if c.answers().Brokers[id].Contact == state.Answered {
+		if answers.Brokers[id].Contact == state.Answered {
 			return id
 		}
 	}
 	return ids[0]
 }
+
+// runsUnregistered reports whether a broker is running although it isn't registered in this cluster.
+func (c *knownCluster) runsUnregistered(id int32) bool { return c.znodes.View().RunsUnregistered(id) }
 
 // isZombie reports whether a broker responded although it isn't registered.
 func (c *knownCluster) isZombie(id int32) bool {
@@ -42,8 +53,18 @@ func (c *knownCluster) isHung(id int32) bool {
 	return c.anyRunsUnregistered() && c.condition(id) == state.BrokerHung
 }
 
-// anyRunsUnregistered is nearly always false, and cheap enough to ask for each replica in a large outage.
+// anyRunsUnregistered reports whether any broker is running without being registered. It is cheap and
+// nearly always false, so it keeps isZombie and isHung fast enough to call for each replica in a large outage.
 func (c *knownCluster) anyRunsUnregistered() bool { return c.answers().Symptoms.AnyRunsUnregistered() }
+
+// describeHung returns a message if an unregistered broker seems to hang, and "" otherwise.
+func (c *knownCluster) describeHung(id int32) string {
+	if !c.isHung(id) {
+		return ""
+	}
+	return fmt.Sprintf("broker %d is not registered and may be hung: %s accepts connections but is not responding",
+		id, c.znodes.Hung(id).Address)
+}
 
 // runsElsewhere returns a message if an unregistered broker responded as a member of another
 // cluster, and "" otherwise.
@@ -58,20 +79,8 @@ func (c *knownCluster) runsElsewhere(id int32) string {
 	return ""
 }
 
-// describeHung returns a message if an unregistered broker seems to hang, and "" otherwise.
-func (c *knownCluster) describeHung(id int32) string {
-	if !c.isHung(id) {
-		return ""
-	}
-	return fmt.Sprintf("broker %d is not registered and may be hung: %s accepts connections but is not responding",
-		id, c.znodes.Hung(id).Address)
-}
-
-// runsUnregistered reports whether a broker is running although it isn't registered in this cluster.
-func (c *knownCluster) runsUnregistered(id int32) bool { return c.znodes.View().RunsUnregistered(id) }
-
-// describeAbsence returns a phrase for the state of brokers that have no usable registration, such as
-// "down" or "not registered".
+// describeAbsence completes the sentence "the brokers are ..." for brokers that have no usable registration.
+// The result is normally "down", or "not registered" if one of them is known to be running.
 func (c *knownCluster) describeAbsence(ids ...int32) string {
 	if slices.ContainsFunc(ids, c.hasUnparsableRegistration) {
 		return "registered in a form that cannot be read"
