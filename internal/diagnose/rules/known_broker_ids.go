@@ -9,8 +9,8 @@ import (
 
 // This file detects brokers that have restarted under a new ID. ZooKeeper then shows a dead broker
 // that has replicas, and a newly registered broker (the newcomer) that has none. The two may be the
-// same machine if the one died before the other registered, and if the newcomer's logs match the
-// dead broker's replicas.
+// same machine if the dead broker died before the newcomer registered, and if the newcomer's logs
+// match the dead broker's replicas.
 
 // newIDs maps each dead broker to the IDs under which it may have restarted. A broker is a
 // candidate if it has no assigned replicas and its logs exactly match the dead broker's replicas.
@@ -28,20 +28,20 @@ func (c *knownCluster) newIDs() map[int32][]int32 {
 	return byOldID
 }
 
-// formerIDs returns the IDs of the dead brokers that may have restarted as newcomer, which must have
-// no assigned replicas. A broker that restarts under a new ID may still have its old logs. The
-// hasLogs result reports whether newcomer has logs for existing partitions. If so, a dead broker
-// qualifies only if its replicas match those logs exactly.
+// formerIDs returns the dead brokers that may have restarted as newcomer, which must have no
+// assigned replicas. hasLogs reports whether newcomer has logs for existing partitions. If so, a
+// dead broker qualifies only if its replicas match those logs exactly.
 func (c *knownCluster) formerIDs(newcomer int32) (ids []int32, hasLogs bool) {
 	ids = c.downBefore(newcomer)
-	answer := c.answer(newcomer)
-	if answer == nil {
+	response := c.answer(newcomer)
+	if response == nil {
 		return ids, false
 	}
 
-	// Keep the brokers that have a replica for each of the newcomer's logs.
+	// The newcomer's logs are all strays, because nothing is assigned to it. Keep the brokers that have a
+	// replica for each of them.
 	logCount := 0
-	for _, tp := range listPartitions(answer.Strays) {
+	for _, tp := range listPartitions(response.Strays) {
 		if replicas := c.view.Assignment(tp).Replicas; len(replicas) > 0 {
 			logCount++
 			ids = slices.DeleteFunc(ids, func(id int32) bool { return !slices.Contains(replicas, id) })
@@ -51,72 +51,100 @@ func (c *knownCluster) formerIDs(newcomer int32) (ids []int32, hasLogs bool) {
 		return ids, false
 	}
 
-	// Of those, keep the ones that have no other replicas.
-	ids = slices.DeleteFunc(ids, func(id int32) bool { return c.view.Hosts(id) != logCount })
-	return ids, true
+	hasOtherReplicas := func(id int32) bool { return c.view.Hosts(id) != logCount }
+	return slices.DeleteFunc(ids, hasOtherReplicas), true
 }
+
+// downBefore returns the dead brokers that may already have been down when newcomer registered.
+//
+// ZooKeeper doesn't record when a broker died. But the controller then rewrites the state znodes of the
+// broker's partitions, so their modification times can show that it died after the registration.
+func (c *knownCluster) downBefore(newcomer int32) []int32 {
+	down := slices.DeleteFunc(c.downBrokers(), c.isZombie) // a zombie is unregistered, but still responds
+	if len(down) == 0 || c.facts.Created == nil {
+		return down
+	}
+	timing := c.timingOfNewcomer(newcomer, down)
+	if timing.registeredAt <= 0 {
+		return down
+	}
+
+	deaths := map[int32]deathOrder{}
+	for tp, p := range partitionsNotBeingDeleted(c.view) {
+		for _, id := range p.Assignment.Replicas {
+			if slices.Contains(down, id) && deaths[id] != mayHaveDiedBefore {
+				deaths[id] = max(deaths[id], c.deathOrderFromState(id, tp, p, timing))
+			}
+		}
+	}
+	return slices.DeleteFunc(down, func(id int32) bool { return deaths[id] == diedAfter })
+}
+
+// A newcomerTiming holds the times, in Unix milliseconds, with which state znodes are compared.
+type newcomerTiming struct {
+	registeredAt int64 // when the newcomer registered, or 0 if unknown
+	electedAt    int64 // when the current controller was elected
+
+	// deathMayBeNoticedLate is set if a death before registeredAt may have been handled only after it.
+	deathMayBeNoticedLate bool
+}
+
+// timingOfNewcomer returns the timing of newcomer's registration. down lists all the dead brokers.
+func (c *knownCluster) timingOfNewcomer(newcomer int32, down []int32) newcomerTiming {
+	registeredAt := c.facts.Created(znode.BrokerIDPath(newcomer))
+	electedAt := c.facts.Created(znode.ControllerPath)
+
+	hasNewController := electedAt >= registeredAt
+	noBrokerWasLeft := len(down) == len(c.view.Assigned())
+	hasGeneratedID := newcomer > lastStaticID // such a broker need not wait for its old session to expire
+	return newcomerTiming{
+		registeredAt:          registeredAt,
+		electedAt:             electedAt,
+		deathMayBeNoticedLate: hasNewController || noBrokerWasLeft || hasGeneratedID,
+	}
+}
+
+// A deathOrder says when a broker died, relative to the newcomer's registration. If the broker's
+// partitions disagree, the greatest value wins.
+type deathOrder uint8
+
+const (
+	deathOrderUnknown deathOrder = iota
+	diedAfter
+	mayHaveDiedBefore
+)
 
 // deathNoticeMillis is how long after a broker's death the controller may rewrite the states of its
 // partitions. First the broker's session has to expire, or a new controller has to start.
 const deathNoticeMillis = 30_000
 
-// downBefore returns the dead brokers that may already have been down when the given broker
-// registered. These are the only brokers that could have restarted under its ID.
-//
-// When a broker dies, the controller rewrites the states of its partitions. The oldest of those
-// writes is therefore the earliest time at which the broker could have died. A partition is ignored
-// if its entire ISR was down during a controller failover. Its timestamp then proves nothing,
-// because every new controller rewrites such a state (or, before Kafka 2.3, none does).
-func (c *knownCluster) downBefore(newcomer int32) []int32 {
-	down := slices.DeleteFunc(c.downBrokers(), c.isZombie)
-	if len(down) == 0 || c.facts.Created == nil {
-		return down
-	}
-	registeredAt := c.facts.Created(znode.BrokerIDPath(newcomer))
-	if registeredAt <= 0 {
-		return down
+// deathOrderFromState returns what tp's state znode shows about the death of the broker id.
+func (c *knownCluster) deathOrderFromState(
+	id int32, tp model.TopicPartition, p *model.Partition, timing newcomerTiming,
+) deathOrder {
+	path := znode.TopicPartitionStatePath(tp)
+	writtenAt := c.facts.Written(path)
+
+	// Until the controller has handled the death, the partition has a leader and the broker is in its ISR.
+	reflectsDeath := p.Leader() == model.NoLeader || !slices.Contains(p.ISR(), id)
+	if reflectsDeath && writtenAt <= timing.registeredAt {
+		return mayHaveDiedBefore
 	}
 
-	// A death may have been noticed only after the registration: by a new controller, because no
-	// other broker was left, or because a broker with a generated ID need not wait for its old
-	// session to expire.
-	electedAt := c.facts.Created(znode.ControllerPath)
-	noticeMayBeLate := electedAt >= registeredAt || len(down) == len(c.view.Assigned()) || newcomer > lastStaticID
-
-	mayHaveDiedEarlier := map[int32]bool{}
-	hasUsableTimestamp := map[int32]bool{}
-	for tp, p := range partitionsNotBeingDeleted(c.view) {
-		for _, id := range p.Assignment.Replicas {
-			if !slices.Contains(down, id) || mayHaveDiedEarlier[id] {
-				continue
-			}
-			path := znode.TopicPartitionStatePath(tp)
-			writtenAt := c.facts.Written(path)
-
-			// Only a partition that is older than the registration can record an earlier death.
-			writeMayBeLate := noticeMayBeLate && c.facts.Created(path) < registeredAt
-			deadline := registeredAt
-			if writeMayBeLate {
-				deadline += deathNoticeMillis
-			}
-			if !listedAsUp(p, id) && writtenAt <= deadline {
-				mayHaveDiedEarlier[id] = true
-			}
-
-			mayBeFromFailover := writeMayBeLate && !c.inSyncIsUp(tp) &&
-				writtenAt <= max(registeredAt, electedAt)+deathNoticeMillis
-			if !mayBeFromFailover {
-				hasUsableTimestamp[id] = true
-			}
-		}
+	// The write may be a late reaction to an earlier death, but only if the partition already existed.
+	writeMayBeLate := timing.deathMayBeNoticedLate && c.facts.Created(path) < timing.registeredAt
+	if !writeMayBeLate {
+		return diedAfter
+	}
+	if reflectsDeath && writtenAt <= timing.registeredAt+deathNoticeMillis {
+		return mayHaveDiedBefore
 	}
 
-	diedLater := func(id int32) bool { return hasUsableTimestamp[id] && !mayHaveDiedEarlier[id] }
-	return slices.DeleteFunc(down, diedLater)
-}
-
-// listedAsUp reports whether p has a leader and lists the broker in its ISR. For a dead broker,
-// this means that the controller hasn't updated the partition yet.
-func listedAsUp(p *model.Partition, id int32) bool {
-	return p.Leader() != model.NoLeader && slices.Contains(p.ISR(), id)
+	// If the entire ISR was down during a controller failover, the time proves nothing: every new
+	// controller rewrites such a state (or, before Kafka 2.3, none does).
+	failoverEnd := max(timing.registeredAt, timing.electedAt) + deathNoticeMillis
+	if !c.inSyncIsUp(tp) && writtenAt <= failoverEnd {
+		return deathOrderUnknown
+	}
+	return diedAfter
 }

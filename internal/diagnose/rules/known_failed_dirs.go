@@ -10,39 +10,10 @@ import (
 )
 
 // This file answers questions about failed log directories. A broker's notification in ZooKeeper says only
-// that some directory has failed. It takes a broker's response to tell which replicas it held.
+// that some directory has failed. To learn which replicas it held, kstate needs the broker's response to a
+// query about its logs.
 
-// hasUnlocatedDirFailure reports whether a broker has reported a failed log directory and it is
-// unknown which replicas the directory held.
-func (c *knownCluster) hasUnlocatedDirFailure(id int32) bool {
-	return c.znodes.ReportedFailedDir(id) && !c.answers().Knows(id, state.AboutLogs)
-}
-
-// mayBeOnFailedDir reports whether the broker's replica of tp may be in a failed log directory,
-// although it isn't known to be offline. It returns true only if the replica is out of sync or the
-// partition has no leader.
-func (c *knownCluster) mayBeOnFailedDir(id int32, tp model.TopicPartition) bool {
-	if !c.hasUnlocatedDirFailure(id) && !c.lacksLogBesideFailedDir(id, tp) {
-		return false
-	}
-	p := c.view.Partition(tp)
-	return p.Leader() == model.NoLeader || !slices.Contains(p.ISR(), id)
-}
-
-// lacksLogBesideFailedDir reports whether a broker has a failed log directory, and no log for tp in the
-// others. The controller doesn't always learn that such a replica is offline, for example while a
-// reassignment is adding it.
-func (c *knownCluster) lacksLogBesideFailedDir(id int32, tp model.TopicPartition) bool {
-	answer := c.answer(id)
-	if answer == nil || !answer.HasFailedDir() || c.view.OnOfflineDir(id, tp) {
-		return false
-	}
-	_, hasLog := answer.FindLog(tp)
-	return !hasLog && c.answers().Knows(id, state.AboutLogs)
-}
-
-// inSyncWithDirFailure returns the members of tp's ISR that may be offline because of a failed log
-// directory whose contents are unknown.
+// inSyncWithDirFailure returns the members of tp's ISR whose replicas may be in a failed log directory.
 func (c *knownCluster) inSyncWithDirFailure(tp model.TopicPartition) (ids []int32) {
 	for _, id := range c.view.Partition(tp).ISR() {
 		if c.mayBeOnFailedDir(id, tp) {
@@ -52,18 +23,55 @@ func (c *knownCluster) inSyncWithDirFailure(tp model.TopicPartition) (ids []int3
 	return ids
 }
 
+// mayBeOnFailedDir reports whether the broker's replica of tp may be in a failed log directory,
+// although it isn't known to be offline.
+func (c *knownCluster) mayBeOnFailedDir(id int32, tp model.TopicPartition) bool {
+	hasSuspectDir := c.hasUnlocatedDirFailure(id) || c.lacksLogBesideFailedDir(id, tp)
+	if !hasSuspectDir {
+		return false
+	}
+
+	// A replica that is in sync with a leader evidently works.
+	p := c.view.Partition(tp)
+	return p.Leader() == model.NoLeader || !slices.Contains(p.ISR(), id)
+}
+
+// hasUnlocatedDirFailure reports whether a broker has reported a failed log directory and it is
+// unknown which replicas the directory held.
+func (c *knownCluster) hasUnlocatedDirFailure(id int32) bool {
+	return c.znodes.ReportedFailedDir(id) && !c.answers().Knows(id, state.AboutLogs)
+}
+
+// lacksLogBesideFailedDir reports whether a broker has a failed log directory, and no log for tp in its
+// working ones. The controller doesn't always learn that such a replica is offline, for example while a
+// reassignment is adding it.
+func (c *knownCluster) lacksLogBesideFailedDir(id int32, tp model.TopicPartition) bool {
+	response := c.answer(id)
+	if response == nil || !response.HasFailedDir() {
+		return false
+	}
+	if c.view.OnOfflineDir(id, tp) {
+		return false // the replica is already known to be offline
+	}
+
+	_, hasLog := response.FindLog(tp)
+	return !hasLog && c.answers().Knows(id, state.AboutLogs)
+}
+
 // logDirEvidence returns evidence that a broker has a failed log directory.
 func (c *knownCluster) logDirEvidence(id int32) finding.Evidence {
-	answer := c.answer(id)
-	if answer == nil {
+	response := c.answer(id)
+	if response == nil {
 		return memoryEvidence("broker %d reported a failed log directory", id)
 	}
 
-	for _, dir := range answer.Dirs {
+	for _, dir := range response.Dirs {
 		if dir.Failed {
 			return brokerSays(id, "its log directory %s has failed", dir.Path)
 		}
 	}
+
+	// The broker has named no failed directory. That leaves the cluster metadata, which any broker serves.
 	return brokerSays(c.firstResponder(), "broker %d is up but has offline replicas", id)
 }
 

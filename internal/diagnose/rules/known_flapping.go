@@ -6,36 +6,40 @@ import (
 	"kstate/model"
 )
 
-// This file examines flapping. A replica flaps if it keeps dropping out of the ISR, and a registration
-// flaps if its broker keeps registering anew.
+// This file examines flapping. A replica flaps if it keeps dropping out of the ISR, and a broker flaps if it
+// keeps re-registering in ZooKeeper. state.Flaps counts these events, but only for the replicas and brokers that
+// flap, so any count above zero means flapping.
 
-// flappingReplicas maps each broker to the partitions whose ISR it keeps dropping out of. It omits
-// brokers whose registration is itself flapping.
-func (c *knownCluster) flappingReplicas() map[int32][]model.TopicPartition {
+// flappingPartitions maps each follower to the sorted partitions whose ISR it keeps dropping out of.
+type flappingPartitions = map[int32][]model.TopicPartition
+
+// flappingReplicas returns the replicas that flap, except those on brokers that flap themselves.
+func (c *knownCluster) flappingReplicas() flappingPartitions {
 	flaps := c.znodes.Flaps()
-	byBroker := map[int32][]model.TopicPartition{}
+	byFollower := flappingPartitions{}
 	for replica := range flaps.ISRExits {
-		id, tp := replica.Broker, replica.TopicPartition
-		if flaps.Registrations[id] == 0 && slices.Contains(c.view.Assignment(tp).Replicas, id) {
-			byBroker[id] = append(byBroker[id], tp)
+		follower := replica.Broker
+		if flaps.Registrations[follower] != 0 {
+			continue
+		}
+		tp := replica.TopicPartition
+		if isStillAssigned := slices.Contains(c.view.Assignment(tp).Replicas, follower); isStillAssigned {
+			byFollower[follower] = append(byFollower[follower], tp)
 		}
 	}
 
-	for _, partitions := range byBroker {
+	for _, partitions := range byFollower {
 		slices.SortFunc(partitions, model.TopicPartition.Compare)
 	}
-	return byBroker
+	return byFollower
 }
 
-// droppedBy checks whether the follower keeps dropping out of the ISRs of just one leader, given the
-// result of flappingReplicas. It returns that leader, or model.NoLeader if there is none. It also
-// returns any other followers that have the same problem with that leader alone.
-func (c *knownCluster) droppedBy(
-	follower int32, flapping map[int32][]model.TopicPartition,
-) (leader int32, others []int32) {
-	// The follower may have become the leader since it last dropped out.
+// droppedBy returns the broker that leads all of the follower's flapping partitions, or model.NoLeader
+// if no single broker does. It also returns the other followers that flap only behind that leader.
+func (c *knownCluster) droppedBy(follower int32, flapping flappingPartitions) (leader int32, others []int32) {
 	leader = c.sharedLeader(flapping[follower])
-	if leader == model.NoLeader || leader == follower {
+	hasBecomeLeader := leader == follower // since it last dropped out
+	if leader == model.NoLeader || hasBecomeLeader {
 		return model.NoLeader, nil
 	}
 
@@ -45,14 +49,15 @@ func (c *knownCluster) droppedBy(
 	return leader, others
 }
 
-// isInCrashLoop reports whether a broker is down once more after it has kept registering anew.
+// isInCrashLoop reports whether a broker flaps and is currently down. A broker that still runs without a
+// registration doesn't count as down.
 func (c *knownCluster) isInCrashLoop(id int32) bool {
 	isDown := !c.view.IsLiveOrShuttingDown(id) && !c.runsUnregistered(id)
 	return isDown && c.znodes.Flaps().Registrations[id] > 0
 }
 
-// flapRoot returns the Finding.Because value to use if the broker keeps re-registering or keeps
-// leaving tp's ISR. It returns "" if neither is happening.
+// flapRoot returns the ID of the root cause (see Finding.Because) if the broker or its replica of tp
+// flaps, and "" otherwise.
 func (c *knownCluster) flapRoot(tp model.TopicPartition, id int32) string {
 	flaps := c.znodes.Flaps()
 	switch {
