@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"cmp"
 	"fmt"
 
 	"kstate/internal/cluster/state"
@@ -9,33 +8,27 @@ import (
 	"kstate/model/znode"
 )
 
-// This file decides whether the cluster has a working controller. The result of classifyController is
-// cached, and other code reads it by calling controllerTrouble.
+// This file decides whether the cluster has a working controller. Seen from outside, a controller works if
+// /controller names a registered broker and the backlog is being worked off. The backlog is the controller's
+// pending work according to ZooKeeper, such as elections and deletion requests.
 
 // classifyController returns the kind of finding that explains why the cluster has no working
-// controller. It returns "" if the controller is working or its condition is unknown.
+// controller. It returns "" if the controller is working or its condition is unknown. Other code calls
+// controllerTrouble, which caches the result.
 func (c *knownCluster) classifyController() Kind {
+	// With the controller's in-memory state at hand, there is no need to infer its condition from znodes.
 	if c.knows(state.ControllerMemory) || !c.knows(state.ControllerID) {
 		return ""
 	}
-
-	// First check whether the znodes name a usable controller.
 	if c.isUnparsableZnode(znode.ControllerEpochPath) {
 		return ControllerEpochUnparsable
 	}
-	backlog := c.znodes.Backlog()
-	_, isLooping := backlog.ControllerLoop()
+
 	switch c.znodes.Role().Status {
-	case model.ControllerUnstable:
-		return ControllerNotAnswering
 	case model.ControllerAbsent:
-		if isLooping {
-			return ControllerNotAnswering
-		}
-		if c.Patience() == state.ForVacancy {
-			return "" // the brokers still have time to elect one
-		}
-		return NoController
+		return c.classifyAbsentController()
+	case model.ControllerUnstable: // each broker that is elected fails to start
+		return ControllerNotAnswering
 	case model.ControllerNotRegistered:
 		return ControllerNotRegistered
 	case model.ControllerPersistent:
@@ -44,37 +37,58 @@ func (c *knownCluster) classifyController() Kind {
 		return KRaftController
 	case model.ControllerUnparsable:
 		return ControllerZnodeUnparsable
+	default:
+		return c.classifyControllerByBacklog()
 	}
+}
 
-	// Then check whether it keeps up with its backlog, which is its pending work according to ZooKeeper.
+// classifyAbsentController is classifyController for a cluster without a /controller znode.
+func (c *knownCluster) classifyAbsentController() Kind {
+	if _, controllersKeepFailing := c.znodes.Backlog().ControllerLoop(); controllersKeepFailing {
+		return ControllerNotAnswering
+	}
+	if c.Patience() == state.ForVacancy {
+		return "" // the brokers still have time to elect one
+	}
+	return NoController
+}
+
+// classifyControllerByBacklog is classifyController for a cluster whose /controller znode looks normal.
+func (c *knownCluster) classifyControllerByBacklog() Kind {
+	backlog := c.znodes.Backlog()
+	manualEdit := backlog.ControllerEdited() // whether somebody has overwritten /controller
+	_, controllersKeepFailing := backlog.ControllerLoop()
+
 	switch {
-	case backlog.ControllerEdited() == state.RoleEdited:
+	case manualEdit == state.RoleEdited:
 		return ControllerZnodeEdited
 	case c.znodes.LostWatch() != "":
 		return ControllerWatchLost
 	case backlog.ControllerStopped():
 		return ControllerNotDraining
-	case backlog.Tasks(state.Neglected) != nil:
+	case backlog.Tasks(state.Neglected) != nil: // it has ignored a broker's death or return
 		return ControllerNotReacting
-	case isLooping:
+	case controllersKeepFailing:
 		return ControllerNotAnswering
-	case backlog.ControllerEdited() == state.RoleMaybeEdited:
+	case manualEdit == state.RoleMaybeEdited: // a mere suspicion comes last
 		return ControllerZnodeEdited
 	}
 	return ""
 }
 
-// Patience returns the work that the controller is being given time to finish. It gets none if no
-// broker can complete a takeover, because each new controller would then get the time anew.
+// Patience returns the reason, if any, that the controller has a grace period before kstate judges the
+// cluster. A takeover is one such reason.
 func (c *knownCluster) Patience() state.Patience {
+	// If every controller fails at startup, the grace period would restart with each election.
 	if len(c.facts.StartupBlockers) > 0 {
 		return state.NoPatience
 	}
 	return c.znodes.Backlog().Patience()
 }
 
-// IfControllerFails tells the operator how to recognize controllers that keep failing, each of which would
-// get time for the same work anew. It returns "" unless a new controller is being given such time.
+// IfControllerFails returns a caveat for the advice to wait for a new controller, or "" if no new
+// controller is in its grace period. The caveat tells the operator how to notice that controllers keep
+// failing, in which case waiting would never end.
 func (c *knownCluster) IfControllerFails() string {
 	controller := c.controllerStatus()
 	if !c.znodes.Backlog().HasInheritedWork() || controller.Epoch < 0 || c.isOwnController(controller.ID) {
@@ -84,7 +98,7 @@ func (c *knownCluster) IfControllerFails() string {
 		controller.Epoch, controller.ID, controllerLog)
 }
 
-// idleControllerRoot returns the Finding.Because value (the root cause) for work that the controller
+// idleControllerRoot returns the ID of the root cause (see Finding.Because) for work that the controller
 // has left undone, or "" if no finding blames the controller.
 func (c *knownCluster) idleControllerRoot() string {
 	switch kind := c.controllerTrouble(); kind {
@@ -94,79 +108,12 @@ func (c *knownCluster) idleControllerRoot() string {
 	return ""
 }
 
-// missedReturnRoot returns the Finding.Because value that blames the controller for not handling a
-// broker's restart. It returns "" unless the restart is still unhandled and there is a finding that
-// blames the controller.
+// missedReturnRoot returns the result of idleControllerRoot if the controller has yet to handle the
+// broker's restart, and "" otherwise.
 func (c *knownCluster) missedReturnRoot(id int32) string {
-	if c.statusOf(state.TaskID{Kind: state.HandleReturn, Broker: id}) == state.NotPending {
+	handleRestart := state.TaskID{Kind: state.HandleReturn, Broker: id}
+	if c.statusOf(handleRestart) == state.NotPending {
 		return ""
 	}
 	return c.idleControllerRoot()
-}
-
-// successor returns the broker that has taken over as controller while kstate's own controller
-// still considers itself active. It compares epochs as well as IDs, because the cached znodes may
-// lag and still name the previous controller.
-func (c *knownCluster) successor(own model.ControllerStatus) (id int32, ok bool) {
-	controllerZnode, exists := c.readZnode(znode.ControllerPath)
-	epochZnode, _ := c.readZnode(znode.ControllerEpochPath)
-	if !own.Self || !exists {
-		return 0, false
-	}
-
-	id, namesBroker, idErr := znode.DecodeController(controllerZnode.Path, controllerZnode.Data)
-	epoch, epochErr := znode.DecodeControllerEpoch(epochZnode.Path, epochZnode.Data)
-	isValid := namesBroker && idErr == nil && epochErr == nil
-	return id, isValid && id != own.ID && epoch > own.Epoch
-}
-
-// missedWithout maps the path of a znode to what a controller misses if it loses its watch on it.
-var missedWithout = map[string]string{
-	znode.DeleteTopicsPath:            "topic deletion requests",
-	znode.TopicsPath:                  "new topics",
-	znode.BrokerIDsPath:               "brokers starting or stopping",
-	znode.IsrChangeNotificationPath:   "ISR changes",
-	znode.LogDirEventNotificationPath: "failed log directories",
-}
-
-// describeController returns a phrase that describes who the controller is.
-func describeController(controller model.ControllerStatus) string {
-	switch controller.Status {
-	case model.ControllerUnparsable:
-		return "not a JSON object with brokerid"
-	case model.ControllerKRaft:
-		return fmt.Sprintf("%d is a KRaft controller", controller.ID)
-	case model.ControllerPersistent:
-		return fmt.Sprintf("it names broker %d, but the znode is not tied to a session and will never expire",
-			controller.ID)
-	case model.ControllerUnknown:
-		return "no controller is named"
-	}
-
-	if controller.ID < 0 {
-		return "there is no controller"
-	}
-	return fmt.Sprintf("broker %d is the controller", controller.ID)
-}
-
-// epochUnknown reports whether /controller_epoch is unreadable or invalid. If so, it is unknown which
-// partition states the controller may change.
-func (c *knownCluster) epochUnknown() bool {
-	_, hasError := c.znodes.ZnodeError(znode.ControllerEpochPath)
-	return hasError
-}
-
-// EpochMissing reports whether /controller_epoch is known not to exist.
-func (c *knownCluster) EpochMissing() bool {
-	return c.isKnownToBeAbsent(znode.ControllerEpochPath)
-}
-
-// startupBlockerText describes a znode that keeps any new controller from starting.
-func (c *knownCluster) startupBlockerText(bad *state.ZnodeError) string {
-	culprit := cmp.Or(bad.Path, "this: "+bad.Err)
-	if c.controllerStatus().Status != model.ControllerActive {
-		return "no broker can become the controller: startup fails on " + culprit
-	}
-	return "no other broker can become the controller: startup fails on " + culprit +
-		". If the current controller is working, don't restart it until you have fixed this"
 }

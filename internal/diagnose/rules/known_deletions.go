@@ -11,33 +11,16 @@ import (
 	"kstate/model/znode"
 )
 
-// confirmedInQueue returns the set of replicas that brokers have confirmed deleting, in responses
-// that the controller hasn't processed yet.
-func confirmedInQueue(shown *frame.Frame) map[model.Replica]bool {
-	events := shown.Queue
-	if shown.Event != nil {
-		events = append([]model.QueuedEvent{*shown.Event}, events...)
-	}
+// This file detects half-deleted topics. A topic is half deleted if somebody removed its request from
+// /admin/delete_topics after the controller had begun to delete it. The topic still exists, but it has no
+// leaders and some of its logs are gone.
+//
+// That can look like an ordinary outage, whose remedy is to start the dead brokers. Here that is dangerous: a
+// broker that has deleted its log may be elected, and the other replicas would then truncate theirs. So the
+// deletion must be cancelled first.
 
-	confirmed := map[model.Replica]bool{}
-	for _, queued := range events {
-		switch event := queued.Event.(type) {
-		case *model.BrokerChange:
-			// This event fails the deletion on dead brokers, so their later responses won't count.
-			return confirmed
-		case *model.TopicDeletionStopReplicaResponseReceived:
-			for _, p := range event.Partitions {
-				replica := model.Replica{TopicPartition: p.TopicPartition, Broker: event.Broker}
-				confirmed[replica] = event.Error == model.ErrNone && p.Error == model.ErrNone
-			}
-		}
-	}
-	return confirmed
-}
-
-// findHalfDeleted returns the topics that are (state.Yes) or may be (state.Undecided) partly deleted.
-// This happens if somebody removes a deletion request after the controller has begun: the topic
-// still exists, but it has no leaders and some of its logs are gone.
+// findHalfDeleted returns the topics that are (state.Yes) or may be (state.Undecided) half deleted.
+// halfDeleted caches the result.
 func (c *knownCluster) findHalfDeleted() map[string]state.Verdict {
 	if c.isPastedOutput() || c.view.OfflinePartitionCount == 0 {
 		return nil
@@ -60,67 +43,37 @@ func (c *knownCluster) findHalfDeleted() map[string]state.Verdict {
 	return verdicts
 }
 
-// findDoubtfulOutages returns the topics of state.DoubtfulOutages, and those in which kstate has watched the same come
-// about. It omits the topics that are certainly half deleted.
-func (c *knownCluster) findDoubtfulOutages() map[string]bool {
-	if c.facts.Snapshot == nil {
-		return nil
+// cannotElect reports whether something may be keeping the controller from electing any leader for tp.
+func (c *knownCluster) cannotElect(tp model.TopicPartition) bool {
+	if _, err := c.electionFailure(); err != nil {
+		return true
+	}
+	if c.controllerStatus().Status != model.ControllerActive || c.facts.Hold.Paused {
+		return true
 	}
 
-	doubtful := state.DoubtfulOutages(c.facts.Snapshot, c.znodes)
-	for _, loss := range c.facts.Losses {
-		if loss.Deletion != state.NoDeletion && c.startMayEraseOneOf(loss.Holders, loss.TopicPartition) {
-			doubtful = append(doubtful, loss.Topic)
-		}
+	// The controller must be able to update the state znode. An ACL or a later controller epoch prevents that.
+	aclDenies := c.znodes.Writers(znode.TopicPartitionStatePath(tp)) != nil
+	if aclDenies || c.doubtfulWriters(tp) != nil {
+		return true
 	}
-
-	topics := map[string]bool{}
-	for _, topic := range doubtful {
-		if c.view.KnowsTopic(topic) && c.halfDeleted()[topic] != state.Yes {
-			topics[topic] = true
-		}
-	}
-	return topics
+	p := c.view.Partition(tp)
+	return p != nil && c.fromLaterEpoch(p)
 }
 
-// startMayEraseOneOf reports whether tp is offline until its only in-sync replica starts, and another of the
-// brokers that may hold its records would then follow it.
-func (c *knownCluster) startMayEraseOneOf(holders []int32, tp model.TopicPartition) bool {
-	l := c.view.Leadership(tp)
-	if l == nil || l.Leader != model.NoLeader || len(l.ISR) != 1 {
-		return false
-	}
-	return !c.view.IsLiveOrShuttingDown(l.ISR[0]) && len(model.Without(holders, l.ISR)) > 0
-}
-
-// needsCancelling reports whether topic has no deletion request, but its deletion has to be cancelled before its
-// brokers start.
-func (c *knownCluster) needsCancelling(topic string) bool {
-	return c.halfDeleted()[topic] == state.Yes || c.doubtfulOutages()[topic]
-}
-
-// suspectsDeletion returns the topic's entry in halfDeleted, for use in findings. It withholds the
-// entry while the controller may still elect the topic's leaders, unless kstate has seen the
-// deletion. Warnings on plans don't wait, so they use halfDeleted directly.
-func (c *knownCluster) suspectsDeletion(topic string) (verdict state.Verdict, listed bool) {
-	verdict, listed = c.halfDeleted()[topic]
-	if listed && c.znodes.Backlog().AwaitsElection(topic) && !slices.Contains(c.queuedWithoutRequest(), topic) {
-		return state.No, false
-	}
-	return verdict, listed
-}
-
-// queuedWithoutRequest returns the topics that the controller will delete even though their
+// queuedWithoutRequest returns the sorted topics that the controller will delete even though their
 // deletion requests have been removed.
 func (c *knownCluster) queuedWithoutRequest() (topics []string) {
-	for topic, deletion := range c.facts.Blockers {
+	// Facts.Blockers describes the deletions in the controller's memory.
+	for topic, inMemory := range c.facts.Blockers {
 		hasRequest := c.view.IsQueued(topic)
-		if deletion.isQueued && c.view.KnowsTopic(topic) && !hasRequest {
+		if inMemory.isQueued && c.view.KnowsTopic(topic) && !hasRequest {
 			topics = append(topics, topic)
 		}
 	}
 
-	// Blockers misses a topic if kstate only observes the controller and has lost track of its steps.
+	// Facts.Blockers misses a topic if kstate only observes the controller and has lost track of its steps.
+	// The record of suspected data losses still has it.
 	for _, loss := range c.facts.Losses {
 		if loss.Deletion == state.StillQueued {
 			topics = append(topics, loss.Topic)
@@ -131,49 +84,82 @@ func (c *knownCluster) queuedWithoutRequest() (topics []string) {
 	return slices.Compact(topics)
 }
 
-// cannotElect reports whether something may be keeping the controller from electing any leader for tp.
-func (c *knownCluster) cannotElect(tp model.TopicPartition) bool {
-	_, electionErr := c.electionFailure()
-	mayLackPermission := c.znodes.Writers(znode.TopicPartitionStatePath(tp)) != nil || c.doubtfulWriters(tp) != nil
-	controllerIsWorking := c.controllerStatus().Status == model.ControllerActive && !c.facts.Hold.Paused
+// findDoubtfulOutages returns the topics in which starting a broker may erase the last copy of an offline
+// partition, because the topic may be half deleted. It omits the topics that certainly are. doubtfulOutages
+// caches the result.
+func (c *knownCluster) findDoubtfulOutages() map[string]bool {
+	if c.facts.Snapshot == nil {
+		return nil
+	}
 
-	p := c.view.Partition(tp)
-	return electionErr != nil || mayLackPermission || !controllerIsWorking || (p != nil && c.fromLaterEpoch(p))
+	// The znodes reveal some of these topics. For others, kstate saw signs of a deletion while it was running.
+	candidates := state.DoubtfulOutages(c.facts.Snapshot, c.znodes)
+	for _, loss := range c.facts.Losses {
+		if loss.Deletion != state.NoDeletion && c.startMayTruncateOthers(loss.TopicPartition, loss.Holders) {
+			candidates = append(candidates, loss.Topic)
+		}
+	}
+
+	topics := map[string]bool{}
+	for _, topic := range candidates {
+		if c.view.KnowsTopic(topic) && c.halfDeleted()[topic] != state.Yes {
+			topics[topic] = true
+		}
+	}
+	return topics
 }
 
-// blameHalfDeletion updates the cause for the offline partition tp if the topic is or may be partly
-// deleted.
+// startMayTruncateOthers reports whether tp is offline until its only in-sync replica starts, while another
+// broker may have its records. That broker would truncate its log to match the new leader's.
+func (c *knownCluster) startMayTruncateOthers(tp model.TopicPartition, mayHaveRecords []int32) bool {
+	l := c.view.Leadership(tp)
+	if l == nil || l.Leader != model.NoLeader || len(l.ISR) != 1 {
+		return false
+	}
+	nextLeaderIsDown := !c.view.IsLiveOrShuttingDown(l.ISR[0])
+	return nextLeaderIsDown && len(model.Without(mayHaveRecords, l.ISR)) > 0
+}
+
+// suspectsDeletion returns the topic's entry in halfDeleted, if findings should mention it yet. Warnings on
+// plans must not wait, so they use halfDeleted directly.
+func (c *knownCluster) suspectsDeletion(topic string) (verdict state.Verdict, suspected bool) {
+	verdict, suspected = c.halfDeleted()[topic]
+
+	// The controller may still elect the topic's leaders, unless kstate has seen it queue the deletion.
+	if suspected && c.znodes.Backlog().AwaitsElection(topic) && !slices.Contains(c.queuedWithoutRequest(), topic) {
+		return state.No, false
+	}
+	return verdict, suspected
+}
+
+// blameHalfDeletion amends cause, which explains why tp is offline. It replaces the text if the topic is
+// half deleted, and adds a sentence if it may be.
 func (c *knownCluster) blameHalfDeletion(cause *finding.Cause, tp model.TopicPartition) {
-	verdict, listed := c.suspectsDeletion(tp.Topic)
+	verdict, suspected := c.suspectsDeletion(tp.Topic)
 	switch {
 	case verdict == state.Yes:
 		cause.Text = "the live brokers no longer have its records, " +
 			"probably because the topic was being deleted and the request was removed by hand"
-	case listed || c.doubtfulOutages()[tp.Topic]:
+	case suspected || c.doubtfulOutages()[tp.Topic]:
 		cause.Text += ". Its log may be gone if the topic was being deleted and the request was removed by hand"
 	}
 }
 
-// awaitsOnlyFinishedHosts reports whether the deletion described by f is waiting only for dead
-// brokers that had already deleted their replicas. It is meant for a simulated cluster in which the
-// original blocking brokers have been restarted.
-//
-// A real controller wouldn't wait for the remaining dead brokers, because they responded before
-// they died. The simulated controller does wait, because it never saw those responses.
-func (c *knownCluster) awaitsOnlyFinishedHosts(f *finding.Finding) bool {
-	if f.Waits == nil || f.Waits.Other != "" || model.IsInternalTopic(f.Topic) {
-		return false
-	}
+// needsCancelling reports whether topic has no deletion request, but its deletion has to be cancelled before its
+// brokers start.
+func (c *knownCluster) needsCancelling(topic string) bool {
+	return c.halfDeleted()[topic] == state.Yes || c.doubtfulOutages()[topic]
+}
 
-	// The finding must blame one of the awaited brokers, and all of them must be back.
-	isBlamed := func(id int32) bool { return f.Because == downBrokerRoot(id) }
-	isDown := func(id int32) bool { return !c.view.IsLive(id) }
-	if !slices.ContainsFunc(f.Waits.Brokers, isBlamed) || slices.ContainsFunc(f.Waits.Brokers, isDown) {
-		return false
+// cancelNeedsElection reports whether cancelling topic's deletion would leave a partition offline until the
+// operator elects a leader.
+func (c *knownCluster) cancelNeedsElection(topic string) bool {
+	for n := range c.view.Topic(topic).Partitions() {
+		if c.cancellationOf(model.TP(topic, n)).NeedsElection() {
+			return true
+		}
 	}
-
-	remaining := c.blockersInZnodes(f.Topic)
-	return len(remaining) > 0 && remaining[0].kind == downHost
+	return false
 }
 
 // cancellationOf returns what cancelling its topic's deletion would do to tp.
@@ -183,16 +169,54 @@ func (c *knownCluster) cancellationOf(tp model.TopicPartition) state.Cancellatio
 		return state.Cancellation{}
 	}
 
-	emptied := model.Without(c.view.Live(), c.znodes.LiveHolders(tp))
-	return state.CancellationOf(&p.Leadership.LeaderAndIsr, p.Assignment.Replicas, emptied)
+	liveWithoutRecords := model.Without(c.view.Live(), c.znodes.LiveHolders(tp))
+	return state.CancellationOf(&p.Leadership.LeaderAndIsr, p.Assignment.Replicas, liveWithoutRecords)
 }
 
-// cancelNeedsElection reports whether cancelling topic's deletion leaves a partition to wait for an election.
-func (c *knownCluster) cancelNeedsElection(topic string) bool {
-	for n := range c.view.Topic(topic).Partitions() {
-		if c.cancellationOf(model.TP(topic, n)).NeedsElection() {
-			return true
+// confirmedInQueue returns the replicas whose brokers have responded to a deletion, in responses that the
+// controller hasn't processed yet. A replica maps to true if the response confirms that it was deleted.
+func confirmedInQueue(current *frame.Frame) map[model.Replica]bool {
+	events := current.Queue
+	if running := current.Event; running != nil {
+		events = append([]model.QueuedEvent{*running}, events...)
+	}
+
+	confirmed := map[model.Replica]bool{}
+	for _, queued := range events {
+		switch event := queued.Event.(type) {
+		case *model.BrokerChange:
+			// This event fails the deletion on dead brokers, so their later responses won't count.
+			return confirmed
+		case *model.TopicDeletionStopReplicaResponseReceived:
+			for _, p := range event.Partitions {
+				replica := model.Replica{TopicPartition: p.TopicPartition, Broker: event.Broker}
+				confirmed[replica] = event.Error == model.ErrNone && p.Error == model.ErrNone
+			}
 		}
 	}
-	return false
+	return confirmed
+}
+
+// awaitsOnlyFinishedHosts reports whether the deletion described by f is waiting only for dead
+// brokers that had already deleted their replicas. It is meant for a simulated cluster in which the
+// original blocking brokers have been restarted.
+//
+// A real controller wouldn't wait for the remaining dead brokers, because they responded before
+// they died. The simulated controller does wait, because it never saw those responses.
+func (c *knownCluster) awaitsOnlyFinishedHosts(f *finding.Finding) bool {
+	waitedOnlyForBrokers := f.Waits != nil && f.Waits.Other == ""
+	if !waitedOnlyForBrokers || model.IsInternalTopic(f.Topic) {
+		return false
+	}
+
+	// The finding must blame one of those brokers, and all of them must be back.
+	isBlamed := func(id int32) bool { return f.Because == downBrokerRoot(id) }
+	isDown := func(id int32) bool { return !c.view.IsLive(id) }
+	if !slices.ContainsFunc(f.Waits.Brokers, isBlamed) || slices.ContainsFunc(f.Waits.Brokers, isDown) {
+		return false
+	}
+
+	// Dead brokers are listed before any other blockers.
+	remaining := c.blockersInZnodes(f.Topic)
+	return len(remaining) > 0 && remaining[0].kind == downHost
 }
