@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 
 	"kstate/internal/cluster/state"
@@ -11,36 +12,36 @@ import (
 // This file cites znodes as evidence. A finding.Evidence is one line of support for a diagnosis, usually a
 // znode's path and version with a summary of its contents.
 
-// citeZnode returns evidence that cites the znode at path. The evidence shows ifExists or ifMissing, or
-// the error if the lookup fails. For pasted tool output, it cites the paste and shows ifExists.
+// citeZnode returns evidence that cites the znode at path. The evidence says ifExists or ifMissing, or
+// gives the error if the lookup fails.
 func (c *knownCluster) citeZnode(path, ifExists, ifMissing string) finding.Evidence {
 	if c.isPastedOutput() {
+		// The output of a tool such as kafka-topics.sh has no znodes to cite.
 		return pasteEvidence("%s", ifExists)
 	}
 
 	info := c.lookup(path)
-	wasRead := info.Exists && info.Version != nil
-	evidence := finding.Evidence{Path: path, Version: info.Version, Says: ifExists}
+	hasVersion := info.Exists && info.Version != nil
 	switch {
-	case info.Err != "" && !wasRead:
-		evidence.Says = "unknown: " + info.Err
+	case info.Err != "" && !hasVersion:
+		return finding.Evidence{Path: path, Version: info.Version, Says: "unknown: " + info.Err}
 	case !info.Exists:
-		evidence.Missing = true
-		evidence.Says = ifMissing
-	case wasRead && znode.IsUnwritten(path, *info.Version):
-		evidence.Version = nil
-		evidence.Says = znode.UnwrittenText
+		return finding.Evidence{Path: path, Version: info.Version, Says: ifMissing, Missing: true}
+	case hasVersion && znode.IsUnwritten(path, *info.Version):
+		// This deletion request exists only in kstate until the operator confirms it.
+		return finding.Evidence{Path: path, Says: znode.UnwrittenText}
+	default:
+		return finding.Evidence{Path: path, Version: info.Version, Says: ifExists}
 	}
-	return evidence
 }
 
-// citeTopic is like knownCluster.citeZnode, but cites a topic's assignment. The evidence notes if the
-// controller's in-memory assignment differs from the znode, which can happen after a manual edit or
-// at the end of a deletion.
+// citeTopic is like citeZnode, but cites a topic's assignment. The evidence says so if the controller's
+// in-memory assignment differs from the znode, which can happen after a manual edit or at the end of
+// a deletion.
 func (c *knownCluster) citeTopic(topic, ifExists, ifMissing string) finding.Evidence {
 	differs, cached := c.assignmentDiffers[topic]
 	if !cached {
-		differs = c.knows(state.ControllerMemory) && c.assignmentsDiverge(topic)
+		differs = c.knows(state.ControllerMemory) && c.topicZnodeDiffersFromMemory(topic)
 		c.assignmentDiffers[topic] = differs
 	}
 
@@ -50,9 +51,9 @@ func (c *knownCluster) citeTopic(topic, ifExists, ifMissing string) finding.Evid
 	return c.citeZnode(znode.TopicPath(topic), ifExists, ifMissing)
 }
 
-// assignmentsDiverge reports whether the topic's znode disagrees with the controller's in-memory
+// topicZnodeDiffersFromMemory reports whether the topic's znode disagrees with the controller's in-memory
 // assignment or is invalid. It returns false if the znode is missing or unreadable.
-func (c *knownCluster) assignmentsDiverge(topic string) bool {
+func (c *knownCluster) topicZnodeDiffersFromMemory(topic string) bool {
 	z, ok := c.readZnode(znode.TopicPath(topic))
 	if !ok {
 		return false
@@ -72,8 +73,8 @@ func (c *knownCluster) assignmentsDiverge(topic string) bool {
 	return partitionsInMemory != len(stored.Partitions)
 }
 
-// settingEvidence returns evidence showing the effective value of a config for a topic and where
-// that value comes from.
+// settingEvidence returns evidence showing the effective value of a config for a topic on a broker, and
+// where that value comes from.
 func (c *knownCluster) settingEvidence(topic string, broker int32, key string) finding.Evidence {
 	setting := c.settings.Find(key, topic, broker)
 	if setting.Path != "" {
@@ -81,18 +82,18 @@ func (c *knownCluster) settingEvidence(topic string, broker int32, key string) f
 	}
 
 	// No znode sets the config, so cite the topic's config znode whether or not it exists.
-	var text string
-	switch {
-	case setting.Missing == nil:
-		text = fmt.Sprintf("%s is not set on the topic, so it defaults to %s (from %s)",
+	summary := describeUnsetTopicConfig(key, setting)
+	return c.citeZnode(znode.TopicConfigPath(topic), summary, summary)
+}
+
+// describeUnsetTopicConfig says which value applies to a config that no znode is known to set.
+func describeUnsetTopicConfig(key string, setting state.Setting) string {
+	if setting.Missing == nil { // kstate has seen every place that could set it
+		return fmt.Sprintf("%s is not set on the topic, so it defaults to %s (from %s)",
 			key, setting.Value, setting.Source)
-	case setting.Missing.Path != "":
-		text = fmt.Sprintf("%s is not set on the topic, and kstate cannot see %s; assuming %s",
-			key, setting.Missing.Path, setting.Value)
-	default:
-		text = key + " is not set on the topic, and kstate cannot see server.properties; assuming " + setting.Value
 	}
-	return c.citeZnode(znode.TopicConfigPath(topic), text, text)
+	unseen := cmp.Or(setting.Missing.Path, "server.properties")
+	return fmt.Sprintf("%s is not set on the topic, and kstate cannot see %s; assuming %s", key, unseen, setting.Value)
 }
 
 // memoryEvidence returns evidence taken from the controller's in-memory state.

@@ -11,6 +11,8 @@ import (
 // This file examines partitions and topics on which the brokers disagree with ZooKeeper. A partition is
 // "disputed" if every broker's metadata differs from its state znode. It is "rolled back" if the reason
 // seems to be that ZooKeeper was restored from a backup.
+//
+// Below, "reported" is the brokers' version of a partition, and "stored" is ZooKeeper's.
 
 // disputeOf returns the brokers' metadata for tp, which must be disputed.
 func (c *knownCluster) disputeOf(tp model.TopicPartition) *state.ReportedPartition {
@@ -19,16 +21,20 @@ func (c *knownCluster) disputeOf(tp model.TopicPartition) *state.ReportedPartiti
 	return &disputes[i]
 }
 
-// findRolledBack returns a sorted list of the partitions whose state znodes appear to have been
-// restored from a backup. The usual sign is that the brokers report a higher leader epoch than
-// ZooKeeper. That sign disappears once the controller updates the znode, so findRolledBack also
-// looks for ISR members that were removed by a reassignment after the backup.
+// findRolledBack returns the sorted partitions whose state znodes appear to have been restored from a
+// backup. rolledBack caches the result.
 func (c *knownCluster) findRolledBack() []state.ReportedPartition {
+	// The usual sign is that the brokers report a higher leader epoch than ZooKeeper.
 	rolledBack := c.znodes.AheadOfZnodes()
+
+	// That sign disappears once the controller updates the znode and tells the brokers. But both ISRs may
+	// then contain a replica that a reassignment deleted after the backup.
 	for _, reported := range c.znodes.Disputes() {
 		stored := c.view.Leadership(reported.TopicPartition())
-		isAhead := reported.Epoch > stored.LeaderEpoch
-		if !isAhead && c.hasDeletedReplica(&reported, stored.ISR) && !c.isCredible(&reported) {
+		if reported.Epoch > stored.LeaderEpoch {
+			continue // already listed
+		}
+		if c.hasDeletedReplica(&reported, stored.ISR) && c.hasDeletedReplica(&reported, reported.ISR) {
 			rolledBack = append(rolledBack, reported)
 		}
 	}
@@ -39,18 +45,10 @@ func (c *knownCluster) findRolledBack() []state.ReportedPartition {
 	return rolledBack
 }
 
-// isCredible reports whether the leader and ISR reported by the brokers can be trusted. It returns
-// false if the ISR contains a deleted replica, which shows that the controller derived the state
-// from a restored backup.
-func (c *knownCluster) isCredible(reported *state.ReportedPartition) bool {
-	return !c.hasDeletedReplica(reported, reported.ISR)
-}
-
-// hasDeletedReplica reports whether the partition's replica appears to have been deleted from any
-// broker in ids. A replica counts as deleted if its broker isn't in reported.Replicas and has no
-// known log for the partition.
-func (c *knownCluster) hasDeletedReplica(reported *state.ReportedPartition, ids []int32) bool {
-	for _, id := range model.Without(ids, reported.Replicas) {
+// hasDeletedReplica reports whether isr contains a broker whose replica appears to have been deleted: the
+// broker isn't among the reported replicas, and has no known log for the partition.
+func (c *knownCluster) hasDeletedReplica(reported *state.ReportedPartition, isr []int32) bool {
+	for _, id := range model.Without(isr, reported.Replicas) {
 		if _, hasLog := c.answers().Log(id, reported.TopicPartition()); !hasLog {
 			return true
 		}
@@ -58,11 +56,61 @@ func (c *knownCluster) hasDeletedReplica(reported *state.ReportedPartition, ids 
 	return false
 }
 
+// isCredible reports whether the leader and ISR reported by the brokers can be trusted. It returns
+// false if the ISR contains a deleted replica, which shows that the controller derived the state
+// from a restored backup.
+func (c *knownCluster) isCredible(reported *state.ReportedPartition) bool {
+	return !c.hasDeletedReplica(reported, reported.ISR)
+}
+
+// servedAnyway reports whether the brokers still appear to be serving tp, whatever its state znode says.
+// Either they haven't heard of the stored state, or it was rolled back and they have kept their leader.
+func (c *knownCluster) servedAnyway(tp model.TopicPartition) bool {
+	if c.servedAsBefore(tp) {
+		return true
+	}
+
+	rolledBack := c.rolledBack()
+	i, isRolledBack := slices.BinarySearchFunc(rolledBack, tp, compareReportedPartition)
+	if !isRolledBack {
+		return false
+	}
+	reported := &rolledBack[i]
+	return reported.Leader != model.NoLeader && c.isCredible(reported)
+}
+
+func compareReportedPartition(reported state.ReportedPartition, tp model.TopicPartition) int {
+	return reported.TopicPartition().Compare(tp)
+}
+
+// servedAsBefore reports whether no broker has heard of tp's stored state, and the older state that they
+// report still works. Clients are then unaffected by the stored state.
+func (c *knownCluster) servedAsBefore(tp model.TopicPartition) bool {
+	if !c.znodes.IsDisputed(tp) {
+		return false
+	}
+	reported := c.disputeOf(tp)
+	if !c.areBehind(reported) || reported.Leader == model.NoLeader {
+		return false
+	}
+
+	for _, id := range reported.ISR {
+		if c.condition(id) != state.BrokerUp {
+			return false
+		}
+	}
+	minISR := c.minISR.Effective(tp.Topic, c.view.Partition(tp))
+	return len(reported.ISR) >= int(minISR)
+}
+
 // areBehind reports whether the brokers' metadata is older than the partition's state znode. Either somebody has
-// raised the leader epoch by hand, or the controller reaches none of them.
+// raised the leader epoch by hand, or the controller reaches none of the brokers.
 func (c *knownCluster) areBehind(reported *state.ReportedPartition) bool {
+	if reported.Missing || reported.Epoch == state.Unknown {
+		return false // the brokers don't know the partition, or are too old to report its epoch
+	}
 	stored := c.view.Leadership(reported.TopicPartition())
-	return !reported.Missing && reported.Epoch != state.Unknown && reported.Epoch < stored.LeaderEpoch
+	return reported.Epoch < stored.LeaderEpoch
 }
 
 // predatesController reports whether tp's state is known to have been written before the controller took over.
@@ -70,44 +118,13 @@ func (c *knownCluster) predatesController(tp model.TopicPartition) bool {
 	if c.facts.Written == nil {
 		return false
 	}
-	writtenAt := c.facts.Written(znode.TopicPartitionStatePath(tp))
-	return 0 < writtenAt && writtenAt < c.facts.Written(znode.ControllerPath)
-}
-
-// servedAsBefore reports whether no broker has heard of tp's latest state, and the replicas that were in sync before
-// all respond. Clients are then unaffected by that state.
-func (c *knownCluster) servedAsBefore(tp model.TopicPartition) bool {
-	if !c.znodes.IsDisputed(tp) {
-		return false
-	}
-
-	reported := c.disputeOf(tp)
-	isAbsent := func(id int32) bool { return c.condition(id) != state.BrokerUp }
-	hasEnoughInSync := len(reported.ISR) >= int(c.minISR.Effective(tp.Topic, c.view.Partition(tp)))
-	return c.areBehind(reported) && reported.Leader != model.NoLeader && hasEnoughInSync &&
-		!slices.ContainsFunc(reported.ISR, isAbsent)
-}
-
-// servedAnyway reports whether the brokers still appear to be serving tp, whatever its state znode says. If that
-// has been rolled back, they must report a leader from a later epoch, and the report must pass isCredible.
-func (c *knownCluster) servedAnyway(tp model.TopicPartition) bool {
-	if c.servedAsBefore(tp) {
-		return true
-	}
-
-	rolledBack := c.rolledBack()
-	i, found := slices.BinarySearchFunc(rolledBack, tp, func(p state.ReportedPartition, tp model.TopicPartition) int {
-		return p.TopicPartition().Compare(tp)
-	})
-	if !found {
-		return false
-	}
-
-	reported := &rolledBack[i]
-	return reported.Leader != model.NoLeader && c.isCredible(reported)
+	writtenAt := c.facts.Written(znode.TopicPartitionStatePath(tp)) // 0 if unknown
+	return writtenAt > 0 && writtenAt < c.facts.Written(znode.ControllerPath)
 }
 
 // missingTopics returns the topics that the brokers serve but ZooKeeper doesn't have.
 func (c *knownCluster) missingTopics() []string {
-	return slices.DeleteFunc(slices.Clone(c.answers().Symptoms.MissingTopics), c.view.KnowsTopic)
+	// A topic may have appeared in ZooKeeper since the brokers were queried.
+	missingWhenQueried := slices.Clone(c.answers().Symptoms.MissingTopics)
+	return slices.DeleteFunc(missingWhenQueried, c.view.KnowsTopic)
 }

@@ -16,11 +16,12 @@ type internalTopic struct {
 	factorSetting string // the name of the broker config that sets the topic's replication factor
 	optional      bool   // many clusters never need the topic
 
-	// Phrases for findings.
-	clientKind            string // the kind of client, in the singular
-	effectOfNoCoordinator string // what happens to clients that have no coordinator
-	effectOfDeletion      string // what happens if the topic is deleted
-	effectOfLostRecords   string // what happens if the topic loses records
+	// clientKind names the topic's clients. It is in the singular, and messages add an "s" for the plural.
+	clientKind string
+
+	effectOfNoCoordinator string // completes "the consumer groups have no coordinator and ..."
+	effectOfDeletion      string // completes "if it is deleted, ..."
+	effectOfLostRecords   string // a complete clause
 }
 
 var internalTopics = map[string]internalTopic{
@@ -44,18 +45,20 @@ var internalTopics = map[string]internalTopic{
 // defaultInternalFactor is Kafka's default replication factor for both internal topics.
 const defaultInternalFactor = 3
 
-// shareOfClients describes the proportion of clients that a number of t's partitions serve, such as "about
-// 20% of the consumer groups".
-func (it internalTopic) shareOfClients(partitions int, t *model.Topic) string {
-	if partitions == t.PartitionCount() {
-		return "all " + it.clientKind + "s"
+// shareOfClients describes the proportion of clients that n of t's partitions serve, such as "about 20% of
+// the consumer groups".
+func (it internalTopic) shareOfClients(n int, t *model.Topic) string {
+	clients := it.clientKind + "s"
+	if n == t.PartitionCount() {
+		return "all " + clients
 	}
-	percent := max(100*partitions/t.PartitionCount(), 1)
-	return fmt.Sprintf("about %d%% of the %ss", percent, it.clientKind)
+	percent := max(100*n/t.PartitionCount(), 1)
+	return fmt.Sprintf("about %d%% of the %s", percent, clients)
 }
 
 // unwritablePartitions returns the partitions of an internal topic that can't accept writes because
-// they have no leader or too few in-sync replicas. Other obstacles have findings of their own.
+// they have no leader or too few in-sync replicas. Other reasons for rejecting writes have findings
+// of their own. It returns nil if the topic isn't internal or is being deleted.
 func (c *knownCluster) unwritablePartitions(topic string) (partitions []int32) {
 	if !model.IsInternalTopic(topic) || c.view.IsQueued(topic) {
 		return nil
