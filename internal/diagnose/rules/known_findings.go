@@ -7,35 +7,27 @@ import (
 	"kstate/internal/util/progress"
 	"kstate/model"
 	"kstate/model/finding"
-	"kstate/model/frame"
 )
 
-// This file runs the rules. The table named all holds one Rule for each kind of finding. A rule may
-// check the whole cluster, each topic, each partition, or a frame of the dashboard. Its checks add
-// their findings to a checkPass, which labels them with the rule that it is running.
+// This file has the methods that return a cluster's findings. Each runs some or all of the rules in the
+// table named all, which has one Rule for each kind of finding. A checkPass collects what their checks report.
 
 // Findings returns the cluster's problems and informational findings, most severe first.
 func (c *knownCluster) Findings() []finding.Finding { return c.FindingsExcept(nil, ByReplica, nil) }
 
-// FindingsExcept is like Findings but skips topics that are known to have no findings. The map
-// argument identifies those topics and is updated for each topic that is checked. Progress is
-// reported to the task as a count of partitions. Both the map and the task may be nil.
+// FindingsExcept is like Findings, but skips the topics that map to true in healthy. For each topic that it
+// checks, it records in healthy whether the topic had no findings. It reports its progress to task as a
+// count of partitions. Both healthy and task may be nil.
 func (c *knownCluster) FindingsExcept(healthy map[string]bool, detail Detail, task *progress.Task) []finding.Finding {
 	task.Set(0, c.view.PartitionCount())
-	pass := c.checkCluster()
-
-	// With ByBroker, a dead broker's finding stands for the findings of its replicas.
-	pass.summarizedBrokers = map[int32]bool{}
+	pass := c.passWithClusterFindings()
 	if detail == ByBroker {
-		for i := range pass.findings {
-			if f := &pass.findings[i]; f.Is(BrokerDown) {
-				pass.summarizedBrokers[*f.Broker] = true
-			}
-		}
+		// A dead broker's finding stands for the findings of its replicas.
+		pass.summarizedBrokers = brokersReportedDown(pass.findings)
 	}
+	pass.findings = slices.Grow(pass.findings, c.estimateFindingCount(detail))
 
-	pass.findings = slices.Grow(pass.findings, c.expectedFindings(detail))
-	checks := c.topicChecks()
+	checks := c.applicableTopicChecks()
 	for t := range c.view.Topics() {
 		if !healthy[t.Name] {
 			countBefore := len(pass.findings)
@@ -49,8 +41,24 @@ func (c *knownCluster) FindingsExcept(healthy map[string]bool, detail Detail, ta
 	return pass.result()
 }
 
-// expectedFindings estimates the number of findings so that a long list can be allocated up front.
-func (c *knownCluster) expectedFindings(detail Detail) int {
+// passWithClusterFindings returns a new checkPass that already contains the cluster-wide findings.
+func (c *knownCluster) passWithClusterFindings() *checkPass {
+	return &checkPass{knownCluster: c, findings: slices.Clone(c.clusterFindings())}
+}
+
+// brokersReportedDown returns the set of brokers that have a BrokerDown finding.
+func brokersReportedDown(findings []finding.Finding) map[int32]bool {
+	down := map[int32]bool{}
+	for i := range findings {
+		if f := &findings[i]; f.Is(BrokerDown) {
+			down[*f.Broker] = true
+		}
+	}
+	return down
+}
+
+// estimateFindingCount estimates the number of findings so that a long list can be allocated up front.
+func (c *knownCluster) estimateFindingCount(detail Detail) int {
 	count := c.view.PreferredReplicaImbalanceCount
 	if detail == ByReplica {
 		count += c.view.ReplicaCounts[model.OfflineReplica]
@@ -70,126 +78,69 @@ func (c *knownCluster) expectedFindings(detail Detail) int {
 	return count + roomForRarerKinds
 }
 
-// FindingsAbout returns the findings about s. It runs the per-topic checks only on s's topic, if
-// any. The exception is the leadership subject, for which it checks every topic.
-func (c *knownCluster) FindingsAbout(s model.Subject) []finding.Finding {
-	if s.Kind == model.LeadershipSubject {
-		return About(c.Findings(), s)
+// FindingsAbout returns the findings about one subject, such as a topic or a broker. It checks only the
+// topics that can matter to the subject.
+func (c *knownCluster) FindingsAbout(subject model.Subject) []finding.Finding {
+	if subject.Kind == model.LeadershipSubject {
+		return About(c.Findings(), subject) // the distribution of leaders depends on every topic
 	}
 
-	pass := c.checkCluster()
-	if t := c.view.Topic(s.Topic); s.Topic != "" && t != nil && t.Known {
-		pass.checkTopic(t, c.topicChecks())
+	pass := c.passWithClusterFindings()
+	if t := c.view.Topic(subject.Topic); subject.Topic != "" && t != nil && t.Known {
+		pass.checkTopic(t, c.applicableTopicChecks())
 	}
-	return About(pass.result(), s)
+	return About(pass.result(), subject)
 }
 
-// FindingsOf runs only the rules of the given kinds, in order, and returns their findings. It
-// ignores Rule.Needs, so the caller must interpret the results with care if the cluster is only
-// partly readable or KRaft has taken it over.
+// ClusterFindings returns the findings from the cluster-wide checks, without running the per-topic
+// ones. The caller must not modify the result.
+func (c *knownCluster) ClusterFindings() []finding.Finding { return c.clusterFindings() }
+
+// FindingsOf runs only the rules of the given kinds, in order, and returns their findings. It runs a rule
+// even if the facts that it needs are unknown for the cluster. So the findings may be false if the cluster is
+// only partly readable, or KRaft has taken it over.
 func (c *knownCluster) FindingsOf(kinds ...Kind) []finding.Finding {
 	pass := &checkPass{knownCluster: c}
 	for _, kind := range kinds {
-		i := slices.IndexFunc(all, func(rule Rule) bool { return rule.Kind == kind })
-		rule := &all[i]
-
-		pass.ruleIndex = i
-		if rule.CheckCluster != nil {
-			rule.CheckCluster(pass)
-		}
-
-		if rule.CheckTopic != nil || rule.CheckPartition != nil {
-			var checks topicChecks
-			checks.addRule(i)
-			for t := range c.view.Topics() {
-				pass.checkTopic(t, checks)
-			}
-		}
+		pass.runWholeRule(slices.IndexFunc(all, func(rule Rule) bool { return rule.Kind == kind }))
 	}
 	return pass.findings
+}
+
+// firstOf runs the rules of the given kinds on the whole cluster and returns their first finding, or nil.
+func (c *knownCluster) firstOf(kinds ...Kind) *finding.Finding {
+	return First(c.FindingsOf(kinds...), kinds...)
 }
 
 // findingsIgnoringDeletion returns the findings that a partition would have if its topic weren't being deleted.
 func (c *knownCluster) findingsIgnoringDeletion(tp model.TopicPartition, p *model.Partition) []finding.Finding {
 	pass := &checkPass{knownCluster: c, includeDeleting: true}
-	for _, i := range c.topicChecks().ofPartition {
+	for _, i := range c.applicableTopicChecks().ofPartition {
 		pass.ruleIndex = i
 		all[i].CheckPartition(pass, tp, p)
 	}
 	return pass.result()
 }
 
-// applies reports whether all the cluster-wide facts required by the rule are known.
-func (c *knownCluster) applies(rule *Rule) bool { return c.knows(rule.needs()) }
-
-// checkFacts returns the reason that one of the given facts is unknown for s, or nil if all are known.
-// If s has no topic, the facts must be known for every topic.
-func checkFacts(known state.Coverage, s model.Subject, facts state.Facts) *state.MissingFacts {
-	if s.Topic == "" {
-		return known.CheckFacts(facts)
+// Reached reports whether f, which was found in an earlier state of the cluster, has been fixed in this
+// one. Unless f's rule has a test of its own, that means that the finding no longer occurs.
+func (c *knownCluster) Reached(f *finding.Finding) bool {
+	rule := Of(f)
+	if rule.IsFixed != nil {
+		return rule.IsFixed(c, f)
 	}
-	return known.CheckTopicFacts(s.Topic, facts)
-}
 
-// checkCluster returns a new checkPass that already contains the cluster-wide findings.
-func (c *knownCluster) checkCluster() *checkPass {
-	return &checkPass{knownCluster: c, findings: slices.Clone(c.clusterFindings())}
-}
-
-// runClusterRules runs the Cluster check of each rule that applies.
-func (c *knownCluster) runClusterRules() []finding.Finding {
-	pass := &checkPass{knownCluster: c}
-	for i := range all {
-		if rule := &all[i]; rule.CheckCluster != nil && c.applies(rule) {
-			pass.ruleIndex = i
-			rule.CheckCluster(pass)
+	// Run the rule only once, however many of its findings the caller asks about.
+	keyOf := func(f *finding.Finding) string { return subjectOf(f) + " " + f.Path }
+	occurs := c.findingKeys[rule.Kind]
+	if occurs == nil {
+		occurs = map[string]bool{}
+		c.findingKeys[rule.Kind] = occurs
+		for _, current := range c.FindingsOf(rule.Kind) {
+			occurs[keyOf(&current)] = true
 		}
 	}
-
-	// If kstate is looking in the wrong place, the other findings mean nothing.
-	if f := First(pass.findings, WrongChroot); f != nil {
-		return []finding.Finding{*f}
-	}
-
-	// A rule's facts may be known for the cluster but missing for the subject of one of its findings.
-	return slices.DeleteFunc(pass.findings, func(f finding.Finding) bool {
-		return checkFacts(c.known, f.About(), Of(&f).needs()) != nil
-	})
-}
-
-// topicChecks holds the indexes in the rule table of the rules that check individual topics and partitions.
-type topicChecks struct{ ofTopic, ofPartition []int }
-
-// addRule adds the topic and partition checks of the rule with index i, if it has any.
-func (t *topicChecks) addRule(i int) {
-	if all[i].CheckTopic != nil {
-		t.ofTopic = append(t.ofTopic, i)
-	}
-	if all[i].CheckPartition != nil {
-		t.ofPartition = append(t.ofPartition, i)
-	}
-}
-
-// topicChecks returns the topic and partition checks of all the rules that apply.
-func (c *knownCluster) topicChecks() (checks topicChecks) {
-	for i := range all {
-		if c.applies(&all[i]) {
-			checks.addRule(i)
-		}
-	}
-	return checks
-}
-
-// runFrameRules runs each rule's Frame check, which detects problems that the znodes alone don't reveal.
-func (c *knownCluster) runFrameRules(shown *frame.Frame) []finding.Finding {
-	pass := &checkPass{knownCluster: c}
-	for i := range all {
-		if rule := &all[i]; rule.CheckFrame != nil {
-			pass.ruleIndex = i
-			rule.CheckFrame(pass, shown)
-		}
-	}
-	return pass.findings
+	return !occurs[keyOf(f)]
 }
 
 // partitionsNotBeingDeleted returns an iterator over the partitions of all topics that aren't being deleted.
@@ -207,31 +158,3 @@ func partitionsNotBeingDeleted(v *model.View) func(yield func(model.TopicPartiti
 		}
 	}
 }
-
-// Reached reports whether f has been resolved in this cluster. It uses the rule's Goal if there is
-// one, and otherwise checks that the finding no longer occurs.
-func (c *knownCluster) Reached(f *finding.Finding) bool {
-	rule := Of(f)
-	if rule.IsFixed != nil {
-		return rule.IsFixed(c, f)
-	}
-
-	// Run the rule only once, however many of its findings the caller asks about.
-	keyOf := func(f *finding.Finding) string { return subjectOf(f) + " " + f.Path }
-	if c.findingKeys[rule.Kind] == nil {
-		c.findingKeys[rule.Kind] = map[string]bool{}
-		for _, current := range c.FindingsOf(rule.Kind) {
-			c.findingKeys[rule.Kind][keyOf(&current)] = true
-		}
-	}
-	return !c.findingKeys[rule.Kind][keyOf(f)]
-}
-
-// firstOf runs the rules of the given kinds on the whole cluster and returns their first finding, or nil.
-func (c *knownCluster) firstOf(kinds ...Kind) *finding.Finding {
-	return First(c.FindingsOf(kinds...), kinds...)
-}
-
-// ClusterFindings returns the findings from the cluster-wide checks, without running the per-topic
-// ones. The caller must not modify the result.
-func (c *knownCluster) ClusterFindings() []finding.Finding { return c.clusterFindings() }
