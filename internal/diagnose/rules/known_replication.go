@@ -11,21 +11,25 @@ import (
 type replicationSummary struct {
 	// synced holds the brokers that share an ISR with another broker.
 	synced map[int32]bool
+
 	// behind counts each broker's replicas that are out of sync although the broker, its log
 	// directory and the leader all work.
 	behind map[int32]int
-	// nobodyInSync is set if no two brokers share an ISR and every live broker is behind.
+
+	// nobodyInSync is set if replication has failed across the cluster: no two brokers share an ISR,
+	// and every live broker has replicas that are out of sync for no known reason.
 	nobodyInSync bool
 }
 
+// measureReplication summarizes the ISRs of all online partitions that aren't being deleted.
 func (c *knownCluster) measureReplication() *replicationSummary {
-	live := c.view.Live()
 	isFaulty := map[int32]bool{}
-	for _, id := range live {
+	for _, id := range c.view.Live() {
 		isFaulty[id] = c.brokerFault(id) != ""
 	}
 
-	summary := &replicationSummary{synced: map[int32]bool{}, behind: map[int32]int{}}
+	sharesISR := map[int32]bool{}
+	unexplainedLags := map[int32]int{}
 	for tp, p := range partitionsNotBeingDeleted(c.view) {
 		if p.Leadership == nil || p.State != model.OnlinePartition {
 			continue
@@ -34,33 +38,48 @@ func (c *knownCluster) measureReplication() *replicationSummary {
 		isr := p.Leadership.ISR
 		if len(isr) > 1 {
 			for _, id := range isr {
-				summary.synced[id] = true
+				sharesISR[id] = true
 			}
 		}
 
-		for _, id := range p.SyncReplicas() {
+		expectedInISR := p.SyncReplicas()
+		for _, id := range expectedInISR {
 			if slices.Contains(isr, id) {
 				continue
 			}
 			hasKnownCause := isFaulty[id] || isFaulty[p.Leader()] ||
 				c.view.OnOfflineDir(id, tp) || c.mayBeOnFailedDir(id, tp)
 			if !hasKnownCause {
-				summary.behind[id]++
+				unexplainedLags[id]++
 			}
 		}
 	}
 
-	someKeepUp := slices.ContainsFunc(live, func(id int32) bool { return summary.behind[id] == 0 })
-	canJudge := !c.view.KRaft && !c.isPastedOutput() && len(live) > 1
-	summary.nobodyInSync = canJudge && len(summary.synced) == 0 && !someKeepUp
-	return summary
+	return &replicationSummary{
+		synced:       sharesISR,
+		behind:       unexplainedLags,
+		nobodyInSync: len(sharesISR) == 0 && c.isEveryBrokerLagging(unexplainedLags),
+	}
 }
 
-// replicationRoot is the Finding.Because value for findings caused by all brokers being out of sync.
+// isEveryBrokerLagging reports whether there are several live brokers and each is known to have a lagging
+// replica. lags holds the number of such replicas by broker.
+func (c *knownCluster) isEveryBrokerLagging(lags map[int32]int) bool {
+	// Under KRaft, ZooKeeper doesn't show which brokers are up. Pasted tool output shows too little as well.
+	if c.view.KRaft || c.isPastedOutput() {
+		return false
+	}
+
+	live := c.view.Live()
+	keepsUp := func(id int32) bool { return lags[id] == 0 }
+	return len(live) > 1 && !slices.ContainsFunc(live, keepsUp)
+}
+
+// replicationRoot identifies a cluster-wide replication failure as the root cause of other findings, in
+// their Because field.
 const replicationRoot = "replication"
 
-// root returns the Finding.Because value that blames a replica's lag on a cluster-wide replication
-// failure. It returns "" unless all brokers are out of sync.
+// root returns replicationRoot if replication has failed across the cluster, and "" otherwise.
 func (s *replicationSummary) root() string {
 	if s.nobodyInSync {
 		return replicationRoot

@@ -6,52 +6,64 @@ import (
 	"kstate/internal/cluster/state"
 )
 
-// This file finds the followers that are themselves the likely reason why their replicas stay out of the
-// ISR. Each gets a single replicationStall instead of one for each leader. See known_stalls.go for the
-// kinds of stalls.
+// This file finds the followers that are themselves the likely reason why their replicas stay out of the ISR.
+//
+// Its input is the stalled replicas: those that made no progress toward the ISR between two queries
+// of the brokers. classifyStall gives each one a kind:
+//
+//   - FollowerNotFetching: the follower gets too few records, or none, from the leader.
+//   - LogNotReplicating: the follower fetches other partitions from the leader, but not this one.
+//   - ISRNotExpanding: the follower has caught up, but the leader doesn't add it to the ISR.
+//
+// Stalled replicas are normally reported per leader, each group as one replicationStall. Those of a slow
+// follower form a single group instead.
 
 // followerSymptoms sums up the observations of one follower's stalled replicas.
 type followerSymptoms struct {
-	leaders       []int32 // of the stalled partitions, with duplicates
-	lacksRecords  bool    // it is behind on some stalled partition
-	fetchesOthers bool    // it keeps fetching other partitions from one of the leaders
-	isGrowing     bool    // a log that is falling behind is still growing
+	leaders []int32 // the leaders of the stalled partitions, with duplicates
+
+	lacksRecords           bool // it is behind on some stalled partition
+	fetchesOtherPartitions bool // it keeps fetching other partitions from one of the leaders
+	fetchesTooSlowly       bool // one of its logs is growing, but still falling behind
 }
 
 // findSlowFollowers returns the followers that appear too slow to keep up. It maps each one to a
 // single replicationStall that covers all the leaders involved.
-//
-// A follower counts as slow if it is replicating but still falling behind. It also counts if it is
-// making no progress fetching from several leaders, because a slow follower receives records in
-// bursts and can appear to have stopped.
 func (c *knownCluster) findSlowFollowers() map[int32]*replicationStall {
 	slow := map[int32]*replicationStall{}
 	for follower, symptoms := range c.symptomsByFollower() {
 		leaders := slices.Compact(slices.Sorted(slices.Values(symptoms.leaders)))
-		seemsStopped := len(leaders) > 1 && !symptoms.fetchesOthers
-		if symptoms.isGrowing || seemsStopped {
-			slow[follower] = &replicationStall{
-				kind:           FollowerNotFetching,
-				connectionEnds: append([]int32{follower}, leaders...),
-				leader:         leaders[0],
-				merelySlow:     symptoms.isGrowing,
-				caughtUp:       !symptoms.lacksRecords,
-			}
+
+		// A slow follower receives records in bursts, so it can appear to have stopped. If it does so
+		// with several leaders, it counts as slow too.
+		seemsStopped := len(leaders) > 1 && !symptoms.fetchesOtherPartitions
+		if !symptoms.fetchesTooSlowly && !seemsStopped {
+			continue
+		}
+
+		slow[follower] = &replicationStall{
+			kind:           FollowerNotFetching,
+			connectionEnds: append([]int32{follower}, leaders...),
+			leader:         leaders[0],
+			merelySlow:     symptoms.fetchesTooSlowly,
+			caughtUp:       !symptoms.lacksRecords,
 		}
 	}
 	return slow
 }
 
-// symptomsByFollower returns the symptoms of each stalled follower. It ignores the replicas that a
-// suspect leader is keeping out of the ISR, because they say nothing about the follower.
+// symptomsByFollower returns the symptoms of each follower that has stalled replicas.
 func (c *knownCluster) symptomsByFollower() map[int32]followerSymptoms {
 	suspectLeaders := c.findSuspectLeaders()
 	byFollower := map[int32]followerSymptoms{}
 
 	for _, stalled := range c.answers().Symptoms.StalledFollowers {
 		stall := c.classifyStall(stalled)
-		if stall == nil || (stall.kind == ISRNotExpanding && suspectLeaders[stall.leader]) {
+		if stall == nil {
 			continue
+		}
+		if stall.kind == ISRNotExpanding && suspectLeaders[stall.leader] {
+			continue // the leader is to blame, so this says nothing about the follower
 		}
 
 		symptoms := byFollower[stalled.Follower]
@@ -59,11 +71,11 @@ func (c *knownCluster) symptomsByFollower() map[int32]followerSymptoms {
 		switch stall.kind {
 		case LogNotReplicating:
 			symptoms.lacksRecords = true
-			symptoms.fetchesOthers = true
+			symptoms.fetchesOtherPartitions = true
 		case FollowerNotFetching:
 			symptoms.lacksRecords = true
 			if c.isLogGrowing(stalled) {
-				symptoms.isGrowing = true
+				symptoms.fetchesTooSlowly = true
 			}
 		}
 		byFollower[stalled.Follower] = symptoms
@@ -77,7 +89,7 @@ func (c *knownCluster) symptomsByFollower() map[int32]followerSymptoms {
 // even if it has stopped fetching.
 func (c *knownCluster) findSuspectLeaders() map[int32]bool {
 	suspects := map[int32]bool{}
-	previousFollower := map[int32]int32{} // by leader
+	lastKeptOut := map[int32]int32{} // by leader, the last follower that it was seen to keep out
 
 	for _, stalled := range c.answers().Symptoms.StalledFollowers {
 		stall := c.classifyStall(stalled)
@@ -85,16 +97,18 @@ func (c *knownCluster) findSuspectLeaders() map[int32]bool {
 			continue
 		}
 
-		previous, found := previousFollower[stall.leader]
-		keepsSeveralOut := found && previous != stalled.Follower
-		if c.isLogGrowing(stalled) || keepsSeveralOut {
+		last, found := lastKeptOut[stall.leader]
+		keepsSeveralOut := found && last != stalled.Follower
+		followerIsFetching := c.isLogGrowing(stalled)
+		if keepsSeveralOut || followerIsFetching {
 			suspects[stall.leader] = true
 		}
-		previousFollower[stall.leader] = stalled.Follower
+		lastKeptOut[stall.leader] = stalled.Follower
 	}
 	return suspects
 }
 
+// isLogGrowing reports whether the stalled replica's log grew between the two queries.
 func (c *knownCluster) isLogGrowing(stalled state.StalledFollower) bool {
 	log, _ := c.answers().Log(stalled.Follower, stalled.TopicPartition())
 	return log.Growth > 0

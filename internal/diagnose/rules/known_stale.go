@@ -9,37 +9,55 @@ import (
 	"kstate/model/znode"
 )
 
-// This file examines stale brokers. A broker is "stale" if the metadata that it gave kstate differs from
-// the znodes, which means that it has missed requests from the controller. It may merely be busy, it may be
-// cut off, or the controller may be reaching no broker at all.
+// This file examines stale brokers. kstate queries each broker for its metadata, and c.znodes holds the
+// result of comparing it with ZooKeeper. A broker is stale if it has missed requests from the controller,
+// which shows in two ways:
+//
+//   - It names the wrong controller (OtherController).
+//   - It reports partitions differently from their state znodes, or not at all (StaleOn).
+//
+// Such a broker may merely be busy, it may be cut off, or the controller may be reaching no broker at all.
 
-// isStale reports whether a broker has stale metadata. Naming the wrong controller normally counts
-// as stale, with two exceptions. It doesn't count if the real controller is known to be broken, or
-// if kstate itself is the controller and is idle or paused.
+// isStale reports whether a broker has stale metadata.
 func (c *knownCluster) isStale(id int32) bool {
 	_, namesWrongController := c.znodes.OtherController(id)
-	if namesWrongController && c.znodes.StaleOn(id) == nil {
-		return c.controllerTrouble() == "" && !c.znodes.Timing().Supervised
+	onlyControllerIsWrong := namesWrongController && c.znodes.StaleOn(id) == nil
+	if !onlyControllerIsWrong {
+		return c.znodes.IsStale(id)
 	}
-	return c.znodes.IsStale(id)
+
+	// A broker can't be expected to have heard of a controller that isn't working.
+	controllerIsBroken := c.controllerTrouble() != ""
+	controllerIsSuspended := c.znodes.Timing().Supervised // kstate is the controller, and is idle or paused
+	return !controllerIsBroken && !controllerIsSuspended
 }
 
 // BusyFor is how long a healthy broker may take to work through the controller's requests.
 const BusyFor = 30 * time.Second
 
+// BusyBrokers returns the brokers whose metadata may be stale only because they are busy. The
+// result can change over time even if the cluster doesn't.
+func (c *knownCluster) BusyBrokers() []int32 {
+	return slices.DeleteFunc(c.answers().IDs(), func(id int32) bool { return !c.mayBeBusy(id) })
+}
+
 // mayBeBusy reports whether a broker with stale metadata may simply be catching up. It returns true
 // only if all the changes that the broker has missed are more recent than BusyFor.
 func (c *knownCluster) mayBeBusy(id int32) bool {
-	if c.facts.Written == nil || !c.isStale(id) {
+	writtenAt := c.facts.Written // nil if the znodes' modification times are unknown
+	if writtenAt == nil || !c.isStale(id) {
 		return false
 	}
-	if slices.Contains(c.facts.LongStale, id) || c.missedReturnRoot(id) != "" {
-		return false
+	if slices.Contains(c.facts.LongStale, id) {
+		return false // the dashboard has seen it stay stale for BusyFor
+	}
+	if c.missedReturnRoot(id) != "" {
+		return false // the controller has failed to handle its restart
 	}
 
 	// A broker can't have heard of a change before it registered, so count from the later of the two.
 	isRecent := func(path string) bool {
-		age, known := c.znodes.Age(max(c.facts.Written(path), c.znodes.RegisteredAt(id)))
+		age, known := c.znodes.Age(max(writtenAt(path), c.znodes.RegisteredAt(id)))
 		return known && age < BusyFor
 	}
 
@@ -55,10 +73,16 @@ func (c *knownCluster) mayBeBusy(id int32) bool {
 	return true
 }
 
-// BusyBrokers returns the brokers whose metadata may be stale only because they are busy. The
-// result can change over time even if the cluster doesn't.
-func (c *knownCluster) BusyBrokers() []int32 {
-	return slices.DeleteFunc(c.answers().IDs(), func(id int32) bool { return !c.mayBeBusy(id) })
+// mayAwaitState reports whether the brokers' version of a partition may differ from its state znode only
+// because they have yet to apply the controller's latest update.
+func (c *knownCluster) mayAwaitState(reported *state.ReportedPartition) bool {
+	tp := reported.TopicPartition()
+	inZnode := c.view.Leadership(tp)
+
+	missedNewEpoch := reported.Missing || reported.Epoch < inZnode.LeaderEpoch
+	// The ISR is all that can change within a leader epoch.
+	missedISRChange := reported.Epoch == inZnode.LeaderEpoch && reported.Leader == inZnode.Leader
+	return (missedNewEpoch || missedISRChange) && c.mayBeInTransit(tp)
 }
 
 // mayBeInTransit reports whether the controller wrote tp's state less than BusyFor ago, so that
@@ -74,55 +98,43 @@ func (c *knownCluster) mayBeInTransit(tp model.TopicPartition) bool {
 	return known && age < BusyFor
 }
 
-// mayAwaitState reports whether the brokers may disagree with a state znode only because they have yet to apply it.
-func (c *knownCluster) mayAwaitState(reported *state.ReportedPartition) bool {
-	tp := reported.TopicPartition()
-	written := c.view.Leadership(tp)
-
-	// Only a change of the ISR keeps the leader epoch.
-	isBehind := reported.Missing || reported.Epoch < written.LeaderEpoch
-	hasOlderISR := reported.Epoch == written.LeaderEpoch && reported.Leader == written.Leader
-	return (isBehind || hasOlderISR) && c.mayBeInTransit(tp)
-}
-
-// staleReportedUnder returns the ID of the broker under which the given broker's stale metadata is
-// reported. This is normally the same broker. However, if all brokers disagree with ZooKeeper about
-// the controller, a single broker's finding covers them all.
+// staleReportedUnder returns the broker whose finding reports the given broker's stale metadata. That
+// is normally the broker itself. But if no broker has heard from the controller, the stale ones share a
+// single finding: the controller's if it is among them, and otherwise the first one's.
 func (c *knownCluster) staleReportedUnder(id int32) int32 {
-	group := slices.DeleteFunc(c.brokersIfAllIgnoreController(), func(id int32) bool { return !c.isStale(id) })
-	if !slices.Contains(group, id) {
+	sharing := slices.DeleteFunc(c.brokersIfAllIgnoreController(), func(id int32) bool { return !c.isStale(id) })
+	if !slices.Contains(sharing, id) {
 		return id
 	}
-	if controller := c.controllerStatus().ID; slices.Contains(group, controller) {
+	if controller := c.controllerStatus().ID; slices.Contains(sharing, controller) {
 		return controller
 	}
-	return group[0]
+	return sharing[0]
 }
 
-// brokersIfAllIgnoreController returns the IDs of the responding brokers if none of them has heard from the
-// controller. Otherwise it returns nil. At least two must name another controller, unless the
-// controller itself does. A broker that has heard nothing since it started names no controller, so
-// it is included but not counted.
-func (c *knownCluster) brokersIfAllIgnoreController() (ids []int32) {
-	var namingAnother []int32
+// brokersIfAllIgnoreController returns the responding brokers if it appears that none of them has heard
+// from the controller. Otherwise it returns nil.
+func (c *knownCluster) brokersIfAllIgnoreController() []int32 {
+	var unaware []int32     // the brokers that haven't heard from the controller
+	var misinformed []int32 // those of them that name another controller
 	for _, id := range c.answers().IDs() {
-		_, namesAnother := c.znodes.OtherController(id)
+		_, namesWrongController := c.znodes.OtherController(id)
 		switch {
-		case namesAnother:
-			namingAnother = append(namingAnother, id)
-			ids = append(ids, id)
+		case namesWrongController:
+			unaware = append(unaware, id)
+			misinformed = append(misinformed, id)
 		case c.knowsNoPartition(id):
-			ids = append(ids, id)
+			unaware = append(unaware, id) // it has heard nothing since it started, so it names no controller
 		case c.answer(id) != nil && c.answers().HasAnswered(id):
 			return nil // this broker has heard from the controller
 		}
 	}
 
-	// A single broker that names another controller may simply be cut off.
-	if len(namingAnother) < 2 && !slices.Contains(namingAnother, c.controllerStatus().ID) {
-		return nil
+	// A single misinformed broker may simply be cut off, unless it is the controller itself.
+	if len(misinformed) >= 2 || slices.Contains(misinformed, c.controllerStatus().ID) {
+		return unaware
 	}
-	return ids
+	return nil
 }
 
 // knowsNoPartition reports whether the broker's metadata is missing its partitions, which suggests
@@ -133,30 +145,32 @@ func (c *knownCluster) knowsNoPartition(id int32) bool {
 		return false
 	}
 
-	// If kstate queried only a sample of the topics, it can't expect all partitions to be listed.
-	allAreStale := len(stale) >= c.view.Hosts(id) || c.answers().Sampled
-	knowsSome := slices.ContainsFunc(stale, func(p state.ReportedPartition) bool { return !p.Missing })
-	return allAreStale && !knowsSome
-}
-
-// othersCanTakeOver reports whether stopping a broker would hand its work to replicas that hear from
-// the controller. It returns false if the broker shares no ISR, because nothing would be handed
-// over. It also returns false for the controller, whose successor would need new connections to all
-// brokers.
-func (c *knownCluster) othersCanTakeOver(id int32) bool {
-	if id == c.controllerStatus().ID {
+	isKnownToBroker := func(p state.ReportedPartition) bool { return !p.Missing }
+	if slices.ContainsFunc(stale, isKnownToBroker) {
 		return false
 	}
 
-	successors := map[int32]bool{}
+	// If kstate queried only a sample of the topics, it can't expect all partitions to be listed.
+	replicaCount := c.view.Hosts(id)
+	return len(stale) >= replicaCount || c.answers().Sampled
+}
+
+// othersCanTakeOver reports whether stopping a broker would hand its work to brokers that hear from
+// the controller. It returns false if the broker shares no ISR, because nothing would be handed over.
+func (c *knownCluster) othersCanTakeOver(id int32) bool {
+	if id == c.controllerStatus().ID {
+		return false // the next controller would need new connections to all brokers
+	}
+
+	isrPeers := map[int32]bool{}
 	for _, p := range partitionsNotBeingDeleted(c.view) {
 		if p.IsOnline() && slices.Contains(p.ISR(), id) {
 			for _, member := range p.ISR() {
-				successors[member] = true
+				isrPeers[member] = true
 			}
 		}
 	}
-	delete(successors, id)
+	delete(isrPeers, id)
 
-	return len(successors) > 0 && !slices.ContainsFunc(sortedKeys(successors), c.znodes.IsStale)
+	return len(isrPeers) > 0 && !slices.ContainsFunc(sortedKeys(isrPeers), c.znodes.IsStale)
 }

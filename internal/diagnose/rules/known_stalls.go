@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -12,7 +13,8 @@ import (
 //
 // kstate measures the logs of out-of-sync followers twice, and records a state.StalledFollower for
 // each replica that makes no progress toward the ISR. One bad connection can stall thousands of
-// replicas, so findStalls groups them by their likely cause, and each group becomes one finding:
+// replicas, so findStalls groups them by their likely cause. Each group is called a stall and becomes
+// one finding, of one of these kinds:
 //
 //   - FollowerNotFetching: the follower gets too few records, or none, from a leader.
 //   - LogNotReplicating: the follower fetches some of a leader's partitions, but not these.
@@ -25,17 +27,19 @@ import (
 type replicationStall struct {
 	kind Kind // FollowerNotFetching, LogNotReplicating or ISRNotExpanding
 
-	// connectionEnds lists the brokers at the ends of the suspect connection, starting with the one that opens
-	// it. For ISRNotExpanding, these are the leader and, if it sends its ISR updates to another
-	// broker, the controller. For the other kinds, they are the follower and its leaders.
+	// connectionEnds lists the brokers at the ends of the suspect connection, starting with the one that opens it:
+	//
+	//	FollowerNotFetching: the follower, then one or more leaders
+	//	LogNotReplicating:   the follower, then the leader
+	//	ISRNotExpanding:     the leader, then the controller if that is another broker and gets the ISR updates
 	connectionEnds []int32
 
 	leader     int32 // the first leader, if there are several
 	followers  []int32
 	partitions []model.TopicPartition
 
-	// These describe a stall from findSlowFollowers. At most one of them is set.
-	merelySlow bool // one of the follower's logs is growing, so the follower is merely slow
+	// Only findSlowFollowers sets these, and never both.
+	merelySlow bool // one of the follower's logs is growing, so it hasn't stopped fetching
 	caughtUp   bool // the follower has all records, so leaders that can't update an ISR would look the same
 }
 
@@ -47,7 +51,7 @@ func (s *replicationStall) leaders() []int32 {
 	return []int32{s.leader}
 }
 
-// root returns the Finding.Because value for findings that s causes, or "" if s is nil.
+// root returns the ID by which other findings name s as their root cause, or "" if s is nil.
 func (s *replicationStall) root() string {
 	if s == nil {
 		return ""
@@ -55,12 +59,12 @@ func (s *replicationStall) root() string {
 	return stallRoot(s.kind, s.connectionEnds)
 }
 
-// stallRoot returns the Finding.Because value for a replication stall of the given kind between the
-// given brokers. The value ends with the ID of the broker that the finding is about, as other
-// Finding.Because values do.
+// stallRoot returns the root cause ID (see Finding.Because) for a stall with the given kind and
+// connectionEnds. Like other such IDs, it ends with the broker that the finding is about.
 func stallRoot(kind Kind, ends []int32) string {
 	if kind == ISRNotExpanding {
-		return rootOf(kind, ends[0])
+		leader := ends[0]
+		return rootOf(kind, leader)
 	}
 	follower, leader := ends[0], ends[1]
 	return fmt.Sprintf("%s:%d:%d", kind, leader, follower)
@@ -69,24 +73,8 @@ func stallRoot(kind Kind, ends []int32) string {
 // replicationStalls holds a cluster's stalls and two indexes of them.
 type replicationStalls struct {
 	list      []*replicationStall
-	byRoot    map[string]*replicationStall // keyed by replicationStall.root
+	byRoot    map[string]*replicationStall
 	byReplica map[model.Replica]*replicationStall
-}
-
-// add records that a replica is affected by the given stall. If an earlier stall has the same
-// cause, the replica joins that one instead.
-func (s *replicationStalls) add(replica model.Replica, stall *replicationStall) {
-	root := stall.root()
-	if earlier := s.byRoot[root]; earlier != nil {
-		stall = earlier
-	} else {
-		s.byRoot[root] = stall
-		s.list = append(s.list, stall)
-	}
-
-	stall.followers = model.Distinct(append(stall.followers, replica.Broker))
-	stall.partitions = append(stall.partitions, replica.TopicPartition)
-	s.byReplica[replica] = stall
 }
 
 // findStalls groups the stalled replicas by their likely cause.
@@ -121,13 +109,29 @@ func (c *knownCluster) findStalls() replicationStalls {
 	return stalls
 }
 
+// add records that a replica is affected by the given stall. If an earlier stall has the same
+// cause, the replica joins that one instead.
+func (s *replicationStalls) add(replica model.Replica, stall *replicationStall) {
+	causeID := stall.root()
+	if earlier := s.byRoot[causeID]; earlier != nil {
+		stall = earlier
+	} else {
+		s.byRoot[causeID] = stall
+		s.list = append(s.list, stall)
+	}
+
+	stall.followers = model.Distinct(append(stall.followers, replica.Broker))
+	stall.partitions = append(stall.partitions, replica.TopicPartition)
+	s.byReplica[replica] = stall
+}
+
 // classifyStall returns a new stall that accounts for a follower's lack of progress, without any
 // followers or partitions yet. It returns nil if the observation is out of date or something else
 // may explain it.
 func (c *knownCluster) classifyStall(stalled state.StalledFollower) *replicationStall {
 	tp, follower := stalled.TopicPartition(), stalled.Follower
 	if !c.znodes.IsCurrent(stalled.Observed) || c.znodes.IsDisputed(tp) {
-		return nil
+		return nil // the partition has changed since, or all brokers disagree with its state znode
 	}
 	p := c.view.Partition(tp)
 	if c.mayLagForOtherReason(tp, p, follower) {
@@ -135,17 +139,23 @@ func (c *knownCluster) classifyStall(stalled state.StalledFollower) *replication
 	}
 
 	leader := p.Leader()
-	if stalled.Kind == state.FetchesOthers {
+	switch stalled.Kind {
+	case state.CaughtUp:
+		return c.isrUpdateStall(leader)
+	case state.FetchesOthers:
 		return &replicationStall{kind: LogNotReplicating, connectionEnds: []int32{follower, leader}, leader: leader}
-	}
-	if stalled.Kind != state.CaughtUp {
+	default:
 		return &replicationStall{kind: FollowerNotFetching, connectionEnds: []int32{follower, leader}, leader: leader}
 	}
+}
 
-	// The follower has caught up, so what is missing is the leader's update of the ISR.
+// isrUpdateStall returns a new stall for a leader that doesn't add a caught-up follower to the ISR. It
+// returns nil if the controller may be the reason.
+func (c *knownCluster) isrUpdateStall(leader int32) *replicationStall {
 	if c.controllerMayDelayISRUpdates() {
 		return nil
 	}
+
 	ends := []int32{leader}
 	controller := c.controllerStatus().ID
 	if leader != controller && c.view.IsLive(controller) && c.protocol().AlterPartition() {
@@ -158,12 +168,13 @@ func (c *knownCluster) classifyStall(stalled state.StalledFollower) *replication
 // kstate lacks the information to rule out.
 func (c *knownCluster) mayLagForOtherReason(tp model.TopicPartition, p *model.Partition, follower int32) bool {
 	leader := p.Leader()
-	return c.obstacleOf(tp, p, follower).kind != "" ||
-		c.answer(follower) == nil ||
-		c.answer(leader) == nil ||
-		c.brokerFault(leader) != "" ||
-		c.awaitsRole(follower, tp) ||
-		c.mayHaveUnseenThrottle(tp.Topic)
+	if c.obstacleOf(tp, p, follower).kind != "" {
+		return true // for example a faulty broker, a failed disk or a throttle
+	}
+	if c.answer(follower) == nil || c.answer(leader) == nil {
+		return true // one of them wasn't queried, or has stopped or restarted since
+	}
+	return c.brokerFault(leader) != "" || c.awaitsRole(follower, tp) || c.mayHaveUnseenThrottle(tp.Topic)
 }
 
 // controllerMayDelayISRUpdates reports whether the controller is in trouble, or is busy with work
@@ -197,7 +208,10 @@ func (c *knownCluster) firstStall(follower int32) *replicationStall {
 	return nil
 }
 
-// describeStall returns the two parts of the text of a stall's finding.
+// describeStall returns the headline of a stall's finding, and the details that follow it. For example:
+//
+//	headline: broker 3 is fetching too slowly from broker 1
+//	details:  it is falling further behind on orders-0
 func (c *knownCluster) describeStall(stall *replicationStall) (headline, details string) {
 	followers := model.NameBrokers(stall.followers)
 	leaders := model.NameBrokers(stall.leaders())
@@ -223,13 +237,21 @@ func (c *knownCluster) describeStall(stall *replicationStall) (headline, details
 
 	default: // ISRNotExpanding
 		headline = fmt.Sprintf("broker %d is not adding %s to the ISR", stall.leader, followers)
-		details = fmt.Sprintf("%s %s caught up on %s", followers, singularOrPlural(stall.followers, "has", "have"), partitions)
-		if stall.leader != c.controllerStatus().ID {
-			details += ", so the leader may be cut off from " + c.isrWriter()
-		}
-		details += "; with no writes, a follower that isn't fetching would look the same"
+		details = c.describeMissingISRUpdate(stall)
 	}
 	return headline, details
+}
+
+// describeMissingISRUpdate returns the details for a stall of the kind ISRNotExpanding.
+func (c *knownCluster) describeMissingISRUpdate(stall *replicationStall) string {
+	const caveat = "with no writes, a follower that isn't fetching would look the same"
+	observation := text.Pluralf(len(stall.followers), "%s has caught up on %s", "%s have caught up on %s",
+		model.NameBrokers(stall.followers), NamePartitions(stall.partitions))
+
+	if stall.leader == c.controllerStatus().ID {
+		return fmt.Sprintf("%s; %s", observation, caveat)
+	}
+	return fmt.Sprintf("%s, so the leader may be cut off from %s; %s", observation, c.isrWriter(), caveat)
 }
 
 // isrWriter describes where leaders send ISR updates, which is either the controller or ZooKeeper,
