@@ -8,36 +8,11 @@ import (
 	"kstate/model/finding"
 )
 
-// onlineReplicas returns tp's replicas that are online, without duplicates.
-func (c *knownCluster) onlineReplicas(tp model.TopicPartition) []int32 {
-	replicas := model.Distinct(c.view.Assignment(tp).Replicas)
-	return slices.DeleteFunc(replicas, func(id int32) bool { return !c.view.IsReplicaOnline(id, tp, false) })
-}
+// This file tells whether a replica is online and, if it isn't, why. A replica is offline if its broker
+// is down or shutting down, or if its log directory has failed.
 
-// inSyncIsUp reports whether tp has an online replica that could lead without losing records. If it
-// does, kstate never advises an unclean election.
-func (c *knownCluster) inSyncIsUp(tp model.TopicPartition) bool {
-	candidates := c.cleanCandidates(c.view.Partition(tp))
-	return slices.ContainsFunc(candidates, func(id int32) bool { return c.view.IsReplicaOnline(id, tp, false) })
-}
-
-// mayBeUnclean reports whether unclean election is enabled for the topic or its setting is unknown.
-func (c *knownCluster) mayBeUnclean(topic string) bool {
-	setting := c.znodes.Setting(model.UncleanSetting, topic, c.controllerStatus().ID)
-	return model.IsOn(setting.Value) || setting.Missing != nil
-}
-
-// downOf returns the brokers in ids that are down, sorted and without duplicates.
-func (c *knownCluster) downOf(ids []int32) []int32 {
-	down := slices.DeleteFunc(model.Distinct(ids), func(id int32) bool {
-		return id < 0 || c.view.IsLiveOrShuttingDown(id)
-	})
-	slices.Sort(down)
-	return down
-}
-
-// offlineReason returns the Cause.Kind value that explains why the broker's replica of tp is offline, or
-// "" if it is online.
+// offlineReason returns why the broker's replica of tp is offline, as a value for Cause.Kind. It
+// returns "" if the replica is online.
 func (c *knownCluster) offlineReason(id int32, tp model.TopicPartition) string {
 	switch {
 	case !c.view.IsLiveOrShuttingDown(id):
@@ -50,46 +25,90 @@ func (c *knownCluster) offlineReason(id int32, tp model.TopicPartition) string {
 	return ""
 }
 
-// offlineCause returns the cause for a broker's offline replicas, given the kind of outage. The last
-// item in its evidence shows the outage itself.
-func (c *knownCluster) offlineCause(outage string, id int32) finding.Cause {
-	cause := finding.Cause{
-		Kind:      outage,
-		Text:      c.describeDown(id),
-		Blocking:  true,
-		BlockedBy: []string{downBrokerRoot(id)},
-		Evidence:  []finding.Evidence{c.brokerEvidence(id)},
-	}
-
-	switch outage {
-	case BrokerNotRegistered:
-		if c.hasUnparsableRegistration(id) {
-			cause.Evidence = []finding.Evidence{c.registrationEvidence(id, nil)}
-		}
-	case OfflineLogDir:
-		cause.Text = fmt.Sprintf("broker %d has a failed log directory", id)
-		cause.BlockedBy = []string{logDirRoot(id)}
-		cause.Evidence = append(cause.Evidence, c.logDirEvidence(id))
-	case BrokerShuttingDown:
-		cause.Text = fmt.Sprintf("broker %d is shutting down", id)
-		cause.Evidence = append(cause.Evidence, memoryEvidence("broker %d requested a controlled shutdown", id))
-	}
-	return cause
+// onlineReplicas returns tp's replicas that are online, without duplicates.
+func (c *knownCluster) onlineReplicas(tp model.TopicPartition) []int32 {
+	replicas := model.Distinct(c.view.Assignment(tp).Replicas)
+	return slices.DeleteFunc(replicas, func(id int32) bool { return c.offlineReason(id, tp) != "" })
 }
 
-// offlineEvidence returns the blockers and evidence for tp's offline replicas on the given brokers. It
-// skips replicas that are online.
+// inSyncIsUp reports whether tp has an online replica that could lead without losing records. If it
+// does, kstate never advises an unclean election.
+func (c *knownCluster) inSyncIsUp(tp model.TopicPartition) bool {
+	candidates := c.cleanCandidates(c.view.Partition(tp))
+	return slices.ContainsFunc(candidates, func(id int32) bool { return c.offlineReason(id, tp) == "" })
+}
+
+// mayBeUnclean reports whether unclean leader election is enabled for the topic, or may be.
+func (c *knownCluster) mayBeUnclean(topic string) bool {
+	setting := c.znodes.Setting(model.UncleanSetting, topic, c.controllerStatus().ID)
+	isUnknown := setting.Missing != nil
+	return model.IsOn(setting.Value) || isUnknown
+}
+
+// downOf returns the brokers in ids that are down, sorted and without duplicates. It skips negative
+// IDs, which can't be a broker's.
+func (c *knownCluster) downOf(ids []int32) []int32 {
+	down := slices.DeleteFunc(model.Distinct(ids), func(id int32) bool {
+		return id < 0 || c.view.IsLiveOrShuttingDown(id)
+	})
+	slices.Sort(down)
+	return down
+}
+
+// offlineCause explains why a broker's replicas are offline, given a reason from offlineReason. The
+// cause's evidence is never empty, and its last item shows the reason itself.
+//
+// Its BlockedBy field holds the ID of the root cause, which is the broker or its log directory.
+func (c *knownCluster) offlineCause(reason string, id int32) finding.Cause {
+	switch reason {
+	case OfflineLogDir:
+		return finding.Cause{
+			Kind:      reason,
+			Text:      fmt.Sprintf("broker %d has a failed log directory", id),
+			Blocking:  true,
+			BlockedBy: []string{logDirRoot(id)},
+			Evidence:  []finding.Evidence{c.brokerEvidence(id), c.logDirEvidence(id)},
+		}
+
+	case BrokerShuttingDown:
+		request := memoryEvidence("broker %d requested a controlled shutdown", id)
+		return finding.Cause{
+			Kind:      reason,
+			Text:      fmt.Sprintf("broker %d is shutting down", id),
+			Blocking:  true,
+			BlockedBy: []string{downBrokerRoot(id)},
+			Evidence:  []finding.Evidence{c.brokerEvidence(id), request},
+		}
+
+	default:
+		evidence := c.brokerEvidence(id)
+		if reason == BrokerNotRegistered && c.hasUnparsableRegistration(id) {
+			evidence = c.registrationEvidence(id, nil)
+		}
+		return finding.Cause{
+			Kind:      reason,
+			Text:      c.describeDown(id),
+			Blocking:  true,
+			BlockedBy: []string{downBrokerRoot(id)},
+			Evidence:  []finding.Evidence{evidence},
+		}
+	}
+}
+
+// offlineEvidence returns the root cause and one item of evidence for each of the given brokers whose
+// replica of tp is offline.
 func (c *knownCluster) offlineEvidence(tp model.TopicPartition, ids []int32) (blockedBy []string, evidence []finding.Evidence) {
 	for i, id := range ids {
-		outage := c.offlineReason(id, tp)
+		reason := c.offlineReason(id, tp)
 		isDuplicate := slices.Contains(ids[:i], id)
-		if outage == "" || isDuplicate {
+		if reason == "" || isDuplicate {
 			continue
 		}
 
-		cause := c.offlineCause(outage, id)
+		cause := c.offlineCause(reason, id)
 		blockedBy = append(blockedBy, cause.BlockedBy...)
-		evidence = append(evidence, cause.Evidence[len(cause.Evidence)-1])
+		evidenceOfReason := cause.Evidence[len(cause.Evidence)-1]
+		evidence = append(evidence, evidenceOfReason)
 	}
 	return blockedBy, evidence
 }

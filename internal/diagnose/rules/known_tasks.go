@@ -1,35 +1,33 @@
 package rules
 
 import (
-	"fmt"
-	"slices"
-
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/finding"
 )
 
 // This file answers questions about tasks. A task is a piece of work that the znodes show to be pending for
-// the controller, such as a topic deletion.
+// the controller, such as a topic deletion. Together, the tasks form the controller's backlog.
 
-// taskOf returns the pending controller task that f is about, as given by Rule.PendingTask. It returns zero
-// values if f's rule has no Task.
-func (c *knownCluster) taskOf(f *finding.Finding) (id state.TaskID, inProgress string) {
-	if task := Of(f).PendingTask; task != nil {
-		return task(c, f)
+// taskOf returns the task that would resolve f, and the text to show instead of f's while that task is
+// in progress. It returns zero values if f's rule has no PendingTask.
+func (c *knownCluster) taskOf(f *finding.Finding) (id state.TaskID, inProgressText string) {
+	rule := Of(f)
+	if rule.PendingTask == nil {
+		return state.TaskID{}, ""
 	}
-	return state.TaskID{}, ""
+	return rule.PendingTask(c, f)
 }
 
-// statusOf returns the status of a task in the backlog, which is the controller's pending work
-// according to ZooKeeper.
+// statusOf returns the status of a task in the backlog.
 func (c *knownCluster) statusOf(id state.TaskID) state.TaskStatus {
 	return c.znodes.Backlog().Status(id)
 }
 
 // tasks returns the tasks in the backlog that have one of the given statuses.
-func (c *knownCluster) tasks(status ...state.TaskStatus) []state.Task {
-	return c.znodes.Backlog().Tasks(status...)
+func (c *knownCluster) tasks(statuses ...state.TaskStatus) []state.Task {
+	return c.znodes.Backlog().Tasks(statuses...)
 }
 
 // whyOverdue describes the possible reasons that a task is overdue.
@@ -38,15 +36,25 @@ func (c *knownCluster) whyOverdue(task state.Task) string {
 		return "the controller is doing other work, so it is either far behind or has missed this"
 	}
 
-	// The task is a deletion. A host that is in sync with no other broker may be the one it waits for.
-	replication := c.replication()
-	suspects := slices.DeleteFunc(c.topicHosts(task.Topic), func(id int32) bool {
-		return replication.synced[id] || replication.behind[id] == 0
-	})
-	remark := ""
-	if len(suspects) > 0 {
-		remark = fmt.Sprintf(" (%s %s not in sync with any other broker)", model.NameBrokers(suspects), isOrAre(len(suspects)))
+	// Only a topic deletion waits for brokers. One that is cut off from the others may be holding it up.
+	suspects := c.hostsInSyncWithNobody(task.Topic)
+	if len(suspects) == 0 {
+		return "it has started and is waiting either for a broker to delete its replicas or for the controller"
 	}
-	return "it has started and is waiting either for a broker to delete its replicas" + remark +
-		" or for the controller"
+	return text.Pluralf(len(suspects),
+		"it has started and is waiting either for a broker to delete its replicas (%s is not in sync with any other broker) or for the controller",
+		"it has started and is waiting either for a broker to delete its replicas (%s are not in sync with any other broker) or for the controller",
+		model.NameBrokers(suspects))
+}
+
+// hostsInSyncWithNobody returns the brokers with a replica of the topic that share no ISR with another
+// broker, and that lag on some partition for no known reason.
+func (c *knownCluster) hostsInSyncWithNobody(topic string) (ids []int32) {
+	replication := c.replication()
+	for _, id := range c.topicHosts(topic) {
+		if !replication.synced[id] && replication.behind[id] > 0 {
+			ids = append(ids, id)
+		}
+	}
+	return ids
 }

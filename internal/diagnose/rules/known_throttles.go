@@ -15,14 +15,18 @@ import (
 	"kstate/model/znode"
 )
 
-// This file finds the throttles that apply to a replica. Package throttle describes their configs.
+// This file finds the replication throttles that apply to a replica. A throttle has a side, leader or
+// follower, and takes effect only if two configs are set for that side:
+//
+//   - The topic lists the replica, as in follower.replication.throttled.replicas=0:1,1:2.
+//   - The broker has a rate, as in follower.replication.throttled.rate=1048576.
 
 // A rateLimit is a replication throttle on one broker. Kafka: ReplicationQuotaManager.
 type rateLimit struct {
 	side   throttle.Side
 	broker int32
 	rate   int64  // in bytes per second
-	path   string // of the config znode that sets the rate
+	path   string // the config znode that sets the rate
 
 	// mayBeIgnored is set if the rate is the cluster-wide default and the brokers may be too old to
 	// honour such a default.
@@ -32,17 +36,19 @@ type rateLimit struct {
 // key returns the name of the broker config that sets the rate.
 func (l rateLimit) key() string { return l.side.RateKey() }
 
+// String returns a clause such as "broker 1 sends at most 1024 bytes per second (leader.replication.throttled.rate)".
 func (l rateLimit) String() string {
-	verb := "copies"
+	var clause string
 	if l.side == throttle.Leader {
-		verb = "sends"
+		clause = fmt.Sprintf("broker %d sends at most %d bytes per second (%s)", l.broker, l.rate, l.key())
+	} else {
+		clause = fmt.Sprintf("broker %d copies at most %d bytes per second (%s)", l.broker, l.rate, l.key())
 	}
 
-	text := fmt.Sprintf("broker %d %s at most %d bytes per second (%s)", l.broker, verb, l.rate, l.key())
 	if l.mayBeIgnored {
-		text += " if it honours a cluster-wide rate, as Kafka 3.9 and later do"
+		return clause + " if it honours a cluster-wide rate, as Kafka 3.9 and later do"
 	}
-	return text
+	return clause
 }
 
 // rateLimits returns the throttles that limit replication of tp from leader to followers, lowest
@@ -69,6 +75,19 @@ func (c *knownCluster) rateLimits(tp model.TopicPartition, leader int32, followe
 
 func compareRates(a, b rateLimit) int { return cmp.Compare(a.rate, b.rate) }
 
+// rateLimitsInSync returns the throttles that can slow down a follower even while it is in the ISR.
+// Only follower-side throttles can do so. A follower throttles itself until it sees that it has no
+// lag, and starts again at every new leader epoch, such as when a reassignment ends.
+// Kafka: ReplicaFetcherThread.shouldFollowerThrottle.
+func (c *knownCluster) rateLimitsInSync(tp model.TopicPartition, follower int32) (limits []rateLimit) {
+	for _, limit := range c.rateLimits(tp, c.view.Partition(tp).Leader(), follower) {
+		if limit.side == throttle.Follower {
+			limits = append(limits, limit)
+		}
+	}
+	return limits
+}
+
 // rateLimitOn returns the throttle that applies to a broker's replica of tp on the given side, and
 // reports whether there is one.
 func (c *knownCluster) rateLimitOn(tp model.TopicPartition, side throttle.Side, broker int32) (rateLimit, bool) {
@@ -77,18 +96,25 @@ func (c *knownCluster) rateLimitOn(tp model.TopicPartition, side throttle.Side, 
 		return rateLimit{}, false
 	}
 
-	const unlimited = math.MaxInt64
-	limit := rateLimit{side: side, broker: broker}
-	setting := c.settings.Find(limit.key(), "", broker)
+	const (
+		noTopic   = "" // the rate is a broker config
+		unlimited = math.MaxInt64
+	)
+	setting := c.settings.Find(side.RateKey(), noTopic, broker)
+	isSetInZnode := setting.Path != ""
 	rate, err := strconv.ParseInt(strings.TrimSpace(setting.Value), 10, 64)
-	if setting.Path == "" || err != nil || rate == unlimited {
+	if !isSetInZnode || err != nil || rate == unlimited {
 		return rateLimit{}, false
 	}
 
-	limit.rate = rate
-	limit.path = setting.Path
-	limit.mayBeIgnored = setting.Path == znode.BrokerDefaultConfigPath() && !c.releases().Has(model.IBP_3_9_IV0)
-	return limit, true
+	isClusterDefault := setting.Path == znode.BrokerDefaultConfigPath()
+	return rateLimit{
+		side:         side,
+		broker:       broker,
+		rate:         rate,
+		path:         setting.Path,
+		mayBeIgnored: isClusterDefault && !c.releases().Has(model.IBP_3_9_IV0),
+	}, true
 }
 
 // listsReplica reports whether a list of throttled replicas, such as "0:1,1:2" or "*", includes the
@@ -111,16 +137,18 @@ func listsReplica(list string, partition, broker int32) bool {
 // rateLimitEvidence returns evidence for each throttle rate in limits, followed by the topic config
 // that applies the throttles to tp.
 func (c *knownCluster) rateLimitEvidence(tp model.TopicPartition, limits []rateLimit) []finding.Evidence {
+	const ifMissing = "" // there is nothing to say about a config znode that is gone
+
 	var evidence []finding.Evidence
 	var listKeys []string
 	for _, limit := range limits {
-		evidence = append(evidence, c.citeZnode(limit.path, limit.String(), ""))
+		evidence = append(evidence, c.citeZnode(limit.path, limit.String(), ifMissing))
 		listKeys = append(listKeys, limit.side.ListKey())
 	}
 
 	slices.Sort(listKeys)
-	text := tp.String() + " is in " + strings.Join(slices.Compact(listKeys), " and ")
-	return append(evidence, c.citeZnode(znode.TopicConfigPath(tp.Topic), text, ""))
+	listing := fmt.Sprintf("%s is in %s", tp, strings.Join(slices.Compact(listKeys), " and "))
+	return append(evidence, c.citeZnode(znode.TopicConfigPath(tp.Topic), listing, ifMissing))
 }
 
 // Throttle describes the lowest throttle that would limit replication of tp to the given followers,
@@ -145,24 +173,12 @@ func (c *knownCluster) HasThrottle(topic string) bool {
 // mayHaveUnseenThrottle reports whether the topic may be throttled by a config that kstate couldn't read.
 func (c *knownCluster) mayHaveUnseenThrottle(topic string) bool {
 	ratesUnknown := c.HasThrottle(topic) && c.znodes.CheckFacts(state.BrokerSettings) != nil
-	return ratesUnknown || c.znodes.CheckTopicFacts(topic, state.TopicSettings) != nil
+	replicaListsUnknown := c.znodes.CheckTopicFacts(topic, state.TopicSettings) != nil
+	return ratesUnknown || replicaListsUnknown
 }
 
-// rateLimitsInSync returns the throttles that can slow down a follower even while it is in the ISR.
-// Only follower-side throttles can do so. A follower throttles itself until it sees that it has no
-// lag, and starts again at every new leader epoch, such as when a reassignment ends.
-// Kafka: ReplicaFetcherThread.shouldFollowerThrottle.
-func (c *knownCluster) rateLimitsInSync(tp model.TopicPartition, follower int32) (limits []rateLimit) {
-	for _, limit := range c.rateLimits(tp, c.view.Partition(tp).Leader(), follower) {
-		if limit.side == throttle.Follower {
-			limits = append(limits, limit)
-		}
-	}
-	return limits
-}
-
-// findRunningThrottles finds the topics that are both throttled and being reassigned. It returns
-// the times at which their configs were last modified, in ascending order.
+// findRunningThrottles returns configuredAt for each topic that is both throttled and being reassigned,
+// in ascending order.
 func (c *knownCluster) findRunningThrottles() (times []int64) {
 	for t := range c.view.Topics() {
 		if t.Reassigning > 0 && c.HasThrottle(t.Name) {

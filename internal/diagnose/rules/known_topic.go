@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -10,7 +11,8 @@ import (
 	"kstate/model/znode"
 )
 
-// This file answers questions about a topic's hosts, its ID and its deletion request.
+// This file answers questions about a topic's brokers, its ID and its deletion. A deletion is requested
+// by creating the znode /admin/delete_topics/<topic>, which is called the topic's marker.
 
 // topicHosts returns the sorted IDs of the brokers that have a replica of the topic.
 func (c *knownCluster) topicHosts(topic string) []int32 {
@@ -22,20 +24,36 @@ func (c *knownCluster) topicHosts(topic string) []int32 {
 	return slices.Compact(ids)
 }
 
+// TopicsWithoutID returns the sorted names of the readable topics that have no topic ID. It also
+// reports whether any topic does have one.
+func (c *knownCluster) TopicsWithoutID() (names []string, othersHaveID bool) {
+	for t := range c.view.Topics() {
+		if t.Unreadable != "" {
+			continue // whether it has an ID is unknown
+		}
+		if t.ID.IsZero() {
+			names = append(names, t.Name)
+		} else {
+			othersHaveID = true
+		}
+	}
+	return names, othersHaveID
+}
+
 // deletionTask returns the entry for the topic's deletion in the controller's pending work.
 func (c *knownCluster) deletionTask(topic string) state.Task {
 	return c.znodes.Backlog().Task(state.TaskID{Kind: state.DeleteTopic, Topic: topic})
 }
 
-// MarkerHasChildren reports whether the topic's deletion request znode (its marker) has children.
-// Kafka doesn't delete them, so it can't remove the request.
+// MarkerHasChildren reports whether the topic's marker has child znodes. Kafka doesn't delete them, so
+// it can't remove the marker.
 func (c *knownCluster) MarkerHasChildren(topic string) bool {
 	return c.countChildren(znode.DeleteTopicPath(topic)) > 0
 }
 
-// markerAccess describes the operations that the ACL on /admin/delete_topics denies to the brokers,
-// or returns "" if it denies none. The boolean result reports whether the denial is certain. It is
-// false if access depends on the brokers' identity, which is unknown.
+// markerAccess describes how the ACL on /admin/delete_topics keeps the brokers from creating or deleting
+// markers, or returns "" if it doesn't. The denial isn't certain if it depends on the brokers' identity,
+// which is unknown.
 func (c *knownCluster) markerAccess() (description string, certain bool) {
 	access := c.znodes.MarkerAccess()
 
@@ -52,37 +70,28 @@ func (c *knownCluster) markerAccess() (description string, certain bool) {
 	}
 
 	if access.Sure {
-		return "the brokers have no permission to write to " + znode.DeleteTopicsPath + ", so " + consequence, true
+		description = fmt.Sprintf("the brokers have no permission to write to %s, so %s",
+			znode.DeleteTopicsPath, consequence)
+	} else {
+		owners := text.Printable(strings.Join(access.Owners, ", "))
+		description = fmt.Sprintf("only %s may write to %s; unless the brokers authenticate as that identity, %s",
+			owners, znode.DeleteTopicsPath, consequence)
 	}
-	owners := text.Printable(strings.Join(access.Owners, ", "))
-	description = "only " + owners + " may write to " + znode.DeleteTopicsPath +
-		"; unless the brokers authenticate as that identity, " + consequence
-	return description, false
+	return description, access.Sure
 }
 
-// markerEvidence returns evidence showing whether the topic has a deletion request.
+// markerEvidence returns evidence that cites the topic's marker or, if there is none, says what that means.
 func (c *knownCluster) markerEvidence(topic string) finding.Evidence {
-	ifMissing := "no deletion is pending"
-	if c.view.IsQueued(topic) {
-		ifMissing = "the request is gone, but the controller will still delete the topic"
-	} else if !c.deleteEnabled() {
-		ifMissing = "if there was a request, the controller has removed it"
-	}
-	return c.citeZnode(znode.DeleteTopicPath(topic), "the deletion request", ifMissing)
-}
+	const ifExists = "the deletion request"
 
-// TopicsWithoutID returns the sorted names of the readable topics that have no topic ID. It also
-// reports whether any topic does have one.
-func (c *knownCluster) TopicsWithoutID() (names []string, othersHaveID bool) {
-	for t := range c.view.Topics() {
-		if t.Unreadable != "" {
-			continue
-		}
-		if t.ID.IsZero() {
-			names = append(names, t.Name)
-		} else {
-			othersHaveID = true
-		}
+	var ifMissing string
+	switch {
+	case c.view.IsQueued(topic): // in the controller's topicsToBeDeleted
+		ifMissing = "the request is gone, but the controller will still delete the topic"
+	case !c.deleteEnabled():
+		ifMissing = "if there was a request, the controller has removed it"
+	default:
+		ifMissing = "no deletion is pending"
 	}
-	return names, othersHaveID
+	return c.citeZnode(znode.DeleteTopicPath(topic), ifExists, ifMissing)
 }
