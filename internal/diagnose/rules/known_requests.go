@@ -5,7 +5,8 @@ import (
 	"kstate/model/znode"
 )
 
-// This file reads the requests for preferred elections and reassignments ("moves") under /admin.
+// This file reads the two znodes under /admin in which tools request preferred leader elections and
+// reassignments from the controller.
 
 // requestedElection returns the partitions listed in /admin/preferred_replica_election and reports
 // whether the znode could be read. It returns an error if the znode's data is invalid.
@@ -16,40 +17,42 @@ func (c *knownCluster) requestedElection() (partitions []model.TopicPartition, f
 	}
 
 	partitions, err = znode.DecodePreferredReplicaElection(z.Path, z.Data)
-	if err == nil {
-		// Like Kafka, the decoder treats data that isn't JSON as an empty request.
-		err = znode.WhyNotJSON(z.Path, z.Data)
+	if err != nil {
+		return partitions, true, err
 	}
-	return partitions, true, err
+
+	// Like Kafka, the decoder takes data that isn't JSON for an empty request, so check for that separately.
+	return partitions, true, znode.WhyNotJSON(z.Path, z.Data)
 }
 
-// findElecting returns the set of partitions with a pending preferred leader election request.
+// findElecting returns the set of partitions listed in /admin/preferred_replica_election.
 func (c *knownCluster) findElecting() map[model.TopicPartition]bool {
-	partitions, _, _ := c.requestedElection()
-	electing := make(map[model.TopicPartition]bool, len(partitions))
+	partitions, _, _ := c.requestedElection() // the ElectionUnparsable rule reports any error
+	requested := make(map[model.TopicPartition]bool, len(partitions))
 	for _, tp := range partitions {
-		electing[tp] = true
+		requested[tp] = true
 	}
-	return electing
+	return requested
 }
 
 // requestedMoves returns the reassignments listed in /admin/reassign_partitions and reports whether
 // the znode could be read. It returns an error if the znode's data is invalid.
-func (c *knownCluster) requestedMoves() (moves []znode.PartitionReassignment, found bool, err error) {
+func (c *knownCluster) requestedMoves() (list []znode.PartitionReassignment, found bool, err error) {
 	z, found := c.readZnode(znode.ReassignPartitionsPath)
 	if !found {
 		return nil, false, nil
 	}
-	moves, err = znode.DecodeReassignPartitions(z.Path, z.Data)
-	return moves, true, err
+
+	list, err = znode.DecodeReassignPartitions(z.Path, z.Data)
+	return list, true, err
 }
 
 // findMovesRequested returns the set of partitions listed in /admin/reassign_partitions.
 func (c *knownCluster) findMovesRequested() map[model.TopicPartition]bool {
-	moves, _, _ := c.requestedMoves()
-	requested := make(map[model.TopicPartition]bool, len(moves))
-	for _, m := range moves {
-		requested[m.TopicPartition] = true
+	reassignments, _, _ := c.requestedMoves() // the ReassignmentUnparsable rule reports any error
+	requested := make(map[model.TopicPartition]bool, len(reassignments))
+	for _, r := range reassignments {
+		requested[r.TopicPartition] = true
 	}
 	return requested
 }
@@ -63,5 +66,8 @@ func (c *knownCluster) isMoving(tp model.TopicPartition) bool {
 // isObsoleteEntry reports whether the entry for tp in /admin/reassign_partitions refers to a
 // partition that no longer exists or has since been recreated.
 func (c *knownCluster) isObsoleteEntry(tp model.TopicPartition) bool {
-	return c.view.Partition(tp) == nil || c.znodes.OutlivedByMoveRequest(tp)
+	if c.view.Partition(tp) == nil {
+		return true
+	}
+	return c.znodes.OutlivedByMoveRequest(tp) // the entry was meant for an earlier topic with the same name
 }

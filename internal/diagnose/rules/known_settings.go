@@ -10,9 +10,10 @@ import (
 	"kstate/model/znode"
 )
 
-// This file answers questions about the settings that are stored in ZooKeeper, mainly the topics' configs.
+// This file answers questions about settings (Kafka's "configs") that are stored in ZooKeeper: a topic's
+// overrides in /config/topics/<topic>, and the znode that disables topic deletion.
 
-// decodedTopicSettings holds the contents of a topic's config znode, both raw and decoded.
+// decodedTopicSettings is the cache of topicSettings. It holds one topic's config znode, raw and decoded.
 type decodedTopicSettings struct {
 	topic  string
 	data   []byte
@@ -29,9 +30,11 @@ func (c *knownCluster) topicSettings(topic string) map[string]string {
 	}
 
 	last.topic = topic
-	if data := c.settings.Own(topic); !bytes.Equal(data, last.data) {
-		last.data = data
-		last.values, _ = znode.DecodeConfig("", data) // the ConfigUnparsable rule reports any error
+	znodeData := c.settings.Own(topic)
+	if !bytes.Equal(znodeData, last.data) {
+		last.data = znodeData
+		// The ConfigUnparsable rule reports any error, so neither the error nor a path for it is needed here.
+		last.values, _ = znode.DecodeConfig("", znodeData)
 	}
 	return last.values
 }
@@ -46,14 +49,15 @@ func (c *knownCluster) findOrphanedSettings() (topics []string) {
 	return topics
 }
 
-// fatalSettings describes a topic's invalid configs that may prevent brokers from starting. It
-// holds only the configs most likely to do so, and how certain that outcome is. Running brokers are
-// unaffected, so the problem goes unnoticed until the next restart.
+// fatalSettings lists a topic's invalid configs that may prevent brokers from starting. Running
+// brokers are unaffected, so the problem goes unnoticed until the next restart.
 type fatalSettings struct {
 	problems  []engine.TopicConfigProblem
-	certainty engine.Certainty
+	certainty engine.Certainty // how certain it is that they prevent a start
 }
 
+// fatalSettings returns those of a topic's invalid configs that are the most likely to prevent brokers
+// from starting. The caller must check the certainty, which may be engine.CertainlyNot.
 func (c *knownCluster) fatalSettings(topic string) fatalSettings {
 	settings := c.topicSettings(topic)
 	if len(settings) == 0 {
@@ -61,13 +65,13 @@ func (c *knownCluster) fatalSettings(topic string) fatalSettings {
 	}
 
 	problems := engine.TopicConfigProblems(settings, c.brokerTraits())
-	var highest engine.Certainty
+	certainty := engine.CertainlyNot
 	for _, p := range problems {
-		highest = max(highest, p.StopsBrokers)
+		certainty = max(certainty, p.StopsBrokers)
 	}
 
-	problems = slices.DeleteFunc(problems, func(p engine.TopicConfigProblem) bool { return p.StopsBrokers < highest })
-	return fatalSettings{problems: problems, certainty: highest}
+	isLessCertain := func(p engine.TopicConfigProblem) bool { return p.StopsBrokers < certainty }
+	return fatalSettings{problems: slices.DeleteFunc(problems, isLessCertain), certainty: certainty}
 }
 
 // names returns the names of the invalid configs.
@@ -78,7 +82,7 @@ func (f fatalSettings) names() (names []string) {
 	return names
 }
 
-// correctionOf returns an instruction to correct the given invalid configs of a topic.
+// correctionOf returns an instruction such as "correct retention.ms and segment.ms in /config/topics/orders".
 func (c *knownCluster) correctionOf(topic string, invalidKeys []string) string {
 	return fmt.Sprintf("correct %s in %s", strings.Join(invalidKeys, " and "), znode.TopicConfigPath(topic))
 }
@@ -86,6 +90,6 @@ func (c *knownCluster) correctionOf(topic string, invalidKeys []string) string {
 // deletionFlaggedOff reports whether topic deletion is disabled by /topic_deletion_flag, a feature of
 // LinkedIn's Kafka fork. kstate's own controller ignores this znode.
 func (c *knownCluster) deletionFlaggedOff() bool {
-	enabled, switchName := c.znodes.DeletionSwitch()
-	return !enabled && switchName == znode.TopicDeletionFlagPath
+	enabled, decidedBy := c.znodes.DeletionSwitch()
+	return !enabled && decidedBy == znode.TopicDeletionFlagPath
 }

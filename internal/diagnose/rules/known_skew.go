@@ -10,25 +10,28 @@ import (
 )
 
 // This file describes skew, which is an uneven spread of the preferred replicas across the brokers.
+//
+// For each broker, c.skew() counts the partitions that have it as their preferred replica. Before is
+// the current count. After is the count if each partition's replicas were put in the most even order.
 
-// skewExtremes returns the two brokers most affected by uneven preferred leadership. The first
-// would lose the most preferred leaderships if the replicas were reordered, and the second would
-// gain the most. If reordering wouldn't help, it returns the brokers that currently have the most
-// and the fewest.
-func (c *knownCluster) skewExtremes() (most, fewest command.BrokerLeaders) {
-	skew := c.skew()
-	byExcess := func(a, b command.BrokerLeaders) int {
-		if skew.Reordering {
-			return cmp.Compare(a.Before-a.After, b.Before-b.After)
-		}
-		return cmp.Compare(a.Before, b.Before)
-	}
-	return slices.MaxFunc(skew.Brokers, byExcess), slices.MinFunc(skew.Brokers, byExcess)
+// skewText describes the two ends of the skew, as in "broker 1 is preferred for 40 partitions and
+// broker 3 for 2".
+func (c *knownCluster) skewText() string {
+	overloaded, underloaded := c.skewExtremes()
+	return fmt.Sprintf("broker %d is preferred for %s and broker %d for %d",
+		overloaded.Broker, text.Plural(overloaded.Before, "partition"), underloaded.Broker, underloaded.Before)
 }
 
-// skewText describes the two brokers from skewExtremes.
-func (c *knownCluster) skewText() string {
-	most, fewest := c.skewExtremes()
-	return fmt.Sprintf("broker %d is preferred for %s and broker %d for %d",
-		most.Broker, text.Plural(most.Before, "partition"), fewest.Broker, fewest.Before)
+// skewExtremes returns the brokers at the two ends of the skew. If reordering the replicas would help,
+// these are the brokers that would lose and gain the most partitions. Otherwise they are the brokers
+// that are preferred for the most and the fewest.
+func (c *knownCluster) skewExtremes() (overloaded, underloaded command.BrokerLeaders) {
+	byCount := func(a, b command.BrokerLeaders) int { return cmp.Compare(a.Before, b.Before) }
+	bySurplus := func(a, b command.BrokerLeaders) int { return cmp.Compare(a.Before-a.After, b.Before-b.After) }
+
+	skew := c.skew()
+	if skew.Reordering {
+		return slices.MaxFunc(skew.Brokers, bySurplus), slices.MinFunc(skew.Brokers, bySurplus)
+	}
+	return slices.MaxFunc(skew.Brokers, byCount), slices.MinFunc(skew.Brokers, byCount)
 }

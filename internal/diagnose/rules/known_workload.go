@@ -6,18 +6,16 @@ import (
 	"kstate/model"
 )
 
-// This file sums up what one broker does and what is waiting for it.
-
-// brokerWorkload summarizes one broker's replicas and the operations that depend on the broker, across all topics.
+// A brokerWorkload sums up one broker's replicas and what is waiting for the broker, across all topics.
 type brokerWorkload struct {
 	// The numbers of partitions in which the broker has each role.
 	hosts      int // it has a replica
-	leads      int
+	leads      int // it is the leader
 	inSync     int // it is in the ISR together with other brokers
 	aloneInISR int // it is the only member of the ISR
-	observes   int // it has an observer replica
+	observes   int // it has an observer, a Confluent replica that deliberately stays out of the ISR
 
-	uncounted unreadableCounts // what these numbers miss because znodes can't be read
+	uncounted unreadableCounts // the topics and partitions that these numbers miss, because znodes can't be read
 
 	// The things that are waiting for the broker.
 	blockedDeletions []string               // topics that are being deleted
@@ -44,9 +42,15 @@ func (c *knownCluster) workloadOf(id int32) brokerWorkload {
 
 			hostsTopic = true
 			w.hosts++
-			stateUnknown := w.uncounted.addIfUnreadable(p)
-			if !stateUnknown {
-				w.addReplica(model.TP(t.Name, n), p, id, beingDeleted)
+			if w.uncounted.addIfUnreadable(p) {
+				continue // its ISR is unknown
+			}
+
+			tp := model.TP(t.Name, n)
+			w.countRole(p, id)
+			w.addIfReassignmentWaits(tp, p, id)
+			if !beingDeleted {
+				w.addIfOfflineOrLagging(tp, p, id)
 			}
 		}
 
@@ -57,29 +61,37 @@ func (c *knownCluster) workloadOf(id int32) brokerWorkload {
 	return w
 }
 
-// addReplica records the role and the health of broker id's replica of p.
-func (w *brokerWorkload) addReplica(tp model.TopicPartition, p *model.Partition, id int32, beingDeleted bool) {
-	inISR := p.Leadership != nil && slices.Contains(p.Leadership.ISR, id)
+// countRole counts broker id's replica of p as alone in the ISR, in sync with others, or an observer.
+// An ordinary replica outside the ISR is none of these.
+func (w *brokerWorkload) countRole(p *model.Partition, id int32) {
+	inISR := slices.Contains(p.ISR(), id)
 	switch {
-	case inISR && len(p.Leadership.ISR) == 1:
+	case inISR && len(p.ISR()) == 1:
 		w.aloneInISR++
 	case inISR:
 		w.inSync++
 	case p.IsObserver(id):
 		w.observes++
 	}
+}
 
-	if p.Reassigning && !inISR && slices.Contains(p.Assignment.Target(), id) {
+// addIfReassignmentWaits records tp if its reassignment is waiting for broker id to catch up.
+func (w *brokerWorkload) addIfReassignmentWaits(tp model.TopicPartition, p *model.Partition, id int32) {
+	if p.Reassigning && !slices.Contains(p.ISR(), id) && slices.Contains(p.Assignment.Target(), id) {
 		w.moves = append(w.moves, tp)
 	}
-	if beingDeleted {
-		return
-	}
+}
+
+// addIfOfflineOrLagging records tp if it is offline and broker id could lead it, or if it is online and
+// the broker is out of sync.
+func (w *brokerWorkload) addIfOfflineOrLagging(tp model.TopicPartition, p *model.Partition, id int32) {
+	inISR := slices.Contains(p.ISR(), id)
+	neverHadLeader := p.Leadership == nil && p.Unreadable == ""
+	couldLead := inISR || neverHadLeader
 
 	isOnline := p.State == model.OnlinePartition
-	neverHadLeader := p.Leadership == nil && p.Unreadable == ""
 	switch {
-	case !isOnline && (inISR || neverHadLeader):
+	case !isOnline && couldLead:
 		w.offline = append(w.offline, tp)
 	case isOnline && !inISR && !p.IsObserver(id):
 		w.lagging = append(w.lagging, tp)

@@ -7,8 +7,8 @@ import (
 	"kstate/model/finding"
 )
 
-// lastingKinds are the faults in names, configs and assignments. Neither the controller nor a broker mends
-// them. A kind that a restart can bring about for a while must not be listed.
+// lastingKinds are the kinds of findings that neither the controller nor a broker resolves unaided, such as
+// faults in names, configs and assignments. Don't list a kind that can appear temporarily during a restart.
 var lastingKinds = []Kind{
 	// Configs.
 	ConfigUnparsable, LeftoverThrottle, MinISRAboveReplicas, SettingStopsBrokers, TopicSettingInvalid,
@@ -33,9 +33,9 @@ func IsLasting(v *model.View, f *finding.Finding) bool {
 		return false
 	}
 
-	// A deletion or a reassignment that is under way may take the fault with it.
-	about := f.About()
-	isBeingDeleted := v.IsQueued(about.Topic) && !f.Is(DeletionDisabled)
+	// The fault may disappear when a deletion or a reassignment that is under way finishes. While deletion
+	// is disabled, a topic that is queued for it stays.
+	isBeingDeleted := v.IsQueued(f.About().Topic) && !f.Is(DeletionDisabled)
 	isBeingReassigned := f.Partition != "" && v.IsBeingReassigned(partitionOf(f))
 	return !isBeingDeleted && !isBeingReassigned
 }
