@@ -3,98 +3,155 @@ package rules
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/finding"
-	"kstate/model/znode"
 )
 
-// This file puts into words why a partition isn't online. notOnlineCause has one case for each keyword from
-// state.Why, and turns it into a finding.Cause: a sentence (Text) with its evidence.
+// This file puts into words why a partition isn't online. state.Why names each reason with a keyword, such as
+// state.NoLiveIsrMember, and notOnlineCause turns that keyword into a finding.Cause: a sentence with its evidence.
+// In these sentences, "it" is the partition.
 
-// notOnlineCause returns a cause, with evidence, that explains why a partition isn't online. The keyword
-// selects the reason and is one of those from state.Why.
+// topicIsMarked is the text of the cause for state.TopicDeleting.
+const topicIsMarked = "its topic is marked for deletion"
+
+// notOnlineCause returns the cause for one of the keywords that state.Why gives for tp.
 func (c *knownCluster) notOnlineCause(tp model.TopicPartition, p *model.Partition, keyword string) finding.Cause {
-	cause := finding.Cause{Kind: keyword, Blocking: true, Evidence: []finding.Evidence{c.stateEvidence(tp)}}
-
 	switch keyword {
 	case state.NoStateZnode:
-		cause.Text = c.whyNotCreated(tp)
-		if c.overlooksStateZnode(tp) {
-			inMemory := memoryEvidence("partition %s is %s, without a leader", tp, c.view.PartitionState(tp))
-			cause.Evidence = append(cause.Evidence, inMemory)
-		}
-
+		return c.noStateZnodeCause(tp)
 	case state.StateZnodeUnparsable:
-		cause.Text = "its state znode cannot be read"
-
+		return newBlockingCause(keyword, "its state znode cannot be read", c.stateEvidence(tp))
 	case state.AssignmentEmpty:
-		cause.Text = "no broker has a replica of it"
-		cause.Evidence = []finding.Evidence{c.assignmentEvidence(tp, p)}
-
+		return newBlockingCause(keyword, "no broker has a replica of it", c.assignmentEvidence(tp, p))
 	case state.NoLiveReplica:
-		cause.Text = "all its replicas are offline"
-		cause.Evidence = []finding.Evidence{c.assignmentEvidence(tp, p)}
-		cause.Evidence = append(cause.Evidence, c.offlineReplicaEvidence(tp, p.Assignment.Replicas)...)
-		cause.BlockedBy, _ = c.offlineEvidence(tp, c.cleanCandidates(p))
-
+		return c.noLiveReplicaCause(tp, p)
 	case state.LeaderNone:
-		cause.Text = "it has no leader"
-
+		return newBlockingCause(keyword, "it has no leader", c.stateEvidence(tp))
 	case state.LeaderNotLive:
-		cause.Text = fmt.Sprintf("its last leader, broker %d, is offline", p.Leadership.Leader)
-		cause.Evidence = append(cause.Evidence, c.offlineReplicaEvidence(tp, []int32{p.Leadership.Leader})...)
-
+		return c.leaderNotLiveCause(tp, p.Leadership.Leader)
 	case state.IsrEmpty:
-		cause.Text = "no replica is in sync"
-
+		return newBlockingCause(keyword, "no replica is in sync", c.stateEvidence(tp))
 	case state.NoLiveIsrMember:
-		cause.Text = c.describeLostISR(p.Leadership.ISR)
-		c.blameHalfDeletion(&cause, tp)
-		cause.Evidence = append(cause.Evidence, c.offlineReplicaEvidence(tp, p.Leadership.ISR)...)
-		cause.BlockedBy, _ = c.offlineEvidence(tp, c.cleanCandidates(p))
-
+		return c.noLiveISRMemberCause(tp, p)
 	case state.LiveIsrNotAssigned:
-		cause.Text = "its ISR lists only brokers that are not in its assignment"
-		cause.Evidence = append(cause.Evidence, c.assignmentEvidence(tp, p))
-		cause.BlockedBy, _ = c.offlineEvidence(tp, c.cleanCandidates(p))
-
+		return c.isrNotAssignedCause(tp, p)
 	case state.NewerControllerEpoch:
-		c.blameNewerEpoch(&cause, p)
-
+		return newBlockingCause(keyword, c.describeNewerEpoch(p), c.stateEvidence(tp), c.epochEvidence())
 	case state.ElectableNow:
-		c.blameMissingElection(&cause, tp)
-		c.blameHalfDeletion(&cause, tp)
-
+		return c.missingElectionCause(tp)
 	case state.UncleanElectionDisabled:
-		c.blameUncleanSetting(&cause, tp)
-
+		return c.uncleanDisabledCause(tp)
 	case state.TopicDeleting:
-		cause.Text = topicIsMarked
-		cause.Evidence = []finding.Evidence{c.markerEvidence(tp.Topic)}
+		return newBlockingCause(keyword, topicIsMarked, c.markerEvidence(tp.Topic))
+	default:
+		return newBlockingCause(keyword, "", c.stateEvidence(tp))
 	}
+}
+
+// newBlockingCause returns a cause that is enough by itself to keep a partition offline.
+func newBlockingCause(keyword, description string, evidence ...finding.Evidence) finding.Cause {
+	return finding.Cause{Kind: keyword, Text: description, Blocking: true, Evidence: evidence}
+}
+
+func (c *knownCluster) noStateZnodeCause(tp model.TopicPartition) finding.Cause {
+	evidence := []finding.Evidence{c.stateEvidence(tp)}
+	if c.overlooksStateZnode(tp) {
+		inMemory := memoryEvidence("partition %s is %s, without a leader", tp, c.view.PartitionState(tp))
+		evidence = append(evidence, inMemory)
+	}
+	return newBlockingCause(state.NoStateZnode, c.whyNotCreated(tp), evidence...)
+}
+
+func (c *knownCluster) noLiveReplicaCause(tp model.TopicPartition, p *model.Partition) finding.Cause {
+	evidence := []finding.Evidence{c.assignmentEvidence(tp, p)}
+	evidence = append(evidence, c.offlineReplicaEvidence(tp, p.Assignment.Replicas)...)
+	return finding.Cause{
+		Kind:      state.NoLiveReplica,
+		Text:      "all its replicas are offline",
+		Blocking:  true,
+		BlockedBy: c.cleanElectionBlockers(tp, p),
+		Evidence:  evidence,
+	}
+}
+
+func (c *knownCluster) leaderNotLiveCause(tp model.TopicPartition, leader int32) finding.Cause {
+	description := fmt.Sprintf("its last leader, broker %d, is offline", leader)
+	evidence := []finding.Evidence{c.stateEvidence(tp)}
+	evidence = append(evidence, c.offlineReplicaEvidence(tp, []int32{leader})...)
+	return newBlockingCause(state.LeaderNotLive, description, evidence...)
+}
+
+func (c *knownCluster) noLiveISRMemberCause(tp model.TopicPartition, p *model.Partition) finding.Cause {
+	evidence := []finding.Evidence{c.stateEvidence(tp)}
+	evidence = append(evidence, c.offlineReplicaEvidence(tp, p.Leadership.ISR)...)
+	cause := finding.Cause{
+		Kind:      state.NoLiveIsrMember,
+		Text:      c.describeLostISR(p.Leadership.ISR),
+		Blocking:  true,
+		BlockedBy: c.cleanElectionBlockers(tp, p),
+		Evidence:  evidence,
+	}
+	c.blameHalfDeletion(&cause, tp) // rewords the cause if the topic may be partly deleted
 	return cause
 }
 
-const topicIsMarked = "its topic is marked for deletion"
+func (c *knownCluster) isrNotAssignedCause(tp model.TopicPartition, p *model.Partition) finding.Cause {
+	return finding.Cause{
+		Kind:      state.LiveIsrNotAssigned,
+		Text:      "its ISR lists only brokers that are not in its assignment",
+		Blocking:  true,
+		BlockedBy: c.cleanElectionBlockers(tp, p),
+		Evidence:  []finding.Evidence{c.stateEvidence(tp), c.assignmentEvidence(tp, p)},
+	}
+}
+
+// missingElectionCause returns the cause for a partition that could have a leader but doesn't.
+func (c *knownCluster) missingElectionCause(tp model.TopicPartition) finding.Cause {
+	evidence := []finding.Evidence{c.stateEvidence(tp), c.controllerEvidence()}
+	description, moreEvidence := c.whyNoLeaderIsElected(tp)
+	cause := newBlockingCause(state.ElectableNow, description, append(evidence, moreEvidence...)...)
+	c.blameHalfDeletion(&cause, tp) // rewords the cause if the topic may be partly deleted
+	return cause
+}
+
+// uncleanDisabledCause returns the cause for a partition that only an unclean election could bring online.
+func (c *knownCluster) uncleanDisabledCause(tp model.TopicPartition) finding.Cause {
+	description := "its other replicas are not in sync, and unclean election is off"
+	if c.mayBeUnclean(tp.Topic) {
+		description = "its other replicas are not in sync, and unclean election is off by default (kstate can't see the actual setting)"
+	}
+	setting := c.settingEvidence(tp.Topic, c.controllerStatus().ID, model.UncleanSetting)
+	return newBlockingCause(state.UncleanElectionDisabled, description, c.stateEvidence(tp), setting)
+}
+
+// cleanElectionBlockers returns the Cause.BlockedBy value for a partition that is waiting for an offline
+// replica that could win a clean election.
+func (c *knownCluster) cleanElectionBlockers(tp model.TopicPartition, p *model.Partition) []string {
+	blockedBy, _ := c.offlineEvidence(tp, c.cleanCandidates(p))
+	return blockedBy
+}
 
 // describeLostISR describes why none of a partition's in-sync replicas is available to lead it.
 func (c *knownCluster) describeLostISR(isr []int32) string {
-	onlyOffline := c.isrIsOnlyOffline(isr)
-	switch {
-	case onlyOffline && len(isr) == 1:
-		return fmt.Sprintf("its only in-sync replica, on broker %d, is offline", isr[0])
-	case onlyOffline:
-		return fmt.Sprintf("its in-sync replicas, on %s, are all offline", model.NameBrokers(isr))
-	case slices.ContainsFunc(isr, c.hasUnparsableRegistration):
-		return fmt.Sprintf("its in-sync replicas are on %s, and their registrations cannot be read", model.NameBrokers(isr))
-	case len(isr) == 1:
-		return fmt.Sprintf("its only in-sync replica is on broker %d, which is %s", isr[0], c.describeAbsence(isr[0]))
+	if slices.ContainsFunc(isr, c.hasUnparsableRegistration) {
+		return fmt.Sprintf("its in-sync replicas are on %s, and their registrations cannot be read",
+			model.NameBrokers(isr))
 	}
-	return fmt.Sprintf("its in-sync replicas are on %s, which are all %s", model.NameBrokers(isr), c.describeAbsence(isr...))
+
+	if c.isrIsOnlyOffline(isr) {
+		if len(isr) == 1 {
+			return fmt.Sprintf("its only in-sync replica, on broker %d, is offline", isr[0])
+		}
+		return fmt.Sprintf("its in-sync replicas, on %s, are all offline", model.NameBrokers(isr))
+	}
+
+	absence := c.describeAbsence(isr...) // such as "down" or "not registered"
+	if len(isr) == 1 {
+		return fmt.Sprintf("its only in-sync replica is on broker %d, which is %s", isr[0], absence)
+	}
+	return fmt.Sprintf("its in-sync replicas are on %s, which are all %s", model.NameBrokers(isr), absence)
 }
 
 // isrIsOnlyOffline reports whether at least one broker in isr is registered and none has an unparsable
@@ -104,71 +161,16 @@ func (c *knownCluster) isrIsOnlyOffline(isr []int32) bool {
 		!slices.ContainsFunc(isr, c.hasUnparsableRegistration)
 }
 
+// describeNewerEpoch describes a partition whose state was written in a later controller epoch.
+func (c *knownCluster) describeNewerEpoch(p *model.Partition) string {
+	return fmt.Sprintf("its state was written in controller epoch %d, so a controller in epoch %d cannot change it",
+		p.Leadership.ControllerEpoch, c.view.Epoch)
+}
+
 // blameNewerEpoch fills in the cause for a partition whose state was written in a later controller epoch.
 func (c *knownCluster) blameNewerEpoch(cause *finding.Cause, p *model.Partition) {
-	cause.Text = fmt.Sprintf("its state was written in controller epoch %d, so a controller in epoch %d cannot change it",
-		p.Leadership.ControllerEpoch, c.view.Epoch)
+	cause.Text = c.describeNewerEpoch(p)
 	cause.Evidence = append(cause.Evidence, c.epochEvidence())
-}
-
-// blameMissingElection fills in the cause for a partition that could have a leader but doesn't. It names the
-// obstacle to the election if one is known.
-func (c *knownCluster) blameMissingElection(cause *finding.Cause, tp model.TopicPartition) {
-	cause.Text = "a leader could be elected, but the controller has not elected one"
-	cause.Evidence = append(cause.Evidence, c.controllerEvidence())
-	if verdict := c.elected(tp, model.OfflineStrategy); verdict != nil {
-		cause.Text = fmt.Sprintf("broker %d could lead it but has not been elected", verdict.Leader)
-	}
-
-	// An ACL on the state znode keeps the controller out, or may do so.
-	path := znode.TopicPartitionStatePath(tp)
-	if identities := c.znodes.Writers(path); identities != nil {
-		writers := strings.Join(identities, ", ")
-		cause.Text = fmt.Sprintf("the controller has no permission to write its state (only %s can)", writers)
-		cause.Evidence = append(cause.Evidence, c.citeZnode(path, "its ACL lets only "+writers+" write", ""))
-		return
-	}
-	if writers := text.Printable(strings.Join(c.doubtfulWriters(tp), ", ")); writers != "" {
-		cause.Text = "only " + writers + " may write its state; " +
-			"unless the brokers authenticate as that identity, the controller cannot elect a leader"
-		cause.Evidence = append(cause.Evidence, c.citeZnode(path, "its ACL lets only "+writers+" write", ""))
-		return
-	}
-
-	// An invalid config, possibly on another topic, makes the election fail.
-	if culprit, err := c.electionFailure(); err != nil {
-		cause.Text = "the controller elects leaders for all offline partitions in one batch, " +
-			"which fails because of a setting on " + culprit.Topic
-		configEvidence := c.citeZnode(znode.TopicConfigPath(culprit.Topic), err.Error(), "")
-		cause.Evidence = append(cause.Evidence, configEvidence, c.stateEvidence(culprit))
-	}
-}
-
-// blameUncleanSetting fills in the cause for a partition that only an unclean election could bring online.
-func (c *knownCluster) blameUncleanSetting(cause *finding.Cause, tp model.TopicPartition) {
-	cause.Evidence = append(cause.Evidence, c.settingEvidence(tp.Topic, c.controllerStatus().ID, model.UncleanSetting))
-	cause.Text = "its other replicas are not in sync, and unclean election is off"
-	if c.mayBeUnclean(tp.Topic) {
-		cause.Text += " by default (kstate can't see the actual setting)"
-	}
-}
-
-// doubtfulWriters returns the identities that may write tp's state znode. It returns them only if
-// the partition is offline and kstate can't tell whether the brokers have write access. Otherwise
-// it returns nil.
-func (c *knownCluster) doubtfulWriters(tp model.TopicPartition) []string {
-	if c.view.PartitionState(tp) != model.OfflinePartition {
-		return nil
-	}
-
-	writers := c.facts.Snapshot.Granted(znode.TopicPartitionStatePath(tp), "w")
-	if writers == nil || slices.Contains(writers, "world:anyone") {
-		return nil
-	}
-	if c.facts.Snapshot.ACLs() != nil {
-		return nil // the controller's identity is known, so there is no doubt
-	}
-	return writers
 }
 
 // leaderlessCause returns the cause for an offline partition when nothing is known about the
@@ -177,13 +179,8 @@ func (c *knownCluster) doubtfulWriters(tp model.TopicPartition) []string {
 func (c *knownCluster) leaderlessCause(tp model.TopicPartition, p *model.Partition) finding.Cause {
 	description := "it has no leader"
 	if p.Leadership != nil && len(p.Leadership.ISR) > 0 {
-		description += ", and only " + model.NameBrokers(p.Leadership.ISR) + " could lead it without losing records"
+		isr := model.NameBrokers(p.Leadership.ISR)
+		description = "it has no leader, and only " + isr + " could lead it without losing records"
 	}
-
-	return finding.Cause{
-		Kind:     state.LeaderNone,
-		Text:     description,
-		Blocking: true,
-		Evidence: []finding.Evidence{c.stateEvidence(tp)},
-	}
+	return newBlockingCause(state.LeaderNone, description, c.stateEvidence(tp))
 }

@@ -10,7 +10,7 @@ import (
 
 // This file answers questions about one partition: why it isn't online, and what an election would do.
 // state.Why returns a keyword, such as state.NoLiveIsrMember, for each reason that a partition isn't
-// online. rootKeyword picks the most fundamental one.
+// online. Several often apply at once, and rootKeyword picks the most fundamental one.
 
 // keywordsByPrecedence orders the keywords of state.Why so that causes come before their consequences.
 var keywordsByPrecedence = []string{
@@ -53,14 +53,19 @@ func (c *knownCluster) rootKeyword(tp model.TopicPartition) string {
 // whyNotOnline briefly describes the main reason that a partition isn't online, given the keyword
 // that rootKeyword returned for it.
 func (c *knownCluster) whyNotOnline(tp model.TopicPartition, p *model.Partition, keyword string) string {
-	// These reasons can affect all partitions at once, so avoid the cost of collecting their evidence.
-	switch keyword {
-	case "":
+	if keyword == "" {
 		return "the controller has not determined its state"
+	}
+
+	// Two reasons can affect all partitions at once. For these, return the same text as notOnlineCause
+	// without the cost of collecting its evidence.
+	switch keyword {
 	case state.NoStateZnode:
 		return c.whyNotCreated(tp)
 	case state.NoLiveIsrMember:
-		if len(c.halfDeleted()) == 0 && !c.doubtfulOutages()[tp.Topic] {
+		// notOnlineCause has a different text for a topic that may be partly deleted.
+		mayBePartlyDeleted := len(c.halfDeleted()) > 0 || c.doubtfulOutages()[tp.Topic]
+		if !mayBePartlyDeleted {
 			return c.describeLostISR(p.Leadership.ISR)
 		}
 	}
@@ -74,7 +79,7 @@ func (c *knownCluster) preview(tp model.TopicPartition, strategy model.Strategy)
 	return &results[0]
 }
 
-// elected returns the outcome of an election for tp, or nil if no leader would be elected.
+// elected returns the outcome that an election would have for tp, or nil if it would elect no leader.
 func (c *knownCluster) elected(tp model.TopicPartition, strategy model.Strategy) *model.Verdict {
 	if result := c.preview(tp, strategy); result.Verdict.New != nil {
 		return &result.Verdict
