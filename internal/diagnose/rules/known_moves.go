@@ -2,13 +2,14 @@ package rules
 
 import (
 	"slices"
+	"time"
 
 	"kstate/model"
 	"kstate/model/finding"
 	"kstate/model/znode"
 )
 
-// This file tells what a running partition reassignment (a "move") is waiting for.
+// This file tells what a running partition reassignment is waiting for, and how throttles affect it.
 
 // A moveStage identifies what a reassignment is waiting for.
 type moveStage uint8
@@ -16,8 +17,8 @@ type moveStage uint8
 const (
 	emptyTarget    moveStage = iota // the target assignment has no replicas
 	withoutLeader                   // there is no leader to replicate from
-	targetsOffline                  // the replicas in move.offline must come back
-	targetsLagging                  // the replicas in move.lagging must catch up
+	targetsOffline                  // the offline target replicas must come back
+	targetsLagging                  // the lagging target replicas must catch up
 	targetsInSync                   // all targets are in sync, and the controller has yet to notice
 )
 
@@ -28,41 +29,50 @@ type move struct {
 	lagging   []int32 // target replicas that are out of sync but online
 	addedDown []int32 // new replicas whose brokers are not live
 
-	// blocked lists the lagging replicas that time alone won't bring in sync; see obstacleOf.
+	// blocked lists the lagging replicas that won't catch up by waiting. It is set only in stage targetsLagging.
 	blocked []int32
 }
 
 // moveOf returns the progress of p's reassignment.
-func (c *knownCluster) moveOf(tp model.TopicPartition, p *model.Partition) (m move) {
-	m.addedDown = slices.DeleteFunc(slices.Clone(p.Assignment.Adding), c.view.IsLive)
-	for _, id := range model.Without(p.Assignment.Target(), p.ISR()) {
-		if c.view.IsReplicaOnline(id, tp, false) {
-			m.lagging = append(m.lagging, id)
+func (c *knownCluster) moveOf(tp model.TopicPartition, p *model.Partition) move {
+	const includeShuttingDown = false
+	targets := p.Assignment.Target()
+
+	status := move{addedDown: slices.DeleteFunc(slices.Clone(p.Assignment.Adding), c.view.IsLive)}
+	for _, id := range model.Without(targets, p.ISR()) {
+		if c.view.IsReplicaOnline(id, tp, includeShuttingDown) {
+			status.lagging = append(status.lagging, id)
 		} else {
-			m.offline = append(m.offline, id)
+			status.offline = append(status.offline, id)
 		}
 	}
 
 	switch {
-	case len(p.Assignment.Target()) == 0:
-		m.stage = emptyTarget
-	case p.State != model.OnlinePartition || p.Leadership == nil:
-		m.stage = withoutLeader
-	case len(m.offline) > 0:
-		m.stage = targetsOffline
-	case len(m.lagging) > 0:
-		m.stage = targetsLagging
-		m.blocked = slices.DeleteFunc(slices.Clone(m.lagging), func(id int32) bool {
-			cause := c.obstacleOf(tp, p, id).kind
-			return cause == "" || cause == ReplicationThrottled
-		})
+	case len(targets) == 0:
+		status.stage = emptyTarget
+	case !p.IsOnline():
+		status.stage = withoutLeader
+	case len(status.offline) > 0:
+		status.stage = targetsOffline
+	case len(status.lagging) > 0:
+		status.stage = targetsLagging
+		status.blocked = c.blockedFollowers(tp, p, status.lagging)
 	default:
-		m.stage = targetsInSync
+		status.stage = targetsInSync
 	}
-	return m
+	return status
 }
 
-// describeBlock returns a clause that says why a replica in move.blocked isn't catching up.
+// blockedFollowers returns the lagging followers that a known problem keeps from catching up, such as a
+// failed disk. A throttle doesn't count, because it only slows them down.
+func (c *knownCluster) blockedFollowers(tp model.TopicPartition, p *model.Partition, lagging []int32) []int32 {
+	return slices.DeleteFunc(slices.Clone(lagging), func(id int32) bool {
+		problem := c.obstacleOf(tp, p, id).kind
+		return problem == "" || problem == ReplicationThrottled
+	})
+}
+
+// describeBlock returns a clause that says why one of the blockedFollowers isn't catching up.
 func (c *knownCluster) describeBlock(tp model.TopicPartition, p *model.Partition, id int32) string {
 	return c.describeObstacle(c.obstacleOf(tp, p, id), tp, p)
 }
@@ -76,22 +86,33 @@ func (c *knownCluster) throttleEvidence(tp model.TopicPartition, p *model.Partit
 	return c.rateLimitEvidence(tp, limits)
 }
 
-// mayEndThrottled reports whether a throttled reassignment is likely to finish with the throttle in
-// place. It returns true if replication is making progress. On a live cluster, it also returns true
-// if the reassignment is recent or its progress is unknown.
+// mayEndThrottled reports whether a throttled reassignment is likely to finish with the throttle in place.
+// That is the case if the lagging replicas are catching up or have caught up. If the reassignment's age is
+// known, as on a live cluster, it is also assumed of one that is recent or whose progress is unknown.
 func (c *knownCluster) mayEndThrottled(tp model.TopicPartition, lagging []int32) bool {
 	progress := c.Progress(tp, lagging)
-	progressUnknown := progress == nil
-	if !progressUnknown && (progress.SecondsLeft != nil || progress.BytesCopied == progress.BytesTotal) {
-		return true
+	if progress != nil {
+		isCatchingUp := progress.SecondsLeft != nil
+		if isCatchingUp || progress.BytesCopied == progress.BytesTotal {
+			return true
+		}
 	}
 
-	// Starting a reassignment rewrites the topic's znode, so use that znode's age as the reassignment's.
-	if c.facts.Written == nil {
+	age, known := c.timeSinceReassignmentBegan(tp.Topic)
+	if !known {
 		return false
 	}
-	age, ageKnown := c.znodes.Age(c.facts.Written(znode.TopicPath(tp.Topic)))
-	return ageKnown && (age < c.znodes.Timing().StuckAfter || progressUnknown)
+	isRecent := age < c.znodes.Timing().StuckAfter
+	return isRecent || progress == nil
+}
+
+// timeSinceReassignmentBegan returns the time since the topic's znode was last written, because starting a
+// reassignment rewrites that znode.
+func (c *knownCluster) timeSinceReassignmentBegan(topic string) (age time.Duration, known bool) {
+	if c.facts.Written == nil {
+		return 0, false
+	}
+	return c.znodes.Age(c.facts.Written(znode.TopicPath(topic)))
 }
 
 // throttledTooHard reports whether a throttle is slowing the followers so much that waiting for them is poor
@@ -110,40 +131,44 @@ func (c *knownCluster) throttledTooHard(tp model.TopicPartition, p *model.Partit
 	}
 
 	for _, limit := range c.rateLimits(tp, p.Leader(), followers...) {
-		// A copy that doesn't gain on the producers has no estimate, but needs at least the time for what is missing.
-		var seconds int64
-		if progress.SecondsLeft != nil {
-			seconds = *progress.SecondsLeft
-		} else if !limit.mayBeIgnored {
-			bytesPerFollower := (progress.BytesTotal - progress.BytesCopied) / int64(len(followers))
-			seconds = bytesPerFollower / max(limit.rate, 1)
+		var secondsLeft int64
+		switch {
+		case progress.SecondsLeft != nil:
+			secondsLeft = *progress.SecondsLeft
+		case limit.mayBeIgnored:
+			continue // the brokers may be too old to apply this throttle
+		default:
+			// Followers that aren't gaining on the leader have no estimate. They need at least the time
+			// that the missing bytes take at the throttled rate.
+			missingPerFollower := (progress.BytesTotal - progress.BytesCopied) / int64(len(followers))
+			secondsLeft = missingPerFollower / max(limit.rate, 1)
 		}
 
-		isLow := limit.rate < lowBytesPerSecond
-		if seconds > secondsPerDay || (isLow && seconds > secondsPerHour) {
+		isLowRate := limit.rate < lowBytesPerSecond
+		if secondsLeft > secondsPerDay || (isLowRate && secondsLeft > secondsPerHour) {
 			return true
 		}
 	}
 	return false
 }
 
-// onlyTargetOf returns the partitions that are being reassigned to a dead broker, provided that the
-// broker has no other replicas. Otherwise it returns nil. A non-nil result suggests that the broker
-// may never have been started.
-func (c *knownCluster) onlyTargetOf(id int32) (moves []model.TopicPartition) {
+// onlyTargetOf returns the partitions that are being reassigned to a dead broker, if the broker has no other
+// replicas. That suggests that it may never have been started. Otherwise the result is nil.
+func (c *knownCluster) onlyTargetOf(id int32) []model.TopicPartition {
 	// Skip the scan if there are too few reassignments to account for all the broker's replicas.
 	replicaCount := c.view.Hosts(id)
 	if replicaCount > c.view.ReassigningCount() {
 		return nil
 	}
 
+	var incoming []model.TopicPartition
 	for tp, p := range partitionsNotBeingDeleted(c.view) {
 		if p.Reassigning && slices.Contains(p.Assignment.Adding, id) && !slices.Contains(p.ISR(), id) {
-			moves = append(moves, tp)
+			incoming = append(incoming, tp)
 		}
 	}
-	if len(moves) < replicaCount {
+	if len(incoming) < replicaCount {
 		return nil
 	}
-	return moves
+	return incoming
 }

@@ -13,12 +13,9 @@ import (
 // This file estimates how far followers have got in copying a partition and how long the rest will take,
 // from the log sizes that the brokers reported.
 
-// Progress returns how much of tp the given followers have replicated. It returns nil unless the
-// leader and every follower have reported their log sizes.
-//
-// It estimates the time remaining only for a reassignment or throttled replication. In other cases,
-// two closely spaced samples can't show whether a follower is catching up. Slow followers receive
-// records in bursts, and retention shrinks the leader's log.
+// Progress is like measureProgress, but keeps the estimate of the time left only for a reassignment or
+// throttled replication. In other cases, two closely spaced samples can't show whether a follower is catching
+// up: slow followers receive records in bursts, and retention shrinks the leader's log.
 func (c *knownCluster) Progress(tp model.TopicPartition, followers []int32) *finding.CopyProgress {
 	progress := c.measureProgress(tp, followers)
 	if progress == nil {
@@ -26,15 +23,17 @@ func (c *knownCluster) Progress(tp model.TopicPartition, followers []int32) *fin
 	}
 
 	p := c.view.Partition(tp)
-	if !p.Reassigning && c.rateLimits(tp, p.Leader(), followers...) == nil {
+	estimateIsReliable := p.Reassigning || len(c.rateLimits(tp, p.Leader(), followers...)) > 0
+	if !estimateIsReliable {
 		progress.SecondsLeft = nil
 		progress.Untimed = true
 	}
 	return progress
 }
 
-// measureProgress is like Progress, but estimates the time remaining for any partition. The bytes
-// are totals for all followers. The records behind and the time left are those of the worst one.
+// measureProgress returns how much of tp the given followers have replicated, or nil unless the leader and
+// every follower have reported their log sizes. The bytes are totals for all followers. The records behind
+// and the time left are those of the worst one.
 func (c *knownCluster) measureProgress(tp model.TopicPartition, followers []int32) *finding.CopyProgress {
 	p := c.view.Partition(tp)
 	if p == nil || !p.IsOnline() || len(followers) == 0 {
@@ -66,7 +65,8 @@ func (c *knownCluster) measureProgress(tp model.TopicPartition, followers []int3
 	if recordsBehind > 0 {
 		progress.RecordsBehind = new(recordsBehind)
 	}
-	if secondsLeft > 0 && !math.IsInf(secondsLeft, 1) {
+	allAreGaining := !math.IsInf(secondsLeft, 1)
+	if secondsLeft > 0 && allAreGaining {
 		progress.SecondsLeft = new(int64(math.Ceil(secondsLeft)))
 	}
 	return progress
@@ -92,36 +92,48 @@ func (c *knownCluster) sizedLog(id int32, tp model.TopicPartition) (log state.Lo
 
 	log, found := c.answers().Log(id, tp)
 	if !found {
-		log.End = state.Unknown
+		log.End = state.Unknown // Bytes stays 0
 	}
 	return log, log.Bytes != state.Unknown && !log.Unserved
 }
 
-// secondsToCatchUp estimates how long the follower needs to catch up, returning +Inf if it isn't
-// gaining on the leader. For a throttled replica it uses the throttle rate instead of the measured
-// growth, because a throttled log grows in bursts that are seconds apart.
-func (c *knownCluster) secondsToCatchUp(r model.Replica, leader, follower state.Log) float64 {
-	missingBytes := leader.Bytes - copiedBytes(leader, follower)
+// secondsToCatchUp estimates how long follower r needs to catch up. It returns +Inf if r isn't gaining on
+// the leader.
+func (c *knownCluster) secondsToCatchUp(r model.Replica, leaderLog, followerLog state.Log) float64 {
+	missingBytes := leaderLog.Bytes - copiedBytes(leaderLog, followerLog)
 	if missingBytes <= 0 {
 		return 0
 	}
 
-	// The rates are in bytes per second.
-	fetchRate := float64(follower.Growth)
-	limits := c.rateLimits(r.TopicPartition, c.view.Partition(r.TopicPartition).Leader(), r.Broker)
-	if len(limits) > 0 && !limits[0].mayBeIgnored {
-		fetchRate = math.Inf(1)
-		for _, limit := range limits {
-			fetchRate = min(fetchRate, float64(limit.rate)*c.shareOfThrottle(limit, missingBytes))
-		}
+	// The rates are in bytes per second. A throttled log grows in bursts that are seconds apart, so its
+	// measured growth is of no use.
+	fetchRate, isThrottled := c.throttledFetchRate(r, missingBytes)
+	if !isThrottled {
+		fetchRate = float64(followerLog.Growth)
 	}
+	produceRate := float64(max(leaderLog.Growth, 0))
 
-	produceRate := float64(max(leader.Growth, 0))
 	catchUpRate := fetchRate - produceRate
 	if catchUpRate <= 0 {
 		return math.Inf(1)
 	}
 	return float64(missingBytes) / catchUpRate
+}
+
+// throttledFetchRate returns the bytes per second that the throttles leave to follower r while it fetches
+// missingBytes. It returns false if no throttle applies, or if the brokers may be too old to apply the lowest one.
+func (c *knownCluster) throttledFetchRate(r model.Replica, missingBytes int64) (rate float64, isThrottled bool) {
+	leader := c.view.Partition(r.TopicPartition).Leader()
+	limits := c.rateLimits(r.TopicPartition, leader, r.Broker) // lowest first
+	if len(limits) == 0 || limits[0].mayBeIgnored {
+		return 0, false
+	}
+
+	rate = math.Inf(1)
+	for _, limit := range limits {
+		rate = min(rate, float64(limit.rate)*c.shareOfThrottle(limit, missingBytes))
+	}
+	return rate, true
 }
 
 // A throttleID identifies a broker's leader or follower throttle.
@@ -153,8 +165,8 @@ func (c *knownCluster) measureThrottleBacklogs() map[throttleID][]int64 {
 			missingBytes := leaderLog.Bytes - copiedBytes(leaderLog, followerLog)
 
 			for _, limit := range c.rateLimits(tp, p.Leader(), id) {
-				quota := throttleID{limit.side, limit.broker}
-				backlogs[quota] = append(backlogs[quota], missingBytes)
+				key := throttleID{limit.side, limit.broker}
+				backlogs[key] = append(backlogs[key], missingBytes)
 			}
 		}
 	}
@@ -167,8 +179,10 @@ func (c *knownCluster) catchingUp(tp model.TopicPartition, p *model.Partition) [
 	if !p.IsOnline() {
 		return nil
 	}
-	outOfSync := slices.Clone(model.Without(p.Assignment.Replicas, p.ISR()))
+
+	const includeShuttingDown = false
+	outOfSync := model.Without(p.Assignment.Replicas, p.ISR())
 	return slices.DeleteFunc(outOfSync, func(id int32) bool {
-		return p.IsObserver(id) || !c.view.IsReplicaOnline(id, tp, false)
+		return p.IsObserver(id) || !c.view.IsReplicaOnline(id, tp, includeShuttingDown)
 	})
 }

@@ -8,7 +8,8 @@ import (
 )
 
 // This file finds brokers whose Kafka release is too old for the inter-broker protocol that other brokers
-// use.
+// use. kstate doesn't know a broker's exact release, only the range that fits its response: BrokerAnswer.Oldest
+// to BrokerAnswer.Newest. Both are expressed as protocol versions, so they can be compared with a protocol.
 
 // protocolTooNewFor reports whether the sending broker's inter-broker protocol version is too new
 // for the receiving broker's Kafka release. Brokers derive their request versions from the
@@ -16,7 +17,7 @@ import (
 func (c *knownCluster) protocolTooNewFor(sender, receiver int32) bool {
 	from, to := c.answer(sender), c.answer(receiver)
 	if from == nil || to == nil || to.Newest == model.NoIBP {
-		return false
+		return false // a response is missing, or the receiver's release is unknown
 	}
 	protocol, err := model.ParseInterBrokerProtocol(from.Settings[config.Protocol])
 	if err != nil {
@@ -62,24 +63,28 @@ func (c *knownCluster) lowestProtocol(ids []int32) (lowest model.InterBrokerProt
 	return lowest, true
 }
 
-// tooOldToReplicate checks whether the follower is out of sync because some broker runs too old a Kafka
-// release. If so, it returns that broker and true. Either the leader can't parse the follower's
-// fetch requests, or the follower can't parse the controller's requests.
+// tooOldToReplicate returns the broker, if any, whose old Kafka release keeps a follower of p out of sync.
 func (c *knownCluster) tooOldToReplicate(p *model.Partition, follower int32) (oldBroker int32, found bool) {
-	if c.protocolTooNewFor(follower, p.Leader()) {
-		return p.Leader(), true
+	leader := p.Leader()
+	controller := c.controllerStatus().ID
+	switch {
+	case c.protocolTooNewFor(follower, leader):
+		return leader, true // it can't parse the follower's fetch requests
+	case c.protocolTooNewFor(controller, follower):
+		return follower, true // it can't parse the controller's requests
+	default:
+		return 0, false
 	}
-	return follower, c.protocolTooNewFor(c.controllerStatus().ID, follower)
 }
 
 // protocolText describes the mismatch between oldBroker's release and the other brokers' protocol.
-// The result of tooNewFor must not be empty.
+// At least one broker's protocol must be too new for oldBroker.
 func (c *knownCluster) protocolText(oldBroker int32) string {
 	answer := c.answer(oldBroker)
 	releases := model.ReleaseRange{Oldest: answer.Oldest, Newest: answer.Newest}
 
-	newer := c.tooNewFor(oldBroker)
-	protocol := c.answer(newer[0]).Settings[config.Protocol]
+	newBrokers := c.tooNewFor(oldBroker)
+	protocol := c.answer(newBrokers[0]).Settings[config.Protocol]
 	return fmt.Sprintf("broker %d's release (%s) is too old for %s=%s on %s",
-		oldBroker, releases, config.Protocol, protocol, model.NameBrokers(newer))
+		oldBroker, releases, config.Protocol, protocol, model.NameBrokers(newBrokers))
 }
