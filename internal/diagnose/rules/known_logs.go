@@ -17,19 +17,21 @@ import (
 
 // hasTopicID reports whether the topic has an ID. Without one, a topic ID mismatch can't be the
 // reason that a broker rejects its partitions.
-func (c *knownCluster) hasTopicID(topic string) bool { return c.view.Topic(topic).ID != model.Uuid{} }
+func (c *knownCluster) hasTopicID(topic string) bool { return !c.view.Topic(topic).ID.IsZero() }
 
 // oldLogCause returns a cause that suggests why broker id isn't serving tp even though it is an
 // assigned replica and has a log.
 func (c *knownCluster) oldLogCause(id int32, tp model.TopicPartition, log state.Log) finding.Cause {
-	description := "its log may belong to an earlier topic with this name"
+	description := "its log may belong to an earlier topic with this name, " +
+		"or the controller has not told the broker about this replica"
 	if c.hasTopicID(tp.Topic) {
-		description = "its log belongs to an earlier topic with this name, or the topic id in ZooKeeper has changed"
+		description = "its log belongs to an earlier topic with this name, or the topic id in ZooKeeper has changed, " +
+			"or the controller has not told the broker about this replica"
 	}
 
 	return finding.Cause{
 		Kind:     string(StrayReplica),
-		Text:     description + ", or the controller has not told the broker about this replica",
+		Text:     description,
 		Evidence: []finding.Evidence{brokerSays(id, "it is not serving its log: %s", c.describeLog(id, log))},
 	}
 }
@@ -42,7 +44,9 @@ func dirOf(answer *state.BrokerAnswer, log state.Log) string {
 	return answer.Dirs[log.Dir].Path
 }
 
-// describeLog describes a log's size, directory and end offset, omitting any that are unknown.
+// describeLog describes a log's size, directory and end offset, omitting any that are unknown:
+//
+//	1.5 MB in /var/lib/kafka, ending at offset 1200
 func (c *knownCluster) describeLog(id int32, log state.Log) string {
 	var parts []string
 	if log.Bytes != state.Unknown {
@@ -63,14 +67,15 @@ func (c *knownCluster) logsOnDisk(topic string) (logs []finding.LogOnDisk) {
 		}
 
 		for _, log := range answer.Logs[topic] {
-			if log.Dir != state.Unknown {
-				logs = append(logs, finding.LogOnDisk{
-					Partition: model.TP(topic, log.Partition).String(),
-					Broker:    id,
-					Dir:       dirOf(answer, log),
-					Bytes:     log.Bytes,
-				})
+			if log.Dir == state.Unknown {
+				continue
 			}
+			logs = append(logs, finding.LogOnDisk{
+				Partition: model.TP(topic, log.Partition).String(),
+				Broker:    id,
+				Dir:       dirOf(answer, log),
+				Bytes:     log.Bytes,
+			})
 		}
 	}
 	return logs
@@ -93,7 +98,8 @@ func (c *knownCluster) queriedBeforeDeletion(topic string) bool {
 // returns "" if every broker has reported having no logs for the topic.
 func (c *knownCluster) logsMayRemain(topic string) string {
 	mayHaveLogs := func(id int32) bool {
-		return !c.answers().Knows(id, state.AboutLogs) || len(c.answers().Brokers[id].Logs[topic]) > 0
+		listedItsLogs := c.answers().Knows(id, state.AboutLogs)
+		return !listedItsLogs || len(c.answers().Brokers[id].Logs[topic]) > 0
 	}
 	allBrokers := slices.Concat(c.view.Live(), c.downBrokers())
 	if !slices.ContainsFunc(allBrokers, mayHaveLogs) {

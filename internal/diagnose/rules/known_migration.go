@@ -5,7 +5,8 @@ import (
 	"kstate/model/znode"
 )
 
-// This file tells how far a migration to KRaft has progressed.
+// This file tells how far a migration to KRaft has progressed, mostly from the /migration znode in which
+// the KRaft controllers record their progress.
 
 // dualWrite reports whether a KRaft controller is in charge and is keeping the znodes up to date.
 func (c *knownCluster) dualWrite() bool {
@@ -26,7 +27,8 @@ func (c *knownCluster) hasLeftoverMigration() bool {
 
 	status := c.controllerStatus().Status
 	mayBeKRaft := status == model.ControllerKRaft || status == model.ControllerUnparsable
-	return SkipsCopy(&migration) && !mayBeKRaft
+	metadataWasCopied := SkipsCopy(&migration)
+	return metadataWasCopied && !mayBeKRaft
 }
 
 // A migrationStage classifies the contents of /migration into the cases that need different plans.
@@ -39,7 +41,7 @@ const (
 )
 
 // migrationState returns the stage of a KRaft migration according to /migration, along with a description.
-func (c *knownCluster) migrationState() (stage migrationStage, text string) {
+func (c *knownCluster) migrationState() (stage migrationStage, description string) {
 	z, ok := c.readZnode(znode.MigrationPath)
 	if !ok {
 		return otherStage, "/migration exists, but kstate cannot read how far the KRaft migration has progressed"
@@ -49,17 +51,24 @@ func (c *knownCluster) migrationState() (stage migrationStage, text string) {
 			"no migration has begun, and none can begin until it is removed"
 	}
 
-	m, err := znode.DecodeMigration(z.Path, z.Data)
+	const hasBegun = "/migration exists: a migration to KRaft has begun" // for when nothing more specific is known
+	migration, err := znode.DecodeMigration(z.Path, z.Data)
+	if err != nil {
+		return otherStage, hasBegun
+	}
+
+	hasInitialValues := migration.KRaftControllerID < 0 &&
+		migration.KRaftControllerEpoch < 0 &&
+		migration.KRaftMetadataOffset < 0
 	switch {
-	case err != nil:
-		// Nothing more specific is known.
 	case c.dualWrite():
 		return otherStage, "/migration exists, because a migration to KRaft is under way"
 	case c.hasLeftoverMigration():
 		return otherStage, "/migration exists, although no KRaft controller owns the cluster"
-	case m.KRaftControllerID < 0 && m.KRaftControllerEpoch < 0 && m.KRaftMetadataOffset < 0:
+	case hasInitialValues:
 		return awaitingBrokers, "/migration contains only -1: " +
 			"KRaft controllers are running, but none will take over until every broker has registered with them"
+	default:
+		return otherStage, hasBegun
 	}
-	return otherStage, "/migration exists: a migration to KRaft has begun"
 }

@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-// nearShown limits the brokers that similarNames suggests, and the names suggested from a paste.
+// nearShown limits the brokers that similarNames suggests, and the names suggested from pasted tool output.
 const nearShown = 5
 
 // similarNames returns existing names to suggest when the user asks about a subject that doesn't exist,

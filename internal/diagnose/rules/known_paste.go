@@ -13,9 +13,8 @@ import (
 // kafka-topics.sh --describe or kcat -L, which shows less than the znodes do.
 func (c *knownCluster) isPastedOutput() bool { return c.znodes.Pasted() }
 
-// findTopicsWithoutISRs returns the topics for which pasted tool output shows no leader and an
-// empty ISR on every partition. It omits a topic if dead brokers could be the reason, because older
-// Kafka releases leave dead brokers out of the ISRs they report.
+// findTopicsWithoutISRs returns the topics whose state znodes may never have been written: the paste shows no
+// leader and an empty ISR on every partition, and dead brokers don't explain that.
 func (c *knownCluster) findTopicsWithoutISRs() map[string]bool {
 	if !c.isPastedOutput() {
 		return nil
@@ -26,16 +25,23 @@ func (c *knownCluster) findTopicsWithoutISRs() map[string]bool {
 		if t.PartitionCount() == 0 || c.view.IsQueued(t.Name) || hasAnyLeaderOrISR(t) {
 			continue
 		}
-
-		// If the paste doesn't list the live brokers, a host may only seem to be down. Assume that a
-		// single such host is dead, but not that several are.
-		down := c.downOf(c.topicHosts(t.Name))
-		deathsAreUnlikely := len(down) > 1 && c.view.BrokersUnknown
-		if len(down) == 0 || deathsAreUnlikely {
+		if !c.deadBrokersExplainEmptyISRs(t.Name) {
 			topics[t.Name] = true
 		}
 	}
 	return topics
+}
+
+// deadBrokersExplainEmptyISRs reports whether the topic's ISRs could look empty because its brokers are dead.
+// Older Kafka releases leave dead brokers out of the ISRs that they report.
+func (c *knownCluster) deadBrokersExplainEmptyISRs(topic string) bool {
+	down := c.downOf(c.topicHosts(topic))
+	if c.view.BrokersUnknown {
+		// The paste doesn't list the live brokers, so these may only seem to be down. One dead broker is
+		// plausible, but several are not.
+		return len(down) == 1
+	}
+	return len(down) > 0
 }
 
 func hasAnyLeaderOrISR(t *model.Topic) bool {
@@ -47,14 +53,16 @@ func hasAnyLeaderOrISR(t *model.Topic) bool {
 	return false
 }
 
-// mayBeMoving reports whether a partition that looks under-replicated in pasted tool output may
-// really be undergoing a reassignment. It returns true if the ISR is at least as large as the
-// topic's usual replication factor. It returns false if the output has topic IDs, because those
-// tool versions show reassignments explicitly.
+// mayBeMoving reports whether a partition that looks under-replicated in a paste may really be undergoing a
+// reassignment. That is possible if its ISR is at least as large as the topic's usual replication factor.
 func (c *knownCluster) mayBeMoving(tp model.TopicPartition, p *model.Partition) bool {
-	t := c.view.Topic(tp.Topic)
-	if !c.isPastedOutput() || !p.IsUnderReplicated() || p.Reassigning || !t.ID.IsZero() {
+	if !c.isPastedOutput() || !p.IsUnderReplicated() || p.Reassigning {
 		return false
+	}
+
+	t := c.view.Topic(tp.Topic)
+	if !t.ID.IsZero() {
+		return false // a tool that is new enough to show topic IDs also shows reassignments
 	}
 	return len(p.ISR()) >= c.usualReplicas()[t.Name]
 }
