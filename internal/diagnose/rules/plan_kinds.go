@@ -38,19 +38,23 @@ const (
 	EndPause       finding.RemedyKind = "end-pause"
 )
 
-// InOrder returns the kind of a multi-step remedy, formed by joining the given kinds with "+". It
-// returns "" if any of them is empty.
+// kindSeparator separates the steps in the kind of a multi-step remedy.
+const kindSeparator = "+"
+
+// InOrder returns the kind of a remedy whose steps have the given kinds, such as
+// "disable-unclean+start-broker". Consecutive steps of one kind count once. If a step has no kind,
+// as with a manual one, the remedy has none either and InOrder returns "".
 func InOrder(kinds ...finding.RemedyKind) finding.RemedyKind {
 	if slices.Contains(kinds, "") {
 		return ""
 	}
 
-	// A kind may itself have several steps. Consecutive steps of one kind count once.
+	// A kind may itself have several steps.
 	var steps []string
 	for _, kind := range kinds {
-		steps = append(steps, strings.Split(string(kind), "+")...)
+		steps = append(steps, strings.Split(string(kind), kindSeparator)...)
 	}
-	return finding.RemedyKind(strings.Join(slices.Compact(steps), "+"))
+	return finding.RemedyKind(strings.Join(slices.Compact(steps), kindSeparator))
 }
 
 // TestedKinds are the kinds of remedies that TestRealRemediesHold carries out on real brokers.
@@ -66,20 +70,18 @@ var TestedKinds = []finding.RemedyKind{
 	InOrder(RemoveLogs, MoveController),
 }
 
-// IsTested reports whether remedies of the given kind have been verified on real brokers. It
-// accepts the kinds in TestedKinds, as well as variants that:
-//   - first abandon a paused controller's pending request
-//   - first disable unclean election
-//   - elect the longest log for several partitions
+// IsTested reports whether remedies of the given kind have been verified on real brokers, that is,
+// whether it is one of the TestedKinds or a variant of one.
 func IsTested(kind finding.RemedyKind) bool {
-	rest := strings.TrimPrefix(string(kind), string(AbandonRequest)+"+")
-	rest = strings.TrimPrefix(rest, string(DisableUnclean)+"+")
+	// A variant may begin with one or both of these precautions.
+	rest := strings.TrimPrefix(string(kind), string(AbandonRequest)+kindSeparator)
+	rest = strings.TrimPrefix(rest, string(DisableUnclean)+kindSeparator)
 
-	// Electing the longest log is a reorder followed by an unclean election. Without the reorders,
-	// any number of these reduces to one election.
-	steps := strings.Split(rest, "+")
+	// A variant may also repeat "reorder-replicas+elect-unclean", which elects the replica with the
+	// longest log, for several partitions. Without the reordering, that reduces to one election.
+	steps := strings.Split(rest, kindSeparator)
 	steps = slices.DeleteFunc(steps, func(step string) bool { return step == string(ReorderReplicas) })
 	steps = slices.Compact(steps)
 
-	return slices.Contains(TestedKinds, finding.RemedyKind(strings.Join(steps, "+")))
+	return slices.Contains(TestedKinds, finding.RemedyKind(strings.Join(steps, kindSeparator)))
 }

@@ -7,20 +7,29 @@ import (
 	"kstate/model/finding"
 )
 
-// This file answers questions about what a Plan does.
+// This file answers questions about what a Plan does. Each of a plan's actions is classified twice:
+// its kind says what it achieves, such as CancelMove, and its verb says what the operator does, such
+// as running a command or stopping a broker.
 
-// CanSimulate reports whether the entire plan can be tested on a simulated cluster.
+// CanSimulate reports whether the plan can be tested on a simulated cluster. It must change
+// something, and each action must either have simulated changes or only inspect the cluster.
 func (p Plan) CanSimulate() bool {
+	if p.skipsSimulation {
+		return false
+	}
+
 	hasChanges := false
 	for i := range p.actions {
 		a := &p.actions[i]
-		if a.changes != nil {
-			hasChanges = true
-		} else if !a.isReadOnly() {
+		if a.isReadOnly() {
+			continue
+		}
+		if a.changes == nil {
 			return false
 		}
+		hasChanges = true
 	}
-	return hasChanges && !p.skipsSimulation
+	return hasChanges
 }
 
 // Changes returns the changes that the plan makes to a simulated cluster.
@@ -31,20 +40,36 @@ func (p Plan) Changes() (list []finding.Change) {
 	return list
 }
 
+// Kind returns the combined kind of the plan's actions, ignoring those that only inspect the
+// cluster. See InOrder.
+func (p Plan) Kind() finding.RemedyKind {
+	var kinds []finding.RemedyKind
+	for i := range p.actions {
+		if a := &p.actions[i]; !a.isReadOnly() {
+			kinds = append(kinds, a.kind)
+		}
+	}
+	return InOrder(kinds...)
+}
+
 // Has reports whether the plan contains an action of any of the given kinds.
 func (p Plan) Has(kinds ...finding.RemedyKind) bool {
 	return slices.ContainsFunc(p.actions, func(a action) bool { return slices.Contains(kinds, a.kind) })
 }
 
-// edits reports whether the plan edits the znode at path, directly or within a series.
-func (p Plan) edits(path string) bool {
-	return slices.ContainsFunc(p.actions, func(a action) bool {
+// edits reports whether the plan edits the znode at path.
+func (p Plan) edits(path string) bool { return anyActionEdits(p.actions, path) }
+
+// anyActionEdits reports whether one of the actions edits the znode at path. An action may be the
+// summary of a series of others, which are searched too.
+func anyActionEdits(actions []action, path string) bool {
+	return slices.ContainsFunc(actions, func(a action) bool {
 		editsDirectly := a.kind == EditZnode && a.path == path
-		return editsDirectly || Plan{actions: a.series}.edits(path)
+		return editsDirectly || anyActionEdits(a.series, path)
 	})
 }
 
-// Brokers returns the brokers affected by the plan, considering only actions of the given kinds.
+// Brokers returns the brokers of the actions that have one of the given verbs. It may repeat an ID.
 func (p Plan) Brokers(verbs ...finding.ActionKind) (ids []int32) {
 	for i := range p.actions {
 		if slices.Contains(verbs, p.actions[i].verb) {
@@ -61,15 +86,3 @@ func (p Plan) StartsBrokers() bool {
 
 // Loses returns the partitions whose records the plan deliberately risks losing.
 func (p Plan) Loses() []model.TopicPartition { return p.loses }
-
-// Kind returns the combined kind of the plan's actions, ignoring those that only inspect the
-// cluster. See InOrder.
-func (p Plan) Kind() finding.RemedyKind {
-	var kinds []finding.RemedyKind
-	for i := range p.actions {
-		if a := &p.actions[i]; !a.isReadOnly() {
-			kinds = append(kinds, a.kind)
-		}
-	}
-	return InOrder(kinds...)
-}

@@ -4,46 +4,62 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/util/shell"
 	"kstate/model/command"
 	"kstate/model/finding"
 )
 
 // This file converts a Plan into the finding.Remedy that kstate prints and the dashboard offers.
 
-// Remedy converts the plan into a finding.Remedy whose commands address the given Target. Fields that
-// depend on a simulation are left unset.
-func (p Plan) Remedy(to Target) finding.Remedy {
-	r := finding.Remedy{
-		Key:               p.Key(),
-		Kind:              p.Kind(),
-		Do:                p.Words(),
-		If:                p.condition,
-		When:              p.facts,
-		DashboardCommands: p.dashboardCommands(),
-		Harm:              p.harm,
-		SideEffects:       p.sideEffects,
-		Caveat:            p.caveats,
-		Retreat:           p.retreat,
-		Implied:           p.implied,
-	}
+// Remedy converts the plan into a finding.Remedy whose commands have the connection options in
+// target. Fields that depend on a simulation are left unset.
+func (p Plan) Remedy(target Target) finding.Remedy {
+	sentence := p.Words()
+	var steps []finding.Action
 	for i := range p.actions {
-		r.Order = append(r.Order, p.actions[i].step(to))
+		steps = append(steps, p.actions[i].step(target))
 	}
 
-	// A trailing condition becomes part of the only step's description.
+	// A condition that goes last is shown as part of the plan's only step.
+	leadingCondition := p.condition
 	if p.endsInCondition() {
-		r.If = ""
-		r.Order[0].Do = r.Do
+		leadingCondition = ""
+		steps[0].Do = sentence
 	}
 
-	firstMain := slices.IndexFunc(p.actions, func(a action) bool { return !a.preparatory && !a.readsLogs })
-	if firstMain >= 0 && p.actions[firstMain].command.program == kstateProgram {
-		r.Command = r.Order[firstMain].Command
+	return finding.Remedy{
+		Key:  p.Key(),
+		Kind: p.Kind(),
+
+		Do:   sentence,
+		If:   leadingCondition,
+		When: p.facts, // the condition in machine-readable form
+
+		Order:             steps,
+		Command:           p.mainCommand(steps),
+		DashboardCommands: p.dashboardCommands(),
+
+		Harm:        p.harm,
+		SideEffects: p.sideEffects,
+		Caveat:      p.caveats,
+		Retreat:     p.retreat, // ranks it after other remedies that do the same harm
+		Implied:     p.implied, // omits it from text output
 	}
-	return r
 }
 
-// Words describes the plan in one sentence.
+// mainCommand returns the command of the first action that does more than prepare for another or
+// read log files. It returns nil unless that is a kstate command. steps[i] must be made from p.actions[i].
+func (p Plan) mainCommand(steps []finding.Action) shell.Args {
+	i := slices.IndexFunc(p.actions, func(a action) bool { return !a.preparatory && !a.readsLogs })
+	if i < 0 || p.actions[i].command.program != kstateProgram {
+		return nil
+	}
+	return steps[i].Command
+}
+
+// Words describes the plan in one sentence, leaving out its preparatory actions:
+//
+//	if the disk has failed, stop broker 2, then replace its disk, then start broker 2
 func (p Plan) Words() string {
 	var steps []string
 	for i := range p.actions {
@@ -51,15 +67,15 @@ func (p Plan) Words() string {
 			steps = append(steps, a.words)
 		}
 	}
-	words := strings.Join(steps, ", then ")
+	instructions := strings.Join(steps, ", then ")
 
 	switch {
 	case p.endsInCondition():
-		return words + " " + p.trailingCondition
+		return instructions + " " + p.trailingCondition
 	case p.condition != "":
-		return p.condition + ", " + words
+		return p.condition + ", " + instructions
 	}
-	return words
+	return instructions
 }
 
 // endsInCondition reports whether the plan's sentence puts the condition last, as in "start broker
@@ -79,32 +95,40 @@ func (p Plan) dashboardCommands() (list []command.Command) {
 	return list
 }
 
-// step converts the action into a finding.Action whose command addresses the given Target.
-func (a *action) step(to Target) finding.Action {
-	step := finding.Action{
-		Do:       a.words,
-		Kind:     a.verb,
-		Abandons: a.kind == AbandonRequest,
-		Command:  a.command.line(to),
-	}
-	if a.brokers != nil {
-		step.Operands = &finding.Operands{Brokers: a.brokers}
-	}
-	if a.series != nil {
-		step.Operands = &finding.Operands{}
-		for i := range a.series {
-			step.Series = append(step.Series, a.series[i].step(to).Steps()...)
+// step converts the action into a finding.Action whose command has the connection options in target.
+func (a *action) step(target Target) finding.Action {
+	verb := a.verb
+	operands := a.operands(target)
+	if a.verb == finding.ActionRun {
+		if argv, complete := a.command.argv(target); complete {
+			operands = &finding.Operands{Argv: argv}
+		} else {
+			verb = finding.ActionOther // the operator has to fill in a value, so it is a manual step
 		}
 	}
-	if a.verb != finding.ActionRun {
-		return step
-	}
 
-	// A command that the operator has to complete counts as a manual step.
-	if argv, complete := a.command.argv(to); complete {
-		step.Operands = &finding.Operands{Argv: argv}
-	} else {
-		step.Kind = finding.ActionOther
+	return finding.Action{
+		Do:       a.words,
+		Kind:     verb,
+		Command:  a.command.line(target),
+		Abandons: a.kind == AbandonRequest,
+		Operands: operands,
 	}
-	return step
+}
+
+// operands returns the series of steps that the action summarizes, or else the brokers that it acts
+// on. It returns nil if there are neither.
+func (a *action) operands(target Target) *finding.Operands {
+	switch {
+	case a.series != nil:
+		var steps []finding.Action
+		for i := range a.series {
+			step := a.series[i].step(target)
+			steps = append(steps, step.Steps()...) // Steps flattens a nested series
+		}
+		return &finding.Operands{Series: steps}
+	case a.brokers != nil:
+		return &finding.Operands{Brokers: a.brokers}
+	}
+	return nil
 }

@@ -7,26 +7,29 @@ import (
 	"kstate/model/finding"
 )
 
-// maxCommands is the number of similar commands, such as one per partition, that a remedy lists as
-// separate steps.
+// A plan may repeat one command for hundreds of partitions or topics. To keep it readable, such a
+// series of commands is shown as one step, such as "create znodes for 50 partitions in orders".
+// Machine-readable output and untruncated text still list every command.
+
+// maxCommands is the length of the longest series whose commands are shown as separate steps.
 const maxCommands = 8
 
-// series combines plans that do the same thing for different subjects. If there are more than
-// maxCommands, it collapses them into a single step described by format and args.
+// series returns a plan that carries out the given plans in order. If there are more than
+// maxCommands, it collapses them into one step, which format and args describe.
 func series(parts []Plan, format string, args ...any) Plan {
+	plan := sequence(parts...)
 	if len(parts) <= maxCommands {
-		return sequence(parts...)
+		return plan
 	}
-	return sequence(parts...).asOneStep(fmt.Sprintf(format, args...))
+	return plan.asOneStep(fmt.Sprintf(format, args...))
 }
 
-// asOneStep collapses the plan into a single step with the given description, to keep it readable.
-// Machine-readable output and untruncated text still list every command.
-func (p Plan) asOneStep(words string) Plan {
+// asOneStep returns a copy of p whose actions are collapsed into one, with the given description.
+func (p Plan) asOneStep(description string) Plan {
 	summary := action{
 		kind:              p.Kind(),
 		verb:              finding.ActionOther,
-		words:             words,
+		words:             description,
 		dashboardCommands: p.dashboardCommands(),
 		series:            p.actions,
 	}
@@ -43,14 +46,17 @@ func (p Plan) hasSeries() bool {
 	return slices.ContainsFunc(p.actions, func(a action) bool { return a.series != nil })
 }
 
-// withBatchedChanges returns a copy of p whose simulation applies the given batched changes instead of one
-// change per partition. Batching is faster because the simulation scans every partition after each
-// change. If p wasn't collapsed into a single step by asOneStep, withBatchedChanges returns it unchanged.
+// withBatchedChanges returns a copy of p that is simulated by the given changes. They should do in
+// a few batches what p does one partition at a time, which is faster because the simulation scans
+// every partition after each change. Unless asOneStep has collapsed p, it is returned unchanged.
 func (p Plan) withBatchedChanges(changes ...finding.Change) Plan {
-	if len(p.actions) == 1 && p.hasSeries() {
-		summary := p.actions[0] // a copy, because other plans may share p.actions
-		summary.changes = changes
-		p.actions = []action{summary}
+	isCollapsed := len(p.actions) == 1 && p.hasSeries()
+	if !isCollapsed {
+		return p
 	}
+
+	summary := p.actions[0] // a copy, because other plans may share p.actions
+	summary.changes = changes
+	p.actions = []action{summary}
 	return p
 }
