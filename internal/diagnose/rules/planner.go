@@ -7,41 +7,36 @@ import (
 	"kstate/model/finding"
 )
 
-// An actionBuilder builds a Plan for a single operator action, choosing the command that suits the
-// cluster. Its methods are in action_*.go.
-type actionBuilder struct {
-	*knownCluster
-	bootstrap func() bootstrapServer // the cached result of findBootstrap
-}
-
-// Bootstrap returns a broker address to use in a suggested command, or a placeholder if none is suitable.
-func (ab *actionBuilder) Bootstrap() string { return ab.bootstrap().address }
-
-// A remedyPlanner proposes remedies for findings and adds the precautions they need. Its methods are in
-// remedy_*.go and planner_*.go.
+// A remedyPlanner proposes remedies for findings and adds the precautions they need, such as disabling
+// unclean election before a broker starts. Its methods are in remedy_*.go and planner_*.go.
 type remedyPlanner struct {
 	*actionBuilder
 
-	// Package audit adds precautions to the plans that it simulates, but it never sees the plans for
-	// the causes in an explanation or for findings that only the dashboard has. Their precautions
-	// come from guard, which must have the znodes. By default, guard is this remedyPlanner. One that lacks
-	// the znodes, such as that of a controller's in-memory state, gets another (see Checker.GuardedBy).
-	guard           *remedyPlanner
-	to              Target                              // how suggested commands connect to the cluster
-	guardedRemedies map[guardedRemedyKey]finding.Remedy // cached results of guarded
+	to Target // the connection options for suggested commands
 
-	// Several remedies need the following results, so each is computed on first use and cached.
-	harmByController     func() *finding.Finding       // the first finding that a controller move would worsen, or nil
+	// guard chooses the precautions for the plans that package audit never sees: the hints in
+	// "kstate why", and the plans for findings that only the dashboard has.
+	//
+	// That requires the znodes, so guard is usually this planner itself. A planner that knows only a
+	// controller's in-memory state is given another by Checker.GuardedBy.
+	guard *remedyPlanner
+
+	// Several remedies need these results, so each is computed on first use.
+	harmByController     func() *finding.Finding       // the first finding that a failover would worsen, or nil
 	fatalSettingFindings func() []finding.Finding      // the findings about configs that stop brokers
 	leaderlessPartitions func() []leaderless           // offline partitions, and the brokers that they wait for
 	statelessPartitions  func() []model.TopicPartition // partitions that seem to have logs but no state znode
 	startProposals       func() []Proposal             // proposals to start the brokers that are down
-	plansByStall         map[*replicationStall][]Plan  // the plans for each cause of follower lag
+
+	// These caches are filled one entry at a time.
+	hintCache    map[hintKey]finding.Remedy   // the results of guarded
+	plansByStall map[*replicationStall][]Plan // the plans for each group of replicas that lag for one reason
 }
 
 func newRemedyPlanner(c *knownCluster) *remedyPlanner {
 	rp := &remedyPlanner{
 		actionBuilder: &actionBuilder{knownCluster: c},
+		hintCache:     map[hintKey]finding.Remedy{},
 		plansByStall:  map[*replicationStall][]Plan{},
 	}
 	rp.guard = rp
@@ -54,3 +49,13 @@ func newRemedyPlanner(c *knownCluster) *remedyPlanner {
 	rp.startProposals = sync.OnceValue(rp.proposeStarts)
 	return rp
 }
+
+// An actionBuilder builds a Plan for a single operator action, choosing the command that suits the
+// cluster. Its methods are in action_*.go.
+type actionBuilder struct {
+	*knownCluster
+	bootstrap func() bootstrapServer // the cached result of findBootstrap
+}
+
+// Bootstrap returns a broker address to use in a suggested command, or a placeholder if none is suitable.
+func (ab *actionBuilder) Bootstrap() string { return ab.bootstrap().address }

@@ -5,30 +5,33 @@ import (
 	"kstate/model/finding"
 )
 
-// The adapters in this file turn a function that plans for one finding into a Proposer, which plans
-// for all the findings of one kind.
+// A Rule lists its remedies as Proposers, each of which plans for all the findings of that rule at
+// once. The adapters in this file make a Proposer from a simpler function, such as one that plans
+// for a single finding.
 
-// maxFindingsWithPlans is how many findings of one kind get plans of their own. For the others, the operator
-// can run "kstate why".
+// maxFindingsWithPlans is how many findings of one kind get plans of their own. For the others, the
+// operator can run "kstate why".
 const maxFindingsWithPlans = 20
 
-// perFinding returns a Proposer that calls plansFor on each finding in turn. The Proposer stops once it
-// has plans for maxFindingsWithPlans findings.
-func perFinding(plansFor func(rp *remedyPlanner, f *finding.Finding) []Plan) Proposer {
+// perFinding returns a Proposer that calls plansFor on each finding in turn, until it has plans for
+// maxFindingsWithPlans of them.
+func perFinding(plansFor func(*remedyPlanner, *finding.Finding) []Plan) Proposer {
 	return func(rp *remedyPlanner, findings []*finding.Finding) (proposals []Proposal) {
-		tooMany := len(findings) > maxFindingsWithPlans
-		served := 0
+		// Simulating many plans is slow. A last resort is skipped if its finding already has a harmless fix.
+		lastResort := len(findings) > maxFindingsWithPlans
+
+		findingsWithPlans := 0
 		for _, f := range findings {
 			plans := plansFor(rp, f)
 			if len(plans) == 0 {
 				continue
 			}
 			for _, plan := range plans {
-				proposals = append(proposals, Proposal{Plan: plan, For: f, LastResort: tooMany})
+				proposals = append(proposals, Proposal{Plan: plan, For: f, LastResort: lastResort})
 			}
 
-			served++
-			if served == maxFindingsWithPlans {
+			findingsWithPlans++
+			if findingsWithPlans == maxFindingsWithPlans {
 				break
 			}
 		}
@@ -36,28 +39,40 @@ func perFinding(plansFor func(rp *remedyPlanner, f *finding.Finding) []Plan) Pro
 	}
 }
 
-// perTopicAndBroker is like the function each, but is for plans that cover all of a topic's
-// replicas on one broker. It first handles one finding per (topic, broker) pair, so that a single
-// large topic can't exhaust the maxFindingsWithPlans limit.
-func perTopicAndBroker(plansFor func(rp *remedyPlanner, f *finding.Finding) []Plan) Proposer {
+// onePlanPerFinding is like perFinding, but for a function that always returns exactly one plan.
+func onePlanPerFinding(planFor func(*remedyPlanner, *finding.Finding) Plan) Proposer {
+	return perFinding(func(rp *remedyPlanner, f *finding.Finding) []Plan { return []Plan{planFor(rp, f)} })
+}
+
+// perTopicAndBroker is like perFinding, but for plans that cover all of a topic's replicas on one
+// broker. It begins with one finding for each pair of topic and broker, so that a single large topic
+// can't use up maxFindingsWithPlans.
+func perTopicAndBroker(plansFor func(*remedyPlanner, *finding.Finding) []Plan) Proposer {
+	type topicAndBroker struct {
+		topic  string
+		broker int32
+	}
+
 	return func(rp *remedyPlanner, findings []*finding.Finding) []Proposal {
-		var first, rest []*finding.Finding
-		seen := map[model.Subject]bool{}
+		var firstOfPair, rest []*finding.Finding
+		seen := map[topicAndBroker]bool{}
 		for _, f := range findings {
-			pair := model.Subject{Topic: partitionOf(f).Topic, Broker: *f.Broker}
+			pair := topicAndBroker{topic: partitionOf(f).Topic, broker: *f.Broker}
 			if seen[pair] {
 				rest = append(rest, f)
 			} else {
-				first = append(first, f)
+				firstOfPair = append(firstOfPair, f)
 			}
 			seen[pair] = true
 		}
-		return perFinding(plansFor)(rp, append(first, rest...))
+
+		propose := perFinding(plansFor)
+		return propose(rp, append(firstOfPair, rest...))
 	}
 }
 
-// perPartition returns a Proposer that calls plansFor on each finding's partition, skipping
-// partitions that have no assignment. It stops once it has plans for maxFindingsWithPlans findings.
+// perPartition is like perFinding, but calls plansFor on each finding's partition. It skips
+// partitions that have no replica assignment.
 func perPartition(plansFor func(*remedyPlanner, model.TopicPartition, *model.Partition) []Plan) Proposer {
 	return perFinding(func(rp *remedyPlanner, f *finding.Finding) []Plan {
 		tp := partitionOf(f)
@@ -69,16 +84,10 @@ func perPartition(plansFor func(*remedyPlanner, model.TopicPartition, *model.Par
 	})
 }
 
-// onePlanPerFinding returns a Rule.Remedies value that proposes a single plan for each finding, built by the
-// given function.
-func onePlanPerFinding(plan func(rp *remedyPlanner, f *finding.Finding) Plan) Proposer {
-	return perFinding(func(rp *remedyPlanner, f *finding.Finding) []Plan { return []Plan{plan(rp, f)} })
-}
-
 // alwaysPropose returns a Proposer that always proposes the given plan, regardless of the cluster and the findings.
 func alwaysPropose(plan Plan) Proposer {
 	return func(*remedyPlanner, []*finding.Finding) []Proposal { return []Proposal{{Plan: plan}} }
 }
 
-// removeItsZnode is a Proposer that suggests deleting each finding's znode.
-var removeItsZnode = perFinding(func(rp *remedyPlanner, f *finding.Finding) []Plan { return []Plan{rp.remove(f.Path)} })
+// removeItsZnode is a Proposer that suggests deleting the znode that each finding is about.
+var removeItsZnode = onePlanPerFinding(func(rp *remedyPlanner, f *finding.Finding) Plan { return rp.remove(f.Path) })

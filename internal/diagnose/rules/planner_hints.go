@@ -7,61 +7,71 @@ import (
 	"kstate/model/finding"
 )
 
-// A hint is a remedy that belongs to a cause in the output of "kstate why", for a problem that no
-// finding covers. Unlike the remedies of findings, a hint is never simulated, so it is never called a fix.
+// A hint is the advice that "kstate why" prints below a cause that no finding covers. Unlike the
+// remedies of findings, hints are never simulated, so they are never called fixes.
+//
+// Choosing a hint's precautions requires the znodes. A planner may know only a controller's in-memory
+// state, so it leaves that to rp.guard, a planner for the same cluster that has them.
 
-// hints converts plans into hints, adding any necessary precautions. It omits plans that only move
-// the controller if that is paused, and so not stuck, or keeps changing anyway.
-// While the controller is at work, it replaces premature plans with the advice to wait.
+// hints converts plans into hints, adding any necessary precautions. It omits a pointless move of the
+// controller, and advises waiting in place of a plan that would interrupt the controller's work.
 func (rp *remedyPlanner) hints(plans ...Plan) (list []finding.Remedy) {
-	isMoveUseless := rp.guard.facts.Hold.Paused || rp.guard.controllerTrouble() == ControllerNotAnswering
+	// Moving the controller helps if it is stuck, but not if the operator has only paused it, or if
+	// controllers keep being elected and resigning anyway.
+	isPaused := rp.guard.facts.Hold.Paused
+	isMovePointless := isPaused || rp.guard.controllerTrouble() == ControllerNotAnswering
+
 	for _, p := range plans {
-		if p.Kind() == MoveController && isMoveUseless {
+		if p.Kind() == MoveController && isMovePointless {
 			continue
 		}
 		if rp.guard.isPremature(p) {
-			p = rp.guard.awaitWork()
+			p = rp.guard.waitForControllerWork()
 		}
 		list = append(list, rp.guarded(p))
 	}
 	return list
 }
 
-// A guardedRemedyKey is the cache key for the results of remedyPlanner.guarded. They are cached because choosing
-// precautions involves scanning the whole cluster, which is too slow to repeat for every frame.
-type guardedRemedyKey struct {
-	plan finding.RemedyKey
-	to   string // the Target as text, because its lists of flags are not comparable
+// A hintKey identifies a hint in remedyPlanner.hintCache.
+type hintKey struct {
+	plan   finding.RemedyKey
+	target string // the Target as text, because its lists of flags are not comparable
 }
 
-// guarded adds the necessary precautions to p and returns it as a finding.Remedy. Results are cached.
+// guarded converts p and its alternatives into a hint, adding any necessary precautions. The result
+// is cached, because choosing them scans the whole cluster, which is too slow to repeat for every
+// frame of the dashboard.
 func (rp *remedyPlanner) guarded(p Plan) finding.Remedy {
-	// adv may know only the controller's memory, in which case adv.guard has the znodes.
-	guard := rp.guard
-	key := guardedRemedyKey{plan: p.Key(), to: fmt.Sprintf("%q", rp.to)}
-	if remedy, cached := guard.guardedRemedies[key]; cached {
-		return remedy
+	key := hintKey{plan: p.Key(), target: fmt.Sprintf("%q", rp.to)}
+	if hint, ok := rp.guard.hintCache[key]; ok {
+		return hint
 	}
 
-	p = guard.WithFirstAid(guard.WithPrecautions(guard.orRescue(p)))
+	p = rp.guard.withHintPrecautions(p)
+	hint := p.Remedy(rp.to)
+	hint.AllLosses = partitionNames(p.loses)
+	if p.Else != nil {
+		hint.Else = new(rp.guarded(*p.Else))
+	}
+
+	rp.guard.hintCache[key] = hint
+	return hint
+}
+
+// withHintPrecautions returns p with the extra steps and warnings that it needs as a hint.
+func (rp *remedyPlanner) withHintPrecautions(p Plan) Plan {
+	p = rp.orRescue(p)        // replace p if it would destroy the last copy of a half-deleted topic
+	p = rp.WithPrecautions(p) // cover the harm that can be predicted from the cluster's state
+	p = rp.WithFirstAid(p)    // begin with steps such as backing up logs
 
 	// No simulation will report the plan's data loss, so state it ahead of the other side effects.
-	if p.loses != nil && p.harm < finding.LosesRecords {
-		warning := Plan{}.withSideEffect(finding.LosesRecords, "records from "+NamePartitions(p.loses)+" may be lost")
-		p = sequence(warning, p)
+	isLossUnstated := p.loses != nil && p.harm < finding.LosesRecords
+	if isLossUnstated {
+		warning := fmt.Sprintf("records from %s may be lost", NamePartitions(p.loses))
+		return sequence(Plan{}.withSideEffect(finding.LosesRecords, warning), p)
 	}
-
-	remedy := p.Remedy(rp.to)
-	remedy.AllLosses = partitionNames(p.loses)
-	if p.Else != nil {
-		remedy.Else = new(rp.guarded(*p.Else))
-	}
-
-	if guard.guardedRemedies == nil {
-		guard.guardedRemedies = map[guardedRemedyKey]finding.Remedy{}
-	}
-	guard.guardedRemedies[key] = remedy
-	return remedy
+	return p
 }
 
 // advise returns a hint for each of the given texts. It adds no precautions, so use it
@@ -73,17 +83,17 @@ func advise(texts ...string) (list []finding.Remedy) {
 	return list
 }
 
-// pointTo returns the hint to run "kstate why" on another subject.
-func pointTo(s model.Subject) []finding.Remedy {
-	return []finding.Remedy{seeWhy(s).Remedy(Target{})}
-}
-
+// seePartition returns the hint to run "kstate why" on a partition.
 func seePartition(tp model.TopicPartition) []finding.Remedy {
-	return pointTo(model.PartitionAsSubject(tp))
+	plan := seeWhy(model.PartitionAsSubject(tp))
+	return []finding.Remedy{plan.Remedy(Target{})}
 }
 
+// seeTopic returns the hint to run "kstate why" on a topic.
 func seeTopic(name string) []finding.Remedy {
-	return pointTo(model.Subject{Kind: model.TopicSubject, Topic: name})
+	plan := seeWhy(model.Subject{Kind: model.TopicSubject, Topic: name})
+	return []finding.Remedy{plan.Remedy(Target{})}
 }
 
+// seeBroker returns a plan that tells the operator to run "kstate why" on a broker.
 func seeBroker(id int32) Plan { return seeWhy(model.Subject{Kind: model.BrokerSubject, Broker: id}) }
