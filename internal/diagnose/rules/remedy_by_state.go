@@ -7,28 +7,33 @@ import (
 	"kstate/model/finding"
 )
 
-// The remedies in this file need only the partitions' leaders and ISRs. They serve KRaft clusters,
-// and "pasted" input: the output of kafka-topics.sh --describe, given to kstate in place of the znodes.
+// The usual remedies (Rule.Remedies) need the znodes and a ZooKeeper-mode controller. Those in this
+// file need only the partitions' leaders and ISRs. They serve KRaft clusters, and "pasted" input: the
+// output of kafka-topics.sh --describe, given to kstate in place of the znodes. Neither can be simulated.
 
-// adviseByState returns plans for f based only on partition states. It replaces Rule.Remedies for pasted
-// output and KRaft clusters, because those remedies need the znodes and a ZooKeeper-mode controller.
+// adviseByState returns plans for f based only on partition states, or nil if they suggest none.
 func (rp *remedyPlanner) adviseByState(f *finding.Finding) []Plan {
 	switch {
 	case f.Is(TopicWithoutISRs, OfflinePartition) && rp.topicsWithoutISRs()[f.About().Topic]:
+		// No partition of the topic has a leader or an ISR, so its state znodes may never have been written.
 		return []Plan{
 			inspectionStep("pass --zookeeper to see whether the brokers are registered and the states exist, and read controller.log"),
 		}
 
-	case f.Is(BrokerSuspect) && rp.pasteNeedsElection():
+	case f.Is(BrokerSuspect) && rp.pasteNeedsUncleanElection():
+		// The broker seems to be down, and an election has to wait for it.
 		return rp.plansForMissingBrokers([]int32{*f.Broker})
 
 	case f.Is(DeletionMarked):
-		plans := rp.plansForMissingBrokers(rp.downOf(rp.topicHosts(f.Topic)))
-		return append(plans, inspectionStep("pass --zookeeper to see what is blocking the deletion, or read controller.log"))
+		// A deletion waits for every broker that has a replica of the topic.
+		down := rp.downOf(rp.topicHosts(f.Topic))
+		inspect := inspectionStep("pass --zookeeper to see what is blocking the deletion, or read controller.log")
+		return append(rp.plansForMissingBrokers(down), inspect)
 
 	case f.Is(ReassignmentInProgress) && rp.isPastedOutput():
-		target := rp.view.Assignment(partitionOf(f)).Target()
-		return rp.plansForMissingBrokers(rp.downOf(target))
+		// A reassignment waits for every broker in its target.
+		down := rp.downOf(rp.view.Assignment(partitionOf(f)).Target())
+		return rp.plansForMissingBrokers(down)
 
 	case f.Is(OfflinePartition, UnderReplicated, UnderMinISR, UncleanElectionImminent):
 		tp := partitionOf(f)
@@ -53,6 +58,7 @@ func (rp *remedyPlanner) restorePreferredLeader(p *model.Partition) []Plan {
 		return nil
 	}
 
+	// Electing every preferred replica may spread leadership less evenly than it is now.
 	if rp.electionWorsensSkew() {
 		return []Plan{rp.balanceLeaders().withoutSimulation()}
 	}
@@ -60,21 +66,26 @@ func (rp *remedyPlanner) restorePreferredLeader(p *model.Partition) []Plan {
 }
 
 // plansForMissingReplicas returns plans that bring back tp's missing replicas on the given brokers.
-// In addition to the plans from plansForMissingBrokers, it proposes plans specific to the partition,
-// such as waiting for live followers to catch up.
+// Besides those of plansForMissingBrokers, it proposes plans that are specific to the partition.
 func (rp *remedyPlanner) plansForMissingReplicas(tp model.TopicPartition, p *model.Partition, ids ...int32) []Plan {
 	down := rp.downOf(ids)
+	up := model.Without(ids, down)
 
-	// With no in-sync replica and no broker left to start, only an unclean election can help.
-	if !p.IsOnline() && len(p.ISR()) == 0 && len(down) == 0 && rp.pasteNeedsElection() {
+	// With no in-sync replica and no broker left to start, only an unclean election can help. To
+	// choose the replica with the most records, kstate needs another audit that queries the brokers.
+	hasNoLeaderOrISR := !p.IsOnline() && len(p.ISR()) == 0
+	if hasNoLeaderOrISR && len(down) == 0 && rp.pasteNeedsUncleanElection() {
 		return []Plan{rp.auditToCompareLogs()}
 	}
 
-	plans := append(rp.suspectLeader(tp, p), rp.plansForMissingBrokers(ids)...)
+	var plans []Plan
 	if rp.mayBeMoving(tp, p) {
-		plans = slices.Insert(plans, 0, lookForReassignments())
+		// Older tools show a partition that is being reassigned as merely under-replicated.
+		plans = append(plans, lookForReassignments())
 	}
-	if up := model.Without(ids, down); len(up) > 0 && p.IsOnline() {
+	plans = append(plans, rp.suspectLeader(tp, p)...) // examine the leader, if it seems to cause the lag
+	plans = append(plans, rp.plansForMissingBrokers(ids)...)
+	if len(up) > 0 && p.IsOnline() {
 		plans = append(plans, waitFor(up...))
 	}
 	return plans
@@ -83,14 +94,9 @@ func (rp *remedyPlanner) plansForMissingReplicas(tp model.TopicPartition, p *mod
 // plansForMissingBrokers returns the plans for brokers whose replicas are missing from an ISR.
 // It proposes starting the dead brokers and checking the live ones.
 func (rp *remedyPlanner) plansForMissingBrokers(ids []int32) (plans []Plan) {
-	if group := rp.startGroup(ids); len(group) > 0 {
-		var plan Plan
-		if rp.pasteNeedsElection() {
-			plan = sequence(rp.startInOrder(rp.downBrokers(), rp.leaderlessPartitions()), rp.auditToCompareLogs())
-		} else {
-			plan = rp.startInOrder(group, rp.leaderlessPartitions())
-		}
-		plans = append(plans, plan.withoutSimulation())
+	// Other dead brokers may have to start along with these, if they share an offline partition.
+	if toStart := rp.startGroup(ids); len(toStart) > 0 {
+		plans = append(plans, rp.startMissingBrokers(toStart).withoutSimulation())
 	}
 
 	for _, id := range ids {
@@ -101,9 +107,19 @@ func (rp *remedyPlanner) plansForMissingBrokers(ids []int32) (plans []Plan) {
 	return plans
 }
 
-// pasteNeedsElection reports whether pasted output shows a partition that needs an unclean
-// election. In that case, a single plan starts all dead brokers, as in gatherReplicas.
-func (rp *remedyPlanner) pasteNeedsElection() bool {
+// startMissingBrokers returns a plan that starts the given brokers in a safe order. If an unclean
+// election has to follow, it starts all dead brokers, because any replica may have the most records.
+func (rp *remedyPlanner) startMissingBrokers(ids []int32) Plan {
+	if rp.pasteNeedsUncleanElection() {
+		startAll := rp.startInOrder(rp.downBrokers(), rp.leaderlessPartitions())
+		return sequence(startAll, rp.auditToCompareLogs())
+	}
+	return rp.startInOrder(ids, rp.leaderlessPartitions())
+}
+
+// pasteNeedsUncleanElection reports whether pasted output shows a partition that can't get a leader
+// from its ISR. It ignores topics that have no ISRs at all, whose states may never have been written.
+func (rp *remedyPlanner) pasteNeedsUncleanElection() bool {
 	return rp.isPastedOutput() && slices.ContainsFunc(rp.leaderlessPartitions(), func(p leaderless) bool {
 		return p.needsUncleanElection() && !rp.topicsWithoutISRs()[p.Topic]
 	})

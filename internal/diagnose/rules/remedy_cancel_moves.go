@@ -8,22 +8,29 @@ import (
 	"kstate/model/finding"
 )
 
-// One dead broker usually blocks many reassignments. Besides the cancellation of each, they get one for a topic or
-// for the whole cluster, as long as that touches no reassignment that could still finish.
+// A reassignment, or "move", is stranded if it waits for a new replica whose broker is down. One dead
+// broker usually strands many, so this file proposes cancelling them in bulk: all those of a topic, or
+// all those in the cluster. It does so only if every reassignment that would be cancelled is stranded.
 
-// strandedMoves holds the reassignments that wait for a new replica whose broker is down.
+// cancelAllTopics stands for the topic in a cancellation that covers the whole cluster.
+const cancelAllTopics = ""
+
+// strandedMoves lists the partitions whose reassignments are stranded.
 type strandedMoves struct {
 	all     []model.TopicPartition
 	byTopic map[string][]model.TopicPartition
 }
 
+// findStrandedMoves scans the cluster for stranded reassignments. c.strandedMoves caches the result.
 func (c *knownCluster) findStrandedMoves() strandedMoves {
 	found := strandedMoves{byTopic: map[string][]model.TopicPartition{}}
 	for tp, p := range partitionsNotBeingDeleted(c.view) {
 		if !p.Reassigning {
 			continue
 		}
-		if m := c.moveOf(tp, p); m.stage == targetsOffline && len(m.addedDown) > 0 {
+		move := c.moveOf(tp, p)
+		waitsForDeadBroker := move.stage == targetsOffline && len(move.addedDown) > 0
+		if waitsForDeadBroker {
 			found.all = append(found.all, tp)
 			found.byTopic[tp.Topic] = append(found.byTopic[tp.Topic], tp)
 		}
@@ -31,27 +38,17 @@ func (c *knownCluster) findStrandedMoves() strandedMoves {
 	return found
 }
 
-// cancelScope returns the topic whose reassignments one command should cancel along with those of the given topic,
-// or "" for all topics. It reports false if the topic has only one, or one that is not stranded.
-func (c *knownCluster) cancelScope(topic string) (scope string, isShared bool) {
-	stranded := c.strandedMoves()
-	if len(stranded.byTopic) > 1 && len(stranded.all) == c.view.ReassigningCount() {
-		return "", true
-	}
-	count := len(stranded.byTopic[topic])
-	return topic, count > 1 && count == c.view.Topic(topic).Reassigning
-}
-
-// cancelStrandedMoves is a Proposer that offers the shared cancellations to all findings, however many there are.
+// cancelStrandedMoves is a Proposer that cancels stranded reassignments in bulk. Each of its plans is
+// offered to all the findings that it resolves, however many there are.
 func cancelStrandedMoves(rp *remedyPlanner, findings []*finding.Finding) (proposals []Proposal) {
 	if rp.predates24() {
-		return nil
+		return nil // before Kafka 2.4, a reassignment can't be cancelled
 	}
 
 	proposed := map[string]bool{}
 	for _, f := range findings {
-		scope, isShared := rp.cancelScope(partitionOf(f).Topic)
-		if isShared && !proposed[scope] && len(proposed) < maxFindingsWithPlans {
+		scope, ok := rp.bulkCancelScope(partitionOf(f).Topic)
+		if ok && !proposed[scope] && len(proposed) < maxFindingsWithPlans {
 			proposed[scope] = true
 			proposals = append(proposals, Proposal{Plan: rp.cancelReassignments(scope)})
 		}
@@ -59,28 +56,51 @@ func cancelStrandedMoves(rp *remedyPlanner, findings []*finding.Finding) (propos
 	return proposals
 }
 
-// cancelReassignments returns a plan that cancels the stranded reassignments of a topic, or of all topics if it is
-// empty. They must be all of its reassignments.
-func (ab *actionBuilder) cancelReassignments(topic string) Plan {
-	partitions := ab.strandedMoves().all
-	scope := []string{"--all"}
-	words := fmt.Sprintf("cancel all %d reassignments", len(partitions))
-	if topic != "" {
-		partitions = ab.strandedMoves().byTopic[topic]
-		scope = option("--topic", topic)
-		words = fmt.Sprintf("cancel the %d reassignments of %s", len(partitions), topic)
+// bulkCancelScope returns the widest scope in which topic's reassignments can be cancelled in bulk:
+// cancelAllTopics, or topic itself. It reports false if the topic has only one reassignment, or has
+// one that could still finish.
+func (c *knownCluster) bulkCancelScope(topic string) (scope string, ok bool) {
+	stranded := c.strandedMoves()
+	spansTopics := len(stranded.byTopic) > 1
+	if spansTopics && len(stranded.all) == c.view.ReassigningCount() {
+		return cancelAllTopics, true
 	}
 
-	cancellations := map[string][]int32{}
-	for _, tp := range partitions {
-		cancellations[tp.String()] = nil
+	strandedInTopic := len(stranded.byTopic[topic])
+	return topic, strandedInTopic > 1 && strandedInTopic == c.view.Topic(topic).Reassigning
+}
+
+// cancelReassignments returns a plan that cancels every reassignment of topic, which may be
+// cancelAllTopics. They must all be stranded.
+func (ab *actionBuilder) cancelReassignments(topic string) Plan {
+	var (
+		partitions []model.TopicPartition
+		flags      []string
+		words      string
+	)
+	if topic == cancelAllTopics {
+		partitions = ab.strandedMoves().all
+		flags = []string{"--all"}
+		words = fmt.Sprintf("cancel all %d reassignments, leaving the partitions on their old brokers", len(partitions))
+	} else {
+		partitions = ab.strandedMoves().byTopic[topic]
+		flags = option("--topic", topic)
+		words = fmt.Sprintf("cancel the %d reassignments of %s, leaving the partitions on their old brokers",
+			len(partitions), topic)
 	}
+
+	// As in Kafka's AlterPartitionReassignments, a null target cancels a reassignment.
+	targets := map[string][]int32{}
+	for _, tp := range partitions {
+		targets[tp.String()] = nil
+	}
+
 	return planOf(action{
 		kind:              CancelMove,
 		verb:              finding.ActionRun,
-		words:             words + ", leaving the partitions on their old brokers",
-		command:           ab.viaBrokers(kstate("reassign --cancel", scope)),
+		words:             words,
+		command:           ab.viaBrokers(kstate("reassign --cancel", flags)),
 		dashboardCommands: []command.Command{command.CancelReassignments{Topic: topic}},
-		changes:           []finding.Change{reassignRequests(cancellations)},
-	}).withLowerRank()
+		changes:           []finding.Change{reassignRequests(targets)},
+	}).withLowerRank() // because it undoes the operator's work
 }

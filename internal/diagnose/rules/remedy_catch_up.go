@@ -8,35 +8,38 @@ import (
 )
 
 // This file has the remedies for an under-replicated partition whose followers are up but out of
-// sync. The first plan is to wait for them. A restart is only for a follower that stays behind for no
-// known reason, which is called a laggard.
+// sync. The first choice is to wait for them. A restart is only for a laggard: a follower that stays
+// behind for no known reason.
 
-// letCatchUp returns the plans for tp's live, out-of-sync replicas. It first proposes waiting for
-// the replicas that are catching up or are lagging for an unknown reason. The remedies for any
-// known causes of lag follow.
+// letCatchUp returns the plans for tp's live, out-of-sync followers. In order, they are to:
+//   - examine the leader, if it seems to cause the lag
+//   - wait for the followers that are gaining on the leader, or whose lag has no known cause
+//   - remove each known cause of lag
 func (rp *remedyPlanner) letCatchUp(tp model.TopicPartition, p *model.Partition) []Plan {
 	var toAwait []int32
-	var remedies []Plan
+	var causeRemedies []Plan
 	for _, id := range rp.catchingUp(tp, p) {
 		cause, plans := rp.lagCause(tp, p, id)
 		worthWaiting := cause == nil || (rp.isCatchingUp(tp, id) && !rp.throttledTooHard(tp, p, id))
 		if worthWaiting {
 			toAwait = append(toAwait, id)
 		}
-		remedies = append(remedies, plans...)
+		causeRemedies = append(causeRemedies, plans...)
 	}
 	if toAwait == nil {
-		return remedies
+		return causeRemedies
 	}
 
 	slices.Sort(toAwait)
-	return slices.Concat(rp.suspectLeader(tp, p), []Plan{rp.awaitFollowers(tp, toAwait...)}, remedies)
+	leaderPlans := rp.suspectLeader(tp, p)
+	wait := rp.awaitFollowers(tp, toAwait...)
+	return slices.Concat(leaderPlans, []Plan{wait}, causeRemedies)
 }
 
-// awaitFollowers returns a plan that waits for the given followers to catch up. If they are lagging
-// and no restart, reassignment or throttle explains it, the plan first has the operator measure the
-// lag again. A single measurement can't show whether the lag is shrinking.
+// awaitFollowers returns a plan that waits for the given followers to catch up. If it is in doubt
+// that they will, the plan begins with a check.
 func (rp *remedyPlanner) awaitFollowers(tp model.TopicPartition, ids ...int32) Plan {
+	// Only the brokers can tell whether they are serving a recreated topic.
 	_, isRecreated := rp.znodes.RecreatedTopic(tp.Topic)
 	if isRecreated && !rp.answers().Informative() {
 		query := askBrokers(fmt.Sprintf("query the brokers to see whether they are serving %s, "+
@@ -44,24 +47,36 @@ func (rp *remedyPlanner) awaitFollowers(tp model.TopicPartition, ids ...int32) P
 		return sequence(query, waitFor(ids...).withTextAppended(" if they are")).withoutSimulation()
 	}
 
-	var unexplained []int32
-	for _, id := range ids {
-		progress := rp.Progress(tp, []int32{id})
-		lagsWithoutEstimate := progress != nil && progress.Untimed && progress.RecordsBehind != nil
-		if lagsWithoutEstimate && !rp.justStarted(id, tp) {
-			unexplained = append(unexplained, id)
-		}
+	// A single measurement can't show whether the lag is shrinking.
+	if lagging := rp.unexpectedlyBehind(tp, ids); len(lagging) > 0 {
+		measureAgain := inspectionStep("audit again in a minute. "+
+			"If the lag on %s has not shrunk, the likely cause is %s; remove the bottleneck or reduce the write load",
+			model.NameBrokers(lagging), slowness)
+		return sequence(measureAgain, waitFor(ids...))
 	}
-	if len(unexplained) == 0 {
-		return waitFor(ids...)
-	}
-
-	measureAgain := inspectionStep("audit again in a minute. If the lag on %s has not shrunk, the likely cause is %s; "+
-		"remove the bottleneck or reduce the write load", model.NameBrokers(unexplained), slowness)
-	return sequence(measureAgain, waitFor(ids...))
+	return waitFor(ids...)
 }
 
-// isCatchingUp reports whether broker responses show that the given followers are catching up on tp.
+// unexpectedlyBehind returns those of the followers that were measured to be behind the leader,
+// although no restart, reassignment or throttle explains it.
+func (rp *remedyPlanner) unexpectedlyBehind(tp model.TopicPartition, followers []int32) (ids []int32) {
+	for _, id := range followers {
+		progress := rp.Progress(tp, []int32{id})
+		if progress == nil || progress.RecordsBehind == nil {
+			continue
+		}
+
+		// Progress estimates the time remaining only for a reassignment or a throttle.
+		isReassignedOrThrottled := !progress.Untimed
+		if !isReassignedOrThrottled && !rp.justStarted(id, tp) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// isCatchingUp reports whether the log sizes that the brokers have reported show the given followers
+// gaining on tp's leader, so that they will catch up in a finite time.
 func (rp *remedyPlanner) isCatchingUp(tp model.TopicPartition, followers ...int32) bool {
 	progress := rp.measureProgress(tp, followers)
 	return progress != nil && progress.SecondsLeft != nil
@@ -69,7 +84,9 @@ func (rp *remedyPlanner) isCatchingUp(tp model.TopicPartition, followers ...int3
 
 // laggards returns the live followers of tp that are staying out of sync for no known reason.
 func (rp *remedyPlanner) laggards(tp model.TopicPartition, p *model.Partition) (ids []int32) {
-	for _, id := range model.Without(rp.catchingUp(tp, p), p.Assignment.Adding) {
+	// A replica that a reassignment is adding is expected to be behind.
+	outOfSync := model.Without(rp.catchingUp(tp, p), p.Assignment.Adding)
+	for _, id := range outOfSync {
 		cause, _ := rp.lagCause(tp, p, id)
 		if cause == nil && !rp.isCatchingUp(tp, id) && !rp.justStarted(id, tp) {
 			ids = append(ids, id)
@@ -78,7 +95,7 @@ func (rp *remedyPlanner) laggards(tp model.TopicPartition, p *model.Partition) (
 	return ids
 }
 
-// restartLaggards returns a restartStalled plan for each of tp's laggards.
+// restartLaggards returns a plan for each of tp's laggards that restarts it.
 func (rp *remedyPlanner) restartLaggards(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
 	for _, id := range rp.laggards(tp, p) {
 		plans = append(plans, rp.restartStalled(id))
@@ -86,9 +103,8 @@ func (rp *remedyPlanner) restartLaggards(tp model.TopicPartition, p *model.Parti
 	return plans
 }
 
-// restartStalled returns a plan that restarts a stalled follower, or points to "kstate why
-// controller" if the controller wouldn't notice the restart. The plan isn't simulated, because a
-// restart always helps in a simulation.
+// restartStalled returns a plan that restarts a laggard. If the controller wouldn't notice the
+// restart, the plan refers to "kstate why controller" instead.
 func (rp *remedyPlanner) restartStalled(id int32) Plan {
 	if !rp.noticesRestarts() {
 		return seeWhy(model.Subject{Kind: model.ControllerSubject})
@@ -97,7 +113,8 @@ func (rp *remedyPlanner) restartStalled(id int32) Plan {
 }
 
 // restartAfterError returns a plan that restarts a lagging follower only if its replication stopped
-// after an error. In any other case, a restart would needlessly drop it from more ISRs.
+// after an error. In any other case, a restart would needlessly drop it from more ISRs. The plan
+// isn't simulated, because a restart always helps in a simulation.
 // Kafka: AbstractFetcherThread.markPartitionFailed.
 func (rp *remedyPlanner) restartAfterError(id int32) Plan {
 	return rp.restart(id).

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/finding"
 	"kstate/model/znode"
@@ -12,14 +13,16 @@ import (
 // This file builds the plans that keep a running reassignment (a "move") from reaching its target.
 // They give it a new target, abandon it, or erase it from the topic's znode.
 
-// replaceMove returns a plan that gives a reassignment a new target because its target replicas are
-// offline. The new target uses the partition's current replicas, in-sync ones first. Other brokers
-// are added only as needed for min.insync.replicas. It returns nil if the cluster predates Kafka
-// 2.4, the topic is being deleted, or the change would amount to cancelling the reassignment.
+// replaceMove returns a plan that gives a new target to a reassignment whose target replicas are
+// offline, or nil if that is impossible or pointless. The new target consists of the partition's
+// healthy replicas. Other brokers are added only as needed for min.insync.replicas.
 func (rp *remedyPlanner) replaceMove(tp model.TopicPartition, p *model.Partition) []Plan {
 	target := rp.usableTarget(tp, p)
-	amountsToCancelling := len(model.Without(target, p.Assignment.Origin())) == 0
-	if rp.predates24() || rp.view.IsQueued(tp.Topic) || amountsToCancelling {
+
+	isBeingDeleted := rp.view.IsQueued(tp.Topic)
+	newReplicas := model.Without(target, p.Assignment.Origin())
+	amountsToCancelling := len(newReplicas) == 0
+	if rp.predates24() || isBeingDeleted || amountsToCancelling {
 		return nil
 	}
 
@@ -32,8 +35,8 @@ func (rp *remedyPlanner) replaceMove(tp model.TopicPartition, p *model.Partition
 	return []Plan{rp.retarget(words, tp, target)}
 }
 
-// retarget returns a plan that replaces the target of tp's running reassignment. It adds warnings
-// if the new target has too few replicas.
+// retarget returns a plan that replaces the target of tp's running reassignment, with words as its
+// description. It adds warnings if the new target has too few replicas.
 func (rp *remedyPlanner) retarget(words string, tp model.TopicPartition, target []int32) Plan {
 	plan := rp.reassign(ReplaceMove, words, tp, target).withLowerRank()
 
@@ -53,9 +56,11 @@ func (rp *remedyPlanner) retarget(words string, tp model.TopicPartition, target 
 // usableTarget returns tp's healthy replicas, up to the size of its reassignment's target. It prefers
 // the target's own members, and then in-sync replicas.
 func (rp *remedyPlanner) usableTarget(tp model.TopicPartition, p *model.Partition) []int32 {
+	const includeShuttingDown = false
+
 	candidates := model.Distinct(slices.Concat(p.Assignment.Target(), p.ISR(), p.Assignment.Replicas))
 	usable := slices.DeleteFunc(candidates, func(id int32) bool {
-		return !rp.view.IsReplicaOnline(id, tp, false) || rp.unfitToLead(id)
+		return !rp.view.IsReplicaOnline(id, tp, includeShuttingDown) || rp.unfitToLead(id)
 	})
 	return usable[:min(len(usable), len(p.Assignment.Target()))]
 }
@@ -67,6 +72,7 @@ func (rp *remedyPlanner) ifBrokersDoNotExist(ids []int32) *Plan {
 	var mayNotExist []int32
 	var affected []model.TopicPartition
 	for _, id := range ids {
+		// A broker may never have run if its only replicas are those that reassignments are adding.
 		if partitions := rp.onlyTargetOf(id); partitions != nil {
 			mayNotExist = append(mayNotExist, id)
 			affected = append(affected, partitions...)
@@ -78,25 +84,34 @@ func (rp *remedyPlanner) ifBrokersDoNotExist(ids []int32) *Plan {
 	slices.SortFunc(affected, model.TopicPartition.Compare)
 	affected = slices.Compact(affected)
 
+	condition := text.Pluralf(len(mayNotExist),
+		"if %s does not exist", "if %s do not exist", model.NameBrokers(mayNotExist))
+	return new(rp.reassignToExistingBrokers(affected).withCondition(condition))
+}
+
+// reassignToExistingBrokers returns a plan that gives the partitions' reassignments new targets of the
+// same size. It suggests a target for each partition only if there are few.
+func (rp *remedyPlanner) reassignToExistingBrokers(partitions []model.TopicPartition) Plan {
+	var steps []Plan
+
 	// Before Kafka 2.4, a running reassignment can't be given a new target.
-	var plan Plan
 	if rp.predates24() {
-		plan = rp.abandonMoves()
+		steps = append(steps, rp.abandonMoves())
 	}
 
-	if len(affected) > FewLines {
-		plan = sequence(plan, manualStep("reassign %s to brokers that exist (kstate reassign)", NamePartitions(affected)))
-	} else {
-		for _, tp := range affected {
-			p := rp.view.Partition(tp)
-			target := rp.withSpareBrokers(rp.usableTarget(tp, p), len(p.Assignment.Target()))
-			words := fmt.Sprintf("reassign %s to brokers that exist, such as %s", tp, model.JoinIDs(target))
-			plan = sequence(plan, rp.retarget(words, tp, target))
-		}
+	if len(partitions) > FewLines {
+		steps = append(steps,
+			manualStep("reassign %s to brokers that exist (kstate reassign)", NamePartitions(partitions)))
+		return sequence(steps...)
 	}
 
-	condition := "if " + model.NameBrokers(mayNotExist) + singularOrPlural(mayNotExist, " does not exist", " do not exist")
-	return new(plan.withCondition(condition))
+	for _, tp := range partitions {
+		p := rp.view.Partition(tp)
+		target := rp.withSpareBrokers(rp.usableTarget(tp, p), len(p.Assignment.Target()))
+		words := fmt.Sprintf("reassign %s to brokers that exist, such as %s", tp, model.JoinIDs(target))
+		steps = append(steps, rp.retarget(words, tp, target))
+	}
+	return sequence(steps...)
 }
 
 // abandonMoves returns a plan that abandons all running reassignments. Before Kafka 2.4, this is
@@ -111,22 +126,25 @@ func (rp *remedyPlanner) abandonMoves() Plan {
 // eraseMove returns a plan that edits the topic's znode so that the next controller won't know
 // that tp was being reassigned.
 func (rp *remedyPlanner) eraseMove(tp model.TopicPartition) Plan {
-	if rp.view.Topic(tp.Topic).Reassigning == 1 {
+	isOnlyMoveInTopic := rp.view.Topic(tp.Topic).Reassigning == 1
+	if isOnlyMoveInTopic {
 		return rp.eraseAllMoves(tp.Topic)
 	}
-	scope := fmt.Sprintf(" for partition %d", tp.Partition)
-	return rp.eraseChosenMoves(tp.Topic, scope, func(n int32) bool { return n == tp.Partition })
+
+	words := fmt.Sprintf("remove adding_replicas and removing_replicas for partition %d from %s",
+		tp.Partition, znode.TopicPath(tp.Topic))
+	return rp.eraseChosenMoves(words, tp.Topic, func(partition int32) bool { return partition == tp.Partition })
 }
 
 // eraseAllMoves is like eraseMove, but for all of topic's partitions.
 func (rp *remedyPlanner) eraseAllMoves(topic string) Plan {
-	return rp.eraseChosenMoves(topic, "", func(int32) bool { return true })
+	words := "remove adding_replicas and removing_replicas from " + znode.TopicPath(topic)
+	return rp.eraseChosenMoves(words, topic, func(int32) bool { return true })
 }
 
-// eraseChosenMoves returns a plan that removes the reassignments of the chosen partitions from topic's
-// znode. The scope describes those partitions, and is empty if all are chosen.
-func (rp *remedyPlanner) eraseChosenMoves(topic, scope string, chosen func(partition int32) bool) Plan {
-	words := "remove adding_replicas and removing_replicas" + scope + " from " + znode.TopicPath(topic)
+// eraseChosenMoves returns a plan, described by words, that removes the reassignments of the chosen
+// partitions from topic's znode.
+func (rp *remedyPlanner) eraseChosenMoves(words, topic string, chosen func(partition int32) bool) Plan {
 	return rp.rewrite(words, topic, func(partition int32, a *model.ReplicaAssignment) {
 		if chosen(partition) {
 			a.Adding = nil
