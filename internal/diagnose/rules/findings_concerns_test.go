@@ -24,3 +24,19 @@ func TestFixesOfSeveralFindingsBeginWithTheLeastHarmful(t *testing.T) {
 
 	checkEqual(t, "order", order, "retreat; stop writes; lose records; ")
 }
+
+func TestConcernLabelIsTheHeadlineWithoutItsCount(t *testing.T) {
+	for _, rule := range All() {
+		for _, format := range []string{rule.Summary, rule.SummaryIfWorse, rule.SummaryInProgress} {
+			if format == "" {
+				continue
+			}
+			f := &finding.Finding{Kind: rule.Kind}
+			b := bundle{rule: &Rule{Summary: format}, findings: []*finding.Finding{f, f}}
+
+			concern := b.concern()
+
+			checkEqual(t, string(rule.Kind), "2 "+concern.Label, concern.Headline)
+		}
+	}
+}
