@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/finding"
 	"kstate/model/znode"
@@ -33,37 +34,52 @@ func retireBrokers(rp *remedyPlanner, _ []*finding.Finding) []Proposal {
 		return nil
 	}
 
-	// The first part of the plan edits the assignments that can't be reassigned.
-	editedTopics := topicsOf(r.toEdit)
-	edits := sequence(checkNotStarting(gone), r.dataLossWarning(), rp.removeFromAssignments(gone, editedTopics...))
-
-	// The second part elects leaders and reassigns the other partitions.
-	noOthersOffline := len(r.unclean) == rp.view.OfflinePartitionCount
-	afterEdits := sequence(rp.electBest(r.unclean, noOthersOffline), rp.reassignRetiredReplicas(r))
-
-	// Both parts start from the znodes as they are now, so a second write to the same znode would undo
-	// the first. In that case, leave the second part to the next audit.
-	editedTwice := func(topic string) bool { return afterEdits.edits(znode.TopicPath(topic)) }
-	if slices.ContainsFunc(editedTopics, editedTwice) {
-		afterEdits = auditAgain()
-	}
-
-	plan := sequence(edits, afterEdits, rp.warnOfFewerReplicas(r.fewerReplicas))
+	plan := sequence(
+		checkNotStarting(gone),
+		r.dataLossWarning(),
+		rp.removeFromAssignments(gone, topicsOf(r.toEdit)...),
+		rp.electAndReassignAfterEdits(r),
+		rp.warnOfFewerReplicas(r.fewerReplicas),
+	)
 	if len(gone) > 1 {
 		plan = plan.withCaveat("if any of them is coming back, start it first and check again")
 	}
-
-	// withLowerRank ranks the plan after the other remedies, and withoutSimulation skips its simulation.
 	plan = plan.withCondition(ifGoneForGood(gone)).withLowerRank().withoutSimulation()
 	return []Proposal{{Plan: plan, KindOverride: RetireBroker}}
+}
+
+// electAndReassignAfterEdits returns the part of a retirement that follows the edits in ZooKeeper.
+func (rp *remedyPlanner) electAndReassignAfterEdits(r *retirement) Plan {
+	// If the elections cover every offline partition, their command needn't name each one.
+	coversAllOffline := len(r.unclean) == rp.view.OfflinePartitionCount
+	plan := sequence(rp.electBest(r.unclean, coversAllOffline), rp.reassignRetiredReplicas(r))
+
+	// Every write is computed from the znodes as they are now, so a second write to a topic's znode
+	// would undo the first. In that case, leave this part to the next audit.
+	for _, topic := range topicsOf(r.toEdit) {
+		if plan.edits(znode.TopicPath(topic)) {
+			return auditAgain()
+		}
+	}
+	return plan
+}
+
+// ifGoneForGood returns the condition under which the given brokers should be retired.
+func ifGoneForGood(ids []int32) string {
+	names := model.NameBrokers(ids)
+
+	// While "kstate control" acts as the controller, it takes lastStaticID as its broker ID.
+	if slices.Equal(ids, []int32{lastStaticID}) {
+		return fmt.Sprintf("if %s is gone for good, or was kstate's own controller", names)
+	}
+	return text.Pluralf(len(ids), "if %s is gone for good", "if %s are gone for good", names)
 }
 
 // brokersToRetire returns the dead brokers, or nil if kstate can't plan their permanent removal. One
 // plan must remove them all, because a reassignment can't finish while any of its target replicas is down.
 func (rp *remedyPlanner) brokersToRetire() []int32 {
-	down := rp.downBrokers()
-
-	// The plan edits znodes. Pasted output doesn't show them, and a KRaft controller ignores them.
+	// The plan edits znodes. The pasted output of a tool such as kafka-topics.sh doesn't show them,
+	// and a KRaft controller ignores them.
 	if rp.isPastedOutput() || rp.view.KRaft {
 		return nil
 	}
@@ -74,13 +90,20 @@ func (rp *remedyPlanner) brokersToRetire() []int32 {
 		return nil
 	}
 
-	// The replicas need a broker to move to, and a broker that only looks dead must keep its own.
-	isRunning := func(id int32) bool { return rp.runsUnregistered(id) || id == rp.controllerStatus().ID }
-	if rp.countFitBrokers() == 0 || slices.ContainsFunc(down, isRunning) {
+	// The replicas need a broker to move to.
+	if rp.countBrokersFitToLead() == 0 {
 		return nil
 	}
 
-	// Brokers that may never have run have their own remedy, ifBrokersDoNotExist.
+	// A broker that is running without being registered only looks dead, and must keep its replicas.
+	down := rp.downBrokers()
+	isRunning := func(id int32) bool { return rp.runsUnregistered(id) || id == rp.controllerStatus().ID }
+	if slices.ContainsFunc(down, isRunning) {
+		return nil
+	}
+
+	// A broker that appears only as the target of reassignments may never have run. Such brokers
+	// have their own remedy, ifBrokersDoNotExist.
 	hasEverRun := func(id int32) bool { return rp.onlyTargetOf(id) == nil }
 	if !slices.ContainsFunc(down, hasEverRun) {
 		return nil
@@ -88,8 +111,8 @@ func (rp *remedyPlanner) brokersToRetire() []int32 {
 	return down
 }
 
-// countFitBrokers returns the number of live brokers that have no known reason not to lead.
-func (rp *remedyPlanner) countFitBrokers() int {
+// countBrokersFitToLead returns the number of live brokers that have no known reason not to lead.
+func (rp *remedyPlanner) countBrokersFitToLead() int {
 	return len(slices.DeleteFunc(slices.Clone(rp.view.Live()), rp.unfitToLead))
 }
 
@@ -111,10 +134,10 @@ type retirement struct {
 // retirementOf groups the partitions that have a replica on any of the given brokers.
 func (rp *remedyPlanner) retirementOf(gone []int32) *retirement {
 	r := &retirement{gone: gone}
-	brokersLeft := rp.countFitBrokers()
+	brokersLeft := rp.countBrokersFitToLead()
 
 	for t := range rp.view.Topics() {
-		// An edit lets a queued deletion finish, which nobody wants for an internal topic.
+		// An edit would let the topic's deletion finish, which nobody wants for an internal topic.
 		isBeingDeleted := rp.view.IsQueued(t.Name)
 		if isBeingDeleted && model.IsInternalTopic(t.Name) {
 			continue
@@ -171,15 +194,6 @@ func isOnlyOn(p *model.Partition, ids []int32) bool {
 // lastStaticID is the default of reserved.broker.max.id. Kafka generates the IDs above it, and
 // kstate's own controller takes this one if it is free.
 const lastStaticID = 1000
-
-// ifGoneForGood returns the condition under which the given brokers should be retired.
-func ifGoneForGood(ids []int32) string {
-	condition := fmt.Sprintf("if %s %s gone for good", model.NameBrokers(ids), isOrAre(len(ids)))
-	if slices.Equal(ids, []int32{lastStaticID}) {
-		condition += ", or was kstate's own controller"
-	}
-	return condition
-}
 
 // awaitOwnController returns a plan to wait if f's dead broker is really kstate's own controller,
 // which takes a broker ID while it runs.

@@ -5,19 +5,23 @@ import (
 	"slices"
 
 	"kstate/internal/diagnose/placement"
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/finding"
 	"kstate/model/znode"
 )
 
-// This file builds the steps and warnings of the plan that retires dead brokers, meaning that it
-// removes them for good. retireBrokers puts them together in the order in which they appear here.
+// This file builds the steps and warnings of a retirement, the plan that removes dead brokers for good.
+// The parameter gone always lists those brokers. retireBrokers puts the parts together in the order in
+// which they appear here.
 
 // checkNotStarting returns a step that checks that the brokers aren't starting up. It comes first in a
 // retirement, because a broker that is recovering its logs after a crash looks the same as a dead one.
 func checkNotStarting(gone []int32) Plan {
-	words := fmt.Sprintf("make sure that %s %s not starting up (a broker registers only after recovering its logs)",
-		model.NameBrokers(gone), isOrAre(len(gone)))
+	words := text.Pluralf(len(gone),
+		"make sure that %s is not starting up (a broker registers only after recovering its logs)",
+		"make sure that %s are not starting up (a broker registers only after recovering its logs)",
+		model.NameBrokers(gone))
 	return planOf(action{verb: finding.ActionLook, words: words, preparatory: true})
 }
 
@@ -30,8 +34,9 @@ func (r *retirement) dataLossWarning() Plan {
 		return Plan{}
 	}
 	plan := Plan{loses: r.emptied}.withSideEffect(finding.LosesAll,
-		"all records in "+NamePartitions(r.emptied)+" will be lost")
+		fmt.Sprintf("all records in %s will be lost", NamePartitions(r.emptied)))
 
+	// The other partitions that need an unclean election keep their older records.
 	isEmptied := func(tp model.TopicPartition) bool {
 		_, found := slices.BinarySearchFunc(r.emptied, tp, model.TopicPartition.Compare)
 		return found
@@ -40,49 +45,55 @@ func (r *retirement) dataLossWarning() Plan {
 	if len(truncated) == 0 {
 		return plan
 	}
-	return plan.withSideEffect(finding.LosesRecords, "the newest records in "+NamePartitions(truncated)+" will be lost")
+	return plan.withSideEffect(finding.LosesRecords,
+		fmt.Sprintf("the newest records in %s will be lost", NamePartitions(truncated)))
 }
 
-// removeFromAssignments returns a plan that removes the given brokers from the topics' assignment znodes. In a
-// topic that is being deleted, it removes them from every partition. In other topics, it changes
-// only the partitions that have no other replica.
+// removeFromAssignments returns a plan that removes the given brokers from the topics' assignment
+// znodes. In a topic that is being deleted, it removes them from every partition. In other topics,
+// it changes only the partitions that have no other replica.
 func (rp *remedyPlanner) removeFromAssignments(gone []int32, topics ...string) Plan {
 	if len(topics) == 0 {
 		return Plan{}
 	}
-
-	// Choose new brokers for the partitions that would be left without a replica.
-	var stranded []model.TopicPartition
-	for _, topic := range topics {
-		for n, p := range rp.view.Topic(topic).Partitions() {
-			if isOnlyOn(p, gone) {
-				stranded = append(stranded, model.TP(topic, n))
-			}
-		}
-	}
-	newReplicas := placement.PlaceFromScratch(rp.znodes, rp.view, stranded, rp.unfitToLead)
+	goneNames := model.NameBrokers(gone)
+	newReplicas := placement.PlaceFromScratch(rp.znodes, rp.view, rp.partitionsOnlyOn(gone, topics), rp.unfitToLead)
 
 	var edits []Plan
 	for _, topic := range topics {
-		path := znode.TopicPath(topic)
-		beingDeleted := rp.view.IsQueued(topic)
-		words := fmt.Sprintf("edit %s to assign other brokers to the partitions with no replicas left", path)
-		if beingDeleted {
-			words = fmt.Sprintf("remove %s from %s", model.NameBrokers(gone), path)
-		}
-
-		edit := rp.rewrite(words, topic, func(n int32, a *model.ReplicaAssignment) {
+		isBeingDeleted := rp.view.IsQueued(topic)
+		editPartition := func(n int32, a *model.ReplicaAssignment) {
 			if replicas, ok := newReplicas[model.TP(topic, n)]; ok {
 				*a = model.ReplicaAssignment{Replicas: replicas}
-			} else if beingDeleted {
+			} else if isBeingDeleted {
 				*a = model.ReplicaAssignment{Replicas: model.Without(a.Replicas, gone)}
 			}
-		})
-		edits = append(edits, edit)
+		}
+
+		path := znode.TopicPath(topic)
+		description := fmt.Sprintf("edit %s to assign other brokers to the partitions with no replicas left", path)
+		if isBeingDeleted {
+			description = fmt.Sprintf("remove %s from %s", goneNames, path)
+		}
+		edits = append(edits, rp.rewrite(description, topic, editPartition))
 	}
 
-	// It takes a new controller to load the edited assignments.
-	return sequence(series(edits, "remove %s from the znodes for %d topics", model.NameBrokers(gone), len(topics)), moveController())
+	return sequence(
+		series(edits, "remove %s from the znodes for %d topics", goneNames, len(topics)),
+		moveController(), // only a new controller loads the edited assignments
+	)
+}
+
+// partitionsOnlyOn returns the topics' partitions that have all their replicas on the given brokers.
+func (rp *remedyPlanner) partitionsOnlyOn(gone []int32, topics []string) (partitions []model.TopicPartition) {
+	for _, topic := range topics {
+		for n, p := range rp.view.Topic(topic).Partitions() {
+			if isOnlyOn(p, gone) {
+				partitions = append(partitions, model.TP(topic, n))
+			}
+		}
+	}
+	return partitions
 }
 
 // reassignRetiredReplicas returns a plan that moves the partitions in r.toReassign off the lost brokers.
@@ -90,38 +101,54 @@ func (rp *remedyPlanner) reassignRetiredReplicas(r *retirement) Plan {
 	if r.toReassign == nil {
 		return Plan{}
 	}
+
+	// Before Kafka 2.4, an abandoned reassignment leaves its partitions with surplus replicas. Those
+	// on the lost brokers can be dropped instead of replaced.
+	withSurplus := rp.withSurplusOn(r.gone, r.toReassign)
+
+	steps := []Plan{rp.unblockRetirement(r, withSurplus)}
+	if len(withSurplus) > 0 {
+		steps = append(steps, rp.dropSurplus(r.gone, withSurplus))
+	}
+	if len(withSurplus) < len(r.toReassign) {
+		steps = append(steps, rp.replaceRetiredReplicas(r))
+	}
+	return sequence(steps...)
+}
+
+// unblockRetirement returns a plan that gets rid of earlier reassignments that would block those of r.
+// The plan is empty if there are none. withSurplus lists the partitions that have surplus replicas.
+func (rp *remedyPlanner) unblockRetirement(r *retirement, withSurplus []model.TopicPartition) Plan {
+	// Before Kafka 2.4, a running reassignment can't be replaced, only abandoned.
+	if r.alreadyReassigning && rp.predates24() {
+		return rp.abandonMoves()
+	}
+
+	// A controller that remembers a partition's abandoned reassignment ignores a new one.
+	if !r.alreadyReassigning && slices.ContainsFunc(withSurplus, rp.mayRememberMove) {
+		return moveController().withTextAppended(", because this one may still hold an abandoned reassignment")
+	}
+	return Plan{}
+}
+
+// replaceRetiredReplicas returns a step that runs "kstate reassign --replace-broker" for the lost brokers.
+func (rp *remedyPlanner) replaceRetiredReplicas(r *retirement) Plan {
 	args := option("--replace-broker", model.JoinIDs(r.gone))
 	if r.fewerReplicas != nil {
 		args = append(args, "--allow-fewer-replicas")
 	}
-	replace := kstate("reassign", args)
+	cmd := kstate("reassign", args)
 
-	// Only a request to a broker can replace a running reassignment or add to one. Kafka has no such
-	// request before 2.4, so a reassignment that is in the way must be abandoned.
-	var plan Plan
-	if r.alreadyReassigning && rp.predates24() {
-		plan = rp.abandonMoves()
-	} else if rp.view.ReassigningCount() > 0 && !rp.predates24() {
-		replace = rp.viaBrokers(replace)
+	// Only an admin request, which Kafka has since 2.4, can replace a running reassignment or add to one.
+	if rp.view.ReassigningCount() > 0 && !rp.predates24() {
+		cmd = rp.viaBrokers(cmd)
 	}
 
-	// An abandoned reassignment leaves surplus replicas behind, which need no replacement.
-	if surplus := rp.withSurplusOn(r.gone, r.toReassign); surplus != nil {
-		if !r.alreadyReassigning && slices.ContainsFunc(surplus, rp.mayRememberMove) {
-			plan = moveController().withTextAppended(", because this one may still hold an abandoned reassignment")
-		}
-		plan = sequence(plan, rp.dropSurplus(r.gone, surplus))
-		if len(surplus) == len(r.toReassign) {
-			return plan
-		}
-	}
-
-	words := "reassign " + singularOrPlural(r.gone, "its", "their") + " replicas"
-	if len(r.fewerReplicas) < len(r.toReassign) {
+	words := text.Pluralf(len(r.gone), "reassign its replicas", "reassign their replicas")
+	if addsReplicas := len(r.fewerReplicas) < len(r.toReassign); addsReplicas {
 		words += ", which copies data"
 	}
-	reassign := action{kind: RetireBroker, verb: finding.ActionRun, words: words, command: replace}
-	return sequence(plan, planOf(reassign))
+	return planOf(action{kind: RetireBroker, verb: finding.ActionRun, words: words, command: cmd})
 }
 
 // warnOfFewerReplicas returns a plan with no actions, only a warning that the replication factor of
@@ -130,7 +157,7 @@ func (rp *remedyPlanner) warnOfFewerReplicas(partitions []model.TopicPartition) 
 	if partitions == nil {
 		return Plan{}
 	}
-	brokersLeft := rp.countFitBrokers()
+	brokersLeft := rp.countBrokersFitToLead()
 	warning := fmt.Sprintf(
 		"too few brokers remain, so the replication factor of %s will drop to %d unless you add a broker first",
 		NamePartitions(partitions), brokersLeft)
