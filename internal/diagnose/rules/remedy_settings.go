@@ -19,56 +19,6 @@ import (
 // its default at the next start, so it may delete or reject records long after the repair.
 // Kafka: LogManager.fetchTopicConfigOverrides.
 
-// correctSettings returns a plan that corrects a topic's invalid configs. It edits the znode directly,
-// because a broker would fail on the invalid values. If the topic has offline partitions, the plan may also
-// disable unclean election, because correcting the values could otherwise trigger one.
-func (rp *remedyPlanner) correctSettings(topic string, invalidKeys []string) Plan {
-	path := znode.TopicConfigPath(topic)
-	words := rp.correctionOf(topic, invalidKeys)
-	overrides := map[string]string{} // the values that the plan chooses itself
-
-	t := rp.view.Topic(topic)
-	hasOffline := t != nil && t.PartitionCounts[model.OfflinePartition] > 0
-	if hasOffline && (rp.mayBeUnclean(topic) || slices.Contains(invalidKeys, model.UncleanSetting)) {
-		overrides[model.UncleanSetting] = "false"
-
-		// The operator no longer has to supply that value, and there may be no other.
-		isUncleanSetting := func(key string) bool { return key == model.UncleanSetting }
-		invalidKeys = slices.DeleteFunc(slices.Clone(invalidKeys), isUncleanSetting)
-		if len(invalidKeys) == 0 {
-			data := rp.changedSettings(topic, nil, overrides)
-			return rp.write("set "+model.UncleanSetting+"=false in "+path, path, data)
-		}
-		words = rp.correctionOf(topic, invalidKeys) + ", and set " + model.UncleanSetting + "=false there"
-	}
-
-	// A simulation can do without the invalid keys, because the default is as good as any valid value there.
-	simulated := rp.changedSettings(topic, invalidKeys, overrides)
-	shown := rp.settingsWithPlaceholders(topic, invalidKeys, overrides)
-	return rp.writeWithGaps(words, path, shown, simulated).
-		withCaveat("replace " + blankValue + " with the intended value, in single quotes").
-		withCaveat("do not remove a setting, or brokers will use their default on the next start and may delete or reject records")
-}
-
-// settingsWithPlaceholders returns the contents of a topic's config znode with the overrides applied,
-// and with a placeholder for the operator to fill in as the value of each of the given keys.
-func (rp *remedyPlanner) settingsWithPlaceholders(topic string, keys []string, overrides map[string]string) string {
-	// The placeholder, gap, is a NUL byte that the JSON encoder would escape. So encode empty values
-	// first, and replace them afterwards.
-	overrides = maps.Clone(overrides)
-	for _, key := range keys {
-		overrides[key] = ""
-	}
-	data := rp.changedSettings(topic, nil, overrides)
-
-	for _, key := range keys {
-		empty := fmt.Appendf(nil, `"%s":""`, key)
-		placeholder := fmt.Appendf(nil, `"%s":"%s"`, key, gap)
-		data = bytes.Replace(data, empty, placeholder, 1)
-	}
-	return string(data)
-}
-
 // removeFatalSettings returns a plan for topic configs that would keep a broker from starting. It
 // corrects them, or deletes the config znode if the topic exists neither in ZooKeeper nor on the brokers.
 func (rp *remedyPlanner) removeFatalSettings(f *finding.Finding) Plan {
@@ -82,7 +32,8 @@ func (rp *remedyPlanner) removeFatalSettings(f *finding.Finding) Plan {
 
 	// Turning tiered storage off would make any records in the remote tier unreachable.
 	if slices.Contains(keys, "remote.storage.enable") {
-		return plan.withCondition("if " + f.Topic + " has never used tiered storage (otherwise enable tiered storage again)")
+		return plan.withCondition(
+			fmt.Sprintf("if %s has never used tiered storage (otherwise enable tiered storage again)", f.Topic))
 	}
 	return plan
 }
@@ -103,9 +54,68 @@ func (rp *remedyPlanner) correctInvalidSettings(topic string) Plan {
 	// If no single value is at fault, the operator has to rewrite the whole znode.
 	if len(invalidKeys) == 0 {
 		path := znode.TopicConfigPath(topic)
-		return rp.write("write the configuration to "+path+" again", path, nil)
+		return rp.write(fmt.Sprintf("write the configuration to %s again", path), path, nil)
 	}
 	return rp.correctSettings(topic, invalidKeys)
+}
+
+// correctSettings returns a plan that corrects a topic's invalid configs, such as "correct retention.ms
+// in /config/topics/orders". It edits the znode directly, because a broker would fail on the invalid values.
+func (rp *remedyPlanner) correctSettings(topic string, invalidKeys []string) Plan {
+	const uncleanKey = model.UncleanSetting // unclean.leader.election.enable
+	path := znode.TopicConfigPath(topic)
+
+	// The operator fills in the values of blankKeys, and the plan itself chooses those of overrides.
+	blankKeys := invalidKeys
+	overrides := map[string]string{}
+	description := rp.correctionOf(topic, blankKeys)
+
+	if rp.correctionRisksUncleanElection(topic, invalidKeys) {
+		overrides[uncleanKey] = "false"
+		blankKeys = slices.DeleteFunc(slices.Clone(invalidKeys), func(key string) bool { return key == uncleanKey })
+		if len(blankKeys) == 0 {
+			data := rp.changedSettings(topic, nil, overrides)
+			return rp.write(fmt.Sprintf("set %s=false in %s", uncleanKey, path), path, data)
+		}
+		description = fmt.Sprintf("%s, and set %s=false there", rp.correctionOf(topic, blankKeys), uncleanKey)
+	}
+
+	// The simulated znode omits the blank keys, because there the default is as good as any valid value.
+	simulated := rp.changedSettings(topic, blankKeys, overrides)
+	shown := rp.settingsWithPlaceholders(topic, blankKeys, overrides)
+	return rp.writeWithGaps(description, path, shown, simulated).withCaveat(
+		fmt.Sprintf("replace %s with the intended value, in single quotes", blankValue),
+		"do not remove a setting, or brokers will use their default on the next start and may delete or reject records",
+	)
+}
+
+// correctionRisksUncleanElection reports whether the topic has offline partitions, and may allow
+// unclean election once its configs are valid again.
+func (rp *remedyPlanner) correctionRisksUncleanElection(topic string, invalidKeys []string) bool {
+	t := rp.view.Topic(topic)
+	if t == nil || t.PartitionCounts[model.OfflinePartition] == 0 {
+		return false
+	}
+	return rp.mayBeUnclean(topic) || slices.Contains(invalidKeys, model.UncleanSetting)
+}
+
+// settingsWithPlaceholders returns the contents of a topic's config znode with the overrides applied,
+// and with a placeholder for the operator to fill in as the value of each of the given keys.
+func (rp *remedyPlanner) settingsWithPlaceholders(topic string, keys []string, overrides map[string]string) string {
+	// The placeholder is the constant gap, a NUL byte that is later printed as blankValue. The JSON
+	// encoder would escape it, so encode empty values first, and replace them afterwards.
+	overrides = maps.Clone(overrides)
+	for _, key := range keys {
+		overrides[key] = ""
+	}
+	data := rp.changedSettings(topic, nil, overrides)
+
+	for _, key := range keys {
+		empty := fmt.Appendf(nil, `"%s":""`, key)
+		placeholder := fmt.Appendf(nil, `"%s":"%s"`, key, gap)
+		data = bytes.Replace(data, empty, placeholder, 1)
+	}
+	return string(data)
 }
 
 // raiseFlag returns a plan that enables topic deletion in LinkedIn's Kafka, which has a znode for that.
