@@ -8,11 +8,13 @@ import (
 )
 
 // This file has the remedies for a replicationStall: a group of replicas that stay behind their
-// leaders for the same reason, as kstate found by sampling the logs over time. The follower may be merely
-// slow, one of its logs may be damaged, or a connection may be broken.
+// leaders for the same reason, as kstate found by sampling the logs over time. Such a stall can rarely
+// be diagnosed from outside, so most plans first send the operator to a broker's server.log:
+//
+//	find the cause in broker 3's server.log (<the possible causes>)
 
 // stallRemedies returns planStallRemedies(stall). The result is cached because every partition in the
-// stall needs it.
+// stall needs it, and is clipped so that callers can append to it.
 func (rp *remedyPlanner) stallRemedies(stall *replicationStall) []Plan {
 	if _, cached := rp.plansByStall[stall]; !cached {
 		rp.plansByStall[stall] = slices.Clip(rp.planStallRemedies(stall))
@@ -28,62 +30,86 @@ func (rp *remedyPlanner) planStallRemedies(stall *replicationStall) (plans []Pla
 	}
 
 	// A leader epoch that is too low can explain any other stall.
-	for _, raise := range rp.raiseLeaderEpochs(stall.partitions) {
+	for _, raiseEpochs := range rp.raiseLeaderEpochs(stall.partitions) {
 		causes := "a leader epoch lower than the one in its log, or else " + connectionFaults
-		plans = append(plans, sequence(findCause(stall.followers[0], causes, serverLog), raise))
+		plans = append(plans, sequence(findCause(stall.followers[0], causes, serverLog), raiseEpochs))
 	}
 
-	if stall.kind == LogNotReplicating {
+	switch stall.kind {
+	case LogNotReplicating:
 		return append(plans, rp.stalledLogRemedies(stall)...)
+	case ISRNotExpanding:
+		return append(plans, rp.stalledISRRemedies(stall)...)
+	default: // FollowerNotFetching
+		return append(plans, rp.stalledFetcherRemedies(stall)...)
 	}
-	return append(plans, rp.stalledConnectionRemedies(stall)...)
 }
 
 // slowFollowerRemedies returns the remedies for a follower that is fetching too slowly. It doesn't
 // propose a restart, which would make the follower lag on all its partitions.
 func (rp *remedyPlanner) slowFollowerRemedies(stall *replicationStall) []Plan {
-	follower := stall.followers[0]
-	find := inspectionStep("find out what is slowing broker %d down (%s, possibly on the leader's side). "+
-		"If nothing is saturated, raise num.replica.fetchers", follower, slowness)
-	relieve := repairNetwork("remove the bottleneck or reduce the write load", stall.connectionEnds...)
-	return append([]Plan{sequence(find, relieve)}, rp.electOtherLeaders(stall)...)
+	diagnose := inspectionStep("find out what is slowing broker %d down (%s, possibly on the leader's side). "+
+		"If nothing is saturated, raise num.replica.fetchers", stall.followers[0], slowness)
+	repair := repairNetwork("remove the bottleneck or reduce the write load", stall.connectionEnds...)
+	speedUp := sequence(diagnose, repair)
+
+	if elect, ok := rp.electOtherLeaders(stall); ok {
+		return []Plan{speedUp, elect}
+	}
+	return []Plan{speedUp}
 }
 
 // stalledLogRemedies returns the remedies for a follower that is stalled on some partitions but
 // still fetches others from the same leader, which rules out a connection problem.
 func (rp *remedyPlanner) stalledLogRemedies(stall *replicationStall) (plans []Plan) {
 	follower := stall.followers[0]
-	if examine := rp.suspectLeadersLog(stall); examine != nil {
-		return append(examine, rp.restartAfterError(follower))
+	restart := rp.restartAfterError(follower)
+
+	// If all of a partition's followers are stalled, the leader's log is the more likely cause.
+	if examineLeadersLog := rp.suspectLeadersLog(stall); examineLeadersLog != nil {
+		return append(examineLeadersLog, restart)
 	}
 
-	causes := fmt.Sprintf("a damaged log for %s, either there or on broker %d", stall.partitions[0], stall.leader)
-	if rp.hasTopicID(stall.partitions[0].Topic) {
+	tp := stall.partitions[0]
+	causes := fmt.Sprintf("%s, or else a damaged log for %s, either there or on broker %d", slowness, tp, stall.leader)
+	if rp.hasTopicID(tp.Topic) {
 		causes += ", or a changed topic id"
 	}
-	find := findCause(follower, slowness+", or else "+causes, serverLog)
+	diagnose := findCause(follower, causes, serverLog)
 
-	for _, elect := range rp.electOtherLeaders(stall) {
-		plans = append(plans, sequence(find, elect))
+	if elect, ok := rp.electOtherLeaders(stall); ok {
+		plans = append(plans, sequence(diagnose, elect))
 	}
-	return append(plans, sequence(find, rp.restartAfterError(follower)), replaceLogs(stall))
+	return append(plans, sequence(diagnose, restart), replaceDamagedFollowerLogs(stall))
 }
 
-// stalledConnectionRemedies returns the remedies for a stall that a broken connection may explain.
-// Either the followers can't fetch from the leader, or the leader can't add them to the ISR.
-func (rp *remedyPlanner) stalledConnectionRemedies(stall *replicationStall) (plans []Plan) {
-	controller := rp.controllerStatus().ID
-	if stall.kind == ISRNotExpanding && stall.leader != controller {
-		plans = append(plans, rp.repairISRWrites(stall))
+// stalledISRRemedies returns the remedies for a leader that doesn't add its caught-up followers to the ISR.
+func (rp *remedyPlanner) stalledISRRemedies(stall *replicationStall) (plans []Plan) {
+	if stall.leader != rp.controllerStatus().ID {
+		plans = append(plans, rp.repairISRWrites(stall.leader, stall.connectionEnds))
 	}
 
-	// Check the fetching even if the followers seem to have caught up. While nothing is being
-	// written, a follower that is cut off looks the same.
-	leaderIsSuspect := stall.kind == FollowerNotFetching &&
-		rp.isolatedLeaders()[stall.leader] &&
-		rp.firstStall(stall.leader) == nil
-	for _, id := range stall.followers {
-		repair := repairFetching(id, stall.leaders()...)
+	// The followers may only seem to have caught up. While nothing is being written, a follower that
+	// is cut off looks the same.
+	for _, follower := range stall.followers {
+		plans = append(plans, repairFetching(follower, stall.leaders()...))
+	}
+
+	// The remaining remedies are more disruptive.
+	if elect, ok := rp.electOtherLeaders(stall); ok {
+		plans = append(plans, elect)
+	}
+	restart := rp.restart(stall.leader).withTextAppended(" if its server.log shows no attempt to expand the ISR")
+	return append(plans, moveIfISRChangesFail(stall.leader), restart.withoutSimulation())
+}
+
+// stalledFetcherRemedies returns the remedies for a follower that seems to fetch nothing from its leaders.
+func (rp *remedyPlanner) stalledFetcherRemedies(stall *replicationStall) (plans []Plan) {
+	// Suspect the leader if several followers lag behind it alone, and it isn't a stalled follower itself.
+	leaderIsSuspect := rp.isolatedLeaders()[stall.leader] && rp.firstStall(stall.leader) == nil
+
+	for _, follower := range stall.followers {
+		repair := repairFetching(follower, stall.leaders()...)
 		if leaderIsSuspect {
 			repair = sequence(examineLeader(stall.leader), repair)
 		}
@@ -93,22 +119,18 @@ func (rp *remedyPlanner) stalledConnectionRemedies(stall *replicationStall) (pla
 	// If the follower isn't missing any records, its leaders may be unable to write their ISRs
 	// instead. Such a stall has at least two leaders, so one of them isn't the controller.
 	if stall.caughtUp {
+		controller := rp.controllerStatus().ID
 		leader := model.Without(stall.leaders(), []int32{controller})[0]
-		repair := rp.repairISRWrites(&replicationStall{leader: leader, connectionEnds: []int32{leader, controller}})
-		return append(plans, repair, moveIfISRChangesFail(leader))
+		return append(plans, rp.repairISRWrites(leader, []int32{leader, controller}), moveIfISRChangesFail(leader))
 	}
 
 	// The remaining remedies are more disruptive.
-	plans = append(plans, rp.electOtherLeaders(stall)...)
-	if stall.kind == ISRNotExpanding {
-		restart := rp.restart(stall.leader).withTextAppended(" if its server.log shows no attempt to expand the ISR")
-		return append(plans, moveIfISRChangesFail(stall.leader), restart.withoutSimulation())
+	if elect, ok := rp.electOtherLeaders(stall); ok {
+		plans = append(plans, elect)
 	}
 	plans = append(plans, rp.restartAfterError(stall.followers[0]))
-
-	// If the leader is at fault, the followers may have the only intact logs.
 	if leaderIsSuspect {
-		return plans
+		return plans // the followers may have the only intact logs
 	}
-	return append(plans, replaceLogs(stall))
+	return append(plans, replaceDamagedFollowerLogs(stall))
 }
