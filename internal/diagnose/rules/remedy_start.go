@@ -8,30 +8,50 @@ import (
 )
 
 // This file has the Proposers that start dead brokers. They choose which brokers to start, and
-// remedyPlanner.bringBack builds the plan that starts them without losing records.
+// remedyPlanner.bringBack builds the plan that starts them without losing records. Brokers that can be
+// started safely only by a single plan form a group; see remedyPlanner.startGroup.
 
-// startBrokers is a Proposer that starts the dead brokers. If only a few are down, they may have
-// failed for unrelated reasons, so it also proposes starting each independent group separately.
+// startBrokers is a Proposer that starts the dead brokers.
 func startBrokers(rp *remedyPlanner, _ []*finding.Finding) []Proposal { return rp.startProposals() }
 
-// proposeStarts computes the proposals for startBrokers. Use adv.startProposals, which caches them.
+// proposeStarts returns the proposals that start the dead brokers. Call it through rp.startProposals,
+// which caches the result.
 func (rp *remedyPlanner) proposeStarts() (proposals []Proposal) {
+	// While "kstate control" acts as the controller, its ID may look like that of a dead broker.
 	down := slices.DeleteFunc(rp.downBrokers(), rp.isOwnController)
 	if len(down) == 0 {
 		return nil
 	}
 
+	// If only a few brokers are down, they may have failed for unrelated reasons, so each group gets a plan.
 	if len(down) <= FewLines {
 		for remaining := down; len(remaining) > 0; {
 			group := rp.startGroup(remaining[:1])
 			proposals = append(proposals, Proposal{Plan: rp.bringBack(group)})
 			remaining = model.Without(remaining, group)
 		}
+		if len(proposals) == 1 {
+			return proposals // the only group has all the brokers
+		}
 	}
+	return append(proposals, Proposal{Plan: rp.bringBack(down), LastResort: true})
+}
 
-	// Add a plan for all the brokers, unless they already form a single group.
-	if len(proposals) != 1 {
-		proposals = append(proposals, Proposal{Plan: rp.bringBack(down), LastResort: true})
+// startReportedBrokers is like startBrokers, but is for findings about the dead brokers themselves.
+// It offers each plan to the findings about the brokers that the plan starts, or prepares for the
+// next audit to start.
+func startReportedBrokers(rp *remedyPlanner, findings []*finding.Finding) (proposals []Proposal) {
+	for _, proposal := range rp.startProposals() {
+		// The ISRs prove the start order safe, so offer the plan even if it can't be simulated.
+		proposal.Proven = true
+
+		covered := slices.Concat(proposal.Brokers(finding.ActionStart), proposal.postponed)
+		for _, f := range findings {
+			if slices.Contains(covered, *f.Broker) {
+				proposal.For = f
+				proposals = append(proposals, proposal)
+			}
+		}
 	}
 	return proposals
 }
@@ -46,6 +66,8 @@ func gatherReplicas(rp *remedyPlanner, findings []*finding.Finding) (proposals [
 		if !p.needsUncleanElection() {
 			continue
 		}
+
+		// A broker with an unparsable registration looks dead, but may be running.
 		dead := slices.DeleteFunc(rp.downOf(p.replicas), rp.hasUnparsableRegistration)
 		hasDeadReplica[p.TopicPartition] = len(dead) > 0
 		toStart = append(toStart, model.Without(dead, toStart)...)
@@ -67,27 +89,11 @@ func gatherReplicas(rp *remedyPlanner, findings []*finding.Finding) (proposals [
 // auditToCompareLogs returns a step that reruns the audit to find the replica with the most records.
 // It comes before an unclean election, once all replicas are up.
 func (rp *remedyPlanner) auditToCompareLogs() Plan {
-	audit := auditAgain()
+	// If the input was the pasted output of a Kafka tool, the next audit also needs ZooKeeper's address.
 	if rp.isPastedOutput() {
-		audit = audit.withTextAppended(" and --zookeeper")
+		return auditAgain().withTextAppended(" and --zookeeper to elect the replica with the most records")
 	}
-	return audit.withTextAppended(" to elect the replica with the most records")
-}
-
-// startReportedBrokers is like startBrokers but is for findings about the dead brokers themselves.
-// Its plans are offered even if they can't be simulated, because the ISRs prove the start order safe.
-func startReportedBrokers(rp *remedyPlanner, findings []*finding.Finding) (proposals []Proposal) {
-	for _, proposal := range rp.startProposals() {
-		served := append(proposal.Brokers(finding.ActionStart), proposal.postponed...)
-		for _, f := range findings {
-			if slices.Contains(served, *f.Broker) {
-				proposal.For = f
-				proposal.Proven = true
-				proposals = append(proposals, proposal)
-			}
-		}
-	}
-	return proposals
+	return auditAgain().withTextAppended(" to elect the replica with the most records")
 }
 
 func auditAgain() Plan { return inspectionStep("run kstate audit again with --ask-brokers") }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/finding"
 )
@@ -14,94 +15,75 @@ import (
 // and the other replicas truncate their logs. kstate can't see a dead broker's disk, so the plan that
 // starts the brokers has a case for each possibility: all, some or none of the holders have their data.
 
-// bringBack returns a plan that starts a group of dead brokers, as returned by startGroup. If any
-// of them is a partition's last in-sync replica, the plan includes alternatives in case that broker
-// has lost its disk.
+// bringBack returns a plan that safely starts a group of dead brokers, as returned by startGroup.
 func (rp *remedyPlanner) bringBack(group []int32) Plan {
+	// If a topic may be half deleted, any start may lose records. Only the live brokers can tell.
 	if rp.mustQueryBeforeStarting(group) {
 		return sequence(rp.saveLogs(group), queryBeforeStarting(group))
 	}
 
-	// The condition that a broker still has its data is no help if a deletion may have emptied it.
-	if last := rp.startLast(group); last != nil {
-		return sequence(rp.bringBack(model.Without(group, last)), auditBeforeStarting(last))
+	// A broker whose logs such a deletion may have removed has an intact disk but no records, so no
+	// case about disks would fit it. Leave it to the next audit.
+	if maybeEmptied := rp.startLast(group); maybeEmptied != nil {
+		others := model.Without(group, maybeEmptied)
+		return sequence(rp.bringBack(others), auditBeforeStarting(maybeEmptied))
 	}
 
-	plan := rp.startInOrder(group, rp.leaderlessPartitions())
 	holders := slices.DeleteFunc(slices.Clone(group), func(id int32) bool { return !rp.holdsLastCopy(id) })
-
-	// If no broker holds the last copy of a partition, the state of the disks doesn't matter.
 	if len(holders) == 0 {
-		plan.Else = rp.ifBrokersDoNotExist(group)
-		if slices.Contains(group, lastStaticID) {
-			plan = plan.withCaveat(fmt.Sprintf(
-				"only if you really have a broker %d, since kstate control also uses that id", lastStaticID))
-		}
-		return plan
+		return rp.startRegardlessOfDisks(group)
 	}
 
-	// In the first case, all holders still have their data.
-	plan = ifDisks(plan, holders, nil)
-	if len(holders) == len(group) {
-		plan.trailingCondition = singularOrPlural(group, "if it still has its data", "if they still have their data")
+	cases := []Plan{rp.startIfNoDiskLost(group, holders)}
+	switch {
+	case len(holders) == 2:
+		cases = append(cases,
+			rp.startIfDisksLost(group, holders, holders[:1]),
+			rp.startIfDisksLost(group, holders, holders[1:]))
+	case len(holders) > 2:
+		cases = append(cases, rp.startIfSomeDisksLost(holders)...)
 	}
-	cases := []Plan{plan}
-
-	// In the next cases, only some of them do.
-	needed := slices.DeleteFunc(slices.Clone(group), rp.canStayDown)
-	if len(holders) == 2 {
-		first, second := holders[:1], holders[1:]
-		firstLost := ifDisks(rp.startWithLostDisks(needed, first), second, first)
-		secondLost := ifDisks(rp.startWithLostDisks(needed, second), first, second)
-		cases = append(cases, firstLost, secondLost)
-	} else if len(holders) > 2 {
-		cases = append(cases, rp.startSurvivors(holders)...)
-	}
-
-	// In the last case, none does.
-	cases = append(cases, ifDisks(rp.startWithLostDisks(needed, holders), nil, holders))
+	cases = append(cases, rp.startIfDisksLost(group, holders, holders))
 	return firstThatApplies(cases...)
 }
 
-// holdsLastCopy reports whether a dead broker is in the ISR of a replicated offline partition, so
-// that it could become the leader with whatever is on its disk. If the disk is empty, the other
-// replicas would truncate all their records.
-func (rp *remedyPlanner) holdsLastCopy(id int32) bool {
-	if rp.isZombie(id) {
-		return false // it is running on the same disk as before
+// startRegardlessOfDisks returns the plan for a group without holders. Its only alternative is for
+// brokers that a reassignment named by mistake.
+func (rp *remedyPlanner) startRegardlessOfDisks(group []int32) Plan {
+	plan := rp.startInOrder(group, rp.leaderlessPartitions())
+	plan.Else = rp.ifBrokersDoNotExist(group)
+	if slices.Contains(group, lastStaticID) {
+		return plan.withCaveat(
+			fmt.Sprintf("only if you really have a broker %d, since kstate control also uses that id", lastStaticID))
 	}
-	return slices.ContainsFunc(rp.leaderlessPartitions(), func(p leaderless) bool {
-		return len(p.replicas) > 1 && slices.Contains(p.deadInSync, id) && !rp.willLoseISR(p.TopicPartition)
-	})
+	return plan
 }
 
-// canStayDown reports whether a recovery can go ahead without the broker. That is the case if the
-// broker may never have run and hosts no offline partition.
-func (rp *remedyPlanner) canStayDown(id int32) bool {
-	isOnBroker := func(p leaderless) bool { return slices.Contains(p.replicas, id) }
-	return rp.onlyTargetOf(id) != nil && !slices.ContainsFunc(rp.leaderlessPartitions(), isOnBroker)
+// startIfNoDiskLost returns the case in which all holders still have their data.
+func (rp *remedyPlanner) startIfNoDiskLost(group, holders []int32) Plan {
+	plan := rp.startInOrder(group, rp.leaderlessPartitions())
+
+	// If all the brokers are holders, they needn't be named twice: "start broker 2 if it still has its data".
+	if len(holders) == len(group) {
+		plan.trailingCondition = text.Pluralf(len(group), "if it still has its data", "if they still have their data")
+	}
+	return ifDisks(plan, holders, nil)
 }
 
-// ifDisks returns a copy of p that applies only if the brokers in kept still have their data and
-// the brokers in lost don't.
-func ifDisks(p Plan, kept, lost []int32) Plan {
-	var words []string
-	if len(lost) > 0 {
-		words = append(words, model.NameBrokers(lost)+singularOrPlural(lost, " has lost its disk", " have lost their disks"))
-	}
-	if len(kept) > 0 {
-		words = append(words, model.NameBrokers(kept)+singularOrPlural(kept, " still has its data", " still have their data"))
-	}
-
-	facts := append(factsAbout(finding.FactDiskLost, lost...), factsAbout(finding.FactDiskKept, kept...)...)
-	return p.withCondition("if "+strings.Join(words, " and "), facts...)
+// startIfDisksLost returns the case in which exactly the holders in lost have lost their disks.
+func (rp *remedyPlanner) startIfDisksLost(group, holders, lost []int32) Plan {
+	needed := slices.DeleteFunc(slices.Clone(group), rp.canStayDown)
+	kept := model.Without(holders, lost)
+	return ifDisks(rp.startWithLostDisks(needed, lost), kept, lost)
 }
 
-// startSurvivors returns plans to use if some, but not all, of the given brokers have lost their
-// disks. There are too many combinations to list, so the plans start only the brokers that still
-// have their data. The next audit will cover the rest. The first plan is for human readers, and the
-// others are its machine-readable equivalent.
-func (rp *remedyPlanner) startSurvivors(holders []int32) []Plan {
+// startIfSomeDisksLost returns the cases in which some, but not all, of three or more holders have
+// lost their disks. There are too many combinations to list, so the plans start only the brokers that
+// still have their data, and the next audit covers the rest.
+//
+// The first plan is for human readers. The others are its machine-readable equivalent, and are marked
+// as implied so that text output omits them.
+func (rp *remedyPlanner) startIfSomeDisksLost(holders []int32) []Plan {
 	// Any of the brokers may start without the others, so no order can prevent an unclean election.
 	var endangered []model.TopicPartition
 	for _, p := range rp.leaderlessPartitions() {
@@ -118,18 +100,58 @@ func (rp *remedyPlanner) startSurvivors(holders []int32) []Plan {
 		auditAgain(),
 	)
 	cases := []Plan{forHumans.withCondition("if some of them have lost their disks")}
+	implied := Plan{implied: true, skipsSimulation: true}
 
-	// A series of many commands is too long to repeat for each broker. Give it once and leave the
-	// starts to the next audit, which will no longer need it. A plan is "implied" if forHumans
-	// already covers it.
+	// If it takes a long series of commands to disable unclean election, don't repeat it for each
+	// broker. Give it once and leave the starts to the next audit, which won't need it.
 	if disableUnclean.hasSeries() {
-		return append(cases, sequence(disableUnclean, auditAgain(), Plan{implied: true}).withoutSimulation())
+		return append(cases, sequence(implied, disableUnclean, auditAgain()))
 	}
 
 	for _, id := range holders {
-		startOne := ifDisks(sequence(disableUnclean, start(id)), []int32{id}, nil).withoutSimulation()
-		startOne.implied = true
-		cases = append(cases, startOne)
+		startOne := sequence(implied, disableUnclean, start(id))
+		cases = append(cases, ifDisks(startOne, []int32{id}, nil))
 	}
 	return cases
+}
+
+// holdsLastCopy reports whether a dead broker is in the ISR of a replicated offline partition, so
+// that it could become the leader with whatever is on its disk. If the disk is empty, the other
+// replicas would truncate all their records.
+func (rp *remedyPlanner) holdsLastCopy(id int32) bool {
+	if rp.isZombie(id) {
+		return false // it is running on the same disk as before
+	}
+	for _, p := range rp.leaderlessPartitions() {
+		// The ISR doesn't count if it will be emptied first, by the cancellation of the topic's deletion.
+		if len(p.replicas) > 1 && slices.Contains(p.deadInSync, id) && !rp.willLoseISR(p.TopicPartition) {
+			return true
+		}
+	}
+	return false
+}
+
+// canStayDown reports whether a recovery can go ahead without the broker. That is the case if the
+// broker may never have run and hosts no offline partition.
+func (rp *remedyPlanner) canStayDown(id int32) bool {
+	mayNeverHaveRun := rp.onlyTargetOf(id) != nil // it appears only as the target of reassignments
+	isOnBroker := func(p leaderless) bool { return slices.Contains(p.replicas, id) }
+	return mayNeverHaveRun && !slices.ContainsFunc(rp.leaderlessPartitions(), isOnBroker)
+}
+
+// ifDisks returns a copy of p that applies only if the brokers in kept still have their data and
+// the brokers in lost don't, as in "if broker 1 has lost its disk and broker 2 still has its data".
+func ifDisks(p Plan, kept, lost []int32) Plan {
+	var clauses []string
+	if len(lost) > 0 {
+		clauses = append(clauses,
+			text.Pluralf(len(lost), "%s has lost its disk", "%s have lost their disks", model.NameBrokers(lost)))
+	}
+	if len(kept) > 0 {
+		clauses = append(clauses,
+			text.Pluralf(len(kept), "%s still has its data", "%s still have their data", model.NameBrokers(kept)))
+	}
+
+	facts := append(factsAbout(finding.FactDiskLost, lost...), factsAbout(finding.FactDiskKept, kept...)...)
+	return p.withCondition("if "+strings.Join(clauses, " and "), facts...)
 }

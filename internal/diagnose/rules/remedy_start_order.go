@@ -3,6 +3,7 @@ package rules
 import (
 	"slices"
 
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -32,7 +33,7 @@ func (p leaderless) needsUncleanElection() bool {
 }
 
 // findLeaderless returns the offline partitions that have a state znode and aren't being deleted.
-// Use adv.leaderlessPartitions, which caches the result.
+// Call it through rp.leaderlessPartitions, which caches the result.
 func (rp *remedyPlanner) findLeaderless() []leaderless {
 	list := make([]leaderless, 0, rp.view.OfflinePartitionCount)
 	down := rp.downBrokers()
@@ -67,8 +68,10 @@ func (rp *remedyPlanner) findLeaderless() []leaderless {
 // that allows one. The argument down lists all dead brokers.
 func (rp *remedyPlanner) findRiskyToStart(p *leaderless, down []int32) []int32 {
 	// The controller looks for leaders whenever any broker starts. So if an out-of-sync replica is up,
-	// or may be, even a broker that doesn't host the partition can set off its election.
-	outOfSyncMayBeUp := !rp.view.ShowsWhoIsDown() && len(p.deadInSync) < len(p.replicas)
+	// or may be because the input doesn't show who is down, even a broker that doesn't host the
+	// partition can set off its election.
+	hasOutOfSyncReplica := len(p.deadInSync) < len(p.replicas)
+	outOfSyncMayBeUp := hasOutOfSyncReplica && !rp.view.ShowsWhoIsDown()
 	if p.anyReplicaUp || outOfSyncMayBeUp {
 		return model.Without(down, p.deadInSync)
 	}
@@ -87,9 +90,11 @@ func (rp *remedyPlanner) startGroup(ids []int32) []int32 {
 	for len(group) > previousSize {
 		previousSize = len(group)
 		for _, p := range rp.leaderlessPartitions() {
-			linked := overlap(p.replicas, group) || overlap(p.riskyToStart, group)
-			if !linked || len(p.deadInSync) == 0 {
-				continue
+			if len(p.deadInSync) == 0 {
+				continue // no order can protect it
+			}
+			if !overlap(p.replicas, group) && !overlap(p.riskyToStart, group) {
+				continue // the group doesn't affect it
 			}
 			if slices.ContainsFunc(p.replicas, isLeftOut) || slices.ContainsFunc(p.riskyToStart, isLeftOut) {
 				group = rp.downOf(slices.Concat(group, p.replicas, p.riskyToStart))
@@ -99,6 +104,45 @@ func (rp *remedyPlanner) startGroup(ids []int32) []int32 {
 
 	// A broker with an unparsable registration looks dead, but may be running.
 	return slices.DeleteFunc(group, rp.hasUnparsableRegistration)
+}
+
+// startInOrder returns a plan that starts the given brokers in an order that avoids unclean
+// elections in the given offline partitions. It assumes that the brokers still have their data.
+func (rp *remedyPlanner) startInOrder(ids []int32, offline []leaderless) Plan {
+	stages, unprotected := startOrder(ids, offline)
+
+	plan := rp.disableUnclean(topicsOf(unprotected))
+	for i, stage := range stages {
+		if i < len(stages)-1 {
+			plan = sequence(plan, rp.startStageAndWait(stage))
+		} else {
+			plan = sequence(plan, rp.startLastStage(stage))
+		}
+	}
+
+	if len(stages) > FewLines {
+		return plan.withCaveat("the order matters only if unclean election is enabled for the brokers or a topic")
+	}
+	return plan
+}
+
+// startStageAndWait returns a step such as "start broker 2 and wait until it is up".
+func (rp *remedyPlanner) startStageAndWait(ids []int32) Plan {
+	ending := text.Pluralf(len(ids), " and wait until it is up", " and wait until they are up")
+	if !rp.view.ShowsWhoIsDown() {
+		ending = text.Pluralf(len(ids),
+			" if it is down, and wait until it is up",
+			" if they are down, and wait until they are up")
+	}
+	return start(ids...).withTextAppended("%s", ending)
+}
+
+// startLastStage returns a step such as "start broker 2", or "start broker 2 if it is down".
+func (rp *remedyPlanner) startLastStage(ids []int32) Plan {
+	if rp.view.ShowsWhoIsDown() {
+		return start(ids...)
+	}
+	return start(ids...).withTextAppended("%s", text.Pluralf(len(ids), " if it is down", " if they are down"))
 }
 
 // startOrder divides the given brokers into stages that can be started without causing an unclean
@@ -123,11 +167,7 @@ func startOrder(ids []int32, offline []leaderless) (stages [][]int32, unprotecte
 	}
 
 	for remaining := ids; len(remaining) > 0; {
-		// The next stage has every broker that is safe for all the partitions that still await an in-sync replica.
-		stage := slices.Clone(remaining)
-		for _, p := range awaitingInSync {
-			stage = slices.DeleteFunc(stage, func(id int32) bool { return slices.Contains(p.riskyToStart, id) })
-		}
+		stage := brokersSafeToStart(remaining, awaitingInSync)
 
 		// If no broker is safe to start, give up on those partitions and start all the rest together.
 		if len(stage) == 0 {
@@ -146,30 +186,14 @@ func startOrder(ids []int32, offline []leaderless) (stages [][]int32, unprotecte
 	return stages, unprotected
 }
 
-// startInOrder returns a plan that starts the given brokers in an order that avoids unclean
-// elections in the given offline partitions. It assumes that the brokers still have their data.
-func (rp *remedyPlanner) startInOrder(ids []int32, offline []leaderless) Plan {
-	stages, unprotected := startOrder(ids, offline)
-	plan := rp.disableUnclean(topicsOf(unprotected))
-
-	// A stage reads, at its longest, "start broker 2 if it is down, and wait until it is up".
-	for i, stage := range stages {
-		plan = sequence(plan, start(stage...))
-		theyAre := singularOrPlural(stage, "it is", "they are")
-		conjunction := " and"
-		if !rp.view.ShowsWhoIsDown() {
-			plan = plan.withTextAppended(" if %s down", theyAre)
-			conjunction = ", and"
-		}
-		if i < len(stages)-1 {
-			plan = plan.withTextAppended("%s wait until %s up", conjunction, theyAre)
-		}
+// brokersSafeToStart returns the brokers in ids whose start can't cause an unclean election in any
+// of the given partitions.
+func brokersSafeToStart(ids []int32, partitions []*leaderless) []int32 {
+	safe := slices.Clone(ids)
+	for _, p := range partitions {
+		safe = slices.DeleteFunc(safe, func(id int32) bool { return slices.Contains(p.riskyToStart, id) })
 	}
-
-	if len(stages) > FewLines {
-		return plan.withCaveat("the order matters only if unclean election is enabled for the brokers or a topic")
-	}
-	return plan
+	return safe
 }
 
 // overlap reports whether a and b have a broker in common.
