@@ -12,42 +12,46 @@ import (
 )
 
 // This file has the remedies that undo what the operator did from the dashboard: injecting a fault
-// into a simulated broker of kstate's lab, or draining a broker of its leaders.
+// into a broker of kstate's simulated cluster (the lab), or draining a broker of its leaders. They are
+// planned from a frame.Frame, which is the dashboard's state at one moment.
 
-// repairLab returns the remedy for a lab broker that was killed or has injected faults.
-func repairLab(rp *remedyPlanner, shown *frame.Frame, f *finding.Finding) []Plan {
-	i := slices.IndexFunc(shown.Brokers, func(b history.BrokerStatus) bool { return b.ID == *f.Broker })
-	broker := &shown.Brokers[i]
+// repairLab returns the remedy for a lab broker that was killed or has injected faults, such as
+// "unfreeze broker 2, and reconnect broker 2 to ZooKeeper".
+func repairLab(rp *remedyPlanner, current *frame.Frame, f *finding.Finding) []Plan {
+	id := *f.Broker
+	i := slices.IndexFunc(current.Brokers, func(b history.BrokerStatus) bool { return b.ID == id })
+	broker := &current.Brokers[i]
 	if rp.wasKilled(broker) {
-		return []Plan{start(broker.ID)}
+		return []Plan{start(id)}
 	}
 
-	var fixes []string
-	for _, fault := range broker.BrokenBy {
-		if command.Symptom(fault) != "" {
-			fixes = append(fixes, describeLabRepair(broker.ID, fault))
+	var repairs []string
+	for _, cmd := range broker.BrokenBy {
+		// Only SetBehavior, CutBroker and FillDisk commands have a symptom.
+		if command.Symptom(cmd) != "" {
+			repairs = append(repairs, describeLabRepair(id, cmd))
 		}
 	}
-	return dashboardOnlyPlan(strings.Join(fixes, ", and "), command.HealBroker{Broker: broker.ID})
+	return dashboardOnlyPlan(strings.Join(repairs, ", and "), command.HealBroker{Broker: id})
 }
 
-// describeLabRepair describes how to undo c, a lab command that injected a fault into the given broker.
-func describeLabRepair(id int32, c command.Command) string {
-	switch c := c.(type) {
+// describeLabRepair says what an operator would do about a real broker with the given fault.
+func describeLabRepair(id int32, fault command.Command) string {
+	switch fault := fault.(type) {
 	case command.SetBehavior:
-		return fmt.Sprintf(labRepairFormats[c.Behavior], id)
+		return fmt.Sprintf(behaviorRepairFormats[fault.Behavior], id)
 	case command.CutBroker:
-		if c.From == command.ZooKeeperSide {
+		if fault.From == command.ZooKeeperSide {
 			return fmt.Sprintf("reconnect broker %d to ZooKeeper", id)
 		}
 		return fmt.Sprintf("reconnect broker %d to the controller", id)
+	default: // command.FillDisk
+		return fmt.Sprintf("free disk space on broker %d", id)
 	}
-	return fmt.Sprintf("free disk space on broker %d", id)
 }
 
-// labRepairFormats describes, for each fault of a simulated broker in kstate's lab, what an operator
-// would do about a real broker with that fault.
-var labRepairFormats = map[command.Behavior]string{
+// behaviorRepairFormats describes the repair of each faulty behavior. Each format takes the broker's ID.
+var behaviorRepairFormats = map[command.Behavior]string{
 	command.Silent:        "get broker %d responding to the controller again",
 	command.Refusing:      "reopen broker %d's port",
 	command.Lagging:       "get broker %d replicating again",
@@ -58,18 +62,19 @@ var labRepairFormats = map[command.Behavior]string{
 
 // finishOrRestoreDrain returns the remedy that completes an interrupted drain. For a finished drain,
 // it returns the remedy that moves leadership back.
-func finishOrRestoreDrain(rp *remedyPlanner, shown *frame.Frame, f *finding.Finding) []Plan {
+func finishOrRestoreDrain(rp *remedyPlanner, current *frame.Frame, f *finding.Finding) []Plan {
 	id := *f.Broker
-	if rp.facts.Drained[id].IsUnfinished() {
-		if isRunning := shown.Batches != nil && !shown.Batches.Over; isRunning {
-			return nil
+	drain := rp.facts.Drained[id]
+	if drain.IsUnfinished() {
+		if current.Batches != nil && !current.Batches.Over {
+			return nil // the dashboard is still carrying out a change in batches
 		}
 		return []Plan{rp.finishDrain()}
 	}
 
-	words := fmt.Sprintf("restore broker %d's leaders when you are done", id)
-	if laterChange := rp.facts.Drained[id].Later; laterChange != "" {
-		words = fmt.Sprintf("undo the later change first (%s); then you can restore broker %d", laterChange, id)
+	description := fmt.Sprintf("restore broker %d's leaders when you are done", id)
+	if laterChange := drain.Later; laterChange != "" {
+		description = fmt.Sprintf("undo the later change first (%s); then you can restore broker %d", laterChange, id)
 	}
-	return dashboardOnlyPlan(words, command.MoveLeaders{Goal: command.RestoreLeaders})
+	return dashboardOnlyPlan(description, command.MoveLeaders{Goal: command.RestoreLeaders})
 }

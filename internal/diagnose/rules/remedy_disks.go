@@ -10,81 +10,95 @@ import (
 	"kstate/model/finding"
 )
 
-// repairLogDir returns the plan for a broker with a failed log directory. Restarting without the
-// directory's data is dangerous if the broker is a partition's last in-sync replica. The broker
-// would lead with an empty log, and the other replicas would truncate all their records.
+// This file has the remedies for a broker's failed log directory, and for stray logs.
+//
+// Restarting a broker without a failed directory's data is dangerous if the broker is a partition's last
+// in-sync replica. It would lead with an empty log, and the other replicas would truncate all their records.
+
+// repairItsLogDir calls repairLogDir for the finding's broker.
+func repairItsLogDir(rp *remedyPlanner, f *finding.Finding) Plan {
+	return rp.repairLogDir(*f.Broker)
+}
+
+// repairLogDir returns the plan for a broker with a failed log directory. It offers to replace the
+// directory only if no partition's last in-sync replica may be there.
 func (rp *remedyPlanner) repairLogDir(id int32) Plan {
-	find := findCause(id, "a failed or full disk, its permissions, or too many open files", serverLog)
-	if rp.hasUnlocatedDirFailure(id) && !rp.answers().Informative() {
-		find = sequence(askBrokers("query the brokers to find out which directory has failed"), find)
-	}
-	fixAndRestart := func(how string) Plan {
-		return sequence(find, repairDir(id, how), rp.restart(id)).
-			withCaveat("if the broker has only run out of disk space or open files, " +
-				"the directory is intact, so add space or raise the limit")
-	}
-	ifDataSaved := fixAndRestart("repair").
+	ifDataSaved := rp.restartAfterDirRepair(id, repairDir(id, "repair")).
 		withCondition("if the directory's data can be saved", factsAbout(finding.FactDirKept, id)...)
 
-	// Without the partition states, there is no telling whether the data can be given up.
+	// If the partition states couldn't be read, there is no telling whether the data can be given up.
 	if missing := rp.known.Unread().CheckFacts(state.States); missing != nil {
-		return ifDataSaved.withCaveat("do not restart it without that data, which may be the last in-sync copy: " +
-			missing.Error())
+		return ifDataSaved.
+			withCaveat("do not restart it without that data, which may be the last in-sync copy: " + missing.Error())
 	}
 
 	atRisk := rp.lastInSyncOnFailedDir(id)
-	if atRisk == nil {
-		return fixAndRestart("repair or replace")
+	if len(atRisk) == 0 {
+		return rp.restartAfterDirRepair(id, repairDir(id, "repair or replace"))
 	}
-	ifDataLost := rp.giveUpLogDir(id, atRisk).withCondition("if its data is lost", factsAbout(finding.FactDirLost, id)...)
+	ifDataLost := rp.giveUpLogDir(id, atRisk).
+		withCondition("if its data is lost", factsAbout(finding.FactDirLost, id)...)
 	return firstThatApplies(ifDataSaved, ifDataLost)
 }
 
-// repairItsLogDir calls repairLogDir for the finding's broker.
-func repairItsLogDir(rp *remedyPlanner, f *finding.Finding) Plan { return rp.repairLogDir(*f.Broker) }
+// restartAfterDirRepair returns a plan that finds out why the broker's log directory has failed, carries
+// out repair, and restarts the broker.
+func (rp *remedyPlanner) restartAfterDirRepair(id int32, repair Plan) Plan {
+	var identifyDir Plan
+	if rp.hasUnlocatedDirFailure(id) && !rp.answers().Informative() {
+		identifyDir = askBrokers("query the brokers to find out which directory has failed")
+	}
+	diagnose := findCause(id, "a failed or full disk, its permissions, or too many open files", serverLog)
+
+	return sequence(identifyDir, diagnose, repair, rp.restart(id)).
+		withCaveat("if the broker has only run out of disk space or open files, " +
+			"the directory is intact, so add space or raise the limit")
+}
 
 // lastInSyncOnFailedDir returns the replicated partitions whose last in-sync replica is in the
 // broker's failed log directory. If it is unknown which replicas were in that directory, all of the
 // broker's replicas are considered.
-func (rp *remedyPlanner) lastInSyncOnFailedDir(id int32) (list []model.TopicPartition) {
-	contentsUnknown := rp.view.OnOfflineDirs(id) == 0
+func (rp *remedyPlanner) lastInSyncOnFailedDir(id int32) (partitions []model.TopicPartition) {
+	const includeShuttingDown = false
+	knownFailedReplicas := rp.view.OnOfflineDirs(id)
+
 	for tp, p := range partitionsNotBeingDeleted(rp.view) {
 		otherIsOnline := slices.ContainsFunc(p.ISR(), func(other int32) bool {
-			return other != id && rp.view.IsReplicaOnline(other, tp, false)
+			return other != id && rp.view.IsReplicaOnline(other, tp, includeShuttingDown)
 		})
 		isLastInSync := slices.Contains(p.ISR(), id) && !otherIsOnline
-		mayHaveFailed := rp.view.OnOfflineDir(id, tp) || contentsUnknown
+		mayHaveFailed := rp.view.OnOfflineDir(id, tp) || knownFailedReplicas == 0
 		if isLastInSync && mayHaveFailed && len(model.Distinct(p.Assignment.Replicas)) > 1 {
-			list = append(list, tp)
+			partitions = append(partitions, tp)
 		}
 	}
-	return list
+	return partitions
 }
 
 // giveUpLogDir returns a plan that restarts the broker without its failed log directory. The broker is the
-// last in-sync replica of the given partitions, so the plan elects other leaders for them first.
+// last in-sync replica of the partitions in atRisk, so the plan elects other leaders for them first.
 func (rp *remedyPlanner) giveUpLogDir(id int32, atRisk []model.TopicPartition) Plan {
-	names := NamePartitions(atRisk)
+	loss := fmt.Sprintf("records from %s that only broker %d had will be lost", NamePartitions(atRisk), id)
+	caveat := fmt.Sprintf("follow this order: if broker %d is restarted first, "+
+		"it will lead with an empty log and ALL records will be lost", id)
 
-	// kstate can give a command for the elections only if every partition is known to be in the
-	// failed directory and has another replica online.
-	needsManualElection := func(tp model.TopicPartition) bool {
-		return !rp.view.OnOfflineDir(id, tp) || len(rp.onlineReplicas(tp)) == 0
-	}
-	var elect Plan
-	if slices.ContainsFunc(atRisk, needsManualElection) {
-		elect = manualStep("bring up other replicas of %s, and run an unclean election for any partition with no leader", names)
-	} else {
-		noOthersOffline := len(atRisk) == rp.view.OfflinePartitionCount
-		elect = rp.electBest(atRisk, noOthersOffline)
-	}
-	elect.loses = atRisk
+	elect := rp.electAwayFromFailedDir(id, atRisk)
+	elect.loses = atRisk // whichever replicas win
+	return sequence(elect, dropDir(id), rp.restart(id)).withSideEffect(finding.LosesRecords, loss).withCaveat(caveat)
+}
 
-	return sequence(elect, dropDir(id), rp.restart(id)).
-		withSideEffect(finding.LosesRecords,
-			fmt.Sprintf("records from %s that only broker %d had will be lost", names, id)).
-		withCaveat(fmt.Sprintf("follow this order: if broker %d is restarted first, "+
-			"it will lead with an empty log and ALL records will be lost", id))
+// electAwayFromFailedDir returns a plan that runs unclean elections for the partitions in atRisk. It has
+// commands only if each of them is known to be in the broker's failed directory and has another replica online.
+func (rp *remedyPlanner) electAwayFromFailedDir(id int32, atRisk []model.TopicPartition) Plan {
+	for _, tp := range atRisk {
+		if !rp.view.OnOfflineDir(id, tp) || len(rp.onlineReplicas(tp)) == 0 {
+			return manualStep(
+				"bring up other replicas of %s, and run an unclean election for any partition with no leader",
+				NamePartitions(atRisk))
+		}
+	}
+	noOthersOffline := len(atRisk) == rp.view.OfflinePartitionCount
+	return rp.electBest(atRisk, noOthersOffline)
 }
 
 // failedDirCaveat returns a caveat that p may be offline because of a failed log directory. That is
@@ -107,8 +121,8 @@ func (rp *remedyPlanner) strayLogRemedies(f *finding.Finding) []Plan {
 	tp := partitionOf(f)
 
 	if p := rp.view.Partition(tp); p != nil {
-		mayHaveWrongID := rp.view.Hosts(id) == 0 && overlap(rp.downBefore(id), rp.view.Assignment(tp).Replicas)
-		if mayHaveWrongID {
+		// A broker with no assigned replicas may be one of tp's dead brokers, restarted under a new ID.
+		if rp.view.Hosts(id) == 0 && overlap(rp.downBefore(id), rp.view.Assignment(tp).Replicas) {
 			return rp.restoreID(id)
 		}
 		if !p.IsOnline() {
@@ -116,8 +130,8 @@ func (rp *remedyPlanner) strayLogRemedies(f *finding.Finding) []Plan {
 		}
 	}
 
-	logPath := path.Join(f.Dir, f.Partition)
-	remove := manualStartStep([]int32{id}, "stop broker %d, remove %s, and start it again", id, logPath)
+	strayPath := path.Join(f.Dir, f.Partition)
+	remove := manualStartStep([]int32{id}, "stop broker %d, remove %s, and start it again", id, strayPath)
 	return []Plan{remove.withCondition("if nobody needs its records")}
 }
 

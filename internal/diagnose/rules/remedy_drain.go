@@ -9,9 +9,13 @@ import (
 	"kstate/model/finding"
 )
 
-// drainingFirst returns the plans for a hung broker, given the plan that repairs it. If the other replicas can take
-// over, the first plan drains the broker beforehand. That needs no access to its host, and leaves its process there to
-// be examined.
+// A hung broker is still registered and keeps its leaderships, so writes to its partitions fail. To drain it
+// is to hand those leaderships to other replicas. That needs no access to its host, and leaves its process
+// there to be examined.
+
+// drainingFirst returns the alternative plans for a hung broker, given the plan that repairs it. If a
+// drain would restore writes, the first plan drains the broker, repairs it and moves leadership back.
+// The last plan is always the repair alone.
 func (rp *remedyPlanner) drainingFirst(id int32, repair Plan) []Plan {
 	if !rp.drainRestoresWrites(id) {
 		return []Plan{repair}
@@ -25,16 +29,17 @@ func (rp *remedyPlanner) drainingFirst(id int32, repair Plan) []Plan {
 	restore := planOf(action{
 		verb:    finding.ActionRun,
 		words:   "once it is in sync, give leadership back with the file that the drain has saved",
-		command: kstate("elect restore", []string{placeholder}),
+		command: kstate("elect restore", []string{placeholder}), // the operator fills in the file
 	})
 	return []Plan{sequence(drain, repair, restore), repair}
 }
 
-// drainRestoresWrites reports whether the controller works, and each replicated partition that broker id leads has
-// enough in-sync replicas that respond to take acks=all writes without it.
+// drainRestoresWrites reports whether draining the broker would let all the replicated partitions that
+// it leads accept acks=all writes again. It returns false if there are no such partitions.
 func (rp *remedyPlanner) drainRestoresWrites(id int32) bool {
-	controller := rp.controllerStatus().ID
-	if rp.controllerTrouble() != "" || rp.brokerFault(controller) != "" || rp.facts.Hold.Paused {
+	// The elections need a working controller.
+	controllerIsHealthy := rp.controllerTrouble() == "" && rp.brokerFault(rp.controllerStatus().ID) == ""
+	if !controllerIsHealthy || rp.facts.Hold.Paused {
 		return false
 	}
 
@@ -43,16 +48,21 @@ func (rp *remedyPlanner) drainRestoresWrites(id int32) bool {
 		if p.Leader() != id || len(p.Assignment.Replicas) == 1 {
 			continue
 		}
-
-		isUnfit := func(other int32) bool { return rp.condition(other) != state.BrokerUp }
-		remaining := slices.DeleteFunc(model.Without(p.ISR(), []int32{id}), isUnfit)
-		if len(remaining) == 0 || p.Reassigning {
-			return false
-		}
-		if rp.minISR.TakesWritesWith(rp.view, tp, remaining).Obstacle != state.NoObstacle {
+		if p.Reassigning || !rp.acceptsWritesWithoutLeader(tp, p) {
 			return false
 		}
 		anyDrainable = true
 	}
 	return anyDrainable
+}
+
+// acceptsWritesWithoutLeader reports whether enough of p's in-sync followers are up to accept acks=all
+// writes by themselves.
+func (rp *remedyPlanner) acceptsWritesWithoutLeader(tp model.TopicPartition, p *model.Partition) bool {
+	followers := model.Without(p.ISR(), []int32{p.Leader()})
+	up := slices.DeleteFunc(followers, func(id int32) bool { return rp.condition(id) != state.BrokerUp })
+	if len(up) == 0 {
+		return false
+	}
+	return rp.minISR.TakesWritesWith(rp.view, tp, up).Obstacle == state.NoObstacle
 }
