@@ -2,7 +2,6 @@ package rules
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"kstate/model"
@@ -21,49 +20,6 @@ const safeLeaderEpoch = 1_000_000
 // maxStateCreationDelay is how long a controller may take to create a new partition's state znode.
 const maxStateCreationDelay = 10 * time.Second
 
-// mayHaveLowEpoch reports whether tp's state znode appears to have been recreated with leader epoch
-// 0. The evidence is that the znode was created long after the topic's assignment was written. It
-// returns false if the snapshot has no znode timestamps.
-func (rp *remedyPlanner) mayHaveLowEpoch(tp model.TopicPartition) bool {
-	leadership := rp.view.Leadership(tp)
-	if leadership == nil || leadership.LeaderEpoch >= safeLeaderEpoch {
-		return false
-	}
-	if rp.facts.Snapshot == nil || rp.znodes.IsDisputed(tp) {
-		return false
-	}
-
-	assignedAt := rp.facts.Snapshot.Znodes.Znode(znode.TopicPath(tp.Topic)).Stat.Mtime
-	stateCreatedAt := rp.facts.Snapshot.Znodes.Znode(znode.TopicPartitionStatePath(tp)).Stat.Ctime
-	return assignedAt > 0 && stateCreatedAt-assignedAt > maxStateCreationDelay.Milliseconds()
-}
-
-// raiseLeaderEpochs returns a plan that raises any leader epochs that may be too low among the
-// listed partitions. It returns nil if there are none. Leaders and ISRs don't change. The plan
-// isn't simulated, because simulated followers have no logs with a higher epoch.
-func (rp *remedyPlanner) raiseLeaderEpochs(list []model.TopicPartition) []Plan {
-	suspects := slices.DeleteFunc(slices.Clone(list), func(tp model.TopicPartition) bool {
-		return !rp.mayHaveLowEpoch(tp)
-	})
-	if len(suspects) == 0 {
-		return nil
-	}
-
-	const format = "raise the leader epoch for %s"
-	var writes []Plan
-	for _, tp := range suspects {
-		raised := *rp.view.Leadership(tp)
-		raised.LeaderEpoch = safeLeaderEpoch
-		path := znode.TopicPartitionStatePath(tp)
-		writes = append(writes, rp.write(fmt.Sprintf(format, tp), path, znode.EncodePartitionState(raised)))
-	}
-
-	plan := rp.thenMoveController(series(writes, format, NamePartitions(suspects))).
-		withCaveat("the state znode seems to have been recreated, " +
-			"and followers cannot fetch while their logs have a higher leader epoch")
-	return []Plan{plan.withoutSimulation()}
-}
-
 // raiseLowEpochs is a Proposer for partitions whose followers may be stuck because the leader epoch
 // is too low. It proposes a single plan for all of them.
 func raiseLowEpochs(rp *remedyPlanner, findings []*finding.Finding) (proposals []Proposal) {
@@ -78,11 +34,67 @@ func raiseLowEpochs(rp *remedyPlanner, findings []*finding.Finding) (proposals [
 		}
 	}
 
-	for _, plan := range rp.raiseLeaderEpochs(stuckPartitions) {
-		plan = sequence(Plan{condition: "if the followers are not catching up"}, plan)
-		for _, f := range stuckFindings {
-			proposals = append(proposals, Proposal{Plan: plan, For: f})
-		}
+	plans := rp.raiseLeaderEpochs(stuckPartitions)
+	if len(plans) == 0 {
+		return nil
+	}
+
+	// Unlike withCondition, this gives the condition no machine-readable form.
+	plan := sequence(Plan{condition: "if the followers are not catching up"}, plans[0])
+	for _, f := range stuckFindings {
+		proposals = append(proposals, Proposal{Plan: plan, For: f})
 	}
 	return proposals
+}
+
+// raiseLeaderEpochs returns a single plan that raises the leader epochs that may be too low among the
+// given partitions, or nil if there are none. Leaders and ISRs don't change.
+func (rp *remedyPlanner) raiseLeaderEpochs(partitions []model.TopicPartition) []Plan {
+	var raised []model.TopicPartition
+	var writes []Plan
+	for _, tp := range partitions {
+		if !rp.mayHaveLowEpoch(tp) {
+			continue
+		}
+		leadership := *rp.view.Leadership(tp)
+		leadership.LeaderEpoch = safeLeaderEpoch
+		data := znode.EncodePartitionState(leadership)
+
+		description := fmt.Sprintf("raise the leader epoch for %s", tp)
+		writes = append(writes, rp.write(description, znode.TopicPartitionStatePath(tp), data))
+		raised = append(raised, tp)
+	}
+	if len(raised) == 0 {
+		return nil
+	}
+
+	// If there are many writes, series shows them as one step with this summary.
+	writeAll := series(writes, "raise the leader epoch for %s", NamePartitions(raised))
+	plan := rp.thenMoveController(writeAll).
+		withCaveat("the state znode seems to have been recreated, " +
+			"and followers cannot fetch while their logs have a higher leader epoch")
+
+	// A simulation would prove nothing, because simulated followers have no logs with a higher epoch.
+	return []Plan{plan.withoutSimulation()}
+}
+
+// mayHaveLowEpoch reports whether tp's state znode appears to have been recreated with leader epoch
+// 0. The evidence is that the znode was created long after the topic's assignment was written. It
+// returns false if the snapshot has no znode timestamps.
+func (rp *remedyPlanner) mayHaveLowEpoch(tp model.TopicPartition) bool {
+	leadership := rp.view.Leadership(tp)
+	if leadership == nil || leadership.LeaderEpoch >= safeLeaderEpoch {
+		return false
+	}
+	snapshot := rp.facts.Snapshot
+	if snapshot == nil {
+		return false
+	}
+	if rp.znodes.IsDisputed(tp) {
+		return false // every broker's metadata disagrees with the state znode
+	}
+
+	assignedAt := snapshot.Znodes.Znode(znode.TopicPath(tp.Topic)).Stat.Mtime
+	stateCreatedAt := snapshot.Znodes.Znode(znode.TopicPartitionStatePath(tp)).Stat.Ctime
+	return assignedAt > 0 && stateCreatedAt-assignedAt > maxStateCreationDelay.Milliseconds()
 }

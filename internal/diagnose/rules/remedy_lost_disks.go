@@ -1,8 +1,7 @@
 package rules
 
 import (
-	"slices"
-
+	"kstate/internal/util/text"
 	"kstate/model"
 )
 
@@ -15,12 +14,13 @@ import (
 //     there are no such brokers but an in-sync replica is already up, move the controller instead.
 //  3. Request unclean elections for the partitions whose in-sync replicas were lost.
 //  4. Start the empty brokers.
+//
+// Throughout, lost lists the starting brokers whose disks are empty, and kept those that still have their data.
 
-// startWithLostDisks returns a plan that starts a group of dead brokers. lost lists the brokers in
-// the group whose disks are empty.
+// startWithLostDisks returns a plan that starts a group of dead brokers, of which lost is a subset.
 func (rp *remedyPlanner) startWithLostDisks(group, lost []int32) Plan {
 	if rp.cleanElectionMayFail(lost) {
-		return Postponed(startEmpty(lost...))
+		return Postponed(startEmpty(lost...)) // tells the operator not to start them yet
 	}
 	kept := model.Without(group, lost)
 	impact := rp.assessDiskLoss(kept, lost)
@@ -28,40 +28,53 @@ func (rp *remedyPlanner) startWithLostDisks(group, lost []int32) Plan {
 	// Leave the unclean elections to the next audit if they can't be planned yet. While all brokers
 	// are down, there is no address to which to send the request.
 	allDown := len(rp.view.Live()) == 0
-	if impact.needUnclean != nil && (allDown || impact.mustCompareLogs) {
+	if len(impact.needUnclean) > 0 && (allDown || impact.mustCompareLogs) {
 		startKept := rp.startInOrder(kept, rp.leaderlessPartitions())
 		return sequence(startKept, auditBeforeStarting(lost))
 	}
 
-	plan := sequence(Plan{loses: impact.emptied}, rp.disableUnclean(topicsOf(impact.riskUnclean)))
-
-	if len(kept) > 0 {
-		// startInOrder starts the brokers in stages, and waits for every stage but the last.
-		stages, _ := startOrder(kept, impact.intact)
-		lastStage := stages[len(stages)-1]
-		plan = sequence(plan, rp.startInOrder(kept, impact.intact)).
-			withTextAppended(" and wait until %s up", singularOrPlural(lastStage, "it is", "they are"))
-	} else if impact.needsFailover {
-		plan = sequence(plan, moveController())
-	}
-
+	disableUnclean := rp.disableUnclean(topicsOf(impact.riskUnclean))
+	cleanElections := rp.electIntactReplicas(kept, impact)
 	noOthersOffline := !impact.othersStayOffline
 	uncleanElections := rp.electBest(impact.needUnclean, noOthersOffline)
-	// If an election fails, the empty broker is still the last in-sync replica, and erases the others' records.
-	replace := startEmpty(lost...)
+
+	startLost := startEmpty(lost...)
 	if uncleanElections.actions != nil {
-		replace = replace.withTextAppended(" once the election has succeeded")
+		// If an election fails, the empty broker is still the last in-sync replica, and erases the others' records.
+		startLost = startLost.withTextAppended(" once the election has succeeded")
 	}
-	return sequence(plan, uncleanElections, replace)
+
+	unavoidableLoss := Plan{loses: impact.emptied} // has no steps
+	return sequence(unavoidableLoss, disableUnclean, cleanElections, uncleanElections, startLost)
+}
+
+// electIntactReplicas returns step 2 of the plan, which is empty if there is nothing to do.
+func (rp *remedyPlanner) electIntactReplicas(kept []int32, impact diskLossImpact) Plan {
+	if len(kept) == 0 {
+		if impact.needsFailover {
+			return moveController()
+		}
+		return Plan{}
+	}
+
+	// startInOrder starts the brokers in stages, and waits for every stage but the last.
+	stages, _ := startOrder(kept, impact.intact)
+	lastStage := stages[len(stages)-1]
+	andWait := text.Pluralf(len(lastStage), " and wait until it is up", " and wait until they are up")
+	return rp.startInOrder(kept, impact.intact).withTextAppended("%s", andWait)
 }
 
 // cleanElectionMayFail reports whether a live in-sync replica has to be elected before one of the lost
 // brokers starts, and the controller may lack the permission to write that partition's state znode.
 // A simulation wouldn't reveal this, because its controller can write the znode.
 func (rp *remedyPlanner) cleanElectionMayFail(lost []int32) bool {
-	return slices.ContainsFunc(rp.leaderlessPartitions(), func(p leaderless) bool {
-		return p.awaitsElection && overlap(p.deadInSync, lost) && rp.doubtfulWriters(p.TopicPartition) != nil
-	})
+	for _, p := range rp.leaderlessPartitions() {
+		mustElectFirst := p.awaitsElection && overlap(p.deadInSync, lost)
+		if mustElectFirst && rp.doubtfulWriters(p.TopicPartition) != nil {
+			return true
+		}
+	}
+	return false
 }
 
 // A diskLossImpact sorts the offline partitions by what they need when dead brokers start, some of
@@ -90,8 +103,7 @@ type diskLossImpact struct {
 	riskUnclean       []model.TopicPartition
 }
 
-// assessDiskLoss works out the impact of starting the brokers that have kept their data and those
-// that have lost it.
+// assessDiskLoss works out what each offline partition needs if the brokers in kept and lost start.
 func (rp *remedyPlanner) assessDiskLoss(kept, lost []int32) (impact diskLossImpact) {
 	for _, p := range rp.leaderlessPartitions() {
 		hasKeptInSync := overlap(p.deadInSync, kept)
@@ -99,7 +111,7 @@ func (rp *remedyPlanner) assessDiskLoss(kept, lost []int32) (impact diskLossImpa
 		hasKeptReplica := overlap(p.replicas, kept)
 
 		switch {
-		case p.awaitsElection:
+		case p.awaitsElection: // an in-sync replica is already up
 			if hasLostInSync {
 				impact.needsFailover = true
 			}
@@ -109,7 +121,7 @@ func (rp *remedyPlanner) assessDiskLoss(kept, lost []int32) (impact diskLossImpa
 			// lost one. So if no broker is up, an intact in-sync replica has to start first.
 			// Kafka: ReplicaStateMachine.startup.
 			if hasLostInSync && len(rp.view.Live()) == 0 {
-				p.riskyToStart = model.Without(kept, p.deadInSync)
+				p.riskyToStart = model.Without(kept, p.deadInSync) // p is a copy; startOrder starts these later
 			}
 			impact.intact = append(impact.intact, p)
 
