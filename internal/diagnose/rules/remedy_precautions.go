@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"cmp"
 	"slices"
 
 	"kstate/model/finding"
@@ -12,26 +11,29 @@ import (
 // the harm that can be predicted from the cluster's state. Every unsimulated plan goes through this
 // method, whether it is based on znodes, pasted output or a controller's in-memory state.
 func (rp *remedyPlanner) WithPrecautions(p Plan) Plan {
-	if !p.StartsBrokers() && rp.stoppedBy(p) == nil && !rp.replacesController(p) {
+	startsOrStopsBrokers := p.StartsBrokers() || rp.stoppedBy(p) != nil
+	if !startsOrStopsBrokers && !rp.replacesController(p) {
 		return p
 	}
 
 	// The order matters. Each call sees the steps that the earlier ones have added, and any steps
 	// that it prepends will run before them.
-	p = rp.afterHarmlessStarts(p)
-	p = rp.WithCostOfStops(p)
-	p = rp.keepingInternalTopics(p)
-	p = rp.withoutUncleanElections(p)
-	p = rp.withCostOfFailover(p)
+	p = rp.afterHarmlessStarts(p) // start dead brokers that can cover for those that p stops
+	p = rp.WithCostOfStops(p)     // warn of the effect on clients
+	p = rp.withInternalTopicsKept(p)
+	p = rp.withUncleanElectionsPrevented(p)
+	p = rp.withFailoverLossWarning(p)
 	p = sequence(rp.repairBeforeFailover(p), p)
-	p = rp.requiringIntactDisks(p)
-	return rp.WithPrerequisites(p)
+	p = rp.withIntactDiskCondition(p)
+	return rp.WithPrerequisites(p) // fix whatever would make a started broker fail again
 }
 
-// stoppedBy returns the running brokers that p stops or restarts.
+// stoppedBy returns the running brokers that p stops or restarts. A manual step (ActionOther) on a
+// running broker counts as a restart.
 func (rp *remedyPlanner) stoppedBy(p Plan) (ids []int32) {
 	for _, id := range p.Brokers(finding.ActionStop, finding.ActionRestart, finding.ActionOther) {
-		if rp.view.IsLiveOrShuttingDown(id) || rp.hasUnparsableRegistration(id) {
+		isRunning := rp.view.IsLiveOrShuttingDown(id) || rp.hasUnparsableRegistration(id)
+		if isRunning {
 			ids = append(ids, id)
 		}
 	}
@@ -47,12 +49,15 @@ func (rp *remedyPlanner) replacesController(p Plan) bool {
 	return rp.EndsController(p) || slices.Contains(rp.stoppedBy(p), rp.controllerStatus().ID)
 }
 
-// keepingInternalTopics prepends steps to p that cancel any pending deletion of Kafka's internal
+// withInternalTopicsKept prepends steps to p that cancel any pending deletion of Kafka's internal
 // topics. Otherwise, starting a broker or moving the controller would resume the deletion.
-func (rp *remedyPlanner) keepingInternalTopics(p Plan) Plan {
-	beingDeleted := slices.DeleteFunc(sortedKeys(internalTopics), func(topic string) bool {
-		return !rp.view.IsQueued(topic) || !rp.view.KnowsTopic(topic)
-	})
+func (rp *remedyPlanner) withInternalTopicsKept(p Plan) Plan {
+	var beingDeleted []string
+	for _, topic := range sortedKeys(internalTopics) {
+		if rp.view.IsQueued(topic) && rp.view.KnowsTopic(topic) {
+			beingDeleted = append(beingDeleted, topic)
+		}
+	}
 	if len(beingDeleted) == 0 || !rp.deleteEnabled() || rp.view.KRaft {
 		return p
 	}
@@ -72,57 +77,77 @@ func (rp *remedyPlanner) repairBeforeFailover(p Plan) Plan {
 		return Plan{}
 	}
 
-	// A znode that stops a new controller from starting must be repaired, unless p already does that.
-	// Restarting a broker replaces its registration.
-	for _, blocker := range rp.facts.StartupBlockers {
-		ref := znode.ParsePath(blocker.Path)
-		registersAgain := ref.Kind == znode.BrokerKind && slices.Contains(rp.stoppedBy(p), ref.Broker)
-		if !p.edits(blocker.Path) && !registersAgain {
-			return manualStep("no other broker can become the controller now, so fix that first (see kstate why controller)")
-		}
+	if rp.leavesStartupBlocker(p) {
+		return manualStep("no other broker can become the controller now, so fix that first (see kstate why controller)")
 	}
 
 	// A new controller could start, but it may make another problem worse.
-	switch f := rp.harmByController(); {
-	case f == nil:
+	switch worsened := rp.harmByController(); {
+	case worsened == nil:
 		return Plan{}
-	case f.Is(ZooKeeperRolledBack):
+	case worsened.Is(ZooKeeperRolledBack):
 		return manualStep("bring ZooKeeper up to date first, or the next controller will stop writes (see kstate why controller)")
 	default:
-		return manualStep("repair the znode for %s first, or the next controller will damage that topic (see kstate why topic %[1]s)", f.Topic)
+		return manualStep(
+			"repair the znode for %[1]s first, or the next controller will damage that topic (see kstate why topic %[1]s)",
+			worsened.Topic)
 	}
 }
 
-// requiringIntactDisks keeps p from starting a partition's last in-sync replica with an empty disk. If p
-// starts such a replica's broker, it adds the condition that the broker still has its data. It skips
-// brokers that p's conditions already cover.
-func (rp *remedyPlanner) requiringIntactDisks(p Plan) Plan {
-	started := rp.downOf(p.Brokers(finding.ActionStart, finding.ActionOther))
-	holders := slices.DeleteFunc(started, func(id int32) bool {
-		hasCondition := slices.ContainsFunc(p.facts, func(c finding.Condition) bool {
-			return c.Broker != nil && *c.Broker == id
-		})
-		return hasCondition || rp.hasUnparsableRegistration(id) || !rp.holdsLastCopy(id)
-	})
-	if len(holders) == 0 {
+// leavesStartupBlocker reports whether p leaves a znode in place that stops a new controller from starting.
+func (rp *remedyPlanner) leavesStartupBlocker(p Plan) bool {
+	for _, blocker := range rp.facts.StartupBlockers {
+		// Restarting a broker replaces its registration.
+		ref := znode.ParsePath(blocker.Path)
+		replacedByRestart := ref.Kind == znode.BrokerKind && slices.Contains(rp.stoppedBy(p), ref.Broker)
+		if !replacedByRestart && !p.edits(blocker.Path) {
+			return true
+		}
+	}
+	return false
+}
+
+// withIntactDiskCondition keeps p from starting a partition's last in-sync replica with an empty disk,
+// which would make the other replicas truncate their logs. If p starts such a broker, it gets a
+// condition such as "if broker 2 still has its data", and an alternative unless it already has one.
+func (rp *remedyPlanner) withIntactDiskCondition(p Plan) Plan {
+	// A manual step (ActionOther) on a broker that is down counts as a start.
+	var mustHaveData []int32
+	for _, id := range rp.downOf(p.Brokers(finding.ActionStart, finding.ActionOther)) {
+		if !p.hasConditionOnBroker(id) && !rp.hasUnparsableRegistration(id) && rp.holdsLastCopy(id) {
+			mustHaveData = append(mustHaveData, id)
+		}
+	}
+	if len(mustHaveData) == 0 {
 		return p
 	}
 
-	// Add an alternative for the case that a disk is lost, unless p already has one.
-	nextStep := "run kstate audit to see what to do first"
+	if p.Else == nil {
+		p.Else = new(rp.postponeStartIfDiskLost(mustHaveData))
+	}
+	return ifDisks(p, mustHaveData, nil /* lost */)
+}
+
+// hasConditionOnBroker reports whether one of p's conditions is about the given broker.
+func (p Plan) hasConditionOnBroker(id int32) bool {
+	return slices.ContainsFunc(p.facts, func(c finding.Condition) bool { return c.Broker != nil && *c.Broker == id })
+}
+
+// postponeStartIfDiskLost returns the plan for the case that one of the given brokers has lost its disk.
+func (rp *remedyPlanner) postponeStartIfDiskLost(brokers []int32) Plan {
+	var advice string
 	switch {
 	case rp.isPastedOutput():
-		nextStep = "pass --zookeeper to see what to do first"
+		advice = "pass --zookeeper to see what to do first"
 	case rp.view.KRaft:
-		nextStep = "elect other leaders first (kafka-leader-election.sh)"
+		advice = "elect other leaders first (kafka-leader-election.sh)"
+	default:
+		advice = "run kstate audit to see what to do first"
 	}
-	postpone := inspectionStep("do not start it yet, or the other replicas will delete their records: %s", nextStep)
-	if len(holders) == 1 {
-		postpone = ifDisks(postpone, nil, holders)
-	} else {
-		postpone = postpone.withCondition("if one of them has lost its disk")
-	}
-	p.Else = cmp.Or(p.Else, &postpone)
+	postpone := inspectionStep("do not start it yet, or the other replicas will delete their records: %s", advice)
 
-	return ifDisks(p, holders, nil)
+	if len(brokers) > 1 {
+		return postpone.withCondition("if one of them has lost its disk")
+	}
+	return ifDisks(postpone, nil /* kept */, brokers)
 }

@@ -10,77 +10,89 @@ import (
 	"kstate/model/finding"
 )
 
-// This file warns of data loss that a plan causes indirectly: a started broker lets the controller
-// finish a topic deletion, or a new controller elects a replica whose log has been emptied.
+// This file guards against data loss that a plan causes indirectly.
 //
-// A topic is "half-deleted" if its deletion request was removed by hand after the brokers had been told
-// to delete its logs.
+// Removing a topic's deletion request by hand doesn't stop the deletion: the controller still has it
+// queued in memory, and the brokers that were up have already deleted their logs. A plan that starts
+// another broker then lets the controller finish the deletion. A plan that replaces the controller may
+// get an emptied replica elected.
 
-// withCostOfQueuedDeletions makes p cancel a topic's deletion before it starts brokers that the
-// deletion is waiting for. It considers only deletions whose request znode was removed. The current
-// controller still has these queued in memory and would finish them. A simulation can't show this,
-// because it lacks that in-memory state. If there are too few signs to allow a cancellation, p gets
-// a data loss warning instead.
+// withCostOfQueuedDeletions protects the topics whose deletion request was, or may have been, removed
+// by hand, if p starts a broker that the deletion is waiting for. Where the evidence allows it, p first
+// cancels the deletion. Otherwise p gets a data loss warning. A simulation can't show the need for
+// either, because it lacks the controller's in-memory state.
 func (rp *remedyPlanner) withCostOfQueuedDeletions(p Plan) Plan {
-	queued := rp.queuedWithoutRequest()
-	topics := slices.Concat(rp.suspectedTopics(), queued)
+	knownQueued := rp.queuedWithoutRequest()
+	topics := model.SortedUnion(knownQueued, rp.suspectedTopics())
 	if len(topics) == 0 || p.Has(CancelDeletion) {
 		return p
 	}
-	slices.Sort(topics)
-	topics = slices.Compact(topics)
 
 	started := p.Brokers(finding.ActionStart, finding.ActionStartEmpty)
 	var toCancel, toWarnAbout []string
 	for _, topic := range topics {
-		down := rp.downHosts(topic)
-		if !overlap(started, down) {
+		if !overlap(started, rp.downHosts(topic)) {
 			continue
 		}
 		if rp.needsCancelling(topic) {
 			toCancel = append(toCancel, topic)
-		} else if !rp.replacesController(p) {
+		} else if !rp.replacesController(p) { // a new controller wouldn't know of the deletion
 			toWarnAbout = append(toWarnAbout, topic)
 		}
 	}
 
 	if len(toCancel) > 0 {
-		// Starting a broker can erase the signs for the other doubtful topics, so they can't wait.
-		toCancel = append(toCancel, sortedKeys(rp.doubtfulOutages())...)
-		slices.Sort(toCancel)
-		toCancel = slices.Compact(toCancel)
-		p = rp.withCostOfElections(rp.cancelToKeepLogs(toCancel, p), toCancel...)
+		p = rp.withDeletionsCancelledFirst(p, toCancel)
 	}
-	if len(toWarnAbout) == 0 {
-		return p
+	if len(toWarnAbout) > 0 {
+		p = p.withSideEffect(finding.LosesRecords, queuedDeletionWarning(toWarnAbout, knownQueued))
 	}
-
-	warning := fmt.Sprintf("the controller will still delete %s unless you cancel the deletion first",
-		text.FirstOf(toWarnAbout, FewLines, ", "))
-	if !slices.ContainsFunc(toWarnAbout, func(topic string) bool { return slices.Contains(queued, topic) }) {
-		warning = "if a deletion request was removed by hand, " + warning
-	}
-	return p.withSideEffect(finding.LosesRecords, warning)
+	return p
 }
 
-// withCostOfFailover adds a data loss warning to p if p replaces the controller. The warning names
-// the offline partitions that may lose records when the new controller elects leaders. Only
-// unsimulated plans need this, because a simulation would reveal the loss.
-func (rp *remedyPlanner) withCostOfFailover(p Plan) Plan {
-	if !rp.replacesController(p) || p.Has(CancelDeletion) || p.harm >= finding.LosesRecords {
-		return p
-	}
-	return rp.withCostOfElections(p)
+// withDeletionsCancelledFirst makes p cancel the deletion of the given topics before it starts any broker.
+func (rp *remedyPlanner) withDeletionsCancelledFirst(p Plan, topics []string) Plan {
+	// Starting a broker can erase the evidence of other suspected deletions, so they can't wait.
+	topics = model.SortedUnion(topics, sortedKeys(rp.doubtfulOutages()))
+
+	// Cancelling a deletion replaces the controller.
+	return rp.withElectionLossWarning(rp.cancelToKeepLogs(topics, p), topics...)
 }
 
-// withCostOfElections adds a data loss warning to p if electing the last in-sync replicas of the offline partitions may
-// lose records. It skips the topics whose deletion p cancels, because that repairs their ISRs.
-func (rp *remedyPlanner) withCostOfElections(p Plan, cancelled ...string) Plan {
+// queuedDeletionWarning returns the warning that the controller will finish deleting topics. It is
+// conditional unless one of them is known to be in the controller's queue.
+func queuedDeletionWarning(topics, knownQueued []string) string {
+	names := text.FirstOf(topics, FewLines, ", ")
+	if slices.ContainsFunc(topics, func(topic string) bool { return slices.Contains(knownQueued, topic) }) {
+		return fmt.Sprintf("the controller will still delete %s unless you cancel the deletion first", names)
+	}
+	return fmt.Sprintf(
+		"if a deletion request was removed by hand, the controller will still delete %s unless you cancel the deletion first",
+		names)
+}
+
+// withFailoverLossWarning adds the warning of withElectionLossWarning to p if p replaces the
+// controller. Only unsimulated plans need this, because a simulation would reveal the loss.
+func (rp *remedyPlanner) withFailoverLossWarning(p Plan) Plan {
+	alreadyWarns := p.harm >= finding.LosesRecords
+	if !rp.replacesController(p) || p.Has(CancelDeletion) || alreadyWarns {
+		return p
+	}
+	return rp.withElectionLossWarning(p)
+}
+
+// withElectionLossWarning adds a warning to p if electing the last in-sync replicas of the offline
+// partitions may lose records:
+//
+//	records from orders-0 will be lost if a request to delete orders was removed by hand
+//
+// It skips the topics whose deletion p cancels, because that repairs their ISRs.
+func (rp *remedyPlanner) withElectionLossWarning(p Plan, cancelledTopics ...string) Plan {
 	risks := rp.znodes.ElectionRisks()
 	var conditions state.PossibleLosses
 	var atRisk []model.TopicPartition
 	for tp, partition := range partitionsNotBeingDeleted(rp.view) {
-		if partition.IsOnline() || slices.Contains(cancelled, tp.Topic) {
+		if partition.IsOnline() || slices.Contains(cancelledTopics, tp.Topic) {
 			continue
 		}
 		nextLeader := model.NoLeader
@@ -92,13 +104,19 @@ func (rp *remedyPlanner) withCostOfElections(p Plan, cancelled ...string) Plan {
 			atRisk = append(atRisk, tp)
 		}
 	}
-	if atRisk == nil {
+	if len(atRisk) == 0 {
 		return p
 	}
 
-	if !rp.answers().Informative() {
+	// The brokers' responses would show whether the records are really at risk.
+	if anyBrokerResponded := rp.answers().Informative(); !anyBrokerResponded {
 		p = QueryFirst(p)
 	}
-	warning := "records from " + NamePartitions(atRisk) + " will be lost " + conditions.Text()
-	return sequence(p, Plan{loses: atRisk}).withSideEffect(finding.LosesRecords, warning)
+	warning := fmt.Sprintf("records from %s will be lost %s", NamePartitions(atRisk), conditions.Text())
+	return p.withRecordLossIn(atRisk, warning)
+}
+
+// withRecordLossIn returns a copy of p that may lose records in the given partitions, as the warning describes.
+func (p Plan) withRecordLossIn(partitions []model.TopicPartition, warning string) Plan {
+	return sequence(p, Plan{loses: partitions}).withSideEffect(finding.LosesRecords, warning)
 }

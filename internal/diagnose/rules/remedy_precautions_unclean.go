@@ -11,16 +11,18 @@ import (
 // accident. For plans that aren't simulated, this file finds the endangered partitions from their ISRs
 // and disables unclean election for their topics first.
 
-// withoutUncleanElections prepends steps to p that disable unclean election for topics in which p
+// withUncleanElectionsPrevented prepends steps to p that disable unclean election for topics in which p
 // could trigger one by accident.
-func (rp *remedyPlanner) withoutUncleanElections(p Plan) Plan {
+func (rp *remedyPlanner) withUncleanElectionsPrevented(p Plan) Plan {
 	endangered := rp.endangeredByStarts(p)
 	stopped := rp.stoppedBy(p)
 	if stopped != nil || rp.replacesController(p) {
+		// A new controller elects leaders for the offline partitions even if no broker stops.
 		endangered = append(endangered, rp.endangeredByStops(stopped)...)
 	}
 	slices.SortFunc(endangered, model.TopicPartition.Compare)
 
+	// The prerequisites that p will get later also edit configs, and may disable unclean election.
 	alreadyDisabled := uncleanDisabledBy(rp.WithPrerequisites(p))
 	topics := rp.topicsToProtect(p, endangered)
 	topics = slices.DeleteFunc(topics, func(topic string) bool { return alreadyDisabled[topic] })
@@ -46,17 +48,17 @@ func startsRiskUncleanElection(starts []action, partition leaderless) bool {
 		return false
 	}
 
+	// The first start that affects the partition decides.
 	for i := range starts {
-		ids := starts[i].brokers
-		if overlap(ids, partition.riskyToStart) {
+		started := starts[i].brokers
+		switch {
+		case overlap(started, partition.riskyToStart): // an out-of-sync replica comes up first
 			return true
-		}
-		if overlap(ids, partition.deadInSync) {
+		case overlap(started, partition.deadInSync): // an in-sync replica comes up first
 			return false
-		}
-		// The controller looks for leaders whenever any broker starts, even one that it has never
-		// seen. It would then find the out-of-sync replica that is already up.
-		if partition.anyReplicaUp {
+		case partition.anyReplicaUp:
+			// The controller looks for leaders whenever any broker starts, even one that it has never
+			// seen. It would then find the out-of-sync replica that is already up.
 			return true
 		}
 	}
@@ -67,36 +69,49 @@ func startsRiskUncleanElection(starts []action, partition leaderless) bool {
 // stopped one at a time. A partition is at risk if it would be left with a live out-of-sync replica
 // but no live in-sync one. This includes partitions that are already in that state.
 func (rp *remedyPlanner) endangeredByStops(stopped []int32) (endangered []model.TopicPartition) {
-	for tp, p := range partitionsNotBeingDeleted(rp.view) {
-		if p.Leadership == nil {
+	const includeShuttingDown = false
+	for tp, partition := range partitionsNotBeingDeleted(rp.view) {
+		if partition.Leadership == nil {
 			continue
 		}
-		isOnline := func(id int32) bool { return rp.view.IsReplicaOnline(id, tp, false) }
 
-		// The brokers stop one at a time, so either of two online in-sync replicas covers for the other.
-		isr := p.ISR()
-		if first := slices.IndexFunc(isr, isOnline); first >= 0 {
-			keepsInSyncReplica := !slices.Contains(stopped, isr[first]) || slices.ContainsFunc(isr[first+1:], isOnline)
-			if keepsInSyncReplica {
-				continue
-			}
+		isOnline := func(id int32) bool { return rp.view.IsReplicaOnline(id, tp, includeShuttingDown) }
+		if isrSurvivesStops(partition.ISR(), stopped, isOnline) {
+			continue
 		}
-
-		if slices.ContainsFunc(model.Without(p.Assignment.Replicas, isr), isOnline) {
+		outsideISR := model.Without(partition.Assignment.Replicas, partition.ISR())
+		if slices.ContainsFunc(outsideISR, isOnline) {
 			endangered = append(endangered, tp)
 		}
 	}
 	return endangered
 }
 
-// uncleanDisabledBy returns the set of topics for which p already disables unclean election.
+// isrSurvivesStops reports whether some member of isr is online at all times while the given brokers
+// are stopped one at a time.
+func isrSurvivesStops(isr, stopped []int32, isOnline func(id int32) bool) bool {
+	online := 0
+	for _, id := range isr {
+		if !isOnline(id) {
+			continue
+		}
+		if !slices.Contains(stopped, id) {
+			return true
+		}
+		online++
+	}
+	return online >= 2 // they all stop, but each covers for another
+}
+
+// uncleanDisabledBy reports, for each topic whose config p changes, whether the last such change
+// disables unclean election.
 func uncleanDisabledBy(p Plan) map[string]bool {
-	topics := map[string]bool{}
+	isDisabled := map[string]bool{}
 	for _, change := range p.Changes() {
 		if ref := znode.ParsePath(change.Path); ref.Kind == znode.ConfigEntityKind {
 			settings, _ := znode.DecodeConfig(change.Path, change.Content()) // a deleted znode has no settings
-			topics[ref.Topic] = settings[model.UncleanSetting] == "false"
+			isDisabled[ref.Topic] = settings[model.UncleanSetting] == "false"
 		}
 	}
-	return topics
+	return isDisabled
 }

@@ -5,93 +5,52 @@ import (
 	"slices"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/finding"
 )
 
-// A deletion can wait for a broker that is hung or cut off from the controller, and that has the last copy. If nobody
-// wants the deletion any more, every usual remedy destroys that copy: the broker obeys as soon as it recovers, and
-// a new controller elects an emptied replica. One plan, the rescue, replaces them all.
+// This file saves the records of a topic whose deletion has begun but is no longer wanted.
+//
+// The healthy brokers have already deleted their logs. The last copy may survive on a "holder": a
+// broker that hasn't obeyed yet, because it is hung or cut off from the controller. Every usual remedy
+// destroys that copy. The holder obeys as soon as it recovers, and a new controller elects an emptied
+// replica. So those remedies are replaced by a single plan, the "rescue":
+//
+//  1. Save a copy of the logs.
+//  2. Kill the holders, and wait until their registrations are gone.
+//  3. Cancel the deletion.
+//  4. Start the brokers again.
 
-// awaitedLogs are the logs that such brokers may still have. See state.Cluster.AwaitedHolders.
+// awaitedLogs describes the logs that may survive on holders. See state.Cluster.AwaitedHolders.
 type awaitedLogs struct {
 	partitions []model.TopicPartition
-	holders    []int32 // sorted
-	hosts      []int32 // the holders, and the topics' brokers that are down
+	holders    []int32 // sorted; nil if there is nothing to rescue
+	toStart    []int32 // the holders, and the topics' brokers that are already down
 }
 
-func (c *knownCluster) awaitedLogsOf(topics []string) (logs awaitedLogs) {
-	for _, topic := range topics {
-		holders := c.znodes.AwaitedHolders(c.view.Topic(topic))
-		for _, n := range sortedKeys(holders) {
-			logs.partitions = append(logs.partitions, model.TP(topic, n))
-			logs.holders = model.SortedUnion(logs.holders, holders[n])
-		}
-		if len(holders) > 0 {
-			logs.hosts = model.SortedUnion(logs.hosts, model.SortedUnion(logs.holders, c.downOf(c.topicHosts(topic))))
-		}
-	}
-	return logs
-}
-
-// findLogsToRescue returns the awaited logs of the topics whose deletion request was removed.
-func (c *knownCluster) findLogsToRescue() awaitedLogs {
-	return c.awaitedLogsOf(sortedKeys(c.halfDeleted()))
-}
-
-// Rescue returns the steps that cancel the deletion of topics without losing the logs on brokers that are hung or cut
-// off from the controller. It returns false if there are no such logs.
-func (c *Checker) Rescue(topics []string) (remedy finding.Remedy, needed bool) {
-	logs := c.awaitedLogsOf(topics)
+// withRescue replaces the proposals that would destroy surviving logs with the rescue. It also replaces
+// those for any finding about a holder, whatever is wrong with it.
+func (rp *remedyPlanner) withRescue(proposals []Proposal) []Proposal {
+	logs := rp.logsToRescue()
 	if logs.holders == nil {
-		return finding.Remedy{}, false
+		return proposals
 	}
-	return c.guarded(c.rescue(logs)), true
+
+	proposals = slices.Clone(proposals) // they may be cached
+	for i, proposal := range proposals {
+		f := proposal.For
+		isAboutHolder := f != nil && f.Broker != nil && slices.Contains(logs.holders, *f.Broker)
+		if isAboutHolder {
+			proposals[i].Plan = rp.rescue(logs)
+		} else {
+			proposals[i].Plan = rp.orRescue(proposal.Plan)
+		}
+	}
+	return proposals
 }
 
-// rescue returns the plan that ends the holders' processes, cancels the deletion, and starts them again.
-func (rp *remedyPlanner) rescue(logs awaitedLogs) Plan {
-	holders := model.NameBrokers(logs.holders)
-	topics := topicsOf(logs.partitions)
-
-	partitions := NamePartitions(logs.partitions)
-	save := planOf(action{
-		verb:    finding.ActionSaveLogs,
-		brokers: logs.holders,
-		words:   fmt.Sprintf("check that the logs for %s are on %s, and save a copy", partitions, holders),
-	})
-	end := kill(logs.holders...).withTextAppended(", because a broker that recovers deletes them")
-	if !slices.ContainsFunc(logs.holders, rp.acceptsConnections) {
-		save = Plan{}
-		itIs := singularOrPlural(logs.holders, "it is", "they are")
-		end = kill(logs.holders...).withTextAppended(" if %s still running", itIs)
-	}
-	await := waitStep(fmt.Sprintf("keep %s from being restarted, and wait until %s gone from ZooKeeper",
-		holders, singularOrPlural(logs.holders, "its registration is", "their registrations are")))
-
-	// With several brokers to start, the order matters. The next audit finds it.
-	starts := auditBeforeStarting(logs.hosts)
-	if len(logs.hosts) == 1 {
-		starts = start(logs.hosts...)
-	}
-
-	// Without a request, only the controller remembers the deletion. If it ends too, nothing is left to cancel.
-	resume := rp.cancelToKeepLogs(topics, starts)
-	if slices.Contains(logs.holders, rp.controllerStatus().ID) && !slices.ContainsFunc(topics, rp.view.IsQueued) {
-		resume = auditBeforeStarting(logs.hosts)
-	}
-
-	plan := sequence(save, end, await, resume).withoutSimulation()
-	plan.isRescue = true
-	return plan
-}
-
-// acceptsConnections reports whether a registered broker's process is known to be running.
-func (c *knownCluster) acceptsConnections(id int32) bool {
-	return c.answer(id).Contact != state.Unreachable || c.hungOrFirewalled(id)
-}
-
-// orRescue returns the rescue if p would destroy logs that it keeps, and p otherwise.
+// orRescue returns the rescue if p would destroy surviving logs, and p otherwise.
 func (rp *remedyPlanner) orRescue(p Plan) Plan {
 	logs := rp.logsToRescue()
 	if logs.holders == nil || p.isRescue {
@@ -100,27 +59,101 @@ func (rp *remedyPlanner) orRescue(p Plan) Plan {
 
 	affected := p.Brokers(finding.ActionStart, finding.ActionStop, finding.ActionRestart,
 		finding.ActionRepairNetwork, finding.ActionOther)
-	if overlap(affected, logs.hosts) || rp.replacesController(p) || p.Has(CancelDeletion) {
+	if overlap(affected, logs.toStart) || rp.replacesController(p) || p.Has(CancelDeletion) {
 		return rp.rescue(logs)
 	}
 	return p
 }
 
-// withRescue replaces the proposals that would destroy logs that the rescue keeps. Whatever is wrong with a holder,
-// the rescue is its only remedy.
-func (rp *remedyPlanner) withRescue(proposals []Proposal) []Proposal {
-	logs := rp.logsToRescue()
+// Rescue returns the rescue of the given topics, with the usual precautions added. It returns false if
+// they have no holders, so that no rescue is needed to cancel their deletion.
+func (c *Checker) Rescue(topics []string) (remedy finding.Remedy, needed bool) {
+	logs := c.survivingLogsOf(topics)
 	if logs.holders == nil {
-		return proposals
+		return finding.Remedy{}, false
+	}
+	return c.guarded(c.rescue(logs)), true
+}
+
+// rescue returns the plan with the four steps that the top of this file lists.
+func (rp *remedyPlanner) rescue(logs awaitedLogs) Plan {
+	awaitUnregistered := waitStep(text.Pluralf(len(logs.holders),
+		"keep %s from being restarted, and wait until its registration is gone from ZooKeeper",
+		"keep %s from being restarted, and wait until their registrations are gone from ZooKeeper",
+		model.NameBrokers(logs.holders)))
+
+	return sequence(
+		rp.saveLogsAndKillHolders(logs),
+		awaitUnregistered,
+		rp.cancelAndStartHolders(logs),
+		Plan{isRescue: true},
+	).withoutSimulation()
+}
+
+// saveLogsAndKillHolders returns a plan that saves the logs and then kills their holders. It omits the
+// saving if none of the holders seems to be running.
+func (rp *remedyPlanner) saveLogsAndKillHolders(logs awaitedLogs) Plan {
+	killHolders := kill(logs.holders...)
+	if !slices.ContainsFunc(logs.holders, rp.holderSeemsRunning) {
+		condition := text.Pluralf(len(logs.holders), "if it is still running", "if they are still running")
+		return killHolders.withTextAppended(" %s", condition)
 	}
 
-	proposals = slices.Clone(proposals) // they may be cached
-	for i := range proposals {
-		p := &proposals[i]
-		p.Plan = rp.orRescue(p.Plan)
-		if p.For != nil && p.For.Broker != nil && slices.Contains(logs.holders, *p.For.Broker) {
-			p.Plan = rp.rescue(logs)
-		}
+	save := planOf(action{
+		verb:    finding.ActionSaveLogs,
+		brokers: logs.holders,
+		words: fmt.Sprintf("check that the logs for %s are on %s, and save a copy",
+			NamePartitions(logs.partitions), model.NameBrokers(logs.holders)),
+	})
+	return sequence(save, killHolders.withTextAppended(", because a broker that recovers deletes them"))
+}
+
+// holderSeemsRunning reports whether connections to a holder either succeed or time out, as they do
+// if its process hangs.
+func (c *knownCluster) holderSeemsRunning(id int32) bool {
+	return c.answer(id).Contact != state.Unreachable || c.hungOrFirewalled(id)
+}
+
+// cancelAndStartHolders returns a plan that cancels the deletion and starts the brokers again, or
+// leaves their start to the next audit.
+func (rp *remedyPlanner) cancelAndStartHolders(logs awaitedLogs) Plan {
+	topics := topicsOf(logs.partitions)
+
+	// Without a request, only the controller remembers the deletion. If it is killed too, nothing is
+	// left to cancel.
+	killsController := slices.Contains(logs.holders, rp.controllerStatus().ID)
+	hasDeletionRequest := slices.ContainsFunc(topics, rp.view.IsQueued)
+	if killsController && !hasDeletionRequest {
+		return auditBeforeStarting(logs.toStart)
 	}
-	return proposals
+
+	if len(logs.toStart) == 1 {
+		return rp.cancelToKeepLogs(topics, start(logs.toStart...))
+	}
+	// With several brokers to start, the order matters. The next audit finds it.
+	return rp.cancelToKeepLogs(topics, auditBeforeStarting(logs.toStart))
+}
+
+// findLogsToRescue returns the surviving logs of the topics whose deletion request was removed. Other
+// code reads its cached result by calling logsToRescue.
+func (c *knownCluster) findLogsToRescue() awaitedLogs {
+	return c.survivingLogsOf(sortedKeys(c.halfDeleted()))
+}
+
+// survivingLogsOf returns the surviving logs of the given topics.
+func (c *knownCluster) survivingLogsOf(topics []string) (logs awaitedLogs) {
+	for _, topic := range topics {
+		holdersByPartition := c.znodes.AwaitedHolders(c.view.Topic(topic))
+		if len(holdersByPartition) == 0 {
+			continue
+		}
+
+		for _, partition := range sortedKeys(holdersByPartition) {
+			logs.partitions = append(logs.partitions, model.TP(topic, partition))
+			logs.holders = model.SortedUnion(logs.holders, holdersByPartition[partition])
+		}
+		logs.toStart = model.SortedUnion(logs.toStart, c.downOf(c.topicHosts(topic)))
+	}
+	logs.toStart = model.SortedUnion(logs.toStart, logs.holders)
+	return logs
 }
