@@ -10,80 +10,111 @@ import (
 // Moving the controller to another broker is the usual remedy for work that it has left undone.
 // This file decides whether to propose the move, and with which condition or caveat.
 
-// moveControllerElsewhere is a Proposer that suggests moving the controller to another broker. It doesn't
-// suggest a move if no other broker could take over, or if the controller keeps changing anyway.
+// moveControllerElsewhere proposes moving the controller to another broker, unless that is
+// impossible or wouldn't help. The findings are all of one kind.
 func moveControllerElsewhere(rp *remedyPlanner, findings []*finding.Finding) []Proposal {
-	if !rp.hasSuccessor() || rp.controllerStatus().ID < 0 || rp.controllerTrouble() == ControllerNotAnswering {
+	hasController := rp.controllerStatus().ID >= 0
+	if !hasController || !rp.hasSuccessor() {
+		return nil
+	}
+	if rp.controllerTrouble() == ControllerNotAnswering {
+		return nil // the controller keeps changing anyway
+	}
+	if rp.controllerMoveWontHelp(findings) {
 		return nil
 	}
 
-	// Before Kafka 2.4, a new controller resumes such a reassignment, though a simulated one wouldn't.
-	if findings[0].Is(ReassignmentTargetMissing) && rp.predates24() {
+	plan, needed := rp.controllerMoveIfNeeded(findings)
+	if !needed {
 		return nil
 	}
 
-	plan, ok := rp.decideControllerMove(moveController(), findings)
-	if !ok {
-		return nil
-	}
 	for _, f := range findings {
-		// The state znode's ACL may shut out the next controller, which a simulation wouldn't show.
-		// The plan from letElect repairs the ACL first.
-		if f.Partition != "" && rp.doubtfulWriters(partitionOf(f)) != nil && rp.inSyncIsUp(partitionOf(f)) {
-			return nil
-		}
-
-		if f.Is(StaleDeleteMarker) {
+		switch {
+		case f.Is(StaleDeleteMarker):
 			plan = plan.withCaveat(rp.logsMayRemain(f.Topic))
-		}
-		if f.Is(OfflinePartition) && plan.caveats == nil {
+		case f.Is(OfflinePartition) && plan.caveats == nil: // any earlier caveat takes precedence
 			plan = plan.withCaveat(rp.failedDirCaveat(rp.view.Partition(partitionOf(f))))
 		}
 	}
 	return []Proposal{{Plan: plan}}
 }
 
-// decideControllerMove decides whether moving the controller would help with the given findings, based on
-// the status of the controller's pending work. It returns p, the plan for the move, with any
-// necessary condition or caveat added. It also reports whether to move the controller, which is
-// usually unnecessary if the work is in progress.
-func (rp *remedyPlanner) decideControllerMove(p Plan, findings []*finding.Finding) (_ Plan, shouldMove bool) {
-	first := findings[0] // they are all of one kind
+// hasSuccessor reports whether another controller could start, meaning that no znode blocks its startup.
+func (rp *remedyPlanner) hasSuccessor() bool { return len(rp.facts.StartupBlockers) == 0 }
+
+// controllerMoveWontHelp reports whether a new controller would do no good for the given findings.
+// Simulating the move wouldn't reveal this.
+func (rp *remedyPlanner) controllerMoveWontHelp(findings []*finding.Finding) bool {
+	// Before Kafka 2.4, a new controller resumes a reassignment to a broker that is down.
+	if findings[0].Is(ReassignmentTargetMissing) && rp.predates24() {
+		return true
+	}
 
 	// A new controller elects the preferred leaders. That is harmful while a broker or replica is
 	// flapping, and pointless while an election is running.
-	if first.Is(LeaderNotPreferred) {
+	if findings[0].Is(LeaderNotPreferred) {
 		election := state.TaskID{Kind: state.HandleElection}
 		if rp.anyFlapping() || rp.statusOf(election) == state.InProgress {
-			return p, false
+			return true
 		}
 	}
 
-	if len(rp.tasks(state.Stuck, state.Neglected)) > 0 {
-		if rp.isOwnController(rp.controllerStatus().ID) {
-			p = p.withCaveat(mayBePausedCaveats...)
-		}
-		return p, true
-	}
+	return slices.ContainsFunc(findings, rp.aclMayBlockElection)
+}
 
+// aclMayBlockElection reports whether f is about an offline partition that could elect a leader,
+// but whose state znode the next controller may not be allowed to write. The remedy for that case
+// repairs the ACL first; see promptCleanElection.
+func (rp *remedyPlanner) aclMayBlockElection(f *finding.Finding) bool {
+	if f.Partition == "" {
+		return false
+	}
+	tp := partitionOf(f)
+	return rp.doubtfulWriters(tp) != nil && rp.inSyncIsUp(tp)
+}
+
+// controllerMoveIfNeeded returns the plan for the move, with the condition or caveat that the status
+// of the controller's pending work calls for. It returns false if the controller is working on the findings.
+func (rp *remedyPlanner) controllerMoveIfNeeded(findings []*finding.Finding) (plan Plan, needed bool) {
+	hasStoppedWorking := len(rp.tasks(state.Stuck, state.Neglected)) > 0
 	allHaveStatus := func(status state.TaskStatus) bool {
 		return !slices.ContainsFunc(findings, func(f *finding.Finding) bool { return rp.workStatus(f) != status })
 	}
 
-	// Without timestamps, only the operator can tell how long the work has been waiting. That is
-	// also the case for ControllerNotDraining if no task is known to be stuck.
-	if first.Is(ControllerNotDraining) || (allHaveStatus(state.AgeUnknown) && !first.Is(OfflinePartition)) {
-		return ifItLasts(p), true
+	switch {
+	case hasStoppedWorking:
+		return rp.withCaveatIfOwnController(moveController()), true
+	case findings[0].Is(ControllerNotDraining):
+		// The backlog is large, but no task in it is known to be stuck.
+		return ifItLasts(moveController()), true
+	case allHaveStatus(state.AgeUnknown) && !findings[0].Is(OfflinePartition):
+		// Without timestamps, only the operator can tell how long the work has been waiting.
+		return ifItLasts(moveController()), true
+	case allHaveStatus(state.InProgress):
+		return Plan{}, false
+	default:
+		return moveController(), true
 	}
-	return p, !allHaveStatus(state.InProgress)
 }
 
-// ifItLasts makes p apply only if the problem has lasted two minutes. Use it when it is unknown how
-// long the controller's work has been pending. The condition isn't machine-readable, because p is
-// harmless even if the work is recent.
+// workStatus returns the status of the controller task that f is waiting for.
+func (rp *remedyPlanner) workStatus(f *finding.Finding) state.TaskStatus {
+	taskID, _ := rp.taskOf(f)
+	return rp.statusOf(taskID)
+}
+
+// withCaveatIfOwnController adds a caveat to move if kstate itself is the controller, because the
+// operator may only have paused it.
+func (rp *remedyPlanner) withCaveatIfOwnController(move Plan) Plan {
+	if !rp.isOwnController(rp.controllerStatus().ID) {
+		return move
+	}
+	return move.withCaveat("the controller is kstate", "if it is only paused, let it continue instead")
+}
+
+// ifItLasts makes p apply only if the problem has lasted two minutes. Unlike Plan.withCondition, it
+// sets only the condition's text, so programs see p as unconditional. p is harmless even if the problem is recent.
 func ifItLasts(p Plan) Plan {
 	return sequence(Plan{condition: "if this has lasted for two minutes"}, p)
 }
-
-// mayBePausedCaveats go with a plan to move kstate's own controller, which the operator can pause.
-var mayBePausedCaveats = []string{"the controller is kstate", "if it is only paused, let it continue instead"}

@@ -10,33 +10,37 @@ import (
 	"kstate/model/finding"
 )
 
-// Package audit tests each plan by simulating it on a copy of a few topics. This file rejects the plans
-// that could pass that test and still go wrong on the real cluster (Forbids). It also has the plan
-// that replaces a branch of a plan that fails the test (Postponed).
+// Package audit tests each plan by simulating it on a copy of a few topics. This file rejects the
+// plans that could pass that test and still go wrong on the real cluster. It also supplies the
+// substitute for a conditional plan that fails the test.
 
 // HarmByNextController lists the kinds of findings that a controller failover makes worse.
+// remedyPlanner.harmByController returns the first such finding.
 var HarmByNextController = []Kind{ZooKeeperRolledBack, TopicIDMissing, TopicZnodeWillBeOverwritten}
 
-// Forbids returns an error if p must not be recommended for this cluster.
+// Forbids returns an error that says why p must not be recommended for this cluster, or nil if it may be.
 func (rp *remedyPlanner) Forbids(p Plan) error {
 	controller := rp.controllerStatus()
 	endsController := rp.EndsController(p)
 
-	// The simulated controller would carry out p, but a real one that hangs won't.
+	// The controller's simulated copy would carry out p, but a real one that hangs won't.
 	response := rp.answer(controller.ID)
-	controllerIsSilent := response != nil && response.Contact == state.Silent
-	if controllerIsSilent && !endsController {
+	controllerHangs := response != nil && response.Contact == state.Silent
+	if controllerHangs && !endsController {
 		return errors.New("the controller does not answer, unlike its copy")
 	}
 
-	if endsController && rp.harmByController() != nil {
-		return fmt.Errorf("another controller would do harm: %s", rp.harmByController().Text)
+	if endsController {
+		if worsened := rp.harmByController(); worsened != nil {
+			return fmt.Errorf("another controller would do harm: %s", worsened.Text)
+		}
 	}
 
-	// Cancelling a deletion also moves the controller.
-	movesWithoutRepair := p.Has(MoveController, CancelDeletion) && !p.Has(EditZnode)
-	needsRepair := rp.EpochMissing() || controller.Status == model.ControllerPersistent
-	if movesWithoutRepair && needsRepair {
+	// kstate's commands don't move the controller while its epoch is missing or /controller is a
+	// persistent znode. A plan that edits a znode is assumed to repair that first.
+	movesController := p.Has(MoveController) || p.Has(CancelDeletion) // cancelling includes a move
+	znodeNeedsRepair := rp.EpochMissing() || controller.Status == model.ControllerPersistent
+	if movesController && znodeNeedsRepair && !p.Has(EditZnode) {
 		return errors.New("kstate refuses to move such a controller")
 	}
 	return nil
@@ -48,18 +52,17 @@ func (rp *remedyPlanner) EndsController(p Plan) bool {
 	return slices.ContainsFunc(p.Changes(), func(c finding.Change) bool { return c.EndsController(controller) })
 }
 
-// hasSuccessor reports whether another controller could start, meaning that no znode blocks its startup.
-func (rp *remedyPlanner) hasSuccessor() bool { return len(rp.facts.StartupBlockers) == 0 }
-
-// Postponed returns a plan that tells the operator to fix the other findings first. Use it to
-// replace a branch of a conditional plan that has failed in simulation. The result keeps the
-// condition of that branch (p), so that every case is still covered.
-func Postponed(p Plan) Plan {
-	postponed := inspectionStep("fix the other findings first, then run kstate audit again")
-	if emptyBrokers := p.Brokers(finding.ActionStartEmpty); emptyBrokers != nil {
-		postponed = inspectionStep("do not start %s yet, or other replicas may delete their records. "+
+// Postponed returns a substitute for branch, one case of a conditional plan, if that case has failed
+// in simulation. The substitute tells the operator to fix the other findings first. It keeps the
+// condition and the alternative of branch, so that every case is still covered.
+func Postponed(branch Plan) Plan {
+	var substitute Plan
+	if emptyBrokers := branch.Brokers(finding.ActionStartEmpty); emptyBrokers != nil {
+		substitute = inspectionStep("do not start %s yet, or other replicas may delete their records. "+
 			"Fix the other findings, then run kstate audit again", model.NameBrokers(emptyBrokers))
+	} else {
+		substitute = inspectionStep("fix the other findings first, then run kstate audit again")
 	}
-	postponed.Else = p.Else
-	return postponed.withCondition(p.condition, p.facts...)
+	substitute.Else = branch.Else
+	return substitute.withCondition(branch.condition, branch.facts...)
 }

@@ -12,31 +12,37 @@ import (
 // This file has the remedies for requests that linger below /admin: ineffective entries in
 // reassign_partitions, and a pending preferred_replica_election.
 
-// dropStaleEntries is a Proposer for ineffective entries in the reassignment request znode. It
-// normally proposes moving the controller, because a new controller rereads the request and removes
-// the entries it rejects.
+// dropStaleEntries proposes a remedy for ineffective entries in /admin/reassign_partitions. Moving
+// the controller is normally enough, because a new one rereads the request and removes the entries
+// that it rejects.
 func dropStaleEntries(rp *remedyPlanner, findings []*finding.Finding) []Proposal {
-	entries, _, _ := rp.requestedMoves()
-	isForEarlierTopic := func(e znode.PartitionReassignment) bool {
-		return rp.znodes.OutlivedByMoveRequest(e.TopicPartition)
-	}
-	if !slices.ContainsFunc(entries, isForEarlierTopic) {
+	if !rp.reassignsRecreatedTopic() {
 		return moveControllerElsewhere(rp, findings)
 	}
 
-	// A new controller would apply such an entry to the topic that now has the name, so the request
-	// must be removed first.
+	// A new controller would apply the entry to the new topic, so the request must be deleted first.
+	// Before Kafka 2.4, that abandons any running reassignments.
 	if rp.predates24() && rp.view.ReassigningCount() > 0 {
 		return []Proposal{{Plan: rp.abandonMoves()}}
 	}
-	withdraw := rp.withdrawRequest(&finding.Finding{Path: znode.ReassignPartitionsPath})
-	return []Proposal{{Plan: withdraw[0]}}
+	request := &finding.Finding{Path: znode.ReassignPartitionsPath} // withdrawRequest reads only the path
+	withdraw := rp.withdrawRequest(request)[0]                      // and returns exactly one plan
+	return []Proposal{{Plan: withdraw}}
 }
 
-// endElection returns the plan for a pending preferred election. It withdraws the request if the
+// reassignsRecreatedTopic reports whether an entry in /admin/reassign_partitions was meant for a topic
+// that has since been replaced by a new one with the same name.
+func (rp *remedyPlanner) reassignsRecreatedTopic() bool {
+	entries, _, _ := rp.requestedMoves() // only the entries matter here
+	return slices.ContainsFunc(entries, func(e znode.PartitionReassignment) bool {
+		return rp.znodes.OutlivedByMoveRequest(e.TopicPartition)
+	})
+}
+
+// endElection returns the plan for a pending preferred election. It deletes the request if the
 // next controller would fail on it, and otherwise waits.
 func (rp *remedyPlanner) endElection(f *finding.Finding) []Plan {
-	if _, found := rp.neverLedInElection(); found {
+	if _, willFail := rp.neverLedInElection(); willFail {
 		return rp.withdrawRequest(f)
 	}
 	return []Plan{waitStep("wait until the controller has finished and deleted the znode")}
@@ -53,9 +59,12 @@ func (rp *remedyPlanner) neverLedInElection() (model.TopicPartition, bool) {
 			continue
 		}
 
-		neverLed := p.Leadership == nil && !p.ReadFailed()
-		controllerIsDeletingIt := rp.view.IsQueued(tp.Topic) && rp.knows(state.ControllerMemory)
-		if neverLed && !controllerIsDeletingIt {
+		neverHadLeader := p.Leadership == nil && !p.ReadFailed()
+
+		// A topic that is being deleted doesn't count, but only the controller's in-memory state
+		// shows that the controller has taken up the deletion.
+		isBeingDeleted := rp.view.IsQueued(tp.Topic) && rp.knows(state.ControllerMemory)
+		if neverHadLeader && !isBeingDeleted {
 			return tp, true
 		}
 	}
