@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -14,27 +15,40 @@ import (
 // serving those partitions, and the controller needs their state znodes to elect leaders, so an
 // orphan's znode can't simply be deleted. Kafka: KafkaController.processPartitionModifications.
 
-// settleOrphan returns the plans for a partition znode that is missing from its topic's assignment.
-// The partition is added back if a broker has its log, and otherwise the znode is deleted.
+// settleOrphan returns the plan for the orphan that f reports. The partition is added back to the
+// assignment if a broker has its log, and otherwise its znode is deleted.
 func (rp *remedyPlanner) settleOrphan(f *finding.Finding) []Plan {
 	tp := partitionOf(f)
 	if rp.brokersWithLogOf(tp) != nil {
 		return []Plan{rp.addOrphansBack(tp)}
 	}
 
-	// No broker has reported a log. That is proof only if all that could have one have listed their logs.
-	if rp.answers().Asked() {
-		candidates := slices.Concat(rp.view.Live(), rp.orphanReplicas(tp))
-		logsUnknown := func(id int32) bool { return !rp.answers().Knows(id, state.AboutLogs) }
-		if !slices.ContainsFunc(candidates, logsUnknown) {
-			return []Plan{rp.remove(f.Path)}
-		}
+	deleteZnode := rp.remove(f.Path)
+	if rp.allOrphanHostsListedLogs(tp) {
+		return []Plan{deleteZnode}
 	}
 
+	// A broker that hasn't listed its logs may have one, so the operator has to find out.
+	ifNoLog := fmt.Sprintf("if no broker has a log for %s (--ask-brokers checks the live ones)", f.Partition)
 	return []Plan{firstThatApplies(
-		rp.remove(f.Path).withCondition("if no broker has a log for "+f.Partition+" (--ask-brokers checks the live ones)"),
+		deleteZnode.withCondition(ifNoLog),
 		rp.addOrphansBack(tp).withCondition("if a broker has a log for it"),
 	)}
+}
+
+// allOrphanHostsListedLogs reports whether every broker that could host the orphan tp has been
+// queried and has listed its logs.
+func (rp *remedyPlanner) allOrphanHostsListedLogs(tp model.TopicPartition) bool {
+	responses := rp.answers()
+	if !responses.Asked() {
+		return false
+	}
+	for _, id := range slices.Concat(rp.view.Live(), rp.orphanReplicas(tp)) {
+		if !responses.Knows(id, state.AboutLogs) {
+			return false
+		}
+	}
+	return true
 }
 
 // brokersWithLogOf returns the brokers that reported having a log for tp.
@@ -47,9 +61,8 @@ func (rp *remedyPlanner) brokersWithLogOf(tp model.TopicPartition) (ids []int32)
 	return ids
 }
 
-// orphanReplicas returns the likely replicas of a partition that is missing from its topic's
-// assignment: its ISR members and any brokers that have its log. It returns nil if the state znode
-// can't be read.
+// orphanReplicas returns the likely replicas of the orphan tp: its ISR members and any brokers that
+// have its log. It returns nil if the state znode can't be read.
 func (rp *remedyPlanner) orphanReplicas(tp model.TopicPartition) []int32 {
 	if rp.facts.Snapshot == nil {
 		return nil
@@ -63,33 +76,36 @@ func (rp *remedyPlanner) orphanReplicas(tp model.TopicPartition) []int32 {
 	return model.Distinct(slices.Concat(leadership.ISR, rp.brokersWithLogOf(tp)))
 }
 
-// addOrphansBack returns a plan that adds an orphaned partition back to its topic's assignment. The
-// same write also restores the topic's other orphaned partitions. The plan isn't simulated, because
-// simulated brokers have no logs for these partitions.
+// addOrphansBack returns a plan that adds orphan back to its topic's assignment. The same write also
+// restores the topic's other orphans. The plan isn't simulated, because simulated brokers have no
+// logs for these partitions.
 func (rp *remedyPlanner) addOrphansBack(orphan model.TopicPartition) Plan {
-	path := znode.TopicPath(orphan.Topic)
+	topic := orphan.Topic
+	path := znode.TopicPath(topic)
 
-	// If the replicas are unknown, the operator has to supply the new assignment.
 	if len(rp.orphanReplicas(orphan)) == 0 {
-		return rp.thenMoveController(rp.write("add "+orphan.String()+" back to "+path, path, nil))
+		// The replicas are unknown, so the write has no data and the operator has to supply it.
+		description := fmt.Sprintf("add %s back to %s", orphan, path)
+		return rp.thenMoveController(rp.write(description, path, nil))
 	}
 
 	var restored []model.TopicPartition
-	var assignments []znode.PartitionAssignment
-	for _, n := range rp.znodes.Orphans(orphan.Topic) {
-		tp := model.TP(orphan.Topic, n)
+	var added []znode.PartitionAssignment
+	for _, partition := range rp.znodes.Orphans(topic) {
+		tp := model.TP(topic, partition)
 		if replicas := rp.orphanReplicas(tp); len(replicas) > 0 {
 			restored = append(restored, tp)
-			assignments = append(assignments, znode.PartitionAssignment{
-				Partition:         n,
+			added = append(added, znode.PartitionAssignment{
+				Partition:         partition,
 				ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
 			})
 		}
 	}
 
-	words := "add " + NamePartitions(restored) + " back to " + path
-	keepExisting := func(int32, *model.ReplicaAssignment) {}
-	return rp.thenMoveController(rp.rewrite(words, orphan.Topic, keepExisting, assignments...)).
+	description := fmt.Sprintf("add %s back to %s", NamePartitions(restored), path)
+	leaveUnchanged := func(int32, *model.ReplicaAssignment) {} // applied to the partitions already in the znode
+	edit := rp.rewrite(description, topic, leaveUnchanged, added...)
+	return rp.thenMoveController(edit).
 		withoutSimulation().
 		withCaveat("this lists the replicas in the ISR and those known to have a log. " +
 			"Add any others that kafka-topics.sh --describe shows")

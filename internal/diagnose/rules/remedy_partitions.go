@@ -3,61 +3,88 @@ package rules
 import (
 	"fmt"
 
-	"kstate/internal/cluster/state"
 	"kstate/model"
 	"kstate/model/finding"
 	"kstate/model/znode"
 )
 
 // This file has the remedies that get a leader elected for an offline partition whose znodes are
-// intact. If an in-sync replica is up, the controller only has to elect it (letElect). Otherwise it takes
-// an unclean election (electUncleanly), which may lose records.
+// intact. There are three cases:
+//
+//   - An in-sync replica is up, so the controller only has to elect it (promptCleanElection).
+//   - None of the replicas is in the ISR, so the operator has to rewrite the ISR (forceElection).
+//   - Only out-of-sync replicas are up, so it takes an unclean election (electUncleanly).
+//
+// The last two may lose records.
 
-// forceElection returns last-resort plans for electing a leader of a partition whose znodes are intact.
+// forceElection returns last-resort plans for electing a leader of tp, other than an unclean election.
 func (rp *remedyPlanner) forceElection(tp model.TopicPartition, p *model.Partition) []Plan {
 	// A partition without a state znode needs repairLeftover or createState instead.
-	if rp.leftover(tp) != state.NoLeftover || rp.znodes.IsAdded(tp) {
+	if rp.hasLogsWithoutState(tp) || rp.znodes.IsAdded(tp) {
 		return nil
 	}
 	if rp.inSyncIsUp(tp) {
-		return rp.letElect(tp)
+		return rp.promptCleanElection(tp)
 	}
 
-	// If starting a broker can't lead to a clean election either, the operator must choose the ISR.
-	noCleanCandidate := p.Leadership != nil && len(rp.cleanCandidates(p)) == 0
-	if noCleanCandidate && len(p.Assignment.Replicas) > 1 {
-		path := znode.TopicPartitionStatePath(tp)
-		setISR := rp.write("make the replica with the most records the only ISR member in "+path, path, nil)
-		plan := sequence(setISR, moveController())
-		plan.loses = []model.TopicPartition{tp}
-		warning := fmt.Sprintf("any records in %s that the chosen replica is missing will be lost", tp)
-		return []Plan{plan.withSideEffect(finding.LosesRecords, warning)}
+	// With none of its replicas in the ISR, starting a broker can't lead to a clean election either.
+	noReplicaInISR := p.Leadership != nil && len(rp.cleanCandidates(p)) == 0
+	if !noReplicaInISR || len(p.Assignment.Replicas) <= 1 {
+		return nil
+	}
+
+	// The write has no data, because the operator has to choose the replica.
+	path := znode.TopicPartitionStatePath(tp)
+	setISR := rp.write("make the replica with the most records the only ISR member in "+path, path, nil)
+	warning := fmt.Sprintf("any records in %s that the chosen replica is missing will be lost", tp)
+	return []Plan{sequence(setISR, moveController()).withRecordLossIn([]model.TopicPartition{tp}, warning)}
+}
+
+// promptCleanElection returns plans that get the controller to elect a leader for tp, which has a
+// live in-sync replica.
+func (rp *remedyPlanner) promptCleanElection(tp model.TopicPartition) []Plan {
+	statePath := znode.TopicPartitionStatePath(tp)
+	aclMayBlockController := rp.znodes.Writers(statePath) != nil || rp.doubtfulWriters(tp) != nil
+	if aclMayBlockController {
+		return []Plan{sequence(rp.openToBrokers(statePath), moveController())}
+	}
+
+	// One topic's invalid config can make the controller's elections fail for other topics too.
+	if misconfigured, configErr := rp.electionFailure(); configErr != nil {
+		fixConfig := sequence(rp.correctInvalidSettings(misconfigured.Topic), moveController())
+		if rp.mayPredate24() { // an unclean election can't be requested
+			return []Plan{fixConfig}
+		}
+		// With an in-sync replica up, the requested election is unclean in name only.
+		return []Plan{rp.requestUnclean([]model.TopicPartition{tp}, partitionOptions(tp)), fixConfig}
+	}
+
+	return rp.restartAny("so that the controller elects leaders")
+}
+
+// restartAny returns a plan that restarts the first live broker other than the controller. Use it
+// when restarting any broker will do. The purpose is a clause that begins with "so that". It
+// returns nil if there is no such broker, or if the controller wouldn't react to the restart.
+func (rp *remedyPlanner) restartAny(purpose string) []Plan {
+	controllerIsPaused := rp.facts.Hold.Paused // possible only if kstate is the controller
+	if controllerIsPaused || !rp.noticesRestarts() {
+		return nil
+	}
+	for _, id := range rp.view.Live() {
+		if id != rp.controllerStatus().ID {
+			return []Plan{rp.restart(id).withTextAppended(", %s", purpose)}
+		}
 	}
 	return nil
 }
 
-// letElect returns plans that get the controller to elect a leader for tp, which has a live in-sync replica.
-func (rp *remedyPlanner) letElect(tp model.TopicPartition) []Plan {
-	// An ACL may be keeping the controller from writing the state znode.
-	path := znode.TopicPartitionStatePath(tp)
-	if rp.znodes.Writers(path) != nil || rp.doubtfulWriters(tp) != nil {
-		return []Plan{sequence(rp.openToBrokers(path), moveController())}
-	}
+// noticesRestarts reports whether the controller can detect broker restarts. It reads all broker
+// registrations together, so a single unparsable one makes it miss every change.
+// Kafka: KafkaController.processBrokerChange.
+func (rp *remedyPlanner) noticesRestarts() bool { return len(rp.unparsable(znode.BrokerKind)) == 0 }
 
-	// One topic's invalid config can make the controller's elections fail for other topics too.
-	culprit, configErr := rp.electionFailure()
-	if configErr == nil {
-		return rp.restartAny("so that the controller elects leaders")
-	}
-	fixConfig := sequence(rp.correctInvalidSettings(culprit.Topic), moveController())
-	if rp.mayPredate24() {
-		return []Plan{fixConfig}
-	}
-	return []Plan{rp.requestUnclean([]model.TopicPartition{tp}, partitionOptions(tp)), fixConfig}
-}
-
-// electUncleanly is a Proposer for offline partitions that need an unclean election. If there are
-// many, it proposes a single election for all of them.
+// electUncleanly proposes unclean elections for those of the findings' partitions that need one.
+// If there are many, it proposes a single plan for all of them.
 func electUncleanly(rp *remedyPlanner, findings []*finding.Finding) []Proposal {
 	var eligible []*finding.Finding
 	var partitions []model.TopicPartition
@@ -83,40 +110,31 @@ func (rp *remedyPlanner) needsUnclean(tp model.TopicPartition) bool {
 }
 
 // uncleanElections returns the plans that make an out-of-sync replica the leader of tp, best first.
+// Kafka's unclean election picks the first online replica, however short its log is. If another
+// replica is a better choice, the best plan moves it to the front before the election.
 func (rp *remedyPlanner) uncleanElections(tp model.TopicPartition, _ *model.Partition) []Plan {
-	// Kafka's unclean election picks the first online replica, however short its log is.
+	electFirst := rp.electFirstOnlineReplica(tp)
+	reorderFirst, newOrder := rp.electLongestLog(tp)
+	if newOrder == nil { // reordering is unnecessary or impossible
+		return []Plan{electFirst}
+	}
+	return []Plan{reorderFirst, electFirst}
+}
+
+// electFirstOnlineReplica returns a plan for a plain unclean election of tp, such as "run an unclean
+// election for orders-0 to make broker 2 the leader".
+func (rp *remedyPlanner) electFirstOnlineReplica(tp model.TopicPartition) Plan {
+	const noOthersOffline = false // it only shortens the command for many partitions
+	plan := rp.electUnclean([]model.TopicPartition{tp}, noOthersOffline)
 	leader := rp.onlineReplicas(tp)[0]
-	electFirst := rp.electUnclean([]model.TopicPartition{tp}, false)
-	if electFirst.Has(ElectUnclean) {
-		electFirst = electFirst.withTextAppended(" to make broker %d the leader", leader)
+
+	// Before Kafka 2.4, the plan changes the topic's config instead of requesting an election.
+	if plan.Has(ElectUnclean) {
+		plan = plan.withTextAppended(" to make broker %d the leader", leader)
 	}
-	if electFirst.loses == nil {
+	if noRecordsAtRisk := plan.loses == nil; noRecordsAtRisk {
 		note := fmt.Sprintf("broker %d has the only copy of %s, so electing it loses nothing", leader, tp)
-		electFirst = electFirst.withCaveat(note)
+		plan = plan.withCaveat(note)
 	}
-
-	if electLongest, newOrder := rp.electLongestLog(tp); newOrder != nil {
-		return []Plan{electLongest, electFirst}
-	}
-	return []Plan{electFirst}
+	return plan
 }
-
-// restartAny returns a plan that restarts the first live broker other than the controller. Use it
-// when restarting any broker will do. It returns nil if there is no such broker or the controller
-// wouldn't react to the restart.
-func (rp *remedyPlanner) restartAny(effect string) []Plan {
-	if !rp.noticesRestarts() || rp.facts.Hold.Paused {
-		return nil
-	}
-	for _, id := range rp.view.Live() {
-		if id != rp.controllerStatus().ID {
-			return []Plan{rp.restart(id).withTextAppended(", %s", effect)}
-		}
-	}
-	return nil
-}
-
-// noticesRestarts reports whether the controller can detect broker restarts. It reads all broker
-// registrations together, so a single unparsable one makes it miss every change.
-// Kafka: KafkaController.processBrokerChange.
-func (rp *remedyPlanner) noticesRestarts() bool { return len(rp.unparsable(znode.BrokerKind)) == 0 }
