@@ -6,73 +6,92 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/placement"
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/command"
 	"kstate/model/finding"
 	"kstate/model/znode"
 )
 
-// This file has the remedies for a partition that is below min.insync.replicas.
-
-// meetMinISR returns plans that satisfy min.insync.replicas for tp's topic, either by adding
-// replicas or by lowering the setting.
-func (rp *remedyPlanner) meetMinISR(tp model.TopicPartition, p *model.Partition) (plans []Plan) {
-	minISR, _ := rp.minISR.Setting(tp.Topic, p.Leader())
-	if len(p.Assignment.Replicas) < minISR {
-		liveBrokers := len(rp.view.Live())
-		switch {
-		case liveBrokers >= minISR:
-			plans = append(plans, rp.addReplicas(tp.Topic, minISR))
-		case liveBrokers+len(rp.downBrokers()) >= minISR:
-			plans = append(plans, rp.addReplicas(tp.Topic, minISR).withTextAppended(" as soon as %d brokers are up", minISR))
-		}
-	}
-
+// meetMinISR returns the plans for a partition that is below min.insync.replicas. The last plan
+// lowers the setting. If the partition has too few replicas, a plan that adds some comes first.
+func (rp *remedyPlanner) meetMinISR(tp model.TopicPartition, p *model.Partition) []Plan {
+	// A lower setting helps only if the partition can meet it.
 	achievable := len(p.Assignment.Replicas)
 	if rp.writeObstacle(tp, p) == state.TooFewInSync {
 		achievable = len(p.ISR())
 	}
-	return append(plans, rp.lowerMinISR(tp.Topic, max(achievable, 1)))
+	lowerSetting := rp.lowerMinISR(tp.Topic, max(achievable, 1))
+
+	minISR, _ := rp.minISR.Setting(tp.Topic, p.Leader())
+	if len(p.Assignment.Replicas) >= minISR {
+		return []Plan{lowerSetting}
+	}
+
+	// Each replica needs a broker of its own.
+	liveBrokers := len(rp.view.Live())
+	switch {
+	case liveBrokers >= minISR:
+		return []Plan{rp.addReplicas(tp.Topic, minISR), lowerSetting}
+	case liveBrokers+len(rp.downBrokers()) >= minISR:
+		addLater := rp.addReplicas(tp.Topic, minISR).withTextAppended(" as soon as %d brokers are up", minISR)
+		return []Plan{addLater, lowerSetting}
+	default:
+		return []Plan{lowerSetting}
+	}
 }
 
-// addReplicas returns a plan that raises topic's replication factor to at least the given number.
-// If some partitions can't be reassigned until something else is repaired, the plan is manual and
-// can't be simulated.
+// addReplicas returns a plan that raises topic's replication factor to at least factor:
+//
+//	kstate reassign --topic orders --replication-factor 3
 func (rp *remedyPlanner) addReplicas(topic string, factor int) Plan {
-	a := action{
-		kind:    AddReplicas,
-		verb:    finding.ActionOther,
-		words:   fmt.Sprintf("raise the replication factor of %s to at least %d", topic, factor),
-		command: kstate("reassign", option("--topic", topic), option("--replication-factor", fmt.Sprint(factor))),
-	}
+	description := fmt.Sprintf("raise the replication factor of %s to at least %d", topic, factor)
+	cmd := kstate("reassign", option("--topic", topic), option("--replication-factor", text.Itoa(factor)))
+
 	placed := placement.Plan(rp.znodes, rp.view, placement.Goal{Topic: topic, Factor: factor}, rp.unfitToLead)
 	if len(placed.LeftOut) > 0 {
-		return planOf(a)
-	}
-	a.verb = finding.ActionRun
-
-	// The dashboard asks for confirmation of each reassignment, so it offers only a few.
-	if len(placed.Moves) <= FewLines {
-		for _, move := range placed.Moves {
-			reassign := command.Reassign{TopicPartition: move.TopicPartition, Target: move.Replicas}
-			a.dashboardCommands = append(a.dashboardCommands, reassign)
-		}
+		// Some partitions can't be reassigned until something else is repaired, so the step is
+		// manual and has no changes to simulate.
+		return planOf(action{kind: AddReplicas, verb: finding.ActionOther, words: description, command: cmd})
 	}
 
-	// Before Kafka 2.4, a reassignment can be requested only through a znode.
+	var request finding.Change
 	if rp.mayPredate24() {
-		request := znode.EncodeReassignPartitions(placed.Moves)
-		a.changes = []finding.Change{writeChange(znodeCreated, znode.ReassignPartitionsPath, request)}
-		return planOf(a)
+		// Before Kafka 2.4, a reassignment can be requested only through a znode.
+		request = writeChange(znodeCreated, znode.ReassignPartitionsPath, znode.EncodeReassignPartitions(placed.Moves))
+	} else {
+		request = reassignRequests(targetsByPartitionName(placed.Moves))
+		cmd = rp.viaBrokers(cmd)
 	}
+	return planOf(action{
+		kind:              AddReplicas,
+		verb:              finding.ActionRun,
+		words:             description,
+		command:           cmd,
+		dashboardCommands: dashboardReassignments(placed.Moves),
+		changes:           []finding.Change{request},
+	})
+}
 
+// targetsByPartitionName returns the target replicas of each reassignment, under keys such as "orders-0".
+func targetsByPartitionName(reassignments []znode.PartitionReassignment) map[string][]int32 {
 	targets := map[string][]int32{}
-	for _, move := range placed.Moves {
-		targets[move.TopicPartition.String()] = move.Replicas
+	for _, r := range reassignments {
+		targets[r.TopicPartition.String()] = r.Replicas
 	}
-	a.command = rp.viaBrokers(a.command)
-	a.changes = []finding.Change{reassignRequests(targets)}
-	return planOf(a)
+	return targets
+}
+
+// dashboardReassignments returns the dashboard commands that start the given reassignments. It
+// returns nil if there are more than a few, because the dashboard asks for confirmation of each one.
+func dashboardReassignments(reassignments []znode.PartitionReassignment) (commands []command.Command) {
+	if len(reassignments) > FewLines {
+		return nil
+	}
+	for _, r := range reassignments {
+		commands = append(commands, command.Reassign{TopicPartition: r.TopicPartition, Target: r.Replicas})
+	}
+	return commands
 }
 
 // withSpareBrokers returns replicas extended to length n with healthy live brokers, preferring those that
