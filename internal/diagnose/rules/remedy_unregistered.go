@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -8,74 +9,92 @@ import (
 	"kstate/model/finding"
 )
 
-// A broker can look dead while its process still runs: it is cut off from ZooKeeper, it hangs, or it has joined
-// another cluster. To the controller, and so in a simulation, its return is an ordinary start. This file turns
-// that start into the steps that fit the broker's condition.
+// A broker that isn't registered looks dead, but its process may still be running:
+//   - A zombie has lost its connection to ZooKeeper, but still responds to clients.
+//   - A hung broker accepts connections, but doesn't respond.
+//   - A foreign broker has joined another cluster.
+//
+// To the controller, and so in a simulation, the return of such a broker is an ordinary start. This
+// file adapts the plans that start a broker to its real condition.
 
-// reconnectingZombies returns a copy of p that restores the ZooKeeper connection of the brokers that run without
-// one, instead of starting them. A restart would fail the writes that they still serve.
+// reconnectingZombies returns a copy of p that restores the ZooKeeper connection of zombies instead of
+// starting them. A restart would fail the writes that they still serve.
 func (rp *remedyPlanner) reconnectingZombies(p Plan) Plan {
 	if !slices.ContainsFunc(p.Brokers(finding.ActionStart), rp.isZombie) {
 		return p
 	}
 
 	var steps []action
-	for _, a := range p.actions {
-		dead := slices.DeleteFunc(slices.Clone(a.brokers), rp.isZombie)
-		zombies := model.Without(a.brokers, dead)
-		if a.verb != finding.ActionStart || len(zombies) == 0 {
-			steps = append(steps, a)
-			continue
-		}
-
-		steps = append(steps, reconnect(zombies).withTextAppended("%s", a.addition).actions...)
-		if len(dead) > 0 {
-			steps = append(steps, start(dead...).withTextAppended("%s", a.addition).actions...)
+	for _, step := range p.actions {
+		if step.verb == finding.ActionStart && slices.ContainsFunc(step.brokers, rp.isZombie) {
+			steps = append(steps, rp.reconnectOrStart(step).actions...)
+		} else {
+			steps = append(steps, step)
 		}
 	}
-
 	p.actions = steps
 	return p.withCaveat("check zookeeper.connect, the network and the login; a broker registers again without a restart")
 }
 
-func reconnect(ids []int32) Plan {
-	return repairNetwork("restore the connection from "+model.NameBrokers(ids)+" to ZooKeeper", ids...)
+// reconnectOrStart splits a step that starts brokers in two: one reconnects the zombies among them,
+// and one starts the others, if there are any.
+func (rp *remedyPlanner) reconnectOrStart(step action) Plan {
+	dead := slices.DeleteFunc(slices.Clone(step.brokers), rp.isZombie)
+	zombies := model.Without(step.brokers, dead)
+	suffix := step.addition // such as " and wait until it is up"
+
+	description := fmt.Sprintf("restore the connection from %s to ZooKeeper", model.NameBrokers(zombies))
+	reconnect := repairNetwork(description, zombies...).withTextAppended("%s", suffix)
+	if len(dead) == 0 {
+		return reconnect
+	}
+	return sequence(reconnect, start(dead...).withTextAppended("%s", suffix))
 }
 
-// stopUnreconnected returns the plan for a zombie whose connection can't be restored soon. Its clients then
-// find the leaders that have replaced it.
+// stopUnreconnected returns a plan that stops f's zombie, so that its clients find the leaders that have
+// replaced it. It is shown after the plan that restores the connection, to which its condition refers.
 func (rp *remedyPlanner) stopUnreconnected(f *finding.Finding) []Plan {
 	if len(rp.view.Live()) == 0 || len(f.Partitions) == 0 {
-		return nil
+		return nil // there is no broker to take over, or nothing to take over
 	}
-	return []Plan{stop(*f.Broker).withCondition("if that will take a while").withLowerRank().
-		withCaveat("for partitions that now have another leader, it will discard the acks=1 writes it has accepted since then")}
+
+	plan := stop(*f.Broker).
+		withCondition("if that will take a while").
+		withLowerRank().
+		withCaveat("for partitions that now have another leader, it will discard the acks=1 writes it has accepted since then")
+	return []Plan{plan}
 }
 
-// endProcesses returns steps that end the processes that p can't start beside: those of hung brokers, and
-// of zombies that it replaces with empty ones. The steps must run before p.
-func (rp *remedyPlanner) endProcesses(p Plan) (steps Plan) {
-	replaced := p.Brokers(finding.ActionStartEmpty)
+// endProcesses returns the steps to run before p if p starts a broker whose old process is in the way.
+// That is the case for a hung broker, and for a zombie that p replaces with an empty broker.
+func (rp *remedyPlanner) endProcesses(p Plan) Plan {
+	startedEmpty := p.Brokers(finding.ActionStartEmpty)
+
+	var steps Plan
 	for _, id := range p.Brokers(finding.ActionStart, finding.ActionStartEmpty) {
 		switch {
 		case rp.isHung(id):
 			steps = sequence(steps, kill(id).withTextAppended(" if its process is still running"))
-		case rp.isZombie(id) && slices.Contains(replaced, id):
+		case rp.isZombie(id) && slices.Contains(startedEmpty, id):
 			steps = sequence(steps, stop(id))
 		}
 	}
 	return steps
 }
 
-// checkNoneIsRunning returns a step to run before p if p starts brokers that may only have lost ZooKeeper.
+// checkNoneIsRunning returns the step to run before p if p starts brokers that may be zombies.
+// Otherwise it returns an empty plan.
 func (rp *remedyPlanner) checkNoneIsRunning(p Plan) Plan {
-	isUnknown := func(id int32) bool {
+	// A plan that applies only if a disk is lost already presumes that its broker is dead.
+	isLostDisk := func(c finding.Condition) bool { return c.Fact == finding.FactDiskLost }
+	if slices.ContainsFunc(p.facts, isLostDisk) {
+		return Plan{}
+	}
+
+	mayBeZombie := func(id int32) bool {
 		return !rp.view.IsLiveOrShuttingDown(id) && rp.condition(id) == state.BrokerUnknown
 	}
-	isLostDisk := func(c finding.Condition) bool { return c.Fact == finding.FactDiskLost }
-
-	assumesLostDisk := slices.ContainsFunc(p.facts, isLostDisk)
-	if assumesLostDisk || !slices.ContainsFunc(p.Brokers(finding.ActionStart), isUnknown) {
+	if !slices.ContainsFunc(p.Brokers(finding.ActionStart), mayBeZombie) {
 		return Plan{}
 	}
 
@@ -83,14 +102,15 @@ func (rp *remedyPlanner) checkNoneIsRunning(p Plan) Plan {
 		withCaveat("running brokers may be serving clients, so restore their connection to ZooKeeper and don't restart them")
 }
 
-// reclaimForeignBrokers returns steps that stop brokers that have joined another cluster and correct their
-// zookeeper.connect. The steps cover only the brokers that p starts, and must run before p.
+// reclaimForeignBrokers returns the steps to run before p if p starts foreign brokers. They stop each
+// one and correct its zookeeper.connect.
 func (rp *remedyPlanner) reclaimForeignBrokers(p Plan) Plan {
 	var steps Plan
 	for _, id := range p.Brokers(finding.ActionStart, finding.ActionStartEmpty) {
-		if rp.runsElsewhere(id) != "" {
-			steps = sequence(steps, stop(id), manualStep("point broker %d's zookeeper.connect at this cluster", id)).
+		if isForeign := rp.runsElsewhere(id) != ""; isForeign {
+			reconfigure := manualStep("point broker %d's zookeeper.connect at this cluster", id).
 				withCaveat("it will keep exiting while any meta.properties in its log.dirs has the other cluster's id")
+			steps = sequence(steps, stop(id), reconfigure)
 		}
 	}
 	return steps
