@@ -1,35 +1,62 @@
 package rules
 
 import (
+	"fmt"
+
 	"kstate/model/finding"
 	"kstate/model/znode"
 )
 
-// This file has the remedies for topics that can't be deleted, created or read.
+// This file has the remedies for topics that can't be read, deleted or created.
 
-// openMarkers returns a plan that repairs the ACL on /admin/delete_topics, which holds the deletion markers.
-func (rp *remedyPlanner) openMarkers() Plan {
-	topics := znode.TopicsPath
-	markers := znode.DeleteTopicsPath
-	return sequence(
-		showACL("read the ACL on "+topics, topics),
-		rp.setACL("give "+markers+" the same ACL as "+topics, markers, markers),
-		moveController().withTextAppended(" if a deletion is waiting"),
-	)
-}
-
-// fixTooFewBrokers returns the plans for an internal topic that can't be created because its replication
-// factor exceeds the number of live brokers.
-func (rp *remedyPlanner) fixTooFewBrokers(f *finding.Finding) []Plan {
-	// If the finding has a cause, the cluster has enough brokers and that cause is the thing to fix.
-	if f.Because != "" {
-		return nil
+// repairTopic returns a plan in which the operator rewrites a topic znode that can't be decoded.
+func (rp *remedyPlanner) repairTopic(topic string) Plan {
+	if rp.hasMalformedID(topic) {
+		return rp.restoreTopicID(topic)
 	}
 
-	live := rp.view.Live()
-	factorSetting := internalTopics[f.Topic].factorSetting
-	lowerFactor := manualStartStep(live, "set %s=%d in server.properties and restart the brokers", factorSetting, len(live))
-	return []Plan{manualStartStep(nil, "start more brokers"), lowerFactor.withLowerRank()}
+	path := znode.TopicPath(topic)
+	description := fmt.Sprintf("write %s again with each partition's replicas "+
+		"and the topic_id from each replica's partition.metadata file, if there is one", path)
+	return rp.write(description, path, nil) // the operator supplies the data
+}
+
+// restoreTopicID returns a plan that writes the topic's original ID back to its znode, because
+// brokers won't serve the topic under any other ID.
+func (rp *remedyPlanner) restoreTopicID(topic string) Plan {
+	path := znode.TopicPath(topic)
+	description := fmt.Sprintf(
+		"write %s again with its topic_id, which brokers keep in each replica's partition.metadata file", path)
+	return rp.write(description, path, nil) // the operator supplies the data
+}
+
+// hasMalformedID reports whether it is the topic_id field that makes a topic's znode unreadable.
+func (rp *remedyPlanner) hasMalformedID(topic string) bool {
+	znodeErr, found := rp.znodes.ZnodeError(znode.TopicPath(topic))
+	return found && znodeErr.Field == "topic_id"
+}
+
+// unreadableTopic returns the reason why a topic's znode can't be read, or "" if it can be read or
+// there is no such topic.
+func (rp *remedyPlanner) unreadableTopic(name string) string {
+	if t := rp.view.Topic(name); t != nil {
+		return t.Unreadable
+	}
+	return ""
+}
+
+// openMarkers returns a plan that repairs the ACL on /admin/delete_topics, under which topics are
+// marked for deletion.
+func (rp *remedyPlanner) openMarkers() Plan {
+	const (
+		locked  = znode.DeleteTopicsPath
+		example = znode.TopicsPath
+	)
+	showExample := showACL("read the ACL on "+example, example)
+
+	// The znode whose ACL is set is the locked one itself, not an ancestor.
+	copyACL := rp.setACL(fmt.Sprintf("give %s the same ACL as %s", locked, example), locked, locked)
+	return sequence(showExample, copyACL, moveController().withTextAppended(" if a deletion is waiting"))
 }
 
 // cancelDeletions is a Proposer that cancels the deletion of each finding's topic. It proposes nothing
@@ -44,38 +71,18 @@ func cancelDeletions(rp *remedyPlanner, findings []*finding.Finding) (proposals 
 	return proposals
 }
 
-// unreadableTopic returns the reason why a topic's znode can't be read, or "" if it can be read or
-// there is no such topic.
-func (rp *remedyPlanner) unreadableTopic(name string) string {
-	if t := rp.view.Topic(name); t != nil {
-		return t.Unreadable
-	}
-	return ""
-}
-
-func (rp *remedyPlanner) hasMalformedID(topic string) bool {
-	bad, _ := rp.znodes.ZnodeError(znode.TopicPath(topic))
-	return bad.Field == "topic_id"
-}
-
-// idOnDisk tells the operator where to find a topic's original ID.
-const idOnDisk = "each replica's partition.metadata file"
-
-// restoreTopicID returns a plan that writes the topic's original ID back to its znode, because
-// brokers won't serve the topic under any other ID.
-func (rp *remedyPlanner) restoreTopicID(topic string) Plan {
-	path := znode.TopicPath(topic)
-	return rp.write("write "+path+" again with its topic_id, which brokers keep in "+idOnDisk, path, nil)
-}
-
-// repairTopic returns a plan in which the operator rewrites a topic znode that can't be decoded.
-func (rp *remedyPlanner) repairTopic(topic string) Plan {
-	if rp.hasMalformedID(topic) {
-		return rp.restoreTopicID(topic)
+// fixTooFewBrokers returns the plans for an internal topic that can't be created because its replication
+// factor exceeds the number of live brokers.
+func (rp *remedyPlanner) fixTooFewBrokers(f *finding.Finding) []Plan {
+	// If another finding is the cause, the cluster has enough brokers and that finding is the one to fix.
+	if f.Because != "" {
+		return nil
 	}
 
-	path := znode.TopicPath(topic)
-	words := "write " + path + " again with each partition's replicas and the topic_id from " + idOnDisk +
-		", if there is one"
-	return rp.write(words, path, nil)
+	addBrokers := manualStartStep(nil, "start more brokers") // the operator chooses their IDs
+
+	live := rp.view.Live()
+	setting := internalTopics[f.Topic].factorSetting // such as offsets.topic.replication.factor
+	lowerFactor := manualStartStep(live, "set %s=%d in server.properties and restart the brokers", setting, len(live))
+	return []Plan{addBrokers, lowerFactor.withLowerRank()}
 }
