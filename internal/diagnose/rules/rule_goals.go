@@ -5,20 +5,25 @@ import (
 	"kstate/model/finding"
 )
 
-// A Rule.IsFixed tells whether a simulated remedy has resolved a finding. These goals serve several rules.
+// This file has the Rule.IsFixed functions that several rules share. Each is given a finding and the
+// cluster after a simulated remedy, and reports whether the remedy has resolved the finding.
 
-// whenOnline returns a Rule.IsFixed that requires the finding's partition to be online after a
-// simulated remedy. If also is non-nil, it must return true as well.
-func whenOnline(
-	also func(after *knownCluster, tp model.TopicPartition, p *model.Partition) bool,
-) func(*knownCluster, *finding.Finding) bool {
+// A fixedPartitionTest reports whether an online partition is in the state that a remedy should reach.
+type fixedPartitionTest func(after *knownCluster, tp model.TopicPartition, p *model.Partition) bool
+
+// whenOnline returns a Rule.IsFixed that requires the finding's partition to be online and to pass
+// extraTest, which may be nil.
+func whenOnline(extraTest fixedPartitionTest) func(*knownCluster, *finding.Finding) bool {
 	return func(after *knownCluster, f *finding.Finding) bool {
 		tp := partitionOf(f)
 		p := after.view.Partition(tp)
-		if p == nil || p.Assignment == nil || p.Leadership == nil || p.State != model.OnlinePartition {
+		if p == nil || p.Assignment == nil {
+			return false // the partition is gone, which is no fix
+		}
+		if p.Leadership == nil || p.State != model.OnlinePartition {
 			return false
 		}
-		return also == nil || also(after, tp, p)
+		return extraTest == nil || extraTest(after, tp, p)
 	}
 }
 

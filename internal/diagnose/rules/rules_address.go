@@ -11,6 +11,7 @@ import (
 // AddressNotRoutable is the kind of finding about the address that a broker advertises.
 const AddressNotRoutable Kind = "address-not-routable"
 
+// addressRules report brokers that advertise a local address, one that works only on their own machine.
 var addressRules = []Rule{addressNotRoutableRule}
 
 var addressNotRoutableRule = Rule{
@@ -22,25 +23,62 @@ var addressNotRoutableRule = Rule{
 	Needs:        state.LiveBrokers | state.Registrations,
 	CheckCluster: findAddressNotRoutable,
 	RootCauseID:  kindAndBrokerAsRoot,
-	DatedBy:      func(_ *knownCluster, f *finding.Finding) []string { return []string{znode.BrokerIDPath(*f.Broker)} },
+	DatedBy:      datedByBrokerRegistration,
 	Explain:      explainAddressNotRoutable,
-	Remedies:     []Proposer{onePlanPerFinding(func(_ *remedyPlanner, f *finding.Finding) Plan { return correctAddress(*f.Broker) })},
+	Remedies:     []Proposer{onePlanPerFinding(fixAddressNotRoutable)},
 }
 
+// findAddressNotRoutable reports each broker with a local address, as in
+//
+//	broker 2 advertises localhost:9092, which no other machine can reach
 func findAddressNotRoutable(pass *checkPass) {
 	addresses := pass.localAddresses()
 	for _, id := range sortedKeys(addresses) {
 		address := addresses[id]
-		f := pass.reportf(finding.Finding{Broker: &id, Endpoint: addressOf(address.Endpoint)}, "%s", address)
+		pass.report(finding.Finding{
+			Severity: pass.localAddressSeverity(id, address),
+			Text:     address.String(),
+			Broker:   &id,
+			Endpoint: addressOf(address.Endpoint),
+		})
+	}
+}
 
-		switch {
-		case !address.interBroker:
-			// The controller and the followers use another listener, so only clients are affected.
-			f.Severity = finding.SeverityWarning
-		case pass.seemsReachable(id):
-			f.Severity = finding.SeverityInfo
+func (pass *checkPass) localAddressSeverity(id int32, address localAddress) finding.Severity {
+	switch {
+	case !address.interBroker:
+		// The controller and the followers use another listener, so only clients are affected.
+		return finding.SeverityWarning
+	case pass.isFullyInSync(id) && !pass.mayHoldUpDeletion(id):
+		// The broker seems reachable anyway, as happens when all brokers share a machine.
+		return finding.SeverityInfo
+	default:
+		return finding.SeverityError
+	}
+}
+
+// isFullyInSync reports whether a broker shares an ISR with another broker and has no lagging replica.
+func (pass *checkPass) isFullyInSync(id int32) bool {
+	replication := pass.replication()
+	return replication.synced[id] && replication.behind[id] == 0
+}
+
+// mayHoldUpDeletion reports whether a topic's deletion may be waiting for the controller to reach the broker.
+func (pass *checkPass) mayHoldUpDeletion(id int32) bool {
+	if pass.hearsController(id) {
+		return false
+	}
+	for topic := range pass.view.TopicsToBeDeleted.All() {
+		if slices.Contains(pass.topicHosts(topic), id) {
+			return true
 		}
 	}
+	return false
+}
+
+// datedByBrokerRegistration is a Rule.DatedBy for findings that depend only on their broker's registration.
+func datedByBrokerRegistration(_ *knownCluster, f *finding.Finding) []string {
+	return []string{znode.BrokerIDPath(*f.Broker)}
 }
 
 func explainAddressNotRoutable(e *explanationBuilder, f *finding.Finding, cause *finding.Cause) {
@@ -50,25 +88,16 @@ func explainAddressNotRoutable(e *explanationBuilder, f *finding.Finding, cause 
 	cause.Blocking = f.Severity == finding.SeverityError
 }
 
-// IsLocalHost reports whether host is a loopback, wildcard or link-local address. See
-// state.IsLocalHost.
-func IsLocalHost(host string) bool { return state.IsLocalHost(host) }
-
-// seemsReachable reports whether a broker seems reachable despite advertising a local-only address,
-// as happens when all brokers share a machine. Its replicas must be in sync, and no deletion may be
-// waiting for the controller to reach it.
-func (pass *checkPass) seemsReachable(id int32) bool {
-	for topic := range pass.view.TopicsToBeDeleted.All() {
-		if !pass.hearsController(id) && slices.Contains(pass.topicHosts(topic), id) {
-			return false
-		}
-	}
-
-	replication := pass.replication()
-	return replication.synced[id] && replication.behind[id] == 0
+func fixAddressNotRoutable(_ *remedyPlanner, f *finding.Finding) Plan {
+	return correctAddress(*f.Broker)
 }
 
+// correctAddress returns the remedy for a broker that advertises a local address.
 func correctAddress(id int32) Plan {
 	return manualStartStep([]int32{id},
 		"set broker %d's advertised.listeners to an address that other machines can reach, then restart it", id)
 }
+
+// IsLocalHost reports whether host is a loopback, wildcard or link-local address. See
+// state.IsLocalHost.
+func IsLocalHost(host string) bool { return state.IsLocalHost(host) }
