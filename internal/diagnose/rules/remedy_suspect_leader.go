@@ -10,42 +10,68 @@ import (
 // If several followers lag behind one leader and behind no other, they are unlikely to have failed
 // independently. The plans in this file therefore ask the operator to examine the leader first.
 
-// leaderFaults lists the usual reasons why a leader loses all its followers.
-const leaderFaults = "a damaged log, slow disks, long GC pauses, or a listener that its followers cannot use"
-
-// suspectLeader returns a plan to examine tp's leader if it is the likely cause of unexplained follower lag.
-// A leader is suspected only if it is alone in the ISR and one of the following is true:
-//   - findIsolatedLeaders reports it.
-//   - tp has several lagging followers, each of which is in sync for some other partition.
+// suspectLeader returns a plan to examine tp's leader if it is the likely cause of its followers' lag.
+// Otherwise it returns nil.
 func (rp *remedyPlanner) suspectLeader(tp model.TopicPartition, p *model.Partition) []Plan {
-	if len(p.ISR()) > 1 {
+	if !rp.leaderLikelyCausesLag(tp, p) {
 		return nil
 	}
-	lagging := rp.laggards(tp, p)
+	return []Plan{sequence(
+		examineLeader(p.Leader()),
+		waitStep("fix what you find and let its followers catch up"),
+	)}
+}
+
+// examineLeaderOfFollower is like suspectLeader, for the first partition on which the follower is lagging.
+func (rp *remedyPlanner) examineLeaderOfFollower(follower int32) []Plan {
+	lagging := rp.workloadOf(follower).lagging
 	if len(lagging) == 0 {
 		return nil
 	}
-
-	inSyncNowhere := func(id int32) bool { return !rp.replication().synced[id] }
-	followersWorkElsewhere := len(lagging) > 1 && !slices.ContainsFunc(lagging, inSyncNowhere)
-	suspected := followersWorkElsewhere || rp.isolatedLeaders()[p.Leader()]
-	if !suspected {
-		return nil
-	}
-	return []Plan{sequence(examineLeader(p.Leader()), waitStep("fix what you find and let its followers catch up"))}
+	tp := lagging[0]
+	return rp.suspectLeader(tp, rp.view.Partition(tp))
 }
 
-// suspectLeaderOf calls suspectLeader for the first partition on which the given follower is lagging.
-func (rp *remedyPlanner) suspectLeaderOf(follower int32) []Plan {
-	if lagging := rp.workloadOf(follower).lagging; len(lagging) > 0 {
-		return rp.suspectLeader(lagging[0], rp.view.Partition(lagging[0]))
+// leaderLikelyCausesLag reports whether tp's leader is the best explanation for followers that lag
+// for no other known reason.
+func (rp *remedyPlanner) leaderLikelyCausesLag(tp model.TopicPartition, p *model.Partition) bool {
+	if len(p.ISR()) > 1 {
+		return false // some follower keeps up with the leader
 	}
-	return nil
+	followers := rp.laggards(tp, p)
+	if len(followers) == 0 {
+		return false
+	}
+
+	if len(followers) > 1 && rp.allInSyncSomewhere(followers) {
+		return true
+	}
+	// A leader is isolated if, over all its partitions, several followers lag behind it and no other.
+	return rp.isolatedLeaders()[p.Leader()]
 }
 
-// suspectLeadersLog returns a plan that examines the leader's log if a partition has several
-// followers and all of them are stalled. A leader sends records without validating them, so only
-// the followers log errors about corruption.
+// allInSyncSomewhere reports whether each of the brokers shares some ISR with another broker.
+func (rp *remedyPlanner) allInSyncSomewhere(brokers []int32) bool {
+	for _, id := range brokers {
+		if !rp.replication().synced[id] {
+			return false
+		}
+	}
+	return true
+}
+
+// examineLeader returns a step that searches server.log for the usual reasons why a leader loses all
+// its followers.
+func examineLeader(id int32) Plan {
+	description := fmt.Sprintf("examine the leader, broker %d, since all the lagging followers fetch from it. "+
+		"Its server.log may show a damaged log, slow disks, long GC pauses, or a listener that its followers cannot use",
+		id)
+	return readLogs(description, serverLog)
+}
+
+// suspectLeadersLog is for a stall, a group of replicas that stay out of sync for the same reason. If
+// one of its partitions has several followers and all of them are stalled, it returns a plan to examine
+// the leader's log. Otherwise it returns nil.
 func (rp *remedyPlanner) suspectLeadersLog(stall *replicationStall) []Plan {
 	for _, tp := range stall.partitions {
 		followers := model.Without(rp.view.Assignment(tp).Replicas, []int32{stall.leader})
@@ -54,19 +80,15 @@ func (rp *remedyPlanner) suspectLeadersLog(stall *replicationStall) []Plan {
 			continue
 		}
 
-		words := fmt.Sprintf("examine the leader, broker %d. "+
+		// A leader sends records without validating them, so only the followers log errors about corruption.
+		description := fmt.Sprintf("examine the leader, broker %d. "+
 			"No follower can replicate its log for %s, which may be damaged or have a different topic id. "+
 			"The error is in broker %d's server.log",
 			stall.leader, tp, followers[0])
-		fix := manualStep("fix the cause, and keep the followers' logs until then")
-		return []Plan{sequence(readLogs(words, serverLog), fix)}
+		return []Plan{sequence(
+			readLogs(description, serverLog),
+			manualStep("fix the cause, and keep the followers' logs until then"),
+		)}
 	}
 	return nil
-}
-
-// examineLeader returns a step that searches the leader's server.log for the leaderFaults.
-func examineLeader(id int32) Plan {
-	words := fmt.Sprintf("examine the leader, broker %d, since all the lagging followers fetch from it. "+
-		"Its server.log may show %s", id, leaderFaults)
-	return readLogs(words, serverLog)
 }
