@@ -47,7 +47,7 @@ func TestCauseShowsEveryRemedyAndItsSimulatedFixesInJSON(t *testing.T) {
 	wantJSON(t, Cause{}, otherFields+`"resumes":[],"fix":null}`)
 
 	wantJSON(t, Cause{Remedies: []Remedy{countedRemedy, simulatedRemedy}},
-		otherFields+`"resumes":["restart","start \u003cid\u003e"],"fix":[{"tested":true,"do":"start <id>"}]}`)
+		otherFields+`"resumes":["restart","start <id>"],"fix":[{"tested":true,"do":"start <id>"}]}`)
 }
 
 // The dashboard applies a remedy only if it is still on offer, and may have simulated it anew meanwhile.
