@@ -20,22 +20,34 @@ var deleteTopicsNotWritableRule = Rule{
 	Description: "the brokers have no permission to create or remove requests below `/admin/delete_topics` " +
 		"(a warning if ZooKeeper does not show their identity)",
 	CheckCluster: findDeleteTopicsNotWritable,
-	Explain: func(e *explanationBuilder, _ *finding.Finding, cause *finding.Cause) {
-		*cause = e.markerAccessCauses()[0]
-	},
-	Remedies: []Proposer{onePlanPerFinding(func(rp *remedyPlanner, _ *finding.Finding) Plan {
-		return rp.openMarkers()
-	})},
+	Explain:      explainDeleteTopicsNotWritable,
+	Remedies:     []Proposer{onePlanPerFinding(fixDeleteTopicsNotWritable)},
 }
 
+// findDeleteTopicsNotWritable reports an ACL that locks the brokers out, as in:
+//
+//	the brokers have no permission to write to /admin/delete_topics, so they cannot request a topic deletion
 func findDeleteTopicsNotWritable(pass *checkPass) {
-	denial, certain := pass.markerAccess()
-	if denial == "" {
+	problem, certain := pass.markerAccess()
+	if problem == "" {
 		return
 	}
 
-	f := pass.reportf(aboutZnode(znode.DeleteTopicsPath), "%s", denial)
+	f := aboutZnode(znode.DeleteTopicsPath)
+	f.Text = problem
 	if !certain {
+		// The brokers may authenticate as one of the identities that the ACL admits.
 		f.Severity = finding.SeverityWarning
 	}
+	pass.report(f)
+}
+
+func explainDeleteTopicsNotWritable(e *explanationBuilder, _ *finding.Finding, cause *finding.Cause) {
+	// Whenever the check has reported a problem, there is exactly one cause.
+	*cause = e.markerAccessCauses()[0]
+}
+
+// fixDeleteTopicsNotWritable proposes giving /admin/delete_topics the same ACL as /brokers/topics.
+func fixDeleteTopicsNotWritable(rp *remedyPlanner, _ *finding.Finding) Plan {
+	return rp.openMarkers()
 }
