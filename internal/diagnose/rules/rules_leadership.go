@@ -1,13 +1,16 @@
 package rules
 
 import (
+	"fmt"
+
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 	"kstate/model/finding"
 )
 
-// PreferredReplicasUneven is the kind of finding about which brokers are first in the lists of replicas.
+// PreferredReplicasUneven is the kind of finding for a cluster in which some brokers are the
+// preferred replica, the first in the list, for far more partitions than others.
 const PreferredReplicasUneven Kind = finding.PreferredReplicasUneven
 
 var leadershipRules = []Rule{preferredReplicasUnevenRule}
@@ -20,26 +23,36 @@ var preferredReplicasUnevenRule = Rule{
 		"so elections can't balance the leaders; reordering the replicas can",
 	CheckCluster: findPreferredReplicasUneven,
 	Remedies:     []Proposer{perFinding((*remedyPlanner).evenOutLeaders)},
-	IsFixed: func(after *knownCluster, _ *finding.Finding) bool {
-		return !after.skew().Reordering
-	},
+	IsFixed:      func(after *knownCluster, _ *finding.Finding) bool { return !after.needsReplicaReordering() },
 }
 
-// findPreferredReplicasUneven reports an uneven spread of preferred replicas, but only if another
-// order of the same replicas would improve it.
+// findPreferredReplicasUneven reports a finding such as:
+//
+//	the preferred replicas are unevenly spread: broker 1 is preferred for 40 partitions and broker 3 for 0;
+//	this looks like a drain of broker 3
 func findPreferredReplicasUneven(pass *checkPass) {
-	if !pass.skew().Reordering {
+	if !pass.needsReplicaReordering() {
 		return
 	}
+	pass.report(finding.Finding{
+		Headline: "the preferred replicas are unevenly spread",
+		Text: fmt.Sprintf("the preferred replicas are unevenly spread: %s; %s",
+			pass.skewText(), unevenPreferredReplicasHint(pass.view)),
+	})
+}
 
-	// The imbalance may be deliberate, if an operator has moved the leaders off some brokers.
-	hint := "only reordering will help (kstate elect balance)"
-	if draining := leaders.LookPartlyDrained(pass.view); draining != nil {
-		hint = "this looks like an unfinished drain of " + model.NameBrokers(draining)
-	} else if drained := leaders.LookDrained(pass.view); drained != nil {
-		hint = "this looks like a drain of " + model.NameBrokers(drained)
+// needsReplicaReordering reports whether the preferred replicas are unevenly spread, and another
+// order of the same replicas would improve that.
+func (c *knownCluster) needsReplicaReordering() bool { return c.skew().Reordering }
+
+// unevenPreferredReplicasHint says how to correct the imbalance, unless it looks deliberate: an operator
+// may have drained some brokers, that is, moved the leaders off them.
+func unevenPreferredReplicasHint(v *model.View) string {
+	if draining := leaders.LookPartlyDrained(v); draining != nil {
+		return "this looks like an unfinished drain of " + model.NameBrokers(draining)
 	}
-
-	f := pass.reportf(finding.Finding{}, "the preferred replicas are unevenly spread")
-	appendDetails(f, ": %s; %s", pass.skewText(), hint)
+	if drained := leaders.LookDrained(v); drained != nil {
+		return "this looks like a drain of " + model.NameBrokers(drained)
+	}
+	return "only reordering will help (kstate elect balance)"
 }
