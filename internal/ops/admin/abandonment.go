@@ -7,49 +7,46 @@ import (
 	"kstate/model"
 )
 
-// An Abandonment tracks an attempt to cancel one or more changes by withdrawing their requests from
-// ZooKeeper. It is pending until Settle records whether ZooKeeper has confirmed the withdrawal. It
-// also implements error, so that it can be given as the reason for stopping a batch run.
+// An Abandonment is the operator's attempt to cancel changes that are under way, by withdrawing their
+// requests from ZooKeeper. It is pending until Settle records whether ZooKeeper has confirmed that.
+//
+// It implements error so that it can be the cause with which a batch run's context is cancelled.
 type Abandonment struct {
 	once      sync.Once
-	settled   chan struct{}
-	confirmed bool // set before settled is closed
+	settled   chan struct{} // closed by Settle
+	confirmed bool          // valid once settled is closed
 }
 
-// Abandon notifies the dashboard's operations that the requests in w are about to be withdrawn. It
-// must be called before the withdrawal. The caller must then call Settle on the result, because the
-// affected operations wait for it. If stopsBatches is set, Abandon also stops any running batches.
+// Abandon notifies the dashboard's operations that the requests in w are about to be withdrawn. If
+// stopsBatches is set, it also stops any running batches.
+//
+// Call Abandon before the withdrawal, and Settle after it: the affected operations wait until then.
 func (a *Administrator) Abandon(w model.Withdrawal, stopsBatches bool) *Abandonment {
 	attempt := &Abandonment{settled: make(chan struct{})}
 	if run := a.dashboard.lastRun.Load(); run != nil && stopsBatches {
 		run.stop(attempt)
 	}
 
-	var reassignedTopics []string
-	for _, r := range w.Reassignments {
-		reassignedTopics = append(reassignedTopics, r.Topic)
-	}
 	for key := range a.dashboard.unfinished.Range {
-		op := key.(*Operation)
-		withdrawnTopics := reassignedTopics
-		if isDeletion := op.plan.Erases; isDeletion {
-			withdrawnTopics = w.Deletions
-		}
-		if slices.ContainsFunc(op.plan.Topics, func(topic string) bool { return slices.Contains(withdrawnTopics, topic) }) {
+		if op := key.(*Operation); op.plan.isAffectedByWithdrawal(w) {
 			op.abandonment.Store(attempt)
 		}
 	}
 	return attempt
 }
 
-// ElectsUncleanly reports whether a batch run is in progress and includes an unclean election.
-func (a *Administrator) ElectsUncleanly() bool {
-	run := a.dashboard.lastRun.Load()
-	return run != nil && run.unclean && !run.isOver()
-}
+// isAffectedByWithdrawal reports whether w withdraws the request for any of the plan's topics.
+func (p *Plan) isAffectedByWithdrawal(w model.Withdrawal) bool {
+	if deletesTopics := p.Erases; deletesTopics {
+		return slices.ContainsFunc(w.Deletions, func(topic string) bool { return slices.Contains(p.Topics, topic) })
+	}
 
-func (*Abandonment) Error() string {
-	return "stopped, but kstate can't tell whether the request was withdrawn"
+	for _, r := range w.Reassignments {
+		if slices.Contains(p.Topics, r.Topic) {
+			return true
+		}
+	}
+	return false
 }
 
 // Settle records whether ZooKeeper confirmed the withdrawal. Calls after the first have no effect.
@@ -82,4 +79,9 @@ func (x *Abandonment) progress() *Progress {
 	default:
 		return &Progress{State: "withdrawing", Text: "ZooKeeper has not confirmed this yet"}
 	}
+}
+
+// Error describes an attempt that ZooKeeper has not confirmed.
+func (*Abandonment) Error() string {
+	return "stopped, but kstate can't tell whether the request was withdrawn"
 }

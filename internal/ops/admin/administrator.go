@@ -17,89 +17,103 @@ import (
 	"kstate/zkwatch"
 )
 
-// An Administrator plans changes to a cluster. It implements observe.Administrator for the
-// dashboard in admin and control mode.
+// An Administrator plans changes to a cluster, and holds the connections through which they are made.
+//
+// It implements observe.Administrator for two modes of the dashboard: admin mode, in which a broker
+// is the controller, and control mode, in which kstate itself is.
 type Administrator struct {
 	Ctx     context.Context
-	Conn    *zkwatch.Conn // nil if planning from a saved snapshot, in which case nothing can be written
 	Planner *Planner
 	Audit   *Audit // opened by Operation.Run if nil
 
-	// The routes for requests to the controller. Without either, changes are written to ZooKeeper,
-	// except for those that no znode can request (see fallback_client.go).
-	Brokers *client.Client // sends requests to the controller; may be nil
-	Engine  Engine         // replaces Brokers in control mode; otherwise nil
+	// Planner reads either a live cluster or a snapshot. With a snapshot, nothing can be written.
+	Conn  *zkwatch.Conn   // nil if planning from a snapshot
+	Saved *state.Snapshot // used if Conn is nil
 
-	Probe    *probe.Prober // queries the brokers during planning; may be nil
-	ProbeOff func() bool   // reports whether the operator has turned off broker queries; may be nil
-	// ProbeOnlyReads reports whether Probe has borrowed a broker's login without being asked to. kstate
-	// then changes nothing with it. It may be nil.
+	// The routes for requests to the controller. Without Brokers or Engine, changes are written to
+	// ZooKeeper, and those that no znode can request go through fallback.
+	Brokers  *client.Client                // may be nil
+	Engine   Engine                        // kstate's own controller, which replaces Brokers; nil outside control mode
+	fallback atomic.Pointer[client.Client] // created on demand by connectFallback
+
+	// Held is set while the operator has paused the Engine, or runs it in slow motion.
+	Held atomic.Bool
+
+	// Probe queries the brokers during planning, and checks new leaders during a change. It may be nil.
+	Probe *probe.Prober
+	// ProbeOff reports whether the operator has turned off these queries. It may be nil.
+	ProbeOff func() bool
+	// ProbeOnlyReads reports whether Probe logs in with a broker's own credentials, although the
+	// operator hasn't asked for that. kstate then changes nothing with them. It may be nil.
 	ProbeOnlyReads func() bool
-
-	Saved *state.Snapshot // the snapshot that Planner reads if Conn is nil
-	Held  atomic.Bool     // the Engine is paused or in slow motion
-
-	stages          *progress.Task // planning progress (see CountStages); may be nil
-	checkerOverride leaderChecker  // replaces Probe during a change; nil except in tests
-
-	dashboard dashboardState
-	fallback  atomic.Pointer[client.Client] // created on demand by connectFallback
+	// checkerOverride checks new leaders instead of Probe. It is nil except in tests.
+	checkerOverride leaderChecker
 
 	// reconnectTimeout is how long a write whose response was lost waits for a reconnection. The
 	// dashboard leaves it at 0, meaning no limit, so that an outcome doesn't stay unknown once it
 	// can be read.
 	reconnectTimeout time.Duration
-	writing          sync.RWMutex // read-locked by each write until its outcome is in the audit log
+	// writing is read-locked by each write until its outcome is in the audit log, so Lock waits
+	// for all the writes in progress.
+	writing sync.RWMutex
+
+	stages    *progress.Task // shows how far planning has got (see CountStages); may be nil
+	dashboard dashboardState
 }
 
 // dashboardState holds what an Administrator remembers between the dashboard's commands.
 type dashboardState struct {
 	unfinished sync.Map                           // set of the *Operation values that are written but unfinished
 	lastRun    atomic.Pointer[backgroundRun]      // the most recent batch run
-	savedOrder atomic.Pointer[command.SavedOrder] // the latest saved replica order, from a batch run or FollowOrders
+	savedOrder atomic.Pointer[command.SavedOrder] // the latest replica order that the operator can restore
 }
 
 // Connect connects to the cluster's ZooKeeper and sets a.Conn and a.Planner. If dryRun is set, the
 // connection is read-only.
-func (a *Administrator) Connect(opt zkwatch.Options, s Settings, dryRun bool) (err error) {
-	opt.SetACL, _ = s.Broker.Switch(config.SetACL)
+func (a *Administrator) Connect(opt zkwatch.Options, settings Settings, dryRun bool) (err error) {
+	opt.SetACL, _ = settings.Broker.Switch(config.SetACL)
 	if !dryRun {
-		opt.Gate = zkwatch.Admin()
+		opt.Gate = zkwatch.Admin() // without a gate, the connection allows no writes
 	}
 	a.Conn, err = source.Connect(a.Ctx, opt)
 	if err != nil {
 		return err
 	}
 
-	s.Identity = a.Conn.Identity() != ""
-	if s.Identity {
-		s.KnownAs = a.Conn.WhoAmI(a.Ctx)
+	isAuthenticated := a.Conn.Identity() != ""
+	settings.Identity = isAuthenticated
+	if isAuthenticated {
+		settings.KnownAs = a.Conn.WhoAmI(a.Ctx)
 	}
 	a.Planner = &Planner{
 		Source:      a.Conn,
 		Name:        a.Conn.Address().String(),
-		Settings:    s,
+		Settings:    settings,
 		Pace:        leaders.Pace{Pause: leaders.DefaultPause},
-		canAbandon:  a.Engine != nil,
+		canAbandon:  a.Engine != nil, // only kstate's own controller can stop a change partway
 		progressCtx: a.Ctx,
 	}
 	return nil
 }
 
-// Close stops any batch run, waits for its current batch, and then closes the connections and the audit log.
+// Close stops any batch run, waits for its current batch, and then closes the connections and the
+// audit log.
 func (a *Administrator) Close() {
-	if a.StopBatches() {
-		<-a.dashboard.lastRun.Load().over
+	if wasRunning := a.StopBatches(); wasRunning {
+		<-a.dashboard.lastRun.Load().done
 	}
+
+	// The audit log gets a final entry for every change, even an unfinished one.
 	for key := range a.dashboard.unfinished.Range {
 		op := key.(*Operation)
-		_ = a.recordEnd(op.Plan(), op.endAtExit()) // it is too late to show a failure
+		_ = a.recordEnd(op.Plan(), op.statusAtExit()) // it is too late to show a failure
 	}
+
 	if a.Conn != nil {
 		a.Conn.Close()
 	}
 
-	// Writes in progress still have to record their outcomes.
+	// Keep the audit log open until the writes in progress have recorded their outcomes.
 	a.writing.Lock()
 	defer a.writing.Unlock()
 	if a.Audit != nil {
@@ -110,14 +124,16 @@ func (a *Administrator) Close() {
 	}
 }
 
-// endAtExit returns the audit log's final entry for a change that is unfinished when kstate exits.
-func (c *Operation) endAtExit() string {
-	attempt := c.abandonment.Load()
-	if attempt == nil {
+// statusAtExit describes, for the audit log, a change that is unfinished when kstate exits.
+func (c *Operation) statusAtExit() string {
+	abandonment := c.abandonment.Load()
+	if abandonment == nil {
 		return "kstate was stopped before the change finished; the request remains in effect"
 	}
-	if p := attempt.progress(); p != nil {
+
+	// The operator has tried to withdraw the request. If that has failed, there is no progress.
+	if p := abandonment.progress(); p != nil {
 		return p.summary()
 	}
-	return "unknown: " + attempt.Error()
+	return "unknown: " + abandonment.Error()
 }

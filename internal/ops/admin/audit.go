@@ -13,24 +13,27 @@ import (
 	"kstate/internal/util/spool"
 	"kstate/internal/util/text"
 	"kstate/internal/util/userfile"
-	"kstate/model"
 	"kstate/model/command"
 )
 
-// An Audit is a log file of writes to clusters, with one JSON object per line. Each write is recorded before
-// and after it is sent, and the first record is synced to disk before the write goes out.
+// An Audit is a log file of writes to clusters, with one JSON object per line. A change is recorded
+// in up to three stages:
+//
+//   - "intent": what is about to be sent. This record is synced to disk before the write goes out.
+//   - "outcome": whether the write succeeded.
+//   - "end": how the change turned out, once kstate has stopped following it.
 type Audit struct {
-	file  *userfile.Log
-	spool *spool.Spool
-	by    string // user@host
+	file   *userfile.Log
+	spool  *spool.Spool // queues the lines, so that a blocked file can't block a caller for ever
+	author string       // user@host
 
-	// failed, if set, makes the methods asynchronous and receives their errors (see InBackground).
-	failed func(error)
+	// onAsyncError is set only by InBackground. It receives the errors that the methods don't wait for.
+	onAsyncError func(error)
 }
 
 const (
 	auditTimeout    = 10 * time.Second // a write that takes longer counts as failed
-	auditSpoolBytes = 16 << 20
+	auditSpoolBytes = 16 << 20         // the capacity of the queue
 )
 
 // OpenAudit opens the audit log at path, creating the file and its directory if needed. An empty
@@ -61,42 +64,11 @@ func OpenAudit(path string) (*Audit, error) {
 		return f.Sync()
 	}
 	queue := spool.New(spool.Options{Write: writeAndSync, MaxBytes: auditSpoolBytes})
-	return &Audit{file: f, spool: queue, by: whoami()}, nil
+	return &Audit{file: f, spool: queue, author: userAtHost()}, nil
 }
 
-// InBackground returns a non-blocking view of the same log for callers that must not wait, such as
-// the controller. Its methods queue their record and return nil. If a record can't be written,
-// failed is called on another goroutine.
-func (a *Audit) InBackground(failed func(error)) *Audit {
-	background := *a
-	background.failed = failed
-	return &background
-}
-
-// CheckAudit returns an error if OpenAudit would fail for path, as far as that can be determined
-// without creating anything.
-func CheckAudit(path string) error {
-	// Opening and closing a pipe would make its reader stop.
-	if userfile.IsSpecial(path) {
-		return nil
-	}
-
-	f, err := os.OpenFile(path, os.O_APPEND|os.O_WRONLY, 0)
-	if errors.Is(err, os.ErrNotExist) {
-		err = userfile.CheckCreatable(path)
-	} else if err == nil {
-		err = f.Close()
-	}
-
-	// A missing directory is no problem, because OpenAudit creates it.
-	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		return fmt.Errorf("audit log %s: %w", path, err)
-	}
-	return nil
-}
-
-// whoami returns the current user and host as user@host.
-func whoami() string {
+// userAtHost returns the current user and host as user@host.
+func userAtHost() string {
 	name := "unknown"
 	if u, err := user.Current(); err == nil {
 		name = u.Username
@@ -108,60 +80,45 @@ func whoami() string {
 	return name + "@" + host
 }
 
+// CheckAudit returns an error if OpenAudit would fail for path, as far as that can be determined
+// without creating anything.
+func CheckAudit(path string) error {
+	// Opening and closing a pipe would make its reader stop.
+	if userfile.IsSpecial(path) {
+		return nil
+	}
+
+	f, err := os.OpenFile(path, os.O_APPEND|os.O_WRONLY, 0)
+	switch {
+	case err == nil:
+		err = f.Close()
+	case errors.Is(err, os.ErrNotExist):
+		err = userfile.CheckCreatable(path)
+	}
+
+	// A missing directory is no problem, because OpenAudit creates it.
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return fmt.Errorf("audit log %s: %w", path, err)
+	}
+	return nil
+}
+
+// InBackground returns a non-blocking view of the same log for callers that must not wait, such as
+// the controller. Its methods queue their record and return nil. If a record can't be written,
+// onError is called on another goroutine.
+func (a *Audit) InBackground(onError func(error)) *Audit {
+	background := *a
+	background.onAsyncError = onError
+	return &background
+}
+
 // Close flushes any queued records and closes the file. It gives up on the flush if the file stays blocked.
 func (a *Audit) Close() error { return errors.Join(a.spool.Flush(auditTimeout), a.file.Close()) }
 
-// An auditRecord is one line of the audit log.
-type auditRecord struct {
-	At        string        `json:"at"`
-	Stage     string        `json:"stage"` // "intent", "outcome" or "end"
-	By        string        `json:"by"`
-	Process   int           `json:"process"`
-	Plan      uint64        `json:"plan"` // links the records for one plan within a process
-	What      string        `json:"what"`
-	Source    string        `json:"source"`
-	ClusterID string        `json:"cluster_id"`
-	Session   string        `json:"session,omitempty"` // the ZooKeeper session ID
-	Writes    []WriteRecord `json:"writes,omitempty"`
-	Request   []string      `json:"request,omitempty"`
-	Expect    []string      `json:"expect,omitempty"` // has the old leaders and replicas, for undoing the change
-	Outcome   string        `json:"outcome,omitempty"`
-}
-
-// A WriteRecord is the JSON form of a planned write, with secrets masked.
-type WriteRecord struct {
-	Op      string  `json:"op"`
-	Path    string  `json:"path"`
-	Version *int32  `json:"version"` // the expected znode version; null if the znode must not exist
-	Old     *string `json:"old"`
-	New     *string `json:"new"`
-	ACL     string  `json:"acl,omitempty"`
-}
-
-// RecordOf converts a planned write to a WriteRecord.
-func RecordOf(w *command.PlannedWrite) WriteRecord {
-	r := WriteRecord{Op: w.Op.Kind.String(), Path: w.Op.Path, ACL: w.ACL}
-	if w.Op.Kind != model.OpCreate {
-		r.Version = &w.Op.Version
-		r.Old = command.MaskedPayload(w.Op.Path, w.Before.Data)
-	}
-	if w.Op.Kind == model.OpCreate || w.Op.Kind == model.OpSet {
-		r.New = command.MaskedPayload(w.Op.Path, w.Op.Data)
-	}
-	return r
-}
-
-// Intent records the writes or request that p is about to send.
+// Intent records the writes or request that p is about to send in the given ZooKeeper session.
 func (a *Audit) Intent(p *command.Plan, session int64) error {
-	r := a.record(p, "intent", session)
-	for i := range p.Writes {
-		w := RecordOf(&p.Writes[i])
-		w.ACL = "" // the log omits ACLs
-		if p.Writes[i].Op.Kind == model.OpCheck {
-			w.Old = nil // a version check replaces no data
-		}
-		r.Writes = append(r.Writes, w)
-	}
+	r := a.newRecord(p, "intent", session)
+	r.Writes = auditedWrites(p)
 	r.Request = p.Request
 	r.Expect = p.ExpectedLines()
 
@@ -176,24 +133,24 @@ func (a *Audit) Intent(p *command.Plan, session int64) error {
 
 // Outcome records whether p was written successfully.
 func (a *Audit) Outcome(p *command.Plan, session int64, message string) error {
-	r := a.record(p, "outcome", session)
+	r := a.newRecord(p, "outcome", session)
 	r.Outcome = message
 	return a.write(r)
 }
 
 // End records the final result of the change that p made.
 func (a *Audit) End(p *command.Plan, session int64, message string) error {
-	r := a.record(p, "end", session)
+	r := a.newRecord(p, "end", session)
 	r.Outcome = message
 	return a.write(r)
 }
 
-// record returns a record with the fields that all stages share. A session of 0 is left out.
-func (a *Audit) record(p *command.Plan, stage string, session int64) *auditRecord {
+// newRecord returns a record with the fields that all stages share. A session of 0 is left out.
+func (a *Audit) newRecord(p *command.Plan, stage string, session int64) *auditRecord {
 	r := &auditRecord{
 		At:        time.Now().UTC().Format("2006-01-02T15:04:05.000Z"),
 		Stage:     stage,
-		By:        a.by,
+		By:        a.author,
 		Process:   os.Getpid(),
 		Plan:      p.Number,
 		What:      p.What,
@@ -214,23 +171,23 @@ func (a *Audit) write(r *auditRecord) error {
 		return fmt.Errorf("audit log: %w", err)
 	}
 
-	batch, queueErr := a.spool.Add(append(text.PrintableJSON(line), '\n'))
+	pending, queueErr := a.spool.Add(append(text.PrintableJSON(line), '\n'))
 	awaitSync := func() error {
 		if queueErr != nil {
 			return fmt.Errorf("audit log: %w", queueErr)
 		}
-		if err := batch.Wait(auditTimeout); err != nil {
+		if err := pending.Wait(auditTimeout); err != nil {
 			return fmt.Errorf("audit log: %w", err)
 		}
 		return nil
 	}
-	if a.failed == nil {
+
+	if inBackground := a.onAsyncError != nil; !inBackground {
 		return awaitSync()
 	}
-
 	go func() {
 		if err := awaitSync(); err != nil {
-			a.failed(err)
+			a.onAsyncError(err)
 		}
 	}()
 	return nil

@@ -2,162 +2,129 @@ package admin
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"sync"
 	"time"
 
-	"kstate/internal/ops/order"
 	"kstate/model"
 	"kstate/model/command"
 )
 
-// A backgroundRun tracks a batch run that the dashboard started. The run has its own goroutine, so
+// A backgroundRun tracks a batchRun that the dashboard started. The run has its own goroutine, so
 // that the dashboard stays responsive and can poll or stop it.
 type backgroundRun struct {
-	stop    context.CancelCauseFunc // the cause is an *Abandonment or nil
+	stop    context.CancelCauseFunc // the cause is an *Abandonment if the request is being withdrawn, else nil
 	unclean bool                    // the run includes an unclean election
 
-	over chan struct{} // closed when the run has ended
-	err  error         // valid once over is closed
+	done chan struct{} // closed when the run has ended
+	err  error         // valid once done is closed
 
-	mu   sync.Mutex
-	last Progress // guarded by mu
+	mu       sync.Mutex
+	progress Progress // the latest update; guarded by mu
 }
 
 // startBatches starts the plan's batches in the background. It returns as soon as the first step
-// has been written, or the run has ended without one.
+// has been written, or the run has ended without one. The string is a message for the operator.
 func (c *Operation) startBatches() (string, error) {
-	a := c.admin
-	ctx, stop := context.WithCancelCause(a.Ctx)
-	b := &backgroundRun{stop: stop, unclean: c.plan.Leaders.LosesRecords(), over: make(chan struct{})}
+	ctx, stop := context.WithCancelCause(c.admin.Ctx)
+	bg := &backgroundRun{stop: stop, unclean: c.plan.Leaders.LosesRecords(), done: make(chan struct{})}
 	firstWrite := make(chan struct{})
-	run := c.newRun(ctx, RunOptions{
-		Timeout: a.dashboardStepTimeout(),
+	runner := c.newRun(ctx, RunOptions{
+		Timeout: c.admin.dashboardStepTimeout(),
 		Wrote:   func() { close(firstWrite) },
-		Report:  b.setProgress,
+		Report:  bg.setProgress,
 	})
-	b.last = Progress{State: "running", Text: awaitingControllerText, Batches: run.rollout.Progress()}
-	c.background = b
-	a.dashboard.lastRun.Store(b)
+	bg.progress = Progress{State: "running", Text: awaitingControllerText, Batches: runner.rollout.Progress()}
+	c.background = bg
+	c.admin.dashboard.lastRun.Store(bg)
 
 	go func() {
 		defer stop(nil)
-		defer close(b.over)
-		_, b.err = run.run()
+		defer close(bg.done)
+		_, bg.err = runner.run()
 	}()
+
 	select {
 	case <-firstWrite:
-	case <-b.over:
-		if !run.wrote && b.err != nil {
-			return "", b.err
+	case <-bg.done:
+		// An error after the first write is left for poll to report.
+		if !runner.wrote && bg.err != nil {
+			return "", bg.err
 		}
 	}
 
-	// The run has saved the previous replica order, so the dashboard can offer to restore it.
-	if election := &c.plan.election; election.orderFile != nil {
-		a.dashboard.savedOrder.Store(&command.SavedOrder{
-			What:       election.previousOrder.What,
-			File:       election.orderFile.Path,
-			Partitions: election.previousOrder.Partitions,
-			Earlier:    a.SavedOrder(),
-		})
-	}
+	c.admin.offerOrderSavedBy(c.plan)
 	return "requested", nil
 }
 
 func (b *backgroundRun) setProgress(p Progress) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.last = p
+	b.progress = p
 }
 
 func (b *backgroundRun) lastProgress() Progress {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.last
+	return b.progress
 }
 
 func (b *backgroundRun) isOver() bool {
 	select {
-	case <-b.over:
+	case <-b.done:
 		return true
 	default:
 		return false
 	}
 }
 
-// poll implements Operation.Poll for a batch run.
+// poll implements Operation.Poll for a batch run. The line shows the run's progress or, once it has
+// failed, its error.
 func (b *backgroundRun) poll(now time.Time) (state string, line command.PlanLine, done bool) {
 	done = b.isOver() // checked first, so that a finished run shows its final progress
 	last := b.lastProgress()
-
-	line = command.PlanLine{At: now.UnixMilli(), Level: model.Info, Text: last.summary()}
-	if done && b.err != nil {
-		line.Level = model.Warn
-		line.Text = b.err.Error()
-		if last.GiveBack != nil {
-			line.Text += ". To give the leadership back: " + strings.Join(last.GiveBack, "; ")
-		}
+	if failed := done && b.err != nil; !failed {
+		return last.State, command.PlanLine{At: now.UnixMilli(), Level: model.Info, Text: last.summary()}, done
 	}
-	return last.State, line, done
+
+	message := b.err.Error()
+	if commands := last.GiveBack; commands != nil {
+		message = fmt.Sprintf("%s. To give the leadership back: %s", message, strings.Join(commands, "; "))
+	}
+	return last.State, command.PlanLine{At: now.UnixMilli(), Level: model.Warn, Text: message}, done
 }
 
-// Batches implements observe.Administrator.
+// Batches returns the progress of the dashboard's most recent batch run, or nil if there has been none.
 func (a *Administrator) Batches() *command.BatchProgress {
-	b := a.dashboard.lastRun.Load()
-	if b == nil {
+	run := a.dashboard.lastRun.Load()
+	if run == nil {
 		return nil
 	}
 
-	_, line, done := b.poll(time.Now())
-	p := *b.lastProgress().Batches
-	p.Over = done
+	_, line, done := run.poll(time.Now())
+	progress := *run.lastProgress().Batches // a copy, because other callers share the original
+	progress.Over = done
 	if done {
-		p.Result = line.Text
-		p.Level = line.Level
+		progress.Result = line.Text
+		progress.Level = line.Level
 	}
-	return &p
+	return &progress
 }
 
-// StopBatches implements observe.Administrator.
+// StopBatches tells the batch run in progress to stop after its current batch, and reports whether
+// there is such a run. It doesn't wait for the run to end.
 func (a *Administrator) StopBatches() bool {
-	b := a.dashboard.lastRun.Load()
-	if b == nil || b.isOver() {
+	run := a.dashboard.lastRun.Load()
+	if run == nil || run.isOver() {
 		return false
 	}
-	b.stop(nil)
+	run.stop(nil)
 	return true
 }
 
-// SavedOrder implements observe.Administrator.
-func (a *Administrator) SavedOrder() *command.SavedOrder { return a.dashboard.savedOrder.Load() }
-
-// orderPeriod is how often the dashboard polls for a replica order saved by another kstate process.
-const orderPeriod = 3 * time.Second
-
-// FollowOrders keeps SavedOrder up to date, so that the dashboard can offer to restore the newest saved
-// replica order. It polls in the background for files saved by any kstate process until a.Ctx is done.
-func (a *Administrator) FollowOrders() {
-	clusterID := a.Planner.newDraftAllowingKRaft("", "").plan.ClusterID // the draft serves only to read the ID
-	newest := order.NewestVersion(clusterID)
-	a.dashboard.savedOrder.Store(order.Newest(clusterID))
-	go a.pollOrders(clusterID, newest)
-}
-
-// pollOrders updates SavedOrder whenever the cluster's newest order file is no longer the loaded one.
-// That is also how the dashboard learns that a run has finished, whichever process started it.
-func (a *Administrator) pollOrders(clusterID string, loaded order.Version) {
-	tick := time.Tick(orderPeriod)
-	for {
-		select {
-		case <-a.Ctx.Done():
-			return
-		case <-tick:
-		}
-
-		if newest := order.NewestVersion(clusterID); newest != loaded {
-			loaded = newest
-			a.dashboard.savedOrder.Store(order.Newest(clusterID))
-		}
-	}
+// ElectsUncleanly reports whether a batch run is in progress and includes an unclean election.
+func (a *Administrator) ElectsUncleanly() bool {
+	run := a.dashboard.lastRun.Load()
+	return run != nil && run.unclean && !run.isOver()
 }
