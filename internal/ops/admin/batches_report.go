@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/diagnose/leaders"
@@ -14,239 +15,191 @@ import (
 	"kstate/model/finding"
 )
 
-// This file builds the final report of a batchRun, which is its field final. Each batch adds the
-// outcomes of its elections. When the run is over, conclude adds the state, the result and the text.
+// This file builds the final report of a batchRun. Its texts embed the rollout's summary, such as
+// "3 of 4 partitions elected; not t-1: broker 2 is down".
 
-// conclude completes r.final, given the error of runBatches, and returns the error for the operator.
-func (r *batchRun) conclude(runErr error) error {
-	end := &r.final
-	end.State = "partly"
-	end.Result = Partly
-	end.Text = r.rollout.Text()
-	end.Missed = r.rollout.Misses()
-	end.Pending = r.rollout.Pending()
-	end.Batches = r.rollout.Progress()
-	end.Batches.Over = true
-	end.GiveBack = r.giveBackCommands()
-
-	// The proofs have run out of order.
-	slices.SortFunc(end.Pending, model.TopicPartition.Compare)
-	slices.SortFunc(end.Leads, func(a, b ElectionOutcome) int { return a.Compare(b.TopicPartition) })
-
-	if abandonment, ok := errors.AsType[*Abandonment](context.Cause(r.stopCtx)); ok {
-		return r.concludeAbandoned(abandonment)
-	}
-	if runErr != nil && !errors.Is(runErr, errNotFollowed) {
-		return r.concludeStopped(runErr)
-	}
-
-	followed := runErr == nil
-	return r.concludeWritten(followed)
+// A runEnding says how a batchRun has ended.
+type runEnding struct {
+	state  string // for Progress.State
+	result Result
+	text   string
+	err    error // for the caller of the run; nil if it has succeeded
 }
 
-// concludeWritten is the rest of conclude for a run that has written every step. It says whether that
-// has achieved the goal. If followed is false, kstate hasn't waited for the last step.
-func (r *batchRun) concludeWritten(followed bool) error {
-	end := &r.final
-	unserved := unservedIn(end.Leads)
-	if unserved != nil {
-		end.Text = r.rollout.Text(unserved.partitions...)
+// failedRunEnding returns the ending of a run that has not reached its goal. The text is also its error.
+func failedRunEnding(state, text string) runEnding {
+	return runEnding{state: state, result: Partly, text: text, err: errors.New(text)}
+}
+
+// conclude returns the run's final report and the error for the operator, given the error of runBatches.
+func (r *batchRun) conclude(runErr error) (*Progress, error) {
+	// The batches aren't in partition order, because they begin with one partition for each new leader.
+	pending := r.rollout.Pending()
+	slices.SortFunc(pending, model.TopicPartition.Compare)
+	slices.SortFunc(r.final.elections, func(a, b ElectionOutcome) int { return a.Compare(b.TopicPartition) })
+
+	counts := r.rollout.Progress()
+	counts.Over = true
+
+	ending := r.ending(runErr)
+	return &Progress{
+		State:    ending.state,
+		Text:     ending.text,
+		Result:   ending.result,
+		Leads:    r.final.elections,
+		Denied:   r.final.Denied,
+		Missed:   r.rollout.Misses(),
+		Pending:  pending,
+		Batches:  counts,
+		GiveBack: r.giveBackCommands(),
+	}, ending.err
+}
+
+func (r *batchRun) ending(runErr error) runEnding {
+	if abandonment, ok := errors.AsType[*Abandonment](context.Cause(r.stopCtx)); ok {
+		return r.endAbandoned(abandonment)
 	}
-	if !followed {
-		if end.Batches.Batch == 0 { // no batch has finished
-			end.Text = notFollowedText
-		} else {
-			end.Text += "; the rest is " + notFollowedText
+
+	switch {
+	case runErr == nil:
+		return r.endCompleted()
+	case errors.Is(runErr, errNotFollowed):
+		return r.endWithoutWaiting()
+	case errors.Is(runErr, errUnfinished):
+		return r.endUnfinished(runErr)
+	default:
+		return r.endStopped(runErr)
+	}
+}
+
+// endAbandoned ends a run whose request the operator is withdrawing. It waits until the result of the
+// withdrawal is known.
+func (r *batchRun) endAbandoned(abandonment *Abandonment) runEnding {
+	if confirmed := abandonment.await(); !confirmed {
+		text := fmt.Sprintf("%v; %s", abandonment, r.rollout.Text())
+		return runEnding{state: "partly", result: Partly, text: text, err: source.Unknown(errors.New(text))}
+	}
+
+	text := r.rollout.Abandoned()
+	return runEnding{state: "abandoned", result: Refused, text: text, err: errors.New(text)}
+}
+
+// endCompleted ends a run that has finished all its batches. If it has reached its goal, the file with
+// the previous replica order is marked as finished.
+func (r *batchRun) endCompleted() runEnding {
+	shortfall := leaders.Shortfall(r.plan.Leaders) // why the plan itself falls short of the goal, or ""
+	takeoverErr := unservedIn(r.final.elections)
+
+	var text string
+	if takeoverErr == nil {
+		text = joinReportClauses(r.rollout.Text(), shortfall, r.unconfirmedLeadersClause())
+	} else {
+		summary := joinReportClauses(r.rollout.Text(takeoverErr.partitions...), shortfall)
+		text = takeoverErr.explain("The run ended with " + summary)
+	}
+
+	if len(r.rollout.Misses()) > 0 || shortfall != "" {
+		if changedNothing := r.rollout.Done() == 0 && takeoverErr == nil; changedNothing {
+			return failedRunEnding("refused", text)
 		}
+		return failedRunEnding("partly", text)
+	}
+
+	var err error
+	if file := r.plan.election.orderFile; file != nil {
+		err = file.Finish()
+	}
+	return runEnding{state: "done", result: Done, text: text, err: err}
+}
+
+// endWithoutWaiting ends a run with a timeout of 0, which has written its last step but doesn't wait
+// for it. The new leaders of any earlier batches have not failed to take over, or it would have stopped.
+func (r *batchRun) endWithoutWaiting() runEnding {
+	summary := notFollowedText
+	if finishedBatches := r.rollout.Progress().Batch; finishedBatches > 0 {
+		summary = fmt.Sprintf("%s; the rest is %s", r.rollout.Text(), notFollowedText)
 	}
 	shortfall := leaders.Shortfall(r.plan.Leaders)
-	if shortfall != "" {
-		end.Text += "; " + shortfall
-	}
-	if unserved != nil {
-		end.Text = unserved.explain("The run ended with " + end.Text)
-	} else if len(r.unproven) > 0 {
-		end.Text += "; kstate went on although it could not confirm that " +
-			model.NameBrokers(r.unproven) + " took over"
-	}
+	text := joinReportClauses(summary, shortfall, r.unconfirmedLeadersClause())
 
-	if len(end.Missed) > 0 || shortfall != "" {
-		achievedNothing := followed && r.rollout.Done() == 0 && unserved == nil
-		if achievedNothing {
-			end.State = "refused"
-		}
-		return errors.New(end.Text)
+	if len(r.rollout.Misses()) > 0 || shortfall != "" {
+		return failedRunEnding("partly", text)
 	}
-	if !followed {
-		end.State = "requested"
-		end.Result = Open
-		return nil
-	}
-	end.State = "done"
-	end.Result = Done
-	if file := r.plan.election.orderFile; file != nil {
-		return file.Finish()
-	}
-	return nil
+	return runEnding{state: "requested", result: Open, text: text}
 }
 
-// concludeAbandoned is the rest of conclude for a run whose request is being withdrawn. It waits
-// until the result of the withdrawal is known.
-func (r *batchRun) concludeAbandoned(abandonment *Abandonment) error {
-	end := &r.final
-	if confirmed := abandonment.await(); !confirmed {
-		end.Text = fmt.Sprintf("%v; %s", abandonment, end.Text)
-		return source.Unknown(errors.New(end.Text))
-	}
+// endUnfinished ends a run that has given up waiting for a step, which the controller may still finish.
+func (r *batchRun) endUnfinished(runErr error) runEnding {
+	text := fmt.Sprintf("%v; %s", runErr, r.rollout.Text())
 
-	end.State = "abandoned"
-	end.Result = Refused
-	end.Text = r.rollout.Abandoned()
-	return errors.New(end.Text)
+	var err error
+	if r.stopCtx.Err() != nil {
+		err = fmt.Errorf("written, but kstate was stopped before it finished: %s", text)
+	} else {
+		err = fmt.Errorf("written, but not finished within %v: %s", r.stepTimeout(), text)
+	}
+	return runEnding{state: "running", result: Open, text: text, err: source.Unknown(err)}
 }
 
-// concludeStopped is the rest of conclude for a run that has ended early.
-func (r *batchRun) concludeStopped(runErr error) error {
-	end := &r.final
-	if errors.Is(runErr, errUnfinished) {
-		end.State = "running"
-		end.Result = Open
-		end.Text = fmt.Sprintf("%v; %s", runErr, end.Text)
-		if r.stopCtx.Err() != nil {
-			return source.Unknown(fmt.Errorf("written, but kstate was stopped before it finished: %s", end.Text))
-		}
-		return source.Unknown(fmt.Errorf("written, but not finished within %v: %s", r.stepTimeout(), end.Text))
-	}
-
-	end.State = "stopped"
+// endStopped ends a run that the operator or an error has cut short.
+func (r *batchRun) endStopped(runErr error) runEnding {
 	if errors.Is(runErr, errInterrupted) {
-		end.Text = r.rollout.Interrupted()
-		return errors.New(end.Text)
+		return failedRunEnding("stopped", r.rollout.Interrupted())
 	}
 
-	if unserved, ok := errors.AsType[*unservedError](runErr); ok {
-		end.Text = unserved.explain(fmt.Sprintf("The run stopped after %d of %d batches, with %s",
-			end.Batches.Batch, end.Batches.Of, r.rollout.Text(unserved.partitions...)))
-		return errors.New(end.Text)
+	if takeoverErr, ok := errors.AsType[*unservedError](runErr); ok {
+		counts := r.rollout.Progress()
+		howFar := fmt.Sprintf("The run stopped after %d of %d batches, with %s",
+			counts.Batch, counts.Of, r.rollout.Text(takeoverErr.partitions...))
+		return failedRunEnding("stopped", takeoverErr.explain(howFar))
 	}
 
-	end.Text = r.rollout.Stopped(runErr.Error())
-	if _, isUnknown := errors.AsType[*source.UnknownError](runErr); isUnknown {
-		end.Result = Open
-		return source.Unknown(errors.New(end.Text))
+	text := r.rollout.Stopped(runErr.Error())
+	if _, outcomeIsUnknown := errors.AsType[*source.UnknownError](runErr); outcomeIsUnknown {
+		return runEnding{state: "stopped", result: Open, text: text, err: source.Unknown(errors.New(text))}
 	}
-	return errors.New(end.Text)
+	return failedRunEnding("stopped", text)
 }
 
-// recordOutcomes adds the outcomes of the batch's elections to r.final. It asks the new leaders whether
-// they lead, and drops a partition from the batch if its leader refuses or doesn't respond.
-func (r *batchRun) recordOutcomes(v *model.View) {
-	const noElection model.Strategy = 0
-	var outcomes []ElectionOutcome
-	timeout := leadTimeout
-	for _, change := range r.rollout.Batch() {
-		if change.Election != noElection {
-			outcomes = append(outcomes, r.outcomeOf(v, &change))
-		}
-		if change.Reorders() {
-			timeout += reorderDelay
-		}
+// unconfirmedLeadersClause names the new leaders that got more partitions although kstate could not
+// confirm their first. It returns "" if there are none.
+func (r *batchRun) unconfirmedLeadersClause() string {
+	if len(r.final.unconfirmedLeaders) == 0 {
+		return ""
 	}
-
-	r.admin.verifyLeaders(r.workCtx, r.planner.brokerResponses(), outcomes, timeout)
-	for _, o := range outcomes {
-		if o.Error == notServing || o.Error == notAnswering {
-			r.rollout.Drop(o.TopicPartition, o.Why)
-		}
-	}
-	r.final.Leads = append(r.final.Leads, outcomes...)
-	r.recordUnproven(outcomes)
+	return fmt.Sprintf("kstate went on although it could not confirm that %s took over",
+		model.NameBrokers(r.final.unconfirmedLeaders))
 }
 
-// recordUnproven keeps r.unproven up to date with the current batch's outcomes. If the brokers weren't queried, the
-// plan has already said that nothing is confirmed.
-func (r *batchRun) recordUnproven(outcomes []ElectionOutcome) {
-	verified := map[model.TopicPartition]bool{}
-	for _, o := range outcomes {
-		verified[o.TopicPartition] = o.Verified
-	}
-
-	isProof := r.rollout.Progress().Batch < r.batches.proofs
-	for _, change := range r.rollout.Batch() {
-		switch {
-		case verified[change.TopicPartition]:
-			r.unproven = model.Without(r.unproven, []int32{change.Leader})
-		case isProof && r.planner.queried != nil:
-			r.unproven = append(r.unproven, change.Leader)
-		}
-	}
+// joinReportClauses joins the clauses that aren't empty with semicolons.
+func joinReportClauses(clauses ...string) string {
+	return strings.Join(slices.DeleteFunc(clauses, func(clause string) bool { return clause == "" }), "; ")
 }
 
-// giveBackCommands returns the value of Progress.GiveBack. It leaves out the partitions that had no leader before.
+// giveBackCommands returns a command for each new leader that has failed to take over, which moves those
+// partitions away from it again. It leaves out unclean elections and partitions that had no leader before.
 func (r *batchRun) giveBackCommands() (commands []string) {
-	isUnserved := map[model.TopicPartition]bool{}
-	for _, o := range r.final.Leads {
-		isUnserved[o.TopicPartition] = o.Error == notServing || o.Error == notAnswering
+	takeoverFailed := map[model.TopicPartition]bool{}
+	for _, o := range r.final.elections {
+		takeoverFailed[o.TopicPartition] = o.leaderFailedToTakeOver()
 	}
 
-	byLeader := map[int32][]command.LeaderChange{}
+	byNewLeader := map[int32][]command.LeaderChange{}
 	for _, change := range slices.Concat(r.batches.list...) {
-		if isUnserved[change.TopicPartition] && change.OldLeader != model.NoLeader && !change.Unclean {
-			byLeader[change.Leader] = append(byLeader[change.Leader], change)
+		canGiveBack := change.OldLeader != model.NoLeader && !change.Unclean
+		if takeoverFailed[change.TopicPartition] && canGiveBack {
+			byNewLeader[change.Leader] = append(byNewLeader[change.Leader], change)
 		}
 	}
 
-	for _, id := range slices.Sorted(maps.Keys(byLeader)) {
-		if len(byLeader[id]) > 1 {
+	for _, id := range slices.Sorted(maps.Keys(byNewLeader)) {
+		if len(byNewLeader[id]) > 1 {
 			commands = append(commands, fmt.Sprintf("kstate elect drain --broker %d", id))
 			continue
 		}
-		change := byLeader[id][0]
+		change := byNewLeader[id][0]
 		commands = append(commands, fmt.Sprintf("kstate elect run --leader %d --topic %s --partition %d",
 			change.OldLeader, finding.QuoteTopic(change.Topic), change.Partition))
 	}
 	return commands
-}
-
-// changedSincePlan is the ElectionOutcome.Error of a partition that was left out of its batch.
-const changedSincePlan = "CHANGED_SINCE_PLAN"
-
-// outcomeOf returns the result of a partition's election. The znodes decide whether it succeeded,
-// because a controller whose metadata cache is late responds with REQUEST_TIMED_OUT even though it
-// has elected a leader.
-func (r *batchRun) outcomeOf(v *model.View, change *command.LeaderChange) ElectionOutcome {
-	tp := change.TopicPartition
-	o := ElectionOutcome{TopicPartition: tp, Leader: model.NoLeader, ISR: []int32{}}
-	if l := v.Leadership(tp); l != nil {
-		o.Leader = l.Leader
-		o.ISR = l.ISR
-	}
-	if why := r.rollout.Dropped(tp); why != "" {
-		o.Error = changedSincePlan
-		o.Why = why
-		return o
-	}
-
-	responseError := r.electionResults[tp].Error
-	whyMissed := leaders.Missed(v, change)
-	if whyMissed == "" {
-		if responseError == model.ErrRequestTimedOut {
-			o.Why = "according to the state znode; the controller did not respond in time"
-		}
-		return o
-	}
-
-	// Use the controller's error if there is one. Otherwise use the error that a request would have got.
-	o.Why = whyMissed
-	switch {
-	case responseError != model.ErrNone:
-		o.Error = responseError.String()
-	case len(v.Assignment(tp).Replicas) == 0:
-		o.Error = model.ErrUnknownTopicOrPartition.String()
-	case change.Election == model.PreferredStrategy:
-		o.Error = model.ErrPreferredLeaderNotAvailable.String()
-	default:
-		o.Error = model.ErrEligibleLeadersNotAvailable.String()
-	}
-	return o
 }

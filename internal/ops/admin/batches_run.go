@@ -18,16 +18,11 @@ const (
 	batchTimeout = time.Minute
 	// stopGrace is how long the current batch may still take once the operator has asked to stop.
 	stopGrace = 30 * time.Second
-
-	// A cluster of up to smallCluster partitions is read in full after each batch. In a larger one,
-	// full reads are spaced out so that they take only 1/fullReadShare of the time.
-	smallCluster  = 5000
-	fullReadShare = 10
 )
 
-// A batchRun executes a plan's batches, one after another. Between two batches, it pauses and checks
-// that the cluster's health hasn't degraded. The steps within a batch are in batches_step.go,
-// and the final report is in batches_report.go.
+// A batchRun executes a plan's batches of replica reorders and elections, one after another. Between
+// two batches, it pauses and checks that the cluster's health hasn't degraded. Each write or request
+// within a batch is a step (see batches_step.go).
 //
 // If the operator stops the run, it tries to finish the current batch first, so that no partition
 // is left with a new replica order but without its election.
@@ -42,31 +37,28 @@ type batchRun struct {
 	workCtx context.Context // cancelled when kstate stops waiting for the current batch
 
 	// The progress so far.
-	rollout         *leaders.Rollout                              // tracks the current batch and each partition's result
+	rollout         *leaders.Rollout                              // the current batch and each partition's result
 	wrote           bool                                          // at least one step has been written or sent
-	electionResults map[model.TopicPartition]model.ElectionResult // the controller's responses for the current batch, if any
-	unproven        []int32                                       // the new leaders whose proof was inconclusive
-	final           Progress                                      // the report at the end of the run
+	electionResults map[model.TopicPartition]model.ElectionResult // the controller's responses in this batch, if any
+	final           batchRunResults
 
 	health healthCheck
 }
 
-// healthCheck holds the state of the check that runs between two batches.
-type healthCheck struct {
-	baseline     *model.View // the result of readWatched before the first batch
-	nextFullRead time.Time   // when to read the whole cluster again
-}
-
 // These errors tell conclude why a run has ended early.
 var (
-	errUnfinished  = errors.New("the controller has not finished") // kstate has stopped waiting for a step
-	errNotFollowed = errors.New("not followed")                    // the last step is written, and the timeout is 0
-	errInterrupted = errors.New("interrupted")                     // the operator has stopped the run between two batches
+	// errUnfinished means that kstate has given up waiting for a step.
+	errUnfinished = errors.New("the controller has not finished")
+	// errNotFollowed means that the last step is written, and kstate doesn't wait because the timeout is 0.
+	errNotFollowed = errors.New("not followed")
+	// errInterrupted means that the operator has stopped the run between two batches.
+	errInterrupted = errors.New("interrupted")
 )
 
+// newRun returns a run of the operation's batches. Cancelling stopCtx stops it after the current batch.
 func (c *Operation) newRun(stopCtx context.Context, opt RunOptions) *batchRun {
 	rollout := leaders.NewRollout(c.plan.What, c.plan.batches.list)
-	rollout.OnlyElects = c.plan.Leaders == nil
+	rollout.OnlyElects = c.plan.Leaders == nil // a plain election, as opposed to a balance, drain or reorder
 
 	shared := c.admin.Planner
 	return &batchRun{
@@ -80,21 +72,19 @@ func (c *Operation) newRun(stopCtx context.Context, opt RunOptions) *batchRun {
 	}
 }
 
-// run executes the batches. Its results are those of Operation.Run.
+// run executes the batches and returns the final report. The report is nil if the run failed before
+// it wrote anything, or if it has succeeded so far but doesn't wait for its last step.
 func (r *batchRun) run() (*Progress, error) {
+	// Save the replica order first, so that the operator can restore it.
 	if err := r.plan.saveOrder(); err != nil {
 		return nil, err
 	}
 
-	// workCtx ends a grace period after stopCtx. A single batch without reorders needs no grace,
-	// because nothing follows its first write.
-	grace := stopGrace
-	if len(r.batches.list) == 1 && !leaders.Reorders(r.batches.list[0]) {
-		grace = 0
-	}
-	workCtx, giveUp := context.WithCancel(context.WithoutCancel(r.stopCtx))
-	defer giveUp()
-	unregister := context.AfterFunc(r.stopCtx, func() { time.AfterFunc(grace, giveUp) })
+	// workCtx is cancelled a grace period after stopCtx.
+	grace := r.gracePeriod()
+	workCtx, cancelWork := context.WithCancel(context.WithoutCancel(r.stopCtx))
+	defer cancelWork()
+	unregister := context.AfterFunc(r.stopCtx, func() { time.AfterFunc(grace, cancelWork) })
 	defer unregister()
 	r.workCtx = workCtx
 
@@ -102,22 +92,30 @@ func (r *batchRun) run() (*Progress, error) {
 	if runErr != nil && !r.wrote {
 		return nil, runErr
 	}
-	err := r.conclude(runErr)
-	r.opt.Report(r.final)
+	report, err := r.conclude(runErr)
+	r.opt.Report(*report)
 
-	if r.final.Result == Open && err == nil {
-		return nil, nil // the run wasn't followed, so there is no end to record
+	if leftRunning := report.Result == Open && err == nil; leftRunning {
+		return nil, nil // the audit log gets no end, because kstate hasn't seen one
 	}
 	if r.wrote {
-		err = errors.Join(err, r.admin.recordEnd(&r.plan.Plan, r.final.summary()))
+		err = errors.Join(err, r.admin.recordEnd(&r.plan.Plan, report.summary()))
 	}
-	return &r.final, err
+	return report, err
+}
+
+// gracePeriod returns how long the current batch may still take once the operator has asked to stop.
+func (r *batchRun) gracePeriod() time.Duration {
+	if len(r.batches.list) == 1 && !leaders.Reorders(r.batches.list[0]) {
+		return 0 // nothing follows the first write of a single batch without reorders
+	}
+	return stopGrace
 }
 
 // runBatches runs the batches in order. The error says why it stopped early.
 func (r *batchRun) runBatches() (err error) {
 	if len(r.batches.list) > 1 {
-		if r.health.baseline, err = r.readWatched(); err != nil {
+		if r.health.baseline, err = r.readMonitoredPartitions(); err != nil {
 			return err
 		}
 	}
@@ -132,8 +130,8 @@ func (r *batchRun) runBatches() (err error) {
 		}
 
 		r.report("running", r.rollout.Text())
-		if unserved := unservedIn(r.final.Leads); unserved != nil {
-			return unserved
+		if takeoverErr := unservedIn(r.final.elections); takeoverErr != nil {
+			return takeoverErr // a new leader has failed to take over, so don't give it more
 		}
 
 		select {
@@ -143,71 +141,31 @@ func (r *batchRun) runBatches() (err error) {
 		if r.stopCtx.Err() != nil {
 			return errInterrupted
 		}
-		if err := r.checkNotWorse(batch); err != nil {
+		if err := r.checkHealth(batch); err != nil {
 			return err
 		}
 	}
 }
 
 // recordRemaining rereads the cluster after the last batch, and records in the rollout what is still
-// left to do.
+// left to do because the cluster has changed during the run.
 func (r *batchRun) recordRemaining() error {
 	if !r.opt.waitsForOutcome() {
 		return nil
 	}
 
 	d := r.newStep()
-	v, remaining := r.batches.findRemaining(d)
+	view, remaining := r.batches.findRemaining(d)
 	if d.err != nil {
 		return d.failure()
 	}
-	r.rollout.Review(v)
+	r.rollout.Review(view)
 	r.rollout.RecordLeftOver(r.plan.Leaders, remaining)
 	return nil
 }
 
-// checkNotWorse returns an error that says what has degraded since the run began, if anything has.
-// Between two full reads, it sees only the brokers, the controller and the last batch.
-func (r *batchRun) checkNotWorse(lastBatch []command.LeaderChange) (err error) {
-	var current *model.View
-	if time.Now().Before(r.health.nextFullRead) {
-		d := r.newStep()
-		current = d.surveyPartitions(partitionsOfChanges(lastBatch)).View
-		err = d.failure()
-	} else {
-		current, err = r.readWatched()
-	}
-	if err != nil {
-		return err
-	}
-
-	drained := leaders.Drained(r.health.baseline, r.plan.Leaders.Command)
-	if why := leaders.Worse(r.health.baseline, current, drained...); why != "" {
-		return errors.New(why)
-	}
-	return nil
-}
-
-// readWatched reads the partitions whose health the run watches. A large change watches the whole cluster, and
-// schedules the next full read if that is large too. Any other watches only its own partitions.
-func (r *batchRun) readWatched() (*model.View, error) {
-	began := time.Now()
-	d := r.newStep()
-	if !r.batches.isLarge() {
-		own := partitionsOfChanges(r.plan.Leaders.Changes)
-		return d.surveyPartitions(own).View, d.failure()
-	}
-
-	v := d.surveyAll().View
-	if v.PartitionCount() > smallCluster {
-		readTime := time.Since(began)
-		r.health.nextFullRead = time.Now().Add((fullReadShare - 1) * readTime)
-	}
-	return v, d.failure()
-}
-
-// newStep begins the draft of a step, based on current data. The step has the number of the whole
-// plan, so that the audit log links their records.
+// newStep begins the plan of one step, and checks that no KRaft controller has taken over. The step
+// has the number of the whole plan, so that the audit log links their records.
 func (r *batchRun) newStep() *draft {
 	step := &Plan{effects: newEffects()}
 	step.Plan = command.Plan{
@@ -221,9 +179,11 @@ func (r *batchRun) newStep() *draft {
 		step.Expect = r.plan.Expect // the audit log gets it once, for all the steps
 	}
 	if len(r.batches.list) > 1 {
-		step.What += fmt.Sprintf(" (batch %d of %d)", r.rollout.Progress().Batch+1, len(r.batches.list))
+		finished := r.rollout.Progress().Batch
+		step.What = fmt.Sprintf("%s (batch %d of %d)", r.plan.What, finished+1, len(r.batches.list))
 	}
 
+	// Sync with ZooKeeper's leader, so that the step's reads are current.
 	d := &draft{planner: r.planner, plan: step, cachedReleases: &r.batches.releases}
 	d.err = catchUp(context.WithoutCancel(r.workCtx), r.admin.Conn)
 	d.checkController()
@@ -241,6 +201,7 @@ func (d *draft) failure() error {
 	return nil
 }
 
+// report sends a progress update to the caller of the run.
 func (r *batchRun) report(state, text string) {
 	r.opt.Report(Progress{State: state, Text: text, Batches: r.rollout.Progress(), isLarge: r.batches.isLarge()})
 }
