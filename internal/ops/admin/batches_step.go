@@ -13,9 +13,15 @@ import (
 	"kstate/model/znode"
 )
 
-// This file runs one batch of a batchRun. Each step of the batch is planned from a fresh read of its
-// partitions, sent, and awaited before the next one begins. The reorder comes first, because a
-// preferred election picks the first replica.
+// This file runs one batch of leader changes. A batch has up to three steps:
+//
+//  1. A reorder, which is a reassignment that only changes the order of each partition's replicas. It
+//     comes first, because a preferred election picks the first replica.
+//  2. A preferred election.
+//  3. An unclean election.
+//
+// Each step is planned from a fresh read of the batch's partitions, sent, and awaited before the next one
+// begins. It reaches the controller as a znode if batches.via is viaZooKeeper, and as a request otherwise.
 
 const (
 	// requestPollInterval is how often kstate checks whether the controller has finished a step.
@@ -26,22 +32,11 @@ const (
 	awaitingControllerText = "waiting for the controller"
 )
 
-// A batchState holds the latest state of the current batch's partitions and a draft for its next step.
-type batchState struct {
-	cluster  leaders.Cluster
-	nextStep *draft
-}
-
 // runCurrentBatch reorders the replicas of the current batch, elects its leaders and records the results.
 func (r *batchRun) runCurrentBatch() error {
 	r.electionResults = map[model.TopicPartition]model.ElectionResult{}
-	if r.admin.canQueryBrokers() {
-		if err := r.checkNewLeadersRespond(); err != nil {
-			return err
-		}
-		if err := r.checkNewLeadersFetch(); err != nil {
-			return err
-		}
+	if err := r.checkNewLeaders(); err != nil {
+		return err
 	}
 
 	current, err := r.reorder()
@@ -49,14 +44,16 @@ func (r *batchRun) runCurrentBatch() error {
 		return err
 	}
 
-	// A reorder takes a while, so check the new leaders again. Don't check that they fetch, because
-	// even healthy followers pause right after a reorder.
+	// A reorder takes a while, so check the new leaders again before electing them. Don't check that
+	// they fetch, because even healthy followers pause right after a reorder.
 	batch := r.rollout.Batch()
-	if leaders.Reorders(batch) && leaders.Elects(batch) && r.admin.canQueryBrokers() {
+	electsAfterReorder := leaders.Reorders(batch) && leaders.Elects(batch)
+	if electsAfterReorder && r.admin.canQueryBrokers() {
 		if err := r.checkNewLeadersRespond(); err != nil {
 			return err
 		}
 	}
+
 	for _, strategy := range leaders.Elections {
 		current, err = r.elect(current, strategy)
 		if err != nil {
@@ -69,35 +66,59 @@ func (r *batchRun) runCurrentBatch() error {
 	return nil
 }
 
+// checkNewLeaders checks that the batch's new leaders respond and keep fetching from the old ones. It
+// does nothing if kstate can't query the brokers.
+func (r *batchRun) checkNewLeaders() error {
+	if !r.admin.canQueryBrokers() {
+		return nil
+	}
+	if err := r.checkNewLeadersRespond(); err != nil {
+		return err
+	}
+
+	problem := r.admin.leaderChecker().NotFetching(r.workCtx, r.planner.brokerResponses(), r.rollout.Batch())
+	if problem != "" {
+		return r.unfitLeaderError(problem)
+	}
+	return nil
+}
+
 // checkNewLeadersRespond checks that the batch's new leaders still respond. ZooKeeper shows a killed
 // broker as up and in sync until its session ends.
 func (r *batchRun) checkNewLeadersRespond() error {
 	newLeaders := leaders.Targets(r.rollout.Batch())
 	problem := r.admin.leaderChecker().Lost(r.workCtx, r.planner.brokerResponses(), newLeaders)
-	return r.errorFor(problem)
+	if problem != "" {
+		return r.unfitLeaderError(problem)
+	}
+	return nil
 }
 
-// checkNewLeadersFetch checks that the batch's new leaders keep up with the old ones.
-func (r *batchRun) checkNewLeadersFetch() error {
-	problem := r.admin.leaderChecker().NotFetching(r.workCtx, r.planner.brokerResponses(), r.rollout.Batch())
-	return r.errorFor(problem)
-}
-
-// errorFor turns a problem found by the leaderChecker into an error. It returns nil for "".
-func (r *batchRun) errorFor(problem string) error {
-	switch {
-	case problem == "":
-		return nil
-	case r.wrote:
+// unfitLeaderError returns the error that stops the run. The problem is a clause about one new leader.
+func (r *batchRun) unfitLeaderError(problem string) error {
+	if r.wrote {
 		return errors.New(problem)
 	}
-	return errors.New("nothing was written because " + problem)
+	return fmt.Errorf("nothing was written because %s", problem)
+}
+
+// A batchState is the result of one read of the current batch's partitions.
+type batchState struct {
+	cluster  leaders.Cluster
+	nextStep *draft // made that read, so its writes can depend on the znode versions that it saw
+}
+
+// readBatchState reads the current batch's partitions, and begins the plan of its next step.
+func (r *batchRun) readBatchState() (batchState, error) {
+	d := r.newStep()
+	cluster := d.surveyPartitions(partitionsOfChanges(r.rollout.Batch()))
+	return batchState{cluster: cluster, nextStep: d}, d.failure()
 }
 
 // reorder changes the replica orders of the batch, if it needs that, and returns its state afterwards.
 func (r *batchRun) reorder() (batchState, error) {
 	for attempt := 1; ; attempt++ {
-		current, err := r.readState()
+		current, err := r.readBatchState()
 		if err != nil {
 			return batchState{}, err
 		}
@@ -107,24 +128,26 @@ func (r *batchRun) reorder() (batchState, error) {
 		}
 
 		current.nextStep.requestReorder(current.cluster.View, reorders, r.batches.via)
-		err = r.sendStep(current.nextStep, func() (string, error) { return r.sendReorderRequest(reorders) })
-		if failedVersionCheck(err) && attempt < reorderTries {
-			continue
+		err = r.sendStep(current.nextStep, func() (string, error) {
+			return r.sendReorderRequest(reorders)
+		})
+		if isVersionConflict(err) && attempt < reorderTries {
+			continue // a znode has changed since it was read, and nothing was written
 		}
 		if err != nil {
 			return batchState{}, err
 		}
 
-		endsBatch := !leaders.Elects(r.rollout.Batch())
-		if endsBatch && r.leavesBatchUnfollowed() {
+		isFinalStep := !leaders.Elects(r.rollout.Batch())
+		if isFinalStep && r.skipsFinalWait() {
 			return batchState{}, errNotFollowed
 		}
 		return r.awaitStep(znode.ReassignPartitionsPath)
 	}
 }
 
-// failedVersionCheck reports whether a transaction has certainly failed at one of its version checks.
-func failedVersionCheck(err error) bool {
+// isVersionConflict reports whether a transaction has certainly failed at one of its version checks.
+func isVersionConflict(err error) bool {
 	failure, ok := errors.AsType[*WriteError](err)
 	return ok && failure.Op.Kind == model.OpCheck && !failure.Unknown
 }
@@ -153,19 +176,21 @@ func (r *batchRun) elect(current batchState, strategy model.Strategy) (batchStat
 	}
 
 	current.nextStep.requestElection(strategy, partitions, r.batches.via)
-	err := r.sendStep(current.nextStep, func() (string, error) { return r.sendElectionRequest(strategy, partitions) })
+	err := r.sendStep(current.nextStep, func() (string, error) {
+		return r.sendElectionRequest(strategy, partitions)
+	})
 	if err != nil {
 		return batchState{}, err
 	}
 
-	if r.leavesBatchUnfollowed() {
+	if r.skipsFinalWait() {
 		return batchState{}, errNotFollowed
 	}
 	return r.awaitStep(znode.PreferredReplicaElectionPath)
 }
 
 // sendElectionRequest asks the controller for an election and stores its results. It returns a
-// summary for the audit log.
+// summary for the audit log, such as "2 of 3 elected; orders-0 PREFERRED_LEADER_NOT_AVAILABLE".
 func (r *batchRun) sendElectionRequest(strategy model.Strategy, partitions []model.TopicPartition) (string, error) {
 	results, err := r.admin.electLeaders(r.workCtx, electionRequest(strategy, partitions))
 	var failures []string
@@ -183,8 +208,8 @@ func (r *batchRun) sendElectionRequest(strategy model.Strategy, partitions []mod
 	return summary, err
 }
 
-// sendStep records a step in the audit log and carries it out. Depending on the run's route, it either
-// writes the draft's znodes or calls sendRequest.
+// sendStep records a step in the audit log and carries it out. It writes the draft's znodes if the
+// run goes through ZooKeeper, and calls sendRequest otherwise.
 func (r *batchRun) sendStep(d *draft, sendRequest func() (string, error)) error {
 	if err := d.failure(); err != nil {
 		return err
@@ -203,26 +228,26 @@ func (r *batchRun) sendStep(d *draft, sendRequest func() (string, error)) error 
 
 	if !r.wrote {
 		r.wrote = true
-		r.opt.Wrote()
+		r.opt.Wrote() // tells the caller that the change has begun
 		r.report("running", awaitingControllerText)
 	}
 	return nil
 }
 
-// leavesBatchUnfollowed reports whether the run ends without waiting for the current batch's final
-// step. Even with a timeout of 0, it has to wait for every batch but the last.
-func (r *batchRun) leavesBatchUnfollowed() bool {
-	p := r.rollout.Progress()
-	index, count := p.Batch, p.Of
-	isLastBatch := index == count-1
-	return r.batches.via == viaZooKeeper && !r.opt.waitsForOutcome() && isLastBatch
+// skipsFinalWait reports whether the run ends as soon as the current batch's final step is written. The
+// operator asks for that with a timeout of 0, but the run still has to wait for every batch but the last.
+// The step then returns errNotFollowed, which ends the run without a failure.
+func (r *batchRun) skipsFinalWait() bool {
+	progress := r.rollout.Progress()
+	isLastBatch := progress.Batch == progress.Of-1
+	return isLastBatch && r.batches.via == viaZooKeeper && !r.opt.waitsForOutcome()
 }
 
 // awaitStep waits until the controller has handled a step, and then returns the batch's state. The
 // controller finishes all its writes before it responds to a request or removes the request's znode.
 func (r *batchRun) awaitStep(requestPath string) (batchState, error) {
 	if r.batches.via != viaZooKeeper {
-		return r.readState() // the controller has already responded
+		return r.readBatchState() // the controller has already responded
 	}
 
 	ctx, cancel := context.WithTimeout(r.workCtx, r.stepTimeout())
@@ -232,15 +257,16 @@ func (r *batchRun) awaitStep(requestPath string) (batchState, error) {
 		return batchState{}, err
 	}
 	if !gone {
+		// "the controller has not finished the request in /admin/reassign_partitions"
 		return batchState{}, fmt.Errorf("%w the request in %s", errUnfinished, requestPath)
 	}
-	return r.readState()
+	return r.readBatchState()
 }
 
 // awaitGone polls until a znode is gone or ctx is done, and reports whether the znode is gone.
-func awaitGone(ctx context.Context, from Source, path string) (gone bool, err error) {
+func awaitGone(ctx context.Context, src Source, path string) (gone bool, err error) {
 	for {
-		result := from.Do(&model.Call{Purpose: "follow", Ops: []model.Op{{Kind: model.OpExists, Path: path}}})
+		result := src.Do(&model.Call{Purpose: "follow", Ops: []model.Op{{Kind: model.OpExists, Path: path}}})
 		code := result.Code
 		if len(result.Ops) == 1 {
 			code = result.Ops[0].Code
@@ -249,7 +275,7 @@ func awaitGone(ctx context.Context, from Source, path string) (gone bool, err er
 			return true, nil
 		}
 
-		// Keep polling if the session has expired, because the next session may see the end.
+		// Keep polling if the session has expired, because a new session may yet see the znode disappear.
 		expired := code == model.CodeSessionExpired
 		if code != model.CodeOK && !expired {
 			return false, source.Unknown(fmt.Errorf("cannot read %s: %s", path, code))
@@ -264,10 +290,4 @@ func awaitGone(ctx context.Context, from Source, path string) (gone bool, err er
 			return false, nil
 		}
 	}
-}
-
-func (r *batchRun) readState() (batchState, error) {
-	d := r.newStep()
-	cluster := d.surveyPartitions(partitionsOfChanges(r.rollout.Batch()))
-	return batchState{cluster: cluster, nextStep: d}, d.failure()
 }

@@ -3,11 +3,9 @@ package admin
 import (
 	"errors"
 	"fmt"
-	"slices"
 
 	"kstate/internal/cluster/observe"
 	"kstate/internal/config/throttle"
-	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 	"kstate/model/command"
 	"kstate/model/znode"
@@ -15,12 +13,12 @@ import (
 
 // The dashboard asks for a change with a command.Command. This file turns each kind of command into an
 // Operation, and chooses its route: a znode in ZooKeeper, a request to the cluster's controller, or a
-// request to kstate's own controller (the Engine).
+// request to kstate's own controller. Administrator.Engine is that controller, or nil if there is none.
 
 // Plan prepares an operation for a dashboard command. It doesn't change the cluster.
 func (a *Administrator) Plan(c command.Command) (observe.Operation, error) {
 	op, err := a.prepareCommand(c)
-	switch {
+	switch { // "a" is the dashboard's key for querying the brokers
 	case errors.Is(err, ErrBrokersNotQueried):
 		return nil, fmt.Errorf("%w; close this and press a to query them", err)
 	case errors.Is(err, ErrLoginOnlyReads):
@@ -29,16 +27,18 @@ func (a *Administrator) Plan(c command.Command) (observe.Operation, error) {
 		return nil, err
 	}
 
-	run := a.dashboard.lastRun.Load()
-	if op.plan.batches != nil && run != nil && !run.isOver() {
+	changesLeaders := op.plan.batches != nil
+	lastRun := a.dashboard.lastRun.Load()
+	if changesLeaders && lastRun != nil && !lastRun.isOver() {
 		op.plan.refuseAndClear("no other leader change is in progress",
 			"leaders are already being moved; wait for that to finish or stop it")
 	}
 
-	// The dashboard follows only what it has written itself. It must not present work that is still
-	// running as nothing to do.
+	// If the same change is already running, the plan has nothing to write. The dashboard tracks only what
+	// it has written itself, so it would show that as "nothing to do". Refuse the plan instead.
 	if UnderWay(op.Plan()) {
-		op.plan.refuseAndClear("the change was not requested before", op.plan.Nothing)
+		reason := op.plan.Nothing
+		op.plan.refuseAndClear("the change was not requested before", reason)
 	}
 	return op, nil
 }
@@ -56,9 +56,10 @@ func (a *Administrator) prepareCommand(c command.Command) (*Operation, error) {
 	case command.MoveController:
 		return a.Prepare((*Planner).MoveController)
 	case command.TakeOver:
-		if a.Engine != nil {
-			return a.TakeOver()
+		if a.Engine == nil {
+			return nil, controllerOnlyError(c)
 		}
+		return a.TakeOver()
 	case command.Reassign:
 		return a.prepareReassignCommand(c)
 	case command.CancelReassignments:
@@ -73,14 +74,18 @@ func (a *Administrator) prepareCommand(c command.Command) (*Operation, error) {
 		if c.Order == nil {
 			c.Order = a.SavedOrder()
 		}
-		const defaultOrderFile = ""
-		return a.MoveLeaders(c, defaultOrderFile)
+		const saveTo = "" // save the previous replica order in the default file
+		return a.MoveLeaders(c, saveTo)
+	default:
+		return nil, controllerOnlyError(c)
 	}
-	return nil, fmt.Errorf("only the controller itself can do that (%T)", c)
 }
 
-// prepareReassignCommand prepares the dashboard's reassignment of one partition, or its cancellation. It
-// writes a znode if that can do the job, unless kstate is the controller.
+func controllerOnlyError(c command.Command) error {
+	return fmt.Errorf("only the controller itself can do that (%T)", c)
+}
+
+// prepareReassignCommand prepares the reassignment of one partition, or its cancellation.
 func (a *Administrator) prepareReassignCommand(c command.Reassign) (*Operation, error) {
 	list := []znode.PartitionReassignment{{TopicPartition: c.TopicPartition, Replicas: c.Target}}
 	if c.Cancel {
@@ -88,46 +93,55 @@ func (a *Administrator) prepareReassignCommand(c command.Reassign) (*Operation, 
 	}
 
 	return a.prepareReassignment(func(p *Planner, via string) (*Plan, error) {
-		if a.Engine != nil {
-			return p.reassignVia(list, via)
-		}
-		plan, err := p.Reassign(list)
-		if err != nil || plan.needsRequest == "" {
-			return plan, err
+		// Unless kstate is the controller, prefer the znode to the route in via.
+		if a.Engine == nil {
+			plan, err := p.Reassign(list)
+			needsRequest := err == nil && plan.needsRequest != ""
+			if !needsRequest {
+				return plan, err
+			}
 		}
 		return p.reassignVia(list, via)
 	})
 }
 
-// prepareElectionCommand prepares the dashboard's election, choosing the route by its strategy.
+// prepareElectionCommand prepares an election, choosing the route by its strategy.
 func (a *Administrator) prepareElectionCommand(c command.RunElection) (*Operation, error) {
 	if why := WhyElectionUnavailable(c.Strategy); why != "" && a.Engine == nil {
 		return nil, errors.New(why)
 	}
 
 	scope := electionScopeOf(c)
-
-	// Kafka has a request only for the strategies in leaders.Elections.
-	if !slices.Contains(leaders.Elections, c.Strategy) {
+	switch c.Strategy {
+	case model.PreferredStrategy:
+		return a.preparePreferredElectionIn(scope)
+	case model.OfflineUncleanStrategy:
+		return a.prepareUncleanElectionIn(scope)
+	default: // Kafka has neither a znode nor a request for the other strategies
 		return a.electInEngine(c.Strategy, scope)
 	}
+}
 
-	// Every Kafka release accepts a preferred election through ZooKeeper.
-	if c.Strategy == model.PreferredStrategy {
+// preparePreferredElectionIn prepares a preferred election through ZooKeeper, which every Kafka release accepts.
+func (a *Administrator) preparePreferredElectionIn(scope electionScope) (*Operation, error) {
+	return a.Prepare(func(p *Planner) (*Plan, error) {
 		if scope.broker != model.NoBroker {
-			return a.Prepare(func(p *Planner) (*Plan, error) { return p.ElectOnBroker(scope.broker) })
+			return p.ElectOnBroker(scope.broker)
 		}
-		return a.Prepare(func(p *Planner) (*Plan, error) {
-			return p.Elect(c.Strategy, scope.topic, scope.partitions, viaZooKeeper)
-		})
-	}
+		return p.Elect(model.PreferredStrategy, scope.topic, scope.partitions, viaZooKeeper)
+	})
+}
 
-	// An unclean election needs a request to the controller.
+// prepareUncleanElectionIn prepares an unclean election, which needs a request to the controller.
+func (a *Administrator) prepareUncleanElectionIn(scope electionScope) (*Operation, error) {
 	if scope.broker != model.NoBroker {
 		return nil, errors.New("an unclean election applies to a partition, a topic or all partitions, not to a broker")
 	}
-	a.awaitLastBatch()
-	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) { return p.electIn(c.Strategy, scope, via) })
+
+	a.awaitLastBatch() // the controller may still be handling the last request of an interrupted run
+	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) {
+		return p.electIn(model.OfflineUncleanStrategy, scope, via)
+	})
 }
 
 // electionScopeOf returns the partitions that an election command selects.

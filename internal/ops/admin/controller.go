@@ -9,21 +9,18 @@ import (
 	"kstate/model/znode"
 )
 
-// anyEpoch is lower than every controller epoch. A follower that waits for a higher epoch than this
-// accepts any.
-const anyEpoch int32 = -1
-
 // MoveController plans a controller election by deleting /controller. The delete is conditional, so
 // it fails if another controller has taken over in the meantime.
 func (p *Planner) MoveController() (*Plan, error) {
-	d := p.newDraft("move the controller", "controller")
+	const confirmWord = "controller"
+	d := p.newDraft("move the controller", confirmWord)
 	if d.get(znode.ControllerPath).Missing {
 		d.refuse("there is a controller to move", "there is no controller at the moment")
 		return d.finish()
 	}
 
 	d.planControllerElection()
-	d.plan.failover.kind = brokerElection
+	d.plan.failover.kind = brokerElection // as opposed to a takeover by kstate's own controller
 	d.plan.Outcome = describeSuccessor(d.brokers())
 	return d.finish()
 }
@@ -39,8 +36,8 @@ func describeSuccessor(brokers []model.Broker) string {
 	return fmt.Sprintf("One of %d brokers will take over.", len(brokers))
 }
 
-// planControllerElection adds the deletion of /controller to the plan, with a follower that waits for the
-// next controller. It does nothing if there is no controller.
+// planControllerElection adds the deletion of /controller to the plan, which then waits for the next
+// controller. It does nothing if there is no controller.
 func (d *draft) planControllerElection() {
 	controller := d.get(znode.ControllerPath)
 	epoch := d.get(znode.ControllerEpochPath)
@@ -48,13 +45,7 @@ func (d *draft) planControllerElection() {
 		return
 	}
 
-	d.pass("there is a controller to move", "%s at version %d, %s", controller.Path, controller.Stat.Version, controller.Data)
-	if isPersistent := controller.Stat.EphemeralOwner == 0; isPersistent {
-		d.refuse("it is tied to a session", refusePersistentController, controller.Path)
-	}
-	if epoch.Missing {
-		d.refuse("the epoch is known", "the controller's epoch is unknown, because %s does not exist", epoch.Path)
-	}
+	d.checkControllerMovable(controller, epoch)
 	brokers := d.brokers()
 	if d.refused() {
 		return
@@ -67,50 +58,68 @@ func (d *draft) planControllerElection() {
 	if len(brokers) < 2 {
 		d.warn("the same controller may take over again, because fewer than two brokers are up")
 	}
-	d.expect(expectNewController)
-	d.warnOf(sideEffect, warnNoControllerMeanwhile)
+	d.expect("a broker (possibly the same one) will become the controller, " +
+		"reload everything from ZooKeeper, and send LeaderAndIsr and UpdateMetadata to all brokers")
+	d.warnOf(sideEffect, "no leaders can be elected and no topics created or deleted until the new controller "+
+		"has started, which can take many seconds on a large cluster")
 
-	oldID, _, _ := znode.DecodeController(controller.Path, controller.Data)
-	oldEpoch, err := znode.DecodeControllerEpoch(epoch.Path, epoch.Data)
-	if err != nil {
-		oldEpoch = anyEpoch
-	}
 	d.plan.Follow = "which broker becomes the controller"
-	d.plan.newFollower = func() Follower {
-		return &controllerMoveFollower{from: oldID, epoch: oldEpoch, czxid: controller.Stat.Czxid}
+	d.plan.newFollower = func() Follower { return newControllerMoveFollower(controller, epoch) }
+}
+
+// checkControllerMovable checks that /controller is ephemeral and that /controller_epoch exists.
+func (d *draft) checkControllerMovable(controller, epoch model.Znode) {
+	d.pass("there is a controller to move",
+		"%s at version %d, %s", controller.Path, controller.Stat.Version, controller.Data)
+	if isPersistent := controller.Stat.EphemeralOwner == 0; isPersistent {
+		d.refuse("it is tied to a session",
+			"%s is a persistent znode, created by hand or left behind by a migration. "+
+				"No broker can become the controller until you delete it", controller.Path)
+	}
+	if epoch.Missing {
+		d.refuse("the epoch is known", "the controller's epoch is unknown, because %s does not exist", epoch.Path)
 	}
 }
 
 // A controllerMoveFollower waits for a new controller to be elected. Its fields describe the old one.
 type controllerMoveFollower struct {
-	from  int32 // its broker ID
-	epoch int32
-	czxid int64 // the czxid of its /controller znode
+	from     int32 // its broker ID
+	epoch    int32
+	oldCzxid int64 // the czxid of its /controller znode
 }
 
-func (f *controllerMoveFollower) Poll(s *state.Cluster, _ time.Time) Progress {
-	c := s.Controller()
-	z, exists := s.Znode(znode.ControllerPath)
+// anyEpoch is lower than every controller epoch, so waiting for a higher epoch accepts any.
+const anyEpoch int32 = -1
+
+// newControllerMoveFollower returns a follower that waits for a successor of the controller in the
+// given /controller and /controller_epoch znodes.
+func newControllerMoveFollower(controller, epoch model.Znode) *controllerMoveFollower {
+	oldID, _, _ := znode.DecodeController(controller.Path, controller.Data) // only used in messages
+	oldEpoch, err := znode.DecodeControllerEpoch(epoch.Path, epoch.Data)
+	if err != nil {
+		oldEpoch = anyEpoch
+	}
+	return &controllerMoveFollower{from: oldID, epoch: oldEpoch, oldCzxid: controller.Stat.Czxid}
+}
+
+func (f *controllerMoveFollower) Poll(cluster *state.Cluster, _ time.Time) Progress {
+	current := cluster.Controller()
+	z, exists := cluster.Znode(znode.ControllerPath)
 
 	// The new epoch and the new znode may become visible in either order, so wait for both.
-	isOldZnode := exists && z.Stat.Czxid == f.czxid
-	switch {
-	case c.Epoch <= f.epoch || isOldZnode:
-		return Progress{State: "running", Text: fmt.Sprintf("waiting for broker %d to resign; no broker has taken over yet", f.from)}
-	case c.ID < 0:
-		return Progress{State: "running", Text: "there is no controller"}
-	case c.ID == f.from:
-		return Progress{State: "done", Result: Done, Text: fmt.Sprintf("broker %d is the controller again, epoch %d", c.ID, c.Epoch)}
+	isOldEpoch := current.Epoch <= f.epoch
+	isOldZnode := exists && z.Stat.Czxid == f.oldCzxid
+	if isOldEpoch || isOldZnode {
+		status := fmt.Sprintf("waiting for broker %d to resign; no broker has taken over yet", f.from)
+		return Progress{State: "running", Text: status}
 	}
-	return Progress{State: "done", Result: Done, Text: fmt.Sprintf("broker %d is the controller, epoch %d", c.ID, c.Epoch)}
-}
+	if current.ID < 0 {
+		return Progress{State: "running", Text: "there is no controller"}
+	}
 
-// The longer messages about moving the controller.
-const (
-	refusePersistentController = "%s is a persistent znode, created by hand or left behind by a migration. " +
-		"No broker can become the controller until you delete it"
-	expectNewController = "a broker (possibly the same one) will become the controller, " +
-		"reload everything from ZooKeeper, and send LeaderAndIsr and UpdateMetadata to all brokers"
-	warnNoControllerMeanwhile = "no leaders can be elected and no topics created or deleted until the new controller " +
-		"has started, which can take many seconds on a large cluster"
-)
+	status := fmt.Sprintf("broker %d is the controller, epoch %d", current.ID, current.Epoch)
+	if current.ID == f.from {
+		status = fmt.Sprintf("broker %d is the controller again, epoch %d", current.ID, current.Epoch)
+	}
+	return Progress{State: "done", Result: Done, Text: status}
+}
