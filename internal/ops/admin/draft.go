@@ -20,14 +20,14 @@ type draft struct {
 	plan    *Plan
 	err     error // the first read that failed
 
-	// Results of earlier reads. Each is zero until it has been read.
-	cachedBrokers  []model.Broker      // see brokers
-	cachedReleases *model.ReleaseRange // the Kafka release, for survey
-	epochZnode     *model.Znode        // /controller_epoch, as read by checkController
-	cachedGrants   map[string][]zkwatch.Grant
-	lastSurvey     surveyResult
+	// The results of earlier reads. Each is zero until it has been read.
+	cachedBrokers  []model.Broker             // the live brokers
+	cachedReleases *model.ReleaseRange        // the Kafka releases that the brokers may run
+	cachedGrants   map[string][]zkwatch.Grant // znode ACLs, by path
+	epochZnode     *model.Znode               // /controller_epoch, as read by checkController
+	lastSurvey     surveyResult               // the last bulk read of topics and their partitions (see survey.go)
 
-	reading *progress.Task // shows the progress of a survey's reads; may be nil
+	reading *progress.Task // shows the progress of a bulk read; may be nil
 	moves   moveSummary    // collected while a reassignment is planned
 }
 
@@ -37,17 +37,21 @@ func (d *draft) finish() (*Plan, error) {
 		return nil, d.err
 	}
 
-	// A plan with nothing to write keeps its follower if it waits for earlier work (see UnderWay).
+	// A plan with nothing to do may still follow work that was requested earlier (see UnderWay).
 	p := d.plan
-	isIdle := p.Nothing != "" && p.newFollower == nil
-	if p.Refused() != "" || isIdle {
+	isRefused := p.Refused() != ""
+	hasNothingToDo := p.Nothing != ""
+	hasWorkToFollow := p.newFollower != nil
+	if isRefused || (hasNothingToDo && !hasWorkToFollow) {
 		p.clearActions()
 	}
 
-	if len(p.Writes) > 0 || p.Ask != nil {
+	writesZnodes := len(p.Writes) > 0
+	sendsRequest := p.Ask != nil
+	if writesZnodes || sendsRequest {
 		d.warnOfBrokers()
 	}
-	if len(p.Writes) > 0 {
+	if writesZnodes {
 		d.requireSameEpoch()
 		d.addNoteOnBypassedGuards()
 	}
@@ -57,31 +61,36 @@ func (d *draft) finish() (*Plan, error) {
 // refused reports whether a check or a read has failed.
 func (d *draft) refused() bool { return d.err != nil || d.plan.Refused() != "" }
 
-// check records whether the precondition named what holds, with a message for the operator. If it
-// doesn't hold, the plan is refused. check reports whether it holds and no read has failed.
-func (d *draft) check(what string, ok bool, format string, args ...any) bool {
+// check records whether a precondition holds. If it doesn't, the plan is refused. check reports whether
+// it holds and no read has failed.
+//
+// The name states the precondition, such as "topic orders exists". The formatted message tells the operator
+// what was found, such as "there is no topic orders".
+func (d *draft) check(name string, ok bool, format string, args ...any) bool {
 	if d.err != nil {
 		return false
 	}
-	d.plan.Checks = append(d.plan.Checks, command.PlanCheck{What: what, OK: ok, Saw: fmt.Sprintf(format, args...)})
+	d.plan.Checks = append(d.plan.Checks, command.PlanCheck{What: name, OK: ok, Saw: fmt.Sprintf(format, args...)})
 	return ok
 }
 
 // pass records a precondition that holds.
-func (d *draft) pass(what, evidence string, args ...any) { d.check(what, true, evidence, args...) }
+func (d *draft) pass(name, format string, args ...any) { d.check(name, true, format, args...) }
 
 // refuse records a precondition that doesn't hold, which refuses the plan.
-func (d *draft) refuse(what, reason string, args ...any) { d.check(what, false, reason, args...) }
+func (d *draft) refuse(name, format string, args ...any) { d.check(name, false, format, args...) }
 
+// addNote tells the operator what the plan leaves out, couldn't check or leaves to them.
 func (d *draft) addNote(format string, args ...any) {
 	d.plan.Notes = append(d.plan.Notes, fmt.Sprintf(format, args...))
 }
 
-// addRoutineNote adds a note that a script's output can do without.
+// addRoutineNote says how kstate will proceed. Such a note needs no attention, so a script's output can omit it.
 func (d *draft) addRoutineNote(format string, args ...any) {
 	d.plan.Routine = append(d.plan.Routine, fmt.Sprintf(format, args...))
 }
 
+// expect adds a line to the plan's expected results.
 func (d *draft) expect(format string, args ...any) { d.plan.expect(format, args...) }
 
 // checkController refuses the plan if the cluster belongs to a KRaft controller. It also reads the
@@ -95,18 +104,20 @@ func (d *draft) checkController() {
 		return
 	}
 
-	const what = "the cluster is not controlled by KRaft"
+	const checkName = "the cluster is not controlled by KRaft"
 	registration, err := znode.DecodeControllerRegistration(controller.Path, controller.Data)
 	switch {
 	case controller.Missing:
-		d.pass(what, "it has no controller at the moment")
+		d.pass(checkName, "it has no controller at the moment")
 		d.warn("there is no controller at the moment, so nothing will happen until one is elected")
 	case err != nil:
-		d.refuse(what, "%v", err)
+		d.refuse(checkName, "%v", err)
 	case registration.IsKRaft():
-		d.refuse(what, refuseKRaftController, registration.Broker, registration.KRaftEpoch)
+		d.refuse(checkName, "KRaft controller %d (epoch %d) has taken over, "+
+			"so a change in ZooKeeper would either be ignored or break the migration. Use Kafka's own tools",
+			registration.Broker, registration.KRaftEpoch)
 	default:
-		d.pass(what, "broker %d is the controller", registration.Broker)
+		d.pass(checkName, "broker %d is the controller", registration.Broker)
 	}
 
 	if !d.get(znode.MigrationPath).Missing {
@@ -128,10 +139,14 @@ func (d *draft) create(path string, data []byte) {
 // brokers create them when they start.
 func (d *draft) createParents(path string) {
 	parent := znode.ParentPath(path)
-	if parent == "/" || parent == "" || hasOp(d.plan, model.OpCreate, parent) {
+	if parent == "/" || parent == "" {
 		return
 	}
-	if exists := !d.get(parent).Missing; exists || d.err != nil {
+	if alreadyPlanned := hasOp(d.plan, model.OpCreate, parent); alreadyPlanned {
+		return
+	}
+	exists := !d.get(parent).Missing
+	if exists || d.err != nil {
 		return
 	}
 
@@ -160,14 +175,16 @@ func (d *draft) requireUnchanged(z model.Znode) {
 // requireSameEpoch makes the transaction fail if another controller has taken over since
 // checkController ran. That matters most if it is a KRaft controller.
 func (d *draft) requireSameEpoch() {
-	hasEpoch := d.epochZnode != nil && !d.epochZnode.Missing
-	if hasEpoch && !hasOp(d.plan, model.OpCheck, znode.ControllerEpochPath) {
+	if d.epochZnode == nil || d.epochZnode.Missing {
+		return
+	}
+	if alreadyPlanned := hasOp(d.plan, model.OpCheck, znode.ControllerEpochPath); !alreadyPlanned {
 		d.requireUnchanged(*d.epochZnode)
 	}
 }
 
 const (
-	// maxTransactionBytes is what a ZooKeeper server accepts by default, less some room for framing.
+	// maxTransactionBytes is ZooKeeper's default jute.maxbuffer (1048575), less some room for framing.
 	maxTransactionBytes = 1_000_000
 	// opOverheadBytes is the allowance for each operation, in addition to its path and data.
 	opOverheadBytes = 128
@@ -179,10 +196,12 @@ const splitTheChange = "split the change"
 // checkSize refuses a transaction that is too large. The advice says how to make it smaller.
 func (d *draft) checkSize(advice string) {
 	if size := transactionBytes(d.plan); size > maxTransactionBytes {
-		d.refuse("the change fits in one ZooKeeper transaction", refuseTooLarge, size, advice)
+		d.refuse("the change fits in one ZooKeeper transaction",
+			"the change is %d bytes, but ZooKeeper accepts only 1048575 at once (jute.maxbuffer): %s", size, advice)
 	}
 }
 
+// transactionBytes estimates the size of the plan's transaction.
 func transactionBytes(p *Plan) (size int) {
 	for i := range p.Writes {
 		op := &p.Writes[i].Op
@@ -190,10 +209,3 @@ func transactionBytes(p *Plan) (size int) {
 	}
 	return size
 }
-
-// The longer messages of a draft's own checks.
-const (
-	refuseKRaftController = "KRaft controller %d (epoch %d) has taken over, " +
-		"so a change in ZooKeeper would either be ignored or break the migration. Use Kafka's own tools"
-	refuseTooLarge = "the change is %d bytes, but ZooKeeper accepts only 1048575 at once (jute.maxbuffer): %s"
-)

@@ -15,7 +15,7 @@ import (
 	"kstate/zkwatch"
 )
 
-// These methods read the znodes that a plan depends on. They return no errors. Instead, the first
+// This file reads the znodes that a plan depends on. Its methods return no errors. Instead, the first
 // failure is stored in draft.err, and later reads are skipped.
 
 // A ReadError reports that a znode needed for a plan couldn't be read.
@@ -63,7 +63,7 @@ func (d *draft) readOps(ops ...model.Op) []model.OpResult {
 	}
 
 	result := d.doWithProgress(&model.Call{Purpose: "plan", Ops: ops})
-	if len(result.Ops) != len(ops) {
+	if len(result.Ops) != len(ops) { // the call has failed as a whole
 		d.err = &ReadError{Path: ops[0].Path, Code: result.Code}
 		return make([]model.OpResult, len(ops))
 	}
@@ -76,39 +76,34 @@ func (d *draft) readOps(ops ...model.Op) []model.OpResult {
 	return result.Ops
 }
 
-// doWithProgress passes a call to the Source and updates the progress display. It leaves d.err alone.
+// doWithProgress passes a call to the Source, and doesn't record a failure in d.err. If the Source
+// is a connection to ZooKeeper, it also updates the progress display.
 func (d *draft) doWithProgress(c *model.Call) model.Result {
-	if conn, isLive := d.planner.Source.(*zkwatch.Conn); isLive && d.reading != nil {
+	if conn, ok := d.planner.Source.(*zkwatch.Conn); ok && d.reading != nil {
 		return conn.DoCounting(c, d.reading.Add)
 	}
 	return d.planner.Source.Do(c)
 }
 
-// brokers returns the live brokers, sorted by ID. It omits kstate's own controller, which may be
-// registered but is not a broker. A broker whose registration is invalid has no rack.
+// brokers returns the live brokers, sorted by ID. A broker whose registration is invalid has no rack.
 func (d *draft) brokers() []model.Broker {
 	if d.cachedBrokers != nil {
 		return d.cachedBrokers
 	}
 
-	controllerZnode := d.get(znode.ControllerPath)
-	// checkController reports an error.
-	controller, _ := znode.DecodeControllerRegistration(controllerZnode.Path, controllerZnode.Data)
-
+	ids := d.readRegisteredBrokerIDs()
 	var paths []string
-	var brokers []model.Broker
-	for _, name := range d.children(znode.BrokerIDsPath) {
-		id, isValid := znode.ParseID(name)
-		isKstate := controller.Brokerless && id == controller.Broker
-		if isValid && !isKstate {
-			paths = append(paths, znode.BrokerIDPath(id))
-			brokers = append(brokers, model.Broker{ID: id})
-		}
+	for _, id := range ids {
+		paths = append(paths, znode.BrokerIDPath(id))
 	}
+
+	var brokers []model.Broker
 	for i, z := range d.getAll(paths...) {
+		broker := model.Broker{ID: ids[i]}
 		if registration, err := znode.DecodeBroker(z.Path, z.Data); err == nil && !z.Missing {
-			brokers[i].Rack = registration.Rack
+			broker.Rack = registration.Rack
 		}
+		brokers = append(brokers, broker)
 	}
 
 	slices.SortFunc(brokers, func(a, b model.Broker) int { return cmp.Compare(a.ID, b.ID) })
@@ -116,32 +111,58 @@ func (d *draft) brokers() []model.Broker {
 	return brokers
 }
 
-// readExistingTopic reads and decodes a topic's znode. It refuses the plan and reports false if the
-// znode is missing or invalid. It records the czxid, so that the recheck notices a recreated topic.
-func (d *draft) readExistingTopic(topic string) (z model.Znode, assignment znode.TopicAssignment, ok bool) {
-	what := "topic " + topic + " exists"
-	z = d.get(znode.TopicPath(topic))
-	if z.Missing {
-		d.refuse(what, "there is no topic %s%s", topic, d.suggestTopics(topic))
-		return z, assignment, false
+// readRegisteredBrokerIDs returns the valid IDs in /brokers/ids. It omits kstate's own controller, which may be
+// registered there but is not a broker.
+func (d *draft) readRegisteredBrokerIDs() []int32 {
+	// Ignore an invalid /controller here, because checkController refuses the plan for it.
+	z := d.get(znode.ControllerPath)
+	controller, _ := znode.DecodeControllerRegistration(z.Path, z.Data)
+
+	var ids []int32
+	for _, name := range d.children(znode.BrokerIDsPath) {
+		id, isValid := znode.ParseID(name)
+		isOwnController := controller.Brokerless && id == controller.Broker
+		if isValid && !isOwnController {
+			ids = append(ids, id)
+		}
 	}
+	return ids
+}
+
+// readExistingTopic reads and decodes a topic's znode. It refuses the plan and reports false if the
+// znode is missing or invalid.
+func (d *draft) readExistingTopic(topic string) (model.Znode, znode.TopicAssignment, bool) {
+	checkName := "topic " + topic + " exists"
+	z := d.get(znode.TopicPath(topic))
+	if z.Missing {
+		if similar := d.topicsNamedLike(topic); len(similar) > 0 {
+			d.refuse(checkName, "there is no topic %s; did you mean %s?", topic, strings.Join(similar, ", "))
+		} else {
+			d.refuse(checkName, "there is no topic %s", topic)
+		}
+		return z, znode.TopicAssignment{}, false
+	}
+
+	// The czxid will show if the topic is recreated between the plan's confirmation and its write.
 	d.plan.effects.topics[topic] = z.Stat.Czxid
 
-	assignment, present, err := znode.DecodeTopic(z.Path, z.Data)
+	assignment, isJSON, err := znode.DecodeTopic(z.Path, z.Data)
 	if err != nil {
-		d.refuse(what, "%v", err)
+		d.refuse(checkName, "%v", err)
 		return z, assignment, false
 	}
-	if !present {
-		d.refuse(what, "the controller sees no partitions of %s, because %s is not JSON", topic, z.Path)
+	if !isJSON {
+		d.refuse(checkName, "the controller sees no partitions of %s, because %s is not JSON", topic, z.Path)
 		return z, assignment, false
 	}
-	d.pass(what, "%s, %s at version %d", text.Plural(len(assignment.Partitions), "partition"), z.Path, z.Stat.Version)
+
+	partitionCount := text.Plural(len(assignment.Partitions), "partition")
+	d.pass(checkName, "%s, %s at version %d", partitionCount, z.Path, z.Stat.Version)
 	return z, assignment, true
 }
 
-// suggestTopics returns a clause such as "; did you mean orders?", or "" if no topic has a similar name.
-func (d *draft) suggestTopics(topic string) string {
+// topicsNamedLike returns a few existing topics that the operator may have meant by a mistyped name.
+func (d *draft) topicsNamedLike(topic string) []string {
 	const (
 		prefixLength   = 3
 		maxSuggestions = 5
@@ -153,23 +174,22 @@ func (d *draft) suggestTopics(topic string) string {
 			similar = append(similar, name)
 		}
 	}
-	if len(similar) == 0 {
-		return ""
-	}
-	return "; did you mean " + strings.Join(similar[:min(len(similar), maxSuggestions)], ", ") + "?"
+	return similar[:min(len(similar), maxSuggestions)]
 }
 
-// checkNotBeingDeleted checks that a topic has no deletion marker, and reports whether the check passed.
+// checkNotBeingDeleted checks that a topic has no znode in /admin/delete_topics, and reports whether
+// the check passed.
 func (d *draft) checkNotBeingDeleted(topic string) bool {
-	const what = "the topic is not being deleted"
+	const checkName = "the topic is not being deleted"
 	marker := d.get(znode.DeleteTopicPath(topic))
 	if !marker.Missing {
 		subject := model.Subject{Kind: model.TopicSubject, Topic: topic}
-		d.refuse(what, "topic %s is being deleted. Wait until it is gone, or see what is blocking it: kstate why %s",
+		d.refuse(checkName,
+			"topic %s is being deleted. Wait until it is gone, or see what is blocking it: kstate why %s",
 			topic, finding.WhyArguments(subject))
 		return false
 	}
-	d.pass(what, "%s does not exist", marker.Path)
+	d.pass(checkName, "%s does not exist", marker.Path)
 	return d.err == nil
 }
 
@@ -194,5 +214,7 @@ func (d *draft) releases() model.ReleaseRange {
 			dataByPath[z.Path] = z.Data
 		}
 	}
-	return state.Infer(maps.All(dataByPath)).With(d.planner.Settings.Broker).Releases()
+
+	inferred := state.Infer(maps.All(dataByPath))
+	return inferred.With(d.planner.Settings.Broker).Releases()
 }
