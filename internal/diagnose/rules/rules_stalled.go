@@ -12,9 +12,11 @@ const (
 	ISRNotExpanding     Kind = "isr-not-expanding"
 )
 
-// stalledFollowerRules report followers that are not getting back into the ISR. The detection is in
-// findStalls, which groups the affected replicas into stalls and gives each stall a kind.
-// Each rule just reports the stalls of its own kind.
+// stalledFollowerRules report followers that are not getting back into the ISR. They share one
+// analysis, findStalls, which groups these replicas into stalls. A stall is a set of replicas that
+// stay out of sync for the same reason, and each rule reports the stalls of one kind.
+//
+// The descriptions begin with "from the brokers" because ZooKeeper alone doesn't show these problems.
 var stalledFollowerRules = []Rule{
 	stalledFollowerRule(FollowerNotFetching,
 		"from the brokers: a follower is out of sync and did not reduce its lag between two checks. "+
@@ -28,12 +30,12 @@ var stalledFollowerRules = []Rule{
 			"Usually the leader can't reach the controller"),
 }
 
-func stalledFollowerRule(kind Kind, means string) Rule {
+func stalledFollowerRule(kind Kind, description string) Rule {
 	return Rule{
 		Kind:           kind,
 		Severity:       finding.SeverityWarning,
 		Needs:          state.Znodes | state.LiveBrokers | state.States,
-		Description:    means,
+		Description:    description,
 		CheckCluster:   func(pass *checkPass) { findStalledFollowers(pass, kind) },
 		RootCauseID:    func(f *finding.Finding) string { return stallRoot(kind, f.Brokers) },
 		Explain:        explainStalledFollower,
@@ -48,28 +50,33 @@ func findStalledFollowers(pass *checkPass, kind Kind) {
 			continue
 		}
 
-		// The finding is about the first end of the stalled connection, the broker that opens it.
-		subject := finding.Finding{
-			Broker:   &stall.connectionEnds[0],
-			Brokers:  stall.connectionEnds,
-			Reported: &finding.Reported{Partitions: partitionNames(stall.partitions)},
-		}
+		// The finding is about the suspect connection, and chiefly about the broker that opens it.
+		// That is the follower, or for ISRNotExpanding the leader, which must reach the controller.
+		opener := &stall.connectionEnds[0]
+
+		// For example: "broker 2 is fetching too slowly from broker 1: it is falling further behind on t-0".
 		headline, details := pass.describeStall(stall)
-		f := pass.reportf(subject, "%s", headline)
-		appendDetails(f, ": %s", details)
+		pass.report(finding.Finding{
+			Broker:   opener,
+			Brokers:  stall.connectionEnds,
+			Reported: reportedPartitions(stall.partitions),
+			Headline: headline,
+			Text:     headline + ": " + details,
+		})
 	}
 }
 
-// explainStalledFollower shows the log ends of the stall's first partition, as an example.
+// explainStalledFollower cites the log end offsets of the stall's first partition, as an example.
 func explainStalledFollower(e *explanationBuilder, f *finding.Finding, cause *finding.Cause) {
-	stall := e.stalls().byRoot[rootName(f)]
+	stall := e.stallReportedBy(f)
 	cause.Evidence = e.logEndEvidence(stall.partitions[0])
 }
 
 func fixStalledFollower(rp *remedyPlanner, f *finding.Finding) []Plan {
-	stall := rp.stalls().byRoot[rootName(f)]
-	return rp.stallRemedies(stall)
+	return rp.stallRemedies(rp.stallReportedBy(f))
 }
 
-// throttleRoot returns the Finding.Because value for findings caused by a topic's replication throttle.
-func throttleRoot(topic string) string { return "throttle:" + topic }
+// stallReportedBy returns the stall from which findStalledFollowers made f.
+func (c *knownCluster) stallReportedBy(f *finding.Finding) *replicationStall {
+	return c.stalls().byRoot[rootName(f)]
+}

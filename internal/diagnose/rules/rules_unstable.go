@@ -6,8 +6,8 @@ import (
 )
 
 // kstate can't read all znodes at the same instant. If some keep changing, it may combine an old
-// version of one with a new version of another, and see a problem that never existed. Such a finding
-// is called torn. Findings that may be torn are dropped, and StillChanging tells the user so.
+// version of one with a new version of another, and see a problem that never existed. This is a torn
+// read. Findings that may stem from one are dropped, and a StillChanging finding tells the user so.
 
 // StillChanging is the kind of finding about znodes that changed too often to be read consistently.
 const StillChanging Kind = "still-changing"
@@ -22,32 +22,35 @@ var stillChangingRule = Rule{
 	CheckCluster: findStillChanging,
 }
 
+// findStillChanging reports all unstable znodes in one finding, such as:
+//
+//	orders, payments-3 kept changing while the cluster was being read
 func findStillChanging(pass *checkPass) {
 	if unstable := pass.znodes.UnstablePaths(); unstable != nil {
-		pass.reportf(finding.Finding{Count: len(unstable), InProgress: true}, "%s", unstable)
+		pass.report(finding.Finding{Text: unstable.String(), Count: len(unstable), InProgress: true})
 	}
 }
 
-// mayBeTorn reports whether f may be an artifact of reading znodes while they were changing,
-// according to its rule's MayBeTornRead function.
+// mayBeTorn reports whether f may stem from a torn read. Each rule decides this for its own findings.
 func (pass *checkPass) mayBeTorn(f *finding.Finding) bool {
-	check := Of(f).MayBeTornRead
-	return check != nil && check(pass.knownCluster, f)
+	rule := Of(f)
+	return rule.MayBeTornRead != nil && rule.MayBeTornRead(pass.knownCluster, f)
 }
 
-// tornWithItsTopic is a Rule.MayBeTornRead function. It reports whether f has no known cause and is
-// about a topic whose znodes kept changing while they were read.
-func tornWithItsTopic(c *knownCluster, f *finding.Finding) bool {
-	return f.Because == "" && c.znodes.UnstablePaths().Topic(f.About().Topic)
-}
+// The functions below are the usual choices for Rule.MayBeTornRead. The last two trust a finding that
+// has a known root cause, which is in Finding.Because.
 
-// tornWithItsPartition is a Rule.MayBeTornRead function. It reports whether f is about a partition
-// whose znodes kept changing while they were read.
+// tornWithItsPartition reports whether the znodes of f's partition kept changing while they were read.
 func tornWithItsPartition(c *knownCluster, f *finding.Finding) bool {
 	return c.znodes.UnstablePaths().Partition(partitionOf(f))
 }
 
-// tornUnlessExplained is like tornWithItsPartition but returns false if f has a known cause.
+// tornUnlessExplained reports whether f has no known cause and its partition's znodes kept changing.
 func tornUnlessExplained(c *knownCluster, f *finding.Finding) bool {
 	return f.Because == "" && tornWithItsPartition(c, f)
+}
+
+// tornWithItsTopic reports whether f has no known cause and its topic's znodes kept changing.
+func tornWithItsTopic(c *knownCluster, f *finding.Finding) bool {
+	return f.Because == "" && c.znodes.UnstablePaths().Topic(f.About().Topic)
 }
