@@ -11,120 +11,136 @@ import (
 // A paused controller looks stuck but isn't. This file blames the pause for the findings that are only
 // waiting for the controller to continue, and removes their remedies.
 
-// BehindPause marks findings that are waiting for a paused controller as effects of the
-// ControllerPaused finding, and removes their remedies. If no findings are waiting, it drops the
-// ControllerPaused finding instead.
-func BehindPause(list []finding.Finding) []finding.Finding {
-	if First(list, ControllerPaused) == nil {
-		return list
+// BlamePause makes the pause the first cause in e, if any of findings is waiting for the paused controller.
+// These are the findings that e is based on, worst first and with their remedies. The pause itself
+// is looked up in dashboardFindings. BlamePause returns findings as BehindPause updates them.
+func BlamePause(e *finding.Explanation, findings, dashboardFindings []finding.Finding) []finding.Finding {
+	pause := First(dashboardFindings, ControllerPaused)
+	if pause == nil || pause.Remedies == nil {
+		return findings
 	}
 
-	list = slices.Clone(list)
-	spareHeldRequest(list)
+	findings = slices.Clone(findings)
+	dropRemediesThatAbandonRequest(findings)
 
-	anyWaiting := false
-	for i := range list {
-		if f := &list[i]; waitsForPausedController(f) {
-			markAsEffectOfPause(f)
-			anyWaiting = true
-		}
+	// The pause joins the findings only if something is waiting for it.
+	withPause := findings
+	if First(findings, ControllerPaused) == nil {
+		withPause = append(slices.Clip(findings), *pause)
 	}
+	if !anyWaitsForPausedController(withPause) {
+		return findings
+	}
+	findings = BehindPause(withPause)
 
-	if !anyWaiting {
-		list = slices.DeleteFunc(list, func(f finding.Finding) bool { return f.Kind == ControllerPaused })
+	// The explanation's answer is about its worst problem, which is the first finding.
+	causesWorstProblem := len(e.Problems) > 0 && findings[0].Because == string(ControllerPaused)
+	pauseCause := finding.Cause{
+		Kind:       string(ControllerPaused),
+		Text:       pause.Text,
+		Blocking:   true,
+		Underlying: causesWorstProblem,
+		BlockedBy:  []string{}, // not nil, for JSON
+		Evidence:   []finding.Evidence{},
 	}
-	return list
+	otherCauses := slices.DeleteFunc(e.Causes, func(c finding.Cause) bool { return c.Kind == pauseCause.Kind })
+	e.Causes = slices.Insert(otherCauses, 0, pauseCause)
+	return findings
 }
 
-// spareHeldRequest removes the remedies of notes that would abandon the paused controller's request. A note isn't
-// worth that, and the request is often the very election that resolves it.
-func spareHeldRequest(list []finding.Finding) {
-	abandons := func(r finding.Remedy) bool { return strings.HasPrefix(string(r.Kind), string(AbandonRequest)+"+") }
-	for i := range list {
-		f := &list[i]
-		isNote := f.Severity == finding.SeverityInfo && !waitsForPausedController(f)
-		if !isNote {
+// BehindPause returns the findings, with those that are waiting for a paused controller marked as effects
+// of the ControllerPaused finding. If none are waiting, it drops the ControllerPaused finding instead.
+func BehindPause(findings []finding.Finding) []finding.Finding {
+	if First(findings, ControllerPaused) == nil {
+		return findings
+	}
+
+	findings = slices.Clone(findings)
+	dropRemediesThatAbandonRequest(findings)
+	if !anyWaitsForPausedController(findings) {
+		return slices.DeleteFunc(findings, func(f finding.Finding) bool { return f.Kind == ControllerPaused })
+	}
+
+	markEffectsOfPause(findings)
+	return findings
+}
+
+// dropRemediesThatAbandonRequest removes all remedies of an informational finding if fixing it would first
+// abandon the request during which the controller was paused. Such a finding isn't worth that, and the
+// request is often the very election that resolves it.
+func dropRemediesThatAbandonRequest(findings []finding.Finding) {
+	for i := range findings {
+		f := &findings[i]
+		if f.Severity != finding.SeverityInfo || waitsForPausedController(f) {
 			continue
 		}
 
-		offered := f.Remedies.Fixes()
-		if f.DashboardOnly { // its remedies can't be simulated, so none is a fix
-			offered = f.Remedies
+		// The fixes are normally the remedies that worked in a simulation, but a finding that only
+		// the dashboard can see is never simulated.
+		fixes := f.Remedies.Fixes()
+		if f.DashboardOnly {
+			fixes = f.Remedies
 		}
-		if slices.ContainsFunc(offered, abandons) {
+		if slices.ContainsFunc(fixes, beginsByAbandoningRequest) {
 			f.Remedies = nil
 		}
 	}
 }
 
+// beginsByAbandoningRequest reports whether r has several steps, the first of which abandons the request.
+// The kind of such a remedy joins the kinds of its steps with "+".
+func beginsByAbandoningRequest(r finding.Remedy) bool {
+	return strings.HasPrefix(string(r.Kind), string(AbandonRequest)+"+")
+}
+
+func anyWaitsForPausedController(findings []finding.Finding) bool {
+	return slices.ContainsFunc(findings, func(f finding.Finding) bool { return waitsForPausedController(&f) })
+}
+
 // waitsForPausedController reports whether the paused controller is expected to resolve f once it continues.
 func waitsForPausedController(f *finding.Finding) bool {
-	switch f.Kind {
-	case ElectionPending, DeletionNotBlocked:
+	hasKnownCause := f.Because != ""
+	switch {
+	case f.Kind == ElectionPending, f.Kind == DeletionNotBlocked:
 		return true
-	case PartitionNotInitialized, NoController: // kstate claims a vacant controller role when it continues
-		if f.Because == "" {
-			return true
-		}
+	case f.Kind == PartitionNotInitialized && !hasKnownCause:
+		return true
+	case f.Kind == NoController && !hasKnownCause:
+		return true // kstate claims the vacant role when it continues
+	default:
+		// If another controller would fix f, so will this one.
+		return slices.ContainsFunc(f.Remedies.Fixes(), onlyMovesController)
 	}
-	return slices.ContainsFunc(f.Remedies.Fixes(), onlyMovesController)
 }
 
 func onlyMovesController(r finding.Remedy) bool {
 	return r.Kind == MoveController || r.Kind == InOrder(AbandonRequest, MoveController)
 }
 
-// markAsEffectOfPause makes the pause f's cause and removes f's remedies. It also tones down findings
-// about routine work, which would otherwise suggest a stuck controller.
-func markAsEffectOfPause(f *finding.Finding) {
-	switch kind := f.Kind; {
-	case kind == PartitionNotInitialized && f.Because == "":
+// markEffectsOfPause makes the pause the cause of the findings that are waiting for the controller, and
+// removes their remedies.
+func markEffectsOfPause(findings []finding.Finding) {
+	for i := range findings {
+		if f := &findings[i]; waitsForPausedController(f) {
+			toneDownDuringPause(f)
+			f.Because = string(ControllerPaused)
+			f.Remedies = nil
+		}
+	}
+}
+
+// toneDownDuringPause rewords or downgrades a finding about routine work, which would otherwise suggest
+// a stuck controller. A new Text has no details, so it needs no shorter Headline.
+func toneDownDuringPause(f *finding.Finding) {
+	switch {
+	case f.Kind == PartitionNotInitialized && f.Because == "":
 		f.Severity = finding.SeverityInfo
 		f.Text = f.Partition + " is new and has no leader yet"
 		f.Headline = ""
-	case kind == ElectionPending:
+	case f.Kind == ElectionPending:
 		f.Severity = finding.SeverityInfo
-	case kind == DeletionNotBlocked:
+	case f.Kind == DeletionNotBlocked:
 		f.Text = f.Topic + " is being deleted"
 		f.Headline = ""
 	}
-
-	f.Because = string(ControllerPaused)
-	f.Remedies = nil
-}
-
-// BlamePause adds the controller's pause to e as its first cause, if any of the findings that e is
-// based on is waiting for the paused controller. Those findings must already have their remedies.
-// BlamePause looks for the pause in frameFindings, and returns findings after applying BehindPause.
-func BlamePause(e *finding.Explanation, findings, frameFindings []finding.Finding) []finding.Finding {
-	pause := First(frameFindings, ControllerPaused)
-	if pause == nil || pause.Remedies == nil {
-		return findings
-	}
-
-	findings = slices.Clone(findings)
-	spareHeldRequest(findings)
-
-	// BehindPause needs the pause in its list, and removes it if nothing is waiting.
-	marked := findings
-	if First(marked, ControllerPaused) == nil {
-		marked = append(slices.Clip(marked), *pause)
-	}
-	marked = BehindPause(marked)
-	if First(marked, ControllerPaused) == nil {
-		return findings
-	}
-
-	// The explanation's answer is about its worst problem, which is the first finding.
-	causesWorstProblem := len(e.Problems) > 0 && marked[0].Because == string(pause.Kind)
-	e.Causes = slices.DeleteFunc(e.Causes, func(c finding.Cause) bool { return c.Kind == string(pause.Kind) })
-	e.Causes = slices.Insert(e.Causes, 0, finding.Cause{
-		Kind:       string(pause.Kind),
-		Text:       pause.Text,
-		Blocking:   true,
-		Underlying: causesWorstProblem,
-		BlockedBy:  []string{},
-		Evidence:   []finding.Evidence{},
-	})
-	return marked
 }
