@@ -8,46 +8,34 @@ import (
 )
 
 // This file decides when one remedy makes another redundant, so that a report needn't show both.
+// A remedy's steps are in its Order field.
 
-// makesRedundant reports whether r makes other redundant. For example, r may be identical to other, begin
-// with all of its actions, or start all of the same brokers.
+// makesRedundant reports whether an operator who applies r has no need for other.
 func makesRedundant(r, other *finding.Remedy) bool {
-	if r.ID() == other.ID() || (isFullRemedy(r) && extendsRemedy(r, other)) {
+	switch {
+	case r.ID() == other.ID():
 		return true
-	}
-
-	// A remedy that only saves logs is covered by any that contains the same step.
-	if len(other.Order) == 1 && other.Order[0].Kind == finding.ActionSaveLogs {
+	case isFullRemedy(r) && extendsRemedy(r, other): // r begins with all of other's steps
+		return true
+	case remedyOnlySavesLogs(other):
 		return hasActionsOf(r, other)
-	}
-
-	// If both wait for replicas, r must wait for all of other's brokers.
-	if awaitedBrokers(r) != nil && awaitedBrokers(other) != nil {
-		return len(model.Without(awaitedBrokers(other), awaitedBrokers(r))) == 0
-	}
-
-	// If both start brokers, r must start all of other's brokers and do no more harm.
-	if !onlyStarts(r) || !onlyStarts(other) || len(other.DashboardCommands) == 0 || r.Worst() > other.Worst() {
+	case awaitedBrokers(r) != nil && awaitedBrokers(other) != nil:
+		return awaitsAllBrokersOf(r, other)
+	case remedyOnlyStartsBrokers(r) && remedyOnlyStartsBrokers(other):
+		noMoreHarmful := r.Worst() <= other.Worst()
+		return noMoreHarmful && startsAllBrokersOf(r, other)
+	default:
 		return false
 	}
-	for _, start := range other.DashboardCommands {
-		if !slices.Contains(r.DashboardCommands, start) {
-			return false
-		}
-	}
-	return true
 }
 
-// isFullRemedy reports whether r fixes a problem without losing records, lowering durability or
-// undoing the operator's work.
-func isFullRemedy(r *finding.Remedy) bool { return !r.Retreat && r.Worst() < finding.LosesRecords }
+// isFullRemedy reports whether r fixes a problem without losing records. It must not be a retreat
+// either, which lowers durability or undoes the operator's work.
+func isFullRemedy(r *finding.Remedy) bool { return r.Worst() < finding.LosesRecords && !r.Retreat }
 
-// onlyStarts reports whether r does nothing but start brokers, possibly after saving their logs.
-func onlyStarts(r *finding.Remedy) bool {
-	if r.Kind == StartBroker {
-		return true
-	}
-	return len(r.Order) == 2 && r.Order[0].Kind == finding.ActionSaveLogs && r.Order[1].Kind == finding.ActionStart
+// remedyOnlySavesLogs reports whether r does nothing but back up a broker's logs.
+func remedyOnlySavesLogs(r *finding.Remedy) bool {
+	return len(r.Order) == 1 && r.Order[0].Kind == finding.ActionSaveLogs
 }
 
 // awaitedBrokers returns the brokers that r waits for, if r simply waits for replicas to catch up.
@@ -58,4 +46,32 @@ func awaitedBrokers(r *finding.Remedy) []int32 {
 		return nil
 	}
 	return r.Order[0].Brokers
+}
+
+// awaitsAllBrokersOf reports whether r waits for every broker that other does.
+func awaitsAllBrokersOf(r, other *finding.Remedy) bool {
+	notAwaited := model.Without(awaitedBrokers(other), awaitedBrokers(r))
+	return len(notAwaited) == 0
+}
+
+// remedyOnlyStartsBrokers reports whether r does nothing but start brokers, possibly after saving their logs.
+func remedyOnlyStartsBrokers(r *finding.Remedy) bool {
+	if r.Kind == StartBroker {
+		return true
+	}
+	return len(r.Order) == 2 && r.Order[0].Kind == finding.ActionSaveLogs && r.Order[1].Kind == finding.ActionStart
+}
+
+// startsAllBrokersOf reports whether r starts every broker that other does. It compares the dashboard
+// commands that start them, and returns false if other has none.
+func startsAllBrokersOf(r, other *finding.Remedy) bool {
+	if len(other.DashboardCommands) == 0 {
+		return false
+	}
+	for _, start := range other.DashboardCommands {
+		if !slices.Contains(r.DashboardCommands, start) {
+			return false
+		}
+	}
+	return true
 }
