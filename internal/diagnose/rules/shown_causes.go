@@ -16,57 +16,69 @@ import (
 // ShowRemedies adds remedies to each cause in e. It takes them from the findings that underlie the
 // cause, searching both e.Problems and related.
 func ShowRemedies(e *finding.Explanation, related []finding.Finding) {
-	var withRemedies []*finding.Finding
-	for _, list := range [][]finding.Finding{e.Problems, related} {
-		for i := range list {
-			if list[i].Remedies != nil {
-				withRemedies = append(withRemedies, &list[i])
-			}
-		}
+	if len(e.Causes) == 0 {
+		return
 	}
+	findings := slices.Concat(findingsThatHaveRemedies(e.Problems), findingsThatHaveRemedies(related))
 
 	// Match the findings to the causes.
-	underlying := make([][]*finding.Finding, len(e.Causes))
+	findingsByCause := make([][]*finding.Finding, len(e.Causes))
 	matched := map[*finding.Finding]bool{}
 	for i := range e.Causes {
-		underlying[i] = findingsBehind(&e.Causes[i], withRemedies, e.Subject)
-		for _, f := range underlying[i] {
+		findingsByCause[i] = findingsUnderlying(&e.Causes[i], findings, e.Subject)
+		for _, f := range findingsByCause[i] {
 			matched[f] = true
 		}
 	}
 
 	// Give the subject's unmatched findings to the first cause, so that their remedies are shown too.
-	for _, f := range withRemedies {
-		if !matched[f] && len(e.Causes) > 0 && f.About() == e.Subject {
-			underlying[0] = append(underlying[0], f)
+	for _, f := range findings {
+		if !matched[f] && f.About() == e.Subject {
+			findingsByCause[0] = append(findingsByCause[0], f)
 		}
 	}
 
 	for i := range e.Causes {
-		attachRemedies(&e.Causes[i], underlying[i], e.Subject)
+		cause := &e.Causes[i]
+		borrowed := remediesToBorrow(findingsByCause[i], e.Subject)
+		remedies := withoutDuplicateRemedies(slices.Concat(borrowed, cause.Remedies))
+		SortRemedies(remedies)
+		cause.Remedies = append(remedies, unsimulatedFallbacks(remedies)...)
 	}
 }
 
-// findingsBehind returns the findings that underlie a cause in the explanation of subject.
-func findingsBehind(cause *finding.Cause, findings []*finding.Finding, subject model.Subject) []*finding.Finding {
+func findingsThatHaveRemedies(list []finding.Finding) []*finding.Finding {
+	var found []*finding.Finding
+	for i := range list {
+		if list[i].Remedies != nil {
+			found = append(found, &list[i])
+		}
+	}
+	return found
+}
+
+// findingsUnderlying returns the findings that underlie a cause in the explanation of subject.
+func findingsUnderlying(cause *finding.Cause, findings []*finding.Finding, subject model.Subject) []*finding.Finding {
 	candidates := slices.DeleteFunc(slices.Clone(findings), func(f *finding.Finding) bool {
 		return isOfOtherPartition(f, cause)
 	})
-	hasOwnFinding := slices.ContainsFunc(candidates, func(f *finding.Finding) bool { return isCause(f, cause) })
+	hasOwnFinding := slices.ContainsFunc(candidates, func(f *finding.Finding) bool {
+		return isSameProblemAsCause(f, cause)
+	})
 
-	var underlying []*finding.Finding
-	for _, f := range candidates {
-		// A cause with no finding of its own stands in for the more general findings that it explains.
-		standsIn := !hasOwnFinding && isAbout(f, subject) && Explains(cause, f)
-		if standsIn || f.Is(summarizedKinds[cause.Kind]...) || isCause(f, cause) || isBlockerOfCause(f, cause) {
-			underlying = append(underlying, f)
+	underlies := func(f *finding.Finding) bool {
+		// A cause may be more specific than any finding, such as the reason why a partition is offline.
+		// It then takes the subject's findings that it explains.
+		if !hasOwnFinding && isAbout(f, subject) && Explains(cause, f) {
+			return true
 		}
+		summarizedByCause := f.Is(summarizedKinds[cause.Kind]...)
+		return summarizedByCause || isSameProblemAsCause(f, cause) || isBlockerOfCause(f, cause)
 	}
-	return underlying
+	return slices.DeleteFunc(candidates, func(f *finding.Finding) bool { return !underlies(f) })
 }
 
-// isOfOtherPartition reports whether f is about a partition outside cause.Partitions. It returns
-// false if cause.Partitions is nil.
+// isOfOtherPartition reports whether the cause is limited to certain partitions and f is about another.
 func isOfOtherPartition(f *finding.Finding, cause *finding.Cause) bool {
 	if cause.Partitions == nil || f.Partition == "" {
 		return false
@@ -75,39 +87,36 @@ func isOfOtherPartition(f *finding.Finding, cause *finding.Cause) bool {
 	return !found
 }
 
-// attachRemedies adds the remedies for the given findings to the cause. A subject such as a topic can
-// have findings for many partitions, so only the best few remedies for those findings are added.
-func attachRemedies(cause *finding.Cause, findings []*finding.Finding, subject model.Subject) {
-	var direct []finding.Remedy
+// remediesToBorrow returns the findings' remedies. A subject such as a topic can have findings for many
+// partitions, and of their remedies it returns only the best few.
+func remediesToBorrow(findings []*finding.Finding, subject model.Subject) []finding.Remedy {
+	var remedies []finding.Remedy
 	var partitionFindings []*finding.Finding
 	for _, f := range findings {
-		if f.Partition == "" || f.About() == subject || subject.Kind == model.ReplicaSubject {
-			direct = append(direct, f.Remedies...)
-		} else {
+		// A partition or a replica has too few findings to need a selection.
+		isAboutSubject := f.About() == subject || subject.Kind == model.ReplicaSubject
+		if f.Partition != "" && !isAboutSubject {
 			partitionFindings = append(partitionFindings, f)
+		} else {
+			remedies = append(remedies, f.Remedies...)
 		}
 	}
-	forPartitions, _ := fewestRemedies(partitionFindings)
 
-	// Merge them with the cause's own remedies.
-	var merged []finding.Remedy
-	for _, r := range slices.Concat(direct, forPartitions, cause.Remedies) {
-		isDuplicate := slices.ContainsFunc(merged, func(earlier finding.Remedy) bool { return earlier.ID() == r.ID() })
-		if !isDuplicate {
-			merged = append(merged, r)
-		}
-	}
-	SortRemedies(merged)
-	cause.Remedies = merged
+	bestFew, _ := fewestRemedies(partitionFindings)
+	return append(remedies, bestFew...)
+}
 
-	// JSON output has only the text of a remedy that wasn't simulated. Its Else cases would be lost,
-	// so they get entries of their own.
-	for i := range merged {
-		if merged[i].Simulated {
+// unsimulatedFallbacks returns the fallbacks (Remedy.Else) of the remedies that weren't simulated.
+// JSON output has only the text of such a remedy, so its fallbacks need entries of their own.
+func unsimulatedFallbacks(remedies []finding.Remedy) []finding.Remedy {
+	var fallbacks []finding.Remedy
+	for _, r := range remedies {
+		if r.Simulated {
 			continue
 		}
-		for other := merged[i].Else; other != nil; other = other.Else {
-			cause.Remedies = append(cause.Remedies, *other)
+		for fallback := r.Else; fallback != nil; fallback = fallback.Else {
+			fallbacks = append(fallbacks, *fallback)
 		}
 	}
+	return fallbacks
 }

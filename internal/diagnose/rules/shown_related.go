@@ -8,57 +8,46 @@ import (
 	"kstate/model/znode"
 )
 
-// Related returns findings that help explain e but concern a different subject. For example, if e
-// explains a partition, the result may include a dead broker or a controller problem. If e explains
-// a broker, it may include a partition on which the broker is lagging. The dashboardOnly argument holds
-// additional findings from DashboardFindings.
-func (c *Checker) Related(e *finding.Explanation, dashboardOnly []finding.Finding) (related []finding.Finding) {
+// An explanation, which is what "kstate why" prints, lists the causes of one subject's problems. The
+// remedies for a cause often belong to a finding about another subject: an offline partition is fixed by
+// starting its dead broker. This file finds those findings.
+
+// Related returns the findings that underlie e's causes but concern a different subject. It searches the
+// cluster's findings and dashboardOnly, which holds those from DashboardFindings.
+func (c *Checker) Related(e *finding.Explanation, dashboardOnly []finding.Finding) []finding.Finding {
+	var related []finding.Finding
 	for _, f := range Join(c.clusterFindings(), dashboardOnly) {
-		underlies := func(cause finding.Cause) bool {
-			if isBlockerOfCause(&f, &cause) {
-				return true
-			}
-			// Without a path, isCause compares only the kinds, so the text must match as well.
-			return isCause(&f, &cause) && (f.Path != "" || f.Text == cause.Text)
-		}
-		if !isAbout(&f, e.Subject) && slices.ContainsFunc(e.Causes, underlies) {
+		if !isAbout(&f, e.Subject) && underliesAnyCause(&f, e.Causes) {
 			related = append(related, f)
 		}
 	}
 
 	// The explanation of a topic or a partition already has the findings about its partitions.
-	if e.Subject.Topic == "" || e.Subject.Kind == model.ReplicaSubject {
-		for i := range e.Causes {
-			related = append(related, c.summarizedFindings(&e.Causes[i], e.Subject)...)
-		}
+	isTopicOrPartition := e.Subject.Topic != "" && e.Subject.Kind != model.ReplicaSubject
+	if isTopicOrPartition {
+		return related
+	}
+	for i := range e.Causes {
+		related = append(related, c.summarizedFindings(&e.Causes[i], e.Subject)...)
 	}
 	return related
 }
 
-// summarizedFindings returns the partition findings that underlie a cause that summarizes several
-// partitions. It checks only the first partition in the cause's evidence and omits findings about
-// the given subject. It returns nil for other kinds of causes.
-func (c *Checker) summarizedFindings(cause *finding.Cause, subject model.Subject) []finding.Finding {
-	kinds := summarizedKinds[cause.Kind]
-	i := slices.IndexFunc(cause.Evidence, func(e finding.Evidence) bool {
-		return znode.ParsePath(e.Path).Kind == znode.PartitionStateKind
-	})
-	if i < 0 || kinds == nil {
-		return nil
+// underliesAnyCause reports whether one of the causes is waiting for f or describes the same problem.
+func underliesAnyCause(f *finding.Finding, causes []finding.Cause) bool {
+	for i := range causes {
+		cause := &causes[i]
+		if isBlockerOfCause(f, cause) {
+			return true
+		}
+
+		// If f names no znode, only its text tells it from other findings of its kind.
+		isIdentified := f.Path != "" || f.Text == cause.Text
+		if isIdentified && isSameProblemAsCause(f, cause) {
+			return true
+		}
 	}
-
-	tp := znode.ParsePath(cause.Evidence[i].Path).TopicPartition()
-	findings := c.FindingsAbout(model.PartitionAsSubject(tp))
-	return slices.DeleteFunc(findings, func(f finding.Finding) bool { return !f.Is(kinds...) || isAbout(&f, subject) })
-}
-
-// summarizedKinds maps the keyword of a cause (Cause.Kind) to the kinds of partition findings that
-// the cause summarizes when it explains another subject, such as a broker.
-var summarizedKinds = map[string][]Kind{
-	NotInISR:                    {UnderReplicated, ReassignmentInProgress},
-	LeaderImbalance:             {LeaderNotPreferred},
-	string(UnderReplicated):     {UnderReplicated},
-	string(StateFromNewerEpoch): {StateFromNewerEpoch},
+	return false
 }
 
 // isBlockerOfCause reports whether f is about something that the cause is waiting for, such as a
@@ -67,11 +56,42 @@ func isBlockerOfCause(f *finding.Finding, cause *finding.Cause) bool {
 	if slices.Contains(cause.BlockedBy, rootName(f)) {
 		return true
 	}
+	// BlockedBy may name the broker instead of its failed log directory.
 	return f.Is(LogDirOffline) && slices.Contains(cause.BlockedBy, downBrokerRoot(*f.Broker))
 }
 
-// isCause reports whether the cause directly represents the finding f, rather than being a more
-// specific reason for it.
-func isCause(f *finding.Finding, cause *finding.Cause) bool {
+// isSameProblemAsCause reports whether the cause has f's kind and, if f names a znode, cites that znode.
+func isSameProblemAsCause(f *finding.Finding, cause *finding.Cause) bool {
 	return cause.Kind == string(f.Kind) && Explains(cause, f)
+}
+
+// summarizedKinds lists the kinds of causes that sum up a problem of many partitions, such as a broker
+// that is missing from their ISRs. It maps each to the kinds of those partitions' own findings.
+var summarizedKinds = map[string][]Kind{
+	NotInISR:                    {UnderReplicated, ReassignmentInProgress},
+	LeaderImbalance:             {LeaderNotPreferred},
+	string(UnderReplicated):     {UnderReplicated},
+	string(StateFromNewerEpoch): {StateFromNewerEpoch},
+}
+
+// summarizedFindings returns a sample of the findings that the cause sums up: those of the first partition
+// in its evidence, unless they are about subject. It returns nil if the cause isn't such a summary.
+func (c *Checker) summarizedFindings(cause *finding.Cause, subject model.Subject) []finding.Finding {
+	kinds := summarizedKinds[cause.Kind]
+	if kinds == nil {
+		return nil
+	}
+
+	for _, evidence := range cause.Evidence {
+		cited := znode.ParsePath(evidence.Path)
+		if cited.Kind != znode.PartitionStateKind {
+			continue
+		}
+
+		findings := c.FindingsAbout(model.PartitionAsSubject(cited.TopicPartition()))
+		return slices.DeleteFunc(findings, func(f finding.Finding) bool {
+			return !f.Is(kinds...) || isAbout(&f, subject)
+		})
+	}
+	return nil
 }
