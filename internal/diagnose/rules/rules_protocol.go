@@ -21,11 +21,17 @@ var protocolUnsupportedRule = Rule{
 	Remedies:     []Proposer{perFinding(fixProtocolUnsupported)},
 }
 
-// findProtocolUnsupported reports broker id if other brokers use a protocol version that is too new for it.
+// findProtocolUnsupported reports broker id if other brokers use a protocol version that is too new for it:
+//
+//	broker 1's release (...) is too old for inter.broker.protocol.version=3.6 on broker 2
 func findProtocolUnsupported(pass *checkPass, id int32, _ *state.BrokerAnswer) {
-	if newerBrokers := pass.tooNewFor(id); newerBrokers != nil {
-		pass.reportf(aboutBroker(id), "%s", pass.protocolText(id))
+	if len(pass.tooNewFor(id)) == 0 {
+		return
 	}
+
+	f := aboutBroker(id)
+	f.Text = pass.protocolText(id)
+	pass.report(f)
 }
 
 func fixProtocolUnsupported(rp *remedyPlanner, f *finding.Finding) []Plan {

@@ -2,29 +2,31 @@ package rules
 
 import (
 	"fmt"
+	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
 	"kstate/model/finding"
 )
 
-// These helpers serve the rules that work from the brokers' responses to kstate's queries.
+// Besides reading ZooKeeper, kstate queries the brokers and keeps each one's responses in a
+// state.BrokerAnswer. This file has helpers for the rules that check and cite those answers.
 
-// perAnswer returns a Rule.CheckCluster function that calls check for each broker that was queried and
-// hasn't restarted since.
-func perAnswer(check func(pass *checkPass, id int32, response *state.BrokerAnswer)) func(*checkPass) {
+// perAnswer returns a Rule.CheckCluster function that calls check with each broker's answer. It
+// skips the brokers that have stopped or restarted since they were queried.
+func perAnswer(check func(pass *checkPass, id int32, answer *state.BrokerAnswer)) func(*checkPass) {
 	return func(pass *checkPass) {
 		for _, id := range pass.answers().IDs() {
-			if response := pass.answer(id); response != nil {
-				check(pass, id, response)
+			if answer := pass.answer(id); answer != nil {
+				check(pass, id, answer)
 			}
 		}
 	}
 }
 
-// ofListener returns a finding about the listener on which kstate queried broker id.
-func ofListener(id int32, response *state.BrokerAnswer) finding.Finding {
-	reported := &finding.Reported{Listener: response.Listener, Address: response.Address}
+// ofListener returns a finding, still without text, about the listener on which kstate queried broker id.
+func ofListener(id int32, answer *state.BrokerAnswer) finding.Finding {
+	reported := &finding.Reported{Listener: answer.Listener, Address: answer.Address}
 	return finding.Finding{Broker: &id, Reported: reported}
 }
 
@@ -33,22 +35,27 @@ func brokerSays(broker int32, format string, args ...any) finding.Evidence {
 	return finding.Evidence{Broker: &broker, Says: fmt.Sprintf(format, args...)}
 }
 
-// describeReported describes a broker's metadata for one partition, leaving out what is unknown.
+// describeReported describes a broker's metadata for one partition, leaving out what is unknown:
+//
+//	orders-0 has leader 1, leader epoch 7, ISR 1,2, replicas 1,2,3
 func describeReported(reported *state.ReportedPartition) string {
+	tp := reported.TopicPartition()
 	if reported.Missing {
-		return "it does not know about " + reported.TopicPartition().String()
+		return fmt.Sprintf("it does not know about %s", tp)
 	}
 
-	text := fmt.Sprintf("%s has leader %d", reported.TopicPartition(), reported.Leader)
+	fields := []string{fmt.Sprintf("leader %d", reported.Leader)}
 	if reported.Epoch != state.Unknown {
-		text += fmt.Sprintf(", leader epoch %d", reported.Epoch)
+		fields = append(fields, fmt.Sprintf("leader epoch %d", reported.Epoch))
 	}
-	if !reported.HidesISR() {
-		text += ", ISR " + model.IDsOrNone(reported.ISR)
+	if !reported.HidesISR() { // before Kafka 2.4, brokers omit the ISR of a leaderless partition
+		fields = append(fields, "ISR "+model.IDsOrNone(reported.ISR))
 	}
-	return text + ", replicas " + model.IDsOrNone(reported.Replicas)
+	fields = append(fields, "replicas "+model.IDsOrNone(reported.Replicas))
+	return fmt.Sprintf("%s has %s", tp, strings.Join(fields, ", "))
 }
 
+// stoppedText returns the message for a broker that is still registered but seems to have died.
 func stoppedText(id int32) string {
 	return fmt.Sprintf("broker %d has stopped responding and is probably dead", id)
 }
