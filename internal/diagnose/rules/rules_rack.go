@@ -31,13 +31,14 @@ var rackNotRedundantRule = Rule{
 // spread would leave enough.
 func findRackNotRedundant(pass *checkPass, tp model.TopicPartition, p *model.Partition) {
 	rack, inRack := pass.crowdedRack(p)
-	if inRack == 0 || pass.view.IsQueued(tp.Topic) {
-		return
+	if inRack == 0 {
+		return // no two replicas share a rack, a rack is unknown, or the cluster has only one
 	}
-
-	// A topic with placement constraints has already said where its replicas belong.
+	if pass.view.IsQueued(tp.Topic) {
+		return // the topic is about to be deleted
+	}
 	if pass.topicSettings(tp.Topic)[state.PlacementSetting] != "" {
-		return
+		return // the topic's placement constraints say where its replicas belong
 	}
 
 	replicas := len(p.Assignment.Target())

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -10,11 +11,39 @@ import (
 	"kstate/model/finding"
 )
 
+// findReplicaCountsDiffer is the check of replicaCountsDifferRule. It reports a topic whose partitions
+// have different numbers of replicas. The intended number is unknown, so the finding lists the
+// partitions that differ from the most common one:
+//
+//	t-1, t-4 have 2 replicas while the other partitions in t have 3: the cause may be ...
+func findReplicaCountsDiffer(pass *checkPass, t *model.Topic) {
+	counts := replicaCountsOf(t)
+	if counts == nil {
+		return
+	}
+	if pass.view.IsQueued(t.Name) {
+		return // the topic is about to be deleted
+	}
+
+	usual := counts.mostCommon()
+	f := finding.Finding{Topic: t.Name, Reported: reportedPartitions(counts.partitionsExcept(usual))}
+	f.Headline = fmt.Sprintf("%s while the other partitions in %s have %d", counts.describeExcept(usual), t.Name, usual)
+
+	// Pasted kafka-topics output without topic IDs may come from a release before Kafka 2.4, which
+	// doesn't show that a reassignment is running.
+	if pass.isPastedOutput() && t.ID.IsZero() {
+		f.Text = f.Headline + ": the cause may be a running or abandoned reassignment or an unfinished replication factor change"
+	} else {
+		f.Text = f.Headline + ": the cause may be an abandoned reassignment or an unfinished replication factor change"
+	}
+	pass.report(f)
+}
+
 // replicaCounts groups a topic's partitions by their number of replicas.
 type replicaCounts map[int][]model.TopicPartition
 
-// replicaCountsOf groups t's partitions by their number of replicas. It returns nil if they all
-// have the same number.
+// replicaCountsOf returns the groups of t's partitions, or nil if all have the same number of replicas.
+// A partition that is being reassigned counts with its target replicas.
 func replicaCountsOf(t *model.Topic) replicaCounts {
 	// Most topics are uniform, so check for that before allocating anything.
 	fewest := math.MaxInt
@@ -37,49 +66,42 @@ func replicaCountsOf(t *model.Topic) replicaCounts {
 }
 
 // mostCommon returns the most common number of replicas, choosing the higher number in a tie.
-// A plan to drop a replica must use this rather than usualReplicas, which is only a lower bound.
-func (c replicaCounts) mostCommon() (usual int) {
+// A plan to drop a replica must use this rather than knownCluster.usualReplicas, which is only a
+// lower bound.
+func (c replicaCounts) mostCommon() int {
+	var usual, largestGroup int
 	for _, count := range sortedKeys(c) {
-		if len(c[count]) >= len(c[usual]) {
+		if len(c[count]) >= largestGroup {
 			usual = count
+			largestGroup = len(c[count])
 		}
 	}
 	return usual
 }
 
-// findReplicaCountsDiffer reports a topic whose partitions have different numbers of replicas. The
-// intended number is unknown, so the finding lists the partitions that differ from the most common one.
-func findReplicaCountsDiffer(pass *checkPass, t *model.Topic) {
-	counts := replicaCountsOf(t)
-	if counts == nil || pass.view.IsQueued(t.Name) {
-		return
-	}
-
-	// Describe each unusual group in a clause such as "t-1, t-4 have 2 replicas".
-	usual := counts.mostCommon()
+// partitionsExcept returns the partitions that don't have the usual number of replicas, in order.
+func (c replicaCounts) partitionsExcept(usual int) []model.TopicPartition {
 	var unusual []model.TopicPartition
+	for count, partitions := range c {
+		if count != usual {
+			unusual = append(unusual, partitions...)
+		}
+	}
+	slices.SortFunc(unusual, model.TopicPartition.Compare)
+	return unusual
+}
+
+// describeExcept describes the partitions that don't have the usual number of replicas, as in
+// "t-0 has 1 replica, t-1, t-4 have 2 replicas".
+func (c replicaCounts) describeExcept(usual int) string {
 	var clauses []string
-	for _, count := range sortedKeys(counts) {
+	for _, count := range sortedKeys(c) {
 		if count == usual {
 			continue
 		}
-		partitions := counts[count]
-		unusual = append(unusual, partitions...)
-
-		names := text.FirstOf(partitions, maxItemsShown, ", ")
-		verb := singularOrPlural(partitions, " has ", " have ")
-		clauses = append(clauses, names+verb+text.Plural(count, "replica"))
+		names := text.FirstOf(c[count], maxItemsShown, ", ")
+		replicas := text.Plural(count, "replica")
+		clauses = append(clauses, text.Pluralf(len(c[count]), "%s has %s", "%s have %s", names, replicas))
 	}
-	slices.SortFunc(unusual, model.TopicPartition.Compare)
-
-	// Pasted kafka-topics output without topic IDs may come from a release before Kafka 2.4, which
-	// doesn't show that a reassignment is running.
-	reassignment := "an abandoned reassignment"
-	if pass.isPastedOutput() && t.ID.IsZero() {
-		reassignment = "a running or abandoned reassignment"
-	}
-
-	subject := finding.Finding{Topic: t.Name, Reported: reportedPartitions(unusual)}
-	f := pass.reportf(subject, "%s while the other partitions in %s have %d", strings.Join(clauses, ", "), t.Name, usual)
-	appendDetails(f, ": the cause may be %s or an unfinished replication factor change", reassignment)
+	return strings.Join(clauses, ", ")
 }
