@@ -11,56 +11,70 @@ import (
 	"kstate/model"
 )
 
-// An Engine is the interface to kstate's own controller in control mode. Admin requests go directly
-// to it instead of being sent to a broker.
+// An Engine is kstate's own controller, which can stand in for the cluster's ("control mode"). The
+// operator can pause it and step through its work, as in a debugger. Admin requests go directly to it
+// instead of being sent to a broker.
 type Engine interface {
 	// ID returns the engine's broker ID.
 	ID() int32
+
 	// Settings returns the broker config that applies while the engine is the controller.
 	Settings() *config.Broker
+
 	// Fixes returns which of Kafka's bugs the engine doesn't have.
 	Fixes() engine.Fixes
-	// Terms returns notes on where the engine's settings come from and warnings about how it
-	// differs from the cluster's own controller. A non-nil refusal means that the engine can't act
-	// as the controller.
+
+	// Terms returns the conditions that the operator accepts with a takeover: notes on where the
+	// engine's settings come from, and warnings about how it differs from the cluster's own
+	// controller. A non-nil refusal means that the engine can't act as the controller.
 	Terms() (notes, warnings []string, refusal error)
-	// Urgent describes any urgent work that a pause is holding up (see frame.Pause.Urgent).
-	Urgent(context.Context) (string, error)
+
 	// TakeOver starts taking over from the controller with the given broker ID.
 	TakeOver(from int32)
-	// Ask submits a request and waits for the response, however long the controller stays paused.
+
+	// Urgent returns a problem that affects clients and can't be handled while the engine is paused,
+	// such as "broker 2 is down". It returns "" if there is none.
+	Urgent(context.Context) (problem string, err error)
+
+	// Ask submits an admin request and waits for the response, however long the engine stays paused.
 	Ask(context.Context, model.Request) (model.Response, error)
-	// AnnounceWrite notifies the engine of the znodes that a plan is about to create and of when
-	// the plan was made. If it returns an error, the plan must not be written. If it returns true, the
-	// plan is a deletion that must be passed to RequestStepped instead.
-	AnnounceWrite(ctx context.Context, created []string, planned time.Time) (mustStep bool, err error)
-	// RequestStepped begins a topic's deletion in the engine's memory. The engine writes the marker
-	// once the operator has confirmed the loss of the records.
-	RequestStepped(ctx context.Context, topic string) error
+
+	// AnnounceWrite must be called before a plan is written, with the paths of the znodes that the
+	// plan creates and the time at which it was made. If it returns an error, the plan must not be
+	// written. If mustStep is true, the plan deletes a topic during a pause, and the caller must call
+	// RequestStepped instead of writing it.
+	AnnounceWrite(ctx context.Context, created []string, plannedAt time.Time) (mustStep bool, err error)
+
 	// RetractWrite undoes AnnounceWrite if nothing was written.
 	RetractWrite(created []string)
+
+	// RequestStepped begins a topic's deletion in the engine's memory only, so that the operator can
+	// step through it. The engine creates the znode in /admin/delete_topics once the operator has
+	// confirmed the loss of the records.
+	RequestStepped(ctx context.Context, topic string) error
 }
 
-// viaEngine is the route of a request to the Engine, as plans show it.
+// viaEngine follows "via" in a plan whose request goes to the Engine.
 const viaEngine = "kstate's own controller"
 
-// checkEngine refuses a plan if the paused controller has urgent work. ZooKeeper doesn't show the
+// checkEngine refuses a plan if the paused Engine has urgent work. ZooKeeper doesn't show the
 // effects of that work yet, so the plan can't have taken them into account.
 func (a *Administrator) checkEngine(p *Plan) error {
 	if a.Engine == nil || p.failover.isByEngine() {
 		return nil
 	}
 
-	urgent, err := a.Engine.Urgent(a.Ctx)
-	if urgent != "" {
-		p.refuseAndClear("the controller has nothing urgent to do",
-			urgent+", and the paused controller has not handled that yet; let it continue first")
+	const precondition = "the controller has nothing urgent to do"
+	problem, err := a.Engine.Urgent(a.Ctx)
+	if problem != "" {
+		p.refuseAndClear(precondition,
+			fmt.Sprintf("%s, and the paused controller has not handled that yet; let it continue first", problem))
 	}
 	return err
 }
 
-// dashboardStepTimeout returns how long the dashboard waits for one step of a batch. It is long in
-// control mode, where the operator may be stepping through the controller's work.
+// dashboardStepTimeout returns how long the dashboard waits for one step of a batched change. It is long
+// with an Engine, because the operator may have paused it.
 func (a *Administrator) dashboardStepTimeout() time.Duration {
 	if a.Engine != nil {
 		return time.Hour
@@ -84,7 +98,9 @@ func (a *Administrator) electLeaders(ctx context.Context, r *model.ElectLeaders)
 
 // alterReassignments sends an AlterPartitionReassignments request to the Engine, or else to the
 // cluster's controller.
-func (a *Administrator) alterReassignments(ctx context.Context, targets []model.ReassignmentTarget) ([]client.ReassignResult, error) {
+func (a *Administrator) alterReassignments(
+	ctx context.Context, targets []model.ReassignmentTarget,
+) ([]client.ReassignResult, error) {
 	if a.Engine == nil {
 		c := a.requestClient()
 		return c.Reassign(ctx, targets, c.Timeout)

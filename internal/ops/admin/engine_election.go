@@ -7,44 +7,40 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/leaders"
 	"kstate/internal/diagnose/whatif"
 	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/command"
 )
 
-// electInEngine prepares an election with a strategy for which Kafka has neither a request nor a
-// znode. Only kstate's own controller can run it, so a.Engine must be set.
+// Kafka lets an operator request only preferred and unclean elections. kstate's own controller (the Engine)
+// can also run an election with any other strategy on demand. This file plans and follows such an election.
+
+// electInEngine prepares an election that a.Engine, which must not be nil, will run.
 func (a *Administrator) electInEngine(strategy model.Strategy, scope electionScope) (*Operation, error) {
-	op, err := a.Prepare(func(p *Planner) (*Plan, error) { return p.electInEngine(strategy, scope) })
+	op, err := a.Prepare(func(p *Planner) (*Plan, error) { return p.planEngineElection(strategy, scope) })
 	if err != nil {
 		return nil, err
 	}
 
-	op.callController = func(ctx context.Context) (string, error) {
-		_, err := a.Engine.Ask(ctx, op.plan.Ask)
+	op.callController = func(ctx context.Context) (outcome string, err error) {
+		request := op.plan.Ask
+		_, err = a.Engine.Ask(ctx, request)
 		return "the controller ran the election", err
 	}
 	return op, nil
 }
 
-// electInEngine plans such an election as a single request, without batches.
-func (p *Planner) electInEngine(strategy model.Strategy, scope electionScope) (*Plan, error) {
+// planEngineElection plans the election as a single request, without batches.
+func (p *Planner) planEngineElection(strategy model.Strategy, scope electionScope) (*Plan, error) {
 	d := p.newDraft(fmt.Sprintf("elect leaders using the %s strategy", strategy), scope.topic)
-	cluster := d.surveyElection(scope)
-	v := cluster.View
+	cluster := d.surveyElection(scope) // reads the partitions in scope
 	if d.refused() {
 		return d.finish()
 	}
 
-	scope.kafkasChoice = true // a single request can't reorder replicas
-	elections, _ := d.planElections(cluster, strategy, scope)
-	changes := elections.Changes
-	if scope.onlyOffline {
-		changes = slices.DeleteFunc(changes, func(c command.LeaderChange) bool {
-			return v.PartitionState(c.TopicPartition) != model.OfflinePartition
-		})
-	}
+	changes := d.engineElectionChanges(cluster, strategy, scope)
 	if len(changes) == 0 {
 		d.plan.Nothing = "no partitions are eligible for this election"
 		return d.finish()
@@ -52,11 +48,30 @@ func (p *Planner) electInEngine(strategy model.Strategy, scope electionScope) (*
 
 	partitions := partitionsOfChanges(changes)
 	title := fmt.Sprintf("%s election for %s", strategy, text.Plural(len(partitions), "partition"))
-	d.addRequest(title, viaEngine, whatif.Names(partitions), &model.OperatorElects{Strategy: strategy, Partitions: partitions})
+	request := &model.OperatorElects{Strategy: strategy, Partitions: partitions}
+	d.addRequest(title, viaEngine, whatif.Names(partitions), request)
 	d.plan.Topics = topicsOf(partitions)
-	d.plan.Follow = "the leaders"
+
+	d.plan.Follow = "the leaders" // what kstate will watch afterwards
 	d.plan.newFollower = func() Follower { return &engineElectionFollower{changes: changes} }
 	return d.finish()
+}
+
+// engineElectionChanges returns the leader changes that the strategy will make to the partitions in scope.
+func (d *draft) engineElectionChanges(
+	cluster leaders.Cluster, strategy model.Strategy, scope electionScope,
+) []command.LeaderChange {
+	// Accept the leaders that Kafka's algorithm picks. To get others, kstate would have to reorder the
+	// replicas first, which a single request can't do.
+	scope.kafkasChoice = true
+
+	elections, _ := d.planElections(cluster, strategy, scope)
+	if !scope.onlyOffline {
+		return elections.Changes
+	}
+	return slices.DeleteFunc(elections.Changes, func(c command.LeaderChange) bool {
+		return cluster.View.PartitionState(c.TopicPartition) != model.OfflinePartition
+	})
 }
 
 // engineElectionTimeout is how long the planned leaders may take to become visible. The election has
@@ -70,6 +85,8 @@ type engineElectionFollower struct {
 	missedSince time.Time // when a partition was first seen without its planned leader
 }
 
+// Poll implements Follower. If the election has failed for some partitions, the text reads
+// "1 of 2 partitions with the planned leader; not orders-1".
 func (f *engineElectionFollower) Poll(s *state.Cluster, now time.Time) Progress {
 	var missed []model.TopicPartition
 	for _, c := range f.changes {
@@ -91,5 +108,6 @@ func (f *engineElectionFollower) Poll(s *state.Cluster, now time.Time) Progress 
 	if now.Sub(f.missedSince) < engineElectionTimeout {
 		return Progress{State: "running", Text: summary}
 	}
-	return Progress{State: "partly", Result: Partly, Text: summary + "; not " + text.FirstOf(missed, maxListed, ", ")}
+	names := text.FirstOf(missed, maxListed, ", ")
+	return Progress{State: "partly", Result: Partly, Text: fmt.Sprintf("%s; not %s", summary, names)}
 }

@@ -13,8 +13,8 @@ import (
 )
 
 // Execute records p in the audit log and then sends its writes once, as a single transaction. The
-// gate of conn must be zkwatch.Admin. An error means that nothing was written, unless
-// mayHaveWritten reports otherwise.
+// gate of conn, which decides what it may write, must be zkwatch.Admin. An error means that nothing
+// was written, unless WrittenDespite reports otherwise.
 //
 // If the response is lost, Execute reads the znodes to determine the outcome. It waits for a
 // reconnection until ctx is done or timeout expires. A zero timeout means no limit.
@@ -22,6 +22,7 @@ func Execute(ctx context.Context, conn *zkwatch.Conn, p *Plan, log *Audit, timeo
 	if why := p.Refused(); why != "" || len(p.Writes) == 0 {
 		return fmt.Errorf("%s: there is nothing to write: %s", p.What, why)
 	}
+
 	session := conn.State().SessionID
 	if err := log.Intent(&p.Plan, session); err != nil {
 		return fmt.Errorf("%s, because it could not be recorded first: %w", p.notWritten(), err)
@@ -37,42 +38,54 @@ func Execute(ctx context.Context, conn *zkwatch.Conn, p *Plan, log *Audit, timeo
 	return nil
 }
 
+// mayHaveWritten reports whether the cluster may have changed, given the result of Execute.
+func mayHaveWritten(err error) bool { return err == nil || WrittenDespite(err) != state.No }
+
 // A WriteError describes a ZooKeeper write that failed or whose outcome is unknown.
 type WriteError struct {
 	Op      model.Op
-	Code    model.Code
-	Unknown bool // the write may have been applied
-	Why     string
+	Code    model.Code // ZooKeeper's error code
+	Unknown bool       // the write may have been applied
+	Why     string     // the explanation for the operator
 }
 
 func (e *WriteError) Error() string {
 	return fmt.Sprintf("%s: %s: %s", e.Op.String(), e.Code, e.Why)
 }
 
-// mayHaveWritten reports whether the cluster may have changed, given the result of Execute.
-func mayHaveWritten(err error) bool { return err == nil || WrittenDespite(err) != state.No }
+// isUnanswered reports whether ZooKeeper has not said what became of the write.
+func (e *WriteError) isUnanswered() bool { return e.Unknown || e.lostConnection() }
 
-// sendTransaction sends the plan's transaction and turns a failure into an error for the operator.
+func (e *WriteError) lostConnection() bool {
+	return e.Code == model.CodeConnectionLoss || e.Code == model.CodeSessionExpired
+}
+
+// sendTransaction sends the plan's transaction. If the connection breaks, it finds out from the znodes
+// whether the transaction was applied. Only that verification is limited by ctx and timeout.
 func sendTransaction(ctx context.Context, conn *zkwatch.Conn, p *Plan, timeout time.Duration) error {
+	// The verification needs the state from before the write.
 	sent := &sentWrite{conn: conn, plan: p, at: time.Now(), session: conn.State(), zxid: conn.Zxid()}
+
 	failure, err := tryTransaction(context.Background(), conn, p, opsOf(p))
 	switch {
-	case err != nil || failure == nil:
+	case err != nil:
 		return err
-	case failure.isUnanswered() && !failure.Unknown:
+	case failure == nil:
+		return nil
+	case failure.Unknown:
+		return failure // it already tells the operator to check the cluster
+	case failure.lostConnection():
 		return sent.verify(ctx, timeout, failure)
+	default:
+		return failure
 	}
-	return failure
 }
 
-// isUnanswered reports whether ZooKeeper has not said what became of the write.
-func (e *WriteError) isUnanswered() bool {
-	return e.Unknown || e.Code == model.CodeConnectionLoss || e.Code == model.CodeSessionExpired
-}
-
-// tryTransaction sends ops for p once. It returns the operation that failed, if any, or else the reason why
-// nothing was sent.
-func tryTransaction(ctx context.Context, conn *zkwatch.Conn, p *Plan, ops []model.Op) (*WriteError, error) {
+// tryTransaction sends ops once, on behalf of p. If ZooKeeper denies or fails an operation, or doesn't
+// respond, failure describes that. If kstate can't send the transaction at all, err says why. Both are
+// nil if it was applied.
+func tryTransaction(ctx context.Context, conn *zkwatch.Conn, p *Plan, ops []model.Op) (failure *WriteError, err error) {
+	// An error that concerns the whole transaction names the first write, rather than a version check.
 	writes := slices.DeleteFunc(slices.Clone(ops), func(op model.Op) bool { return !op.Kind.Writes() })
 	if err := conn.Gate().Permit(writes...); err != nil {
 		return nil, err
@@ -81,6 +94,7 @@ func tryTransaction(ctx context.Context, conn *zkwatch.Conn, p *Plan, ops []mode
 	call := &model.Call{Purpose: p.What, Ops: ops, Atomic: len(ops) > 1}
 	result, err := conn.DoCopyingACLs(ctx, call, p.ACLs)
 	if denied, ok := errors.AsType[*zkwatch.PathError](err); ok && denied.Code == model.CodeNoAuth {
+		// A new znode is to copy an ACL that kstate isn't allowed to read.
 		return &WriteError{Op: writes[0], Code: denied.Code, Why: p.explainNoAuth(conn, writes[0])}, nil
 	}
 	if err != nil {
@@ -95,17 +109,12 @@ func tryTransaction(ctx context.Context, conn *zkwatch.Conn, p *Plan, ops []mode
 	if i < 0 {
 		return nil, nil
 	}
-	failure := &WriteError{Op: ops[i], Code: result.Ops[i].Code}
-	switch failure.Code {
-	case model.CodeConnectionLoss, model.CodeSessionExpired:
-		failure.Op = writes[0] // the first operation may be a version check, which has not failed
-	case model.CodeNoAuth:
-		failure.Why = p.explainNoAuth(conn, failure.Op)
-	case model.CodeInvalidACL:
-		failure.Why = p.explainInvalidACL(conn)
-	default:
-		failure.Why = p.explainCode(failure.Op.Kind, failure.Code)
+	failure = &WriteError{Op: ops[i], Code: result.Ops[i].Code}
+	if failure.lostConnection() {
+		failure.Op = writes[0]
+		return failure, nil // the caller explains it
 	}
+	failure.Why = p.explainRejectedOp(conn, failure.Op, failure.Code)
 	return failure, nil
 }
 
@@ -121,33 +130,38 @@ func indexOfFailure(results []model.OpResult) int {
 	return slices.IndexFunc(results, hasFailed)
 }
 
-// notWritten tells the operator what is in the cluster after the plan has certainly failed.
+// explainRejectedOp tells the operator why ZooKeeper, or kstate's own gate, has rejected op with code.
+func (p *Plan) explainRejectedOp(conn *zkwatch.Conn, op model.Op, code model.Code) string {
+	switch code {
+	case model.CodeNoAuth:
+		return p.explainNoAuth(conn, op)
+	case model.CodeInvalidACL:
+		return p.explainInvalidACL(conn)
+	case model.CodeNodeExists:
+		return fmt.Sprintf("someone else created it in the meantime; %s", p.notWritten())
+	case model.CodeBadVersion:
+		return fmt.Sprintf("someone else changed it in the meantime; %s; try again and check the new plan",
+			p.notWritten())
+	case model.CodeNoNode:
+		if op.Kind == model.OpCreate {
+			return fmt.Sprintf("its parent is gone; %s", p.notWritten())
+		}
+		return fmt.Sprintf("someone else deleted it in the meantime; %s", p.notWritten())
+	case model.CodeReadOnlyMode:
+		return fmt.Sprintf("kstate's write gate refused it; %s", p.notWritten())
+	case model.CodeQuotaExceeded:
+		return fmt.Sprintf("a ZooKeeper quota was reached; %s", p.notWritten())
+	case model.CodeMarshallingError:
+		return fmt.Sprintf("it is too large for one transaction; %s", p.notWritten())
+	default:
+		return "check the cluster before you try again"
+	}
+}
+
+// notWritten returns a clause that says what is in the cluster after the plan has certainly failed.
 func (p *Plan) notWritten() string {
 	if p.isLaterStep {
 		return "this step was not written, but the earlier ones were"
 	}
 	return "nothing was written"
-}
-
-// explainCode explains to the operator why an operation of the given kind has failed with code.
-func (p *Plan) explainCode(kind model.OpKind, code model.Code) string {
-	notWritten := "; " + p.notWritten()
-	switch code {
-	case model.CodeNodeExists:
-		return "someone else created it in the meantime" + notWritten
-	case model.CodeBadVersion:
-		return "someone else changed it in the meantime" + notWritten + "; try again and check the new plan"
-	case model.CodeNoNode:
-		if kind == model.OpCreate {
-			return "its parent is gone" + notWritten
-		}
-		return "someone else deleted it in the meantime" + notWritten
-	case model.CodeReadOnlyMode:
-		return "kstate's write gate refused it" + notWritten
-	case model.CodeQuotaExceeded:
-		return "a ZooKeeper quota was reached" + notWritten
-	case model.CodeMarshallingError:
-		return "it is too large for one transaction" + notWritten
-	}
-	return "check the cluster before you try again"
 }
