@@ -16,61 +16,79 @@ import (
 // leaderVisibleDelay is how long to wait for a partition's leader once its reassignment has ended.
 const leaderVisibleDelay = time.Second
 
-// A reassignmentFollower follows a set of partition reassignments. It compares each partition's
-// replicas with its target. While none of them is moving, only the request znode shows whether the
-// controller has yet to start, or has finished or dropped the request.
+// A reassignmentFollower reports the progress of a set of partition reassignments. It compares each
+// partition's replicas with its target. While none of them is moving, only /admin/reassign_partitions
+// shows whether the controller has yet to start, or has finished or dropped the request.
 type reassignmentFollower struct {
-	list     []znode.PartitionReassignment   // the targets
+	list     []znode.PartitionReassignment   // the replicas that each partition should end up with
 	expected map[model.TopicPartition]effect // each partition's old replicas and predicted leader
-	request  requestTracker                  // tracks /admin/reassign_partitions
-	cancels  bool                            // the targets are the replicas from before cancelled reassignments
-	endedAt  time.Time                       // when all the reassignments were first seen to have ended
+	cancels  bool                            // the targets are the original replicas
+
+	request requestTracker // tracks /admin/reassign_partitions
+	endedAt time.Time      // when all the reassignments were first seen to have ended
 }
 
+// Poll implements Follower. The text has a count, and a detail if there is one:
+//
+//	1 of 2 partitions moved; orders-0: adding 3, removing 1, in sync 1,2
 func (f *reassignmentFollower) Poll(s *state.Cluster, now time.Time) Progress {
-	request, isRequested := s.Znode(znode.ReassignPartitionsPath)
-	f.request.observe(isRequested, now)
+	request, requestExists := s.Znode(znode.ReassignPartitionsPath)
+	f.request.observe(requestExists, now)
 
 	status := f.status(s.View())
 	total := len(f.list)
-	summary := fmt.Sprintf("%d of %s moved", status.onTarget, text.Plural(total, "partition"))
-	if f.cancels {
-		summary = fmt.Sprintf("%d of %s cancelled", status.onTarget, text.Plural(total, "reassignment"))
-	}
-	if status.moving != "" {
-		summary += "; " + cmp.Or(status.blocked, status.moving)
-		isBlocked := status.blocked != ""
-		return Progress{State: "running", Text: summary, Blocked: isBlocked, Moved: status.onTarget, Moves: total}
+	summary := f.summary(status.onTarget)
+	if status.firstMoving != "" {
+		return Progress{
+			State:   "running",
+			Text:    fmt.Sprintf("%s; %s", summary, cmp.Or(status.firstBlocked, status.firstMoving)),
+			Blocked: status.firstBlocked != "",
+			Moved:   status.onTarget,
+			Moves:   total,
+		}
 	}
 
 	// No partition is moving, so the controller has either finished or not started yet.
+	hasFinished := status.onTarget == total && !(requestExists && f.isListedIn(request))
 	switch {
-	case status.onTarget == total && (!isRequested || !f.isListedIn(request)):
+	case hasFinished:
 		if f.endedAt.IsZero() {
 			f.endedAt = now
 		}
 		return f.progressAfterMoves(s.View(), summary, now)
-	case isRequested && status.anyMoved:
+	case requestExists && status.anyMoved:
 		return Progress{State: "running", Text: summary, Moved: status.onTarget, Moves: total}
-	case isRequested:
-		return Progress{State: "queued", Text: "requested; " + summary}
-	case !f.request.isOver(now):
+	case requestExists:
+		return Progress{State: "queued", Text: fmt.Sprintf("requested; %s", summary)}
+	case !f.request.isOver(now): // the request or its effects may not be visible yet
 		return Progress{State: "queued", Text: summary}
-	case status.onTarget == 0:
-		summary = "the controller dropped the request and moved nothing: " +
-			status.offTarget + "; see its log for the reason"
-		return Progress{State: "refused", Result: Refused, Text: summary}
 	}
-	return Progress{State: "partly", Result: Partly, Text: summary + "; " + status.offTarget}
+
+	// The request is gone for good, and has left some partitions off their targets.
+	if status.onTarget == 0 {
+		why := fmt.Sprintf("the controller dropped the request and moved nothing: %s; see its log for the reason",
+			status.offTarget)
+		return Progress{State: "refused", Result: Refused, Text: why}
+	}
+	return Progress{State: "partly", Result: Partly, Text: fmt.Sprintf("%s; %s", summary, status.offTarget)}
+}
+
+func (f *reassignmentFollower) summary(onTarget int) string {
+	if f.cancels {
+		return fmt.Sprintf("%d of %s cancelled", onTarget, text.Plural(len(f.list), "reassignment"))
+	}
+	return fmt.Sprintf("%d of %s moved", onTarget, text.Plural(len(f.list), "partition"))
 }
 
 // A reassignmentStatus summarizes where the partitions of a reassignmentFollower are.
 type reassignmentStatus struct {
-	onTarget  int    // the number of partitions that have exactly their target replicas
-	anyMoved  bool   // one of them had other replicas at first, so the controller has started
-	moving    string // describes the first partition that is being reassigned, if any
-	blocked   string // describes the first of them that waits for a dead broker, if any
-	offTarget string // describes a partition that is neither moving nor on its target, if any
+	onTarget int  // the number of partitions that have exactly their target replicas
+	anyMoved bool // one of them had other replicas at first, so the controller has started
+
+	// Each of these describes one partition to the operator, or is "" if there is no such partition.
+	firstMoving  string // the first that is being reassigned
+	firstBlocked string // the first whose reassignment is waiting for a dead broker
+	offTarget    string // one that is neither moving nor on its target, preferably a deleted one
 }
 
 func (f *reassignmentFollower) status(v *model.View) (status reassignmentStatus) {
@@ -79,11 +97,11 @@ func (f *reassignmentFollower) status(v *model.View) (status reassignmentStatus)
 		current := v.Assignment(tp)
 		switch {
 		case current.IsBeingReassigned():
-			if dead := deadTargets(v, current); dead != nil && status.blocked == "" {
-				status.blocked = fmt.Sprintf("%s is blocked: %s", tp, describeDeadTargets(dead))
+			if dead := deadTargets(v, current); dead != nil && status.firstBlocked == "" {
+				status.firstBlocked = fmt.Sprintf("%s is blocked: %s", tp, describeDeadTargets(dead))
 			}
-			if status.moving == "" {
-				status.moving = fmt.Sprintf("%s: adding %s, removing %s, in sync %s",
+			if status.firstMoving == "" {
+				status.firstMoving = fmt.Sprintf("%s: adding %s, removing %s, in sync %s",
 					tp, model.IDsOrNone(current.Adding), model.IDsOrNone(current.Removing), isrText(v, tp))
 			}
 		case slices.Equal(current.Replicas, move.Replicas):
@@ -118,9 +136,11 @@ func (f *reassignmentFollower) progressAfterMoves(v *model.View, summary string,
 	case now.Sub(f.endedAt) < leaderVisibleDelay:
 		return Progress{State: "running", Text: summary}
 	}
-	summary = fmt.Sprintf("%s, but there is no leader for %s. See: kstate why %s",
-		summary, text.FirstOf(offline, maxListed, ", "), finding.WhyArguments(model.PartitionAsSubject(offline[0])))
-	return Progress{State: "partly", Result: Partly, Text: summary}
+
+	names := text.FirstOf(offline, maxListed, ", ")
+	whyArgs := finding.WhyArguments(model.PartitionAsSubject(offline[0]))
+	problem := fmt.Sprintf("%s, but there is no leader for %s. See: kstate why %s", summary, names, whyArgs)
+	return Progress{State: "partly", Result: Partly, Text: problem}
 }
 
 // isListedIn reports whether a request znode names one of f's partitions, or is invalid. That the
