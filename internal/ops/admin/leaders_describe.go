@@ -13,31 +13,35 @@ import (
 	"kstate/model/finding"
 )
 
-// This file words the predicted results of elections for the operator. An election is given as a
-// model.PreviewResult, which holds the old leader and either the new one or an error.
+// This file describes the predicted results of elections to the operator, mostly by adding lines to a draft plan.
+// An election is given as a model.PreviewResult, which holds the old leader and either the new one or an error.
 
 // whyNoElection says that none of the eligible partitions needs an election.
-func (d *draft) whyNoElection(strategy model.Strategy, counts partitionCounts) string {
-	subject := "every partition"
-	if counts.skipped > 0 {
-		subject = "every eligible partition"
+func whyNoElection(strategy model.Strategy, counts partitionCounts) string {
+	isPreferred := strategy == model.PreferredStrategy
+	switch {
+	case isPreferred && counts.skipped > 0:
+		return fmt.Sprintf("every eligible partition is already led by its preferred replica (%d checked)",
+			counts.eligible)
+	case isPreferred:
+		return fmt.Sprintf("every partition is already led by its preferred replica (%d checked)", counts.eligible)
+	case counts.skipped > 0:
+		return fmt.Sprintf("an unclean election is not needed: every eligible partition has a live leader (%d)",
+			counts.eligible)
 	}
-	if strategy == model.PreferredStrategy {
-		return fmt.Sprintf("%s is already led by its preferred replica (%d checked)", subject, counts.eligible)
-	}
-	return fmt.Sprintf("an unclean election is not needed: %s has a live leader (%d)", subject, counts.eligible)
+	return fmt.Sprintf("an unclean election is not needed: every partition has a live leader (%d)", counts.eligible)
 }
 
-const whyStatelessCannotElect = "Kafka cannot run an election for a partition that never had a leader, " +
-	"or whose state or replicas are missing"
-
+// explainStateless says why the partitions, of which there must be at least one, can't have an election.
 func explainStateless(partitions []model.TopicPartition) string {
-	return fmt.Sprintf("%s: %s. See: kstate why %s", whyStatelessCannotElect,
-		text.FirstOf(partitions, maxListed, ", "), finding.WhyArguments(model.PartitionAsSubject(partitions[0])))
+	first := model.PartitionAsSubject(partitions[0])
+	return fmt.Sprintf("Kafka cannot run an election for a partition that never had a leader, "+
+		"or whose state or replicas are missing: %s. See: kstate why %s",
+		text.FirstOf(partitions, maxListed, ", "), finding.WhyArguments(first))
 }
 
-// expectElections adds the elections to the expected results, those of Kafka's internal topics
-// last, and sums them up in the plan's Outcome. It returns their effect on each broker's leader count.
+// expectElections adds a line for each election to the plan's expected results, with Kafka's internal topics last,
+// and sets the plan's Outcome to a summary. It returns the elections' effect on each broker's leader count.
 func (d *draft) expectElections(v *model.View, elections []model.PreviewResult) []model.LeaderCount {
 	sorted := slices.Clone(elections)
 	slices.SortStableFunc(sorted, func(a, b model.PreviewResult) int { return finding.InternalLast(a.Topic, b.Topic) })
@@ -53,31 +57,40 @@ func (d *draft) expectElections(v *model.View, elections []model.PreviewResult) 
 
 // electionResultText describes the predicted result of one election, as in "leader 2 -> 1".
 func (d *draft) electionResultText(r *model.PreviewResult) string {
-	from := "leader " + model.LeaderName(r.OldLeader)
+	from := model.LeaderName(r.OldLeader)
 	to := r.Verdict.Leader
+	allowsUnclean := r.Verdict.Strategy == model.OfflineUncleanStrategy
+	brokersWereQueried := d.planner.queried != nil
+
 	switch {
 	case r.Error != model.ErrNone:
-		return from + " (unchanged because " + r.Why + ")"
+		return fmt.Sprintf("leader %s (unchanged because %s)", from, r.Why)
 	case r.Verdict.Unclean:
-		return fmt.Sprintf("%s -> %d, UNCLEAN: %s", from, to, cmp.Or(d.knownLoss(r), "any records it is missing will be lost"))
-	case r.Verdict.Strategy == model.OfflineUncleanStrategy && d.planner.queried == nil:
-		return fmt.Sprintf("%s -> %d, which is in sync, unless its log directory has failed", from, to)
-	case r.Verdict.Strategy == model.OfflineUncleanStrategy:
-		return fmt.Sprintf("%s -> %d, which is in sync", from, to)
+		loss := cmp.Or(d.knownLoss(r), "any records it is missing will be lost")
+		return fmt.Sprintf("leader %s -> %d, UNCLEAN: %s", from, to, loss)
+	case allowsUnclean && brokersWereQueried:
+		return fmt.Sprintf("leader %s -> %d, which is in sync", from, to)
+	case allowsUnclean: // ZooKeeper alone doesn't show a failed log directory
+		return fmt.Sprintf("leader %s -> %d, which is in sync, unless its log directory has failed", from, to)
 	}
-	return fmt.Sprintf("%s -> %d", from, to)
+	return fmt.Sprintf("leader %s -> %d", from, to)
 }
 
 // warnOfWorseBalance warns if the elections will leave the leaders less evenly spread over the brokers.
 func (d *draft) warnOfWorseBalance(v *model.View, counts []model.LeaderCount, scope electionScope) {
-	warning := leaders.LessEven(v, counts)
-	if warning == "" {
+	imbalance := leaders.LessEven(v, counts) // a complete clause, or ""
+	if imbalance == "" {
 		return
 	}
-	if scope.topic != "" || scope.namesPartitions() {
-		warning += ", not counting other topics"
+
+	var warning string
+	if coversAllTopics := scope.topic == "" && !scope.namesPartitions(); coversAllTopics {
+		warning = fmt.Sprintf("%s. To even it out instead, run kstate elect balance", imbalance)
+	} else {
+		warning = fmt.Sprintf("%s, not counting other topics. To even it out instead, run kstate elect balance",
+			imbalance)
 	}
-	d.plan.warnOfKind(hindrance, command.LessEvenWarning, warning+". To even it out instead, run kstate elect balance")
+	d.plan.warnOfKind(hindrance, command.LessEvenWarning, warning)
 }
 
 // warnOfFailingElections warns of the elections that are predicted to fail, and returns their number.
@@ -110,7 +123,7 @@ func describeLosslessAlternative(v *model.View, plan *command.LeaderPlan) string
 			return ""
 		}
 
-		// One in-sync replica is enough, so name another broker only if none of them is named yet.
+		// One in-sync replica is enough, so add a broker only if toStart has none for this partition.
 		isCovered := slices.ContainsFunc(downInSync, func(id int32) bool { return slices.Contains(toStart, id) })
 		if !isCovered {
 			toStart = append(toStart, downInSync[0])
@@ -124,5 +137,6 @@ func describeLosslessAlternative(v *model.View, plan *command.LeaderPlan) string
 	case 1:
 		return fmt.Sprintf("To avoid data loss, start broker %d instead, if it still has its data.", toStart[0])
 	}
-	return fmt.Sprintf("To avoid data loss, start brokers %s instead, if they still have their data.", model.JoinIDs(toStart))
+	return fmt.Sprintf("To avoid data loss, start brokers %s instead, if they still have their data.",
+		model.JoinIDs(toStart))
 }

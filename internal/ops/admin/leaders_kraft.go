@@ -9,8 +9,10 @@ import (
 	"kstate/model/znode"
 )
 
-// referToKafkasTool helps an operator whose election was refused because a KRaft controller has
-// taken over. It appends the equivalent command of Kafka's own tool to the refusal, if there is one.
+// referToKafkasTool helps an operator whose election was refused because a KRaft controller has taken over. If
+// Kafka's own tool has an equivalent command, it appends that to the refusal:
+//
+//	... Use Kafka's own tools: kafka-leader-election.sh --bootstrap-server HOST:PORT ...
 func (d *draft) referToKafkasTool(strategy model.Strategy, scope electionScope) {
 	z := d.get(znode.ControllerPath)
 	controller, err := znode.DecodeControllerRegistration(z.Path, z.Data)
@@ -19,37 +21,46 @@ func (d *draft) referToKafkasTool(strategy model.Strategy, scope electionScope) 
 	}
 
 	if command := d.kafkaElectionCommand(strategy, scope); command != "" {
-		refusal := &d.plan.Checks[0] // from checkController
-		refusal.Saw += ": " + command
+		// The first check is the controller's, made by newDraft. Saw is its message.
+		d.plan.Checks[0].Saw += ": " + command
 	}
 }
 
 // kafkaElectionCommand returns a shell command that runs an election with kafka-leader-election.sh.
 // It returns "" if the scope is a broker, or a topic whose partitions are unknown.
 func (d *draft) kafkaElectionCommand(strategy model.Strategy, scope electionScope) string {
-	if scope.broker != model.NoBroker {
-		return ""
-	}
-
-	partitions := strings.ReplaceAll(model.JoinIDs(scope.partitions), ",", " ")
-	if isWholeTopic := scope.topic != "" && len(scope.partitions) == 0; isWholeTopic {
-		z := d.get(znode.TopicPath(scope.topic))
-		assignment, _, err := znode.DecodeTopic(z.Path, z.Data)
-		if err != nil || len(assignment.Partitions) == 0 {
-			return ""
-		}
-		partitions = fmt.Sprintf("$(seq 0 %d)", len(assignment.Partitions)-1)
-	}
-
 	tool := fmt.Sprintf("kafka-leader-election.sh --bootstrap-server HOST:PORT --election-type %s", strategy)
+	topic := finding.QuoteTopic(scope.topic)
 	switch {
+	case scope.broker != model.NoBroker:
+		return ""
 	case scope.listed != nil:
 		return tool + " --path-to-json-file FILE"
 	case scope.topic == "":
 		return tool + " --all-topic-partitions"
 	case len(scope.partitions) == 1:
-		return fmt.Sprintf("%s --topic %s --partition %s", tool, finding.QuoteTopic(scope.topic), partitions)
+		return fmt.Sprintf("%s --topic %s --partition %d", tool, topic, scope.partitions[0])
 	}
-	return fmt.Sprintf("for p in %s; do %s --topic %s --partition $p; done",
-		partitions, tool, finding.QuoteTopic(scope.topic))
+
+	// With --topic, the tool takes exactly one partition.
+	partitions := d.partitionsAsShellWords(scope)
+	if partitions == "" {
+		return ""
+	}
+	return fmt.Sprintf("for p in %s; do %s --topic %s --partition $p; done", partitions, tool, topic)
+}
+
+// partitionsAsShellWords lists the partitions in scope for a shell loop, as in "0 3 4", or "$(seq 0 11)" for a
+// whole topic. It returns "" if the topic's partitions are unknown.
+func (d *draft) partitionsAsShellWords(scope electionScope) string {
+	if len(scope.partitions) > 0 {
+		return strings.ReplaceAll(model.JoinIDs(scope.partitions), ",", " ")
+	}
+
+	z := d.get(znode.TopicPath(scope.topic))
+	assignment, _, err := znode.DecodeTopic(z.Path, z.Data)
+	if err != nil || len(assignment.Partitions) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("$(seq 0 %d)", len(assignment.Partitions)-1)
 }
