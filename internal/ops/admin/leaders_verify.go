@@ -14,29 +14,36 @@ import (
 	"kstate/model/finding"
 )
 
-// An election can succeed in ZooKeeper while the new leader never takes over, for example because
-// it is cut off from the controller. So if kstate may query the brokers, it asks the new leaders
-// themselves after each batch. The first batch risks only one partition for each (see leaders.SplitOffProofs).
+// An election can succeed in ZooKeeper while the new leader never takes over, for example because it is cut off
+// from the controller. So after each batch of elections, kstate asks the new leaders themselves, if it may query
+// the brokers. To limit the damage, the first batch gives each new leader only one partition.
 
+// The new leaders of a batch get leadTimeout to learn of their election, plus reorderDelay for each partition whose
+// replicas are reordered, because the controller sends those requests first.
 const (
-	// leadTimeout is how long a new leader may take to learn of its election.
-	leadTimeout = 5 * time.Second
-	// reorderDelay is added for each reordered partition, whose requests the controller sends first.
+	leadTimeout  = 5 * time.Second
 	reorderDelay = 200 * time.Millisecond
 )
 
-// The values of ElectionOutcome.Error for a new leader that refuses to lead, or has stopped responding.
+// The values of ElectionOutcome.Error for a new leader that has not taken over.
 const (
-	notServing   = "LEADER_NOT_SERVING"
-	notAnswering = "LEADER_NOT_ANSWERING"
+	notServing   = "LEADER_NOT_SERVING"   // the broker responds that it isn't the leader
+	notAnswering = "LEADER_NOT_ANSWERING" // the broker has stopped responding
 )
 
-// A leaderChecker verifies new leaders before and after their election. It is the subset of
-// probe.Prober's methods that tests can replace.
+// A leaderChecker verifies new leaders before and after their election. It is the subset of probe.Prober's
+// methods that tests can replace. Each method takes the brokers' addresses from their earlier responses.
 type leaderChecker interface {
-	Lost(context.Context, state.BrokerAnswers, []int32) string
-	NotFetching(context.Context, state.BrokerAnswers, []command.LeaderChange) string
-	NotLeading(context.Context, state.BrokerAnswers, map[model.TopicPartition]int32, time.Duration) map[model.TopicPartition]probe.Doubt
+	// Lost describes the first of the brokers that has stopped responding, or returns "".
+	Lost(ctx context.Context, earlier state.BrokerAnswers, brokers []int32) string
+
+	// NotFetching describes the first future leader that has stopped fetching from the current one, or returns "".
+	NotFetching(ctx context.Context, earlier state.BrokerAnswers, changes []command.LeaderChange) string
+
+	// NotLeading returns the reason for each partition whose elected leader doesn't confirm in time that it leads.
+	NotLeading(
+		ctx context.Context, earlier state.BrokerAnswers, elected map[model.TopicPartition]int32, timeout time.Duration,
+	) map[model.TopicPartition]probe.Doubt
 }
 
 // CheckLeadersWith replaces the leader checker with c. It lets tests supply results that a real
@@ -50,8 +57,7 @@ func (a *Administrator) leaderChecker() leaderChecker {
 	return a.Probe
 }
 
-// verifyLeaders asks the winners of successful elections whether they lead, and updates the outcomes
-// in place. It takes the brokers' addresses from their earlier responses.
+// verifyLeaders asks the winners of successful elections whether they lead, and updates the outcomes in place.
 func (a *Administrator) verifyLeaders(
 	ctx context.Context, earlier state.BrokerAnswers, outcomes []ElectionOutcome, timeout time.Duration,
 ) {
@@ -82,38 +88,44 @@ func (a *Administrator) verifyLeaders(
 		case doubt.Silent:
 			o.Error = notAnswering
 			o.Why = doubt.Why
-		default:
+		default: // inconclusive, so the election still counts as a success
 			o.Why = "not verified: " + doubt.Why
 		}
 	}
 }
 
-// An unservedError says that new leaders have failed to take over their partitions.
+// unservedError says that new leaders have failed to take over their partitions.
 type unservedError struct {
-	partitions []model.TopicPartition
+	partitions []model.TopicPartition // never empty
 	leaders    []int32
-	refused    bool // the leaders have said so, as opposed to not responding
+	refused    bool // they respond that they don't lead; if false, they don't respond
 }
 
 // unservedIn returns the error for the new leaders that refuse to lead or, if there are none, for those
 // that don't respond. It returns nil if there are neither.
 func unservedIn(outcomes []ElectionOutcome) *unservedError {
-	for _, code := range []string{notServing, notAnswering} {
-		unserved := &unservedError{refused: code == notServing}
-		for _, o := range outcomes {
-			if o.Error == code {
-				unserved.partitions = append(unserved.partitions, o.TopicPartition)
-				unserved.leaders = append(unserved.leaders, o.Leader)
-			}
-		}
+	if err := leadersFailingWith(notServing, outcomes); err != nil {
+		return err
+	}
+	return leadersFailingWith(notAnswering, outcomes)
+}
 
-		if len(unserved.partitions) > 0 {
-			slices.Sort(unserved.leaders)
-			unserved.leaders = slices.Compact(unserved.leaders)
-			return unserved
+// leadersFailingWith returns the error for the outcomes that have the given code, or nil if there are none.
+func leadersFailingWith(code string, outcomes []ElectionOutcome) *unservedError {
+	var partitions []model.TopicPartition
+	var leaders []int32
+	for _, o := range outcomes {
+		if o.Error == code {
+			partitions = append(partitions, o.TopicPartition)
+			leaders = append(leaders, o.Leader)
 		}
 	}
-	return nil
+	if len(partitions) == 0 {
+		return nil
+	}
+
+	slices.Sort(leaders)
+	return &unservedError{partitions: partitions, leaders: slices.Compact(leaders), refused: code == notServing}
 }
 
 func (e *unservedError) Error() string {
@@ -125,8 +137,9 @@ func (e *unservedError) Error() string {
 	return fmt.Sprintf("%s may be unavailable because %s did not respond after the election", partitions, leaders)
 }
 
-// explain returns the error's text, followed by a sentence on how far the run got, and where to look.
-func (e *unservedError) explain(howFar string) string {
+// explain returns the error's text and a command that shows the cause. Between them it puts runSummary, which is
+// a sentence without its period, such as "The run stopped after 1 of 3 batches, with ...".
+func (e *unservedError) explain(runSummary string) string {
 	subject := finding.WhyArguments(model.PartitionAsSubject(e.partitions[0]))
-	return fmt.Sprintf("%v. %s. For the cause, see: kstate why %s", e, howFar, subject)
+	return fmt.Sprintf("%v. %s. For the cause, see: kstate why %s", e, runSummary, subject)
 }
