@@ -3,9 +3,7 @@ package admin
 import (
 	"fmt"
 	"math"
-	"time"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/command"
@@ -15,7 +13,7 @@ import (
 
 // During a migration to KRaft, a KRaft controller claims /controller and records its progress in
 // /migration. Both znodes outlast that controller, and no broker can take over while its /controller
-// exists. This file plans their removal.
+// exists. This file plans their removal, on a draft (a plan under construction) whose failed checks refuse the plan.
 
 // A Migration holds the facts needed to roll back a migration to KRaft.
 type Migration struct {
@@ -23,7 +21,7 @@ type Migration struct {
 	UnreadablePath  string   // a znode that could hold a higher epoch but denies read access, if any
 	TopicsWithoutID []string // topics that have lost their ID
 	Obstacle        string   // why a rollback isn't possible now; empty if it is
-	Unverified      string   // why kstate can't check that the KRaft controllers have stopped; empty if it has
+	Unverified      string   // why kstate can't check that the KRaft controllers have stopped; empty if it can
 	Warnings        []string // things the operator must verify
 }
 
@@ -37,8 +35,9 @@ type RollbackOptions struct {
 // epoch above all other epochs and deletes /controller and /migration, so that a broker becomes the
 // controller. Steps that aren't needed are skipped.
 func (p *Planner) TakeBack(m Migration, opt RollbackOptions) (*Plan, error) {
-	d := p.newDraftAllowingKRaft("go back to ZooKeeper mode", "back")
-	d.plan.namesLoss = true
+	const confirmWord = "back"
+	d := p.newDraftAllowingKRaft("go back to ZooKeeper mode", confirmWord)
+	d.plan.namesLoss = true // asking for a rollback accepts its loss
 	znodes := migrationZnodes{
 		controller: d.get(znode.ControllerPath),
 		epoch:      d.get(znode.ControllerEpochPath),
@@ -65,6 +64,7 @@ type migrationZnodes struct{ controller, epoch, migration model.Znode }
 // Texts that the cleanup and the rollback share.
 const (
 	nothingToRollBack    = "there is nothing to roll back"
+	noKRaftCheck         = "no KRaft controller and no broker in KRaft mode is in the way"
 	deletesMigrationOnly = "This will delete 1 znode, " + znode.MigrationPath + "."
 )
 
@@ -72,7 +72,8 @@ const (
 func (d *draft) planCleanup(m Migration, znodes migrationZnodes) {
 	d.plan.What = "remove what an earlier migration left behind"
 	d.checkNoKRaft(m)
-	d.check("a broker is the controller", !blocksBrokers(znodes.controller), "%s", describeOwner(znodes.controller))
+	brokersCanTakeOver := !blocksBrokers(znodes.controller)
+	d.check("a broker is the controller", brokersCanTakeOver, "%s", describeOwner(znodes.controller))
 	if d.refused() {
 		return
 	}
@@ -97,12 +98,15 @@ func (d *draft) planRollback(m Migration, znodes migrationZnodes, opt RollbackOp
 	needsElection := blocksBrokers(znodes.controller) || highestEpoch > storedEpoch
 	hasWork := needsElection || !znodes.migration.Missing
 
-	// A KRaft controller that still runs would take over again. The operator may skip the check,
-	// because the cluster can be without a controller until the rollback is written.
-	if m.Obstacle == "" && m.Unverified != "" && hasWork && !opt.AcceptDataLoss {
-		m.Obstacle = m.Unverified + ". If you are sure that all of them are stopped, pass --accept-data-loss"
+	// A KRaft controller that still runs would take over again. If kstate can't rule that out, the operator
+	// may vouch for it, because the cluster can be without a controller until the rollback is written.
+	operatorMustVouch := hasWork && m.Obstacle == "" && m.Unverified != ""
+	if operatorMustVouch && !opt.AcceptDataLoss {
+		d.refuse(noKRaftCheck,
+			"%s. If you are sure that all of them are stopped, pass --accept-data-loss", m.Unverified)
+	} else {
+		d.checkNoKRaft(m)
 	}
-	d.checkNoKRaft(m)
 	d.check("no topic would be emptied", len(m.TopicsWithoutID) == 0, "%s", describeLostTopicIDs(m.TopicsWithoutID))
 	if needsElection {
 		d.checkCanRaiseEpoch(highestEpoch)
@@ -111,43 +115,60 @@ func (d *draft) planRollback(m Migration, znodes migrationZnodes, opt RollbackOp
 		return
 	}
 	if !hasWork {
-		d.plan.Nothing = nothingToRollBack
-		d.followEarlierRollback()
+		d.planNothingToRollBack()
 		return
 	}
 
 	for _, warning := range m.Warnings {
 		d.warnOf(lossOfRecords, "%s", warning)
 	}
-	d.warnOf(lossOfRecords, warnKRaftChangesLost)
+	d.warnOf(lossOfRecords, "anything the KRaft controllers had not yet written to ZooKeeper will be lost, "+
+		"such as the latest topics and ISR changes")
 
-	d.plan.Outcome = deletesMigrationOnly
 	if needsElection {
-		d.plan.Outcome = fmt.Sprintf(outcomeRaisesEpoch,
-			storedEpoch, highestEpoch+1, text.Plural(len(d.brokers()), "broker"))
-		d.forceElection(znodes, highestEpoch+1)
+		d.forceElection(znodes, storedEpoch, highestEpoch+1)
+	} else {
+		d.plan.Outcome = deletesMigrationOnly
 	}
 	if !znodes.migration.Missing {
 		d.delete(znodes.migration)
 	}
-	d.addNote(noteRestartBrokers)
-	d.addNote(noteWaitBeforeRestart)
+
+	d.addNote("afterwards, restart each broker without zookeeper.metadata.migration.enable or the " +
+		"KRaft controller settings")
+	d.addNote("wait a minute before the first restart: " +
+		"a broker that has not heard from the new controller yet takes five minutes to stop")
+}
+
+// forceElection plans to store newEpoch and delete /controller, so that a broker becomes the
+// controller with an even higher epoch.
+func (d *draft) forceElection(znodes migrationZnodes, storedEpoch, newEpoch int32) {
+	d.plan.Outcome = fmt.Sprintf("This will raise the controller epoch from %d to %d, "+
+		"and one of %s will become the controller.",
+		storedEpoch, newEpoch, text.Plural(len(d.brokers()), "broker"))
+
+	data := znode.EncodeControllerEpoch(newEpoch)
+	if znodes.epoch.Missing {
+		d.create(znodes.epoch.Path, data)
+	} else {
+		d.set(znodes.epoch, data)
+	}
+	if !znodes.controller.Missing {
+		d.delete(znodes.controller)
+	}
+	d.followRollback(newEpoch)
 }
 
 func (d *draft) checkNoKRaft(m Migration) {
-	const what = "no KRaft controller and no broker in KRaft mode is in the way"
 	switch {
 	case m.Obstacle != "":
-		d.refuse(what, "%s", m.Obstacle)
+		d.refuse(noKRaftCheck, "%s", m.Obstacle)
 	case m.Unverified != "":
-		d.pass(what, "none was found, but kstate has no controller address to query")
+		d.pass(noKRaftCheck, "none was found, but kstate has no controller address to query")
 	default:
-		d.pass(what, "none was found")
+		d.pass(noKRaftCheck, "none was found")
 	}
 }
-
-// maxEpoch leaves room for kstate and for the next controller, each of which adds 1.
-const maxEpoch = math.MaxInt32 - 1
 
 // checkCanRaiseEpoch checks that kstate can write a controller epoch above the highest one.
 func (d *draft) checkCanRaiseEpoch(highest int32) {
@@ -159,13 +180,16 @@ func (d *draft) checkCanRaiseEpoch(highest int32) {
 		}
 	}
 
-	if highest >= maxEpoch {
-		d.refuse("the controller's epoch can be raised", refuseEpochOverflow,
+	const increments = 2 // kstate adds 1, and so does the next controller
+	if highest > math.MaxInt32-increments {
+		d.refuse("the controller's epoch can be raised",
+			"the highest epoch is %d, and Kafka can't count further. Correct it in %s, %s, %s or the state of a partition",
 			highest, znode.ControllerEpochPath, znode.ControllerPath, znode.MigrationPath)
 	}
 }
 
-// blocksBrokers reports whether a /controller znode is invalid or belongs to a KRaft controller.
+// blocksBrokers reports whether /controller keeps the brokers from electing a controller, because it is invalid
+// or belongs to a KRaft controller.
 func blocksBrokers(controller model.Znode) bool {
 	owner, err := znode.DecodeControllerRegistration(controller.Path, controller.Data)
 	return !controller.Missing && (err != nil || owner.IsKRaft())
@@ -191,82 +215,8 @@ func describeLostTopicIDs(topics []string) string {
 	if len(topics) == 0 {
 		return "each has its id"
 	}
-	return fmt.Sprintf(refuseLostTopicIDs, text.FirstOf(topics, namesShown, ", "), znode.TopicsPath)
+	return fmt.Sprintf("these topics have lost their id: %s. The next controller would generate one, "+
+		"and the brokers would refuse to serve the topic. Write the old id back first, "+
+		"as topic_id in the znode below %s: kafka-topics.sh --describe shows it",
+		text.FirstOf(topics, namesShown, ", "), znode.TopicsPath)
 }
-
-// forceElection plans to store newEpoch and delete /controller, so that a broker becomes the
-// controller with an even higher epoch.
-func (d *draft) forceElection(znodes migrationZnodes, newEpoch int32) {
-	data := znode.EncodeControllerEpoch(newEpoch)
-	if znodes.epoch.Missing {
-		d.create(znodes.epoch.Path, data)
-	} else {
-		d.set(znodes.epoch, data)
-	}
-	if !znodes.controller.Missing {
-		d.delete(znodes.controller)
-	}
-	d.followRollback(newEpoch)
-}
-
-// followRollback makes the plan wait for a controller whose epoch is above the given one.
-func (d *draft) followRollback(epoch int32) {
-	d.plan.Follow = "the cluster until a broker is the controller and every partition has a leader"
-	d.plan.Watch = []string{znode.TopicsPath}
-	d.plan.newFollower = func() Follower { return &rollbackFollower{epoch: epoch} }
-}
-
-// followEarlierRollback handles a rollback that may have been written earlier, but hasn't taken
-// effect yet. It waits only while no broker is the controller. After that, the cluster looks like
-// one that was never migrated, so partitions without a leader only get a warning.
-func (d *draft) followEarlierRollback() {
-	d.surveyAll()
-	follower := &rollbackFollower{epoch: anyEpoch}
-	current := follower.Poll(d.lastSurvey.cluster, time.Time{})
-	switch {
-	case current.Blocked:
-		d.warn("%s. See: kstate audit", current.Text)
-	case current.Result != Done:
-		d.plan.Nothing += ", but " + current.Text
-		d.followRollback(anyEpoch)
-	}
-}
-
-// rollbackFollower is the Follower for a migration rollback. It waits until a broker is the controller
-// again and every partition has a leader.
-type rollbackFollower struct {
-	epoch int32 // the new controller's epoch must be higher
-}
-
-func (f *rollbackFollower) Poll(s *state.Cluster, _ time.Time) Progress {
-	c := s.Controller()
-	if c.Status != model.ControllerActive || c.Epoch <= f.epoch {
-		return Progress{State: "running", Text: "no broker is the controller yet"}
-	}
-
-	who := fmt.Sprintf("broker %d is the controller, epoch %d", c.ID, c.Epoch)
-	total := s.View().PartitionCount()
-	online := s.View().PartitionCounts[model.OnlinePartition]
-	if online < total {
-		status := fmt.Sprintf("%s; %d of %s have a live leader", who, online, text.Plural(total, "partition"))
-		return Progress{State: "running", Blocked: true, Text: status}
-	}
-	return Progress{State: "done", Result: Done, Text: who + "; every partition has a leader"}
-}
-
-// The longer messages about a rollback.
-const (
-	warnKRaftChangesLost = "anything the KRaft controllers had not yet written to ZooKeeper will be lost, " +
-		"such as the latest topics and ISR changes"
-	outcomeRaisesEpoch = "This will raise the controller epoch from %d to %d, " +
-		"and one of %s will become the controller."
-	noteRestartBrokers = "afterwards, restart each broker without zookeeper.metadata.migration.enable or the " +
-		"KRaft controller settings"
-	noteWaitBeforeRestart = "wait a minute before the first restart: " +
-		"a broker that has not heard from the new controller yet takes five minutes to stop"
-	refuseLostTopicIDs = "these topics have lost their id: %s. The next controller would generate one, " +
-		"and the brokers would refuse to serve the topic. Write the old id back first, " +
-		"as topic_id in the znode below %s: kafka-topics.sh --describe shows it"
-	refuseEpochOverflow = "the highest epoch is %d, and Kafka can't count further. Correct it in %s, %s, " +
-		"%s or the state of a partition"
-)
