@@ -19,75 +19,46 @@ type Move struct {
 	Replicas              []int32 `json:"replicas"`
 	Adding                []int32 `json:"adding"`
 	Removing              []int32 `json:"removing"`
-	Target                []int32 `json:"target,omitempty"`
-	State                 string  `json:"state,omitempty"`       // set by VerifyMoves
-	WaitingFor            []int32 `json:"waiting_for,omitempty"` // see deadTargets
+	Target                []int32 `json:"target,omitempty"`      // the wanted replicas; set by VerifyMoves
+	State                 string  `json:"state,omitempty"`       // one of the values below; set by VerifyMoves
+	WaitingFor            []int32 `json:"waiting_for,omitempty"` // brokers that are down, and block the reassignment
 	*finding.CopyProgress         // nil unless the brokers were queried
 }
 
+// The values of Move.State.
+const (
+	moveDone        = "done"
+	moveInProgress  = "in progress"
+	moveNotAsAsked  = "not as asked for" // no reassignment is running, but the replicas differ from the target
+	moveNoPartition = "no such partition"
+)
+
+// String describes the move in one line. The second form is for a result of VerifyMoves:
+//
+//	orders-0  replicas [1 2 3], adding [3], removing [1]
+//	orders-0  blocked: replicas [1 2 3], wanted [2 3]; it can't finish until you start broker 3
 func (m *Move) String() string {
+	switch {
+	case m.WaitingFor != nil:
+		return fmt.Sprintf("%s; %s", m.describeReplicas("blocked"), describeDeadTargets(m.WaitingFor))
+	case m.CopyProgress != nil:
+		return fmt.Sprintf("%s; %s", m.describeReplicas(m.State), m.CopyProgress.String())
+	}
+	return m.describeReplicas(m.State)
+}
+
+// describeReplicas returns String's line up to the semicolon. Only a result of VerifyMoves shows its status.
+func (m *Move) describeReplicas(status string) string {
 	tp := model.TP(m.Topic, m.Partition)
-	progress := ""
-	if m.CopyProgress != nil {
-		progress = "; " + m.CopyProgress.String()
+	if isVerified := m.State != ""; isVerified {
+		return fmt.Sprintf("%s  %s: replicas %v, wanted %v", tp, status, m.Replicas, m.Target)
 	}
-	status := m.State
-	if m.WaitingFor != nil {
-		status = "blocked"
-		progress = "; " + describeDeadTargets(m.WaitingFor)
-	}
-
-	if m.State == "" { // not from VerifyMoves
-		return fmt.Sprintf("%s  replicas %v, adding %v, removing %v%s", tp, m.Replicas, m.Adding, m.Removing, progress)
-	}
-	return fmt.Sprintf("%s  %s: replicas %v, wanted %v%s", tp, status, m.Replicas, m.Target, progress)
-}
-
-// deadTargets returns the brokers that are down, and without which a partition's reassignment can't finish.
-// Kafka: KafkaController.isReassignmentComplete.
-func deadTargets(v *model.View, a model.ReplicaAssignment) []int32 {
-	if !a.IsBeingReassigned() || v.BrokersUnknown {
-		return nil
-	}
-	if dead := slices.DeleteFunc(slices.Clone(a.Target()), v.IsLiveOrShuttingDown); len(dead) > 0 {
-		return dead
-	}
-	return nil
-}
-
-func describeDeadTargets(ids []int32) string {
-	return "it can't finish until you start " + model.NameBrokers(ids)
-}
-
-// AddProgress fills in the replication progress of each move's new replicas, if the brokers have reported it.
-func AddProgress(moves []Move, s *state.Cluster) {
-	checker := rules.OfCluster(s)
-	for i := range moves {
-		move := &moves[i]
-		tp := model.TP(move.Topic, move.Partition)
-		if l := s.View().Leadership(tp); l != nil {
-			catchingUp := model.Without(move.Adding, l.ISR)
-			move.CopyProgress = checker.Progress(tp, catchingUp)
-		}
-	}
-}
-
-// StillThrottled returns the topics in moves that have a leftover replication throttle. A throttle
-// is left over if the topic has no reassignment in progress.
-func StillThrottled(moves []Move, s *state.Cluster) (topics []string) {
-	checker := rules.OfCluster(s)
-	for i := range moves {
-		if t := s.View().Topic(moves[i].Topic); t != nil && t.Reassigning == 0 && checker.HasThrottle(t.Name) {
-			topics = append(topics, t.Name)
-		}
-	}
-	slices.Sort(topics)
-	return slices.Compact(topics)
+	return fmt.Sprintf("%s  replicas %v, adding %v, removing %v", tp, m.Replicas, m.Adding, m.Removing)
 }
 
 // Moves returns the partitions that are being reassigned.
 func Moves(v *model.View) []Move {
-	moves := []Move{}
+	moves := []Move{} // not nil, so that JSON shows []
 	for t := range v.Topics() {
 		for n, p := range t.Partitions() {
 			if p.Assignment.IsBeingReassigned() {
@@ -107,16 +78,16 @@ func VerifyMoves(v *model.View, list []znode.PartitionReassignment) (moves []Mov
 		move.Target = wanted.Replicas
 		switch {
 		case len(current.Replicas) == 0:
-			move.State = "no such partition"
+			move.State = moveNoPartition
 		case current.IsBeingReassigned():
-			move.State = "in progress"
+			move.State = moveInProgress
 		case slices.Equal(current.Replicas, wanted.Replicas):
-			move.State = "done"
+			move.State = moveDone
 		default:
-			move.State = "not as asked for"
+			move.State = moveNotAsAsked
 		}
 
-		if move.State != "done" {
+		if move.State != moveDone {
 			unfinished++
 		}
 		moves = append(moves, move)
@@ -124,7 +95,7 @@ func VerifyMoves(v *model.View, list []znode.PartitionReassignment) (moves []Mov
 	return moves, unfinished
 }
 
-// moveOf converts an assignment to a Move. Its lists are never nil, so that JSON shows them as [].
+// moveOf converts an assignment to a Move. Replicas, Adding and Removing are never nil, so that JSON shows [].
 func moveOf(v *model.View, tp model.TopicPartition, a model.ReplicaAssignment) Move {
 	return Move{
 		Topic:     tp.Topic,
@@ -135,4 +106,49 @@ func moveOf(v *model.View, tp model.TopicPartition, a model.ReplicaAssignment) M
 
 		WaitingFor: deadTargets(v, a),
 	}
+}
+
+// deadTargets returns the target brokers of a running reassignment that are down, or nil. The reassignment
+// can't finish without them.
+// Kafka: KafkaController.isReassignmentComplete.
+func deadTargets(v *model.View, a model.ReplicaAssignment) []int32 {
+	if !a.IsBeingReassigned() || v.BrokersUnknown {
+		return nil
+	}
+	if dead := slices.DeleteFunc(slices.Clone(a.Target()), v.IsLiveOrShuttingDown); len(dead) > 0 {
+		return dead
+	}
+	return nil
+}
+
+func describeDeadTargets(ids []int32) string {
+	return "it can't finish until you start " + model.NameBrokers(ids)
+}
+
+// AddProgress fills in the replication progress of each move's new replicas, if the brokers have reported it.
+func AddProgress(moves []Move, s *state.Cluster) {
+	diagnosis := rules.OfCluster(s)
+	for i := range moves {
+		move := &moves[i]
+		tp := model.TP(move.Topic, move.Partition)
+		if leadership := s.View().Leadership(tp); leadership != nil {
+			catchingUp := model.Without(move.Adding, leadership.ISR)
+			move.CopyProgress = diagnosis.Progress(tp, catchingUp)
+		}
+	}
+}
+
+// StillThrottled returns the topics in moves that have a leftover replication throttle. A throttle
+// is left over if the topic has no reassignment in progress.
+func StillThrottled(moves []Move, s *state.Cluster) (topics []string) {
+	diagnosis := rules.OfCluster(s)
+	for i := range moves {
+		t := s.View().Topic(moves[i].Topic)
+		isIdle := t != nil && t.Reassigning == 0
+		if isIdle && diagnosis.HasThrottle(t.Name) {
+			topics = append(topics, t.Name)
+		}
+	}
+	slices.Sort(topics)
+	return slices.Compact(topics)
 }

@@ -14,16 +14,17 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
-	"kstate/internal/util/progress"
 	"kstate/model/command"
 	"kstate/model/finding"
-	"kstate/zkwatch"
 )
 
 // An Operation is a planned change to a cluster. CLI commands execute it with Run. The dashboard uses the
 // observe.Operation methods instead: Plan, then Write once the operator has confirmed, then Poll.
 //
-// A plan with batches is handed to a batchRun. Any other plan is sent as a request to the controller
+// The cluster may change while the operator reads the plan, so the plan is made again just before it is written.
+// This recheck stops the operation unless the new plan has the same effects.
+//
+// A plan with batches of elections is handed to a batchRun. Any other plan is sent as a request to the controller
 // if callController is set, and written to ZooKeeper if not.
 type Operation struct {
 	admin *Administrator
@@ -34,23 +35,25 @@ type Operation struct {
 	planFunc  PlanFunc
 	seed      [32]byte // seeds the plan's random choices, so that the recheck repeats them
 
-	// How the plans get the brokers' responses. See queries.go.
+	// How the brokers are queried for each plan.
 	queryExtent source.Extent // the topics to query them about; all, by default
-	sharedRound *SharedRound  // may be nil
+	sharedRound *SharedRound  // lets the plans of one command share their queries; may be nil
 
 	// For a change that is sent to the controller.
 	callController func(context.Context) (string, error) // sends it, and summarizes the response
-	rejection      func() *Progress                      // if set, describes what the controller rejected, or returns nil
+	rejection      func() *Progress                      // if set, says what was rejected, or returns nil
 
 	// Set once the change is under way.
-	follower    Follower
+	follower    Follower                    // reports the change's progress; nil if there is nothing to follow
 	background  *backgroundRun              // the batch run started by Write, if any
-	abandonment atomic.Pointer[Abandonment] // set by Administrator.Abandon
+	abandonment atomic.Pointer[Abandonment] // set if the operator stops the change partway
 
-	wroteThrottle bool // some of the plan's throttle may have been written
-	cleanUp       CleanUp
+	// For a change with a replication throttle.
+	wroteThrottle bool    // some of the plan's throttle may have been written
+	cleanUp       CleanUp // what has become of the throttle afterwards
 
-	// isUnwritten is set for a stepped deletion until Poll has seen a real marker in place of the stand-in.
+	// If the operator steps through a topic's deletion in the dashboard, the znode that requests it is only
+	// simulated at first. isUnwritten is set until Poll has seen the real one.
 	isUnwritten bool
 }
 
@@ -59,21 +62,19 @@ type RunOptions struct {
 	Show     func(*command.Plan) error                   // called with the plan before anything else happens
 	DryRun   bool                                        // only show the plan
 	AuditLog string                                      // the path to pass to OpenAudit
-	Ask      func(word string) (typed string, err error) // prompts the operator to type Plan.Asks; nil skips confirmation
+	Ask      func(word string) (typed string, err error) // prompts the operator to type word; nil skips confirmation
 	Wrote    func()                                      // called once the change has been written or accepted
-	Timeout  time.Duration                               // how long to follow the change, or each batch step; 0 means don't follow
 	Report   func(Progress)                              // called with each progress update
 
-	// AcceptDataLoss lets a plan go ahead without Ask, even if it can lose data that its request
-	// doesn't name.
+	// Timeout is how long to follow the change, or each step of a batch. 0 means don't follow it.
+	Timeout time.Duration
+
+	// AcceptDataLoss lets a plan go ahead without Ask, even if it can lose data that the operator
+	// hasn't asked to lose.
 	AcceptDataLoss bool
 }
 
-// waitsForOutcome reports whether to wait for the outcome of the change.
 func (opt *RunOptions) waitsForOutcome() bool { return opt.Timeout != 0 }
-
-// notFollowedText is the final message for a change whose outcome kstate doesn't wait for.
-const notFollowedText = "not followed (--timeout 0), so the outcome is unknown"
 
 // maxUncheckedAge is how old a plan that needs no confirmation may be and still skip the recheck. A
 // second plan would be no more current.
@@ -89,14 +90,13 @@ const defaultReconnectTimeout = time.Minute
 // The error explains why the change was rejected, failed or didn't finish in time. It is an
 // UnknownError if kstate can't predict how the change will end.
 func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
-	p := c.Plan()
-	if err := opt.Show(p); err != nil {
+	if err := opt.Show(c.Plan()); err != nil {
 		return nil, err
 	}
-	if p.Refused() != "" {
-		return nil, fmt.Errorf("cannot %s: %s", p.What, p.Refused())
+	if why := c.plan.Refused(); why != "" {
+		return nil, fmt.Errorf("cannot %s: %s", c.plan.What, why)
 	}
-	if opt.DryRun || p.Nothing != "" {
+	if hasNothingToWrite := c.plan.Nothing != ""; hasNothingToWrite || opt.DryRun {
 		return c.runWithoutWriting(&opt)
 	}
 
@@ -108,31 +108,13 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 		return &Progress{State: "refused", Result: Partly, Text: why}, errors.New(why)
 	}
 
-	if !needsConfirmation {
-		if err := c.CheckUnattended(opt.AcceptDataLoss); err != nil {
-			return nil, err
-		}
-	}
-
-	if c.admin.Audit == nil {
-		if c.admin.Audit, err = OpenAudit(opt.AuditLog); err != nil {
-			return nil, err
-		}
-	}
 	if needsConfirmation {
-		if err := confirm(p, opt.Ask); err != nil {
-			return nil, err
-		}
+		err = c.approveByOperator(&opt)
+	} else {
+		err = c.approveUnattended(&opt)
 	}
-	if needsConfirmation || time.Since(c.plannedAt) > maxUncheckedAge {
-		if err := c.recheck(); err != nil {
-			return nil, err
-		}
-	}
-	if !needsConfirmation { // the recheck may have lost the way to the brokers
-		if err := c.checkBrokersWereQueried(); err != nil {
-			return nil, err
-		}
+	if err != nil {
+		return nil, err
 	}
 
 	c.admin.reconnectTimeout = cmp.Or(opt.Timeout, defaultReconnectTimeout)
@@ -146,6 +128,47 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 	return end, err
 }
 
+// approveByOperator opens the audit log, has the operator type the plan's confirmation word, and rechecks the plan.
+func (c *Operation) approveByOperator(opt *RunOptions) error {
+	if err := c.openAuditIfNeeded(opt.AuditLog); err != nil {
+		return err
+	}
+
+	plan := c.Plan()
+	typed, err := opt.Ask(plan.Asks())
+	if err != nil {
+		return err
+	}
+	if !plan.Accepts(strings.TrimSpace(typed)) {
+		return fmt.Errorf("you did not type %s, so nothing was written", plan.Asks())
+	}
+	return c.recheck()
+}
+
+// approveUnattended is like approveByOperator for a plan that nobody confirms.
+func (c *Operation) approveUnattended(opt *RunOptions) error {
+	if err := c.CheckUnattended(opt.AcceptDataLoss); err != nil {
+		return err
+	}
+	if err := c.openAuditIfNeeded(opt.AuditLog); err != nil {
+		return err
+	}
+
+	if time.Since(c.plannedAt) > maxUncheckedAge {
+		if err := c.recheck(); err != nil {
+			return err
+		}
+	}
+	return c.checkBrokersWereQueried() // again, because the recheck may have failed to reach them
+}
+
+func (c *Operation) openAuditIfNeeded(path string) (err error) {
+	if c.admin.Audit == nil {
+		c.admin.Audit, err = OpenAudit(path)
+	}
+	return err
+}
+
 // CheckUnattended returns the reason why Run would not carry out the plan without a confirmation, or nil.
 func (c *Operation) CheckUnattended(acceptDataLoss bool) error {
 	if err := c.checkBrokersWereQueried(); err != nil {
@@ -155,39 +178,27 @@ func (c *Operation) CheckUnattended(acceptDataLoss bool) error {
 		return nil
 	}
 
-	// This also covers what is planned later. The recheck stops at a change of the risk, and a batch
-	// skips an unclean election that is not in this plan.
+	// Checking this plan is enough, although others are made later. The recheck fails if the risk has
+	// changed, and a batch skips an unclean election that is not in this plan.
 	return c.plan.checkLossIsNamed()
-}
-
-// confirm prompts the operator, and returns an error unless the plan's confirmation word is typed.
-func confirm(p *command.Plan, prompt func(word string) (string, error)) error {
-	typed, err := prompt(p.Asks())
-	if err != nil {
-		return err
-	}
-	if !p.Accepts(strings.TrimSpace(typed)) {
-		return fmt.Errorf("you did not type %s, so nothing was written", p.Asks())
-	}
-	return nil
 }
 
 // runWithoutWriting is the rest of Run for a dry run, or for a plan that has nothing to write.
 func (c *Operation) runWithoutWriting(opt *RunOptions) (end *Progress, err error) {
 	if !opt.DryRun {
+		// A script may go on to restore the replica order from its file, even if nothing has changed.
 		if err := c.plan.saveOrder(); err != nil {
 			return nil, err
 		}
 	}
-	if UnderWay(c.Plan()) {
+	if UnderWay(c.Plan()) { // an earlier command has requested the same work, which is still running
 		end, err = c.awaitEarlier(opt)
 	}
 	if !opt.DryRun {
 		c.settleThrottle(end.hasEnded())
 	}
 
-	// A shortfall is the part of the goal that the plan leaves out. In a dry run, err only says that
-	// earlier work wasn't awaited, so the shortfall matters more.
+	// In a dry run, err only says that the earlier work wasn't awaited, so a shortfall matters more.
 	shortfall := cmp.Or(c.plan.reassignment.shortfall, leaders.Shortfall(c.plan.Leaders))
 	if shortfall != "" && (err == nil || opt.DryRun) {
 		return partlyDone(shortfall)
@@ -195,7 +206,7 @@ func (c *Operation) runWithoutWriting(opt *RunOptions) (end *Progress, err error
 	return end, err
 }
 
-// partlyDone returns Run's results for a plan that leaves out part of its goal.
+// partlyDone returns Run's results for a plan that leaves out part of its goal. The shortfall describes that part.
 func partlyDone(shortfall string) (*Progress, error) {
 	return &Progress{State: "partly", Result: Partly, Text: shortfall}, errors.New(shortfall)
 }
@@ -203,111 +214,49 @@ func partlyDone(shortfall string) (*Progress, error) {
 // sendAndFollow is the rest of Run for a plan without batches.
 func (c *Operation) sendAndFollow(opt *RunOptions) (*Progress, error) {
 	if _, err := c.send(c.admin.Ctx); err != nil {
-		if !c.wroteThrottle {
-			return nil, err
-		}
-
-		hasNotStarted := WrittenDespite(err) == state.No
-		c.settleThrottle(hasNotStarted)
-		if hasNotStarted {
-			err = afterWriteError{err}
-		}
-		return nil, err
+		return nil, c.cleanUpFailedSend(err)
 	}
 	if c.plan.hasMainAction() || c.wroteThrottle {
 		opt.Wrote()
 	}
 
 	end, err := c.awaitOutcome(opt)
-	c.settleThrottle(end.hasEnded() || c.plan.reassignment.onlyCancels)
+	reassignmentsAreOver := end.hasEnded() || c.plan.reassignment.onlyCancels
+	c.settleThrottle(reassignmentsAreOver)
 	return end, err
 }
 
-// awaitOutcome follows a change that has been written or sent, and records its end.
-func (c *Operation) awaitOutcome(opt *RunOptions) (*Progress, error) {
-	if end := c.rejected(); end != nil {
-		return end, errors.New(end.Text)
+// cleanUpFailedSend deals with a throttle that was written before the change failed with err. It returns the
+// error to report.
+func (c *Operation) cleanUpFailedSend(err error) error {
+	if !c.wroteThrottle {
+		return err
 	}
 
-	if c.follower == nil && c.wroteThrottle {
-		return nil, nil
+	// The throttle may be removed only if the reassignments have certainly not started.
+	hasNotStarted := WrittenDespite(err) == state.No
+	c.settleThrottle(hasNotStarted)
+	if hasNotStarted {
+		return afterWriteError{err} // err alone would suggest that nothing was written, but the throttle was
 	}
-	if !opt.waitsForOutcome() {
-		opt.Report(Progress{State: "requested", Text: notFollowedText})
-		return nil, nil
-	}
-	if c.follower == nil {
-		return nil, nil
-	}
-	end, err := c.follow(opt, "written")
-	if end != nil {
-		if auditErr := c.admin.recordEnd(c.Plan(), end.summary()); auditErr != nil {
-			err = errors.Join(err, auditErr)
-		}
-	}
-	return end, err
+	return err
 }
-
-// rejected returns the final progress of a request of which the controller has rejected a part, or else nil.
-func (c *Operation) rejected() *Progress {
-	if c.rejection == nil {
-		return nil
-	}
-	return c.rejection()
-}
-
-// follow reports progress until the change ends or the timeout expires. Its errors begin with
-// howStarted, as in "written, but not finished within 1m0s".
-func (c *Operation) follow(opt *RunOptions, howStarted string) (*Progress, error) {
-	watcher, err := Watch(c.admin.Conn, c.plan)
-	if err != nil {
-		return nil, source.Unknown(err)
-	}
-	defer watcher.Close()
-
-	ctx, cancel := context.WithTimeout(c.admin.Ctx, opt.Timeout)
-	defer cancel()
-	defer progress.Begin(ctx, "waiting for the outcome", progress.Nothing).End()
-	end, err := watcher.Follow(c.follower, ctx.Done(), opt.Report)
-	switch {
-	case err != nil:
-		return nil, source.Unknown(err)
-	case end.Result == Done:
-		return &end, nil
-	case end.Result != Open:
-		return &end, errors.New(end.summary())
-	}
-
-	// The change is still open. Without a connection, its last progress is out of date.
-	if c.admin.Conn.State().Phase != zkwatch.Connected {
-		err = fmt.Errorf("%s, but %w", howStarted, errDisconnected)
-		return &Progress{State: end.State, Text: errDisconnected.Error()}, source.Unknown(err)
-	}
-	if c.admin.Ctx.Err() != nil {
-		err = fmt.Errorf("%s, but kstate was stopped before it finished: %s", howStarted, end.summary())
-	} else {
-		err = fmt.Errorf("%s, but not finished within %v: %s", howStarted, opt.Timeout, end.summary())
-	}
-	if end.Blocked {
-		return &end, err // the outcome is known: the change waits for the operator
-	}
-	return &end, source.Unknown(err)
-}
-
-var errDisconnected = errors.New("the ZooKeeper connection was lost, so the outcome is unknown")
 
 // StatusCommand returns a command line, without connection flags, that shows the change's current status.
 func (c *Operation) StatusCommand() string {
 	p := c.plan
+
 	// With several batches, p.Topics may list only the topics that were simulated.
 	hasLaterBatches := p.batches != nil && len(p.batches.list) > 1
+
 	switch {
 	case len(p.Topics) == 0:
 		return "kstate why controller"
 	case len(p.Topics) > 1 || hasLaterBatches:
 		return "kstate topics describe"
-	case slices.Contains(p.effects.erased, p.Topics[0]):
+	case slices.Contains(p.effects.erased, p.Topics[0]): // the topic is being deleted
 		return "kstate why topic " + finding.QuoteTopic(p.Topics[0])
 	}
+	// The --topic flag takes a regular expression.
 	return "kstate topics describe --topic " + finding.QuoteTopic(regexp.QuoteMeta(p.Topics[0]))
 }
