@@ -2,6 +2,7 @@ package admin
 
 import (
 	"errors"
+	"fmt"
 	"time"
 
 	"kstate/internal/cluster/state"
@@ -17,7 +18,8 @@ import (
 // Plan returns the plan for the operator to confirm.
 func (c *Operation) Plan() *command.Plan { return &c.plan.Plan }
 
-// Write rechecks a confirmed plan and then executes it. It returns a message for the operator.
+// Write rechecks a confirmed plan and then executes it. It returns a message for the operator, such
+// as "written" or "3 of 3 accepted".
 func (c *Operation) Write() (string, error) {
 	if err := c.recheck(); err != nil {
 		return "", err
@@ -34,9 +36,10 @@ func (c *Operation) Write() (string, error) {
 		return "", errors.New(end.Text)
 	}
 
-	if c.plan.throttle.cleansUp && c.plan.reassignment.onlyCancels {
-		if cleanUp := c.removeThrottle(); cleanUp.Err != nil {
-			text += ", but the throttle could not be removed: " + cleanUp.Err.Error()
+	// A cancellation takes effect at once, so there is no need to wait before removing the throttle.
+	if c.plan.reassignment.onlyCancels && c.plan.throttle.cleansUp {
+		if err := c.removeThrottle().Err; err != nil {
+			text = fmt.Sprintf("%s, but the throttle could not be removed: %v", text, err)
 		}
 	}
 	if c.follower != nil {
@@ -45,17 +48,18 @@ func (c *Operation) Write() (string, error) {
 	return text, nil
 }
 
-// Poll reports the change's progress according to the znodes in s. Once the change has ended, it
-// records that in the audit log.
-func (c *Operation) Poll(s *state.Cluster, now time.Time) (state string, line command.PlanLine, done bool) {
-	if c.background != nil {
+// Poll reports the change's progress according to the znodes in s. The status is a word such as
+// "running" or "done". Once the change has ended, Poll records that in the audit log.
+func (c *Operation) Poll(s *state.Cluster, now time.Time) (status string, line command.PlanLine, done bool) {
+	if c.background != nil { // Write has started batches, which track their own progress
 		return c.background.poll(now)
 	}
-	if c.follower == nil && c.wroteThrottle {
-		return "done", command.PlanLine{At: now.UnixMilli(), Text: "the brokers have been notified"}, true
-	}
-	if c.follower == nil {
-		return "done", command.PlanLine{At: now.UnixMilli(), Text: "the controller has responded"}, true
+	if c.follower == nil { // there is nothing to wait for
+		text := "the controller has responded"
+		if c.wroteThrottle {
+			text = "the brokers have been notified"
+		}
+		return "done", command.PlanLine{At: now.UnixMilli(), Text: text}, true
 	}
 
 	current := c.pollForDashboard(s, now)
@@ -64,6 +68,7 @@ func (c *Operation) Poll(s *state.Cluster, now time.Time) (state string, line co
 		return current.State, line, false
 	}
 
+	// The change has ended.
 	if current.Result == Partly || current.Result == Refused {
 		line.Level = model.Warn
 	}
@@ -75,44 +80,35 @@ func (c *Operation) Poll(s *state.Cluster, now time.Time) (state string, line co
 	return current.State, line, true
 }
 
-// neverWritten is the end of a stepped deletion whose marker did not reach ZooKeeper.
-var neverWritten = Progress{State: "abandoned", Result: Refused, Text: "the request was never written"}
-
-// pollForDashboard polls the follower, and corrects its result where the dashboard knows more than
-// the znodes show.
+// pollForDashboard returns the progress that the znodes show, corrected for what they can't show:
+// that the operator is withdrawing the request, or has paused kstate's own controller.
 func (c *Operation) pollForDashboard(s *state.Cluster, now time.Time) Progress {
-	c.noteMarker(s)
+	isDeletion := c.plan.Erases
+	if isDeletion {
+		c.trackDeletionMarker(s)
+	}
 	if withdrawal := c.withdrawalProgress(); withdrawal != nil {
 		return *withdrawal
 	}
 
-	current := c.follower.Poll(s, now)
-	if isDeletion := c.plan.Erases; !isDeletion {
-		return current
+	observed := c.follower.Poll(s, now)
+	if isDeletion {
+		return c.correctDeletionProgress(observed)
 	}
-
-	// The follower takes a stand-in that has vanished for a request that the controller or a client has removed.
-	if current.Result == Refused && c.isUnwritten {
-		return neverWritten
-	}
-
-	// A deletion's follower would blame the brokers for the time that passes during a pause.
-	isPaused := c.admin.Held.Load()
-	if current.Result == Open && isPaused {
-		return c.heldProgress()
-	}
-	if current.Blocked {
-		current.Text = "the deletion queue shows what is blocking it"
-	}
-	return current
+	return observed
 }
 
-// noteMarker records whether a deletion's marker is only a stand-in. Once the marker is gone, the last answer holds.
-func (c *Operation) noteMarker(s *state.Cluster) {
-	if isDeletion := c.plan.Erases; !isDeletion {
-		return
-	}
+// A topic's deletion is requested by creating its marker, /admin/delete_topics/<topic>. If the operator
+// steps through the deletion in kstate's own controller, the marker is written only after a further
+// confirmation. Until then the deletion is "unwritten", and the cluster's state has a placeholder for
+// the marker.
 
+// neverWritten is the final progress of a deletion that ended while it was still unwritten.
+var neverWritten = Progress{State: "abandoned", Result: Refused, Text: "the request was never written"}
+
+// trackDeletionMarker sets c.isUnwritten according to the deletion's marker in s. If the marker is gone,
+// c.isUnwritten keeps its value.
+func (c *Operation) trackDeletionMarker(s *state.Cluster) {
 	for _, topic := range c.plan.Topics {
 		if marker, exists := s.Znode(znode.DeleteTopicPath(topic)); exists {
 			c.isUnwritten = znode.IsUnwritten(marker.Path, marker.Stat.Version)
@@ -120,24 +116,44 @@ func (c *Operation) noteMarker(s *state.Cluster) {
 	}
 }
 
-// withdrawalProgress is Abandonment.progress, except that a request that was never written has nothing to withdraw.
+// withdrawalProgress returns the progress of the operator's attempt to withdraw the request from
+// ZooKeeper. It returns nil if there is no such attempt, or if it has failed.
 func (c *Operation) withdrawalProgress() *Progress {
 	withdrawal := c.abandonment.Load().progress()
 	if withdrawal == nil || !c.isUnwritten {
 		return withdrawal
 	}
 
+	// An unwritten deletion has nothing in ZooKeeper, so don't speak of withdrawing it.
 	if withdrawal.Result == Open {
-		return new(c.heldProgress())
+		return new(c.pausedDeletionProgress())
 	}
 	return new(neverWritten)
 }
 
-// heldProgress describes a deletion that is waiting for kstate's own controller to continue.
-func (c *Operation) heldProgress() Progress {
-	text := "step or resume to go on"
-	if c.isUnwritten {
-		text = "the request is not written yet"
+// correctDeletionProgress returns the progress to show for a deletion, given what the znodes show.
+func (c *Operation) correctDeletionProgress(observed Progress) Progress {
+	// A placeholder that has vanished looks like a marker that the controller or a client has deleted.
+	if observed.Result == Refused && c.isUnwritten {
+		return neverWritten
 	}
-	return Progress{State: "held", Text: text}
+
+	// During a pause, the observed progress would blame the brokers for the delay.
+	isPaused := c.admin.Held.Load()
+	if observed.Result == Open && isPaused {
+		return c.pausedDeletionProgress()
+	}
+
+	if observed.Blocked {
+		observed.Text = "the deletion queue shows what is blocking it"
+	}
+	return observed
+}
+
+// pausedDeletionProgress describes a deletion that is waiting for kstate's own controller to continue.
+func (c *Operation) pausedDeletionProgress() Progress {
+	if c.isUnwritten {
+		return Progress{State: "held", Text: "the request is not written yet"}
+	}
+	return Progress{State: "held", Text: "step or resume to go on"}
 }

@@ -13,31 +13,41 @@ import (
 	"kstate/model/znode"
 )
 
-// These methods prepare the operations that may send a request to the controller instead of writing
-// znodes. Which of the two they do depends on Administrator.routed.
+// This file prepares elections and reassignments. Their plans depend on the route, called via, by which
+// they reach the controller: a znode, a request sent to the brokers, or a call to kstate's own controller
+// (the Engine). If the route is ZooKeeper but no znode can express the change, a fallback client sends
+// a request instead (see Administrator.routed).
 
 // Elect prepares a preferred or unclean election (see Planner.Elect).
 func (a *Administrator) Elect(s model.Strategy, topic string, partitions []int32) (*Operation, error) {
 	a.awaitLastBatch()
-	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) { return p.Elect(s, topic, partitions, via) })
+	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) {
+		return p.Elect(s, topic, partitions, via)
+	})
 }
 
 // ElectListed prepares an election for the listed partitions (see Planner.ElectListed).
 func (a *Administrator) ElectListed(s model.Strategy, list []model.TopicPartition) (*Operation, error) {
 	a.awaitLastBatch()
-	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) { return p.ElectListed(s, list, via) })
+	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) {
+		return p.ElectListed(s, list, via)
+	})
 }
 
 // MoveLeaders prepares an operation that changes partition leaders (see Planner.MoveLeaders).
-func (a *Administrator) MoveLeaders(c command.MoveLeaders, saveTo string) (*Operation, error) {
+func (a *Administrator) MoveLeaders(cmd command.MoveLeaders, saveTo string) (*Operation, error) {
 	a.awaitLastBatch()
-	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) { return p.MoveLeaders(c, via, saveTo) })
+	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) {
+		return p.MoveLeaders(cmd, via, saveTo)
+	})
 }
 
 // Restore prepares an operation that restores the replica order saved in f (see Planner.Restore).
 func (a *Administrator) Restore(f *order.File) (*Operation, error) {
 	a.awaitLastBatch()
-	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) { return p.Restore(f, via) })
+	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) {
+		return p.Restore(f, via)
+	})
 }
 
 // Reassign prepares the reassignment of partitions to the replicas in list.
@@ -49,9 +59,8 @@ func (a *Administrator) Reassign(list []znode.PartitionReassignment) (*Operation
 
 // Cancel prepares the cancellation of the reassignments of the partitions in list.
 func (a *Administrator) Cancel(list []znode.PartitionReassignment) (*Operation, error) {
-	const cancel = true
 	return a.prepareReassignment(withThrottle(func(p *Planner, via string) (*Plan, error) {
-		return p.AskReassignment(Targets(list, cancel), via)
+		return p.AskReassignment(Targets(list, true /* cancel */), via)
 	}))
 }
 
@@ -67,35 +76,48 @@ func (a *Administrator) via() string {
 	return viaZooKeeper
 }
 
-// prepareRequest is like Prepare, and chooses the route. For a live cluster, it also checks that the brokers
-// which get a request belong to the same cluster as the znodes, and adds the result to the plan.
-func (a *Administrator) prepareRequest(plan routedPlanFunc) (*Operation, error) {
-	op, err := a.Prepare(a.routed(plan))
+// prepareRequest is like Prepare, but for a plan that depends on the route. If kstate is going to send
+// requests to the brokers, the plan is refused unless they belong to the same cluster as ZooKeeper.
+func (a *Administrator) prepareRequest(makePlan routedPlanFunc) (*Operation, error) {
+	op, err := a.Prepare(a.routed(makePlan))
 	if err != nil {
 		return nil, err
 	}
-	usesBrokers := a.Brokers != nil || op.plan.usesFallback
-	if a.Conn == nil || !usesBrokers {
-		return op, nil
-	}
 
-	brokers := a.requestClient()
-	ctx, cancel := context.WithTimeout(a.Ctx, brokers.Timeout)
-	defer cancel()
-	id, err := brokers.ClusterID(ctx)
-	if err != nil {
-		return nil, source.Unknown(err)
+	isLive := a.Conn != nil
+	usesBrokers := a.Brokers != nil || op.plan.usesFallback
+	if isLive && usesBrokers {
+		if err := a.compareClusterIDs(op.plan); err != nil {
+			return nil, err
+		}
 	}
-	op.plan.SameCluster(id, brokers.Via)
 	return op, nil
 }
 
+// compareClusterIDs asks the brokers for their cluster ID, and adds a check to p that it is ZooKeeper's.
+// A mismatch refuses the plan, and is not an error.
+func (a *Administrator) compareClusterIDs(p *Plan) error {
+	brokers := a.requestClient()
+	ctx, cancel := context.WithTimeout(a.Ctx, brokers.Timeout)
+	defer cancel()
+
+	id, err := brokers.ClusterID(ctx)
+	if err != nil {
+		return source.Unknown(err)
+	}
+	p.SameCluster(id, brokers.Via)
+	return nil
+}
+
 // prepareReassignment is like prepareRequest. If the plan has an AlterPartitionReassignments
-// request, it sets up the operation to send it. A batch run sends its own requests instead.
-func (a *Administrator) prepareReassignment(plan routedPlanFunc) (*Operation, error) {
-	op, err := a.prepareRequest(plan)
-	if err != nil || op.plan.batches != nil {
-		return op, err
+// request, it also sets up the operation to send it.
+func (a *Administrator) prepareReassignment(makePlan routedPlanFunc) (*Operation, error) {
+	op, err := a.prepareRequest(makePlan)
+	if err != nil {
+		return nil, err
+	}
+	if op.plan.batches != nil {
+		return op, nil // each batch sends its own request
 	}
 
 	if _, ok := op.plan.Ask.(*model.AlterPartitionReassignments); ok {
@@ -113,11 +135,13 @@ type reassignmentCall struct {
 	rejected  []client.ReassignResult
 }
 
-// targets returns the entries of the request. A recheck may leave fewer (see excuseEndedMoves).
+// targets returns the entries of the request. They must come from the operation's current plan, because
+// the plan is made again after the confirmation, and may then have fewer reassignments to cancel.
 func (c *reassignmentCall) targets() []model.ReassignmentTarget {
 	return c.operation.plan.Ask.(*model.AlterPartitionReassignments).Partitions
 }
 
+// send sends the request, and returns a summary of the response.
 func (c *reassignmentCall) send(ctx context.Context) (string, error) {
 	results, err := c.operation.admin.alterReassignments(ctx, c.targets())
 	for _, r := range results {
@@ -125,7 +149,9 @@ func (c *reassignmentCall) send(ctx context.Context) (string, error) {
 			c.rejected = append(c.rejected, r)
 		}
 	}
-	return fmt.Sprintf("%d of %d accepted", len(results)-len(c.rejected), len(results)), err
+
+	accepted := len(results) - len(c.rejected)
+	return fmt.Sprintf("%d of %d accepted", accepted, len(results)), err
 }
 
 // rejection returns the final progress of a request with rejected partitions, or nil if there were none.
@@ -143,11 +169,13 @@ func (c *reassignmentCall) rejection() *Progress {
 	return &Progress{State: "partly", Result: Partly, Text: text, Denied: c.rejected}
 }
 
-// lastBatchWait is how long the controller may still be working on the batch of a killed kstate.
-const lastBatchWait = 10 * time.Second
+// maxRequestAge is how long the controller may need for a batch of elections or replica reorders. An
+// older request znode is not worth waiting for.
+const maxRequestAge = 10 * time.Second
 
-// awaitLastBatch waits for recently written request znodes to disappear, so that an interrupted run
-// can be restarted at once. It ignores errors, because the plan reports a request that is still there.
+// awaitLastBatch waits for recently written request znodes to disappear. A kstate that was killed may
+// have left one behind, which would keep the operator from rerunning the command at once. It ignores
+// errors, because the plan reports a request that is still there.
 func (a *Administrator) awaitLastBatch() {
 	if a.Conn == nil {
 		return
@@ -156,11 +184,11 @@ func (a *Administrator) awaitLastBatch() {
 	requests, _ := model.ReadZnodes(a.Conn.Do, "plan", znode.ReassignPartitionsPath, znode.PreferredReplicaElectionPath)
 	for _, z := range requests {
 		age := max(time.Since(time.UnixMilli(z.Stat.Ctime)), 0) // ZooKeeper's clock may be ahead
-		if z.Missing || age >= lastBatchWait {
+		if z.Missing || age >= maxRequestAge {
 			continue
 		}
 
-		ctx, cancel := context.WithTimeout(a.Ctx, lastBatchWait-age)
+		ctx, cancel := context.WithTimeout(a.Ctx, maxRequestAge-age)
 		_, _ = awaitGone(ctx, a.Conn, z.Path)
 		cancel()
 	}

@@ -12,13 +12,16 @@ import (
 	"kstate/model/command"
 )
 
-// Operation.Run, Operation.Write and each step of a batch run all change the cluster through send. It
-// records the change in the audit log before and after. If it is unknown whether the change has
-// happened, or if permissions are missing, the error is a source.UnknownError. Another error doesn't
-// prove that nothing has changed, because the second audit record may be what has failed.
-
-// send records the plan in the audit log, and then writes its znodes or sends its request. It returns
-// a message for the operator. Cancelling ctx ends the wait for ZooKeeper after a lost response.
+// send carries out the plan: it writes the throttle, if any, and then either sends the request to the
+// controller or writes the znodes. Each of these is recorded in the audit log before and after. It returns
+// a message for the operator. Run, Write and each step of a batch all change the cluster through send.
+//
+// The error is a source.UnknownError if permissions are missing, or if it is unknown whether the change
+// has happened. Even after any other error the cluster may have changed, for example if only the second
+// audit record has failed.
+//
+// Cancelling ctx ends the wait for ZooKeeper after a lost response. It doesn't interrupt a request to
+// the controller.
 func (c *Operation) send(ctx context.Context) (string, error) {
 	c.follower = c.plan.Follower()
 	if err := c.sendThrottle(ctx); err != nil {
@@ -28,16 +31,18 @@ func (c *Operation) send(ctx context.Context) (string, error) {
 		return c.sendToController()
 	}
 	if !c.plan.hasMainAction() {
-		return "written", nil
+		return "written", nil // the plan only changes a throttle
 	}
 
+	// AwaitWrites and Close take the write lock to wait until the outcome is in the audit log.
 	c.admin.writing.RLock()
 	defer c.admin.writing.RUnlock()
 	text, err := c.writeZnodes(ctx)
 	return text, unknownIfUndecided(err)
 }
 
-// unknownIfUndecided marks the error of a write that may have happened, or that lacks a permission.
+// unknownIfUndecided wraps err in a source.UnknownError if the write may have happened or lacks a
+// permission. It returns any other error unchanged.
 func unknownIfUndecided(err error) error {
 	if e, ok := errors.AsType[*WriteError](err); ok && (e.Unknown || e.Code == model.CodeNoAuth) {
 		return source.Unknown(err)
@@ -45,24 +50,29 @@ func unknownIfUndecided(err error) error {
 	return err
 }
 
-// The time that the brokers get to read a throttle before the copy starts. Each reads the changed configs one by
-// one, and none confirms that it has.
+// The time that the brokers get to apply a throttle before the reassignment starts. Each broker reads
+// the changed configs one by one, and doesn't confirm that it has.
 const (
 	throttleDelay        = 200 * time.Millisecond
 	throttleDelayPerEdit = 5 * time.Millisecond
 )
 
-// sendThrottle writes the plan's throttle, if it has one.
+// sendThrottle writes the plan's throttle, if it has one. If a reassignment follows, it then gives the
+// brokers time to apply the throttle.
 func (c *Operation) sendThrottle(ctx context.Context) (err error) {
 	p := c.plan
 	c.wroteThrottle, err = c.admin.writeThrottle(ctx, p)
-	if err != nil || !c.wroteThrottle || !p.hasMainAction() {
+	if err != nil {
 		return err
 	}
+	if !c.wroteThrottle || !p.hasMainAction() {
+		return nil
+	}
+	p.isLaterStep = true // a failure from here on must not claim that nothing was written
 
-	p.isLaterStep = true
+	delay := throttleDelay + time.Duration(len(p.throttle.edits))*throttleDelayPerEdit
 	select {
-	case <-time.After(throttleDelay + time.Duration(len(p.throttle.edits))*throttleDelayPerEdit):
+	case <-time.After(delay):
 		return nil
 	case <-ctx.Done():
 		return errors.New("kstate was stopped after it had set the throttle, so no reassignment was started")
@@ -73,54 +83,50 @@ func (c *Operation) sendThrottle(ctx context.Context) (err error) {
 func (c *Operation) sendToController() (string, error) {
 	session := c.admin.Conn.State().SessionID
 	intent := c.plan.Plan
-	intent.Request = c.plan.auditRequest
+	intent.Request = c.plan.auditRequest // the operator's version may omit partitions
 	if err := c.admin.Audit.Intent(&intent, session); err != nil {
 		return "", fmt.Errorf("nothing was sent because it could not be recorded first: %w", err)
 	}
 
 	text, err := c.callController(c.admin.Ctx)
-	outcome := text
 	if err != nil {
-		outcome = err.Error()
+		if auditErr := c.admin.Audit.Outcome(c.Plan(), session, err.Error()); auditErr != nil {
+			err = errors.Join(err, fmt.Errorf("that could not be recorded: %w", auditErr))
+		}
+		return text, unknownUnlessRejected(err)
 	}
-	auditErr := c.admin.Audit.Outcome(c.Plan(), session, outcome)
-	switch {
-	case err == nil && auditErr == nil:
-		return text, nil
-	case err == nil:
+
+	if auditErr := c.admin.Audit.Outcome(c.Plan(), session, text); auditErr != nil {
 		err = fmt.Errorf("the request was sent, but its outcome could not be recorded: %w", auditErr)
 		return text, afterWriteError{err}
-	case auditErr != nil:
-		err = errors.Join(err, fmt.Errorf("that could not be recorded: %w", auditErr))
 	}
-
-	// Only a refusal is a definite failure. A lack of permission is an UnknownError, as it is for a write.
-	if refusal, ok := errors.AsType[*client.Refusal](err); ok && !refusal.Unauthorized() {
-		return text, err
-	}
-	return text, source.Unknown(err)
+	return text, nil
 }
 
-// writeZnodes writes the plan to ZooKeeper. If there is an Engine, it is notified first, because
-// ZooKeeper doesn't show who has made a request. It returns a message for the operator.
+// unknownUnlessRejected wraps the error of a request in a source.UnknownError, unless the controller has
+// definitely rejected the request. A missing permission is wrapped too, as it is for a write.
+func unknownUnlessRejected(err error) error {
+	if refusal, ok := errors.AsType[*client.Refusal](err); ok && !refusal.Unauthorized() {
+		return err
+	}
+	return source.Unknown(err)
+}
+
+// writeZnodes writes the plan to ZooKeeper, and returns a message for the operator.
 func (c *Operation) writeZnodes(ctx context.Context) (string, error) {
 	a := c.admin
 	if a.Engine == nil {
 		return "written", Execute(ctx, a.Conn, c.plan, a.Audit, a.reconnectTimeout)
 	}
 
-	var created []string
-	for i := range c.plan.Writes {
-		if op := &c.plan.Writes[i].Op; op.Kind == model.OpCreate {
-			created = append(created, op.Path)
-		}
-	}
-
+	// kstate is the controller. Tell it what is coming, because ZooKeeper doesn't show who has created a znode.
+	created := c.plan.pathsToCreate()
 	mustStep, err := a.Engine.AnnounceWrite(ctx, created, c.plannedAt)
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", c.plan.notWritten(), err)
 	}
 	if mustStep {
+		// The operator will step through this topic deletion, and the controller will write the znode itself.
 		return steppedText, c.requestStepped(ctx)
 	}
 

@@ -10,9 +10,9 @@ import (
 	"kstate/model/znode"
 )
 
-// The tallies in this file summarize a plan's replicas for the sentence in Plan.Outcome.
+// This file counts the replicas that a plan affects, for the one-sentence summary in Plan.Outcome.
 
-// brokersNamed is how many brokers the Outcome of a plan names.
+// brokersNamed is how many brokers a summary lists before it counts the rest.
 const brokersNamed = 8
 
 // A replicaTally counts replicas in total and per broker.
@@ -21,6 +21,7 @@ type replicaTally struct {
 	byBroker map[int32]int
 }
 
+// add counts one replica on each of the given brokers.
 func (t *replicaTally) add(ids []int32) {
 	if t.byBroker == nil {
 		t.byBroker = map[int32]int{}
@@ -31,21 +32,21 @@ func (t *replicaTally) add(ids []int32) {
 	}
 }
 
-// text returns a phrase such as "3 replicas on brokers 1 and 2", where the preposition is "on".
-func (t *replicaTally) text(preposition string) string {
-	if t.total == 0 {
-		return "no replicas"
-	}
-	brokers := model.NameFirstBrokers(slices.Sorted(maps.Keys(t.byBroker)), brokersNamed)
-	return fmt.Sprintf("%s %s %s", text.Plural(t.total, "replica"), preposition, brokers)
+// replicas returns the total, as in "3 replicas".
+func (t *replicaTally) replicas() string { return text.Plural(t.total, "replica") }
+
+// brokers names the brokers that have the replicas, as in "brokers 1 and 2".
+func (t *replicaTally) brokers() string {
+	return model.NameFirstBrokers(slices.Sorted(maps.Keys(t.byBroker)), brokersNamed)
 }
 
-// largestShare names the broker with the most replicas, as in " (278 of them to broker 2)". It
-// returns "" unless that broker has more than twice the mean of the others.
+// largestShare returns a remark such as " (278 of them to broker 2)" if one broker has more than twice
+// the mean of the others. Otherwise it returns "".
 func (t *replicaTally) largestShare() string {
 	if len(t.byBroker) < 2 {
 		return ""
 	}
+
 	ids := slices.Sorted(maps.Keys(t.byBroker))
 	busiest := slices.MaxFunc(ids, func(a, b int32) int { return t.byBroker[a] - t.byBroker[b] })
 	most := t.byBroker[busiest]
@@ -61,11 +62,16 @@ func (t *replicaTally) largestShare() string {
 
 // describePartitions returns a phrase such as "2 partitions with 4 replicas on brokers 1, 2 and 3".
 func describePartitions(partitions []znode.PartitionAssignment) string {
-	var replicas replicaTally
+	var tally replicaTally
 	for i := range partitions {
-		replicas.add(partitions[i].Replicas)
+		tally.add(partitions[i].Replicas)
 	}
-	return text.Plural(len(partitions), "partition") + " with " + replicas.text("on")
+
+	count := text.Plural(len(partitions), "partition")
+	if tally.total == 0 {
+		return count + " with no replicas"
+	}
+	return fmt.Sprintf("%s with %s on %s", count, tally.replicas(), tally.brokers())
 }
 
 // A moveTally counts the partitions that a plan reassigns and the replicas that it adds and removes.
@@ -74,19 +80,29 @@ type moveTally struct {
 	copied, removed replicaTally
 }
 
-// add counts the reassignment of one partition. If it replaces a running reassignment, the replicas
-// that the running one is adding still count as copies.
+// add counts the reassignment of one partition to the target replicas.
 func (t *moveTally) add(current model.ReplicaAssignment, target []int32) {
 	if !slices.Equal(current.Replicas, target) || current.IsBeingReassigned() {
 		t.partitions++
 	}
+
+	// Origin omits the replicas that a running reassignment is adding, so these still count as copies.
 	t.copied.add(model.Without(target, current.Origin()))
 	t.removed.add(model.Without(current.Replicas, target))
 }
 
+// String returns a sentence such as:
+//
+//	Reassigning 2 partitions will copy 2 replicas to broker 4 and remove 2 replicas from brokers 1 and 2.
 func (t *moveTally) String() string {
-	copied := t.copied.text("to") + t.copied.largestShare()
-	removed := t.removed.text("from")
+	copied := "no replicas"
+	if t.copied.total > 0 {
+		copied = fmt.Sprintf("%s to %s", t.copied.replicas(), t.copied.brokers()) + t.copied.largestShare()
+	}
+	removed := "no replicas"
+	if t.removed.total > 0 {
+		removed = fmt.Sprintf("%s from %s", t.removed.replicas(), t.removed.brokers())
+	}
 	return fmt.Sprintf("Reassigning %s will copy %s and remove %s.",
 		text.Plural(t.partitions, "partition"), copied, removed)
 }

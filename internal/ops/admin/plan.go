@@ -11,25 +11,36 @@ import (
 )
 
 // A Plan extends the command.Plan shown to the operator with the data that kstate needs to execute
-// and follow it. It acts in one of three ways: by the transaction in Writes, by the request in Ask,
-// or by a series of these in batches. A takeover and a dropped step use none of them, because the
-// engine acts by itself.
+// the change and to track its progress. A plan acts in one of three ways:
+//   - it writes one ZooKeeper transaction (Writes)
+//   - it sends one request to the controller (Plan.Ask)
+//   - it runs a series of such writes or requests (batches)
+//
+// A plan that starts a new term of kstate's own controller uses none of them, because that controller
+// makes the writes itself.
 type Plan struct {
 	command.Plan
-	Topics []string          // the affected topics; nil means all
-	Ask    model.Request     // a request to send to the controller instead of Writes, or nil
-	Watch  []string          // subtrees that the Follower needs in addition to the default ones
-	ACLs   map[string]string // maps each new znode to the znode whose ACL it copies
+	Topics []string // the affected topics; nil means all
 
-	batches      *batches        // nil unless the plan has elections or replica reorders
-	newFollower  func() Follower // nil if there is nothing to follow
-	auditRequest []string        // like Request, but with every partition listed, for the audit log
-	effects      effects         // the predicted consequences, which must still hold right before the write
-	namesLoss    bool            // the request itself asks for a loss; see checkLossIsNamed
+	// How the change is made.
+	Ask          model.Request     // sent instead of Writes; may be nil
+	auditRequest []string          // the text of command.Plan.Request with every partition listed, for the audit log
+	usesFallback bool              // the request goes to brokers that kstate has found itself; see fallback_client.go
+	ACLs         map[string]string // maps each new znode to the znode whose ACL it copies
+	batches      *batches          // nil unless the plan has elections or replica reorders
+	isLaterStep  bool              // part of the change, such as a batch or a throttle, has already been written
 
-	isLaterStep  bool   // earlier steps of the same change have been written, such as a batch or a throttle
-	needsRequest string // names a change that was refused only because no znode can request it
-	usesFallback bool   // the fallback client will send the request
+	// How its progress is tracked.
+	newFollower func() Follower // nil if there is nothing to track
+	Watch       []string        // subtrees that the Follower needs in addition to the default ones
+
+	// What it will do to the cluster.
+	effects   effects // the predicted consequences, which must still hold right before the write
+	namesLoss bool    // the command itself asks to lose data, as a deletion does; see checkLossIsNamed
+
+	// needsRequest is set if the plan was refused only because no znode can express the change. It is
+	// a phrase such as "an unclean election".
+	needsRequest string
 
 	// Details that only some kinds of change need.
 	failover     failoverDetails
@@ -41,10 +52,10 @@ type Plan struct {
 // reassignmentDetails describes the reassignments of a plan.
 type reassignmentDetails struct {
 	partitions        []model.TopicPartition        // the partitions to reassign
-	copies            []znode.PartitionReassignment // the replicas that the reassignments add
+	copies            []znode.PartitionReassignment // only the replicas that the reassignments add
 	repair            *Repair                       // nil unless kstate chose the new replicas
 	onlyCancels       bool                          // the plan cancels reassignments, and starts none
-	cancelsAllRunning bool                          // the operator has named no partitions; see CancelReassignments
+	cancelsAllRunning bool                          // it cancels whichever are running, not a given list
 	shortfall         string                        // describes the part of the repair that the plan leaves out
 }
 
@@ -65,13 +76,14 @@ func (p *Plan) Follower() Follower {
 	return p.newFollower()
 }
 
-// pass records that a precondition of a finished plan holds.
+// pass records that a precondition of a finished plan holds. The operator sees what was checked, and
+// the evidence.
 func (p *Plan) pass(what, evidence string) {
 	p.Checks = append(p.Checks, command.PlanCheck{What: what, OK: true, Saw: evidence})
 }
 
-// refuseAndClear records that a precondition of a finished plan doesn't hold. It also removes the
-// plan's actions, so that a refused plan can't be executed by mistake.
+// refuseAndClear refuses a finished plan because a precondition does not hold. It also removes the
+// plan's actions, so that it can't be executed by mistake.
 func (p *Plan) refuseAndClear(what, reason string) {
 	p.Checks = append(p.Checks, command.PlanCheck{What: what, OK: false, Saw: reason})
 	p.clearActions()
@@ -80,11 +92,13 @@ func (p *Plan) refuseAndClear(what, reason string) {
 // clearActions leaves the plan with nothing to write, send or follow.
 func (p *Plan) clearActions() {
 	p.Writes = nil
+	p.Ask = nil
+	p.batches = nil
+
 	p.ThrottleWrites = nil
 	p.throttle.steps = nil
 	p.throttle.cleansUp = false
-	p.Ask = nil
-	p.batches = nil
+
 	p.Follow = ""
 	p.Watch = nil
 	p.newFollower = nil
@@ -129,4 +143,15 @@ func opsOf(p *Plan) []model.Op {
 		ops = append(ops, p.Writes[i].Op)
 	}
 	return ops
+}
+
+// pathsToCreate returns the znodes that the plan's transaction creates.
+func (p *Plan) pathsToCreate() []string {
+	var paths []string
+	for i := range p.Writes {
+		if op := &p.Writes[i].Op; op.Kind == model.OpCreate {
+			paths = append(paths, op.Path)
+		}
+	}
+	return paths
 }

@@ -18,24 +18,27 @@ import (
 )
 
 // A Planner builds plans from the znodes that it reads from a Source. Each kind of change has a
-// method, such as CreateTopic, that starts a draft and fills it in.
+// method, such as CreateTopic, that starts a draft (a plan under construction) and fills it in.
 type Planner struct {
 	Source   Source
-	Name     string            // the cluster's name, as given by the operator
-	Settings Settings          // inputs that ZooKeeper doesn't store
-	Draw     func() model.Uuid // generates topic IDs and picks a placement's first broker; nil means random
-	Pace     leaders.Pace      // pacing for elections and reorders
-	Throttle throttle.Rate     // for the reassignments that it plans; 0 for none
+	Name     string        // the cluster's name, as given by the operator
+	Settings Settings      // inputs that ZooKeeper doesn't store
+	Pace     leaders.Pace  // how fast to run elections and replica reorders
+	Throttle throttle.Rate // the replication throttle for reassignments; 0 for none
+
+	// Draw, if set, replaces the random source of topic IDs and of a placement's first broker.
+	Draw func() model.Uuid
 
 	canAbandon  bool            // kstate is the controller, so the operator can stop a change partway
 	progressCtx context.Context // carries the progress display for long reads; may be nil
 	planCount   atomic.Uint64   // the number of the latest plan
 
-	// Operation.makePlan sets these before each plan, so that a recheck repeats the first plan's choices.
-	random    io.Reader           // the source of randomID; nil means the system's
-	confirmed *command.LeaderPlan // the confirmed plan during a recheck (see leaders.Cluster)
+	// A change is planned a second time after the operator has confirmed it. Operation.makePlan sets
+	// these before each plan, so that the second plan repeats the choices of the first.
+	random    io.Reader           // the source of randomID; nil means crypto/rand
+	confirmed *command.LeaderPlan // the first plan's leader changes, while the second is being made
 
-	// Administrator.queryBrokers sets these before each plan.
+	// What the brokers report. Administrator.queryBrokers sets these before each plan.
 	queryResult
 	findReaders func(topic string) probe.Readers // asks the brokers who reads a topic; nil if it can't
 }
@@ -56,8 +59,8 @@ type Settings struct {
 }
 
 // newDraft begins a plan with the given title, and checks that no KRaft controller has taken over
-// the cluster. The operator confirms the plan by typing confirmWord or, if that is empty, the
-// cluster's ID.
+// the cluster. The operator confirms the plan by typing confirmWord. If that is empty, the word is the
+// cluster's ID, or "cluster" if the ID is unknown.
 func (p *Planner) newDraft(title, confirmWord string) *draft {
 	d := p.newDraftAllowingKRaft(title, confirmWord)
 	d.checkController()
@@ -66,22 +69,35 @@ func (p *Planner) newDraft(title, confirmWord string) *draft {
 
 // newDraftAllowingKRaft is like newDraft, but doesn't check the controller.
 func (p *Planner) newDraftAllowingKRaft(title, confirmWord string) *draft {
-	plan := &Plan{effects: newEffects()}
-	plan.Number = p.planCount.Add(1)
-	plan.What = title
-	plan.Source = p.Name
-	plan.Context = p.Settings.Context
-
-	d := &draft{planner: p, plan: plan}
-	if z := d.get(znode.ClusterIDPath); !z.Missing {
-		if id, err := znode.DecodeClusterID(z.Path, z.Data); err == nil {
-			plan.ClusterID = id
-		} else {
-			d.warn("the cluster's id is unknown: %v", err)
-		}
+	plan := &Plan{
+		Plan: command.Plan{
+			Number:  p.planCount.Add(1),
+			What:    title,
+			Source:  p.Name,
+			Context: p.Settings.Context,
+		},
+		effects: newEffects(),
 	}
+	d := &draft{planner: p, plan: plan}
+
+	plan.ClusterID = d.readClusterID()
 	plan.Confirm = cmp.Or(confirmWord, plan.ClusterID, "cluster")
 	return d
+}
+
+// readClusterID returns the cluster's ID, or "" if its znode is missing or invalid.
+func (d *draft) readClusterID() string {
+	z := d.get(znode.ClusterIDPath)
+	if z.Missing {
+		return ""
+	}
+
+	id, err := znode.DecodeClusterID(z.Path, z.Data)
+	if err != nil {
+		d.warn("the cluster's id is unknown: %v", err)
+		return ""
+	}
+	return id
 }
 
 // randomID returns 16 random bytes, from p.Draw if that is set.
