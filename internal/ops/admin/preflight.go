@@ -2,7 +2,6 @@ package admin
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"kstate/engine"
@@ -11,7 +10,6 @@ import (
 	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/command"
-	"kstate/model/znode"
 )
 
 // The preflight tests a plan before the operator sees it. It copies the affected part of the cluster
@@ -29,7 +27,7 @@ func (a *Administrator) preflight(p *Plan) error {
 		return err
 	}
 	snap = snap.With(a.Planner.Settings.Broker).WithAnswers(a.Planner.brokerResponses())
-	snap.Config.Fix = p.failover.fixes
+	snap.Config.Fix = p.failover.fixes // the Kafka bugs that kstate's own controller lacks, if it takes over
 	before := decodeSnapshot(a.Ctx, snap)
 	a.reportStage(clusterRead)
 
@@ -50,12 +48,13 @@ func decodeSnapshot(ctx context.Context, snap *state.Snapshot) decodedSnapshot {
 	return decodedSnapshot{snap: snap, cluster: state.Decode(ctx, snap)}
 }
 
-// narrowForFailover narrows s to the topics that a new controller would act on, and those with a
-// replica on one of the failed brokers.
+// narrowForFailover returns the part of s that a failover affects: the topics that a new controller
+// would act on, and those with a replica on one of the failed brokers.
 func (s decodedSnapshot) narrowForFailover(ctx context.Context, failedBrokers ...int32) decodedSnapshot {
 	topics := whatif.UnsettledTopics(s.cluster)
 	for _, id := range failedBrokers {
-		for _, tp := range engine.PartitionsOf(s.cluster.View(), model.Subject{Kind: model.BrokerSubject, Broker: id}) {
+		broker := model.Subject{Kind: model.BrokerSubject, Broker: id}
+		for _, tp := range engine.PartitionsOf(s.cluster.View(), broker) {
 			topics[tp.Topic] = true
 		}
 	}
@@ -69,153 +68,72 @@ type trial struct {
 }
 
 // simulate runs one trial, taking the snapshot's settings as given, and adds its results to the plan.
-func (a *Administrator) simulate(p *Plan, before decodedSnapshot) (err error) {
+// If the trial shows that the plan is harmful, simulate refuses the plan and returns nil.
+func (a *Administrator) simulate(p *Plan, before decodedSnapshot) error {
 	disputed := disputedPartitions(p, before.cluster)
 	if p.startsControllerTerm() {
-		if err := checkNewController(a.Ctx, p, before); err != nil || p.Refused() != "" {
+		if err := checkNewController(a.Ctx, p, before); err != nil {
 			return err
+		}
+		if p.Refused() != "" {
+			return nil
 		}
 	}
 
-	var t *trial
-	if p.failover.isByEngine() {
-		t, err = a.simulateTakeover(p, before)
-	} else {
-		t, err = a.simulateChange(p, before)
+	runTrial := a.simulateChange
+	if p.failover.isByEngine() { // kstate itself becomes the controller
+		runTrial = a.simulateTakeover
+	}
+	t, err := runTrial(p, before)
+	if err != nil {
+		return err
 	}
 	if t == nil {
-		return err // nil if the plan was refused, or if the controller couldn't be copied
+		return nil // the plan was refused or can't be tested, and says so
 	}
 
-	startView := t.start.cluster.View()
-	endView := t.end.cluster.View()
-	t.diff.Dismiss(p.knowsLogsAreIntact)
-	p.effects.addTrial(t.diff, startView, endView)
-	describeTrial(p, t.diff, t.start, t.end)
-	if len(p.reassignment.partitions) > 0 {
-		p.Outcome += " " + whatif.DescribeLeaders(startView, endView, p.reassignment.partitions)
-	}
-	if p.failover.kind != noFailover {
-		describeFailover(p, startView)
-	}
+	p.addTrialResults(t)
 	p.setRisk(t.diff, disputed)
 	a.reportStage(planChecked)
 	return nil
 }
 
-// simulateChange carries out a plan under a copy of the current controller. It returns no trial and
-// no error if that controller can't be copied, or if the simulation refuses the plan.
-func (a *Administrator) simulateChange(p *Plan, before decodedSnapshot) (*trial, error) {
-	if p.startsControllerTerm() {
-		warnOfBalancer(p, before)
-		before = before.narrowForFailover(a.Ctx)
-	}
-	successor := successorCheck{plan: p, before: before}
-	steps := p.simulationSteps()
+// addTrialResults adds the effects, expected results and warnings that follow from t to the plan.
+func (p *Plan) addTrialResults(t *trial) {
+	start := t.start.cluster.View()
+	end := t.end.cluster.View()
 
-	// The simulations leave out the partitions that neither the plan nor a controller would change.
-	filter := whatif.Everything
-	if moved := p.movedPartitions(); len(moved) > 0 {
-		filter = whatif.Among(moved)
-	}
-	simulated := before.snap
-	unchanged, whyNoCopy := whatif.AdoptFor(a.Ctx, filter, before.snap, before.cluster)
-	if whyNoCopy == nil {
-		defer unchanged.Close()
-		simulated = unchanged.Origin()
-	}
+	// Some losses are possible only if a topic's deletion has begun. The plan may know that it hasn't.
+	t.diff.Dismiss(p.knowsLogsAreIntact)
 
-	// The controller may fail before it has seen a write, so a successor must cope with the bare write.
-	if first := steps[0]; first.request == nil {
-		written, err := whatif.SnapshotAfterWrites(simulated, first.writes)
-		if err != nil {
-			return nil, err
-		}
-		if err := successor.run(a.Ctx, decodeSnapshot(a.Ctx, written)); err != nil || p.Refused() != "" {
-			return nil, err
-		}
+	p.effects.addTrial(t.diff, start, end)
+	describeTrial(p, t.diff, t.start, t.end)
+	if reassigned := p.reassignment.partitions; len(reassigned) > 0 {
+		p.Outcome += " " + whatif.DescribeLeaders(start, end, reassigned)
 	}
-	a.reportStage(writeTried)
-
-	// Apply the plan to one of two copies, and compare them.
-	if whyNoCopy != nil {
-		p.Notes = append(p.Notes, fmt.Sprintf(noteUntested, whyNoCopy))
-		return nil, nil
-	}
-	changed := unchanged.Fork()
-	defer changed.Close()
-	if err := applySteps(a.Ctx, changed, steps); err != nil {
-		return nil, err
-	}
-	a.reportStage(changeTried)
-
-	diff := whatif.Compare(unchanged, changed)
-	if p.startsControllerTerm() {
-		// The copy of the current controller has begun every pending deletion. The real one may be
-		// stuck before that, so compare with the real cluster instead.
-		diff.Erased = changed.Since(before.cluster).Erased
-	}
-	refuseHarm(p, diff)
-	if p.Refused() != "" {
-		return nil, nil
-	}
-
-	// A successor must also cope with the final state.
-	end := decodeSnapshot(a.Ctx, withoutLogs(whatif.WithChanges(before.snap, unchanged, changed), diff.Erased))
-	if err := successor.run(a.Ctx, end); err != nil || p.Refused() != "" {
-		return nil, err
-	}
-	successor.report()
-	a.reportStage(successorTried)
-
-	// The start must come from the same place as the end, or their findings couldn't be compared.
-	start := before
-	if simulated == before.snap {
-		start = decodeSnapshot(a.Ctx, unchanged.Snapshot())
-	}
-	return &trial{diff: diff, start: start, end: end}, nil
-}
-
-// refuseHarm refuses a plan that leaves the cluster without a working controller, and a reassignment
-// that takes a partition offline.
-func refuseHarm(p *Plan, diff *whatif.Difference) {
-	if diff.NoController != nil {
-		p.refuseAndClear(workingControllerCheck, "no other broker can become the controller: "+diff.NoController.Error())
-		return
-	}
-	if diff.NeverIdle {
-		p.refuseAndClear(workingControllerCheck, afterwardsNeverIdle)
-		return
-	}
-
-	_, sendsReassignment := p.Ask.(*model.AlterPartitionReassignments)
-	reassigns := sendsReassignment || hasOp(p, model.OpCreate, znode.ReassignPartitionsPath)
-	if reassigns && len(diff.Offline) > 0 {
-		p.refuseAndClear("each partition keeps a leader",
-			"the only in-sync replica would be removed from "+text.FirstOf(diff.Offline, namesShown, ", "))
+	if p.failover.kind != noFailover {
+		describeFailover(p, start)
 	}
 }
 
-// setRisk sets the plan's risk from its trial. The trial can't show that a plan is safe if there are
-// disputed partitions (see disputedPartitions).
+// setRisk sets the plan's risk of data loss from its trial. A trial can't show that a plan is safe if
+// some partitions are disputed, meaning that the brokers disagree with ZooKeeper about them.
 func (p *Plan) setRisk(diff *whatif.Difference, disputed []model.TopicPartition) {
-	// A deletion that would happen anyway is not a risk of this plan.
+	// A deletion destroys records whether it gets stuck (Erased) or finishes (Gone). One that would
+	// happen anyway is not a risk of this plan.
 	deletedTopics := slices.DeleteFunc(slices.Concat(diff.Erased, diff.Gone), p.wouldDeleteWithoutDrop)
+
+	// A Guessed partition had no state znode, so its new leader may not have been in sync.
 	mayLoseInElection := len(diff.Lost) > 0 || len(diff.Guessed) > 0
+
 	switch {
 	case mayLoseInElection || len(deletedTopics) > 0:
 		p.Risk = command.MayLoseData
 	case disputed != nil:
-		p.warnOf(lossOfService, warnDisputed, text.FirstOf(disputed, namesShown, ", "))
+		p.warnOf(lossOfService,
+			"a copy can't show what this does, because the brokers disagree with the znodes for %s. See: kstate audit",
+			text.FirstOf(disputed, namesShown, ", "))
 	case p.Risk == command.Untested:
 		p.Risk = command.NoDataLoss
 	}
 }
-
-// The messages for a plan that the copy says little about.
-const (
-	noteUntested = "kstate could not test this on a copy, " +
-		"because the controller's behaviour cannot be predicted: %v"
-	warnDisputed = "a copy can't show what this does, " +
-		"because the brokers disagree with the znodes for %s. See: kstate audit"
-)

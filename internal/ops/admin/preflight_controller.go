@@ -11,14 +11,11 @@ import (
 	"kstate/model/command"
 )
 
-// These parts of the preflight make sure that the cluster can still get a controller. A blocker is a
-// znode on which a new controller's startup would fail.
+// This file tests, on a simulated copy, that the cluster can still get a controller after a plan. A
+// blocker is a znode on which a new controller's startup would fail.
 
 // workingControllerCheck names the check that a change leaves the cluster able to elect a controller.
 const workingControllerCheck = "the cluster will have a working controller"
-
-// afterwardsNeverIdle is the result of a trial in which the controller keeps giving itself new work.
-const afterwardsNeverIdle = "afterwards, " + whatif.NeverIdle + ". See: kstate audit"
 
 // checkNewController checks a plan that starts a new controller. It refuses the plan if no controller can
 // start, and warns of the damage that a new one would do.
@@ -28,15 +25,15 @@ func checkNewController(ctx context.Context, p *Plan, s decodedSnapshot) error {
 		return err
 	}
 
+	findings := rules.OfCluster(s.cluster).With(rules.Facts{StartupBlockers: blockers}).Findings()
 	var damage []string
-	for _, finding := range rules.OfCluster(s.cluster).With(rules.Facts{StartupBlockers: blockers}).Findings() {
-		kind := finding.Kind
-		if kind == rules.ControllerCannotStart {
-			p.refuseAndClear(workingControllerCheck, finding.Text)
+	for _, f := range findings {
+		if f.Kind == rules.ControllerCannotStart {
+			p.refuseAndClear(workingControllerCheck, f.Text)
 			return nil
 		}
-		if slices.Contains(rules.HarmByNextController, kind) {
-			damage = append(damage, finding.Text)
+		if slices.Contains(rules.HarmByNextController, f.Kind) {
+			damage = append(damage, f.Text)
 		}
 	}
 	if len(damage) == 0 {
@@ -44,55 +41,80 @@ func checkNewController(ctx context.Context, p *Plan, s decodedSnapshot) error {
 	}
 
 	p.Risk = command.MayLoseData
-	for _, text := range damage[:min(len(damage), namesShown)] {
-		p.warnOf(lossOfRecords, "%s", text)
+	shown := min(len(damage), namesShown)
+	for _, warning := range damage[:shown] {
+		p.warnOf(lossOfRecords, "%s", warning)
 	}
-	if more := len(damage) - namesShown; more > 0 {
-		p.warnOf(lossOfRecords, "and %d more like these (see kstate audit)", more)
+	if omitted := len(damage) - shown; omitted > 0 {
+		p.warnOf(lossOfRecords, "and %d more like these (see kstate audit)", omitted)
 	}
 	return nil
 }
 
-// A successorCheck determines whether a change would prevent other brokers from becoming the controller.
+// A successorCheck tests whether another broker could still take over as the controller after a change.
+// Run it on each state that the change passes through, the final state last, and then call report.
 type successorCheck struct {
-	plan       *Plan
-	before     decodedSnapshot
-	oldBlocker string // a znode that prevents a takeover both before the change and in the last run
+	plan   *Plan
+	before decodedSnapshot // the cluster without the change
+
+	// oldBlocker names a blocker that the latest run has found, but that is not the change's fault.
+	// It is "" if there is none.
+	oldBlocker string
 }
 
-// run tests whether a new controller could start in a state that the change leads to. It refuses the
-// plan if the startup fails on a znode that wasn't a problem before the change.
-func (c *successorCheck) run(ctx context.Context, after decodedSnapshot) error {
+// run tests whether a new controller could start in the given state. If the change has introduced a
+// blocker, run refuses the plan and returns false. It also returns false with any error.
+func (c *successorCheck) run(ctx context.Context, after decodedSnapshot) (passed bool, err error) {
 	c.oldBlocker = ""
 	blockers, err := whatif.StartupBlockers(ctx, after.snap, after.cluster)
-	if err != nil || len(blockers) == 0 {
-		return err
-	}
-	oldBlockers, err := whatif.StartupBlockers(ctx, c.before.snap, c.before.cluster)
 	if err != nil {
-		return err
+		return false, err
+	}
+	if len(blockers) == 0 {
+		return true, nil
 	}
 
+	oldBlockers, err := whatif.StartupBlockers(ctx, c.before.snap, c.before.cluster)
+	if err != nil {
+		return false, err
+	}
 	for _, blocker := range blockers {
 		name := cmp.Or(blocker.Path, blocker.Err)
 		isOld := slices.ContainsFunc(oldBlockers, func(old state.ZnodeError) bool { return old.Path == blocker.Path })
 		if !isOld {
 			c.plan.refuseAndClear(workingControllerCheck,
 				"afterwards, no broker could become the controller: startup would fail on "+name)
-			return nil
+			return false, nil
 		}
 		c.oldBlocker = name
 	}
-	return nil
+	return true, nil
 }
 
-// report adds the result of the last run to a plan that has passed it.
+// runAfterWrites is like run for the state in which a step's writes have been applied to snap, but no
+// controller has reacted to them. A step that sends a request has no such state, and passes.
+func (c *successorCheck) runAfterWrites(
+	ctx context.Context, snap *state.Snapshot, step simulationStep,
+) (passed bool, err error) {
+	if step.request != nil {
+		return true, nil
+	}
+
+	written, err := whatif.SnapshotAfterWrites(snap, step.writes)
+	if err != nil {
+		return false, err
+	}
+	return c.run(ctx, decodeSnapshot(ctx, written))
+}
+
+// report tells the operator that the plan has passed, and warns if a failover is impossible anyway.
 func (c *successorCheck) report() {
 	if c.oldBlocker == "" {
 		c.plan.pass(workingControllerCheck, "tested on a copy of the affected topics, including a failover")
 		return
 	}
+
 	c.plan.pass("the current controller will still work", "tested on a copy")
-	c.plan.warn("with or without this change, no other broker can become the controller: "+
-		"startup fails on %s. See: kstate why controller", c.oldBlocker)
+	c.plan.warn("with or without this change, no other broker can become the controller: startup fails on %s. See: kstate why controller",
+		c.oldBlocker)
 }
