@@ -12,23 +12,27 @@ import (
 // The preflight tests a plan on a simulated copy of the cluster. This file turns a plan into the writes
 // and requests for that copy, and applies them.
 
-// A simulationStep is either writes or a request to apply to a simulated copy of the cluster.
+// A simulationStep is a request to the controller or, if there is none, a ZooKeeper transaction.
 type simulationStep struct {
 	writes  []model.Op
 	request model.Request
 }
 
-// simulationSteps returns the steps that the preflight applies to its copy. For a plan with batches,
-// all the simulated changes form a single batch.
+// simulationSteps returns the steps that carry out p on the copy.
 func (p *Plan) simulationSteps() []simulationStep {
-	b := p.batches
-	if b == nil && !p.hasMainAction() {
+	switch {
+	case p.batches != nil:
+		return p.batches.simulationSteps()
+	case p.hasMainAction():
+		return []simulationStep{{writes: opsOf(p), request: p.Ask}}
+	default: // at most a replication throttle changes
 		return []simulationStep{{writes: p.throttleOps()}}
 	}
-	if b == nil {
-		return []simulationStep{{writes: opsOf(p), request: p.Ask}}
-	}
+}
 
+// simulationSteps returns the steps that carry out b.simulated, the changes chosen for the preflight, as a
+// single batch: first the reorders of replicas, and then the elections, one strategy at a time.
+func (b *batches) simulationSteps() []simulationStep {
 	var reorders []znode.PartitionReassignment
 	for _, c := range b.simulated {
 		if c.Reorders() {
@@ -42,26 +46,20 @@ func (p *Plan) simulationSteps() []simulationStep {
 		steps = append(steps, b.stepFor(leaders.ReorderRequest(reorders), znode.ReassignPartitionsPath, data))
 	}
 	for _, strategy := range leaders.Elections {
-		if partitions := partitionsToElect(b.simulated, strategy); len(partitions) > 0 {
-			data := znode.EncodePreferredReplicaElection(partitions)
-			steps = append(steps,
-				b.stepFor(electionRequest(strategy, partitions), znode.PreferredReplicaElectionPath, data))
+		partitions := partitionsToElect(b.simulated, strategy)
+		if len(partitions) == 0 {
+			continue
 		}
+
+		// Only preferred elections have a znode. A plan with other elections must use requests.
+		request := electionRequest(strategy, partitions)
+		data := znode.EncodePreferredReplicaElection(partitions)
+		steps = append(steps, b.stepFor(request, znode.PreferredReplicaElectionPath, data))
 	}
 	return steps
 }
 
-// movedPartitions returns the partitions whose leaders or replicas the simulation steps move. A plan
-// that has any changes nothing else.
-func (p *Plan) movedPartitions() []model.TopicPartition {
-	if p.batches != nil {
-		return partitionsOfChanges(p.batches.simulated)
-	}
-	return p.reassignment.partitions
-}
-
-// stepFor returns a step that either sends the request or creates the equivalent znode, depending on
-// b's route.
+// stepFor returns a step that sends the request or, if b goes through ZooKeeper, creates the equivalent znode.
 func (b *batches) stepFor(request model.Request, path string, data []byte) simulationStep {
 	if b.via == viaZooKeeper {
 		return simulationStep{writes: []model.Op{{Kind: model.OpCreate, Path: path, Data: data}}}
@@ -69,8 +67,20 @@ func (b *batches) stepFor(request model.Request, path string, data []byte) simul
 	return simulationStep{request: request}
 }
 
+// movedPartitions returns the partitions whose leaders or replicas p moves on the copy. If there are any, p
+// changes nothing else, so the simulation can leave out the other partitions.
+func (p *Plan) movedPartitions() []model.TopicPartition {
+	if p.batches != nil {
+		return partitionsOfChanges(p.batches.simulated)
+	}
+	return p.reassignment.partitions
+}
+
+// applySteps applies the steps to c while showing progress. It stops at the first write that fails.
 func applySteps(ctx context.Context, c *whatif.Copy, steps []simulationStep) error {
-	defer c.CountSteps(ctx, "simulating the plan on a copy").End()
+	task := c.CountSteps(ctx, "simulating the plan on a copy")
+	defer task.End()
+
 	for _, step := range steps {
 		if step.request != nil {
 			c.Ask(step.request)

@@ -12,41 +12,56 @@ import (
 	"kstate/model/command"
 )
 
-// simulateUnknownSettings runs the trials of a plan. ZooKeeper doesn't show all the settings that a
-// controller acts on, so the first trial uses the best guess for each unknown one. Each further trial
-// gives one such setting its other value. If that does more harm, the plan names the guess as an
-// assumption. The error is a *state.MissingFacts if the plan can't be tested.
+// A trial is one run of a plan on a simulated copy of the cluster. ZooKeeper doesn't show all the settings that
+// a controller acts on, such as unclean.leader.election.enable, so the first trial uses the best guess for each
+// unknown one. Each further trial gives one such setting its other value. If the plan then does more harm, it
+// names the guess as an assumption.
+
+// simulateUnknownSettings runs each trial of p by calling simulate, and adds the results to p. The error wraps
+// a *state.MissingFacts if kstate knows too little about the cluster to test the plan.
 func simulateUnknownSettings(p *Plan, before decodedSnapshot, simulate func(*Plan, decodedSnapshot) error) error {
-	if missing := before.cluster.Coverage().Unread().CheckFacts(whatif.ControllerReads); missing != nil {
-		return untestable(p, missing)
+	// The simulation would mislead without the znodes that a controller reads.
+	unread := before.cluster.Coverage().Unread()
+	if missing := unread.CheckFacts(whatif.ControllerReads); missing != nil {
+		return cannotTestError(p, missing)
 	}
 
-	untested := p.copyForTrial()
+	// A trial changes its plan, so keep the original for the further trials.
+	original := p.copyForTrial()
 	if err := simulate(p, before); err != nil || p.Refused() != "" {
 		return err
 	}
-
-	// No setting affects an election or a reassignment of a partition that is online.
-	v := before.cluster.View()
-	onlyMoves := p.batches != nil || len(p.reassignment.partitions) > 0
-	if onlyMoves && v.PartitionCounts[model.OnlinePartition] == v.PartitionCount() {
+	if !settingsCanAffect(p, before.cluster.View()) {
 		return nil
 	}
 
 	for _, alternative := range state.Alternatives(before.snap, before.cluster) {
-		ifWrong := untested.copyForTrial()
-		if err := simulate(ifWrong, decodedSnapshot{snap: alternative.Snapshot, cluster: alternative.Cluster}); err != nil {
+		ifWrong := original.copyForTrial()
+		start := decodedSnapshot{snap: alternative.Snapshot, cluster: alternative.Cluster}
+		if err := simulate(ifWrong, start); err != nil {
 			return err
 		}
 		if ifWrong.Refused() != "" {
-			return untestable(p, alternative.Assumption.Missing)
+			// Whether the plan is allowed at all depends on the unknown setting.
+			return cannotTestError(p, alternative.Assumption.Missing)
 		}
 		p.addAssumption(alternative.Assumption, ifWrong)
 	}
 	return nil
 }
 
-func untestable(p *Plan, missing *state.MissingFacts) error {
+// settingsCanAffect reports whether an unknown setting could change p's outcome. None affects an election
+// or a reassignment while all partitions are online.
+func settingsCanAffect(p *Plan, v *model.View) bool {
+	electsOrReassigns := p.batches != nil || len(p.reassignment.partitions) > 0
+	if !electsOrReassigns {
+		return true
+	}
+	allOnline := v.PartitionCounts[model.OnlinePartition] == v.PartitionCount()
+	return !allOnline
+}
+
+func cannotTestError(p *Plan, missing *state.MissingFacts) error {
 	return fmt.Errorf("cannot test the plan to %s: %w", p.What, missing)
 }
 
@@ -61,9 +76,9 @@ func (p *Plan) copyForTrial() *Plan {
 	return &clone
 }
 
-// addAssumption names an assumption in the plan if it matters. The ifWrong argument is the same plan
-// after a trial in which the assumption was false. The assumption matters if that plan has another
-// risk, or loses records in more partitions.
+// addAssumption names an assumption in p if it matters, and raises p's risk to match. The ifWrong argument is
+// the same plan after a trial in which the assumption was false, and must not be used afterwards. The assumption
+// matters if that plan has a different risk, or loses records in more partitions.
 func (p *Plan) addAssumption(a state.Assumption, ifWrong *Plan) {
 	lostAnyway := setOf(p.effects.lost)
 	alsoLost := slices.DeleteFunc(ifWrong.effects.lost, func(tp model.TopicPartition) bool { return lostAnyway[tp] })
@@ -78,6 +93,7 @@ func (p *Plan) addAssumption(a state.Assumption, ifWrong *Plan) {
 	case p.Risk == command.Untested && ifWrong.Risk == command.MayLoseData:
 		p.Risk = command.MayLoseData // one trial has shown a loss, and none has shown that the plan is safe
 	}
+
 	if len(alsoLost) > 0 {
 		p.effects.atRisk = append(p.effects.atRisk, alsoLost...)
 		p.warnOf(lossOfRecords, "unless %s is %s, records will be LOST from %s",

@@ -16,32 +16,35 @@ import (
 	"kstate/zkwatch"
 )
 
-// A PlanFunc plans a change. It is called again after confirmation, so each call must read
-// everything that the plan depends on.
+// A change is planned twice. Prepare makes the plan that the operator sees and confirms. Just before anything
+// is written, the recheck makes it again from current data, and gives up if the outcome differs.
+
+// A PlanFunc plans a change. The recheck calls it again, so each call must read everything that the plan
+// depends on.
 type PlanFunc func(*Planner) (*Plan, error)
 
 // Prepare plans a change from current data and tests it on a simulated copy of the cluster. It must
 // not be called while another plan is being built or written.
 func (a *Administrator) Prepare(planFunc PlanFunc) (*Operation, error) {
-	return withFirstPlan(&Operation{admin: a, planFunc: planFunc})
+	return makeFirstPlan(&Operation{admin: a, planFunc: planFunc})
 }
 
-// PrepareForTopic is like Prepare, but queries the brokers only about one topic, as long as all looks well.
-// That misses a broker which only another topic shows to be cut off from the controller, so it must not be
-// used for a change that deletes logs or moves leaders.
+// PrepareForTopic is like Prepare, but queries the brokers about only one topic, unless their responses suggest
+// a problem. It can miss that a broker is cut off from the controller if only another topic shows that, so it
+// must not be used for a change that deletes logs or moves leaders.
 func (a *Administrator) PrepareForTopic(topic string, planFunc PlanFunc) (*Operation, error) {
 	extent := source.Extent{Topics: func(name string) bool { return name == topic }}
-	return withFirstPlan(&Operation{admin: a, planFunc: planFunc, queryExtent: extent})
+	return makeFirstPlan(&Operation{admin: a, planFunc: planFunc, queryExtent: extent})
 }
 
-// PrepareSharing is like Prepare, but uses the responses in round if they are recent, and otherwise renews them.
-// A recheck always queries the brokers again.
+// PrepareSharing is like Prepare, but reuses the brokers' responses in round if they are recent. Otherwise it
+// queries the brokers and updates round. The recheck always queries them again.
 func (a *Administrator) PrepareSharing(round *SharedRound, planFunc PlanFunc) (*Operation, error) {
-	return withFirstPlan(&Operation{admin: a, planFunc: planFunc, sharedRound: round})
+	return makeFirstPlan(&Operation{admin: a, planFunc: planFunc, sharedRound: round})
 }
 
-// withFirstPlan plans op and returns it.
-func withFirstPlan(op *Operation) (*Operation, error) {
+// makeFirstPlan seeds op's random choices, plans the change, and returns op with its plan.
+func makeFirstPlan(op *Operation) (*Operation, error) {
 	_, _ = rand.Read(op.seed[:]) // never fails
 
 	plan, err := op.makePlan()
@@ -57,30 +60,39 @@ func withFirstPlan(op *Operation) (*Operation, error) {
 // replaces the old one, because its transaction has the current znode versions.
 func (c *Operation) recheck() error {
 	fresh, err := c.makePlan()
-	err = cmp.Or(c.admin.Ctx.Err(), err)
+	err = cmp.Or(c.admin.Ctx.Err(), err) // an interruption takes precedence
 	if err != nil {
 		return fmt.Errorf("nothing was written because the plan could not be checked again: %w", err)
 	}
-	if changed := whatChanged(excuseEndedMoves(c.plan, fresh), fresh); changed != "" {
+
+	confirmed := c.plan
+	expected := excuseEndedMoves(confirmed, fresh)
+	if difference := whatChanged(expected, fresh); difference != "" {
 		return fmt.Errorf("nothing was written because the cluster has changed since the plan: %s. Try again to see the new plan",
-			changed)
+			difference)
 	}
 
-	// Keep the number and the file that the operator has seen. A default file name contains the
-	// time, so the new plan may have chosen another.
-	fresh.Number = c.plan.Number
-	fresh.throttle.cleansUp = fresh.throttle.cleansUp && c.plan.throttle.cleansUp // only if it was confirmed
-	fresh.OrderFile = c.plan.OrderFile
-	fresh.election.orderFile = c.plan.election.orderFile
+	// Keep what the operator has seen: the plan's number, and the file that saves the old replica order.
+	// A default file name contains the time, so the new plan may have chosen another.
+	fresh.Number = confirmed.Number
+	fresh.OrderFile = confirmed.OrderFile
+	fresh.election.orderFile = confirmed.election.orderFile
+
+	// Remove a replication throttle afterwards only if the operator has confirmed that too.
+	fresh.throttle.cleansUp = fresh.throttle.cleansUp && confirmed.throttle.cleansUp
+
 	c.plan = fresh
 	return nil
 }
+
+// hasFirstPlan reports whether c has been planned before, as it has during the recheck.
+func (c *Operation) hasFirstPlan() bool { return c.plan != nil }
 
 // makePlan builds and tests a plan from current data. It doesn't change c.plan.
 func (c *Operation) makePlan() (*Plan, error) {
 	plan, err := c.tryPlan()
 	if errors.Is(err, probe.ErrNeedsAllTopics) {
-		c.queryExtent = source.ControllerZnodes
+		c.queryExtent = source.ControllerZnodes // includes all topics
 		return c.tryPlan()
 	}
 	return plan, err
@@ -92,32 +104,43 @@ func (c *Operation) tryPlan() (*Plan, error) {
 		return nil, err
 	}
 
-	a := c.admin
-	plan, err := c.planFunc(a.Planner)
+	plan, err := c.planFunc(c.admin.Planner)
 	if err == nil {
-		err = a.checkEngine(plan)
-	}
-	if err == nil && plan.Refused() == "" && plan.Nothing == "" {
-		err = a.checkLastCopies(plan)
-		if err == nil {
-			err = a.preflight(plan)
-		}
+		err = c.admin.checkAndSimulate(plan)
 	}
 	if err == nil {
 		plan.rankWarnings()
 		return plan, nil
 	}
 
-	// The preflight reads its copy after the plan was made, so a conflict means that a znode has
+	// The simulated copy is read after the plan was made, so a conflict in it means that a znode has
 	// changed in between.
 	if e, ok := errors.AsType[*whatif.WriteError](err); ok && e.Conflict() {
 		plan.refuseAndClear("the cluster has not changed since the plan", e.Path+" changed during planning; try again")
 		return plan, nil
 	}
 	if _, ok := errors.AsType[*ReadError](err); ok {
-		err = source.Unknown(err)
+		return plan, source.Unknown(err) // the cluster's state could not be determined
 	}
 	return plan, err
+}
+
+// checkAndSimulate runs the checks that all kinds of plan share, and then the preflight, which tests the
+// plan on a simulated copy of the cluster. Each of them may add warnings to the plan or refuse it.
+func (a *Administrator) checkAndSimulate(plan *Plan) error {
+	if err := a.checkEngine(plan); err != nil {
+		return err
+	}
+
+	hasNothingToDo := plan.Nothing != ""
+	if plan.Refused() != "" || hasNothingToDo {
+		return nil
+	}
+
+	if err := a.checkLastCopies(plan); err != nil {
+		return err
+	}
+	return a.preflight(plan)
 }
 
 // resetPlanner gives the Planner this operation's random choices and up-to-date inputs.
@@ -125,14 +148,14 @@ func (c *Operation) resetPlanner() error {
 	a := c.admin
 	a.Planner.random = mathrand.NewChaCha8(c.seed)
 	a.Planner.confirmed = nil
-	if isRecheck := c.plan != nil; isRecheck {
+	if c.hasFirstPlan() {
 		a.Planner.confirmed = c.plan.Leaders
 	}
 	if a.Engine != nil {
 		a.Planner.Settings.Broker = a.Engine.Settings()
 	}
 
-	if err := c.queryBrokers(); err != nil {
+	if err := c.loadBrokerResponses(); err != nil {
 		return err
 	}
 	return catchUp(a.Ctx, a.Conn)
@@ -150,15 +173,15 @@ func catchUp(ctx context.Context, conn *zkwatch.Conn) error {
 	return nil
 }
 
-// The stages of making a plan, for the progress indicator. Each is named for the work that ends it.
+// The stages of making a plan, in order. The progress indicator shows the last one that has been reached.
 const (
-	planStarted = iota
-	planMade
-	clusterRead
-	writeTried
-	changeTried
-	successorTried
-	planChecked
+	planStarted    = iota
+	planMade       // the plan is ready to be simulated
+	clusterRead    // the znodes for the simulated copy have been read
+	writeTried     // a new controller has been tested on the plan's writes alone
+	changeTried    // the copy's controller has carried out the plan
+	successorTried // a new controller has been tested on the final state
+	planChecked    // the results have been added to the plan
 )
 
 // CountStages starts a progress indicator that shows which stage of planning is running. The caller

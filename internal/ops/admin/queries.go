@@ -9,19 +9,29 @@ import (
 	"kstate/internal/cluster/state"
 )
 
-// This file gets the brokers' responses for a plan. Normally, each plan and each recheck takes a full round
-// of queries. Two kinds of plan need less: see PrepareForTopic and PrepareSharing.
+// Before each plan, kstate queries the brokers for what ZooKeeper doesn't show, such as their logs and settings.
+// A round of queries normally covers all topics and serves one plan. PrepareForTopic limits a round to one
+// topic, and PrepareSharing lets several plans use the same round.
 
 // A queryResult is what one round of queries has shown.
 type queryResult struct {
 	queried         *state.Cluster  // the cluster with the brokers' responses; nil if there are none
-	queriedSnapshot *state.Snapshot // what queried was decoded from
-	doubtfulOutages []string        // see state.DoubtfulOutages; set even if no broker responds
+	queriedSnapshot *state.Snapshot // the snapshot from which queried was decoded
+	doubtfulOutages []string        // the topics that may be half deleted; set even if no broker responds
 	queryFailure    probe.Failure   // why some responses are missing
 }
 
-// isNarrow reports whether the responses are about only some of the topics.
+// isNarrow reports whether the responses cover only some of the topics.
 func (r queryResult) isNarrow() bool { return r.queried != nil && len(r.queriedSnapshot.Unread) > 0 }
+
+// mayHaveLastCopies reports whether an unfinished deletion may have left some replica with the last copy
+// of a partition's records.
+func (r queryResult) mayHaveLastCopies() bool {
+	if r.queried == nil {
+		return false
+	}
+	return len(lastCopiesIn(decodedSnapshot{snap: r.queriedSnapshot, cluster: r.queried})) > 0
+}
 
 // A SharedRound lets the plans of one command share a round of queries. It is not safe for concurrent use.
 type SharedRound struct {
@@ -37,14 +47,15 @@ func (s *SharedRound) isUsable() bool {
 	return s != nil && !s.endedAt.IsZero() && time.Since(s.endedAt) < s.MaxAge
 }
 
-// offer replaces the responses in s, if s isn't nil.
+// offer keeps result for later plans, if it is safe to share. It does nothing if s is nil.
 func (s *SharedRound) offer(result queryResult) {
 	if s == nil {
 		return
 	}
 
-	// Each deletion changes which last copies are at risk, and that decides whether a script may go on.
-	if result.queried != nil && len(lastCopiesIn(decodedSnapshot{result.queriedSnapshot, result.queried})) > 0 {
+	// Each deletion changes which last copies are at risk, and that decides whether a script may go on,
+	// so the next plan needs its own responses.
+	if result.mayHaveLastCopies() {
 		s.endedAt = time.Time{}
 		return
 	}
@@ -52,10 +63,11 @@ func (s *SharedRound) offer(result queryResult) {
 	s.endedAt = time.Now()
 }
 
-// queryBrokers gives the Planner the responses for c's next plan.
-func (c *Operation) queryBrokers() error {
+// loadBrokerResponses gives the Planner the responses for c's next plan. Only the first plan may use shared
+// ones: the recheck before the write needs current ones.
+func (c *Operation) loadBrokerResponses() error {
 	a := c.admin
-	if isRecheck := c.plan != nil; !isRecheck && c.sharedRound.isUsable() {
+	if !c.hasFirstPlan() && c.sharedRound.isUsable() {
 		a.useResponses(c.sharedRound.result)
 		return nil
 	}
@@ -72,8 +84,9 @@ func (a *Administrator) queryBrokers() error { return a.queryBrokersAbout(source
 
 // queryBrokersAbout gives the Planner the brokers' current responses, or those in the saved snapshot. A
 // failure to query them is not an error, because the plan warns of it.
-func (a *Administrator) queryBrokersAbout(extent source.Extent) (err error) {
+func (a *Administrator) queryBrokersAbout(extent source.Extent) error {
 	var result queryResult
+	var err error
 	switch {
 	case a.Saved != nil:
 		result = a.responsesIn(a.Saved)
@@ -84,11 +97,13 @@ func (a *Administrator) queryBrokersAbout(extent source.Extent) (err error) {
 	return err
 }
 
+// canQueryBrokers reports whether kstate is able to query the brokers, and the operator hasn't turned that off.
 func (a *Administrator) canQueryBrokers() bool {
 	return a.Probe != nil && (a.ProbeOff == nil || !a.ProbeOff())
 }
 
-// queryLiveBrokers takes a round of queries. It returns probe.ErrNeedsAllTopics if extent is too narrow.
+// queryLiveBrokers reads the znodes in extent, and then queries the brokers about them. It returns
+// probe.ErrNeedsAllTopics if the topics in extent aren't enough.
 func (a *Administrator) queryLiveBrokers(extent source.Extent) (queryResult, error) {
 	if err := catchUp(a.Ctx, a.Conn); err != nil {
 		return queryResult{}, err
@@ -108,6 +123,7 @@ func (a *Administrator) queryLiveBrokers(extent source.Extent) (queryResult, err
 		return a.responsesIn(znodes.WithAnswersFor(cluster, responses)), nil
 	}
 
+	// Without responses, the plan relies on the znodes alone. Only an interruption is an error.
 	result := queryResult{doubtfulOutages: state.DoubtfulOutages(znodes, cluster)}
 	if err != nil {
 		result.queryFailure = probe.FailureOf(responses, err)
@@ -116,22 +132,26 @@ func (a *Administrator) queryLiveBrokers(extent source.Extent) (queryResult, err
 }
 
 // responsesIn returns what the brokers' responses in snap show.
-func (a *Administrator) responsesIn(snap *state.Snapshot) (result queryResult) {
+func (a *Administrator) responsesIn(snap *state.Snapshot) queryResult {
 	if !snap.Brokers.Asked() {
-		return result
+		return queryResult{}
 	}
 
 	cluster := state.Decode(a.Ctx, snap)
-	result.queryFailure = probe.FailureOf(snap.Brokers, nil)
-	result.doubtfulOutages = state.DoubtfulOutages(snap, cluster)
-	if !snap.Brokers.Fruitless() {
-		result.queried = cluster
-		result.queriedSnapshot = snap
+	result := queryResult{
+		queryFailure:    probe.FailureOf(snap.Brokers, nil),
+		doubtfulOutages: state.DoubtfulOutages(snap, cluster),
 	}
+	if snap.Brokers.Fruitless() { // the queries have shown nothing at all
+		return result
+	}
+
+	result.queried = cluster
+	result.queriedSnapshot = snap
 	return result
 }
 
-// useResponses makes the Planner go by result.
+// useResponses bases the Planner's next plan on result.
 func (a *Administrator) useResponses(result queryResult) {
 	p := a.Planner
 	p.queryResult = result
@@ -141,7 +161,11 @@ func (a *Administrator) useResponses(result queryResult) {
 	}
 
 	p.Settings.Broker = result.queriedSnapshot.Config.Settings
-	if a.Saved == nil && !result.queryFailure.Total {
+
+	// Finding a topic's consumer groups takes further queries, so it needs live brokers that respond.
+	isLive := a.Saved == nil
+	allQueriesFailed := result.queryFailure.Total
+	if isLive && !allQueriesFailed {
 		p.findReaders = func(topic string) probe.Readers { return a.Probe.Readers(a.Ctx, result.queried, topic) }
 	}
 }
