@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
@@ -11,7 +12,7 @@ import (
 // This file cancels whichever reassignments are running, in one topic or in the whole cluster.
 
 // CancelReassignments prepares an operation that cancels the running reassignments of a topic, or of
-// all topics if it is empty.
+// all topics if topic is "".
 func (a *Administrator) CancelReassignments(topic string) (*Operation, error) {
 	return a.prepareReassignment(withThrottle(func(p *Planner, via string) (*Plan, error) {
 		return p.CancelReassignments(topic, via)
@@ -19,14 +20,14 @@ func (a *Administrator) CancelReassignments(topic string) (*Operation, error) {
 }
 
 // CancelReassignments plans a request that cancels the running reassignments of a topic, or of all
-// topics if it is empty.
+// topics if topic is "". The via argument says how the request reaches the controller.
 func (p *Planner) CancelReassignments(topic, via string) (*Plan, error) {
 	d := p.newDraft("cancel all reassignments", topic)
 	var topics []string // nil for all
 	if topic != "" {
 		d.plan.What += " of topic " + topic
 		topics = []string{topic}
-		d.readExistingTopic(topic)
+		d.readExistingTopic(topic) // refuses the plan if the topic is missing or invalid
 	}
 	if d.refused() {
 		return d.finish()
@@ -50,12 +51,16 @@ func (p *Planner) CancelReassignments(topic, via string) (*Plan, error) {
 	return plan, nil
 }
 
-// findCancellations returns an entry for each running reassignment in the given topics, or in all if
-// that is nil. It also says which reassignments it has to skip.
+// findCancellations returns a request entry for each running reassignment in the given topics, or in all
+// topics if that is nil. It also describes the reassignments that can't be cancelled, with one item per reason:
+//
+//	orders-0, orders-1, because the topic is being deleted. See: kstate audit
 func (d *draft) findCancellations(topics []string) (targets []model.ReassignmentTarget, skipped []string) {
-	// Before Kafka 2.4, only a requested partition's state shows whether it is moving.
+	// Read the states of the partitions in /admin/reassign_partitions. Before Kafka 2.4, nothing else
+	// shows whether they are moving.
 	requested := d.requestedMoves()
-	v := d.survey(topics, func(tp model.TopicPartition) bool { return requested[tp] != nil }).View
+	isRequested := func(tp model.TopicPartition) bool { return requested[tp] != nil }
+	v := d.survey(topics, isRequested).View
 
 	var beingDeleted, notStarted []model.TopicPartition
 	for t := range v.Topics() {
@@ -63,70 +68,80 @@ func (d *draft) findCancellations(topics []string) (targets []model.Reassignment
 			tp := model.TP(t.Name, n)
 			isRunning := v.IsBeingReassigned(tp)
 			switch {
-			case isRunning && v.IsQueued(t.Name):
+			case isRunning && v.IsQueued(t.Name): // queued for deletion
 				beingDeleted = append(beingDeleted, tp)
 			case isRunning:
 				targets = append(targets, model.ReassignmentTarget{TopicPartition: tp, Cancel: true})
-			case requested[tp] != nil && !slices.Equal(requested[tp], v.Assignment(tp).Replicas):
+			case isRequested(tp) && !slices.Equal(requested[tp], v.Assignment(tp).Replicas):
 				notStarted = append(notStarted, tp)
 			}
 		}
 	}
 
 	if len(beingDeleted) > 0 {
-		skipped = append(skipped, text.FirstOf(beingDeleted, maxListed, ", ")+skipBeingDeleted)
+		skipped = append(skipped, fmt.Sprintf("%s, because the topic is being deleted. See: kstate audit",
+			text.FirstOf(beingDeleted, maxListed, ", ")))
 	}
 	if len(notStarted) > 0 {
-		skipped = append(skipped, text.FirstOf(notStarted, maxListed, ", ")+skipNotStarted)
+		skipped = append(skipped, fmt.Sprintf(
+			"%s, because the controller has not started the reassignment yet. See: kstate why controller",
+			text.FirstOf(notStarted, maxListed, ", ")))
 	}
 	if unparsable := d.unparsableTopics(); len(unparsable) > 0 {
-		skipped = append(skipped, text.FirstOf(unparsable, maxListed, ", ")+skipUnparsable)
+		skipped = append(skipped, fmt.Sprintf("%s, because the topic's znode cannot be read. See: kstate audit",
+			text.FirstOf(unparsable, maxListed, ", ")))
 	}
 	return targets, skipped
 }
 
-// planNoCancellations completes a plan that has nothing to send.
+// planNoCancellations completes a plan that has nothing to send. It refuses the plan if a reassignment
+// was skipped.
 func (d *draft) planNoCancellations(topic string, skipped []string) {
 	switch {
 	case len(skipped) > 0:
 		d.refuse("the reassignments can be cancelled", "cannot cancel %s", skipped[0])
 	case topic != "":
-		d.plan.Nothing = "no partition of topic " + topic + " is being reassigned"
+		d.plan.Nothing = fmt.Sprintf("no partition of topic %s is being reassigned", topic)
 	default:
 		d.plan.Nothing = "no partition is being reassigned"
 	}
 }
 
-// excuseEndedMoves returns the confirmed plan as it should be compared with a fresh one. While many
-// reassignments run, some end during any confirmation, and that must not keep the operator from
-// cancelling the rest. The fresh plan reports them as skipped.
+// excuseEndedMoves returns the confirmed plan without the reassignments that have ended since, for comparison
+// with the fresh plan that is made just before sending. It also makes the fresh plan report them as skipped.
+// While many reassignments run, some end during any confirmation, and that must not keep the operator from
+// cancelling the rest.
+//
+// It returns confirmed itself if that is another kind of plan, or if a new reassignment has started.
 func excuseEndedMoves(confirmed, fresh *Plan) *Plan {
 	if !confirmed.reassignment.cancelsAllRunning {
 		return confirmed
 	}
 
-	stillRuns := setOf(fresh.reassignment.partitions)
-	ended := slices.DeleteFunc(slices.Clone(confirmed.reassignment.partitions),
-		func(tp model.TopicPartition) bool { return stillRuns[tp] })
-	hasNewMoves := len(stillRuns)+len(ended) > len(confirmed.reassignment.partitions)
+	runningNow := setOf(fresh.reassignment.partitions)
+	var ended []model.TopicPartition
+	stillRunning := 0
+	for _, tp := range confirmed.reassignment.partitions {
+		if runningNow[tp] {
+			stillRunning++
+		} else {
+			ended = append(ended, tp)
+		}
+	}
+	hasNewMoves := len(runningNow) > stillRunning
 	if len(ended) == 0 || hasNewMoves {
 		return confirmed
 	}
 
-	rest := *confirmed
-	rest.auditRequest = fresh.auditRequest
-	rest.effects.partitions = maps.Clone(confirmed.effects.partitions)
+	remaining := *confirmed
+	remaining.auditRequest = fresh.auditRequest
+	remaining.effects.partitions = maps.Clone(confirmed.effects.partitions)
 	for _, tp := range ended {
-		delete(rest.effects.partitions, tp)
+		delete(remaining.effects.partitions, tp)
 	}
-	fresh.setShortfall([]string{text.FirstOf(ended, maxListed, ", ") + skipEnded})
-	return &rest
-}
 
-// The reasons for skipping a reassignment. Each follows a list of names.
-const (
-	skipBeingDeleted = ", because the topic is being deleted. See: kstate audit"
-	skipNotStarted   = ", because the controller has not started the reassignment yet. See: kstate why controller"
-	skipUnparsable   = ", because the topic's znode cannot be read. See: kstate audit"
-	skipEnded        = ", because the reassignment ended before it could be cancelled"
-)
+	skipped := fmt.Sprintf("%s, because the reassignment ended before it could be cancelled",
+		text.FirstOf(ended, maxListed, ", "))
+	fresh.setShortfall([]string{skipped})
+	return &remaining
+}

@@ -11,55 +11,100 @@ import (
 	"kstate/model/znode"
 )
 
-// Since Kafka 2.4, the controller accepts reassignments as a request. Unlike the znode, the request can
-// also replace or cancel a running reassignment. Each of its entries is called a target.
+// Since Kafka 2.4, the controller accepts reassignments in an AlterPartitionReassignments request. Unlike
+// /admin/reassign_partitions, the request can also replace or cancel a running reassignment. Each of its entries
+// either gives a partition new replicas or cancels its reassignment. The result for one partition is called a move.
+
+// A reassignmentRequest is an AlterPartitionReassignments request that is being planned.
+type reassignmentRequest struct {
+	entries []model.ReassignmentTarget
+	topics  []string // the topics of the entries, sorted
+	via     string   // how the request reaches the controller
+}
 
 // AskReassignment plans an AlterPartitionReassignments request, which starts or cancels
 // reassignments.
-func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (*Plan, error) {
+func (p *Planner) AskReassignment(entries []model.ReassignmentTarget, via string) (*Plan, error) {
 	var partitions []model.TopicPartition
 	cancellations := 0
-	for _, target := range list {
-		partitions = append(partitions, target.TopicPartition)
-		if target.Cancel {
+	for _, entry := range entries {
+		partitions = append(partitions, entry.TopicPartition)
+		if entry.Cancel {
 			cancellations++
 		}
 	}
 	topics := topicsOf(partitions)
 
-	title, confirmWord := requestTitle(len(list), cancellations, topics)
-	d := p.newDraft(title, confirmWord)
-	d.plan.reassignment.onlyCancels = cancellations == len(list)
-	if cancellations > 0 && !d.checkRequestSupported(via, "to cancel a reassignment", adviceAbandonMoves) {
-		return d.finish()
+	d := p.newDraft(requestTitle(len(entries), cancellations, topics), reassignmentConfirmWord(topics))
+	d.plan.reassignment.onlyCancels = cancellations == len(entries)
+
+	request := reassignmentRequest{entries: entries, topics: topics, via: via}
+	if cancellations > 0 {
+		d.planRequestThatCancels(request)
+	} else {
+		d.planRequestThatStarts(request)
+	}
+	return d.finish()
+}
+
+// requestTitle returns a title such as "reassign 3 partitions of topic orders".
+func requestTitle(partitions, cancellations int, topics []string) string {
+	subject := text.Plural(partitions, "partition")
+	if len(topics) == 1 {
+		subject += " of topic " + topics[0]
+	}
+	if cancellations > 0 {
+		return "cancel the reassignment of " + subject
+	}
+	return "reassign " + subject
+}
+
+// planRequestThatCancels plans a request in which at least one entry cancels a reassignment.
+func (d *draft) planRequestThatCancels(request reassignmentRequest) {
+	if !d.checkRequestSupported(request.via, "to cancel a reassignment", adviceAbandonMoves) {
+		return
 	}
 
-	moves, assignments := d.planTargetsByTopic(list, topics)
+	moves, assignments := d.planReassignmentEntries(request)
 	if d.refused() {
-		return d.finish()
-	}
-	if cancellations > 0 && !d.requireRequest(via, "cancelling a reassignment") {
-		return d.finish()
+		return
 	}
 
-	if cancellations == 0 {
-		// A request that is only in ZooKeeper doesn't count as running, because this one may be
-		// meant to get around a controller that ignores it.
-		if running := alreadyRunning(moves, assignments, nil); running != nil {
-			// Nothing will be sent, so discard the effects that planTargetsByTopic has added.
-			d.plan.Expect = nil
-			d.plan.reassignment.copies = nil
-			d.awaitMoves(running)
-			return d.finish()
-		}
-		if handled := d.planAsReorder(moves, via); handled {
-			return d.finish()
-		}
-		if !d.checkRequestSupported(via, "to reassign partitions", adviceUseZooKeeper) {
-			return d.finish()
-		}
+	// No znode can cancel a reassignment, so this refuses the plan if it has to go through ZooKeeper.
+	if d.requireRequest(request.via, "cancelling a reassignment") {
+		d.addReassignmentRequest(request, moves, assignments)
+	}
+}
+
+// planRequestThatStarts plans a request in which every entry gives a partition new replicas.
+func (d *draft) planRequestThatStarts(request reassignmentRequest) {
+	moves, assignments := d.planReassignmentEntries(request)
+	if d.refused() {
+		return
 	}
 
+	// Pass nil so that a move doesn't count as running just because /admin/reassign_partitions lists it.
+	// This request may be meant to get around a controller that ignores that znode.
+	if running := alreadyRunning(moves, assignments, nil); running != nil {
+		// Nothing will be sent, so discard the effects that the entries have added.
+		d.plan.Expect = nil
+		d.plan.reassignment.copies = nil
+		d.awaitMoves(running)
+		return
+	}
+
+	if handled := d.planAsReorder(moves, request.via); handled {
+		return
+	}
+	if d.checkRequestSupported(request.via, "to reassign partitions", adviceUseZooKeeper) {
+		d.addReassignmentRequest(request, moves, assignments)
+	}
+}
+
+// addReassignmentRequest completes the plan: it checks and describes what the moves will do, and adds the request.
+func (d *draft) addReassignmentRequest(
+	request reassignmentRequest, moves []znode.PartitionReassignment, assignments map[string]znode.TopicAssignment,
+) {
 	if len(d.moves.replaced) > 0 {
 		d.warn("this will replace the running reassignment of %s", text.FirstOf(d.moves.replaced, maxListed, ", "))
 	}
@@ -75,79 +120,67 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 		current, _ := assignment.Assignment(move.Partition)
 		lines = append(lines, reassignmentLine(move.TopicPartition, current.Replicas, move.Replicas))
 	}
-	d.addRequest("AlterPartitionReassignments: "+title, via, lines, &model.AlterPartitionReassignments{Partitions: list})
-	d.plan.Topics = topics
+	title := "AlterPartitionReassignments: " + d.plan.What
+	d.addRequest(title, request.via, lines, &model.AlterPartitionReassignments{Partitions: request.entries})
+
+	d.plan.Topics = request.topics
 	d.plan.Outcome = d.moves.tally.String()
 	d.plan.followMoves(followUntilMoved, moves)
-	return d.finish()
 }
 
-// requestTitle returns the title of a reassignment request, and the word that the operator types to
-// confirm it. The word is empty unless the request is about a single topic.
-func requestTitle(partitions, cancellations int, topics []string) (title, confirmWord string) {
-	title = "reassign " + text.Plural(partitions, "partition")
-	if cancellations > 0 {
-		title = "cancel the reassignment of " + text.Plural(partitions, "partition")
-	}
-	if len(topics) == 1 {
-		return title + " of topic " + topics[0], topics[0]
-	}
-	return title, ""
-}
-
-// planTargetsByTopic checks and plans the entries of a request, topic by topic. It returns the replicas
+// planReassignmentEntries checks and plans the entries of a request, topic by topic. It returns the replicas
 // that each partition will end up with, and the topics' current assignments.
-func (d *draft) planTargetsByTopic(
-	list []model.ReassignmentTarget, topics []string,
+func (d *draft) planReassignmentEntries(
+	request reassignmentRequest,
 ) (moves []znode.PartitionReassignment, assignments map[string]znode.TopicAssignment) {
 	assignments = map[string]znode.TopicAssignment{}
 	seen := map[model.TopicPartition]bool{}
-	for _, topic := range topics {
+	for _, topic := range request.topics {
 		_, assignment, ok := d.readExistingTopic(topic)
 		if !ok || !d.checkNotBeingDeleted(topic) {
 			break
 		}
 		assignments[topic] = assignment
 
-		for i := range list {
-			target := &list[i]
-			if target.Topic != topic || !d.checkListedOnce(target.TopicPartition, seen) {
+		for _, entry := range request.entries {
+			tp := entry.TopicPartition
+			if tp.Topic != topic || !d.checkListedOnce(tp, seen) {
 				continue
 			}
-			if replicas, ok := d.planTarget(target, &assignment); ok {
-				moves = append(moves,
-					znode.PartitionReassignment{TopicPartition: target.TopicPartition, Replicas: replicas})
+			if replicas, ok := d.planReassignmentEntry(entry, &assignment); ok {
+				moves = append(moves, znode.PartitionReassignment{TopicPartition: tp, Replicas: replicas})
 			}
 		}
 	}
 
-	// Each partition has added the same check of its brokers.
+	// Each entry has recorded the same check that the brokers are up, so drop the repetitions.
 	d.plan.Checks = slices.Compact(d.plan.Checks)
 	return moves, assignments
 }
 
-// planTarget checks and plans one entry, and returns the replicas that its partition will have. If
+// planReassignmentEntry checks and plans one entry, and returns the replicas that its partition will have. If
 // the entry is invalid, it refuses the plan and reports false.
-func (d *draft) planTarget(
-	target *model.ReassignmentTarget, assignment *znode.TopicAssignment,
+func (d *draft) planReassignmentEntry(
+	entry model.ReassignmentTarget, assignment *znode.TopicAssignment,
 ) (replicas []int32, ok bool) {
-	tp := target.TopicPartition
+	tp := entry.TopicPartition
 	current, exists := assignment.Assignment(tp.Partition)
 	if !exists {
 		d.refuse("the partitions exist", "there is no partition %s", tp)
 		return nil, false
 	}
 
-	if target.Cancel {
+	if entry.Cancel {
 		if !d.checkCancellable(tp, assignment) {
 			return nil, false
 		}
-		d.plan.expectFor(tp, "back to %s", model.JoinIDs(current.Origin()))
-		d.moves.tally.add(current, current.Origin())
-		return current.Origin(), true
+		original := current.Origin()
+		d.plan.expectFor(tp, "back to %s", model.JoinIDs(original))
+		d.moves.tally.add(current, original)
+		return original, true
 	}
 
-	replicas = target.Target
+	replicas = entry.Target
 	if len(replicas) == 0 || model.Repeats(replicas) {
 		d.refuse("the new replicas are valid", "the new replicas of %s are missing, or contain the same broker twice: %s",
 			tp, model.IDsOrNone(replicas))
@@ -180,6 +213,7 @@ func (d *draft) checkCancellable(tp model.TopicPartition, assignment *znode.Topi
 	}
 
 	if d.requestedMoves()[tp] != nil {
+		// The reassignment is in /admin/reassign_partitions, but the controller hasn't started it.
 		d.refuseQueued([]model.TopicPartition{tp})
 	} else {
 		d.refuse("a reassignment is running", "%s is not being reassigned: it stays on %s", tp, model.JoinIDs(current.Replicas))
@@ -193,6 +227,7 @@ func (d *draft) isMovingBefore24(tp model.TopicPartition, assignment *znode.Topi
 		return false // Kafka 2.4 or later has written the topic's znode
 	}
 
+	// An older controller doesn't mark a reassignment in the topic's znode, so infer it from these three.
 	cluster := state.NewCluster(state.Config{Inferred: state.Inferred{Releases: d.releases()}})
 	for _, z := range d.getAll(znode.TopicPath(tp.Topic), znode.TopicPartitionStatePath(tp), znode.ReassignPartitionsPath) {
 		cluster.Apply(z)
