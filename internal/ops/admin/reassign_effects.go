@@ -17,42 +17,48 @@ import (
 // A moveSummary collects what a plan's reassignments do, for its Outcome and its warnings.
 type moveSummary struct {
 	tally    moveTally
-	shrunk   []shrinking // the partitions that will have fewer replicas
-	replaced []string    // the running reassignments whose target will change
+	shrunk   []shrinkingPartition // the partitions that will have fewer replicas
+	replaced []string             // the running reassignments whose target will change
 }
 
-// expectMove records the effects of one partition's reassignment, and checks that a replica that it
-// promotes can lead.
+// expectMove records the effects of one partition's move. It refuses the plan if the move promotes a replica
+// that must not lead.
 func (d *draft) expectMove(tp model.TopicPartition, current model.ReplicaAssignment, target []int32) {
-	change := describeReplicaChange(current.Replicas, target)
-	d.plan.expectFor(tp, "%s -> %s%s", model.JoinIDs(current.Replicas), model.JoinIDs(target), change)
+	d.plan.expectFor(tp, "%s", describeReplicaChange(current.Replicas, target))
 	d.plan.effects.partitions[tp] = effect{from: current.Replicas, to: target}
 	d.moves.tally.add(current, target)
 
+	// A running reassignment may still be adding some of the current replicas, so compare with the original ones.
 	original := current.Origin()
 	if added := model.Without(target, original); len(added) > 0 {
 		copied := znode.PartitionReassignment{TopicPartition: tp, Replicas: added}
 		d.plan.reassignment.copies = append(d.plan.reassignment.copies, copied)
 	}
 	if len(target) < len(original) {
-		d.moves.shrunk = append(d.moves.shrunk, shrinking{partition: tp, before: len(original), after: len(target)})
+		shrunk := shrinkingPartition{partition: tp, before: len(original), after: len(target)}
+		d.moves.shrunk = append(d.moves.shrunk, shrunk)
 	}
+
 	if d.promotesFirstReplica(tp, target) {
-		d.checkPreferred(tp, target, "Put another broker first")
+		const adviceIfRefused = "Put another broker first"
+		d.checkPreferred(tp, target, adviceIfRefused)
 	}
 }
 
-// describeReplicaChange returns a suffix such as ", adding 3, removing 1".
+// describeReplicaChange returns a description such as "1,2 -> 2,3, adding 3, removing 1".
 func describeReplicaChange(from, to []int32) string {
-	description := ""
-	if added := model.Without(to, from); len(added) > 0 {
+	added := model.Without(to, from)
+	removed := model.Without(from, to)
+
+	description := model.JoinIDs(from) + " -> " + model.JoinIDs(to)
+	if len(added) > 0 {
 		description += ", adding " + model.JoinIDs(added)
 	}
-	if removed := model.Without(from, to); len(removed) > 0 {
+	if len(removed) > 0 {
 		description += ", removing " + model.JoinIDs(removed)
 	}
-	if description == "" && !slices.Equal(from, to) {
-		description = ", reorder only"
+	if len(added) == 0 && len(removed) == 0 && !slices.Equal(from, to) {
+		description += ", reorder only"
 	}
 	return description
 }
@@ -61,11 +67,11 @@ func describeReplicaChange(from, to []int32) string {
 // leader or the new preferred replica. It reports false if the brokers weren't queried, or if they
 // disagree with ZooKeeper about the partition, which the preflight warns of.
 func (d *draft) promotesFirstReplica(tp model.TopicPartition, target []int32) bool {
-	queried := d.planner.queried
-	if queried == nil || queried.IsDisputed(tp) {
+	cluster := d.planner.queried
+	if cluster == nil || cluster.IsDisputed(tp) {
 		return false
 	}
-	p := queried.View().Partition(tp)
+	p := cluster.View().Partition(tp)
 	first := target[0]
 	if p == nil || p.Leader() == first {
 		return false
@@ -74,22 +80,24 @@ func (d *draft) promotesFirstReplica(tp model.TopicPartition, target []int32) bo
 	if removesLeader := !slices.Contains(target, p.Leader()); removesLeader {
 		return true
 	}
-	wasPreferred := slices.Index(p.Assignment.Replicas, first) == 0
-	return !wasPreferred
+	current := p.Assignment.Replicas
+	isAlreadyPreferred := len(current) > 0 && current[0] == first
+	return !isAlreadyPreferred
 }
 
-// shrinking describes a partition whose replica count will decrease.
-type shrinking struct {
+// A shrinkingPartition is a partition that will have fewer replicas.
+type shrinkingPartition struct {
 	partition     model.TopicPartition
-	before, after int
+	before, after int // the number of replicas
 }
 
-func (s shrinking) String() string {
+// String returns a sentence such as "orders-0 has 3 replicas and will have 2".
+func (s shrinkingPartition) String() string {
 	return fmt.Sprintf("%s has %s and will have %d", s.partition, text.Plural(s.before, "replica"), s.after)
 }
 
 // compare sorts the worst case first: the fewest replicas left, and then the most replicas lost.
-func (s shrinking) compare(other shrinking) int {
+func (s shrinkingPartition) compare(other shrinkingPartition) int {
 	return cmp.Or(cmp.Compare(s.after, other.after), cmp.Compare(other.before, s.before))
 }
 
@@ -97,18 +105,20 @@ func (s shrinking) compare(other shrinking) int {
 // few, it names only the worst.
 func (d *draft) warnOfShrinking() {
 	const maxWarnings = 3
-	slices.SortStableFunc(d.moves.shrunk, shrinking.compare)
-	if len(d.moves.shrunk) > maxWarnings {
-		d.warnOf(lossOfService, "%s, and %d more partitions will have fewer replicas too",
-			d.moves.shrunk[0], len(d.moves.shrunk)-1)
+	shrunk := d.moves.shrunk
+	slices.SortStableFunc(shrunk, shrinkingPartition.compare)
+
+	if len(shrunk) > maxWarnings {
+		worst := shrunk[0]
+		d.warnOf(lossOfService, "%s, and %d more partitions will have fewer replicas too", worst, len(shrunk)-1)
 		return
 	}
-	for _, s := range d.moves.shrunk {
+	for _, s := range shrunk {
 		d.warnOf(lossOfService, "%s", s)
 	}
 }
 
-// warnOfOtherMoves warns if other reassignments than the plan's own are already loading the brokers.
+// warnOfOtherMoves warns if reassignments other than the plan's own are already loading the brokers.
 // In that case, Kafka's tool would start none without --additional.
 func (d *draft) warnOfOtherMoves(moves []znode.PartitionReassignment) {
 	own := setOf(partitionsOfMoves(moves))
@@ -126,12 +136,14 @@ func (d *draft) warnOfOtherMoves(moves []znode.PartitionReassignment) {
 }
 
 // runningMoves returns the cluster's partitions that are being reassigned, and the topics that can't
-// be read. An unrelated topic must not fail the plan, so the read bypasses draft.readOps.
+// be read.
 func (d *draft) runningMoves() (running []model.TopicPartition, unreadable []string) {
 	topics := d.children(znode.TopicsPath)
 	if len(topics) == 0 {
 		return nil, nil
 	}
+
+	// Read from the source directly. The draft's own methods would fail the plan over an unrelated topic.
 	ops := make([]model.Op, len(topics))
 	for i, topic := range topics {
 		ops[i] = model.Op{Kind: model.OpGet, Path: znode.TopicPath(topic)}
@@ -142,11 +154,14 @@ func (d *draft) runningMoves() (running []model.TopicPartition, unreadable []str
 	}
 
 	for i, topic := range topics {
-		assignment, _, err := znode.DecodeTopic(ops[i].Path, results[i].Data)
-		isValid := results[i].Code == model.CodeOK && err == nil
-		if !isValid && results[i].Code != model.CodeNoNode {
+		result := results[i]
+		assignment, _, err := znode.DecodeTopic(ops[i].Path, result.Data)
+		failed := result.Code != model.CodeOK || err != nil
+		wasDeleted := result.Code == model.CodeNoNode
+		if failed && !wasDeleted {
 			unreadable = append(unreadable, topic)
 		}
+
 		for _, p := range assignment.Partitions {
 			if p.IsBeingReassigned() {
 				running = append(running, model.TP(topic, p.Partition))

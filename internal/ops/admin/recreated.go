@@ -9,15 +9,22 @@ import (
 	"kstate/model"
 )
 
-// warnOfRecreatedTopic warns that clients may bring a deleted topic back. If the brokers create
-// topics automatically, any client that still asks for the topic creates it again.
+// This file adds warnings about a topic's clients to the plan that deletes the topic.
+
+// warnOfRecreatedTopic warns that clients may bring a deleted topic back, and names the consumer groups
+// that still read it.
 func (d *draft) warnOfRecreatedTopic(topic string) {
-	const (
-		setting = config.AutoCreateTopics
-		danger  = "any producer or consumer still using the topic will recreate it"
-	)
+	d.warnOfAutoCreation()
+	d.warnOfReaders(topic)
+}
+
+// warnOfAutoCreation warns if the brokers create topics automatically, or if that is unknown. Any client that
+// still asks for a deleted topic would then create it again.
+func (d *draft) warnOfAutoCreation() {
+	const setting = config.AutoCreateTopics
 	settings := d.planner.Settings.Broker
-	given, known := settings.Lookup(setting)
+	value, isKnown := settings.Lookup(setting)
+	isOverridden := settings.Overrides(setting) // for example by --override, which outranks the brokers' values
 
 	// Each broker decides by its own value, so a single one that has it on is enough.
 	responses := d.planner.brokerResponses()
@@ -28,35 +35,34 @@ func (d *draft) warnOfRecreatedTopic(topic string) {
 		}
 	}
 
+	allQueriesFailed := d.planner.queryFailure.Total
 	switch {
-	case model.IsOn(given.Text):
-		d.warn("%s is true (from %s): %s. Stop them first", setting, given.Source, danger)
-	case len(enabledOn) > 0 && !settings.Overrides(setting):
-		d.warn("%s is true on some brokers (%s): %s. Stop them first", setting, model.JoinIDs(enabledOn), danger)
-	case known:
-		d.addRoutineNote("%s is false (from %s), so producers and consumers won't recreate the topic",
-			setting, given.Source)
-	case responses.Asked() || d.planner.queryFailure.Total:
-		d.warnOfUnknown(sideEffect, setting, warnAutoCreateUnreported, setting, danger)
+	case model.IsOn(value.Text):
+		d.warn("auto.create.topics.enable is true (from %s): "+
+			"any producer or consumer still using the topic will recreate it. Stop them first", value.Source)
+	case len(enabledOn) > 0 && !isOverridden:
+		d.warn("auto.create.topics.enable is true on some brokers (%s): "+
+			"any producer or consumer still using the topic will recreate it. Stop them first",
+			model.JoinIDs(enabledOn))
+	case isKnown:
+		d.addRoutineNote("auto.create.topics.enable is false (from %s), "+
+			"so producers and consumers won't recreate the topic", value.Source)
+	case responses.Asked() || allQueriesFailed:
+		d.warnOfUnknown(sideEffect, setting, "the brokers did not report whether auto.create.topics.enable is on. "+
+			"If it is (the default), any producer or consumer still using the topic will recreate it. "+
+			"Pass --properties to find out")
 	default:
-		d.warnOfUnknown(sideEffect, setting, warnAutoCreateUnknown, setting, danger)
+		d.warnOfUnknown(sideEffect, setting, "ZooKeeper does not show auto.create.topics.enable. "+
+			"If it is on (the default), any producer or consumer still using the topic will recreate it. "+
+			"Pass --ask-brokers or --properties to find out")
 	}
-	d.warnOfReaders(topic)
 }
 
 // warnOfReaders warns of the consumer groups that read a topic. It says that there are none only if
 // every broker has said so.
 func (d *draft) warnOfReaders(topic string) {
-	const unknown = "kstate can't tell which consumer groups read the topic: "
 	if d.planner.findReaders == nil {
-		switch {
-		case d.planner.queryFailure.Total:
-			d.addNote(unknown + "the brokers could not be queried")
-		case d.planner.queried != nil:
-			d.addNote(unknown + "a saved cluster does not include them")
-		default:
-			d.addNote(unknown + state.NotAsked)
-		}
+		d.addNote("kstate can't tell which consumer groups read the topic: %s", d.whyReadersAreUnknown())
 		return
 	}
 
@@ -65,19 +71,33 @@ func (d *draft) warnOfReaders(topic string) {
 		d.warnOf(lossOfService, "consumer groups are still reading the topic: %s", nameGroups(readers.Subscribed))
 	}
 	if len(readers.Committed) > 0 {
-		d.warnOf(lossOfService, warnIdleGroups, nameGroups(readers.Committed))
+		d.warnOf(lossOfService, "consumer groups have offsets for the topic but no subscribed members: %s. "+
+			"They have either stopped or assign partitions manually", nameGroups(readers.Committed))
 	}
 
 	foundGroups := len(readers.Subscribed) > 0 || len(readers.Committed) > 0
 	isIncomplete := len(readers.Gaps) > 0
+	whyIncomplete := strings.Join(readers.Gaps, "; ")
 	switch {
 	case isIncomplete && foundGroups:
-		d.warnOf(lossOfService, "there may be more groups: %s", strings.Join(readers.Gaps, "; "))
+		d.warnOf(lossOfService, "there may be more groups: %s", whyIncomplete)
 	case isIncomplete:
-		d.warn(unknown+"%s", strings.Join(readers.Gaps, "; "))
+		d.warn("kstate can't tell which consumer groups read the topic: %s", whyIncomplete)
 	case !foundGroups:
 		d.addRoutineNote("no consumer group is reading the topic; " +
 			"brokers don't report producers or consumers outside a group")
+	}
+}
+
+// whyReadersAreUnknown returns the reason why the Planner can't look up consumer groups.
+func (d *draft) whyReadersAreUnknown() string {
+	switch {
+	case d.planner.queryFailure.Total:
+		return "the brokers could not be queried"
+	case d.planner.queried != nil: // there are responses, but no live brokers to query further
+		return "a saved cluster does not include them"
+	default:
+		return state.NotAsked
 	}
 }
 
@@ -85,13 +105,3 @@ func (d *draft) warnOfReaders(topic string) {
 func nameGroups(groups []string) string {
 	return text.Printable(text.FirstOf(groups, namesShown, ", "))
 }
-
-// The longer warnings about the clients of a deleted topic.
-const (
-	warnAutoCreateUnreported = "the brokers did not report whether %s is on. If it is (the default), %s. " +
-		"Pass --properties to find out"
-	warnAutoCreateUnknown = "ZooKeeper does not show %s. If it is on (the default), %s. " +
-		"Pass --ask-brokers or --properties to find out"
-	warnIdleGroups = "consumer groups have offsets for the topic but no subscribed members: %s. " +
-		"They have either stopped or assign partitions manually"
-)
