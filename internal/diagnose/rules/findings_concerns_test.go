@@ -31,7 +31,7 @@ func TestConcernLabelIsTheHeadlineWithoutItsCount(t *testing.T) {
 			if format == "" {
 				continue
 			}
-			f := &finding.Finding{Kind: rule.Kind}
+			f := &finding.Finding{Kind: UnderReplicated}
 			b := bundle{rule: &Rule{Summary: format}, findings: []*finding.Finding{f, f}}
 
 			concern := b.concern()
