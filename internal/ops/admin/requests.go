@@ -9,11 +9,14 @@ import (
 	"kstate/model/znode"
 )
 
-// A change that is sent to the controller over Kafka's protocol is planned from the znodes, like any
-// other. The plan only describes the request, and an Operation sends it.
+// Most changes are written to ZooKeeper, but some are sent to the controller as a request in Kafka's protocol. These
+// are planned from the znodes like any other. The plan only describes the request, and an Operation sends it.
 //
-// Throughout the package, an argument named via gives the route of a change. It is viaZooKeeper,
-// viaEngine, viaTool, or else the addresses of the brokers that get the request.
+// Throughout the package, an argument named via gives the route of a change, which is one of:
+//   - viaZooKeeper: kstate writes a znode
+//   - viaEngine: kstate is the controller, and handles the request itself
+//   - viaTool: the operator runs kafka-reassign-partitions.sh
+//   - the addresses of the brokers to which kstate sends the request
 
 // viaZooKeeper is the route of a change that is written as a znode.
 const viaZooKeeper = ""
@@ -21,49 +24,54 @@ const viaZooKeeper = ""
 // maxListed is how many partitions or topics a request or a message lists before it counts the rest.
 const maxListed = 10
 
-// addRequest describes a request in the plan, with a title and one line for each partition. The
-// operator sees the first few lines, and the audit log gets all of them. Only a plan's first request
-// is stored in Plan.Ask.
+// addRequest describes a request in the plan, with a title and one line for each partition. A plan that runs in
+// batches may describe several requests, but only the first is stored in Plan.Ask.
 func (d *draft) addRequest(title, via string, lines []string, request model.Request) {
 	p := d.plan
-	heading := []string{"then " + title}
-	if p.Ask == nil {
+	var heading []string
+	if isFirst := p.Ask == nil; isFirst {
 		p.Ask = request
 		heading = []string{title, "via " + via}
+	} else {
+		heading = []string{"then " + title}
 	}
-	p.auditRequest = slices.Concat(p.auditRequest, heading, lines)
 
+	// The audit log gets all the lines, and the operator sees the first few.
+	p.auditRequest = slices.Concat(p.auditRequest, heading, lines)
 	p.Request = slices.Concat(p.Request, heading, lines[:min(len(lines), maxListed)])
 	if len(lines) > maxListed {
 		p.Request = append(p.Request, fmt.Sprintf("and %d more", len(lines)-maxListed))
 	}
 }
 
-// These are the alternatives that checkRequestSupported offers for a change that a znode can request
-// too, and for a cancellation.
+// What the operator can do if the controller is too old for a request.
 const (
+	// adviceUseZooKeeper is for a change that a znode can request too.
 	adviceUseZooKeeper = "leave out --bootstrap-server, so that kstate writes to ZooKeeper"
+	// adviceAbandonMoves is for the cancellation of a reassignment.
 	adviceAbandonMoves = "wait for it, or abandon all moves: delete " + znode.ReassignPartitionsPath +
 		", then move the controller. The partitions will then keep both their old and new replicas"
 )
 
-// checkRequestSupported refuses the plan and reports false if the controller is too old for a request.
-// The refusal names the request's purpose and an alternative. Both of kstate's requests came with Kafka
-// 2.4: AlterPartitionReassignments, and ElectLeaders with an election type.
-func (d *draft) checkRequestSupported(via, purpose, alternative string) bool {
-	if via == viaZooKeeper || via == viaEngine || via == viaTool {
+// checkRequestSupported refuses the plan and reports false if the controller is too old for a request. Both of
+// kstate's requests came with Kafka 2.4: AlterPartitionReassignments, and ElectLeaders with an election type.
+//
+// The purpose is a phrase such as "to reassign partitions" or "for an unclean election".
+func (d *draft) checkRequestSupported(via, purpose, advice string) bool {
+	sendsToBrokers := via != viaZooKeeper && via != viaEngine && via != viaTool
+	if !sendsToBrokers {
 		return true
 	}
 
-	releases := d.controllerReleases()
-	if releases.Lacks(model.IBP_2_4_IV0) {
-		d.refuse("the controller supports the request", "Kafka before 2.4 has no request %s, and the controller runs %s: %s",
-			purpose, releases, alternative)
+	const checkName = "the controller supports the request"
+	switch releases := d.controllerReleases(); {
+	case releases.Lacks(model.IBP_2_4_IV0):
+		d.refuse(checkName, "Kafka before 2.4 has no request %s, and the controller runs %s: %s",
+			purpose, releases, advice)
 		return false
-	}
-	if !releases.Has(model.IBP_2_4_IV0) {
+	case !releases.Has(model.IBP_2_4_IV0): // the range has both older and newer releases
 		d.warn("the request %s needs Kafka 2.4, and the controller's release is unknown (%s). If it is older, %s",
-			purpose, releases, alternative)
+			purpose, releases, advice)
 	}
 	return true
 }
@@ -77,26 +85,27 @@ func (d *draft) controllerReleases() model.ReleaseRange {
 		return d.releases()
 	}
 
-	// Another kstate accepts every request, whatever the brokers run.
+	// A controller without a broker is another kstate process, which accepts every request.
 	if controller.Brokerless {
 		return model.ReleaseRange{}.Since(model.LatestIBP)
 	}
-	if b := d.planner.brokerResponses().Brokers[controller.Broker]; b != nil && b.Newest != model.NoIBP {
-		return model.ReleaseRange{Oldest: b.Oldest, Newest: b.Newest}
+
+	response := d.planner.brokerResponses().Brokers[controller.Broker]
+	if response == nil || response.Newest == model.NoIBP {
+		return d.releases() // the controller's broker has not revealed its release
 	}
-	return d.releases()
+	return model.ReleaseRange{Oldest: response.Oldest, Newest: response.Newest}
 }
 
-// SameCluster refuses p unless the brokers and ZooKeeper belong to the same cluster. The id argument
-// is the cluster ID reported by the brokers at address via.
-func (p *Plan) SameCluster(id, via string) {
-	const what = "the brokers belong to this cluster"
-	saw := fmt.Sprintf("%s belongs to cluster %s", via, id)
-	if id != p.ClusterID {
-		p.refuseAndClear(what, fmt.Sprintf("%s, but ZooKeeper belongs to %s; check the addresses", saw, p.ClusterID))
+// SameCluster refuses p unless ZooKeeper has the cluster ID that the brokers at address via have reported.
+func (p *Plan) SameCluster(reportedID, via string) {
+	const checkName = "the brokers belong to this cluster"
+	if reportedID != p.ClusterID {
+		p.refuseAndClear(checkName, fmt.Sprintf(
+			"%s belongs to cluster %s, but ZooKeeper belongs to %s; check the addresses", via, reportedID, p.ClusterID))
 		return
 	}
-	p.pass(what, saw)
+	p.pass(checkName, fmt.Sprintf("%s belongs to cluster %s", via, reportedID))
 }
 
 func reassignmentLine(tp model.TopicPartition, from, to []int32) string {
@@ -117,17 +126,6 @@ func topicsOf(partitions []model.TopicPartition) []string {
 	return slices.Compact(topics)
 }
 
-// These explain why the other elections can't be requested, and what to do instead.
-const (
-	noOfflineElection = "an offline election can't be requested. The controller runs one automatically when a leader " +
-		"fails or a broker in the ISR starts. For advice, run kstate why partition. If you accept data loss, " +
-		"pass --strategy unclean"
-	noReassignElection = "this election runs as part of a reassignment, so use kstate reassign. " +
-		"When the old leader is removed, the first new replica becomes the leader"
-	noShutdownElection = "this election runs as part of a controlled shutdown. " +
-		"Stop the broker (SIGTERM, kafka-server-stop), and the controller will elect new leaders"
-)
-
 // WhyElectionUnavailable explains why an election with strategy s can't be requested on a live cluster
 // and what to do instead. It returns "" if the election can be requested.
 func WhyElectionUnavailable(s model.Strategy) string {
@@ -135,9 +133,13 @@ func WhyElectionUnavailable(s model.Strategy) string {
 	case model.PreferredStrategy, model.OfflineUncleanStrategy:
 		return ""
 	case model.OfflineStrategy:
-		return noOfflineElection
+		return "an offline election can't be requested. " +
+			"The controller runs one automatically when a leader fails or a broker in the ISR starts. " +
+			"For advice, run kstate why partition. If you accept data loss, pass --strategy unclean"
 	case model.ReassignStrategy:
-		return noReassignElection
+		return "this election runs as part of a reassignment, so use kstate reassign. " +
+			"When the old leader is removed, the first new replica becomes the leader"
 	}
-	return noShutdownElection
+	return "this election runs as part of a controlled shutdown. " +
+		"Stop the broker (SIGTERM, kafka-server-stop), and the controller will elect new leaders"
 }

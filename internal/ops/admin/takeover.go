@@ -7,15 +7,19 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/cluster/state"
-	"kstate/internal/diagnose/whatif"
+	"kstate/model"
 	"kstate/model/command"
 	"kstate/model/znode"
 )
 
+// In a takeover, kstate's own controller (the engine) takes the place of the broker that is the cluster's controller.
+// The engine writes the znodes itself, so the plan has no writes and only describes them.
+
 // TakeOver prepares an operation that makes a.Engine the cluster's controller.
 func (a *Administrator) TakeOver() (*Operation, error) {
 	op, err := a.Prepare(func(p *Planner) (*Plan, error) {
-		d := p.newDraft("take over as the controller", "controller")
+		const confirmWord = "controller"
+		d := p.newDraft("take over as the controller", confirmWord)
 		d.planTakeover(a.Engine)
 		return d.finish()
 	})
@@ -23,6 +27,7 @@ func (a *Administrator) TakeOver() (*Operation, error) {
 		return nil, err
 	}
 
+	// This runs once the operator has confirmed the plan.
 	op.callController = func(context.Context) (string, error) {
 		a.Engine.TakeOver(op.plan.failover.oldController)
 		return "requested", nil
@@ -30,85 +35,69 @@ func (a *Administrator) TakeOver() (*Operation, error) {
 	return op, nil
 }
 
-// planTakeover plans a takeover by e. The plan has no writes, because the engine makes them itself.
+// planTakeover plans a takeover by e.
 func (d *draft) planTakeover(e Engine) {
 	p := d.plan
 	p.failover.kind = engineTakeover
 	p.failover.engineID = e.ID()
-	p.failover.fixes = e.Fixes()
+	p.failover.fixes = e.Fixes() // the bugs of Kafka's controller that the engine doesn't have
+	p.failover.oldController = engine.NoController
 
-	// The engine's terms replace the draft's warning that nothing happens without a controller.
+	controller := d.get(znode.ControllerPath)
+	if !controller.Missing {
+		// If the znode is invalid, newDraft has already refused the plan.
+		p.failover.oldController, _, _ = znode.DecodeController(controller.Path, controller.Data)
+		p.What = fmt.Sprintf("take over from broker %d as the controller", p.failover.oldController)
+	}
+
+	// The engine says how it differs from the brokers' controller. Its warnings replace those of newDraft, which
+	// may claim that nothing will happen until a controller is elected.
 	notes, warnings, refusal := e.Terms()
 	p.Notes = notes
 	p.Warnings = command.OtherWarnings(warnings...)
-
-	p.failover.oldController = engine.NoController
-	firstWrite := "create " + znode.ControllerPath
-	if z := d.get(znode.ControllerPath); !z.Missing {
-		// checkController has refused an invalid one.
-		p.failover.oldController, _, _ = znode.DecodeController(z.Path, z.Data)
-		p.What = fmt.Sprintf("take over from broker %d as the controller", p.failover.oldController)
-		firstWrite = fmt.Sprintf("replace %s, which is %s", z.Path, z.Data)
-	}
 	if refusal != nil {
-		d.refuse("kstate can stand in for the brokers' controller", "%v", refusal)
+		const checkName = "kstate can stand in for the brokers' controller"
+		d.refuse(checkName, "%v", refusal)
 		return
 	}
-
-	p.Request = []string{
-		fmt.Sprintf("kstate, with id %d, in one transaction:", e.ID()),
-		firstWrite,
-		"raise " + znode.ControllerEpochPath,
-	}
-	p.auditRequest = p.Request
 	d.warnOfBrokers()
+
+	p.Request = describeTakeoverWrites(e.ID(), controller)
+	p.auditRequest = p.Request
 	p.Follow = "who becomes the controller"
-	p.newFollower = func() Follower { return &takeoverFollower{from: p.failover.oldController, self: e.ID()} }
+	p.newFollower = func() Follower {
+		return &takeoverFollower{oldController: p.failover.oldController, engineID: e.ID()}
+	}
 }
 
-// simulateTakeover is like simulateChange, but for a takeover. It needs no copy of the current
-// controller, which may be gone or hung.
-func (a *Administrator) simulateTakeover(p *Plan, whole decodedSnapshot) (*trial, error) {
-	before := whole.narrowForFailover(a.Ctx, p.failover.withdrawal.Gone...)
-	withoutController := before.snap.Fork()
-	withoutController.Znodes.Remove(znode.ControllerPath)
-	withoutController.Config.ControllerID = p.failover.engineID
-
-	after, err := whatif.NewTerm(withoutController, whole.cluster, p.failover.withdrawal)
-	if err != nil {
-		return nil, err
+// describeTakeoverWrites returns the lines that show the engine's transaction to the operator.
+func describeTakeoverWrites(engineID int32, controller model.Znode) []string {
+	controllerWrite := "create " + znode.ControllerPath
+	if !controller.Missing {
+		controllerWrite = fmt.Sprintf("replace %s, which is %s", controller.Path, controller.Data)
 	}
-	defer after.Close()
-	if a.Engine != nil { // PlanDrop passes no Engine, and warns of the balancer itself
-		warnOfBalancer(p, whole)
+	return []string{
+		fmt.Sprintf("kstate, with id %d, in one transaction:", engineID),
+		controllerWrite,
+		"raise " + znode.ControllerEpochPath,
 	}
-
-	diff := after.Since(before.cluster)
-	end := withoutLogs(after.Snapshot(), diff.Erased)
-	if diff.NeverIdle {
-		p.warnOf(lossOfService, afterwardsNeverIdle)
-	}
-
-	// Keep the ACL of the old /controller, because nothing else shows the brokers' identity.
-	if acl := before.snap.ACL(znode.ControllerPath); acl != nil {
-		end.SetACL(znode.ControllerPath, acl)
-	}
-	return &trial{diff: diff, start: before, end: decodeSnapshot(a.Ctx, end)}, nil
 }
 
 // A takeoverFollower waits for kstate to become the controller.
 type takeoverFollower struct {
-	from int32 // the old controller's broker ID
-	self int32 // kstate's own
+	oldController int32
+	engineID      int32
 }
 
 func (f *takeoverFollower) Poll(s *state.Cluster, _ time.Time) Progress {
 	id := s.Controller().ID
+	hasController := id >= 0
 	switch {
-	case id == f.self:
+	case id == f.engineID:
 		return Progress{State: "done", Result: Done, Text: "kstate is the controller"}
-	case id >= 0 && id != f.from:
-		return Progress{State: "refused", Result: Refused, Text: fmt.Sprintf("broker %d has become the controller instead", id)}
+	case hasController && id != f.oldController:
+		message := fmt.Sprintf("broker %d has become the controller instead", id)
+		return Progress{State: "refused", Result: Refused, Text: message}
 	}
 	return Progress{State: "running", Text: "kstate is not the controller yet"}
 }
