@@ -13,8 +13,8 @@ import (
 	"kstate/model/znode"
 )
 
-// A repair is a reassignment whose new replicas kstate has chosen. This file words its plan: how much
-// is copied, which partitions are left out and why, and what the operator may have overlooked.
+// A repair is a reassignment whose new replicas kstate has chosen. This file has the messages of its plan:
+// how much is copied, which partitions are skipped and why, and what the operator may have overlooked.
 
 func repairTitle(goal placement.Goal) string {
 	switch {
@@ -26,7 +26,9 @@ func repairTitle(goal placement.Goal) string {
 	return "replace " + model.NameBrokers(goal.Replace)
 }
 
-// copySummary says how many new replicas each broker gets.
+// copySummary says how many new replicas each broker gets. Each of the copies lists only a partition's new replicas.
+//
+//	this will copy data for 3 partitions (2 replicas to broker 4, 1 replica to broker 5)
 func copySummary(copies []znode.PartitionReassignment) string {
 	var added replicaTally
 	for _, move := range copies {
@@ -44,9 +46,36 @@ func copySummary(copies []znode.PartitionReassignment) string {
 		text.Plural(len(copies), "partition"), strings.Join(shares, ", "))
 }
 
-// reasonsLeftOut explains why partitions can't be reassigned, with one message for each group of
+// whyNothingToRepair explains why no partition needs to be reassigned.
+func whyNothingToRepair(v *model.View, goal placement.Goal) string {
+	if goal.Replace == nil {
+		return fmt.Sprintf("every partition already has at least %s", text.Plural(goal.Factor, "replica"))
+	}
+	if problem := describeUnknownBrokers(v, goal.Replace); problem != "" {
+		return problem
+	}
+	if goal.Topic != "" {
+		return fmt.Sprintf("topic %s has no replicas left to move off %s", goal.Topic, model.NameBrokers(goal.Replace))
+	}
+	return fmt.Sprintf("there are no replicas left to move off %s", model.NameBrokers(goal.Replace))
+}
+
+// setShortfall warns of each reason why the plan skips some partitions. It also adds the reasons to the plan's
+// shortfall, which is the message with which the command ends as only partly done.
+func (p *Plan) setShortfall(reasons []string) {
+	for _, reason := range reasons {
+		p.warn("skipped: %s", reason)
+		if p.reassignment.shortfall == "" {
+			p.reassignment.shortfall = "skipped: " + reason
+		} else {
+			p.reassignment.shortfall += "; " + reason
+		}
+	}
+}
+
+// explainSkipped explains why partitions can't be reassigned, with one message for each group of
 // partitions that need the same advice.
-func (r *Repair) reasonsLeftOut(goal placement.Goal) (reasons []string) {
+func (r *Repair) explainSkipped(goal placement.Goal, unparsableTopics []string) (reasons []string) {
 	for _, obstacle := range slices.Sorted(maps.Keys(r.LeftOut)) {
 		// An election helps a partition without a leader only if one of its replicas is up.
 		var electable, others []model.TopicPartition
@@ -58,12 +87,18 @@ func (r *Repair) reasonsLeftOut(goal placement.Goal) (reasons []string) {
 			}
 		}
 
-		for _, group := range [][]model.TopicPartition{electable, others} {
-			if len(group) > 0 {
-				why := r.explain(obstacle, group[0], goal)
-				reasons = append(reasons, text.FirstOf(group, maxListed, ", ")+" can't be reassigned because "+why)
-			}
+		if len(electable) > 0 {
+			reasons = append(reasons, r.explainGroup(electable, obstacle, goal))
 		}
+		if len(others) > 0 {
+			reasons = append(reasons, r.explainGroup(others, obstacle, goal))
+		}
+	}
+
+	if goal.Topic == "" && len(unparsableTopics) > 0 {
+		reasons = append(reasons, fmt.Sprintf(
+			"%s can't be reassigned because the topic's znode cannot be read. See: kstate audit",
+			text.FirstOf(unparsableTopics, maxListed, ", ")))
 	}
 	return reasons
 }
@@ -73,32 +108,43 @@ func (r *Repair) hasReplicaUp(tp model.TopicPartition) bool {
 	return slices.ContainsFunc(v.Assignment(tp).Replicas, v.IsLive)
 }
 
-// explain describes an obstacle and what to do about it, using one of its partitions as the example.
-func (r *Repair) explain(obstacle placement.Obstacle, example model.TopicPartition, goal placement.Goal) string {
-	live := r.Cluster.View().Live()
-	see := "See: kstate why " + finding.WhyArguments(model.PartitionAsSubject(example)).String()
-	if down := model.Without(goal.Replace, live); len(down) > 0 {
-		see = fmt.Sprintf("See: kstate why broker %d", down[0])
-	}
-
+// explainGroup says why a group of partitions can't be reassigned, and what to do about it. The group's first
+// partition stands for all of them.
+func (r *Repair) explainGroup(group []model.TopicPartition, obstacle placement.Obstacle, goal placement.Goal) string {
+	names := text.FirstOf(group, maxListed, ", ")
+	whyCommand := r.whyCommand(group[0], goal)
 	switch obstacle {
 	case placement.Deleting:
-		return "the topic is being deleted. " + see
+		return fmt.Sprintf("%s can't be reassigned because the topic is being deleted. See: %s", names, whyCommand)
 	case placement.NoLeader:
-		if !r.hasReplicaUp(example) {
-			return "there is no live replica to copy from, so an election won't help. " + see
+		if r.hasReplicaUp(group[0]) {
+			return fmt.Sprintf("%s can't be reassigned because there is no leader to copy from. "+
+				"Elect one first. See: %s", names, whyCommand)
 		}
-		return "there is no leader to copy from. Elect one first. " + see
+		return fmt.Sprintf("%s can't be reassigned because there is no live replica to copy from, "+
+			"so an election won't help. See: %s", names, whyCommand)
 	case placement.ReplicaDown:
-		return "the reassignment would wait for another replica, which is offline. " + see
+		return fmt.Sprintf("%s can't be reassigned because the reassignment would wait for another replica, "+
+			"which is offline. See: %s", names, whyCommand)
 	}
 
-	// The remaining obstacle is a lack of brokers.
-	if goal.Replace == nil || goal.AllowFewer {
-		remaining := model.IDsOrNone(model.Without(live, goal.Replace))
-		return fmt.Sprintf("too few brokers can take a replica (up: %s). Add a broker", remaining)
+	// The remaining obstacle is placement.TooFewBrokers.
+	if goal.Replace != nil && !goal.AllowFewer {
+		return fmt.Sprintf("%s can't be reassigned because too few brokers would remain. "+
+			"Add a broker, or pass --allow-fewer-replicas", names)
 	}
-	return "too few brokers would remain. Add a broker, or pass --allow-fewer-replicas"
+	remaining := model.Without(r.Cluster.View().Live(), goal.Replace)
+	return fmt.Sprintf("%s can't be reassigned because too few brokers can take a replica (up: %s). Add a broker",
+		names, model.IDsOrNone(remaining))
+}
+
+// whyCommand returns the command that tells the operator more about a skipped partition. If one of the brokers to
+// replace is down, it asks about that broker instead.
+func (r *Repair) whyCommand(tp model.TopicPartition, goal placement.Goal) string {
+	if down := model.Without(goal.Replace, r.Cluster.View().Live()); len(down) > 0 {
+		return fmt.Sprintf("kstate why broker %d", down[0])
+	}
+	return "kstate why " + finding.WhyArguments(model.PartitionAsSubject(tp)).String()
 }
 
 // describeUnknownBrokers returns a message about those of the brokers that are neither live nor have
@@ -113,12 +159,14 @@ func describeUnknownBrokers(v *model.View, ids []int32) string {
 	if len(unknown) == 0 {
 		return ""
 	}
-	return fmt.Sprintf(unknownBrokersText, model.NameBrokers(unknown), model.IDsOrNone(v.Live()))
+	return fmt.Sprintf("found no registration or replicas for %s. "+
+		"Either it has already been replaced, or the id is wrong (registered: %s)",
+		model.NameBrokers(unknown), model.IDsOrNone(v.Live()))
 }
 
-// warnOfRefilling warns if a repair copies replicas to a broker that the running reassignments are
+// warnOfUndoneReplacement warns if a repair copies replicas to a broker that the running reassignments are
 // emptying. They are probably replacing that broker, which the repair would undo.
-func (p *Plan) warnOfRefilling(v *model.View, goal placement.Goal) {
+func (p *Plan) warnOfUndoneReplacement(v *model.View, goal placement.Goal) {
 	removalsByBroker := map[int32]int{}
 	for _, move := range Moves(v) {
 		for _, id := range move.Removing {
@@ -128,11 +176,11 @@ func (p *Plan) warnOfRefilling(v *model.View, goal placement.Goal) {
 
 	var refilled []int32
 	for _, id := range slices.Sorted(maps.Keys(removalsByBroker)) {
-		isBeingEmptied := removalsByBroker[id] == v.Hosts(id)
-		getsCopy := slices.ContainsFunc(p.reassignment.copies, func(c znode.PartitionReassignment) bool {
+		losesAllReplicas := removalsByBroker[id] == v.Hosts(id)
+		getsNewReplica := slices.ContainsFunc(p.reassignment.copies, func(c znode.PartitionReassignment) bool {
 			return slices.Contains(c.Replicas, id)
 		})
-		if isBeingEmptied && getsCopy {
+		if losesAllReplicas && getsNewReplica {
 			refilled = append(refilled, id)
 		}
 	}
@@ -140,17 +188,11 @@ func (p *Plan) warnOfRefilling(v *model.View, goal placement.Goal) {
 		return
 	}
 
-	advice := ""
-	if goal.Replace != nil {
-		advice = ". To avoid that, pass --replace-broker " + model.JoinIDs(slices.Concat(goal.Replace, refilled))
+	problem := fmt.Sprintf("running reassignments are moving every replica off %s, but this will put new ones there",
+		model.NameBrokers(refilled))
+	if goal.Replace == nil {
+		p.warn("%s", problem)
+		return
 	}
-	p.warn(warnRefilling, model.NameBrokers(refilled), advice)
+	p.warn("%s. To avoid that, pass --replace-broker %s", problem, model.JoinIDs(slices.Concat(goal.Replace, refilled)))
 }
-
-// The longer messages about a repair.
-const (
-	unknownBrokersText = "found no registration or replicas for %s. Either it has already been replaced, " +
-		"or the id is wrong (registered: %s)"
-	warnRefilling = "running reassignments are moving every replica off %s, " +
-		"but this will put new ones there%s"
-)

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"maps"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -22,12 +23,12 @@ type surveyResult struct {
 	topicZnodes map[string]model.Znode // by topic name
 }
 
-// survey reads the part of the cluster that an election or a reorder depends on, in a few round
-// trips. It reads the given topics, or all topics if that is nil. Of their partitions, it reads the
-// states of the wanted ones, or of all if wanted is nil.
+// survey reads the cluster in a few round trips, and returns it in the form that package leaders plans from. It also
+// stores the znodes in d.lastSurvey, for the later steps of the plan.
 //
-// The znodes also remain available in d.lastSurvey.
-func (d *draft) survey(topics []string, wanted func(model.TopicPartition) bool) leaders.Cluster {
+// It reads the given topics, and the states of those of their partitions for which needsState returns true. For either
+// argument, nil means all.
+func (d *draft) survey(topics []string, needsState func(model.TopicPartition) bool) leaders.Cluster {
 	if d.cachedReleases == nil {
 		d.cachedReleases = new(d.releases())
 	}
@@ -38,15 +39,15 @@ func (d *draft) survey(topics []string, wanted func(model.TopicPartition) bool) 
 	cluster := state.NewCluster(state.Config{Inferred: state.Inferred{Releases: *d.cachedReleases}})
 	d.readBrokersAndRequests(cluster)
 	topicZnodes := d.readTopics(cluster, topics)
-	d.readPartitionStates(cluster, wanted)
+	d.readPartitionStates(cluster, needsState)
 	cluster.SetBrokerAnswers(d.planner.brokerResponses())
 
 	d.lastSurvey = surveyResult{cluster: cluster, topicZnodes: topicZnodes}
 	return leaders.Cluster{
 		View:      cluster.View(),
 		Releases:  cluster.Releases(),
-		Asked:     d.planner.queried,
-		Confirmed: d.planner.confirmed,
+		Asked:     d.planner.queried,   // nil unless kstate has queried the brokers
+		Confirmed: d.planner.confirmed, // nil unless a confirmed plan is being made again
 	}
 }
 
@@ -82,39 +83,56 @@ func (d *draft) readTopics(cluster *state.Cluster, topics []string) map[string]m
 		paths = append(paths, znode.TopicPath(topic))
 	}
 
+	task := d.startProgress(progress.Topics, len(paths))
+	defer task.End()
+
 	znodes := map[string]model.Znode{}
-	d.startProgress(progress.Topics, len(paths))
 	for i, z := range d.getAll(paths...) {
 		znodes[topics[i]] = z
 		cluster.Apply(z)
 	}
-	d.reading.End()
 	return znodes
 }
 
-func (d *draft) readPartitionStates(cluster *state.Cluster, wanted func(model.TopicPartition) bool) {
+// readPartitionStates adds the state znodes of the partitions that cluster already has, if needsState selects them.
+func (d *draft) readPartitionStates(cluster *state.Cluster, needsState func(model.TopicPartition) bool) {
 	var paths []string
 	for t := range cluster.View().Topics() {
 		for n := range t.Partitions() {
-			if tp := model.TP(t.Name, n); wanted == nil || wanted(tp) {
+			if tp := model.TP(t.Name, n); needsState == nil || needsState(tp) {
 				paths = append(paths, znode.TopicPartitionStatePath(tp))
 			}
 		}
 	}
 
-	d.startProgress(progress.Partitions, len(paths))
+	task := d.startProgress(progress.Partitions, len(paths))
+	defer task.End()
+
 	for chunk := range slices.Chunk(paths, statesPerCall) {
 		for _, z := range d.getAll(chunk...) {
 			cluster.Apply(z)
 		}
 	}
-	d.reading.End()
 }
 
-// startProgress shows how many of the next reads have completed, until d.reading is ended.
-func (d *draft) startProgress(unit progress.Unit, total int) {
-	if d.planner.progressCtx != nil {
-		d.reading = progress.Begin(d.planner.progressCtx, "reading the cluster", unit)
-		d.reading.Set(0, total)
+// startProgress shows how many of the draft's next reads have completed, until the caller ends the returned task.
+// Without a progress display, it returns nil, which is safe to end.
+func (d *draft) startProgress(unit progress.Unit, total int) *progress.Task {
+	if d.planner.progressCtx == nil {
+		return nil
 	}
+	d.reading = progress.Begin(d.planner.progressCtx, "reading the cluster", unit)
+	d.reading.Set(0, total)
+	return d.reading
+}
+
+// unparsableTopics returns the topics of the last survey whose znode is invalid. They may have
+// replicas on any broker.
+func (d *draft) unparsableTopics() (topics []string) {
+	for _, name := range slices.Sorted(maps.Keys(d.lastSurvey.topicZnodes)) {
+		if _, unparsable := d.lastSurvey.cluster.ZnodeError(znode.TopicPath(name)); unparsable {
+			topics = append(topics, name)
+		}
+	}
+	return topics
 }
