@@ -1,60 +1,69 @@
 package admin
 
 import (
-	"errors"
-	"strings"
-
-	"kstate/internal/cluster/state"
-	"kstate/internal/config/throttle"
 	"kstate/internal/diagnose/placement"
 	"kstate/model"
-	"kstate/model/znode"
 )
 
-// The operator may save a repair and start it later. Where kstate may not write a throttle, or the repair is too
-// large for a znode, Kafka's own tool has to do that. This file plans such a repair, and works out how the tool has
-// to be run.
+// A repair is a reassignment whose new replicas kstate has chosen. The operator may save one and start it later, with
+// kstate or with Kafka's tool, kafka-reassign-partitions.sh. Only the tool will do if kstate may not write a throttle,
+// or if the repair is too large for a znode. This file plans such a repair, and works out how to run the tool.
 
-// viaTool is the route of a change that Kafka's tool carries out, as plans show it.
+// viaTool is the value of a via argument for a change that Kafka's tool carries out. Plans show it to the operator.
 const viaTool = "kafka-reassign-partitions.sh"
 
-// RepairForLater is like Repair, but the plan is only saved. It sets no throttle, but works out the edits for
-// Planner.Throttle (see Operation.ThrottleEdits).
+// RepairForLater is like Repair, but the plan is only saved. It sets no throttle, but works out the config edits
+// that Planner.Throttle would take (see Operation.ThrottleEdits).
 func (a *Administrator) RepairForLater(goal placement.Goal) (*Operation, error) {
 	return a.prepareRequest(func(p *Planner, via string) (*Plan, error) { return p.repairForLater(goal, via) })
 }
 
-// repairForLater normally returns the same plan as a dry run, because scripts read its writes or its
-// request. That plan may be refused for a reason that doesn't apply to the tool, such as the size of
-// its znode. In that case, the moves are checked as the tool would send or write them.
+// repairForLater plans a repair that is only saved, and sets its NeedsTool field.
 func (p *Planner) repairForLater(goal placement.Goal, via string) (*Plan, error) {
-	plan, err := p.Repair(goal, via)
-	isRefused := err == nil && plan.Refused() != ""
-	needsTool := isRefused && plan.needsRequest == "" // kstate can send a request when the time comes
-	if isRefused {
-		plan, err = p.Repair(goal, viaTool)
+	plan, needsTool, err := p.repairByKstateOrTool(goal, via)
+	if err != nil {
+		return nil, err
 	}
-	if err != nil || plan.Refused() != "" || plan.reassignment.repair == nil {
-		return plan, err
+	repair := plan.reassignment.repair // nil if there is nothing to start
+	if plan.Refused() != "" || repair == nil {
+		return plan, nil
 	}
 
+	// Work out the throttle, without planning its writes.
 	d := &draft{planner: p, plan: plan}
-	if moves := d.movesWithPlan(); len(plan.reassignment.copies) > 0 {
+	moves := d.movesWithPlan()
+	if copiesData := len(plan.reassignment.copies) > 0; copiesData {
 		configs, edits := d.rateEdits(moves, p.Throttle)
 		plan.throttle.rate = p.Throttle
 		plan.throttle.edits = edits
-		needsTool = needsTool || d.whyDenied(configs, edits) != ""
 		plan.Outcome += " " + d.describeCopying(moves, p.Throttle)
+		needsTool = needsTool || d.whyEditsDenied(configs, edits) != ""
 	}
-	plan.reassignment.repair.NeedsTool = needsTool
+	repair.NeedsTool = needsTool
 	return plan, d.err
+}
+
+// repairByKstateOrTool plans a repair as a dry run would, because scripts read that plan's writes or its request.
+// If that plan is refused, it plans for the tool instead, to which the reason may not apply.
+func (p *Planner) repairByKstateOrTool(goal placement.Goal, via string) (plan *Plan, needsTool bool, err error) {
+	plan, err = p.Repair(goal, via)
+	if err != nil || plan.Refused() == "" {
+		return plan, false, err
+	}
+
+	// If the moves only need a request to the brokers instead of a znode, kstate can send that when the time comes.
+	kstateCanRequest := plan.needsRequest != ""
+	plan, err = p.Repair(goal, viaTool)
+	return plan, !kstateCanRequest, err
 }
 
 // ToolAsksBrokers reports whether kafka-reassign-partitions should be run with --bootstrap-server.
 // The tool can work without ZooKeeper as of Kafka 2.6, and requires --bootstrap-server as of 3.0.
 func (r *Repair) ToolAsksBrokers() bool {
-	releases := r.Cluster.Releases()
-	return releases.Has(model.IBP_2_6_IV0) || !releases.Lacks(model.IBP_3_0_IV0)
+	releases := r.Cluster.Releases() // the range of releases that the cluster may run
+	surelySupportsFlag := releases.Has(model.IBP_2_6_IV0)
+	mayRequireFlag := !releases.Lacks(model.IBP_3_0_IV0)
+	return surelySupportsFlag || mayRequireFlag
 }
 
 // ToolCanThrottle reports whether the --throttle flag of kafka-reassign-partitions will work. With
@@ -78,16 +87,3 @@ func (r *Repair) ToolCanThrottle() bool {
 	}
 	return true
 }
-
-// ThrottleEdits returns the plan's changes to the throttle, for an operator who makes them with Kafka's tools.
-func (c *Operation) ThrottleEdits() []throttle.Edit { return c.plan.throttle.edits }
-
-// IsThrottleDenied reports whether the operation has failed with err because kstate may not write its throttle.
-func (c *Operation) IsThrottleDenied(err error) bool {
-	failure, ok := errors.AsType[*WriteError](err)
-	wasRejected := ok && failure.Code == model.CodeNoAuth && strings.HasPrefix(failure.Op.Path, znode.ConfigPath+"/")
-	return c.plan.throttle.isDenied || (wasRejected && len(c.plan.throttle.edits) > 0)
-}
-
-// Cluster returns the cluster as the throttle's plan saw it.
-func (c *Operation) Cluster() *state.Cluster { return c.plan.throttle.cluster }

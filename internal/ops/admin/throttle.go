@@ -209,7 +209,7 @@ func (d *draft) planRate(moves throttle.Moves, rate throttle.Rate) {
 // rateRemovals returns the edits that remove the brokers' rates, if no topic needs them after the given edits.
 func (d *draft) rateRemovals(configs *configZnodes, after []throttle.Edit) []throttle.Edit {
 	edits := configs.RemoveRates(after)
-	if path := configs.firstUnusable(); path != "" && len(edits) > 0 {
+	if path := configs.firstUnusableTopicPath(); path != "" && len(edits) > 0 {
 		d.addNote("the brokers' rates will stay, because %s cannot be read and may need them", path)
 		return nil
 	}
