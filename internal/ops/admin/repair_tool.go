@@ -31,7 +31,7 @@ func (p *Planner) repairForLater(goal placement.Goal, via string) (*Plan, error)
 
 	// Work out the throttle, without planning its writes.
 	d := &draft{planner: p, plan: plan}
-	moves := d.movesWithPlan()
+	moves := d.runningAndPlannedMoves()
 	if copiesData := len(plan.reassignment.copies) > 0; copiesData {
 		configs, edits := d.rateEdits(moves, p.Throttle)
 		plan.throttle.rate = p.Throttle

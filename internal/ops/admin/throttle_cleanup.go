@@ -9,8 +9,10 @@ import (
 )
 
 // A throttle that outlives its reassignment slows every follower that later falls behind. A command that sees its
-// reassignments end, or cancels them, therefore removes their entries. Its plan says so. The exact writes are planned
-// only then, because the configs may have changed, and a failure there never undoes or blocks the change itself.
+// reassignments end, or cancels them, therefore removes their replicas from the topics' lists of throttled replicas.
+//
+// The plan only announces this clean-up. Its writes are planned when the time comes, because the configs may change
+// meanwhile. If it fails, that never undoes or blocks the reassignment or the cancellation.
 
 // A CleanUp says what has become of the throttle of an operation's reassignments.
 type CleanUp struct {
@@ -22,91 +24,94 @@ type CleanUp struct {
 // CleanUp returns what has become of the throttle. It is complete once Run has returned.
 func (c *Operation) CleanUp() CleanUp { return c.cleanUp }
 
-// planCleanUp announces the removal of the throttle of the plan's partitions, which is in the given topics.
+// planCleanUp announces that kstate will remove the throttle of the plan's partitions from the given topics.
 func (d *draft) planCleanUp(topics []string) {
-	d.plan.throttle.topics = topics
+	d.plan.throttle.throttledTopics = topics
 	d.plan.throttle.cleansUp = true
 	d.plan.Outcome += " Afterwards, kstate will remove their throttle."
 }
 
-// planCleanUpIfThrottled is for a plan that sets no throttle, but whose partitions may have one. It can't fail.
+// planCleanUpIfThrottled announces the clean-up for a plan that sets no throttle, if its partitions already have
+// one. It never fails or refuses the plan.
 func (d *draft) planCleanUpIfThrottled() {
-	if d.plan.batches != nil {
+	p := d.plan
+	if onlyReordersReplicas := p.batches != nil; onlyReordersReplicas {
+		return
+	}
+	topics := d.throttledTopicsOf(p.reassignment.partitions)
+	if len(topics) == 0 {
 		return
 	}
 
-	topics := d.topicsListing(d.plan.reassignment.partitions)
-	switch {
-	case len(topics) == 0:
-	case UnderWay(&d.plan.Plan): // nobody is asked to confirm it
-		d.plan.throttle.topics = topics
-	default:
-		d.planCleanUp(topics)
+	// A plan that only waits for earlier reassignments runs without confirmation, so it removes nothing.
+	if UnderWay(&p.Plan) {
+		p.throttle.throttledTopics = topics
+		return
 	}
+	d.planCleanUp(topics)
 }
 
-// topicsListing returns the topics whose throttle names one of the partitions, as far as their configs can be read.
-func (d *draft) topicsListing(partitions []model.TopicPartition) (topics []string) {
+// throttledTopicsOf returns the topics whose config lists a replica of one of the partitions as throttled. It skips
+// configs that can't be read.
+func (d *draft) throttledTopicsOf(partitions []model.TopicPartition) (topics []string) {
 	configs := d.readConfigs(topicsOf(partitions), nil)
+
+	// These are the topics that a removal would edit if no reassignment were running.
 	for _, edit := range configs.RemovePartitions(partitions, nil) {
 		topics = append(topics, edit.Name)
 	}
 	return topics
 }
 
-// leftoverTopics returns the topics that, after the edits, name a partition which is not being reassigned.
-func leftoverTopics(configs *configZnodes, edits []throttle.Edit, running throttle.Moves) []string {
-	busyTopics := setOf(running.Topics())
-	return slices.DeleteFunc(configs.ThrottledAfter(edits), func(topic string) bool {
-		return busyTopics[topic] || configs.Topics[topic].ListsAll()
-	})
-}
-
-// settleThrottle fills in c.cleanUp. If the operation's reassignments are over, it first removes their throttle,
-// provided that the plan says so.
-func (c *Operation) settleThrottle(areOver bool) {
+// settleThrottle runs at the end of the operation. It removes the throttle if the reassignments have ended and the
+// plan has announced that. In any case, it records in c.cleanUp which topics are still throttled.
+func (c *Operation) settleThrottle(movesHaveEnded bool) {
 	p := c.plan
+	isInterrupted := c.admin.Ctx.Err() != nil
 	switch {
-	case !areOver || c.admin.Ctx.Err() != nil:
-		c.cleanUp.Left = p.throttle.topics
+	case !movesHaveEnded || isInterrupted:
+		c.cleanUp.Left = p.throttle.throttledTopics
 	case p.throttle.cleansUp:
 		c.cleanUp = c.removeThrottle()
-	default: // somebody may have set one meanwhile
+	default:
+		// Read the configs again, because somebody may have set a throttle since the plan was made.
 		d := &draft{planner: c.admin.Planner, plan: p}
-		c.cleanUp.Left = d.topicsListing(p.reassignment.partitions)
+		c.cleanUp.Left = d.throttledTopicsOf(p.reassignment.partitions)
 	}
 }
 
-// removeThrottle removes the throttle of those of the operation's partitions that are not being reassigned.
+// removeThrottle removes the throttle of the operation's partitions, except for any that are being reassigned.
 func (c *Operation) removeThrottle() CleanUp {
-	const attempts = 3 // another command may be cleaning up at the same moment
+	const maxAttempts = 3 // another command may be cleaning up at the same moment
 
-	var err error
-	for range attempts {
-		var result CleanUp
-		if result, err = c.tryRemovingThrottle(); err == nil {
+	for attempt := 1; ; attempt++ {
+		result, err := c.tryRemovingThrottle()
+		if err == nil {
 			return result
 		}
-		if failure, ok := errors.AsType[*WriteError](err); !ok || failure.Code != model.CodeBadVersion {
-			break
+
+		failure, isWriteError := errors.AsType[*WriteError](err)
+		isConflict := isWriteError && failure.Code == model.CodeBadVersion
+		if !isConflict || attempt == maxAttempts {
+			return CleanUp{Err: err, Left: c.plan.throttle.throttledTopics}
 		}
 	}
-	return CleanUp{Err: err, Left: c.plan.throttle.topics}
 }
 
+// tryRemovingThrottle plans the removal from the current configs, and writes it.
 func (c *Operation) tryRemovingThrottle() (CleanUp, error) {
 	a := c.admin
-	if err := catchUp(a.Ctx, a.Conn); err != nil {
+	if err := catchUp(a.Ctx, a.Conn); err != nil { // the ZooKeeper server may lag behind its leader
 		return CleanUp{}, err
 	}
 
-	partitions := c.plan.reassignment.partitions
 	d := a.Planner.newDraft("remove the throttle after: "+c.plan.What, "")
-	d.plan.Number = c.plan.Number
+	d.plan.Number = c.plan.Number // the removal is part of the same operation
 	configs := d.readAllConfigs()
 	running := d.surveyMoves()
-	d.checkConfigsUsable(configs, topicConfigPaths(c.plan.throttle.topics))
+	d.checkConfigsUsable(configs, topicConfigPaths(c.plan.throttle.throttledTopics))
 
+	partitions := c.plan.reassignment.partitions
 	edits := configs.RemovePartitions(partitions, running)
 	edits = append(edits, d.rateRemovals(configs, edits)...)
 	d.planEdits(configs, edits)
@@ -116,14 +121,24 @@ func (c *Operation) tryRemovingThrottle() (CleanUp, error) {
 	if why := d.plan.Refused(); why != "" {
 		return CleanUp{}, errors.New(why)
 	}
+
 	if _, err := a.writeThrottle(a.Ctx, d.plan); err != nil {
 		return CleanUp{}, err
 	}
 
-	// The controller may have rejected only some of a cancellation, or accepted only some of a request.
+	// Some partitions may still be moving if the controller accepted only part of a cancellation or a request.
 	hasEnded := func(tp model.TopicPartition) bool { return !running.Has(tp) }
-	stillMoving := slices.DeleteFunc(slices.Clone(partitions), hasEnded)
-	left := slices.Concat(topicsOf(stillMoving), leftoverTopics(configs, edits, running))
-	slices.Sort(left)
-	return CleanUp{Removed: describeRemoved(edits), Left: left}, nil
+	unfinished := slices.DeleteFunc(slices.Clone(partitions), hasEnded)
+	stillThrottled := slices.Concat(topicsOf(unfinished), topicsWithLeftoverThrottle(configs, edits, running))
+	slices.Sort(stillThrottled)
+	return CleanUp{Removed: describeRemoved(edits), Left: stillThrottled}, nil
+}
+
+// topicsWithLeftoverThrottle returns the topics that list throttled replicas after the edits, although none of their
+// partitions is being reassigned. It omits topics that throttle all replicas with "*", which may be on purpose.
+func topicsWithLeftoverThrottle(configs *configZnodes, edits []throttle.Edit, running throttle.Moves) []string {
+	isBeingReassigned := setOf(running.Topics())
+	return slices.DeleteFunc(configs.ThrottledAfter(edits), func(topic string) bool {
+		return isBeingReassigned[topic] || configs.Topics[topic].ListsAll()
+	})
 }
