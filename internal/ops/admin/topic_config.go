@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -11,72 +12,87 @@ import (
 	"kstate/model"
 )
 
-// checkConfig checks the config of a new topic. No broker validates it before it is stored, and some
-// settings keep every broker from starting. Those are refused unless they are known to be safe. A
-// harmless problem that depends on something unknown only gets a warning.
+// checkConfig checks the config of a new topic. kstate writes it straight to ZooKeeper, so no broker
+// validates it first, and some bad settings keep every broker from starting.
+//
+// Whether a setting is valid can depend on the brokers' release or config, which kstate may not know.
+// A setting that may be invalid is refused if it could stop the brokers, and otherwise gets a warning.
 func (d *draft) checkConfig(config map[string]string) {
 	if len(config) == 0 {
 		return
 	}
 
-	const what = "the settings are valid"
-	brokerSettings := d.planner.Settings.Broker
 	releases := d.releases()
-	traits := brokerSettings.Traits(releases, d.planner.brokerResponses().SettingsOfEach())
-	problems := engine.TopicConfigProblems(config, traits)
+	brokers := d.planner.Settings.Broker.Traits(releases, d.planner.brokerResponses().SettingsOfEach())
+	problems := engine.TopicConfigProblems(config, brokers)
+
+	const what = "the settings are valid"
 	for _, problem := range problems {
 		if problem.Invalid == engine.Certainly {
-			quotesHint := security.QuotesHint(problem.Setting, config[problem.Setting])
-			nameHint := hintForName(problem.Setting, traits)
-			d.refuse(what, "%s%s%s%s", problem.Text, describeRestartRisk(problem), nameHint, quotesHint)
+			d.refuse(what, "%s", describeInvalidSetting(problem, config[problem.Setting], brokers))
 			return
 		}
 		if problem.StopsBrokers == engine.Perhaps {
-			const reason = "%s, and older brokers would fail to restart. Yours run Kafka %s; " +
-				"confirm that they are new enough with --properties or --override inter.broker.protocol.version=..."
-			d.refuse(what, reason, problem.Text, releases)
+			d.refuse(what, "%s, and older brokers would fail to restart. Yours run Kafka %s; "+
+				"confirm that they are new enough with --properties or --override inter.broker.protocol.version=...",
+				problem.Text, releases)
 			return
 		}
 	}
 
-	checked := strings.Join(slices.Sorted(maps.Keys(config)), ", ")
-	if len(problems) > 0 {
-		checked += ", based on what kstate knows about the brokers"
+	names := strings.Join(slices.Sorted(maps.Keys(config)), ", ")
+	if len(problems) == 0 {
+		d.pass(what, "%s", names)
+		return
 	}
-	d.pass(what, "%s", checked)
-
+	d.pass(what, "%s, based on what kstate knows about the brokers", names)
 	for _, problem := range problems {
-		advice := "check them, or pass --properties"
-		if brokerSettings.Complete() || problem.Setting == model.DecompressionLimitSetting {
-			advice = "check which release it is" // no file would tell more
-		}
-		d.warn("%s. Yours run Kafka %s: %s", problem.Text, releases, advice)
+		d.warnOfDoubtfulSetting(problem, releases)
 	}
 }
 
-// describeRestartRisk returns a sentence to append to a problem that may keep brokers from starting,
-// or "" for any other problem.
-func describeRestartRisk(problem engine.TopicConfigProblem) string {
+// warnOfDoubtfulSetting warns of a setting that the brokers may not support, and says how to find out.
+func (d *draft) warnOfDoubtfulSetting(problem engine.TopicConfigProblem, releases model.ReleaseRange) {
+	// server.properties can't help if kstate has it already. Nor does it show the patch release, on
+	// which the decompression limit depends.
+	hasProperties := d.planner.Settings.Broker.Complete()
+	if hasProperties || problem.Setting == model.DecompressionLimitSetting {
+		d.warn("%s. Yours run Kafka %s: check which release it is", problem.Text, releases)
+	} else {
+		d.warn("%s. Yours run Kafka %s: check them, or pass --properties", problem.Text, releases)
+	}
+}
+
+// describeInvalidSetting returns the reason for refusing a setting: the problem, what it would do
+// to the brokers, and any hints on correcting the setting's name or value.
+func describeInvalidSetting(problem engine.TopicConfigProblem, value string, brokers engine.BrokerTraits) string {
+	reason := problem.Text
 	switch problem.StopsBrokers {
 	case engine.Certainly:
-		return ". No broker would be able to restart"
+		reason = fmt.Sprintf("%s. No broker would be able to restart", problem.Text)
 	case engine.Perhaps:
-		return ". Brokers may fail to restart"
+		reason = fmt.Sprintf("%s. Brokers may fail to restart", problem.Text)
 	}
-	return ""
+
+	if hint := settingNameHint(problem.Setting, brokers); hint != "" {
+		reason = fmt.Sprintf("%s; %s", reason, hint)
+	}
+	return reason + security.QuotesHint(problem.Setting, value) // "" or ". Remove the quotes, ..."
 }
 
-// hintForName returns a clause such as "; did you mean retention.ms?" for a name that the brokers don't
-// know. It returns "" if the name is valid or resembles no setting.
-func hintForName(name string, brokers engine.BrokerTraits) string {
+// settingNameHint returns a clause such as "did you mean retention.ms?" for a name that the brokers
+// may not know. It returns "" if the name is valid or resembles no setting.
+func settingNameHint(name string, brokers engine.BrokerTraits) string {
 	if name == model.DecompressionLimitSetting && brokers.KnowDecompressionLimit != engine.Certainly {
-		return "; it needs Kafka 3.9.3 on every broker"
+		return "it needs Kafka 3.9.3 on every broker"
 	}
 
 	validNames := append(engine.TopicSettingNames(), model.DecompressionLimitSetting)
-	similar := spell.Near(name, validNames)
-	if len(similar) == 0 || slices.Contains(validNames, name) {
+	if slices.Contains(validNames, name) {
 		return ""
 	}
-	return "; did you mean " + similar[0] + "?"
+	if similar := spell.Near(name, validNames); len(similar) > 0 {
+		return fmt.Sprintf("did you mean %s?", similar[0])
+	}
+	return ""
 }

@@ -8,54 +8,65 @@ import (
 	"kstate/model/znode"
 )
 
-// In control mode, the operator can step through a topic's deletion. Its marker is then written only once the
-// operator has confirmed the loss of the records, so that no other controller can complete it before that.
+// When kstate itself is the cluster's controller, the operator can run a topic's deletion one step at
+// a time. Such a "stepped" deletion starts without its marker, /admin/delete_topics/<topic>: kstate's
+// controller only acts as if the marker existed. The marker is written once the operator has confirmed
+// the loss of the records, so that no other controller can complete the deletion before that.
 
+// steppedText is the status of a stepped deletion that has just been requested.
 const steppedText = "requested, but not written yet"
 
-// requestStepped records a deletion in the audit log, and hands it to the Engine. It writes nothing.
+// requestStepped records a stepped deletion in the audit log, and asks kstate's controller to begin it.
+// It writes nothing to ZooKeeper.
 func (c *Operation) requestStepped(ctx context.Context) error {
-	a := c.admin
-	topic := c.plan.Topics[0]
-	session := a.Conn.State().SessionID
+	audit := c.admin.Audit
+	topic := c.plan.Topics[0] // a deletion has exactly one
+	session := c.admin.Conn.State().SessionID
 
-	intent := c.plan.Plan
-	intent.Writes = nil
-	intent.Request = []string{"step through the deletion, without creating " + znode.DeleteTopicPath(topic) + " yet"}
-	if err := a.Audit.Intent(&intent, session); err != nil {
+	// The audit log gets a copy of the plan without the marker, which will have an entry of its own.
+	entry := c.plan.Plan
+	entry.Writes = nil
+	entry.Request = []string{
+		fmt.Sprintf("step through the deletion, without creating %s yet", znode.DeleteTopicPath(topic)),
+	}
+	if err := audit.Intent(&entry, session); err != nil {
 		return fmt.Errorf("nothing was requested, because it could not be recorded first: %w", err)
 	}
 
-	err := c.rehearse(ctx)
+	// Without this check, a missing permission would show only when the marker is written. By then,
+	// the deletion has erased the topic's committed offsets.
+	err := c.checkTransactionWouldSucceed(ctx)
 	if err == nil {
-		err = a.Engine.RequestStepped(ctx, topic)
+		err = c.admin.Engine.RequestStepped(ctx, topic)
 	}
 
-	c.isUnwritten = true // the stand-in may be gone before the first Poll
+	// Poll keeps this flag up to date, but the deletion may be abandoned before Poll first runs.
+	c.isUnwritten = true
 
 	outcome := steppedText
 	if err != nil {
 		outcome = err.Error()
 	}
-	_ = a.Audit.Outcome(&intent, session, outcome) // the cluster hasn't changed, and the marker gets its own entry
+	_ = audit.Outcome(&entry, session, outcome) // not worth failing for, since the cluster hasn't changed
 	return err
 }
 
-// rehearse sends the plan's transaction with a last check that must fail. Otherwise a missing permission
-// would show only after the deletion has erased the committed offsets.
-func (c *Operation) rehearse(ctx context.Context) error {
-	const impossibleVersion = -2
-	p := c.plan
-	ops := append(opsOf(p), model.Op{Kind: model.OpCheck, Path: znode.ControllerEpochPath, Version: impossibleVersion})
+// checkTransactionWouldSucceed returns an error unless ZooKeeper would apply the plan's transaction.
+//
+// ZooKeeper has no dry run, so this sends the transaction with an extra operation at the end that
+// always fails. Nothing is written, and the error shows whether an earlier operation failed first.
+func (c *Operation) checkTransactionWouldSucceed(ctx context.Context) error {
+	const impossibleVersion = -2 // versions start at 0, and -1 matches any
+	alwaysFails := model.Op{Kind: model.OpCheck, Path: znode.ControllerEpochPath, Version: impossibleVersion}
 
-	failure, err := tryTransaction(ctx, c.admin.Conn, p, ops)
+	failure, err := tryTransaction(ctx, c.admin.Conn, c.plan, append(opsOf(c.plan), alwaysFails))
 	switch {
 	case err != nil:
 		return err
 	case failure.isUnanswered():
-		return fmt.Errorf("%s: ZooKeeper did not answer (%s)", p.notWritten(), failure.Code)
-	case failure.Op.Version != impossibleVersion:
-		return failure
+		return fmt.Errorf("%s: ZooKeeper did not answer (%s)", c.plan.notWritten(), failure.Code)
+	case failure.Op.Version == impossibleVersion:
+		return nil // all of the plan's own operations have passed
 	}
-	return nil
+	return failure
 }

@@ -19,17 +19,22 @@ type topicFormat struct {
 	hasID   bool
 }
 
-// chooseFormat sets the znode version of a new topic, and gives it a topic ID if the cluster uses them.
-func (d *draft) chooseFormat(assignment *znode.TopicAssignment) {
+// newTopicAssignment returns the contents of a new topic's znode, in the cluster's format.
+func (d *draft) newTopicAssignment(partitions []znode.PartitionAssignment) znode.TopicAssignment {
 	format := d.clusterTopicFormat()
-	assignment.Version = format.version
-	if !format.hasID {
-		return
+	assignment := znode.TopicAssignment{Version: format.version, Partitions: partitions}
+	if format.hasID {
+		assignment.ID = d.planner.randomTopicID()
 	}
+	return assignment
+}
 
-	assignment.ID = d.planner.randomID()
-	for assignment.ID.Reserved() {
-		assignment.ID = d.planner.randomID()
+// randomTopicID returns a random ID that Kafka allows for a topic.
+func (p *Planner) randomTopicID() model.Uuid {
+	for {
+		if id := p.randomID(); !id.Reserved() {
+			return id
+		}
 	}
 }
 
@@ -38,13 +43,14 @@ func (d *draft) chooseFormat(assignment *znode.TopicAssignment) {
 // doubt, it leaves out the ID, because a controller that uses topic IDs adds one.
 func (d *draft) clusterTopicFormat() topicFormat {
 	sampled, hasSample := d.sampleTopicFormat()
-	settings := d.planner.Settings.Broker
 
+	settings := d.planner.Settings.Broker
 	if protocol := settings.Protocol(); protocol != model.NoIBP {
-		given, _ := settings.Lookup(config.Protocol)
-		format := topicFormat{version: topicVersion(model.ReleaseRange{}.Since(protocol)), hasID: protocol.TopicIDs()}
+		var anyRelease model.ReleaseRange
+		format := topicFormat{version: topicVersion(anyRelease.Since(protocol)), hasID: protocol.TopicIDs()}
+		setting, _ := settings.Lookup(config.Protocol)
 		d.addRoutineNote("topic id: %s, based on inter-broker protocol %s from %s",
-			model.YesNo(format.hasID), protocol, given.Source)
+			model.YesNo(format.hasID), protocol, setting.Source)
 		return format
 	}
 
@@ -54,28 +60,38 @@ func (d *draft) clusterTopicFormat() topicFormat {
 		return sampled
 	}
 
+	hasID := d.featureZnodeImpliesTopicIDs()
+	if hasID {
+		d.addRoutineNote(
+			"topic id: yes, because %s has version 2, which brokers write from inter-broker protocol 3.3 on",
+			znode.FeaturePath)
+	} else {
+		d.addNote("topic id: no, because there is no other topic to compare with, "+
+			"and %s does not show protocol 3.3 or newer; a controller that uses topic ids will add one",
+			znode.FeaturePath)
+	}
+	return topicFormat{version: topicVersion(d.releases()), hasID: hasID}
+}
+
+// featureZnodeImpliesTopicIDs reports whether /feature shows inter-broker protocol 3.3 or newer.
+func (d *draft) featureZnodeImpliesTopicIDs() bool {
 	z := d.get(znode.FeaturePath)
 	features, err := znode.DecodeFeatures(z.Path, z.Data)
-	format := topicFormat{version: topicVersion(d.releases()), hasID: !z.Missing && err == nil && features.Version >= 2}
-	if format.hasID {
-		d.addRoutineNote(noteIDByFeature, znode.FeaturePath)
-	} else {
-		d.addNote(noteNoEvidenceForID, znode.FeaturePath)
-	}
-	return format
+	return !z.Missing && err == nil && features.Version >= 2
 }
 
 // sampleTopicFormat returns the newest version among the first few topics, and whether any of them
 // has an ID. It reports false if none of them is valid.
 func (d *draft) sampleTopicFormat() (newest topicFormat, found bool) {
 	for _, z := range d.getAll(d.sampleTopicPaths()...) {
-		assignment, present, err := znode.DecodeTopic(z.Path, z.Data)
-		if z.Missing || !present || err != nil {
+		assignment, isJSON, err := znode.DecodeTopic(z.Path, z.Data)
+		if z.Missing || !isJSON || err != nil {
 			continue
 		}
 
 		found = true
-		newest.version = max(newest.version, assignment.Version, 1)
+		version := max(assignment.Version, 1) // a znode may lack the field
+		newest.version = max(newest.version, version)
 		if !assignment.ID.IsZero() {
 			newest.hasID = true
 		}
@@ -114,11 +130,3 @@ func encodeTopic(assignment znode.TopicAssignment) []byte {
 	}
 	return znode.EncodeTopic(assignment)
 }
-
-// The longer notes on the evidence for a format.
-const (
-	noteIDByFeature = "topic id: yes, because %s has version 2, " +
-		"which brokers write from inter-broker protocol 3.3 on"
-	noteNoEvidenceForID = "topic id: no, because there is no other topic to compare with, " +
-		"and %s does not show protocol 3.3 or newer; a controller that uses topic ids will add one"
-)

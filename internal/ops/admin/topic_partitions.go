@@ -11,46 +11,53 @@ import (
 	"kstate/model/znode"
 )
 
-// AddPartitions plans to add partitions to a topic.
+// AddPartitions plans to grow a topic to c.Total partitions, by rewriting its znode.
 // Kafka: AdminZkClient.addPartitions.
 func (p *Planner) AddPartitions(c command.AddPartitions) (*Plan, error) {
 	d := p.newDraft("add partitions to topic "+c.Topic, c.Topic)
 	d.plan.Topics = []string{c.Topic}
-	before, assignment, ok := d.readExistingTopic(c.Topic)
+	topicZnode, old, ok := d.readExistingTopic(c.Topic)
 	if !ok {
 		return d.finish()
 	}
 
 	d.checkNotBeingDeleted(c.Topic)
-	d.checkNotReassigning(c.Topic, &assignment)
-	d.checkCanGrow(c, &assignment)
+	d.checkNotReassigning(c.Topic, &old)
+	d.checkPartitionCountNotFixed(c.Topic)
+	d.checkCanGrow(c, &old)
+	d.checkNoGapInPartitions(c.Topic, &old)
 	d.checkPartitionLimit(c.Total)
 	brokers := d.brokers()
 	if d.refused() {
 		return d.finish()
 	}
 
-	replicaLists := d.replicasOfAddedPartitions(c, &assignment, brokers)
+	replicaLists := d.replicasOfAddedPartitions(c, &old, brokers)
 	if d.refused() {
 		return d.finish()
 	}
-	oldCount := len(assignment.Partitions)
+	oldCount := len(old.Partitions)
 	added := numberPartitions(replicaLists, oldCount)
-	for i := range added {
-		d.expectNewPartition(c.Topic, &added[i])
-	}
+	d.expectNewPartitions(c.Topic, added)
 
-	grown := assignment
-	grown.Partitions = slices.Concat(assignment.Partitions, added)
-	d.setKeepingForeignFields(before, encodeTopic(grown))
+	grown := old
+	grown.Partitions = slices.Concat(old.Partitions, added)
+	d.setKeepingForeignFields(topicZnode, encodeTopic(grown)) // other distributions of Kafka add JSON fields
 	d.checkSize(splitTheChange)
-	d.warnOf(lossOfService, warnKeysWillMove)
 
+	d.warnOf(lossOfService,
+		"keyed records will map to different partitions than before, and partitions can't be removed later")
 	d.plan.Outcome = fmt.Sprintf("This will add %s, for a total of %d partitions.", describePartitions(added), c.Total)
+
 	d.plan.Follow = "each new partition until it has a leader"
 	d.plan.Watch = []string{znode.TopicPath(c.Topic)}
 	d.plan.newFollower = func() Follower {
-		return &newPartitionsFollower{topic: c.Topic, czxid: before.Stat.Czxid, from: int32(oldCount), to: int32(c.Total)}
+		return &newPartitionsFollower{
+			topic: c.Topic,
+			czxid: topicZnode.Stat.Czxid,
+			from:  int32(oldCount),
+			to:    int32(c.Total),
+		}
 	}
 	return d.finish()
 }
@@ -60,7 +67,8 @@ func (d *draft) checkNotReassigning(topic string, assignment *znode.TopicAssignm
 	const what = "none of its partitions are being reassigned"
 	for _, p := range assignment.Partitions {
 		if p.IsBeingReassigned() {
-			d.refuse(what, refusePartitionMoving,
+			d.refuse(what,
+				"partition %d is being reassigned (replicas %s, adding %s, removing %s). Wait until that is done, or cancel it",
 				p.Partition, model.JoinIDs(p.Replicas), model.IDsOrNone(p.Adding), model.IDsOrNone(p.Removing))
 			return
 		}
@@ -68,27 +76,28 @@ func (d *draft) checkNotReassigning(topic string, assignment *znode.TopicAssignm
 
 	// Before Kafka 2.4, only the request znode shows a reassignment.
 	request := d.get(znode.ReassignPartitionsPath)
-	if state.RequestedTopics(request, model.Znode{})[topic] {
+	var noElections model.Znode
+	if state.RequestedTopics(request, noElections)[topic] {
 		d.refuse(what, "topic %s is being reassigned: %s names it. Wait until that is done", topic, request.Path)
 		return
 	}
 	d.pass(what, "checked %s", text.Plural(len(assignment.Partitions), "partition"))
 }
 
-// hashedContents describes the contents of Kafka's internal topics. Kafka finds them by a hash
+// checkPartitionCountNotFixed refuses Kafka's internal topics. Kafka finds a record in them by a hash
 // modulo the partition count, so that count must not change.
-var hashedContents = map[string]string{
-	model.GroupMetadataTopic:    "its consumer group offsets",
-	model.TransactionStateTopic: "its transaction state",
+func (d *draft) checkPartitionCountNotFixed(topic string) {
+	const what = "its partition count can be changed"
+	switch topic {
+	case model.GroupMetadataTopic:
+		d.refuse(what, "%s cannot get more partitions: Kafka would no longer find its consumer group offsets", topic)
+	case model.TransactionStateTopic:
+		d.refuse(what, "%s cannot get more partitions: Kafka would no longer find its transaction state", topic)
+	}
 }
 
-// checkCanGrow checks that a topic with the given assignment can grow to c.Total partitions.
+// checkCanGrow checks that a topic has fewer than c.Total partitions, and that its partition 0 has replicas.
 func (d *draft) checkCanGrow(c command.AddPartitions, assignment *znode.TopicAssignment) {
-	if contents, isInternal := hashedContents[c.Topic]; isInternal {
-		d.refuse("its partition count can be changed", "%s cannot get more partitions: Kafka would no longer find %s",
-			c.Topic, contents)
-	}
-
 	const what = "the partition count will increase"
 	oldCount := len(assignment.Partitions)
 	partition0, hasPartition0 := assignment.Assignment(0)
@@ -103,30 +112,37 @@ func (d *draft) checkCanGrow(c command.AddPartitions, assignment *znode.TopicAss
 	default:
 		d.pass(what, "%d -> %d", oldCount, c.Total)
 	}
+}
 
-	// New partitions are numbered from oldCount, which is only safe if the old numbers have no gap.
+// checkNoGapInPartitions checks that a topic's n partitions are numbered from 0 to n-1, because the new
+// ones will be numbered from n.
+func (d *draft) checkNoGapInPartitions(topic string, assignment *znode.TopicAssignment) {
+	count := len(assignment.Partitions)
 	for _, p := range assignment.Partitions {
-		if int(p.Partition) >= oldCount {
-			d.refuse("its partitions are numbered consecutively", refuseNumberingGap,
-				c.Topic, text.Plural(oldCount, "partition"), p.Partition)
+		if int(p.Partition) >= count {
+			d.refuse("its partitions are numbered consecutively",
+				"topic %s has %s, and one of them is numbered %d: a new partition would get the same number",
+				topic, text.Plural(count, "partition"), p.Partition)
 			return
 		}
 	}
 }
 
-// replicasOfAddedPartitions is like replicasOfNewTopic, but for a topic that has passed checkCanGrow.
+// replicasOfAddedPartitions returns the replica list of each new partition. It checks the lists that
+// the operator has given, or else places the replicas. The topic must have passed checkCanGrow.
 func (d *draft) replicasOfAddedPartitions(
 	c command.AddPartitions, old *znode.TopicAssignment, brokers []model.Broker,
 ) [][]int32 {
 	oldCount := len(old.Partitions)
 	addedCount := c.Total - oldCount
 	partition0, _ := old.Assignment(0)
+	replicationFactor := len(partition0.Replicas)
 
 	if c.Assignment != nil {
-		isComplete := d.check("each new partition has its replicas", len(c.Assignment) == addedCount,
+		hasListForEach := d.check("each new partition has its replicas", len(c.Assignment) == addedCount,
 			"you specified replicas for %s, but are adding %d", text.Plural(len(c.Assignment), "partition"), addedCount)
-		if isComplete {
-			d.checkAssignment(c.Assignment, oldCount, partition0.Replicas)
+		if hasListForEach {
+			d.checkAssignment(c.Assignment, oldCount, replicationFactor)
 		}
 		d.checkLive(c.Assignment, brokers)
 		return c.Assignment
@@ -140,18 +156,8 @@ func (d *draft) replicasOfAddedPartitions(
 	return d.placeReplicas(brokers, placementSpec{
 		firstPartition:    oldCount,
 		count:             addedCount,
-		replicationFactor: len(partition0.Replicas),
+		replicationFactor: replicationFactor,
 		startIndex:        start,
 		replicaShift:      start,
 	})
 }
-
-// The longer messages about adding partitions.
-const (
-	warnKeysWillMove = "keyed records will map to different partitions than before, " +
-		"and partitions can't be removed later"
-	refusePartitionMoving = "partition %d is being reassigned (replicas %s, adding %s, removing %s). " +
-		"Wait until that is done, or cancel it"
-	refuseNumberingGap = "topic %s has %s, and one of them is numbered %d: " +
-		"a new partition would get the same number"
-)

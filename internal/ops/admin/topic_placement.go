@@ -16,9 +16,11 @@ import (
 
 // A placementSpec holds the numeric arguments of engine.PlaceReplicas.
 type placementSpec struct {
-	firstPartition, count    int
-	replicationFactor        int
-	startIndex, replicaShift int
+	firstPartition    int
+	count             int // the number of partitions
+	replicationFactor int
+	startIndex        int // the leaders' offset in the list of brokers
+	replicaShift      int // the followers' offset from their leader
 }
 
 // placeReplicas returns the replica lists of new partitions. If they can't be placed on the given
@@ -33,34 +35,33 @@ func (d *draft) placeReplicas(brokers []model.Broker, spec placementSpec) [][]in
 		return lists
 	}
 
-	withRack := 0
-	for _, b := range brokers {
-		if b.Rack != "" {
-			withRack++
-		}
-	}
-	if 0 < withRack && withRack < len(brokers) {
-		d.refuse(what, refuseMixedRacks, withRack, len(brokers))
+	if withRack := countBrokersWithRack(brokers); 0 < withRack && withRack < len(brokers) {
+		d.refuse(what, "only %d of %d brokers have a rack, so Kafka cannot place the replicas; "+
+			"choose the brokers yourself with --replica-assignment", withRack, len(brokers))
 	} else {
 		d.refuse(what, "%v (live brokers: %s)", err, model.IDsOrNone(ids))
 	}
 	return nil
 }
 
+func countBrokersWithRack(brokers []model.Broker) (n int) {
+	for _, b := range brokers {
+		if b.Rack != "" {
+			n++
+		}
+	}
+	return n
+}
+
 // checkAssignment checks the replica lists of new partitions, which are numbered from
-// firstPartition. Each must be as long as partition0, the replica list of the topic's partition 0.
-// For a new topic, pass nil.
+// firstPartition. Each list must have replicationFactor different brokers.
 // Kafka: AdminZkClient.validateTopicCreate, validateReplicaAssignment.
-func (d *draft) checkAssignment(replicaLists [][]int32, firstPartition int, partition0 []int32) {
+func (d *draft) checkAssignment(replicaLists [][]int32, firstPartition, replicationFactor int) {
 	const what = "the assignment is valid"
 	if len(replicaLists) == 0 {
 		d.refuse(what, "the assignment has no partitions")
 		return
 	}
-	if partition0 == nil {
-		partition0 = replicaLists[0]
-	}
-	factor := len(partition0)
 
 	for i, replicas := range replicaLists {
 		partition := firstPartition + i
@@ -71,16 +72,17 @@ func (d *draft) checkAssignment(replicaLists [][]int32, firstPartition int, part
 		case model.Repeats(replicas):
 			d.refuse(what, "partition %d has the same broker twice: %s", partition, model.JoinIDs(replicas))
 			return
-		case len(replicas) != factor:
+		case len(replicas) != replicationFactor:
 			d.refuse(what, "partition %d has %s, but the others have %d; all need the same number",
-				partition, text.Plural(len(replicas), "replica"), factor)
+				partition, text.Plural(len(replicas), "replica"), replicationFactor)
 			return
 		case slices.Min(replicas) < 0:
 			d.refuse(what, "partition %d has a negative broker id: %s", partition, model.JoinIDs(replicas))
 			return
 		}
 	}
-	d.pass(what, "%s with %s each", text.Plural(len(replicaLists), "partition"), text.Plural(factor, "replica"))
+	d.pass(what, "%s with %s each",
+		text.Plural(len(replicaLists), "partition"), text.Plural(replicationFactor, "replica"))
 }
 
 // checkLive checks that each replica in the lists is on one of the live brokers.
@@ -104,26 +106,34 @@ func (d *draft) checkLive(replicaLists [][]int32, liveBrokers []model.Broker) {
 	}
 }
 
+// checkPartitionLimit refuses a topic with so many partitions that ZooKeeper couldn't store its znode.
 func (d *draft) checkPartitionLimit(partitions int) {
 	if partitions > model.MostPartitions {
-		d.refuse("the topic znode can hold its partitions", refuseTooManyPartitions, partitions)
+		d.refuse("the topic znode can hold its partitions",
+			"%d partitions do not fit into one znode (jute.maxbuffer): create fewer", partitions)
 	}
 }
 
-// expectNewPartition adds a new partition to the plan's expected results, and checks that its
-// preferred replica can lead.
-func (d *draft) expectNewPartition(topic string, p *znode.PartitionAssignment) {
-	tp := model.TP(topic, p.Partition)
+// expectNewPartitions adds new partitions to the plan's expected results, and checks that their
+// preferred replicas can lead.
+func (d *draft) expectNewPartitions(topic string, partitions []znode.PartitionAssignment) {
+	for _, p := range partitions {
+		tp := model.TP(topic, p.Partition)
 
-	// A broker that is still applying an earlier change only delays a partition that nobody uses yet.
-	queried := d.planner.queried
-	isOnlyBusy := queried != nil && queried.MayLead(p.Replicas[0]).Defect == state.Behind
-	if !isOnlyBusy {
-		d.checkPreferred(tp, p.Replicas, "Choose the brokers with --replica-assignment")
+		// A broker that is behind is no reason to refuse. It only delays a partition that nobody uses yet.
+		if preferred := p.Replicas[0]; !d.isBehindController(preferred) {
+			d.checkPreferred(tp, p.Replicas, "Choose the brokers with --replica-assignment")
+		}
+
+		d.plan.effects.partitions[tp] = effect{from: p.Replicas, to: p.Replicas} // no replica moves
+		d.plan.expectFor(tp, "replicas %s", model.JoinIDs(p.Replicas))
 	}
+}
 
-	d.plan.effects.partitions[tp] = effect{from: p.Replicas, to: p.Replicas}
-	d.plan.expectFor(tp, "replicas %s", model.JoinIDs(p.Replicas))
+// isBehindController reports whether a broker is known not to have applied a recent change yet.
+func (d *draft) isBehindController(broker int32) bool {
+	cluster := d.planner.queried // nil unless the brokers were queried
+	return cluster != nil && cluster.MayLead(broker).Defect == state.Behind
 }
 
 // numberPartitions turns replica lists into partitions that are numbered from first.
@@ -135,10 +145,3 @@ func numberPartitions(replicaLists [][]int32, first int) []znode.PartitionAssign
 	}
 	return partitions
 }
-
-// The longer reasons for refusing new partitions.
-const (
-	refuseMixedRacks = "only %d of %d brokers have a rack, so Kafka cannot place the replicas; " +
-		"choose the brokers yourself with --replica-assignment"
-	refuseTooManyPartitions = "%d partitions do not fit into one znode (jute.maxbuffer): create fewer"
-)

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"encoding/binary"
+	"fmt"
 
 	"kstate/internal/config"
 	"kstate/model"
@@ -23,35 +24,25 @@ func (p *Planner) CreateTopic(c command.CreateTopic) (*Plan, error) {
 	if !d.refused() {
 		replicaLists = d.replicasOfNewTopic(c, brokers)
 	}
-	assignment := znode.TopicAssignment{Partitions: numberPartitions(replicaLists, 0)}
-	d.chooseFormat(&assignment)
+	assignment := d.newTopicAssignment(numberPartitions(replicaLists, 0))
 	oldConfig := d.get(znode.TopicConfigPath(c.Topic))
 	if d.refused() {
 		return d.finish()
 	}
 
-	for i := range assignment.Partitions {
-		d.expectNewPartition(c.Topic, &assignment.Partitions[i])
-	}
-	for _, figure := range model.Balance(replicaLists, brokers) {
-		d.expect("%s", figure)
-	}
-	isUnreplicated := len(replicaLists) > 0 && len(replicaLists[0]) == 1
-	if isUnreplicated && len(brokers) > 1 {
-		d.warnOf(lossOfService, warnUnreplicated)
-	}
+	d.expectNewPartitions(c.Topic, assignment.Partitions)
+	d.describeReplicaSpread(replicaLists, brokers)
 	d.warnOfOldLogs(c.Topic)
 
-	d.writeTopicConfig(oldConfig, c.Config)
 	topicPath := znode.TopicPath(c.Topic)
+	d.writeTopicConfig(oldConfig, c.Config)
 	d.createParents(topicPath)
 	d.create(topicPath, encodeTopic(assignment))
 	d.checkSize(splitTheChange)
-	if policy, _ := p.Settings.Broker.Lookup(config.CreateTopicPolicy); policy.Text != "" {
-		d.warn(warnPolicyBypassed, policy.Text)
-	}
 
-	d.plan.Outcome = "This will create " + describePartitions(assignment.Partitions) + "."
+	d.warnOfCreateTopicPolicy()
+	d.plan.Outcome = fmt.Sprintf("This will create %s.", describePartitions(assignment.Partitions))
+
 	d.plan.Follow = "each partition until it has a leader"
 	d.plan.Watch = []string{topicPath}
 	d.plan.newFollower = func() Follower {
@@ -60,37 +51,59 @@ func (p *Planner) CreateTopic(c command.CreateTopic) (*Plan, error) {
 	return d.finish()
 }
 
+// checkNewName checks that a topic with this name can be created.
+func (d *draft) checkNewName(topic string) {
+	if !d.checkTopicNameValid(topic) || !d.checkTopicNameAvailable(topic) {
+		return
+	}
+	d.checkNotBeingDeleted(topic) // a deletion marker can exist without its topic
+	d.checkMetricNamesUnique(topic)
+}
+
 // clusterMetadataTopic is the name that brokers refuse for a new topic.
 // Kafka: KafkaApis.handleCreateTopicsRequest.
 const clusterMetadataTopic = "__cluster_metadata"
 
-// checkNewName checks that a topic with this name can be created.
-func (d *draft) checkNewName(topic string) {
+// checkTopicNameValid checks that Kafka allows the name, and reports whether it does.
+func (d *draft) checkTopicNameValid(topic string) bool {
+	const what = "the name is valid"
 	if err := model.ValidateTopicName(topic); err != nil {
-		d.refuse("the name is valid", "%v", err)
-		return
+		d.refuse(what, "%v", err)
+		return false
 	}
 	if topic == clusterMetadataTopic {
-		d.refuse("the name is valid", "Kafka reserves %s for the metadata log of KRaft: choose another name", topic)
-		return
+		d.refuse(what, "Kafka reserves %s for the metadata log of KRaft: choose another name", topic)
+		return false
 	}
-	d.pass("the name is valid", "%s", topic)
+	d.pass(what, "%s", topic)
+	return true
+}
 
-	exists := !d.get(znode.TopicPath(topic)).Missing
-	if exists {
-		if d.get(znode.DeleteTopicPath(topic)).Missing {
-			d.refuse("the name is available", "topic %s already exists", topic)
-		} else {
-			d.checkNotBeingDeleted(topic) // refuses the plan with more specific advice
-		}
-		return
+// checkTopicNameAvailable checks that no topic has the name, and reports whether the name is free.
+func (d *draft) checkTopicNameAvailable(topic string) bool {
+	const what = "the name is available"
+	path := znode.TopicPath(topic)
+	if d.get(path).Missing {
+		d.pass(what, "%s does not exist", path)
+		return true
 	}
-	d.pass("the name is available", "%s does not exist", znode.TopicPath(topic))
-	d.checkNotBeingDeleted(topic)
 
+	if isBeingDeleted := !d.get(znode.DeleteTopicPath(topic)).Missing; isBeingDeleted {
+		d.checkNotBeingDeleted(topic) // refuses the plan with more specific advice
+	} else {
+		d.refuse(what, "topic %s already exists", topic)
+	}
+	return false
+}
+
+// checkMetricNamesUnique refuses a name such as a.b if there is a topic a_b, and warns if there could be one later.
+func (d *draft) checkMetricNamesUnique(topic string) {
 	for _, other := range d.children(znode.TopicsPath) {
 		if model.TopicNamesCollide(other, topic) {
-			d.refuse("its metric names are unique", refuseMetricCollision, other)
+			d.refuse("its metric names are unique",
+				"topic %s already exists and would have the same metric names, which do not distinguish '.' from '_'. "+
+					"Choose another name",
+				other)
 			return
 		}
 	}
@@ -103,7 +116,7 @@ func (d *draft) checkNewName(topic string) {
 // operator has given, or else places the replicas from a random start, as a controller does.
 func (d *draft) replicasOfNewTopic(c command.CreateTopic, brokers []model.Broker) [][]int32 {
 	if c.Assignment != nil {
-		d.checkAssignment(c.Assignment, 0, nil)
+		d.checkAssignment(c.Assignment, 0, replicationFactorOf(c.Assignment))
 		d.checkLive(c.Assignment, brokers)
 		return c.Assignment
 	}
@@ -118,23 +131,41 @@ func (d *draft) replicasOfNewTopic(c command.CreateTopic, brokers []model.Broker
 	return d.placeReplicas(brokers, spec)
 }
 
-// writeTopicConfig plans to store a new topic's config in the znode that was read as before.
-func (d *draft) writeTopicConfig(before model.Znode, overrides map[string]string) {
-	d.createParents(before.Path)
-	if before.Missing {
-		d.create(before.Path, znode.EncodeConfig(overrides))
-		return
+// replicationFactorOf returns the number of replicas of the first partition, or 0 if there is no partition.
+func replicationFactorOf(replicaLists [][]int32) int {
+	if len(replicaLists) == 0 {
+		return 0
 	}
-	d.addNote("%s is left over from an earlier topic with this name and will be overwritten", before.Path)
-	d.set(before, znode.EncodeConfig(overrides))
+	return len(replicaLists[0])
 }
 
-// The longer messages about a new topic.
-const (
-	warnUnreplicated = "the replication factor is 1, " +
-		"so a partition will be offline while its broker is down and lost if that broker's disk fails"
-	warnPolicyBypassed = "the brokers apply the policy %s to new topics, but kstate cannot run it. " +
-		"To enforce it, use kafka-topics --bootstrap-server"
-	refuseMetricCollision = "topic %s already exists and would have the same metric names, " +
-		"which do not distinguish '.' from '_'. Choose another name"
-)
+// describeReplicaSpread adds to the plan how evenly the replicas are spread over the brokers. It warns
+// if a partition has only one replica although there are brokers for more.
+func (d *draft) describeReplicaSpread(replicaLists [][]int32, brokers []model.Broker) {
+	for _, line := range model.Balance(replicaLists, brokers) {
+		d.expect("%s", line)
+	}
+	if replicationFactorOf(replicaLists) == 1 && len(brokers) > 1 {
+		d.warnOf(lossOfService, "the replication factor is 1, "+
+			"so a partition will be offline while its broker is down and lost if that broker's disk fails")
+	}
+}
+
+// writeTopicConfig plans to create a new topic's config znode, or to overwrite an old one.
+func (d *draft) writeTopicConfig(old model.Znode, overrides map[string]string) {
+	d.createParents(old.Path)
+	if old.Missing {
+		d.create(old.Path, znode.EncodeConfig(overrides))
+		return
+	}
+	d.addNote("%s is left over from an earlier topic with this name and will be overwritten", old.Path)
+	d.set(old, znode.EncodeConfig(overrides))
+}
+
+// warnOfCreateTopicPolicy warns if the brokers have a CreateTopicPolicy, which a write to ZooKeeper bypasses.
+func (d *draft) warnOfCreateTopicPolicy() {
+	if policy, _ := d.planner.Settings.Broker.Lookup(config.CreateTopicPolicy); policy.Text != "" {
+		d.warn("the brokers apply the policy %s to new topics, but kstate cannot run it. "+
+			"To enforce it, use kafka-topics --bootstrap-server", policy.Text)
+	}
+}
