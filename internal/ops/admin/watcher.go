@@ -9,10 +9,11 @@ import (
 	"kstate/zkwatch"
 )
 
-// A Watcher maintains an up-to-date view of the znodes that a plan changes.
+// A Watcher follows a plan after it has been written. It keeps an up-to-date view of the znodes that
+// the plan changes, from which a Follower works out how far the change has got.
 type Watcher struct {
-	mirror  *zkwatch.Mirror
-	cluster *state.Cluster
+	mirror  *zkwatch.Mirror // watches the znodes, and delivers their changes
+	cluster *state.Cluster  // the result of the changes delivered so far
 }
 
 // alwaysWatched lists the znodes that are watched for any plan, because a state.Cluster treats a
@@ -36,7 +37,7 @@ func (w *Watcher) Close() { w.mirror.Close() }
 // followerPollInterval is how often a Follower is polled when no znode has changed.
 const followerPollInterval = 100 * time.Millisecond
 
-// Follow polls f until the change has a result or stop is closed, calling report whenever the
+// Follow polls f until the change has ended or stop is closed, calling report whenever the
 // progress changes. It returns the latest progress.
 func (w *Watcher) Follow(f Follower, stop <-chan struct{}, report func(Progress)) (Progress, error) {
 	ticker := time.NewTicker(followerPollInterval)
@@ -48,30 +49,39 @@ func (w *Watcher) Follow(f Follower, stop <-chan struct{}, report func(Progress)
 		select {
 		case <-stop:
 			return last, nil
-		case changes, open := <-w.mirror.Changes():
-			if !open {
+		case changes, ok := <-w.mirror.Changes():
+			if !ok {
 				return last, w.mirror.Err()
 			}
-			for i := range changes {
-				if change := &changes[i]; change.SyncStatus == zkwatch.NoSyncStatus {
-					w.cluster.Apply(change.Znode())
-				} else {
-					synced = change.SyncStatus == zkwatch.Synced
-				}
-			}
+			synced = w.applyChanges(changes, synced)
 		case <-ticker.C:
 		}
 		if !synced {
-			continue
+			continue // w.cluster may be incomplete or stale
 		}
 
 		current := f.Poll(w.cluster, time.Now())
 		if current.State != last.State || current.Text != last.Text {
 			report(current)
 		}
-		if current.Result != Open {
+		if hasEnded := current.Result != Open; hasEnded {
 			return current, nil
 		}
 		last = current
 	}
+}
+
+// applyChanges applies the mirror's changes to w.cluster, and reports whether the mirror is in sync
+// with ZooKeeper after them. Each change holds either a znode or a new sync status.
+func (w *Watcher) applyChanges(changes []zkwatch.Change, wasSynced bool) (synced bool) {
+	synced = wasSynced
+	for i := range changes {
+		change := &changes[i]
+		if change.SyncStatus == zkwatch.NoSyncStatus {
+			w.cluster.Apply(change.Znode())
+		} else {
+			synced = change.SyncStatus == zkwatch.Synced
+		}
+	}
+	return synced
 }
