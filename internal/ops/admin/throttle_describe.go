@@ -13,121 +13,152 @@ import (
 	"kstate/model"
 )
 
-// This file tells the operator what a throttle means: how long the copy takes, and what it overwrites.
+// This file writes the parts of a plan that tell the operator what a replication throttle will do:
+// how long the copy will take, whether the rate is too low, and what gets overwritten or removed.
 
-// A quota is one of a broker's two limits. All of its throttled replicas on that side share it.
-type quota struct {
-	side   throttle.Side
-	broker int32
-}
-
-// loadPerQuota adds up an amount for each replica that the moves copy, once for its leader and once for its own
-// broker. It reports whether every amount is known.
-func loadPerQuota(
-	cluster *state.Cluster, moves throttle.Moves, amountOf func(tp model.TopicPartition, id int32) int64,
-) (loads map[quota]int64, total int64, isComplete bool) {
-	loads = map[quota]int64{}
-	isComplete = true
-	for tp, move := range moves {
-		for _, id := range move.Destinations {
-			amount := amountOf(tp, id)
-			if amount == state.Unknown {
-				isComplete = false
-				continue
-			}
-
-			total += amount
-			loads[quota{throttle.Follower, id}] += amount
-			if leader := cluster.View().Partition(tp).Leader(); leader != model.NoLeader {
-				loads[quota{throttle.Leader, leader}] += amount
-			}
-		}
-	}
-	return loads, total, isComplete
-}
-
-func heaviest(loads map[quota]int64) (most int64) {
-	for _, load := range loads {
-		most = max(most, load)
-	}
-	return most
-}
-
-// describeCopying returns a sentence on how much the moves copy, and how long the busiest broker needs for it.
+// describeCopying returns a sentence on how much the moves copy, and how long the busiest broker needs for it:
+//
+//	At 50.0 MB/s for each broker, copying 30.0 GB will take about 10 minutes.
 func (d *draft) describeCopying(moves throttle.Moves, rate throttle.Rate) string {
-	unknown := fmt.Sprintf("Each broker will copy at most %s, for a time that is unknown.", rate)
+	unknownTime := fmt.Sprintf("Each broker will copy at most %s, for a time that is unknown.", rate)
 	cluster := d.planner.queried
 	if cluster == nil {
-		return unknown
+		return unknownTime // only the brokers know the sizes of their logs
 	}
-	loads, total, isComplete := loadPerQuota(cluster, moves, cluster.BytesToCopy)
-	if !isComplete && total == 0 {
-		return unknown
+	toCopy := sumReplicationLoad(cluster, moves, cluster.BytesToCopy)
+	if toCopy.isPartial && toCopy.total == 0 {
+		return unknownTime
 	}
 
-	sentence := "At %s for each broker, copying %s will take about %s."
-	if !isComplete {
-		sentence = "At %s for each broker, copying more than %s will take at least %s."
+	size := text.ByteSize(toCopy.total)
+	duration := roughDuration(float64(toCopy.busiest) / float64(rate))
+	if toCopy.isPartial {
+		return fmt.Sprintf("At %s for each broker, copying more than %s will take at least %s.", rate, size, duration)
 	}
-	seconds := float64(heaviest(loads)) / float64(rate)
-	return fmt.Sprintf(sentence, rate, text.ByteSize(total), roughly(seconds))
+	return fmt.Sprintf("At %s for each broker, copying %s will take about %s.", rate, size, duration)
 }
 
-// roughly returns a duration in the largest unit of which it has at least two.
-func roughly(seconds float64) string {
+// roughDuration formats a duration in the largest unit of which it has at least two: "90 minutes", but "2 hours".
+func roughDuration(seconds float64) string {
 	units := []struct {
 		name   string
 		length time.Duration
-	}{{"day", 24 * time.Hour}, {"hour", time.Hour}, {"minute", time.Minute}}
+	}{
+		{"days", 24 * time.Hour},
+		{"hours", time.Hour},
+		{"minutes", time.Minute},
+	}
 	for _, unit := range units {
 		if count := seconds / unit.length.Seconds(); count >= 2 {
-			return fmt.Sprintf("%.0f %ss", count, unit.name)
+			return fmt.Sprintf("%.0f %s", count, unit.name)
 		}
 	}
 	return text.Plural(max(int(seconds+0.5), 1), "second")
 }
 
-// warnOfLowRate warns if the copy is known not to gain on the producers, or if the rate lacks its unit.
+// warnOfLowRate warns if the rate is so low that the operator has probably forgotten its unit, or if
+// the partitions are known to grow at least as fast as they would be copied.
 func (d *draft) warnOfLowRate(moves throttle.Moves, rate throttle.Rate) {
-	const leastUsefulRate = 1000
-	if rate < leastUsefulRate {
-		d.warn("the rate is only %s per second. For megabytes, pass %sMB", text.Plural(int(rate), "byte"), rate.Value())
+	const minPlausibleRate = 1000 // bytes per second
+	if rate < minPlausibleRate {
+		d.warn("the rate is only %s per second. For megabytes, pass %dMB", text.Plural(int(rate), "byte"), int64(rate))
 	}
 
 	cluster := d.planner.queried
 	if cluster == nil {
-		return
+		return // only the brokers know how fast their logs grow
 	}
-	loads, _, _ := loadPerQuota(cluster, moves, func(tp model.TopicPartition, _ int32) int64 {
-		log, _ := cluster.BrokerAnswers().Log(cluster.View().Partition(tp).Leader(), tp)
+	bytesPerSecond := func(tp model.TopicPartition, _ int32) int64 {
+		leader := cluster.View().Partition(tp).Leader()
+		log, _ := cluster.BrokerAnswers().Log(leader, tp)
 		return max(log.Growth, 0)
-	})
-	if produced := throttle.Rate(heaviest(loads)); produced >= rate {
+	}
+	growth := throttle.Rate(sumReplicationLoad(cluster, moves, bytesPerSecond).busiest)
+	if growth >= rate {
 		d.warn("the copy will never finish at this rate, because one broker's share of these partitions grows by %s",
-			produced)
+			growth)
 	}
 }
 
-// warnOfReplaced warns of the rates and the throttled replicas that a new throttle overwrites.
+// A replicationLoad is the traffic that reassignments cause, in bytes or in bytes per second.
+type replicationLoad struct {
+	total     int64 // the sum for all new replicas
+	busiest   int64 // the most that one broker sends as a leader, or fetches as a follower
+	isPartial bool  // the sums leave out replicas whose load is unknown
+}
+
+// sumReplicationLoad adds up loadOf for each new replica of the moves. loadOf may return state.Unknown.
+func sumReplicationLoad(
+	cluster *state.Cluster, moves throttle.Moves, loadOf func(tp model.TopicPartition, follower int32) int64,
+) replicationLoad {
+	// A broker has two quotas: one for all that it sends, and one for all that it fetches.
+	type quota struct {
+		side   throttle.Side
+		broker int32
+	}
+	loadByQuota := map[quota]int64{}
+
+	var sum replicationLoad
+	for tp, move := range moves {
+		for _, follower := range move.Destinations {
+			load := loadOf(tp, follower)
+			if load == state.Unknown {
+				sum.isPartial = true
+				continue
+			}
+
+			sum.total += load
+			loadByQuota[quota{throttle.Follower, follower}] += load
+			if leader := cluster.View().Partition(tp).Leader(); leader != model.NoLeader {
+				loadByQuota[quota{throttle.Leader, leader}] += load
+			}
+		}
+	}
+
+	for _, load := range loadByQuota {
+		sum.busiest = max(sum.busiest, load)
+	}
+	return sum
+}
+
+// warnOfReplaced tells the operator which parts of an existing throttle the new one overwrites.
 func (d *draft) warnOfReplaced(configs *configZnodes, moves throttle.Moves, rate throttle.Rate) {
+	d.warnOfOverwrittenRates(configs, rate)
+	d.addNoteOnUnthrottledPartitions(configs, moves)
+}
+
+// warnOfOverwrittenRates adds a warning for each existing rate that differs from newRate. It also
+// records these rates in the plan, so that changedThrottle notices one that is set after the
+// operator has seen the plan.
+func (d *draft) warnOfOverwrittenRates(configs *configZnodes, newRate throttle.Rate) {
 	brokersByRate := map[throttle.Rate][]int32{}
 	for _, id := range slices.Sorted(maps.Keys(configs.Brokers)) {
 		for _, side := range throttle.Sides {
 			old, isSet := configs.Brokers[id].Rate(side)
-			if isSet && old != rate && !slices.Contains(brokersByRate[old], id) {
-				brokersByRate[old] = append(brokersByRate[old], id)
-				d.plan.throttle.replaced = append(d.plan.throttle.replaced, fmt.Sprintf("%s on broker %d", old, id))
+			if !isSet || old == newRate {
+				continue
 			}
+			if slices.Contains(brokersByRate[old], id) {
+				continue // its leader and follower rates are the same
+			}
+
+			brokersByRate[old] = append(brokersByRate[old], id)
+			d.plan.throttle.replaced = append(d.plan.throttle.replaced, fmt.Sprintf("%s on broker %d", old, id))
 		}
 	}
+
 	for _, old := range slices.Sorted(maps.Keys(brokersByRate)) {
 		d.warnOf(sideEffect, "this will overwrite the rate of %s on %s", old, model.NameBrokers(brokersByRate[old]))
 	}
+}
 
+// addNoteOnUnthrottledPartitions names the partitions that lose their throttle, because their topic's
+// lists of throttled replicas will hold only those of the moves.
+func (d *draft) addNoteOnUnthrottledPartitions(configs *configZnodes, moves throttle.Moves) {
 	var dropped []model.TopicPartition
 	for _, topic := range moves.Topics() {
-		for _, n := range configs.Topics[topic].ListedPartitions() {
-			if tp := model.TP(topic, n); !moves.Has(tp) {
+		for _, partition := range configs.Topics[topic].ListedPartitions() {
+			if tp := model.TP(topic, partition); !moves.Has(tp) {
 				dropped = append(dropped, tp)
 			}
 		}
@@ -138,18 +169,19 @@ func (d *draft) warnOfReplaced(configs *configZnodes, moves throttle.Moves, rate
 	}
 }
 
-// describeRemoval describes edits that remove a throttle. The topics in kept stay throttled.
-func (d *draft) describeRemoval(configs *configZnodes, edits []throttle.Edit, kept []string) {
-	d.plan.Outcome = "This will remove " + describeRemoved(edits) + "."
+// describeRemoval adds the outcome, warnings and notes to a plan whose edits remove a throttle.
+func (d *draft) describeRemoval(configs *configZnodes, edits []throttle.Edit, stillThrottled []string) {
+	d.plan.Outcome = fmt.Sprintf("This will remove %s.", describeRemoved(edits))
 
 	for _, edit := range edits {
 		old := configs.Topics[edit.Name]
-		if edit.IsForTopic() && old.ListsAll() && !edit.Apply(old).ListsAll() {
+		removesWildcard := edit.IsForTopic() && old.ListsAll() && !edit.Apply(old).ListsAll()
+		if removesWildcard {
 			d.warn("topic %s throttles all its replicas (*), which somebody may have set on purpose", edit.Name)
 		}
 	}
-	if len(kept) > 0 {
-		d.addNote("the running reassignments of %s will stay throttled", text.FirstOf(kept, maxListed, ", "))
+	if len(stillThrottled) > 0 {
+		d.addNote("the running reassignments of %s will stay throttled", text.FirstOf(stillThrottled, maxListed, ", "))
 	}
 }
 
@@ -160,7 +192,7 @@ func describeRemoved(edits []throttle.Edit) string {
 	for _, edit := range edits {
 		if edit.IsForTopic() {
 			topics = append(topics, edit.Name)
-		} else if ids, err := model.ParseIDs(edit.Name, ","); err == nil {
+		} else if ids, err := model.ParseIDs(edit.Name, ","); err == nil { // a broker's name is its ID
 			brokers = append(brokers, ids...)
 		}
 	}

@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
@@ -13,59 +12,76 @@ import (
 	"kstate/model/znode"
 )
 
-// If a command is repeated while its work is still running, it has nothing to write, but it hasn't
-// reached its goal either. Its plan says so in Nothing and keeps its follower, so that the command
-// waits for the earlier work.
+// The operator may repeat a command, such as a reassignment, while the controller is still working on
+// the first request. The second plan has nothing to write, but its goal hasn't been reached either.
+// Such a plan is "under way": the command writes nothing, and waits for the earlier work to finish.
 
 // UnderWay reports whether p has nothing to write and only waits for work that was requested earlier.
-func UnderWay(p *command.Plan) bool { return p.Nothing != "" && p.Follow != "" }
+func UnderWay(p *command.Plan) bool {
+	hasNothingToWrite := p.Nothing != "" // Nothing holds the reason
+	hasWorkToFollow := p.Follow != ""
+	return hasNothingToWrite && hasWorkToFollow
+}
 
-// awaitEarlier follows a plan that is UnderWay. It writes nothing, so the audit log gets no record.
+// awaitEarlier waits for the work of a plan that is UnderWay, and returns its last progress, or nil if
+// the options say not to wait. It writes nothing, so the audit log gets no record.
 func (c *Operation) awaitEarlier(opt *RunOptions) (*Progress, error) {
 	if !opt.waitsForOutcome() {
 		opt.Report(Progress{State: "running", Text: notFollowedText})
 		return nil, nil
 	}
 	if opt.DryRun {
-		err := errors.New("not finished: " + c.plan.Nothing)
-		return &Progress{State: "running", Text: c.plan.Nothing}, source.Unknown(err)
+		// A dry run doesn't wait either, so its error says that the outcome is unknown.
+		stillRunning := c.plan.Nothing
+		err := fmt.Errorf("not finished: %s", stillRunning)
+		return &Progress{State: "running", Text: stillRunning}, source.Unknown(err)
 	}
 
 	c.follower = c.plan.Follower()
 	return c.follow(opt, "requested earlier")
 }
 
-// followUntilMoved is the Plan.Follow of a reassignment that has no request znode of its own to watch.
+// followUntilMoved tells the operator what kstate will follow if the plan writes no request znode of its own.
 const followUntilMoved = "each partition until it has been reassigned"
 
-// awaitMoves makes the plan only wait for reassignments that are already running.
+// awaitMoves turns the plan into one that is UnderWay, and waits for the running reassignments.
 func (d *draft) awaitMoves(running []znode.PartitionReassignment) {
 	d.plan.Nothing = stillMoving(running)
 	d.plan.followMoves(followUntilMoved, running)
 }
 
+// stillMoving returns a sentence such as "the reassignment of 2 partitions is still running: a-0, a-1".
 func stillMoving(running []znode.PartitionReassignment) string {
 	return fmt.Sprintf("the reassignment of %s is still running: %s",
 		text.Plural(len(running), "partition"), text.FirstOf(partitionsOfMoves(running), maxListed, ", "))
 }
 
-// alreadyRunning returns the moves in list that are running, provided that all the others are
-// complete. Otherwise it returns nil. A move also counts as running if its target is in requested.
+// alreadyRunning detects a repeated reassignment. If each of the wanted moves is either running or
+// complete, it returns the running ones. It returns nil if any move has yet to be requested, or if
+// none is running.
+//
+// assignments holds the topics' znodes, and requested holds the result of requestedMoves, or nil.
 func alreadyRunning(
-	list []znode.PartitionReassignment, assignments map[string]znode.TopicAssignment,
+	wanted []znode.PartitionReassignment,
+	assignments map[string]znode.TopicAssignment,
 	requested map[model.TopicPartition][]int32,
 ) (running []znode.PartitionReassignment) {
-	for _, move := range list {
+	for _, move := range wanted {
 		assignment := assignments[move.Topic]
 		current, exists := assignment.Assignment(move.Partition)
+		if !exists {
+			return nil
+		}
+
+		// The target is the list of replicas that the partition will end up with if kstate does nothing.
 		target, isRequested := requested[move.TopicPartition]
 		if !isRequested {
 			target = current.Target()
 		}
-
-		if !exists || !slices.Equal(target, move.Replicas) {
+		if !slices.Equal(target, move.Replicas) {
 			return nil
 		}
+
 		if isRequested || current.IsBeingReassigned() {
 			running = append(running, move)
 		}
@@ -89,18 +105,24 @@ func (d *draft) requestedMoves() map[model.TopicPartition][]int32 {
 	return targets
 }
 
-// checkNoQueuedMoves protects a plan whose last survey shows that its goal has been reached. If a
-// reassignment that the controller hasn't started is about to change that, it refuses the plan and
-// reports false. It looks at one topic, or at all topics if topic is empty.
+// checkNoQueuedMoves checks that no reassignment is queued, which means requested but not yet started
+// by the controller. It reports whether the check passed. An empty topic stands for all topics.
+//
+// Call it before concluding from d.lastSurvey, the partitions as last read, that there is nothing to
+// do. A queued reassignment doesn't show there, but is about to change them.
 func (d *draft) checkNoQueuedMoves(topic string) bool {
 	var queued []model.TopicPartition
 	for tp, target := range d.requestedMoves() {
-		inScope := topic == "" || tp.Topic == topic
-		partition := d.lastSurvey.cluster.View().Partition(tp)
-		if !inScope || partition == nil || partition.Assignment == nil {
+		if topic != "" && tp.Topic != topic {
 			continue
 		}
-		if !leaders.IsMoving(partition) && !slices.Equal(partition.Assignment.Replicas, target) {
+		partition := d.lastSurvey.cluster.View().Partition(tp)
+		if partition == nil || partition.Assignment == nil {
+			continue
+		}
+
+		hasStarted := leaders.IsMoving(partition) || slices.Equal(partition.Assignment.Replicas, target)
+		if !hasStarted {
 			queued = append(queued, tp)
 		}
 	}
@@ -115,9 +137,10 @@ func (d *draft) checkNoQueuedMoves(topic string) bool {
 
 // refuseQueued refuses a plan because of requested reassignments that the controller hasn't started.
 func (d *draft) refuseQueued(queued []model.TopicPartition) {
-	const reason = "a reassignment of %s has been requested, but the controller has not started it yet. " +
-		"Wait until it has, or see what is blocking it: kstate why controller"
-	d.refuse("no other reassignment is waiting", reason, text.FirstOf(queued, maxListed, ", "))
+	d.refuse("no other reassignment is waiting",
+		"a reassignment of %s has been requested, but the controller has not started it yet. "+
+			"Wait until it has, or see what is blocking it: kstate why controller",
+		text.FirstOf(queued, maxListed, ", "))
 }
 
 func partitionsOfMoves(moves []znode.PartitionReassignment) []model.TopicPartition {
