@@ -20,42 +20,70 @@ type Mode string
 
 const (
 	ZooKeeperMode Mode = "zookeeper"
-	HybridMode    Mode = "hybrid" // ZooKeeper mode with the migration flag
+	HybridMode    Mode = "hybrid" // ZooKeeper mode with zookeeper.metadata.migration.enable=true
 	KRaftMode     Mode = "kraft"
 	Down          Mode = "down" // it doesn't respond
 )
 
 // A Node holds the information that a broker or KRaft controller reports about itself.
 type Node struct {
-	ID           int32
-	Address      string // host:port
-	Mode         Mode
-	Offset       int64             // its position in the metadata log; -1 if it has none
-	Settings     map[string]string // nil if the node didn't return its config
-	Problem      string            // why Settings is nil
-	MetadataSync MetadataSync      // queried only after a KRaft controller has taken over
-}
+	ID      int32
+	Address string // host:port
+	Mode    Mode
+	Offset  int64 // its position in the metadata log; -1 if it has none
 
-// describeQuorum is the API key of a request that only nodes in KRaft mode support.
-var describeQuorum = kmsg.DescribeQuorum.Int16()
+	Settings map[string]string // nil if the node didn't return its config
+	Problem  string            // why Settings is nil
+
+	// MetadataSync is queried separately, and only after a KRaft controller has taken over.
+	MetadataSync MetadataSync
+}
 
 // AskBrokers queries every broker that can be discovered from c's bootstrap addresses. Brokers that
 // are down may be missing from the result. It returns an error only if no address responds.
 func AskBrokers(ctx context.Context, c *client.Client) (map[int32]*Node, error) {
-	found, err := c.FindBrokers(ctx)
-	if len(found) == 0 {
+	addresses, err := c.FindBrokers(ctx)
+	if len(addresses) == 0 {
 		return nil, err
 	}
 
 	nodes := map[int32]*Node{}
-	var all sync.WaitGroup
-	for id, address := range found {
+	var wg sync.WaitGroup
+	for id, address := range addresses {
 		n := &Node{ID: id, Address: address, Mode: Down, Offset: -1}
 		nodes[id] = n
-		all.Go(func() { n.ask(ctx, c) })
+		wg.Go(func() { n.queryBroker(ctx, c) })
 	}
-	all.Wait()
+	wg.Wait()
 	return nodes, nil
+}
+
+// queryBroker fills in n's mode, offset and settings. It stops at the first request that fails, and
+// records the error in n.Problem.
+func (n *Node) queryBroker(ctx context.Context, c *client.Client) {
+	// A broker that rejects the login isn't down, and reveals its mode without a login.
+	versions, err := c.APIVersions(ctx, n.Address)
+	if _, loginRejected := errors.AsType[*security.LoginError](err); loginRejected {
+		versions, err = c.APIVersionsBeforeLogin(ctx, n.Address)
+	}
+	if err != nil {
+		n.Problem = err.Error()
+		return
+	}
+
+	// Only nodes in KRaft mode support DescribeQuorum.
+	isKRaft := slices.ContainsFunc(versions.ApiKeys, func(api kmsg.ApiVersionsResponseApiKey) bool {
+		return api.ApiKey == kmsg.DescribeQuorum.Int16()
+	})
+	n.Mode = modeOf(isKRaft, versions.ZkMigrationReady)
+	if isKRaft {
+		n.Offset = versions.FinalizedFeaturesEpoch // in KRaft mode, this epoch is the offset in the metadata log
+	}
+
+	n.Settings, err = c.BrokerSettings(ctx, n.Address, n.ID)
+	if err != nil {
+		n.Problem = err.Error()
+	}
 }
 
 // modeOf returns the mode of a broker that responds.
@@ -67,30 +95,6 @@ func modeOf(isKRaft, hasMigrationFlag bool) Mode {
 		return HybridMode
 	}
 	return ZooKeeperMode
-}
-
-// ask queries the broker and fills in its mode and, if kstate may read them, its settings.
-func (n *Node) ask(ctx context.Context, c *client.Client) {
-	// A broker that rejects the login isn't down, and reveals its mode without a login.
-	versions, err := c.APIVersions(ctx, n.Address)
-	if _, refused := errors.AsType[*security.LoginError](err); refused {
-		versions, err = c.APIVersionsBeforeLogin(ctx, n.Address)
-	}
-	if err != nil {
-		n.Problem = err.Error()
-		return
-	}
-
-	isKRaft := slices.ContainsFunc(versions.ApiKeys, func(k kmsg.ApiVersionsResponseApiKey) bool { return k.ApiKey == describeQuorum })
-	n.Mode = modeOf(isKRaft, versions.ZkMigrationReady)
-	if isKRaft {
-		n.Offset = versions.FinalizedFeaturesEpoch // in KRaft mode, this epoch is the offset in the metadata log
-	}
-
-	n.Settings, err = c.BrokerSettings(ctx, n.Address, n.ID)
-	if err != nil {
-		n.Problem = err.Error()
-	}
 }
 
 // AskTopicIDs queries the brokers in nodes for the ID of every topic. It returns the first

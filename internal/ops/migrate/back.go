@@ -2,155 +2,183 @@ package migrate
 
 import (
 	"fmt"
-	"strconv"
 
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/ops/admin"
+	"kstate/internal/util/text"
 	"kstate/model/znode"
 )
 
-// Back determines whether the observed migration can be rolled back. It returns the facts that
-// admin.Planner.TakeBack needs to plan the rollback.
+// This file decides whether "kstate migrate back" may return a cluster to ZooKeeper mode. The rollback
+// deletes /controller and /migration so that a broker becomes the controller, which is safe only after
+// all KRaft nodes have stopped. The evidence comes from the statusBuilder of "kstate migrate status".
+
+// Back returns the facts that admin.Planner.TakeBack needs to plan the rollback of the observed
+// migration, or to refuse it.
 func Back(seen Observation) admin.Migration {
 	b := buildStatus(seen)
-	facts := admin.Migration{
-		HighestEpoch:    max(b.status.znodes.highestStateEpoch, b.kraftOwner.KRaftEpoch),
+	return admin.Migration{
+		HighestEpoch:    b.highestControllerEpoch(),
 		UnreadablePath:  b.deniedPath,
 		TopicsWithoutID: b.topicsWithLostID(),
 		Obstacle:        b.whyNotRollBackNow(),
+		Unverified:      b.whyControllersUnverified(),
+		Warnings:        b.warningsBeforeRollback(),
 	}
-	if b.migration != nil {
-		facts.HighestEpoch = max(facts.HighestEpoch, b.migration.KRaftControllerEpoch)
-	}
+}
 
-	if b.mayBe(Finalized) {
-		facts.Warnings = append(facts.Warnings, mayBeFinalizedWarning)
+// highestControllerEpoch returns the highest epoch in the partition states, /controller and /migration.
+func (b *statusBuilder) highestControllerEpoch() int32 {
+	epoch := max(b.status.znodes.highestStateEpoch, b.kraftOwner.KRaftEpoch)
+	if b.migration != nil {
+		epoch = max(epoch, b.migration.KRaftControllerEpoch)
 	}
-	if controllers := b.status.Controllers; len(controllers) == 0 {
-		facts.Unverified = b.whyUnverified()
-		facts.Warnings = append(facts.Warnings, unknownControllersWarning)
-	} else {
-		facts.Warnings = append(facts.Warnings, fmt.Sprintf(silentControllersWarning, controllers))
-	}
-	if down := b.brokers(Down); len(down) > 0 {
-		facts.Warnings = append(facts.Warnings, nameBrokers(down)+" did not answer: start it in ZooKeeper mode only")
-	}
-	return facts
+	return epoch
 }
 
 // whyNotRollBackNow returns the reason why kstate must not roll back the znodes yet, or "" if it may.
 func (b *statusBuilder) whyNotRollBackNow() string {
-	controllerRuns := b.Cluster.Config().DualWrite || b.Quorum.runs()
-	inKRaftMode := b.brokers(KRaftMode)
-
-	switch {
-	case b.is(Finalized):
+	if b.is(Finalized) {
 		return "the migration is finalized: there is no way back"
-	case b.status.nodes.finalization != noFinalizationSeen: // stopping the controllers would lose changes
+	}
+	if b.status.nodes.finalization != noFinalizationSeen {
+		// Finalization has at least been attempted, so stopping the controllers would lose changes.
 		return b.baseRollbackVerdict().Reason
-	case b.status.stall == stallForeignCluster:
-		return b.status.Controllers.mismatch(b.status.znodes.clusterID) + ". kstate migrate status says what to check"
-	case controllerRuns && len(inKRaftMode) > 0:
-		return fmt.Sprintf(kraftNodesRunReason, runsIn(inKRaftMode, "KRaft"))
-	case controllerRuns:
-		return controllerRunsReason + stillRunning(b.status.Controllers)
-	case len(inKRaftMode) > 0:
-		return fmt.Sprintf(kraftBrokersRunReason, nameBrokers(inKRaftMode))
+	}
+	if b.status.stall == stallForeignCluster {
+		// "KRaft controller 3000 at host:9093 has another cluster id (A) than ZooKeeper (B)"
+		mismatch := b.status.Controllers.mismatch(b.status.znodes.clusterID)
+		return mismatch + ". kstate migrate status says what to check"
+	}
+	if why := b.whichKRaftNodesMustStop(); why != "" {
+		return why
 	}
 	return b.rollbackObstacle()
 }
 
-// whyUnverified says what kstate needs to check the KRaft controllers, whose addresses it doesn't know.
-// It returns "" if a running controller could do no harm.
-func (b *statusBuilder) whyUnverified() string {
-	if !b.status.nodes.brokersQueried {
-		return unverifiedReason + "Pass --bootstrap-server"
-	}
+// whichKRaftNodesMustStop tells the operator which running KRaft controllers or brokers prevent a
+// rollback. It returns "" if none is known to run.
+func (b *statusBuilder) whichKRaftNodesMustStop() string {
+	const stopControllers = "a KRaft controller is running, and would begin again: stop all KRaft controllers first"
 
-	// After a rollback by hand, the brokers no longer name the controllers. But a KRaft controller takes
-	// over only once every broker has the migration flag.
-	brokerHoldsItBack := len(b.brokers(ZooKeeperMode)) > 0
-	if brokerHoldsItBack && !b.kraftOwnsController() {
-		return ""
-	}
-	return unverifiedReason + "The brokers at --bootstrap-server don't show " + votersSetting +
-		", so pass a controller's file with --properties"
-}
+	// Dual-write mode shows that a controller runs, even if kstate can't say which.
+	anyControllerRuns := b.Cluster.Config().DualWrite || b.Quorum.runs()
+	running := b.status.Controllers.where(Controller.runs)
+	kraftBrokers := b.brokers(KRaftMode)
 
-// stillRunning returns a remark such as " (controller 3000 is up)", or "" if none is known to run.
-func stillRunning(all Controllers) string {
-	running := all.where(Controller.runs)
-	if len(running) == 0 {
-		return ""
+	switch {
+	case anyControllerRuns && len(kraftBrokers) > 0:
+		return text.Pluralf(len(kraftBrokers),
+			"a KRaft controller is running, and %s still runs in KRaft mode. kstate migrate status says what to do first",
+			"a KRaft controller is running, and %s still run in KRaft mode. kstate migrate status says what to do first",
+			nameBrokers(kraftBrokers))
+	case anyControllerRuns && len(running) > 0:
+		return text.Pluralf(len(running), "%s (%s is up)", "%s (%s are up)", stopControllers, running)
+	case anyControllerRuns:
+		return stopControllers
+	case len(kraftBrokers) > 0:
+		return fmt.Sprintf(
+			"restart %s in ZooKeeper mode first: in KRaft mode, brokers don't listen to a controller in ZooKeeper",
+			nameBrokers(kraftBrokers))
 	}
-	return " (" + running.String() + running.inflect(" is", " are") + " up)"
+	return ""
 }
 
 // rollbackObstacle returns what would prevent a rollback even if no KRaft controller were running,
 // or "" if nothing would.
 func (b *statusBuilder) rollbackObstacle() string {
+	// A KRaft controller that skipped the initial copy knows no topics, and deletes them from ZooKeeper.
 	if b.copySkipped() && (b.is(DualWrite) || b.LostTopics > 0) {
 		return "the topics are gone from ZooKeeper: restore them first"
 	}
-	unregistered := b.unregistered()
-	if b.kraftOwnsController() && !b.status.nodes.brokersQueried && len(unregistered) > 0 {
-		return fmt.Sprintf(unregisteredReason, nameBrokers(unregistered))
+
+	unregistered := b.brokersMissingFromZooKeeper()
+	if len(unregistered) > 0 && b.kraftOwnsController() && !b.status.nodes.brokersQueried {
+		return fmt.Sprintf(
+			"not registered in ZooKeeper, and so either down or in KRaft mode: %s. Pass --bootstrap-server to find out",
+			nameBrokers(unregistered))
 	}
 	return ""
 }
 
+// brokersMissingFromZooKeeper returns the IDs of brokers that have replicas but aren't registered.
+func (b *statusBuilder) brokersMissingFromZooKeeper() []string {
+	var ids []string
+	for _, broker := range rules.OfCluster(b.Cluster).Unregistered() {
+		// A broker that is only the target of a reassignment has no mode, and doesn't count.
+		if id := text.Itoa(broker); b.status.Modes[id] != "" {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// whyControllersUnverified says what kstate needs to check that the KRaft controllers have stopped.
+// It returns "" if kstate knows their addresses, or if a running controller could do no harm.
+func (b *statusBuilder) whyControllersUnverified() string {
+	const noAddress = "kstate has no address at which to check that the KRaft controllers have stopped. "
+
+	if len(b.status.Controllers) > 0 {
+		return ""
+	}
+	if !b.status.nodes.brokersQueried {
+		return noAddress + "Pass --bootstrap-server"
+	}
+
+	// After a rollback by hand, the brokers no longer name the controllers. But a KRaft controller
+	// can't take over as long as some broker lacks zookeeper.metadata.migration.enable.
+	someBrokerLacksFlag := len(b.brokers(ZooKeeperMode)) > 0
+	if someBrokerLacksFlag && !b.kraftOwnsController() {
+		return ""
+	}
+	return noAddress + "The brokers at --bootstrap-server don't show controller.quorum.voters, " +
+		"so pass a controller's file with --properties"
+}
+
+// warningsBeforeRollback returns what the operator must verify, because kstate can't.
+func (b *statusBuilder) warningsBeforeRollback() []string {
+	var warnings []string
+	if b.mayBe(Finalized) {
+		warnings = append(warnings,
+			"if you have finalized the migration, don't go back: what has changed since then is lost")
+	}
+
+	// A controller that responds is an obstacle, so only the lack of a response needs a warning.
+	if controllers := b.status.Controllers; len(controllers) > 0 {
+		warnings = append(warnings, fmt.Sprintf(
+			"KRaft %s did not answer, but this host may have no route there: make sure that all of them are stopped",
+			controllers))
+	} else {
+		warnings = append(warnings,
+			"kstate can't see whether a KRaft controller is running: make sure that all of them are stopped")
+	}
+
+	if down := b.brokers(Down); len(down) > 0 {
+		warnings = append(warnings, nameBrokers(down)+" did not answer: start it in ZooKeeper mode only")
+	}
+	return warnings
+}
+
 // topicsWithLostID returns the topics that had an ID and no longer have one.
 func (b *statusBuilder) topicsWithLostID() []string {
-	// An old cluster may never have had topic IDs. It did if any topic has one, or if a KRaft
-	// controller is or was in charge, because that needs them.
-	clusterHadIDs := b.kraftOwnsController() || b.status.znodes.highestStateEpoch > b.status.znodes.controllerEpoch
-
 	var withoutID []string
+	anyHasID := false
 	for t := range b.Cluster.View().Topics() {
 		if t.Unreadable != "" || b.Cluster.Lookup(znode.DeleteTopicPath(t.Name)).Exists {
-			continue
+			continue // its ID is unknown, or it is being deleted
 		}
 		if t.ID.IsZero() {
 			withoutID = append(withoutID, t.Name)
 		} else {
-			clusterHadIDs = true
+			anyHasID = true
 		}
 	}
 
-	if !clusterHadIDs {
-		return nil
+	// An old cluster may never have had topic IDs, but KRaft needs them. A past KRaft controller shows
+	// in partition states whose epoch is above that in /controller_epoch.
+	kraftWroteStates := b.status.znodes.highestStateEpoch > b.status.znodes.controllerEpoch
+	if anyHasID || b.kraftOwnsController() || kraftWroteStates {
+		return withoutID
 	}
-	return withoutID
+	return nil
 }
-
-// unregistered returns the brokers that have replicas but aren't registered in ZooKeeper. It leaves
-// out those that are only the target of a reassignment (see setModes).
-func (b *statusBuilder) unregistered() []string {
-	var out []string
-	for _, id := range rules.OfCluster(b.Cluster).Unregistered() {
-		if name := strconv.Itoa(int(id)); b.status.Modes[name] != "" {
-			out = append(out, name)
-		}
-	}
-	return out
-}
-
-// The warnings that accompany a rollback.
-const (
-	mayBeFinalizedWarning     = "if you have finalized the migration, don't go back: what has changed since then is lost"
-	unknownControllersWarning = "kstate can't see whether a KRaft controller is running: " +
-		"make sure that all of them are stopped"
-	silentControllersWarning = "KRaft %s did not answer, but this host may have no route there: " +
-		"make sure that all of them are stopped"
-)
-
-// The reasons for refusing a rollback.
-const (
-	kraftNodesRunReason   = "a KRaft controller is running, and %s. kstate migrate status says what to do first"
-	controllerRunsReason  = "a KRaft controller is running, and would begin again: stop all KRaft controllers first"
-	kraftBrokersRunReason = "restart %s in ZooKeeper mode first: " +
-		"in KRaft mode, brokers don't listen to a controller in ZooKeeper"
-	unverifiedReason   = "kstate has no address at which to check that the KRaft controllers have stopped. "
-	unregisteredReason = "not registered in ZooKeeper, and so either down or in KRaft mode: %s. " +
-		"Pass --bootstrap-server to find out"
-)
