@@ -1,10 +1,8 @@
 package migrate
 
 import (
-	"cmp"
 	"errors"
 	"slices"
-	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
@@ -12,23 +10,9 @@ import (
 	"kstate/model/znode"
 )
 
-// A Report predicts the result of starting a migration now with a new KRaft quorum.
-type Report struct {
-	Outcome     Outcome   `json:"outcome"`
-	OnlyIf      []string  `json:"only_if,omitempty"`    // the conditions of the outcome GoesThrough
-	Begun       bool      `json:"begun,omitempty"`      // a KRaft controller has taken over, so a migration is running or finished
-	DualWrite   bool      `json:"dual_write,omitempty"` // the migration is in dual-write mode, so only the settings were checked
-	Finalized   bool      `json:"finalized,omitempty"`  // the KRaft controllers report it finalized, so nothing was checked
-	Findings    []Finding `json:"findings"`             // worst first
-	Controllers []int32   `json:"controller_ids"`       // unused IDs for the KRaft controllers
-	NotChecked  []string  `json:"not_checked"`          // what kstate couldn't check, and how to enable those checks
-
-	uncheckedLogins string // the NotChecked entry shown next to the verdict, if any
-}
-
 // A checker collects the findings for Check. Its methods are spread over the check_*.go files.
 //
-// The checks of znodes run first, and collect the IDs that are in use. The checks of the nodes'
+// The checks of znodes run first, and collect the broker IDs that are in use. The checks of the nodes'
 // settings need those IDs, and drop any earlier findings that the settings disprove.
 type checker struct {
 	// The cluster.
@@ -37,7 +21,7 @@ type checker struct {
 	view     *model.View
 	audit    *rules.Checker  // finds problems that exist even without a migration
 	deleting map[string]bool // topics that are marked for deletion
-	begun    bool            // see Report.Begun
+	begun    bool            // a KRaft controller has taken over; see hasMigrationBegun
 
 	// Facts that one check collects for later ones.
 	orphans    map[string]bool // topics for which only a config exists
@@ -46,7 +30,7 @@ type checker struct {
 
 	// The findings so far.
 	findings  []Finding
-	addedOnce map[string]bool // the kinds and subjects that addOnce has reported
+	addedOnce map[string]bool // "KIND SUBJECT" of each finding that addOnce has added
 
 	// What kstate can't check.
 	notChecked           []string // settings that could not be compared, and why
@@ -57,24 +41,17 @@ type checker struct {
 // Check predicts the outcome of a migration from a snapshot, which must include all znodes. The
 // inputs supply any additional information and may be empty.
 func Check(snapshot *state.Snapshot, inputs Inputs) *Report {
+	// The checks of znodes depend on a few broker settings, such as the inter-broker listener.
 	snapshot = snapshot.With(inputs.brokerSettings())
 	if snapshot.Config.Settings.Listener() == "" {
 		snapshot = snapshot.With(inputs.listenerFromControllerFiles())
 	}
 	c := newChecker(snapshot)
 
-	c.addAuditFindings()
-	c.checkTakeover()
-	c.checkRegistrations()
-	c.checkTopics(inputs.TopicIDs)
-	c.checkOtherZnodes()
-	for _, name := range inputs.Identities {
-		c.addOnce("secured-znodes", name)
-	}
-
-	// In dual-write mode the znodes have been copied, so nothing in them is in the way. They had to
-	// be checked all the same, for the IDs that are in use.
+	c.checkAllZnodes(inputs)
 	if c.isInDualWrite() {
+		// The znodes have been copied, so nothing in them can block the migration. They were checked
+		// only to collect the IDs that are in use.
 		c.findings = nil
 	}
 
@@ -82,34 +59,6 @@ func Check(snapshot *state.Snapshot, inputs Inputs) *Report {
 	c.checkOverriddenVersion(inputs)
 	c.warnBeforeElections()
 	return c.report(inputs)
-}
-
-func (c *checker) isInDualWrite() bool { return c.begun && c.cluster.Config().DualWrite }
-
-// report returns the results of all checks.
-func (c *checker) report(inputs Inputs) *Report {
-	r := &Report{
-		Begun:           c.begun,
-		DualWrite:       c.isInDualWrite(),
-		Findings:        c.findings,
-		Controllers:     c.freeIDs(),
-		NotChecked:      c.notChecked,
-		uncheckedLogins: c.uncheckedLogins(),
-	}
-	if r.uncheckedLogins != "" {
-		r.NotChecked = append(r.NotChecked, r.uncheckedLogins)
-	}
-	hasFiles := slices.ContainsFunc(inputs.Processes, func(p Process) bool { return p.FromFile })
-	if hasFiles {
-		r.NotChecked = append(r.NotChecked, kafkasOwnCheck)
-	}
-
-	r.sort()
-	r.Outcome = predictOutcome(r.Findings)
-	if r.Outcome == GoesThrough {
-		r.OnlyIf = conditionsOf(r.Findings, hasFiles)
-	}
-	return r
 }
 
 func newChecker(snapshot *state.Snapshot) *checker {
@@ -132,24 +81,16 @@ func newChecker(snapshot *state.Snapshot) *checker {
 	return c
 }
 
-// kafkasOwnCheck is the NotChecked entry for the many rules of KafkaConfig that kstate doesn't repeat.
-const kafkasOwnCheck = "whether Kafka accepts all other settings. To have Kafka check a file, run kafka-storage.sh info --config FILE"
-
-// uncheckedLogins returns the NotChecked entry for the logins that can't be verified until the
-// nodes connect, or "" if they need none.
-func (c *checker) uncheckedLogins() string {
-	var what []string
-	if c.needsNodeCredentials {
-		what = append(what, "the KRaft controllers and the brokers accept each other's logins and certificates")
-	}
-	if c.needsZooKeeperLogin {
-		what = append(what, "the controllers have the brokers' ZooKeeper login")
-	}
-	if what == nil {
-		return ""
-	}
-	return "whether " + strings.Join(what, ", and ")
+// hasMigrationBegun reports whether a KRaft controller owns /controller, and /migration exists or
+// is unreadable. Then a migration is running or finished, or was abandoned without a cleanup.
+func (c *checker) hasMigrationBegun() bool {
+	_, kraftOwnsController := c.cluster.KRaftController()
+	migration := c.cluster.Lookup(znode.MigrationPath)
+	return kraftOwnsController && (migration.Exists || migration.Err != "")
 }
+
+// isInDualWrite reports whether a KRaft controller has copied the metadata, and keeps ZooKeeper up to date.
+func (c *checker) isInDualWrite() bool { return c.begun && c.cluster.Config().DualWrite }
 
 // addNotChecked adds an entry to Report.NotChecked, unless it is there already.
 func (c *checker) addNotChecked(what string) {
@@ -158,41 +99,39 @@ func (c *checker) addNotChecked(what string) {
 	}
 }
 
-// warnBeforeElections puts a warning before each fix that elects a new controller, if that
-// controller might empty a damaged topic.
+// checkAllZnodes reports what in ZooKeeper would affect a migration.
+func (c *checker) checkAllZnodes(inputs Inputs) {
+	c.addAuditFindings()
+	c.checkTakeover()
+	c.checkRegistrations()
+	c.checkTopics(inputs.TopicIDs)
+	c.checkOtherZnodes()
+
+	// These identities, such as "sasl:kafka", stand in for ZooKeeper ACLs that the snapshot lacks.
+	for _, identity := range inputs.Identities {
+		c.addOnce("secured-znodes", identity)
+	}
+}
+
+// warnBeforeElections protects topics with a damaged znode or ID, which the next ZooKeeper-mode
+// controller might empty. If there are any, each fix that elects a new controller gets a first
+// sentence that tells the operator to repair those topics first.
 func (c *checker) warnBeforeElections() {
-	endangersTopic := func(f Finding) bool {
-		isBeingDeleted := f.stage == writingBackTopics // see firstReadStage
+	isDamagedTopic := func(f Finding) bool {
+		// These kinds of findings have this stage only if their topic is marked for deletion.
+		isBeingDeleted := f.stage == writingBackTopics
 		return slices.Contains(kindsEndangeredByElection, f.Kind) && !isBeingDeleted
 	}
-	if c.begun || !slices.ContainsFunc(c.findings, endangersTopic) {
+	if c.begun || !slices.ContainsFunc(c.findings, isDamagedTopic) {
 		return
 	}
 
 	for i := range c.findings {
-		if f := &c.findings[i]; f.Fix != "" && slices.Contains(kindsFixedByElection, f.Kind) {
+		f := &c.findings[i]
+		if f.Fix != "" && slices.Contains(kindsFixedByElection, f.Kind) {
 			f.Fix = repairTopicsFirst + f.Fix
 		}
 	}
-}
-
-// sort puts the findings into the order of kinds, and those of one kind into the order of
-// carriedSettings.
-func (r *Report) sort() {
-	kindIndex := map[string]int{}
-	for i := range kinds {
-		kindIndex[kinds[i].kind] = i
-	}
-	settingIndex := func(setting string) int {
-		return slices.IndexFunc(carriedSettings, func(s carriedSetting) bool { return s.name == setting })
-	}
-
-	slices.SortStableFunc(r.Findings, func(a, b Finding) int {
-		return cmp.Or(
-			cmp.Compare(kindIndex[a.Kind], kindIndex[b.Kind]),
-			cmp.Compare(settingIndex(a.Setting), settingIndex(b.Setting)),
-		)
-	})
 }
 
 // decodeProblem describes what is wrong with a znode's data, without the znode's path.
@@ -205,28 +144,8 @@ func decodeProblem(err error) string {
 
 // isHidden reports whether kstate can't know what a znode contains or whether it exists.
 func (c *checker) isHidden(path string) bool {
-	if t, ok := c.cluster.ZnodeError(path); ok {
-		return t.ReadFailed
+	if znodeErr, ok := c.cluster.ZnodeError(path); ok {
+		return znodeErr.ReadFailed
 	}
 	return c.cluster.Lookup(path).Err != ""
-}
-
-// hasMigrationBegun reports whether a KRaft controller owns /controller, and /migration exists or
-// is unreadable. Then a migration is running or finished, or was abandoned without a cleanup.
-func (c *checker) hasMigrationBegun() bool {
-	_, kraftOwnsController := c.cluster.KRaftController()
-	migration := c.cluster.Lookup(znode.MigrationPath)
-	return kraftOwnsController && (migration.Exists || migration.Err != "")
-}
-
-// freeIDs suggests IDs for the KRaft controllers, which must not use those of brokers.
-func (c *checker) freeIDs() []int32 {
-	const firstID, quorumSize = 3000, 3
-	var free []int32
-	for id := int32(firstID); len(free) < quorumSize; id++ {
-		if !c.takenIDs[id] {
-			free = append(free, id)
-		}
-	}
-	return free
 }
