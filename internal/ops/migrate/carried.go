@@ -11,15 +11,14 @@ import (
 // doesn't copy it.
 type carriedSetting struct {
 	name         string
-	typ          valueType // textValue unless given
+	typ          valueType // how values are compared; the zero value compares them exactly
 	kafkaDefault string
-	readers      readers
-	requires     string // another setting that must be set or true for this one to apply, if any
-	effect       string // completes the sentence "It controls ..."
+	readers      readers // the KRaft nodes that read it from their own config file
+	prerequisite string  // another setting that must be set or true for this one to apply, if any
+	effect       string  // completes the sentence "It controls ..."
 }
 
-// readers is a bit set that says which KRaft nodes (controllers, brokers or both) read a setting
-// from their own config file.
+// readers is a bit set of the roles that a KRaft node can have in process.roles.
 type readers int
 
 const (
@@ -39,12 +38,12 @@ const (
 	rebalanceSetting     = "auto.leader.rebalance.enable"
 )
 
-// carriedSettings drives the comparison of the files, and the table in docs/migration-reference.md.
+// carriedSettings lists the settings that Check compares between the brokers and the KRaft nodes.
+// The table in docs/migration-reference.md is generated from it.
+//
 // It follows Kafka 3.9: ControllerServer.startup, ControllerApis.deleteTopics,
 // ConfigurationControlManager.getTopicConfig, ControllerConfigurationValidator,
 // StandardAuthorizer.configure, QuotaFactory.instantiate, DefaultAutoTopicCreationManager.creatableTopic.
-//
-// A controller reads min.insync.replicas only for eligible leader replicas, which 3.9 doesn't have yet.
 var carriedSettings = []carriedSetting{
 	// Access control.
 	{
@@ -53,18 +52,18 @@ var carriedSettings = []carriedSetting{
 		effect:  "whether ACLs are enforced",
 	},
 	{
-		name:     superUsersSetting,
-		typ:      principalsValue,
-		readers:  byBoth,
-		requires: authorizerSetting,
-		effect:   "which users bypass ACLs",
+		name:         superUsersSetting,
+		typ:          principalsValue,
+		readers:      byBoth,
+		prerequisite: authorizerSetting,
+		effect:       "which users bypass ACLs",
 	},
 	{
 		name:         allowEveryoneSetting,
 		typ:          boolValue,
 		kafkaDefault: "false",
 		readers:      byBoth,
-		requires:     authorizerSetting,
+		prerequisite: authorizerSetting,
 		effect:       "whether anyone can access a resource that has no ACL",
 	},
 	{
@@ -78,7 +77,7 @@ var carriedSettings = []carriedSetting{
 		typ:          rulesValue,
 		kafkaDefault: "DEFAULT",
 		readers:      byBoth,
-		requires:     authorizerSetting,
+		prerequisite: authorizerSetting,
 		effect:       "which user a certificate maps to",
 	},
 	{
@@ -86,7 +85,7 @@ var carriedSettings = []carriedSetting{
 		typ:          listValue,
 		kafkaDefault: "DEFAULT",
 		readers:      byBoth,
-		requires:     authorizerSetting,
+		prerequisite: authorizerSetting,
 		effect:       "which user a Kerberos principal maps to",
 	},
 	{
@@ -134,6 +133,7 @@ var carriedSettings = []carriedSetting{
 		effect:       "whether topics can be deleted",
 	},
 	{
+		// A controller reads it only for eligible leader replicas, which Kafka 3.9 doesn't have yet.
 		name:         config.MinISR,
 		typ:          numberValue,
 		kafkaDefault: "1",
@@ -161,7 +161,7 @@ var carriedSettings = []carriedSetting{
 		typ:          numberValue,
 		kafkaDefault: "300",
 		readers:      byControllers,
-		requires:     rebalanceSetting,
+		prerequisite: rebalanceSetting,
 		effect:       "how often leadership is moved back to preferred replicas",
 	},
 

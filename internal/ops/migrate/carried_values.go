@@ -1,27 +1,52 @@
 package migrate
 
 import (
+	"slices"
 	"strings"
 )
 
-// This file looks up a node's value of a carriedSetting, which is a setting that the operator must
-// carry over from the brokers to the KRaft nodes by hand. The settings are listed in carried.go.
+// This file looks up the values of a carriedSetting, which is a setting that the operator must carry
+// over from the brokers to the KRaft nodes by hand. The values come from a Process, which is either a
+// node's config file or the config that a running broker reports.
 
 // valueIn returns the normalized value of s in p, or Kafka's default if it isn't set. The value is
 // unknown if it has a placeholder such as ${NAME}, or if p is a running broker that withholds it.
 func (s *carriedSetting) valueIn(p *Process) (value string, known bool) {
-	text, set := p.Settings[s.name]
+	raw, set := p.Settings[s.name]
 	if !set && s.name == tokenKeySetting {
-		text, set = p.Settings[oldTokenKeySetting]
+		raw, set = p.Settings[oldTokenKeySetting]
 	}
 	if !set {
-		// A running broker reports neither secrets nor the settings of its authorizer.
-		withheldByBrokers := s.typ == secretValue || s.name == superUsersSetting || s.name == allowEveryoneSetting
-		return s.kafkaDefault, p.FromFile || !withheldByBrokers
+		isWithheld := !p.FromFile && s.isWithheldByBrokers()
+		return s.kafkaDefault, !isWithheld
 	}
 
-	hasPlaceholder := placeholder.MatchString(text) && !holdsRules(s.name)
-	return s.typ.normalize(strings.TrimSpace(text)), !hasPlaceholder
+	// Principal mapping rules are regular expressions, in which a $ starts no placeholder.
+	hasPlaceholder := placeholder.MatchString(raw) && !holdsRules(s.name)
+	return s.typ.normalize(strings.TrimSpace(raw)), !hasPlaceholder
+}
+
+// isWithheldByBrokers reports whether s is missing from the config that a running broker reports.
+// That is true of secrets, and of the settings that only the authorizer reads.
+func (s *carriedSetting) isWithheldByBrokers() bool {
+	return s.typ == secretValue || s.name == superUsersSetting || s.name == allowEveryoneSetting
+}
+
+// comparableValueIn is like valueIn, but ok is also false if the value is invalid or has no effect.
+func (s *carriedSetting) comparableValueIn(p *Process) (value string, ok bool) {
+	value, known := s.valueIn(p)
+	return value, known && s.typ.isValid(value) && s.isEnabledIn(p)
+}
+
+// distinctValuesIn returns the comparable values of s on the given brokers, in the brokers' order.
+func (s *carriedSetting) distinctValuesIn(brokers []*Process) []string {
+	var values []string
+	for _, broker := range brokers {
+		if value, ok := s.comparableValueIn(broker); ok && !slices.Contains(values, value) {
+			values = append(values, value)
+		}
+	}
+	return values
 }
 
 // valueForListener is like valueIn, but prefers p's override for the given listener.
@@ -33,35 +58,40 @@ func (s *carriedSetting) valueForListener(listener string, p *Process) (value st
 	return s.valueIn(p)
 }
 
-// listenerOverride returns a copy of s that has the name of its override for one listener.
+// listenerOverride returns the variant of s for one listener, such as
+// listener.name.external.principal.builder.class.
 func (s *carriedSetting) listenerOverride(listener string) *carriedSetting {
 	override := *s
 	override.name = listenerPrefix(listener) + s.name
 	return &override
 }
 
-// isEnabledIn reports whether p has enabled the setting that s requires, if there is one.
+// isEnabledIn reports whether p has enabled the prerequisite of s, or s has none. For example,
+// super.users has no effect without an authorizer.
 func (s *carriedSetting) isEnabledIn(p *Process) bool {
-	if s.requires == "" {
+	if s.prerequisite == "" {
 		return true
 	}
-	prerequisite, _ := mustFindCarriedSetting(s.requires).valueIn(p)
-	return prerequisite != "" && prerequisite != "false"
+	value, _ := mustFindCarriedSetting(s.prerequisite).valueIn(p)
+	return value != "" && value != "false"
 }
 
 // isReadBy reports whether p is a KRaft node that reads s from its file. A node may have both roles.
 func (s *carriedSetting) isReadBy(p *Process) bool {
-	switch {
-	case p.isController() && s.readers&byControllers != 0:
-		// A controller connects to ZooKeeper only while it has the migration flag.
-		isForZooKeeper := strings.HasPrefix(s.name, "zookeeper.")
-		return !isForZooKeeper || p.hasMigrationFlag()
+	if p.isController() && s.readers&byControllers != 0 {
+		if strings.HasPrefix(s.name, "zookeeper.") {
+			return p.hasMigrationFlag() // a controller connects to ZooKeeper only during the migration
+		}
+		return true
+	}
 
-	case p.hasBrokerRole() && s.readers&byKRaftBrokers != 0:
-		// A broker uses the defaults for new topics only for those that it creates automatically.
-		isTopicDefault := s.name == "default.replication.factor" || s.name == "num.partitions"
-		autoCreate, _ := mustFindCarriedSetting(autoCreateSetting).valueIn(p)
-		return !isTopicDefault || autoCreate != "false"
+	if p.hasBrokerRole() && s.readers&byKRaftBrokers != 0 {
+		if s.name == "default.replication.factor" || s.name == "num.partitions" {
+			// A broker applies these defaults only to the topics that it creates automatically.
+			autoCreate, _ := mustFindCarriedSetting(autoCreateSetting).valueIn(p)
+			return autoCreate != "false"
+		}
+		return true
 	}
 	return false
 }

@@ -9,67 +9,30 @@ import (
 )
 
 // A migration doesn't copy server.properties, so the operator must carry some settings over to the
-// KRaft nodes by hand (see carriedSettings). This file checks that, by comparing each KRaft node
-// with the current brokers, which are the brokers whose settings the cluster enforces at present.
-// The authorizer and the super users have rules of their own, in check_authorizer.go.
-
-// Entries of Report.NotChecked.
-const (
-	noCurrentBroker = "whether the KRaft nodes have the settings that the brokers enforce today. " +
-		"Pass a broker's current file with --properties, or --bootstrap-server"
-	withheldByRunningBrokers = "super.users and allow.everyone.if.no.acl.found, which brokers do not report. " +
-		"Pass a broker's current file with --properties"
-)
+// KRaft nodes by hand. This file checks these "carried" settings, by comparing each KRaft node with
+// the current brokers, which are those whose settings the cluster enforces at present. A Process is
+// a node's config file, or the config that a running broker reports.
 
 // checkCarriedSettings checks that the KRaft nodes will enforce what the current brokers enforce.
 func (c *checker) checkCarriedSettings(all []Process) {
-	current := currentBrokers(all)
-	c.checkBrokersAgree(current)
+	currentBrokers := currentBrokersAmong(all)
+	c.checkBrokersAgree(currentBrokers)
 	for i := range all {
-		c.checkCarriedSettingsOf(&all[i], current, all)
+		c.checkCarriedSettingsOf(&all[i], currentBrokers, all)
 	}
 
 	switch {
-	case len(current) == 0 && len(all) > 0:
-		c.addNotChecked(noCurrentBroker)
-	case firstController(all) == nil:
-		c.suggestControllerSettings(current)
+	case len(currentBrokers) == 0 && len(all) > 0:
+		c.addNotChecked("whether the KRaft nodes have the settings that the brokers enforce today. " +
+			"Pass a broker's current file with --properties, or --bootstrap-server")
+	case firstController(all) == nil: // no controller's file was given
+		c.suggestControllerSettings(currentBrokers)
 	}
 }
 
-// checkCarriedSettingsOf checks one node. The order of the checks matters, because some skip a
-// setting that already has a finding.
-func (c *checker) checkCarriedSettingsOf(p *Process, current []*Process, all []Process) {
-	c.checkValueTypes(p)
-	c.checkAuthorizer(p, current, all)
-	c.compareListenerPrincipals(p, current)
-	c.checkSuperUsersAreSet(p, current)
-
-	for i := range carriedSettings {
-		s := &carriedSettings[i]
-		if s.name == authorizerSetting {
-			continue // checkAuthorizer has compared it
-		}
-		if s.isReadBy(p) && s.isEnabledIn(p) {
-			c.compareSetting(s, p, current)
-		}
-	}
-
-	c.checkZooKeeperTLS(p, current)
-	c.checkProtocolsKept(p, current)
-	if p.isKRaftBroker() && p.FromFile {
-		c.compareBrokerFiles(p, all)
-	}
-
-	// Kafka separates super users by semicolons.
-	if p.authorizer() != "" && commaBetweenUsers.MatchString(p.Settings[superUsersSetting]) {
-		c.add("super-users-commas", p.Name).about(superUsersSetting)
-	}
-}
-
-// currentBrokers returns the brokers in ZooKeeper mode or, if there are none, the brokers that are
-// already running in KRaft mode.
-func currentBrokers(all []Process) []*Process {
+// currentBrokersAmong returns the brokers in ZooKeeper mode or, if there are none, the brokers that
+// are already running in KRaft mode.
+func currentBrokersAmong(all []Process) []*Process {
 	var inZooKeeperMode, runningInKRaftMode []*Process
 	for i := range all {
 		if p := &all[i]; p.isZooKeeperBroker() {
@@ -85,65 +48,95 @@ func currentBrokers(all []Process) []*Process {
 	return runningInKRaftMode
 }
 
-// checkBrokersAgree warns about brokers that differ from the first one. compareSetting accepts the
-// value of any broker, so without this warning one lax broker would hide a lax controller.
-func (c *checker) checkBrokersAgree(current []*Process) {
+// checkBrokersAgree warns about brokers that differ from the first one. A KRaft node may have the
+// value of any broker, so without this warning a wrong value on one broker would be accepted silently.
+func (c *checker) checkBrokersAgree(brokers []*Process) {
 	for i := range carriedSettings {
 		s := &carriedSettings[i]
-		if s.name != authorizerSetting && !c.hasClusterDefault(s.name) {
-			c.checkBrokersAgreeOn(s, current)
+		if s.name == authorizerSetting || c.hasClusterDefault(s.name) {
+			continue // the authorizer has its own check, and a cluster default overrides the files
 		}
+		c.checkBrokersAgreeOn(s, brokers)
 	}
 }
 
-func (c *checker) checkBrokersAgreeOn(s *carriedSetting, current []*Process) {
+func (c *checker) checkBrokersAgreeOn(s *carriedSetting, brokers []*Process) {
+	const fix = "Give all brokers the intended value, and check the KRaft nodes against that."
+
 	var first *Process
-	var expected string
-	for _, broker := range current {
-		value, known := s.valueIn(broker)
-		if !s.isEnabledIn(broker) || !known || !s.typ.isValid(value) {
+	var firstValue string
+	for _, broker := range brokers {
+		value, ok := s.comparableValueIn(broker)
+		if !ok {
 			continue
 		}
-
 		if first == nil {
 			first = broker
-			expected = value
+			firstValue = value
 		}
-		if value != expected {
+		if value != firstValue {
 			why := fmt.Sprintf("%s is %s there, and %s in %s",
-				s.name, s.displayValue(value), s.displayValue(expected), first.Name)
-			f := c.add("setting-differs", broker.Name).because(why).about(s.name)
-			f.Effect = "It controls " + s.effect + "."
-			f.Fix = "Give all brokers the intended value, and check the KRaft nodes against that."
+				s.name, s.displayValue(value), s.displayValue(firstValue), first.Name)
+			c.addCarriedDifference(s, broker, why, fix)
 		}
 	}
 }
 
-// checkValueTypes reports values with which Kafka doesn't start, such as a number that is followed
-// by a comment.
-func (c *checker) checkValueTypes(p *Process) {
-	if !p.FromFile {
-		return
+// checkCarriedSettingsOf checks one node. The order of the checks matters, because some skip a
+// setting that already has a finding.
+func (c *checker) checkCarriedSettingsOf(p *Process, currentBrokers []*Process, all []Process) {
+	if p.FromFile {
+		c.checkValueTypes(p)
 	}
+	c.checkAuthorizer(p, currentBrokers, all)
+	c.compareListenerPrincipals(p, currentBrokers)
+	c.checkSuperUsersAreSet(p, currentBrokers)
 
 	for i := range carriedSettings {
 		s := &carriedSettings[i]
-
-		// KafkaConfig doesn't validate these two, because only the authorizer parses them. The super
-		// users are still checked on a node that has an authorizer.
-		if s.name == allowEveryoneSetting || (s.name == superUsersSetting && !s.isEnabledIn(p)) {
-			continue
+		if s.name == authorizerSetting {
+			continue // checkAuthorizer has compared it
 		}
-		value, known := s.valueIn(p)
+		if s.isReadBy(p) && s.isEnabledIn(p) {
+			c.compareSetting(s, p, currentBrokers)
+		}
+	}
+
+	c.checkZooKeeperTLS(p, currentBrokers)
+	c.checkProtocolsKept(p, currentBrokers)
+	if p.isKRaftBroker() && p.FromFile {
+		c.compareBrokerFiles(p, all)
+	}
+
+	// Kafka separates super users by semicolons.
+	if p.usesAnyAuthorizer() && commaBetweenUsers.MatchString(p.Settings[superUsersSetting]) {
+		c.add("super-users-commas", p.Name).about(superUsersSetting)
+	}
+}
+
+// checkValueTypes reports values in a file with which Kafka doesn't start, such as a number that is
+// followed by a comment.
+func (c *checker) checkValueTypes(file *Process) {
+	for i := range carriedSettings {
+		s := &carriedSettings[i]
+		if s.name == allowEveryoneSetting {
+			continue // KafkaConfig doesn't validate it
+		}
+		if s.name == superUsersSetting && !s.isEnabledIn(file) {
+			continue // only an authorizer parses it, and the file has none
+		}
+
+		value, known := s.valueIn(file)
 		if expected := s.typ.expectationIfInvalid(value); known && expected != "" {
-			c.addInvalidSetting(p, s.name, "%s is %q, not %s", s.name, value, expected)
+			// For example: num.partitions is "3 # was 1", not a number
+			c.addInvalidSetting(file, s.name, "%s is %q, not %s", s.name, value, expected)
 		}
 	}
 }
 
 // compareSetting checks one setting of a KRaft node. If the current brokers differ from each other,
 // the value of any of them is accepted.
-func (c *checker) compareSetting(s *carriedSetting, p *Process, current []*Process) {
+func (c *checker) compareSetting(s *carriedSetting, p *Process, currentBrokers []*Process) {
 	if c.hasClusterDefault(s.name) || c.hasFindingFor(p, s.name) {
 		return
 	}
@@ -151,20 +144,21 @@ func (c *checker) compareSetting(s *carriedSetting, p *Process, current []*Proce
 	value, known := s.valueIn(p)
 	if !known {
 		if p.FromFile {
-			c.addNotChecked(s.name + " in " + p.Name + ": it has a placeholder")
+			c.addPlaceholderNotChecked(s, p)
 		}
 		return
 	}
 
-	accepted, unknownOn := distinctValues(s, current)
+	accepted := s.distinctValuesIn(currentBrokers)
 	if len(accepted) == 0 {
-		c.addUnknownBrokerValue(s, unknownOn)
+		c.addBrokerValueNotChecked(s, currentBrokers)
 		return
 	}
 	if slices.Contains(accepted, value) {
 		return
 	}
 
+	// Differences that affect access control have kinds of findings of their own.
 	expected := accepted[0]
 	switch {
 	case s.name == superUsersSetting:
@@ -174,72 +168,8 @@ func (c *checker) compareSetting(s *carriedSetting, p *Process, current []*Proce
 	case s.name == config.SetACL && value != "true":
 		c.add("znodes-left-open", p.Name).fixBySetting(s.name, "true")
 	default:
-		c.addSettingDiffers(s, p, value, expected)
+		c.addDiffersFromBrokers(s, p, value, expected)
 	}
-}
-
-// suggestControllerSettings lists the lines that a controller's file needs. It is for the case that
-// no such file was given.
-func (c *checker) suggestControllerSettings(current []*Process) {
-	var lines []string
-	for i := range carriedSettings {
-		s := &carriedSettings[i]
-		if s.readers&byControllers == 0 || c.hasClusterDefault(s.name) {
-			continue
-		}
-
-		values, unknownOn := distinctValues(s, current)
-		if len(values) == 0 {
-			c.addUnknownBrokerValue(s, unknownOn)
-		}
-
-		// Kafka's default needs no line, except that a controller with an authorizer must have
-		// super users (see checkSuperUsersAreSet). The authorizer precedes them in carriedSettings.
-		nonDefault := without(values, []string{s.kafkaDefault})
-		hasAuthorizerLine := slices.Contains(lines, authorizerSetting+"="+standardAuthorizer)
-		switch {
-		case len(nonDefault) > 0:
-			lines = append(lines, controllerLines(s, nonDefault[0], current)...)
-		case s.name == superUsersSetting && hasAuthorizerLine:
-			lines = append(lines, s.configLine("<USERS_OF_THE_CONTROLLERS_AND_BROKERS>"))
-		}
-	}
-
-	if len(lines) > 0 {
-		f := c.add("controllers-need-settings", "controllers")
-		f.Fix = "Add these lines to their file and check it with --properties:"
-		f.Lines = lines
-	}
-}
-
-// controllerLines returns the lines that a controller's file needs to match the brokers' value of s.
-func controllerLines(s *carriedSetting, value string, current []*Process) []string {
-	switch {
-	case s.name == zooKeeperTLSSetting:
-		return zooKeeperTLSLines(brokerWithZooKeeperTLS(current))
-	case s.name == authorizerSetting && isZooKeeperAuthorizer(value):
-		return []string{s.configLine(standardAuthorizer)}
-	}
-	return []string{s.configLine(value)}
-}
-
-// distinctValues returns the valid values of s on the brokers to which it applies. If the value is
-// unknown on any of them, unknownOn is the last such broker.
-func distinctValues(s *carriedSetting, brokers []*Process) (values []string, unknownOn *Process) {
-	for _, broker := range brokers {
-		if !s.isEnabledIn(broker) {
-			continue
-		}
-		value, known := s.valueIn(broker)
-		if !known {
-			unknownOn = broker
-			continue
-		}
-		if s.typ.isValid(value) && !slices.Contains(values, value) {
-			values = append(values, value)
-		}
-	}
-	return values, unknownOn
 }
 
 // hasClusterDefault reports whether ZooKeeper holds a value of the setting for all brokers. The
@@ -251,41 +181,60 @@ func (c *checker) hasClusterDefault(name string) bool {
 	}
 
 	z, _ := c.cluster.Znode(znode.ConfigBrokersPath + "/" + znode.DefaultEntity)
-	readable := z.Err == "" && z.Data != nil
-	defaults, _ := decodeConfig(z.Path, z.Data, readable) // addUnparsableConfig reports the error
+	if z.Err != "" || z.Data == nil {
+		return false
+	}
+	defaults, _ := znode.DecodeConfig(z.Path, z.Data) // addUnparsableConfig reports the error
 	return defaults[name] != ""
 }
 
-// addUnknownBrokerValue records that s couldn't be compared because broker's value is unknown. It
-// does nothing if broker is nil.
-func (c *checker) addUnknownBrokerValue(s *carriedSetting, broker *Process) {
-	if broker == nil {
-		return
-	}
-
-	// A running broker withholds its authorizer's settings and the secret key for delegation
-	// tokens. The delegation-tokens finding already covers the key.
-	if broker.FromFile {
-		c.addNotChecked(s.name + " in " + broker.Name + ": it has a placeholder")
-	} else if s.typ != secretValue {
-		c.addNotChecked(withheldByRunningBrokers)
+// addDiffersFromBrokers reports that p has value for s, while the current brokers have expected.
+func (c *checker) addDiffersFromBrokers(s *carriedSetting, p *Process, value, expected string) {
+	why := s.contrastWithBrokers(value, expected)
+	if expected == "" {
+		c.addCarriedDifference(s, p, why, fmt.Sprintf("Remove %s, unless you want that change.", s.name))
+	} else {
+		c.addCarriedDifference(s, p, why, "Set "+s.configLine(expected))
 	}
 }
 
-// addSettingDiffers reports that p has value for s, while the current brokers have expected.
-func (c *checker) addSettingDiffers(s *carriedSetting, p *Process, value, expected string) {
-	why := fmt.Sprintf("%s is %s there, and %s on the brokers", s.name, s.displayValue(value), s.displayValue(expected))
-	if s.displayValue(value) == s.displayValue(expected) { // two different secrets
-		why = s.name + " is not that of the brokers"
+// contrastWithBrokers returns a clause such as "num.partitions is 1 there, and 6 on the brokers".
+func (s *carriedSetting) contrastWithBrokers(value, brokersValue string) string {
+	shown := s.displayValue(value)
+	brokersShown := s.displayValue(brokersValue)
+	if shown == brokersShown { // two different secrets, both masked
+		return s.name + " is not that of the brokers"
 	}
+	return fmt.Sprintf("%s is %s there, and %s on the brokers", s.name, shown, brokersShown)
+}
 
+// addCarriedDifference adds a finding that reads "<p> differs from the current brokers: <why>".
+func (c *checker) addCarriedDifference(s *carriedSetting, p *Process, why, fix string) {
 	f := c.add("setting-differs", p.Name).because(why).about(s.name)
-	f.Effect = "It controls " + s.effect + "."
-	f.Fix = "Set " + s.configLine(expected)
-	if expected == "" {
-		f.Fix = "Remove " + s.name + ", unless you want that change."
+	f.Effect = fmt.Sprintf("It controls %s.", s.effect)
+	f.Fix = fix
+}
+
+// addBrokerValueNotChecked records why s couldn't be compared, if its value is unknown on any of the
+// brokers. It gives the reason for the last such broker.
+func (c *checker) addBrokerValueNotChecked(s *carriedSetting, brokers []*Process) {
+	for _, broker := range slices.Backward(brokers) {
+		if _, known := s.valueIn(broker); known || !s.isEnabledIn(broker) {
+			continue
+		}
+
+		// A running broker withholds its authorizer's settings and the secret key for delegation
+		// tokens. The delegation-tokens finding already covers the key.
+		if broker.FromFile {
+			c.addPlaceholderNotChecked(s, broker)
+		} else if s.typ != secretValue {
+			c.addNotChecked("super.users and allow.everyone.if.no.acl.found, which brokers do not report. " +
+				"Pass a broker's current file with --properties")
+		}
+		return
 	}
-	if s.name == authorizerSetting {
-		f.Fix = "If the brokers enforce ACLs today, it is their file that lacks it. " + f.Fix
-	}
+}
+
+func (c *checker) addPlaceholderNotChecked(s *carriedSetting, file *Process) {
+	c.addNotChecked(fmt.Sprintf("%s in %s: it has a placeholder", s.name, file.Name))
 }
