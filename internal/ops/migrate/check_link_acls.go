@@ -14,29 +14,33 @@ import (
 // migration requires (see check_links.go), authorizes the client's requests. For that, the client's
 // user must be a super user, or be allowed the operation ClusterAction on the cluster.
 
-// checkUser checks that the server's authorizer admits the client.
-func (c *checker) checkUser(l link, protocol string) {
-	user := l.clientUser(protocol)
+// checkLinkAuthorization checks that the server's authorizer admits the client.
+func (c *checker) checkLinkAuthorization(l link) {
+	user := l.clientUser()
 	switch {
 	case user == unknownUser:
-		c.checkBrokerAcceptsControllerUsers(l)
+		c.checkPossibleControllerUsers(l)
 
-	case c.serverAuthorizes(l, user):
-		// The user comes from a local key store, but the controller's host may have another one at
-		// that path.
-		if protocol == "SSL" && user != anonymous {
-			c.checkBrokerAcceptsControllerUsers(l)
-		}
+	case !c.serverAuthorizes(l, user):
+		c.addLinkFault(l, l.unauthorizedFault(user))
 
-	case user == anonymous && protocol == "SSL" && l.clientAuth(protocol) == "none":
-		c.addLinkFault(l, l.noClientAuthFault())
-
-	case user == anonymous && protocol == "SSL":
-		c.addLinkFault(l, l.noKeyStoreFault(l.client))
-
-	default:
-		c.addLinkFault(l, l.notSuperUserFault(user, protocol))
+	case l.protocol == "SSL" && user != anonymous:
+		// The user is authorized, but was read from a key store on this machine. The client's host
+		// may have another key store at that path.
+		c.checkPossibleControllerUsers(l)
 	}
+}
+
+// unauthorizedFault returns the mistake that makes the server reject user.
+func (l link) unauthorizedFault(user string) linkFault {
+	showsNoCertificate := l.protocol == "SSL" && user == anonymous
+	switch {
+	case showsNoCertificate && l.clientAuth() == "none":
+		return l.noClientAuthFault()
+	case showsNoCertificate:
+		return l.noKeyStoreFault(l.client)
+	}
+	return l.notSuperUserFault(user)
 }
 
 // noClientAuthFault describes a server that doesn't ask its clients for a certificate.
@@ -54,63 +58,89 @@ func (l link) noClientAuthFault() linkFault {
 	}
 }
 
-// notSuperUserFault describes a server that rejects the client's user.
-func (l link) notSuperUserFault(user, protocol string) linkFault {
-	why := fmt.Sprintf("its super.users lack %s, as whom %s connects to %s", user, l.client.Name, l.listener)
-	if protocol == "SSL" {
-		why += " if its host has the same key store as this one"
+// notSuperUserFault describes a server whose super.users lack the client's user.
+func (l link) notSuperUserFault(user string) linkFault {
+	format := "its super.users lack %s, as whom %s connects to %s"
+	if l.protocol == "SSL" {
+		format = "its super.users lack %s, as whom %s connects to %s if its host has the same key store as this one"
 	}
-	return linkFault{file: l.server, setting: superUsersSetting, why: why, fix: "Add " + user + " to super.users."}
+	return linkFault{
+		file:    l.server,
+		setting: superUsersSetting,
+		why:     fmt.Sprintf(format, user, l.client.Name, l.listener),
+		fix:     fmt.Sprintf("Add %s to super.users.", user),
+	}
 }
 
-// checkBrokerAcceptsControllerUsers checks a link from a controller to a broker, if the controller's
-// user isn't known for certain. That user must be one of the controller's own super users, or the
-// controllers would elect no leader. So the broker should accept each of those.
-func (c *checker) checkBrokerAcceptsControllerUsers(l link) {
-	superUsers, known := mustFindCarriedSetting(superUsersSetting).valueIn(l.client)
-	if !known || l.server.isController() || c.hasFindingFor(l.server, superUsersSetting) {
+// checkPossibleControllerUsers checks a link from a controller to a broker when the controller's
+// user isn't known for certain, and ignores other links. The user must be one of the controller's
+// own super users, or the controllers would elect no leader. So the broker should accept them all.
+func (c *checker) checkPossibleControllerUsers(l link) {
+	if l.server.isController() {
+		return
+	}
+	controller := l.client
+	broker := l.server
+	possibleUsers, known := superUsersInFile(controller)
+	if !known || c.hasFindingFor(broker, superUsersSetting) {
 		return
 	}
 
-	isAuthorized := func(user string) bool { return c.serverAuthorizes(l, user) }
-	rejected := slices.DeleteFunc(principals(superUsers), isAuthorized)
+	rejected := slices.DeleteFunc(possibleUsers, func(user string) bool { return c.serverAuthorizes(l, user) })
 	if len(rejected) > 0 {
 		// This warning supersedes the mere note that the controller has more super users than the brokers.
-		c.dropFinding(kindMoreSuperUsers, l.client.Name)
-		c.add("controller-user-refused", l.server.Name).because(strings.Join(rejected, ", ")).about(superUsersSetting)
+		c.dropFinding(kindMoreSuperUsers, controller.Name)
+		c.add("controller-user-refused", broker.Name).because(strings.Join(rejected, ", ")).about(superUsersSetting)
 	}
 }
 
+// superUsersInFile returns p's super.users. They are unknown if the setting has a placeholder.
+func superUsersInFile(p *Process) (users []string, known bool) {
+	value, known := mustFindCarriedSetting(superUsersSetting).valueIn(p)
+	return principals(value), known
+}
+
 // serverAuthorizes reports whether the server lets user send the cluster's internal requests. It
-// gives the benefit of the doubt if the super users are unknown.
+// assumes so if the super users are unknown.
 // Kafka: StandardAuthorizerData.authorize.
 func (c *checker) serverAuthorizes(l link, user string) bool {
-	superUsers, known := mustFindCarriedSetting(superUsersSetting).valueIn(l.server)
-	allowEveryone, _ := mustFindCarriedSetting(allowEveryoneSetting).valueIn(l.server)
-	openWithoutACL := allowEveryone == "true"
-
-	switch {
-	case !known || slices.Contains(principals(superUsers), user):
+	superUsers, known := superUsersInFile(l.server)
+	if !known || slices.Contains(superUsers, user) {
 		return true
+	}
+
+	allowEveryone, _ := mustFindCarriedSetting(allowEveryoneSetting).valueIn(l.server)
+	allowIfNoACL := allowEveryone == "true"
+	switch {
 	case l.server.isController() && l.client.isController():
 		return false // only super users may vote
 	case l.server.isController() && l.client.isZooKeeperBroker() && !c.begun:
-		return openWithoutACL // a controller has no ACLs until the migration has copied them
+		return allowIfNoACL // a controller has no ACLs before the migration, which copies them
 	}
-	return c.mayActOnCluster(user, openWithoutACL)
+
+	acls, readable := c.clusterResourceACLs()
+	if !readable {
+		return true // the no-permission finding covers this
+	}
+	var noSuperUsers []string // they were checked above
+	return security.NewRules(acls, noSuperUsers, allowIfNoACL).Allows(security.Request{
+		Principal: user,
+		Operation: security.ClusterAction,
+		Resource:  security.Cluster,
+		Name:      security.ClusterName,
+	})
 }
 
 // clusterOperations holds the operations that cover ClusterAction, by their lower-case names in ACLs.
 var clusterOperations = map[string]security.Operation{"clusteraction": security.ClusterAction, "all": security.All}
 
-// mayActOnCluster reports whether the ACLs in ZooKeeper grant ClusterAction to user. It assumes
-// that an entry for a single host is meant for the node's host.
-func (c *checker) mayActOnCluster(user string, openWithoutACL bool) bool {
-	var rules []security.Rule
+// clusterResourceACLs returns the ACLs in ZooKeeper for the cluster resource. It assumes that an
+// entry for a single host is meant for the client's host, and so extends it to all hosts.
+func (c *checker) clusterResourceACLs() (acls []security.Rule, readable bool) {
 	for _, name := range []string{security.ClusterName, "*"} {
 		z := c.snapshot.Znodes.Znode(znode.ACLTypePath(znode.LiteralPattern, "CLUSTER") + "/" + name)
 		if z.Err != "" {
-			return true // the no-permission finding covers this
+			return nil, false
 		}
 
 		var list struct {
@@ -118,7 +148,7 @@ func (c *checker) mayActOnCluster(user string, openWithoutACL bool) bool {
 		}
 		_ = json.Unmarshal(z.Data, &list) // checkACL reports the error
 		for _, entry := range list.ACLs {
-			rules = append(rules, security.Rule{
+			acls = append(acls, security.Rule{
 				Principal: entry.Principal,
 				Host:      "*",
 				Operation: clusterOperations[strings.ToLower(entry.Operation)],
@@ -128,12 +158,5 @@ func (c *checker) mayActOnCluster(user string, openWithoutACL bool) bool {
 			})
 		}
 	}
-
-	var noSuperUsers []string // the caller has looked at those
-	return security.NewRules(rules, noSuperUsers, openWithoutACL).Allows(security.Request{
-		Principal: user,
-		Operation: security.ClusterAction,
-		Resource:  security.Cluster,
-		Name:      security.ClusterName,
-	})
+	return acls, true
 }

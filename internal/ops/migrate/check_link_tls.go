@@ -11,13 +11,13 @@ import (
 
 // checkHandshake checks that each end that must show a certificate has a key store. It returns false
 // if the handshake would fail.
-func (c *checker) checkHandshake(l link, protocol string) (ok bool) {
+func (c *checker) checkHandshake(l link) (ok bool) {
 	// A broker is already serving its listener, perhaps with a key store that is set in ZooKeeper.
 	if l.server.isController() && !l.hasKeyStore(l.server) {
 		c.addLinkFault(l, l.noKeyStoreFault(l.server))
 		return false
 	}
-	if l.clientAuth(protocol) == "required" && !l.hasKeyStore(l.client) {
+	if l.clientAuth() == "required" && !l.hasKeyStore(l.client) {
 		c.addLinkFault(l, l.noKeyStoreFault(l.client))
 		return false
 	}
@@ -26,8 +26,8 @@ func (c *checker) checkHandshake(l link, protocol string) (ok bool) {
 
 // clientAuth returns the server's ssl.client.auth. With SASL, only the listener's override counts.
 // Kafka: ChannelBuilders.create.
-func (l link) clientAuth(protocol string) string {
-	if protocol == "SSL" {
+func (l link) clientAuth() string {
+	if l.protocol == "SSL" {
 		return cmp.Or(l.effectiveSetting(l.server, clientAuthSetting), "none")
 	}
 	return cmp.Or(l.listenerOverride(l.server, clientAuthSetting), "none")

@@ -8,55 +8,92 @@ import (
 	"kstate/internal/kafka/security"
 )
 
-// This file works out as which user a server knows the client of a link, which is a connection
-// between two nodes that a migration requires (see check_links.go). A key store is usually on another
-// host, and is read only if this machine has it.
+// This file works out the principal, such as User:kafka, that a server sees when the client of a
+// link connects. A link is a connection between two nodes that a migration requires (see
+// check_links.go). Only the config files of the two nodes are at hand, so the answer may be unknown.
 
 const (
 	anonymous   = "User:ANONYMOUS"
 	unknownUser = "" // the files don't show who the client is
 )
 
-// clientUser returns the principal by which the server knows the client, or unknownUser.
-func (l link) clientUser(protocol string) string {
-	builder := mustFindCarriedSetting("principal.builder.class")
-	if class, _ := builder.valueForListener(l.listener, l.server); class != builder.kafkaDefault {
-		return unknownUser // a custom class may name the client in any way
+// clientUser returns the client's principal, or unknownUser.
+func (l link) clientUser() string {
+	if l.hasCustomPrincipalBuilder() {
+		return unknownUser // it may name the client in any way
 	}
 
+	switch l.protocol {
+	case "PLAINTEXT":
+		return anonymous
+	case "SSL":
+		return l.certificateUser()
+	default: // SASL_PLAINTEXT or SASL_SSL
+		return l.saslUser()
+	}
+}
+
+func (l link) hasCustomPrincipalBuilder() bool {
+	setting := mustFindCarriedSetting("principal.builder.class")
+	class, _ := setting.valueForListener(l.listener, l.server)
+	return class != setting.kafkaDefault
+}
+
+// certificateUser returns the principal for the certificate in the client's key store. The key
+// store is usually on another host, and the user is unknown unless this machine has it too.
+func (l link) certificateUser() string {
+	if l.clientAuth() == "none" || !l.hasKeyStore(l.client) {
+		return anonymous // the client shows no certificate
+	}
+
+	client := security.Settings{Values: l.client.Settings}
+	server := security.Settings{Values: l.server.Settings}
+	name, err := security.CertificateUser(client, server, l.listener)
+	if err != nil {
+		return unknownUser
+	}
+	return security.Principal(name)
+}
+
+// saslUser returns the principal for the login in the client's sasl.jaas.config.
+func (l link) saslUser() string {
 	mechanism := l.clientMechanism()
 	switch {
-	case protocol == "PLAINTEXT":
-		return anonymous
-	case protocol == "SSL" && (l.clientAuth(protocol) == "none" || !l.hasKeyStore(l.client)):
-		return anonymous
-	case protocol == "SSL":
-		client := security.Settings{Values: l.client.Settings}
-		server := security.Settings{Values: l.server.Settings}
-		if name, err := security.CertificateUser(client, server, l.listener); err == nil {
-			return security.Principal(name)
-		}
 	case mechanism == "GSSAPI":
 		return l.kerberosUser()
 	case mechanism == "PLAIN", strings.HasPrefix(mechanism, "SCRAM"):
-		if match := jaasUser.FindStringSubmatch(l.jaasConfig()); match != nil {
-			return "User:" + match[1]
-		}
+		return l.passwordUser()
 	}
 	return unknownUser
 }
 
-// jaasUser matches an option such as username="admin", unless the name has a placeholder.
-var jaasUser = regexp.MustCompile(`\busername\s*=\s*"([^"$]+)"`)
+// jaasUsername matches an option such as username="admin", but not a placeholder such as "${USER}".
+var jaasUsername = regexp.MustCompile(`\busername\s*=\s*"([^"$]+)"`)
 
-// kerberosUser applies the server's rules to the Kerberos principal in the client's file. It
-// assumes that the principal's realm is the default one.
+// passwordUser returns the principal for a login with a user name and a password.
+func (l link) passwordUser() string {
+	match := jaasUsername.FindStringSubmatch(l.jaasConfig())
+	if match == nil {
+		return unknownUser
+	}
+	return "User:" + match[1]
+}
+
+// kerberosUser applies the server's naming rules to the client's Kerberos principal. It assumes
+// that the principal's realm is the default one.
 func (l link) kerberosUser() string {
 	principal := kerberos.ParsePrincipal(l.jaasOptions()["principal"])
-	rulesSetting := mustFindCarriedSetting("sasl.kerberos.principal.to.local.rules")
-	rules, known := rulesSetting.valueForListener(l.listener, l.server)
+	if principal.Name == "" || placeholder.MatchString(principal.Name) {
+		return unknownUser
+	}
+
+	setting := mustFindCarriedSetting("sasl.kerberos.principal.to.local.rules")
+	rules, known := setting.valueForListener(l.listener, l.server)
+	if !known {
+		return unknownUser
+	}
 	namer, err := kerberos.NewShortNamer(principal.Realm, splitList(rules))
-	if principal.Name == "" || placeholder.MatchString(principal.Name) || !known || err != nil {
+	if err != nil {
 		return unknownUser
 	}
 
