@@ -1,11 +1,17 @@
 package migrate
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"kstate/internal/config"
 )
+
+// This file checks listener.security.protocol.map, which gives each listener its security protocol.
+// A node's map must cover the listeners that it uses, agree with the controller's map, and keep
+// the protocols that the listeners have today. A Process holds the settings of one node, which come
+// from its config file or from the running broker.
 
 const protocolMapSetting = "listener.security.protocol.map"
 
@@ -18,6 +24,24 @@ var (
 // checkProtocolMap reports listeners that have no security protocol, which keeps a node from starting.
 // Kafka: KafkaConfig.validateValues, KafkaRaftManager.buildNetworkClient.
 func (c *checker) checkProtocolMap(p *Process) {
+	mapped := p.mappedListeners()
+	missing := without(p.listenersNeedingProtocol(), mapped)
+	if len(missing) == 0 {
+		return
+	}
+	if slices.ContainsFunc(slices.Concat(missing, mapped), placeholder.MatchString) {
+		c.addNotChecked(fmt.Sprintf("the security protocols of the listeners in %s: they have a placeholder", p.Name))
+		return
+	}
+
+	f := c.addInvalidSetting(p, protocolMapSetting,
+		"listener.security.protocol.map has no entry for %s", strings.Join(missing, ", "))
+	f.Effect = "It doesn't start."
+	f.Fix = "List every listener in listener.security.protocol.map as NAME:PROTOCOL, including those that this node only connects to."
+}
+
+// listenersNeedingProtocol returns the sorted names of the listeners that p's map must cover.
+func (p *Process) listenersNeedingProtocol() []string {
 	// A broker in ZooKeeper mode uses only the first controller listener, and needs no entry for it
 	// if it is named after a protocol.
 	controllerListeners := p.listenerNames(controllerListenersSetting)
@@ -25,49 +49,99 @@ func (c *checker) checkProtocolMap(p *Process) {
 		controllerListeners = without(controllerListeners[:1], securityProtocols)
 	}
 
-	needed := slices.Concat(controllerListeners, p.listenerNames(config.ListenerName), p.listenerNames(listenersSetting))
-	slices.Sort(needed)
-	mapped := p.mappedListeners()
-	missing := without(slices.Compact(needed), mapped)
-	if len(missing) == 0 {
-		return
-	}
-	if slices.ContainsFunc(slices.Concat(missing, mapped), placeholder.MatchString) {
-		c.addNotChecked("the security protocols of the listeners in " + p.Name + ": they have a placeholder")
-		return
-	}
-
-	f := c.addInvalidSetting(p, protocolMapSetting, "%s has no entry for %s", protocolMapSetting, strings.Join(missing, ", "))
-	f.Effect = "It doesn't start."
-	f.Fix = "List every listener in " + protocolMapSetting + " as NAME:PROTOCOL, including those that this node only connects to."
+	interBroker := p.listenerNames(config.ListenerName)
+	names := slices.Concat(controllerListeners, interBroker, p.listenerNames(listenersSetting))
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
-// mappedListeners returns the names of the listeners that have a security protocol.
-// Kafka: KafkaConfig.effectiveListenerSecurityProtocolMap.
-func (p *Process) mappedListeners() []string {
-	if _, set := p.Settings[protocolMapSetting]; set {
-		return p.listenerNames(protocolMapSetting)
+// checkSameSecurityProtocols checks that each file agrees with the first controller's file on the
+// protocols of the listeners over which the two nodes connect.
+func (c *checker) checkSameSecurityProtocols(all []Process) {
+	controller := firstController(all)
+	if controller == nil {
+		return
 	}
 
-	// The default map applies. A KRaft node adds the controller listeners to it as plaintext, but
-	// only if none of its listeners is secured.
-	controllerListeners := p.listenerNames(controllerListenersSetting)
-	allListeners := slices.Concat(controllerListeners, p.listenerNames(listenersSetting))
-	isSecured := func(name string) bool { return slices.Contains(securedProtocols, name) }
-	if p.isZooKeeperBroker() || slices.ContainsFunc(allListeners, isSecured) {
-		return securityProtocols
+	for i := range all {
+		p := &all[i]
+		if !p.FromFile {
+			continue // a running broker reports the default map as if it were set
+		}
+		for _, listener := range p.listenersSharedWithController() {
+			c.compareProtocolWithController(p, controller, listener)
+		}
 	}
-	return slices.Concat(securityProtocols, controllerListeners)
 }
 
-// listenerNames returns the upper-case names in a setting whose entries have the form NAME,
-// NAME:PROTOCOL or NAME://ADDRESS.
-func (p *Process) listenerNames(setting string) (names []string) {
-	for _, entry := range splitList(p.Settings[setting]) {
-		name, _, _ := strings.Cut(entry, ":")
-		names = append(names, strings.ToUpper(strings.TrimSpace(name)))
+// listenersSharedWithController returns the listeners over which p and a controller connect.
+func (p *Process) listenersSharedWithController() (shared []string) {
+	if names := p.listenerNames(controllerListenersSetting); len(names) > 0 {
+		shared = append(shared, names[0]) // a node connects only to the first
 	}
-	return names
+	if p.isZooKeeperBroker() { // the controller connects to its inter-broker listener
+		shared = append(shared, p.listenerNames(config.ListenerName)...)
+	}
+	return shared
+}
+
+func (c *checker) compareProtocolWithController(p, controller *Process, listener string) {
+	got := p.explicitProtocol(listener)
+	want := controller.explicitProtocol(listener)
+	if got == "" || want == "" || got == want {
+		return
+	}
+
+	why := fmt.Sprintf("%s is %s there, and %s in %s", listener, got, want, controller.Name)
+	f := c.add("migration-settings-wrong", p.Name).because(why).about(protocolMapSetting)
+	f.Effect = "The two cannot connect to each other."
+	f.Fix = fmt.Sprintf("Give %s the same protocol in listener.security.protocol.map of both.", listener)
+}
+
+// checkProtocolsKept checks that a broker's file doesn't change the security protocol of any
+// listener. The current brokers are those whose settings are in effect today.
+func (c *checker) checkProtocolsKept(p *Process, currentBrokers []*Process) {
+	if !p.FromFile || p.isController() {
+		return
+	}
+
+	for _, listener := range p.listenerNames(listenersSetting) {
+		before, source := c.protocolBefore(p, listener, currentBrokers)
+		after := p.effectiveProtocol(listener)
+		if before != "" && after != "" && before != after {
+			why := fmt.Sprintf("%s is %s there, and %s in %s", listener, after, before, source)
+			c.add("listener-protocol-changed", p.Name).because(why).about(protocolMapSetting)
+		}
+	}
+}
+
+// protocolBefore returns the protocol that a listener has before its broker restarts with file, or
+// "" if that is unknown. The source tells the user where kstate found the protocol.
+func (c *checker) protocolBefore(file *Process, listener string, currentBrokers []*Process) (protocol, source string) {
+	// Any broker will do, because a listener has the same protocol on all of them.
+	for _, broker := range currentBrokers {
+		hasListener := slices.Contains(broker.listenerNames(listenersSetting), listener)
+		if hasListener && broker != file && broker.isInEffectBefore(file) {
+			return broker.effectiveProtocol(listener), broker.Name
+		}
+	}
+
+	if registration := c.view.Broker(file.id()); registration != nil {
+		for _, endpoint := range registration.Endpoints {
+			if endpoint.Listener == listener {
+				return endpoint.Protocol, "its registration in ZooKeeper"
+			}
+		}
+	}
+	return "", ""
+}
+
+// isInEffectBefore reports whether the settings of p, a current broker, belong to an earlier step of
+// the migration than file. A broker first gets the migration flag, and then switches to KRaft mode.
+func (p *Process) isInEffectBefore(file *Process) bool {
+	isRunning := !p.FromFile
+	fileAddsFlag := file.hasMigrationFlag() && !p.hasMigrationFlag()
+	return isRunning || fileAddsFlag || file.isKRaft()
 }
 
 // explicitProtocol returns the security protocol that p's own map gives a listener, or "" if it has no
@@ -96,78 +170,30 @@ func (p *Process) effectiveProtocol(listener string) string {
 	return ""
 }
 
-// checkProtocolsKept checks that a broker's file gives each listener the security protocol that it
-// has had so far.
-func (c *checker) checkProtocolsKept(p *Process, current []*Process) {
-	if !p.FromFile || p.isController() {
-		return
+// mappedListeners returns the names of the listeners that have a security protocol.
+// Kafka: KafkaConfig.effectiveListenerSecurityProtocolMap.
+func (p *Process) mappedListeners() []string {
+	if _, set := p.Settings[protocolMapSetting]; set {
+		return p.listenerNames(protocolMapSetting)
 	}
 
-	for _, listener := range p.listenerNames(listenersSetting) {
-		before, source := c.protocolBefore(p, listener, current)
-		after := p.effectiveProtocol(listener)
-		if before != "" && after != "" && before != after {
-			why := listener + " is " + after + " there, and " + before + " in " + source
-			c.add("listener-protocol-changed", p.Name).because(why).about(protocolMapSetting)
-		}
+	// The default map applies. A KRaft node adds the controller listeners to it as plaintext, but
+	// only if none of its listeners is secured.
+	controllerListeners := p.listenerNames(controllerListenersSetting)
+	allListeners := slices.Concat(controllerListeners, p.listenerNames(listenersSetting))
+	isSecured := func(name string) bool { return slices.Contains(securedProtocols, name) }
+	if p.isZooKeeperBroker() || slices.ContainsFunc(allListeners, isSecured) {
+		return securityProtocols
 	}
+	return slices.Concat(securityProtocols, controllerListeners)
 }
 
-// protocolBefore returns the protocol that a listener has before the file p is put to use, and the
-// name of the source that shows it. The protocol is "" if it is unknown.
-func (c *checker) protocolBefore(p *Process, listener string, current []*Process) (protocol, source string) {
-	// Any broker will do, because a listener has the same protocol on all of them.
-	for _, b := range current {
-		if b != p && b.precedes(p) && slices.Contains(b.listenerNames(listenersSetting), listener) {
-			return b.effectiveProtocol(listener), b.Name
-		}
+// listenerNames returns the upper-case names in a setting whose entries have the form NAME,
+// NAME:PROTOCOL or NAME://ADDRESS.
+func (p *Process) listenerNames(setting string) (names []string) {
+	for _, entry := range splitList(p.Settings[setting]) {
+		name, _, _ := strings.Cut(entry, ":")
+		names = append(names, strings.ToUpper(strings.TrimSpace(name)))
 	}
-
-	if registered := c.view.Broker(p.id()); registered != nil {
-		for _, e := range registered.Endpoints {
-			if e.Listener == listener {
-				return e.Protocol, "its registration in ZooKeeper"
-			}
-		}
-	}
-	return "", ""
-}
-
-// precedes reports whether the settings of p, a current broker, belong to an earlier step of the
-// migration than the file other. Those of a running broker precede every file.
-func (p *Process) precedes(other *Process) bool {
-	return !p.FromFile || other.isKRaft() || (other.hasMigrationFlag() && !p.hasMigrationFlag())
-}
-
-// checkSameSecurityProtocols checks that each file agrees with the first controller's on the protocols of
-// the listeners over which the two connect to each other.
-func (c *checker) checkSameSecurityProtocols(all []Process) {
-	controller := firstController(all)
-	if controller == nil {
-		return
-	}
-
-	for i := range all {
-		p := &all[i]
-		if !p.FromFile {
-			continue // a running broker reports the default map as if it were set
-		}
-
-		used := p.listenerNames(controllerListenersSetting)
-		used = used[:min(1, len(used))] // a node connects only to the first
-		if p.isZooKeeperBroker() {
-			used = append(used, p.listenerNames(config.ListenerName)...)
-		}
-
-		for _, listener := range used {
-			own := p.explicitProtocol(listener)
-			expected := controller.explicitProtocol(listener)
-			if own != "" && expected != "" && own != expected {
-				why := listener + " is " + own + " there, and " + expected + " in " + controller.Name
-				f := c.add("migration-settings-wrong", p.Name).because(why).about(protocolMapSetting)
-				f.Effect = "The two cannot connect to each other."
-				f.Fix = "Give " + listener + " the same protocol in " + protocolMapSetting + " of both."
-			}
-		}
-	}
+	return names
 }
