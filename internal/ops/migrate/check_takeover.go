@@ -16,34 +16,33 @@ import (
 // Before it copies anything, a KRaft controller reads /migration, waits until every broker has
 // registered with it, and takes over /controller. This file checks the znodes that those steps need.
 
-// checkTakeover checks /migration, /controller, /controller_epoch and /cluster/id.
+// checkTakeover checks /migration, /controller, /controller_epoch and /cluster/id. It can't use the
+// findings of "kstate audit", which reports only the worst fault in /controller and /controller_epoch.
 func (c *checker) checkTakeover() {
 	c.checkMigrationZnode()
-	c.checkControllerZnodes()
-
-	if c.isHidden(znode.ClusterIDPath) {
-		return
-	}
-	z, _ := c.cluster.Znode(znode.ClusterIDPath)
-	if _, err := znode.DecodeClusterID(znode.ClusterIDPath, z.Data); err != nil {
-		c.add("cluster-id-missing", znode.ClusterIDPath)
-	}
+	c.checkControllerZnode()
+	c.checkControllerEpochZnode()
+	c.checkClusterIDZnode()
 }
 
+// checkMigrationZnode checks /migration, in which KRaft controllers record their progress.
 func (c *checker) checkMigrationZnode() {
 	z, exists := c.cluster.Znode(znode.MigrationPath)
 	if !exists || z.Err != "" {
-		return
+		return // addAuditFindings reports a failed read
 	}
 
-	m, err := znode.DecodeMigration(z.Path, z.Data)
+	migration, err := znode.DecodeMigration(z.Path, z.Data)
 	switch {
 	case z.Data == nil:
 		c.add("migration-znode-empty", z.Path)
+
 	case err != nil:
 		c.add("migration-znode-unreadable", z.Path).because(decodeProblem(err))
-	case rules.SkipsCopy(&m):
-		why := fmt.Sprintf("it says that metadata up to offset %d was copied", m.KRaftMetadataOffset)
+
+	case rules.SkipsCopy(&migration):
+		// New controllers would copy nothing, and then delete every topic from ZooKeeper.
+		why := fmt.Sprintf("it says that metadata up to offset %d was copied", migration.KRaftMetadataOffset)
 		f := c.add("stale-migration-znode", z.Path).because(why)
 		if !c.hasTopicsToKeep() {
 			f.atStage(harmless)
@@ -51,7 +50,7 @@ func (c *checker) checkMigrationZnode() {
 	}
 }
 
-// hasTopicsToKeep reports whether any topic isn't marked for deletion.
+// hasTopicsToKeep reports whether there is a topic that isn't marked for deletion.
 func (c *checker) hasTopicsToKeep() bool {
 	for t := range c.cluster.Topics() {
 		if t.Exists && !t.Deleting {
@@ -61,40 +60,68 @@ func (c *checker) hasTopicsToKeep() bool {
 	return false
 }
 
-// checkControllerZnodes checks /controller and /controller_epoch. It can't use audit's findings,
-// because audit reports only the worst fault in these two znodes and a migration needs all of them.
-func (c *checker) checkControllerZnodes() {
-	kraftOwnsController := false
-	if bad, ok := c.unparsable(znode.ControllerPath); ok {
-		c.add("controller-znode-unreadable", bad.Path).because(bad.Short())
-	} else if owner, ok := c.cluster.KRaftController(); ok {
+// checkControllerZnode checks that /controller can be parsed, and doesn't belong to a KRaft controller.
+// A new quorum can't take over from one until its own epoch is higher.
+func (c *checker) checkControllerZnode() {
+	if parseErr, ok := c.znodeParseError(znode.ControllerPath); ok {
+		c.add("controller-znode-unreadable", parseErr.Path).because(parseErr.Short())
+	}
+	if owner, ok := c.kraftControllerInZnode(); ok {
 		why := fmt.Sprintf("id %d, epoch %d", owner.Broker, owner.KRaftEpoch)
 		c.add("kraft-controller-epoch-too-high", znode.ControllerPath).because(why)
-		c.takenIDs[owner.Broker] = true
-		kraftOwnsController = true
+		c.takenIDs[owner.Broker] = true // no new controller may have this ID
+	}
+}
+
+// kraftControllerInZnode returns the KRaft controller that owns /controller, if that znode is valid
+// and names one.
+func (c *checker) kraftControllerInZnode() (owner znode.ControllerRegistration, ok bool) {
+	if _, unparsable := c.znodeParseError(znode.ControllerPath); unparsable {
+		return znode.ControllerRegistration{}, false
+	}
+	return c.cluster.KRaftController()
+}
+
+// checkControllerEpochZnode checks that /controller_epoch holds an epoch. Unless a KRaft controller
+// has taken over, that must be at least the controller epoch in each partition's state.
+func (c *checker) checkControllerEpochZnode() {
+	if c.isHidden(znode.ControllerEpochPath) {
+		return // kstate couldn't read it
 	}
 
-	if c.isHidden(znode.ControllerEpochPath) {
+	_, unparsable := c.znodeParseError(znode.ControllerEpochPath)
+	if unparsable || c.audit.EpochMissing() {
+		c.add("controller-epoch-missing", znode.ControllerEpochPath)
 		return
 	}
-	_, unparsable := c.unparsable(znode.ControllerEpochPath)
-	switch {
-	case unparsable || c.audit.EpochMissing():
-		c.add("controller-epoch-missing", znode.ControllerEpochPath)
-	case !kraftOwnsController && rules.EpochAboveController(c.cluster):
+
+	_, kraftHasTakenOver := c.kraftControllerInZnode()
+	if !kraftHasTakenOver && rules.EpochAboveController(c.cluster) {
+		// This follows "/controller_epoch is too low for some partitions".
 		why := fmt.Sprintf("it is %d, and they have epoch %d", c.view.Epoch, rules.HighestEpoch(c.view))
 		c.add("state-epoch-above-controller-epoch", znode.ControllerEpochPath).because(why)
 	}
 }
 
-// unparsable returns the error for a znode that could be read but not decoded, if path is one.
-func (c *checker) unparsable(path string) (state.ZnodeError, bool) {
-	bad, ok := c.cluster.ZnodeError(path)
-	return bad, ok && !bad.ReadFailed
+func (c *checker) checkClusterIDZnode() {
+	if c.isHidden(znode.ClusterIDPath) {
+		return // kstate couldn't read it
+	}
+
+	z, _ := c.cluster.Znode(znode.ClusterIDPath) // a missing znode has no data, and so fails to decode
+	if _, err := znode.DecodeClusterID(znode.ClusterIDPath, z.Data); err != nil {
+		c.add("cluster-id-missing", znode.ClusterIDPath)
+	}
+}
+
+// znodeParseError returns the error of the znode at path, if it could be read but not parsed.
+func (c *checker) znodeParseError(path string) (state.ZnodeError, bool) {
+	znodeErr, ok := c.cluster.ZnodeError(path)
+	return znodeErr, ok && !znodeErr.ReadFailed
 }
 
 // maxStaticID is the highest ID that a broker can have in its server.properties, unless
-// reserved.broker.max.id is set.
+// reserved.broker.max.id is set. Kafka generates the higher IDs.
 const maxStaticID = 1000
 
 // checkRegistrations checks the znodes below /brokers/ids, and records their IDs in c.registered
@@ -107,28 +134,33 @@ func (c *checker) checkRegistrations() {
 		}
 		c.registered[id] = true
 		c.takenIDs[id] = true
-
-		subject := strconv.Itoa(int(id))
-		if id > maxStaticID {
-			c.add("generated-broker-id", subject)
-		}
-		if z.Err != "" {
-			continue
-		}
-
-		listeners := registeredListeners(&z)
-		interBroker := strings.ToUpper(c.cluster.Config().Listener())
-		switch {
-		case len(listeners) == 0:
-			c.add("broker-znode-unreadable", subject)
-		case !slices.Contains(listeners, interBroker):
-			why := "it has " + strings.Join(listeners, ", ") + ", but not " + interBroker
-			c.add("broker-lacks-inter-broker-listener", subject).because(why)
-		}
+		c.checkBrokerRegistration(id, &z)
 	}
 
 	if len(c.registered) == 0 && !c.isHidden(znode.BrokerIDsPath) {
 		c.add("no-broker-registered", znode.BrokerIDsPath)
+	}
+}
+
+// checkBrokerRegistration checks that a broker has a fixed ID, and listens on the inter-broker
+// listener, on which a KRaft controller will connect to it.
+func (c *checker) checkBrokerRegistration(id int32, z *model.Znode) {
+	broker := strconv.Itoa(int(id))
+	if id > maxStaticID {
+		c.add("generated-broker-id", broker)
+	}
+	if z.Err != "" {
+		return // addAuditFindings reports a failed read
+	}
+
+	listeners := registeredListeners(z)
+	interBroker := strings.ToUpper(c.cluster.Config().Listener())
+	switch {
+	case len(listeners) == 0:
+		c.add("broker-znode-unreadable", broker)
+	case !slices.Contains(listeners, interBroker):
+		why := fmt.Sprintf("it has %s, but not %s", strings.Join(listeners, ", "), interBroker)
+		c.add("broker-lacks-inter-broker-listener", broker).because(why)
 	}
 }
 
@@ -142,7 +174,8 @@ func registeredListeners(z *model.Znode) []string {
 		return names
 	}
 
-	// The migration itself doesn't read the registration, so faults in its other fields don't matter.
+	// Decode the endpoints alone. The migration itself doesn't read the registration, so faults in
+	// its other fields don't matter.
 	var partial struct{ Endpoints []string }
 	if json.Unmarshal(z.Data, &partial) != nil {
 		return nil
