@@ -1,60 +1,99 @@
 package migrate
 
 import (
-	"cmp"
 	"maps"
-	"slices"
-	"strconv"
 
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/znode"
 )
 
-// checkTopics checks the topics and their partitions. idsOnBrokers holds the topic IDs that the
-// brokers use, and may be nil.
+// This file checks the topics and their partitions. A migration copies every topic to KRaft, except
+// those that are marked for deletion, which it drops.
+//
+// The rules of "kstate audit" (c.audit) detect most of the problems. The checks here select those
+// that matter to a migration, and say at which of its stages they take effect.
+
+// checkTopics runs all checks of topics. idsOnBrokers holds the topic IDs that the brokers use, by
+// topic name. It is nil if the brokers weren't queried.
 func (c *checker) checkTopics(idsOnBrokers map[string]model.Uuid) {
-	audited := auditedPartitions{
-		reassigning: c.auditSubjects(rules.ReassignmentInProgress, rules.ReassignmentTargetMissing, rules.ReassignmentCompleteInISR),
-		unparsable:  c.auditSubjects(rules.StateZnodeUnparsable),
-		noReplicas:  c.auditSubjects(rules.AssignmentEmpty),
-	}
-	neededBrokers := map[int32]bool{} // the brokers with replicas of topics that will be copied
-
+	audited := c.auditPartitions()
 	for t := range c.view.Topics() {
-		if t.Unreadable != "" {
-			continue
-		}
-		willBeCopied := !c.deleting[t.Name]
-
-		if id := idsOnBrokers[t.Name]; willBeCopied && !id.IsZero() && !t.ID.IsZero() && id != t.ID {
-			c.add("topic-id-differs", t.Name).because(id.String() + " on the brokers, " + t.ID.String() + " in ZooKeeper")
-		}
-
-		for n, p := range t.Partitions() {
-			tp := model.TP(t.Name, n)
-			c.checkPartitionState(tp, p, audited)
-			if !willBeCopied {
-				continue
-			}
-			for _, id := range p.Assignment.Replicas {
-				neededBrokers[id] = true
-			}
-			if audited.reassigning[tp.String()] {
-				c.add("reassignment-in-flight", tp.String())
-			}
+		if t.Unreadable == "" {
+			c.checkSameTopicID(t, idsOnBrokers[t.Name])
+			c.checkPartitions(t, audited)
 		}
 	}
-	maps.Copy(c.takenIDs, neededBrokers)
-
 	c.checkDeletions()
+
+	neededBrokers := c.brokersOfCopiedTopics()
 	c.checkMissingBrokers(neededBrokers)
+	maps.Copy(c.takenIDs, neededBrokers) // no KRaft controller may use their IDs
+
 	c.checkMissingTopicIDs(idsOnBrokers)
 	c.checkDuplicateTopicIDs()
 }
 
-// checkDeletions checks the requests to delete topics. It doesn't matter what blocks a deletion at
-// present, because the migration drops the topic anyway.
+// auditedPartitions holds the sets of partitions for which the audit has findings. The keys are
+// names such as orders-0.
+type auditedPartitions struct {
+	reassigning map[string]bool
+	unparsable  map[string]bool // Kafka can't read the state znode
+	noReplicas  map[string]bool // Kafka can't initialize the state
+}
+
+func (c *checker) auditPartitions() auditedPartitions {
+	return auditedPartitions{
+		reassigning: c.auditSubjects(
+			rules.ReassignmentInProgress, rules.ReassignmentTargetMissing, rules.ReassignmentCompleteInISR),
+		unparsable: c.auditSubjects(rules.StateZnodeUnparsable),
+		noReplicas: c.auditSubjects(rules.AssignmentEmpty),
+	}
+}
+
+// checkPartitions reports those of t's partitions that have no valid state, or are being reassigned.
+func (c *checker) checkPartitions(t *model.Topic, audited auditedPartitions) {
+	willBeCopied := !c.deleting[t.Name]
+	for n, p := range t.Partitions() {
+		tp := model.TP(t.Name, n)
+		if p.Leadership == nil {
+			c.checkPartitionWithoutState(tp, audited)
+		}
+		if willBeCopied && audited.reassigning[tp.String()] {
+			c.add("reassignment-in-flight", tp.String())
+		}
+	}
+}
+
+// checkPartitionWithoutState reports what becomes of a partition that has no valid state znode. If
+// the znode is missing or isn't JSON, Kafka makes up a state from the replicas. It fails on JSON that
+// isn't a state, or if there are no replicas.
+func (c *checker) checkPartitionWithoutState(tp model.TopicPartition, audited auditedPartitions) {
+	path := znode.TopicPartitionStatePath(tp)
+	if c.isHidden(path) {
+		return // kstate can't read the znode, which may well be valid
+	}
+
+	name := tp.String()
+	znodeErr, _ := c.cluster.ZnodeError(path)
+	failsAt := c.firstReadStage(tp.Topic, copyingTopics)
+	switch {
+	case audited.unparsable[name] && !znodeErr.NotJSON:
+		c.add("state-znode-unreadable", name).atStage(failsAt)
+	case audited.noReplicas[name]:
+		c.add("assignment-empty", name).atStage(failsAt)
+	case c.deleting[tp.Topic]:
+		// The topic is dropped, so a made-up state does no harm.
+	case audited.unparsable[name]:
+		c.add("partition-state-invented", name)
+	default:
+		c.add("partition-without-state", name)
+	}
+}
+
+// checkDeletions checks the markers in /admin/delete_topics. It doesn't matter what blocks a deletion
+// at present, because the migration drops the topic anyway.
 func (c *checker) checkDeletions() {
 	disabled := c.auditSubjects(rules.DeletionDisabled)
 	pending := c.auditSubjects(rules.DeletionBlocked, rules.DeletionNotBlocked)
@@ -71,122 +110,31 @@ func (c *checker) checkDeletions() {
 	}
 }
 
-// checkMissingBrokers reports the unregistered brokers for which the new controllers would wait.
+// brokersOfCopiedTopics returns the set of brokers with replicas of the topics that will be copied.
+func (c *checker) brokersOfCopiedTopics() map[int32]bool {
+	brokers := map[int32]bool{}
+	for t := range c.view.Topics() {
+		if t.Unreadable != "" || c.deleting[t.Name] {
+			continue
+		}
+		for _, p := range t.Partitions() {
+			for _, id := range p.Assignment.Replicas {
+				brokers[id] = true
+			}
+		}
+	}
+	return brokers
+}
+
+// checkMissingBrokers reports the needed brokers that aren't registered. The KRaft controllers would
+// wait for them.
 func (c *checker) checkMissingBrokers(needed map[int32]bool) {
 	if c.isHidden(znode.BrokerIDsPath) {
-		return
+		return // kstate can't list the registrations
 	}
 	for _, id := range c.audit.Unregistered() {
 		if needed[id] {
-			c.add("broker-not-registered", strconv.Itoa(int(id)))
+			c.add("broker-not-registered", text.Itoa(id))
 		}
-	}
-}
-
-// checkMissingTopicIDs reports every topic without an ID, even in a cluster that never had IDs.
-func (c *checker) checkMissingTopicIDs(idsOnBrokers map[string]model.Uuid) {
-	names, _ := c.audit.TopicsWithoutID()
-	for _, name := range names {
-		f := c.add("topic-without-id", name).atStage(c.firstReadStage(name, beforeTakeover))
-		if id := idsOnBrokers[name]; !id.IsZero() {
-			f.because("the brokers use " + id.String())
-		}
-	}
-}
-
-// checkDuplicateTopicIDs reports the topics that share an ID, sorted by name.
-func (c *checker) checkDuplicateTopicIDs() {
-	var duplicates []Finding
-	for _, found := range c.audit.FindingsOf(rules.TopicIDDuplicate) {
-		topics, at := c.conflictingTopics(found.Topics)
-		if len(topics) < 2 {
-			continue
-		}
-		for _, t := range topics {
-			f := c.newFinding("duplicate-topic-id", t.Name)
-			f.stage = at
-			duplicates = append(duplicates, f)
-		}
-	}
-
-	slices.SortFunc(duplicates, func(a, b Finding) int { return cmp.Compare(a.Subject, b.Subject) })
-	c.findings = append(c.findings, duplicates...)
-}
-
-// conflictingTopics takes the names of topics that share an ID. It returns those that matter to a
-// migration, and the stage at which their conflict takes effect.
-//
-// KRaft keeps one of the topics, so the others are lost. If one of those has partitions that the
-// survivor lacks, Kafka fails to remove them, and the migration gets stuck while it writes back.
-// This happens even if that topic is being deleted. kstate doesn't predict the survivor, so any
-// difference between the partitions of the topics that aren't being deleted counts.
-func (c *checker) conflictingTopics(names []string) ([]*model.Topic, stage) {
-	var conflicting, beingDeleted []*model.Topic
-	for _, name := range names {
-		if t := c.view.Topic(name); c.deleting[name] {
-			beingDeleted = append(beingDeleted, t)
-		} else {
-			conflicting = append(conflicting, t)
-		}
-	}
-	if len(conflicting) == 0 {
-		return nil, harmless
-	}
-
-	first := conflicting[0]
-	at := topicLost
-	for _, t := range conflicting[1:] {
-		if !slices.Equal(partitionNumbers(t), partitionNumbers(first)) {
-			at = writingBackRest
-		}
-	}
-
-	missingInFirst := func(n int32) bool { return first.Partition(n) == nil }
-	for _, t := range beingDeleted {
-		if slices.ContainsFunc(partitionNumbers(t), missingInFirst) {
-			conflicting = append(conflicting, t)
-			at = writingBackRest
-		}
-	}
-	return conflicting, at
-}
-
-func partitionNumbers(t *model.Topic) []int32 {
-	var out []int32
-	for n := range t.Partitions() {
-		out = append(out, n)
-	}
-	return out
-}
-
-// auditedPartitions holds sets of partitions that the audit rules have found, by names such as orders-0.
-type auditedPartitions struct {
-	reassigning map[string]bool
-	unparsable  map[string]bool // Kafka can't read the state
-	noReplicas  map[string]bool // Kafka can't initialize the state
-}
-
-// checkPartitionState reports a partition that has no valid state znode. Kafka treats data that
-// isn't JSON like a missing state, and makes one up from the replicas.
-func (c *checker) checkPartitionState(tp model.TopicPartition, p *model.Partition, audited auditedPartitions) {
-	path := znode.TopicPartitionStatePath(tp)
-	if p.Leadership != nil || c.isHidden(path) {
-		return
-	}
-
-	name := tp.String()
-	readAt := c.firstReadStage(tp.Topic, copyingTopics)
-	znodeErr, _ := c.cluster.ZnodeError(path)
-	switch {
-	case audited.unparsable[name] && !znodeErr.NotJSON:
-		c.add("state-znode-unreadable", name).atStage(readAt)
-	case audited.noReplicas[name]:
-		c.add("assignment-empty", name).atStage(readAt)
-	case c.deleting[tp.Topic]:
-		// The topic is dropped, so a made-up state does no harm.
-	case audited.unparsable[name]:
-		c.add("partition-state-invented", name)
-	default:
-		c.add("partition-without-state", name)
 	}
 }

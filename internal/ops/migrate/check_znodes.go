@@ -3,69 +3,97 @@ package migrate
 import (
 	"strings"
 
+	"kstate/model"
 	"kstate/model/znode"
 )
 
-// checkOtherZnodes visits each znode of the snapshot once. It checks the ZooKeeper ACLs, and the data
-// of those znodes that don't describe topics or brokers.
+// This file checks the znodes that describe neither topics nor brokers: the block of producer IDs,
+// configs, old consumers' offsets, delegation tokens and Kafka's ACLs.
+
+// checkOtherZnodes checks the data of those znodes, and the ZooKeeper ACLs of all znodes.
 func (c *checker) checkOtherZnodes() {
 	for z := range c.snapshot.All {
-		for _, a := range c.snapshot.ACL(z.Path) {
-			if a.Scheme != "world" {
-				c.addOnce("secured-znodes", a.Scheme+":"+a.ID)
-			}
+		c.checkZooKeeperACL(z.Path)
+
+		ref := znode.ParsePath(z.Path)
+		switch ref.Kind {
+		case znode.ProducerIDBlockKind:
+			c.checkProducerIDBlock(z)
+		case znode.ConfigEntityKind:
+			c.checkConfig(ref, z.Path, z.Data, znodeWasRead(z))
+		case znode.ConsumersKind:
+			c.checkOldConsumer(ref.Name)
+		case znode.DelegationTokenKind:
+			c.checkDelegationToken(z)
+		case znode.ACLKind:
+			c.checkACL(z, znode.ACLPath)
+			c.checkACL(z, znode.PrefixedACLPath)
 		}
-		c.checkZnode(z.Path, z.Data, z.Err == "")
 	}
 }
 
-// checkZnode checks one znode. Its data is unknown unless readable is true.
-func (c *checker) checkZnode(path string, data []byte, readable bool) {
-	ref := znode.ParsePath(path)
-	switch ref.Kind {
-	case znode.ProducerIDBlockKind:
-		_, err := znode.DecodeProducerIDBlock(path, data)
-		if readable && data != nil && err != nil {
-			c.add("producer-id-block-malformed", path)
+// znodeWasRead reports whether kstate could read z. If not, z.Data says nothing.
+func znodeWasRead(z model.Znode) bool { return z.Err == "" }
+
+// checkZooKeeperACL reports the identities in a znode's ACL, which the KRaft controllers will need.
+func (c *checker) checkZooKeeperACL(path string) {
+	for _, entry := range c.snapshot.ACL(path) {
+		if entry.Scheme != "world" {
+			c.addOnce("secured-znodes", entry.Scheme+":"+entry.ID)
 		}
-	case znode.ConfigEntityKind:
-		c.checkConfig(ref, path, data, readable)
-	case znode.ConsumersKind:
-		// Old consumers keep their offsets below /consumers/GROUP/offsets.
-		group, offsets, ok := strings.Cut(ref.Name, "/offsets/")
-		if ok && !strings.Contains(group, "/") && offsets != "" {
-			c.addOnce("old-consumer-offsets", znode.ConsumersPath+"/"+group)
-		}
-	case znode.DelegationTokenKind:
-		if znode.ParentPath(path) == znode.DelegationTokensPath {
-			c.addOnce("delegation-tokens", znode.DelegationTokensPath)
-			if readable && znode.CheckDelegationToken(path, data) != nil {
-				c.add("delegation-token-malformed", path)
-			}
-		}
-	case znode.ACLKind:
-		c.checkACL(path, data, readable)
 	}
 }
 
-// checkACL checks a znode that stores Kafka's ACLs. Below one of the two roots, its path is TYPE for
-// a resource type, or TYPE/NAME for the ACLs of one resource.
-func (c *checker) checkACL(path string, data []byte, readable bool) {
-	for _, root := range []string{znode.ACLPath, znode.PrefixedACLPath} {
-		relative, ok := strings.CutPrefix(path, root+"/")
-		if !ok {
-			continue
-		}
+func (c *checker) checkProducerIDBlock(z model.Znode) {
+	// To Kafka, null data means that no block has been allocated yet.
+	if !znodeWasRead(z) || z.Data == nil {
+		return
+	}
+	if _, err := znode.DecodeProducerIDBlock(z.Path, z.Data); err != nil {
+		c.add("producer-id-block-malformed", z.Path)
+	}
+}
 
-		resourceType, name, hasName := strings.Cut(relative, "/")
-		isResource := hasName && !strings.Contains(name, "/")
-		switch {
-		case !znode.IsACLType(resourceType):
-			c.addOnce("acl-resource-type-unknown", root+"/"+resourceType)
-		case isResource && readable:
-			if err := znode.CheckACL(path, data); err != nil {
-				c.add("acl-malformed", path).because(decodeProblem(err))
-			}
-		}
+// checkOldConsumer reports a consumer group that keeps its offsets in ZooKeeper. The path is relative
+// to /consumers. That of an offset is GROUP/offsets/TOPIC/PARTITION.
+func (c *checker) checkOldConsumer(relativePath string) {
+	group, rest, found := strings.Cut(relativePath, "/offsets/")
+	isBelowOffsets := found && rest != "" && !strings.Contains(group, "/")
+	if isBelowOffsets {
+		c.addOnce("old-consumer-offsets", znode.ConsumersPath+"/"+group)
+	}
+}
+
+func (c *checker) checkDelegationToken(z model.Znode) {
+	if znode.ParentPath(z.Path) != znode.DelegationTokensPath {
+		return // z is in the tokens' subtree, but isn't a token
+	}
+
+	c.addOnce("delegation-tokens", znode.DelegationTokensPath)
+	if znodeWasRead(z) && znode.CheckDelegationToken(z.Path, z.Data) != nil {
+		c.add("delegation-token-malformed", z.Path)
+	}
+}
+
+// checkACL checks z if it is below root, which holds either the literal or the prefixed ACLs.
+// There, ROOT/TYPE stands for a resource type, and ROOT/TYPE/NAME has the ACLs of one resource.
+func (c *checker) checkACL(z model.Znode, root string) {
+	relativePath, isBelowRoot := strings.CutPrefix(z.Path, root+"/")
+	if !isBelowRoot {
+		return
+	}
+
+	resourceType, name, hasName := strings.Cut(relativePath, "/")
+	if !znode.IsACLType(resourceType) {
+		c.addOnce("acl-resource-type-unknown", root+"/"+resourceType)
+		return
+	}
+
+	isResource := hasName && !strings.Contains(name, "/")
+	if !isResource || !znodeWasRead(z) {
+		return
+	}
+	if err := znode.CheckACL(z.Path, z.Data); err != nil {
+		c.add("acl-malformed", z.Path).because(decodeProblem(err))
 	}
 }
