@@ -2,6 +2,7 @@ package migrate
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -13,31 +14,37 @@ import (
 // This file checks inter.broker.protocol.version, which must be new enough for a migration and the
 // same on all brokers in ZooKeeper mode.
 
-// checkProtocolVersion checks the inter-broker protocol version of a broker in ZooKeeper mode.
+// checkProtocolVersion checks that the version of a broker in ZooKeeper mode is new enough.
 func (c *checker) checkProtocolVersion(p *Process) {
 	version, ok := p.protocolVersion()
 	if !ok {
 		return // without the setting, the broker uses the newest version that it knows
 	}
 
-	directories := splitList(cmp.Or(p.Settings["log.dirs"], p.Settings["log.dir"]))
+	logDirs := splitList(cmp.Or(p.Settings["log.dirs"], p.Settings["log.dir"]))
 	switch {
 	case version < model.IBP_3_4_IV0:
-		c.add("protocol-too-old", p.Name).because(version.String() + ", but 3.4 is needed")
-	case len(directories) > 1 && version < model.IBP_3_7_IV2:
-		c.add("protocol-too-old", p.Name).because(version.String() + ", but 3.7-IV2 is needed with several log directories")
+		why := fmt.Sprintf("%s, but 3.4 is needed", version)
+		c.add("protocol-too-old", p.Name).because(why)
+	case version < model.IBP_3_7_IV2 && len(logDirs) > 1:
+		why := fmt.Sprintf("%s, but 3.7-IV2 is needed with several log directories", version)
+		c.add("protocol-too-old", p.Name).because(why)
 	case version < model.IBP_3_9_IV0 && !c.begun:
+		// The controllers must be formatted with this older version. Once the migration has begun,
+		// they already are.
 		c.addOnce("protocol-below-release", releaseVersion(version))
 	}
 }
 
-// checkOverriddenVersion checks a version that was given with --override, if there is no broker to
-// which the override applies.
+// checkOverriddenVersion checks a version that the operator gave with --override. Overrides are
+// normally checked as part of each ZooKeeper-mode broker's settings. If the inputs have no such
+// broker, the overrides stand in for one.
 func (c *checker) checkOverriddenVersion(inputs Inputs) {
 	_, isOverridden := inputs.Overrides.Lookup(config.Protocol)
 	hasBroker := slices.ContainsFunc(inputs.Processes, func(p Process) bool { return p.isZooKeeperBroker() })
 	if isOverridden && !hasBroker {
-		c.checkProtocolVersion(&Process{Name: "--override", Settings: inputs.Overrides.Texts()})
+		standIn := &Process{Name: "--override", Settings: inputs.Overrides.Texts()}
+		c.checkProtocolVersion(standIn)
 	}
 }
 
@@ -55,8 +62,9 @@ func (c *checker) checkSameProtocolVersion(all []Process) {
 		return
 	}
 
-	// The disagreement supersedes the finding that a version is merely older than the release.
+	// Withdraw the advice on which version to format the controllers with: there is no single one.
 	c.dropFindingsOfKind("protocol-below-release")
+
 	for _, version := range slices.Sorted(maps.Keys(brokerByVersion)) {
 		c.add("protocols-differ", brokerByVersion[version]).because(version)
 	}
@@ -64,16 +72,16 @@ func (c *checker) checkSameProtocolVersion(all []Process) {
 
 // protocolVersion returns p's inter.broker.protocol.version, if it has a valid one.
 func (p *Process) protocolVersion() (version model.InterBrokerProtocol, ok bool) {
-	text, _ := p.value("inter.broker.protocol.version")
-	version, err := model.ParseInterBrokerProtocol(text)
+	value, _ := p.value(config.Protocol)
+	version, err := model.ParseInterBrokerProtocol(value)
 	return version, err == nil
 }
 
-// releaseVersion returns the short name of v if that means the same, such as 3.6 for 3.6-IV2, and
-// otherwise the full name.
+// releaseVersion formats v for the flag --release-version of kafka-storage.sh. A short name such as
+// "3.6" stands for the last version of that release, so 3.6-IV2 is shortened, but 3.6-IV1 is not.
 func releaseVersion(v model.InterBrokerProtocol) string {
 	short, _, _ := strings.Cut(v.String(), "-")
-	if meant, err := model.ParseInterBrokerProtocol(short); err == nil && meant == v {
+	if parsed, err := model.ParseInterBrokerProtocol(short); err == nil && parsed == v {
 		return short
 	}
 	return v.String()

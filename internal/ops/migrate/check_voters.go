@@ -8,11 +8,29 @@ import (
 	"kstate/model"
 )
 
-// This file compares controller.quorum.voters, whose entries are ID@HOST:PORT, between the nodes.
+// This file checks controller.quorum.voters, whose entries are ID@HOST:PORT, across the settings of
+// all brokers and controllers.
 
 // checkSameVoters checks that the nodes agree on the IDs of the voters. It compares them with the
 // first controller that lists any or, failing that, with the first broker.
 func (c *checker) checkSameVoters(all []Process) {
+	nodes := nodesWithVoters(all)
+	if len(nodes) == 0 {
+		return
+	}
+
+	reference := nodes[0]
+	for _, p := range nodes[1:] {
+		if !slices.Equal(p.voters(), reference.voters()) {
+			why := fmt.Sprintf("the ids in controller.quorum.voters are %s, but %s in %s",
+				model.JoinIDs(p.voters()), model.JoinIDs(reference.voters()), reference.Name)
+			c.add("migration-settings-wrong", p.Name).because(why)
+		}
+	}
+}
+
+// nodesWithVoters returns the nodes that list any voters, controllers first.
+func nodesWithVoters(all []Process) []*Process {
 	var controllers, brokers []*Process
 	for i := range all {
 		p := &all[i]
@@ -25,48 +43,49 @@ func (c *checker) checkSameVoters(all []Process) {
 			brokers = append(brokers, p)
 		}
 	}
-
-	nodes := slices.Concat(controllers, brokers)
-	for _, p := range nodes {
-		if first := nodes[0]; !slices.Equal(p.voters(), first.voters()) {
-			why := fmt.Sprintf("the ids in controller.quorum.voters are %s, but %s in %s",
-				model.JoinIDs(p.voters()), model.JoinIDs(first.voters()), first.Name)
-			c.add("migration-settings-wrong", p.Name).because(why)
-		}
-	}
+	return slices.Concat(controllers, brokers)
 }
 
 // checkVoterPorts reports nodes that look for a controller at a port on which it doesn't listen.
 // Hosts aren't compared, because they may have several names.
 func (c *checker) checkVoterPorts(all []Process) {
 	for i := range all {
-		if all[i].isController() {
-			c.checkPortsOfController(&all[i], all)
+		if p := &all[i]; p.isController() {
+			c.checkPortsOfController(p, all)
 		}
 	}
 }
 
+// checkPortsOfController reports the nodes that have a wrong port for one controller:
+//
+//	Broker 1 looks for a controller at another port: 3000@kraft:9094, and kraft.properties has CONTROLLER://:9093
 func (c *checker) checkPortsOfController(controller *Process, all []Process) {
-	endpoints := splitList(controller.Settings[listenersSetting] + "," + controller.Settings[advertisedSetting])
-	if len(endpoints) == 0 || slices.ContainsFunc(endpoints, placeholder.MatchString) {
-		return
-	}
-	var ports []string
-	for _, endpoint := range endpoints {
-		ports = append(ports, portOf(endpoint))
+	listeners := slices.Concat(
+		splitList(controller.Settings[listenersSetting]),
+		splitList(controller.Settings[advertisedSetting]),
+	)
+	hasPlaceholder := slices.ContainsFunc(listeners, placeholder.MatchString) // such as ${PORT}
+	if len(listeners) == 0 || hasPlaceholder {
+		return // the controller's ports are unknown
 	}
 
+	var ports []string
+	for _, listener := range listeners {
+		ports = append(ports, portOf(listener))
+	}
 	idPrefix := fmt.Sprintf("%d@", controller.id())
+
 	for i := range all {
 		p := &all[i]
 		for _, voter := range splitList(p.Settings[votersSetting]) {
 			hasWrongPort := strings.HasPrefix(voter, idPrefix) && !slices.Contains(ports, portOf(voter))
-			if hasWrongPort && !c.hasFindingFor(p, votersSetting) {
-				why := fmt.Sprintf("%s, and %s has %s", voter, controller.Name, endpoints[0])
+			if hasWrongPort && !c.hasFindingFor(p, votersSetting) { // one finding per node is enough
+				why := fmt.Sprintf("%s, and %s has %s", voter, controller.Name, listeners[0])
 				c.add("voter-port-differs", p.Name).because(why).about(votersSetting)
 			}
 		}
 	}
 }
 
+// portOf returns what follows the last colon of a listener or a voter.
 func portOf(address string) string { return address[strings.LastIndex(address, ":")+1:] }

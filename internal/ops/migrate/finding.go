@@ -1,8 +1,6 @@
 package migrate
 
-import (
-	"slices"
-)
+import "slices"
 
 // A Finding is a problem or notable fact that affects a migration. The kinds are listed in
 // docs/migration-reference.md.
@@ -16,17 +14,56 @@ type Finding struct {
 	Setting  string   `json:"setting,omitempty"` // the affected setting
 	Lines    []string `json:"lines,omitempty"`   // name=value lines that a config file needs
 
-	stage stage // when the fault takes effect
-	rule  *rule
+	stage stage // the point of the migration at which the problem takes effect
+	rule  *rule // the definition of Kind
 }
 
-// atStage overrides the stage at which the fault takes effect, and returns f.
+// add reports a finding with the default texts of its kind. The caller may refine it through the
+// result:
+//
+//	c.add("protocol-too-old", "Broker 1").because("3.3-IV3, but 3.4 is needed")
+//
+// The result points into c.findings, so it is valid only until a finding is added or dropped.
+func (c *checker) add(kind, subject string) *Finding {
+	c.findings = append(c.findings, c.newFinding(kind, subject))
+	return &c.findings[len(c.findings)-1]
+}
+
+// addOnce is like add, but ignores a repeated call. It is for facts that several znodes show.
+func (c *checker) addOnce(kind, subject string) {
+	key := kind + " " + subject
+	if c.addedOnce[key] {
+		return
+	}
+	c.addedOnce[key] = true
+	c.add(kind, subject)
+}
+
+// newFinding fills in a finding from the rule that defines its kind (see kinds.go).
+func (c *checker) newFinding(kind, subject string) Finding {
+	r := ruleOf(kind)
+	if c.begun { // a KRaft controller has taken over, which changes the advice
+		r = rulesAfterTakeover[kind]
+	}
+	return Finding{
+		Kind:     kind,
+		Subject:  subject,
+		Severity: r.severity,
+		Text:     r.text(subject),
+		Effect:   r.effect,
+		Fix:      r.fix,
+		stage:    r.stage,
+		rule:     r,
+	}
+}
+
+// atStage overrides the stage at which the problem takes effect, and returns f.
 func (f *Finding) atStage(s stage) *Finding {
 	f.stage = s
 	return f
 }
 
-// because appends the details of what was found to f's text, and returns f.
+// because appends a colon and the details of what was found to f's text, and returns f.
 func (f *Finding) because(why string) *Finding {
 	f.Text += ": " + why
 	return f
@@ -45,40 +82,7 @@ func (f *Finding) fixBySetting(name, value string) *Finding {
 	return f
 }
 
-// add appends a finding with the default texts of its kind. The caller may adjust it through the
-// result, which is valid until c.findings changes again.
-func (c *checker) add(kind, subject string) *Finding {
-	c.findings = append(c.findings, c.newFinding(kind, subject))
-	return &c.findings[len(c.findings)-1]
-}
-
-// addOnce is like add, but ignores a repeated call. It is for facts that several znodes show.
-func (c *checker) addOnce(kind, subject string) {
-	if key := kind + " " + subject; !c.addedOnce[key] {
-		c.addedOnce[key] = true
-		c.add(kind, subject)
-	}
-}
-
-// newFinding fills in a finding from the rule for its kind (see kinds.go).
-func (c *checker) newFinding(kind, subject string) Finding {
-	r := ruleOf(kind)
-	if c.begun {
-		r = rulesAfterTakeover[kind]
-	}
-	return Finding{
-		Kind:     kind,
-		Subject:  subject,
-		Severity: r.severity,
-		Text:     r.text(subject),
-		Effect:   r.effect,
-		Fix:      r.fix,
-		stage:    r.stage,
-		rule:     r,
-	}
-}
-
-// findingFor returns the first finding about one of p's settings, or nil.
+// findingFor returns the first finding about the given setting of a broker or controller, or nil.
 func (c *checker) findingFor(p *Process, setting string) *Finding {
 	for i := range c.findings {
 		if f := &c.findings[i]; f.Subject == p.Name && f.Setting == setting {

@@ -9,59 +9,71 @@ import (
 	"kstate/model"
 )
 
-// Inputs holds the information for Check that isn't in the znodes.
+// Inputs holds the information for Check that isn't in the znodes. Every field is optional.
 type Inputs struct {
-	Processes  []Process
-	Overrides  *config.Broker        // take precedence over each ZooKeeper-mode broker's settings; may be nil
-	TopicIDs   map[string]model.Uuid // the topic IDs that the brokers use; nil if they weren't queried
-	Identities []string              // who may change znodes, as scheme:id, if the snapshot doesn't say
+	// Processes are the brokers and KRaft controllers whose settings are known.
+	Processes []Process
+
+	// Overrides take precedence over the settings of each broker in ZooKeeper mode.
+	Overrides *config.Broker
+
+	// TopicIDs holds the IDs that the brokers use, by topic name. It is nil if they weren't queried.
+	TopicIDs map[string]model.Uuid
+
+	// Identities lists who may change Kafka's znodes, as scheme:id, for a snapshot that lacks their ACLs.
+	Identities []string
 }
 
 // processesWithOverrides returns a copy of the processes, with the overrides applied to each broker
 // in ZooKeeper mode.
-func (k *Inputs) processesWithOverrides() []Process {
-	list := slices.Clone(k.Processes)
-	for i := range list {
-		if p := &list[i]; p.isZooKeeperBroker() {
-			settings := map[string]string{}
-			maps.Copy(settings, p.Settings)
-			maps.Copy(settings, k.Overrides.Texts())
-			p.Settings = settings
+func (in *Inputs) processesWithOverrides() []Process {
+	processes := slices.Clone(in.Processes)
+	for i := range processes {
+		if p := &processes[i]; p.isZooKeeperBroker() {
+			merged := map[string]string{}
+			maps.Copy(merged, p.Settings)
+			maps.Copy(merged, in.Overrides.Texts())
+			p.Settings = merged
 		}
 	}
-	return list
+	return processes
 }
 
-// brokerSettings returns the broker settings on which the checks of znodes depend. If the brokers
-// differ, the last one wins.
-func (k *Inputs) brokerSettings() (b *config.Broker) {
-	for i := range k.Processes {
-		p := &k.Processes[i]
+// brokerSettings returns the overrides, and the two broker settings on which the checks of znodes
+// depend: the inter-broker listener and delete.topic.enable. If the brokers differ, the last one wins.
+func (in *Inputs) brokerSettings() *config.Broker {
+	var settings *config.Broker // nil is a valid, empty set
+	for i := range in.Processes {
+		p := &in.Processes[i]
 		if p.isController() {
 			continue
 		}
-		if v := cmp.Or(p.Settings[config.ListenerName], p.Settings[config.ListenerProtocol]); v != "" {
-			b = b.With(p.Name, config.ListenerName, v)
+
+		// A listener without a name of its own is named after its security protocol.
+		listener := cmp.Or(p.Settings[config.ListenerName], p.Settings[config.ListenerProtocol])
+		if listener != "" {
+			settings = settings.With(p.Name, config.ListenerName, listener)
 		}
-		if v := p.Settings[config.DeleteTopicEnable]; v != "" {
-			b = b.With(p.Name, config.DeleteTopicEnable, v)
+		if enabled := p.Settings[config.DeleteTopicEnable]; enabled != "" {
+			settings = settings.With(p.Name, config.DeleteTopicEnable, enabled)
 		}
 	}
-	return k.Overrides.Over(b)
+	return in.Overrides.Over(settings)
 }
 
-// listenerFromControllerFiles returns the inter-broker listener from the controllers' files. Without
-// any broker's settings, that is a better guess than Kafka's default. The result is nil if a broker's
-// settings are given, or if no file names the listener.
-func (k *Inputs) listenerFromControllerFiles() (b *config.Broker) {
-	for i := range k.Processes {
-		p := &k.Processes[i]
+// listenerFromControllerFiles returns settings that hold only the inter-broker listener, as the
+// controllers' files name it. Without any broker's settings, that is a better guess than Kafka's
+// default. The result is nil if a broker's settings are given, or if no file names the listener.
+func (in *Inputs) listenerFromControllerFiles() *config.Broker {
+	var settings *config.Broker
+	for i := range in.Processes {
+		p := &in.Processes[i]
 		if !p.isController() {
 			return nil
 		}
-		if name := p.Settings[config.ListenerName]; name != "" {
-			b = b.With(p.Name, config.ListenerName, name)
+		if listener := p.Settings[config.ListenerName]; listener != "" {
+			settings = settings.With(p.Name, config.ListenerName, listener)
 		}
 	}
-	return b
+	return settings
 }
