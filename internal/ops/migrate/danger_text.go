@@ -2,55 +2,79 @@ package migrate
 
 import (
 	"fmt"
+
+	"kstate/internal/util/text"
 )
 
-// This file explains the dangers of a migration to the operator. For Stalled, see stall_text.go.
-
-// dangerText says what harm d does to this cluster, and what to do about it.
+// dangerText tells the operator what harm d does to this cluster, and what to do about it.
 func (st *Status) dangerText(d Danger) string {
-	switch {
-	case d == EpochAbove && !st.znodes.kraftOwnsController:
-		return epochAboveAfterRollbackText
-	case d == QuorumLost && !st.znodes.kraftOwnsController:
-		return "The migration cannot begin without an active KRaft controller. The old controller is still in charge"
-	case d == Stalled:
+	switch d {
+	case LeftBehind:
+		return "/migration was left behind by an earlier migration. " +
+			"The next one would copy nothing, and delete all topics. " +
+			"Run kstate migrate back --clean before you start it"
+	case CopySkipped:
+		return "Nothing was copied from ZooKeeper, and all topics are about to be deleted there. " +
+			"Stop the KRaft controllers now, then run kstate migrate back"
+	case EpochAbove:
+		return st.stateEpochAboveText()
+	case CutOff:
+		return st.brokerCutOffText()
+	case QuorumLost:
+		return st.quorumLostText()
+	case FlagMissing:
+		return st.flagMissingText()
+	case MetadataUndelivered:
+		return st.metadataUndeliveredText()
+	case Stalled:
 		return st.stallText()
-	case d == CutOff && !st.Is(Finalized):
-		return "The active controller has no migration flag, but some brokers still run in ZooKeeper mode. " +
-			cutOffEffect
-	case d == MetadataUndelivered:
-		return fmt.Sprintf(metadataUndeliveredText, nameBrokers(st.UnsyncedBrokers))
-	case d == FlagMissing:
-		flagless := st.Controllers.where(Controller.lacksFlag)
-		return fmt.Sprintf("The next failover may finalize the migration, and cut off %s: %s %s no migration flag",
-			nameBrokers(st.zooKeeperBrokers()), flagless, flagless.inflect("has", "have"))
 	}
-	return fixedDangerTexts[d]
+	return ""
 }
 
-// fixedDangerTexts holds the texts that don't depend on the cluster.
-var fixedDangerTexts = map[Danger]string{
-	LeftBehind: "/migration was left behind by an earlier migration. " +
-		"The next one would copy nothing, and delete all topics. " +
-		"Run kstate migrate back --clean before you start it",
-	CopySkipped: "Nothing was copied from ZooKeeper, and all topics are about to be deleted there. " +
-		"Stop the KRaft controllers now, then run kstate migrate back",
-	EpochAbove: "If ZooKeeper mode comes back, its controller could not change some partitions: " +
-		"they would refuse producers with acks=all after the next failure (KAFKA-20488). " +
-		"kstate migrate back prevents that",
-	QuorumLost: "No leader can be elected for any partition, and no ISR can change: " +
-		"if a broker stops now, its partitions refuse producers",
-	CutOff: "The migration is finalized, but some brokers still run in ZooKeeper mode. " + cutOffEffect,
+// stateEpochAboveText explains partition states whose controller epoch is too high for a controller in
+// ZooKeeper mode. They do no harm while a KRaft controller is in charge.
+func (st *Status) stateEpochAboveText() string {
+	if st.znodes.kraftOwnsController {
+		return "If ZooKeeper mode comes back, its controller could not change some partitions: " +
+			"they would refuse producers with acks=all after the next failure (KAFKA-20488). " +
+			"kstate migrate back prevents that"
+	}
+	return "The controller can't change some partitions now: " +
+		"they refuse producers with acks=all after the next failure (KAFKA-20488). " +
+		"Run kstate migrate back"
 }
 
-const (
-	cutOffEffect = "They will get leaderships that they never hear of, and those partitions can't be written. " +
+func (st *Status) brokerCutOffText() string {
+	const effectAndAdvice = "They will get leaderships that they never hear of, and those partitions can't be written. " +
 		"Restart these brokers in KRaft mode now"
 
-	epochAboveAfterRollbackText = "The controller can't change some partitions now: " +
-		"they refuse producers with acks=all after the next failure (KAFKA-20488). Run kstate migrate back"
+	if st.Is(Finalized) {
+		return "The migration is finalized, but some brokers still run in ZooKeeper mode. " + effectAndAdvice
+	}
+	return "The active controller has no migration flag, but some brokers still run in ZooKeeper mode. " +
+		effectAndAdvice
+}
 
-	metadataUndeliveredText = "No new leader or ISR reaches %s: if any broker stops now, its partitions refuse producers. " +
-		"The controllers' user may lack super.users or ClusterAction on the brokers, or they may lack a key store, " +
-		"a login or a route for the inter-broker listener"
-)
+func (st *Status) quorumLostText() string {
+	if st.znodes.kraftOwnsController {
+		return "No leader can be elected for any partition, and no ISR can change: " +
+			"if a broker stops now, its partitions refuse producers"
+	}
+	return "The migration cannot begin without an active KRaft controller. The old controller is still in charge"
+}
+
+func (st *Status) flagMissingText() string {
+	controllers := st.Controllers.where(Controller.lacksFlag)
+	return text.Pluralf(len(controllers),
+		"The next failover may finalize the migration, and cut off %s: %s has no migration flag",
+		"The next failover may finalize the migration, and cut off %s: %s have no migration flag",
+		nameBrokers(st.zooKeeperBrokers()), controllers)
+}
+
+func (st *Status) metadataUndeliveredText() string {
+	return fmt.Sprintf("No new leader or ISR reaches %s: if any broker stops now, its partitions refuse producers. "+
+		"The controllers' user may lack super.users or ClusterAction on the brokers, "+
+		"or they may lack a key store, a login or a route for the inter-broker listener",
+		nameBrokers(st.UnsyncedBrokers))
+}

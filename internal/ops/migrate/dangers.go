@@ -7,26 +7,38 @@ import (
 	"kstate/model/znode"
 )
 
-// A Danger is a condition that will cause harm unless the operator acts.
+// A Danger is a condition of a migration that will cause harm unless the operator acts. Its value is
+// the kind of the finding that reports it.
 type Danger string
 
 const (
-	// LeftBehind: /migration remains from an earlier migration. The next one would copy nothing, and
-	// delete all topics.
+	// LeftBehind means that /migration remains from an earlier migration. The next one would copy
+	// nothing, and delete all topics.
 	LeftBehind = Danger(rules.MigrationLeftBehind)
-	// CopySkipped: this migration has copied nothing, and deletes all topics.
+
+	// CopySkipped means that this migration has copied nothing to KRaft, and deletes all topics.
 	CopySkipped = Danger(rules.CopySkipped)
-	// EpochAbove: the next ZooKeeper-mode controller may not change some partitions (KAFKA-20488).
+
+	// EpochAbove means that some partition states have a higher controller epoch than the present or
+	// next controller in ZooKeeper mode, which therefore can't change them (KAFKA-20488).
 	EpochAbove = Danger(rules.StateEpochAbove)
-	// CutOff: a ZooKeeper-mode broker gets no updates from the finalized cluster (KAFKA-20960).
+
+	// CutOff means that a broker in ZooKeeper mode gets no updates from the finalized cluster
+	// (KAFKA-20960).
 	CutOff = Danger(rules.BrokerCutOff)
-	// QuorumLost: no KRaft controller is active.
+
+	// QuorumLost means that no KRaft controller is active.
 	QuorumLost = Danger(rules.KRaftQuorumLost)
-	// FlagMissing: the next failover may finalize the migration, while brokers run in ZooKeeper mode.
+
+	// FlagMissing means that a controller lacks zookeeper.metadata.migration.enable. A failover to it
+	// may finalize the migration while brokers still run in ZooKeeper mode.
 	FlagMissing = Danger(rules.KRaftFlagMissing)
-	// MetadataUndelivered: brokers get no updates, so a stopped broker's partitions get no new leader.
+
+	// MetadataUndelivered means that brokers get no updates, so a stopped broker's partitions get no
+	// new leader.
 	MetadataUndelivered = Danger(rules.KRaftNotHeard)
-	// Stalled: the controllers aren't making progress.
+
+	// Stalled means that the controllers aren't making progress.
 	Stalled = Danger(rules.MigrationStalled)
 )
 
@@ -41,40 +53,52 @@ func (st *Status) Problems() []Danger {
 	return slices.DeleteFunc(slices.Clone(st.Dangers), st.isInformational)
 }
 
-// isInformational reports whether d needs no action at present. That applies to EpochAbove while the
-// KRaft controllers run, because the epoch matters only after a rollback.
+// isInformational reports whether d needs no action at present. That applies only to EpochAbove while
+// the KRaft controllers run, because the epoch matters only after a rollback.
 func (st *Status) isInformational(d Danger) bool {
-	kraftIsInCharge := st.Is(DualWrite) || (st.znodes.kraftOwnsController && st.Controllers.has(Controller.runs))
-	return d == EpochAbove && kraftIsInCharge
+	if d != EpochAbove {
+		return false
+	}
+	hasTakenOver := st.znodes.kraftOwnsController
+	return st.Is(DualWrite) || (hasTakenOver && st.Controllers.has(Controller.runs))
 }
 
-// findDangers adds the dangers that a single observation proves. The others are only
-// suspected at first (see suspicions.go).
+// findDangers adds the dangers that a single observation proves. The others, such as Stalled, count
+// only once a second observation confirms them (see suspicions.go).
 func (b *statusBuilder) findDangers() {
+	st := b.status
+	seemsFinalized := st.seemsFinalized()
+	hasZooKeeperBrokers := len(st.zooKeeperBrokers()) > 0
+
 	if b.migration != nil && rules.SkipsCopy(b.migration) {
 		b.checkSkippedCopy()
 	}
-	if b.status.nodes.leaderless {
+	if st.nodes.leaderless {
 		b.addDanger(QuorumLost)
 	}
-
-	hasZooKeeperBrokers := len(b.status.zooKeeperBrokers()) > 0
-	isMigrating := b.kraftOwnsController() && !b.mayBe(Finalized) && b.status.nodes.finalization == noFinalizationSeen
-	if isMigrating && b.status.Controllers.has(Controller.lacksFlag) && hasZooKeeperBrokers {
+	if hasZooKeeperBrokers && b.failoverMayFinalize() {
 		b.addDanger(FlagMissing)
 	}
-	if !b.status.seemsFinalized() && rules.EpochAboveController(b.Cluster) {
+	if !seemsFinalized && rules.EpochAboveController(b.Cluster) {
 		b.addDanger(EpochAbove)
 	}
-	if b.status.seemsFinalized() && hasZooKeeperBrokers {
+	if seemsFinalized && hasZooKeeperBrokers {
 		b.addDanger(CutOff)
 	}
 }
 
 func (b *statusBuilder) addDanger(d Danger) { b.status.Dangers = append(b.status.Dangers, d) }
 
-// checkSkippedCopy is called if /migration says that the metadata has been copied. That is a danger
-// unless the present quorum has made the copy itself.
+// failoverMayFinalize reports whether a migration is under way, and a controller without the
+// migration flag would try to finalize it on becoming active.
+func (b *statusBuilder) failoverMayFinalize() bool {
+	mayHaveEnded := b.mayBe(Finalized) || b.status.nodes.finalization != noFinalizationSeen
+	isUnderWay := b.kraftOwnsController() && !mayHaveEnded
+	return isUnderWay && b.status.Controllers.has(Controller.lacksFlag)
+}
+
+// checkSkippedCopy is called if /migration says that the metadata has been copied, which makes KRaft
+// controllers skip the copy. That is a danger unless the present quorum has made the copy itself.
 func (b *statusBuilder) checkSkippedCopy() {
 	if !b.kraftOwnsController() {
 		b.addDanger(LeftBehind)
@@ -82,11 +106,13 @@ func (b *statusBuilder) checkSkippedCopy() {
 	}
 
 	leader := b.Quorum.Leader
-	logLacksCopy := leader != nil && isFalse(leader.Copied)
-	wasSkipped := logLacksCopy || b.LostTopics > 0
+	logLacksCopy := leader != nil && isFalse(leader.Copied) // Copied is nil if the log is unknown
+	topicsAreGone := b.LostTopics > 0                       // the brokers have topics, but ZooKeeper has none
+	wasSkipped := logLacksCopy || topicsAreGone
 	if !wasSkipped || b.status.seemsFinalized() {
 		return
 	}
+
 	b.addDanger(CopySkipped)
 	if b.is(WritingBack) && leader != nil {
 		b.status.DeletesInSeconds = new(secondsUntilDeletion(leader, b.migration))

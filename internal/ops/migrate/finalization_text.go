@@ -1,0 +1,89 @@
+package migrate
+
+import (
+	"fmt"
+
+	"kstate/internal/util/text"
+)
+
+// An active controller without the migration flag normally finalizes the migration. This file tells the
+// operator about the two other cases: a broker that is registered in ZooKeeper mode has blocked that,
+// or kstate can't verify it.
+
+// blockedFinalizationText says what a blocked finalization means, and which brokers are in the way.
+func (st *Status) blockedFinalizationText() string {
+	const format = "The active controller has no migration flag, " +
+		"so it neither updates ZooKeeper nor informs brokers in ZooKeeper mode. " +
+		"It has not finalized the migration either, because %s"
+
+	var cause string
+	switch brokers, known := st.blockingBrokers(); {
+	case !known:
+		cause = "a broker was registered with it in ZooKeeper mode. Its server.log names that broker"
+	case len(brokers) == 0:
+		cause = "a broker was registered in ZooKeeper mode when it became active"
+	default:
+		cause = text.Pluralf(len(brokers),
+			"%s is registered with it in ZooKeeper mode",
+			"%s are registered with it in ZooKeeper mode",
+			nameBrokers(brokers))
+	}
+	return fmt.Sprintf(format, cause)
+}
+
+// blockedFinalizationStep tells the operator what to do next about a blocked finalization.
+func (st *Status) blockedFinalizationStep() string {
+	// Brokers that run in ZooKeeper mode need the controller's updates before anything else.
+	if len(st.zooKeeperBrokers()) > 0 {
+		return "stop no broker, and " + st.restoreFlagsStep()
+	}
+	if down := st.controllersDown(); len(down) > 0 {
+		return completeQuorumStep(down)
+	}
+
+	brokers, known := st.blockingBrokers()
+	if known && len(brokers) == 0 {
+		return "restart the active controller, because Kafka finalizes only when a controller becomes active"
+	}
+
+	whichBrokers := "each broker that the active controller's server.log names"
+	if known {
+		whichBrokers = nameBrokers(brokers)
+	}
+	return fmt.Sprintf("start %s in KRaft mode. For one that is gone for good, run kafka-cluster.sh unregister. "+
+		"Then restart the active controller, because Kafka finalizes only when a controller becomes active",
+		whichBrokers)
+}
+
+// blockingBrokers returns the IDs of the brokers that are still registered with the quorum in ZooKeeper
+// mode. known is false if the metadata log doesn't show them.
+func (st *Status) blockingBrokers() (ids []string, known bool) {
+	registered := st.nodes.zooKeeperRegistrations
+	if registered == nil {
+		return nil, false
+	}
+	for _, id := range *registered {
+		ids = append(ids, text.Itoa(id))
+	}
+	return ids, true
+}
+
+// unverifiedUnknown is the entry in Status.Unknowns, the list of what kstate couldn't determine, for a
+// finalization that it can't verify.
+const unverifiedUnknown = "whether the migration is finalized: kstate could not read the metadata log, " +
+	"which needs a login with ClusterAction, and records that no snapshot has replaced. " +
+	"Since Kafka 3.9.3, a broker that is still registered in ZooKeeper mode prevents finalizing, even if it is down"
+
+// unverifiedPhaseText describes the phase if kstate can't verify that the migration is finalized.
+const unverifiedPhaseText = "the migration may be finalized: the active controller has no migration flag"
+
+// unverifiedRollbackAdvice follows the statement that the migration may be finalized.
+const unverifiedRollbackAdvice = "If so, there is no way back"
+
+// blockedRollbackReason says why a rollback is unsafe while a broker blocks the finalization. Its
+// argument is the step that gives the controllers their migration flag back.
+const blockedRollbackReason = "the active controller does not keep ZooKeeper up to date. First %s. A failover to a controller without the flag may finalize the migration"
+
+// verifyFinalizedStep is the next step if kstate can't verify that the migration is finalized. Its
+// argument is the step after that. 3 stands for POST_MIGRATION; see stateFinalized.
+const verifyFinalizedStep = "check that the active controller's metric ZkMigrationState is 3, which means finalized. If it is not, its server.log says why. If it is, %s"
