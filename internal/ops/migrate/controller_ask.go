@@ -15,65 +15,87 @@ import (
 )
 
 // This file queries a single KRaft controller: whether it runs and accepts kstate's login, whether it
-// has the migration flag, and which leader it follows. quorum_ask.go combines the responses.
+// has the migration flag (zookeeper.metadata.migration.enable), and which leader it follows.
+// quorum_ask.go combines the responses.
 
-// ask queries the controller and fills in k. It returns the quorum's state if k is the leader, and
-// otherwise nil.
-func (k *Controller) ask(ctx context.Context, c *client.Client, migration *znode.MigrationState) *Leader {
-	// A controller reveals its migration flag without a login, unless it insists on TLS.
+// ask queries the controller at ctrl.Address and fills in ctrl, including any problem. It returns the
+// quorum's state if ctrl is the leader, and otherwise nil. migration is the content of /migration, or nil.
+func (ctrl *Controller) ask(ctx context.Context, c *client.Client, migration *znode.MigrationState) *Leader {
+	if !ctrl.logIn(ctx, c) {
+		return nil
+	}
+
+	leader, err := describeQuorumAt(ctx, c, ctrl.Address)
+	if err != nil {
+		ctrl.recordRequestError(err)
+		return nil
+	}
+	if leader != nil {
+		ctrl.ID = leader.ID
+		leader.readLog(ctx, c, ctrl, migration)
+		return leader
+	}
+
+	leaderID, err := leaderKnownTo(ctx, c, ctrl.Address)
+	if err != nil {
+		ctrl.recordRequestError(err)
+		return nil
+	}
+	hasResigned := leaderID == ctrl.ID // it isn't the leader, but still names itself
+	ctrl.followsNoLeader = leaderID < 0 || hasResigned
+	return nil
+}
+
+// logIn reports whether the controller accepts kstate's login. It records in ctrl how far the
+// connection got, and the migration flag if the controller reveals it.
+func (ctrl *Controller) logIn(ctx context.Context, c *client.Client) bool {
+	// ApiVersions shows the migration flag without a login, unless the controller insists on TLS.
 	var tlsErr error
-	versions, err := c.APIVersionsBeforeLogin(ctx, k.Address)
+	versions, err := c.APIVersionsBeforeLogin(ctx, ctrl.Address)
 	switch {
 	case err == nil:
-		k.Flag = &versions.ZkMigrationReady
+		ctrl.Flag = &versions.ZkMigrationReady
 	case errors.Is(err, client.ErrTLSOnly):
 		tlsErr = err
 	default:
-		k.Contact = NoAnswer
-		k.Problem = err.Error()
-		return nil
+		ctrl.Contact = NoAnswer
+		ctrl.Problem = err.Error()
+		return false
 	}
 
-	if _, loginErr := c.APIVersions(ctx, k.Address); loginErr != nil {
-		k.Contact, k.Problem = contactAfter(loginErr, tlsErr)
-		return nil
+	// The controller runs. Repeat the request, this time with the login.
+	if _, loginErr := c.APIVersions(ctx, ctrl.Address); loginErr != nil {
+		ctrl.Contact, ctrl.Problem = classifyFailedLogin(loginErr, tlsErr)
+		return false
 	}
-	k.Contact = Answered
+	ctrl.Contact = Answered
+	return true
+}
 
-	leader, err := describeQuorumAt(ctx, c, k.Address)
-	if leader != nil {
-		k.ID = leader.ID
-		leader.readLog(ctx, c, k, migration)
-		return leader
+// classifyFailedLogin says whether a running controller has rejected the login or is only slow, and
+// describes the problem. tlsErr is the TLS alert that it sent before the login, if any.
+func classifyFailedLogin(loginErr, tlsErr error) (contact Contact, problem string) {
+	if tlsErr != nil {
+		return Refused, fmt.Sprintf("%v (%v)", tlsErr, loginErr)
 	}
-	if err == nil {
-		k.followsNoLeader, err = k.askWhetherLeaderless(ctx, c)
+	if errors.Is(loginErr, context.DeadlineExceeded) {
+		return Answered, loginErr.Error()
 	}
-	if err != nil {
-		k.Problem = err.Error()
+	if rejection, ok := errors.AsType[*security.LoginError](loginErr); ok {
+		return Refused, rejection.Error()
 	}
+	return Refused, "it requires another login or protocol: " + loginErr.Error()
+}
+
+// recordRequestError records that a request has failed after the login.
+func (ctrl *Controller) recordRequestError(err error) {
+	ctrl.Problem = err.Error()
 
 	// Until a controller has followed a leader, its authorizer fails for all but super users.
 	// Kafka: AuthorizerNotReadyException.
 	if nodeErr, ok := errors.AsType[*client.NodeError](err); ok && nodeErr.Code == model.ErrUnknownServerError {
-		k.unready = true
+		ctrl.unready = true
 	}
-	return nil
-}
-
-// contactAfter classifies a controller that responded before the login but not after it, and
-// describes the problem. tlsErr is nil unless the earlier response was only a TLS alert.
-func contactAfter(loginErr, tlsErr error) (Contact, string) {
-	login, isLogin := errors.AsType[*security.LoginError](loginErr)
-	switch {
-	case tlsErr != nil:
-		return Refused, fmt.Sprintf("%v (%v)", tlsErr, loginErr)
-	case errors.Is(loginErr, context.DeadlineExceeded): // it is only slow
-		return Answered, loginErr.Error()
-	case isLogin:
-		return Refused, login.Error()
-	}
-	return Refused, "it requires another login or protocol: " + loginErr.Error()
 }
 
 // describeQuorumAt requests the quorum's state from a controller, or from a broker in KRaft mode,
@@ -97,6 +119,7 @@ func describeQuorumAt(ctx context.Context, c *client.Client, address string) (*L
 	if len(response.Topics) == 0 || len(response.Topics[0].Partitions) == 0 {
 		return nil, errors.New("DescribeQuorum: the answer is empty")
 	}
+
 	p := &response.Topics[0].Partitions[0]
 	code := model.KafkaError(p.ErrorCode)
 	if code == model.ErrNotLeaderOrFollower {
@@ -112,13 +135,6 @@ func describeQuorumAt(ctx context.Context, c *client.Client, address string) (*L
 	}
 	slices.Sort(leader.Brokers)
 	return leader, nil
-}
-
-// askWhetherLeaderless reports whether k, which isn't the leader, follows no leader either. A
-// controller that has resigned names itself as the leader.
-func (k *Controller) askWhetherLeaderless(ctx context.Context, c *client.Client) (bool, error) {
-	leader, err := leaderKnownTo(ctx, c, k.Address)
-	return err == nil && (leader < 0 || leader == k.ID), err
 }
 
 // outdatedEpoch is a leader epoch that is lower than that of any elected leader.
@@ -137,12 +153,13 @@ func leaderKnownTo(ctx context.Context, c *client.Client, address string) (int32
 	if err != nil {
 		return unknownID, fmt.Errorf("request Fetch: %w", err)
 	}
+
 	response := r.(*kmsg.FetchResponse)
 	if response.ErrorCode != 0 || len(response.Topics) == 0 || len(response.Topics[0].Partitions) == 0 {
 		return unknownID, &client.NodeError{Request: kmsg.Fetch, Code: model.KafkaError(response.ErrorCode)}
 	}
 	p := &response.Topics[0].Partitions[0]
-	if p.CurrentLeader.LeaderEpoch < 0 {
+	if p.CurrentLeader.LeaderEpoch < 0 { // the response omits the leader
 		return unknownID, &client.NodeError{Request: kmsg.Fetch, Code: model.KafkaError(p.ErrorCode)}
 	}
 	return p.CurrentLeader.LeaderID, nil

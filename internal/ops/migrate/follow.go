@@ -9,87 +9,111 @@ import (
 	"kstate/model/finding"
 )
 
+// askTimeout is how long one query of the brokers and the KRaft controllers may take.
+const askTimeout = time.Minute
+
 // Follow returns a function that reports the current migration status, for use as
 // observe.Options.Migration. The function queries the brokers in the background, but only if the
 // znodes show a migration or the cluster's settings name KRaft controllers. If brokers is nil, it
 // relies on the znodes alone.
 func Follow(ctx context.Context, brokers *client.Client) func(*state.Cluster) *finding.Migration {
 	t := &tracker{ctx: ctx, brokers: brokers, suspicions: suspicions{}}
-	t.reset()
+	t.forgetResponses()
 	return t.poll
 }
 
-// A tracker holds the state of Follow between calls. It never waits for the nodes. Instead, it
-// combines the current znodes with the result of the last query that has completed.
+// A tracker holds the state of Follow between calls. It never waits for the brokers and controllers.
+// Instead, it combines the current znodes with the result of the last query that has completed.
 type tracker struct {
 	ctx     context.Context
 	brokers *client.Client // may be nil
 
-	last       queryResult
-	pending    chan queryResult // delivers the result of the running query; nil if none is running
+	last    queryResult
+	running chan queryResult // delivers the result of the running query; nil if there is none
+
+	// suspicions holds the dangers, such as a stall, that count only once they have persisted for
+	// confirmInterval.
 	suspicions suspicions
 }
 
-// A queryResult holds the nodes' responses, or the reason why there are none.
+// A queryResult holds the responses of the brokers and controllers, or the reason why there are none.
 type queryResult struct {
-	seen    Observation
-	unasked string // see Summary
+	responses Observation // without the znodes
+	whyNone   string      // for the operator
 }
 
-// poll returns the migration's status, or nil if there is no sign of one. It starts the next query
-// if one is needed.
-func (t *tracker) poll(s *state.Cluster) *finding.Migration {
-	select {
-	case t.last = <-t.pending:
-		t.pending = nil
-	default:
+// poll returns the migration's status, or nil if there is no sign of a migration. It starts the next
+// query if one is needed.
+func (t *tracker) poll(cluster *state.Cluster) *finding.Migration {
+	t.collectResult()
+
+	znodesShowMigration := HasTraces(cluster)
+	voters, _ := cluster.Config().Settings.Lookup(votersSetting)
+	if znodesShowMigration || voters.Text != "" {
+		t.startQueryIfIdle(cluster)
+	} else {
+		t.forgetResponses()
 	}
 
-	voters, _ := s.Config().Settings.Lookup(votersSetting)
-	if !HasTraces(s) && voters.Text == "" {
-		t.reset()
-	} else if t.pending == nil && t.brokers != nil {
-		t.pending = make(chan queryResult, 1)
-		go queryNodes(t.ctx, t.brokers, queryInputsOf(s), t.pending)
-	}
-
-	seen := t.last.seen
-	seen.Cluster = s
-	if !HasTraces(s) && !seen.Quorum.runs() {
+	if !znodesShowMigration && !t.last.responses.Quorum.runs() {
 		return nil
 	}
-
-	seen.SuspectedEarlier = t.suspicions.suspectedSince(time.Now().Add(-confirmInterval))
-	st := StatusOf(seen)
-	t.suspicions.update(st.suspectedNow, time.Now())
-	return st.summary(t.last.unasked)
+	return t.updateStatus(cluster).summary(t.last.whyNone)
 }
 
-// reset forgets the nodes' responses, including those of a query that is still running.
-func (t *tracker) reset() {
-	t.pending = nil
-	t.last = queryResult{unasked: "kstate is asking the brokers"}
-	if t.brokers == nil {
-		t.last.unasked = "pass --bootstrap-server, so that kstate can ask the brokers"
+// collectResult takes the result of the running query, if there is one and it has completed.
+func (t *tracker) collectResult() {
+	select {
+	case t.last = <-t.running: // never ready if the channel is nil
+		t.running = nil
+	default:
 	}
 }
 
-// askTimeout is how long one round of queries may take.
-const askTimeout = time.Minute
+// startQueryIfIdle starts a query in the background, unless one is running or there is no client.
+func (t *tracker) startQueryIfIdle(cluster *state.Cluster) {
+	if t.running != nil || t.brokers == nil {
+		return
+	}
+	t.running = make(chan queryResult, 1) // buffered, so that an abandoned query can finish
+	go queryNodes(t.ctx, t.brokers, queryInputsOf(cluster), t.running)
+}
+
+// forgetResponses discards the last result, and abandons a query that is still running.
+func (t *tracker) forgetResponses() {
+	t.running = nil
+	if t.brokers == nil {
+		t.last = queryResult{whyNone: "pass --bootstrap-server, so that kstate can ask the brokers"}
+	} else {
+		t.last = queryResult{whyNone: "kstate is asking the brokers"}
+	}
+}
+
+// updateStatus derives the status from the znodes and the last responses. It remembers the dangers
+// that the status suspects, so that a later call can confirm them.
+func (t *tracker) updateStatus(cluster *state.Cluster) *Status {
+	seen := t.last.responses
+	seen.Cluster = cluster
+	seen.SuspectedEarlier = t.suspicions.suspectedSince(time.Now().Add(-confirmInterval))
+
+	st := StatusOf(seen)
+	t.suspicions.update(st.suspectedNow, time.Now())
+	return st
+}
 
 // queryNodes queries the brokers and the KRaft controllers once, and sends the result to done.
 func queryNodes(ctx context.Context, brokers *client.Client, inputs queryInputs, done chan<- queryResult) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 
-	var seen Observation
-	err := observeNodesWith(ctx, brokers, &seen, inputs)
+	var responses Observation
+	err := observeNodesWith(ctx, brokers, &responses, inputs)
 	if err == nil {
-		err = ctx.Err() // the responses may be incomplete
+		err = ctx.Err() // after a timeout, the responses may be incomplete
 	}
 	if err != nil {
-		done <- queryResult{unasked: err.Error()}
+		done <- queryResult{whyNone: err.Error()}
 		return
 	}
-	done <- queryResult{seen: seen}
+	done <- queryResult{responses: responses}
 }
