@@ -1,8 +1,33 @@
 package migrate
 
-// errorKinds defines the findings that make a migration fail, hang or destroy something, in the
-// order in which they are reported. The type rule in kinds.go explains the fields.
-var errorKinds = []rule{
+import "slices"
+
+// This file is the table of the errors that "kstate migrate check" can report: faults that make a
+// migration from ZooKeeper to KRaft fail, hang or destroy something. Each rule defines one kind of
+// finding, which is printed as a description, followed by its effect and its fix.
+//
+// The description is textForOne or, for a long list of subjects, textForMany. These aren't printf
+// formats: a %s, if there is one, is replaced by the subjects. A kind that occurs at most once has
+// no textForMany.
+//
+// The stage says when the fault strikes. The KRaft controllers take over /controller, copy the topics
+// and then the rest of the metadata, and write both back to ZooKeeper. Then the brokers are restarted.
+//
+// The "migration flag" is zookeeper.metadata.migration.enable.
+
+// errorKinds lists the errors in the order in which they are reported.
+var errorKinds = slices.Concat(
+	topicLossErrorKinds,
+	clusterZnodeErrorKinds,
+	registrationErrorKinds,
+	copyErrorKinds,
+	dualWriteErrorKinds,
+	propertiesErrorKinds,
+)
+
+// topicLossErrorKinds are the faults that can empty or delete a topic. Those listed in
+// kindsEndangeredByElection must come first, because later fixes refer to "the topics above".
+var topicLossErrorKinds = []rule{
 	{
 		kind:        "topic-without-id",
 		severity:    Error,
@@ -62,6 +87,10 @@ var errorKinds = []rule{
 		effect:      "This cluster would keep the topic, but the migration will delete it.",
 		fix:         "Delete its znode below /admin/delete_topics if you want to keep the topic.",
 	},
+}
+
+// clusterZnodeErrorKinds are the faults in /migration, /controller, /controller_epoch and /cluster/id.
+var clusterZnodeErrorKinds = []rule{
 	{
 		kind:       "migration-znode-unreadable",
 		severity:   Error,
@@ -107,6 +136,10 @@ var errorKinds = []rule{
 		effect:     "When a broker restarts, it generates a new id, finds a different one on its disks, and exits.",
 		fix:        "Write the old id back. It is in meta.properties in each log directory.",
 	},
+}
+
+// registrationErrorKinds are the faults in the brokers' registrations, below /brokers/ids.
+var registrationErrorKinds = []rule{
 	{
 		kind:       "no-broker-registered",
 		severity:   Error,
@@ -166,6 +199,10 @@ var errorKinds = []rule{
 		effect:      "The new controllers repeatedly fail to read the list of brokers.",
 		fix:         "Delete it.",
 	},
+}
+
+// copyErrorKinds are the znodes that the KRaft controllers can't copy into their metadata log.
+var copyErrorKinds = []rule{
 	{
 		kind:        "assignment-empty",
 		severity:    Error,
@@ -265,6 +302,11 @@ var errorKinds = []rule{
 		effect:      "Every KRaft controller will exit when it reads this znode.",
 		fix:         "Delete the znode, and create a new token.",
 	},
+}
+
+// dualWriteErrorKinds are the faults that survive the copy, and strike once the KRaft controller
+// has to keep ZooKeeper and the brokers up to date.
+var dualWriteErrorKinds = []rule{
 	{
 		kind:        "delete-marker-not-removable",
 		severity:    Error,
@@ -315,6 +357,11 @@ var errorKinds = []rule{
 		effect:      "The controller fails when one of its brokers stops.",
 		fix:         "Reassign the partition to different brokers.",
 	},
+}
+
+// propertiesErrorKinds are the faults in a node's own settings, whether they come from a properties
+// file or from a running broker.
+var propertiesErrorKinds = []rule{
 	{
 		kind:        "protocol-too-old",
 		severity:    Error,

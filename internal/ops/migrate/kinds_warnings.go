@@ -1,21 +1,44 @@
 package migrate
 
-// warningKinds defines the findings that let a migration go on, although something may be lost or
-// behave differently. They are reported in this order. The type rule in kinds.go explains the fields.
-var warningKinds = []rule{
+import "slices"
+
+// This file is the table of the warnings that "kstate migrate check" can report: faults that let a
+// migration from ZooKeeper to KRaft go on, although something may be lost or behave differently. Each
+// rule defines one kind of finding, which is printed as a description, followed by its effect and its
+// fix. Unlike an error, a warning has no stage at which the migration fails.
+//
+// The description is textForOne or, for a long list of subjects, textForMany. These aren't printf
+// formats: a %s, if there is one, is replaced by the subjects. A kind that occurs at most once has
+// no textForMany.
+//
+// The "migration flag" is zookeeper.metadata.migration.enable.
+
+// warningKinds lists the warnings in the order in which they are reported.
+var warningKinds = slices.Concat(
+	epochWarningKinds,
+	propertiesWarningKinds,
+	znodeWarningKinds,
+	incompleteCheckWarningKinds,
+)
+
+// epochWarningKinds are about /controller_epoch.
+var epochWarningKinds = []rule{
 	{
 		kind:       "state-epoch-above-controller-epoch",
 		severity:   Warning,
-		stage:      harmless,
 		subject:    aboutPath,
 		textForOne: "%s is too low for some partitions",
 		effect:     "The controller can't change them, so they will reject acks=all writes after the next failure (KAFKA-20488).",
 		fix:        "Raise it: kstate migrate back.",
 	},
+}
+
+// propertiesWarningKinds are about a node's own settings, whether they come from a properties file
+// or from a running broker.
+var propertiesWarningKinds = []rule{
 	{
 		kind:       "protocol-below-release",
 		severity:   Warning,
-		stage:      harmless,
 		subject:    aboutVersion,
 		textForOne: "The brokers' protocol is older than Kafka 3.9, so the controllers need --release-version %s",
 		effect:     "Controllers formatted without --release-version use their own release's version and reject every broker (UNSUPPORTED_VERSION).",
@@ -24,7 +47,6 @@ var warningKinds = []rule{
 	{
 		kind:        "setting-differs",
 		severity:    Warning,
-		stage:       harmless,
 		subject:     aboutBrokerOrFile,
 		textForOne:  "%s differs from the current brokers",
 		textForMany: "These differ from the current brokers: %s",
@@ -34,7 +56,6 @@ var warningKinds = []rule{
 	{
 		kind:        "broker-files-differ",
 		severity:    Warning,
-		stage:       harmless,
 		subject:     aboutFile,
 		textForOne:  "%s differs from the broker's other file",
 		textForMany: "These differ from the broker's other file: %s",
@@ -44,7 +65,6 @@ var warningKinds = []rule{
 	{
 		kind:        "controller-user-refused",
 		severity:    Warning,
-		stage:       harmless,
 		subject:     aboutFile,
 		textForOne:  "%s gives neither super.users nor ClusterAction to a super user of the controllers",
 		textForMany: "These give neither super.users nor ClusterAction to a super user of the controllers: %s",
@@ -54,7 +74,6 @@ var warningKinds = []rule{
 	{
 		kind:        "voter-port-differs",
 		severity:    Warning,
-		stage:       harmless,
 		subject:     aboutBrokerOrFile,
 		textForOne:  "%s looks for a controller at another port",
 		textForMany: "These look for a controller at another port: %s",
@@ -64,7 +83,6 @@ var warningKinds = []rule{
 	{
 		kind:        "super-users-commas",
 		severity:    Warning,
-		stage:       harmless,
 		subject:     aboutFile,
 		textForOne:  "%s has commas between its super.users",
 		textForMany: "These have commas between their super.users: %s",
@@ -74,7 +92,6 @@ var warningKinds = []rule{
 	{
 		kind:       "controllers-need-settings",
 		severity:   Warning,
-		stage:      harmless,
 		subject:    aboutControllers,
 		textForOne: "The brokers have settings that the KRaft controllers must have in their own file",
 		effect:     "The migration does not copy them, so Kafka's defaults would apply.",
@@ -83,7 +100,6 @@ var warningKinds = []rule{
 	{
 		kind:        "controller-finalizes",
 		severity:    Warning,
-		stage:       harmless,
 		subject:     aboutFile,
 		textForOne:  "%s has no migration flag",
 		textForMany: "These have no migration flag: %s",
@@ -93,7 +109,6 @@ var warningKinds = []rule{
 	{
 		kind:        "kraft-broker-for-later",
 		severity:    Warning,
-		stage:       harmless,
 		subject:     aboutFile,
 		textForOne:  "%s is for after the metadata is copied: process.roles has broker",
 		textForMany: "These are for after the metadata is copied, because process.roles has broker: %s",
@@ -103,17 +118,19 @@ var warningKinds = []rule{
 	{
 		kind:        "custom-authorizer",
 		severity:    Warning,
-		stage:       harmless,
 		subject:     aboutBrokerOrFile,
 		textForOne:  "%s has an authorizer that is not Kafka's own",
 		textForMany: "These have an authorizer that is not Kafka's own: %s",
 		effect:      "The migration copies only the rules that Kafka's own authorizer keeps in ZooKeeper.",
 		fix:         "Ask its vendor how it works with KRaft.",
 	},
+}
+
+// znodeWarningKinds are about the metadata in ZooKeeper, and what becomes of it in KRaft.
+var znodeWarningKinds = []rule{
 	{
 		kind:       "migration-znode-empty",
 		severity:   Warning,
-		stage:      harmless,
 		subject:    aboutPath,
 		textForOne: "%s is empty",
 		effect:     "Kafka 3.9.2 repairs it. All earlier releases hang.",
@@ -122,7 +139,6 @@ var warningKinds = []rule{
 	{
 		kind:        "partition-state-invented",
 		severity:    Warning,
-		stage:       harmless,
 		subject:     aboutPartition,
 		textForOne:  "The state of partition %s is not JSON",
 		textForMany: "The states of partitions are not JSON: %s",
@@ -132,7 +148,6 @@ var warningKinds = []rule{
 	{
 		kind:        "pending-deletion",
 		severity:    Warning,
-		stage:       harmless,
 		subject:     aboutTopic,
 		textForOne:  "Topic %s is being deleted",
 		textForMany: "Topics are being deleted: %s",
@@ -142,7 +157,6 @@ var warningKinds = []rule{
 	{
 		kind:        "reassignment-in-flight",
 		severity:    Warning,
-		stage:       harmless,
 		subject:     aboutPartition,
 		textForOne:  "Partition %s is being reassigned",
 		textForMany: "Partitions are being reassigned: %s",
@@ -152,7 +166,6 @@ var warningKinds = []rule{
 	{
 		kind:        "admin-request-lost",
 		severity:    Warning,
-		stage:       harmless,
 		subject:     aboutPath,
 		textForOne:  "A request waits in %s",
 		textForMany: "Requests wait: %s",
@@ -162,7 +175,6 @@ var warningKinds = []rule{
 	{
 		kind:        "encoded-secret",
 		severity:    Warning,
-		stage:       harmless,
 		subject:     aboutPath,
 		textForOne:  "%s has an encrypted password or key",
 		textForMany: "There are encrypted passwords or keys: %s",
@@ -172,7 +184,6 @@ var warningKinds = []rule{
 	{
 		kind:        "dynamic-advertised-listeners",
 		severity:    Warning,
-		stage:       harmless,
 		subject:     aboutPath,
 		textForOne:  "%s changes the address of a broker while it runs",
 		textForMany: "The addresses of brokers were changed while they ran: %s",
@@ -182,7 +193,6 @@ var warningKinds = []rule{
 	{
 		kind:        "generated-broker-id",
 		severity:    Warning,
-		stage:       harmless,
 		subject:     aboutBroker,
 		textForOne:  "The id of broker %s seems to be generated",
 		textForMany: "The ids of brokers seem to be generated: %s",
@@ -192,16 +202,18 @@ var warningKinds = []rule{
 	{
 		kind:       "delegation-tokens",
 		severity:   Warning,
-		stage:      harmless,
 		subject:    aboutPath,
 		textForOne: "There are delegation tokens",
 		effect:     "The new controllers need the secret key that the tokens were created with.",
 		fix:        "Give the controllers the brokers' delegation.token.secret.key.",
 	},
+}
+
+// incompleteCheckWarningKinds say that kstate couldn't see everything that the outcome depends on.
+var incompleteCheckWarningKinds = []rule{
 	{
 		kind:        "setting-not-known",
 		severity:    Warning,
-		stage:       harmless,
 		subject:     aboutFile,
 		textForOne:  "%s lacks a setting that Kafka needs",
 		textForMany: "These lack a setting that Kafka needs: %s",
@@ -211,69 +223,10 @@ var warningKinds = []rule{
 	{
 		kind:        "no-permission",
 		severity:    Warning,
-		stage:       harmless,
 		subject:     aboutPath,
 		textForOne:  "Permission denied on %s",
 		textForMany: "Permission denied on these znodes: %s",
 		effect:      "The contents could not be checked.",
 		fix:         "Authenticate as the brokers do, by passing their files with --properties and --jaas.",
-	},
-}
-
-// noteKinds defines the findings that are only good to know, in the order in which they are reported.
-var noteKinds = []rule{
-	{
-		kind:        "no-migration-flag",
-		severity:    Note,
-		stage:       harmless,
-		subject:     aboutBrokerOrFile,
-		textForOne:  "%s has no migration flag",
-		textForMany: "These have no migration flag: %s",
-		effect:      "The migration begins once every broker has been restarted with it.",
-	},
-	{
-		kind:        "more-super-users",
-		severity:    Note,
-		stage:       harmless,
-		subject:     aboutFile,
-		textForOne:  "%s has super.users that the brokers do not have",
-		textForMany: "These have super.users that the brokers do not have: %s",
-		effect:      "These users can do anything on that node without an ACL.",
-	},
-	{
-		kind:        "orphan-topic-config",
-		severity:    Note,
-		stage:       harmless,
-		subject:     aboutTopic,
-		textForOne:  "There are settings of topic %s, which does not exist",
-		textForMany: "There are settings of topics that do not exist: %s",
-		effect:      "The migration deletes these configs.",
-	},
-	{
-		kind:        "acl-resource-type-unknown",
-		severity:    Note,
-		stage:       harmless,
-		subject:     aboutPath,
-		textForOne:  "%s is for a type of resource that Kafka does not know",
-		textForMany: "These are for types of resources that Kafka does not know: %s",
-		effect:      "The migration doesn't copy it. The current brokers ignore it too.",
-	},
-	{
-		kind:        "old-consumer-offsets",
-		severity:    Note,
-		stage:       harmless,
-		subject:     aboutPath,
-		textForOne:  "%s has offsets of a consumer from before Kafka 0.9",
-		textForMany: "There are offsets of consumers from before Kafka 0.9: %s",
-		effect:      "The migration doesn't copy these offsets.",
-	},
-	{
-		kind:        "secured-znodes",
-		severity:    Note,
-		stage:       harmless,
-		subject:     aboutIdentity,
-		textForOne:  "Znodes belong to %s",
-		textForMany: "Znodes belong to %s",
-		effect:      "The controllers must authenticate to ZooKeeper as this identity, or they wait forever.",
 	},
 }
