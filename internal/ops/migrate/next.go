@@ -5,59 +5,78 @@ import (
 	"slices"
 )
 
-// This file chooses the step that `kstate migrate status` recommends to the operator. The wording of
-// the steps is in next_text.go. The "migration flag" is zookeeper.metadata.migration.enable.
+// This file chooses the step that `kstate migrate status` recommends to the operator. The constants and
+// functions whose names end in Step hold the wording; most are in next_text.go.
+//
+// The "migration flag" is zookeeper.metadata.migration.enable. A broker is in HybridMode if it has that
+// flag, but still runs in ZooKeeper mode.
 
 // noStep is returned if kstate can't recommend anything.
 const noStep = ""
 
-// Next returns the operator's next step, or "" if it is unclear. The first case that applies wins.
+// Next returns the operator's next step, or "" if it is unclear.
 func (st *Status) Next() string {
-	problems := st.Problems()
-	has := func(d Danger) bool { return slices.Contains(problems, d) }
+	dangers := st.Problems() // only those that need action
+	has := func(d Danger) bool { return slices.Contains(dangers, d) }
 
+	// The most serious dangers come first.
 	switch {
-	// The most serious dangers.
 	case has(CopySkipped), has(LeftBehind):
-		return noStep // the steps below may start more controllers, which would do harm
-	case has(QuorumLost) && st.stall != stallForeignCluster:
+		// /migration is left from an earlier migration, so KRaft controllers would delete all topics.
+		// The steps below may start more of them.
+		return noStep
+	case has(QuorumLost) && st.stall != stallForeignCluster: // another cluster's quorum isn't worth restoring
 		return st.restoreQuorumStep()
 	case has(FlagMissing):
 		return st.restoreFlagsStep()
-	case has(Stalled), st.stall == stallInFinalizing:
+	case has(Stalled), st.stall == stallInFinalizing: // a refusal to finalize needs no second check
 		return st.stallStep()
 	case has(MetadataUndelivered):
 		return repairDeliveryStep
-
-	// Failures that aren't dangers yet.
-	case st.nodes.noKRaftNodeResponds:
-		return rollBackOrStartStep
-	case len(st.UnsyncedBrokers) > 0:
-		return awaitMetadataStep(st.UnsyncedBrokers)
-
-	// Anything else that keeps the migration from going on as usual.
-	case len(problems) > 0:
-		return noStep // the text of the danger says what to do
-	case len(st.Controllers.misconfigured()) > 0:
-		return repairLoginsStep(st.Controllers.misconfigured(), st.controllersDown())
-	case !st.Known() && st.mayLackQuorum():
-		return verifyQuorumStep(st.Controllers.where(Controller.silent))
-	case st.nodes.finalization == finalizationUnverified:
-		return fmt.Sprintf(verifyFinalizedStep, st.nextAfterFinalizing())
-	case !st.Known():
-		return noStep
 	}
-	return st.nextInPhase()
+
+	// These failures aren't dangers yet.
+	if st.nodes.noKRaftNodeResponds {
+		return rollBackOrStartStep
+	}
+	if len(st.UnsyncedBrokers) > 0 {
+		return awaitMetadataStep(st.UnsyncedBrokers)
+	}
+
+	if len(dangers) > 0 {
+		return noStep // the text of any other danger says what to do
+	}
+	return st.nextWithoutDanger()
 }
 
-// nextInPhase returns the next step of a healthy migration whose phase is known.
-func (st *Status) nextInPhase() string {
-	switch st.Phases[0] {
+// nextWithoutDanger returns the next step if no danger is known. Doubts about the controllers must be
+// settled before the migration goes on.
+func (st *Status) nextWithoutDanger() string {
+	rejectingLogin := st.Controllers.misconfigured()
+	uncertain := !st.Known() // several phases are possible, or some information is missing
+
+	switch {
+	case len(rejectingLogin) > 0:
+		return repairLoginsStep(rejectingLogin, st.controllersDown())
+	case uncertain && st.reachesOnlyMinority():
+		return verifyQuorumStep(st.Controllers.where(Controller.silent))
+	case st.nodes.finalization == finalizationUnverified:
+		// The operator is to check that the migration is finalized and, if so, to go on from there.
+		return fmt.Sprintf(verifyFinalizedStep, st.nextAfterFinalizing())
+	case uncertain:
+		return noStep
+	}
+	return st.nextInPhase(st.Phases[0])
+}
+
+// nextInPhase returns the next step of a healthy migration in the given phase.
+func (st *Status) nextInPhase(phase Phase) string {
+	switch phase {
 	case NotBegun:
 		return st.nextWithoutMigration()
 	case Waiting:
 		return st.nextWhileWaiting()
-	case Claimed, Copying, WritingBack:
+	case Claimed, Copying, WritingBack: // from the takeover until dual-write mode begins
 		return awaitCopyStep
 	case DualWrite:
 		return st.nextInDualWrite()
@@ -70,15 +89,15 @@ func (st *Status) nextInPhase() string {
 // nextWithoutMigration returns the next step if ZooKeeper shows no migration. That includes the last
 // steps of a rollback, of which ZooKeeper has no trace.
 func (st *Status) nextWithoutMigration() string {
-	flagged := st.Brokers(HybridMode)
+	withFlag := st.Brokers(HybridMode) // after a rollback, these must lose the flag one by one
 	down := st.Brokers(Down)
 
 	switch {
-	case len(flagged) > 0 && len(down) > 0:
+	case len(withFlag) > 0 && len(down) > 0:
 		return startWithoutFlagStep(down)
-	case len(flagged) > 0:
-		return st.restartWithoutFlagStep(flagged[0])
-	case len(st.Controllers) > 0:
+	case len(withFlag) > 0:
+		return st.restartWithoutFlagStep(withFlag[0])
+	case len(st.Controllers) > 0: // they are configured, but none has begun a migration
 		return st.noControllerAnswersStep()
 	case st.nodes.brokersQueried:
 		return st.runCheckOrCleanUpStep()
@@ -86,34 +105,36 @@ func (st *Status) nextWithoutMigration() string {
 	return runCheckStep
 }
 
+// nextWhileWaiting returns the next step while the KRaft controllers wait for all brokers to be ready.
 func (st *Status) nextWhileWaiting() string {
 	down := st.Brokers(Down)
 	switch {
-	case st.nodes.brokersQueried && len(st.Controllers) == 0:
+	case st.nodes.brokersQueried && len(st.Controllers) == 0: // no broker names the controllers yet
 		return passControllerFileStep
 	case len(down) > 0:
 		return startWithFlagStep(down)
-	case len(st.WaitsFor) == 0:
-		return awaitTakeoverStep
+	case len(st.WaitsFor) > 0:
+		return fixWaitsForStep
 	}
-	return fixWaitsForStep
+	return awaitTakeoverStep
 }
 
+// nextInDualWrite returns the next step while the KRaft controller keeps ZooKeeper up to date.
 func (st *Status) nextInDualWrite() string {
 	// Nothing may be restarted while another node is down.
 	if down := st.controllersDown(); len(down) > 0 {
 		return completeQuorumStep(down)
 	}
 	if down := st.Brokers(Down); len(down) > 0 {
-		return "start " + nameBrokers(down)
+		return startBrokersStep(down)
 	}
 
-	// The brokers are restarted one by one. While one is down, the others must learn of the new leaders.
+	// The brokers are restarted one by one. While one is down, the others must learn of the new leaders,
+	// so the controller must be known to reach them.
 	if remaining := st.zooKeeperBrokers(); len(remaining) > 0 {
 		next := remaining[0]
-		otherIsUnconfirmed := slices.ContainsFunc(st.UnconfirmedBrokers, func(id string) bool { return id != next })
-		if otherIsUnconfirmed {
-			return "before you restart a broker, " + st.confirmSyncAdvice(st.UnconfirmedBrokers)
+		if slices.ContainsFunc(st.UnconfirmedBrokers, func(id string) bool { return id != next }) {
+			return st.confirmSyncStep()
 		}
 		return restartInKRaftModeStep(next)
 	}
@@ -128,15 +149,16 @@ func (st *Status) nextInDualWrite() string {
 	return finalizeStep
 }
 
+// nextAfterFinalizing returns the next step towards switching ZooKeeper off.
 func (st *Status) nextAfterFinalizing() string {
-	flagged := st.Controllers.where(Controller.hasFlag)
-	if len(flagged) == 0 {
+	withFlag := st.Controllers.where(Controller.hasFlag)
+	if len(withFlag) == 0 {
 		return switchZooKeeperOffStep
 	}
 	if down := st.controllersDown(); len(down) > 0 {
 		return completeQuorumStep(down)
 	}
-	return removeLastFlagsStep(flagged)
+	return removeLastFlagsStep(withFlag)
 }
 
 // controllersDown returns the controllers that seem to be down. If no controller responds at all, it
@@ -149,8 +171,9 @@ func (st *Status) controllersDown() Controllers {
 	return st.Controllers.where(Controller.silent)
 }
 
-// mayLackQuorum reports whether this host reaches some of the controllers, but not a majority.
-func (st *Status) mayLackQuorum() bool {
+// reachesOnlyMinority reports whether this host reaches some of the controllers, but not a majority.
+func (st *Status) reachesOnlyMinority() bool {
 	running := len(st.Controllers.where(Controller.runs))
-	return running > 0 && 2*running <= len(st.Controllers)
+	majority := len(st.Controllers)/2 + 1
+	return running > 0 && running < majority
 }
