@@ -11,89 +11,108 @@ import (
 	"kstate/model/znode"
 )
 
-// This file completes an Observation, which starts with the znodes, by querying the brokers and the
-// KRaft controllers.
+// An Observation of a migration starts with the znodes. This file completes it by querying the brokers
+// and the KRaft controllers. Its errors are wrapped in source.Unknown, which marks a result as inconclusive.
 
-// observeNodes queries the brokers and the KRaft controllers, and adds their responses to seen. It does
+// observeNodes queries the brokers and the KRaft controllers, and adds their responses to obs. It does
 // nothing if brokers is nil.
-func observeNodes(ctx context.Context, brokers *client.Client, seen *Observation) error {
-	return observeNodesWith(ctx, brokers, seen, queryInputsOf(seen.Cluster))
+func observeNodes(ctx context.Context, brokers *client.Client, obs *Observation) error {
+	return observeNodesWith(ctx, brokers, obs, queryInputsOf(obs.Cluster))
 }
 
-// observeNodesWith is like observeNodes, but uses inputs instead of seen.Cluster, so it may run in
-// the background.
-func observeNodesWith(ctx context.Context, brokers *client.Client, seen *Observation, inputs queryInputs) (err error) {
+// observeNodesWith is like observeNodes, but reads inputs instead of obs.Cluster, so it may run in
+// another goroutine.
+func observeNodesWith(ctx context.Context, brokers *client.Client, obs *Observation, inputs queryInputs) (err error) {
 	if brokers == nil {
 		return nil
 	}
-	seen.Nodes, err = askOwnBrokers(ctx, brokers, inputs.clusterID)
+	obs.Nodes, err = askOwnBrokers(ctx, brokers, inputs.clusterID)
 	if err != nil {
 		return err
 	}
 
-	seen.Quorum = AskQuorum(ctx, brokers, seen.Nodes, inputs.fileSettings, inputs.migration)
+	obs.Quorum = AskQuorum(ctx, brokers, obs.Nodes, inputs.fileSettings, inputs.migration)
 	if inputs.clusterID != "" {
-		seen.Quorum.markForeignControllers(ctx, brokers, inputs.clusterID)
+		obs.Quorum.markForeignControllers(ctx, brokers, inputs.clusterID)
+	}
+	if inputs.kraftOwnsController {
+		if err := verifyQuorumClusterID(obs.Quorum.Controllers, inputs.clusterID); err != nil {
+			return err
+		}
 	}
 
-	// Another cluster's controllers would make this migration look finalized.
-	controllers := seen.Quorum.Controllers
-	isOurs := func(c Controller) bool { return c.Contact == Answered && !c.isForeign() }
-	if inputs.kraftOwnsController && controllers.has(Controller.isForeign) && !controllers.has(isOurs) {
-		mismatch := controllers.mismatch(inputs.clusterID)
-		return source.Unknown(fmt.Errorf("%s: check %s in --properties and on the brokers", mismatch, votersSetting))
-	}
-
+	// Find out whether the brokers have received the latest changes from the KRaft controller.
 	if inputs.recentChanges != nil {
-		queryMetadataSync(ctx, brokers, seen.Nodes, inputs.recentChanges)
+		queryMetadataSync(ctx, brokers, obs.Nodes, inputs.recentChanges)
 	}
+
+	// If ZooKeeper has no topics, it has lost every topic that the brokers still know.
 	if inputs.noTopics {
-		seen.LostTopics = len(AskTopicIDs(ctx, brokers, seen.Nodes))
+		obs.LostTopics = len(AskTopicIDs(ctx, brokers, obs.Nodes))
 	}
 	return nil
+}
+
+// verifyQuorumClusterID returns an error if some controllers answered, but all of those belong to another
+// cluster. Their responses would make this cluster's migration look finalized.
+func verifyQuorumClusterID(controllers Controllers, clusterID string) error {
+	answeredForThisCluster := func(c Controller) bool { return c.Contact == Answered && !c.isForeign() }
+	if !controllers.has(Controller.isForeign) || controllers.has(answeredForThisCluster) {
+		return nil
+	}
+
+	// For example, "KRaft controller 3000 at host:9093 has another cluster id (a) than ZooKeeper (b)".
+	problem := controllers.mismatch(clusterID)
+	return source.Unknown(fmt.Errorf("%s: check %s in --properties and on the brokers", problem, votersSetting))
 }
 
 // queryInputs holds the facts from ZooKeeper that are needed to query the brokers and controllers.
 // Unlike a state.Cluster, it is safe to pass to another goroutine.
 type queryInputs struct {
-	noTopics            bool
-	migration           *znode.MigrationState // nil if /migration is missing or unreadable
-	fileSettings        map[string]string     // the settings from the operator's config files
-	clusterID           string                // the cluster ID in ZooKeeper; empty if unknown
-	kraftOwnsController bool                  // a KRaft controller has taken over
-	recentChanges       *recentChanges        // nil unless a KRaft controller is keeping ZooKeeper up to date
+	clusterID    string                // the cluster ID in ZooKeeper; empty if unknown
+	fileSettings map[string]string     // the settings from the operator's config files
+	migration    *znode.MigrationState // the content of /migration; nil if missing or unreadable
+
+	noTopics            bool // ZooKeeper has no topics
+	kraftOwnsController bool // a KRaft controller has taken over /controller
+
+	// recentChanges holds the latest changes to topics. It is nil unless a KRaft controller is
+	// keeping ZooKeeper up to date.
+	recentChanges *recentChanges
 }
 
-func queryInputsOf(s *state.Cluster) queryInputs {
+// queryInputsOf copies the queryInputs out of cluster.
+func queryInputsOf(cluster *state.Cluster) queryInputs {
 	inputs := queryInputs{
-		noTopics:            s.View().TopicCount == 0,
-		fileSettings:        s.Config().Settings.Texts(),
-		clusterID:           clusterIDIn(s),
-		kraftOwnsController: s.View().KRaft,
+		clusterID:           clusterIDIn(cluster),
+		fileSettings:        cluster.Config().Settings.Texts(),
+		noTopics:            cluster.View().TopicCount == 0,
+		kraftOwnsController: cluster.View().KRaft,
 	}
-	if inputs.kraftOwnsController && s.Config().DualWrite {
-		inputs.recentChanges = recentChangesOf(s)
+	if inputs.kraftOwnsController && cluster.Config().DualWrite {
+		inputs.recentChanges = recentChangesOf(cluster)
 	}
-	if z, ok := s.Znode(znode.MigrationPath); ok {
-		if m, err := znode.DecodeMigration(z.Path, z.Data); err == nil {
-			inputs.migration = &m
+	if z, ok := cluster.Znode(znode.MigrationPath); ok {
+		if migration, err := znode.DecodeMigration(z.Path, z.Data); err == nil {
+			inputs.migration = &migration
 		}
 	}
 	return inputs
 }
 
-// clusterIDIn returns the ID in /cluster/id, or "" if that is missing or malformed, which Check reports.
-func clusterIDIn(s *state.Cluster) string {
-	z, _ := s.Znode(znode.ClusterIDPath)
+// clusterIDIn returns the ID in /cluster/id. It returns "" if the znode is missing or malformed, and
+// leaves it to Check to report that.
+func clusterIDIn(cluster *state.Cluster) string {
+	z, _ := cluster.Znode(znode.ClusterIDPath)
 	id, _ := znode.DecodeClusterID(z.Path, z.Data)
 	return id
 }
 
-// clusterIDTimeout is how long the brokers may take to name their cluster.
+// clusterIDTimeout is how long to wait for the brokers to report their cluster ID.
 const clusterIDTimeout = 15 * time.Second
 
-// askOwnBrokers is like AskBrokers, but fails if the brokers belong to another cluster, because all
-// advice would then be about the wrong nodes.
+// askOwnBrokers queries the brokers and returns their responses by broker ID. It fails if the brokers
+// belong to another cluster than clusterID, because all advice would then be about the wrong nodes.
 func askOwnBrokers(ctx context.Context, brokers *client.Client, clusterID string) (map[int32]*Node, error) {
 	nodes, err := AskBrokers(ctx, brokers)
 	if err != nil {
@@ -102,11 +121,12 @@ func askOwnBrokers(ctx context.Context, brokers *client.Client, clusterID string
 
 	ctx, cancel := context.WithTimeout(ctx, clusterIDTimeout)
 	defer cancel()
-	theirs, _ := brokers.ClusterID(ctx) // a broker that no controller has contacted may not respond
-	if theirs != "" && clusterID != "" && theirs != clusterID {
+	reportedID, _ := brokers.ClusterID(ctx) // a broker that no controller has contacted may not respond
+	bothKnown := reportedID != "" && clusterID != ""
+	if bothKnown && reportedID != clusterID {
 		return nil, source.Unknown(fmt.Errorf(
 			"the brokers at %s have another cluster id (%s) than ZooKeeper (%s): check --bootstrap-server and --zookeeper",
-			brokers.Via, theirs, clusterID))
+			brokers.Via, reportedID, clusterID))
 	}
 	return nodes, nil
 }

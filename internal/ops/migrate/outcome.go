@@ -2,31 +2,16 @@ package migrate
 
 import "slices"
 
-// This file predicts the outcome of a migration from the findings. Each fault takes effect at some
-// stage, and the migration ends at the earliest of those.
-
-// A stage is the point in a migration at which a fault takes effect. The earliest fault determines
-// the outcome.
-type stage int
-
-// The stages after harmless are in the order in which a migration passes them.
-const (
-	harmless          stage = iota // the fault doesn't affect the outcome
-	beforeTakeover                 // before the KRaft controller takes over /controller
-	whileEpochTooLow               // like beforeTakeover, but only until the new quorum's epoch is higher
-	copyingTopics                  // topics are copied to KRaft; see predictOutcome for a skipped copy
-	copyingRest                    // everything else is copied
-	writingBackTopics              // topics are written back to ZooKeeper
-	deletingTopics                 // topics that KRaft doesn't know are deleted from ZooKeeper
-	writingBackRest                // everything else is written back
-	topicLost                      // the copy is complete, but a topic is missing in KRaft
-	brokerRestarts                 // the brokers are restarted
-	afterMigration                 // the cluster works, but without its access control
-)
+// This file predicts the outcome of a migration from the findings of Check.
+//
+// The new KRaft controller takes over the znode /controller, copies the metadata from ZooKeeper to KRaft,
+// and writes it back to ZooKeeper. Then the operator restarts the brokers. A finding does its harm at one
+// of these stages, and the finding with the earliest stage determines the outcome.
 
 // An Outcome is the predicted result of a migration.
 type Outcome string
 
+// The outcomes, which outcomeTexts explains.
 const (
 	GoesThrough   Outcome = "goes-through"
 	Waits         Outcome = "waits"
@@ -38,7 +23,48 @@ const (
 	Unknown       Outcome = "unknown"
 )
 
-// outcomeByStage gives the outcome of a migration whose first fault takes effect at a stage.
+// outcomeTexts describes each outcome for the user.
+var outcomeTexts = []struct {
+	outcome Outcome
+	text    string
+}{
+	{GoesThrough, "The migration goes through."},
+	{Waits, "The migration would never begin: the new controllers would wait, and the old one would stay in charge."},
+	{StopsControl, "The migration would leave the cluster without a controller: the new controllers would take over and then exit one after the other."},
+	{Stuck, "The migration would get stuck halfway: the new controllers would take over, but the brokers would never hear from them."},
+	{Breaks, "The migration would seem to work, then break as soon as you restart the brokers."},
+	{LosesACLs, "The migration would switch access control off: users could do what no ACL allows."},
+	{DeletesTopics, "The migration would delete topics."},
+	{Unknown, "It is not known whether the migration goes through: kstate could not see all that it depends on."},
+}
+
+// A stage is the point in a migration at which a finding takes effect.
+type stage int
+
+// The stages after harmless are in the order in which a migration passes them.
+const (
+	harmless stage = iota // the finding doesn't affect the outcome
+
+	// The KRaft controller waits to take over /controller.
+	beforeTakeover
+	whileEpochTooLow // only until the new quorum's epoch exceeds the one in /controller
+
+	// It copies the metadata to KRaft.
+	copyingTopics
+	copyingRest
+
+	// It writes the metadata back to ZooKeeper.
+	writingBackTopics
+	deletingTopics // it deletes the topics that KRaft doesn't know
+	writingBackRest
+
+	// KRaft is in charge.
+	topicLost      // the copy is complete, but a topic is missing in KRaft
+	brokerRestarts // the operator restarts the brokers
+	afterMigration // the cluster works, but without its access control
+)
+
+// outcomeByStage gives the outcome of a migration by the stage of its earliest finding.
 var outcomeByStage = [...]Outcome{
 	harmless:          GoesThrough,
 	beforeTakeover:    Waits,
@@ -53,47 +79,53 @@ var outcomeByStage = [...]Outcome{
 	afterMigration:    LosesACLs,
 }
 
-// predictOutcome returns the outcome of the fault that takes effect first.
+// predictOutcome returns the outcome of a migration with the given findings.
 func predictOutcome(findings []Finding) Outcome {
-	copySkipped := hasKind(findings, "stale-migration-znode")
-	earliest := harmless
-	for i := range findings {
-		at := findings[i].stage
-		if at == harmless || at == whileEpochTooLow { // the latter only delays the other faults
-			continue
-		}
-
-		// Without a copy, topics are first read when they are written back, and faults in the rest
-		// of the copy have no effect.
-		if copySkipped && at == copyingRest {
-			continue
-		}
-		if copySkipped && at == copyingTopics {
-			at = writingBackTopics
-		}
-
-		if earliest == harmless || at < earliest {
-			earliest = at
-		}
-	}
-
-	switch {
-	case earliest != harmless:
+	if earliest := earliestHarmfulStage(findings); earliest != harmless {
 		return outcomeByStage[earliest]
-	case hasKind(findings, "kraft-controller-epoch-too-high"):
+	}
+	if hasKind(findings, "kraft-controller-epoch-too-high") {
 		return outcomeByStage[whileEpochTooLow]
-	case hasKind(findings, "no-permission"), hasKind(findings, "setting-not-known"):
+	}
+	if hasKind(findings, "no-permission") || hasKind(findings, "setting-not-known") {
 		return Unknown
 	}
 	return GoesThrough
 }
 
-// kafkaAcceptsFiles is a condition of every good outcome that rests on config files, because kstate
-// repeats only a few of Kafka's rules for them.
+// earliestHarmfulStage returns the first stage at which a finding does lasting harm, or harmless if none does.
+func earliestHarmfulStage(findings []Finding) stage {
+	// If an earlier migration has left /migration behind, the controller takes the copy for done.
+	copySkipped := hasKind(findings, "stale-migration-znode")
+
+	var stages []stage
+	for i := range findings {
+		s := findings[i].stage
+		switch {
+		case s == harmless:
+			continue
+		case s == whileEpochTooLow:
+			continue // it only delays the other findings
+		case copySkipped && s == copyingRest:
+			continue // the migration never passes this stage
+		case copySkipped && s == copyingTopics:
+			s = writingBackTopics // that is when the controller first reads the topics
+		}
+		stages = append(stages, s)
+	}
+
+	if len(stages) == 0 {
+		return harmless
+	}
+	return slices.Min(stages)
+}
+
+// kafkaAcceptsFiles is the condition that applies whenever config files were checked, because kstate
+// repeats only part of Kafka's validation.
 const kafkaAcceptsFiles = "Kafka accepts these files"
 
-// conditionsOf returns what kstate can't verify, although a good outcome depends on it. Each condition
-// is worded to follow "if".
+// conditionsOf returns the conditions of the outcome GoesThrough that kstate can't verify. Each one
+// completes the sentence "The migration would succeed only if ...".
 func conditionsOf(findings []Finding, hasFiles bool) (conditions []string) {
 	if hasKind(findings, "controller-user-refused") {
 		conditions = append(conditions, "the brokers accept the controllers' user")
@@ -108,20 +140,4 @@ func conditionsOf(findings []Finding, hasFiles bool) (conditions []string) {
 		conditions = append(conditions, kafkaAcceptsFiles)
 	}
 	return conditions
-}
-
-// outcomeTexts describes each outcome for the user.
-var outcomeTexts = []struct {
-	outcome Outcome
-	text    string
-}{
-	{GoesThrough, "The migration goes through."},
-	{Waits, "The migration would never begin: the new controllers would wait, and the old one would stay in charge."},
-	{StopsControl, "The migration would leave the cluster without a controller: the new controllers would take over and then exit one " +
-		"after the other."},
-	{Stuck, "The migration would get stuck halfway: the new controllers would take over, but the brokers would never hear from them."},
-	{Breaks, "The migration would seem to work, then break as soon as you restart the brokers."},
-	{LosesACLs, "The migration would switch access control off: users could do what no ACL allows."},
-	{DeletesTopics, "The migration would delete topics."},
-	{Unknown, "It is not known whether the migration goes through: kstate could not see all that it depends on."},
 }

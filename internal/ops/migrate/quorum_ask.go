@@ -24,21 +24,25 @@ import (
 // defaults, an election takes one to two seconds.
 var electionTime = 3 * time.Second
 
-// AskQuorum queries the KRaft controllers. It finds their addresses in the settings of the brokers
-// in nodes. If those name no controllers, it uses fileSettings instead. The migration argument
-// is the content of the /migration znode, or nil.
+// AskQuorum queries the KRaft controllers. It takes their addresses from the settings of the brokers in
+// nodes or, if those name none, from fileSettings. The migration argument is the content of the
+// /migration znode, or nil.
 func AskQuorum(
 	ctx context.Context, c *client.Client, nodes map[int32]*Node, fileSettings map[string]string,
 	migration *znode.MigrationState,
 ) Quorum {
-	known := controllersOf(nodes)
-	if len(known) == 0 {
-		known = controllersOf(map[int32]*Node{unknownID: {Settings: fileSettings}})
+	var brokerSettings []map[string]string
+	for _, id := range slices.Sorted(maps.Keys(nodes)) {
+		brokerSettings = append(brokerSettings, nodes[id].Settings)
+	}
+	controllers := configuredControllers(brokerSettings...)
+	if len(controllers) == 0 {
+		controllers = configuredControllers(fileSettings)
 	}
 
-	q := queryControllers(ctx, c, known, migration)
+	q := queryControllers(ctx, c, controllers, migration)
 	if q.Leader == nil {
-		q.askThroughBroker(ctx, c, nodes)
+		q.findLeaderThroughBroker(ctx, c, nodes)
 	}
 	if !q.appearsLeaderless() {
 		return q
@@ -50,17 +54,17 @@ func AskQuorum(
 		return q
 	case <-time.After(electionTime):
 	}
-	q = queryControllers(ctx, c, known, migration)
+	q = queryControllers(ctx, c, controllers, migration)
 	q.Leaderless = q.appearsLeaderless()
 	return q
 }
 
-// controllersOf returns the controllers that the brokers' settings list as voters or, failing that,
-// as bootstrap servers.
-func controllersOf(nodes map[int32]*Node) Controllers {
-	controllers := controllersInSetting(nodes, votersSetting)
+// configuredControllers returns the controllers that configs list as voters or, failing that, as
+// bootstrap servers.
+func configuredControllers(configs ...map[string]string) Controllers {
+	controllers := controllersInSetting(configs, votersSetting)
 	if len(controllers) == 0 {
-		controllers = controllersInSetting(nodes, quorumBootstrapSetting)
+		controllers = controllersInSetting(configs, quorumBootstrapSetting)
 	}
 	slices.SortFunc(controllers, func(a, b Controller) int {
 		return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Address, b.Address))
@@ -68,43 +72,51 @@ func controllersOf(nodes map[int32]*Node) Controllers {
 	return controllers
 }
 
-// controllersInSetting merges the brokers' values of a setting whose entries are ID@HOST:PORT or
-// HOST:PORT. If brokers know a controller under different addresses, the first broker's counts.
-func controllersInSetting(nodes map[int32]*Node, setting string) Controllers {
+// controllersInSetting returns the controllers that any of configs lists in the given setting. If they
+// list one controller under different addresses, the first address wins.
+func controllersInSetting(configs []map[string]string, setting string) Controllers {
 	var controllers Controllers
-	for _, broker := range slices.Sorted(maps.Keys(nodes)) {
-		for _, entry := range splitList(nodes[broker].Settings[setting]) {
-			c := Controller{ID: unknownID, Address: entry}
-			if idText, address, ok := strings.Cut(entry, "@"); ok {
-				c.Address = address
-				if id, ok := znode.ParseID(idText); ok {
-					c.ID = id
-				}
-			}
-			if !controllers.has(func(other Controller) bool { return other.name() == c.name() }) {
-				controllers = append(controllers, c)
+	for _, settings := range configs {
+		for _, entry := range splitList(settings[setting]) {
+			controller := parseControllerEntry(entry)
+			isDuplicate := controllers.has(func(other Controller) bool { return other.name() == controller.name() })
+			if !isDuplicate {
+				controllers = append(controllers, controller)
 			}
 		}
 	}
 	return controllers
 }
 
-// queryControllers queries the known controllers concurrently.
-func queryControllers(
-	ctx context.Context, c *client.Client, known Controllers, migration *znode.MigrationState,
-) Quorum {
-	q := Quorum{Controllers: slices.Clone(known)}
-	leaders := make([]*Leader, len(known))
-	var all sync.WaitGroup
-	for i := range q.Controllers {
-		all.Go(func() { leaders[i] = q.Controllers[i].ask(ctx, c, migration) })
+// parseControllerEntry parses ID@HOST:PORT or HOST:PORT.
+func parseControllerEntry(entry string) Controller {
+	idText, address, hasID := strings.Cut(entry, "@")
+	if !hasID {
+		return Controller{ID: unknownID, Address: entry}
 	}
-	all.Wait()
+	id, ok := znode.ParseID(idText)
+	if !ok {
+		id = unknownID
+	}
+	return Controller{ID: id, Address: address}
+}
+
+// queryControllers queries the controllers concurrently, and returns the quorum that their responses show.
+func queryControllers(
+	ctx context.Context, c *client.Client, controllers Controllers, migration *znode.MigrationState,
+) Quorum {
+	q := Quorum{Controllers: slices.Clone(controllers)}
+	leaders := make([]*Leader, len(controllers)) // nil for each controller that doesn't claim to lead
+	var wg sync.WaitGroup
+	for i := range q.Controllers {
+		wg.Go(func() { leaders[i] = q.Controllers[i].ask(ctx, c, migration) })
+	}
+	wg.Wait()
 
 	// A controller that is cut off still believes that it leads, so the highest epoch wins.
-	for _, l := range leaders {
-		if l != nil && (q.Leader == nil || l.Epoch > q.Leader.Epoch) {
-			q.Leader = l
+	for _, leader := range leaders {
+		if leader != nil && (q.Leader == nil || leader.Epoch > q.Leader.Epoch) {
+			q.Leader = leader
 		}
 	}
 	if q.Leader != nil {
@@ -113,53 +125,69 @@ func queryControllers(
 	return q
 }
 
-// appearsLeaderless reports whether this check found that the quorum has no leader.
-func (q *Quorum) appearsLeaderless() bool {
-	isReady := func(c Controller) bool { return c.runs() && !c.unready }
-	noneIsReady := q.runs() && !q.Controllers.has(isReady)
-	oneFollowsNoLeader := q.Controllers.has(func(c Controller) bool { return c.followsNoLeader })
-	return q.Leader == nil && (noneIsReady || oneFollowsNoLeader)
+// findLeaderThroughBroker sends DescribeQuorum to a broker in KRaft mode, which forwards it to the leader.
+// That needs only the login for the brokers, and no route to the controllers.
+func (q *Quorum) findLeaderThroughBroker(ctx context.Context, c *client.Client, nodes map[int32]*Node) {
+	ids := slices.Sorted(maps.Keys(nodes))
+	first := slices.IndexFunc(ids, func(id int32) bool { return nodes[id].Mode == KRaftMode })
+	if first < 0 {
+		return
+	}
+	brokerID := ids[first]
+
+	leader, err := describeQuorumAt(ctx, c, nodes[brokerID].Address)
+	if err != nil {
+		q.BrokerProblem = fmt.Sprintf("broker %d does not name the active controller (%v)", brokerID, err)
+	}
+	if leader != nil {
+		q.Leader = leader
+		q.markActive(leader.ID)
+	}
 }
 
-// markForeignControllers marks the controllers whose cluster ID isn't id. It tries the same two
-// requests as leaderKnownTo. Kafka: KafkaRaftClient.hasValidClusterId.
-func (q *Quorum) markForeignControllers(ctx context.Context, c *client.Client, id string) {
-	for i := range q.Controllers {
-		k := &q.Controllers[i]
-		if k.Contact != Answered {
-			continue
-		}
-		if described := describeClusterAt(ctx, c, k.Address); described != nil {
-			if described.ClusterID != id {
-				k.foreignClusterID = described.ClusterID
-			}
-			continue
-		}
+// appearsLeaderless reports whether the responses suggest that the quorum has no leader, as opposed to
+// one that kstate merely can't reach.
+func (q *Quorum) appearsLeaderless() bool {
+	if q.Leader != nil {
+		return false
+	}
+	if q.Controllers.has(func(c Controller) bool { return c.followsNoLeader }) {
+		return true
+	}
 
-		fetch := newFetchRequest(outdatedEpoch, logPosition{})
-		fetch.ClusterID = &id
-		r, err := c.AskAt(ctx, k.Address, fetch)
-		if err == nil && model.KafkaError(r.(*kmsg.FetchResponse).ErrorCode) == model.ErrInconsistentClusterID {
-			k.foreignClusterID = hiddenID
+	// A controller is unready from its start until it has followed a leader.
+	anyIsReady := q.Controllers.has(func(c Controller) bool { return c.runs() && !c.unready })
+	return q.runs() && !anyIsReady
+}
+
+// markForeignControllers marks the controllers that belong to another cluster than clusterID.
+func (q *Quorum) markForeignControllers(ctx context.Context, c *client.Client, clusterID string) {
+	for i := range q.Controllers {
+		if controller := &q.Controllers[i]; controller.Contact == Answered {
+			markIfInOtherCluster(ctx, c, controller, clusterID)
 		}
 	}
 }
 
-// askThroughBroker asks the first broker in KRaft mode for the leader. That works with the login for the
-// brokers, and without a route to the controllers.
-func (q *Quorum) askThroughBroker(ctx context.Context, c *client.Client, nodes map[int32]*Node) {
-	for _, id := range slices.Sorted(maps.Keys(nodes)) {
-		if nodes[id].Mode != KRaftMode {
-			continue
-		}
-		leader, err := describeQuorumAt(ctx, c, nodes[id].Address)
-		if err != nil {
-			q.BrokerProblem = fmt.Sprintf("broker %d does not name the active controller (%v)", id, err)
-		}
-		if leader != nil {
-			q.Leader = leader
-			q.markActive(leader.ID)
+// markIfInOtherCluster sets controller.foreignClusterID if its cluster ID isn't clusterID. It tries
+// DescribeCluster and then Fetch, because they need different permissions.
+func markIfInOtherCluster(ctx context.Context, c *client.Client, controller *Controller, clusterID string) {
+	if described := describeClusterAt(ctx, c, controller.Address); described != nil {
+		if described.ClusterID != clusterID {
+			controller.foreignClusterID = described.ClusterID
 		}
 		return
+	}
+
+	// Only the error code matters: a controller rejects a fetch with the wrong cluster ID, but doesn't
+	// reveal its own. Kafka: KafkaRaftClient.hasValidClusterId.
+	fetch := newFetchRequest(outdatedEpoch, logPosition{})
+	fetch.ClusterID = &clusterID
+	response, err := c.AskAt(ctx, controller.Address, fetch)
+	if err != nil {
+		return
+	}
+	if model.KafkaError(response.(*kmsg.FetchResponse).ErrorCode) == model.ErrInconsistentClusterID {
+		controller.foreignClusterID = hiddenID
 	}
 }
