@@ -2,14 +2,11 @@ package migrate
 
 import (
 	"cmp"
-	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"kstate/internal/config"
-	"kstate/internal/util/text"
 	"kstate/model/znode"
 )
 
@@ -29,85 +26,6 @@ type Process struct {
 	mayBeIncomplete bool                     // a container image or template may add more settings
 }
 
-// placeholder matches the start of a value that a template, a shell or a container fills in later:
-// ${name}, $(command), $NAME, {{ name }}, {% ... %} or <%= name %>.
-var placeholder = regexp.MustCompile(`\$[{(A-Z]|\{[{%]|<%`)
-
-// ProcessesOf returns a Process for each configuration found in the named file. It returns an error
-// if a configuration can't be checked reliably, for example because it contains placeholders.
-func ProcessesOf(file string, found []config.Process) (list []Process, err error) {
-	for _, p := range found {
-		name := file
-		if len(found) > 1 {
-			name += " (" + p.Name + ")"
-		}
-
-		if p.Form == config.BrokersLog {
-			return nil, fmt.Errorf(isLogError, name)
-		}
-		if !p.IsKafka() {
-			return nil, fmt.Errorf(notKafkaError, name, config.GiveSettings)
-		}
-		for _, setting := range []string{rolesSetting, "node.id", flagSetting, votersSetting, config.Protocol} {
-			if value := p.Values[setting]; placeholder.MatchString(value) || strings.ContainsAny(value, `"'`) {
-				return nil, fmt.Errorf(placeholderError, name, setting, text.Printable(value), config.GiveSettings)
-			}
-		}
-
-		list = append(list, Process{
-			Name:            name,
-			Settings:        p.Values,
-			FromFile:        true,
-			lines:           p.Lines,
-			encodingFlaws:   p.EncodingProblems,
-			mayBeIncomplete: p.Form != config.PropertiesFile || isTemplate(p.Values),
-		})
-	}
-	return list, nil
-}
-
-// The reasons why a file can't be checked.
-const (
-	isLogError = "%s is a broker's log with its KafkaConfig values, so there is no verdict. " +
-		"Give a server.properties, or --bootstrap-server"
-	notKafkaError = "%s is not understood, so there is no verdict: " +
-		"it has none of zookeeper.connect, broker.id, node.id and process.roles. %s"
-	placeholderError = "%s is not understood, so there is no verdict: %s=%.60s has a placeholder or quotes. %s"
-)
-
-// isTemplate reports whether a file has placeholders that must be filled in before Kafka reads it.
-func isTemplate(values map[string]string) bool {
-	kafkaResolvesValues := values["config.providers"] != ""
-	for name, value := range values {
-		if placeholder.MatchString(name) {
-			return true
-		}
-		// A password or a rule may look like a placeholder without being one.
-		if !kafkaResolvesValues && isNonSecret(name) && !holdsRules(name) && placeholder.MatchString(value) {
-			return true
-		}
-	}
-	return false
-}
-
-// holdsRules reports whether a setting holds regular expressions, whose $ starts no placeholder.
-func holdsRules(name string) bool { return strings.HasSuffix(name, ".rules") }
-
-// firstController returns the first KRaft controller in all, or nil.
-func firstController(all []Process) *Process {
-	for i := range all {
-		if all[i].isController() {
-			return &all[i]
-		}
-	}
-	return nil
-}
-
-var nonSecretSettings = znode.PlainBrokerSettings()
-
-// isNonSecret reports whether a setting is known not to be a secret.
-func isNonSecret(name string) bool { return slices.Contains(nonSecretSettings, name) }
-
 // value returns a setting's value without the spaces around it.
 func (p *Process) value(name string) (value string, set bool) {
 	value, set = p.Settings[name]
@@ -124,39 +42,39 @@ func (p *Process) intValue(name string) (n int, ok bool) {
 // has reports whether a setting has a value that isn't blank.
 func (p *Process) has(name string) bool { return strings.TrimSpace(p.Settings[name]) != "" }
 
+// isKRaft reports whether p runs in KRaft mode, which it does if it has process.roles.
+func (p *Process) isKRaft() bool { return p.has(rolesSetting) }
+
 // isController reports whether p is a KRaft controller. It may be a broker as well.
 func (p *Process) isController() bool {
 	return strings.Contains(strings.ToLower(p.Settings[rolesSetting]), "controller")
 }
 
+// hasBrokerRole reports whether p is a KRaft broker. It may be a controller as well.
 func (p *Process) hasBrokerRole() bool { return strings.Contains(p.Settings[rolesSetting], "broker") }
-
-func (p *Process) isKRaft() bool { return p.has(rolesSetting) }
 
 // isKRaftBroker reports whether p is a KRaft broker that isn't also a controller.
 func (p *Process) isKRaftBroker() bool { return p.isKRaft() && !p.isController() }
 
+// isZooKeeperBroker reports whether p is a broker in ZooKeeper mode, whether it is migrating or not.
 func (p *Process) isZooKeeperBroker() bool { return !p.isKRaft() }
 
-// hasMigrationFlag reports whether p has the migration flag.
+// hasMigrationFlag reports whether p has zookeeper.metadata.migration.enable=true.
 func (p *Process) hasMigrationFlag() bool { return isOn(p.Settings, flagSetting) }
 
+// isHybridBroker reports whether p takes part in a migration, but still runs in ZooKeeper mode.
 func (p *Process) isHybridBroker() bool { return p.isZooKeeperBroker() && p.hasMigrationFlag() }
 
+// usesZooKeeper and usesQuorum report whether p connects to ZooKeeper, and to the KRaft controllers.
+// A node with the migration flag connects to both.
 func (p *Process) usesZooKeeper() bool { return p.isZooKeeperBroker() || p.hasMigrationFlag() }
-
-func (p *Process) usesQuorum() bool { return p.isKRaft() || p.hasMigrationFlag() }
+func (p *Process) usesQuorum() bool    { return p.isKRaft() || p.hasMigrationFlag() }
 
 // interBrokerListener returns the name of the listener on which brokers connect to each other. A
 // KRaft controller uses it too, to connect to brokers in ZooKeeper mode.
 func (p *Process) interBrokerListener() string {
 	name := cmp.Or(p.Settings[config.ListenerName], p.Settings[config.ListenerProtocol], "PLAINTEXT")
 	return strings.ToUpper(strings.TrimSpace(name))
-}
-
-// listenerPrefix returns the prefix of the settings that apply to only one listener.
-func listenerPrefix(listener string) string {
-	return "listener.name." + strings.ToLower(listener) + "."
 }
 
 // id returns p's node.id or broker.id, or unknownID if it has neither.
@@ -168,7 +86,7 @@ func (p *Process) id() int32 {
 	return unknownID
 }
 
-// voters returns the sorted IDs in controller.quorum.voters.
+// voters returns the sorted IDs in controller.quorum.voters, whose entries are ID@HOST:PORT.
 func (p *Process) voters() (ids []int32) {
 	for _, voter := range splitList(p.Settings[votersSetting]) {
 		idText, _, _ := strings.Cut(voter, "@")
@@ -178,6 +96,21 @@ func (p *Process) voters() (ids []int32) {
 	}
 	slices.Sort(ids)
 	return ids
+}
+
+// firstController returns the first KRaft controller in processes, or nil.
+func firstController(processes []Process) *Process {
+	for i := range processes {
+		if processes[i].isController() {
+			return &processes[i]
+		}
+	}
+	return nil
+}
+
+// listenerPrefix returns the prefix of the settings that apply to only one listener.
+func listenerPrefix(listener string) string {
+	return "listener.name." + strings.ToLower(listener) + "."
 }
 
 // splitList splits a comma-separated list and drops its empty entries. Kafka: CoreUtils.parseCsvList

@@ -12,28 +12,27 @@ import (
 
 // This file runs all checks of the nodes' settings. The larger checks have check_*.go files of their
 // own. A Process is a broker or a KRaft controller, as its config file or the running node describes it.
+// Its "migration flag" is the setting zookeeper.metadata.migration.enable.
+//
+// A check reports a finding by its kind and subject. The kind supplies the text (see kinds.go), and the
+// method because appends a detail. So c.add("controller-other-chroot", name).because(detail) reads:
+//
+//	<name> is for another cluster in the same ZooKeeper: <detail>
 
 // checkProcesses checks the settings of all nodes, first one by one and then against each other.
 func (c *checker) checkProcesses(all []Process) {
-	// The checks of the znodes warn that the controllers need these secrets. The files may show that
-	// they have them.
-	c.dropIfSecretIsShared(all, "password.encoder.secret", "encoded-secret")
-	c.dropIfSecretIsShared(all, "delegation.token.secret.key", "delegation-tokens")
+	// The checks of the znodes have warned that the controllers need these secrets. The files may show
+	// that they have them.
+	if filesShareSecret(all, "password.encoder.secret") {
+		c.dropFindingsOfKind("encoded-secret")
+	}
+	if filesShareSecret(all, "delegation.token.secret.key") {
+		c.dropFindingsOfKind("delegation-tokens")
+	}
 
 	// A file with a syntax error isn't checked further, because the findings would only be
 	// consequences of that error.
-	var readable []Process
-	for i := range all {
-		p := &all[i]
-		findingsBefore := len(c.findings)
-		if p.FromFile {
-			c.checkSyntax(p)
-		}
-		if len(c.findings) == findingsBefore {
-			readable = append(readable, *p)
-		}
-	}
-
+	readable := c.checkSyntaxOfFiles(all)
 	for i := range readable {
 		c.checkProcess(&readable[i], readable)
 	}
@@ -50,11 +49,48 @@ func (c *checker) checkProcesses(all []Process) {
 	c.checkSameProtocolVersion(all)
 }
 
-// checkProcess checks one node's settings, and records the IDs of its voters in c.takenIDs.
+// filesShareSecret reports whether all config files have the same secret in a setting. It takes at
+// least one broker's and one controller's file to show that.
+func filesShareSecret(all []Process, setting string) bool {
+	secrets := map[string]bool{}
+	var hasBroker, hasController bool
+	for _, p := range all {
+		if !p.FromFile {
+			continue
+		}
+		secrets[p.Settings[setting]] = true
+		if p.isController() {
+			hasController = true
+		} else {
+			hasBroker = true
+		}
+	}
+
+	allHaveSameSecret := len(secrets) == 1 && !secrets[""]
+	return hasBroker && hasController && allHaveSameSecret
+}
+
+// checkSyntaxOfFiles reports the syntax errors in the config files, and returns the processes without any.
+func (c *checker) checkSyntaxOfFiles(all []Process) (readable []Process) {
+	for i := range all {
+		p := &all[i]
+		findingsBefore := len(c.findings)
+		if p.FromFile {
+			c.checkSyntax(p)
+		}
+		if len(c.findings) == findingsBefore {
+			readable = append(readable, *p)
+		}
+	}
+	return readable
+}
+
+// checkProcess checks one node's settings.
 func (c *checker) checkProcess(p *Process, all []Process) {
 	c.checkChroot(p)
 
-	// A running broker has passed Kafka's own validation, and reports defaults as if they were set.
+	// Only files need these checks. A running broker has passed Kafka's own validation, and reports
+	// defaults as if they were set.
 	if p.FromFile {
 		c.checkRequiredSettings(p)
 		c.checkNodeID(p)
@@ -63,13 +99,84 @@ func (c *checker) checkProcess(p *Process, all []Process) {
 	}
 
 	c.checkEarlyBrokerRole(p, all)
-	if p.isController() {
-		c.checkKRaftController(p)
+	switch {
+	case p.isController():
+		c.checkFlagOfController(p)
+		c.checkIDOfController(p)
 		c.checkInterBrokerListener(p)
-	} else if p.isZooKeeperBroker() {
+	case p.isZooKeeperBroker():
 		c.checkZooKeeperBroker(p)
 	}
+	c.checkIDsOfVoters(p)
+}
 
+// checkChroot checks that p's zookeeper.connect has this cluster's chroot.
+func (c *checker) checkChroot(p *Process) {
+	connect, _ := p.value(config.ZooKeeperConnect)
+	if connect == "" {
+		return
+	}
+
+	_, chroot, _ := strings.Cut(connect, "/")
+	normalized := "/" + strings.Trim(chroot, "/ ")
+	expected := max("/", c.snapshot.Chroot) // turns an empty chroot into "/"
+	if normalized != expected {
+		c.add("controller-other-chroot", p.Name).because("its zookeeper.connect ends in /" + chroot)
+	}
+}
+
+// checkEarlyBrokerRole reports a KRaft broker before the migration has begun. A migration restarts each
+// broker first in ZooKeeper mode, and only later in KRaft mode. So p is an error if it seems to be meant
+// for the first restart, and otherwise only a warning.
+// Kafka: ClusterControlManager.registerBroker.
+func (c *checker) checkEarlyBrokerRole(p *Process, all []Process) {
+	if c.begun || !p.hasBrokerRole() {
+		return
+	}
+
+	otherFileIsForFirstRestart := slices.ContainsFunc(all, func(other Process) bool {
+		return other.FromFile && other.isHybridBroker()
+	})
+	mayBeForLater := otherFileIsForFirstRestart && !p.isController()
+	switch {
+	case p.hasMigrationFlag():
+		c.add("kraft-broker-too-early", p.Name).because("with the migration flag, it seems to be for the first restart")
+	case p.has(config.ZooKeeperConnect) && !mayBeForLater:
+		c.add("kraft-broker-too-early", p.Name).because("with zookeeper.connect, it seems to be for the first restart")
+	default:
+		c.add("kraft-broker-for-later", p.Name)
+	}
+}
+
+// checkFlagOfController checks that the KRaft controller p has the migration flag.
+func (c *checker) checkFlagOfController(p *Process) {
+	switch {
+	case p.hasMigrationFlag():
+		// With the flag, it writes znodes, and needs a login to give them ACLs.
+		if isOn(p.Settings, config.SetACL) {
+			c.needsZooKeeperLogin = true
+		}
+	case c.begun: // removing the flag is how a running migration is finalized
+		c.add("controller-finalizes", p.Name)
+	default:
+		c.addInvalidSetting(p, flagSetting, "missing: %s=true", flagSetting)
+	}
+}
+
+// checkIDOfController checks that the KRaft controller p doesn't have a broker's ID. It records a
+// valid ID in c.takenIDs, so that the report doesn't suggest it as a free one.
+func (c *checker) checkIDOfController(p *Process) {
+	id := p.id()
+	if c.isBroker(id) {
+		c.addOnce("controller-id-taken", strconv.Itoa(int(id)))
+		return
+	}
+	c.takenIDs[id] = true
+}
+
+// checkIDsOfVoters checks that no voter in p's controller.quorum.voters has a broker's ID, and records
+// their IDs in c.takenIDs.
+func (c *checker) checkIDsOfVoters(p *Process) {
 	for _, id := range p.voters() {
 		if c.takenIDs[id] && c.isBroker(id) {
 			c.addOnce("controller-id-taken", strconv.Itoa(int(id)))
@@ -80,6 +187,27 @@ func (c *checker) checkProcess(p *Process, all []Process) {
 
 // isBroker reports whether id belongs to a broker that is registered or has replicas.
 func (c *checker) isBroker(id int32) bool { return c.registered[id] || c.view.Hosts(id) > 0 }
+
+// checkInterBrokerListener checks that each broker has the listener on which the KRaft controller p
+// wants to reach it. Kafka: ClusterControlManager.registerBroker. The finding reads:
+//
+//	<name> expects an inter-broker listener that brokers lack: PLAINTEXT. Set inter.broker.listener.name=INTERNAL
+func (c *checker) checkInterBrokerListener(p *Process) {
+	expected := p.interBrokerListener()
+	usedByBrokers := strings.ToUpper(c.cluster.Config().Listener())
+	if expected == usedByBrokers {
+		return // checkRegistrations reports a broker without it
+	}
+
+	for _, registration := range c.cluster.Children(znode.BrokerIDsPath) {
+		listeners := registeredListeners(&registration)
+		if len(listeners) > 0 && !slices.Contains(listeners, expected) {
+			detail := fmt.Sprintf("%s. Set %s=%s", expected, config.ListenerName, usedByBrokers)
+			c.add("controller-expects-other-listener", p.Name).because(detail)
+			return
+		}
+	}
+}
 
 // checkZooKeeperBroker checks a broker that still runs in ZooKeeper mode.
 func (c *checker) checkZooKeeperBroker(p *Process) {
@@ -99,43 +227,9 @@ func (c *checker) checkZooKeeperBroker(p *Process) {
 	if !p.hasMigrationFlag() {
 		c.add("no-migration-flag", p.Name)
 		if p.has(controllerListenersSetting) {
-			c.addInvalidSetting(p, controllerListenersSetting, "%s is set, but %s is not true", controllerListenersSetting, flagSetting)
+			c.addInvalidSetting(p, controllerListenersSetting,
+				"%s is set, but %s is not true", controllerListenersSetting, flagSetting)
 		}
-	}
-}
-
-// checkEarlyBrokerRole reports a KRaft broker before the migration has begun. That is an error if
-// the file seems to be meant for the broker's first restart, which must be in ZooKeeper mode.
-// Kafka: ClusterControlManager.registerBroker.
-func (c *checker) checkEarlyBrokerRole(p *Process, all []Process) {
-	if c.begun || !p.hasBrokerRole() {
-		return
-	}
-
-	hasFileForFirstRestart := slices.ContainsFunc(all, func(other Process) bool {
-		return other.FromFile && other.isHybridBroker()
-	})
-	switch {
-	case p.hasMigrationFlag():
-		c.add("kraft-broker-too-early", p.Name).because("with the migration flag, it seems to be for the first restart")
-	case p.has(config.ZooKeeperConnect) && (p.isController() || !hasFileForFirstRestart):
-		c.add("kraft-broker-too-early", p.Name).because("with zookeeper.connect, it seems to be for the first restart")
-	default:
-		c.add("kraft-broker-for-later", p.Name)
-	}
-}
-
-// checkChroot checks that p's zookeeper.connect has this cluster's chroot.
-func (c *checker) checkChroot(p *Process) {
-	connect, _ := p.value("zookeeper.connect")
-	if connect == "" {
-		return
-	}
-
-	_, chroot, _ := strings.Cut(connect, "/")
-	expected := max("/", c.snapshot.Chroot) // "/" if the cluster has no chroot
-	if "/"+strings.Trim(chroot, "/ ") != expected {
-		c.add("controller-other-chroot", p.Name).because("its zookeeper.connect ends in /" + chroot)
 	}
 }
 
@@ -145,64 +239,4 @@ func reservedMaxID(p *Process) int {
 		return n
 	}
 	return maxStaticID
-}
-
-// checkKRaftController checks the migration flag and the ID of a controller of the new quorum.
-func (c *checker) checkKRaftController(p *Process) {
-	switch {
-	case p.hasMigrationFlag():
-		if isOn(p.Settings, config.SetACL) {
-			c.needsZooKeeperLogin = true
-		}
-	case c.begun:
-		c.add("controller-finalizes", p.Name)
-	default:
-		c.addInvalidSetting(p, flagSetting, "missing: %s=true", flagSetting)
-	}
-
-	if id := p.id(); c.isBroker(id) {
-		c.addOnce("controller-id-taken", strconv.Itoa(int(id)))
-	} else {
-		c.takenIDs[id] = true
-	}
-}
-
-// checkInterBrokerListener checks that each broker has the listener on which the KRaft controller p
-// wants to reach it. Kafka: ClusterControlManager.registerBroker.
-func (c *checker) checkInterBrokerListener(p *Process) {
-	expected := p.interBrokerListener()
-	used := strings.ToUpper(c.cluster.Config().Listener())
-	if expected == used {
-		return // checkRegistrations reports a broker without it
-	}
-
-	for _, z := range c.cluster.Children(znode.BrokerIDsPath) {
-		if names := registeredListeners(&z); len(names) > 0 && !slices.Contains(names, expected) {
-			why := fmt.Sprintf("%s. Set %s=%s", expected, config.ListenerName, used)
-			c.add("controller-expects-other-listener", p.Name).because(why)
-			return
-		}
-	}
-}
-
-// dropIfSecretIsShared drops the findings of a kind if all files have the same secret in a setting.
-// It takes at least one broker's and one controller's file to show that.
-func (c *checker) dropIfSecretIsShared(all []Process, setting, kind string) {
-	secrets := map[string]bool{}
-	var hasBroker, hasController bool
-	for _, p := range all {
-		if !p.FromFile {
-			continue
-		}
-		secrets[p.Settings[setting]] = true
-		if p.isController() {
-			hasController = true
-		} else {
-			hasBroker = true
-		}
-	}
-
-	if hasBroker && hasController && len(secrets) == 1 && !secrets[""] {
-		c.dropFindingsOfKind(kind)
-	}
 }
