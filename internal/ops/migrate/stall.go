@@ -7,9 +7,12 @@ import (
 	"kstate/model/znode"
 )
 
-// A migration is stalled if the KRaft controllers run, but don't take their next step. This file
-// detects that, mostly from the age of /controller and /migration, which the controllers write as
-// they go. stall_text.go explains each kind of stall to the operator.
+// A migration is stalled if the KRaft controllers run, but don't take their next step. Normally they
+// create /migration, wait until every broker is ready, take over /controller, copy the metadata to
+// KRaft, and from then on keep ZooKeeper up to date (dual-write).
+//
+// This file detects a stall, mostly from the age of those two znodes. stall_text.go explains each
+// kind of stall to the operator.
 
 // A stall classifies why a migration isn't making progress.
 type stall int
@@ -21,7 +24,7 @@ const (
 	stallNoMigrationZnode       // the controllers haven't created /migration
 	stallNoTakeover             // all brokers are ready, but no controller takes over
 	stallNoDualWrite            // no controller keeps ZooKeeper up to date
-	stallInCopy                 // the copy doesn't advance
+	stallInCopy                 // copying the metadata takes too long
 	stallInFinalizing           // a leader without the migration flag has declined to finalize
 )
 
@@ -41,19 +44,24 @@ const (
 
 // findStall classifies why the migration isn't making progress, or returns noStall.
 func (b *statusBuilder) findStall() stall {
-	if !b.kraftOwnsController() && b.Quorum.Controllers.has(Controller.isForeign) {
+	st := b.status
+
+	// The nodes' responses prove these two stalls, however little time has passed.
+	hasOtherClusterID := b.Quorum.Controllers.has(Controller.isForeign)
+	if hasOtherClusterID && !b.kraftOwnsController() {
 		return stallForeignCluster
 	}
-	if b.status.nodes.finalization == finalizationBlocked {
+	if st.nodes.finalization == finalizationBlocked {
 		return stallInFinalizing
 	}
 
-	st := b.status
 	tooLittleIsKnown := !st.nodes.brokersQueried || b.znodesUnclear
-	otherDangerExplainsIt := st.nodes.leaderless || b.copySkipped() || slices.Contains(st.Dangers, LeftBehind)
+	hasStaleMigrationZnode := b.copySkipped() || slices.Contains(st.Dangers, LeftBehind)
 	switch {
-	case tooLittleIsKnown || otherDangerExplainsIt:
+	case tooLittleIsKnown:
 		return noStall
+	case st.nodes.leaderless, hasStaleMigrationZnode:
+		return noStall // these are dangers of their own, and explain the lack of progress
 	case b.is(Waiting):
 		return b.findStallWhileWaiting()
 	case b.kraftOwnsController():
@@ -64,20 +72,23 @@ func (b *statusBuilder) findStall() stall {
 
 // findStallWhileWaiting looks for a stall of controllers that have yet to take over /controller.
 func (b *statusBuilder) findStallWhileWaiting() stall {
+	// This migration can't have copied anything yet, so a copy in the log is from an earlier one.
 	if leader := b.Quorum.Leader; leader != nil && isTrue(leader.Copied) {
-		return stallStaleLog // this migration can't have copied anything yet
+		return stallStaleLog
 	}
 	if b.migration == nil {
 		return stallNoMigrationZnode
 	}
+	if len(b.status.WaitsFor) > 0 {
+		return noStall // some node isn't ready
+	}
 
 	// The controllers can't begin before they have written /migration and every broker has started.
-	readyTimes := []int64{b.modifiedAt(znode.MigrationPath)}
+	readyAt := b.modifiedAt(znode.MigrationPath)
 	for _, id := range b.Cluster.View().Live() {
-		readyTimes = append(readyTimes, b.Cluster.RegisteredAt(id))
+		readyAt = max(readyAt, b.Cluster.RegisteredAt(id))
 	}
-	allNodesAreReady := len(b.status.WaitsFor) == 0
-	if allNodesAreReady && b.hasElapsedSince(takeoverTimeout, readyTimes...) {
+	if b.hasElapsedSince(takeoverTimeout, readyAt) {
 		return stallNoTakeover
 	}
 	return noStall
@@ -86,17 +97,17 @@ func (b *statusBuilder) findStallWhileWaiting() stall {
 // findStallAfterTakeover looks for a stall of controllers that have taken over /controller.
 func (b *statusBuilder) findStallAfterTakeover() stall {
 	if b.dualWriting || b.status.seemsFinalized() || !b.Quorum.runs() {
-		return noStall
+		return noStall // the controllers are writing, have finished, or aren't known to run
 	}
 	if b.mayBe(Finalized) && len(b.status.zooKeeperBrokers()) == 0 {
-		return noStall // nobody needs ZooKeeper
+		return noStall // no broker needs ZooKeeper any more
 	}
 	lastWrite := max(b.modifiedAt(znode.ControllerPath), b.modifiedAt(znode.MigrationPath))
 
 	// After a failover, the new leader must write its epoch to /controller.
 	leader := b.Quorum.Leader
-	leaderHasNotClaimed := leader != nil && leader.Epoch > b.kraftOwner.KRaftEpoch
-	if leaderHasNotClaimed && b.hasElapsedSince(claimTimeout, lastWrite) {
+	znodeHasOldEpoch := leader != nil && b.kraftOwner.KRaftEpoch < leader.Epoch
+	if znodeHasOldEpoch && b.hasElapsedSince(claimTimeout, lastWrite) {
 		return stallNoDualWrite
 	}
 

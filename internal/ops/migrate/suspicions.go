@@ -6,12 +6,15 @@ import (
 	"time"
 )
 
-// Some dangers can't be proved by a single check, which doesn't distinguish a stall from a step that
-// has just begun: ZooKeeper is read before the nodes are queried, and doesn't show when a controller
-// started or was elected. Such a danger is only suspected until a later check finds it too.
+// Some dangers can't be proved by a single check of the cluster, which doesn't distinguish a stall from
+// a step that has just begun: ZooKeeper is read before the nodes are queried, and doesn't show when a
+// controller started or was elected. Such a danger is only suspected until a later check finds it too.
+//
+// ReadStatus simply checks twice. Follow checks continually, and keeps its suspicions in between. Both
+// pass the earlier result to the later check in Observation.SuspectedEarlier.
 
 // confirmInterval is the minimum interval between the two checks.
-var confirmInterval = 10 * time.Second
+const confirmInterval = 10 * time.Second
 
 // suspect records d as suspected, and reports it as a danger if an earlier check suspected it too.
 func (b *statusBuilder) suspect(d Danger) {
@@ -35,12 +38,13 @@ func (s suspicions) update(suspected []Danger, now time.Time) {
 	}
 }
 
-// suspectedSince returns the dangers that have been suspected since at, or longer.
-func (s suspicions) suspectedSince(at time.Time) (list []Danger) {
-	for d, first := range s {
-		if !first.After(at) {
-			list = append(list, d)
+// suspectedSince returns the dangers that were first suspected no later than cutoff.
+func (s suspicions) suspectedSince(cutoff time.Time) []Danger {
+	var dangers []Danger
+	for d, firstSeen := range s {
+		if !firstSeen.After(cutoff) {
+			dangers = append(dangers, d)
 		}
 	}
-	return list
+	return dangers
 }

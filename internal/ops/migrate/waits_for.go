@@ -1,53 +1,68 @@
 package migrate
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 
 	"kstate/model/znode"
 )
 
-// New KRaft controllers take over only once all of them and all brokers are ready. This file finds the
-// nodes that aren't, for Status.WaitsFor.
-
-// What keeps a node from being ready.
-const (
-	lacksFlagObstacle    = "restart it with the migration flag"
-	noRouteObstacle      = "it does not reach the KRaft controllers. Check controller.quorum.voters and the network"
-	downObstacle         = "it is down"
-	neverExistedObstacle = "it never existed, but partitions are being reassigned to it. Cancel the reassignment"
-)
-
-// setWaitsFor lists the nodes for which the new controllers are still waiting.
+// setWaitsFor fills in Status.WaitsFor. New KRaft controllers take over only once all of them and all
+// brokers are ready, so each entry names a node that isn't, and says why: "broker 2: it is down".
 func (b *statusBuilder) setWaitsFor() {
+	// Every node needs the migration flag, zookeeper.metadata.migration.enable.
 	// Kafka: QuorumFeatures.reasonAllControllersZkMigrationNotReady
 	for _, c := range b.status.Controllers.where(Controller.lacksFlag) {
-		b.addWaitsFor("controller "+c.name(), lacksFlagObstacle)
+		b.addWaitsFor("controller %s: restart it with the migration flag", c.name())
+	}
+	for _, id := range b.brokers(ZooKeeperMode) {
+		b.addWaitsFor("broker %s: restart it with the migration flag", id)
 	}
 
-	for _, id := range b.brokers(ZooKeeperMode) {
-		b.addWaitsFor("broker "+id, lacksFlagObstacle)
-	}
-	if leader := b.Quorum.Leader; leader != nil {
-		for _, id := range b.brokers(HybridMode) {
-			if n, ok := znode.ParseID(id); ok && !slices.Contains(leader.Brokers, n) {
-				b.addWaitsFor("broker "+id, noRouteObstacle)
-			}
-		}
+	for _, id := range b.brokersNotReachingQuorum() {
+		b.addWaitsFor("broker %s: it does not reach the KRaft controllers. Check controller.quorum.voters and the network", id)
 	}
 	for _, id := range b.brokers(Down) {
-		b.addWaitsFor("broker "+id, downObstacle)
+		b.addWaitsFor("broker %s: it is down", id)
 	}
-
-	// A broker that is only the target of a reassignment has no mode (see setModes).
-	for _, id := range b.Cluster.View().Assigned() {
-		name := strconv.Itoa(int(id))
-		if id >= 0 && b.status.Modes[name] == "" {
-			b.addWaitsFor("broker "+name, neverExistedObstacle)
-		}
+	for _, id := range b.brokersNeverSeen() {
+		b.addWaitsFor("broker %s: it never existed, but partitions are being reassigned to it. Cancel the reassignment", id)
 	}
 }
 
-func (b *statusBuilder) addWaitsFor(node, obstacle string) {
-	b.status.WaitsFor = append(b.status.WaitsFor, node+": "+obstacle)
+func (b *statusBuilder) addWaitsFor(format string, args ...any) {
+	b.status.WaitsFor = append(b.status.WaitsFor, fmt.Sprintf(format, args...))
+}
+
+// brokersNotReachingQuorum returns the brokers that have the migration flag, but don't replicate the
+// metadata log. Only the quorum's leader knows that, so there are none if it hasn't responded.
+func (b *statusBuilder) brokersNotReachingQuorum() []string {
+	if b.Quorum.Leader == nil {
+		return nil
+	}
+	replicating := b.Quorum.Leader.Brokers
+
+	var brokers []string
+	for _, broker := range b.brokers(HybridMode) {
+		if id, ok := znode.ParseID(broker); ok && !slices.Contains(replicating, id) {
+			brokers = append(brokers, broker)
+		}
+	}
+	return brokers
+}
+
+// brokersNeverSeen returns the brokers that are only the target of a reassignment. They are assigned
+// replicas, but setModes has given them no mode.
+func (b *statusBuilder) brokersNeverSeen() []string {
+	var brokers []string
+	for _, id := range b.Cluster.View().Assigned() {
+		if id < 0 {
+			continue // no broker can have this ID
+		}
+		if broker := strconv.Itoa(int(id)); b.status.Modes[broker] == "" {
+			brokers = append(brokers, broker)
+		}
+	}
+	return brokers
 }
