@@ -3,8 +3,6 @@ package migrate
 import (
 	"slices"
 	"strconv"
-	"strings"
-	"time"
 
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
@@ -23,8 +21,8 @@ type statusBuilder struct {
 	Observation
 	status *Status
 
-	// The two znodes.
-	owner         controllerOwner
+	// The two znodes; see status_znodes.go.
+	owner         controllerOwner              // who owns /controller
 	kraftOwner    znode.ControllerRegistration // the content of /controller if owner is ownedByKRaft; else zero
 	migration     *znode.MigrationState        // the content of /migration; nil if missing or unreadable
 	znodesUnclear bool                         // one of the two can't be read, or they contradict each other
@@ -33,16 +31,8 @@ type statusBuilder struct {
 	deniedPath  string // a znode that a rollback needs but that denies read access, if any
 }
 
-// A controllerOwner says who owns /controller.
-type controllerOwner int
-
-const (
-	ownerUnknown controllerOwner = iota // the znode can't be read or decoded
-	ownedByBrokerOrNobody
-	ownedByKRaft
-)
-
 // buildStatus fills in a Status step by step. Each step may use the results of the earlier ones.
+// It returns the builder, because planning a rollback needs the intermediate facts too.
 func buildStatus(seen Observation) *statusBuilder {
 	st := &Status{
 		Modes:    map[string]Mode{},
@@ -68,27 +58,34 @@ func buildStatus(seen Observation) *statusBuilder {
 
 // establishFacts determines the possible phases and the state of each node.
 func (b *statusBuilder) establishFacts() {
+	st := b.status
+
 	b.readControllerZnode()
 	b.readMigrationZnode()
 	b.findDeniedTopicZnode()
+	st.znodes.kraftOwnsController = b.kraftOwnsController()
+
 	b.inferActiveController()
-	b.status.znodes.kraftOwnsController = b.kraftOwnsController()
-	b.status.nodes.finalization = b.findFinalization()
+	st.nodes.finalization = b.findFinalization()
 	if leader := b.Quorum.Leader; leader != nil {
-		b.status.nodes.zooKeeperRegistrations = leader.ZooKeeperBrokers
+		st.nodes.zooKeeperRegistrations = leader.ZooKeeperBrokers
 	}
-	b.status.Phases = b.possiblePhases()
+
+	st.Phases = b.possiblePhases()
 	b.setModes()
 }
 
 // findProblems records what is unknown, and what is wrong.
 func (b *statusBuilder) findProblems() {
 	st := b.status
+
 	b.reportUnknownNewControllers()
 	b.explainUnknownPhase()
 	b.reportMisconfiguredVoters()
+
 	b.findDangers()
-	if b.is(Waiting) && !st.Controllers.has(Controller.isForeign) {
+	hasOtherClusterID := st.Controllers.has(Controller.isForeign)
+	if b.is(Waiting) && !hasOtherClusterID {
 		b.setWaitsFor()
 		b.reportUnknownLeader()
 	}
@@ -98,137 +95,74 @@ func (b *statusBuilder) findProblems() {
 	if st.stall != noStall {
 		b.suspect(Stalled)
 	}
-
-	isNotWriting := b.kraftOwnsController() && !b.dualWriting
-	noControllerResponds := len(st.Controllers) > 0 && !b.Quorum.runs()
-	st.nodes.noKRaftNodeResponds = isNotWriting && noControllerResponds && len(b.brokers(KRaftMode)) == 0
+	st.nodes.noKRaftNodeResponds = b.isKRaftSilentAfterTakeover()
 }
 
-// kraftOwnsController reports whether a KRaft controller owns /controller.
-func (b *statusBuilder) kraftOwnsController() bool { return b.owner == ownedByKRaft }
-
-// is reports whether p is the only possible phase.
-func (b *statusBuilder) is(p Phase) bool { return b.status.Is(p) }
-
-// mayBe reports whether p is one of the possible phases.
-func (b *statusBuilder) mayBe(p Phase) bool { return slices.Contains(b.status.Phases, p) }
-
-func (b *statusBuilder) brokers(modes ...Mode) []string { return b.status.Brokers(modes...) }
-
-func (b *statusBuilder) copySkipped() bool { return slices.Contains(b.status.Dangers, CopySkipped) }
-
-func (b *statusBuilder) readControllerZnode() {
-	z, exists := b.Cluster.Znode(znode.ControllerPath)
-	if !exists {
-		b.owner = ownedByBrokerOrNobody
-		return
+// isKRaftSilentAfterTakeover reports whether a KRaft controller has taken over, but nothing writes to
+// ZooKeeper, and no node in KRaft mode responds.
+func (b *statusBuilder) isKRaftSilentAfterTakeover() bool {
+	if !b.kraftOwnsController() || b.dualWriting {
+		return false
 	}
-
-	registration, err := znode.DecodeControllerRegistration(z.Path, z.Data)
-	switch {
-	case z.Err != "" || err != nil:
-		b.addUnreadableZnode(&z, err)
-	case registration.IsKRaft():
-		b.owner = ownedByKRaft
-		b.kraftOwner = registration
-	default:
-		b.owner = ownedByBrokerOrNobody
-	}
-}
-
-const migrationZnodeGone = "whether there is a controller: " +
-	"/controller belongs to KRaft controller %d, but /migration is gone. " +
-	"If no KRaft controller is running, run kstate migrate back"
-
-func (b *statusBuilder) readMigrationZnode() {
-	z, exists := b.Cluster.Znode(znode.MigrationPath)
-	if !exists {
-		if b.kraftOwnsController() {
-			b.znodesUnclear = true
-			b.addUnknown(migrationZnodeGone, b.kraftOwner.Broker)
-		}
-		return
-	}
-
-	migration, err := znode.DecodeMigration(z.Path, z.Data)
-	if z.Err != "" || err != nil {
-		b.addUnreadableZnode(&z, err)
-		return
-	}
-	b.migration = &migration
-}
-
-// addUnreadableZnode records that /controller or /migration couldn't be read or decoded.
-func (b *statusBuilder) addUnreadableZnode(z *model.Znode, decodeErr error) {
-	b.znodesUnclear = true
-	if z.Err != "" {
-		b.deniedPath = z.Path
-		b.addUnknown("what is in %s: permission denied", z.Path)
-	} else {
-		b.addUnknown("what %s means: %s", z.Path, decodeProblem(decodeErr))
-	}
-}
-
-// findDeniedTopicZnode records the first znode of a topic that kstate may not read. A rollback needs
-// the controller epochs of all partitions.
-func (b *statusBuilder) findDeniedTopicZnode() {
-	for _, e := range b.Cluster.ZnodeErrors() {
-		if e.ReadFailed && strings.HasPrefix(e.Path, znode.TopicsPath+"/") {
-			b.deniedPath = e.Path
-			b.addUnknown("the controller epochs of all partitions: permission denied on %s", e.Path)
-			return
-		}
-	}
+	noControllerResponds := len(b.status.Controllers) > 0 && !b.Quorum.runs()
+	return noControllerResponds && len(b.brokers(KRaftMode)) == 0
 }
 
 // inferActiveController completes the quorum's state with what ZooKeeper shows: the controller that
 // keeps ZooKeeper up to date is the active one.
 func (b *statusBuilder) inferActiveController() {
 	q := &b.Quorum
+	ownerID := b.kraftOwner.Broker // a KRaft controller puts its node ID in the field for a broker's
 
 	// An owner without the migration flag has been restarted since it last wrote to ZooKeeper.
-	ownerLacksFlag := q.Controllers.has(func(c Controller) bool { return c.ID == b.kraftOwner.Broker && c.lacksFlag() })
+	ownerLacksFlag := q.Controllers.has(func(c Controller) bool { return c.ID == ownerID && c.lacksFlag() })
 	b.dualWriting = b.kraftOwnsController() && b.Cluster.Config().DualWrite && !ownerLacksFlag
-	if b.dualWriting && q.Leader == nil && !q.Leaderless {
-		q.markActive(b.kraftOwner.Broker)
+
+	leaderIsUnknown := q.Leader == nil && !q.Leaderless
+	if b.dualWriting && leaderIsUnknown {
+		q.markActive(ownerID)
 	}
-	b.status.Controllers = append(Controllers{}, q.Controllers...)
+	b.status.Controllers = append(Controllers{}, q.Controllers...) // [] in JSON, not null
 
 	// While one controller is writing, another that sees no leader is merely cut off from the rest.
 	b.status.nodes.leaderless = q.Leaderless && !b.dualWriting
 }
 
-// setModes gives a mode to every broker of the cluster. A broker that is only the target of a
-// reassignment has never been seen, and doesn't count.
+// setModes gives a mode to every broker that ZooKeeper knows of or that was queried.
 func (b *statusBuilder) setModes() {
-	v := b.Cluster.View()
-	inZooKeeper := map[int32]bool{}
-	for _, id := range v.LiveOrShuttingDown() {
-		inZooKeeper[id] = true
-	}
-	for t := range v.Topics() {
-		for _, p := range t.Partitions() {
-			for _, id := range model.Without(p.Assignment.Replicas, p.Assignment.Adding) {
-				inZooKeeper[id] = true
-			}
-		}
-	}
-
 	modeWithoutResponse := Down
 	if !b.status.nodes.brokersQueried {
 		modeWithoutResponse = unknownMode
 	}
-	for id := range inZooKeeper {
-		if id >= 0 {
+	for id := range brokersKnownToZooKeeper(b.Cluster.View()) {
+		if id >= 0 { // an assignment may contain an ID that no broker can have
 			b.status.Modes[strconv.Itoa(int(id))] = modeWithoutResponse
 		}
 	}
+
 	for id, n := range b.Nodes {
 		b.status.Modes[strconv.Itoa(int(id))] = n.Mode
 	}
 }
 
-// phaseStart returns the value for Status.Since.
+// brokersKnownToZooKeeper returns the set of brokers that are registered or have a replica. A broker
+// that is only the target of a reassignment has never been seen, and doesn't count.
+func brokersKnownToZooKeeper(v *model.View) map[int32]bool {
+	ids := map[int32]bool{}
+	for _, id := range v.LiveOrShuttingDown() {
+		ids[id] = true
+	}
+	for t := range v.Topics() {
+		for _, p := range t.Partitions() {
+			for _, id := range model.Without(p.Assignment.Replicas, p.Assignment.Adding) {
+				ids[id] = true
+			}
+		}
+	}
+	return ids
+}
+
+// phaseStart returns when the current phase began, in Unix milliseconds, or 0 if that is unknown.
 func (b *statusBuilder) phaseStart() int64 {
 	switch {
 	case b.status.nodes.leaderless, b.status.nodes.finalization != noFinalizationSeen:
@@ -241,15 +175,14 @@ func (b *statusBuilder) phaseStart() int64 {
 	return 0
 }
 
-// modifiedAt returns a znode's mtime in Unix milliseconds, or 0 if it doesn't exist.
-func (b *statusBuilder) modifiedAt(path string) int64 {
-	z, _ := b.Cluster.Znode(path)
-	return z.Stat.Mtime
-}
+// is reports whether p is the only possible phase.
+func (b *statusBuilder) is(p Phase) bool { return b.status.Is(p) }
 
-// hasElapsedSince reports whether the latest of some znode timestamps, in Unix milliseconds, is known
-// to be at least d ago.
-func (b *statusBuilder) hasElapsedSince(d time.Duration, unixMillis ...int64) bool {
-	age, known := b.Cluster.Age(slices.Max(unixMillis))
-	return known && age >= d
-}
+// mayBe reports whether p is one of the possible phases.
+func (b *statusBuilder) mayBe(p Phase) bool { return slices.Contains(b.status.Phases, p) }
+
+// brokers returns the sorted IDs of the brokers that are in any of the given modes.
+func (b *statusBuilder) brokers(modes ...Mode) []string { return b.status.Brokers(modes...) }
+
+// copySkipped reports whether the KRaft controllers have taken over without copying the metadata.
+func (b *statusBuilder) copySkipped() bool { return slices.Contains(b.status.Dangers, CopySkipped) }

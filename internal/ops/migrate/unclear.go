@@ -5,16 +5,22 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"kstate/internal/util/text"
 )
 
-// Status.Unknowns says what kstate couldn't determine, and why. This file adds its entries about the
-// KRaft controllers.
+// This file records what kstate couldn't determine about the KRaft controllers, and why.
 
+// addUnknown adds an entry to Status.Unknowns. The entry has the form "question: reason", and is
+// printed after a label:
+//
+//	Not known: what the KRaft controllers are doing: controller 3000 does not answer
 func (b *statusBuilder) addUnknown(format string, args ...any) {
 	b.status.Unknowns = append(b.status.Unknowns, fmt.Sprintf(format, args...))
 }
 
-// reportUnknownNewControllers qualifies the phase RolledBack if there were no controllers to query.
+// reportUnknownNewControllers adds an entry if the migration seems to be rolled back, but there were no
+// controllers to query. ZooKeeper looks the same while those of a new migration are waiting.
 func (b *statusBuilder) reportUnknownNewControllers() {
 	if b.is(RolledBack) && len(b.status.Controllers) == 0 {
 		b.addUnknown("whether new KRaft controllers are waiting already: no broker has their address. " +
@@ -22,58 +28,47 @@ func (b *statusBuilder) reportUnknownNewControllers() {
 	}
 }
 
-// fixLoginAdvice says what to do about a controller that rejects kstate's login.
-const fixLoginAdvice = "Pass --command-config a login that the controllers' listener accepts"
-
-// explainUnknownPhase says why the controllers haven't shown whether the migration is in dual-write
-// mode or in a phase that looks the same in ZooKeeper.
+// explainUnknownPhase adds an entry if the controllers haven't shown whether the migration is in
+// dual-write mode or in a phase that looks the same in ZooKeeper.
 func (b *statusBuilder) explainUnknownPhase() {
-	if b.status.nodes.finalization == finalizationUnverified {
-		b.addUnknown(unverifiedUnknown)
+	nodes := b.status.nodes
+	if nodes.finalization == finalizationUnverified {
+		b.addUnknown(unverifiedUnknown) // "whether the migration is finalized: ..."
 		return
+	}
+	if !nodes.brokersQueried || nodes.leaderless {
+		return // the status gives these reasons elsewhere
 	}
 
 	isAmbiguous := b.mayBe(DualWrite) && !b.is(DualWrite)
-	if !isAmbiguous || !b.status.nodes.brokersQueried || b.status.nodes.leaderless {
-		return
-	}
-
-	// Collect every reason that applies.
-	all := b.status.Controllers
-	var why []string
-	if silent := all.where(Controller.silent); len(silent) > 0 {
-		why = append(why, silent.String()+silent.inflect(" does", " do")+" not answer")
-	}
-	if refusing := all.where(Controller.refuses); len(refusing) > 0 {
-		why = append(why, refusing.String()+refusing.inflect(" refuses", " refuse")+" kstate's login")
-	}
-	if len(all) == 0 {
-		why = append(why, b.whyNoControllers())
-	}
-	if b.Quorum.BrokerProblem != "" {
-		why = append(why, b.Quorum.BrokerProblem)
-	}
-	if len(why) == 0 {
-		why = append(why, "no active controller writes to ZooKeeper, and kstate could not find out why. Ask again in a moment")
-	}
-	b.addUnknown("what the KRaft controllers are doing: %s", strings.Join(why, "; "))
-}
-
-// reportMisconfiguredVoters reports controllers that run, but may be unable to take part in an election.
-func (b *statusBuilder) reportMisconfiguredVoters() {
-	if misconfigured := b.status.Controllers.misconfigured(); len(misconfigured) > 0 {
-		b.addUnknown("whether the quorum would survive a failover: %s %s a login that another controller accepts",
-			misconfigured, misconfigured.inflect("rejects", "reject"))
+	if isAmbiguous {
+		b.addUnknown("what the KRaft controllers are doing: %s", strings.Join(b.whyControllersShowNoPhase(), "; "))
 	}
 }
 
-// loginAdvice says what to do about a rejected login. It blames kstate's login only if no controller
-// stands out by rejecting it.
-func (st *Status) loginAdvice() string {
-	if misconfigured := st.Controllers.misconfigured(); len(misconfigured) > 0 {
-		return "Another controller accepts the login in --command-config, so check the security settings of " + misconfigured.String()
+// whyControllersShowNoPhase returns a clause for every reason that applies. There is at least one.
+func (b *statusBuilder) whyControllersShowNoPhase() []string {
+	controllers := b.status.Controllers
+
+	var reasons []string
+	if silent := controllers.where(Controller.silent); len(silent) > 0 {
+		reasons = append(reasons, text.Pluralf(len(silent), "%s does not answer", "%s do not answer", silent))
 	}
-	return fixLoginAdvice
+	if refusing := controllers.where(Controller.refuses); len(refusing) > 0 {
+		reasons = append(reasons,
+			text.Pluralf(len(refusing), "%s refuses kstate's login", "%s refuse kstate's login", refusing))
+	}
+	if len(controllers) == 0 {
+		reasons = append(reasons, b.whyNoControllers())
+	}
+	if whyBrokerNamedNoLeader := b.Quorum.BrokerProblem; whyBrokerNamedNoLeader != "" {
+		reasons = append(reasons, whyBrokerNamedNoLeader)
+	}
+
+	if len(reasons) == 0 {
+		return []string{"no active controller writes to ZooKeeper, and kstate could not find out why. Ask again in a moment"}
+	}
+	return reasons
 }
 
 // whyNoControllers says why no broker has given the addresses of the controllers.
@@ -86,12 +81,38 @@ func (b *statusBuilder) whyNoControllers() string {
 	return "no broker has their addresses"
 }
 
-// reportUnknownLeader reports waiting controllers for which nothing shows that they have a leader.
-// A broker starts with the migration flag only if they have one, so a hybrid broker is evidence too.
+// reportUnknownLeader adds an entry if nothing shows whether the waiting controllers have a leader.
 func (b *statusBuilder) reportUnknownLeader() {
-	isKnown := b.Quorum.Leader != nil || b.status.nodes.leaderless || len(b.brokers(HybridMode)) > 0
-	if len(b.status.Controllers) > 0 && !isKnown {
-		b.addUnknown("whether the KRaft controllers have a leader, " +
-			"without which a broker does not start with the migration flag: none has named one")
+	quorumHasResponded := b.Quorum.Leader != nil || b.status.nodes.leaderless
+	brokerHasFlag := len(b.brokers(HybridMode)) > 0 // it could start only because there was a leader
+	if len(b.status.Controllers) == 0 || quorumHasResponded || brokerHasFlag {
+		return
 	}
+	b.addUnknown("whether the KRaft controllers have a leader, " +
+		"without which a broker does not start with the migration flag: none has named one")
 }
+
+// reportMisconfiguredVoters adds an entry for the controllers that run, but reject a login which another
+// one accepts. They probably reject their peers too, and so can't take part in an election.
+func (b *statusBuilder) reportMisconfiguredVoters() {
+	misconfigured := b.status.Controllers.misconfigured()
+	if len(misconfigured) == 0 {
+		return
+	}
+	reason := text.Pluralf(len(misconfigured),
+		"%s rejects a login that another controller accepts",
+		"%s reject a login that another controller accepts", misconfigured)
+	b.addUnknown("whether the quorum would survive a failover: %s", reason)
+}
+
+// loginAdvice says what to do about controllers that reject kstate's login. If another controller accepts
+// the same login, the fault is probably theirs. Otherwise it is probably the login's.
+func (st *Status) loginAdvice() string {
+	if misconfigured := st.Controllers.misconfigured(); len(misconfigured) > 0 {
+		return fmt.Sprintf("Another controller accepts the login in --command-config, so check the security settings of %s",
+			misconfigured)
+	}
+	return fixLoginAdvice
+}
+
+const fixLoginAdvice = "Pass --command-config a login that the controllers' listener accepts"
