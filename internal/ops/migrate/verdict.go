@@ -1,55 +1,71 @@
 package migrate
 
-import (
-	"fmt"
-)
+import "kstate/internal/util/text"
 
-// A Verdict says whether a migration step is safe. Safe is nil if there is nothing to do.
+// A Verdict says whether it is safe to finalize a migration, or to roll it back. The status prints it
+// as a short answer, followed by the reason:
+//
+//	Finalize: no, broker 2 still runs in ZooKeeper mode, and would be cut off
 type Verdict struct {
-	Safe    *bool  `json:"safe"`
+	Safe    *bool  `json:"safe"` // nil if there is nothing to do
 	Reason  string `json:"reason"`
 	Unknown bool   `json:"unknown,omitempty"` // Safe is false only because kstate can't tell
 	Note    string `json:"note,omitempty"`    // anything else to know before taking the step
 
-	onlyWithKstate bool // Safe is false only because deleting the znodes by hand would do harm
+	// onlyWithKstate means that Safe is false only because a rollback by hand, which deletes the znodes,
+	// would do harm. `kstate migrate back` is safe.
+	onlyWithKstate bool
 }
 
-func safeVerdict(format string, args ...any) Verdict {
-	return Verdict{Safe: new(true), Reason: fmt.Sprintf(format, args...)}
-}
+func safeVerdict(reason string) Verdict { return Verdict{Safe: new(true), Reason: reason} }
 
-func unsafeVerdict(format string, args ...any) Verdict {
-	return Verdict{Safe: new(false), Reason: fmt.Sprintf(format, args...)}
-}
+func unsafeVerdict(reason string) Verdict { return Verdict{Safe: new(false), Reason: reason} }
 
-// finalizeVerdict says whether it is safe to finalize the migration.
+// finalizeVerdict says whether it is safe to finalize the migration. That requires it to be in dual-write
+// mode, with every broker in KRaft mode.
 func (b *statusBuilder) finalizeVerdict() Verdict {
-	inZooKeeperMode := b.status.zooKeeperBrokers()
-	inUnknownMode := b.brokers(Down, unknownMode)
-
-	switch {
-	case b.is(Finalized):
-		return unsafeVerdict("it is finalized already")
-	case b.status.nodes.finalization == finalizationUnverified:
-		return unsafeVerdict("it may be finalized already")
-	case b.status.nodes.finalization == finalizationBlocked:
-		return unsafeVerdict("the active controller has declined to finalize it")
-	case b.copySkipped():
-		return unsafeVerdict("nothing was copied from ZooKeeper: KRaft knows no topics")
-	case b.status.nodes.leaderless:
-		return unsafeVerdict("no KRaft controller is active")
-	case !b.is(DualWrite) && b.mayBe(DualWrite):
-		return unsafeVerdict("it is not known whether the copy is complete: no KRaft controller was seen to write to ZooKeeper")
-	case len(b.status.describePossiblePhases()) > 1:
-		return unsafeVerdict("it is not known how far the migration is")
-	case !b.is(DualWrite):
-		return unsafeVerdict("%s", b.status.PhaseText())
-	case len(inZooKeeperMode) > 0:
-		return unsafeVerdict("%s, and would be cut off", runsIn(inZooKeeperMode, "ZooKeeper"))
-	case len(inUnknownMode) > 0:
-		return unsafeVerdict("kstate cannot determine the mode of %s", nameBrokers(inUnknownMode))
+	if why := b.whyNotInDualWrite(); why != "" {
+		return unsafeVerdict(why)
+	}
+	if brokers := b.status.zooKeeperBrokers(); len(brokers) > 0 {
+		return unsafeVerdict(text.Pluralf(len(brokers),
+			"%s still runs in ZooKeeper mode, and would be cut off",
+			"%s still run in ZooKeeper mode, and would be cut off", nameBrokers(brokers)))
+	}
+	if brokers := b.brokers(Down, unknownMode); len(brokers) > 0 {
+		return unsafeVerdict("kstate cannot determine the mode of " + nameBrokers(brokers))
 	}
 	return safeVerdict("KRaft controllers are in charge, and every broker runs in KRaft mode")
+}
+
+// whyNotInDualWrite says why the migration isn't known to be in a working dual-write mode, in which the
+// KRaft controllers have all the metadata and keep ZooKeeper up to date. It returns "" if it is.
+func (b *statusBuilder) whyNotInDualWrite() string {
+	st := b.status
+	switch {
+	// The migration may be past that phase.
+	case b.is(Finalized):
+		return "it is finalized already"
+	case st.nodes.finalization == finalizationUnverified:
+		return "it may be finalized already"
+
+	// Something has gone wrong.
+	case st.nodes.finalization == finalizationBlocked:
+		return "the active controller has declined to finalize it"
+	case b.copySkipped():
+		return "nothing was copied from ZooKeeper: KRaft knows no topics"
+	case st.nodes.leaderless:
+		return "no KRaft controller is active"
+
+	// Otherwise it depends on the phase.
+	case b.is(DualWrite):
+		return ""
+	case b.mayBe(DualWrite):
+		return "it is not known whether the copy is complete: no KRaft controller was seen to write to ZooKeeper"
+	case len(st.describePossiblePhases()) > 1: // phases that have the same description count as one
+		return "it is not known how far the migration is"
+	}
+	return st.PhaseText() // such as "the metadata is being copied to KRaft"
 }
 
 // runsIn returns a clause such as "broker 1 still runs in KRaft mode".
