@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -16,39 +17,35 @@ func (st *Status) WriteJSON(w io.Writer) error {
 }
 
 // WriteText writes the status in human-readable form. It uses now to show how long the current
-// phase has lasted.
+// phase has lasted:
+//
+//	KRaft controllers are in charge, and keep ZooKeeper up to date (for at least 5m0s)
+//
+//	In ZooKeeper mode, with the migration flag: broker 2
+//	In KRaft mode: broker 1
+//
+//	Controller 3000: active, with the migration flag
+//
+//	Finalize: no, broker 2 still runs in ZooKeeper mode, and would be cut off
+//	Go back:  yes, restart broker 1 in ZooKeeper mode first, with the migration flag
+//
+//	Next: ...
 func (st *Status) WriteText(w io.Writer, now time.Time) error {
 	p := term.NewPrinter(w)
 	st.printPhase(p, now)
-
-	for _, d := range st.Problems() {
+	st.printDangers(p)
+	for _, unknown := range st.Unknowns {
 		p.Line()
-		p.Item(term.Bad.Of("Danger: "), term.Plain.Of(st.dangerText(d)))
-		if d == CopySkipped && st.DeletesInSeconds != nil {
-			p.Line(term.Bad.Sprintf("        It begins in %v at the earliest.", time.Duration(*st.DeletesInSeconds)*time.Second))
-		}
-	}
-	for _, what := range st.Unknowns {
-		p.Line()
-		p.Item(term.Warn.Of("Not known: "), term.Plain.Of(what))
+		p.Item(term.Warn.Of("Not known: "), term.Plain.Of(unknown))
 	}
 
 	st.printBrokers(p)
 	st.printControllers(p)
-	for _, what := range st.WaitsFor {
-		p.Item(term.Warn.Of("Waits for "), term.Plain.Of(what))
+	for _, node := range st.WaitsFor {
+		p.Item(term.Warn.Of("Waits for "), term.Plain.Of(node))
 	}
 
-	p.Line()
-	p.Item(term.Heading.Of("Finalize: "), st.Finalize.spans()...)
-	p.Item(term.Heading.Of("Go back:  "), st.Back.spans()...)
-	if st.Back.Note != "" {
-		p.Item(term.Faint.Of("          Note: "), term.Plain.Of(st.Back.Note))
-	}
-	if next := st.Next(); next != "" {
-		p.Line()
-		p.Item(term.Good.Of("Next: "), term.Plain.Of(next))
-	}
+	st.printAdvice(p)
 	return p.Flush()
 }
 
@@ -61,17 +58,31 @@ func (st *Status) printPhase(p *term.Printer, now time.Time) {
 		style = term.Warn
 	}
 	text := st.PhaseText()
-	spans := []term.Span{style.Of(strings.ToUpper(text[:1]) + text[1:])}
+	headline := style.Of(strings.ToUpper(text[:1]) + text[1:])
 
+	// st.Since comes from ZooKeeper, which doesn't show when a migration was finalized.
+	startIsKnown := st.Since > 0 && !slices.Contains(st.Phases, Finalized)
 	elapsed := now.Sub(time.UnixMilli(st.Since)).Round(time.Second)
-	if st.Since > 0 && elapsed > 0 && !slices.Contains(st.Phases, Finalized) {
-		atLeast := ""
-		if st.znodes.kraftOwnsController { // ZooKeeper shows only the last failover
-			atLeast = "at least "
-		}
-		spans = append(spans, term.Faint.Sprintf(" (for %s%v)", atLeast, elapsed))
+	switch {
+	case !startIsKnown || elapsed <= 0:
+		p.Verdict(style, headline)
+	case st.znodes.kraftOwnsController: // ZooKeeper shows only the last failover
+		p.Verdict(style, headline, term.Faint.Sprintf(" (for at least %v)", elapsed))
+	default:
+		p.Verdict(style, headline, term.Faint.Sprintf(" (for %v)", elapsed))
 	}
-	p.Verdict(style, spans...)
+}
+
+// printDangers prints a paragraph for each danger that the operator must act on.
+func (st *Status) printDangers(p *term.Printer) {
+	for _, d := range st.Problems() {
+		p.Line()
+		p.Item(term.Bad.Of("Danger: "), term.Plain.Of(st.dangerText(d)))
+		if d == CopySkipped && st.DeletesInSeconds != nil {
+			untilDeletion := time.Duration(*st.DeletesInSeconds) * time.Second
+			p.Line(term.Bad.Sprintf("        It begins in %v at the earliest.", untilDeletion))
+		}
+	}
 }
 
 // modeLabels lists the modes in the order in which they are printed.
@@ -104,21 +115,24 @@ func (st *Status) printBrokers(p *term.Printer) {
 	}
 }
 
-// printControllers gives each controller a line, and says once why they refuse the login.
+// printControllers prints a line for each KRaft controller. If any reject kstate's login, it adds the
+// error of the first one, with advice.
 func (st *Status) printControllers(p *term.Printer) {
 	if len(st.Controllers) == 0 {
 		return
 	}
+
 	p.Line()
 	for _, c := range st.Controllers {
 		style := term.Plain
 		if c.silent() {
 			style = term.Warn
 		}
-		p.Item(style.Of("Controller "+c.name()+": "), style.Of(c.describe()))
+		p.Item(style.Sprintf("Controller %s: ", c.name()), style.Of(c.describe()))
 	}
+
 	if refusing := st.Controllers.where(Controller.refuses); len(refusing) > 0 {
-		p.Item(term.Warn.Of("Login refused: "), term.Plain.Of(refusing[0].Problem+". "+st.loginAdvice()))
+		p.Item(term.Warn.Of("Login refused: "), term.Plain.Sprintf("%s. %s", refusing[0].Problem, st.loginAdvice()))
 	}
 }
 
@@ -130,27 +144,44 @@ func (c Controller) describe() string {
 	} else if c.runs() {
 		parts = append(parts, "up")
 	}
+
 	if c.hasFlag() {
 		parts = append(parts, "with the migration flag")
 	} else if c.lacksFlag() {
 		parts = append(parts, "without the migration flag")
 	}
+
 	switch {
 	case c.refuses():
 		parts = append(parts, "refuses the login")
 	case c.Contact == NoAnswer:
-		parts = append(parts, "does not answer ("+c.Problem+")")
+		parts = append(parts, fmt.Sprintf("does not answer (%s)", c.Problem))
 	case c.Problem != "":
-		parts = append(parts, "does not name the leader ("+c.Problem+")")
+		parts = append(parts, fmt.Sprintf("does not name the leader (%s)", c.Problem))
 	}
 	return strings.Join(parts, ", ")
+}
+
+// printAdvice prints whether it is safe to finalize or to roll back, and the next step.
+func (st *Status) printAdvice(p *term.Printer) {
+	p.Line()
+	p.Item(term.Heading.Of("Finalize: "), st.Finalize.spans()...)
+	p.Item(term.Heading.Of("Go back:  "), st.Back.spans()...)
+	if st.Back.Note != "" {
+		p.Item(term.Faint.Of("          Note: "), term.Plain.Of(st.Back.Note))
+	}
+
+	if next := st.Next(); next != "" {
+		p.Line()
+		p.Item(term.Good.Of("Next: "), term.Plain.Of(next))
+	}
 }
 
 // spans formats the verdict as a short answer, followed by the reason.
 func (v *Verdict) spans() []term.Span {
 	switch {
-	case v.Safe == nil:
-		return term.Plain.Each(v.Reason)
+	case v.Safe == nil: // there is nothing to do, and so no answer
+		return []term.Span{term.Plain.Of(v.Reason)}
 	case *v.Safe:
 		return []term.Span{term.Good.Of("yes"), term.Plain.Of(", " + v.Reason)}
 	case v.Unknown:

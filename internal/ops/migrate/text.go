@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -13,15 +14,18 @@ import (
 	"kstate/model/finding"
 )
 
-// WriteJSON writes the report as JSON, for `kstate migrate check --json`.
+// This file prints the Report of `kstate migrate check`, which predicts the outcome of a migration.
+
+// WriteJSON writes the report as JSON.
 func (r *Report) WriteJSON(w io.Writer) error {
-	all := *r
-	all.Findings = append([]Finding{}, r.Findings...) // [], not null
-	return jsonout.NewEncoder(w, jsonout.Indented).Encode(&all)
+	encoded := *r
+	encoded.Findings = append([]Finding{}, r.Findings...) // [], not null
+	return jsonout.NewEncoder(w, jsonout.Indented).Encode(&encoded)
 }
 
-// WriteText writes the report in human-readable form, most serious findings first. maxNames limits
-// how many topics, brokers or other affected items are listed on a line. Zero means no limit.
+// WriteText writes the report in human-readable form: the verdict, the findings with the most serious
+// first, and what wasn't checked. maxNames limits how many topics, brokers or other affected items are
+// listed on a line. Zero means no limit.
 func (r *Report) WriteText(w io.Writer, maxNames int) error {
 	p := term.NewPrinter(w)
 	if r.Finalized {
@@ -30,27 +34,15 @@ func (r *Report) WriteText(w io.Writer, maxNames int) error {
 		return p.Flush()
 	}
 
-	alreadyShown := r.printVerdict(p)
-
-	namesCut := false
-	for _, group := range groupFindings(r.Findings) {
-		p.Line()
-		blockOf(group, maxNames).Print(p)
-		if maxNames > 0 && len(group) > max(maxNames, rules.FewLines) {
-			namesCut = true
-		}
-	}
+	caveats := r.printVerdict(p)
+	truncated := r.printFindings(p, maxNames)
 
 	p.Line()
 	if !r.DualWrite {
 		p.Line(term.Plain.Of("Free ids for the KRaft controllers: " + model.JoinIDs(r.Controllers)))
 	}
-	label := "Not checked: "
-	for _, what := range without(r.NotChecked, alreadyShown) {
-		p.Item(term.Faint.Of(label), term.Faint.Of(what))
-		label = strings.Repeat(" ", len(label))
-	}
-	if namesCut {
+	printNotCheckedList(p, without(r.NotChecked, caveats))
+	if truncated {
 		rules.PrintNamesCut(p, maxNames)
 	}
 	return p.Flush()
@@ -58,54 +50,60 @@ func (r *Report) WriteText(w io.Writer, maxNames int) error {
 
 // printVerdict prints the head of the report. A good outcome is qualified at once by the most
 // important entries of r.NotChecked, which printVerdict returns so that they aren't repeated.
-func (r *Report) printVerdict(p *term.Printer) (shown []string) {
-	style := term.Good
-	switch {
-	case r.count(Error) > 0:
-		style = term.Bad
-	case r.Outcome == Unknown || r.count(Warning) > 0:
-		style = term.Warn
-	}
-
+func (r *Report) printVerdict(p *term.Printer) (caveats []string) {
+	style := r.verdictStyle()
 	switch {
 	case r.DualWrite:
-		tally := text.Plural(r.count(Error), "error") + ", " + text.Plural(r.count(Warning), "warning")
-		p.Verdict(style, style.Of("The migration is in dual-write, so only the settings were checked: "+tally+"."))
+		p.Verdict(style, style.Sprintf("The migration is in dual-write, so only the settings were checked: %s, %s.",
+			text.Plural(r.count(Error), "error"), text.Plural(r.count(Warning), "warning")))
 		p.Line(term.Plain.Of("For the next step: kstate migrate status"))
 	case r.Begun:
 		p.Verdict(term.Warn, term.Warn.Of("A migration has begun already and may have finished."))
 		p.Line(term.Plain.Of(askStatus))
 		p.Section("This is what a new migration would run into now:")
 	case r.Outcome == GoesThrough && r.uncheckedLogins != "":
-		p.Verdict(style, style.Of(r.outcomeText()), term.Plain.Of(" Not checked: "+r.uncheckedLogins+"."))
-		shown = append(shown, r.uncheckedLogins)
+		p.Verdict(style, style.Of(r.outcomeText()), term.Plain.Sprintf(" Not checked: %s.", r.uncheckedLogins))
+		caveats = append(caveats, r.uncheckedLogins)
 	default:
 		p.Verdict(style, style.Of(r.outcomeText()))
 	}
 
+	// If the outcome depends on Kafka accepting the config files, say how to have Kafka check them.
 	if slices.Contains(r.OnlyIf, kafkaAcceptsFiles) {
 		p.Item(term.Plain.Of("Not checked: "), term.Plain.Of(kafkasOwnCheck))
-		shown = append(shown, kafkasOwnCheck)
+		caveats = append(caveats, kafkasOwnCheck)
 	}
-	return shown
+	return caveats
+}
+
+func (r *Report) verdictStyle() term.Style {
+	switch {
+	case r.count(Error) > 0:
+		return term.Bad
+	case r.Outcome == Unknown || r.count(Warning) > 0:
+		return term.Warn
+	}
+	return term.Good
 }
 
 // outcomeText describes the outcome, along with the conditions and side effects of a good one.
 func (r *Report) outcomeText() string {
-	conditions := strings.Join(r.OnlyIf, ", and ")
-	isDoubtful := len(without(r.OnlyIf, []string{kafkaAcceptsFiles})) > 0
-	changesBehaviour := hasKind(r.Findings, "setting-differs") || hasKind(r.Findings, "broker-files-differ")
-
 	if r.Outcome == GoesThrough {
+		// Each condition is a clause such as "the nodes reach the controllers". kafkaAcceptsFiles
+		// applies whenever there are config files, so it is no reason for doubt.
+		conditions := strings.Join(r.OnlyIf, ", and ")
+		isDoubtful := len(without(r.OnlyIf, []string{kafkaAcceptsFiles})) > 0
+		changesBehaviour := hasKind(r.Findings, "setting-differs") || hasKind(r.Findings, "broker-files-differ")
+
 		switch {
 		case isDoubtful:
-			return "The migration would succeed only if " + conditions + "."
+			return fmt.Sprintf("The migration would succeed only if %s.", conditions)
 		case changesBehaviour && conditions != "":
-			return "If " + conditions + ", the migration would succeed, but change how the cluster behaves."
+			return fmt.Sprintf("If %s, the migration would succeed, but change how the cluster behaves.", conditions)
 		case changesBehaviour:
 			return "The migration would succeed, but change how the cluster behaves."
 		case conditions != "":
-			return "The migration goes through if " + conditions + "."
+			return fmt.Sprintf("The migration goes through if %s.", conditions)
 		}
 	}
 
@@ -128,11 +126,24 @@ func (r *Report) count(severity Severity) int {
 	return n
 }
 
+// printFindings prints a block for each group of similar findings. It reports whether maxNames has
+// truncated the list of subjects in any of them.
+func (r *Report) printFindings(p *term.Printer, maxNames int) (truncated bool) {
+	for _, group := range groupFindings(r.Findings) {
+		p.Line()
+		blockOf(group, maxNames).Print(p)
+		if sharesOneLine(group) && maxNames > 0 && len(group) > maxNames {
+			truncated = true
+		}
+	}
+	return truncated
+}
+
 // groupFindings splits findings into runs that have the same kind, effect and fix.
 func groupFindings(findings []Finding) (groups [][]Finding) {
 	for len(findings) > 0 {
 		n := 1
-		for n < len(findings) && findings[n].sharesBlock(&findings[0]) {
+		for n < len(findings) && findings[n].isSimilarTo(&findings[0]) {
 			n++
 		}
 		groups = append(groups, findings[:n])
@@ -141,34 +152,55 @@ func groupFindings(findings []Finding) (groups [][]Finding) {
 	return groups
 }
 
-func (f *Finding) sharesBlock(other *Finding) bool {
+func (f *Finding) isSimilarTo(other *Finding) bool {
 	return f.Kind == other.Kind && f.Effect == other.Effect && f.Fix == other.Fix
 }
 
-// blockOf lays out a group of findings, followed by their common effect and fix. Each finding gets
-// a line, unless there are so many that one line lists their subjects.
+// sharesOneLine reports whether a group has too many findings to give each a line of its own.
+func sharesOneLine(group []Finding) bool { return len(group) > rules.FewLines }
+
+// blockOf lays out a group of findings, followed by their common effect and fix.
 func blockOf(group []Finding, maxNames int) *rules.Block {
 	first := &group[0]
+	severity := finding.Severity(first.Severity)
+
+	var lines []rules.BlockLine
+	for _, line := range describeFindingGroup(group, maxNames) {
+		lines = append(lines, rules.BlockLine{Severity: severity, Text: term.Strong.Each(line)})
+	}
+
+	notes := []rules.BlockNote{{Text: term.Plain.Each(first.Effect)}}
+	if first.Fix != "" && first.Fix != askStatus { // printVerdict has shown askStatus
+		notes = append(notes, rules.BlockNote{Label: "Fix: ", Text: term.Plain.Each(first.Fix)})
+	}
+	for _, configLine := range first.Lines {
+		notes = append(notes, rules.BlockNote{Label: "     ", Text: term.Plain.Each(configLine)})
+	}
+	return &rules.Block{Severity: severity, Lines: lines, Notes: notes}
+}
+
+// describeFindingGroup returns the text of each finding, or else one line that lists their subjects,
+// such as "Topics have no id: a, b, c and 4 more".
+func describeFindingGroup(group []Finding, maxNames int) []string {
 	var subjects, texts []string
 	for i := range group {
 		subjects = append(subjects, group[i].Subject)
 		texts = append(texts, group[i].Text)
 	}
-	if len(group) > rules.FewLines {
-		texts = []string{strings.Replace(first.rule.textForMany, "%s", rules.NameSubjects(subjects, maxNames), 1)}
+	if !sharesOneLine(group) {
+		return texts
 	}
 
-	b := &rules.Block{Severity: finding.Severity(first.Severity)}
-	for _, paragraph := range texts {
-		b.Lines = append(b.Lines, rules.BlockLine{Severity: b.Severity, Text: term.Strong.Each(paragraph)})
-	}
+	template := group[0].rule.textForMany // "Topics have no id: %s"
+	return []string{strings.Replace(template, "%s", rules.NameSubjects(subjects, maxNames), 1)}
+}
 
-	b.Notes = []rules.BlockNote{{Text: term.Plain.Each(first.Effect)}}
-	if first.Fix != "" && first.Fix != askStatus { // printVerdict has shown that advice
-		b.Notes = append(b.Notes, rules.BlockNote{Label: "Fix: ", Text: term.Plain.Each(first.Fix)})
+// printNotCheckedList prints the entries one below the other, with a label before the first.
+func printNotCheckedList(p *term.Printer, entries []string) {
+	label := "Not checked: "
+	indent := strings.Repeat(" ", len(label))
+	for _, entry := range entries {
+		p.Item(term.Faint.Of(label), term.Faint.Of(entry))
+		label = indent
 	}
-	for _, line := range first.Lines {
-		b.Notes = append(b.Notes, rules.BlockNote{Label: "     ", Text: term.Plain.Each(line)})
-	}
-	return b
 }

@@ -18,8 +18,8 @@ const (
 	boolValue                        // in any letter case
 	numberValue                      // with or without leading zeros or a sign
 	listValue                        // separated by commas, in order
-	rulesValue                       // separated by commas, in order; a rule may contain commas, too
-	principalsValue                  // separated by semicolons, in any order
+	rulesValue                       // ssl.principal.mapping.rules: like a list, but a rule may contain commas
+	principalsValue                  // super.users: separated by semicolons, in any order
 	secretValue                      // compared exactly, and never shown
 )
 
@@ -35,16 +35,16 @@ func (t valueType) normalize(text string) string {
 	case listValue:
 		return strings.Join(splitList(text), ",")
 	case rulesValue:
-		return betweenRules.ReplaceAllString(text, ",$1")
+		return commaBetweenRules.ReplaceAllString(text, ",$1") // drop the spaces around the comma
 	case principalsValue:
 		return strings.Join(principals(text), ";")
 	}
 	return text
 }
 
-// betweenRules matches the comma before a rule, with the spaces that Kafka ignores, as in
+// commaBetweenRules matches the comma before a mapping rule, with the spaces that Kafka ignores, as in
 // "RULE:^CN=(.*)$/$1/ , DEFAULT". Kafka: SslPrincipalMapper.splitRules.
-var betweenRules = regexp.MustCompile(`\s*,\s*(RULE:|DEFAULT)`)
+var commaBetweenRules = regexp.MustCompile(`\s*,\s*(RULE:|DEFAULT)`)
 
 // isValid reports whether Kafka accepts a normalized value.
 func (t valueType) isValid(value string) bool { return t.expectationIfInvalid(value) == "" }
@@ -52,14 +52,19 @@ func (t valueType) isValid(value string) bool { return t.expectationIfInvalid(va
 // expectationIfInvalid describes what Kafka expects in place of an invalid value. It returns ""
 // if the normalized value is valid. Kafka: ConfigDef.parseType.
 func (t valueType) expectationIfInvalid(value string) string {
-	_, err := strconv.ParseInt(value, 10, 64)
-	switch {
-	case t == boolValue && value != "true" && value != "false":
-		return "true or false"
-	case t == numberValue && err != nil:
-		return "a number"
-	case t == principalsValue && slices.ContainsFunc(principals(value), lacksType):
-		return "names such as User:kafka"
+	switch t {
+	case boolValue:
+		if value != "true" && value != "false" {
+			return "true or false"
+		}
+	case numberValue:
+		if _, err := strconv.ParseInt(value, 10, 64); err != nil {
+			return "a number"
+		}
+	case principalsValue:
+		if slices.ContainsFunc(principals(value), lacksType) {
+			return "names such as User:kafka"
+		}
 	}
 	return ""
 }
@@ -72,16 +77,17 @@ func lacksType(principal string) bool { return !strings.Contains(principal, ":")
 // name, as in "User:CN=a,OU=b".
 var commaBetweenUsers = regexp.MustCompile(`,\s*User:`)
 
-// principals splits and sorts a list of users. It leaves out users that are joined by commas,
-// because Kafka reads them as one name that nobody has.
+// principals returns the sorted, distinct users in a semicolon-separated list. It leaves out users that
+// are joined by commas, because Kafka reads them as one name that nobody has.
 // Kafka: StandardAuthorizer.getConfiguredSuperUsers.
-func principals(text string) (out []string) {
+func principals(text string) []string {
+	var names []string
 	for name := range strings.SplitSeq(text, ";") {
 		name = strings.TrimSpace(name)
 		if name != "" && !commaBetweenUsers.MatchString(name) {
-			out = append(out, name)
+			names = append(names, name)
 		}
 	}
-	slices.Sort(out)
-	return slices.Compact(out)
+	slices.Sort(names)
+	return slices.Compact(names)
 }
