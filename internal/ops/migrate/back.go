@@ -6,6 +6,7 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/ops/admin"
 	"kstate/internal/util/text"
+	"kstate/model"
 	"kstate/model/znode"
 )
 
@@ -71,7 +72,7 @@ func (b *statusBuilder) whichKRaftNodesMustStop() string {
 		return text.Pluralf(len(kraftBrokers),
 			"a KRaft controller is running, and %s still runs in KRaft mode. kstate migrate status says what to do first",
 			"a KRaft controller is running, and %s still run in KRaft mode. kstate migrate status says what to do first",
-			nameBrokers(kraftBrokers))
+			model.NameBrokers(kraftBrokers))
 	case anyControllerRuns && len(running) > 0:
 		return text.Pluralf(len(running), "%s (%s is up)", "%s (%s are up)", stopControllers, running)
 	case anyControllerRuns:
@@ -79,7 +80,7 @@ func (b *statusBuilder) whichKRaftNodesMustStop() string {
 	case len(kraftBrokers) > 0:
 		return fmt.Sprintf(
 			"restart %s in ZooKeeper mode first: in KRaft mode, brokers don't listen to a controller in ZooKeeper",
-			nameBrokers(kraftBrokers))
+			model.NameBrokers(kraftBrokers))
 	}
 	return ""
 }
@@ -96,7 +97,7 @@ func (b *statusBuilder) rollbackObstacle() string {
 	if len(unregistered) > 0 && b.kraftOwnsController() && !b.status.nodes.brokersQueried {
 		return fmt.Sprintf(
 			"not registered in ZooKeeper, and so either down or in KRaft mode: %s. Pass --bootstrap-server to find out",
-			nameBrokers(unregistered))
+			model.NameBrokers(unregistered))
 	}
 	return ""
 }
@@ -154,7 +155,7 @@ func (b *statusBuilder) warningsBeforeRollback() []string {
 	}
 
 	if down := b.brokers(Down); len(down) > 0 {
-		warnings = append(warnings, nameBrokers(down)+" did not answer: start it in ZooKeeper mode only")
+		warnings = append(warnings, model.NameBrokers(down)+" did not answer: start it in ZooKeeper mode only")
 	}
 	return warnings
 }

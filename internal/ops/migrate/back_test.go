@@ -24,7 +24,7 @@ func TestBackAtRecordedSteps(t *testing.T) {
 		{"forward: controller provisioned", "", 1}, // no broker knows the controllers yet
 		{"forward: dual write", "a KRaft controller is running", 3},
 		{"forward: broker 1 in KRaft mode", "a KRaft controller is running", 1},
-		{"forward: controller down in dual write", "restart brokers 1, 2, 3 in ZooKeeper mode first", 1},
+		{"forward: controller down in dual write", "restart brokers 1, 2 and 3 in ZooKeeper mode first", 1},
 		{"forward: finalized", "the migration is finalized", 2},
 		{"back: dual write", "a KRaft controller is running", 41},
 		{"back: KRaft controller stopped", "", 41},

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"kstate/internal/util/text"
+	"kstate/model"
 )
 
 // dangerText tells the operator what harm d does to this cluster, and what to do about it.
@@ -69,12 +70,12 @@ func (st *Status) flagMissingText() string {
 	return text.Pluralf(len(controllers),
 		"The next failover may finalize the migration, and cut off %s: %s has no migration flag",
 		"The next failover may finalize the migration, and cut off %s: %s have no migration flag",
-		nameBrokers(st.zooKeeperBrokers()), controllers)
+		model.NameBrokers(st.zooKeeperBrokers()), controllers)
 }
 
 func (st *Status) metadataUndeliveredText() string {
 	return fmt.Sprintf("No new leader or ISR reaches %s: if any broker stops now, its partitions refuse producers. "+
 		"The controllers' user may lack super.users or ClusterAction on the brokers, "+
 		"or they may lack a key store, a login or a route for the inter-broker listener",
-		nameBrokers(st.UnsyncedBrokers))
+		model.NameBrokers(st.UnsyncedBrokers))
 }

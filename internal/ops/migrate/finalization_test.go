@@ -101,7 +101,7 @@ func TestStatusOfLeaderWithoutFlag(t *testing.T) {
 			},
 			wantPhases:   []Phase{DualWrite},
 			wantDangers:  []Danger{Stalled},
-			wantText:     []string{"is not finalized", "brokers 2, 4 are registered", "Next: start brokers 2, 4 in KRaft"},
+			wantText:     []string{"is not finalized", "brokers 2 and 4 are registered", "Next: start brokers 2 and 4 in KRaft"},
 			wantObstacle: "restart controller 3001 with the migration flag",
 		},
 		{

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"kstate/internal/util/text"
+	"kstate/model"
 )
 
 // An active controller without the migration flag normally finalizes the migration. This file tells the
@@ -26,7 +27,7 @@ func (st *Status) blockedFinalizationText() string {
 		cause = text.Pluralf(len(brokers),
 			"%s is registered with it in ZooKeeper mode",
 			"%s are registered with it in ZooKeeper mode",
-			nameBrokers(brokers))
+			model.NameBrokers(brokers))
 	}
 	return fmt.Sprintf(format, cause)
 }
@@ -48,7 +49,7 @@ func (st *Status) blockedFinalizationStep() string {
 
 	whichBrokers := "each broker that the active controller's server.log names"
 	if known {
-		whichBrokers = nameBrokers(brokers)
+		whichBrokers = model.NameBrokers(brokers)
 	}
 	return fmt.Sprintf("start %s in KRaft mode. For one that is gone for good, run kafka-cluster.sh unregister. "+
 		"Then restart the active controller, because Kafka finalizes only when a controller becomes active",

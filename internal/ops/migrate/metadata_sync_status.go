@@ -9,6 +9,7 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/kafka/client"
 	"kstate/internal/util/text"
+	"kstate/model"
 	"kstate/model/znode"
 )
 
@@ -98,12 +99,12 @@ func AgainstAStop(ctx context.Context, cluster *state.Cluster, c *client.Client,
 	return "", nil
 }
 
-// unsyncedBrokersText returns a clause such as "brokers 1, 2 do not hear from the KRaft controller".
+// unsyncedBrokersText returns a clause such as "brokers 1 and 2 do not hear from the KRaft controller".
 func (st *Status) unsyncedBrokersText() string {
 	return text.Pluralf(len(st.UnsyncedBrokers),
 		"%s does not hear from the KRaft controller",
 		"%s do not hear from the KRaft controller",
-		nameBrokers(st.UnsyncedBrokers))
+		model.NameBrokers(st.UnsyncedBrokers))
 }
 
 // createProbeTopicStep tells the operator how to find out whether the controller reaches the
@@ -114,5 +115,5 @@ func (st *Status) createProbeTopicStep() string {
 	replicas := min(brokerCount, 3)
 	return fmt.Sprintf("create a topic that kstate may describe, to see whether the active KRaft controller reaches %s: "+
 		"kafka-topics.sh --bootstrap-server HOST:PORT --create --topic %s --partitions 1 --replication-factor %d",
-		nameBrokers(st.UnconfirmedBrokers), st.probeTopic, replicas)
+		model.NameBrokers(st.UnconfirmedBrokers), st.probeTopic, replicas)
 }

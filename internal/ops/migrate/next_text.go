@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"kstate/internal/util/text"
+	"kstate/model"
 )
 
 // This file words the steps from which Status.Next chooses. Each follows the label "Next: ", so it
@@ -11,7 +12,7 @@ import (
 //
 // The steps name nodes in three ways:
 //
-//	nameBrokers(ids)          broker 1, or: brokers 1, 2
+//	model.NameBrokers(ids)          broker 1, or: brokers 1 and 2
 //	a Controllers value       controller 3000, or: controllers 3000, 3001
 //	controllersByClusterID()  the KRaft controllers whose meta.properties has the cluster.id ID
 
@@ -75,7 +76,7 @@ func (st *Status) restoreFlagsStep() string {
 
 // awaitMetadataStep returns the step for brokers whose metadata may still be on its way.
 func awaitMetadataStep(brokers []string) string {
-	return "wait, and stop no broker: the controller may need a minute to reach " + nameBrokers(brokers)
+	return "wait, and stop no broker: the controller may need a minute to reach " + model.NameBrokers(brokers)
 }
 
 // Steps before a migration, or after a rollback. The two can look the same, so some steps cover both.
@@ -94,7 +95,7 @@ func (st *Status) noControllerAnswersStep() string {
 
 func startWithoutFlagStep(brokers []string) string {
 	return fmt.Sprintf("start %s without the migration flag, controller.quorum.voters and controller.listener.names, "+
-		"before you restart another", nameBrokers(brokers))
+		"before you restart another", model.NameBrokers(brokers))
 }
 
 func (st *Status) restartWithoutFlagStep(brokerID string) string {
@@ -121,7 +122,7 @@ const (
 
 func startWithFlagStep(brokers []string) string {
 	return fmt.Sprintf("start %s, and stop no other. "+
-		"If a broker does not start with the migration flag, its server.log says why", nameBrokers(brokers))
+		"If a broker does not start with the migration flag, its server.log says why", model.NameBrokers(brokers))
 }
 
 // Steps from dual-write mode to the end.
@@ -134,7 +135,7 @@ const (
 )
 
 func startBrokersStep(brokers []string) string {
-	return "start " + nameBrokers(brokers)
+	return "start " + model.NameBrokers(brokers)
 }
 
 // confirmSyncStep returns the step for brokers that the active controller isn't known to reach.

@@ -21,7 +21,7 @@ func TestStatusDetectsStallsInDualWrite(t *testing.T) {
 		{
 			name:   "no metadata has arrived yet",
 			moment: healthyDualWrite().withMetadataSync(SyncNeverStarted).withAge(10 * time.Second),
-			want:   []string{"brokers 1, 2 do not hear from the KRaft controller", "Next: wait, and stop no broker"},
+			want:   []string{"brokers 1 and 2 do not hear from the KRaft controller", "Next: wait, and stop no broker"},
 		},
 		{
 			name:   "brokers lag briefly",

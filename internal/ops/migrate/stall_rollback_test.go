@@ -37,7 +37,7 @@ func TestStatusGuidesRollback(t *testing.T) {
 			name:   "znodes are rolled back but brokers still have the flag",
 			moment: rolledBack(NoAnswer).withBrokerModes(HybridMode, HybridMode),
 			want: []string{
-				"you are back, but the migration flag is still on brokers 1, 2",
+				"you are back, but the migration flag is still on brokers 1 and 2",
 				"Next: restart broker 1 without the migration flag",
 			},
 		},

@@ -3,7 +3,6 @@ package migrate
 import (
 	"slices"
 	"strconv"
-	"strings"
 
 	"kstate/internal/cluster/state"
 )
@@ -110,12 +109,4 @@ func compareNumbers(a, b string) int {
 	x, _ := strconv.Atoi(a)
 	y, _ := strconv.Atoi(b)
 	return x - y
-}
-
-// nameBrokers returns a phrase such as "broker 1" or "brokers 1, 2".
-func nameBrokers(ids []string) string {
-	if len(ids) == 1 {
-		return "broker " + ids[0]
-	}
-	return "brokers " + strings.Join(ids, ", ")
 }

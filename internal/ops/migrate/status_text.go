@@ -9,6 +9,7 @@ import (
 
 	"kstate/internal/util/jsonout"
 	"kstate/internal/util/term"
+	"kstate/model"
 )
 
 // WriteJSON writes the status as JSON, for `kstate migrate status --json`.
@@ -110,7 +111,7 @@ func (st *Status) printBrokers(p *term.Printer) {
 			style = term.Removed
 		}
 		if ids := st.Brokers(m.mode); len(ids) > 0 {
-			p.Line(style.Of(m.label + ": " + nameBrokers(ids)))
+			p.Line(style.Of(m.label + ": " + model.NameBrokers(ids)))
 		}
 	}
 }

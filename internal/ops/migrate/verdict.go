@@ -1,6 +1,9 @@
 package migrate
 
-import "kstate/internal/util/text"
+import (
+	"kstate/internal/util/text"
+	"kstate/model"
+)
 
 // A Verdict says whether it is safe to finalize a migration, or to roll it back. The status prints it
 // as a short answer, followed by the reason:
@@ -30,10 +33,10 @@ func (b *statusBuilder) finalizeVerdict() Verdict {
 	if brokers := b.status.zooKeeperBrokers(); len(brokers) > 0 {
 		return unsafeVerdict(text.Pluralf(len(brokers),
 			"%s still runs in ZooKeeper mode, and would be cut off",
-			"%s still run in ZooKeeper mode, and would be cut off", nameBrokers(brokers)))
+			"%s still run in ZooKeeper mode, and would be cut off", model.NameBrokers(brokers)))
 	}
 	if brokers := b.brokers(Down, unknownMode); len(brokers) > 0 {
-		return unsafeVerdict("kstate cannot determine the mode of " + nameBrokers(brokers))
+		return unsafeVerdict("kstate cannot determine the mode of " + model.NameBrokers(brokers))
 	}
 	return safeVerdict("KRaft controllers are in charge, and every broker runs in KRaft mode")
 }
@@ -71,7 +74,7 @@ func (b *statusBuilder) whyNotInDualWrite() string {
 // runsIn returns a clause such as "broker 1 still runs in KRaft mode".
 func runsIn(ids []string, mode string) string {
 	if len(ids) == 1 {
-		return nameBrokers(ids) + " still runs in " + mode + " mode"
+		return model.NameBrokers(ids) + " still runs in " + mode + " mode"
 	}
-	return nameBrokers(ids) + " still run in " + mode + " mode"
+	return model.NameBrokers(ids) + " still run in " + mode + " mode"
 }

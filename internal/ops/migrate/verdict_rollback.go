@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/internal/util/text"
+	"kstate/model"
 )
 
 // This file decides whether a migration can be rolled back. A rollback restarts the KRaft brokers in
@@ -81,7 +82,7 @@ func (b *statusBuilder) whyNothingToRollBack() string {
 		return "you are back, but the controller's epoch is too low: run kstate migrate back"
 	}
 	if flagged := b.brokers(HybridMode); len(flagged) > 0 {
-		return "you are back, but the migration flag is still on " + nameBrokers(flagged)
+		return "you are back, but the migration flag is still on " + model.NameBrokers(flagged)
 	}
 	return "there is nothing to go back from"
 }
@@ -136,7 +137,7 @@ func (b *statusBuilder) firstRollbackStep() string {
 	case onlyZnodeIsLeft:
 		return "stop all KRaft controllers, then run kstate migrate back --clean"
 	case b.dualWriting && len(down) > 0:
-		return fmt.Sprintf("but first start %s in ZooKeeper mode, with the migration flag", nameBrokers(down))
+		return fmt.Sprintf("but first start %s in ZooKeeper mode, with the migration flag", model.NameBrokers(down))
 	case b.LacksLogin:
 		return "but only with the brokers' ZooKeeper login, which kstate lacks: " +
 			"pass --jaas or their certificate, and ask again"
@@ -150,7 +151,7 @@ func (b *statusBuilder) firstRollbackStep() string {
 func (b *statusBuilder) restartInZooKeeperMode(brokers []string) string {
 	step := text.Pluralf(len(brokers),
 		"restart %s in ZooKeeper mode first, with the migration flag",
-		"restart %s in ZooKeeper mode first, with the migration flag, one at a time", nameBrokers(brokers))
+		"restart %s in ZooKeeper mode first, with the migration flag, one at a time", model.NameBrokers(brokers))
 	if b.dualWriting || b.Quorum.runs() {
 		return step
 	}
