@@ -155,7 +155,10 @@ func (b *statusBuilder) warningsBeforeRollback() []string {
 	}
 
 	if down := b.brokers(Down); len(down) > 0 {
-		warnings = append(warnings, model.NameBrokers(down)+" did not answer: start it in ZooKeeper mode only")
+		warnings = append(warnings, text.Pluralf(len(down),
+			"%s did not answer: start it in ZooKeeper mode only",
+			"%s did not answer: start them in ZooKeeper mode only",
+			model.NameBrokers(down)))
 	}
 	return warnings
 }

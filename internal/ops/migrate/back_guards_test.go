@@ -92,7 +92,7 @@ func TestBackWarnsOfUnregisteredBrokers(t *testing.T) {
 		seen := observeRunningMigration(t, deleted("/brokers/ids"))
 		seen.Nodes = map[int32]*Node{} // they were queried, without any result
 
-		checkContains(t, fmt.Sprint(Back(seen).Warnings), "did not answer: start it in ZooKeeper mode only")
+		checkContains(t, fmt.Sprint(Back(seen).Warnings), "did not answer: start them in ZooKeeper mode only")
 	})
 }
 
