@@ -84,19 +84,32 @@ func AgainstAStop(ctx context.Context, cluster *state.Cluster, c *client.Client,
 	}
 
 	// A broker that is registered in ZooKeeper but didn't respond is in neither of those lists.
-	for _, broker := range cluster.View().Brokers() {
-		// A broker in KRaft mode is known only from the partition states, so it has no endpoints.
-		inZooKeeperMode := len(broker.Endpoints) > 0
-		if !inZooKeeperMode || slices.Contains(stopping, broker.ID) {
+	for _, id := range registeredInZooKeeper(cluster) {
+		if slices.Contains(stopping, id) {
 			continue
 		}
-		if n := remaining[broker.ID]; n == nil || n.MetadataSync != SyncConfirmed {
+		if n := remaining[id]; n == nil || n.MetadataSync != SyncConfirmed {
 			return "", source.Unknown(fmt.Errorf(
-				"cannot tell whether broker %d hears from the KRaft controller: it is registered, and does not answer",
-				broker.ID))
+				"cannot tell whether broker %d hears from the KRaft controller: it is registered, and does not answer", id))
 		}
 	}
 	return "", nil
+}
+
+// registeredInZooKeeper returns the brokers that have a registration, even one that kstate can't read.
+func registeredInZooKeeper(cluster *state.Cluster) (ids []int32) {
+	for _, broker := range cluster.View().Brokers() {
+		// A broker in KRaft mode is known only from the partition states, so it has no endpoints.
+		if len(broker.Endpoints) > 0 {
+			ids = append(ids, broker.ID)
+		}
+	}
+	for _, unreadable := range cluster.ZnodeErrors() {
+		if ref := znode.ParsePath(unreadable.Path); ref.Kind == znode.BrokerKind {
+			ids = append(ids, ref.Broker)
+		}
+	}
+	return ids
 }
 
 // unsyncedBrokersText returns a clause such as "brokers 1 and 2 do not hear from the KRaft controller".

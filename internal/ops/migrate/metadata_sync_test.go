@@ -202,6 +202,15 @@ func TestStopRequiresOtherBrokersToRespond(t *testing.T) {
 	}
 }
 
+func TestUnreadableRegistrationDoesNotAllowStop(t *testing.T) {
+	cluster := dualWriteWithNewTopic()
+	cluster.Apply(model.Znode{Path: "/brokers/ids/3", Data: []byte("{"), Stat: model.Stat{EphemeralOwner: 1}})
+
+	_, err := AgainstAStop(t.Context(), cluster, connectToMetadataBroker(t, namesRandomBroker), []int32{1})
+
+	checkContains(t, fmt.Sprint(err), "cannot tell whether broker 3 hears from the KRaft controller")
+}
+
 // The brokers may know an older topic from an earlier controller. kstate then suggests creating a new one.
 func TestTopicFromBeforeTakeoverDoesNotAllowStop(t *testing.T) {
 	cluster := dualWriteWithOldTopic()
