@@ -55,10 +55,16 @@ var (
 	errInterrupted = errors.New("interrupted")
 )
 
+// isPlainElection reports whether the plan only elects leaders, unlike a balance, a drain or a reorder.
+func isPlainElection(plan *command.LeaderPlan) bool {
+	const noGoal command.LeaderGoal = 0
+	return plan.Command.Goal == noGoal && !leaders.Reorders(plan.Changes)
+}
+
 // newRun returns a run of the operation's batches. Cancelling stopCtx stops it after the current batch.
 func (c *Operation) newRun(stopCtx context.Context, opt RunOptions) *batchRun {
 	rollout := leaders.NewRollout(c.plan.What, c.plan.batches.list)
-	rollout.OnlyElects = c.plan.Leaders == nil // a plain election, as opposed to a balance, drain or reorder
+	rollout.OnlyElects = isPlainElection(c.plan.Leaders)
 
 	shared := c.admin.Planner
 	return &batchRun{

@@ -33,6 +33,19 @@ func TestRefusedStepSendsNoRequest(t *testing.T) {
 	checkError(t, err, "KRaft controller 3000")
 }
 
+// If a run is abandoned, the operator is told that reordered replicas stay so, unless it only elects.
+func TestRunKnowsWhetherItOnlyElects(t *testing.T) {
+	election := prepareOperation(t, testCluster(), planElection("t")).newBatchRun()
+	if !election.rollout.OnlyElects {
+		t.Error("got OnlyElects = false for an election, want true")
+	}
+
+	drain := prepareOperation(t, testCluster(), planDrain(2, byZnode)).newBatchRun()
+	if drain.rollout.OnlyElects {
+		t.Error("got OnlyElects = true for a drain, want false")
+	}
+}
+
 // Of these failures, only a changed topic makes kstate try again.
 func TestBatchStepFailures(t *testing.T) {
 	election := planElection("t")
