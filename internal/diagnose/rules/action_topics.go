@@ -17,16 +17,16 @@ import (
 // writes of "kstate topics delete --cancel".
 func (ab *actionBuilder) cancelDeletion(topics ...string) Plan {
 	var (
-		changes       []finding.Change
-		emptied       []model.TopicPartition
-		recordsCaveat string
+		changes []finding.Change
+		emptied []model.TopicPartition
+		begun   []string // the topics whose ISRs the deletion has changed
 	)
 	for _, topic := range topics {
 		isrWrites, emptiedInTopic := ab.restoreISRsAfterDeletion(topic)
 		changes = append(changes, isrWrites...)
 		emptied = append(emptied, emptiedInTopic...)
 		if len(isrWrites) > 0 {
-			recordsCaveat = ab.deletedLogsCaveat(topic) // the plan shows only the last one
+			begun = append(begun, topic)
 		}
 
 		// A topic can be left half deleted after someone has removed its deletion request.
@@ -41,6 +41,7 @@ func (ab *actionBuilder) cancelDeletion(topics ...string) Plan {
 		changes = append(changes, moveController().Changes()...)
 	}
 
+	recordsCaveat := ab.deletedLogsCaveat(begun)
 	plan := Plan{actions: []action{cancelDeletionAction(topics, changes)}, loses: emptied}.withCaveat(recordsCaveat)
 	if slices.ContainsFunc(topics, ab.cancelNeedsElection) {
 		// "Them" are the brokers or replicas that recordsCaveat mentions.
@@ -94,13 +95,18 @@ func (ab *actionBuilder) restoreISRsAfterDeletion(
 	return writes, emptied
 }
 
-// deletedLogsCaveat returns a caveat that some of the topic's replicas may have deleted their logs.
-func (ab *actionBuilder) deletedLogsCaveat(topic string) string {
-	deletionIsOnlySuspected := ab.doubtfulOutages()[topic]
-	if deletionIsOnlySuspected {
-		return "a deletion request was removed, perhaps after some of these replicas had deleted their logs"
+// deletedLogsCaveat returns a caveat that replicas of the topics may have deleted their logs, or "" if there
+// are no topics. A deletion that has certainly started outranks one that is only suspected.
+func (ab *actionBuilder) deletedLogsCaveat(topics []string) string {
+	if len(topics) == 0 {
+		return ""
 	}
-	return "the deletion has started, so only brokers that are down may still have the records"
+
+	isCertain := func(topic string) bool { return !ab.doubtfulOutages()[topic] }
+	if slices.ContainsFunc(topics, isCertain) {
+		return "the deletion has started, so only brokers that are down may still have the records"
+	}
+	return "a deletion request was removed, perhaps after some of these replicas had deleted their logs"
 }
 
 // recreate returns a plan that deletes a topic through the normal deletion process and creates it
