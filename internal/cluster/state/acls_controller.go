@@ -82,7 +82,7 @@ func (r *ACLs) grantsController(acl []ACL, perm string) bool {
 }
 
 // Writers returns nil if the controller may write the znode at path. Otherwise it returns the ACL
-// IDs that do have write permission.
+// IDs that do have write permission, or a phrase for the superuser if none has.
 func (s *Cluster) Writers(path string) []string {
 	if s.acls.May(&model.Op{Kind: model.OpSet, Path: path}) {
 		return nil
@@ -93,6 +93,9 @@ func (s *Cluster) Writers(path string) []string {
 		if strings.Contains(a.Perms, "w") {
 			writers = append(writers, a.ID)
 		}
+	}
+	if writers == nil {
+		return []string{"a ZooKeeper superuser"}
 	}
 	return writers
 }

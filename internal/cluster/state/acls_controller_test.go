@@ -31,6 +31,11 @@ func TestWritersNamesOwnersIfControllerIsLockedOut(t *testing.T) {
 			want: []string{"alice"},
 		},
 		{
+			name: "nobody may write the state",
+			acls: map[string][]ACL{znode.ControllerPath: ownedByKafka, t0StatePath: {worldACL("r")}},
+			want: []string{"a ZooKeeper superuser"},
+		},
+		{
 			name: "anyone may write the state",
 			acls: map[string][]ACL{
 				znode.ControllerPath: ownedByKafka,

@@ -16,7 +16,7 @@ import (
 func (c *knownCluster) whyNoLeaderIsElected(tp model.TopicPartition) (description string, evidence []finding.Evidence) {
 	// The state znode's ACL keeps the controller out.
 	if identities := c.znodes.Writers(znode.TopicPartitionStatePath(tp)); identities != nil {
-		writers := strings.Join(identities, ", ")
+		writers := text.Printable(strings.Join(identities, ", "))
 		description = fmt.Sprintf("the controller has no permission to write its state (only %s can)", writers)
 		return description, c.stateACLEvidence(tp, writers)
 	}
