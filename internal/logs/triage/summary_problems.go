@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"kstate/internal/util/text"
 	"kstate/model"
@@ -213,7 +214,7 @@ func (p *problem) detailLines() []string {
 	if kind.quoted {
 		lines = appendDetail(lines, "Kafka logged", p.example.text)
 	}
-	lines = appendDetail(lines, "Effects", text.FirstOf(titlesOf(p.effects), namesShown, "; "))
+	lines = appendDetail(lines, "Effects", listEffects(p.effects))
 	lines = appendDetail(lines, "Status", p.evidence)
 
 	switch {
@@ -252,4 +253,14 @@ func titlesOf(tallies []*tally) (titles []string) {
 		titles = append(titles, s.fill(kind.title))
 	}
 	return titles
+}
+
+// listEffects returns the titles of the first effects. A title may end in a list such as "brokers 0 and 2",
+// so a semicolon sets off the count of the others.
+func listEffects(effects []*tally) string {
+	titles := titlesOf(effects)
+	if omitted := len(titles) - namesShown; omitted > 0 {
+		titles = append(titles[:namesShown], fmt.Sprintf("and %d more", omitted))
+	}
+	return strings.Join(titles, "; ")
 }
