@@ -216,7 +216,7 @@ func (c *knownCluster) awaitsOnlyFinishedHosts(f *finding.Finding) bool {
 		return false
 	}
 
-	// Dead brokers are listed before any other blockers.
+	// The brokers with offline replicas come first, by ID, and then the reassignments.
 	remaining := c.blockersInZnodes(f.Topic)
 	return len(remaining) > 0 && remaining[0].kind == downHost
 }
