@@ -63,7 +63,7 @@ func (rp *remedyPlanner) promptCleanElection(tp model.TopicPartition) []Plan {
 }
 
 // restartAny returns a plan that restarts the first live broker other than the controller. Use it
-// when restarting any broker will do. The purpose is a clause that begins with "so that". It
+// when restarting any broker will do. The purpose is a clause that ends the step's description. It
 // returns nil if there is no such broker, or if the controller wouldn't react to the restart.
 func (rp *remedyPlanner) restartAny(purpose string) []Plan {
 	controllerIsPaused := rp.facts.Hold.Paused // possible only if kstate is the controller
