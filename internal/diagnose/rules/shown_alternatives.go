@@ -27,22 +27,23 @@ func alternativesTo(chosen *finding.Remedy, findings []*finding.Finding) []findi
 
 	var alternatives []finding.Remedy
 	for _, r := range distinctRemedies(findings) { // least harmful first
-		if makesRedundant(chosen, &r) || onlyInspects(&r) || isRetirement(r) {
-			continue
-		}
-		if isSupersededCancellation(&r, cancellations) {
-			continue
-		}
-
 		// Lowering min.insync.replicas may exceed the limit by one. It sorts after the remedies that
 		// preserve durability, but it is the only one that helps at once.
 		limit := maxAlternativeRemedies
 		if r.Kind == LowerMinISR {
 			limit++
 		}
-		if len(alternatives) < limit {
-			alternatives = append(alternatives, r)
+		if len(alternatives) >= limit {
+			continue
 		}
+
+		if makesRedundant(chosen, &r) || onlyInspects(&r) || isRetirement(r) {
+			continue
+		}
+		if isSupersededCancellation(&r, cancellations) {
+			continue
+		}
+		alternatives = append(alternatives, r)
 	}
 	return alternatives
 }
