@@ -155,16 +155,3 @@ func repairNetwork(description string, ids ...int32) Plan {
 	brokers := slices.DeleteFunc(model.Distinct(ids), func(id int32) bool { return id < 0 })
 	return planOf(action{verb: finding.ActionRepairNetwork, words: description, brokers: brokers})
 }
-
-// brokersInTurn returns a phrase such as "broker 1" or "brokers 1 and 2 one at a time".
-func brokersInTurn(ids []int32) string {
-	return text.Pluralf(len(ids), "%s", "%s one at a time", model.NameBrokers(ids))
-}
-
-// singularOrPlural chooses the singular or the plural wording according to the length of list.
-func singularOrPlural[T any](list []T, one, several string) string {
-	if len(list) == 1 {
-		return one
-	}
-	return several
-}

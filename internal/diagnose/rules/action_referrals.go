@@ -51,3 +51,5 @@ func migrateBack(description string, flags ...string) Plan {
 		command: kstate("migrate back", flags),
 	})
 }
+
+func auditAgain() Plan { return inspectionStep("run kstate audit again with --ask-brokers") }

@@ -1,11 +1,7 @@
 package rules
 
 import (
-	"cmp"
-	"slices"
-
 	"kstate/internal/cluster/state"
-	"kstate/model"
 	"kstate/model/finding"
 )
 
@@ -75,28 +71,6 @@ func topicTask(kind state.TaskKind, f *finding.Finding) state.TaskID {
 	return state.TaskID{Kind: kind, Topic: f.About().Topic}
 }
 
-// findControllerNotDraining reports a controller that has stopped working through its pending tasks.
-func findControllerNotDraining(pass *checkPass) {
-	if pass.controllerTrouble() != ControllerNotDraining {
-		return
-	}
-	id := pass.controllerStatus().ID
-	f := pass.reportf(aboutBroker(id), "the controller, broker %d, has stopped working", id)
-	pass.addUnfinishedTasks(f, pass.tasks(state.Stuck))
-}
-
-// addUnfinishedTasks appends the controller's unfinished tasks to f's text, as in ": it has not <task> or <task>".
-// It sets f.Since from the task that has been idle longest.
-func (pass *checkPass) addUnfinishedTasks(f *finding.Finding, tasks []state.Task) {
-	if len(tasks) == 0 {
-		return
-	}
-	appendDetails(f, ": it %s", state.Undone(tasks))
-
-	longest := slices.MaxFunc(tasks, func(a, b state.Task) int { return cmp.Compare(a.Idle, b.Idle) })
-	f.Since = pass.znodes.Timing().Now - longest.Idle.Milliseconds()
-}
-
 // awaitsController reports whether f will be resolved by a step that the controller is about to take.
 // That excludes reassignments and their throttles, which are waiting for the brokers to replicate.
 func awaitsController(f *finding.Finding) bool {
@@ -109,12 +83,4 @@ var workInProgress = &Rule{
 	Severity: finding.SeverityInfo,
 	Summary:  "%d changes are in progress",
 	Label:    "in progress",
-}
-
-// addProgress adds the followers' replication progress on tp to f, if it is known.
-func (pass *checkPass) addProgress(f *finding.Finding, tp model.TopicPartition, followers []int32) {
-	if progress := pass.Progress(tp, followers); progress != nil {
-		f.Reported = &finding.Reported{CopyProgress: progress}
-		appendDetails(f, ": %s", progress)
-	}
 }

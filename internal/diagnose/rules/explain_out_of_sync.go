@@ -141,25 +141,3 @@ func becauseClause(reasons []string) string {
 	}
 	return ", because " + strings.Join(reasons, ", and ")
 }
-
-// tooFewInSync returns a phrase such as "has 1 replica in sync but needs 2", followed by any
-// reasons, for a partition that is rejecting acks=all writes.
-func (e *explanationBuilder) tooFewInSync(tp model.TopicPartition, p *model.Partition) string {
-	reasons, _ := e.outOfSyncReasons(tp, p)
-	inSync := text.Plural(len(p.ISR()), "replica")
-	return fmt.Sprintf("has %s in sync but needs %d", inSync, e.minISR.Effective(tp.Topic, p)) + becauseClause(reasons)
-}
-
-// inSyncCountPhrase returns a phrase such as "has only 2 of 3 replicas in sync" for an under-replicated partition.
-func inSyncCountPhrase(p *model.Partition) string {
-	inSync := slices.DeleteFunc(slices.Clone(p.ISR()), p.IsObserver)
-	return fmt.Sprintf("has only %d of %s in sync", len(inSync), text.Plural(len(p.SyncReplicas()), "replica"))
-}
-
-// addLagEvidence adds evidence to the cause, showing why the broker is lagging. It examines only the
-// first few of the given partitions and uses the first reason it finds.
-func (e *explanationBuilder) addLagEvidence(cause *finding.Cause, id int32, lagging []model.TopicPartition) {
-	if lag, _, _ := e.firstLagCause(id, lagging); lag != nil {
-		cause.Evidence = append(cause.Evidence, lag.Evidence...)
-	}
-}

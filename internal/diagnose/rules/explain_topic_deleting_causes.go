@@ -121,11 +121,3 @@ func (e *explanationBuilder) logDirNotificationCauses(name string) []finding.Cau
 	}
 	return causes
 }
-
-// partitionsWord returns the noun to put before a list of partition numbers.
-func partitionsWord(numbers []int32) string {
-	if len(numbers) == 1 {
-		return "partition"
-	}
-	return "partitions"
-}

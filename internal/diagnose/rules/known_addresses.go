@@ -72,3 +72,7 @@ func (c *knownCluster) unreachableHosts(topic string) []int32 {
 	}
 	return slices.DeleteFunc(c.topicHosts(topic), func(id int32) bool { return !c.isBeyondController(id) })
 }
+
+// IsLocalHost reports whether host is a loopback, wildcard or link-local address. See
+// state.IsLocalHost.
+func IsLocalHost(host string) bool { return state.IsLocalHost(host) }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/frame"
 	"kstate/model/znode"
 )
 
@@ -144,4 +145,28 @@ func (c *knownCluster) hasUnnoticedHost(m *deletionMemory, t *model.Topic) bool 
 		}
 	}
 	return false
+}
+
+// confirmedInQueue returns the replicas whose brokers have responded to a deletion, in responses that the
+// controller hasn't processed yet. A replica maps to true if the response confirms that it was deleted.
+func confirmedInQueue(current *frame.Frame) map[model.Replica]bool {
+	events := current.Queue
+	if running := current.Event; running != nil {
+		events = append([]model.QueuedEvent{*running}, events...)
+	}
+
+	confirmed := map[model.Replica]bool{}
+	for _, queued := range events {
+		switch event := queued.Event.(type) {
+		case *model.BrokerChange:
+			// This event fails the deletion on dead brokers, so their later responses won't count.
+			return confirmed
+		case *model.TopicDeletionStopReplicaResponseReceived:
+			for _, p := range event.Partitions {
+				replica := model.Replica{TopicPartition: p.TopicPartition, Broker: event.Broker}
+				confirmed[replica] = event.Error == model.ErrNone && p.Error == model.ErrNone
+			}
+		}
+	}
+	return confirmed
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kstate/model"
+	"kstate/model/finding"
 	"kstate/model/history"
 	"kstate/model/znode"
 )
@@ -65,9 +66,9 @@ func (c *knownCluster) hasUnparsableRegistration(id int32) bool {
 	return c.isUnparsableZnode(znode.BrokerIDPath(id))
 }
 
-// correctRegistration returns the remedy for a broker with an unparsable registration.
-func correctRegistration(id int32) Plan {
-	return manualStartStep([]int32{id},
-		"restart broker %d with a security protocol for every listener (listener.security.protocol.map); "+
-			"until then, no newer controller can start", id)
-}
+// rootOf returns the Finding.Because value for findings caused by a problem of the given kind on a
+// live broker.
+func rootOf(kind Kind, broker int32) string { return fmt.Sprintf("%s:%d", kind, broker) }
+
+// kindAndBrokerAsRoot is the Rule.RootCauseID for findings about a problem on a live broker.
+func kindAndBrokerAsRoot(f *finding.Finding) string { return rootOf(f.Kind, *f.Broker) }

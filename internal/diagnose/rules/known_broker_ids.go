@@ -148,3 +148,7 @@ func (c *knownCluster) deathOrderFromState(
 	}
 	return diedAfter
 }
+
+// lastStaticID is the default of reserved.broker.max.id. Kafka generates the IDs above it, and
+// kstate's own controller takes this one if it is free.
+const lastStaticID = 1000

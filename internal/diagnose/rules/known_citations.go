@@ -100,3 +100,8 @@ func describeUnsetTopicConfig(key string, setting state.Setting) string {
 func memoryEvidence(format string, args ...any) finding.Evidence {
 	return finding.Evidence{Says: fmt.Sprintf(format, args...)}
 }
+
+// pasteEvidence returns evidence that cites the pasted output.
+func pasteEvidence(format string, args ...any) finding.Evidence {
+	return finding.Evidence{Pasted: true, Says: fmt.Sprintf(format, args...)}
+}

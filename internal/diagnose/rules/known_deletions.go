@@ -7,7 +7,6 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/model"
 	"kstate/model/finding"
-	"kstate/model/frame"
 	"kstate/model/znode"
 )
 
@@ -171,52 +170,4 @@ func (c *knownCluster) cancellationOf(tp model.TopicPartition) state.Cancellatio
 
 	liveWithoutRecords := model.Without(c.view.Live(), c.znodes.LiveHolders(tp))
 	return state.CancellationOf(&p.Leadership.LeaderAndIsr, p.Assignment.Replicas, liveWithoutRecords)
-}
-
-// confirmedInQueue returns the replicas whose brokers have responded to a deletion, in responses that the
-// controller hasn't processed yet. A replica maps to true if the response confirms that it was deleted.
-func confirmedInQueue(current *frame.Frame) map[model.Replica]bool {
-	events := current.Queue
-	if running := current.Event; running != nil {
-		events = append([]model.QueuedEvent{*running}, events...)
-	}
-
-	confirmed := map[model.Replica]bool{}
-	for _, queued := range events {
-		switch event := queued.Event.(type) {
-		case *model.BrokerChange:
-			// This event fails the deletion on dead brokers, so their later responses won't count.
-			return confirmed
-		case *model.TopicDeletionStopReplicaResponseReceived:
-			for _, p := range event.Partitions {
-				replica := model.Replica{TopicPartition: p.TopicPartition, Broker: event.Broker}
-				confirmed[replica] = event.Error == model.ErrNone && p.Error == model.ErrNone
-			}
-		}
-	}
-	return confirmed
-}
-
-// awaitsOnlyFinishedHosts reports whether the deletion described by f is waiting only for dead
-// brokers that had already deleted their replicas. It is meant for a simulated cluster in which the
-// original blocking brokers have been restarted.
-//
-// A real controller wouldn't wait for the remaining dead brokers, because they responded before
-// they died. The simulated controller does wait, because it never saw those responses.
-func (c *knownCluster) awaitsOnlyFinishedHosts(f *finding.Finding) bool {
-	waitedOnlyForBrokers := f.Waits != nil && f.Waits.Other == ""
-	if !waitedOnlyForBrokers || model.IsInternalTopic(f.Topic) {
-		return false
-	}
-
-	// The finding must blame one of those brokers, and all of them must be back.
-	isBlamed := func(id int32) bool { return f.Because == downBrokerRoot(id) }
-	isDown := func(id int32) bool { return !c.view.IsLive(id) }
-	if !slices.ContainsFunc(f.Waits.Brokers, isBlamed) || slices.ContainsFunc(f.Waits.Brokers, isDown) {
-		return false
-	}
-
-	// The brokers with offline replicas come first, by ID, and then the reassignments.
-	remaining := c.blockersInZnodes(f.Topic)
-	return len(remaining) > 0 && remaining[0].kind == downHost
 }

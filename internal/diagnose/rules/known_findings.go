@@ -142,19 +142,3 @@ func (c *knownCluster) Reached(f *finding.Finding) bool {
 	}
 	return !occurs[keyOf(f)]
 }
-
-// partitionsNotBeingDeleted returns an iterator over the partitions of all topics that aren't being deleted.
-func partitionsNotBeingDeleted(v *model.View) func(yield func(model.TopicPartition, *model.Partition) bool) {
-	return func(yield func(model.TopicPartition, *model.Partition) bool) {
-		for t := range v.Topics() {
-			if v.IsQueued(t.Name) {
-				continue
-			}
-			for n, p := range t.Partitions() {
-				if !yield(model.TP(t.Name, n), p) {
-					return
-				}
-			}
-		}
-	}
-}

@@ -68,3 +68,15 @@ func (c *knownCluster) flapRoot(tp model.TopicPartition, id int32) string {
 	}
 	return ""
 }
+
+// sharedLeader returns the broker that leads all the given partitions, or model.NoLeader if their
+// leaders differ. There must be at least one partition.
+func (c *knownCluster) sharedLeader(partitions []model.TopicPartition) int32 {
+	leader := c.view.Partition(partitions[0]).Leader()
+	for _, tp := range partitions[1:] {
+		if c.view.Partition(tp).Leader() != leader {
+			return model.NoLeader
+		}
+	}
+	return leader
+}

@@ -72,3 +72,7 @@ func (c *knownCluster) migrationState() (stage migrationStage, description strin
 		return otherStage, hasBegun
 	}
 }
+
+// SkipsCopy reports whether new KRaft controllers would skip copying the metadata from ZooKeeper if
+// they found m in /migration. They copy it only if the recorded offset is 0 or less.
+func SkipsCopy(m *znode.MigrationState) bool { return m.KRaftMetadataOffset > 0 }

@@ -79,3 +79,6 @@ func (c *knownCluster) overlooksStateZnode(tp model.TopicPartition) bool {
 	canElectLeader := c.elected(tp, model.OfflineStrategy) != nil
 	return canElectLeader && c.lookup(znode.TopicPartitionStatePath(tp)).Exists
 }
+
+// earlierTopicHarm explains why moving the controller doesn't repair a recreated topic.
+const earlierTopicHarm = "the brokers still have the old logs and reject the new topic id, and a new controller would only hide the problem"

@@ -167,12 +167,6 @@ func (c *knownCluster) describeNewerEpoch(p *model.Partition) string {
 		p.Leadership.ControllerEpoch, c.view.Epoch)
 }
 
-// blameNewerEpoch fills in the cause for a partition whose state was written in a later controller epoch.
-func (c *knownCluster) blameNewerEpoch(cause *finding.Cause, p *model.Partition) {
-	cause.Text = c.describeNewerEpoch(p)
-	cause.Evidence = append(cause.Evidence, c.epochEvidence())
-}
-
 // leaderlessCause returns the cause for an offline partition when nothing is known about the
 // controller's state. It assumes that the controller will elect a leader as soon as an in-sync
 // replica is up.

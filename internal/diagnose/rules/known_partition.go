@@ -121,3 +121,19 @@ func (c *knownCluster) writeObstacle(tp model.TopicPartition, p *model.Partition
 func (c *knownCluster) fromLaterEpoch(p *model.Partition) bool {
 	return p.Leadership != nil && p.Leadership.ControllerEpoch > c.view.Epoch && !c.epochUnknown()
 }
+
+// partitionsNotBeingDeleted returns an iterator over the partitions of all topics that aren't being deleted.
+func partitionsNotBeingDeleted(v *model.View) func(yield func(model.TopicPartition, *model.Partition) bool) {
+	return func(yield func(model.TopicPartition, *model.Partition) bool) {
+		for t := range v.Topics() {
+			if v.IsQueued(t.Name) {
+				continue
+			}
+			for n, p := range t.Partitions() {
+				if !yield(model.TP(t.Name, n), p) {
+					return
+				}
+			}
+		}
+	}
+}

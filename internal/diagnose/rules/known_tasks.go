@@ -58,3 +58,20 @@ func (c *knownCluster) hostsInSyncWithNobody(topic string) (ids []int32) {
 	}
 	return ids
 }
+
+// StuckSample returns a topic that a simulation needs to reproduce a stuck controller, or nil if it
+// needs none.
+func (c *knownCluster) StuckSample() []string {
+	for _, task := range c.tasks(state.Stuck, state.Neglected) {
+		// A missed broker restart has no topic of its own, but shows in any that the broker leads.
+		if task.Kind == state.HandleReturn {
+			if led := c.znodes.LedBy(task.Broker); led != nil {
+				return []string{led[0].Topic}
+			}
+		}
+		if task.Topic != "" && !task.AwaitsBrokers {
+			return []string{task.Topic}
+		}
+	}
+	return nil
+}

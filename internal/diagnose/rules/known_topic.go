@@ -95,3 +95,6 @@ func (c *knownCluster) markerEvidence(topic string) finding.Evidence {
 	}
 	return c.citeZnode(znode.DeleteTopicPath(topic), ifExists, ifMissing)
 }
+
+// usualReplicationFactor is the replication factor of most topics, and the default for Kafka's own.
+const usualReplicationFactor = 3

@@ -149,3 +149,8 @@ func (p Plan) without(other Plan) Plan {
 	})
 	return p
 }
+
+// withRecordLossIn returns a copy of p that may lose records in the given partitions, as the warning describes.
+func (p Plan) withRecordLossIn(partitions []model.TopicPartition, warning string) Plan {
+	return sequence(p, Plan{loses: partitions}).withSideEffect(finding.LosesRecords, warning)
+}

@@ -86,3 +86,8 @@ func (p Plan) StartsBrokers() bool {
 
 // Loses returns the partitions whose records the plan deliberately risks losing.
 func (p Plan) Loses() []model.TopicPartition { return p.loses }
+
+// hasConditionOnBroker reports whether one of p's conditions is about the given broker.
+func (p Plan) hasConditionOnBroker(id int32) bool {
+	return slices.ContainsFunc(p.facts, func(c finding.Condition) bool { return c.Broker != nil && *c.Broker == id })
+}

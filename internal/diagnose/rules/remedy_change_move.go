@@ -152,3 +152,15 @@ func (rp *remedyPlanner) eraseChosenMoves(words, topic string, chosen func(parti
 		}
 	})
 }
+
+// withSpareBrokers returns replicas extended to length n with healthy live brokers, preferring those that
+// host the fewest replicas. The result is shorter if there aren't enough brokers.
+func (rp *remedyPlanner) withSpareBrokers(replicas []int32, n int) []int32 {
+	spare := slices.DeleteFunc(slices.Clone(rp.view.Live()), func(id int32) bool {
+		return slices.Contains(replicas, id) || rp.unfitToLead(id)
+	})
+	slices.SortStableFunc(spare, func(a, b int32) int { return rp.view.Hosts(a) - rp.view.Hosts(b) })
+
+	all := slices.Concat(replicas, spare)
+	return all[:min(n, len(all))]
+}

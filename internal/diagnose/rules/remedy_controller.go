@@ -10,15 +10,6 @@ import (
 // This file has the remedies for a cluster that has no controller. Those for a znode that keeps a
 // controller from starting are in remedy_startup_blockers.go.
 
-// MayMoveController reports whether the controller can be moved without any precautions, conditions
-// or harmful side effects.
-func (rp *remedyPlanner) MayMoveController() bool {
-	plain := moveController()
-	safe := rp.WithPrecautions(plain)
-	needsMoreSteps := len(safe.actions) != len(plain.actions)
-	return !needsMoreSteps && safe.harm == finding.Harmless && safe.condition == ""
-}
-
 // startController is a Proposer for a cluster without a controller. It proposes starting or
 // restarting a broker, because every broker tries to become the controller at startup.
 func (rp *remedyPlanner) startController([]*finding.Finding) []Proposal {
@@ -73,19 +64,4 @@ func (rp *remedyPlanner) restoreEmptyZooKeeper() Plan {
 	return sequence(compare, restore).
 		withCaveat("a broker has connected before, but none became the controller, " +
 			"so this ZooKeeper may have lost its data or be the wrong one")
-}
-
-// continueMigration returns the next step of a migration to KRaft.
-func continueMigration(rp *remedyPlanner, _ *finding.Finding) Plan {
-	stage, _ := rp.migrationState()
-	switch stage {
-	case emptyMigrationZnode:
-		return rp.remove(znode.MigrationPath).
-			withTextAppended(" before you begin a migration to KRaft").
-			withCaveat("kstate migrate check lists any other blockers")
-	case awaitingBrokers:
-		return manualStartStep(rp.view.Live(),
-			"restart each broker with zookeeper.metadata.migration.enable=true and the address of the KRaft controllers")
-	}
-	return seeMigration()
 }

@@ -78,3 +78,10 @@ func finishOrRestoreDrain(rp *remedyPlanner, current *frame.Frame, f *finding.Fi
 	}
 	return dashboardOnlyPlan(description, command.MoveLeaders{Goal: command.RestoreLeaders})
 }
+
+// dashboardOnlyPlan returns a list of one plan, whose action can be performed only from the dashboard.
+func dashboardOnlyPlan(description string, cmd command.Command) []Plan {
+	return []Plan{planOf(action{
+		verb: finding.ActionOther, words: description, dashboardCommands: []command.Command{cmd},
+	})}
+}

@@ -101,19 +101,6 @@ func (rp *remedyPlanner) electAwayFromFailedDir(id int32, atRisk []model.TopicPa
 	return rp.electBest(atRisk, noOthersOffline)
 }
 
-// failedDirCaveat returns a caveat that p may be offline because of a failed log directory. That is
-// the usual reason why a partition has no leader even though a broker in its ISR is live. It
-// returns "" if p isn't in that state or the brokers have already been queried.
-func (rp *remedyPlanner) failedDirCaveat(p *model.Partition) string {
-	if rp.answers().Informative() || p.Leadership == nil {
-		return ""
-	}
-	if p.Leader() == model.NoLeader && slices.ContainsFunc(p.ISR(), rp.view.IsLive) {
-		return "this won't help if a log directory has failed (pass --ask-brokers)"
-	}
-	return ""
-}
-
 // strayLogRemedies returns the plans for a stray log, one that isn't assigned to the broker that has it.
 // It proposes removing the log unless it may be the only copy or its broker may just have the wrong ID.
 func (rp *remedyPlanner) strayLogRemedies(f *finding.Finding) []Plan {
@@ -133,9 +120,4 @@ func (rp *remedyPlanner) strayLogRemedies(f *finding.Finding) []Plan {
 	strayPath := path.Join(f.Dir, f.Partition)
 	remove := manualStartStep([]int32{id}, "stop broker %d, remove %s, and start it again", id, strayPath)
 	return []Plan{remove.withCondition("if nobody needs its records")}
-}
-
-// logPath returns the path of a partition's log on the given broker.
-func (rp *remedyPlanner) logPath(id int32, tp model.TopicPartition, log state.Log) string {
-	return path.Join(dirOf(rp.answer(id), log), tp.String())
 }

@@ -202,6 +202,3 @@ func (rp *remedyPlanner) findStateless() (partitions []model.TopicPartition) {
 	}
 	return partitions
 }
-
-// earlierTopicHarm explains why moving the controller doesn't repair a recreated topic.
-const earlierTopicHarm = "the brokers still have the old logs and reject the new topic id, and a new controller would only hide the problem"

@@ -2,7 +2,6 @@ package rules
 
 import (
 	"fmt"
-	"slices"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/placement"
@@ -92,16 +91,4 @@ func dashboardReassignments(reassignments []znode.PartitionReassignment) (comman
 		commands = append(commands, command.Reassign{TopicPartition: r.TopicPartition, Target: r.Replicas})
 	}
 	return commands
-}
-
-// withSpareBrokers returns replicas extended to length n with healthy live brokers, preferring those that
-// host the fewest replicas. The result is shorter if there aren't enough brokers.
-func (rp *remedyPlanner) withSpareBrokers(replicas []int32, n int) []int32 {
-	spare := slices.DeleteFunc(slices.Clone(rp.view.Live()), func(id int32) bool {
-		return slices.Contains(replicas, id) || rp.unfitToLead(id)
-	})
-	slices.SortStableFunc(spare, func(a, b int32) int { return rp.view.Hosts(a) - rp.view.Hosts(b) })
-
-	all := slices.Concat(replicas, spare)
-	return all[:min(n, len(all))]
 }

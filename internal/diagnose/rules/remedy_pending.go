@@ -179,20 +179,3 @@ func awaitController(rp *remedyPlanner, findings []*finding.Finding) []Proposal 
 	}
 	return proposals
 }
-
-// StuckSample returns a topic that a simulation needs to reproduce a stuck controller, or nil if it
-// needs none.
-func (c *knownCluster) StuckSample() []string {
-	for _, task := range c.tasks(state.Stuck, state.Neglected) {
-		// A missed broker restart has no topic of its own, but shows in any that the broker leads.
-		if task.Kind == state.HandleReturn {
-			if led := c.znodes.LedBy(task.Broker); led != nil {
-				return []string{led[0].Topic}
-			}
-		}
-		if task.Topic != "" && !task.AwaitsBrokers {
-			return []string{task.Topic}
-		}
-	}
-	return nil
-}

@@ -128,11 +128,6 @@ func (rp *remedyPlanner) withIntactDiskCondition(p Plan) Plan {
 	return ifDisks(p, mustHaveData, nil /* lost */)
 }
 
-// hasConditionOnBroker reports whether one of p's conditions is about the given broker.
-func (p Plan) hasConditionOnBroker(id int32) bool {
-	return slices.ContainsFunc(p.facts, func(c finding.Condition) bool { return c.Broker != nil && *c.Broker == id })
-}
-
 // postponeStartIfDiskLost returns the plan for the case that one of the given brokers has lost its disk.
 func (rp *remedyPlanner) postponeStartIfDiskLost(brokers []int32) Plan {
 	var advice string

@@ -115,8 +115,3 @@ func (rp *remedyPlanner) withElectionLossWarning(p Plan, cancelledTopics ...stri
 	warning := fmt.Sprintf("records from %s will be lost %s", NamePartitions(atRisk), conditions.Text())
 	return p.withRecordLossIn(atRisk, warning)
 }
-
-// withRecordLossIn returns a copy of p that may lose records in the given partitions, as the warning describes.
-func (p Plan) withRecordLossIn(partitions []model.TopicPartition, warning string) Plan {
-	return sequence(p, Plan{loses: partitions}).withSideEffect(finding.LosesRecords, warning)
-}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"kstate/internal/config"
+	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/finding"
 )
@@ -50,4 +51,9 @@ func (rp *remedyPlanner) downgradeProtocol(oldBrokers, newBrokers []int32) Plan 
 	return restart.
 		withLowerRank().
 		withCaveat("Kafka doesn't support this once the newer protocol has changed stored data, such as topic ids")
+}
+
+// brokersInTurn returns a phrase such as "broker 1" or "brokers 1 and 2 one at a time".
+func brokersInTurn(ids []int32) string {
+	return text.Pluralf(len(ids), "%s", "%s one at a time", model.NameBrokers(ids))
 }

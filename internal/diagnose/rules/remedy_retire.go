@@ -190,17 +190,3 @@ func isOnlyOn(p *model.Partition, ids []int32) bool {
 	isElsewhere := func(replica int32) bool { return !slices.Contains(ids, replica) }
 	return !slices.ContainsFunc(p.Assignment.Replicas, isElsewhere)
 }
-
-// lastStaticID is the default of reserved.broker.max.id. Kafka generates the IDs above it, and
-// kstate's own controller takes this one if it is free.
-const lastStaticID = 1000
-
-// awaitOwnController returns a plan to wait if f's dead broker is really kstate's own controller,
-// which takes a broker ID while it runs.
-func (rp *remedyPlanner) awaitOwnController(f *finding.Finding) []Plan {
-	if !rp.isOwnController(*f.Broker) {
-		return nil
-	}
-	words := fmt.Sprintf("%d is kstate's own controller; let it continue and it will move these replicas", *f.Broker)
-	return []Plan{waitStep(words).withCaveat("if it has crashed, try again once a broker has become the controller")}
-}

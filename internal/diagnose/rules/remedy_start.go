@@ -95,5 +95,3 @@ func (rp *remedyPlanner) auditToCompareLogs() Plan {
 	}
 	return auditAgain().withTextAppended(" to elect the replica with the most records")
 }
-
-func auditAgain() Plan { return inspectionStep("run kstate audit again with --ask-brokers") }

@@ -195,8 +195,3 @@ func brokersSafeToStart(ids []int32, partitions []*leaderless) []int32 {
 	}
 	return safe
 }
-
-// overlap reports whether a and b have a broker in common.
-func overlap(a, b []int32) bool {
-	return slices.ContainsFunc(a, func(id int32) bool { return slices.Contains(b, id) })
-}

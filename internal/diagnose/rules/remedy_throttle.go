@@ -121,3 +121,10 @@ func (c *knownCluster) measureGrowthOfMoves() (rate throttle.Rate) {
 	}
 	return rate
 }
+
+// throttledReplicaKeysOf returns the config keys for throttled leader and follower replicas that
+// are set on the topic.
+func (c *knownCluster) throttledReplicaKeysOf(topic string) []string {
+	keys := []string{throttle.Leader.ListKey(), throttle.Follower.ListKey()}
+	return slices.DeleteFunc(keys, func(key string) bool { return c.topicSettings(topic)[key] == "" })
+}

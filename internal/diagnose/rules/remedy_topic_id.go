@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"path"
 	"slices"
 
 	"kstate/internal/cluster/state"
@@ -144,4 +145,9 @@ func clearUnfinishedDeletion() Plan {
 		withoutSimulation(). // a simulated controller doesn't have that in-memory state
 		withCaveat("if a topic was removed by hand, its brokers may ignore the new controller and reject writes " +
 			"until they restart, so run kstate audit --ask-brokers afterwards")
+}
+
+// logPath returns the path of a partition's log on the given broker.
+func (rp *remedyPlanner) logPath(id int32, tp model.TopicPartition, log state.Log) string {
+	return path.Join(dirOf(rp.answer(id), log), tp.String())
 }

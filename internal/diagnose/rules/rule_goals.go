@@ -29,3 +29,12 @@ func whenOnline(extraTest fixedPartitionTest) func(*knownCluster, *finding.Findi
 
 // znodeGone is a Rule.IsFixed that requires the finding's znode to have been deleted.
 func znodeGone(after *knownCluster, f *finding.Finding) bool { return !after.lookup(f.Path).Exists }
+
+// deletionSettled is a Rule.IsFixed that reports whether f's topic is gone. For an internal topic, it
+// instead reports whether the topic still exists and is no longer marked for deletion.
+func deletionSettled(after *knownCluster, f *finding.Finding) bool {
+	if model.IsInternalTopic(f.Topic) {
+		return after.view.KnowsTopic(f.Topic) && !after.view.IsQueued(f.Topic)
+	}
+	return !after.view.KnowsTopic(f.Topic)
+}

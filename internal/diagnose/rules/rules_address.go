@@ -98,6 +98,14 @@ func correctAddress(id int32) Plan {
 		"set broker %d's advertised.listeners to an address that other machines can reach, then restart it", id)
 }
 
-// IsLocalHost reports whether host is a loopback, wildcard or link-local address. See
-// state.IsLocalHost.
-func IsLocalHost(host string) bool { return state.IsLocalHost(host) }
+// addressCause returns the cause to report for a broker that advertises a local-only address.
+func (rp *remedyPlanner) addressCause(a localAddress) finding.Cause {
+	return finding.Cause{
+		Kind:      string(AddressNotRoutable),
+		Text:      a.String(),
+		Blocking:  true,
+		BlockedBy: []string{downBrokerRoot(a.broker)},
+		Evidence:  []finding.Evidence{rp.registrationEvidence(a.broker, rp.view.Broker(a.broker))},
+		Remedies:  rp.hints(correctAddress(a.broker)),
+	}
+}

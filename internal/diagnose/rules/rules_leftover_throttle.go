@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/config/throttle"
 	"kstate/model"
 	"kstate/model/finding"
 	"kstate/model/znode"
@@ -90,10 +89,3 @@ func leftoverThrottleCauseID(f *finding.Finding) string {
 
 // throttleRoot returns the ID of a topic's replication throttle, for use in Finding.Because.
 func throttleRoot(topic string) string { return "throttle:" + topic }
-
-// throttledReplicaKeysOf returns the config keys for throttled leader and follower replicas that
-// are set on the topic.
-func (c *knownCluster) throttledReplicaKeysOf(topic string) []string {
-	keys := []string{throttle.Leader.ListKey(), throttle.Follower.ListKey()}
-	return slices.DeleteFunc(keys, func(key string) bool { return c.topicSettings(topic)[key] == "" })
-}

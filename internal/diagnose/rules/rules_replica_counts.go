@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/util/text"
 	"kstate/model"
 	"kstate/model/finding"
@@ -104,4 +105,14 @@ func (c replicaCounts) describeExcept(usual int) string {
 		clauses = append(clauses, text.Pluralf(len(c[count]), "%s has %s", "%s have %s", names, replicas))
 	}
 	return strings.Join(clauses, ", ")
+}
+
+var replicaCountsDifferRule = Rule{
+	Kind:        ReplicaCountsDiffer,
+	Severity:    finding.SeverityInfo,
+	Needs:       state.ZooKeeperMode,
+	Description: "a topic's partitions have different numbers of replicas",
+	Summary:     "%d topics have partitions with different numbers of replicas",
+	CheckTopic:  findReplicaCountsDiffer,
+	Remedies:    []Proposer{perFinding((*remedyPlanner).evenReplicaCounts)},
 }
